@@ -18,6 +18,7 @@ VIEWERS ?= 10000
 CARDS ?= 20000
 BENCH_ROUNDS ?= 5
 ONLY ?=
+PROFILES ?=
 HOUR_TIMES ?= 10s,1m,10m,1h
 HOUR_PAGES ?= /
 
@@ -88,9 +89,9 @@ conference: ## real contacts with real phones: late, repeated, out of order
 audit-large: ## an archive far larger than the audit's memory; FACTS=n, SEED=n makes the same again
 	go test -v -tags long -run TestLargeLog -timeout 60m ./audit -facts $(FACTS) -seed $(SEED)
 
-BENCH = go build -o build/pinfold ./cmd/pinfold && go -C bench build -o ../build/bench . && build/bench -only "$(ONLY)" -json build/bench.json
+BENCH = go build -o build/pinfold ./cmd/pinfold && go -C bench build -o ../build/bench . && build/bench -only "$(ONLY)" -profiles "$(PROFILES)" -json build/bench.json
 
-bench: ## all of docs/performance.md, beside PostgreSQL, Redis and what the machine can, in an hour; ONLY=path,steady measures these; needs Debian's postgresql and redis-server
+bench: ## all of docs/performance.md, beside PostgreSQL, Redis and what the machine can, in an hour; ONLY=path,steady measures these, PROFILES=DIR takes profiles; needs Debian's postgresql and redis-server
 	$(BENCH) -rounds $(BENCH_ROUNDS)
 
 bench-quick: ## the same but for large logs, each once and for a moment: what falls short says "missed"

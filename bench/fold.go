@@ -152,18 +152,27 @@ func (b *bench) fold(ctx context.Context) (figures, error) {
 	if err := f.meet(ctx, b.scale.logged); err != nil {
 		return nil, err
 	}
-	took, err := f.fold(ctx, filepath.Join(data, "tap.db"))
+	took, err := b.folded(ctx, "matcher", f, filepath.Join(data, "tap.db"))
 	if err != nil {
 		return nil, err
 	}
 	found := figures{matched: float64(2*b.scale.logged) / took.Seconds()}
-	found[rebuilt], found[consumed], err = f.rebuild(ctx, filepath.Join(data, "again.db"))
+	found[rebuilt], found[consumed], err = b.rebuild(ctx, "rebuild", f, filepath.Join(data, "again.db"))
 	return found, err
 }
 
+// folded is filled.fold as a workload of that name.
+func (b *bench) folded(ctx context.Context, name string, f *filled, path string) (took time.Duration, err error) {
+	err = b.profiles.ofSelf(name, func() (err error) {
+		took, err = f.fold(ctx, path)
+		return err
+	})
+	return took, err
+}
+
 // rebuild returns how many facts a second are folded into a new view, and how many are only read and decoded.
-func (f *filled) rebuild(ctx context.Context, path string) (folded, read float64, err error) {
-	took, err := f.fold(ctx, path)
+func (b *bench) rebuild(ctx context.Context, name string, f *filled, path string) (folded, read float64, err error) {
+	took, err := b.folded(ctx, name, f, path)
 	if err != nil {
 		return 0, 0, err
 	}

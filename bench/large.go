@@ -45,7 +45,10 @@ func (b *bench) large(ctx context.Context) (figures, error) {
 	if err != nil {
 		return nil, err
 	}
-	if found[grownPath], err = halvesPerSecond(ctx, s, newcomers.taps, phones, 1); err != nil {
+	if err := b.profiles.ofProcess(ctx, s.at.Admin, "large-singly", func() (err error) {
+		found[grownPath], err = halvesPerSecond(ctx, s, newcomers.taps, phones, 1)
+		return err
+	}); err != nil {
 		return nil, err
 	}
 	if found[grownMemory], err = s.memory(); err != nil {
@@ -66,7 +69,7 @@ func (b *bench) grow(ctx context.Context, f *filled, path string, found figures)
 	if err := f.meet(ctx, last); err != nil {
 		return err
 	}
-	took, err := f.fold(ctx, path)
+	took, err := b.folded(ctx, "large-matcher", f, path)
 	if err != nil {
 		return err
 	}
@@ -75,7 +78,7 @@ func (b *bench) grow(ctx context.Context, f *filled, path string, found figures)
 		return err
 	}
 	again := filepath.Join(b.dir, "again.db")
-	if found[rebuiltLarge], found[consumedLarge], err = f.rebuild(ctx, again); err != nil {
+	if found[rebuiltLarge], found[consumedLarge], err = b.rebuild(ctx, "large-rebuild", f, again); err != nil {
 		return err
 	}
 	return os.Remove(again)

@@ -34,10 +34,11 @@ func main() {
 
 // bench is what all measurements share.
 type bench struct {
-	pinfold string // the program
-	dir     string // of files that they may make; on the disk that is measured
-	scale   scale
-	crew    *crew
+	pinfold  string // the program
+	dir      string // of files that they may make; on the disk that is measured
+	scale    scale
+	crew     *crew
+	profiles profiles
 }
 
 // scale is how much is done in one round.
@@ -95,8 +96,9 @@ func measure(ctx context.Context, args []string, out io.Writer) error {
 	rounds := flags.Int("rounds", 5, "how often each is measured, unless it is quick")
 	only := flags.String("only", "", "names of measurements, with commas between; \"\" = all")
 	kept := flags.String("json", "", "file that gets the figures of each round, and the table; \"\" = none")
+	profiled := flags.String("profiles", "", "folder that gets CPU profiles of Pinfold, which makes it a little slower; \"\" = none")
 	_ = flags.Parse(args) // it has ended the program where it fails
-	b := &bench{pinfold: *pinfold, scale: whole}
+	b := &bench{pinfold: *pinfold, scale: whole, profiles: profiles(*profiled)}
 	if *quick {
 		b.scale, *rounds = short, 1
 	}

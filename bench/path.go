@@ -27,14 +27,19 @@ const (
 	uploaders = 8   // phones that bring uploads at the same time
 )
 
-// wholePath measures the whole path: halves one by one, and then in uploads.
-func (b *bench) wholePath(ctx context.Context, s taker, of system) (found figures, err error) {
-	found = figures{}
-	one := b.scale.taps
-	if found[of.singly()], err = halvesPerSecond(ctx, s, b.crew.taps[:one], phones, 1); err != nil {
+// wholePath measures the whole path: halves one by one, and then in uploads. Only Pinfold has an admin listener.
+func (b *bench) wholePath(ctx context.Context, s taker, of system, admin string) (figures, error) {
+	found, one := figures{}, b.scale.taps
+	if err := b.profiles.ofProcess(ctx, admin, "singly", func() (err error) {
+		found[of.singly()], err = halvesPerSecond(ctx, s, b.crew.taps[:one], phones, 1)
+		return err
+	}); err != nil {
 		return nil, err
 	}
-	if found[of.inUploads()], err = halvesPerSecond(ctx, s, b.crew.taps[one:], uploaders, uploaded); err != nil {
+	if err := b.profiles.ofProcess(ctx, admin, "uploads", func() (err error) {
+		found[of.inUploads()], err = halvesPerSecond(ctx, s, b.crew.taps[one:], uploaders, uploaded)
+		return err
+	}); err != nil {
 		return nil, err
 	}
 	return found, friendsOf(ctx, s, len(b.crew.pins), b.crew.taps)
@@ -83,7 +88,7 @@ func (b *bench) path(ctx context.Context) (figures, error) {
 	if err != nil {
 		return nil, err
 	}
-	found, err := b.wholePath(ctx, s, pinfold)
+	found, err := b.wholePath(ctx, s, pinfold, s.at.Admin)
 	if err := errors.Join(err, s.close()); err != nil {
 		return nil, err
 	}
@@ -156,7 +161,7 @@ func (b *bench) peer(ctx context.Context, open open, bare, served system) (figur
 	if err != nil {
 		return nil, err
 	}
-	found, err := b.wholePath(ctx, database{store, people}, bare)
+	found, err := b.wholePath(ctx, database{store, people}, bare, "")
 	if err == nil {
 		err = store.Check(ctx, len(b.crew.taps))
 	}
@@ -179,7 +184,7 @@ func (b *bench) peer(ctx context.Context, open open, bare, served system) (figur
 	if s.phones, err = p.phones(phones); err != nil {
 		return nil, err
 	}
-	more, err := b.wholePath(ctx, s, served)
+	more, err := b.wholePath(ctx, s, served, "")
 	maps.Copy(found, more)
 	return found, errors.Join(err, s.close())
 }

@@ -19,7 +19,7 @@ import (
 // process is a program with a gateway that runs beside this one.
 type process struct {
 	cmd *exec.Cmd
-	at  struct{ Gateway, Token string } // address, and file of an operator's token
+	at  struct{ Gateway, Admin, Token string } // addresses, and file of an operator's token
 }
 
 // start starts a program, and returns once it has printed, as JSON, where its gateway is: it serves then. If this process is killed, so
@@ -44,7 +44,7 @@ func start(ctx context.Context, program string, args ...string) (*process, error
 // startUp starts `pinfold up` on a folder, which syncs the log before it answers, as always.
 func (b *bench) startUp(ctx context.Context, data string, args ...string) (*process, error) {
 	return start(ctx, b.pinfold, append([]string{
-		"up", "--data", data, "--listen", "127.0.0.1:0", "--http", "", "--admin", "", "--log-level", "error", "--output", "json",
+		"up", "--data", data, "--listen", "127.0.0.1:0", "--http", "", "--admin", "127.0.0.1:0", "--log-level", "error", "--output", "json",
 	}, args...)...)
 }
 

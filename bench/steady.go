@@ -49,8 +49,12 @@ func (b *bench) steady(ctx context.Context) (figures, error) {
 	}
 
 	quiet := people.taps[begun : begun+tapsIn(lasts)]
-	answers, due, err := s.load(ctx, quiet)
-	if err != nil {
+	var answers spread
+	var due []time.Time
+	if err := b.profiles.ofProcess(ctx, s.at.Admin, "steady", func() (err error) {
+		answers, due, err = s.load(ctx, quiet)
+		return err
+	}); err != nil {
 		return nil, err
 	}
 	shown, err := faces.since(ctx, people.taps[:begun], quiet, due)
@@ -73,7 +77,7 @@ func (b *bench) steady(ctx context.Context) (figures, error) {
 		reads, err = paced(reading, time.Now(), readsLoad, int(readsLoad*lasts.Seconds()), s.read)
 		return err
 	})
-	if err := both.Wait(); err != nil {
+	if err := b.profiles.ofProcess(ctx, s.at.Admin, "reads", both.Wait); err != nil {
 		return nil, err
 	}
 	found[readLast] = reads.at(0.99)
