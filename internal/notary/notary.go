@@ -196,12 +196,11 @@ func (n *Notary) Run(ctx context.Context) error {
 	return nil
 }
 
-// How the log is read. Facts that come within a pause go into the tree with one write of the file, unless they are very
+// How the log is read. Facts that come within a view.Rest go into the tree with one write of the file, unless they are very
 // many or somebody waits for them: the disk is the log's. A failed reading is tried again after a pause that doubles up to
 // the longest.
 const (
-	maxRead      = 8192 // facts
-	pause        = time.Second
+	maxRead      = 32_768 // facts
 	firstPause   = 100 * time.Millisecond
 	longestPause = time.Second
 )
@@ -266,23 +265,26 @@ func (n *Notary) follow(ctx context.Context) error {
 	if err := n.settle(n.at.Seq); err != nil {
 		return err
 	}
+	var took time.Duration
 	for {
-		messages, err := n.gather(ctx, reader)
+		messages, err := n.gather(ctx, reader, view.Rest(took))
 		if err != nil {
 			return err
 		}
 		if err := reader.Err(); err != nil { // the log may have lost them since
 			return err
 		}
+		began := time.Now()
 		if err := n.enter(messages); err != nil {
 			return err
 		}
+		took = time.Since(began)
 	}
 }
 
 // gather returns the facts that come within a pause after the next one: at most maxRead of them, and sooner once somebody
 // waits. Behind a backlog these are maxRead, at once.
-func (n *Notary) gather(ctx context.Context, reader eventlog.Reader) ([]eventlog.Message, error) {
+func (n *Notary) gather(ctx context.Context, reader eventlog.Reader, pause time.Duration) ([]eventlog.Message, error) {
 	first, err := reader.Next(ctx, maxRead)
 	if err != nil {
 		return nil, err

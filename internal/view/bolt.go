@@ -166,6 +166,10 @@ type boltBucket struct {
 	name string
 	seed uint64
 	idle atomic.Pointer[bbolt.Cursor] // that nobody uses: to make one takes longer than to find a key by it
+
+	// Of a transaction that writes.
+	last     []byte // key before it began; nil = there was none
+	appended int    // how many more keys it has put behind that one than elsewhere
 }
 
 // bucket returns nil when there is none.
@@ -182,6 +186,9 @@ func (r *boltReader) bucket(name string) *boltBucket {
 
 func (r *boltReader) remember(name string, found *bbolt.Bucket) *boltBucket {
 	b := &boltBucket{Bucket: found, name: name, seed: seedOf(name)}
+	if r.tx.Writable() {
+		b.last, _ = found.Cursor().Last()
+	}
 	r.found[name] = b
 	return b
 }
@@ -317,8 +324,18 @@ func (tx *boltTx) create(bucket string) *boltBucket {
 	return tx.remember(bucket, made)
 }
 
+// put stores the value. bbolt leaves half of a new page free for keys that come between; where they come in ascending order, as
+// sequences do, none will, and pages are filled.
 func (b *boltBucket) put(key, stored []byte) error {
 	defer guard()
+	if b.last != nil && bytes.Compare(key, b.last) > 0 {
+		b.appended++
+	} else {
+		b.appended--
+	}
+	if b.FillPercent = bbolt.DefaultFillPercent; b.appended > 0 {
+		b.FillPercent = 1
+	}
 	return b.Put(key, stored)
 }
 

@@ -19,7 +19,9 @@ func WithoutSync(b *Bolt) *Bolt {
 }
 
 // NewLazyBy returns a Lazy whose file lags behind by that much.
-func NewLazyBy(file *Bolt, lag time.Duration) *Lazy { return newLazy(file, lag) }
+func NewLazyBy(file *Bolt, lag time.Duration) *Lazy {
+	return newLazy(file, func(time.Duration) time.Duration { return lag })
+}
 
 // Write brings l's file up to date.
 func Write(l *Lazy) error { return l.write() }

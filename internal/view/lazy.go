@@ -4,27 +4,29 @@ import (
 	"errors"
 	"fmt"
 	"iter"
-	"maps"
 	"slices"
-	"strings"
 	"sync"
 	"time"
-
-	"github.com/tidwall/btree"
 
 	"pinfold/internal/kv"
 )
 
 const (
-	// lag is for how long at most a change waits in memory until it is written. Long enough that many transactions share the two
+	// lag is for how long at least a file rests between two commits, unless very much waits. Long enough that many transactions share the two
 	// syncs of a commit, and the pages that they change; short enough that a commit is small, since the log waits for the same disk.
 	lag = time.Second
+	// maxLag is for how long it rests at most.
+	maxLag = 5 * time.Second
 	// maxUnwritten is how many changes wait at most beside those that are being written: some 20 MB.
 	maxUnwritten = 100_000
 	// maxShared is how large a file may be so that readers share a snapshot of it. A larger one might outgrow its mapping with the next
 	// commit, which would then wait for the snapshot to end.
 	maxShared = mapping / 2
 )
+
+// Rest returns for how long changes of a cache are gathered behind a commit that took so long: from 1 to 5 s. A commit costs by the
+// pages that it changes, and under load it changes most of them, whether it comes sooner or later; so it is given a twentieth of the time.
+func Rest(commit time.Duration) time.Duration { return min(max(lag, 19*commit), maxLag) }
 
 // Lazy is a Store on a file that lags behind it: a transaction is committed in memory, where it is read from then on, and the file gets
 // what many of them have changed with one commit of its own. So neither who writes nor who reads waits for the disk.
@@ -33,7 +35,7 @@ const (
 // view is, and comes to the same.
 type Lazy struct {
 	file *Bolt
-	lag  time.Duration
+	rest func(commit time.Duration) time.Duration
 	full chan struct{} // holds a token when the changes are not to wait any longer
 	end  chan struct{} // closed by Close
 	done chan struct{} // closed when nothing more is written
@@ -43,27 +45,18 @@ type Lazy struct {
 	// What is read is a state of the file, and above it the changes that are not in it, the newest first.
 	mu        sync.Mutex
 	shared    *snapshot // nil = each reader has one of its own
-	unwritten changes   // of the transactions since; never changed, but replaced
-	leaving   changes   // that are being written; they may be in the file already
+	unwritten *changes  // of the transactions since
+	leaving   *changes  // that are being written, and may be in the file already; nil = none are
+	committed uint64    // the number of the last transaction
 	failed    error     // why the file takes nothing more
 	written   *sync.Cond
 }
 
-// changes are what transactions have left, by bucket and key; a nil value = the key was removed.
-type changes map[string]*btree.Map[string, []byte]
-
-func (c changes) len() (n int) {
-	for _, b := range c {
-		n += b.Len()
-	}
-	return n
-}
-
 // NewLazy returns a Store on the file, which it closes.
-func NewLazy(file *Bolt) *Lazy { return newLazy(file, lag) }
+func NewLazy(file *Bolt) *Lazy { return newLazy(file, Rest) }
 
-func newLazy(file *Bolt, lag time.Duration) *Lazy {
-	l := &Lazy{file: file, lag: lag, full: make(chan struct{}, 1), end: make(chan struct{}), done: make(chan struct{})}
+func newLazy(file *Bolt, rest func(time.Duration) time.Duration) *Lazy {
+	l := &Lazy{file: file, rest: rest, unwritten: newChanges(), full: make(chan struct{}, 1), end: make(chan struct{}), done: make(chan struct{})}
 	l.written = sync.NewCond(&l.mu)
 	l.shared, l.failed = l.share()
 	go l.run()
@@ -84,7 +77,7 @@ func (l *Lazy) Close() error {
 // run writes changes until Close.
 func (l *Lazy) run() {
 	defer close(l.done)
-	tick := time.NewTicker(l.lag)
+	tick := time.NewTimer(l.rest(0))
 	defer tick.Stop()
 	for {
 		select {
@@ -93,9 +86,11 @@ func (l *Lazy) run() {
 		case <-l.end:
 			return
 		}
+		began := time.Now()
 		if l.write() != nil {
 			return // the next transaction hears of it
 		}
+		tick.Reset(l.rest(time.Since(began)))
 	}
 }
 
@@ -103,29 +98,20 @@ func (l *Lazy) run() {
 func (l *Lazy) write() error {
 	l.writing.Lock()
 	l.mu.Lock()
-	if l.failed == nil {
-		l.leaving, l.unwritten = l.unwritten, nil
+	if l.failed == nil && l.unwritten.len() > 0 {
+		l.leaving, l.unwritten = l.unwritten, newChanges()
+	}
+	select {
+	case <-l.full: // it is of those that leave now
+	default:
 	}
 	leaving, err := l.leaving, l.failed
 	l.mu.Unlock()
 	l.writing.Unlock()
-	if err != nil || len(leaving) == 0 {
+	if err != nil || leaving == nil {
 		return err
 	}
-	err = l.file.Update(func(tx kv.Tx) error {
-		var key []byte
-		for _, name := range slices.Sorted(maps.Keys(leaving)) {
-			leaving[name].Scan(func(changed string, value []byte) bool {
-				if key = append(key[:0], changed...); value == nil {
-					tx.Delete(name, key)
-				} else {
-					tx.Put(name, key, value)
-				}
-				return true
-			})
-		}
-		return nil
-	})
+	err = l.file.Update(func(tx kv.Tx) error { leaving.writeTo(tx); return nil })
 	var next *snapshot
 	if err == nil {
 		next, err = l.share()
@@ -162,11 +148,13 @@ func (l *Lazy) Update(f func(kv.Tx) error) error {
 		return err
 	}
 	return l.read(func(r lazyReader) error {
+		r.tx++
 		tx := &lazyTx{lazyReader: r}
-		tx.above[0] = make(changes, len(r.above[0])+1)
-		for name, b := range r.above[0] {
-			tx.above[0][name] = b.Copy()
-		}
+		defer func() {
+			if l.committed != r.tx {
+				r.unwritten.rollBack(r.tx)
+			}
+		}()
 		if err := f(tx); err != nil {
 			return err
 		}
@@ -175,7 +163,7 @@ func (l *Lazy) Update(f func(kv.Tx) error) error {
 		}
 		l.mu.Lock()
 		defer l.mu.Unlock()
-		l.unwritten = tx.above[0]
+		l.committed = r.tx
 		if l.unwritten.len() >= maxUnwritten {
 			select {
 			case l.full <- struct{}{}:
@@ -203,24 +191,24 @@ func (l *Lazy) View(f func(Reader) error) error {
 
 // read runs f on the state of the last transaction.
 func (l *Lazy) read(f func(lazyReader) error) error {
-	s, above, err := l.enter()
+	s, r, err := l.enter()
 	if err != nil {
 		return err
 	}
 	defer l.leave(s)
-	return l.file.read(s, func(file Reader) error { return f(lazyReader{file, above}) })
+	return l.file.read(s, func(file Reader) error { r.file = file; return f(r) })
 }
 
-func (l *Lazy) enter() (s *snapshot, above [2]changes, err error) {
+func (l *Lazy) enter() (s *snapshot, r lazyReader, err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if s = l.shared; s == nil {
 		if s, err = l.file.snapshot(); err != nil {
-			return nil, above, err
+			return nil, r, err
 		}
 	}
 	s.readers++
-	return s, [2]changes{l.unwritten, l.leaving}, nil
+	return s, lazyReader{unwritten: l.unwritten, leaving: l.leaving, tx: l.committed}, nil
 }
 
 func (l *Lazy) leave(s *snapshot) {
@@ -231,66 +219,38 @@ func (l *Lazy) leave(s *snapshot) {
 	}
 }
 
-// lazyReader reads a file with changes above it, the newest first.
+// lazyReader reads a file with changes above it, as one transaction left them.
 type lazyReader struct {
-	file  Reader
-	above [2]changes
+	file      Reader
+	leaving   *changes // nil = none
+	unwritten *changes
+	tx        uint64
 }
 
 func (r lazyReader) Get(bucket string, key []byte) []byte {
-	for _, c := range r.above {
-		if b := c[bucket]; b != nil {
-			if value, changed := b.Get(string(key)); changed {
-				return value
-			}
-		}
+	value, changed := r.unwritten.get(r.tx, bucket, key)
+	if !changed && r.leaving != nil {
+		value, changed = r.leaving.get(r.tx, bucket, key)
+	}
+	if changed {
+		return value
 	}
 	return r.file.Get(bucket, key)
 }
 
 func (r lazyReader) Scan(bucket string, prefix, from []byte) iter.Seq2[[]byte, []byte] {
-	all := r.file.Scan(bucket, prefix, from)
-	for _, c := range slices.Backward(r.above[:]) {
-		if b := c[bucket]; b != nil && b.Len() > 0 {
-			all = merged(b, all, string(prefix), max(string(prefix), string(from)))
-		}
+	all, within := r.file.Scan(bucket, prefix, from), string(prefix)
+	start := max(within, string(from))
+	if r.leaving != nil {
+		all = r.leaving.above(all, r.tx, bucket, within, start)
 	}
-	return all
-}
-
-// merged goes through what is below, with the changes above it of the keys that start with prefix and are not before from.
-func merged(above *btree.Map[string, []byte], below iter.Seq2[[]byte, []byte], prefix, from string) iter.Seq2[[]byte, []byte] {
-	return func(yield func(k, v []byte) bool) {
-		next := above.Iter()
-		more := next.Seek(from) && strings.HasPrefix(next.Key(), prefix)
-		change := func() bool {
-			key, value := next.Key(), next.Value()
-			more = next.Next() && strings.HasPrefix(next.Key(), prefix)
-			return value == nil || yield([]byte(key), value)
-		}
-		for key, value := range below {
-			for more && next.Key() < string(key) {
-				if !change() {
-					return
-				}
-			}
-			if more && next.Key() == string(key) {
-				if !change() {
-					return
-				}
-			} else if !yield(key, value) {
-				return
-			}
-		}
-		for more && change() {
-		}
-	}
+	return r.unwritten.above(all, r.tx, bucket, within, start)
 }
 
 func (r lazyReader) Buckets() []string {
-	names := r.file.Buckets()
-	for _, c := range r.above {
-		names = slices.AppendSeq(names, maps.Keys(c))
+	names := append(r.file.Buckets(), r.unwritten.names()...)
+	if r.leaving != nil {
+		names = append(names, r.leaving.names()...)
 	}
 	slices.Sort(names)
 	return slices.DeleteFunc(slices.Compact(names), func(name string) bool {
@@ -302,8 +262,8 @@ func (r lazyReader) Buckets() []string {
 }
 
 type lazyTx struct {
-	lazyReader // above[0] is the transaction's own
-	err        error
+	lazyReader
+	err error
 }
 
 func (tx *lazyTx) Put(bucket string, key, value []byte) {
@@ -313,16 +273,7 @@ func (tx *lazyTx) Put(bucket string, key, value []byte) {
 		}
 		return
 	}
-	tx.change(bucket, key, slices.Clone(value))
+	tx.unwritten.set(tx.tx, bucket, key, slices.Clone(value))
 }
 
-func (tx *lazyTx) Delete(bucket string, key []byte) { tx.change(bucket, key, nil) }
-
-func (tx *lazyTx) change(bucket string, key, value []byte) {
-	b := tx.above[0][bucket]
-	if b == nil {
-		b = new(btree.Map[string, []byte])
-		tx.above[0][bucket] = b
-	}
-	b.Set(string(key), value)
-}
+func (tx *lazyTx) Delete(bucket string, key []byte) { tx.unwritten.set(tx.tx, bucket, key, nil) }
