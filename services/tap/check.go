@@ -5,6 +5,8 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"math"
+	"slices"
 
 	"pinfold/internal/fact"
 	"pinfold/internal/kv"
@@ -17,12 +19,12 @@ const maxFindings = 100
 // Check verifies everything that holds of a view between two steps, and returns all that does not hold:
 //
 //  1. Every key and value has the length of its layout.
-//  2. Records and due index name each other, each in the era of its record; only the last era lasts. A pending record names
+//  2. Records and due index name each other, each in the era of its record and behind its front; only the last era lasts. A pending record names
 //     its pin's wearer. No tap has two records that are pending and live: they would have met.
 //  3. A pair is friends exactly when the friendship that it names is current; a pair of friends is not blocked; a
 //     revoked pair's friendship was revoked. Who has blocked whom stands in an index too. Marks are of pins that were paired with their side's wearer by its last
 //     command, each once.
-//  4. The lists of friends hold every current friendship twice, once with each of the two, and nothing else; each
+//  4. The lists of friends hold every current friendship twice, once with each of the two, newest first, and nothing else; each
 //     wearer's count is the length of the list.
 //  5. The outcomes add up to the reported halves (invariant 4), and the totals to what the view holds.
 func Check(r kv.Reader) error {
@@ -65,7 +67,9 @@ func (c *checker) checkLayouts() {
 		{bucketDue, func(k, v int) bool { return k == dueKeySize && v == halfKeySize }},
 		{bucketEra, func(k, v int) bool { return k == len(erasKey) && v%eraSize == 0 }},
 		{bucketBlocked, func(k, v int) bool { return k == pairKeySize && v == friendshipKeySize }},
-		{bucketFriend, func(k, v int) bool { return k == wearerSize && v == countSize || k == friendKeySize && v == wearerSize }},
+		{bucketFriend, func(k, v int) bool {
+			return k == wearerSize && v%lineSize == countSize || k == friendKeySize && v%lineSize == 0
+		}},
 		{bucketFriendship, func(k, v int) bool { return k == friendshipKeySize && v == friendshipSize }},
 		{bucketTotal, func(k, v int) bool { return k == len(tallyKey) && v == tallySize }},
 		{bucketSchedule, func(k, v int) bool { return k == len(scheduleKey) && v == scheduleSize }},
@@ -97,7 +101,9 @@ func (c *checker) checkHalves() {
 		h := decodeHalf(k, v)
 		era := c.eras.at(h.seq)
 		live := !era.overdue(h.deadline, now)
-		c.want(bytes.Equal(c.r.Get(bucketDue, dueKey(era.seq, h.deadline, h.seq)), k), "half %v is not in the due index", h.seq)
+		due := dueKey(era.seq, h.deadline, h.seq)
+		c.want(bytes.Equal(c.r.Get(bucketDue, due), k), "half %v is not in the due index", h.seq)
+		c.want(bytes.Compare(era.frontKey(), due) < 0, "half %v is not behind the front of its era", h.seq)
 		if h.pending {
 			c.counted.Pending++
 			pin, _ := roster.PinByID(c.r, h.author)
@@ -187,30 +193,41 @@ func (c *checker) checkFriendships() {
 		if f.Current() {
 			c.counted.Friendships++
 			c.want(p.cause == f.Cause, "friendship %v is current, and so is %v of the same pair", f.Cause, p.cause)
-			c.want(bytes.Equal(c.r.Get(bucketFriend, friendKey(f.Lo, f.Cause)), f.Hi[:]), "friendship %v is not in the list of %v", f.Cause, f.Lo)
-			c.want(bytes.Equal(c.r.Get(bucketFriend, friendKey(f.Hi, f.Cause)), f.Lo[:]), "friendship %v is not in the list of %v", f.Cause, f.Hi)
+			c.want(c.lists(f.Lo, Friend{f.Hi, f.Cause}), "friendship %v is not in the list of %v", f.Cause, f.Lo)
+			c.want(c.lists(f.Hi, Friend{f.Lo, f.Cause}), "friendship %v is not in the list of %v", f.Cause, f.Hi)
 		}
 	}
+}
+
+// lists reports whether who pages through the wearer's friends finds that one.
+func (c *checker) lists(w fact.WearerID, f Friend) bool {
+	return slices.Contains(Friends(c.r, w, f.Friendship+1, 1), f)
 }
 
 func (c *checker) checkFriends() {
 	var owner fact.WearerID
 	var count, listed uint32
+	newer := fact.Seq(math.MaxUint64) // all that follows in the list is older
 	checkCount := func() { c.want(count == listed, "%v has %d friends listed and %d counted", owner, listed, count) }
 	for k, v := range c.r.Scan(bucketFriend, nil, nil) {
 		if w := fact.WearerID(k[:wearerSize]); w != owner {
 			checkCount()
-			owner, count, listed = w, 0, 0
+			owner, count, listed, newer = w, 0, 0, math.MaxUint64
 		}
-		if len(k) == wearerSize { // it stands before the list
-			count = decodeCount(v)
+		if len(k) == wearerSize { // it stands before the older runs
+			count, v = decodeCount(v), v[countSize:]
 			c.want(count > 0, "%v has a count of no friends", owner)
-			continue
 		}
-		listed++
-		cause := causeOf(k)
-		f, formed := FriendshipByCause(c.r, cause)
-		c.want(formed && f.Current() && f.of(owner) && f.of(fact.WearerID(v)) && owner != fact.WearerID(v), "%v is listed with %v by friendship %v", fact.WearerID(v), owner, cause)
+		for _, line := range run(v).all() {
+			listed++
+			f, formed := FriendshipByCause(c.r, line.Friendship)
+			c.want(formed && f.Current() && f.of(owner) && f.of(line.Wearer) && owner != line.Wearer, "%v is listed with %v by friendship %v", line.Wearer, owner, line.Friendship)
+			c.want(line.Friendship < newer, "friendship %v is out of order in the list of %v", line.Friendship, owner)
+			newer = line.Friendship
+		}
+		if len(k) == friendKeySize {
+			newer = causeOf(k)
+		}
 	}
 	checkCount()
 }

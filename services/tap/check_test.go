@@ -104,12 +104,19 @@ func TestCheck(t *testing.T) {
 			f.Cause = first
 			tx.Put(bucketFriendship, friendshipKey(first), f.encode())
 		}, "and so is 10 of the same pair"},
-		{"NotListedByOne", func(tx kv.Tx) { tx.Delete(bucketFriend, friendKey(anna, current)) }, "not in the list of " + anna.String()},
-		{"NotListedByOther", func(tx kv.Tx) { tx.Delete(bucketFriend, friendKey(ben, current)) }, "not in the list of " + ben.String()},
-		{"ListedWithoutFriendship", func(tx kv.Tx) { tx.Put(bucketFriend, friendKey(ben, 3), chloe[:]) }, "is listed with"},
-		{"ListedThoughEnded", func(tx kv.Tx) { tx.Put(bucketFriend, friendKey(anna, ended), chloe[:]) }, "by friendship 12"},
-		{"Miscounted", func(tx kv.Tx) { tx.Put(bucketFriend, anna[:], encodeCount(7)) }, "1 friends listed and 7 counted"},
-		{"MiscountedLast", func(tx kv.Tx) { tx.Delete(bucketFriend, ben[:]) }, "1 friends listed and 0 counted"},
+		{"NotListedByOne", func(tx kv.Tx) { removeFriend(tx, anna, current) }, "not in the list of " + anna.String()},
+		{"NotListedByOther", func(tx kv.Tx) { removeFriend(tx, ben, current) }, "not in the list of " + ben.String()},
+		{"ListedWithoutFriendship", func(tx kv.Tx) { tx.Put(bucketFriend, friendKey(ben, 3), Friend{chloe, 3}.line()) }, "is listed with"},
+		{"ListedThoughEnded", func(tx kv.Tx) { tx.Put(bucketFriend, friendKey(anna, ended), Friend{chloe, ended}.line()) }, "by friendship 12"},
+		{"Miscounted", func(tx kv.Tx) { tx.Put(bucketFriend, anna[:], append(encodeCount(7), Friend{ben, current}.line()...)) }, "1 friends listed and 7 counted"},
+		{"MiscountedLast", func(tx kv.Tx) {
+			tx.Delete(bucketFriend, ben[:])
+			tx.Put(bucketFriend, friendKey(ben, current), Friend{anna, current}.line())
+		}, "1 friends listed and 0 counted"},
+		{"ListedTwice", func(tx kv.Tx) { addFriend(tx, anna, Friend{ben, current}) }, "out of order in the list"},
+		{"BeforeTheFront", func(tx kv.Tx) {
+			tx.Put(bucketEra, erasKey, eras{{limit: noLimit, front: place{deadline: noLimit}}}.encode())
+		}, "not behind the front"},
 		{"CountOfNone", func(tx kv.Tx) { tx.Put(bucketFriend, chloe[:], encodeCount(0)) }, "a count of no friends"},
 		{"Outcomes", func(tx kv.Tx) { changeTally(tx, func(t *Tally) { t.Halves++ }) }, "6 halves have 5 outcomes"},
 		{"Refusals", func(tx kv.Tx) { changeTally(tx, func(t *Tally) { t.Refused[fact.RefusedUnfriended]++ }) }, "5 halves have 6 outcomes"},

@@ -205,8 +205,8 @@ func (s *step) end(f Friendship, ending fact.Ending, author fact.WearerID) {
 	s.tally.Friendships--
 	f.Ended, f.Ending, f.by = s.seq, ending, f.sideOf(author)
 	s.keepFriendship(f)
-	s.removeFriend(f.Lo, f.Cause)
-	s.removeFriend(f.Hi, f.Cause)
+	removeFriend(s.tx, f.Lo, f.Cause)
+	removeFriend(s.tx, f.Hi, f.Cause)
 }
 
 // form makes the two halves' wearers friends.
@@ -215,24 +215,10 @@ func (s *step) form(p pair, mate, own half) {
 	s.tally.Friendships++
 	s.tally.FriendshipsFormed++
 	s.keepFriendship(Friendship{Cause: s.seq, Mate: mate.seq, Lo: p.lo, Hi: p.hi, Tap: own.tap})
-	s.addFriend(p.lo, p.hi)
-	s.addFriend(p.hi, p.lo)
+	addFriend(s.tx, p.lo, Friend{p.hi, s.seq})
+	addFriend(s.tx, p.hi, Friend{p.lo, s.seq})
 	p.cause, p.standing = s.seq, friends
 	s.keepPair(p)
-}
-
-func (s *step) addFriend(w, friend fact.WearerID) {
-	s.tx.Put(bucketFriend, friendKey(w, s.seq), friend[:])
-	s.tx.Put(bucketFriend, w[:], encodeCount(FriendCount(s.tx, w)+1))
-}
-
-func (s *step) removeFriend(w fact.WearerID, cause fact.Seq) {
-	s.tx.Delete(bucketFriend, friendKey(w, cause))
-	if n := FriendCount(s.tx, w); n > 1 {
-		s.tx.Put(bucketFriend, w[:], encodeCount(n-1))
-	} else {
-		s.tx.Delete(bucketFriend, w[:])
-	}
 }
 
 func (s *step) keepPair(p pair) { s.tx.Put(bucketPair, pairKey(p.lo, p.hi), p.encode()) }

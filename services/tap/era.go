@@ -20,7 +20,19 @@ type era struct {
 	// dead is the line up to which deadlines had passed when the time was corrected, so that they have passed for good,
 	// whatever the time is now; 0 = none had.
 	dead fact.UnixMilli
+	// front is the last record that expired, behind which all others stand: new ones too, since the time does not go back
+	// within an era. Each fact looks from there, and not through all that a view has dropped and not yet written.
+	front place
 }
+
+// place is one in the order in which the records of an era fall due.
+type place struct {
+	deadline fact.UnixMilli
+	seq      fact.Seq
+}
+
+// frontKey is the dueKey of the front.
+func (e era) frontKey() []byte { return dueKey(e.seq, e.front.deadline, e.front.seq) }
 
 // noLimit is later than every deadline, and as a line, below which everything is dead.
 const noLimit fact.UnixMilli = math.MaxInt64
@@ -46,7 +58,7 @@ type eras []era
 
 func getEras(r kv.Reader) eras {
 	v := r.Get(bucketEra, erasKey)
-	if v == nil { // no time was ever corrected
+	if v == nil { // no time was ever corrected, and nothing has expired
 		return eras{{limit: noLimit}}
 	}
 	return decodeEras(v)
@@ -78,19 +90,20 @@ func (s *step) correct(was, stored fact.UnixMilli) {
 // expire drops the records that are overdue, era by era and by (deadline, sequence) within each, as many in all as one
 // fact may. An era goes with its last record, unless it lasts.
 func (s *step) expire(most int) {
-	last := len(s.eras) - 1
+	last, left := len(s.eras)-1, most
 	var emptied []fact.Seq
 	for i, e := range s.eras {
-		overdue, more := s.overdueOf(e, most)
+		overdue, more := s.overdueOf(e, left)
 		for _, h := range overdue {
 			s.drop(h)
+			s.eras[i].front = place{h.deadline, h.seq}
 		}
-		most -= len(overdue)
+		left -= len(overdue)
 		if !more && i < last {
 			emptied = append(emptied, e.seq)
 		}
 	}
-	if emptied != nil {
+	if emptied != nil || left < most {
 		s.eras = slices.DeleteFunc(s.eras, func(e era) bool { return slices.Contains(emptied, e.seq) })
 		s.tx.Put(bucketEra, erasKey, s.eras.encode())
 	}
@@ -98,7 +111,7 @@ func (s *step) expire(most int) {
 
 // overdueOf returns the first overdue records of the era, at most so many, and whether it has more records, overdue or not.
 func (s *step) overdueOf(e era, most int) (overdue []half, more bool) {
-	for k, v := range s.tx.Scan(bucketDue, eraPrefix(e.seq), nil) {
+	for k, v := range s.tx.Scan(bucketDue, eraPrefix(e.seq), e.frontKey()) {
 		if deadline, _ := decodeDueKey(k); !e.overdue(deadline, s.now) || len(overdue) == most {
 			return overdue, true
 		}

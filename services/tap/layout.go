@@ -15,10 +15,10 @@ import (
 const (
 	bucketHalf       = "half"       // tap id 16, author 8 -> deadline 8, sequence 8; of a pending one also counter 4, wearer 16
 	bucketDue        = "due"        // era 8, deadline 8, sequence 8 -> tap id 16, author 8
-	bucketEra        = "era"        // "all" -> of each era: its sequence 8, limit 8, dead 8; see file era.go
+	bucketEra        = "era"        // "all" -> of each era: its sequence 8, limit 8, dead 8, front 16; see file era.go
 	bucketPair       = "pair"       // lo 16, hi 16 -> cause 8, standing 1; after commands also, of lo and then of hi: a side as below
 	bucketBlocked    = "blocked"    // wearer 16, whom they have blocked 16 -> the Blocked 8
-	bucketFriend     = "friend"     // wearer 16, inverted cause 8 -> friend 16; wearer 16 alone -> count 4, of a wearer with friends
+	bucketFriend     = "friend"     // wearer 16, who has friends -> count 4, a run; wearer 16, inverted cause 8 -> a run; see file friends.go
 	bucketFriendship = "friendship" // cause 8 -> lo 16, hi 16, tap id 16, mate 8, sequence of its end 8, ending 1, ended by 1
 	bucketTotal      = "total"      // "all" -> the sums of Tally, 8 each
 	bucketSchedule   = "schedule"   // "now" -> pending for 8, in milliseconds, and the window as package rules writes it
@@ -33,7 +33,7 @@ const (
 	doneSize          = 8 + 8
 	pendingSize       = doneSize + 4 + wearerSize
 	dueKeySize        = 8 + 8 + 8
-	eraSize           = 8 + 8 + 8
+	eraSize           = 8 + 8 + 8 + 16
 	pairKeySize       = 2 * wearerSize
 	pairSize          = 8 + 1
 	sideSize          = 8 + 8 + 1 + 4
@@ -109,7 +109,8 @@ func decodeEras(v []byte) eras {
 	for ; len(v) > 0; v = v[eraSize:] {
 		es = append(es, era{
 			seq: fact.Seq(binary.BigEndian.Uint64(v)), limit: fact.UnixMilli(binary.BigEndian.Uint64(v[8:])),
-			dead: fact.UnixMilli(binary.BigEndian.Uint64(v[16:])),
+			dead:  fact.UnixMilli(binary.BigEndian.Uint64(v[16:])),
+			front: place{fact.UnixMilli(binary.BigEndian.Uint64(v[24:])), fact.Seq(binary.BigEndian.Uint64(v[32:]))},
 		})
 	}
 	return es
@@ -121,6 +122,8 @@ func (es eras) encode() []byte {
 		v = binary.BigEndian.AppendUint64(v, uint64(e.seq))
 		v = binary.BigEndian.AppendUint64(v, uint64(e.limit))
 		v = binary.BigEndian.AppendUint64(v, uint64(e.dead))
+		v = binary.BigEndian.AppendUint64(v, uint64(e.front.deadline))
+		v = binary.BigEndian.AppendUint64(v, uint64(e.front.seq))
 	}
 	return v
 }

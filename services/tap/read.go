@@ -15,27 +15,33 @@ type Friend struct {
 }
 
 // Friends returns at most limit friends of the wearer, newest first: those whose friendship is older than after, the
-// last one that the caller has seen, or from the start where after is 0. It reads as many keys as it returns friends.
+// last one that the caller has seen, or from the start where after is 0. It reads no more runs than it needs.
 func Friends(r kv.Reader, wearer fact.WearerID, after fact.Seq, limit int) []Friend {
+	from := after - 1 // 0-1 wraps to the newest friendship that there could be
 	var list []Friend
-	// 0-1 wraps to the newest friendship that there could be.
-	for k, v := range r.Scan(bucketFriend, wearer[:], friendKey(wearer, after-1)) {
-		if len(list) >= limit {
+	fill := func(lines run) (full bool) {
+		for _, f := range lines.all() {
+			if f.Friendship <= from && len(list) < limit {
+				list = append(list, f)
+			}
+		}
+		return len(list) >= limit
+	}
+	if _, newest := newestFriends(r, wearer); fill(newest) {
+		return list
+	}
+	for _, older := range olderFriends(r, wearer, from) {
+		if fill(older) {
 			break
 		}
-		cause := causeOf(k)
-		list = append(list, Friend{Wearer: fact.WearerID(v), Friendship: cause})
 	}
 	return list
 }
 
 // FriendCount returns how many friends the wearer has, by a single read.
 func FriendCount(r kv.Reader, wearer fact.WearerID) uint32 {
-	v := r.Get(bucketFriend, wearer[:])
-	if v == nil {
-		return 0
-	}
-	return decodeCount(v)
+	count, _ := newestFriends(r, wearer)
+	return count
 }
 
 // Friendship is one friendship, current or ended, and its evidence: the two halves of the tap that formed it.
