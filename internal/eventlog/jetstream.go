@@ -358,7 +358,6 @@ func (l *JetStream) messages(b Batch) ([]*nats.Msg, error) {
 	if err := b.check(); err != nil {
 		return nil, err
 	}
-	stream := l.Name()
 	fenced := make(map[fact.Family]bool, len(b.Fences))
 	msgs := make([]*nats.Msg, len(b.Records))
 	for i, r := range b.Records {
@@ -369,7 +368,9 @@ func (l *JetStream) messages(b Batch) ([]*nats.Msg, error) {
 		family := r.Fact.Family()
 		m := nats.NewMsg(subject(l.games, family))
 		m.Data = payload
-		m.Header.Set(jetstream.ExpectedStreamHeader, stream)
+		if i == 0 { // a batch is refused whole; and each header is stored, and parsed by each reader
+			m.Header.Set(jetstream.ExpectedStreamHeader, l.Name())
+		}
 		// The server takes an expectation only before the batch's own first message on that subject.
 		if want, ok := b.Fences[family]; ok && !fenced[family] {
 			m.Header.Set(jetstream.ExpectedLastSubjSeqHeader, want.String())

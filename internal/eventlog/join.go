@@ -3,6 +3,7 @@ package eventlog
 import (
 	"context"
 	"errors"
+	"runtime"
 	"slices"
 	"sync"
 
@@ -57,6 +58,8 @@ func (j *joiner) append(ctx context.Context, msgs []*nats.Msg) (fact.Seq, error)
 func (j *joiner) send() {
 	for group := j.next(); group != nil; group = j.next() {
 		j.store(group)
+		// Those who were answered mostly have more: they come first, or they would miss the next batch by microseconds.
+		runtime.Gosched()
 	}
 }
 

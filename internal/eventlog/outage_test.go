@@ -395,9 +395,9 @@ func TestRefused(t *testing.T) {
 			false,
 		},
 		"max_payload, the last of many": {
-			func(o *server.Options) { o.MaxPayload = 300 },
+			func(o *server.Options) { o.MaxPayload = 250 },
 			append(times(1, 5), fact.Record{Fact: fact.RulesAdopted{Rules: vancouver2030()}}),
-			[]string{"max_payload", "300"},
+			[]string{"max_payload", "250"},
 			false,
 		},
 		"no permission": {
