@@ -1,7 +1,9 @@
 package view_test
 
 import (
+	"errors"
 	"fmt"
+	"io"
 	"path/filepath"
 	"sync"
 	"testing"
@@ -113,5 +115,46 @@ func TestLazyFails(t *testing.T) {
 	wantContents(t, lazy, had)
 	if lazy.Close() == nil {
 		t.Error("closing says nothing of what was not written")
+	}
+}
+
+// TestLazyRollsBack: a transaction that fails leaves nothing, for the next one, which has its number, nor for the file.
+func TestLazyRollsBack(t *testing.T) {
+	file := view.WithoutSync(openBolt(t))
+	contents{"x": {"written": "1"}}.write(t, file, false)
+	lazy := view.NewLazyBy(file, time.Hour)
+	defer lazy.Close()
+	contents{"x": {"unwritten": "2"}}.write(t, lazy, false)
+	if err := lazy.Update(func(tx kv.Tx) error {
+		tx.Delete("x", []byte("written"))
+		tx.Put("x", []byte("unwritten"), []byte("no"))
+		tx.Put("y", []byte("new"), []byte("no"))
+		return io.EOF
+	}); !errors.Is(err, io.EOF) {
+		t.Fatalf("got %v, want the transaction's error", err)
+	}
+	contents{"x": {"next": "3"}}.write(t, lazy, false)
+	want := contents{"x": {"written": "1", "unwritten": "2", "next": "3"}}
+	wantContents(t, lazy, want)
+	if err := view.Write(lazy); err != nil {
+		t.Fatal(err)
+	}
+	wantContents(t, file, want)
+}
+
+// TestAscendingKeys: keys that come in their order fill their pages, of which bbolt by itself leaves half free.
+func TestAscendingKeys(t *testing.T) {
+	const commits, each, pair = 50, 1000, 16 + 8 + 68 + 8 // bbolt's own bytes, key, value and checksum
+	file := view.WithoutSync(openBolt(t))
+	defer closeBolt(t, file)
+	for commit := range commits {
+		mustUpdate(t, file, func(tx kv.Tx) {
+			for i := range each {
+				tx.Put("x", fmt.Appendf(nil, "%08d", commit*each+i), make([]byte, 68))
+			}
+		})
+	}
+	if got := view.Used(file) / (commits * each); got > pair*5/4 {
+		t.Errorf("a pair of %d bytes takes %d of the file", pair, got)
 	}
 }
