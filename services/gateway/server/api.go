@@ -120,9 +120,10 @@ func (a *api) Deliver(ctx context.Context, req *gatewayv1.DeliverRequest) (*gate
 	carrier := gate.CallerOf(ctx).Token.Pin
 	d := &delivery{
 		admission: gateway.Admission{Now: a.config.Now(), Tolerance: a.config.Limits.Tolerance, Caller: a.bounds.tries(ctx)},
-		carrier:   carrier, statements: statements,
+		carrier:   carrier, statements: statements, ahead: make([]fact.Fact, len(statements)),
 		trace: trace.Of(ctx), tickets: make([]*ticket, len(statements)), refusals: make([]*gatewayv1.Answer, len(statements)),
 	}
+	a.admitAhead(d)
 	if err := a.admit(ctx, d); err != nil {
 		return nil, err
 	}
@@ -146,8 +147,17 @@ type delivery struct {
 	carrier    fact.PinID
 	trace      string // to which span it belongs; "" = to none
 	statements []*gatewayv1.SignedStatement
+	ahead      []fact.Fact // what admitAhead has let in; nil = not that one
 	tickets    []*ticket
 	refusals   []*gatewayv1.Answer
+}
+
+// admit checks the i-th statement, unless it was let in ahead.
+func (d *delivery) admit(r kv.Reader, i int) (fact.Fact, error) {
+	if f := d.ahead[i]; f != nil {
+		return f, nil
+	}
+	return d.admission.Admit(r, d.carrier, d.statements[i].GetStatement(), d.statements[i].GetSignature())
 }
 
 // answer waits until it is known what became of the i-th statement. It returns an error only when the context ends first.
@@ -203,7 +213,7 @@ func (a *api) admitKnown(d *delivery, final bool) (absent bool, err error) {
 			if d.tickets[i] = a.committer.repeat(key); d.tickets[i] != nil {
 				continue
 			}
-			f, err := d.admission.Admit(r, d.carrier, s.GetStatement(), s.GetSignature())
+			f, err := d.admit(r, i)
 			switch {
 			case err == nil:
 				d.tickets[i], d.refusals[i] = a.submit(key, f, d.trace)
