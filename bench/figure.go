@@ -86,6 +86,7 @@ var (
 	putsLarge     = figure{"bbolt: the same, above as many keys as a large log has friendships", large, perSecond, synced}
 	rebuiltLarge  = figure{"large log: rebuild of a view, facts", large, perSecond, cache}
 	consumedLarge = figure{"JetStream: the same, of a large log", large, perSecond, nothing}
+	foldedAll     = figure{"large log: pinfold up rebuilds the other views and the Merkle tree, facts", large, perSecond, cache}
 	grownPath     = figure{"large log: one half per call, 32 phones", large, perSecond, synced}
 	grownMemory   = figure{"large log: anonymous memory", large, mebibytes, nothing}
 	bytesKept     = figure{"large log: tap.db for each friendship, its halves kept", large, bytes, cache}

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"log/slog"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/nats-io/nats.go"
@@ -15,6 +16,7 @@ import (
 	"pinfold/internal/fact"
 	"pinfold/internal/fold"
 	"pinfold/internal/rules"
+	"pinfold/internal/statement"
 	"pinfold/internal/view"
 	core "pinfold/services/tap"
 )
@@ -56,7 +58,7 @@ func newFilled(ctx context.Context, data string, wearers int, at fact.UnixMilli)
 	}
 	for i := range wearers {
 		key := keyOf(i)
-		if err := f.append(ctx, fact.PinRegistered{Key: key}, fact.PinPaired{Wearer: fact.WearerID(key[:16]), Proof: fact.Proof{Pin: key.PinID()}}); err != nil {
+		if err := f.append(ctx, fact.PinRegistered{Key: key}, fact.PinPaired{Wearer: wearerOf(i), Proof: fact.Proof{Pin: key.PinID()}}); err != nil {
 			return nil, err
 		}
 	}
@@ -66,12 +68,21 @@ func newFilled(ctx context.Context, data string, wearers int, at fact.UnixMilli)
 // keyOf returns what stands for the key of the i-th pin.
 func keyOf(i int) fact.PublicKey { return sha256.Sum256(binary.BigEndian.AppendUint64(nil, uint64(i))) }
 
-// append appends facts, with others: flush does the last ones.
+// wearerOf returns who wears the i-th pin.
+func wearerOf(i int) fact.WearerID { key := keyOf(i); return fact.WearerID(key[:]) }
+
+// append appends reported facts, with others: flush does the last ones.
 func (f *filled) append(ctx context.Context, facts ...fact.Fact) error {
 	for _, one := range facts {
-		f.waiting = append(f.waiting, fact.Record{Fact: one})
+		if err := f.appendRecords(ctx, fact.Record{Fact: one}); err != nil {
+			return err
+		}
 	}
-	if len(f.waiting)+len(facts) <= eventlog.MaxBatch {
+	return nil
+}
+
+func (f *filled) appendRecords(ctx context.Context, records ...fact.Record) error {
+	if f.waiting = append(f.waiting, records...); len(f.waiting)+len(records) <= eventlog.MaxBatch {
 		return nil
 	}
 	return f.flush(ctx)
@@ -85,8 +96,17 @@ func (f *filled) flush(ctx context.Context) (err error) {
 	return err
 }
 
+// stage is how far a tap has come: it is so many facts.
+type stage int
+
+const (
+	pending  stage = iota + 1 // one half
+	reported                  // both
+	formed                    // and the friendship, as the matcher would have written it: a fold stops at any other
+)
+
 // meet has so many pairs tap who were no friends before. Of each, one half comes right behind the other.
-func (f *filled) meet(ctx context.Context, taps int) error {
+func (f *filled) meet(ctx context.Context, taps int, until stage) error {
 	for ; taps > 0; taps-- {
 		// Each wearer meets the next one, then the next but one, and so on.
 		a := f.taps % f.wearers
@@ -96,7 +116,16 @@ func (f *filled) meet(ctx context.Context, taps int) error {
 		binary.BigEndian.PutUint64(met.Nonce[:], uint64(f.taps))
 		mate := met
 		mate.Pin, mate.Peer, mate.Nonce, mate.PeerNonce = met.Peer, met.Pin, met.PeerNonce, met.Nonce
-		if err := f.append(ctx, fact.HalfReported{Half: met, Carrier: met.Pin}, fact.HalfReported{Half: mate, Carrier: mate.Pin}); err != nil {
+		first := f.last + fact.Seq(len(f.waiting)) + 1
+		lo, hi := wearerOf(a), wearerOf(b)
+		if slices.Compare(lo[:], hi[:]) > 0 {
+			lo, hi = hi, lo
+		}
+		if err := f.appendRecords(ctx, []fact.Record{
+			{Fact: fact.HalfReported{Half: met, Carrier: met.Pin}},
+			{Fact: fact.HalfReported{Half: mate, Carrier: mate.Pin}},
+			{Fact: fact.FriendshipFormed{Lo: lo, Hi: hi, Tap: statement.TapID(met), Mate: first}, Derivation: fact.Derivation{Cause: first + 1, Count: 1}},
+		}[:until]...); err != nil {
 			return err
 		}
 	}
@@ -134,31 +163,48 @@ func (f *filled) fold(ctx context.Context, path string) (took time.Duration, err
 	return took, errors.Join(<-ended, err)
 }
 
-// fold measures the matcher alone: halves that are in the log already become friendships in a view and in the log. Then it measures
-// how fast such a view is rebuilt.
+// fold measures the matcher alone on a view without friendships, and, on another log, how fast a view is rebuilt.
 func (b *bench) fold(ctx context.Context) (figures, error) {
+	found := figures{}
+	if err := b.onLog(ctx, func(f *filled, path string) (err error) {
+		if _, err := f.fold(ctx, path); err != nil { // the wearers
+			return err
+		}
+		found[matched], err = b.match(ctx, "matcher", f, path)
+		return err
+	}); err != nil {
+		return nil, err
+	}
+	return found, b.onLog(ctx, func(f *filled, path string) (err error) {
+		if err := f.meet(ctx, b.scale.logged, formed); err != nil {
+			return err
+		}
+		found[rebuilt], found[consumed], err = b.rebuild(ctx, "rebuild", f, path)
+		return err
+	})
+}
+
+// onLog measures something on a new log of wearers, with a path for a view of it.
+func (b *bench) onLog(ctx context.Context, measure func(f *filled, path string) error) error {
 	data, err := b.folder()
 	if err != nil {
-		return nil, err
+		return err
 	}
 	f, err := newFilled(ctx, data, b.scale.logged/10, fact.UnixMilli(time.Now().UnixMilli()))
 	if err != nil {
-		return nil, err
+		return err
 	}
 	defer f.close()
-	if _, err := f.fold(ctx, filepath.Join(data, "tap.db")); err != nil { // the wearers
-		return nil, err
+	return measure(f, filepath.Join(data, "tap.db"))
+}
+
+// match returns how many halves a second that are in the log already become friendships, in the log and in a view that has all before them.
+func (b *bench) match(ctx context.Context, name string, f *filled, path string) (float64, error) {
+	if err := f.meet(ctx, b.scale.logged, reported); err != nil {
+		return 0, err
 	}
-	if err := f.meet(ctx, b.scale.logged); err != nil {
-		return nil, err
-	}
-	took, err := b.folded(ctx, "matcher", f, filepath.Join(data, "tap.db"))
-	if err != nil {
-		return nil, err
-	}
-	found := figures{matched: float64(2*b.scale.logged) / took.Seconds()}
-	found[rebuilt], found[consumed], err = b.rebuild(ctx, "rebuild", f, filepath.Join(data, "again.db"))
-	return found, err
+	took, err := b.folded(ctx, name, f, path)
+	return float64(2*b.scale.logged) / took.Seconds(), err
 }
 
 // folded is filled.fold as a workload of that name.

@@ -32,6 +32,9 @@ func (b *bench) large(ctx context.Context) (figures, error) {
 	if err = b.grow(ctx, f, path, found); err == nil {
 		err = b.expire(ctx, f, path, found)
 	}
+	if err == nil {
+		err = b.age(ctx, f)
+	}
 	f.close()
 	if err != nil {
 		return nil, err
@@ -39,14 +42,18 @@ func (b *bench) large(ctx context.Context) (figures, error) {
 	if found[putsLarge], err = b.put(ctx, b.scale.grown); err != nil {
 		return nil, err
 	}
+	began := time.Now()
+	if err := b.catchUp(ctx, data); err != nil {
+		return nil, err
+	}
+	found[foldedAll] = float64(f.last) / time.Since(began).Seconds()
 
-	newcomers := newCrew(b.scale.watching, b.scale.taps)
-	s, err := b.openPinfold(ctx, data, newcomers, "--join")
+	s, err := b.openPinfold(ctx, data, b.crew)
 	if err != nil {
 		return nil, err
 	}
 	if err := b.profiles.ofProcess(ctx, s.at.Admin, "large-singly", func() (err error) {
-		found[grownPath], err = halvesPerSecond(ctx, s, newcomers.taps, phones, 1)
+		found[grownPath], err = halvesPerSecond(ctx, s, b.crew.taps[:b.scale.taps], phones, 1)
 		return err
 	}); err != nil {
 		return nil, err
@@ -57,31 +64,19 @@ func (b *bench) large(ctx context.Context) (figures, error) {
 	return found, s.close()
 }
 
-// grow lets the friendships form, and measures the last tenth of them.
-func (b *bench) grow(ctx context.Context, f *filled, path string, found figures) error {
-	last := b.scale.grown / 10
-	if err := f.meet(ctx, b.scale.grown-last); err != nil {
+// grow lets the friendships form: a view is rebuilt of most, and the matcher makes the last ones.
+func (b *bench) grow(ctx context.Context, f *filled, path string, found figures) (err error) {
+	if err := f.meet(ctx, b.scale.grown-b.scale.logged, formed); err != nil {
 		return err
 	}
-	if _, err := f.fold(ctx, path); err != nil {
+	if found[rebuiltLarge], found[consumedLarge], err = b.rebuild(ctx, "large-rebuild", f, path); err != nil {
 		return err
 	}
-	if err := f.meet(ctx, last); err != nil {
+	if found[matchedLarge], err = b.match(ctx, "large-matcher", f, path); err != nil {
 		return err
 	}
-	took, err := b.folded(ctx, "large-matcher", f, path)
-	if err != nil {
-		return err
-	}
-	found[matchedLarge] = float64(2*last) / took.Seconds()
-	if found[bytesKept], err = b.bytesEach(path); err != nil {
-		return err
-	}
-	again := filepath.Join(b.dir, "again.db")
-	if found[rebuiltLarge], found[consumedLarge], err = b.rebuild(ctx, "large-rebuild", f, again); err != nil {
-		return err
-	}
-	return os.Remove(again)
+	found[bytesKept], err = b.bytesEach(path)
+	return err
 }
 
 // expire lets the time pass for which halves are kept.
@@ -102,6 +97,19 @@ func (b *bench) expire(ctx context.Context, f *filled, path string, found figure
 	var err error
 	found[bytesAfter], err = b.bytesEach(path)
 	return err
+}
+
+// age leaves halves pending, and makes the log as long as it is to be, by facts of time.
+func (b *bench) age(ctx context.Context, f *filled) error {
+	if err := f.meet(ctx, b.scale.pending, pending); err != nil {
+		return err
+	}
+	for now := fact.UnixMilli(time.Now().UnixMilli()); f.last < b.scale.facts; {
+		if err := f.append(ctx, fact.TimePassed{Time: now}); err != nil {
+			return err
+		}
+	}
+	return f.flush(ctx)
 }
 
 // bytesEach returns what a view has on the disk for each friendship, without the pages that it has free and takes again.

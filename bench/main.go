@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"pinfold/bench/peer"
+	"pinfold/internal/fact"
 )
 
 func main() {
@@ -51,17 +52,19 @@ type scale struct {
 	logged        int           // friendships in the log that the matcher folds
 	idle          time.Duration // for how long nobody calls
 	grown, grownW int           // friendships and wearers of a large log
+	pending       int           // halves that wait in it for their mates
+	facts         fact.Seq      // that it has in all
 	patience      time.Duration // with each measurement
 }
 
 var (
 	whole = scale{
-		wearers: 4000, taps: 60_000, watching: 1000, steady: 15 * time.Second, lasts: 3 * time.Second, logged: 200_000, idle: 20 * time.Second,
-		grown: 5_000_000, grownW: 1_000_000, patience: 3 * time.Hour,
+		wearers: 4000, taps: 30_000, watching: 1000, steady: 10 * time.Second, lasts: 3 * time.Second, logged: 200_000, idle: 20 * time.Second,
+		grown: 5_000_000, grownW: 1_000_000, pending: 1_000_000, facts: 50_000_000, patience: 3 * time.Hour,
 	}
 	short = scale{
 		wearers: 1000, taps: 5000, watching: 200, steady: 3 * time.Second, lasts: 300 * time.Millisecond, logged: 20_000, idle: 4 * time.Second,
-		grown: 20_000, grownW: 5000, patience: 5 * time.Minute,
+		grown: 50_000, grownW: 10_000, pending: 10_000, facts: 500_000, patience: 5 * time.Minute,
 	}
 )
 

@@ -120,6 +120,9 @@ func (b *bench) audit(ctx context.Context, data string) (float64, error) {
 
 // idle notes what a `pinfold up` takes of the machine that nobody calls.
 func (b *bench) idle(ctx context.Context, data string, found figures) error {
+	if err := b.catchUp(ctx, data); err != nil {
+		return err
+	}
 	p, err := b.startUp(ctx, data)
 	if err != nil {
 		return err

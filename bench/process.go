@@ -5,8 +5,11 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
+	"net/http"
 	"os"
 	"os/exec"
+	"strconv"
 	"strings"
 	"syscall"
 	"time"
@@ -14,6 +17,7 @@ import (
 	"google.golang.org/grpc"
 
 	"pinfold/client"
+	"pinfold/internal/sleep"
 )
 
 // process is a program with a gateway that runs beside this one.
@@ -46,6 +50,20 @@ func (b *bench) startUp(ctx context.Context, data string, args ...string) (*proc
 	return start(ctx, b.pinfold, append([]string{
 		"up", "--data", data, "--listen", "127.0.0.1:0", "--http", "", "--admin", "127.0.0.1:0", "--log-level", "error", "--output", "json",
 	}, args...)...)
+}
+
+// catchUp runs `pinfold up` on a folder until its views and its Merkle tree hold the whole log: the next one has none of that to do.
+func (b *bench) catchUp(ctx context.Context, data string) error {
+	p, err := b.startUp(ctx, data, "--join")
+	if err != nil {
+		return err
+	}
+	folded, err := p.metric(ctx, "pinfold_fold_seq")
+	for inTree := 0.0; err == nil && inTree < folded; {
+		sleep.For(ctx, 100*time.Millisecond)
+		inTree, err = p.metric(ctx, "pinfold_notary_seq")
+	}
+	return errors.Join(err, p.stop())
 }
 
 // stop asks the process to end, and waits for that.
@@ -88,6 +106,38 @@ func (p *process) worked() (time.Duration, error) {
 		return 0, err
 	}
 	return (user + system) * tick, nil
+}
+
+// metric returns the value of the first metric whose name begins so.
+func (p *process) metric(ctx context.Context, name string) (float64, error) {
+	var text strings.Builder
+	if err := fetch(ctx, p.at.Admin, "/metrics", &text); err != nil {
+		return 0, err
+	}
+	for line := range strings.Lines(text.String()) {
+		if fields := strings.Fields(line); strings.HasPrefix(line, name) {
+			return strconv.ParseFloat(fields[len(fields)-1], 64)
+		}
+	}
+	return 0, fmt.Errorf("there is no metric %s", name)
+}
+
+// fetch copies a page of an admin listener.
+func fetch(ctx context.Context, admin, page string, to io.Writer) error {
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+admin+page, nil)
+	if err != nil {
+		return err
+	}
+	answer, err := http.DefaultClient.Do(request)
+	if err != nil {
+		return err
+	}
+	defer answer.Body.Close()
+	if answer.StatusCode != http.StatusOK {
+		return fmt.Errorf("%s%s: %s", admin, page, answer.Status)
+	}
+	_, err = io.Copy(to, answer.Body)
+	return err
 }
 
 // phones connects so many phones, each by itself.

@@ -3,9 +3,7 @@ package main
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io"
-	"net/http"
 	"os"
 	"runtime/pprof"
 )
@@ -23,7 +21,7 @@ func (p profiles) ofProcess(ctx context.Context, admin, name string, work func()
 	done := make(chan error, 1)
 	go func() { done <- work() }()
 	for len(done) == 0 {
-		if err := p.write(name, func(to io.Writer) error { return fetchProfile(ctx, admin, to) }); err != nil {
+		if err := p.write(name, func(to io.Writer) error { return fetch(ctx, admin, "/debug/pprof/profile?seconds=1", to) }); err != nil {
 			return errors.Join(err, <-done)
 		}
 	}
@@ -53,21 +51,4 @@ func (p profiles) write(name string, take func(io.Writer) error) error {
 		return err
 	}
 	return errors.Join(take(file), file.Close())
-}
-
-func fetchProfile(ctx context.Context, admin string, to io.Writer) error {
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+admin+"/debug/pprof/profile?seconds=1", nil)
-	if err != nil {
-		return err
-	}
-	answer, err := http.DefaultClient.Do(request)
-	if err != nil {
-		return err
-	}
-	defer answer.Body.Close()
-	if answer.StatusCode != http.StatusOK {
-		return fmt.Errorf("a profile of %s: %s", admin, answer.Status)
-	}
-	_, err = io.Copy(to, answer.Body)
-	return err
 }
