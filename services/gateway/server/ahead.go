@@ -23,20 +23,19 @@ func (a *api) admitAhead(d *delivery) {
 	admission := d.admission
 	admission.Caller = new(untilForged)
 	var next atomic.Int64
-	check := func(_ fact.Seq, r view.Reader) error {
+	check := func(r view.Reader) {
 		for i := next.Add(1) - 1; i < int64(len(d.statements)) && admission.Caller.Allowed(); i = next.Add(1) - 1 {
 			if s := d.statements[i]; a.committer.repeat(sha256.Sum256(s.GetStatement())) == nil {
 				d.ahead[i], _ = admission.Admit(r, d.carrier, s.GetStatement(), s.GetSignature())
 			}
 		}
-		return nil
 	}
 	var all sync.WaitGroup
 	for range cores {
 		all.Go(func() {
 			// What fails here, by a panic too, does so again in the call's own goroutine, where it is answered and logged.
 			defer func() { _ = recover() }()
-			_ = a.runner.Query(check)
+			_ = a.runner.Query(func(_ fact.Seq, r view.Reader) error { check(r); return nil })
 		})
 	}
 	all.Wait()
