@@ -50,8 +50,9 @@ var allFaults = []fault{
 		return func() { v.within(t, append([]string{"iptables", "-w", "-D", "INPUT"}, rule...)...) }
 	}},
 	{"has a line of 2 Mbit/s, and waits half a second for it", everything, func(t *testing.T, v *target) func() {
-		v.within(t, strings.Fields("tc qdisc add dev eth0 root tbf rate 2mbit burst 16kb latency 500ms")...)
-		return func() { v.within(t, "tc", "qdisc", "del", "dev", "eth0", "root") }
+		device := v.device(t)
+		v.within(t, strings.Fields("tc qdisc add dev "+device+" root tbf rate 2mbit burst 16kb latency 500ms")...)
+		return func() { v.within(t, "tc", "qdisc", "del", "dev", device, "root") }
 	}},
 	{"writes to its disk 50 times a second at most", everything, slowDisk},
 	{"out of memory", everything, outOfMemory},
@@ -92,10 +93,20 @@ func (v *target) signal(t *testing.T, signal string) {
 	program(t, "kill", signal, v.pid(t))
 }
 
-// within runs a program of this machine in the network of the container.
-func (v *target) within(t *testing.T, args ...string) {
+// within runs a program of this machine in the network of the container, and returns what it printed.
+func (v *target) within(t *testing.T, args ...string) string {
 	t.Helper()
-	program(t, append([]string{"nsenter", "--net", "--target", v.pid(t)}, args...)...)
+	return program(t, append([]string{"nsenter", "--net", "--target", v.pid(t)}, args...)...)
+}
+
+// device returns the container's network device, which has another name each time that it was cut off.
+func (v *target) device(t *testing.T) string {
+	t.Helper()
+	fields := strings.Fields(v.within(t, "ip", "-4", "-oneline", "address", "show", "scope", "global"))
+	if len(fields) < 2 {
+		t.Fatalf("%s has no address", v.service)
+	}
+	return fields[1]
 }
 
 // data returns the folder in which the container keeps its files.
