@@ -10,7 +10,7 @@ import (
 )
 
 // allocations is how often memory was taken for a half when that was last looked at.
-const allocations = 300
+const allocations = 110
 
 // TestAllocations counts how often memory is taken for a half on its whole path, in uploads of 100, from the phone's call to the face. Time
 // differs from machine to machine, and this by little: it fails where a half takes half as much again. Who needs more for a reason raises the
