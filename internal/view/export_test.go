@@ -37,7 +37,7 @@ func Check(b *Bolt) error {
 	})
 	all = append(all, err)
 	if b.file != nil {
-		all = append(all, check(b.path, b.file), b.pass(context.Background()))
+		all = append(all, check(b.path, b.file), Pass(b))
 	}
 	return errors.Join(all...)
 }
@@ -48,7 +48,14 @@ func CheckFile(content []byte) (format uint32, err error) {
 }
 
 // Pass looks at the whole file of a view in use once, as Watch does.
-func Pass(b *Bolt) error { return b.pass(context.Background()) }
+func Pass(b *Bolt) error {
+	return b.pass(func(d time.Duration) bool { return b.rest(context.Background(), d) })
+}
+
+// PassBeside is Pass, which calls f instead of resting.
+func PassBeside(b *Bolt, f func()) error {
+	return b.pass(func(time.Duration) bool { f(); return true })
+}
 
 // WithoutSum commits changes that the summary does not know of.
 func WithoutSum(b *Bolt, f func(kv.Tx)) error {

@@ -7,18 +7,23 @@ import (
 )
 
 // How a file in use is checked: a pass reads so many pages at a time, and then rests so much longer than that took; behind
-// a pass is a longer rest. A pass holds one state of the file, so what is written meanwhile makes the file grow.
+// a pass is a longer rest. A pass holds one state of the file, so what is written meanwhile makes the file grow, and
+// no file shrinks: beside a rebuild that can be six times its size. So a pass is given up, until the next one is due, once the file
+// has grown by a part of its size, and by more than a small one does at a time.
 const (
 	passPages = 256
 	passRest  = 9 // a tenth of one core
 	nextPass  = 10 * time.Minute
+
+	passGrowth  = 4        // a quarter
+	leastGrowth = 32 << 20 // bytes: bbolt takes 16 MiB at a time
 )
 
 // Watch checks the file again and again, slowly, and returns once it is known to be damaged, by that or because a
 // transaction met the damage. It returns nil when the context ends.
 func (b *Bolt) Watch(ctx context.Context) error {
 	for b.rest(ctx, nextPass) {
-		if err := b.pass(ctx); err != nil {
+		if err := b.pass(func(d time.Duration) bool { return b.rest(ctx, d) }); err != nil {
 			return err
 		}
 	}
@@ -39,8 +44,10 @@ func (b *Bolt) rest(ctx context.Context, d time.Duration) bool {
 	}
 }
 
-// pass walks the last commit, unless it is interrupted.
-func (b *Bolt) pass(ctx context.Context) error {
+// pass walks the last commit, unless the file grows too much, or rest reports that there is nothing to go on for.
+func (b *Bolt) pass(rest func(time.Duration) bool) error {
+	largest := b.size()
+	largest += max(largest/passGrowth, leastGrowth)
 	return b.transact(false, func(r *boltReader) error {
 		w := newWalk(b.file, b.pageSize, uint64(r.tx.Size())/b.pageSize)
 		pages, begun := 0, time.Now()
@@ -48,7 +55,7 @@ func (b *Bolt) pass(ctx context.Context) error {
 			if pages += n; pages < passPages {
 				return nil
 			}
-			if !b.rest(ctx, passRest*time.Since(begun)) {
+			if !rest(passRest*time.Since(begun)) || b.size() > largest {
 				return errInterrupted
 			}
 			pages, begun = 0, time.Now()
@@ -65,5 +72,14 @@ func (b *Bolt) pass(ctx context.Context) error {
 	})
 }
 
-// errInterrupted ends a pass of which nobody needs the rest.
+// size returns that of the file in bytes; 0 = it is not known.
+func (b *Bolt) size() int64 {
+	info, err := b.file.Stat()
+	if err != nil {
+		return 0
+	}
+	return info.Size()
+}
+
+// errInterrupted ends a pass without a verdict.
 var errInterrupted = errors.New("interrupted")
