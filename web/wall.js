@@ -14,7 +14,7 @@ import { Picture } from "./wall/picture.js";
  * @typedef {import("./wall/graph.js").Friendship} Friendship
  * @typedef {{
  *	time: string, anew: boolean, people: Person[], gone: number[], friendships: Friendship[], ended: Friendship[], sparks: number,
- *	totals?: import("./wall/panel.js").Totals | null, leaders: import("./wall/panel.js").Place[],
+ *	totals?: import("./wall/panel.js").Totals | null, leaders: import("./wall/panel.js").Place[], walkers?: { places: Change["leaders"] } | null,
  * }} Change a WatchWallResponse, as JSON has it
  */
 
@@ -68,6 +68,8 @@ class Wall {
 	#totals;
 	/** @type {Change["leaders"]} */
 	#leaders = [];
+	/** @type {Change["leaders"]} */
+	#walkers = [];
 	/** Of the log, in ms since 1970: what was told last, and when this viewing began. And when it was told, by performance.now(). */
 	#time = 0;
 	#began = 0;
@@ -124,14 +126,18 @@ class Wall {
 
 	/** @param {Change} change */
 	take(change) {
-		if (change.anew) this.#coming = new Graph();
+		if (change.anew) [this.#coming, this.#leaders, this.#walkers] = [new Graph(), [], []]; // their numbers are others' now
 		const graph = this.#coming ?? this.#graph;
 		this.#time = Number(change.time);
 		this.#told = performance.now();
 		this.#totals = change.totals ?? this.#totals;
 		if (change.leaders.length > 0) this.#leaders = change.leaders;
+		this.#walkers = change.walkers?.places ?? this.#walkers;
 		graph.leave(change.gone);
-		for (const person of change.people) graph.put(person);
+		for (const person of change.people) {
+			this.#panel.honour(graph.people[graph.slotOf(person.number) ?? -1], person);
+			graph.put(person);
+		}
 		const met = change.friendships.filter(friendship => graph.meet(friendship));
 		for (const friendship of change.ended) graph.part(friendship);
 		this.#unwritten = true;
@@ -170,7 +176,7 @@ class Wall {
 		for (let i = 0; i < 4 * ROUNDS; i++) graph.group();
 		this.#picture.change(graph);
 		this.#moved = performance.now();
-		this.#panel.picked = 0;
+		this.#panel.begin();
 	}
 
 	/** Shows who was chosen, or everybody again. */
@@ -215,7 +221,7 @@ class Wall {
 		if (now - this.#written > (this.#unwritten ? WRITE : CLOCK) && this.#time > 0) {
 			this.#written = now;
 			this.#unwritten = false;
-			this.#panel.write(this.#graph, this.#totals ?? undefined, this.#leaders, this.#time + (this.over ? 0 : performance.now() - this.#told));
+			this.#panel.write(this.#graph, this.#totals ?? undefined, this.#leaders, this.#walkers, this.#time + (this.over ? 0 : performance.now() - this.#told));
 		}
 	}
 }

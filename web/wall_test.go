@@ -88,6 +88,7 @@ func showWall(ctx context.Context, t *testing.T, tells told) {
 	rest := gatewayv1.WatchWallResponse_builder{
 		Time: began, Friendships: []*gatewayv1.WallFriendship{friends(1, 2, began-9000), friends(2, 3, began-5000)},
 		Totals:  gatewayv1.WallTotals_builder{Friendships: 2, Gold: 4}.Build(),
+		Walkers: gatewayv1.WallWalkers_builder{Places: []*gatewayv1.WallWalker{gatewayv1.WallWalker_builder{Rank: 4, Steps: 900, Number: 2}.Build()}}.Build(),
 		Leaders: []*gatewayv1.WallPlace{gatewayv1.WallPlace_builder{Rank: 1, Friends: 151, Number: 1}.Build(), gatewayv1.WallPlace_builder{Rank: 2}.Build()},
 	}.Build()
 	names := func(list string) []string {
@@ -104,6 +105,9 @@ func showWall(ctx context.Context, t *testing.T, tells told) {
 	}
 	if got := evaluate[string](ctx, t, `Array.from(document.querySelectorAll("#leaders .friends"), span => span.textContent).join()`); !strings.HasPrefix(got, "151,,") {
 		t.Errorf("the leaders have %q friends, want 151, and nothing of somebody", got)
+	}
+	if got, want := evaluate[string](ctx, t, `document.querySelector("#walkers li").textContent`), "4"+backwards+"900"; got != want {
+		t.Errorf("most steps has %q, want %q", got, want)
 	}
 
 	// By keyboard alone one shows a person, and everybody again.
@@ -123,6 +127,17 @@ func showWall(ctx context.Context, t *testing.T, tells told) {
 	wait(ctx, t, `document.querySelector("#latest span").textContent === "Eve"`)
 	if met, leaders := names("latest"), names("leaders"); len(met) != 2 || slices.Contains(leaders, script) {
 		t.Errorf("got %q and %q, want nothing of who is gone and of what has ended", met, leaders)
+	}
+
+	// Who came with a medal has not won it here, nor has who lost a better one.
+	lesser := person(5, "Eve")
+	lesser.SetMedal("silver")
+	for _, p := range []*gatewayv1.WallPerson{lesser, person(5, "Eve"), lesser} {
+		tells <- gatewayv1.WatchWallResponse_builder{Time: began + 2000, People: []*gatewayv1.WallPerson{p}}.Build()
+		wait(ctx, t, fmt.Sprintf(`!!document.querySelector("#latest li:first-child button:first-child .%s")`, p.GetMedal()))
+		if got := evaluate[string](ctx, t, `document.querySelector("#honoured").innerText.trim()`); (got == "Eve") != (p != lesser) {
+			t.Errorf("with %s, new medals are those of %q", p.GetMedal(), got)
+		}
 	}
 
 	tells <- nil
@@ -193,6 +208,39 @@ func TestWallSettles(t *testing.T) {
 	}
 	if again := evaluate[places](ctx, t, settle); again.Places != got.Places && got.Places != "" {
 		t.Error("the same people stand elsewhere the second time")
+	}
+}
+
+// tangle has people meet at random, in forty parts as a day brings them. It comes to how many other lines of the backbone one of them crosses
+// on average, and to how many people with friends have no such line.
+const tangle = `(async (people, friendships) => {
+	const { Graph } = await import("/web/wall/graph.js"), { Layout } = await import("/web/wall/layout.js");
+	const graph = new Graph(), layout = new Layout(graph);
+	let seed = 1, crossings = 0;
+	const somebody = () => 1 + (seed = seed * 16807 % 2147483647) % people;
+	for (let i = 0; i < people; i++) graph.put({ number: i + 1 });
+	for (let part = 1; part <= 40; part++) {
+		while (graph.ties < friendships * part / 40) graph.meet({ a: somebody(), b: somebody() });
+		layout.stir(0.12);
+		layout.run(part < 40 ? 20 : Infinity);
+	}
+	const { a, b, x, y } = graph, lines = Array.from({ length: graph.ties }, (_, i) => i).filter(i => graph.inBackbone(i));
+	const side = (i, p) => (x[b[i]] - x[a[i]]) * (y[p] - y[a[i]]) - (y[b[i]] - y[a[i]]) * (x[p] - x[a[i]]);
+	const parts = (i, j) => side(i, a[j]) * side(i, b[j]) < 0;
+	for (const i of lines) for (const j of lines) if (parts(i, j) && parts(j, i)) crossings++;
+	return [crossings / lines.length, graph.friends.filter(Boolean).length - new Set(lines.flatMap(i => [a[i], b[i]])).size];
+})`
+
+// TestWallUntangled: also where there are no groups, the lines that are drawn strongly can be followed, and leave nobody out.
+func TestWallUntangled(t *testing.T) {
+	ctx := startBrowser(t)
+	open(ctx, t, startPages(t, nil)+"/check")
+	for people, friendships := range map[int]int{10: 30, 400: 10_000, 2000: 10_000} {
+		got := evaluate[[]float64](ctx, t, fmt.Sprintf("%s(%d, %d)", tangle, people, friendships))
+		t.Logf("%d people: a line crosses %.2f others", people, got[0])
+		if got[0] > 0.5 || got[1] > 0 {
+			t.Errorf("%d people: a line crosses %.2f others, and %v have none; want at most 0.5, and 0", people, got[0], got[1])
+		}
 	}
 }
 

@@ -74,7 +74,7 @@ func (c *demoCommand) Run(s *session) error {
 	return err
 }
 
-// printPins tells of two pins for a browser, if it can reach the gateway.
+// printPins tells of two pins for a browser, and of the wall, if it can reach the gateway.
 func (s *session) printPins(ctx context.Context, at addresses) error {
 	if at.HTTP == "" {
 		return nil
@@ -92,7 +92,7 @@ func (s *session) printPins(ctx context.Context, at addresses) error {
 		}
 		fmt.Fprintf(s.stderr, "  http://%s/#pin=%s\n", at.HTTP, code)
 	}
-	fmt.Fprintln(s.stderr)
+	fmt.Fprintf(s.stderr, "Who meets whom: http://%s/wall\n\n", at.HTTP)
 	return nil
 }
 

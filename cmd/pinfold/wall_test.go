@@ -18,6 +18,7 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/protobuf/encoding/protodelim"
 
+	"pinfold/client"
 	"pinfold/internal/eventlog"
 	cardv1 "pinfold/proto/pinfold/card/v1"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
@@ -89,6 +90,42 @@ func lookAt(t *testing.T, conn grpc.ClientConnInterface) <-chan string {
 		}
 	}()
 	return seen
+}
+
+// TestWallWalkers: of those who walked most, the wall shows who stands on it, for as long as they do.
+func TestWallWalkers(t *testing.T) {
+	t.Parallel()
+	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	defer cancel()
+	w, shy, shown := startUp(t, t.TempDir()), newPerson(0), newPerson(1)
+	w.enrol(t, shy, shown)
+	for i, p := range []*person{shy, shown} { // in two slots, of which one is today whenever midnight is
+		steps := uint16(200 - i)
+		if _, err := w.deliver(ctx, p.pin, p.pin.Count(client.SlotAt(client.Now())-1, []uint16{steps, steps})); err != nil {
+			t.Fatal(err)
+		}
+	}
+	stream, err := gatewayv1.NewWallServiceClient(w.conn).WatchWall(ctx, &gatewayv1.WatchWallRequest{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	walkers := func(onWall bool, version uint64) []*gatewayv1.WallWalker {
+		_, err := shown.session.SetCard(ctx, cardv1.Card_builder{OnWall: onWall}.Build(), version)
+		var m *gatewayv1.WatchWallResponse
+		for err == nil && !m.HasWalkers() {
+			m, err = stream.Recv()
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		return m.GetWalkers().GetPlaces()
+	}
+	if got := walkers(true, 0); len(got) != 1 || got[0].GetRank() != 2 || got[0].GetNumber() == 0 || got[0].GetSteps() < 199 {
+		t.Errorf("got %v, want the second alone", got)
+	}
+	if got := walkers(false, 1); len(got) != 0 {
+		t.Errorf("got %v, want nobody once that was taken back", got)
+	}
 }
 
 // TestWall: whoever looks at any gateway sees those who allow it, and their friends among each other, until they allow it no more. However

@@ -20,6 +20,7 @@ type Change struct {
 	Sparks      int
 	Totals      *Totals  // nil = as before
 	Leaders     []Leader // none = as before; one of rank 0 = there are none any more
+	Walkers     *Walkers // nil = as before
 }
 
 // Person is somebody on the wall.
@@ -67,6 +68,7 @@ type changes struct {
 	ranked  bool     // the leaderboard may be another one
 	summed  Totals   // as it told them
 	leading []Leader // the same
+	walking Walkers  // the same
 }
 
 func newChanges() changes { return changes{touched: map[*wearer]bool{}, edges: newEdges()} }
@@ -149,11 +151,14 @@ func (w *Wall) Next() (c Change, news bool) {
 			}
 		}
 	}
+	if now := w.walkers(); now != w.walking {
+		w.walking, c.Walkers = now, &now
+	}
 	next := newChanges()
-	next.summed, next.leading = w.summed, w.leading
+	next.summed, next.leading, next.walking = w.summed, w.leading, w.walking
 	w.changes = next
 	c.sort()
-	return c, len(c.People)+len(c.Gone)+len(c.Friendships)+len(c.Ended)+c.Sparks+len(c.Leaders) > 0 || c.Totals != nil
+	return c, len(c.People)+len(c.Gone)+len(c.Friendships)+len(c.Ended)+c.Sparks+len(c.Leaders) > 0 || c.Totals != nil || c.Walkers != nil
 }
 
 // Merge returns changes that follow each other as one: nothing of what was taken back meanwhile is in it.
@@ -179,9 +184,7 @@ func Merge(all ...Change) Change {
 		}
 		c.Time = next.Time
 		c.Sparks += next.Sparks
-		if next.Totals != nil {
-			c.Totals = next.Totals
-		}
+		c.Totals, c.Walkers = cmp.Or(next.Totals, c.Totals), cmp.Or(next.Walkers, c.Walkers)
 		if next.Leaders != nil {
 			c.Leaders = next.Leaders
 		}
@@ -196,6 +199,9 @@ func Merge(all ...Change) Change {
 func (w *Wall) Whole() Change {
 	totals := w.summed
 	c := Change{Time: w.now, Whole: true, Totals: &totals, Leaders: w.leading}
+	if w.walking != (Walkers{}) {
+		c.Walkers = new(w.walking)
+	}
 	for _, x := range w.standing {
 		c.People = append(c.People, x.person())
 		for _, f := range x.friends {

@@ -44,7 +44,7 @@ func (v *Viewing) Messages(c Change) iter.Seq[*gatewayv1.WatchWallResponse] {
 				friendships = friendships[n:]
 			}
 			if len(people)+len(friendships) == 0 {
-				b.Totals, b.Leaders = totals(c.Totals), v.leaders(c.Leaders)
+				b.Totals, b.Leaders, b.Walkers = totals(c.Totals), v.leaders(c.Leaders), v.walkers(c.Walkers)
 			}
 			if !yield(b.Build()) {
 				return
@@ -111,6 +111,19 @@ func totals(t *Totals) *gatewayv1.WallTotals {
 	return gatewayv1.WallTotals_builder{
 		Friendships: t.Friendships, Bronze: t.Medals[fact.Bronze-1], Silver: t.Medals[fact.Silver-1], Gold: t.Medals[fact.Gold-1],
 	}.Build()
+}
+
+func (v *Viewing) walkers(first *Walkers) *gatewayv1.WallWalkers {
+	if first == nil {
+		return nil
+	}
+	var b gatewayv1.WallWalkers_builder
+	for _, w := range first {
+		if w.Place != 0 {
+			b.Places = append(b.Places, gatewayv1.WallWalker_builder{Rank: w.Rank, Steps: w.Steps, Number: v.number(w.Place)}.Build())
+		}
+	}
+	return b.Build()
 }
 
 func (v *Viewing) leaders(list []Leader) (all []*gatewayv1.WallPlace) {

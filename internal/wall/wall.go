@@ -9,6 +9,7 @@
 //     count would tell at once what the spark does not.
 //  4. Whose consent ends, or who is erased, leaves it with the next change, and so do their friendships. A friendship that ends leaves it
 //     as soon.
+//  5. Of the leaderboard by steps it shows the first who stand on it, and nothing of the others.
 package wall
 
 import (
@@ -44,6 +45,7 @@ type Wall struct {
 	places   uint32             // that were given so far
 	crowded  bool               // somebody may wait for a place
 	totals   Totals
+	walked   []Walked
 
 	late   []lateFact       // in the order of the log
 	about  map[couple]int   // how many of them are about the two, or about one, who is then both

@@ -16,7 +16,10 @@ export const TINTS = 8;
 /** A pair of slots, or of numbers, whichever comes first, as one number. @param {number} a @param {number} b */
 const pair = (a, b) => Math.min(a, b) * 2 ** 26 + Math.max(a, b);
 
-/** @template {Float32Array | Float64Array | Uint32Array | Uint8Array} A @param {A} array @returns {A} with twice the room */
+/** The same tint for the same name, on every wall. @param {string} organisation */
+const flagOf = organisation => Array.from(organisation).reduce((sum, letter) => (31 * sum + letter.charCodeAt(0)) % 65_521, 0) % TINTS;
+
+/** @template {Float32Array | Float64Array | Int32Array | Uint32Array | Uint8Array} A @param {A} array @returns {A} with twice the room */
 function longer(array) {
 	const more = new /** @type {new (length: number) => A} */ (array.constructor)(2 * array.length);
 	more.set(/** @type {any} */ (array));
@@ -33,7 +36,11 @@ export class Graph {
 	vy = new Float32Array(64);
 	/** Friends on the wall. */
 	friends = new Uint32Array(64);
+	/** Of the group that they belong to, and of their organisation. */
 	tint = new Uint8Array(64);
+	flag = new Uint8Array(64);
+	/** The two friends who stand nearest, at 2 × slot and behind it, as the layout found them last; -1 = nobody. */
+	nearest = new Int32Array(128);
 
 	/** Friendships: a and b are slots, since is in ms since 1970. */
 	ties = 0;
@@ -49,7 +56,7 @@ export class Graph {
 	#pairs = new Set();
 	/** Some friendships came late, and stand behind younger ones. */
 	#mixed = false;
-	/** Whether there are groups at all. Where everybody meets everybody, tints would be noise. */
+	/** Whether there are groups at all. Where everybody meets everybody, their tints would be noise. */
 	grouped = false;
 	#links = new Float32Array(64 * TINTS);
 	#round = 0;
@@ -73,15 +80,30 @@ export class Graph {
 				for (const name of /** @type {const} */ (["x", "y", "vx", "vy"])) this[name] = longer(this[name]);
 				this.friends = longer(this.friends);
 				this.tint = longer(this.tint);
+				this.flag = longer(this.flag);
+				this.nearest = longer(this.nearest);
 				this.#links = longer(this.#links);
 			}
 			this.#slots.set(person.number, slot);
 			this.x[slot] = this.y[slot] = NaN;
 			this.vx[slot] = this.vy[slot] = this.friends[slot] = 0;
 			this.tint[slot] = person.number % TINTS;
+			this.nearest.fill(-1, 2 * slot, 2 * slot + 2);
 		}
 		this.people[slot] = person;
+		this.flag[slot] = flagOf(person.organisation ?? "");
 		return slot;
+	}
+
+	/**
+	 * Whether a friendship is of the backbone: that to one of somebody's two nearest friends. All lines of a crowd in which each has
+	 * dozens are a hairball wherever people stand, so these pull hardest and are drawn strongest (the idea, with another choice of lines:
+	 * Nocaj, Ortmann and Brandes, JGAA 19:595, 2015).
+	 * @param {number} i
+	 */
+	inBackbone(i) {
+		const { nearest } = this, one = this.a[i], other = this.b[i];
+		return nearest[2 * one] === other || nearest[2 * one + 1] === other || nearest[2 * other] === one || nearest[2 * other + 1] === one;
 	}
 
 	/** Forgets people, and their friendships. @param {number[]} numbers */

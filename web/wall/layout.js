@@ -11,8 +11,16 @@
 const PUSH = 1;
 /** How strongly a friend pulls who has no other one, and how far apart the two rest. */
 const PULL = 0.4, LENGTH = 1;
+/** How strongly a friendship of the backbone pulls beside that, and below which heat: groups find their places first. */
+const BACKBONE = 0.35, SORTED = 0.5;
+/** Who has more friends than this is pulled less by each: so many springs would make them tremble. */
+const HUB = 24;
+/** A second friend counts as near within this: among thousands who meet at random, the line would cross dozens. */
+const REACH = 9;
+/** Friends who are further apart than this pull no harder then, or they would stretch the backbone. */
+const TAUT = 14;
 /** What keeps those together who have no friends in common, and those close by who have none yet. */
-const HOLD = 0.12, ALONE = 0.35;
+const HOLD = 0.12, ALONE = 0.18;
 /** How far apart those begin who come without a friend. */
 const SEED = 1.6;
 /** A square that is so many times further away than it is wide pushes as one. */
@@ -41,6 +49,8 @@ export class Layout {
 	#next = new Int32Array(0);
 	#forceX = new Float64Array(0);
 	#forceY = new Float64Array(0);
+	/** How far the friends of Graph.nearest are, squared. */
+	#near = new Float32Array(0);
 	#stack = new Int32Array(4 * DEPTH + 8);
 	#wide = new Float64Array(4 * DEPTH + 8);
 	/** The step that is being made. @type {Generator<void, number, void> | undefined} */
@@ -104,6 +114,7 @@ export class Layout {
 			if (people[i]) this.#push(i, size);
 			if (i % PART === PART - 1) yield;
 		}
+		this.#findNearest();
 		this.#pull();
 		let furthest = 0;
 		for (let i = 0; i < people.length; i++) {
@@ -126,6 +137,7 @@ export class Layout {
 		this.#next = new Int32Array(room);
 		this.#forceX = new Float64Array(room);
 		this.#forceY = new Float64Array(room);
+		this.#near = new Float32Array(2 * room);
 		this.#parts = new Int32Array(16 * room);
 		this.#many = new Float64Array(4 * room);
 		this.#x = new Float64Array(4 * room);
@@ -220,16 +232,47 @@ export class Layout {
 		this.#forceY[i] = forceY;
 	}
 
+	#findNearest() {
+		const { people, ties, a, b, x, y, nearest } = this.graph;
+		nearest.fill(-1);
+		this.#near.fill(Infinity);
+		for (let i = 0; i < ties; i++) {
+			const dx = x[b[i]] - x[a[i]], dy = y[b[i]] - y[a[i]], apart = dx * dx + dy * dy;
+			this.#offer(a[i], b[i], apart);
+			this.#offer(b[i], a[i], apart);
+		}
+		for (let slot = 0; slot < people.length; slot++) {
+			const further = this.#further(slot);
+			if (this.#near[further] > REACH * REACH) nearest[further] = -1;
+		}
+	}
+
+	/** Where in Graph.nearest the further one of two stands. @param {number} slot */
+	#further(slot) {
+		return this.#near[2 * slot] > this.#near[2 * slot + 1] ? 2 * slot : 2 * slot + 1;
+	}
+
+	/** Has a friend take the place of the further one of the nearest two. @param {number} slot @param {number} friend @param {number} apart squared */
+	#offer(slot, friend, apart) {
+		const near = this.#near, further = this.#further(slot);
+		if (apart >= near[further]) return;
+		near[further] = apart;
+		this.graph.nearest[further] = friend;
+	}
+
 	/** What friends do to each other. Who has more of them moves less. */
 	#pull() {
-		const { ties, a, b, x, y, friends } = this.graph, forceX = this.#forceX, forceY = this.#forceY;
+		const { graph } = this, { ties, a, b, x, y, friends } = graph, forceX = this.#forceX, forceY = this.#forceY, sorted = this.heat < SORTED;
 		for (let i = 0; i < ties; i++) {
 			const one = a[i], other = b[i], dx = x[other] - x[one], dy = y[other] - y[one], apart = Math.sqrt(dx * dx + dy * dy) + 1e-6;
-			const m = friends[one], n = friends[other], force = 2 * PULL * (apart - LENGTH) / apart / Math.min(m, n) / (m + n);
-			forceX[one] += n * force * dx;
-			forceY[one] += n * force * dy;
-			forceX[other] -= m * force * dx;
-			forceY[other] -= m * force * dy;
+			const m = friends[one], n = friends[other], stretch = apart - LENGTH;
+			const shared = 2 * PULL * (sorted ? Math.min(stretch, TAUT) : stretch) / Math.min(m, n) / (m + n);
+			const more = sorted && graph.inBackbone(i) ? BACKBONE * stretch : 0;
+			const onOne = (n * shared + more * Math.min(1, HUB / m)) / apart, onOther = (m * shared + more * Math.min(1, HUB / n)) / apart;
+			forceX[one] += onOne * dx;
+			forceY[one] += onOne * dy;
+			forceX[other] -= onOther * dx;
+			forceY[other] -= onOther * dy;
 		}
 	}
 }

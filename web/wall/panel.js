@@ -1,4 +1,4 @@
-/** What stands beside the picture, as text: totals, medals, who just met, and who has most friends. */
+/** What stands beside the picture, as text: totals, medals, who just met, and who has most friends and steps. */
 
 import { make } from "../lib/dom.js";
 import { inLanguage, lang } from "../lib/words.js";
@@ -6,16 +6,17 @@ import * as languages from "../words/wall.js";
 
 /**
  * @typedef {import("./graph.js").Graph} Graph
+ * @typedef {import("./graph.js").Person} Person
  * @typedef {{ friendships: string, bronze: string, silver: string, gold: string }} Totals
- * @typedef {{ rank: number, friends?: string | number, number: number }} Place
+ * @typedef {{ rank: number, friends?: string | number, steps?: number, number: number }} Place
  */
 
 export const words = inLanguage(languages);
 export const find = (/** @type {string} */ selector) => /** @type {HTMLElement} */ (document.querySelector(selector));
 
 const MEDALS = /** @type {const} */ (["gold", "silver", "bronze"]);
-/** Rows of both lists. */
-const LATEST = 5, LEADERS = 10;
+/** Rows of the lists. */
+const LATEST = 4, HONOURED = 2, LEADERS = 6, WALKERS = 3;
 /** Who listens to the page hears of what is new so often at most, in ms. */
 const NEWS = 30_000;
 
@@ -48,14 +49,41 @@ class Name {
 	}
 }
 
+class Leaderboard {
+	#rows;
+	#what;
+
+	/** @param {HTMLElement} list @param {number} length @param {"friends" | "steps"} what is counted */
+	constructor(list, length, what) {
+		this.#what = what;
+		this.names = Array.from({ length }, () => new Name());
+		this.#rows = this.names.map(name => make("li", { className: "free" }, make("span", { className: "rank" }), name.element, make("span", { className: what })));
+		list.append(...this.#rows);
+	}
+
+	/** @param {Graph} graph @param {Place[]} places @param {number} picked */
+	write(graph, places, picked) {
+		const known = places.slice(0, this.#rows.length).some(place => graph.slotOf(place.number) !== undefined); // only somebodies are no leaderboard
+		this.#rows.forEach((row, i) => {
+			const place = known ? places[i] : undefined, [rank, , score] = row.children, many = Number(place?.[this.#what] ?? 0);
+			row.className = place ? "" : "free";
+			this.names[i].write(graph, place?.number ?? 0, picked);
+			write(rank, count(place?.rank ?? 0));
+			write(score, many > 0 ? count(many) : ""); // of somebody it is not said
+		});
+	}
+}
+
 export class Panel {
 	/** The person who was chosen, by number; 0 = nobody. */
 	picked = 0;
+	/** Who won a medal while this wall was seen, by number, the last one first. @type {number[]} */
+	#winners = [];
 
 	#latest = Array.from({ length: LATEST }, () => ({ row: make("li", { className: "free" }), names: [new Name(), new Name()] }));
-	#leaders = Array.from({ length: LEADERS }, () => ({
-		row: make("li", { className: "free" }), rank: make("span", { className: "rank" }), name: new Name(), friends: make("span", { className: "friends" }),
-	}));
+	#honoured = Array.from({ length: HONOURED }, () => new Name());
+	#leaders = new Leaderboard(find("#leaders"), LEADERS, "friends");
+	#walkers = new Leaderboard(find("#walkers"), WALKERS, "steps");
 	#medals = MEDALS.map(medal => ({ medal, many: make("span", {}, "0") }));
 	/** The youngest friendship that stands there, and how many were new since something was last said. */
 	#youngest = 0;
@@ -67,12 +95,11 @@ export class Panel {
 		for (const place of document.querySelectorAll("[data-word]")) place.textContent = String(words[/** @type {"title"} */ (place.getAttribute("data-word"))]);
 		document.title = words.title;
 		for (const { row, names: [one, other] } of this.#latest) row.append(one.element, "+", other.element);
-		for (const { row, rank, name, friends } of this.#leaders) row.append(rank, name.element, friends);
 		find("#latest").append(...this.#latest.map(({ row }) => row));
-		find("#leaders").append(...this.#leaders.map(({ row }) => row));
+		find("#honoured").append(make("li", {}, ...this.#honoured.map(name => name.element)));
 		find("#medals").append(...this.#medals.map(({ medal, many }) => make("li", {},
 			make("i", { className: `medal ${medal}` }), make("span", { className: "unseen" }, `${words.medals[medal]} `), many)));
-		for (const name of [...this.#latest.flatMap(({ names }) => names), ...this.#leaders.map(({ name }) => name)]) {
+		for (const name of [...this.#latest.flatMap(({ names }) => names), ...this.#honoured, ...this.#leaders.names, ...this.#walkers.names]) {
 			name.element.addEventListener("click", () => {
 				this.picked = this.picked === name.number ? 0 : name.number;
 				pick();
@@ -80,20 +107,32 @@ export class Panel {
 		}
 	}
 
-	/** @param {Graph} graph @param {Totals | undefined} totals @param {Place[]} leaders @param {number} time in ms since 1970 */
-	write(graph, totals, leaders, time) {
+	/** A viewing begins, with numbers of its own. */
+	begin() {
+		this.picked = 0;
+		this.#winners = [];
+	}
+
+	/** Notes who has won a medal, or lost one. @param {Person | undefined} was @param {Person} is */
+	honour(was, is) {
+		const worth = (/** @type {Person} */ { medal }) => MEDALS.toReversed().findIndex(one => one === medal);
+		if (!was || worth(was) === worth(is)) return;
+		const others = this.#winners.filter(number => number !== is.number);
+		this.#winners = worth(is) > worth(was) ? [is.number, ...others].slice(0, HONOURED) : others;
+	}
+
+	/** @param {Graph} graph @param {Totals | undefined} totals @param {Place[]} leaders @param {Place[]} walkers @param {number} time in ms since 1970 */
+	write(graph, totals, leaders, walkers, time) {
 		write(find("header time"), time ? clock.format(time) : "");
 		write(find("#total strong"), count(totals?.friendships ?? 0));
 		write(find("#total span"), words.friendships(Number(totals?.friendships) === 1));
 		for (const { medal, many } of this.#medals) write(many, count(totals?.[medal] ?? 0));
-		const known = leaders.some(place => graph.slotOf(place.number) !== undefined); // ten times somebody would be no leaderboard
-		this.#leaders.forEach(({ row, rank, name, friends }, i) => {
-			const place = known ? leaders[i] : undefined;
-			row.className = place ? "" : "free";
-			if (!place) return;
-			write(rank, count(place.rank));
-			name.write(graph, place.number, this.picked);
-			write(friends, Number(place.friends ?? 0) > 0 ? count(Number(place.friends)) : ""); // of somebody it is not said
+		this.#leaders.write(graph, leaders, this.picked);
+		this.#walkers.write(graph, walkers, this.picked);
+		const winners = this.#winners.filter(number => graph.slotOf(number) !== undefined);
+		this.#honoured.forEach((name, i) => {
+			name.element.hidden = !winners[i];
+			name.write(graph, winners[i] ?? 0, this.picked);
 		});
 		this.#writeLatest(graph);
 		find("#empty").hidden = graph.count > 0 || Number(totals?.friendships ?? 0) > 0;

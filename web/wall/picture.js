@@ -12,19 +12,19 @@ import { TINTS } from "./graph.js";
  * @typedef {{ name: string, canvas: HTMLCanvasElement, seen: number, wanted: boolean, strength: number }} Label seen is from 0 to 1
  */
 
-/** Lines that a frame has time for, how many friendships are drawn at all, the youngest ones, and how many with wider lines. */
+/** Lines that a frame has time for, how many are drawn at all, and how many with wider lines. */
 const AT_ONCE = 3000, MOST_LINES = 24_000, MOST_WIDE = 800;
-/** So many of the youngest friendships are drawn at least so strongly, in parts of 1. */
-const FRESH = [[1200, 0.22], [300, 0.36], [60, 0.6], [12, 0.9]];
-/** All others share what is left of the canvas: how much of it they would cover if each was as strong as can be. */
-const INK = 0.3, [FAINTEST, STRONGEST] = [0.03, 0.5];
-/** A line between groups is weaker than one within. */
-const BETWEEN = 0.5;
+/** Kinds of lines, in the order in which they are drawn; how many of the youngest friendships are a haze at most, and are fresh. */
+const [HAZE, FRESH, BACKBONE] = [0, 1, 2], MOST_HAZE = 2400, MOST_FRESH = 12;
+/** How strong lines are by kind, in parts of 1: those of the haze at most. */
+const STRENGTHS = [0.35, 0.3, 0.9];
+/** How much of the canvas the haze would cover if each line of it was as strong as can be, and how faint one may get for that. */
+const INK = 0.015, FAINTEST = 0.02;
 
 /** How long two lights take to meet, how long it is seen that they have, and how long a spark lasts, in ms. */
 const RUN = 900, GLOW = 3500, SPARK = 2200;
 /** Nobody tells more apart. */
-const MOST_LIGHTS = 24, MOST_SPARKS = 60;
+const MOST_LIGHTS = 10, MOST_SPARKS = 60;
 /** How long names, people and a veil take to come or to go, in ms, and how often it is decided whose names are seen. */
 const FADE = 400, NAMING = 1000;
 /** Letters of a name. */
@@ -96,9 +96,8 @@ export class Picture {
 	#stale = true;
 	/** Pixels that somebody may have moved since then. */
 	#drift = 0;
-	/** How strong an old line is, and how long all of them are together. */
-	#strength = 0.2;
-	#length = 0;
+	/** How strong a line of the haze is. */
+	#haze = 0;
 
 	/** @type {Light[]} */
 	#lights = [];
@@ -165,7 +164,10 @@ export class Picture {
 
 	/** Two have met. @param {number} a @param {number} b their slots */
 	light(a, b) {
-		if (this.#lights.length === MOST_LIGHTS) this.#lights.shift();
+		if (this.#lights.length === MOST_LIGHTS) {
+			if (performance.now() < this.#lights[0].begun + 3 * RUN) return; // in a rush some are seen to meet, rather than all to flicker
+			this.#lights.shift();
+		}
 		this.#lights.push({ a, b, begun: performance.now() });
 		this.#named = -Infinity;
 	}
@@ -249,25 +251,29 @@ export class Picture {
 			+ Math.abs(view.x - before.x) * view.wide + Math.abs(view.y - before.y) * view.high;
 	}
 
-	/** Decides which friendships are drawn, and in which order: by how fresh they are, and by tint. */
+	/** Decides which friendships are drawn, in which order, and how strong the haze is. */
 	#plan() {
-		const { graph } = this, { ties, a, b, tint } = graph, first = Math.max(0, ties - MOST_LINES), counts = new Uint32Array(FRESH.length * 9 + 10);
+		const { graph } = this, { ties, a, b, tint } = graph, x = this.#x, y = this.#y;
 		graph.sort();
-		const styleOf = (/** @type {number} */ i) => {
-			let fresh = 0;
-			while (fresh < FRESH.length && ties - i <= FRESH[fresh][0]) fresh++;
-			return fresh * (TINTS + 1) + (tint[a[i]] === tint[b[i]] || !graph.grouped ? tint[a[i]] : TINTS);
-		};
-		for (let i = first; i < ties; i++) counts[styleOf(i) + 1]++;
-		for (let style = 1; style < counts.length; style++) counts[style] += counts[style - 1];
-		for (let i = first; i < ties; i++) {
-			const style = styleOf(i), at = counts[style]++;
-			this.#from[at] = a[i];
-			this.#to[at] = b[i];
-			this.#style[at] = style;
+		/** Friendships by style. @type {number[][]} */
+		const styles = Array.from({ length: STRENGTHS.length * (TINTS + 1) }, () => []);
+		let length = 0;
+		for (let i = ties - 1, lines = 0; i >= 0 && lines < MOST_LINES; i--) {
+			const kind = graph.inBackbone(i) ? BACKBONE : ties - i <= MOST_FRESH ? FRESH : HAZE;
+			if (kind === HAZE && ties - i > MOST_HAZE) continue;
+			if (kind === HAZE) length += Math.abs(x[a[i]] - x[b[i]]) + Math.abs(y[a[i]] - y[b[i]]) || 0; // who is new may have no place yet
+			styles[kind * (TINTS + 1) + (graph.grouped && tint[a[i]] === tint[b[i]] ? tint[a[i]] : TINTS)].push(i);
+			lines++;
 		}
-		this.#planned = ties - first;
-		this.#done = this.#length = 0;
+		this.#haze = within(INK * this.canvas.width * this.canvas.height / (length + 1), FAINTEST, STRENGTHS[HAZE]);
+		this.#planned = this.#done = 0;
+		styles.forEach((friendships, style) => {
+			for (const i of friendships) {
+				this.#from[this.#planned] = a[i];
+				this.#to[this.#planned] = b[i];
+				this.#style[this.#planned++] = style;
+			}
+		});
 	}
 
 	/** Goes on with the lines, and tells whether there is something new to see. */
@@ -285,12 +291,12 @@ export class Picture {
 			pen.fillRect(0, 0, width, height);
 		}
 		// Many lines of one pixel are drawn fast, and fastest together; wider ones take six times as long, and even longer together.
-		const wide = this.#planned <= MOST_WIDE, tints = this.#tints;
+		const wide = this.#planned <= MOST_WIDE, { tints } = this.#colours;
 		pen.lineWidth = wide ? this.#unit * (2 - this.#planned / MOST_WIDE) : 1;
 		for (const end = Math.min(this.#done + AT_ONCE, this.#planned); this.#done < end;) {
-			const style = this.#style[this.#done], fresh = Math.floor(style / (TINTS + 1)), tint = style % (TINTS + 1);
+			const style = this.#style[this.#done], kind = Math.floor(style / (TINTS + 1)), tint = style % (TINTS + 1);
 			pen.strokeStyle = tints[tint] ?? this.#colours.between;
-			pen.globalAlpha = Math.max(this.#strength, fresh > 0 ? FRESH[fresh - 1][1] : 0) * (tint === TINTS && !wide ? BETWEEN : 1);
+			pen.globalAlpha = kind === HAZE ? this.#haze : STRENGTHS[kind];
 			pen.beginPath();
 			for (; this.#done < end && this.#style[this.#done] === style; this.#done++) {
 				const a = this.#from[this.#done], b = this.#to[this.#done];
@@ -301,20 +307,17 @@ export class Picture {
 				}
 				pen.moveTo(x[a], y[a]);
 				pen.lineTo(x[b], y[b]);
-				this.#length += Math.abs(x[a] - x[b]) + Math.abs(y[a] - y[b]);
 			}
 			pen.stroke();
 		}
 		if (this.#done < this.#planned) return false;
 		[this.#lines, this.#next] = [this.#next, this.#lines];
-		this.#strength = within(INK * width * height / (this.#length + 1), FAINTEST, STRONGEST);
 		return true;
 	}
 
-	/** The colours of groups, or one for all where there are none. */
-	get #tints() {
-		const { tints } = this.#colours;
-		return this.graph.grouped ? tints : tints.map(() => tints[0]);
+	/** By slot: that of the group, or where there are none, of the organisation. */
+	get #tint() {
+		return this.graph.grouped ? this.graph.tint : this.graph.flag;
 	}
 
 	/** @param {number} slot */
@@ -338,8 +341,8 @@ export class Picture {
 
 	/** @param {number} now */
 	#paintPeople(now) {
-		const { people, tint } = this.graph, pen = this.#pen, { medals } = this.#colours, tints = this.#tints;
-		const gap = this.#radius > 5 * this.#unit ? this.#unit : 0; // between a medal and its wearer
+		const { people } = this.graph, pen = this.#pen, { medals, tints } = this.#colours, tint = this.#tint;
+		const gap = this.#radius > 3.5 * this.#unit ? this.#unit : 0; // between a medal and its wearer
 		for (const [medal, colour] of Object.entries(medals)) {
 			for (const [wider, fill] of gap > 0 ? [[1.5 * this.#unit + gap, colour], [0, this.#ground]] : [[1.5 * this.#unit, colour]]) {
 				pen.fillStyle = /** @type {string} */ (fill);
@@ -379,7 +382,7 @@ export class Picture {
 
 	/** One person and their friends, before all others. */
 	#paintFriends() {
-		const { ties, a, b, tint } = this.graph, pen = this.#pen, lit = this.#lit, tints = this.#tints;
+		const { ties, a, b } = this.graph, pen = this.#pen, lit = this.#lit, { tints } = this.#colours, tint = this.#tint;
 		pen.globalAlpha = 0.78 * ease(this.#veil);
 		pen.fillStyle = this.#ground;
 		pen.fillRect(0, 0, this.canvas.width, this.canvas.height);
@@ -485,15 +488,20 @@ export class Picture {
 			if (taken.length >= most) break;
 			const person = people[slot], name = person?.name;
 			if (!name) continue;
-			const half = this.#widthOf(person) / 2, top = this.#y[slot] + this.#radiusOf(slot), x = this.#x[slot];
+			const half = this.#widthOf(person) / 2, top = this.#below(slot), x = this.#x[slot];
 			if (x < half || x > width - half || top + line > height) continue;
 			if (taken.some(([l, t, r, b]) => x - half < r && x + half > l && top < b && top + line > t)) continue;
 			taken.push([x - half, top, x + half, top + line]);
 			let label = this.#labels.get(slot);
 			if (label?.name !== name) this.#labels.set(slot, label = { name, canvas: this.#write(person), seen: 0, wanted: true, strength: 1 });
 			label.wanted = true;
-			label.strength = first.has(slot) ? 1 : 0.75;
+			label.strength = first.has(slot) ? 1 : 0.85;
 		}
+	}
+
+	/** Where a name begins: below the person, and the ring of a medal. @param {number} slot */
+	#below(slot) {
+		return this.#y[slot] + 1.1 * this.#radiusOf(slot) + 3 * this.#unit;
 	}
 
 	/** Those with most friends, in no order: so many, or some more who have as many. @param {number} many */
@@ -508,7 +516,7 @@ export class Picture {
 		return popular;
 	}
 
-	/** How wide a person's name is drawn, with its rim. @param {import("./graph.js").Person} person */
+	/** How wide a person's name is drawn, with its plate. @param {import("./graph.js").Person} person */
 	#widthOf(person) {
 		let width = this.#widths.get(person);
 		if (!width) {
@@ -519,7 +527,7 @@ export class Picture {
 		return width;
 	}
 
-	/** Writes a name, with a rim so that it can be read on lines. @param {import("./graph.js").Person} person */
+	/** Writes a name, on a plate so that it can be read among lines and people. @param {import("./graph.js").Person} person */
 	#write(person) {
 		const canvas = document.createElement("canvas"), unit = this.#unit, text = shorten(person.name ?? "");
 		const pen = penOf(canvas, this.#widthOf(person), Math.ceil(22 * unit)), [x, y] = [canvas.width / 2, canvas.height / 2];
@@ -527,7 +535,8 @@ export class Picture {
 		pen.textAlign = "center";
 		pen.textBaseline = "middle";
 		pen.fillStyle = this.#ground;
-		for (let turn = 0; turn < 8; turn++) pen.fillText(text, x + 1.8 * unit * Math.cos(turn * Math.PI / 4), y + 1.8 * unit * Math.sin(turn * Math.PI / 4));
+		pen.roundRect(0, 2 * unit, canvas.width, canvas.height - 4 * unit, 6 * unit);
+		pen.fill();
 		pen.fillStyle = this.#ink;
 		pen.fillText(text, x, y);
 		return canvas;
@@ -537,7 +546,7 @@ export class Picture {
 		for (const [slot, { canvas, seen, strength }] of this.#labels) {
 			this.#pen.globalAlpha = ease(seen) * strength;
 			const x = within(this.#x[slot] - canvas.width / 2, 0, this.canvas.width - canvas.width);
-			this.#pen.drawImage(canvas, Math.round(x), Math.round(this.#y[slot] + this.#radiusOf(slot)));
+			this.#pen.drawImage(canvas, Math.round(x), Math.round(this.#below(slot)));
 		}
 		this.#pen.globalAlpha = 1;
 	}

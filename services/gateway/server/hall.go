@@ -25,6 +25,7 @@ import (
 	"pinfold/internal/vault"
 	"pinfold/internal/wall"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+	stepsv1 "pinfold/proto/pinfold/steps/v1"
 )
 
 const (
@@ -39,6 +40,8 @@ const (
 	unheard = 4 * time.Second
 	// slowestWall is for how long who looks may take to read what has changed, or all of the wall: 3 MB at most.
 	slowestWall = time.Minute
+	// walkEvery is how often the leaderboard by steps is read, and walkAmong how many places of it: those who stand on the wall may be few.
+	walkEvery, walkAmong = 2 * time.Second, 100
 )
 
 // hall is who looks at the wall. The log is read for all of them once, and only while somebody looks: from its beginning, since no view has
@@ -216,6 +219,7 @@ func (h *hall) show(ctx context.Context) error {
 	group, ctx := errgroup.WithContext(ctx)
 	group.Go(func() error { return s.read(ctx) })
 	group.Go(func() error { return s.draw(ctx) })
+	group.Go(func() error { return s.walk(ctx) })
 	err = group.Wait()
 	h.mu.Lock()
 	h.whole = nil
@@ -297,6 +301,25 @@ func (s *showing) fold(entries []fact.Entry, to eventlog.Position) {
 		s.wall.Step(e)
 	}
 	s.at = to
+}
+
+// walk tells the wall who has walked most today, until the context ends. While no steps service answers, nobody has.
+func (s *showing) walk(ctx context.Context) error {
+	for more := true; more; more = sleep.For(ctx, walkEvery) {
+		list, _ := s.services.steps.ListLeaderboard(ctx, stepsv1.ListLeaderboardRequest_builder{PageSize: walkAmong}.Build()) // /readyz says why
+		var places []wall.Walked
+		for _, p := range list.GetPlaces() {
+			id, err := fact.ParseWearerID(p.GetWearer())
+			if err != nil {
+				return err
+			}
+			places = append(places, wall.Walked{Rank: p.GetRank(), Steps: p.GetSteps(), Wearer: id})
+		}
+		s.mu.Lock()
+		s.wall.Walk(places)
+		s.mu.Unlock()
+	}
+	return ctx.Err()
 }
 
 // draw makes frames, and ends with errNobody.

@@ -77,6 +77,7 @@ type WatchWallResponse struct {
 	xxx_hidden_Sparks      uint32                 `protobuf:"varint,7,opt,name=sparks,proto3"`
 	xxx_hidden_Totals      *WallTotals            `protobuf:"bytes,8,opt,name=totals,proto3"`
 	xxx_hidden_Leaders     *[]*WallPlace          `protobuf:"bytes,9,rep,name=leaders,proto3"`
+	xxx_hidden_Walkers     *WallWalkers           `protobuf:"bytes,10,opt,name=walkers,proto3"`
 	unknownFields          protoimpl.UnknownFields
 	sizeCache              protoimpl.SizeCache
 }
@@ -177,6 +178,13 @@ func (x *WatchWallResponse) GetLeaders() []*WallPlace {
 	return nil
 }
 
+func (x *WatchWallResponse) GetWalkers() *WallWalkers {
+	if x != nil {
+		return x.xxx_hidden_Walkers
+	}
+	return nil
+}
+
 func (x *WatchWallResponse) SetTime(v int64) {
 	x.xxx_hidden_Time = v
 }
@@ -213,6 +221,10 @@ func (x *WatchWallResponse) SetLeaders(v []*WallPlace) {
 	x.xxx_hidden_Leaders = &v
 }
 
+func (x *WatchWallResponse) SetWalkers(v *WallWalkers) {
+	x.xxx_hidden_Walkers = v
+}
+
 func (x *WatchWallResponse) HasTotals() bool {
 	if x == nil {
 		return false
@@ -220,8 +232,19 @@ func (x *WatchWallResponse) HasTotals() bool {
 	return x.xxx_hidden_Totals != nil
 }
 
+func (x *WatchWallResponse) HasWalkers() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Walkers != nil
+}
+
 func (x *WatchWallResponse) ClearTotals() {
 	x.xxx_hidden_Totals = nil
+}
+
+func (x *WatchWallResponse) ClearWalkers() {
+	x.xxx_hidden_Walkers = nil
 }
 
 type WatchWallResponse_builder struct {
@@ -245,6 +268,8 @@ type WatchWallResponse_builder struct {
 	Totals *WallTotals
 	// The first of the leaderboard by friends, best first; empty when they did not change, and one of rank 0 when there are none any more.
 	Leaders []*WallPlace
+	// Absent when they did not change, and in films.
+	Walkers *WallWalkers
 }
 
 func (b0 WatchWallResponse_builder) Build() *WatchWallResponse {
@@ -260,6 +285,7 @@ func (b0 WatchWallResponse_builder) Build() *WatchWallResponse {
 	x.xxx_hidden_Sparks = b.Sparks
 	x.xxx_hidden_Totals = b.Totals
 	x.xxx_hidden_Leaders = &b.Leaders
+	x.xxx_hidden_Walkers = b.Walkers
 	return m0
 }
 
@@ -671,6 +697,152 @@ func (b0 WallPlace_builder) Build() *WallPlace {
 	return m0
 }
 
+// WallWalkers are the first of today's leaderboard by steps who stand on the wall, best first: at most three.
+type WallWalkers struct {
+	state             protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Places *[]*WallWalker         `protobuf:"bytes,1,rep,name=places,proto3"`
+	unknownFields     protoimpl.UnknownFields
+	sizeCache         protoimpl.SizeCache
+}
+
+func (x *WallWalkers) Reset() {
+	*x = WallWalkers{}
+	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[6]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *WallWalkers) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*WallWalkers) ProtoMessage() {}
+
+func (x *WallWalkers) ProtoReflect() protoreflect.Message {
+	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[6]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *WallWalkers) GetPlaces() []*WallWalker {
+	if x != nil {
+		if x.xxx_hidden_Places != nil {
+			return *x.xxx_hidden_Places
+		}
+	}
+	return nil
+}
+
+func (x *WallWalkers) SetPlaces(v []*WallWalker) {
+	x.xxx_hidden_Places = &v
+}
+
+type WallWalkers_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	Places []*WallWalker
+}
+
+func (b0 WallWalkers_builder) Build() *WallWalkers {
+	m0 := &WallWalkers{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Places = &b.Places
+	return m0
+}
+
+type WallWalker struct {
+	state             protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Rank   uint32                 `protobuf:"varint,1,opt,name=rank,proto3"`
+	xxx_hidden_Steps  uint32                 `protobuf:"varint,2,opt,name=steps,proto3"`
+	xxx_hidden_Number uint32                 `protobuf:"varint,3,opt,name=number,proto3"`
+	unknownFields     protoimpl.UnknownFields
+	sizeCache         protoimpl.SizeCache
+}
+
+func (x *WallWalker) Reset() {
+	*x = WallWalker{}
+	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[7]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *WallWalker) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*WallWalker) ProtoMessage() {}
+
+func (x *WallWalker) ProtoReflect() protoreflect.Message {
+	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[7]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *WallWalker) GetRank() uint32 {
+	if x != nil {
+		return x.xxx_hidden_Rank
+	}
+	return 0
+}
+
+func (x *WallWalker) GetSteps() uint32 {
+	if x != nil {
+		return x.xxx_hidden_Steps
+	}
+	return 0
+}
+
+func (x *WallWalker) GetNumber() uint32 {
+	if x != nil {
+		return x.xxx_hidden_Number
+	}
+	return 0
+}
+
+func (x *WallWalker) SetRank(v uint32) {
+	x.xxx_hidden_Rank = v
+}
+
+func (x *WallWalker) SetSteps(v uint32) {
+	x.xxx_hidden_Steps = v
+}
+
+func (x *WallWalker) SetNumber(v uint32) {
+	x.xxx_hidden_Number = v
+}
+
+type WallWalker_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// Among all wearers.
+	Rank   uint32
+	Steps  uint32
+	Number uint32
+}
+
+func (b0 WallWalker_builder) Build() *WallWalker {
+	m0 := &WallWalker{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Rank = b.Rank
+	x.xxx_hidden_Steps = b.Steps
+	x.xxx_hidden_Number = b.Number
+	return m0
+}
+
 type ListConsentsRequest struct {
 	state                protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_PageSize  int32                  `protobuf:"varint,1,opt,name=page_size,json=pageSize,proto3"`
@@ -681,7 +853,7 @@ type ListConsentsRequest struct {
 
 func (x *ListConsentsRequest) Reset() {
 	*x = ListConsentsRequest{}
-	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[6]
+	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -693,7 +865,7 @@ func (x *ListConsentsRequest) String() string {
 func (*ListConsentsRequest) ProtoMessage() {}
 
 func (x *ListConsentsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[6]
+	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -752,7 +924,7 @@ type ListConsentsResponse struct {
 
 func (x *ListConsentsResponse) Reset() {
 	*x = ListConsentsResponse{}
-	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[7]
+	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -764,7 +936,7 @@ func (x *ListConsentsResponse) String() string {
 func (*ListConsentsResponse) ProtoMessage() {}
 
 func (x *ListConsentsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[7]
+	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -827,7 +999,7 @@ type Consent struct {
 
 func (x *Consent) Reset() {
 	*x = Consent{}
-	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[8]
+	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -839,7 +1011,7 @@ func (x *Consent) String() string {
 func (*Consent) ProtoMessage() {}
 
 func (x *Consent) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[8]
+	mi := &file_pinfold_gateway_v1_wall_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -907,7 +1079,7 @@ var File_pinfold_gateway_v1_wall_proto protoreflect.FileDescriptor
 const file_pinfold_gateway_v1_wall_proto_rawDesc = "" +
 	"\n" +
 	"\x1dpinfold/gateway/v1/wall.proto\x12\x12pinfold.gateway.v1\x1a\x1epinfold/access/v1/access.proto\"\x12\n" +
-	"\x10WatchWallRequest\"\x90\x03\n" +
+	"\x10WatchWallRequest\"\xcb\x03\n" +
 	"\x11WatchWallResponse\x12\x12\n" +
 	"\x04time\x18\x01 \x01(\x03R\x04time\x12\x12\n" +
 	"\x04anew\x18\x02 \x01(\bR\x04anew\x126\n" +
@@ -917,7 +1089,9 @@ const file_pinfold_gateway_v1_wall_proto_rawDesc = "" +
 	"\x05ended\x18\x06 \x03(\v2\".pinfold.gateway.v1.WallFriendshipR\x05ended\x12\x16\n" +
 	"\x06sparks\x18\a \x01(\rR\x06sparks\x126\n" +
 	"\x06totals\x18\b \x01(\v2\x1e.pinfold.gateway.v1.WallTotalsR\x06totals\x127\n" +
-	"\aleaders\x18\t \x03(\v2\x1d.pinfold.gateway.v1.WallPlaceR\aleaders\"\xac\x01\n" +
+	"\aleaders\x18\t \x03(\v2\x1d.pinfold.gateway.v1.WallPlaceR\aleaders\x129\n" +
+	"\awalkers\x18\n" +
+	" \x01(\v2\x1f.pinfold.gateway.v1.WallWalkersR\awalkers\"\xac\x01\n" +
 	"\n" +
 	"WallPerson\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\rR\x06number\x12\x12\n" +
@@ -941,6 +1115,13 @@ const file_pinfold_gateway_v1_wall_proto_rawDesc = "" +
 	"\tWallPlace\x12\x12\n" +
 	"\x04rank\x18\x01 \x01(\rR\x04rank\x12\x18\n" +
 	"\afriends\x18\x02 \x01(\x04R\afriends\x12\x16\n" +
+	"\x06number\x18\x03 \x01(\rR\x06number\"E\n" +
+	"\vWallWalkers\x126\n" +
+	"\x06places\x18\x01 \x03(\v2\x1e.pinfold.gateway.v1.WallWalkerR\x06places\"N\n" +
+	"\n" +
+	"WallWalker\x12\x12\n" +
+	"\x04rank\x18\x01 \x01(\rR\x04rank\x12\x14\n" +
+	"\x05steps\x18\x02 \x01(\rR\x05steps\x12\x16\n" +
 	"\x06number\x18\x03 \x01(\rR\x06number\"Q\n" +
 	"\x13ListConsentsRequest\x12\x1b\n" +
 	"\tpage_size\x18\x01 \x01(\x05R\bpageSize\x12\x1d\n" +
@@ -957,7 +1138,7 @@ const file_pinfold_gateway_v1_wall_proto_rawDesc = "" +
 	"\tWatchWall\x12$.pinfold.gateway.v1.WatchWallRequest\x1a%.pinfold.gateway.v1.WatchWallResponse\"\x05\xa2\x94%\x01\x010\x01\x12h\n" +
 	"\fListConsents\x12'.pinfold.gateway.v1.ListConsentsRequest\x1a(.pinfold.gateway.v1.ListConsentsResponse\"\x05\xa2\x94%\x01\aB,Z*pinfold/proto/pinfold/gateway/v1;gatewayv1b\x06proto3"
 
-var file_pinfold_gateway_v1_wall_proto_msgTypes = make([]protoimpl.MessageInfo, 9)
+var file_pinfold_gateway_v1_wall_proto_msgTypes = make([]protoimpl.MessageInfo, 11)
 var file_pinfold_gateway_v1_wall_proto_goTypes = []any{
 	(*WatchWallRequest)(nil),     // 0: pinfold.gateway.v1.WatchWallRequest
 	(*WatchWallResponse)(nil),    // 1: pinfold.gateway.v1.WatchWallResponse
@@ -965,26 +1146,30 @@ var file_pinfold_gateway_v1_wall_proto_goTypes = []any{
 	(*WallFriendship)(nil),       // 3: pinfold.gateway.v1.WallFriendship
 	(*WallTotals)(nil),           // 4: pinfold.gateway.v1.WallTotals
 	(*WallPlace)(nil),            // 5: pinfold.gateway.v1.WallPlace
-	(*ListConsentsRequest)(nil),  // 6: pinfold.gateway.v1.ListConsentsRequest
-	(*ListConsentsResponse)(nil), // 7: pinfold.gateway.v1.ListConsentsResponse
-	(*Consent)(nil),              // 8: pinfold.gateway.v1.Consent
+	(*WallWalkers)(nil),          // 6: pinfold.gateway.v1.WallWalkers
+	(*WallWalker)(nil),           // 7: pinfold.gateway.v1.WallWalker
+	(*ListConsentsRequest)(nil),  // 8: pinfold.gateway.v1.ListConsentsRequest
+	(*ListConsentsResponse)(nil), // 9: pinfold.gateway.v1.ListConsentsResponse
+	(*Consent)(nil),              // 10: pinfold.gateway.v1.Consent
 }
 var file_pinfold_gateway_v1_wall_proto_depIdxs = []int32{
-	2, // 0: pinfold.gateway.v1.WatchWallResponse.people:type_name -> pinfold.gateway.v1.WallPerson
-	3, // 1: pinfold.gateway.v1.WatchWallResponse.friendships:type_name -> pinfold.gateway.v1.WallFriendship
-	3, // 2: pinfold.gateway.v1.WatchWallResponse.ended:type_name -> pinfold.gateway.v1.WallFriendship
-	4, // 3: pinfold.gateway.v1.WatchWallResponse.totals:type_name -> pinfold.gateway.v1.WallTotals
-	5, // 4: pinfold.gateway.v1.WatchWallResponse.leaders:type_name -> pinfold.gateway.v1.WallPlace
-	8, // 5: pinfold.gateway.v1.ListConsentsResponse.consents:type_name -> pinfold.gateway.v1.Consent
-	0, // 6: pinfold.gateway.v1.WallService.WatchWall:input_type -> pinfold.gateway.v1.WatchWallRequest
-	6, // 7: pinfold.gateway.v1.WallService.ListConsents:input_type -> pinfold.gateway.v1.ListConsentsRequest
-	1, // 8: pinfold.gateway.v1.WallService.WatchWall:output_type -> pinfold.gateway.v1.WatchWallResponse
-	7, // 9: pinfold.gateway.v1.WallService.ListConsents:output_type -> pinfold.gateway.v1.ListConsentsResponse
-	8, // [8:10] is the sub-list for method output_type
-	6, // [6:8] is the sub-list for method input_type
-	6, // [6:6] is the sub-list for extension type_name
-	6, // [6:6] is the sub-list for extension extendee
-	0, // [0:6] is the sub-list for field type_name
+	2,  // 0: pinfold.gateway.v1.WatchWallResponse.people:type_name -> pinfold.gateway.v1.WallPerson
+	3,  // 1: pinfold.gateway.v1.WatchWallResponse.friendships:type_name -> pinfold.gateway.v1.WallFriendship
+	3,  // 2: pinfold.gateway.v1.WatchWallResponse.ended:type_name -> pinfold.gateway.v1.WallFriendship
+	4,  // 3: pinfold.gateway.v1.WatchWallResponse.totals:type_name -> pinfold.gateway.v1.WallTotals
+	5,  // 4: pinfold.gateway.v1.WatchWallResponse.leaders:type_name -> pinfold.gateway.v1.WallPlace
+	6,  // 5: pinfold.gateway.v1.WatchWallResponse.walkers:type_name -> pinfold.gateway.v1.WallWalkers
+	7,  // 6: pinfold.gateway.v1.WallWalkers.places:type_name -> pinfold.gateway.v1.WallWalker
+	10, // 7: pinfold.gateway.v1.ListConsentsResponse.consents:type_name -> pinfold.gateway.v1.Consent
+	0,  // 8: pinfold.gateway.v1.WallService.WatchWall:input_type -> pinfold.gateway.v1.WatchWallRequest
+	8,  // 9: pinfold.gateway.v1.WallService.ListConsents:input_type -> pinfold.gateway.v1.ListConsentsRequest
+	1,  // 10: pinfold.gateway.v1.WallService.WatchWall:output_type -> pinfold.gateway.v1.WatchWallResponse
+	9,  // 11: pinfold.gateway.v1.WallService.ListConsents:output_type -> pinfold.gateway.v1.ListConsentsResponse
+	10, // [10:12] is the sub-list for method output_type
+	8,  // [8:10] is the sub-list for method input_type
+	8,  // [8:8] is the sub-list for extension type_name
+	8,  // [8:8] is the sub-list for extension extendee
+	0,  // [0:8] is the sub-list for field type_name
 }
 
 func init() { file_pinfold_gateway_v1_wall_proto_init() }
@@ -998,7 +1183,7 @@ func file_pinfold_gateway_v1_wall_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_pinfold_gateway_v1_wall_proto_rawDesc), len(file_pinfold_gateway_v1_wall_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   9,
+			NumMessages:   11,
 			NumExtensions: 0,
 			NumServices:   1,
 		},
