@@ -24,7 +24,7 @@ import * as languages from "./words/companion.js";
  * @typedef {import("./lib/scene.js").Face & import("./lib/api.js").Message} Face
  * @typedef {import("./lib/pin.js").Pin} Pin
  * @typedef {{ app: App, pin: Pin, memory: Memory }} Visit
- * @typedef {{ element: HTMLElement, refresh: (face: Face) => unknown }} View
+ * @typedef {{ element: HTMLElement, refresh: (face: Face, anew: boolean) => unknown }} View
  */
 
 const words = inLanguage(languages);
@@ -61,13 +61,13 @@ function show(asked) {
 		find("main").focus({ preventScroll: true });
 		scrollTo(0, 0);
 	}
-	refresh();
+	refresh(true);
 }
 
-/** What a view does may fail, and is tried again with the next face. */
-function refresh() {
+/** What a view does may fail, and is tried again with the next face. @param {boolean} anew also what no face tells is asked for */
+function refresh(anew) {
 	for (const { element, refresh } of views.values()) {
-		if (!element.hidden && face) Promise.resolve(refresh(face)).catch(problem);
+		if (element.isConnected && !element.hidden && face) Promise.resolve(refresh(face, anew)).catch(problem);
 	}
 }
 
@@ -156,7 +156,7 @@ async function live(pin) {
 		for await (const next of app.watch("WatchFace", {}, end)) {
 			if (face && next.friends > (face.friends ?? 0)) greet(app, next).catch(() => {}); // the name can be missed
 			face = next;
-			refresh();
+			refresh(false);
 			void pin.show(next);
 			await memory.see("WatchFace", next);
 		}
@@ -175,6 +175,11 @@ addEventListener("hashchange", () => {
 	if (location.hash.startsWith("#pin=")) location.reload(); // the link of another pin
 	else if (views.size) show(true);
 });
+
+// That a friend took a card back, or that another session wants something, changes no face.
+const look = () => document.hidden || refresh(true);
+document.addEventListener("visibilitychange", look);
+setInterval(look, 30_000);
 
 void settle(() => location.hash !== "#me" && !(next instanceof BluetoothPin)); // what is written stays, and so does a link
 

@@ -79,7 +79,7 @@ func (w *world) star(t *testing.T, friends int) *person {
 	for i := range 9 {
 		steps := make([]uint16, 12)
 		for j := range steps {
-			steps[j] = uint16(400 + (i*37+j*91)%500)
+			steps[j] = uint16(400 + i*170%450 + j*91%500)
 		}
 		walks = append(walks, star.pin.Count(client.SlotAt(client.Now())-client.Slot(12+i*day), steps))
 	}

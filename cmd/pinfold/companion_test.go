@@ -22,6 +22,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/chromedp/cdproto/browser"
 	"github.com/chromedp/cdproto/emulation"
 	"github.com/chromedp/cdproto/log"
 	requests "github.com/chromedp/cdproto/network"
@@ -229,8 +230,11 @@ func (v guest) sees(words string) {
 // press presses what is called so as a person does, with a mouse: what then moves was asked for.
 func (v guest) press(words string) {
 	v.Helper()
-	name := v.text(words)
-	found := fmt.Sprintf(`[...document.querySelectorAll("button, a, summary, .box")].filter(e => e.checkVisibility() && e.innerText.trim().startsWith(%q)).at(-1)`, name)
+	name, among := v.text(words), "button, a, summary, .box"
+	if strings.HasPrefix(words, "views.") { // a friend may be called alike
+		among = "nav a"
+	}
+	found := fmt.Sprintf(`[...document.querySelectorAll(%q)].filter(e => e.checkVisibility() && e.innerText.trim().startsWith(%q)).at(-1)`, among, name)
 	v.until(found)
 	at := evaluate[[]float64](v.window, fmt.Sprintf(`(() => {
 		const found = %s;
@@ -320,6 +324,40 @@ func TestCompanion(t *testing.T) {
 	}
 }
 
+// TestCompanionShares: the certificate of a medal goes to another app, as a link that the page for checking opens. And who was blocked
+// can be let in again without loading the page anew.
+func TestCompanionShares(t *testing.T) {
+	ctx, cancel := context.WithTimeout(t.Context(), 2*patience)
+	defer cancel()
+	at := freeAddress(t)
+	w := startUp(t, t.TempDir(), func(c *upCommand) { c.HTTP = at })
+	v := guest{visitor: wear(startBrowser(ctx, t), t, at, w.star(t, 51))}
+	if _, err := chromedp.CallBrowser(v.ctx, browser.SetDownloadBehavior, browser.SetDownloadBehaviorParams{Behavior: "deny"}); err != nil {
+		t.Fatal(err)
+	}
+	v.press("views.me")
+	v.sees("thisApp")
+	v.press("views.friends")
+	v.sees(`count("51")`)
+	evaluate[bool](v.window, `document.querySelector(".friends details").open = true`)
+	v.confirm("block")
+	v.sees(`count("50")`)
+	v.press("views.me")
+	v.sees("unblock")
+
+	evaluate[bool](v.window, `!!(navigator.share = async ({ url }) => { globalThis.shared = url; })`)
+	for _, words := range []string{"views.awards", "certificate", "short", "share"} {
+		name := v.text(words)
+		v.visitor.sees(name)
+		v.visitor.press(name)
+	}
+	v.until("globalThis.shared")
+	if err := chromedp.Do(v.ctx, chromedp.Navigate(evaluate[string](v.window, "globalThis.shared"))); err != nil {
+		t.Fatal(err)
+	}
+	v.visitor.sees("bronze medal")
+}
+
 // goOn is the way of two friends. The first one loses the pin, and has a link to another one.
 func goOn(alice, bob guest, link string) {
 	alice.press("views.awards")
@@ -336,13 +374,14 @@ func goOn(alice, bob guest, link string) {
 	alice.press("views.steps")
 
 	saved := func() {
-		bob.press("save")
 		bob.sees("saved")
 		bob.await(`!document.querySelector("[aria-disabled=true]")`)
 	}
 	bob.press("views.me")
 	bob.sees("card")
 	bob.write(bob.text("name"), "Bob <b>of</b> the Games")
+	bob.sees("unsaved")
+	bob.press("save")
 	saved()
 	bob.picture(bob.lang + "-me")
 	alice.press("views.friends")
@@ -351,6 +390,10 @@ func goOn(alice, bob guest, link string) {
 	alice.picture(alice.lang + "-friends")
 	bob.press("ghost")
 	saved()
+	alice.press("views.steps")
+	alice.await(`!document.querySelector(".friends").checkVisibility()`)
+	alice.press("views.friends") // without loading the page again
+	alice.sees("unnamed")
 	alice.open("#friends")
 	alice.sees("unnamed")
 

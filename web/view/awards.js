@@ -2,7 +2,7 @@
 
 import { loadArt } from "../lib/art.js";
 import { fromBase64 } from "../lib/bytes.js";
-import { arrange, ask, button, make, save } from "../lib/dom.js";
+import { arrange, ask, bar, button, fill, make, save } from "../lib/dom.js";
 import { picture, sportName } from "../lib/face.js";
 import { pack } from "../lib/link.js";
 import { MEDALS } from "../lib/scene.js";
@@ -18,6 +18,7 @@ const words = inLanguage(languages);
 export function awards({ app, memory }) {
 	const medals = make("ul", { className: "medals" });
 	const gallery = make("ul", { className: "gallery" });
+	const collected = make("small");
 	const ranks = make("div");
 	const status = make("p", { role: "status", className: "status" });
 	let drawn = "";
@@ -29,7 +30,15 @@ export function awards({ app, memory }) {
 		const { certificate } = await app.call("AuditService/GetCertificate", { medal, shortForm: form === "short" });
 		const file = fromBase64(certificate);
 		save(`${medal.toLowerCase().replace("_", "-")}.json`, "application/json", [file]);
-		status.replaceChildren(make("a", { href: `/check#${await pack(file)}`, target: "_blank" }, words.check));
+		const link = make("a", { href: `/check#${await pack(file)}`, target: "_blank" }, words.check);
+		status.replaceChildren(link, " ", button(words.share, () => share(name, link)));
+	}
+
+	/** Hands the link of a certificate to another app, or else copies it. @param {string} title @param {HTMLAnchorElement} link */
+	async function share(title, link) {
+		if (navigator.share) return navigator.share({ title, url: link.href }).catch(error => { if (error.name !== "AbortError") throw error; });
+		await navigator.clipboard.writeText(link.href);
+		link.textContent = words.copied;
 	}
 
 	/** @param {Message} said @param {import("../companion.js").Face} face */
@@ -40,7 +49,7 @@ export function awards({ app, memory }) {
 			return [`${key} ${given || left}`, () => make("li", {}, picture("pinfold-medal", given ? { medal, held: "" } : { medal }),
 				make("strong", { ariaHidden: "true" }, name), given
 					? button(words.certificate, () => prove(medal, name), { ariaLabel: `${words.certificate}: ${name}` })
-					: make("span", {}, words.left(left.toLocaleString(lang), left === 1)))];
+					: make("span", {}, bar(friends / (friends + left || 1)), words.left(left.toLocaleString(lang), left === 1)))];
 		}));
 	}
 
@@ -67,6 +76,7 @@ export function awards({ app, memory }) {
 				return make("li", {}, choose);
 			}];
 		}));
+		collected.textContent = `${held.size} / ${gallery.children.length}`;
 		mark((await memory.waiting("ChooseBackground"))?.background ?? chosen);
 	}
 
@@ -76,18 +86,18 @@ export function awards({ app, memory }) {
 		mark(background);
 		loadArt().catch(() => undefined).then(art => { status.textContent = words.chosen(sportName(art, background)); });
 	});
-	const all = make("div", { hidden: true }, medals, status, make("h2", {}, words.backgrounds), gallery, make("h2", {}, words.ranking), ranks);
+	const all = make("div", { hidden: true }, medals, status, make("h2", {}, words.backgrounds, " ", collected), gallery, make("h2", {}, words.ranking), ranks);
 	return {
 		element: make("section", {}, make("h1", {}, words.views.awards), all),
-		async refresh(face) {
+		async refresh(face, anew) {
 			const { friends, backgrounds, background, medal, seq } = face, now = [friends, backgrounds, background, medal].join();
-			if (now === drawn) return;
+			if (!anew && now === drawn) return;
 			await memory.read("GetAwards", { minSeq: seq }, async said => {
 				drawMedals(said, face);
 				await drawGallery(said);
 				all.hidden = false; // at once, so that nothing moves
 			});
-			await memory.read("GetStanding", { neighbours: 3 }, ({ places }) => ranks.replaceChildren(board(places, app.wearer, "friends")));
+			await memory.read("GetStanding", { neighbours: 3 }, ({ places }) => fill(ranks, places, () => [board(places, app.wearer, "friends")]));
 			if (app.online) drawn = now;
 		},
 	};

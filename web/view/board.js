@@ -18,6 +18,6 @@ export function board(places, own, what) {
 			const me = place.wearer === own;
 			const name = me ? words.you : place.hidden ? words.hidden : [place.name, place.organisation].filter(Boolean).join(", ") || words.unnamed;
 			return make("tr", { className: me ? "own" : "" }, make("td", {}, place.rank.toLocaleString(lang)), make("td", {}, name),
-				make("td", {}, (place[what] ?? 0).toLocaleString(lang)));
+				make("td", {}, place.hidden ? "" : (place[what] ?? 0).toLocaleString(lang)));
 		})));
 }

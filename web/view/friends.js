@@ -30,21 +30,30 @@ export function friends({ app, pin, memory }) {
 	let all = [];
 	let token = "", total = 0, drawn = "";
 
-	/** Gets one more page, or begins with the first. Returns whether there was one. @param {boolean} [anew] */
-	function load(anew) {
-		const before = anew ? [] : all;
-		return memory.read("ListFriends", { pageToken: anew ? "" : token }, page => {
-			all = [...before, ...page.friends];
-			[token, total] = [page.nextPageToken, page.total];
-			draw();
-		});
+	/**
+	 * Gets pages until so many friends are there, or all. Returns whether the pages could be had.
+	 * @param {number} wanted @param {Message[]} [got] those before the first page @param {string} [next] its token
+	 */
+	async function load(wanted, got = [], next = "") {
+		const enough = () => got.length >= wanted || !next;
+		do {
+			const before = got, there = await memory.read("ListFriends", { pageToken: next }, page => {
+				[got, next] = [[...before, ...page.friends], page.nextPageToken];
+				if (!enough()) return; // the list does not get shorter under who reads it
+				[all, token, total] = [got, page.nextPageToken, page.total];
+				draw();
+			});
+			if (!there) return false;
+		} while (!enough());
+		return true;
 	}
+	const loadMore = () => load(all.length + 1, all, token);
 
 	/** @param {Message} friend @param {string} method @param {Message} request */
 	async function part(friend, method, request) {
 		await app.call(method, { ...request, counter: await pin.counter() });
-		all = all.filter(other => other.wearer !== friend.wearer);
-		total--;
+		const others = all.filter(other => other.wearer !== friend.wearer);
+		[all, total] = [others, total - all.length + others.length]; // the face may have told it first
 		draw();
 	}
 
@@ -59,11 +68,11 @@ export function friends({ app, pin, memory }) {
 				button(words.saveContact, async () => save("contact.vcf", "text/vcard", [(await app.call("GetCard", { wearer, vcard: true })).vcard])),
 				button(words.unfriend, async () => {
 					if (await ask(words.unfriendAsk(name), [words.unfriendMeans], { yes: words.unfriend }, words.no)) await part(friend, "Unfriend", { friendship });
-				}),
+				}, { className: "danger" }),
 				button(words.block, async () => {
 					if (!await ask(words.blockAsk(name), [words.blockMeans], { yes: words.block }, words.no)) return;
 					await part(friend, "Block", { wearer, after: (await app.call("GetPair", { wearer })).lastBlock });
-				}))));
+				}, { className: "danger" }))));
 	}
 
 	function draw() {
@@ -88,11 +97,11 @@ export function friends({ app, pin, memory }) {
 		save(name, type, parts);
 	}
 
-	const more = button(words.more, () => load());
+	const more = button(words.more, loadMore);
 	search.addEventListener("input", async () => {
 		draw();
 		try {
-			while (token && search.value && await load()); // what is not there yet may fit, too
+			while (token && search.value && await loadMore()); // what is not there yet may fit, too
 		} catch (error) {
 			search.dispatchEvent(new CustomEvent("problem", { bubbles: true, detail: error }));
 		}
@@ -103,9 +112,9 @@ export function friends({ app, pin, memory }) {
 		button(words.exportCSV, () => exportAll("friends.csv", "text/csv", "EXPORT_FORMAT_CSV")));
 	return {
 		element: make("section", {}, make("h1", {}, words.views.friends), find, status, first, list, more, exports),
-		async refresh({ seq, friends = 0 }) {
-			if (drawn === `${friends}` && all.length) return;
-			await load(true);
+		async refresh({ friends = 0 }, anew) {
+			if (!anew && drawn === `${friends}` && all.length) return;
+			await load(all.length);
 			if (app.online) drawn = `${friends}`;
 		},
 	};

@@ -2,7 +2,7 @@
 
 import { Refused } from "../lib/api.js";
 import { fromBase64 } from "../lib/bytes.js";
-import { ask, button, make, save } from "../lib/dom.js";
+import { ask, button, fill, make, save } from "../lib/dom.js";
 import { inLanguage, lang } from "../lib/words.js";
 import * as languages from "../words/companion.js";
 import { pinForm } from "./pins.js";
@@ -60,23 +60,30 @@ function cardForm(memory, { card = {}, version, hidden }) {
 	if (!handles.length) handles.push(handleRow());
 	drawHandles();
 	const [ghost, unlisted, onWall] = [box(words.ghost, card.ghost), box(words.unlisted, card.unlisted), box(words.onWall, card.onWall)];
+	const read = () => ({
+		name: name.read(), organisation: organisation.read(), note: note.read(),
+		handles: handles.map((/** @type {{ read: () => Message }} */ handle) => handle.read()).filter((/** @type {Message} */ handle) => handle.text),
+		ghost: ghost.read(), unlisted: unlisted.read(), onWall: onWall.read(),
+	});
+	let changed = false; // since it was sent
 	memory.addEventListener("sent", event => {
 		const { method, said } = /** @type {CustomEvent} */ (event).detail;
 		if (method !== "SetCard") return;
 		version = said.version;
-		status.textContent = words.saved;
+		if (!changed) status.textContent = words.saved;
 		void memory.see("GetMyCard", said);
 	});
-	return make("form", { onsubmit: event => event.preventDefault() }, make("h2", {}, words.card), name.row, organisation.row, note.row,
-		make("fieldset", {}, make("legend", {}, words.handles), list, more), ghost.row, unlisted.row, onWall.row,
-		button(words.save, async () => {
-			const waits = await memory.send("SetCard", { replaces: version, card: {
-				name: name.read(), organisation: organisation.read(), note: note.read(),
-				handles: handles.map((/** @type {{ read: () => Message }} */ handle) => handle.read()).filter((/** @type {Message} */ handle) => handle.text),
-				ghost: ghost.read(), unlisted: unlisted.read(), onWall: onWall.read(),
-			} });
-			if (waits) status.textContent = words.waiting;
-		}, { className: "act" }), status);
+	const send = button(words.save, async () => {
+		changed = false;
+		if (await memory.send("SetCard", { replaces: version, card: read() })) status.textContent = words.waiting;
+	}, { className: "act" });
+	ghost.row.addEventListener("change", () => ghost.read() && send.click()); // who hides means now, and nothing half written is shown by it
+	const oninput = () => {
+		if (!changed) status.textContent = words.unsaved;
+		changed = true;
+	};
+	return make("form", { oninput, onsubmit: event => event.preventDefault() }, make("h2", {}, words.card), name.row, organisation.row, note.row,
+		make("fieldset", {}, make("legend", {}, words.handles), list, more), ghost.row, unlisted.row, onWall.row, send, status);
 }
 
 /** What the wearer can always ask for: the data, and to be erased. @param {import("../lib/app.js").App} app @param {import("../companion.js").Pin} pin */
@@ -109,7 +116,7 @@ export function me({ app, pin, memory }) {
 
 	async function drawSessions() {
 		const { sessions: list } = await app.call("ListSessions");
-		sessions.replaceChildren(...list.map((/** @type {Message} */ s) => make("li", {}, make("span", {}, s.current ? words.thisApp : words.otherApp(s.pin), make("br"),
+		fill(sessions, list, () => list.map((/** @type {Message} */ s) => make("li", {}, make("span", {}, s.current ? words.thisApp : words.otherApp(s.pin), make("br"),
 			make("small", {}, words.used(when.format(Number(s.usedMs))))), s.pin !== pin.id && button(words.lostOther, () => lose(s.pin)),
 			button(words.end, async () => {
 				if (s.current) return app.end();
@@ -121,7 +128,7 @@ export function me({ app, pin, memory }) {
 	async function drawActs() {
 		const waiting = (await app.call("ListActs")).acts.filter((/** @type {Message} */ act) => act.state === "ACT_STATE_WAITING");
 		asked.hidden = !waiting.length;
-		acts.replaceChildren(...waiting.map((/** @type {Message} */ act) => make("li", {},
+		fill(acts, waiting, () => waiting.map((/** @type {Message} */ act) => make("li", {},
 			make("span", {}, words.acts[/** @type {"ACT_KIND_PAIR"} */ (act.kind)] ?? act.kind, make("br"), make("small", {}, when.format(Number(act.dueMs)))),
 			button(words.refuse, async () => { await app.call("RefuseAct", { id: act.id }); await drawActs(); }))));
 	}
@@ -129,7 +136,7 @@ export function me({ app, pin, memory }) {
 	async function drawBlocked() {
 		const { blocked: list } = await app.call("ListBlocked");
 		shut.hidden = !list.length;
-		blocked.replaceChildren(...list.map((/** @type {Message} */ pair) => make("li", {}, make("code", {}, pair.wearer.slice(0, 8)),
+		fill(blocked, list, () => list.map((/** @type {Message} */ pair) => make("li", {}, make("code", {}, pair.wearer.slice(0, 8)),
 			button(words.unblock, async () => { await app.call("Unblock", { wearer: pair.wearer, after: pair.lastBlock }); await drawBlocked(); }))));
 	}
 
@@ -149,8 +156,8 @@ export function me({ app, pin, memory }) {
 	let begun = false;
 	return {
 		element: make("section", { className: "me" }, make("h1", {}, words.views.me), card, others),
-		async refresh() {
-			if (begun) return;
+		async refresh(_, anew) {
+			if (begun && (!anew || others.hidden)) return;
 			begun = true;
 			try {
 				await drawCard();
