@@ -15,12 +15,14 @@ ROUNDS ?= 1
 LOSSES ?= killed,frozen,cut off,late
 PINS ?= 20000
 VIEWERS ?= 10000
+TAPS ?= 1000
+PROGRAMS ?= build
 CARDS ?= 20000
 BENCH_ROUNDS ?= 5
 ONLY ?=
 PROFILES ?=
 HOUR_TIMES ?= 10s,1m,10m,1h
-HOUR_PAGES ?= /
+HOUR_PAGES ?= /,/wall
 
 .PHONY: test generate lint race race-all fuzz simulate crash awake flips conference audit-large bench bench-quick capacity browser-test web-lint attack opening cards watchers pictures hour release demo examples restore alerts upgrade \
 	image cluster cluster-crowd cluster-down cluster-test package package-test dist chaos binaries \
@@ -127,16 +129,20 @@ opening: ## PINS registered and paired through TLS, as on the morning of the ope
 restore: ## the disk of a log dies, and a cluster is lost: both come back from backups, and nothing that was withdrawn does; prints how long it took
 	go test -v -tags long -run 'TestRestore' -timeout 15m ./cmd/pinfold
 
-cards: ## CARDS wearers with cards: prints what a page of friends takes while halves come in, and a turn of the keys
-	go test -v -tags long -run TestCards -timeout 30m ./cmd/pinfold -cards $(CARDS)
+# Where the programs lie can be felt at p99: docs/operations.md, "Cards and watches".
+MEASURE = go build -o $(PROGRAMS)/pinfold ./cmd/pinfold && go test -c -tags long -o $(PROGRAMS)/pinfold.test ./cmd/pinfold && \
+	$(PROGRAMS)/pinfold.test -test.v -test.timeout 30m -program $(PROGRAMS)/pinfold
 
-watchers: ## VIEWERS faces watched in each of four ways: prints what a watch takes of memory, and how long a friendship is on its way to both faces
-	go test -v -tags long -run 'TestWatchers$$' -timeout 60m ./cmd/pinfold -viewers $(VIEWERS)
+cards: ## CARDS wearers with cards: prints what a page of friends takes while halves come in, and a turn of the keys
+	$(MEASURE) -test.run 'TestCards$$' -cards $(CARDS)
+
+watchers: ## VIEWERS faces watched in each of four ways, beside a relay that does nothing: prints what a watch takes of memory, and how long a friendship is on its way to both faces at TAPS a second
+	$(MEASURE) -test.run 'TestWatchers$$' -viewers $(VIEWERS) -taps $(TAPS)
 
 attack: ## what was once done to a gateway, each for ATTACK, while two people tap; prints the table
 	go test -v -tags long -run TestAttack -timeout 30m ./cmd/pinfold -attack $(ATTACK)
 
-release: race-all simulate cluster-test chaos package-test crash awake flips attack opening cards watchers restore examples conference audit-large firmware-test firmware-size firmware-steps bench capacity upgrade alerts ## the whole of what .ci/run cuts short, some three hours: before a release
+release: web-lint race-all simulate cluster-test chaos package-test crash awake flips attack opening cards watchers restore examples conference audit-large firmware-test firmware-size firmware-steps bench capacity upgrade alerts ## the whole of what .ci/run cuts short, some three hours: before a release
 	$(MAKE) fuzz FUZZTIME=60s
 	$(FIRMWARE) core-test-long lives-long RUNS=100 SEED=$(SEED)
 	$(MAKE) firmware-soak SOAK=15m

@@ -8,6 +8,8 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"runtime"
+	"runtime/debug"
 	"slices"
 	"sync"
 	"testing"
@@ -21,20 +23,32 @@ import (
 	tapv1 "pinfold/proto/pinfold/tap/v1"
 )
 
-var cardWearers = flag.Int("cards", 20_000, "wearers with cards of TestCards")
+var (
+	cardWearers     = flag.Int("cards", 20_000, "wearers with cards of TestCards")
+	measuredProgram = flag.String("program", "", "the pinfold that TestCards and TestWatchers measure; without it one is built")
+)
+
+// measured returns the path of the program that is measured.
+func measured(t *testing.T) string {
+	t.Helper()
+	if *measuredProgram != "" {
+		return *measuredProgram
+	}
+	return buildBinary(t)
+}
 
 const (
 	cardFriends = 50   // of the wearers whose pages are read: each with all others of the first 51
 	halvesLoad  = 2000 // a second
-	loadLasts   = 60   // seconds at most
-	pagesRead   = 1000 // 100 a second
+	loadLasts   = 70   // seconds at most
+	pagesLoad   = 100  // a second
 )
 
 // TestCards prints what a page of 50 friends with their cards takes while halves come in, how long a turn of the keys is, and what cards
 // take of memory. It asserts no duration.
 func TestCards(t *testing.T) {
 	data, listen := t.TempDir(), freeAddress(t)
-	p := newProcess(t, buildBinary(t), "up", "--data", data, "--listen", listen, "--http", "", "--admin", "", "--log-level", "error")
+	p := newProcess(t, measured(t), "up", "--data", data, "--listen", listen, "--http", "", "--admin", "", "--log-level", "error")
 	p.start(t)
 	t.Cleanup(p.kill)
 	conn, err := dialPlain(listen)
@@ -59,16 +73,17 @@ func TestCards(t *testing.T) {
 	took := setCards(t, people)
 	t.Logf("%d cards set in %.1f s; up has %.0f MB in memory, without mapped files", *cardWearers, took.Seconds(), resident(t, p, "RssAnon")/1e6)
 
+	t.Logf("a page of %d friends with their cards, while nothing else happens: %s", cardFriends, readPages(t, people, 10))
 	load := startHalves(t, newApps(conn, token))
-	_ = readPages(t, people) // what the first seconds take is not what a day does
-	quiet := readPages(t, people)
+	_ = readPages(t, people, 10) // what the first seconds take is not what a day does
+	quiet := readPages(t, people, 30)
 	path := filepath.Join(data, "keys", "vault-000001.key")
 	yesterday := time.Now().Add(-25 * time.Hour)
 	if err := os.Chtimes(path, yesterday, yesterday); err != nil {
 		t.Fatal(err)
 	}
 	turning := turnDuration(t, data)
-	during := readPages(t, people)
+	during := readPages(t, people, 10)
 	t.Logf("a page of %d friends with their cards, under %.0f halves/s: %s; while the keys turn: %s; the turn took %.1f s",
 		cardFriends, load(), quiet, during, (<-turning).Seconds())
 }
@@ -116,12 +131,24 @@ func (s spread) String() string {
 	return fmt.Sprintf("median %.2f ms, p99 %.2f ms", float64(s[len(s)/2].Microseconds())/1e3, float64(s[len(s)*99/100].Microseconds())/1e3)
 }
 
+// withoutCollector stops the garbage collector of this process for a while. It plays thousands of phones, and all of them would stand
+// still at once.
+func withoutCollector() (again func()) {
+	runtime.GC()
+	before := debug.SetGCPercent(-1)
+	return func() { debug.SetGCPercent(before) }
+}
+
 // readPages reads pages of friends at a steady pace, as apps do that are opened one after another.
-func readPages(t *testing.T, people *crowd.Crowd) (took spread) {
+func readPages(t *testing.T, people *crowd.Crowd, seconds int) (took spread) {
 	t.Helper()
-	next := time.NewTicker(10 * time.Millisecond)
+	defer withoutCollector()()
+	next := time.NewTicker(time.Second / pagesLoad)
 	defer next.Stop()
-	for i := range pagesRead {
+	for i := range seconds * pagesLoad {
+		if (i+1)%(5*pagesLoad) == 0 {
+			runtime.GC() // between two pages
+		}
 		<-next.C
 		s := people.Session(i % (cardFriends + 1))
 		began := time.Now()

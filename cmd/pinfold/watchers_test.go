@@ -13,6 +13,7 @@ import (
 	"net/http"
 	"path/filepath"
 	"runtime/debug"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -29,29 +30,31 @@ import (
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
-var viewers = flag.Int("viewers", 10_000, "wearers who watch their faces in TestWatchers, an even number")
+var (
+	viewers  = flag.Int("viewers", 10_000, "wearers who watch their faces in TestWatchers, an even number")
+	tapsLoad = flag.Int("taps", 1000, "taps a second in TestWatchers")
+)
 
 const (
-	tapsLoad   = 1000          // a second
-	tapsWarm   = 5 * tapsLoad  // of which nothing is printed
-	tapsTold   = 15 * tapsLoad // behind those
-	mateBefore = tapsLoad / 2  // taps: how much earlier the first half of one is delivered than the second
-	pageWays   = 16            // connections over which the pins of those deliver who watch in a browser
-	atOnce     = 256           // wearers who enter, or begin to watch, at the same time
+	tapsWarm = 5   // seconds of which nothing is printed
+	tapsTold = 15  // seconds behind those
+	pageWays = 16  // connections over which the pins of those deliver who watch in a browser
+	atOnce   = 256 // wearers who enter, or begin to watch, at the same time
 )
 
 // TestWatchers prints what an open watch takes of the memory of a `pinfold up`, and how long it is from the delivery of the second
 // half of a tap until the faces of both wearers show the friendship. It asserts no duration, but that each friendship is shown, and
-// that no face goes back. The phones share the processors with the gateway.
+// that no face goes back. The phones share the processors with the gateway. Beside each figure stands that of a relay.
 func TestWatchers(t *testing.T) {
 	defer debug.SetGCPercent(debug.SetGCPercent(400)) // each phone has a memory of its own
-	shown, data, binary := filepath.Join(t.TempDir(), "gateway"), t.TempDir(), buildBinary(t)
+	shown, data, binary := filepath.Join(t.TempDir(), "gateway"), t.TempDir(), measured(t)
 	mustRun(t, "certs", "--out", filepath.Dir(shown), "--host", "localhost,127.0.0.1")
 	authorities := x509.NewCertPool()
 	authorities.AppendCertsFromPEM([]byte(readText(t, filepath.Join(shown, "ca.crt"))))
 	secured := []string{"--tls-cert", filepath.Join(shown, "tls.crt"), "--tls-key", filepath.Join(shown, "tls.key")}
+	up, relay := []string{binary, "up", "--data", data, "--log-level", "error"}, []string{asProgram(t, t.TempDir(), "relay")}
 
-	a := letIn(t, startStage(t, binary, data, nil))
+	a := letIn(t, startStage(t, up, nil), filepath.Join(data, "keys", access.OperatorTokenFile))
 	for _, way := range []struct {
 		name  string
 		watch watching
@@ -64,36 +67,41 @@ func TestWatchers(t *testing.T) {
 		{"Connect through TLS", (*viewer).watchByPage, &tls.Config{RootCAs: authorities}, secured},
 	} {
 		t.Run(way.name, func(t *testing.T) {
-			s := startStage(t, binary, data, way.trust, way.flags...)
-			before := s.settled(t)
-			leave := a.watch(t, s, way.watch)
-			each := (s.settled(t) - before) / float64(len(a.viewers))
-			a.tap(t, tapsWarm)
-			worked := s.worked(t)
-			took := a.tap(t, tapsTold)
-			t.Logf("%d watches take %.1f KiB each; from the second half to both faces, at %d taps/s: %v; each tap takes %.2f ms of a core",
-				len(a.viewers), each/1024, tapsLoad, took, float64((s.worked(t)-worked).Microseconds())/1e3/tapsTold)
-			leave()
-			s.up.stop(t)
+			t.Run("up", func(t *testing.T) { a.measure(t, startStage(t, up, way.trust, way.flags...), way.watch) })
+			t.Run("relay", func(t *testing.T) { a.anew().measure(t, startStage(t, relay, way.trust, way.flags...), way.watch) })
 		})
 	}
 }
 
-// stage is a `pinfold up` whose faces are watched.
+// measure has all watch and tap, prints what that took, and ends the stage.
+func (a *audience) measure(t *testing.T, s *stage, by watching) {
+	t.Helper()
+	before := s.settled(t)
+	leave := a.watch(t, s, by)
+	each := (s.settled(t) - before) / float64(len(a.viewers))
+	a.tap(t, tapsWarm**tapsLoad)
+	worked := s.worked(t)
+	took := a.tap(t, tapsTold**tapsLoad)
+	worked = s.worked(t) - worked
+	t.Logf("%d watches take %.1f KiB each; from the second half to both faces, at %d taps/s: %v; each tap takes %.2f ms of a core",
+		len(a.viewers), each/1024, *tapsLoad, took, worked.Seconds()*1e3/float64(len(took)))
+	leave()
+	s.up.stop(t)
+}
+
+// stage is a `pinfold up`, or a relay, whose faces are watched.
 type stage struct {
 	up                   *process
 	gateway, page, admin string // where it is called, the last two by HTTP
-	token                string // file of an operator's
 	trust                *tls.Config
 	phones               []grpc.ClientConnInterface
 }
 
-func startStage(t *testing.T, binary, data string, trust *tls.Config, flags ...string) *stage {
+// startStage starts a program with its first arguments.
+func startStage(t *testing.T, command []string, trust *tls.Config, flags ...string) *stage {
 	t.Helper()
-	s := &stage{gateway: freeAddress(t), page: freeAddress(t), admin: freeAddress(t), token: filepath.Join(data, "keys", access.OperatorTokenFile), trust: trust}
-	s.up = newProcess(t, binary, append([]string{
-		"up", "--data", data, "--listen", s.gateway, "--http", s.page, "--admin", s.admin, "--log-level", "error",
-	}, flags...)...)
+	s := &stage{gateway: freeAddress(t), page: freeAddress(t), admin: freeAddress(t), trust: trust}
+	s.up = newProcess(t, command[0], slices.Concat(command[1:], []string{"--listen", s.gateway, "--http", s.page, "--admin", s.admin}, flags)...)
 	s.up.start(t)
 	t.Cleanup(s.up.kill)
 	for range pageWays {
@@ -267,11 +275,20 @@ type audience struct {
 	rounds  int // of taps so far: in each, everybody meets somebody new
 }
 
+// anew returns the same people before they have met.
+func (a *audience) anew() *audience {
+	others := &audience{}
+	for _, v := range a.viewers {
+		others.viewers = append(others.viewers, &viewer{person: v.person, token: v.token})
+	}
+	return others
+}
+
 // letIn pairs the pins of an audience, and ends the stage.
-func letIn(t *testing.T, s *stage) *audience {
+func letIn(t *testing.T, s *stage, operatorToken string) *audience {
 	t.Helper()
 	a := &audience{}
-	apps := newApps(s.phones[0], s.token)
+	apps := newApps(s.phones[0], operatorToken)
 	for i := range *viewers {
 		a.viewers = append(a.viewers, &viewer{person: newPerson(i)})
 	}
@@ -360,6 +377,7 @@ func (a *audience) sign(t *testing.T, taps int) (list []newFriends) {
 func (a *audience) tap(t *testing.T, taps int) (took spread) {
 	t.Helper()
 	list := a.sign(t, taps) // beforehand: pins have processors of their own
+	defer withoutCollector()()
 	var phones sync.WaitGroup
 	deliver := func(f newFriends, side int) {
 		phones.Go(func() {
@@ -373,9 +391,9 @@ func (a *audience) tap(t *testing.T, taps int) (took spread) {
 			}
 		})
 	}
-	began := time.Now()
+	began, mateBefore := time.Now(), *tapsLoad/2 // the first half of a tap comes half a second before the second
 	for i := range len(list) + mateBefore {
-		due := began.Add(time.Duration(i) * time.Second / tapsLoad)
+		due := began.Add(time.Duration(i) * time.Second / time.Duration(*tapsLoad))
 		if wait := time.Until(due); wait > 0 {
 			<-time.After(wait)
 		}
