@@ -10,7 +10,7 @@
 /** How strongly people push each other, at a distance of 1. */
 const PUSH = 1;
 /** How strongly a friend pulls who has no other one, and how far apart the two rest. */
-const PULL = 0.4, LENGTH = 1;
+const PULL = 0.4, LENGTH = 1.8;
 /** How strongly a friendship of the backbone pulls beside that, and below which heat: groups find their places first. */
 const BACKBONE = 0.35, SORTED = 0.5;
 /** Who has more friends than this is pulled less by each: so many springs would make them tremble. */
@@ -19,8 +19,8 @@ const HUB = 24;
 const REACH = 9;
 /** Friends who are further apart than this pull no harder then, or they would stretch the backbone. */
 const TAUT = 14;
-/** What keeps those together who have no friends in common, and those close by who have none yet. */
-const HOLD = 0.12, ALONE = 0.18;
+/** What keeps those together who have no friends in common, and those close by who have few yet. */
+const HOLD = 0.12, ALONE = 0.16, FEW = 3;
 /** How far apart those begin who come without a friend. */
 const SEED = 1.6;
 /** A square that is so many times further away than it is wide pushes as one. */
@@ -119,7 +119,7 @@ export class Layout {
 		let furthest = 0;
 		for (let i = 0; i < people.length; i++) {
 			if (!people[i]) continue;
-			const hold = friends[i] ? HOLD : ALONE;
+			const hold = friends[i] > FEW ? HOLD : ALONE;
 			const dx = (vx[i] + (forceX[i] - hold * x[i]) * heat) * GLIDE, dy = (vy[i] + (forceY[i] - hold * y[i]) * heat) * GLIDE;
 			const apart = Math.sqrt(dx * dx + dy * dy), part = apart > STRIDE ? STRIDE / apart : 1;
 			x[i] += vx[i] = dx * part;

@@ -323,7 +323,7 @@ export class Picture {
 	/** @param {number} slot */
 	#radiusOf(slot) {
 		const { friends, ties, count } = this.graph;
-		return this.#radius * Math.min(0.7 + 0.3 * Math.sqrt(friends[slot] * count / (2 * ties + 1)), 1.9);
+		return this.#radius * Math.min(0.7 + 0.3 * Math.sqrt(friends[slot] / Math.max(2 * ties / count, 1)), 1.9);
 	}
 
 	/** @param {number} x @param {number} y @param {number} radius */
