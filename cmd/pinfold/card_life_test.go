@@ -330,10 +330,13 @@ func TestYoungActs(t *testing.T) {
 	}
 	_, exported := finder.ExportMe(t.Context())
 	asked := map[string]error{"export": exported, "erase": finder.EraseMe(t.Context())}
-	acts, err := alice.session.Acts(t.Context())
-	if err != nil || len(acts) != len(asked) {
-		t.Fatalf("got %v, %v, want both that wait", acts, err)
-	}
+	await(t, "both acts, which the vault's watch brings", func() bool {
+		acts, err := alice.session.Acts(t.Context())
+		if err != nil {
+			t.Fatal(err)
+		}
+		return len(acts) == len(asked)
+	})
 	for what, err := range asked {
 		wait, waits := client.WaitOf(err)
 		if in := time.Until(time.UnixMilli(int64(wait.Due))); !waits || in < 23*time.Hour || in > 24*time.Hour {

@@ -133,6 +133,7 @@ func TestActsOfOthers(t *testing.T) {
 		t.Log(what)
 		wantError(t, err, codes.FailedPrecondition, gatewayv1.Reason_REASON_UNKNOWN_PIN)
 	}
+	until(func() bool { return len(l.sessions.vault.Acts(carol.wearer)) > 0 })
 	if acts := l.sessions.vault.Acts(carol.wearer); len(acts) != 1 {
 		t.Errorf("%d acts wait, want the one that is about carol's own", len(acts))
 	}
