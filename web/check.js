@@ -72,7 +72,7 @@ function show(kind, title, lines = [], details = []) {
 	find("#verdict").hidden = false;
 	find("#verdict").className = kind;
 	find("#verdict header").replaceChildren(element("h2", title), ...lines.map(line => typeof line === "string" ? element("p", line) : line));
-	find("#details").replaceChildren(...details);
+	find("#details").replaceWith(make("div", { id: "details" }, ...details)); // they are this verdict's, and not the last one's in another place
 }
 
 /** The keys that this gateway states: its own word. While it is away, those that it stated last. */

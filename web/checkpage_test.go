@@ -41,6 +41,7 @@ func wait(ctx context.Context, t *testing.T, program string) {
 func verdictIs(ctx context.Context, t *testing.T, kind, title string) {
 	t.Helper()
 	wait(ctx, t, fmt.Sprintf(`document.querySelector("#verdict[class='%s']:not([hidden]) h2")?.textContent === %q`, kind, title))
+	evaluate[bool](ctx, t, `new Promise(seen => requestAnimationFrame(() => setTimeout(seen, 0, true)))`) // only what was drawn can move
 }
 
 // enter fills in a field, as who pastes does.
@@ -150,8 +151,9 @@ func checkManners(ctx context.Context, t *testing.T, where string) {
 		if (document.documentElement.lang !== new URLSearchParams(location.search).get("lang")) faults.push("the language is " + document.documentElement.lang);
 		if (document.body.innerText.includes("undefined")) faults.push("a word is missing");
 		let moved = 0;
-		new PerformanceObserver(list => { for (const e of list.getEntries()) if (!e.hadRecentInput) moved += e.value; }).observe({ type: "layout-shift", buffered: true });
-		requestAnimationFrame(() => setTimeout(() => resolve([...faults, ...moved > 0.1 ? ["moved by " + moved] : []].join()))); // what was kept is told first
+		const what = [];
+		new PerformanceObserver(list => { for (const e of list.getEntries()) if (!e.hadRecentInput) { moved += e.value; what.push(...e.sources.map(s => s.node?.id || s.node?.nodeName)); } }).observe({ type: "layout-shift", buffered: true });
+		requestAnimationFrame(() => setTimeout(() => resolve([...faults, ...moved > 0.1 ? ["moved by " + moved + ": " + what] : []].join()))); // what was kept is told first
 	})`)
 	if got != "" {
 		t.Errorf("%s: %s", where, got)
