@@ -775,10 +775,13 @@ func TestOneTicketTwoGateways(t *testing.T) {
 		t.Errorf("got %v and %v, want one session", a, b)
 	}
 	for i, g := range gateways {
-		list, err := gatewayv1.NewGatewayServiceClient(g.conn).ListSessions(bring(t.Context(), sessions[1-i].GetAccessToken()), &gatewayv1.ListSessionsRequest{})
-		if err != nil || len(list.GetSessions()) != 1 {
-			t.Errorf("gateway %d: got %v, %v, want that session alone", i, list, err)
-		}
+		await(t, "the session, which the vault's watch brings", func() bool {
+			list, err := gatewayv1.NewGatewayServiceClient(g.conn).ListSessions(bring(t.Context(), sessions[1-i].GetAccessToken()), &gatewayv1.ListSessionsRequest{})
+			if err != nil || len(list.GetSessions()) > 1 {
+				t.Fatalf("gateway %d: got %v, %v, want that session alone", i, list, err)
+			}
+			return len(list.GetSessions()) == 1
+		})
 	}
 }
 
