@@ -306,8 +306,10 @@ func TestCompanion(t *testing.T) {
 	} {
 		host := pages.Listener.Addr().String()
 		alice, bob := run.visit(ctx, t, host, w.pinLink(ctx, t)), run.visit(ctx, t, host, w.pinLink(ctx, t))
-		alice.sees("tap")
-		bob.sees("tap")
+		for _, v := range []guest{alice, bob} { // only beside a face that it has seen is a friend new to a page
+			v.sees("tap")
+			v.until(`document.querySelector(".ways .bar")`)
+		}
 		run.hurt()
 		alice.press("tap")
 		alice.sees("held")
