@@ -16,7 +16,6 @@ LOSSES ?= killed,frozen,cut off,late
 PINS ?= 20000
 VIEWERS ?= 10000
 TAPS ?= 1000
-PROGRAMS ?= build
 CARDS ?= 20000
 BENCH_ROUNDS ?= 5
 ONLY ?=
@@ -129,15 +128,11 @@ opening: ## PINS registered and paired through TLS, as on the morning of the ope
 restore: ## the disk of a log dies, and a cluster is lost: both come back from backups, and nothing that was withdrawn does; prints how long it took
 	go test -v -tags long -run 'TestRestore' -timeout 15m ./cmd/pinfold
 
-# Where the programs lie can be felt at p99: docs/operations.md, "Cards and watches".
-MEASURE = go build -o $(PROGRAMS)/pinfold ./cmd/pinfold && go test -c -tags long -o $(PROGRAMS)/pinfold.test ./cmd/pinfold && \
-	$(PROGRAMS)/pinfold.test -test.v -test.timeout 30m -program $(PROGRAMS)/pinfold
-
 cards: ## CARDS wearers with cards: prints what a page of friends takes while halves come in, and a turn of the keys
-	$(MEASURE) -test.run 'TestCards$$' -cards $(CARDS)
+	go test -v -count 1 -tags long -run TestCards -timeout 30m ./cmd/pinfold -cards $(CARDS)
 
 watchers: ## VIEWERS faces watched in each of four ways, beside a relay that does nothing: prints what a watch takes of memory, and how long a friendship is on its way to both faces at TAPS a second
-	$(MEASURE) -test.run 'TestWatchers$$' -viewers $(VIEWERS) -taps $(TAPS)
+	go test -v -count 1 -tags long -run 'TestWatchers$$' -timeout 60m ./cmd/pinfold -viewers $(VIEWERS) -taps $(TAPS)
 
 attack: ## what was once done to a gateway, each for ATTACK, while two people tap; prints the table
 	go test -v -tags long -run TestAttack -timeout 30m ./cmd/pinfold -attack $(ATTACK)

@@ -23,19 +23,7 @@ import (
 	tapv1 "pinfold/proto/pinfold/tap/v1"
 )
 
-var (
-	cardWearers     = flag.Int("cards", 20_000, "wearers with cards of TestCards")
-	measuredProgram = flag.String("program", "", "the pinfold that TestCards and TestWatchers measure; without it one is built")
-)
-
-// measured returns the path of the program that is measured.
-func measured(t *testing.T) string {
-	t.Helper()
-	if *measuredProgram != "" {
-		return *measuredProgram
-	}
-	return buildBinary(t)
-}
+var cardWearers = flag.Int("cards", 20_000, "wearers with cards of TestCards")
 
 const (
 	cardFriends = 50   // of the wearers whose pages are read: each with all others of the first 51
@@ -48,7 +36,7 @@ const (
 // take of memory. It asserts no duration.
 func TestCards(t *testing.T) {
 	data, listen := t.TempDir(), freeAddress(t)
-	p := newProcess(t, measured(t), "up", "--data", data, "--listen", listen, "--http", "", "--admin", "", "--log-level", "error")
+	p := newProcess(t, buildBinary(t), "up", "--data", data, "--listen", listen, "--http", "", "--admin", "", "--log-level", "error")
 	p.start(t)
 	t.Cleanup(p.kill)
 	conn, err := dialPlain(listen)

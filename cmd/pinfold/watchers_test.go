@@ -47,7 +47,7 @@ const (
 // that no face goes back. The phones share the processors with the gateway. Beside each figure stands that of a relay.
 func TestWatchers(t *testing.T) {
 	defer debug.SetGCPercent(debug.SetGCPercent(400)) // each phone has a memory of its own
-	shown, data, binary := filepath.Join(t.TempDir(), "gateway"), t.TempDir(), measured(t)
+	shown, data, binary := filepath.Join(t.TempDir(), "gateway"), t.TempDir(), buildBinary(t)
 	mustRun(t, "certs", "--out", filepath.Dir(shown), "--host", "localhost,127.0.0.1")
 	authorities := x509.NewCertPool()
 	authorities.AppendCertsFromPEM([]byte(readText(t, filepath.Join(shown, "ca.crt"))))
