@@ -3,7 +3,7 @@
 import { fromText } from "./lib/bytes.js";
 import { check, Flaw, MAX_SIZE, read } from "./lib/certificate.js";
 import { make } from "./lib/dom.js";
-import { pack, unpack } from "./lib/link.js";
+import { fitsMessage, pack, unpack } from "./lib/link.js";
 import { readKeys } from "./lib/merkle.js";
 import { settle } from "./lib/offline.js";
 import { inLanguage, lang } from "./lib/words.js";
@@ -114,7 +114,7 @@ async function judge() {
 async function linkTo(file) {
 	const link = /** @type {HTMLAnchorElement} */ (element("a", words.link));
 	link.href = `#${await pack(file)}`;
-	return link.href.length < 32_000 ? [element("p", link, " ", words.linkShows)] : [];
+	return fitsMessage(link.href) ? [element("p", link, " ", words.linkShows)] : [];
 }
 
 /** @param {Uint8Array} file @param {Map<string, Uint8Array>} brought @returns {Promise<Parameters<typeof show>>} */

@@ -64,7 +64,7 @@ func TestCards(t *testing.T) {
 	t.Logf("a page of %d friends with their cards, while nothing else happens: %s", cardFriends, readPages(t, people, 10))
 	load := startHalves(t, newApps(conn, token))
 	_ = readPages(t, people, 10) // what the first seconds take is not what a day does
-	quiet := readPages(t, people, 30)
+	loaded := readPages(t, people, 30)
 	path := filepath.Join(data, "keys", "vault-000001.key")
 	yesterday := time.Now().Add(-25 * time.Hour)
 	if err := os.Chtimes(path, yesterday, yesterday); err != nil {
@@ -73,7 +73,7 @@ func TestCards(t *testing.T) {
 	turning := turnDuration(t, data)
 	during := readPages(t, people, 10)
 	t.Logf("a page of %d friends with their cards, under %.0f halves/s: %s; while the keys turn: %s; the turn took %.1f s",
-		cardFriends, load(), quiet, during, (<-turning).Seconds())
+		cardFriends, load(), loaded, during, (<-turning).Seconds())
 }
 
 // setCards has everybody set a card.
@@ -135,7 +135,7 @@ func readPages(t *testing.T, people *crowd.Crowd, seconds int) (took spread) {
 	defer next.Stop()
 	for i := range seconds * pagesLoad {
 		if (i+1)%(5*pagesLoad) == 0 {
-			runtime.GC() // between two pages
+			runtime.GC() // while no page is timed
 		}
 		<-next.C
 		s := people.Session(i % (cardFriends + 1))

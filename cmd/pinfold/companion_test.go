@@ -326,8 +326,8 @@ func TestCompanion(t *testing.T) {
 	}
 }
 
-// TestCompanionShares: the certificate of a medal goes to another app, as a link that the page for checking opens. And who was blocked
-// can be let in again without loading the page anew.
+// TestCompanionShares: the certificate of a medal goes to another app, as a link that the page for checking opens, unless a message would
+// cut it off. And who was blocked can be let in again without loading the page anew.
 func TestCompanionShares(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 2*patience)
 	defer cancel()
@@ -348,11 +348,19 @@ func TestCompanionShares(t *testing.T) {
 	v.sees("unblock")
 
 	evaluate[bool](v.window, `!!(navigator.share = async ({ url }) => { globalThis.shared = url; })`)
-	for _, words := range []string{"views.awards", "certificate", "short", "share"} {
-		name := v.text(words)
-		v.visitor.sees(name)
-		v.visitor.press(name)
+	press := func(all ...string) {
+		for _, words := range all {
+			name := v.text(words)
+			v.visitor.sees(name)
+			v.visitor.press(name)
+		}
 	}
+	press("views.awards", "certificate", "full")
+	v.sees("check")
+	if evaluate[bool](v.window, `!!document.querySelector(".medals + .status button")`) {
+		t.Errorf("a link of %d characters is offered for sharing", evaluate[int](v.window, `document.querySelector(".medals + .status a").href.length`))
+	}
+	press("certificate", "short", "share")
 	v.until("globalThis.shared")
 	if err := chromedp.Do(v.ctx, chromedp.Navigate(evaluate[string](v.window, "globalThis.shared"))); err != nil {
 		t.Fatal(err)

@@ -5,6 +5,9 @@ import { toBase64URL } from "./bytes.js";
 /** @param {Uint8Array} bytes @param {CompressionStream | DecompressionStream} through */
 const piped = (bytes, through) => new Blob([/** @type {BlobPart} */ (bytes)]).stream().pipeThrough(through);
 
+/** Whether a link can be passed on: messages cut off longer ones. @param {string} address */
+export const fitsMessage = address => address.length < 32_000;
+
 /** @param {Uint8Array} certificate @returns {Promise<string>} what stands behind the # */
 export async function pack(certificate) {
 	return toBase64URL(new Uint8Array(await new Response(piped(certificate, new CompressionStream("deflate"))).arrayBuffer()));

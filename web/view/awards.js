@@ -4,7 +4,7 @@ import { loadArt } from "../lib/art.js";
 import { fromBase64 } from "../lib/bytes.js";
 import { arrange, ask, bar, button, fill, make, save } from "../lib/dom.js";
 import { picture, sportName } from "../lib/face.js";
-import { pack } from "../lib/link.js";
+import { fitsMessage, pack } from "../lib/link.js";
 import { MEDALS } from "../lib/scene.js";
 import { inLanguage, lang } from "../lib/words.js";
 import * as languages from "../words/companion.js";
@@ -31,7 +31,8 @@ export function awards({ app, memory }) {
 		const file = fromBase64(certificate);
 		save(`${medal.toLowerCase().replace("_", "-")}.json`, "application/json", [file]);
 		const link = make("a", { href: `/check#${await pack(file)}`, target: "_blank" }, words.check);
-		status.replaceChildren(link, " ", button(words.share, () => share(name, link)));
+		status.replaceChildren(link);
+		if (fitsMessage(link.href)) status.append(" ", button(words.share, () => share(name, link))); // else there is the file
 	}
 
 	/** Hands the link of a certificate to another app, or else copies it. @param {string} title @param {HTMLAnchorElement} link */

@@ -58,6 +58,7 @@ export function tap({ pin }) {
 	return {
 		element: make("section", { className: "tap" }, make("h1", { className: "unseen" }, words.views.tap), display, next, status, pin instanceof SoftwarePin ? hold : device(pin)),
 		async refresh(face) {
+			if (face === display.face) return; // this view shows nothing but what the face tells
 			const now = face.friends ?? 0;
 			if (now > friends) status.textContent = "";
 			friends = now;
