@@ -50,6 +50,7 @@ var floors = map[string]int{
 	"internal/serve":     1,
 	"internal/sleep":     1,
 	"internal/statement": 1,
+	"internal/testseed":  1,
 	"internal/trace":     1,
 	"internal/vault":     1,
 	"internal/view":      1,

@@ -5,7 +5,6 @@ package audit_test
 import (
 	"context"
 	"flag"
-	"math/rand/v2"
 	"os"
 	"path/filepath"
 	"reflect"
@@ -16,11 +15,12 @@ import (
 
 	"pinfold/audit"
 	"pinfold/internal/fact"
+	"pinfold/internal/testseed"
 )
 
 var (
 	largeFacts = flag.Uint64("facts", 5_000_000, "how many facts the large log has, at least")
-	largeSeed  = flag.Uint64("seed", 0, "seed of the large log; 0 = a random one, printed")
+	largeSeed  = flag.Uint64("seed", testseed.Default(), "seed of the large log")
 )
 
 // largeHeap returns what the audit of a large log may have in use, in bytes, however many facts the log has. Half of it is
@@ -30,9 +30,6 @@ func largeHeap() uint64 { return 256<<20 + 32<<20*uint64(runtime.GOMAXPROCS(0)) 
 // TestLargeLog verifies an archive that is much larger than what the audit may keep in memory.
 func TestLargeLog(t *testing.T) {
 	seed := *largeSeed
-	if seed == 0 {
-		seed = rand.Uint64N(1 << 40)
-	}
 	t.Logf("seed %d; again: make audit-large SEED=%d", seed, seed)
 	path := filepath.Join(t.TempDir(), "large.pinfold")
 	want := writeLarge(t, path, seed, *largeFacts)

@@ -17,6 +17,7 @@ import (
 	"pinfold/internal/access/gate"
 	"pinfold/internal/fact"
 	"pinfold/internal/statement"
+	"pinfold/internal/testseed"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	logv1 "pinfold/proto/pinfold/log/v1"
 	rewardsv1 "pinfold/proto/pinfold/rewards/v1"
@@ -24,15 +25,12 @@ import (
 	tapv1 "pinfold/proto/pinfold/tap/v1"
 )
 
-var seedFlag = flag.Uint64("seed", 0, "seed of the random faults; 0 = a random one, printed")
+var seedFlag = flag.Uint64("seed", testseed.Default(), "seed of the random faults")
 
 // newRand returns a source of random faults, and says how to have the same again.
 func newRand(t testing.TB) *rand.Rand {
 	t.Helper()
 	seed := *seedFlag
-	if seed == 0 {
-		seed = rand.Uint64N(1 << 40)
-	}
 	t.Logf("seed %d; again: go test -run %s ./crowd -seed %d", seed, t.Name(), seed)
 	return rand.New(rand.NewPCG(seed, 0))
 }

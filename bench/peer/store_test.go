@@ -12,9 +12,10 @@ import (
 
 	"pinfold/internal/fact"
 	"pinfold/internal/statement"
+	"pinfold/internal/testseed"
 )
 
-var seed = flag.Uint64("seed", rand.Uint64(), "of what is drawn")
+var seed = flag.Uint64("seed", testseed.Default(), "of what is drawn")
 
 var stores = map[string]func(context.Context, string, []Person) (Store, error){"postgres": OpenPostgres, "redis": OpenRedis}
 

@@ -13,6 +13,7 @@ import (
 
 	"pinfold/client"
 	"pinfold/client/link/linktest"
+	"pinfold/internal/testseed"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	pinv1 "pinfold/proto/pinfold/pin/v1"
 )
@@ -229,7 +230,7 @@ func TestTroubleAtEachStep(t *testing.T) {
 // TestTroubles: so it is with several troubles, one upon another.
 func TestTroubles(t *testing.T) {
 	t.Parallel()
-	first := rand.Uint64()
+	first := testseed.Default()
 	for i := range uint64(40) {
 		seed := first + i
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {

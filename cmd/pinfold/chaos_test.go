@@ -14,12 +14,13 @@ import (
 	"time"
 
 	"pinfold/internal/fact"
+	"pinfold/internal/testseed"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
 var (
 	chaosFaults = flag.Int("faults", 40, "faults of TestChaos")
-	chaosSeed   = flag.Uint64("chaos-seed", 0, "draws the faults of TestChaos again; 0 = others each day")
+	chaosSeed   = flag.Uint64("chaos-seed", testseed.Default(), "draws the faults of TestChaos again")
 )
 
 // held is how long a fault lasts.
@@ -30,9 +31,6 @@ const held = 6 * time.Second
 // fold of it, and the audit finds nothing.
 func TestChaos(t *testing.T) {
 	seed := *chaosSeed
-	if seed == 0 {
-		seed = uint64(time.Now().Unix() / (24 * 60 * 60))
-	}
 	t.Logf("-chaos-seed %d", seed)
 	rng := rand.New(rand.NewPCG(seed, 0))
 	root, err := filepath.Abs(filepath.Join("..", ".."))

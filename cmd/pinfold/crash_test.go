@@ -25,13 +25,14 @@ import (
 	"pinfold/crowd"
 	"pinfold/internal/access"
 	"pinfold/internal/eventlog"
+	"pinfold/internal/testseed"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
 // The crowd lives in the test; what it talks to is killed.
 
 var (
-	crashSeed = flag.Uint64("seed", 0, "seed of what is drawn; 0 = a random one, printed")
+	crashSeed = flag.Uint64("seed", testseed.Default(), "seed of what is drawn")
 	kills     = flag.Int("kills", 36, "how often the process is killed")
 )
 
@@ -39,9 +40,6 @@ var (
 func seededRand(t *testing.T, target string) *rand.Rand {
 	t.Helper()
 	seed := *crashSeed
-	if seed == 0 {
-		seed = rand.Uint64N(1 << 40)
-	}
 	t.Logf("seed %d; again: make %s SEED=%d", seed, target, seed)
 	return rand.New(rand.NewPCG(seed, 0))
 }

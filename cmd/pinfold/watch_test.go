@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"math/rand/v2"
 	"sync"
 	"testing"
 	"time"
@@ -11,6 +10,7 @@ import (
 
 	"pinfold/client"
 	"pinfold/crowd"
+	"pinfold/internal/testseed"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	stepsv1 "pinfold/proto/pinfold/steps/v1"
 )
@@ -170,12 +170,12 @@ func TestThreeTimes(t *testing.T) {
 	}
 }
 
-// realSeeds returns three fixed seeds and a random one, which it prints.
+// realSeeds returns three fixed seeds and a fourth that depends on SEED, which it prints.
 func realSeeds(t *testing.T) []uint64 {
 	t.Helper()
-	random := rand.Uint64N(1 << 32)
-	t.Logf("seeds 1, 2, 3 and %d", random)
-	return []uint64{1, 2, 3, random}
+	chosen := 3 + testseed.Default()
+	t.Logf("seeds 1, 2, 3 and %d", chosen)
+	return []uint64{1, 2, 3, chosen}
 }
 
 // checkPhones lets a crowd meet with phones of some kind, and checks what comes of it and the whole log.

@@ -4,17 +4,18 @@ import (
 	"cmp"
 	"flag"
 	"fmt"
-	"math/rand/v2"
 	"runtime"
 	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
+
+	"pinfold/internal/testseed"
 )
 
 var (
-	seedFlag  = flag.Uint64("seed", 0, "first seed of the worlds; 0 = a random one, printed")
+	seedFlag  = flag.Uint64("seed", testseed.Default(), "first seed of the worlds")
 	seedsFlag = flag.Int("seeds", 40, "number of worlds")
 	stepsFlag = flag.Int("steps", 600, "steps of each world before it is to come to its end")
 	storyFlag = flag.Bool("story", false, "tell all that happens")
@@ -44,9 +45,6 @@ const lastSteps = 60
 // TestCells runs one world after another on each processor.
 func TestCells(t *testing.T) {
 	first, began := *seedFlag, time.Now()
-	if first == 0 {
-		first = rand.Uint64N(1 << 40)
-	}
 	t.Logf("first seed %d", first)
 	var worlds atomic.Int64
 	t.Run("on", func(t *testing.T) {

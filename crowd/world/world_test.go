@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"flag"
 	"fmt"
-	"math/rand/v2"
 	"runtime"
 	"strings"
 	"sync/atomic"
@@ -13,22 +12,15 @@ import (
 	"time"
 
 	"pinfold/internal/fold/foldtest"
+	"pinfold/internal/testseed"
 )
 
 var (
-	seedFlag  = flag.Uint64("seed", 0, "first seed of the worlds; 0 = a random one, printed")
+	seedFlag  = flag.Uint64("seed", testseed.Default(), "first seed of the worlds")
 	seedsFlag = flag.Int("seeds", 20, "number of worlds")
 	stepsFlag = flag.Int("steps", 1500, "steps of each world before it is to come to its end")
 	storyFlag = flag.Bool("story", false, "tell all that happens")
 )
-
-// firstSeed returns the seed of the first world.
-func firstSeed() uint64 {
-	if *seedFlag != 0 {
-		return *seedFlag
-	}
-	return rand.Uint64N(1 << 40)
-}
 
 // outcome is what became of one world.
 type outcome struct {
@@ -65,7 +57,7 @@ func report(t *testing.T, seed uint64, err error) {
 
 // TestSame: the same seed gives the same run.
 func TestSame(t *testing.T) {
-	first := firstSeed()
+	first := *seedFlag
 	for i := range uint64(max(3, *seedsFlag/50)) {
 		var runs [2][]string
 		var outcomes [2]outcome
@@ -112,7 +104,7 @@ func TestMutations(t *testing.T) {
 
 // TestWorlds runs one world after another on each processor.
 func TestWorlds(t *testing.T) {
-	first, began := firstSeed(), time.Now()
+	first, began := *seedFlag, time.Now()
 	t.Logf("first seed %d", first)
 	var worlds, steps atomic.Int64
 	t.Run("on", func(t *testing.T) {

@@ -23,12 +23,13 @@ import (
 	"pinfold/firmware/host"
 	"pinfold/internal/fact"
 	"pinfold/internal/statement"
+	"pinfold/internal/testseed"
 	pinv1 "pinfold/proto/pinfold/pin/v1"
 )
 
 var (
 	hostileFor = flag.Duration("hostile", 5*time.Second, "how long hostile bytes come on both links")
-	seedFlag   = flag.Uint64("seed", 0, "seed of what is drawn; 0 = a random one, printed")
+	seedFlag   = flag.Uint64("seed", testseed.Default(), "seed of what is drawn")
 )
 
 // ear hears what one pin sends.
@@ -140,9 +141,6 @@ func TestHostileBytes(t *testing.T) {
 		b.bridge(t, g)()
 		air := newAir(t, host.AirConfig{}, a, b)
 		seed := *seedFlag
-		if seed == 0 {
-			seed = rand.Uint64()
-		}
 		t.Logf("-seed %d, -hostile %v", seed, *hostileFor)
 		at := &attacker{rng: rand.New(rand.NewPCG(seed, 0)), ear: listen(air, a)}
 		for i := range 4 {

@@ -28,9 +28,6 @@ var atOnce = map[host.Board]int{host.Native: 8, host.QEMU: 4}
 // all that it held has had its effect, once.
 func TestKilledBridge(t *testing.T) {
 	seed := *seedFlag
-	if seed == 0 {
-		seed = rand.Uint64()
-	}
 	eachBoard(t, func(t *testing.T, board host.Board) {
 		t.Logf("-seed %d, -runs %d", seed, *killedRuns)
 		g, hits := startGames(t), &hits{at: map[way]int{}}

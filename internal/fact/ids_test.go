@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"pinfold/internal/fact"
+	"pinfold/internal/testseed"
 )
 
 func TestWearerID(t *testing.T) {
@@ -67,7 +68,7 @@ func TestParseWearerIDRefuses(t *testing.T) {
 
 // TestWearerIDHasOneText parses every text that differs from an id's in one character: it is another id's or none's.
 func TestWearerIDHasOneText(t *testing.T) {
-	seed := rand.Uint64()
+	seed := testseed.Default()
 	t.Logf("seed %d", seed)
 	rng := rand.New(rand.NewPCG(seed, 1))
 	for range 20 {

@@ -18,11 +18,12 @@ import (
 	"pinfold/internal/fold"
 	"pinfold/internal/fold/foldtest"
 	"pinfold/internal/kv"
+	"pinfold/internal/testseed"
 	"pinfold/internal/view"
 )
 
 var (
-	seedFlag  = flag.Uint64("seed", 0, "first seed of the simulated schedules; 0 = a random one, printed")
+	seedFlag  = flag.Uint64("seed", testseed.Default(), "first seed of the simulated schedules")
 	schedules = flag.Int("schedules", 1000, "number of simulated schedules")
 )
 
@@ -420,9 +421,6 @@ func (s *parkingStore) Update(f func(kv.Tx) error) error {
 func firstSeed(t *testing.T) uint64 {
 	t.Helper()
 	seed := *seedFlag
-	if seed == 0 {
-		seed = rand.Uint64N(1 << 40)
-	}
 	t.Logf("first seed %d; to run one schedule again: go test ./internal/fold -run %s -seed SEED -schedules 1", seed, t.Name())
 	return seed
 }

@@ -15,11 +15,12 @@ import (
 	"time"
 
 	"pinfold/internal/fact"
+	"pinfold/internal/testseed"
 )
 
 var (
 	schedules = flag.Int("schedules", 40, "random schedules of cards and keys")
-	seed      = flag.Uint64("seed", 0, "of the first schedule; 0 = a new one")
+	seed      = flag.Uint64("seed", testseed.Default(), "of the first schedule")
 )
 
 // TestSchedules has gateways set and show cards, erase wearers and turn the keys, at servers that do wrong what servers do wrong, while
@@ -27,9 +28,6 @@ var (
 // opens with no key that is left.
 func TestSchedules(t *testing.T) {
 	first := *seed
-	if first == 0 {
-		first = rand.Uint64()
-	}
 	for n := range *schedules {
 		synctest.Test(t, func(t *testing.T) { runSchedule(t, first+uint64(n)) })
 	}

@@ -16,17 +16,15 @@ import (
 	"go.etcd.io/bbolt"
 
 	"pinfold/internal/kv"
+	"pinfold/internal/testseed"
 	"pinfold/internal/view"
 )
 
-var seed = flag.Uint64("seed", 0, "seed of the flips; 0 = a random one, printed")
+var seed = flag.Uint64("seed", testseed.Default(), "seed of the flips")
 
 func newRand(t *testing.T) *rand.Rand {
 	t.Helper()
 	s := *seed
-	if s == 0 {
-		s = rand.Uint64N(1 << 40)
-	}
 	t.Logf("seed %d; again: -seed %d", s, s)
 	return rand.New(rand.NewPCG(s, 0))
 }

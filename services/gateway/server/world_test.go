@@ -21,6 +21,7 @@ import (
 	"pinfold/internal/rules"
 	"pinfold/internal/serve"
 	"pinfold/internal/statement"
+	"pinfold/internal/testseed"
 	"pinfold/internal/view"
 	"pinfold/services/gateway"
 )
@@ -28,15 +29,12 @@ import (
 // games names the Games of these tests.
 const games = "tokyo2020"
 
-var seedFlag = flag.Uint64("seed", 0, "seed of the random faults; 0 = a random one, printed")
+var seedFlag = flag.Uint64("seed", testseed.Default(), "seed of the random faults")
 
 // newRand returns a source of random faults, and says how to have the same again.
 func newRand(t testing.TB) *rand.Rand {
 	t.Helper()
 	seed := *seedFlag
-	if seed == 0 {
-		seed = rand.Uint64N(1 << 40)
-	}
 	t.Logf("seed %d; again: go test -run %s ./services/gateway/server -seed %d", seed, t.Name(), seed)
 	return rand.New(rand.NewPCG(seed, 0))
 }
