@@ -229,7 +229,7 @@ func TestDocuments(t *testing.T) {
 	}
 }
 
-// installCommand is how the README has pinfold made.
+// installCommand is how getting-started.md installs pinfold.
 const installCommand = "go install ./cmd/pinfold"
 
 // checkout says that the command is one of who works on the project: it wants the whole repository, and some take hours.

@@ -24,7 +24,7 @@ import (
 	logv1 "pinfold/proto/pinfold/log/v1"
 )
 
-var pictures = flag.String("pictures", "", "folder for the README's pictures")
+var pictures = flag.String("pictures", "", "directory for the pictures of README.md and docs/getting-started.md")
 
 // phone returns what the page shows on a phone, as a PNG.
 func (v visitor) phone(scheme string) []byte {
@@ -88,7 +88,7 @@ func keep(ctx context.Context, t *testing.T, name string, width int, shots ...[]
 	t.Logf("%s: %d x %d pixels, %d bytes", name, size[0], size[1], len(taken.Data))
 }
 
-// TestReadmePictures takes the README's pictures, of somebody who has met many of the demo's crowd, and with -shots those of every view.
+// TestReadmePictures takes the pictures in docs/pictures, of somebody who has met many of the demo's crowd, and with -shots those of every view.
 func TestReadmePictures(t *testing.T) {
 	if *pictures == "" && *shots == "" {
 		t.Skip("nobody wants pictures: make pictures")

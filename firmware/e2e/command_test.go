@@ -55,7 +55,7 @@ func runPin(t *testing.T, board host.Board, folder string) (said string, stop fu
 	return said, stop
 }
 
-// TestCommands: what the README shows, as a user does it.
+// TestCommands: what docs/getting-started.md shows, as a user does it.
 func TestCommands(t *testing.T) {
 	eachBoard(t, func(t *testing.T, board host.Board) {
 		g := startGames(t)
