@@ -1,0 +1,84 @@
+// The in-page half of browser_test.go, which evaluates this file as the body of an async function.
+
+const [{ Refused }, { App }, { toBase64, fromBase64 }, { carry }, { Memory }, { SoftwarePin }] =
+	await Promise.all(["api", "app", "bytes", "courier", "memory", "pin"].map(name => import(`/web/lib/${name}.js`)));
+
+const result = request => new Promise((resolve, reject) => {
+	request.onsuccess = () => resolve(request.result);
+	request.onerror = () => reject(request.error);
+});
+
+/** Runs the courier for one pass. */
+async function carryOnce(app, pin) {
+	const stop = new AbortController(), done = carry(app, pin, stop.signal);
+	stop.abort();
+	await done;
+}
+
+/** Fills the storage through the page's modules and returns a dump. */
+async function write(codes) {
+	// The page creates non-extractable keys, which cannot be dumped. load makes them non-extractable again.
+	const generateKey = crypto.subtle.generateKey.bind(crypto.subtle);
+	crypto.subtle.generateKey = (algorithm, _, usages) => generateKey(algorithm, true, usages);
+	const pins = await Promise.all(codes.map(SoftwarePin.of));
+	for (const pin of pins) {
+		await pin.register();
+		await (await App.of(pin)).enter();
+	}
+	const [pin, first, second] = pins, app = await App.of(pin);
+	await pin.takeUp();
+	await Promise.all([pin.tap(), first.tap()]);
+	await carryOnce(app, pin);
+	await Promise.all([pin.tap(), second.tap()]);
+	await first.forget();
+	await second.forget();
+	await new Memory(app, pin).read("ListFriends", {}, () => {});
+	await new Memory(app, pin).see("WatchFace", await app.call("GetFace"));
+	const offline = { call: () => Promise.reject(new Refused({ code: "unavailable" })) };
+	await new Memory(offline, pin).send("SetCard", { replaces: "0", card: { onWall: true, name: { text: "Ada", audience: "AUDIENCE_EVERYONE" } } });
+
+	const db = await result(indexedDB.open("pinfold")), stores = {};
+	for (const name of db.objectStoreNames) {
+		const store = db.transaction(name).objectStore(name);
+		const [keys, values] = await Promise.all([store.getAllKeys(), store.getAll()].map(result));
+		for (const value of values) if (value.key) value.key = await crypto.subtle.exportKey("jwk", value.key);
+		stores[name] = keys.map((key, i) => [key, values[i]]);
+	}
+	db.close();
+	return JSON.stringify({ name: db.name, version: db.version, stores }, (_, v) => v instanceof Uint8Array ? { $bytes: toBase64(v) } : v);
+}
+
+/** Recreates the database at its recorded version, without using the page's storage code. */
+async function load(dump) {
+	const { name, version, stores } = JSON.parse(dump, (_, v) => v?.$bytes ? fromBase64(v.$bytes) : v);
+	for (const [, value] of Object.values(stores).flat()) {
+		if (value.key) value.key = await crypto.subtle.importKey("jwk", value.key, "Ed25519", false, ["sign"]);
+	}
+	await result(indexedDB.deleteDatabase(name));
+	const request = indexedDB.open(name, version);
+	request.onupgradeneeded = () => {
+		for (const [name, records] of Object.entries(stores)) {
+			const store = request.result.createObjectStore(name);
+			for (const [key, value] of records) store.put(value, key);
+		}
+	};
+	(await result(request)).close();
+	return true;
+}
+
+/** Reads the storage through the page's modules, without a gateway. This empties the pin. */
+async function read(nowMs) {
+	const pin = await SoftwarePin.ofWindow(), app = await App.of(pin), memory = new Memory(app, pin), statements = [];
+	// In a new epoch the courier sends the undelivered statements, and those delivered in the 48 hours before nowMs.
+	await carryOnce(Object.assign(new EventTarget(), {
+		wearer: app.wearer, epoch: 2, nowMs,
+		async call(_, request) {
+			statements.push(...request.statements);
+			return { epoch: 2, answers: request.statements.map(() => ({ status: "STATUS_ACCEPTED" })) };
+		},
+	}), pin);
+	return {
+		pin: pin.id, counter: await pin.counter(), wearer: app.wearer, epoch: app.epoch, appKey: JSON.parse(app.key), statements,
+		friends: await memory.seen("ListFriends"), face: await memory.seen("WatchFace"), card: await memory.waiting("SetCard"),
+	};
+}

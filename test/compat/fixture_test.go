@@ -1,0 +1,164 @@
+// Package compat checks that the current code opens the data that released builds stored. See README.md.
+package compat
+
+import (
+	"archive/tar"
+	"bytes"
+	"encoding/json"
+	"errors"
+	"flag"
+	"fmt"
+	"io"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+
+	"github.com/klauspost/compress/zstd"
+)
+
+var record = flag.String("record", "", "write the missing fixtures of this release to testdata")
+
+// fixture is the path of a fixture without its extension. PATH.tar.zst has the stored files, PATH.json the expected results.
+type fixture string
+
+// eachRelease runs test on the named fixture of every release. With -record, it first calls write if the fixture is missing.
+// write fills a directory and returns the expected results.
+func eachRelease[T any](t *testing.T, name string, write func(t *testing.T, dir string) T, test func(t *testing.T, f fixture, want T)) {
+	t.Parallel()
+	if *record != "" {
+		path := filepath.Join("testdata", *record, name)
+		if _, err := os.Stat(path + ".json"); errors.Is(err, os.ErrNotExist) {
+			dir := t.TempDir()
+			fixture(path).save(t, dir, write(t, dir))
+		}
+	}
+	releases := must(os.ReadDir("testdata"))(t)
+	if len(releases) == 0 {
+		t.Fatal("testdata has no releases")
+	}
+	for _, release := range releases {
+		t.Run(release.Name(), func(t *testing.T) {
+			path := filepath.Join("testdata", release.Name(), name)
+			test(t, fixture(path), decode[T](t, must(os.ReadFile(path+".json"))(t)))
+		})
+	}
+}
+
+func (f fixture) save(t *testing.T, dir string, want any) {
+	var packed bytes.Buffer
+	z := must(zstd.NewWriter(&packed, zstd.WithEncoderLevel(zstd.SpeedBestCompression)))(t)
+	w := tar.NewWriter(z)
+	check(t, errors.Join(w.AddFS(os.DirFS(dir)), w.Close(), z.Close()))
+	check(t, os.MkdirAll(filepath.Dir(string(f)), 0o755))
+	check(t, os.WriteFile(string(f)+".tar.zst", packed.Bytes(), 0o644))
+	check(t, os.WriteFile(string(f)+".json", append(must(json.MarshalIndent(want, "", "\t"))(t), '\n'), 0o644))
+}
+
+// unpack extracts the fixture into a new temporary directory.
+func (f fixture) unpack(t *testing.T) string {
+	dir := shortTempDir(t)
+	z := must(zstd.NewReader(bytes.NewReader(must(os.ReadFile(string(f) + ".tar.zst"))(t))))(t)
+	defer z.Close()
+	for r := tar.NewReader(z); ; {
+		h, err := r.Next()
+		if errors.Is(err, io.EOF) {
+			return dir
+		}
+		check(t, err)
+		if path, info := filepath.Join(dir, h.Name), h.FileInfo(); info.IsDir() {
+			check(t, os.Mkdir(path, info.Mode().Perm()))
+		} else {
+			check(t, os.WriteFile(path, must(io.ReadAll(r))(t), info.Mode()))
+		}
+	}
+}
+
+// shortTempDir is like t.TempDir, but the path is short enough for Unix sockets.
+func shortTempDir(t *testing.T) string {
+	dir := must(os.MkdirTemp("", "compat"))(t)
+	t.Cleanup(func() { check(t, os.RemoveAll(dir)) })
+	return dir
+}
+
+// object is a JSON object.
+type object = map[string]any
+
+// compare fails the test unless got and want are equal as JSON. Objects in got may have additional fields.
+func compare(t *testing.T, name string, got, want any) {
+	t.Helper()
+	for _, d := range diff(name, decode[any](t, encode(t, got)), decode[any](t, encode(t, want))) {
+		t.Error(d)
+	}
+}
+
+func diff(path string, got, want any) (found []string) {
+	switch want := want.(type) {
+	case object:
+		if got, ok := got.(object); ok {
+			for _, key := range slices.Sorted(maps.Keys(want)) {
+				found = append(found, diff(path+"."+key, got[key], want[key])...)
+			}
+			return found
+		}
+	case []any:
+		if got, ok := got.([]any); ok && len(got) == len(want) {
+			for i := range want {
+				found = append(found, diff(fmt.Sprintf("%s[%d]", path, i), got[i], want[i])...)
+			}
+			return found
+		}
+	default:
+		if got == want {
+			return nil
+		}
+	}
+	return []string{fmt.Sprintf("%s: got %v, want %v", path, got, want)}
+}
+
+func TestDiff(t *testing.T) {
+	want := decode[any](t, []byte(`{"a": [{"b": 1}], "c": null}`))
+	for got, n := range map[string]int{
+		`{"a": [{"b": 1, "new": 2}], "new": 3}`: 0,
+		`{"a": [{"b": 2}]}`:                     1,
+		`{"a": [{}]}`:                           1,
+		`{"a": []}`:                             1,
+		`{"a": [{"b": 1}, {"b": 1}]}`:           1,
+		`{"a": [{"b": 1}], "c": {}}`:            1,
+		`null`:                                  1,
+	} {
+		if found := diff("", decode[any](t, []byte(got)), want); len(found) != n {
+			t.Errorf("%s: got %q, want %d differences", got, found, n)
+		}
+	}
+}
+
+func encode(t *testing.T, v any) []byte {
+	t.Helper()
+	return must(json.Marshal(v))(t)
+}
+
+func decode[T any](t *testing.T, text []byte) (v T) {
+	t.Helper()
+	if err := json.Unmarshal(text, &v); err != nil {
+		t.Fatalf("decode %.200q: %v", text, err)
+	}
+	return v
+}
+
+func check(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// must(f())(t) returns the result of f, or fails the test with its error.
+func must[T any](v T, err error) func(*testing.T) T {
+	return func(t *testing.T) T {
+		t.Helper()
+		check(t, err)
+		return v
+	}
+}
