@@ -4,6 +4,7 @@ import (
 	"errors"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"google.golang.org/grpc/codes"
@@ -306,21 +307,19 @@ func TestRetiredOld(t *testing.T) {
 // TestReplaced: a phone whose prompt another took the place of does not take it back.
 func TestReplaced(t *testing.T) {
 	t.Parallel()
-	g, pin := newGateway(t), linktest.NewPin(t, newKey(1), linktest.NeverPressed)
-	r := start(t, configure(t, pin, g))
-	waiting(t, pin, 1)
-	other := client.Challenge{7}
-	pin.Change(func() { pin.Replace(other) })
-	r.said.Await(t, 1, "another phone has asked for the button")
-	began := time.Now()
-	r.stop(t) // at once, though it waits
-	if took := time.Since(began); took > replacedPause/2 {
-		t.Errorf("it took %v to end", took)
-	}
-	pin.Look(func() {
-		if pin.Waits != other || pin.Asked != 1 {
-			t.Errorf("the pin waits with %x after %d prompts, want the other's", pin.Waits, pin.Asked)
-		}
+	synctest.Test(t, func(t *testing.T) {
+		g, pin := newGateway(t), linktest.NewPin(t, newKey(1), linktest.NeverPressed, linktest.InMemory)
+		r := start(t, configure(t, pin, g))
+		waiting(t, pin, 1)
+		other := client.Challenge{7}
+		pin.Change(func() { pin.Replace(other) })
+		r.said.Await(t, 1, "another phone has asked for the button")
+		r.stopImmediately(t)
+		pin.Look(func() {
+			if pin.Waits != other || pin.Asked != 1 {
+				t.Errorf("the pin waits with %x after %d prompts, want the other's", pin.Waits, pin.Asked)
+			}
+		})
 	})
 }
 

@@ -9,9 +9,11 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"go.uber.org/goleak"
+	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
@@ -77,39 +79,24 @@ func TestLooks(t *testing.T) {
 // TestGatewayLookedFor: a gateway that is away is looked for with pauses that grow slowly, so that it is found soon.
 func TestGatewayLookedFor(t *testing.T) {
 	t.Parallel()
-	c := configure(t, linktest.NewPin(t, newKey(1)), newGateway(t))
-	inTime(t, 3*time.Second, func() time.Duration { return fourTries(t, c) })
-}
-
-// fourTries returns how long it is from a phone's first try to reach a gateway that is away to the fourth.
-func fourTries(t *testing.T, c Config) (took time.Duration) {
-	t.Helper()
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	do(t, err)
-	var tries []time.Time
-	var tried linktest.Seen
-	done := make(chan struct{})
-	go func() {
-		defer close(done)
-		for {
-			conn, err := listener.Accept()
-			if err != nil {
-				return
-			}
-			_ = conn.Close() // as if nobody were there
+	synctest.Test(t, func(t *testing.T) {
+		var tries []time.Time
+		var tried linktest.Seen
+		gateway, err := client.Dial("127.0.0.1:1", grpc.WithContextDialer(func(context.Context, string) (net.Conn, error) {
 			tried.Change(func() { tries = append(tries, time.Now()) })
-		}
-	}()
-	c.Gateway, err = client.Dial(listener.Addr().String())
-	do(t, err)
-	defer c.Gateway.Close()
-	r := start(t, c)
-	tried.Await(t, "the gateway was looked for four times", func() bool { return len(tries) >= 4 })
-	tried.Look(func() { took = tries[3].Sub(tries[0]) })
-	r.stop(t)
-	_ = listener.Close()
-	<-done
-	return took
+			return nil, errors.New("connection refused")
+		}))
+		do(t, err)
+		defer gateway.Close()
+		r := start(t, Config{Gateway: gateway, Memory: privateFolder(t), Connect: linktest.NewPin(t, newKey(1), linktest.InMemory).Dial})
+		tried.Await(t, "the gateway was looked for four times", func() bool { return len(tries) >= 4 })
+		tried.Look(func() {
+			if took := tries[3].Sub(tries[0]); took > time.Second {
+				t.Errorf("four attempts took %v of virtual time, want at most 1s", took)
+			}
+		})
+		r.stop(t)
+	})
 }
 
 // TestNotPressed: a pin that says at once, without end, that nobody pressed is not asked without pause.
@@ -438,12 +425,12 @@ func TestEnds(t *testing.T) {
 		"at rest":          {ready: func(p *linktest.Pin) bool { return len(p.Fetches) > 0 && len(p.Faces) > 0 }},
 	} {
 		t.Run(name, func(t *testing.T) {
-			inTime(t, 2*time.Second, func() time.Duration {
+			synctest.Test(t, func(t *testing.T) {
 				g := newGateway(t)
 				if tt.gateway != nil {
 					tt.gateway(g)
 				}
-				pin := linktest.NewPin(t, alice, linktest.NeverPressed)
+				pin := linktest.NewPin(t, alice, linktest.NeverPressed, linktest.InMemory)
 				pin.Change(func() {
 					pin.Presses = -1
 					if tt.pin != nil {
@@ -460,9 +447,7 @@ func TestEnds(t *testing.T) {
 				} else {
 					pin.Await(t, "the phone is there", func() bool { return tt.ready(pin) })
 				}
-				began := time.Now()
-				r.stop(t)
-				return time.Since(began)
+				r.stopImmediately(t)
 			})
 		})
 	}

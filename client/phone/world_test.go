@@ -6,7 +6,6 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"log/slog"
-	"net"
 	"os"
 	"path/filepath"
 	"sync"
@@ -311,10 +310,7 @@ type running struct {
 // configure returns a phone for a pin and a gateway, with a memory of its own.
 func configure(t *testing.T, pin *linktest.Pin, g *fakeGateway) Config {
 	t.Helper()
-	return Config{
-		Gateway: client.New(g.conn), Memory: privateFolder(t),
-		Connect: func(ctx context.Context) (net.Conn, error) { return (&net.Dialer{}).DialContext(ctx, "unix", pin.Path) },
-	}
+	return Config{Gateway: client.New(g.conn), Memory: privateFolder(t), Connect: pin.Dial}
 }
 
 // start runs a phone. It ends with the test, at the latest.
@@ -356,18 +352,14 @@ func (r *running) stop(t *testing.T) {
 	}
 }
 
-// inTime does what takes longer than that only where others use the machine, or where something is wrong: then each time.
-func inTime(t *testing.T, most time.Duration, what func() (took time.Duration)) {
+// stopImmediately stops the phone and checks that it waits for no timer. It must run under synctest.
+func (r *running) stopImmediately(t *testing.T) {
 	t.Helper()
-	const tries = 20
-	for range tries {
-		took := what()
-		if took <= most {
-			return
-		}
-		t.Logf("it took %v", took)
+	began := time.Now()
+	r.stop(t)
+	if took := time.Since(began); took > 0 {
+		t.Errorf("stopping took %v of virtual time, want none", took)
 	}
-	t.Errorf("it took longer than %v each of %d times", most, tries)
 }
 
 // zoneOf returns a zone that does not change.

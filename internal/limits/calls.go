@@ -29,8 +29,8 @@ var tries = allowance{every: 100 * time.Millisecond, burst: 1000}
 
 // Calls bounds what callers do, by what it costs. Its methods may be called at the same time.
 type Calls struct {
-	began time.Time // instants are counted from it, and so go by no clock that can be set
-	dear  *turns
+	now  func() time.Duration // monotonic clock
+	dear *turns
 
 	mu        sync.Mutex
 	tokens    *ledger[Caller, account] // of those who bring one
@@ -48,8 +48,14 @@ type account struct {
 
 // NewCalls returns the bounds for the calls of one gateway.
 func NewCalls() *Calls {
+	began := time.Now()
+	return NewCallsWithClock(func() time.Duration { return time.Since(began) })
+}
+
+// NewCallsWithClock is NewCalls with rate limits that refill by the given monotonic clock.
+func NewCallsWithClock(now func() time.Duration) *Calls {
 	return &Calls{
-		began: time.Now(), dear: newTurns(),
+		now: now, dear: newTurns(),
 		tokens:    newLedger[Caller](maxCallers, worthOfAccount),
 		addresses: newLedger[Caller](maxCallers, worthOfAccount),
 		begun:     newLedger[fact.PinID](maxBegun, worthOfBegun),
@@ -69,8 +75,6 @@ func worthOfAccount(a *account, now time.Duration) worth {
 	}
 	return nothing
 }
-
-func (c *Calls) now() time.Duration { return time.Since(c.began) }
 
 // account returns what the caller has taken. The caller of it holds c.mu.
 func (c *Calls) account(who Caller, now time.Duration) *account {

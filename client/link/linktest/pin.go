@@ -2,12 +2,14 @@
 package linktest
 
 import (
+	"context"
 	"net"
 	"os"
 	"path/filepath"
 	"slices"
 	"testing"
 
+	"google.golang.org/grpc/test/bufconn"
 	"google.golang.org/protobuf/proto"
 
 	"pinfold/client"
@@ -44,6 +46,8 @@ type Pin struct {
 	Times   []*pinv1.SetTime
 	Faces   []*pinv1.SetFace
 
+	memory *bufconn.Listener // replaces the socket if not nil
+
 	conn    net.Conn // nil = no phone is there
 	last    uint32   // record
 	request uint32   // that waits for the button
@@ -65,9 +69,11 @@ func NewPin(t testing.TB, key *client.Pin, prepare ...func(*Pin)) *Pin {
 	for _, f := range prepare {
 		f(pin)
 	}
-	listener, err := net.Listen("unix", pin.Path)
-	if err != nil {
-		t.Fatal(err)
+	var listener net.Listener = pin.memory
+	if pin.memory == nil {
+		if listener, err = net.Listen("unix", pin.Path); err != nil {
+			t.Fatal(err)
+		}
 	}
 	done := make(chan struct{})
 	go func() {
@@ -89,6 +95,17 @@ func NewPin(t testing.TB, key *client.Pin, prepare ...func(*Pin)) *Pin {
 		_ = os.RemoveAll(dir)
 	})
 	return pin
+}
+
+// InMemory prepares a pin that has no socket, so that it can run under testing/synctest. Use [Pin.Dial] to connect.
+func InMemory(p *Pin) { p.memory = bufconn.Listen(1 << 16) }
+
+// Dial connects to the pin.
+func (p *Pin) Dial(ctx context.Context) (net.Conn, error) {
+	if p.memory != nil {
+		return p.memory.DialContext(ctx)
+	}
+	return (&net.Dialer{}).DialContext(ctx, "unix", p.Path)
 }
 
 // NeverPressed prepares a pin whose button nobody presses but the test.

@@ -8,7 +8,6 @@ import (
 	"net/netip"
 	"path/filepath"
 	"sync"
-	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -140,6 +139,8 @@ func testForgedProofs(t *testing.T) {
 // TestUnknownSessions: who renews sessions that are not there is counted as who brings bad proofs.
 func TestUnknownSessions(t *testing.T) {
 	a := startGateway(t, begun(t, eventlog.Faults{}))
+	var now time.Duration
+	a.bounds.calls = limits.NewCallsWithClock(func() time.Duration { return now })
 	startSessions(t, a)
 	from := peer.NewContext(t.Context(), &peer.Peer{Addr: net.TCPAddrFromAddrPort(netip.MustParseAddrPort("192.0.2.1:1000"))})
 	renew := func(id fact.SessionID) string {
@@ -154,38 +155,17 @@ func TestUnknownSessions(t *testing.T) {
 			}
 		}
 	}
-	if got := renew(fact.SessionID{1}); got != "SESSION_ENDED" {
-		t.Errorf("got %s, want SESSION_ENDED", got)
-	}
-	// Where one may yet be wrong, a flood takes more than comes back meanwhile: on a slow machine, some flood does.
 	tries := a.bounds.tries(from)
-	var counted atomic.Bool
-	for flood := byte(0); flood < 20 && !counted.Load(); flood++ {
-		for tries.Allowed() {
-			tries.Failed()
-		}
-		for !tries.Allowed() {
-			<-time.After(time.Millisecond)
-		}
-		var renewals sync.WaitGroup
-		for i := range byte(50) {
-			renewals.Go(func() {
-				renew(fact.SessionID{2, flood, i})
-				if !tries.Allowed() {
-					counted.Store(true)
-				}
-			})
-		}
-		renewals.Wait()
-	}
-	if !counted.Load() {
-		t.Error("floods of renewals were not counted")
-	}
-	for range 900 { // no machine is so slow that they come back meanwhile
+	for tries.Allowed() {
 		tries.Failed()
 	}
-	if got := renew(fact.SessionID{1}); got != "RATE_LIMITED" {
-		t.Errorf("behind a flood: got %s, want RATE_LIMITED", got)
+	for !tries.Allowed() { // refill exactly one attempt
+		now += time.Millisecond
+	}
+	for _, want := range []string{"SESSION_ENDED", "RATE_LIMITED"} {
+		if got := renew(fact.SessionID{1}); got != want {
+			t.Errorf("got %s, want %s", got, want)
+		}
 	}
 }
 

@@ -3,12 +3,16 @@ package server
 import (
 	"context"
 	"errors"
+	"net"
 	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
+	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/test/bufconn"
 
 	"pinfold/internal/eventlog"
 	"pinfold/internal/fact"
@@ -47,6 +51,12 @@ func startReads(t *testing.T, settle func(ctx context.Context, seq uint64) (uint
 	if err != nil {
 		t.Fatal(err)
 	}
+	return startReadsOn(t, l, l.Addr().String(), settle)
+}
+
+// startReadsOn serves the fakes on l and dials them at the given address.
+func startReadsOn(t *testing.T, l net.Listener, at string, settle func(context.Context, uint64) (uint64, error), options ...grpc.DialOption) (*api, *fakeRewards) {
+	t.Helper()
 	server := serve.New(quiet, servetest.LetIn{})
 	rewards := &fakeRewards{minSeqs: make(chan uint64, 1)}
 	tapv1.RegisterTapServiceServer(server, &fakeTap{settle: settle})
@@ -55,8 +65,7 @@ func startReads(t *testing.T, settle func(ctx context.Context, seq uint64) (uint
 	ctx, cancel := context.WithCancel(context.Background())
 	ended := make(chan error, 1)
 	go func() { ended <- server.Run(ctx, l) }()
-	at := l.Addr().String()
-	s, err := dial(nil, nil, at, at, at)
+	s, err := dial(nil, nil, at, at, at, options...)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -91,30 +100,24 @@ func TestReadSettles(t *testing.T) {
 // TestReadNotReached: a service that has not come to min_seq says so in time for the gateway's caller to hear it, and
 // not to be told only that the deadline is over.
 func TestReadNotReached(t *testing.T) {
-	behind := startGateway(t, eventlog.NewMemory(machineClock, eventlog.Faults{})).runner
-	var asked atomic.Int32
-	a, _ := startReads(t, func(ctx context.Context, seq uint64) (uint64, error) {
-		asked.Add(1)
-		reached, err := serve.Settle(ctx, behind, seq)
-		return uint64(reached), err
-	})
-	// A machine under load may take longer for the way back than is kept for it: so more is, in each further try.
-	for within := 300 * time.Millisecond; within < 10*time.Minute; within *= 2 {
-		asked.Store(0)
-		ctx, cancel := context.WithTimeout(t.Context(), within)
+	synctest.Test(t, func(t *testing.T) {
+		behind := startGateway(t, eventlog.NewMemory(machineClock, eventlog.Faults{})).runner
+		var asked atomic.Int32
+		l := bufconn.Listen(1 << 16)
+		a, _ := startReadsOn(t, l, "127.0.0.1:1", func(ctx context.Context, seq uint64) (uint64, error) {
+			asked.Add(1)
+			reached, err := serve.Settle(ctx, behind, seq)
+			<-time.After(10 * time.Millisecond) // network latency, in virtual time
+			return uint64(reached), err
+		}, grpc.WithContextDialer(func(ctx context.Context, _ string) (net.Conn, error) { return l.DialContext(ctx) }))
+		ctx, cancel := context.WithTimeout(t.Context(), 300*time.Millisecond)
+		defer cancel()
 		_, err := a.GetTotals(ctx, rewardsv1.GetTotalsRequest_builder{MinSeq: 5}.Build())
-		cancel()
-		if serve.Reason(err) == "" {
-			t.Logf("got %v", err)
-			continue
-		}
 		wantError(t, err, codes.Unavailable, gatewayv1.Reason_REASON_SEQ_NOT_REACHED)
 		if got := asked.Load(); got != 1 {
 			t.Errorf("tap was asked %d times, want once", got)
 		}
-		return
-	}
-	t.Error("got no SEQ_NOT_REACHED, however long the caller waited")
+	})
 }
 
 // TestReadTriedAgain: a read that fell to a replica that just went is tried again.
