@@ -11,4 +11,5 @@ lint:
     - RPC_RESPONSE_STANDARD_NAME
 breaking:
   use:
-    - WIRE_JSON
+    # FILE also rejects removed RPCs and renamed messages, which the wire-level rules allow.
+    - FILE
