@@ -1,8 +1,14 @@
-# The README's two commands are `go run ./cmd/pinfold demo` and `make test`. The rest is for those who change things.
+# `make help` lists the targets. docs/development.md explains the test tiers and what each target needs.
 
-TOOLS := go tool -modfile=tools/go.mod
-SEED ?= 0
+# The released commit that `make compat` compares with.
+RELEASED := 46bf94d
+
+SEED ?= 1
+export PINFOLD_TEST_SEED = $(SEED)
+export RAPID_SEED = $(SEED)
+
 SEEDS ?= 2000
+SCHEDULES ?= 20000
 KILLS ?= 36
 FUZZTIME ?= 20s
 FACTS ?= 5000000
@@ -22,182 +28,219 @@ ONLY ?=
 PROFILES ?=
 HOUR_TIMES ?= 10s,1m,10m,1h
 HOUR_PAGES ?= /,/wall
-
-.PHONY: test generate lint race race-all fuzz simulate crash awake flips conference audit-large bench bench-quick capacity browser-test web-lint attack opening cards watchers pictures hour release demo examples restore alerts upgrade \
-	image cluster cluster-crowd cluster-down cluster-test package package-test dist chaos binaries \
-	firmware firmware-test firmware-units firmware-e2e firmware-size firmware-steps firmware-soak
-
-test: ## everything that is quick
-	go test -timeout 10m ./...
-
-generate: ## the Go code of the .proto files
-	$(TOOLS) buf lint
-	$(TOOLS) buf generate
-
-lint: ## go vet and a short list of linters, see .golangci.yml; LINT_TAGS=long,firmware needs the packages of the firmware
-	go vet -tags $(LINT_TAGS) ./...
-	$(TOOLS) golangci-lint run --build-tags $(LINT_TAGS) ./...
-	go -C bench vet ./...
-
-# Without a goroutine there is no race: the cores and the leaves that they stand on have none, nor has a world of crowd/cells.
-SEQUENTIAL := ./art ./crowd/cells ./firmware/test/% ./internal/card ./internal/evidence ./internal/fact ./internal/kv ./internal/merkle \
-	./internal/ranking ./internal/roster ./internal/rules ./internal/statement ./proto/% ./services/gateway ./services/rewards ./services/steps ./services/tap
-
-race: ## what is quick and has goroutines, under the race detector, but for the longest test, and for the documents, which run the same commands
-	go test -race -timeout 30m -skip '^TestConferenceTwice$$' $(filter-out ./docs $(SEQUENTIAL),$(patsubst pinfold%,.%,$(shell go list ./...)))
-
-race-all: ## everything that is quick, under the race detector
-	go test -race -timeout 60m ./...
-
-fuzz: ## each fuzz target for FUZZTIME
-	@set -e; for package in $$(go list ./...); do \
-		for target in $$(go test -list '^Fuzz' $$package | grep '^Fuzz' || true); do \
-			echo "$$package $$target"; \
-			tools/fuzz -run '^$$' -fuzz "^$$target$$" -fuzztime $(FUZZTIME) -fuzzminimizetime 10x $$package; \
-		done; \
-	done
-
-simulate: ## the fold runner, then SEEDS whole worlds in virtual time, and as many of several logs, under random faults; SEED=n runs from that seed
-	go test -v -run 'TestSchedules|TestMutations' -timeout 30m ./internal/fold -schedules 20000 -seed $(SEED)
-	go test -v -run 'TestSame|TestMutations|TestWorlds' -timeout 60m ./crowd/world -seeds $(SEEDS) -seed $(SEED)
-	go test -v -run 'TestCells|TestMutations' -timeout 30m ./crowd/cells -seeds $(SEEDS) -seed $(SEED)
-
-crash: ## real processes, killed again and again; SEED=n kills at the same moments again
-	go test -v -tags long -run TestCrash -timeout 30m ./cmd/pinfold -kills $(KILLS) -seed $(SEED)
-
-flips: ## each file damaged FLIPS times, and the real thing started on it; SEED=n draws the same
-	go test -v -tags long -run TestFlips -timeout 120m ./cmd/pinfold -flips $(FLIPS) -seed $(SEED)
-
-awake: ## a NATS cluster of three, of which one node after another is killed, frozen, cut off and made slow, ROUNDS times; then two; prints for how long writes rested
-	go test -v -tags long -run TestAwake -timeout 120m ./cmd/pinfold -rounds $(ROUNDS) -losses "$(LOSSES)"
-
-package: ## for this machine's processor: packages for Debian and Fedora, and an archive, in build/dist
-	tools/dist linux/$(shell go env GOARCH)
-
-dist: ## for Linux, macOS and Windows: archives, packages, SBOMs and checksums, in build/dist
-	tools/dist
-
-package-test: ## what is given out made twice, to the same bytes; a package installed, used, upgraded and removed on a system of its own; the manifests for Kubernetes. Needs root, and Debian's rpm, man-db and zip
-	go test -v -count 1 -tags packages -timeout 20m ./deploy/package
-	go -C deploy/kubernetes test -v -count 1 .
-
-examples: ## a day, and the life of a card, in Go, in Python, with curl, and the day in a browser; needs Debian's python3-cryptography, curl, openssl and chromium
-	go test -v -tags long -run 'TestDay' -timeout 10m ./cmd/pinfold
-
-conference: ## real contacts with real phones: late, repeated, out of order
-	go test -v -tags long -run TestRealConference -timeout 30m ./cmd/pinfold
-
-audit-large: ## an archive far larger than the audit's memory; FACTS=n, SEED=n makes the same again
-	go test -v -tags long -run TestLargeLog -timeout 60m ./audit -facts $(FACTS) -seed $(SEED)
-
-BENCH = go build -o build/pinfold ./cmd/pinfold && go -C bench build -o ../build/bench . && build/bench -only "$(ONLY)" -profiles "$(PROFILES)" -json build/bench.json
-
-bench: ## all of docs/performance.md, beside PostgreSQL, Redis and what the machine can, in an hour; ONLY=path,steady measures these, PROFILES=DIR takes profiles; needs Debian's postgresql and redis-server
-	$(BENCH) -rounds $(BENCH_ROUNDS)
-
-bench-quick: ## the same but for large logs, each once and for a moment: what falls short says "missed"
-	go -C bench test ./...
-	$(BENCH) -quick
-
-browser-test: ## the pages in a browser; needs Debian's chromium
-	go test -tags browser -timeout 10m -count 1 ./web
-	go test -tags browser -timeout 10m -count 1 -run 'TestBrowser|TestCompanion|TestAccessible|TestKeyboard|TestAway|TestBoard' ./cmd/pinfold
-
-pictures: ## the README's, in docs/pictures; needs Debian's chromium
-	go test -v -tags browser -timeout 15m -count 1 -run TestReadmePictures ./cmd/pinfold -pictures $(CURDIR)/docs/pictures
-
-hour: ## an hour of the demo watched on screens of three sizes: pictures at HOUR_TIMES in build/hour, and what each tab needs
-	mkdir -p build/hour
-	go test -v -tags browser -timeout 90m -count 1 -run TestHour ./cmd/pinfold -hour $(CURDIR)/build/hour -hour-times $(HOUR_TIMES) -hour-pages $(HOUR_PAGES)
-
-web-lint: ## the types of the pages' JavaScript, by TypeScript's compiler, which takes minutes to build once
-	go tool -modfile=tools/web.mod tsgo --allowJs --checkJs --strict --noEmit --target es2024 --lib es2024,dom,dom.iterable $$(find web -name '*.js')
-
-capacity: ## what one process of each service does, holds and needs: docs/operations.md; PEOPLE=n, WATCHES=n
-	go test -v -tags long -run TestCapacity -timeout 60m ./cmd/pinfold -people $(PEOPLE) -watches $(WATCHES)
-
-upgrade: ## real processes replaced one by one by a version that knows one fact more, while people meet; SEED=n the same again
-	go test -v -tags long -run TestUpgrade -timeout 10m ./cmd/pinfold -seed $(SEED)
-
-alerts: ## what watches a cluster: alerts, their tests, and the dashboard; promtool comes with Debian's package prometheus, which is fetched where it is not there
-	go test -v -tags long -run TestAlerts ./deploy/prometheus
-
-opening: ## PINS registered and paired through TLS, as on the morning of the opening; prints time and memory
-	go test -v -tags long -run TestOpening -timeout 30m ./cmd/pinfold -pins $(PINS)
-
-restore: ## the disk of a log dies, and a cluster is lost: both come back from backups, and nothing that was withdrawn does; prints how long it took
-	go test -v -tags long -run 'TestRestore' -timeout 15m ./cmd/pinfold
-
-cards: ## CARDS wearers with cards: prints what a page of friends takes while halves come in, and a turn of the keys
-	go test -v -count 1 -tags long -run TestCards -timeout 30m ./cmd/pinfold -cards $(CARDS)
-
-watchers: ## VIEWERS faces watched in each of four ways, beside a relay that does nothing: prints what a watch takes of memory, and how long a friendship is on its way to both faces at TAPS a second
-	go test -v -count 1 -tags long -run 'TestWatchers$$' -timeout 60m ./cmd/pinfold -viewers $(VIEWERS) -taps $(TAPS)
-
-attack: ## what was once done to a gateway, each for ATTACK, while two people tap; prints the table
-	go test -v -tags long -run TestAttack -timeout 30m ./cmd/pinfold -attack $(ATTACK)
-
-release: web-lint race-all simulate cluster-test chaos package-test crash awake flips attack opening cards watchers restore examples conference audit-large firmware-test firmware-size firmware-steps bench capacity upgrade alerts ## the whole of what .ci/run cuts short, some three hours: before a release
-	$(MAKE) fuzz FUZZTIME=60s
-	$(FIRMWARE) core-test-long lives-long RUNS=100 SEED=$(SEED)
-	$(MAKE) firmware-soak SOAK=15m
-
-# A cluster in containers needs Docker Engine and docker-compose, or Compose v2, and no registry: docs/operations.md, "A cluster".
-STATIC := CGO_ENABLED=0 GOOS=linux go build -trimpath -ldflags "-s -w" $(if $(OVERLAY),-overlay $(OVERLAY))
-
-binaries:
-	$(STATIC) -o build/image/pinfold ./cmd/pinfold
-	$(STATIC) -o build/image/nats-server github.com/nats-io/nats-server/v2
-
-image: binaries ## the images pinfold and pinfold-nats, from scratch; NATS=nats:2.15.2-alpine takes that for the second one
-	mkdir -p build/image/data && touch build/image/data/.keep
-	DOCKER_BUILDKIT=0 COMPOSE_DOCKER_CLI_BUILD=0 deploy/cluster compose build --quiet nats-1 gateway-1
-
-cluster: image ## three NATS servers and two of each service, in containers on this machine
-	deploy/cluster up
-
-cluster-crowd: ## who met whom, through both gateways of the cluster: CONTACTS=FILE; without it a crowd is made up
-	deploy/cluster pinfold crowd --output json $(if $(CONTACTS),--contacts '$(CONTACTS)')
-
-cluster-down: ## removes the cluster, with all that it kept
-	deploy/cluster down
-
-cluster-test: image ## the conference through a cluster of its own, and once more while each container is started again
-	go test -v -tags docker -run 'TestCluster$$' -timeout 15m -count 1 ./cmd/pinfold
-
-chaos: ## FAULTS faults on a cluster in containers, while people tap; prints for how long each was noticed; SEED=n draws the same
-	tools/clocks
-	$(MAKE) image TAG=chaos OVERLAY=build/clocks/overlay.json
-	$(MAKE) binaries # with the right clock
-	TAG=chaos go test -v -tags docker -run TestChaos -timeout 90m -count 1 ./cmd/pinfold -faults $(FAULTS) -chaos-seed $(SEED)
-
-demo: ## all services and a small crowd in one process
-	go run ./cmd/pinfold demo
-
-# The pin's firmware needs Debian packages, which `.ci/run` installs; firmware/README.md says which.
-FIRMWARE := $(MAKE) -C firmware
 SOAK ?= 2h
 HOSTILE ?= 5s
 RUNS ?= 100
 LINT_TAGS ?= long
 
-firmware: ## the pin as a process, and as an image for QEMU
+CORES := $(shell getconf _NPROCESSORS_ONLN)
+TOOLS := go tool -modfile=tools/go.mod
+FIRMWARE := $(MAKE) -C firmware
+# Use this instead of `go test -run`: it fails if the pattern matches no test.
+RUN := tools/run-tests
+
+.PHONY: $(shell sed -n 's/^\([a-z0-9-]*\):.*/\1/p' Makefile)
+
+##@ Everyday
+
+# Uncached, because Go's test cache sees neither the seed nor the programs that tests build.
+# Many tests wait for I/O, so more run at once than there are cores. The longest package starts first.
+test: ## Run the quick tests
+	go test -count 1 -p $$(($(CORES) + 1)) -parallel $$(($(CORES) * 2)) -timeout 10m ./cmd/pinfold ./...
+
+demo: ## Run all services and a small crowd in one process
+	go run ./cmd/pinfold demo
+
+help: ## List the targets
+	@echo 'Usage: make TARGET [VARIABLE=value]. SEED=n changes the seed of randomised tests.'
+	@awk -F ':.*## ' '/^##@/ { print "\n" substr($$0, 5) } /^[a-z0-9-]+:.*## / { printf "  %-16s %s\n", $$1, $$2 }' Makefile
+
+generate: ## Lint the .proto files and generate their Go code
+	$(TOOLS) buf lint
+	$(TOOLS) buf generate
+
+lint: ## Lint every Go module, tests included (LINT_TAGS)
+	set -e; linter=$$($(TOOLS) -n golangci-lint); for module in . bench deploy/kubernetes tools; do \
+		(cd $$module && go vet -tags $(LINT_TAGS) ./... && "$$linter" run --build-tags $(LINT_TAGS) ./...); \
+	done
+
+web-lint: ## Type-check the JavaScript
+	go tool -modfile=tools/web.mod tsgo --allowJs --checkJs --strict --noEmit --target es2024 --lib es2024,dom,dom.iterable $$(find web -name '*.js')
+
+shell-lint: ## Lint the CI and tool scripts
+	shellcheck --external-sources .ci/* tools/check-api tools/fuzz tools/run-tests
+
+compat: ## Check the protobuf and Go APIs against the released commit
+	go -C tools test ./...
+	tools/check-api $(RELEASED)
+
+browser-test: ## Test the pages in Chromium
+	go test -tags browser -timeout 10m -count 1 ./web
+	$(RUN) 'TestBrowser|TestCompanion|TestAccessible|TestKeyboard|TestAway|TestBoard' -tags browser -timeout 10m ./cmd/pinfold
+	$(RUN) TestBrowserStorage -tags browser ./test/compat
+
+# These packages start no goroutines.
+SEQUENTIAL := . ./art ./crowd/cells ./firmware/test/% ./internal/card ./internal/evidence ./internal/fact ./internal/kv ./internal/merkle \
+	./internal/ranking ./internal/roster ./internal/rules ./internal/statement ./proto/% ./services/gateway ./services/rewards ./services/steps ./services/tap
+# These are programs and whole-system tests, which race-all covers.
+SYSTEM := ./cmd/% ./crowd/world ./deploy% ./docs ./examples/% ./test/%
+
+race: ## Test the concurrent library packages with the race detector
+	go test -race -count 1 -timeout 30m $(filter-out $(SYSTEM) $(SEQUENTIAL),$(patsubst pinfold%,.%,$(shell go list ./...)))
+
+##@ Long tests
+
+release: ## Run CI and then every long check, seeded by the date; takes hours
+	.ci/release $(if $(filter-out file,$(origin SEED)),$(SEED))
+
+race-all: ## Run all quick tests with the race detector
+	go test -race -count 1 -timeout 60m ./...
+
+fuzz: ## Run each Go fuzz target (FUZZTIME)
+	@set -e; for package in $$(go list ./...); do \
+		listed=$$(go test -list '^Fuzz' $$package); \
+		for target in $$(echo "$$listed" | grep '^Fuzz'); do \
+			echo "$$package $$target"; \
+			tools/fuzz -run '^$$' -fuzz "^$$target$$" -fuzztime $(FUZZTIME) -fuzzminimizetime 10x $$package; \
+		done; \
+	done
+
+simulate: ## Simulate faults in the fold runner (SCHEDULES), the whole system and sharded logs (SEEDS)
+	$(RUN) 'TestSchedules|TestMutations' -timeout 30m ./internal/fold -schedules $(SCHEDULES)
+	$(RUN) 'TestSame|TestMutations|TestWorlds' -timeout 60m ./crowd/world -seeds $(SEEDS)
+	$(RUN) 'TestCells|TestMutations' -timeout 30m ./crowd/cells -seeds $(SEEDS)
+
+crash: ## Kill (KILLS) and freeze real processes during the conference, then audit the log
+	$(RUN) TestCrash -tags long -timeout 30m ./cmd/pinfold -kills $(KILLS)
+
+flips: ## Corrupt each data file (FLIPS times) and start the server on it
+	$(RUN) TestFlips -tags long -timeout 120m ./cmd/pinfold -flips $(FLIPS)
+
+awake: ## Fail the nodes of a NATS cluster in turn and print how long writes stall (ROUNDS, LOSSES)
+	$(RUN) TestAwake -tags long -timeout 120m ./cmd/pinfold -rounds $(ROUNDS) -losses "$(LOSSES)"
+
+restore: ## Restore a lost log and a lost cluster from backups
+	$(RUN) TestRestore -tags long -timeout 15m ./cmd/pinfold
+
+upgrade: ## Do a rolling upgrade under load to a build with a new fact type
+	$(RUN) TestUpgrade -tags long -timeout 10m ./cmd/pinfold
+
+attack: ## Run each known attack on a local gateway (ATTACK) while two people tap
+	$(RUN) TestAttack -tags long -timeout 30m ./cmd/pinfold -attack $(ATTACK)
+
+examples: ## Run the Go, Python, curl and browser examples
+	$(RUN) TestDay -tags long -timeout 10m ./cmd/pinfold
+
+conference: ## Replay the conference with late, repeated and reordered deliveries, for four seeds
+	$(RUN) TestRealConference -tags long -timeout 30m ./cmd/pinfold
+
+audit-large: ## Verify an archive far larger than the audit's memory (FACTS)
+	$(RUN) TestLargeLog -tags long -timeout 60m ./audit -facts $(FACTS)
+
+alerts: ## Test the Prometheus alerts and the dashboard
+	$(RUN) TestAlerts -tags long ./deploy/prometheus
+
+##@ Measurements
+
+BENCH = go build -o build/pinfold ./cmd/pinfold && go -C bench build -o ../build/bench . && build/bench -only "$(ONLY)" -profiles "$(PROFILES)" -json build/bench.json
+
+bench: ## Measure all of docs/performance.md in about an hour (BENCH_ROUNDS, ONLY=path,steady, PROFILES=DIR)
+	$(BENCH) -rounds $(BENCH_ROUNDS)
+
+bench-quick: ## Test the benchmarks and run each briefly, without the large logs
+	go -C bench test -count 1 ./...
+	$(BENCH) -quick
+
+capacity: ## Measure the throughput and resources of each service (PEOPLE, WATCHES)
+	$(RUN) TestCapacity -tags long -timeout 60m ./cmd/pinfold -people $(PEOPLE) -watches $(WATCHES)
+
+opening: ## Measure registering and pairing pins over TLS (PINS)
+	$(RUN) TestOpening -tags long -timeout 30m ./cmd/pinfold -pins $(PINS)
+
+cards: ## Measure a page of friends under load, and a key rotation (CARDS)
+	$(RUN) TestCards -tags long -timeout 30m ./cmd/pinfold -cards $(CARDS)
+
+watchers: ## Measure the memory and latency of watches against a bare relay (VIEWERS, TAPS per second)
+	$(RUN) 'TestWatchers$$' -tags long -timeout 60m ./cmd/pinfold -viewers $(VIEWERS) -taps $(TAPS)
+
+hour: ## Watch the demo on three screen sizes, print memory use, save pictures in build/hour (HOUR_TIMES, HOUR_PAGES)
+	mkdir -p build/hour
+	$(RUN) TestHour -tags browser -timeout 90m ./cmd/pinfold -hour $(CURDIR)/build/hour -hour-times $(HOUR_TIMES) -hour-pages $(HOUR_PAGES)
+
+pictures: ## Retake the screenshots in docs/pictures
+	$(RUN) TestReadmePictures -tags browser -timeout 15m ./cmd/pinfold -pictures $(CURDIR)/docs/pictures
+
+##@ Packages
+
+package: ## Build Debian and Fedora packages and an archive for this processor, in build/dist
+	tools/dist linux/$(shell go env GOARCH)
+
+dist: ## Build reproducible archives, packages, SBOMs and checksums for Linux, macOS and Windows, in build/dist
+	tools/dist
+
+package-test: ## Test reproducibility, package install, upgrade and removal, and the Kubernetes manifests
+	go test -v -count 1 -tags packages -timeout 20m ./deploy/package
+	go -C deploy/kubernetes test -v -count 1 .
+
+##@ Containers
+
+STATIC := CGO_ENABLED=0 GOOS=linux go build -trimpath -ldflags "-s -w" $(if $(OVERLAY),-overlay $(OVERLAY))
+
+binaries: ## Build the static programs for the images
+	$(STATIC) -o build/image/pinfold ./cmd/pinfold
+	$(STATIC) -o build/image/nats-server github.com/nats-io/nats-server/v2
+
+image: binaries ## Build the images pinfold and pinfold-nats from scratch (NATS=nats:2.15.2-alpine uses that image)
+	mkdir -p build/image/data && touch build/image/data/.keep
+	DOCKER_BUILDKIT=0 COMPOSE_DOCKER_CLI_BUILD=0 deploy/cluster compose build --quiet nats-1 gateway-1
+
+cluster: image ## Start three NATS servers and two of each service
+	deploy/cluster up
+
+cluster-crowd: ## Play a synthetic crowd, or CONTACTS=FILE, through that cluster
+	deploy/cluster pinfold crowd --output json $(if $(CONTACTS),--contacts '$(CONTACTS)')
+
+cluster-down: ## Remove that cluster and its data
+	deploy/cluster down
+
+cluster-smoke: image ## Play a small crowd through a temporary cluster and audit the log
+	$(RUN) TestClusterSmoke -tags docker -timeout 10m ./cmd/pinfold
+
+cluster-test: image ## Replay the conference through a temporary cluster, then restart each container under load
+	$(RUN) 'TestCluster$$' -tags docker -timeout 15m ./cmd/pinfold
+
+chaos: ## Inject faults into a temporary cluster under load and print each outage (FAULTS)
+	tools/clocks
+	$(MAKE) image TAG=chaos OVERLAY=build/clocks/overlay.json
+	$(MAKE) binaries # with the right clock
+	TAG=chaos $(RUN) TestChaos -tags docker -timeout 90m ./cmd/pinfold -faults $(FAULTS)
+
+##@ Firmware
+
+firmware: ## Build the pin as a host process and as a QEMU image
 	$(FIRMWARE) native m4
 
-firmware-test: firmware-units firmware-e2e ## all tests of the pin
+firmware-test: firmware-units firmware-fuzz firmware-smoke firmware-e2e ## Run the next four targets
 
-firmware-units: firmware ## the pin's units under sanitizers, every power cut of a day, C against Go with fuzzing for FUZZTIME
-	$(FIRMWARE) test core-test art-test cpin-test cpin-fuzz FUZZTIME=$(FUZZTIME)
+firmware-units: firmware ## Run the unit tests under sanitizers, the power-cut tests, and C against Go
+	$(FIRMWARE) test core-test art-test cpin-test
 
-firmware-e2e: firmware ## pins natively and under QEMU, with bridges and a gateway, also as the README has them; hostile bytes for HOSTILE, RUNS with killed bridges on each board, SEED=n the same again
-	go test -tags firmware -timeout 40m -count 1 ./firmware/e2e -hostile $(HOSTILE) -runs $(RUNS) -seed $(SEED)
-	go test -tags firmware -count 1 -run 'TestDocuments/README' ./docs
+firmware-fuzz: ## Fuzz C against Go (FUZZTIME)
+	$(FIRMWARE) cpin-fuzz FUZZTIME=$(FUZZTIME)
 
-firmware-size: ## what the image takes, checked against the limits, and that it is the same wherever it is built
+firmware-smoke: firmware ## Tap two pins under QEMU, and boot the flash of a released pin
+	$(RUN) 'TestTap$$/qemu' -tags firmware ./firmware/e2e
+	$(RUN) TestPin -tags firmware ./test/compat
+
+firmware-e2e: firmware ## Test both boards end to end, with hostile input (HOSTILE) and killed bridges (RUNS)
+	go test -tags firmware -timeout 40m -count 1 ./firmware/e2e -hostile $(HOSTILE) -runs $(RUNS)
+	$(RUN) TestDocuments/getting-started -tags firmware ./docs
+
+firmware-size: ## Check the image's size and that its build is reproducible
 	$(FIRMWARE) m4 size reproducible
 
-firmware-steps: ## how well the pin counts steps, checked against the limits
+firmware-steps: ## Check the step counter's accuracy
 	$(FIRMWARE) firmware-steps
 
-firmware-soak: firmware ## hostile bytes on both links for SOAK, natively and then under QEMU; SEED=n the same again
-	go test -v -tags firmware -timeout 0 -count 1 -run Hostile ./firmware/e2e -hostile $(SOAK) -seed $(SEED)
+firmware-soak: firmware ## Send hostile input on both links of each board (SOAK)
+	$(RUN) Hostile -tags firmware -timeout 0 ./firmware/e2e -hostile $(SOAK)

@@ -10,7 +10,7 @@ art-sheet: ## all pictures side by side, as build/art.png
 	cd ../art && go run generate.go -sheet ../firmware/$(BUILD)/art.png
 
 art-test: ## the C renderer draws the pixels that the Go renderer draws
-	cd .. && go test -tags firmware -timeout 5m -run 'Firmware' ./art
+	cd .. && tools/run-tests Firmware -tags firmware -timeout 5m ./art
 
 $(BUILD)/art/time: test/test_draw.c core/draw.c core/shape.c core/glyph.c gen/art.c
 	@mkdir -p $(@D)

@@ -31,7 +31,7 @@ type redisStore struct {
 func OpenRedis(ctx context.Context, dir string, people []Person) (Store, error) {
 	program, err := exec.LookPath("redis-server")
 	if err != nil {
-		return nil, errors.New("Redis is not installed: apt-get install redis-server")
+		return nil, errors.New("redis-server is not installed: apt-get install redis-server")
 	}
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return nil, err

@@ -16,6 +16,22 @@ import (
 	"pinfold/crowd"
 )
 
+// TestClusterSmoke starts the shipped Compose cluster, plays a small crowd through both gateways and audits the log.
+func TestClusterSmoke(t *testing.T) {
+	c := startContainers(t, "pinfold-smoke")
+	summary := c.script(t, "pinfold", "crowd", "--output", "json", "--people", "100", "--days", "1", "--seed", "1")
+	sameAs(t, parseSummary(t, summary), expect(crowd.Synthetic(100, 1, 1)))
+	c.audit(t)
+}
+
+// audit exports the cluster's log and checks that it verifies.
+func (c *containers) audit(t *testing.T) {
+	t.Helper()
+	if said := c.script(t, "audit"); !strings.Contains(said, "verdict      clean\n") {
+		t.Errorf("the audit says:\n%s", said)
+	}
+}
+
 // TestCluster plays the conference through both gateways of a cluster in containers, with exact results; then it starts each
 // container again, one after another, while more crowds meet: nothing that a phone tries again is lost, and nothing happens twice.
 func TestCluster(t *testing.T) {
@@ -54,11 +70,7 @@ func TestCluster(t *testing.T) {
 		})
 	}
 	took("the last crowd", steady.end)
-	took("the audit", func() {
-		if said := c.script(t, "audit"); !strings.Contains(said, "verdict      clean\n") {
-			t.Errorf("the audit says:\n%s", said)
-		}
-	})
+	took("the audit", func() { c.audit(t) })
 }
 
 // crowds meet one after another, each of other people, at a pace that leaves the machine room.
