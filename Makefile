@@ -35,7 +35,8 @@ LINT_TAGS ?= long
 
 CORES := $(shell getconf _NPROCESSORS_ONLN)
 TOOLS := go tool -modfile=tools/go.mod
-FIRMWARE := $(MAKE) -C firmware
+# The + passes --jobs on to the firmware's make.
+FIRMWARE := +$(MAKE) -C firmware
 # Use this instead of `go test -run`: it fails if the pattern matches no test.
 RUN := tools/run-tests
 
@@ -64,8 +65,11 @@ lint: ## Lint every Go module, tests included (LINT_TAGS)
 		(cd $$module && go vet -tags $(LINT_TAGS) ./... && "$$linter" run --build-tags $(LINT_TAGS) ./...); \
 	done
 
+# Without optimisation, the TypeScript compiler builds in about half the time.
+TSGO := go run -modfile=tools/web.mod -gcflags='github.com/microsoft/typescript-go/...=-N -l' github.com/microsoft/typescript-go/cmd/tsgo
+
 web-lint: ## Type-check the JavaScript
-	go tool -modfile=tools/web.mod tsgo --allowJs --checkJs --strict --noEmit --target es2024 --lib es2024,dom,dom.iterable $$(find web -name '*.js')
+	$(TSGO) --allowJs --checkJs --strict --noEmit --target es2024 --lib es2024,dom,dom.iterable $$(find web -name '*.js')
 
 shell-lint: ## Lint the CI and tool scripts
 	shellcheck --external-sources .ci/* tools/check-api tools/fuzz tools/run-tests
@@ -223,7 +227,7 @@ firmware: ## Build the pin as a host process and as a QEMU image
 firmware-test: firmware-units firmware-fuzz firmware-smoke firmware-e2e ## Run the next four targets
 
 firmware-units: firmware ## Run the unit tests under sanitizers, the power-cut tests, and C against Go
-	$(FIRMWARE) test core-test art-test cpin-test
+	$(FIRMWARE) core-test test art-test cpin-test
 
 firmware-fuzz: ## Fuzz C against Go (FUZZTIME)
 	$(FIRMWARE) cpin-fuzz FUZZTIME=$(FUZZTIME)
