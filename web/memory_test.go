@@ -33,3 +33,31 @@ func TestWaitsInTwoWindows(t *testing.T) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
+
+// resumes stores a background and a card while offline, then resumes both in a new page. While the background is in flight,
+// the wearer saves a newer card. It returns the result of that save and the card that is left waiting.
+const resumes = `(async () => {
+	const { Refused } = await import("/web/lib/api.js"), { Memory } = await import("/web/lib/memory.js");
+	const offline = () => Promise.reject(new Refused({ code: "unavailable" }));
+	const before = new Memory({ wearer: "w", call: offline }, { id: "p" });
+	await before.send("ChooseBackground", { background: "judo" });
+	await before.send("SetCard", { text: "older" });
+
+	const called = Promise.withResolvers(), answer = Promise.withResolvers();
+	const call = method => method === "SetCard" ? offline() : (called.resolve(), answer.promise);
+	const memory = new Memory({ wearer: "w", call }, { id: "p" }), resumed = memory.sendWaiting();
+	await called.promise;
+	const queued = await memory.send("SetCard", { text: "newer" });
+	answer.resolve({});
+	await resumed;
+	return [String(queued), (await memory.waiting("SetCard")).text];
+})()`
+
+// TestResumeKeepsNewerCall checks that resuming stored calls does not replace a call that the wearer has made since.
+func TestResumeKeepsNewerCall(t *testing.T) {
+	ctx := startBrowser(t)
+	open(ctx, t, startPages(t, nil)+"/check")
+	if got, want := evaluate[[]string](ctx, t, resumes), []string{"true", "newer"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}

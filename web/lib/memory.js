@@ -85,9 +85,11 @@ export class Memory extends EventTarget {
 		return (await get(this.#place("waits", method)))?.request;
 	}
 
-	/** Makes the calls that were left waiting. */
+	/** Resumes the calls that an earlier page stored. A call that this page has made in the meantime is newer, so it takes precedence. */
 	async sendWaiting() {
-		for (const { method, request } of await change(c => c.list(this.#place("waits")))) await this.send(method, request);
+		for (const { method, request } of await change(c => c.list(this.#place("waits")))) {
+			if (!this.#waits.has(method)) await this.send(method, request);
+		}
 	}
 
 	/** @param {string} what @param {unknown} detail */
