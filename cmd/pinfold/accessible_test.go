@@ -89,10 +89,10 @@ func (w *world) star(t *testing.T, friends int) *person {
 	return star
 }
 
-// until waits until the condition holds in the page.
+// until waits until the condition is truthy in the page. If it is a promise, its result counts.
 func (v visitor) until(condition string) {
 	v.Helper()
-	if _, err := chromedp.Run(v.ctx, chromedp.Poll[bool]("!!("+condition+")", chromedp.WithPollingInterval(50*time.Millisecond), chromedp.WithPollingTimeout(patience))); err != nil {
+	if _, err := chromedp.Run(v.ctx, chromedp.Poll[bool]("Promise.resolve("+condition+").then(Boolean)", chromedp.WithPollingInterval(50*time.Millisecond), chromedp.WithPollingTimeout(patience))); err != nil {
 		v.Fatalf("%s: %v; the page says:\n%s", condition, err, evaluate[string](v.window, `document.body?.innerText ?? ""`))
 	}
 }
@@ -326,7 +326,7 @@ func TestKeyboard(t *testing.T) {
 	v.tabTo("Awards")
 	v.keys("\r")
 	v.sees("Around you")
-	v.until(`document.querySelector(".gallery button")`)
+	v.until(`document.querySelector(".gallery button")?.checkVisibility()`)
 	v.tabTo("Aquatics")
 	v.keys(" ")
 	v.sees("Your pin shows Aquatics")

@@ -19,6 +19,7 @@ func TestAway(t *testing.T) {
 	w := startUp(t, data, serve)
 	star := w.star(t, 10)
 	v := wear(startBrowser(ctx, t), t, at, star)
+	v.until(`document.querySelector("pinfold-face").face?.friends === 10`) // the views must not cache an earlier state
 	for _, view := range [][2]string{{"Friends", "10 friends"}, {"Awards", "Around you"}, {"Steps", "steps today"}, {"Me", "This page"}} {
 		v.press(view[0])
 		v.sees(view[1])
@@ -34,7 +35,6 @@ func TestAway(t *testing.T) {
 	v.sees("10 friends")
 	v.sees("Noah Fischer")
 	v.press("Awards")
-	v.until(`document.querySelector(".gallery button")`)
 	v.press("Archery")
 	v.sees("Kept. It is sent once there is a connection.")
 	v.press("Me")

@@ -26,22 +26,13 @@ func (o officer) reads(texts ...string) {
 // fills fills in a field, as who pastes does.
 func (o officer) fills(field, text string) {
 	o.Helper()
-	evaluate[bool](o.window, fmt.Sprintf(`(field => {
-		field.value = %q;
-		return field.dispatchEvent(new Event("input", { bubbles: true }));
-	})(document.querySelector(%q))`, text, field))
+	o.paste(usable(field, "true"), text)
 }
 
-// clicks presses the last button of that name, and wants that there is one.
+// clicks clicks the last button with exactly that name.
 func (o officer) clicks(name string) {
 	o.Helper()
-	if !evaluate[bool](o.window, fmt.Sprintf(`(() => {
-		const found = [...document.querySelectorAll("button")].filter(e => e.checkVisibility() && e.innerText.trim() === %q).at(-1);
-		found?.click();
-		return !!found;
-	})()`, name)) {
-		o.Fatalf("no button is called %q on the page:\n%s", name, evaluate[string](o.window, `document.body.innerText`))
-	}
+	o.click(usable("button", fmt.Sprintf(`e.innerText.trim() === %q`, name)))
 }
 
 // TestBoard: a desk finds out why two people did not become friends, and retires a pin. What takes another role is not offered, nor done.

@@ -65,26 +65,33 @@ func (v visitor) sees(text string) {
 	}
 }
 
-// press presses what is called so: a button, a link or the head of more.
-func (v visitor) press(name string) {
-	v.Helper()
-	if !evaluate[bool](v.window, fmt.Sprintf(`(() => {
-		const found = [...document.querySelectorAll("button, a, summary")].filter(e => e.checkVisibility() && (e.innerText.trim() || e.ariaLabel || "").startsWith(%q)).at(-1);
-		found?.click();
-		return !!found;
-	})()`, name)) {
-		v.Fatalf("nothing is called %q on the page:\n%s", name, evaluate[string](v.window, `document.body.innerText`))
-	}
+// usable returns an expression for the last element that matches the selector and the condition on e, if it is visible and not busy.
+func usable(selector, condition string) string {
+	return fmt.Sprintf(`[...document.querySelectorAll(%q)].filter(e => e.checkVisibility() && %s).slice(-1).find(e => e.ariaDisabled !== "true")`, selector, condition)
 }
 
-// write writes into the field of that name.
+// click waits for the element and clicks it in the same browser task, so the page cannot replace it in between.
+func (v visitor) click(element string) {
+	v.Helper()
+	v.until(fmt.Sprintf(`(found => (found?.click(), found))(%s)`, element))
+}
+
+// paste waits for the input element and replaces its value.
+func (v visitor) paste(element, text string) {
+	v.Helper()
+	v.until(fmt.Sprintf(`(field => field && Object.assign(field, { value: %q }).dispatchEvent(new Event("input", { bubbles: true })))(%s)`, text, element))
+}
+
+// press clicks the last button, link or summary whose name starts with the given text.
+func (v visitor) press(name string) {
+	v.Helper()
+	v.click(usable("button, a, summary", fmt.Sprintf(`(e.innerText.trim() || e.ariaLabel || "").startsWith(%q)`, name)))
+}
+
+// write fills in the first visible field whose label starts with the given text.
 func (v visitor) write(field, text string) {
 	v.Helper()
-	evaluate[bool](v.window, fmt.Sprintf(`(() => {
-		const label = [...document.querySelectorAll("label")].find(l => l.innerText.startsWith(%q)), input = label.control ?? label.querySelector("input, textarea");
-		input.value = %q;
-		return input.dispatchEvent(new Event("input", { bubbles: true }));
-	})()`, field, text))
+	v.paste(fmt.Sprintf(`[...document.querySelectorAll("label")].find(l => l.checkVisibility() && l.innerText.startsWith(%q))?.control`, field), text)
 }
 
 // picture keeps what is seen, if pictures are wanted: on a phone and on a laptop, by day and by night.
@@ -234,7 +241,7 @@ func (v guest) press(words string) {
 	if strings.HasPrefix(words, "views.") { // a friend may be called alike
 		among = "nav a"
 	}
-	found := fmt.Sprintf(`[...document.querySelectorAll(%q)].filter(e => e.checkVisibility() && e.innerText.trim().startsWith(%q)).at(-1)`, among, name)
+	found := usable(among, fmt.Sprintf(`e.innerText.trim().startsWith(%q)`, name))
 	v.until(found)
 	at := evaluate[[]float64](v.window, fmt.Sprintf(`(() => {
 		const found = %s;
@@ -350,9 +357,7 @@ func TestCompanionShares(t *testing.T) {
 	evaluate[bool](v.window, `!!(navigator.share = async ({ url }) => { globalThis.shared = url; })`)
 	press := func(all ...string) {
 		for _, words := range all {
-			name := v.text(words)
-			v.visitor.sees(name)
-			v.visitor.press(name)
+			v.visitor.press(v.text(words))
 		}
 	}
 	press("views.awards", "certificate", "full")
@@ -373,7 +378,7 @@ func goOn(alice, bob guest, link string) {
 	alice.press("views.awards")
 	bob.press("views.awards")
 	for _, v := range []guest{alice, bob} {
-		v.await(`!!document.querySelector(".gallery button")`)
+		v.until(`document.querySelector(".gallery button")?.checkVisibility()`)
 	}
 	alice.picture(alice.lang + "-awards")
 	background := evaluate[string](alice.window, `document.querySelector(".gallery button").innerText`)
