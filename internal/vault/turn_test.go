@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"log/slog"
 	"os"
 	"path/filepath"
 	"strings"
@@ -182,11 +183,28 @@ func TestTurnOvertaken(t *testing.T) {
 	shows(t, b, 2, "two")
 }
 
+// onLog is a log writer that calls do for each line that contains text.
+type onLog struct {
+	text string
+	do   func()
+}
+
+func (o onLog) Write(line []byte) (int, error) {
+	if strings.Contains(string(line), o.text) {
+		o.do()
+	}
+	return len(line), nil
+}
+
 // TestTurnWaits: a gateway that cannot read the new key holds the turn up, and is named; once it can, the next turn ends.
 func TestTurnWaits(t *testing.T) {
 	t.Parallel()
 	nc := embedded(t)
-	a := start(t, nc)
+	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
+	defer cancel()
+	a := start(t, nc, func(v *vault.Vault) {
+		v.Logger = slog.New(slog.NewTextHandler(onLog{"waits for a gateway", cancel}, nil))
+	})
 	apart := t.TempDir()
 	b := start(t, nc, func(v *vault.Vault) { v.Keys = apart })
 	first, err := os.ReadFile(filepath.Join(a.Keys, "vault-000001.key"))
@@ -197,16 +215,8 @@ func TestTurnWaits(t *testing.T) {
 		t.Fatal(err)
 	}
 	mustSet(t, b, 1, 0, "one")
-	for patience := time.Second; ; patience *= 2 { // until it comes so far
-		ctx, cancel := context.WithTimeout(t.Context(), patience)
-		_, err := a.Turn(ctx)
-		cancel()
-		if errors.Is(err, vault.ErrRetry) && strings.Contains(err.Error(), vault.Own(b.Vault)) {
-			break
-		}
-		if !errors.Is(err, vault.ErrRetry) || patience > time.Minute {
-			t.Fatalf("got %v, want the name of %s", err, vault.Own(b.Vault))
-		}
+	if _, err := a.Turn(ctx); !errors.Is(err, vault.ErrRetry) || !strings.Contains(err.Error(), vault.Own(b.Vault)) {
+		t.Fatalf("got %v, want the name of %s", err, vault.Own(b.Vault))
 	}
 	shows(t, a, 1, "one")
 	shows(t, b, 1, "one")

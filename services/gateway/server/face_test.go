@@ -2,6 +2,7 @@ package server
 
 import (
 	"context"
+	"fmt"
 	"net"
 	"slices"
 	"strings"
@@ -13,6 +14,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/status"
+	"google.golang.org/grpc/test/bufconn"
 
 	"pinfold/internal/eventlog"
 	"pinfold/internal/fact"
@@ -272,12 +274,11 @@ func reach(seq, minSeq uint64) error {
 func startStuck(t *testing.T, rewards, steps []uint64) *api {
 	t.Helper()
 	var addresses [2][]string
+	listeners := map[string]*bufconn.Listener{} // in memory, so that callers can use virtual time
 	for i, seqs := range [][]uint64{rewards, steps} {
 		for _, seq := range seqs {
-			l, err := serve.Listen("127.0.0.1:0")
-			if err != nil {
-				t.Fatal(err)
-			}
+			l, address := bufconn.Listen(1<<16), fmt.Sprint("127.0.0.1:", 2+len(listeners))
+			listeners[address] = l
 			server := serve.New(quiet, servetest.LetIn{})
 			rewardsv1.RegisterRewardsServiceServer(server, &stuckRewards{seq: seq})
 			stepsv1.RegisterStepsServiceServer(server, &stuckSteps{seq: seq})
@@ -291,10 +292,16 @@ func startStuck(t *testing.T, rewards, steps []uint64) *api {
 					t.Error(err)
 				}
 			})
-			addresses[i] = append(addresses[i], l.Addr().String())
+			addresses[i] = append(addresses[i], address)
 		}
 	}
-	s, err := dial(nil, nil, "127.0.0.1:1", strings.Join(addresses[0], ","), strings.Join(addresses[1], ","))
+	inMemory := grpc.WithContextDialer(func(ctx context.Context, address string) (net.Conn, error) {
+		if l := listeners[address]; l != nil {
+			return l.DialContext(ctx)
+		}
+		return nil, fmt.Errorf("no replica at %s", address)
+	})
+	s, err := dial(nil, nil, "127.0.0.1:1", strings.Join(addresses[0], ","), strings.Join(addresses[1], ","), inMemory)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -357,13 +364,12 @@ func firstOf(t *testing.T, a *api, req *gatewayv1.GetFaceRequest) *gatewayv1.Fac
 // TestFaceSeenOfAnotherLog: what was seen of a log that was cut since is never reached, and a watch says so instead of
 // waiting for ever.
 func TestFaceSeenOfAnotherLog(t *testing.T) {
-	a := startStuck(t, []uint64{4}, []uint64{4})
-	req := gatewayv1.GetFaceRequest_builder{Wearer: fact.WearerID{1}.String(), Seen: gatewayv1.Reflected_builder{Steps: 5}.Build()}.Build()
-	var err error
-	for within := 3 * time.Second; serve.Reason(err) == "" && within < 10*time.Minute; within *= 2 { // as in TestReadNotReached
-		ctx, cancel := context.WithTimeout(t.Context(), within)
-		err = a.WatchFace(req, &faces{ctx: ctx, sent: make(chan *gatewayv1.Face, 1)})
-		cancel()
-	}
-	wantError(t, err, codes.Unavailable, gatewayv1.Reason_REASON_SEQ_NOT_REACHED)
+	synctest.Test(t, func(t *testing.T) {
+		a := startStuck(t, []uint64{4}, []uint64{4})
+		req := gatewayv1.GetFaceRequest_builder{Wearer: fact.WearerID{1}.String(), Seen: gatewayv1.Reflected_builder{Steps: 5}.Build()}.Build()
+		ctx, cancel := context.WithTimeout(t.Context(), 3*time.Second)
+		defer cancel()
+		err := a.WatchFace(req, &faces{ctx: ctx, sent: make(chan *gatewayv1.Face, 1)})
+		wantError(t, err, codes.Unavailable, gatewayv1.Reason_REASON_SEQ_NOT_REACHED)
+	})
 }
