@@ -499,7 +499,8 @@ static void test_lossy_air(void **state)
 static void test_hopeless_air(void **state)
 {
 	(void)state;
-	uint32_t ended = 0, n = runs(10000) / 20 + 1;
+	/* The last assertion needs both outcomes. Most taps complete, so a small sample can lack a failure by chance. */
+	uint32_t ended = 0, n = runs(10000) / 20 + 100;
 	for (uint32_t run = 0; run < n; run++) {
 		begin(first_seed() + run, 2, 95, 30, 300);
 		meet(1);
