@@ -13,6 +13,7 @@ import { settle } from "./lib/offline.js";
 import { SoftwarePin } from "./lib/pin.js";
 import { inLanguage, lang } from "./lib/words.js";
 import { awards } from "./view/awards.js";
+import { celebrations } from "./view/celebrate.js";
 import { friends } from "./view/friends.js";
 import { me, rights } from "./view/me.js";
 import { pinForm } from "./view/pins.js";
@@ -143,7 +144,7 @@ async function live(pin) {
 	await app.enter({ show: showOf(pin) });
 	await pin.takeUp();
 	if (!views.size || find("header").hidden) furnish({ app, pin, memory });
-	const end = new AbortController();
+	const end = new AbortController(), celebrate = celebrations({ app, pin, memory });
 	memory.sendWaiting().catch(problem);
 	void carry(app, pin, end.signal).catch(problem);
 	/** @type {Pin | undefined} */
@@ -157,6 +158,7 @@ async function live(pin) {
 			if (face && next.friends > (face.friends ?? 0)) greet(app, next).catch(() => {}); // the name can be missed
 			face = next;
 			refresh(false);
+			celebrate(next).catch(problem);
 			void pin.show(next);
 			await memory.see("WatchFace", next);
 		}

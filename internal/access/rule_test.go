@@ -83,6 +83,14 @@ var callable = map[string]string{
 	"gateway.v1.AuditService/Export":                 "AUDIT",
 	"gateway.v1.WallService/WatchWall":               "ANYONE",
 	"gateway.v1.WallService/ListConsents":            "AUDIT",
+	"gateway.v1.QRService/PreviewTap":                "SESSION",
+	"gateway.v1.QRService/ListTapRequests":           "SESSION",
+	"gateway.v1.AccountService/InspectCode":          "ANYONE",
+	"gateway.v1.AccountService/BeginRedemption":      "ANYONE",
+	"gateway.v1.AccountService/Redeem":               "ANYONE",
+	"gateway.v1.AccountService/CreateCode":           "SESSION",
+	"gateway.v1.AccountService/GetAccount":           "SESSION",
+	"gateway.v1.NoteService/SetNote":                 "SESSION",
 }
 
 // TestEveryMethodHasARule walks all services that this program knows, those of a server's own among them.
@@ -90,6 +98,9 @@ func TestEveryMethodHasARule(t *testing.T) {
 	server := serve.New(slog.New(slog.DiscardHandler), nil)
 	gatewayv1.RegisterGatewayServiceServer(server, gatewayv1.UnimplementedGatewayServiceServer{})
 	gatewayv1.RegisterOperatorServiceServer(server, gatewayv1.UnimplementedOperatorServiceServer{})
+	gatewayv1.RegisterQRServiceServer(server, gatewayv1.UnimplementedQRServiceServer{})
+	gatewayv1.RegisterAccountServiceServer(server, gatewayv1.UnimplementedAccountServiceServer{})
+	gatewayv1.RegisterNoteServiceServer(server, gatewayv1.UnimplementedNoteServiceServer{})
 	gatewayv1.RegisterAuditServiceServer(server, gatewayv1.UnimplementedAuditServiceServer{})
 	gatewayv1.RegisterWallServiceServer(server, gatewayv1.UnimplementedWallServiceServer{})
 	tapv1.RegisterTapServiceServer(server, tapv1.UnimplementedTapServiceServer{})

@@ -65,6 +65,9 @@ const (
 	operator = "/pinfold.gateway.v1.OperatorService/"
 	audit    = "/pinfold.gateway.v1.AuditService/"
 	wall     = "/pinfold.gateway.v1.WallService/"
+	qr       = "/pinfold.gateway.v1.QRService/"
+	accounts = "/pinfold.gateway.v1.AccountService/"
+	notes    = "/pinfold.gateway.v1.NoteService/"
 )
 
 // methods says what each call costs. One that is missing is dear.
@@ -135,6 +138,17 @@ var methods = map[string]cost{
 	operator + "GetTimeline": dear,
 	audit + "GetCertificate": dear,
 	audit + "GetCheckpoint":  dear, // signs one that nobody has asked for yet
+
+	qr + "PreviewTap":      read,
+	qr + "ListTapRequests": read,
+
+	accounts + "InspectCode":     open,
+	accounts + "BeginRedemption": open,
+	accounts + "Redeem":          open,
+	accounts + "CreateCode":      act,
+	accounts + "GetAccount":      read,
+
+	notes + "SetNote": act,
 
 	wall + "ListConsents": read,
 

@@ -136,6 +136,9 @@ func runUntilDamaged(ctx context.Context, c Config) error {
 				gatewayv1.RegisterOperatorServiceServer(s, &operator{api: a, audit: audit})
 				gatewayv1.RegisterAuditServiceServer(s, audit)
 				gatewayv1.RegisterWallServiceServer(s, hall)
+				gatewayv1.RegisterQRServiceServer(s, newQRService(a))
+				gatewayv1.RegisterAccountServiceServer(s, newAccountService(a))
+				gatewayv1.RegisterNoteServiceServer(s, newNoteService(a))
 			},
 			Ready: func() error {
 				sessions.await()

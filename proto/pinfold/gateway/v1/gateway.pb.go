@@ -115,6 +115,10 @@ const (
 	Reason_REASON_TOO_MANY_PINS Reason = 38
 	// The act was refused by an older session.
 	Reason_REASON_ACT_REFUSED Reason = 39
+	// The rules in force do not enable QR taps. Deliver the half again after the organiser enables them.
+	Reason_REASON_QR_TAPS_OFF Reason = 40
+	// The wearer has the maximum number of active pins. Report one lost first.
+	Reason_REASON_TOO_MANY_DEVICES Reason = 41
 )
 
 // Enum value maps for Reason.
@@ -157,6 +161,8 @@ var (
 		37: "REASON_YOUNG_SESSION",
 		38: "REASON_TOO_MANY_PINS",
 		39: "REASON_ACT_REFUSED",
+		40: "REASON_QR_TAPS_OFF",
+		41: "REASON_TOO_MANY_DEVICES",
 	}
 	Reason_value = map[string]int32{
 		"REASON_UNSPECIFIED":       0,
@@ -196,6 +202,8 @@ var (
 		"REASON_YOUNG_SESSION":     37,
 		"REASON_TOO_MANY_PINS":     38,
 		"REASON_ACT_REFUSED":       39,
+		"REASON_QR_TAPS_OFF":       40,
+		"REASON_TOO_MANY_DEVICES":  41,
 	}
 )
 
@@ -234,21 +242,24 @@ const (
 	ActKind_ACT_KIND_BLOCK       ActKind = 7
 	ActKind_ACT_KIND_UNBLOCK     ActKind = 8
 	ActKind_ACT_KIND_SET_CARD    ActKind = 9
+	// AccountService.CreateCode.
+	ActKind_ACT_KIND_CREATE_CODE ActKind = 10
 )
 
 // Enum value maps for ActKind.
 var (
 	ActKind_name = map[int32]string{
-		0: "ACT_KIND_UNSPECIFIED",
-		1: "ACT_KIND_PAIR",
-		2: "ACT_KIND_EXPORT",
-		3: "ACT_KIND_ERASE",
-		4: "ACT_KIND_REPORT_LOST",
-		5: "ACT_KIND_END_SESSION",
-		6: "ACT_KIND_UNFRIEND",
-		7: "ACT_KIND_BLOCK",
-		8: "ACT_KIND_UNBLOCK",
-		9: "ACT_KIND_SET_CARD",
+		0:  "ACT_KIND_UNSPECIFIED",
+		1:  "ACT_KIND_PAIR",
+		2:  "ACT_KIND_EXPORT",
+		3:  "ACT_KIND_ERASE",
+		4:  "ACT_KIND_REPORT_LOST",
+		5:  "ACT_KIND_END_SESSION",
+		6:  "ACT_KIND_UNFRIEND",
+		7:  "ACT_KIND_BLOCK",
+		8:  "ACT_KIND_UNBLOCK",
+		9:  "ACT_KIND_SET_CARD",
+		10: "ACT_KIND_CREATE_CODE",
 	}
 	ActKind_value = map[string]int32{
 		"ACT_KIND_UNSPECIFIED": 0,
@@ -261,6 +272,7 @@ var (
 		"ACT_KIND_BLOCK":       7,
 		"ACT_KIND_UNBLOCK":     8,
 		"ACT_KIND_SET_CARD":    9,
+		"ACT_KIND_CREATE_CODE": 10,
 	}
 )
 
@@ -344,6 +356,8 @@ const (
 	ExportFormat_EXPORT_FORMAT_UNSPECIFIED ExportFormat = 0
 	// Comma-separated, with a first line that names the columns. No cell is taken for a formula.
 	ExportFormat_EXPORT_FORMAT_CSV ExportFormat = 1
+	// vCard 3.0, which more address books import.
+	ExportFormat_EXPORT_FORMAT_VCARD3 ExportFormat = 2
 )
 
 // Enum value maps for ExportFormat.
@@ -351,10 +365,12 @@ var (
 	ExportFormat_name = map[int32]string{
 		0: "EXPORT_FORMAT_UNSPECIFIED",
 		1: "EXPORT_FORMAT_CSV",
+		2: "EXPORT_FORMAT_VCARD3",
 	}
 	ExportFormat_value = map[string]int32{
 		"EXPORT_FORMAT_UNSPECIFIED": 0,
 		"EXPORT_FORMAT_CSV":         1,
+		"EXPORT_FORMAT_VCARD3":      2,
 	}
 )
 
@@ -618,6 +634,7 @@ type Face struct {
 	xxx_hidden_BackgroundName string                 `protobuf:"bytes,13,opt,name=background_name,json=backgroundName,proto3"`
 	xxx_hidden_Thresholds     *v11.Thresholds        `protobuf:"bytes,14,opt,name=thresholds,proto3"`
 	xxx_hidden_Zone           *v12.Zone              `protobuf:"bytes,15,opt,name=zone,proto3"`
+	xxx_hidden_TapRequestSeq  uint64                 `protobuf:"varint,16,opt,name=tap_request_seq,json=tapRequestSeq,proto3"`
 	unknownFields             protoimpl.UnknownFields
 	sizeCache                 protoimpl.SizeCache
 }
@@ -752,6 +769,13 @@ func (x *Face) GetZone() *v12.Zone {
 	return nil
 }
 
+func (x *Face) GetTapRequestSeq() uint64 {
+	if x != nil {
+		return x.xxx_hidden_TapRequestSeq
+	}
+	return 0
+}
+
 func (x *Face) SetSeq(v uint64) {
 	x.xxx_hidden_Seq = v
 }
@@ -810,6 +834,10 @@ func (x *Face) SetThresholds(v *v11.Thresholds) {
 
 func (x *Face) SetZone(v *v12.Zone) {
 	x.xxx_hidden_Zone = v
+}
+
+func (x *Face) SetTapRequestSeq(v uint64) {
+	x.xxx_hidden_TapRequestSeq = v
 }
 
 func (x *Face) HasNextBackground() bool {
@@ -912,6 +940,9 @@ type Face_builder struct {
 	// The local time by which today is today, and its next change; absent before any rules were adopted or any time has
 	// passed, or from a steps service of an earlier version. A watch sends a face when it changes.
 	Zone *v12.Zone
+	// Only in WatchFace: the sequence of the latest QR half that named one of the wearer's pins during this watch; 0 = none.
+	// Call QRService.ListTapRequests when a watch starts, and with this as min_seq whenever it grows.
+	TapRequestSeq uint64
 }
 
 func (b0 Face_builder) Build() *Face {
@@ -933,6 +964,7 @@ func (b0 Face_builder) Build() *Face {
 	x.xxx_hidden_BackgroundName = b.BackgroundName
 	x.xxx_hidden_Thresholds = b.Thresholds
 	x.xxx_hidden_Zone = b.Zone
+	x.xxx_hidden_TapRequestSeq = b.TapRequestSeq
 	return m0
 }
 
@@ -980,13 +1012,16 @@ func (b0 GetGamesRequest_builder) Build() *GetGamesRequest {
 }
 
 type GetGamesResponse struct {
-	state             protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Games  string                 `protobuf:"bytes,1,opt,name=games,proto3"`
-	xxx_hidden_Epoch  uint32                 `protobuf:"varint,2,opt,name=epoch,proto3"`
-	xxx_hidden_TimeMs int64                  `protobuf:"varint,3,opt,name=time_ms,json=timeMs,proto3"`
-	xxx_hidden_Zone   *v12.Zone              `protobuf:"bytes,4,opt,name=zone,proto3"`
-	unknownFields     protoimpl.UnknownFields
-	sizeCache         protoimpl.SizeCache
+	state               protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Games    string                 `protobuf:"bytes,1,opt,name=games,proto3"`
+	xxx_hidden_Epoch    uint32                 `protobuf:"varint,2,opt,name=epoch,proto3"`
+	xxx_hidden_TimeMs   int64                  `protobuf:"varint,3,opt,name=time_ms,json=timeMs,proto3"`
+	xxx_hidden_Zone     *v12.Zone              `protobuf:"bytes,4,opt,name=zone,proto3"`
+	xxx_hidden_QrTaps   bool                   `protobuf:"varint,5,opt,name=qr_taps,json=qrTaps,proto3"`
+	xxx_hidden_OpensMs  int64                  `protobuf:"varint,6,opt,name=opens_ms,json=opensMs,proto3"`
+	xxx_hidden_ClosesMs int64                  `protobuf:"varint,7,opt,name=closes_ms,json=closesMs,proto3"`
+	unknownFields       protoimpl.UnknownFields
+	sizeCache           protoimpl.SizeCache
 }
 
 func (x *GetGamesResponse) Reset() {
@@ -1042,6 +1077,27 @@ func (x *GetGamesResponse) GetZone() *v12.Zone {
 	return nil
 }
 
+func (x *GetGamesResponse) GetQrTaps() bool {
+	if x != nil {
+		return x.xxx_hidden_QrTaps
+	}
+	return false
+}
+
+func (x *GetGamesResponse) GetOpensMs() int64 {
+	if x != nil {
+		return x.xxx_hidden_OpensMs
+	}
+	return 0
+}
+
+func (x *GetGamesResponse) GetClosesMs() int64 {
+	if x != nil {
+		return x.xxx_hidden_ClosesMs
+	}
+	return 0
+}
+
 func (x *GetGamesResponse) SetGames(v string) {
 	x.xxx_hidden_Games = v
 }
@@ -1056,6 +1112,18 @@ func (x *GetGamesResponse) SetTimeMs(v int64) {
 
 func (x *GetGamesResponse) SetZone(v *v12.Zone) {
 	x.xxx_hidden_Zone = v
+}
+
+func (x *GetGamesResponse) SetQrTaps(v bool) {
+	x.xxx_hidden_QrTaps = v
+}
+
+func (x *GetGamesResponse) SetOpensMs(v int64) {
+	x.xxx_hidden_OpensMs = v
+}
+
+func (x *GetGamesResponse) SetClosesMs(v int64) {
+	x.xxx_hidden_ClosesMs = v
 }
 
 func (x *GetGamesResponse) HasZone() bool {
@@ -1080,6 +1148,12 @@ type GetGamesResponse_builder struct {
 	TimeMs int64
 	// As in Face.
 	Zone *v12.Zone
+	// The rules in force enable QR taps.
+	QrTaps bool
+	// When the event opens, in milliseconds since the Unix epoch; 0 = the rules set no opening.
+	OpensMs int64
+	// When the event closes; 0 = the rules set no closing.
+	ClosesMs int64
 }
 
 func (b0 GetGamesResponse_builder) Build() *GetGamesResponse {
@@ -1090,6 +1164,9 @@ func (b0 GetGamesResponse_builder) Build() *GetGamesResponse {
 	x.xxx_hidden_Epoch = b.Epoch
 	x.xxx_hidden_TimeMs = b.TimeMs
 	x.xxx_hidden_Zone = b.Zone
+	x.xxx_hidden_QrTaps = b.QrTaps
+	x.xxx_hidden_OpensMs = b.OpensMs
+	x.xxx_hidden_ClosesMs = b.ClosesMs
 	return m0
 }
 
@@ -2800,6 +2877,7 @@ type GetCardRequest struct {
 	xxx_hidden_Wearer string                 `protobuf:"bytes,1,opt,name=wearer,proto3"`
 	xxx_hidden_Vcard  bool                   `protobuf:"varint,2,opt,name=vcard,proto3"`
 	xxx_hidden_MinSeq uint64                 `protobuf:"varint,3,opt,name=min_seq,json=minSeq,proto3"`
+	xxx_hidden_Vcard3 bool                   `protobuf:"varint,4,opt,name=vcard3,proto3"`
 	unknownFields     protoimpl.UnknownFields
 	sizeCache         protoimpl.SizeCache
 }
@@ -2850,6 +2928,13 @@ func (x *GetCardRequest) GetMinSeq() uint64 {
 	return 0
 }
 
+func (x *GetCardRequest) GetVcard3() bool {
+	if x != nil {
+		return x.xxx_hidden_Vcard3
+	}
+	return false
+}
+
 func (x *GetCardRequest) SetWearer(v string) {
 	x.xxx_hidden_Wearer = v
 }
@@ -2862,6 +2947,10 @@ func (x *GetCardRequest) SetMinSeq(v uint64) {
 	x.xxx_hidden_MinSeq = v
 }
 
+func (x *GetCardRequest) SetVcard3(v bool) {
+	x.xxx_hidden_Vcard3 = v
+}
+
 type GetCardRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
@@ -2871,6 +2960,8 @@ type GetCardRequest_builder struct {
 	Vcard bool
 	// Of a tap, whose friend is asked for: the answer then waits for it.
 	MinSeq uint64
+	// With vcard: return version 3.0, which more address books import.
+	Vcard3 bool
 }
 
 func (b0 GetCardRequest_builder) Build() *GetCardRequest {
@@ -2880,6 +2971,7 @@ func (b0 GetCardRequest_builder) Build() *GetCardRequest {
 	x.xxx_hidden_Wearer = b.Wearer
 	x.xxx_hidden_Vcard = b.Vcard
 	x.xxx_hidden_MinSeq = b.MinSeq
+	x.xxx_hidden_Vcard3 = b.Vcard3
 	return m0
 }
 
@@ -4701,7 +4793,7 @@ const file_pinfold_gateway_v1_gateway_proto_rawDesc = "" +
 	"\x04seen\x18\x03 \x01(\v2\x1d.pinfold.gateway.v1.ReflectedR\x04seen\"9\n" +
 	"\tReflected\x12\x16\n" +
 	"\x06awards\x18\x01 \x01(\x04R\x06awards\x12\x14\n" +
-	"\x05steps\x18\x02 \x01(\x04R\x05steps\"\xf9\x04\n" +
+	"\x05steps\x18\x02 \x01(\x04R\x05steps\"\xa1\x05\n" +
 	"\x04Face\x12\x10\n" +
 	"\x03seq\x18\x01 \x01(\x04R\x03seq\x12\x16\n" +
 	"\x06wearer\x18\x02 \x01(\tR\x06wearer\x12\x18\n" +
@@ -4723,13 +4815,17 @@ const file_pinfold_gateway_v1_gateway_proto_rawDesc = "" +
 	"\n" +
 	"thresholds\x18\x0e \x01(\v2\x1e.pinfold.rewards.v1.ThresholdsR\n" +
 	"thresholds\x12*\n" +
-	"\x04zone\x18\x0f \x01(\v2\x16.pinfold.steps.v1.ZoneR\x04zone\"\x11\n" +
-	"\x0fGetGamesRequest\"\x83\x01\n" +
+	"\x04zone\x18\x0f \x01(\v2\x16.pinfold.steps.v1.ZoneR\x04zone\x12&\n" +
+	"\x0ftap_request_seq\x18\x10 \x01(\x04R\rtapRequestSeq\"\x11\n" +
+	"\x0fGetGamesRequest\"\xd4\x01\n" +
 	"\x10GetGamesResponse\x12\x14\n" +
 	"\x05games\x18\x01 \x01(\tR\x05games\x12\x14\n" +
 	"\x05epoch\x18\x02 \x01(\rR\x05epoch\x12\x17\n" +
 	"\atime_ms\x18\x03 \x01(\x03R\x06timeMs\x12*\n" +
-	"\x04zone\x18\x04 \x01(\v2\x16.pinfold.steps.v1.ZoneR\x04zone\"t\n" +
+	"\x04zone\x18\x04 \x01(\v2\x16.pinfold.steps.v1.ZoneR\x04zone\x12\x17\n" +
+	"\aqr_taps\x18\x05 \x01(\bR\x06qrTaps\x12\x19\n" +
+	"\bopens_ms\x18\x06 \x01(\x03R\aopensMs\x12\x1b\n" +
+	"\tcloses_ms\x18\a \x01(\x03R\bclosesMs\"t\n" +
 	"\x13BeginPairingRequest\x12\x10\n" +
 	"\x03pin\x18\x02 \x01(\tR\x03pin\x12\x17\n" +
 	"\aapp_key\x18\x03 \x01(\tR\x06appKey\x12\x12\n" +
@@ -4804,11 +4900,12 @@ const file_pinfold_gateway_v1_gateway_proto_rawDesc = "" +
 	"\x06hidden\x18\x03 \x01(\bR\x06hidden\"W\n" +
 	"\x0eSetCardRequest\x12)\n" +
 	"\x04card\x18\x01 \x01(\v2\x15.pinfold.card.v1.CardR\x04card\x12\x1a\n" +
-	"\breplaces\x18\x02 \x01(\x04R\breplaces\"W\n" +
+	"\breplaces\x18\x02 \x01(\x04R\breplaces\"o\n" +
 	"\x0eGetCardRequest\x12\x16\n" +
 	"\x06wearer\x18\x01 \x01(\tR\x06wearer\x12\x14\n" +
 	"\x05vcard\x18\x02 \x01(\bR\x05vcard\x12\x17\n" +
-	"\amin_seq\x18\x03 \x01(\x04R\x06minSeq\"S\n" +
+	"\amin_seq\x18\x03 \x01(\x04R\x06minSeq\x12\x16\n" +
+	"\x06vcard3\x18\x04 \x01(\bR\x06vcard3\"S\n" +
 	"\x0fGetCardResponse\x12*\n" +
 	"\x04card\x18\x01 \x01(\v2\x16.pinfold.card.v1.ShownR\x04card\x12\x14\n" +
 	"\x05vcard\x18\x02 \x01(\tR\x05vcard\"o\n" +
@@ -4897,7 +4994,7 @@ const file_pinfold_gateway_v1_gateway_proto_rawDesc = "" +
 	"background\x12\x17\n" +
 	"\amin_seq\x18\x03 \x01(\x04R\x06minSeq\",\n" +
 	"\x18ChooseBackgroundResponse\x12\x10\n" +
-	"\x03seq\x18\x01 \x01(\x04R\x03seq*\xa1\a\n" +
+	"\x03seq\x18\x01 \x01(\x04R\x03seq*\xd6\a\n" +
 	"\x06Reason\x12\x16\n" +
 	"\x12REASON_UNSPECIFIED\x10\x00\x12\x1b\n" +
 	"\x17REASON_UPLOAD_TOO_LARGE\x10\x01\x12\x18\n" +
@@ -4936,7 +5033,9 @@ const file_pinfold_gateway_v1_gateway_proto_rawDesc = "" +
 	"\x11REASON_CODE_SPENT\x10$\x12\x18\n" +
 	"\x14REASON_YOUNG_SESSION\x10%\x12\x18\n" +
 	"\x14REASON_TOO_MANY_PINS\x10&\x12\x16\n" +
-	"\x12REASON_ACT_REFUSED\x10'*\xeb\x01\n" +
+	"\x12REASON_ACT_REFUSED\x10'\x12\x16\n" +
+	"\x12REASON_QR_TAPS_OFF\x10(\x12\x1b\n" +
+	"\x17REASON_TOO_MANY_DEVICES\x10)*\x85\x02\n" +
 	"\aActKind\x12\x18\n" +
 	"\x14ACT_KIND_UNSPECIFIED\x10\x00\x12\x11\n" +
 	"\rACT_KIND_PAIR\x10\x01\x12\x13\n" +
@@ -4947,16 +5046,19 @@ const file_pinfold_gateway_v1_gateway_proto_rawDesc = "" +
 	"\x11ACT_KIND_UNFRIEND\x10\x06\x12\x12\n" +
 	"\x0eACT_KIND_BLOCK\x10\a\x12\x14\n" +
 	"\x10ACT_KIND_UNBLOCK\x10\b\x12\x15\n" +
-	"\x11ACT_KIND_SET_CARD\x10\t*|\n" +
+	"\x11ACT_KIND_SET_CARD\x10\t\x12\x18\n" +
+	"\x14ACT_KIND_CREATE_CODE\x10\n" +
+	"*|\n" +
 	"\bActState\x12\x19\n" +
 	"\x15ACT_STATE_UNSPECIFIED\x10\x00\x12\x15\n" +
 	"\x11ACT_STATE_WAITING\x10\x01\x12\x15\n" +
 	"\x11ACT_STATE_REFUSED\x10\x02\x12\x13\n" +
 	"\x0fACT_STATE_DOING\x10\x03\x12\x12\n" +
-	"\x0eACT_STATE_DONE\x10\x04*D\n" +
+	"\x0eACT_STATE_DONE\x10\x04*^\n" +
 	"\fExportFormat\x12\x1d\n" +
 	"\x19EXPORT_FORMAT_UNSPECIFIED\x10\x00\x12\x15\n" +
-	"\x11EXPORT_FORMAT_CSV\x10\x01*f\n" +
+	"\x11EXPORT_FORMAT_CSV\x10\x01\x12\x18\n" +
+	"\x14EXPORT_FORMAT_VCARD3\x10\x02*f\n" +
 	"\x06Status\x12\x16\n" +
 	"\x12STATUS_UNSPECIFIED\x10\x00\x12\x13\n" +
 	"\x0fSTATUS_ACCEPTED\x10\x01\x12\x1b\n" +

@@ -29,13 +29,14 @@ const (
 )
 
 type ListFriendsRequest struct {
-	state                protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Wearer    string                 `protobuf:"bytes,1,opt,name=wearer,proto3"`
-	xxx_hidden_MinSeq    uint64                 `protobuf:"varint,2,opt,name=min_seq,json=minSeq,proto3"`
-	xxx_hidden_PageSize  int32                  `protobuf:"varint,3,opt,name=page_size,json=pageSize,proto3"`
-	xxx_hidden_PageToken string                 `protobuf:"bytes,4,opt,name=page_token,json=pageToken,proto3"`
-	unknownFields        protoimpl.UnknownFields
-	sizeCache            protoimpl.SizeCache
+	state                  protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Wearer      string                 `protobuf:"bytes,1,opt,name=wearer,proto3"`
+	xxx_hidden_MinSeq      uint64                 `protobuf:"varint,2,opt,name=min_seq,json=minSeq,proto3"`
+	xxx_hidden_PageSize    int32                  `protobuf:"varint,3,opt,name=page_size,json=pageSize,proto3"`
+	xxx_hidden_PageToken   string                 `protobuf:"bytes,4,opt,name=page_token,json=pageToken,proto3"`
+	xxx_hidden_WithDetails bool                   `protobuf:"varint,5,opt,name=with_details,json=withDetails,proto3"`
+	unknownFields          protoimpl.UnknownFields
+	sizeCache              protoimpl.SizeCache
 }
 
 func (x *ListFriendsRequest) Reset() {
@@ -91,6 +92,13 @@ func (x *ListFriendsRequest) GetPageToken() string {
 	return ""
 }
 
+func (x *ListFriendsRequest) GetWithDetails() bool {
+	if x != nil {
+		return x.xxx_hidden_WithDetails
+	}
+	return false
+}
+
 func (x *ListFriendsRequest) SetWearer(v string) {
 	x.xxx_hidden_Wearer = v
 }
@@ -107,6 +115,10 @@ func (x *ListFriendsRequest) SetPageToken(v string) {
 	x.xxx_hidden_PageToken = v
 }
 
+func (x *ListFriendsRequest) SetWithDetails(v bool) {
+	x.xxx_hidden_WithDetails = v
+}
+
 type ListFriendsRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
@@ -116,6 +128,8 @@ type ListFriendsRequest_builder struct {
 	PageSize int32
 	// From the previous page; empty = the first page.
 	PageToken string
+	// Also return met_ms and private_note for each friend.
+	WithDetails bool
 }
 
 func (b0 ListFriendsRequest_builder) Build() *ListFriendsRequest {
@@ -126,6 +140,7 @@ func (b0 ListFriendsRequest_builder) Build() *ListFriendsRequest {
 	x.xxx_hidden_MinSeq = b.MinSeq
 	x.xxx_hidden_PageSize = b.PageSize
 	x.xxx_hidden_PageToken = b.PageToken
+	x.xxx_hidden_WithDetails = b.WithDetails
 	return m0
 }
 
@@ -248,12 +263,14 @@ func (b0 ListFriendsResponse_builder) Build() *ListFriendsResponse {
 }
 
 type Friend struct {
-	state                 protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Wearer     string                 `protobuf:"bytes,1,opt,name=wearer,proto3"`
-	xxx_hidden_Friendship uint64                 `protobuf:"varint,2,opt,name=friendship,proto3"`
-	xxx_hidden_Card       *v1.Shown              `protobuf:"bytes,3,opt,name=card,proto3"`
-	unknownFields         protoimpl.UnknownFields
-	sizeCache             protoimpl.SizeCache
+	state                  protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Wearer      string                 `protobuf:"bytes,1,opt,name=wearer,proto3"`
+	xxx_hidden_Friendship  uint64                 `protobuf:"varint,2,opt,name=friendship,proto3"`
+	xxx_hidden_Card        *v1.Shown              `protobuf:"bytes,3,opt,name=card,proto3"`
+	xxx_hidden_MetMs       int64                  `protobuf:"varint,4,opt,name=met_ms,json=metMs,proto3"`
+	xxx_hidden_PrivateNote string                 `protobuf:"bytes,5,opt,name=private_note,json=privateNote,proto3"`
+	unknownFields          protoimpl.UnknownFields
+	sizeCache              protoimpl.SizeCache
 }
 
 func (x *Friend) Reset() {
@@ -302,6 +319,20 @@ func (x *Friend) GetCard() *v1.Shown {
 	return nil
 }
 
+func (x *Friend) GetMetMs() int64 {
+	if x != nil {
+		return x.xxx_hidden_MetMs
+	}
+	return 0
+}
+
+func (x *Friend) GetPrivateNote() string {
+	if x != nil {
+		return x.xxx_hidden_PrivateNote
+	}
+	return ""
+}
+
 func (x *Friend) SetWearer(v string) {
 	x.xxx_hidden_Wearer = v
 }
@@ -312,6 +343,14 @@ func (x *Friend) SetFriendship(v uint64) {
 
 func (x *Friend) SetCard(v *v1.Shown) {
 	x.xxx_hidden_Card = v
+}
+
+func (x *Friend) SetMetMs(v int64) {
+	x.xxx_hidden_MetMs = v
+}
+
+func (x *Friend) SetPrivateNote(v string) {
+	x.xxx_hidden_PrivateNote = v
 }
 
 func (x *Friend) HasCard() bool {
@@ -333,6 +372,10 @@ type Friend_builder struct {
 	Friendship uint64
 	// What the friend shows of their card; absent = nothing. It comes from the gateway: the service has no cards.
 	Card *v1.Shown
+	// When the two met, in milliseconds since the Unix epoch; 0 = not requested or unavailable. Set by the gateway.
+	MetMs int64
+	// The caller's own note about this friend, if requested. Set by the gateway.
+	PrivateNote string
 }
 
 func (b0 Friend_builder) Build() *Friend {
@@ -342,6 +385,8 @@ func (b0 Friend_builder) Build() *Friend {
 	x.xxx_hidden_Wearer = b.Wearer
 	x.xxx_hidden_Friendship = b.Friendship
 	x.xxx_hidden_Card = b.Card
+	x.xxx_hidden_MetMs = b.MetMs
+	x.xxx_hidden_PrivateNote = b.PrivateNote
 	return m0
 }
 
@@ -1434,25 +1479,28 @@ var File_pinfold_tap_v1_tap_proto protoreflect.FileDescriptor
 
 const file_pinfold_tap_v1_tap_proto_rawDesc = "" +
 	"\n" +
-	"\x18pinfold/tap/v1/tap.proto\x12\x0epinfold.tap.v1\x1a\x1epinfold/access/v1/access.proto\x1a\x1apinfold/card/v1/card.proto\x1a\x18pinfold/log/v1/log.proto\"\x81\x01\n" +
+	"\x18pinfold/tap/v1/tap.proto\x12\x0epinfold.tap.v1\x1a\x1epinfold/access/v1/access.proto\x1a\x1apinfold/card/v1/card.proto\x1a\x18pinfold/log/v1/log.proto\"\xa4\x01\n" +
 	"\x12ListFriendsRequest\x12\x16\n" +
 	"\x06wearer\x18\x01 \x01(\tR\x06wearer\x12\x17\n" +
 	"\amin_seq\x18\x02 \x01(\x04R\x06minSeq\x12\x1b\n" +
 	"\tpage_size\x18\x03 \x01(\x05R\bpageSize\x12\x1d\n" +
 	"\n" +
-	"page_token\x18\x04 \x01(\tR\tpageToken\"\xbc\x01\n" +
+	"page_token\x18\x04 \x01(\tR\tpageToken\x12!\n" +
+	"\fwith_details\x18\x05 \x01(\bR\vwithDetails\"\xbc\x01\n" +
 	"\x13ListFriendsResponse\x12\x10\n" +
 	"\x03seq\x18\x01 \x01(\x04R\x03seq\x12\x14\n" +
 	"\x05total\x18\x02 \x01(\rR\x05total\x120\n" +
 	"\afriends\x18\x03 \x03(\v2\x16.pinfold.tap.v1.FriendR\afriends\x12&\n" +
 	"\x0fnext_page_token\x18\x04 \x01(\tR\rnextPageToken\x12#\n" +
-	"\rwithout_cards\x18\x05 \x01(\bR\fwithoutCards\"l\n" +
+	"\rwithout_cards\x18\x05 \x01(\bR\fwithoutCards\"\xa6\x01\n" +
 	"\x06Friend\x12\x16\n" +
 	"\x06wearer\x18\x01 \x01(\tR\x06wearer\x12\x1e\n" +
 	"\n" +
 	"friendship\x18\x02 \x01(\x04R\n" +
 	"friendship\x12*\n" +
-	"\x04card\x18\x03 \x01(\v2\x16.pinfold.card.v1.ShownR\x04card\"W\n" +
+	"\x04card\x18\x03 \x01(\v2\x16.pinfold.card.v1.ShownR\x04card\x12\x15\n" +
+	"\x06met_ms\x18\x04 \x01(\x03R\x05metMs\x12!\n" +
+	"\fprivate_note\x18\x05 \x01(\tR\vprivateNote\"W\n" +
 	"\x0eGetPairRequest\x12\x16\n" +
 	"\x06wearer\x18\x01 \x01(\tR\x06wearer\x12\x14\n" +
 	"\x05other\x18\x02 \x01(\tR\x05other\x12\x17\n" +
