@@ -5,6 +5,7 @@
  * Times in milliseconds are exact as Number(timeMs). Fields of bytes are base64: bytes.js.
  */
 
+import "./polyfill.js";
 import { fromText, join, number } from "./bytes.js";
 
 /**

@@ -1,5 +1,10 @@
 /** Elements of a page. Text from others gets there as text alone. */
 
+import * as languages from "../words/dom.js";
+import { inLanguage } from "./words.js";
+
+const words = inLanguage(languages);
+
 /**
  * Makes an element with these properties.
  * @template {keyof HTMLElementTagNameMap} N
@@ -66,6 +71,51 @@ export function ask(title, lines, answers, no, ...fields) {
 		dialog.remove();
 		resolve(dialog.returnValue);
 	}));
+}
+
+/**
+ * Asks for confirmation of a destructive action. The cancel button has the focus.
+ * @param {string} title @param {string[]} lines @param {string} yes @param {string} no
+ */
+export async function confirmDanger(title, lines, yes, no) {
+	const answer = ask(title, lines, { yes }, no);
+	document.querySelector("dialog:last-of-type .act")?.classList.add("danger");
+	return await answer === "yes";
+}
+
+/**
+ * Copies text and confirms it on the button for two seconds. If the browser denies clipboard access, it shows the text instead.
+ * @param {string} text @param {HTMLElement} pressed
+ */
+export async function copy(text, pressed) {
+	try {
+		await navigator.clipboard.writeText(text);
+	} catch {
+		const field = make("textarea", { value: text, readOnly: true, ariaLabel: words.copyByHand, onfocus: () => field.select() });
+		await ask(words.copyByHand, [], {}, words.close, field);
+		return;
+	}
+	if (pressed.classList.contains("copied")) return;
+	const label = Array.from(pressed.childNodes);
+	pressed.ariaLive = "polite";
+	pressed.classList.add("copied");
+	pressed.textContent = words.copied;
+	setTimeout(() => {
+		pressed.classList.remove("copied");
+		pressed.replaceChildren(...label);
+	}, 2000);
+}
+
+/**
+ * Opens the system's share sheet with a link, or copies the link if there is none. Call it directly from the button press.
+ * @param {string} title @param {string} url @param {HTMLElement} pressed
+ */
+export async function share(title, url, pressed) {
+	try {
+		await navigator.share({ title, url });
+	} catch (error) {
+		if (!(error instanceof DOMException && error.name === "AbortError")) await copy(url, pressed);
+	}
 }
 
 /** What stands in each list, by its key. @type {WeakMap<Element, Map<string, HTMLElement>>} */

@@ -13,7 +13,7 @@ import { change, get } from "./store.js";
 export class Memory extends EventTarget {
 	#app;
 	#place;
-	/** What ends the call that waits, by its method. @type {Map<string, AbortController>} */
+	/** What ends the call that waits, by its method and key. @type {Map<string, AbortController>} */
 	#waits = new Map();
 
 	/** @param {import("./app.js").App} app @param {import("./pin.js").Pin} pin */
@@ -60,16 +60,16 @@ export class Memory extends EventTarget {
 	}
 
 	/**
-	 * Makes a call that can wait, be it for a page that is opened later. Of each method the last call counts.
-	 * @param {string} method as in api.js @param {Message} request
+	 * Makes a call that can wait, be it for a page that is opened later. Of each method and key the last call counts.
+	 * @param {string} method as in api.js @param {Message} request @param {string} [key] separates independent calls of one method
 	 * @returns {Promise<boolean>} whether it waits
 	 * @throws {Refused}
 	 */
-	async send(method, request) {
-		const place = this.#place("waits", method), own = new AbortController(), { signal } = own, waits = Promise.withResolvers();
-		this.#waits.get(method)?.abort();
-		this.#waits.set(method, own);
-		await change(c => c.put(place, { method, request }));
+	async send(method, request, key = "") {
+		const place = this.#place("waits", method + key), own = new AbortController(), { signal } = own, waits = Promise.withResolvers();
+		this.#waits.get(method + key)?.abort();
+		this.#waits.set(method + key, own);
+		await change(c => c.put(place, { method, request, key }));
 		const sent = persist(() => this.#app.call(method, request, { signal }), { signal, failed: () => waits.resolve(true) })
 			.finally(() => signal.aborted || change(async c => { // another window may have a newer one wait
 				if (JSON.stringify((await c.get(place))?.request) === JSON.stringify(request)) c.delete(place);
@@ -80,15 +80,15 @@ export class Memory extends EventTarget {
 		return true;
 	}
 
-	/** What waits to be sent. @param {string} method @returns {Promise<Message | undefined>} the request */
-	async waiting(method) {
-		return (await get(this.#place("waits", method)))?.request;
+	/** What waits to be sent. @param {string} method @param {string} [key] @returns {Promise<Message | undefined>} the request */
+	async waiting(method, key = "") {
+		return (await get(this.#place("waits", method + key)))?.request;
 	}
 
 	/** Resumes the calls that an earlier page stored. A call that this page has made in the meantime is newer, so it takes precedence. */
 	async sendWaiting() {
-		for (const { method, request } of await change(c => c.list(this.#place("waits")))) {
-			if (!this.#waits.has(method)) await this.send(method, request);
+		for (const { method, request, key = "" } of await change(c => c.list(this.#place("waits")))) {
+			if (!this.#waits.has(method + key)) await this.send(method, request, key);
 		}
 	}
 
