@@ -30,6 +30,7 @@ func (u *upgraded) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	r.Header.Del("If-None-Match")
+	r.Header.Del("Accept-Encoding") // the body is edited below
 	answer, first := httptest.NewRecorder(), httptest.NewRecorder()
 	u.ServeMux.ServeHTTP(answer, r)
 	u.ServeMux.ServeHTTP(first, httptest.NewRequest(http.MethodGet, "/", http.NoBody))

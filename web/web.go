@@ -4,6 +4,8 @@ package web
 
 import (
 	"bytes"
+	"cmp"
+	"compress/gzip"
 	"crypto/sha256"
 	"embed"
 	"encoding/base64"
@@ -35,11 +37,35 @@ type file struct {
 	kind    string
 	content []byte
 	version string
+	gzipped func() []byte // compresses the content on the first call; nil for images, which are already compressed
 }
 
 func newFile(name string, content []byte) file {
 	sum := sha256.Sum256(content)
-	return file{kind: mime.TypeByExtension(path.Ext(name)), content: content, version: base64.RawURLEncoding.EncodeToString(sum[:12])}
+	f := file{kind: mime.TypeByExtension(path.Ext(name)), content: content, version: base64.RawURLEncoding.EncodeToString(sum[:12])}
+	if path.Ext(name) != ".png" {
+		f.gzipped = sync.OnceValue(func() []byte { return compress(content) })
+	}
+	return f
+}
+
+func compress(content []byte) []byte {
+	var b bytes.Buffer
+	w, _ := gzip.NewWriterLevel(&b, gzip.BestCompression) // the level is valid, and writing to a buffer cannot fail
+	_, _ = w.Write(content)
+	_ = w.Close()
+	return b.Bytes()
+}
+
+// acceptsGzip reports whether Accept-Encoding lists gzip with a weight above zero.
+func acceptsGzip(r *http.Request) bool {
+	for coding := range strings.SplitSeq(strings.Join(r.Header.Values("Accept-Encoding"), ","), ",") {
+		if name, params, err := mime.ParseMediaType(coding); err == nil && name == "gzip" {
+			weight, err := strconv.ParseFloat(cmp.Or(params["q"], "1"), 64)
+			return err == nil && weight > 0
+		}
+	}
+	return false
 }
 
 // Add adds the pages to what a gateway serves: index.html at /, any other NAME.html at /NAME, and all that they load at its own path below
@@ -107,6 +133,15 @@ func (f file) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	h.Set("Content-Type", f.kind)
 	h.Set("Cache-Control", "no-cache")
 	h.Set("Content-Security-Policy", policy)
-	h.Set("ETag", strconv.Quote(f.version))
-	http.ServeContent(w, r, "", time.Time{}, bytes.NewReader(f.content))
+	body, tag := f.content, f.version
+	if f.gzipped != nil {
+		h.Add("Vary", "Accept-Encoding")
+		if acceptsGzip(r) {
+			// Each encoding needs its own ETag. Both contain the version, which worker.js looks for.
+			body, tag = f.gzipped(), f.version+"-gzip"
+			h.Set("Content-Encoding", "gzip")
+		}
+	}
+	h.Set("ETag", strconv.Quote(tag))
+	http.ServeContent(w, r, "", time.Time{}, bytes.NewReader(body))
 }

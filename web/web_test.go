@@ -2,15 +2,17 @@ package web_test
 
 import (
 	"bytes"
+	"compress/gzip"
 	"encoding/json"
 	"fmt"
 	"image/png"
+	"io"
 	"net/http"
 	"net/http/httptest"
-	"os"
 	"path"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -41,47 +43,106 @@ func TestServed(t *testing.T) {
 	}
 }
 
-// maxSize is what a page may take with all that it loads, in bytes: a phone in a full hall loads it. What draws pins and sports is not counted,
-// nor is the wall.
-const maxSize = 150_000
+// fetch requests a file with the given headers, as name and value pairs. It returns the response and its decoded body.
+func fetch(t *testing.T, mux *http.ServeMux, at string, headers ...string) (*httptest.ResponseRecorder, []byte) {
+	t.Helper()
+	r, w := httptest.NewRequest(http.MethodGet, at, http.NoBody), httptest.NewRecorder()
+	for pair := range slices.Chunk(headers, 2) {
+		r.Header.Set(pair[0], pair[1])
+	}
+	mux.ServeHTTP(w, r)
+	if w.Header().Get("Content-Encoding") != "gzip" {
+		return w, w.Body.Bytes()
+	}
+	unzipped, err := gzip.NewReader(bytes.NewReader(w.Body.Bytes()))
+	if err != nil {
+		t.Fatalf("%s: %v", at, err)
+	}
+	body, err := io.ReadAll(unzipped)
+	if err != nil {
+		t.Fatalf("%s: %v", at, err)
+	}
+	return w, body
+}
+
+// TestCompression checks content negotiation, and that revalidation and the worker's version check work for both encodings.
+func TestCompression(t *testing.T) {
+	const at = "/web/companion.js"
+	mux := http.NewServeMux()
+	web.Add(mux)
+	plain, want := fetch(t, mux, at)
+	_, worker := fetch(t, mux, "/worker.js")
+	version := regexp.MustCompile(`"` + at + `":"([^"]+)"`).FindSubmatch(worker)
+	if version == nil {
+		t.Fatalf("the worker does not list %s", at)
+	}
+	for accept, encoding := range map[string]string{
+		"gzip, deflate, br, zstd": "gzip", "br;q=1.0, GZIP ; q=0.5": "gzip", "": "", "identity": "", "br": "", "gzip;q=0": "", "gzip;q=x": "",
+	} {
+		w, body := fetch(t, mux, at, "Accept-Encoding", accept)
+		h, tag := w.Header(), w.Header().Get("ETag")
+		if h.Get("Content-Encoding") != encoding || h.Get("Vary") != "Accept-Encoding" || !bytes.Equal(body, want) {
+			t.Errorf("%q: got %v and %d bytes, want encoding %q and %d bytes", accept, h, len(body), encoding, len(want))
+		}
+		if !strings.Contains(tag, string(version[1])) || (tag == plain.Header().Get("ETag")) != (encoding == "") {
+			t.Errorf("%q: got ETag %s, want one per encoding that contains %s", accept, tag, version[1])
+		}
+		for _, cached := range []string{tag, "W/" + tag} { // a proxy that changes the encoding weakens the ETag
+			if again, _ := fetch(t, mux, at, "Accept-Encoding", accept, "If-None-Match", cached); again.Code != http.StatusNotModified {
+				t.Errorf("%q, cached as %s: got %d, want %d", accept, cached, again.Code, http.StatusNotModified)
+			}
+		}
+	}
+	if w, _ := fetch(t, mux, "/web/icon-180.png", "Accept-Encoding", "gzip"); w.Header().Get("Content-Encoding") != "" {
+		t.Errorf("an icon is compressed twice: %v", w.Header())
+	}
+}
+
+// maxSize limits the compressed bytes of a page with its styles and scripts. Pictures and the code that draws them are not counted.
+const maxSize = 100_000
 
 var (
-	notCounted = regexp.MustCompile(`^(lib/(art|face|scene|title)\.js|wall.*)$`)
-	loads      = regexp.MustCompile(`(?m)(?:src|href)="/web/([^"]+\.(?:css|js))"|^import .*"(\.[^"]+)"`)
+	notCounted = regexp.MustCompile(`^/web/lib/(art|face|scene|title)\.js$`)
+	loads      = regexp.MustCompile(`(?m)(?:src|href)="(/web/[^"]+\.(?:css|js))"|(?:^import | from |await import\()"(\.[^"]+)"`)
 )
 
-// sizeOf returns what the file takes with all that it loads, but for what was seen before.
-func sizeOf(t *testing.T, name string, seen map[string]bool) (sum int) {
+// sizeOf returns the bytes that the gateway sends for a file and everything it loads, except for the files already seen.
+func sizeOf(t *testing.T, mux *http.ServeMux, at string, seen map[string]bool) (sum int) {
 	t.Helper()
-	if seen[name] || notCounted.MatchString(name) {
+	if seen[at] {
 		return 0
 	}
-	seen[name] = true
-	text, err := os.ReadFile(name)
-	if err != nil {
-		t.Fatal(err)
+	seen[at] = true
+	w, text := fetch(t, mux, at, "Accept-Encoding", "gzip, deflate, br")
+	if w.Code != http.StatusOK {
+		t.Fatalf("%s: got status %d", at, w.Code)
 	}
-	sum = len(text)
+	if !notCounted.MatchString(at) {
+		sum = w.Body.Len()
+	}
 	for _, load := range loads.FindAllSubmatch(text, -1) {
 		next := string(load[1])
 		if next == "" {
-			next = path.Join(path.Dir(name), string(load[2]))
+			next = path.Join(path.Dir(at), string(load[2]))
 		}
-		sum += sizeOf(t, next, seen)
+		sum += sizeOf(t, mux, next, seen)
 	}
 	return sum
 }
 
 func TestSize(t *testing.T) {
+	mux := http.NewServeMux()
+	web.Add(mux)
 	pages, err := filepath.Glob("*.html")
 	if err != nil || len(pages) == 0 {
 		t.Fatalf("pages: %q, %v", pages, err)
 	}
 	for _, page := range pages {
-		size := sizeOf(t, page, map[string]bool{})
-		t.Logf("%s: %d bytes", page, size)
-		if size > maxSize {
-			t.Errorf("%s takes %d bytes, want at most %d", page, size, maxSize)
+		seen := map[string]bool{}
+		size := sizeOf(t, mux, "/"+strings.TrimSuffix(strings.TrimSuffix(page, ".html"), "index"), seen)
+		t.Logf("%s: %d bytes compressed, %d files", page, size, len(seen))
+		if size >= maxSize {
+			t.Errorf("%s is %d bytes compressed, want under %d", page, size, maxSize)
 		}
 	}
 }
