@@ -33,6 +33,20 @@ func VCard(w io.Writer, s *cardv1.Shown, uid string) error {
 	c := vcard.Card{}
 	c.SetValue(vcard.FieldVersion, "4.0")
 	c.Set(vcard.FieldUID, &vcard.Field{Value: uid, Params: vcard.Params{vcard.ParamValue: {"text"}}})
+	return writeVCard(w, c, s, uid)
+}
+
+// VCard3 is like [VCard] but writes version 3.0 (RFC 2426), which more address books import.
+func VCard3(w io.Writer, s *cardv1.Shown, wearer string) error {
+	c := vcard.Card{}
+	c.SetValue(vcard.FieldVersion, "3.0")
+	c.SetValue(vcard.FieldUID, wearer)
+	c.SetValue(vcard.FieldName, ";;;;") // required in 3.0, even for an organisation
+	return writeVCard(w, c, s, wearer)
+}
+
+// writeVCard adds the shown fields to c and writes it.
+func writeVCard(w io.Writer, c vcard.Card, s *cardv1.Shown, uid string) error {
 	setNames(c, s, uid)
 	var notes []string
 	if s.GetNote() != "" {

@@ -1,83 +1,232 @@
-/** The editor for the wearer's own card. */
+/** The editor for the wearer's own card, and the short form that a new wearer sees first. */
 
+import { Refused } from "../lib/api.js";
+import { kindLabels, kindOf } from "../lib/contact.js";
 import { button, make } from "../lib/dom.js";
 import { inLanguage } from "../lib/words.js";
-import * as languages from "../words/companion.js";
+import * as languages from "../words/friends.js";
 
-/** @typedef {import("../lib/api.js").Message} Message */
+/**
+ * @typedef {import("../lib/api.js").Message} Message
+ * @typedef {import("../lib/memory.js").Memory} Memory
+ * @typedef {HTMLInputElement | HTMLTextAreaElement} Input
+ */
 
 const words = inLanguage(languages);
-const audiences = ["AUDIENCE_UNSPECIFIED", "AUDIENCE_FRIENDS", "AUDIENCE_EVERYONE"];
-/** So many handles a card has at most. */
-const mostHandles = 10;
+const audiences = ["AUDIENCE_UNSPECIFIED", "AUDIENCE_FRIENDS", "AUDIENCE_EVERYONE"], [, friends, everyone] = audiences;
+const maxHandles = 10;
+/** Keeps phone keyboards from changing addresses and usernames. */
+const verbatim = { autocapitalize: "none", spellcheck: false, inputMode: "email", dir: "auto" };
 
-/** Who sees a field. Only a name and an organisation may be for everyone. @param {string} label @param {string} value @param {number} [most] */
-function audience(label, value, most = 2) {
-	const select = make("select", { ariaLabel: `${label}: ${words.seenBy}` }, ...audiences.slice(0, most).map((value, i) => make("option", { value }, words.audiences[i])));
+/** The translated name of a contact kind. @param {string} label */
+export const kindName = label => words.kinds[/** @type {"Email"} */ (label)] ?? label;
+
+/** Shows below an input why the gateway refused its text, until the text changes. @param {Input} input @param {Refused} error */
+export function showProblem(input, { metadata: { problem, limit } }) {
+	const text = (words.problems[/** @type {"too_long"} */ (problem)] ?? words.problems.other)(limit);
+	const message = make("small", { className: "invalid", role: "alert", id: `problem-${crypto.randomUUID()}` }, text);
+	clearProblem(input);
+	input.after(message);
+	input.ariaInvalid = "true";
+	input.setAttribute("aria-describedby", message.id);
+	input.addEventListener("input", () => clearProblem(input), { once: true });
+}
+
+/** @param {Element} input */
+export function clearProblem(input) {
+	if (input.ariaInvalid) input.nextElementSibling?.remove();
+	input.ariaInvalid = null;
+	input.removeAttribute("aria-describedby");
+}
+
+/** Shows a SetCard error at its input and returns whether there is one. @param {unknown} error @param {Record<string, Input>} inputs by field path */
+function showAtField(error, inputs) {
+	const input = error instanceof Refused && inputs[error.metadata.field];
+	if (!input) return false;
+	showProblem(input, error);
+	input.focus();
+	return true;
+}
+
+/** Runs save on submit, one at a time, and reports its errors to the page. @param {HTMLFormElement} form @param {() => Promise<unknown>} save */
+function onSubmit(form, save) {
+	let queue = Promise.resolve();
+	form.addEventListener("submit", event => {
+		event.preventDefault();
+		queue = queue.then(async () => {
+			form.querySelectorAll("[aria-invalid]").forEach(clearProblem);
+			await save();
+		}).catch(detail => void form.dispatchEvent(new CustomEvent("problem", { bubbles: true, detail })));
+	});
+}
+
+/** Shows the card that waits to be sent, or else the cached card and then the gateway's. @param {Memory} memory @param {(mine: Message) => void} show */
+async function loadCard(memory, show) {
+	const waiting = await memory.waiting("SetCard");
+	if (waiting) show({ card: waiting.card, version: waiting.replaces, waiting: true });
+	else await memory.read("GetMyCard", {}, show);
+}
+
+/** @param {string} label @param {string} value @param {number} [count] how many audiences to offer */
+function audience(label, value, count = 2) {
+	const select = make("select", { ariaLabel: `${label}: ${words.seenBy}` }, ...audiences.slice(0, count).map((value, i) => make("option", { value }, words.audiences[i])));
 	select.value = value;
 	return select;
 }
 
-/**
- * One text of the card, and who sees it.
- * @param {string} label @param {Message | undefined} field @param {number} size characters at most @param {number} [most] audiences
- */
-function field(label, field, size, most) {
-	const text = make(size > 100 ? "textarea" : "input", { value: field?.text ?? "", maxLength: size, ariaLabel: label });
-	const to = audience(label, field?.text ? field.audience : "AUDIENCE_FRIENDS", most);
-	return { row: make("label", { className: "field" }, make("span", {}, label), text, to), read: () => ({ text: text.value, audience: to.value }) };
+/** One text of the card and its audience. @param {string} label @param {Message | undefined} field @param {Input} text @param {number} [count] */
+function field(label, field, text, count) {
+	Object.assign(text, { value: field?.text ?? "", ariaLabel: label, dir: "auto" });
+	const to = audience(label, field?.text ? field.audience : friends, count);
+	return { text, row: make("label", { className: "field" }, make("span", {}, label), text, to), read: () => ({ text: text.value, audience: to.value }) };
 }
 
-/** @param {Message} [handle] */
-function handleRow(handle = { label: "", text: "", audience: "AUDIENCE_FRIENDS" }) {
-	const [label, text] = [make("input", { value: handle.label, maxLength: 30, placeholder: words.handleLabel, ariaLabel: words.handleLabel }),
-		make("input", { value: handle.text, maxLength: 200, placeholder: words.handleText, ariaLabel: words.handleText })];
-	const to = audience(words.handles, handle.audience, 2);
-	return { row: make("li", {}, label, text, to), read: () => ({ label: label.value, text: text.value, audience: to.value }) };
+/** One contact. Choosing a kind sets the label, from which the gateway recognises the kind. @param {Message} [handle] */
+function handleRow(handle = { label: "", text: "", audience: friends }) {
+	const custom = handle.label && !kindLabels.includes(handle.label);
+	const kind = make("select", { ariaLabel: words.kind, onchange: () => { label.hidden = kind.value !== "Other"; } },
+		make("option", { value: "" }, words.automatic), ...[...kindLabels, "Other"].map(value => make("option", { value }, kindName(value))));
+	kind.value = custom ? "Other" : handle.label;
+	const label = make("input", { value: custom ? handle.label : "", hidden: !custom, placeholder: words.handleLabel, ariaLabel: words.handleLabel, dir: "auto" });
+	const text = make("input", { ...verbatim, value: handle.text, placeholder: words.handleText, ariaLabel: words.handleText });
+	const to = audience(words.handles, handle.audience);
+	const recognised = make("small", { className: "recognised" }, handle.link ? `${kindName(kindOf(handle))} → ${handle.link.replace(/^\w+:\/*/, "")}`
+		: !handle.kind ? "" : handle.label || kindOf(handle) ? words.copyOnly : words.chooseKind);
+	const remove = button("×", () => {
+		row.dispatchEvent(new Event("input", { bubbles: true }));
+		row.dispatchEvent(new Event("remove"));
+	}, { ariaLabel: words.remove, title: words.remove });
+	const row = make("li", { oninput: event => event.target === to || recognised.replaceChildren() }, kind, to, remove, label, text, recognised);
+	return { row, label, text, read: () => ({ label: label.hidden ? kind.value : label.value, text: text.value, audience: to.value }) };
 }
 
 /** @param {string} text @param {boolean} [checked] */
 function box(text, checked = false) {
 	const input = make("input", { type: "checkbox", checked });
-	return { row: make("label", { className: "box" }, input, " ", text), read: () => input.checked };
+	return { input, row: make("label", { className: "box" }, input, " ", text) };
 }
 
-/** The form of the own card. @param {import("../lib/memory.js").Memory} memory @param {Message} mine */
-export function cardForm(memory, { card = {}, version, hidden }) {
-	const status = make("p", { role: "status", className: "status" }, hidden ? words.fromBackup : "");
-	const [name, organisation, note] = [field(words.name, card.name, 80, 3), field(words.organisation, card.organisation, 80, 3), field(words.note, card.note, 500)];
-	const handles = (card.handles ?? []).map(handleRow);
-	const list = make("ul", { className: "handles" });
-	const more = button(words.addHandle, () => { handles.push(handleRow()); drawHandles(); });
-	const drawHandles = () => {
-		list.replaceChildren(...handles.map((/** @type {{ row: Node }} */ handle) => handle.row));
-		more.hidden = handles.length >= mostHandles;
-	};
-	if (!handles.length) handles.push(handleRow());
-	drawHandles();
+/** The inputs of the editor, filled in from a card. @param {Message} card */
+function cardFields(card) {
+	const name = field(words.name, card.name, make("input", { autocomplete: "name" }), 3);
+	const organisation = field(words.organisation, card.organisation, make("input"), 3), note = field(words.note, card.note, make("textarea"));
+	/** @type {ReturnType<typeof handleRow>[]} */
+	const handles = [];
+	const list = make("ul", { className: "handles" }), more = button(words.addHandle, () => add().text.focus());
+	/** @param {Message} [handle] */
+	function add(handle) {
+		const added = handleRow(handle);
+		added.row.addEventListener("remove", () => {
+			handles.splice(handles.indexOf(added), 1);
+			added.row.remove();
+			more.hidden = false;
+			more.focus();
+		});
+		list.append(added.row);
+		more.hidden = handles.push(added) >= maxHandles;
+		return added;
+	}
+	for (const handle of card.handles?.length ? card.handles : [undefined]) add(handle);
 	const [ghost, unlisted, onWall] = [box(words.ghost, card.ghost), box(words.unlisted, card.unlisted), box(words.onWall, card.onWall)];
-	const read = () => ({
-		name: name.read(), organisation: organisation.read(), note: note.read(),
-		handles: handles.map((/** @type {{ read: () => Message }} */ handle) => handle.read()).filter((/** @type {Message} */ handle) => handle.text),
-		ghost: ghost.read(), unlisted: unlisted.read(), onWall: onWall.read(),
+	ghost.input.addEventListener("change", () => ghost.input.checked && ghost.input.form?.requestSubmit()); // hiding takes effect immediately
+	return {
+		rows: [name.row, organisation.row, note.row, make("fieldset", {}, make("legend", {}, words.handles), list, more), ghost.row, unlisted.row, onWall.row],
+		read: () => ({
+			name: name.read(), organisation: organisation.read(), note: note.read(), handles: handles.map(handle => handle.read()),
+			ghost: ghost.input.checked, unlisted: unlisted.input.checked, onWall: onWall.input.checked,
+		}),
+		/** @returns {Record<string, Input>} */
+		inputs: () => Object.fromEntries([["card.name.text", name.text], ["card.organisation.text", organisation.text], ["card.note.text", note.text],
+			...handles.flatMap(({ label, text }, i) => [[`card.handles[${i}].label`, label], [`card.handles[${i}].text`, text]])]),
+	};
+}
+
+/** The editor of the whole card. refresh loads the card, unless that would discard unsaved changes. @param {{ memory: Memory }} visit */
+export function cardEditor({ memory }) {
+	const status = make("p", { role: "status", className: "status" }), rows = make("div", { className: "fields" });
+	const element = make("form", { className: "card", hidden: true }, make("h2", {}, words.card), rows, make("button", { className: "act" }, words.save), status);
+	let fields = cardFields({}), version = "0", drawn = "", changed = false;
+
+	/** @param {Message} mine */
+	function show(mine) {
+		const state = JSON.stringify([mine.card, mine.version, mine.hidden]);
+		if (changed || state === drawn || Number(mine.version) < Number(version)) return;
+		const controls = () => Array.from(rows.querySelectorAll("input, select, textarea")), focused = controls().findIndex(one => one === document.activeElement);
+		[fields, version, drawn] = [cardFields(mine.card ?? {}), mine.version, state];
+		rows.replaceChildren(...fields.rows);
+		/** @type {HTMLElement | undefined} */ (controls()[focused])?.focus();
+		status.textContent = mine.hidden ? words.fromBackup : mine.waiting ? words.waiting : "";
+		element.hidden = false;
+	}
+
+	/** Shows a SetCard error in the form and returns whether it could. @param {unknown} error */
+	function refused(error) {
+		const stale = error instanceof Refused && error.reason === "STALE" && error.metadata.version;
+		if (!stale && !showAtField(error, fields.inputs())) return false;
+		[version, changed] = [stale || version, true];
+		status.textContent = stale ? words.stale : words.unsaved;
+		return true;
+	}
+
+	element.addEventListener("input", () => {
+		changed = true;
+		status.textContent = words.unsaved;
 	});
-	let changed = false; // since it was sent
+	onSubmit(element, async () => {
+		changed = false;
+		try {
+			if (await memory.send("SetCard", { replaces: version, card: fields.read() })) status.textContent = words.waiting;
+		} catch (error) {
+			changed = true;
+			if (!refused(error)) throw error;
+		}
+	});
+	memory.addEventListener("refused", event => refused(/** @type {CustomEvent} */ (event).detail));
 	memory.addEventListener("sent", event => {
 		const { method, said } = /** @type {CustomEvent} */ (event).detail;
 		if (method !== "SetCard") return;
+		const visible = !element.hidden;
 		version = said.version;
-		if (!changed) status.textContent = words.saved;
+		show(said);
+		if (visible && !changed) status.textContent = words.saved;
 		void memory.see("GetMyCard", said);
 	});
-	const send = button(words.save, async () => {
-		changed = false;
-		if (await memory.send("SetCard", { replaces: version, card: read() })) status.textContent = words.waiting;
-	}, { className: "act" });
-	ghost.row.addEventListener("change", () => ghost.read() && send.click()); // who hides means now, and nothing half written is shown by it
-	const oninput = () => {
-		if (!changed) status.textContent = words.unsaved;
-		changed = true;
-	};
-	return make("form", { oninput, onsubmit: event => event.preventDefault() }, make("h2", {}, words.card), name.row, organisation.row, note.row,
-		make("fieldset", {}, make("legend", {}, words.handles), list, more), ghost.row, unlisted.row, onWall.row, send, status);
+	return { element, refresh: () => loadCard(memory, show) };
+}
+
+/** Remove once view/me.js uses cardEditor. @param {Memory} memory @param {Message} _ */
+export function cardForm(memory, _) {
+	const editor = cardEditor({ memory });
+	void editor.refresh();
+	return editor.element;
+}
+
+/** Asks a new wearer for a name and one contact, and calls done once they are saved or skipped. @param {{ memory: Memory }} visit @param {() => void} done */
+export function introduction({ memory }, done) {
+	const name = make("input", { name: "name", autocomplete: "name", dir: "auto" });
+	const contact = make("input", { ...verbatim, name: "contact", placeholder: words.contactPlaceholder });
+	const isPublic = box(words.publicName);
+	const form = make("form", { className: "introduction" }, make("h1", {}, words.introduce),
+		make("label", {}, words.name, name), make("label", {}, words.contact, contact), make("p", {}, words.whoSees), isPublic.row,
+		make("button", { className: "act" }, words.proceed), button(words.skip, done));
+	let finished = false;
+	onSubmit(form, async () => {
+		if (finished) return;
+		if (name.value.trim() || contact.value.trim()) {
+			/** @type {Message} */
+			let mine = {};
+			await loadCard(memory, loaded => { mine = loaded; }); // another device may have saved a card already
+			const card = { ...mine.card, handles: [{ label: "", text: contact.value, audience: friends }, ...mine.card?.handles ?? []] };
+			if (name.value.trim()) card.name = { text: name.value, audience: isPublic.input.checked ? everyone : friends };
+			try {
+				await memory.send("SetCard", { replaces: mine.version ?? "0", card });
+			} catch (error) {
+				if (showAtField(error, { "card.name.text": name, "card.handles[0].text": contact, "card.handles[0].label": contact })) return;
+				throw error;
+			}
+		}
+		finished = true;
+		done();
+	});
+	return form;
 }

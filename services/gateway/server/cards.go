@@ -111,8 +111,12 @@ func (a *api) GetCard(ctx context.Context, req *gatewayv1.GetCardRequest) (*gate
 		return nil, vaultError(err)
 	}
 	if req.GetVcard() {
+		write := card.VCard
+		if req.GetVcard3() {
+			write = card.VCard3
+		}
 		var text bytes.Buffer
-		if err := card.VCard(&text, b.Card, req.GetWearer()); err != nil {
+		if err := write(&text, b.Card, req.GetWearer()); err != nil {
 			return nil, err
 		}
 		b.Vcard = text.String()

@@ -1,0 +1,7 @@
+/** Contact kinds and their names. The gateway recognises the kind of a contact and derives its link: see docs/contacts.md. */
+
+/** The label that selects each kind. In upper case it is the name of the kind in card.proto. */
+export const kindLabels = ["Email", "Phone", "Website", "LinkedIn", "Instagram", "X", "Bluesky", "Mastodon", "GitHub", "WhatsApp", "LINE", "WeChat"];
+
+/** The label of a handle's recognised kind, or "" for any other contact. @param {import("./api.js").Message} handle */
+export const kindOf = handle => kindLabels.find(label => `KIND_${label.toUpperCase()}` === handle.kind) ?? "";
