@@ -44,6 +44,7 @@ var floors = map[string]int{
 	"internal/limits":    1,
 	"internal/merkle":    1,
 	"internal/notary":    1,
+	"internal/qrtest":    1,
 	"internal/ranking":   1,
 	"internal/roster":    1,
 	"internal/rules":     1,
