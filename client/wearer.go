@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/proto"
 
 	"pinfold/internal/sleep"
@@ -106,10 +108,17 @@ func (s *Session) watch(ctx context.Context, from *gatewayv1.GetFaceRequest, awa
 
 // Friends yields the wearer's friends, the newest first, until the first error.
 func (s *Session) Friends(ctx context.Context, minSeq uint64) iter.Seq2[*tapv1.Friend, error] {
+	return s.friends(ctx, minSeq, false)
+}
+
+func (s *Session) friends(ctx context.Context, minSeq uint64, details bool) iter.Seq2[*tapv1.Friend, error] {
 	return func(yield func(*tapv1.Friend, error) bool) {
-		b := tapv1.ListFriendsRequest_builder{MinSeq: minSeq, PageSize: 500}
+		b := tapv1.ListFriendsRequest_builder{MinSeq: minSeq, PageSize: 500, WithDetails: details}
 		for {
 			r, err := s.calls.ListFriends(ctx, b.Build())
+			if details && r.GetWithoutCards() {
+				err = status.Error(codes.Unavailable, "the gateway cannot read notes at the moment: try again")
+			}
 			if err != nil {
 				yield(nil, callError(err))
 				return

@@ -31,7 +31,7 @@ import (
 //
 //	backup.json                  a manifest, and in a second line its SHA-256
 //	log-<first>-<last>.pinfold   archives, one behind the other: each backup adds what is new
-//	vault-<run>.jsonl            cards, still sealed, and sessions: a vault.Record in each line
+//	vault-<run>.jsonl            cards and notes, still encrypted, and sessions: a vault.Record in each line
 //	checkpoints-<run>.json       the list of the checkpoint keys, with the newest checkpoint of each: notary.Listed
 //	withdrawals-<run>            the list of withdrawals, in one
 //	lock                         held while a backup is made
@@ -114,6 +114,7 @@ type Taken struct {
 	Manifest Manifest
 	Facts    uint64 // that were added by this one
 	Cards    int
+	Notes    int
 	Sessions int
 }
 
@@ -152,15 +153,16 @@ func Take(ctx context.Context, from Source, folder string) (done Taken, err erro
 		}
 	}
 	done.Manifest, done.Facts, done.Cards, done.Sessions = t.next, uint64(t.next.Last-before.Last), t.cards, t.sessions
+	done.Notes = t.notes
 	return done, nil
 }
 
 // taking is a backup on its way.
 type taking struct {
 	Source
-	folder          string
-	next            Manifest
-	cards, sessions int
+	folder                 string
+	next                   Manifest
+	cards, notes, sessions int
 }
 
 // write makes a file of the backup, whole, and names it.
@@ -266,9 +268,12 @@ func (t *taking) vault(ctx context.Context) error {
 	return vault.BackUp(ctx, t.Vault, t.Log, func(records []vault.Record, key uint32) error {
 		t.next.Key = key
 		for _, r := range records {
-			if r.IsCard() {
+			switch {
+			case r.IsCard():
 				t.cards++
-			} else {
+			case r.IsNote():
+				t.notes++
+			default:
 				t.sessions++
 			}
 		}

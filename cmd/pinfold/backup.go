@@ -99,6 +99,7 @@ func (s *session) printBackup(b backup.Taken) error {
 	if s.output == "json" {
 		return s.answer(map[string]any{
 			"folder": b.Folder, "games": m.Games, "epoch": m.Epoch, "last_seq": m.Last, "added": b.Facts, "cards": b.Cards, "sessions": b.Sessions, "key": m.Key,
+			"notes": b.Notes,
 		})
 	}
 	w := tabwriter.NewWriter(s.stdout, 0, 0, 2, ' ', 0)
@@ -106,5 +107,8 @@ func (s *session) printBackup(b backup.Taken) error {
 	fmt.Fprintf(w, "games\t%s, epoch %d\n", m.Games, m.Epoch)
 	fmt.Fprintf(w, "facts\t%d, of which %d are new\n", m.Last, b.Facts)
 	fmt.Fprintf(w, "vault\t%d cards, which open with key %d, and %d sessions\n", b.Cards, m.Key, b.Sessions)
+	if b.Notes > 0 {
+		fmt.Fprintf(w, "notes\t%d, encrypted with the same key\n", b.Notes)
+	}
 	return w.Flush()
 }

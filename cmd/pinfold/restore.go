@@ -150,6 +150,9 @@ func (c *restoreCommand) print(s *session, done backup.Result, took time.Duratio
 	fmt.Fprintf(w, "facts\t%d were taken over\n", done.Kept)
 	fmt.Fprintf(w, "withdrawn\t%d facts withdraw again what was withdrawn since the backup\n", done.Withdrawn)
 	fmt.Fprintf(w, "cards\t%d, hidden until their owners set them; %d are lost with their key\n", done.Vault.Cards, done.Vault.Lost)
+	if v := done.Vault; v.Notes+v.NotesLost > 0 {
+		fmt.Fprintf(w, "notes\t%d restored; %d lost because their key was destroyed\n", v.Notes, v.NotesLost)
+	}
 	fmt.Fprintf(w, "sessions\t%d\n", done.Vault.Sessions)
 	fmt.Fprintf(w, "audit\t%s\n", done.Report.Verdict)
 	if done.Lost > 0 {

@@ -50,8 +50,11 @@ func (c *vaultTurnCommand) turn(s *session) error {
 		return err
 	}
 	if s.output == "json" {
-		return s.answer(map[string]any{"key": done.Key, "cards": done.Cards})
+		return s.answer(map[string]any{"key": done.Key, "cards": done.Cards, "notes": done.Notes})
 	}
 	_, err = fmt.Fprintf(s.stdout, "key %d seals, and %d cards were sealed anew\n", done.Key, done.Cards)
+	if err == nil && done.Notes > 0 {
+		_, err = fmt.Fprintf(s.stdout, "%d notes were re-encrypted\n", done.Notes)
+	}
 	return err
 }

@@ -3,8 +3,8 @@ package card
 import (
 	"encoding/csv"
 	"io"
+	"regexp"
 	"strings"
-	"unicode/utf8"
 
 	cardv1 "pinfold/proto/pinfold/card/v1"
 )
@@ -12,25 +12,25 @@ import (
 // byteOrderMark is what Excel needs at the beginning of a file to take it for UTF-8.
 const byteOrderMark = "\ufeff"
 
-// CSVHeader writes what a file of friends for spreadsheets begins with: the names of the columns.
-func CSVHeader(w io.Writer) error {
+// CSVHeader writes what a file of friends for spreadsheets begins with: the names of the columns, followed by any extra ones.
+func CSVHeader(w io.Writer, extra ...string) error {
 	if _, err := io.WriteString(w, byteOrderMark); err != nil {
 		return err
 	}
-	return writeRow(w, "wearer", "name", "organisation", "note", "handles")
+	return writeRow(w, append([]string{"wearer", "name", "organisation", "note", "handles"}, extra...))
 }
 
 // CSVFriend writes what a friend shows, of a card that Clean returned, as a row of that file; nil is a friend who shows
-// nothing. All handles stand in one cell, each on a line of its own.
-func CSVFriend(w io.Writer, s *cardv1.Shown, wearer string) error {
+// nothing. All handles stand in one cell, each on a line of its own. Extra cells follow.
+func CSVFriend(w io.Writer, s *cardv1.Shown, wearer string, extra ...string) error {
 	handles := make([]string, len(s.GetHandles()))
 	for i, h := range s.GetHandles() {
 		handles[i] = line(h)
 	}
-	return writeRow(w, wearer, s.GetName(), s.GetOrganisation(), s.GetNote(), strings.Join(handles, "\n"))
+	return writeRow(w, append([]string{wearer, s.GetName(), s.GetOrganisation(), s.GetNote(), strings.Join(handles, "\n")}, extra...))
 }
 
-func writeRow(w io.Writer, cells ...string) error {
+func writeRow(w io.Writer, cells []string) error {
 	for i, cell := range cells {
 		cells[i] = inert(cell)
 	}
@@ -42,10 +42,10 @@ func writeRow(w io.Writer, cells ...string) error {
 	return rows.Error()
 }
 
-// inert returns the text so that no spreadsheet takes it for a formula, also where its wide forms begin one, as in Japanese.
-func inert(cell string) string {
-	if first, _ := utf8.DecodeRuneInString(cell); cell != "" && strings.ContainsRune("=+-@\t\r＝＋－＠", first) {
-		return "'" + cell
-	}
-	return cell
-}
+// formulaStart matches a character that starts a formula, or its full-width form, wherever a spreadsheet may start a cell. One that
+// expects semicolons or tabs ignores the quotes around a comma-separated field, so it also starts cells after those and after line
+// breaks. It may then drop leading spaces and quotes.
+var formulaStart = regexp.MustCompile(`(^[\s\pZ]*|[;\t\r\n][\s\pZ"]*)([=+\-@＝＋－＠])`)
+
+// inert inserts an apostrophe wherever a spreadsheet could read a formula.
+func inert(cell string) string { return formulaStart.ReplaceAllString(cell, "$1'$2") }

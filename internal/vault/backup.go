@@ -24,14 +24,17 @@ const (
 	restorePause = 2 * time.Second
 )
 
-// Record is a card or a session as a backup keeps it. A card is still sealed.
+// Record is a card, a note or a session as a backup keeps it. Cards and notes stay encrypted.
 type Record struct {
 	Key   string `json:"key"`
 	Value []byte `json:"value"`
 }
 
-// IsCard reports whether it is a card; else it is a session.
+// IsCard reports whether it is a card.
 func (r Record) IsCard() bool { return strings.HasPrefix(r.Key, cardPrefix) }
+
+// IsNote reports whether it is a private note.
+func (r Record) IsNote() bool { return strings.HasPrefix(r.Key, notePrefix) }
 
 // BackUp turns the keys, as TurnFrom does, and has save keep the cards and the sessions, with the number of the key under which the cards
 // are: what was removed before is not among them. Once they are kept, what is left of it in older backups opens for nobody, nor do the
@@ -48,7 +51,7 @@ func (v *Vault) records() (list []Record) {
 	v.mu.RLock()
 	defer v.mu.RUnlock()
 	for key, e := range v.mem.entries {
-		if !e.gone && (strings.HasPrefix(key, cardPrefix) || strings.HasPrefix(key, sessionPrefix)) {
+		if !e.gone && (strings.HasPrefix(key, cardPrefix) || strings.HasPrefix(key, notePrefix) || strings.HasPrefix(key, sessionPrefix)) {
 			list = append(list, Record{key, e.value})
 		}
 	}
@@ -62,6 +65,9 @@ type Restored struct {
 	Sessions int `json:"sessions"`
 	Lost     int `json:"cards_lost"` // cards whose key is gone
 	LeftOut  int `json:"left_out"`   // records that the log or the list of withdrawals forbids, or that the log does not know of
+
+	Notes     int `json:"notes"`
+	NotesLost int `json:"notes_lost"` // notes whose key is gone
 }
 
 // Restore fills the vault of a restored log, which Create has made, from a backup, and opens it: until then no gateway serves anybody.
@@ -154,20 +160,21 @@ func surely(ctx context.Context, do func() error) error {
 // value returns the record as it is to be, nil = it stays out.
 func (r *restoring) value(one Record) (value []byte, err error) {
 	switch {
-	case strings.HasPrefix(one.Key, cardPrefix):
+	case one.IsCard(), one.IsNote():
 		return r.card(one)
 	case strings.HasPrefix(one.Key, sessionPrefix):
 		return r.session(one)
 	}
-	return nil, errors.New("want cards and sessions only")
+	return nil, errors.New("want cards, notes and sessions only")
 }
 
+// card returns a card or a note, encrypted under the new key.
 func (r *restoring) card(one Record) ([]byte, error) {
-	var w fact.WearerID
-	if err := idOf(w[:], one.Key, cardPrefix); err != nil {
+	at, err := slotOf(one.Key)
+	if err != nil {
 		return nil, err
 	}
-	if r.roster.Erased(w) || !r.roster.knows(w) {
+	if r.roster.Erased(at.wearer) || !r.roster.knows(at.wearer) {
 		r.done.LeftOut++
 		return nil, nil
 	}
@@ -182,15 +189,19 @@ func (r *restoring) card(one Record) ([]byte, error) {
 		}
 		r.from[under] = &k
 	}
-	card.SetHidden(true)
+	card.SetHidden(!at.isNote()) // only its author reads a note
 	var value []byte
 	if from := r.from[under]; from.aead != nil {
 		value = r.v.reseal(one.Key, card, *from, r.to)
 	}
+	restored, lost := &r.done.Cards, &r.done.Lost
+	if at.isNote() {
+		restored, lost = &r.done.Notes, &r.done.NotesLost
+	}
 	if value == nil {
-		r.done.Lost++
+		*lost++
 	} else {
-		r.done.Cards++
+		*restored++
 	}
 	return value, nil
 }

@@ -36,8 +36,11 @@ func cardKey(w fact.WearerID) string { return cardPrefix + idText(w) }
 
 // Card returns the card of the wearer as the watch has brought it. Who shows it to others asks Ready first. ErrEnded: the
 // wearer was erased. ErrRetry.
-func (v *Vault) Card(w fact.WearerID) (Card, error) {
-	key := cardKey(w)
+func (v *Vault) Card(w fact.WearerID) (Card, error) { return v.decrypt(slot{wearer: w}) }
+
+// decrypt returns the card or note in the slot.
+func (v *Vault) decrypt(at slot) (Card, error) {
+	key := at.key()
 	v.mu.RLock()
 	e := v.mem.entries[key]
 	_, forbidden := v.suspects[key] // which is the roster's answer: a page has 50 cards, too many to ask it
@@ -59,7 +62,7 @@ func (v *Vault) Card(w fact.WearerID) (Card, error) {
 	if err != nil {
 		return Card{}, err
 	}
-	content, err := v.openCard(w, r, day)
+	content, err := v.openCard(at, r, day)
 	return Card{Version: r.GetVersion(), Content: content, Hidden: r.GetHidden()}, err
 }
 
@@ -69,10 +72,15 @@ func (v *Vault) SetCard(ctx context.Context, w fact.WearerID, replaces uint64, c
 	if len(content) > MaxCard {
 		return 0, fmt.Errorf("vault: card: %d bytes: want at most %d", len(content), MaxCard)
 	}
-	s := setting{v: v, wearer: w, key: cardKey(w), version: replaces + 1, content: content}
+	s := setting{v: v, slot: slot{wearer: w}, key: cardKey(w), version: replaces + 1, content: content}
+	return s.run(ctx)
+}
+
+// run writes the card or note, and returns its version once this gateway shows it.
+func (s *setting) run(ctx context.Context) (version uint64, err error) {
 	for range tries {
 		if err = s.write(ctx); errors.Is(err, errConflict) { // whoever was first is seen before the next try
-			if err := v.catchUp(ctx, s.key); err != nil {
+			if err := s.v.catchUp(ctx, s.key); err != nil {
 				return 0, err
 			}
 			continue
@@ -94,10 +102,10 @@ func (v *Vault) catchUp(ctx context.Context, key string) error {
 	return v.brought(ctx, e.revision)
 }
 
-// setting is a card on its way.
+// setting is a write of a card or a note.
 type setting struct {
 	v       *Vault
-	wearer  fact.WearerID
+	slot    slot
 	key     string
 	version uint64
 	content []byte
@@ -120,6 +128,8 @@ func (s *setting) write(ctx context.Context) error {
 		return err
 	}
 	switch next := r.GetVersion() + 1; {
+	case s.slot.isNote(): // the last write wins
+		s.version = next
 	case next < s.version && !s.looked: // it was perhaps set at another gateway a moment ago
 		s.looked = true
 		return errConflict
@@ -140,7 +150,7 @@ func (s *setting) stale(r *vaultv1.Card, under keyID) error {
 		if err != nil {
 			return err
 		}
-		if stands, err := s.v.openCard(s.wearer, r, day); err == nil && bytes.Equal(stands, s.content) {
+		if stands, err := s.v.openCard(s.slot, r, day); err == nil && bytes.Equal(stands, s.content) {
 			return nil
 		}
 	}
@@ -148,7 +158,10 @@ func (s *setting) stale(r *vaultv1.Card, under keyID) error {
 }
 
 func (s *setting) put(ctx context.Context, r *vaultv1.Card, day dayKey, revision uint64) error {
-	s.v.sealCard(s.wearer, r, s.version, s.content, day)
+	if s.v.orphaned(s.slot) { // checked after the key was chosen
+		return fmt.Errorf("vault: %s: %w", s.key, ErrEnded)
+	}
+	s.v.sealCard(s.slot, r, s.version, s.content, day)
 	value, err := proto.Marshal(r)
 	if err == nil {
 		s.revision, err = s.v.put(ctx, s.key, value, revision)
@@ -222,39 +235,45 @@ func (v *Vault) sealing(under keyID) (dayKey, error) {
 const (
 	contentTag = "PFV1" // a card, under its own key
 	sealTag    = "PFV2" // that key, under the key of the day
+	noteTag    = "PFV4" // precedes either tag in a note
 )
 
 // bound returns what a sealed text belongs to, and opens with nothing else: tag, Games, wearer, and a version or the number of a key.
-func (v *Vault) bound(tag string, w fact.WearerID, n uint64) []byte {
-	b := append([]byte(tag), w[:]...)
+// A note is also bound to the friend.
+func (v *Vault) bound(tag string, at slot, n uint64) []byte {
+	var b []byte
+	if at.isNote() {
+		b = append([]byte(noteTag), at.about[:]...)
+	}
+	b = append(append(b, tag...), at.wearer[:]...)
 	return append(binary.BigEndian.AppendUint64(b, n), v.Games...)
 }
 
 // sealCard makes the record the card's next version, under a new key of the wearer's.
-func (v *Vault) sealCard(w fact.WearerID, r *vaultv1.Card, version uint64, content []byte, day dayKey) {
+func (v *Vault) sealCard(at slot, r *vaultv1.Card, version uint64, content []byte, day dayKey) {
 	var own [chacha20poly1305.KeySize]byte
 	_, _ = rand.Read(own[:]) // never fails
 	r.SetVersion(version)
-	r.SetContent(seal(cardAEAD(own[:]), content, v.bound(contentTag, w, version)))
+	r.SetContent(seal(cardAEAD(own[:]), content, v.bound(contentTag, at, version)))
 	r.SetHidden(false)
-	v.sealKey(w, r, own[:], day)
+	v.sealKey(at, r, own[:], day)
 }
 
-func (v *Vault) sealKey(w fact.WearerID, r *vaultv1.Card, own []byte, day dayKey) {
+func (v *Vault) sealKey(at slot, r *vaultv1.Card, own []byte, day dayKey) {
 	r.SetKey(day.message())
-	r.SetSealedKey(seal(day.aead, own, v.bound(sealTag, w, uint64(day.number))))
+	r.SetSealedKey(seal(day.aead, own, v.bound(sealTag, at, uint64(day.number))))
 }
 
-func (v *Vault) openCard(w fact.WearerID, r *vaultv1.Card, day dayKey) ([]byte, error) {
-	own, err := v.openKey(w, r, day)
+func (v *Vault) openCard(at slot, r *vaultv1.Card, day dayKey) ([]byte, error) {
+	own, err := v.openKey(at, r, day)
 	if err != nil {
 		return nil, err
 	}
-	return unseal(cardAEAD(own), r.GetContent(), v.bound(contentTag, w, r.GetVersion()))
+	return unseal(cardAEAD(own), r.GetContent(), v.bound(contentTag, at, r.GetVersion()))
 }
 
-func (v *Vault) openKey(w fact.WearerID, r *vaultv1.Card, day dayKey) ([]byte, error) {
-	own, err := unseal(day.aead, r.GetSealedKey(), v.bound(sealTag, w, uint64(day.number)))
+func (v *Vault) openKey(at slot, r *vaultv1.Card, day dayKey) ([]byte, error) {
+	own, err := unseal(day.aead, r.GetSealedKey(), v.bound(sealTag, at, uint64(day.number)))
 	if err == nil && len(own) != chacha20poly1305.KeySize {
 		err = unreadable(errors.New("its key has another size"))
 	}

@@ -132,7 +132,7 @@ func Opens(v *Vault, w fact.WearerID, record []byte) bool {
 			continue
 		}
 		k.number = id.number // what it is called is no secret
-		if _, err := v.openCard(w, r, k); err == nil {
+		if _, err := v.openCard(slot{wearer: w}, r, k); err == nil {
 			return true
 		}
 	}

@@ -190,7 +190,7 @@ func (v *Vault) KeepTurning(ctx context.Context, every time.Duration) error {
 			failures++
 		default:
 			failures = 0
-			v.Logger.Info("the keys of cards have turned", "key", done.Key, "cards", done.Cards)
+			v.Logger.Info("the keys of cards have turned", "key", done.Key, "cards", done.Cards, "notes", done.Notes)
 		}
 	}
 }

@@ -14,6 +14,7 @@ const (
 	codePrefix    = "code."
 	actPrefix     = "act."
 	cardPrefix    = "card."
+	notePrefix    = "note."
 )
 
 // memory is the bucket as the watch has brought it. Records stay encoded until they are asked for: there are many.
@@ -23,6 +24,7 @@ type memory struct {
 	acts     map[string]struct{}
 	gateways map[string]struct{}
 	cards    map[string]struct{} // but for tombstones
+	notes    map[string]struct{} // without tombstones
 	lastCard uint64              // the revision of the last record of a card, tombstones too
 	keys     keyring
 	position uint64
@@ -35,7 +37,7 @@ type memory struct {
 func newMemory() *memory {
 	return &memory{
 		entries: map[string]entry{}, of: map[fact.WearerID]map[string]struct{}{}, acts: map[string]struct{}{},
-		gateways: map[string]struct{}{}, cards: map[string]struct{}{}, unread: map[string]error{},
+		gateways: map[string]struct{}{}, cards: map[string]struct{}{}, notes: map[string]struct{}{}, unread: map[string]error{},
 	}
 }
 
@@ -78,7 +80,7 @@ func (m *memory) set(key string, e entry) {
 
 // index notes, or forgets, whom the record concerns.
 func (m *memory) index(key string, value []byte, there bool) {
-	for prefix, of := range map[string]map[string]struct{}{actPrefix: m.acts, cardPrefix: m.cards} {
+	for prefix, of := range map[string]map[string]struct{}{actPrefix: m.acts, cardPrefix: m.cards, notePrefix: m.notes} {
 		if !strings.HasPrefix(key, prefix) {
 			continue
 		}
@@ -118,6 +120,10 @@ func concerns(key string, value []byte) (wearer fact.WearerID, pin fact.PinID, s
 		}
 	case cardPrefix:
 		_ = idOf(wearer[:], key, cardPrefix) // zero where it is none
+	case notePrefix:
+		if at, err := slotOf(key); err == nil {
+			wearer = at.wearer
+		}
 	}
 	return wearer, pin, session
 }

@@ -280,7 +280,7 @@ func (w *world) checkErased(before time.Time) {
 			r, id, _ := decodeCard(m.data)
 			for _, k := range keys {
 				if k.keyID == id {
-					text, _ := w.nodes[0].vault.openCard(person(i), r, k)
+					text, _ := w.nodes[0].vault.openCard(slot{wearer: person(i)}, r, k)
 					w.Errorf("revision %d of the erased card of %d opens with key %d: %q", n+1, i, id.number, text)
 				}
 			}

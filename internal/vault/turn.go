@@ -5,7 +5,6 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -86,6 +85,17 @@ func decodeKeys(e entry) (keyring, error) {
 type Turned struct {
 	Key   uint32 // the number of the one that seals now
 	Cards int    // that were sealed anew
+	Notes int    // that were re-encrypted
+}
+
+func (t *Turned) count(written []update) {
+	for _, u := range written {
+		if strings.HasPrefix(u.key, notePrefix) {
+			t.Notes++
+		} else {
+			t.Cards++
+		}
+	}
 }
 
 // Turn has every key go that lives when it begins, with all that is sealed under it and was removed: an erasure that was answered
@@ -283,7 +293,7 @@ func names(waits map[string]entry) string {
 	return strings.Join(all, ", ")
 }
 
-// sealAnew seals each card under the key that is under another one, until there is none.
+// sealAnew seals each card and note under the key that is under another one, until there is none.
 func (t *turn) sealAnew(ctx context.Context, under keyID) error {
 	to, err := readKey(t.v.Keys, under.number)
 	if err != nil {
@@ -301,7 +311,7 @@ func (t *turn) sealAnew(ctx context.Context, under keyID) error {
 		for some := range slices.Chunk(anew, batchOfCards) {
 			revision, err := t.v.putAll(ctx, some)
 			if err == nil {
-				t.done.Cards += len(some)
+				t.done.count(some)
 				err = t.v.reached(ctx, revision)
 			}
 			if err != nil {
@@ -311,11 +321,11 @@ func (t *turn) sealAnew(ctx context.Context, under keyID) error {
 	}
 }
 
-// sealed returns the cards as they are to be, but for those whose key nobody has any more.
+// sealed returns the cards and notes as they are to be, but for those whose key nobody has any more.
 func (t *turn) sealed(from map[keyID]*dayKey, to dayKey) []update {
 	t.v.mu.RLock()
-	cards := make(map[string]entry, len(t.v.mem.cards))
-	for key := range t.v.mem.cards {
+	cards := make(map[string]entry, len(t.v.mem.cards)+len(t.v.mem.notes))
+	for _, key := range t.v.mem.encrypted() {
 		cards[key] = t.v.mem.entries[key]
 	}
 	t.v.mu.RUnlock()
@@ -330,7 +340,8 @@ func (t *turn) sealed(from map[keyID]*dayKey, to dayKey) []update {
 			if k, err := readKey(t.v.Keys, id.number); err == nil && k.keyID == id {
 				from[id] = &k
 			} else {
-				t.v.Logger.Warn("a card is under a key that nobody has: its write came too late, and was answered to nobody", "key", id.number)
+				t.v.Logger.Warn("a card or note uses a destroyed key: its write came too late and was never confirmed, "+
+					"or a release without notes rotated the keys", "key", id.number)
 			}
 		}
 		if from[id].aead == nil {
@@ -343,18 +354,19 @@ func (t *turn) sealed(from map[keyID]*dayKey, to dayKey) []update {
 	return anew
 }
 
-// reseal returns the record of the card with its own key sealed under another key of the day, nil where it does not open.
+// reseal returns the record of the card or note with its own key sealed under another key of the day, nil where it does not open or
+// is orphaned.
 func (v *Vault) reseal(key string, r *vaultv1.Card, from, to dayKey) []byte {
-	var w fact.WearerID
-	if idOf(w[:], key, cardPrefix) != nil {
+	at, err := slotOf(key)
+	if err != nil || v.orphaned(at) {
 		return nil
 	}
-	own, err := v.openKey(w, r, from)
+	own, err := v.openKey(at, r, from)
 	if err != nil {
-		v.Logger.Error("a card does not open: it is lost", "record", key, "error", err)
+		v.Logger.Error("a card or note cannot be decrypted and is lost", "record", key, "error", err)
 		return nil
 	}
-	v.sealKey(w, r, own, to)
+	v.sealKey(at, r, own, to)
 	value, err := proto.Marshal(r)
 	if err != nil {
 		return nil
@@ -370,13 +382,14 @@ func (v *Vault) Watch(ctx context.Context) error {
 	return v.watch(ctx)
 }
 
-// Clear ends all sessions, and removes all cards: with the next turn of the keys nobody can open one again.
+// Clear ends all sessions, and removes all cards and notes: with the next turn of the keys nobody can open one again.
 func (v *Vault) Clear(ctx context.Context, at fact.UnixMilli) (sessions, cards int, err error) {
 	if _, err := v.lookBehind(ctx, keysKey); err != nil { // so that the watch has brought what there is
 		return 0, 0, err
 	}
 	v.mu.RLock()
-	all := slices.Collect(maps.Keys(v.mem.cards))
+	all := v.mem.encrypted()
+	cards = len(v.mem.cards)
 	var ended []Withdrawal
 	for key, e := range v.mem.entries {
 		if s, _, err := decodeSession(key, e.value); err == nil && !e.gone {
@@ -397,5 +410,5 @@ func (v *Vault) Clear(ctx context.Context, at fact.UnixMilli) (sessions, cards i
 			return 0, 0, err
 		}
 	}
-	return len(ended), len(all) - len(ended), nil
+	return len(ended), cards, nil
 }

@@ -1,5 +1,5 @@
-// Package vault keeps what the log must not hold and all gateways share: cards, sessions, one-time codes, acts that wait, and
-// what each gateway says of itself. It is a key-value bucket of JetStream, the same in one process and in a cluster.
+// Package vault keeps what the log must not hold and all gateways share: cards, private notes, sessions, one-time codes, acts that
+// wait, and what each gateway says of itself. It is a key-value bucket of JetStream, the same in one process and in a cluster.
 //
 // The rules by which it is written, each of which something breaks without:
 //
@@ -16,6 +16,7 @@
 //  6. A card is sealed under a key that is sealed under the key of the day. That one turns: once all gateways have the next
 //     one all is sealed anew, and it is destroyed. What is left of a card that was removed, in any file or backup, then
 //     opens for nobody.
+//  7. A note is written, rotated and restored like a card. The tombstone of its author's card also applies to it: see orphaned.
 package vault
 
 import (
@@ -26,6 +27,7 @@ import (
 	"log/slog"
 	"maps"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -288,11 +290,23 @@ func (v *Vault) watched(ctx context.Context, f func() bool) error {
 // an erasure or a retirement is answered.
 func (v *Vault) Sweep(ctx context.Context, wearer fact.WearerID) error {
 	var last uint64
+	var notes []string // there may be thousands, so they are removed in batches
 	for key, e := range v.heldOf(wearer) {
 		if !v.forbids(key, e.value) {
 			continue
 		}
+		if strings.HasPrefix(key, notePrefix) {
+			notes = append(notes, key)
+			continue
+		}
 		revision, err := v.bury(ctx, key)
+		if err != nil {
+			return err
+		}
+		last = max(last, revision)
+	}
+	for some := range slices.Chunk(notes, batchOfCards) {
+		revision, err := v.buryAll(ctx, some)
 		if err != nil {
 			return err
 		}

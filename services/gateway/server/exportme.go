@@ -30,6 +30,7 @@ type export struct {
 	Session json.RawMessage   `json:"sessions"`
 	Acts    json.RawMessage   `json:"acts"`
 	Friends []json.RawMessage `json:"friends"`
+	Notes   []exportedNote    `json:"notes"`
 	Blocked []json.RawMessage `json:"blocked"`
 	Awards  json.RawMessage   `json:"awards"`
 	Days    []json.RawMessage `json:"days"`
@@ -39,6 +40,11 @@ type exportedPin struct {
 	Pin     fact.PinID `json:"pin"`
 	Paired  fact.Seq   `json:"paired"`            // the sequence of its pairing
 	Retired fact.Seq   `json:"retired,omitempty"` // that of its retirement
+}
+
+type exportedNote struct {
+	Wearer fact.WearerID `json:"wearer"` // a current or former friend
+	Text   string        `json:"text"`
 }
 
 // ExportMe implements GatewayService.
@@ -62,6 +68,14 @@ func (a *api) ExportMe(ctx context.Context, req *gatewayv1.ExportMeRequest) (*ga
 	}
 	if err := a.exportLists(ctx, &e); err != nil {
 		return nil, err
+	}
+	notes, err := a.sessions.vault.Notes(t.Wearer)
+	if err != nil {
+		return nil, vaultError(err)
+	}
+	e.Notes = make([]exportedNote, len(notes))
+	for i, n := range notes {
+		e.Notes[i] = exportedNote{n.About, n.Text}
 	}
 	file, err := json.MarshalIndent(e, "", "  ")
 	return gatewayv1.ExportMeResponse_builder{File: file}.Build(), err
@@ -94,6 +108,7 @@ func (a *api) exportLists(ctx context.Context, e *export) (err error) {
 	// By number alone: what stands on their cards is theirs.
 	if e.Friends, err = allOf(func(token string) ([]*tapv1.Friend, string, error) {
 		list, err := a.services.tap.ListFriends(ctx, tapv1.ListFriendsRequest_builder{Wearer: e.Wearer.String(), PageSize: 500, PageToken: token}.Build())
+		a.addMeetingTimes(ctx, list.GetFriends())
 		return list.GetFriends(), list.GetNextPageToken(), err
 	}); err != nil {
 		return err

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"time"
 
 	"pinfold/internal/access/gate"
 	"pinfold/internal/card"
@@ -37,7 +38,23 @@ func (a *api) ListFriends(ctx context.Context, req *tapv1.ListFriendsRequest) (*
 		}
 	}
 	list.SetWithoutCards(!may)
+	if req.GetWithDetails() {
+		a.addDetails(ctx, list)
+	}
 	return list, nil
+}
+
+// addDetails adds meeting times and private notes to the caller's own friends list. Operators get neither. If the notes cannot be read,
+// it sets without_cards, so that an app does not conclude that they were deleted.
+func (a *api) addDetails(ctx context.Context, list *tapv1.ListFriendsResponse) {
+	token := gate.CallerOf(ctx).Token // the gate only lets a session list its own friends
+	if token == nil {
+		return
+	}
+	if !list.GetWithoutCards() && a.addNotes(token.Wearer, list.GetFriends()) != nil {
+		list.SetWithoutCards(true)
+	}
+	a.addMeetingTimes(ctx, list.GetFriends())
 }
 
 // exportPage is how many friends a part of the file has: some hundred kB at most.
@@ -45,8 +62,9 @@ const exportPage = 100
 
 // ExportFriends implements GatewayService.
 func (a *api) ExportFriends(ctx context.Context, req *gatewayv1.ExportFriendsRequest) (*gatewayv1.ExportFriendsResponse, error) {
+	csv := req.GetFormat() == gatewayv1.ExportFormat_EXPORT_FORMAT_CSV
 	list, err := a.ListFriends(ctx, tapv1.ListFriendsRequest_builder{
-		Wearer: gate.CallerOf(ctx).Token.Wearer.String(), PageSize: exportPage, PageToken: req.GetPageToken(),
+		Wearer: gate.CallerOf(ctx).Token.Wearer.String(), PageSize: exportPage, PageToken: req.GetPageToken(), WithDetails: csv,
 	}.Build())
 	if err != nil {
 		return nil, err
@@ -55,19 +73,29 @@ func (a *api) ExportFriends(ctx context.Context, req *gatewayv1.ExportFriendsReq
 		return nil, vaultError(errors.Join(vault.ErrRetry, a.sessions.vault.Ready()))
 	}
 	var file bytes.Buffer
-	csv := req.GetFormat() == gatewayv1.ExportFormat_EXPORT_FORMAT_CSV
 	if csv && req.GetPageToken() == "" {
-		err = card.CSVHeader(&file)
+		err = card.CSVHeader(&file, "met", "private_note")
 	}
 	for _, f := range list.GetFriends() {
 		switch {
 		case err != nil:
 			return nil, err
 		case csv:
-			err = card.CSVFriend(&file, f.GetCard(), f.GetWearer())
-		case f.HasCard():
+			err = card.CSVFriend(&file, f.GetCard(), f.GetWearer(), csvTime(f.GetMetMs()), f.GetPrivateNote())
+		case !f.HasCard():
+		case req.GetFormat() == gatewayv1.ExportFormat_EXPORT_FORMAT_VCARD3:
+			err = card.VCard3(&file, f.GetCard(), f.GetWearer())
+		default:
 			err = card.VCard(&file, f.GetCard(), f.GetWearer())
 		}
 	}
 	return gatewayv1.ExportFriendsResponse_builder{File: file.Bytes(), NextPageToken: list.GetNextPageToken()}.Build(), err
+}
+
+// csvTime formats milliseconds since the Unix epoch as RFC 3339 in UTC. An unknown time is empty.
+func csvTime(ms int64) string {
+	if ms == 0 {
+		return ""
+	}
+	return time.UnixMilli(ms).UTC().Format(time.RFC3339)
 }

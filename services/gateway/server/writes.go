@@ -28,6 +28,8 @@ type writes struct {
 	eventlog.Log
 	folded func() fact.Seq // how far the gateway reads
 
+	meetings *meetings // cached reads of this log
+
 	mu       sync.Mutex
 	inFlight map[*write]struct{} // not answered yet
 	unread   []*write            // stored, and not come by yet, in the order of the answers
@@ -47,7 +49,7 @@ type failure struct {
 }
 
 func newWrites(log eventlog.Log, folded func() fact.Seq) *writes {
-	return &writes{Log: log, folded: folded, inFlight: map[*write]struct{}{}}
+	return &writes{Log: log, folded: folded, meetings: newMeetings(log), inFlight: map[*write]struct{}{}}
 }
 
 // Append implements eventlog.Log.

@@ -27,9 +27,12 @@ const (
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
 // NoteService stores a wearer's private notes about friends. Only the author can read a note, with ListFriends
-// (with_details), ExportFriends or ExportMe.
+// (with_details), ExportFriends or ExportMe. A friends list with without_cards set also lacks the notes.
 type NoteServiceClient interface {
-	// SetNote replaces the caller's note about a friend. The last write wins.
+	// SetNote replaces the caller's note about a friend. The last write wins. It fails with NOT_FRIENDS if the two
+	// are not friends, and with MALFORMED if the text is invalid or the caller's notes would exceed 512 KiB in total.
+	//
+	// A note outlasts the friendship. It stays in ExportMe, can still be deleted, and returns if the two become friends again.
 	SetNote(ctx context.Context, in *SetNoteRequest, opts ...grpc.CallOption) (*SetNoteResponse, error)
 }
 
@@ -56,9 +59,12 @@ func (c *noteServiceClient) SetNote(ctx context.Context, in *SetNoteRequest, opt
 // for forward compatibility.
 //
 // NoteService stores a wearer's private notes about friends. Only the author can read a note, with ListFriends
-// (with_details), ExportFriends or ExportMe.
+// (with_details), ExportFriends or ExportMe. A friends list with without_cards set also lacks the notes.
 type NoteServiceServer interface {
-	// SetNote replaces the caller's note about a friend. The last write wins.
+	// SetNote replaces the caller's note about a friend. The last write wins. It fails with NOT_FRIENDS if the two
+	// are not friends, and with MALFORMED if the text is invalid or the caller's notes would exceed 512 KiB in total.
+	//
+	// A note outlasts the friendship. It stays in ExportMe, can still be deleted, and returns if the two become friends again.
 	SetNote(context.Context, *SetNoteRequest) (*SetNoteResponse, error)
 	mustEmbedUnimplementedNoteServiceServer()
 }
