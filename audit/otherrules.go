@@ -54,6 +54,7 @@ func rulesFile(r fact.Rules) map[string]any {
 		"step_goal":              r.StepGoal,
 		"pending_for":            r.PendingFor.String(),
 		"upload_grace":           r.UploadGrace.String(),
+		"qr_taps":                r.QRTaps,
 	}
 	if r.Opens != 0 {
 		file["opens"] = r.Opens.String()

@@ -91,6 +91,9 @@ func printRules(w io.Writer, r fact.Rules, zone string) {
 	fmt.Fprintf(w, "opens\t%s\n", orAlways(r.Opens))
 	fmt.Fprintf(w, "closes\t%s, and %v for what comes late\n", orAlways(r.Closes), r.UploadGrace)
 	fmt.Fprintf(w, "halves wait\t%v\n", r.PendingFor)
+	if r.QRTaps {
+		fmt.Fprintln(w, "QR taps\ton")
+	}
 	for i, sport := range r.Sports {
 		fmt.Fprintf(w, "%d\t%s\t%s\t%s\t%s\n", i+1, sport.ID, sport.English, sport.Japanese, sport.French)
 	}

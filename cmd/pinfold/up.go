@@ -115,7 +115,7 @@ func (c *upCommand) up(ctx context.Context, logger *slog.Logger, ready func(cont
 			config.Tap, config.Rewards, config.Steps = orName(at.Tap, "tap"), orName(at.Rewards, "rewards"), orName(at.Steps, "steps")
 			config.Reach, config.Within = []grpc.DialOption{withSecret(secret)}, within
 			config.Notary.Begin, config.Notary.Join, config.Web = true, c.Join, web
-			config.Sessions.TurnKeys = keyLife
+			config.Sessions.TurnKeys, config.DefaultQRTaps = keyLife, true
 			return gateway.Run(ctx, config)
 		}},
 		{name: "tap", address: &at.Tap, run: tap.Run},

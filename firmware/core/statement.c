@@ -53,7 +53,7 @@ enum statement_kind statement_kind_of(const uint8_t *bytes, size_t size)
 
 static bool half_in_range(const struct half *half)
 {
-	return half->time_ms >= 0 && half->link >= HALF_LINK_NFC && half->link <= HALF_LINK_WIRE;
+	return half->time_ms >= 0 && half->link >= HALF_LINK_NFC && half->link <= HALF_LINK_QR;
 }
 
 static bool half_of_self(const struct half *half)

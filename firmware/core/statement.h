@@ -45,6 +45,7 @@ enum half_link {
 	HALF_LINK_NFC = 1,
 	HALF_LINK_BLUETOOTH = 2,
 	HALF_LINK_WIRE = 3, /* for tests */
+	HALF_LINK_QR = 4,   /* between phone pins */
 };
 
 struct half {

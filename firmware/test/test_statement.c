@@ -326,7 +326,7 @@ static void test_what_is_not_built(void **state)
 	vector_half(&half, 0);
 	half.link = 0;
 	assert_int_equal(statement_build_half(bytes, &half), STATEMENT_MALFORMED);
-	half.link = 4;
+	half.link = 5;
 	assert_int_equal(statement_build_half(bytes, &half), STATEMENT_MALFORMED);
 	half.link = 1;
 	half.time_ms = -1;

@@ -276,6 +276,7 @@ func RulesToProto(r fact.Rules) *logv1.RulesAdopted {
 		OpensMs:              int64(r.Opens),
 		ClosesMs:             int64(r.Closes),
 		UploadGraceMs:        r.UploadGrace.Milliseconds(),
+		QrTaps:               r.QRTaps,
 	}
 	for _, s := range r.Sports {
 		m.Sports = append(m.Sports, logv1.Sport_builder{Id: s.ID, English: s.English, Japanese: s.Japanese, French: s.French}.Build())
@@ -500,6 +501,7 @@ func (d *decoder) rules(m *logv1.RulesAdopted) fact.Rules {
 		Opens:                fact.UnixMilli(m.GetOpensMs()),
 		Closes:               fact.UnixMilli(m.GetClosesMs()),
 		UploadGrace:          d.milliseconds("upload_grace_ms", m.GetUploadGraceMs()),
+		QRTaps:               m.GetQrTaps(),
 	}
 	for _, s := range m.GetSports() {
 		r.Sports = append(r.Sports, fact.Sport{ID: s.GetId(), English: s.GetEnglish(), Japanese: s.GetJapanese(), French: s.GetFrench()})

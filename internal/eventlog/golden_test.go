@@ -119,7 +119,17 @@ func vancouver2030() fact.Rules {
 
 // goldenFacts returns the facts of the golden file. Add to it; a row that is there is for ever.
 func goldenFacts() []goldenFact {
-	return slices.Concat(rosterFacts(), tapFacts(), otherReportedFacts(), derivedFacts(), orderedFacts())
+	return slices.Concat(rosterFacts(), tapFacts(), otherReportedFacts(), derivedFacts(), orderedFacts(), qrFacts())
+}
+
+func qrFacts() []goldenFact {
+	a, b := newPin(0), newPin(100)
+	withQR := vancouver2030()
+	withQR.QRTaps = true
+	return []goldenFact{
+		reported("RulesAdopted, with QR taps", fact.RulesAdopted{Rules: withQR}),
+		reported("HalfReported, by QR code", a.half(fact.Half{Peer: b.id(), Counter: 1, Link: fact.LinkQR}, a.id())),
+	}
 }
 
 func reported(name string, f fact.Fact) goldenFact {

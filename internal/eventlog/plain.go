@@ -42,6 +42,12 @@ func decodeHalf(b []byte) (f fact.HalfReported, ok bool) {
 	}, err == nil
 }
 
+// QRPeer returns the peer pin if the message is a QR half as gateways encode it. It does not allocate for a valid half.
+func (m Message) QRPeer() (fact.PinID, bool) {
+	f, ok := decodeHalf(m.Payload)
+	return f.Half.Peer, ok && f.Half.Link == fact.LinkQR
+}
+
 // The fields of a FriendshipFormed, and those of a Fact that a derivation takes.
 const (
 	formedField = protowire.Number(logv1.Fact_FriendshipFormed_case)

@@ -112,7 +112,8 @@ func TestStrings(t *testing.T) {
 		{fact.LinkBluetoothLE, "Bluetooth LE"},
 		{fact.LinkWire, "wire"},
 		{fact.Link(0), "Link(0)"},
-		{fact.Link(4), "Link(4)"},
+		{fact.LinkQR, "QR code"},
+		{fact.Link(5), "Link(5)"},
 
 		{fact.Seq(0), "0"},
 		{fact.Seq(math.MaxUint64), "18446744073709551615"},

@@ -48,6 +48,7 @@ const (
 	LinkNFC         Link = 1
 	LinkBluetoothLE Link = 2
 	LinkWire        Link = 3 // tests
+	LinkQR          Link = 4 // a QR code or shared link between phone pins; proves consent, not proximity
 )
 
 func (l Link) String() string {
@@ -58,6 +59,8 @@ func (l Link) String() string {
 		return "Bluetooth LE"
 	case LinkWire:
 		return "wire"
+	case LinkQR:
+		return "QR code"
 	}
 	return fmt.Sprintf("Link(%d)", uint8(l))
 }

@@ -15,6 +15,8 @@ type Rules struct {
 	Opens                UnixMilli     // taps and steps are taken from here; 0 = always
 	Closes               UnixMilli     // to here and the grace; 0 = always
 	UploadGrace          time.Duration // after Closes, for what was tapped or walked before and is carried in late
+	// QRTaps lets gateways admit halves with LinkQR. It is omitted when false so that older rules keep their stored JSON.
+	QRTaps bool `json:",omitempty"`
 }
 
 // Sport is one background's subject: a stable id and its names for people.

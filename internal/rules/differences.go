@@ -32,6 +32,7 @@ func Differences(a, b fact.Rules, last fact.UnixMilli) (all []string) {
 	differ("opens", boundary(a.Opens), boundary(b.Opens))
 	differ("closes", boundary(a.Closes), boundary(b.Closes))
 	differ("upload_grace", a.UploadGrace, b.UploadGrace)
+	differ("qr_taps", a.QRTaps, b.QRTaps)
 	return all
 }
 

@@ -28,8 +28,9 @@ const MaxFile = 1 << 20
 //	pending_for             how long a half waits for its mate, as a Go duration, such as "336h"
 //	opens, closes           RFC 3339, to the millisecond; without them taps and steps are always taken
 //	upload_grace            how long after closing taps and step reports are still taken, as a Go duration, such as "168h"
+//	qr_taps                 true enables QR taps between phone pins; absent means false
 //
-// All but opens, closes and those names must be given, none twice, and no others. The error names the field, its value and the rule.
+// All but opens, closes, qr_taps and those names must be given, none twice, and no others. The error names the field, its value and the rule.
 // What Parse returns passes Check.
 func Parse(document []byte) (fact.Rules, error) {
 	r, problems := parse(document)
@@ -124,6 +125,7 @@ func fieldsOf(r *fact.Rules) []field {
 		{key: "opens", optional: true, read: moment(&r.Opens)},
 		{key: "closes", optional: true, read: moment(&r.Closes)},
 		{key: "upload_grace", read: duration(&r.UploadGrace)},
+		{key: "qr_taps", optional: true, read: boolean(&r.QRTaps)},
 	}
 }
 
@@ -202,6 +204,15 @@ func number(into *uint32) reader {
 	return func(path string, value json.RawMessage) error {
 		if value[0] == 'n' || json.Unmarshal(value, into) != nil {
 			return broken(path, value, "must be a whole number from 0 to 4294967295")
+		}
+		return nil
+	}
+}
+
+func boolean(into *bool) reader {
+	return func(path string, value json.RawMessage) error {
+		if value[0] == 'n' || json.Unmarshal(value, into) != nil {
+			return broken(path, value, "must be true or false, without quotes")
 		}
 		return nil
 	}

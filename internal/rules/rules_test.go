@@ -73,6 +73,7 @@ func TestSame(t *testing.T) {
 		"opening":        func(r *fact.Rules) { r.Opens++ },
 		"closing":        func(r *fact.Rules) { r.Closes++ },
 		"upload grace":   func(r *fact.Rules) { r.UploadGrace++ },
+		"QR taps":        func(r *fact.Rules) { r.QRTaps = true },
 		"nothing at all": nil,
 	}
 	for name, change := range changes {

@@ -34,7 +34,7 @@ func ParseHalf(b []byte) (fact.Half, error) {
 	return h, nil
 }
 
-// AppendHalf appends the 72 bytes of the half to dst, docs/design.md section 4. It panics where the link is not 1 to 3, the
+// AppendHalf appends the 72 bytes of the half to dst, docs/design.md section 4. It panics where the link is not 1 to 4, the
 // time is negative, or the peer is the pin itself.
 func AppendHalf(dst []byte, h fact.Half) []byte {
 	if err := checkHalf(&h, nil); err != nil {
@@ -55,8 +55,8 @@ func checkHalf(h *fact.Half, reserved []byte) error {
 	if err := checkTime(KindHalf, h.Time); err != nil {
 		return err
 	}
-	if h.Link < fact.LinkNFC || h.Link > fact.LinkWire {
-		return malformed(KindHalf, "link", strconv.Itoa(int(h.Link)), "1 to 3")
+	if h.Link < fact.LinkNFC || h.Link > fact.LinkQR {
+		return malformed(KindHalf, "link", strconv.Itoa(int(h.Link)), "1 to 4")
 	}
 	if err := checkReserved(KindHalf, reserved); err != nil {
 		return err

@@ -32,7 +32,7 @@ func drawHalf(t *rapid.T) fact.Half {
 		Counter:   drawCounter(t),
 		Time:      drawTime(t),
 		RSSI:      rapid.Int8().Draw(t, "rssi"),
-		Link:      fact.Link(rapid.Uint8Range(1, 3).Draw(t, "link")),
+		Link:      fact.Link(rapid.Uint8Range(1, 4).Draw(t, "link")),
 	}
 	if h.Pin == h.Peer {
 		h.Peer[7] ^= 1

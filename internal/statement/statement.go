@@ -9,7 +9,7 @@
 // that names the rule:
 //
 //  1. [UnknownMagic]: the first 4 bytes are not those of the kind asked for, or there are fewer than 4.
-//  2. [Malformed]: the length is not that of the layout, a link is not 1 to 3, a number of slots not 1 to 32, a last
+//  2. [Malformed]: the length is not that of the layout, a link is not 1 to 4, a number of slots not 1 to 32, a last
 //     slot past 32 bits, or a time before the Unix epoch.
 //  3. [ReservedNotZero]: a byte that the layout sets to zero is not.
 //  4. [SelfTap]: a half whose two pins are the same.

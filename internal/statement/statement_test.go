@@ -137,7 +137,7 @@ func TestErrorText(t *testing.T) {
 		{0, []byte("PF\xff"), `statement: magic is "PF\xff", want PFH1, PFS1 or PFP1 (UNKNOWN_MAGIC)`},
 		{statement.KindProof, half, `statement: magic of proof is "PFH1", want PFP1 (UNKNOWN_MAGIC)`},
 		{statement.KindHalf, half[:71], `statement: length of half is 71, want 72 bytes (MALFORMED)`},
-		{statement.KindHalf, with(half, 65, 4), `statement: link of half is 4, want 1 to 3 (MALFORMED)`},
+		{statement.KindHalf, with(half, 65, 5), `statement: link of half is 5, want 1 to 4 (MALFORMED)`},
 		{
 			statement.KindHalf, with(half, 56, 255, 255, 255, 255, 255, 255, 255, 254),
 			`statement: time of half is -2, want 0 or more milliseconds since the Unix epoch (MALFORMED)`,
@@ -196,7 +196,7 @@ func TestAppendPanicsOnWhatParseWouldRefuse(t *testing.T) {
 		want statement.Rule
 	}{
 		{"link 0", half(func(h *fact.Half) { h.Link = 0 }), statement.Malformed},
-		{"link 4", half(func(h *fact.Half) { h.Link = 4 }), statement.Malformed},
+		{"link 5", half(func(h *fact.Half) { h.Link = 5 }), statement.Malformed},
 		{"half before the epoch", half(func(h *fact.Half) { h.Time = -1 }), statement.Malformed},
 		{"self tap", half(func(h *fact.Half) { h.Peer = h.Pin }), statement.SelfTap},
 		{"no slots", func() { statement.AppendStepReport(nil, aReport(0)) }, statement.Malformed},

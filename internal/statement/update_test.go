@@ -140,6 +140,9 @@ func (g *generator) taps() {
 	for _, peer := range []string{"0000000000000000", "ffffffffffffffff"} { // of taps whose other half was never seen
 		g.half(halfVector{Pin: third, Peer: peer, Nonce: nonce3, PeerNonce: nonce2, Counter: 260, TimeMS: 1628424000002, Link: 2})
 	}
+	g.tap( // a QR tap, accepted an hour after the scan
+		halfVector{Pin: second, Nonce: nonce3, Counter: 1<<16 + 1, TimeMS: 1628424000003, Link: 4},
+		halfVector{Pin: third, Nonce: nonce0, Counter: 262, TimeMS: 1628427600003, Link: 4})
 }
 
 func (g *generator) tap(a, b halfVector) {
@@ -270,13 +273,13 @@ func (g *generator) badHalves() {
 	g.refuse("MALFORMED", "73 bytes", unhex(g.t, half+"00"))
 	g.refuse("MALFORMED", "half of the magic only", []byte("PFH1"))
 	g.refuse("MALFORMED", "half of the length of a proof", unhex(g.t, half[:104]))
-	for _, link := range []byte{0, 4, 255} {
+	for _, link := range []byte{0, 5, 255} {
 		g.refuse("MALFORMED", "link "+big.NewInt(int64(link)).String(), g.change(half, 65, link))
 	}
 	g.refuse("MALFORMED", "half at -1 ms", g.change(half, 56, 255, 255, 255, 255, 255, 255, 255, 255))
 	g.refuse("MALFORMED", "half at the earliest time", g.change(half, 56, 128, 0, 0, 0, 0, 0, 0, 0))
 	g.refuse("MALFORMED", "link 0 before reserved bytes not zero", g.change(half, 65, 0, 1))
-	g.refuse("MALFORMED", "link 4 before pin met itself", g.change(self, 65, 4))
+	g.refuse("MALFORMED", "link 5 before pin met itself", g.change(self, 65, 5))
 	g.refuse("RESERVED_NOT_ZERO", "first reserved byte of a half", g.change(half, 66, 128))
 	g.refuse("RESERVED_NOT_ZERO", "reserved bytes not zero before pin met itself", g.change(self, 71, 1))
 	g.refuse("SELF_TAP", "pin met itself, with one nonce", g.change(self, 36, unhex(g.t, self[40:72])...))

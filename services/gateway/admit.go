@@ -101,7 +101,33 @@ func (a Admission) admitHalf(r kv.Reader, f fact.HalfReported, raw []byte) (fact
 	if _, known := roster.PinByID(r, f.Half.Peer); !known {
 		return nil, refuse(UnknownPeer, "peer %v: not registered", f.Half.Peer)
 	}
+	if f.Half.Link == fact.LinkQR {
+		if err := CheckQRTaps(r); err != nil {
+			return nil, err
+		}
+	}
 	return f, nil
+}
+
+// OfferingWearer returns the wearer of the pin in a QR offer, or a *Refusal. Unknown, unpaired and retired pins and erased
+// wearers all get the same refusal.
+func OfferingWearer(r kv.Reader, id fact.PinID) (fact.WearerID, error) {
+	if err := CheckQRTaps(r); err != nil {
+		return fact.WearerID{}, err
+	}
+	pin, _ := roster.PinByID(r, id)
+	if pin.Paired == 0 || pin.Retired != 0 || roster.Erased(r, pin.Wearer) {
+		return fact.WearerID{}, refuse(UnknownPeer, "pin %v: not in use at this event: ask for a new code", id)
+	}
+	return pin.Wearer, nil
+}
+
+// CheckQRTaps returns a *Refusal unless the rules in force enable QR taps.
+func CheckQRTaps(r kv.Reader) error {
+	if r.Get(bucketRules, qrTapsKey) == nil {
+		return refuse(QRTapsOff, `QR taps are off: try again after the organiser adopts rules with "qr_taps": true`)
+	}
+	return nil
 }
 
 func (a Admission) admitSteps(r kv.Reader, f fact.StepsReported, raw []byte) (fact.Fact, error) {

@@ -113,7 +113,7 @@ func flawedHalf(flaws []flaw) (raw, sig []byte) {
 	if has("SELF_TAP") {
 		copy(raw[12:20], raw[4:12])
 	}
-	return finish(raw, by, has, func() { raw[65] = 4 }, func() { raw[71] = 1 })
+	return finish(raw, by, has, func() { raw[65] = 5 }, func() { raw[71] = 1 })
 }
 
 // flawedSteps returns a step report likewise.

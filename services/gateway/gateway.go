@@ -16,7 +16,7 @@ import (
 // The buckets beside those of package roster.
 const (
 	bucketLast  = "last"  // family, "TimeCorrected" or "RulesAdopted" -> the sequence of its last fact
-	bucketRules = "rules" // "now" -> the rules in force, JSON; "window" -> their window alone, which each admission reads
+	bucketRules = "rules" // "now" -> the rules in force, JSON; "window" -> their window alone, which each admission reads; "qr" -> 1 if they enable QR taps
 	bucketLives = "lives" // of a retired pin, its id -> the session of it that lives on
 	bucketAsked = "asked" // pin, and one that a session of it had paired -> 1
 	bucketKinds = "kinds" // "software" -> how many of such pins are registered
@@ -26,6 +26,7 @@ var (
 	correctedKey        = []byte("TimeCorrected")
 	adoptedKey          = []byte("RulesAdopted")
 	rulesKey, windowKey = []byte("now"), []byte("window")
+	qrTapsKey           = []byte("qr")
 	softwareKey         = []byte("software")
 )
 
@@ -62,6 +63,11 @@ func (Core) Step(tx kv.Tx, e fact.Entry) []fact.Fact {
 		}
 		tx.Put(bucketRules, rulesKey, v)
 		tx.Put(bucketRules, windowKey, rules.AppendWindow(nil, rules.WindowOf(f.Rules)))
+		if f.Rules.QRTaps {
+			tx.Put(bucketRules, qrTapsKey, []byte{1})
+		} else {
+			tx.Delete(bucketRules, qrTapsKey)
+		}
 	case fact.PinRetired:
 		if tookEffect && f.Session != (fact.SessionID{}) {
 			tx.Put(bucketLives, f.Pin[:], f.Session[:])
@@ -129,6 +135,12 @@ func RulesInForce(r kv.Reader) (fact.Rules, bool) {
 		panic(fmt.Sprintf("gateway: rules in the view: %v", err)) // Step wrote them
 	}
 	return inForce, true
+}
+
+// Schedule returns the opening and closing times of the rules in force; 0 = not set.
+func Schedule(r kv.Reader) (opens, closes fact.UnixMilli) {
+	window, _ := windowInForce(r)
+	return window.Opens, window.Closes
 }
 
 // windowInForce returns the window of the rules adopted last, and whether any were.

@@ -30,6 +30,7 @@ const (
 	PairedElsewhere  Reason = 24
 	ChallengeExpired Reason = 25
 	Stale            Reason = 28
+	QRTapsOff        Reason = 40
 )
 
 // Refusal is an error that tells what was refused, and why.
@@ -51,7 +52,7 @@ const retryDay = 24 * time.Hour
 func refuse(reason Reason, format string, args ...any) *Refusal {
 	r := &Refusal{Reason: reason, Detail: fmt.Sprintf(format, args...)}
 	switch reason {
-	case UnknownPin, UnpairedPin, UnknownPeer, Closed:
+	case UnknownPin, UnpairedPin, UnknownPeer, Closed, QRTapsOff:
 		r.RetryFor = retryDay
 	}
 	return r

@@ -43,6 +43,7 @@ var reasons = map[string]gateway.Reason{
 	"PAIRED_ELSEWHERE":  gateway.PairedElsewhere,
 	"CHALLENGE_EXPIRED": gateway.ChallengeExpired,
 	"STALE":             gateway.Stale,
+	"QR_TAPS_OFF":       gateway.QRTapsOff,
 }
 
 // nameOf returns the name of a reason of the core in the API.

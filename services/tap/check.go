@@ -11,6 +11,7 @@ import (
 	"pinfold/internal/fact"
 	"pinfold/internal/kv"
 	"pinfold/internal/roster"
+	"pinfold/internal/statement"
 )
 
 // maxFindings bounds what Check reports of a view that is broken all over.
@@ -27,6 +28,7 @@ const maxFindings = 100
 //  4. The lists of friends hold every current friendship twice, once with each of the two, newest first, and nothing else; each
 //     wearer's count is the length of the list.
 //  5. The outcomes add up to the reported halves (invariant 4), and the totals to what the view holds.
+//  6. Each request names a pending QR half for that peer, and the request and requester indexes name each other.
 func Check(r kv.Reader) error {
 	c := checker{r: r, eras: eras{{limit: noLimit}}}
 	c.checkLayouts()
@@ -37,6 +39,7 @@ func Check(r kv.Reader) error {
 	c.checkEras()
 	c.checkHalves()
 	c.checkDue()
+	c.checkRequests()
 	c.checkPairs()
 	c.checkBlocked()
 	c.checkFriendships()
@@ -63,7 +66,11 @@ func (c *checker) checkLayouts() {
 		bucket string
 		fits   func(k, v int) bool
 	}{
-		{bucketHalf, func(k, v int) bool { return k == halfKeySize && (v == doneSize || v == pendingSize) }},
+		{bucketHalf, func(k, v int) bool {
+			return k == halfKeySize && (v == doneSize || v == pendingSize || v == pendingQRSize)
+		}},
+		{bucketRequest, func(k, v int) bool { return k == requestKeySize && v == requestSize }},
+		{bucketRequester, func(k, v int) bool { return k == requesterKeySize && v == 8 }},
 		{bucketDue, func(k, v int) bool { return k == dueKeySize && v == halfKeySize }},
 		{bucketEra, func(k, v int) bool { return k == len(erasKey) && v%eraSize == 0 }},
 		{bucketBlocked, func(k, v int) bool { return k == pairKeySize && v == friendshipKeySize }},
@@ -123,6 +130,30 @@ func (c *checker) checkDue() {
 		if rec != nil {
 			h := decodeHalf(v, rec)
 			c.want(h.deadline == deadline && h.seq == seq, "half %v is due at %v, by its record half %v at %v", seq, deadline, h.seq, h.deadline)
+		}
+	}
+}
+
+func (c *checker) checkRequests() {
+	for k, v := range c.r.Scan(bucketRequest, nil, nil) {
+		peer, seq := decodeRequestKey(k)
+		if c.r.Get(bucketHalf, v[:halfKeySize]) == nil {
+			c.want(false, "request %v has no half", seq)
+			continue
+		}
+		h, req := decodeRequest(c.r, v)
+		tap := statement.TapID(fact.Half{Pin: req.Pin, Peer: peer, Nonce: req.Nonce, PeerNonce: req.PeerNonce})
+		c.want(h.qr && h.peer == peer && h.seq == seq && h.tap == tap, "request %v to pin %v does not match half %v", seq, peer, h.seq)
+		c.want(currentRequest(c.r, peer, h.wearer) == seq, "request %v is not the current request of %v", seq, h.wearer)
+	}
+	for k := range c.r.Scan(bucketRequester, nil, nil) {
+		peer, wearer := fact.PinID(k), fact.WearerID(k[pinSize:])
+		seq := currentRequest(c.r, peer, wearer)
+		v := c.r.Get(bucketRequest, requestKey(peer, seq))
+		c.want(v != nil, "request %v of %v is missing", seq, wearer)
+		if v != nil {
+			pin, _ := roster.PinByID(c.r, fact.PinID(v[halfKeySize-pinSize:]))
+			c.want(pin.Wearer == wearer, "request %v is indexed under %v, who is not its author", seq, wearer)
 		}
 	}
 }

@@ -49,6 +49,7 @@ import (
 //  11. FriendshipRevoked takes effect if it names the current friendship of a pair. It ends it, and the pair never forms
 //     one again. It can still be blocked, which then is the reason given.
 //  12. A friendship is named by its cause, the half that came second. It is in the lists of both, newest first.
+//  13. A pending QR half is also indexed as a request to its peer pin (file requests.go). The index affects no outcome.
 //
 // Session and operator of a command are not read, and Restored changes nothing.
 type Core struct {

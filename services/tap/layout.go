@@ -13,7 +13,7 @@ import (
 // The buckets of the view beside those of package roster, with the size of each field in bytes. Integers are
 // big-endian, so that keys sort by number.
 const (
-	bucketHalf       = "half"       // tap id 16, author 8 -> deadline 8, sequence 8; of a pending one also counter 4, wearer 16
+	bucketHalf       = "half"       // tap id 16, author 8 -> deadline 8, sequence 8; of a pending one also counter 4, wearer 16; of a pending QR one also peer 8
 	bucketDue        = "due"        // era 8, deadline 8, sequence 8 -> tap id 16, author 8
 	bucketEra        = "era"        // "all" -> of each era: its sequence 8, limit 8, dead 8, front 16; see file era.go
 	bucketPair       = "pair"       // lo 16, hi 16 -> cause 8, standing 1; after commands also, of lo and then of hi: a side as below
@@ -22,6 +22,8 @@ const (
 	bucketFriendship = "friendship" // cause 8 -> lo 16, hi 16, tap id 16, mate 8, sequence of its end 8, ending 1, ended by 1
 	bucketTotal      = "total"      // "all" -> the sums of Tally, 8 each
 	bucketSchedule   = "schedule"   // "now" -> pending for 8, in milliseconds, and the window as package rules writes it
+	bucketRequest    = "request"    // peer 8, inverted sequence 8 -> tap id 16, author 8, nonce 16, peer nonce 16; see file requests.go
+	bucketRequester  = "requester"  // peer 8, the author's wearer 16 -> sequence 8 of their entry in bucketRequest
 )
 
 // A side of a pair is: last command 8, last block command 8, blocked 1, number of marks 4, and each mark: pin 8, counter 4.
@@ -29,9 +31,15 @@ const (
 // The sizes of keys and values, as above.
 const (
 	wearerSize        = 16
+	pinSize           = 8
+	nonceSize         = 16
 	halfKeySize       = 16 + 8
 	doneSize          = 8 + 8
 	pendingSize       = doneSize + 4 + wearerSize
+	pendingQRSize     = pendingSize + pinSize
+	requestKeySize    = pinSize + 8
+	requestSize       = halfKeySize + 2*nonceSize
+	requesterKeySize  = pinSize + wearerSize
 	dueKeySize        = 8 + 8 + 8
 	eraSize           = 8 + 8 + 8 + 16
 	pairKeySize       = 2 * wearerSize
@@ -56,6 +64,8 @@ type half struct {
 	pending  bool          // else done: it has its outcome and is kept to know a repeat by
 	counter  fact.Counter  // of a pending one
 	wearer   fact.WearerID // of a pending one: the author's
+	qr       bool          // it is pending and its link is QR
+	peer     fact.PinID    // if qr
 }
 
 func halfKey(tap fact.TapID, author fact.PinID) []byte {
@@ -68,7 +78,11 @@ func decodeHalf(k, v []byte) half {
 		author:   fact.PinID(k[16:]),
 		deadline: fact.UnixMilli(binary.BigEndian.Uint64(v)),
 		seq:      fact.Seq(binary.BigEndian.Uint64(v[8:])),
-		pending:  len(v) == pendingSize,
+		pending:  len(v) >= pendingSize,
+		qr:       len(v) == pendingQRSize,
+	}
+	if h.qr {
+		h.peer = fact.PinID(v[pendingSize:])
 	}
 	if h.pending {
 		h.counter = fact.Counter(binary.BigEndian.Uint32(v[16:]))
@@ -84,6 +98,9 @@ func (h half) encode() []byte {
 	if h.pending {
 		v = binary.BigEndian.AppendUint32(v, uint32(h.counter))
 		v = append(v, h.wearer[:]...)
+		if h.qr {
+			v = append(v, h.peer[:]...)
+		}
 	}
 	return v
 }

@@ -166,7 +166,7 @@ func NextPending(r kv.Reader, from Waiting, most int) (at Waiting, more bool) {
 		if most--; most < 0 {
 			return at, true
 		}
-		if len(r.Get(bucketHalf, v)) == pendingSize {
+		if len(r.Get(bucketHalf, v)) >= pendingSize {
 			deadline, _ := decodeDueKey(k)
 			at.Since = deadline.Add(-getSchedule(r).pendingFor)
 			return at, false

@@ -2,6 +2,7 @@ package tap
 
 import (
 	"pinfold/internal/fact"
+	"pinfold/internal/kv"
 	"pinfold/internal/roster"
 	"pinfold/internal/rules"
 	"pinfold/internal/statement"
@@ -25,7 +26,7 @@ func (s *step) report(h fact.Half) {
 	mate, met := s.half(tap, h.Peer)
 	own := half{
 		tap: tap, author: h.Pin, deadline: s.now.Add(in.pendingFor), seq: s.seq,
-		pending: true, counter: h.Counter, wearer: author.Wearer,
+		pending: true, counter: h.Counter, wearer: author.Wearer, qr: h.Link == fact.LinkQR, peer: h.Peer,
 	}
 	switch {
 	case !registered || author.Paired == 0: // row 2
@@ -37,6 +38,7 @@ func (s *step) report(h fact.Half) {
 	case !met || !mate.pending || s.overdue(mate): // row 5
 		s.tally.Pending++
 		s.keep(own)
+		s.addRequest(own, h.Nonce, h.PeerNonce)
 	default:
 		s.judge(mate, own)
 	}
@@ -57,13 +59,14 @@ func (s *step) judge(mate, own half) {
 		s.tally.AlreadyFriends += 2
 	case p.standing == revoked: // row 10
 		s.refuse(fact.RefusedRevoked, mate.seq, own.seq)
-	case !s.higher(p, mate) || !s.higher(p, own): // row 11
+	case !higher(s.tx, p, mate) || !higher(s.tx, p, own): // row 11
 		s.refuse(fact.RefusedUnfriended, mate.seq, own.seq)
 	default: // row 12
 		s.tally.Matched += 2
 		s.form(p, mate, own)
 	}
 	s.tally.Pending-- // the mate is no longer
+	s.removeRequest(mate)
 	mate.pending, own.pending = false, false
 	s.put(mate)
 	s.keep(own)
@@ -75,12 +78,12 @@ func (in schedule) open(now fact.UnixMilli) bool {
 }
 
 // higher reports whether the half was signed after the last command of its side of the pair, as far as can be told.
-func (s *step) higher(p pair, h half) bool {
+func higher(r kv.Reader, p pair, h half) bool {
 	by := p.of(h.wearer)
 	if by.last == 0 || h.counter > by.mark(h.author) {
 		return true
 	}
-	pin, _ := roster.PinByID(s.tx, h.author)
+	pin, _ := roster.PinByID(r, h.author)
 	return pin.Paired > by.last
 }
 
@@ -114,6 +117,7 @@ func (s *step) drop(h half) {
 	if h.pending {
 		s.tally.Pending--
 		s.tally.Expired++
+		s.removeRequest(h)
 		s.derive(fact.HalfRefused{Half: h.seq, Refusal: fact.RefusedExpired})
 	}
 	s.tx.Delete(bucketHalf, halfKey(h.tap, h.author))

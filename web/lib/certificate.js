@@ -3,7 +3,7 @@
 import { fromBase64, toBase64, toText } from "./bytes.js";
 import { leafOf, openCheckpoint, placesFor, treeOf } from "./merkle.js";
 import { FAMILIES, readFact } from "./proto.js";
-import { isSmallOrder, pairingChallenge, pinOf, tapID, verify } from "./statement.js";
+import { LINK_QR, isSmallOrder, pairingChallenge, pinOf, tapID, verify } from "./statement.js";
 
 /** The size of the largest certificate, in bytes. */
 export const MAX_SIZE = 8 << 20;
@@ -92,7 +92,8 @@ function write(c) {
 
 /**
  * What holds. Of the short form, rules is undefined and friendships is empty: it does not show how the award was earned.
- * @typedef {{ friends: bigint, stored: bigint, size: bigint, rules: any, friendships: Friendship[] }} Proven
+ * qrTaps counts the friendships with a QR half, which proves consent but not proximity. It is 0 in the short form.
+ * @typedef {{ friends: bigint, stored: bigint, size: bigint, rules: any, friendships: Friendship[], qrTaps: number }} Proven
  * @typedef {{ other: string, seq: bigint, formed: bigint, link: number }} Friendship the other wearer; when the log stored the later half
  */
 
@@ -106,7 +107,7 @@ export async function check(c, keys) {
 	if (!c.short) return { size, ...await new Evidence(c, facts).check() };
 	if (facts.length !== 1 || facts[0].seq !== c.award) throw new Flaw("superfluous");
 	checkAward(c, facts[0]);
-	return { size, friends: facts[0].friends, stored: facts[0].stored, rules: undefined, friendships: [] };
+	return { size, friends: facts[0].friends, stored: facts[0].stored, rules: undefined, friendships: [], qrTaps: 0 };
 }
 
 /** Returns the facts, all of which stand in the tree, and nothing beside them. @param {Certificate} c @param {bigint} size @param {Uint8Array} root */
@@ -177,6 +178,7 @@ class Evidence {
 		return {
 			friends: award.friends, stored: award.stored, rules,
 			friendships: friendships.map(f => ({ other: wearerText(f.other), seq: f.seq, formed: f.later.stored, link: f.later.half.link })),
+			qrTaps: friendships.filter(f => f.first.half.link === LINK_QR || f.later.half.link === LINK_QR).length,
 		};
 	}
 

@@ -30,6 +30,7 @@ const numbers = (read, write = value => value) => ({ none: 0n, read, size: value
 const u64 = numbers(raw => raw);
 const u32 = numbers(raw => BigInt.asUintN(32, raw));
 const i64 = numbers(raw => BigInt.asIntN(64, raw), value => BigInt.asUintN(64, value));
+const bool = numbers(raw => raw && 1n);
 const zigzag = numbers(raw => BigInt.asUintN(32, raw) >> 1n ^ -(raw & 1n), value => BigInt.asUintN(32, value << 1n ^ value >> 31n));
 /** One of 1 to last. @param {bigint} last @returns {Type} */
 const oneOf = (last, first = 1n) => ({
@@ -65,7 +66,7 @@ const facts = {
 		1: ["name", text], 2: ["sports", list({ 1: ["id", text], 2: ["en", text], 3: ["ja", text], 4: ["fr", text] })],
 		3: ["friendsPerBackground", u32], 4: ["starters", u32], 5: ["bronze", u32], 6: ["silver", u32], 7: ["gold", u32],
 		8: ["zone", list({ 1: ["from", u32], 2: ["quarters", zigzag] })], 9: ["stepGoal", u32],
-		10: ["pendingFor", i64], 11: ["opens", i64], 12: ["closes", i64], 13: ["grace", i64], ...order,
+		10: ["pendingFor", i64], 11: ["opens", i64], 12: ["closes", i64], 13: ["grace", i64], 16: ["qrTaps", bool], ...order,
 	}],
 	30: ["HalfReported", { 1: ["statement", bytes(72)], 2: ["signature", bytes(64)], 3: ["carrier", id(8)] }],
 	60: ["FriendshipFormed", { 1: ["lo", id(16)], 2: ["hi", id(16)], 3: ["tap", id(16)], 4: ["mate", u64] }],

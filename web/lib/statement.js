@@ -50,11 +50,14 @@ function open(bytes, { magic, size, fields }) {
 	return { time, hex: /** @param {string} name */ name => toHex(bytes.subarray(fields[name][0], fields[name][0] + fields[name][1])) };
 }
 
+/** The link value of a half that was signed for a QR code or a shared link. */
+export const LINK_QR = 4;
+
 /** Reads the one form that a half has, or fails. @param {Uint8Array} bytes @returns {Half} */
 export function readHalf(bytes) {
 	const { time, hex } = open(bytes, HALF);
 	const half = { pin: hex("pin"), peer: hex("peer"), nonce: hex("nonce"), peerNonce: hex("peerNonce"), time, link: Number(`0x${hex("link")}`) };
-	if (half.link < 1 || half.link > 3 || half.pin === half.peer || bytes.subarray(66).some(Boolean)) throw new Error("statement: no half");
+	if (half.link < 1 || half.link > LINK_QR || half.pin === half.peer || bytes.subarray(66).some(Boolean)) throw new Error("statement: no half");
 	return half;
 }
 

@@ -219,6 +219,7 @@ func makeTheLog(ctx context.Context, c Config) error {
 // log takes the first.
 func genesis(ctx context.Context, c Config, log eventlog.Log) error {
 	inForce := rules.Tokyo2020()
+	inForce.QRTaps = c.DefaultQRTaps
 	if c.Rules != nil {
 		inForce = *c.Rules
 	}

@@ -11,6 +11,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"pinfold/internal/access/gate"
+	"pinfold/internal/fact"
 	"pinfold/internal/serve"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	logv1 "pinfold/proto/pinfold/log/v1"
@@ -73,10 +74,14 @@ func (a *api) WatchFace(req *gatewayv1.GetFaceRequest, stream grpc.ServerStreami
 	if err != nil {
 		return err
 	}
-	w, seq := a.hub.watch(wearer)
+	var pin fact.PinID
+	if t := gate.CallerOf(stream.Context()).Token; t != nil {
+		pin = t.Pin
+	}
+	w, seq := a.hub.watch(wearer, pin)
 	defer a.hub.leave(w)
 	s := &watching{
-		api: a, stream: stream, wearer: req.GetWearer(), asked: req.GetMinSeq() > 0 || req.HasSeen(),
+		api: a, watcher: w, stream: stream, wearer: req.GetWearer(), asked: req.GetMinSeq() > 0 || req.HasSeen(),
 		least: notBefore(max(uint64(seq), req.GetMinSeq()), req.GetSeen()),
 	}
 	for {
@@ -98,11 +103,12 @@ func (a *api) WatchFace(req *gatewayv1.GetFaceRequest, stream grpc.ServerStreami
 // watching is a face that is watched.
 type watching struct {
 	*api
-	stream grpc.ServerStreamingServer[gatewayv1.Face]
-	wearer string
-	shown  imprint              // zero = none yet
-	least  *gatewayv1.Reflected // what the next one is to reflect
-	asked  bool                 // by the watcher
+	watcher *watcher
+	stream  grpc.ServerStreamingServer[gatewayv1.Face]
+	wearer  string
+	shown   imprint              // zero = none yet
+	least   *gatewayv1.Reflected // what the next one is to reflect
+	asked   bool                 // by the watcher
 }
 
 // imprint tells faces apart by what they show, in less than a face takes.
@@ -130,6 +136,7 @@ func (s *watching) news() (*gatewayv1.Face, error) {
 		return nil, err
 	}
 	s.least = face.GetReflected()
+	face.SetTapRequestSeq(uint64(s.hub.lastRequest(s.watcher)))
 	shows, err := imprintOf(face)
 	if err != nil || shows == s.shown {
 		return nil, err

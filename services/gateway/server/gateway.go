@@ -19,6 +19,7 @@ import (
 // runs it; Run puts the rest around the same parts.
 type Gateway struct {
 	gatewayv1.GatewayServiceServer
+	QR  gatewayv1.QRServiceServer
 	api *api
 }
 
@@ -40,7 +41,7 @@ func New(c Config, log eventlog.Log, end eventlog.Position, runner *fold.Runner,
 	}
 	s.connect()
 	a := newAPI(c, log, end, runner, s)
-	return &Gateway{GatewayServiceServer: a, api: a}
+	return &Gateway{GatewayServiceServer: a, QR: newQRService(a), api: a}
 }
 
 // Run does what goes on beside the fold, until the context ends, which is no error.

@@ -30,8 +30,9 @@ type hub struct {
 	mu       sync.Mutex
 	pos      eventlog.Position // every fact up to it has woken its watchers
 	watchers map[fact.WearerID][]*watcher
-	timed    fact.Seq      // of the last fact of time that came by
-	ticked   chan struct{} // holds one token while it is to be seen whether that brought another day or local time
+	byPin    map[fact.PinID][]*watcher // the watchers that also wait for tap requests
+	timed    fact.Seq                  // of the last fact of time that came by
+	ticked   chan struct{}             // holds one token while it is to be seen whether that brought another day or local time
 }
 
 // watcher waits for changes of one wearer's face. However many come, it holds one wake and one sequence.
@@ -39,6 +40,9 @@ type watcher struct {
 	wearer fact.WearerID
 	wake   chan struct{} // holds one token while there is a change to read
 	seq    fact.Seq      // of the last change; guarded by hub.mu
+
+	pin     fact.PinID // whose tap requests wake the watcher; zero = none
+	request fact.Seq   // of the last QR half that named the pin; guarded by hub.mu
 }
 
 // newHub returns a hub that wakes watchers by the facts behind the end.
@@ -48,26 +52,49 @@ func newHub(
 	runs, stop := context.WithCancel(context.Background())
 	return &hub{
 		log: log, runner: runner, today: today, logger: logger, runs: runs, end: stop, pos: end,
-		watchers: map[fact.WearerID][]*watcher{}, ticked: make(chan struct{}, 1),
+		watchers: map[fact.WearerID][]*watcher{}, byPin: map[fact.PinID][]*watcher{}, ticked: make(chan struct{}, 1),
 	}
 }
 
-// watch begins to watch a wearer. All changes behind the returned sequence wake the watcher.
-func (h *hub) watch(wearer fact.WearerID) (*watcher, fact.Seq) {
+// watch begins to watch a wearer. All changes behind the returned sequence wake the watcher, and so do QR halves that name
+// the pin, unless it is zero.
+func (h *hub) watch(wearer fact.WearerID, pin fact.PinID) (*watcher, fact.Seq) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	w := &watcher{wearer: wearer, wake: make(chan struct{}, 1)}
+	w := &watcher{wearer: wearer, pin: pin, wake: make(chan struct{}, 1)}
 	h.watchers[wearer] = append(h.watchers[wearer], w)
+	if pin != (fact.PinID{}) {
+		h.byPin[pin] = append(h.byPin[pin], w)
+	}
 	return w, h.pos.Seq
 }
 
 func (h *hub) leave(w *watcher) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	others := slices.DeleteFunc(h.watchers[w.wearer], func(one *watcher) bool { return one == w })
-	if h.watchers[w.wearer] = others; len(others) == 0 {
-		delete(h.watchers, w.wearer)
+	removeWatcher(h.watchers, w.wearer, w)
+	removeWatcher(h.byPin, w.pin, w)
+}
+
+func removeWatcher[K comparable](index map[K][]*watcher, key K, w *watcher) {
+	others := slices.DeleteFunc(index[key], func(one *watcher) bool { return one == w })
+	if index[key] = others; len(others) == 0 {
+		delete(index, key)
 	}
+}
+
+// position returns the sequence of the last fact that the hub has read.
+func (h *hub) position() fact.Seq {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return h.pos.Seq
+}
+
+// lastRequest returns the sequence of the last QR half that named the watcher's pin; 0 = none during this watch.
+func (h *hub) lastRequest(w *watcher) fact.Seq {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return w.request
 }
 
 // changed returns the sequence of the last change that woke the watcher.
@@ -139,9 +166,16 @@ func (h *hub) pass(ctx context.Context, m eventlog.Message) error {
 			return err
 		}
 	}
+	peer, request := m.QRPeer()
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.pos = m.Position(h.pos.Epoch)
+	if request {
+		for _, w := range h.byPin[peer] {
+			w.request = m.Seq
+		}
+		wakeAll(h.byPin[peer], 0) // a request changes no award or step count, so the face need not wait for those services
+	}
 	if m.Family == fact.Clock {
 		h.timed = m.Seq
 		h.tick()

@@ -68,7 +68,7 @@ func startHub(t *testing.T, clock fact.UnixMilli, today func(eventlog.Log) func(
 	goUntilEnd(t, w.hub.run)
 	goUntilEnd(t, w.hub.keepDay)
 	var at fact.Seq
-	if w.watcher, at = w.hub.watch(fact.WearerID{1}); at != head {
+	if w.watcher, at = w.hub.watch(fact.WearerID{1}, fact.PinID{}); at != head {
 		t.Errorf("watching from %d, want %d", at, head)
 	}
 	return w
@@ -253,7 +253,7 @@ func TestHubWakes(t *testing.T) {
 		w := startHub(t, evening, day, fact.RulesAdopted{Rules: rules.Tokyo2020()}, fact.PinRegistered{Key: key})
 		watchers := map[string]*watcher{"ann": w.watcher}
 		for name, wearer := range map[string]fact.WearerID{"bob": bob, "eve": eve} {
-			watchers[name], _ = w.hub.watch(wearer)
+			watchers[name], _ = w.hub.watch(wearer, fact.PinID{})
 		}
 		w.passed(t, evening)
 		synctest.Wait()
@@ -349,7 +349,7 @@ func TestStopWhileAsked(t *testing.T) {
 		<-ctx.Done()
 		return localTime{}, ctx.Err()
 	}, slog.New(slog.NewTextHandler(&logged, nil)))
-	h.watch(fact.WearerID{1})
+	h.watch(fact.WearerID{1}, fact.PinID{})
 	h.tick()
 	ctx, cancel := context.WithCancel(t.Context())
 	ended := make(chan error, 1)

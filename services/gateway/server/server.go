@@ -43,6 +43,9 @@ type Config struct {
 	Notary   Notary
 	Sessions Sessions
 	Now      func() fact.UnixMilli // the clock; nil = this machine's
+
+	// DefaultQRTaps enables QR taps if this gateway creates the log with the default rules. It never changes an existing log.
+	DefaultQRTaps bool
 }
 
 // Sessions says where the gateway has what it lets callers in by.

@@ -29,6 +29,7 @@ type services struct {
 	conns   []*grpc.ClientConn
 	line    atomic.Uint64 // what this gateway had folded behindAfter ago
 	tap     tapv1.TapServiceClient
+	qr      tapv1.RequestServiceClient
 	rewards rewardsv1.RewardsServiceClient
 	steps   stepsv1.StepsServiceClient
 }
@@ -67,6 +68,7 @@ func dial(as *certs.Identity, within map[string]grpc.ClientConnInterface, tap, r
 // connect lets the reads go to the replicas.
 func (s *services) connect() {
 	s.tap = tapv1.NewTapServiceClient(s.all[0])
+	s.qr = tapv1.NewRequestServiceClient(s.all[0])
 	s.rewards = rewardsv1.NewRewardsServiceClient(s.all[1])
 	s.steps = stepsv1.NewStepsServiceClient(s.all[2])
 }

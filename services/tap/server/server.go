@@ -24,7 +24,7 @@ func Run(ctx context.Context, c serve.Config) error {
 	return serve.RunAfterLog(ctx, c, tap.Core{}, func(r *fold.Runner) serve.API {
 		a := &api{runner: r, oldest: oldest{runner: r}}
 		return serve.API{
-			Register: func(s grpc.ServiceRegistrar) { tapv1.RegisterTapServiceServer(s, a) },
+			Register: func(s grpc.ServiceRegistrar) { register(s, a) },
 			Numbers:  func() map[string]uint64 { return numbers(r) },
 			Metrics:  []prometheus.Collector{outcomes{r}, a.oldest.metric()},
 			Tasks:    []func(context.Context) error{a.oldest.keepLooking},
@@ -34,7 +34,12 @@ func Run(ctx context.Context, c serve.Config) error {
 
 // Register puts the service on a server. It answers from the view of the runner, and does not know how old the oldest pending half is.
 func Register(s grpc.ServiceRegistrar, r *fold.Runner) {
-	tapv1.RegisterTapServiceServer(s, &api{runner: r})
+	register(s, &api{runner: r})
+}
+
+func register(s grpc.ServiceRegistrar, a *api) {
+	tapv1.RegisterTapServiceServer(s, a)
+	tapv1.RegisterRequestServiceServer(s, &requests{runner: a.runner})
 }
 
 // numbers are what /status shows of the tap service: halves by outcome, and friendships.

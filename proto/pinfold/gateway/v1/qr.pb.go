@@ -427,7 +427,7 @@ type ListTapRequestsResponse_builder struct {
 
 	Seq      uint64
 	Requests []*TapRequest
-	// Empty after the last page.
+	// Empty after the last page. A page may be short or empty even if more follow.
 	NextPageToken string
 }
 
@@ -593,7 +593,7 @@ type TapRequest_builder struct {
 	Name string
 	// As name.
 	Organisation string
-	// The two were friends before, or one had blocked the other. Such a request must not be accepted automatically.
+	// The two were friends before, or the caller once blocked the author. Such a request must not be accepted automatically.
 	FormerFriend bool
 }
 

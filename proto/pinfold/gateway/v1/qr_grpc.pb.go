@@ -31,9 +31,10 @@ const (
 type QRServiceClient interface {
 	// PreviewTap describes the wearer of a scanned pin, before the caller signs anything. It fails with UNKNOWN_PEER if the
 	// pin is unknown, unpaired or retired, or its wearer was erased. It never reveals that the other wearer blocked the caller.
+	// It fails with QR_TAPS_OFF unless the rules in force enable QR taps.
 	PreviewTap(ctx context.Context, in *PreviewTapRequest, opts ...grpc.CallOption) (*PreviewTapResponse, error)
 	// ListTapRequests returns the pending QR halves that name the session's pin, newest first and at most one per author.
-	// Face.tap_request_seq signals when to call it again.
+	// Face.tap_request_seq signals when to call it again. The list is empty while QR taps are off or the event is closed.
 	ListTapRequests(ctx context.Context, in *ListTapRequestsRequest, opts ...grpc.CallOption) (*ListTapRequestsResponse, error)
 }
 
@@ -73,9 +74,10 @@ func (c *qRServiceClient) ListTapRequests(ctx context.Context, in *ListTapReques
 type QRServiceServer interface {
 	// PreviewTap describes the wearer of a scanned pin, before the caller signs anything. It fails with UNKNOWN_PEER if the
 	// pin is unknown, unpaired or retired, or its wearer was erased. It never reveals that the other wearer blocked the caller.
+	// It fails with QR_TAPS_OFF unless the rules in force enable QR taps.
 	PreviewTap(context.Context, *PreviewTapRequest) (*PreviewTapResponse, error)
 	// ListTapRequests returns the pending QR halves that name the session's pin, newest first and at most one per author.
-	// Face.tap_request_seq signals when to call it again.
+	// Face.tap_request_seq signals when to call it again. The list is empty while QR taps are off or the event is closed.
 	ListTapRequests(context.Context, *ListTapRequestsRequest) (*ListTapRequestsResponse, error)
 	mustEmbedUnimplementedQRServiceServer()
 }

@@ -1939,6 +1939,7 @@ type RulesAdopted struct {
 	xxx_hidden_UploadGraceMs        int64                  `protobuf:"varint,13,opt,name=upload_grace_ms,json=uploadGraceMs,proto3"`
 	xxx_hidden_Session              []byte                 `protobuf:"bytes,14,opt,name=session,proto3"`
 	xxx_hidden_Operator             string                 `protobuf:"bytes,15,opt,name=operator,proto3"`
+	xxx_hidden_QrTaps               bool                   `protobuf:"varint,16,opt,name=qr_taps,json=qrTaps,proto3"`
 	unknownFields                   protoimpl.UnknownFields
 	sizeCache                       protoimpl.SizeCache
 }
@@ -2077,6 +2078,13 @@ func (x *RulesAdopted) GetOperator() string {
 	return ""
 }
 
+func (x *RulesAdopted) GetQrTaps() bool {
+	if x != nil {
+		return x.xxx_hidden_QrTaps
+	}
+	return false
+}
+
 func (x *RulesAdopted) SetName(v string) {
 	x.xxx_hidden_Name = v
 }
@@ -2140,6 +2148,10 @@ func (x *RulesAdopted) SetOperator(v string) {
 	x.xxx_hidden_Operator = v
 }
 
+func (x *RulesAdopted) SetQrTaps(v bool) {
+	x.xxx_hidden_QrTaps = v
+}
+
 type RulesAdopted_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
@@ -2168,6 +2180,8 @@ type RulesAdopted_builder struct {
 	Session []byte
 	// The name of the desk that ordered it, [a-z0-9-]{1,32}; none = no operator.
 	Operator string
+	// Gateways admit halves with link 4 (QR). Builds that predate this field stop at a fact that sets it.
+	QrTaps bool
 }
 
 func (b0 RulesAdopted_builder) Build() *RulesAdopted {
@@ -2189,6 +2203,7 @@ func (b0 RulesAdopted_builder) Build() *RulesAdopted {
 	x.xxx_hidden_UploadGraceMs = b.UploadGraceMs
 	x.xxx_hidden_Session = b.Session
 	x.xxx_hidden_Operator = b.Operator
+	x.xxx_hidden_QrTaps = b.QrTaps
 	return m0
 }
 
@@ -4233,7 +4248,7 @@ const file_pinfold_log_v1_log_proto_rawDesc = "" +
 	"\fWearerErased\x12\x16\n" +
 	"\x06wearer\x18\x01 \x01(\fR\x06wearer\x12\x18\n" +
 	"\asession\x18\x0e \x01(\fR\asession\x12\x1a\n" +
-	"\boperator\x18\x0f \x01(\tR\boperator\"\xb2\x04\n" +
+	"\boperator\x18\x0f \x01(\tR\boperator\"\xcb\x04\n" +
 	"\fRulesAdopted\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12-\n" +
 	"\x06sports\x18\x02 \x03(\v2\x15.pinfold.log.v1.SportR\x06sports\x124\n" +
@@ -4250,7 +4265,8 @@ const file_pinfold_log_v1_log_proto_rawDesc = "" +
 	"\tcloses_ms\x18\f \x01(\x03R\bclosesMs\x12&\n" +
 	"\x0fupload_grace_ms\x18\r \x01(\x03R\ruploadGraceMs\x12\x18\n" +
 	"\asession\x18\x0e \x01(\fR\asession\x12\x1a\n" +
-	"\boperator\x18\x0f \x01(\tR\boperator\"e\n" +
+	"\boperator\x18\x0f \x01(\tR\boperator\x12\x17\n" +
+	"\aqr_taps\x18\x10 \x01(\bR\x06qrTaps\"e\n" +
 	"\x05Sport\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x18\n" +
 	"\aenglish\x18\x02 \x01(\tR\aenglish\x12\x1a\n" +
