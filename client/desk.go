@@ -10,8 +10,8 @@ import (
 // timelinePage is how many events of a timeline are asked for at once: each costs the gateway two reads of the log.
 const timelinePage = 100
 
-// Find returns what the Games have of a wearer, who is named by a pin or by themselves: 16 hex digits, or 26 base32 characters. It
-// takes the role support or audit.
+// Find returns what the Games have of a wearer, who is named by a pin or by themselves: 16 hex digits (see
+// [ParseSupportID]), or 26 base32 characters. It takes the role support or audit.
 func (o *Operator) Find(ctx context.Context, who string) (*gatewayv1.FoundWearer, error) {
 	wearer, pin := wearerOrPin(who)
 	found, err := o.calls.FindWearer(ctx, gatewayv1.FindWearerRequest_builder{Wearer: wearer, Pin: pin}.Build())
@@ -44,8 +44,8 @@ func (o *Operator) Timeline(ctx context.Context, who string) iter.Seq2[*gatewayv
 
 // wearerOrPin tells the one from the other. What is neither is the gateway's to refuse.
 func wearerOrPin(who string) (wearer, pin string) {
-	if _, err := ParsePinID(who); err == nil {
-		return "", who
+	if id, err := ParseSupportID(who); err == nil {
+		return "", id.String()
 	}
 	return who, ""
 }

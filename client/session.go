@@ -86,15 +86,20 @@ func begunOf(r *gatewayv1.Begun, pairs bool, err error) (Begun, error) {
 
 // Open opens the session for which the pin has signed the challenge. Again is no error. With CHALLENGE_EXPIRED, begin again.
 func (g *Gateway) Open(ctx context.Context, app *App, begun Begun, proof Signed) (*Session, error) {
-	open, err := app.signer.Open(begun.Games, begun.Challenge)
-	if err != nil {
-		return nil, err
-	}
 	call := g.gateway.OpenSession
 	if begun.Pairs {
 		call = g.gateway.PairPin
 	}
-	said, err := call(ctx, gatewayv1.ProveRequest_builder{
+	return g.open(app, begun, proof, func(req *gatewayv1.ProveRequest) (*gatewayv1.Session, error) { return call(ctx, req) })
+}
+
+// open sends the proof through call, and returns the session in the response.
+func (g *Gateway) open(app *App, begun Begun, proof Signed, call func(*gatewayv1.ProveRequest) (*gatewayv1.Session, error)) (*Session, error) {
+	open, err := app.signer.Open(begun.Games, begun.Challenge)
+	if err != nil {
+		return nil, err
+	}
+	said, err := call(gatewayv1.ProveRequest_builder{
 		Statement: proof.Statement, Signature: proof.Signature[:], Ticket: begun.Ticket, Open: open,
 	}.Build())
 	if err != nil {

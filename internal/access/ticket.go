@@ -22,8 +22,9 @@ type Purpose uint8
 
 // The purposes.
 const (
-	Pairing Purpose = iota + 1 // pairs a pin with a wearer, and opens a session
-	Opening                    // opens a session
+	Pairing   Purpose = iota + 1 // pairs a pin with a wearer, and opens a session
+	Opening                      // opens a session
+	Redeeming                    // like Pairing, but valid only together with a one-time code
 )
 
 func (p Purpose) String() string {
@@ -32,6 +33,8 @@ func (p Purpose) String() string {
 		return "pairing"
 	case Opening:
 		return "opening a session"
+	case Redeeming:
+		return "redeeming a code"
 	}
 	return fmt.Sprintf("Purpose(%d)", uint8(p))
 }
@@ -64,8 +67,8 @@ func NewTicket(p Purpose, games string, epoch uint32, pin fact.PinID, w fact.Wea
 // check returns the field that no ticket has like this, and why; "" where all are well.
 func (t Ticket) check() (field, found, want string) {
 	switch {
-	case t.Purpose != Pairing && t.Purpose != Opening:
-		return "purpose", t.Purpose.String(), "pairing, or opening a session"
+	case t.Purpose < Pairing || t.Purpose > Redeeming:
+		return "purpose", t.Purpose.String(), "pairing, opening a session or redeeming a code"
 	case t.Purpose == Opening && t.Wearer != fact.WearerID{}:
 		return "wearer", t.Wearer.String(), "none: the pin's"
 	case len(t.Games) < 1 || len(t.Games) > maxGames:
@@ -78,7 +81,7 @@ func (t Ticket) check() (field, found, want string) {
 
 // Challenge returns what the pin has to sign.
 func (t Ticket) Challenge() fact.Challenge {
-	if t.Purpose == Pairing {
+	if t.Purpose != Opening {
 		return statement.Challenge(t.Games, t.Wearer, t.Random)
 	}
 	return statement.SessionChallenge(t.Games, t.Pin, t.Random, t.App)

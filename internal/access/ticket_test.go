@@ -225,8 +225,8 @@ func TestTicketThatIsNone(t *testing.T) {
 		change func(*access.Ticket)
 		want   string
 	}{
-		{func(t *access.Ticket) { t.Purpose = 0 }, "purpose is Purpose(0), want pairing, or opening a session"},
-		{func(t *access.Ticket) { t.Purpose = 3 }, "purpose is Purpose(3), want pairing, or opening a session"},
+		{func(t *access.Ticket) { t.Purpose = 0 }, "purpose is Purpose(0), want pairing, opening a session or redeeming a code"},
+		{func(t *access.Ticket) { t.Purpose = 4 }, "purpose is Purpose(4), want pairing, opening a session or redeeming a code"},
 		{func(t *access.Ticket) { t.Wearer = wearer }, "wearer is " + wearer.String() + ", want none: the pin's"},
 		{func(t *access.Ticket) { t.Games = "" }, "games is 0 bytes, want 1 to 32 bytes"},
 		{func(t *access.Ticket) { t.Games = long[:33] }, "games is 33 bytes, want 1 to 32 bytes"},

@@ -42,7 +42,7 @@ type Calls struct {
 // account is what a caller has taken.
 type account struct {
 	whole  [costs]time.Duration // when the allowance is whole again
-	tries  time.Duration        // the same of what was wrong
+	tries  [2]time.Duration     // the same of what was wrong: badProofs and badCodes
 	atOnce [costs]int32         // calls that go on
 }
 
@@ -66,7 +66,7 @@ func worthOfAccount(a *account, now time.Duration) worth {
 	if a.atOnce != [costs]int32{} {
 		return goesOn
 	}
-	last := a.tries
+	last := max(a.tries[badProofs], a.tries[badCodes])
 	for _, whole := range a.whole {
 		last = max(last, whole)
 	}
@@ -172,12 +172,23 @@ func worthOfBegun(times *[]time.Duration, now time.Duration) worth {
 
 // Tries are what a caller may yet get wrong.
 type Tries struct {
-	of  *Calls
-	who Caller
+	of   *Calls
+	who  Caller
+	kind int
 }
 
+// The kinds of failed tries. Each has its own rate limit.
+const (
+	badProofs = iota
+	badCodes
+)
+
 // Tries returns those of the caller: of the token if it was good, else of the address.
-func (c *Calls) Tries(who Caller) Tries { return Tries{c, who} }
+func (c *Calls) Tries(who Caller) Tries { return Tries{c, who, badProofs} }
+
+// Guesses returns the caller's limit on unknown one-time codes. It is separate from Tries, so that someone who guesses codes does
+// not stop others at the same address from signing in.
+func (c *Calls) Guesses(who Caller) Tries { return Tries{c, who, badCodes} }
 
 func (t Tries) allowance() allowance {
 	n := t.who.times()
@@ -189,7 +200,7 @@ func (t Tries) Allowed() bool {
 	now := t.of.now()
 	t.of.mu.Lock()
 	defer t.of.mu.Unlock()
-	return t.allowance().wait(t.of.account(t.who, now).tries, now) == 0
+	return t.allowance().wait(t.of.account(t.who, now).tries[t.kind], now) == 0
 }
 
 // Failed notes that one was bad. Of what is checked at once, more may fail than was allowed: then the caller waits for longer, but
@@ -199,5 +210,5 @@ func (t Tries) Failed() {
 	t.of.mu.Lock()
 	defer t.of.mu.Unlock()
 	a, allowed := t.of.account(t.who, now), t.allowance()
-	a.tries = min(allowed.take(a.tries, now), now+2*allowed.depth())
+	a.tries[t.kind] = min(allowed.take(a.tries[t.kind], now), now+2*allowed.depth())
 }

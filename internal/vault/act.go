@@ -30,6 +30,8 @@ const (
 	ActBlock    ActKind = 7
 	ActUnblock  ActKind = 8
 	ActSetCard  ActKind = 9
+	// ActCreateCode waits like ActPair. Its target is the text "device" or "recovery".
+	ActCreateCode ActKind = 10
 )
 
 // ActState is what has become of an act.
@@ -231,8 +233,8 @@ func (a Act) check() error {
 	switch {
 	case a.ID == ActID{}, a.Wearer == fact.WearerID{}, a.Session == fact.SessionID{}:
 		return errors.New("want an id, a wearer and a session, none of them zero")
-	case a.Kind < ActPair || a.Kind > ActSetCard:
-		return fmt.Errorf("kind %d: want %d to %d", a.Kind, ActPair, ActSetCard)
+	case a.Kind < ActPair || a.Kind > ActCreateCode:
+		return fmt.Errorf("kind %d: want %d to %d", a.Kind, ActPair, ActCreateCode)
 	case a.State < ActWaiting || a.State > ActDone:
 		return fmt.Errorf("state %d: want %d to %d", a.State, ActWaiting, ActDone)
 	case len(a.Target) > maxTarget:

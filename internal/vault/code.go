@@ -23,22 +23,31 @@ type CodeKind int32
 const (
 	CodePair  CodeKind = 1 // pairs a new pin with the wearer
 	CodeGuest CodeKind = 2 // registers one software pin
+	// A wearer issues these two. Each registers a phone pin and pairs it with that wearer.
+	CodeDevice   CodeKind = 3
+	CodeRecovery CodeKind = 4
 )
 
 func (k CodeKind) check() error {
-	if k != CodePair && k != CodeGuest {
-		return fmt.Errorf("kind %d: want %d or %d", k, CodePair, CodeGuest)
+	if k < CodePair || k > CodeRecovery {
+		return fmt.Errorf("kind %d: want %d to %d", k, CodePair, CodeRecovery)
 	}
 	return nil
 }
 
-// Code is a one-time code that an operator gives out. Its text is known to nobody but who got it.
+// ByWearer reports whether a wearer issues this kind of code. An operator issues the others.
+func (k CodeKind) ByWearer() bool { return k == CodeDevice || k == CodeRecovery }
+
+// Code is a one-time code that an operator or a wearer gives out. Its text is known to nobody but who got it.
 type Code struct {
 	Kind       CodeKind
-	Wearer     fact.WearerID // of CodePair
+	Wearer     fact.WearerID // zero for CodeGuest
 	Operator   string        // the desk that gave it out
 	Made, Ends fact.UnixMilli
-	Use        Use // what used it up, zero = nothing
+	Use        Use            // what used it up, zero = nothing
+	Issuer     fact.PinID     // the pin that issued it, if the wearer did; retiring that pin voids the code
+	Session    fact.SessionID // the session that issued a CodeDevice
+	Revoked    bool
 }
 
 // Use names what uses a code up, such as the session that is to be opened or the pin that is to be registered. Whoever
@@ -64,38 +73,152 @@ func codeKey(text string) (string, error) {
 
 // MakeCode makes a new code, and returns its text, which is not kept. ErrRetry: it may have been made, and nobody has it.
 func (v *Vault) MakeCode(ctx context.Context, c Code) (text string, err error) {
-	c.Use = Use{}
-	if err := c.check(); err != nil {
-		return "", fmt.Errorf("vault: code: %w", err)
-	}
 	var random [10]byte
 	rand.Read(random[:])
 	text = codeText.EncodeToString(random[:])
-	key, err := codeKey(text)
-	if err != nil {
-		return "", err
-	}
-	value, err := proto.Marshal(c.message())
-	if err != nil {
-		return "", err
-	}
-	if err := v.admit(key, value); err != nil {
-		return "", err
-	}
-	_, err = v.put(ctx, key, value, 0)
-	if errors.Is(err, errConflict) {
-		err = fmt.Errorf("%w: %w", ErrRetry, err)
-	}
-	if err != nil {
+	if err := v.StoreCode(ctx, text, c, Use{}); err != nil {
 		return "", err
 	}
 	return text, nil
 }
 
+// StoreCode stores a code whose text the caller chose. It is idempotent for the same issuing pin, and fails with ErrOther if
+// another code has that text.
+//
+// A recovery code revokes the wearer's earlier recovery codes, except one that was spent by keep: that redemption may have to be
+// repeated. Of two concurrent calls, the later write wins.
+func (v *Vault) StoreCode(ctx context.Context, text string, c Code, keep Use) error {
+	c.Use, c.Revoked = Use{}, false
+	if err := c.check(); err != nil {
+		return fmt.Errorf("vault: code: %w", err)
+	}
+	key, err := codeKey(text)
+	if err != nil {
+		return err
+	}
+	value, err := proto.Marshal(c.message())
+	if err != nil {
+		return err
+	}
+	if err := v.admit(key, value); err != nil {
+		return err
+	}
+	revision, err := v.put(ctx, key, value, 0)
+	if errors.Is(err, errConflict) {
+		revision, err = v.change(ctx, key, func(value []byte) ([]byte, error) {
+			stored, _, err := decodeCode(value)
+			if err == nil && (!c.Kind.ByWearer() || stored.Kind != c.Kind || stored.Issuer != c.Issuer || stored.Revoked) {
+				err = ErrOther
+			}
+			return nil, err
+		})
+	}
+	if err != nil || !c.Kind.ByWearer() {
+		return err
+	}
+	if err := v.brought(ctx, revision); err != nil || c.Kind != CodeRecovery { // so that Codes includes it
+		return err
+	}
+	return v.revokeCodes(ctx, c.Wearer, func(old Code, at uint64) bool {
+		return old.Kind == CodeRecovery && at < revision && (keep == Use{} || old.Use != keep)
+	})
+}
+
+// RevokeCodes revokes every code that the wearer has issued.
+func (v *Vault) RevokeCodes(ctx context.Context, wearer fact.WearerID) error {
+	if _, err := v.lookBehind(ctx, cardKey(wearer)); err != nil { // catches up with codes issued at other gateways
+		return err
+	}
+	return v.revokeCodes(ctx, wearer, func(c Code, _ uint64) bool { return c.Kind.ByWearer() })
+}
+
+func (v *Vault) revokeCodes(ctx context.Context, wearer fact.WearerID, matches func(c Code, revision uint64) bool) error {
+	var last uint64
+	for key, e := range v.heldOf(wearer) {
+		if !strings.HasPrefix(key, codePrefix) {
+			continue
+		}
+		if c, _, err := decodeCode(e.value); err != nil || c.Revoked || !matches(c, e.revision) {
+			continue
+		}
+		revision, err := v.change(ctx, key, func(value []byte) ([]byte, error) {
+			_, r, err := decodeCode(value)
+			if err != nil {
+				return nil, err
+			}
+			r.SetRevoked(true)
+			return proto.Marshal(r)
+		})
+		if err != nil {
+			return err
+		}
+		last = max(last, revision)
+	}
+	return v.brought(ctx, last)
+}
+
+// Codes returns the wearer's codes that this gateway has seen, including spent, expired and revoked ones.
+func (v *Vault) Codes(wearer fact.WearerID) (codes []Code) {
+	for key, e := range v.heldOf(wearer) {
+		if !strings.HasPrefix(key, codePrefix) {
+			continue
+		}
+		if c, _, err := decodeCode(e.value); err == nil {
+			codes = append(codes, c)
+		}
+	}
+	return codes
+}
+
+// KnowsCode reports whether this gateway has seen the code. It does no I/O.
+func (v *Vault) KnowsCode(text string) bool {
+	key, err := codeKey(text)
+	return err == nil && v.held(key).revision != 0
+}
+
+// FindCode returns a code without spending it, even if it is spent or expired. It fails with ErrNoCode if the text is malformed,
+// ErrNone if no such code exists, ErrEnded if the code is void, or ErrRetry.
+func (v *Vault) FindCode(ctx context.Context, text string) (Code, error) {
+	key, err := codeKey(text)
+	if err != nil {
+		return Code{}, err
+	}
+	if err := v.Ready(); err != nil {
+		return Code{}, err
+	}
+	e, err := v.look(ctx, key)
+	if err == nil && e.revision == 0 {
+		e, err = v.lookBehind(ctx, key)
+	}
+	switch {
+	case err != nil:
+		return Code{}, err
+	case e.revision == 0:
+		return Code{}, fmt.Errorf("vault: %s: %w", key, ErrNone)
+	case e.gone:
+		return Code{}, fmt.Errorf("vault: %s: %w", key, ErrEnded)
+	}
+	c, _, err := decodeCode(e.value)
+	if err == nil && v.Void(c) {
+		return Code{}, fmt.Errorf("vault: %s: %w", key, ErrEnded)
+	}
+	return c, err
+}
+
+// Void reports whether the code was revoked, its wearer erased or its issuing pin retired.
+func (v *Vault) Void(c Code) bool {
+	if c.Kind.ByWearer() {
+		if _, retired := v.Roster.Retired(c.Issuer); retired {
+			return true
+		}
+	}
+	return c.Revoked || c.Wearer != fact.WearerID{} && v.Roster.Erased(c.Wearer)
+}
+
 // UseCode uses the code up for one use, which may be done then, and returns it. The order of the bucket decides between
 // two uses.
 //
-// ErrOther: it was used for something else, or is of another kind. ErrExpired. ErrEnded: its wearer was erased. ErrNotThere:
+// ErrOther: it was used for something else, or is of another kind. ErrExpired. ErrEnded: it is void. ErrNotThere:
 // nobody knows of it, or not yet. ErrRetry: it may have been used up, and the same use goes on.
 func (v *Vault) UseCode(ctx context.Context, text string, kind CodeKind, use Use, at fact.UnixMilli) (Code, error) {
 	if use == (Use{}) {
@@ -117,7 +240,7 @@ func (v *Vault) UseCode(ctx context.Context, text string, kind CodeKind, use Use
 			return nil, err
 		}
 		switch {
-		case v.forbids(key, value):
+		case v.Void(c):
 			return nil, ErrEnded
 		case c.Kind != kind, c.Use != use && c.Use != Use{}:
 			return nil, ErrOther
@@ -135,7 +258,7 @@ func (v *Vault) UseCode(ctx context.Context, text string, kind CodeKind, use Use
 	case err != nil:
 	case expired:
 		err = fmt.Errorf("vault: %s: %w", key, ErrExpired)
-	case c.Wearer != fact.WearerID{} && v.Roster.Erased(c.Wearer): // folded meanwhile
+	case v.Void(c): // folded meanwhile
 		err = fmt.Errorf("vault: %s: %w", key, ErrEnded)
 	}
 	if err != nil {
@@ -146,10 +269,14 @@ func (v *Vault) UseCode(ctx context.Context, text string, kind CodeKind, use Use
 
 func (c Code) check() error {
 	switch {
-	case (c.Wearer == fact.WearerID{}) == (c.Kind == CodePair):
+	case (c.Wearer == fact.WearerID{}) != (c.Kind == CodeGuest):
 		return errors.New("wearer: want one for a code that pairs, and for no other")
 	case c.Made <= 0 || c.Ends <= c.Made:
 		return errors.New("ends: want a time behind that at which it is made")
+	case (c.Issuer != fact.PinID{}) != c.Kind.ByWearer():
+		return errors.New("issuer: required for device and recovery codes, and not allowed for others")
+	case c.Kind.ByWearer():
+		return nil
 	}
 	return errors.Join(fact.CheckOperator(c.Operator), c.Kind.check())
 }
@@ -161,6 +288,12 @@ func (c Code) message() *vaultv1.Code {
 	if c.Wearer != (fact.WearerID{}) {
 		b.Wearer = c.Wearer[:]
 	}
+	if c.Kind.ByWearer() {
+		b.Issuer = c.Issuer[:]
+	}
+	if c.Session != (fact.SessionID{}) {
+		b.Session = c.Session[:]
+	}
 	return b.Build()
 }
 
@@ -171,8 +304,12 @@ func decodeCode(value []byte) (Code, *vaultv1.Code, error) {
 	}
 	c := Code{
 		Kind: CodeKind(r.GetKind()), Operator: strings.Clone(r.GetOperator()), Made: fact.UnixMilli(r.GetMade()), Ends: fact.UnixMilli(r.GetEnds()),
+		Revoked: r.GetRevoked(),
 	}
-	err := errors.Join(sizedOrNone(c.Wearer[:], r.GetWearer(), "wearer"), sizedOrNone(c.Use[:], r.GetUse(), "use"))
+	err := errors.Join(
+		sizedOrNone(c.Wearer[:], r.GetWearer(), "wearer"), sizedOrNone(c.Use[:], r.GetUse(), "use"),
+		sizedOrNone(c.Issuer[:], r.GetIssuer(), "issuer"), sizedOrNone(c.Session[:], r.GetSession(), "session"),
+	)
 	if err == nil {
 		if err = c.check(); err != nil {
 			err = unreadable(err)

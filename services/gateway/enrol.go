@@ -74,7 +74,11 @@ func (p Pairing) Facts(r kv.Reader) ([]fact.Fact, error) {
 	if by, _ := roster.PinByID(r, p.AskedBy); by.Retired != 0 && LivesOn(r, p.AskedBy) != p.Asker {
 		return nil, refuse(ChallengeExpired, "challenge: the session that asked for it has ended: its pin %v was retired", p.AskedBy)
 	}
-	return []fact.Fact{fact.PinPaired{Wearer: p.Wearer, Proof: p.Proof, Signature: p.Signature, Random: p.Random, AskedBy: p.AskedBy, Order: p.Order}}, nil
+	return []fact.Fact{p.fact()}, nil
+}
+
+func (p Pairing) fact() fact.PinPaired {
+	return fact.PinPaired{Wearer: p.Wearer, Proof: p.Proof, Signature: p.Signature, Random: p.Random, AskedBy: p.AskedBy, Order: p.Order}
 }
 
 // Pairable returns the pin if it can be paired with the wearer, or is so already, and else a *Refusal.

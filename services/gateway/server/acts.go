@@ -7,6 +7,7 @@ import (
 	"errors"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"google.golang.org/grpc/codes"
@@ -138,6 +139,8 @@ func targetText(a vault.Act) string {
 	switch {
 	case a.Kind == vault.ActReportLost, a.Kind == vault.ActPair:
 		return fact.PinID(a.Target).String()
+	case a.Kind == vault.ActCreateCode:
+		return strings.ToValidUTF8(string(a.Target), "")
 	case len(a.Target) != len(fact.WearerID{}):
 		return ""
 	case a.Kind == vault.ActEndSession:
@@ -328,7 +331,7 @@ func (a *api) doDue(ctx context.Context) error {
 		failed = append(failed, v.Finish(ctx, one.ID))
 	}
 	for _, one := range v.Due(now) {
-		if one.Kind == vault.ActPair || one.Kind == vault.ActExport { // their app asks again
+		if one.Kind == vault.ActPair || one.Kind == vault.ActExport || one.Kind == vault.ActCreateCode { // their app asks again
 			continue
 		}
 		if err := a.do(ctx, one.ID, now); err != nil && !errors.Is(err, vault.ErrEnded) && !errors.Is(err, vault.ErrRefused) {

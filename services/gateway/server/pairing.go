@@ -56,9 +56,9 @@ func (a *api) BeginPairing(ctx context.Context, req *gatewayv1.BeginPairingReque
 // wearerOfCode uses a code up for this pin and this app, and returns whom it is for.
 func (a *api) wearerOfCode(ctx context.Context, code string, pin fact.PinID, app access.AppKey) (fact.WearerID, error) {
 	by := app.Thumbprint()
-	c, err := a.sessions.vault.UseCode(ctx, code, vault.CodePair, useOf(pin[:], by[:]), a.config.Now())
+	c, err := a.useCode(ctx, code, vault.CodePair, useOf(pin[:], by[:]))
 	if err != nil {
-		return fact.WearerID{}, codeError(err)
+		return fact.WearerID{}, err
 	}
 	return c.Wearer, nil
 }
@@ -102,12 +102,17 @@ func (a *api) begin(t access.Ticket) (*gatewayv1.Begun, error) {
 	if err := a.bounds.calls.Begun(t.Pin); err != nil {
 		return nil, serve.OverLimit(err)
 	}
+	return a.challenge(t), nil
+}
+
+// challenge returns the ticket's challenge together with the encrypted ticket.
+func (a *api) challenge(t access.Ticket) *gatewayv1.Begun {
 	now := a.sessions.time()
 	challenge := t.Challenge()
 	return gatewayv1.Begun_builder{
 		Challenge: challenge[:], ExpiresMs: int64(t.Ends), TimeMs: now.UnixMilli(), Ticket: a.sessions.secrets.Secrets().Tickets.Seal(t, now),
 		Games: a.config.Games,
-	}.Build(), nil
+	}.Build()
 }
 
 // proven is a ticket with the proof that was made for it. Whether the pin has signed it is not checked yet.
@@ -292,27 +297,42 @@ func (s *sessions) owns(ctx context.Context, w fact.WearerID, id fact.SessionID)
 	return one.Wearer == w, err
 }
 
+func parsePublicKey(key []byte) (fact.PublicKey, error) {
+	if len(key) != len(fact.PublicKey{}) {
+		return fact.PublicKey{}, serve.Malformed("public_key", fmt.Errorf("%d bytes: want %d", len(key), len(fact.PublicKey{})))
+	}
+	return fact.PublicKey(key), nil
+}
+
+// checkGuestPins returns an error if --guest-pins has no place left.
+func (a *api) checkGuestPins(r kv.Reader) error {
+	if gateway.SoftwarePins(r) < uint64(a.config.Sessions.GuestPins) {
+		return nil
+	}
+	return serve.Errorf(codes.ResourceExhausted, gatewayv1.Reason_REASON_TOO_MANY_PINS,
+		"public_key: no more software pins: these Games take %d (--guest-pins)", a.config.Sessions.GuestPins)
+}
+
 // RegisterSoftwarePin implements GatewayService.
 func (a *api) RegisterSoftwarePin(ctx context.Context, req *gatewayv1.RegisterSoftwarePinRequest) (*gatewayv1.RegisterSoftwarePinResponse, error) {
-	if n := len(req.GetPublicKey()); n != len(fact.PublicKey{}) {
-		return nil, serve.Malformed("public_key", fmt.Errorf("%d bytes: want %d", n, len(fact.PublicKey{})))
+	key, err := parsePublicKey(req.GetPublicKey())
+	if err != nil {
+		return nil, err
 	}
-	key := fact.PublicKey(req.GetPublicKey())
 	as := fact.PinRegistered{Kind: fact.SoftwarePin}
 	register := func(r kv.Reader) ([]fact.Fact, error) {
 		facts, err := gateway.Register(r, as, []fact.PinID{key.PinID()}, []fact.PublicKey{key})
-		if err == nil && len(facts) > 0 && gateway.SoftwarePins(r) >= uint64(a.config.Sessions.GuestPins) {
-			return nil, serve.Errorf(codes.ResourceExhausted, gatewayv1.Reason_REASON_TOO_MANY_PINS,
-				"public_key: no more software pins: these Games take %d (--guest-pins)", a.config.Sessions.GuestPins)
+		if err == nil && len(facts) > 0 {
+			err = a.checkGuestPins(r)
 		}
 		return facts, err
 	}
 	if err := a.check(ctx, func(r kv.Reader) error { _, err := register(r); return err }); err != nil {
 		return nil, refusalError(err)
 	}
-	code, err := a.sessions.vault.UseCode(ctx, req.GetCode(), vault.CodeGuest, useOf(key[:]), a.config.Now())
+	code, err := a.useCode(ctx, req.GetCode(), vault.CodeGuest, useOf(key[:]))
 	if err != nil {
-		return nil, codeError(err)
+		return nil, err
 	}
 	as.Operator = code.Operator
 	seq, _, err := a.roster.write(ctx, register)

@@ -312,7 +312,7 @@ func vaultError(err error) error {
 
 // codeError is the error of a call for one of the vault's about a one-time code.
 func codeError(err error) error {
-	for _, spent := range []error{vault.ErrEnded, vault.ErrOther, vault.ErrExpired, vault.ErrNoCode, vault.ErrNotThere} {
+	for _, spent := range []error{vault.ErrEnded, vault.ErrOther, vault.ErrExpired, vault.ErrNoCode, vault.ErrNone, vault.ErrNotThere} {
 		if errors.Is(err, spent) {
 			return serve.Errorf(codes.FailedPrecondition, gatewayv1.Reason_REASON_CODE_SPENT,
 				"code: there is none of this text, or it was used, or its time is over: ask for another one")

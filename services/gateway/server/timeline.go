@@ -7,6 +7,7 @@ import (
 
 	"google.golang.org/grpc/status"
 
+	"pinfold/internal/access"
 	"pinfold/internal/eventlog"
 	"pinfold/internal/evidence"
 	"pinfold/internal/fact"
@@ -31,7 +32,7 @@ func (o *operator) find(ctx context.Context, wearer, pin string) (found gateway.
 		err = o.api.check(ctx, func(r kv.Reader) (err error) { found, err = gateway.Find(r, id); return err })
 		return found, refusalError(err)
 	}
-	id, err := fact.ParsePinID(pin)
+	id, err := access.ParseSupportID(pin)
 	if err != nil {
 		return found, serve.Malformed("pin", err)
 	}

@@ -32,6 +32,10 @@ const (
 	CodeKind_CODE_KIND_PAIR CodeKind = 1
 	// To register one software pin.
 	CodeKind_CODE_KIND_GUEST CodeKind = 2
+	// Issued by the wearer, to add a phone pin within minutes.
+	CodeKind_CODE_KIND_DEVICE CodeKind = 3
+	// Issued by the wearer, to add a phone pin at any later time.
+	CodeKind_CODE_KIND_RECOVERY CodeKind = 4
 )
 
 // Enum value maps for CodeKind.
@@ -40,11 +44,15 @@ var (
 		0: "CODE_KIND_UNSPECIFIED",
 		1: "CODE_KIND_PAIR",
 		2: "CODE_KIND_GUEST",
+		3: "CODE_KIND_DEVICE",
+		4: "CODE_KIND_RECOVERY",
 	}
 	CodeKind_value = map[string]int32{
 		"CODE_KIND_UNSPECIFIED": 0,
 		"CODE_KIND_PAIR":        1,
 		"CODE_KIND_GUEST":       2,
+		"CODE_KIND_DEVICE":      3,
+		"CODE_KIND_RECOVERY":    4,
 	}
 )
 
@@ -85,21 +93,24 @@ const (
 	ActKind_ACT_KIND_BLOCK    ActKind = 7
 	ActKind_ACT_KIND_UNBLOCK  ActKind = 8
 	ActKind_ACT_KIND_SET_CARD ActKind = 9
+	// Waits, like ACT_KIND_PAIR. Its target is "device" or "recovery".
+	ActKind_ACT_KIND_CREATE_CODE ActKind = 10
 )
 
 // Enum value maps for ActKind.
 var (
 	ActKind_name = map[int32]string{
-		0: "ACT_KIND_UNSPECIFIED",
-		1: "ACT_KIND_PAIR",
-		2: "ACT_KIND_EXPORT",
-		3: "ACT_KIND_ERASE",
-		4: "ACT_KIND_REPORT_LOST",
-		5: "ACT_KIND_END_SESSION",
-		6: "ACT_KIND_UNFRIEND",
-		7: "ACT_KIND_BLOCK",
-		8: "ACT_KIND_UNBLOCK",
-		9: "ACT_KIND_SET_CARD",
+		0:  "ACT_KIND_UNSPECIFIED",
+		1:  "ACT_KIND_PAIR",
+		2:  "ACT_KIND_EXPORT",
+		3:  "ACT_KIND_ERASE",
+		4:  "ACT_KIND_REPORT_LOST",
+		5:  "ACT_KIND_END_SESSION",
+		6:  "ACT_KIND_UNFRIEND",
+		7:  "ACT_KIND_BLOCK",
+		8:  "ACT_KIND_UNBLOCK",
+		9:  "ACT_KIND_SET_CARD",
+		10: "ACT_KIND_CREATE_CODE",
 	}
 	ActKind_value = map[string]int32{
 		"ACT_KIND_UNSPECIFIED": 0,
@@ -112,6 +123,7 @@ var (
 		"ACT_KIND_BLOCK":       7,
 		"ACT_KIND_UNBLOCK":     8,
 		"ACT_KIND_SET_CARD":    9,
+		"ACT_KIND_CREATE_CODE": 10,
 	}
 )
 
@@ -900,6 +912,9 @@ type Code struct {
 	xxx_hidden_Made     int64                  `protobuf:"varint,4,opt,name=made,proto3"`
 	xxx_hidden_Ends     int64                  `protobuf:"varint,5,opt,name=ends,proto3"`
 	xxx_hidden_Use      []byte                 `protobuf:"bytes,6,opt,name=use,proto3"`
+	xxx_hidden_Issuer   []byte                 `protobuf:"bytes,7,opt,name=issuer,proto3"`
+	xxx_hidden_Session  []byte                 `protobuf:"bytes,8,opt,name=session,proto3"`
+	xxx_hidden_Revoked  bool                   `protobuf:"varint,9,opt,name=revoked,proto3"`
 	unknownFields       protoimpl.UnknownFields
 	sizeCache           protoimpl.SizeCache
 }
@@ -971,6 +986,27 @@ func (x *Code) GetUse() []byte {
 	return nil
 }
 
+func (x *Code) GetIssuer() []byte {
+	if x != nil {
+		return x.xxx_hidden_Issuer
+	}
+	return nil
+}
+
+func (x *Code) GetSession() []byte {
+	if x != nil {
+		return x.xxx_hidden_Session
+	}
+	return nil
+}
+
+func (x *Code) GetRevoked() bool {
+	if x != nil {
+		return x.xxx_hidden_Revoked
+	}
+	return false
+}
+
 func (x *Code) SetKind(v CodeKind) {
 	x.xxx_hidden_Kind = v
 }
@@ -1001,6 +1037,24 @@ func (x *Code) SetUse(v []byte) {
 	x.xxx_hidden_Use = v
 }
 
+func (x *Code) SetIssuer(v []byte) {
+	if v == nil {
+		v = []byte{}
+	}
+	x.xxx_hidden_Issuer = v
+}
+
+func (x *Code) SetSession(v []byte) {
+	if v == nil {
+		v = []byte{}
+	}
+	x.xxx_hidden_Session = v
+}
+
+func (x *Code) SetRevoked(v bool) {
+	x.xxx_hidden_Revoked = v
+}
+
 type Code_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
@@ -1013,6 +1067,12 @@ type Code_builder struct {
 	Ends     int64
 	// What used it up, 16 bytes; empty = it was not used.
 	Use []byte
+	// The pin that issued a device or recovery code, 8 bytes.
+	Issuer []byte
+	// The session that issued a device code, 16 bytes.
+	Session []byte
+	// The record of a revoked code is kept, because it counts towards the wearer's daily limit.
+	Revoked bool
 }
 
 func (b0 Code_builder) Build() *Code {
@@ -1025,6 +1085,9 @@ func (b0 Code_builder) Build() *Code {
 	x.xxx_hidden_Made = b.Made
 	x.xxx_hidden_Ends = b.Ends
 	x.xxx_hidden_Use = b.Use
+	x.xxx_hidden_Issuer = b.Issuer
+	x.xxx_hidden_Session = b.Session
+	x.xxx_hidden_Revoked = b.Revoked
 	return m0
 }
 
@@ -1206,25 +1269,30 @@ const file_pinfold_vault_v1_vault_proto_rawDesc = "" +
 	"\brenewals\x18\x06 \x03(\v2\x19.pinfold.vault.v1.RenewalR\brenewals\"5\n" +
 	"\aRenewal\x12\x16\n" +
 	"\x06random\x18\x01 \x01(\fR\x06random\x12\x12\n" +
-	"\x04time\x18\x02 \x01(\x03R\x04time\"\xa4\x01\n" +
+	"\x04time\x18\x02 \x01(\x03R\x04time\"\xf0\x01\n" +
 	"\x04Code\x12.\n" +
 	"\x04kind\x18\x01 \x01(\x0e2\x1a.pinfold.vault.v1.CodeKindR\x04kind\x12\x16\n" +
 	"\x06wearer\x18\x02 \x01(\fR\x06wearer\x12\x1a\n" +
 	"\boperator\x18\x03 \x01(\tR\boperator\x12\x12\n" +
 	"\x04made\x18\x04 \x01(\x03R\x04made\x12\x12\n" +
 	"\x04ends\x18\x05 \x01(\x03R\x04ends\x12\x10\n" +
-	"\x03use\x18\x06 \x01(\fR\x03use\"\xc2\x01\n" +
+	"\x03use\x18\x06 \x01(\fR\x03use\x12\x16\n" +
+	"\x06issuer\x18\a \x01(\fR\x06issuer\x12\x18\n" +
+	"\asession\x18\b \x01(\fR\asession\x12\x18\n" +
+	"\arevoked\x18\t \x01(\bR\arevoked\"\xc2\x01\n" +
 	"\x03Act\x12\x16\n" +
 	"\x06wearer\x18\x01 \x01(\fR\x06wearer\x12\x18\n" +
 	"\asession\x18\x02 \x01(\fR\asession\x12-\n" +
 	"\x04kind\x18\x03 \x01(\x0e2\x19.pinfold.vault.v1.ActKindR\x04kind\x12\x16\n" +
 	"\x06target\x18\x04 \x01(\fR\x06target\x12\x10\n" +
 	"\x03due\x18\x05 \x01(\x03R\x03due\x120\n" +
-	"\x05state\x18\x06 \x01(\x0e2\x1a.pinfold.vault.v1.ActStateR\x05state*N\n" +
+	"\x05state\x18\x06 \x01(\x0e2\x1a.pinfold.vault.v1.ActStateR\x05state*|\n" +
 	"\bCodeKind\x12\x19\n" +
 	"\x15CODE_KIND_UNSPECIFIED\x10\x00\x12\x12\n" +
 	"\x0eCODE_KIND_PAIR\x10\x01\x12\x13\n" +
-	"\x0fCODE_KIND_GUEST\x10\x02*\xeb\x01\n" +
+	"\x0fCODE_KIND_GUEST\x10\x02\x12\x14\n" +
+	"\x10CODE_KIND_DEVICE\x10\x03\x12\x16\n" +
+	"\x12CODE_KIND_RECOVERY\x10\x04*\x85\x02\n" +
 	"\aActKind\x12\x18\n" +
 	"\x14ACT_KIND_UNSPECIFIED\x10\x00\x12\x11\n" +
 	"\rACT_KIND_PAIR\x10\x01\x12\x13\n" +
@@ -1235,7 +1303,9 @@ const file_pinfold_vault_v1_vault_proto_rawDesc = "" +
 	"\x11ACT_KIND_UNFRIEND\x10\x06\x12\x12\n" +
 	"\x0eACT_KIND_BLOCK\x10\a\x12\x14\n" +
 	"\x10ACT_KIND_UNBLOCK\x10\b\x12\x15\n" +
-	"\x11ACT_KIND_SET_CARD\x10\t*|\n" +
+	"\x11ACT_KIND_SET_CARD\x10\t\x12\x18\n" +
+	"\x14ACT_KIND_CREATE_CODE\x10\n" +
+	"*|\n" +
 	"\bActState\x12\x19\n" +
 	"\x15ACT_STATE_UNSPECIFIED\x10\x00\x12\x15\n" +
 	"\x11ACT_STATE_WAITING\x10\x01\x12\x15\n" +

@@ -1,0 +1,283 @@
+package server
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"slices"
+
+	"google.golang.org/grpc/codes"
+
+	"pinfold/internal/access"
+	"pinfold/internal/fact"
+	"pinfold/internal/kv"
+	"pinfold/internal/roster"
+	"pinfold/internal/serve"
+	"pinfold/internal/vault"
+	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+	"pinfold/services/gateway"
+)
+
+// errPinsChanged means that the wearer gained a pin while a desk recovery was being prepared.
+var errPinsChanged = errors.New("the wearer's pins have changed")
+
+// BeginRedemption implements AccountService.
+func (s *accountService) BeginRedemption(ctx context.Context, req *gatewayv1.BeginRedemptionRequest) (*gatewayv1.Begun, error) {
+	a := s.api
+	key, err := parsePublicKey(req.GetPublicKey())
+	if err != nil {
+		return nil, err
+	}
+	app, err := access.ParseAppKey([]byte(req.GetAppKey()))
+	if err != nil {
+		return nil, serve.Malformed("app_key", err)
+	}
+	_, code, codeErr := a.usableCode(ctx, req.GetCode(), useOf(key[:]))
+	wearer := code.Wearer
+	if code.Kind == vault.CodeGuest {
+		_, _ = rand.Read(wearer[:]) // never fails
+	}
+	if err := a.check(ctx, func(r kv.Reader) error {
+		if err := gateway.Redeemable(r, key); err != nil { // a paired key is told so, whatever has become of its code
+			return err
+		}
+		if codeErr != nil {
+			return codeErr
+		}
+		return a.checkRedemption(r, code, key, wearer)
+	}); err != nil {
+		return nil, refusalError(err)
+	}
+	return a.challenge(access.NewTicket(access.Redeeming, a.config.Games, a.epoch, key.PinID(), wearer, app.Thumbprint(), a.sessions.time())), nil
+}
+
+// checkRedemption returns an error unless the code may add the key to the wearer in this state of the roster.
+func (a *api) checkRedemption(r kv.Reader, code vault.Code, key fact.PublicKey, wearer fact.WearerID) error {
+	// A ticket does not name its code. This check keeps a ticket for one account from being used with another account's code.
+	if join := code.Kind == vault.CodeGuest; join && len(gateway.PinsOf(r, wearer)) > 0 || !join && wearer != code.Wearer {
+		return serve.Errorf(codes.PermissionDenied, gatewayv1.Reason_REASON_NOT_ALLOWED, "ticket: issued for another code: call BeginRedemption again")
+	}
+	if _, registered := roster.PinByID(r, key.PinID()); code.Kind == vault.CodeGuest && !registered {
+		return a.checkGuestPins(r)
+	}
+	if !code.Kind.ByWearer() {
+		return nil
+	}
+	active := gateway.ActivePins(r, wearer)
+	if !slices.ContainsFunc(active, func(p gateway.FoundPin) bool { return p.ID == code.Issuer }) {
+		return codeError(vault.ErrEnded)
+	}
+	if len(active) >= maxActivePins {
+		return tooManyDevices()
+	}
+	return nil
+}
+
+// Redeem implements AccountService.
+func (s *accountService) Redeem(ctx context.Context, req *gatewayv1.RedeemRequest) (*gatewayv1.Session, error) {
+	a := s.api
+	key, err := parsePublicKey(req.GetPublicKey())
+	if err != nil {
+		return nil, err
+	}
+	one, err := a.parseProven(req.GetProof(), access.Redeeming)
+	if err != nil {
+		return nil, err
+	}
+	d := redemption{accountService: s, key: key, pairing: gateway.Pairing{
+		Games: a.config.Games, Wearer: one.Wearer, Random: one.Random, Proof: one.proof, Signature: one.signature,
+		Order: fact.Order{Session: access.SessionOf(one.Challenge())},
+	}}
+	if err := d.pairing.CheckKey(key, a.bounds.tries(ctx)); err != nil {
+		return nil, refusalError(err)
+	}
+	seq, err := d.run(ctx, req.GetCode(), req.GetNextCode())
+	if err != nil {
+		return nil, refusalError(err)
+	}
+	session, err := a.openSession(ctx, one, one.Wearer)
+	if err == nil {
+		session.SetSeq(uint64(seq))
+	}
+	return session, err
+}
+
+// redemption is one call of Redeem whose proof is valid.
+type redemption struct {
+	*accountService
+	key     fact.PublicKey
+	pairing gateway.Pairing
+	code    vault.Code
+}
+
+// run spends the code and pairs the pin. Every step is idempotent. The write to the log comes last, because an app whose pin is
+// paired opens a session and never calls Redeem again.
+func (d *redemption) run(ctx context.Context, typed, nextTyped string) (fact.Seq, error) {
+	a, v, use := d.api, d.api.sessions.vault, useOf(d.key[:])
+	text, code, codeErr := a.usableCode(ctx, typed, use)
+	if d.code = code; code.Kind.ByWearer() {
+		d.pairing.AskedBy = code.Issuer
+	}
+	var paired fact.Seq
+	if err := a.check(ctx, func(r kv.Reader) error {
+		if pin, _ := roster.PinByID(r, d.key.PinID()); pin.Paired != 0 {
+			paired = pin.Paired
+			_, err := gateway.Pairable(r, d.key.PinID(), d.pairing.Wearer)
+			return err
+		}
+		if codeErr != nil {
+			return codeErr
+		}
+		_, err := d.facts(r)
+		return err
+	}); err != nil || paired != 0 {
+		return paired, err
+	}
+	next, err := d.nextCode(ctx, nextTyped)
+	if err != nil {
+		return 0, err
+	}
+	if _, err := v.UseCode(ctx, text, code.Kind, use, a.config.Now()); err != nil {
+		return 0, codeError(err)
+	}
+	if next != "" { // it becomes usable when its issuer, the new pin, is paired
+		now := a.config.Now()
+		replacement := vault.Code{Kind: vault.CodeRecovery, Wearer: code.Wearer, Issuer: d.key.PinID(), Made: now, Ends: now.Add(recoveryCodeLife)}
+		if err := v.StoreCode(ctx, next, replacement, use); errors.Is(err, vault.ErrOther) {
+			return 0, errNextCodeTaken()
+		} else if err != nil {
+			return 0, vaultError(err)
+		}
+	}
+	if err := d.notify(ctx); err != nil {
+		return 0, err
+	}
+	if code.Kind == vault.CodePair {
+		return d.replacePhones(ctx)
+	}
+	seq, _, err := a.roster.write(ctx, d.facts)
+	return seq, err
+}
+
+// facts returns the facts that register and pair the pin. It returns none if that is done.
+func (d *redemption) facts(r kv.Reader) ([]fact.Fact, error) {
+	facts, err := d.pairing.Enrol(r, fact.PinRegistered{Key: d.key, Kind: fact.SoftwarePin, Order: d.registeredBy()})
+	if err != nil || len(facts) == 0 {
+		return nil, err
+	}
+	return facts, d.api.checkRedemption(r, d.code, d.key, d.pairing.Wearer)
+}
+
+// registeredBy returns who ordered the registration. addedBy reads the kind of code back from it.
+func (d *redemption) registeredBy() fact.Order {
+	switch d.code.Kind {
+	case vault.CodeGuest:
+		return fact.Order{Operator: d.code.Operator}
+	case vault.CodeDevice:
+		return fact.Order{Session: d.code.Session}
+	default:
+		return fact.Order{Operator: d.code.Operator, Session: d.pairing.Order.Session}
+	}
+}
+
+// nextCode validates the replacement of a recovery code before the code is spent. It returns "" if there is none.
+func (d *redemption) nextCode(ctx context.Context, typed string) (string, error) {
+	if d.code.Kind != vault.CodeRecovery || typed == "" {
+		return "", nil
+	}
+	next, err := access.ParseCode(typed)
+	if err != nil {
+		return "", serve.Malformed("next_code", err)
+	}
+	if v := d.api.sessions.vault; v.KnowsCode(next) { // an earlier attempt may have stored it
+		c, err := v.FindCode(ctx, next)
+		if errors.Is(err, vault.ErrRetry) {
+			return "", vaultError(err)
+		}
+		if err != nil || c.Issuer != d.key.PinID() {
+			return "", errNextCodeTaken()
+		}
+		return next, nil
+	}
+	// The higher limit lets a wearer who has used up the day's codes still recover, and bounds a chain of recoveries.
+	return next, d.api.checkDailyCodes(d.code.Wearer, 2*dailyCodes)
+}
+
+func errNextCodeTaken() error {
+	return serve.Malformed("next_code", errors.New("already used: generate a new one from 80 random bits"))
+}
+
+// notify records the new pin in ListActs, for the wearer's other devices.
+func (d *redemption) notify(ctx context.Context) error {
+	if d.code.Kind == vault.CodeGuest {
+		return nil
+	}
+	pin := d.key.PinID()
+	_, err := d.api.sessions.vault.Ask(ctx, vault.Act{
+		ID: actOf(fact.SessionID{}, want{act: access.PairAnother, id: pin[:]}), Wearer: d.code.Wearer, Session: d.pairing.Order.Session,
+		Kind: vault.ActPair, Target: pin[:], Due: d.api.config.Now(), State: vault.ActDone,
+	})
+	if errors.Is(err, vault.ErrOther) || errors.Is(err, vault.ErrEnded) { // an earlier attempt recorded it
+		return nil
+	}
+	return vaultError(err)
+}
+
+// replacePhones completes a desk recovery. It revokes the wearer's codes, then pairs the new pin and retires the other phone pins
+// in one batch.
+func (d *redemption) replacePhones(ctx context.Context) (fact.Seq, error) {
+	a, wearer := d.api, d.code.Wearer
+	if err := a.sessions.vault.RevokeCodes(ctx, wearer); err != nil {
+		return 0, vaultError(err)
+	}
+	for {
+		phones, err := d.withdrawPhones(ctx)
+		if err != nil {
+			return 0, err
+		}
+		seq, err := a.withdrawRoster(ctx, wearer, func(r kv.Reader) ([]fact.Fact, error) {
+			facts, err := d.facts(r)
+			if err != nil || len(facts) == 0 {
+				return nil, err
+			}
+			for _, pin := range gateway.ActivePins(r, wearer) {
+				phone, seen := phones[pin.ID]
+				if !seen {
+					return nil, errPinsChanged
+				}
+				if phone {
+					facts = append(facts, fact.PinRetired{Pin: pin.ID, Reason: fact.RetiredLost, Order: fact.Order{Operator: d.code.Operator}})
+				}
+			}
+			return facts, nil
+		})
+		if !errors.Is(err, errPinsChanged) {
+			return seq, err
+		}
+	}
+}
+
+// withdrawPhones adds the wearer's active phone pins to the withdrawals list. It returns, for each active pin, whether it is one.
+func (d *redemption) withdrawPhones(ctx context.Context) (map[fact.PinID]bool, error) {
+	var active []gateway.FoundPin
+	if err := d.api.check(ctx, func(r kv.Reader) error { active = gateway.ActivePins(r, d.code.Wearer); return nil }); err != nil {
+		return nil, err
+	}
+	phones := map[fact.PinID]bool{}
+	if slices.ContainsFunc(active, func(p gateway.FoundPin) bool { return p.ID == d.key.PinID() }) { // a concurrent call was first
+		return phones, nil
+	}
+	for _, pin := range active {
+		origin, err := d.origin(ctx, pin)
+		if err != nil {
+			return nil, err
+		}
+		if phones[pin.ID] = origin.registered.Kind == fact.SoftwarePin; !phones[pin.ID] {
+			continue
+		}
+		if err := d.api.list(vault.Withdrawal{Kind: vault.PinRetired, Pin: pin.ID, Reason: fact.RetiredLost}); err != nil {
+			return nil, err
+		}
+	}
+	return phones, nil
+}
