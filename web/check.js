@@ -3,6 +3,7 @@
 import { fromText } from "./lib/bytes.js";
 import { check, Flaw, MAX_SIZE, read } from "./lib/certificate.js";
 import { make } from "./lib/dom.js";
+import { picture } from "./lib/face.js";
 import { fitsMessage, pack, unpack } from "./lib/link.js";
 import { readKeys } from "./lib/merkle.js";
 import { settle } from "./lib/offline.js";
@@ -33,10 +34,21 @@ const date = new Intl.DateTimeFormat(lang, { dateStyle: "long", timeStyle: "shor
 /** @param {bigint} ms since the Unix epoch: anything that a log can say */
 const when = ms => Number.isNaN(new Date(Number(ms)).valueOf()) ? String(ms) : date.format(Number(ms));
 
-/** @param {Certificate} c @param {Proven} proven */
+/** @param {Certificate} c @param {Proven} [proven] */
 function nameOf(c, proven) {
-	const sport = proven.rules?.sports.find((/** @type {any} */ sport) => sport.id === c.background);
+	const sport = proven?.rules?.sports.find((/** @type {any} */ sport) => sport.id === c.background);
 	return c.medal ? words.medals[/** @type {"gold"} */ (c.medal)] : words.background(sport?.[lang] ?? c.background);
+}
+
+/** The award's picture and name, and the event. @param {Certificate} c @param {Proven} [proven] undefined = only claimed, so a medal is not filled in */
+function awardOf(c, proven) {
+	const shown = c.medal ? picture("pinfold-medal", { medal: `MEDAL_${c.medal.toUpperCase()}`, ...proven && { held: "" } })
+		: picture("pinfold-background", { sport: c.background, ...!proven && { locked: "" } });
+	shown.ariaHidden = "true";
+	return [
+		shown, make("p", { className: "award" }, nameOf(c, proven)),
+		make("p", { className: "event" }, element("bdi", proven?.rules?.name ?? c.games), proven && ` · ${friends(proven.friends)}`),
+	];
 }
 
 /** What the rules say of the award. @param {Certificate} c @param {any} rules */
@@ -49,7 +61,7 @@ function ruleOf(c, rules) {
 /** @param {Certificate} c @param {Proven} proven */
 function detailsOf(c, { friendships, rules, size, stored }) {
 	const proven = c.short ? [words.says] : [
-		words.inLog(count(c.facts.length)), words.says, words.tapped(count(2 * friendships.length)), words.paired,
+		words.inLog, words.says, words.tapped(count(2 * friendships.length)), words.paired,
 		words.rules(rules.name, ruleOf(c, rules)),
 	];
 	const about = [
@@ -58,21 +70,24 @@ function detailsOf(c, { friendships, rules, size, stored }) {
 	];
 	const lists = element("div",
 		element("section", element("h3", words.proven), list("ul", proven, "proven")),
-		element("section", element("h3", words.open), list("ul", c.short ? [words.notShort, words.not[3]] : words.not, "open")));
+		element("section", element("h3", words.open), list("ul", [...c.short ? [words.notShort] : words.notFull, ...words.not], "open")));
 	lists.className = "lists";
 	const met = friendships.map(f => `${f.other}: ${when(f.formed)}, ${words.links[f.link]}`);
 	return [
 		element("dl", ...about.flatMap(([name, value]) => [element("dt", name), element("dd", value)])), lists,
-		...met.length ? [element("details", element("summary", words.met(friends(met.length))), list("ol", met))] : [],
+		...met.length ? [element("h3", words.met(friends(met.length))), list("ol", met)] : [],
 	];
 }
 
-/** Shows a verdict. Only its head is read out by itself. @param {string} kind @param {string} title @param {(Node | string)[]} lines @param {Node[]} details */
-function show(kind, title, lines = [], details = []) {
+/**
+ * Shows a verdict. Screen readers announce only its header, and the details start collapsed.
+ * @param {string} kind @param {string} title @param {string[]} lines @param {Node[]} award @param {Node[]} details
+ */
+function show(kind, title, lines = [], award = [], details = []) {
 	find("#verdict").hidden = false;
 	find("#verdict").className = kind;
-	find("#verdict header").replaceChildren(element("h2", title), ...lines.map(line => typeof line === "string" ? element("p", line) : line));
-	find("#details").replaceWith(make("div", { id: "details" }, ...details)); // they are this verdict's, and not the last one's in another place
+	find("#verdict header").replaceChildren(...award, element("h2", title), ...lines.map(line => element("p", line)));
+	find("#details").replaceWith(make("details", { id: "details", hidden: !details.length }, element("summary", words.details), ...details));
 }
 
 /** The keys that this gateway states: its own word. While it is away, those that it stated last. */
@@ -119,18 +134,22 @@ async function linkTo(file) {
 
 /** @param {Uint8Array} file @param {Map<string, Uint8Array>} brought @returns {Promise<Parameters<typeof show>>} */
 async function verdictOn(file, brought) {
+	/** @type {Certificate | undefined} */
+	let certificate;
 	try {
-		const certificate = read(file);
+		certificate = read(file);
 		const keys = brought.size ? brought : await statedKeys().catch(() => undefined);
-		if (!keys?.size) return ["", words.unreachable, [words.unreachableMeans]];
+		if (!keys?.size) return ["", words.unchecked, [words.unreachable], awardOf(certificate)];
 		const proven = await check(certificate, keys);
-		const award = element("p", words.award(nameOf(certificate, proven), friends(proven.friends)));
-		award.className = "award";
-		const details = [...detailsOf(certificate, proven), ...await linkTo(file)];
-		return brought.size ? ["holds", words.holds, [award], details] : ["word", words.word, [award, words.wordMeans], details];
+		const award = awardOf(certificate, proven), details = [...detailsOf(certificate, proven), ...await linkTo(file)];
+		const limits = [...proven.qrTaps ? [words.qr(count(proven.qrTaps), proven.qrTaps === 1)] : [], words.limits];
+		return brought.size ? ["holds", words.holds, [words.holdsMeans, ...limits], award, details]
+			: ["word", words.word, [words.wordMeans(location.host), ...limits], award, details];
 	} catch (error) {
-		if (!(error instanceof Flaw)) return ["", words.failed, [String(error)]];
-		return ["broken", words.broken, [words.flaws[error.rule], ...error.seq ? [words.at(count(error.seq))] : []]];
+		if (!(error instanceof Flaw)) return ["", words.failed, [words.failedMeans], [], [element("p", String(error))]];
+		// A genuine certificate of another event fails against this gateway's keys too, so that does not make it invalid.
+		if (error.rule === "checkpoint" && !brought.size) return ["", words.unchecked, [words.otherKey]];
+		return ["broken", words.broken, [words.flaws[error.rule]], [], error.seq ? [element("p", words.at(count(error.seq)))] : []];
 	}
 }
 
@@ -139,7 +158,7 @@ async function take(file) {
 	current = file;
 	if (file) show("", words.checking);
 	await judge();
-	if (file && file === current) find("#verdict").scrollIntoView();
+	if (file && file === current) find("#verdict").scrollIntoView({ block: "nearest" });
 }
 
 /** @param {Blob | undefined} file one that is too large is none, and need not be read to the end */
@@ -170,6 +189,10 @@ void settle();
 
 // Who opens a link came for the verdict, which then stands first. The page appears with it, so that nothing moves; but nobody waits for
 // a slow gateway before an empty page.
-if (location.hash.length > 1) find("form").before(find("#verdict"));
+if (location.hash.length > 1) {
+	find("#lead").replaceWith(find("#verdict"));
+	find("#more").append(find("form"));
+	find("#more").hidden = false;
+}
 await Promise.race([takeLink(), new Promise(resolve => setTimeout(resolve, 1000))]);
 find("main").hidden = false;

@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"compress/zlib"
 	"context"
+	"crypto/rand"
 	"encoding/base64"
 	"encoding/json"
 	"fmt"
@@ -15,6 +16,7 @@ import (
 	"testing"
 
 	"github.com/chromedp/chromedp"
+	"golang.org/x/mod/sumdb/note"
 )
 
 // startGateway serves the pages, and states the key as a gateway does, unless that is "".
@@ -71,10 +73,10 @@ func TestCheckPage(t *testing.T) {
 	ctx := startBrowser(t)
 	console := chromedp.Console(ctx)
 	for _, size := range [][2]int64{{390, 844}, {1440, 900}} {
-		for _, tt := range []struct{ lang, word, holds, broken, award string }{
-			{"en", "This certificate holds, by this gateway’s own word", "This certificate holds", "This certificate proves nothing", "the silver medal, for 3 friends"},
-			{"ja", "この証明書は有効ですが、このゲートウェイの言葉だけが頼りです", "この証明書は有効です", "この証明書は何も証明しません", "銀メダル（友だち3人）"},
-			{"fr", "Ce certificat est valable, sur la seule parole de cette passerelle", "Ce certificat est valable", "Ce certificat ne prouve rien", "la médaille d’argent, pour 3 amis"},
+		for _, tt := range []struct{ lang, word, holds, broken, award, friends string }{
+			{"en", "Confirmed by this site", "This certificate is valid", "This certificate is not valid", "Silver medal", "3 friends"},
+			{"ja", "このサイトで確認できました", "この証明書は有効です", "この証明書は無効です", "銀メダル", "友だち3人"},
+			{"fr", "Confirmé par ce site", "Ce certificat est valide", "Ce certificat n’est pas valide", "Médaille d’argent", "3 amis"},
 		} {
 			if err := chromedp.Do(ctx, chromedp.EmulateViewport(size[0], size[1])); err != nil {
 				t.Fatal(err)
@@ -87,12 +89,12 @@ func TestCheckPage(t *testing.T) {
 			verdictIs(ctx, t, "word", tt.word)
 			enter(ctx, t, "#key", key)
 			verdictIs(ctx, t, "holds", tt.holds)
-			if got := evaluate[string](ctx, t, `document.querySelector(".award").textContent`); got != tt.award {
-				t.Errorf("%s: got %q, want %q", tt.lang, got, tt.award)
+			if got := evaluate[string](ctx, t, `document.querySelector("#verdict header").innerText`); !strings.HasPrefix(got, tt.award) || !strings.Contains(got, tt.friends) {
+				t.Errorf("%s: got %q, want %q for %q", tt.lang, got, tt.award, tt.friends)
 			}
-			counted := evaluate[[]int](ctx, t, `[".proven li", ".open li", "details li"].map(items => document.querySelectorAll(items).length)`)
-			if fmt.Sprint(counted) != "[5 4 3]" {
-				t.Errorf("%s: got %v, want 5 things proven, 4 that are not, and 3 friends", tt.lang, counted)
+			counted := evaluate[[]int](ctx, t, `[".proven li", ".open li", "#details ol li"].map(items => document.querySelectorAll(items).length)`)
+			if fmt.Sprint(counted) != "[5 5 3]" {
+				t.Errorf("%s: got %v, want 5 things proven, 5 that are not, and 3 friends", tt.lang, counted)
 			}
 			evaluate[bool](ctx, t, fmt.Sprintf(dropped, strings.Replace(full, `"award":30`, `"award":29`, 1)))
 			verdictIs(ctx, t, "broken", tt.broken)
@@ -122,11 +124,12 @@ func TestCheckLink(t *testing.T) {
 	address := startPages(t, nil) + "/check?lang=en#"
 	ctx := startBrowser(t)
 	open(ctx, t, address+packed(t, short))
-	verdictIs(ctx, t, "", "There is no key to check with")
+	verdictIs(ctx, t, "", "Not confirmed")
+	wait(ctx, t, `document.querySelector("#verdict pinfold-medal:not([held])")`)
 	enter(ctx, t, "#key", "pinfold")
 	wait(ctx, t, `document.querySelector("#wrong").textContent !== "" && document.querySelector("#key").ariaInvalid === "true"`)
 	enter(ctx, t, "#key", key)
-	verdictIs(ctx, t, "holds", "This certificate holds")
+	verdictIs(ctx, t, "holds", "This certificate is valid")
 	own := evaluate[string](ctx, t, `document.querySelector("#details a").hash.slice(1)`)
 	// In the page that is open, which keeps the key. Each verdict is another one than that before.
 	for _, tt := range []struct{ link, kind string }{
@@ -140,6 +143,38 @@ func TestCheckLink(t *testing.T) {
 		evaluate[string](ctx, t, fmt.Sprintf(`location.hash = %q`, tt.link))
 		wait(ctx, t, fmt.Sprintf(`document.querySelector("#verdict").className === %q`, tt.kind))
 	}
+}
+
+// TestCheckShared opens a shared link as its recipient does, at the event's gateway and at another one.
+func TestCheckShared(t *testing.T) {
+	link := "/check?lang=en#" + packed(t, []byte(readData(t, "golden-1-short.json")))
+	ctx := startBrowser(t)
+	if err := chromedp.Do(ctx, chromedp.EmulateViewport(320, 640)); err != nil {
+		t.Fatal(err)
+	}
+	open(ctx, t, startGateway(t, strings.TrimSpace(readData(t, "golden-1.pub")))+link)
+	verdictIs(ctx, t, "word", "Confirmed by this site")
+	wait(ctx, t, `["pinfold-medal[held]", ".award", ".event", "#verdict h2"].map(part => document.querySelector(part).getBoundingClientRect())
+		.every(box => box.height > 0 && box.top >= 0 && box.bottom <= innerHeight)`)
+	seen := evaluate[string](ctx, t, `document.body.innerText`)
+	for text, want := range map[string]bool{
+		"Silver medal": true, "tokyo2020": true, "Not checked:": true, "QR code": false, "Attendee ID": false, "Or paste it": false,
+	} {
+		if strings.Contains(seen, text) != want {
+			t.Errorf("%q is visible: %t, want %t, in\n%s", text, !want, want, seen)
+		}
+	}
+	checkManners(ctx, t, "a shared link")
+
+	_, other, err := note.GenerateKey(rand.Reader, "pinfold/tokyo2020")
+	if err != nil {
+		t.Fatal(err)
+	}
+	open(ctx, t, startGateway(t, other)+link)
+	verdictIs(ctx, t, "", "Not confirmed")
+	wait(ctx, t, `document.body.innerText.includes("another event") && !document.querySelector("pinfold-medal")`)
+	enter(ctx, t, "#key", other)
+	verdictIs(ctx, t, "broken", "This certificate is not valid")
 }
 
 // checkManners: a page asks no other host for anything, fits the screen, does not move by itself, and is in one language.

@@ -302,6 +302,32 @@ func TestFaceElement(t *testing.T) {
 	}
 }
 
+// TestFaceCaptions: the face is captioned in the reader's language, and shows steps only if there are any.
+func TestFaceCaptions(t *testing.T) {
+	ctx := startBrowser(t)
+	pages := startPages(t, nil)
+	for lang, want := range map[string][]string{
+		"ja": {"友だち", "12歩", "あと3人で空手", "友だち", "あと3人で空手"},
+		"fr": {"amis", "12 pas", "encore 3\u00a0: Karaté", "amis", "encore 3\u00a0: Karaté"},
+	} {
+		open(ctx, t, pages+"/check?lang="+lang)
+		got := evaluate[[]string](ctx, t, `(async () => {`+elements+`
+			const element = add("pinfold-face"), all = [];
+			let captions = [];
+			Object.assign(canvasOf(element).getContext("2d"), { putImageData: () => captions = [], fillText: text => captions.push(text) });
+			for (const steps of [12, 0]) {
+				element.face = { friends: 7, nextBackground: { background: "karate", friendsMore: 3 }, today: { steps }, stepGoal: 10000 };
+				await element.redraw();
+				all.push(...captions);
+			}
+			return all;
+		})()`)
+		if !slices.Equal(got, want) {
+			t.Errorf("%s: got %q, want %q", lang, got, want)
+		}
+	}
+}
+
 // TestBackgroundElement: a background is named in the reader's language, and one to come is drawn as such.
 func TestBackgroundElement(t *testing.T) {
 	ctx := startBrowser(t)

@@ -89,9 +89,9 @@ func TestOffline(t *testing.T) {
 	}
 	open(ctx, t, server.URL+"/check?lang=en")
 	enter(ctx, t, "#text", readData(t, "golden-1-full.json"))
-	verdictIs(ctx, t, "", "There is no key to check with")
+	verdictIs(ctx, t, "", "Not confirmed")
 	enter(ctx, t, "#key", strings.TrimSpace(readData(t, "golden-1.pub")))
-	verdictIs(ctx, t, "holds", "This certificate holds")
+	verdictIs(ctx, t, "holds", "This certificate is valid")
 	open(ctx, t, server.URL+"/?lang=en")
 	wait(ctx, t, `document.querySelector("meta[name=newer]") && document.querySelector(".welcome input")`)
 }

@@ -7,13 +7,16 @@
  */
 import * as all from "../words/face.js";
 import { Frame, TURN, ink, loadArt } from "./art.js";
-import { MEDALS, drawBackground, drawFace, drawScene } from "./scene.js";
+import { MEDALS, drawBackground, drawFace, drawScene, medalFirst } from "./scene.js";
 import { inLanguage, lang } from "./words.js";
 
 /** @typedef {import("./scene.js").Face} Face */
+/** @typedef {import("./scene.js").Write} Write */
 /** @typedef {keyof typeof all.en.scenes} Scene */
 
 const words = inLanguage(all);
+const number = (/** @type {number} */ n = 0) => n.toLocaleString(lang);
+const medalOf = (/** @type {string} */ name) => words.medals[Math.max(MEDALS.indexOf(name), 0)];
 
 const style = new CSSStyleSheet();
 style.replaceSync(`
@@ -33,6 +36,29 @@ const MOST = 720;
 export function sportName(art, id = "", name = "") {
 	const sport = art?.sports.get(id);
 	return lang !== "en" && sport?.[lang] || name || sport?.en || id;
+}
+
+/**
+ * Draws a centred line of outlined text. It shrinks to fit the width.
+ * @param {CanvasRenderingContext2D} pen @param {string} text @param {number} y @param {number} height of capitals @param {number} most
+ */
+function drawCaption(pen, text, y, height, most) {
+	const font = (/** @type {number} */ size) => `600 ${size}px system-ui, sans-serif`, size = 1.25 * height;
+	pen.font = font(size);
+	const fitted = font(size * Math.min(most / pen.measureText(text).width, 1));
+	Object.assign(pen, { font: fitted, textAlign: "center", textBaseline: "middle", lineJoin: "round", lineWidth: 16, strokeStyle: "#0009", fillStyle: "#fff" });
+	pen.strokeText(text, 480, y);
+	pen.fillText(text, 480, y);
+}
+
+/** The face's captions in the reader's language; undefined = the pin's own English. @param {Frame} frame @param {Face} face @param {Write} write */
+function translate({ art }, face, write) {
+	if (!words.drawn) return undefined;
+	const { friends, today, backgrounds, nextBackground } = face, medal = medalFirst(face);
+	const next = medal ? words.drawn.next(number(medal.friendsMore), medalOf(medal.medal))
+		: nextBackground ? words.drawn.next(number(nextBackground.friendsMore), sportName(art, nextBackground.background, nextBackground.name))
+		: backgrounds ? words.drawn.complete : "";
+	return { write, friends: words.drawn.friends((friends ?? 0) < 2), steps: words.drawn.steps(number(today?.steps)), next };
 }
 
 /** A round picture with a name. */
@@ -61,9 +87,15 @@ class Round extends HTMLElement {
 		this.#canvas.setAttribute("aria-label", this.say(art));
 		if (!art || size === 0) return;
 		const frame = new Frame(art, size);
-		this.draw(frame);
+		/** @type {Parameters<Write>[]} */
+		const captions = [];
+		this.draw(frame, (...caption) => captions.push(caption));
 		this.#canvas.width = this.#canvas.height = size;
-		this.#canvas.getContext("2d")?.putImageData(frame.image(), 0, 0);
+		const pen = this.#canvas.getContext("2d");
+		if (!pen) return;
+		pen.putImageData(frame.image(), 0, 0);
+		pen.scale(size / 960, size / 960);
+		for (const caption of captions) drawCaption(pen, ...caption);
 	}
 
 	/** @param {import("./art.js").Art | undefined} art @returns {string} */
@@ -71,8 +103,8 @@ class Round extends HTMLElement {
 		return "";
 	}
 
-	/** @param {Frame} frame */
-	draw(frame) {}
+	/** @param {Frame} frame @param {Write} write adds text in the system's font */
+	draw(frame, write) {}
 }
 
 /** How long two pins take to meet, and how long it is said that they have, in milliseconds. */
@@ -119,16 +151,17 @@ class FaceElement extends Round {
 		this.redraw();
 	}
 
-	/** @param {Frame} frame */
-	draw(frame) {
-		const moment = this.#moment, { friends = 0 } = this.#face ?? {};
+	/** @param {Frame} frame @param {Write} write */
+	draw(frame, write) {
+		const moment = this.#moment, { friends = 0, today } = this.#face ?? {}, { drawn } = words;
 		if (this.#scene) {
-			drawScene(frame, this.#scene, { digits: this.#digits });
+			drawScene(frame, this.#scene, { digits: this.#digits, lines: drawn?.scenes[this.#scene], write: drawn?.scenes[this.#scene] && write });
 		} else if (moment !== undefined) {
-			const lines = moment < 1 ? [] : ["friends!", `that makes ${friends.toLocaleString("en")}`];
-			drawScene(frame, "friends", { lines, apart: Math.round(400 * (1 - moment) ** 2) });
+			const lines = moment < 1 ? [] : drawn?.met(number(friends)) ?? ["friends!", `that makes ${friends.toLocaleString("en")}`];
+			drawScene(frame, "friends", { lines, write: drawn && write, apart: Math.round(400 * (1 - moment) ** 2) });
 		} else if (this.#face) {
-			drawFace(frame, this.#face);
+			// A phone pin counts no steps, so "0 steps" would be misleading.
+			drawFace(frame, this.#face, "", { steps: !!today?.steps, translation: translate(frame, this.#face, write) });
 		}
 	}
 
@@ -137,8 +170,6 @@ class FaceElement extends Round {
 		if (this.#scene) return [words.scenes[this.#scene], ...this.#digits].join(" ");
 		if (!this.#face) return "";
 		const { friends = 0, medal = "", background, backgroundName, nextBackground, nextMedal, today, stepGoal } = this.#face;
-		const number = (/** @type {number} */ n = 0) => n.toLocaleString(lang);
-		const medalOf = (/** @type {string} */ name) => words.medals[Math.max(MEDALS.indexOf(name), 0)];
 		return [
 			this.#moment !== undefined && words.scenes.friends,
 			words.friends(number(friends), friends === 1),
@@ -146,8 +177,8 @@ class FaceElement extends Round {
 			background && words.background(sportName(art, background, backgroundName)),
 			nextBackground && words.next(number(nextBackground.friendsMore), sportName(art, nextBackground.background, nextBackground.name)),
 			nextMedal && words.next(number(nextMedal.friendsMore), medalOf(nextMedal.medal)),
-			today && words.steps(number(today.steps), today.steps === 1),
-			stepGoal && words.goal(number(stepGoal)),
+			today?.steps && words.steps(number(today.steps), today.steps === 1),
+			today?.steps && stepGoal && words.goal(number(stepGoal)),
 		].filter(Boolean).join(words.comma);
 	}
 }

@@ -61,6 +61,12 @@ function drawRing(frame, { backgrounds = 0, nextBackground: next, thresholds }) 
 	for (let i = 0; i < marks; i++) ring(frame, i < there ? ACCENT : TRACK, i * step + int(gap / 2), step - gap);
 }
 
+/**
+ * Draws translated words in place of the pin's own, whose font has only ASCII letters.
+ * @typedef {(text: string, y: number, height: number, most: number) => void} Write
+ * @typedef {{ write: Write, friends: string, steps: string, next: string }} Translation
+ */
+
 /** Draws the medal above the number of friends, or beside it where a title has its place.
  * @param {Frame} frame @param {Face} face @param {boolean} beside */
 function drawFriends(frame, { friends, medal = "" }, beside) {
@@ -73,22 +79,27 @@ function drawFriends(frame, { friends, medal = "" }, beside) {
 		frame.draw(picture, 480, 196, 190);
 		put(frame, text, 410, 176, 640, WHITE);
 	}
-	put(frame, friends === 1 ? "friend" : "friends", 562, 48, 500, SOFT);
 }
 
-/** @param {Frame} frame @param {Face} face */
-function drawSteps(frame, { today, stepGoal: goal = 0 }) {
+/** @param {Frame} frame @param {Face} face @param {Translation} [translation] */
+function drawSteps(frame, { today, stepGoal: goal = 0 }, translation) {
 	if (!today) return put(frame, "clock not set", 668, 40, 560, SOFT);
 	const { steps = 0 } = today, part = int(Math.min(steps / goal, 1) * 320);
-	put(frame, `${number(steps)} ${steps === 1 ? "step" : "steps"}`, 668, 52, 620, WHITE);
+	if (translation) translation.write(translation.steps, 668, 52, 620);
+	else put(frame, `${number(steps)} ${steps === 1 ? "step" : "steps"}`, 668, 52, 620, WHITE);
 	if (goal === 0) return;
 	frame.box(480, 732, 320, 18, 9, TRACK);
 	if (part >= 18) frame.box(320 + int(part / 2), 732, part, 18, 9, steps >= goal ? GOOD : ACCENT);
 }
 
-/** What comes next: the medal where it comes as soon as the background. @param {Face} face */
-function next({ nextBackground: background, nextMedal: medal, backgrounds = 0 }) {
-	if (medal && (!background || (medal.friendsMore ?? 0) <= (background.friendsMore ?? 0))) {
+/** The next medal, if it comes no later than the next background. @param {Face} face */
+export const medalFirst = ({ nextBackground: background, nextMedal: medal }) =>
+	!background || (medal?.friendsMore ?? 0) <= (background.friendsMore ?? 0) ? medal : undefined;
+
+/** What comes next. @param {Face} face */
+function next(face) {
+	const { nextBackground: background, backgrounds = 0 } = face, medal = medalFirst(face);
+	if (medal) {
 		return `${number(medal.friendsMore)} more: ${medal.medal.slice(6).toLowerCase()}`;
 	}
 	if (background) return `${number(background.friendsMore)} more: ${nameOf(background.background, background.name)}`;
@@ -109,8 +120,9 @@ export function drawBackground(frame, id, name) {
 }
 
 /** Draws what the pin shows when nothing happens.
- * @param {Frame} frame @param {Face} face @param {string} notice in place of what comes next */
-export function drawFace(frame, face, notice = "") {
+ * @param {Frame} frame @param {Face} face @param {string} notice in place of what comes next
+ * @param {{ steps?: boolean, translation?: Translation }} options without steps, what comes next moves up to their place */
+export function drawFace(frame, face, notice = "", { steps = true, translation } = {}) {
 	const { background, backgroundName } = face, title = Boolean(background) && !frame.art.sports.has(background ?? "");
 	if (background) drawBackground(frame, background, backgroundName);
 	else frame.disc(480, 480, 480, NIGHT);
@@ -118,12 +130,17 @@ export function drawFace(frame, face, notice = "") {
 	drawRing(frame, face);
 	if (title) drawTitle(frame, nameOf(background ?? "", backgroundName));
 	drawFriends(frame, face, title);
-	drawSteps(frame, face);
+	if (translation) translation.write(translation.friends, 562, 48, 500);
+	else put(frame, face.friends === 1 ? "friend" : "friends", 562, 48, 500, SOFT);
+	if (steps) drawSteps(frame, face, translation);
+	const [y, most] = steps ? [804, 540] : [700, 680];
 	if (notice) {
 		frame.box(480, 800, frame.textWidth(notice, 40) + 56, 76, 38, WARNING);
 		frame.text(notice, 480, 800, 40, 7, BLACK);
+	} else if (translation) {
+		translation.write(translation.next, y, 42, most);
 	} else {
-		put(frame, shorten(frame, cut(next(face)), 30, 540), 804, 42, 540, WHITE);
+		put(frame, shorten(frame, cut(next(face)), 30, most), y, 42, most, WHITE);
 	}
 	frame.rim();
 }
@@ -143,10 +160,12 @@ const SCENES = {
 };
 
 /** Draws a scene: searching, waiting, friends, failed and full are those of a tap; prove shows six digits, too.
- * @param {Frame} frame @param {string} name @param {{ digits?: string, lines?: string[], apart?: number }} more other lines, and how far
+ * @param {Frame} frame @param {string} name @param {{ digits?: string, lines?: string[], apart?: number, write?: Write }} more other lines, and how far
  * the two pins still are from each other */
-export function drawScene(frame, name, { digits = "", lines = SCENES[name].lines, apart = 0 } = {}) {
+export function drawScene(frame, name, { digits = "", lines = SCENES[name].lines, apart = 0, write } = {}) {
 	const { ground, colour, pins } = SCENES[name];
+	/** @type {(line: string, y: number, height: number, most: number, colour: Ink) => void} */
+	const say = write ?? ((...place) => put(frame, ...place));
 	frame.disc(480, 480, 480, ground);
 	ring(frame, colour);
 	if (pins !== undefined) {
@@ -156,10 +175,10 @@ export function drawScene(frame, name, { digits = "", lines = SCENES[name].lines
 	}
 	if (digits) {
 		put(frame, `${digits.slice(0, 3)} ${digits.slice(3)}`, 350, 148, 780, WHITE);
-		lines.forEach((line, i) => put(frame, line, 534 + 88 * i, 56, 660, i === 2 ? WHITE : SOFT));
+		lines.forEach((line, i) => say(line, 534 + 88 * i, 56, 660, i === 2 ? WHITE : SOFT));
 	} else {
 		const top = pins === undefined ? 370 : 506;
-		lines.forEach((line, i) => i === 0 ? put(frame, line, top, 88, 740, WHITE) : put(frame, line, top + 30 + 100 * i, 62, 680, SOFT));
+		lines.forEach((line, i) => i === 0 ? say(line, top, 88, 740, WHITE) : say(line, top + 30 + 100 * i, 62, 680, SOFT));
 	}
 	frame.rim();
 }

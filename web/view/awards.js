@@ -2,44 +2,65 @@
 
 import { loadArt } from "../lib/art.js";
 import { fromBase64 } from "../lib/bytes.js";
-import { arrange, ask, bar, button, fill, make, save } from "../lib/dom.js";
+import { arrange, ask, bar, button, fill, make, save, share } from "../lib/dom.js";
 import { picture, sportName } from "../lib/face.js";
 import { fitsMessage, pack } from "../lib/link.js";
 import { MEDALS } from "../lib/scene.js";
 import { inLanguage, lang } from "../lib/words.js";
-import * as languages from "../words/companion.js";
+import * as languages from "../words/awards.js";
+import * as companion from "../words/companion.js";
 import { board } from "./board.js";
 
 /** @typedef {import("../lib/api.js").Message} Message */
 
 const words = inLanguage(languages);
 
+/** The address of the page that checks a certificate. @param {Uint8Array} file */
+const linkTo = async file => `${location.origin}/check#${await pack(file)}`;
+
+/**
+ * A button that shares a medal's short certificate, which discloses no friends. Safari allows sharing and copying only directly in a
+ * press, so the link is prepared now. The last certificate is stored for sharing offline.
+ * @param {import("../companion.js").Visit} visit @param {string} medal
+ */
+export function shareMedal({ app, memory }, medal) {
+	const name = words.medals[MEDALS.indexOf(medal)];
+	let url = "";
+	async function prepare() {
+		const stored = await memory.seen("GetCertificate", medal);
+		if (stored) url = await linkTo(fromBase64(stored.certificate));
+		const fetched = await app.call("AuditService/GetCertificate", { medal, shortForm: true });
+		url = await linkTo(fromBase64(fetched.certificate));
+		await memory.see("GetCertificate", fetched, medal);
+	}
+	const prepared = prepare().catch(() => {}); // a press tries again and reports the error
+	const made = button(words.share, async () => {
+		if (!url) await prepared;
+		if (!url) await prepare();
+		await share(name, url, made);
+	}, { className: "act", ariaLabel: `${words.share}: ${name}` });
+	return made;
+}
+
 /** @param {import("../companion.js").Visit} visit @returns {import("../companion.js").View} */
-export function awards({ app, memory }) {
+export function awards(visit) {
+	const { app, memory } = visit;
 	const medals = make("ul", { className: "medals" });
 	const gallery = make("ul", { className: "gallery" });
 	const collected = make("small");
-	const ranks = make("div");
+	const ranks = make("div", { className: "ranking" });
 	const status = make("p", { role: "status", className: "status" });
 	let drawn = "";
 
 	/** Gives the proof of a medal, after the person has chosen what it discloses. @param {string} medal @param {string} name */
 	async function prove(medal, name) {
-		const form = await ask(words.proof(name), [words.proofFull, words.proofShort], { full: words.full, short: words.short }, words.no);
+		const form = await ask(words.download(name), [words.proofShort, words.proofFull], { short: words.short, full: words.full }, words.cancel);
 		if (!form) return;
 		const { certificate } = await app.call("AuditService/GetCertificate", { medal, shortForm: form === "short" });
 		const file = fromBase64(certificate);
 		save(`${medal.toLowerCase().replace("_", "-")}.json`, "application/json", [file]);
-		const link = make("a", { href: `/check#${await pack(file)}`, target: "_blank" }, words.check);
-		status.replaceChildren(link);
-		if (fitsMessage(link.href)) status.append(" ", button(words.share, () => share(name, link))); // else there is the file
-	}
-
-	/** Hands the link of a certificate to another app, or else copies it. @param {string} title @param {HTMLAnchorElement} link */
-	async function share(title, link) {
-		if (navigator.share) return navigator.share({ title, url: link.href }).catch(error => { if (error.name !== "AbortError") throw error; });
-		await navigator.clipboard.writeText(link.href);
-		link.textContent = words.copied;
+		const url = await linkTo(file), send = button(words.shareThis, () => share(name, url, send));
+		status.replaceChildren(make("a", { href: url, target: "_blank" }, words.check), " ", fitsMessage(url) ? send : ""); // or else there is the file
 	}
 
 	/** @param {Message} said @param {import("../companion.js").Face} face */
@@ -49,7 +70,7 @@ export function awards({ app, memory }) {
 			const left = Math.max((thresholds[key] ?? 0) - friends, 0);
 			return [`${key} ${given || left}`, () => make("li", {}, picture("pinfold-medal", given ? { medal, held: "" } : { medal }),
 				make("strong", { ariaHidden: "true" }, name), given
-					? button(words.certificate, () => prove(medal, name), { ariaLabel: `${words.certificate}: ${name}` })
+					? make("div", {}, shareMedal(visit, medal), button(words.certificate, () => prove(medal, name), { ariaLabel: `${words.certificate}: ${name}` }))
 					: make("span", {}, bar(friends / (friends + left || 1)), words.left(left.toLocaleString(lang), left === 1)))];
 		}));
 	}
@@ -89,7 +110,7 @@ export function awards({ app, memory }) {
 	});
 	const all = make("div", { hidden: true }, medals, status, make("h2", {}, words.backgrounds, " ", collected), gallery, make("h2", {}, words.ranking), ranks);
 	return {
-		element: make("section", {}, make("h1", {}, words.views.awards), all),
+		element: make("section", {}, make("h1", {}, inLanguage(companion).views.awards), all),
 		async refresh(face, anew) {
 			const { friends, backgrounds, background, medal, seq } = face, now = [friends, backgrounds, background, medal].join();
 			if (!anew && now === drawn) return;
