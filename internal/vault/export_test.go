@@ -121,6 +121,19 @@ func CardRecord(v *Vault, w fact.WearerID) []byte { return v.held(cardKey(w)).va
 
 // Opens reports whether the record of a card opens with any key that is left in the folder.
 func Opens(v *Vault, w fact.WearerID, record []byte) bool {
+	return NoteOpens(v, w, fact.WearerID{}, record)
+}
+
+// NoteKey returns the key of a note.
+func NoteKey(author, about fact.WearerID) string { return slot{author, about}.key() }
+
+// NoteRecord returns a note as it is stored.
+func NoteRecord(v *Vault, author, about fact.WearerID) []byte {
+	return v.held(NoteKey(author, about)).value
+}
+
+// NoteOpens reports whether any key left in the folder decrypts the record as this note.
+func NoteOpens(v *Vault, author, about fact.WearerID, record []byte) bool {
 	r, id, err := decodeCard(record)
 	if err != nil {
 		return false
@@ -132,7 +145,7 @@ func Opens(v *Vault, w fact.WearerID, record []byte) bool {
 			continue
 		}
 		k.number = id.number // what it is called is no secret
-		if _, err := v.openCard(slot{wearer: w}, r, k); err == nil {
+		if _, err := v.openCard(slot{author, about}, r, k); err == nil {
 			return true
 		}
 	}

@@ -29,7 +29,14 @@ var (
 func TestSchedules(t *testing.T) {
 	first := *seed
 	for n := range *schedules {
-		synctest.Test(t, func(t *testing.T) { runSchedule(t, first+uint64(n)) })
+		synctest.Test(t, func(t *testing.T) { runSchedule(t, first+uint64(n), fact.WearerID{}) })
+	}
+}
+
+// TestNoteSchedules checks the same guarantees for private notes.
+func TestNoteSchedules(t *testing.T) {
+	for n := range max(*schedules/2, 1) {
+		synctest.Test(t, func(t *testing.T) { runSchedule(t, *seed+uint64(n), person(wearers)) })
 	}
 }
 
@@ -64,6 +71,7 @@ type world struct {
 	twin   *twin
 	random *dice
 	folder string
+	about  fact.WearerID // if set, wearers write notes about this friend instead of cards
 	wg     sync.WaitGroup
 
 	mu    sync.Mutex
@@ -152,6 +160,18 @@ func (w *world) any() *node {
 
 func person(i int) fact.WearerID { return fact.WearerID{byte(i + 1)} }
 
+func (w *world) slot(i int) slot { return slot{person(i), w.about} }
+
+// write sets the wearer's card or note.
+func (w *world) write(v *Vault, i int, replaces uint64, text string) (version uint64, err error) {
+	at := w.slot(i)
+	if !at.isNote() {
+		return v.SetCard(w.Context(), person(i), replaces, []byte(text))
+	}
+	s := setting{v: v, slot: at, key: at.key(), content: []byte(text)} // SetNote does not return the version
+	return s.run(w.Context())
+}
+
 // setCard is an app that sets a card.
 func (w *world) setCard(i int) {
 	n := w.any()
@@ -159,7 +179,7 @@ func (w *world) setCard(i int) {
 	replaces := w.lives[i].versions
 	w.mu.Unlock()
 	text := fmt.Sprintf("%d: %d", i, w.random.n(1<<30))
-	version, err := n.vault.SetCard(w.Context(), person(i), replaces, []byte(text))
+	version, err := w.write(n.vault, i, replaces, text)
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	of := &w.lives[i]
@@ -181,7 +201,7 @@ func (w *world) getCard(i int) {
 	w.mu.Lock()
 	of := w.lives[i]
 	w.mu.Unlock()
-	c, err := n.vault.Card(person(i))
+	c, err := n.vault.decrypt(w.slot(i))
 	if err != nil {
 		return
 	}
@@ -274,13 +294,13 @@ func (w *world) checkErased(before time.Time) {
 			continue
 		}
 		for n, m := range w.twin.written {
-			if !strings.HasSuffix(m.subject, cardKey(person(i))) || len(m.data) == 0 {
+			if !strings.HasSuffix(m.subject, w.slot(i).key()) || len(m.data) == 0 {
 				continue
 			}
 			r, id, _ := decodeCard(m.data)
 			for _, k := range keys {
 				if k.keyID == id {
-					text, _ := w.nodes[0].vault.openCard(slot{wearer: person(i)}, r, k)
+					text, _ := w.nodes[0].vault.openCard(w.slot(i), r, k)
 					w.Errorf("revision %d of the erased card of %d opens with key %d: %q", n+1, i, id.number, text)
 				}
 			}
@@ -288,10 +308,10 @@ func (w *world) checkErased(before time.Time) {
 	}
 }
 
-func runSchedule(t *testing.T, seed uint64) {
+func runSchedule(t *testing.T, seed uint64, about fact.WearerID) {
 	t.Logf("-seed %d -schedules 1", seed) // a bubble that fails ends its test
 	random := &dice{r: rand.New(rand.NewPCG(seed, 15))}
-	w := &world{T: t, twin: &twin{random: random}, random: random, folder: t.TempDir()}
+	w := &world{T: t, twin: &twin{random: random}, random: random, folder: t.TempDir(), about: about}
 	for range gateways {
 		w.start()
 	}
@@ -343,7 +363,7 @@ func (w *world) settle() {
 			if n.Erased(person(i)) {
 				continue
 			}
-			c, err := n.vault.Card(person(i))
+			c, err := n.vault.decrypt(w.slot(i))
 			if err != nil {
 				w.Errorf("the card of %d: %v", i, err)
 			}
