@@ -7,16 +7,21 @@ import { Refused } from "./lib/api.js";
 import { App, isLost } from "./lib/app.js";
 import { BluetoothPin } from "./lib/bluetooth.js";
 import { carry } from "./lib/courier.js";
-import { button, make } from "./lib/dom.js";
+import { make } from "./lib/dom.js";
 import { Memory } from "./lib/memory.js";
 import { settle } from "./lib/offline.js";
 import { SoftwarePin } from "./lib/pin.js";
-import { inLanguage, lang } from "./lib/words.js";
+import { change } from "./lib/store.js";
+import { Taps } from "./lib/taps.js";
+import { inLanguage } from "./lib/words.js";
 import { awards } from "./view/awards.js";
 import { celebrations } from "./view/celebrate.js";
+import { connect } from "./view/connect.js";
 import { friends } from "./view/friends.js";
-import { me, rights } from "./view/me.js";
+import { digitsScreen, firstRun, openCode, pair, welcome } from "./view/join.js";
+import { erasedFlag, me, rights } from "./view/me.js";
 import { pinForm } from "./view/pins.js";
+import { announce, clearProblems, describe, find, problem, screen, toast } from "./view/screen.js";
 import { steps } from "./view/steps.js";
 import { tap } from "./view/tap.js";
 import * as languages from "./words/companion.js";
@@ -24,44 +29,38 @@ import * as languages from "./words/companion.js";
 /**
  * @typedef {import("./lib/scene.js").Face & import("./lib/api.js").Message} Face
  * @typedef {import("./lib/pin.js").Pin} Pin
- * @typedef {{ app: App, pin: Pin, memory: Memory }} Visit
- * @typedef {{ element: HTMLElement, refresh: (face: Face, anew: boolean) => unknown }} View
+ *
+ * What the views work with. taps is absent if the wearer has no phone pin in this browser. restart rebuilds the page, after
+ * pairing the given hardware pin.
+ * @typedef {{ app: App, pin: Pin, memory: Memory, taps?: Taps, restart: (another?: Pin) => void }} Visit
+ * @typedef {{ element: HTMLElement, refresh: (face: Face, anew: boolean) => unknown, open?: (link: string) => Promise<void> }} View
  */
 
 const words = inLanguage(languages);
-const find = (/** @type {string} */ selector) => /** @type {HTMLElement} */ (document.querySelector(selector));
-const makers = { tap, friends, awards, steps, me };
+const tabs = { tap, friends, awards, steps, me };
 
 /** @type {Map<string, View>} */
 const views = new Map();
 /** @type {Face | undefined} */
 let face;
+/** @type {Pin | undefined} */
+let pin;
 
-/** @param {unknown} error */
-function problem(error) {
-	const refused = error instanceof Refused ? error : undefined;
-	if (refused?.reason === "SESSION_ENDED" || /** @type {any} */ (error)?.name === "NotFoundError") return; // the page says so, and no device was chosen
-	const due = new Date(Number(refused?.metadata.due_ms));
-	const from = /** @type {HTMLElement | null} */ (document.activeElement);
-	const text = refused?.reason === "YOUNG_SESSION" ? words.waits(due.toLocaleString(lang, { dateStyle: "medium", timeStyle: "short" }))
-		: words.problems[/** @type {"STALE"} */ (refused?.reason)]
-		?? (refused?.passes ? words.away : `${words.problem} ${/** @type {any} */ (error)?.message ?? error}`);
-	find("#problem").replaceChildren(text, " ", button(words.close, () => {
-		find("#problem").replaceChildren();
-		from?.focus();
-	}));
-}
+const hasCode = () => /^#pin=/i.test(location.hash), hasOffer = () => location.hash.startsWith("#tap=");
+const clearHash = () => history.replaceState(null, "", location.pathname + location.search);
 
 /** Shows the view that the address names, or the first one. @param {boolean} [asked] by the person, who goes on from there */
 function show(asked) {
-	const name = views.has(location.hash.slice(1)) ? location.hash.slice(1) : "tap";
+	const name = hasOffer() ? "connect" : Object.hasOwn(tabs, location.hash.slice(1)) ? location.hash.slice(1) : "tap";
 	for (const [key, { element }] of views) element.hidden = key !== name;
 	for (const link of document.querySelectorAll("nav a")) link.ariaCurrent = link.getAttribute("href") === `#${name}` ? "page" : null;
 	document.title = `${words.views[/** @type {"tap"} */ (name)]} – Pinfold`;
 	if (asked) {
+		clearProblems();
 		find("main").focus({ preventScroll: true });
 		scrollTo(0, 0);
 	}
+	views.get(name)?.open?.(location.hash).catch(problem);
 	refresh(true);
 }
 
@@ -75,55 +74,40 @@ function refresh(anew) {
 /** @param {Visit} visit */
 function furnish(visit) {
 	views.clear();
-	for (const [name, maker] of Object.entries(makers)) views.set(name, maker(visit));
+	find("nav").replaceChildren(...Object.keys(tabs).map(name => make("a", { href: `#${name}` }, words.views[/** @type {"tap"} */ (name)])));
+	for (const [name, maker] of Object.entries({ ...tabs, connect })) views.set(name, maker(visit));
 	find("main").replaceChildren(...Array.from(views.values(), view => view.element));
-	find("nav").replaceChildren(...Object.keys(makers).map(name => make("a", { href: `#${name}` }, words.views[/** @type {"tap"} */ (name)])));
 	find("header").hidden = false;
 	show();
 }
 
-/** Shows nothing else. @param {...(Node | string)} within */
-function alone(...within) {
-	find("header").hidden = true;
-	find("main").replaceChildren(make("section", { className: "welcome" }, make("img", { src: "/web/icon-192.png", alt: "" }), ...within));
-}
-
-/** Asks for a pin. @param {string} title @param {string[]} lines @param {...Node} also @returns {Promise<Pin>} */
-const askPin = (title, lines, ...also) => new Promise(resolve => alone(make("h1", {}, title), ...lines.map(line => make("p", {}, line)), pinForm(resolve), ...also));
-
-/** Says why it does not go on, until the person wants that. @param {string} title @param {string} means */
-const over = (title, means) => new Promise(resolve =>
-	alone(make("h1", {}, title), make("p", {}, means), button(words.again, () => resolve(undefined), { className: "act" })));
-
-/** Has the person compare the digits of a device with those that the app asked for. @param {string} digits */
-function compare(digits) {
-	const display = /** @type {import("./view/tap.js").Display} */ (document.createElement("pinfold-face"));
-	display.show("prove", digits);
-	alone(make("h1", {}, words.press), display);
-}
-
 /** Says for a while that there is a new friend, whatever the person looks at, and who it is. @param {App} app @param {Face} face */
-async function greet(app, { friends = 0, seq }) {
-	const link = make("a", { href: "#friends" }, words.newFriend(friends.toLocaleString(lang)));
-	find("#met").replaceChildren(link);
-	setTimeout(() => link.remove(), 10_000);
+async function greet(app, { seq }) {
+	const link = toast("#friends", words.newFriend);
 	navigator.vibrate?.([60, 60, 120]);
 	const { friends: [newest] } = await app.call("ListFriends", { pageSize: 1, minSeq: seq });
-	link.append(make("strong", {}, newest?.card?.name ?? ""));
+	link.append(make("strong", {}, make("bdi", {}, newest?.card?.name ?? "")));
 }
 
-/** What enter is to show of a pin. @param {Pin} pin */
-const showOf = pin => pin instanceof BluetoothPin ? compare : undefined;
+/** Stores the offer of someone who scans before joining, and puts it back into the address afterwards. @param {boolean} joined */
+const keepOffer = joined => change(async c => {
+	if (!joined && hasOffer()) c.put(["offer"], location.hash);
+	const offer = await c.get(["offer"]);
+	if (joined && offer) {
+		c.delete(["offer"]);
+		if (!hasOffer()) history.replaceState(null, "", offer);
+	}
+	return !!offer;
+});
 
-/** Pairs another pin with the wearer of this one, and returns with which one to go on. @param {App} app @param {Pin} pin @param {Pin} next @param {boolean} lost */
-async function pair(app, pin, next, lost) {
+/** Pairs a hardware pin with the wearer of this one, and returns the pin to continue with. @param {App} app @param {Pin} pin @param {Pin} next @param {boolean} lost */
+async function switchTo(app, pin, next, lost) {
 	try {
-		await next.register();
-		const other = await App.of(next);
-		await other.enter({ show: showOf(next), begin: request => app.consent("pair", next.id, "BeginPairing", request) });
-		await next.takeUp();
+		await pair(app, next);
+		const phone = pin instanceof SoftwarePin && !lost ? pin : await pin.phonePin();
+		if (phone) await next.setPhonePin(phone);
 		if (!lost) await app.end();
-		if (lost || pin instanceof BluetoothPin) await pin.forget();
+		if (phone !== pin) await pin.forget();
 		return next;
 	} catch (error) {
 		problem(error);
@@ -131,51 +115,90 @@ async function pair(app, pin, next, lost) {
 	}
 }
 
+/** Signs a hardware pin's phone pin in and delivers its taps. @param {App} app @param {SoftwarePin} phone @param {Visit} visit @param {AbortSignal} signal */
+async function carryPhonePin(app, phone, { taps, restart }, signal) {
+	try {
+		await app.enter({ signal });
+	} catch (error) {
+		if (!(error instanceof Refused && error.reason === "RETIRED_PIN")) throw error;
+		await phone.forget();
+		return restart();
+	}
+	app.addEventListener("ended", () => restart(), { signal });
+	await Promise.all([taps?.loadReceived(), carry(app, phone, signal)]);
+}
+
+/** Keeps the lists of requests current. Returns a function to call with every face. @param {App} app @param {Taps} taps @param {AbortSignal} signal */
+function followRequests(app, taps, signal) {
+	let seq = 0n, friends = -1;
+	const load = (/** @type {string | undefined} */ minSeq) => void Promise.all([taps.loadReceived(minSeq), taps.checkSent()]).catch(problem);
+	app.addEventListener("watching", () => { [seq, friends] = [0n, -1]; }, { signal });
+	const recheck = setInterval(async () => { // withdrawn and expired requests change no face
+		const { received, sent } = await taps.state();
+		if (!document.hidden && received.length + sent.length > 0) load(undefined);
+	}, 30_000);
+	signal.addEventListener("abort", () => clearInterval(recheck));
+	return (/** @type {Face} */ face) => {
+		const latest = BigInt(face.tapRequestSeq ?? 0);
+		if (latest > seq || face.friends !== friends) load(String(latest > BigInt(face.seq) ? latest : face.seq));
+		[seq, friends] = [latest, face.friends ?? 0];
+	};
+}
+
 /** Lives with a pin until its session ends, or it is none any more, or returns another one. @param {Pin} pin @returns {Promise<Pin>} */
 async function live(pin) {
-	const away = () => { find("#offline").textContent = words.offline; };
-	const app = await App.of(pin), memory = new Memory(app, pin);
-	app.addEventListener("offline", away);
-	app.addEventListener("online", () => { find("#offline").textContent = ""; });
-	memory.addEventListener("refused", event => problem(/** @type {CustomEvent} */ (event).detail));
-	face = await memory.seen("WatchFace");
-	if (app.wearer) furnish({ app, pin, memory });
-	await pin.register({ failed: away });
-	await app.enter({ show: showOf(pin) });
-	await pin.takeUp();
-	if (!views.size || find("header").hidden) furnish({ app, pin, memory });
-	const end = new AbortController(), celebrate = celebrations({ app, pin, memory });
-	memory.sendWaiting().catch(problem);
-	void carry(app, pin, end.signal).catch(problem);
+	const app = await App.of(pin), memory = new Memory(app, pin), end = new AbortController();
+	const phone = pin instanceof SoftwarePin ? pin : await pin.phonePin(), phoneApp = phone && phone !== pin ? await App.of(phone) : app;
 	/** @type {Pin | undefined} */
 	let another;
-	addEventListener("pin", event => {
-		another = /** @type {CustomEvent} */ (event).detail;
-		end.abort();
-	}, { signal: end.signal });
+	/** @type {Visit} */
+	const visit = { app, pin, memory, taps: phone && new Taps(phoneApp, phone), restart: next => { another = next; end.abort(); } };
+	app.addEventListener("offline", () => { find("#offline").textContent = app.wearer ? words.offline : words.needsConnection; });
+	app.addEventListener("online", () => {
+		find("#offline").textContent = "";
+		find("#problem").replaceChildren();
+	});
+	memory.addEventListener("refused", event => problem(/** @type {CustomEvent} */ (event).detail));
+	face = await memory.seen("WatchFace");
+	if (!app.wearer) screen(make("h1", {}, words.signingIn));
+	await app.enter({ show: digitsScreen(pin) });
+	await pin.takeUp();
+	if (hasCode()) clearHash();
+	await firstRun(visit);
+	await keepOffer(true);
+	furnish(visit);
+
+	const celebrate = celebrations(visit), follow = visit.taps && followRequests(app, visit.taps, end.signal);
+	memory.sendWaiting().catch(problem);
+	carry(app, pin, end.signal).catch(problem);
+	if (phone && phone !== pin) carryPhonePin(phoneApp, phone, visit, end.signal).catch(error => end.signal.aborted || problem(error));
 	try {
 		for await (const next of app.watch("WatchFace", {}, end)) {
 			if (face && next.friends > (face.friends ?? 0)) greet(app, next).catch(() => {}); // the name can be missed
-			face = next;
+			face = /** @type {Face} */ (next);
+			follow?.(face);
 			refresh(false);
-			celebrate(next).catch(problem);
+			celebrate(face).catch(problem);
 			void pin.show(next);
 			await memory.see("WatchFace", next);
 		}
-		return another ? pair(app, pin, another, false) : pin;
+		return another ? switchTo(app, pin, another, false) : pin;
 	} catch (error) {
 		if (!isLost(error)) throw error;
 		end.abort(); // nothing of this pin is taken any more
-		return pair(app, pin, await askPin(words.lostNow, [words.lostMeans], ...rights(app, pin)), true);
+		if (phone && phone !== pin) return phone;
+		const next = await new Promise(resolve => screen(make("h1", {}, words.lostNow), make("p", {}, words.lostNext), pinForm(resolve), rights(app, pin)));
+		return switchTo(app, pin, next, true);
 	} finally {
 		end.abort();
 	}
 }
 
-addEventListener("problem", event => problem(/** @type {CustomEvent} */ (event).detail));
+addEventListener("problem", event => problem(/** @type {CustomEvent} */ (event).detail, event.target));
+addEventListener("click", event => { if (event.target instanceof Element && event.target.closest("button")) clearProblems(); }, { capture: true });
 addEventListener("hashchange", () => {
-	if (location.hash.startsWith("#pin=")) location.reload(); // the link of another pin
-	else if (views.size) show(true);
+	if (hasCode() || hasOffer() && find("header").hidden) location.reload();
+	else if (!find("header").hidden) show(true);
 });
 
 // That a friend took a card back, or that another session wants something, changes no face.
@@ -183,30 +206,48 @@ const look = () => document.hidden || refresh(true);
 document.addEventListener("visibilitychange", look);
 setInterval(look, 30_000);
 
-void settle(() => location.hash !== "#me" && !(next instanceof BluetoothPin)); // what is written stays, and so does a link
+void settle(() => !find("header").hidden && !["#me", "#friends"].includes(location.hash) && !(pin instanceof BluetoothPin)); // typed text stays, and so does a link
 
-/** What makes a pin one that is of no more use. */
-const useless = ["CODE_SPENT", "TOO_MANY_PINS", "RETIRED_PIN", "UNKNOWN_PIN"];
+/** The reasons for which a pin cannot open an account. */
+const unusable = ["CODE_SPENT", "TOO_MANY_PINS", "TOO_MANY_DEVICES", "RETIRED_PIN", "UNKNOWN_PIN"];
+const storedPin = async () => await SoftwarePin.ofWindow() ?? await BluetoothPin.ofWindow();
 
-/** @type {Pin | undefined} */
-let next;
-for (let why = [words.needsPin];;) {
-	const pin = next ?? await SoftwarePin.ofWindow() ?? await BluetoothPin.ofWindow() ?? await askPin(words.welcome, why);
-	next = pin;
-	try {
-		next = await live(pin);
-	} catch (error) {
-		const reason = error instanceof Refused ? error.reason : "", text = words.problems[/** @type {"CODE_SPENT"} */ (reason)];
-		views.clear();
-		if (reason === "SESSION_ENDED") {
-			await over(words.ended, words.endedMeans);
-		} else if (useless.includes(reason)) {
-			if (reason === "RETIRED_PIN") await pin.show(); // it is to say so, too
-			await pin.forget();
-			next = undefined;
-			why = [text, words.needsPin];
-		} else {
-			await over(words.problem, text ?? String(error));
+async function run() {
+	let notice = "";
+	if (sessionStorage.getItem(erasedFlag)) {
+		sessionStorage.removeItem(erasedFlag);
+		clearHash();
+		await announce(words.erased, words.erasedMeans);
+	}
+	pin = await storedPin();
+	if (!pin) await keepOffer(false);
+	if (hasCode()) {
+		const current = pin;
+		({ pin, notice = "" } = await openCode(location.hash, current));
+		if (pin === current) clearHash();
+	}
+	for (;;) {
+		/** @type {Pin} */
+		const current = pin ??= await welcome(notice, await keepOffer(false));
+		try {
+			pin = await live(current);
+		} catch (error) {
+			const reason = error instanceof Refused ? error.reason : "";
+			if (reason === "SESSION_ENDED") {
+				await announce(words.ended, words.endedMeans, words.signIn);
+			} else if (unusable.includes(reason)) {
+				if (hasCode()) clearHash();
+				if (reason === "RETIRED_PIN") await current.show(); // it is to say so, too
+				if (!(current instanceof SoftwarePin) || reason === "RETIRED_PIN" || reason === "CODE_SPENT" && (await current.record()).code) await current.forget();
+				const previous = await storedPin();
+				notice = describe(error);
+				pin = previous?.id === current.id ? undefined : previous;
+				if (pin) await announce(words.codeNotUsed, notice, words.openAccount);
+			} else {
+				await announce(words.problemTitle, describe(error), words.retry);
+			}
 		}
 	}
 }
+
+run().catch(problem);

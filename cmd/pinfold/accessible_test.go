@@ -44,7 +44,7 @@ func wear(ctx context.Context, t *testing.T, gateway string, p *person) visitor 
 	if err := chromedp.Do(v.ctx, chromedp.Reload()); err != nil {
 		t.Fatal(err)
 	}
-	v.sees("Tap a friend’s pin")
+	v.until(`document.querySelector(".tap")?.checkVisibility()`)
 	return v
 }
 

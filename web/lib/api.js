@@ -35,7 +35,7 @@ export class Refused extends Error {
 		/** When it can help to try again, in ms from now; 0 = the gateway did not say. */
 		this.retryAfterMs = 1000 * parseFloat(detail("RetryInfo").retryDelay ?? "0");
 		/** The same may succeed later. Everything can be repeated without harm. */
-		this.passes = ["unavailable", "deadline_exceeded", "aborted"].includes(code) || code === "resource_exhausted" && reason !== "";
+		this.passes = ["unavailable", "deadline_exceeded", "aborted"].includes(code) || code === "resource_exhausted" && !["", "TOO_MANY_PINS", "TOO_MANY_DEVICES"].includes(reason);
 	}
 }
 

@@ -3,7 +3,6 @@
  * session has ended:
  *
  *     const pin = await SoftwarePin.ofWindow();
- *     await pin.register();
  *     const app = await App.of(pin);
  *     await app.enter({ show });
  *     void carry(app, pin);
@@ -12,8 +11,10 @@
 
 import { Pauses, Refused, call, persist, sleep, watch } from "./api.js";
 import { fromBase64, toBase64, toBase64URL } from "./bytes.js";
+import { SoftwarePin } from "./pin.js";
 import { jwkOf, signJWS } from "./sign.js";
 import { change, get } from "./store.js";
+import { generateKey } from "./support.js";
 
 /**
  * @typedef {import("./api.js").Message} Message
@@ -24,7 +25,7 @@ import { change, get } from "./store.js";
  * @typedef {{ id: string, wearer: string, games: string, epoch: number, token: string, dueMs: number, endsMs: number, aheadMs: number }} Session
  *
  * A session that waits for the pin's proof: which call takes it, and until when.
- * @typedef {{ by: "PairPin" | "OpenSession", challenge: Uint8Array, ticket: string, games: string, endsMs: number }} Begun
+ * @typedef {{ by: "PairPin" | "OpenSession" | "AccountService/Redeem", challenge: Uint8Array, ticket: string, games: string, endsMs: number }} Begun
  *
  * @typedef {{ key: CryptoKey, jwk: ReturnType<typeof jwkOf>, session?: Session, begun?: Begun }} Kept
  */
@@ -61,15 +62,15 @@ function once(hidden, signal) {
 }
 
 async function makeKey() {
-	const pair = /** @type {CryptoKeyPair} */ (await crypto.subtle.generateKey("Ed25519", false, ["sign", "verify"]));
-	return { key: pair.privateKey, jwk: jwkOf(new Uint8Array(await crypto.subtle.exportKey("raw", pair.publicKey))) };
+	const { key, publicKey } = await generateKey();
+	return { key, jwk: jwkOf(publicKey) };
 }
 
 /**
  * App speaks for the wearer of one pin. All windows of the browser share its key and its session, which renews itself.
  *
  * Events: "offline" and "online", when the gateway is not reached and is again; "ended", once, when the session is over, by whomever:
- * then enter opens another one.
+ * then enter opens another one; "watching", with the first message of each stream.
  */
 export class App extends EventTarget {
 	#pin;
@@ -119,7 +120,7 @@ export class App extends EventTarget {
 	}
 
 	/**
-	 * Opens a session, unless there is one. A new pin is paired so, with a new wearer. It goes on while the gateway is away.
+	 * Opens a session, unless there is one. A new phone pin redeems its code; a new hardware pin is paired with a new wearer. It goes on while the gateway is away.
 	 * @param {object} [options]
 	 * @param {(digits: string) => void} [options.show] asks the person to press the pin's button, if it shows the same six digits
 	 * @param {(request: Message) => Promise<Message>} [options.begin] calls BeginPairing in another way, as for another pin of a wearer
@@ -137,10 +138,11 @@ export class App extends EventTarget {
 			if (!proof) continue;
 			const { statement, signature } = proof;
 			const { key, jwk } = this.#kept;
-			const request = {
+			const proven = {
 				statement: toBase64(statement), signature: toBase64(signature), ticket: begun.ticket,
 				open: await signJWS(key, jwk, "pinfold-open", { challenge: toBase64URL(begun.challenge), iss: begun.games }),
 			};
+			const request = begun.by === "AccountService/Redeem" ? { ...await this.#redemption(), proof: proven } : proven;
 			try {
 				await this.#take(await persist(() => call(begun.by, request, { signal }), { signal, failed: error => this.#heard(error) }));
 			} catch (error) {
@@ -149,6 +151,13 @@ export class App extends EventTarget {
 				if (!["CHALLENGE_EXPIRED", "PAIRED_ELSEWHERE"].includes(error.reason)) throw error;
 			}
 		}
+		if (this.#pin instanceof SoftwarePin) await this.#pin.redeemed();
+	}
+
+	/** The fields of a Redeem request, if the pin came from a code. */
+	async #redemption() {
+		const { code, spentCode, nextCode } = this.#pin instanceof SoftwarePin ? await this.#pin.record() : {};
+		return code || spentCode ? { code: code ?? spentCode, publicKey: toBase64(this.#pin.publicKey), nextCode } : undefined;
 	}
 
 	/** Gets a challenge for the pin, or that which the pin may be showing since before. @param {(request: Message) => Promise<Message>} [begin] */
@@ -160,7 +169,12 @@ export class App extends EventTarget {
 			const request = { pin: this.#pin.id, appKey: this.key };
 			/** @type {Begun["by"]} */
 			let by = "PairPin";
+			const redemption = begin ? undefined : await this.#redemption();
 			const said = await (begin?.(request) ?? call("BeginPairing", request)).catch(error => {
+				if (!redemption || error.reason !== "UNKNOWN_PIN") throw error;
+				by = "AccountService/Redeem";
+				return call("AccountService/BeginRedemption", { code: redemption.code, publicKey: redemption.publicKey, appKey: this.key });
+			}).catch(error => {
 				if (begin || error.reason !== "PAIRED_ELSEWHERE") throw error;
 				by = "OpenSession";
 				return call("BeginSession", request);
@@ -197,8 +211,8 @@ export class App extends EventTarget {
 
 	/**
 	 * Makes a call that takes the app's consent: docs/api.md, "What an app signs".
-	 * @param {"pair" | "end" | "lost" | "export" | "erase"} act
-	 * @param {string} target the other pin or session, the pin that is lost, or the wearer
+	 * @param {"pair" | "end" | "lost" | "export" | "erase" | "code"} act
+	 * @param {string} target the other pin or session, the pin that is lost, the wearer, or the kind of code
 	 * @param {string} method as in api.js
 	 * @param {Message} [request] without consent
 	 * @throws {Refused} with YOUNG_SESSION, metadata says when it is due
@@ -230,8 +244,11 @@ export class App extends EventTarget {
 			let token = "";
 			try {
 				token = await this.#token();
+				let first = true;
 				for await (const message of watch(method, from, { token, signal: hidden.signal })) {
 					this.#heard();
+					if (first) this.dispatchEvent(new Event("watching"));
+					first = false;
 					pauses.reset();
 					unreached = 0;
 					if (message.reflected) from = { ...from, minSeq: message.seq, seen: message.reflected };

@@ -11,6 +11,9 @@ export const toText = bytes => new TextDecoder("utf-8", { fatal: true, ignoreBOM
 /** @param {Uint8Array} bytes */
 export const toHex = bytes => Array.from(bytes, b => b.toString(16).padStart(2, "0")).join("");
 
+/** @param {string} hex */
+export const fromHex = hex => Uint8Array.from(hex.match(/../g) ?? [], byte => parseInt(byte, 16));
+
 /** As a field of bytes stands in JSON. @param {Uint8Array} bytes */
 export function toBase64(bytes) {
 	let text = "";

@@ -30,7 +30,7 @@ async function open() {
 }
 
 /** What can be done within one change. */
-class Change {
+export class Change {
 	#store;
 	/** @param {IDBObjectStore} store */
 	constructor(store) {

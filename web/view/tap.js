@@ -1,13 +1,18 @@
-/** The pin itself: its face, a tap, and what comes next. */
+/** The first view: the pin's face, the next awards, and the QR code that makes friends. */
 
+import { App } from "../lib/app.js";
 import { loadArt } from "../lib/art.js";
-import { bar, make } from "../lib/dom.js";
+import { bar, button, fill, make } from "../lib/dom.js";
 import { picture, sportName } from "../lib/face.js";
 import { SoftwarePin } from "../lib/pin.js";
 import { MEDALS } from "../lib/scene.js";
 import { inLanguage, lang } from "../lib/words.js";
+import * as awardLanguages from "../words/awards.js";
 import * as languages from "../words/companion.js";
+import { accountReminder, createCode } from "./account.js";
+import { offerPanel } from "./offer.js";
 import { device } from "./pins.js";
+import { requests } from "./requests.js";
 
 /** @typedef {HTMLElement & { face: import("../lib/scene.js").Face, show: (scene?: string, digits?: string) => void }} Display */
 
@@ -23,47 +28,48 @@ async function ways({ friends = 0, nextBackground: next, nextMedal, thresholds }
 	return [
 		next && way(picture("pinfold-background", { sport: next.background, name: next.name ?? "", "aria-hidden": "true" }),
 			sportName(art, next.background, next.name), next.friendsMore ?? 0, thresholds?.friendsPerBackground || 5),
-		nextMedal && medal > 0 && way(picture("pinfold-medal", { medal: nextMedal.medal, held: "", "aria-hidden": "true" }), words.medals[medal], more, friends + more),
+		nextMedal && medal > 0 && way(picture("pinfold-medal", { medal: nextMedal.medal, held: "", "aria-hidden": "true" }), inLanguage(awardLanguages).medals[medal], more, friends + more),
 	].filter(part => !!part);
 }
 
-/** @param {import("../companion.js").Visit} visit @returns {import("../companion.js").View} */
-export function tap({ pin }) {
-	const display = /** @type {Display} */ (document.createElement("pinfold-face"));
-	const status = make("p", { role: "status", className: "status" });
-	const next = make("ul", { className: "ways" });
-	/** @type {AbortController | undefined} */
-	let held;
-	const hold = make("button", { type: "button", className: "act" }, words.tap);
-	hold.addEventListener("click", async () => {
-		if (held) return held.abort();
-		held = new AbortController();
-		hold.textContent = words.takeBack;
-		status.textContent = words.held;
-		display.show("searching");
-		try {
-			await /** @type {SoftwarePin} */ (pin).tap(held.signal);
-			status.textContent = words.tapped;
-		} catch (error) {
-			status.textContent = "";
-			if (!held.signal.aborted) hold.dispatchEvent(new CustomEvent("problem", { bubbles: true, detail: error }));
-		} finally {
-			held = undefined;
-			hold.textContent = words.tap;
-			display.show();
-		}
-	});
+/** How often the view checks the account for reminders. */
+const remindEveryMs = 300_000;
 
-	let friends = 0;
+/** Gives the wearer of a hardware pin a phone pin, too. @param {import("../companion.js").Visit} visit */
+export function addPhonePin({ app, pin, restart }) {
+	return make("div", {}, make("p", {}, words.phonePinMeans), button(words.phonePin, async () => {
+		const phone = await SoftwarePin.of((await createCode(app, "device")).code);
+		await (await App.of(phone)).enter();
+		await pin.setPhonePin(phone);
+		restart();
+	}));
+}
+
+/** @param {import("../companion.js").Visit} visit @returns {import("../companion.js").View} */
+export function tap(visit) {
+	const { pin, taps } = visit, display = /** @type {Display} */ (document.createElement("pinfold-face"));
+	const next = make("ul", { className: "ways" }), reminder = make("p", { className: "reminder" }), offer = taps && offerPanel(visit, taps);
+	let remindedMs = 0, friends = 0;
+
+	/** @param {number} now friends */
+	async function remind(now) {
+		if (Date.now() - remindedMs < remindEveryMs && (friends > 0 || now === 0)) return;
+		[remindedMs, friends] = [Date.now(), now];
+		const text = await accountReminder(visit, now).catch(() => void (remindedMs = 0)); // tried again with the next refresh
+		if (text !== undefined) fill(reminder, text, () => text ? [make("a", { href: "#me" }, text)] : []);
+	}
+	addEventListener("hashchange", () => { if (location.hash === "#me") remindedMs = 0; });
+
 	return {
-		element: make("section", { className: "tap" }, make("h1", { className: "unseen" }, words.views.tap), display, next, status, pin instanceof SoftwarePin ? hold : device(pin)),
+		element: make("section", { className: "tap" }, make("h1", { className: "unseen" }, words.views.tap), make("div", { className: "progress" }, display, next),
+			!(pin instanceof SoftwarePin) && device(pin), offer?.element ?? addPhonePin(visit), taps && requests(taps), reminder),
 		async refresh(face) {
-			if (face === display.face) return; // this view shows nothing but what the face tells
-			const now = face.friends ?? 0;
-			if (now > friends) status.textContent = "";
-			friends = now;
-			display.face = face;
-			next.replaceChildren(...await ways(face));
+			const loading = [offer?.refresh(), remind(face.friends ?? 0)];
+			if (face !== display.face) {
+				display.face = face;
+				next.replaceChildren(...await ways(face));
+			}
+			await Promise.all(loading);
 		},
 	};
 }

@@ -1,0 +1,131 @@
+/** The screens before an account is open: welcome, redeeming a code, and the first run. See docs/accounts.md. */
+
+import { call, persist } from "../lib/api.js";
+import { App, isLost } from "../lib/app.js";
+import { BluetoothPin } from "../lib/bluetooth.js";
+import { parseCode } from "../lib/code.js";
+import { button, confirmDanger, make } from "../lib/dom.js";
+import { SoftwarePin } from "../lib/pin.js";
+import { inLanguage } from "../lib/words.js";
+import * as languages from "../words/companion.js";
+import { codePanel } from "./account.js";
+import { introduction } from "./card.js";
+import { pinForm } from "./pins.js";
+import { announce, describe, screen } from "./screen.js";
+
+/** @typedef {import("../lib/pin.js").Pin} Pin */
+
+const words = inLanguage(languages);
+const heading = (/** @type {string} */ text) => make("h1", {}, text), paragraph = (/** @type {string} */ text) => make("p", {}, text);
+
+/** Asks for a code or a hardware pin. Entering a code reloads the page. @param {string} notice @param {boolean} scanned whether an offer waits @returns {Promise<Pin>} */
+export const welcome = (notice, scanned) => new Promise(resolve => screen(heading(words.welcome),
+	notice !== "" && make("p", { className: "error", role: "alert" }, notice), paragraph(scanned ? words.joinFirst : words.needsCode), pinForm(resolve),
+	make("h2", {}, words.joinedBefore), paragraph(words.joinedBeforeHelp)));
+
+/** Returns a function that shows a hardware pin's pairing digits, or undefined for a phone pin. @param {Pin} pin */
+export const digitsScreen = pin => pin instanceof BluetoothPin ? (/** @type {string} */ digits) => {
+	const display = /** @type {import("./tap.js").Display} */ (document.createElement("pinfold-face"));
+	display.show("prove", digits);
+	screen(heading(words.press), display);
+} : undefined;
+
+/** Pairs another pin with the wearer of a session. @param {App} app @param {Pin} next */
+export async function pair(app, next) {
+	if (next instanceof SoftwarePin) await next.register();
+	await (await App.of(next)).enter({ show: digitsScreen(next), begin: request => app.consent("pair", next.id, "BeginPairing", request) });
+	await next.takeUp();
+}
+
+/** Returns the account that a stored pin can still open. @param {Pin} pin @param {AbortSignal} signal */
+async function accountOf(pin, signal) {
+	const app = await App.of(pin);
+	try {
+		if (app.wearer) await persist(() => app.call("ListSessions"), { signal });
+	} catch (error) {
+		if (isLost(error)) return { app, lost: true };
+	}
+	if (pin instanceof SoftwarePin) await app.enter({ signal }).catch(() => {}); // a retired pin has no account to protect
+	return app.wearer ? { app, lost: false } : undefined;
+}
+
+/**
+ * Shows what the code in a link would do, and waits for the person to decide. Nothing is spent before they press a button.
+ * @param {string} link @param {Pin} [current] the pin in use
+ * @returns {Promise<{ pin?: Pin, notice?: string }>} the pin to continue with
+ */
+export async function openCode(link, current) {
+	const code = parseCode(link), cancel = new AbortController(), { signal } = cancel;
+	const own = code && await SoftwarePin.find(code);
+	if (own) return { pin: own };
+	let notice = words.damagedCode;
+	try {
+		if (code) {
+			const status = make("p", { role: "status" });
+			screen(heading(words.checking), status, button(words.no, () => cancel.abort()));
+			const failed = () => { status.textContent = words.needsConnection; };
+			let found = await persist(() => call("AccountService/InspectCode", { code }, { signal }), { signal, failed });
+			const account = current && await accountOf(current, signal);
+			if (account && !account.lost) found = await persist(() => account.app.call("AccountService/InspectCode", { code }, { signal }), { signal, failed });
+			if (!found.own || found.kind === "CODE_KIND_DESK") return { pin: await decide(code, found.kind, found.own ? undefined : account) ?? current };
+			notice = words.ownCode;
+		}
+	} catch (error) {
+		if (signal.aborted) return { pin: current };
+		notice = describe(error);
+	}
+	if (current) await announce(words.codeNotUsed, notice, words.openAccount);
+	return { pin: current, notice };
+}
+
+/**
+ * @param {string} code @param {string} kind @param {{ app: App, lost: boolean }} [account] another account that is open on this device
+ * @returns {Promise<Pin | undefined>} undefined if the person keeps the current account
+ */
+function decide(code, kind, account) {
+	const text = words.redeem[/** @type {"CODE_KIND_JOIN"} */ (kind)] ?? words.redeem.CODE_KIND_JOIN;
+	return new Promise(resolve => {
+		async function redeem() {
+			const pin = await SoftwarePin.of(code, kind);
+			if (!account) await pin.takeUp(); // so that the page finds it again if the response is lost
+			resolve(pin);
+		}
+		async function replaceLost() {
+			const pin = await SoftwarePin.of(code);
+			await pair(/** @type {App} */ (account?.app), pin);
+			resolve(pin);
+		}
+		async function useHardware() {
+			const pin = await BluetoothPin.choose();
+			await (await App.of(pin)).enter({ show: digitsScreen(pin), begin: request => call("BeginPairing", { ...request, code }) }).then(() => resolve(pin), async error => {
+				await announce(words.codeNotUsed, describe(error));
+				resolve(decide(code, kind, account));
+			});
+		}
+		if (account?.lost && kind === "CODE_KIND_JOIN") {
+			screen(heading(words.lostNow), paragraph(words.replaceLost), button(words.redeem.CODE_KIND_DEVICE.action, replaceLost, { className: "act" }));
+		} else if (account && !account.lost) {
+			screen(heading(words.haveAccount), paragraph(kind === "CODE_KIND_JOIN" ? words.secondInvitation : words.otherAccount),
+				button(words.keepAccount, () => resolve(undefined), { className: "act" }),
+				button(words.switchAccount, async () => {
+					if (await confirmDanger(words.switchAsk, [words.switchMeans], words.switchAccount, words.no)) await redeem();
+				}, { className: "danger" }));
+		} else {
+			screen(heading(text.title), paragraph(text.about), button(text.action, redeem, { className: "act" }),
+				kind === "CODE_KIND_DESK" && BluetoothPin.offered && button(words.bluetooth, useHardware), make("small", {}, words.usualBrowser));
+		}
+	});
+}
+
+/** Shows the screen that follows redemption, once: the introduction, or the recovery link that replaces the used one. @param {import("../companion.js").Visit} visit */
+export async function firstRun(visit) {
+	const { pin } = visit;
+	if (!(pin instanceof SoftwarePin)) return;
+	const { firstRun: kind, nextCode } = await pin.record();
+	if (kind === "CODE_KIND_JOIN") await new Promise(resolve => screen(introduction(visit, () => resolve(undefined))));
+	if (kind === "CODE_KIND_RECOVERY" && nextCode) {
+		await new Promise(resolve => screen(heading(words.recovered), paragraph(words.newRecoveryLink), codePanel(nextCode, true),
+			button(words.proceed, () => resolve(undefined), { className: "act" })));
+	}
+	if (kind) await pin.finishFirstRun();
+}
