@@ -60,6 +60,12 @@ func (s *Session) VCard(ctx context.Context, friend WearerID) (string, error) {
 	return r.GetVcard(), callError(err)
 }
 
+// VCard3 is like [Session.VCard] but returns version 3.0 (RFC 2426), which more address books import.
+func (s *Session) VCard3(ctx context.Context, friend WearerID) (string, error) {
+	r, err := s.calls.GetCard(ctx, gatewayv1.GetCardRequest_builder{Wearer: friend.String(), Vcard: true, Vcard3: true}.Build())
+	return r.GetVcard(), callError(err)
+}
+
 // ExportFriends writes what all friends show now, as one file for address books or spreadsheets.
 func (s *Session) ExportFriends(ctx context.Context, to io.Writer, format gatewayv1.ExportFormat) error {
 	b := gatewayv1.ExportFriendsRequest_builder{Format: format}

@@ -8,6 +8,7 @@ package card
 import (
 	"cmp"
 	"fmt"
+	"strings"
 
 	"google.golang.org/protobuf/proto"
 
@@ -36,8 +37,10 @@ var (
 // Clean returns the card as it is to be kept: its text in normal form C, without white space at the ends, and without fields
 // and handles that have no text; a link's host is in ASCII. c stays as it is; nil is an empty card.
 //
-// An error names the field, its value and the rule that it breaks. As it quotes what the wearer wrote, 80 bytes at most, it is
-// for the wearer and for no log.
+// Clean refuses invisible characters. To accept pasted text, call [Tidy] first.
+//
+// An error is an [*Error]. It names the field, its value and the rule that it breaks. As it quotes what the wearer wrote, 80 bytes
+// at most, it is for the wearer and for no log.
 func Clean(c *cardv1.Card) (*cardv1.Card, error) {
 	if err := checkSize(c); err != nil { // first, so that nothing large costs more
 		return nil, err
@@ -59,7 +62,7 @@ func Clean(c *cardv1.Card) (*cardv1.Card, error) {
 
 func checkSize(c *cardv1.Card) error {
 	if size := proto.Size(c); size > MaxSize {
-		return fmt.Errorf("card: has %d bytes: must have at most %d", size, MaxSize)
+		return &Error{"card", tooLarge, MaxSize, fmt.Sprintf("card: has %d bytes: must have at most %d", size, MaxSize)}
 	}
 	return nil
 }
@@ -83,30 +86,52 @@ func cleanHandles(handles []*cardv1.Handle) (clean []*cardv1.Handle, err error) 
 		}
 	}
 	if len(clean) > maxHandles {
-		return nil, fmt.Errorf("card.handles: %d of them: must be at most %d", len(clean), maxHandles)
+		return nil, &Error{"card.handles", tooMany, maxHandles, fmt.Sprintf("card.handles: %d of them: must be at most %d", len(clean), maxHandles)}
 	}
 	return clean, nil
 }
 
 func cleanHandle(path string, h *cardv1.Handle) (*cardv1.Handle, error) {
-	text, err := cleanText(path+".text", h.GetText(), aHandle)
+	limit := aHandle
+	if base, _, ok := strings.Cut(h.GetText(), "?"); ok && len(base) <= limit.characters {
+		limit.characters = MaxSize // checked below, once tracking parameters are removed
+	}
+	text, err := cleanText(path+".text", h.GetText(), limit)
 	if err != nil || text == "" {
 		return nil, err
 	}
-	link, badLink := cleanLink(path+".text", text)
-	label, badLabel := cleanText(path+".label", h.GetLabel(), aLabel)
-	return cardv1.Handle_builder{Label: label, Text: link, Audience: h.GetAudience()}.Build(),
-		cmp.Or(badLink, badLabel, checkAudience(path, h.GetAudience(), friends))
+	label, err := cleanText(path+".label", h.GetLabel(), aLabel)
+	if err != nil {
+		return nil, err
+	}
+	c, err := recognise(label, text)
+	if err != nil {
+		return nil, refused(path+".text", text, &Error{Problem: badLink, message: err.Error()})
+	}
+	text, badText := cleanText(path+".text", c.text, aHandle)
+	label, badLabel := cleanText(path+".label", c.label, aLabel)
+	return cardv1.Handle_builder{Label: label, Text: text, Audience: h.GetAudience()}.Build(),
+		cmp.Or(badText, badLabel, checkAudience(path, h.GetAudience(), friends))
 }
 
 func checkAudience(path string, a, widest cardv1.Audience) error {
 	if _, known := cardv1.Audience_name[int32(a)]; !known {
-		return fmt.Errorf("%s.audience %d: must be one that there is", path, a)
+		return &Error{path + ".audience", badAudience, 0, fmt.Sprintf("%s.audience %d: must be one that there is", path, a)}
 	}
 	if a > widest {
-		return fmt.Errorf("%s.audience %v: must be for friends at most: only a name and an organisation are for everyone", path, a)
+		return &Error{path + ".audience", badAudience, 0,
+			fmt.Sprintf("%s.audience %v: must be for friends at most: only a name and an organisation are for everyone", path, a)}
 	}
 	return nil
+}
+
+// Describe sets the output-only kind and link of each handle of a stored card, so that its owner sees what friends get.
+func Describe(c *cardv1.Card) {
+	for _, h := range c.GetHandles() {
+		found := stored(h.GetLabel(), h.GetText())
+		h.SetKind(found.kind)
+		h.SetLink(found.link)
+	}
 }
 
 // ForFriends returns what the wearer's friends are shown of the card: also what everyone is. It is nil if that is nothing.
@@ -154,8 +179,11 @@ func shownHandles(handles []*cardv1.Handle) []*cardv1.ShownHandle {
 	all := make([]*cardv1.ShownHandle, 0, len(handles))
 	for i, h := range handles {
 		if h.GetAudience() == friends {
-			block[i].SetLabel(h.GetLabel())
-			block[i].SetText(h.GetText())
+			c := stored(h.GetLabel(), h.GetText())
+			block[i].SetLabel(c.label)
+			block[i].SetText(c.text)
+			block[i].SetKind(c.kind)
+			block[i].SetLink(c.link)
 			all = append(all, &block[i])
 		}
 	}

@@ -177,10 +177,10 @@ func TestWhoIsShownWhat(t *testing.T) {
 	want := cardv1.Shown_builder{
 		Name: "Ana Souza", Organisation: "Clube; Remo, Lda", Note: "Rowing.\nSee you at the finals!",
 		Handles: []*cardv1.ShownHandle{
-			cardv1.ShownHandle_builder{Label: "Mastodon", Text: "@ana@example.social"}.Build(),
-			cardv1.ShownHandle_builder{Label: "Photos", Text: "https://example.com/ana,souza;x"}.Build(),
-			cardv1.ShownHandle_builder{Text: "+81 3 1234 5678"}.Build(),
-			cardv1.ShownHandle_builder{Label: "Work", Text: "ana@example.com"}.Build(),
+			cardv1.ShownHandle_builder{Label: "Mastodon", Text: "@ana@example.social", Kind: cardv1.Kind_KIND_MASTODON, Link: "https://example.social/@ana"}.Build(),
+			cardv1.ShownHandle_builder{Label: "Photos", Text: "https://example.com/ana,souza;x", Kind: cardv1.Kind_KIND_WEBSITE, Link: "https://example.com/ana,souza;x"}.Build(),
+			cardv1.ShownHandle_builder{Text: "+81 3 1234 5678", Kind: cardv1.Kind_KIND_PHONE, Link: "tel:+81312345678"}.Build(),
+			cardv1.ShownHandle_builder{Label: "Work", Text: "ana@example.com", Kind: cardv1.Kind_KIND_EMAIL, Link: "mailto:ana@example.com"}.Build(),
 		},
 	}.Build()
 	if got := card.ForFriends(c); !proto.Equal(got, want) {

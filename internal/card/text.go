@@ -47,42 +47,52 @@ var tagged = []string{
 // cleanText returns the text in normal form C without white space at its ends, or why it may not stand in the field.
 func cleanText(path, text string, most bounds) (string, error) {
 	clean := strings.TrimSpace(norm.NFC.String(strings.ReplaceAll(text, "\r\n", "\n")))
-	if rule := brokenRule(clean, most); rule != "" {
+	if rule := brokenRule(clean, most); rule != nil {
 		return "", refused(path, text, rule)
 	}
 	return clean, nil
 }
 
 // refused is the error of a text that breaks the rule.
-func refused(path, text, rule string) error {
+func refused(path, text string, rule *Error) error {
 	end := min(len(text), 80)
 	for end > 0 && end < len(text) && !utf8.RuneStart(text[end]) {
 		end--
 	}
-	return fmt.Errorf("%s %+q: %s", path, text[:end], rule)
+	return &Error{path, rule.Problem, rule.Limit, fmt.Sprintf("%s %+q: %s", path, text[:end], rule.message)}
 }
 
-// brokenRule returns the first rule that the text breaks, or "".
-func brokenRule(text string, most bounds) string {
+// brokenRule returns the first rule that the text breaks, as an error without a field, or nil.
+func brokenRule(text string, most bounds) *Error {
 	characters := strings.Count(text, "\n")
 	if characters >= most.lines {
-		return fmt.Sprintf("has %d lines: must have at most %d", characters+1, most.lines)
+		return &Error{"", tooManyLines, most.lines, fmt.Sprintf("has %d lines: must have at most %d", characters+1, most.lines)}
 	}
 	for line := range strings.SplitSeq(text, "\n") {
 		if first, _ := utf8.DecodeRuneInString(line); unicode.IsMark(first) {
-			return fmt.Sprintf("must not begin a line with %U, which would stand on what is before it", first)
+			return &Error{"", badCharacter, 0, fmt.Sprintf("must not begin a line with %U, which would stand on what is before it", first)}
 		}
 		for character, state := "", -1; line != ""; characters++ {
+			before := character
 			character, line, _, state = uniseg.FirstGraphemeClusterInString(line, state)
-			if rule := brokenByCharacter(character); rule != "" {
-				return rule
+			if rule := brokenByCharacter(character); rule != "" && !separatesVowel(before, character, line) {
+				return &Error{"", badCharacter, 0, rule}
 			}
 		}
 	}
 	if characters > most.characters {
-		return fmt.Sprintf("has %d characters: must have at most %d", characters, most.characters)
+		return &Error{"", tooLong, most.characters, fmt.Sprintf("has %d characters: must have at most %d", characters, most.characters)}
 	}
-	return ""
+	return nil
+}
+
+// separatesVowel reports whether character is the Mongolian vowel separator between two Mongolian letters, where it is part of the spelling.
+func separatesVowel(before, character, after string) bool {
+	letter := func(text string) bool {
+		c, _ := utf8.DecodeRuneInString(text)
+		return unicode.IsLetter(c) && unicode.Is(unicode.Mongolian, c)
+	}
+	return character == "\u180e" && letter(before) && letter(after)
 }
 
 func brokenByCharacter(character string) string {

@@ -24,7 +24,7 @@ func TestHonestText(t *testing.T) {
 	for path, place := range places {
 		for _, text := range honest {
 			if path == "card.handles[0].text" && text == "a:b" {
-				continue // is a link there
+				continue // is a label and a text there
 			}
 			want := place(text)
 			if got, err := card.Clean(want); err != nil || got.String() != want.String() {
@@ -106,7 +106,7 @@ func TestLinks(t *testing.T) {
 		{text: "https://аpple.example", want: "https://xn--pple-43d.example"}, // the first letter is Cyrillic
 		{text: "https://%D0%B0pple.example?a/b", want: "https://xn--pple-43d.example?a/b"},
 		{text: "//example.com/x", want: "//example.com/x"}, // text
-		{text: "example.com:8080/x", rule: fmt.Sprintf(foreign, "example.com")},
+		{text: "ftp://example.com/x", rule: fmt.Sprintf(foreign, "ftp")},
 		{text: "javascript:alert(1)", rule: fmt.Sprintf(foreign, "javascript")},
 		{text: " JavaScript://example.com/%0aalert(1)", rule: fmt.Sprintf(foreign, "javascript")},
 		{text: "data:text/html,<script>alert(1)</script>", rule: fmt.Sprintf(foreign, "data")},

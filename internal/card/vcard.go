@@ -4,8 +4,6 @@ import (
 	"bytes"
 	"cmp"
 	"io"
-	"net/mail"
-	"regexp"
 	"strconv"
 	"strings"
 	"unicode/utf8"
@@ -21,8 +19,8 @@ const semicolon, comma = "\x1e", "\x1f"
 
 var written = strings.NewReplacer(semicolon, `\;`, comma, ",")
 
-// number is a telephone number that can be called from everywhere. Others may as well be what a network knows somebody by.
-var number = regexp.MustCompile(`^\+[0-9][0-9 ().-]{5,}$`)
+// separators removes the punctuation that address books accept in a phone number.
+var separators = strings.NewReplacer(" ", "", "(", "", ")", "", ".", "", "-", "")
 
 // VCard writes what a wearer shows, of a card that Clean returned, as one vCard 4.0 (RFC 6350). The uid names the wearer: an
 // address book knows by it that it has the person already.
@@ -53,7 +51,7 @@ func writeVCard(w io.Writer, c vcard.Card, s *cardv1.Shown, uid string) error {
 		notes = append(notes, s.GetNote())
 	}
 	for i, h := range s.GetHandles() {
-		property, value := propertyOf(h.GetText())
+		property, value := propertyOf(h)
 		if property == "" {
 			notes = append(notes, line(h))
 			continue
@@ -91,16 +89,21 @@ func setNames(c vcard.Card, s *cardv1.Shown, uid string) {
 	}
 }
 
-// propertyOf returns the property that a handle is in a vCard, with its value, or "" if there is none that phones read.
-func propertyOf(handle string) (property, value string) {
-	if scheme.MatchString(handle) {
-		return vcard.FieldURL, strings.ReplaceAll(handle, ",", comma)
+// propertyOf returns the vCard property and value of a handle, or "" if phones read none for it. web/lib/vcard.js does the same.
+func propertyOf(h *cardv1.ShownHandle) (property, value string) {
+	dial, isPhone := strings.CutPrefix(h.GetLink(), "tel:")
+	if digits, ok := strings.CutPrefix(h.GetLink(), whatsAppChat); ok && strings.Trim(digits, "0123456789") == "" && digits != "" {
+		dial, isPhone = "+"+digits, true // WhatsApp finds its contacts by number
 	}
-	if number.MatchString(handle) {
-		return vcard.FieldTelephone, handle
-	}
-	if a, err := mail.ParseAddress(handle); err == nil && a.Address == handle {
-		return vcard.FieldEmail, handle
+	switch {
+	case isPhone && strings.HasPrefix(h.GetText(), "+") && separators.Replace(h.GetText()) == dial:
+		return vcard.FieldTelephone, h.GetText()
+	case isPhone:
+		return vcard.FieldTelephone, strings.Replace(dial, ";ext=", comma, 1) // a comma is a pause in dialling
+	case strings.HasPrefix(h.GetLink(), "mailto:"):
+		return vcard.FieldEmail, h.GetText()
+	case h.GetLink() != "":
+		return vcard.FieldURL, strings.ReplaceAll(h.GetLink(), ",", comma)
 	}
 	return "", ""
 }

@@ -36,14 +36,15 @@ func (a *api) myCard(w fact.WearerID) (*gatewayv1.MyCard, error) {
 	if err := proto.Unmarshal(kept.Content, own); err != nil {
 		return nil, err
 	}
+	card.Describe(own)
 	return gatewayv1.MyCard_builder{Card: own, Version: kept.Version, Hidden: kept.Hidden}.Build(), nil
 }
 
 // SetCard implements GatewayService.
 func (a *api) SetCard(ctx context.Context, req *gatewayv1.SetCardRequest) (*gatewayv1.MyCard, error) {
-	clean, err := card.Clean(req.GetCard())
+	clean, err := card.Clean(card.Tidy(req.GetCard()))
 	if err != nil {
-		return nil, serve.Errorf(codes.InvalidArgument, gatewayv1.Reason_REASON_MALFORMED, "%v", err)
+		return nil, serve.ErrorTelling(card.Metadata(err), codes.InvalidArgument, gatewayv1.Reason_REASON_MALFORMED, "%v", err)
 	}
 	content, err := proto.Marshal(clean)
 	if err != nil {
@@ -61,6 +62,7 @@ func (a *api) SetCard(ctx context.Context, req *gatewayv1.SetCardRequest) (*gate
 	if err := a.sessions.tellOlder(ctx, vault.ActSetCard, nil); err != nil {
 		return nil, err
 	}
+	card.Describe(clean)
 	return gatewayv1.MyCard_builder{Card: clean, Version: version}.Build(), nil
 }
 

@@ -22,6 +22,85 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
+// Kind is the type of a contact. The gateway recognises it from the label and text.
+type Kind int32
+
+const (
+	// The gateway is of an earlier version, which recognises nothing.
+	Kind_KIND_UNSPECIFIED Kind = 0
+	Kind_KIND_EMAIL       Kind = 1
+	Kind_KIND_PHONE       Kind = 2
+	Kind_KIND_WEBSITE     Kind = 3
+	Kind_KIND_LINKEDIN    Kind = 4
+	Kind_KIND_INSTAGRAM   Kind = 5
+	Kind_KIND_X           Kind = 6
+	Kind_KIND_BLUESKY     Kind = 7
+	Kind_KIND_MASTODON    Kind = 8
+	Kind_KIND_GITHUB      Kind = 9
+	Kind_KIND_WHATSAPP    Kind = 10
+	Kind_KIND_LINE        Kind = 11
+	Kind_KIND_WECHAT      Kind = 12
+	Kind_KIND_OTHER       Kind = 13
+)
+
+// Enum value maps for Kind.
+var (
+	Kind_name = map[int32]string{
+		0:  "KIND_UNSPECIFIED",
+		1:  "KIND_EMAIL",
+		2:  "KIND_PHONE",
+		3:  "KIND_WEBSITE",
+		4:  "KIND_LINKEDIN",
+		5:  "KIND_INSTAGRAM",
+		6:  "KIND_X",
+		7:  "KIND_BLUESKY",
+		8:  "KIND_MASTODON",
+		9:  "KIND_GITHUB",
+		10: "KIND_WHATSAPP",
+		11: "KIND_LINE",
+		12: "KIND_WECHAT",
+		13: "KIND_OTHER",
+	}
+	Kind_value = map[string]int32{
+		"KIND_UNSPECIFIED": 0,
+		"KIND_EMAIL":       1,
+		"KIND_PHONE":       2,
+		"KIND_WEBSITE":     3,
+		"KIND_LINKEDIN":    4,
+		"KIND_INSTAGRAM":   5,
+		"KIND_X":           6,
+		"KIND_BLUESKY":     7,
+		"KIND_MASTODON":    8,
+		"KIND_GITHUB":      9,
+		"KIND_WHATSAPP":    10,
+		"KIND_LINE":        11,
+		"KIND_WECHAT":      12,
+		"KIND_OTHER":       13,
+	}
+)
+
+func (x Kind) Enum() *Kind {
+	p := new(Kind)
+	*p = x
+	return p
+}
+
+func (x Kind) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (Kind) Descriptor() protoreflect.EnumDescriptor {
+	return file_pinfold_card_v1_card_proto_enumTypes[0].Descriptor()
+}
+
+func (Kind) Type() protoreflect.EnumType {
+	return &file_pinfold_card_v1_card_proto_enumTypes[0]
+}
+
+func (x Kind) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
 // Audience is whom a field is shown to.
 type Audience int32
 
@@ -58,11 +137,11 @@ func (x Audience) String() string {
 }
 
 func (Audience) Descriptor() protoreflect.EnumDescriptor {
-	return file_pinfold_card_v1_card_proto_enumTypes[0].Descriptor()
+	return file_pinfold_card_v1_card_proto_enumTypes[1].Descriptor()
 }
 
 func (Audience) Type() protoreflect.EnumType {
-	return &file_pinfold_card_v1_card_proto_enumTypes[0]
+	return &file_pinfold_card_v1_card_proto_enumTypes[1]
 }
 
 func (x Audience) Number() protoreflect.EnumNumber {
@@ -72,6 +151,8 @@ func (x Audience) Number() protoreflect.EnumNumber {
 // Card is a wearer's own card: what it says, and whom each field is shown to. Text is kept in Unicode's normal form C, without
 // white space at its ends. It has no control characters, marks of direction, invisible characters where no script needs them,
 // or heaps of marks. Lengths are in characters as people count them (grapheme clusters); the whole has at most 16 KiB.
+// SetCard removes the invisible characters that come with pasted text. Its MALFORMED errors have the metadata "field", "problem"
+// and "limit": see docs/contacts.md.
 type Card struct {
 	state                   protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Name         *Field                 `protobuf:"bytes,1,opt,name=name,proto3"`
@@ -333,6 +414,8 @@ type Handle struct {
 	xxx_hidden_Label    string                 `protobuf:"bytes,1,opt,name=label,proto3"`
 	xxx_hidden_Text     string                 `protobuf:"bytes,2,opt,name=text,proto3"`
 	xxx_hidden_Audience Audience               `protobuf:"varint,3,opt,name=audience,proto3,enum=pinfold.card.v1.Audience"`
+	xxx_hidden_Kind     Kind                   `protobuf:"varint,4,opt,name=kind,proto3,enum=pinfold.card.v1.Kind"`
+	xxx_hidden_Link     string                 `protobuf:"bytes,5,opt,name=link,proto3"`
 	unknownFields       protoimpl.UnknownFields
 	sizeCache           protoimpl.SizeCache
 }
@@ -383,6 +466,20 @@ func (x *Handle) GetAudience() Audience {
 	return Audience_AUDIENCE_UNSPECIFIED
 }
 
+func (x *Handle) GetKind() Kind {
+	if x != nil {
+		return x.xxx_hidden_Kind
+	}
+	return Kind_KIND_UNSPECIFIED
+}
+
+func (x *Handle) GetLink() string {
+	if x != nil {
+		return x.xxx_hidden_Link
+	}
+	return ""
+}
+
 func (x *Handle) SetLabel(v string) {
 	x.xxx_hidden_Label = v
 }
@@ -395,15 +492,27 @@ func (x *Handle) SetAudience(v Audience) {
 	x.xxx_hidden_Audience = v
 }
 
+func (x *Handle) SetKind(v Kind) {
+	x.xxx_hidden_Kind = v
+}
+
+func (x *Handle) SetLink(v string) {
+	x.xxx_hidden_Link = v
+}
+
 type Handle_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// What it is, such as Mastodon: at most 30 characters.
+	// What it is, such as Mastodon: at most 30 characters. The name of a Kind selects that kind for a username or number.
 	Label string
-	// A name, an address, a number, or a link: at most 200 characters. What begins as a link does, with a word and a colon, must be
-	// one of http or https; its host is kept in ASCII. A handle without text is left out.
+	// A name, an address, a number, or a link: at most 200 characters. A link must be http or https; it is stored with an ASCII
+	// host and without tracking parameters. Prefixes such as "tel:", "mailto:" and "ID:" are removed. A handle without text is left out.
 	Text     string
 	Audience Audience
+	// Output only, as in ShownHandle. SetCard ignores it.
+	Kind Kind
+	// Output only, as in ShownHandle. SetCard ignores it.
+	Link string
 }
 
 func (b0 Handle_builder) Build() *Handle {
@@ -413,6 +522,8 @@ func (b0 Handle_builder) Build() *Handle {
 	x.xxx_hidden_Label = b.Label
 	x.xxx_hidden_Text = b.Text
 	x.xxx_hidden_Audience = b.Audience
+	x.xxx_hidden_Kind = b.Kind
+	x.xxx_hidden_Link = b.Link
 	return m0
 }
 
@@ -522,6 +633,8 @@ type ShownHandle struct {
 	state            protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Label string                 `protobuf:"bytes,1,opt,name=label,proto3"`
 	xxx_hidden_Text  string                 `protobuf:"bytes,2,opt,name=text,proto3"`
+	xxx_hidden_Kind  Kind                   `protobuf:"varint,3,opt,name=kind,proto3,enum=pinfold.card.v1.Kind"`
+	xxx_hidden_Link  string                 `protobuf:"bytes,4,opt,name=link,proto3"`
 	unknownFields    protoimpl.UnknownFields
 	sizeCache        protoimpl.SizeCache
 }
@@ -565,6 +678,20 @@ func (x *ShownHandle) GetText() string {
 	return ""
 }
 
+func (x *ShownHandle) GetKind() Kind {
+	if x != nil {
+		return x.xxx_hidden_Kind
+	}
+	return Kind_KIND_UNSPECIFIED
+}
+
+func (x *ShownHandle) GetLink() string {
+	if x != nil {
+		return x.xxx_hidden_Link
+	}
+	return ""
+}
+
 func (x *ShownHandle) SetLabel(v string) {
 	x.xxx_hidden_Label = v
 }
@@ -573,11 +700,22 @@ func (x *ShownHandle) SetText(v string) {
 	x.xxx_hidden_Text = v
 }
 
+func (x *ShownHandle) SetKind(v Kind) {
+	x.xxx_hidden_Kind = v
+}
+
+func (x *ShownHandle) SetLink(v string) {
+	x.xxx_hidden_Link = v
+}
+
 type ShownHandle_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
 	Label string
 	Text  string
+	Kind  Kind
+	// The https, http, mailto or tel URL that opens this contact. If it is empty, offer to copy the text.
+	Link string
 }
 
 func (b0 ShownHandle_builder) Build() *ShownHandle {
@@ -586,6 +724,8 @@ func (b0 ShownHandle_builder) Build() *ShownHandle {
 	_, _ = b, x
 	x.xxx_hidden_Label = b.Label
 	x.xxx_hidden_Text = b.Text
+	x.xxx_hidden_Kind = b.Kind
+	x.xxx_hidden_Link = b.Link
 	return m0
 }
 
@@ -604,47 +744,74 @@ const file_pinfold_card_v1_card_proto_rawDesc = "" +
 	"\aon_wall\x18\a \x01(\bR\x06onWall\"R\n" +
 	"\x05Field\x12\x12\n" +
 	"\x04text\x18\x01 \x01(\tR\x04text\x125\n" +
-	"\baudience\x18\x02 \x01(\x0e2\x19.pinfold.card.v1.AudienceR\baudience\"i\n" +
+	"\baudience\x18\x02 \x01(\x0e2\x19.pinfold.card.v1.AudienceR\baudience\"\xa8\x01\n" +
 	"\x06Handle\x12\x14\n" +
 	"\x05label\x18\x01 \x01(\tR\x05label\x12\x12\n" +
 	"\x04text\x18\x02 \x01(\tR\x04text\x125\n" +
-	"\baudience\x18\x03 \x01(\x0e2\x19.pinfold.card.v1.AudienceR\baudience\"\x8b\x01\n" +
+	"\baudience\x18\x03 \x01(\x0e2\x19.pinfold.card.v1.AudienceR\baudience\x12)\n" +
+	"\x04kind\x18\x04 \x01(\x0e2\x15.pinfold.card.v1.KindR\x04kind\x12\x12\n" +
+	"\x04link\x18\x05 \x01(\tR\x04link\"\x8b\x01\n" +
 	"\x05Shown\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\"\n" +
 	"\forganisation\x18\x02 \x01(\tR\forganisation\x12\x12\n" +
 	"\x04note\x18\x03 \x01(\tR\x04note\x126\n" +
-	"\ahandles\x18\x04 \x03(\v2\x1c.pinfold.card.v1.ShownHandleR\ahandles\"7\n" +
+	"\ahandles\x18\x04 \x03(\v2\x1c.pinfold.card.v1.ShownHandleR\ahandles\"v\n" +
 	"\vShownHandle\x12\x14\n" +
 	"\x05label\x18\x01 \x01(\tR\x05label\x12\x12\n" +
-	"\x04text\x18\x02 \x01(\tR\x04text*Q\n" +
+	"\x04text\x18\x02 \x01(\tR\x04text\x12)\n" +
+	"\x04kind\x18\x03 \x01(\x0e2\x15.pinfold.card.v1.KindR\x04kind\x12\x12\n" +
+	"\x04link\x18\x04 \x01(\tR\x04link*\xfa\x01\n" +
+	"\x04Kind\x12\x14\n" +
+	"\x10KIND_UNSPECIFIED\x10\x00\x12\x0e\n" +
+	"\n" +
+	"KIND_EMAIL\x10\x01\x12\x0e\n" +
+	"\n" +
+	"KIND_PHONE\x10\x02\x12\x10\n" +
+	"\fKIND_WEBSITE\x10\x03\x12\x11\n" +
+	"\rKIND_LINKEDIN\x10\x04\x12\x12\n" +
+	"\x0eKIND_INSTAGRAM\x10\x05\x12\n" +
+	"\n" +
+	"\x06KIND_X\x10\x06\x12\x10\n" +
+	"\fKIND_BLUESKY\x10\a\x12\x11\n" +
+	"\rKIND_MASTODON\x10\b\x12\x0f\n" +
+	"\vKIND_GITHUB\x10\t\x12\x11\n" +
+	"\rKIND_WHATSAPP\x10\n" +
+	"\x12\r\n" +
+	"\tKIND_LINE\x10\v\x12\x0f\n" +
+	"\vKIND_WECHAT\x10\f\x12\x0e\n" +
+	"\n" +
+	"KIND_OTHER\x10\r*Q\n" +
 	"\bAudience\x12\x18\n" +
 	"\x14AUDIENCE_UNSPECIFIED\x10\x00\x12\x14\n" +
 	"\x10AUDIENCE_FRIENDS\x10\x01\x12\x15\n" +
 	"\x11AUDIENCE_EVERYONE\x10\x02B&Z$pinfold/proto/pinfold/card/v1;cardv1b\x06proto3"
 
-var file_pinfold_card_v1_card_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
+var file_pinfold_card_v1_card_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
 var file_pinfold_card_v1_card_proto_msgTypes = make([]protoimpl.MessageInfo, 5)
 var file_pinfold_card_v1_card_proto_goTypes = []any{
-	(Audience)(0),       // 0: pinfold.card.v1.Audience
-	(*Card)(nil),        // 1: pinfold.card.v1.Card
-	(*Field)(nil),       // 2: pinfold.card.v1.Field
-	(*Handle)(nil),      // 3: pinfold.card.v1.Handle
-	(*Shown)(nil),       // 4: pinfold.card.v1.Shown
-	(*ShownHandle)(nil), // 5: pinfold.card.v1.ShownHandle
+	(Kind)(0),           // 0: pinfold.card.v1.Kind
+	(Audience)(0),       // 1: pinfold.card.v1.Audience
+	(*Card)(nil),        // 2: pinfold.card.v1.Card
+	(*Field)(nil),       // 3: pinfold.card.v1.Field
+	(*Handle)(nil),      // 4: pinfold.card.v1.Handle
+	(*Shown)(nil),       // 5: pinfold.card.v1.Shown
+	(*ShownHandle)(nil), // 6: pinfold.card.v1.ShownHandle
 }
 var file_pinfold_card_v1_card_proto_depIdxs = []int32{
-	2, // 0: pinfold.card.v1.Card.name:type_name -> pinfold.card.v1.Field
-	2, // 1: pinfold.card.v1.Card.organisation:type_name -> pinfold.card.v1.Field
-	2, // 2: pinfold.card.v1.Card.note:type_name -> pinfold.card.v1.Field
-	3, // 3: pinfold.card.v1.Card.handles:type_name -> pinfold.card.v1.Handle
-	0, // 4: pinfold.card.v1.Field.audience:type_name -> pinfold.card.v1.Audience
-	0, // 5: pinfold.card.v1.Handle.audience:type_name -> pinfold.card.v1.Audience
-	5, // 6: pinfold.card.v1.Shown.handles:type_name -> pinfold.card.v1.ShownHandle
-	7, // [7:7] is the sub-list for method output_type
-	7, // [7:7] is the sub-list for method input_type
-	7, // [7:7] is the sub-list for extension type_name
-	7, // [7:7] is the sub-list for extension extendee
-	0, // [0:7] is the sub-list for field type_name
+	3, // 0: pinfold.card.v1.Card.name:type_name -> pinfold.card.v1.Field
+	3, // 1: pinfold.card.v1.Card.organisation:type_name -> pinfold.card.v1.Field
+	3, // 2: pinfold.card.v1.Card.note:type_name -> pinfold.card.v1.Field
+	4, // 3: pinfold.card.v1.Card.handles:type_name -> pinfold.card.v1.Handle
+	1, // 4: pinfold.card.v1.Field.audience:type_name -> pinfold.card.v1.Audience
+	1, // 5: pinfold.card.v1.Handle.audience:type_name -> pinfold.card.v1.Audience
+	0, // 6: pinfold.card.v1.Handle.kind:type_name -> pinfold.card.v1.Kind
+	6, // 7: pinfold.card.v1.Shown.handles:type_name -> pinfold.card.v1.ShownHandle
+	0, // 8: pinfold.card.v1.ShownHandle.kind:type_name -> pinfold.card.v1.Kind
+	9, // [9:9] is the sub-list for method output_type
+	9, // [9:9] is the sub-list for method input_type
+	9, // [9:9] is the sub-list for extension type_name
+	9, // [9:9] is the sub-list for extension extendee
+	0, // [0:9] is the sub-list for field type_name
 }
 
 func init() { file_pinfold_card_v1_card_proto_init() }
@@ -657,7 +824,7 @@ func file_pinfold_card_v1_card_proto_init() {
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_pinfold_card_v1_card_proto_rawDesc), len(file_pinfold_card_v1_card_proto_rawDesc)),
-			NumEnums:      1,
+			NumEnums:      2,
 			NumMessages:   5,
 			NumExtensions: 0,
 			NumServices:   0,
