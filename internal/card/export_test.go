@@ -5,6 +5,7 @@ import (
 	"encoding/csv"
 	"errors"
 	"io"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -65,7 +66,8 @@ func TestVCardOfHandles(t *testing.T) {
 	}
 	for _, want := range []string{
 		"item2.URL:https://example.com/ana,souza;x", "item2.X-ABLabel:Photos", "item3.TEL:+81 3 1234 5678",
-		"item4.EMAIL:ana@example.com", "item4.X-ABLabel:Work", `NOTE:Rowing.\nSee you at the finals!\nMastodon: @ana@example.social`,
+		"item4.EMAIL:ana@example.com", "item4.X-ABLabel:Work", `NOTE:Rowing.\nSee you at the finals!`,
+		"item1.URL:https://example.social/@ana", "item1.X-ABLabel:Mastodon",
 	} {
 		if !strings.Contains(b.String(), "\r\n"+want+"\r\n") {
 			t.Errorf("no line %s in\n%s", want, b.String())
@@ -147,11 +149,18 @@ func readVCard(t *testing.T, s *cardv1.Shown) {
 	}
 	for _, h := range s.GetHandles() {
 		as := got.Value("URL") + got.Value("TEL") + got.Value("EMAIL")
-		if as != h.GetText() && !strings.HasSuffix(got.Value("NOTE"), h.GetText()) {
+		_, target, _ := strings.Cut(strings.NewReplacer(";ext=", ",", "//wa.me/", "+").Replace(h.GetLink()), ":")
+		linked := as != "" && (as == h.GetLink() || got.Value("TEL") == target)
+		if as != h.GetText() && !linked && !strings.HasSuffix(got.Value("NOTE"), h.GetText()) {
 			t.Errorf("the handle %v is not in %v", h, got)
 		}
 	}
 }
+
+// unquoted removes the apostrophes that keep a spreadsheet from reading a formula.
+func unquoted(cell string) string { return quotedFormula.ReplaceAllString(cell, "$1") }
+
+var quotedFormula = regexp.MustCompile(`'+([-=+@＝＋－＠])`)
 
 func readCSV(t *testing.T, s *cardv1.Shown) {
 	t.Helper()
@@ -165,12 +174,12 @@ func readCSV(t *testing.T, s *cardv1.Shown) {
 	}
 	for i, want := range []string{wearer, s.GetName(), s.GetOrganisation(), s.GetNote()} {
 		cell := rows[1][i]
-		if cell != want && cell != "'"+want || cell != "" && strings.ContainsAny(cell[:1], "=+-@\t\r") {
+		if unquoted(cell) != unquoted(want) || cell != "" && strings.ContainsAny(cell[:1], "=+-@\t\r") {
 			t.Errorf("cell %q, want %q, and no formula", cell, want)
 		}
 	}
 	for _, h := range s.GetHandles() {
-		if !strings.HasSuffix(rows[1][4], h.GetText()) {
+		if !strings.HasSuffix(unquoted(rows[1][4]), unquoted(h.GetText())) {
 			t.Errorf("the handle %v is not in %q", h, rows[1][4])
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"io"
+	"slices"
 	"strconv"
 	"strings"
 	"unicode/utf8"
@@ -64,6 +65,11 @@ func writeVCard(w io.Writer, c vcard.Card, s *cardv1.Shown, uid string) error {
 	}
 	if len(notes) > 0 {
 		c.SetValue(vcard.FieldNote, strings.Join(notes, "\n"))
+	}
+	if c.Value(vcard.FieldVersion) == "3.0" { // which escapes semicolons in all text
+		for _, f := range slices.Concat(c[vcard.FieldFormattedName], c[vcard.FieldNote], c["X-ABLabel"]) {
+			f.Value = strings.ReplaceAll(f.Value, ";", semicolon)
+		}
 	}
 	var text bytes.Buffer
 	if err := vcard.NewEncoder(&text).Encode(c); err != nil {
