@@ -5,3 +5,9 @@ export const kindLabels = ["Email", "Phone", "Website", "LinkedIn", "Instagram",
 
 /** The label of a handle's recognised kind, or "" for any other contact. @param {import("./api.js").Message} handle */
 export const kindOf = handle => kindLabels.find(label => `KIND_${label.toUpperCase()}` === handle.kind) ?? "";
+
+/** The URL that opens a handle, or "". A gateway of an earlier version derives no links. @param {import("./api.js").Message} handle */
+export function linkOf({ link, text, kind }) {
+	const url = kind ? link : text;
+	return (kind ? /^(https?|mailto|tel):/ : /^https?:\/\//i).test(url) && URL.canParse(url) ? url : "";
+}

@@ -194,13 +194,6 @@ export function cardEditor({ memory }) {
 	return { element, refresh: () => loadCard(memory, show) };
 }
 
-/** Remove once view/me.js uses cardEditor. @param {Memory} memory @param {Message} _ */
-export function cardForm(memory, _) {
-	const editor = cardEditor({ memory });
-	void editor.refresh();
-	return editor.element;
-}
-
 /** Asks a new wearer for a name and one contact, and calls done once they are saved or skipped. @param {{ memory: Memory }} visit @param {() => void} done */
 export function introduction({ memory }, done) {
 	const name = make("input", { name: "name", autocomplete: "name", dir: "auto" });
