@@ -1,0 +1,58 @@
+//go:build browser
+
+package browsertest
+
+import (
+	"context"
+	"testing"
+
+	"github.com/chromedp/chromedp"
+)
+
+// chromium speaks the Chrome DevTools Protocol.
+type chromium struct {
+	tab context.Context //nolint:containedctx // chromedp identifies a tab by its context
+}
+
+func startChromium(ctx context.Context, t testing.TB, proxy string) (driver, error) {
+	// The default options create a temporary profile and turn off background networking.
+	tab, cancel := chromedp.NewContext(t.Context(), chromedp.WithAllocatorOptions(chromedp.WSURLReadTimeout(timeout), chromedp.ProxyServer(proxy)))
+	t.Cleanup(cancel)
+	defer context.AfterFunc(ctx, cancel)()
+	return chromium{tab}, chromedp.Do(tab, chromedp.EmulateViewport(width, height))
+}
+
+// run runs an action in the tab until ctx ends.
+func run[T any](ctx context.Context, c chromium, action chromedp.Action[T]) (T, error) {
+	tab, cancel := context.WithCancel(c.tab)
+	defer cancel()
+	defer context.AfterFunc(ctx, cancel)()
+	return chromedp.Run(tab, action)
+}
+
+func (c chromium) do(ctx context.Context, action chromedp.Action[chromedp.Void]) error {
+	_, err := run(ctx, c, action)
+	return err
+}
+
+func (c chromium) navigate(ctx context.Context, url string) error {
+	return c.do(ctx, chromedp.Navigate(url))
+}
+
+func (c chromium) reload(ctx context.Context) error { return c.do(ctx, chromedp.Reload()) }
+
+func (c chromium) eval(ctx context.Context, js string) (string, error) {
+	return run(ctx, c, chromedp.Evaluate[string](js, chromedp.EvalAwaitPromise))
+}
+
+func (c chromium) click(ctx context.Context, x, y int) error {
+	return c.do(ctx, chromedp.MouseClickXY(float64(x), float64(y)))
+}
+
+func (c chromium) keys(ctx context.Context, text string) error {
+	return c.do(ctx, chromedp.KeyEvent(text))
+}
+
+func (c chromium) screenshot(ctx context.Context) ([]byte, error) {
+	return run(ctx, c, chromedp.CaptureScreenshot())
+}
