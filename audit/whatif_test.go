@@ -405,6 +405,7 @@ func TestChangeRules(t *testing.T) {
 		"opens=":                      func(r *fact.Rules) { r.Opens = 0 },
 		"closes=":                     func(r *fact.Rules) { r.Closes = 0 },
 		"closes=2030-01-01T00:00:00Z": func(r *fact.Rules) { r.Closes = 1_893_456_000_000 },
+		"qr_taps=true":                func(r *fact.Rules) { r.QRTaps = true },
 		"upload_grace=0s":             func(r *fact.Rules) { r.UploadGrace = 0 },
 		`sports=[{"id":"go","english":"Go","japanese":"囲碁","french":"Go"},{"id":"a","english":"A","japanese":"B","french":"C"},{"id":"b","english":"A","japanese":"B","french":"C"}]`: func(r *fact.Rules) {
 			r.Sports = []fact.Sport{{ID: "go", English: "Go", Japanese: "囲碁", French: "Go"}, {ID: "a", English: "A", Japanese: "B", French: "C"}, {ID: "b", English: "A", Japanese: "B", French: "C"}}

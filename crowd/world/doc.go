@@ -6,7 +6,8 @@
 // tap, rewards and steps, with their folds, their runner and their APIs; and what pins sign. The log is the twin of
 // JetStream (internal/eventlog), a view is in memory, and calls go from process to process without gRPC's transport.
 // Phones are courses of action of this package: they keep what they hold until they hear what became of it, bring it out
-// of order and again, carry others' halves, and deliver anew what an older epoch of the log had taken.
+// of order and again, carry others' halves, and deliver anew what an older epoch of the log had taken. They also scan
+// QR codes, find the resulting requests through a gateway, and accept them.
 //
 // Left out are listeners, TLS, sessions and the vault (internal/vault has a simulation of its own), checkpoints, and files.
 //
@@ -19,5 +20,6 @@
 // where the answer says; views of one core at one sequence are equal; no process stops by itself, but where the log is
 // another one. At the end, and before each restore: the log holds what a plain fold over it derives, each once and in
 // order; every half has one outcome; all views and all answers that anybody got were the state at their sequence; and what
-// phones were told to be stored is there.
+// phones were told to be stored is there. At the end, no QR request is left unanswered, and no QR tap has formed two
+// friendships.
 package world

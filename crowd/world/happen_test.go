@@ -31,6 +31,7 @@ func ruling() fact.Rules {
 	r.Medals = fact.Thresholds{Bronze: 2, Silver: 3, Gold: 4}
 	r.StepGoal = 1000
 	r.PendingFor = 5 * time.Minute
+	r.QRTaps = true
 	return r
 }
 
@@ -68,6 +69,8 @@ func (w *world) write(facts ...fact.Fact) {
 func (w *world) happen() {
 	p := w.anyone()
 	switch n := w.rng.IntN(100); {
+	case n < 8:
+		w.scan(p, w.anyone())
 	case n < 20:
 		w.meet(p, w.anyone())
 	case n < 25:
@@ -90,6 +93,8 @@ func (w *world) turnTo(p *person) {
 		w.enrol(p, at)
 	case len(p.outbox) > 0 && w.rng.IntN(4) > 0:
 		w.deliver(p, at)
+	case w.rng.IntN(3) > 0:
+		w.answerRequests(p, at, p.seq)
 	default:
 		w.look(p, at)
 	}
@@ -168,7 +173,7 @@ func (w *world) lose() {
 func (w *world) forget() {
 	w.set(func() { w.losses++ })
 	for _, p := range w.people {
-		p.registered, p.paired, p.out = false, false, false
+		p.registered, p.paired, p.out, p.listed = false, false, false, 0
 		if w.lossy { // no new epoch will tell the phone
 			p.outbox, p.stored, p.seq = append(p.outbox, p.stored...), nil, 0
 		}
@@ -289,7 +294,7 @@ func (w *world) run(steps int) error {
 	if err := w.comeToEnd(); err != nil {
 		return err
 	}
-	return errors.Join(w.history.failed(), w.check(true))
+	return errors.Join(w.history.failed(), w.check(true), w.checkQRTaps())
 }
 
 // comeToEnd lets nothing go wrong any more, until all has arrived where it belongs.
@@ -317,7 +322,9 @@ func (w *world) comeToEnd() error {
 			w.goOn(ready[w.rng.IntN(len(ready))])
 		case w.goHome():
 		case w.unsettled() == "":
-			return nil
+			if !w.answerLastRequests() {
+				return nil
+			}
 		default:
 			w.pass(50 * time.Millisecond)
 		}

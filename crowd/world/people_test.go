@@ -35,6 +35,7 @@ type person struct {
 	stored             []client.Signed // accepted, in the epoch
 	epoch              uint32          // that the phone knows of
 	seq                uint64          // of the newest answer
+	listed             uint64          // the min_seq of the last complete list of tap requests
 }
 
 // patience is how long somebody waits for an answer. It is no round time, so that no other one is over at the same instant:

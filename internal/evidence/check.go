@@ -145,6 +145,9 @@ func (c *Certificate) checkFull(checked *Checked) error {
 		"that the pins were made by the factory, and worn by people: an operator can register invented pins",
 		"that the award was not revoked since",
 	}
+	if story.QRTaps > 0 {
+		checked.NotProven = append(checked.NotProven, "that the wearers met in person: "+story.qrNote())
+	}
 	return nil
 }
 

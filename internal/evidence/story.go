@@ -25,6 +25,8 @@ type Story struct {
 	Rule     string   `json:"rule"` // what they say of this award, in words
 
 	Taps []Tap `json:"taps"` // one for each friend, in the order in which the friendships were formed; never null
+	// QRTaps counts the taps with a QR half. Such a tap proves consent, not proximity.
+	QRTaps int `json:"qr_taps,omitempty"`
 }
 
 // Tap is how a friendship was formed.
@@ -65,8 +67,19 @@ func Explain(ev *Evidence) Story {
 			Friend: i + 1, Other: f.Other.String(), Tap: f.Formed.Fact.Tap.String(), Seq: f.Formed.Seq, Formed: f.Later.Stored,
 			Halves: [2]TapHalf{tellHalf(f.First), tellHalf(f.Later)},
 		}
+		if f.First.Fact.Half.Link == fact.LinkQR || f.Later.Fact.Half.Link == fact.LinkQR {
+			s.QRTaps++
+		}
 	}
 	return s
+}
+
+// qrCaveat is stated wherever a QR tap is shown as evidence.
+const qrCaveat = "QR tap proves consent, not proximity: its code can be shared as a link"
+
+// qrNote describes the story's QR taps.
+func (s Story) qrNote() string {
+	return fmt.Sprintf("%d of %s used a QR code. A %s", s.QRTaps, plural(uint32(len(s.Taps)), "tap"), qrCaveat)
 }
 
 func tellHalf(h Half) TapHalf {
@@ -122,6 +135,9 @@ func (s Story) Write(w io.Writer) error {
 	fmt.Fprintf(b, "  sequence %d, stored %v\n", s.Seq, s.Stored)
 	fmt.Fprintf(b, "  because %s, at sequence %d\n", s.Cause, s.CauseSeq)
 	fmt.Fprintf(b, "  by the rules of %s, adopted at sequence %d: %s\n", s.Rules, s.RulesSeq, s.Rule)
+	if s.QRTaps > 0 {
+		fmt.Fprintf(b, "  %s.\n", s.qrNote())
+	}
 	for _, t := range s.Taps {
 		fmt.Fprintf(b, "\nFriend %d: %s\n", t.Friend, t.Other)
 		fmt.Fprintf(b, "  tap %s, formed %v, sequence %d\n", t.Tap, t.Formed, t.Seq)

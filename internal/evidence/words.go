@@ -36,11 +36,30 @@ const secret = "The other side is not told: do not tell them."
 
 func (l *line) tellTap(ev *Event, h fact.Half) {
 	ev.Kind, ev.Pin, ev.Other, ev.Friendship = AboutTap, h.Pin, l.fate.peer.Wearer, l.fate.formed
-	ev.Text = "Tapped pin " + h.Peer.String()
+	what, outcome := "Tapped pin ", l.fate.inWords()
+	if h.Link == fact.LinkQR {
+		what, outcome = "QR tap with pin ", l.fate.ofQRTap()
+	}
+	ev.Text = what + h.Peer.String()
 	if h.Time != 0 {
 		ev.Text += " on " + l.day(h.Time)
 	}
-	ev.Text += ": " + l.fate.inWords()
+	ev.Text += ": " + outcome
+}
+
+// ofQRTap describes the outcome of a QR half, whose mate depends on the other wearer accepting it.
+func (f fate) ofQRTap() string {
+	switch {
+	case f.formed != 0:
+		return f.inWords() + " A " + qrCaveat + "."
+	case f.refusal == fact.RefusedExpired:
+		return "no friendship. The other person did not accept it in time. Scan their code again."
+	case f.refusal != 0 || f.repeats != 0 || f.friends || f.refused != 0 || f.mate != 0:
+		return f.inWords()
+	case f.peer.Retired != 0:
+		return "no friendship: the other person's pin was retired before they accepted. Scan the code on their current phone."
+	}
+	return "no friendship yet: the other person has not accepted it yet, or their phone is offline. If they are friends already, there is nothing to accept."
 }
 
 func (f fate) inWords() string {

@@ -16,6 +16,7 @@ func Differences(a, b fact.Rules, last fact.UnixMilli) (all []string) {
 		}
 	}
 	differ("name", fmt.Sprintf("%.80q", a.Name), fmt.Sprintf("%.80q", b.Name))
+	differ("qr_taps", a.QRTaps, b.QRTaps)
 	all = append(all, sportsDiffer(a.Sports, b.Sports)...)
 	differ("friends_per_background", a.FriendsPerBackground, b.FriendsPerBackground)
 	differ("starter_backgrounds", a.StarterBackgrounds, b.StarterBackgrounds)
@@ -32,7 +33,6 @@ func Differences(a, b fact.Rules, last fact.UnixMilli) (all []string) {
 	differ("opens", boundary(a.Opens), boundary(b.Opens))
 	differ("closes", boundary(a.Closes), boundary(b.Closes))
 	differ("upload_grace", a.UploadGrace, b.UploadGrace)
-	differ("qr_taps", a.QRTaps, b.QRTaps)
 	return all
 }
 

@@ -27,8 +27,9 @@ func TestDifferences(t *testing.T) {
 			"friends_per_background: 5, 6", "starter_backgrounds: 0, 1", "medals.bronze: 50, 40", "step_goal: 10000, 8000",
 			"pending_for: 336h0m0s, 277h46m40s", "upload_grace: 168h0m0s, 1h0m0s",
 		}},
-		"window": {func(r *fact.Rules) { r.Opens, r.Closes = 1_600_000_000_000, 1_700_000_000_000 }, []string{"opens: none, 2020-", "closes: none, 2023-"}},
-		"zone":   {func(r *fact.Rules) { r.Zone[0].Quarters = 8 }, []string{"time_zone: "}},
+		"window":  {func(r *fact.Rules) { r.Opens, r.Closes = 1_600_000_000_000, 1_700_000_000_000 }, []string{"opens: none, 2020-", "closes: none, 2023-"}},
+		"QR taps": {func(r *fact.Rules) { r.QRTaps = true }, []string{"qr_taps: false, true"}},
+		"zone":    {func(r *fact.Rules) { r.Zone[0].Quarters = 8 }, []string{"time_zone: "}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			a, b := Tokyo2020(), Tokyo2020()
@@ -47,7 +48,7 @@ func TestDifferences(t *testing.T) {
 		})
 	}
 	// No field is left out that is added later.
-	if n := reflect.TypeFor[fact.Rules]().NumField(); n != 11 {
+	if n := reflect.TypeFor[fact.Rules]().NumField(); n != 12 {
 		t.Errorf("rules have %d fields: see that Differences has them all", n)
 	}
 }

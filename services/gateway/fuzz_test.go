@@ -71,7 +71,9 @@ func decodeHex(t testing.TB, text string) []byte {
 func (v vectors) roster(t testing.TB) (*view.Memory, map[fact.PinID]fact.PublicKey) {
 	t.Helper()
 	keys := map[fact.PinID]fact.PublicKey{}
-	facts := []fact.Fact{fact.RulesAdopted{Rules: rules.Tokyo2020()}}
+	inForce := rules.Tokyo2020()
+	inForce.QRTaps = true
+	facts := []fact.Fact{fact.RulesAdopted{Rules: inForce}}
 	for _, p := range v.Pins {
 		id, key := fact.PinID(decodeHex(t, p.ID)), fact.PublicKey(decodeHex(t, p.PublicKey))
 		keys[id] = key

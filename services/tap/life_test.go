@@ -220,6 +220,9 @@ func (l *life) half(tap, side int, counter fact.Counter) fact.Fact {
 // tell returns the half and takes note of it.
 func (l *life) tell(author, peer, tap string, counter fact.Counter) fact.Fact {
 	h := reported(author, peer, tap, counter)
+	if h.Half.Nonce[0]%2 == 0 { // QR halves must have the same outcomes as any others
+		h.Half.Link = fact.LinkQR
+	}
 	l.told = append(l.told, h)
 	return h
 }

@@ -1,0 +1,154 @@
+package client
+
+import (
+	"context"
+	"crypto/hmac"
+	"crypto/sha256"
+	"encoding/base64"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"iter"
+	"slices"
+	"strings"
+
+	"pinfold/internal/fact"
+	"pinfold/internal/statement"
+	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+)
+
+const (
+	offerVersion  = 1
+	offerSize     = 1 + len(PinID{}) + len(Nonce{})
+	offerFragment = "#tap="
+)
+
+// Offer invites another pin to a QR tap. One phone shows it as a QR code or shares it as a link, and the other answers
+// with [Pin.Connect]. docs/qr-taps.md describes the whole exchange.
+type Offer struct {
+	Pin   PinID
+	Nonce Nonce
+}
+
+// String returns the offer's 34 characters: its version, pin and nonce in unpadded base64url.
+func (o Offer) String() string {
+	return base64.RawURLEncoding.EncodeToString(slices.Concat([]byte{offerVersion}, o.Pin[:], o.Nonce[:]))
+}
+
+// Link returns the URL that opens the offer in the companion page at origin, such as "https://pins.example.org".
+func (o Offer) Link(origin string) string {
+	return strings.TrimRight(origin, "/") + "/" + offerFragment + o.String()
+}
+
+// ParseOffer reads a bare offer, or the first offer link in the text. It does not check the link's host.
+func ParseOffer(text string) (Offer, error) {
+	code := strings.TrimSpace(text)
+	if _, rest, isLink := strings.Cut(code, offerFragment); isLink {
+		code = rest
+		if end := strings.IndexFunc(rest, notBase64URL); end >= 0 {
+			code = rest[:end]
+		}
+	}
+	b, err := base64.RawURLEncoding.Strict().DecodeString(strings.TrimRight(code, "="))
+	switch {
+	case err != nil || len(b) != offerSize:
+		return Offer{}, fmt.Errorf("parse offer %.80q: incomplete or not a tap link: scan the code again, or paste the whole link", text)
+	case b[0] != offerVersion:
+		return Offer{}, fmt.Errorf("parse offer: unknown version %d: update this app, or ask for a new code", b[0])
+	}
+	return Offer{Pin: PinID(b[1:]), Nonce: Nonce(b[1+len(PinID{}):])}, nil
+}
+
+func notBase64URL(c rune) bool {
+	return (c < 'A' || c > 'Z') && (c < 'a' || c > 'z') && (c < '0' || c > '9') && c != '-' && c != '_'
+}
+
+// Offer returns an offer dated at. It needs no network and does not change the pin, so there is nothing to store.
+func (p *Pin) Offer(at UnixMilli) Offer { return Offer{Pin: p.id, Nonce: p.qrNonce(at)} }
+
+// qrNonce returns 48 bits of the time, the low 16 bits of the counter, and a 64-bit MAC of both.
+func (p *Pin) qrNonce(at UnixMilli) Nonce {
+	return p.stampNonce(uint64(at)<<16 | uint64(uint16(p.counter)))
+}
+
+func (p *Pin) stampNonce(stamp uint64) Nonce {
+	b := binary.BigEndian.AppendUint64(nil, stamp)
+	mac := hmac.New(sha256.New, derive(p.secret, "qr nonce", 0))
+	mac.Write(b)
+	return Nonce(mac.Sum(b))
+}
+
+// Issued reports whether this pin created the nonce with [Pin.Offer] or [Pin.Connect], and at what time. It also works
+// after [RestorePin]. Nonces do not expire, because a phone may deliver a scan hours later.
+func (p *Pin) Issued(nonce []byte) (at UnixMilli, ok bool) {
+	if len(nonce) != len(Nonce{}) {
+		return 0, false
+	}
+	stamp := binary.BigEndian.Uint64(nonce)
+	if want := p.stampNonce(stamp); !hmac.Equal(nonce, want[:]) {
+		return 0, false
+	}
+	return UnixMilli(stamp >> 16), true
+}
+
+// Connect signs this pin's half for a scanned offer. Call it only after the wearer agrees, then pass the half to
+// [Session.Deliver]. It takes the next counter. The time must not be negative.
+func (p *Pin) Connect(o Offer, at UnixMilli) (Signed, error) {
+	if o.Pin == p.id {
+		return Signed{}, errors.New("connect: this is the pin's own offer: scan the other person's code")
+	}
+	p.counter++
+	return p.signQR(o.Pin, p.qrNonce(at), o.Nonce, at), nil
+}
+
+// Accept signs the half that answers a request from [Session.TapRequests]. Delivering it forms the friendship. It fails
+// if this pin did not issue the request's nonce. It takes the next counter. The time must not be negative.
+func (p *Pin) Accept(r *gatewayv1.TapRequest, at UnixMilli) (Signed, error) {
+	peer, err := ParsePinID(r.GetPin())
+	if err != nil {
+		return Signed{}, fmt.Errorf("accept tap request %d: %w", r.GetSeq(), err)
+	}
+	if _, issued := p.Issued(r.GetPeerNonce()); !issued || peer == p.id || len(r.GetNonce()) != len(Nonce{}) {
+		return Signed{}, fmt.Errorf("accept tap request %d: it does not answer an offer of pin %v: ignore it", r.GetSeq(), p.id)
+	}
+	p.counter++
+	return p.signQR(peer, Nonce(r.GetPeerNonce()), Nonce(r.GetNonce()), at), nil
+}
+
+func (p *Pin) signQR(peer PinID, nonce, peerNonce Nonce, at UnixMilli) Signed {
+	return p.SignRaw(statement.AppendHalf(nil, fact.Half{
+		Pin: p.id, Peer: peer, Nonce: nonce, PeerNonce: peerNonce, Counter: p.counter, Time: at, Link: fact.LinkQR,
+	}))
+}
+
+// PreviewTap describes the wearer who made the offer, for display before [Pin.Connect]. UNKNOWN_PEER means that the
+// offer's pin is not in use at this event, and QR_TAPS_OFF that the rules do not enable QR taps.
+func (s *Session) PreviewTap(ctx context.Context, o Offer, minSeq uint64) (*gatewayv1.PreviewTapResponse, error) {
+	r, err := gatewayv1.NewQRServiceClient(s).PreviewTap(ctx, gatewayv1.PreviewTapRequest_builder{Pin: o.Pin.String(), MinSeq: minSeq}.Build())
+	return r, callError(err)
+}
+
+// TapRequests yields the requests to the session's pin, newest first, until the first error. Call it for the first face
+// of [Session.Watch], after a watch error and whenever tap_request_seq grows, with the larger of the face's seq and
+// tap_request_seq as minSeq. Anyone can invent a request: show only those whose peer_nonce passes [Pin.Issued].
+func (s *Session) TapRequests(ctx context.Context, minSeq uint64) iter.Seq2[*gatewayv1.TapRequest, error] {
+	return func(yield func(*gatewayv1.TapRequest, error) bool) {
+		b := gatewayv1.ListTapRequestsRequest_builder{MinSeq: minSeq, PageSize: 500}
+		for {
+			r, err := gatewayv1.NewQRServiceClient(s).ListTapRequests(ctx, b.Build())
+			if err != nil {
+				yield(nil, callError(err))
+				return
+			}
+			for _, request := range r.GetRequests() {
+				if !yield(request, nil) {
+					return
+				}
+			}
+			b.MinSeq = max(b.MinSeq, r.GetSeq()) // as in Friends
+			if b.PageToken = r.GetNextPageToken(); b.PageToken == "" {
+				return
+			}
+		}
+	}
+}
