@@ -136,6 +136,30 @@ func TestForged(t *testing.T) {
 	}
 }
 
+// TestQRCertificate checks that the page accepts QR friendships and the rule qr_taps, and counts QR taps as Go does.
+func TestQRCertificate(t *testing.T) {
+	c := certificate{"QR taps", readData(t, "qr.pub"), []byte(readData(t, "qr-full.json"))}
+	key, keyErr := merkle.NewVerifier(c.Key, "")
+	parsed, parseErr := evidence.Parse(c.Text)
+	argument, jsonErr := json.Marshal(c)
+	if err := errors.Join(keyErr, parseErr, jsonErr); err != nil {
+		t.Fatal(err)
+	}
+	want, err := parsed.Check(note.VerifierList(key))
+	if err != nil {
+		t.Fatal(err)
+	}
+	ctx := startBrowser(t)
+	open(ctx, t, startPages(t, nil)+"/check")
+	got := evaluate[int](ctx, t, `(async ({ key, text }) => {
+		const [{ read, check }, { readKeys }, { fromBase64 }] = await Promise.all(["certificate", "merkle", "bytes"].map(name => import("/web/lib/" + name + ".js")));
+		return (await check(read(fromBase64(text)), await readKeys(key))).qrTaps;
+	})(`+string(argument)+`)`)
+	if got == 0 || got != want.Story.QRTaps {
+		t.Errorf("the page counts %d QR taps, Go %d", got, want.Story.QRTaps)
+	}
+}
+
 // TestOddSignatures has those on which implementations of Ed25519 differ. The first is plain; all were made with the secret key.
 func TestOddSignatures(t *testing.T) {
 	text, err := os.ReadFile("testdata/ed25519.json")
