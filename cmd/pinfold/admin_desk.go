@@ -15,16 +15,16 @@ import (
 
 // whoFlags name a wearer, or somebody by a pin.
 type whoFlags struct {
-	Who string `arg:"" name:"pin-or-wearer" help:"A pin, 16 hex digits, which may be retired; or a wearer, 26 base32 characters." placeholder:"PIN|WEARER"`
+	Who string `arg:"" name:"pin-or-wearer" help:"A pin, as 16 hex digits or a support id, which may be retired; or a wearer, 26 base32 characters." placeholder:"PIN|WEARER"`
 	operatorFlags
 }
 
 // Validate implements kong.Validatable.
 func (f whoFlags) Validate() error {
 	_, wearerErr := client.ParseWearerID(f.Who)
-	_, pinErr := client.ParsePinID(f.Who)
+	_, pinErr := client.ParseSupportID(f.Who)
 	if wearerErr != nil && pinErr != nil {
-		return fmt.Errorf("%.80q: want a pin, 16 hex digits, or a wearer, 26 base32 characters", f.Who)
+		return fmt.Errorf("%.80q: want a pin or support id, 16 hex digits, or a wearer, 26 base32 characters", f.Who)
 	}
 	return nil
 }

@@ -15,7 +15,7 @@ type pinArg client.PinID
 
 // UnmarshalText reads its id.
 func (p *pinArg) UnmarshalText(text []byte) (err error) {
-	*(*client.PinID)(p), err = client.ParsePinID(string(text))
+	*(*client.PinID)(p), err = client.ParseSupportID(string(text))
 	return err
 }
 
@@ -46,7 +46,7 @@ func retirement(reason string) logv1.Retirement {
 }
 
 type adminRetireCommand struct {
-	Pin    pinArg `arg:"" help:"The pin: 16 hex digits."`
+	Pin    pinArg `arg:"" help:"The pin: 16 hex digits, or its support id."`
 	Reason string `help:"Why: ${enum}." enum:"lost,returned,faulty,compromised" required:"" env:"-"`
 	operatorFlags
 	yesFlag
@@ -68,7 +68,7 @@ func (c *adminRetireCommand) Run(s *session) error {
 }
 
 type adminReplaceCommand struct {
-	Pin    pinArg `arg:"" help:"The pin that is replaced: 16 hex digits."`
+	Pin    pinArg `arg:"" help:"The pin that is replaced: 16 hex digits, or its support id."`
 	Reason string `help:"Why: ${enum}." enum:"lost,faulty" default:"faulty" env:"-"`
 	operatorFlags
 	yesFlag

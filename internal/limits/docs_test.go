@@ -56,6 +56,7 @@ func boundsTable() string {
 	row("statements that wait for the log", WaitingStatements)
 	row("pairings and sessions begun for one pin, whoever asks", begun, " in ", begunWithin)
 	row("bad signatures, proofs and tokens of one caller, and renewals of sessions that are not there", tries.burst, " in a row, and then ", perSecond(tries.every), " a second")
+	row("unknown one-time codes of one caller; valid codes still work", tries.burst, " in a row, and then ", perSecond(tries.every), " a second")
 	return s
 }
 

@@ -14,31 +14,17 @@ import (
 	"pinfold/services/gateway"
 )
 
-// maxOrigins is how many pins' origins a gateway caches at least.
-const maxOrigins = 10_000
-
 // accountService implements AccountService.
 type accountService struct {
 	gatewayv1.UnimplementedAccountServiceServer
-	api     *api
-	origins *recent[fact.PinID, origin]
+	api *api
 }
 
-func newAccountService(a *api) *accountService {
-	return &accountService{api: a, origins: newRecent[fact.PinID, origin](maxOrigins)}
-}
+func newAccountService(a *api) *accountService { return &accountService{api: a} }
 
 // InspectCode implements AccountService.
 func (s *accountService) InspectCode(ctx context.Context, req *gatewayv1.InspectCodeRequest) (*gatewayv1.InspectCodeResponse, error) {
-	var use vault.Use
-	if len(req.GetPublicKey()) > 0 {
-		key, err := parsePublicKey(req.GetPublicKey())
-		if err != nil {
-			return nil, err
-		}
-		use = useOf(key[:])
-	}
-	_, code, err := s.api.usableCode(ctx, req.GetCode(), use)
+	_, code, err := s.api.usableCode(ctx, req.GetCode(), vault.Use{})
 	if err != nil {
 		return nil, err
 	}
@@ -96,13 +82,13 @@ func (s *accountService) GetAccount(ctx context.Context, _ *gatewayv1.GetAccount
 	var b gatewayv1.GetAccountResponse_builder
 	active := map[fact.PinID]bool{}
 	for i, pin := range pins {
-		o, err := s.origin(ctx, pin)
+		o, err := a.origin(ctx, pin)
 		if err != nil {
 			return nil, err
 		}
 		active[pin.ID] = pin.Retired == 0
 		b.Pins = append(b.Pins, gatewayv1.AccountPin_builder{
-			Pin: pin.ID.String(), Hardware: o.registered.Kind != fact.SoftwarePin, Retired: pin.Retired != 0,
+			Pin: pin.ID.String(), Hardware: !o.phone(), Retired: pin.Retired != 0,
 			PairedMs: int64(o.pairedAt), AddedBy: o.addedBy(i == 0),
 		}.Build())
 	}

@@ -211,6 +211,13 @@ func (a *api) reportLost(
 	ctx context.Context, w fact.WearerID, session fact.SessionID, own, lost fact.PinID, keepPaired bool,
 ) (seq fact.Seq, pins []fact.PinID, err error) {
 	by := fact.Order{Session: session}
+	// A phone that reports its own pin was not found by a stranger. Retiring the devices that it added would lock out a wearer who
+	// has just moved to a new phone.
+	if own == lost && !keepPaired {
+		if keepPaired, err = a.handedOver(ctx, w, lost); err != nil {
+			return 0, nil, err
+		}
+	}
 	for {
 		more := []fact.PinID{lost}
 		if err := a.check(ctx, func(r kv.Reader) error {

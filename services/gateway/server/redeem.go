@@ -32,7 +32,7 @@ func (s *accountService) BeginRedemption(ctx context.Context, req *gatewayv1.Beg
 	if err != nil {
 		return nil, serve.Malformed("app_key", err)
 	}
-	_, code, codeErr := a.usableCode(ctx, req.GetCode(), useOf(key[:]))
+	_, code, codeErr := a.codeToRedeem(ctx, req.GetCode(), key)
 	wearer := code.Wearer
 	if code.Kind == vault.CodeGuest {
 		_, _ = rand.Read(wearer[:]) // never fails
@@ -49,6 +49,16 @@ func (s *accountService) BeginRedemption(ctx context.Context, req *gatewayv1.Beg
 		return nil, refusalError(err)
 	}
 	return a.challenge(access.NewTicket(access.Redeeming, a.config.Games, a.epoch, key.PinID(), wearer, app.Thumbprint(), a.sessions.time())), nil
+}
+
+// codeToRedeem returns a code that the key may spend. If the code is for an existing wearer, it first catches up with the roster:
+// another gateway may have just changed that wearer's pins.
+func (a *api) codeToRedeem(ctx context.Context, typed string, key fact.PublicKey) (string, vault.Code, error) {
+	text, code, err := a.usableCode(ctx, typed, useOf(key[:]))
+	if err == nil && code.Kind != vault.CodeGuest {
+		err = unavailable(a.looker.catchUp(ctx))
+	}
+	return text, code, err
 }
 
 // checkRedemption returns an error unless the code may add the key to the wearer in this state of the roster.
@@ -84,7 +94,7 @@ func (s *accountService) Redeem(ctx context.Context, req *gatewayv1.RedeemReques
 	if err != nil {
 		return nil, err
 	}
-	d := redemption{accountService: s, key: key, pairing: gateway.Pairing{
+	d := redemption{api: a, key: key, pairing: gateway.Pairing{
 		Games: a.config.Games, Wearer: one.Wearer, Random: one.Random, Proof: one.proof, Signature: one.signature,
 		Order: fact.Order{Session: access.SessionOf(one.Challenge())},
 	}}
@@ -104,7 +114,7 @@ func (s *accountService) Redeem(ctx context.Context, req *gatewayv1.RedeemReques
 
 // redemption is one call of Redeem whose proof is valid.
 type redemption struct {
-	*accountService
+	api     *api
 	key     fact.PublicKey
 	pairing gateway.Pairing
 	code    vault.Code
@@ -114,7 +124,7 @@ type redemption struct {
 // paired opens a session and never calls Redeem again.
 func (d *redemption) run(ctx context.Context, typed, nextTyped string) (fact.Seq, error) {
 	a, v, use := d.api, d.api.sessions.vault, useOf(d.key[:])
-	text, code, codeErr := a.usableCode(ctx, typed, use)
+	text, code, codeErr := a.codeToRedeem(ctx, typed, d.key)
 	if d.code = code; code.Kind.ByWearer() {
 		d.pairing.AskedBy = code.Issuer
 	}
@@ -268,11 +278,11 @@ func (d *redemption) withdrawPhones(ctx context.Context) (map[fact.PinID]bool, e
 		return phones, nil
 	}
 	for _, pin := range active {
-		origin, err := d.origin(ctx, pin)
+		origin, err := d.api.origin(ctx, pin)
 		if err != nil {
 			return nil, err
 		}
-		if phones[pin.ID] = origin.registered.Kind == fact.SoftwarePin; !phones[pin.ID] {
+		if phones[pin.ID] = origin.phone(); !phones[pin.ID] {
 			continue
 		}
 		if err := d.api.list(vault.Withdrawal{Kind: vault.PinRetired, Pin: pin.ID, Reason: fact.RetiredLost}); err != nil {

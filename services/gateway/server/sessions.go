@@ -40,6 +40,7 @@ type sessions struct {
 	logger   *slog.Logger
 	bounds   *bounds
 	opened   atomic.Pointer[tokens]
+	origins  *recent[fact.PinID, origin]
 }
 
 // tokens are those that were found good under the secrets of now, by their SHA-256: to verify one takes a tenth of a
@@ -57,6 +58,7 @@ const (
 // restore makes, and who finds one empty knows that it did not come to its end.
 func openSessions(ctx context.Context, c Config, epoch uint32) (*sessions, error) {
 	s := &sessions{games: c.Games, epoch: epoch, now: c.Now, logger: c.Logger, turnKeys: c.Sessions.TurnKeys}
+	s.origins = newRecent[fact.PinID, origin](maxOrigins)
 	s.forget()
 	var err error
 	if s.secrets, err = access.OpenFolder(c.Sessions.Secrets); err != nil {

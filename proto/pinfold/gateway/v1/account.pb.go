@@ -77,11 +77,10 @@ func (x CodeKind) Number() protoreflect.EnumNumber {
 }
 
 type InspectCodeRequest struct {
-	state                protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Code      string                 `protobuf:"bytes,1,opt,name=code,proto3"`
-	xxx_hidden_PublicKey []byte                 `protobuf:"bytes,2,opt,name=public_key,json=publicKey,proto3"`
-	unknownFields        protoimpl.UnknownFields
-	sizeCache            protoimpl.SizeCache
+	state           protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Code string                 `protobuf:"bytes,1,opt,name=code,proto3"`
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
 }
 
 func (x *InspectCodeRequest) Reset() {
@@ -116,31 +115,14 @@ func (x *InspectCodeRequest) GetCode() string {
 	return ""
 }
 
-func (x *InspectCodeRequest) GetPublicKey() []byte {
-	if x != nil {
-		return x.xxx_hidden_PublicKey
-	}
-	return nil
-}
-
 func (x *InspectCodeRequest) SetCode(v string) {
 	x.xxx_hidden_Code = v
-}
-
-func (x *InspectCodeRequest) SetPublicKey(v []byte) {
-	if v == nil {
-		v = []byte{}
-	}
-	x.xxx_hidden_PublicKey = v
 }
 
 type InspectCodeRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
 	Code string
-	// Optional: the key that the app generated for this code. A code that this key spent is then not reported as spent, so an
-	// interrupted redemption can continue.
-	PublicKey []byte
 }
 
 func (b0 InspectCodeRequest_builder) Build() *InspectCodeRequest {
@@ -148,7 +130,6 @@ func (b0 InspectCodeRequest_builder) Build() *InspectCodeRequest {
 	b, x := &b0, m0
 	_, _ = b, x
 	x.xxx_hidden_Code = b.Code
-	x.xxx_hidden_PublicKey = b.PublicKey
 	return m0
 }
 
@@ -815,11 +796,9 @@ var File_pinfold_gateway_v1_account_proto protoreflect.FileDescriptor
 
 const file_pinfold_gateway_v1_account_proto_rawDesc = "" +
 	"\n" +
-	" pinfold/gateway/v1/account.proto\x12\x12pinfold.gateway.v1\x1a\x1epinfold/access/v1/access.proto\x1a pinfold/gateway/v1/gateway.proto\"G\n" +
+	" pinfold/gateway/v1/account.proto\x12\x12pinfold.gateway.v1\x1a\x1epinfold/access/v1/access.proto\x1a pinfold/gateway/v1/gateway.proto\"(\n" +
 	"\x12InspectCodeRequest\x12\x12\n" +
-	"\x04code\x18\x01 \x01(\tR\x04code\x12\x1d\n" +
-	"\n" +
-	"public_key\x18\x02 \x01(\fR\tpublicKey\"Y\n" +
+	"\x04code\x18\x01 \x01(\tR\x04code\"Y\n" +
 	"\x13InspectCodeResponse\x120\n" +
 	"\x04kind\x18\x01 \x01(\x0e2\x1c.pinfold.gateway.v1.CodeKindR\x04kind\x12\x10\n" +
 	"\x03own\x18\x02 \x01(\bR\x03own\"d\n" +

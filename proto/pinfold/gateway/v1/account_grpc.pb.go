@@ -35,7 +35,7 @@ const (
 // A code is 16 base32 characters. Requests accept it in any case, with spaces or hyphens, or as a link that ends in #pin=CODE.
 type AccountServiceClient interface {
 	// InspectCode reports what a code would do, without spending it. It fails with CODE_SPENT if the code is unknown, used,
-	// expired or revoked. A session token is optional.
+	// expired or revoked. A session token is optional. To resume an interrupted redemption, skip it and call BeginRedemption.
 	InspectCode(ctx context.Context, in *InspectCodeRequest, opts ...grpc.CallOption) (*InspectCodeResponse, error)
 	// BeginRedemption returns a challenge for a new phone pin to sign. It does not spend the code. PAIRED_ELSEWHERE means
 	// that this key has already redeemed a code: call GatewayService.BeginSession.
@@ -115,7 +115,7 @@ func (c *accountServiceClient) GetAccount(ctx context.Context, in *GetAccountReq
 // A code is 16 base32 characters. Requests accept it in any case, with spaces or hyphens, or as a link that ends in #pin=CODE.
 type AccountServiceServer interface {
 	// InspectCode reports what a code would do, without spending it. It fails with CODE_SPENT if the code is unknown, used,
-	// expired or revoked. A session token is optional.
+	// expired or revoked. A session token is optional. To resume an interrupted redemption, skip it and call BeginRedemption.
 	InspectCode(context.Context, *InspectCodeRequest) (*InspectCodeResponse, error)
 	// BeginRedemption returns a challenge for a new phone pin to sign. It does not spend the code. PAIRED_ELSEWHERE means
 	// that this key has already redeemed a code: call GatewayService.BeginSession.
