@@ -3,6 +3,7 @@ package server
 import (
 	"context"
 	"errors"
+	"slices"
 	"strconv"
 
 	"google.golang.org/grpc/status"
@@ -101,19 +102,37 @@ func (o *operator) GetTimeline(ctx context.Context, req *gatewayv1.GetTimelineRe
 		return nil, err
 	}
 	seq := o.audit.notary.Size()
-	events, err := evidence.Timeline(ctx, o.audit.view, o.audit.log, evidence.Of{Wearer: found.Wearer, Pin: found.Pins[0].ID}, fact.Seq(before), limit+1)
+	events, err := evidence.DetailedTimeline(ctx, o.audit.view, o.audit.log, evidence.Of{Wearer: found.Wearer, Pin: found.Pins[0].ID}, fact.Seq(before), limit+1)
 	if err != nil {
 		return nil, readError(ctx, err)
 	}
 	b := gatewayv1.GetTimelineResponse_builder{Seq: uint64(seq)}
 	page, more := serve.Page(events, limit)
 	for _, e := range page {
+		if err := o.describePairing(ctx, e, found.Pins); err != nil {
+			return nil, err
+		}
 		b.Events = append(b.Events, eventOf(e))
 	}
 	if more {
 		b.NextPageToken = page[limit-1].Seq.String()
 	}
 	return b.Build(), nil
+}
+
+// describePairing adds to a pairing event the kind of code that was used. It ignores other events.
+func (o *operator) describePairing(ctx context.Context, e evidence.DetailedEvent, pins []gateway.FoundPin) error {
+	paired, ok := e.Fact.(fact.PinPaired)
+	if !ok {
+		return nil
+	}
+	registered, err := evidence.Registration(ctx, o.audit.view, o.audit.log, e.Pin)
+	if err != nil {
+		return readError(ctx, err)
+	}
+	first := !slices.ContainsFunc(pins, func(p gateway.FoundPin) bool { return p.Paired < e.Seq })
+	e.Detail.SetAddedBy(origin{registered: registered.Fact, paired: paired}.addedBy(first))
+	return nil
 }
 
 // settle waits until the index holds what the log holds now, and what followed of it at the tap service: until then a tap that
@@ -141,10 +160,10 @@ func readError(ctx context.Context, err error) error {
 	return err
 }
 
-func eventOf(e evidence.Event) *gatewayv1.Event {
+func eventOf(e evidence.DetailedEvent) *gatewayv1.Event {
 	b := gatewayv1.Event_builder{
 		Seq: uint64(e.Seq), StoredMs: int64(e.Stored), Kind: gatewayv1.EventKind(e.Kind), Text: e.Text,
-		Operator: e.Order.Operator, Friendship: uint64(e.Friendship),
+		Operator: e.Order.Operator, Friendship: uint64(e.Friendship), Detail: e.Detail,
 	}
 	if e.Pin != (fact.PinID{}) {
 		b.Pin = e.Pin.String()

@@ -76,6 +76,128 @@ func (x Standing) Number() protoreflect.EnumNumber {
 	return protoreflect.EnumNumber(x)
 }
 
+// EventType is what happened, from the wearer's point of view.
+type EventType int32
+
+const (
+	EventType_EVENT_TYPE_UNSPECIFIED EventType = 0
+	EventType_EVENT_TYPE_TAP_FORMED  EventType = 1
+	EventType_EVENT_TYPE_TAP_REFUSED EventType = 2
+	// The same half had already arrived.
+	EventType_EVENT_TYPE_TAP_REPEATED        EventType = 3
+	EventType_EVENT_TYPE_TAP_ALREADY_FRIENDS EventType = 4
+	// The other pin's half was refused.
+	EventType_EVENT_TYPE_TAP_PEER_REFUSED EventType = 5
+	// Both halves have arrived, and the tap service has not matched them yet.
+	EventType_EVENT_TYPE_TAP_MATCHING EventType = 6
+	// The other half has not arrived, and its pin is retired.
+	EventType_EVENT_TYPE_TAP_PEER_RETIRED EventType = 7
+	// The other half has not arrived, and its pin is not paired.
+	EventType_EVENT_TYPE_TAP_PEER_UNPAIRED EventType = 8
+	// The other half has not arrived. A QR tap is then a request without an answer.
+	EventType_EVENT_TYPE_TAP_WAITING         EventType = 9
+	EventType_EVENT_TYPE_UNFRIENDED          EventType = 10
+	EventType_EVENT_TYPE_UNFRIENDED_BY_OTHER EventType = 11
+	// The wearer's block ended a friendship.
+	EventType_EVENT_TYPE_ENDED_BY_BLOCK EventType = 12
+	// The other wearer's block ended a friendship. The wearer must not be told why.
+	EventType_EVENT_TYPE_ENDED_BY_OTHERS_BLOCK EventType = 13
+	EventType_EVENT_TYPE_FRIENDSHIP_REVOKED    EventType = 14
+	EventType_EVENT_TYPE_BLOCKED               EventType = 15
+	EventType_EVENT_TYPE_UNBLOCKED             EventType = 16
+	EventType_EVENT_TYPE_AWARD_GIVEN           EventType = 17
+	EventType_EVENT_TYPE_AWARD_REVOKED         EventType = 18
+	EventType_EVENT_TYPE_BACKGROUND_CHOSEN     EventType = 19
+	EventType_EVENT_TYPE_STEPS_REPORTED        EventType = 20
+	EventType_EVENT_TYPE_STEP_GOAL_REACHED     EventType = 21
+	EventType_EVENT_TYPE_PIN_REGISTERED        EventType = 22
+	EventType_EVENT_TYPE_PIN_PAIRED            EventType = 23
+	EventType_EVENT_TYPE_PIN_RETIRED           EventType = 24
+	EventType_EVENT_TYPE_ERASED                EventType = 25
+)
+
+// Enum value maps for EventType.
+var (
+	EventType_name = map[int32]string{
+		0:  "EVENT_TYPE_UNSPECIFIED",
+		1:  "EVENT_TYPE_TAP_FORMED",
+		2:  "EVENT_TYPE_TAP_REFUSED",
+		3:  "EVENT_TYPE_TAP_REPEATED",
+		4:  "EVENT_TYPE_TAP_ALREADY_FRIENDS",
+		5:  "EVENT_TYPE_TAP_PEER_REFUSED",
+		6:  "EVENT_TYPE_TAP_MATCHING",
+		7:  "EVENT_TYPE_TAP_PEER_RETIRED",
+		8:  "EVENT_TYPE_TAP_PEER_UNPAIRED",
+		9:  "EVENT_TYPE_TAP_WAITING",
+		10: "EVENT_TYPE_UNFRIENDED",
+		11: "EVENT_TYPE_UNFRIENDED_BY_OTHER",
+		12: "EVENT_TYPE_ENDED_BY_BLOCK",
+		13: "EVENT_TYPE_ENDED_BY_OTHERS_BLOCK",
+		14: "EVENT_TYPE_FRIENDSHIP_REVOKED",
+		15: "EVENT_TYPE_BLOCKED",
+		16: "EVENT_TYPE_UNBLOCKED",
+		17: "EVENT_TYPE_AWARD_GIVEN",
+		18: "EVENT_TYPE_AWARD_REVOKED",
+		19: "EVENT_TYPE_BACKGROUND_CHOSEN",
+		20: "EVENT_TYPE_STEPS_REPORTED",
+		21: "EVENT_TYPE_STEP_GOAL_REACHED",
+		22: "EVENT_TYPE_PIN_REGISTERED",
+		23: "EVENT_TYPE_PIN_PAIRED",
+		24: "EVENT_TYPE_PIN_RETIRED",
+		25: "EVENT_TYPE_ERASED",
+	}
+	EventType_value = map[string]int32{
+		"EVENT_TYPE_UNSPECIFIED":           0,
+		"EVENT_TYPE_TAP_FORMED":            1,
+		"EVENT_TYPE_TAP_REFUSED":           2,
+		"EVENT_TYPE_TAP_REPEATED":          3,
+		"EVENT_TYPE_TAP_ALREADY_FRIENDS":   4,
+		"EVENT_TYPE_TAP_PEER_REFUSED":      5,
+		"EVENT_TYPE_TAP_MATCHING":          6,
+		"EVENT_TYPE_TAP_PEER_RETIRED":      7,
+		"EVENT_TYPE_TAP_PEER_UNPAIRED":     8,
+		"EVENT_TYPE_TAP_WAITING":           9,
+		"EVENT_TYPE_UNFRIENDED":            10,
+		"EVENT_TYPE_UNFRIENDED_BY_OTHER":   11,
+		"EVENT_TYPE_ENDED_BY_BLOCK":        12,
+		"EVENT_TYPE_ENDED_BY_OTHERS_BLOCK": 13,
+		"EVENT_TYPE_FRIENDSHIP_REVOKED":    14,
+		"EVENT_TYPE_BLOCKED":               15,
+		"EVENT_TYPE_UNBLOCKED":             16,
+		"EVENT_TYPE_AWARD_GIVEN":           17,
+		"EVENT_TYPE_AWARD_REVOKED":         18,
+		"EVENT_TYPE_BACKGROUND_CHOSEN":     19,
+		"EVENT_TYPE_STEPS_REPORTED":        20,
+		"EVENT_TYPE_STEP_GOAL_REACHED":     21,
+		"EVENT_TYPE_PIN_REGISTERED":        22,
+		"EVENT_TYPE_PIN_PAIRED":            23,
+		"EVENT_TYPE_PIN_RETIRED":           24,
+		"EVENT_TYPE_ERASED":                25,
+	}
+)
+
+func (x EventType) Enum() *EventType {
+	p := new(EventType)
+	*p = x
+	return p
+}
+
+func (x EventType) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (EventType) Descriptor() protoreflect.EnumDescriptor {
+	return file_pinfold_gateway_v1_operator_proto_enumTypes[1].Descriptor()
+}
+
+func (EventType) Type() protoreflect.EnumType {
+	return &file_pinfold_gateway_v1_operator_proto_enumTypes[1]
+}
+
+func (x EventType) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
 type EventKind int32
 
 const (
@@ -123,11 +245,11 @@ func (x EventKind) String() string {
 }
 
 func (EventKind) Descriptor() protoreflect.EnumDescriptor {
-	return file_pinfold_gateway_v1_operator_proto_enumTypes[1].Descriptor()
+	return file_pinfold_gateway_v1_operator_proto_enumTypes[2].Descriptor()
 }
 
 func (EventKind) Type() protoreflect.EnumType {
-	return &file_pinfold_gateway_v1_operator_proto_enumTypes[1]
+	return &file_pinfold_gateway_v1_operator_proto_enumTypes[2]
 }
 
 func (x EventKind) Number() protoreflect.EnumNumber {
@@ -1604,6 +1726,7 @@ type Event struct {
 	xxx_hidden_Operator   string                 `protobuf:"bytes,7,opt,name=operator,proto3"`
 	xxx_hidden_Session    string                 `protobuf:"bytes,8,opt,name=session,proto3"`
 	xxx_hidden_Friendship uint64                 `protobuf:"varint,9,opt,name=friendship,proto3"`
+	xxx_hidden_Detail     *EventDetail           `protobuf:"bytes,10,opt,name=detail,proto3"`
 	unknownFields         protoimpl.UnknownFields
 	sizeCache             protoimpl.SizeCache
 }
@@ -1696,6 +1819,13 @@ func (x *Event) GetFriendship() uint64 {
 	return 0
 }
 
+func (x *Event) GetDetail() *EventDetail {
+	if x != nil {
+		return x.xxx_hidden_Detail
+	}
+	return nil
+}
+
 func (x *Event) SetSeq(v uint64) {
 	x.xxx_hidden_Seq = v
 }
@@ -1732,6 +1862,21 @@ func (x *Event) SetFriendship(v uint64) {
 	x.xxx_hidden_Friendship = v
 }
 
+func (x *Event) SetDetail(v *EventDetail) {
+	x.xxx_hidden_Detail = v
+}
+
+func (x *Event) HasDetail() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Detail != nil
+}
+
+func (x *Event) ClearDetail() {
+	x.xxx_hidden_Detail = nil
+}
+
 type Event_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
@@ -1751,6 +1896,8 @@ type Event_builder struct {
 	Session  string
 	// The name of the friendship that was formed or ended; 0 = none.
 	Friendship uint64
+	// The content of text as fields, for apps that word it themselves. Older gateways omit it.
+	Detail *EventDetail
 }
 
 func (b0 Event_builder) Build() *Event {
@@ -1766,6 +1913,301 @@ func (b0 Event_builder) Build() *Event {
 	x.xxx_hidden_Operator = b.Operator
 	x.xxx_hidden_Session = b.Session
 	x.xxx_hidden_Friendship = b.Friendship
+	x.xxx_hidden_Detail = b.Detail
+	return m0
+}
+
+// EventDetail describes an event. A field that does not apply to the type is unset.
+type EventDetail struct {
+	state                 protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Type       EventType              `protobuf:"varint,1,opt,name=type,proto3,enum=pinfold.gateway.v1.EventType"`
+	xxx_hidden_PeerPin    string                 `protobuf:"bytes,2,opt,name=peer_pin,json=peerPin,proto3"`
+	xxx_hidden_Qr         bool                   `protobuf:"varint,3,opt,name=qr,proto3"`
+	xxx_hidden_TappedMs   int64                  `protobuf:"varint,4,opt,name=tapped_ms,json=tappedMs,proto3"`
+	xxx_hidden_Refusal    v12.Refusal            `protobuf:"varint,5,opt,name=refusal,proto3,enum=pinfold.log.v1.Refusal"`
+	xxx_hidden_Retirement v12.Retirement         `protobuf:"varint,6,opt,name=retirement,proto3,enum=pinfold.log.v1.Retirement"`
+	xxx_hidden_Revocation v12.Revocation         `protobuf:"varint,7,opt,name=revocation,proto3,enum=pinfold.log.v1.Revocation"`
+	xxx_hidden_Medal      v12.Medal              `protobuf:"varint,8,opt,name=medal,proto3,enum=pinfold.log.v1.Medal"`
+	xxx_hidden_Background string                 `protobuf:"bytes,9,opt,name=background,proto3"`
+	xxx_hidden_Friends    uint32                 `protobuf:"varint,10,opt,name=friends,proto3"`
+	xxx_hidden_Days       *[]*EventSteps         `protobuf:"bytes,11,rep,name=days,proto3"`
+	xxx_hidden_AddedBy    CodeKind               `protobuf:"varint,12,opt,name=added_by,json=addedBy,proto3,enum=pinfold.gateway.v1.CodeKind"`
+	unknownFields         protoimpl.UnknownFields
+	sizeCache             protoimpl.SizeCache
+}
+
+func (x *EventDetail) Reset() {
+	*x = EventDetail{}
+	mi := &file_pinfold_gateway_v1_operator_proto_msgTypes[18]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *EventDetail) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*EventDetail) ProtoMessage() {}
+
+func (x *EventDetail) ProtoReflect() protoreflect.Message {
+	mi := &file_pinfold_gateway_v1_operator_proto_msgTypes[18]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *EventDetail) GetType() EventType {
+	if x != nil {
+		return x.xxx_hidden_Type
+	}
+	return EventType_EVENT_TYPE_UNSPECIFIED
+}
+
+func (x *EventDetail) GetPeerPin() string {
+	if x != nil {
+		return x.xxx_hidden_PeerPin
+	}
+	return ""
+}
+
+func (x *EventDetail) GetQr() bool {
+	if x != nil {
+		return x.xxx_hidden_Qr
+	}
+	return false
+}
+
+func (x *EventDetail) GetTappedMs() int64 {
+	if x != nil {
+		return x.xxx_hidden_TappedMs
+	}
+	return 0
+}
+
+func (x *EventDetail) GetRefusal() v12.Refusal {
+	if x != nil {
+		return x.xxx_hidden_Refusal
+	}
+	return v12.Refusal(0)
+}
+
+func (x *EventDetail) GetRetirement() v12.Retirement {
+	if x != nil {
+		return x.xxx_hidden_Retirement
+	}
+	return v12.Retirement(0)
+}
+
+func (x *EventDetail) GetRevocation() v12.Revocation {
+	if x != nil {
+		return x.xxx_hidden_Revocation
+	}
+	return v12.Revocation(0)
+}
+
+func (x *EventDetail) GetMedal() v12.Medal {
+	if x != nil {
+		return x.xxx_hidden_Medal
+	}
+	return v12.Medal(0)
+}
+
+func (x *EventDetail) GetBackground() string {
+	if x != nil {
+		return x.xxx_hidden_Background
+	}
+	return ""
+}
+
+func (x *EventDetail) GetFriends() uint32 {
+	if x != nil {
+		return x.xxx_hidden_Friends
+	}
+	return 0
+}
+
+func (x *EventDetail) GetDays() []*EventSteps {
+	if x != nil {
+		if x.xxx_hidden_Days != nil {
+			return *x.xxx_hidden_Days
+		}
+	}
+	return nil
+}
+
+func (x *EventDetail) GetAddedBy() CodeKind {
+	if x != nil {
+		return x.xxx_hidden_AddedBy
+	}
+	return CodeKind_CODE_KIND_UNSPECIFIED
+}
+
+func (x *EventDetail) SetType(v EventType) {
+	x.xxx_hidden_Type = v
+}
+
+func (x *EventDetail) SetPeerPin(v string) {
+	x.xxx_hidden_PeerPin = v
+}
+
+func (x *EventDetail) SetQr(v bool) {
+	x.xxx_hidden_Qr = v
+}
+
+func (x *EventDetail) SetTappedMs(v int64) {
+	x.xxx_hidden_TappedMs = v
+}
+
+func (x *EventDetail) SetRefusal(v v12.Refusal) {
+	x.xxx_hidden_Refusal = v
+}
+
+func (x *EventDetail) SetRetirement(v v12.Retirement) {
+	x.xxx_hidden_Retirement = v
+}
+
+func (x *EventDetail) SetRevocation(v v12.Revocation) {
+	x.xxx_hidden_Revocation = v
+}
+
+func (x *EventDetail) SetMedal(v v12.Medal) {
+	x.xxx_hidden_Medal = v
+}
+
+func (x *EventDetail) SetBackground(v string) {
+	x.xxx_hidden_Background = v
+}
+
+func (x *EventDetail) SetFriends(v uint32) {
+	x.xxx_hidden_Friends = v
+}
+
+func (x *EventDetail) SetDays(v []*EventSteps) {
+	x.xxx_hidden_Days = &v
+}
+
+func (x *EventDetail) SetAddedBy(v CodeKind) {
+	x.xxx_hidden_AddedBy = v
+}
+
+type EventDetail_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	Type EventType
+	// The other pin of a tap.
+	PeerPin string
+	// The tap used a QR code or its link.
+	Qr bool
+	// When the tap happened by the pin's clock, in milliseconds since the Unix epoch; 0 = the clock was not set.
+	TappedMs   int64
+	Refusal    v12.Refusal
+	Retirement v12.Retirement
+	Revocation v12.Revocation
+	// An award is a medal or a background.
+	Medal v12.Medal
+	// A sport's id.
+	Background string
+	// The number of friends when an award was given.
+	Friends uint32
+	// The steps that were reported, or that reached the goal, oldest day first.
+	Days []*EventSteps
+	// The kind of code that paired the pin; unspecified if there was none.
+	AddedBy CodeKind
+}
+
+func (b0 EventDetail_builder) Build() *EventDetail {
+	m0 := &EventDetail{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Type = b.Type
+	x.xxx_hidden_PeerPin = b.PeerPin
+	x.xxx_hidden_Qr = b.Qr
+	x.xxx_hidden_TappedMs = b.TappedMs
+	x.xxx_hidden_Refusal = b.Refusal
+	x.xxx_hidden_Retirement = b.Retirement
+	x.xxx_hidden_Revocation = b.Revocation
+	x.xxx_hidden_Medal = b.Medal
+	x.xxx_hidden_Background = b.Background
+	x.xxx_hidden_Friends = b.Friends
+	x.xxx_hidden_Days = &b.Days
+	x.xxx_hidden_AddedBy = b.AddedBy
+	return m0
+}
+
+type EventSteps struct {
+	state            protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Day   string                 `protobuf:"bytes,1,opt,name=day,proto3"`
+	xxx_hidden_Steps uint32                 `protobuf:"varint,2,opt,name=steps,proto3"`
+	unknownFields    protoimpl.UnknownFields
+	sizeCache        protoimpl.SizeCache
+}
+
+func (x *EventSteps) Reset() {
+	*x = EventSteps{}
+	mi := &file_pinfold_gateway_v1_operator_proto_msgTypes[19]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *EventSteps) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*EventSteps) ProtoMessage() {}
+
+func (x *EventSteps) ProtoReflect() protoreflect.Message {
+	mi := &file_pinfold_gateway_v1_operator_proto_msgTypes[19]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *EventSteps) GetDay() string {
+	if x != nil {
+		return x.xxx_hidden_Day
+	}
+	return ""
+}
+
+func (x *EventSteps) GetSteps() uint32 {
+	if x != nil {
+		return x.xxx_hidden_Steps
+	}
+	return 0
+}
+
+func (x *EventSteps) SetDay(v string) {
+	x.xxx_hidden_Day = v
+}
+
+func (x *EventSteps) SetSteps(v uint32) {
+	x.xxx_hidden_Steps = v
+}
+
+type EventSteps_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// The local day, as YYYY-MM-DD.
+	Day   string
+	Steps uint32
+}
+
+func (b0 EventSteps_builder) Build() *EventSteps {
+	m0 := &EventSteps{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Day = b.Day
+	x.xxx_hidden_Steps = b.Steps
 	return m0
 }
 
@@ -1779,7 +2221,7 @@ type RetirePinRequest struct {
 
 func (x *RetirePinRequest) Reset() {
 	*x = RetirePinRequest{}
-	mi := &file_pinfold_gateway_v1_operator_proto_msgTypes[18]
+	mi := &file_pinfold_gateway_v1_operator_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1791,7 +2233,7 @@ func (x *RetirePinRequest) String() string {
 func (*RetirePinRequest) ProtoMessage() {}
 
 func (x *RetirePinRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_operator_proto_msgTypes[18]
+	mi := &file_pinfold_gateway_v1_operator_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1849,7 +2291,7 @@ type EndSessionsRequest struct {
 
 func (x *EndSessionsRequest) Reset() {
 	*x = EndSessionsRequest{}
-	mi := &file_pinfold_gateway_v1_operator_proto_msgTypes[19]
+	mi := &file_pinfold_gateway_v1_operator_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1861,7 +2303,7 @@ func (x *EndSessionsRequest) String() string {
 func (*EndSessionsRequest) ProtoMessage() {}
 
 func (x *EndSessionsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_operator_proto_msgTypes[19]
+	mi := &file_pinfold_gateway_v1_operator_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1906,7 +2348,7 @@ type EndSessionsResponse struct {
 
 func (x *EndSessionsResponse) Reset() {
 	*x = EndSessionsResponse{}
-	mi := &file_pinfold_gateway_v1_operator_proto_msgTypes[20]
+	mi := &file_pinfold_gateway_v1_operator_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1918,7 +2360,7 @@ func (x *EndSessionsResponse) String() string {
 func (*EndSessionsResponse) ProtoMessage() {}
 
 func (x *EndSessionsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_operator_proto_msgTypes[20]
+	mi := &file_pinfold_gateway_v1_operator_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1964,7 +2406,7 @@ type RevokeFriendshipRequest struct {
 
 func (x *RevokeFriendshipRequest) Reset() {
 	*x = RevokeFriendshipRequest{}
-	mi := &file_pinfold_gateway_v1_operator_proto_msgTypes[21]
+	mi := &file_pinfold_gateway_v1_operator_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1976,7 +2418,7 @@ func (x *RevokeFriendshipRequest) String() string {
 func (*RevokeFriendshipRequest) ProtoMessage() {}
 
 func (x *RevokeFriendshipRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_operator_proto_msgTypes[21]
+	mi := &file_pinfold_gateway_v1_operator_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2037,7 +2479,7 @@ type RevokeAwardRequest struct {
 
 func (x *RevokeAwardRequest) Reset() {
 	*x = RevokeAwardRequest{}
-	mi := &file_pinfold_gateway_v1_operator_proto_msgTypes[22]
+	mi := &file_pinfold_gateway_v1_operator_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2049,7 +2491,7 @@ func (x *RevokeAwardRequest) String() string {
 func (*RevokeAwardRequest) ProtoMessage() {}
 
 func (x *RevokeAwardRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_operator_proto_msgTypes[22]
+	mi := &file_pinfold_gateway_v1_operator_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2197,7 +2639,7 @@ func (b0 RevokeAwardRequest_builder) Build() *RevokeAwardRequest {
 type case_RevokeAwardRequest_Award protoreflect.FieldNumber
 
 func (x case_RevokeAwardRequest_Award) String() string {
-	md := file_pinfold_gateway_v1_operator_proto_msgTypes[22].Descriptor()
+	md := file_pinfold_gateway_v1_operator_proto_msgTypes[24].Descriptor()
 	if x == 0 {
 		return "not set"
 	}
@@ -2230,7 +2672,7 @@ type EraseWearerRequest struct {
 
 func (x *EraseWearerRequest) Reset() {
 	*x = EraseWearerRequest{}
-	mi := &file_pinfold_gateway_v1_operator_proto_msgTypes[23]
+	mi := &file_pinfold_gateway_v1_operator_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2242,7 +2684,7 @@ func (x *EraseWearerRequest) String() string {
 func (*EraseWearerRequest) ProtoMessage() {}
 
 func (x *EraseWearerRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_operator_proto_msgTypes[23]
+	mi := &file_pinfold_gateway_v1_operator_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2286,7 +2728,7 @@ type GetRulesRequest struct {
 
 func (x *GetRulesRequest) Reset() {
 	*x = GetRulesRequest{}
-	mi := &file_pinfold_gateway_v1_operator_proto_msgTypes[24]
+	mi := &file_pinfold_gateway_v1_operator_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2298,7 +2740,7 @@ func (x *GetRulesRequest) String() string {
 func (*GetRulesRequest) ProtoMessage() {}
 
 func (x *GetRulesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_operator_proto_msgTypes[24]
+	mi := &file_pinfold_gateway_v1_operator_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2333,7 +2775,7 @@ type GetRulesResponse struct {
 
 func (x *GetRulesResponse) Reset() {
 	*x = GetRulesResponse{}
-	mi := &file_pinfold_gateway_v1_operator_proto_msgTypes[25]
+	mi := &file_pinfold_gateway_v1_operator_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2345,7 +2787,7 @@ func (x *GetRulesResponse) String() string {
 func (*GetRulesResponse) ProtoMessage() {}
 
 func (x *GetRulesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_operator_proto_msgTypes[25]
+	mi := &file_pinfold_gateway_v1_operator_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2444,7 +2886,7 @@ type AdoptRulesRequest struct {
 
 func (x *AdoptRulesRequest) Reset() {
 	*x = AdoptRulesRequest{}
-	mi := &file_pinfold_gateway_v1_operator_proto_msgTypes[26]
+	mi := &file_pinfold_gateway_v1_operator_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2456,7 +2898,7 @@ func (x *AdoptRulesRequest) String() string {
 func (*AdoptRulesRequest) ProtoMessage() {}
 
 func (x *AdoptRulesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_operator_proto_msgTypes[26]
+	mi := &file_pinfold_gateway_v1_operator_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2526,7 +2968,7 @@ type CorrectTimeRequest struct {
 
 func (x *CorrectTimeRequest) Reset() {
 	*x = CorrectTimeRequest{}
-	mi := &file_pinfold_gateway_v1_operator_proto_msgTypes[27]
+	mi := &file_pinfold_gateway_v1_operator_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2538,7 +2980,7 @@ func (x *CorrectTimeRequest) String() string {
 func (*CorrectTimeRequest) ProtoMessage() {}
 
 func (x *CorrectTimeRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_operator_proto_msgTypes[27]
+	mi := &file_pinfold_gateway_v1_operator_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2586,7 +3028,7 @@ type CorrectTimeResponse struct {
 
 func (x *CorrectTimeResponse) Reset() {
 	*x = CorrectTimeResponse{}
-	mi := &file_pinfold_gateway_v1_operator_proto_msgTypes[28]
+	mi := &file_pinfold_gateway_v1_operator_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2598,7 +3040,7 @@ func (x *CorrectTimeResponse) String() string {
 func (*CorrectTimeResponse) ProtoMessage() {}
 
 func (x *CorrectTimeResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_operator_proto_msgTypes[28]
+	mi := &file_pinfold_gateway_v1_operator_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2669,7 +3111,7 @@ type FinishGamesRequest struct {
 
 func (x *FinishGamesRequest) Reset() {
 	*x = FinishGamesRequest{}
-	mi := &file_pinfold_gateway_v1_operator_proto_msgTypes[29]
+	mi := &file_pinfold_gateway_v1_operator_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2681,7 +3123,7 @@ func (x *FinishGamesRequest) String() string {
 func (*FinishGamesRequest) ProtoMessage() {}
 
 func (x *FinishGamesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_operator_proto_msgTypes[29]
+	mi := &file_pinfold_gateway_v1_operator_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2714,7 +3156,7 @@ type FinishGamesResponse struct {
 
 func (x *FinishGamesResponse) Reset() {
 	*x = FinishGamesResponse{}
-	mi := &file_pinfold_gateway_v1_operator_proto_msgTypes[30]
+	mi := &file_pinfold_gateway_v1_operator_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2726,7 +3168,7 @@ func (x *FinishGamesResponse) String() string {
 func (*FinishGamesResponse) ProtoMessage() {}
 
 func (x *FinishGamesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_operator_proto_msgTypes[30]
+	mi := &file_pinfold_gateway_v1_operator_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2779,7 +3221,7 @@ var File_pinfold_gateway_v1_operator_proto protoreflect.FileDescriptor
 
 const file_pinfold_gateway_v1_operator_proto_rawDesc = "" +
 	"\n" +
-	"!pinfold/gateway/v1/operator.proto\x12\x12pinfold.gateway.v1\x1a\x1epinfold/access/v1/access.proto\x1a pinfold/gateway/v1/gateway.proto\x1a\x18pinfold/log/v1/log.proto\x1a\x1cpinfold/steps/v1/steps.proto\x1a\x18pinfold/tap/v1/tap.proto\"K\n" +
+	"!pinfold/gateway/v1/operator.proto\x12\x12pinfold.gateway.v1\x1a\x1epinfold/access/v1/access.proto\x1a pinfold/gateway/v1/account.proto\x1a pinfold/gateway/v1/gateway.proto\x1a\x18pinfold/log/v1/log.proto\x1a\x1cpinfold/steps/v1/steps.proto\x1a\x18pinfold/tap/v1/tap.proto\"K\n" +
 	"\x13RegisterPinsRequest\x124\n" +
 	"\x04pins\x18\x01 \x03(\v2 .pinfold.gateway.v1.RegistrationR\x04pins\"?\n" +
 	"\fRegistration\x12\x10\n" +
@@ -2851,7 +3293,7 @@ const file_pinfold_gateway_v1_operator_proto_rawDesc = "" +
 	"\x13GetTimelineResponse\x12\x10\n" +
 	"\x03seq\x18\x01 \x01(\x04R\x03seq\x121\n" +
 	"\x06events\x18\x02 \x03(\v2\x19.pinfold.gateway.v1.EventR\x06events\x12&\n" +
-	"\x0fnext_page_token\x18\x03 \x01(\tR\rnextPageToken\"\xfb\x01\n" +
+	"\x0fnext_page_token\x18\x03 \x01(\tR\rnextPageToken\"\xb4\x02\n" +
 	"\x05Event\x12\x10\n" +
 	"\x03seq\x18\x01 \x01(\x04R\x03seq\x12\x1b\n" +
 	"\tstored_ms\x18\x02 \x01(\x03R\bstoredMs\x121\n" +
@@ -2863,7 +3305,33 @@ const file_pinfold_gateway_v1_operator_proto_rawDesc = "" +
 	"\asession\x18\b \x01(\tR\asession\x12\x1e\n" +
 	"\n" +
 	"friendship\x18\t \x01(\x04R\n" +
-	"friendship\"X\n" +
+	"friendship\x127\n" +
+	"\x06detail\x18\n" +
+	" \x01(\v2\x1f.pinfold.gateway.v1.EventDetailR\x06detail\"\x87\x04\n" +
+	"\vEventDetail\x121\n" +
+	"\x04type\x18\x01 \x01(\x0e2\x1d.pinfold.gateway.v1.EventTypeR\x04type\x12\x19\n" +
+	"\bpeer_pin\x18\x02 \x01(\tR\apeerPin\x12\x0e\n" +
+	"\x02qr\x18\x03 \x01(\bR\x02qr\x12\x1b\n" +
+	"\ttapped_ms\x18\x04 \x01(\x03R\btappedMs\x121\n" +
+	"\arefusal\x18\x05 \x01(\x0e2\x17.pinfold.log.v1.RefusalR\arefusal\x12:\n" +
+	"\n" +
+	"retirement\x18\x06 \x01(\x0e2\x1a.pinfold.log.v1.RetirementR\n" +
+	"retirement\x12:\n" +
+	"\n" +
+	"revocation\x18\a \x01(\x0e2\x1a.pinfold.log.v1.RevocationR\n" +
+	"revocation\x12+\n" +
+	"\x05medal\x18\b \x01(\x0e2\x15.pinfold.log.v1.MedalR\x05medal\x12\x1e\n" +
+	"\n" +
+	"background\x18\t \x01(\tR\n" +
+	"background\x12\x18\n" +
+	"\afriends\x18\n" +
+	" \x01(\rR\afriends\x122\n" +
+	"\x04days\x18\v \x03(\v2\x1e.pinfold.gateway.v1.EventStepsR\x04days\x127\n" +
+	"\badded_by\x18\f \x01(\x0e2\x1c.pinfold.gateway.v1.CodeKindR\aaddedBy\"4\n" +
+	"\n" +
+	"EventSteps\x12\x10\n" +
+	"\x03day\x18\x01 \x01(\tR\x03day\x12\x14\n" +
+	"\x05steps\x18\x02 \x01(\rR\x05steps\"X\n" +
 	"\x10RetirePinRequest\x12\x10\n" +
 	"\x03pin\x18\x01 \x01(\tR\x03pin\x122\n" +
 	"\x06reason\x18\x02 \x01(\x0e2\x1a.pinfold.log.v1.RetirementR\x06reason\",\n" +
@@ -2910,7 +3378,35 @@ const file_pinfold_gateway_v1_operator_proto_rawDesc = "" +
 	"\x0eSTANDING_FRESH\x10\x01\x12\x13\n" +
 	"\x0fSTANDING_BEHIND\x10\x02\x12\x18\n" +
 	"\x14STANDING_NOT_SERVING\x10\x03\x12\x13\n" +
-	"\x0fSTANDING_SILENT\x10\x04*\x96\x01\n" +
+	"\x0fSTANDING_SILENT\x10\x04*\x9f\x06\n" +
+	"\tEventType\x12\x1a\n" +
+	"\x16EVENT_TYPE_UNSPECIFIED\x10\x00\x12\x19\n" +
+	"\x15EVENT_TYPE_TAP_FORMED\x10\x01\x12\x1a\n" +
+	"\x16EVENT_TYPE_TAP_REFUSED\x10\x02\x12\x1b\n" +
+	"\x17EVENT_TYPE_TAP_REPEATED\x10\x03\x12\"\n" +
+	"\x1eEVENT_TYPE_TAP_ALREADY_FRIENDS\x10\x04\x12\x1f\n" +
+	"\x1bEVENT_TYPE_TAP_PEER_REFUSED\x10\x05\x12\x1b\n" +
+	"\x17EVENT_TYPE_TAP_MATCHING\x10\x06\x12\x1f\n" +
+	"\x1bEVENT_TYPE_TAP_PEER_RETIRED\x10\a\x12 \n" +
+	"\x1cEVENT_TYPE_TAP_PEER_UNPAIRED\x10\b\x12\x1a\n" +
+	"\x16EVENT_TYPE_TAP_WAITING\x10\t\x12\x19\n" +
+	"\x15EVENT_TYPE_UNFRIENDED\x10\n" +
+	"\x12\"\n" +
+	"\x1eEVENT_TYPE_UNFRIENDED_BY_OTHER\x10\v\x12\x1d\n" +
+	"\x19EVENT_TYPE_ENDED_BY_BLOCK\x10\f\x12$\n" +
+	" EVENT_TYPE_ENDED_BY_OTHERS_BLOCK\x10\r\x12!\n" +
+	"\x1dEVENT_TYPE_FRIENDSHIP_REVOKED\x10\x0e\x12\x16\n" +
+	"\x12EVENT_TYPE_BLOCKED\x10\x0f\x12\x18\n" +
+	"\x14EVENT_TYPE_UNBLOCKED\x10\x10\x12\x1a\n" +
+	"\x16EVENT_TYPE_AWARD_GIVEN\x10\x11\x12\x1c\n" +
+	"\x18EVENT_TYPE_AWARD_REVOKED\x10\x12\x12 \n" +
+	"\x1cEVENT_TYPE_BACKGROUND_CHOSEN\x10\x13\x12\x1d\n" +
+	"\x19EVENT_TYPE_STEPS_REPORTED\x10\x14\x12 \n" +
+	"\x1cEVENT_TYPE_STEP_GOAL_REACHED\x10\x15\x12\x1d\n" +
+	"\x19EVENT_TYPE_PIN_REGISTERED\x10\x16\x12\x19\n" +
+	"\x15EVENT_TYPE_PIN_PAIRED\x10\x17\x12\x1a\n" +
+	"\x16EVENT_TYPE_PIN_RETIRED\x10\x18\x12\x15\n" +
+	"\x11EVENT_TYPE_ERASED\x10\x19*\x96\x01\n" +
 	"\tEventKind\x12\x1a\n" +
 	"\x16EVENT_KIND_UNSPECIFIED\x10\x00\x12\x12\n" +
 	"\x0eEVENT_KIND_TAP\x10\x01\x12\x19\n" +
@@ -2937,104 +3433,117 @@ const file_pinfold_gateway_v1_operator_proto_rawDesc = "" +
 	"\vCorrectTime\x12&.pinfold.gateway.v1.CorrectTimeRequest\x1a'.pinfold.gateway.v1.CorrectTimeResponse\"\x05\xa2\x94%\x01\b\x12e\n" +
 	"\vFinishGames\x12&.pinfold.gateway.v1.FinishGamesRequest\x1a'.pinfold.gateway.v1.FinishGamesResponse\"\x05\xa2\x94%\x01\bB,Z*pinfold/proto/pinfold/gateway/v1;gatewayv1b\x06proto3"
 
-var file_pinfold_gateway_v1_operator_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_pinfold_gateway_v1_operator_proto_msgTypes = make([]protoimpl.MessageInfo, 31)
+var file_pinfold_gateway_v1_operator_proto_enumTypes = make([]protoimpl.EnumInfo, 3)
+var file_pinfold_gateway_v1_operator_proto_msgTypes = make([]protoimpl.MessageInfo, 33)
 var file_pinfold_gateway_v1_operator_proto_goTypes = []any{
 	(Standing)(0),                   // 0: pinfold.gateway.v1.Standing
-	(EventKind)(0),                  // 1: pinfold.gateway.v1.EventKind
-	(*RegisterPinsRequest)(nil),     // 2: pinfold.gateway.v1.RegisterPinsRequest
-	(*Registration)(nil),            // 3: pinfold.gateway.v1.Registration
-	(*RegisterPinsResponse)(nil),    // 4: pinfold.gateway.v1.RegisterPinsResponse
-	(*MakePinCodeRequest)(nil),      // 5: pinfold.gateway.v1.MakePinCodeRequest
-	(*MakePinCodeResponse)(nil),     // 6: pinfold.gateway.v1.MakePinCodeResponse
-	(*MakePairingCodeRequest)(nil),  // 7: pinfold.gateway.v1.MakePairingCodeRequest
-	(*MakePairingCodeResponse)(nil), // 8: pinfold.gateway.v1.MakePairingCodeResponse
-	(*ActResponse)(nil),             // 9: pinfold.gateway.v1.ActResponse
-	(*GetStateRequest)(nil),         // 10: pinfold.gateway.v1.GetStateRequest
-	(*GetStateResponse)(nil),        // 11: pinfold.gateway.v1.GetStateResponse
-	(*PartState)(nil),               // 12: pinfold.gateway.v1.PartState
-	(*Minute)(nil),                  // 13: pinfold.gateway.v1.Minute
-	(*FindWearerRequest)(nil),       // 14: pinfold.gateway.v1.FindWearerRequest
-	(*FoundWearer)(nil),             // 15: pinfold.gateway.v1.FoundWearer
-	(*FoundPin)(nil),                // 16: pinfold.gateway.v1.FoundPin
-	(*GetTimelineRequest)(nil),      // 17: pinfold.gateway.v1.GetTimelineRequest
-	(*GetTimelineResponse)(nil),     // 18: pinfold.gateway.v1.GetTimelineResponse
-	(*Event)(nil),                   // 19: pinfold.gateway.v1.Event
-	(*RetirePinRequest)(nil),        // 20: pinfold.gateway.v1.RetirePinRequest
-	(*EndSessionsRequest)(nil),      // 21: pinfold.gateway.v1.EndSessionsRequest
-	(*EndSessionsResponse)(nil),     // 22: pinfold.gateway.v1.EndSessionsResponse
-	(*RevokeFriendshipRequest)(nil), // 23: pinfold.gateway.v1.RevokeFriendshipRequest
-	(*RevokeAwardRequest)(nil),      // 24: pinfold.gateway.v1.RevokeAwardRequest
-	(*EraseWearerRequest)(nil),      // 25: pinfold.gateway.v1.EraseWearerRequest
-	(*GetRulesRequest)(nil),         // 26: pinfold.gateway.v1.GetRulesRequest
-	(*GetRulesResponse)(nil),        // 27: pinfold.gateway.v1.GetRulesResponse
-	(*AdoptRulesRequest)(nil),       // 28: pinfold.gateway.v1.AdoptRulesRequest
-	(*CorrectTimeRequest)(nil),      // 29: pinfold.gateway.v1.CorrectTimeRequest
-	(*CorrectTimeResponse)(nil),     // 30: pinfold.gateway.v1.CorrectTimeResponse
-	(*FinishGamesRequest)(nil),      // 31: pinfold.gateway.v1.FinishGamesRequest
-	(*FinishGamesResponse)(nil),     // 32: pinfold.gateway.v1.FinishGamesResponse
-	(*v1.GetOutcomesResponse)(nil),  // 33: pinfold.tap.v1.GetOutcomesResponse
-	(*v11.GetTotalsResponse)(nil),   // 34: pinfold.steps.v1.GetTotalsResponse
-	(*SessionInfo)(nil),             // 35: pinfold.gateway.v1.SessionInfo
-	(v12.PinKind)(0),                // 36: pinfold.log.v1.PinKind
-	(v12.Retirement)(0),             // 37: pinfold.log.v1.Retirement
-	(v12.Revocation)(0),             // 38: pinfold.log.v1.Revocation
-	(v12.Medal)(0),                  // 39: pinfold.log.v1.Medal
-	(*v12.RulesAdopted)(nil),        // 40: pinfold.log.v1.RulesAdopted
+	(EventType)(0),                  // 1: pinfold.gateway.v1.EventType
+	(EventKind)(0),                  // 2: pinfold.gateway.v1.EventKind
+	(*RegisterPinsRequest)(nil),     // 3: pinfold.gateway.v1.RegisterPinsRequest
+	(*Registration)(nil),            // 4: pinfold.gateway.v1.Registration
+	(*RegisterPinsResponse)(nil),    // 5: pinfold.gateway.v1.RegisterPinsResponse
+	(*MakePinCodeRequest)(nil),      // 6: pinfold.gateway.v1.MakePinCodeRequest
+	(*MakePinCodeResponse)(nil),     // 7: pinfold.gateway.v1.MakePinCodeResponse
+	(*MakePairingCodeRequest)(nil),  // 8: pinfold.gateway.v1.MakePairingCodeRequest
+	(*MakePairingCodeResponse)(nil), // 9: pinfold.gateway.v1.MakePairingCodeResponse
+	(*ActResponse)(nil),             // 10: pinfold.gateway.v1.ActResponse
+	(*GetStateRequest)(nil),         // 11: pinfold.gateway.v1.GetStateRequest
+	(*GetStateResponse)(nil),        // 12: pinfold.gateway.v1.GetStateResponse
+	(*PartState)(nil),               // 13: pinfold.gateway.v1.PartState
+	(*Minute)(nil),                  // 14: pinfold.gateway.v1.Minute
+	(*FindWearerRequest)(nil),       // 15: pinfold.gateway.v1.FindWearerRequest
+	(*FoundWearer)(nil),             // 16: pinfold.gateway.v1.FoundWearer
+	(*FoundPin)(nil),                // 17: pinfold.gateway.v1.FoundPin
+	(*GetTimelineRequest)(nil),      // 18: pinfold.gateway.v1.GetTimelineRequest
+	(*GetTimelineResponse)(nil),     // 19: pinfold.gateway.v1.GetTimelineResponse
+	(*Event)(nil),                   // 20: pinfold.gateway.v1.Event
+	(*EventDetail)(nil),             // 21: pinfold.gateway.v1.EventDetail
+	(*EventSteps)(nil),              // 22: pinfold.gateway.v1.EventSteps
+	(*RetirePinRequest)(nil),        // 23: pinfold.gateway.v1.RetirePinRequest
+	(*EndSessionsRequest)(nil),      // 24: pinfold.gateway.v1.EndSessionsRequest
+	(*EndSessionsResponse)(nil),     // 25: pinfold.gateway.v1.EndSessionsResponse
+	(*RevokeFriendshipRequest)(nil), // 26: pinfold.gateway.v1.RevokeFriendshipRequest
+	(*RevokeAwardRequest)(nil),      // 27: pinfold.gateway.v1.RevokeAwardRequest
+	(*EraseWearerRequest)(nil),      // 28: pinfold.gateway.v1.EraseWearerRequest
+	(*GetRulesRequest)(nil),         // 29: pinfold.gateway.v1.GetRulesRequest
+	(*GetRulesResponse)(nil),        // 30: pinfold.gateway.v1.GetRulesResponse
+	(*AdoptRulesRequest)(nil),       // 31: pinfold.gateway.v1.AdoptRulesRequest
+	(*CorrectTimeRequest)(nil),      // 32: pinfold.gateway.v1.CorrectTimeRequest
+	(*CorrectTimeResponse)(nil),     // 33: pinfold.gateway.v1.CorrectTimeResponse
+	(*FinishGamesRequest)(nil),      // 34: pinfold.gateway.v1.FinishGamesRequest
+	(*FinishGamesResponse)(nil),     // 35: pinfold.gateway.v1.FinishGamesResponse
+	(*v1.GetOutcomesResponse)(nil),  // 36: pinfold.tap.v1.GetOutcomesResponse
+	(*v11.GetTotalsResponse)(nil),   // 37: pinfold.steps.v1.GetTotalsResponse
+	(*SessionInfo)(nil),             // 38: pinfold.gateway.v1.SessionInfo
+	(v12.PinKind)(0),                // 39: pinfold.log.v1.PinKind
+	(v12.Refusal)(0),                // 40: pinfold.log.v1.Refusal
+	(v12.Retirement)(0),             // 41: pinfold.log.v1.Retirement
+	(v12.Revocation)(0),             // 42: pinfold.log.v1.Revocation
+	(v12.Medal)(0),                  // 43: pinfold.log.v1.Medal
+	(CodeKind)(0),                   // 44: pinfold.gateway.v1.CodeKind
+	(*v12.RulesAdopted)(nil),        // 45: pinfold.log.v1.RulesAdopted
 }
 var file_pinfold_gateway_v1_operator_proto_depIdxs = []int32{
-	3,  // 0: pinfold.gateway.v1.RegisterPinsRequest.pins:type_name -> pinfold.gateway.v1.Registration
-	12, // 1: pinfold.gateway.v1.GetStateResponse.parts:type_name -> pinfold.gateway.v1.PartState
-	33, // 2: pinfold.gateway.v1.GetStateResponse.outcomes:type_name -> pinfold.tap.v1.GetOutcomesResponse
-	34, // 3: pinfold.gateway.v1.GetStateResponse.steps:type_name -> pinfold.steps.v1.GetTotalsResponse
-	13, // 4: pinfold.gateway.v1.GetStateResponse.minutes:type_name -> pinfold.gateway.v1.Minute
+	4,  // 0: pinfold.gateway.v1.RegisterPinsRequest.pins:type_name -> pinfold.gateway.v1.Registration
+	13, // 1: pinfold.gateway.v1.GetStateResponse.parts:type_name -> pinfold.gateway.v1.PartState
+	36, // 2: pinfold.gateway.v1.GetStateResponse.outcomes:type_name -> pinfold.tap.v1.GetOutcomesResponse
+	37, // 3: pinfold.gateway.v1.GetStateResponse.steps:type_name -> pinfold.steps.v1.GetTotalsResponse
+	14, // 4: pinfold.gateway.v1.GetStateResponse.minutes:type_name -> pinfold.gateway.v1.Minute
 	0,  // 5: pinfold.gateway.v1.PartState.standing:type_name -> pinfold.gateway.v1.Standing
-	16, // 6: pinfold.gateway.v1.FoundWearer.pins:type_name -> pinfold.gateway.v1.FoundPin
-	35, // 7: pinfold.gateway.v1.FoundWearer.sessions:type_name -> pinfold.gateway.v1.SessionInfo
-	36, // 8: pinfold.gateway.v1.FoundPin.kind:type_name -> pinfold.log.v1.PinKind
-	19, // 9: pinfold.gateway.v1.GetTimelineResponse.events:type_name -> pinfold.gateway.v1.Event
-	1,  // 10: pinfold.gateway.v1.Event.kind:type_name -> pinfold.gateway.v1.EventKind
-	37, // 11: pinfold.gateway.v1.RetirePinRequest.reason:type_name -> pinfold.log.v1.Retirement
-	38, // 12: pinfold.gateway.v1.RevokeFriendshipRequest.reason:type_name -> pinfold.log.v1.Revocation
-	39, // 13: pinfold.gateway.v1.RevokeAwardRequest.medal:type_name -> pinfold.log.v1.Medal
-	38, // 14: pinfold.gateway.v1.RevokeAwardRequest.reason:type_name -> pinfold.log.v1.Revocation
-	40, // 15: pinfold.gateway.v1.GetRulesResponse.rules:type_name -> pinfold.log.v1.RulesAdopted
-	40, // 16: pinfold.gateway.v1.AdoptRulesRequest.rules:type_name -> pinfold.log.v1.RulesAdopted
-	2,  // 17: pinfold.gateway.v1.OperatorService.RegisterPins:input_type -> pinfold.gateway.v1.RegisterPinsRequest
-	5,  // 18: pinfold.gateway.v1.OperatorService.MakePinCode:input_type -> pinfold.gateway.v1.MakePinCodeRequest
-	7,  // 19: pinfold.gateway.v1.OperatorService.MakePairingCode:input_type -> pinfold.gateway.v1.MakePairingCodeRequest
-	10, // 20: pinfold.gateway.v1.OperatorService.GetState:input_type -> pinfold.gateway.v1.GetStateRequest
-	14, // 21: pinfold.gateway.v1.OperatorService.FindWearer:input_type -> pinfold.gateway.v1.FindWearerRequest
-	17, // 22: pinfold.gateway.v1.OperatorService.GetTimeline:input_type -> pinfold.gateway.v1.GetTimelineRequest
-	20, // 23: pinfold.gateway.v1.OperatorService.RetirePin:input_type -> pinfold.gateway.v1.RetirePinRequest
-	21, // 24: pinfold.gateway.v1.OperatorService.EndSessions:input_type -> pinfold.gateway.v1.EndSessionsRequest
-	23, // 25: pinfold.gateway.v1.OperatorService.RevokeFriendship:input_type -> pinfold.gateway.v1.RevokeFriendshipRequest
-	24, // 26: pinfold.gateway.v1.OperatorService.RevokeAward:input_type -> pinfold.gateway.v1.RevokeAwardRequest
-	25, // 27: pinfold.gateway.v1.OperatorService.EraseWearer:input_type -> pinfold.gateway.v1.EraseWearerRequest
-	26, // 28: pinfold.gateway.v1.OperatorService.GetRules:input_type -> pinfold.gateway.v1.GetRulesRequest
-	28, // 29: pinfold.gateway.v1.OperatorService.AdoptRules:input_type -> pinfold.gateway.v1.AdoptRulesRequest
-	29, // 30: pinfold.gateway.v1.OperatorService.CorrectTime:input_type -> pinfold.gateway.v1.CorrectTimeRequest
-	31, // 31: pinfold.gateway.v1.OperatorService.FinishGames:input_type -> pinfold.gateway.v1.FinishGamesRequest
-	4,  // 32: pinfold.gateway.v1.OperatorService.RegisterPins:output_type -> pinfold.gateway.v1.RegisterPinsResponse
-	6,  // 33: pinfold.gateway.v1.OperatorService.MakePinCode:output_type -> pinfold.gateway.v1.MakePinCodeResponse
-	8,  // 34: pinfold.gateway.v1.OperatorService.MakePairingCode:output_type -> pinfold.gateway.v1.MakePairingCodeResponse
-	11, // 35: pinfold.gateway.v1.OperatorService.GetState:output_type -> pinfold.gateway.v1.GetStateResponse
-	15, // 36: pinfold.gateway.v1.OperatorService.FindWearer:output_type -> pinfold.gateway.v1.FoundWearer
-	18, // 37: pinfold.gateway.v1.OperatorService.GetTimeline:output_type -> pinfold.gateway.v1.GetTimelineResponse
-	9,  // 38: pinfold.gateway.v1.OperatorService.RetirePin:output_type -> pinfold.gateway.v1.ActResponse
-	22, // 39: pinfold.gateway.v1.OperatorService.EndSessions:output_type -> pinfold.gateway.v1.EndSessionsResponse
-	9,  // 40: pinfold.gateway.v1.OperatorService.RevokeFriendship:output_type -> pinfold.gateway.v1.ActResponse
-	9,  // 41: pinfold.gateway.v1.OperatorService.RevokeAward:output_type -> pinfold.gateway.v1.ActResponse
-	9,  // 42: pinfold.gateway.v1.OperatorService.EraseWearer:output_type -> pinfold.gateway.v1.ActResponse
-	27, // 43: pinfold.gateway.v1.OperatorService.GetRules:output_type -> pinfold.gateway.v1.GetRulesResponse
-	9,  // 44: pinfold.gateway.v1.OperatorService.AdoptRules:output_type -> pinfold.gateway.v1.ActResponse
-	30, // 45: pinfold.gateway.v1.OperatorService.CorrectTime:output_type -> pinfold.gateway.v1.CorrectTimeResponse
-	32, // 46: pinfold.gateway.v1.OperatorService.FinishGames:output_type -> pinfold.gateway.v1.FinishGamesResponse
-	32, // [32:47] is the sub-list for method output_type
-	17, // [17:32] is the sub-list for method input_type
-	17, // [17:17] is the sub-list for extension type_name
-	17, // [17:17] is the sub-list for extension extendee
-	0,  // [0:17] is the sub-list for field type_name
+	17, // 6: pinfold.gateway.v1.FoundWearer.pins:type_name -> pinfold.gateway.v1.FoundPin
+	38, // 7: pinfold.gateway.v1.FoundWearer.sessions:type_name -> pinfold.gateway.v1.SessionInfo
+	39, // 8: pinfold.gateway.v1.FoundPin.kind:type_name -> pinfold.log.v1.PinKind
+	20, // 9: pinfold.gateway.v1.GetTimelineResponse.events:type_name -> pinfold.gateway.v1.Event
+	2,  // 10: pinfold.gateway.v1.Event.kind:type_name -> pinfold.gateway.v1.EventKind
+	21, // 11: pinfold.gateway.v1.Event.detail:type_name -> pinfold.gateway.v1.EventDetail
+	1,  // 12: pinfold.gateway.v1.EventDetail.type:type_name -> pinfold.gateway.v1.EventType
+	40, // 13: pinfold.gateway.v1.EventDetail.refusal:type_name -> pinfold.log.v1.Refusal
+	41, // 14: pinfold.gateway.v1.EventDetail.retirement:type_name -> pinfold.log.v1.Retirement
+	42, // 15: pinfold.gateway.v1.EventDetail.revocation:type_name -> pinfold.log.v1.Revocation
+	43, // 16: pinfold.gateway.v1.EventDetail.medal:type_name -> pinfold.log.v1.Medal
+	22, // 17: pinfold.gateway.v1.EventDetail.days:type_name -> pinfold.gateway.v1.EventSteps
+	44, // 18: pinfold.gateway.v1.EventDetail.added_by:type_name -> pinfold.gateway.v1.CodeKind
+	41, // 19: pinfold.gateway.v1.RetirePinRequest.reason:type_name -> pinfold.log.v1.Retirement
+	42, // 20: pinfold.gateway.v1.RevokeFriendshipRequest.reason:type_name -> pinfold.log.v1.Revocation
+	43, // 21: pinfold.gateway.v1.RevokeAwardRequest.medal:type_name -> pinfold.log.v1.Medal
+	42, // 22: pinfold.gateway.v1.RevokeAwardRequest.reason:type_name -> pinfold.log.v1.Revocation
+	45, // 23: pinfold.gateway.v1.GetRulesResponse.rules:type_name -> pinfold.log.v1.RulesAdopted
+	45, // 24: pinfold.gateway.v1.AdoptRulesRequest.rules:type_name -> pinfold.log.v1.RulesAdopted
+	3,  // 25: pinfold.gateway.v1.OperatorService.RegisterPins:input_type -> pinfold.gateway.v1.RegisterPinsRequest
+	6,  // 26: pinfold.gateway.v1.OperatorService.MakePinCode:input_type -> pinfold.gateway.v1.MakePinCodeRequest
+	8,  // 27: pinfold.gateway.v1.OperatorService.MakePairingCode:input_type -> pinfold.gateway.v1.MakePairingCodeRequest
+	11, // 28: pinfold.gateway.v1.OperatorService.GetState:input_type -> pinfold.gateway.v1.GetStateRequest
+	15, // 29: pinfold.gateway.v1.OperatorService.FindWearer:input_type -> pinfold.gateway.v1.FindWearerRequest
+	18, // 30: pinfold.gateway.v1.OperatorService.GetTimeline:input_type -> pinfold.gateway.v1.GetTimelineRequest
+	23, // 31: pinfold.gateway.v1.OperatorService.RetirePin:input_type -> pinfold.gateway.v1.RetirePinRequest
+	24, // 32: pinfold.gateway.v1.OperatorService.EndSessions:input_type -> pinfold.gateway.v1.EndSessionsRequest
+	26, // 33: pinfold.gateway.v1.OperatorService.RevokeFriendship:input_type -> pinfold.gateway.v1.RevokeFriendshipRequest
+	27, // 34: pinfold.gateway.v1.OperatorService.RevokeAward:input_type -> pinfold.gateway.v1.RevokeAwardRequest
+	28, // 35: pinfold.gateway.v1.OperatorService.EraseWearer:input_type -> pinfold.gateway.v1.EraseWearerRequest
+	29, // 36: pinfold.gateway.v1.OperatorService.GetRules:input_type -> pinfold.gateway.v1.GetRulesRequest
+	31, // 37: pinfold.gateway.v1.OperatorService.AdoptRules:input_type -> pinfold.gateway.v1.AdoptRulesRequest
+	32, // 38: pinfold.gateway.v1.OperatorService.CorrectTime:input_type -> pinfold.gateway.v1.CorrectTimeRequest
+	34, // 39: pinfold.gateway.v1.OperatorService.FinishGames:input_type -> pinfold.gateway.v1.FinishGamesRequest
+	5,  // 40: pinfold.gateway.v1.OperatorService.RegisterPins:output_type -> pinfold.gateway.v1.RegisterPinsResponse
+	7,  // 41: pinfold.gateway.v1.OperatorService.MakePinCode:output_type -> pinfold.gateway.v1.MakePinCodeResponse
+	9,  // 42: pinfold.gateway.v1.OperatorService.MakePairingCode:output_type -> pinfold.gateway.v1.MakePairingCodeResponse
+	12, // 43: pinfold.gateway.v1.OperatorService.GetState:output_type -> pinfold.gateway.v1.GetStateResponse
+	16, // 44: pinfold.gateway.v1.OperatorService.FindWearer:output_type -> pinfold.gateway.v1.FoundWearer
+	19, // 45: pinfold.gateway.v1.OperatorService.GetTimeline:output_type -> pinfold.gateway.v1.GetTimelineResponse
+	10, // 46: pinfold.gateway.v1.OperatorService.RetirePin:output_type -> pinfold.gateway.v1.ActResponse
+	25, // 47: pinfold.gateway.v1.OperatorService.EndSessions:output_type -> pinfold.gateway.v1.EndSessionsResponse
+	10, // 48: pinfold.gateway.v1.OperatorService.RevokeFriendship:output_type -> pinfold.gateway.v1.ActResponse
+	10, // 49: pinfold.gateway.v1.OperatorService.RevokeAward:output_type -> pinfold.gateway.v1.ActResponse
+	10, // 50: pinfold.gateway.v1.OperatorService.EraseWearer:output_type -> pinfold.gateway.v1.ActResponse
+	30, // 51: pinfold.gateway.v1.OperatorService.GetRules:output_type -> pinfold.gateway.v1.GetRulesResponse
+	10, // 52: pinfold.gateway.v1.OperatorService.AdoptRules:output_type -> pinfold.gateway.v1.ActResponse
+	33, // 53: pinfold.gateway.v1.OperatorService.CorrectTime:output_type -> pinfold.gateway.v1.CorrectTimeResponse
+	35, // 54: pinfold.gateway.v1.OperatorService.FinishGames:output_type -> pinfold.gateway.v1.FinishGamesResponse
+	40, // [40:55] is the sub-list for method output_type
+	25, // [25:40] is the sub-list for method input_type
+	25, // [25:25] is the sub-list for extension type_name
+	25, // [25:25] is the sub-list for extension extendee
+	0,  // [0:25] is the sub-list for field type_name
 }
 
 func init() { file_pinfold_gateway_v1_operator_proto_init() }
@@ -3042,8 +3551,9 @@ func file_pinfold_gateway_v1_operator_proto_init() {
 	if File_pinfold_gateway_v1_operator_proto != nil {
 		return
 	}
+	file_pinfold_gateway_v1_account_proto_init()
 	file_pinfold_gateway_v1_gateway_proto_init()
-	file_pinfold_gateway_v1_operator_proto_msgTypes[22].OneofWrappers = []any{
+	file_pinfold_gateway_v1_operator_proto_msgTypes[24].OneofWrappers = []any{
 		(*revokeAwardRequest_Medal)(nil),
 		(*revokeAwardRequest_Background)(nil),
 	}
@@ -3052,8 +3562,8 @@ func file_pinfold_gateway_v1_operator_proto_init() {
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_pinfold_gateway_v1_operator_proto_rawDesc), len(file_pinfold_gateway_v1_operator_proto_rawDesc)),
-			NumEnums:      2,
-			NumMessages:   31,
+			NumEnums:      3,
+			NumMessages:   33,
 			NumExtensions: 0,
 			NumServices:   1,
 		},
