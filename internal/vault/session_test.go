@@ -393,7 +393,7 @@ func TestAct(t *testing.T) {
 	for name, change := range map[string]func(a *vault.Act){
 		"no id":         func(a *vault.Act) { a.ID = vault.ActID{} },
 		"no kind":       func(a *vault.Act) { a.Kind = 0 },
-		"a new kind":    func(a *vault.Act) { a.Kind = 10 },
+		"a new kind":    func(a *vault.Act) { a.Kind = vault.ActCreateCode + 1 },
 		"a long target": func(a *vault.Act) { a.Target = make([]byte, 17) },
 		"never due":     func(a *vault.Act) { a.Due = 0 },
 	} {
