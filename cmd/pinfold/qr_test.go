@@ -64,7 +64,12 @@ func (a qrApp) requests(minSeq uint64, n int) (list []*gatewayv1.TapRequest) {
 // preview checks the relation and name, and returns the response without its sequence.
 func (a qrApp) preview(o client.Offer, minSeq uint64, relation gatewayv1.Relation, name string) *gatewayv1.PreviewTapResponse {
 	a.t.Helper()
-	p, err := a.PreviewTap(a.t.Context(), o, minSeq)
+	var p *gatewayv1.PreviewTapResponse
+	var err error
+	await(a.t, "a name, which needs an up-to-date vault", func() bool {
+		p, err = a.PreviewTap(a.t.Context(), o, minSeq)
+		return err != nil || name == "" || p.GetName() != ""
+	})
 	if err != nil || p.GetRelation() != relation || p.GetName() != name {
 		a.t.Fatalf("got the preview %v, %v, want %v and name %q", p, err, relation, name)
 	}
@@ -128,11 +133,6 @@ func TestQRTapAcrossGateways(t *testing.T) {
 	ana, ben, carol := app(l.alice, 0), app(l.bob, 1), app(l.carol, 1)
 	ana.changeCard(func(c *cardv1.Card) { c.SetName(field("Ana", cardv1.Audience_AUDIENCE_EVERYONE)) })
 	ben.changeCard(func(c *cardv1.Card) { c.SetName(field("Ben", cardv1.Audience_AUDIENCE_FRIENDS)) })
-	l.everywhere("the cards", func(gateway int) bool {
-		anas, _ := app(l.alice, gateway).MyCard(ctx) // an error leaves version 0
-		bens, _ := app(l.bob, gateway).MyCard(ctx)
-		return anas.GetVersion() > 0 && bens.GetVersion() > 0
-	})
 	offer, err := client.ParseOffer(ana.pin.Offer(client.Now().Add(-6 * time.Hour)).Link("https://pins.example.org"))
 	if err != nil {
 		t.Fatal(err)
@@ -169,7 +169,8 @@ func TestQRTapAcrossGateways(t *testing.T) {
 	seq = ben.send(half, nil)
 	anaSees(func(f *gatewayv1.Face) bool { return f.GetTapRequestSeq() == seq })
 	carol.requests(seq, 0)
-	request := ana.requests(seq, 1)[0]
+	var request *gatewayv1.TapRequest
+	await(t, "a request with a name", func() bool { request = ana.requests(seq, 1)[0]; return request.GetName() != "" })
 	if request.GetName() != "Ben" || request.GetWearer() != ben.Wearer().String() || request.GetFormerFriend() {
 		t.Errorf("got %v, want a first request from Ben", request)
 	}

@@ -23,11 +23,11 @@ func (w *world) scan(scanner, issuer *person) {
 	scanner.outbox = append(scanner.outbox, half)
 }
 
-// answerRequests lets a phone list its requests, two per page, and accept them. It reports whether the call began.
-func (w *world) answerRequests(p *person, at *slot, minSeq uint64) bool {
+// answerRequests lets a phone list its requests, two per page, and accept them.
+func (w *world) answerRequests(p *person, at *slot, minSeq uint64) {
 	leave, free := at.enter("read")
 	if !free {
-		return false
+		return
 	}
 	var requests []*gatewayv1.TapRequest
 	epoch := w.history.epoch
@@ -52,7 +52,6 @@ func (w *world) answerRequests(p *person, at *slot, minSeq uint64) bool {
 			w.accept(p, r)
 		}
 	})
-	return true
 }
 
 // accept signs the answer to a request. A request stays listed until the answer is folded, so a phone may sign twice.

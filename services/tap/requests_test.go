@@ -19,8 +19,8 @@ func scanned(author, peer, tap string, counter fact.Counter) fact.HalfReported {
 	return f
 }
 
-func (w *world) requests(pin string, after fact.Seq, limit int) (list []Request, next fact.Seq) {
-	w.view(func(r view.Reader) { list, next = Requests(r, pinOf(pin), after, limit) })
+func (w *world) annasRequests(after fact.Seq, limit int) (list []Request, next fact.Seq) {
+	w.view(func(r view.Reader) { list, next = Requests(r, pinOf("anna"), after, limit) })
 	return list, next
 }
 
@@ -98,7 +98,7 @@ func TestRequests(t *testing.T) {
 				tt.after(w)
 			}
 			w.check()
-			if got, next := w.requests("anna", 0, 10); !slices.Equal(got, want) || next != 0 {
+			if got, next := w.annasRequests(0, 10); !slices.Equal(got, want) || next != 0 {
 				t.Fatalf("got %+v and next %d, want %+v", got, next, want)
 			}
 			if w.fold(scanned("anna", "ben", "qr", 9)); tt.visible && w.totals().Friendships != 1 {
@@ -121,7 +121,7 @@ func TestOnlyQRHalvesOfOthersAreRequests(t *testing.T) {
 		}
 	})
 	w.fold(registered("tablet"), paired("tablet", "anna"), scanned("tablet", "anna", "self", 1), scanned("ben", "chloe", "qr", 2))
-	if got, _ := w.requests("anna", 0, 10); len(got) != 0 {
+	if got, _ := w.annasRequests(0, 10); len(got) != 0 {
 		t.Errorf("got %+v, want no requests", got)
 	}
 }
@@ -138,7 +138,7 @@ func TestRequestPages(t *testing.T) {
 		hidden = append(hidden, registered(name), paired(name, name), scanned(name, "anna", "qr", 1), fact.PinRetired{Pin: pinOf(name)})
 	}
 	w.fold(flood...)
-	if got, next := w.requests("anna", 0, 4); len(got) != 4 || next != 0 {
+	if got, next := w.annasRequests(0, 4); len(got) != 4 || next != 0 {
 		t.Errorf("after the flood: got %d requests and next %d, want all 4 in one page", len(got), next)
 	}
 	w.fold(hidden...)
@@ -147,7 +147,7 @@ func TestRequestPages(t *testing.T) {
 	for after := fact.Seq(0); after != 0 || pages == nil; {
 		var list []Request
 		var pins []fact.PinID
-		list, after = w.requests("anna", after, 3)
+		list, after = w.annasRequests(after, 3)
 		for _, r := range list {
 			pins = append(pins, r.Pin)
 		}
