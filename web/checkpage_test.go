@@ -177,6 +177,16 @@ func TestCheckShared(t *testing.T) {
 	verdictIs(ctx, t, "broken", "This certificate is not valid")
 }
 
+// TestCheckQRTaps: the verdict says that QR taps prove consent, not a meeting, without the details being opened.
+func TestCheckQRTaps(t *testing.T) {
+	address := startGateway(t, strings.TrimSpace(readData(t, "qr.pub")))
+	ctx := startBrowser(t)
+	open(ctx, t, address+"/check?lang=en#"+packed(t, []byte(readData(t, "qr-full.json"))))
+	verdictIs(ctx, t, "word", "Confirmed by this site")
+	wait(ctx, t, `/\d friendships? \w+ made by QR code.*not that they were in the same place/.test(document.querySelector("#verdict header").innerText)`)
+	wait(ctx, t, `document.querySelector("#details ol").textContent.includes("QR code")`)
+}
+
 // checkManners: a page asks no other host for anything, fits the screen, does not move by itself, and is in one language.
 func checkManners(ctx context.Context, t *testing.T, where string) {
 	t.Helper()

@@ -110,7 +110,7 @@ export function awards(visit) {
 	});
 	const all = make("div", { hidden: true }, medals, status, make("h2", {}, words.backgrounds, " ", collected), gallery, make("h2", {}, words.ranking), ranks);
 	return {
-		element: make("section", {}, make("h1", {}, inLanguage(companion).views.awards), all),
+		element: make("section", { className: "awards" }, make("h1", {}, inLanguage(companion).views.awards), all),
 		async refresh(face, anew) {
 			const { friends, backgrounds, background, medal, seq } = face, now = [friends, backgrounds, background, medal].join();
 			if (!anew && now === drawn) return;

@@ -33,9 +33,9 @@ const claim = (wearer, held) => change(async c => {
 	return before ? fresh : [];
 });
 
-/** Waits until no dialog is open. Behind a dialog the banner could be neither pressed nor announced. */
-async function dialogsClosed() {
-	while (document.querySelector("dialog[open]")) await new Promise(resolve => setTimeout(resolve, 250));
+/** Waits while a dialog or the Connect screen is open. The banner is inert behind the first, and would cover the name on the second. */
+async function screenFree() {
+	while (document.querySelector("dialog[open], .connect:not([hidden])")) await new Promise(resolve => setTimeout(resolve, 250));
 }
 
 /**
@@ -107,14 +107,16 @@ export function celebrations(visit) {
 		const key = [face.backgrounds, face.medal, face.nextBackground?.background, face.nextMedal?.medal].join(), { wearer } = app;
 		if (key === checked || !wearer) return;
 		checked = key;
-		const any = face.backgrounds || MEDALS.indexOf(face.medal ?? "") > 0;
-		const awards = any ? await persist(() => app.call("GetAwards", { minSeq: face.reflected?.awards ?? face.seq })) : {};
-		const art = any ? await loadArt().catch(() => undefined) : undefined;
-		if (any) await dialogsClosed();
-		if (any && key !== checked) return; // a newer face takes over
+		let awards = {}, art;
+		if (face.backgrounds || MEDALS.indexOf(face.medal ?? "") > 0) {
+			awards = await persist(() => app.call("GetAwards", { minSeq: face.reflected?.awards ?? face.seq }));
+			if (key === checked) await memory.see("GetAwards", awards); // the gallery shows a new award offline too
+			art = await loadArt().catch(() => undefined);
+			await screenFree();
+			if (key !== checked) return; // a newer face takes over
+		}
 		const held = heldIn(awards), fresh = await claim(wearer, held);
 		shown = shown.filter(id => held.includes(id));
 		show(fresh, art);
-		if (any) await memory.see("GetAwards", awards); // the gallery shows the award offline too
 	};
 }

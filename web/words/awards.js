@@ -29,7 +29,7 @@ export const ja = {
 	backgrounds: "背景",
 	chosen: name => `ピンの背景を「${name}」にしました。`,
 	waiting: "保存しました。オンラインに戻るとピンに反映されます。",
-	won: "メダル獲得！", unlocked: "新しい背景を獲得！", newAwards: "新しく獲得したもの",
+	won: "メダル獲得！", unlocked: "背景を獲得！", newAwards: "新しく獲得したもの",
 	use: "使う", inUse: "使用中", saved: "保存済み", close: "閉じる", cancel: "キャンセル",
 	share: "共有", certificate: "証明書",
 	download: name => `${name}の証明書をダウンロード`,
