@@ -1,5 +1,5 @@
 // Package web is what people see of Pinfold in a browser. Its pages call the gateway that serves them as any app does, by the public
-// API. They are served as they are written: no build makes them, and no other host is asked for anything.
+// API. They need no build step and ask no other host for anything. Scripts are served without their JSDoc comments.
 package web
 
 import (
@@ -57,6 +57,16 @@ func compress(content []byte) []byte {
 	return b.Bytes()
 }
 
+// docComment matches a JSDoc comment that starts a line. No multi-line string in the scripts may contain one.
+var docComment = regexp.MustCompile(`(?ms)^\t*/\*\*\s.*?\*/`)
+
+// stripDocs removes those comments, which browsers do not need. It keeps their line breaks, so stack traces match the source.
+func stripDocs(script []byte) []byte {
+	return docComment.ReplaceAllFunc(script, func(comment []byte) []byte {
+		return bytes.Repeat([]byte("\n"), bytes.Count(comment, []byte("\n")))
+	})
+}
+
 // acceptsGzip reports whether Accept-Encoding lists gzip with a weight above zero.
 func acceptsGzip(r *http.Request) bool {
 	for coding := range strings.SplitSeq(strings.Join(r.Header.Values("Accept-Encoding"), ","), ",") {
@@ -77,6 +87,9 @@ func Add(mux *http.ServeMux) {
 			return err
 		}
 		content, err := files.ReadFile(name)
+		if path.Ext(name) == ".js" {
+			content = stripDocs(content)
+		}
 		at := "/web/" + name
 		if page, ok := strings.CutSuffix(name, ".html"); ok {
 			at = "/" + strings.TrimSuffix(page, "index")

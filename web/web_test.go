@@ -9,6 +9,7 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
+	"os"
 	"path"
 	"path/filepath"
 	"regexp"
@@ -95,6 +96,37 @@ func TestCompression(t *testing.T) {
 	}
 	if w, _ := fetch(t, mux, "/web/icon-180.png", "Accept-Encoding", "gzip"); w.Header().Get("Content-Encoding") != "" {
 		t.Errorf("an icon is compressed twice: %v", w.Header())
+	}
+}
+
+// TestScriptsKeepTheirCode: each served line is the source line with the same number, less a leading JSDoc comment.
+func TestScriptsKeepTheirCode(t *testing.T) {
+	mux := http.NewServeMux()
+	web.Add(mux)
+	names, err := filepath.Glob("*/*.js")
+	if err != nil {
+		t.Fatal(err)
+	}
+	comment, removed := regexp.MustCompile(`^\s*(/\*)?\*`), 0
+	for _, name := range names {
+		source, err := os.ReadFile(name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		_, served := fetch(t, mux, "/web/"+name)
+		got, want := strings.Split(string(served), "\n"), strings.Split(string(source), "\n")
+		if len(got) != len(want) {
+			t.Fatalf("%s: got %d lines, want %d", name, len(got), len(want))
+		}
+		for i, line := range want {
+			if _, code, _ := strings.Cut(line, "*/"); got[i] != line && (!comment.MatchString(line) || got[i] != code) {
+				t.Errorf("%s:%d: got %q for %q", name, i+1, got[i], line)
+			}
+		}
+		removed += len(source) - len(served)
+	}
+	if removed <= 0 {
+		t.Error("no comment was removed")
 	}
 }
 
