@@ -72,6 +72,9 @@ func unwrap(label, text string) (newLabel, newText string, err error) {
 		if inner, ok := strings.CutPrefix(text, "<"); ok && strings.HasSuffix(inner, ">") && webScheme.MatchString(inner) {
 			text = strings.TrimSpace(strings.TrimSuffix(inner, ">"))
 		}
+		if narrow := width.Fold.String(text); !webScheme.MatchString(text) && webScheme.MatchString(narrow) {
+			text = narrow
+		}
 		colon := strings.IndexAny(text, ":：")
 		if colon < 0 || webScheme.MatchString(text) {
 			return label, text, nil

@@ -53,6 +53,7 @@ var entries = []struct{ label, typed, kind, text, link string }{
 	{"", "www.maria.example/cv.", "WEBSITE", "www.maria.example/cv", "https://www.maria.example/cv"},
 	{"", "Https://example.org/?utm_source=qr&page=2&fbclid=x#top", "WEBSITE", "Https://example.org/?page=2#top", "https://example.org/?page=2#top"},
 	{"", "<https://example.org/?s=maria&t=1>", "WEBSITE", "https://example.org/?s=maria&t=1", "https://example.org/?s=maria&t=1"},
+	{"", "ｈｔｔｐｓ：／／ｅｘａｍｐｌｅ．ｏｒｇ", "WEBSITE", "https://example.org", "https://example.org"},
 	{"", "example.com:8080/x", "WEBSITE", "https://example.com:8080/x", "https://example.com:8080/x"},
 	{"", "youtube.com/@maria.silva?si=Ab1", "WEBSITE", "youtube.com/@maria.silva", "https://youtube.com/@maria.silva"},
 	{"", "аpple.com", "WEBSITE", "xn--pple-43d.com", "https://xn--pple-43d.com"}, // Cyrillic а
