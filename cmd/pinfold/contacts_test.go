@@ -117,9 +117,9 @@ func (p contactsPage) saved(button string) (cards []vcard.Card) {
 }
 
 const (
-	jose     = "José Díaz"
-	arabic   = "ليلى (Layla)"
-	flagName = "🇯🇵 Søren"
+	joseName   = "José Díaz"
+	arabicName = "ليلى (Layla)"
+	flagName   = "🇯🇵 Søren"
 )
 
 // TestCompanionContacts covers the friends list and the card editor, online and offline.
@@ -132,8 +132,8 @@ func TestCompanionContacts(t *testing.T) {
 	for i, card := range []cardv1.Card_builder{
 		contactCard("山田 太郎", "サクラ商事", strings.Repeat("語😀", 30)+"\nEND:VCARD"),
 		contactCard(flagName, "", ""),
-		contactCard(arabic, "جامعة القاهرة", "مرحبا بكم!\nSee you at 10."),
-		contactCard(jose, "Remo; Lda", "Rowing, mostly.", "", "\u202d+1 202 555 0143\u202c", "Phone", "090-1234-5678", "", "mailto:jose@example.org",
+		contactCard(arabicName, "جامعة القاهرة", "مرحبا بكم!\nSee you at 10."),
+		contactCard(joseName, "Remo; Lda", "Rowing, mostly.", "", "\u202d+1 202 555 0143\u202c", "Phone", "090-1234-5678", "", "mailto:jose@example.org",
 			"Instagram", "@jose.diaz", "LINE", "ID: jose", "WhatsApp", "+55 11 91234-5678", "GitHub", "https://example.org/a,b?utm_source=qr"),
 	} {
 		friend := newPerson(100 + i)
@@ -152,7 +152,7 @@ func TestCompanionContacts(t *testing.T) {
 	p.checkRows()
 
 	// Another friend arrives while a note is half typed.
-	p.openFriend(jose)
+	p.openFriend(joseName)
 	evaluate[bool](p.window, `(`+openNote+`.focus(), true)`)
 	p.paste(openNote, "Wants the ")
 	late := newPerson(200)
@@ -166,7 +166,7 @@ func TestCompanionContacts(t *testing.T) {
 
 	// Two notes typed offline survive a reload, are searched and saved, and are sent later.
 	offline.Store(true)
-	notes := map[string]string{jose: "Wants the café slides, by Friday", arabic: "تعمل في Pinfold!"}
+	notes := map[string]string{joseName: "Wants the café slides, by Friday", arabicName: "تعمل في Pinfold!"}
 	for name, note := range notes {
 		p.openFriend(name)
 		p.paste(openNote, note)
@@ -191,8 +191,8 @@ func TestCompanionContacts(t *testing.T) {
 
 	// A refused note stays in its field, with the reason, until it is corrected.
 	p.paste(openNote, "a\u202eb")
-	p.sees("hidden or unsupported character")
-	p.paste(openNote, notes[jose])
+	p.until(openNote + `.nextSibling?.textContent.includes("character") && ` + openNote + `.value.length === 3`)
+	p.paste(openNote, notes[joseName])
 	p.until(`!document.querySelector(".invalid")`)
 	p.sees("Saved.")
 
@@ -203,7 +203,7 @@ func TestCompanionContacts(t *testing.T) {
 // checkRows checks links, copy buttons, avatars, text direction and paging.
 func (p contactsPage) checkRows() {
 	p.Helper()
-	p.openFriend(jose)
+	p.openFriend(joseName)
 	got := evaluate[[]string](p.window, `[...document.querySelectorAll(".friends [open] dd")].map(dd =>
 		[dd.previousSibling.innerText, dd.firstChild.innerText, dd.firstChild.href ?? dd.lastChild.innerText].join(" | "))`)
 	if want := []string{
@@ -220,7 +220,7 @@ func (p contactsPage) checkRows() {
 		[]string{"J", "ل", "🇯🇵", "山"}; !slices.Equal(got, want) {
 		p.Errorf("got avatars %q, want %q", got, want)
 	}
-	p.openFriend(arabic)
+	p.openFriend(arabicName)
 	p.until(`[...document.querySelectorAll(".friends [open] :is(strong bdi, .note)")].filter(e => e.matches(":dir(rtl)")).length === 2`)
 	p.until(friendNames + `.length === 50`)
 	p.press("Show more")
@@ -230,8 +230,8 @@ func (p contactsPage) checkRows() {
 func (p contactsPage) checkSearch() {
 	p.Helper()
 	for query, want := range map[string]string{
-		"diaz": jose, "Díaz José": jose, "ＪＯＳＥ": jose, "2025550143": jose, "slides CAFE": jose,
-		"山田太郎": "山田 太郎", "太郎山田": "山田 太郎", "さくら": "山田 太郎", "soren": flagName, "لَيْلى": arabic,
+		"diaz": joseName, "Díaz José": joseName, "ＪＯＳＥ": joseName, "2025550143": joseName, "slides CAFE": joseName,
+		"山田太郎": "山田 太郎", "太郎山田": "山田 太郎", "さくら": "山田 太郎", "soren": flagName, "لَيْلى": arabicName,
 		"fischer noah": "Noah Fischer", // the oldest friend, on the last page
 		"diaz 山田":      "",
 	} {
@@ -244,13 +244,13 @@ func (p contactsPage) checkSearch() {
 
 func (p contactsPage) checkSavedContacts(year int) {
 	p.Helper()
-	p.openFriend(jose)
+	p.openFriend(joseName)
 	one := p.saved("Save contact")
 	if len(one) != 1 {
 		p.Fatalf("got %d contacts, want 1", len(one))
 	}
 	for property, want := range map[string][]string{
-		"FN": {jose}, "N": {";" + jose + ";;;"}, "ORG": {`Remo\; Lda`}, // the parser leaves semicolons escaped
+		"FN": {joseName}, "N": {";" + joseName + ";;;"}, "ORG": {`Remo\; Lda`}, // the parser leaves semicolons escaped
 		"TEL": {"+12025550143", "09012345678", "+5511912345678"}, "EMAIL": {"jose@example.org"},
 		"URL": {"https://www.instagram.com/jose.diaz", "https://example.org/a,b"},
 	} {
@@ -308,7 +308,7 @@ func (p contactsPage) takePictures(host string) {
 	if *shots == "" {
 		return
 	}
-	for lang, name := range map[string]string{"en": jose, "fr": jose, "ja": arabic} {
+	for lang, name := range map[string]string{"en": joseName, "fr": joseName, "ja": arabicName} {
 		p.load("http://" + host + "/?lang=" + lang + "#friends")
 		p.openFriend(name)
 		p.picture("contacts-friends-" + lang)

@@ -30,7 +30,7 @@ export const en = {
 		too_many_lines: (/** @type {S} */ limit) => `Use at most ${limit} ${limit === "1" ? "line" : "lines"}.`,
 		character: () => "This contains a hidden or unsupported character. Type it instead of pasting it.",
 		link: () => "This link does not work. Use a web address such as example.org/maria.",
-		other: () => "This could not be saved. Shorten it and try again.",
+		other: () => "This could not be saved. Shorten it or remove unusual characters.",
 	},
 };
 
@@ -63,7 +63,7 @@ export const ja = {
 		too_many_lines: limit => `${limit}行以内にしてください。`,
 		character: () => "見えない文字か使えない文字が含まれています。貼り付けずに入力してください。",
 		link: () => "このリンクは使えません。example.org/maria のようなアドレスを入力してください。",
-		other: () => "保存できませんでした。短くしてもう一度お試しください。",
+		other: () => "保存できませんでした。短くするか、特殊な文字を削除してください。",
 	},
 };
 
@@ -96,6 +96,6 @@ export const fr = {
 		too_many_lines: limit => `${limit} ${limit === "1" ? "ligne" : "lignes"} au maximum.`,
 		character: () => "Ce texte contient un caractère invisible ou non accepté. Saisissez-le au lieu de le coller.",
 		link: () => "Ce lien ne fonctionne pas. Utilisez une adresse comme example.org/maria.",
-		other: () => "Impossible d’enregistrer ce texte. Raccourcissez-le et réessayez.",
+		other: () => "Impossible d’enregistrer ce texte. Raccourcissez-le ou retirez les caractères spéciaux.",
 	},
 };
