@@ -14,7 +14,6 @@ import (
 	"path/filepath"
 	"strconv"
 	"testing"
-	"time"
 )
 
 // webKit speaks W3C WebDriver to WebKitGTK. Automation sessions hold their storage in memory, so it lasts until the browser stops.
@@ -23,23 +22,10 @@ type webKit struct {
 	url    string
 }
 
-// launchTimeout limits one attempt to launch WebKit.
-const launchTimeout = 30 * time.Second
+// launcher runs MiniBrowser. It sometimes crashes during startup, and the driver would then wait for ever without an error.
+const launcher = `for try in 1 2 3 4 5 6 7 8; do "$0" --automation && break; done`
 
-// startWebKit launches WebKit until it responds. If MiniBrowser exits during startup, the driver reports nothing and waits for ever.
 func startWebKit(ctx context.Context, t testing.TB, proxy string) (driver, error) {
-	for {
-		attempt, cancel := context.WithTimeout(ctx, launchTimeout)
-		d, err := launchWebKit(attempt, t, proxy)
-		cancel()
-		if !errors.Is(err, context.DeadlineExceeded) || ctx.Err() != nil {
-			return d, err
-		}
-		t.Logf("launching WebKit again: %v", err)
-	}
-}
-
-func launchWebKit(ctx context.Context, t testing.TB, proxy string) (driver, error) {
 	binaries, _ := filepath.Glob("/usr/lib/*/webkit2gtk-4.*/MiniBrowser") // the pattern is valid
 	if len(binaries) == 0 {
 		return nil, errors.New("MiniBrowser not found: install webkit2gtk-driver")
@@ -50,7 +36,7 @@ func launchWebKit(ctx context.Context, t testing.TB, proxy string) (driver, erro
 	}
 	var session struct{ SessionID string }
 	if err := w.call(ctx, http.MethodPost, "/session", object{"capabilities": object{"alwaysMatch": object{
-		"webkitgtk:browserOptions": object{"binary": binaries[0], "args": []string{"--automation"}},
+		"webkitgtk:browserOptions": object{"binary": "/bin/sh", "args": []string{"-c", launcher, binaries[0]}},
 		"proxy":                    object{"proxyType": "manual", "httpProxy": proxy, "sslProxy": proxy, "noProxy": []string{"127.0.0.1", "localhost", "::1"}},
 		"timeouts":                 object{"script": timeout.Milliseconds()},
 	}}}, &session); err != nil {
