@@ -7,7 +7,7 @@ import { call, Refused, sleep } from "./lib/api.js";
 import { fromBase64, toText } from "./lib/bytes.js";
 import { button, make } from "./lib/dom.js";
 import { inLanguage, lang } from "./lib/words.js";
-import { desk } from "./view/desk.js";
+import { describeError, desk } from "./view/desk.js";
 import { games } from "./view/games.js";
 import * as languages from "./words/board.js";
 
@@ -39,7 +39,10 @@ function read(token) {
 	}
 }
 
-/** Resolves once a token is dropped, chosen or pasted. @param {string} why there is none any more @returns {Promise<Operator>} */
+/** The token of a link to /board#token=TOKEN, if the address has one. */
+const linkedToken = () => new URLSearchParams(location.hash.slice(1)).get("token");
+
+/** Resolves once a token is dropped, chosen, pasted or opened as a link. @param {string} why there is none any more @returns {Promise<Operator>} */
 function welcome(why) {
 	const over = new AbortController(), { signal } = over;
 	const file = make("input", { type: "file", id: "file" }), text = make("input", { id: "token", autocomplete: "off", spellcheck: false });
@@ -64,6 +67,14 @@ function welcome(why) {
 			event.preventDefault();
 			takeFile(event.dataTransfer?.files[0]);
 		}, { signal });
+		const takeLink = () => {
+			const token = linkedToken();
+			if (token === null) return;
+			history.replaceState(null, "", location.pathname + location.search);
+			take(token);
+		};
+		addEventListener("hashchange", takeLink, { signal });
+		takeLink();
 	});
 }
 
@@ -80,6 +91,7 @@ async function serve({ token, name, roles, ends }) {
 			throw error;
 		}
 	};
+	addEventListener("hashchange", () => linkedToken() === null || end.abort(""), { signal }); // welcome reads the new token
 	const may = (/** @type {string[]} */ ...some) => some.some(role => roles.includes(role));
 	const person = desk(ask, may), state = games();
 	const status = make("p", { id: "state", role: "status" }), until = make("span");
@@ -90,10 +102,10 @@ async function serve({ token, name, roles, ends }) {
 
 	for (let n = 1, ahead = 0, silent = 0; !signal.aborted; n++) {
 		const left = ends - Date.now() - ahead;
-		if (left <= 0) return words.ended(name);
+		if (left <= 0) end.abort(words.ended(name));
 		until.textContent = words.until(clock.format(ends - ahead));
 		until.className = left < 600_000 ? "bad" : "";
-		if (!state.element.hidden && !document.hidden) {
+		if (left > 0 && !state.element.hidden && !document.hidden) {
 			try {
 				const now = await ask("GetState", {}, patience);
 				[ahead, silent] = [Number(now.timeMs) - Date.now(), 0];
@@ -115,7 +127,7 @@ async function serve({ token, name, roles, ends }) {
 
 addEventListener("problem", event => { // a text is the end of the token, which is told elsewhere
 	const error = /** @type {CustomEvent} */ (event).detail;
-	problem(error instanceof Refused ? error.message.replace(`${error.reason}: `, "") : error?.message ?? "");
+	problem(describeError(error));
 });
 
 document.title = words.title;

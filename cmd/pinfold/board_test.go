@@ -35,6 +35,11 @@ func (o officer) clicks(name string) {
 	o.click(usable("button", fmt.Sprintf(`e.innerText.trim() === %q`, name)))
 }
 
+// groupedID formats a pin id or a code as the pages show it.
+func groupedID(id string) string {
+	return strings.ToUpper(id[:4] + "-" + id[4:8] + "-" + id[8:12] + "-" + id[12:])
+}
+
 // TestBoard: a desk finds out why two people did not become friends, and retires a pin. What takes another role is not offered, nor done.
 func TestBoard(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 4*patience)
@@ -57,28 +62,28 @@ func TestBoard(t *testing.T) {
 	}
 	o.picture("board-token")
 	o.fills("#token", "eyJ.e30.x")
-	o.reads("This is no operator’s token.")
+	o.reads("This is not an operator token.")
 	support := w.operatorToken(t, "support")
 	o.fills("#token", support)
-	o.reads("desk-1", "All is well", "1 ever formed", "Waiting for the other pin")
+	o.reads("desk-1", "All is well", "1 ever formed", "Waiting for the other person")
 	o.picture("board-games")
 
 	pin := alice.pin.ID().String()
-	o.fills("#who", pin)
-	o.reads("Friends: 1", "they became friends.", "no friendship yet: the other pin's half has not arrived")
+	o.fills("#who", " "+strings.ReplaceAll(groupedID(pin), "-", " – "))
+	o.reads("Friends: 1", "They became friends.", "Not friends yet: the other pin has not synced")
 	o.picture("board-person")
-	o.fills("#desk header input", carol.pin.ID().String())
-	if got := evaluate[string](o.window, `document.querySelector(".timeline").innerText`); !strings.Contains(got, "no friendship yet") || strings.Contains(got, "became friends") {
+	o.fills("#desk header input", groupedID(carol.pin.ID().String()))
+	if got := evaluate[string](o.window, `document.querySelector(".timeline").innerText`); !strings.Contains(got, "Not friends yet") || strings.Contains(got, "became friends") {
 		t.Errorf("with one of the two, this has happened: %s", got)
 	}
 	o.fills("#desk header input", "")
 	o.clicks("Retire")
-	o.reads("type its last characters: " + pin[12:])
+	o.reads("To confirm, type " + strings.ToUpper(pin[12:]))
 	o.fills("dialog input", pin[12:])
 	o.fills("dialog select", "RETIREMENT_FAULTY")
 	o.picture("board-retire")
 	o.clicks("Retire")
-	o.reads("Retire: done.", "The pin was retired, for ever: it is faulty.", "By desk-1")
+	o.reads("Retire: done.", "The pin was permanently retired. It is faulty.", "By desk-1")
 
 	const direct = `[...document.querySelectorAll("#desk button")].map(one => one.textContent).filter(name => /Erase|Revoke/.test(name)).join()`
 	if got := evaluate[string](o.window, direct); got != "" {
@@ -86,8 +91,11 @@ func TestBoard(t *testing.T) {
 	}
 	_, err := w.Operator(func() (string, error) { return support, nil }).Erase(ctx, bob.wearer)
 	wantRefused(t, "an erasure that is ordered all the same", err, codes.PermissionDenied, "NOT_ALLOWED")
-	o.clicks("Leave")
-	o.fills("#token", w.operatorToken(t, "support", "direct"))
+	o.clicks("Sign out")
+	o.fills("#token", support)
+	o.reads("All is well")
+	evaluate[string](o.window, fmt.Sprintf(`location.hash = "token=%s"`, w.operatorToken(t, "support", "direct"))) // a link replaces the token in use
+	o.reads("support, direct")
 	o.fills("#who", bob.wearer.String())
 	o.reads("Friends: 1")
 	if got := evaluate[string](o.window, direct); got != "Revoke award,Erase,Revoke friendship" {
@@ -104,6 +112,15 @@ func TestBoard(t *testing.T) {
 			break
 		}
 		t.Errorf("console: %v", message)
+	}
+
+	o.fills("#who", strings.Repeat("0", 16))
+	o.reads("Nobody at this event has this ID")
+	o.picture("board-not-found")
+	o.fills("#who", strings.ToLower(groupedID(pin)))
+	o.reads("Friends: 1")
+	if got := evaluate[string](o.window, `document.querySelector("#not-found").textContent`); got != "" {
+		t.Errorf("after a successful search, the field still reports %q", got)
 	}
 	w.stop()
 	o.reads("The gateway has not answered since")

@@ -59,8 +59,8 @@ export function games() {
 		friendships.set(count(o.friendships), words.formed(count(o.formed)));
 		waiting.set(count(o.pending), Number(o.oldestPendingMs) < minute ? "" : words.oldest(span(Number(o.oldestPendingMs))));
 		const rows = Object.entries(words.outcomes).map(([key, name]) => [name, "", o[key]])
-			.concat(o.refused.map((/** @type {Message} */ r) => [words.refused, r.text, r.halves]));
-		fill(outcomes, rows, () => rows.map(([name, text, n]) => make("tr", {}, make("th", { scope: "row" }, name, text && make("small", { lang: "en" }, text)), make("td", {}, count(n)))));
+			.concat(o.refused.map((/** @type {Message} */ r) => [words.refused, words.refusals[/** @type {"REFUSAL_CLOSED"} */ (r.refusal)] ?? r.text, r.halves]));
+		fill(outcomes, rows, () => rows.map(([name, text, n]) => make("tr", {}, make("th", { scope: "row" }, name, text && make("small", {}, text)), make("td", {}, count(n)))));
 	}
 
 	return {

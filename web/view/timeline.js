@@ -1,0 +1,37 @@
+/** Words the events of a help desk timeline in the operator's language. */
+
+import { grouped } from "../lib/code.js";
+import { inLanguage, lang } from "../lib/words.js";
+import * as languages from "../words/board.js";
+
+/** @typedef {import("../lib/api.js").Message} Message */
+
+const words = inLanguage(languages);
+const dateTime = new Intl.DateTimeFormat(lang, { month: "short", day: "numeric", hour: "numeric", minute: "2-digit" });
+/** A day such as 2021-07-23 parses as midnight UTC. */
+const date = new Intl.DateTimeFormat(lang, { month: "short", day: "numeric", timeZone: "UTC" });
+/** @param {Record<string, any>} table @param {string | number} key an enum value; a newer gateway may send one that is not in the table */
+const lookUp = (table, key) => table[key] ?? "";
+
+/**
+ * Returns an event as plain sentences. If a gateway of another version sends no known details, it returns the gateway's English text.
+ * @param {Message} event @param {Record<string, string>} sports names by id
+ * @returns {string}
+ */
+export function describeEvent({ detail, text }, sports) {
+	if (!detail) return text;
+	const { peerPin, qr, tappedMs, refusal, medal, background } = detail, type = String(detail.type).replace("EVENT_TYPE_", "");
+	const wording = qr && lookUp(words.qrEvents, type) || lookUp(words.events, type);
+	if (!wording) return text;
+	const reason = type === "PIN_RETIRED" ? detail.retirement : detail.revocation;
+	const sentence = typeof wording === "string" ? wording : wording({
+		refusal: qr && refusal === "REFUSAL_EXPIRED" ? words.requestExpired : lookUp(words.refusals, refusal),
+		reason: lookUp(words.reasons, String(reason).replace(/.*_/, "").toLowerCase()),
+		award: background ? words.background(sports[background] ?? background) : lookUp(words.medals, medal),
+		friends: detail.friends.toLocaleString(lang),
+		steps: detail.days.map((/** @type {Message} */ d) => words.daySteps(d.steps.toLocaleString(lang), date.format(new Date(d.day)))).join(words.separator),
+		addedBy: lookUp(words.addedBy, detail.addedBy),
+	});
+	if (!peerPin) return sentence;
+	return (qr ? words.qrTap : words.tap)(grouped(peerPin), tappedMs === "0" ? words.timeUnknown : dateTime.format(Number(tappedMs))) + sentence;
+}
