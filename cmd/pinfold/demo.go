@@ -7,7 +7,6 @@ import (
 	"os"
 	"time"
 
-	"pinfold/client"
 	"pinfold/crowd"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
@@ -50,7 +49,7 @@ func (c *demoCommand) Run(s *session) error {
 	defer log.release()
 	err = up.up(s.ctx, warnings(log), func(ctx context.Context, at addresses) error {
 		if !c.Exit {
-			if err := s.printPins(ctx, at); err != nil {
+			if err := c.printLinks(ctx, s, at); err != nil {
 				return err
 			}
 		}
@@ -72,28 +71,6 @@ func (c *demoCommand) Run(s *session) error {
 		return nil
 	}
 	return err
-}
-
-// printPins tells of two pins for a browser, and of the wall, if it can reach the gateway.
-func (s *session) printPins(ctx context.Context, at addresses) error {
-	if at.HTTP == "" {
-		return nil
-	}
-	g, err := caFlag{}.dial(at.Gateway)
-	if err != nil {
-		return err
-	}
-	defer g.Close()
-	fmt.Fprint(s.stderr, "Two pins for your browser. Open both, and tap them together:\n")
-	for range 2 {
-		code, err := g.Operator(client.TokenFile(at.Token)).PinCode(ctx, 0)
-		if err != nil {
-			return err
-		}
-		fmt.Fprintf(s.stderr, "  http://%s/#pin=%s\n", at.HTTP, code)
-	}
-	fmt.Fprintf(s.stderr, "Who meets whom: http://%s/wall\n\n", at.HTTP)
-	return nil
 }
 
 // whatNext tells a newcomer what to try once the crowd has gone home.
