@@ -14,7 +14,7 @@ import (
 // TestAccountRecovery takes one account through every kind of code, with a friendship that must survive, and audits the log.
 func TestAccountRecovery(t *testing.T) {
 	data := t.TempDir()
-	w := startUp(t, data, func(c *upCommand) { c.GuestPins = 2 })
+	w := startUp(t, data, func(c *upCommand) { c.GuestPins = 1 })
 	ctx := t.Context()
 	must := func(err error) {
 		t.Helper()
@@ -43,7 +43,12 @@ func TestAccountRecovery(t *testing.T) {
 		return strings.Join([]string{id[:4], id[4:8], id[8:12], id[12:]}, separator)
 	}
 
-	ana, ben := redeem(admin("code")), redeem(admin("code"))
+	ana, ben := redeem(admin("code")), newPerson(1)
+	w.register(t, ben, newPerson(2)) // so that Ben's registration is not next to his pairing
+	w.enrol(t, ben)
+	if account, err := ben.session.Account(ctx); err != nil || len(account.GetPins()) != 1 || !account.GetPins()[0].GetHardware() {
+		t.Errorf("got %v, %v; want one hardware pin", account, err)
+	}
 	code, _, err := ana.session.DeviceCode(ctx)
 	must(err)
 	laptop := redeem(code)
