@@ -145,12 +145,12 @@ function cardFields(card) {
 export function cardEditor({ memory }) {
 	const status = make("p", { role: "status", className: "status" }), rows = make("div", { className: "fields" });
 	const element = make("form", { className: "card", hidden: true }, make("h2", {}, words.card), rows, make("button", { className: "act" }, words.save), status);
-	let fields = cardFields({}), version = "0", drawn = "", changed = false;
+	let fields = cardFields({}), version = "0", drawn = "", changed = false, saves = 0;
 
 	/** @param {Message} mine */
 	function show(mine) {
 		const state = JSON.stringify([mine.card, mine.version, mine.hidden]);
-		if (changed || state === drawn || Number(mine.version) < Number(version)) return;
+		if (changed || state === drawn) return;
 		const controls = () => Array.from(rows.querySelectorAll("input, select, textarea")), focused = controls().findIndex(one => one === document.activeElement);
 		[fields, version, drawn] = [cardFields(mine.card ?? {}), mine.version, state];
 		rows.replaceChildren(...fields.rows);
@@ -162,7 +162,7 @@ export function cardEditor({ memory }) {
 	/** Shows a SetCard error in the form and returns whether it could. @param {unknown} error */
 	function refused(error) {
 		const stale = error instanceof Refused && error.reason === "STALE" && error.metadata.version;
-		if (!stale && !showAtField(error, fields.inputs())) return false;
+		if (element.hidden || !stale && !showAtField(error, fields.inputs())) return false;
 		[version, changed] = [stale || version, true];
 		status.textContent = stale ? words.stale : words.unsaved;
 		return true;
@@ -187,11 +187,18 @@ export function cardEditor({ memory }) {
 		if (method !== "SetCard") return;
 		const visible = !element.hidden;
 		version = said.version;
+		saves++;
 		show(said);
 		if (visible && !changed) status.textContent = words.saved;
 		void memory.see("GetMyCard", said);
 	});
-	return { element, refresh: () => loadCard(memory, show) };
+	return {
+		element,
+		refresh() {
+			const before = saves;
+			return loadCard(memory, mine => { if (saves === before) show(mine); }); // a save in the meantime is newer
+		},
+	};
 }
 
 /** Asks a new wearer for a name and one contact, and calls done once they are saved or skipped. @param {{ memory: Memory }} visit @param {() => void} done */

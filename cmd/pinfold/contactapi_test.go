@@ -1,0 +1,45 @@
+package main
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/emersion/go-vcard"
+
+	cardv1 "pinfold/proto/pinfold/card/v1"
+)
+
+// TestContactAPI: an app that sends only a label and a text gets the kind and link back, and friends get either vCard version.
+func TestContactAPI(t *testing.T) {
+	t.Parallel()
+	w := startUp(t, t.TempDir())
+	alice, bob := newPerson(1), newPerson(2)
+	w.enrol(t, alice, bob)
+	seq := w.befriend(t, alice, bob)
+	pasted := cardv1.Handle_builder{Label: "Work", Text: "\u202d(+1) 202 555 0143\u202c", Audience: cardv1.Audience_AUDIENCE_FRIENDS}.Build()
+	w.setCard(t, alice, cardv1.Card_builder{Handles: []*cardv1.Handle{pasted}})
+
+	const link = "tel:+12025550143"
+	mine, err := alice.session.MyCard(t.Context())
+	if own := mine.GetCard().GetHandles(); err != nil || len(own) != 1 || own[0].GetKind() != cardv1.Kind_KIND_PHONE || own[0].GetLink() != link {
+		t.Errorf("the owner got %v, %v; want a phone with the link %s", mine, err, link)
+	}
+	shown, err := bob.session.Card(t.Context(), alice.wearer, seq)
+	if all := shown.GetHandles(); err != nil || len(all) != 1 || all[0].GetLabel() != "Work" || all[0].GetLink() != link {
+		t.Errorf("the friend got %v, %v; want the label and the link %s", shown, err, link)
+	}
+	for _, version := range []string{"3.0", "4.0"} {
+		get := bob.session.VCard
+		if version == "3.0" {
+			get = bob.session.VCard3
+		}
+		text, err := get(t.Context(), alice.wearer)
+		if err != nil {
+			t.Fatal(err)
+		}
+		card, err := vcard.NewDecoder(strings.NewReader(text)).Decode()
+		if err != nil || card.Value(vcard.FieldVersion) != version || card.Name() == nil || "tel:"+card.Value(vcard.FieldTelephone) != link {
+			t.Errorf("got %q, %v; want version %s with N and TEL", text, err, version)
+		}
+	}
+}
