@@ -119,8 +119,8 @@ func checkAudience(path string, a, widest cardv1.Audience) error {
 		return &Error{path + ".audience", badAudience, 0, fmt.Sprintf("%s.audience %d: must be one that there is", path, a)}
 	}
 	if a > widest {
-		return &Error{path + ".audience", badAudience, 0,
-			fmt.Sprintf("%s.audience %v: must be for friends at most: only a name and an organisation are for everyone", path, a)}
+		message := fmt.Sprintf("%s.audience %v: must be for friends at most: only a name and an organisation are for everyone", path, a)
+		return &Error{path + ".audience", badAudience, 0, message}
 	}
 	return nil
 }
