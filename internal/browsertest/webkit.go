@@ -20,12 +20,26 @@ import (
 type webKit struct {
 	client *http.Client
 	url    string
+	server process
 }
 
-// launcher runs MiniBrowser. It sometimes crashes during startup, and the driver would then wait for ever without an error.
-const launcher = `for try in 1 2 3 4 5 6 7 8; do "$0" --automation && break; done`
+// launcher runs MiniBrowser and reports its exit, which the driver does not: it would wait for ever.
+const launcher = `"$0" --automation; echo "MiniBrowser exited with code $?"`
 
+var errBrowserExited = errors.New("MiniBrowser exited")
+
+// startWebKit launches WebKit again if it crashes during startup, as version 2.50 does up to one time in four.
 func startWebKit(ctx context.Context, t testing.TB, proxy string) (driver, error) {
+	for attempt := 1; ; attempt++ {
+		d, err := launchWebKit(ctx, t, proxy)
+		if !errors.Is(err, errBrowserExited) || attempt == 20 {
+			return d, err
+		}
+		t.Logf("launching WebKit again: %v", err)
+	}
+}
+
+func launchWebKit(ctx context.Context, t testing.TB, proxy string) (driver, error) {
 	binaries, _ := filepath.Glob("/usr/lib/*/webkit2gtk-4.*/MiniBrowser") // the pattern is valid
 	if len(binaries) == 0 {
 		return nil, errors.New("MiniBrowser not found: install webkit2gtk-driver")
@@ -34,6 +48,13 @@ func startWebKit(ctx context.Context, t testing.TB, proxy string) (driver, error
 	if err != nil {
 		return nil, err
 	}
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	go func() {
+		if code, err := w.server.await(ctx, `MiniBrowser exited with code (\d+)\n`); err == nil {
+			cancel(fmt.Errorf("%w with code %s", errBrowserExited, code))
+		}
+	}()
 	var session struct{ SessionID string }
 	if err := w.call(ctx, http.MethodPost, "/session", object{"capabilities": object{"alwaysMatch": object{
 		"webkitgtk:browserOptions": object{"binary": "/bin/sh", "args": []string{"-c", launcher, binaries[0]}},
@@ -81,10 +102,11 @@ func startWebKitDriver(ctx context.Context, t testing.TB) (*webKit, error) {
 		return nil, err
 	}
 	env := []string{"DISPLAY=:" + display, "GSETTINGS_BACKEND=memory"}
-	if _, err := startProcess(t, home, env, "WebKitWebDriver", "--host=127.0.0.1", "--port="+port); err != nil {
+	server, err := startProcess(t, home, env, "WebKitWebDriver", "--host=127.0.0.1", "--port="+port)
+	if err != nil {
 		return nil, err
 	}
-	w := &webKit{client: &http.Client{Transport: &http.Transport{DisableKeepAlives: true}}, url: "http://127.0.0.1:" + port}
+	w := &webKit{client: &http.Client{Transport: &http.Transport{DisableKeepAlives: true}}, url: "http://127.0.0.1:" + port, server: server}
 	return w, poll(ctx, func() error { return w.call(ctx, http.MethodGet, "/status", nil, nil) })
 }
 
