@@ -34,6 +34,9 @@ const date = new Intl.DateTimeFormat(lang, { dateStyle: "long", timeStyle: "shor
 /** @param {bigint} ms since the Unix epoch: anything that a log can say */
 const when = ms => Number.isNaN(new Date(Number(ms)).valueOf()) ? String(ms) : date.format(Number(ms));
 
+/** The event's name. A short certificate has only its id, so the name comes from the gateway if it runs that event. @param {Certificate} c @param {Proven} [proven] */
+const eventOf = (c, proven) => proven?.rules?.name ?? (localStorage.getItem(`event ${c.games}`) || c.games);
+
 /** @param {Certificate} c @param {Proven} [proven] */
 function nameOf(c, proven) {
 	const sport = proven?.rules?.sports.find((/** @type {any} */ sport) => sport.id === c.background);
@@ -47,7 +50,7 @@ function awardOf(c, proven) {
 	shown.ariaHidden = "true";
 	return [
 		shown, make("p", { className: "award" }, nameOf(c, proven)),
-		make("p", { className: "event" }, element("bdi", proven?.rules?.name ?? c.games), proven && ` · ${friends(proven.friends)}`),
+		make("p", { className: "event" }, element("bdi", eventOf(c, proven)), proven && ` · ${friends(proven.friends)}`),
 	];
 }
 
@@ -90,13 +93,21 @@ function show(kind, title, lines = [], award = [], details = []) {
 	find("#details").replaceWith(make("details", { id: "details", hidden: !details.length }, element("summary", words.details), ...details));
 }
 
+/** Calls this gateway with an empty request. @param {string} method */
+async function askGateway(method) {
+	const answer = await fetch(`/pinfold.gateway.v1.${method}`, {
+		method: "POST", headers: { "Content-Type": "application/json" }, body: "{}", signal: AbortSignal.timeout(10_000),
+	});
+	return answer.json();
+}
+
+/** Stores the name of this gateway's event. Without it, the page shows the event's id. */
+const learnEventName = () => askGateway("GatewayService/GetGames").then(({ games, name }) => name && localStorage.setItem(`event ${games}`, name)).catch(() => {});
+
 /** The keys that this gateway states: its own word. While it is away, those that it stated last. */
 async function statedKeys() {
 	try {
-		const answer = await fetch("/pinfold.gateway.v1.AuditService/ListCheckpointKeys", {
-			method: "POST", headers: { "Content-Type": "application/json" }, body: "{}", signal: AbortSignal.timeout(10_000),
-		});
-		const { keys } = await answer.json();
+		const [{ keys }] = await Promise.all([askGateway("AuditService/ListCheckpointKeys"), learnEventName()]);
 		localStorage.setItem("stated keys", keys.filter((/** @type {any} */ key) => !key.removed).map((/** @type {any} */ key) => key.publicKey).join("\n"));
 	} catch { /* it may have stated some before */ }
 	return readKeys(localStorage.getItem("stated keys") ?? "");

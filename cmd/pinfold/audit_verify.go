@@ -65,6 +65,10 @@ func (c *auditVerifyCommand) Run(s *session) error {
 			return err
 		}
 		options.Rules = append(options.Rules, published)
+		if isDefaultRules(path, published) {
+			published.QRTaps = true
+			options.Rules = append(options.Rules, published)
+		}
 	}
 	live, err := askDigests(s.ctx, c.Admin) // before the log is read, so that the log holds all that they have folded
 	if err != nil {

@@ -101,7 +101,7 @@ func TestNoteLife(t *testing.T) {
 	friendship := l.met(l.alice, l.bob)
 	writeNote(t, l.sessions[l.alice][1], l.bob, "a draft") // without waiting for the friendship
 	const note = "Café at noon\nsecret words"
-	if got := writeNote(t, alice, l.bob, " Cafe\u0301 at noon\r\nsecret words\n"); got != note {
+	if got := writeNote(t, alice, l.bob, " \u202aCafe\u0301 at noon\u202c\r\nsecret words\n"); got != note {
 		t.Errorf("stored %q, want %q", got, note)
 	}
 	l.everywhere("the author reads it", noteIs(note))

@@ -1,10 +1,12 @@
 package main
 
 import (
+	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"text/tabwriter"
 
 	"pinfold/internal/fact"
@@ -133,4 +135,11 @@ func readRules(path string) (fact.Rules, error) {
 		return fact.Rules{}, fmt.Errorf("%s: %w", path, err)
 	}
 	return r, nil
+}
+
+// isDefaultRules reports whether a file holds the default rules and does not mention QR taps. Such a file, as "rules show" prints it,
+// also matches a log that "up" began with its defaults, which enable them.
+func isDefaultRules(path string, parsed fact.Rules) bool {
+	document, err := file.Read(path, rules.MaxFile)
+	return err == nil && !bytes.Contains(document, []byte(`"qr_taps"`)) && rules.Same(parsed, rules.Tokyo2020(), math.MaxInt64)
 }

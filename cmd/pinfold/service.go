@@ -354,7 +354,7 @@ func (f gatewayFlags) config(base serve.Config, store storeFlags, secrets string
 	}
 	base.Origins, base.Connections = f.WebOrigin, limits.NewConnections(slices.Concat(limits.Venues(f.Venue), limits.Venues(f.TrustedProxy)))
 	return gateway.Config{
-		Config: base, Replicas: 1, Rules: inForce,
+		Config: base, Replicas: 1, Rules: inForce, AnyQRTaps: inForce != nil && isDefaultRules(string(f.Rules), *inForce),
 		Limits: gateway.Limits{
 			Tolerance: time.Duration(f.Tolerance), Rate: float64(f.PinRate), Burst: int(f.PinBurst),
 		},

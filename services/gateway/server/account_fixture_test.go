@@ -23,6 +23,7 @@ import (
 	"pinfold/internal/fact"
 	"pinfold/internal/vault"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+	"pinfold/services/gateway"
 )
 
 // accounts is two gateways that share a log, a vault and a clock.
@@ -64,12 +65,23 @@ func startAccounts(t *testing.T, guestPins int) *accounts {
 			t.Fatal(err)
 		}
 		a.sessions, s.runner, s.bounds = s, a.runner, a.bounds
+		s.registration = f.registration
 		goUntilEnd(t, s.vault.Run)
 		f.gateways[i] = a
 	}
 	f.direct, f.repeating = client.New(alternating{f: f}), client.New(alternating{f: f, repeat: true})
 	f.settle()
 	return f
+}
+
+// registration searches the log, because these gateways have no index.
+func (f *accounts) registration(_ context.Context, pin gateway.FoundPin) (fact.PinRegistered, error) {
+	for _, e := range entries(f.t, f.log) {
+		if r, ok := e.Fact.(fact.PinRegistered); ok && r.Key == pin.Key {
+			return r, nil
+		}
+	}
+	return fact.PinRegistered{}, errors.New("not registered")
 }
 
 // settle waits until both gateways have seen every write to the log and the vault.

@@ -51,6 +51,7 @@ type api struct {
 	hub        *hub
 	pace       pace
 	writes     *writes
+	meetings   *meetings
 	admissions *prometheus.CounterVec // answers to statements, by outcome
 }
 
@@ -61,6 +62,7 @@ func newAPI(c Config, log eventlog.Log, end eventlog.Position, runner *fold.Runn
 		log:        log,
 		runner:     runner,
 		writes:     w,
+		meetings:   newMeetings(log),
 		roster:     newClerk(w, runner, fact.Roster, c.Logger),
 		clock:      newClerk(w, runner, fact.Clock, c.Logger),
 		time:       newTimekeeper(c),
@@ -88,6 +90,8 @@ func (a *api) GetGames(ctx context.Context, _ *gatewayv1.GetGamesRequest) (*gate
 	if err := a.runner.Query(func(_ fact.Seq, r view.Reader) error {
 		opens, closes := gateway.Schedule(r)
 		b.QrTaps, b.OpensMs, b.ClosesMs = gateway.CheckQRTaps(r) == nil, int64(opens), int64(closes)
+		inForce, _ := gateway.RulesInForce(r)
+		b.Name = inForce.Name
 		return nil
 	}); err != nil {
 		return nil, err

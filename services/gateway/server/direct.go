@@ -9,6 +9,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/protobuf/reflect/protoreflect"
 
+	"pinfold/internal/access"
 	"pinfold/internal/access/gate"
 	"pinfold/internal/eventlog"
 	"pinfold/internal/evidence"
@@ -46,7 +47,7 @@ func reasonOf[R ~uint8, P interface {
 func (o *operator) RetirePin(ctx context.Context, req *gatewayv1.RetirePinRequest) (*gatewayv1.ActResponse, error) {
 	f := fact.PinRetired{Order: orderOf(ctx)}
 	var err error
-	if f.Pin, err = fact.ParsePinID(req.GetPin()); err != nil {
+	if f.Pin, err = access.ParseSupportID(req.GetPin()); err != nil {
 		return nil, serve.Malformed("pin", err)
 	}
 	if f.Reason, err = reasonOf[fact.Retirement](req.GetReason()); err != nil {

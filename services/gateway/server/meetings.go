@@ -36,7 +36,7 @@ func newMeetings(log eventlog.Log) *meetings {
 
 // addMeetingTimes sets met_ms where it can. The time stays 0 if the log or the tap service is unavailable.
 func (a *api) addMeetingTimes(ctx context.Context, friends []*tapv1.Friend) {
-	if err := a.writes.meetings.fill(ctx, a.services.tap, friends); err != nil {
+	if err := a.meetings.fill(ctx, a.services.tap, friends); err != nil {
 		a.config.Logger.Debug("some meeting times could not be read", "error", err)
 	}
 }

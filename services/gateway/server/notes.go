@@ -65,10 +65,14 @@ func (n *noteService) requireFriend(ctx context.Context, author, friend fact.Wea
 
 // cleanNote applies the rules of a card's note.
 func cleanNote(text string) (string, error) {
-	clean, err := card.Clean(cardv1.Card_builder{Note: cardv1.Field_builder{Text: text}.Build()}.Build())
+	clean, err := card.Clean(cardv1.Card_builder{Note: cardv1.Field_builder{Text: card.TidyText(text)}.Build()}.Build())
 	if err != nil { // name the request's field instead of the card's
 		detail := strings.TrimPrefix(strings.TrimPrefix(err.Error(), "card"), ".note.text")
-		return "", serve.Errorf(codes.InvalidArgument, gatewayv1.Reason_REASON_MALFORMED, "text%s", detail)
+		metadata := card.Metadata(err)
+		if metadata != nil {
+			metadata["field"] = "text"
+		}
+		return "", serve.ErrorTelling(metadata, codes.InvalidArgument, gatewayv1.Reason_REASON_MALFORMED, "text%s", detail)
 	}
 	return clean.GetNote().GetText(), nil
 }

@@ -4,7 +4,7 @@ import (
 	"context"
 	"fmt"
 
-	"pinfold/internal/eventlog"
+	"pinfold/internal/evidence"
 	"pinfold/internal/fact"
 	"pinfold/internal/kv"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
@@ -82,7 +82,7 @@ func (a *api) origin(ctx context.Context, pin gateway.FoundPin) (origin, error) 
 	o, ok := origin{pairedAt: pairing.Stored}, false
 	o.paired, _ = pairing.Fact.(fact.PinPaired)
 	if o.registered, ok = before.Fact.(fact.PinRegistered); !ok || o.registered.Key != pin.Key {
-		if o.registered, err = a.registration(ctx, pin); err != nil {
+		if o.registered, err = a.sessions.registration(ctx, pin); err != nil {
 			return origin{}, readError(ctx, err)
 		}
 	}
@@ -101,23 +101,11 @@ func (a *api) entryAt(ctx context.Context, seq fact.Seq) (fact.Entry, error) {
 	return m.Decode()
 }
 
-// registration searches the log for the pin's registration.
-func (a *api) registration(ctx context.Context, pin gateway.FoundPin) (fact.PinRegistered, error) {
-	reader, err := a.log.Read(ctx, eventlog.Position{})
-	if err != nil {
+// registration finds the pin's registration through the index that the help desk uses.
+func (a *auditor) registration(ctx context.Context, pin gateway.FoundPin) (fact.PinRegistered, error) {
+	if err := a.wait(ctx, "pin", uint64(pin.Paired)); err != nil {
 		return fact.PinRegistered{}, err
 	}
-	defer reader.Close()
-	for {
-		messages, err := reader.Next(ctx, eventlog.MaxBatch)
-		if err != nil {
-			return fact.PinRegistered{}, err
-		}
-		for _, m := range messages {
-			e, err := m.Decode()
-			if f, ok := e.Fact.(fact.PinRegistered); err != nil || ok && f.Key == pin.Key {
-				return f, err
-			}
-		}
-	}
+	e, err := evidence.Registration(ctx, a.view, a.log, pin.ID)
+	return e.Fact, err
 }

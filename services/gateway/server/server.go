@@ -46,6 +46,8 @@ type Config struct {
 
 	// DefaultQRTaps enables QR taps if this gateway creates the log with the default rules. It never changes an existing log.
 	DefaultQRTaps bool
+	// AnyQRTaps lets Rules match an existing log whether or not it enables QR taps.
+	AnyQRTaps bool
 }
 
 // Sessions says where the gateway has what it lets callers in by.
@@ -136,6 +138,7 @@ func runUntilDamaged(ctx context.Context, c Config) error {
 			Register: func(s grpc.ServiceRegistrar) {
 				gatewayv1.RegisterGatewayServiceServer(s, a)
 				audit := &auditor{api: a, log: log, notary: witness}
+				sessions.registration = audit.registration
 				gatewayv1.RegisterOperatorServiceServer(s, &operator{api: a, audit: audit})
 				gatewayv1.RegisterAuditServiceServer(s, audit)
 				gatewayv1.RegisterWallServiceServer(s, hall)
@@ -145,7 +148,7 @@ func runUntilDamaged(ctx context.Context, c Config) error {
 			},
 			Ready: func() error {
 				sessions.await()
-				return checkRules(c.Rules, runner, last.Stored)
+				return checkRules(c.Rules, c.AnyQRTaps, runner, last.Stored)
 			},
 			Tasks: append(
 				a.tasks(), witness.Run, keys.signed.Watch, sessions.vault.Run, sessions.keepSecrets, sessions.keepTurning, a.keepActs, hall.run,
@@ -159,12 +162,15 @@ func runUntilDamaged(ctx context.Context, c Config) error {
 
 // checkRules returns an error if the operator gave rules, and others are in force in a log whose last fact is of that
 // instant.
-func checkRules(given *fact.Rules, runner *fold.Runner, last fact.UnixMilli) error {
+func checkRules(given *fact.Rules, anyQRTaps bool, runner *fold.Runner, last fact.UnixMilli) error {
 	if given == nil {
 		return nil
 	}
 	return runner.Query(func(seq fact.Seq, r view.Reader) error {
 		inForce, ok := gateway.RulesInForce(r)
+		if anyQRTaps {
+			inForce.QRTaps = given.QRTaps
+		}
 		if ok && rules.Same(inForce, *given, last) {
 			return nil
 		}

@@ -41,6 +41,8 @@ type sessions struct {
 	bounds   *bounds
 	opened   atomic.Pointer[tokens]
 	origins  *recent[fact.PinID, origin]
+	// registration finds the fact that registered a paired pin.
+	registration func(context.Context, gateway.FoundPin) (fact.PinRegistered, error)
 }
 
 // tokens are those that were found good under the secrets of now, by their SHA-256: to verify one takes a tenth of a

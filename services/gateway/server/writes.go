@@ -28,8 +28,6 @@ type writes struct {
 	eventlog.Log
 	folded func() fact.Seq // how far the gateway reads
 
-	meetings *meetings // cached reads of this log
-
 	mu       sync.Mutex
 	inFlight map[*write]struct{} // not answered yet
 	unread   []*write            // stored, and not come by yet, in the order of the answers
@@ -49,7 +47,7 @@ type failure struct {
 }
 
 func newWrites(log eventlog.Log, folded func() fact.Seq) *writes {
-	return &writes{Log: log, folded: folded, meetings: newMeetings(log), inFlight: map[*write]struct{}{}}
+	return &writes{Log: log, folded: folded, inFlight: map[*write]struct{}{}}
 }
 
 // Append implements eventlog.Log.

@@ -940,7 +940,7 @@ type Face_builder struct {
 	// The local time by which today is today, and its next change; absent before any rules were adopted or any time has
 	// passed, or from a steps service of an earlier version. A watch sends a face when it changes.
 	Zone *v12.Zone
-	// Only in WatchFace: the sequence of the latest QR half that named one of the wearer's pins during this watch; 0 = none.
+	// Only in WatchFace: the sequence of the latest QR half that named the session's pin during this watch; 0 = none.
 	// Call QRService.ListTapRequests when a watch starts, and with this as min_seq whenever it grows.
 	TapRequestSeq uint64
 }
@@ -1020,6 +1020,7 @@ type GetGamesResponse struct {
 	xxx_hidden_QrTaps   bool                   `protobuf:"varint,5,opt,name=qr_taps,json=qrTaps,proto3"`
 	xxx_hidden_OpensMs  int64                  `protobuf:"varint,6,opt,name=opens_ms,json=opensMs,proto3"`
 	xxx_hidden_ClosesMs int64                  `protobuf:"varint,7,opt,name=closes_ms,json=closesMs,proto3"`
+	xxx_hidden_Name     string                 `protobuf:"bytes,8,opt,name=name,proto3"`
 	unknownFields       protoimpl.UnknownFields
 	sizeCache           protoimpl.SizeCache
 }
@@ -1098,6 +1099,13 @@ func (x *GetGamesResponse) GetClosesMs() int64 {
 	return 0
 }
 
+func (x *GetGamesResponse) GetName() string {
+	if x != nil {
+		return x.xxx_hidden_Name
+	}
+	return ""
+}
+
 func (x *GetGamesResponse) SetGames(v string) {
 	x.xxx_hidden_Games = v
 }
@@ -1124,6 +1132,10 @@ func (x *GetGamesResponse) SetOpensMs(v int64) {
 
 func (x *GetGamesResponse) SetClosesMs(v int64) {
 	x.xxx_hidden_ClosesMs = v
+}
+
+func (x *GetGamesResponse) SetName(v string) {
+	x.xxx_hidden_Name = v
 }
 
 func (x *GetGamesResponse) HasZone() bool {
@@ -1154,6 +1166,8 @@ type GetGamesResponse_builder struct {
 	OpensMs int64
 	// When the event closes; 0 = the rules set no closing.
 	ClosesMs int64
+	// The event's name in the rules in force.
+	Name string
 }
 
 func (b0 GetGamesResponse_builder) Build() *GetGamesResponse {
@@ -1167,6 +1181,7 @@ func (b0 GetGamesResponse_builder) Build() *GetGamesResponse {
 	x.xxx_hidden_QrTaps = b.QrTaps
 	x.xxx_hidden_OpensMs = b.OpensMs
 	x.xxx_hidden_ClosesMs = b.ClosesMs
+	x.xxx_hidden_Name = b.Name
 	return m0
 }
 
@@ -4817,7 +4832,7 @@ const file_pinfold_gateway_v1_gateway_proto_rawDesc = "" +
 	"thresholds\x12*\n" +
 	"\x04zone\x18\x0f \x01(\v2\x16.pinfold.steps.v1.ZoneR\x04zone\x12&\n" +
 	"\x0ftap_request_seq\x18\x10 \x01(\x04R\rtapRequestSeq\"\x11\n" +
-	"\x0fGetGamesRequest\"\xd4\x01\n" +
+	"\x0fGetGamesRequest\"\xe8\x01\n" +
 	"\x10GetGamesResponse\x12\x14\n" +
 	"\x05games\x18\x01 \x01(\tR\x05games\x12\x14\n" +
 	"\x05epoch\x18\x02 \x01(\rR\x05epoch\x12\x17\n" +
@@ -4825,7 +4840,8 @@ const file_pinfold_gateway_v1_gateway_proto_rawDesc = "" +
 	"\x04zone\x18\x04 \x01(\v2\x16.pinfold.steps.v1.ZoneR\x04zone\x12\x17\n" +
 	"\aqr_taps\x18\x05 \x01(\bR\x06qrTaps\x12\x19\n" +
 	"\bopens_ms\x18\x06 \x01(\x03R\aopensMs\x12\x1b\n" +
-	"\tcloses_ms\x18\a \x01(\x03R\bclosesMs\"t\n" +
+	"\tcloses_ms\x18\a \x01(\x03R\bclosesMs\x12\x12\n" +
+	"\x04name\x18\b \x01(\tR\x04name\"t\n" +
 	"\x13BeginPairingRequest\x12\x10\n" +
 	"\x03pin\x18\x02 \x01(\tR\x03pin\x12\x17\n" +
 	"\aapp_key\x18\x03 \x01(\tR\x06appKey\x12\x12\n" +
