@@ -3,7 +3,7 @@
  * returns an element, and what is to be done when it is shown and each time that the face changes.
  */
 
-import { Refused } from "./lib/api.js";
+import { Refused, call } from "./lib/api.js";
 import { App, isLost } from "./lib/app.js";
 import { BluetoothPin } from "./lib/bluetooth.js";
 import { carry } from "./lib/courier.js";
@@ -178,6 +178,7 @@ async function live(pin) {
 			face = /** @type {Face} */ (next);
 			follow?.(face);
 			refresh(false);
+			Promise.resolve(views.get("friends")?.refresh(face, false)).catch(() => {}); // caches the list for offline use; the view reports errors
 			celebrate(face).catch(problem);
 			void pin.show(next);
 			await memory.see("WatchFace", next);
@@ -206,11 +207,15 @@ const look = () => document.hidden || refresh(true);
 document.addEventListener("visibilitychange", look);
 setInterval(look, 30_000);
 
-void settle(() => !find("header").hidden && !["#me", "#friends"].includes(location.hash) && !(pin instanceof BluetoothPin)); // typed text stays, and so does a link
+// An update reloads the page, which must not discard typed text or a Bluetooth link.
+void settle(() => find("header").hidden ? !pin && document.querySelector("input")?.value === "" : !["#me", "#friends"].includes(location.hash) && !(pin instanceof BluetoothPin));
 
 /** The reasons for which a pin cannot open an account. */
 const unusable = ["CODE_SPENT", "TOO_MANY_PINS", "TOO_MANY_DEVICES", "RETIRED_PIN", "UNKNOWN_PIN"];
 const storedPin = async () => await SoftwarePin.ofWindow() ?? await BluetoothPin.ofWindow();
+
+/** A retired pin cannot sign in again, so the page does not offer that. @param {Pin} pin */
+const isRetired = async pin => call("BeginSession", { pin: pin.id, appKey: (await App.of(pin)).key }).then(() => false, error => error.reason === "RETIRED_PIN");
 
 async function run() {
 	let notice = "";
@@ -234,7 +239,7 @@ async function run() {
 		} catch (error) {
 			const reason = error instanceof Refused ? error.reason : "";
 			if (reason === "SESSION_ENDED") {
-				await announce(words.ended, words.endedMeans, words.signIn);
+				if (!await isRetired(current)) await announce(words.ended, words.endedMeans, words.signIn);
 			} else if (unusable.includes(reason)) {
 				if (hasCode()) clearHash();
 				if (reason === "RETIRED_PIN") await current.show(); // it is to say so, too

@@ -3,7 +3,6 @@
 package main
 
 import (
-	"bytes"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
@@ -13,14 +12,12 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/chromedp/cdproto/accessibility"
 	"github.com/chromedp/cdproto/emulation"
 	"github.com/chromedp/chromedp"
 
 	"pinfold/client"
-	"pinfold/internal/rules"
 	cardv1 "pinfold/proto/pinfold/card/v1"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
@@ -92,9 +89,7 @@ func (w *world) star(t *testing.T, friends int) *person {
 // until waits until the condition is truthy in the page. If it is a promise, its result counts.
 func (v visitor) until(condition string) {
 	v.Helper()
-	if _, err := chromedp.Run(v.ctx, chromedp.Poll[bool]("Promise.resolve("+condition+").then(Boolean)", chromedp.WithPollingInterval(50*time.Millisecond), chromedp.WithPollingTimeout(patience))); err != nil {
-		v.Fatalf("%s: %v; the page says:\n%s", condition, err, evaluate[string](v.window, `document.body?.innerText ?? ""`))
-	}
+	poll[bool](v, "Promise.resolve("+condition+").then(Boolean)")
 }
 
 // light has the page seen by day or by night.
@@ -235,9 +230,9 @@ func TestAccessible(t *testing.T) {
 	}
 
 	// A dialog keeps the focus, and gives it back.
-	v.until(`[...document.querySelectorAll("button")].some(e => e.innerText === "Erase me" && (e.focus(), e === document.activeElement))`)
+	v.until(`[...document.querySelectorAll("button")].some(e => e.innerText === "Erase my account…" && (e.focus(), e === document.activeElement))`)
 	v.keys("\r")
-	v.sees("Erase everything about you?")
+	v.sees("Erase your account for good?")
 	v.checkView("dialog")
 	for range 4 {
 		v.keys("\t")
@@ -246,15 +241,15 @@ func TestAccessible(t *testing.T) {
 		}
 	}
 	v.keys("\u001b")
-	v.until(`!document.querySelector("dialog") && document.activeElement.innerText === "Erase me"`)
+	v.until(`!document.querySelector("dialog") && document.activeElement.innerText === "Erase my account…"`)
 
 	certificate, key := w.certificate(t, star, gatewayv1.GetCertificateRequest_builder{Background: new("aquatics")}.Build())
 	if err := chromedp.Do(v.ctx, chromedp.Navigate("http://"+at+"/check?lang=en")); err != nil {
 		t.Fatal(err)
 	}
 	v.write("Or paste it", certificate)
-	v.sees("by this gateway’s own word")
-	v.press("How it was earned")
+	v.sees("Confirmed by this site")
+	v.press("Proof details")
 	v.checkView("check: its word")
 	v.write("The organisers", key)
 	v.until(`document.querySelector("#verdict.holds")`)
@@ -293,10 +288,7 @@ func (v visitor) tabTo(name string) {
 func TestKeyboard(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 4*patience)
 	defer cancel()
-	file, at := filepath.Join(t.TempDir(), "rules.json"), freeAddress(t)
-	if err := os.WriteFile(file, bytes.Replace(rules.Default(), []byte(`"friends_per_background": 5`), []byte(`"friends_per_background": 1`), 1), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	file, at := qrRules(t, ""), freeAddress(t)
 	w := startUp(t, t.TempDir(), func(c *upCommand) { c.HTTP, c.GuestPins, c.Rules = at, 2, rulesFile(file) })
 	ctx = startBrowser(ctx, t)
 	friend := openWindow(ctx, t, at, w.pinLink(ctx, t))
@@ -306,16 +298,32 @@ func TestKeyboard(t *testing.T) {
 	evaluate[bool](friend, `import("/web/lib/store.js").then(s => s.change(c => c.delete(["last pin"]))).then(() => true)`) // as in a browser of one's own
 
 	v := visit(ctx, t, at, "#")
-	v.sees("It needs the code")
+	v.sees("or enter a code")
 	v.checkView("welcome")
 	v.tabTo("Code")
 	v.keys(code + "\r")
-	v.sees("Tap a friend’s pin")
-	v.tabTo("Tap a friend’s pin")
+	v.sees("You’re invited")
+	v.checkView("invitation")
+	v.tabTo("Join")
 	v.keys("\r")
-	v.sees("Your pin is held out")
-	evaluate[string](friend, `pin.tap()`)
-	v.sees("Friends! That makes 1.")
+	v.sees("Introduce yourself")
+	v.checkView("introduction")
+	v.tabTo("Skip")
+	v.keys("\r")
+	guest{visitor: v}.atHome()
+	link := evaluate[string](friend, `import("/web/lib/taps.js").then(async ({ Taps }) =>
+		(await import("/web/lib/offer.js")).offerLink(await (window.taps = new Taps(app, pin)).offer(true)))`)
+	v.tabTo("Paste a link")
+	v.keys("\r")
+	v.keys(link + "\r")
+	v.sees("Become friends?")
+	v.checkView("connect")
+	v.tabTo("Connect")
+	v.keys("\r")
+	v.sees("Waiting for an answer")
+	v.checkView("sent request")
+	friend.await(`taps.loadReceived().then(() => taps.state()).then(({ received: [request] }) => request && taps.accept(request).then(() => true))`)
+	v.sees("New friend!")
 
 	v.tabTo("Friends")
 	v.keys("\r")

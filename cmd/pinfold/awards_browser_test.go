@@ -127,6 +127,7 @@ func TestCompanionCelebrates(t *testing.T) {
 	v.browse(link)
 	v.sees("Confirmed by this site")
 	v.sees("Bronze medal")
+	v.sees("Tokyo 2020")
 	v.picture("check-shared")
 	v.press("Proof details")
 	v.sees("This short certificate leaves the friendships out")

@@ -31,17 +31,17 @@ func TestAway(t *testing.T) {
 	if err := chromedp.Do(v.ctx, chromedp.Navigate("about:blank"), chromedp.Navigate(v.address+"#friends")); err != nil {
 		t.Fatal(err)
 	}
-	v.sees("No connection. You see what was last known")
+	v.sees("No connection. You can still scan")
 	v.sees("10 friends")
 	v.sees("Noah Fischer")
 	v.press("Awards")
 	v.press("Archery")
-	v.sees("Kept. It is sent once there is a connection.")
+	v.sees("Saved. Your pin changes when you are back online.")
 	v.press("Me")
 	v.sees("My card")
 	v.write("Name", "Aiko of the Games")
-	v.press("Save")
-	v.sees("Kept. It is sent once there is a connection.")
+	v.click(usable("form.card .act", "true"))
+	v.sees("Saved on this device.")
 	if err := chromedp.Do(v.ctx, chromedp.Reload()); err != nil { // who closes the page meanwhile loses nothing
 		t.Fatal(err)
 	}

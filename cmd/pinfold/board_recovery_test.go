@@ -24,7 +24,7 @@ import (
 // openBoard signs in with a link, and checks that the token leaves the address and the tab's history.
 func openBoard(ctx context.Context, t *testing.T, gateway, lang, token string) officer {
 	t.Helper()
-	o := officer{visitor{&window{T: t, ctx: ctx}}}
+	o := officer{visitor{&window{TB: t, ctx: ctx}}}
 	if err := chromedp.Do(ctx, chromedp.EmulateViewport(1280, 844), chromedp.Navigate("http://"+gateway+"/board?lang="+lang+"#token="+token)); err != nil {
 		t.Fatal(err)
 	}

@@ -55,7 +55,7 @@ func TestBoard(t *testing.T) {
 	}
 
 	ctx = startBrowser(ctx, t)
-	o := officer{visitor{&window{T: t, ctx: ctx}}}
+	o := officer{visitor{&window{TB: t, ctx: ctx}}}
 	console := chromedp.Console(ctx)
 	if err := chromedp.Do(ctx, chromedp.Navigate("http://"+at+"/board?lang=en")); err != nil {
 		t.Fatal(err)

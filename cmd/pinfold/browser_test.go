@@ -4,8 +4,10 @@ package main
 
 import (
 	"context"
+	"crypto/rand"
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -17,8 +19,7 @@ import (
 // begin is what a page does with its pin when it is loaded.
 const begin = `(async () => {
 	const { SoftwarePin } = await import("/web/lib/pin.js"), { App } = await import("/web/lib/app.js"), { carry } = await import("/web/lib/courier.js");
-	const pin = await SoftwarePin.ofWindow();
-	await pin.register();
+	const pin = location.hash ? await SoftwarePin.of(location.hash.slice("#pin=".length)) : await SoftwarePin.ofWindow();
 	const app = await App.of(pin), said = [];
 	Object.assign(window, { pin, app, said });
 	for (const type of ["offline", "online", "ended"]) app.addEventListener(type, () => said.push(type));
@@ -26,12 +27,12 @@ const begin = `(async () => {
 	await pin.takeUp();
 	void carry(app, pin);
 	void (async () => { for await (const face of app.watch("WatchFace")) window.face = face; })();
-	return [pin.id, app.wearer, location.hash];
+	return [pin.id, app.wearer];
 })()`
 
 // window is one of a browser's, with a pin of its own.
 type window struct {
-	*testing.T
+	testing.TB
 	ctx         context.Context //nolint:containedctx // it is the window
 	address     string
 	pin, wearer string
@@ -42,7 +43,7 @@ func openWindow(ctx context.Context, t *testing.T, gateway, fragment string) *wi
 	t.Helper()
 	ctx, cancel := chromedp.NewContext(ctx)
 	t.Cleanup(cancel)
-	w := &window{T: t, ctx: ctx, address: "http://" + gateway + "/web/style.css"}
+	w := &window{TB: t, ctx: ctx, address: "http://" + gateway + "/web/style.css"}
 	w.load(fragment)
 	return w
 }
@@ -54,8 +55,8 @@ func (w *window) load(fragment string) {
 		w.Fatal(err)
 	}
 	got := evaluate[[]string](w, begin)
-	if w.pin != "" && (w.pin != got[0] || w.wearer != got[1]) || got[2] != "" {
-		w.Fatalf("got pin, wearer and fragment %q, want %s, %s and none", got, w.pin, w.wearer)
+	if w.pin != "" && (w.pin != got[0] || w.wearer != got[1]) {
+		w.Fatalf("got pin and wearer %q, want %s and %s", got, w.pin, w.wearer)
 	}
 	w.pin, w.wearer = got[0], got[1]
 }
@@ -78,16 +79,13 @@ func (w *window) await(condition string) {
 	}
 }
 
-// tap holds the pins of both windows out, until each has met the other.
+// tap has each window sign its half of one tap.
 func (w *window) tap(other *window) {
 	w.Helper()
-	evaluate[bool](w, `window.met = pin.tap(), true`)
-	if got := evaluate[string](other, `pin.tap()`); got != w.pin {
-		w.Fatalf("pin %s met %s, want %s", other.pin, got, w.pin)
-	}
-	if got := evaluate[string](w, `met`); got != other.pin {
-		w.Fatalf("pin %s met %s, want %s", w.pin, got, other.pin)
-	}
+	const sign = `pin.signTap({ peer: %q, nonce: "%x", peerNonce: "%x" }, async () => true).then(() => true)`
+	a, b := rand.Text()[:16], rand.Text()[:16]
+	evaluate[bool](w, fmt.Sprintf(sign, other.pin, a, b))
+	evaluate[bool](other, fmt.Sprintf(sign, w.pin, b, a))
 }
 
 // delivered waits until the pin holds nothing more, and returns the counters of its own halves that the log holds.
@@ -100,7 +98,7 @@ func (w *window) delivered() []int {
 }
 
 // startBrowser starts the browser in which all windows of a test are.
-func startBrowser(ctx context.Context, t *testing.T) context.Context {
+func startBrowser(ctx context.Context, t testing.TB) context.Context {
 	t.Helper()
 	ctx, cancel := chromedp.NewContext(ctx, chromedp.WithAllocatorOptions(chromedp.WSURLReadTimeout(patience)))
 	t.Cleanup(cancel)
@@ -111,7 +109,7 @@ func startBrowser(ctx context.Context, t *testing.T) context.Context {
 }
 
 // pinLink returns what stands behind the address in a link to a new pin.
-func (w *world) pinLink(ctx context.Context, t *testing.T) string {
+func (w *world) pinLink(ctx context.Context, t testing.TB) string {
 	t.Helper()
 	code, err := w.operator.PinCode(ctx, 0)
 	if err != nil {
@@ -235,8 +233,7 @@ func checkEnd(t *testing.T, w *window) {
 func checkAnotherPin(t *testing.T, w *window, fragment string) {
 	t.Helper()
 	got := evaluate[[]string](w, `(async () => {
-		location.hash = "`+fragment+`";
-		const next = await pin.constructor.ofWindow();
+		const next = await pin.constructor.of("`+strings.TrimPrefix(fragment, "#pin=")+`");
 		await next.register();
 		const other = await app.constructor.of(next);
 		await other.enter({ begin: request => app.consent("pair", next.id, "BeginPairing", request) });

@@ -3,9 +3,8 @@
 package main
 
 import (
-	"bytes"
+	"cmp"
 	"context"
-	"errors"
 	"flag"
 	"fmt"
 	"io"
@@ -29,8 +28,6 @@ import (
 	"github.com/chromedp/cdproto/page"
 	"github.com/chromedp/cdproto/runtime"
 	"github.com/chromedp/chromedp"
-
-	"pinfold/internal/rules"
 )
 
 var shots = flag.String("shots", "", "folder for pictures of each view of the companion page")
@@ -43,26 +40,34 @@ func visit(ctx context.Context, t *testing.T, gateway, fragment string) visitor 
 	t.Helper()
 	ctx, cancel := chromedp.NewContext(ctx)
 	t.Cleanup(cancel)
-	v := visitor{&window{T: t, ctx: ctx, address: "http://" + gateway + "/?lang=en"}}
+	v := visitor{&window{TB: t, ctx: ctx, address: "http://" + gateway + "/?lang=en"}}
 	if err := chromedp.Do(ctx, chromedp.Navigate(v.address+fragment)); err != nil {
 		t.Fatal(err)
 	}
 	return v
 }
 
-// sees waits until the page shows the text, though it may be loaded anew meanwhile.
-func (v visitor) sees(text string) {
+// pageTimeout ends a wait for something that a page never shows.
+const pageTimeout = 40 * time.Second
+
+// poll waits until an expression is truthy and returns its value, though the page may load again in the meantime.
+func poll[T any](v visitor, expression string) T {
 	v.Helper()
-	condition := fmt.Sprintf(`!!document.body?.innerText.includes(%q)`, text)
-	for {
-		_, err := chromedp.Run(v.ctx, chromedp.Poll[bool](condition, chromedp.WithPollingInterval(50*time.Millisecond), chromedp.WithPollingTimeout(patience)))
+	for deadline := time.Now().Add(pageTimeout); ; {
+		got, err := chromedp.Run(v.ctx, chromedp.Poll[T](expression, chromedp.WithPollingInterval(20*time.Millisecond), chromedp.WithPollingTimeout(pageTimeout)))
 		if err == nil {
-			return
+			return got
 		}
-		if errors.Is(err, chromedp.ErrPollingTimeout) || v.ctx.Err() != nil {
-			v.Fatalf("%v: want %q, the page says:\n%s", err, text, evaluate[string](v.window, `document.body?.innerText ?? ""`))
+		if time.Now().After(deadline) || v.ctx.Err() != nil {
+			v.Fatalf("%s: %v; the page says:\n%s", expression, err, evaluate[string](v.window, `document.body?.innerText ?? ""`))
 		}
 	}
+}
+
+// sees waits until the page shows the text.
+func (v visitor) sees(text string) {
+	v.Helper()
+	poll[bool](v, fmt.Sprintf(`!!document.body?.innerText.includes(%q)`, text))
 }
 
 // usable returns an expression for the last element that matches the selector and the condition on e, if it is visible and not busy.
@@ -157,12 +162,12 @@ const watches = `{
 	}).observe({ type: "layout-shift", buffered: true });
 }`
 
-// visit opens the page at the link of a new pin. When the test ends, no page must have written an error, or asked another host for anything.
-func (l look) visit(ctx context.Context, t *testing.T, gateway, fragment string) guest {
+// visit opens the page in a new browser profile, which shares no storage with others. When the test ends, no page must have written an error, or asked another host for anything.
+func (l look) visit(ctx context.Context, t testing.TB, gateway, fragment string) guest {
 	t.Helper()
-	ctx, cancel := chromedp.NewContext(ctx)
+	ctx, cancel := chromedp.NewContext(ctx, chromedp.WithNewBrowserContext())
 	t.Cleanup(cancel)
-	v := guest{visitor{&window{T: t, ctx: ctx, address: "http://" + gateway + "/?lang=" + l.lang}}, l}
+	v := guest{visitor{&window{TB: t, ctx: ctx, address: "http://" + gateway + "/?lang=" + l.lang}}, l}
 	var mu sync.Mutex
 	var wrong []string
 	t.Cleanup(func() {
@@ -223,10 +228,11 @@ func (v guest) open(fragment string) {
 	}
 }
 
-// text returns words of the page, in its language, by their names in words/companion.js.
+// text returns words of the page, in its language, by their names in words/companion.js, friends.js or awards.js.
 func (v guest) text(words string) string {
 	v.Helper()
-	return evaluate[string](v.window, `import("/web/words/companion.js").then(all => all[document.documentElement.lang].`+words+`)`)
+	return poll[string](v.visitor, fmt.Sprintf(`Promise.all(["awards", "friends", "companion"].map(name => import("/web/words/" + name + ".js")))
+		.then(all => Object.assign({}, ...all.map(file => file[%q])).%s)`, cmp.Or(v.lang, "en"), words))
 }
 
 func (v guest) sees(words string) {
@@ -242,24 +248,22 @@ func (v guest) press(words string) {
 		among = "nav a"
 	}
 	found := usable(among, fmt.Sprintf(`e.innerText.trim().startsWith(%q)`, name))
-	v.until(found)
-	at := evaluate[[]float64](v.window, fmt.Sprintf(`(() => {
-		const found = %s;
+	at := poll[[]float64](v.visitor, fmt.Sprintf(`(found => {
+		if (!found) return false;
 		found.scrollIntoView({ block: "center" });
-		const { x, y, width, height } = found.getBoundingClientRect();
-		return [x + width / 2, y + height / 2];
-	})()`, found))
+		const { x, y, width, height } = found.getBoundingClientRect(), centre = [x + width / 2, y + height / 2];
+		return found.contains(document.elementFromPoint(...centre)) && centre;
+	})(%s)`, found))
 	if err := chromedp.Do(v.ctx, chromedp.MouseClickXY(at[0], at[1])); err != nil {
 		v.Fatal(err)
 	}
 }
 
-// confirm presses what is called so, and again where the page asks whether that is meant.
+// confirm presses a button, and then the one in the dialog that asks for confirmation.
 func (v guest) confirm(words string) {
 	v.Helper()
 	v.press(words)
-	v.until(`document.querySelector("dialog[open]")`)
-	v.press(words)
+	v.click(usable("dialog[open] .danger", "true"))
 }
 
 // door stands between pages and a gateway.
@@ -288,10 +292,7 @@ func (d *door) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 func TestCompanion(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 4*patience)
 	defer cancel()
-	file := filepath.Join(t.TempDir(), "rules.json")
-	if err := os.WriteFile(file, bytes.Replace(rules.Default(), []byte(`"friends_per_background": 5`), []byte(`"friends_per_background": 1`), 1), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	file := qrRules(t, "")
 	data, at := t.TempDir(), freeAddress(t)
 	up := func() *world {
 		return startUp(t, data, func(c *upCommand) { c.HTTP, c.GuestPins, c.Rules = at, 9, rulesFile(file) })
@@ -313,28 +314,27 @@ func TestCompanion(t *testing.T) {
 	} {
 		host := pages.Listener.Addr().String()
 		alice, bob := run.visit(ctx, t, host, w.pinLink(ctx, t)), run.visit(ctx, t, host, w.pinLink(ctx, t))
-		for _, v := range []guest{alice, bob} { // only beside a face that it has seen is a friend new to a page
-			v.sees("tap")
-			v.until(`document.querySelector(".ways .bar")`)
+		for _, v := range []guest{alice, bob} {
+			v.join("", "")
 		}
+		bob.follow(alice.scan())
+		bob.sees("connectMeans")
 		run.hurt()
-		alice.press("tap")
-		alice.sees("held")
-		bob.press("tap")
+		bob.press("connect")
 		if !d.slow.Load() {
-			bob.sees("tapped")
+			bob.sees("sent")
 			bob.sees("offline")
 		}
 		run.mend()
-		alice.sees(`newFriend("1")`)
-		bob.sees(`newFriend("1")`)
+		alice.sees("newFriend")
+		bob.sees("newFriend")
 		alice.picture(alice.lang + "-tap")
 		goOn(alice, bob, w.pinLink(ctx, t))
 	}
 }
 
-// TestCompanionShares: the certificate of a medal goes to another app, as a link that the page for checking opens, unless a message would
-// cut it off. And who was blocked can be let in again without loading the page anew.
+// TestCompanionShares: a certificate is not offered as a link that a message would truncate. A blocked friend can be unblocked
+// without reloading the page.
 func TestCompanionShares(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 2*patience)
 	defer cancel()
@@ -346,31 +346,18 @@ func TestCompanionShares(t *testing.T) {
 	}
 	v.press("views.me")
 	v.sees("thisApp")
-	v.press("views.friends")
-	v.sees(`count("51")`)
-	evaluate[bool](v.window, `document.querySelector(".friends details").open = true`)
-	v.confirm("block")
-	v.sees(`count("50")`)
+	v.partFrom("Aiko Kim", "block")
 	v.press("views.me")
-	v.sees("unblock")
+	v.press("unblock")
+	v.until("!" + usable("h2", fmt.Sprintf("e.innerText === %q", v.text("blocked"))))
 
-	evaluate[bool](v.window, `!!(navigator.share = async ({ url }) => { globalThis.shared = url; })`)
-	press := func(all ...string) {
-		for _, words := range all {
-			v.visitor.press(v.text(words))
-		}
+	for _, words := range []string{"views.awards", "certificate", "full"} {
+		v.visitor.press(v.text(words))
 	}
-	press("views.awards", "certificate", "full")
 	v.sees("check")
 	if evaluate[bool](v.window, `!!document.querySelector(".medals + .status button")`) {
 		t.Errorf("a link of %d characters is offered for sharing", evaluate[int](v.window, `document.querySelector(".medals + .status a").href.length`))
 	}
-	press("certificate", "short", "share")
-	v.until("globalThis.shared")
-	if err := chromedp.Do(v.ctx, chromedp.Navigate(evaluate[string](v.window, "globalThis.shared"))); err != nil {
-		t.Fatal(err)
-	}
-	v.visitor.sees("bronze medal")
 }
 
 // goOn is the way of two friends. The first one loses the pin, and has a link to another one.
@@ -396,11 +383,11 @@ func goOn(alice, bob guest, link string) {
 	bob.sees("card")
 	bob.write(bob.text("name"), "Bob <b>of</b> the Games")
 	bob.sees("unsaved")
-	bob.press("save")
+	bob.click(usable("form.card .act", "true"))
 	saved()
 	bob.picture(bob.lang + "-me")
 	alice.press("views.friends")
-	alice.sees(`count("1", true)`)
+	alice.sees(`count(1)`)
 	alice.visitor.sees("Bob <b>of</b> the Games")
 	alice.picture(alice.lang + "-friends")
 	bob.press("ghost")
@@ -413,11 +400,10 @@ func goOn(alice, bob guest, link string) {
 	alice.sees("unnamed")
 
 	alice.press("views.me")
-	alice.confirm("lost")
-	alice.sees("lostNow")
+	alice.reportOwnPinLost()
 	alice.picture(alice.lang + "-lost")
-	alice.write(alice.text("code"), strings.TrimPrefix(link, "#pin="))
-	alice.press("begin")
+	alice.typeCode(strings.TrimPrefix(link, "#pin="))
+	alice.press("redeem.CODE_KIND_DEVICE.action")
 	alice.until(`!document.querySelector("header").hidden`)
 	alice.press("views.friends")
 	alice.sees("unnamed")
@@ -427,7 +413,7 @@ func goOn(alice, bob guest, link string) {
 	alice.sees(`waits("|").split("|")[1]`)
 
 	alice.press("views.friends")
-	alice.press("unnamed")
+	alice.click(usable(".friends summary", "true"))
 	alice.confirm("unfriend")
 	alice.sees("noFriends")
 	bob.press("views.friends")
@@ -436,8 +422,10 @@ func goOn(alice, bob guest, link string) {
 	bob.press("views.me")
 	bob.press("end")
 	bob.sees("ended")
-	bob.press("again")
+	bob.press("signIn")
 	bob.sees("card")
 	bob.confirm("erase")
+	bob.sees("erased")
+	bob.press("proceed")
 	bob.sees("welcome")
 }

@@ -289,7 +289,7 @@ func (p contactsPage) checkEditor(w *world, me *person) {
 	p.write("Name", strings.Repeat("a", 81))
 	save()
 	p.sees("Use at most 80 characters")
-	w.setCard(p.T, me, contactCard("From elsewhere", "", ""))
+	w.setCard(p.TB, me, contactCard("From elsewhere", "", ""))
 	p.write("Name", "Aiko T.")
 	p.click(usable(".handles li:first-child button", "true"))
 	save()

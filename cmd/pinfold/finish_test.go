@@ -14,7 +14,7 @@ import (
 	rewardsv1 "pinfold/proto/pinfold/rewards/v1"
 )
 
-func (w *world) setCard(t *testing.T, p *person, card cardv1.Card_builder) {
+func (w *world) setCard(t testing.TB, p *person, card cardv1.Card_builder) {
 	t.Helper()
 	own, err := gatewayv1.NewGatewayServiceClient(p.session).GetMyCard(t.Context(), &gatewayv1.GetMyCardRequest{})
 	if err != nil {

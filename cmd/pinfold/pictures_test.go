@@ -136,7 +136,7 @@ func TestReadmePictures(t *testing.T) {
 	}
 	v.write("Or paste it", certificate)
 	v.write("The organisers’ public key", key)
-	v.sees("This certificate holds")
+	v.sees("This certificate is valid")
 	take("check", "light")
 	if *pictures != "" {
 		keep(ctx, t, "companion", 300, taken["tap"], taken["friends"], taken["awards"], taken["steps"])
@@ -153,7 +153,7 @@ func wallOf(ctx context.Context, t *testing.T, at string) []byte {
 	if err := chromedp.Do(ctx, chromedp.EmulateViewport(1600, 900), chromedp.Navigate("http://"+at+"/wall?lang=en")); err != nil {
 		t.Fatal(err)
 	}
-	hall := &window{T: t, ctx: ctx, address: at}
+	hall := &window{TB: t, ctx: ctx, address: at}
 	hall.await(`!!document.querySelector("#leaders li")`)
 	evaluate[bool](hall, `new Promise(done => setTimeout(() => done(true), 10_000))`)
 	picture, err := chromedp.Run(ctx, chromedp.CaptureScreenshot())

@@ -131,7 +131,7 @@ type world struct {
 func tail(b []byte, n int) []byte { return b[max(0, len(b)-n):] }
 
 // freeAddress returns a loopback address that nothing listens on.
-func freeAddress(t *testing.T) string {
+func freeAddress(t testing.TB) string {
 	t.Helper()
 	return net.JoinHostPort("127.0.0.1", porttest.Free(t))
 }

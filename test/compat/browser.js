@@ -20,16 +20,20 @@ async function write(codes) {
 	// The page creates non-extractable keys, which cannot be dumped. load makes them non-extractable again.
 	const generateKey = crypto.subtle.generateKey.bind(crypto.subtle);
 	crypto.subtle.generateKey = (algorithm, _, usages) => generateKey(algorithm, true, usages);
-	const pins = await Promise.all(codes.map(SoftwarePin.of));
-	for (const pin of pins) {
-		await pin.register();
-		await (await App.of(pin)).enter();
-	}
+	const pins = await Promise.all(codes.map(code => SoftwarePin.of(code)));
+	for (const pin of pins) await (await App.of(pin)).enter();
 	const [pin, first, second] = pins, app = await App.of(pin);
 	await pin.takeUp();
-	await Promise.all([pin.tap(), first.tap()]);
+	/** The other pin's half is delivered now; this pin's stays queued. */
+	async function tap(other) {
+		const [nonce, peerNonce] = [pin.id + other.id, other.id + pin.id];
+		await pin.signTap({ peer: other.id, nonce, peerNonce }, async () => true);
+		await other.signTap({ peer: pin.id, nonce: peerNonce, peerNonce: nonce }, async () => true);
+		await carryOnce(await App.of(other), other);
+	}
+	await tap(first);
 	await carryOnce(app, pin);
-	await Promise.all([pin.tap(), second.tap()]);
+	await tap(second);
 	await first.forget();
 	await second.forget();
 	await new Memory(app, pin).read("ListFriends", {}, () => {});

@@ -57,6 +57,9 @@ export class Taps extends EventTarget {
 		this.#app = app;
 		this.#pin = pin;
 		this.#place = ["taps", pin.id];
+		app.addEventListener("ended", () => void change(async c => { // names do not outlast the session
+			if (await c.get(this.#place)) await this.#edit(c, state => Object.assign(state, { received: [], sent: [] }));
+		}));
 	}
 
 	/** The id of the phone pin. */
@@ -81,7 +84,7 @@ export class Taps extends EventTarget {
 
 	/** Signs and queues the first half of a tap, once per offer. @param {Offer} offer @param {string} name of its issuer, if known */
 	async connect(offer, name) {
-		const nonce = toHex(crypto.getRandomValues(new Uint8Array(16)));
+		const { nonce } = await this.offer(true); // if this half expires before it is accepted, the answer comes back as a request
 		await this.#sign({ peer: offer.pin, nonce, peerNonce: offer.nonce }, state => {
 			if (state.sent.some(sent => sent.nonce === offer.nonce)) return false;
 			state.sent = [{ ...offer, name, sentMs: Date.now() }, ...state.sent.filter(sent => sent.pin !== offer.pin)];

@@ -29,7 +29,7 @@ export function connect(visit) {
 		if (!taps) return refuse(words.connectTitle, addPhonePin(visit));
 		if (offer.pin === taps.pin) return refuse(words.ownOffer);
 
-		const name = make("strong", { dir: "auto" }), organisation = make("span", { dir: "auto" });
+		const name = make("strong", { dir: "auto" }), organisation = make("span", { dir: "auto" }, words.scannedPerson);
 		element.replaceChildren(make("h1", {}, words.connectTitle), make("p", { className: "who", role: "status" }, name, organisation),
 			make("p", {}, words.connectMeans), button(words.connect, async () => {
 				await taps.connect(offer, name.textContent);
@@ -40,7 +40,7 @@ export function connect(visit) {
 		const rules = checkRules(visit, reason => reason && refuse(reason));
 		const preview = await taps.preview(offer.pin, signal).catch(error => ({ relation: error.reason, name: "", organisation: "" })); // Connect works offline
 		await rules;
-		[name.textContent, organisation.textContent] = [preview.name, preview.organisation];
+		[name.textContent, organisation.textContent] = [preview.name, preview.organisation || (preview.name ? "" : words.scannedPerson)];
 		if (preview.relation === "RELATION_SELF") refuse(words.ownOffer);
 		if (preview.relation === "RELATION_FRIEND") refuse(words.alreadyFriends, make("a", { href: "#friends", className: "back" }, make("bdi", {}, preview.name || words.views.friends)));
 		if (preview.relation === "RELATION_BLOCKED") refuse(words.youBlocked, make("a", { href: "#me", className: "back" }, words.views.me));

@@ -3,6 +3,7 @@
 import { fromBase64 } from "../lib/bytes.js";
 import { grouped } from "../lib/code.js";
 import { button, confirmDanger, fill, make, save } from "../lib/dom.js";
+import { change } from "../lib/store.js";
 import { inLanguage } from "../lib/words.js";
 import * as languages from "../words/companion.js";
 import { account } from "./account.js";
@@ -27,6 +28,7 @@ export function rights(app, pin) {
 			await app.consent("erase", wearer, "EraseMe", {});
 			await (await pin.phonePin())?.forget();
 			await pin.forget();
+			await change(c => c.delete(["celebrated", wearer]));
 			sessionStorage.setItem(erasedFlag, "yes");
 			location.reload();
 		}, { className: "danger" }));

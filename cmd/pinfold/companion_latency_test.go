@@ -1,0 +1,54 @@
+//go:build browser
+
+package main
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"testing"
+)
+
+// stamp records when Connect is pressed, and when the page has painted the new friend's name.
+const stamp = `(() => {
+	const now = () => performance.timeOrigin + performance.now(), met = document.querySelector("#met");
+	window.pressedMs = window.shownMs = 0;
+	addEventListener("click", () => { pressedMs = now(); }, { capture: true, once: true });
+	const observer = new MutationObserver(() => {
+		if (!met.querySelector("strong")) return;
+		observer.disconnect();
+		requestAnimationFrame(() => { shownMs = now(); });
+	});
+	observer.observe(met, { childList: true, subtree: true });
+	return true;
+})()`
+
+// BenchmarkConnect measures the time from pressing Connect until both screens name the new friend.
+// One attendee shows the code, and each iteration adds a new attendee in a new browser profile.
+func BenchmarkConnect(b *testing.B) {
+	at, phone := freeAddress(b), look{"en", 390, "light"}
+	w := startUp(b, b.TempDir(), func(c *upCommand) { c.HTTP, c.GuestPins = at, 1000 })
+	browser := startBrowser(b.Context(), b)
+	host := phone.visit(browser, b, at, w.pinLink(browser, b))
+	host.join("Host", "")
+	var times []float64
+	for b.Loop() {
+		ctx, leave := context.WithCancel(browser)
+		v := phone.visit(ctx, b, at, w.pinLink(ctx, b))
+		v.join(fmt.Sprint("Guest ", len(times)), "")
+		v.follow(host.scan())
+		v.sees("connectMeans")
+		v.until(`navigator.serviceWorker.getRegistration().then(r => r?.active?.state === "activated")`)
+		for _, person := range []guest{host, v} {
+			evaluate[bool](person.window, stamp)
+		}
+		v.press("connect")
+		shown := max(poll[float64](v.visitor, "shownMs"), poll[float64](host.visitor, "shownMs"))
+		times = append(times, shown-evaluate[float64](v.window, "pressedMs"))
+		leave()
+	}
+	slices.Sort(times)
+	b.ReportMetric(0, "ns/op")
+	b.ReportMetric(times[len(times)/2], "median-ms")
+	b.ReportMetric(times[len(times)-1], "max-ms")
+}
