@@ -124,12 +124,13 @@ func (v *Vault) StoreCode(ctx context.Context, text string, c Code, keep Use) er
 	})
 }
 
-// RevokeCodes revokes every code that the wearer has issued.
-func (v *Vault) RevokeCodes(ctx context.Context, wearer fact.WearerID) error {
+// RevokeCodes revokes every code that the wearer has issued, and every desk code for them that a use other than keep has spent. A
+// spent code never expires for its use, so an abandoned redemption could otherwise resume at any time.
+func (v *Vault) RevokeCodes(ctx context.Context, wearer fact.WearerID, keep Use) error {
 	if _, err := v.lookBehind(ctx, cardKey(wearer)); err != nil { // catches up with codes issued at other gateways
 		return err
 	}
-	return v.revokeCodes(ctx, wearer, func(c Code, _ uint64) bool { return c.Kind.ByWearer() })
+	return v.revokeCodes(ctx, wearer, func(c Code, _ uint64) bool { return c.Kind.ByWearer() || c.Use != Use{} && c.Use != keep })
 }
 
 func (v *Vault) revokeCodes(ctx context.Context, wearer fact.WearerID, matches func(c Code, revision uint64) bool) error {

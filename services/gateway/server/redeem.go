@@ -18,7 +18,7 @@ import (
 	"pinfold/services/gateway"
 )
 
-// errPinsChanged means that the wearer gained a pin while a desk recovery was being prepared.
+// errPinsChanged means that a pin of the wearer was added or retired while a desk recovery was being prepared.
 var errPinsChanged = errors.New("the wearer's pins have changed")
 
 // BeginRedemption implements AccountService.
@@ -237,7 +237,7 @@ func (d *redemption) notify(ctx context.Context) error {
 // in one batch.
 func (d *redemption) replacePhones(ctx context.Context) (fact.Seq, error) {
 	a, wearer := d.api, d.code.Wearer
-	if err := a.sessions.vault.RevokeCodes(ctx, wearer); err != nil {
+	if err := a.sessions.vault.RevokeCodes(ctx, wearer, useOf(d.key[:])); err != nil {
 		return 0, vaultError(err)
 	}
 	for {
@@ -250,12 +250,12 @@ func (d *redemption) replacePhones(ctx context.Context) (fact.Seq, error) {
 			if err != nil || len(facts) == 0 {
 				return nil, err
 			}
-			for _, pin := range gateway.ActivePins(r, wearer) {
-				phone, seen := phones[pin.ID]
+			for _, pin := range gateway.PinsOf(r, wearer) {
+				retire, seen := phones[pin]
 				if !seen {
 					return nil, errPinsChanged
 				}
-				if phone {
+				if retire {
 					facts = append(facts, fact.PinRetired{Pin: pin.ID, Reason: fact.RetiredLost, Order: fact.Order{Operator: d.code.Operator}})
 				}
 			}
@@ -267,27 +267,48 @@ func (d *redemption) replacePhones(ctx context.Context) (fact.Seq, error) {
 	}
 }
 
-// withdrawPhones adds the wearer's active phone pins to the withdrawals list. It returns, for each active pin, whether it is one.
-func (d *redemption) withdrawPhones(ctx context.Context) (map[fact.PinID]bool, error) {
-	var active []gateway.FoundPin
-	if err := d.api.check(ctx, func(r kv.Reader) error { active = gateway.ActivePins(r, d.code.Wearer); return nil }); err != nil {
+// withdrawPhones adds the wearer's active phone pins to the withdrawals list, and ends the sessions of the retired ones. It returns, for
+// each pin in the state that it saw, whether it is an active phone pin.
+func (d *redemption) withdrawPhones(ctx context.Context) (map[gateway.FoundPin]bool, error) {
+	var pins []gateway.FoundPin
+	if err := d.api.check(ctx, func(r kv.Reader) error { pins = gateway.PinsOf(r, d.code.Wearer); return nil }); err != nil {
 		return nil, err
 	}
-	phones := map[fact.PinID]bool{}
-	if slices.ContainsFunc(active, func(p gateway.FoundPin) bool { return p.ID == d.key.PinID() }) { // a concurrent call was first
+	phones := map[gateway.FoundPin]bool{}
+	if slices.ContainsFunc(pins, func(p gateway.FoundPin) bool { return p.ID == d.key.PinID() }) { // a concurrent call was first
 		return phones, nil
 	}
-	for _, pin := range active {
+	for _, pin := range pins {
 		origin, err := d.api.origin(ctx, pin)
 		if err != nil {
 			return nil, err
 		}
-		if phones[pin.ID] = origin.phone(); !phones[pin.ID] {
-			continue
+		if phones[pin] = origin.phone() && pin.Retired == 0; phones[pin] {
+			err = d.api.list(vault.Withdrawal{Kind: vault.PinRetired, Pin: pin.ID, Reason: fact.RetiredLost})
+		} else if origin.phone() {
+			err = d.api.endSurvivingSession(ctx, pin.ID)
 		}
-		if err := d.api.list(vault.Withdrawal{Kind: vault.PinRetired, Pin: pin.ID, Reason: fact.RetiredLost}); err != nil {
+		if err != nil {
 			return nil, err
 		}
 	}
 	return phones, nil
+}
+
+// endSurvivingSession ends the session that a retired pin keeps if it reported itself lost.
+func (a *api) endSurvivingSession(ctx context.Context, pin fact.PinID) error {
+	v := a.sessions.vault
+	reporter, _ := v.Roster.Retired(pin)
+	if reporter == (fact.SessionID{}) {
+		return nil
+	}
+	switch session, err := v.Find(ctx, reporter); {
+	case errors.Is(err, vault.ErrEnded), errors.Is(err, vault.ErrNone):
+		return nil
+	case err != nil:
+		return vaultError(err)
+	case session.Pin != pin: // another pin reported it
+		return nil
+	}
+	return vaultError(v.EndSession(ctx, reporter, a.config.Now()))
 }

@@ -1,0 +1,44 @@
+package server
+
+import (
+	"testing"
+
+	"pinfold/client"
+	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+)
+
+// A session that reports its own pin lost can still pair, export and erase. On a stolen phone it must not survive desk recovery.
+func TestDeskRecoveryEndsSessionOfRetiredPhone(t *testing.T) {
+	f := startAccounts(t, 1)
+	ctx, stolen := t.Context(), f.redeem(f.joinCode())
+	f.must(stolen.ReportLost(ctx, stolen.Pin()))
+
+	phone := f.redeem(f.deskCode(stolen))
+	f.fails(stolen.EraseMe(ctx), gatewayv1.Reason_REASON_SESSION_ENDED)
+	f.recoveryCode(phone) // without a wait
+}
+
+func TestDeskRecoveryKeepsSessionThatReportedPhone(t *testing.T) {
+	f := startAccounts(t, 0)
+	owner := f.hardware("ana", func(d *device) (client.Begun, error) { return f.direct.Begin(t.Context(), d.app, d.pin.ID()) })
+	f.must(owner.ReportLost(t.Context(), f.redeem(f.deviceCode(owner)).Pin()))
+	f.redeem(f.deskCode(owner))
+	f.wantPins(owner, "UNSPECIFIED hardware", "DEVICE retired", "DESK")
+	f.recoveryCode(owner) // needs a live session
+}
+
+// A spent code never expires for its key, so an abandoned desk recovery could otherwise resume later and retire the current phone.
+func TestDeskRecoveryVoidsAbandonedRecovery(t *testing.T) {
+	f := startAccounts(t, 1)
+	lost, abandoned := f.redeem(f.joinCode()), newDevice()
+	first, forHardware := f.deskCode(lost), f.deskCode(lost)
+	f.interrupt(abandoned, first)
+	phone := f.redeem(f.deskCode(lost))
+	f.hardware("ana", func(d *device) (client.Begun, error) {
+		return f.direct.BeginWithCode(t.Context(), d.app, d.pin.ID(), forHardware)
+	})
+
+	f.advance(dayOfGrace)
+	f.fails(abandoned.redeem(t.Context(), f.direct, first), codeSpent)
+	f.wantPins(phone, "JOIN retired", "DESK", "DESK hardware")
+}
