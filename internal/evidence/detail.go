@@ -2,44 +2,14 @@ package evidence
 
 import (
 	"cmp"
-	"context"
-	"math"
 
-	"pinfold/internal/eventlog"
 	"pinfold/internal/fact"
-	"pinfold/internal/kv"
 	"pinfold/internal/rules"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	logv1 "pinfold/proto/pinfold/log/v1"
 )
 
-// DetailedEvent is an Event with its fact, and with the content of its text as fields.
-type DetailedEvent struct {
-	Event
-	Fact   fact.Fact
-	Detail *gatewayv1.EventDetail
-}
-
-// DetailedTimeline is Timeline with the details of each event.
-func DetailedTimeline(ctx context.Context, view View, src Source, of Of, before fact.Seq, limit int) ([]DetailedEvent, error) {
-	var l life
-	if err := view(func(r kv.Reader) error { l = lifeOf(r, of, cmp.Or(before, math.MaxUint64), limit); return nil }); err != nil {
-		return nil, err
-	}
-	lines, err := l.read(gathered{ctx: ctx, src: src, messages: map[fact.Seq]eventlog.Message{}}, of.Wearer)
-	if err != nil {
-		return nil, err
-	}
-	if err := view(func(r kv.Reader) error { judge(r, of.Wearer, lines); return nil }); err != nil {
-		return nil, err
-	}
-	events := make([]DetailedEvent, len(lines))
-	for i := range lines {
-		events[i] = DetailedEvent{Event: lines[i].tell(), Fact: lines[i].Fact, Detail: lines[i].detail()}
-	}
-	return events, nil
-}
-
+// detail returns the content of the event's text as fields.
 func (l *line) detail() *gatewayv1.EventDetail {
 	var b gatewayv1.EventDetail_builder
 	var award Award

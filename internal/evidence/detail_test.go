@@ -14,8 +14,8 @@ import (
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
-// TestDetailedTimeline checks that each scenario adds the expected event to the timeline.
-func TestDetailedTimeline(t *testing.T) {
+// TestTimelineDetails checks that each scenario adds the expected event to the timeline.
+func TestTimelineDetails(t *testing.T) {
 	type scenario func(w *world, me, other *client.Pin)
 	then := func(steps ...scenario) scenario {
 		return func(w *world, me, other *client.Pin) {
@@ -83,11 +83,11 @@ func TestDetailedTimeline(t *testing.T) {
 			w := newWorld(t, rules)
 			me, other := w.wearer(), w.wearer()
 			play(w, me, other)
-			events, err := evidence.DetailedTimeline(t.Context(), w.view, w.log, of(me), 0, 100)
+			events, err := evidence.Timeline(t.Context(), w.view, w.log, of(me), 0, 100)
 			if err != nil {
 				t.Fatal(err)
 			}
-			if !slices.ContainsFunc(events, func(e evidence.DetailedEvent) bool {
+			if !slices.ContainsFunc(events, func(e evidence.Event) bool {
 				if half, ok := e.Fact.(fact.HalfReported); ok && strings.HasPrefix(want, "TAP_") {
 					detail.SetPeerPin(other.ID().String())
 					detail.SetTappedMs(int64(half.Half.Time))

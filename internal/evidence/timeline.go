@@ -10,6 +10,7 @@ import (
 	"pinfold/internal/fact"
 	"pinfold/internal/kv"
 	"pinfold/internal/roster"
+	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
 // Event is one line of a timeline.
@@ -22,6 +23,9 @@ type Event struct {
 	Other      fact.WearerID // of a tap, a friendship or a block; zero = none
 	Friendship fact.Seq      // the name of the one that was formed or ended, its cause; 0 = none
 	Order      fact.Order    // who ordered it
+
+	Fact   fact.Fact
+	Detail *gatewayv1.EventDetail // the content of Text as fields
 }
 
 // EventKind says what an event is about.

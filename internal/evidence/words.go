@@ -9,7 +9,7 @@ import (
 
 // tell puts the line into words: what happened, why, and what to do about it.
 func (l *line) tell() Event {
-	ev := Event{Seq: l.Seq, Stored: l.Stored}
+	ev := Event{Seq: l.Seq, Stored: l.Stored, Fact: l.Fact, Detail: l.detail()}
 	switch f := l.Fact.(type) {
 	case fact.HalfReported:
 		l.tellTap(&ev, f.Half)

@@ -102,7 +102,7 @@ func (o *operator) GetTimeline(ctx context.Context, req *gatewayv1.GetTimelineRe
 		return nil, err
 	}
 	seq := o.audit.notary.Size()
-	events, err := evidence.DetailedTimeline(ctx, o.audit.view, o.audit.log, evidence.Of{Wearer: found.Wearer, Pin: found.Pins[0].ID}, fact.Seq(before), limit+1)
+	events, err := evidence.Timeline(ctx, o.audit.view, o.audit.log, evidence.Of{Wearer: found.Wearer, Pin: found.Pins[0].ID}, fact.Seq(before), limit+1)
 	if err != nil {
 		return nil, readError(ctx, err)
 	}
@@ -121,7 +121,7 @@ func (o *operator) GetTimeline(ctx context.Context, req *gatewayv1.GetTimelineRe
 }
 
 // describePairing adds to a pairing event the kind of code that was used. It ignores other events.
-func (o *operator) describePairing(ctx context.Context, e evidence.DetailedEvent, pins []gateway.FoundPin) error {
+func (o *operator) describePairing(ctx context.Context, e evidence.Event, pins []gateway.FoundPin) error {
 	paired, ok := e.Fact.(fact.PinPaired)
 	if !ok {
 		return nil
@@ -160,7 +160,7 @@ func readError(ctx context.Context, err error) error {
 	return err
 }
 
-func eventOf(e evidence.DetailedEvent) *gatewayv1.Event {
+func eventOf(e evidence.Event) *gatewayv1.Event {
 	b := gatewayv1.Event_builder{
 		Seq: uint64(e.Seq), StoredMs: int64(e.Stored), Kind: gatewayv1.EventKind(e.Kind), Text: e.Text,
 		Operator: e.Order.Operator, Friendship: uint64(e.Friendship), Detail: e.Detail,
