@@ -204,7 +204,7 @@ type gatewayFlags struct {
 
 	TrustedProxy venues `help:"Networks of proxies in front of the gateway, separated by commas: what they say in X-Forwarded-For counts as the caller's address." placeholder:"CIDR"`
 
-	GuestPins pinCount `help:"Software pins that may be registered, each with a one-time code of an operator; 0 = none." default:"0"`
+	GuestPins pinCount `help:"Phone pins that join codes may create; 0 = none. Added devices and recoveries count only while QR taps are off." default:"0"`
 
 	CheckpointEvery factCount `help:"Facts from one checkpoint that the gateway signs unasked to the next." default:"${checkpoint_every}"`
 }

@@ -19,7 +19,7 @@ const (
 	bucketRules = "rules" // "now" -> the rules in force, JSON; "window" -> their window alone, which each admission reads; "qr" -> 1 if they enable QR taps
 	bucketLives = "lives" // of a retired pin, its id -> the session of it that lives on
 	bucketAsked = "asked" // pin, and one that a session of it had paired -> 1
-	bucketKinds = "kinds" // "software" -> how many of such pins are registered
+	bucketKinds = "kinds" // "software" -> how many of such pins count towards --guest-pins
 )
 
 var (
@@ -37,7 +37,8 @@ var (
 //  3. The last sequence of each of the two families is kept: the fence of the gateway's next write. So is that of the last
 //     TimeCorrected, and of the last RulesAdopted.
 //  4. Of the sessions of a retired pin, the one that its PinRetired names lives on.
-//  5. Software pins are counted.
+//  5. Software pins are counted. While the rules enable QR taps, those that a session registered for an existing wearer are not. A
+//     release without that rule counts them all, and stops at the rule, so both versions agree on every log that it can fold.
 //  6. Of each pin, those are kept that its sessions had paired.
 //
 // It derives nothing.
@@ -77,7 +78,8 @@ func (Core) Step(tx kv.Tx, e fact.Entry) []fact.Fact {
 			tx.Put(bucketAsked, append(f.AskedBy[:], f.Proof.Pin[:]...), []byte{1})
 		}
 	case fact.PinRegistered:
-		if tookEffect && f.Kind == fact.SoftwarePin {
+		exempt := f.Session != (fact.SessionID{}) && tx.Get(bucketRules, qrTapsKey) != nil
+		if tookEffect && f.Kind == fact.SoftwarePin && !exempt {
 			tx.Put(bucketKinds, softwareKey, binary.BigEndian.AppendUint64(nil, SoftwarePins(tx)+1))
 		}
 	}
@@ -115,7 +117,7 @@ func LivesOn(r kv.Reader, pin fact.PinID) (s fact.SessionID) {
 	return s
 }
 
-// SoftwarePins returns how many software pins are registered.
+// SoftwarePins returns how many software pins count towards --guest-pins: see rule 5 of [Core].
 func SoftwarePins(r kv.Reader) uint64 {
 	v := r.Get(bucketKinds, softwareKey)
 	if v == nil {

@@ -4,6 +4,8 @@ import (
 	"testing"
 
 	"pinfold/client"
+	"pinfold/internal/eventlog"
+	"pinfold/internal/rules"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
@@ -41,4 +43,23 @@ func TestDeskRecoveryVoidsAbandonedRecovery(t *testing.T) {
 	f.advance(dayOfGrace)
 	f.fails(abandoned.redeem(t.Context(), f.direct, first), codeSpent)
 	f.wantPins(phone, "JOIN retired", "DESK", "DESK hardware")
+}
+
+// Released gateways count every phone pin. They cannot fold rules that enable QR taps, so only from then on may the count differ.
+func TestAddedPinsLeaveGuestPlaces(t *testing.T) {
+	f := startAccounts(t, 3)
+	ana := f.redeem(f.joinCode())
+	f.redeem(f.deviceCode(ana)) // takes the second place
+
+	withQR, first := rules.Tokyo2020(), entries(t, f.log)[0]
+	withQR.QRTaps = true
+	_, err := (&operator{api: f.gateways[0]}).AdoptRules(asOperator(t.Context()),
+		gatewayv1.AdoptRulesRequest_builder{Rules: eventlog.RulesToProto(withQR), After: uint64(first.Seq)}.Build())
+	f.must(err)
+	f.redeem(f.deviceCode(ana))
+	f.redeem(f.recoveryCode(ana))
+	f.redeem(f.deskCode(ana))
+
+	f.redeem(f.joinCode())
+	f.refuses(f.joinCode(), gatewayv1.Reason_REASON_TOO_MANY_PINS)
 }

@@ -178,7 +178,8 @@ func (d *redemption) facts(r kv.Reader) ([]fact.Fact, error) {
 	return facts, d.api.checkRedemption(r, d.code, d.key, d.pairing.Wearer)
 }
 
-// registeredBy returns who ordered the registration. addedBy reads the kind of code back from it.
+// registeredBy returns who ordered the registration. addedBy reads the kind of code back from it. Only a join code has no session,
+// which is how the fold tells what counts towards --guest-pins.
 func (d *redemption) registeredBy() fact.Order {
 	switch d.code.Kind {
 	case vault.CodeGuest:
