@@ -251,9 +251,9 @@ func (f *accounts) wantPins(d *device, want ...string) *gatewayv1.GetAccountResp
 }
 
 // hardware registers a hardware pin and opens its session with the challenge from begin.
-func (f *accounts) hardware(name string, begin func(*device) (client.Begun, error)) *device {
+func (f *accounts) hardware(begin func(*device) (client.Begun, error)) *device {
 	f.t.Helper()
-	p := newPerson(name)
+	p := newPerson("hardware")
 	_, err := register(f.t.Context(), f.gateways[0], p)
 	f.must(err)
 	d := &device{pin: p.pin, app: client.NewApp()}

@@ -185,7 +185,7 @@ func TestReportLostVoidsCodes(t *testing.T) {
 func TestLostHardwarePin(t *testing.T) {
 	f := startAccounts(t, 0)
 	ctx := t.Context()
-	owner := f.hardware("ana", func(d *device) (client.Begun, error) { return f.direct.Begin(ctx, d.app, d.pin.ID()) })
+	owner := f.hardware(func(d *device) (client.Begun, error) { return f.direct.Begin(ctx, d.app, d.pin.ID()) })
 	phone := f.redeem(f.deviceCode(owner))
 	f.wantPins(phone, "UNSPECIFIED hardware", "DEVICE")
 	f.must(owner.ReportLost(ctx, owner.Pin()))
@@ -201,7 +201,7 @@ func TestDeskRecovery(t *testing.T) {
 	_, err := register(ctx, f.gateways[0], newPerson("registered in between"))
 	f.must(errors.Join(err, lost.redeem(ctx, f.direct, join)))
 	laptop := f.redeem(f.deviceCode(lost))
-	hardware := f.hardware("ana", func(d *device) (client.Begun, error) {
+	hardware := f.hardware(func(d *device) (client.Begun, error) {
 		return f.direct.BeginWithCode(ctx, d.app, d.pin.ID(), strings.ToUpper(f.deskCode(lost)))
 	})
 	f.wantPins(lost, "JOIN", "DEVICE", "DESK hardware")

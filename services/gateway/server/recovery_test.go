@@ -22,7 +22,7 @@ func TestDeskRecoveryEndsSessionOfRetiredPhone(t *testing.T) {
 
 func TestDeskRecoveryKeepsSessionThatReportedPhone(t *testing.T) {
 	f := startAccounts(t, 0)
-	owner := f.hardware("ana", func(d *device) (client.Begun, error) { return f.direct.Begin(t.Context(), d.app, d.pin.ID()) })
+	owner := f.hardware(func(d *device) (client.Begun, error) { return f.direct.Begin(t.Context(), d.app, d.pin.ID()) })
 	f.must(owner.ReportLost(t.Context(), f.redeem(f.deviceCode(owner)).Pin()))
 	f.redeem(f.deskCode(owner))
 	f.wantPins(owner, "UNSPECIFIED hardware", "DEVICE retired", "DESK")
@@ -36,7 +36,7 @@ func TestDeskRecoveryVoidsAbandonedRecovery(t *testing.T) {
 	first, forHardware := f.deskCode(lost), f.deskCode(lost)
 	f.interrupt(abandoned, first)
 	phone := f.redeem(f.deskCode(lost))
-	f.hardware("ana", func(d *device) (client.Begun, error) {
+	f.hardware(func(d *device) (client.Begun, error) {
 		return f.direct.BeginWithCode(t.Context(), d.app, d.pin.ID(), forHardware)
 	})
 
