@@ -190,7 +190,10 @@ func TestNoteExports(t *testing.T) {
 		retried(t, func(ctx context.Context) error { return alice.session.ExportFriends(ctx, &file, format) })
 		return strings.TrimPrefix(file.String(), "\ufeff")
 	}
-	rows, err := csv.NewReader(strings.NewReader(export(gatewayv1.ExportFormat_EXPORT_FORMAT_CSV))).ReadAll()
+	if plain := export(gatewayv1.ExportFormat_EXPORT_FORMAT_CSV); !strings.HasPrefix(plain, "wearer,name,organisation,note,handles\n") {
+		t.Errorf("the plain CSV lacks its released columns:\n%s", plain)
+	}
+	rows, err := csv.NewReader(strings.NewReader(export(gatewayv1.ExportFormat_EXPORT_FORMAT_CSV_WITH_NOTES))).ReadAll()
 	want := [][]string{
 		{"wearer", "name", "organisation", "note", "handles", "met", "private_note"},
 		{id, "Bob", "", "", "", met.UTC().Format(time.RFC3339), "x;'=1+1;"},

@@ -147,7 +147,7 @@ export function friends({ app, pin, memory }) {
 		const parts = [];
 		let pageToken = "";
 		do {
-			const page = await app.call("ExportFriends", { format: "EXPORT_FORMAT_CSV", pageToken });
+			const page = await app.call("ExportFriends", { format: "EXPORT_FORMAT_CSV_WITH_NOTES", pageToken });
 			parts.push(fromBase64(page.file));
 			pageToken = page.nextPageToken;
 		} while (pageToken);

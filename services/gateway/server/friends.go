@@ -62,9 +62,10 @@ const exportPage = 100
 
 // ExportFriends implements GatewayService.
 func (a *api) ExportFriends(ctx context.Context, req *gatewayv1.ExportFriendsRequest) (*gatewayv1.ExportFriendsResponse, error) {
+	withNotes := req.GetFormat() == gatewayv1.ExportFormat_EXPORT_FORMAT_CSV_WITH_NOTES
 	csv := req.GetFormat() == gatewayv1.ExportFormat_EXPORT_FORMAT_CSV
 	list, err := a.ListFriends(ctx, tapv1.ListFriendsRequest_builder{
-		Wearer: gate.CallerOf(ctx).Token.Wearer.String(), PageSize: exportPage, PageToken: req.GetPageToken(), WithDetails: csv,
+		Wearer: gate.CallerOf(ctx).Token.Wearer.String(), PageSize: exportPage, PageToken: req.GetPageToken(), WithDetails: withNotes,
 	}.Build())
 	if err != nil {
 		return nil, err
@@ -73,14 +74,20 @@ func (a *api) ExportFriends(ctx context.Context, req *gatewayv1.ExportFriendsReq
 		return nil, vaultError(errors.Join(vault.ErrRetry, a.sessions.vault.Ready()))
 	}
 	var file bytes.Buffer
-	if csv && req.GetPageToken() == "" {
+	switch {
+	case req.GetPageToken() != "":
+	case withNotes:
 		err = card.CSVHeader(&file, "met", "private_note")
+	case csv:
+		err = card.CSVHeader(&file)
 	}
 	for _, f := range list.GetFriends() {
 		switch {
 		case err != nil:
 			return nil, err
 		case csv:
+			err = card.CSVFriend(&file, f.GetCard(), f.GetWearer())
+		case withNotes:
 			err = card.CSVFriend(&file, f.GetCard(), f.GetWearer(), csvTime(f.GetMetMs()), f.GetPrivateNote())
 		case !f.HasCard():
 		case req.GetFormat() == gatewayv1.ExportFormat_EXPORT_FORMAT_VCARD3:

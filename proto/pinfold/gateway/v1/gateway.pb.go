@@ -358,6 +358,8 @@ const (
 	ExportFormat_EXPORT_FORMAT_CSV ExportFormat = 1
 	// vCard 3.0, which more address books import.
 	ExportFormat_EXPORT_FORMAT_VCARD3 ExportFormat = 2
+	// CSV with two more columns: the meeting time and the caller's private note.
+	ExportFormat_EXPORT_FORMAT_CSV_WITH_NOTES ExportFormat = 3
 )
 
 // Enum value maps for ExportFormat.
@@ -366,11 +368,13 @@ var (
 		0: "EXPORT_FORMAT_UNSPECIFIED",
 		1: "EXPORT_FORMAT_CSV",
 		2: "EXPORT_FORMAT_VCARD3",
+		3: "EXPORT_FORMAT_CSV_WITH_NOTES",
 	}
 	ExportFormat_value = map[string]int32{
-		"EXPORT_FORMAT_UNSPECIFIED": 0,
-		"EXPORT_FORMAT_CSV":         1,
-		"EXPORT_FORMAT_VCARD3":      2,
+		"EXPORT_FORMAT_UNSPECIFIED":    0,
+		"EXPORT_FORMAT_CSV":            1,
+		"EXPORT_FORMAT_VCARD3":         2,
+		"EXPORT_FORMAT_CSV_WITH_NOTES": 3,
 	}
 )
 
@@ -5070,11 +5074,12 @@ const file_pinfold_gateway_v1_gateway_proto_rawDesc = "" +
 	"\x11ACT_STATE_WAITING\x10\x01\x12\x15\n" +
 	"\x11ACT_STATE_REFUSED\x10\x02\x12\x13\n" +
 	"\x0fACT_STATE_DOING\x10\x03\x12\x12\n" +
-	"\x0eACT_STATE_DONE\x10\x04*^\n" +
+	"\x0eACT_STATE_DONE\x10\x04*\x80\x01\n" +
 	"\fExportFormat\x12\x1d\n" +
 	"\x19EXPORT_FORMAT_UNSPECIFIED\x10\x00\x12\x15\n" +
 	"\x11EXPORT_FORMAT_CSV\x10\x01\x12\x18\n" +
-	"\x14EXPORT_FORMAT_VCARD3\x10\x02*f\n" +
+	"\x14EXPORT_FORMAT_VCARD3\x10\x02\x12 \n" +
+	"\x1cEXPORT_FORMAT_CSV_WITH_NOTES\x10\x03*f\n" +
 	"\x06Status\x12\x16\n" +
 	"\x12STATUS_UNSPECIFIED\x10\x00\x12\x13\n" +
 	"\x0fSTATUS_ACCEPTED\x10\x01\x12\x1b\n" +
