@@ -22,6 +22,9 @@ import (
 // startGateway serves the pages, and states the key as a gateway does, unless that is "".
 func startGateway(t *testing.T, key string) string {
 	return startPages(t, func(mux *http.ServeMux) {
+		mux.HandleFunc("POST /pinfold.gateway.v1.GatewayService/GetGames", func(w http.ResponseWriter, _ *http.Request) {
+			_ = json.NewEncoder(w).Encode(map[string]any{"games": "another-event", "name": "Another event"})
+		})
 		mux.HandleFunc("POST /pinfold.gateway.v1.AuditService/ListCheckpointKeys", func(w http.ResponseWriter, _ *http.Request) {
 			_ = json.NewEncoder(w).Encode(map[string]any{"keys": []map[string]any{
 				{"publicKey": key}, {"publicKey": "what an operator removed is not even read", "removed": true},

@@ -20,7 +20,7 @@ import { connect } from "./view/connect.js";
 import { friends } from "./view/friends.js";
 import { digitsScreen, firstRun, openCode, pair, welcome } from "./view/join.js";
 import { erasedFlag, me, rights } from "./view/me.js";
-import { pinForm } from "./view/pins.js";
+import { device, pinForm } from "./view/pins.js";
 import { announce, clearProblems, describe, find, problem, screen, toast } from "./view/screen.js";
 import { steps } from "./view/steps.js";
 import { tap } from "./view/tap.js";
@@ -81,12 +81,13 @@ function furnish(visit) {
 	show();
 }
 
-/** Says for a while that there is a new friend, whatever the person looks at, and who it is. @param {App} app @param {Face} face */
+/** Says for a while that there is a new friend, whatever the person looks at, and who it is. The app then gets a "greeted" event. @param {App} app @param {Face} face */
 async function greet(app, { seq }) {
 	const link = toast("#friends", words.newFriend);
 	navigator.vibrate?.([60, 60, 120]);
 	const { friends: [newest] } = await app.call("ListFriends", { pageSize: 1, minSeq: seq });
 	link.append(make("strong", {}, make("bdi", {}, newest?.card?.name ?? "")));
+	requestAnimationFrame(() => setTimeout(() => app.dispatchEvent(new Event("greeted")))); // after it is painted
 }
 
 /** Stores the offer of someone who scans before joining, and puts it back into the address afterwards. @param {boolean} joined */
@@ -115,34 +116,22 @@ async function switchTo(app, pin, next, lost) {
 	}
 }
 
-/** Signs a hardware pin's phone pin in and delivers its taps. @param {App} app @param {SoftwarePin} phone @param {Visit} visit @param {AbortSignal} signal */
-async function carryPhonePin(app, phone, { taps, restart }, signal) {
+/**
+ * Runs a hardware pin's phone pin. It needs its own stream, because a gateway signals requests only to the pin that they name.
+ * @param {App} app @param {SoftwarePin} phone @param {Visit} visit @param {AbortSignal} signal
+ */
+async function runPhonePin(app, phone, { taps, restart }, signal) {
 	try {
 		await app.enter({ signal });
+		const follow = taps?.follow(signal, problem);
+		carry(app, phone, signal).catch(problem);
+		for await (const face of app.watch("WatchFace", {}, { signal })) follow?.(face);
 	} catch (error) {
-		if (!(error instanceof Refused && error.reason === "RETIRED_PIN")) throw error;
-		await phone.forget();
-		return restart();
+		if (signal.aborted) return;
+		if (!(error instanceof Refused && ["RETIRED_PIN", "SESSION_ENDED"].includes(error.reason))) throw error;
+		if (await isRetired(phone)) await phone.forget();
+		restart();
 	}
-	app.addEventListener("ended", () => restart(), { signal });
-	await Promise.all([taps?.loadReceived(), carry(app, phone, signal)]);
-}
-
-/** Keeps the lists of requests current. Returns a function to call with every face. @param {App} app @param {Taps} taps @param {AbortSignal} signal */
-function followRequests(app, taps, signal) {
-	let seq = 0n, friends = -1;
-	const load = (/** @type {string | undefined} */ minSeq) => void Promise.all([taps.loadReceived(minSeq), taps.checkSent()]).catch(problem);
-	app.addEventListener("watching", () => { [seq, friends] = [0n, -1]; }, { signal });
-	const recheck = setInterval(async () => { // withdrawn and expired requests change no face
-		const { received, sent } = await taps.state();
-		if (!document.hidden && received.length + sent.length > 0) load(undefined);
-	}, 30_000);
-	signal.addEventListener("abort", () => clearInterval(recheck));
-	return (/** @type {Face} */ face) => {
-		const latest = BigInt(face.tapRequestSeq ?? 0);
-		if (latest > seq || face.friends !== friends) load(String(latest > BigInt(face.seq) ? latest : face.seq));
-		[seq, friends] = [latest, face.friends ?? 0];
-	};
 }
 
 /** Lives with a pin until its session ends, or it is none any more, or returns another one. @param {Pin} pin @returns {Promise<Pin>} */
@@ -160,18 +149,19 @@ async function live(pin) {
 	});
 	memory.addEventListener("refused", event => problem(/** @type {CustomEvent} */ (event).detail));
 	face = await memory.seen("WatchFace");
-	if (!app.wearer) screen(make("h1", {}, words.signingIn));
+	const signedIn = !!app.wearer;
+	if (!signedIn) screen(make("h1", {}, words.signingIn), pin instanceof BluetoothPin && device(pin));
 	await app.enter({ show: digitsScreen(pin) });
-	await pin.takeUp();
+	if (!signedIn) await pin.takeUp(); // a stored session proves nothing: an old tab's pin may have been retired
 	if (hasCode()) clearHash();
 	await firstRun(visit);
 	await keepOffer(true);
 	furnish(visit);
 
-	const celebrate = celebrations(visit), follow = visit.taps && followRequests(app, visit.taps, end.signal);
+	const celebrate = celebrations(visit), follow = phone === pin ? visit.taps?.follow(end.signal, problem) : undefined;
 	memory.sendWaiting().catch(problem);
 	carry(app, pin, end.signal).catch(problem);
-	if (phone && phone !== pin) carryPhonePin(phoneApp, phone, visit, end.signal).catch(error => end.signal.aborted || problem(error));
+	if (phone && phone !== pin) runPhonePin(phoneApp, phone, visit, end.signal).catch(problem);
 	try {
 		for await (const next of app.watch("WatchFace", {}, end)) {
 			if (face && next.friends > (face.friends ?? 0)) greet(app, next).catch(() => {}); // the name can be missed
@@ -187,7 +177,11 @@ async function live(pin) {
 	} catch (error) {
 		if (!isLost(error)) throw error;
 		end.abort(); // nothing of this pin is taken any more
-		if (phone && phone !== pin) return phone;
+		if (phone && phone !== pin && !await isRetired(phone)) {
+			await phone.takeUp();
+			return phone;
+		}
+		if (phone !== pin) await phone?.forget();
 		const next = await new Promise(resolve => screen(make("h1", {}, words.lostNow), make("p", {}, words.lostNext), pinForm(resolve), rights(app, pin)));
 		return switchTo(app, pin, next, true);
 	} finally {
@@ -241,13 +235,14 @@ async function run() {
 			if (reason === "SESSION_ENDED") {
 				if (!await isRetired(current)) await announce(words.ended, words.endedMeans, words.signIn);
 			} else if (unusable.includes(reason)) {
-				if (hasCode()) clearHash();
+				const redeeming = hasCode();
+				if (redeeming) clearHash();
 				if (reason === "RETIRED_PIN") await current.show(); // it is to say so, too
 				if (!(current instanceof SoftwarePin) || reason === "RETIRED_PIN" || reason === "CODE_SPENT" && (await current.record()).code) await current.forget();
 				const previous = await storedPin();
 				notice = describe(error);
 				pin = previous?.id === current.id ? undefined : previous;
-				if (pin) await announce(words.codeNotUsed, notice, words.openAccount);
+				if (pin && redeeming) await announce(words.codeNotUsed, notice, words.openAccount);
 			} else {
 				await announce(words.problemTitle, describe(error), words.retry);
 			}

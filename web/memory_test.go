@@ -61,3 +61,29 @@ func TestResumeKeepsNewerCall(t *testing.T) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
+
+// TestRetryYieldsToNewerCall: a window that retries an offline call must not overwrite a newer one that another window has sent.
+func TestRetryYieldsToNewerCall(t *testing.T) {
+	ctx := startBrowser(t)
+	open(ctx, t, startPages(t, nil)+"/check")
+	got := evaluate[[]string](ctx, t, `(async () => {
+		const { Refused } = await import("/web/lib/api.js"), { Memory } = await import("/web/lib/memory.js");
+		const received = [], finished = Promise.withResolvers();
+		let online = false;
+		const newWindow = () => new Memory({ wearer: "w", async call(_, { text }, { signal }) {
+			if (text === "older") signal.addEventListener("abort", finished.resolve);
+			if (!online) throw new Refused({ code: "unavailable" });
+			if (text === "older") finished.resolve();
+			return received.push(text);
+		} }, { id: "p" });
+		await newWindow().send("SetNote", { text: "older" }, "friend");
+		const newer = newWindow(), sent = new Promise(done => newer.addEventListener("sent", done));
+		await newer.send("SetNote", { text: "newer" }, "friend");
+		online = true;
+		await Promise.all([sent, finished.promise]);
+		return received;
+	})()`)
+	if !slices.Equal(got, []string{"newer"}) {
+		t.Errorf("the gateway received %q, want only the newer note", got)
+	}
+}

@@ -23,7 +23,7 @@ func (v guest) connectTo(link string) {
 	v.atHome()
 }
 
-// hasRequests waits until the received requests are from exactly these people, newest first.
+// hasRequests waits until the received requests are from exactly these people.
 func (v guest) hasRequests(names ...string) {
 	v.Helper()
 	v.until(fmt.Sprintf(`document.querySelector(".received") && [...document.querySelectorAll(".received strong")].map(e => e.textContent).join() === %q`, strings.Join(names, ",")))

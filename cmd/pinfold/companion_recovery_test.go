@@ -106,6 +106,9 @@ func TestCompanionRecovery(t *testing.T) {
 	ana.picture("account-second")
 	ana.press("keepAccount")
 	ana.isAna()
+	cleo := v.newPhone("en")
+	cleo.open(second)
+	cleo.join("Cleo", "")
 
 	t.Log("She adds a tablet, and her phone is told")
 	ana.press("views.me")
@@ -161,8 +164,8 @@ func TestCompanionRecovery(t *testing.T) {
 	ana.sees("problems.CODE_SPENT")
 
 	t.Log("The code from Replace can be typed on the welcome screen")
-	_, printed = desk.issue("Replace", nextID)
-	ana.typeCode(strings.ToLower(printed))
+	_, earlier := desk.issue("Replace", nextID)
+	ana.typeCode(strings.ToLower(earlier))
 	ana.press("redeem.CODE_KIND_DESK.action")
 	ana.isAna()
 
@@ -178,11 +181,11 @@ func TestCompanionRecovery(t *testing.T) {
 	ana.press("redeem.CODE_KIND_DESK.action")
 	ana.isAna()
 
-	t.Log("The recovered phone makes friends, and the second invitation is still unspent")
-	next.open(second)
-	next.join("Cleo", "")
-	ana.press("views.tap")
-	next.connectTo(ana.scan())
+	t.Log("An old link does not displace the recovered account, which still makes friends")
+	ana.open("#pin=" + strings.ToLower(strings.ReplaceAll(earlier, "-", "")))
+	ana.isAna()
+	evaluate[bool](ana.window, `sessionStorage.clear() ?? true`) // as in the new tab of a scan
+	ana.connectTo(cleo.scan())
 	ana.hasFriends(2)
 	v.audit()
 }

@@ -94,7 +94,7 @@ func TestReadmePictures(t *testing.T) {
 		t.Skip("nobody wants pictures: make pictures")
 	}
 	at := freeAddress(t)
-	w := startUp(t, t.TempDir(), func(c *upCommand) { c.HTTP = at })
+	w := startUp(t, t.TempDir(), func(c *upCommand) { c.HTTP, c.GuestPins = at, 1 })
 	people := crowd.Config{Gateway: w.conn, Operator: client.TokenFile(w.at.Token), Contacts: crowd.Synthetic(100, 1, 1), Seed: 1, Cards: true}
 	if _, err := crowd.New(people).Play(t.Context()); err != nil {
 		t.Fatal(err)
@@ -119,6 +119,11 @@ func TestReadmePictures(t *testing.T) {
 	v.press("Pin")
 	v.until(`document.querySelector("pinfold-face").face.background === "archery"`)
 	take("tap", "dark")
+	scanner := look{"en", 390, "light"}.visit(ctx, t, at, w.pinLink(ctx, t))
+	scanner.join("", "")
+	scanner.follow(v.scan())
+	scanner.visitor.sees("Aiko Tanaka")
+	taken["connect"] = scanner.phone("light")
 	v.press("Steps")
 	v.sees("steps today")
 	take("steps", "dark")
@@ -127,7 +132,7 @@ func TestReadmePictures(t *testing.T) {
 	take("me", "light")
 	v.press("Friends")
 	v.sees("57 friends")
-	v.press("Lars Fischer")
+	v.click(`document.querySelector(".friends summary")`)
 	take("friends", "light")
 
 	certificate, key := w.certificate(t, star, gatewayv1.GetCertificateRequest_builder{Medal: logv1.Medal_MEDAL_BRONZE.Enum()}.Build())
@@ -135,11 +140,11 @@ func TestReadmePictures(t *testing.T) {
 		t.Fatal(err)
 	}
 	v.write("Or paste it", certificate)
-	v.write("The organisers’ public key", key)
+	v.write("The organisers", key)
 	v.sees("This certificate is valid")
 	take("check", "light")
 	if *pictures != "" {
-		keep(ctx, t, "companion", 300, taken["tap"], taken["friends"], taken["awards"], taken["steps"])
+		keep(ctx, t, "companion", 300, taken["tap"], taken["connect"], taken["friends"], taken["awards"])
 		keep(ctx, t, "check", 300, taken["check"])
 		keep(ctx, t, "wall", 1000, wallOf(ctx, t, at))
 	}

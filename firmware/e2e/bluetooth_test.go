@@ -18,7 +18,9 @@ import (
 	"github.com/chromedp/cdproto/page"
 	"github.com/chromedp/chromedp"
 
+	"pinfold/client"
 	"pinfold/firmware/host"
+	"pinfold/internal/qrtest"
 )
 
 // radio is what a page takes for Bluetooth: it speaks to the socket of a pin's phone link.
@@ -172,29 +174,36 @@ func openCompanion(t *testing.T, address string, r *radio) companion {
 	return companion{t, ctx}
 }
 
+// await waits until the condition is true, though the page may load again in the meantime.
+func (c companion) await(condition string) {
+	c.Helper()
+	for {
+		_, err := chromedp.Run(c.ctx, chromedp.Poll[bool](condition, chromedp.WithPollingInterval(50*time.Millisecond), chromedp.WithPollingTimeout(patience)))
+		if err == nil {
+			return
+		}
+		if errors.Is(err, chromedp.ErrPollingTimeout) || c.ctx.Err() != nil {
+			said, _ := chromedp.Run(c.ctx, chromedp.Evaluate[string](`document.body.innerText`)) // it is only to be told
+			c.Fatalf("%v: want %s, the page says:\n%s", err, condition, said)
+		}
+	}
+}
+
 // sees waits until the page shows the text.
 func (c companion) sees(text string) {
 	c.Helper()
-	condition := fmt.Sprintf(`document.body.innerText.includes(%q)`, text)
-	if _, err := chromedp.Run(c.ctx, chromedp.Poll[bool](condition, chromedp.WithPollingInterval(50*time.Millisecond), chromedp.WithPollingTimeout(patience))); err != nil {
-		said, _ := chromedp.Run(c.ctx, chromedp.Evaluate[string](`document.body.innerText`)) // it is only to be told
-		c.Fatalf("%v: want %q, the page says:\n%s", err, text, said)
-	}
+	c.await(fmt.Sprintf(`!!document.body?.innerText.includes(%q)`, text))
 }
 
 func (c companion) press(name string) {
 	c.Helper()
-	c.sees(name)
-	program := fmt.Sprintf(`[...document.querySelectorAll("button")].find(button => button.checkVisibility() && button.innerText === %q).click()`, name)
-	if _, err := chromedp.Run(c.ctx, chromedp.Evaluate[any](program)); err != nil {
-		c.Fatal(err)
-	}
+	c.await(fmt.Sprintf(`(found => (found?.click(), !!found))([...document.querySelectorAll("button")].find(b => b.checkVisibility() && b.innerText === %q))`, name))
 }
 
 // TestBluetooth: the companion page is the phone of a real pin, over what a browser takes for Bluetooth. One press pairs it, what it signs is
 // carried, it shows what the gateway says, and a link that was lost comes back by itself, also to a page that was loaded again. The friends' phones are off.
 func TestBluetooth(t *testing.T) {
-	g := startGames(t, "--http", "127.0.0.1:0")
+	g := startGames(t, "--http", "127.0.0.1:0", "--guest-pins", "2")
 	alice, bob, carol := newPerson(t, host.Native), newPerson(t, host.Native), newPerson(t, host.Native)
 	bob.bridge(t, g)()
 	carol.bridge(t, g)()
@@ -212,17 +221,18 @@ func TestBluetooth(t *testing.T) {
 
 	air := newAir(t, host.AirConfig{}, alice, bob, carol)
 	tap(t, air, alice, bob)
-	c.sees("Friends! That makes 1.")
+	c.sees("New friend!")
+	c.sees("4 more friends for")
 	alice.do(t, host.Skip(10*time.Second)) // past "friends!"
 	eventually(t, "the pin shows the friend", func() (bool, string) {
 		return !bytes.Equal(alice.screenshot(t).Pix, before), "the picture is as before"
 	})
 
 	r.takeAway(true)
-	c.sees("Your pin is not near.")
+	c.sees("Your pin is out of range.")
 	tap(t, air, alice, carol)
 	r.takeAway(false)
-	c.sees("Friends! That makes 2.")
+	c.sees("3 more friends for")
 	if err := chromedp.Do(c.ctx, chromedp.Reload()); err != nil {
 		t.Fatal(err)
 	}
@@ -230,4 +240,50 @@ func TestBluetooth(t *testing.T) {
 	if n := g.friendships(t); n != 2 {
 		t.Errorf("%d friendships, want 2", n)
 	}
+	meetByQR(t, g, c)
+
+	c.run(`location.hash = "me"`)
+	c.press("Report lost")
+	c.run(`document.querySelector("dialog .danger").click()`)
+	c.sees("This pin was reported lost") // the phone pin that it added is retired too, but the session can still add a pin
+}
+
+func (c companion) run(program string) {
+	c.Helper()
+	if _, err := chromedp.Run(c.ctx, chromedp.Evaluate[any](program)); err != nil {
+		c.Fatal(err)
+	}
+}
+
+// meetByQR gives the hardware pin's wearer a phone pin too, and has somebody with only a phone scan it.
+func meetByQR(t *testing.T, g *games, c companion) {
+	t.Helper()
+	code, err := g.Operator(client.TokenFile(g.token)).PinCode(t.Context(), 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	other := openCompanion(t, g.http, &radio{away: true})
+	other.sees("Welcome")
+	other.run(fmt.Sprintf(`location.hash = "pin=%s"`, code))
+	other.press("Join")
+	other.press("Skip")
+	other.sees("5 more friends for")
+
+	c.press("Use QR codes on this phone")
+	if err := chromedp.Do(c.ctx, chromedp.EmulateViewport(390, 844)); err != nil {
+		t.Fatal(err)
+	}
+	c.await(`document.querySelector(".qr") !== null`)
+	shot, err := chromedp.Run(c.ctx, chromedp.CaptureScreenshot())
+	if err != nil {
+		t.Fatal(err)
+	}
+	link, err := qrtest.Decode(shot)
+	if err != nil {
+		t.Fatal(err)
+	}
+	other.run(fmt.Sprintf(`location.hash = new URL(%q).hash`, link))
+	other.press("Connect")
+	other.sees("4 more friends for")
+	c.sees("2 more friends for")
 }

@@ -27,7 +27,7 @@ import { generateKey } from "./support.js";
  * A session that waits for the pin's proof: which call takes it, and until when.
  * @typedef {{ by: "PairPin" | "OpenSession" | "AccountService/Redeem", challenge: Uint8Array, ticket: string, games: string, endsMs: number }} Begun
  *
- * @typedef {{ key: CryptoKey, jwk: ReturnType<typeof jwkOf>, session?: Session, begun?: Begun }} Kept
+ * @typedef {{ key: CryptoKey, jwk: ReturnType<typeof jwkOf>, session?: Session, begun?: Begun, code?: string }} Kept
  */
 
 /** How often a thing is signed at most: for the epoch that a gateway tells, and then for its time. */
@@ -154,6 +154,11 @@ export class App extends EventTarget {
 		if (this.#pin instanceof SoftwarePin) await this.#pin.redeemed();
 	}
 
+	/** Stores a desk code, with which enter pairs a hardware pin with an existing wearer, also after a reload. @param {string} code */
+	pairWith(code) {
+		return this.#keep({ code, begun: undefined });
+	}
+
 	/** The fields of a Redeem request, if the pin came from a code. */
 	async #redemption() {
 		const { code, spentCode, nextCode } = this.#pin instanceof SoftwarePin ? await this.#pin.record() : {};
@@ -170,7 +175,7 @@ export class App extends EventTarget {
 			/** @type {Begun["by"]} */
 			let by = "PairPin";
 			const redemption = begin ? undefined : await this.#redemption();
-			const said = await (begin?.(request) ?? call("BeginPairing", request)).catch(error => {
+			const said = await (begin?.(request) ?? call("BeginPairing", { ...request, code: this.#kept.code })).catch(error => {
 				if (!redemption || error.reason !== "UNKNOWN_PIN") throw error;
 				by = "AccountService/Redeem";
 				return call("AccountService/BeginRedemption", { code: redemption.code, publicKey: redemption.publicKey, appKey: this.key });
@@ -321,7 +326,7 @@ export class App extends EventTarget {
 	async #take({ id, wearer, games, epoch, accessToken: token, expiresMs, timeMs }) {
 		const [endsMs, nowMs] = [Number(expiresMs), Number(timeMs)];
 		const session = { id, wearer, games, epoch, token, endsMs, dueMs: endsMs - (endsMs - nowMs) / 3, aheadMs: nowMs - Date.now() };
-		await this.#keep({ session, begun: undefined });
+		await this.#keep({ session, begun: undefined, code: undefined });
 		this.#heard();
 	}
 

@@ -70,9 +70,16 @@ export class Memory extends EventTarget {
 		this.#waits.get(method + key)?.abort();
 		this.#waits.set(method + key, own);
 		await change(c => c.put(place, { method, request, key }));
-		const sent = persist(() => this.#app.call(method, request, { signal }), { signal, failed: () => waits.resolve(true) })
+		const isStored = (/** @type {Message | undefined} */ stored) => JSON.stringify(stored?.request) === JSON.stringify(request);
+		let attempts = 0;
+		const attempt = async () => {
+			if (attempts++ && !isStored(await get(place))) own.abort(); // another window has sent or replaced it
+			signal.throwIfAborted();
+			return this.#app.call(method, request, { signal });
+		};
+		const sent = persist(attempt, { signal, failed: () => waits.resolve(true) })
 			.finally(() => signal.aborted || change(async c => { // another window may have a newer one wait
-				if (JSON.stringify((await c.get(place))?.request) === JSON.stringify(request)) c.delete(place);
+				if (isStored(await c.get(place))) c.delete(place);
 			}))
 			.then(said => this.#tell("sent", { method, request, said }), error => { if (!signal.aborted) throw error; });
 		if (!await Promise.race([sent, waits.promise])) return false;

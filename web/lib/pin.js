@@ -138,7 +138,7 @@ export class SoftwarePin extends KnownPin {
 		const { code } = await this.record();
 		if (!code) return;
 		await persist(() => call("RegisterSoftwarePin", { publicKey: toBase64(this.publicKey), code }));
-		await this.#change(kept => { kept.code = kept.firstRun = undefined; });
+		await this.#change(kept => { kept.code = undefined; });
 	}
 
 	/** Records that the code is spent. */

@@ -19,7 +19,7 @@ import { change, get } from "./store.js";
  * @property {Uint8Array} secret authenticates this pin's nonces
  * @property {string[]} used this pin's nonces that a request has named
  * @property {string[]} answered ids of the requests that were accepted or ignored
- * @property {Received[]} received
+ * @property {Received[]} received oldest first, so that a new one moves no button
  * @property {Sent[]} sent
  */
 
@@ -27,6 +27,8 @@ import { change, get } from "./store.js";
 const autoAcceptMs = 120_000;
 /** How long a sent request stays listed if nobody answers it. */
 const sentListedMs = 48 * 3_600_000;
+/** How often lists that are not empty are fetched again. */
+const recheckMs = 30_000;
 /** The length limit of State.used and State.answered. */
 const historyLength = 2000;
 
@@ -116,6 +118,29 @@ export class Taps extends EventTarget {
 	}
 
 	/**
+	 * Keeps both lists current until the signal aborts. Returns a function to call with every face on the stream of this pin's app.
+	 * @param {AbortSignal} signal @param {(error: unknown) => void} report
+	 */
+	follow(signal, report) {
+		let seq = 0n, friends = -1;
+		const load = (/** @type {string | undefined} */ minSeq) => void Promise.all([this.loadReceived(minSeq), this.#checkSent()]).catch(report);
+		this.#app.addEventListener("watching", () => { [seq, friends] = [0n, -1]; }, { signal });
+		const recheck = setInterval(async () => { // withdrawn and expired requests change no face
+			const { received, sent } = await this.state();
+			if (!document.hidden && received.length + sent.length > 0) load(undefined);
+		}, recheckMs);
+		signal.addEventListener("abort", () => {
+			clearInterval(recheck);
+			this.#loading.abort();
+		});
+		return (/** @type {import("./api.js").Message} */ face) => {
+			const latest = BigInt(face.tapRequestSeq ?? 0);
+			if (latest > seq || face.friends !== friends) load(String(latest > BigInt(face.seq) ? latest : face.seq));
+			[seq, friends] = [latest, face.friends];
+		};
+	}
+
+	/**
 	 * Fetches the received requests, retrying while offline, and accepts those that need no confirmation. A later call replaces it.
 	 * @param {string} [minSeq] a log sequence that the list must reflect; omit it to keep the previous one
 	 */
@@ -132,7 +157,7 @@ export class Taps extends EventTarget {
 	}
 
 	/** Removes the sent requests that became friendships or are too old, and fills in names. Offline it changes nothing. */
-	async checkSent() {
+	async #checkSent() {
 		for (const sent of (await this.state()).sent) {
 			const preview = await this.preview(sent.pin).catch(error => ({ name: sent.name, relation: error.reason === "UNKNOWN_PEER" ? "gone" : "" }));
 			const done = ["RELATION_FRIEND", "RELATION_BLOCKED", "RELATION_SELF", "gone"].includes(preview.relation);
@@ -166,7 +191,7 @@ export class Taps extends EventTarget {
 			const first = !used.has(request.peerNonce), fresh = issued.ageMs >= 0 && issued.ageMs < autoAcceptMs;
 			used.add(request.peerNonce);
 			if (first && fresh && !issued.shared && !request.formerFriend && this.isShowing()) await this.accept(request);
-			else waiting.unshift(request);
+			else waiting.push(request);
 		}
 		if (used.size > before.used.length) this.dispatchEvent(new Event("scanned"));
 		if (JSON.stringify(waiting) === JSON.stringify(before.received)) return void this.dispatchEvent(new Event("change")); // another tab may have stored it

@@ -37,7 +37,7 @@ export async function pair(app, next) {
 	await next.takeUp();
 }
 
-/** Returns the account that a stored pin can still open. @param {Pin} pin @param {AbortSignal} signal */
+/** Returns the account that a stored pin can still open. @param {Pin} pin @param {AbortSignal} [signal] */
 async function accountOf(pin, signal) {
 	const app = await App.of(pin);
 	try {
@@ -57,7 +57,7 @@ async function accountOf(pin, signal) {
 export async function openCode(link, current) {
 	const code = parseCode(link), cancel = new AbortController(), { signal } = cancel;
 	const own = code && await SoftwarePin.find(code);
-	if (own) return { pin: own };
+	if (own) return { pin: await reopen(code, own, current) };
 	let notice = words.damagedCode;
 	try {
 		if (code) {
@@ -67,7 +67,7 @@ export async function openCode(link, current) {
 			let found = await persist(() => call("AccountService/InspectCode", { code }, { signal }), { signal, failed });
 			const account = current && await accountOf(current, signal);
 			if (account && !account.lost) found = await persist(() => account.app.call("AccountService/InspectCode", { code }, { signal }), { signal, failed });
-			if (!found.own || found.kind === "CODE_KIND_DESK") return { pin: await decide(code, found.kind, found.own ? undefined : account) ?? current };
+			if (!found.own || found.kind === "CODE_KIND_DESK") return { pin: await decide(code, found.kind, account, found.own) ?? current };
 			notice = words.ownCode;
 		}
 	} catch (error) {
@@ -78,41 +78,66 @@ export async function openCode(link, current) {
 	return { pin: current, notice };
 }
 
+/** Marks a pin that is to replace a lost one, and so must not start an account of its own. */
+const replacement = "replacement";
+
+/** Warns that another account is open here, and calls leave if the person confirms the switch. @param {string} text @param {() => void} stay @param {() => unknown} leave */
+const askToSwitch = (text, stay, leave) => screen(heading(words.haveAccount), paragraph(text), button(words.keepAccount, stay, { className: "act" }),
+	button(words.switchAccount, async () => {
+		if (await confirmDanger(words.switchAsk, [words.switchMeans], words.switchAccount, words.no)) await leave();
+	}, { className: "danger" }));
+
 /**
- * @param {string} code @param {string} kind @param {{ app: App, lost: boolean }} [account] another account that is open on this device
+ * Handles the link of a code for which this browser already has a pin, and returns the pin to continue with.
+ * @param {string} code @param {SoftwarePin} own @param {Pin} [current]
+ * @returns {Promise<Pin>}
+ */
+async function reopen(code, own, current) {
+	const record = await own.record();
+	if (!current) await own.takeUp();
+	if (!current || own.id === current.id) return own;
+	if (record.firstRun === replacement) return await decide(code, "CODE_KIND_JOIN", { app: await App.of(current), lost: true }) ?? current;
+	if (record.code) return own; // its redemption was interrupted
+	const [now, then] = await Promise.all([App.of(current), App.of(own)]);
+	if (now.wearer && now.wearer === then.wearer) return current; // the account has since moved to a newer pin
+	return new Promise(resolve => askToSwitch(words.earlierAccount, () => resolve(current), async () => {
+		if (await accountOf(own)) await own.takeUp();
+		resolve(own);
+	}));
+}
+
+/**
+ * @param {string} code @param {string} kind @param {{ app: App, lost: boolean }} [account] the account that is open on this device
+ * @param {boolean} [same] whether the code is for that account
  * @returns {Promise<Pin | undefined>} undefined if the person keeps the current account
  */
-function decide(code, kind, account) {
+function decide(code, kind, account, same) {
 	const text = words.redeem[/** @type {"CODE_KIND_JOIN"} */ (kind)] ?? words.redeem.CODE_KIND_JOIN;
 	return new Promise(resolve => {
-		async function redeem() {
-			const pin = await SoftwarePin.of(code, kind);
+		const stay = () => resolve(undefined);
+		/** @param {Pin} pin */
+		async function choose(pin) {
 			if (!account) await pin.takeUp(); // so that the page finds it again if the response is lost
 			resolve(pin);
 		}
-		async function replaceLost() {
-			const pin = await SoftwarePin.of(code);
-			await pair(/** @type {App} */ (account?.app), pin);
-			resolve(pin);
-		}
+		const redeem = async () => choose(await SoftwarePin.of(code, kind));
 		async function useHardware() {
 			const pin = await BluetoothPin.choose();
-			await (await App.of(pin)).enter({ show: digitsScreen(pin), begin: request => call("BeginPairing", { ...request, code }) }).then(() => resolve(pin), async error => {
-				await announce(words.codeNotUsed, describe(error));
-				resolve(decide(code, kind, account));
-			});
+			await (await App.of(pin)).pairWith(code);
+			await choose(pin);
 		}
 		if (account?.lost && kind === "CODE_KIND_JOIN") {
-			screen(heading(words.lostNow), paragraph(words.replaceLost), button(words.redeem.CODE_KIND_DEVICE.action, replaceLost, { className: "act" }));
-		} else if (account && !account.lost) {
-			screen(heading(words.haveAccount), paragraph(kind === "CODE_KIND_JOIN" ? words.secondInvitation : words.otherAccount),
-				button(words.keepAccount, () => resolve(undefined), { className: "act" }),
-				button(words.switchAccount, async () => {
-					if (await confirmDanger(words.switchAsk, [words.switchMeans], words.switchAccount, words.no)) await redeem();
-				}, { className: "danger" }));
+			screen(heading(words.lostNow), paragraph(words.replaceLost), button(words.redeem.CODE_KIND_DEVICE.action, async () => {
+				const pin = await SoftwarePin.of(code, replacement);
+				await pair(account.app, pin);
+				resolve(pin);
+			}, { className: "act" }), button(words.no, stay));
+		} else if (account && !account.lost && !same) {
+			askToSwitch(kind === "CODE_KIND_JOIN" ? words.secondInvitation : words.otherAccount, stay, redeem);
 		} else {
 			screen(heading(text.title), paragraph(text.about), button(text.action, redeem, { className: "act" }),
-				kind === "CODE_KIND_DESK" && BluetoothPin.offered && button(words.bluetooth, useHardware), make("small", {}, words.usualBrowser));
+				kind === "CODE_KIND_DESK" && BluetoothPin.offered && button(words.bluetooth, useHardware), account && button(words.no, stay),
+				make("small", {}, words.usualBrowser));
 		}
 	});
 }

@@ -14,7 +14,7 @@ const pageSize = 20;
 /** @param {import("../lib/taps.js").Taps} taps */
 export function requests(taps) {
 	const received = make("ul", { className: "rows received" }), sent = make("ul", { className: "rows sent" });
-	const receivedTitle = make("h2", { hidden: true }, words.received), sentTitle = make("h2", { hidden: true }, words.sent);
+	const receivedTitle = make("h2", { hidden: true }, words.received), sentTitle = make("summary"), outbox = make("details", { hidden: true }, sentTitle, sent);
 	let shown = pageSize;
 	const more = button(words.more, () => { shown += pageSize; return draw(); }, { hidden: true });
 
@@ -36,16 +36,17 @@ export function requests(taps) {
 		const state = await taps.state();
 		arrange(received, state.received.slice(0, shown).map(request => [requestID(request) + request.name, () => receivedRow(request)]));
 		arrange(sent, state.sent.map(request => [request.nonce + request.name, () => sentRow(request)]));
-		[receivedTitle.hidden, sentTitle.hidden, more.hidden] = [!state.received.length, !state.sent.length, state.received.length <= shown];
+		sentTitle.textContent = `${words.sent} (${state.sent.length})`;
+		[receivedTitle.hidden, outbox.hidden, more.hidden] = [!state.received.length, !state.sent.length, state.received.length <= shown];
 		find("nav").querySelector("[href='#tap']")?.toggleAttribute("data-badge", state.received.length > 0);
 	}
 
 	taps.addEventListener("change", () => void draw().catch(problem));
 	taps.addEventListener("request", event => {
 		const { name } = /** @type {CustomEvent<Received>} */ (event).detail, reveal = () => received.scrollIntoView({ block: "center" });
-		if (taps.isShowing()) void draw().then(() => received.firstElementChild?.scrollIntoView({ block: "nearest" }), problem);
+		if (taps.isShowing()) void draw().then(() => received.lastElementChild?.scrollIntoView({ block: "nearest" }), problem);
 		else toast("#tap", words.newRequest, make("strong", {}, make("bdi", {}, name))).addEventListener("click", () => setTimeout(reveal));
 	});
 	draw().catch(problem);
-	return make("div", { className: "requests", ariaLive: "polite" }, receivedTitle, received, more, sentTitle, sent);
+	return make("div", { className: "requests", ariaLive: "polite" }, outbox, receivedTitle, received, more);
 }
