@@ -78,7 +78,7 @@ compat: ## Check the protobuf and Go APIs against the released commit
 	go -C tools test ./...
 	tools/check-api $(RELEASED)
 
-browser-test: ## Test the pages in Chromium
+browser-test: ## Test the pages in Chromium, and the main journey with WebKit
 	go test -tags browser -timeout 10m -count 1 ./web
 	$(RUN) 'TestBrowser|TestCompanion|TestAccessible|TestKeyboard|TestAway|TestBoard' -tags browser -timeout 10m ./cmd/pinfold
 	$(RUN) TestBrowserStorage -tags browser ./test/compat
@@ -96,6 +96,10 @@ race: ## Test the concurrent library packages with the race detector
 
 release: ## Run CI and then every long check, seeded by the date; takes hours
 	.ci/release $(if $(filter-out file,$(origin SEED)),$(SEED))
+
+firefox-test: ## Test the browser drivers, and the main journey between Chromium and Firefox
+	go test -tags browser -count 1 ./internal/browsertest
+	$(RUN) TestCompanionEngines -tags browser ./cmd/pinfold -engine firefox
 
 race-all: ## Run all quick tests with the race detector
 	go test -race -count 1 -timeout 60m ./...
@@ -154,6 +158,9 @@ bench: ## Measure all of docs/performance.md in about an hour (BENCH_ROUNDS, ONL
 bench-quick: ## Test the benchmarks and run each briefly, without the large logs
 	go -C bench test -count 1 ./...
 	$(BENCH) -quick
+
+bench-connect: ## Measure the time from pressing Connect to the friendship on both screens
+	go test -tags browser -run '^$$' -bench BenchmarkConnect -benchtime 31x ./cmd/pinfold
 
 capacity: ## Measure the throughput and resources of each service (PEOPLE, WATCHES)
 	$(RUN) TestCapacity -tags long -timeout 60m ./cmd/pinfold -people $(PEOPLE) -watches $(WATCHES)
