@@ -24,7 +24,7 @@ export async function checkRules({ app, memory }, report) {
 			: app.nowMs < Number(opensMs) ? words.opens(dateTime(opensMs))
 				: qrTaps ? "" : words.problems.QR_TAPS_OFF;
 	const cached = await memory.seen("GetGames");
-	report(cached ? reasonOf(cached) : "");
+	if (cached) report(reasonOf(cached));
 	if (cached && !reasonOf(cached) && app.nowMs - Number(cached.timeMs) < rulesMaxAgeMs) return;
 	const games = await app.call("GetGames").catch(() => undefined); // offline, the cached rules apply
 	if (!games) return;
