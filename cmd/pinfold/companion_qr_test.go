@@ -228,7 +228,7 @@ func TestCompanionUnsupported(t *testing.T) {
 	for _, script := range []string{
 		`if (isSecureContext) SubtleCrypto.prototype.generateKey = () => Promise.reject(new DOMException("Ed25519", "NotSupportedError"))`,
 		`delete Navigator.prototype.locks`,
-		`IDBFactory.prototype.open = () => { throw new DOMException("denied", "SecurityError"); }`,
+		`IDBFactory.prototype.open = IDBFactory.prototype.databases = () => { throw new DOMException("denied", "SecurityError"); }`,
 	} {
 		openWith(script)
 		v.visitor.sees("Firefox")

@@ -66,7 +66,8 @@ const range = (place, after) => IDBKeyRange.bound(after === undefined ? place : 
  * @returns {Promise<T>}
  */
 export async function change(work) {
-	opened ??= open();
+	// If a page enters the back/forward cache while it creates the database, no other page can open it. Asking for the lock evicts that page.
+	opened ??= navigator.locks.request("pinfold open", open);
 	opened.catch(() => { opened = undefined; });
 	const transaction = (await opened).transaction(name, "readwrite", { durability: "strict" });
 	const written = new Promise((resolve, reject) => {

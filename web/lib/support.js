@@ -15,18 +15,15 @@ export async function generateKey() {
 	}
 }
 
-/** Resolves if the site may use IndexedDB. */
-const openStorage = () => new Promise((resolve, reject) => {
-	const request = indexedDB.open("pinfold probe");
-	request.onsuccess = () => resolve(request.result.close());
-	request.onerror = () => reject(request.error);
+/** Resolves if the site may store data. */
+async function probeStorage() {
 	sessionStorage.getItem("");
-});
+	await indexedDB.databases();
+}
 
 /** Returns what stops the companion from running here, or "" if nothing does. @returns {Promise<"insecure" | "browser" | "storage" | "">} */
 export async function missingFeature() {
 	if (!isSecureContext) return "insecure";
-	if (!("HTMLDialogElement" in self && "CompressionStream" in self && "toReversed" in [] && await generateKey().catch(() => false))) return "browser";
-	if (!await openStorage().then(() => true, () => false)) return "storage";
-	return navigator.locks ? "" : "browser";
+	if (!("HTMLDialogElement" in self && "CompressionStream" in self && "toReversed" in [] && navigator.locks && await generateKey().catch(() => false))) return "browser";
+	return probeStorage().then(() => "", () => "storage");
 }
