@@ -206,6 +206,7 @@ func (v visitor) checkView(name string) {
 
 // TestAccessible looks at each view of the pages as those do who hear them, use keys, or see little.
 func TestAccessible(t *testing.T) {
+	t.Parallel()
 	ctx, cancel := context.WithTimeout(t.Context(), 4*patience)
 	defer cancel()
 	at := freeAddress(t)
@@ -286,6 +287,7 @@ func (v visitor) tabTo(name string) {
 
 // TestKeyboard: who has only keys pairs a pin, meets a friend, reads a card, chooses a background, and changes the own card.
 func TestKeyboard(t *testing.T) {
+	t.Parallel()
 	ctx, cancel := context.WithTimeout(t.Context(), 4*patience)
 	defer cancel()
 	file, at := qrRules(t, ""), freeAddress(t)

@@ -83,6 +83,7 @@ const shareAsSafari = `!!(navigator.share = async ({ url }) => {
 
 // TestCompanionCelebrates follows a wearer who wins awards with the page open and closed, uses a background offline and shares a medal.
 func TestCompanionCelebrates(t *testing.T) {
+	t.Parallel()
 	ctx, cancel := context.WithTimeout(t.Context(), 4*patience)
 	defer cancel()
 	w, at := startAwardsEvent(t)
@@ -211,6 +212,7 @@ const cramped = `[...document.querySelectorAll("main, .celebration")].flatMap(ro
 
 // TestCompanionAwardsFit checks Awards, Steps and the banner in every language on a narrow phone, with normal and doubled text.
 func TestCompanionAwardsFit(t *testing.T) {
+	t.Parallel()
 	ctx, cancel := context.WithTimeout(t.Context(), 4*patience)
 	defer cancel()
 	w, at := startAwardsEvent(t)

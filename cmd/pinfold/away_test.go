@@ -12,6 +12,7 @@ import (
 // TestAway: who opens the page while the gateway is away sees what was last known, and what they choose and write then is sent once it is
 // back. What the page keeps goes with the session.
 func TestAway(t *testing.T) {
+	t.Parallel()
 	ctx, cancel := context.WithTimeout(t.Context(), 4*patience)
 	defer cancel()
 	data, at := t.TempDir(), freeAddress(t)

@@ -95,6 +95,7 @@ func (w *world) phoneWearer(t *testing.T, code string) *person {
 
 // TestBoardRecovery issues each kind of code on the board and uses it. Only pixels pass from the board to the phones.
 func TestBoardRecovery(t *testing.T) {
+	t.Parallel()
 	ctx, cancel := context.WithTimeout(t.Context(), 4*patience)
 	defer cancel()
 	at := freeAddress(t)

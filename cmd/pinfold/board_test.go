@@ -42,6 +42,7 @@ func groupedID(id string) string {
 
 // TestBoard: a desk finds out why two people did not become friends, and retires a pin. What takes another role is not offered, nor done.
 func TestBoard(t *testing.T) {
+	t.Parallel()
 	ctx, cancel := context.WithTimeout(t.Context(), 4*patience)
 	defer cancel()
 	at := freeAddress(t)

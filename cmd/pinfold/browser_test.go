@@ -121,6 +121,7 @@ func (w *world) pinLink(ctx context.Context, t testing.TB) string {
 // TestBrowser: windows of a browser are pins that tap each other, and what they sign comes through, though pages are loaded again and the
 // gateway is away.
 func TestBrowser(t *testing.T) {
+	t.Parallel()
 	ctx, cancel := context.WithTimeout(t.Context(), 4*patience)
 	defer cancel()
 	data, at := t.TempDir(), freeAddress(t)

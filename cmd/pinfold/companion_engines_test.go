@@ -52,6 +52,7 @@ func (u engineUser) scan(other engineUser) {
 
 // TestCompanionEngines runs the main journey between Chromium and another engine, with each one scanning once.
 func TestCompanionEngines(t *testing.T) {
+	t.Parallel()
 	at := freeAddress(t)
 	w := startUp(t, t.TempDir(), func(c *upCommand) { c.HTTP, c.GuestPins, c.Rules = at, 2, rulesFile(qrRules(t, "")) })
 	ana := engineUser{browsertest.Start(t, browsertest.Chromium), t, "Ana"}

@@ -60,6 +60,7 @@ func (v *venue) awaitOutcomes(halves, formed, pending uint64) {
 
 // TestCompanionQR follows four people on two gateways. Only screenshots and a shared link pass between their browser profiles.
 func TestCompanionQR(t *testing.T) {
+	t.Parallel()
 	v := startVenue(t)
 	ana := v.attendee("en", "Ana", "ana@example.org")
 	ana.picture("qr-home")
@@ -184,6 +185,7 @@ func TestCompanionQR(t *testing.T) {
 
 // TestCompanionNoTaps checks that the page explains why it shows no QR code or Connect button.
 func TestCompanionNoTaps(t *testing.T) {
+	t.Parallel()
 	ctx, cancel := context.WithTimeout(t.Context(), 2*patience)
 	defer cancel()
 	ctx = startBrowser(ctx, t)
@@ -209,6 +211,7 @@ func TestCompanionNoTaps(t *testing.T) {
 
 // TestCompanionUnsupported removes one browser feature at a time. The page must name working browsers and leave the code unspent.
 func TestCompanionUnsupported(t *testing.T) {
+	t.Parallel()
 	ctx, cancel := context.WithTimeout(t.Context(), 2*patience)
 	defer cancel()
 	at := freeAddress(t)

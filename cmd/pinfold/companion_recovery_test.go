@@ -72,6 +72,7 @@ func (v guest) isAna() {
 
 // TestCompanionRecovery takes one account from the board's join code through every way of moving it to another phone.
 func TestCompanionRecovery(t *testing.T) {
+	t.Parallel()
 	v := startVenue(t)
 	desk := v.openBoard()
 

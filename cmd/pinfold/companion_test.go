@@ -290,6 +290,7 @@ func (d *door) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 // TestCompanion: two people go the whole way of a wearer by the page, in each size, theme and language, though the gateway answers errors,
 // is slow, or is started again.
 func TestCompanion(t *testing.T) {
+	t.Parallel()
 	ctx, cancel := context.WithTimeout(t.Context(), 4*patience)
 	defer cancel()
 	file := qrRules(t, "")
@@ -336,6 +337,7 @@ func TestCompanion(t *testing.T) {
 // TestCompanionShares: a certificate is not offered as a link that a message would truncate. A blocked friend can be unblocked
 // without reloading the page.
 func TestCompanionShares(t *testing.T) {
+	t.Parallel()
 	ctx, cancel := context.WithTimeout(t.Context(), 2*patience)
 	defer cancel()
 	at := freeAddress(t)

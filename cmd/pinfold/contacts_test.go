@@ -124,6 +124,7 @@ const (
 
 // TestCompanionContacts covers the friends list and the card editor, online and offline.
 func TestCompanionContacts(t *testing.T) {
+	t.Parallel()
 	ctx, cancel := context.WithTimeout(t.Context(), 2*patience)
 	defer cancel()
 	at, began := freeAddress(t), time.Now()
@@ -320,6 +321,7 @@ func (p contactsPage) takePictures(host string) {
 
 // TestCompanionIntroduction: a new wearer's first form reports an error at its field and stores the card for friends only.
 func TestCompanionIntroduction(t *testing.T) {
+	t.Parallel()
 	ctx, cancel := context.WithTimeout(t.Context(), 2*patience)
 	defer cancel()
 	at := freeAddress(t)
