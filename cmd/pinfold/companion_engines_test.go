@@ -65,6 +65,13 @@ func TestCompanionEngines(t *testing.T) {
 		u.Click(".introduction .act")
 		u.Wait(`document.querySelector(".ways .bar")`)
 	}
+	// Leaving a page in the middle of a delivery must not block the next page.
+	ben.Eval(`(async () => {
+		const { change } = await import("/web/lib/store.js"), { id } = await (await import("/web/lib/pin.js")).ofWindow();
+		await new Promise(started => navigator.locks.request("pinfold courier " + id, () => change(async c => {
+			for (;;) started(await c.get(["nothing"]));
+		})));
+	})()`, nil)
 
 	ben.scan(ana)
 	ben.Click(".connect .act")

@@ -10,6 +10,22 @@ const name = "kept";
 /** @type {Promise<IDBDatabase> | undefined} */
 let opened;
 
+/** Set while the page is in the back/forward cache; resolves when it returns. @type {Promise<unknown> | undefined} */
+let frozen;
+
+/** @param {IDBTransaction} transaction */
+function abort(transaction) {
+	try {
+		transaction.abort();
+	} catch { /* it has ended by itself */ }
+}
+
+// In WebKit, an open transaction of a page in the back/forward cache blocks every other page of the site. So leaving
+// aborts the transactions in progress, and change repeats them if the page returns.
+addEventListener("pagehide", () => {
+	frozen = new Promise(resolve => addEventListener("pageshow", () => resolve(frozen = undefined), { once: true }));
+});
+
 /** @template T @param {IDBRequest<T>} request @returns {Promise<T>} */
 const done = request => new Promise((resolve, reject) => {
 	request.onsuccess = () => resolve(request.result);
@@ -69,21 +85,27 @@ export async function change(work) {
 	// If a page enters the back/forward cache while it creates the database, no other page can open it. Asking for the lock evicts that page.
 	opened ??= navigator.locks.request("pinfold open", open);
 	opened.catch(() => { opened = undefined; });
-	const transaction = (await opened).transaction(name, "readwrite", { durability: "strict" });
+	const db = await opened;
+	if (frozen) return frozen.then(() => change(work));
+	const transaction = db.transaction(name, "readwrite", { durability: "strict" });
 	const written = new Promise((resolve, reject) => {
 		transaction.oncomplete = resolve;
 		transaction.onabort = () => reject(transaction.error ?? new Error("the change was given up"));
 	});
 	written.catch(() => {}); // who awaits it hears of it
+	let interrupted = false;
+	const interrupt = () => { interrupted = true; abort(transaction); };
+	addEventListener("pagehide", interrupt);
 	try {
 		const result = await work(new Change(transaction.objectStore(name)));
 		await written;
 		return result;
 	} catch (error) {
-		try {
-			transaction.abort();
-		} catch { /* it has ended by itself */ }
+		abort(transaction);
+		if (interrupted) return change(work);
 		throw error;
+	} finally {
+		removeEventListener("pagehide", interrupt);
 	}
 }
 

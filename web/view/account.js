@@ -11,6 +11,9 @@ import { dateTime } from "./screen.js";
 
 const words = inLanguage(languages);
 
+/** The sessionStorage key that makes Me scroll to the account, which is below the card. */
+export const revealFlag = "pinfold reveal account";
+
 /** Shows a code as a QR code and as text. @param {string} code @param {boolean} lasting whether to offer it as a file, too */
 export function codePanel(code, lasting) {
 	const link = codeLink(code), copyLink = button(words.copyLink, () => copy(link, copyLink));

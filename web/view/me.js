@@ -6,7 +6,7 @@ import { button, confirmDanger, fill, make, save } from "../lib/dom.js";
 import { change } from "../lib/store.js";
 import { inLanguage } from "../lib/words.js";
 import * as languages from "../words/companion.js";
-import { account } from "./account.js";
+import { account, revealFlag } from "./account.js";
 import { cardEditor } from "./card.js";
 import { pinForm } from "./pins.js";
 import { dateTime } from "./screen.js";
@@ -92,6 +92,8 @@ export function me(visit) {
 				if (app.online) throw error;
 			} finally {
 				others.hidden = false; // at once, so that nothing moves
+				if (sessionStorage.getItem(revealFlag)) others.scrollIntoView();
+				sessionStorage.removeItem(revealFlag);
 			}
 		},
 	};

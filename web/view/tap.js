@@ -9,7 +9,7 @@ import { MEDALS } from "../lib/scene.js";
 import { inLanguage, lang } from "../lib/words.js";
 import * as awardLanguages from "../words/awards.js";
 import * as languages from "../words/companion.js";
-import { accountReminder, createCode } from "./account.js";
+import { accountReminder, createCode, revealFlag } from "./account.js";
 import { offerPanel } from "./offer.js";
 import { device } from "./pins.js";
 import { requests } from "./requests.js";
@@ -56,7 +56,7 @@ export function tap(visit) {
 		if (Date.now() - remindedMs < remindEveryMs && (friends > 0 || now === 0)) return;
 		[remindedMs, friends] = [Date.now(), now];
 		const text = await accountReminder(visit, now).catch(() => void (remindedMs = 0)); // tried again with the next refresh
-		if (text !== undefined) fill(reminder, text, () => text ? [make("a", { href: "#me" }, text)] : []);
+		if (text !== undefined) fill(reminder, text, () => text ? [make("a", { href: "#me", onclick: () => { sessionStorage.setItem(revealFlag, "yes"); } }, text)] : []);
 	}
 	addEventListener("hashchange", () => { if (location.hash === "#me") remindedMs = 0; });
 
