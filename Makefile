@@ -160,7 +160,7 @@ bench-quick: ## Test the benchmarks and run each briefly, without the large logs
 	$(BENCH) -quick
 
 bench-connect: ## Measure the time from pressing Connect to the friendship on both screens
-	go test -tags browser -run '^$$' -bench BenchmarkConnect -benchtime 31x ./cmd/pinfold
+	$(RUN) TestConnectTime -tags browser,long ./cmd/pinfold
 
 capacity: ## Measure the throughput and resources of each service (PEOPLE, WATCHES)
 	$(RUN) TestCapacity -tags long -timeout 60m ./cmd/pinfold -people $(PEOPLE) -watches $(WATCHES)

@@ -1,4 +1,4 @@
-//go:build browser
+//go:build browser && long
 
 package main
 
@@ -23,18 +23,18 @@ const stamp = `(() => {
 	return true;
 })()`
 
-// BenchmarkConnect measures the time from pressing Connect until both screens name the new friend.
+// TestConnectTime measures the time from pressing Connect until both screens name the new friend.
 // One attendee shows the code, and each iteration adds a new attendee in a new browser profile.
-func BenchmarkConnect(b *testing.B) {
-	at, phone := freeAddress(b), look{"en", 390, "light"}
-	w := startUp(b, b.TempDir(), func(c *upCommand) { c.HTTP, c.GuestPins = at, 1000 })
-	browser := startBrowser(b.Context(), b)
-	host := phone.visit(browser, b, at, w.pinLink(browser, b))
+func TestConnectTime(t *testing.T) {
+	at, phone := freeAddress(t), look{"en", 390, "light"}
+	w := startUp(t, t.TempDir(), func(c *upCommand) { c.HTTP, c.GuestPins = at, 1000 })
+	browser := startBrowser(t.Context(), t)
+	host := phone.visit(browser, t, at, w.pinLink(browser, t))
 	host.join("Host", "")
 	var times []float64
-	for b.Loop() {
+	for range 31 {
 		ctx, leave := context.WithCancel(browser)
-		v := phone.visit(ctx, b, at, w.pinLink(ctx, b))
+		v := phone.visit(ctx, t, at, w.pinLink(ctx, t))
 		v.join(fmt.Sprint("Guest ", len(times)), "")
 		v.follow(host.scan())
 		v.sees("connectMeans")
@@ -48,7 +48,5 @@ func BenchmarkConnect(b *testing.B) {
 		leave()
 	}
 	slices.Sort(times)
-	b.ReportMetric(0, "ns/op")
-	b.ReportMetric(times[len(times)/2], "median-ms")
-	b.ReportMetric(times[len(times)-1], "max-ms")
+	t.Logf("%d taps: median %.0f ms, maximum %.0f ms", len(times), times[len(times)/2], times[len(times)-1])
 }
