@@ -390,6 +390,7 @@ func secretsOf(t testing.TB) string {
 		t.Fatal(err)
 	}
 	sharedSecrets.Store(t.Name(), folder)
+	t.Cleanup(func() { sharedSecrets.Delete(t.Name()) }) // with -count, the next run has the same name
 	return folder
 }
 
