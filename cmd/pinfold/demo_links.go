@@ -14,7 +14,7 @@ import (
 const demoLinks = `Two attendees. Open the links in two different browsers or browser profiles, and press Join in each:
   %[1]s/#pin=%[2]s
   %[1]s/#pin=%[3]s
-Then share one attendee's link, open it as the other attendee and press Connect.
+Then share one attendee's link, open it as the other attendee, press Connect, and accept the request.
 
 Who meets whom: %[1]s/wall
 The operators' board, signed in (keep this link private):

@@ -26,12 +26,6 @@ export function bar(part) {
 	return made;
 }
 
-/** A link if the text is one of the web, or else the text. @param {string} text */
-export function linked(text) {
-	if (!/^https?:\/\//i.test(text) || !URL.canParse(text)) return text;
-	return make("a", { href: text, rel: "noopener noreferrer", target: "_blank" }, text.replace(/^https?:\/\//i, "").replace(/\/$/, ""));
-}
-
 /**
  * A button that cannot be pressed again while its work lasts. What fails is told to the page.
  * @param {string} text @param {() => unknown} work @param {Partial<HTMLButtonElement>} [properties]

@@ -1,6 +1,6 @@
 /** What pins sign: docs/design.md, section 4. */
 
-import { equal, fromText, join, number, sha256, toHex } from "./bytes.js";
+import { equal, fromHex, fromText, join, number, sha256, toHex } from "./bytes.js";
 
 /**
  * What a pin signed, and its signature of 64 bytes.
@@ -72,9 +72,6 @@ export async function digits(challenge) {
 	const sum = await sha256(join(fromText("PFD1"), challenge));
 	return String(BigInt("0x" + toHex(sum.slice(0, 8))) % 1_000_000n).padStart(6, "0");
 }
-
-/** @param {string} hex */
-const fromHex = hex => Uint8Array.from(hex.match(/../g) ?? [], byte => parseInt(byte, 16));
 
 /** The id of the tap, in hex, the same for both halves. @param {Half} half */
 export async function tapID(half) {
