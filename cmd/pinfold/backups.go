@@ -9,8 +9,10 @@ import (
 	"time"
 
 	"pinfold/internal/eventlog"
+	"pinfold/internal/serve"
 	"pinfold/internal/sleep"
 	"pinfold/internal/vault"
+	gateway "pinfold/services/gateway/server"
 )
 
 // backupFlags let a process that has the log to itself back it up: nobody else can read it meanwhile.
@@ -50,6 +52,18 @@ type backups struct {
 
 func (f backupFlags) backups(store storeFlags, logger *slog.Logger) *backups {
 	return &backups{backupFlags: f, store: store, logger: logger.With("component", "backup")}
+}
+
+// keyLife is the time between vault key rotations. In a cluster, `pinfold vault turn` runs as often.
+const keyLife = 24 * time.Hour
+
+// configure sets up the gateway's key rotation.
+func (b *backups) configure(config *gateway.Config) { config.Sessions.TurnKeys = keyLife }
+
+// report adds the state of the backups to the admin listener.
+func (b *backups) report(admin *serve.Admin) error {
+	admin.AddReasons(b.reasons)
+	return nil
 }
 
 // run makes backups until the context ends. One that fails ends nothing: people go on tapping.

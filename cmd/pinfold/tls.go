@@ -136,3 +136,11 @@ func (c vaultFlag) withVault(ctx context.Context, at natsFlags, logger *slog.Log
 	group.Go(func() error { defer stop(); return run(ctx, vault) })
 	return group.Wait()
 }
+
+// listenWeb opens the listener for browsers and scripts, or none.
+func (f gatewayFlags) listenWeb(shows *certs.Identity) (net.Listener, error) {
+	if f.HTTP == "" {
+		return nil, nil
+	}
+	return serve.ListenTLS(f.HTTP, shows.Public())
+}

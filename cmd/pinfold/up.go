@@ -58,6 +58,7 @@ func (c *upCommand) Run(s *session) error {
 type addresses struct {
 	Gateway string `json:"gateway"`
 	HTTP    string `json:"http,omitempty"`
+	URL     string `json:"url,omitempty"` // --public-url
 	Tap     string `json:"tap,omitempty"` // "" = none, as of those below
 	Rewards string `json:"rewards,omitempty"`
 	Steps   string `json:"steps,omitempty"`
@@ -71,7 +72,7 @@ func (s *session) printAddresses(at addresses) error {
 		return s.answer(at)
 	}
 	for _, line := range [][2]string{
-		{"gateway", at.Gateway}, {"http", at.HTTP}, {"tap", at.Tap}, {"rewards", at.Rewards}, {"steps", at.Steps}, {"admin", at.Admin}, {"metrics", at.Metrics}, {"token", at.Token},
+		{"gateway", at.Gateway}, {"http", at.HTTP}, {"url", at.URL}, {"tap", at.Tap}, {"rewards", at.Rewards}, {"steps", at.Steps}, {"admin", at.Admin}, {"metrics", at.Metrics}, {"token", at.Token},
 	} {
 		if line[1] != "" {
 			fmt.Fprintf(s.stdout, "%-8s %s\n", line[0], line[1])
@@ -91,7 +92,7 @@ var spareProcessors = sync.OnceFunc(func() {
 // up runs all services on an embedded log, calls ready once they serve, and goes on until the context ends or one of
 // them fails. The context that ready is given ends when a service fails.
 func (c *upCommand) up(ctx context.Context, logger *slog.Logger, ready func(context.Context, addresses) error) (err error) {
-	at := addresses{Gateway: c.Listen, Tap: c.TapListen, Rewards: c.RewardsListen, Steps: c.StepsListen, Token: filepath.Join(c.keys(), access.OperatorTokenFile)}
+	at := addresses{Gateway: c.Listen, URL: string(c.PublicURL), Tap: c.TapListen, Rewards: c.RewardsListen, Steps: c.StepsListen, Token: filepath.Join(c.keys(), access.OperatorTokenFile)}
 	identity, err := c.identity(certs.Files{}, logger)
 	if err != nil {
 		return err
@@ -104,6 +105,7 @@ func (c *upCommand) up(ctx context.Context, logger *slog.Logger, ready func(cont
 		defer web.Close()
 		at.HTTP = web.Addr().String()
 	}
+	backups := c.backups(c.storeFlags, logger)
 	var secret string
 	within := map[string]grpc.ClientConnInterface{} // the services without a listener, by their names
 	services := []*service{
@@ -115,7 +117,8 @@ func (c *upCommand) up(ctx context.Context, logger *slog.Logger, ready func(cont
 			config.Tap, config.Rewards, config.Steps = orName(at.Tap, "tap"), orName(at.Rewards, "rewards"), orName(at.Steps, "steps")
 			config.Reach, config.Within = []grpc.DialOption{withSecret(secret)}, within
 			config.Notary.Begin, config.Notary.Join, config.Web = true, c.Join, web
-			config.Sessions.TurnKeys, config.DefaultQRTaps = keyLife, true
+			config.DefaultQRTaps = true
+			backups.configure(&config)
 			return gateway.Run(ctx, config)
 		}},
 		{name: "tap", address: &at.Tap, run: tap.Run},
@@ -141,6 +144,9 @@ func (c *upCommand) up(ctx context.Context, logger *slog.Logger, ready func(cont
 	}
 	defer admin.Close()
 	if err := admin.ShowIdentity(identity); err != nil {
+		return err
+	}
+	if err := backups.report(admin); err != nil {
 		return err
 	}
 	at.Admin, at.Metrics = admin.Address(), admin.MetricsAddress()
@@ -177,8 +183,6 @@ func (c *upCommand) up(ctx context.Context, logger *slog.Logger, ready func(cont
 	}
 	group.Go(func() error { return admin.Run(ctx) })
 	group.Go(func() error { return c.keepSecrets(ctx, logger) })
-	backups := c.backups(c.storeFlags, logger)
-	admin.AddReasons(backups.reasons)
 	group.Go(func() error {
 		for _, s := range services {
 			if err := s.awaitServing(ctx, within); err != nil {
@@ -190,9 +194,6 @@ func (c *upCommand) up(ctx context.Context, logger *slog.Logger, ready func(cont
 	})
 	return group.Wait()
 }
-
-// keyLife is how long a key of the day lives. In a cluster, `pinfold vault turn` is run as often.
-const keyLife = 24 * time.Hour
 
 // rightGames refuses to begin a second Games in a folder: an id that was mistyped would.
 func (c *upCommand) rightGames(ctx context.Context, embedded *eventlog.Embedded) error {

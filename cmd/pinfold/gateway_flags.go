@@ -1,0 +1,145 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"net/netip"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"pinfold/internal/fact"
+	"pinfold/internal/limits"
+	"pinfold/internal/serve"
+	gateway "pinfold/services/gateway/server"
+)
+
+// gatewayFlags are those of a gateway, wherever the log is.
+type gatewayFlags struct {
+	Listen    string         `help:"Address of the public gRPC API; beyond loopback only with --tls-cert." default:"127.0.0.1:7400"`
+	HTTP      string         `name:"http" help:"Address of the same API for browsers and scripts, JSON over HTTP; beyond loopback only with --tls-cert. An empty one is none." default:"127.0.0.1:7480"`
+	PublicURL serve.Origin   `name:"public-url" help:"URL at which attendees reach this server, such as https://pins.example.org. Used for origin checks and printed links." placeholder:"URL"`
+	WebOrigin []serve.Origin `help:"Origins of web pages that may call it, beside its own." placeholder:"ORIGIN"`
+	Rules     rulesFile      `help:"File of the rules to be in force, as docs/rules.md describes one. In a new log the default is Tokyo 2020; a log that has others in force refuses." type:"existingfile" placeholder:"FILE"`
+	Tolerance tolerance      `help:"How far ahead of the gateway's a pin's clock may be." default:"${tolerance}"`
+	PinRate   rate           `help:"Statements a second that are taken of one pin, in the long run." default:"${pin_rate}"`
+	PinBurst  burst          `help:"Statements that are taken of one pin at once." default:"${pin_burst}"`
+
+	Venue venues `help:"Networks behind one address of which many phones are, such as 192.0.2.0/24, separated by commas: their addresses are held to the limits of a hundred." placeholder:"CIDR,..."`
+
+	TrustedProxy venues `help:"Networks of proxies in front of the gateway, separated by commas: what they say in X-Forwarded-For counts as the caller's address." placeholder:"CIDR"`
+
+	GuestPins pinCount `help:"Phone pins that join codes may create; 0 = none. Added devices and recoveries count only while QR taps are off." default:"0"`
+
+	CheckpointEvery factCount `help:"Facts from one checkpoint that the gateway signs unasked to the next." default:"${checkpoint_every}"`
+}
+
+// factCount is a number of facts, of which there is at least one. A flag of its own checks it: were the check one of
+// gatewayFlags, it would hide those of the other flags of the same command.
+type factCount uint64
+
+// Validate implements kong.Validatable.
+func (f factCount) Validate() error {
+	if f == 0 {
+		return errors.New("0: want 1 or more")
+	}
+	return nil
+}
+
+// tolerance is how far ahead a clock may be.
+type tolerance time.Duration
+
+// Validate implements kong.Validatable. A day and more would let a pin count the steps of tomorrow.
+func (d tolerance) Validate() error {
+	if d < 0 || time.Duration(d) > 24*time.Hour {
+		return fmt.Errorf("%v: want 0s to 24h", time.Duration(d))
+	}
+	return nil
+}
+
+// UnmarshalText reads a duration as Go writes them.
+func (d *tolerance) UnmarshalText(text []byte) error {
+	value, err := time.ParseDuration(string(text))
+	if err != nil {
+		return fmt.Errorf("%.80q: want a duration such as 10m", text)
+	}
+	*d = tolerance(value)
+	return nil
+}
+
+// String implements fmt.Stringer.
+func (d tolerance) String() string { return time.Duration(d).String() }
+
+// The most that an allowance may be: above it there is none.
+const maxAllowance = 1_000_000
+
+// rate is a number of statements a second.
+type rate float64
+
+// Validate implements kong.Validatable.
+func (r rate) Validate() error {
+	if !(r > 0 && r <= maxAllowance) { // NaN is neither
+		return fmt.Errorf("%v: want more than 0, and at most %d", float64(r), maxAllowance)
+	}
+	return nil
+}
+
+// burst is a number of statements at once.
+type burst int
+
+// Validate implements kong.Validatable.
+func (b burst) Validate() error {
+	if b < 1 || b > maxAllowance {
+		return fmt.Errorf("%d: want 1 to %d", int(b), maxAllowance)
+	}
+	return nil
+}
+
+// pinCount is a number of pins.
+type pinCount int
+
+// Validate implements kong.Validatable.
+func (n pinCount) Validate() error {
+	if n < 0 || n > 1_000_000 {
+		return fmt.Errorf("%d: want 0 to 1000000", int(n))
+	}
+	return nil
+}
+
+// venues are networks.
+type venues []netip.Prefix
+
+// UnmarshalText reads networks that are separated by commas.
+func (v *venues) UnmarshalText(text []byte) error {
+	for one := range strings.SplitSeq(string(text), ",") {
+		network, err := netip.ParsePrefix(strings.TrimSpace(one))
+		if err != nil {
+			return fmt.Errorf("%.80q: want a network such as 192.0.2.0/24", one)
+		}
+		*v = append(*v, network.Masked())
+	}
+	return nil
+}
+
+// config fills in what the flags say. Where the other services are is left to the caller.
+func (f gatewayFlags) config(base serve.Config, store storeFlags, secrets string) (gateway.Config, error) {
+	var inForce *fact.Rules
+	if f.Rules != "" {
+		r, err := readRules(string(f.Rules))
+		if err != nil {
+			return gateway.Config{}, err
+		}
+		inForce = &r
+	}
+	base.Origins, base.Connections = f.WebOrigin, limits.NewConnections(slices.Concat(limits.Venues(f.Venue), limits.Venues(f.TrustedProxy)))
+	return gateway.Config{
+		Config: base, Replicas: 1, Rules: inForce, AnyQRTaps: inForce != nil && isDefaultRules(string(f.Rules), *inForce),
+		Limits: gateway.Limits{
+			Tolerance: time.Duration(f.Tolerance), Rate: float64(f.PinRate), Burst: int(f.PinBurst),
+		},
+		Venues: limits.Venues(f.Venue), Proxies: limits.Venues(f.TrustedProxy),
+		Sessions: gateway.Sessions{Secrets: secrets, Withdrawals: filepath.Join(store.Data, "withdrawals"), GuestPins: int(f.GuestPins)},
+		Notary:   gateway.Notary{Tree: store.view("tree"), Keys: store.keys(), Every: fact.Seq(f.CheckpointEvery)},
+	}, nil
+}
