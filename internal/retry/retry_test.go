@@ -1,0 +1,46 @@
+package retry
+
+import (
+	"context"
+	"math"
+	"slices"
+	"testing"
+	"time"
+)
+
+func TestDelay(t *testing.T) {
+	const ms = time.Millisecond
+	for _, c := range []struct {
+		backoff  Backoff
+		failures int
+		bound    time.Duration
+	}{
+		{Backoff{10 * ms, time.Second}, 0, 10 * ms},
+		{Backoff{10 * ms, time.Second}, 1, 20 * ms},
+		{Backoff{10 * ms, time.Second}, 6, 640 * ms},
+		{Backoff{10 * ms, time.Second}, 7, time.Second},
+		{Backoff{10 * ms, time.Second}, math.MaxInt, time.Second},
+		{Backoff{time.Second, 10 * ms}, 0, 10 * ms},
+	} {
+		delays := make([]time.Duration, 1000)
+		for i := range delays {
+			delays[i] = c.backoff.Delay(c.failures)
+		}
+		// The chance that 1,000 delays all miss the lowest or the highest fifth of the range is below 1e-96.
+		lowest, highest := slices.Min(delays), slices.Max(delays)
+		if lowest < c.bound/2 || lowest > c.bound*6/10 || highest < c.bound*9/10 || highest > c.bound {
+			t.Errorf("%+v after %d failures: delays from %v to %v, want %v to %v", c.backoff, c.failures, lowest, highest, c.bound/2, c.bound)
+		}
+	}
+}
+
+func TestWaitEndsWithTheContext(t *testing.T) {
+	if !(Backoff{time.Microsecond, time.Microsecond}).Wait(t.Context(), 0) {
+		t.Error("Wait returned false although the context is live")
+	}
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	if (Backoff{time.Hour, time.Hour}).Wait(ctx, 0) {
+		t.Error("Wait returned true after the context ended")
+	}
+}
