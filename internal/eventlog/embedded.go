@@ -79,6 +79,9 @@ func StartEmbedded(dir string, listen int, logger *slog.Logger) (*Embedded, erro
 	return e, nil
 }
 
+// ErrInUse is wrapped by the error of StartEmbedded if another server has locked the directory.
+var ErrInUse = errors.New("in use by another process, such as pinfold up: stop it first")
+
 // lockDir keeps a second server from the folder: the server itself does not, and two would damage the log. The lock ends
 // with the process, however it ends.
 func lockDir(dir string) (*flock.Flock, error) {
@@ -91,8 +94,7 @@ func lockDir(dir string) (*flock.Flock, error) {
 		return nil, fmt.Errorf("embedded NATS: lock %s: %w", dir, err)
 	}
 	if !locked {
-		return nil, fmt.Errorf("embedded NATS: %s is in use by another process, mostly a pinfold up or demo: stop it first. "+
-			"Only the log of a cluster is read while it runs, with --nats", dir)
+		return nil, fmt.Errorf("%s is %w", dir, ErrInUse)
 	}
 	return lock, nil
 }

@@ -717,7 +717,8 @@ func TestEmbeddedLock(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := eventlog.StartEmbedded(dir, 0, slog.New(slog.DiscardHandler)); err == nil || !strings.Contains(err.Error(), "in use by another process") {
+	if _, err := eventlog.StartEmbedded(dir, 0, slog.New(slog.DiscardHandler)); !errors.Is(err, eventlog.ErrInUse) ||
+		err.Error() != dir+" is in use by another process, such as pinfold up: stop it first" {
 		t.Errorf("a second server: got %v, want that the folder is in use", err)
 	}
 	first.Stop()
