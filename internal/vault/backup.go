@@ -36,6 +36,12 @@ func (r Record) IsCard() bool { return strings.HasPrefix(r.Key, cardPrefix) }
 // IsNote reports whether it is a private note.
 func (r Record) IsNote() bool { return strings.HasPrefix(r.Key, notePrefix) }
 
+// IsSession reports whether it is a session. A backup also holds records that are no card, note, session or code.
+func (r Record) IsSession() bool { return strings.HasPrefix(r.Key, sessionPrefix) }
+
+// IsCode reports whether it is the hash and state of a one-time code.
+func (r Record) IsCode() bool { return strings.HasPrefix(r.Key, codePrefix) }
+
 // BackUp turns the keys, as TurnFrom does, and has save keep the cards and the sessions, with the number of the key under which the cards
 // are: what was removed before is not among them. Once they are kept, what is left of it in older backups opens for nobody, nor do the
 // cards there; where save fails they open until the next turn. With that, the cards of this one do not open either.
@@ -68,6 +74,12 @@ type Restored struct {
 
 	Notes     int `json:"notes"`
 	NotesLost int `json:"notes_lost"` // notes whose key is gone
+
+	Codes      int `json:"codes"`       // unused one-time codes that still work
+	CodesSpent int `json:"codes_spent"` // codes spent since the backup, which work only for the key that spent them
+	CodesVoid  int `json:"codes_void"`  // codes that were unused at the backup or spent since, and no longer work
+	// CodesNotStored is true if the release that made the backup stored no codes. Every unused code is then lost.
+	CodesNotStored bool `json:"codes_not_stored"`
 }
 
 // Restore fills the vault of a restored log, which Create has made, from a backup, and opens it: until then no gateway serves anybody.
@@ -162,7 +174,7 @@ func (r *restoring) value(one Record) (value []byte, err error) {
 	switch {
 	case one.IsCard(), one.IsNote():
 		return r.card(one)
-	case strings.HasPrefix(one.Key, sessionPrefix):
+	case one.IsSession():
 		return r.session(one)
 	}
 	return nil, errors.New("want cards, notes and sessions only")
