@@ -104,7 +104,7 @@ func (c *adminTokenCommand) Validate() error {
 }
 
 func (c *adminTokenCommand) Run(s *session) error {
-	key, err := access.ReadOperatorKey(c.Key)
+	key, err := access.ReadSuppliedOperatorKey(c.Key)
 	if err != nil {
 		return err
 	}

@@ -60,14 +60,15 @@ type serviceFlags struct {
 
 // secrets returns the folder of secrets, and what gateways bring services by it.
 func (f serviceFlags) secrets() (folder, services string, err error) {
-	if folder = f.Secrets; folder == "" {
-		folder = f.keys()
-		if err := access.MakeFolder(folder, time.Now()); err != nil {
-			return "", "", err
-		}
+	if f.Secrets != "" {
+		services, err = access.SuppliedServicesSecret(f.Secrets)
+		return f.Secrets, services, err
 	}
-	services, err = access.ServicesSecret(folder)
-	return folder, services, err
+	if err := access.MakeFolder(f.keys(), time.Now()); err != nil {
+		return "", "", err
+	}
+	services, err = access.ServicesSecret(f.keys())
+	return f.keys(), services, err
 }
 
 // serve runs a service and the admin API of its process, with a connection to NATS that lasts as long.

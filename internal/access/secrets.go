@@ -183,7 +183,7 @@ func makeOperatorKey(path string, now time.Time) error {
 	if err := makeFile(private, newKey(now).line()); err != nil {
 		return err
 	}
-	ks, err := readKeys(private) // it may have been there
+	ks, err := readKeys(private, file.ReadPrivate) // it may have been there
 	if err != nil {
 		return err
 	}
@@ -202,8 +202,11 @@ func makeFile(path, text string) error {
 	return err
 }
 
-func readKeys(path string) (keys, error) {
-	text, err := file.ReadPrivate(path, maxSecret)
+// secretReader is file.ReadPrivate for a directory that Pinfold maintains, or file.ReadSecret for a file that an operator supplies.
+type secretReader func(path string, most int64) ([]byte, error)
+
+func readKeys(path string, read secretReader) (keys, error) {
+	text, err := read(path, maxSecret)
 	if err != nil {
 		return nil, err
 	}
@@ -216,7 +219,16 @@ func readKeys(path string) (keys, error) {
 
 // ReadOperatorKey reads the private key of the operators, of several the newest.
 func ReadOperatorKey(path string) (OperatorKey, error) {
-	ks, err := readKeys(path)
+	return readOperatorKey(path, file.ReadPrivate)
+}
+
+// ReadSuppliedOperatorKey is ReadOperatorKey for a file that an operator names, which may be a mounted secret.
+func ReadSuppliedOperatorKey(path string) (OperatorKey, error) {
+	return readOperatorKey(path, file.ReadSecret)
+}
+
+func readOperatorKey(path string, read secretReader) (OperatorKey, error) {
+	ks, err := readKeys(path, read)
 	if err != nil {
 		return OperatorKey{}, err
 	}
@@ -229,7 +241,7 @@ func ReadOperatorKey(path string) (OperatorKey, error) {
 func TurnFolder(path string, now time.Time) error {
 	for _, name := range []string{ticketFile, tokenFile} {
 		whole := filepath.Join(path, name)
-		ks, err := readKeys(whole)
+		ks, err := readKeys(whole, file.ReadPrivate)
 		if err != nil {
 			return err
 		}
@@ -245,8 +257,15 @@ func TurnFolder(path string, now time.Time) error {
 }
 
 // ServicesSecret reads what a gateway brings the services that listen on the same machine.
-func ServicesSecret(folder string) (string, error) {
-	text, err := file.ReadPrivate(filepath.Join(folder, servicesFile), maxSecret)
+func ServicesSecret(folder string) (string, error) { return servicesSecret(folder, file.ReadPrivate) }
+
+// SuppliedServicesSecret is ServicesSecret for a directory that an operator names, which may be a mounted secret.
+func SuppliedServicesSecret(folder string) (string, error) {
+	return servicesSecret(folder, file.ReadSecret)
+}
+
+func servicesSecret(folder string, read secretReader) (string, error) {
+	text, err := read(filepath.Join(folder, servicesFile), maxSecret)
 	return strings.TrimSpace(string(text)), err
 }
 

@@ -317,6 +317,9 @@ func TestOpen(t *testing.T) {
 	}
 	junk := filepath.Join(t.TempDir(), "junk")
 	write(t, junk, []byte("junk"))
+	for _, path := range []string{filepath.Dir(dir), dir, filepath.Join(dir, "gateway")} { // a private directory would protect the key
+		check(t, os.Chmod(path, 0o755))
+	}
 	for name, tt := range map[string]struct {
 		change func(f *certs.Files)
 		want   string

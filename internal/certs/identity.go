@@ -19,14 +19,15 @@ const (
 	maxFile = 1 << 20
 	// lookEvery is how often the files are looked at, at most.
 	lookEvery = time.Second
-	// soon is how long before its end an operator is told of a certificate.
+	// soon is the longest warning of a certificate's expiry. Short-lived certificates get a quarter of their lifetime, because
+	// certificate managers renew when a third is left.
 	soon = 30 * 24 * time.Hour
 )
 
 // Files are where a process has its certificate, all in PEM.
 type Files struct {
 	Cert string // the certificate, and behind it those between it and the authority
-	Key  string // its private key: a file as file.ReadPrivate wants it
+	Key  string // its private key: a file that file.ReadSecret accepts; it may be the same file as Cert
 	CA   string // authorities that sign for the services of the same Games; "" = the process speaks to none of them
 
 	// PublicCert and PublicKey are what Public shows, "" = Cert: phones and browsers may know another authority.
@@ -55,7 +56,7 @@ type held struct {
 	others *x509.CertPool // the authorities
 }
 
-// Open reads the files. The errors are those of file.ReadPrivate, and those of what the files say: of a certificate that has
+// Open reads the files. The errors are those of file.ReadSecret, and those of what the files say: of a certificate that has
 // ended, that is not that of the key, and with Files.CA, that none of the authorities signed or that names no service.
 func Open(files Files, logger *slog.Logger) (*Identity, error) {
 	now, err := files.read()
@@ -78,7 +79,7 @@ func (i *Identity) Reasons() (list []string) {
 		path string
 		pair tls.Certificate
 	}{{i.files.Cert, now.pair}, {i.files.PublicCert, now.public}} {
-		if ends := c.pair.Leaf.NotAfter; c.path != "" && time.Until(ends) < soon {
+		if ends := c.pair.Leaf.NotAfter; c.path != "" && time.Until(ends) < min(soon, ends.Sub(c.pair.Leaf.NotBefore)/4) {
 			list = append(list, fmt.Sprintf("%s ends at %s: renew it", c.path, ends.UTC().Format(time.RFC3339)))
 		}
 	}
@@ -159,11 +160,11 @@ func readPair(certPath, keyPath string, sum io.Writer) (pair tls.Certificate, er
 	if err != nil {
 		return pair, err
 	}
-	key, err := file.ReadPrivate(keyPath, maxFile)
+	key, err := file.ReadSecret(keyPath, maxFile)
 	if err != nil {
 		return pair, err
 	}
-	if pair, err = tls.X509KeyPair(cert, key); err != nil {
+	if pair, err = parsePair(cert, key); err != nil {
 		return pair, fmt.Errorf("%s with the key %s: %w", certPath, keyPath, err)
 	}
 	if ends := pair.Leaf.NotAfter; time.Now().After(ends) {
@@ -176,7 +177,7 @@ func readPair(certPath, keyPath string, sum io.Writer) (pair tls.Certificate, er
 // trust notes the authorities, and whose the certificate is. One that the others will refuse is noticed here.
 func (h *held) trust(authorities []byte) error {
 	h.others = x509.NewCertPool()
-	if !h.others.AppendCertsFromPEM(authorities) {
+	if !h.others.AppendCertsFromPEM(withoutBOM(authorities)) {
 		return errors.New("the authority's file holds no certificate")
 	}
 	chain := []*x509.Certificate{h.pair.Leaf}

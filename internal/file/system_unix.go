@@ -33,6 +33,14 @@ func ownerOf(info fs.FileInfo) int {
 	return -1
 }
 
+// linksOf returns the number of hard links to a file.
+func linksOf(info fs.FileInfo) int {
+	if s, ok := info.Sys().(*syscall.Stat_t); ok {
+		return int(s.Nlink)
+	}
+	return 1
+}
+
 // syncFolder makes a new name in the folder durable.
 func syncFolder(folder string) error {
 	d, err := os.Open(folder)

@@ -30,5 +30,7 @@ func permissionsOf(fs.FileInfo) fs.FileMode { return 0o600 }
 
 func ownerOf(fs.FileInfo) int { return os.Geteuid() }
 
+func linksOf(fs.FileInfo) int { return 1 }
+
 // syncFolder does nothing: NTFS has a journal of names, and lets nobody write it down.
 func syncFolder(string) error { return nil }
