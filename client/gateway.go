@@ -7,6 +7,7 @@ import (
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/backoff"
+	"google.golang.org/grpc/keepalive"
 
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
@@ -20,6 +21,10 @@ const (
 	// window is how much of answers may be on its way, in bytes: enough for 10 MB a second from 100 ms away. Without one of its own, gRPC
 	// measures the connection by a ping behind each answer, which keeps the radio of a phone awake, and the gateway busy.
 	window = 1 << 20
+
+	// keepaliveAfter is how long a connection with an open call may be silent before the client pings it. A gateway pings after one minute,
+	// so a healthy connection needs no further pings. keepaliveTimeout limits the wait for the reply.
+	keepaliveAfter, keepaliveTimeout = 70 * time.Second, 20 * time.Second
 )
 
 // Gateway makes the calls for which nobody has to be known, and those that let an app in: see [Session] for all others. Its
@@ -36,6 +41,8 @@ type Gateway struct {
 // Several gateways of the same Games, with commas between, are as one: sessions are spread over them, calls without one go round, and
 // a call that one gateway does not answer goes to another within its deadline. They are spoken to in plain text only if all are on
 // this machine.
+//
+// A connection that dies silently, as when a phone changes networks, is detected within 90 s and replaced.
 func Dial(address string, options ...grpc.DialOption) (*Gateway, error) {
 	addresses := strings.Split(address, ",")
 	for i := range addresses {
@@ -56,6 +63,7 @@ func Dial(address string, options ...grpc.DialOption) (*Gateway, error) {
 	}}
 	conn, err := grpc.NewClient(target, append([]grpc.DialOption{
 		grpc.WithTransportCredentials(by), grpc.WithConnectParams(again),
+		grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: keepaliveAfter, Timeout: keepaliveTimeout}),
 		grpc.WithStaticStreamWindowSize(window), grpc.WithStaticConnWindowSize(window),
 	}, options...)...)
 	if err != nil {
