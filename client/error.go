@@ -12,7 +12,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
-	"pinfold/internal/sleep"
+	"pinfold/internal/retry"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
@@ -101,17 +101,16 @@ func callError(err error) error {
 
 func reasonName(r gatewayv1.Reason) string { return strings.TrimPrefix(r.String(), "REASON_") }
 
-const (
-	callTimeout = 20 * time.Second
-	firstPause  = 10 * time.Millisecond
-	lastPause   = time.Second
-)
+const callTimeout = 20 * time.Second
 
-// Persist makes a call again and again, with growing pauses of 10 ms to 1 s, until it succeeds, its error is none that
+// callBackoff spaces the retries of calls and watches.
+var callBackoff = retry.Backoff{First: 10 * time.Millisecond, Max: time.Second}
+
+// Persist makes a call again and again, with jittered backoff of up to 1 s, until it succeeds, its error is none that
 // passes, or the context ends. Each try is given 20 s. If failed is not nil, it is told of each error after which the call
 // is made again.
 func Persist(ctx context.Context, call func(context.Context) error, failed func(error)) error {
-	for pause := firstPause; ; pause = min(2*pause, lastPause) {
+	for failures := 0; ; failures++ {
 		limited, cancel := context.WithTimeout(ctx, callTimeout)
 		err := call(limited)
 		cancel()
@@ -126,7 +125,7 @@ func Persist(ctx context.Context, call func(context.Context) error, failed func(
 		if failed != nil {
 			failed(err)
 		}
-		if !sleep.For(ctx, pause) {
+		if !callBackoff.Wait(ctx, failures) {
 			return ctx.Err()
 		}
 	}

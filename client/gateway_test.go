@@ -139,6 +139,9 @@ func open(t *testing.T, g *fakeGateway) *client.Session {
 	return enter(t, connect(t, g), client.NewApp(), client.NewPin())
 }
 
+// jittered reports whether backoffs whose limits add up to limit can take that long.
+func jittered(took, limit time.Duration) bool { return limit/2 <= took && took <= limit }
+
 // TestDial: plain text stays on this machine.
 func TestDial(t *testing.T) {
 	for _, address := range []string{"127.0.0.1:7400", "localhost:7400", "[::1]:7400", "192.0.2.1:7400", "example.com:443"} {
@@ -350,8 +353,8 @@ func TestPersist(t *testing.T) {
 			}
 			return nil
 		}, func(error) { told++ })
-		if took, want := time.Since(began), (10+20+40+80+160+320+640+1000+1000)*time.Millisecond; err != nil || calls != 10 || told != 9 || took != want {
-			t.Errorf("got %v after %d calls and %d errors told, in %v, want none after 10 and 9, in %v", err, calls, told, took, want)
+		if took, want := time.Since(began), (10+20+40+80+160+320+640+1000+1000)*time.Millisecond; err != nil || calls != 10 || told != 9 || !jittered(took, want) {
+			t.Errorf("got %v after %d calls and %d errors told, in %v, want none after 10 and 9, in half of %v or more", err, calls, told, took, want)
 		}
 		stays := &client.Error{Detail: "stays"}
 		if err := client.Persist(t.Context(), func(context.Context) error { return stays }, nil); err != stays { //nolint:errorlint // the very same
@@ -370,8 +373,8 @@ func TestPersist(t *testing.T) {
 				return status.FromContextError(ctx.Err()).Err()
 			}
 			return nil
-		}, nil); err != nil || time.Since(began) != 20*time.Second+10*time.Millisecond {
-			t.Errorf("got %v after %v, want none after 20.01 s", err, time.Since(began))
+		}, nil); err != nil || !jittered(time.Since(began)-20*time.Second, 10*time.Millisecond) {
+			t.Errorf("got %v after %v, want none after 20 s and one backoff", err, time.Since(began))
 		}
 	})
 }

@@ -124,7 +124,7 @@ func TestEnterAgain(t *testing.T) {
 				fake.Fault = tt.fault
 				told := 0
 				s, err := connect(t, fake).Enter(t.Context(), client.NewApp(), pin.ID(), prover(pin), func(error) { told++ })
-				if took := time.Since(began); err != nil || told == 0 || took != tt.took {
+				if took := time.Since(began); err != nil || told == 0 || !jittered(took, tt.took) {
 					t.Fatalf("got %v after %v and %d errors told, want none after %v", err, took, told, tt.took)
 				}
 				check(t, s)
@@ -392,8 +392,8 @@ func TestWatchRefused(t *testing.T) {
 					}
 				}
 				fake.Look(func() {
-					if renewals := fake.Calls["RenewSession"]; told < 50 || told > 70 || renewals > 80 {
-						t.Errorf("%d errors were told and %d renewals asked for in a minute, want one a second", told, renewals)
+					if renewals := fake.Calls["RenewSession"]; told < 70 || told > 105 || renewals > told+10 {
+						t.Errorf("%d errors were told and %d renewals asked for in a minute, want one per 0.75 s, the mean of the longest backoff", told, renewals)
 					}
 				})
 			})

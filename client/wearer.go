@@ -11,7 +11,6 @@ import (
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/proto"
 
-	"pinfold/internal/sleep"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	rewardsv1 "pinfold/proto/pinfold/rewards/v1"
 	tapv1 "pinfold/proto/pinfold/tap/v1"
@@ -48,13 +47,13 @@ func (s *Session) Face(ctx context.Context, minSeq uint64) (*gatewayv1.Face, err
 }
 
 // Watch yields the wearer's face as it is, and again each time it has changed, until the caller has enough or the context ends.
-// An error says that the watch was interrupted: if the caller goes on, it is begun again after a pause of 10 ms to 1 s, as soon
+// An error says that the watch was interrupted: if the caller goes on, it is begun again after a backoff of up to 1 s, as soon
 // as the gateway is there. That an access token has ended is none: the watch goes on with the next one. What it yields does not
 // go back, unless the log was restored: where the gateway says three times in a row that the log does not reach what was seen,
 // it begins with what there is.
 func (s *Session) Watch(ctx context.Context, minSeq uint64) iter.Seq2[*gatewayv1.Face, error] {
 	return func(yield func(*gatewayv1.Face, error) bool) {
-		pause, unreached := firstPause, 0
+		failures, unreached := 0, 0
 		var renewed time.Time // when it last went on with another token
 		from := gatewayv1.GetFaceRequest_builder{MinSeq: minSeq}.Build()
 		for again := false; ; again = true {
@@ -69,10 +68,10 @@ func (s *Session) Watch(ctx context.Context, minSeq uint64) iter.Seq2[*gatewayv1
 				renewed = time.Now()
 				continue
 			}
-			if time.Since(began) > lastPause {
-				pause = firstPause
+			if time.Since(began) > callBackoff.Max {
+				failures = 0
 			}
-			if err == nil || over(ctx) || !yield(nil, err) || !sleep.For(ctx, pause) {
+			if err == nil || over(ctx) || !yield(nil, err) || !callBackoff.Wait(ctx, failures) {
 				return
 			}
 			if ReasonOf(err) == gatewayv1.Reason_REASON_SEQ_NOT_REACHED {
@@ -81,7 +80,7 @@ func (s *Session) Watch(ctx context.Context, minSeq uint64) iter.Seq2[*gatewayv1
 					from.ClearSeen()
 				}
 			}
-			pause = min(2*pause, lastPause)
+			failures++
 		}
 	}
 }

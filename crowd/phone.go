@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"pinfold/client"
-	"pinfold/internal/sleep"
+	"pinfold/internal/retry"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
@@ -91,7 +91,7 @@ func (p *phone) enter(ctx context.Context, gateway *client.Gateway) (err error) 
 
 // deliver uploads the statements until each one has its final answer, which it hands to done.
 func (p *phone) deliver(ctx context.Context, upload []client.Signed, done func(client.Signed, *gatewayv1.Answer)) error {
-	for pause := firstPause; ; pause = min(2*pause, maxPause) {
+	for retries := 0; ; retries++ {
 		var answers []*gatewayv1.Answer
 		var epoch uint32
 		for range max(p.times, 1) {
@@ -130,7 +130,7 @@ func (p *phone) deliver(ctx context.Context, upload []client.Signed, done func(c
 			return nil
 		}
 		upload = again
-		if !sleep.For(ctx, pause) {
+		if !redelivery.Wait(ctx, retries) {
 			return ctx.Err()
 		}
 	}
@@ -172,7 +172,5 @@ func (p *phone) deliverOwed(ctx context.Context, epoch uint32) error {
 // errLost stands for an answer that the radio swallowed.
 var errLost = &client.Error{Detail: "the answer was lost", Passes: true}
 
-const (
-	firstPause = 10 * time.Millisecond
-	maxPause   = time.Second
-)
+// redelivery spaces the uploads of statements that the gateway asked to have again.
+var redelivery = retry.Backoff{First: 10 * time.Millisecond, Max: time.Second}

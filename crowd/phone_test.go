@@ -316,13 +316,16 @@ func TestDeliver(t *testing.T) {
 				if !slices.Equal(g.uploads, tt.uploads) {
 					t.Errorf("got uploads of %v, want %v", g.uploads, tt.uploads)
 				}
-				if d.took != tt.took {
-					t.Errorf("it took %v, want %v", d.took, tt.took)
+				if !jittered(d.took, tt.took) {
+					t.Errorf("it took %v, want %v or down to half of it", d.took, tt.took)
 				}
 			})
 		})
 	}
 }
+
+// jittered reports whether backoffs whose limits add up to limit can take that long.
+func jittered(took, limit time.Duration) bool { return limit/2 <= took && took <= limit }
 
 // TestDeliverPatience: the pauses grow up to a second and no further, whatever the fault.
 func TestDeliverPatience(t *testing.T) {
@@ -345,7 +348,7 @@ func TestDeliverPatience(t *testing.T) {
 				g := newFakeGateway()
 				prepare(g)
 				d := deliverTo(t, t.Context(), g, numbered(t, 1))
-				if d.err != nil || len(d.answers) != 1 || d.took != want {
+				if d.err != nil || len(d.answers) != 1 || !jittered(d.took, want) {
 					t.Errorf("got %+v, want one answer after %v", d, want)
 				}
 			})
@@ -378,8 +381,8 @@ func TestDeliverHanging(t *testing.T) {
 		if err := p.deliver(t.Context(), numbered(t, 1), func(client.Signed, *gatewayv1.Answer) { answers++ }); err != nil {
 			t.Fatal(err)
 		}
-		if took, want := time.Since(began), 2*20*time.Second+milliseconds(10+20); answers != 1 || took != want {
-			t.Errorf("got %d answers after %v, want one after %v", answers, took, want)
+		if took, want := time.Since(began)-2*20*time.Second, milliseconds(10+20); answers != 1 || !jittered(took, want) {
+			t.Errorf("got %d answers after two timeouts and %v, want one after %v", answers, took, want)
 		}
 	})
 }

@@ -8,6 +8,7 @@ import (
 
 	"pinfold/client"
 	"pinfold/client/link"
+	"pinfold/internal/retry"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	pinv1 "pinfold/proto/pinfold/pin/v1"
 )
@@ -32,17 +33,17 @@ func (a again) longest(poll time.Duration) time.Duration {
 // carry delivers what the pin holds, at once, each time that it says it holds more, and now and then: what it says may be
 // lost on the link. What the gateway wants later is tried again with growing pauses.
 func (p *contact) carry(ctx context.Context) error {
-	for pause := FirstPause; ; {
+	for retries := 0; ; {
 		left, err := p.deliverAll(ctx)
 		if err != nil {
 			return err
 		}
 		next := p.Poll
 		if left == never {
-			pause = FirstPause
+			retries = 0
 		} else {
-			next = min(pause, left.longest(p.Poll))
-			pause = min(2*next, p.Poll)
+			next = retry.Backoff{First: FirstPause, Max: left.longest(p.Poll)}.Delay(retries)
+			retries++
 		}
 		timer := time.NewTimer(next)
 		select {

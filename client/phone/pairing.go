@@ -28,12 +28,12 @@ func (p *contact) enter(ctx context.Context) error {
 		p.session = p.Gateway.Resume(p.app, *kept)
 		return nil
 	}
-	for pause := FirstPause; ; pause = min(2*pause, lastPause) { // the pin may say at once that nobody pressed
+	for retries := 0; ; retries++ { // the pin may say at once that nobody pressed
 		err := p.tryEnter(ctx)
 		if !errors.Is(err, errAgain) {
 			return err
 		}
-		if !sleep.For(ctx, pause) {
+		if !linkBackoff.Wait(ctx, retries) {
 			return ctx.Err()
 		}
 	}

@@ -18,7 +18,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"pinfold/client"
-	"pinfold/internal/sleep"
+	"pinfold/internal/retry"
 )
 
 // Config is a phone.
@@ -49,10 +49,13 @@ type Config struct {
 const (
 	defaultPoll      = 30 * time.Second
 	defaultTimeEvery = 10 * time.Minute
-	// FirstPause and lastPause are between tries that failed: each pause is twice as long as the one before.
+	// FirstPause is the longest delay before the first retry. The limit doubles with each failure, up to lastPause.
 	FirstPause = 50 * time.Millisecond
 	lastPause  = 5 * time.Second
 )
+
+// linkBackoff spaces the attempts to connect to a pin and to pair it.
+var linkBackoff = retry.Backoff{First: FirstPause, Max: lastPause}
 
 // ErrNoUse marks an error that trying again does not help.
 var ErrNoUse = errors.New("trying again does not help")
@@ -87,7 +90,7 @@ func Run(ctx context.Context, c Config) error {
 	}
 	c.Poll, c.TimeEvery = orElse(c.Poll, defaultPoll), orElse(c.TimeEvery, defaultTimeEvery)
 	clock, failures := newClock(c.up), newFailures()
-	for pause := FirstPause; ; pause = min(2*pause, lastPause) {
+	for retries := 0; ; retries++ {
 		began := time.Now()
 		err := c.connect(ctx, clock, failures)
 		if ctx.Err() != nil {
@@ -97,13 +100,13 @@ func Run(ctx context.Context, c Config) error {
 			return err
 		}
 		if time.Since(began) > lastPause {
-			pause = FirstPause
+			retries = 0
 			failures.over(failedLink)
 		}
 		if failures.again(failedLink, err.Error()) {
 			c.Logger.Warn("not connected to the pin, trying again", "error", err)
 		}
-		if !sleep.For(ctx, pause) {
+		if !linkBackoff.Wait(ctx, retries) {
 			return nil
 		}
 	}

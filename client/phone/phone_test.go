@@ -114,8 +114,8 @@ func TestNotPressed(t *testing.T) {
 	start(t, configure(t, pin, newGateway(t)))
 	pin.Await(t, "it is asked three times", func() bool { return len(asked) >= 3 })
 	pin.Look(func() {
-		if d := asked[2].Sub(asked[0]); d < 3*FirstPause {
-			t.Errorf("it was asked three times in %v, want growing pauses from %v", d, FirstPause)
+		if d := asked[2].Sub(asked[0]); d < 3*FirstPause/2 { // jitter may halve each delay
+			t.Errorf("it was asked three times in %v, want growing pauses from %v", d, FirstPause/2)
 		}
 	})
 }

@@ -21,6 +21,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/cenkalti/backoff/v5"
 	"google.golang.org/genproto/googleapis/rpc/errdetails"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials"
@@ -42,18 +43,25 @@ func main() {
 	if err != nil {
 		log.Fatal(err)
 	}
-	for pause := time.Second; ; pause = min(2*pause, 30*time.Second) {
+	for retries := newBackoff(); ; {
 		p := &phone{gateway: gatewayv1.NewGatewayServiceClient(conn), folder: *folder}
 		began := time.Now()
 		err := p.serve(*socket)
 		log.Print(err)
+		if time.Since(began) > time.Minute {
+			retries.Reset()
+		}
+		pause := retries.NextBackOff()
 		if errors.Is(err, replaced) { // by another phone: or the two would fight for the pin
 			pause = time.Minute
-		} else if time.Since(began) > time.Minute {
-			pause = time.Second
 		}
 		time.Sleep(pause)
 	}
+}
+
+// newBackoff returns delays that grow from about 1 s to at most 30 s. Jitter keeps many phones from retrying together.
+func newBackoff() *backoff.ExponentialBackOff {
+	return &backoff.ExponentialBackOff{InitialInterval: time.Second, MaxInterval: 20 * time.Second, Multiplier: 2, RandomizationFactor: 0.5}
 }
 
 // dial returns a connection to the gateway, by which the phone knows that it is the gateway.
@@ -128,16 +136,16 @@ func (p *phone) serve(socket string) (err error) {
 func (p *phone) carry(ctx context.Context, faces <-chan *gatewayv1.Face) error {
 	timeAgain := time.NewTicker(10 * time.Minute)
 	defer timeAgain.Stop()
-	for pause := time.Second; ; {
+	for retries := newBackoff(); ; {
 		waits, err := p.deliverAll(ctx)
 		if err != nil {
 			return err
 		}
 		again := 30 * time.Second
 		if waits {
-			again, pause = pause, min(2*pause, again)
+			again = retries.NextBackOff()
 		} else {
-			pause = time.Second
+			retries.Reset()
 		}
 		for look := time.After(again); look != nil && !p.news; {
 			select {

@@ -20,7 +20,7 @@ import (
 	"pinfold/internal/fold"
 	"pinfold/internal/kv"
 	"pinfold/internal/merkle"
-	"pinfold/internal/sleep"
+	"pinfold/internal/retry"
 	"pinfold/internal/view"
 )
 
@@ -223,7 +223,7 @@ func (n *Notary) keepTree(ctx context.Context) error {
 			err = errors.Join(err, n.dropTree(damaged))
 		}
 		n.tellPaused(err, failures)
-		if !sleep.For(ctx, min(firstPause<<min(failures, 10), longestPause)) {
+		if !(retry.Backoff{First: firstPause, Max: longestPause}).Wait(ctx, failures) {
 			return nil
 		}
 	}

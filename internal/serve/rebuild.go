@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"pinfold/internal/fold"
-	"pinfold/internal/sleep"
+	"pinfold/internal/retry"
 	"pinfold/internal/view"
 )
 
@@ -36,7 +36,7 @@ func Rebuilding(ctx context.Context, c Config, run func(context.Context, Config)
 	if c.Web != nil {
 		defer c.Web.Close()
 	}
-	pause := firstRebuildPause
+	rebuilds := 0
 	for {
 		began := time.Now()
 		round := c
@@ -71,21 +71,18 @@ func Rebuilding(ctx context.Context, c Config, run func(context.Context, Config)
 			return fmt.Errorf("%w: %w", damaged, err)
 		}
 		c.Logger.Error("a file in use is damaged: it is set aside and rebuilt from the log", "file", damaged.Path, "error", damaged, "aside", aside)
-		if time.Since(began) > lastRebuildPause {
-			pause = firstRebuildPause
+		if time.Since(began) > rebuildBackoff.Max {
+			rebuilds = 0
 		}
-		if !sleep.For(ctx, pause) { // a disk that damages each file at once is not to be worn out
+		if !rebuildBackoff.Wait(ctx, rebuilds) { // a disk that damages each file at once is not to be worn out
 			return nil
 		}
-		pause = min(2*pause, lastRebuildPause)
+		rebuilds++
 	}
 }
 
-// The pause before a cache is rebuilt doubles with each one that was damaged again soon.
-const (
-	firstRebuildPause = 10 * time.Millisecond
-	lastRebuildPause  = time.Minute
-)
+// rebuildBackoff delays the rebuild of a cache that keeps getting corrupted.
+var rebuildBackoff = retry.Backoff{First: 10 * time.Millisecond, Max: time.Minute}
 
 // sameSocket returns a second listener of the same socket, so that closing it closes nothing to callers: they wait.
 func sameSocket(l net.Listener) (net.Listener, error) {

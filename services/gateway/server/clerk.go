@@ -17,6 +17,7 @@ import (
 	"pinfold/internal/fact"
 	"pinfold/internal/fold"
 	"pinfold/internal/kv"
+	"pinfold/internal/retry"
 	"pinfold/internal/serve"
 	"pinfold/internal/sleep"
 	"pinfold/internal/view"
@@ -70,14 +71,16 @@ func newClerk(log eventlog.Log, runner *fold.Runner, family fact.Family, logger 
 	}
 }
 
-// A refused or unanswered write waits before it is decided anew: this long at first, and twice as long each time.
+// A refused or unanswered write waits before it is decided anew: up to retryPause at first, and up to twice as long each time.
 const (
 	retryPause = 10 * time.Millisecond
 	maxPause   = time.Second
 )
 
 // pauseAfter returns how long to wait after so many failures before that one.
-func pauseAfter(failures int) time.Duration { return min(retryPause<<min(failures, 10), maxPause) }
+func pauseAfter(failures int) time.Duration {
+	return retry.Backoff{First: retryPause, Max: maxPause}.Delay(failures)
+}
 
 // write appends the facts that decide returns for the state that it is given, and returns once this gateway has folded
 // them. Without facts to write it returns the sequence of the state that it was decided on. A write that was refused or

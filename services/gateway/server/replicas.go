@@ -15,6 +15,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
+	"pinfold/internal/retry"
 	"pinfold/internal/serve"
 	"pinfold/internal/sleep"
 )
@@ -183,7 +184,7 @@ func (r *replicas) Invoke(ctx context.Context, method string, args, reply any, o
 		defer cancel()
 	}
 	var told error // to the caller, if nobody answers in time
-	for pause := retryPause; ; pause = min(2*pause, maxReadPause) {
+	for failures := 0; ; failures++ {
 		for _, one := range r.order() {
 			err := r.ask(ctx, one, method, args, reply, opts)
 			if errors.Is(ctx.Err(), context.DeadlineExceeded) && status.Code(err) == codes.DeadlineExceeded && serve.Reason(told) != "" {
@@ -199,6 +200,7 @@ func (r *replicas) Invoke(ctx context.Context, method string, args, reply any, o
 				return r.gaveUp(told)
 			}
 		}
+		pause := retry.Backoff{First: retryPause, Max: maxReadPause}.Delay(failures)
 		if left(ctx) < pause+leastShare {
 			return r.gaveUp(told)
 		}

@@ -164,8 +164,8 @@ func TestCommitterRests(t *testing.T) {
 		for time.Since(began) < outage {
 			wantAnswers(t, log, submit(c, 0, 1), 0, refusal, unavailably)
 		}
-		if n := appends.Load(); n < 30 || n > 50 {
-			t.Errorf("the log was tried %d times in %v, want about once a second", n, outage)
+		if n := appends.Load(); n < 40 || n > 65 {
+			t.Errorf("the log was tried %d times in %v, want about once per 0.75 s, the mean of the longest backoff", n, outage)
 		}
 		broken.Store(false)
 		back := time.Now()
