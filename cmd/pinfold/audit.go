@@ -6,13 +6,10 @@ import (
 	"fmt"
 	"io"
 	"iter"
-	"os"
-	"path/filepath"
 	"runtime/debug"
 	"text/tabwriter"
 	"time"
 
-	"github.com/nats-io/nats.go"
 	"github.com/schollz/progressbar/v3"
 
 	"pinfold/audit"
@@ -33,65 +30,6 @@ type auditCommand struct {
 	Leaderboard auditLeaderboardCommand `cmd:"" help:"Show the leaderboard as it was at any point of the log."`
 	Wearer      auditWearerCommand      `cmd:"" help:"Show what there was of a wearer at any point of the log."`
 	Compare     auditCompareCommand     `cmd:"" help:"Show where two archives of the same Games first disagree, and how."`
-}
-
-// logFlags say which log a command reads.
-type logFlags struct {
-	Data  string `help:"Folder of a pinfold up that does not run, whose log is read." default:"pinfold-data" type:"path"`
-	NATS  string `name:"nats" help:"URLs of the servers of the NATS cluster whose log is read, instead of that in a folder, separated by commas. PINFOLD_NATS is not read: it must not stand in the place of --data." env:"-" placeholder:"URL,..."`
-	Games string `help:"The Games: 1 to 32 of a-z, 0-9 and -." default:"tokyo2020"`
-	loginFlags
-}
-
-// Validate implements kong.Validatable.
-func (f logFlags) Validate() error { return eventlog.CheckGames(f.Games) }
-
-// open opens the log, which is only read, until closeLog is called.
-func (f logFlags) open(s *session) (log eventlog.Log, closeLog func(), err error) {
-	nc, closeLog, err := f.connect(s)
-	if err != nil {
-		return nil, nil, err
-	}
-	found, err := eventlog.Open(s.ctx, nc, f.Games)
-	if err != nil {
-		closeLog()
-		return nil, nil, interrupted(err)
-	}
-	return found, closeLog, nil
-}
-
-// connect connects to where the log is.
-func (f logFlags) connect(s *session) (*nats.Conn, func(), error) {
-	if f.NATS != "" {
-		return f.openCluster(s)
-	}
-	return f.openFolder(s)
-}
-
-func (f logFlags) openCluster(s *session) (*nats.Conn, func(), error) {
-	nc, err := f.login(f.NATSKey).Connect(f.NATS, "pinfold audit", false, quiet(s))
-	if err != nil {
-		return nil, nil, fmt.Errorf("NATS at %s: %w", withoutSecrets(f.NATS), err)
-	}
-	return nc, nc.Close, nil
-}
-
-// openFolder starts a NATS server of its own on the folder, which no other pinfold may use meanwhile.
-func (f logFlags) openFolder(s *session) (*nats.Conn, func(), error) {
-	folder := filepath.Join(f.Data, "log")
-	if _, err := os.Stat(filepath.Join(folder, "jetstream")); err != nil {
-		return nil, nil, fmt.Errorf("no log in %s: %w", f.Data, err)
-	}
-	embedded, err := eventlog.StartEmbedded(folder, 0, quiet(s))
-	if err != nil {
-		return nil, nil, err
-	}
-	nc, err := embedded.Connect()
-	if err != nil {
-		embedded.Stop()
-		return nil, nil, err
-	}
-	return nc, func() { nc.Close(); embedded.Stop() }, nil
 }
 
 type auditExportCommand struct {

@@ -6,6 +6,7 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
+	"io"
 	"log/slog"
 	"os"
 	"path/filepath"
@@ -137,8 +138,13 @@ func TestExportRefuses(t *testing.T) {
 		}
 	}
 	out := filepath.Join(folder, "log.pinfold")
-	refused("is in use by another process", "--data", data, "--out", out)
 	w.stop()
+	_, closeLog, err := logFlags{Data: data}.openFolder(&session{stderr: io.Discard}) // another command, not a server
+	if err != nil {
+		t.Fatal(err)
+	}
+	refused("is in use by another process", "--data", data, "--out", out)
+	closeLog()
 	refused("no log in "+folder, "--data", folder, "--out", out)
 	refused("no stream for these Games: paris2024", "--data", data, "--games", "paris2024", "--out", out)
 	refused("no such file or directory", "--data", data, "--out", filepath.Join(folder, "nowhere", "log.pinfold"))

@@ -36,8 +36,11 @@ func getDigests(ctx context.Context, address string) (digests []serve.ViewDigest
 	return digests, getJSON(ctx, address, "/digest", &digests)
 }
 
-// restingDigests reads the views that there are in the folder of a pinfold up that does not run.
+// restingDigests reads the views that there are in the folder of a pinfold up that does not run. A running one has them locked.
 func restingDigests(data string) (all []serve.ViewDigest, err error) {
+	if (logFlags{Data: data}).running() {
+		return nil, nil
+	}
 	for _, service := range []string{"gateway", "tap", "rewards", "steps"} {
 		at, err := restingSnapshot(filepath.Join(data, "views", service+".db"), service)
 		if _, other := errors.AsType[*view.FormatError](err); other || errors.Is(err, fs.ErrNotExist) {

@@ -155,6 +155,11 @@ func (c *upCommand) up(ctx context.Context, logger *slog.Logger, ready func(cont
 		return err
 	}
 	defer embedded.Stop()
+	if unshare, err := embedded.Share(); err != nil {
+		logger.Warn("pinfold backup and pinfold audit cannot use --data until this server stops", "error", err)
+	} else {
+		defer unshare()
+	}
 	if err := c.rightGames(ctx, embedded); err != nil {
 		return err
 	}
