@@ -144,9 +144,8 @@ func writerAt(w io.Writer, at place) (*Writer, error) {
 	return &Writer{out: w, encoder: encoder, place: at, maxFacts: maxChunkFacts, maxBytes: chunkSize}, nil
 }
 
-// newEncoder returns what makes the one frame that a chunk of version 1 has. It uses one goroutine, and its output depends on
-// the input only: the same log gives the same bytes. Another release of its module may compress otherwise; that would be
-// another version of the format.
+// newEncoder returns the compressor for chunks. It uses one goroutine, so one build always writes the same bytes for the same log.
+// Readers do not depend on its output: see checkFrame.
 func newEncoder() (*zstd.Encoder, error) {
 	return zstd.NewWriter(nil, zstd.WithEncoderConcurrency(1), zstd.WithEncoderCRC(false), zstd.WithWindowSize(chunkSize))
 }
@@ -474,24 +473,20 @@ func (r *Reader) readChunk() error {
 // frames opens the frames of chunks. It is used by one goroutine.
 type frames struct {
 	decoder *zstd.Decoder
-	encoder *zstd.Encoder
-	again   []byte // a frame, reused
 }
 
 func newFrames() (*frames, error) {
-	decoder, err := zstd.NewReader(nil, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxMemory(maxChunk),
+	// The memory limit also caps the window. The output is bounded by the capacity that open passes to DecodeAll.
+	decoder, err := zstd.NewReader(nil, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxMemory(maxWindow),
 		zstd.WithDecoderMaxWindow(maxWindow), zstd.WithDecodeAllCapLimit(true))
-	if err != nil {
-		return nil, err
-	}
-	encoder, err := newEncoder()
-	return &frames{decoder: decoder, encoder: encoder}, err
+	return &frames{decoder: decoder}, err
 }
 
-// open decompresses and checks a chunk, and reads its facts. A chunk has one frame, the one that a Writer makes: in any other,
-// in how it is compressed or in frames that hold nothing, there would be room for what no fact says. The frame can be used
-// again: the chunk is a new one each time, since its payloads may be kept.
+// open checks and decompresses a chunk, and parses its facts. The caller may reuse frame: the payloads point into a new buffer.
 func (f *frames) open(h chunkHead, frame []byte) ([]eventlog.Message, error) {
+	if err := checkFrame(frame); err != nil {
+		return nil, err
+	}
 	chunk, err := f.decoder.DecodeAll(frame, make([]byte, 0, h.size))
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrChecksum, err)
@@ -499,23 +494,7 @@ func (f *frames) open(h chunkHead, frame []byte) ([]eventlog.Message, error) {
 	if len(chunk) != int(h.size) || sha256.Sum256(chunk) != h.sum {
 		return nil, ErrChecksum
 	}
-	messages, err := parseFacts(chunk, h)
-	if err != nil {
-		return nil, err
-	}
-	if f.again = f.encoder.EncodeAll(chunk, f.again[:0]); !bytes.Equal(f.again, frame) {
-		return nil, fmt.Errorf("%w: the chunk's zstd frame is not the one that a writer makes: they differ from byte %d on", ErrFormat, parting(f.again, frame))
-	}
-	return messages, nil
-}
-
-// parting returns how many bytes two texts begin with in common.
-func parting(a, b []byte) int {
-	n := 0
-	for n < min(len(a), len(b)) && a[n] == b[n] {
-		n++
-	}
-	return n
+	return parseFacts(chunk, h)
 }
 
 // parseFacts reads the facts of an uncompressed chunk.
