@@ -80,6 +80,8 @@ type recorded struct {
 	acts   map[fact.Family]bool
 	// saw is called for each fact that was folded or is of a wanted family, with what the cores derived from it.
 	saw func(e fact.Entry, derived []fact.Fact)
+	// check, if not nil, is called before each message is folded.
+	check func(txs []kv.Tx, m eventlog.Message) error
 }
 
 // newRecorded also shows facts of the wanted families to saw.
@@ -118,6 +120,11 @@ func (r *recorded) take(txs []kv.Tx, m eventlog.Message) (bool, error) {
 		return false, nil
 	}
 	r.at = Place{Seq: m.Seq, Stored: m.Stored.String()}
+	if r.check != nil {
+		if err := r.check(txs, m); err != nil {
+			return false, err
+		}
+	}
 	if !r.acts[m.Family] {
 		return true, nil
 	}
@@ -207,9 +214,16 @@ type StepsDone struct {
 }
 
 // WearerAt returns what there was of a wearer at a moment, by folding the recorded facts up to there. Messages and errors are
-// as LeaderboardAt has them, and that of a wearer who was not paired with a pin by then.
+// as LeaderboardAt has them, ErrLegacySteps, and that of a wearer who was not paired with a pin by then.
 func WearerAt(ctx context.Context, messages iter.Seq2[eventlog.Message, error], until Moment, w fact.WearerID) (WearerState, error) {
-	r := newRecorded(until, []fold.Core{tap.Core{}, rewards.Core{}, steps.Core{}}, fact.Award)
+	return Replay{}.WearerAt(ctx, messages, until, w)
+}
+
+// WearerAt is the function WearerAt with options.
+func (o Replay) WearerAt(ctx context.Context, messages iter.Seq2[eventlog.Message, error], until Moment, w fact.WearerID) (WearerState, error) {
+	r := newRecorded(until, []fold.Core{tap.Core{}, rewards.Core{}, steps.Core{Legacy: o.LegacySteps}}, fact.Award)
+	rule := stepRule{legacy: o.LegacySteps}
+	r.check = func(txs []kv.Tx, m eventlog.Message) error { return rule.observe(txs[2], m) }
 	m := memory{wearer: w, formed: map[fact.Seq]fact.UnixMilli{}, given: map[rewards.AwardID]Given{}}
 	r.saw = m.note
 	if err := r.run(ctx, messages); err != nil {

@@ -27,6 +27,8 @@ type refold struct {
 	views []ViewDigest // yet to be compared, by sequence
 	equal uint64       // how many were
 
+	mismatched bool // a recorded fact was not the next expected one
+
 	// Derived and not met yet, in ascending order of (cause, index). They are met after the shift was taken off.
 	queue []fact.Record
 	shift fact.Seq                              // what recorded causes are too high by, modulo 2^64
@@ -175,6 +177,7 @@ func (r *refold) compare(e fact.Entry) {
 		r.queue = r.queue[1:]
 		return
 	}
+	r.mismatched = true
 	i, expected := r.search(got.Derivation)
 	if expected && r.queue[i] == got {
 		r.pass(i)

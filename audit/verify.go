@@ -57,6 +57,11 @@ type Report struct {
 	LeftOut uint64 `json:"findings_left_out,omitempty"`
 	// Outstanding is how many derived facts an unfinished log lacks at its end; see Options.
 	Outstanding uint64 `json:"outstanding,omitempty"`
+	// LegacySteps reports that Options.LegacySteps was set and that the log's first rules open or close.
+	LegacySteps bool `json:"legacy_steps,omitempty"`
+	// StepRuleInDoubt reports that the step goals do not match in a log whose first rules open or close. The wrong value of
+	// Options.LegacySteps has that effect, and so does forgery.
+	StepRuleInDoubt bool `json:"step_rule_in_doubt,omitempty"`
 }
 
 // Options change what Verify does. The zero value is good.
@@ -72,6 +77,9 @@ type Options struct {
 	// Unfinished says that the log was, or may have been, read while services still had facts to derive. Those that are
 	// missing at its end are then counted and are no finding. A log that was cut there looks the same.
 	Unfinished bool
+	// LegacySteps counts steps outside the opening and closing times of the log's first rules, as the first version of Pinfold did.
+	// An archive does not record whether its log needs this.
+	LegacySteps bool
 	// Epoch and Kept are what the archive, or the stream, says of the log: see Header. Without an epoch, the facts Restored
 	// are held to the log alone.
 	Epoch uint32
@@ -163,6 +171,7 @@ type verifier struct {
 	read         uint64
 	lastStored   fact.UnixMilli // the latest at which a fact was stored
 	unpublished  []unpublished
+	dated        bool   // the first rules open or close
 	restored     uint32 // the epoch of the last Restored
 	keys         map[fact.PinID]*fact.PublicKey
 	rosterBroken bool                    // a fact of the roster was not decoded: keys may be unknown for no fault of the statements
@@ -204,7 +213,7 @@ func (v *verifier) openFolds() error {
 	}{
 		{tap.Core{}, v.checkTap},
 		{rewards.Core{}, func(r view.Reader) error { return rewards.Check(r) }},
-		{steps.Core{}, func(r view.Reader) error { return steps.Check(r) }},
+		{steps.Core{Legacy: v.LegacySteps}, func(r view.Reader) error { return steps.Check(r) }},
 		{gateway.Core{}, nil},
 	}
 	for _, c := range cores {
@@ -365,6 +374,8 @@ func (v *verifier) checkBeginning(seq fact.Seq, f fact.Fact) {
 	case 1:
 		_, ok = f.(fact.RulesAdopted)
 		expected = "RulesAdopted"
+		v.dated = opensOrCloses(f)
+		v.counts.LegacySteps = v.dated && v.LegacySteps
 	case 2:
 		_, ok = f.(fact.TimePassed)
 		expected = "TimePassed"
@@ -526,6 +537,9 @@ func (v *verifier) end(cut bool) error {
 			return fmt.Errorf("audit: %s: %w", f.core.Name(), err)
 		}
 		v.counts.Views += f.equal
+		if f.core.Derives() == fact.Goal {
+			v.counts.StepRuleInDoubt = v.dated && (f.mismatched || len(missing) > 0)
+		}
 	}
 	return v.counters.report(&v.out)
 }

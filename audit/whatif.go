@@ -66,9 +66,14 @@ type WhatIfResult struct {
 // come later.
 //
 // In memory are the states of both sides. The errors are those of the messages and of change, an *eventlog.DecodeError,
-// and the context's.
+// ErrLegacySteps and the context's.
 func WhatIf(ctx context.Context, messages iter.Seq2[eventlog.Message, error], change func(fact.Rules) (fact.Rules, error)) (*WhatIfResult, error) {
-	w := &whatIf{change: change, before: &chain{made: madeUp}, after: &chain{made: madeUp}}
+	return Replay{}.WhatIf(ctx, messages, change)
+}
+
+// WhatIf is the function WhatIf with options. Both sides use the same step rule.
+func (o Replay) WhatIf(ctx context.Context, messages iter.Seq2[eventlog.Message, error], change func(fact.Rules) (fact.Rules, error)) (*WhatIfResult, error) {
+	w := &whatIf{change: change, before: &chain{made: madeUp}, after: &chain{made: madeUp}, stepRule: stepRule{legacy: o.LegacySteps}}
 	var stores []view.Store
 	for range 2 * viewsOfChain {
 		stores = append(stores, view.NewMemory())
@@ -110,6 +115,7 @@ func (r *WhatIfResult) Changes() iter.Seq[Change] {
 type whatIf struct {
 	change        func(fact.Rules) (fact.Rules, error)
 	before, after *chain
+	stepRule      stepRule
 	facts         uint64
 	last          fact.UnixMilli  // the latest at which a fact was stored
 	zone          otherZone       // of the other rules, the first one to be reached
@@ -130,6 +136,9 @@ func (w *whatIf) open(txs []kv.Tx) {
 func (w *whatIf) take(m eventlog.Message) error {
 	w.facts++
 	w.last = max(w.last, m.Stored)
+	if err := w.stepRule.observe(w.before.steps, m); err != nil {
+		return err
+	}
 	if m.Family != fact.Award && m.Family != fact.Goal { // nothing is folded from them
 		if err := w.fold(m); err != nil {
 			return err
@@ -153,8 +162,8 @@ func (w *whatIf) fold(m eventlog.Message) error {
 	if other.Fact, err = w.otherwise(e); err != nil {
 		return err
 	}
-	w.before.take(e)
-	w.after.take(other)
+	w.before.take(e, w.stepRule.core())
+	w.after.take(other, w.stepRule.core())
 	return nil
 }
 
@@ -244,7 +253,7 @@ const (
 func (c *chain) open(txs []kv.Tx) { c.tap, c.rewards, c.steps = txs[0], txs[1], txs[2] }
 
 // take folds a fact of the log.
-func (c *chain) take(e fact.Entry) {
+func (c *chain) take(e fact.Entry, stepsCore steps.Core) {
 	if e.Fact.Family() == fact.Friendship {
 		c.meet(e)
 		return
@@ -255,7 +264,7 @@ func (c *chain) take(e fact.Entry) {
 		c.waiting = append(c.waiting, fact.Record{Fact: f, Derivation: d})
 	}
 	feed(rewards.Core{}, c.rewards, e)
-	feed(steps.Core{}, c.steps, e)
+	feed(stepsCore, c.steps, e)
 }
 
 // meet gives rewards what was derived up to the place of the recorded fact. The fact itself keeps its sequence, by which

@@ -76,13 +76,14 @@ type auditWearerCommand struct {
 	Wearer string `arg:"" help:"The wearer: 26 base32 characters."`
 	sourceFlags
 	momentFlag
+	stepRuleFlag
 }
 
 // Validate implements kong.Validatable.
 func (c *auditWearerCommand) Validate() error {
 	_, wearerErr := fact.ParseWearerID(c.Wearer)
 	_, momentErr := c.moment()
-	return errors.Join(wearerErr, momentErr, c.sourceFlags.Validate())
+	return errors.Join(wearerErr, momentErr, c.check(c.sourceFlags), c.sourceFlags.Validate())
 }
 
 // Run prints what there was of a wearer.
@@ -100,9 +101,9 @@ func (c *auditWearerCommand) Run(s *session) error {
 		return err
 	}
 	defer source.close()
-	state, err := audit.WearerAt(s.ctx, source.folded(s), until, wearer)
+	state, err := c.replay(source).WearerAt(s.ctx, source.folded(s), until, wearer)
 	if err != nil {
-		return audited(err)
+		return source.replayError(err)
 	}
 	if s.output == "json" {
 		return s.answer(state)

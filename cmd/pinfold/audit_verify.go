@@ -21,6 +21,7 @@ import (
 type auditVerifyCommand struct {
 	sourceFlags
 	scratchFlags
+	stepRuleFlag
 	Roster     string      `help:"File of every pin that was made, in lines of pin id and public key, both in hex, with a comma between. Any other pin is a finding; without the file, invented pins cannot be told." env:"-" type:"existingfile" placeholder:"FILE"`
 	Rules      []string    `help:"File of the rules that were published. Any others that the log adopts are a finding. May be given again. PINFOLD_RULES is not read: it names those of a gateway." env:"-" sep:"none" type:"existingfile" placeholder:"FILE"`
 	Unfinished bool        `help:"The archive was written while the services still had facts to derive: those that are missing at its end are counted, and are no finding. A log that is read from --data or --nats is always taken so." env:"-"`
@@ -40,7 +41,7 @@ func (c auditVerifyCommand) Validate() error {
 			return err
 		}
 	}
-	return errors.Join(c.Key.check(), c.sourceFlags.Validate())
+	return errors.Join(c.Key.check(), c.check(c.sourceFlags), c.sourceFlags.Validate())
 }
 
 // verified is a report, and how long it took.
@@ -86,7 +87,7 @@ func (c *auditVerifyCommand) Run(s *session) error {
 		}
 		live = append(live, resting...)
 	}
-	options.Epoch, options.Kept = source.epoch, source.kept
+	options.Epoch, options.Kept, options.LegacySteps = source.epoch, source.kept, c.replay(source).LegacySteps
 	if options.Views, err = viewsOf(source.epoch, live); err != nil {
 		return err
 	}
@@ -106,7 +107,15 @@ func (c *auditVerifyCommand) Run(s *session) error {
 	}
 	result := verified{Report: report, Seconds: time.Since(begin).Seconds()}
 	result.FactsPerSecond = float64(report.Facts) / result.Seconds
-	return errors.Join(s.judge(report, err), err, s.printReport(source.games, result))
+	return errors.Join(s.judge(report, err), source.stepRuleHint(report), otherRulesHint(report), err, s.printReport(source.games, result))
+}
+
+// otherRulesHint returns the remedy for a log that changed its rules openly, or nil.
+func otherRulesHint(r audit.Report) error {
+	if r.RulesAdopted < 2 || !slices.ContainsFunc(r.Findings, func(f audit.Finding) bool { return f.Kind == audit.OtherRules }) {
+		return nil
+	}
+	return errors.New(`the log changed its rules: give --rules once for each published set; "admin wind-down" adopts a set with a new "closes"`)
 }
 
 // judge returns a *brokenError if the log is broken, and not merely what was read of it before an error.
@@ -230,6 +239,9 @@ func (s *session) printReport(games string, r verified) error {
 	fmt.Fprintf(w, "verdict\t%s\n", r.Verdict)
 	fmt.Fprintf(w, "facts\t%d\n", r.Facts)
 	fmt.Fprintf(w, "rules\tadopted %s\n", times(r.RulesAdopted))
+	if r.LegacySteps {
+		fmt.Fprint(w, "steps\tlegacy rule: counted at any time under the first rules\n")
+	}
 	fmt.Fprintf(w, "halves\t%d\n", r.Halves)
 	fmt.Fprintf(w, "friendships\t%d\n", r.Friendships)
 	fmt.Fprintf(w, "medals\t%d\n", r.Medals)

@@ -13,13 +13,14 @@ import (
 
 type auditWhatIfCommand struct {
 	sourceFlags
+	stepRuleFlag
 	Set   []string `help:"A field of the rules and its other value, such as medals.silver=75, with the keys of a rules file. May be given again." env:"-" sep:"none" xor:"rules" required:"" placeholder:"KEY=VALUE"`
 	Rules string   `help:"File of the other rules. PINFOLD_RULES is not read: it names those of a gateway." env:"-" xor:"rules" required:"" type:"existingfile" placeholder:"FILE"`
 }
 
 // Validate implements kong.Validatable.
 func (c *auditWhatIfCommand) Validate() error {
-	return errors.Join(audit.CheckSettings(c.Set), c.sourceFlags.Validate())
+	return errors.Join(audit.CheckSettings(c.Set), c.check(c.sourceFlags), c.sourceFlags.Validate())
 }
 
 // whatIfAnswer is a what-if as JSON.
@@ -42,9 +43,9 @@ func (c *auditWhatIfCommand) Run(s *session) error {
 		return err
 	}
 	defer source.close()
-	result, err := audit.WhatIf(s.ctx, source.folded(s), change)
+	result, err := c.replay(source).WhatIf(s.ctx, source.folded(s), change)
 	if err != nil {
-		return audited(err)
+		return source.replayError(err)
 	}
 	return s.printWhatIf(source.games, result)
 }

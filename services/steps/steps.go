@@ -42,7 +42,11 @@ import (
 //     To others nothing changes: the erased wearer's days stay in the totals, and in the ranks of others, which go on
 //     counting those who had more steps. So an erasure takes one write, however many days there are.
 //  10. The time says what day it is, and whether reports are taken. It has no effect on steps that have counted.
-type Core struct{}
+type Core struct {
+	// Legacy folds a log of the first version, which counted steps at any time: the opening and closing of the log's first fact are
+	// ignored. That version could not change rules, so the times of later rules apply as usual.
+	Legacy bool
+}
 
 // maxSlots is how many slots a report may have, docs/design.md section 4.
 const maxSlots = 32
@@ -57,11 +61,14 @@ func (Core) ActsOn() []fact.Family { return []fact.Family{fact.Step, fact.Roster
 func (Core) Derives() fact.Family { return fact.Goal }
 
 // Step folds one fact into the transaction and returns the goals that it reaches, at most three. It is total.
-func (Core) Step(tx kv.Tx, e fact.Entry) []fact.Fact {
+func (c Core) Step(tx kv.Tx, e fact.Entry) []fact.Fact {
 	switch f := e.Fact.(type) {
 	case fact.StepsReported:
 		return take(tx, f.Report)
 	case fact.RulesAdopted:
+		if c.Legacy && e.Seq == 1 {
+			f.Rules.Opens, f.Rules.Closes = 0, 0
+		}
 		adopt(tx, f.Rules)
 	default:
 		roster.Apply(tx, e)

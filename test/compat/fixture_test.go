@@ -34,7 +34,7 @@ func eachRelease[T any](t *testing.T, name string, write func(t *testing.T, dir 
 			fixture(path).save(t, dir, write(t, dir))
 		}
 	}
-	releases := must(os.ReadDir("testdata"))(t)
+	releases := slices.DeleteFunc(must(os.ReadDir("testdata"))(t), func(d os.DirEntry) bool { return d.Name() == firstVersion })
 	if len(releases) == 0 {
 		t.Fatal("testdata has no releases")
 	}

@@ -1,0 +1,51 @@
+package audit
+
+import (
+	"errors"
+	"fmt"
+
+	"pinfold/internal/eventlog"
+	"pinfold/internal/fact"
+	"pinfold/internal/kv"
+	"pinfold/services/steps"
+)
+
+// ErrLegacySteps means that a log records a step goal that only steps outside the opening and closing times can explain.
+// Either the log needs LegacySteps, or the goal is forged.
+var ErrLegacySteps = errors.New("the log records a step goal that the steps between the opening and closing times do not explain")
+
+// Replay holds the options of WhatIf and WearerAt. The package's functions of those names use the zero value.
+type Replay struct {
+	// LegacySteps is as in Options.
+	LegacySteps bool
+}
+
+// opensOrCloses reports whether f adopts rules with an opening or a closing time. The two step rules differ only in a log that
+// begins with such a fact.
+func opensOrCloses(f fact.Fact) bool {
+	adopted, ok := f.(fact.RulesAdopted)
+	return ok && (adopted.Rules.Opens != 0 || adopted.Rules.Closes != 0)
+}
+
+// stepRule selects the step rule of a replay, and notices when the log was written under the other one.
+type stepRule struct {
+	legacy bool // requested by the caller
+	dated  bool // the log's first rules open or close
+}
+
+// core returns the steps fold. It is valid once observe has seen the first message.
+func (s *stepRule) core() steps.Core { return steps.Core{Legacy: s.legacy && s.dated} }
+
+// observe is called before each message is folded into state, which is the view of steps.
+func (s *stepRule) observe(state kv.Reader, m eventlog.Message) error {
+	if m.Seq != 1 && (m.Family != fact.Goal || !s.dated || s.legacy) {
+		return nil
+	}
+	e, _ := m.Decode() // Verify reports facts that cannot be decoded.
+	if m.Seq == 1 {
+		s.dated = opensOrCloses(e.Fact)
+	} else if goal, ok := e.Fact.(fact.StepGoalReached); ok && steps.DayOf(state, goal.Wearer, goal.Day).Steps < goal.Steps {
+		return fmt.Errorf("sequence %d: %w", m.Seq, ErrLegacySteps)
+	}
+	return nil
+}

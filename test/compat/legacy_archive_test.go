@@ -1,0 +1,55 @@
+package compat
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+// firstVersion wrote log format 1 and counted steps at any time. It has fixtures of its own, not those of eachRelease.
+const firstVersion = "b0d6ed4"
+
+// legacyResults is what the first version reported about a fixture.
+type legacyResults struct {
+	Commands map[string]any // JSON output by command line
+	Reads    []exchange
+}
+
+// unpackLegacy extracts a fixture of the first version into a new temporary directory.
+func unpackLegacy(t *testing.T, name string) (dir string, want legacyResults) {
+	path := filepath.Join("testdata", firstVersion, name)
+	return fixture(path).unpack(t), decode[legacyResults](t, must(os.ReadFile(path+".json"))(t))
+}
+
+// fails runs a pinfold command that must exit with the code and print the text to standard error.
+func fails(t *testing.T, dir, args string, code int, text string) {
+	t.Helper()
+	cmd := command(t, dir, args)
+	err := cmd.Run()
+	if cmd.ProcessState.ExitCode() != code || !strings.Contains(fmt.Sprint(cmd.Stderr), text) {
+		t.Errorf("pinfold %s: got %v and %q, want exit code %d and %q", args, err, cmd.Stderr, code, text)
+	}
+}
+
+func TestLegacyArchive(t *testing.T) {
+	t.Parallel()
+	for _, name := range []string{"opens", "closes"} {
+		t.Run(name, func(t *testing.T) {
+			dir, want := unpackLegacy(t, name)
+			for args, output := range want.Commands {
+				compare(t, args, decode[any](t, run(t, dir, args+" --legacy-steps")), output)
+				code := 1
+				if strings.HasPrefix(args, "audit verify") {
+					code = 4
+				}
+				fails(t, dir, args, code, "again with --legacy-steps")
+			}
+			if out := run(t, dir, "audit verify event.pinfold --rules rules.json --legacy-steps"); !strings.Contains(string(out), "legacy rule") {
+				t.Errorf("the report does not mention the step rule:\n%s", out)
+			}
+			fails(t, dir, "audit verify --data data --legacy-steps", 2, "needs an archive FILE")
+		})
+	}
+}
