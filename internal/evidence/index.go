@@ -193,6 +193,14 @@ func staysOf(r kv.Reader, w fact.WearerID) iter.Seq[stay] {
 	}
 }
 
+// Adoptions returns the sequence of each RulesAdopted, in ascending order.
+func Adoptions(r kv.Reader) (all []fact.Seq) {
+	for k := range r.Scan(rulesBucket, nil, nil) {
+		all = append(all, seqAt(k, 0))
+	}
+	return all
+}
+
 // rulesBefore returns the sequence of the last RulesAdopted before seq; 0 if there is none.
 func rulesBefore(r kv.Reader, seq fact.Seq) fact.Seq {
 	var last fact.Seq

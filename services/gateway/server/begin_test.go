@@ -133,7 +133,7 @@ func checkGiven(t *testing.T, log eventlog.Log, given []*fact.Rules, inForce fac
 		t.Fatal(err)
 	}
 	for i, r := range given {
-		err := checkRules(r, false, a.runner, machineClock())
+		err := startsWith(t, r, a.runner, machineClock())
 		if ok := r == nil || reflect.DeepEqual(*r, inForce); ok != (err == nil) {
 			t.Errorf("gateway %d: got %v, it may go on: %t", i, err, ok)
 		}
@@ -148,7 +148,7 @@ func TestCheckRules(t *testing.T) {
 		t.Fatal(err)
 	}
 	tokyo := rules.Tokyo2020()
-	if err := checkRules(&tokyo, false, a.runner, machineClock()); err != nil {
+	if err := startsWith(t, &tokyo, a.runner, machineClock()); err != nil {
 		t.Errorf("the rules in force: got %v", err)
 	}
 	renamed := rules.Tokyo2020()
@@ -157,33 +157,33 @@ func TestCheckRules(t *testing.T) {
 	newer := rules.Tokyo2020()
 	change := fact.Slot(4_000_000)
 	newer.Zone = append(newer.Zone, fact.ZoneOffset{From: change, Quarters: 40})
-	if err := checkRules(&newer, false, a.runner, change.Start()-1); err != nil {
+	if err := startsWith(t, &newer, a.runner, change.Start()-1); err != nil {
 		t.Errorf("a zone that will change: got %v", err)
 	}
-	if err := checkRules(&newer, false, a.runner, change.Start()); err == nil {
+	if err := startsWith(t, &newer, a.runner, change.Start()); err == nil {
 		t.Error("a zone that has changed: got no error")
 	}
 	for field, given := range map[string]*fact.Rules{"step_goal: 8000, 10000": otherRules(), "sports[32]: ": &renamed, "friends_per_background: 0, 5": {}} {
-		err := checkRules(given, false, a.runner, machineClock())
+		err := startsWith(t, given, a.runner, machineClock())
 		if err == nil || !strings.Contains(err.Error(), fmt.Sprintf("--rules %q differ", given.Name)) || !strings.Contains(err.Error(), field) {
 			t.Errorf("got %v, want an error that names the rules and %s", err, field)
 		}
 	}
-	// An operator adopts others: the old ones are no longer in force.
+	// An operator adopts others: the old ones still start.
 	if _, _, err := a.roster.write(t.Context(), func(kv.Reader) ([]fact.Fact, error) {
 		return []fact.Fact{fact.RulesAdopted{Rules: *otherRules()}}, nil
 	}); err != nil {
 		t.Fatal(err)
 	}
-	if err := checkRules(otherRules(), false, a.runner, machineClock()); err != nil {
+	if err := startsWith(t, otherRules(), a.runner, machineClock()); err != nil {
 		t.Errorf("the rules adopted since: got %v", err)
 	}
-	if err := checkRules(&tokyo, false, a.runner, machineClock()); err == nil {
-		t.Error("the rules of the beginning: got no error")
+	if err := startsWith(t, &tokyo, a.runner, machineClock()); err != nil {
+		t.Errorf("the rules of the beginning: got %v", err)
 	}
 	// Before the fold has come to any rules, none can be said to be in force.
 	empty := startGateway(t, eventlog.NewMemory(machineClock, eventlog.Faults{}))
-	if err := checkRules(&tokyo, false, empty.runner, machineClock()); err == nil {
+	if err := startsWith(t, &tokyo, empty.runner, machineClock()); err == nil {
 		t.Error("no rules in force: got no error")
 	}
 }

@@ -4,10 +4,8 @@ package server
 
 import (
 	"context"
-	"fmt"
 	"net/http"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/nats-io/nats.go"
@@ -18,9 +16,7 @@ import (
 	"pinfold/internal/fact"
 	"pinfold/internal/fold"
 	"pinfold/internal/limits"
-	"pinfold/internal/rules"
 	"pinfold/internal/serve"
-	"pinfold/internal/view"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/services/gateway"
 	"pinfold/web"
@@ -31,7 +27,7 @@ type Config struct {
 	serve.Config
 	Replicas int                                 // of the stream, if this gateway makes it
 	MaxBytes int64                               // of the stream at each server, if this gateway makes it; 0 = no bound of its own
-	Rules    *fact.Rules                         // to be in force; nil = whatever the log says, or the default in a new log
+	Rules    *fact.Rules                         // of a new log; an existing log must have adopted them at some time; nil = any, or the default
 	Tap      string                              // addresses of the tap service, host:port, separated by commas
 	Rewards  string                              // addresses of the rewards service
 	Steps    string                              // addresses of the steps service
@@ -148,7 +144,7 @@ func runUntilDamaged(ctx context.Context, c Config) error {
 			},
 			Ready: func() error {
 				sessions.await()
-				return checkRules(c.Rules, c.AnyQRTaps, runner, last.Stored)
+				return checkRules(ctx, c, runner, witness, last.Stored)
 			},
 			Tasks: append(
 				a.tasks(), witness.Run, keys.signed.Watch, sessions.vault.Run, sessions.keepSecrets, sessions.keepTurning, a.keepActs, hall.run,
@@ -157,24 +153,5 @@ func runUntilDamaged(ctx context.Context, c Config) error {
 			Reasons: func() []string { return slices.Concat(a.reasons(), sessions.reasons(), witness.Reasons()) },
 			Metrics: slices.Concat(a.metrics(), sessions.metrics(), notaryMetrics(witness), hall.metrics()),
 		}
-	})
-}
-
-// checkRules returns an error if the operator gave rules, and others are in force in a log whose last fact is of that
-// instant.
-func checkRules(given *fact.Rules, anyQRTaps bool, runner *fold.Runner, last fact.UnixMilli) error {
-	if given == nil {
-		return nil
-	}
-	return runner.Query(func(seq fact.Seq, r view.Reader) error {
-		inForce, ok := gateway.RulesInForce(r)
-		if anyQRTaps {
-			inForce.QRTaps = given.QRTaps
-		}
-		if ok && rules.Same(inForce, *given, last) {
-			return nil
-		}
-		return fmt.Errorf("--rules %.80q differ from %.80q, which are in force in the log at sequence %d (%s): rules are not changed in a "+
-			"log that has begun, so leave --rules out", given.Name, inForce.Name, seq, strings.Join(rules.Differences(*given, inForce, last), "; "))
 	})
 }
