@@ -32,7 +32,8 @@ type Target struct {
 	MaxBytes eventlog.MaxBytes
 
 	// Withdrawals are lists of withdrawals beside that of the backup: of what was withdrawn since it was made. Without one,
-	// Without must say that this was decided, and the log will say so for ever.
+	// Without must say that this was decided, and the log will say so for ever. Without also voids every code that opens an
+	// existing account, even if some lists are given.
 	Withdrawals []string
 	Without     bool
 	// Checkpoints are those that are known to be signed. One of more facts than the backup has tells what is lost for certain.
@@ -58,6 +59,7 @@ type Result struct {
 	Games     string         `json:"games"`
 	Epoch     uint32         `json:"epoch"`
 	Kept      fact.Seq       `json:"kept"`         // facts that were taken over
+	Rejoined  int            `json:"rejoined"`     // wearers who joined by code after the backup, and were added again
 	Withdrawn int            `json:"withdrawn"`    // facts by which the log withdraws again what had come back
 	Unknown   int            `json:"unknown_pins"` // pins that were retired, and that the log does not know
 	Lost      fact.Seq       `json:"lost"`         // facts of the epoch before that are lost for certain; there may be more
@@ -202,7 +204,7 @@ func (r *restoring) audit(ctx context.Context) error {
 			r.result.Lost = max(r.result.Lost, c.Size-r.Last)
 		}
 	}
-	r.result.Withdrawn, r.result.Unknown = len(r.tail.records)-1, r.tail.unknown
+	r.result.Unknown = r.tail.unknown
 	return nil
 }
 
@@ -270,7 +272,14 @@ func (r *restoring) follow() error {
 	if err := r.tail.state.Update(func(tx kv.Tx) error { _, err := r.tail.add(tx, first); return err }); err != nil {
 		return err
 	}
-	return r.tail.withdraw(r.list)
+	var err error
+	if r.result.Rejoined, err = r.tail.rejoin(r.Games, r.list, r.Logger); err != nil {
+		return err
+	}
+	before := len(r.tail.records)
+	err = r.tail.withdraw(r.list)
+	r.result.Withdrawn = len(r.tail.records) - before
+	return err
 }
 
 // batches gathers messages.
@@ -376,14 +385,9 @@ func (r *restoring) fillVault(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	var ended []fact.SessionID
-	for _, w := range r.list {
-		if w.Kind == vault.SessionEnded {
-			ended = append(ended, w.Session)
-		}
-	}
+	since := vault.Since{Kept: r.Last, Withdrawals: r.list, Incomplete: r.Without, Now: r.Now()}
 	config := vault.Config{NATS: r.Vault, Games: r.Games, Keys: r.Keys, Logger: r.Logger}
-	r.result.Vault, err = vault.Restore(ctx, config, r.log, records, ended, func(ctx context.Context) error {
+	r.result.Vault, err = vault.Restore(ctx, config, r.log, records, since, func(ctx context.Context) error {
 		rest := r.Rest - time.Since(r.begun)
 		r.Step("waiting until no gateway of before has a key, and opening the vault")
 		sleep.For(ctx, max(rest, 0))

@@ -1,6 +1,7 @@
 package backup
 
 import (
+	"log/slog"
 	"slices"
 
 	"pinfold/internal/eventlog"
@@ -26,6 +27,8 @@ type tail struct {
 	records  []fact.Record
 	messages []eventlog.Message
 	unknown  int // pins that were withdrawn and that the log does not know
+	// awaited is the set of wearers with a pin that the log does not know, and that can redeem its code again.
+	awaited map[fact.WearerID]bool
 }
 
 // add appends a fact, and folds it.
@@ -41,6 +44,40 @@ func (t *tail) add(tx kv.Tx, f fact.Fact) (fact.Seq, error) {
 	t.messages = append(t.messages, eventlog.Message{Seq: seq, Stored: t.stored, Family: f.Family(), Payload: payload})
 	tap.Core{}.Step(tx, fact.Entry{Seq: seq, Stored: t.stored, Record: r})
 	return seq, nil
+}
+
+// rejoin adds the wearers who joined by code after the backup, and returns how many there are. It must come before withdraw: a block
+// or a retirement has no effect on a wearer whom the log does not know, and their phone will deliver its taps again.
+func (t *tail) rejoin(games string, list []vault.Withdrawal, logger *slog.Logger) (rejoined int, err error) {
+	t.awaited = map[fact.WearerID]bool{}
+	err = t.state.Update(func(tx kv.Tx) error {
+		for _, w := range list {
+			pin, _ := roster.PinByID(tx, w.Pin)
+			if w.Kind != vault.CodeSpent || pin.Paired != 0 || pin.Retired != 0 || roster.Erased(tx, w.Wearer) {
+				continue
+			}
+			if w.Join == (vault.Join{}) {
+				t.awaited[w.Code.Wearer()] = true
+				continue
+			}
+			facts, err := w.JoinFacts(games)
+			if err != nil {
+				logger.Warn("skipped a join in the withdrawals list: the phone must redeem its code again", "listed", w.At, "error", err)
+				continue
+			}
+			if pin.Key == w.Join.Key { // already registered
+				facts = facts[1:]
+			}
+			for _, f := range facts {
+				if _, err := t.add(tx, f); err != nil {
+					return err
+				}
+			}
+			rejoined++
+		}
+		return nil
+	})
+	return rejoined, err
 }
 
 // withdraw appends what of the list has no effect yet, in the order of its times.
@@ -74,7 +111,7 @@ func (t *tail) withdrawOne(tx kv.Tx, w vault.Withdrawal) (err error) {
 		err = t.unfriend(tx, w, by)
 	case vault.Blocked, vault.Unblocked:
 		err = t.block(tx, w, by)
-	case vault.SessionEnded: // sessions are the vault's
+	case vault.SessionEnded, vault.CodeSpent, vault.CodeRevoked: // sessions and codes are the vault's
 	}
 	return err
 }
@@ -114,7 +151,9 @@ func (t *tail) unfriend(tx kv.Tx, w vault.Withdrawal, by fact.Order) error {
 	}
 	seq, err := t.add(tx, fact.Blocked{Wearer: w.Wearer, Pin: pin, Counter: w.Counter, Other: w.Other, After: last, Order: by})
 	// A browser does not know the pin's counter, and nobody can tell then which halves came before: the wearer unblocks the other.
-	if now, took := tap.LastBlock(tx, w.Wearer, w.Other); err == nil && w.Counter > 0 && took && now == seq {
+	// The same applies if a pin of the wearer will be paired again, because marks do not cover pins that are paired later.
+	covered := w.Counter > 0 && pin == w.Pin && !t.awaited[w.Wearer]
+	if now, took := tap.LastBlock(tx, w.Wearer, w.Other); err == nil && covered && took && now == seq {
 		_, err = t.add(tx, fact.Unblocked{Wearer: w.Wearer, Other: w.Other, After: seq, Order: by})
 	}
 	return err

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -24,7 +25,7 @@ const (
 	restorePause = 2 * time.Second
 )
 
-// Record is a card, a note or a session as a backup keeps it. Cards and notes stay encrypted.
+// Record is a card, a note, a session or a code as a backup keeps it. Cards and notes stay encrypted.
 type Record struct {
 	Key   string `json:"key"`
 	Value []byte `json:"value"`
@@ -42,7 +43,7 @@ func (r Record) IsSession() bool { return strings.HasPrefix(r.Key, sessionPrefix
 // IsCode reports whether it is the hash and state of a one-time code.
 func (r Record) IsCode() bool { return strings.HasPrefix(r.Key, codePrefix) }
 
-// BackUp turns the keys, as TurnFrom does, and has save keep the cards and the sessions, with the number of the key under which the cards
+// BackUp turns the keys, as TurnFrom does, and has save keep the records, with the number of the key under which the cards
 // are: what was removed before is not among them. Once they are kept, what is left of it in older backups opens for nobody, nor do the
 // cards there; where save fails they open until the next turn. With that, the cards of this one do not open either.
 func BackUp(ctx context.Context, c Config, log eventlog.Log, save func(records []Record, key uint32) error) error {
@@ -56,9 +57,10 @@ func BackUp(ctx context.Context, c Config, log eventlog.Log, save func(records [
 func (v *Vault) records() (list []Record) {
 	v.mu.RLock()
 	defer v.mu.RUnlock()
+	list = []Record{{Key: codesMarker}}
 	for key, e := range v.mem.entries {
-		if !e.gone && (strings.HasPrefix(key, cardPrefix) || strings.HasPrefix(key, notePrefix) || strings.HasPrefix(key, sessionPrefix)) {
-			list = append(list, Record{key, e.value})
+		if r := (Record{key, e.value}); !e.gone && (r.IsCard() || r.IsNote() || r.IsSession() || r.IsCode()) {
+			list = append(list, r)
 		}
 	}
 	slices.SortFunc(list, func(a, b Record) int { return strings.Compare(a.Key, b.Key) })
@@ -82,12 +84,21 @@ type Restored struct {
 	CodesNotStored bool `json:"codes_not_stored"`
 }
 
+// Since is what a restore knows about the time after the backup.
+type Since struct {
+	Kept        fact.Seq // the last fact of the backup
+	Withdrawals []Withdrawal
+	// Incomplete is true if withdrawals may be missing. Every code that opens an existing account is then void.
+	Incomplete bool
+	Now        fact.UnixMilli
+}
+
 // Restore fills the vault of a restored log, which Create has made, from a backup, and opens it: until then no gateway serves anybody.
-// Sessions that are in ended stay out. What must have happened before it opens, opening does.
+// Ended sessions stay ended, and codes stay spent or revoked. What must have happened before it opens, opening does.
 //
-// Cards whose key is still in the folder are sealed under a new one and hidden. There are no acts and no codes any more. It is
+// Cards whose key is still in the folder are sealed under a new one and hidden. There are no acts any more. It is
 // done once: who is cut off begins again with a newer epoch.
-func Restore(ctx context.Context, c Config, log eventlog.Log, records []Record, ended []fact.SessionID, opening func(context.Context) error) (done Restored, err error) {
+func Restore(ctx context.Context, c Config, log eventlog.Log, records []Record, since Since, opening func(context.Context) error) (done Restored, err error) {
 	err = keep(ctx, c, log, func(ctx context.Context, v *Vault, folded *logRoster) error {
 		head, err := log.Head(ctx)
 		if err == nil {
@@ -100,7 +111,12 @@ func Restore(ctx context.Context, c Config, log eventlog.Log, records []Record, 
 		if err != nil {
 			return err
 		}
-		r := restoring{v: v, roster: folded, ended: ended, to: key, from: map[keyID]*dayKey{}}
+		r := restoring{v: v, roster: folded, since: since, ended: map[string]bool{}, to: key, from: map[keyID]*dayKey{}}
+		for _, w := range since.Withdrawals {
+			if w.Kind == SessionEnded {
+				r.ended[sessionKey(w.Session)] = true
+			}
+		}
 		if err := r.fill(ctx, records); err != nil {
 			return err
 		}
@@ -125,15 +141,20 @@ func nextKey(folder string) (dayKey, error) {
 type restoring struct {
 	v      *Vault
 	roster *logRoster
-	ended  []fact.SessionID
+	since  Since
+	ended  map[string]bool // keys of sessions
 	to     dayKey
 	from   map[keyID]*dayKey // that cards are under; of those that are gone, one without a secret
 	done   Restored
 }
 
-// fill writes what is to be there, and a tombstone in the place of each card that must never be there again.
+// fill writes what is to be there, and a tombstone in the place of each card that must never be there again. An ended session gets
+// a tombstone too, which tells it from one that the restore has lost.
 func (r *restoring) fill(ctx context.Context, records []Record) error {
-	var updates []update
+	updates, err := r.codes(records)
+	if err != nil {
+		return err
+	}
 	for _, one := range records {
 		value, err := r.value(one)
 		if err != nil {
@@ -145,6 +166,11 @@ func (r *restoring) fill(ctx context.Context, records []Record) error {
 	}
 	for some := range slices.Chunk(updates, batchOfCards) {
 		if err := surely(ctx, func() error { _, err := r.v.putAll(ctx, some); return err }); err != nil {
+			return err
+		}
+	}
+	for some := range slices.Chunk(slices.Collect(maps.Keys(r.ended)), batchOfCards) {
+		if err := surely(ctx, func() error { _, err := r.v.buryAll(ctx, some); return err }); err != nil {
 			return err
 		}
 	}
@@ -176,8 +202,10 @@ func (r *restoring) value(one Record) (value []byte, err error) {
 		return r.card(one)
 	case one.IsSession():
 		return r.session(one)
+	case one.IsCode(), one.Key == codesMarker: // see codes
+		return nil, nil
 	}
-	return nil, errors.New("want cards, notes and sessions only")
+	return nil, errors.New("want cards, notes, sessions and codes only")
 }
 
 // card returns a card or a note, encrypted under the new key.
@@ -223,7 +251,7 @@ func (r *restoring) session(one Record) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	if r.roster.wearerOf(s.Pin) != s.Wearer || r.v.forbids(one.Key, one.Value) || slices.Contains(r.ended, s.ID) {
+	if r.roster.pin(s.Pin).Wearer != s.Wearer || r.v.forbids(one.Key, one.Value) || r.ended[one.Key] {
 		r.done.LeftOut++
 		return nil, nil
 	}
@@ -259,12 +287,8 @@ func (r *logRoster) knows(w fact.WearerID) (known bool) {
 	return known
 }
 
-// wearerOf returns with whom the pin was paired, zero = nobody.
-func (r *logRoster) wearerOf(id fact.PinID) (w fact.WearerID) {
-	r.look(func(v kv.Reader) {
-		if pin, known := roster.PinByID(v, id); known {
-			w = pin.Wearer
-		}
-	})
-	return w
+// pin returns the roster's entry for the pin, which is zero if the pin is not registered.
+func (r *logRoster) pin(id fact.PinID) (pin roster.Pin) {
+	r.look(func(v kv.Reader) { pin, _ = roster.PinByID(v, id) })
+	return pin
 }

@@ -54,6 +54,16 @@ type Code struct {
 // brings a code again for the same is answered the same.
 type Use [16]byte
 
+// Spender is who spends a code.
+type Spender struct {
+	Use Use
+	Pin fact.PinID // that the code registers or pairs
+
+	// A join code that creates a wearer also needs these. A restore repeats the pairing from them.
+	Wearer fact.WearerID
+	Join   Join
+}
+
 // codeTag keeps the hash of a code apart from every other hash of this system.
 const codeTag = "PFO1"
 
@@ -119,30 +129,46 @@ func (v *Vault) StoreCode(ctx context.Context, text string, c Code, keep Use) er
 	if err := v.brought(ctx, revision); err != nil || c.Kind != CodeRecovery { // so that Codes includes it
 		return err
 	}
-	return v.revokeCodes(ctx, c.Wearer, func(old Code, at uint64) bool {
+	return v.revokeCodes(ctx, c.Wearer, c.Made, func(old Code, at uint64) bool {
 		return old.Kind == CodeRecovery && at < revision && (keep == Use{} || old.Use != keep)
 	})
 }
 
-// RevokeCodes revokes every code that the wearer has issued, and every desk code for them that a use other than keep has spent. A
-// spent code never expires for its use, so an abandoned redemption could otherwise resume at any time.
-func (v *Vault) RevokeCodes(ctx context.Context, wearer fact.WearerID, keep Use) error {
+// RevokeCodes revokes every code that the wearer has issued, and every desk code for them that another than keep has spent. A
+// spent code never expires for its use, so an abandoned redemption could otherwise resume at any time. Codes that keep's pin has
+// issued stay valid: they exist if it repeats its recovery after a restore.
+func (v *Vault) RevokeCodes(ctx context.Context, wearer fact.WearerID, keep Spender, at fact.UnixMilli) error {
 	if _, err := v.lookBehind(ctx, cardKey(wearer)); err != nil { // catches up with codes issued at other gateways
 		return err
 	}
-	return v.revokeCodes(ctx, wearer, func(c Code, _ uint64) bool { return c.Kind.ByWearer() || c.Use != Use{} && c.Use != keep })
+	return v.revokeCodes(ctx, wearer, at, func(c Code, _ uint64) bool {
+		if c.Kind.ByWearer() {
+			return c.Issuer != keep.Pin
+		}
+		return c.Use != Use{} && c.Use != keep.Use
+	})
 }
 
-func (v *Vault) revokeCodes(ctx context.Context, wearer fact.WearerID, matches func(c Code, revision uint64) bool) error {
-	var last uint64
+// revokeCodes adds the wearer's matching codes to the withdrawals list, and then revokes them.
+func (v *Vault) revokeCodes(ctx context.Context, wearer fact.WearerID, at fact.UnixMilli, matches func(c Code, revision uint64) bool) error {
+	var revoked []Withdrawal
 	for key, e := range v.heldOf(wearer) {
 		if !strings.HasPrefix(key, codePrefix) {
 			continue
 		}
-		if c, _, err := decodeCode(e.value); err != nil || c.Revoked || !matches(c, e.revision) {
-			continue
+		if c, _, err := decodeCode(e.value); err == nil && !c.Revoked && matches(c, e.revision) {
+			revoked = append(revoked, Withdrawal{At: at, Epoch: v.Epoch, Kind: CodeRevoked, Code: ListedCode{key: key, record: string(e.value)}})
 		}
-		revision, err := v.change(ctx, key, func(value []byte) ([]byte, error) {
+	}
+	if len(revoked) == 0 {
+		return nil
+	}
+	if err := v.listCodes(revoked...); err != nil {
+		return err
+	}
+	var last uint64
+	for _, w := range revoked {
+		revision, err := v.change(ctx, w.Code.key, func(value []byte) ([]byte, error) {
 			_, r, err := decodeCode(value)
 			if err != nil {
 				return nil, err
@@ -217,13 +243,14 @@ func (v *Vault) Void(c Code) bool {
 }
 
 // UseCode uses the code up for one use, which may be done then, and returns it. The order of the bucket decides between
-// two uses.
+// two uses. When it returns nil, the use is in the withdrawals list.
 //
 // ErrOther: it was used for something else, or is of another kind. ErrExpired. ErrEnded: it is void. ErrNotThere:
 // nobody knows of it, or not yet. ErrRetry: it may have been used up, and the same use goes on.
-func (v *Vault) UseCode(ctx context.Context, text string, kind CodeKind, use Use, at fact.UnixMilli) (Code, error) {
-	if use == (Use{}) {
-		return Code{}, errors.New("vault: code: use: want one that is not zero")
+func (v *Vault) UseCode(ctx context.Context, text string, kind CodeKind, by Spender, at fact.UnixMilli) (Code, error) {
+	use := by.Use
+	if use == (Use{}) || by.Pin == (fact.PinID{}) {
+		return Code{}, errors.New("vault: code: want a use and a pin that are not zero")
 	}
 	key, err := codeKey(text)
 	if err != nil {
@@ -233,9 +260,10 @@ func (v *Vault) UseCode(ctx context.Context, text string, kind CodeKind, use Use
 		return Code{}, err
 	}
 	var c Code
+	var record []byte
 	expired := false
 	_, err = v.change(ctx, key, func(value []byte) (_ []byte, err error) {
-		expired = false
+		record, expired = value, false
 		var r *vaultv1.Code
 		if c, r, err = decodeCode(value); err != nil {
 			return nil, err
@@ -253,7 +281,8 @@ func (v *Vault) UseCode(ctx context.Context, text string, kind CodeKind, use Use
 		}
 		c.Use = use
 		r.SetUse(use[:])
-		return proto.Marshal(r)
+		record, err = proto.Marshal(r)
+		return record, err
 	})
 	switch {
 	case err != nil:
@@ -261,6 +290,8 @@ func (v *Vault) UseCode(ctx context.Context, text string, kind CodeKind, use Use
 		err = fmt.Errorf("vault: %s: %w", key, ErrExpired)
 	case v.Void(c): // folded meanwhile
 		err = fmt.Errorf("vault: %s: %w", key, ErrEnded)
+	default:
+		err = v.listSpend(key, record, by, at)
 	}
 	if err != nil {
 		return Code{}, err

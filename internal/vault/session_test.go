@@ -213,8 +213,8 @@ func TestUnanswered(t *testing.T) {
 			{"OpenSession", func() error { _, err := g.OpenSession(ctx, session(n)); return err }, nil},
 			{"Renew", func() error { _, err := g.Renew(ctx, sid(n), [16]byte{1}, now); return err }, map[bool]error{true: vault.ErrReplayed}[stored]},
 			{"MakeCode", func() (err error) { text, err = g.MakeCode(ctx, code()); return err }, nil},
-			{"UseCode", func() error { _, err := g.UseCode(ctx, text, vault.CodePair, vault.Use{1}, now); return err }, nil},
-			{"UseCode for another", func() error { _, err := g.UseCode(ctx, text, vault.CodePair, vault.Use{2}, now); return err }, vault.ErrOther},
+			{"UseCode", func() error { _, err := g.UseCode(ctx, text, vault.CodePair, spender(1), now); return err }, nil},
+			{"UseCode for another", func() error { _, err := g.UseCode(ctx, text, vault.CodePair, spender(2), now); return err }, vault.ErrOther},
 			{"Ask", func() error { _, err := g.Ask(ctx, act(n)); return err }, nil},
 			{"Start", func() error { _, err := g.Start(ctx, vault.ActID{n}, now+minute); return err }, nil},
 			{"Refuse what was started", func() error { return g.Refuse(ctx, vault.ActID{n}) }, vault.ErrTooLate},
@@ -293,8 +293,8 @@ func TestRaces(t *testing.T) {
 			t.Fatal(err)
 		}
 		one("one code", race(
-			func(g *gateway) error { _, err := g.UseCode(ctx, text, vault.CodePair, vault.Use{1}, now); return err },
-			func(g *gateway) error { _, err := g.UseCode(ctx, text, vault.CodePair, vault.Use{2}, now); return err },
+			func(g *gateway) error { _, err := g.UseCode(ctx, text, vault.CodePair, spender(1), now); return err },
+			func(g *gateway) error { _, err := g.UseCode(ctx, text, vault.CodePair, spender(2), now); return err },
 		), vault.ErrOther)
 		if _, err := a.Ask(ctx, act(n)); err != nil {
 			t.Fatal(err)
@@ -324,7 +324,7 @@ func TestCode(t *testing.T) {
 		t.Fatal(err)
 	}
 	use := func(text string, kind vault.CodeKind, u vault.Use, at fact.UnixMilli) error {
-		_, err := g.UseCode(ctx, text, kind, u, at)
+		_, err := g.UseCode(ctx, text, kind, vault.Spender{Use: u, Pin: pin(1)}, at)
 		if err != nil && strings.Contains(err.Error(), text) {
 			t.Errorf("the error tells the code: %v", err)
 		}
@@ -477,7 +477,7 @@ func TestSweep(t *testing.T) {
 	a.roster.fold(func(r *roster) { r.erased[wearer(1)] = true })
 	_, err = a.Renew(ctx, sid(11), [16]byte{2}, now)
 	want(t, "renew after the erasure", err, vault.ErrEnded)
-	_, err = a.UseCode(ctx, text, vault.CodePair, vault.Use{1}, now)
+	_, err = a.UseCode(ctx, text, vault.CodePair, spender(1), now)
 	want(t, "use a code after it", err, vault.ErrEnded)
 	want(t, "start an act after it", func() error { _, err := a.Start(ctx, vault.ActID{1}, now+minute); return err }(), vault.ErrEnded)
 	want(t, "sweep", a.Sweep(ctx, wearer(1)), nil)
@@ -605,7 +605,7 @@ func TestMeanwhile(t *testing.T) {
 	_, err = g.OpenSession(ctx, session(2))
 	want(t, "open while the wearer is erased", err, vault.ErrEnded)
 	erase(3)
-	_, err = g.UseCode(ctx, text, vault.CodePair, vault.Use{1}, now)
+	_, err = g.UseCode(ctx, text, vault.CodePair, spender(1), now)
 	want(t, "use a code while the wearer is erased", err, vault.ErrEnded)
 	set(func() {})
 	mustOpen(t, g, session(4))

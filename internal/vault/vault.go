@@ -17,6 +17,8 @@
 //     one all is sealed anew, and it is destroyed. What is left of a card that was removed, in any file or backup, then
 //     opens for nobody.
 //  7. A note is written, rotated and restored like a card. The tombstone of its author's card also applies to it: see orphaned.
+//  8. Spending a code first reserves it in the bucket, and then lists it. In the other order, the loser of a race would be listed
+//     too, and could use the code after a restore.
 package vault
 
 import (
@@ -102,6 +104,7 @@ type Vault struct {
 	reporting chan struct{} // holds a token while the gateway's own record is written
 	left      chan struct{} // closed when the gateway reports no more
 	taking    sync.Mutex    // held by who takes or drops keys
+	spends    sync.Map      // the set of listedSpend
 	due       chan struct{} // holds a token while a report does not wait for its second: keys have turned, or somebody looks behind it
 
 	mu       sync.RWMutex

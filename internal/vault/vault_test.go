@@ -328,7 +328,7 @@ func TestFresh(t *testing.T) {
 	want(t, "EndSession", g.EndSession(t.Context(), sid(1), now), vault.ErrRetry)
 	_, err = g.MakeCode(t.Context(), code())
 	want(t, "MakeCode", err, vault.ErrRetry)
-	_, err = g.UseCode(t.Context(), "aaaaaaaaaaaaaaaa", vault.CodePair, vault.Use{1}, now)
+	_, err = g.UseCode(t.Context(), "aaaaaaaaaaaaaaaa", vault.CodePair, spender(1), now)
 	want(t, "UseCode", err, vault.ErrRetry)
 	_, err = g.Ask(t.Context(), act(1))
 	want(t, "Ask", err, vault.ErrRetry)

@@ -30,6 +30,8 @@ const (
 	Unfriended   WithdrawalKind = "unfriended"
 	Blocked      WithdrawalKind = "blocked"
 	Unblocked    WithdrawalKind = "unblocked"
+	CodeSpent    WithdrawalKind = "spent"
+	CodeRevoked  WithdrawalKind = "revoked"
 )
 
 // Withdrawal is what must not come back, whatever backup a restore begins with: a line of JSON. Sequences are those of its
@@ -45,6 +47,10 @@ type Withdrawal struct {
 	Reason  fact.Retirement `json:"reason,omitzero"`  // of PinRetired
 	Session fact.SessionID  `json:"session,omitzero"` // of SessionEnded; of PinRetired, the session that lives on, zero = none
 	After   fact.Seq        `json:"after,omitzero"`   // the friendship's cause, or the last Blocked or Unblocked, as the fact names it
+
+	// A CodeSpent also has the Pin that spent the code. If that created a wearer, it has the Wearer and the Join.
+	Code ListedCode `json:"code,omitzero"` // of CodeSpent and CodeRevoked
+	Join Join       `json:"join,omitzero"`
 }
 
 // maxLine bounds a line of a list of withdrawals, in bytes.
@@ -215,6 +221,8 @@ var withdrawalFields = map[WithdrawalKind]struct{ must, may []string }{
 	Unfriended:   {must: []string{"wearer", "other", "after"}, may: []string{"pin", "counter"}},
 	Blocked:      {must: []string{"wearer", "other"}, may: []string{"pin", "counter", "after"}},
 	Unblocked:    {must: []string{"wearer", "other", "after"}},
+	CodeSpent:    {must: []string{"code", "pin"}, may: []string{"wearer", "join"}},
+	CodeRevoked:  {must: []string{"code"}},
 }
 
 // check returns an error unless the withdrawal has the fields of its kind, and no others.
@@ -229,6 +237,7 @@ func (w Withdrawal) check() error {
 	for name, has := range map[string]bool{
 		"wearer": w.Wearer != fact.WearerID{}, "other": w.Other != fact.WearerID{}, "pin": w.Pin != fact.PinID{}, "counter": w.Counter != 0,
 		"reason": w.Reason != 0, "session": w.Session != fact.SessionID{}, "after": w.After != 0,
+		"code": w.Code != ListedCode{}, "join": w.Join != Join{},
 	} {
 		switch must := slices.Contains(fields.must, name); {
 		case must && !has:

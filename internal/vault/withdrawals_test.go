@@ -263,6 +263,9 @@ func TestWithdrawalsUnion(t *testing.T) {
 func FuzzWithdrawal(f *testing.F) {
 	f.Add([]byte(`{"at":1600000000000,"epoch":1,"kind":"erased","wearer":"aeaqaaaaaaaaaaaaaaaaaaaaaa"}`))
 	f.Add([]byte(`{"at":1,"epoch":1,"kind":"retired","pin":"0102000000000000","reason":1,"session":"01030000000000000000000000000000"}`))
+	for _, line := range goldenCodeLines {
+		f.Add([]byte(line))
+	}
 	f.Fuzz(func(t *testing.T, line []byte) {
 		w, err := vault.ParseWithdrawal(line)
 		if err != nil {

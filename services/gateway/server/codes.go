@@ -66,12 +66,12 @@ func (a *api) usableCode(ctx context.Context, typed string, use vault.Use) (stri
 }
 
 // useCode spends a code of the given kind. It is idempotent for the same use.
-func (a *api) useCode(ctx context.Context, typed string, kind vault.CodeKind, use vault.Use) (vault.Code, error) {
+func (a *api) useCode(ctx context.Context, typed string, kind vault.CodeKind, by vault.Spender) (vault.Code, error) {
 	text, c, err := a.findCode(ctx, typed)
 	if err != nil {
 		return c, err
 	}
-	if c, err = a.sessions.vault.UseCode(ctx, text, kind, use, a.config.Now()); err != nil {
+	if c, err = a.sessions.vault.UseCode(ctx, text, kind, by, a.config.Now()); err != nil {
 		return c, codeError(err)
 	}
 	return c, nil

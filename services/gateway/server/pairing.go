@@ -56,7 +56,7 @@ func (a *api) BeginPairing(ctx context.Context, req *gatewayv1.BeginPairingReque
 // wearerOfCode uses a code up for this pin and this app, and returns whom it is for.
 func (a *api) wearerOfCode(ctx context.Context, code string, pin fact.PinID, app access.AppKey) (fact.WearerID, error) {
 	by := app.Thumbprint()
-	c, err := a.useCode(ctx, code, vault.CodePair, useOf(pin[:], by[:]))
+	c, err := a.useCode(ctx, code, vault.CodePair, vault.Spender{Use: useOf(pin[:], by[:]), Pin: pin})
 	if err != nil {
 		return fact.WearerID{}, err
 	}
@@ -227,6 +227,8 @@ func (a *api) RenewSession(ctx context.Context, req *gatewayv1.RenewSessionReque
 	})
 	if errors.Is(failed, vault.ErrNone) { // to find that costs a write, and anybody can make such renewals up
 		tries.Failed()
+		return nil, serve.ErrorTelling(map[string]string{"session": "unknown"}, codes.FailedPrecondition, gatewayv1.Reason_REASON_SESSION_ENDED,
+			"session: unknown, as after a restore from an older backup: open another one, with a pin")
 	}
 	if failed != nil {
 		return nil, vaultError(failed)
@@ -330,7 +332,7 @@ func (a *api) RegisterSoftwarePin(ctx context.Context, req *gatewayv1.RegisterSo
 	if err := a.check(ctx, func(r kv.Reader) error { _, err := register(r); return err }); err != nil {
 		return nil, refusalError(err)
 	}
-	code, err := a.useCode(ctx, req.GetCode(), vault.CodeGuest, useOf(key[:]))
+	code, err := a.useCode(ctx, req.GetCode(), vault.CodeGuest, vault.Spender{Use: useOf(key[:]), Pin: key.PinID()})
 	if err != nil {
 		return nil, err
 	}

@@ -2,7 +2,7 @@ package server
 
 import (
 	"context"
-	"crypto/rand"
+	"crypto/sha256"
 	"errors"
 	"slices"
 
@@ -35,7 +35,7 @@ func (s *accountService) BeginRedemption(ctx context.Context, req *gatewayv1.Beg
 	_, code, codeErr := a.codeToRedeem(ctx, req.GetCode(), key)
 	wearer := code.Wearer
 	if code.Kind == vault.CodeGuest {
-		_, _ = rand.Read(wearer[:]) // never fails
+		wearer = joinedWearer(a.config.Games, key)
 	}
 	if err := a.check(ctx, func(r kv.Reader) error {
 		if err := gateway.Redeemable(r, key); err != nil { // a paired key is told so, whatever has become of its code
@@ -51,6 +51,14 @@ func (s *accountService) BeginRedemption(ctx context.Context, req *gatewayv1.Beg
 	return a.challenge(access.NewTicket(access.Redeeming, a.config.Games, a.epoch, key.PinID(), wearer, app.Thumbprint(), a.sessions.time())), nil
 }
 
+// joinedWearer returns the wearer that a join code creates for the key. Every attempt gets the same one, so the wearer in the
+// withdrawals list is the one in the log, and a key cannot leave its blocks behind by joining again after a restore.
+func joinedWearer(games string, key fact.PublicKey) (w fact.WearerID) {
+	sum := sha256.Sum256(slices.Concat([]byte("PFJ1"), key[:], []byte(games)))
+	copy(w[:], sum[:])
+	return w
+}
+
 // codeToRedeem returns a code that the key may spend. If the code is for an existing wearer, it first catches up with the roster:
 // another gateway may have just changed that wearer's pins.
 func (a *api) codeToRedeem(ctx context.Context, typed string, key fact.PublicKey) (string, vault.Code, error) {
@@ -64,10 +72,11 @@ func (a *api) codeToRedeem(ctx context.Context, typed string, key fact.PublicKey
 // checkRedemption returns an error unless the code may add the key to the wearer in this state of the roster.
 func (a *api) checkRedemption(r kv.Reader, code vault.Code, key fact.PublicKey, wearer fact.WearerID) error {
 	// A ticket does not name its code. This check keeps a ticket for one account from being used with another account's code.
-	if join := code.Kind == vault.CodeGuest; join && len(gateway.PinsOf(r, wearer)) > 0 || !join && wearer != code.Wearer {
+	join := code.Kind == vault.CodeGuest
+	if join && (wearer != joinedWearer(a.config.Games, key) || len(gateway.PinsOf(r, wearer)) > 0) || !join && wearer != code.Wearer {
 		return serve.Errorf(codes.PermissionDenied, gatewayv1.Reason_REASON_NOT_ALLOWED, "ticket: issued for another code: call BeginRedemption again")
 	}
-	if _, registered := roster.PinByID(r, key.PinID()); code.Kind == vault.CodeGuest && !registered {
+	if _, registered := roster.PinByID(r, key.PinID()); join && !registered {
 		return a.checkGuestPins(r)
 	}
 	if !code.Kind.ByWearer() {
@@ -147,7 +156,7 @@ func (d *redemption) run(ctx context.Context, typed, nextTyped string) (fact.Seq
 	if err != nil {
 		return 0, err
 	}
-	if _, err := v.UseCode(ctx, text, code.Kind, use, a.config.Now()); err != nil {
+	if _, err := v.UseCode(ctx, text, code.Kind, d.spender(), a.config.Now()); err != nil {
 		return 0, codeError(err)
 	}
 	if next != "" { // it becomes usable when its issuer, the new pin, is paired
@@ -167,6 +176,14 @@ func (d *redemption) run(ctx context.Context, typed, nextTyped string) (fact.Seq
 	}
 	seq, _, err := a.roster.write(ctx, d.facts)
 	return seq, err
+}
+
+func (d *redemption) spender() vault.Spender {
+	by := vault.Spender{Use: useOf(d.key[:]), Pin: d.key.PinID()}
+	if p := d.pairing; d.code.Kind == vault.CodeGuest {
+		by.Wearer, by.Join = p.Wearer, vault.Join{Key: d.key, Signature: p.Signature, Random: p.Random, Proof: p.Proof}
+	}
+	return by
 }
 
 // facts returns the facts that register and pair the pin. It returns none if that is done.
@@ -238,7 +255,7 @@ func (d *redemption) notify(ctx context.Context) error {
 // in one batch.
 func (d *redemption) replacePhones(ctx context.Context) (fact.Seq, error) {
 	a, wearer := d.api, d.code.Wearer
-	if err := a.sessions.vault.RevokeCodes(ctx, wearer, useOf(d.key[:])); err != nil {
+	if err := a.sessions.vault.RevokeCodes(ctx, wearer, d.spender(), a.config.Now()); err != nil {
 		return 0, vaultError(err)
 	}
 	for {
