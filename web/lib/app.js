@@ -69,7 +69,7 @@ async function makeKey() {
 /**
  * App speaks for the wearer of one pin. All windows of the browser share its key and its session, which renews itself.
  *
- * Events: "offline" and "online", when the gateway is not reached and is again; "ended", once, when the session is over, by whomever:
+ * Events: "offline" and "online", when the gateway is not reached and is again, or was restored; "ended", once, when the session is over, by whomever:
  * then enter opens another one; "watching", with the first message of each stream.
  */
 export class App extends EventTarget {
@@ -136,13 +136,7 @@ export class App extends EventTarget {
 				if (!late.aborted) throw error;
 			});
 			if (!proof) continue;
-			const { statement, signature } = proof;
-			const { key, jwk } = this.#kept;
-			const proven = {
-				statement: toBase64(statement), signature: toBase64(signature), ticket: begun.ticket,
-				open: await signJWS(key, jwk, "pinfold-open", { challenge: toBase64URL(begun.challenge), iss: begun.games }),
-			};
-			const request = begun.by === "AccountService/Redeem" ? { ...await this.#redemption(), proof: proven } : proven;
+			const request = await this.#proven(begun, proof);
 			try {
 				await this.#take(await persist(() => call(begun.by, request, { signal }), { signal, failed: error => this.#heard(error) }));
 			} catch (error) {
@@ -165,30 +159,45 @@ export class App extends EventTarget {
 		return code || spentCode ? { code: code ?? spentCode, publicKey: toBase64(this.#pin.publicKey), nextCode } : undefined;
 	}
 
+	/** The request that answers a challenge. @param {Begun} begun @param {{ statement: Uint8Array, signature: Uint8Array }} proof */
+	async #proven(begun, { statement, signature }) {
+		const { key, jwk } = this.#kept;
+		const proof = {
+			statement: toBase64(statement), signature: toBase64(signature), ticket: begun.ticket,
+			open: await signJWS(key, jwk, "pinfold-open", { challenge: toBase64URL(begun.challenge), iss: begun.games }),
+		};
+		return begun.by === "AccountService/Redeem" ? { ...await this.#redemption(), proof } : proof;
+	}
+
 	/** Gets a challenge for the pin, or that which the pin may be showing since before. @param {(request: Message) => Promise<Message>} [begin] */
 	#begin(begin) {
 		return this.#alone(async () => {
 			const { session, begun: before } = this.#kept;
 			if (session) return undefined;
 			if (before && !begin && before.endsMs - Date.now() > pressTime) return before;
-			const request = { pin: this.#pin.id, appKey: this.key };
-			/** @type {Begun["by"]} */
-			let by = "PairPin";
-			const redemption = begin ? undefined : await this.#redemption();
-			const said = await (begin?.(request) ?? call("BeginPairing", { ...request, code: this.#kept.code })).catch(error => {
-				if (!redemption || error.reason !== "UNKNOWN_PIN") throw error;
-				by = "AccountService/Redeem";
-				return call("AccountService/BeginRedemption", { code: redemption.code, publicKey: redemption.publicKey, appKey: this.key });
-			}).catch(error => {
-				if (begin || error.reason !== "PAIRED_ELSEWHERE") throw error;
-				by = "OpenSession";
-				return call("BeginSession", request);
-			});
-			const { challenge, ticket, games, expiresMs, timeMs } = said;
-			const begun = { by, challenge: fromBase64(challenge), ticket, games, endsMs: Date.now() + Number(expiresMs) - Number(timeMs) };
+			const begun = await this.#challenge(begin);
 			await this.#keep({ begun });
 			return begun;
 		});
+	}
+
+	/** Asks for a new challenge, by whichever call suits the pin. @param {(request: Message) => Promise<Message>} [begin] @returns {Promise<Begun>} */
+	async #challenge(begin) {
+		const request = { pin: this.#pin.id, appKey: this.key };
+		/** @type {Begun["by"]} */
+		let by = "PairPin";
+		const redemption = begin ? undefined : await this.#redemption();
+		const said = await (begin?.(request) ?? call("BeginPairing", { ...request, code: this.#kept.code })).catch(error => {
+			if (!redemption || error.reason !== "UNKNOWN_PIN") throw error;
+			by = "AccountService/Redeem";
+			return call("AccountService/BeginRedemption", { code: redemption.code, publicKey: redemption.publicKey, appKey: this.key });
+		}).catch(error => {
+			if (begin || error.reason !== "PAIRED_ELSEWHERE") throw error;
+			by = "OpenSession";
+			return call("BeginSession", request);
+		});
+		const { challenge, ticket, games, expiresMs, timeMs } = said;
+		return { by, challenge: fromBase64(challenge), ticket, games, endsMs: Date.now() + Number(expiresMs) - Number(timeMs) };
 	}
 
 	/**
@@ -239,7 +248,7 @@ export class App extends EventTarget {
 	async *watch(method, request = {}, { signal } = {}) {
 		const pauses = new Pauses();
 		let from = /** @type {Message} */ (request);
-		let unreached = 0;
+		let unreached = 0, epoch = this.epoch;
 		while (!signal?.aborted) {
 			await sleep(hour, once(false, signal).signal);
 			const hidden = once(true, signal);
@@ -249,6 +258,7 @@ export class App extends EventTarget {
 			let token = "";
 			try {
 				token = await this.#token();
+				if (epoch !== this.epoch) [from, epoch] = [request, this.epoch]; // a restored log has other sequences
 				let first = true;
 				for await (const message of watch(method, from, { token, signal: hidden.signal })) {
 					this.#heard();
@@ -325,9 +335,11 @@ export class App extends EventTarget {
 	/** Takes up a session as a gateway tells it. It is renewed when a third of its time is left. @param {Message} said */
 	async #take({ id, wearer, games, epoch, accessToken: token, expiresMs, timeMs }) {
 		const [endsMs, nowMs] = [Number(expiresMs), Number(timeMs)];
+		const before = (await get(["app", this.#pin.id]))?.session?.epoch; // #learn may have changed the one in memory
 		const session = { id, wearer, games, epoch, token, endsMs, dueMs: endsMs - (endsMs - nowMs) / 3, aheadMs: nowMs - Date.now() };
 		await this.#keep({ session, begun: undefined, code: undefined });
 		this.#heard();
+		if (before && epoch !== before) this.dispatchEvent(new Event("online")); // the courier delivers what the restore has lost
 	}
 
 	#session() {
@@ -354,13 +366,30 @@ export class App extends EventTarget {
 		return this.#alone(async () => {
 			if (this.#good("dueMs")) return; // another window was first
 			try {
-				await this.#take(await this.#signed("pinfold-renew", {}, renewal => call("RenewSession", { renewal })));
+				await this.#take(await this.#signed("pinfold-renew", {}, renewal => call("RenewSession", { renewal })).catch(error => this.#reopen(error)));
 			} catch (error) {
 				await this.#heard(error);
 				if (!this.#good("endsMs")) throw error;
 				this.#session().dueMs = this.nowMs + renewAgain;
 			}
 		});
+	}
+
+	/**
+	 * Replaces a phone pin's session that a restore has lost, without asking: nobody ended it. If the restore has lost the pin too,
+	 * this redeems its code again.
+	 * @param {unknown} error why the renewal failed. It is thrown again unless there is a new session, or there may be one later.
+	 * @returns {Promise<Message>}
+	 */
+	async #reopen(error) {
+		if (!(this.#pin instanceof SoftwarePin && error instanceof Refused && error.metadata.session === "unknown")) throw error;
+		try {
+			const begun = await this.#challenge();
+			if (begun.by === "PairPin") throw error; // that would create another wearer
+			return await call(begun.by, await this.#proven(begun, await this.#pin.prove(begun.challenge)));
+		} catch (failure) {
+			throw failure instanceof Refused && failure.passes ? failure : error;
+		}
 	}
 
 	/**
