@@ -165,7 +165,7 @@ run-%: $(BUILD)/test/test_%
 lives-long: $(BUILD)/test/test_lives ## RUNS hostile lives of two pins from SEED
 	PINFOLD_SEED=$(SEED) PINFOLD_RUNS=$(RUNS) $<
 
-$(BUILD)/test/test_%: test/test_%.c test/fake_hal.c test/no_pictures.c $(BUILD)/native/libpin.a $(SODIUM_VERSION_H) $(wildcard test/*.h)
+$(BUILD)/test/test_%: test/test_%.c test/fake_hal.c test/no_pictures.c $(BUILD)/native/libpin.a $(SODIUM_VERSION_H) hal/nor.h $(wildcard test/*.h)
 	@mkdir -p $(@D)
 	$(Q)$(CC_NATIVE) $(NATIVE) $(WARN) -I. $(INCLUDE) $(TEST_FLAGS_$*) $< $(TEST_SOURCES_$*) $(BUILD)/native/libpin.a -lcmocka -lm -o $@
 

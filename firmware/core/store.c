@@ -9,7 +9,7 @@
  *
  * Pages 0 and 1 hold the identity, one at a time. A wipe writes the new one into the other page: from its last word on
  * it counts, as its generation is higher. Then everything else is erased, and the word `done` is written. A mount that finds it
- * missing goes on erasing.
+ * missing installs the same identity again, in the other page.
  *
  * Pages 2 to 31 are the ring. Each page in use has a header with a sequence number, then slots of one fixed size, filled from
  * the first to the last. A record that a loss of power tore has a bad CRC, and its slot stays unused until
@@ -17,12 +17,17 @@
  * by their places.
  *
  * One page or more is always free. When the page that takes records is full, a free one is opened. If it is the last
- * free one, a victim is named in its header: the page with the fewest records still needed. Those are copied, the word `commit`
- * of the new page is cleared, and the victim is killed. A mount that finds a victim named and no commit kills the new page, which
- * holds only copies; one that finds the commit kills the victim.
+ * free one, a victim is named in its header: the page with the fewest records still needed. Those are copied, and the word
+ * `commit` of the new page is cleared.
  *
- * To kill a page is to zero its header. This comes before every erase, since a page that was erased halfway might otherwise
- * look like one in use.
+ * A move leaves one stale page: the new page before the commit, the victim after it. A mount identifies it from the newest
+ * header and treats it as free. The stale page is always opened next, so it is completely erased before a newer header exists.
+ * An interrupted erase therefore cannot bring its records back. Older firmware zeroed the header of a stale page, which also
+ * reads as free.
+ *
+ * Flash limits the writes to a word between erases, and an interrupted write may leave no trace: a blank word may have
+ * been written already. So the store writes only to pages that it has erased since the mount, and to each word once. The
+ * first record after a mount opens a new page, and a record in an older page is let go by moving that page without it.
  *
  * Header and records carry the marks that must outlive the records: the highest counter, the number of the next
  * record, the dropped reports. A new header is written before any older page is erased, so the newest page alone knows
@@ -117,13 +122,13 @@ static bool put(struct store *store, uint32_t offset, const void *from, size_t s
 	return !store->broken;
 }
 
-static bool put_zeros(struct store *store, uint32_t offset, size_t size)
+static bool clear_word(struct store *store, uint32_t offset)
 {
-	static const uint8_t zeros[IDENTITY_SIZE];
-	return put(store, offset, zeros, size);
+	static const uint8_t zeros[4];
+	return put(store, offset, zeros, sizeof zeros);
 }
 
-static bool is_all(const struct store *store, uint8_t value, uint32_t offset, size_t size)
+static bool is_blank(const struct store *store, uint32_t offset, size_t size)
 {
 	uint8_t chunk[64];
 	for (size_t done = 0; done < size; done += sizeof chunk) {
@@ -132,17 +137,12 @@ static bool is_all(const struct store *store, uint8_t value, uint32_t offset, si
 			return false;
 		}
 		for (size_t i = 0; i < n; i++) {
-			if (chunk[i] != value) {
+			if (chunk[i] != 0xFF) {
 				return false;
 			}
 		}
 	}
 	return true;
-}
-
-static bool is_blank(const struct store *store, uint32_t offset, size_t size)
-{
-	return is_all(store, 0xFF, offset, size);
 }
 
 static uint32_t page_at(uint32_t page)
@@ -153,13 +153,6 @@ static uint32_t page_at(uint32_t page)
 static uint32_t slot_at(uint32_t page, uint32_t slot)
 {
 	return page_at(page) + PAGE_SLOTS + slot * SLOT_SIZE;
-}
-
-/* Zeros the header, if there is one, so that nothing in the page counts any more. Not twice: that would be a third write. */
-static bool kill(struct store *store, uint32_t page, size_t header)
-{
-	return is_blank(store, page_at(page), header) || is_all(store, 0, page_at(page), header) ||
-	       put_zeros(store, page_at(page), header);
 }
 
 static bool erase(struct store *store, uint32_t page)
@@ -186,8 +179,7 @@ static bool write_identity(struct store *store, uint32_t page, const uint8_t see
 	put32(identity + IDENTITY_RECORD, store->next_record);
 	memcpy(identity + IDENTITY_SEED, seed, PIN_SEED_SIZE);
 	put32(identity + IDENTITY_CRC, crc32(identity, IDENTITY_CRC));
-	bool ok = kill(store, page, IDENTITY_SIZE) && erase(store, page) &&
-	          put(store, page_at(page), identity, sizeof identity);
+	bool ok = erase(store, page) && put(store, page_at(page), identity, sizeof identity);
 	pin_forget(identity, sizeof identity);
 	return ok;
 }
@@ -216,36 +208,45 @@ static bool load_identity(struct store *store)
 	return store->provisioned;
 }
 
-/* Erases all but the identity, first the old one. */
-static bool finish_wipe(struct store *store)
+/* Writes a new identity and erases everything else, the old identity first. */
+static bool install_identity(struct store *store, const uint8_t seed[PIN_SEED_SIZE])
 {
-	if (!kill(store, 1u - store->identity_page, IDENTITY_SIZE)) {
+	uint8_t other = store->provisioned && store->identity_page == 0 ? 1 : 0;
+	if (!write_identity(store, other, seed)) {
 		return false;
 	}
+	store->provisioned = true;
+	store->identity_page = other;
+	store->generation++;
 	for (uint32_t page = 0; page < STORE_PAGES; page++) {
 		if (page != store->identity_page && !is_blank(store, page_at(page), STORE_PAGE_SIZE) &&
 		    !erase(store, page)) {
 			return false;
 		}
 	}
-	return put_zeros(store, page_at(store->identity_page) + IDENTITY_DONE, 4);
+	return clear_word(store, page_at(store->identity_page) + IDENTITY_DONE);
+}
+
+/* Finishes an interrupted wipe. The word `done` may have been written without a trace, so the identity moves to a new page. */
+static bool finish_wipe(struct store *store)
+{
+	uint8_t seed[PIN_SEED_SIZE];
+	bool ok = store_identity(store, seed) == STORE_OK && install_identity(store, seed);
+	pin_forget(seed, sizeof seed);
+	return ok;
 }
 
 /* Pages of the ring. */
 
-static void forget_page(struct store *store, uint32_t page)
+/* Frees the page that a move left stale, without writing to it. */
+static void free_page(struct store *store, uint32_t page)
 {
+	store->stale = (uint8_t)page;
 	store->sequence[page] = 0;
 	store->live[page] = 0;
 	store->reports[page] = 0;
 	store->states[page] = 0;
 	store->may_drop[page] = 0;
-}
-
-static bool kill_page(struct store *store, uint32_t page)
-{
-	forget_page(store, page);
-	return kill(store, page, PAGE_HEADER);
 }
 
 /* Makes the free page the one that takes records. */
@@ -261,9 +262,11 @@ static bool open_page(struct store *store, uint32_t page, uint32_t victim)
 	put32(header + PAGE_VICTIM, victim);
 	put32(header + PAGE_VICTIM_SEQUENCE, victim == NO_VICTIM ? 0 : store->sequence[victim]);
 	put32(header + PAGE_CRC, crc32(header, PAGE_CRC));
-	if (!kill_page(store, page) || !erase(store, page) || !put(store, page_at(page), header, sizeof header)) {
+	if (!erase(store, page) || !put(store, page_at(page), header, sizeof header)) {
 		return false;
 	}
+	store->stale = 0;
+	store->writable |= 1u << page;
 	store->newest++;
 	store->sequence[page] = store->newest;
 	store->current = (uint8_t)page;
@@ -366,21 +369,33 @@ static bool move_page(struct store *store, uint32_t page, uint32_t victim)
 		}
 		store->may_drop[page] |= (store->may_drop[victim] >> slot & 1u) << (store->next_slot - 1u);
 	}
-	return put_zeros(store, page_at(page) + PAGE_COMMIT, 4) && kill_page(store, victim);
+	if (!clear_word(store, page_at(page) + PAGE_COMMIT)) {
+		return false;
+	}
+	free_page(store, victim);
+	return true;
 }
 
-/* Opens the next free page, which need not have a slot to spare after that if a cold page was moved into it. */
-static enum store_result advance(struct store *store, bool cold)
+/* Returns the number of free pages, and in *next the one to open: the stale page, or else the next in the ring. */
+static uint32_t find_free(const struct store *store, uint32_t *next)
 {
-	uint32_t free_pages = 0, next = 0;
+	uint32_t free_pages = 0;
+	*next = store->stale;
 	for (uint32_t i = RING_PAGES; i > 0; i--) {
 		uint32_t from = store->current < RING ? 0 : store->current - (uint32_t)RING;
 		uint32_t page = RING + (from + i) % RING_PAGES;
 		if (store->sequence[page] == 0) {
 			free_pages++;
-			next = page;
+			*next = store->stale != 0 ? store->stale : page;
 		}
 	}
+	return free_pages;
+}
+
+/* Opens the next free page, which need not have a slot to spare after that if a cold page was moved into it. */
+static enum store_result advance(struct store *store, bool cold)
+{
+	uint32_t next, free_pages = find_free(store, &next);
 	if (free_pages > 1) {
 		return open_page(store, next, NO_VICTIM) ? STORE_OK : STORE_FLASH;
 	}
@@ -415,7 +430,7 @@ static bool read_header(const struct store *store, uint32_t page, uint8_t header
 	return get(store, page_at(page), header, PAGE_HEADER) && is_header(header);
 }
 
-/* Finishes or undoes a move that was interrupted. Only the newest page can have been part of one. */
+/* Frees the page that the last move left stale, if there is one. `page` is the newest page. */
 static bool settle_move(struct store *store, uint32_t page)
 {
 	uint8_t header[PAGE_HEADER], commit[4];
@@ -427,11 +442,12 @@ static bool settle_move(struct store *store, uint32_t page)
 		return true;
 	}
 	if (get32(commit) == BLANK) {
-		return kill_page(store, page);
+		free_page(store, page);
+	} else if (victim >= RING && victim < STORE_PAGES && victim != page &&
+	           (store->sequence[victim] == 0 || store->sequence[victim] == get32(header + PAGE_VICTIM_SEQUENCE))) {
+		free_page(store, victim);
 	}
-	bool there = victim >= RING && victim < STORE_PAGES && victim != page &&
-	             store->sequence[victim] == get32(header + PAGE_VICTIM_SEQUENCE) && store->sequence[victim] != 0;
-	return !there || kill_page(store, victim);
+	return true;
 }
 
 static uint32_t newest_page(const struct store *store)
@@ -566,11 +582,7 @@ static bool load_records(struct store *store)
 		}
 	}
 	apply_horizon(store);
-	store->next_slot = SLOTS;
-	while (store->current != 0 && store->next_slot > 0 &&
-	       is_blank(store, slot_at(store->current, store->next_slot - 1u), SLOT_SIZE)) {
-		store->next_slot--;
-	}
+	store->next_slot = SLOTS; /* the current page is not writable */
 	return true;
 }
 
@@ -604,16 +616,7 @@ enum store_result store_provision(struct store *store, const uint8_t seed[PIN_SE
 	if (store->broken) {
 		return STORE_FLASH;
 	}
-	uint32_t page = store->provisioned ? 1u - store->identity_page : 0;
-	if (!write_identity(store, page, seed)) {
-		return STORE_FLASH;
-	}
-	store->provisioned = true;
-	store->identity_page = (uint8_t)page;
-	if (!finish_wipe(store)) {
-		return STORE_FLASH;
-	}
-	return store_mount(store, store->flash);
+	return install_identity(store, seed) ? store_mount(store, store->flash) : STORE_FLASH;
 }
 
 enum store_result store_identity(const struct store *store, uint8_t seed[PIN_SEED_SIZE])
@@ -729,11 +732,16 @@ static enum store_result append(struct store *store, enum store_kind kind, uint8
 /* Lets the record there go. */
 static bool let_go(struct store *store, uint32_t page, uint32_t slot)
 {
-	if (!put_zeros(store, slot_at(page, slot) + SLOT_GONE, 4)) {
+	mark_gone(store, page, slot);
+	if ((store->writable & 1u << page) != 0) {
+		return clear_word(store, slot_at(page, slot) + SLOT_GONE);
+	}
+	uint32_t next;
+	if (find_free(store, &next) == 0) {
+		store->broken = true; /* only a corrupt flash has no free page */
 		return false;
 	}
-	mark_gone(store, page, slot);
-	return true;
+	return move_page(store, next, page);
 }
 
 /* Makes room for a statement in a store that has none: lets go of one, or says in the horizon which report the new record drops.

@@ -22,9 +22,9 @@
 #define STORE_STATES 9u     /* pieces of state */
 #define STORE_STATE_SIZE 152u
 
-/* NOR flash. Erased bytes are 0xFF, a write can only clear bits, writes are whole aligned words of 4 bytes, and no word
- * is written more than twice between erases (a third time only after a loss of power). Each returns false
- * where it failed; it may then have done a part. */
+/* NOR flash. Erased bytes are 0xFF, a write can only clear bits, and writes are whole aligned words of 4 bytes. The store
+ * writes each word at most once between erases, however often power or the flash fails. A function that returns false may
+ * have done part of its work. */
 struct flash {
 	bool (*read)(void *ctx, uint32_t offset, void *to, size_t size);
 	bool (*write)(void *ctx, uint32_t offset, const void *from, size_t size);
@@ -64,6 +64,8 @@ struct store {
 	uint8_t identity_page;
 	uint8_t current;   /* page that takes records; 0 = none */
 	uint8_t next_slot; /* in that page */
+	uint8_t stale;     /* free page that may still have a valid header; 0 = none */
+	uint32_t writable; /* bit per page that was erased since the mount */
 	uint32_t generation;
 	uint32_t newest;                /* highest sequence of a page */
 	uint32_t sequence[STORE_PAGES]; /* of a page in use; 0 = free */
@@ -115,7 +117,8 @@ enum store_result store_put_peer_half(struct store *store, const uint8_t stateme
 /* Finds the oldest statement with a record number above `after` (0 for the first). False where there is none. */
 bool store_fetch(const struct store *store, uint32_t after, struct store_record *record);
 
-/* Lets the statement go: a gateway has stored it, or refused it for good. True where it is gone, also if it was not there. */
+/* Lets the statement go: a gateway has stored it, or refused it for good. True where it is gone, also if it was not there.
+ * The first acknowledgement in each page after a mount moves that page, which takes one erase. */
 bool store_acknowledge(struct store *store, uint32_t record);
 
 /* Lets the store drop this statement when it needs room, and before any other: the gateway has refused it, but may take it

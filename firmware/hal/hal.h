@@ -13,6 +13,7 @@
 #define HAL_FLASH_PAGE 4096u
 #define HAL_FLASH_PAGES 32u
 #define HAL_FLASH_WORD 4u
+#define HAL_FLASH_WRITES 2u /* the most writes to one word between erases of its page */
 
 /* Largest datagram of the peer link, in bytes (docs/design.md section 5). */
 #define HAL_PEER_MAX 244u

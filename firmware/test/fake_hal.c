@@ -1,5 +1,7 @@
 #include "fake_hal.h"
 
+#include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 static struct fake *used;
@@ -34,6 +36,10 @@ bool hal_flash_write(uint32_t offset, const void *from, size_t size) {
 		return false;
 	}
 	for (size_t i = 0; i < size; i++) {
+		if (i % HAL_FLASH_WORD == 0 && !nor_write(&used->word_writes, offset + i)) {
+			fprintf(stderr, NOR_LIMIT_MESSAGE ": offset %#zx\n", offset + i);
+			abort();
+		}
 		used->flash[offset + i] &= ((const uint8_t *)from)[i];
 	}
 	used->writes += (uint32_t)(size / 4);
@@ -45,6 +51,7 @@ bool hal_flash_erase(uint32_t page) {
 		return false;
 	}
 	memset(used->flash + page * HAL_FLASH_PAGE, 0xFF, HAL_FLASH_PAGE);
+	nor_erase(&used->word_writes, page);
 	used->erases[page]++;
 	used->writes++;
 	return true;

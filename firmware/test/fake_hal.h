@@ -7,6 +7,7 @@
 #include <stdint.h>
 
 #include "hal.h"
+#include "nor.h"
 
 #define FAKE_QUEUE 64u
 
@@ -17,6 +18,7 @@ struct fake_datagram {
 
 struct fake {
 	uint8_t flash[HAL_FLASH_PAGE * HAL_FLASH_PAGES];
+	struct nor_writes word_writes;
 	bool flash_fails;
 	uint32_t fail_read, fail_change; /* the so-many-th read, or write or erase, fails, once; 0 = none does */
 	uint32_t erases[HAL_FLASH_PAGES];

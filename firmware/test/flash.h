@@ -3,8 +3,11 @@
 #define PINFOLD_TEST_FLASH_H
 
 #include <assert.h>
+#include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
+#include "nor.h"
 #include "random.h"
 #include "store.h"
 
@@ -20,7 +23,7 @@ enum tear {
 
 struct sim_flash {
 	uint8_t bytes[FLASH_SIZE];
-	uint8_t writes[FLASH_SIZE / 4]; /* of each word since it was erased */
+	struct nor_writes writes;
 	uint32_t erases[STORE_PAGES];
 	uint64_t operations; /* words written and pages erased */
 	uint64_t cut_at;     /* the operation at which power fails; 0 = never */
@@ -52,7 +55,11 @@ static bool sim_write(void *ctx, uint32_t offset, const void *from, size_t size)
 	assert(offset % 4 == 0 && size % 4 == 0 && offset <= FLASH_SIZE && size <= FLASH_SIZE - offset);
 	for (size_t word = 0; word < size && !flash->dead; word += 4) {
 		uint8_t *to = flash->bytes + offset + word;
-		uint32_t n = ++flash->writes[(offset + word) / 4];
+		if (!nor_write(&flash->writes, offset + word)) {
+			fprintf(stderr, NOR_LIMIT_MESSAGE ": offset %#zx\n", offset + word);
+			abort();
+		}
+		uint32_t n = flash->writes.count[(offset + word) / 4];
 		flash->max_writes = n > flash->max_writes ? n : flash->max_writes;
 		flash->dead = ++flash->operations == flash->cut_at;
 		for (size_t i = 0; i < 4; i++) {
@@ -93,7 +100,7 @@ static bool sim_erase(void *ctx, uint32_t page)
 		tear_page(flash, bytes);
 	} else if (!flash->dead || flash->tear == TEAR_ALL) {
 		memset(bytes, 0xFF, STORE_PAGE_SIZE);
-		memset(flash->writes + page * STORE_PAGE_SIZE / 4, 0, STORE_PAGE_SIZE / 4);
+		nor_erase(&flash->writes, page);
 	}
 	return !flash->dead;
 }

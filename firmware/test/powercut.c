@@ -120,6 +120,9 @@ static void cut_once(struct operation operation, uint64_t cut, enum tear tear, b
 	if (store_do(&store, next) != model_do(&now, next) || differs(&store, &now, 1, &random_source) != NULL) {
 		fail("does not go on", operation, cut, (int)tear);
 	}
+	if (flash.max_writes > 1) {
+		fail("a word was written twice", operation, cut, (int)tear);
+	}
 	done.cuts++;
 	done.compared += thorough;
 }
@@ -218,6 +221,9 @@ static void day(bool every)
 	}
 	begin("a phone takes 70 of the records");
 	acknowledge_oldest(70, true);
+	begin("after a restart, a phone takes two more");
+	store_mount(&store, sim_bind(&flash));
+	acknowledge_oldest(2, true);
 	begin("a week: the ring goes round three times");
 	while (saved.operations < 3ull * 690 * 44) {
 		tap(every);

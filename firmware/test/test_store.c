@@ -328,7 +328,7 @@ static void test_worn_cell(void **state)
 	perform(ACT_OWN_HALF, 0);
 	struct flash worn = sim_bind(&flash);
 	worn.write = write_stuck;
-	stuck_at = store.current * STORE_PAGE_SIZE + 48 + store.next_slot * 176u + 40;
+	stuck_at = (store.current + 1u) * STORE_PAGE_SIZE + 48 + 40; /* the first slot of the page that is opened next */
 	assert_int_equal(store_mount(&store, worn), STORE_OK);
 	struct operation operation = make(ACT_OWN_HALF, 0);
 	assert_int_equal(store_do(&store, operation), STORE_FLASH);
@@ -337,6 +337,96 @@ static void test_worn_cell(void **state)
 	assert_int_equal(store_do(&store, operation), model_do(&model, operation));
 	assert_int_equal(store_mount(&store, worn), STORE_OK);
 	check();
+}
+
+/* The check that every emulated flash applies. */
+static void test_third_write_is_refused(void **state)
+{
+	(void)state;
+	sim_flash_init(&flash);
+	flash.bytes[STORE_PAGE_SIZE + 3] = 0xFE;
+	nor_load(&flash.writes, flash.bytes);
+	assert_true(nor_write(&flash.writes, 0));
+	assert_true(nor_write(&flash.writes, 0));
+	assert_false(nor_write(&flash.writes, 0));
+	assert_true(nor_write(&flash.writes, STORE_PAGE_SIZE)); /* the image has its first write */
+	assert_false(nor_write(&flash.writes, STORE_PAGE_SIZE));
+	nor_erase(&flash.writes, 0);
+	assert_true(nor_write(&flash.writes, 0));
+	assert_false(nor_write(&flash.writes, STORE_PAGE_SIZE));
+}
+
+/* Fills every page but the free one. A few statements stay, so that moves have something to copy. */
+static void fill_ring(uint64_t seed)
+{
+	new_pin(seed);
+	for (uint32_t i = 0; i < 720; i++) {
+		perform(i % 23 == 0 ? ACT_OWN_HALF : ACT_STATE, 0);
+	}
+}
+
+/* Boots and retries the operation three times. Each time, power fails at the same flash operation before a bit changes.
+ * Returns false if the operation has fewer flash operations than that. */
+static bool brown_out(struct operation operation, uint64_t cut)
+{
+	for (int boot = 0; boot < 3; boot++) {
+		flash.cut_at = flash.operations + cut;
+		flash.tear = TEAR_NOTHING;
+		bool done = mount() == STORE_OK && store_do(&store, operation) == STORE_OK;
+		assert_true(done != flash.dead);
+		sim_revive(&flash);
+		if (done) {
+			return boot > 0;
+		}
+	}
+	assert_int_equal(mount(), STORE_OK);
+	assert_int_equal(store_do(&store, operation), STORE_OK);
+	return true;
+}
+
+/* A weak battery can fail at the same write on every boot. No word may be written again for that. */
+static void test_repeated_power_cuts(void **state)
+{
+	(void)state;
+	static struct sim_flash before;
+	for (int scenario = 0; scenario < 4; scenario++) {
+		if (scenario < 2) {
+			fill_ring(13);
+		} else {
+			new_pin(13);
+			perform(ACT_OWN_HALF, 0);
+		}
+		const enum action actions[] = {ACT_OWN_HALF, ACT_ACKNOWLEDGE, ACT_OWN_HALF, ACT_PROVISION};
+		struct operation operation = make(actions[scenario], model.records[0].record);
+		assert_int_equal(model_do(&model, operation), STORE_OK);
+		before = flash;
+		bool reached = true;
+		for (uint64_t cut = 1; reached; cut++) {
+			flash = before;
+			reached = brown_out(operation, cut);
+			assert_int_equal(flash.max_writes, 1);
+			assert_int_equal(mount(), STORE_OK);
+			assert_null(differs(&store, &model, 1, &source));
+		}
+	}
+}
+
+/* Released firmware zeroed the header of a stale page, and power could fail at any word of that. */
+static void test_stale_page_of_released_firmware(void **state)
+{
+	(void)state;
+	static const uint8_t zeros[36];
+	for (size_t zeroed = 0; zeroed <= sizeof zeros; zeroed += 4) {
+		fill_ring(14);
+		assert_int_not_equal(store.stale, 0);
+		assert_true(sim_write(&flash, store.stale * STORE_PAGE_SIZE, zeros, zeroed));
+		assert_int_equal(mount_again(), STORE_OK);
+		check();
+		perform(ACT_ACKNOWLEDGE, model.records[0].record);
+		perform(ACT_OWN_HALF, 0);
+		assert_int_equal(mount_again(), STORE_OK);
+		check();
+	}
 }
 
 /* Whatever the pages hold, a mount ends, and the store works or says what it lacks. */
@@ -386,7 +476,7 @@ static void test_wear_is_spread(void **state)
 	       (unsigned)most, (unsigned)(sum / 30));
 	assert_in_range(most, sum / 30, 2 * sum / 30);
 	assert_in_range(least, sum / 60, sum / 30);
-	assert_int_equal(flash.max_writes, 2);
+	assert_int_equal(flash.max_writes, 1);
 	check();
 }
 
@@ -441,6 +531,9 @@ int main(void)
 		cmocka_unit_test(test_wipe),
 		cmocka_unit_test(test_flash_errors),
 		cmocka_unit_test(test_worn_cell),
+		cmocka_unit_test(test_third_write_is_refused),
+		cmocka_unit_test(test_repeated_power_cuts),
+		cmocka_unit_test(test_stale_page_of_released_firmware),
 		cmocka_unit_test(test_damaged_flash),
 		cmocka_unit_test(test_wear_is_spread),
 		cmocka_unit_test(test_random_lives),

@@ -7,6 +7,7 @@
 #include "hal.h"
 #include "inject.h"
 #include "mirror.h"
+#include "nor.h"
 #include "sodium/crypto_hash_sha256.h"
 #include "uart.h"
 
@@ -19,6 +20,7 @@
 #define TIMER_VALUE (*(volatile uint32_t *)0x40000004u)
 #define TIMER_RELOAD (*(volatile uint32_t *)0x40000008u)
 
+static struct nor_writes *const writes = (struct nor_writes *)MPS2_WRITES;
 static struct inject injected;
 static uint8_t peer_buffer[FRAME_BUFFER(HAL_PEER_MAX)], inject_buffer[FRAME_BUFFER(INJECT_MAX)];
 static struct frame_decoder peer_frames, inject_frames;
@@ -78,6 +80,7 @@ void mps2_open(void) {
 	uart_open();
 	cortex_tick(MPS2_CLOCK_HZ / TICK_HZ);
 	open_random();
+	nor_load(writes, (const uint8_t *)MPS2_FLASH);
 	*(volatile uint32_t *)MPS2_RUNNING = MPS2_RUNNING_WORD;
 }
 
@@ -109,6 +112,9 @@ bool hal_flash_write(uint32_t offset, const void *from, size_t size) {
 		return false;
 	}
 	for (size_t i = 0; i < size; i += HAL_FLASH_WORD) {
+		if (!nor_write(writes, offset + i)) {
+			mps2_halt(NOR_LIMIT_MESSAGE);
+		}
 		uint32_t word;
 		memcpy(&word, (const uint8_t *)from + i, sizeof word);
 		volatile uint32_t *cell = (volatile uint32_t *)(MPS2_FLASH + offset + i);
@@ -122,6 +128,7 @@ bool hal_flash_erase(uint32_t page) {
 		return false;
 	}
 	memset((uint8_t *)MPS2_FLASH + page * HAL_FLASH_PAGE, 0xFF, HAL_FLASH_PAGE);
+	nor_erase(writes, page);
 	return true;
 }
 

@@ -11,6 +11,7 @@
                              as good as what the starter put there. At once it is overwritten by one that follows from it.
        0x21020020   4 bytes  0x50464331 (little-endian) while the firmware runs: it has taken flash and seed
        0x21030000   112.5 KiB the memory of the display itself, 240 lines of 240 RGB565, as a display controller has it
+       0x21050000   32 KiB   the number of writes to each word of the flash (nor.h); the firmware fills it in
 
    QEMU fills this memory again at each reset of the machine, which would set the store back in time: never reset it, end
    it and start it anew from what was saved. */
@@ -27,6 +28,7 @@
 #define MPS2_RUNNING 0x21020020u
 #define MPS2_RUNNING_WORD 0x50464331u
 #define MPS2_DISPLAY 0x21030000u
+#define MPS2_WRITES 0x21050000u
 #define MPS2_CLOCK_HZ 25000000u
 
 /* Starts the drivers. Halts, with a word in the log, if there is no seed. */

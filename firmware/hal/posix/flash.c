@@ -4,18 +4,21 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include "hal.h"
+#include "nor.h"
 #include "posix.h"
 
 #define SIZE (HAL_FLASH_PAGE * HAL_FLASH_PAGES)
 
 /* The file is mapped: what was written stays when the process is killed, as it would in flash. */
 static uint8_t *cells;
+static struct nor_writes writes;
 static uint32_t cut_after;
 static uint32_t operations;
 
@@ -61,6 +64,7 @@ bool flash_open(const char *path, uint32_t cut) {
 	if (fresh) {
 		memset(cells, 0xFF, SIZE);
 	}
+	nor_load(&writes, cells);
 	return true;
 }
 
@@ -83,6 +87,10 @@ bool hal_flash_write(uint32_t offset, const void *from, size_t size) {
 	}
 	const uint8_t *bytes = from;
 	for (size_t i = 0; i < size; i++) {
+		if (i % HAL_FLASH_WORD == 0 && !nor_write(&writes, offset + i)) {
+			fprintf(stderr, "pin: " NOR_LIMIT_MESSAGE ": offset %#zx\n", offset + i);
+			abort();
+		}
 		if (i % HAL_FLASH_WORD == 0 && cut()) {
 			cells[offset + i] &= bytes[i] | 0x55u; /* half of the bits got there */
 			_exit(POSIX_CUT_STATUS);
@@ -102,5 +110,6 @@ bool hal_flash_erase(uint32_t page) {
 		_exit(POSIX_CUT_STATUS);
 	}
 	memset(begin, 0xFF, HAL_FLASH_PAGE);
+	nor_erase(&writes, page);
 	return true;
 }
