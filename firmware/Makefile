@@ -154,6 +154,8 @@ TEST_SOURCES_phone := test/fake_hal.c
 TEST_SOURCES_pin := test/fake_hal.c
 TEST_SOURCES_hostile := test/fake_hal.c
 TEST_SOURCES_lives := test/fake_hal.c test/no_pictures.c
+TEST_SOURCES_bond := test/fake_hal.c test/no_pictures.c
+TEST_SOURCES_stalls := test/fake_hal.c test/no_pictures.c
 TEST_SOURCES_links := test/fake_hal.c test/no_pictures.c
 
 TESTS := $(patsubst test/test_%.c,%,$(wildcard test/test_*.c))

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "bond.h"
 #include "hal.h"
 #include "pb_decode.h"
 #include "pb_encode.h"
@@ -82,6 +83,45 @@ static void settle(struct phone *phone, uint32_t now_ms) {
 	}
 }
 
+/* approve records the press for the phone that asked for the proof. It returns false if the flash failed. */
+static bool approve(struct phone *phone) {
+	if (phone->prover.kind != HAL_PHONE_IDENTIFIED) {
+		return true;
+	}
+	phone->announce = true; /* so that the phone repeats what was refused, such as SetTime */
+	return bond_add(phone->port.store, phone->prover.id);
+}
+
+static bool approved(const struct phone *phone) {
+	return phone->peer.kind == HAL_PHONE_TRUSTED ||
+		   (phone->peer.kind == HAL_PHONE_IDENTIFIED && bond_known(phone->port.store, phone->peer.id));
+}
+
+/* allowed reports whether the current peer may make a request of this kind. */
+static bool allowed(const struct phone *phone, pb_size_t kind) {
+	return kind == TO(hello) || (kind == TO(prove) && phone->peer.kind == HAL_PHONE_IDENTIFIED) || approved(phone);
+}
+
+static bool same_peer(const struct hal_phone *a, const struct hal_phone *b) {
+	return a->kind == b->kind && memcmp(a->id, b->id, sizeof a->id) == 0;
+}
+
+/* follow_peer drops unfinished requests and answers when the peer changes, so that none passes from one phone to another. The
+   prompt stays, because its phone may reconnect. */
+static void follow_peer(struct phone *phone) {
+	struct hal_phone peer = hal_phone_peer();
+	if (same_peer(&peer, &phone->peer)) {
+		return;
+	}
+	phone->peer = peer;
+	uint32_t bad = phone->frames.bad;
+	frame_decoder_init(&phone->frames, phone->in, sizeof phone->in);
+	phone->frames.bad = bad;
+	phone->out_size = phone->out_sent = 0;
+	phone->fetch_left = 0;
+	phone->prompt_request = phone->press_request = phone->end_request = 0;
+}
+
 bool phone_press(struct phone *phone, uint32_t now_ms) {
 	expire(phone, now_ms);
 	if (!phone->settled || !stands(phone, now_ms)) {
@@ -89,7 +129,9 @@ bool phone_press(struct phone *phone, uint32_t now_ms) {
 	}
 	bool prove = phone->prompt == PHONE_PROVE;
 	memset(&phone->proof, 0, sizeof phone->proof);
-	if (prove && phone->port.prove(phone->port.ctx, now_ms, phone->challenge, &phone->proof)) {
+	if (prove && !approve(phone)) {
+		end(phone, FROM(error), pinfold_pin_v1_Fault_FAULT_FLASH);
+	} else if (prove && phone->port.prove(phone->port.ctx, now_ms, phone->challenge, &phone->proof)) {
 		end(phone, FROM(proof), pinfold_pin_v1_Fault_FAULT_UNSPECIFIED);
 	} else if (prove) {
 		end(phone, FROM(error), pinfold_pin_v1_Fault_FAULT_MALFORMED);
@@ -257,12 +299,14 @@ static bool proven(const struct phone *phone, const uint8_t challenge[STATEMENT_
 }
 
 static void ask_proof(struct phone *phone, const uint8_t challenge[STATEMENT_CHALLENGE_SIZE], uint32_t request, uint32_t now_ms) {
-	if (proven(phone, challenge)) {
+	if (proven(phone, challenge) && approved(phone)) {
 		send_proof(phone, request);
 		return;
 	}
-	if (phone->prompt != PHONE_PROVE || memcmp(phone->challenge, challenge, sizeof phone->challenge) != 0) {
+	if (phone->prompt != PHONE_PROVE || memcmp(phone->challenge, challenge, sizeof phone->challenge) != 0 ||
+		!same_peer(&phone->prover, &phone->peer)) {
 		replace(phone);
+		phone->prover = phone->peer;
 		phone->prompt = PHONE_PROVE;
 		phone->prompt_since_ms = now_ms;
 		memcpy(phone->challenge, challenge, sizeof phone->challenge);
@@ -365,6 +409,10 @@ static int receive(struct phone *phone, const uint8_t *bytes, size_t size, uint3
 		return 1;
 	}
 	disown(phone, m.request);
+	if (works(phone) && !allowed(phone, m.which_message)) {
+		send_error(phone, m.request, pinfold_pin_v1_Fault_FAULT_NOT_PRESSED);
+		return 1;
+	}
 	if (works(phone)) {
 		answer(phone, &m, now_ms);
 		bool searches = m.which_message == TO(acknowledge) || m.which_message == TO(may_drop); /* each of the records, in the flash */
@@ -377,6 +425,7 @@ static int receive(struct phone *phone, const uint8_t *bytes, size_t size, uint3
 /* What was asked is read before what the pin says by itself is sent: the question may be a new link's, and make it void. */
 void phone_poll(struct phone *phone, uint32_t now_ms) {
 	int bytes = 0;
+	follow_peer(phone);
 	expire(phone, now_ms);
 	settle(phone, now_ms);
 	for (int turn = 0; turn < TURNS && flush(phone);) {

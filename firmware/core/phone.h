@@ -1,6 +1,7 @@
 /* The phone link: what a phone asks, and what the pin answers (proto/pinfold/pin/v1/pin.proto). The phone is a courier
    and not trusted: it can fill no memory, and what it sends is answered with an Error or dropped. The pin proves that it is
-   its wearer's, and forgets what it holds, only after a press of its button. */
+   its wearer's, and forgets what it holds, only after a press of its button. On a radio link, that press for a Prove also
+   approves the phone (bond.h), which until then may send only Hello and Prove. */
 #ifndef PINFOLD_PHONE_H
 #define PINFOLD_PHONE_H
 
@@ -9,6 +10,7 @@
 #include <stdint.h>
 
 #include "frame.h"
+#include "hal.h"
 #include "pin.pb.h"
 #include "prompt.h"
 #include "statement.h"
@@ -51,6 +53,7 @@ struct phone_port {
 
 struct phone {
 	struct phone_port port;
+	struct hal_phone peer; /* of this round */
 	struct frame_decoder frames;
 	uint8_t in[FRAME_BUFFER(PHONE_IN_MAX)];
 	uint8_t out[FRAME_ENCODED(PHONE_OUT_MAX)]; /* the frame being sent */
@@ -66,6 +69,7 @@ struct phone {
 	uint32_t prompt_since_ms;                    /* when it was asked for; then when it settled */
 	uint8_t challenge[STATEMENT_CHALLENGE_SIZE]; /* of PHONE_PROVE */
 	char digits[STATEMENT_DIGITS + 1];           /* and its digits, for the display; else empty */
+	struct hal_phone prover;                     /* the phone that sent the challenge; a press approves it */
 
 	/* What the display shows. */
 	enum phone_prompt shown;

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "allowance.h"
+#include "bond.h"
 #include "bytes.h"
 #include "hal.h"
 
@@ -18,7 +19,7 @@
 #define STATE_NAMES 2u
 #define STATE_TODAY 3u /* and the next ones, one for each block */
 
-_Static_assert(STATE_TODAY + TODAY_BLOCKS == STORE_STATES, "a state for each block");
+_Static_assert(STATE_TODAY + TODAY_BLOCKS == BOND_STATE, "a state for each block");
 _Static_assert(TODAY_SAVED_SIZE <= STORE_STATE_SIZE, "a state takes a block");
 
 #define STEPS_SAVED_SIZE 20u
@@ -487,7 +488,8 @@ static void show(struct pin *pin, uint32_t now_ms) {
 	}
 	if (pin->screen.next == pin->screen.end) {
 		const struct face_view *drawn = &pin->screen.drawn;
-		phone_shown(&pin->phone, drawn->broken ? PHONE_NOTHING : drawn->prompt, drawn->digits, now_ms);
+		/* Not now_ms: a flash erase may have blocked this round, and the wearer saw nothing new in that time. */
+		phone_shown(&pin->phone, drawn->broken ? PHONE_NOTHING : drawn->prompt, drawn->digits, hal_millis());
 	}
 }
 

@@ -19,7 +19,7 @@
 #define STORE_PAGE_SIZE 4096u
 #define STORE_PAGES 32u     /* 2 for the identity, 30 for the ring of records */
 #define STORE_CAPACITY 620u /* statements that are kept at most; 310 taps */
-#define STORE_STATES 9u     /* pieces of state */
+#define STORE_STATES 10u    /* pieces of state */
 #define STORE_STATE_SIZE 152u
 
 /* NOR flash. Erased bytes are 0xFF, a write can only clear bits, and writes are whole aligned words of 4 bytes. The store

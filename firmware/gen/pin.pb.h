@@ -14,7 +14,7 @@ typedef enum _pinfold_pin_v1_Fault {
     pinfold_pin_v1_Fault_FAULT_UNSPECIFIED = 0,
     /* The message, or a value in it, is not allowed. */
     pinfold_pin_v1_Fault_FAULT_MALFORMED = 1,
-    /* The button was not pressed in time. */
+    /* The button was not pressed in time, or was never pressed for this phone. */
     pinfold_pin_v1_Fault_FAULT_NOT_PRESSED = 2,
     /* A Prove of another challenge, or a Wipe, took this one's place. */
     pinfold_pin_v1_Fault_FAULT_REPLACED = 3,

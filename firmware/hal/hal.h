@@ -1,6 +1,6 @@
 /* What the pin needs from the board under it. One header, one folder of drivers for each board: posix (a process, for
-   tests and play), mps2 (QEMU's mps2-an386). All calls return at once, but for hal_idle. There is one board per
-   process, so its state is the drivers' own. */
+   tests and play), mps2 (QEMU's mps2-an386). Only hal_idle and the flash calls may block: ../README.md#flash-stalls.
+   There is one board per process, so its state is the drivers' own. */
 #ifndef PINFOLD_HAL_H
 #define PINFOLD_HAL_H
 
@@ -45,8 +45,29 @@ void hal_peer_send(const uint8_t *datagram, size_t size);
    of them at a time, so that noise without end holds up nothing. */
 size_t hal_peer_receive(uint8_t *to, size_t max, int8_t *rssi_dbm);
 
-/* Whether another pin is close enough for a tap (its field is detected). */
+/* Whether another pin is close enough for a tap. The core sends nothing until this is true, so it cannot depend on the other
+   pin's HELLO: the board needs a sensor or a beacon of its own. */
 bool hal_peer_near(void);
+
+#define HAL_PHONE_ID_SIZE 16u
+
+enum hal_phone_kind {
+	HAL_PHONE_UNKNOWN,    /* no phone, or a connection that is not encrypted yet: it may only say Hello */
+	HAL_PHONE_IDENTIFIED, /* an encrypted connection: the wearer approves its id with the button */
+	HAL_PHONE_TRUSTED,    /* the board controls access itself, as with a private socket; never for a radio */
+};
+
+struct hal_phone {
+	enum hal_phone_kind kind;
+	/* All zero unless identified. It must be the same on each connection of one phone, and no other device may be able to
+	   obtain it: derive it from the pairing key, not from the Bluetooth address. */
+	uint8_t id[HAL_PHONE_ID_SIZE];
+};
+
+/* Returns the peer of the phone link. The core calls this once a round. Until the next call, hal_phone_read and
+   hal_phone_write must exchange bytes only with that peer. When the peer changes, the board discards the bytes that it has
+   buffered in both directions. */
+struct hal_phone hal_phone_peer(void);
 
 /* Takes up to max bytes from the phone link and returns how many. */
 size_t hal_phone_read(uint8_t *to, size_t max);
@@ -55,7 +76,7 @@ size_t hal_phone_read(uint8_t *to, size_t max);
 size_t hal_phone_write(const uint8_t *from, size_t size);
 
 /* Takes the accelerometer's next sample: x, y, z in thousandths of g, and when it was taken, in hal_millis' time.
-   False = none is waiting. */
+   False = none is waiting. The board must buffer samples while a flash call blocks. */
 bool hal_accel_read(int16_t mg[3], uint32_t *time_ms);
 
 /* True once for each press of the button. */

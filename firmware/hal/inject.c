@@ -1,5 +1,7 @@
 #include "inject.h"
 
+#include <string.h>
+
 #include "bytes.h"
 
 #define SAMPLE 10u
@@ -50,9 +52,19 @@ void inject_command(struct inject *in, const uint8_t *command, size_t size) {
 	case 'D':
 		in->rssi_dbm = n == 1 ? (int8_t)(p[0] >= 0x80 ? p[0] - 0x100 : p[0]) : in->rssi_dbm;
 		return;
+	case 'P':
+		if (n == HAL_PHONE_ID_SIZE) {
+			in->phone.kind = HAL_PHONE_IDENTIFIED;
+			memcpy(in->phone.id, p, n);
+		}
+		return;
 	default:
 		return;
 	}
+}
+
+struct hal_phone inject_phone(const struct inject *in) {
+	return in->phone.kind == HAL_PHONE_IDENTIFIED ? in->phone : (struct hal_phone){.kind = HAL_PHONE_TRUSTED};
 }
 
 bool inject_take(struct inject *in, struct inject_sample *out) {

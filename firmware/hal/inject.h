@@ -7,6 +7,8 @@
        'R'                                                          draw the whole display again
        'T' ms u32                                                   let hal_millis run ahead by so much
        'D' rssi i8                                                  strength of what the peer link receives; 0 = not measured
+       'P' id, 16 bytes                                             the phone link is now a radio link to this phone; until the
+                                                                    first 'P' it is trusted
        'L'                                                          look: answered on the same link, after a round, by the frame
                                                                     'L' tap u8, apart u8, taps u32 of struct inject_seen
 
@@ -18,6 +20,8 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
+
+#include "hal.h"
 
 #define INJECT_MAX 244u
 #define INJECT_SAMPLES 24u
@@ -38,6 +42,7 @@ struct inject {
 	bool looked; /* and not answered yet */
 	int8_t rssi_dbm;
 	uint32_t ahead_ms;
+	struct hal_phone phone;
 };
 
 /* What a person sees of a pin that taps. */
@@ -52,6 +57,9 @@ bool inject_ready(const struct inject *in);
 
 /* Takes one command. */
 void inject_command(struct inject *in, const uint8_t *command, size_t size);
+
+/* Returns the answer for hal_phone_peer. */
+struct hal_phone inject_phone(const struct inject *in);
 
 /* Takes the oldest sample out. False = there is none. */
 bool inject_take(struct inject *in, struct inject_sample *out);

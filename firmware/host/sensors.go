@@ -35,6 +35,10 @@ func Skip(d time.Duration) Command {
 	return binary.BigEndian.AppendUint32(Command{'T'}, uint32(d.Milliseconds()))
 }
 
+// Identify makes the phone link behave like a radio link to the phone with this identity, until the next Identify or a restart.
+// The pin then requires a bond (docs/link.md#bonding). Send it while no phone is connected.
+func Identify(phone [16]byte) Command { return append(Command{'P'}, phone[:]...) }
+
 // Sample is one of the accelerometer: milliseconds since any moment, and thousandths of g.
 type Sample struct {
 	Time    uint32

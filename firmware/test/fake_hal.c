@@ -10,6 +10,7 @@ void fake_init(struct fake *fake, uint64_t seed) {
 	memset(fake, 0, sizeof *fake);
 	memset(fake->flash, 0xFF, sizeof fake->flash);
 	fake->random = seed;
+	fake->phone.kind = HAL_PHONE_TRUSTED;
 	fake->phone_room = SIZE_MAX;
 }
 
@@ -53,6 +54,7 @@ bool hal_flash_erase(uint32_t page) {
 	memset(used->flash + page * HAL_FLASH_PAGE, 0xFF, HAL_FLASH_PAGE);
 	nor_erase(&used->word_writes, page);
 	used->erases[page]++;
+	used->millis += used->erase_ms;
 	used->writes++;
 	return true;
 }
@@ -97,6 +99,10 @@ size_t hal_peer_receive(uint8_t *to, size_t max, int8_t *rssi_dbm) {
 
 bool hal_peer_near(void) {
 	return used->near;
+}
+
+struct hal_phone hal_phone_peer(void) {
+	return used->phone;
 }
 
 size_t hal_phone_read(uint8_t *to, size_t max) {

@@ -22,6 +22,7 @@ struct fake {
 	bool flash_fails;
 	uint32_t fail_read, fail_change; /* the so-many-th read, or write or erase, fails, once; 0 = none does */
 	uint32_t erases[HAL_FLASH_PAGES];
+	uint32_t erase_ms;               /* how long an erase blocks */
 	uint32_t reads;                  /* of the flash */
 	uint32_t writes; /* words written and pages erased */
 	uint32_t millis;
@@ -33,6 +34,7 @@ struct fake {
 	struct fake *peers[2];             /* who hears what this one sends */
 	bool (*drop)(void *ctx, const uint8_t *datagram); /* whether it is lost; NULL = none is */
 	void *drop_ctx;
+	struct hal_phone phone;
 	uint8_t to_pin[4096], from_pin[32768];
 	size_t to_pin_read, to_pin_size, from_pin_size;
 	size_t phone_room;                 /* bytes that the phone link takes */

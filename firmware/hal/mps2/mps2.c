@@ -190,6 +190,10 @@ bool hal_peer_near(void) {
 	return injected.near;
 }
 
+struct hal_phone hal_phone_peer(void) {
+	return inject_phone(&injected);
+}
+
 size_t hal_phone_read(uint8_t *to, size_t max) {
 	return uart_read(UART_PHONE, to, max);
 }

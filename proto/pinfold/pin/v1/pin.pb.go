@@ -32,7 +32,7 @@ const (
 	Fault_FAULT_UNSPECIFIED Fault = 0
 	// The message, or a value in it, is not allowed.
 	Fault_FAULT_MALFORMED Fault = 1
-	// The button was not pressed in time.
+	// The button was not pressed in time, or was never pressed for this phone.
 	Fault_FAULT_NOT_PRESSED Fault = 2
 	// A Prove of another challenge, or a Wipe, took this one's place.
 	Fault_FAULT_REPLACED Fault = 3
