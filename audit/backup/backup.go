@@ -11,7 +11,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -68,6 +67,8 @@ type Manifest struct {
 	Key       uint32         `json:"key"`            // number of the vault's key that its cards open with
 	CreatedBy string         `json:"created_by"`     // program and version, for people only
 	Files     []File         `json:"files"`
+	// LastStored is when the log stored the last fact. It identifies the log if no archive is readable. Older manifests lack it.
+	LastStored fact.UnixMilli `json:"last_stored,omitempty"`
 }
 
 // File is one of a backup's.
@@ -106,6 +107,7 @@ type Source struct {
 	Withdrawals []string // lists of withdrawals, those of as many gateways as can be reached
 	CreatedBy   string   // program and version
 	Now         func() fact.UnixMilli
+	KeepKey     bool // do not rotate the vault key
 }
 
 // Taken says what a backup holds.
@@ -116,10 +118,11 @@ type Taken struct {
 	Cards    int
 	Notes    int
 	Sessions int
+	Repaired []string // names of the files that were missing or corrupt
 }
 
 // Take makes a backup in the folder, or adds to the one that is there what is new since. It is a *eventlog.RewrittenError where
-// that is of another log.
+// that is of another log. It checks every existing file and rewrites damaged ones from the log. It waits for a concurrent backup.
 func Take(ctx context.Context, from Source, folder string) (done Taken, err error) {
 	head, err := from.Log.Head(ctx)
 	if err != nil {
@@ -129,7 +132,9 @@ func Take(ctx context.Context, from Source, folder string) (done Taken, err erro
 	if err := os.MkdirAll(done.Folder, 0o700); err != nil {
 		return done, err
 	}
-	lock, err := file.OpenPart(filepath.Join(done.Folder, lockFile))
+	lock, err := file.AwaitPart(ctx, filepath.Join(done.Folder, lockFile), func() {
+		from.Vault.Logger.Info("waiting for another process that is using the backup", "dir", done.Folder)
+	})
 	if err != nil {
 		return done, err
 	}
@@ -138,31 +143,36 @@ func Take(ctx context.Context, from Source, folder string) (done Taken, err erro
 	if err := t.removeAll(func(name string) bool { return strings.HasPrefix(name, ".") }); err != nil { // of one that was killed
 		return done, err
 	}
-	before, err := readManifest(done.Folder)
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+	t.next = Manifest{Format: format, Games: from.Games, Epoch: head.Epoch, Kept: head.Kept, CreatedBy: from.CreatedBy}
+	before, err := t.inspect(ctx, head)
+	if err != nil {
 		return done, err
 	}
-	t.next = Manifest{Format: format, Games: from.Games, Epoch: head.Epoch, Kept: head.Kept, Last: before.Last, Run: before.Run + 1, CreatedBy: from.CreatedBy}
-	if before.Run > 0 && (before.Games != from.Games || before.Kept != head.Kept) {
-		return done, fmt.Errorf("backup: %s holds one of %s that kept %d facts: want another folder", done.Folder, before.Games, before.Kept)
-	}
+	t.next.Run = before.Run + 1
 	// What a checkpoint was signed for is in the log by then; what was withdrawn is in the list before it has any effect.
-	for _, step := range []func(context.Context) error{t.checkpoints, t.log(before), t.vault} {
+	for _, step := range []func(context.Context) error{t.checkpoints, t.log(before.intact), t.vault} {
 		if err := step(ctx); err != nil {
+			if len(before.damage) > 0 {
+				return done, fmt.Errorf("%w; the repair failed: %w", before.damage[0], err)
+			}
 			return done, fmt.Errorf("backup: %w", err)
 		}
 	}
-	done.Manifest, done.Facts, done.Cards, done.Sessions = t.next, uint64(t.next.Last-before.Last), t.cards, t.sessions
-	done.Notes = t.notes
+	done.Manifest, done.Facts = t.next, uint64(t.next.Last-before.Last)
+	done.Cards, done.Notes, done.Sessions = t.Cards, t.Notes, t.Sessions
+	for _, damage := range before.damage {
+		from.Vault.Logger.Warn("repaired a damaged backup file: check the disk", "file", damage.Path, "reason", damage.Reason)
+		done.Repaired = append(done.Repaired, filepath.Base(damage.Path))
+	}
 	return done, nil
 }
 
 // taking is a backup on its way.
 type taking struct {
 	Source
-	folder                 string
-	next                   Manifest
-	cards, notes, sessions int
+	Counts
+	folder string
+	next   Manifest
 }
 
 // write makes a file of the backup, whole, and names it.
@@ -191,19 +201,20 @@ func (t *taking) checkpoints(ctx context.Context) error {
 	return t.write(fmt.Sprintf("%s-%d.json", checkpointsKind, t.next.Run), func(w io.Writer) error { return json.NewEncoder(w).Encode(all) })
 }
 
-// log adds the facts that are not in the archives of the backup before.
-func (t *taking) log(before Manifest) func(context.Context) error {
+// log keeps the intact archives, and adds the facts that follow them.
+func (t *taking) log(intact []File) func(context.Context) error {
 	return func(ctx context.Context) error {
-		t.next.Files = append(t.next.Files, before.of(logKind)...)
-		last, err := end(t.folder, before)
-		if err != nil {
-			return err
-		}
-		after := last.Position(before.Epoch)
-		if last.Seq == 0 {
-			after = eventlog.Position{}
-		} else if err := t.holds(ctx, last); err != nil {
-			return err
+		t.next.Files = append(t.next.Files, intact...)
+		var after eventlog.Position
+		if len(intact) > 0 {
+			last, err := end(t.folder, intact[len(intact)-1])
+			if err == nil {
+				err = t.holds(ctx, last)
+			}
+			if err != nil {
+				return err
+			}
+			after, t.next.Last, t.next.LastStored = last.Position(t.next.Epoch), last.Seq, last.Stored
 		}
 		head, messages, err := audit.FromLogBehind(ctx, t.Log, after)
 		if err != nil {
@@ -215,7 +226,11 @@ func (t *taking) log(before Manifest) func(context.Context) error {
 			}
 			return nil
 		}
-		t.next.Last = head.Last
+		last, _, err := t.Log.At(ctx, head.Last)
+		if err != nil {
+			return err
+		}
+		t.next.Last, t.next.LastStored = head.Last, last.Stored
 		name := fmt.Sprintf("%s-%d-%d.pinfold", logKind, after.Seq+1, head.Last)
 		return t.write(name, func(w io.Writer) error {
 			return audit.WriteAll(w, audit.Header{Games: t.Games, Epoch: head.Epoch, First: after.Seq + 1, Kept: head.Kept, CreatedBy: t.CreatedBy}, messages)
@@ -234,28 +249,35 @@ func (t *taking) holds(ctx context.Context, last eventlog.Message) error {
 	return err
 }
 
-// end returns the last fact of a backup, by which the log is recognised; the zero one = there is none.
-func end(folder string, m Manifest) (end eventlog.Message, err error) {
-	files := m.of(logKind)
-	if len(files) == 0 {
-		return end, nil
-	}
-	last := files[len(files)-1]
-	path := filepath.Join(folder, last.Name)
+// end returns the last fact of an archive, by which the log is recognised.
+func end(folder string, of File) (end eventlog.Message, err error) {
+	path := filepath.Join(folder, of.Name)
 	f, err := os.Open(path)
 	if err != nil {
 		return end, damaged(path, err)
 	}
 	defer f.Close()
-	archive, err := audit.OpenArchive(f, last.Bytes)
+	info, err := f.Stat()
 	if err != nil {
 		return end, damaged(path, err)
 	}
-	end, found, err := archive.At(context.Background(), m.Last)
+	archive, err := audit.OpenArchive(f, info.Size())
+	if err != nil {
+		return end, damaged(path, err)
+	}
+	end, found, err := archive.At(context.Background(), of.last())
 	if err != nil || !found {
-		return end, damaged(path, errors.Join(err, fmt.Errorf("it does not hold sequence %d", m.Last)))
+		return end, damaged(path, errors.Join(err, fmt.Errorf("it does not hold sequence %d", of.last())))
 	}
 	return end, nil
+}
+
+// unreadable treats a read error as damage, unless the file is missing or this user may not read it.
+func unreadable(path string, err error) error {
+	if errors.Is(err, os.ErrNotExist) || errors.Is(err, os.ErrPermission) {
+		return err
+	}
+	return damaged(path, err)
 }
 
 func damaged(path string, err error) error {
@@ -265,18 +287,12 @@ func damaged(path string, err error) error {
 // vault adds the vault, and has the backup whole before the key is destroyed with which the cards of the one before open.
 func (t *taking) vault(ctx context.Context) error {
 	t.Vault.Games = t.Games
-	return vault.BackUp(ctx, t.Vault, t.Log, func(records []vault.Record, key uint32) error {
-		t.next.Key = key
-		for _, r := range records {
-			switch {
-			case r.IsCard():
-				t.cards++
-			case r.IsNote():
-				t.notes++
-			default:
-				t.sessions++
-			}
-		}
+	backUp := vault.BackUp
+	if t.KeepKey {
+		backUp = vault.Snapshot
+	}
+	return backUp(ctx, t.Vault, t.Log, func(records []vault.Record, key uint32) error {
+		t.next.Key, t.Counts = key, count(records)
 		if err := t.write(fmt.Sprintf("%s-%d.jsonl", vaultKind, t.next.Run), func(w io.Writer) error { return writeLines(w, records) }); err != nil {
 			return err
 		}
@@ -355,7 +371,7 @@ func readManifest(folder string) (m Manifest, err error) {
 	path := filepath.Join(folder, manifestFile)
 	text, err := file.Read(path, maxManifest)
 	if err != nil {
-		return m, err
+		return m, unreadable(path, err)
 	}
 	body, sum, _ := bytes.Cut(text, []byte("\n"))
 	if want := fmt.Sprintf("%x\n", sha256.Sum256(body)); string(sum) != want {

@@ -2,6 +2,7 @@ package backup
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
@@ -50,10 +51,12 @@ func Open(ctx context.Context, folder string) (*Backup, error) {
 			return nil, &DamagedError{Path: folder, Reason: fmt.Sprintf("%d files %s: want one", n, kind)}
 		}
 	}
+	var failures []error
 	for _, f := range m.Files {
-		if err := b.check(ctx, f); err != nil {
-			return nil, err
-		}
+		failures = append(failures, checkFile(ctx, folder, f))
+	}
+	if err := cmp.Or(ctx.Err(), errors.Join(failures...)); err != nil {
+		return nil, err
 	}
 	return b, nil
 }
@@ -77,8 +80,9 @@ func latest(folder string) (string, error) {
 	return found, nil
 }
 
-func (b *Backup) check(ctx context.Context, f File) error {
-	path := filepath.Join(b.Folder, f.Name)
+// checkFile compares a file with its size and hash in the manifest.
+func checkFile(ctx context.Context, folder string, f File) error {
+	path := filepath.Join(folder, f.Name)
 	if filepath.Base(f.Name) != f.Name {
 		return &DamagedError{Path: path, Reason: "want a name without a folder"}
 	}
@@ -87,13 +91,13 @@ func (b *Backup) check(ctx context.Context, f File) error {
 		return &DamagedError{Path: path, Reason: "it is missing"}
 	}
 	if err != nil {
-		return err
+		return unreadable(path, err)
 	}
 	defer in.Close()
 	sum := sha256.New()
 	n, err := io.Copy(sum, untilEnd{ctx, in})
 	if err != nil {
-		return fmt.Errorf("%s: %w", path, err)
+		return cmp.Or(ctx.Err(), unreadable(path, err))
 	}
 	if got := hex.EncodeToString(sum.Sum(nil)); n != f.Bytes || got != f.SHA256 {
 		return &DamagedError{Path: path, Reason: fmt.Sprintf("damaged: %d bytes with SHA-256 %s: want %d with %s", n, got, f.Bytes, f.SHA256)}

@@ -147,6 +147,7 @@ func TestOneObject(t *testing.T) {
 		{"admin leaderboard", desk, exitOK, "places"},
 		{"admin consents", "--out " + dir + "/consents.json" + desk, exitOK, "people"},
 		{"vault turn", "--nats nats://127.0.0.1:1 --secrets " + dir + "/secrets", exitFailed, "error"},
+		{"vault key-copy", dir + "/key-copy --secrets " + dir + "/secrets", exitOK, "key_copy"},
 		{"admin find", "ceirceirceirceirceirceirce --token " + at.Token + " --gateway " + at.Gateway, exitFailed, "error"},
 		{"admin timeline", "ceirceirceirceirceirceirce --token " + at.Token + " --gateway " + at.Gateway, exitFailed, "error"},
 		{"stop", "", exitOK, ""},

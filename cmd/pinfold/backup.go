@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"os"
 	"path/filepath"
 	"text/tabwriter"
@@ -12,6 +13,7 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"pinfold/audit/backup"
+	"pinfold/internal/destination"
 	"pinfold/internal/eventlog"
 	"pinfold/internal/fact"
 	"pinfold/internal/notary"
@@ -42,6 +44,14 @@ func (f keepFlags) keys() string {
 	return f.Secrets
 }
 
+// ownData returns the data directory, or "" for a cluster.
+func (f keepFlags) ownData() string {
+	if f.NATS != "" {
+		return ""
+	}
+	return f.Data
+}
+
 // lists returns the lists of withdrawals.
 func (f keepFlags) lists() []string {
 	own := filepath.Join(f.Data, "withdrawals")
@@ -65,33 +75,88 @@ func clock() fact.UnixMilli { return fact.UnixMilli(time.Now().UnixMilli()) }
 
 type backupCommand struct {
 	keepFlags
-	Out string `help:"Folder of the backup. What is there already is added to." required:"" type:"path" placeholder:"DIR"`
+	keyCopyFlag
+	scratchFlags
+	Out    string `help:"Backup directory. An existing backup is checked, repaired and extended." required:"" type:"path" placeholder:"DIR"`
+	Adopt  bool   `help:"Accept --out although it is missing or is not the directory used before, for example after replacing the disk." env:"-" xor:"mode"`
+	Verify bool   `help:"Only check the backup in --out, and change nothing. Reports whether the keys in --data, --secrets or --key-copy decrypt its cards." env:"-" xor:"mode"`
 }
 
 func (c *backupCommand) Run(s *session) error {
+	if c.Verify {
+		return c.verify(s)
+	}
+	job := backupJob{games: c.Games, keys: c.keys(), lists: c.lists(), out: c.Out, adopt: c.Adopt, logger: s.logger}
+	if err := checkKeyCopy(c.KeyCopy, c.keys(), c.ownData(), c.Out); err != nil {
+		return err
+	}
 	nc, closeLog, err := c.connect(s)
 	if err != nil {
 		return err
 	}
 	defer closeLog()
+	if err := vault.CheckKeyAccess(job.keys); err != nil {
+		return err
+	}
 	return c.withVault(s, nc, func(ctx context.Context, own *nats.Conn) error {
-		done, err := takeBackup(ctx, nc, vault.Config{NATS: own, Keys: c.keys(), Logger: s.logger}, c.Games, c.lists(), c.Out)
+		copyErr := vault.UseKeyCopy(ctx, job.keys, c.KeyCopy, s.logger)
+		job.keepKey = copyErr != nil && !vault.RotationDue(job.keys)
+		done, err := job.run(ctx, nc, own)
 		if err != nil {
 			return interrupted(err)
 		}
-		return s.printBackup(done)
+		if copyErr == nil {
+			copyErr = vault.SyncKeyCopy(ctx, job.keys)
+		}
+		if copyErr != nil {
+			copyErr = fmt.Errorf("the backup is complete, but its key may have no copy: %w", copyErr)
+		}
+		return errors.Join(s.printBackup(done), copyErr)
 	})
 }
 
-// takeBackup makes a backup of the log to which the connection leads.
-func takeBackup(ctx context.Context, nc *nats.Conn, v vault.Config, games string, lists []string, out string) (backup.Taken, error) {
-	log, err := eventlog.Open(ctx, nc, games)
+// backupJob is one backup, made by "pinfold backup" or "pinfold up".
+type backupJob struct {
+	games   string
+	keys    string   // the key directory
+	lists   []string // the withdrawals lists
+	out     string
+	adopt   bool
+	keepKey bool // do not rotate the vault key
+	logger  *slog.Logger
+}
+
+// run makes the backup and records the outcome, which gateways report.
+func (j backupJob) run(ctx context.Context, logConn, vaultConn *nats.Conn) (backup.Taken, error) {
+	done, err := j.take(ctx, logConn, vaultConn)
+	if err != nil && ctx.Err() != nil {
+		return done, err
+	}
+	if err := destination.BackupJob.Report(j.keys, err); err != nil {
+		j.logger.Warn("could not record the outcome of the backup for monitoring", "error", err)
+	}
+	return done, err
+}
+
+func (j backupJob) take(ctx context.Context, logConn, vaultConn *nats.Conn) (backup.Taken, error) {
+	log, err := eventlog.Open(ctx, logConn, j.games)
 	if err != nil {
 		return backup.Taken{}, err
 	}
+	isNew, err := destination.UseBackup(ctx, j.keys, j.out, j.adopt)
+	if _, unavailable := errors.AsType[*destination.UnavailableError](err); unavailable {
+		return backup.Taken{}, fmt.Errorf(`backup directory %w: mount its disk, or run "pinfold backup" once with --adopt to accept a new one`, err)
+	}
+	if err != nil {
+		return backup.Taken{}, fmt.Errorf("backup: %w", err)
+	}
+	if isNew && destination.SameFileSystem(j.out, j.keys) {
+		j.logger.Warn("the new backup directory is on the same file system as the data: check that the right disk is mounted", "dir", j.out)
+	}
 	return backup.Take(ctx, backup.Source{
-		Games: games, Log: log, Keys: notary.NewBucket(nc, games, 0), Vault: v, Withdrawals: lists, CreatedBy: version(), Now: clock,
-	}, out)
+		Games: j.games, Log: log, Keys: notary.NewBucket(logConn, j.games, 0), Vault: vault.Config{NATS: vaultConn, Keys: j.keys, Logger: j.logger},
+		Withdrawals: j.lists, CreatedBy: version(), Now: clock, KeepKey: j.keepKey,
+	}, j.out)
 }
 
 func (s *session) printBackup(b backup.Taken) error {
@@ -99,7 +164,7 @@ func (s *session) printBackup(b backup.Taken) error {
 	if s.output == "json" {
 		return s.answer(map[string]any{
 			"folder": b.Folder, "games": m.Games, "epoch": m.Epoch, "last_seq": m.Last, "added": b.Facts, "cards": b.Cards, "sessions": b.Sessions, "key": m.Key,
-			"notes": b.Notes,
+			"notes": b.Notes, "repaired": append([]string{}, b.Repaired...),
 		})
 	}
 	w := tabwriter.NewWriter(s.stdout, 0, 0, 2, ' ', 0)
@@ -109,6 +174,9 @@ func (s *session) printBackup(b backup.Taken) error {
 	fmt.Fprintf(w, "vault\t%d cards, which open with key %d, and %d sessions\n", b.Cards, m.Key, b.Sessions)
 	if b.Notes > 0 {
 		fmt.Fprintf(w, "notes\t%d, encrypted with the same key\n", b.Notes)
+	}
+	for _, name := range b.Repaired {
+		fmt.Fprintf(w, "repaired\t%s\n", name)
 	}
 	return w.Flush()
 }

@@ -68,7 +68,7 @@ type CLI struct {
 
 	Wall wallCommand `cmd:"" help:"Make films of the wall, on which a hall sees who meets whom."`
 
-	Backup  backupCommand  `cmd:"" help:"Copy the log and the vault into a folder, while they are in use."`
+	Backup  backupCommand  `cmd:"" help:"Back up the log and the vault while they are in use, or verify a backup."`
 	Restore restoreCommand `cmd:"" help:"Make a log and a vault of a backup, where there are none: a new epoch, in which what was withdrawn stays withdrawn."`
 
 	Admin          adminCommand          `cmd:"" help:"What the operators of the Games do: secrets, tokens, pins, codes."`
@@ -200,6 +200,9 @@ func exitCode(err error) int {
 	var key *notary.KeyError
 	if errors.As(err, &diverged) || errors.As(err, &misfit) || errors.As(err, &rewritten) || errors.As(err, &damaged) ||
 		errors.As(err, &other) || errors.As(err, &key) {
+		return exitDiverged
+	}
+	if _, damaged := errors.AsType[damagedBackupError](err); damaged {
 		return exitDiverged
 	}
 	if errors.Is(err, eventlog.ErrGap) { // of a log that is served; one that is audited is broken

@@ -19,12 +19,14 @@ import (
 	"pinfold/internal/fact"
 	"pinfold/internal/merkle"
 	"pinfold/internal/notary"
+	"pinfold/internal/vault"
 )
 
 type restoreCommand struct {
 	keepFlags
 	scratchFlags
 	Backup             string      `arg:"" help:"Folder of the backup." type:"path" placeholder:"DIR"`
+	KeyCopy            string      `help:"Second location of the vault key, from which the cards are decrypted if the key directory is lost. It is only read." type:"path" placeholder:"DIR"`
 	WithoutWithdrawals bool        `help:"Go on without a list of withdrawals: who was erased, and what was ended, since the backup was made comes back. The log will say so." env:"-"`
 	Operator           string      `help:"Name of the desk that restores, which the log will hold." default:"restore"`
 	Epoch              laterEpoch  `help:"Epoch of the new log. Without it, one more than any that the backup, the lists and the checkpoints know of. Give it where a later one was served and is lost." env:"-"`
@@ -84,7 +86,7 @@ func (c *restoreCommand) Run(s *session) error {
 		if c.NATS != "" { // in a folder, whoever had the keys has ended: one process at a time has the log
 			t.Rest = backup.Rest
 		}
-		done, err := from.Restore(ctx, t)
+		done, err := c.restore(ctx, from, t)
 		if broken, ok := errors.AsType[*backup.BrokenError](err); ok {
 			findings := uint64(len(broken.Report.Findings)) + broken.Report.LeftOut
 			return errors.Join(&brokenError{findings: findings}, err, s.printReport(from.Games, verified{Report: broken.Report}))
@@ -92,8 +94,29 @@ func (c *restoreCommand) Run(s *session) error {
 		if err != nil {
 			return interrupted(err)
 		}
+		if lost := done.Vault.Lost + done.Vault.NotesLost; lost > 0 {
+			s.logger.Warn("cards or notes were not restored because their key is missing: if it has a copy, restore again into an empty log with --key-copy",
+				"lost", lost, "key", from.Key)
+		}
 		return c.print(s, done, time.Since(began))
 	})
+}
+
+// restore imports the keys of --key-copy and restores the backup. After a failure it removes them again, because the key directory may
+// belong to a vault that is in use.
+func (c *restoreCommand) restore(ctx context.Context, from *backup.Backup, t backup.Target) (backup.Result, error) {
+	if c.KeyCopy == "" {
+		return from.Restore(ctx, t)
+	}
+	undo, err := vault.ImportKeys(c.KeyCopy, t.Keys)
+	if err != nil {
+		return backup.Result{}, err
+	}
+	done, err := from.Restore(ctx, t)
+	if err != nil {
+		err = errors.Join(err, undo())
+	}
+	return done, err
 }
 
 // connectEmpty connects to where the log is to be.
@@ -154,6 +177,11 @@ func (c *restoreCommand) print(s *session, done backup.Result, took time.Duratio
 		fmt.Fprintf(w, "notes\t%d restored; %d lost because their key was destroyed\n", v.Notes, v.NotesLost)
 	}
 	fmt.Fprintf(w, "sessions\t%d\n", done.Vault.Sessions)
+	if v := done.Vault; v.CodesNotStored {
+		fmt.Fprintln(w, "codes\tnone: the release that made this backup stored no one-time codes, so issue unused join codes again")
+	} else {
+		fmt.Fprintf(w, "codes\t%d unused codes still work; %d were spent since the backup; %d are void\n", v.Codes, v.CodesSpent, v.CodesVoid)
+	}
 	fmt.Fprintf(w, "audit\t%s\n", done.Report.Verdict)
 	if done.Lost > 0 {
 		fmt.Fprintf(w, "lost\tat least %d facts, for which checkpoints were signed: phones bring the statements among them again\n", done.Lost)

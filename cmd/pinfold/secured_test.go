@@ -60,9 +60,13 @@ func TestSecuredCluster(t *testing.T) {
 	}
 
 	keeper := func(name string) string { return cluster.File("keeper", name) }
-	if code, said, problems := pinfold(t, "vault", "turn", "--secrets", secrets, "--nats", cluster.URLs, "--nats-ca", keeper("ca.crt"),
+	keyCopy := t.TempDir()
+	if code, said, problems := pinfold(t, "vault", "turn", "--key-copy", keyCopy, "--secrets", secrets, "--nats", cluster.URLs, "--nats-ca", keeper("ca.crt"),
 		"--nats-key", cluster.File("auditor", "nats.nk"), "--vault-key", keeper("vault.nk")); code != exitOK || said != "key 2 seals, and 2 cards were sealed anew\n" {
 		t.Errorf("the keys turned with %d, %s%s", code, said, problems)
+	}
+	if got := vaultKeys(t, keyCopy); got != "vault-000002.key" {
+		t.Errorf("the key copy holds %q, want only the new key", got)
 	}
 
 	authorities := x509.NewCertPool()

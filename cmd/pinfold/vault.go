@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 
 	"github.com/nats-io/nats.go"
@@ -11,7 +12,8 @@ import (
 )
 
 type vaultCommand struct {
-	Turn vaultTurnCommand `cmd:"" help:"Give the vault a new key of the day, and destroy the old one: what was removed before opens for nobody then, in no backup either."`
+	Turn    vaultTurnCommand    `cmd:"" help:"Rotate the vault key and destroy the old one. Previously deleted cards can no longer be decrypted, even from backups."`
+	KeyCopy vaultKeyCopyCommand `cmd:"" help:"Set, replace or remove the second location of the vault key. Works while the gateways run."`
 }
 
 type vaultTurnCommand struct {
@@ -19,6 +21,7 @@ type vaultTurnCommand struct {
 	vaultFlag
 	Games   string `help:"The Games: 1 to 32 of a-z, 0-9 and -." default:"tokyo2020"`
 	Secrets string `help:"Folder of the secrets that all gateways share, which this command writes." required:"" type:"existingdir" placeholder:"DIR"`
+	keyCopyFlag
 	everyFlag
 }
 
@@ -26,7 +29,27 @@ type vaultTurnCommand struct {
 func (c *vaultTurnCommand) Validate() error { return eventlog.CheckGames(c.Games) }
 
 func (c *vaultTurnCommand) Run(s *session) error {
-	return c.repeat(s, func() error { return c.turn(s) })
+	if err := errors.Join(checkKeyCopy(c.KeyCopy, c.Secrets, "", ""), vault.CheckKeyAccess(c.Secrets)); err != nil {
+		return err
+	}
+	return c.repeat(s, func() error {
+		// Erasure comes first, so an unavailable key copy does not prevent the rotation.
+		copyErr := vault.UseKeyCopy(s.ctx, c.Secrets, c.KeyCopy, s.logger)
+		if err := c.turn(s); err != nil {
+			return err
+		}
+		if copyErr == nil {
+			copyErr = vault.SyncKeyCopy(s.ctx, c.Secrets)
+		}
+		if copyErr == nil {
+			return nil
+		}
+		if c.Every != 0 { // an error would repeat the rotation every minute
+			s.logger.Error("the new key has no copy", "error", copyErr)
+			return nil
+		}
+		return fmt.Errorf("the key was rotated, but the new key has no copy: %w", copyErr)
+	})
 }
 
 func (c *vaultTurnCommand) turn(s *session) error {

@@ -101,6 +101,23 @@ groups:
           summary: "The newest key ({{ $labels.key }}) is {{ $value | humanizeDuration }} old: want a new one each day, or what was erased can still be opened from a copy."
           runbook: docs/operations.md#pinfoldkeysnotturned
 
+      # A timestamp of 0 means that no backup was ever made, which may be intended.
+      - alert: PinfoldBackupFailing
+        expr: max(pinfold_backup_failed) == 1 or time() - (max(pinfold_backup_timestamp_seconds) > 0) > 26 * 3600
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: Backups fail or have stopped. After the next daily key rotation, the last one restores no cards.
+          runbook: docs/operations.md#pinfoldbackupfailing
+
+      - alert: PinfoldKeyCopyFailing
+        expr: max(pinfold_key_copy_failed) == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The second location of the vault key cannot be updated.
+          runbook: docs/operations.md#pinfoldkeycopyfailing
+
       - alert: PinfoldCertificateEnds
         expr: pinfold_certificate_end_timestamp_seconds - time() < 14 * 86400
         labels: {severity: warning}

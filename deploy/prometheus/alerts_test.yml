@@ -184,3 +184,34 @@ tests:
           - {labels: '{alertname="PinfoldKeysNotTurned", key="day"}', value: 1}
           - {labels: '{alertname="PinfoldCertificateEnds", certificate="public"}', value: 1}
           - {labels: '{alertname="PinfoldClockWrong"}', value: 1}
+
+  - name: the backup disk and the key copy are unmounted for ten minutes, and no backup was made before
+    interval: 15s
+    input_series:
+      - {series: 'pinfold_backup_failed{job="gateway", instance="gateway-1:9090"}', values: 1x40 0x20}
+      - {series: 'pinfold_backup_timestamp_seconds{job="gateway", instance="gateway-1:9090"}', values: 0x60}
+      - {series: 'pinfold_key_copy_failed{job="gateway", instance="gateway-1:9090"}', values: 1x40 0x20}
+    promql_expr_test:
+      - {expr: 'ALERTS{alertstate="firing"}', eval_time: 4m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 6m
+        exp_samples:
+          - {labels: '{alertname="PinfoldBackupFailing"}', value: 1}
+          - {labels: '{alertname="PinfoldKeyCopyFailing"}', value: 1}
+      - {expr: 'ALERTS{alertstate="firing"}', eval_time: 11m, exp_samples: []}
+
+  - name: the backup job stops running
+    interval: 1m
+    input_series:
+      - {series: 'pinfold_backup_timestamp_seconds{job="gateway", instance="gateway-1:9090"}', values: 60x1620}
+    alert_rule_test:
+      - {alertname: PinfoldBackupFailing, eval_time: 25h}
+    promql_expr_test:
+      - {expr: 'count(ALERTS{alertname="PinfoldBackupFailing", alertstate="firing"})', eval_time: 27h, exp_samples: [{labels: '{}', value: 1}]}
+
+  - name: backups are not used
+    interval: 1m
+    input_series:
+      - {series: 'pinfold_backup_timestamp_seconds{job="gateway", instance="gateway-1:9090"}', values: 0x1620}
+    alert_rule_test:
+      - {alertname: PinfoldBackupFailing, eval_time: 27h}

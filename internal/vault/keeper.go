@@ -28,6 +28,17 @@ func TurnFrom(ctx context.Context, c Config, log eventlog.Log) (done Turned, err
 	return done, err
 }
 
+// Snapshot is BackUp without a rotation. It passes save the number of the oldest key that the records may need.
+func Snapshot(ctx context.Context, c Config, log eventlog.Log, save func(records []Record, key uint32) error) error {
+	return keep(ctx, c, log, func(ctx context.Context, v *Vault, _ *logRoster) error {
+		ring, err := (&turn{v: v}).begin(ctx)
+		if err != nil {
+			return err
+		}
+		return save(v.records(), ring.oldest().number)
+	})
+}
+
 // keep opens the vault for a keeper, who has no gateway, runs f, and closes it.
 func keep(ctx context.Context, c Config, log eventlog.Log, f func(context.Context, *Vault, *logRoster) error) error {
 	end, err := eventlog.End(ctx, log)
@@ -156,6 +167,25 @@ func (r *logRoster) Retired(id fact.PinID) (lives fact.SessionID, retired bool) 
 func (r *logRoster) AllErased() (all []fact.WearerID) {
 	r.look(func(v kv.Reader) { all = slices.Collect(roster.AllErased(v)) })
 	return all
+}
+
+const (
+	// KeyLife is the longest time between key rotations, and therefore the deadline for erasure.
+	KeyLife = 24 * time.Hour
+	// backupLead is how long before that deadline a backup takes over the rotation.
+	backupLead = 30 * time.Minute
+)
+
+// RotationDue reports whether the oldest key in the folder is so close to KeyLife that a backup should rotate it now.
+func RotationDue(folder string) bool {
+	age, err := keyAge(folder)
+	return err == nil && age >= KeyLife-backupLead
+}
+
+// RotationOverdue reports whether the oldest key in the folder has reached KeyLife.
+func RotationOverdue(folder string) bool {
+	age, err := keyAge(folder)
+	return err == nil && age >= KeyLife
 }
 
 // turnPoll is how often KeepTurning looks whether it is time, or tries again.

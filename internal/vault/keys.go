@@ -11,6 +11,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"golang.org/x/crypto/chacha20poly1305"
@@ -71,6 +72,9 @@ func makeKey(folder string, number uint32) (dayKey, error) {
 		_, err := io.CopyN(w, rand.Reader, chacha20poly1305.KeySize)
 		return err
 	})
+	if _, linking := errors.AsType[*os.LinkError](err); linking && errors.Is(err, fs.ErrNotExist) {
+		return dayKey{}, errConflict // another turn is already past this number, and has destroyed the temporary file
+	}
 	if err != nil && !errors.Is(err, fs.ErrExist) {
 		return dayKey{}, fmt.Errorf("vault: key %d: %w", number, err)
 	}
@@ -92,14 +96,13 @@ func readKey(folder string, number uint32) (dayKey, error) {
 
 // keyNumbers returns those of all keys in the folder, ascending.
 func keyNumbers(folder string) ([]uint32, error) {
-	paths, err := filepath.Glob(filepath.Join(folder, "vault-*"+keySuffix))
-	if err != nil {
+	entries, err := os.ReadDir(folder)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("vault: keys: %w", err)
 	}
 	var numbers []uint32
-	for _, path := range paths {
-		var n uint32
-		if _, err := fmt.Sscanf(filepath.Base(path), "vault-%d"+keySuffix, &n); err == nil && path == keyPath(folder, n) {
+	for _, e := range entries {
+		if n, ok := keyNumber(e.Name()); ok {
 			numbers = append(numbers, n)
 		}
 	}
@@ -107,21 +110,53 @@ func keyNumbers(folder string) ([]uint32, error) {
 	return numbers, nil
 }
 
+// keyNumber parses the name of a key file.
+func keyNumber(name string) (n uint32, ok bool) {
+	_, err := fmt.Sscanf(name, "vault-%d"+keySuffix, &n)
+	return n, err == nil && name == keyPath("", n)
+}
+
+// HasKey reports whether the key with that number is still in the folder.
+func HasKey(folder string, number uint32) bool { return fileExists(keyPath(folder, number)) }
+
+// CheckKeyAccess returns an error if this user may not use the keys in the folder. Files that such a user wrote there would be
+// unreadable for the gateways.
+func CheckKeyAccess(folder string) error {
+	numbers, err := keyNumbers(folder)
+	if err == nil && len(numbers) > 0 {
+		err = file.CheckPrivate(keyPath(folder, numbers[len(numbers)-1]))
+	}
+	if errors.Is(err, fs.ErrNotExist) { // it was rotated meanwhile
+		return nil
+	}
+	return err
+}
+
 // destroyKeys destroys all keys in the folder whose number is lower. What the disk makes of it is not for us to know, but no
 // copy of the file's name leads to the key.
 func destroyKeys(folder string, below uint32) error {
-	numbers, err := keyNumbers(folder)
+	entries, err := os.ReadDir(folder)
 	if err != nil {
-		return err
+		return fmt.Errorf("vault: keys: %w", err)
 	}
-	for _, n := range numbers {
-		if n >= below {
-			break
+	for _, e := range entries {
+		name := e.Name()
+		if temporary, ok := strings.CutPrefix(name, "."); ok { // an interrupted write leaves .NAME.RANDOM, which holds the key too
+			name = strings.TrimSuffix(temporary, filepath.Ext(temporary))
 		}
-		path := keyPath(folder, n)
-		if err := errors.Join(overwrite(path), os.Remove(path)); err != nil && !errors.Is(err, fs.ErrNotExist) {
-			return fmt.Errorf("vault: destroy key %d: %w", n, err)
+		if n, ok := keyNumber(name); ok && n < below {
+			if err := destroyFile(filepath.Join(folder, e.Name())); err != nil {
+				return fmt.Errorf("vault: destroy key %d: %w", n, err)
+			}
 		}
+	}
+	return nil
+}
+
+// destroyFile overwrites and removes a key file. It is idempotent.
+func destroyFile(path string) error {
+	if err := errors.Join(overwrite(path), os.Remove(path)); !errors.Is(err, fs.ErrNotExist) {
+		return err
 	}
 	return nil
 }

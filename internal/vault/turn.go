@@ -101,24 +101,14 @@ func (t *Turned) count(written []update) {
 // Turn has every key go that lives when it begins, with all that is sealed under it and was removed: an erasure that was answered
 // before is beyond reach then. It takes seconds, while gateways go on serving, and up to half a minute more for a gateway that is
 // gone. Any number of turns may run at once, each may end anywhere, and the next one goes on. It needs Run, or Watch.
-func (v *Vault) Turn(ctx context.Context) (Turned, error) {
-	return v.turn(ctx, func(uint32) error { return nil })
-}
+//
+// An unavailable key copy does not stop it, because erasure comes first. SyncKeyCopy reports that failure.
+func (v *Vault) Turn(ctx context.Context) (Turned, error) { return v.turn(ctx, nil) }
 
-// turn is Turn, and destroys the old keys only once replaced has returned nil, which is told the number of the new one.
+// turn is Turn. For a backup, it destroys the old keys only once replaced has returned nil, which is told the number of the new one.
 func (v *Vault) turn(ctx context.Context, replaced func(key uint32) error) (Turned, error) {
 	t := turn{v: v, replaced: replaced, seen: map[string]sighting{}}
-	var run [16]byte
-	_, _ = rand.Read(run[:]) // never fails
-	value, err := proto.Marshal(vaultv1.Turn_builder{Run: run[:]}.Build())
-	if err != nil {
-		return t.done, err
-	}
-	revision, err := v.write(ctx, turnKey, value)
-	if err != nil {
-		return t.done, err
-	}
-	ring, err := t.read(ctx, revision)
+	ring, err := t.begin(ctx)
 	if err != nil {
 		return t.done, err
 	}
@@ -139,11 +129,26 @@ func (v *Vault) turn(ctx context.Context, replaced func(key uint32) error) (Turn
 	return t.done, err
 }
 
+// begin writes the turn record, reads the bucket past it and returns the record of the keys.
+func (t *turn) begin(ctx context.Context) (keyring, error) {
+	var run [16]byte
+	_, _ = rand.Read(run[:]) // never fails
+	value, err := proto.Marshal(vaultv1.Turn_builder{Run: run[:]}.Build())
+	if err != nil {
+		return keyring{}, err
+	}
+	revision, err := t.v.write(ctx, turnKey, value)
+	if err != nil {
+		return keyring{}, err
+	}
+	return t.read(ctx, revision)
+}
+
 // turn is one run.
 type turn struct {
 	v        *Vault
-	replaced func(key uint32) error
-	seen     map[string]sighting // of the gateways' records
+	replaced func(key uint32) error // nil unless the turn is part of a backup
+	seen     map[string]sighting    // of the gateways' records
 	done     Turned
 }
 
@@ -209,10 +214,29 @@ func (t *turn) finish(ctx context.Context, ring keyring) error {
 	if err := t.sealAnew(ctx, ring.newest()); err != nil {
 		return err
 	}
-	if err := t.replaced(ring.sealing); err != nil {
+	// The new key is durable in the key copy before a backup depends on it, and before the old key is destroyed.
+	copyErr := SyncKeyCopy(ctx, t.v.Keys)
+	if t.replaced != nil {
+		if copyErr != nil && !RotationDue(t.v.Keys) {
+			return copyErr
+		}
+		if err := t.replaced(ring.sealing); err != nil {
+			return err
+		}
+	}
+	if copyErr != nil && ctx.Err() != nil { // interrupted, not unavailable: the next turn copies the key first
+		return copyErr
+	}
+	if err := destroyKeys(t.v.Keys, ring.oldest().number); err != nil {
 		return err
 	}
-	return destroyKeys(t.v.Keys, ring.oldest().number)
+	if copyErr == nil {
+		copyErr = SyncKeyCopy(ctx, t.v.Keys)
+	}
+	if copyErr != nil {
+		t.v.Logger.Error("the vault key was rotated, but its copy is out of date", "error", copyErr)
+	}
+	return nil
 }
 
 // buryErased leaves a tombstone where the card of an erased wearer is or could be, for all whom any gateway had folded.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"pinfold/internal/destination"
 	"pinfold/internal/eventlog"
 	"pinfold/internal/serve"
 	"pinfold/internal/vault"
@@ -73,7 +74,20 @@ func (s *sessions) metrics() []prometheus.Collector {
 			ConstLabels: prometheus.Labels{"key": key},
 		}, func() float64 { return float64(max(0, when().Unix())) })
 	}
+	failed := func(job destination.Job) func() int {
+		return func() int {
+			if job.Status(s.vault.Keys).Error != "" {
+				return 1
+			}
+			return 0
+		}
+	}
 	return []prometheus.Collector{
+		gauge("pinfold_backup_failed", "1 if the last backup attempt failed.", failed(destination.BackupJob)),
+		gauge("pinfold_backup_timestamp_seconds", "When the last backup succeeded; 0 if none has.", func() int {
+			return int(max(0, destination.BackupJob.Status(s.vault.Keys).Succeeded.Unix()))
+		}),
+		gauge("pinfold_key_copy_failed", "1 if the last attempt to update the copy of the vault key failed.", failed(destination.KeyCopyJob)),
 		gauge("pinfold_vault_ready", "1 while this gateway can open, renew and end sessions, and show cards.", func() int {
 			if s.vault.Ready() != nil {
 				return 0

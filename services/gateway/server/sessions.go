@@ -15,6 +15,7 @@ import (
 
 	"pinfold/internal/access"
 	"pinfold/internal/access/gate"
+	"pinfold/internal/destination"
 	"pinfold/internal/eventlog"
 	"pinfold/internal/fact"
 	"pinfold/internal/fold"
@@ -102,12 +103,18 @@ func (s *sessions) await() {
 	}
 }
 
-// reasons says whether sessions cannot be opened, renewed or ended.
-func (s *sessions) reasons() []string {
+// reasons says whether sessions cannot be opened, renewed or ended, and whether the last backup or key copy failed.
+func (s *sessions) reasons() (reasons []string) {
 	if err := s.vault.Ready(); err != nil {
-		return []string{err.Error()}
+		reasons = append(reasons, err.Error())
 	}
-	return nil
+	if failure := destination.BackupJob.Status(s.vault.Keys).Error; failure != "" {
+		reasons = append(reasons, "the last backup failed: "+failure)
+	}
+	if failure := destination.KeyCopyJob.Status(s.vault.Keys).Error; failure != "" {
+		reasons = append(reasons, "the key copy is out of date: "+failure)
+	}
+	return reasons
 }
 
 func (s *sessions) forget() { s.opened.Store(newRecent[[sha256.Size]byte, gate.Caller](maxTokens)) }

@@ -1,0 +1,106 @@
+package backup
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"pinfold/audit"
+	"pinfold/internal/file"
+	"pinfold/internal/merkle"
+	"pinfold/internal/vault"
+)
+
+// Verified describes an intact backup.
+type Verified struct {
+	Backup
+	Report audit.Report
+	Counts
+	Keys []vault.KeyCheck // one for each key directory that Verify was given
+}
+
+// Counts are the numbers of vault records in a backup.
+type Counts struct{ Cards, Notes, Sessions int }
+
+func count(records []vault.Record) (c Counts) {
+	for _, r := range records {
+		switch {
+		case r.IsCard():
+			c.Cards++
+		case r.IsNote():
+			c.Notes++
+		case r.IsSession():
+			c.Sessions++
+		}
+	}
+	return c
+}
+
+// Verify checks every file of the latest backup in the folder and audits its log, as a restore would. It needs no live log and changes
+// nothing. It also reports how many cards and notes each of the key directories can decrypt. Temporary files go to scratch.
+//
+// The error is a *DamagedError if a file is missing or corrupt, and a *BrokenError if the log fails the audit.
+func Verify(ctx context.Context, folder, scratch string, keyDirs []string) (v Verified, err error) {
+	if folder, err = latest(folder); err != nil {
+		return v, err
+	}
+	// A concurrent backup deletes files that the manifest names.
+	if lock, err := os.Open(filepath.Join(folder, lockFile)); err == nil {
+		defer lock.Close()
+		if err := file.AwaitShared(ctx, lock); err != nil {
+			return v, err
+		}
+	} else if !errors.Is(err, fs.ErrNotExist) {
+		return v, err
+	}
+	b, err := Open(ctx, folder)
+	if err != nil {
+		return v, err
+	}
+	v.Backup = *b
+	records, err := b.records()
+	if err != nil {
+		return v, err
+	}
+	v.Counts = count(records)
+	for _, dir := range keyDirs {
+		check, err := vault.CheckKeys(records, dir)
+		if err != nil {
+			return v, err
+		}
+		v.Keys = append(v.Keys, check)
+	}
+	if _, err := readWithdrawals([]string{b.path(withdrawalsKind)}); err != nil {
+		return v, damaged(b.path(withdrawalsKind), err)
+	}
+	checkpoints, err := b.coveredCheckpoints()
+	if err != nil {
+		return v, err
+	}
+	options := audit.Options{Epoch: b.Epoch, Kept: b.Kept, Unfinished: true, Checkpoints: checkpoints, Scratch: scratch}
+	if v.Report, err = audit.Verify(ctx, b.Games, b.Messages(), options); err == nil && v.Report.Verdict == audit.Broken {
+		err = &BrokenError{v.Report}
+	}
+	return v, err
+}
+
+// coveredCheckpoints returns the stored checkpoints of the backup's own epoch.
+func (b *Backup) coveredCheckpoints() (list []merkle.Checkpoint, err error) {
+	listed, err := b.Listed()
+	if err != nil {
+		return nil, damaged(b.path(checkpointsKind), err)
+	}
+	for _, l := range listed {
+		c, signed, err := l.Checkpoint(b.Games)
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", b.path(checkpointsKind), err)
+		}
+		if signed && !l.Removed && c.Epoch == b.Epoch {
+			list = append(list, c)
+		}
+	}
+	return list, nil
+}

@@ -1,0 +1,84 @@
+package vault_test
+
+import (
+	"errors"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"pinfold/internal/destination"
+	"pinfold/internal/vault"
+)
+
+func wantKeyFiles(t *testing.T, dir string, names ...string) {
+	t.Helper()
+	entries, err := os.ReadDir(dir)
+	var got []string
+	for _, e := range entries {
+		if strings.Contains(e.Name(), "vault-") {
+			got = append(got, e.Name())
+		}
+	}
+	if err != nil || !slices.Equal(got, names) {
+		t.Errorf("%s holds %q (%v), want %q", dir, got, err, names)
+	}
+}
+
+func TestKeyCopyFollowsRotation(t *testing.T) {
+	t.Parallel()
+	g, logger := start(t, embedded(t)), slog.New(slog.DiscardHandler)
+	first, second := filepath.Join(t.TempDir(), "keys [1]"), t.TempDir()
+	rotate := func() {
+		t.Helper()
+		want(t, "rotate", insist(t, func() error { _, err := g.Turn(t.Context()); return err }), nil)
+	}
+	want(t, "use", vault.UseKeyCopy(t.Context(), g.Keys, first, logger), nil)
+	want(t, "leave a temporary file", os.WriteFile(filepath.Join(first, ".vault-000001.key.123"), make([]byte, 32), 0o600), nil)
+	rotate()
+	wantKeyFiles(t, first, "vault-000002.key")
+
+	// Erasure does not wait for the copy.
+	want(t, "unmount", os.Rename(first, first+".away"), nil)
+	rotate()
+	wantKeyFiles(t, g.Keys, "vault-000003.key")
+	if s := destination.KeyCopyJob.Status(g.Keys); !strings.Contains(s.Error, first+" is missing") {
+		t.Errorf("status: %+v", s)
+	}
+	want(t, "mount", errors.Join(os.Rename(first+".away", first), vault.SyncKeyCopy(t.Context(), g.Keys)), nil)
+	wantKeyFiles(t, first, "vault-000003.key")
+	if s := destination.KeyCopyJob.Status(g.Keys); s.Error != "" {
+		t.Errorf("status: %+v", s)
+	}
+
+	want(t, "move", vault.AdoptKeyCopy(t.Context(), g.Keys, second, logger), nil)
+	wantKeyFiles(t, first)
+	wantKeyFiles(t, second, "vault-000003.key")
+	want(t, "drop", vault.DropKeyCopy(t.Context(), g.Keys, logger), nil)
+	rotate()
+	wantKeyFiles(t, second)
+}
+
+// TestKeyCopyOfAnotherVault checks that a reinstalled server does not destroy the key that its restore needs.
+func TestKeyCopyOfAnotherVault(t *testing.T) {
+	t.Parallel()
+	lost, reinstalled, restored, dir, logger := t.TempDir(), t.TempDir(), t.TempDir(), t.TempDir(), slog.New(slog.DiscardHandler)
+	want(t, "set up", errors.Join(vault.MakeKey(lost), vault.MakeKey(reinstalled), vault.UseKeyCopy(t.Context(), lost, dir, logger)), nil)
+	if err := vault.UseKeyCopy(t.Context(), reinstalled, dir, logger); err == nil || !strings.Contains(err.Error(), "is not a key of this vault") {
+		t.Errorf("use: got %v", err)
+	}
+	if _, err := vault.ImportKeys(dir, reinstalled); err == nil || !strings.Contains(err.Error(), "differs from") {
+		t.Errorf("import over another key: got %v", err)
+	}
+	undo, err := vault.ImportKeys(dir, restored)
+	if err != nil {
+		t.Fatal(err)
+	}
+	want(t, "use after a restore", vault.UseKeyCopy(t.Context(), restored, dir, logger), nil)
+	want(t, "undo", undo(), nil)
+	wantKeyFiles(t, restored)
+	_, err = vault.ImportKeys(dir, lost)
+	want(t, "the copy is unchanged", err, nil)
+}
