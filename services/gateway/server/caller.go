@@ -3,8 +3,6 @@ package server
 import (
 	"context"
 	"net/netip"
-	"slices"
-	"strings"
 
 	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/peer"
@@ -45,19 +43,7 @@ func (b *bounds) address(ctx context.Context) netip.Addr {
 	if !ok {
 		return netip.Addr{}
 	}
-	at := limits.AddressOf(p.Addr)
-	if !b.proxies.Contain(at) {
-		return at
-	}
-	hops := strings.Split(strings.Join(metadata.ValueFromIncomingContext(ctx, forwarded), ","), ",")
-	for _, hop := range slices.Backward(hops) {
-		next, err := netip.ParseAddr(strings.TrimSpace(hop))
-		if err != nil || !b.proxies.Contain(at) {
-			break
-		}
-		at = next.Unmap()
-	}
-	return at
+	return limits.ClientAddress(limits.AddressOf(p.Addr), metadata.ValueFromIncomingContext(ctx, forwarded), b.proxies)
 }
 
 // enter lets a call of a caller in. It is for a gate.Gate.
