@@ -79,20 +79,20 @@ func (c *adminReplaceCommand) Run(s *session) error {
 	if err := c.confirm(s, fmt.Sprintf("Pin %v will be out of service for ever.", pin), pin.String()); err != nil {
 		return err
 	}
-	var wearer client.WearerID
-	var code string
-	if err := c.call(s, func(ctx context.Context, o *client.Operator) (err error) {
-		wearer, code, err = replacePin(ctx, o, pin, retirement(c.Reason))
+	var issued issuedCode
+	if err := c.call(s, func(ctx context.Context, o *client.Operator) error {
+		wearer, code, err := replacePin(ctx, o, pin, retirement(c.Reason))
+		if err == nil {
+			issued = issuedCode{Code: code, Link: codeLink(ctx, o, code), Wearer: wearer.String()}
+		}
 		return err
 	}); err != nil {
 		return err
 	}
-	if s.output == "json" {
-		return s.answer(map[string]string{"wearer": wearer.String(), "code": code})
+	if s.output != "json" {
+		fmt.Fprintf(s.stderr, "Within an hour, this code pairs a new pin with wearer %s:\n", issued.Wearer)
 	}
-	fmt.Fprintf(s.stderr, "Within an hour, this code pairs a new pin with wearer %v:\n", wearer)
-	_, err := fmt.Fprintln(s.stdout, code)
-	return err
+	return s.printCode(issued)
 }
 
 // replacePin retires a pin, and returns who wears it, and the code with which they get another one.

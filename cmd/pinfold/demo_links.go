@@ -49,6 +49,10 @@ func (c *demoCommand) printLinks(ctx context.Context, s *session, at addresses) 
 	if err != nil {
 		return err
 	}
+	if at.URL != "" {
+		fmt.Fprintf(s.stderr, demoLinks, at.URL, codes[0], codes[1], token)
+		return nil
+	}
 	fmt.Fprintf(s.stderr, demoLinks, "http://"+at.HTTP, codes[0], codes[1], token)
 	for _, origin := range c.WebOrigin {
 		if strings.HasPrefix(string(origin), "https://") {

@@ -19,16 +19,16 @@ import (
 type gatewayFlags struct {
 	Listen    string         `help:"Address of the public gRPC API; beyond loopback only with --tls-cert." default:"127.0.0.1:7400"`
 	HTTP      string         `name:"http" help:"Address of the same API for browsers and scripts, JSON over HTTP; beyond loopback only with --tls-cert. An empty one is none." default:"127.0.0.1:7480"`
-	PublicURL serve.Origin   `name:"public-url" help:"URL at which attendees reach this server, such as https://pins.example.org. Used for origin checks and printed links." placeholder:"URL"`
+	PublicURL serve.Origin   `name:"public-url" help:"URL at which attendees reach this server, such as https://pins.example.org. Used for origin checks and links. Behind a reverse proxy on this machine, no other flag is needed." placeholder:"URL"`
 	WebOrigin []serve.Origin `help:"Origins of web pages that may call it, beside its own." placeholder:"ORIGIN"`
 	Rules     rulesFile      `help:"File of the rules to be in force, as docs/rules.md describes one. In a new log the default is Tokyo 2020; a log that has others in force refuses." type:"existingfile" placeholder:"FILE"`
 	Tolerance tolerance      `help:"How far ahead of the gateway's a pin's clock may be." default:"${tolerance}"`
 	PinRate   rate           `help:"Statements a second that are taken of one pin, in the long run." default:"${pin_rate}"`
 	PinBurst  burst          `help:"Statements that are taken of one pin at once." default:"${pin_burst}"`
 
-	Venue venues `help:"Networks behind one address of which many phones are, such as 192.0.2.0/24, separated by commas: their addresses are held to the limits of a hundred." placeholder:"CIDR,..."`
+	Venue venues `help:"Addresses or networks that many phones share, such as 192.0.2.7 or 192.0.2.0/24, separated by commas. Each address gets 100 times the normal per-address call limits." placeholder:"CIDR,..."`
 
-	TrustedProxy venues `help:"Networks of proxies in front of the gateway, separated by commas: what they say in X-Forwarded-For counts as the caller's address." placeholder:"CIDR"`
+	TrustedProxy venues `help:"Addresses or networks of proxies whose X-Forwarded-For header is trusted, separated by commas. Loopback is included if --public-url is set and --http is on loopback." placeholder:"CIDR"`
 
 	GuestPins pinCount `help:"Phone pins that join codes may create; 0 = none. Added devices and recoveries count only while QR taps are off." default:"0"`
 
@@ -110,16 +110,38 @@ func (n pinCount) Validate() error {
 // venues are networks.
 type venues []netip.Prefix
 
-// UnmarshalText reads networks that are separated by commas.
+// UnmarshalText reads addresses and networks that are separated by commas.
 func (v *venues) UnmarshalText(text []byte) error {
 	for one := range strings.SplitSeq(string(text), ",") {
-		network, err := netip.ParsePrefix(strings.TrimSpace(one))
+		network, err := parseNetwork(strings.TrimSpace(one))
 		if err != nil {
-			return fmt.Errorf("%.80q: want a network such as 192.0.2.0/24", one)
+			return fmt.Errorf("%.80q: want an IP address such as 192.0.2.7, or a network such as 192.0.2.0/24", one)
 		}
-		*v = append(*v, network.Masked())
+		*v = append(*v, network)
 	}
 	return nil
+}
+
+// parseNetwork reads a network in CIDR notation, or a single address.
+func parseNetwork(text string) (netip.Prefix, error) {
+	network, err := netip.ParsePrefix(text)
+	if address, notAddress := netip.ParseAddr(strings.Trim(text, "[]")); notAddress == nil {
+		network, err = address.Prefix(address.BitLen())
+	}
+	const mappedBits = 96
+	if network.Addr().Is4In6() && network.Bits() >= mappedBits { // callers' addresses are compared as IPv4
+		network = netip.PrefixFrom(network.Addr().Unmap(), network.Bits()-mappedBits)
+	}
+	return network.Masked(), err
+}
+
+// proxies returns the trusted proxies. A public URL can only lead to a loopback listener through a proxy on this machine. Unless that
+// proxy is trusted, all attendees share the limits of its address, and one of them can exhaust those for everyone.
+func (f gatewayFlags) proxies() limits.Venues {
+	if f.PublicURL == "" || f.HTTP == "" || serve.BeyondLoopback(f.HTTP) {
+		return limits.Venues(f.TrustedProxy)
+	}
+	return append(limits.Venues{netip.MustParsePrefix("127.0.0.0/8"), netip.MustParsePrefix("::1/128")}, f.TrustedProxy...)
 }
 
 // config fills in what the flags say. Where the other services are is left to the caller.
@@ -132,13 +154,14 @@ func (f gatewayFlags) config(base serve.Config, store storeFlags, secrets string
 		}
 		inForce = &r
 	}
-	base.Origins, base.Connections = f.WebOrigin, limits.NewConnections(slices.Concat(limits.Venues(f.Venue), limits.Venues(f.TrustedProxy)))
+	base.PublicURL, base.Origins = f.PublicURL, f.WebOrigin
+	base.Connections = limits.NewConnections(slices.Concat(limits.Venues(f.Venue), limits.Venues(f.TrustedProxy)))
 	return gateway.Config{
 		Config: base, Replicas: 1, Rules: inForce, AnyQRTaps: inForce != nil && isDefaultRules(string(f.Rules), *inForce),
 		Limits: gateway.Limits{
 			Tolerance: time.Duration(f.Tolerance), Rate: float64(f.PinRate), Burst: int(f.PinBurst),
 		},
-		Venues: limits.Venues(f.Venue), Proxies: limits.Venues(f.TrustedProxy),
+		Venues: limits.Venues(f.Venue), Proxies: f.proxies(),
 		Sessions: gateway.Sessions{Secrets: secrets, Withdrawals: filepath.Join(store.Data, "withdrawals"), GuestPins: int(f.GuestPins)},
 		Notary:   gateway.Notary{Tree: store.view("tree"), Keys: store.keys(), Every: fact.Seq(f.CheckpointEvery)},
 	}, nil

@@ -55,7 +55,15 @@ func (b *byConnect) RegisterService(desc *grpc.ServiceDesc, impl any) {
 		info := &grpc.StreamServerInfo{
 			FullMethod: "/" + desc.ServiceName + "/" + m.StreamName, IsClientStream: m.ClientStreams, IsServerStream: m.ServerStreams,
 		}
-		b.add(info.FullMethod, kind, func(s *connectStream) error { return b.stream(impl, s, info, m.Handler) })
+		b.add(info.FullMethod, kind, func(s *connectStream) error {
+			s.info.ResponseHeader().Set("X-Accel-Buffering", "no") // nginx would hold messages back until its buffer is full
+			stream, stop, err := withHeartbeats(s, s.info.RequestHeader().Get(heartbeatHeader))
+			if err != nil {
+				return err
+			}
+			defer stop()
+			return b.stream(impl, stream, info, m.Handler)
+		})
 	}
 }
 

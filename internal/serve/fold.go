@@ -35,6 +35,8 @@ type Config struct {
 	Logger   *slog.Logger
 	Admin    *Admin // shows the service while it runs; nil = nobody does
 	Gate     Gate   // decides who may call it; nil = nobody may
+	// PublicURL is where browsers reach Web, possibly through a proxy; "" = not configured.
+	PublicURL Origin
 	// Identity is what the process shows of itself; nil = it speaks plain text, on this machine.
 	Identity *certs.Identity
 	// Connections bounds those of the process, over all its listeners; nil = those of this one, without venues.
@@ -113,7 +115,7 @@ func run(ctx context.Context, c Config, log eventlog.Log, core fold.Core, api fu
 	group.Go(func() error { return server.Run(ctx, Bounded(c.Listener, c.Connections)) })
 	if c.Web != nil {
 		group.Go(func() error {
-			return server.RunWeb(ctx, Bounded(c.Web, c.Connections), Web{Origins: c.Origins, Pages: a.Pages})
+			return server.RunWeb(ctx, Bounded(c.Web, c.Connections), Web{PublicURL: c.PublicURL, Origins: c.Origins, Pages: a.Pages})
 		})
 	}
 	group.Go(func() error { return IgnoreEnd(ctx, catchUp(ctx, c, page, a.Ready)) })

@@ -1,27 +1,92 @@
 package serve
 
 import (
+	"errors"
 	"fmt"
 	"net"
 	"net/http"
 	"net/netip"
 	"net/url"
+	"regexp"
+	"strconv"
 	"strings"
+
+	"golang.org/x/net/idna"
 )
 
-// Origin is whence a web page came: SCHEME://HOST, or SCHEME://HOST:PORT where the port is not the usual one.
+// Origin is a web origin as browsers write it: SCHEME://HOST, or SCHEME://HOST:PORT if the port is not the scheme's default.
 type Origin string
 
-// UnmarshalText reads an origin as browsers write it: they compare texts, and so does a server.
+// UnmarshalText reads a URL as people type it, and stores the form that browsers send in the Origin header.
 func (o *Origin) UnmarshalText(text []byte) error {
-	u, err := url.Parse(string(text))
-	usual := map[string]string{"http": "80", "https": "443"}
-	if err != nil || usual[u.Scheme] == "" || u.Hostname() == "" || u.Port() == usual[u.Scheme] ||
-		strings.ToLower(u.Scheme+"://"+u.Host) != string(text) {
-		return fmt.Errorf("%.80q: want an origin as browsers write it, such as https://games.example or http://localhost:8080", text)
+	origin, err := parseOrigin(strings.TrimSpace(string(text)))
+	if err != nil {
+		return fmt.Errorf("%.80q: %w", text, err)
 	}
-	*o = Origin(text)
+	*o = origin
 	return nil
+}
+
+var defaultPorts = map[string]uint64{"http": 80, "https": 443}
+
+func parseOrigin(text string) (Origin, error) {
+	u, err := url.Parse(text)
+	switch {
+	case !strings.Contains(text, "://"):
+		return "", errors.New("the scheme is missing: start with https:// or http://, as in https://pins.example.org")
+	case err != nil || defaultPorts[u.Scheme] == 0:
+		return "", errors.New("want a URL such as https://pins.example.org or http://localhost:8080")
+	}
+	host, ok := canonicalHost(u)
+	if !ok {
+		return "", errors.New("want a host name or IP address after the scheme, as in https://pins.example.org")
+	}
+	if u.Port() != "" {
+		port, err := strconv.ParseUint(u.Port(), 10, 16)
+		if err != nil || port == 0 {
+			return "", errors.New("want a port from 1 to 65535")
+		}
+		if port != defaultPorts[u.Scheme] {
+			host += ":" + strconv.FormatUint(port, 10)
+		}
+	}
+	origin := Origin(u.Scheme + "://" + host)
+	switch {
+	case strings.Trim(u.Path, "/") != "":
+		return "", fmt.Errorf("a path is not supported: serve the pages at the root of their own host name, and pass %s", origin)
+	case u.User != nil || u.RawQuery != "" || u.Fragment != "":
+		return "", fmt.Errorf("a user name, query or fragment is not supported: pass %s", origin)
+	}
+	return origin, nil
+}
+
+var (
+	// browserNames converts names as browsers do, which allow underscores and any hyphens.
+	browserNames = idna.New(idna.MapForLookup(), idna.StrictDomainName(false), idna.CheckHyphens(false))
+	asciiName    = regexp.MustCompile(`^([a-z0-9_-]+\.)*[a-z0-9_-]+\.?$`)
+)
+
+// canonicalHost returns the URL's host without its port: a lower-case ASCII name, or an IP address in its shortest form.
+func canonicalHost(u *url.URL) (string, bool) {
+	if strings.HasPrefix(u.Host, "[") {
+		ip, err := netip.ParseAddr(u.Hostname())
+		return "[" + ip.String() + "]", err == nil && ip.Is6() && ip.Zone() == ""
+	}
+	name, err := browserNames.ToASCII(u.Hostname())
+	return name, err == nil && asciiName.MatchString(name)
+}
+
+// isNamedBy reports whether the request's Host header has the origin's host name. It ignores the port, which proxies add or drop.
+func (o Origin) isNamedBy(r *http.Request) bool {
+	return o != "" && strings.EqualFold(withoutPort(o.host()), withoutPort(r.Host))
+}
+
+// withoutPort returns the name or IP address in a Host header.
+func withoutPort(hostPort string) string {
+	if host, _, err := net.SplitHostPort(hostPort); err == nil {
+		return host
+	}
+	return strings.Trim(hostPort, "[]")
 }
 
 // host returns the host and port of the origin.
@@ -61,10 +126,7 @@ func followed(r *http.Request) bool {
 // toLoopback reports whether the request was made to a name of this machine alone. A web page whose name was made to point
 // here is of the same origin to its browser, and could else read the answers.
 func toLoopback(r *http.Request) bool {
-	host, _, err := net.SplitHostPort(r.Host)
-	if err != nil {
-		host = strings.Trim(r.Host, "[]") // without a port
-	}
+	host := withoutPort(r.Host)
 	ip, err := netip.ParseAddr(host)
 	return host == "localhost" || err == nil && ip.IsLoopback()
 }

@@ -3,6 +3,7 @@ package serve
 import (
 	"context"
 	"fmt"
+	"log/slog"
 	"net"
 	"net/http"
 	"slices"
@@ -12,6 +13,7 @@ import (
 	"connectrpc.com/connect/v2"
 	"connectrpc.com/connect/v2/connecthttp"
 	"connectrpc.com/connect/v2/connectproto"
+	"golang.org/x/time/rate"
 	"google.golang.org/grpc/credentials"
 	"google.golang.org/grpc/peer"
 	"google.golang.org/protobuf/encoding/protojson"
@@ -21,6 +23,8 @@ import (
 
 // Web is what a server's HTTP listener serves beside its calls, and to whom.
 type Web struct {
+	// PublicURL is the origin of this listener's own pages as browsers see it, possibly through a proxy; "" = not configured.
+	PublicURL Origin
 	// Origins are those of web pages that may call, beside the pages of this listener itself.
 	Origins []Origin
 	// Pages, if not nil, adds what is no call. Its answers may set other security headers than those that all have.
@@ -75,7 +79,10 @@ func (s *Server) web(w Web, at net.Addr) (http.Handler, error) {
 		w.Pages(mux)
 	}
 	tcp, ok := at.(*net.TCPAddr)
-	d := &door{origins: w.Origins, loopback: ok && tcp.IP.IsLoopback(), next: mux}
+	d := &door{
+		public: w.PublicURL, origins: w.Origins, loopback: ok && tcp.IP.IsLoopback(), next: mux,
+		logger: s.logger, warnings: rate.Sometimes{Interval: time.Hour},
+	}
 	return withTLS(d), nil
 }
 
@@ -104,9 +111,12 @@ func withTLS(next http.Handler) http.Handler {
 
 // door lets in what no foreign web page made a browser ask.
 type door struct {
+	public   Origin   // of its own pages behind a proxy; "" = not configured
 	origins  []Origin // of foreign pages that may
 	loopback bool     // only this machine can connect
 	next     http.Handler
+	logger   *slog.Logger
+	warnings rate.Sometimes // any client can cause one
 }
 
 // ServeHTTP implements http.Handler.
@@ -121,8 +131,8 @@ func (d *door) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if r.TLS != nil {
 		h.Set("Strict-Transport-Security", "max-age=31536000") // a year
 	}
-	if d.loopback && !toLoopback(r) && !slices.ContainsFunc(d.origins, func(o Origin) bool { return o.host() == r.Host }) {
-		http.Error(w, fmt.Sprintf("Host %.80q: want a name of this machine alone, such as localhost", r.Host), http.StatusForbidden)
+	if !d.servesHost(r) {
+		d.refuse(w, fmt.Sprintf("Host %.80q: this gateway does not serve that name", r.Host))
 		return
 	}
 	origin := r.Header.Get("Origin")
@@ -133,11 +143,40 @@ func (d *door) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 			return
 		}
 		h.Set("Access-Control-Expose-Headers", "Grpc-Status, Grpc-Message, Grpc-Status-Details-Bin")
-	} else if other := otherPage(r); other != "" && !followed(r) {
-		http.Error(w, other+": web pages of other origins may not call here", http.StatusForbidden)
+	} else if other := d.otherPage(r); other != "" && !followed(r) {
+		d.refuse(w, other+": web pages of other origins may not call here, unless --web-origin names them")
 		return
 	}
 	d.next.ServeHTTP(w, r)
+}
+
+// servesHost guards a loopback listener against DNS rebinding: it accepts only loopback names and the configured ones.
+func (d *door) servesHost(r *http.Request) bool {
+	return !d.loopback || toLoopback(r) || d.public.isNamedBy(r) || slices.ContainsFunc(d.origins, func(o Origin) bool { return o.isNamedBy(r) })
+}
+
+// otherPage returns the header that shows that a foreign page made the request, or "". Pages at the public URL are not foreign,
+// whichever Host the proxy sends.
+func (d *door) otherPage(r *http.Request) string {
+	switch origin := Origin(r.Header.Get("Origin")); {
+	case origin != "" && origin == d.public:
+		return ""
+	case strings.HasPrefix(string(origin), "http://") && strings.HasPrefix(string(d.public), "https://") && d.public.isNamedBy(r) && !toLoopback(r):
+		return fmt.Sprintf("Origin %.80q", origin) // anyone on the network path can forge the plain HTTP twin of the public site
+	}
+	return otherPage(r)
+}
+
+// refuse responds with 403 and the remedy. It also logs them, because a browser does not show the response to a call.
+func (d *door) refuse(w http.ResponseWriter, reason string) {
+	remedy := "Behind a reverse proxy, start the gateway with --public-url and the URL that attendees open."
+	if d.public != "" {
+		remedy = fmt.Sprintf("The gateway's --public-url is %s. A reverse proxy must send that host name, or the gateway's address, as Host.", d.public)
+	}
+	d.warnings.Do(func() {
+		d.logger.Warn("refused a web request (logged at most once an hour)", "reason", reason, "remedy", remedy)
+	})
+	http.Error(w, reason+". "+remedy, http.StatusForbidden)
 }
 
 // preflight answers a browser that asks whether a page may call: so, without cookies, which nothing here reads.
@@ -146,6 +185,7 @@ func preflight(w http.ResponseWriter) {
 	h.Set("Access-Control-Allow-Methods", "GET, POST")
 	h.Set("Access-Control-Allow-Headers", strings.Join([]string{
 		"Authorization", "Content-Type", "Connect-Protocol-Version", "Connect-Timeout-Ms", "Grpc-Timeout", "X-Grpc-Web", "X-User-Agent",
+		heartbeatHeader,
 	}, ", "))
 	h.Set("Access-Control-Max-Age", preflightAge)
 	w.WriteHeader(http.StatusNoContent)

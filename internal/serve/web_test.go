@@ -480,19 +480,6 @@ func TestWebOrigins(t *testing.T) {
 	}
 }
 
-func TestOrigin(t *testing.T) {
-	for text, want := range map[string]bool{
-		"https://games.example": true, "http://localhost:8080": true, "https://[2001:db8::1]:8443": true,
-		"": false, "*": false, "null": false, "games.example": false, "https://": false, "https://games.example/": false, "https://games.example/app": false,
-		"https://Games.example": false, "https://games.example:443": false, "ftp://games.example": false, "https://a@games.example": false,
-	} {
-		var o serve.Origin
-		if err := o.UnmarshalText([]byte(text)); (err == nil) != want || want && string(o) != text {
-			t.Errorf("%q: got %q, %v", text, o, err)
-		}
-	}
-}
-
 // TestWebTLS: over TLS browsers get HTTP/2 and are told to come so for ever, and a call sees what TLS says of its caller.
 func TestWebTLS(t *testing.T) {
 	certificates := httptest.NewUnstartedServer(nil)

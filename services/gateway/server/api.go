@@ -86,7 +86,7 @@ func newAPI(c Config, log eventlog.Log, end eventlog.Position, runner *fold.Runn
 
 // GetGames implements GatewayService.
 func (a *api) GetGames(ctx context.Context, _ *gatewayv1.GetGamesRequest) (*gatewayv1.GetGamesResponse, error) {
-	b := gatewayv1.GetGamesResponse_builder{Games: a.config.Games, Epoch: a.epoch}
+	b := gatewayv1.GetGamesResponse_builder{Games: a.config.Games, Epoch: a.epoch, PublicUrl: string(a.config.PublicURL)}
 	if err := a.runner.Query(func(_ fact.Seq, r view.Reader) error {
 		opens, closes := gateway.Schedule(r)
 		b.QrTaps, b.OpensMs, b.ClosesMs = gateway.CheckQRTaps(r) == nil, int64(opens), int64(closes)

@@ -1,0 +1,38 @@
+package main
+
+import (
+	"context"
+	"fmt"
+
+	"pinfold/client"
+	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+)
+
+// codeLink returns the link that opens a one-time code, or "" if the gateway has no public URL. It also returns "" if the call fails,
+// because the code exists by then and must still be printed.
+func codeLink(ctx context.Context, o *client.Operator, code string) string {
+	games, err := gatewayv1.NewGatewayServiceClient(o).GetGames(ctx, &gatewayv1.GetGamesRequest{})
+	if err != nil || games.GetPublicUrl() == "" {
+		return ""
+	}
+	return games.GetPublicUrl() + "/#pin=" + code
+}
+
+// issuedCode is a one-time code as the admin commands report it.
+type issuedCode struct {
+	Code   string `json:"code"`
+	Link   string `json:"link,omitempty"`
+	Wearer string `json:"wearer,omitempty"`
+}
+
+// printCode prints the code. In text output the link goes to stderr, because scripts read the bare code from stdout.
+func (s *session) printCode(c issuedCode) error {
+	if s.output == "json" {
+		return s.answer(c)
+	}
+	_, err := fmt.Fprintln(s.stdout, c.Code)
+	if c.Link != "" {
+		fmt.Fprintln(s.stderr, "Link:", c.Link)
+	}
+	return err
+}

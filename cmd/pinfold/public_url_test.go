@@ -1,0 +1,118 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"net/netip"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"google.golang.org/grpc/metadata"
+
+	"pinfold/client"
+	"pinfold/internal/serve"
+	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+)
+
+func TestNetworkFlags(t *testing.T) {
+	for text, want := range map[string]string{
+		"192.0.2.7": "[192.0.2.7/32]", " 192.0.2.7/24 , 2001:db8::1": "[192.0.2.0/24 2001:db8::1/128]", "[::1]": "[::1/128]",
+		"::ffff:192.0.2.7": "[192.0.2.7/32]", "::ffff:192.0.2.0/120": "[192.0.2.0/24]", "fe80::1%eth0": "[fe80::1/128]",
+		"": "", "localhost": "", "192.0.2.7:80": "", "192.0.2.0/33": "",
+	} {
+		var v venues
+		err := v.UnmarshalText([]byte(text))
+		if want == "" && (err == nil || !strings.Contains(err.Error(), "want an IP address")) || want != "" && (err != nil || fmt.Sprint(v) != want) {
+			t.Errorf("%q: got %v, %v, want %q", text, v, err, want)
+		}
+	}
+}
+
+func TestLoopbackProxyIsTrusted(t *testing.T) {
+	const public = "https://pins.example"
+	for _, tt := range []struct {
+		flags gatewayFlags
+		want  bool
+	}{
+		{gatewayFlags{HTTP: "127.0.0.1:7480"}, false},
+		{gatewayFlags{HTTP: "127.0.0.1:7480", PublicURL: public}, true},
+		{gatewayFlags{HTTP: "[::1]:7480", PublicURL: public, TrustedProxy: venues{netip.MustParsePrefix("192.0.2.0/24")}}, true},
+		{gatewayFlags{HTTP: "0.0.0.0:443", PublicURL: public}, false},
+	} {
+		proxies := tt.flags.proxies()
+		if proxies.Contain(netip.MustParseAddr("127.0.0.1")) != tt.want || proxies.Contain(netip.MustParseAddr("192.0.2.1")) != (tt.flags.TrustedProxy != nil) {
+			t.Errorf("--http %s --public-url %q: got trusted proxies %v", tt.flags.HTTP, tt.flags.PublicURL, proxies)
+		}
+	}
+}
+
+// TestPublicURL: the flag alone sets the links of the demo and the admin commands, and separates the limits of clients behind a local proxy.
+func TestPublicURL(t *testing.T) {
+	const public = "https://pins.example"
+	ctx, stop := context.WithCancel(t.Context())
+	gateway, data, exited := freeAddress(t), t.TempDir(), make(chan struct{})
+	var output record
+	go func() {
+		defer close(exited)
+		run(ctx, []string{
+			"demo", "--people", "2", "--days", "1", "--data", data, "--listen", gateway, "--http", "127.0.0.1:0", "--public-url", " HTTPS://Pins.Example:443/ ",
+		}, &output, &output)
+	}()
+	defer func() { stop(); <-exited }()
+	await(t, "the demo's last message", func() bool {
+		select {
+		case <-exited:
+			t.Fatalf("the demo exited: %s", output.String())
+		default:
+		}
+		return strings.Contains(output.String(), "Ctrl-C")
+	})
+	links := regexp.MustCompile(`https?://\S+`).FindAllString(output.String(), -1)
+	if len(links) != 4 || strings.Count(output.String(), public+"/") != 4 {
+		t.Fatalf("got links %q, want four at %s", links, public)
+	}
+
+	g, err := caFlag{}.dial(gateway)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer g.Close()
+	pin := client.NewPin()
+	if _, err := g.Redeem(ctx, client.NewApp(), client.Redemption{
+		Code: links[0], Key: pin.Key(), Prove: func(c client.Challenge) client.Signed { return pin.Prove(c, client.Now()) },
+	}); err != nil {
+		t.Fatal(err)
+	}
+	_, token, _ := strings.Cut(links[3], "#token=")
+	tokenFile := filepath.Join(t.TempDir(), "token")
+	if err := os.WriteFile(tokenFile, []byte(token), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	for _, command := range [][]string{{"replace", pin.ID().String(), "--yes"}} {
+		_, stdout, stderr := pinfold(t, slices.Concat([]string{"admin"}, command, []string{"--gateway", gateway, "--token", tokenFile})...)
+		if code := strings.TrimSpace(stdout); len(code) != 16 || !strings.Contains(stderr, public+"/#pin="+code) {
+			t.Errorf("admin %s: got stdout %q and stderr %q, want the code and its link", command[0], stdout, stderr)
+		}
+	}
+
+	watchAs := func(address string) error {
+		stream, err := gatewayv1.NewWallServiceClient(g.Conn()).WatchWall(metadata.AppendToOutgoingContext(ctx, "x-forwarded-for", address), &gatewayv1.WatchWallRequest{})
+		if err == nil {
+			_, err = stream.Recv()
+		}
+		return err
+	}
+	const wallsPerAddress = 8
+	for range wallsPerAddress {
+		if err := watchAs("203.0.113.1:4711"); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if over, other := watchAs("203.0.113.1"), watchAs("203.0.113.2"); serve.Reason(over) != "RATE_LIMITED" || other != nil {
+		t.Errorf("got %v for the client over its limit, and %v for another", over, other)
+	}
+}
