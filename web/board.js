@@ -3,7 +3,7 @@
  * token. That is in the memory of this page alone: whoever opens the browser later does not find it.
  */
 
-import { call, Refused, sleep } from "./lib/api.js";
+import { call, jitter, Refused, sleep } from "./lib/api.js";
 import { fromBase64, toText } from "./lib/bytes.js";
 import { button, make } from "./lib/dom.js";
 import { inLanguage, lang } from "./lib/words.js";
@@ -120,7 +120,7 @@ async function serve({ token, name, roles, ends }) {
 			}
 			find("main").className = silent ? "old" : "";
 		}
-		await sleep(every, signal);
+		await sleep(silent ? jitter(every) : every, signal);
 	}
 	return signal.reason;
 }

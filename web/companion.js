@@ -3,7 +3,7 @@
  * returns an element, and what is to be done when it is shown and each time that the face changes.
  */
 
-import { Refused, call } from "./lib/api.js";
+import { Refused, call, streams } from "./lib/api.js";
 import { App, isLost } from "./lib/app.js";
 import { BluetoothPin } from "./lib/bluetooth.js";
 import { carry } from "./lib/courier.js";
@@ -11,6 +11,7 @@ import { make } from "./lib/dom.js";
 import { Memory } from "./lib/memory.js";
 import { settle } from "./lib/offline.js";
 import { SoftwarePin } from "./lib/pin.js";
+import { loadPublicURL, setPublicURL } from "./lib/site.js";
 import { change } from "./lib/store.js";
 import { Taps } from "./lib/taps.js";
 import { inLanguage } from "./lib/words.js";
@@ -134,6 +135,24 @@ async function runPhonePin(app, phone, { taps, restart }, signal) {
 	}
 }
 
+/** Shows a notice while the gateway is unreachable, or while calls succeed but the face's stream does not. @param {App} app @param {AbortSignal} signal */
+function reportConnection(app, signal) {
+	let interrupted = false;
+	const update = () => {
+		const notice = find("#offline"), offline = app.wearer ? words.offline : words.needsConnection;
+		const text = !app.online ? offline : interrupted ? words.interrupted : "";
+		if (notice.textContent !== text) notice.textContent = text; // screen readers announce every change
+	};
+	const set = (/** @type {boolean} */ now) => () => {
+		interrupted = now;
+		update();
+	};
+	for (const type of ["offline", "online"]) app.addEventListener(type, update);
+	streams.addEventListener("interrupted", set(true), { signal });
+	streams.addEventListener("flowing", set(false), { signal });
+	signal.addEventListener("abort", set(false));
+}
+
 /** Lives with a pin until its session ends, or it is none any more, or returns another one. @param {Pin} pin @returns {Promise<Pin>} */
 async function live(pin) {
 	const app = await App.of(pin), memory = new Memory(app, pin), end = new AbortController();
@@ -142,13 +161,12 @@ async function live(pin) {
 	let another;
 	/** @type {Visit} */
 	const visit = { app, pin, memory, taps: phone && new Taps(phoneApp, phone), restart: next => { another = next; end.abort(); } };
-	app.addEventListener("offline", () => { find("#offline").textContent = app.wearer ? words.offline : words.needsConnection; });
-	app.addEventListener("online", () => {
-		find("#offline").textContent = "";
-		find("#problem").replaceChildren();
-	});
+	reportConnection(app, end.signal);
+	app.addEventListener("online", () => find("#problem").replaceChildren());
 	memory.addEventListener("refused", event => problem(/** @type {CustomEvent} */ (event).detail));
 	face = await memory.seen("WatchFace");
+	setPublicURL(await memory.seen("GetGames"));
+	if (!phone) void loadPublicURL(); // a phone pin's QR panel calls GetGames itself
 	const signedIn = !!app.wearer;
 	if (!signedIn) screen(make("h1", {}, words.signingIn), pin instanceof BluetoothPin && device(pin));
 	await app.enter({ show: digitsScreen(pin) });

@@ -1,9 +1,10 @@
 /** The wall: who met whom, as a gateway tells it, or as a film does (film.js), which is the same page without a gateway. */
 
-import { Pauses, sleep, watch } from "./lib/api.js";
+import { Pauses, sleep, streams, watch } from "./lib/api.js";
 import { Frame, loadArt } from "./lib/art.js";
 import { make } from "./lib/dom.js";
 import { drawBackground } from "./lib/scene.js";
+import { loadPublicURL, publicURL } from "./lib/site.js";
 import { Graph } from "./wall/graph.js";
 import { Layout } from "./wall/layout.js";
 import { Panel, find, words } from "./wall/panel.js";
@@ -280,11 +281,13 @@ async function* live() {
 		if (hidden.signal.aborted) continue;
 		find("#away").textContent = words.away;
 		if (performance.now() - told > KEPT) yield null;
-		await sleep(pauses.next(broke, 30_000));
+		await sleep(pauses.next(broke, 24_000));
 	}
 }
 
 if (!document.getElementById("film")) {
-	find("nav").prepend(make("a", { href: "/" }, `${words.own}: ${location.host}`));
+	const own = make("a"), showURL = () => Object.assign(own, { href: `${publicURL}/`, textContent: `${words.own}: ${new URL(publicURL).host}` });
+	find("nav").prepend(showURL());
+	streams.addEventListener("flowing", () => loadPublicURL().then(showURL), { once: true }); // the gateway is reachable now
 	play(live(), loadArt());
 }

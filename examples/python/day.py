@@ -24,8 +24,12 @@ class Refused(Exception):
 
     def __init__(self, error):
         super().__init__(error["message"])
-        infos = [d["debug"] for d in error.get("details", []) if d["type"] == "google.rpc.ErrorInfo"]
-        self.reason = infos[0]["reason"] if infos else None
+        self.reason = None
+        for detail in error.get("details", []):
+            if detail["type"] == "google.rpc.ErrorInfo":
+                # Unpadded base64 of a protobuf message. It starts with the reason: a tag, a one-byte length and the text.
+                info = base64.b64decode(detail["value"] + "==")
+                self.reason = info[2 : 2 + info[1]].decode()
 
 
 class Gateway:

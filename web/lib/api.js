@@ -7,6 +7,7 @@
 
 import "./polyfill.js";
 import { fromText, join, number } from "./bytes.js";
+import { decodeDetails } from "./details.js";
 
 /**
  * @typedef {Record<string, any>} Message a request or an answer, with names as in minSeq
@@ -15,39 +16,46 @@ import { fromText, join, number } from "./bytes.js";
 
 /** How long an answer may take, in ms: longer than the 30 s for which a gateway waits for minSeq. */
 const patience = 40_000;
-/** The first and the last pause between tries, in ms. Each is twice as long as the one before. */
-const pauses = { first: 200, last: 5_000 };
+/** The first and the last pause between tries, in ms, before jitter. Each is twice as long as the one before. */
+const pauses = { first: 160, last: 4_000 };
+/** The heartbeat interval of an idle stream, in seconds. nginx closes a stream after 60 idle seconds. */
+const heartbeat = 20;
+/** After how many ms without data a stream has stalled. The first is longer than the 10 s for which WatchFace waits for minSeq. */
+const stall = { first: 15_000, later: 45_000 };
+
+/** Events: "interrupted" when a stream stalls or fails with a transient error, and "flowing" with each message of a stream. */
+export const streams = new EventTarget();
 
 /** Why a call failed. */
 export class Refused extends Error {
-	/** @param {Message} error as Connect writes it: code, message, details */
-	constructor({ code = "unknown", message = code, details = [] }) {
+	/** @param {Message} error as Connect writes it: code, message, details. The page's own errors give a reason instead of details. */
+	constructor({ code = "unknown", message = code, details = [], reason: own = details[0]?.value ? "" : details[0]?.debug?.reason }) {
 		super(message);
 		this.name = "Refused";
 		/** Of Connect, such as "unavailable". @type {string} */
 		this.code = code;
-		const detail = (/** @type {string} */ type) => details.find((/** @type {Message} */ d) => d.type === `google.rpc.${type}`)?.debug ?? {};
-		const { reason = "", metadata = {} } = detail("ErrorInfo");
+		const { reason, metadata, retryAfterMs } = decodeDetails(details);
 		/** Such as "SESSION_ENDED"; "" = the gateway gave none, or was not reached. @type {string} */
-		this.reason = reason;
+		this.reason = own || reason;
 		/** What a program needs to do better, such as time_ms. @type {Record<string, string>} */
 		this.metadata = metadata;
 		/** When it can help to try again, in ms from now; 0 = the gateway did not say. */
-		this.retryAfterMs = 1000 * parseFloat(detail("RetryInfo").retryDelay ?? "0");
+		this.retryAfterMs = retryAfterMs;
 		/** The same may succeed later. Everything can be repeated without harm. */
 		this.passes = ["unavailable", "deadline_exceeded", "aborted"].includes(code) || code === "resource_exhausted" && !["", "TOO_MANY_PINS", "TOO_MANY_DEVICES"].includes(reason);
 	}
 }
 
-/** @param {string} method @param {string} type @param {BodyInit} body @param {Options} options @returns {Promise<Response>} */
-async function post(method, type, body, { token, signal }) {
+/** @param {string} method @param {Record<string, string>} headers @param {BodyInit} body @param {Options} options @returns {Promise<Response>} */
+async function post(method, headers, body, { token, signal }) {
 	const path = method.includes("/") ? method : `GatewayService/${method}`;
 	const answer = await fetch(`/pinfold.gateway.v1.${path}`, {
-		method: "POST", body, signal, cache: "no-store", headers: { "Content-Type": type, ...token && { Authorization: `Bearer ${token}` } },
+		method: "POST", body, signal, cache: "no-store", headers: { ...headers, ...token && { Authorization: `Bearer ${token}` } },
 	});
 	if (answer.ok) return answer;
+	const plain = answer.headers.get("Content-Type")?.startsWith("text/plain") ? `: ${await answer.clone().text()}` : ""; // the remedy for a 403
 	const said = await answer.json().catch(() => ({ // of a proxy that speaks for the gateway
-		code: answer.status >= 500 || answer.status === 429 ? "unavailable" : "unknown", message: `HTTP ${answer.status}`,
+		code: answer.status >= 500 || answer.status === 429 ? "unavailable" : "unknown", message: `HTTP ${answer.status}${plain}`,
 	}));
 	throw new Refused(said);
 }
@@ -69,7 +77,7 @@ function refusal(error, signal) {
 export async function call(method, request = {}, { token, signal } = {}) {
 	const limit = AbortSignal.timeout(patience);
 	try {
-		const answer = await post(method, "application/json", JSON.stringify(request), {
+		const answer = await post(method, { "Content-Type": "application/json" }, JSON.stringify(request), {
 			token, signal: signal ? AbortSignal.any([signal, limit]) : limit,
 		});
 		return await answer.json();
@@ -79,37 +87,50 @@ export async function call(method, request = {}, { token, signal } = {}) {
 }
 
 /**
- * Yields what a stream brings. To end one that waits, abort the signal.
+ * Yields what a stream brings, without its heartbeats. To end one that waits, abort the signal. A stalled stream fails with STALLED.
  * @param {string} method as in call
  * @param {Message} [request]
  * @param {Options} [options]
  * @returns {AsyncGenerator<Message, void, void>}
  * @throws {Refused} or the reason of the signal
  */
-export async function* watch(method, request = {}, options = {}) {
-	const body = fromText(JSON.stringify(request));
-	/** @type {ReadableStreamDefaultReader<Uint8Array> | undefined} */
-	let reader;
+export async function* watch(method, request = {}, { token, signal } = {}) {
+	const body = fromText(JSON.stringify(request)), end = new AbortController();
+	/** Ends the stream unless data arrives in time. @template T @param {Promise<T>} data @param {number} ms */
+	const within = (data, ms) => {
+		const timer = setTimeout(() => end.abort(), ms);
+		return data.finally(() => clearTimeout(timer));
+	};
 	try {
-		const answer = await post(method, "application/connect+json", new Blob([/** @type {BlobPart} */ (join([0], number(4, body.length), body))]), options);
-		reader = /** @type {ReadableStream<Uint8Array>} */ (answer.body).getReader();
-		for await (const [flags, message] of messages(reader)) {
-			if (!(flags & 2)) yield message;
-			else if (message.error) throw new Refused(message.error);
-			else return;
+		const headers = { "Content-Type": "application/connect+json", "Pinfold-Heartbeat": `${heartbeat}` };
+		const answer = await within(post(method, headers, new Blob([/** @type {BlobPart} */ (join([0], number(4, body.length), body))]), {
+			token, signal: signal ? AbortSignal.any([signal, end.signal]) : end.signal,
+		}), stall.first);
+		const reader = /** @type {ReadableStream<Uint8Array>} */ (answer.body).getReader();
+		let limit = stall.first;
+		for await (const [flags, message] of messages(() => within(reader.read(), limit))) {
+			limit = stall.later;
+			if (flags & 2) {
+				if (message.error) throw new Refused(message.error);
+				return;
+			}
+			streams.dispatchEvent(new Event("flowing"));
+			if (Object.keys(message).length > 0) yield message;
 		}
 		throw new Refused({ code: "unavailable", message: "the stream broke off" });
 	} catch (error) {
-		throw refusal(error, options.signal);
+		const refused = refusal(end.signal.aborted ? new Refused({ code: "unavailable", message: "the stream stalled", reason: "STALLED" }) : error, signal);
+		if (refused.passes) streams.dispatchEvent(new Event("interrupted"));
+		throw refused;
 	} finally {
-		reader?.cancel().catch(() => {}); // it may have failed already
+		end.abort();
 	}
 }
 
-/** Each message comes behind a byte of flags and its length. @param {ReadableStreamDefaultReader<Uint8Array>} reader */
-async function* messages(reader) {
+/** Each message comes behind a byte of flags and its length. @param {() => Promise<ReadableStreamReadResult<Uint8Array>>} read */
+async function* messages(read) {
 	for (let held = new Uint8Array();;) {
-		const { value, done } = await reader.read();
+		const { value, done } = await read();
 		if (done) return;
 		held = join(held, value);
 		for (let size; held.length >= 5 && held.length >= (size = 5 + new DataView(held.buffer, held.byteOffset).getUint32(1)); held = held.subarray(size)) {
@@ -141,14 +162,17 @@ export function sleep(ms, ...signals) {
 	});
 }
 
+/** Lengthens a retry delay by up to half, at random, so that pages that failed together do not retry together. @param {number} ms */
+export const jitter = ms => ms * (1 + Math.random() / 2);
+
 /** Pauses that grow, and that no two pages make at the same time. */
 export class Pauses {
 	#next = pauses.first;
 	/** The next one, in ms. @param {unknown} [error] may say how long it is at least @param {number} [longest] in ms */
 	next(error, longest = pauses.last) {
-		const pause = this.#next * (0.75 + Math.random() / 2);
+		const pause = this.#next;
 		this.#next = Math.min(2 * this.#next, longest);
-		return Math.max(pause, error instanceof Refused ? error.retryAfterMs : 0);
+		return jitter(Math.max(pause, error instanceof Refused ? error.retryAfterMs : 0));
 	}
 	/** Something went well. */
 	reset() {

@@ -212,7 +212,7 @@ export class BluetoothPin extends KnownPin {
 				if (press) show?.(own); // a press before does not count
 				return proof && read(proof);
 			}, pressPatience).catch(error => error.cause);
-			if (said === REPLACED) throw new Refused({ details: [{ type: "google.rpc.ErrorInfo", debug: { reason: "OTHER_PHONE" } }] });
+			if (said === REPLACED) throw new Refused({ reason: "OTHER_PHONE" });
 			const { 1: statement, 2: signature } = said ?? {};
 			if (signature && readProof(statement).challenge === toHex(challenge) && await verify(this.publicKey, statement, signature)) return { statement, signature };
 		}

@@ -1,5 +1,7 @@
 /** One-time codes as people see, type and paste them. */
 
+import { publicURL } from "./site.js";
+
 const alphabet = "abcdefghijklmnopqrstuvwxyz234567";
 /** Digits that no code contains, and the letters that people mistake for them. @type {Record<string, string>} */
 const lookalikes = { 0: "o", 1: "i", 8: "b" };
@@ -19,7 +21,7 @@ export function parseCode(text) {
 export const grouped = code => code.toUpperCase().replace(/(.{4})(?=.)/g, "$1-");
 
 /** The link that opens the companion with a code. @param {string} code */
-export const codeLink = code => `${location.origin}/#pin=${code}`;
+export const codeLink = code => `${publicURL}/#pin=${code}`;
 
 /** Generates a code from 80 random bits. */
 export const randomCode = () => Array.from(crypto.getRandomValues(new Uint8Array(16)), byte => alphabet[byte % 32]).join("");

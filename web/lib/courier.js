@@ -1,6 +1,6 @@
 /** Carries what a pin holds to a gateway: docs/link.md, "4. Delivering". */
 
-import { Pauses, Refused, sleep } from "./api.js";
+import { Pauses, Refused, jitter, sleep } from "./api.js";
 import { join, sha256, toBase64, toHex } from "./bytes.js";
 import { change } from "./store.js";
 
@@ -45,7 +45,7 @@ export async function carry(app, pin, signal) {
 				return error instanceof Refused ? LEFT.soon : LEFT.late; // a pin that is there again has news
 			});
 			if (left === LEFT.nothing) pauses.reset();
-			await sleep(left === LEFT.nothing ? poll : pauses.next(failed, left === LEFT.soon ? undefined : poll), signal, more.signal);
+			await sleep(left === LEFT.nothing ? jitter(poll) : pauses.next(failed, left === LEFT.soon ? undefined : poll), signal, more.signal);
 		}
 	} finally {
 		pin.removeEventListener("news", wake);

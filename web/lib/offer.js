@@ -1,6 +1,7 @@
 /** The offer in a QR code, and the nonces that only their issuer can recognise. See docs/qr-taps.md. */
 
 import { equal, fromBase64, fromHex, join, number, toBase64URL, toHex } from "./bytes.js";
+import { publicURL } from "./site.js";
 
 /** @typedef {{ pin: string, nonce: string }} Offer both in hex */
 
@@ -10,7 +11,7 @@ const version = 1;
 export const formatOffer = ({ pin, nonce }) => toBase64URL(join([version], fromHex(pin + nonce)));
 
 /** The link that a QR code contains. @param {Offer} offer */
-export const offerLink = offer => `${location.origin}/#tap=${formatOffer(offer)}`;
+export const offerLink = offer => `${publicURL}/#tap=${formatOffer(offer)}`;
 
 /**
  * Parses an offer, alone or in a link with text around it.

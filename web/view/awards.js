@@ -6,6 +6,7 @@ import { arrange, ask, bar, button, fill, make, save, share } from "../lib/dom.j
 import { picture, sportName } from "../lib/face.js";
 import { fitsMessage, pack } from "../lib/link.js";
 import { MEDALS } from "../lib/scene.js";
+import { publicURL } from "../lib/site.js";
 import { inLanguage, lang } from "../lib/words.js";
 import * as languages from "../words/awards.js";
 import * as companion from "../words/companion.js";
@@ -16,7 +17,7 @@ import { board } from "./board.js";
 const words = inLanguage(languages);
 
 /** The address of the page that checks a certificate. @param {Uint8Array} file */
-const linkTo = async file => `${location.origin}/check#${await pack(file)}`;
+const linkTo = async file => `${publicURL}/check#${await pack(file)}`;
 
 /**
  * A button that shares a medal's short certificate, which discloses no friends. Safari allows sharing and copying only directly in a

@@ -4,6 +4,7 @@ import { Refused } from "../lib/api.js";
 import { codeLink, grouped } from "../lib/code.js";
 import { ask, button, copy, fill, make } from "../lib/dom.js";
 import { qrCode } from "../lib/qr.js";
+import { loadPublicURL } from "../lib/site.js";
 import { inLanguage, lang } from "../lib/words.js";
 import * as languages from "../words/board.js";
 import { describeEvent } from "./timeline.js";
@@ -41,7 +42,8 @@ export function describeError(error) {
 }
 
 /** Shows a one-time code until the operator closes it. @param {string} title @param {string} instructions @param {Message} issued */
-function showCode(title, instructions, { code, expiresMs, warning = "" }) {
+async function showCode(title, instructions, { code, expiresMs, warning = "" }) {
+	await loadPublicURL();
 	const link = codeLink(code), copyLink = button(words.copyLink, () => copy(link, copyLink));
 	return ask(title, [instructions], {}, words.close, make("p", { className: "error", role: "alert" }, warning),
 		make("div", { className: "code" }, qrCode(link, words.codeQR), make("output", {}, grouped(code)), copyLink, make("small", {}, words.codeUntil(at(expiresMs)))));

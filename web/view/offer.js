@@ -3,6 +3,7 @@
 import { ask, button, make, share } from "../lib/dom.js";
 import { formatOffer, offerLink, parseOffer } from "../lib/offer.js";
 import { qrCode } from "../lib/qr.js";
+import { publicURL, setPublicURL } from "../lib/site.js";
 import { inLanguage } from "../lib/words.js";
 import * as languages from "../words/companion.js";
 import { dateTime, problem } from "./screen.js";
@@ -28,6 +29,7 @@ export async function checkRules({ app, memory }, report) {
 	if (cached && !reasonOf(cached) && app.nowMs - Number(cached.timeMs) < rulesMaxAgeMs) return;
 	const games = await app.call("GetGames").catch(() => undefined); // offline, the cached rules apply
 	if (!games) return;
+	setPublicURL(games);
 	report(reasonOf(games));
 	await memory.see("GetGames", games);
 }
@@ -59,6 +61,7 @@ export function offerPanel(visit, taps) {
 	}
 
 	const refresh = () => Promise.all([Date.now() - rotatedMs > rotateEveryMs - 1000 && rotate(), checkRules(visit, reason => {
+		if (link && !link.startsWith(`${publicURL}/`)) rotate().catch(problem); // it was drawn before the gateway's URL was known
 		notice.textContent = reason;
 		[notice.hidden, panel.hidden] = [!reason, !!reason];
 	})]);
