@@ -167,7 +167,11 @@ func (l look) visit(ctx context.Context, t testing.TB, gateway, fragment string)
 	t.Helper()
 	ctx, cancel := chromedp.NewContext(ctx, chromedp.WithNewBrowserContext())
 	t.Cleanup(cancel)
-	v := guest{visitor{&window{TB: t, ctx: ctx, address: "http://" + gateway + "/?lang=" + l.lang}}, l}
+	protocol := "http://"
+	if host, secure := strings.CutPrefix(gateway, "https://"); secure {
+		protocol, gateway = "https://", host
+	}
+	v := guest{visitor{&window{TB: t, ctx: ctx, address: protocol + gateway + "/?lang=" + l.lang}}, l}
 	var mu sync.Mutex
 	var wrong []string
 	t.Cleanup(func() {
