@@ -21,6 +21,9 @@ import (
 )
 
 // Embedded is a NATS server with JetStream inside this process. It fsyncs every batch before it answers.
+//
+// The server stages each batch in the stream's "batches" directory, and uses that copy to complete a batch that a crash interrupted.
+// Staging in memory would be faster, but a power cut could then leave half a batch in the log.
 type Embedded struct {
 	server *server.Server
 	lock   *flock.Flock
@@ -29,7 +32,6 @@ type Embedded struct {
 
 	mu       sync.Mutex
 	tails    map[string]*tail // by the name of the stream
-	staged   map[string]bool  // streams whose batches were led to memory
 	joiners  map[string]*joiner
 	appender *nats.Conn // of the joiners; nil = there is none yet
 }
@@ -60,9 +62,8 @@ func StartEmbedded(dir string, listen int, logger *slog.Logger) (*Embedded, erro
 	}
 	e := &Embedded{
 		server: s, lock: lock, logger: logger.With("component", "nats"), dir: dir,
-		tails: map[string]*tail{}, staged: map[string]bool{}, joiners: map[string]*joiner{},
+		tails: map[string]*tail{}, joiners: map[string]*joiner{},
 	}
-	left := stagedInMemory(dir) // by a process that was killed
 	s.SetLoggerV2(serverLog{e.logger}, false, false, false)
 	s.Start()
 	if !s.ReadyForConnections(startTimeout) {
@@ -72,9 +73,6 @@ func StartEmbedded(dir string, listen int, logger *slog.Logger) (*Embedded, erro
 	if !s.JetStreamEnabled() {
 		e.Stop()
 		return nil, errors.New("embedded NATS: JetStream did not start")
-	}
-	for _, folder := range left { // the server has looked at them
-		_ = os.RemoveAll(folder)
 	}
 	return e, nil
 }
@@ -138,23 +136,19 @@ func (e *Embedded) joiner(stream string) (*joiner, error) {
 	if err != nil {
 		return nil, fmt.Errorf("embedded NATS: %w", err)
 	}
-	j := &joiner{publish: func(msgs []*nats.Msg) (fact.Seq, error) { return e.publish(js, stream, msgs) }, nc: e.appender}
+	j := &joiner{publish: func(msgs []*nats.Msg) (fact.Seq, error) { return publishJoined(js, msgs) }, nc: e.appender}
 	e.joiners[stream] = j
 	return j, nil
 }
 
-// publish stores the messages whole or not at all.
-func (e *Embedded) publish(js jetstream.JetStream, stream string, msgs []*nats.Msg) (fact.Seq, error) {
+// publishJoined stores a joiner's messages atomically.
+func publishJoined(js jetstream.JetStream, msgs []*nats.Msg) (fact.Seq, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), embeddedTimeout)
 	defer cancel()
 	if len(msgs) == 1 && msgs[0].Header.Get(jetstreamext.BatchIDHeader) == "" { // it was not in a batch that failed
 		return publishAlone(ctx, js, msgs[0])
 	}
-	last, err := publishBatch(ctx, js, msgs)
-	if api, ok := errors.AsType[*jetstream.APIError](err); ok && api.ErrorCode == codeBatchIncomplete && e.stageOnDisk(stream) {
-		e.logger.Warn("a batch was not taken: from now on they are written to the disk first, which is slower", "log", stream, "memory", inMemory)
-	}
-	return last, err
+	return publishBatch(ctx, js, msgs)
 }
 
 // URL returns where the server listens.
@@ -169,11 +163,6 @@ func (e *Embedded) Stop() {
 	e.mu.Unlock()
 	e.server.Shutdown()
 	e.server.WaitForShutdown()
-	e.mu.Lock()
-	defer e.mu.Unlock()
-	for stream := range e.staged {
-		e.stageOnDisk(stream)
-	}
 	_ = e.lock.Unlock()
 }
 

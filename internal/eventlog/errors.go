@@ -22,7 +22,6 @@ const (
 	codeHeaderTooLarge        = 10097
 	codeSealed                = 10109
 	codeNoAtomicPublish       = 10174
-	codeBatchIncomplete       = 10176
 	codeHeaderUnsupported     = 10177
 	codeBatchTooLarge         = 10199
 )

@@ -76,7 +76,7 @@ func open(ctx context.Context, nc *nats.Conn, games string) (*JetStream, error) 
 	if err != nil {
 		return nil, unreachable(nc, err, "stream %s", name)
 	}
-	if err := checkStream(stream.CachedInfo().Config); err != nil {
+	if err := checkStream(games, stream.CachedInfo().Config); err != nil {
 		return nil, err
 	}
 	kept, err := keptOf(epoch, stream.CachedInfo().Config.Metadata)
@@ -85,7 +85,6 @@ func open(ctx context.Context, nc *nats.Conn, games string) (*JetStream, error) 
 	}
 	l := &JetStream{js: js, stream: stream, games: games, epoch: epoch, kept: kept, confirm: confirmShorter, deserts: &deserter{nc: nc}}
 	if within, ok := nc.Opts.InProcessServer.(*Embedded); ok {
-		within.stage(name)
 		l.tail = within.tail(name)
 		if l.join, err = within.joiner(name); err != nil {
 			return nil, err
@@ -152,28 +151,6 @@ func (l *JetStream) checkFormat(ctx context.Context) error {
 	if r, ok := first.Fact.(fact.RulesAdopted); ok && (r.Rules.Opens != 0 || r.Rules.Closes != 0) {
 		return fmt.Errorf("log: stream %s: the first version of Pinfold made it, with rules %.80q that open or close: "+
 			"this version takes over logs whose rules are always open", name, r.Rules.Name)
-	}
-	return nil
-}
-
-// checkStream returns an error unless the stream keeps what the log promises: nothing is deleted or dropped, and a batch
-// is stored whole or not at all.
-func checkStream(c jetstream.StreamConfig) error {
-	for _, rule := range []struct {
-		setting string
-		holds   bool
-	}{
-		{"storage file", c.Storage == jetstream.FileStorage},
-		{"retention limits", c.Retention == jetstream.LimitsPolicy},
-		{"discard new", c.Discard == jetstream.DiscardNew},
-		{"no limit of messages, their size or age", c.MaxMsgs <= 0 && c.MaxMsgsPerSubject <= 0 && c.MaxMsgSize <= 0 && c.MaxAge == 0},
-		{"deny_delete", c.DenyDelete},
-		{"deny_purge", c.DenyPurge},
-		{"allow_atomic", c.AllowAtomicPublish},
-	} {
-		if !rule.holds {
-			return fmt.Errorf("log: stream %s: it cannot hold a log: want %s", c.Name, rule.setting)
-		}
 	}
 	return nil
 }

@@ -682,6 +682,20 @@ func TestOpenRefusesOtherStreams(t *testing.T) {
 		"allow_atomic":     func(c *jetstream.StreamConfig) { c.AllowAtomicPublish = false },
 		"no limit":         func(c *jetstream.StreamConfig) { c.MaxAge = time.Hour },
 		"retention limits": func(c *jetstream.StreamConfig) { c.Retention = jetstream.WorkQueuePolicy },
+
+		"allow_direct off":  func(c *jetstream.StreamConfig) { c.AllowDirect = true },
+		"allow_msg_ttl off": func(c *jetstream.StreamConfig) { c.AllowMsgTTL = true },
+		"no_ack off":        func(c *jetstream.StreamConfig) { c.NoAck = true },
+		"first_seq 1":       func(c *jetstream.StreamConfig) { c.FirstSeq = 7 },
+		"only the subject":  func(c *jetstream.StreamConfig) { c.Subjects = []string{"pinfold.other.*", "orders"} },
+		"no sources":        func(c *jetstream.StreamConfig) { c.Sources = []*jetstream.StreamSource{{Name: "ORDERS"}} },
+		"allow_rollup_hdrs": func(c *jetstream.StreamConfig) { c.AllowRollup, c.DenyPurge = true, false },
+		"persist_mode default": func(c *jetstream.StreamConfig) {
+			c.PersistMode, c.AllowAtomicPublish = jetstream.AsyncPersistMode, false
+		},
+		"no subject_transform": func(c *jetstream.StreamConfig) {
+			c.SubjectTransform = &jetstream.SubjectTransformConfig{Source: "pinfold.other.tap", Destination: "pinfold.other.step"}
+		},
 	} {
 		t.Run(want, func(t *testing.T) {
 			e, err := eventlog.StartEmbedded(t.TempDir(), 0, slog.New(slog.DiscardHandler))
@@ -703,8 +717,18 @@ func TestOpenRefusesOtherStreams(t *testing.T) {
 			if _, err := js.CreateStream(t.Context(), c); err != nil {
 				t.Fatal(err)
 			}
-			if _, err := eventlog.Open(t.Context(), nc, "other"); err == nil || !strings.Contains(err.Error(), want) {
-				t.Errorf("got %v, want an error with %q", err, want)
+			_, refusal := eventlog.Open(t.Context(), nc, "other")
+			if refusal == nil || !strings.Contains(refusal.Error(), want) {
+				t.Fatalf("got %v, want an error with %q", refusal, want)
+			}
+
+			// The error recommends an edit exactly if that works.
+			var found eventlog.Found
+			if _, err = js.UpdateStream(t.Context(), good); err == nil {
+				found, err = eventlog.Find(t.Context(), nc, "other")
+			}
+			if edit := strings.Contains(refusal.Error(), "nats stream edit"); edit != (err == nil && found.Last == 0) {
+				t.Errorf("the refusal is %q, but editing the stream gives %+v, %v", refusal, found, err)
 			}
 		})
 	}

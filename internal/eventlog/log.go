@@ -24,7 +24,9 @@ type Log interface {
 	Head(ctx context.Context) (Head, error)
 
 	// Append stores the batch whole or not at all, and returns the sequence of its last fact; the facts of a batch
-	// have consecutive sequences. Once it returns without error, the batch is stored durably. The errors:
+	// have consecutive sequences. Once it returns without error, the batch is stored durably. A crash or power cut
+	// during the call leaves all of the batch or none of it: the server completes a partly written batch when it restarts.
+	// Callers rely on this, for example to pair a new pin and retire the old ones together. The errors:
 	//
 	//   - ErrConflict: a fence does not hold, nothing is stored.
 	//   - ErrFull: the log has no room, nothing is stored.
