@@ -12,7 +12,7 @@ import (
 )
 
 // addressFlags are the flags that are HOST:PORT, or several with commas between.
-var addressFlags = []string{"listen", "tap-listen", "rewards-listen", "steps-listen", "admin", "metrics", "http", "gateway", "tap", "rewards", "steps"}
+var addressFlags = []string{"listen", "tap-listen", "rewards-listen", "steps-listen", "admin", "metrics", "http", "http-redirect", "gateway", "tap", "rewards", "steps"}
 
 // checkFlags returns an error unless all addresses of a command line are such, and everything that came from the environment holds
 // its rule: the parser asks only those that it read from the command line.

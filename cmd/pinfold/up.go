@@ -35,6 +35,7 @@ type upCommand struct {
 	storeFlags
 	gatewayFlags
 	joinFlag
+	domainFlags
 	certFlags
 	metricsFlag
 	backupFlags
@@ -97,14 +98,12 @@ func (c *upCommand) up(ctx context.Context, logger *slog.Logger, ready func(cont
 	if err != nil {
 		return err
 	}
-	web, err := c.listenWeb(identity)
+	web, err := c.openWebsite(identity, logger)
 	if err != nil {
 		return err
 	}
-	if web != nil {
-		defer web.Close()
-		at.HTTP = web.Addr().String()
-	}
+	defer web.close()
+	at.HTTP = web.address()
 	backups := c.backups(c.storeFlags, logger)
 	var secret string
 	within := map[string]grpc.ClientConnInterface{} // the services without a listener, by their names
@@ -116,7 +115,8 @@ func (c *upCommand) up(ctx context.Context, logger *slog.Logger, ready func(cont
 			}
 			config.Tap, config.Rewards, config.Steps = orName(at.Tap, "tap"), orName(at.Rewards, "rewards"), orName(at.Steps, "steps")
 			config.Reach, config.Within = []grpc.DialOption{withSecret(secret)}, within
-			config.Notary.Begin, config.Notary.Join, config.Web = true, c.Join, web
+			config.Notary.Begin, config.Notary.Join, config.Web = true, c.Join, web.listener
+			web.connections = config.Connections
 			config.DefaultQRTaps = true
 			backups.configure(&config)
 			return gateway.Run(ctx, config)
@@ -143,7 +143,7 @@ func (c *upCommand) up(ctx context.Context, logger *slog.Logger, ready func(cont
 		return err
 	}
 	defer admin.Close()
-	if err := admin.ShowIdentity(identity); err != nil {
+	if err := web.report(admin, identity); err != nil {
 		return err
 	}
 	if err := backups.report(admin); err != nil {
@@ -195,6 +195,7 @@ func (c *upCommand) up(ctx context.Context, logger *slog.Logger, ready func(cont
 			}
 		}
 		group.Go(func() error { return backups.run(ctx, embedded) })
+		group.Go(func() error { return web.run(ctx) })
 		return ready(ctx, at)
 	})
 	return group.Wait()

@@ -22,6 +22,15 @@ func (a *Admin) ShowIdentity(i *certs.Identity) error {
 	)
 }
 
+// ShowPublicCertificate publishes the expiry and the problems of an automatically renewed certificate. It replaces ShowIdentity.
+func (a *Admin) ShowPublicCertificate(expires func() time.Time, reasons func() []string) error {
+	if a == nil {
+		return nil
+	}
+	a.AddReasons(reasons)
+	return a.registry.Register(newEnd("public", expires))
+}
+
 // end collects when a certificate ends, while there is one.
 type end struct {
 	desc *prometheus.Desc
