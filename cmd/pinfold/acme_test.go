@@ -119,10 +119,10 @@ func (s *acmeSite) served(t *testing.T) *x509.Certificate {
 	return conn.(*tls.Conn).ConnectionState().PeerCertificates[0]
 }
 
-// awaitIssued waits until the site has logged n new certificates, and returns the one that it serves.
-func (s *acmeSite) awaitIssued(t *testing.T, n int) *x509.Certificate {
+// awaitIssued waits until the site has logged a new certificate, and returns the one that it serves.
+func (s *acmeSite) awaitIssued(t *testing.T) *x509.Certificate {
 	t.Helper()
-	await(t, "a certificate", func() bool { return strings.Count(s.log.String(), "obtained a certificate") >= n })
+	await(t, "a certificate", func() bool { return strings.Contains(s.log.String(), "obtained a certificate") })
 	return s.served(t)
 }
 
@@ -160,7 +160,7 @@ func TestACMEIssuanceAndRestart(t *testing.T) {
 	t.Parallel()
 	ca, data := startPebble(t, ninetyDays), t.TempDir()
 	s := ca.startSite(t, data, "--acme-email", "ops@example.org")
-	issued := s.awaitIssued(t, 1)
+	issued := s.awaitIssued(t)
 	if s.at.URL != "https://"+acmeDomain || ca.orders() != 1 {
 		t.Errorf("got the URL %s after %d orders, want https://%s after 1", s.at.URL, ca.orders(), acmeDomain)
 	}
@@ -205,15 +205,14 @@ func TestACMEIssuanceAndRestart(t *testing.T) {
 	}
 }
 
-// TestACMERenewal uses certificates that last six seconds.
+// TestACMERenewal uses certificates that last nine seconds.
 func TestACMERenewal(t *testing.T) {
 	t.Parallel()
-	ca := startPebble(t, 7)
+	ca := startPebble(t, 10)
 	// Port 80 is taken, so only TLS-ALPN-01 is possible.
 	s := ca.startSite(t, t.TempDir(), "--http-redirect", ca.management, "--acme-email", "ops@example.org")
 	expectParts(t, "the log", s.log.String(), "plain HTTP will not redirect")
-	await(t, "a certificate", func() bool { return s.served(t) != nil })
-	first := s.served(t)
+	first := s.awaitIssued(t)
 	await(t, "renewal", func() bool { return s.served(t).NotAfter.After(first.NotAfter) })
 	if slices.Equal(first.RawSubjectPublicKeyInfo, s.served(t).RawSubjectPublicKeyInfo) {
 		t.Error("renewal reused the key")
@@ -228,7 +227,7 @@ func TestACMEOutage(t *testing.T) {
 	t.Parallel()
 	ca, data := startPebble(t, ninetyDays), t.TempDir()
 	s := ca.startSite(t, data)
-	s.awaitIssued(t, 1)
+	s.awaitIssued(t)
 	s.stop()
 	ca.stop()
 	due := ageStoredCertificate(t, data)
@@ -243,7 +242,7 @@ func TestACMEOutage(t *testing.T) {
 	}
 
 	ca.start(t)
-	s.awaitIssued(t, 1)
+	s.awaitIssued(t)
 	s.use(t)
 	if text := s.readyz(t); strings.Contains(text, "certificate") {
 		t.Errorf("/readyz after recovery: %s", text)
@@ -277,7 +276,7 @@ func TestACMEHTTPChallenge(t *testing.T) {
 	t.Parallel()
 	ca := startPebble(t, ninetyDays)
 	s := ca.startSite(t, t.TempDir(), "--http", "127.0.0.1:0")
-	s.awaitIssued(t, 1)
+	s.awaitIssued(t)
 	expectParts(t, "Pebble's log", ca.log.String(), "/.well-known/acme-challenge/")
 	s.use(t)
 }

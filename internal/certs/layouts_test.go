@@ -28,6 +28,9 @@ func check(t *testing.T, err error) {
 	}
 }
 
+// advance moves the virtual clock of a synctest bubble.
+func advance(d time.Duration) { <-time.After(d) }
+
 func block(kind string, der []byte) []byte {
 	return pem.EncodeToMemory(&pem.Block{Type: kind, Bytes: der})
 }
@@ -84,7 +87,7 @@ func TestRenewalSwapsLinks(t *testing.T) {
 					write(t, filepath.Join(dir, version, "tls.key"), key)
 					check(t, os.Chmod(filepath.Join(dir, version, "tls.key"), mode))
 					publish(t, live, version)
-					time.Sleep(time.Second) // virtual time: the reload interval
+					advance(time.Second) // the reload interval
 					return cert
 				}
 				first := issue("1", 0o440)
@@ -102,9 +105,9 @@ func TestRenewalSwapsLinks(t *testing.T) {
 					}
 				}
 				expect(first, "")
-				time.Sleep(61 * 24 * time.Hour) // renewal is due, but not overdue
+				advance(61 * 24 * time.Hour) // renewal is due, but not overdue
 				expect(first, "")
-				time.Sleep(7 * 24 * time.Hour)
+				advance(7 * 24 * time.Hour)
 				expect(first, "renew it")
 				second := issue("2", 0o640)
 				expect(second, "")
