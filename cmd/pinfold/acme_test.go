@@ -22,6 +22,8 @@ import (
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials"
+	grpcstatus "google.golang.org/grpc/status"
+	"google.golang.org/protobuf/proto"
 
 	"pinfold/client"
 	"pinfold/internal/serve/porttest"
@@ -130,20 +132,33 @@ func (s *acmeSite) awaitIssued(t *testing.T) *x509.Certificate {
 func (s *acmeSite) use(t *testing.T) {
 	t.Helper()
 	browser := &http.Client{Transport: &http.Transport{
-		TLSClientConfig: trustOnly(t, s.ca.issuerCA, acmeDomain), DisableKeepAlives: true,
+		TLSClientConfig: trustOnly(t, s.ca.issuerCA), DisableKeepAlives: true,
 		DialContext: func(ctx context.Context, _, address string) (net.Conn, error) { return s.dial(ctx, address) },
 	}}
 	if status, body, err := fetchURL(t, browser, http.MethodGet, s.at.URL+"/"); status != "200" || !strings.Contains(body, "<html") {
 		t.Fatalf("GET %s: %s, %.200q, %v", s.at.URL, status, body, err)
 	}
-	gateway, err := client.Dial(acmeDomain+":443", grpc.WithContextDialer(s.dial), grpc.WithAuthority(acmeDomain),
-		grpc.WithTransportCredentials(credentials.NewTLS(trustOnly(t, s.ca.issuerCA, acmeDomain))))
+	gateway, err := client.Dial(acmeDomain+":443", grpc.WithContextDialer(s.dial),
+		grpc.WithTransportCredentials(credentials.NewTLS(trustOnly(t, s.ca.issuerCA))))
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer gateway.Close()
 	if _, _, err := tapOnce(t.Context(), gateway, gateway.Operator(client.TokenFile(s.at.Token))); err != nil {
 		t.Fatalf("tap through HTTPS: %v", err)
+	}
+
+	// Clients decide from an error's details whether to retry, so both listeners must report the same.
+	local, err := client.Dial(s.at.Gateway)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer local.Close()
+	badToken := func() (string, error) { return "invalid", nil }
+	_, got := gateway.Operator(badToken).PinCode(t.Context(), 0)
+	_, want := local.Operator(badToken).PinCode(t.Context(), 0)
+	if got == nil || !proto.Equal(grpcstatus.Convert(got).Proto(), grpcstatus.Convert(want).Proto()) {
+		t.Errorf("an invalid token: got %v through HTTPS, want %v", got, want)
 	}
 }
 

@@ -18,6 +18,7 @@ import (
 	"pinfold/internal/certs/acmecert"
 	"pinfold/internal/limits"
 	"pinfold/internal/serve"
+	gateway "pinfold/services/gateway/server"
 )
 
 // domainFlags make `up` a public HTTPS site with an automatic certificate.
@@ -64,7 +65,7 @@ type website struct {
 	manager     *acmecert.Manager
 	redirect    net.Listener // nil if it is disabled or could not be opened
 	url         serve.Origin
-	connections *limits.Connections // the gateway's limits; set before run
+	connections *limits.Connections // the gateway's limits; set by configure
 	logger      *slog.Logger
 }
 
@@ -123,6 +124,15 @@ func (w *website) address() string {
 		return ""
 	}
 	return w.listener.Addr().String()
+}
+
+// configure gives the listener to the gateway.
+func (w *website) configure(config *gateway.Config, trustedProxies venues) {
+	config.Web, w.connections = w.listener, config.Connections
+	if w.manager != nil {
+		// TLS ends here, so a local port forwarder cannot set X-Forwarded-For. Trusting loopback would let clients forge it.
+		config.Proxies = limits.Venues(trustedProxies)
+	}
 }
 
 // report publishes the state of the process's certificates.

@@ -85,7 +85,7 @@ func (p *pebble) start(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Cleanup(p.stop)
-	client := &http.Client{Transport: &http.Transport{TLSClientConfig: trustOnly(t, p.serverCA, ""), DisableKeepAlives: true}}
+	client := &http.Client{Transport: &http.Transport{TLSClientConfig: trustOnly(t, p.serverCA), DisableKeepAlives: true}}
 	await(t, "Pebble", func() bool {
 		_, _, err := fetchURL(t, client, http.MethodGet, p.directory)
 		_, root, rootErr := fetchURL(t, client, http.MethodGet, "https://"+p.management+"/roots/0")
@@ -97,13 +97,13 @@ func (p *pebble) start(t *testing.T) {
 // orders returns the number of orders that Pebble has accepted.
 func (p *pebble) orders() int { return strings.Count(p.log.String(), "Added order") }
 
-func trustOnly(t *testing.T, caFile, serverName string) *tls.Config {
+func trustOnly(t *testing.T, caFile string) *tls.Config {
 	t.Helper()
 	roots, err := certs.ReadRoots(caFile)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return &tls.Config{MinVersion: tls.VersionTLS12, RootCAs: roots, ServerName: serverName}
+	return &tls.Config{MinVersion: tls.VersionTLS12, RootCAs: roots}
 }
 
 // fetchURL makes one request without following redirects. It returns the status, with the target of a redirect, and the body.

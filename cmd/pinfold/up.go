@@ -115,8 +115,8 @@ func (c *upCommand) up(ctx context.Context, logger *slog.Logger, ready func(cont
 			}
 			config.Tap, config.Rewards, config.Steps = orName(at.Tap, "tap"), orName(at.Rewards, "rewards"), orName(at.Steps, "steps")
 			config.Reach, config.Within = []grpc.DialOption{withSecret(secret)}, within
-			config.Notary.Begin, config.Notary.Join, config.Web = true, c.Join, web.listener
-			web.connections = config.Connections
+			config.Notary.Begin, config.Notary.Join = true, c.Join
+			web.configure(&config, c.TrustedProxy)
 			config.DefaultQRTaps = true
 			backups.configure(&config)
 			return gateway.Run(ctx, config)
