@@ -114,7 +114,7 @@ func load(path string, into any) error {
 		return err
 	}
 	if err := json.Unmarshal(text, into); err != nil {
-		return fmt.Errorf("%s is corrupt (%w): delete it, and it is written again", path, err)
+		return fmt.Errorf("%s is corrupt (%w): delete it to forget what it recorded", path, err)
 	}
 	return nil
 }
