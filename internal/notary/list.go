@@ -104,8 +104,24 @@ func (b *Bucket) open(ctx context.Context) (jetstream.KeyValue, error) {
 	if err != nil {
 		return nil, listError(err)
 	}
+	if err := checkBucket(ctx, kv); err != nil {
+		return nil, err
+	}
 	b.kv = kv
 	return kv, nil
+}
+
+// checkBucket refuses a bucket that could forget keys. Direct gets are harmless, because the list is read with a watch.
+func checkBucket(ctx context.Context, kv jetstream.KeyValue) error {
+	status, err := kv.Status(ctx)
+	if err != nil {
+		return listError(err)
+	}
+	if c := status.Config(); c.Storage != jetstream.FileStorage || c.TTL != 0 {
+		return fmt.Errorf("bucket %s could lose checkpoint keys: want file storage and no max_age; "+
+			`remove max_age with "nats stream edit", or delete a memory bucket so that a gateway recreates it`, c.Bucket)
+	}
+	return nil
 }
 
 // close lets the next call look whether the bucket is still there.

@@ -6,8 +6,10 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/nats-io/nats-server/v2/server"
+	"github.com/nats-io/nats.go/jetstream"
 
 	"pinfold/internal/eventlog"
 	"pinfold/internal/eventlog/logtest"
@@ -47,6 +49,32 @@ func TestList(t *testing.T) {
 			t.Errorf("got %v of other Games", err)
 		}
 	})
+}
+
+func TestListRefusesForgetfulBuckets(t *testing.T) {
+	embedded, err := eventlog.StartEmbedded(t.TempDir(), 0, slog.New(slog.DiscardHandler))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer embedded.Stop()
+	nc, err := embedded.Connect()
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer nc.Close()
+	js, err := jetstream.New(nc)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for name, config := range map[string]jetstream.KeyValueConfig{"memory": {Storage: jetstream.MemoryStorage}, "expiring": {TTL: time.Hour}} {
+		config.Bucket = "PINFOLD_CHECKPOINTS_" + name
+		if _, err := js.CreateKeyValue(t.Context(), config); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := notary.OpenBucket(t.Context(), nc, name); err == nil || !strings.Contains(err.Error(), "could lose checkpoint keys") {
+			t.Errorf("%s: got %v, want a refusal", name, err)
+		}
+	}
 }
 
 // TestListPermissions: what docs/operations.md says that a gateway's user needs for the list is enough.
