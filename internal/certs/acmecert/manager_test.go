@@ -87,7 +87,7 @@ func TestRenewsWithAThirdLeft(t *testing.T) {
 		}
 		expectReason(t, m, "")
 
-		time.Sleep(100 * day)
+		<-time.After(100 * day) // virtual time, with the server off
 		m, _ = runFor(t, c, time.Second, failWith(errors.New("connection refused")))
 		expectReason(t, m, "HTTPS is unavailable: the certificate for pins.test expired at")
 	})
