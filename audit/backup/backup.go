@@ -67,6 +67,8 @@ type Manifest struct {
 	Key       uint32         `json:"key"`            // number of the vault's key that its cards open with
 	CreatedBy string         `json:"created_by"`     // program and version, for people only
 	Files     []File         `json:"files"`
+	// LegacySteps is as in audit.Options. The archives do not record it.
+	LegacySteps bool `json:"legacy_steps,omitempty"`
 	// LastStored is when the log stored the last fact. It identifies the log if no archive is readable. Older manifests lack it.
 	LastStored fact.UnixMilli `json:"last_stored,omitempty"`
 }
@@ -143,7 +145,7 @@ func Take(ctx context.Context, from Source, folder string) (done Taken, err erro
 	if err := t.removeAll(func(name string) bool { return strings.HasPrefix(name, ".") }); err != nil { // of one that was killed
 		return done, err
 	}
-	t.next = Manifest{Format: format, Games: from.Games, Epoch: head.Epoch, Kept: head.Kept, CreatedBy: from.CreatedBy}
+	t.next = Manifest{Format: format, Games: from.Games, Epoch: head.Epoch, Kept: head.Kept, CreatedBy: from.CreatedBy, LegacySteps: head.LegacySteps}
 	before, err := t.inspect(ctx, head)
 	if err != nil {
 		return done, err

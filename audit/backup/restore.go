@@ -190,7 +190,7 @@ func (r *restoring) audit(ctx context.Context) error {
 		}
 	}
 	report, err := audit.Verify(ctx, r.Games, r.facts(), audit.Options{
-		Epoch: r.result.Epoch, Kept: r.Last, Unfinished: true, Checkpoints: r.Checkpoints, Scratch: r.Scratch,
+		Epoch: r.result.Epoch, Kept: r.Last, Unfinished: true, Checkpoints: r.Checkpoints, Scratch: r.Scratch, LegacySteps: r.LegacySteps,
 	})
 	r.result.Report = report
 	if err != nil {
@@ -325,7 +325,11 @@ func (r *restoring) clear(ctx context.Context) error {
 }
 
 func (r *restoring) writeLog(ctx context.Context) error {
-	writing, err := eventlog.Restore(ctx, r.NATS, r.Games, r.result.Epoch, r.Last, r.Replicas, r.MaxBytes)
+	restore := eventlog.Restore
+	if r.LegacySteps {
+		restore = eventlog.RestoreLegacy
+	}
+	writing, err := restore(ctx, r.NATS, r.Games, r.result.Epoch, r.Last, r.Replicas, r.MaxBytes)
 	if err != nil {
 		return err
 	}

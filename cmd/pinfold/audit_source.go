@@ -37,6 +37,7 @@ type logSource struct {
 	games    string
 	epoch    uint32
 	kept     fact.Seq // as in audit.Header
+	legacy   bool     // as LegacySteps in eventlog.Head; an archive does not record it
 	last     fact.Seq // 0 = not known beforehand
 	messages iter.Seq2[eventlog.Message, error]
 	log      eventlog.Log // nil = it is an archive
@@ -57,7 +58,7 @@ func (f sourceFlags) source(s *session) (logSource, error) {
 		closeLog()
 		return logSource{}, interrupted(err)
 	}
-	return logSource{games: f.Games, epoch: head.Epoch, kept: head.Kept, last: head.Last, messages: messages, log: log, close: closeLog}, nil
+	return logSource{games: f.Games, epoch: head.Epoch, kept: head.Kept, legacy: head.LegacySteps, last: head.Last, messages: messages, log: log, close: closeLog}, nil
 }
 
 // archive opens the archive. Of which Games it is, it says itself.

@@ -24,7 +24,7 @@ func (f stepRuleFlag) check(source sourceFlags) error {
 
 // replay returns the step rule of the source.
 func (f stepRuleFlag) replay(source logSource) audit.Replay {
-	return audit.Replay{LegacySteps: f.LegacySteps}
+	return audit.Replay{LegacySteps: f.LegacySteps || source.legacy}
 }
 
 // replayError is like audited, and adds the remedy if the source was folded with the wrong step rule.

@@ -44,7 +44,7 @@ func Open(ctx context.Context, nc *nats.Conn, games string) (*JetStream, error) 
 		return nil, fmt.Errorf("%w: %s is being restored: it has %d of %d facts. If no `pinfold restore` runs, run it again",
 			ErrUnreachable, l.Name(), last, l.kept)
 	}
-	if err := l.checkFormat(ctx); err != nil {
+	if err := l.checkFormat(); err != nil {
 		return nil, err
 	}
 	return l, nil
@@ -129,28 +129,10 @@ func whatElse(ctx context.Context, js jetstream.JetStream) string {
 // maxNamed is how many Games an error names.
 const maxNamed = 10
 
-// checkFormat refuses a log of another version of which the folds would make something else. The folds of the first
-// version counted steps before the opening and behind the closing; its logs had one RulesAdopted, with which they begin.
-func (l *JetStream) checkFormat(ctx context.Context) error {
-	name := l.stream.CachedInfo().Config.Name
-	switch of := l.stream.CachedInfo().Config.Metadata[metadataFormat]; of {
-	case format:
-		return nil
-	case "":
-	default:
-		return fmt.Errorf("log: stream %s: %s %.20q: this version knows format %s, and that of the first version", name, metadataFormat, of, format)
-	}
-	m, found, err := l.At(ctx, 1)
-	if err != nil || !found {
-		return err
-	}
-	first, err := m.Decode()
-	if err != nil {
-		return err
-	}
-	if r, ok := first.Fact.(fact.RulesAdopted); ok && (r.Rules.Opens != 0 || r.Rules.Closes != 0) {
-		return fmt.Errorf("log: stream %s: the first version of Pinfold made it, with rules %.80q that open or close: "+
-			"this version takes over logs whose rules are always open", name, r.Rules.Name)
+// checkFormat refuses a log of a later version, whose facts the folds might misread.
+func (l *JetStream) checkFormat() error {
+	if of := l.stream.CachedInfo().Config.Metadata[metadataFormat]; of != format && of != "" {
+		return fmt.Errorf("log: stream %s: %s %.20q: this version knows format %s, and that of the first version", l.Name(), metadataFormat, of, format)
 	}
 	return nil
 }
@@ -192,6 +174,7 @@ func makeStream(ctx context.Context, nc *nats.Conn, games string, epoch uint32, 
 	}
 	said := map[string]string{metadataFormat: format}
 	maps.Copy(said, metadata)
+	maps.DeleteFunc(said, func(_, value string) bool { return value == "" }) // An empty value removes the default.
 	making, cancel := context.WithTimeout(ctx, createTimeout)
 	defer cancel()
 	_, err = js.CreateStream(making, jetstream.StreamConfig{
@@ -245,7 +228,7 @@ func (l *JetStream) Head(ctx context.Context) (Head, error) {
 	if info.Cluster != nil && info.Cluster.Leader == "" {
 		return Head{}, fmt.Errorf("%w: where does it end: the stream has no leader", ErrUnreachable)
 	}
-	return Head{Epoch: l.epoch, Last: fact.Seq(info.State.LastSeq), Kept: l.kept}, nil
+	return Head{Epoch: l.epoch, Last: fact.Seq(info.State.LastSeq), Kept: l.kept, LegacySteps: info.Config.Metadata[metadataFormat] == ""}, nil
 }
 
 // Keeping is how the servers keep the log.

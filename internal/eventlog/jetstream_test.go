@@ -264,7 +264,7 @@ func TestKeptIsChecked(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if head, err := log.Head(t.Context()); err != nil || head != (eventlog.Head{Epoch: 2}) {
+	if head, err := log.Head(t.Context()); err != nil || head != (eventlog.Head{Epoch: 2, LegacySteps: true}) {
 		t.Errorf("without it: got %+v, %v, want epoch 2, nothing kept", head, err)
 	}
 }
@@ -285,8 +285,8 @@ func TestFirstVersion(t *testing.T) {
 	}{
 		"empty":  {nil, nil, ""},
 		"always": {nil, new(rules.Tokyo2020()), ""},
-		"opens":  {nil, &opens, "the first version of Pinfold made it"},
-		"closes": {nil, &closes, "the first version of Pinfold made it"},
+		"opens":  {nil, &opens, ""},
+		"closes": {nil, &closes, ""},
 		"ours":   {map[string]string{"pinfold-format": "2"}, &opens, ""},
 		"later":  {map[string]string{"pinfold-format": "3"}, nil, "this version knows format 2"},
 	} {
@@ -302,7 +302,12 @@ func TestFirstVersion(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		_, err := eventlog.Open(t.Context(), nc, name)
+		log, err := eventlog.Open(t.Context(), nc, name)
+		if err == nil {
+			if head, err := log.Head(t.Context()); err != nil || head.LegacySteps != (tt.metadata == nil) {
+				t.Errorf("%s: got %+v, %v, want LegacySteps only without a format", name, head, err)
+			}
+		}
 		if tt.want == "" && err != nil || tt.want != "" && (err == nil || !strings.Contains(err.Error(), tt.want) || !strings.Contains(err.Error(), "PINFOLD_"+name+"_1")) {
 			t.Errorf("%s: got %v, want %q", name, err, tt.want)
 		}
@@ -327,7 +332,7 @@ func TestStoredHeader(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if head, err := restoredLog.Head(t.Context()); err != nil || head != (eventlog.Head{Epoch: 2, Last: 3, Kept: 2}) {
+	if head, err := restoredLog.Head(t.Context()); err != nil || head != (eventlog.Head{Epoch: 2, Last: 3, Kept: 2, LegacySteps: true}) {
 		t.Errorf("got %+v, %v, want epoch 2, 2 facts of 3 kept", head, err)
 	}
 	msgs := readN(t, reader(t, restoredLog, 1), 1, 3)
@@ -607,7 +612,7 @@ func TestReplaced(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got, err := log.Head(t.Context()); err != nil || got != (eventlog.Head{Epoch: 2}) {
+	if got, err := log.Head(t.Context()); err != nil || got != (eventlog.Head{Epoch: 2, LegacySteps: true}) {
 		t.Errorf("head of the new epoch: got %+v, %v, want an empty epoch 2", got, err)
 	}
 }

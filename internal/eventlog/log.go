@@ -71,6 +71,9 @@ type Head struct {
 	Epoch uint32
 	Last  fact.Seq
 	Kept  fact.Seq // the last one that a restore took over from the epoch before; 0 = the log is no restored one
+	// LegacySteps means that the stream has no format marker: the first version created the log, or the log it was restored from.
+	// Steps then count at any time under its first rules. This never changes during a log's life.
+	LegacySteps bool
 }
 
 // Position is a place in the log, and what stands there. The zero Position is the beginning of any log.

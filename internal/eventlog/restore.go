@@ -26,7 +26,16 @@ type Restoring struct {
 // Restore makes the stream of that epoch, which takes over so many facts and is kept by that many servers. The Games must
 // have no log. ErrUnreachable is as in Create.
 func Restore(ctx context.Context, nc *nats.Conn, games string, epoch uint32, kept fact.Seq, replicas int, bound MaxBytes) (*Restoring, error) {
-	said := map[string]string{metadataKept: kept.String()}
+	return restore(ctx, nc, games, epoch, kept, replicas, bound, format)
+}
+
+// RestoreLegacy is Restore for a log with Head.LegacySteps. The new stream has no format marker either, so its facts fold the same way.
+func RestoreLegacy(ctx context.Context, nc *nats.Conn, games string, epoch uint32, kept fact.Seq, replicas int, bound MaxBytes) (*Restoring, error) {
+	return restore(ctx, nc, games, epoch, kept, replicas, bound, "")
+}
+
+func restore(ctx context.Context, nc *nats.Conn, games string, epoch uint32, kept fact.Seq, replicas int, bound MaxBytes, marker string) (*Restoring, error) {
+	said := map[string]string{metadataKept: kept.String(), metadataFormat: marker}
 	if _, err := keptOf(epoch, said); err != nil {
 		return nil, fmt.Errorf("log: restore: %w", err)
 	}

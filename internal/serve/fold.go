@@ -156,7 +156,12 @@ func catchUp(ctx context.Context, c Config, shown *shown, ready func() error) er
 
 // RunFold runs a service that is a fold and nothing else: it waits for the log, then does as Run.
 func RunFold(ctx context.Context, c Config, core fold.Core, register func(grpc.ServiceRegistrar, *fold.Runner)) error {
-	return RunAfterLog(ctx, c, core, func(runner *fold.Runner) API {
+	return RunFoldFor(ctx, c, func(eventlog.Head) fold.Core { return core }, register)
+}
+
+// RunFoldFor is RunFold for a core that depends on the log's format. The core's name must not.
+func RunFoldFor(ctx context.Context, c Config, coreFor func(eventlog.Head) fold.Core, register func(grpc.ServiceRegistrar, *fold.Runner)) error {
+	return runAfterLog(ctx, c, coreFor, func(runner *fold.Runner) API {
 		return API{Register: func(s grpc.ServiceRegistrar) { register(s, runner) }}
 	})
 }
@@ -164,15 +169,19 @@ func RunFold(ctx context.Context, c Config, core fold.Core, register func(grpc.S
 // RunAfterLog waits for the log, then does as Run, again whenever the view turns out to be damaged. Only gateways call such a
 // service, over few connections.
 func RunAfterLog(ctx context.Context, c Config, core fold.Core, api func(*fold.Runner) API) error {
+	return runAfterLog(ctx, c, func(eventlog.Head) fold.Core { return core }, api)
+}
+
+func runAfterLog(ctx context.Context, c Config, coreFor func(eventlog.Head) fold.Core, api func(*fold.Runner) API) error {
 	c.bound()
 	err := Rebuilding(ctx, c, func(ctx context.Context, c Config) error {
-		log, err := awaitLog(ctx, c)
+		log, head, err := awaitLog(ctx, c)
 		if err != nil {
 			return IgnoreEnd(ctx, err)
 		}
-		return run(ctx, c, log, core, api, limits.ForGateways())
+		return run(ctx, c, log, coreFor(head), api, limits.ForGateways())
 	})
-	c.Admin.Stopped(core.Name(), err)
+	c.Admin.Stopped(coreFor(eventlog.Head{}).Name(), err)
 	return err
 }
 
@@ -197,12 +206,14 @@ func Reach(ctx context.Context, logger *slog.Logger, f func() error) error {
 }
 
 // awaitLog opens the log of the Games, and waits until there is one: a gateway makes it.
-func awaitLog(ctx context.Context, c Config) (log eventlog.Log, err error) {
+func awaitLog(ctx context.Context, c Config) (log eventlog.Log, head eventlog.Head, err error) {
 	err = Reach(ctx, c.Logger, func() (err error) {
-		log, err = eventlog.Open(ctx, c.NATS, c.Games)
+		if log, err = eventlog.Open(ctx, c.NATS, c.Games); err == nil {
+			head, err = log.Head(ctx)
+		}
 		return err
 	})
-	return log, err
+	return log, head, err
 }
 
 // IgnoreEnd drops the error of something that was cut off because the context ended.

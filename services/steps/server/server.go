@@ -9,6 +9,7 @@ import (
 
 	"google.golang.org/grpc"
 
+	"pinfold/internal/eventlog"
 	"pinfold/internal/fact"
 	"pinfold/internal/fold"
 	"pinfold/internal/kv"
@@ -20,7 +21,7 @@ import (
 
 // Run runs a steps service until the context ends, which is no error.
 func Run(ctx context.Context, c serve.Config) error {
-	return serve.RunFold(ctx, c, steps.Core{}, Register)
+	return serve.RunFoldFor(ctx, c, func(h eventlog.Head) fold.Core { return steps.Core{Legacy: h.LegacySteps} }, Register)
 }
 
 // Register puts the service on a server. It answers from the view of the runner.
