@@ -59,6 +59,7 @@ rm -rf etc/systemd/system/*.wants usr/sbin/policy-rc.d var/lib/man-db/auto-updat
 pivot_root . mnt
 cd /
 umount --lazy mnt
+mount --make-rshared / # as systemd does outside a container
 export container=pinfold-test
 exec setpriv --bounding-set -sys_boot,-sys_module,-sys_rawio,-sys_time /lib/systemd/systemd --system --unit=basic.target
 `

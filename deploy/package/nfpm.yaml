@@ -18,6 +18,8 @@ depends:
 contents:
   - { src: pinfold, dst: /usr/bin/pinfold }
   - { src: pinfold.service, dst: /usr/lib/systemd/system/pinfold.service }
+  - { src: backup-disk.conf, dst: /usr/share/pinfold/backup-disk.conf }
+  - { src: low-ports.conf, dst: /usr/share/pinfold/low-ports.conf }
   - { src: sysusers.conf, dst: /usr/lib/sysusers.d/pinfold.conf }
   - { src: pinfold.env, dst: /etc/pinfold/pinfold.env, type: config|noreplace }
   - { src: pinfold.1.gz, dst: /usr/share/man/man1/pinfold.1.gz }

@@ -130,6 +130,9 @@ func live(t *testing.T, older, newer string) {
 		m.run("systemctl", "start", "pinfold")
 		m.await("pinfold", "status", "--ready", "gateway")
 	})
+	step("licences", func() { checkLicenses(m) })
+	step("backup disk", func() { checkBackupDisk(m) })
+	step("low ports", func() { checkLowPorts(m) })
 	step("remove", func() {
 		m.run("apt-get", "remove", "--yes", "pinfold")
 		m.says("inactive", "systemctl", "is-active", "pinfold")
