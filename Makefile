@@ -72,7 +72,7 @@ web-lint: ## Type-check the JavaScript
 	$(TSGO) --allowJs --checkJs --strict --noEmit --target es2024 --lib es2024,dom,dom.iterable $$(find web -name '*.js')
 
 shell-lint: ## Lint the CI and tool scripts
-	shellcheck --external-sources .ci/* tools/check-api tools/fuzz tools/run-tests
+	shellcheck --external-sources .ci/* tools/check-api tools/fuzz tools/go-image tools/image-files tools/run-tests
 
 compat: ## Check the protobuf and Go APIs against the released commit
 	go -C tools test ./...
@@ -82,6 +82,9 @@ browser-test: ## Test the pages in Chromium, and the main journey with WebKit
 	go test -tags browser -timeout 10m -count 1 ./web
 	$(RUN) 'TestBrowser|TestCompanion|TestAccessible|TestKeyboard|TestAway|TestBoard' -tags browser -timeout 10m ./cmd/pinfold
 	$(RUN) TestBrowserStorage -tags browser ./test/compat
+
+servers-test: ## Test behind nginx and Caddy, and ACME against Pebble
+	$(RUN) 'TestProxy|TestACME' -tags servers,browser -timeout 10m ./cmd/pinfold
 
 # These packages start no goroutines.
 SEQUENTIAL := . ./art ./crowd/cells ./firmware/test/% ./internal/card ./internal/evidence ./internal/fact ./internal/kv ./internal/merkle \
@@ -189,21 +192,16 @@ package: ## Build Debian and Fedora packages and an archive for this processor, 
 dist: ## Build reproducible archives, packages, SBOMs and checksums for Linux, macOS and Windows, in build/dist
 	tools/dist
 
-package-test: ## Test reproducibility, package install, upgrade and removal, and the Kubernetes manifests
+package-test: ## Test reproducibility, and package install, backup, upgrade and removal under systemd
 	go test -v -count 1 -tags packages -timeout 20m ./deploy/package
-	go -C deploy/kubernetes test -v -count 1 .
 
 ##@ Containers
 
-STATIC := CGO_ENABLED=0 GOOS=linux go build -trimpath -ldflags "-s -w" $(if $(OVERLAY),-overlay $(OVERLAY))
+binaries: ## Build the static programs and licence notices for the images
+	tools/image-files $(if $(OVERLAY),-overlay $(OVERLAY))
 
-binaries: ## Build the static programs for the images
-	$(STATIC) -o build/image/pinfold ./cmd/pinfold
-	$(STATIC) -o build/image/nats-server github.com/nats-io/nats-server/v2
-
-image: binaries ## Build the images pinfold and pinfold-nats from scratch (NATS=nats:2.15.2-alpine uses that image)
-	mkdir -p build/image/data && touch build/image/data/.keep
-	DOCKER_BUILDKIT=0 COMPOSE_DOCKER_CLI_BUILD=0 deploy/cluster compose build --quiet nats-1 gateway-1
+image: binaries ## Build the images pinfold and pinfold-nats without a registry (NATS=nats:2.15.2-alpine uses that image)
+	BINARIES=prebuilt GO_IMAGE=scratch DOCKER_BUILDKIT=0 COMPOSE_DOCKER_CLI_BUILD=0 deploy/cluster compose build --quiet setup nats-1
 
 cluster: image ## Start three NATS servers and two of each service
 	deploy/cluster up
@@ -219,6 +217,12 @@ cluster-smoke: image ## Play a small crowd through a temporary cluster and audit
 
 cluster-test: image ## Replay the conference through a temporary cluster, then restart each container under load
 	$(RUN) 'TestCluster$$' -tags docker -timeout 15m ./cmd/pinfold
+
+compose-test: ## Run Compose alone on a fresh copy of the sources, with a local stand-in for the Go image (COMPOSE)
+	$(RUN) TestComposeUp -tags docker -timeout 30m ./deploy
+
+kubernetes-test: image ## Check the Kubernetes manifests, and run their containers in Docker through one tap
+	go -C deploy/kubernetes test -count 1 -tags docker -timeout 10m .
 
 chaos: ## Inject faults into a temporary cluster under load and print each outage (FAULTS)
 	tools/clocks

@@ -1,16 +1,26 @@
-# A cluster on one machine: three NATS servers that keep the log and the vault together, and two replicas of each service.
-# `make cluster` makes its images, certificates and secrets, and starts it; docs/operations.md tells the rest, under "A cluster".
-# For docker-compose 1.29 and Compose v2. These variables change it:
+# A cluster on one machine: three NATS servers and two replicas of each service. For Compose v2 and docker-compose 1.29.
+# `docker compose up` builds the images from source, creates certificates and secrets, and starts it. `make cluster` does the same
+# without an image registry. docs/operations/deploy.md explains both, and these variables:
 #
-#   NATS      what NATS servers are made from when images are built: nats-server, our build of it, or an official image
-#   CLUSTER   the folder of certificates and secrets
-#   OWNER     uid:gid of those files, under which everything runs
-#   TAG       of the images
-#   BIND      the address of this machine at which phones and apps reach the gateways
-#   GRPC_1, HTTP_1, GRPC_2, HTTP_2    the ports there
+#   CLUSTER   directory of certificates and secrets
+#   OWNER     uid:gid that owns those files and runs the containers
+#   BIND      address of this machine on which the gateways listen
+#   GRPC_1, HTTP_1, GRPC_2, HTTP_2    their ports
+#   TAG       tag of the images
+#   GO_IMAGE  image that compiles the programs
+#   NATS      base of the NATS image: nats-server, our own build, or an official image
+#   PINFOLD_GUEST_PINS, PINFOLD_PUBLIC_URL    passed on to the gateways
+
+x-build-args: &build-args
+  BINARIES: ${BINARIES:-source}
+  GO_IMAGE: ${GO_IMAGE:-golang:1.26-alpine}
+  NATS: ${NATS:-nats-server}
+  OWNER: ${OWNER:-10001:10001}
 
 x-container: &container
   user: ${OWNER:-10001:10001}
+  pull_policy: never # the images are built here; one of the same name in a registry is not ours
+  depends_on: {setup: {condition: service_completed_successfully}}
   restart: unless-stopped
   read_only: true
   cap_drop: [ALL]
@@ -61,6 +71,8 @@ x-gateway: &gateway
     PINFOLD_HTTP: 0.0.0.0:7480
     PINFOLD_VAULT_KEY: /certs/vault.nk
     PINFOLD_REPLICAS: "3"
+    PINFOLD_GUEST_PINS:
+    PINFOLD_PUBLIC_URL:
     PINFOLD_TAP: tap-1:7401,tap-2:7401
     PINFOLD_REWARDS: rewards-1:7402,rewards-2:7402
     PINFOLD_STEPS: steps-1:7403,steps-2:7403
@@ -88,9 +100,21 @@ x-steps: &steps
 # No service depends on another's health: NATS servers elect a leader once all three are there, a gateway waits for them and makes
 # the log, and the others wait for that.
 services:
+  # Creates whatever is missing in CLUSTER, and exits. It starts as root because Docker creates that directory as root.
+  setup:
+    <<: *service
+    build: {context: ., target: pinfold, args: *build-args}
+    entrypoint: [pinfold, compose-setup, /cluster, "--owner=${OWNER:-10001:10001}", "--host=localhost,${BIND:-127.0.0.1},gateway-1,gateway-2"]
+    user: "0:0"
+    cap_add: [CHOWN, DAC_OVERRIDE, FOWNER, SETGID, SETUID]
+    depends_on: {}
+    restart: "no"
+    network_mode: none
+    volumes: ["${CLUSTER:-./pinfold-cluster}:/cluster"]
+
   nats-1:
     <<: *nats
-    build: {context: ., target: nats, args: {NATS: "${NATS:-nats-server}", OWNER: "${OWNER:-10001:10001}"}}
+    build: {context: ., target: nats, args: *build-args}
     volumes: ["${CLUSTER:-./pinfold-cluster}/certs/nats/nats-1:/etc/nats:ro", "nats-1:/etc/nats/data"]
   nats-2:
     <<: *nats
@@ -102,7 +126,6 @@ services:
   # Gateways write to the folder of secrets once, at the end of the Games.
   gateway-1:
     <<: *gateway
-    build: {context: ., target: pinfold, args: {OWNER: "${OWNER:-10001:10001}"}}
     command: [gateway, --begin]
     ports: ["${BIND:-127.0.0.1}:${GRPC_1:-7400}:7400", "${BIND:-127.0.0.1}:${HTTP_1:-7480}:7480"]
     volumes: ["${CLUSTER:-./pinfold-cluster}/certs/gateway:/certs:ro", "${CLUSTER:-./pinfold-cluster}/secrets:/secrets", "gateway-1:/data"]
@@ -150,6 +173,19 @@ services:
     command: [admin, secrets, /secrets, --turn, --every, 24h]
     network_mode: none
     volumes: ["${CLUSTER:-./pinfold-cluster}/secrets:/secrets"]
+
+  # Runs an operator's command, such as `docker compose run --rm cli admin code`. Each run starts setup, which renews the token.
+  cli:
+    <<: *service
+    profiles: [cli]
+    restart: "no"
+    environment:
+      PINFOLD_GATEWAY: gateway-1:7400,gateway-2:7400
+      PINFOLD_CA: /cluster/certs/ca.crt
+      PINFOLD_TOKEN: /cluster/cli.token
+      PINFOLD_KEY: /cluster/operator.key
+      PINFOLD_PUBLIC_URL:
+    volumes: ["${CLUSTER:-./pinfold-cluster}:/cluster"]
 
   # docker-compose --profile monitoring up -d
   prometheus:

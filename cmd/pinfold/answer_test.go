@@ -128,6 +128,7 @@ func TestOneObject(t *testing.T) {
 		{"bridge", "--pin unix:" + nowhere + " --memory " + dir, exitOK, ""},
 		{"audit checkpoint", "--checkpoint-key " + key + " --gateway " + at.Gateway, exitOK, "checkpoint"},
 		{"certs", "--out " + dir + "/certs --host gw.example", exitOK, ""},
+		{"compose-setup", dir + "/cluster --host gw.example", exitOK, "folder"},
 		{"admin secrets", dir + "/secrets", exitOK, "secrets"},
 		{"admin token", "--role audit,support --name desk-1 --key " + dir + "/secrets/operator.key", exitOK, "token"},
 		{"admin deny", "0123456789abcdef0123456789abcdef --secrets " + dir + "/secrets", exitOK, "denied"},

@@ -4,6 +4,8 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"os"
+	"path/filepath"
 	"strings"
 	"time"
 
@@ -11,7 +13,12 @@ import (
 )
 
 type certsCommand struct {
-	Out   string   `help:"Folder that is made, or completed." required:"" type:"path" placeholder:"DIR"`
+	Out string `help:"Folder that is made, or completed." required:"" type:"path" placeholder:"DIR"`
+	clusterFlags
+}
+
+// clusterFlags describe the cluster that certificates are created for.
+type clusterFlags struct {
 	Host  []string `help:"Names and addresses under which phones and apps reach the gateways." required:"" placeholder:"NAME"`
 	Node  []string `help:"Name or address of each NATS server." default:"nats-1,nats-2,nats-3" placeholder:"NAME"`
 	Games string   `help:"The Games: 1 to 32 of a-z, 0-9 and -." default:"tokyo2020"`
@@ -20,16 +27,31 @@ type certsCommand struct {
 }
 
 // Validate implements kong.Validatable.
-func (c *certsCommand) Validate() error {
+func (c clusterFlags) Validate() error {
 	if c.Epoch == 0 {
 		return errors.New("--epoch=0: want 1 or more")
 	}
 	return nil
 }
 
-func (c *certsCommand) Run(s *session) error {
+// makeCerts creates the missing certificates, logins and NATS configuration in dir.
+func (c clusterFlags) makeCerts(dir string) (certs.Made, error) {
 	cluster := certs.Cluster{Games: c.Games, Epoch: c.Epoch, Hosts: c.Host, Nodes: c.Node}
-	made, err := cluster.Make(c.Out, c.Renew, time.Now())
+	made, err := cluster.Make(dir, c.Renew, time.Now())
+	if err != nil {
+		return made, err
+	}
+	// A container mounts a server's directory read-only and a volume on its store_dir, so that mount point must exist.
+	for _, node := range c.Node {
+		if err := os.MkdirAll(filepath.Join(dir, "nats", node, "data"), 0o700); err != nil {
+			return made, err
+		}
+	}
+	return made, nil
+}
+
+func (c *certsCommand) Run(s *session) error {
+	made, err := c.makeCerts(c.Out)
 	if err != nil {
 		return err
 	}

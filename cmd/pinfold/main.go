@@ -80,6 +80,8 @@ type CLI struct {
 	Completion completionCommand `cmd:"" help:"Print a script that completes commands, flags and their values in a shell."`
 	Manual     manualCommand     `cmd:"" help:"Print the manual page."`
 	Complete   candidatesCommand `cmd:"" hidden:"" help:"What the scripts of completion ask."`
+
+	ComposeSetup composeSetupCommand `cmd:"" hidden:"" help:"Create the certificates and secrets that docker-compose.yml mounts."`
 }
 
 func main() {
