@@ -1,4 +1,4 @@
-# Two gateways. The first one makes the log, the other one joins.
+# Two gateways. Both may try to create the log (--begin): one succeeds, and the other joins it (--join).
 apiVersion: v1
 kind: Service
 metadata: {name: gateway, labels: {app.kubernetes.io/name: pinfold}}
@@ -6,7 +6,7 @@ spec:
   type: LoadBalancer
   externalTrafficPolicy: Local # callers are limited by their address, so it has to come through
   selector: {app.kubernetes.io/name: pinfold, app.kubernetes.io/component: gateway}
-  ports: [{name: grpc, port: 7400}, {name: https, port: 7480}]
+  ports: [{name: grpc, port: 7400}, {name: https, port: 443, targetPort: https}]
 ---
 apiVersion: v1
 kind: Service
@@ -29,6 +29,7 @@ metadata: {name: gateway, labels: {app.kubernetes.io/name: pinfold}}
 spec:
   replicas: 2
   serviceName: gateways
+  podManagementPolicy: Parallel # otherwise an unready gateway-0 keeps gateway-1 from starting
   selector: {matchLabels: {app.kubernetes.io/name: pinfold, app.kubernetes.io/component: gateway}}
   template:
     metadata: {labels: {app.kubernetes.io/name: pinfold, app.kubernetes.io/component: gateway}}
@@ -58,12 +59,17 @@ spec:
             - {name: GOMEMLIMIT, value: 1800MiB}
             - {name: PINFOLD_LISTEN, value: "0.0.0.0:7400"}
             - {name: PINFOLD_HTTP, value: "0.0.0.0:7480"}
+            - {name: PINFOLD_PUBLIC_URL, value: "https://games.example.org"}
+            - {name: PINFOLD_PUBLIC_CERT, value: /public/tls.crt}
+            - {name: PINFOLD_PUBLIC_KEY, value: /public/tls.key}
             - {name: PINFOLD_VAULT_KEY, value: /certs/vault.nk}
             - {name: PINFOLD_REPLICAS, value: "3"}
             - {name: PINFOLD_TAP, value: "tap-0.tap:7401,tap-1.tap:7401"}
             - {name: PINFOLD_REWARDS, value: "rewards-0.rewards:7402,rewards-1.rewards:7402"}
             - {name: PINFOLD_STEPS, value: "steps-0.steps:7403,steps-1.steps:7403"}
           ports: [{name: grpc, containerPort: 7400}, {name: https, containerPort: 7480}, {name: metrics, containerPort: 9090}]
+          # Not /readyz: a pod that waits for NATS, replays the log or reports a divergence must not be restarted.
+          startupProbe: {httpGet: {path: /livez, port: metrics}, periodSeconds: 2, timeoutSeconds: 5, failureThreshold: 150}
           readinessProbe: {httpGet: {path: /readyz, port: metrics}, periodSeconds: 5, timeoutSeconds: 5}
           livenessProbe: {httpGet: {path: /livez, port: metrics}, timeoutSeconds: 5, failureThreshold: 6}
           # All phones may come to one of them, while the other one is away: each watch takes 43 kB.
@@ -72,8 +78,12 @@ spec:
           volumeMounts:
             - {name: cluster, mountPath: /certs, subPath: certs/gateway, readOnly: true}
             - {name: cluster, mountPath: /secrets, subPath: secrets} # it writes there once, at the end of the Games
+            - {name: public, mountPath: /public, readOnly: true} # no subPath, which would hide renewals
             - {name: data, mountPath: /data}
-      volumes: [{name: cluster, persistentVolumeClaim: {claimName: cluster}}]
+      volumes:
+        - {name: cluster, persistentVolumeClaim: {claimName: cluster}}
+        # A kubernetes.io/tls Secret for the public host name. The default mode, 0644, is refused for a key.
+        - {name: public, secret: {secretName: gateway-tls, defaultMode: 0440}}
   volumeClaimTemplates:
     - metadata: {name: data}
       spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 10Gi}}}

@@ -123,10 +123,16 @@ func TestReferences(t *testing.T) {
 			if matches, err := metav1.LabelSelectorAsSelector(o.Spec.Selector); err != nil || !matches.Matches(labels.Set(o.Spec.Template.Labels)) {
 				t.Errorf("%s does not select its own pods: %v", o.Name, err)
 			}
+			if o.Spec.PodManagementPolicy != appsv1.ParallelPodManagement {
+				t.Errorf("%s: an unready pod would keep the next one from starting", o.Name)
+			}
 			checkVolumes(t, o.Name, o.Spec.Template.Spec, o.Spec.VolumeClaimTemplates)
 		}
 	}
 }
+
+// publicSecret is the only Secret. It holds the public certificate, whose old keys decrypt no stored data.
+const publicSecret = "gateway-tls"
 
 // checkVolumes: a volume that is mounted is one of the pod's, and the root is read only.
 func checkVolumes(t *testing.T, name string, pod corev1.PodSpec, claims []corev1.PersistentVolumeClaim) {
@@ -134,7 +140,7 @@ func checkVolumes(t *testing.T, name string, pod corev1.PodSpec, claims []corev1
 	var volumes []string
 	for _, v := range pod.Volumes {
 		volumes = append(volumes, v.Name)
-		if v.Secret != nil {
+		if v.Secret != nil && v.Secret.SecretName != publicSecret {
 			t.Errorf("%s: volume %s is a Secret, of which old versions stay", name, v.Name)
 		}
 	}
@@ -150,8 +156,8 @@ func checkVolumes(t *testing.T, name string, pod corev1.PodSpec, claims []corev1
 		if s := c.SecurityContext; s == nil || s.ReadOnlyRootFilesystem == nil || !*s.ReadOnlyRootFilesystem {
 			t.Errorf("%s: the root of %s can be written", name, c.Name)
 		}
-		if c.ReadinessProbe == nil || c.LivenessProbe == nil {
-			t.Errorf("%s: %s has no probes", name, c.Name)
+		if c.StartupProbe == nil || c.ReadinessProbe == nil || c.LivenessProbe == nil {
+			t.Errorf("%s: %s lacks a probe", name, c.Name)
 		}
 	}
 }
@@ -270,14 +276,16 @@ func TestCommands(t *testing.T) {
 				twin, ok = compose.Services[name+"-1"]
 			}
 			if !ok {
-				if name != "setup" { // there a script does it
-					t.Errorf("docker-compose.yml has no %s", name)
-				}
+				t.Errorf("docker-compose.yml has no %s", name)
+			}
+			if !ok || name == "setup" { // Compose has a setup command of its own
 				continue
 			}
+			maps.DeleteFunc(twin.Environment, func(_, value string) bool { return value == "" }) // passed on from the shell
 			want := config(t, program, twin.Command, twin.Environment, nil)
 			// One command line makes the log and joins it; what is behind a load balancer is no venue; and a CronJob says when.
-			for _, differs := range []string{"--begin", "--join", "--venue", "--every"} {
+			// Only Kubernetes has a public name.
+			for _, differs := range []string{"--begin", "--join", "--venue", "--every", "--public-url", "--public-cert", "--public-key"} {
 				delete(got, differs)
 				delete(want, differs)
 			}

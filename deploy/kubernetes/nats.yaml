@@ -43,25 +43,24 @@ spec:
       containers:
         - name: nats
           image: pinfold-nats
-          args: [-c, nats.conf, -sd, /data]
+          args: [-c, nats.conf]
           workingDir: /etc/nats
           env:
             - {name: GOMEMLIMIT, value: 460MiB}
             - {name: POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
           ports: [{name: client, containerPort: 4222}, {name: cluster, containerPort: 6222}]
+          # NATS listens only after it has recovered its store. Allow 30 minutes for that.
+          startupProbe: {tcpSocket: {port: client}, periodSeconds: 2, failureThreshold: 900}
           readinessProbe:
             exec: {command: [pinfold, status, --ready, nats, --admin, "127.0.0.1:8222"]}
             periodSeconds: 5
             timeoutSeconds: 5
-          livenessProbe:
-            tcpSocket: {port: client}
-            initialDelaySeconds: 60 # while it recovers its files it does not listen
-            failureThreshold: 6
+          livenessProbe: {tcpSocket: {port: client}, failureThreshold: 6}
           resources: {requests: {cpu: 250m, memory: 256Mi}, limits: {memory: 512Mi}}
           securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
           volumeMounts:
             - {name: cluster, mountPath: /etc/nats, subPathExpr: certs/nats/$(POD).nats, readOnly: true}
-            - {name: data, mountPath: /data}
+            - {name: data, mountPath: /etc/nats/data} # store_dir in nats.conf
       volumes: [{name: cluster, persistentVolumeClaim: {claimName: cluster}}]
   volumeClaimTemplates:
     - metadata: {name: data}

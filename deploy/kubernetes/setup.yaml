@@ -1,5 +1,5 @@
 # The volume of certificates and secrets, and the job that fills it. Everything else mounts folders of it, so this comes first:
-# docs/operations.md, "In Kubernetes".
+# docs/operations/deploy.md, "In Kubernetes".
 #
 # It is a volume, and no Secret: of a Secret, old versions stay in etcd and its backups, and whoever has a key of the day that was
 # destroyed here could still open cards that were erased. And private files have to belong to who reads them.

@@ -49,6 +49,8 @@ spec:
           envFrom: [{configMapRef: {name: pinfold}}]
           env: [{name: PINFOLD_LISTEN, value: "0.0.0.0:7403"}]
           ports: [{name: grpc, containerPort: 7403}, {name: metrics, containerPort: 9090}]
+          # Not /readyz: a pod that waits for NATS, replays the log or reports a divergence must not be restarted.
+          startupProbe: {httpGet: {path: /livez, port: metrics}, periodSeconds: 2, timeoutSeconds: 5, failureThreshold: 150}
           readinessProbe: {httpGet: {path: /readyz, port: metrics}, periodSeconds: 5, timeoutSeconds: 5}
           livenessProbe: {httpGet: {path: /livez, port: metrics}, timeoutSeconds: 5, failureThreshold: 6}
           resources: {requests: {cpu: 250m, memory: 256Mi}, limits: {memory: 512Mi}}
