@@ -85,11 +85,11 @@ static void settle(struct phone *phone, uint32_t now_ms) {
 
 /* approve records the press for the phone that asked for the proof. It returns false if the flash failed. */
 static bool approve(struct phone *phone) {
-	if (phone->prover.kind != HAL_PHONE_IDENTIFIED) {
+	if (phone->asker.kind != HAL_PHONE_IDENTIFIED) {
 		return true;
 	}
 	phone->announce = true; /* so that the phone repeats what was refused, such as SetTime */
-	return bond_add(phone->port.store, phone->prover.id);
+	return bond_add(phone->port.store, phone->asker.id);
 }
 
 static bool approved(const struct phone *phone) {
@@ -285,6 +285,7 @@ static void ask_wipe(struct phone *phone, uint32_t request, uint32_t now_ms) {
 		phone->prompt = PHONE_WIPE;
 		phone->prompt_since_ms = now_ms;
 	}
+	phone->asker = phone->peer;
 	phone->prompt_request = request;
 	if (phone->settled) {
 		tell(phone);
@@ -303,10 +304,16 @@ static void ask_proof(struct phone *phone, const uint8_t challenge[STATEMENT_CHA
 		send_proof(phone, request);
 		return;
 	}
-	if (phone->prompt != PHONE_PROVE || memcmp(phone->challenge, challenge, sizeof phone->challenge) != 0 ||
-		!same_peer(&phone->prover, &phone->peer)) {
+	bool own = same_peer(&phone->asker, &phone->peer);
+	if (phone->prompt != PHONE_NOTHING && !own && !approved(phone)) {
+		/* It would get the press that is meant for another phone. The digits are no protection: a challenge with the same ones
+		   takes about a million hashes to find. */
+		send_error(phone, request, pinfold_pin_v1_Fault_FAULT_REPLACED);
+		return;
+	}
+	if (phone->prompt != PHONE_PROVE || memcmp(phone->challenge, challenge, sizeof phone->challenge) != 0 || !own) {
 		replace(phone);
-		phone->prover = phone->peer;
+		phone->asker = phone->peer;
 		phone->prompt = PHONE_PROVE;
 		phone->prompt_since_ms = now_ms;
 		memcpy(phone->challenge, challenge, sizeof phone->challenge);

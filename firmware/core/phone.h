@@ -69,7 +69,7 @@ struct phone {
 	uint32_t prompt_since_ms;                    /* when it was asked for; then when it settled */
 	uint8_t challenge[STATEMENT_CHALLENGE_SIZE]; /* of PHONE_PROVE */
 	char digits[STATEMENT_DIGITS + 1];           /* and its digits, for the display; else empty */
-	struct hal_phone prover;                     /* the phone that sent the challenge; a press approves it */
+	struct hal_phone asker;                      /* the phone that asked; a press for its Prove approves it */
 
 	/* What the display shows. */
 	enum phone_prompt shown;

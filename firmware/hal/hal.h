@@ -9,7 +9,8 @@
 #include <stdint.h>
 
 /* The store's flash: NOR, 32 pages of 4096 bytes (the erase unit of the nRF52840). Erased is 0xFF, and a write can only
-   clear bits. Power can fail at any word: a word being written, and a page being erased, then hold anything. */
+   clear bits. Power can fail at any word: a word being written then holds anything, and a page being erased has any of its
+   bits set. The store relies on an interrupted erase clearing no bit in a page whose header survives. */
 #define HAL_FLASH_PAGE 4096u
 #define HAL_FLASH_PAGES 32u
 #define HAL_FLASH_WORD 4u

@@ -162,9 +162,42 @@ static void test_prompt_belongs_to_one_phone(void **state) {
 	connect(OWNER);
 	assert_answer(rig_ask(&rig, &m), FROM(press_button)); /* the same phone resumes at once */
 	connect(STRANGER);
-	assert_null(rig_ask(&rig, &m)); /* another phone starts again, so a press in progress does not count */
+	assert_fault(rig_ask_press(&rig, &m), pinfold_pin_v1_Fault_FAULT_REPLACED); /* it would show the owner's digits */
 	press();
 	assert_false(may_fetch(STRANGER));
+	assert_true(may_fetch(OWNER));
+}
+
+static void test_stranger_cannot_take_the_press_for_a_wipe(void **state) {
+	(void)state;
+	to_pin m = prove(1);
+	bond(STRANGER);
+	for (uint8_t phone = 1; phone <= BOND_MAX; phone++) {
+		bond(phone);
+	}
+	ask_press(STRANGER, 7);
+	connect(OWNER);
+	assert_answer(rig_ask_press(&rig, &(to_pin){.request = 3, .which_message = TO(wipe)}), FROM(press_button));
+	connect(STRANGER);
+	assert_fault(rig_ask_press(&rig, &m), pinfold_pin_v1_Fault_FAULT_REPLACED);
+	press();
+	assert_false(may_fetch(STRANGER));
+	assert_int_equal(rig_info(&rig)->records, 0);
+}
+
+static void test_who_may_replace_a_prompt(void **state) {
+	(void)state;
+	to_pin m = prove(8);
+	bond(OWNER);
+	ask_press(STRANGER, 7);
+	ask_press(STRANGER, 8); /* the phone that asked */
+	connect(OWNER);
+	assert_null(rig_ask(&rig, &m)); /* an approved phone; it starts again, so a press in progress does not count */
+	press();
+	assert_answer(rig_ask_press(&rig, &m), FROM(press_button));
+	assert_false(may_fetch(STRANGER));
+	rig.board.millis += PHONE_PROMPT_MS;
+	ask_press(STRANGER, 9); /* any phone, once the prompt has expired */
 }
 
 static void test_next_phone_inherits_nothing(void **state) {
@@ -216,6 +249,8 @@ int main(void) {
 		cmocka_unit_test_setup(test_bond_lasts_until_a_wipe, setup),
 		cmocka_unit_test_setup(test_press_approves_the_phone_that_asked, setup),
 		cmocka_unit_test_setup(test_prompt_belongs_to_one_phone, setup),
+		cmocka_unit_test_setup(test_stranger_cannot_take_the_press_for_a_wipe, setup),
+		cmocka_unit_test_setup(test_who_may_replace_a_prompt, setup),
 		cmocka_unit_test_setup(test_next_phone_inherits_nothing, setup),
 		cmocka_unit_test_setup(test_oldest_approval_is_replaced, setup),
 		cmocka_unit_test_setup(test_no_proof_without_a_stored_bond, setup),
