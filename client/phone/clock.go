@@ -194,6 +194,10 @@ func (p *contact) tellTime(ctx context.Context, fresh bool) error {
 		return err
 	}
 	err = p.same(p.link.SetTime(ctx, t))
+	p.timeOwed.Store(needsBond(err))
+	if needsBond(err) {
+		return nil
+	}
 	if fault, ok := errors.AsType[*link.FaultError](err); ok {
 		p.Logger.Warn("the pin does not take the time", "error", fault)
 		return nil

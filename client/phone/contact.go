@@ -29,6 +29,7 @@ type contact struct {
 	failures *failures
 	zone     *stepsv1.Zone // of the Games, under the lock of the clock; nil = not heard yet
 	timed    atomic.Bool   // the pin's clock was set when it was last asked or told
+	timeOwed atomic.Bool   // the pin refused the time because this phone was not bonded
 	more     chan struct{} // holds one token while there is something to carry, or may be
 	greet    atomic.Bool   // the gateway is to be asked for its epoch, though there is nothing to deliver
 
@@ -61,6 +62,12 @@ func (c Config) connect(ctx context.Context, clock *clock, failures *failures) e
 	if err := p.begin(ctx, info); err != nil {
 		return err
 	}
+	if err := p.serve(ctx); !needsBond(err) {
+		return err
+	}
+	if err := p.bond(ctx); err != nil {
+		return err
+	}
 	return p.serve(ctx)
 }
 
@@ -82,6 +89,11 @@ func (p *contact) meet(info *pinv1.Info) error {
 // begin tells the pin the time before anything else: without it, it counts no steps.
 func (p *contact) begin(ctx context.Context, info *pinv1.Info) error {
 	p.timed.Store(info.GetClockSet())
+	return p.setClock(ctx)
+}
+
+// setClock sends the time and discards an unsolicited Info from before that.
+func (p *contact) setClock(ctx context.Context) error {
 	if err := p.tellTime(ctx, p.compare(ctx)); err != nil {
 		return err
 	}
@@ -97,7 +109,7 @@ func (p *contact) serve(ctx context.Context) error {
 	group.Go(func() error { return p.listen(ctx) })
 	group.Go(func() error { return p.keepTime(ctx) })
 	group.Go(func() error {
-		if err := p.sayRefused(ctx); err != nil {
+		if err := p.sayRefused(ctx); err != nil && !needsBond(err) { // the press that opens a session also bonds
 			return err
 		}
 		if err := p.makeReady(ctx); err != nil {

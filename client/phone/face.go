@@ -32,6 +32,9 @@ func (p *contact) showFaces(ctx context.Context) error {
 		}
 		p.inZone(face.GetZone())
 		err := p.same(p.link.SetFace(ctx, faceOf(face)))
+		if needsBond(err) {
+			return err
+		}
 		if _, ok := errors.AsType[*link.FaultError](err); ok || errors.Is(err, link.ErrTooLarge) { // what the pin holds is delivered all the same
 			p.Logger.Warn("the pin does not take the face", "error", err)
 		} else if err != nil {

@@ -14,8 +14,8 @@ import (
 	pinv1 "pinfold/proto/pinfold/pin/v1"
 )
 
-// errAgain says that the opening of a session is to be begun again.
-var errAgain = errors.New("the session is to be begun again")
+// errAgain means that the phone must ask for the button press again.
+var errAgain = errors.New("the button must be pressed again")
 
 // enter goes on with the session that this phone has for the pin, or opens one, which takes a press of the pin's button.
 func (p *contact) enter(ctx context.Context) error {
@@ -28,8 +28,13 @@ func (p *contact) enter(ctx context.Context) error {
 		p.session = p.Gateway.Resume(p.app, *kept)
 		return nil
 	}
+	return untilPressed(ctx, func() error { return p.tryEnter(ctx) })
+}
+
+// untilPressed repeats try, with backoff, while it returns errAgain.
+func untilPressed(ctx context.Context, try func() error) error {
 	for retries := 0; ; retries++ { // the pin may say at once that nobody pressed
-		err := p.tryEnter(ctx)
+		err := try()
 		if !errors.Is(err, errAgain) {
 			return err
 		}
@@ -72,8 +77,12 @@ func (p *contact) sayRetired(ctx context.Context, why error) error {
 	if client.ReasonOf(why) != gatewayv1.Reason_REASON_RETIRED_PIN {
 		return why
 	}
-	p.Logger.Warn("the pin was retired: it says so on its display, and meets no other pin", "pin", p.pin)
 	err := p.same(p.link.Retire(ctx))
+	if needsBond(err) {
+		p.Logger.Warn("the pin was retired, but cannot show it until a bonded phone connects", "pin", p.pin)
+		return why
+	}
+	p.Logger.Warn("the pin was retired: it says so on its display, and meets no other pin", "pin", p.pin)
 	if err != nil && !link.IsFault(err, pinv1.Fault_FAULT_MALFORMED) { // which is of a firmware before this request
 		return err
 	}
@@ -135,6 +144,11 @@ func (p *contact) prove(ctx context.Context, challenge client.Challenge) (client
 		return client.Signed{}, errAgain
 	case err != nil:
 		return client.Signed{}, err
+	}
+	if p.timeOwed.Load() { // the press has bonded this phone
+		if err := p.setClock(ctx); err != nil {
+			return client.Signed{}, err
+		}
 	}
 	signed := signedOf(answer)
 	return signed, p.checkProof(signed, challenge)

@@ -19,8 +19,9 @@ import (
 type fault pinv1.Fault
 
 const (
-	malformed = fault(pinv1.Fault_FAULT_MALFORMED)
-	replaced  = fault(pinv1.Fault_FAULT_REPLACED)
+	malformed  = fault(pinv1.Fault_FAULT_MALFORMED)
+	notPressed = fault(pinv1.Fault_FAULT_NOT_PRESSED)
+	replaced   = fault(pinv1.Fault_FAULT_REPLACED)
 )
 
 func (f fault) Error() string { return fmt.Sprintf("the pin says %v", pinv1.Fault(f)) }

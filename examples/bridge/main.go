@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/ed25519"
+	cryptorand "crypto/rand"
 	"crypto/sha256"
 	"encoding/binary"
 	"encoding/hex"
@@ -115,13 +116,8 @@ func (p *phone) serve(socket string) (err error) {
 	if err := p.recall(); err != nil {
 		return err
 	}
-	if err := p.tellTime(ctx); err != nil {
+	if err := p.prepare(ctx); err != nil {
 		return err
-	}
-	if p.memory.Session == nil {
-		if err := p.open(ctx); err != nil {
-			return p.tellRetired(err)
-		}
 	}
 	watching, err := p.in(ctx)
 	if err != nil {
@@ -130,6 +126,26 @@ func (p *phone) serve(socket string) (err error) {
 	faces := make(chan *gatewayv1.Face)
 	go p.watch(watching, faces)
 	return p.carry(ctx, faces)
+}
+
+// prepare sets the pin's clock and makes sure that the phone has a session and a bond. One press provides both.
+func (p *phone) prepare(ctx context.Context) error {
+	err := p.tellTime(ctx)
+	needsBond := errors.Is(err, notPressed)
+	switch {
+	case err != nil && !needsBond:
+		return err
+	case p.memory.Session == nil:
+		err = p.tellRetired(p.open(ctx))
+	case needsBond:
+		challenge := make([]byte, 32)
+		_, _ = cryptorand.Read(challenge)
+		_, err = p.prove(challenge)
+	}
+	if err != nil || !needsBond {
+		return err
+	}
+	return p.tellTime(ctx)
 }
 
 // carry delivers, shows faces and tells the time until something goes wrong.
@@ -244,30 +260,39 @@ func digits(challenge []byte) string {
 	return fmt.Sprintf("%06d", binary.BigEndian.Uint64(sum[:8])%1_000_000)
 }
 
+// prove asks for a press, which also bonds this phone, and returns the pin's proof.
+func (p *phone) prove(challenge []byte) (*pinv1.Proof, error) {
+	m, err := p.ask(pinv1.ToPin_builder{Prove: pinv1.Prove_builder{Challenge: challenge}.Build()})
+	if err == nil && m.HasPressButton() {
+		own, shown := digits(challenge), m.GetPressButton().GetDigits()
+		if shown != "" && shown != own {
+			return nil, fmt.Errorf("do not press the button: the pin shows %q, those of this phone's challenge are %s", shown, own)
+		}
+		log.Printf("press the pin's button if it shows %s", own)
+		m, err = p.answer(70 * time.Second)
+	}
+	if err != nil {
+		return nil, err
+	}
+	signed, signature := m.GetProof().GetStatement(), m.GetProof().GetSignature()
+	if len(signed) != 52 || !bytes.Equal(signed[12:44], challenge) || !ed25519.Verify(p.pin.GetPublicKey(), signed, signature) {
+		return nil, errors.New("the pin has proved something else")
+	}
+	return m.GetProof(), nil
+}
+
 // open asks for one press, and opens a session with it.
 func (p *phone) open(ctx context.Context) error {
 	b, err := p.begin(ctx)
 	if err != nil {
 		return err
 	}
-	m, err := p.ask(pinv1.ToPin_builder{Prove: pinv1.Prove_builder{Challenge: b.Challenge}.Build()})
-	if err == nil && m.HasPressButton() {
-		own, shown := digits(b.Challenge), m.GetPressButton().GetDigits()
-		if shown != "" && shown != own {
-			return fmt.Errorf("do not press the button: the pin shows %q, those of this phone's challenge are %s", shown, own)
-		}
-		log.Printf("press the pin's button if it shows %s", own)
-		m, err = p.answer(70 * time.Second)
-	}
+	proof, err := p.prove(b.Challenge)
 	if err != nil {
 		return err
 	}
-	signed, signature := m.GetProof().GetStatement(), m.GetProof().GetSignature()
-	if len(signed) != 52 || !bytes.Equal(signed[12:44], b.Challenge) || !ed25519.Verify(p.pin.GetPublicKey(), signed, signature) {
-		return errors.New("the pin has proved something else")
-	}
 	request := gatewayv1.ProveRequest_builder{
-		Statement: signed, Signature: signature, Ticket: b.Ticket,
+		Statement: proof.GetStatement(), Signature: proof.GetSignature(), Ticket: b.Ticket,
 		Open: p.sign("pinfold-open", map[string]any{"iss": b.Games, "challenge": encode(b.Challenge)}),
 	}.Build()
 	call := p.gateway.OpenSession
@@ -290,7 +315,7 @@ func (p *phone) tellRetired(why error) error {
 	if reasonOf(why) != "RETIRED_PIN" {
 		return why
 	}
-	if _, err := p.ask(pinv1.ToPin_builder{Retire: &pinv1.Retire{}}); err != nil && !errors.Is(err, malformed) {
+	if _, err := p.ask(pinv1.ToPin_builder{Retire: &pinv1.Retire{}}); err != nil && !errors.Is(err, malformed) && !errors.Is(err, notPressed) {
 		return err
 	}
 	return why

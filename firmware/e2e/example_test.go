@@ -12,13 +12,20 @@ import (
 	"pinfold/firmware/host"
 )
 
-// TestExampleBridge: the bridge that was written from docs/link.md alone serves a real pin. It is killed while the pin waits for
-// the button; one press pairs all the same, and it delivers both halves of a tap.
-func TestExampleBridge(t *testing.T) {
+// buildExample builds examples/bridge and returns the program's path.
+func buildExample(t *testing.T) string {
+	t.Helper()
 	bridge := filepath.Join(t.TempDir(), "bridge")
 	if out, err := exec.Command("go", "build", "-o", bridge, "../../examples/bridge").CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
+	return bridge
+}
+
+// TestExampleBridge: the bridge that was written from docs/link.md alone serves a real pin. It is killed while the pin waits for
+// the button; one press pairs all the same, and it delivers both halves of a tap.
+func TestExampleBridge(t *testing.T) {
+	bridge := buildExample(t)
 	eachBoard(t, func(t *testing.T, board host.Board) {
 		g := startGames(t)
 		a, b := newPerson(t, board), newPerson(t, board)

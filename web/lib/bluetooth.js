@@ -1,12 +1,15 @@
 /** A pin that is a device, over Bluetooth: docs/link.md. */
 
+import * as languages from "../words/companion.js";
 import { Pauses, Refused, call, sleep } from "./api.js";
 import { equal, join, number, toHex, toText } from "./bytes.js";
+import { ask, make } from "./dom.js";
 import { KnownPin, ofWindow } from "./pin.js";
 import { MEDALS } from "./scene.js";
 import { digits, pinOf, readProof, verify } from "./statement.js";
 import { change } from "./store.js";
 import { fieldsOf, message, varint } from "./wire.js";
+import { inLanguage } from "./words.js";
 
 /**
  * @typedef {import("./api.js").Message} Message
@@ -23,8 +26,10 @@ const piece = 20;
 const patience = 5_000, pressPatience = 75_000;
 /** Requests, by their fields in ToPin. */
 const HELLO = 2, SET_TIME = 3, FETCH = 4, ACKNOWLEDGE = 5, PROVE = 6, SET_FACE = 7, MAY_DROP = 10, RETIRE = 11;
-/** The fault that another phone has asked the pin. */
-const REPLACED = 3n;
+/** Faults: the button was not pressed for this phone, and another phone has asked for it. */
+const NOT_PRESSED = 2n, REPLACED = 3n;
+
+const words = inLanguage(languages);
 
 const bluetooth = /** @type {any} */ (navigator).bluetooth;
 
@@ -133,6 +138,8 @@ export class BluetoothPin extends KnownPin {
 	/** What it is to show. @type {[what: number, request?: Uint8Array] | undefined} */
 	#shows;
 	#over = new AbortController();
+	/** Cancels the attempt to bond again, if there is one. @type {AbortController | undefined} */
+	#bonding;
 
 	/** The pin that the person chooses, as find does. */
 	static async choose() {
@@ -192,6 +199,11 @@ export class BluetoothPin extends KnownPin {
 		const { 2: publicKey, 3: clockSet } = await this.#tell(HELLO), id = await pinOf(publicKey);
 		if (this.id && this.id !== id) throw new Error("the pin was wiped: it is another one");
 		Object.assign(this, { name: id, id, publicKey });
+		await this.#update(clockSet);
+	}
+
+	/** Sends the time and the face. @param {unknown} clockSet whether the pin has a time */
+	async #update(clockSet) {
 		const games = await call("GetGames", {}, { signal: AbortSignal.timeout(3_000) }).catch(() => ({ timeMs: Date.now(), zone: { offsetQuarters: -new Date().getTimezoneOffset() / 15 }, own: true }));
 		if (!games.own || !clockSet) await this.#tell(SET_TIME, timeOf(games)); // or else the pin's may be the better one
 		if (this.#shows) await this.#tell(...this.#shows);
@@ -203,7 +215,35 @@ export class BluetoothPin extends KnownPin {
 	}
 
 	/** @type {Does["prove"]} */
-	async prove(challenge, signal, show) {
+	prove(challenge, signal, show) {
+		this.#bonding?.abort(); // this press bonds too
+		return this.#prove(challenge, signal, show);
+	}
+
+	/** Asks for a press in a dialog until the pin approves this phone again. The session stays: docs/link.md, "Bonding". */
+	async #bond() {
+		if (this.#bonding) return;
+		this.#bonding = new AbortController();
+		const signal = AbortSignal.any([this.#bonding.signal, this.#over.signal]);
+		const shown = make("h2"), hide = () => shown.closest("dialog")?.close();
+		this.addEventListener("link", hide); // without a link, the pin may show another phone's prompt
+		try {
+			await this.#prove(crypto.getRandomValues(new Uint8Array(32)), signal, digits => {
+				shown.textContent = `${digits.slice(0, 3)} ${digits.slice(3)}`;
+				if (!shown.isConnected) void ask(words.press, [], {}, words.close, shown);
+			}).finally(hide);
+			const { 2: responded, 3: clockSet } = await this.#tell(HELLO);
+			if (responded) await this.#update(clockSet); // otherwise the next connection does it
+		} catch (detail) {
+			if (!signal.aborted) dispatchEvent(new CustomEvent("problem", { detail }));
+			await sleep(pressPatience, signal); // the other phone's prompt expires first
+		}
+		this.removeEventListener("link", hide);
+		this.#bonding = undefined;
+	}
+
+	/** @type {Does["prove"]} */
+	async #prove(challenge, signal, show) {
 		const own = await digits(challenge);
 		for (const pauses = new Pauses();; await sleep(pauses.next(), signal)) {
 			signal?.throwIfAborted();
@@ -225,6 +265,9 @@ export class BluetoothPin extends KnownPin {
 			const { 1: number, 2: statement, 3: signature, 4: more } = read(part ?? message());
 			if (part) held.push({ number: Number(number), statement, signature });
 			return more ? undefined : held;
+		}).catch(error => {
+			if (error.cause === NOT_PRESSED) void this.#bond();
+			throw error;
 		});
 	}
 
