@@ -227,23 +227,25 @@ func (c *adminCodeCommand) Validate() error {
 }
 
 func (c *adminCodeCommand) Run(s *session) error {
-	var code string
+	var issued issuedCode
 	if err := c.call(s, func(ctx context.Context, o *client.Operator) (err error) {
-		if c.Wearer == "" {
-			code, err = o.PinCode(ctx, c.For)
-			return err
-		}
-		wearer, err := client.ParseWearerID(c.Wearer)
-		if err == nil {
-			code, err = o.PairingCode(ctx, wearer, c.For)
+		if issued.Code, err = c.issue(ctx, o); err == nil {
+			issued.Link = codeLink(ctx, o, issued.Code)
 		}
 		return err
 	}); err != nil {
 		return err
 	}
-	if s.output == "json" {
-		return s.answer(map[string]string{"code": code})
+	return s.printCode(issued)
+}
+
+func (c *adminCodeCommand) issue(ctx context.Context, o *client.Operator) (code string, err error) {
+	if c.Wearer == "" {
+		return o.PinCode(ctx, c.For)
 	}
-	_, err := fmt.Fprintln(s.stdout, code)
-	return err
+	wearer, err := client.ParseWearerID(c.Wearer)
+	if err != nil {
+		return "", err
+	}
+	return o.PairingCode(ctx, wearer, c.For)
 }

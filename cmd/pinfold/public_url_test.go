@@ -92,7 +92,7 @@ func TestPublicURL(t *testing.T) {
 	if err := os.WriteFile(tokenFile, []byte(token), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	for _, command := range [][]string{{"replace", pin.ID().String(), "--yes"}} {
+	for _, command := range [][]string{{"code"}, {"replace", pin.ID().String(), "--yes"}} {
 		_, stdout, stderr := pinfold(t, slices.Concat([]string{"admin"}, command, []string{"--gateway", gateway, "--token", tokenFile})...)
 		if code := strings.TrimSpace(stdout); len(code) != 16 || !strings.Contains(stderr, public+"/#pin="+code) {
 			t.Errorf("admin %s: got stdout %q and stderr %q, want the code and its link", command[0], stdout, stderr)

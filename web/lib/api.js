@@ -29,7 +29,7 @@ export const streams = new EventTarget();
 /** Why a call failed. */
 export class Refused extends Error {
 	/** @param {Message} error as Connect writes it: code, message, details. The page's own errors give a reason instead of details. */
-	constructor({ code = "unknown", message = code, details = [], reason: own = details[0]?.value ? "" : details[0]?.debug?.reason }) {
+	constructor({ code = "unknown", message = code, details = [], reason: own = "" }) {
 		super(message);
 		this.name = "Refused";
 		/** Of Connect, such as "unavailable". @type {string} */

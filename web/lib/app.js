@@ -9,7 +9,7 @@
  *     for await (const face of app.watch("WatchFace")) draw(face);
  */
 
-import { Pauses, Refused, call, persist, sleep, watch } from "./api.js";
+import { Pauses, Refused, call, jitter, persist, sleep, watch } from "./api.js";
 import { fromBase64, toBase64, toBase64URL } from "./bytes.js";
 import { SoftwarePin } from "./pin.js";
 import { jwkOf, signJWS } from "./sign.js";
@@ -41,7 +41,7 @@ const hour = 3_600_000;
 const restoredAfter = 3;
 
 /** As a gateway says that there is no session any more. */
-const ended = { code: "unauthenticated", message: "there is no session", details: [{ type: "google.rpc.ErrorInfo", debug: { reason: "SESSION_ENDED" } }] };
+const ended = { code: "unauthenticated", message: "there is no session", reason: "SESSION_ENDED" };
 
 const noToken = (/** @type {unknown} */ error) => error instanceof Refused && ["TOKEN_EXPIRED", "NO_TOKEN"].includes(error.reason);
 const isOver = (/** @type {unknown} */ error) => error instanceof Refused && error.reason === "SESSION_ENDED" && !isLost(error);
@@ -370,7 +370,7 @@ export class App extends EventTarget {
 			} catch (error) {
 				await this.#heard(error);
 				if (!this.#good("endsMs")) throw error;
-				this.#session().dueMs = this.nowMs + renewAgain;
+				this.#session().dueMs = this.nowMs + jitter(renewAgain);
 			}
 		});
 	}
