@@ -78,7 +78,7 @@ type backupCommand struct {
 	keyCopyFlag
 	scratchFlags
 	Out    string `help:"Backup directory. An existing backup is checked, repaired and extended." required:"" type:"path" placeholder:"DIR"`
-	Adopt  bool   `help:"Accept --out although it is missing or is not the directory used before, for example after replacing the disk." env:"-" xor:"mode"`
+	Adopt  bool   `help:"Accept --out although it is not on the disk used before, for example after replacing the disk." env:"-" xor:"mode"`
 	Verify bool   `help:"Only check the backup in --out, and change nothing. Reports whether the keys in --data, --secrets or --key-copy decrypt its cards." env:"-" xor:"mode"`
 }
 
@@ -90,6 +90,13 @@ func (c *backupCommand) Run(s *session) error {
 	if err := checkKeyCopy(c.KeyCopy, c.keys(), c.ownData(), c.Out); err != nil {
 		return err
 	}
+	// Scripts move or delete a backup and then reuse its path. The key is kept, so that a moved backup still restores its cards.
+	gone, _ := errors.AsType[*destination.UnavailableError](destination.CheckBackup(job.keys, c.Out))
+	replaced := gone != nil && gone.SameDisk && !c.Adopt
+	if replaced {
+		s.logger.Warn("the backup directory was moved or deleted, but its disk is present: backing up to the same path", "dir", c.Out)
+		job.adopt = true
+	}
 	nc, closeLog, err := c.connect(s)
 	if err != nil {
 		return err
@@ -100,7 +107,7 @@ func (c *backupCommand) Run(s *session) error {
 	}
 	return c.withVault(s, nc, func(ctx context.Context, own *nats.Conn) error {
 		copyErr := vault.UseKeyCopy(ctx, job.keys, c.KeyCopy, s.logger)
-		job.keepKey = copyErr != nil && !vault.RotationDue(job.keys)
+		job.keepKey = (copyErr != nil || replaced) && !vault.RotationDue(job.keys)
 		done, err := job.run(ctx, nc, own)
 		if err != nil {
 			return interrupted(err)

@@ -104,6 +104,22 @@ func wantFailure(t *testing.T, wantCode int, text string, args ...string) {
 	}
 }
 
+func TestScriptReusesBackupPath(t *testing.T) {
+	t.Parallel()
+	s := newBackupSite(t)
+	backUp := []string{"backup", "--data", s.dir, "--out", s.backups}
+	mustRun(t, backUp...)
+	if err := os.Rename(s.backups, s.backups+".1"); err != nil {
+		t.Fatal(err)
+	}
+	mustRun(t, backUp...)
+	if !s.restorable(s.backups, s.keys) || !s.restorable(s.backups+".1", s.keys) {
+		t.Error("the new backup and the moved one must both restore the card")
+	}
+	s.unmount(s.backups)
+	wantFailure(t, exitFailed, "mount its disk", backUp...)
+}
+
 // TestServerLost follows a backup through an unmounted disk and a corrupt file to the loss of the whole data directory.
 func TestServerLost(t *testing.T) {
 	t.Parallel()

@@ -34,12 +34,16 @@ type Dir struct {
 	ID   string `json:"id"`
 	// Mount is the mount point of the file system that held Path. It is empty if unknown.
 	Mount string `json:"mount,omitempty"`
+	// Place identifies that file system and the parent directory of Path. It is empty if unknown.
+	Place string `json:"place,omitempty"`
 }
 
 // UnavailableError reports that a path no longer leads to the recorded directory.
 type UnavailableError struct {
 	Path   string
 	Reason string
+	// SameDisk is set if the disk and the parent directory are evidently unchanged, so someone deleted or moved the directory itself.
+	SameDisk bool
 }
 
 func (e *UnavailableError) Error() string { return e.Path + " " + e.Reason }
@@ -67,7 +71,7 @@ func Claim(path string) (Dir, error) {
 			id, err = readID(path)
 		}
 	}
-	return Dir{Path: path, ID: id, Mount: mountPoint(path)}, err
+	return Dir{Path: path, ID: id, Mount: mountPoint(path), Place: place(path)}, err
 }
 
 // Check returns an *UnavailableError unless the path still leads to this directory. It changes nothing.
@@ -86,7 +90,7 @@ func (d Dir) Check() error {
 	default:
 		reason = fmt.Sprintf("is not the directory used before (it has no %s)", idFile)
 	}
-	return &UnavailableError{Path: d.Path, Reason: reason}
+	return &UnavailableError{Path: d.Path, Reason: reason, SameDisk: d.Place != "" && place(d.Path) == d.Place}
 }
 
 var errCorruptID = errors.New("corrupt id")
