@@ -16,6 +16,7 @@ import (
 	"pinfold/internal/eventlog"
 	"pinfold/internal/fact"
 	"pinfold/internal/kv"
+	"pinfold/internal/retry"
 	"pinfold/internal/sleep"
 	"pinfold/internal/view"
 )
@@ -46,7 +47,7 @@ type Config struct {
 	View   view.Store
 	Logger *slog.Logger
 	// Backoff returns how long to wait before an append or a read that failed so many times is tried again. Nil means
-	// 1 ms, doubled each time up to 1 s.
+	// exponential backoff with jitter, from 1 ms up to 1 s.
 	Backoff func(failures int) time.Duration
 }
 
@@ -149,7 +150,7 @@ var errLost = errors.New("the reader lost its place")
 // Open checks that the view fits the log and returns a Runner that goes on from the view's position.
 func Open(ctx context.Context, c Config) (*Runner, error) {
 	if c.Backoff == nil {
-		c.Backoff = func(failures int) time.Duration { return min(time.Millisecond<<min(failures, 10), time.Second) }
+		c.Backoff = retry.Backoff{First: time.Millisecond, Max: time.Second}.Delay
 	}
 	r := &Runner{Config: c, acts: map[fact.Family]bool{}, own: c.Core.Derives(), waiting: map[*waiter]struct{}{}}
 	for _, f := range c.Core.ActsOn() {

@@ -1237,8 +1237,8 @@ func TestDefaultBackoff(t *testing.T) {
 		0: time.Millisecond, 1: 2 * time.Millisecond, 5: 32 * time.Millisecond,
 		9: 512 * time.Millisecond, 10: time.Second, 11: time.Second, 1_000_000: time.Second,
 	} {
-		if got := r.Backoff(failures); got != want {
-			t.Errorf("behind %d failures: got %v, want %v", failures, got, want)
+		if got := r.Backoff(failures); got < want/2 || got > want {
+			t.Errorf("after %d failures: got %v, want between half and all of %v", failures, got, want)
 		}
 	}
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
-	"pinfold/internal/sleep"
+	"pinfold/internal/retry"
 )
 
 const (
@@ -20,10 +20,10 @@ const (
 	createTimeout = 5 * time.Second
 	// tries is how often what went wrong is tried before the caller is told to.
 	tries = 5
-	// conflictPause is how long who was second waits before each further try, and each time as long again: in a cluster the
-	// first one's write is refused to be built on until it is stored.
-	conflictPause = 5 * time.Millisecond
 )
+
+// conflictBackoff spaces the retries of a writer that lost a race. A cluster refuses updates until the winner's write is stored.
+var conflictBackoff = retry.Backoff{First: 10 * time.Millisecond, Max: 40 * time.Millisecond}
 
 // The server's error codes that writes tell apart (nats-server 2.15, server/errors.json).
 const (
@@ -196,7 +196,7 @@ func (v *Vault) look(ctx context.Context, key string) (entry, error) {
 // where it is not there, which is never final, or where nobody knows whether it was written.
 func (v *Vault) change(ctx context.Context, key string, f func(value []byte) ([]byte, error)) (revision uint64, err error) {
 	for try := range tries {
-		if !sleep.For(ctx, time.Duration(try)*conflictPause) {
+		if ctx.Err() != nil || try > 0 && !conflictBackoff.Wait(ctx, try-1) {
 			return 0, fmt.Errorf("%w: %s: %w", ErrRetry, key, ctx.Err())
 		}
 		e, err := v.look(ctx, key)
