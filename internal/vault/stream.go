@@ -183,9 +183,11 @@ func checkStream(bucket string, c jetstream.StreamConfig) error {
 		{"no direct gets", !c.AllowDirect && !c.MirrorDirect},
 		{"deny_delete", c.DenyDelete},
 		{"deny_purge and no rollups", c.DenyPurge && !c.AllowRollup},
+		{"allow_atomic, and no_ack off", c.AllowAtomicPublish && !c.NoAck},
 	} {
 		if !rule.holds {
-			return fmt.Errorf("vault: stream %s: it cannot hold a vault: want %s", c.Name, rule.setting)
+			return fmt.Errorf(`vault: stream %s: it cannot hold a vault: want %s; change the setting with "nats stream edit", `+
+				`or if NATS refuses, run "pinfold restore" on an empty cluster`, c.Name, rule.setting)
 		}
 	}
 	return nil

@@ -97,6 +97,7 @@ func TestStreamRefused(t *testing.T) {
 		"deny_delete":      func(c *jetstream.StreamConfig) { c.DenyDelete = false },
 		"deny_purge":       func(c *jetstream.StreamConfig) { c.DenyPurge = false },
 		"no direct gets":   func(c *jetstream.StreamConfig) { c.AllowDirect = true },
+		"allow_atomic":     func(c *jetstream.StreamConfig) { c.AllowAtomicPublish = false },
 		"its own subjects": func(c *jetstream.StreamConfig) { c.Subjects = append(c.Subjects, "more.>") },
 	} {
 		c := jetstream.StreamConfig{
