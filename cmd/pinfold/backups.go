@@ -13,7 +13,6 @@ import (
 
 	"pinfold/internal/destination"
 	"pinfold/internal/eventlog"
-	"pinfold/internal/serve"
 	"pinfold/internal/sleep"
 	"pinfold/internal/vault"
 	gateway "pinfold/services/gateway/server"
@@ -73,8 +72,8 @@ func (b *backups) configure(config *gateway.Config) {
 	}
 }
 
-// report refuses flags that contradict each other. The gateway reports the state of backups, so the admin listener needs nothing.
-func (b *backups) report(*serve.Admin) error {
+// check refuses a key copy inside the data or backup directory.
+func (b *backups) check() error {
 	return checkKeyCopy(b.KeyCopy, b.keys, b.store.Data, b.Backup)
 }
 

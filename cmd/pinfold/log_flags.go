@@ -77,14 +77,6 @@ func (f logFlags) openRunning(s *session) (*nats.Conn, func(), error) {
 	}, nil
 }
 
-// connect overrides logFlags.connect: a restore replaces the log, so it must never reach a running server's.
-func (c *restoreCommand) connect(s *session) (*nats.Conn, func(), error) {
-	if c.NATS != "" {
-		return c.openCluster(s)
-	}
-	return c.openFolder(s)
-}
-
 func (f logFlags) openCluster(s *session) (*nats.Conn, func(), error) {
 	nc, err := f.login(f.NATSKey).Connect(f.NATS, "pinfold audit", false, quiet(s))
 	if err != nil {

@@ -119,16 +119,17 @@ func (c *restoreCommand) restore(ctx context.Context, from *backup.Backup, t bac
 	return done, err
 }
 
-// connectEmpty connects to where the log is to be.
+// connectEmpty connects to where the log is to be. A restore replaces the log, so it never uses a running server's socket.
 func (c *restoreCommand) connectEmpty(s *session) (*nats.Conn, func(), error) {
-	if c.NATS == "" {
-		for _, folder := range []string{filepath.Join(c.Data, "log", "jetstream"), c.keys()} {
-			if err := os.MkdirAll(folder, 0o700); err != nil {
-				return nil, nil, err
-			}
+	if c.NATS != "" {
+		return c.openCluster(s)
+	}
+	for _, folder := range []string{filepath.Join(c.Data, "log", "jetstream"), c.keys()} {
+		if err := os.MkdirAll(folder, 0o700); err != nil {
+			return nil, nil, err
 		}
 	}
-	return c.connect(s)
+	return c.openFolder(s)
 }
 
 // signedBefore returns the newest checkpoints that are known where the log is to be: of gateways whose list or folder is still there.

@@ -146,7 +146,7 @@ func (c *upCommand) up(ctx context.Context, logger *slog.Logger, ready func(cont
 	if err := web.report(admin, identity); err != nil {
 		return err
 	}
-	if err := backups.report(admin); err != nil {
+	if err := backups.check(); err != nil {
 		return err
 	}
 	at.Admin, at.Metrics = admin.Address(), admin.MetricsAddress()
