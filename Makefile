@@ -104,6 +104,9 @@ firefox-test: ## Test the browser drivers, and the main journey between Chromium
 	go test -tags browser -count 1 ./internal/browsertest
 	$(RUN) TestCompanionEngines -tags browser ./cmd/pinfold -engine firefox
 
+servers-test-long: ## Hold an idle stream through nginx for longer than its read timeout
+	$(RUN) TestIdleStreamThroughNginx -tags servers,browser,long -timeout 10m ./cmd/pinfold
+
 race-all: ## Run all quick tests with the race detector
 	go test -race -count 1 -timeout 60m ./...
 
@@ -130,8 +133,11 @@ flips: ## Corrupt each data file (FLIPS times) and start the server on it
 awake: ## Fail the nodes of a NATS cluster in turn and print how long writes stall (ROUNDS, LOSSES)
 	$(RUN) TestAwake -tags long -timeout 120m ./cmd/pinfold -rounds $(ROUNDS) -losses "$(LOSSES)"
 
-restore: ## Restore a lost log and a lost cluster from backups
-	$(RUN) TestRestore -tags long -timeout 15m ./cmd/pinfold
+power-cuts: ## Cut each kind of batch at every position on a real store, then restart and audit
+	$(RUN) TestPowerCuts -tags long -timeout 15m ./cmd/pinfold
+
+restore: ## Back up with missing disks, and restore a lost log and a lost cluster
+	$(RUN) 'TestBackup|TestRestore' -tags long -timeout 15m ./cmd/pinfold
 
 upgrade: ## Do a rolling upgrade under load to a build with a new fact type
 	$(RUN) TestUpgrade -tags long -timeout 10m ./cmd/pinfold

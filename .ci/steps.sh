@@ -36,3 +36,13 @@ install_packages() {
 	apt-get update
 	DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends "$@"
 }
+
+# install_servers PACKAGE... installs servers without leaving them running. Debian starts each one, but the tests start their own.
+install_servers() {
+	for server in "$@"; do
+		if ! installed "$server"; then
+			install_packages "$server"
+			service "$server" stop || true
+		fi
+	done
+}

@@ -156,7 +156,7 @@ func (p *reverseProxy) run(name string, args ...string) {
 	cmd.Stdout, cmd.Stderr = &output, &output
 	if err := cmd.Start(); err != nil {
 		cancel()
-		p.t.Fatalf("%v: install the Debian packages nginx-light and caddy", err)
+		p.t.Fatalf("%v: install the Debian packages nginx and caddy", err)
 	}
 	exited := make(chan struct{})
 	go func() { _ = cmd.Wait(); close(exited) }()
