@@ -27,7 +27,7 @@ type auditVerifyCommand struct {
 	Unfinished bool        `help:"The archive was written while the services still had facts to derive: those that are missing at its end are counted, and are no finding. A log that is read from --data or --nats is always taken so." env:"-"`
 	Checkpoint []string    `help:"File of signed checkpoints that were kept: the log must begin with what each was signed for. May be given again." env:"-" sep:"none" type:"existingfile" placeholder:"FILE"`
 	Key        keyFlag     `name:"checkpoint-key" sep:"none" help:"Public key of a gateway, with which it signs checkpoints, or a file of such keys, as the organisers published them. May be given again." env:"-" placeholder:"KEY"`
-	Admin      []string    `help:"Admin listeners of services that run: their views must be what the log folds to. The views of a pinfold up that does not run are compared without it, where its log is read from --data." env:"-" placeholder:"HOST:PORT"`
+	Admin      []string    `help:"Admin listeners of running services, whose views must match the log. With --data, the views of a stopped pinfold up are compared automatically." env:"-" placeholder:"HOST:PORT"`
 	Workers    workerCount `help:"How many signatures are verified at a time; 0 = as many as there are processors." default:"0"`
 }
 
