@@ -21,7 +21,7 @@ type gatewayFlags struct {
 	HTTP      string         `name:"http" help:"Address of the same API for browsers and scripts, JSON over HTTP; beyond loopback only with --tls-cert. An empty one is none." default:"127.0.0.1:7480"`
 	PublicURL serve.Origin   `name:"public-url" help:"URL at which attendees reach this server, such as https://pins.example.org. Used for origin checks and links. Behind a reverse proxy on this machine, no other flag is needed." placeholder:"URL"`
 	WebOrigin []serve.Origin `help:"Origins of web pages that may call it, beside its own." placeholder:"ORIGIN"`
-	Rules     rulesFile      `help:"File of the rules to be in force, as docs/rules.md describes one. In a new log the default is Tokyo 2020; a log that has others in force refuses." type:"existingfile" placeholder:"FILE"`
+	Rules     rulesFile      `help:"Rules file for a new log, as docs/rules.md describes. The default is Tokyo 2020. An existing log keeps its rules, and startup fails if it never adopted these." type:"existingfile" placeholder:"FILE"`
 	Tolerance tolerance      `help:"How far ahead of the gateway's a pin's clock may be." default:"${tolerance}"`
 	PinRate   rate           `help:"Statements a second that are taken of one pin, in the long run." default:"${pin_rate}"`
 	PinBurst  burst          `help:"Statements that are taken of one pin at once." default:"${pin_burst}"`
