@@ -27,7 +27,7 @@ type restoreCommand struct {
 	scratchFlags
 	Backup             string      `arg:"" help:"Folder of the backup." type:"path" placeholder:"DIR"`
 	KeyCopy            string      `help:"Second location of the vault key, from which the cards are decrypted if the key directory is lost. It is only read." type:"path" placeholder:"DIR"`
-	WithoutWithdrawals bool        `help:"Go on without a list of withdrawals: who was erased, and what was ended, since the backup was made comes back. The log will say so." env:"-"`
+	WithoutWithdrawals bool        `help:"Go on without a list of withdrawals: who was erased, and what was ended, since the backup was made comes back. The log will say so. Device, recovery and desk codes become void, even if some lists are given." env:"-"`
 	Operator           string      `help:"Name of the desk that restores, which the log will hold." default:"restore"`
 	Epoch              laterEpoch  `help:"Epoch of the new log. Without it, one more than any that the backup, the lists and the checkpoints know of. Give it where a later one was served and is lost." env:"-"`
 	Checkpoint         []string    `help:"File of signed checkpoints that were kept: the log must begin with what each was signed for, and one that is larger tells what is lost. May be given again." env:"-" sep:"none" type:"existingfile" placeholder:"FILE"`
@@ -182,6 +182,7 @@ func (c *restoreCommand) print(s *session, done backup.Result, took time.Duratio
 		fmt.Fprintln(w, "codes\tnone: the release that made this backup stored no one-time codes, so issue unused join codes again")
 	} else {
 		fmt.Fprintf(w, "codes\t%d unused codes still work; %d were spent since the backup; %d are void\n", v.Codes, v.CodesSpent, v.CodesVoid)
+		fmt.Fprintln(w, "\tunused codes that were issued after the backup are lost and not counted: issue them again")
 	}
 	fmt.Fprintf(w, "audit\t%s\n", done.Report.Verdict)
 	if done.Lost > 0 {
@@ -206,7 +207,8 @@ func (c *restoreCommand) print(s *session, done backup.Result, took time.Duratio
 // What is to be done behind a restore.
 const (
 	afterRestoreFolder = `
-Next: pinfold up --data %s, with the flags of before, and --join if the folder of keys was lost. Keep the backup until the next one is made.
+Next: pinfold up --data %s, with the flags of before, and --join if the folder of keys was lost.
+Make a new backup soon. Until then, keep this backup and its withdrawals lists: another restore from it needs the same withdrawals flags.
 `
 	afterRestoreCluster = `
 Next:

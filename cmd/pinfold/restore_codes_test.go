@@ -237,3 +237,18 @@ func TestRestoreCodes(t *testing.T) {
 		t.Error("Fay's join code opens her account for another key")
 	}
 }
+
+// TestRestoreReportsNewerCodes checks that a restore mentions the codes that it cannot count.
+func TestRestoreReportsNewerCodes(t *testing.T) {
+	t.Parallel()
+	lost, backups := t.TempDir(), filepath.Join(t.TempDir(), "backups")
+	e := &codeEvent{t: t}
+	e.start(lost)
+	mustRun(t, "backup", "--data", lost, "--out", backups)
+	e.joinCode()
+	e.stop()
+	out := mustRun(t, "restore", backups, "--data", t.TempDir(), "--withdrawals", filepath.Join(lost, "withdrawals"))
+	if want := "issued after the backup are lost"; !strings.Contains(out, want) {
+		t.Errorf("got %q, want %q in it", out, want)
+	}
+}
