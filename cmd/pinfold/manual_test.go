@@ -49,6 +49,15 @@ func TestSettings(t *testing.T) {
 		if line[2] == "RULES" {
 			value = "../../internal/rules/tokyo2020.json" // it has to be there
 		}
+		if line[2] == "DOMAIN" { // an alternative to the certificate files, which come later
+			t.Run(line[2], func(t *testing.T) {
+				t.Setenv(line[1], value)
+				if got := configOf(t)["--domain"]; got.Value != value {
+					t.Errorf("%s sets nothing: --domain is %+v", line[1], got)
+				}
+			})
+			continue
+		}
 		t.Setenv(line[1], value)
 		flag := "--" + strings.ReplaceAll(strings.ToLower(line[2]), "_", "-")
 		if got := configOf(t)[flag]; got.Origin != "environment "+line[1] {
