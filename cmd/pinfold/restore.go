@@ -94,12 +94,24 @@ func (c *restoreCommand) Run(s *session) error {
 		if err != nil {
 			return interrupted(err)
 		}
+		if err := c.keepLists(s); err != nil {
+			return fmt.Errorf("the restore is complete, but its withdrawals lists were not copied, so keep them until the next backup: %w", err)
+		}
 		if lost := done.Vault.Lost + done.Vault.NotesLost; lost > 0 {
 			s.logger.Warn("cards or notes were not restored because their key is missing: if it has a copy, restore again into an empty log with --key-copy",
 				"lost", lost, "key", from.Key)
 		}
 		return c.print(s, done, time.Since(began))
 	})
+}
+
+// keepLists adds the given withdrawals to the data directory's own list. Another restore from the same backup treats that list as
+// complete, and would otherwise bring back erased wearers and spent codes.
+func (c *restoreCommand) keepLists(s *session) error {
+	if c.NATS != "" || len(c.Withdrawals) == 0 {
+		return nil
+	}
+	return vault.MergeWithdrawals(filepath.Join(c.Data, "withdrawals"), c.Withdrawals, s.logger)
 }
 
 // restore imports the keys of --key-copy and restores the backup. After a failure it removes them again, because the key directory may
@@ -208,7 +220,7 @@ func (c *restoreCommand) print(s *session, done backup.Result, took time.Duratio
 const (
 	afterRestoreFolder = `
 Next: pinfold up --data %s, with the flags of before, and --join if the folder of keys was lost.
-Make a new backup soon. Until then, keep this backup and its withdrawals lists: another restore from it needs the same withdrawals flags.
+Make a new backup soon. Until then, keep this one; if you used --without-withdrawals, another restore from it needs that flag too.
 `
 	afterRestoreCluster = `
 Next:

@@ -190,6 +190,7 @@ func TestRestoreCodes(t *testing.T) {
 	t.Log("The second restore has a backup of the first, an empty list and no keys")
 	first, r := e.restore(backups, lost, "--withdrawals", list)
 	e.wantCounts(r, 5, 3, 6, 7)
+	e.must(os.Truncate(filepath.Join(first, "withdrawals"), 0)) // as for a cluster's new gateway
 	e.start(first)
 	e.wantSessionEnded("a lost session", gus.session, "unknown")
 	e.wantSessionEnded("an ended session", ended, "")
@@ -236,6 +237,31 @@ func TestRestoreCodes(t *testing.T) {
 	if e.redeem(fayJoin).wearer == fay.wearer {
 		t.Error("Fay's join code opens her account for another key")
 	}
+}
+
+func TestSecondRestoreKeepsCodeSpent(t *testing.T) {
+	t.Parallel()
+	lost, backups := t.TempDir(), filepath.Join(t.TempDir(), "backups")
+	e := &codeEvent{t: t}
+	e.start(lost)
+	code := e.recoveryCode(e.redeem(e.joinCode()))
+	mustRun(t, "backup", "--data", lost, "--out", backups)
+	owner := e.redeem(code)
+	e.stop()
+	data, _ := e.restore(backups, lost, "--withdrawals", filepath.Join(lost, "withdrawals"))
+	e.start(data)
+	e.stop()
+
+	e.must(os.RemoveAll(filepath.Join(data, "log")))
+	mustRun(t, "restore", backups, "--data", data, "--epoch", "3")
+	e.start(data)
+	e.returns("after the second restore", owner)
+
+	mustRun(t, "backup", "--data", data, "--out", backups)
+	e.stop()
+	data, _ = e.restore(backups, data, "--withdrawals", filepath.Join(data, "withdrawals"))
+	e.start(data)
+	e.returns("after a restore from a later backup", owner)
 }
 
 // TestRestoreReportsNewerCodes checks that a restore mentions the codes that it cannot count.

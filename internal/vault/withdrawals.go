@@ -164,6 +164,27 @@ func ReadWithdrawals(paths ...string) ([]Withdrawal, error) {
 	return union, errors.Join(torn...)
 }
 
+// MergeWithdrawals appends to the list at path every entry of the other lists that it lacks. It skips their torn last lines.
+func MergeWithdrawals(path string, others []string, logger *slog.Logger) error {
+	list, err := OpenWithdrawals(path, logger)
+	if err != nil {
+		return err
+	}
+	own, err := ReadWithdrawals(path)
+	if err != nil {
+		return err
+	}
+	entries, err := ReadWithdrawals(others...)
+	if _, torn := errors.AsType[*TornError](err); err != nil && !torn {
+		return err
+	}
+	present := map[Withdrawal]bool{}
+	for _, entry := range own {
+		present[entry] = true
+	}
+	return list.Append(slices.DeleteFunc(entries, func(entry Withdrawal) bool { return present[entry] })...)
+}
+
 // readList returns what the list holds, and the size of what is whole; also with a *TornError.
 func readList(path string) (list []Withdrawal, size int64, err error) {
 	f, err := os.Open(path)
