@@ -18,7 +18,7 @@ import (
 type lossyConn struct {
 	net.Conn
 	cut    atomic.Bool
-	closed context.Context
+	closed <-chan struct{}
 	close  func()
 }
 
@@ -30,7 +30,7 @@ func (c *lossyConn) Close() error {
 func (c *lossyConn) Read(p []byte) (int, error) {
 	n, err := c.Conn.Read(p)
 	if c.cut.Load() {
-		<-c.closed.Done()
+		<-c.closed
 		return 0, net.ErrClosed
 	}
 	return n, err
@@ -51,8 +51,8 @@ func TestWatchSurvivesASilentDisconnect(t *testing.T) {
 		listener, conns := clienttest.Listen(t, fake), make(chan *lossyConn, 9)
 		gateway, err := client.Dial("localhost:1", grpc.WithContextDialer(func(ctx context.Context, _ string) (net.Conn, error) {
 			conn, err := listener.DialContext(ctx)
-			lossy := &lossyConn{Conn: conn}
-			lossy.closed, lossy.close = context.WithCancel(t.Context())
+			open, cancel := context.WithCancel(t.Context())
+			lossy := &lossyConn{Conn: conn, closed: open.Done(), close: cancel}
 			conns <- lossy
 			return lossy, err
 		}))
