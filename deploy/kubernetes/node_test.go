@@ -209,7 +209,9 @@ func (n *node) options(p pod, c corev1.Container) []string {
 	return args
 }
 
-func (n *node) container(p pod, c corev1.Container) string { return n.name + "-" + p.name + "-" + c.Name }
+func (n *node) container(p pod, c corev1.Container) string {
+	return n.name + "-" + p.name + "-" + c.Name
+}
 
 // complete runs a job's containers in order. Each must succeed.
 func (n *node) complete(p pod) {
