@@ -162,6 +162,9 @@ func TestServerLost(t *testing.T) {
 	restore := []string{"restore", s.backups, "--data", s.dir, "--without-withdrawals", "--key-copy"}
 	wantFailure(t, exitFailed, "holds no vault-*.key", append(restore, t.TempDir())...)
 	mustRun(t, append(restore, s.spare)...)
+	mount = s.unmount(s.backups)
+	wantFailure(t, exitFailed, "mount its disk", backUp...) // the new data directory knows the backup that it came from
+	mount()
 	s.awaitBackup(func() {
 		s.world = startUp(t, s.dir, func(c *upCommand) { c.backupFlags, c.KeyCopy, c.Join = s.hourly(), s.spare, true })
 	})

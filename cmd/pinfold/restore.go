@@ -15,6 +15,7 @@ import (
 
 	"pinfold/audit"
 	"pinfold/audit/backup"
+	"pinfold/internal/destination"
 	"pinfold/internal/eventlog"
 	"pinfold/internal/fact"
 	"pinfold/internal/merkle"
@@ -100,6 +101,12 @@ func (c *restoreCommand) Run(s *session) error {
 		if lost := done.Vault.Lost + done.Vault.NotesLost; lost > 0 {
 			s.logger.Warn("cards or notes were not restored because their key is missing: if it has a copy, restore again into an empty log with --key-copy",
 				"lost", lost, "key", from.Key)
+		}
+		// A new data directory has no record of the backup disk. A cluster's record survives in its secrets directory.
+		if c.NATS == "" {
+			if err := destination.RememberBackup(ctx, t.Keys, filepath.Dir(from.Folder)); err != nil {
+				s.logger.Warn("could not record the backup directory: check that its disk is mounted for the next backup", "error", err)
+			}
 		}
 		return c.print(s, done, time.Since(began))
 	})

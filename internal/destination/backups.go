@@ -2,7 +2,9 @@ package destination
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"io/fs"
 	"path/filepath"
 	"slices"
 
@@ -70,6 +72,27 @@ func UseBackup(ctx context.Context, keys, path string, adopt bool) (isNew bool, 
 	if err != nil {
 		return false, err
 	}
+	return recordBackup(ctx, keys, dir, adopt)
+}
+
+// RememberBackup records an existing backup directory without writing to it. It does nothing if the directory has no valid id.
+func RememberBackup(ctx context.Context, keys, path string) error {
+	path, err := filepath.Abs(path)
+	if err != nil {
+		return err
+	}
+	id, err := readID(path)
+	if errors.Is(err, fs.ErrNotExist) || errors.Is(err, errCorruptID) {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	_, err = recordBackup(ctx, keys, Dir{Path: path, ID: id, Mount: mountPoint(path), Place: place(path)}, false)
+	return err
+}
+
+func recordBackup(ctx context.Context, keys string, dir Dir, adopt bool) (isNew bool, err error) {
 	lock, err := file.AwaitPart(ctx, filepath.Join(keys, backupsLock), nil)
 	if err != nil {
 		return false, err
