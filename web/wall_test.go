@@ -23,6 +23,10 @@ import (
 type told chan *gatewayv1.WatchWallResponse
 
 func (c told) serve(mux *http.ServeMux) {
+	mux.HandleFunc("POST /pinfold.gateway.v1.GatewayService/GetGames", func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Content-Type", "application/json")
+		_, _ = w.Write([]byte(`{"publicUrl":"https://pins.example.org"}`))
+	})
 	mux.HandleFunc("POST /pinfold.gateway.v1.WallService/WatchWall", func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Content-Type", "application/connect+json")
 		send := func(flags byte, text []byte) {
@@ -72,6 +76,7 @@ func TestWall(t *testing.T) {
 			}
 			open(ctx, t, address)
 			showWall(ctx, t, tells)
+			wait(ctx, t, `document.querySelector("nav a").href === "https://pins.example.org/"`)
 			checkManners(ctx, t, fmt.Sprintf("%d wide", tt.wide))
 			checkSilent(ctx, t, console)
 		})
