@@ -115,12 +115,21 @@ func (v *Vault) leave(ctx context.Context) {
 	v.own.begin(v.now()) // nothing proves it yet, and so it takes no keys
 	v.mu.Unlock()
 	v.taking.Unlock()
-	if was.revision == 0 {
+	if was.revision == 0 && !was.unsure {
 		return
 	}
 	value, err := proto.Marshal(vaultv1.Gateway_builder{Log: uint64(max(folded, was.answered)), Answered: uint64(was.answered), Stopped: true}.Build())
-	if err == nil {
-		_, _ = v.put(ctx, was.key, value, was.revision)
+	if err != nil {
+		return
+	}
+	if _, err := v.put(ctx, was.key, value, was.revision); !was.unsure || !errors.Is(err, errConflict) {
+		return
+	}
+	// An interrupted report was stored after all. Unless it is replaced, the next key rotation waits for this gateway.
+	if e, err := v.look(ctx, was.key); err == nil && !e.gone {
+		if r, err := decodeGateway(was.key, e); err == nil && !r.GetStopped() {
+			_, _ = v.put(ctx, was.key, value, e.revision)
+		}
 	}
 }
 

@@ -169,6 +169,47 @@ func TestLeave(t *testing.T) {
 	})
 }
 
+// TestLeaveDuringReport stops a gateway between the storing of its first or second report and the acknowledgement.
+func TestLeaveDuringReport(t *testing.T) {
+	for interrupted := range 2 {
+		synctest.Test(t, func(t *testing.T) {
+			bucket := newTwin()
+			v := vaultAt(bucket, t.TempDir())
+			if err := v.begin(t.Context()); err != nil {
+				t.Fatal(err)
+			}
+			ctx, stop := context.WithCancel(t.Context())
+			defer stop()
+			send, lookUp := v.send, v.last
+			v.last = func(call context.Context, subject string) (*jetstream.RawStreamMsg, error) {
+				if call.Err() != nil {
+					return nil, call.Err()
+				}
+				return lookUp(call, subject)
+			}
+			v.send = func(call context.Context, m *nats.Msg) (*jetstream.PubAck, error) {
+				if call.Err() != nil {
+					return nil, call.Err()
+				}
+				ack, err := send(call, m)
+				if ctx.Err() == nil && len(bucket.reports()) > interrupted {
+					stop()
+					return nil, context.Canceled
+				}
+				return ack, err
+			}
+			if err := v.Run(ctx); err != nil {
+				t.Fatal(err)
+			}
+			all := bucket.reports()
+			last := all[len(all)-1]
+			if r, err := decodeGateway(last.subject, entry{value: last.data}); err != nil || !r.GetStopped() {
+				t.Errorf("report %d was interrupted: the last record is %v, %v, want it stopped", interrupted+1, r, err)
+			}
+		})
+	}
+}
+
 // TestRestoreOutage: what a restore fills the vault with is written once and whole, though answers are lost and the server is away for a while.
 func TestRestoreOutage(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
