@@ -148,6 +148,9 @@ attack: ## Run each known attack on a local gateway (ATTACK) while two people ta
 examples: ## Run the Go, Python, curl and browser examples
 	$(RUN) TestDay -tags long -timeout 10m ./cmd/pinfold
 
+replay: ## Replay the conference, restart, replay it again and rebuild the views
+	$(RUN) TestConferenceTwice -tags long -timeout 10m ./cmd/pinfold
+
 conference: ## Replay the conference with late, repeated and reordered deliveries, for four seeds
 	$(RUN) TestRealConference -tags long -timeout 30m ./cmd/pinfold
 

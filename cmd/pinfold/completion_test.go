@@ -11,6 +11,7 @@ import (
 
 // TestCompletion asks bash, with the script, what the end of a line may become.
 func TestCompletion(t *testing.T) {
+	t.Parallel()
 	bash, err := exec.LookPath("bash")
 	if err != nil {
 		t.Logf("no bash on this machine (%v): the script is not run, only what it asks", err)

@@ -62,6 +62,7 @@ func buildExample(t *testing.T, name string) string {
 // TestExamples: the programs of examples/ can be built outside the repository, and get a face from a gateway, once and as it
 // changes.
 func TestExamples(t *testing.T) {
+	t.Parallel()
 	tap, watch := buildExample(t, "tap"), buildExample(t, "watch")
 	w := startUp(t, t.TempDir())
 

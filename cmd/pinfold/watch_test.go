@@ -156,6 +156,7 @@ func checkSteps(t *testing.T, w *world, wearer string) {
 
 // TestRealPhones lets a crowd meet with phones as they are: what comes of it is what comes of perfect ones.
 func TestRealPhones(t *testing.T) {
+	t.Parallel()
 	contacts := crowd.Synthetic(100, 1, 1)
 	for _, seed := range realSeeds(t) {
 		checkPhones(t, contacts, expect(contacts), crowd.Config{Phones: crowd.RealPhones, Seed: seed})
@@ -164,6 +165,7 @@ func TestRealPhones(t *testing.T) {
 
 // TestThreeTimes delivers everything three times.
 func TestThreeTimes(t *testing.T) {
+	t.Parallel()
 	contacts := crowd.Synthetic(100, 1, 1)
 	for _, phones := range []crowd.Phones{crowd.PerfectPhones, crowd.RealPhones} {
 		checkPhones(t, contacts, expect(contacts), crowd.Config{Phones: phones, Seed: 1, Times: 3})
