@@ -49,7 +49,7 @@ func restartWith(m *machine, script string) {
 func checkBackupDisk(m *machine) {
 	const (
 		attach   = "mount --bind /srv/disk /mnt/backup"
-		manifest = "ls /mnt/backup/pinfold/log-*.pinfold"
+		manifest = "ls /mnt/backup/pinfold/epoch-1/log-*.pinfold"
 		failing  = "curl -s http://127.0.0.1:7490/readyz | grep 'ready, but:.*backup'"
 		healthy  = "curl -fs http://127.0.0.1:7490/readyz >/run/readyz && ! grep backup /run/readyz"
 	)
