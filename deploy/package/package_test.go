@@ -140,7 +140,7 @@ func live(t *testing.T, older, newer string) {
 		m.run("apt-get", "install", "--yes", "/packages/new.deb")
 		m.run("systemctl", "start", "pinfold")
 		m.await("pinfold", "status", "--ready", "gateway")
-		sh("pinfold status | grep 'friendships 2'")
+		sh("pinfold status | grep 'friendships 3'")
 	})
 	step("purge", func() {
 		m.run("apt-get", "purge", "--yes", "pinfold")
