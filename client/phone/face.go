@@ -23,6 +23,7 @@ func (p *contact) showFaces(ctx context.Context) error {
 				p.Logger.Warn("the face's stream ended, watching again", "error", err)
 			}
 			p.greetAgain()
+			epoch = 0 // ask again at the next face, even if the token is unchanged
 			continue
 		}
 		p.failures.over(failedFace)

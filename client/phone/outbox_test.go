@@ -373,14 +373,14 @@ func TestRestoredBehindGreeting(t *testing.T) {
 	pin.AwaitEmpty(t)
 	g.Await(t, "the face is watched", func() bool { return len(g.faces) > 0 })
 	lookOver(t, pin)
-	had, back := 0, make(chan struct{})
+	had, watches, back := 0, 0, make(chan struct{})
 	g.Change(func() {
-		had, g.shut = g.greeted, back
+		had, watches, g.shut = g.greeted, g.Calls["WatchFace"], back
 		for changes := range g.faces {
 			changes <- nil
 		}
 	})
-	g.Await(t, "the gateway is asked before it stops", func() bool { return g.greeted > had })
+	g.Await(t, "the gateway is asked before it stops", func() bool { return g.greeted > had && g.Calls["WatchFace"] > watches })
 	lookOver(t, pin)
 	g.restore(2)
 	close(back)
