@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"path"
-	"path/filepath"
 	"reflect"
 	"slices"
 	"strings"
@@ -17,20 +16,19 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"pinfold/client"
-	"pinfold/internal/access"
 	"pinfold/internal/access/gate"
 	"pinfold/internal/eventlog"
 	"pinfold/internal/fact"
 	"pinfold/internal/vault"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
-	"pinfold/services/gateway"
+	"pinfold/services/gateway/internal/gatewaytest"
 )
 
 // accounts is two gateways that share a log, a vault and a clock.
 type accounts struct {
 	t        *testing.T
 	log      *eventlog.Memory
-	gateways [2]*api
+	gateways [2]*testGateway
 	clock    atomic.Int64
 	calls    atomic.Uint32
 	// failAppend, if set, is called instead of the next write to the log.
@@ -43,56 +41,35 @@ func startAccounts(t *testing.T, guestPins int) *accounts {
 	t.Helper()
 	t.Parallel()
 	f := &accounts{t: t}
-	f.log = begun(t, eventlog.Faults{Append: func(eventlog.Batch) eventlog.Fault {
+	f.log = gatewaytest.NewLog(t, eventlog.Faults{Append: func(eventlog.Batch) eventlog.Fault {
 		if cancel := f.failAppend.Swap(nil); cancel != nil {
 			(*cancel)()
 			return eventlog.Lost
 		}
 		return eventlog.NoFault
 	}})
-	f.clock.Store(int64(machineClock()))
-	c := Config{Now: func() fact.UnixMilli { return fact.UnixMilli(f.clock.Add(1)) }, Replicas: 1}
-	c.Games, c.Logger, c.NATS = games, quiet, withinNATS(t)
-	secrets := filepath.Join(t.TempDir(), "secrets")
-	if err := errors.Join(access.MakeFolder(secrets, time.Now()), vault.MakeKey(secrets)); err != nil {
-		t.Fatal(err)
-	}
+	f.clock.Store(int64(gatewaytest.Now()))
+	sharedVault := withVault(t)
 	for i := range f.gateways {
-		c.Sessions = Sessions{Secrets: secrets, Withdrawals: filepath.Join(t.TempDir(), "withdrawals"), GuestPins: guestPins}
-		a := startGateway(t, f.log, func(own *Config) { own.Now, own.Sessions = c.Now, c.Sessions })
-		s, err := openSessions(t.Context(), c, a.epoch)
-		if err != nil {
-			t.Fatal(err)
-		}
-		a.sessions, s.runner, s.bounds = s, a.runner, a.bounds
-		s.registration = f.registration
-		goUntilEnd(t, s.vault.Run)
-		f.gateways[i] = a
+		f.gateways[i] = startGateway(t, f.log, sharedVault, func(c *Config) {
+			c.Now = func() fact.UnixMilli { return fact.UnixMilli(f.clock.Add(1)) }
+			c.Sessions.GuestPins = guestPins
+		})
 	}
 	f.direct, f.repeating = client.New(alternating{f: f}), client.New(alternating{f: f, repeat: true})
 	f.settle()
 	return f
 }
 
-// registration searches the log, because these gateways have no index.
-func (f *accounts) registration(_ context.Context, pin gateway.FoundPin) (fact.PinRegistered, error) {
-	for _, e := range entries(f.t, f.log) {
-		if r, ok := e.Fact.(fact.PinRegistered); ok && r.Key == pin.Key {
-			return r, nil
-		}
-	}
-	return fact.PinRegistered{}, errors.New("not registered")
-}
-
 // settle waits until both gateways have seen every write to the log and the vault.
 func (f *accounts) settle() {
 	f.t.Helper()
 	for _, a := range f.gateways {
-		if err := a.looker.catchUp(f.t.Context()); err != nil {
+		if err := a.barrier.CatchUp(f.t.Context()); err != nil {
 			f.t.Fatal(err)
 		}
 		until(func() bool { // looking for an unknown session brings the vault up to date
-			_, err := a.sessions.vault.Find(f.t.Context(), fact.SessionID{1})
+			_, err := a.vault.Find(f.t.Context(), fact.SessionID{1})
 			return errors.Is(err, vault.ErrNone)
 		})
 	}
@@ -122,15 +99,15 @@ func (c alternating) Invoke(ctx context.Context, method string, request, reply a
 
 func (c alternating) call(ctx context.Context, method string, request any) (proto.Message, error) {
 	a := c.f.gateways[c.f.calls.Add(1)%2]
-	until(func() bool { return a.sessions.vault.Ready() == nil })
+	until(func() bool { return a.vault.Ready() == nil })
 	sent, _ := metadata.FromOutgoingContext(ctx)
-	caller, err := a.sessions.identify(ctx, strings.TrimPrefix(strings.Join(sent.Get("authorization"), ""), "Bearer "))
+	caller, err := a.auth.Identify(ctx, strings.TrimPrefix(strings.Join(sent.Get("authorization"), ""), "Bearer "))
 	if err != nil {
 		return nil, err
 	}
-	var service any = a
+	var service any = a.gatewayService
 	if strings.Contains(method, "AccountService") {
-		service = newAccountService(a)
+		service = a.accounts
 	}
 	out := reflect.ValueOf(service).MethodByName(path.Base(method)).Call([]reflect.Value{reflect.ValueOf(gate.WithCaller(ctx, caller)), reflect.ValueOf(request)})
 	err, _ = out[1].Interface().(error)
@@ -198,14 +175,14 @@ func (f *accounts) fails(err error, reason gatewayv1.Reason) {
 
 func (f *accounts) joinCode() string {
 	f.t.Helper()
-	r, err := (&operator{api: f.gateways[0]}).MakePinCode(asOperator(f.t.Context()), &gatewayv1.MakePinCodeRequest{})
+	r, err := f.gateways[0].MakePinCode(gatewaytest.AsOperator(f.t.Context()), &gatewayv1.MakePinCodeRequest{})
 	f.must(err)
 	return r.GetCode()
 }
 
 func (f *accounts) deskCode(d *device) string {
 	f.t.Helper()
-	r, err := (&operator{api: f.gateways[0]}).MakePairingCode(asOperator(f.t.Context()), gatewayv1.MakePairingCodeRequest_builder{Wearer: d.Wearer().String()}.Build())
+	r, err := f.gateways[0].MakePairingCode(gatewaytest.AsOperator(f.t.Context()), gatewayv1.MakePairingCodeRequest_builder{Wearer: d.Wearer().String()}.Build())
 	f.must(err)
 	return r.GetCode()
 }
@@ -253,10 +230,10 @@ func (f *accounts) wantPins(d *device, want ...string) *gatewayv1.GetAccountResp
 // hardware registers a hardware pin and opens its session with the challenge from begin.
 func (f *accounts) hardware(begin func(*device) (client.Begun, error)) *device {
 	f.t.Helper()
-	p := newPerson("hardware")
-	_, err := register(f.t.Context(), f.gateways[0], p)
+	p := gatewaytest.NewPerson("hardware")
+	_, err := gatewaytest.Register(f.t.Context(), f.gateways[0], p)
 	f.must(err)
-	d := &device{pin: p.pin, app: client.NewApp()}
+	d := &device{pin: p.Pin, app: client.NewApp()}
 	begun, err := begin(d)
 	f.must(err)
 	d.Session, err = f.direct.Open(f.t.Context(), d.app, begun, d.prove(begun.Challenge))

@@ -14,6 +14,11 @@ import (
 	"pinfold/internal/limits"
 	"pinfold/internal/vault"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+	"pinfold/services/gateway/internal/accountapi"
+	"pinfold/services/gateway/internal/auth"
+	"pinfold/services/gateway/internal/gatewaytest"
+	"pinfold/services/gateway/internal/operatorapi"
+	"pinfold/services/gateway/internal/ratelimit"
 )
 
 const codeSpent = gatewayv1.Reason_REASON_CODE_SPENT
@@ -46,7 +51,7 @@ func TestJoin(t *testing.T) {
 	cleo, late := newDevice(), f.joinCode()
 	f.interrupt(cleo, late)
 	f.refuses(late, codeSpent)
-	f.advance(pinCodeLife)
+	f.advance(operatorapi.PinCodeLife)
 	f.refuses(spare, codeSpent)
 	f.must(cleo.redeem(ctx, f.repeating, late))
 
@@ -57,7 +62,7 @@ func TestJoin(t *testing.T) {
 	f.refuses(code, gatewayv1.Reason_REASON_TOO_MANY_PINS)
 	_, err = f.direct.InspectCode(ctx, code)
 	f.must(err)
-	if registered, paired := countOf[fact.PinRegistered](t, f.log), countOf[fact.PinPaired](t, f.log); registered != 3 || paired != 3 {
+	if registered, paired := gatewaytest.Count[fact.PinRegistered](t, f.log), gatewaytest.Count[fact.PinPaired](t, f.log); registered != 3 || paired != 3 {
 		t.Errorf("got %d registrations and %d pairings, want 3 of each", registered, paired)
 	}
 }
@@ -71,7 +76,7 @@ func TestPhonesRaceForOneCode(t *testing.T) {
 	}
 	group.Wait()
 	losers := slices.DeleteFunc(slices.Clone(errs), func(err error) bool { return err == nil })
-	if len(losers) != len(errs)-1 || countOf[fact.PinRegistered](t, f.log) != 1 {
+	if len(losers) != len(errs)-1 || gatewaytest.Count[fact.PinRegistered](t, f.log) != 1 {
 		t.Fatalf("got %v, want one winner and one registration", errs)
 	}
 	for _, err := range losers {
@@ -104,10 +109,10 @@ func TestAddDevice(t *testing.T) {
 	}
 	_, err = calls.RefuseAct(ctx, gatewayv1.RefuseActRequest_builder{Id: acts[1].GetId()}.Build())
 	f.must(err)
-	f.advance(deviceCodeLife)
+	f.advance(accountapi.DeviceCodeLife)
 	f.refuses(expiring, codeSpent)
 
-	f.advance(dayOfGrace)
+	f.advance(auth.GracePeriod)
 	f.settle()
 	_, err = laptop.RecoveryCode(ctx)
 	f.fails(err, gatewayv1.Reason_REASON_ACT_REFUSED)
@@ -126,7 +131,7 @@ func TestRecoveryLink(t *testing.T) {
 	replaced, saved := f.recoveryCode(first), f.recoveryCode(first)
 	f.refuses(replaced, codeSpent)
 	f.advance(60 * 24 * time.Hour)
-	f.must(f.gateways[0].doDue(ctx))
+	f.must(f.gateways[0].PerformDue(ctx))
 
 	second := newDevice()
 	second.next = saved
@@ -142,9 +147,9 @@ func TestRecoveryLink(t *testing.T) {
 	third := f.redeem(second.next)
 
 	f.fails(third.ReportLost(ctx, first.Pin()), gatewayv1.Reason_REASON_YOUNG_SESSION)
-	f.advance(dayOfGrace)
+	f.advance(auth.GracePeriod)
 	f.settle()
-	f.must(f.gateways[1].doDue(ctx))
+	f.must(f.gateways[1].PerformDue(ctx))
 	if f.wantPins(third, "JOIN retired", "RECOVERY retired", "RECOVERY").GetRecoveryCodeMs() == 0 {
 		t.Error("the replacement is not reported")
 	}
@@ -157,7 +162,7 @@ func TestReportLostVoidsCodes(t *testing.T) {
 	f := startAccounts(t, 2)
 	ctx, owner := t.Context(), f.redeem(f.joinCode())
 	stolen := f.redeem(f.deviceCode(owner))
-	f.advance(dayOfGrace)
+	f.advance(auth.GracePeriod)
 	f.redeem(f.deviceCode(stolen))
 	recovery, started, pending := f.recoveryCode(stolen), f.deviceCode(stolen), newDevice()
 	f.interrupt(pending, started)
@@ -174,9 +179,9 @@ func TestReportLostVoidsCodes(t *testing.T) {
 	f.wantPins(next, "JOIN retired", "DEVICE retired", "DEVICE retired", "DEVICE")
 
 	t.Log("erasure")
-	f.advance(dayOfGrace)
+	f.advance(auth.GracePeriod)
 	recovery = f.recoveryCode(next)
-	_, err := f.gateways[0].erase(ctx, next.Wearer(), fact.Order{Operator: "desk-1"})
+	_, err := f.gateways[0].withdrawals.Erase(ctx, next.Wearer(), fact.Order{Operator: "desk-1"})
 	f.must(err)
 	f.refuses(recovery, codeSpent)
 }
@@ -198,14 +203,14 @@ func TestDeskRecovery(t *testing.T) {
 	f := startAccounts(t, 1)
 	ctx, lost, join := t.Context(), newDevice(), f.joinCode()
 	f.must(f.direct.RegisterSoftwarePin(ctx, lost.pin.Key(), join))
-	_, err := register(ctx, f.gateways[0], newPerson("registered in between"))
+	_, err := gatewaytest.Register(ctx, f.gateways[0], gatewaytest.NewPerson("registered in between"))
 	f.must(errors.Join(err, lost.redeem(ctx, f.direct, join)))
 	laptop := f.redeem(f.deviceCode(lost))
 	hardware := f.hardware(func(d *device) (client.Begun, error) {
 		return f.direct.BeginWithCode(ctx, d.app, d.pin.ID(), strings.ToUpper(f.deskCode(lost)))
 	})
 	f.wantPins(lost, "JOIN", "DEVICE", "DESK hardware")
-	f.advance(dayOfGrace)
+	f.advance(auth.GracePeriod)
 	voided := []string{f.deviceCode(lost), f.recoveryCode(hardware)}
 
 	code, phone := f.deskCode(lost), newDevice()
@@ -224,7 +229,7 @@ func TestDeskRecovery(t *testing.T) {
 			t.Errorf("pin %v is not in the withdrawals list", old.Pin())
 		}
 	}
-	if sessions := f.gateways[0].sessions.vault.Sessions(phone.Wearer()); len(sessions) != 2 {
+	if sessions := f.gateways[0].vault.Sessions(phone.Wearer()); len(sessions) != 2 {
 		t.Errorf("got sessions %v, want those of the hardware pin and the new phone", sessions)
 	}
 
@@ -237,7 +242,7 @@ func TestDeskRecovery(t *testing.T) {
 func TestAccountLimits(t *testing.T) {
 	f := startAccounts(t, 1)
 	ctx, phone := t.Context(), f.redeem(f.joinCode())
-	codes := make([]string, dailyCodes-1)
+	codes := make([]string, accountapi.DailyCodes-1)
 	for i := range codes {
 		codes[i] = f.deviceCode(phone)
 	}
@@ -247,19 +252,19 @@ func TestAccountLimits(t *testing.T) {
 	f.fails(err, gatewayv1.Reason_REASON_RATE_LIMITED)
 	recovered := f.redeem(recovery) // the daily limit does not prevent a recovery
 
-	errs := make([]error, maxActivePins)
+	errs := make([]error, accountapi.MaxActivePins)
 	var group sync.WaitGroup
 	for i := range errs {
 		group.Go(func() { errs[i] = newDevice().redeem(ctx, f.direct, codes[i]) })
 	}
 	group.Wait()
-	if paired := countOf[fact.PinPaired](t, f.log); paired != maxActivePins {
-		t.Fatalf("got %d pins, want %d: %v", paired, maxActivePins, errs)
+	if paired := gatewaytest.Count[fact.PinPaired](t, f.log); paired != accountapi.MaxActivePins {
+		t.Fatalf("got %d pins, want %d: %v", paired, accountapi.MaxActivePins, errs)
 	}
 	f.refuses(recovered.next, gatewayv1.Reason_REASON_TOO_MANY_DEVICES)
 	_, err = f.direct.InspectCode(ctx, recovered.next)
 	f.must(err)
-	f.advance(dayOfGrace)
+	f.advance(auth.GracePeriod)
 	_, _, err = phone.DeviceCode(ctx)
 	f.fails(err, gatewayv1.Reason_REASON_TOO_MANY_DEVICES)
 	f.recoveryCode(f.redeem(f.deskCode(phone)))
@@ -275,7 +280,7 @@ func TestRedemptionTicket(t *testing.T) {
 	begun, err := calls.BeginRedemption(ctx, gatewayv1.BeginRedemptionRequest_builder{Code: code, PublicKey: key[:], AppKey: signer.JWK()}.Build())
 	f.must(err)
 	challenge := client.Challenge(begun.GetChallenge())
-	open, err := signer.Open(games, challenge)
+	open, err := signer.Open(gatewaytest.Games, challenge)
 	f.must(err)
 	signed := d.prove(challenge)
 	proof := gatewayv1.ProveRequest_builder{Statement: signed.Statement, Signature: signed.Signature[:], Ticket: begun.GetTicket(), Open: open}.Build()
@@ -297,18 +302,21 @@ func TestRedemptionTicket(t *testing.T) {
 func TestGuessingCodes(t *testing.T) {
 	f := startAccounts(t, 1)
 	for _, a := range f.gateways {
-		a.bounds.calls = limits.NewCallsWithClock(func() time.Duration { return 0 })
+		a.callers.Calls = limits.NewCallsWithClock(func() time.Duration { return 0 })
 	}
 	code := f.joinCode()
 	f.settle()
 	for _, a := range f.gateways {
-		guess := func() error { _, _, err := a.findCode(t.Context(), client.NewRecoveryCode()); return err }
-		guesses, allowed := a.bounds.calls.Guesses(a.bounds.nobody(t.Context())), 0
+		guess := func() error {
+			_, _, err := auth.NewCodes(a.vault, a.callers, a.config.Now).Find(t.Context(), client.NewRecoveryCode())
+			return err
+		}
+		guesses, allowed := a.callers.Guesses(t.Context()), 0
 		f.fails(guess(), codeSpent)
 		for ; guesses.Allowed(); allowed++ {
 			guesses.Failed()
 		}
-		fresh := limits.NewCallsWithClock(func() time.Duration { return 0 }).Guesses(a.bounds.nobody(t.Context()))
+		fresh := (&ratelimit.Callers{Calls: limits.NewCallsWithClock(func() time.Duration { return 0 })}).Guesses(t.Context())
 		for range allowed {
 			fresh.Failed()
 		}

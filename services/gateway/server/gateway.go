@@ -12,6 +12,7 @@ import (
 	"pinfold/internal/kv"
 	"pinfold/internal/serve"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+	"pinfold/services/gateway/internal/backend"
 )
 
 // Gateway is what of a gateway needs a log and the services, and nothing else: admission, the committer, the clerks, the
@@ -19,8 +20,8 @@ import (
 // runs it; Run puts the rest around the same parts.
 type Gateway struct {
 	gatewayv1.GatewayServiceServer
-	QR  gatewayv1.QRServiceServer
-	api *api
+	QR         gatewayv1.QRServiceServer
+	components *components
 }
 
 // Replicas are the connections to the replicas of each service.
@@ -28,26 +29,15 @@ type Replicas struct{ Tap, Rewards, Steps []grpc.ClientConnInterface }
 
 // New returns a gateway for the log, which ended there, and for the runner of its fold.
 func New(c Config, log eventlog.Log, end eventlog.Position, runner *fold.Runner, to Replicas) *Gateway {
-	s := &services{}
-	for _, service := range []struct {
-		name  string
-		conns []grpc.ClientConnInterface
-	}{{"tap", to.Tap}, {"rewards", to.Rewards}, {"steps", to.Steps}} {
-		r := &replicas{service: service.name, line: &s.line}
-		for _, conn := range service.conns {
-			r.add(service.name, conn)
-		}
-		s.all = append(s.all, r)
-	}
-	s.connect()
-	a := newAPI(c, log, end, runner, s)
-	return &Gateway{GatewayServiceServer: a, QR: newQRService(a), api: a}
+	p := newComponents(c, log, end, runner, backend.New(to.Tap, to.Rewards, to.Steps), nil)
+	api := newWearerAPI(p, nil)
+	return &Gateway{GatewayServiceServer: api.gateway, QR: api.qr, components: p}
 }
 
 // Run does what goes on beside the fold, until the context ends, which is no error.
 func (g *Gateway) Run(ctx context.Context) error {
 	group, ctx := errgroup.WithContext(ctx)
-	for _, task := range g.api.tasks() {
+	for _, task := range g.components.tasks() {
 		group.Go(func() error { return serve.IgnoreEnd(ctx, task(ctx)) })
 	}
 	return group.Wait()
@@ -56,14 +46,6 @@ func (g *Gateway) Run(ctx context.Context) error {
 // Enrol writes the facts of the roster that decide returns for the state that it is given, and returns once this gateway
 // has folded them.
 func (g *Gateway) Enrol(ctx context.Context, decide func(kv.Reader) ([]fact.Fact, error)) error {
-	_, _, err := g.api.roster.write(ctx, decide)
+	_, _, err := g.components.roster.Write(ctx, decide)
 	return err
-}
-
-// tasks are what goes on beside the fold.
-func (a *api) tasks() []func(context.Context) error {
-	return []func(context.Context) error{
-		a.committer.run, a.keepTime, a.hub.run, a.hub.keepDay,
-		func(ctx context.Context) error { return a.services.run(ctx, a.writes.folded, a.config.Logger) },
-	}
 }

@@ -19,12 +19,13 @@ import (
 	"pinfold/internal/eventlog"
 	"pinfold/internal/serve"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+	"pinfold/services/gateway/internal/gatewaytest"
 )
 
 // TestTreeHasNoRoom runs a gateway that cannot make the file of its tree, as on a full disk: it serves, and says what it
 // does not; once there is room the tree is there.
 func TestTreeHasNoRoom(t *testing.T) {
-	embedded, err := eventlog.StartEmbedded(t.TempDir(), 0, quiet)
+	embedded, err := eventlog.StartEmbedded(t.TempDir(), 0, gatewaytest.Logger)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -40,7 +41,8 @@ func TestTreeHasNoRoom(t *testing.T) {
 		t.Fatal(err)
 	}
 	c := Config{
-		Config: serveConfig(nc), Replicas: 1, Tap: "127.0.0.1:1", Rewards: "127.0.0.1:1", Steps: "127.0.0.1:1", Limits: DefaultLimits(),
+		Config: serve.Config{NATS: nc, Games: gatewaytest.Games, Logger: gatewaytest.Logger}, Replicas: 1,
+		Tap: "127.0.0.1:1", Rewards: "127.0.0.1:1", Steps: "127.0.0.1:1", Limits: DefaultLimits(),
 		Notary: Notary{Tree: filepath.Join(obstacle, "tree.db"), Keys: filepath.Join(dir, "keys"), Every: DefaultEvery, Begin: true},
 	}
 	c.View = filepath.Join(dir, "gateway.db")
@@ -51,7 +53,7 @@ func TestTreeHasNoRoom(t *testing.T) {
 	if c.Listener, err = serve.Listen("127.0.0.1:0"); err != nil {
 		t.Fatal(err)
 	}
-	if c.Admin, err = serve.OpenAdmin("127.0.0.1:0", quiet, "gateway"); err != nil {
+	if c.Admin, err = serve.OpenAdmin("127.0.0.1:0", gatewaytest.Logger, "gateway"); err != nil {
 		t.Fatal(err)
 	}
 	ctx, cancel := context.WithCancel(context.Background())

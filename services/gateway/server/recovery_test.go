@@ -7,6 +7,8 @@ import (
 	"pinfold/internal/eventlog"
 	"pinfold/internal/rules"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+	"pinfold/services/gateway/internal/auth"
+	"pinfold/services/gateway/internal/gatewaytest"
 )
 
 // A session that reports its own pin lost can still pair, export and erase. On a stolen phone it must not survive desk recovery.
@@ -40,7 +42,7 @@ func TestDeskRecoveryVoidsAbandonedRecovery(t *testing.T) {
 		return f.direct.BeginWithCode(t.Context(), d.app, d.pin.ID(), forHardware)
 	})
 
-	f.advance(dayOfGrace)
+	f.advance(auth.GracePeriod)
 	f.fails(abandoned.redeem(t.Context(), f.direct, first), codeSpent)
 	f.wantPins(phone, "JOIN retired", "DESK", "DESK hardware")
 }
@@ -51,9 +53,9 @@ func TestAddedPinsLeaveGuestPlaces(t *testing.T) {
 	ana := f.redeem(f.joinCode())
 	f.redeem(f.deviceCode(ana)) // takes the second place
 
-	withQR, first := rules.Tokyo2020(), entries(t, f.log)[0]
+	withQR, first := rules.Tokyo2020(), gatewaytest.Entries(t, f.log)[0]
 	withQR.QRTaps = true
-	_, err := (&operator{api: f.gateways[0]}).AdoptRules(asOperator(t.Context()),
+	_, err := f.gateways[0].AdoptRules(gatewaytest.AsOperator(t.Context()),
 		gatewayv1.AdoptRulesRequest_builder{Rules: eventlog.RulesToProto(withQR), After: uint64(first.Seq)}.Build())
 	f.must(err)
 	f.redeem(f.deviceCode(ana))

@@ -1,5 +1,5 @@
-// Package server is the shell of the gateway: it makes the log, writes what phones, apps and operators report, keeps
-// the time, and routes reads to the services.
+// Package server runs the gateway. The gateway creates the log, writes what phones, apps and operators report, keeps the time, and
+// routes reads to the other services. This package only configures and connects the components in services/gateway/internal.
 package server
 
 import (
@@ -8,68 +8,22 @@ import (
 	"slices"
 	"time"
 
-	"github.com/nats-io/nats.go"
 	"google.golang.org/grpc"
 
 	"pinfold/internal/access/gate"
 	"pinfold/internal/eventlog"
 	"pinfold/internal/fact"
 	"pinfold/internal/fold"
-	"pinfold/internal/limits"
 	"pinfold/internal/serve"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/services/gateway"
+	"pinfold/services/gateway/internal/auditapi"
+	"pinfold/services/gateway/internal/auth"
+	"pinfold/services/gateway/internal/backend"
+	"pinfold/services/gateway/internal/bootstrap"
+	"pinfold/services/gateway/internal/wallapi"
 	"pinfold/web"
 )
-
-// Config is what a gateway is started with.
-type Config struct {
-	serve.Config
-	Replicas int                                 // of the stream, if this gateway makes it
-	MaxBytes int64                               // of the stream at each server, if this gateway makes it; 0 = no bound of its own
-	Rules    *fact.Rules                         // of a new log; an existing log must have adopted them at some time; nil = any, or the default
-	Tap      string                              // addresses of the tap service, host:port, separated by commas
-	Rewards  string                              // addresses of the rewards service
-	Steps    string                              // addresses of the steps service
-	Reach    []grpc.DialOption                   // how they are reached, beside what every connection to them has
-	Within   map[string]grpc.ClientConnInterface // those of this process, by what stands for their addresses
-	Limits   Limits
-	Venues   limits.Venues // networks behind one address of which many phones are
-	Proxies  limits.Venues // networks of proxies, which say in X-Forwarded-For for whom they call
-	Notary   Notary
-	Sessions Sessions
-	Now      func() fact.UnixMilli // the clock; nil = this machine's
-
-	// DefaultQRTaps enables QR taps if this gateway creates the log with the default rules. It never changes an existing log.
-	DefaultQRTaps bool
-	// AnyQRTaps lets Rules match an existing log whether or not it enables QR taps.
-	AnyQRTaps bool
-}
-
-// Sessions says where the gateway has what it lets callers in by.
-type Sessions struct {
-	Vault       *nats.Conn // of the vault's account; nil = that of the log
-	Secrets     string     // folder that all gateways of the Games share: see access.OpenFolder
-	Withdrawals string     // file of the list of withdrawals
-	GuestPins   int        // software pins that may be registered; 0 = none
-	// TurnKeys is how old a key of the vault may become before this gateway turns them; 0 = somebody else does.
-	TurnKeys time.Duration
-}
-
-// Limits are what admission goes by beside the roster.
-type Limits struct {
-	Tolerance time.Duration // how far ahead of the gateway's a pin's clock may be
-	Rate      float64       // statements a second of one pin, in the long run
-	Burst     int           // statements of one pin at once
-}
-
-// DefaultLimits allow for the clocks of cheap watches, and for a pin that was offline through the whole Games.
-func DefaultLimits() Limits {
-	return Limits{Tolerance: 10 * time.Minute, Rate: 20, Burst: 2000}
-}
-
-// TimeInterval is how often a gateway says that time has passed (docs/design.md section 6: about once a minute).
-const TimeInterval = time.Minute
 
 // Run runs a gateway until the context ends, which is no error.
 func Run(ctx context.Context, c Config) error {
@@ -87,12 +41,12 @@ func Run(ctx context.Context, c Config) error {
 
 // runUntilDamaged runs a gateway until the context ends, or one of its files turns out to be damaged.
 func runUntilDamaged(ctx context.Context, c Config) error {
-	keys, err := openKeys(c.Notary, c.Games)
+	keys, err := bootstrap.OpenKeys(c.Notary.Keys, c.Games)
 	if err != nil {
 		return err
 	}
-	defer keys.close()
-	log, err := begin(ctx, c, keys)
+	defer keys.Close()
+	log, err := bootstrap.OpenLog(ctx, c.bootstrapOptions(), keys)
 	if err != nil {
 		return serve.IgnoreEnd(ctx, err)
 	}
@@ -106,52 +60,63 @@ func runUntilDamaged(ctx context.Context, c Config) error {
 	}); err != nil {
 		return serve.IgnoreEnd(ctx, err)
 	}
-	services, err := dial(c.Identity.AmongServices(), c.Within, c.Tap, c.Rewards, c.Steps, c.Reach...)
+	services, err := backend.Dial(c.Identity.AmongServices(), c.Within, c.Tap, c.Rewards, c.Steps, c.Reach...)
 	if err != nil {
 		return err
 	}
-	defer services.close()
-	witness, err := openNotary(ctx, c, log, keys)
+	defer services.Close()
+	witness, err := bootstrap.OpenNotary(ctx, c.bootstrapOptions(), log, keys)
 	if err != nil {
 		return serve.IgnoreEnd(ctx, err)
 	}
 	defer witness.Close()
-	sessions, err := openSessions(ctx, c, end.Epoch)
+	authenticator, err := auth.Open(ctx, c.authOptions(end.Epoch))
 	if err != nil {
 		return serve.IgnoreEnd(ctx, err)
 	}
 	return serve.Run(ctx, c.Config, log, gateway.Core{}, func(runner *fold.Runner) serve.API {
-		a := newAPI(c, runner.Log, end, runner, services)
-		a.sessions, sessions.runner, sessions.bounds = sessions, runner, a.bounds
-		a.hub.ended = sessions.vault.Look
-		hall := newHall(a)
+		p := newComponents(c, runner.Log, end, runner, services, authenticator)
+		index := auditapi.NewIndex(witness, log)
+		api := newWearerAPI(p, index.Registration)
+		operator := newOperatorAPI(p, api.gateway.progressHandler, index, func() []string {
+			return slices.Concat(p.health.Reasons(), p.timekeeper.Reasons(), authenticator.Reasons(), witness.Reasons())
+		})
+		audit := auditapi.New(auditapi.Options{Games: c.Games, Log: log, Notary: witness, Awards: api.gateway.GetAwards})
+		wall := wallapi.New(wallapi.Options{Now: c.Now, Logger: c.Logger, Log: p.log, Hub: p.hub, Vault: p.vault, Steps: services.Steps})
+		actions, deliveries := api.gateway.actionHandler, api.gateway.deliveryHandler
 		return serve.API{
 			Pages: func(mux *http.ServeMux) {
 				web.Add(mux)
-				mux.Handle("GET /.well-known/jwks.json", serve.Document("application/json", sessions.publicKeys))
+				mux.Handle("GET /.well-known/jwks.json", serve.Document("application/json", authenticator.PublicKeys))
 			},
-			Gate: gate.New(sessions.identify, a.bounds.enter, a.friends),
+			Gate: gate.New(authenticator.Identify, p.callers.Enter, api.gateway.CheckFriends),
 			Register: func(s grpc.ServiceRegistrar) {
-				gatewayv1.RegisterGatewayServiceServer(s, a)
-				audit := &auditor{api: a, log: log, notary: witness}
-				sessions.registration = audit.registration
-				gatewayv1.RegisterOperatorServiceServer(s, &operator{api: a, audit: audit})
+				gatewayv1.RegisterGatewayServiceServer(s, api.gateway)
+				gatewayv1.RegisterOperatorServiceServer(s, operator)
 				gatewayv1.RegisterAuditServiceServer(s, audit)
-				gatewayv1.RegisterWallServiceServer(s, hall)
-				gatewayv1.RegisterQRServiceServer(s, newQRService(a))
-				gatewayv1.RegisterAccountServiceServer(s, newAccountService(a))
-				gatewayv1.RegisterNoteServiceServer(s, newNoteService(a))
+				gatewayv1.RegisterWallServiceServer(s, wall)
+				gatewayv1.RegisterQRServiceServer(s, api.qr)
+				gatewayv1.RegisterAccountServiceServer(s, api.accounts)
+				gatewayv1.RegisterNoteServiceServer(s, api.notes)
 			},
 			Ready: func() error {
-				sessions.await()
-				return checkRules(ctx, c, runner, witness, last.Stored)
+				authenticator.AwaitVault()
+				return bootstrap.CheckRules(ctx, c.bootstrapOptions(), runner, witness, last.Stored)
 			},
 			Tasks: append(
-				a.tasks(), witness.Run, keys.signed.Watch, sessions.vault.Run, sessions.keepSecrets, sessions.keepTurning, a.keepActs, hall.run,
+				p.tasks(), witness.Run, keys.Watch, p.vault.Run, authenticator.RefreshSecrets, authenticator.RotateKeys, actions.Run, wall.Run,
 			),
-			Numbers: func() map[string]uint64 { return withNotary(a.numbers(), witness) },
-			Reasons: func() []string { return slices.Concat(a.reasons(), sessions.reasons(), witness.Reasons()) },
-			Metrics: slices.Concat(a.metrics(), sessions.metrics(), notaryMetrics(witness), hall.metrics()),
+			Numbers: func() map[string]uint64 {
+				tree := witness.Numbers()
+				return map[string]uint64{
+					"watchers": uint64(p.hub.Watchers()), "statements_waiting": uint64(p.committer.Waiting()),
+					"notary_seq": uint64(tree.At), "notary_signed_seq": uint64(tree.Signed),
+				}
+			},
+			Reasons: func() []string {
+				return slices.Concat(p.health.Reasons(), p.timekeeper.Reasons(), services.Reasons(), authenticator.Reasons(), witness.Reasons())
+			},
+			Metrics: slices.Concat(p.metrics(), deliveries.Metrics(), authenticator.Metrics(), index.Metrics(), wall.Metrics()),
 		}
 	})
 }

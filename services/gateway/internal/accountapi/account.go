@@ -1,0 +1,125 @@
+// Package accountapi lets wearers join, add devices and recover their accounts with one-time codes.
+package accountapi
+
+import (
+	"context"
+	"fmt"
+
+	"pinfold/internal/access"
+	"pinfold/internal/access/gate"
+	"pinfold/internal/fact"
+	"pinfold/internal/kv"
+	"pinfold/internal/serve"
+	"pinfold/internal/vault"
+	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+	"pinfold/services/gateway"
+	"pinfold/services/gateway/internal/auth"
+	"pinfold/services/gateway/internal/commit"
+	"pinfold/services/gateway/internal/pinorigin"
+	"pinfold/services/gateway/internal/ratelimit"
+	"pinfold/services/gateway/internal/rpcerr"
+	"pinfold/services/gateway/internal/withdrawal"
+)
+
+// Options holds the dependencies of a Handler.
+type Options struct {
+	Games       string
+	Now         func() fact.UnixMilli
+	GuestPins   int // maximum number of software pins
+	Barrier     *commit.Barrier
+	Roster      *commit.FencedWriter
+	Callers     *ratelimit.Callers
+	Vault       *vault.Vault
+	Auth        *auth.Authenticator
+	Codes       *auth.Codes
+	Withdrawals *withdrawal.Writer
+	Origins     *pinorigin.Finder
+}
+
+// Handler implements AccountService.
+type Handler struct {
+	gatewayv1.UnimplementedAccountServiceServer
+	Options
+}
+
+// New returns a Handler.
+func New(o Options) *Handler { return &Handler{Options: o} }
+
+// InspectCode implements AccountService.
+func (h *Handler) InspectCode(ctx context.Context, req *gatewayv1.InspectCodeRequest) (*gatewayv1.InspectCodeResponse, error) {
+	_, code, err := h.Codes.FindUsable(ctx, req.GetCode(), vault.Use{})
+	if err != nil {
+		return nil, err
+	}
+	t := gate.CallerOf(ctx).Token
+	return gatewayv1.InspectCodeResponse_builder{Kind: codeKinds[code.Kind], Own: t != nil && t.Wearer == code.Wearer}.Build(), nil
+}
+
+// CreateCode implements AccountService.
+func (h *Handler) CreateCode(ctx context.Context, req *gatewayv1.CreateCodeRequest) (*gatewayv1.CreateCodeResponse, error) {
+	t := gate.CallerOf(ctx).Token
+	code := vault.Code{Wearer: t.Wearer, Issuer: t.Pin, Made: h.Now()}
+	var target string
+	switch req.GetKind() {
+	case gatewayv1.CodeKind_CODE_KIND_DEVICE:
+		target, code.Kind, code.Ends, code.Session = "device", vault.CodeDevice, code.Made.Add(DeviceCodeLife), t.Session
+	case gatewayv1.CodeKind_CODE_KIND_RECOVERY:
+		target, code.Kind, code.Ends = "recovery", vault.CodeRecovery, code.Made.Add(recoveryCodeLife)
+	default:
+		return nil, serve.Malformed("kind", fmt.Errorf("%v: want CODE_KIND_DEVICE or CODE_KIND_RECOVERY", req.GetKind()))
+	}
+	action := auth.Action{Act: access.CreateCode, Kind: vault.ActCreateCode, Text: target, Target: []byte(target)}
+	if err := h.Auth.Consent(ctx, action, req.GetConsent()); err != nil {
+		return nil, err
+	}
+	if err := h.Barrier.Check(ctx, func(r kv.Reader) error {
+		if code.Kind == vault.CodeDevice && len(gateway.ActivePins(r, t.Wearer)) >= MaxActivePins {
+			return tooManyDevices()
+		}
+		return nil
+	}); err != nil {
+		return nil, err
+	}
+	if err := h.checkDailyCodes(t.Wearer, DailyCodes); err != nil {
+		return nil, err
+	}
+	text, err := h.Vault.MakeCode(ctx, code)
+	if err != nil {
+		return nil, rpcerr.FromVault(err)
+	}
+	return gatewayv1.CreateCodeResponse_builder{Code: text, ExpiresMs: int64(code.Ends)}.Build(), nil
+}
+
+// GetAccount implements AccountService.
+func (h *Handler) GetAccount(ctx context.Context, _ *gatewayv1.GetAccountRequest) (*gatewayv1.GetAccountResponse, error) {
+	v, wearer := h.Vault, gate.CallerOf(ctx).Token.Wearer
+	if err := h.Barrier.CatchUp(ctx); err != nil { // another gateway may have just added a pin
+		return nil, rpcerr.Unavailable(err)
+	}
+	if err := v.Ready(); err != nil {
+		return nil, rpcerr.FromVault(err)
+	}
+	var pins []gateway.FoundPin
+	if err := h.Barrier.Check(ctx, func(r kv.Reader) error { pins = gateway.PinsOf(r, wearer); return nil }); err != nil {
+		return nil, err
+	}
+	var b gatewayv1.GetAccountResponse_builder
+	active := map[fact.PinID]bool{}
+	for i, pin := range pins {
+		o, err := h.Origins.Find(ctx, pin)
+		if err != nil {
+			return nil, err
+		}
+		active[pin.ID] = pin.Retired == 0
+		b.Pins = append(b.Pins, gatewayv1.AccountPin_builder{
+			Pin: pin.ID.String(), Hardware: !o.Phone(), Retired: pin.Retired != 0,
+			PairedMs: int64(o.PairedAt), AddedBy: o.AddedBy(i == 0),
+		}.Build())
+	}
+	for _, c := range v.Codes(wearer) {
+		if c.Kind == vault.CodeRecovery && c.Use == (vault.Use{}) && !c.Revoked && active[c.Issuer] {
+			b.RecoveryCodeMs = max(b.RecoveryCodeMs, int64(c.Made))
+		}
+	}
+	return b.Build(), nil
+}

@@ -1,0 +1,167 @@
+// Package actionapi handles sensitive account actions (acts), such as reporting a pin lost or erasing the account. An action from
+// a new session waits for a day, so that an older session can refuse it.
+package actionapi
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"slices"
+
+	"google.golang.org/grpc/codes"
+
+	"pinfold/internal/access"
+	"pinfold/internal/access/gate"
+	"pinfold/internal/fact"
+	"pinfold/internal/kv"
+	"pinfold/internal/serve"
+	"pinfold/internal/vault"
+	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+	"pinfold/services/gateway"
+	"pinfold/services/gateway/internal/auth"
+	"pinfold/services/gateway/internal/commit"
+	"pinfold/services/gateway/internal/pinorigin"
+	"pinfold/services/gateway/internal/rpcerr"
+	"pinfold/services/gateway/internal/withdrawal"
+)
+
+// Options holds the dependencies of a Handler.
+type Options struct {
+	Now         func() fact.UnixMilli
+	Logger      *slog.Logger
+	Barrier     *commit.Barrier
+	Vault       *vault.Vault
+	Auth        *auth.Authenticator
+	Withdrawals *withdrawal.Writer
+	Origins     *pinorigin.Finder
+}
+
+// Handler implements the account action calls of GatewayService.
+type Handler struct{ Options }
+
+// New returns a Handler.
+func New(o Options) *Handler { return &Handler{Options: o} }
+
+// ListActs implements GatewayService.
+func (h *Handler) ListActs(ctx context.Context, _ *gatewayv1.ListActsRequest) (*gatewayv1.ListActsResponse, error) {
+	if err := h.Vault.Ready(); err != nil {
+		return nil, rpcerr.FromVault(err)
+	}
+	var b gatewayv1.ListActsResponse_builder
+	for _, one := range h.Vault.Acts(gate.CallerOf(ctx).Token.Wearer) {
+		b.Acts = append(b.Acts, gatewayv1.Act_builder{
+			Id: one.ID.String(), Kind: gatewayv1.ActKind(one.Kind), State: gatewayv1.ActState(one.State), Session: one.Session.String(),
+			Target: auth.TargetText(one), DueMs: int64(one.Due),
+		}.Build())
+	}
+	return b.Build(), nil
+}
+
+// RefuseAct implements GatewayService.
+func (h *Handler) RefuseAct(ctx context.Context, req *gatewayv1.RefuseActRequest) (*gatewayv1.RefuseActResponse, error) {
+	t, v := gate.CallerOf(ctx).Token, h.Vault
+	own, err := v.Find(ctx, t.Session)
+	if err != nil {
+		return nil, rpcerr.FromVault(err)
+	}
+	for _, one := range v.Acts(t.Wearer) {
+		if one.ID.String() != req.GetId() {
+			continue
+		}
+		if by, known := v.Session(one.Session); known && by.Made <= own.Made {
+			return nil, serve.Errorf(codes.PermissionDenied, gatewayv1.Reason_REASON_NOT_ALLOWED,
+				"id: the session that asked for it was made at %v: only an older one can refuse it", by.Made)
+		}
+		if err := v.Refuse(ctx, one.ID); errors.Is(err, vault.ErrTooLate) {
+			return nil, serve.Errorf(codes.FailedPrecondition, gatewayv1.Reason_REASON_STALE, "id: it is done, or being done")
+		} else if err != nil && !errors.Is(err, vault.ErrEnded) {
+			return nil, rpcerr.FromVault(err)
+		}
+		return &gatewayv1.RefuseActResponse{}, nil
+	}
+	return nil, serve.Errorf(codes.NotFound, gatewayv1.Reason_REASON_NOT_ALLOWED, "id %.80q: no act of the wearer's has it", req.GetId())
+}
+
+// keepPaired stands behind the pin in a report that waits, where the pins are to be kept that its sessions had paired.
+const keepPaired = 1
+
+// ReportLost implements GatewayService.
+func (h *Handler) ReportLost(ctx context.Context, req *gatewayv1.ReportLostRequest) (*gatewayv1.ReportLostResponse, error) {
+	t := gate.CallerOf(ctx).Token
+	pin, err := fact.ParsePinID(req.GetPin())
+	if err != nil {
+		return nil, serve.Malformed("pin", err)
+	}
+	if err := h.Barrier.Check(ctx, func(r kv.Reader) error { // before an act may wait for it
+		_, err := gateway.ReportLost(r, []fact.PinID{pin}, t.Wearer, fact.Order{})
+		return err
+	}); err != nil {
+		return nil, rpcerr.FromRefusal(err)
+	}
+	about := pin[:]
+	if req.GetKeepPaired() { // for when it is done after a wait
+		about = append(about, keepPaired)
+	}
+	action := auth.Action{Act: access.ReportLost, Kind: vault.ActReportLost, Text: pin.String(), Target: about}
+	if err := h.Auth.Consent(ctx, action, req.GetConsent()); err != nil {
+		return nil, err
+	}
+	seq, pins, err := h.RetireLost(ctx, t.Wearer, t.Session, t.Pin, pin, req.GetKeepPaired())
+	b := gatewayv1.ReportLostResponse_builder{Seq: uint64(seq)}
+	for _, id := range pins {
+		b.Pins = append(b.Pins, id.String())
+	}
+	return b.Build(), err
+}
+
+// RetireLost retires the lost pin. Unless keepPaired is set, it also retires the pins that the lost pin's sessions paired, except
+// the reporter's pin, own. Each pin goes into the withdrawals list before it is retired. A pin that is paired meanwhile is found
+// in the next round.
+func (h *Handler) RetireLost(
+	ctx context.Context, w fact.WearerID, session fact.SessionID, own, lost fact.PinID, keepPaired bool,
+) (seq fact.Seq, pins []fact.PinID, err error) {
+	by := fact.Order{Session: session}
+	// A phone that reports its own pin was not found by a stranger. Retiring the devices that it added would lock out a wearer who
+	// has just moved to a new phone.
+	if own == lost && !keepPaired {
+		if keepPaired, err = h.Origins.HandedOver(ctx, w, lost); err != nil {
+			return 0, nil, err
+		}
+	}
+	for {
+		more := []fact.PinID{lost}
+		if err := h.Barrier.Check(ctx, func(r kv.Reader) error {
+			if !keepPaired {
+				more = gateway.PairedBy(r, lost, own)
+			}
+			more = slices.DeleteFunc(more, func(id fact.PinID) bool { return slices.Contains(pins, id) })
+			_, err := gateway.ReportLost(r, more, w, by)
+			return err
+		}); err != nil {
+			return 0, nil, rpcerr.FromRefusal(err)
+		}
+		if len(more) == 0 {
+			return seq, pins, nil
+		}
+		for _, id := range more {
+			if err := h.Withdrawals.Record(vault.Withdrawal{Kind: vault.PinRetired, Pin: id, Reason: fact.RetiredLost, Session: session}); err != nil {
+				return 0, nil, err
+			}
+		}
+		if seq, err = h.Withdrawals.WriteRoster(ctx, w, func(r kv.Reader) ([]fact.Fact, error) { return gateway.ReportLost(r, more, w, by) }); err != nil {
+			return 0, nil, err
+		}
+		pins = append(pins, more...)
+	}
+}
+
+// EraseMe implements GatewayService.
+func (h *Handler) EraseMe(ctx context.Context, req *gatewayv1.EraseMeRequest) (*gatewayv1.EraseMeResponse, error) {
+	t := gate.CallerOf(ctx).Token
+	action := auth.Action{Act: access.EraseMe, Kind: vault.ActErase, Text: t.Wearer.String(), Target: t.Wearer[:]}
+	if err := h.Auth.Consent(ctx, action, req.GetConsent()); err != nil {
+		return nil, err
+	}
+	seq, err := h.Withdrawals.Erase(ctx, t.Wearer, fact.Order{Session: t.Session})
+	return gatewayv1.EraseMeResponse_builder{Seq: uint64(seq)}.Build(), err
+}

@@ -1,0 +1,85 @@
+package auth
+
+import (
+	"context"
+	"crypto/sha256"
+
+	"google.golang.org/grpc/codes"
+
+	"pinfold/internal/access"
+	"pinfold/internal/fact"
+	"pinfold/internal/serve"
+	"pinfold/internal/vault"
+	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+	"pinfold/services/gateway/internal/ratelimit"
+	"pinfold/services/gateway/internal/rpcerr"
+)
+
+// Codes looks up and spends one-time codes.
+type Codes struct {
+	vault   *vault.Vault
+	callers *ratelimit.Callers
+	now     func() fact.UnixMilli
+}
+
+// NewCodes returns the codes stored in v.
+func NewCodes(v *vault.Vault, callers *ratelimit.Callers, now func() fact.UnixMilli) *Codes {
+	return &Codes{vault: v, callers: callers, now: now}
+}
+
+// Find looks up a code as a person typed it, and also returns its canonical text. Only unknown codes are rate limited, so valid
+// codes keep working at an address where someone is guessing.
+func (c *Codes) Find(ctx context.Context, typed string) (string, vault.Code, error) {
+	text, err := access.ParseCode(typed)
+	if err != nil {
+		return "", vault.Code{}, serve.Errorf(codes.FailedPrecondition, gatewayv1.Reason_REASON_CODE_SPENT, "code: %v", err)
+	}
+	if v := c.vault; !v.KnowsCode(text) && v.Ready() == nil {
+		guesses := c.callers.Guesses(ctx)
+		if !guesses.Allowed() {
+			return "", vault.Code{}, serve.Errorf(codes.ResourceExhausted, gatewayv1.Reason_REASON_RATE_LIMITED,
+				"code: too many unknown codes from this caller: check the code and try again shortly")
+		}
+		guesses.Failed()
+	}
+	code, err := c.vault.FindCode(ctx, text)
+	if err != nil {
+		return "", code, rpcerr.FromCode(err)
+	}
+	return text, code, nil
+}
+
+// FindUsable is like Find, but the code must be unspent and unexpired, or already spent for this use.
+func (c *Codes) FindUsable(ctx context.Context, typed string, use vault.Use) (string, vault.Code, error) {
+	text, code, err := c.Find(ctx, typed)
+	switch spent := code.Use != (vault.Use{}); {
+	case err != nil:
+	case spent && code.Use != use:
+		err = rpcerr.FromCode(vault.ErrOther)
+	case !spent && code.Ends <= c.now():
+		err = rpcerr.FromCode(vault.ErrExpired)
+	}
+	return text, code, err
+}
+
+// Spend spends a code of the given kind. It is idempotent for the same use.
+func (c *Codes) Spend(ctx context.Context, typed string, kind vault.CodeKind, by vault.Spender) (vault.Code, error) {
+	text, code, err := c.Find(ctx, typed)
+	if err != nil {
+		return code, err
+	}
+	if code, err = c.vault.UseCode(ctx, text, kind, by, c.now()); err != nil {
+		return code, rpcerr.FromCode(err)
+	}
+	return code, nil
+}
+
+// CodeUse returns an ID for what a code is spent on.
+func CodeUse(parts ...[]byte) vault.Use {
+	h := sha256.New()
+	h.Write([]byte("PFU1"))
+	for _, p := range parts {
+		h.Write(p)
+	}
+	return vault.Use(h.Sum(nil)[:len(vault.Use{})])
+}

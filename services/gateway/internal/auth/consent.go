@@ -1,0 +1,119 @@
+package auth
+
+import (
+	"context"
+	"crypto/rand"
+	"crypto/sha256"
+	"errors"
+	"strconv"
+	"strings"
+	"time"
+
+	"google.golang.org/grpc/codes"
+
+	"pinfold/internal/access"
+	"pinfold/internal/access/gate"
+	"pinfold/internal/fact"
+	"pinfold/internal/serve"
+	"pinfold/internal/vault"
+	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+	"pinfold/services/gateway/internal/rpcerr"
+)
+
+// GracePeriod is how old a session must be to perform an irreversible action while an older session exists. Anyone who finds a
+// pin can open a session with it (docs/design.md section 11).
+const GracePeriod = 24 * time.Hour
+
+// Action is a sensitive operation that the caller's app must consent to.
+type Action struct {
+	Act    access.Act
+	Kind   vault.ActKind
+	Text   string // the target as the app signs it
+	Target []byte // the target as the vault stores it
+}
+
+// Consent returns nil if the caller's app has just signed the action and the session may perform it now. If the session is still
+// in its GracePeriod, Consent stores the action as pending and returns a YOUNG_SESSION error.
+func (s *Authenticator) Consent(ctx context.Context, w Action, signed string) error {
+	t := gate.CallerOf(ctx).Token
+	own, err := s.vault.Find(ctx, t.Session)
+	if err != nil {
+		return rpcerr.FromVault(err)
+	}
+	if err := (access.Consent{Session: t.Session, Act: w.Act, Target: w.Text}).Check(signed, s.games, s.epoch, own.Thumbprint, s.Time()); err != nil {
+		return s.SignedError("consent", err)
+	}
+	for _, a := range s.vault.Acts(t.Wearer) { // by what it is about, in whatever way it is to be done
+		if a.State == vault.ActRefused && a.Session == t.Session && a.Kind == w.Kind && TargetText(a) == w.Text {
+			return actRefused()
+		}
+	}
+	may, young := s.young(own)
+	if !young {
+		return nil
+	}
+	a, err := s.vault.Ask(ctx, vault.Act{ID: ActionID(t.Session, w), Wearer: t.Wearer, Session: t.Session, Kind: w.Kind, Target: w.Target, Due: may})
+	switch {
+	case errors.Is(err, vault.ErrEnded):
+		return actRefused()
+	case err != nil:
+		return rpcerr.FromVault(err)
+	case a.State == vault.ActRefused:
+		return actRefused()
+	}
+	return serve.ErrorTelling(map[string]string{"act": a.ID.String(), "due_ms": strconv.FormatInt(int64(a.Due), 10)},
+		codes.FailedPrecondition, gatewayv1.Reason_REASON_YOUNG_SESSION,
+		"session: made at %v: while an older one lives, that waits until %v, and the older one may refuse it", own.Made, a.Due)
+}
+
+func actRefused() error {
+	return serve.Errorf(codes.FailedPrecondition, gatewayv1.Reason_REASON_ACT_REFUSED, "an older session of the wearer has refused it")
+}
+
+// young returns whether the session is younger than a day while an older one lives, and from when on it is not.
+func (s *Authenticator) young(own vault.Session) (may fact.UnixMilli, young bool) {
+	may = own.Made.Add(GracePeriod)
+	if s.now() >= may {
+		return may, false
+	}
+	for _, other := range s.vault.Sessions(own.Wearer) {
+		young = young || other.Made < own.Made
+	}
+	return may, young
+}
+
+// ActionID returns the ID of a session's action. Repeating the request gives the same ID.
+func ActionID(session fact.SessionID, w Action) vault.ActID {
+	sum := sha256.Sum256([]byte("PFA1" + string(session[:]) + string(w.Act) + string(w.Target)))
+	return vault.ActID(sum[:16])
+}
+
+// NotifyOlder records a completed action for the wearer's older sessions to see, if the calling session is in its GracePeriod.
+func (s *Authenticator) NotifyOlder(ctx context.Context, kind vault.ActKind, target []byte) error {
+	t := gate.CallerOf(ctx).Token
+	own, known := s.vault.Session(t.Session)
+	if _, young := s.young(own); !known || !young {
+		return nil
+	}
+	a := vault.Act{Wearer: t.Wearer, Session: t.Session, Kind: kind, Target: target, Due: s.now(), State: vault.ActDone}
+	_, _ = rand.Read(a.ID[:]) // never fails
+	if _, err := s.vault.Ask(ctx, a); err != nil {
+		return rpcerr.FromVault(err)
+	}
+	return nil
+}
+
+// TargetText returns the action's target as the API names it.
+func TargetText(a vault.Act) string {
+	switch {
+	case a.Kind == vault.ActReportLost, a.Kind == vault.ActPair:
+		return fact.PinID(a.Target).String()
+	case a.Kind == vault.ActCreateCode:
+		return strings.ToValidUTF8(string(a.Target), "")
+	case len(a.Target) != len(fact.WearerID{}):
+		return ""
+	case a.Kind == vault.ActEndSession:
+		return fact.SessionID(a.Target).String()
+	}
+	return fact.WearerID(a.Target).String()
+}

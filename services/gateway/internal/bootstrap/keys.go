@@ -1,0 +1,57 @@
+package bootstrap
+
+import (
+	"context"
+
+	"pinfold/internal/eventlog"
+	"pinfold/internal/merkle"
+	"pinfold/internal/notary"
+	"pinfold/internal/view"
+)
+
+// Keys is the directory that holds this gateway's checkpoint key and the checkpoints signed with it.
+type Keys struct {
+	path, games string
+	key         string // private; "" = there is none
+	hasSigned   bool
+	signed      *view.Bolt // of the log's epoch; nil = it is not open yet
+}
+
+// OpenKeys reads the key directory. A missing key is not an error, because OpenLog may create it.
+func OpenKeys(dir, games string) (k *Keys, err error) {
+	k = &Keys{path: dir, games: games}
+	if k.key, err = notary.ReadKey(k.path, games); err != nil {
+		return nil, err
+	}
+	k.hasSigned, err = notary.HasSigned(k.path)
+	return k, err
+}
+
+// openSigned opens what was signed in that epoch of the log, and returns the largest checkpoint that was signed before of what it took over.
+func (k *Keys) openSigned(head eventlog.Head) (before merkle.Checkpoint, err error) {
+	if k.signed, err = notary.OpenSigned(k.path, k.games, k.key, head.Epoch); err != nil || head.Epoch == 1 {
+		return before, err
+	}
+	earlier, err := notary.SignedBefore(k.path, k.games, k.key, head.Epoch, head.Kept)
+	for _, c := range earlier {
+		if c.Size <= head.Kept && c.Size > before.Size {
+			before = c
+		}
+	}
+	return before, err
+}
+
+// Close closes the file of signed checkpoints.
+func (k *Keys) Close() {
+	if k.signed != nil {
+		_ = k.signed.Close() // every commit is durable
+	}
+}
+
+func (k *Keys) makeKey() (err error) {
+	k.key, err = notary.MakeKey(k.path, k.games)
+	return err
+}
+
+// Watch checks the file of signed checkpoints for corruption until the context ends. Call it after OpenNotary.
+func (k *Keys) Watch(ctx context.Context) error { return k.signed.Watch(ctx) }

@@ -1,0 +1,128 @@
+// Package cardapi reads and writes wearers' contact cards.
+package cardapi
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"strconv"
+
+	"google.golang.org/grpc/codes"
+	"google.golang.org/protobuf/proto"
+
+	"pinfold/internal/access/gate"
+	"pinfold/internal/card"
+	"pinfold/internal/fact"
+	"pinfold/internal/serve"
+	"pinfold/internal/vault"
+	cardv1 "pinfold/proto/pinfold/card/v1"
+	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+	"pinfold/services/gateway/internal/auth"
+	"pinfold/services/gateway/internal/rpcerr"
+)
+
+// Options holds the dependencies of a Handler.
+type Options struct {
+	Vault *vault.Vault
+	Auth  *auth.Authenticator
+}
+
+// Handler implements the card calls of GatewayService.
+type Handler struct{ Options }
+
+// New returns a Handler.
+func New(o Options) *Handler { return &Handler{Options: o} }
+
+// GetMyCard implements GatewayService.
+func (h *Handler) GetMyCard(ctx context.Context, _ *gatewayv1.GetMyCardRequest) (*gatewayv1.MyCard, error) {
+	if err := h.Vault.Ready(); err != nil {
+		return nil, rpcerr.FromVault(err)
+	}
+	return h.myCard(gate.CallerOf(ctx).Token.Wearer)
+}
+
+func (h *Handler) myCard(w fact.WearerID) (*gatewayv1.MyCard, error) {
+	kept, err := h.Vault.Card(w)
+	if err != nil {
+		return nil, rpcerr.FromVault(err)
+	}
+	own := &cardv1.Card{}
+	if err := proto.Unmarshal(kept.Content, own); err != nil {
+		return nil, err
+	}
+	card.Describe(own)
+	return gatewayv1.MyCard_builder{Card: own, Version: kept.Version, Hidden: kept.Hidden}.Build(), nil
+}
+
+// SetCard implements GatewayService.
+func (h *Handler) SetCard(ctx context.Context, req *gatewayv1.SetCardRequest) (*gatewayv1.MyCard, error) {
+	clean, err := card.Clean(card.Tidy(req.GetCard()))
+	if err != nil {
+		return nil, serve.ErrorTelling(card.Metadata(err), codes.InvalidArgument, gatewayv1.Reason_REASON_MALFORMED, "%v", err)
+	}
+	content, err := proto.Marshal(clean)
+	if err != nil {
+		return nil, err
+	}
+	w := gate.CallerOf(ctx).Token.Wearer
+	version, err := h.Vault.SetCard(ctx, w, req.GetReplaces(), content)
+	if stale, ok := errors.AsType[*vault.StaleError](err); ok {
+		return nil, serve.ErrorTelling(map[string]string{"version": strconv.FormatUint(stale.Version, 10)},
+			codes.FailedPrecondition, gatewayv1.Reason_REASON_STALE, "replaces: %d: the card has version %d: read it again", req.GetReplaces(), stale.Version)
+	}
+	if err != nil {
+		return nil, rpcerr.FromVault(err)
+	}
+	if err := h.Auth.NotifyOlder(ctx, vault.ActSetCard, nil); err != nil {
+		return nil, err
+	}
+	card.Describe(clean)
+	return gatewayv1.MyCard_builder{Card: clean, Version: version}.Build(), nil
+}
+
+// GetCard implements GatewayService. That it is a friend's, the gate has seen to.
+func (h *Handler) GetCard(ctx context.Context, req *gatewayv1.GetCardRequest) (*gatewayv1.GetCardResponse, error) {
+	w, err := serve.Wearer("wearer", req.GetWearer())
+	if err != nil {
+		return nil, err
+	}
+	if err := h.Vault.Ready(); err != nil {
+		return nil, rpcerr.FromVault(err)
+	}
+	b := gatewayv1.GetCardResponse_builder{}
+	if b.Card, err = Shown(h.Vault, w, card.ForFriends); err != nil {
+		return nil, rpcerr.FromVault(err)
+	}
+	if req.GetVcard() {
+		write := card.VCard
+		if req.GetVcard3() {
+			write = card.VCard3
+		}
+		var text bytes.Buffer
+		if err := write(&text, b.Card, req.GetWearer()); err != nil {
+			return nil, err
+		}
+		b.Vcard = text.String()
+	}
+	return b.Build(), nil
+}
+
+// Shown returns the part of the wearer's card that the filter to lets others see, or nil if there is none. The vault must be
+// ready.
+func Shown(v *vault.Vault, w fact.WearerID, to func(*cardv1.Card) *cardv1.Shown) (*cardv1.Shown, error) {
+	kept, err := v.Card(w)
+	if errors.Is(err, vault.ErrEnded) || err == nil && kept.Content == nil {
+		return nil, nil
+	}
+	own := &cardv1.Card{}
+	if err == nil {
+		err = proto.Unmarshal(kept.Content, own)
+	}
+	if err != nil {
+		return nil, err
+	}
+	if kept.Hidden { // it came back from a backup
+		own.SetGhost(true)
+	}
+	return to(own), nil
+}

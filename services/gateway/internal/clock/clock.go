@@ -1,0 +1,143 @@
+// Package clock advances the log's time. Folds never read a clock, so gateways write the time to the log as facts.
+package clock
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"sync"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"pinfold/internal/fact"
+	"pinfold/internal/fold"
+	"pinfold/internal/kv"
+	"pinfold/internal/roster"
+	"pinfold/internal/view"
+	"pinfold/services/gateway"
+	"pinfold/services/gateway/internal/commit"
+)
+
+// Interval is how often a gateway writes that time has passed (docs/design.md section 6).
+const Interval = time.Minute
+
+// Options holds the dependencies of a Keeper.
+type Options struct {
+	Now    func() fact.UnixMilli
+	Logger *slog.Logger
+	Runner *fold.Runner
+	Writer *commit.FencedWriter // for the clock family
+	Start  fact.Seq             // the log's last sequence when the gateway started
+}
+
+// Keeper writes TimePassed facts from this machine's clock, and guards the log against a clock that jumps ahead.
+type Keeper struct {
+	Options
+	began time.Time // by the monotonic clock
+	jumps prometheus.Counter
+
+	mu     sync.Mutex
+	claims claims
+}
+
+// New returns a Keeper. It writes nothing until Run is called.
+func New(o Options) *Keeper {
+	return &Keeper{Options: o, began: time.Now(), jumps: prometheus.NewCounter(prometheus.CounterOpts{
+		Name: "pinfold_clock_jumps_total",
+		Help: "Times that the clock of this gateway's machine went ahead by more than a minute, or was found a day ahead at the start.",
+	})}
+}
+
+// Run writes a TimePassed fact about once per Interval, unless another gateway just has, until the context ends. It first waits
+// for the fold to reach Start, because until then the folded time is stale.
+func (k *Keeper) Run(ctx context.Context) error {
+	if err := k.Runner.Wait(ctx, k.Start); err != nil {
+		return nil // the context has ended
+	}
+	ticker := time.NewTicker(Interval / 4)
+	defer ticker.Stop()
+	for {
+		if err := k.claimTime(ctx); err != nil && ctx.Err() == nil {
+			k.Logger.Warn("the time was not written, trying again", "error", err)
+		}
+		select {
+		case <-ticker.C:
+		case <-ctx.Done():
+			return nil
+		}
+	}
+}
+
+func (k *Keeper) claimTime(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, Interval/4)
+	defer cancel()
+	var folds fact.UnixMilli
+	var corrected fact.Seq
+	if err := k.Runner.Query(func(_ fact.Seq, r view.Reader) error {
+		folds, corrected = roster.Now(r), gateway.LastCorrection(r)
+		return nil
+	}); err != nil {
+		return err
+	}
+	claim, last := k.next(folds, corrected)
+	_, written, err := k.Writer.Write(ctx, func(r kv.Reader) ([]fact.Fact, error) {
+		if claim < max(roster.Now(r), last).Add(Interval) || gateway.LastCorrection(r) != corrected {
+			return nil, nil
+		}
+		return []fact.Fact{fact.TimePassed{Time: claim}}, nil
+	})
+	if written > 0 {
+		k.claimed(claim)
+	}
+	return err
+}
+
+// next returns the time that may be claimed now, and the last one that was claimed; see claims.
+func (k *Keeper) next(folds fact.UnixMilli, corrected fact.Seq) (claim, last fact.UnixMilli) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	r := reading{wall: k.Now(), mono: time.Since(k.began), folds: folds, corrected: corrected}
+	claim, due, v := k.claims.next(r)
+	switch v {
+	case jumped:
+		k.jumps.Inc()
+		k.Logger.Warn("the clock of this machine went ahead and is believed: if it is wrong, set it, and then "+correctTime,
+			"clock", r.wall.String(), "expected", due.String())
+	case doubted:
+		k.jumps.Inc()
+		k.Logger.Warn("the clock of this machine is too far ahead to be believed at once", "why", k.claims.doubt.String())
+	case believed:
+		k.Logger.Warn("the clock of this machine has said so for an hour and is believed: if it is wrong, set it, and then "+correctTime,
+			"clock", r.wall.String(), "expected", due.String())
+	}
+	return claim, k.claims.last
+}
+
+// claimed takes note of a claim that is in the log.
+func (k *Keeper) claimed(t fact.UnixMilli) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	k.claims.last = t
+}
+
+// Reasons reports a clock that is too far ahead to trust, for /readyz.
+func (k *Keeper) Reasons() []string {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	if k.claims.doubt == (doubt{}) {
+		return nil
+	}
+	return []string{k.claims.doubt.String()}
+}
+
+func (d doubt) String() string {
+	return fmt.Sprintf("the clock showed %v where %v was expected: the log's time goes on from there until the clock has said so for an hour; "+
+		"set the clock if it is wrong, or the time of the log at once if it is right: "+correctTime, d.wall, d.due)
+}
+
+// correctTime is how an operator sets the log's time.
+const correctTime = "pinfold admin correct-time now"
+
+// Metrics returns the collector for clock jumps.
+func (k *Keeper) Metrics() []prometheus.Collector { return []prometheus.Collector{k.jumps} }

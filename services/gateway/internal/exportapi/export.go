@@ -1,0 +1,182 @@
+// Package exportapi exports all of a wearer's personal data as one JSON file.
+package exportapi
+
+import (
+	"context"
+	"encoding/json"
+
+	"google.golang.org/protobuf/encoding/protojson"
+	"google.golang.org/protobuf/proto"
+
+	"pinfold/internal/access"
+	"pinfold/internal/access/gate"
+	"pinfold/internal/fact"
+	"pinfold/internal/kv"
+	"pinfold/internal/roster"
+	"pinfold/internal/vault"
+	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+	rewardsv1 "pinfold/proto/pinfold/rewards/v1"
+	stepsv1 "pinfold/proto/pinfold/steps/v1"
+	tapv1 "pinfold/proto/pinfold/tap/v1"
+	"pinfold/services/gateway/internal/actionapi"
+	"pinfold/services/gateway/internal/auth"
+	"pinfold/services/gateway/internal/cardapi"
+	"pinfold/services/gateway/internal/commit"
+	"pinfold/services/gateway/internal/friendapi"
+	"pinfold/services/gateway/internal/progressapi"
+	"pinfold/services/gateway/internal/rpcerr"
+	"pinfold/services/gateway/internal/sessionapi"
+)
+
+// Options holds the dependencies of a Handler.
+type Options struct {
+	Games   string
+	Epoch   uint32
+	Now     func() fact.UnixMilli
+	Barrier *commit.Barrier
+	Tap     tapv1.TapServiceClient
+	Vault   *vault.Vault
+	Auth    *auth.Authenticator
+
+	// The export includes the responses of these handlers.
+	Actions  *actionapi.Handler
+	Cards    *cardapi.Handler
+	Friends  *friendapi.Handler
+	Progress *progressapi.Handler
+	Sessions *sessionapi.Handler
+}
+
+// Handler implements the ExportMe call of GatewayService.
+type Handler struct{ Options }
+
+// New returns a Handler.
+func New(o Options) *Handler { return &Handler{Options: o} }
+
+// export is the file of ExportMe. Its parts are the answers of the API's calls of that name, as JSON: docs/privacy.md.
+type export struct {
+	Games   string            `json:"games"`
+	Epoch   uint32            `json:"epoch"`
+	TimeMs  fact.UnixMilli    `json:"time_ms"`
+	Wearer  fact.WearerID     `json:"wearer"`
+	Pins    []exportedPin     `json:"pins"`
+	Card    json.RawMessage   `json:"card"`
+	Session json.RawMessage   `json:"sessions"`
+	Acts    json.RawMessage   `json:"acts"`
+	Friends []json.RawMessage `json:"friends"`
+	Notes   []exportedNote    `json:"notes"`
+	Blocked []json.RawMessage `json:"blocked"`
+	Awards  json.RawMessage   `json:"awards"`
+	Days    []json.RawMessage `json:"days"`
+}
+
+type exportedPin struct {
+	Pin     fact.PinID `json:"pin"`
+	Paired  fact.Seq   `json:"paired"`            // the sequence of its pairing
+	Retired fact.Seq   `json:"retired,omitempty"` // that of its retirement
+}
+
+type exportedNote struct {
+	Wearer fact.WearerID `json:"wearer"` // a current or former friend
+	Text   string        `json:"text"`
+}
+
+// ExportMe implements GatewayService.
+func (h *Handler) ExportMe(ctx context.Context, req *gatewayv1.ExportMeRequest) (*gatewayv1.ExportMeResponse, error) {
+	t := gate.CallerOf(ctx).Token
+	action := auth.Action{Act: access.ExportMe, Kind: vault.ActExport, Text: t.Wearer.String(), Target: t.Wearer[:]}
+	if err := h.Auth.Consent(ctx, action, req.GetConsent()); err != nil {
+		return nil, err
+	}
+	e := export{Games: h.Games, Epoch: h.Epoch, TimeMs: h.Now(), Wearer: t.Wearer}
+	if err := h.Barrier.Check(ctx, func(r kv.Reader) error {
+		e.Pins = []exportedPin{}
+		for id, pin := range roster.PinsOf(r, t.Wearer) {
+			e.Pins = append(e.Pins, exportedPin{id, pin.Paired, pin.Retired})
+		}
+		return nil
+	}); err != nil {
+		return nil, err
+	}
+	if err := h.exportAnswers(ctx, &e); err != nil {
+		return nil, err
+	}
+	if err := h.exportLists(ctx, &e); err != nil {
+		return nil, err
+	}
+	notes, err := h.Vault.Notes(t.Wearer)
+	if err != nil {
+		return nil, rpcerr.FromVault(err)
+	}
+	e.Notes = make([]exportedNote, len(notes))
+	for i, n := range notes {
+		e.Notes[i] = exportedNote{n.About, n.Text}
+	}
+	file, err := json.MarshalIndent(e, "", "  ")
+	return gatewayv1.ExportMeResponse_builder{File: file}.Build(), err
+}
+
+func (h *Handler) exportAnswers(ctx context.Context, e *export) error {
+	for _, part := range []struct {
+		to  *json.RawMessage
+		ask func() (proto.Message, error)
+	}{
+		{&e.Card, func() (proto.Message, error) { return h.Cards.GetMyCard(ctx, nil) }},
+		{&e.Session, func() (proto.Message, error) { return h.Sessions.ListSessions(ctx, nil) }},
+		{&e.Acts, func() (proto.Message, error) { return h.Actions.ListActs(ctx, nil) }},
+		{&e.Awards, func() (proto.Message, error) {
+			return h.Progress.GetAwards(ctx, rewardsv1.GetAwardsRequest_builder{Wearer: e.Wearer.String()}.Build())
+		}},
+	} {
+		m, err := part.ask()
+		if err != nil {
+			return err
+		}
+		if *part.to, err = protojson.Marshal(m); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (h *Handler) exportLists(ctx context.Context, e *export) (err error) {
+	// By number alone: what stands on their cards is theirs.
+	if e.Friends, err = allOf(func(token string) ([]*tapv1.Friend, string, error) {
+		list, err := h.Tap.ListFriends(ctx, tapv1.ListFriendsRequest_builder{Wearer: e.Wearer.String(), PageSize: 500, PageToken: token}.Build())
+		h.Friends.AddMeetingTimes(ctx, list.GetFriends())
+		return list.GetFriends(), list.GetNextPageToken(), err
+	}); err != nil {
+		return err
+	}
+	if e.Blocked, err = allOf(func(token string) ([]*gatewayv1.Pair, string, error) {
+		list, err := h.Friends.ListBlocked(ctx, gatewayv1.ListBlockedRequest_builder{PageSize: 500, PageToken: token}.Build())
+		return list.GetBlocked(), list.GetNextPageToken(), err
+	}); err != nil {
+		return err
+	}
+	e.Days, err = allOf(func(token string) ([]*stepsv1.Day, string, error) {
+		list, err := h.Progress.ListDays(ctx, stepsv1.ListDaysRequest_builder{Wearer: e.Wearer.String(), PageSize: 500, PageToken: token}.Build())
+		return list.GetDays(), list.GetNextPageToken(), err
+	})
+	return err
+}
+
+// allOf returns all pages of a list, each item as JSON. It is never null.
+func allOf[M proto.Message](page func(token string) ([]M, string, error)) ([]json.RawMessage, error) {
+	all := []json.RawMessage{}
+	for token := ""; ; {
+		items, next, err := page(token)
+		if err != nil {
+			return nil, err
+		}
+		for _, item := range items {
+			text, err := protojson.Marshal(item)
+			if err != nil {
+				return nil, err
+			}
+			all = append(all, text)
+		}
+		if token = next; token == "" {
+			return all, nil
+		}
+	}
+}

@@ -1,0 +1,174 @@
+// Package friendapi lists and exports a wearer's friends, ends friendships, blocks wearers and stores private notes about friends.
+package friendapi
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"log/slog"
+	"time"
+
+	"google.golang.org/grpc/codes"
+
+	"pinfold/internal/access/gate"
+	"pinfold/internal/card"
+	"pinfold/internal/eventlog"
+	"pinfold/internal/fact"
+	"pinfold/internal/serve"
+	"pinfold/internal/vault"
+	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+	tapv1 "pinfold/proto/pinfold/tap/v1"
+	"pinfold/services/gateway/internal/auth"
+	"pinfold/services/gateway/internal/cardapi"
+	"pinfold/services/gateway/internal/commit"
+	"pinfold/services/gateway/internal/rpcerr"
+	"pinfold/services/gateway/internal/withdrawal"
+)
+
+// Options holds the dependencies of a Handler.
+type Options struct {
+	Logger      *slog.Logger
+	Log         eventlog.Log
+	Committer   *commit.Committer
+	Tap         tapv1.TapServiceClient
+	Vault       *vault.Vault
+	Auth        *auth.Authenticator
+	Withdrawals *withdrawal.Writer
+}
+
+// Handler implements the friendship calls of GatewayService.
+type Handler struct {
+	Options
+	meetings *meetings
+}
+
+// New returns a Handler.
+func New(o Options) *Handler {
+	return &Handler{Options: o, meetings: newMeetings(o.Log)}
+}
+
+// CheckFriends returns an error unless the two wearers are friends. The check covers minSeq and every withdrawal that any gateway
+// has confirmed. gate.Gate uses it.
+func (h *Handler) CheckFriends(ctx context.Context, wearer, other fact.WearerID, minSeq uint64) error {
+	if err := h.Vault.Ready(); err != nil {
+		return rpcerr.FromVault(err)
+	}
+	pair, err := h.Tap.GetPair(ctx, tapv1.GetPairRequest_builder{
+		Wearer: wearer.String(), Other: other.String(), MinSeq: max(minSeq, uint64(h.Vault.Answered())),
+	}.Build())
+	if err == nil && pair.GetFriendship() == 0 {
+		err = serve.Errorf(codes.NotFound, gatewayv1.Reason_REASON_NOT_FRIENDS, "wearer %v: no friend of the one whose session asks", other)
+	}
+	return err
+}
+
+// GetFriendship implements GatewayService.
+func (h *Handler) GetFriendship(ctx context.Context, req *tapv1.GetFriendshipRequest) (*tapv1.GetFriendshipResponse, error) {
+	f, err := h.Tap.GetFriendship(ctx, req)
+	if err != nil {
+		return nil, err
+	}
+	if own := gate.CallerOf(ctx).Token.Wearer.String(); f.GetLo() != own && f.GetHi() != own {
+		return nil, noFriendship(req.GetFriendship())
+	}
+	return f, nil
+}
+
+// noFriendship is what the tap service says where there is none: others' friendships are answered alike.
+func noFriendship(cause uint64) error {
+	return serve.Errorf(codes.NotFound, gatewayv1.Reason_REASON_NOT_FRIENDS,
+		"friendship %d: none was formed by the fact of this sequence", cause)
+}
+
+// ListFriends implements GatewayService.
+func (h *Handler) ListFriends(ctx context.Context, req *tapv1.ListFriendsRequest) (*tapv1.ListFriendsResponse, error) {
+	may := h.Vault.Ready() == nil
+	if may { // what was withdrawn anywhere is not shown
+		req.SetMinSeq(max(req.GetMinSeq(), uint64(h.Vault.Answered())))
+	}
+	list, err := h.Tap.ListFriends(ctx, req)
+	if err != nil {
+		return nil, err
+	}
+	for _, f := range list.GetFriends() {
+		if !may {
+			break
+		}
+		w, err := fact.ParseWearerID(f.GetWearer())
+		if err != nil {
+			return nil, err
+		}
+		s, err := cardapi.Shown(h.Vault, w, card.ForFriends)
+		if may = err == nil; s != nil {
+			f.SetCard(s)
+		}
+	}
+	list.SetWithoutCards(!may)
+	if req.GetWithDetails() {
+		h.addDetails(ctx, list)
+	}
+	return list, nil
+}
+
+// addDetails adds meeting times and private notes to the caller's own friends list. Operators get neither. If the notes cannot be read,
+// it sets without_cards, so that an app does not conclude that they were deleted.
+func (h *Handler) addDetails(ctx context.Context, list *tapv1.ListFriendsResponse) {
+	token := gate.CallerOf(ctx).Token // the gate only lets a session list its own friends
+	if token == nil {
+		return
+	}
+	if !list.GetWithoutCards() && h.addNotes(token.Wearer, list.GetFriends()) != nil {
+		list.SetWithoutCards(true)
+	}
+	h.AddMeetingTimes(ctx, list.GetFriends())
+}
+
+// exportPage is how many friends a part of the file has: some hundred kB at most.
+const exportPage = 100
+
+// ExportFriends implements GatewayService.
+func (h *Handler) ExportFriends(ctx context.Context, req *gatewayv1.ExportFriendsRequest) (*gatewayv1.ExportFriendsResponse, error) {
+	withNotes := req.GetFormat() == gatewayv1.ExportFormat_EXPORT_FORMAT_CSV_WITH_NOTES
+	csv := req.GetFormat() == gatewayv1.ExportFormat_EXPORT_FORMAT_CSV
+	list, err := h.ListFriends(ctx, tapv1.ListFriendsRequest_builder{
+		Wearer: gate.CallerOf(ctx).Token.Wearer.String(), PageSize: exportPage, PageToken: req.GetPageToken(), WithDetails: withNotes,
+	}.Build())
+	if err != nil {
+		return nil, err
+	}
+	if list.GetWithoutCards() {
+		return nil, rpcerr.FromVault(errors.Join(vault.ErrRetry, h.Vault.Ready()))
+	}
+	var file bytes.Buffer
+	switch {
+	case req.GetPageToken() != "":
+	case withNotes:
+		err = card.CSVHeader(&file, "met", "private_note")
+	case csv:
+		err = card.CSVHeader(&file)
+	}
+	for _, f := range list.GetFriends() {
+		switch {
+		case err != nil:
+			return nil, err
+		case csv:
+			err = card.CSVFriend(&file, f.GetCard(), f.GetWearer())
+		case withNotes:
+			err = card.CSVFriend(&file, f.GetCard(), f.GetWearer(), csvTime(f.GetMetMs()), f.GetPrivateNote())
+		case !f.HasCard():
+		case req.GetFormat() == gatewayv1.ExportFormat_EXPORT_FORMAT_VCARD3:
+			err = card.VCard3(&file, f.GetCard(), f.GetWearer())
+		default:
+			err = card.VCard(&file, f.GetCard(), f.GetWearer())
+		}
+	}
+	return gatewayv1.ExportFriendsResponse_builder{File: file.Bytes(), NextPageToken: list.GetNextPageToken()}.Build(), err
+}
+
+// csvTime formats milliseconds since the Unix epoch as RFC 3339 in UTC. An unknown time is empty.
+func csvTime(ms int64) string {
+	if ms == 0 {
+		return ""
+	}
+	return time.UnixMilli(ms).UTC().Format(time.RFC3339)
+}

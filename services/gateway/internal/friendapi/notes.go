@@ -1,0 +1,101 @@
+package friendapi
+
+import (
+	"context"
+	"errors"
+	"strings"
+
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
+	"pinfold/internal/access/gate"
+	"pinfold/internal/card"
+	"pinfold/internal/eventlog"
+	"pinfold/internal/fact"
+	"pinfold/internal/serve"
+	"pinfold/internal/vault"
+	cardv1 "pinfold/proto/pinfold/card/v1"
+	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+	tapv1 "pinfold/proto/pinfold/tap/v1"
+	"pinfold/services/gateway/internal/rpcerr"
+)
+
+// NoteHandler implements NoteService.
+type NoteHandler struct {
+	gatewayv1.UnimplementedNoteServiceServer
+	log     eventlog.Log
+	vault   *vault.Vault
+	friends *Handler
+}
+
+// NewNoteHandler returns a NoteHandler.
+func NewNoteHandler(log eventlog.Log, v *vault.Vault, friends *Handler) *NoteHandler {
+	return &NoteHandler{log: log, vault: v, friends: friends}
+}
+
+// SetNote implements NoteService.
+func (n *NoteHandler) SetNote(ctx context.Context, req *gatewayv1.SetNoteRequest) (*gatewayv1.SetNoteResponse, error) {
+	friend, err := serve.Wearer("wearer", req.GetWearer())
+	if err != nil {
+		return nil, err
+	}
+	text, err := cleanNote(req.GetText())
+	if err != nil {
+		return nil, err
+	}
+	author, v := gate.CallerOf(ctx).Token.Wearer, n.vault
+	if text != "" || !v.HasNote(author, friend) { // a note about a former friend can still be deleted
+		if err := n.requireFriend(ctx, author, friend); err != nil {
+			return nil, err
+		}
+	}
+	switch err := v.SetNote(ctx, author, friend, text); {
+	case errors.Is(err, vault.ErrNotesFull):
+		return nil, serve.Malformed("text", err)
+	case err != nil:
+		return nil, rpcerr.FromVault(err)
+	}
+	return gatewayv1.SetNoteResponse_builder{Text: text}.Build(), nil
+}
+
+// requireFriend fails with NOT_FRIENDS only after the tap service has folded the whole log: the friendship may be a moment old.
+func (n *NoteHandler) requireFriend(ctx context.Context, author, friend fact.WearerID) error {
+	if err := n.friends.CheckFriends(ctx, author, friend, 0); status.Code(err) != codes.NotFound {
+		return err
+	}
+	head, err := n.log.Head(ctx)
+	if err != nil {
+		return rpcerr.Unavailable(err)
+	}
+	return n.friends.CheckFriends(ctx, author, friend, uint64(head.Last))
+}
+
+// cleanNote applies the rules of a card's note.
+func cleanNote(text string) (string, error) {
+	clean, err := card.Clean(cardv1.Card_builder{Note: cardv1.Field_builder{Text: card.TidyText(text)}.Build()}.Build())
+	if err != nil { // name the request's field instead of the card's
+		detail := strings.TrimPrefix(strings.TrimPrefix(err.Error(), "card"), ".note.text")
+		metadata := card.Metadata(err)
+		if metadata != nil {
+			metadata["field"] = "text"
+		}
+		return "", serve.ErrorTelling(metadata, codes.InvalidArgument, gatewayv1.Reason_REASON_MALFORMED, "text%s", detail)
+	}
+	return clean.GetNote().GetText(), nil
+}
+
+// addNotes sets private_note in the author's friends list. The vault must be ready.
+func (h *Handler) addNotes(author fact.WearerID, friends []*tapv1.Friend) error {
+	for _, f := range friends {
+		friend, err := fact.ParseWearerID(f.GetWearer())
+		if err != nil {
+			return err
+		}
+		text, err := h.Vault.Note(author, friend)
+		if err != nil {
+			return err
+		}
+		f.SetPrivateNote(text)
+	}
+	return nil
+}

@@ -1,0 +1,138 @@
+// Package operatorapi serves operators and the help desk: registering pins, issuing codes, looking up wearers, correcting mistakes
+// and showing the state of the system.
+package operatorapi
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"time"
+
+	"google.golang.org/grpc/codes"
+
+	"pinfold/internal/access/gate"
+	"pinfold/internal/eventlog"
+	"pinfold/internal/fact"
+	"pinfold/internal/fold"
+	"pinfold/internal/kv"
+	"pinfold/internal/serve"
+	"pinfold/internal/vault"
+	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+	rewardsv1 "pinfold/proto/pinfold/rewards/v1"
+	"pinfold/services/gateway"
+	"pinfold/services/gateway/internal/auditapi"
+	"pinfold/services/gateway/internal/auth"
+	"pinfold/services/gateway/internal/backend"
+	"pinfold/services/gateway/internal/commit"
+	"pinfold/services/gateway/internal/rpcerr"
+	"pinfold/services/gateway/internal/watch"
+	"pinfold/services/gateway/internal/withdrawal"
+)
+
+// Options holds the dependencies of a Handler.
+type Options struct {
+	Now         func() fact.UnixMilli
+	Logger      *slog.Logger
+	Log         eventlog.Log
+	Runner      *fold.Runner
+	Barrier     *commit.Barrier
+	Roster      *commit.FencedWriter
+	Clock       *commit.FencedWriter
+	Committer   *commit.Committer
+	Services    *backend.Services
+	Hub         *watch.Hub
+	Vault       *vault.Vault
+	Auth        *auth.Authenticator
+	Withdrawals *withdrawal.Writer
+	Index       *auditapi.Index
+	Taps        *TapCounter
+	Awards      func(context.Context, *rewardsv1.GetAwardsRequest) (*rewardsv1.GetAwardsResponse, error)
+	Problems    func() []string // what GetState reports as wrong with this gateway
+}
+
+// Handler implements OperatorService.
+type Handler struct {
+	gatewayv1.UnimplementedOperatorServiceServer
+	Options
+}
+
+// New returns a Handler.
+func New(o Options) *Handler { return &Handler{Options: o} }
+
+// RegisterPins implements OperatorService.
+func (h *Handler) RegisterPins(ctx context.Context, req *gatewayv1.RegisterPinsRequest) (*gatewayv1.RegisterPinsResponse, error) {
+	pins := req.GetPins()
+	if len(pins) > eventlog.MaxBatch {
+		return nil, serve.Errorf(codes.InvalidArgument, gatewayv1.Reason_REASON_UPLOAD_TOO_LARGE,
+			"pins: %d: at most %d in one request", len(pins), eventlog.MaxBatch)
+	}
+	ids := make([]fact.PinID, len(pins))
+	keys := make([]fact.PublicKey, len(pins))
+	for i, p := range pins {
+		var err error
+		if ids[i], err = fact.ParsePinID(p.GetPin()); err != nil {
+			return nil, serve.Malformed(fmt.Sprintf("pins[%d]", i), err)
+		}
+		if n := len(p.GetPublicKey()); n != len(keys[i]) {
+			return nil, serve.Malformed(fmt.Sprintf("pins[%d].public_key", i), fmt.Errorf("%d bytes: want %d", n, len(keys[i])))
+		}
+		keys[i] = fact.PublicKey(p.GetPublicKey())
+	}
+	as := fact.PinRegistered{Order: fact.Order{Operator: gate.CallerOf(ctx).Operator.Name}}
+	seq, written, err := h.Roster.Write(ctx, func(r kv.Reader) ([]fact.Fact, error) {
+		return gateway.Register(r, as, ids, keys)
+	})
+	if err != nil {
+		return nil, rpcerr.FromRefusal(err)
+	}
+	return gatewayv1.RegisterPinsResponse_builder{Seq: uint64(seq), Registered: uint32(written)}.Build(), nil
+}
+
+const (
+	// PinCodeLife is the default lifetime of a join code, which is handed out on paper.
+	// A pairing code expires sooner, because it is used at the help desk.
+	PinCodeLife, longestPinCode         = 24 * time.Hour, 30 * 24 * time.Hour
+	pairingCodeLife, longestPairingCode = time.Hour, 24 * time.Hour
+)
+
+// MakePinCode implements OperatorService.
+func (h *Handler) MakePinCode(ctx context.Context, req *gatewayv1.MakePinCodeRequest) (*gatewayv1.MakePinCodeResponse, error) {
+	text, ends, err := h.makeCode(ctx, vault.Code{Kind: vault.CodeGuest}, req.GetLastsS(), PinCodeLife, longestPinCode)
+	if err != nil {
+		return nil, err
+	}
+	return gatewayv1.MakePinCodeResponse_builder{Code: text, ExpiresMs: int64(ends)}.Build(), nil
+}
+
+// MakePairingCode implements OperatorService.
+func (h *Handler) MakePairingCode(ctx context.Context, req *gatewayv1.MakePairingCodeRequest) (*gatewayv1.MakePairingCodeResponse, error) {
+	wearer, err := serve.Wearer("wearer", req.GetWearer())
+	if err != nil {
+		return nil, err
+	}
+	if err := h.Barrier.Check(ctx, func(r kv.Reader) error { return gateway.Known(r, wearer) }); err != nil {
+		return nil, rpcerr.FromRefusal(err)
+	}
+	text, ends, err := h.makeCode(ctx, vault.Code{Kind: vault.CodePair, Wearer: wearer}, req.GetLastsS(), pairingCodeLife, longestPairingCode)
+	if err != nil {
+		return nil, err
+	}
+	return gatewayv1.MakePairingCodeResponse_builder{Code: text, ExpiresMs: int64(ends)}.Build(), nil
+}
+
+// makeCode makes a one-time code in the name of the calling operator. It lasts for so many seconds, 0 = as long as usual.
+func (h *Handler) makeCode(ctx context.Context, c vault.Code, seconds int64, usual, longest time.Duration) (text string, ends fact.UnixMilli, err error) {
+	if seconds < 0 || seconds > int64(longest/time.Second) {
+		return "", 0, serve.Malformed("lasts_s", fmt.Errorf("%d: want 0 to %d", seconds, int64(longest/time.Second)))
+	}
+	lasts := time.Duration(seconds) * time.Second
+	if lasts == 0 {
+		lasts = usual
+	}
+	c.Operator, c.Made = gate.CallerOf(ctx).Operator.Name, h.Now()
+	c.Ends = c.Made.Add(lasts)
+	if text, err = h.Vault.MakeCode(ctx, c); err != nil {
+		return "", 0, rpcerr.FromVault(err)
+	}
+	return text, c.Ends, nil
+}

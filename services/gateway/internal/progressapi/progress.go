@@ -1,0 +1,169 @@
+// Package progressapi shows the progress of wearers and of the Games: faces, awards, steps, leaderboards and totals. It reads
+// these from the backend services and adds names.
+package progressapi
+
+import (
+	"context"
+	"time"
+
+	"google.golang.org/grpc/codes"
+
+	"pinfold/internal/access/gate"
+	"pinfold/internal/fact"
+	"pinfold/internal/fold"
+	"pinfold/internal/serve"
+	"pinfold/internal/vault"
+	"pinfold/internal/view"
+	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+	logv1 "pinfold/proto/pinfold/log/v1"
+	rewardsv1 "pinfold/proto/pinfold/rewards/v1"
+	stepsv1 "pinfold/proto/pinfold/steps/v1"
+	tapv1 "pinfold/proto/pinfold/tap/v1"
+	"pinfold/services/gateway"
+	"pinfold/services/gateway/internal/backend"
+	"pinfold/services/gateway/internal/commit"
+	"pinfold/services/gateway/internal/watch"
+)
+
+// Options holds the dependencies of a Handler.
+type Options struct {
+	Games     string
+	Epoch     uint32
+	PublicURL string
+	Now       func() fact.UnixMilli
+	Runner    *fold.Runner
+	Committer *commit.Committer
+	Services  *backend.Services
+	Hub       *watch.Hub
+	Vault     *vault.Vault
+}
+
+// Handler implements the GatewayService calls that show progress, and ChooseBackground.
+type Handler struct {
+	Options
+	names names
+}
+
+// New returns a Handler.
+func New(o Options) *Handler { return &Handler{Options: o} }
+
+// GetGames implements GatewayService.
+func (h *Handler) GetGames(ctx context.Context, _ *gatewayv1.GetGamesRequest) (*gatewayv1.GetGamesResponse, error) {
+	b := gatewayv1.GetGamesResponse_builder{Games: h.Games, Epoch: h.Epoch, PublicUrl: h.PublicURL}
+	if err := h.Runner.Query(func(_ fact.Seq, r view.Reader) error {
+		opens, closes := gateway.Schedule(r)
+		b.QrTaps, b.OpensMs, b.ClosesMs = gateway.CheckQRTaps(r) == nil, int64(opens), int64(closes)
+		inForce, _ := gateway.RulesInForce(r)
+		b.Name = inForce.Name
+		return nil
+	}); err != nil {
+		return nil, err
+	}
+	ctx, cancel := context.WithTimeout(ctx, zoneTimeout)
+	defer cancel()
+	if day, err := h.Services.Steps.GetDay(ctx, stepsv1.GetDayRequest_builder{Wearer: fact.WearerID{}.String()}.Build()); err == nil {
+		b.Zone = day.GetZone()
+	}
+	b.TimeMs = int64(h.Now())
+	return b.Build(), nil
+}
+
+// zoneTimeout is how long who asks for the time waits for a steps service that is away: the zone is left out then.
+const zoneTimeout = time.Second
+
+// The reads are those of the services. Where a service does not see the reported facts itself, but only what another
+// one derived of them, min_seq is first settled there.
+
+// GetOutcomes implements GatewayService. Nobody but operators is told how many halves a block has refused: whoever is blocked could tap,
+// and look whether there are more. Nor when the oldest pending half came, which may be the only one.
+func (h *Handler) GetOutcomes(ctx context.Context, req *tapv1.GetOutcomesRequest) (*tapv1.GetOutcomesResponse, error) {
+	outcomes, err := h.Services.Tap.GetOutcomes(ctx, req)
+	if err == nil && gate.CallerOf(ctx).Operator == nil {
+		outcomes.SetRefused(withoutBlocks(outcomes.GetRefused()))
+		outcomes.SetOldestPendingMs(0)
+	}
+	return outcomes, err
+}
+
+// withoutBlocks counts what a block has refused as refused because a friendship has ended.
+func withoutBlocks(refused []*tapv1.RefusedCount) (list []*tapv1.RefusedCount) {
+	ended := tapv1.RefusedCount_builder{Refusal: logv1.Refusal_REFUSAL_UNFRIENDED}.Build()
+	for _, r := range refused {
+		switch r.GetRefusal() {
+		case logv1.Refusal_REFUSAL_BLOCKED, logv1.Refusal_REFUSAL_UNFRIENDED:
+			ended.SetHalves(ended.GetHalves() + r.GetHalves())
+		default:
+			list = append(list, r)
+		}
+	}
+	if ended.GetHalves() > 0 {
+		list = append(list, ended)
+	}
+	return list
+}
+
+// GetAwards implements GatewayService.
+func (h *Handler) GetAwards(ctx context.Context, req *rewardsv1.GetAwardsRequest) (*rewardsv1.GetAwardsResponse, error) {
+	if err := h.Services.Settle(ctx, req); err != nil {
+		return nil, err
+	}
+	return h.awards(ctx, req)
+}
+
+// awards reads awards, and names their sports: rewards knows only their ids.
+func (h *Handler) awards(ctx context.Context, req *rewardsv1.GetAwardsRequest) (*rewardsv1.GetAwardsResponse, error) {
+	awards, err := h.Services.Rewards.GetAwards(ctx, req)
+	if err != nil {
+		return nil, err
+	}
+	english, err := h.names.english(h.Runner)
+	if err != nil {
+		return nil, err
+	}
+	awards.SetChosenName(english[awards.GetChosen()])
+	if next := awards.GetNextBackground(); next != nil {
+		next.SetName(english[next.GetBackground()])
+	}
+	return awards, nil
+}
+
+// GetTotals implements GatewayService.
+func (h *Handler) GetTotals(ctx context.Context, req *rewardsv1.GetTotalsRequest) (*rewardsv1.GetTotalsResponse, error) {
+	if err := h.Services.Settle(ctx, req); err != nil {
+		return nil, err
+	}
+	return h.Services.Rewards.GetTotals(ctx, req)
+}
+
+// GetDay implements GatewayService.
+func (h *Handler) GetDay(ctx context.Context, req *stepsv1.GetDayRequest) (*stepsv1.GetDayResponse, error) {
+	return h.Services.Steps.GetDay(ctx, req)
+}
+
+// ListDays implements GatewayService.
+func (h *Handler) ListDays(ctx context.Context, req *stepsv1.ListDaysRequest) (*stepsv1.ListDaysResponse, error) {
+	return h.Services.Steps.ListDays(ctx, req)
+}
+
+// ChooseBackground implements GatewayService.
+func (h *Handler) ChooseBackground(ctx context.Context, req *gatewayv1.ChooseBackgroundRequest) (*gatewayv1.ChooseBackgroundResponse, error) {
+	wearer, err := serve.Wearer("wearer", req.GetWearer())
+	if err != nil {
+		return nil, err
+	}
+	awards, err := h.GetAwards(ctx, rewardsv1.GetAwardsRequest_builder{Wearer: req.GetWearer(), MinSeq: req.GetMinSeq()}.Build())
+	if err != nil {
+		return nil, err
+	}
+	if !backend.HasBackground(awards, req.GetBackground()) {
+		return nil, serve.Errorf(codes.FailedPrecondition, gatewayv1.Reason_REASON_NOT_UNLOCKED,
+			"background %.80q: the wearer does not hold it", req.GetBackground())
+	}
+	seq, err := h.Committer.Write(ctx, fact.BackgroundChosen{
+		Wearer: wearer, Background: req.GetBackground(), Order: fact.Order{Session: gate.CallerOf(ctx).Token.Session},
+	})
+	if err != nil {
+		return nil, err
+	}
+	return gatewayv1.ChooseBackgroundResponse_builder{Seq: seq}.Build(), nil
+}

@@ -1,0 +1,142 @@
+// Package qrapi previews QR taps and lists the tap requests that wait for a wearer.
+package qrapi
+
+import (
+	"context"
+
+	"pinfold/internal/access/gate"
+	"pinfold/internal/card"
+	"pinfold/internal/fact"
+	"pinfold/internal/fold"
+	"pinfold/internal/kv"
+	"pinfold/internal/serve"
+	"pinfold/internal/vault"
+	"pinfold/internal/view"
+	cardv1 "pinfold/proto/pinfold/card/v1"
+	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+	tapv1 "pinfold/proto/pinfold/tap/v1"
+	"pinfold/services/gateway"
+	"pinfold/services/gateway/internal/cardapi"
+	"pinfold/services/gateway/internal/commit"
+	"pinfold/services/gateway/internal/rpcerr"
+	"pinfold/services/gateway/internal/watch"
+)
+
+// Options holds the dependencies of a Handler.
+type Options struct {
+	Runner   *fold.Runner
+	Barrier  *commit.Barrier
+	Hub      *watch.Hub
+	Requests tapv1.RequestServiceClient
+	Vault    *vault.Vault // nil in a simulation
+}
+
+// Handler implements QRService.
+type Handler struct {
+	gatewayv1.UnimplementedQRServiceServer
+	Options
+}
+
+// New returns a Handler.
+func New(o Options) *Handler { return &Handler{Options: o} }
+
+// PreviewTap implements QRService.
+func (h *Handler) PreviewTap(ctx context.Context, req *gatewayv1.PreviewTapRequest) (*gatewayv1.PreviewTapResponse, error) {
+	pin, err := fact.ParsePinID(req.GetPin())
+	if err != nil {
+		return nil, serve.Malformed("pin", err)
+	}
+	minSeq, cards, err := h.catchUp(ctx, req.GetMinSeq())
+	if err != nil {
+		return nil, err
+	}
+	var other fact.WearerID
+	if err := h.Barrier.Check(ctx, func(r kv.Reader) (err error) {
+		other, err = gateway.OfferingWearer(r, pin)
+		return err
+	}); err != nil {
+		return nil, rpcerr.FromRefusal(err)
+	}
+	caller := gate.CallerOf(ctx).Token.Wearer
+	relation, err := h.Requests.GetRelation(ctx, tapv1.GetRelationRequest_builder{
+		Wearer: caller.String(), Other: other.String(), MinSeq: minSeq,
+	}.Build())
+	if err != nil {
+		return nil, err
+	}
+	b := gatewayv1.PreviewTapResponse_builder{Seq: relation.GetSeq(), Wearer: other.String(), Relation: gatewayv1.Relation_RELATION_NONE}
+	audience := card.ForEveryone
+	switch {
+	case other == caller:
+		b.Relation = gatewayv1.Relation_RELATION_SELF
+	case relation.GetBlocked():
+		b.Relation = gatewayv1.Relation_RELATION_BLOCKED
+	case relation.GetFriends():
+		b.Relation, audience = gatewayv1.Relation_RELATION_FRIEND, card.ForFriends
+	case relation.GetEverFriends():
+		b.Relation = gatewayv1.Relation_RELATION_FORMER_FRIEND
+	}
+	if cards {
+		b.Name, b.Organisation = h.name(other, audience)
+	}
+	return b.Build(), nil
+}
+
+// ListTapRequests implements QRService.
+func (h *Handler) ListTapRequests(ctx context.Context, req *gatewayv1.ListTapRequestsRequest) (*gatewayv1.ListTapRequestsResponse, error) {
+	// A watch signals only the halves after the hub's position, so the list must include all halves up to there.
+	minSeq, cards, err := h.catchUp(ctx, max(req.GetMinSeq(), uint64(h.Hub.Position())))
+	if err != nil {
+		return nil, err
+	}
+	var b gatewayv1.ListTapRequestsResponse_builder
+	enabled := false
+	if err := h.Runner.Query(func(seq fact.Seq, r view.Reader) error {
+		b.Seq, enabled = uint64(seq), gateway.CheckQRTaps(r) == nil
+		return nil
+	}); err != nil {
+		return nil, err
+	}
+	if !enabled { // during an upgrade the tap service may not have RequestService yet
+		return b.Build(), nil
+	}
+	list, err := h.Requests.ListRequests(ctx, tapv1.ListRequestsRequest_builder{
+		Pin: gate.CallerOf(ctx).Token.Pin.String(), MinSeq: minSeq, PageSize: req.GetPageSize(), PageToken: req.GetPageToken(),
+	}.Build())
+	if err != nil {
+		return nil, err
+	}
+	b.Seq, b.NextPageToken = list.GetSeq(), list.GetNextPageToken()
+	for _, r := range list.GetRequests() {
+		author, err := fact.ParseWearerID(r.GetWearer())
+		if err != nil {
+			return nil, err
+		}
+		one := gatewayv1.TapRequest_builder{
+			Seq: r.GetSeq(), Pin: r.GetPin(), Wearer: r.GetWearer(), Nonce: r.GetNonce(), PeerNonce: r.GetPeerNonce(), FormerFriend: r.GetFormerFriend(),
+		}
+		if cards {
+			one.Name, one.Organisation = h.name(author, card.ForFriends)
+		}
+		b.Requests = append(b.Requests, one.Build())
+	}
+	return b.Build(), nil
+}
+
+// catchUp waits until this gateway has folded minSeq and every withdrawal that any gateway has confirmed, and returns
+// that sequence. cards is false if the vault is unavailable: QR taps then work without names.
+func (h *Handler) catchUp(ctx context.Context, minSeq uint64) (seq uint64, cards bool, err error) {
+	if cards = h.Vault != nil && h.Vault.Ready() == nil; cards {
+		minSeq = max(minSeq, uint64(h.Vault.Answered()))
+	}
+	return minSeq, cards, serve.WaitSeq(ctx, h.Runner, minSeq)
+}
+
+// name returns the name and organisation that the wearer shows to the audience. Both are empty if the card is unreadable.
+func (h *Handler) name(w fact.WearerID, audience func(*cardv1.Card) *cardv1.Shown) (name, organisation string) {
+	shown, err := cardapi.Shown(h.Vault, w, audience)
+	if err != nil {
+		return "", ""
+	}
+	return shown.GetName(), shown.GetOrganisation()
+}

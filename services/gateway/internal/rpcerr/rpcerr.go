@@ -1,0 +1,85 @@
+// Package rpcerr converts errors from the log, the vault and the gateway core to gRPC errors with reason codes.
+package rpcerr
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
+	"pinfold/internal/eventlog"
+	"pinfold/internal/serve"
+	"pinfold/internal/vault"
+	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+	"pinfold/services/gateway"
+)
+
+// Unavailable reports err as LOG_UNAVAILABLE. It returns nil if err is nil.
+func Unavailable(err error) error {
+	if err == nil {
+		return nil
+	}
+	return serve.Errorf(codes.Unavailable, gatewayv1.Reason_REASON_LOG_UNAVAILABLE, "%v", err)
+}
+
+// FromRefusal converts a *gateway.Refusal that applies to a whole call. It returns other errors unchanged.
+func FromRefusal(err error) error {
+	var r *gateway.Refusal
+	if !errors.As(err, &r) {
+		return err
+	}
+	code := codes.FailedPrecondition
+	switch r.Reason {
+	case gateway.Malformed, gateway.KeyMismatch, gateway.BadSignature:
+		code = codes.InvalidArgument
+	case gateway.RateLimited:
+		code = codes.ResourceExhausted
+	case gateway.PairedElsewhere:
+		code = codes.AlreadyExists
+	}
+	return serve.Errorf(code, gatewayv1.Reason(r.Reason), "%s", r.Detail)
+}
+
+// FromVault converts an error from a vault operation. It returns unknown errors unchanged.
+func FromVault(err error) error {
+	switch {
+	case errors.Is(err, vault.ErrEnded), errors.Is(err, vault.ErrNone):
+		return serve.Errorf(codes.FailedPrecondition, gatewayv1.Reason_REASON_SESSION_ENDED, "session: it has ended: open another one, with a pin")
+	case errors.Is(err, vault.ErrOther):
+		return serve.Errorf(codes.PermissionDenied, gatewayv1.Reason_REASON_NOT_ALLOWED, "session: another app has opened it")
+	case errors.Is(err, vault.ErrReplayed):
+		return serve.Errorf(codes.FailedPrecondition, gatewayv1.Reason_REASON_STALE, "renewal: it was granted already: sign a new one")
+	case errors.Is(err, vault.ErrTooOften):
+		return serve.Errorf(codes.ResourceExhausted, gatewayv1.Reason_REASON_RATE_LIMITED, "renewal: %v", vault.ErrTooOften)
+	case errors.Is(err, vault.ErrRetry):
+		return Unavailable(err)
+	}
+	return err
+}
+
+// FromCode converts an error from a vault operation on a one-time code.
+func FromCode(err error) error {
+	for _, spent := range []error{vault.ErrEnded, vault.ErrOther, vault.ErrExpired, vault.ErrNoCode, vault.ErrNone, vault.ErrNotThere} {
+		if errors.Is(err, spent) {
+			return serve.Errorf(codes.FailedPrecondition, gatewayv1.Reason_REASON_CODE_SPENT,
+				"code: there is none of this text, or it was used, or its time is over: ask for another one")
+		}
+	}
+	if errors.Is(err, vault.ErrRetry) {
+		return Unavailable(err)
+	}
+	return fmt.Errorf("code: %w", err)
+}
+
+// FromLogRead converts an error from reading facts from the log. It returns unknown errors unchanged.
+func FromLogRead(ctx context.Context, err error) error {
+	switch {
+	case ctx.Err() != nil:
+		return status.FromContextError(ctx.Err()).Err()
+	case errors.Is(err, eventlog.ErrUnreachable):
+		return Unavailable(err)
+	}
+	return err
+}

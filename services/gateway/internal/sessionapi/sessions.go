@@ -1,0 +1,139 @@
+// Package sessionapi pairs pins with wearers, and opens, renews and ends sessions.
+package sessionapi
+
+import (
+	"context"
+	"errors"
+
+	"google.golang.org/grpc/codes"
+
+	"pinfold/internal/access"
+	"pinfold/internal/access/gate"
+	"pinfold/internal/fact"
+	"pinfold/internal/kv"
+	"pinfold/internal/serve"
+	"pinfold/internal/vault"
+	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+	"pinfold/services/gateway"
+	"pinfold/services/gateway/internal/auth"
+	"pinfold/services/gateway/internal/commit"
+	"pinfold/services/gateway/internal/ratelimit"
+	"pinfold/services/gateway/internal/rpcerr"
+)
+
+// Options holds the dependencies of a Handler.
+type Options struct {
+	Games     string
+	Epoch     uint32
+	Now       func() fact.UnixMilli
+	GuestPins int // maximum number of software pins
+	Barrier   *commit.Barrier
+	Roster    *commit.FencedWriter
+	Callers   *ratelimit.Callers
+	Vault     *vault.Vault
+	Auth      *auth.Authenticator
+	Codes     *auth.Codes
+}
+
+// Handler implements the pairing and session calls of GatewayService.
+type Handler struct{ Options }
+
+// New returns a Handler.
+func New(o Options) *Handler { return &Handler{Options: o} }
+
+// BeginSession implements GatewayService.
+func (h *Handler) BeginSession(ctx context.Context, req *gatewayv1.BeginSessionRequest) (*gatewayv1.Begun, error) {
+	pin, app, err := parseBeginner(req.GetPin(), req.GetAppKey())
+	if err != nil {
+		return nil, err
+	}
+	if err := h.Barrier.Check(ctx, func(r kv.Reader) error { _, err := gateway.Worn(r, pin); return err }); err != nil {
+		return nil, rpcerr.FromRefusal(err)
+	}
+	return h.begin(h.Auth.NewTicket(access.Opening, pin, fact.WearerID{}, app))
+}
+
+// OpenSession implements GatewayService.
+func (h *Handler) OpenSession(ctx context.Context, req *gatewayv1.ProveRequest) (*gatewayv1.Session, error) {
+	one, err := h.Auth.ParseProof(req, access.Opening)
+	if err != nil {
+		return nil, err
+	}
+	caller := h.Callers.Tries(ctx)
+	var wearer fact.WearerID
+	if err := h.Barrier.Check(ctx, func(r kv.Reader) error {
+		pin, err := gateway.CheckProof(r, caller, one.Proof, one.Signature)
+		wearer = pin.Wearer
+		return err
+	}); err != nil {
+		return nil, rpcerr.FromRefusal(err)
+	}
+	return h.Auth.OpenSession(ctx, one, wearer)
+}
+
+// RenewSession implements GatewayService.
+func (h *Handler) RenewSession(ctx context.Context, req *gatewayv1.RenewSessionRequest) (*gatewayv1.Session, error) {
+	tries := h.Callers.Tries(ctx)
+	if !tries.Allowed() {
+		return nil, serve.Errorf(codes.ResourceExhausted, gatewayv1.Reason_REASON_RATE_LIMITED,
+			"renewal: not looked at: more of sessions that are not there came from this caller than apps make: come again later")
+	}
+	now := h.Now()
+	var failed error // to find the session
+	renewal, err := access.ReadRenewal(req.GetRenewal(), h.Games, h.Epoch, h.Auth.Time(), func(id fact.SessionID) (access.Thumbprint, error) {
+		s, err := h.Vault.Find(ctx, id)
+		failed = err
+		return s.Thumbprint, err
+	})
+	if errors.Is(failed, vault.ErrNone) { // to find that costs a write, and anybody can make such renewals up
+		tries.Failed()
+		return nil, serve.ErrorTelling(map[string]string{"session": "unknown"}, codes.FailedPrecondition, gatewayv1.Reason_REASON_SESSION_ENDED,
+			"session: unknown, as after a restore from an older backup: open another one, with a pin")
+	}
+	if failed != nil {
+		return nil, rpcerr.FromVault(failed)
+	}
+	if err != nil {
+		return nil, h.Auth.SignedError("renewal", err)
+	}
+	s, err := h.Vault.Renew(ctx, renewal.Session, renewal.Random, now)
+	if err != nil {
+		return nil, rpcerr.FromVault(err)
+	}
+	return h.Auth.IssueToken(s, now)
+}
+
+// ListSessions implements GatewayService.
+func (h *Handler) ListSessions(ctx context.Context, _ *gatewayv1.ListSessionsRequest) (*gatewayv1.ListSessionsResponse, error) {
+	if err := h.Vault.Ready(); err != nil {
+		return nil, rpcerr.FromVault(err)
+	}
+	t := gate.CallerOf(ctx).Token
+	return gatewayv1.ListSessionsResponse_builder{Sessions: h.Auth.ListSessions(t.Wearer, t.Session)}.Build(), nil
+}
+
+// EndSession implements GatewayService.
+func (h *Handler) EndSession(ctx context.Context, req *gatewayv1.EndSessionRequest) (*gatewayv1.EndSessionResponse, error) {
+	t := gate.CallerOf(ctx).Token
+	id := t.Session
+	if text := req.GetSession(); text != "" && text != id.String() {
+		var err error
+		if id, err = fact.ParseSessionID(text); err != nil {
+			return nil, serve.Malformed("session", err)
+		}
+		switch own, err := h.Auth.Owns(ctx, t.Wearer, id); { // before an act may wait for it
+		case err != nil:
+			return nil, rpcerr.FromVault(err)
+		case !own:
+			return nil, serve.Errorf(codes.PermissionDenied, gatewayv1.Reason_REASON_NOT_ALLOWED, "session %v: none of the wearer's", id)
+		}
+		action := auth.Action{Act: access.EndSession, Kind: vault.ActEndSession, Text: text, Target: id[:]}
+		if err := h.Auth.Consent(ctx, action, req.GetConsent()); err != nil {
+			return nil, err
+		}
+	}
+	if err := h.Vault.EndSession(ctx, id, h.Now()); err != nil {
+		return nil, rpcerr.FromVault(err)
+	}
+	return &gatewayv1.EndSessionResponse{}, nil
+}

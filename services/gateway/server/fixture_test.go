@@ -1,0 +1,82 @@
+package server
+
+import (
+	"context"
+	"errors"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"pinfold/internal/access"
+	"pinfold/internal/eventlog"
+	"pinfold/internal/fact"
+	"pinfold/internal/serve"
+	"pinfold/internal/vault"
+	"pinfold/services/gateway"
+	"pinfold/services/gateway/internal/accountapi"
+	"pinfold/services/gateway/internal/auth"
+	"pinfold/services/gateway/internal/backend"
+	"pinfold/services/gateway/internal/gatewaytest"
+	"pinfold/services/gateway/internal/operatorapi"
+)
+
+// testGateway is an assembled gateway without a network. Tests call its handlers directly.
+type testGateway struct {
+	*components
+	*gatewayService
+	*operatorapi.Handler
+	accounts *accountapi.Handler
+}
+
+// startGateway assembles a gateway and runs its fold and committer. With withVault it also runs a vault.
+func startGateway(t testing.TB, log eventlog.Log, change ...func(*Config)) *testGateway {
+	t.Helper()
+	c := Config{Config: serve.Config{Games: gatewaytest.Games, Logger: gatewaytest.Logger}, Limits: DefaultLimits(), Now: gatewaytest.Now}
+	for _, f := range change {
+		f(&c)
+	}
+	end, err := eventlog.End(t.Context(), log)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var authenticator *auth.Authenticator
+	if c.NATS != nil {
+		if authenticator, err = auth.Open(t.Context(), c.authOptions(end.Epoch)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	p := newComponents(c, log, end, gatewaytest.StartFold(t, log, gateway.Core{}), &backend.Services{}, authenticator)
+	api := newWearerAPI(p, func(_ context.Context, pin gateway.FoundPin) (fact.PinRegistered, error) {
+		for _, e := range gatewaytest.Entries(t, log) { // these gateways have no index
+			if r, ok := e.Fact.(fact.PinRegistered); ok && r.Key == pin.Key {
+				return r, nil
+			}
+		}
+		return fact.PinRegistered{}, errors.New("not registered")
+	})
+	gatewaytest.Go(t, p.committer.Run)
+	if p.vault != nil {
+		gatewaytest.Go(t, p.vault.Run)
+	}
+	return &testGateway{p, api.gateway, newOperatorAPI(p, api.gateway.progressHandler, nil, nil), api.accounts}
+}
+
+// withVault starts a NATS server and creates secrets. All gateways that use the returned option share one vault.
+func withVault(t *testing.T) func(*Config) {
+	t.Helper()
+	nc, secrets := gatewaytest.ConnectNATS(t), filepath.Join(t.TempDir(), "secrets")
+	if err := errors.Join(access.MakeFolder(secrets, time.Now()), vault.MakeKey(secrets)); err != nil {
+		t.Fatal(err)
+	}
+	return func(c *Config) {
+		c.NATS, c.Replicas = nc, 1
+		c.Sessions.Secrets, c.Sessions.Withdrawals = secrets, filepath.Join(t.TempDir(), "withdrawals")
+	}
+}
+
+// until waits for what comes by itself.
+func until(there func() bool) {
+	for !there() {
+		<-time.After(time.Millisecond)
+	}
+}

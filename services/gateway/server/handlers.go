@@ -1,0 +1,99 @@
+package server
+
+import (
+	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+	"pinfold/services/gateway/internal/accountapi"
+	"pinfold/services/gateway/internal/actionapi"
+	"pinfold/services/gateway/internal/auditapi"
+	"pinfold/services/gateway/internal/auth"
+	"pinfold/services/gateway/internal/cardapi"
+	"pinfold/services/gateway/internal/deliveryapi"
+	"pinfold/services/gateway/internal/exportapi"
+	"pinfold/services/gateway/internal/friendapi"
+	"pinfold/services/gateway/internal/operatorapi"
+	"pinfold/services/gateway/internal/pinorigin"
+	"pinfold/services/gateway/internal/progressapi"
+	"pinfold/services/gateway/internal/qrapi"
+	"pinfold/services/gateway/internal/sessionapi"
+)
+
+// The aliases give the embedded handlers distinct field names.
+type (
+	actionHandler   = actionapi.Handler
+	cardHandler     = cardapi.Handler
+	deliveryHandler = deliveryapi.Handler
+	exportHandler   = exportapi.Handler
+	friendHandler   = friendapi.Handler
+	progressHandler = progressapi.Handler
+	sessionHandler  = sessionapi.Handler
+)
+
+// gatewayService implements GatewayService by embedding one handler for each group of calls.
+type gatewayService struct {
+	// Unlike the Unimplemented type, this adds no default methods, so a call without a handler is a compile error.
+	gatewayv1.UnsafeGatewayServiceServer
+
+	*actionHandler
+	*cardHandler
+	*deliveryHandler
+	*exportHandler
+	*friendHandler
+	*progressHandler
+	*sessionHandler
+}
+
+// wearerAPI holds the gRPC services that wearers' apps call.
+type wearerAPI struct {
+	gateway  *gatewayService
+	accounts *accountapi.Handler
+	notes    *friendapi.NoteHandler
+	qr       *qrapi.Handler
+}
+
+func newWearerAPI(p *components, registration pinorigin.RegistrationFunc) wearerAPI {
+	c := p.config
+	codes := auth.NewCodes(p.vault, p.callers, c.Now)
+	origins := pinorigin.NewFinder(p.log, p.barrier, registration)
+	g := &gatewayService{
+		actionHandler: actionapi.New(actionapi.Options{
+			Now: c.Now, Logger: c.Logger, Barrier: p.barrier, Vault: p.vault, Auth: p.auth, Withdrawals: p.withdrawals, Origins: origins,
+		}),
+		cardHandler: cardapi.New(cardapi.Options{Vault: p.vault, Auth: p.auth}),
+		deliveryHandler: deliveryapi.New(deliveryapi.Options{
+			Epoch: p.epoch, Now: c.Now, Runner: p.runner, Barrier: p.barrier, Committer: p.committer, Callers: p.callers,
+			Tolerance: c.Limits.Tolerance, Rate: c.Limits.Rate, Burst: c.Limits.Burst,
+		}),
+		friendHandler: friendapi.New(friendapi.Options{
+			Logger: c.Logger, Log: p.log, Committer: p.committer, Tap: p.services.Tap, Vault: p.vault, Auth: p.auth, Withdrawals: p.withdrawals,
+		}),
+		progressHandler: progressapi.New(progressapi.Options{
+			Games: c.Games, Epoch: p.epoch, PublicURL: string(c.PublicURL), Now: c.Now, Runner: p.runner, Committer: p.committer,
+			Services: p.services, Hub: p.hub, Vault: p.vault,
+		}),
+		sessionHandler: sessionapi.New(sessionapi.Options{
+			Games: c.Games, Epoch: p.epoch, Now: c.Now, GuestPins: c.Sessions.GuestPins, Barrier: p.barrier, Roster: p.roster,
+			Callers: p.callers, Vault: p.vault, Auth: p.auth, Codes: codes,
+		}),
+	}
+	g.exportHandler = exportapi.New(exportapi.Options{
+		Games: c.Games, Epoch: p.epoch, Now: c.Now, Barrier: p.barrier, Tap: p.services.Tap, Vault: p.vault, Auth: p.auth,
+		Actions: g.actionHandler, Cards: g.cardHandler, Friends: g.friendHandler, Progress: g.progressHandler, Sessions: g.sessionHandler,
+	})
+	return wearerAPI{
+		gateway: g,
+		accounts: accountapi.New(accountapi.Options{
+			Games: c.Games, Now: c.Now, GuestPins: c.Sessions.GuestPins, Barrier: p.barrier, Roster: p.roster, Callers: p.callers,
+			Vault: p.vault, Auth: p.auth, Codes: codes, Withdrawals: p.withdrawals, Origins: origins,
+		}),
+		notes: friendapi.NewNoteHandler(p.log, p.vault, g.friendHandler),
+		qr:    qrapi.New(qrapi.Options{Runner: p.runner, Barrier: p.barrier, Hub: p.hub, Requests: p.services.Requests, Vault: p.vault}),
+	}
+}
+
+func newOperatorAPI(p *components, progress *progressapi.Handler, index *auditapi.Index, problems func() []string) *operatorapi.Handler {
+	return operatorapi.New(operatorapi.Options{
+		Now: p.config.Now, Logger: p.config.Logger, Log: p.log, Runner: p.runner, Barrier: p.barrier, Roster: p.roster, Clock: p.clock,
+		Committer: p.committer, Services: p.services, Hub: p.hub, Vault: p.vault, Auth: p.auth, Withdrawals: p.withdrawals,
+		Index: index, Taps: &p.taps, Awards: progress.GetAwards, Problems: problems,
+	})
+}
