@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-// TestThreats: each test that the threat model names is there.
+// TestThreats checks that every test named in the threat model exists.
 func TestThreats(t *testing.T) {
 	declared := map[string]bool{}
 	declaration := regexp.MustCompile(`(?m)^func (Test\w+)\(t `)
@@ -26,17 +26,17 @@ func TestThreats(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	text, err := os.ReadFile("threat-model.md")
+	text, err := os.ReadFile("security/threat-model.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	named := regexp.MustCompile("`(Test\\w+)`").FindAllSubmatch(text, -1)
 	if len(named) < 30 {
-		t.Errorf("the threat model names %d tests, want one for each row", len(named))
+		t.Errorf("the threat model names %d tests, want at least 30", len(named))
 	}
 	for _, match := range named {
 		if !declared[string(match[1])] {
-			t.Errorf("the threat model names %s, and there is no such test", match[1])
+			t.Errorf("the threat model names %s, which does not exist", match[1])
 		}
 	}
 }
