@@ -1,31 +1,38 @@
-/* Our careful counts of the steps in recordings at the chest that come without any. */
+/* Model-labelled step counts for the Casale chest recordings, which were published without any. */
 #ifndef PINFOLD_CASALE_COUNTS_H
 #define PINFOLD_CASALE_COUNTS_H
 
 /*
- * The steps of one recording: `best` is what we hold to be true, and it is hardly less than `low` or more than `high`.
+ * The steps in one piece of a recording: `best` is the estimate, and `low` and `high` bound it. The activities are L1 working at a
+ * computer, L4 walking, L5 stairs, L6 walking and talking, and L7 talking while standing.
  *
- * Nobody counted them with feet or film. We counted from the acceleration, with three methods (detectors.py) that share nothing
- * with steps.c; A and B use one cadence, that of the magnitude, C its own:
- * (A) peaks of the magnitude between 0.8 and 3.2 Hz, at least 0.6 of a step of the local cadence apart, in runs of three or more;
- * (B) the cadence, followed through the spectrum of 5 s windows, integrated over the time with movement;
- * (C) the turns of the phase of the acceleration along gravity, within 0.45 Hz of the cadence, where it has 50 mg or more.
- * Run over whole recordings with true steps they are off by (mean absolute error of the recordings) 1.9%, 3.6% and 1.1% on oxford,
- * by 4.9%, 4.7% and 7.2% on voisard; their sums by +1.8%, +3.4% and +1.1%, and by -2.6%, +0.2% and -6.7%.
+ * The recordings and their activity labels are by Casale, Pujol and Radeva ("Activity Recognition from a Single Chest-Mounted
+ * Accelerometer", UCI; CC BY 4.0). They have no step counts. The counts below are model-labelled: a model derived them from the
+ * acceleration alone, with no foot sensors or video.
  *
- * L5 and L6, every second of them, parts of L7, and the L4 of 12 and 14, were then drawn with the marks of A and C, and judged by
- * eye: where the marks differ, and where the interval between two is near twice the cadence (a landing, a turn), decides whether
- * `low` or `high` has that step. A mark a tenth of a g high before the walk begins is in `high` at most. Of the stairs of 04, 12
- * and 14 and of the L6 of 12, thirteen windows of 11 to 15 s were also drawn with all axes and without marks, and counted afresh:
- * the sum for 12 fell by one, the others stayed. The eye was that of one judge, who knew the marks.
+ * Three detectors (detectors.py), which share nothing with steps.c, counted first. A and B use the cadence of the magnitude, and C
+ * estimates its own:
+ * (A) peaks of the magnitude between 0.8 and 3.2 Hz, at least 0.6 of a step apart at the local cadence, in runs of three or more;
+ * (B) the cadence, tracked through the spectrum of 5 s windows and integrated over the time in motion;
+ * (C) phase cycles of the acceleration along gravity, within 0.45 Hz of the cadence, while it is at least 50 mg.
+ * On recordings with true counts, their mean absolute errors are 1.9%, 3.6% and 1.1% on oxford, and 4.9%, 4.7% and 7.2% on voisard.
+ * The errors of their totals are +1.8%, +3.4% and +1.1% on oxford, and -2.6%, +0.2% and -6.7% on voisard.
  *
- * The recordings of 02, 06, 08 and 10 show the same movements at the same times (L5: correlation 0.92 to 0.96 over a minute, once
- * shifted by some seconds; L4: 0.81 to 0.93 over seven minutes): they are one walk, not four, and the sums weigh it fourfold.
+ * One model then inspected plots, marked with the steps of A and C, of all of L5 and L6, parts of L7, and L4 of people 12 and 14.
+ * It decided whether a step belongs in `low` or only in `high` wherever the marks differ, or two marks are about two steps apart
+ * (a landing or a turn). A peak of 0.1 g before a walk begins counts at most in `high`. The same model, which had already seen the
+ * marks, recounted thirteen unmarked windows of 11 to 15 s with all axes, from L5 of 04, 12 and 14 and L6 of 12. The total for 12
+ * fell by one, and the others did not change.
  *
- * L1: nobody walks. L4: C, between C without weak or short runs (100 mg, eight steps) and B. L5: by eye. L6: by eye; 02, 06, 08
- * and 10 hold weak changes of weight, 0.8 a second, 0.1 to 0.2 g, that are very slow steps or swaying: `best` has them, `low` does
- * not. L7: `low` and `best` are the bouts of walking that are clear to the eye, `high` is A or a little more, which marks whatever
- * movement has three peaks.
+ * Recordings 02, 06, 08 and 10 show the same movements at the same times. After a shift of a few seconds, their correlation is 0.92
+ * to 0.96 over a minute of L5, and 0.81 to 0.93 over seven minutes of L4. They are one walk, which the totals count four times.
+ *
+ * L1: nobody walks.
+ * L4: `best` is C, `low` is C without weak or short runs (100 mg, eight steps), and `high` is B.
+ * L5, L6: labelled by the model from the plots. In L6, recordings 02, 06, 08 and 10 have weak shifts of weight (0.8 a second, 0.1
+ * to 0.2 g) that may be very slow steps or swaying. `best` includes them and `low` does not.
+ * L7: `low` and `best` count the bouts that the model labelled as clearly walking. `high` is A or a little more, and A counts any
+ * movement with three peaks.
  */
 struct casale_count {
     const char *name;

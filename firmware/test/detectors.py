@@ -1,4 +1,4 @@
-"""Counts the steps of recordings with three methods that share nothing with core/steps.c, as help for counts by eye.
+"""Counts the steps of recordings with three methods that share nothing with core/steps.c, as input to the model-labelled counts.
 
 Usage: detectors.py FOLDER, which holds oxford, voisard and casale as steps_table.c says. Needs numpy and scipy.
 """
