@@ -1,10 +1,14 @@
 package docs_test
 
 import (
+	"errors"
 	"fmt"
+	"io/fs"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -28,7 +32,10 @@ var (
 // TestRelativeLinks checks that every relative link and image points to an existing file, and every anchor to a heading.
 func TestRelativeLinks(t *testing.T) {
 	checked := 0
-	for _, path := range documents(t) {
+	for _, path := range repositoryFiles(t) {
+		if filepath.Ext(path) != ".md" {
+			continue
+		}
 		for _, link := range linkTarget.FindAllStringSubmatch(inlineCode.ReplaceAllString(prose(t, path), ""), -1) {
 			if strings.Contains(link[1], ":") { // absolute URL
 				continue
@@ -51,6 +58,99 @@ func TestRelativeLinks(t *testing.T) {
 	}
 }
 
+// pageReference matches a path under docs/, optionally followed by #anchor, by a quoted heading or by a section number. The quotes may be
+// escaped, and the heading may continue on the next line of a comment.
+var pageReference = regexp.MustCompile(`(https?://\S*)?\b(docs/[\w./-]+\.md)\b` +
+	`(?:#([\w-]+)|,(?: |` + commentBreak + `)\\?"([\w\x60][^"\\]*)\\?"|,? (section \d+))?`)
+
+const commentBreak = `\n[ \t]*(?://|#|\*)?[ \t]*`
+
+// brokenReferences returns a message for each reference in text to a page or heading that does not exist, and the number of references.
+func brokenReferences(t *testing.T, text string) (broken []string, total int) {
+	t.Helper()
+	for _, match := range pageReference.FindAllStringSubmatch(text, -1) {
+		url, page, anchor, heading, section := match[1], filepath.Join("..", match[2]), match[3], match[4], match[5]
+		if url != "" {
+			continue
+		}
+		total++
+		if heading != "" {
+			anchor = slug(regexp.MustCompile(commentBreak).ReplaceAllString(heading, " "))
+		}
+		switch _, err := os.Stat(page); {
+		case err != nil:
+			broken = append(broken, match[0]+": no such page")
+		case section != "":
+			broken = append(broken, match[0]+": cite a heading instead of a section number")
+		case anchor != "" && !anchors(t, page)[anchor]:
+			broken = append(broken, match[0]+": no such heading")
+		}
+	}
+	return broken, total
+}
+
+// TestPageReferences checks every page and heading that source, scripts, configuration and messages mention.
+func TestPageReferences(t *testing.T) {
+	checked := 0
+	for _, path := range repositoryFiles(t) {
+		text := readText(t, path)
+		if strings.Contains(text, "\x00") { // binary file
+			continue
+		}
+		broken, total := brokenReferences(t, text)
+		checked += total
+		for _, message := range broken {
+			t.Errorf("%s: %s", path, message)
+		}
+	}
+	if checked < 40 {
+		t.Errorf("found only %d references, want at least 40", checked)
+	}
+}
+
+func TestBrokenReferences(t *testing.T) {
+	for text, want := range map[string]int{
+		`see DOCS/reference/rules.md.`:                           0,
+		`/usr/share/doc/pinfold/DOCS/reference/missing.md`:       1,
+		`https://example.org/DOCS/missing.md`:                    0,
+		`DOCS/reference/rules.md#change-the-rules`:               0,
+		`DOCS/reference/rules.md#missing`:                        1,
+		`DOCS/reference/rules.md, "Change the rules"`:            0,
+		`DOCS/reference/rules.md, "Missing"`:                     1,
+		`DOCS/reference/rules.md, \"Missing\"`:                   1,
+		"DOCS/reference/rules.md,\n\t// \"Missing\"":             1,
+		"DOCS/reference/rules.md, \"Change the\n\t// rules\"":    0,
+		`DOCS/reference/rules.md section 3`:                      1,
+		`{"DOCS/reference/rules.md", "DOCS/reference/rules.md"}`: 0,
+	} {
+		// The upper-case spelling hides these examples from TestPageReferences.
+		if broken, _ := brokenReferences(t, strings.ReplaceAll(text, "DOCS", "docs")); len(broken) != want {
+			t.Errorf("%q: got broken references %q, want %d", text, broken, want)
+		}
+	}
+}
+
+// repositoryFiles returns the regular files that Git tracks or would track, at any depth.
+func repositoryFiles(t *testing.T) []string {
+	t.Helper()
+	if _, err := os.Stat("../.git"); errors.Is(err, fs.ErrNotExist) {
+		t.Skip("not a Git checkout")
+	}
+	out, err := exec.Command("git", "ls-files", "-z", "--cached", "--others", "--exclude-standard", "..").Output()
+	if err != nil {
+		t.Fatalf("git ls-files: %v", err)
+	}
+	return slices.DeleteFunc(strings.Split(string(out), "\x00"), func(path string) bool {
+		info, err := os.Lstat(path)
+		return err != nil || !info.Mode().IsRegular() // deleted but not yet committed, or a link
+	})
+}
+
+// slug returns the anchor that GitHub generates for a heading.
+func slug(heading string) string {
+	return strings.ReplaceAll(punctuation.ReplaceAllString(strings.ToLower(heading), ""), " ", "-")
+}
+
 // prose returns a document without its fenced blocks.
 func prose(t *testing.T, path string) string {
 	t.Helper()
@@ -62,7 +162,7 @@ func anchors(t *testing.T, path string) map[string]bool {
 	t.Helper()
 	all := map[string]bool{}
 	for _, heading := range headingLine.FindAllStringSubmatch(prose(t, path), -1) {
-		base := strings.ReplaceAll(punctuation.ReplaceAllString(strings.ToLower(heading[1]), ""), " ", "-")
+		base := slug(heading[1])
 		anchor := base
 		for n := 1; all[anchor]; n++ {
 			anchor = fmt.Sprintf("%s-%d", base, n)

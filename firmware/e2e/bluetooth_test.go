@@ -147,13 +147,13 @@ type companion struct {
 // openCompanion opens the page in a browser that has this radio.
 func openCompanion(t *testing.T, address string, r *radio) companion {
 	t.Helper()
-	document, err := os.ReadFile("../../docs/link.md")
+	document, err := os.ReadFile("../../docs/reference/phone-link.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	numbers := regexp.MustCompile("`([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})`").FindAllSubmatch(document, -1)
 	if len(numbers) != 3 {
-		t.Fatalf("docs/link.md has %d numbers of Bluetooth, want those of the service, of what is written to and of what notifies", len(numbers))
+		t.Fatalf("docs/reference/phone-link.md has %d numbers of Bluetooth, want those of the service, of what is written to and of what notifies", len(numbers))
 	}
 	ctx, cancel := chromedp.NewContext(t.Context(), chromedp.WithAllocatorOptions(chromedp.WSURLReadTimeout(patience)))
 	t.Cleanup(cancel)

@@ -17,10 +17,12 @@ import (
 	pinv1 "pinfold/proto/pinfold/pin/v1"
 )
 
-// TestLinkFrame: the example frame of docs/link.md is that of its message.
+const phoneLinkPage = "reference/phone-link.md"
+
+// TestLinkFrame checks the example frame on the phone link page against the encoder.
 func TestLinkFrame(t *testing.T) {
-	document := readText(t, "link.md")
-	example := regexp.MustCompile("is the message `([0-9a-f]+)`, its CRC `([0-9a-f]+)`, and its frame\n\n    ([0-9a-f]+)\n").FindStringSubmatch(document)
+	document := readText(t, phoneLinkPage)
+	example := regexp.MustCompile("is the message `([0-9a-f]+)`. Its CRC is `([0-9a-f]+)`, and its frame is `([0-9a-f]+)`").FindStringSubmatch(document)
 	if example == nil {
 		t.Fatal("there is no example")
 	}
@@ -46,9 +48,9 @@ func TestLinkFrame(t *testing.T) {
 	}
 }
 
-// TestLinkFace: the table of docs/link.md has each field of SetFace, and takes it from fields that a Face has.
+// TestLinkFace checks that the page maps every field of SetFace to an existing field of Face.
 func TestLinkFace(t *testing.T) {
-	_, table, _ := strings.Cut(readText(t, "link.md"), "| SetFace | Face |\n|---|---|\n")
+	_, table, _ := strings.Cut(readText(t, phoneLinkPage), "| SetFace | Face |\n|---|---|\n")
 	table, _, _ = strings.Cut(table, "\n\n")
 	name := regexp.MustCompile("`([a-z_.]+)`")
 	set, face := (&pinv1.SetFace{}).ProtoReflect().Descriptor(), (&gatewayv1.Face{}).ProtoReflect().Descriptor()
@@ -84,9 +86,9 @@ func has(m protoreflect.MessageDescriptor, path string) bool {
 	return field != nil && (!nested || field.Message() != nil && has(field.Message(), rest))
 }
 
-// TestLinkFaults: docs/link.md says what to do about each fault.
+// TestLinkFaults checks that the page lists every fault.
 func TestLinkFaults(t *testing.T) {
-	document := readText(t, "link.md")
+	document := readText(t, phoneLinkPage)
 	faults := pinv1.Fault(0).Descriptor().Values()
 	for i := 1; i < faults.Len(); i++ {
 		if name := string(faults.Get(i).Name()); !strings.Contains(document, "| `"+name+"` |") {

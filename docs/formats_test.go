@@ -3,8 +3,6 @@ package docs_test
 import (
 	"encoding/hex"
 	"encoding/json"
-	"io/fs"
-	"path/filepath"
 	"regexp"
 	"strconv"
 	"strings"
@@ -13,59 +11,12 @@ import (
 	"pinfold/internal/rules"
 )
 
-// TestReferences: what the code says to be in a section of docs/design.md is there: the section by its number, and in it
-// what is quoted, as a heading or in bold.
-func TestReferences(t *testing.T) {
-	sections := map[string]string{}
-	for _, s := range regexp.MustCompile(`(?m)^## `).Split(readText(t, "design.md"), -1)[1:] {
-		number, _, _ := strings.Cut(s, ".")
-		sections[number] = s
-	}
-	reference := regexp.MustCompile(`docs/design\.md section (\d+)(?:, "([^"]+)")?`)
-	stray := regexp.MustCompile(`(?i)[^/.]\bdesign,? section|the design's `)
-	found := 0
-	if err := filepath.WalkDir("..", func(path string, d fs.DirEntry, err error) error {
-		if err != nil {
-			return err
-		}
-		if d.IsDir() && (d.Name() == "build" || d.Name() == ".git") {
-			return filepath.SkipDir
-		}
-		switch filepath.Ext(path) {
-		case ".go", ".c", ".h", ".proto", ".md":
-		default:
-			return nil
-		}
-		if d.Name() == "design_test.go" {
-			return nil
-		}
-		text := readText(t, path)
-		for _, r := range reference.FindAllStringSubmatch(text, -1) {
-			found++
-			section, there := sections[r[1]]
-			if quoted := r[2]; !there || quoted != "" && !strings.Contains(section, "### "+quoted) && !strings.Contains(section, "**"+quoted+"**") &&
-				!strings.Contains(section, "**"+quoted+".**") {
-				t.Errorf("%s names %s, which is not there", path, r[0])
-			}
-		}
-		if s := stray.FindString(text); s != "" {
-			t.Errorf("%s: %q names no document", path, s)
-		}
-		return nil
-	}); err != nil {
-		t.Fatal(err)
-	}
-	if found < 40 {
-		t.Errorf("%d references", found)
-	}
-}
-
-// layout is a table of docs/design.md: of each field where it begins.
+// layout parses the table under a heading of the statements page. It returns each field's offset and the total fixed size.
 func layout(t *testing.T, name string) (offsets map[string]int, size int) {
 	t.Helper()
-	_, text, ok := strings.Cut(readText(t, "design.md"), "**"+name+"**")
+	_, text, ok := strings.Cut(readText(t, "reference/formats/statements.md"), "\n## "+name+"\n")
 	if !ok {
-		t.Fatalf("no layout of a %s", name)
+		t.Fatalf("the statements page has no heading %q", name)
 	}
 	_, text, _ = strings.Cut(text, "|---|---|---|\n")
 	offsets = map[string]int{}
@@ -90,7 +41,7 @@ func layout(t *testing.T, name string) (offsets map[string]int, size int) {
 	return offsets, size
 }
 
-// TestLayouts cuts the vectors by the tables of docs/design.md.
+// TestLayouts checks the documented byte layouts against the test vectors.
 func TestLayouts(t *testing.T) {
 	var vectors struct {
 		Halves []struct {
@@ -125,21 +76,21 @@ func TestLayouts(t *testing.T) {
 	}
 	magic := func(m string) string { return hex.EncodeToString([]byte(m)) }
 
-	half, size := layout(t, "half")
+	half, size := layout(t, "Half")
 	for _, v := range vectors.Halves {
 		check(v.Bytes, half["PFH1"], 4, magic("PFH1"))
 		check(v.Bytes, half["pin"], 8, v.Pin)
 		check(v.Bytes, half["peer"], 8, v.Peer)
-		check(v.Bytes, half["nonce of the pin"], 16, v.Nonce)
-		check(v.Bytes, half["nonce of the peer"], 16, v.PeerNonce)
+		check(v.Bytes, half["nonce"], 16, v.Nonce)
+		check(v.Bytes, half["peer's nonce"], 16, v.PeerNonce)
 		check(v.Bytes, half["counter"], 4, number(v.Counter, 4))
-		check(v.Bytes, half["time by the pin's clock"], 8, number(v.TimeMS, 8))
+		check(v.Bytes, half["time"], 8, number(v.TimeMS, 8))
 		check(v.Bytes, half["link"], 1, number(v.Link, 1))
 		if len(v.Bytes) != 2*size {
 			t.Errorf("a half of %d bytes, the table says %d", len(v.Bytes)/2, size)
 		}
 	}
-	report, size := layout(t, "step report")
+	report, size := layout(t, "Step report")
 	for _, v := range vectors.Steps {
 		check(v.Bytes, report["PFS1"], 4, magic("PFS1"))
 		check(v.Bytes, report["pin"], 8, v.Pin)
@@ -151,7 +102,7 @@ func TestLayouts(t *testing.T) {
 			t.Errorf("a step report of %d bytes and %d slots, the table says %d", len(v.Bytes)/2, len(v.Steps), size)
 		}
 	}
-	proof, size := layout(t, "proof")
+	proof, size := layout(t, "Proof")
 	for _, v := range vectors.Proofs {
 		check(v.Bytes, proof["PFP1"], 4, magic("PFP1"))
 		check(v.Bytes, proof["pin"], 8, v.Pin)
@@ -166,9 +117,9 @@ func TestLayouts(t *testing.T) {
 	}
 }
 
-// TestRulesExample: the file of rules in docs/rules.md is one.
+// TestRulesExample checks that the example on the rules page is a valid rules file.
 func TestRulesExample(t *testing.T) {
-	for _, b := range blocks(t, readText(t, "rules.md")) {
+	for _, b := range blocks(t, readText(t, "reference/rules.md")) {
 		if b.mark != "json" {
 			continue
 		}
