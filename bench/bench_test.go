@@ -59,7 +59,7 @@ func TestTable(t *testing.T) {
 	}
 }
 
-// TestDocument: the document has each row, with its goal.
+// TestDocument checks that docs/performance.md lists every row with its goal.
 func TestDocument(t *testing.T) {
 	text, err := os.ReadFile("../docs/performance.md")
 	if err != nil {

@@ -92,12 +92,12 @@ type line struct {
 // line says what became of a row.
 func (r *results) line(row Row) line {
 	reached, other := row.reached, row.goal.other
-	l := line{What: reached.name, Reached: reached.unit.text(r.values(reached, nil)...), Class: reached.class, Command: again(reached)}
+	l := line{What: reached.label, Reached: reached.unit.text(r.values(reached, nil)...), Class: reached.class, Command: again(reached)}
 	compared := r.values(reached, other)
 	if other == nil {
 		l.Goal = "at most " + reached.unit.text(row.goal.value)
 	} else {
-		l.Goal = fmt.Sprintf("%.4g × %s", row.goal.value, other.name)
+		l.Goal = fmt.Sprintf("%.4g × %s", row.goal.value, other.label)
 		l.Beside, l.Ratio, l.Command = other.unit.text(r.values(*other, nil)...), share.text(compared...), again(reached, *other)
 	}
 	switch {
@@ -125,7 +125,7 @@ func again(list ...figure) string {
 // report is all that was found out.
 type report struct {
 	Machine string               `json:"machine"`
-	Rounds  []map[string]float64 `json:"rounds"` // the figures of each, by name, in the units of the tables
+	Rounds  []map[string]float64 `json:"rounds"` // the figures of each, by key, in the units of the tables
 	Others  []line               `json:"others"` // peers and limits of the machine
 	Rows    []line               `json:"rows"`
 }
@@ -136,7 +136,7 @@ func (r *results) report() (all report) {
 	for _, round := range r.rounds {
 		named := map[string]float64{}
 		for f, value := range round {
-			named[f.name], others[f] = value, true
+			named[f.key], others[f] = value, true
 		}
 		all.Rounds = append(all.Rounds, named)
 	}
@@ -147,7 +147,7 @@ func (r *results) report() (all report) {
 		delete(others, row.reached)
 	}
 	for f := range others {
-		all.Others = append(all.Others, line{What: f.name, Reached: f.unit.text(r.values(f, nil)...), Class: f.class, Command: again(f)})
+		all.Others = append(all.Others, line{What: f.label, Reached: f.unit.text(r.values(f, nil)...), Class: f.class, Command: again(f)})
 	}
 	slices.SortFunc(all.Others, func(a, b line) int { return strings.Compare(a.What, b.What) })
 	return all

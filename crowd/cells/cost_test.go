@@ -89,7 +89,7 @@ func column(all []cost, f func(cost) string) (list []string) {
 }
 
 // TestCost prints what a friendship costs that crosses cells, how much one cell knows, and what that comes to for a billion wearers,
-// and checks that docs/growth.md says the same.
+// and checks that docs/sharding.md says the same.
 func TestCost(t *testing.T) {
 	all := []cost{measure(t, 1), measure(t, 4), measure(t, 32)}
 	each := func(f func(cost) written) func(cost) string {
@@ -103,36 +103,36 @@ func TestCost(t *testing.T) {
 	alone := all[0].halves.plus(all[0].formed)
 	first := func(one string, f func(cost) string) []string { return append([]string{one}, column(all, f)...) }
 	lines := []string{
-		row("for each friendship", first("one log", func(c cost) string { return fmt.Sprint(c.cells, " cells") })...),
-		row("halves", first("2.00", each(func(c cost) written { return c.halves }))...),
-		row("facts that introduce a pin", first("", each(func(c cost) written { return c.introductions }))...),
+		row("Per friendship", first("One log", func(c cost) string { return fmt.Sprint(c.cells, " shards") })...),
+		row("Halves", first("2.00", each(func(c cost) written { return c.halves }))...),
+		row("Copied pin facts", first("", each(func(c cost) written { return c.introductions }))...),
 		row("FriendshipFormed", first("1.00", each(func(c cost) written { return c.formed }))...),
-		row("its arrivals at the two homes", first("", each(func(c cost) written { return c.arrivals }))...),
-		row("**facts**", first(alone.of(all[0].formed.facts), each(whole))...),
-		row("**bytes**", first(fmt.Sprintf("%.0f", alone.bytes/all[0].formed.facts), bytes)...),
-		row("friendships in the cell that has most", first("100%", percent(func(c cost) float64 { return c.shareOfFriendships }))...),
-		row("wearers in the cell that has most", first("100%", percent(func(c cost) float64 { return c.shareOfWearers }))...),
+		row("Forwarded copies", first("", each(func(c cost) written { return c.arrivals }))...),
+		row("**Total facts**", first(alone.of(all[0].formed.facts), each(whole))...),
+		row("**Total bytes**", first(fmt.Sprintf("%.0f", alone.bytes/all[0].formed.facts), bytes)...),
+		row("Largest shard's share of friendships", first("100%", percent(func(c cost) float64 { return c.shareOfFriendships }))...),
+		row("Largest shard's share of wearers", first("100%", percent(func(c cost) float64 { return c.shareOfWearers }))...),
 	}
 	lines = append(lines, billion(all[2])...)
-	text, err := os.ReadFile("../../docs/growth.md")
+	text, err := os.ReadFile("../../docs/sharding.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Log("\n" + strings.Join(lines, "\n"))
 	for _, line := range lines {
 		if !strings.Contains(string(text), line+"\n") {
-			t.Errorf("docs/growth.md does not say: %s", line)
+			t.Errorf("docs/sharding.md lacks the line: %s", line)
 		}
 	}
 }
 
-// What a billion wearers do, as those of docs/operations.md, "Sizing"; and what one cell does, as measured there, "Capacity".
+// The workload of docs/performance.md, "Sizing", scaled to a billion wearers, and the assumed capacity of one shard.
 const (
 	wearersInAll  = 1e9
 	days          = 17
 	tapsADay      = 10
 	newFriends    = 5    // of those ten
-	halvesASecond = 4000 // on the whole way, with one gateway and two cores
+	halvesASecond = 2000 // rounded down from the single-call throughput on two cores
 	bytesOnDisk   = 309  // of a log, for each fact
 )
 
@@ -153,17 +153,17 @@ func billion(c cost) []string {
 	crossing := 2 * busiest * friendships / halves
 	each := pairs.plus(arrivals).times(1 / friendships)
 	log := func(facts float64) string {
-		return amount(facts/cells) + "; " + amount(facts/cells*bytesOnDisk/1e9) + " GB"
+		return amount(facts/cells) + " facts, " + amount(facts/cells*bytesOnDisk/1e9) + " GB"
 	}
 	return []string{
-		row("halves; friendships", amount(halves)+"; "+amount(friendships)),
-		row("halves a second in a minute in which each taps once", amount(busiest)),
-		row("cells of pairs, and as many of wearers", amount(cells)),
-		row("facts for each friendship, and bytes", fmt.Sprintf("%.1f; %.0f", each.facts, each.bytes)),
-		row("friendships that come home in a second of it: in all; to one cell", amount(crossing)+"; "+amount(crossing/cells)),
-		row("a cell of pairs: friendships; facts; its log on disk", amount(friendships/cells)+"; "+log(pairs.facts)),
-		row("a cell of wearers: wearers; facts, with ten step reports a day; its log on disk",
-			amount(wearersInAll/cells)+"; "+log(arrivals.facts+steps)),
+		row("Halves", amount(halves)),
+		row("Friendships", amount(friendships)),
+		row("Peak halves per second", amount(busiest)),
+		row("Shards of each kind", amount(cells)),
+		row("Written per friendship", fmt.Sprintf("%.1f facts, %.0f bytes", each.facts, each.bytes)),
+		row("Peak forwarded copies per second, per home shard", amount(crossing/cells)),
+		row("Log of one pair shard", log(pairs.facts)),
+		row("Log of one home shard", log(arrivals.facts+steps)),
 	}
 }
 
