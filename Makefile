@@ -45,9 +45,9 @@ RUN := tools/run-tests
 ##@ Everyday
 
 # Uncached, because Go's test cache sees neither the seed nor the programs that tests build.
-# Many tests wait for I/O, so more run at once than there are cores. The longest package starts first.
+# Many tests wait for I/O, so more run at once than there are cores. The longest packages start first.
 test: ## Run the quick tests
-	go test -count 1 -p $$(($(CORES) + 1)) -parallel $$(($(CORES) * 2)) -timeout 10m ./cmd/pinfold ./...
+	go test -count 1 -p $$(($(CORES) + 1)) -parallel $$(($(CORES) * 2)) -timeout 10m ./test/e2e ./test/fault ./...
 
 demo: ## Run all services and a small crowd in one process
 	go run ./cmd/pinfold demo
@@ -56,9 +56,10 @@ help: ## List the targets
 	@echo 'Usage: make TARGET [VARIABLE=value]. SEED=n changes the seed of randomised tests.'
 	@awk -F ':.*## ' '/^##@/ { print "\n" substr($$0, 5) } /^[a-z0-9-]+:.*## / { printf "  %-16s %s\n", $$1, $$2 }' Makefile
 
-generate: ## Lint the .proto files and generate their Go code
+generate: ## Lint the .proto files, and generate their Go code and the API and CLI references
 	$(TOOLS) buf lint
 	$(TOOLS) buf generate
+	PINFOLD_UPDATE_DOCS=1 $(RUN) TestReference ./internal/cli
 
 lint: ## Lint every Go module, tests included (LINT_TAGS)
 	set -e; linter=$$($(TOOLS) -n golangci-lint); for module in . bench deploy/kubernetes tools; do \
@@ -80,17 +81,17 @@ compat: ## Check the protobuf and Go APIs against the released commit
 
 browser-test: ## Test the pages in Chromium, and the main journey with WebKit
 	go test -tags browser -timeout 10m -count 1 ./web
-	$(RUN) 'TestBrowser|TestCompanion|TestAccessible|TestKeyboard|TestAway|TestBoard' -tags browser -timeout 10m ./cmd/pinfold
+	$(RUN) 'TestBrowser|TestCompanion|TestAccessible|TestKeyboard|TestAway|TestBoard' -tags browser -timeout 10m ./test/browser
 	$(RUN) TestBrowserStorage -tags browser ./test/compat
 
 servers-test: ## Test behind nginx and Caddy, and ACME against Pebble
-	$(RUN) 'TestProxy|TestACME' -tags servers,browser -timeout 10m ./cmd/pinfold
+	$(RUN) 'TestProxy|TestACME' -tags servers,browser -timeout 10m -p 1 ./test/browser ./test/e2e
 
 # These packages start no goroutines.
 SEQUENTIAL := . ./art ./crowd/cells ./firmware/test/% ./internal/card ./internal/evidence ./internal/fact ./internal/kv ./internal/merkle \
 	./internal/ranking ./internal/roster ./internal/rules ./internal/statement ./proto/% ./services/gateway ./services/rewards ./services/steps ./services/tap
 # These are programs and whole-system tests, which race-all covers.
-SYSTEM := ./cmd/% ./crowd/world ./deploy% ./docs ./examples/% ./test/%
+SYSTEM := ./cmd/% ./internal/cli% ./internal/harness ./crowd/world ./deploy% ./docs ./examples/% ./test/%
 
 race: ## Test the concurrent library packages with the race detector
 	go test -race -count 1 -timeout 30m $(filter-out $(SYSTEM) $(SEQUENTIAL),$(patsubst pinfold%,.%,$(shell go list ./...)))
@@ -102,10 +103,10 @@ release: ## Run CI and then every long check, seeded by the date; takes hours
 
 firefox-test: ## Test the browser drivers, and the main journey between Chromium and Firefox
 	go test -tags browser -count 1 ./internal/browsertest
-	$(RUN) TestCompanionEngines -tags browser ./cmd/pinfold -engine firefox
+	$(RUN) TestCompanionEngines -tags browser ./test/browser -engine firefox
 
 servers-test-long: ## Hold an idle stream through nginx for longer than its read timeout
-	$(RUN) TestIdleStreamThroughNginx -tags servers,browser,long -timeout 10m ./cmd/pinfold
+	$(RUN) TestIdleStreamThroughNginx -tags servers,browser,long -timeout 10m ./test/browser
 
 race-all: ## Run all quick tests with the race detector
 	go test -race -count 1 -timeout 60m ./...
@@ -125,34 +126,34 @@ simulate: ## Simulate faults in the fold runner (SCHEDULES), the whole system an
 	$(RUN) 'TestCells|TestMutations' -timeout 30m ./crowd/cells -seeds $(SEEDS)
 
 crash: ## Kill (KILLS) and freeze real processes during the conference, then audit the log
-	$(RUN) TestCrash -tags long -timeout 30m ./cmd/pinfold -kills $(KILLS)
+	$(RUN) TestCrash -tags long -timeout 30m ./test/fault -kills $(KILLS)
 
 flips: ## Corrupt each data file (FLIPS times) and start the server on it
-	$(RUN) TestFlips -tags long -timeout 120m ./cmd/pinfold -flips $(FLIPS)
+	$(RUN) TestFlips -tags long -timeout 120m ./test/fault -flips $(FLIPS)
 
 awake: ## Fail the nodes of a NATS cluster in turn and print how long writes stall (ROUNDS, LOSSES)
-	$(RUN) TestAwake -tags long -timeout 120m ./cmd/pinfold -rounds $(ROUNDS) -losses "$(LOSSES)"
+	$(RUN) TestAwake -tags long -timeout 120m ./test/fault -rounds $(ROUNDS) -losses "$(LOSSES)"
 
 power-cuts: ## Cut each kind of batch at every position on a real store, then restart and audit
-	$(RUN) TestPowerCuts -tags long -timeout 15m ./cmd/pinfold
+	$(RUN) TestPowerCuts -tags long -timeout 15m ./test/fault
 
 restore: ## Back up with missing disks, and restore a lost log and a lost cluster
-	$(RUN) 'TestBackup|TestRestore' -tags long -timeout 15m ./cmd/pinfold
+	$(RUN) 'TestBackup|TestRestore' -tags long -timeout 15m ./test/fault
 
 upgrade: ## Do a rolling upgrade under load to a build with a new fact type
-	$(RUN) TestUpgrade -tags long -timeout 10m ./cmd/pinfold
+	$(RUN) TestUpgrade -tags long -timeout 10m ./test/fault
 
 attack: ## Run each known attack on a local gateway (ATTACK) while two people tap
-	$(RUN) TestAttack -tags long -timeout 30m ./cmd/pinfold -attack $(ATTACK)
+	$(RUN) TestAttack -tags long -timeout 30m ./test/fault -attack $(ATTACK)
 
 examples: ## Run the Go, Python, curl and browser examples
-	$(RUN) TestDay -tags long -timeout 10m ./cmd/pinfold
+	$(RUN) TestDay -tags long -timeout 10m ./test/e2e
 
 replay: ## Replay the conference, restart, replay it again and rebuild the views
-	$(RUN) TestConferenceTwice -tags long -timeout 10m ./cmd/pinfold
+	$(RUN) TestConferenceTwice -tags long -timeout 10m ./test/e2e
 
 conference: ## Replay the conference with late, repeated and reordered deliveries, for four seeds
-	$(RUN) TestRealConference -tags long -timeout 30m ./cmd/pinfold
+	$(RUN) TestRealConference -tags long -timeout 30m ./test/fault
 
 audit-large: ## Verify an archive far larger than the audit's memory (FACTS)
 	$(RUN) TestLargeLog -tags long -timeout 60m ./audit -facts $(FACTS)
@@ -172,26 +173,26 @@ bench-quick: ## Test the benchmarks and run each briefly, without the large logs
 	$(BENCH) -quick
 
 bench-connect: ## Measure the time from pressing Connect to the friendship on both screens
-	$(RUN) TestConnectTime -tags browser,long ./cmd/pinfold
+	$(RUN) TestConnectTime -tags browser,long ./test/browser
 
 capacity: ## Measure the throughput and resources of each service (PEOPLE, WATCHES)
-	$(RUN) TestCapacity -tags long -timeout 60m ./cmd/pinfold -people $(PEOPLE) -watches $(WATCHES)
+	$(RUN) TestCapacity -tags long -timeout 60m ./test/perf -people $(PEOPLE) -watches $(WATCHES)
 
 opening: ## Measure registering and pairing pins over TLS (PINS)
-	$(RUN) TestOpening -tags long -timeout 30m ./cmd/pinfold -pins $(PINS)
+	$(RUN) TestOpening -tags long -timeout 30m ./test/perf -pins $(PINS)
 
 cards: ## Measure a page of friends under load, and a key rotation (CARDS)
-	$(RUN) TestCards -tags long -timeout 30m ./cmd/pinfold -cards $(CARDS)
+	$(RUN) TestCards -tags long -timeout 30m ./test/perf -cards $(CARDS)
 
 watchers: ## Measure the memory and latency of watches against a bare relay (VIEWERS, TAPS per second)
-	$(RUN) 'TestWatchers$$' -tags long -timeout 60m ./cmd/pinfold -viewers $(VIEWERS) -taps $(TAPS)
+	$(RUN) 'TestWatchers$$' -tags long -timeout 60m ./test/perf -viewers $(VIEWERS) -taps $(TAPS)
 
 hour: ## Watch the demo on three screen sizes, print memory use, save pictures in build/hour (HOUR_TIMES, HOUR_PAGES)
 	mkdir -p build/hour
-	$(RUN) TestHour -tags browser -timeout 90m ./cmd/pinfold -hour $(CURDIR)/build/hour -hour-times $(HOUR_TIMES) -hour-pages $(HOUR_PAGES)
+	$(RUN) TestHour -tags browser -timeout 90m ./test/browser -hour $(CURDIR)/build/hour -hour-times $(HOUR_TIMES) -hour-pages $(HOUR_PAGES)
 
 pictures: ## Retake the screenshots in docs/pictures
-	$(RUN) TestReadmePictures -tags browser -timeout 15m ./cmd/pinfold -pictures $(CURDIR)/docs/pictures
+	$(RUN) TestReadmePictures -tags browser -timeout 15m ./test/browser -pictures $(CURDIR)/docs/pictures
 
 ##@ Packages
 
@@ -222,10 +223,10 @@ cluster-down: ## Remove that cluster and its data
 	deploy/cluster down
 
 cluster-smoke: image ## Play a small crowd through a temporary cluster and audit the log
-	$(RUN) TestClusterSmoke -tags docker -timeout 10m ./cmd/pinfold
+	$(RUN) TestClusterSmoke -tags docker -timeout 10m ./test/docker
 
 cluster-test: image ## Replay the conference through a temporary cluster, then restart each container under load
-	$(RUN) 'TestCluster$$' -tags docker -timeout 15m ./cmd/pinfold
+	$(RUN) 'TestCluster$$' -tags docker -timeout 15m ./test/docker
 
 compose-test: ## Run Compose alone on a fresh copy of the sources, with a local stand-in for the Go image (COMPOSE)
 	$(RUN) TestComposeUp -tags docker -timeout 30m ./deploy
@@ -237,7 +238,7 @@ chaos: ## Inject faults into a temporary cluster under load and print each outag
 	tools/clocks
 	$(MAKE) image TAG=chaos OVERLAY=build/clocks/overlay.json
 	$(MAKE) binaries # with the right clock
-	TAG=chaos $(RUN) TestChaos -tags docker -timeout 90m ./cmd/pinfold -faults $(FAULTS)
+	TAG=chaos $(RUN) TestChaos -tags docker -timeout 90m ./test/docker -faults $(FAULTS)
 
 ##@ Firmware
 

@@ -18,9 +18,12 @@ import (
 
 // floors says on which floor each room stands. A package belongs to the room with the longest name that holds it.
 var floors = map[string]int{
-	"bench":       4,
-	"cmd/pinfold": 4,
-	"examples":    4,
+	"cmd/pinfold":      5,
+	"internal/harness": 5,
+
+	"bench":        4,
+	"examples":     4,
+	"internal/cli": 4,
 
 	"audit":    3,
 	"crowd":    3,
@@ -154,6 +157,9 @@ func forbidden(dir, imp string) string {
 	if !ours {
 		return ""
 	}
+	if dir == "services/gateway/internal/gatewaytest" && own == "client" {
+		return "" // test fixtures sign statements with software pins
+	}
 	if why := climbs(dir, own); why != "" {
 		return why
 	}
@@ -163,12 +169,14 @@ func forbidden(dir, imp string) string {
 	}
 	name, shell := strings.CutSuffix(imported, "/server")
 	switch room, _ := roomOf(dir); {
-	case strings.HasPrefix(dir, "cmd/") && shell:
+	case room == "internal/cli" && shell:
 		return ""
 	case slices.Contains(replays, room) && !shell:
 		return ""
-	case strings.HasPrefix(dir, "services/"+name+"/server"), isCore && name == core:
+	case room == "internal/harness" && shell:
 		return ""
+	case strings.HasPrefix(dir, room+"/") && strings.HasPrefix(own+"/", room+"/"), isCore && name == core:
+		return "" // a service's server and internal packages import its core and each other
 	}
 	return "services meet only through the log and gRPC"
 }
@@ -244,8 +252,14 @@ func TestForbidden(t *testing.T) {
 		{"audit", "pinfold/services/tap/server", true},
 		{"crowd", "pinfold/services/tap", true},
 		{"crowd/play", "pinfold/services/tap", true},
-		{"cmd/pinfold", "pinfold/services/tap/server", false},
-		{"cmd/pinfold", "pinfold/services/tap", true},
+		{"internal/cli/servecmd", "pinfold/services/tap/server", false},
+		{"internal/cli/servecmd", "pinfold/services/tap", true},
+		{"cmd/pinfold", "pinfold/services/tap/server", true},
+		{"services/gateway/server", "pinfold/services/gateway/internal/commit", false},
+		{"services/gateway/internal/commit", "pinfold/services/gateway", false},
+		{"services/gateway/internal/commit", "pinfold/services/tap", true},
+		{"services/gateway/internal/commit", "pinfold/client", true},
+		{"services/gateway", "pinfold/services/gateway/internal/commit", true},
 		// Examples.
 		{"examples/tap", "pinfold/client", false},
 		{"examples/tap", "pinfold/client/link", false},
@@ -253,9 +267,10 @@ func TestForbidden(t *testing.T) {
 		{"examples/tap", "google.golang.org/grpc", false},
 		{"examples/tap", "pinfold/internal/fact", true},
 		{"examples/tap", "pinfold/crowd", true},
-		{"cmd/pinfold", "pinfold/examples/tap", true},
+		{"internal/cli", "pinfold/examples/tap", true},
 		// Floors: down.
-		{"cmd/pinfold", "pinfold/audit", false},
+		{"cmd/pinfold", "pinfold/internal/cli", false},
+		{"internal/cli/auditcmd", "pinfold/audit", false},
 		{"crowd", "pinfold/client/link", false},
 		{"firmware/host", "pinfold/client/link", false},
 		{"services/gateway/server", "pinfold/internal/notary", false},
@@ -274,7 +289,9 @@ func TestForbidden(t *testing.T) {
 		{"internal/notary", "pinfold/audit", true},
 		{"client/link", "pinfold/crowd", true},
 		{"services/tap/server", "pinfold/audit", true},
-		{"audit", "pinfold/cmd/pinfold", true},
+		{"audit", "pinfold/internal/cli/cmdutil", true},
+		{"internal/cli", "pinfold/internal/harness", true},
+		{"cmd/pinfold", "pinfold/internal/harness", true},
 		{"art", "pinfold/internal/fact", true},
 		{"proto/pinfold/log/v1", "pinfold/internal/fact", true},
 		// A room that is not in the plan.

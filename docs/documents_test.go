@@ -333,7 +333,7 @@ func TestNothingElse(t *testing.T) {
 // documents returns the path of every document of the repository.
 func documents(t *testing.T) (paths []string) {
 	t.Helper()
-	for _, pattern := range []string{"../*.md", "../*/*.md", "../*/*/*.md"} {
+	for _, pattern := range []string{"../*.md", "../*/*.md", "../*/*/*.md", "../docs/*/*/*.md"} {
 		found, err := filepath.Glob(pattern)
 		if err != nil {
 			t.Fatal(err)
