@@ -54,6 +54,9 @@ func checkAddress(flag, address string) error {
 	return nil
 }
 
+// shorten wraps an error so that no word of its message is longer than 80 characters.
+func shorten(err error) error { return shortened{err} }
+
 // shortened is an error in whose text nothing that was given is longer than 80 characters, whoever wrote it: the parser of
 // flags and the system give back all.
 type shortened struct{ error }

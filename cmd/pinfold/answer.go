@@ -38,7 +38,7 @@ func (s *session) answerEnd(err error) {
 		return
 	}
 	said := failure{Error: err.Error(), Exit: exitCode(err)}
-	if isBroken(err) {
+	if errors.Is(err, errBroken) {
 		said.Verdict = audit.Broken
 	}
 	_ = s.answer(said) // it is said on standard error too

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"io"
 	"log/slog"
 	"net"
 	"os"
@@ -51,7 +52,7 @@ func (c *command) untilAnswers(t *testing.T, address string) {
 		select {
 		case code := <-c.ended:
 			t.Fatalf("exit code %d: %s", code, c.stderr.String())
-		case <-time.After(healthPoll):
+		case <-time.After(pollInterval):
 		}
 	}
 }
@@ -89,7 +90,6 @@ func TestOneObject(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer embedded.Stop()
-	cli := func(line string) []string { return strings.Fields(line) }
 	archive, key, nowhere := filepath.Join(dir, "log.pinfold"), filepath.Join(w.data, "keys", "checkpoint.pub"), filepath.Join(dir, "nowhere")
 	service := "--nats " + embedded.URL() + " --admin 127.0.0.1:0 --listen 127.0.0.1:0 --data " + dir + "/"
 	up := "--http= --listen 127.0.0.1:0 --tap-listen 127.0.0.1:0 --rewards-listen 127.0.0.1:0 --steps-listen 127.0.0.1:0 --admin 127.0.0.1:0"
@@ -183,7 +183,7 @@ func TestOneObject(t *testing.T) {
 		}
 		walked[walk.name] = true
 		t.Run(walk.name+" "+walk.key, func(t *testing.T) {
-			line := append([]string{"--output", "json"}, cli(walk.name+" "+strings.ReplaceAll(walk.args, "WEARER", wearer))...)
+			line := append([]string{"--output", "json"}, strings.Fields(walk.name+" "+strings.ReplaceAll(walk.args, "WEARER", wearer))...)
 			code, stdout, stderr := untilAnswered(t, line)
 			object := oneObject(t, stdout)
 			if _, ok := object[walk.key]; walk.key != "" && !ok || walk.code >= 0 && code != walk.code {
@@ -195,13 +195,13 @@ func TestOneObject(t *testing.T) {
 			if walk.name == "complete" { // it takes whatever is on a line
 				return
 			}
-			code, stdout, _ = pinfold(t, append(cli(walk.name), "--no-such-flag", "--output=json")...)
+			code, stdout, _ = pinfold(t, append(strings.Fields(walk.name), "--no-such-flag", "--output=json")...)
 			if object := oneObject(t, stdout); code != exitUsage || object["exit_code"] != float64(exitUsage) {
 				t.Errorf("an unknown flag: exit code %d and %v", code, object)
 			}
 		})
 	}
-	parser, err := kong.New(&CLI{}, variables())
+	parser, err := newParser(&CLI{}, io.Discard, io.Discard, func(int) {})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -220,7 +220,7 @@ func untilAnswered(t *testing.T, line []string) (code int, stdout, stderr string
 		select {
 		case code := <-c.ended:
 			return code, c.stdout.String(), c.stderr.String()
-		case <-time.After(healthPoll):
+		case <-time.After(pollInterval):
 		}
 		if c.stdout.String() != "" || strings.Contains(c.stderr.String(), "trying again") && line[2] == "bridge" {
 			code := c.end()

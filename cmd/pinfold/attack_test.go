@@ -23,6 +23,7 @@ import (
 
 	"pinfold/client"
 	"pinfold/internal/access"
+	"pinfold/internal/serve"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
@@ -256,11 +257,11 @@ var mallorysApp = client.NewApp()
 
 // watchers returns how many watches the gateway holds, also where the attack is over before it has said so.
 func (v *victim) watchers(ctx context.Context) int64 {
-	report, err := askStatus(context.WithoutCancel(ctx), []string{v.at.Admin})
-	if err != nil {
+	var report serve.Status
+	if err := getJSON(context.WithoutCancel(ctx), v.at.Admin, "/status", &report); err != nil {
 		return -1
 	}
-	return int64(report.Processes[0].Services[0].Numbers["watchers"])
+	return int64(report.Services[0].Numbers["watchers"])
 }
 
 // largeHeaders sends headers without end in frames of HTTP/2, up to 15 MB.

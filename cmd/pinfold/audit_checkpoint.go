@@ -95,7 +95,7 @@ type fetched struct {
 func (s *session) printCheckpoint(text, public string, keepErr error) error {
 	if s.output == "json" {
 		f := fetched{Checkpoint: text, PublicKey: public}
-		if isBroken(keepErr) {
+		if errors.Is(keepErr, errBroken) {
 			f.Verdict, f.Why = audit.Broken, keepErr.Error()
 		}
 		return s.answer(f)
@@ -338,6 +338,9 @@ type partedError struct {
 	kept, found merkle.Checkpoint
 	text        string // of one of them that a gateway listed, where nobody else may have it; "" = both were printed or kept
 }
+
+// Is gives the error its exit code.
+func (*partedError) Is(target error) bool { return target == errBroken }
 
 func (e *partedError) Error() string {
 	said := fmt.Sprintf("BROKEN: the checkpoint of %d facts that was kept does not hold: the log whose checkpoint of %d facts "+

@@ -266,6 +266,9 @@ type unprovenError struct {
 	err  error
 }
 
+// Is gives the error its exit code.
+func (*unprovenError) Is(target error) bool { return target == errBroken }
+
 func (e *unprovenError) Error() string {
 	return fmt.Sprintf("BROKEN: %s proves nothing: %v", e.file, e.err)
 }

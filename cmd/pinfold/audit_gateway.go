@@ -128,7 +128,7 @@ func (f *fetching) receive(ctx context.Context) error {
 func (f *fetching) begin(piece *gatewayv1.ExportResponse) (err error) {
 	h := audit.Header{Games: f.games, Epoch: piece.GetEpoch(), First: 1, Kept: fact.Seq(piece.GetKept()), CreatedBy: version()}
 	if f.bar == nil {
-		if f.bar = f.factsBar("exported", fact.Seq(piece.GetEnd())); f.bar == nil {
+		if f.bar = f.session.factsBar("exported", fact.Seq(piece.GetEnd())); f.bar == nil {
 			f.bar = func(int) {}
 		}
 	}

@@ -34,7 +34,10 @@ func (lister) ProveConsistency(context.Context, *gatewayv1.ProveConsistencyReque
 // TestUnasked: what a gateway lists is taken by size up to the newest, and one that lists without end is found out.
 func TestUnasked(t *testing.T) {
 	const games = "tokyo2020"
-	private, public := otherKey(t, games)
+	private, public, err := merkle.GenerateKey(games)
+	if err != nil {
+		t.Fatal(err)
+	}
 	signer, _, err := merkle.NewSigner(private, games)
 	if err != nil {
 		t.Fatal(err)
@@ -134,8 +137,10 @@ func TestOthers(t *testing.T) {
 	}
 	var verifiers []note.Verifier
 	newKey := func() (k key) {
-		private, _ := otherKey(t, games)
-		var err error
+		private, _, err := merkle.GenerateKey(games)
+		if err != nil {
+			t.Fatal(err)
+		}
 		if k.signer, k.public, err = merkle.NewSigner(private, games); err != nil {
 			t.Fatal(err)
 		}

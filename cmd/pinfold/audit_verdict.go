@@ -1,7 +1,6 @@
 package main
 
 import (
-	"errors"
 	"fmt"
 
 	"pinfold/audit"
@@ -19,6 +18,9 @@ func (e *brokenError) Error() string {
 	return fmt.Sprintf("BROKEN: %d findings: this log does not prove what it says", e.findings)
 }
 
+// Is gives the error its exit code.
+func (*brokenError) Is(target error) bool { return target == errBroken }
+
 // unsoundError says that a log, or an archive, cannot be read for what stands in it.
 type unsoundError struct{ err error }
 
@@ -26,19 +28,13 @@ func (e *unsoundError) Error() string { return "BROKEN: " + e.err.Error() }
 
 func (e *unsoundError) Unwrap() error { return e.err }
 
+// Is gives the error its exit code.
+func (*unsoundError) Is(target error) bool { return target == errBroken }
+
 // audited tells what is wrong with what was read from what went wrong while it was read.
 func audited(err error) error {
 	if audit.InLog(err) {
 		return &unsoundError{err}
 	}
 	return interrupted(err)
-}
-
-// isBroken reports whether an audit found that something does not hold.
-func isBroken(err error) bool {
-	var broken *brokenError
-	var parted *partedError
-	var unproven *unprovenError
-	var unsound *unsoundError
-	return errors.As(err, &broken) || errors.As(err, &parted) || errors.As(err, &unproven) || errors.As(err, &unsound)
 }

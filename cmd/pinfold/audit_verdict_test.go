@@ -50,8 +50,8 @@ func TestSuspect(t *testing.T) {
 // environment.
 func TestAuditEnvironment(t *testing.T) {
 	may := []string{"help", "output", "log-level", "print-config", "data", "games", "gateway", "scratch", "workers", "out", "ca", "nats-key", "nats-ca", "token"}
-	var cli CLI
-	parser, err := newParser(&cli, io.Discard, io.Discard, func(int) {})
+	var root CLI
+	parser, err := newParser(&root, io.Discard, io.Discard, func(int) {})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -91,7 +91,7 @@ func (c *auditVerifyCommand) Run(s *session) error {
 	if options.Views, err = viewsOf(source.epoch, live); err != nil {
 		return err
 	}
-	if options.Checkpoints, err = c.checkpoints(s, source.games); err != nil {
+	if options.Checkpoints, err = readCheckpoints(s, c.Checkpoint, c.Key, source.games); err != nil {
 		return err
 	}
 	if progress := s.factsBar("verified", source.last); progress != nil {
@@ -133,17 +133,17 @@ func (s *session) judge(r audit.Report, readErr error) error {
 	return nil
 }
 
-// checkpoints reads the checkpoints that were kept.
-func (c *auditVerifyCommand) checkpoints(s *session, games string) ([]merkle.Checkpoint, error) {
-	if len(c.Checkpoint) == 0 {
+// readCheckpoints reads the checkpoints that were kept.
+func readCheckpoints(s *session, paths []string, keys keyFlag, games string) ([]merkle.Checkpoint, error) {
+	if len(paths) == 0 {
 		return nil, nil
 	}
-	known, err := c.Key.known(games)
+	known, err := keys.known(games)
 	if err != nil {
 		return nil, err
 	}
 	var all []merkle.Checkpoint
-	for _, path := range c.Checkpoint {
+	for _, path := range paths {
 		list, err := (&keptFile{path: path, stderr: s.stderr}).checkpoints(games, known)
 		if err != nil {
 			return nil, err

@@ -17,6 +17,9 @@ type damagedBackupError struct{ error }
 
 func (e damagedBackupError) Unwrap() error { return e.error }
 
+// Is gives the error its exit code.
+func (damagedBackupError) Is(target error) bool { return target == errCorrupt }
+
 // verify implements "pinfold backup --verify".
 func (c *backupCommand) verify(s *session) error {
 	v, err := backup.Verify(s.ctx, c.Out, c.Scratch, c.keyDirs())

@@ -13,6 +13,8 @@ import (
 	"testing"
 	"time"
 
+	"pinfold/audit"
+	"pinfold/internal/eventlog"
 	"pinfold/internal/fact"
 	"pinfold/internal/testseed"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
@@ -128,12 +130,14 @@ func (c *containers) verify(t *testing.T, r *receipts) {
 	c.script(t, "wait", "gateway-1")
 	path := filepath.Join(dir, "log.pinfold")
 	c.script(t, "pinfold", "audit", "export", "--gateway", c.gateways, "--out", path)
-	reader, file, err := openArchive(path)
-	if err != nil {
-		t.Fatal(err)
+	archive := readText(t, path)
+	messages := func(yield func(eventlog.Message, error) bool) {
+		reader, err := audit.NewReader(strings.NewReader(archive))
+		if err != nil {
+			t.Fatal(err)
+		}
+		reader.Messages()(yield)
 	}
-	defer file.Close()
-	messages := rereadable(file, reader)
 	verifyMessages(t, messages, left)
 	checkReceipts(t, func(yield func(fact.Entry) bool) {
 		for m, err := range messages {

@@ -91,16 +91,25 @@ func startNATS(t *testing.T, dir string) *eventlog.Embedded {
 	return embedded
 }
 
+// listedKey is a row of `pinfold checkpoint-keys list --output json`.
+type listedKey struct {
+	Name      string `json:"name"`
+	PublicKey string `json:"public_key"`
+	Facts     uint64 `json:"facts"`
+	Newest    string `json:"newest_checkpoint"`
+	Removed   bool   `json:"removed"`
+}
+
 // listedKeys returns what `pinfold checkpoint-keys list` shows, by public key.
-func listedKeys(t *testing.T, from ...string) map[string]checkpointKey {
+func listedKeys(t *testing.T, from ...string) map[string]listedKey {
 	t.Helper()
 	var list struct {
-		Keys []checkpointKey `json:"keys"`
+		Keys []listedKey `json:"keys"`
 	}
 	if err := json.Unmarshal([]byte(mustRun(t, append([]string{"checkpoint-keys", "list", "--output", "json"}, from...)...)), &list); err != nil {
 		t.Fatal(err)
 	}
-	byKey := map[string]checkpointKey{}
+	byKey := map[string]listedKey{}
 	for _, k := range list.Keys {
 		byKey[k.PublicKey] = k
 	}

@@ -33,7 +33,7 @@ func TestDay(t *testing.T) {
 		in   string
 		live func(context.Context, *testing.T) string
 	}{
-		{"Go", w.day},
+		{"Go", func(ctx context.Context, t *testing.T) string { return w.day(ctx, t) }},
 		{"Python", func(ctx context.Context, t *testing.T) string {
 			return lastLine(ctx, t, "python3", "../../examples/python/day.py", "--gateway", gateway, "--token", w.at.Token)
 		}},

@@ -18,10 +18,6 @@ func TestEndlessFiles(t *testing.T) {
 	dir := t.TempDir()
 	_, key := otherKey(t, "tokyo2020")
 	file := func(name, text string) string { return write(t, filepath.Join(dir, name), text) }
-	zeros := filepath.Join(dir, "zeros.csv")
-	if err := os.Symlink("/dev/zero", zeros); err != nil {
-		t.Fatal(err)
-	}
 	for name, args := range map[string][]string{
 		"a certificate":      {"audit", "check", "/dev/zero", "--checkpoint-key", key},
 		"a key":              {"audit", "check", file("certificate", "{}"), "--checkpoint-key", "/dev/zero"},
@@ -48,6 +44,13 @@ func TestEndlessFiles(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestEndlessSamples(t *testing.T) {
+	zeros := filepath.Join(t.TempDir(), "zeros.csv")
+	if err := os.Symlink("/dev/zero", zeros); err != nil {
+		t.Fatal(err)
+	}
 	if samples, err := readSamples(zeros); err == nil || samples != nil {
 		t.Errorf("samples: %d, %v", len(samples), err)
 	}
@@ -65,11 +68,11 @@ func TestEndlessAnswers(t *testing.T) {
 	defer endless.Close()
 	address := endless.Listener.Addr().String()
 	const want = "more than 1048576 bytes"
-	if _, err := getStatus(t.Context(), address); err == nil || !strings.Contains(err.Error(), want) || !strings.Contains(err.Error(), address) {
-		t.Errorf("status: %v, want %q", err, want)
-	}
-	if _, err := getDigests(t.Context(), address); err == nil || !strings.Contains(err.Error(), want) || !strings.Contains(err.Error(), address) {
-		t.Errorf("digests: %v, want %q", err, want)
+	for _, args := range [][]string{{"status"}, {"audit", "verify", "--data", t.TempDir()}} {
+		code, _, stderr := pinfold(t, append(args, "--admin", address)...)
+		if code != exitFailed || !strings.Contains(stderr, want) || !strings.Contains(stderr, address) {
+			t.Errorf("%s: exit code %d and %q, want %q", args[0], code, stderr, want)
+		}
 	}
 }
 
@@ -100,8 +103,8 @@ func TestNewFileLate(t *testing.T) {
 		if told := err != nil && strings.Contains(err.Error(), out+" is there already: --force replaces it"); told == force {
 			t.Errorf("force %t: %v", force, err)
 		}
-		if got := readText(t, out); got != want {
-			t.Errorf("force %t: the file holds %q, want %q", force, got, want)
+		if got, err := os.ReadFile(out); err != nil || string(got) != want {
+			t.Errorf("force %t: the file holds %q, %v, want %q", force, got, err, want)
 		}
 	}
 }

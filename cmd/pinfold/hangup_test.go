@@ -16,7 +16,6 @@ import (
 )
 
 func init() {
-	roles["pinfold"] = func([]string) int { main(); return exitOK }
 	roles["wordy-pin"] = wordyPin
 }
 

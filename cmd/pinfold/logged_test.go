@@ -24,7 +24,7 @@ func (c *command) untilSays(t *testing.T, text string) {
 			t.Fatalf("exit code %d before %q: %s", code, text, c.stderr.String())
 		case <-t.Context().Done():
 			t.Fatalf("not said: %q in %s", text, c.stderr.String())
-		case <-time.After(healthPoll):
+		case <-time.After(pollInterval):
 		}
 	}
 }

@@ -84,7 +84,10 @@ type CLI struct {
 	ComposeSetup composeSetupCommand `cmd:"" hidden:"" help:"Create the certificates and secrets that docker-compose.yml mounts."`
 }
 
-func main() {
+func main() { os.Exit(runProcess()) }
+
+// runProcess runs the process's command line until it finishes or a signal stops it, and returns the exit code.
+func runProcess() int {
 	ends := []os.Signal{os.Interrupt, syscall.SIGTERM}
 	if !signal.Ignored(syscall.SIGHUP) { // under nohup it is, and stays so
 		ends = append(ends, syscall.SIGHUP)
@@ -93,7 +96,7 @@ func main() {
 	defer stop()
 	// Without this, the first word into a pipe that nobody reads any more kills the process before it has cleaned up.
 	signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE)
-	os.Exit(run(ctx, os.Args[1:], os.Stdout, os.Stderr))
+	return run(ctx, os.Args[1:], os.Stdout, os.Stderr)
 }
 
 // session is what every command is run with.
@@ -131,7 +134,7 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 		err = checkFlags(command)
 	}
 	if err != nil {
-		err = shortened{err}
+		err = shorten(err)
 		fmt.Fprintf(stderr, "pinfold: %v\nTry pinfold --help.\n", err)
 		if wantsJSON(args) {
 			_ = (&session{stdout: stdout}).answer(failure{Error: err.Error(), Exit: exitUsage})
@@ -149,7 +152,7 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 		work = func() error { return s.printConfig(command) }
 	}
 	if err = work(); err != nil {
-		err = shortened{err}
+		err = shorten(err)
 	}
 	s.answerEnd(err)
 	if err != nil {
@@ -188,10 +191,16 @@ func undecided(err error) *kong.Context {
 	return wrong.Context
 }
 
+// A command's error selects an exit code by matching one of these with errors.Is.
+var (
+	errBroken  = errors.New("verification failed")
+	errCorrupt = errors.New("corrupt data")
+)
+
 // exitCode returns the worst that an error says: that a log does not hold, which nothing that is done to a folder mends; that
 // what is in a folder does not agree with it; and only then that something failed, such as to print the one or the other.
 func exitCode(err error) int {
-	if isBroken(err) {
+	if errors.Is(err, errBroken) {
 		return exitBroken
 	}
 	var diverged *fold.DivergedError
@@ -204,7 +213,7 @@ func exitCode(err error) int {
 		errors.As(err, &other) || errors.As(err, &key) {
 		return exitDiverged
 	}
-	if _, damaged := errors.AsType[damagedBackupError](err); damaged {
+	if errors.Is(err, errCorrupt) {
 		return exitDiverged
 	}
 	if errors.Is(err, eventlog.ErrGap) { // of a log that is served; one that is audited is broken

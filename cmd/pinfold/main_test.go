@@ -12,9 +12,13 @@ import (
 )
 
 // roles are the programs that this test binary is when it is started under their name (asProgram).
-var roles = map[string]func(args []string) int{}
+var roles = map[string]func(args []string) int{
+	"pinfold": func([]string) int { return runProcess() },
+}
 
-func TestMain(m *testing.M) {
+func TestMain(m *testing.M) { testMain(m) }
+
+func testMain(m *testing.M) {
 	if role := roles[filepath.Base(os.Args[0])]; role != nil {
 		os.Exit(role(os.Args[1:]))
 	}

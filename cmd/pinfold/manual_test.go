@@ -2,11 +2,10 @@ package main
 
 import (
 	"encoding/json"
+	"io"
 	"regexp"
 	"strings"
 	"testing"
-
-	"github.com/alecthomas/kong"
 )
 
 // TestManual: the manual has all commands and flags. Whether man has anything against it, `make package-test` sees.
@@ -16,7 +15,7 @@ func TestManual(t *testing.T) {
 		t.Fatalf("exit code %d: %s", code, stderr)
 	}
 	page = strings.ReplaceAll(page, `\-`, "-")
-	parser, err := kong.New(&CLI{}, variables())
+	parser, err := newParser(&CLI{}, io.Discard, io.Discard, func(int) {})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -33,8 +33,14 @@ func TestMountedSecrets(t *testing.T) {
 	if code, _, stderr := pinfold(t, "admin", "token", "--role", "audit", "--name", "desk", "--key", filepath.Join(dir, "operator.key")); code != exitOK {
 		t.Errorf("admin token --key: %s", stderr)
 	}
-	_, secret, err := serviceFlags{Secrets: dir}.secrets()
+	secret, err := servicesSecret(dir)
 	if err != nil || secret != strings.TrimSpace(readText(t, filepath.Join(source, "services.secret"))) {
 		t.Errorf("--secrets: got another secret, or the error %v", err)
 	}
+}
+
+// servicesSecret returns the secret that a service reads with --secrets dir.
+func servicesSecret(dir string) (string, error) {
+	_, secret, err := serviceFlags{Secrets: dir}.secrets()
+	return secret, err
 }

@@ -30,11 +30,12 @@ import (
 const hostile = "a\x1b[2J\x1b]0;owned\x07\r\x08\u009b31m\u202e\u2066\x7fz"
 
 func TestPlainWriter(t *testing.T) {
+	const escapes = "a\x1b[2J\x1b]0;owned\x07\r\x08\u009b31m\u202e\u2066\x7fz"
 	const want = `a\u001b[2J\u001b]0;owned\u0007\u000d\u0008\u009b31m\u202e\u2066\u007fz` + "\n\tÉß水泳…▪\ufffd"
 	for name, reader := range map[string]func(io.Reader) io.Reader{"whole": func(r io.Reader) io.Reader { return r }, "byte by byte": iotest.OneByteReader} {
 		var out bytes.Buffer
 		w := &plainWriter{to: &out}
-		if _, err := io.CopyBuffer(struct{ io.Writer }{w}, struct{ io.Reader }{reader(strings.NewReader(hostile + "\n\tÉß水泳…▪\x9b"))}, make([]byte, 100)); err != nil || out.String() != want {
+		if _, err := io.CopyBuffer(struct{ io.Writer }{w}, struct{ io.Reader }{reader(strings.NewReader(escapes + "\n\tÉß水泳…▪\x9b"))}, make([]byte, 100)); err != nil || out.String() != want {
 			t.Errorf("%s: got %q, %v, want %q", name, out.String(), err, want)
 		}
 	}
@@ -149,9 +150,9 @@ func TestNonsense(t *testing.T) {
 		"--seed=0": true, "--speed=0": true, "--pace=0": true, "--loss=0": true, "--workers=0": true, "--tolerance=0": true, "--tolerance=0s": true,
 		"--log-bytes=0": true, "--guest-pins=0": true, "--for=0": true, "--for=0s": true,
 	}
-	var cli CLI
+	var root CLI
 	exited := 0
-	parser, err := newParser(&cli, io.Discard, io.Discard, func(int) { exited++ })
+	parser, err := newParser(&root, io.Discard, io.Discard, func(int) { exited++ })
 	if err != nil {
 		t.Fatal(err)
 	}

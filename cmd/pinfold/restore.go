@@ -63,7 +63,7 @@ func (c *restoreCommand) Run(s *session) error {
 	if err != nil {
 		return interrupted(err)
 	}
-	known, err := (&auditVerifyCommand{Checkpoint: c.Checkpoint, Key: c.Key}).checkpoints(s, from.Games)
+	known, err := readCheckpoints(s, c.Checkpoint, c.Key, from.Games)
 	if err != nil {
 		return err
 	}

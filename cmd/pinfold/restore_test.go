@@ -17,6 +17,7 @@ import (
 	"pinfold/audit"
 	"pinfold/client"
 	"pinfold/client/link/linktest"
+	"pinfold/internal/fact"
 	"pinfold/internal/vault"
 	cardv1 "pinfold/proto/pinfold/card/v1"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
@@ -222,7 +223,7 @@ func TestRestoreCutOff(t *testing.T) {
 	w.setCard(t, alice, cardv1.Card_builder{Name: cardv1.Field_builder{Text: "Alice", Audience: cardv1.Audience_AUDIENCE_FRIENDS}.Build()})
 	w.stop()
 	mustRun(t, "backup", "--data", from, "--out", backups)
-	withdrawn := vault.Withdrawal{At: clock(), Epoch: 1, Kind: vault.WearerErased, Wearer: bob.wearer}
+	withdrawn := vault.Withdrawal{At: fact.UnixMilli(time.Now().UnixMilli()), Epoch: 1, Kind: vault.WearerErased, Wearer: bob.wearer}
 	list, err := vault.OpenWithdrawals(filepath.Join(from, "withdrawals"), slog.New(slog.DiscardHandler))
 	if err == nil {
 		err = list.Append(withdrawn)

@@ -130,7 +130,7 @@ func (f serviceFlags) serve(s *session, name, listen, adminAddress string, run f
 
 // stay shows why the service has ended until the context ends.
 func stay(ctx context.Context, why error, admin *serve.Admin, logger *slog.Logger) {
-	why = shortened{why}
+	why = shorten(why)
 	logger.Error("it has ended, and stays up to say so: look before you start it again", "error", why)
 	admin.AddReasons(func() []string { return []string{"it has ended: " + why.Error()} })
 	<-ctx.Done()

@@ -62,7 +62,11 @@ func TestPictures(t *testing.T) {
 						t.Fatal(err)
 					}
 				}
-				if want := readText(t, path); got != want {
+				want, err := os.ReadFile(path)
+				if err != nil {
+					t.Fatal(err)
+				}
+				if got != string(want) {
 					t.Errorf("got\n%swant\n%s", got, want)
 				}
 			})

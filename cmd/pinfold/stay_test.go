@@ -63,7 +63,7 @@ func TestEvery(t *testing.T) {
 		select {
 		case code := <-c.ended:
 			t.Fatalf("exit code %d: %s", code, c.stderr.String())
-		case <-time.After(healthPoll):
+		case <-time.After(pollInterval):
 		}
 	}
 	if code := c.end(); code != exitOK {

@@ -8,18 +8,25 @@ import (
 	"testing"
 )
 
+// TestVersion is in package main because Go records module versions only in the test binary of a main package.
 func TestVersion(t *testing.T) {
 	code, stdout, stderr := pinfold(t, "version", "--output", "json")
-	var b build
+	var b struct {
+		Go      string            `json:"go"`
+		Modules map[string]string `json:"modules"`
+	}
 	if err := json.Unmarshal([]byte(stdout), &b); code != exitOK || err != nil {
 		t.Fatalf("exit code %d, %v: %s%s", code, err, stdout, stderr)
 	}
 	if b.Go != runtime.Version() {
 		t.Errorf("built with %q, want %q", b.Go, runtime.Version())
 	}
-	for _, path := range modules {
-		if !strings.HasPrefix(b.Modules[path], "v") {
-			t.Errorf("%s: version %q", path, b.Modules[path])
+	if len(b.Modules) != 5 {
+		t.Errorf("got modules %v, want the five main dependencies", b.Modules)
+	}
+	for path, version := range b.Modules {
+		if !strings.HasPrefix(version, "v") {
+			t.Errorf("%s: version %q", path, version)
 		}
 	}
 	code, stdout, _ = pinfold(t, "version")

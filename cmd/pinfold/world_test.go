@@ -500,6 +500,9 @@ func parseSummary(t testing.TB, text string) crowd.Summary {
 // patience is how long anything may take. It decides nothing but how soon what hangs is given up.
 const patience = 5 * time.Minute
 
+// pollInterval is how often a test checks a condition that has no notification.
+const pollInterval = 20 * time.Millisecond
+
 // patient calls again where the limits hold it up: no app asks so much in a row.
 type patient struct{ grpc.ClientConnInterface }
 
