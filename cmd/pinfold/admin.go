@@ -17,30 +17,30 @@ import (
 )
 
 type adminCommand struct {
-	Secrets  adminSecretsCommand  `cmd:"" help:"Make the folder of secrets that all gateways of the Games share, or turn its keys."`
-	Token    adminTokenCommand    `cmd:"" help:"Make an operator's token, where the operators' private key is."`
-	Deny     adminDenyCommand     `cmd:"" help:"Have an operator's token taken no more."`
-	Register adminRegisterCommand `cmd:"" help:"Admit the pins of a list to the Games. Again is no error."`
-	Code     adminCodeCommand     `cmd:"" help:"Give out a one-time code: for a software pin, or for a wearer who has lost every pin and every app."`
+	Secrets  adminSecretsCommand  `cmd:"" group:"Secrets and operator tokens:" help:"Create the secrets directory that all gateways share, or rotate its keys."`
+	Token    adminTokenCommand    `cmd:"" group:"Secrets and operator tokens:" help:"Create an operator token. Requires the operator private key."`
+	Deny     adminDenyCommand     `cmd:"" group:"Secrets and operator tokens:" help:"Revoke an operator token."`
+	Register adminRegisterCommand `cmd:"" group:"Pins and wearers:" help:"Register the pins listed in a file, skipping those already registered. Requires the register role."`
+	Code     adminCodeCommand     `cmd:"" group:"Pins and wearers:" help:"Issue a one-time code that lets an attendee join with a phone (register role) or recover an account (support role)."`
 
-	Retire      adminRetireCommand      `cmd:"" help:"End a pin's service, for ever, and the sessions that were opened with it."`
-	Replace     adminReplaceCommand     `cmd:"" help:"Retire a wearer's pin, and give out a one-time code that pairs a new one with them."`
-	EndSessions adminEndSessionsCommand `cmd:"" help:"End all sessions of a wearer: every app has to be let in anew."`
-	Erase       adminEraseCommand       `cmd:"" help:"Erase a wearer who asks for it and has no app."`
-	Revoke      adminRevokeCommand      `cmd:"" help:"Take a friendship or an award, for ever."`
-	Rules       adminRulesCommand       `cmd:"" help:"Show the rules in force, or put others into force."`
-	CorrectTime adminCorrectTimeCommand `cmd:"" help:"Set the time by which the log goes, where a wrong clock has run it ahead, or it lags behind a right one."`
-	WindDown    adminWindDownCommand    `cmd:"" help:"Close the Games now; once late deliveries are in, end all sessions and destroy all cards."`
-	Outcomes    adminOutcomesCommand    `cmd:"" help:"Show what became of all reported halves."`
-	Leaderboard adminLeaderboardCommand `cmd:"" help:"Show who has the most friends, or the most steps of a day."`
-	Consents    adminConsentsCommand    `cmd:"" help:"Write a file of who allows to be shown on the wall, for a film."`
-	Find        adminFindCommand        `cmd:"" help:"Tell whose a pin is, and what there is of a wearer: pins, sessions, friends."`
-	Timeline    adminTimelineCommand    `cmd:"" help:"Tell what happened to a wearer, and why: taps and what became of them, awards, steps, pins."`
+	Retire      adminRetireCommand      `cmd:"" group:"Pins and wearers:" help:"Permanently retire a pin and end the sessions opened with it. Requires the support role."`
+	Replace     adminReplaceCommand     `cmd:"" group:"Pins and wearers:" help:"Retire a wearer's pin and issue a one-time code for pairing a new one. Requires the support role."`
+	EndSessions adminEndSessionsCommand `cmd:"" group:"Pins and wearers:" help:"Sign a wearer out of every app. Requires the support role."`
+	Erase       adminEraseCommand       `cmd:"" group:"Pins and wearers:" help:"Erase a wearer who requests it but has no app to do it with. Requires the direct role."`
+	Revoke      adminRevokeCommand      `cmd:"" group:"Pins and wearers:" help:"Permanently revoke a friendship or an award. Requires the direct role."`
+	Rules       adminRulesCommand       `cmd:"" group:"Rules and schedule:" help:"Show the current rules (support, audit or direct role) or replace them (direct role)."`
+	CorrectTime adminCorrectTimeCommand `cmd:"" group:"Rules and schedule:" help:"Correct the event log's time after a wrong clock has moved it ahead or left it behind. Requires the direct role."`
+	WindDown    adminWindDownCommand    `cmd:"" group:"Rules and schedule:" help:"Close the Games now. Run it again later with --finish to end all sessions and destroy all contact cards. Requires the direct role."`
+	Outcomes    adminOutcomesCommand    `cmd:"" group:"Reports and lookups:" help:"Count the uploaded tap records (halves) by outcome, such as matched or expired. Requires an operator token with any role."`
+	Leaderboard adminLeaderboardCommand `cmd:"" group:"Reports and lookups:" help:"Rank wearers by friends, or by steps on one day. Requires the support or audit role."`
+	Consents    adminConsentsCommand    `cmd:"" group:"Reports and lookups:" help:"Export the wearers who agreed to be named on the wall, for pinfold wall film. Requires the audit role."`
+	Find        adminFindCommand        `cmd:"" group:"Reports and lookups:" help:"Look up a pin or wearer, and show the wearer's pins, sessions and friend count. Requires the support or audit role."`
+	Timeline    adminTimelineCommand    `cmd:"" group:"Reports and lookups:" help:"Show a wearer's history of taps, awards, steps and pins. Requires the support or audit role."`
 }
 
 type adminSecretsCommand struct {
-	Folder string `arg:"" help:"Folder of the secrets." type:"path" placeholder:"DIR"`
-	Turn   bool   `help:"Also give it new keys for tickets and tokens; the old ones go when nothing needs them any more."`
+	Folder string `arg:"" help:"Secrets directory. Missing files are created." type:"path" placeholder:"DIR"`
+	Turn   bool   `help:"Also rotate the keys for login tickets and access tokens. Old keys are removed once nothing valid depends on them."`
 	everyFlag
 }
 
@@ -91,11 +91,11 @@ func (d *tokenLife) UnmarshalText(text []byte) error { return (*tolerance)(d).Un
 func (d tokenLife) String() string { return time.Duration(d).String() }
 
 type adminTokenCommand struct {
-	Role  []role    `help:"What the operator may do: register, support, audit, direct; several with commas between." required:"" placeholder:"ROLE,..."`
-	Name  string    `help:"Of the desk, never of a person: 1 to 32 of a-z, 0-9 and -." required:""`
-	For   tokenLife `help:"How long it is good, at most 12h." default:"8h"`
-	Key   string    `help:"File of the operators' private key." default:"pinfold-data/keys/operator.key" type:"path" placeholder:"FILE"`
-	Games string    `help:"The Games: 1 to 32 of a-z, 0-9 and -." default:"tokyo2020"`
+	Role  []role    `help:"Roles to grant, separated by commas: register, support, audit or direct." required:"" placeholder:"ROLE,..."`
+	Name  string    `help:"Name of the desk that uses the token, such as desk-3. Never use a person's name. Use 1 to 32 lowercase letters, digits or hyphens." required:""`
+	For   tokenLife `help:"Lifetime of the token, at most 12h." default:"8h"`
+	Key   string    `help:"File containing the operator private key." default:"pinfold-data/keys/operator.key" type:"path" placeholder:"FILE"`
+	Games string    `help:"ID of the Games, such as tokyo2020. Use 1 to 32 lowercase letters, digits or hyphens." default:"tokyo2020"`
 }
 
 // Validate implements kong.Validatable.
@@ -126,8 +126,8 @@ func (c *adminTokenCommand) Run(s *session) error {
 }
 
 type adminDenyCommand struct {
-	Token   string `arg:"" help:"Its id, the token itself, or the file that it is in."`
-	Secrets string `help:"Folder of the secrets that the gateways share." default:"pinfold-data/keys" type:"path" placeholder:"DIR"`
+	Token   string `arg:"" help:"Token to revoke: its ID, the token itself, or a file containing it."`
+	Secrets string `help:"Secrets directory that the gateways share." default:"pinfold-data/keys" type:"path" placeholder:"DIR"`
 }
 
 func (c *adminDenyCommand) Run(s *session) error {
@@ -157,7 +157,7 @@ func (c *adminDenyCommand) Run(s *session) error {
 // operatorFlags are those of a command that an operator gives a gateway.
 type operatorFlags struct {
 	tokenFlag
-	Gateway string `help:"Address of the gateway's gRPC API; of several gateways, with commas between." default:"127.0.0.1:7400" placeholder:"HOST:PORT,..."`
+	Gateway string `help:"Address of the gateway's gRPC API. Separate several gateways with commas." default:"127.0.0.1:7400" placeholder:"HOST:PORT,..."`
 	caFlag
 }
 
@@ -175,7 +175,7 @@ func (f operatorFlags) call(s *session, calls func(context.Context, *client.Oper
 }
 
 type adminRegisterCommand struct {
-	File string `arg:"" help:"List of the pins: lines of pin id and public key, both in hex, with a comma between." type:"existingfile" placeholder:"FILE"`
+	File string `arg:"" help:"File with one pin per line: the pin ID, a comma and the public key, both in hex." type:"existingfile" placeholder:"FILE"`
 	operatorFlags
 }
 
@@ -209,8 +209,8 @@ func (c *adminRegisterCommand) Run(s *session) error {
 
 type adminCodeCommand struct {
 	operatorFlags
-	Wearer string        `help:"For whom a new pin is to be paired. Without it, the code is for a software pin." placeholder:"ID"`
-	For    time.Duration `help:"How long it is good; 0 = an hour for a wearer, a day for a software pin." default:"0"`
+	Wearer string        `help:"Issue a recovery code that pairs a new pin with this wearer. Without this flag, the command issues a join code for a phone pin." placeholder:"ID"`
+	For    time.Duration `help:"Lifetime of the code. 0 means one hour for a recovery code and one day for a join code." default:"0"`
 }
 
 // Validate implements kong.Validatable.

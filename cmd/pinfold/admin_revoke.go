@@ -12,13 +12,13 @@ import (
 )
 
 type adminRevokeCommand struct {
-	Friendship adminRevokeFriendshipCommand `cmd:"" help:"End a friendship, and keep the two from another one."`
-	Award      adminRevokeAwardCommand      `cmd:"" help:"Take a medal or a background of a wearer, who is not given it again."`
+	Friendship adminRevokeFriendshipCommand `cmd:"" group:"Commands:" help:"End a friendship and prevent the two wearers from becoming friends again."`
+	Award      adminRevokeAwardCommand      `cmd:"" group:"Commands:" help:"Revoke a wearer's medal or background. It cannot be earned again."`
 }
 
 // revocationFlag says why something is revoked.
 type revocationFlag struct {
-	Reason string `help:"Why: fraud, if it was not earned by meeting people, or error, if operators have made one." enum:"fraud,error" required:"" env:"-"`
+	Reason string `help:"Reason for the revocation: fraud if it was not earned by meeting people, or error if an operator made a mistake." enum:"fraud,error" required:"" env:"-"`
 }
 
 func (f revocationFlag) reason() logv1.Revocation {
@@ -26,7 +26,7 @@ func (f revocationFlag) reason() logv1.Revocation {
 }
 
 type adminRevokeFriendshipCommand struct {
-	Friendship uint64 `arg:"" help:"Its name: the sequence of its cause, as lists of friends and timelines have it."`
+	Friendship uint64 `arg:"" help:"Friendship ID, as shown in friend lists and timelines. It is the sequence number of the event that caused the friendship."`
 	revocationFlag
 	operatorFlags
 	yesFlag
@@ -47,8 +47,8 @@ func (c *adminRevokeFriendshipCommand) Run(s *session) error {
 }
 
 type adminRevokeAwardCommand struct {
-	Wearer wearerArg `arg:"" help:"The wearer: 26 base32 characters."`
-	Award  string    `arg:"" help:"bronze, silver or gold, or a background by its sport's id."`
+	Wearer wearerArg `arg:"" help:"Wearer ID (26 base32 characters)."`
+	Award  string    `arg:"" help:"Award to revoke: bronze, silver, gold, or the sport ID of a background."`
 	revocationFlag
 	operatorFlags
 	yesFlag

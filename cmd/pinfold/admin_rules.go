@@ -20,7 +20,7 @@ import (
 )
 
 type adminRulesCommand struct {
-	File rulesFile `arg:"" optional:"" help:"File of the rules that are to be in force from now on, as docs/rules.md describes one. Without it, those in force are shown."`
+	File rulesFile `arg:"" optional:"" help:"Rules file to apply from now on (see docs/reference/rules.md). If omitted, the current rules are shown."`
 	operatorFlags
 	yesFlag
 }
@@ -94,7 +94,7 @@ func (s *session) printRulesInForce(now *gatewayv1.GetRulesResponse) error {
 }
 
 type adminWindDownCommand struct {
-	Finish bool `help:"End all sessions, and destroy all cards and the keys to them: once the Games have closed, and the time for late deliveries is over." env:"-"`
+	Finish bool `help:"End all sessions, and destroy all contact cards and their keys. Allowed only after the Games have closed and the grace period for late uploads has passed." env:"-"`
 	operatorFlags
 	yesFlag
 }
@@ -132,7 +132,7 @@ func (c *adminWindDownCommand) finish(s *session) error {
 }
 
 type adminCorrectTimeCommand struct {
-	Time instant `arg:"" help:"What time it is, as 2021-07-23T11:00:00Z, or now: the gateway's." placeholder:"TIME|now"`
+	Time instant `arg:"" help:"Correct time, such as 2021-07-23T11:00:00Z, or 'now' to use the gateway's clock." placeholder:"TIME|now"`
 	operatorFlags
 	yesFlag
 }

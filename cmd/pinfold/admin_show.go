@@ -58,8 +58,8 @@ func (c *adminOutcomesCommand) Run(s *session) error {
 }
 
 type adminLeaderboardCommand struct {
-	Steps day  `help:"By the steps of this day, as 2021-07-23, instead of by friends." env:"-" placeholder:"DAY"`
-	CSV   bool `name:"csv" help:"As comma-separated values." env:"-"`
+	Steps day  `help:"Rank by steps on this day, such as 2021-07-23, instead of by friends." env:"-" placeholder:"DAY"`
+	CSV   bool `name:"csv" help:"Print CSV instead of a table." env:"-"`
 	operatorFlags
 }
 

@@ -46,8 +46,8 @@ func retirement(reason string) logv1.Retirement {
 }
 
 type adminRetireCommand struct {
-	Pin    pinArg `arg:"" help:"The pin: 16 hex digits, or its support id."`
-	Reason string `help:"Why: ${enum}." enum:"lost,returned,faulty,compromised" required:"" env:"-"`
+	Pin    pinArg `arg:"" help:"Pin to retire: its ID (16 hex digits) or its support ID."`
+	Reason string `help:"Reason for retiring the pin: ${enum}." enum:"lost,returned,faulty,compromised" required:"" env:"-"`
 	operatorFlags
 	yesFlag
 }
@@ -68,8 +68,8 @@ func (c *adminRetireCommand) Run(s *session) error {
 }
 
 type adminReplaceCommand struct {
-	Pin    pinArg `arg:"" help:"The pin that is replaced: 16 hex digits, or its support id."`
-	Reason string `help:"Why: ${enum}." enum:"lost,faulty" default:"faulty" env:"-"`
+	Pin    pinArg `arg:"" help:"Pin to replace: its ID (16 hex digits) or its support ID."`
+	Reason string `help:"Reason for retiring the pin: ${enum}." enum:"lost,faulty" default:"faulty" env:"-"`
 	operatorFlags
 	yesFlag
 }
@@ -114,7 +114,7 @@ func replacePin(ctx context.Context, o *client.Operator, pin client.PinID, reaso
 }
 
 type adminEndSessionsCommand struct {
-	Wearer wearerArg `arg:"" help:"The wearer: 26 base32 characters."`
+	Wearer wearerArg `arg:"" help:"Wearer ID (26 base32 characters)."`
 	operatorFlags
 }
 
@@ -134,7 +134,7 @@ func (c *adminEndSessionsCommand) Run(s *session) error {
 }
 
 type adminEraseCommand struct {
-	Wearer wearerArg `arg:"" help:"The wearer: 26 base32 characters."`
+	Wearer wearerArg `arg:"" help:"Wearer ID (26 base32 characters)."`
 	operatorFlags
 	yesFlag
 }

@@ -19,23 +19,23 @@ import (
 )
 
 type auditCommand struct {
-	Export      auditExportCommand      `cmd:"" help:"Write the log to one archive file, for which an auditor needs no NATS."`
-	Checkpoint  auditCheckpointCommand  `cmd:"" help:"Fetch a signed checkpoint of the log from a gateway, and hold it against those that were kept."`
-	Certificate auditCertificateCommand `cmd:"" help:"Write what proves an award of a wearer to anybody, offline."`
-	Check       auditCheckCommand       `cmd:"" help:"Check a certificate, offline."`
-	Explain     auditExplainCommand     `cmd:"" help:"Tell how an award was earned: which taps, when, and by which halves."`
-	Verify      auditVerifyCommand      `cmd:"" help:"Replay an archive or the log, and report everything that does not hold."`
+	Export      auditExportCommand      `cmd:"" group:"Export and verify the log:" help:"Export the event log to an archive file that can be audited offline."`
+	Checkpoint  auditCheckpointCommand  `cmd:"" group:"Export and verify the log:" help:"Fetch a signed checkpoint of the log from a gateway, and optionally check it against saved checkpoints."`
+	Certificate auditCertificateCommand `cmd:"" group:"Prove an award:" help:"Create a certificate that proves a wearer's award and can be verified offline."`
+	Check       auditCheckCommand       `cmd:"" group:"Prove an award:" help:"Verify an award certificate offline."`
+	Explain     auditExplainCommand     `cmd:"" group:"Prove an award:" help:"List the taps that earned an award, with their times and signed records."`
+	Verify      auditVerifyCommand      `cmd:"" group:"Export and verify the log:" help:"Replay an archive or the live log and report every inconsistency."`
 
-	WhatIf      auditWhatIfCommand      `cmd:"" name:"whatif" help:"Show who would gain or lose what under other rules."`
-	Leaderboard auditLeaderboardCommand `cmd:"" help:"Show the leaderboard as it was at any point of the log."`
-	Wearer      auditWearerCommand      `cmd:"" help:"Show what there was of a wearer at any point of the log."`
-	Compare     auditCompareCommand     `cmd:"" help:"Show where two archives of the same Games first disagree, and how."`
+	WhatIf      auditWhatIfCommand      `cmd:"" name:"whatif" group:"Query past states:" help:"Replay the log under different rules and show who would gain or lose awards."`
+	Leaderboard auditLeaderboardCommand `cmd:"" group:"Query past states:" help:"Show the leaderboard at any point in the log."`
+	Wearer      auditWearerCommand      `cmd:"" group:"Query past states:" help:"Show a wearer's friends, awards and steps at any point in the log."`
+	Compare     auditCompareCommand     `cmd:"" group:"Export and verify the log:" help:"Find the first difference between two archives of the same Games."`
 }
 
 type auditExportCommand struct {
 	logFlags
 	newFile
-	Gateway string `help:"Address of the gateway through which the log is read, or of several with commas between, with a token of the role audit, instead of from NATS or a folder. What was cut off is kept in FILE.part: the same command goes on from there. PINFOLD_GATEWAY is not read." env:"-" placeholder:"HOST:PORT,..."`
+	Gateway string `help:"Read the log through this gateway instead of from --data or --nats. Separate several gateways with commas. Requires a token with the audit role. If the export is interrupted, run it again to resume from FILE.part. PINFOLD_GATEWAY is ignored." env:"-" placeholder:"HOST:PORT,..."`
 	tokenFlag
 	caFlag
 }

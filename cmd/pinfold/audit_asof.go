@@ -12,7 +12,7 @@ import (
 
 // momentFlag says up to where the log is folded.
 type momentFlag struct {
-	At string `help:"Up to where the log is folded: a sequence, or an instant such as 2021-07-23T20:00:00+09:00, by when facts were stored. Without it, to its end." env:"-" placeholder:"SEQ|INSTANT"`
+	At string `help:"Replay the log up to this sequence number, or up to the events stored by this time, such as 2021-07-23T20:00:00+09:00. The default is the end of the log." env:"-" placeholder:"SEQ|INSTANT"`
 }
 
 func (f momentFlag) moment() (audit.Moment, error) {
@@ -29,7 +29,7 @@ func (f momentFlag) moment() (audit.Moment, error) {
 type auditLeaderboardCommand struct {
 	sourceFlags
 	momentFlag
-	Limit int `help:"How many places are shown." env:"-" default:"50"`
+	Limit int `help:"Number of leaderboard entries to show." env:"-" default:"50"`
 }
 
 // Validate implements kong.Validatable.
@@ -73,7 +73,7 @@ func printPlace(w io.Writer, at audit.Place) {
 }
 
 type auditWearerCommand struct {
-	Wearer string `arg:"" help:"The wearer: 26 base32 characters."`
+	Wearer string `arg:"" help:"Wearer ID (26 base32 characters)."`
 	sourceFlags
 	momentFlag
 	stepRuleFlag

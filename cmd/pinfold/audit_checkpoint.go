@@ -24,11 +24,11 @@ import (
 )
 
 type auditCheckpointCommand struct {
-	Gateway string  `help:"Address of the gateway's gRPC API. Of one: each signs with a key of its own." default:"127.0.0.1:7400" placeholder:"HOST:PORT"`
-	Games   string  `help:"The Games: 1 to 32 of a-z, 0-9 and -." default:"tokyo2020"`
-	Key     keyFlag `name:"checkpoint-key" sep:"none" help:"Public key of a gateway, with which it signs checkpoints, or a file of such keys, as the organisers published them. May be given again. Without it the gateway's word is taken." env:"-" placeholder:"KEY"`
-	Keep    string  `help:"File of checkpoints that were kept. The new one is added once it is proven that the log still begins with the facts of the newest one there." env:"-" type:"path" placeholder:"FILE"`
-	All     bool    `help:"With --keep: also keep those that the gateway signed unasked since, and the newest of the other gateways." env:"-"`
+	Gateway string  `help:"Address of the gateway's gRPC API. Give only one, because each gateway signs with its own key." default:"127.0.0.1:7400" placeholder:"HOST:PORT"`
+	Games   string  `help:"ID of the Games, such as tokyo2020. Use 1 to 32 lowercase letters, digits or hyphens." default:"tokyo2020"`
+	Key     keyFlag `name:"checkpoint-key" sep:"none" help:"Public key that a gateway signs checkpoints with, as published by the organisers, or a file of such keys. Repeatable. If omitted, the key that the gateway reports is trusted." env:"-" placeholder:"KEY"`
+	Keep    string  `help:"File of saved checkpoints. The new checkpoint is appended if it is provably consistent with the newest one in the file." env:"-" type:"path" placeholder:"FILE"`
+	All     bool    `help:"With --keep, also save the gateway's periodic checkpoints since the last saved one, and each other gateway's newest checkpoint." env:"-"`
 	caFlag
 }
 

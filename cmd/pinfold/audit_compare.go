@@ -9,8 +9,8 @@ import (
 )
 
 type auditCompareCommand struct {
-	A string `arg:"" help:"One archive." type:"existingfile"`
-	B string `arg:"" help:"The other archive, of the same Games." type:"existingfile"`
+	A string `arg:"" help:"First archive." type:"existingfile"`
+	B string `arg:"" help:"Second archive, from the same Games." type:"existingfile"`
 }
 
 // disagreeError says that two archives of the same Games are not of one log.

@@ -25,9 +25,9 @@ import (
 
 // awardFlags name an award of a wearer.
 type awardFlags struct {
-	Wearer     string `help:"Whose award it is: 26 base32 characters." env:"-" required:"" placeholder:"WEARER"`
-	Medal      string `help:"The medal: bronze, silver or gold." env:"-" placeholder:"MEDAL"`
-	Background string `help:"Or the background: a sport's id." env:"-" placeholder:"SPORT"`
+	Wearer     string `help:"ID of the wearer who has the award (26 base32 characters)." env:"-" required:"" placeholder:"WEARER"`
+	Medal      string `help:"Medal to prove: bronze, silver or gold." env:"-" placeholder:"MEDAL"`
+	Background string `help:"Sport ID of the background to prove, instead of --medal." env:"-" placeholder:"SPORT"`
 }
 
 // award returns the wearer and the award.
@@ -93,13 +93,13 @@ type auditCertificateCommand struct {
 	awardFlags
 	newFile
 	scratchFlags
-	Short bool `help:"Leave out how the award was earned: nothing is disclosed of the wearer's friends." env:"-"`
+	Short bool `help:"Omit the taps that earned the award, so that the certificate reveals nothing about the wearer's friends." env:"-"`
 
-	Gateway    string  `help:"Address of the gateway's gRPC API; of several gateways, with commas between." default:"127.0.0.1:7400" placeholder:"HOST:PORT,..."`
-	Token      string  `help:"File of the access token of the wearer's session, or of an operator's with the role audit." env:"-" type:"path" placeholder:"FILE"`
-	Archive    string  `help:"Make it from this archive instead, under a checkpoint that was kept." env:"-" type:"existingfile" placeholder:"FILE"`
-	Checkpoint string  `help:"With --archive: file of checkpoints of its log." env:"-" type:"existingfile" placeholder:"FILE"`
-	Key        keyFlag `name:"checkpoint-key" sep:"none" help:"With --archive: public key of a gateway, or a file of such keys. May be given again." env:"-" placeholder:"KEY"`
+	Gateway    string  `help:"Address of the gateway's gRPC API. Separate several gateways with commas." default:"127.0.0.1:7400" placeholder:"HOST:PORT,..."`
+	Token      string  `help:"File containing the wearer's access token, or an operator token with the audit role." env:"-" type:"path" placeholder:"FILE"`
+	Archive    string  `help:"Build the certificate from this archive instead of calling a gateway. Requires --checkpoint and --checkpoint-key." env:"-" type:"existingfile" placeholder:"FILE"`
+	Checkpoint string  `help:"With --archive, a file of saved checkpoints of the archived log." env:"-" type:"existingfile" placeholder:"FILE"`
+	Key        keyFlag `name:"checkpoint-key" sep:"none" help:"With --archive, the public key that a gateway signs checkpoints with, or a file of such keys. Repeatable." env:"-" placeholder:"KEY"`
 	caFlag
 }
 
@@ -192,8 +192,8 @@ func (c *auditCertificateCommand) fromArchive(s *session, w fact.WearerID, what 
 }
 
 type auditCheckCommand struct {
-	File string  `arg:"" help:"Certificate to check." type:"existingfile"`
-	Key  keyFlag `name:"checkpoint-key" sep:"none" help:"Public key of a gateway, with which it signs checkpoints, or a file of such keys, as the organisers published them. May be given again." env:"-" required:"" placeholder:"KEY"`
+	File string  `arg:"" help:"Certificate file to verify." type:"existingfile"`
+	Key  keyFlag `name:"checkpoint-key" sep:"none" help:"Public key that a gateway signs checkpoints with, as published by the organisers, or a file of such keys. Repeatable." env:"-" required:"" placeholder:"KEY"`
 }
 
 // Validate implements kong.Validatable.

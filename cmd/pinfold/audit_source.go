@@ -15,7 +15,7 @@ import (
 // sourceFlags say which log a command reads: an archive, or the log itself.
 type sourceFlags struct {
 	logFlags
-	File string `arg:"" optional:"" help:"Archive to read. Without it, the log of --data or --nats is." type:"existingfile"`
+	File string `arg:"" optional:"" help:"Archive to read. If omitted, the log is read from --data or --nats." type:"existingfile"`
 }
 
 // Validate implements kong.Validatable.
@@ -28,7 +28,7 @@ func (f sourceFlags) Validate() error {
 
 // scratchFlags say where a command that reads a whole log keeps what it learns of it meanwhile.
 type scratchFlags struct {
-	Scratch string `help:"Folder of temporary files, some hundred bytes for each fact. Without it the system's is used, which may be in memory." type:"existingdir" placeholder:"DIR"`
+	Scratch string `help:"Directory for temporary files, which need a few hundred bytes per event. The default is the system's temporary directory, which may be in memory." type:"existingdir" placeholder:"DIR"`
 }
 
 // logSource is a log that is read from its first fact, until it is closed. It can be read again, but for an archive that

@@ -22,13 +22,13 @@ type auditVerifyCommand struct {
 	sourceFlags
 	scratchFlags
 	stepRuleFlag
-	Roster     string      `help:"File of every pin that was made, in lines of pin id and public key, both in hex, with a comma between. Any other pin is a finding; without the file, invented pins cannot be told." env:"-" type:"existingfile" placeholder:"FILE"`
-	Rules      []string    `help:"File of the rules that were published. Any others that the log adopts are a finding. May be given again. PINFOLD_RULES is not read: it names those of a gateway." env:"-" sep:"none" type:"existingfile" placeholder:"FILE"`
-	Unfinished bool        `help:"The archive was written while the services still had facts to derive: those that are missing at its end are counted, and are no finding. A log that is read from --data or --nats is always taken so." env:"-"`
-	Checkpoint []string    `help:"File of signed checkpoints that were kept: the log must begin with what each was signed for. May be given again." env:"-" sep:"none" type:"existingfile" placeholder:"FILE"`
-	Key        keyFlag     `name:"checkpoint-key" sep:"none" help:"Public key of a gateway, with which it signs checkpoints, or a file of such keys, as the organisers published them. May be given again." env:"-" placeholder:"KEY"`
-	Admin      []string    `help:"Admin listeners of running services, whose views must match the log. With --data, the views of a stopped pinfold up are compared automatically." env:"-" placeholder:"HOST:PORT"`
-	Workers    workerCount `help:"How many signatures are verified at a time; 0 = as many as there are processors." default:"0"`
+	Roster     string      `help:"File listing every manufactured pin, one per line: the pin ID, a comma and the public key, both in hex. Any other pin in the log is reported. Without this file, invented pins cannot be detected." env:"-" type:"existingfile" placeholder:"FILE"`
+	Rules      []string    `help:"Published rules file. Any other rules that the log adopts are reported. Repeatable. PINFOLD_RULES is ignored." env:"-" sep:"none" type:"existingfile" placeholder:"FILE"`
+	Unfinished bool        `help:"Accept an archive that was exported while the services were still catching up. Derived events missing from its end are counted instead of reported. This is always on for a log read from --data or --nats." env:"-"`
+	Checkpoint []string    `help:"File of saved checkpoints. The log must be consistent with each of them. Repeatable." env:"-" sep:"none" type:"existingfile" placeholder:"FILE"`
+	Key        keyFlag     `name:"checkpoint-key" sep:"none" help:"Public key that a gateway signs checkpoints with, as published by the organisers, or a file of such keys. Repeatable." env:"-" placeholder:"KEY"`
+	Admin      []string    `help:"Admin addresses of running services, whose views (read models) must match the log. With --data, the views of a stopped pinfold up are compared automatically." env:"-" placeholder:"HOST:PORT"`
+	Workers    workerCount `help:"Number of signatures to verify in parallel. 0 means one per CPU." default:"0"`
 }
 
 // Validate implements kong.Validatable.

@@ -14,8 +14,8 @@ import (
 type auditWhatIfCommand struct {
 	sourceFlags
 	stepRuleFlag
-	Set   []string `help:"A field of the rules and its other value, such as medals.silver=75, with the keys of a rules file. May be given again." env:"-" sep:"none" xor:"rules" required:"" placeholder:"KEY=VALUE"`
-	Rules string   `help:"File of the other rules. PINFOLD_RULES is not read: it names those of a gateway." env:"-" xor:"rules" required:"" type:"existingfile" placeholder:"FILE"`
+	Set   []string `help:"Override one rule, using the keys of a rules file, such as medals.silver=75. Repeatable." env:"-" sep:"none" xor:"rules" required:"" placeholder:"KEY=VALUE"`
+	Rules string   `help:"Rules file to replay the log with. PINFOLD_RULES is ignored." env:"-" xor:"rules" required:"" type:"existingfile" placeholder:"FILE"`
 }
 
 // Validate implements kong.Validatable.

@@ -24,8 +24,8 @@ import (
 type keepFlags struct {
 	logFlags
 	vaultFlag
-	Secrets     string   `help:"With --nats, folder of the secrets that all gateways share, where the vault's keys are." type:"existingdir" placeholder:"DIR"`
-	Withdrawals []string `help:"Gateway's list of withdrawals, DIR/withdrawals of its --data. That of --data counts by itself. May be given again, for each gateway whose list can be reached." env:"-" sep:"none" type:"existingfile" placeholder:"FILE"`
+	Secrets     string   `help:"With --nats, the gateways' shared secrets directory, which contains the vault keys." type:"existingdir" placeholder:"DIR"`
+	Withdrawals []string `help:"A gateway's withdrawals list, which records erasures and revocations so that a restore cannot undo them. Repeat it for each gateway whose list is available. The file 'withdrawals' in --data is included automatically unless --nats is set." env:"-" sep:"none" type:"existingfile" placeholder:"FILE"`
 }
 
 // Validate implements kong.Validatable.
@@ -78,8 +78,8 @@ type backupCommand struct {
 	keyCopyFlag
 	scratchFlags
 	Out    string `help:"Backup directory. An existing backup is checked, repaired and extended." required:"" type:"path" placeholder:"DIR"`
-	Adopt  bool   `help:"Accept --out although it is not on the disk used before, for example after replacing the disk." env:"-" xor:"mode"`
-	Verify bool   `help:"Only check the backup in --out, and change nothing. Reports whether the keys in --data, --secrets or --key-copy decrypt its cards." env:"-" xor:"mode"`
+	Adopt  bool   `help:"Accept --out even if it is not on the disk used before, for example after replacing the disk." env:"-" xor:"mode"`
+	Verify bool   `help:"Check the backup in --out without changing anything, and report whether the keys in --data, --secrets or --key-copy decrypt its cards." env:"-" xor:"mode"`
 }
 
 func (c *backupCommand) Run(s *session) error {

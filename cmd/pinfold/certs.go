@@ -13,17 +13,17 @@ import (
 )
 
 type certsCommand struct {
-	Out string `help:"Folder that is made, or completed." required:"" type:"path" placeholder:"DIR"`
+	Out string `help:"Output directory. Missing files are created and existing files are kept." required:"" type:"path" placeholder:"DIR"`
 	clusterFlags
 }
 
 // clusterFlags describe the cluster that certificates are created for.
 type clusterFlags struct {
-	Host  []string `help:"Names and addresses under which phones and apps reach the gateways." required:"" placeholder:"NAME"`
-	Node  []string `help:"Name or address of each NATS server." default:"nats-1,nats-2,nats-3" placeholder:"NAME"`
-	Games string   `help:"The Games: 1 to 32 of a-z, 0-9 and -." default:"tokyo2020"`
-	Epoch uint32   `help:"Epoch of the log: 1, and one more after each restore." default:"1"`
-	Renew bool     `help:"Make certificates and the configuration of NATS anew, for the keys that are there." env:"-"`
+	Host  []string `help:"Host names and IP addresses at which phones and apps reach the gateways." required:"" placeholder:"NAME"`
+	Node  []string `help:"Host name or IP address of each NATS server." default:"nats-1,nats-2,nats-3" placeholder:"NAME"`
+	Games string   `help:"ID of the Games, such as tokyo2020. Use 1 to 32 lowercase letters, digits or hyphens." default:"tokyo2020"`
+	Epoch uint32   `help:"Epoch of the log. It starts at 1 and increases with each restore." default:"1"`
+	Renew bool     `help:"Regenerate the certificates and the NATS configuration, using the existing keys." env:"-"`
 }
 
 // Validate implements kong.Validatable.

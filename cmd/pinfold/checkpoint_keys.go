@@ -12,8 +12,8 @@ import (
 )
 
 type checkpointKeysCommand struct {
-	List   checkpointKeysListCommand   `cmd:"" help:"Show the keys of all gateways, and how many facts each signed for last."`
-	Remove checkpointKeysRemoveCommand `cmd:"" help:"Remove a key: the gateway that has it signs nothing more and ends, and no other is held against it."`
+	List   checkpointKeysListCommand   `cmd:"" group:"Commands:" help:"List each gateway's checkpoint key and the log size at its newest checkpoint."`
+	Remove checkpointKeysRemoveCommand `cmd:"" group:"Commands:" help:"Remove a checkpoint key. Its gateway stops signing and exits, and other gateways no longer compare their checkpoints with it."`
 }
 
 // checkpointKey is a key in the list, for people.
@@ -91,7 +91,7 @@ func (s *session) printKeys(keys []checkpointKey) error {
 
 type checkpointKeysRemoveCommand struct {
 	logFlags
-	Name string `arg:"" help:"Name of the key: the 8 hex digits that 'list' shows."`
+	Name string `arg:"" help:"Name of the key: the 8 hex digits shown by pinfold checkpoint-keys list."`
 }
 
 func (c *checkpointKeysRemoveCommand) Run(s *session) error {

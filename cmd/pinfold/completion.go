@@ -16,13 +16,22 @@ import (
 var completionScripts embed.FS
 
 type completionCommand struct {
-	Shell string `arg:"" help:"The shell: ${enum}." enum:"bash,zsh,fish"`
+	Shell string `arg:"" help:"Shell to print the script for: ${enum}." enum:"bash,zsh,fish"`
 }
 
 // Help implements kong.HelpProvider.
 func (c *completionCommand) Help() string {
-	return `For bash, in ~/.bashrc: eval "$(pinfold completion bash)". For zsh, in ~/.zshrc behind compinit: eval "$(pinfold completion zsh)".
-For fish: pinfold completion fish >~/.config/fish/completions/pinfold.fish`
+	return `For bash, add this line to ~/.bashrc:
+
+  eval "$(pinfold completion bash)"
+
+For zsh, add this line to ~/.zshrc, after compinit:
+
+  eval "$(pinfold completion zsh)"
+
+For fish, run:
+
+  pinfold completion fish >~/.config/fish/completions/pinfold.fish`
 }
 
 func (c *completionCommand) Run(s *session) error {
@@ -39,7 +48,7 @@ func (c *completionCommand) Run(s *session) error {
 
 // candidatesCommand is what the scripts ask.
 type candidatesCommand struct {
-	Words []string `arg:"" optional:"" passthrough:"" help:"Words behind the program's name, the last of which is completed."`
+	Words []string `arg:"" optional:"" passthrough:"" help:"Words after the program name. The last word is completed."`
 }
 
 func (c *candidatesCommand) Run(s *session, parser *kong.Kong) error {

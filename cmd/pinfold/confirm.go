@@ -14,7 +14,7 @@ import (
 
 // yesFlag is that of a command that does what cannot be taken back.
 type yesFlag struct {
-	Yes bool `help:"Do it without asking. It cannot be taken back." env:"-"`
+	Yes bool `help:"Skip the confirmation prompt. The action cannot be undone." env:"-"`
 }
 
 // confirm returns nil if --yes was given, or the person at the terminal types the word. What is about to be done is said in a

@@ -21,14 +21,14 @@ import (
 
 // crowdFlags say who meets whom.
 type crowdFlags struct {
-	Contacts string  `help:"File of contacts as SocioPatterns and others publish them (lines: t i j ...), plain or gzip. Without it, a small crowd is made up." type:"existingfile" placeholder:"FILE"`
-	People   int     `help:"People in the crowd that is made up." default:"400"`
-	Days     int     `help:"Days in the crowd that is made up." default:"2"`
-	Phones   string  `help:"How phones behave: ${enum}. Perfect ones deliver their own pin's statements once; real ones are offline, late, out of order, repeat themselves, and carry both halves." enum:"perfect,real" default:"perfect"`
-	Seed     uint64  `help:"Of keys, nonces and habits: with the same seed, contacts and phones a second visit repeats the first." default:"1"`
-	Times    int     `help:"How often each upload is delivered." default:"1"`
-	Nameless bool    `help:"Nobody has a card: on the wall they are sparks. Without it, all show a made up name."`
-	Speed    float64 `help:"How many times as fast as real time the days go by; 0 is as fast as they can." default:"0"`
+	Contacts string  `help:"Contact trace to replay, in SocioPatterns format (lines of: time, person, person), plain or gzip. If omitted, a small synthetic crowd is generated." type:"existingfile" placeholder:"FILE"`
+	People   int     `help:"Number of people in the synthetic crowd." default:"400"`
+	Days     int     `help:"Number of days that the synthetic crowd meets for." default:"2"`
+	Phones   string  `help:"Phone behaviour: ${enum}. Perfect phones upload their own pin's records once. Real phones go offline, upload late, out of order or repeatedly, and carry both pins' records of a tap." enum:"perfect,real" default:"perfect"`
+	Seed     uint64  `help:"Random seed for keys, nonces and behaviour. The same seed, contacts and phones reproduce the same run." default:"1"`
+	Times    int     `help:"Number of times to send each upload." default:"1"`
+	Nameless bool    `help:"Create no contact cards, so that everyone is anonymous on the wall. By default, everyone shows a synthetic name."`
+	Speed    float64 `help:"Simulation speed as a multiple of real time. 0 means as fast as possible." default:"0"`
 }
 
 // Validate implements kong.Validatable.
@@ -58,7 +58,7 @@ func (f crowdFlags) contacts() (crowd.Contacts, error) {
 type crowdCommand struct {
 	tokenFlag
 	crowdFlags
-	Gateway string `help:"Address of the gateway's gRPC API; of several gateways, with commas between." default:"127.0.0.1:7400" placeholder:"HOST:PORT,..."`
+	Gateway string `help:"Address of the gateway's gRPC API. Separate several gateways with commas." default:"127.0.0.1:7400" placeholder:"HOST:PORT,..."`
 	caFlag
 }
 

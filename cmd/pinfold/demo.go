@@ -12,10 +12,10 @@ import (
 )
 
 type demoCommand struct {
-	Data  string `help:"Folder of everything that is kept. Without it, a temporary one that is removed at the end." type:"path" placeholder:"DIR"`
-	Games string `help:"The Games: 1 to 32 of a-z, 0-9 and -." default:"tokyo2020"`
-	Exit  bool   `help:"Stop when the crowd has gone home."`
-	Admin string `help:"Address of the admin HTTP listener; without it, none."`
+	Data  string `help:"Data directory. The default is a temporary directory that is removed on exit." type:"path" placeholder:"DIR"`
+	Games string `help:"ID of the Games, such as tokyo2020. Use 1 to 32 lowercase letters, digits or hyphens." default:"tokyo2020"`
+	Exit  bool   `help:"Exit when the simulation has finished."`
+	Admin string `help:"Address of the admin HTTP listener. Disabled by default."`
 
 	gatewayFlags
 	crowdFlags

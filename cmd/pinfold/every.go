@@ -11,7 +11,7 @@ import (
 // everyFlag is that of commands that are to be run once a day, for machines that have no cron, such as an image with nothing but
 // this program.
 type everyFlag struct {
-	Every interval `help:"Do it now, and again each time that so long has passed, 1m to 720h, until stopped; what failed is tried again after a minute. Without it, once." placeholder:"24h"`
+	Every interval `help:"Run now, then repeat at this interval (1m to 720h) until stopped. A failed run is retried after a minute. By default, the command runs once." placeholder:"24h"`
 }
 
 // interval is the time from one to the next; 0 = there is no next.

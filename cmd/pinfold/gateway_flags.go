@@ -17,22 +17,22 @@ import (
 
 // gatewayFlags are those of a gateway, wherever the log is.
 type gatewayFlags struct {
-	Listen    string         `help:"Address of the public gRPC API; beyond loopback only with --tls-cert." default:"127.0.0.1:7400"`
-	HTTP      string         `name:"http" help:"Address of the same API for browsers and scripts, JSON over HTTP; beyond loopback only with --tls-cert. An empty one is none." default:"127.0.0.1:7480"`
+	Listen    string         `help:"Address of the public gRPC API. A non-loopback address requires --tls-cert." default:"127.0.0.1:7400"`
+	HTTP      string         `name:"http" help:"Address of the web pages and the JSON-over-HTTP API. A non-loopback address requires --tls-cert. An empty value disables the listener." default:"127.0.0.1:7480"`
 	PublicURL serve.Origin   `name:"public-url" help:"URL at which attendees reach this server, such as https://pins.example.org. Used for origin checks and links. Behind a reverse proxy on this machine, no other flag is needed." placeholder:"URL"`
-	WebOrigin []serve.Origin `help:"Origins of web pages that may call it, beside its own." placeholder:"ORIGIN"`
-	Rules     rulesFile      `help:"Rules file for a new log, as docs/rules.md describes. The default is Tokyo 2020. An existing log keeps its rules, and startup fails if it never adopted these." type:"existingfile" placeholder:"FILE"`
-	Tolerance tolerance      `help:"How far ahead of the gateway's a pin's clock may be." default:"${tolerance}"`
-	PinRate   rate           `help:"Statements a second that are taken of one pin, in the long run." default:"${pin_rate}"`
-	PinBurst  burst          `help:"Statements that are taken of one pin at once." default:"${pin_burst}"`
+	WebOrigin []serve.Origin `help:"Additional web origins that may call the HTTP API (CORS)." placeholder:"ORIGIN"`
+	Rules     rulesFile      `help:"Rules file for a new log (see docs/reference/rules.md). The default is the Tokyo 2020 rules. An existing log keeps its rules, and startup fails if it never adopted the ones in this file." type:"existingfile" placeholder:"FILE"`
+	Tolerance tolerance      `help:"Maximum time that a pin's clock may be ahead of the gateway's clock." default:"${tolerance}"`
+	PinRate   rate           `help:"Sustained rate limit per pin, in signed statements per second." default:"${pin_rate}"`
+	PinBurst  burst          `help:"Burst limit per pin, in signed statements." default:"${pin_burst}"`
 
 	Venue venues `help:"Addresses or networks that many phones share, such as 192.0.2.7 or 192.0.2.0/24, separated by commas. Each address gets 100 times the normal per-address call limits." placeholder:"CIDR,..."`
 
 	TrustedProxy venues `help:"Addresses or networks of proxies whose X-Forwarded-For header is trusted, separated by commas. Loopback is included if --public-url is set and --http is on loopback." placeholder:"CIDR"`
 
-	GuestPins pinCount `help:"Phone pins that join codes may create; 0 = none. Added devices and recoveries count only while QR taps are off." default:"0"`
+	GuestPins pinCount `help:"Maximum number of phone pins that join codes may create. 0 allows none. Added devices and account recoveries count towards the limit only while QR taps are off." default:"0"`
 
-	CheckpointEvery factCount `help:"Facts from one checkpoint that the gateway signs unasked to the next." default:"${checkpoint_every}"`
+	CheckpointEvery factCount `help:"Sign a checkpoint automatically each time the log has grown by this many events." default:"${checkpoint_every}"`
 }
 
 // factCount is a number of facts, of which there is at least one. A flag of its own checks it: were the check one of

@@ -12,7 +12,7 @@ import (
 
 // keyCopyFlag is the flag of commands that rotate the vault key.
 type keyCopyFlag struct {
-	KeyCopy string `help:"Directory on another disk for a copy of the current vault key, so that cards survive the loss of this server. It is remembered, and every rotation replaces the copy. Keep it out of backups and snapshots." type:"path" placeholder:"DIR"`
+	KeyCopy string `help:"Directory on another disk for a copy of the current vault key, so that cards survive the loss of this server. The setting is remembered, and every rotation replaces the copy. Keep it out of backups and snapshots." type:"path" placeholder:"DIR"`
 }
 
 // checkKeyCopy refuses a key copy that would be lost with the key, or archived with a backup. It checks path, or the recorded key copy if

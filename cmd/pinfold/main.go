@@ -30,58 +30,55 @@ const (
 	exitBroken   = 4 // an audit found that a log, an archive or a certificate does not hold
 )
 
-const description = `The system behind a digital pin for the Games.
+const description = `Server and tools for a digital pin that attendees tap together to become friends.
 
-Every flag is also an environment variable, PINFOLD_ and its name in capitals: PINFOLD_DATA for --data. Not so the flags
-that decide what an audit finds.
-Results go to standard output, everything else to standard error. With --output json, a command prints one object:
-services when they serve, all others at their end; one that failed without another answer prints {"error": ...}.
-Exit codes: 0 done, 1 failed, 2 wrong usage, 3 a view, a replica, a key and the log do not agree, or are
-damaged, 4 an audit found that a log, an archive or a certificate does not hold. Where several are true, 4 comes
-before 3, and 3 before 1.
+Most flags can also be set as environment variables: PINFOLD_DATA sets --data. Results go to standard output, and
+everything else to standard error. With --output json, each command prints one JSON object.
+
+Exit codes: 0 success, 1 failure, 2 usage error, 3 inconsistent or corrupt state (read the message before restarting),
+4 failed audit. If several apply, 4 takes precedence over 3, and 3 over 1.
 
 Examples:
-  pinfold demo                                  everything in one process, with a small crowd
-  pinfold up --data games                       the services in one process, to be kept
-  pinfold crowd --contacts contacts.dat.gz      replay who met whom through a running gateway
-  pinfold tap --nats nats://127.0.0.1:4222      one service of a cluster`
+  pinfold demo               run everything, with a simulated crowd
+  pinfold up --data games    run a server that stores its data in ./games
+  pinfold admin --help       list the commands for operators`
 
 // CLI is the command line.
 type CLI struct {
-	Output      string `help:"How results are printed: ${enum}." enum:"table,json" default:"table"`
-	LogLevel    string `help:"What is logged: ${enum}." enum:"debug,info,warn,error" default:"info"`
-	PrintConfig bool   `help:"Print every flag of the command, its value and where that came from, and do nothing else." env:"-"`
+	Output      string `help:"Output format: ${enum}." enum:"table,json" default:"table"`
+	LogLevel    string `help:"Minimum level of log messages: ${enum}." enum:"debug,info,warn,error" default:"info"`
+	PrintConfig bool   `help:"Print each flag's effective value and its source, then exit without running the command." env:"-"`
 
-	Up      upCommand      `cmd:"" help:"Run all services in one process, with the log embedded."`
-	Gateway gatewayCommand `cmd:"" help:"Run a gateway against a NATS cluster."`
-	Tap     tapCommand     `cmd:"" help:"Run a tap service against a NATS cluster."`
-	Rewards rewardsCommand `cmd:"" help:"Run a rewards service against a NATS cluster."`
-	Steps   stepsCommand   `cmd:"" help:"Run a steps service against a NATS cluster."`
-	Try     tryCommand     `cmd:"" help:"Let two new pins tap through a running gateway, and show what each gets back."`
-	Status  statusCommand  `cmd:"" help:"Show where the services that run stand."`
-	Crowd   crowdCommand   `cmd:"" help:"Let simulated people with pins and phones meet, through a running gateway."`
-	Demo    demoCommand    `cmd:"" help:"Run all services and a crowd in one process."`
-	Pin     pinCommand     `cmd:"" help:"Run the pin's firmware on this machine, and do to a running pin what a person does."`
-	Bridge  bridgeCommand  `cmd:"" help:"Be the phone of a running pin: pair it, deliver what it holds, bring time and face."`
-	Rules   rulesCommand   `cmd:"" help:"Check a file of rules, or show rules."`
-	Audit   auditCommand   `cmd:"" help:"Export the log, and prove that every medal was earned."`
+	Up      upCommand      `cmd:"" group:"Run services:" help:"Run all services and an embedded event log in one process."`
+	Gateway gatewayCommand `cmd:"" group:"Run services:" help:"Run a gateway, which serves the public API, in a NATS cluster."`
+	Tap     tapCommand     `cmd:"" group:"Run services:" help:"Run the tap service, which turns taps into friendships, in a NATS cluster."`
+	Rewards rewardsCommand `cmd:"" group:"Run services:" help:"Run the rewards service, which awards medals and backgrounds, in a NATS cluster."`
+	Steps   stepsCommand   `cmd:"" group:"Run services:" help:"Run the steps service, which totals step counts, in a NATS cluster."`
+	Try     tryCommand     `cmd:"" group:"Demo and simulation:" help:"Simulate one tap between two new pins against a running gateway."`
+	Status  statusCommand  `cmd:"" group:"Operate and audit:" help:"Show the health and lag of running services."`
+	Crowd   crowdCommand   `cmd:"" group:"Demo and simulation:" help:"Simulate a crowd of attendees against a running gateway."`
+	Demo    demoCommand    `cmd:"" group:"Demo and simulation:" help:"Run all services and a simulated crowd in one process."`
+	Pin     pinCommand     `cmd:"" group:"Demo and simulation:" help:"Run the pin firmware on this machine and simulate its inputs."`
+	Bridge  bridgeCommand  `cmd:"" group:"Demo and simulation:" help:"Act as the phone of a running pin: pair it and sync it with a gateway."`
+	Rules   rulesCommand   `cmd:"" group:"Operate and audit:" help:"Validate or display a rules file."`
+	Audit   auditCommand   `cmd:"" group:"Operate and audit:" help:"Export and verify the event log, and prove awards."`
 
-	Wall wallCommand `cmd:"" help:"Make films of the wall, on which a hall sees who meets whom."`
+	Wall wallCommand `cmd:"" group:"Operate and audit:" help:"Create films of the wall, the live display of who meets whom."`
 
-	Backup  backupCommand  `cmd:"" help:"Back up the log and the vault while they are in use, or verify a backup."`
-	Restore restoreCommand `cmd:"" help:"Make a log and a vault of a backup, where there are none: a new epoch, in which what was withdrawn stays withdrawn."`
+	Backup  backupCommand  `cmd:"" group:"Backups, keys and certificates:" help:"Back up the event log and the vault while they are in use, or verify a backup."`
+	Restore restoreCommand `cmd:"" group:"Backups, keys and certificates:" help:"Restore a backup into an empty data directory or cluster."`
 
-	Admin          adminCommand          `cmd:"" help:"What the operators of the Games do: secrets, tokens, pins, codes."`
-	Vault          vaultCommand          `cmd:"" help:"Turn the keys under which the cards of wearers are kept."`
-	Certs          certsCommand          `cmd:"" help:"Make all certificates and logins of a cluster, and the configuration of its NATS servers."`
-	CheckpointKeys checkpointKeysCommand `cmd:"" help:"Show the keys with which gateways sign checkpoints, and remove one."`
+	Admin          adminCommand          `cmd:"" group:"Operate and audit:" help:"Manage operator tokens, pins, wearers and rules."`
+	Vault          vaultCommand          `cmd:"" group:"Backups, keys and certificates:" help:"Rotate or copy the key that encrypts wearers' contact cards."`
+	Certs          certsCommand          `cmd:"" group:"Backups, keys and certificates:" help:"Generate a cluster's TLS certificates, NATS credentials and NATS configuration."`
+	CheckpointKeys checkpointKeysCommand `cmd:"" group:"Backups, keys and certificates:" help:"List or remove the keys that gateways use to sign log checkpoints."`
 
-	Version    versionCommand    `cmd:"" help:"Show of what this program was built."`
-	Completion completionCommand `cmd:"" help:"Print a script that completes commands, flags and their values in a shell."`
-	Manual     manualCommand     `cmd:"" help:"Print the manual page."`
-	Complete   candidatesCommand `cmd:"" hidden:"" help:"What the scripts of completion ask."`
+	Version    versionCommand    `cmd:"" group:"Help and version:" help:"Print version and build information."`
+	Completion completionCommand `cmd:"" group:"Help and version:" help:"Print a shell completion script."`
+	Manual     manualCommand     `cmd:"" group:"Help and version:" help:"Print the manual page."`
+	Complete   candidatesCommand `cmd:"" hidden:"" group:"Help and version:" help:"List completion candidates for the shell completion scripts."`
 
-	ComposeSetup composeSetupCommand `cmd:"" hidden:"" help:"Create the certificates and secrets that docker-compose.yml mounts."`
+	ComposeSetup composeSetupCommand `cmd:"" hidden:"" group:"Backups, keys and certificates:" help:"Create the certificates and secrets that docker-compose.yml mounts."`
 }
 
 func main() {
@@ -163,7 +160,8 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 
 func newParser(cli *CLI, stdout, stderr io.Writer, exit func(int)) (*kong.Kong, error) {
 	return kong.New(cli, kong.Name("pinfold"), kong.Description(description), kong.DefaultEnvars("PINFOLD"),
-		kong.Writers(stdout, stderr), kong.Exit(exit), kong.ConfigureHelp(kong.HelpOptions{Compact: true}), variables())
+		kong.Writers(stdout, stderr), kong.Exit(exit), variables(),
+		kong.ConfigureHelp(kong.HelpOptions{Compact: true, NoExpandSubcommands: true, FlagsLast: true}))
 }
 
 // variables are the defaults that the flags name.

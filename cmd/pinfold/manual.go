@@ -14,7 +14,7 @@ import (
 type manualCommand struct{}
 
 // Help implements kong.HelpProvider.
-func (c *manualCommand) Help() string { return `To read it: pinfold manual | man -l -` }
+func (c *manualCommand) Help() string { return `To read the page, run: pinfold manual | man -l -` }
 
 func (c *manualCommand) Run(s *session, parser *kong.Kong) error {
 	info, ok := debug.ReadBuildInfo()
@@ -38,7 +38,7 @@ func writeManual(w io.Writer, program *kong.Node, b build) {
 	about, more, _ := strings.Cut(program.Help, "\n\n")
 	fmt.Fprintf(w, ".SH NAME\npinfold \\- %s\n", roff(strings.ToLower(about[:1])+strings.TrimSuffix(about[1:], ".")))
 	fmt.Fprintf(w, ".SH SYNOPSIS\n.B pinfold\n.I command\n[\\fIflags\\fR]\n.SH DESCRIPTION\n%s", paragraphs(more))
-	fmt.Fprint(w, ".SH OPTIONS\nAll commands take these.\n")
+	fmt.Fprint(w, ".SH OPTIONS\nAll commands accept these flags.\n")
 	writeFlags(w, program.Flags)
 	fmt.Fprint(w, ".SH COMMANDS\n")
 	for _, command := range program.Leaves(true) {

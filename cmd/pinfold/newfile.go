@@ -12,8 +12,8 @@ import (
 
 // newFile is a file that a command makes.
 type newFile struct {
-	Out   string `help:"File that is written. It appears when it is whole." required:"" type:"path" placeholder:"FILE"`
-	Force bool   `help:"Replace the file if there is one." env:"-"`
+	Out   string `help:"Output file. It is written atomically." required:"" type:"path" placeholder:"FILE"`
+	Force bool   `help:"Overwrite the output file if it exists." env:"-"`
 }
 
 // checkFree tells early, before the work is done, what make would say.

@@ -17,25 +17,25 @@ import (
 
 // pinCommand runs the pin's firmware on this machine, and does to a running pin what a person does.
 type pinCommand struct {
-	Run        pinRunCommand        `cmd:"" help:"Run a pin until Ctrl-C. What it holds stays in its folder."`
-	Tap        pinTapCommand        `cmd:"" help:"Bring two running pins together until they have tapped."`
-	Walk       pinWalkCommand       `cmd:"" help:"Let a running pin feel a walk."`
-	Press      pinPressCommand      `cmd:"" help:"Press the button of a running pin."`
-	Screenshot pinScreenshotCommand `cmd:"" help:"Write what a running pin shows as a PNG."`
+	Run        pinRunCommand        `cmd:"" group:"Commands:" help:"Run a simulated pin until Ctrl-C. Its state persists in its directory."`
+	Tap        pinTapCommand        `cmd:"" group:"Commands:" help:"Make two running pins tap each other."`
+	Walk       pinWalkCommand       `cmd:"" group:"Commands:" help:"Feed recorded accelerometer samples to a running pin."`
+	Press      pinPressCommand      `cmd:"" group:"Commands:" help:"Press the button of a running pin."`
+	Screenshot pinScreenshotCommand `cmd:"" group:"Commands:" help:"Save a running pin's display as a PNG file."`
 }
 
 // pinFolder names a running pin.
 type pinFolder struct {
-	Folder string `arg:"" help:"Folder of the pin, as given to pin run." type:"path"`
+	Folder string `arg:"" help:"Directory that holds the pin's state and sockets." type:"path"`
 }
 
 func (f pinFolder) pin() host.Folder { return host.Folder(f.Folder) }
 
 type pinRunCommand struct {
 	pinFolder
-	Board    string `help:"What the firmware runs on: ${enum}." enum:"native,qemu" default:"native"`
-	Firmware string `help:"File of the firmware. Without it, what make built in the repository, in this folder or above, beside this program, or where this program was built." type:"path" placeholder:"FILE"`
-	Seed     uint64 `help:"Makes the pin's key and nonces follow from this number, for tests; 0 is truly random." default:"0"`
+	Board    string `help:"Platform to run the firmware on: ${enum}." enum:"native,qemu" default:"native"`
+	Firmware string `help:"Firmware file. By default, the repository's build output is searched for in the current directory and its parents, next to this program, and where this program was built." type:"path" placeholder:"FILE"`
+	Seed     uint64 `help:"Derive the pin's key and nonces from this seed, for tests. 0 uses real randomness." default:"0"`
 }
 
 func (c *pinRunCommand) Run(s *session) error {
@@ -86,10 +86,10 @@ func (c *pinRunCommand) introduce(s *session, pin *host.Pin) error {
 }
 
 type pinTapCommand struct {
-	First  string  `arg:"" help:"Folder of the first pin." type:"path"`
-	Second string  `arg:"" help:"Folder of the second pin." type:"path"`
-	Loss   float64 `help:"Chance that the air loses a datagram, 0 to 1." default:"0"`
-	Seed   uint64  `help:"Of what the air loses." default:"1"`
+	First  string  `arg:"" help:"Directory of the first pin." type:"path"`
+	Second string  `arg:"" help:"Directory of the second pin." type:"path"`
+	Loss   float64 `help:"Probability that the simulated radio drops a packet, from 0 to 1." default:"0"`
+	Seed   uint64  `help:"Random seed for packet loss." default:"1"`
 }
 
 // Validate implements kong.Validatable.
@@ -128,7 +128,7 @@ func (c *pinTapCommand) Run(s *session) error {
 
 type pinWalkCommand struct {
 	pinFolder
-	File string `arg:"" help:"Samples, plain or gzip: lines of t_ms,x_mg,y_mg,z_mg after that heading, or a file of the Oxford step counter set." type:"existingfile"`
+	File string `arg:"" help:"Accelerometer samples, plain or gzip: CSV with the header t_ms,x_mg,y_mg,z_mg, or a file from the Oxford step counter data set." type:"existingfile"`
 }
 
 func (c *pinWalkCommand) Run(s *session) error {
@@ -173,7 +173,7 @@ func (c *pinPressCommand) Run(s *session) error { return c.pin().Do(s.ctx, host.
 
 type pinScreenshotCommand struct {
 	pinFolder
-	File string `arg:"" help:"PNG to write." type:"path"`
+	File string `arg:"" help:"PNG file to write." type:"path"`
 }
 
 func (c *pinScreenshotCommand) Run(s *session) error {

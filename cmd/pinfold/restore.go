@@ -26,15 +26,15 @@ import (
 type restoreCommand struct {
 	keepFlags
 	scratchFlags
-	Backup             string      `arg:"" help:"Folder of the backup." type:"path" placeholder:"DIR"`
-	KeyCopy            string      `help:"Second location of the vault key, from which the cards are decrypted if the key directory is lost. It is only read." type:"path" placeholder:"DIR"`
-	WithoutWithdrawals bool        `help:"Go on without a list of withdrawals: who was erased, and what was ended, since the backup was made comes back. The log will say so. Device, recovery and desk codes become void, even if some lists are given." env:"-"`
-	Operator           string      `help:"Name of the desk that restores, which the log will hold." default:"restore"`
-	Epoch              laterEpoch  `help:"Epoch of the new log. Without it, one more than any that the backup, the lists and the checkpoints know of. Give it where a later one was served and is lost." env:"-"`
-	Checkpoint         []string    `help:"File of signed checkpoints that were kept: the log must begin with what each was signed for, and one that is larger tells what is lost. May be given again." env:"-" sep:"none" type:"existingfile" placeholder:"FILE"`
-	Key                keyFlag     `name:"checkpoint-key" sep:"none" help:"Public key of a gateway, or a file of such keys, with which the checkpoints of --checkpoint are signed. May be given again." env:"-" placeholder:"KEY"`
-	Replicas           serverCount `help:"With --nats, servers that keep the log." default:"1"`
-	LogBytes           byteCount   `help:"Bytes that the log may take at each server, which they set aside; 0 = as many as they have." default:"0"`
+	Backup             string      `arg:"" help:"Backup directory to restore from." type:"path" placeholder:"DIR"`
+	KeyCopy            string      `help:"Directory with a copy of the vault key, used to decrypt contact cards if the key directory is lost. It is not modified." type:"path" placeholder:"DIR"`
+	WithoutWithdrawals bool        `help:"Restore even though withdrawals lists are missing. Wearers erased and sessions ended since the backup come back, and the log records this. Device, recovery and desk codes become invalid, even if some lists are given." env:"-"`
+	Operator           string      `help:"Operator name to record in the log for this restore." default:"restore"`
+	Epoch              laterEpoch  `help:"Epoch of the restored log. The default is one more than the highest epoch in the backup, the withdrawals lists and the checkpoints. Set it if a later epoch was in service and has been lost." env:"-"`
+	Checkpoint         []string    `help:"File of saved checkpoints. The backup must be consistent with each of them. A checkpoint newer than the backup shows how many events were lost. Repeatable." env:"-" sep:"none" type:"existingfile" placeholder:"FILE"`
+	Key                keyFlag     `name:"checkpoint-key" sep:"none" help:"Public key that signed the checkpoints in --checkpoint, or a file of such keys. Repeatable." env:"-" placeholder:"KEY"`
+	Replicas           serverCount `help:"With --nats, the replica count of the restored log." default:"1"`
+	LogBytes           byteCount   `help:"Maximum size of the log in bytes, reserved on each NATS server. 0 means no limit." default:"0"`
 }
 
 // laterEpoch is one that a restore makes; 0 = whichever comes next.

@@ -16,12 +16,12 @@ import (
 
 // rulesCommand is about files of rules, which docs/rules.md describes.
 type rulesCommand struct {
-	Check rulesCheckCommand `cmd:"" help:"Check a file of rules, and say all that is wrong with it."`
-	Show  rulesShowCommand  `cmd:"" help:"Show rules: those of a file, or the default ones. With --output json, as a file of rules has them."`
+	Check rulesCheckCommand `cmd:"" group:"Commands:" help:"Validate a rules file and list every problem."`
+	Show  rulesShowCommand  `cmd:"" group:"Commands:" help:"Show the rules in a file, or the default rules. With --output json, the output is a valid rules file."`
 }
 
 type rulesCheckCommand struct {
-	File string `arg:"" help:"File of rules, as docs/rules.md describes one." type:"existingfile"`
+	File string `arg:"" help:"Rules file to validate (see docs/reference/rules.md)." type:"existingfile"`
 }
 
 // rulesReport is what rules check prints.
@@ -58,7 +58,7 @@ func (c *rulesCheckCommand) Run(s *session) error {
 }
 
 type rulesShowCommand struct {
-	File string `arg:"" optional:"" help:"File of rules. Without it, the default ones are shown." type:"existingfile"`
+	File string `arg:"" optional:"" help:"Rules file. If omitted, the default rules are shown." type:"existingfile"`
 }
 
 func (c *rulesShowCommand) Run(s *session) error {

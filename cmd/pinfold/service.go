@@ -26,8 +26,8 @@ import (
 
 // storeFlags say where things are kept and of which Games.
 type storeFlags struct {
-	Data  string `help:"Folder of everything that is kept." default:"pinfold-data" type:"path"`
-	Games string `help:"The Games: 1 to 32 of a-z, 0-9 and -." default:"tokyo2020"`
+	Data  string `help:"Data directory for all persistent state." default:"pinfold-data" type:"path"`
+	Games string `help:"ID of the Games, such as tokyo2020. Use 1 to 32 lowercase letters, digits or hyphens." default:"tokyo2020"`
 }
 
 // Validate implements kong.Validatable.
@@ -39,13 +39,13 @@ func (f storeFlags) keys() string { return filepath.Join(f.Data, "keys") }
 
 // natsFlags say where the log is.
 type natsFlags struct {
-	NATS string `name:"nats" help:"URLs of the servers of the NATS cluster, separated by commas." required:"" placeholder:"URL,..."`
+	NATS string `name:"nats" help:"NATS server URLs, separated by commas." required:"" placeholder:"URL,..."`
 	loginFlags
 }
 
 // metricsFlag is that of every process that serves.
 type metricsFlag struct {
-	Metrics string `help:"Address for Prometheus and the probes of other hosts, who get /metrics, /livez and /readyz there and nothing else, without TLS. Without it, none." placeholder:"HOST:PORT"`
+	Metrics string `help:"Address that serves only /metrics, /livez and /readyz, without TLS, for Prometheus and remote health probes. Disabled by default." placeholder:"HOST:PORT"`
 }
 
 // serviceFlags are those of one service of a cluster.
@@ -54,8 +54,8 @@ type serviceFlags struct {
 	natsFlags
 	serviceCertFlags
 	metricsFlag
-	Secrets string `help:"Folder of the secrets that all gateways and services of the Games share, as pinfold admin secrets makes one. Without it, DIR/keys of --data, which is made: for a gateway and services that share that." type:"existingdir" placeholder:"DIR"`
-	Stay    bool   `help:"Where it would end with exit code 3, stay up instead, not ready, and say why in its log, /readyz and /status until it is stopped: for what starts a process again whatever its exit code, as Docker and Kubernetes do."`
+	Secrets string `help:"Secrets directory shared by all gateways and services, as created by pinfold admin secrets. By default, the 'keys' directory in --data is created and used, which works only if they all share --data." type:"existingdir" placeholder:"DIR"`
+	Stay    bool   `help:"Stay running instead of exiting with code 3. The process reports not ready and gives the reason in its log, /readyz and /status. Use it under supervisors that restart on any exit code, such as Docker and Kubernetes."`
 }
 
 // secrets returns the folder of secrets, and what gateways bring services by it.
@@ -156,8 +156,8 @@ func (s *session) printService(name, address string, admin *serve.Admin) error {
 
 type tapCommand struct {
 	serviceFlags
-	Listen string `help:"Address of the gRPC API; beyond loopback only with --tls-cert." default:"127.0.0.1:7401"`
-	Admin  string `help:"Address of the admin HTTP listener: metrics, status, readiness, profiles; loopback only. An empty one is none." default:"127.0.0.1:7491"`
+	Listen string `help:"Address of the service's gRPC API. A non-loopback address requires --tls-cert." default:"127.0.0.1:7401"`
+	Admin  string `help:"Loopback address of the admin HTTP listener, which serves metrics, status, readiness and profiles. An empty value disables it." default:"127.0.0.1:7491"`
 }
 
 func (c *tapCommand) Run(s *session) error {
@@ -166,8 +166,8 @@ func (c *tapCommand) Run(s *session) error {
 
 type rewardsCommand struct {
 	serviceFlags
-	Listen string `help:"Address of the gRPC API; beyond loopback only with --tls-cert." default:"127.0.0.1:7402"`
-	Admin  string `help:"Address of the admin HTTP listener: metrics, status, readiness, profiles; loopback only. An empty one is none." default:"127.0.0.1:7492"`
+	Listen string `help:"Address of the service's gRPC API. A non-loopback address requires --tls-cert." default:"127.0.0.1:7402"`
+	Admin  string `help:"Loopback address of the admin HTTP listener, which serves metrics, status, readiness and profiles. An empty value disables it." default:"127.0.0.1:7492"`
 }
 
 func (c *rewardsCommand) Run(s *session) error {
@@ -176,8 +176,8 @@ func (c *rewardsCommand) Run(s *session) error {
 
 type stepsCommand struct {
 	serviceFlags
-	Listen string `help:"Address of the gRPC API; beyond loopback only with --tls-cert." default:"127.0.0.1:7403"`
-	Admin  string `help:"Address of the admin HTTP listener: metrics, status, readiness, profiles; loopback only. An empty one is none." default:"127.0.0.1:7493"`
+	Listen string `help:"Address of the service's gRPC API. A non-loopback address requires --tls-cert." default:"127.0.0.1:7403"`
+	Admin  string `help:"Loopback address of the admin HTTP listener, which serves metrics, status, readiness and profiles. An empty value disables it." default:"127.0.0.1:7493"`
 }
 
 func (c *stepsCommand) Run(s *session) error {
@@ -186,7 +186,7 @@ func (c *stepsCommand) Run(s *session) error {
 
 // joinFlag lets a gateway that has no checkpoint key make one.
 type joinFlag struct {
-	Join bool `help:"Make a checkpoint key for a log that has begun, where DIR has none and has signed nothing: of a new gateway, or one whose folder is lost for good."`
+	Join bool `help:"Create a checkpoint signing key for an existing log. Use it for an additional gateway, or if a gateway's keys are permanently lost. It has no effect if --data already has a key."`
 }
 
 // workerCount is a number of workers; 0 = as many as there are processors.
@@ -225,13 +225,13 @@ func (n byteCount) Validate() error {
 type gatewayCommand struct {
 	serviceFlags
 	gatewayFlags
-	Admin    string      `help:"Address of the admin HTTP listener: metrics, status, readiness, profiles; loopback only. An empty one is none." default:"127.0.0.1:7490"`
+	Admin    string      `help:"Loopback address of the admin HTTP listener, which serves metrics, status, readiness and profiles. An empty value disables it." default:"127.0.0.1:7490"`
 	Tap      string      `help:"Addresses of the tap service, separated by commas." default:"127.0.0.1:7401" placeholder:"HOST:PORT,..."`
 	Rewards  string      `help:"Addresses of the rewards service, separated by commas." default:"127.0.0.1:7402" placeholder:"HOST:PORT,..."`
 	Steps    string      `help:"Addresses of the steps service, separated by commas." default:"127.0.0.1:7403" placeholder:"HOST:PORT,..."`
-	Replicas serverCount `help:"Servers that keep the log, if this gateway makes it; one that fewer keep is refused." default:"1"`
-	LogBytes byteCount   `help:"Bytes that the log may take at each server, if this gateway makes it, which they set aside; 0 = as many as they have." default:"0"`
-	Begin    bool        `help:"Make the log of new Games, and before it a checkpoint key: only where DIR has signed nothing. Where there is a log it does nothing."`
+	Replicas serverCount `help:"Replica count for a new log. Startup fails if the existing log has fewer replicas." default:"1"`
+	LogBytes byteCount   `help:"Maximum size of a new log in bytes, reserved on each NATS server. 0 means no limit." default:"0"`
+	Begin    bool        `help:"Create the log and a checkpoint signing key. Use it for the first gateway of new Games. It has no effect if the log exists, and is refused if this gateway has signed checkpoints of a log that is now missing."`
 	joinFlag
 	publicFlags
 	vaultFlag
@@ -239,7 +239,7 @@ type gatewayCommand struct {
 
 // vaultFlag says who goes to the vault, where it has an account of its own.
 type vaultFlag struct {
-	VaultKey string `help:"File with the seed of the nkey by which the vault's account of NATS knows this process. Without it, the vault is in the account of the log." type:"path" placeholder:"FILE"`
+	VaultKey string `help:"File containing the nkey seed for the vault's NATS account. If omitted, the vault uses the log's account." type:"path" placeholder:"FILE"`
 }
 
 func (c *gatewayCommand) Run(s *session) error {

@@ -19,9 +19,9 @@ import (
 )
 
 type statusCommand struct {
-	Admin   string        `help:"Addresses of the admin listeners to ask, separated by commas. Those that answer are shown." default:"127.0.0.1:7490,127.0.0.1:7491,127.0.0.1:7492,127.0.0.1:7493" placeholder:"HOST:PORT,..."`
-	Ready   string        `help:"Only tell by the exit code whether this service serves, 0 or 1, for health checks: gateway, tap, rewards or steps; or nats, a NATS server whose monitoring port --admin then names." enum:"gateway,tap,rewards,steps,nats," default:"" placeholder:"SERVICE"`
-	Timeout time.Duration `help:"How long the admin listeners may take to answer." default:"3s"`
+	Admin   string        `help:"Admin listener addresses to query, separated by commas. Those that respond are shown." default:"127.0.0.1:7490,127.0.0.1:7491,127.0.0.1:7492,127.0.0.1:7493" placeholder:"HOST:PORT,..."`
+	Ready   string        `help:"Run a health check: exit with code 0 if this service is ready, or 1 if not. Choose gateway, tap, rewards, steps or nats. For nats, set --admin to the NATS server's monitoring address." enum:"gateway,tap,rewards,steps,nats," default:"" placeholder:"SERVICE"`
+	Timeout time.Duration `help:"Timeout for querying the admin listeners." default:"3s"`
 }
 
 // Validate implements kong.Validatable.

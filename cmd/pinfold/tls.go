@@ -21,8 +21,8 @@ import (
 
 // certFlags say what a process shows of itself to who connects.
 type certFlags struct {
-	TLSCert string `name:"tls-cert" help:"File of the certificate of this process, without which it listens on loopback only. It is read again when it changes, as are the others." type:"path" placeholder:"FILE"`
-	TLSKey  string `name:"tls-key" help:"File of the key of --tls-cert." type:"path" placeholder:"FILE"`
+	TLSCert string `name:"tls-cert" help:"TLS certificate file. Without one, the process listens only on loopback. TLS files are reloaded when they change." type:"path" placeholder:"FILE"`
+	TLSKey  string `name:"tls-key" help:"Private key file for --tls-cert." type:"path" placeholder:"FILE"`
 }
 
 // identity returns what the files hold; nil = none was given.
@@ -40,15 +40,15 @@ func (f certFlags) identity(files certs.Files, logger *slog.Logger) (*certs.Iden
 // serviceCertFlags are those of one service of a cluster.
 type serviceCertFlags struct {
 	certFlags
-	TLSCA string `name:"tls-ca" help:"File of the authority that signs for all services of these Games. With it they know each other by their certificates." type:"path" placeholder:"FILE"`
+	TLSCA string `name:"tls-ca" help:"CA certificate file that gateways and services use to authenticate each other (mutual TLS)." type:"path" placeholder:"FILE"`
 
 	public publicFlags // of a gateway
 }
 
 // publicFlags say what a gateway shows to phones and browsers.
 type publicFlags struct {
-	PublicCert string `help:"File of the certificate that phones and browsers are shown, where that is not --tls-cert: of an authority that they know." type:"path" placeholder:"FILE"`
-	PublicKey  string `help:"File of the key of --public-cert." type:"path" placeholder:"FILE"`
+	PublicCert string `help:"Publicly trusted TLS certificate file to present to phones and browsers instead of --tls-cert." type:"path" placeholder:"FILE"`
+	PublicKey  string `help:"Private key file for --public-cert." type:"path" placeholder:"FILE"`
 }
 
 // identity returns what the service of these Games shows of itself; nil = it speaks plain text.
@@ -85,7 +85,7 @@ func (f serviceCertFlags) listen(service, games, address string, logger *slog.Lo
 
 // caFlag is that of commands that call a gateway.
 type caFlag struct {
-	CA string `name:"ca" help:"File of the authority that signed the gateway's certificate, where this machine does not know it. Without it a gateway on loopback is spoken to in plain text, and any other by TLS." type:"path" placeholder:"FILE"`
+	CA string `name:"ca" help:"CA certificate file for verifying the gateway, if the system does not trust its CA. Without this flag, loopback connections use plain text and all others use TLS." type:"path" placeholder:"FILE"`
 }
 
 // dial returns the gateway at the address, or those at several.
@@ -111,8 +111,8 @@ func (f caFlag) verifies(addresses string) bool {
 
 // loginFlags say how a process logs in to NATS.
 type loginFlags struct {
-	NATSKey string `name:"nats-key" help:"File with the seed of the nkey by which NATS knows this process." type:"path" placeholder:"FILE"`
-	NATSCA  string `name:"nats-ca" help:"File of the authority that signs for the NATS servers. With it they are spoken to by TLS only." type:"path" placeholder:"FILE"`
+	NATSKey string `name:"nats-key" help:"File containing the nkey seed that authenticates this process to NATS." type:"path" placeholder:"FILE"`
+	NATSCA  string `name:"nats-ca" help:"CA certificate file for verifying the NATS servers. Setting it makes TLS mandatory." type:"path" placeholder:"FILE"`
 }
 
 // login is that of the user who has the key.

@@ -16,8 +16,8 @@ import (
 // tryCommand is one tap of two pins that are made for it.
 type tryCommand struct {
 	tokenFlag
-	Gateway string `help:"Address of the gateway's gRPC API; of several gateways, with commas between." default:"127.0.0.1:7400" placeholder:"HOST:PORT,..."`
-	Keep    string `help:"File to keep an access token of the first wearer in, for calls by hand; it is good for a quarter of an hour." type:"path" placeholder:"FILE"`
+	Gateway string `help:"Address of the gateway's gRPC API. Separate several gateways with commas." default:"127.0.0.1:7400" placeholder:"HOST:PORT,..."`
+	Keep    string `help:"Save the first wearer's access token to this file, for manual API calls. The token is valid for 15 minutes." type:"path" placeholder:"FILE"`
 	caFlag
 }
 

@@ -39,10 +39,10 @@ type upCommand struct {
 	certFlags
 	metricsFlag
 	backupFlags
-	TapListen     string `help:"Address of the tap service's gRPC API, for who brings DIR/keys/services.secret; loopback only. Without it, none." placeholder:"HOST:PORT"`
-	RewardsListen string `help:"The same of the rewards service." placeholder:"HOST:PORT"`
-	StepsListen   string `help:"The same of the steps service." placeholder:"HOST:PORT"`
-	Admin         string `help:"Address of the admin HTTP listener: metrics, status, readiness, profiles; loopback only. An empty one is none." default:"127.0.0.1:7490"`
+	TapListen     string `help:"Loopback address on which to expose the tap service's gRPC API. Callers must present the secret in keys/services.secret in --data. Disabled by default." placeholder:"HOST:PORT"`
+	RewardsListen string `help:"Loopback address on which to expose the rewards service's gRPC API, as with --tap-listen." placeholder:"HOST:PORT"`
+	StepsListen   string `help:"Loopback address on which to expose the steps service's gRPC API, as with --tap-listen." placeholder:"HOST:PORT"`
+	Admin         string `help:"Loopback address of the admin HTTP listener, which serves metrics, status, readiness and profiles. An empty value disables it." default:"127.0.0.1:7490"`
 }
 
 func (c *upCommand) Run(s *session) error {

@@ -12,15 +12,15 @@ import (
 )
 
 type vaultCommand struct {
-	Turn    vaultTurnCommand    `cmd:"" help:"Rotate the vault key and destroy the old one. Previously deleted cards can no longer be decrypted, even from backups."`
-	KeyCopy vaultKeyCopyCommand `cmd:"" help:"Set, replace or remove the second location of the vault key. Works while the gateways run."`
+	Turn    vaultTurnCommand    `cmd:"" group:"Commands:" help:"Rotate the vault key and destroy the old one. Previously deleted cards can no longer be decrypted, even from backups."`
+	KeyCopy vaultKeyCopyCommand `cmd:"" group:"Commands:" help:"Set, change or remove the directory that holds a copy of the vault key. Gateways can keep running."`
 }
 
 type vaultTurnCommand struct {
 	natsFlags
 	vaultFlag
-	Games   string `help:"The Games: 1 to 32 of a-z, 0-9 and -." default:"tokyo2020"`
-	Secrets string `help:"Folder of the secrets that all gateways share, which this command writes." required:"" type:"existingdir" placeholder:"DIR"`
+	Games   string `help:"ID of the Games, such as tokyo2020. Use 1 to 32 lowercase letters, digits or hyphens." default:"tokyo2020"`
+	Secrets string `help:"Secrets directory that all gateways share. The new key is written there." required:"" type:"existingdir" placeholder:"DIR"`
 	keyCopyFlag
 	everyFlag
 }

@@ -56,16 +56,16 @@ func (c *adminConsentsCommand) Run(s *session) error {
 }
 
 type wallCommand struct {
-	Film wallFilmCommand `cmd:"" help:"Make a film of who met whom, out of an archive or the log: a page that opens from a disk."`
+	Film wallFilmCommand `cmd:"" group:"Commands:" help:"Create a film of who met whom, as a standalone HTML page, from an archive or the live log."`
 }
 
 type wallFilmCommand struct {
 	sourceFlags
 	newFile
-	Consents string  `help:"File of pinfold admin consents, not older than a day: who is shown. Without it all are sparks." type:"existingfile" placeholder:"FILE"`
-	From     stored  `help:"Where it begins, by when the log stored what happened, as 2021-07-23T20:00:00+09:00. Without it, with the log." env:"-" placeholder:"TIME"`
-	To       stored  `help:"Where it ends, in the same way. Without it, with the log." env:"-" placeholder:"TIME"`
-	Pace     float64 `help:"How many times as fast as it was; 0 = so that it lasts a minute. Of what is longer than a second and empty a second is left." default:"0" env:"-"`
+	Consents string  `help:"File from pinfold admin consents, at most a day old, listing who may be named. If omitted, everyone is anonymous." type:"existingfile" placeholder:"FILE"`
+	From     stored  `help:"Start with the events stored at this time, such as 2021-07-23T20:00:00+09:00. The default is the start of the log." env:"-" placeholder:"TIME"`
+	To       stored  `help:"End with the events stored at this time. The default is the end of the log." env:"-" placeholder:"TIME"`
+	Pace     float64 `help:"Playback speed as a multiple of real time. 0 fits the film into at most one minute. Idle periods are shortened to one second of playback." default:"0" env:"-"`
 }
 
 // stored is an instant at which the log has stored something; 0 = none.
