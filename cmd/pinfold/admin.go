@@ -59,7 +59,7 @@ func (c *adminSecretsCommand) make(s *session) error {
 	if s.output == "json" {
 		return s.answer(map[string]string{"secrets": c.Folder})
 	}
-	fmt.Fprintf(s.stderr, "Gateways and services take it with --secrets. %s in it is the operators' own: keep it elsewhere.\n", access.OperatorKeyFile)
+	fmt.Fprintf(s.stderr, "Pass this directory to gateways and services with --secrets. Move %s, the operator private key, out of it to a safe place.\n", access.OperatorKeyFile)
 	return nil
 }
 
@@ -120,7 +120,7 @@ func (c *adminTokenCommand) Run(s *session) error {
 	if s.output == "json" {
 		return s.answer(map[string]any{"token": token, "id": o.ID.String(), "ends": o.Ends.UTC()})
 	}
-	fmt.Fprintf(s.stderr, "Good until %s. To have it taken no more: pinfold admin deny %s\n", o.Ends.UTC().Format(time.RFC3339), o.ID)
+	fmt.Fprintf(s.stderr, "The token is valid until %s. To revoke it, run: pinfold admin deny %s\n", o.Ends.UTC().Format(time.RFC3339), o.ID)
 	_, err = fmt.Fprintln(s.stdout, token)
 	return err
 }
@@ -138,7 +138,7 @@ func (c *adminDenyCommand) Run(s *session) error {
 	if err != nil {
 		text, readErr := os.ReadFile(c.Token)
 		if readErr != nil {
-			return fmt.Errorf("%w, or a file: %w", err, readErr)
+			return fmt.Errorf("%w; reading it as a token file also failed: %w", err, readErr)
 		}
 		if id, err = access.IDOf(string(text)); err != nil {
 			return fmt.Errorf("%s: %w", c.Token, err)
@@ -217,7 +217,7 @@ type adminCodeCommand struct {
 func (c *adminCodeCommand) Validate() error {
 	const longest = 30 * 24 * time.Hour
 	if c.For < 0 || c.For != 0 && c.For < time.Second || c.For > longest {
-		return fmt.Errorf("--for=%v: want 0, or a second to %v", c.For, longest)
+		return fmt.Errorf("--for=%v: want 0, or a duration from 1s to %v", c.For, longest)
 	}
 	if c.Wearer == "" {
 		return nil

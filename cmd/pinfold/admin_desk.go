@@ -24,7 +24,7 @@ func (f whoFlags) Validate() error {
 	_, wearerErr := client.ParseWearerID(f.Who)
 	_, pinErr := client.ParseSupportID(f.Who)
 	if wearerErr != nil && pinErr != nil {
-		return fmt.Errorf("%.80q: want a pin or support id, 16 hex digits, or a wearer, 26 base32 characters", f.Who)
+		return fmt.Errorf("%.80q: want a pin or support ID (16 hex digits), or a wearer ID (26 base32 characters)", f.Who)
 	}
 	return nil
 }
@@ -98,7 +98,7 @@ func (c *adminFindCommand) Run(s *session) error {
 func (s *session) printFound(r foundReport) error {
 	switch {
 	case r.Wearer == "":
-		fmt.Fprint(s.stdout, "No wearer: the pin is paired with nobody.\n\n")
+		fmt.Fprint(s.stdout, "No wearer: the pin is not paired.\n\n")
 	case r.Erased:
 		fmt.Fprintf(s.stdout, "Wearer %s, who was erased.\n\n", r.Wearer)
 	default:
@@ -146,7 +146,7 @@ func (c *adminTimelineCommand) since(now time.Time) (time.Time, error) {
 	}
 	t, err := time.Parse(time.RFC3339, c.Since)
 	if err != nil {
-		return t, fmt.Errorf("--since=%.80q: want a duration such as 24h, or an instant such as 2021-07-23T20:00:00+09:00", c.Since)
+		return t, fmt.Errorf("--since=%.80q: want a duration such as 24h, or a time such as 2021-07-23T20:00:00+09:00", c.Since)
 	}
 	return t, nil
 }

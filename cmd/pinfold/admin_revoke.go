@@ -33,7 +33,7 @@ type adminRevokeFriendshipCommand struct {
 }
 
 func (c *adminRevokeFriendshipCommand) Run(s *session) error {
-	if err := c.confirm(s, fmt.Sprintf("Friendship %d will end, and the two can never have another one.", c.Friendship), fmt.Sprint(c.Friendship)); err != nil {
+	if err := c.confirm(s, fmt.Sprintf("Friendship %d will be revoked, and the two wearers can never become friends again.", c.Friendship), fmt.Sprint(c.Friendship)); err != nil {
 		return err
 	}
 	var done *gatewayv1.ActResponse
@@ -66,7 +66,7 @@ func (c *adminRevokeAwardCommand) Run(s *session) error {
 		return err
 	}
 	wearer := client.WearerID(c.Wearer)
-	if err := c.confirm(s, fmt.Sprintf("Wearer %v will have %v no more, and is not given it again.", wearer, what), "yes"); err != nil {
+	if err := c.confirm(s, fmt.Sprintf("Wearer %v will lose %v and cannot earn it again.", wearer, what), "yes"); err != nil {
 		return err
 	}
 	var done *gatewayv1.ActResponse

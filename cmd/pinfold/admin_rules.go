@@ -60,8 +60,8 @@ func adopt(s *session, f operatorFlags, yes yesFlag, next func(*gatewayv1.GetRul
 			return err
 		}
 		if differ := rules.Differences(inForce, to, math.MaxInt64); len(differ) > 0 {
-			fmt.Fprintf(s.stderr, "In force, and then:\n  %s\n", strings.Join(differ, "\n  "))
-			if err := yes.confirm(s, "These rules will be in force from now on: what is decided by them stays.", "yes"); err != nil {
+			fmt.Fprintf(s.stderr, "Changes (rule: current value, new value):\n  %s\n", strings.Join(differ, "\n  "))
+			if err := yes.confirm(s, "These rules will apply from now on. Results decided under them cannot be undone.", "yes"); err != nil {
 				return err
 			}
 		}
@@ -106,7 +106,7 @@ func (c *adminWindDownCommand) Run(s *session) error {
 	return adopt(s, c.operatorFlags, c.yesFlag, func(now *gatewayv1.GetRulesResponse, r fact.Rules) (fact.Rules, error) {
 		at := fact.UnixMilli(now.GetTimeMs())
 		if r.Closes != 0 && r.Closes <= at {
-			return r, errors.New("the Games have closed at " + r.Closes.String() + ": --finish comes " + r.UploadGrace.String() + " later")
+			return r, errors.New("the Games already closed at " + r.Closes.String() + ": run this command with --finish once the grace period of " + r.UploadGrace.String() + " has passed")
 		}
 		r.Closes = at
 		return r, rules.Check(r)
@@ -114,7 +114,7 @@ func (c *adminWindDownCommand) Run(s *session) error {
 }
 
 func (c *adminWindDownCommand) finish(s *session) error {
-	if err := c.confirm(s, "All sessions will end, and all cards will be destroyed, with the keys to them.", "yes"); err != nil {
+	if err := c.confirm(s, "All sessions will end, and all cards and their keys will be destroyed.", "yes"); err != nil {
 		return err
 	}
 	var sessions, cards int
@@ -147,7 +147,7 @@ func (i *instant) UnmarshalText(text []byte) error {
 	}
 	t, err := time.Parse(time.RFC3339, string(text))
 	if err != nil || t.UnixMilli() <= 0 {
-		return fmt.Errorf("%.80q: want a time as 2021-07-23T11:00:00Z, or now", text)
+		return fmt.Errorf("%.80q: want a time such as 2021-07-23T11:00:00Z, or now", text)
 	}
 	*i = instant(t.UnixMilli())
 	return nil
@@ -164,7 +164,7 @@ func (c *adminCorrectTimeCommand) Run(s *session) error {
 		if to == 0 {
 			to = client.UnixMilli(is.GetTimeMs())
 		}
-		what := fmt.Sprintf("The log's time will be %v, and is %v: what has expired by now stays so.", to, client.UnixMilli(is.GetLogTimeMs()))
+		what := fmt.Sprintf("The log's time will be set to %v (currently %v). Anything that has already expired stays expired.", to, client.UnixMilli(is.GetLogTimeMs()))
 		if err := c.confirm(s, what, "yes"); err != nil {
 			return err
 		}

@@ -35,7 +35,7 @@ func (s *session) printAct(done *gatewayv1.ActResponse) error {
 	}
 	text := "done"
 	if done.GetAlready() {
-		text = "it was so before"
+		text = "already done"
 	}
 	_, err := fmt.Fprintf(s.stdout, "%s, as of sequence %d\n", text, done.GetSeq())
 	return err
@@ -54,7 +54,7 @@ type adminRetireCommand struct {
 
 func (c *adminRetireCommand) Run(s *session) error {
 	pin := client.PinID(c.Pin)
-	if err := c.confirm(s, fmt.Sprintf("Pin %v will be out of service for ever.", pin), pin.String()); err != nil {
+	if err := c.confirm(s, fmt.Sprintf("Pin %v will be retired permanently.", pin), pin.String()); err != nil {
 		return err
 	}
 	var done *gatewayv1.ActResponse
@@ -76,7 +76,7 @@ type adminReplaceCommand struct {
 
 func (c *adminReplaceCommand) Run(s *session) error {
 	pin := client.PinID(c.Pin)
-	if err := c.confirm(s, fmt.Sprintf("Pin %v will be out of service for ever.", pin), pin.String()); err != nil {
+	if err := c.confirm(s, fmt.Sprintf("Pin %v will be retired permanently.", pin), pin.String()); err != nil {
 		return err
 	}
 	var issued issuedCode
@@ -90,7 +90,7 @@ func (c *adminReplaceCommand) Run(s *session) error {
 		return err
 	}
 	if s.output != "json" {
-		fmt.Fprintf(s.stderr, "Within an hour, this code pairs a new pin with wearer %s:\n", issued.Wearer)
+		fmt.Fprintf(s.stderr, "This code pairs a new pin with wearer %s and is valid for one hour:\n", issued.Wearer)
 	}
 	return s.printCode(issued)
 }
@@ -102,7 +102,7 @@ func replacePin(ctx context.Context, o *client.Operator, pin client.PinID, reaso
 		return wearer, "", err
 	}
 	if found.GetWearer() == "" {
-		return wearer, "", fmt.Errorf("pin %v is paired with nobody: retire it, and give out another one", pin)
+		return wearer, "", fmt.Errorf("cannot replace pin %v because it is not paired: retire it with pinfold admin retire, and hand out another pin", pin)
 	}
 	if wearer, err = client.ParseWearerID(found.GetWearer()); err != nil {
 		return wearer, "", err
@@ -141,7 +141,7 @@ type adminEraseCommand struct {
 
 func (c *adminEraseCommand) Run(s *session) error {
 	wearer := client.WearerID(c.Wearer)
-	if err := c.confirm(s, fmt.Sprintf("Wearer %v will be erased, with card, sessions and pins.", wearer), wearer.String()); err != nil {
+	if err := c.confirm(s, fmt.Sprintf("Wearer %v will be erased, including their card, sessions and pins.", wearer), wearer.String()); err != nil {
 		return err
 	}
 	var done *gatewayv1.ActResponse

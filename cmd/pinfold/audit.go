@@ -43,7 +43,7 @@ type auditExportCommand struct {
 // Validate implements kong.Validatable.
 func (c *auditExportCommand) Validate() error {
 	if c.Gateway != "" && c.NATS != "" {
-		return errors.New("--gateway and --nats are two ways to the log: give one of them")
+		return errors.New("--gateway and --nats cannot be used together: give one of them")
 	}
 	return c.logFlags.Validate()
 }

@@ -35,7 +35,7 @@ type auditCheckpointCommand struct {
 // Validate implements kong.Validatable.
 func (c auditCheckpointCommand) Validate() error {
 	if c.All && c.Keep == "" {
-		return errors.New("--all says what is kept: give --keep too")
+		return errors.New("--all requires --keep")
 	}
 	return errors.Join(c.Key.check(), checkAddress("--gateway", c.Gateway), eventlog.CheckGames(c.Games))
 }
@@ -60,7 +60,7 @@ func (c *auditCheckpointCommand) Run(s *session) error {
 		return fmt.Errorf("gateway at %s: %w", c.Gateway, err)
 	}
 	if len(c.Key) == 0 {
-		fmt.Fprintf(s.stderr, "The key is the gateway's word: %s\nCompare it with the one that the organisers published.\n", w.public)
+		fmt.Fprintf(s.stderr, "Trusting the key that the gateway reports: %s\nCompare it with the key that the organisers published.\n", w.public)
 	}
 	kept := &keptFile{path: c.Keep, stderr: s.stderr}
 	var last merkle.Checkpoint
@@ -74,8 +74,8 @@ func (c *auditCheckpointCommand) Run(s *session) error {
 		}
 	}
 	if newest.Size < last.Size { // it is signed for all that the log held when it was asked for
-		return fmt.Errorf("gateway at %s: its log holds %d facts, and the newest checkpoint that was kept is of %d: it is behind, "+
-			"or some of its log is lost. That proves nothing yet: ask again later", c.Gateway, newest.Size, last.Size)
+		return fmt.Errorf("gateway at %s: its log has %d facts, but the newest saved checkpoint covers %d: the gateway is lagging "+
+			"or has lost part of its log. This is not yet proof of tampering: try again later", c.Gateway, newest.Size, last.Size)
 	}
 	if c.Keep != "" {
 		err = c.keep(w, kept, last, text)
@@ -213,8 +213,8 @@ func (w *witness) last(s *session, all []merkle.Checkpoint, newest merkle.Checkp
 	if holds > 0 {
 		last = all[holds-1]
 	}
-	fmt.Fprintf(s.stderr, "SUSPECT: the log was restored, and is epoch %d now. Of the checkpoints that were kept before %d hold, up to %d facts, and %d do not. "+
-		"Whether the restore lost what they cover, the log says: pinfold audit verify --checkpoint.\n", newest.Epoch, holds, last.Size, len(all)-holds)
+	fmt.Fprintf(s.stderr, "SUSPECT: the log was restored and is now at epoch %d. Of the saved checkpoints, %d still match (up to %d facts) and %d do not. "+
+		"To check whether the restore explains the difference, run pinfold audit verify --checkpoint.\n", newest.Epoch, holds, last.Size, len(all)-holds)
 	return last, nil
 }
 
@@ -281,14 +281,14 @@ func (w *witness) unasked(after fact.Seq, newest string) (texts []string, err er
 			case size > merkle.MaxKept:
 				return nil, fmt.Errorf("the gateway lists more than %d bytes of checkpoints", merkle.MaxKept)
 			case c.Size <= after: // it would never end
-				return nil, fmt.Errorf("the gateway lists a checkpoint of %d facts after one of %d: want more each time", c.Size, after)
+				return nil, fmt.Errorf("the gateway lists a checkpoint of %d facts after one of %d: want increasing sizes", c.Size, after)
 			case c.Size >= end.Size:
 				return append(texts, newest), nil // signed since the newest one was asked for
 			}
 			texts, after = append(texts, text), c.Size
 		}
 		if token = page.GetNextPageToken(); token != "" && len(page.GetCheckpoints()) == 0 {
-			return nil, errors.New("the gateway lists no checkpoints on a page, and says that more follow")
+			return nil, errors.New("the gateway returned an empty page of checkpoints with a next page token")
 		}
 	}
 	return append(texts, newest), nil
@@ -323,7 +323,7 @@ func (w *witness) consistent(before, after merkle.Checkpoint) error {
 	proof := make([]merkle.Hash, len(answer.GetHashes()))
 	for i, h := range answer.GetHashes() {
 		if len(h) != len(proof[i]) {
-			return fmt.Errorf("a proof of consistency: a hash of %d bytes: want %d", len(h), len(proof[i]))
+			return fmt.Errorf("invalid consistency proof: a hash has %d bytes: want %d", len(h), len(proof[i]))
 		}
 		proof[i] = merkle.Hash(h)
 	}
@@ -340,8 +340,8 @@ type partedError struct {
 }
 
 func (e *partedError) Error() string {
-	said := fmt.Sprintf("BROKEN: the checkpoint of %d facts that was kept does not hold: the log whose checkpoint of %d facts "+
-		"is signed now is another one. Keep both: each is signed", e.kept.Size, e.found.Size)
+	said := fmt.Sprintf("BROKEN: the saved checkpoint of %d facts is inconsistent with the new checkpoint of %d facts: "+
+		"they describe different logs. Keep both signed checkpoints as evidence", e.kept.Size, e.found.Size)
 	if e.text != "" {
 		said += "\n" + strings.TrimSuffix(e.text, "\n")
 	}

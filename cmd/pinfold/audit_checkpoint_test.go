@@ -102,7 +102,7 @@ func TestCheckpointKey(t *testing.T) {
 		code   int
 		stderr string // what it says there; "" = nothing
 	}{
-		"the gateway's word":         {nil, exitOK, "The key is the gateway's word: " + key + "\n"},
+		"the gateway's word":         {nil, exitOK, "Trusting the key that the gateway reports: " + key + "\n"},
 		"as text":                    {[]string{"--checkpoint-key", key}, exitOK, ""},
 		"as a file":                  {[]string{"--checkpoint-key", keyFile}, exitOK, ""},
 		"one of two keys":            {[]string{"--checkpoint-key", write(t, "two.pub", wrong+"\n"+key+"\n"+wrong+"\n")}, exitOK, ""},
@@ -112,14 +112,14 @@ func TestCheckpointKey(t *testing.T) {
 		"other Games":                {[]string{"--games", "paris2024"}, exitFailed, `name "pinfold/tokyo2020": want "pinfold/paris2024"`},
 		"other Games with their key": {[]string{"--games", "paris2024", "--checkpoint-key", otherGames}, exitFailed, "signed by no known key"},
 		"the private key":            {[]string{"--checkpoint-key", secretFile}, exitFailed, "want name+hash+key"},
-		"no key":                     {[]string{"--checkpoint-key", "nowhere.pub"}, exitUsage, `there is no file "nowhere.pub", nor is that a public key: want name+hash+key`},
-		"no key, with a plus":        {[]string{"--checkpoint-key", "no+where.pub"}, exitUsage, "there is no such file, nor is it a public key: "},
-		"the private key itself":     {[]string{"--checkpoint-key", readText(t, secretFile)}, exitUsage, "there is no such file, nor is it a public key: "},
+		"no key":                     {[]string{"--checkpoint-key", "nowhere.pub"}, exitUsage, `"nowhere.pub" is neither an existing file nor a public key: want a key in the form name+hash+key`},
+		"no key, with a plus":        {[]string{"--checkpoint-key", "no+where.pub"}, exitUsage, "the value is neither an existing file nor a public key: "},
+		"the private key itself":     {[]string{"--checkpoint-key", readText(t, secretFile)}, exitUsage, "the value is neither an existing file nor a public key: "},
 		"keys without end":           {[]string{"--checkpoint-key", "/dev/zero"}, exitFailed, "/dev/zero: more than 65536 bytes"},
 		"kept without end":           {[]string{"--keep", "/dev/zero"}, exitFailed, "/dev/zero: more than 67108864 bytes"},
-		"an empty file":              {[]string{"--checkpoint-key", write(t, "empty", "")}, exitFailed, "want name+hash+key"},
+		"an empty file":              {[]string{"--checkpoint-key", write(t, "empty", "")}, exitFailed, "is empty: want a public key in the form name+hash+key"},
 		"a folder":                   {[]string{"--checkpoint-key", dir}, exitFailed, "is a directory"},
-		"all of nothing":             {[]string{"--all"}, exitUsage, "give --keep too"},
+		"all of nothing":             {[]string{"--all"}, exitUsage, "--all requires --keep"},
 		"no gateway":                 {[]string{"--gateway", dead.Addr().String()}, exitFailed, "gateway at " + dead.Addr().String()},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -308,7 +308,7 @@ func TestCheckpointKeptTorn(t *testing.T) {
 	for _, torn := range []string{last[:1], last[:20], last[:strings.Index(last, "—")], last[:len(last)-10], last[:40] + "\x00\x00"} {
 		write(t, path, before+torn)
 		code, printed, said := pinfold(t, "audit", "checkpoint", "--gateway", w.at.Gateway, "--checkpoint-key", key, "--keep", path, "--all")
-		if code != exitOK || !strings.Contains(said, path+": checkpoints: the last one, at line ") || !strings.Contains(said, fmt.Sprintf("the %d before it count", len(texts)-1)) {
+		if code != exitOK || !strings.Contains(said, path+": checkpoints: the last one, at line ") || !strings.Contains(said, fmt.Sprintf("using the %d checkpoints before it", len(texts)-1)) {
 			t.Fatalf("torn at %q: exit code %d and %q, want that it is told", torn, code, said)
 		}
 		if after := readText(t, path); !strings.HasPrefix(after, before+"pinfold/tokyo2020\n") || !strings.HasSuffix(after, printed+"\n") {
@@ -429,11 +429,11 @@ func TestCheckpointParted(t *testing.T) {
 			}
 		}
 	}
-	ask(exitFailed, "of "+size.String()+": it is behind")
+	ask(exitFailed, "covers "+size.String()+": the gateway is lagging")
 	w.register(t, people(100, 100+int(size)-3)...)
-	ask(exitBroken, "the checkpoint of "+size.String()+" facts that was kept does not hold: the log whose checkpoint of "+size.String()+" facts")
+	ask(exitBroken, "the saved checkpoint of "+size.String()+" facts is inconsistent with the new checkpoint of "+size.String()+" facts")
 	w.register(t, people(200, 220)...)
-	ask(exitBroken, "the checkpoint of "+size.String()+" facts that was kept does not hold")
+	ask(exitBroken, "the saved checkpoint of "+size.String()+" facts is inconsistent")
 	w.stop()
 
 	w = startUp(t, k.data, signEvery(5)) // the right one can be followed on

@@ -19,7 +19,7 @@ type disagreeError struct {
 }
 
 func (e *disagreeError) Error() string {
-	return fmt.Sprintf("A and B disagree from sequence %d on: at most one of them is the log", e.difference.Seq)
+	return fmt.Sprintf("A and B disagree from sequence %d on: at most one of them is the real log", e.difference.Seq)
 }
 
 // Unwrap lets the command end as one that found a log that does not hold.
@@ -84,15 +84,15 @@ func looksLike(d audit.Difference) string {
 	case audit.StoredTime:
 		return "The same fact, stored at another time."
 	case audit.Rewritten:
-		return fmt.Sprintf("Rewritten: %d %s facts; right behind, the two are the same again.", d.OnlyA, d.Among)
+		return fmt.Sprintf("Rewritten: %d %s facts differ. After them, the archives match again.", d.OnlyA, d.Among)
 	case audit.OnlyInA:
-		return fmt.Sprintf("Put into A or taken out of B: %d %s facts; B goes on where A is behind them.", d.OnlyA, d.Among)
+		return fmt.Sprintf("Added to A or removed from B: %d %s facts. After them, the archives match again.", d.OnlyA, d.Among)
 	case audit.OnlyInB:
-		return fmt.Sprintf("Put into B or taken out of A: %d %s facts; A goes on where B is behind them.", d.OnlyB, d.Among)
+		return fmt.Sprintf("Added to B or removed from A: %d %s facts. After them, the archives match again.", d.OnlyB, d.Among)
 	case audit.Replaced:
-		return fmt.Sprintf("Replaced: %d %s facts of A stand where B has %d; behind them, the two are the same again.", d.OnlyA, d.Among, d.OnlyB)
+		return fmt.Sprintf("Replaced: A has %d %s facts where B has %d. After them, the archives match again.", d.OnlyA, d.Among, d.OnlyB)
 	case audit.Reordered:
 		return fmt.Sprintf("Moved: the same facts, in another order (%s).", d.Among)
 	}
-	return fmt.Sprintf("Parted: the %s facts do not come together again within reach.", d.Among)
+	return fmt.Sprintf("Diverged: the archives do not match again within the range searched (%s facts).", d.Among)
 }

@@ -36,7 +36,7 @@ func (f awardFlags) award() (w fact.WearerID, what evidence.Award, err error) {
 		return w, what, fmt.Errorf("--wearer: %w", err)
 	}
 	if (f.Medal == "") == (f.Background == "") {
-		return w, what, errors.New("want --medal or --background, one of the two")
+		return w, what, errors.New("want exactly one of --medal and --background")
 	}
 	if what, err = evidence.ParseAward(f.Medal + f.Background); err != nil {
 		return w, what, err
@@ -107,9 +107,9 @@ type auditCertificateCommand struct {
 func (c *auditCertificateCommand) Validate() error {
 	switch given := c.Checkpoint != "" && len(c.Key) > 0; {
 	case c.Archive == "" && c.Checkpoint != "":
-		return errors.New("--checkpoint says what an archive is held against, and a gateway signs its own: give --archive too")
+		return errors.New("--checkpoint requires --archive: a gateway uses its own checkpoint")
 	case c.Archive != "" && !given:
-		return errors.New("--archive: want --checkpoint and --checkpoint-key too: a certificate needs a signed checkpoint")
+		return errors.New("--archive requires --checkpoint and --checkpoint-key: a certificate needs a signed checkpoint")
 	}
 	_, _, err := c.award()
 	return errors.Join(err, c.Key.check())
@@ -267,7 +267,7 @@ type unprovenError struct {
 }
 
 func (e *unprovenError) Error() string {
-	return fmt.Sprintf("BROKEN: %s proves nothing: %v", e.file, e.err)
+	return fmt.Sprintf("BROKEN: %s is not a valid certificate: %v", e.file, e.err)
 }
 
 func (e *unprovenError) Unwrap() error { return e.err }
@@ -350,7 +350,7 @@ func (x *indexed) enter(messages iter.Seq2[eventlog.Message, error]) error {
 					break
 				}
 				if want := merkle.Size(tx) + fact.Seq(len(leaves)) + 1; err == nil && m.Seq != want {
-					err = fmt.Errorf("log: sequence %d stands where %d must", m.Seq, want)
+					err = fmt.Errorf("log: found sequence %d, want %d", m.Seq, want)
 				}
 				if err == nil {
 					err = evidence.Enter(tx, m)
@@ -388,14 +388,14 @@ func (x *indexed) checkpoint(s *session, path string, known note.Verifiers, cove
 				continue
 			}
 			if root, err := merkle.Root(r, c.Size); err != nil || root != c.Root {
-				return errors.Join(err, &unsoundError{fmt.Errorf("%s: the checkpoint of %d facts does not hold for this archive", path, c.Size)})
+				return errors.Join(err, &unsoundError{fmt.Errorf("%s: the checkpoint of %d facts does not match this archive", path, c.Size)})
 			}
 			best, text = c, t
 		}
 		return nil
 	})
 	if err == nil && text == "" {
-		err = fmt.Errorf("%s: no checkpoint of %d facts or more that the archive has", path, covers)
+		err = fmt.Errorf("%s: no checkpoint covers the award at sequence %d without exceeding the archive: save a newer checkpoint, then export again", path, covers)
 	}
 	return best, text, err
 }

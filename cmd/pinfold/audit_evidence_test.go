@@ -79,8 +79,8 @@ func TestCertificates(t *testing.T) {
 		"audit", "certificate", "--archive", archive, "--checkpoint", path("kept"), "--checkpoint-key", key, "--out", path("archive.json"),
 	}, mine...)...)
 	for want, args := range map[string][]string{
-		"give --archive too":     {"--checkpoint", path("kept")},
-		"want --checkpoint and ": {"--archive", archive, "--checkpoint", path("kept")},
+		"--checkpoint requires --archive":      {"--checkpoint", path("kept")},
+		"--archive requires --checkpoint and ": {"--archive", archive, "--checkpoint", path("kept")},
 	} {
 		code, _, stderr := pinfold(t, append(append([]string{"audit", "certificate", "--out", path("none.json")}, mine...), args...)...)
 		if code != exitUsage || !strings.Contains(stderr, want) {

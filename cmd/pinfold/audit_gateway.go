@@ -30,7 +30,7 @@ func (c *auditExportCommand) throughGateway(s *session) (exported, error) {
 		return exported{}, fmt.Errorf("gateway at %s: %w", c.Gateway, err)
 	}
 	if games.GetGames() != c.Games {
-		return exported{}, fmt.Errorf("gateway at %s: its Games are %.80q: want %s, or other --games", c.Gateway, games.GetGames(), c.Games)
+		return exported{}, fmt.Errorf("gateway at %s: it serves the Games %.80q, not %s: check --games", c.Gateway, games.GetGames(), c.Games)
 	}
 	part, err := file.OpenPart(c.Out + ".part")
 	if err != nil {
@@ -80,7 +80,7 @@ func (f *fetching) resume() error {
 	}
 	torn, err := audit.ReadTorn(f.part)
 	if err != nil {
-		return fmt.Errorf("%s: %w: it is gone on with, so delete it to begin anew", f.part.Name(), err)
+		return fmt.Errorf("resume export from %s: %w: delete the file to start again", f.part.Name(), err)
 	}
 	f.header, f.last = torn.Header, torn.Last
 	f.w, err = torn.Resume(f.part)
@@ -98,7 +98,7 @@ func (f *fetching) fetch() error {
 		case f.ctx.Err() != nil:
 			return f.ctx.Err()
 		case !client.Passes(err) || f.last.Seq == before:
-			return fmt.Errorf("cut off behind sequence %d: %w", f.last.Seq, err)
+			return fmt.Errorf("export stopped after sequence %d: %w", f.last.Seq, err)
 		}
 	}
 }
@@ -119,7 +119,7 @@ func (f *fetching) receive(ctx context.Context) error {
 		end = fact.Seq(piece.GetEnd())
 	}
 	if f.w == nil || f.last.Seq != end {
-		return fmt.Errorf("it sent facts up to sequence %d, and said that there are %d", f.last.Seq, end)
+		return fmt.Errorf("the export ended at sequence %d, but the gateway announced %d facts", f.last.Seq, end)
 	}
 	return nil
 }
@@ -138,7 +138,7 @@ func (f *fetching) begin(piece *gatewayv1.ExportResponse) (err error) {
 		return err
 	}
 	if h != f.header {
-		return fmt.Errorf("%s is of epoch %d, written by %s, and the log is of epoch %d, and this is %s: delete it to begin anew",
+		return fmt.Errorf("cannot resume %s (epoch %d, written by %s) at epoch %d with %s: delete the file to start again",
 			f.part.Name(), f.header.Epoch, f.header.CreatedBy, h.Epoch, h.CreatedBy)
 	}
 	return nil
@@ -151,7 +151,7 @@ func (f *fetching) write(facts []*gatewayv1.StoredFact) error {
 		}
 		if m.Seq == f.last.Seq {
 			if m.Stored != f.last.Stored || m.Family != f.last.Family || !bytes.Equal(m.Payload, f.last.Payload) {
-				return fmt.Errorf("%s has another fact at sequence %d than the log: delete it to begin anew", f.part.Name(), m.Seq)
+				return fmt.Errorf("%s differs from the log at sequence %d: delete the file to start again", f.part.Name(), m.Seq)
 			}
 			continue
 		}

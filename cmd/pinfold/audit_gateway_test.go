@@ -108,7 +108,7 @@ func TestFetchTorn(t *testing.T) {
 	if len(g.asked) != 4 || g.asked[3] != 4 {
 		t.Errorf("it asked from %v, want each time from the last fact that came", g.asked)
 	}
-	if _, err := fetchFrom(t, &torn{behind: 1}, filepath.Join(t.TempDir(), "part")); err == nil || !strings.Contains(err.Error(), "cut off behind sequence 1") {
+	if _, err := fetchFrom(t, &torn{behind: 1}, filepath.Join(t.TempDir(), "part")); err == nil || !strings.Contains(err.Error(), "export stopped after sequence 1") {
 		t.Errorf("where nothing new comes: %v", err)
 	}
 }

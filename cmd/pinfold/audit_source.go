@@ -21,7 +21,7 @@ type sourceFlags struct {
 // Validate implements kong.Validatable.
 func (f sourceFlags) Validate() error {
 	if f.File != "" && f.NATS != "" {
-		return errors.New("FILE and --nats are two logs: give one of them")
+		return errors.New("an archive FILE and --nats cannot be used together: give one of them")
 	}
 	return f.logFlags.Validate()
 }
@@ -79,7 +79,7 @@ func rereadable(file *os.File, reader *audit.Reader) iter.Seq2[eventlog.Message,
 		if !first {
 			again, err := rewind(file)
 			if err != nil {
-				yield(eventlog.Message{}, fmt.Errorf("%s: read it again: %w", file.Name(), err))
+				yield(eventlog.Message{}, fmt.Errorf("%s: rewind for a second pass: %w", file.Name(), err))
 				return
 			}
 			reader = again
@@ -112,5 +112,5 @@ func openArchive(path string) (reader *audit.Reader, file *os.File, err error) {
 
 // folded returns the messages, with a progress bar where there is a terminal.
 func (l logSource) folded(s *session) iter.Seq2[eventlog.Message, error] {
-	return withProgress(l.messages, s.factsBar("folded", l.last))
+	return withProgress(l.messages, s.factsBar("replayed", l.last))
 }

@@ -156,7 +156,7 @@ func TestExportRefuses(t *testing.T) {
 	if err := os.WriteFile(out, []byte("kept"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	refused("is there already: --force replaces it", "--data", data, "--out", out)
+	refused("already exists: use --force to overwrite it", "--data", data, "--out", out)
 	if got := readText(t, out); got != "kept" {
 		t.Errorf("the file holds %q", got)
 	}

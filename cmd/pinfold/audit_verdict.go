@@ -14,9 +14,9 @@ type brokenError struct {
 
 func (e *brokenError) Error() string {
 	if e.findings == 1 {
-		return "BROKEN: 1 finding: this log does not prove what it says"
+		return "BROKEN: 1 finding: the log failed verification"
 	}
-	return fmt.Sprintf("BROKEN: %d findings: this log does not prove what it says", e.findings)
+	return fmt.Sprintf("BROKEN: %d findings: the log failed verification", e.findings)
 }
 
 // unsoundError says that a log, or an archive, cannot be read for what stands in it.

@@ -34,7 +34,7 @@ type auditVerifyCommand struct {
 // Validate implements kong.Validatable.
 func (c auditVerifyCommand) Validate() error {
 	if len(c.Checkpoint) > 0 && len(c.Key) == 0 {
-		return errors.New("--checkpoint is worth what its signature is: give --checkpoint-key too")
+		return errors.New("--checkpoint requires --checkpoint-key to verify its signatures")
 	}
 	for _, address := range c.Admin {
 		if err := checkAddress("--admin", strings.TrimSpace(address)); err != nil {
@@ -128,7 +128,7 @@ func (s *session) judge(r audit.Report, readErr error) error {
 	case broken:
 		return &brokenError{findings: findings}
 	case r.Verdict == audit.Suspect:
-		fmt.Fprintf(s.stderr, "SUSPECT: findings: %d. The log holds. Owners of pins did what its rules allow and should not be: somebody is to look at it.\n", findings)
+		fmt.Fprintf(s.stderr, "SUSPECT: findings: %d. The log is valid, but it shows unusual activity: review the findings.\n", findings)
 	}
 	return nil
 }
@@ -215,7 +215,7 @@ func parsePin(line string) (fact.PinID, fact.PublicKey, error) {
 	}
 	key := fact.PublicKey(raw)
 	if key.PinID() != id {
-		return fact.PinID{}, fact.PublicKey{}, fmt.Errorf("pin %v: the id of its key is %v", id, key.PinID())
+		return fact.PinID{}, fact.PublicKey{}, fmt.Errorf("pin %v does not match its public key, whose pin ID is %v", id, key.PinID())
 	}
 	return id, key, nil
 }
@@ -247,14 +247,14 @@ func (s *session) printReport(games string, r verified) error {
 	fmt.Fprintf(w, "medals\t%d\n", r.Medals)
 	fmt.Fprintf(w, "backgrounds\t%d\n", r.Backgrounds)
 	if r.Outstanding > 0 {
-		fmt.Fprintf(w, "outstanding\t%d facts that services were still to derive\n", r.Outstanding)
+		fmt.Fprintf(w, "outstanding\t%d facts that the services had not derived yet\n", r.Outstanding)
 	}
 	fmt.Fprintf(w, "root\t%v\n", r.Root)
 	if r.Checkpoints > 0 {
 		fmt.Fprintf(w, "checkpoints\t%d hold\n", r.Checkpoints)
 	}
 	if r.Views > 0 {
-		fmt.Fprintf(w, "views\t%d are what the log folds to\n", r.Views)
+		fmt.Fprintf(w, "views\t%d match the log\n", r.Views)
 	}
 	fmt.Fprintf(w, "rate\t%.0f facts/s\n", r.FactsPerSecond)
 	fmt.Fprintf(w, "findings\t%d\n", uint64(len(r.Findings))+r.LeftOut)

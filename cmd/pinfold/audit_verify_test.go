@@ -61,7 +61,7 @@ func TestAuditVerifyRate(t *testing.T) {
 		t.Errorf("%d facts in %v s: got a rate of %v", v.Facts, v.Seconds, v.FactsPerSecond)
 	}
 	_, stdout, _ := pinfold(t, "audit", "verify", "--data", data)
-	for _, want := range []string{"\nrate         ", " facts/s\n", "\nviews        4 are what the log folds to\n", "\nroot         " + v.Root.String() + "\n"} {
+	for _, want := range []string{"\nrate         ", " facts/s\n", "\nviews        4 match the log\n", "\nroot         " + v.Root.String() + "\n"} {
 		if !strings.Contains(stdout, want) {
 			t.Errorf("got %q, want %q in it", stdout, want)
 		}
@@ -125,7 +125,7 @@ func TestAuditVerifyLive(t *testing.T) {
 	wantKind(t, verifyJSON(t, exitBroken, archive, "--admin", address), audit.ViewDiffers)
 	answer = slices.Clone(live)
 	answer[2].Epoch = 2
-	verifyRefuses(t, exitFailed, "the view of rewards is of epoch 2 of the log, the log that is read of epoch 1", archive, "--admin", address)
+	verifyRefuses(t, exitFailed, "the view of rewards (epoch 2) with the log (epoch 1)", archive, "--admin", address)
 	answer = []serve.ViewDigest{{Service: "tea", Seq: 1}}
 	verifyRefuses(t, exitFailed, `service "tea"`, archive, "--admin", address)
 	verifyRefuses(t, exitFailed, "connection refused", archive, "--admin", address+","+freeAddress(t))
@@ -256,7 +256,7 @@ func TestAuditVerifyCheckpoints(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	verifyRefuses(t, exitUsage, "give --checkpoint-key too", archive, "--checkpoint", two)
+	verifyRefuses(t, exitUsage, "--checkpoint requires --checkpoint-key", archive, "--checkpoint", two)
 	verifyRefuses(t, exitFailed, "signed by no known key", archive, "--checkpoint", two, "--checkpoint-key", stranger)
 	verifyRefuses(t, exitFailed, fmt.Sprintf("want %q", merkle.Origin("tokyo2020")), archive, "--checkpoint", two, "--checkpoint-key", otherGames)
 	verifyRefuses(t, exitFailed, "no checkpoint: want at least one", archive, "--checkpoint", write("empty", "\n"), "--checkpoint-key", key)

@@ -71,7 +71,7 @@ func restingSnapshot(path, service string) (at fold.Snapshot, err error) {
 func viewsOf(epoch uint32, digests []serve.ViewDigest) (views []audit.ViewDigest, err error) {
 	for _, d := range digests {
 		if d.Epoch != epoch && d.Epoch != 0 {
-			return nil, fmt.Errorf("the view of %s is of epoch %d of the log, the log that is read of epoch %d: must be the same", d.Service, d.Epoch, epoch)
+			return nil, fmt.Errorf("cannot compare the view of %s (epoch %d) with the log (epoch %d): the epochs must be the same", d.Service, d.Epoch, epoch)
 		}
 		views = append(views, audit.ViewDigest{Service: d.Service, Seq: d.Seq, Digest: d.Digest})
 	}

@@ -31,7 +31,7 @@ type keepFlags struct {
 // Validate implements kong.Validatable.
 func (f keepFlags) Validate() error {
 	if f.NATS != "" && f.Secrets == "" {
-		return errors.New("--nats needs --secrets too: the vault's keys are there")
+		return errors.New("--nats requires --secrets, the directory that contains the vault keys")
 	}
 	return f.logFlags.Validate()
 }
@@ -178,7 +178,7 @@ func (s *session) printBackup(b backup.Taken) error {
 	fmt.Fprintf(w, "folder\t%s\n", b.Folder)
 	fmt.Fprintf(w, "games\t%s, epoch %d\n", m.Games, m.Epoch)
 	fmt.Fprintf(w, "facts\t%d, of which %d are new\n", m.Last, b.Facts)
-	fmt.Fprintf(w, "vault\t%d cards, which open with key %d, and %d sessions\n", b.Cards, m.Key, b.Sessions)
+	fmt.Fprintf(w, "vault\t%d cards, encrypted with key %d, and %d sessions\n", b.Cards, m.Key, b.Sessions)
 	if b.Notes > 0 {
 		fmt.Fprintf(w, "notes\t%d, encrypted with the same key\n", b.Notes)
 	}

@@ -38,7 +38,7 @@ func (c *bridgeCommand) Run(s *session) error {
 	}
 	defer config.Gateway.Close()
 	if !c.verifies(c.Gateway) {
-		s.logger.Warn("nothing shows that it is the gateway which answers: who answers in its place on this machine can make the pin forget what it holds",
+		s.logger.Warn("the gateway is not authenticated: a local process that impersonates it can make the pin discard its statements; use TLS and --ca",
 			"gateway", c.Gateway)
 	}
 	return phone.Run(s.ctx, config)

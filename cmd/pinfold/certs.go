@@ -70,16 +70,16 @@ func (c *certsCommand) Run(s *session) error {
 
 // afterCerts tells an operator what to do with the files.
 const afterCerts = `
-Each folder in %[1]s is for the machine or service that it is named after, and for no other; ca.key is for nobody: keep it
-offline. Files belong to the user that runs the program, private ones with mode 0600.
+Copy each directory in %[1]s only to the machine or service that it is named after. Do not deploy ca.key: keep it
+offline. The files must belong to the user that runs the service, and private files must have mode 0600.
 
-In the folder of each NATS server:  nats-server -c nats.conf
-In that of tap, and so of rewards and steps:
+In each NATS server's directory, run:  nats-server -c nats.conf
+In the tap directory (and likewise for rewards and steps), run:
   pinfold tap --listen 0.0.0.0:7401 --tls-cert tls.crt --tls-key tls.key --tls-ca ca.crt \
     --nats %[2]s --nats-key nats.nk --nats-ca ca.crt
-In that of a gateway the same, with --vault-key vault.nk, and where the services are: --tap HOST:7401 and so on.
-Apps and phones get ca.crt (--ca), unless gateways have a certificate that everybody knows (--public-cert).
+Start a gateway the same way, adding --vault-key vault.nk and the service addresses: --tap HOST:7401 and so on.
+Give ca.crt to apps and phones (--ca), unless the gateways have a publicly trusted certificate (--public-cert).
 
-Before %[3]s: the same command with --renew, and the new files in the place of the old. Nothing needs to be started again
-but a NATS server, which reads them on SIGHUP.
+Before %[3]s, run this command again with --renew and replace the deployed files. Pinfold reloads them automatically.
+Send SIGHUP to each NATS server to make it reload them.
 `

@@ -24,9 +24,9 @@ func (f yesFlag) confirm(s *session, what, word string) error {
 		return nil
 	}
 	if !term.IsTerminal(int(os.Stdin.Fd())) {
-		return fmt.Errorf("%s Nothing was done: --yes does it", what)
+		return fmt.Errorf("%s Nothing was done: pass --yes to confirm", what)
 	}
-	fmt.Fprintf(s.stderr, "%s Type %s to do it: ", what, word)
+	fmt.Fprintf(s.stderr, "%s Type %s to confirm: ", what, word)
 	return typed(s.ctx, os.Stdin, word)
 }
 
@@ -42,7 +42,7 @@ func typed(ctx context.Context, from io.Reader, word string) error {
 		return errors.New("interrupted: nothing was done")
 	case text := <-line:
 		if text != word {
-			return fmt.Errorf("%.80q is not %s: nothing was done", text, word)
+			return fmt.Errorf("you typed %.80q instead of %s: nothing was done", text, word)
 		}
 		return nil
 	}

@@ -149,7 +149,7 @@ func serves(ctx context.Context, conn grpc.ClientConnInterface) error {
 	defer cancel()
 	answer, err := grpc_health_v1.NewHealthClient(conn).Check(ctx, &grpc_health_v1.HealthCheckRequest{})
 	if err == nil && answer.GetStatus() != grpc_health_v1.HealthCheckResponse_SERVING {
-		err = fmt.Errorf("it is %v", answer.GetStatus())
+		err = fmt.Errorf("its health status is %v", answer.GetStatus())
 	}
 	return err
 }
@@ -172,7 +172,7 @@ func (w *waiting) say(err error) {
 		return
 	}
 	w.said = time.Now()
-	fmt.Fprintf(w.w, "The gateway at %s does not answer, and is waited for: %v\n", w.gateway, err)
+	fmt.Fprintf(w.w, "Waiting for the gateway at %s, which is not responding: %v\n", w.gateway, err)
 }
 
 func (s *session) printSummary(sum crowd.Summary) error {

@@ -75,14 +75,14 @@ func (c *demoCommand) Run(s *session) error {
 
 // whatNext tells a newcomer what to try once the crowd has gone home.
 const whatNext = `
-The gateway serves at %[1]s until you press Ctrl-C. In another terminal, try:
+The gateway is listening at %[1]s until you press Ctrl-C. In another terminal, try:
 
   export PINFOLD_TOKEN=%[2]s
-  pinfold try --gateway %[1]s                  two new pins tap; see what each gets back
-  pinfold crowd --gateway %[1]s --phones real  a crowd with phones as they are meets too
-  grpcurl -plaintext %[1]s list                the API, which docs/api.md explains
+  pinfold try --gateway %[1]s                  tap two new pins and show the results
+  pinfold crowd --gateway %[1]s --phones real  simulate a crowd with unreliable phones
+  grpcurl -plaintext %[1]s list                list the API services (see docs/guides/apps.md)
 
-With go run ./cmd/pinfold in place of pinfold, nothing has to be installed.
+If pinfold is not installed, use go run ./cmd/pinfold instead.
 `
 
 // show lets the crowd meet and shows how.
@@ -92,7 +92,7 @@ func (c *demoCommand) show(ctx context.Context, s *session, at addresses, contac
 		return crowd.Summary{}, err
 	}
 	defer conn.Close()
-	fmt.Fprintf(s.stderr, "All services run. %d people put on their pins, and meet.\n\n", contacts.People)
+	fmt.Fprintf(s.stderr, "All services are running. Simulating %d people with pins.\n\n", contacts.People)
 	picture := &show{gateway: gatewayv1.NewGatewayServiceClient(conn), w: s.stderr, began: time.Now()}
 	picture.people.Store(int64(contacts.People))
 	if s.terminal() && s.output == "table" && os.Getenv("TERM") != "dumb" {

@@ -79,7 +79,7 @@ func TestReplacePin(t *testing.T) {
 	w.enrol(t, alice)
 	w.register(t, next)
 	desk := w.desk(t, "support")
-	if _, _, err := replacePin(t.Context(), desk, next.pin.ID(), logv1.Retirement_RETIREMENT_FAULTY); err == nil || !strings.Contains(err.Error(), "paired with nobody") {
+	if _, _, err := replacePin(t.Context(), desk, next.pin.ID(), logv1.Retirement_RETIREMENT_FAULTY); err == nil || !strings.Contains(err.Error(), "is not paired") {
 		t.Errorf("a pin that nobody wears: %v", err)
 	}
 	wearer, code, err := replacePin(t.Context(), desk, alice.pin.ID(), logv1.Retirement_RETIREMENT_FAULTY)
@@ -333,7 +333,7 @@ func TestExportThroughGateway(t *testing.T) {
 	if err := os.WriteFile(through+".part", []byte("my own notes"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if code, _, stderr := pinfold(t, export...); code != exitFailed || !strings.Contains(stderr, "delete it to begin anew") {
+	if code, _, stderr := pinfold(t, export...); code != exitFailed || !strings.Contains(stderr, "delete the file to start again") {
 		t.Errorf("over a file that is none: exit code %d: %s", code, stderr)
 	}
 	if err := os.Remove(through + ".part"); err != nil {
@@ -402,20 +402,20 @@ func TestAdminCommands(t *testing.T) {
 		{"leaderboard --steps 2021-07-23", "rank  steps  wearer", false},
 		{"rules", "step goal       10000 a day", false},
 		{"rules " + file, "done", true},
-		{"rules " + file + " --yes", "it was so before", false},
+		{"rules " + file + " --yes", "already done", false},
 		{"rules", "step goal       7000 a day", false},
 		{"correct-time now", "before", true},
 		{fmt.Sprintf("revoke friendship %d --reason error", friendship), "done", true},
 		{"revoke award " + alice.wearer.String() + " gold --reason fraud --yes", "NOT_AWARDED", false},
 		{"end-sessions " + alice.wearer.String(), "1 sessions ended", false},
 		{"retire " + alice.pin.ID().String() + " --reason returned", "done", true},
-		{"retire " + alice.pin.ID().String() + " --reason returned --yes", "it was so before", false},
+		{"retire " + alice.pin.ID().String() + " --reason returned --yes", "already done", false},
 		{"wind-down", "done", true},
-		{"wind-down --yes", "have closed at", false},
+		{"wind-down --yes", "already closed at", false},
 	} {
 		args := append(strings.Fields("admin "+tt.args), "--gateway", w.at.Gateway, "--token", token)
 		if tt.asks {
-			if code, stdout, stderr := pinfold(t, args...); code != exitFailed || stdout != "" || !strings.Contains(stderr, "Nothing was done: --yes does it") {
+			if code, stdout, stderr := pinfold(t, args...); code != exitFailed || stdout != "" || !strings.Contains(stderr, "Nothing was done: pass --yes to confirm") {
 				t.Errorf("%s, unasked: exit code %d: %s%s", tt.args, code, stdout, stderr)
 			}
 			args = append(args, "--yes")

@@ -53,7 +53,7 @@ func (c *upCommand) AfterApply(command *kong.Context) error {
 	case c.HTTP == "":
 		return errors.New("--domain needs the web listener: omit --http, or give it an address")
 	case serve.BeyondLoopback(c.Listen):
-		return fmt.Errorf("--listen %s: with --domain, it is for commands on this machine: omit it, and give other machines --gateway %s:443", c.Listen, c.Domain)
+		return fmt.Errorf("--listen %s must be a loopback address when --domain is set: omit --listen, and give other machines --gateway %s:443", c.Listen, c.Domain)
 	}
 	return nil
 }

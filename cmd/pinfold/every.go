@@ -41,7 +41,7 @@ func (f everyFlag) repeat(s *session, do func() error) error {
 	for {
 		wait := time.Duration(f.Every)
 		if err := do(); err != nil {
-			s.logger.Warn("it failed, and is tried again", "in", afterError, "error", err)
+			s.logger.Warn("the command failed, retrying", "in", afterError, "error", err)
 			wait = afterError
 		}
 		if s.answered {

@@ -97,7 +97,7 @@ func TestNewFileLate(t *testing.T) {
 		if force {
 			want = "ours"
 		}
-		if told := err != nil && strings.Contains(err.Error(), out+" is there already: --force replaces it"); told == force {
+		if told := err != nil && strings.Contains(err.Error(), out+" already exists: use --force to overwrite it"); told == force {
 			t.Errorf("force %t: %v", force, err)
 		}
 		if got := readText(t, out); got != want {

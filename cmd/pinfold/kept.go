@@ -30,7 +30,7 @@ func (k *keptFile) read() ([]string, error) {
 	texts, err := merkle.SplitCheckpoints(string(text))
 	if torn, ok := errors.AsType[*merkle.TornError](err); ok {
 		k.whole = int64(torn.Whole)
-		fmt.Fprintf(k.stderr, "%s: %v. It is passed over; the %d before it count.\n", k.path, torn, len(texts))
+		fmt.Fprintf(k.stderr, "%s: %v. Skipping it and using the %d checkpoints before it.\n", k.path, torn, len(texts))
 		return texts, nil
 	}
 	if err != nil {
@@ -58,7 +58,7 @@ func (k *keptFile) checkpoints(games string, known note.Verifiers) ([]merkle.Che
 func (k *keptFile) add(text string) error {
 	text += "\n"
 	if k.whole+int64(len(text)) > merkle.MaxKept {
-		return fmt.Errorf("%s: with one more it had more than %d bytes, and could not be read: keep on in another file", k.path, merkle.MaxKept)
+		return fmt.Errorf("%s: another checkpoint would exceed the file size limit of %d bytes: continue in a new file", k.path, merkle.MaxKept)
 	}
 	if err := file.Append(k.path, k.whole, k.all, []byte(text)); err != nil {
 		return err

@@ -42,7 +42,9 @@ func (f newFile) take(temp string) error {
 	return nil
 }
 
-func (f newFile) taken() error { return fmt.Errorf("%s is there already: --force replaces it", f.Out) }
+func (f newFile) taken() error {
+	return fmt.Errorf("%s already exists: use --force to overwrite it", f.Out)
+}
 
 // make makes the file by write, whole or not at all. Only its owner can read it: the log is pseudonymous, not anonymous.
 func (f newFile) make(write func(io.Writer) error) error {

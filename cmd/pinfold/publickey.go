@@ -65,7 +65,7 @@ func keyText(textOrName string) (string, error) {
 	text, err := file.Read(textOrName, merkle.MaxKeys)
 	switch {
 	case err == nil && strings.TrimSpace(string(text)) == "":
-		return "", fmt.Errorf("--checkpoint-key: %s holds nothing: want name+hash+key, as it was generated", textOrName)
+		return "", fmt.Errorf("--checkpoint-key: %s is empty: want a public key in the form name+hash+key", textOrName)
 	case err == nil:
 		return strings.TrimSpace(string(text)), nil
 	case !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, syscall.ENOTDIR) && !errors.Is(err, syscall.ENAMETOOLONG):
@@ -74,10 +74,10 @@ func keyText(textOrName string) (string, error) {
 	// A key begins with pinfold/, and the binary is called pinfold: hence ENOTDIR. All keys hold a plus.
 	key := strings.TrimSpace(textOrName)
 	if !strings.Contains(key, "+") {
-		return "", fmt.Errorf("--checkpoint-key: there is no file %.80q, nor is that a public key: want name+hash+key, as it was generated", textOrName)
+		return "", fmt.Errorf("--checkpoint-key: %.80q is neither an existing file nor a public key: want a key in the form name+hash+key", textOrName)
 	}
 	if _, err := parseKeys(key, ""); err != nil {
-		return "", fmt.Errorf("--checkpoint-key: there is no such file, nor is it a public key: %w", err)
+		return "", fmt.Errorf("--checkpoint-key: the value is neither an existing file nor a public key: %w", err)
 	}
 	return key, nil
 }
@@ -85,7 +85,7 @@ func keyText(textOrName string) (string, error) {
 func parseKeys(text, games string) (note.Verifiers, error) {
 	keys := strings.Fields(text)
 	if len(keys) == 0 {
-		return nil, errors.New("no public key: want name+hash+key, as it was generated")
+		return nil, errors.New("no public key: want a key in the form name+hash+key")
 	}
 	slices.Sort(keys)
 	var list []note.Verifier

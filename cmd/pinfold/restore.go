@@ -53,7 +53,7 @@ func (e *laterEpoch) UnmarshalText(text []byte) error {
 // Validate implements kong.Validatable.
 func (c *restoreCommand) Validate() error {
 	if len(c.Checkpoint) > 0 && len(c.Key) == 0 {
-		return errors.New("--checkpoint is worth what its signature is: give --checkpoint-key too")
+		return errors.New("--checkpoint requires --checkpoint-key to verify its signatures")
 	}
 	return errors.Join(fact.CheckOperator(c.Operator), c.Key.check(), c.keepFlags.Validate())
 }
@@ -190,9 +190,9 @@ func (c *restoreCommand) print(s *session, done backup.Result, took time.Duratio
 	}
 	w := tabwriter.NewWriter(s.stdout, 0, 0, 2, ' ', 0)
 	fmt.Fprintf(w, "games\t%s, epoch %d\n", done.Games, done.Epoch)
-	fmt.Fprintf(w, "facts\t%d were taken over\n", done.Kept)
-	fmt.Fprintf(w, "withdrawn\t%d facts withdraw again what was withdrawn since the backup\n", done.Withdrawn)
-	fmt.Fprintf(w, "cards\t%d, hidden until their owners set them; %d are lost with their key\n", done.Vault.Cards, done.Vault.Lost)
+	fmt.Fprintf(w, "facts\t%d restored\n", done.Kept)
+	fmt.Fprintf(w, "withdrawn\t%d facts reapply the withdrawals made since the backup\n", done.Withdrawn)
+	fmt.Fprintf(w, "cards\t%d, hidden until their owners save them again; %d lost because their key is missing\n", done.Vault.Cards, done.Vault.Lost)
 	if v := done.Vault; v.Notes+v.NotesLost > 0 {
 		fmt.Fprintf(w, "notes\t%d restored; %d lost because their key was destroyed\n", v.Notes, v.NotesLost)
 	}
@@ -205,7 +205,7 @@ func (c *restoreCommand) print(s *session, done backup.Result, took time.Duratio
 	}
 	fmt.Fprintf(w, "audit\t%s\n", done.Report.Verdict)
 	if done.Lost > 0 {
-		fmt.Fprintf(w, "lost\tat least %d facts, for which checkpoints were signed: phones bring the statements among them again\n", done.Lost)
+		fmt.Fprintf(w, "lost\tat least %d facts that signed checkpoints cover: phones will upload the lost statements again\n", done.Lost)
 	}
 	if err := w.Flush(); err != nil {
 		return err
@@ -226,14 +226,14 @@ func (c *restoreCommand) print(s *session, done backup.Result, took time.Duratio
 // What is to be done behind a restore.
 const (
 	afterRestoreFolder = `
-Next: pinfold up --data %s, with the flags of before, and --join if the folder of keys was lost.
+Next, run pinfold up --data %s with the same flags as before. Add --join if the key directory was lost.
 Make a new backup soon. Until then, keep this one; if you used --without-withdrawals, another restore from it needs that flag too.
 `
 	afterRestoreCluster = `
 Next:
-1. pinfold certs --renew --epoch %[1]d, with the names of before: NATS then lets services at the new log. Put accounts.conf in its place at each
+1. Run pinfold certs --renew --epoch %[1]d with the same names as before, to give the services access to the new log. Copy accounts.conf to each
    NATS server and reload it.
-2. Start the services with the folders of before; a gateway whose folder is lost with --join. Views are rebuilt.
-3. Pins that were registered or paired since the backup must be so again.
+2. Start the services with their previous directories. Add --join for a gateway whose directory is lost. Views are rebuilt automatically.
+3. Repeat any pin registrations and pairings that were made after the backup.
 `
 )

@@ -84,14 +84,14 @@ func (c *rulesShowCommand) Run(s *session) error {
 // printRules writes rules, and the name of their time zone, "" = it is not known.
 func printRules(w io.Writer, r fact.Rules, zone string) {
 	fmt.Fprintf(w, "name\t%s\n", r.Name)
-	fmt.Fprintf(w, "sports\t%d, a background each %d friends, %d at the start\n", len(r.Sports), r.FriendsPerBackground, r.StarterBackgrounds)
+	fmt.Fprintf(w, "sports\t%d, a background every %d friends, %d at the start\n", len(r.Sports), r.FriendsPerBackground, r.StarterBackgrounds)
 	fmt.Fprintf(w, "medals\tbronze from %d friends, silver from %d, gold from %d\n", r.Medals.Bronze, r.Medals.Silver, r.Medals.Gold)
 	fmt.Fprintf(w, "step goal\t%d a day\n", r.StepGoal)
 	if zone != "" {
 		fmt.Fprintf(w, "time zone\t%s\n", zone)
 	}
 	fmt.Fprintf(w, "opens\t%s\n", orAlways(r.Opens))
-	fmt.Fprintf(w, "closes\t%s, and %v for what comes late\n", orAlways(r.Closes), r.UploadGrace)
+	fmt.Fprintf(w, "closes\t%s, plus %v for late uploads\n", orAlways(r.Closes), r.UploadGrace)
 	fmt.Fprintf(w, "halves wait\t%v\n", r.PendingFor)
 	if r.QRTaps {
 		fmt.Fprintln(w, "QR taps\ton")
@@ -128,7 +128,7 @@ func readRules(path string) (fact.Rules, error) {
 	}
 	problems := rules.Problems(document)
 	if len(problems) > 1 {
-		return fact.Rules{}, fmt.Errorf("%s: %w, and %d problems more: pinfold rules check shows all", path, problems[0], len(problems)-1)
+		return fact.Rules{}, fmt.Errorf("%s: %w, and %d more problems: run pinfold rules check to list them all", path, problems[0], len(problems)-1)
 	}
 	r, err := rules.Parse(document)
 	if err != nil {

@@ -46,7 +46,7 @@ func TestRulesCommands(t *testing.T) {
 	for _, args := range [][]string{{"up"}, {"gateway", "--nats", "nats://127.0.0.1:1"}, {"demo"}} {
 		data := filepath.Join(t.TempDir(), "games")
 		code, _, errs := pinfold(t, append(args, "--data", data, "--rules", bad)...)
-		if _, err := os.Stat(data); code != exitUsage || !strings.Contains(errs, "1 problems more: pinfold rules check") || err == nil {
+		if _, err := os.Stat(data); code != exitUsage || !strings.Contains(errs, "1 more problems: run pinfold rules check") || err == nil {
 			t.Errorf("%v: exit code %d, %s, %v: want nothing made", args, code, errs, err)
 		}
 	}

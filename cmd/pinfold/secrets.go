@@ -38,7 +38,7 @@ func (c *upCommand) keepSecrets(ctx context.Context, logger *slog.Logger) error 
 	defer ticker.Stop()
 	for now := time.Now(); ; {
 		if err := errors.Join(access.RenewOperatorToken(c.keys(), c.Games, localDesk, now), turnOldKeys(c.keys(), now)); err != nil {
-			logger.Warn("secrets were not renewed, and those of before stay in use", "error", err)
+			logger.Warn("could not renew the operator token or rotate the keys: the previous ones stay in use", "error", err)
 		}
 		select {
 		case now = <-ticker.C:

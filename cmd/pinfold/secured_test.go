@@ -62,7 +62,7 @@ func TestSecuredCluster(t *testing.T) {
 	keeper := func(name string) string { return cluster.File("keeper", name) }
 	keyCopy := t.TempDir()
 	if code, said, problems := pinfold(t, "vault", "turn", "--key-copy", keyCopy, "--secrets", secrets, "--nats", cluster.URLs, "--nats-ca", keeper("ca.crt"),
-		"--nats-key", cluster.File("auditor", "nats.nk"), "--vault-key", keeper("vault.nk")); code != exitOK || said != "key 2 seals, and 2 cards were sealed anew\n" {
+		"--nats-key", cluster.File("auditor", "nats.nk"), "--vault-key", keeper("vault.nk")); code != exitOK || said != "key 2 is now active, and 2 cards were re-encrypted\n" {
 		t.Errorf("the keys turned with %d, %s%s", code, said, problems)
 	}
 	if got := vaultKeys(t, keyCopy); got != "vault-000002.key" {

@@ -131,8 +131,8 @@ func (f serviceFlags) serve(s *session, name, listen, adminAddress string, run f
 // stay shows why the service has ended until the context ends.
 func stay(ctx context.Context, why error, admin *serve.Admin, logger *slog.Logger) {
 	why = shortened{why}
-	logger.Error("it has ended, and stays up to say so: look before you start it again", "error", why)
-	admin.AddReasons(func() []string { return []string{"it has ended: " + why.Error()} })
+	logger.Error("the service has stopped, but --stay keeps the process running: investigate the error before restarting", "error", why)
+	admin.AddReasons(func() []string { return []string{"the service has stopped: " + why.Error()} })
 	<-ctx.Done()
 }
 

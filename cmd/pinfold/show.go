@@ -204,9 +204,9 @@ func (n scene) crowd() []string {
 	list = append(list, halves,
 		fmt.Sprintf("%7d  friendships", n.outcomes.GetFriendships()),
 		fmt.Sprintf("%7d  backgrounds", n.totals.GetBackgrounds()),
-		fmt.Sprintf("%7d  medals of bronze", n.totals.GetBronze()),
-		fmt.Sprintf("%7d  of silver", n.totals.GetSilver()),
-		fmt.Sprintf("%7d  of gold", n.totals.GetGold()))
+		fmt.Sprintf("%7d  bronze medals", n.totals.GetBronze()),
+		fmt.Sprintf("%7d  silver medals", n.totals.GetSilver()),
+		fmt.Sprintf("%7d  gold medals", n.totals.GetGold()))
 	if len(n.leaders) > 0 {
 		list = append(list, "", "rank  friends  wearer")
 	}

@@ -62,7 +62,7 @@ func (c *statusCommand) Run(s *session) error {
 	}
 	if c.Ready != "" {
 		if !report.serves(c.Ready) {
-			err = fmt.Errorf("%s does not serve", c.Ready)
+			err = fmt.Errorf("%s is not serving", c.Ready)
 		}
 		return s.printReady(c.Ready, err)
 	}
@@ -72,7 +72,7 @@ func (c *statusCommand) Run(s *session) error {
 		err = s.printStatus(report)
 	}
 	if err == nil && !report.serves("") {
-		return errors.New("no service serves")
+		return errors.New("no service is serving")
 	}
 	return err
 }
@@ -133,7 +133,7 @@ func askStatus(ctx context.Context, addresses []string) (statusReport, error) {
 		r.Processes = append(r.Processes, processStatus{Admin: address, Status: answers[i]})
 	}
 	if len(r.Processes) == 0 {
-		return r, fmt.Errorf("no admin listener answers at %s (%w): does pinfold run, with --admin there?",
+		return r, fmt.Errorf("no admin listener responds at %s (%w): check that pinfold is running and that --admin is its admin address",
 			strings.Join(r.Silent, ", "), errs[0])
 	}
 	return r, nil
@@ -155,7 +155,7 @@ func getJSON(ctx context.Context, address, path string, into any) error {
 		return err
 	}
 	defer resp.Body.Close()
-	err = json.NewDecoder(file.Limit(resp.Body, "the answer of "+address, maxStatus)).Decode(into)
+	err = json.NewDecoder(file.Limit(resp.Body, "the response from "+address, maxStatus)).Decode(into)
 	if resp.StatusCode != http.StatusOK {
 		return fmt.Errorf("%s: %s", address, resp.Status)
 	}
@@ -184,7 +184,7 @@ func (s *session) printStatus(r statusReport) error {
 		s.printReasons(p)
 	}
 	if len(r.Silent) > 0 {
-		fmt.Fprintf(s.stderr, "No answer at %s.\n", strings.Join(r.Silent, ", "))
+		fmt.Fprintf(s.stderr, "No response from %s.\n", strings.Join(r.Silent, ", "))
 	}
 	return nil
 }

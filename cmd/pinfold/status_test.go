@@ -78,7 +78,7 @@ func TestStatus(t *testing.T) {
 	}
 
 	code, stdout, stderr = pinfold(t, "status", "--admin", w.at.Admin+","+nobody)
-	for _, want := range []string{"service", "rewards", "gateway: notary seq ", " statements waiting 0 watchers 0", "No answer at " + nobody} {
+	for _, want := range []string{"service", "rewards", "gateway: notary seq ", " statements waiting 0 watchers 0", "No response from " + nobody} {
 		if code != exitOK || !strings.Contains(stdout+stderr, want) {
 			t.Errorf("exit code %d and %q, want %q", code, stdout+stderr, want)
 		}
@@ -89,7 +89,7 @@ func TestStatus(t *testing.T) {
 		}
 	}
 	code, _, stderr = pinfold(t, "status", "--admin", nobody)
-	if want := "no admin listener answers at " + nobody; code != exitFailed || !strings.Contains(stderr, want) {
+	if want := "no admin listener responds at " + nobody; code != exitFailed || !strings.Contains(stderr, want) {
 		t.Errorf("exit code %d and %q, want %d and %q", code, stderr, exitFailed, want)
 	}
 }
@@ -104,7 +104,7 @@ func TestStatusNotServing(t *testing.T) {
 	admin := freeAddress(t)
 	c := startCommand(t, "rewards", "--nats", embedded.URL(), "--data", t.TempDir(), "--listen", "127.0.0.1:0", "--admin", admin)
 	for args, want := range map[string]string{
-		"": "no service serves", "--ready=rewards": "rewards does not serve", "--ready=tap": "tap does not serve",
+		"": "no service is serving", "--ready=rewards": "rewards is not serving", "--ready=tap": "tap is not serving",
 	} {
 		line := []string{"status", "--admin", admin, "--timeout", "30s"}
 		if args != "" {

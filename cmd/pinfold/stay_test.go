@@ -24,7 +24,7 @@ func TestStay(t *testing.T) {
 	if _, text := adminGet(t, admin, "/status"); !strings.Contains(text, why) {
 		t.Errorf("status: got %q, want %q in it", text, why)
 	}
-	if code := c.end(); code != exitDiverged || !strings.Contains(c.stderr.String(), "stays up") {
+	if code := c.end(); code != exitDiverged || !strings.Contains(c.stderr.String(), "keeps the process running") {
 		t.Errorf("exit code %d: %s, want %d, and that it stays up", code, c.stderr.String(), exitDiverged)
 	}
 }

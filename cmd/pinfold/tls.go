@@ -28,7 +28,7 @@ type certFlags struct {
 // identity returns what the files hold; nil = none was given.
 func (f certFlags) identity(files certs.Files, logger *slog.Logger) (*certs.Identity, error) {
 	if (f.TLSCert == "") != (f.TLSKey == "") || f.TLSCert == "" && files != (certs.Files{}) {
-		return nil, errors.New("want --tls-cert and --tls-key, both or neither, and neither --tls-ca nor --public-cert without them")
+		return nil, errors.New("--tls-cert and --tls-key must be given together, and --tls-ca and --public-cert require them")
 	}
 	if f.TLSCert == "" {
 		return nil, nil //nolint:nilnil // a nil Identity speaks plain text
@@ -54,16 +54,16 @@ type publicFlags struct {
 // identity returns what the service of these Games shows of itself; nil = it speaks plain text.
 func (f serviceCertFlags) identity(name certs.Name, logger *slog.Logger) (*certs.Identity, error) {
 	if (f.public.PublicCert == "") != (f.public.PublicKey == "") {
-		return nil, errors.New("want --public-cert and --public-key, both or neither")
+		return nil, errors.New("--public-cert and --public-key must be given together")
 	}
 	i, err := f.certFlags.identity(certs.Files{CA: f.TLSCA, PublicCert: f.public.PublicCert, PublicKey: f.public.PublicKey}, logger)
 	switch {
 	case err != nil || i == nil:
 		return nil, err
 	case f.TLSCA == "" && name.Service != certs.Gateway:
-		return nil, errors.New("--tls-ca is missing: by it the service knows gateways, and nobody else may call it")
+		return nil, errors.New("--tls-ca is missing: the service needs it to authenticate gateways, its only permitted callers")
 	case f.TLSCA != "" && i.Name() != name:
-		return nil, fmt.Errorf("%s is the certificate of %v: want that of %v", f.TLSCert, i.Name(), name)
+		return nil, fmt.Errorf("%s is the certificate of %v: want the certificate of %v", f.TLSCert, i.Name(), name)
 	}
 	return i, nil
 }

@@ -29,12 +29,12 @@ func TestCertificateFlags(t *testing.T) {
 		want string
 	}{
 		"no certificate":               {[][]string{tap}, "only a loopback address such as 127.0.0.1 is allowed without a certificate: --tls-cert"},
-		"no key":                       {[][]string{tap, cert("tap")[:2], ca}, "both or neither"},
-		"an authority alone":           {[][]string{tap, ca}, "neither --tls-ca"},
+		"no key":                       {[][]string{tap, cert("tap")[:2], ca}, "--tls-cert and --tls-key must be given together"},
+		"an authority alone":           {[][]string{tap, ca}, "--tls-ca and --public-cert require them"},
 		"no authority":                 {[][]string{tap, cert("tap")}, "--tls-ca is missing"},
-		"another service's":            {[][]string{tap, cert("steps"), ca}, "is the certificate of pinfold://tokyo2020/steps: want that of pinfold://tokyo2020/tap"},
-		"of other Games":               {[][]string{tap, cert("tap"), ca, {"--games", "paris2024"}}, "want that of pinfold://paris2024/tap"},
-		"half a public one":            {[][]string{gateway, cert("gateway"), {"--public-cert", in("gateway", "tls.crt")}}, "--public-cert and --public-key, both or neither"},
+		"another service's":            {[][]string{tap, cert("steps"), ca}, "is the certificate of pinfold://tokyo2020/steps: want the certificate of pinfold://tokyo2020/tap"},
+		"of other Games":               {[][]string{tap, cert("tap"), ca, {"--games", "paris2024"}}, "want the certificate of pinfold://paris2024/tap"},
+		"half a public one":            {[][]string{gateway, cert("gateway"), {"--public-cert", in("gateway", "tls.crt")}}, "--public-cert and --public-key must be given together"},
 		"no such login":                {[][]string{tap, cert("tap"), ca, {"--nats-key", in("tap", "vault.nk")}}, "vault.nk: no such file"},
 		"a login that is none":         {[][]string{tap, cert("tap"), ca, {"--nats-key", in("tap", "tls.key")}}, "want the seed of a user's nkey"},
 		"an authority that is none":    {[][]string{{"try", "--ca", in("ca.key")}}, "want certificates in PEM"},

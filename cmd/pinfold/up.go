@@ -213,7 +213,7 @@ func (c *upCommand) rightGames(ctx context.Context, embedded *eventlog.Embedded)
 		return err
 	}
 	if len(there) > 0 && !slices.Contains(there, c.Games) {
-		return fmt.Errorf("--games %s: the folder %s holds the log of %s: give that, or another --data", c.Games, c.Data, strings.Join(there, ", "))
+		return fmt.Errorf("--games %s: the directory %s contains the log of %s: use that ID, or another --data", c.Games, c.Data, strings.Join(there, ", "))
 	}
 	return nil
 }

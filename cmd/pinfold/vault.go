@@ -75,7 +75,7 @@ func (c *vaultTurnCommand) turn(s *session) error {
 	if s.output == "json" {
 		return s.answer(map[string]any{"key": done.Key, "cards": done.Cards, "notes": done.Notes})
 	}
-	_, err = fmt.Fprintf(s.stdout, "key %d seals, and %d cards were sealed anew\n", done.Key, done.Cards)
+	_, err = fmt.Fprintf(s.stdout, "key %d is now active, and %d cards were re-encrypted\n", done.Key, done.Cards)
 	if err == nil && done.Notes > 0 {
 		_, err = fmt.Fprintf(s.stdout, "%d notes were re-encrypted\n", done.Notes)
 	}

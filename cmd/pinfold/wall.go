@@ -51,7 +51,7 @@ func (c *adminConsentsCommand) Run(s *session) error {
 	if s.output == "json" {
 		return s.answer(map[string]any{"file": c.Out, "people": len(all.People)})
 	}
-	_, err := fmt.Fprintf(s.stdout, "%d people allow it. With the log, the file says who met whom: remove it once the film is made.\n", len(all.People))
+	_, err := fmt.Fprintf(s.stdout, "%d people have consented. Combined with the log, this file reveals who met whom: delete it once the film is made.\n", len(all.People))
 	return err
 }
 
@@ -75,7 +75,7 @@ type stored fact.UnixMilli
 func (s *stored) UnmarshalText(text []byte) error {
 	t, err := time.Parse(time.RFC3339, string(text))
 	if err != nil {
-		return fmt.Errorf("%.80q: want an instant such as 2021-07-23T20:00:00+09:00", text)
+		return fmt.Errorf("%.80q: want a time such as 2021-07-23T20:00:00+09:00", text)
 	}
 	*s = stored(t.UnixMilli())
 	return nil
