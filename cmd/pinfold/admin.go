@@ -20,22 +20,22 @@ type adminCommand struct {
 	Secrets  adminSecretsCommand  `cmd:"" group:"Secrets and operator tokens:" help:"Create the secrets directory that all gateways share, or rotate its keys."`
 	Token    adminTokenCommand    `cmd:"" group:"Secrets and operator tokens:" help:"Create an operator token. Requires the operator private key."`
 	Deny     adminDenyCommand     `cmd:"" group:"Secrets and operator tokens:" help:"Revoke an operator token."`
-	Register adminRegisterCommand `cmd:"" group:"Pins and wearers:" help:"Register the pins listed in a file, skipping those already registered. Requires the register role."`
-	Code     adminCodeCommand     `cmd:"" group:"Pins and wearers:" help:"Issue a one-time code that lets an attendee join with a phone (register role) or recover an account (support role)."`
+	Register adminRegisterCommand `cmd:"" group:"Pins and wearers:" help:"Register the pins listed in a file, skipping those already registered. Requires the 'register' role."`
+	Code     adminCodeCommand     `cmd:"" group:"Pins and wearers:" help:"Issue a one-time code that lets an attendee join with a phone ('register' role) or recover an account ('support' role)."`
 
-	Retire      adminRetireCommand      `cmd:"" group:"Pins and wearers:" help:"Permanently retire a pin and end the sessions opened with it. Requires the support role."`
-	Replace     adminReplaceCommand     `cmd:"" group:"Pins and wearers:" help:"Retire a wearer's pin and issue a one-time code for pairing a new one. Requires the support role."`
-	EndSessions adminEndSessionsCommand `cmd:"" group:"Pins and wearers:" help:"Sign a wearer out of every app. Requires the support role."`
-	Erase       adminEraseCommand       `cmd:"" group:"Pins and wearers:" help:"Erase a wearer who requests it but has no app to do it with. Requires the direct role."`
-	Revoke      adminRevokeCommand      `cmd:"" group:"Pins and wearers:" help:"Permanently revoke a friendship or an award. Requires the direct role."`
-	Rules       adminRulesCommand       `cmd:"" group:"Rules and schedule:" help:"Show the current rules (support, audit or direct role) or replace them (direct role)."`
-	CorrectTime adminCorrectTimeCommand `cmd:"" group:"Rules and schedule:" help:"Correct the event log's time after a wrong clock has moved it ahead or left it behind. Requires the direct role."`
-	WindDown    adminWindDownCommand    `cmd:"" group:"Rules and schedule:" help:"Close the Games now. Run it again later with --finish to end all sessions and destroy all contact cards. Requires the direct role."`
+	Retire      adminRetireCommand      `cmd:"" group:"Pins and wearers:" help:"Permanently retire a pin and end the sessions opened with it. Requires the 'support' role."`
+	Replace     adminReplaceCommand     `cmd:"" group:"Pins and wearers:" help:"Retire a wearer's pin and issue a one-time code for pairing a new one. Requires the 'support' role."`
+	EndSessions adminEndSessionsCommand `cmd:"" group:"Pins and wearers:" help:"Sign a wearer out of every app. Requires the 'support' role."`
+	Erase       adminEraseCommand       `cmd:"" group:"Pins and wearers:" help:"Erase a wearer who requests it but has no app to do it with. Requires the 'direct' role."`
+	Revoke      adminRevokeCommand      `cmd:"" group:"Pins and wearers:" help:"Permanently revoke a friendship or an award. Requires the 'direct' role."`
+	Rules       adminRulesCommand       `cmd:"" group:"Rules and schedule:" help:"Show the current rules ('support', 'audit' or 'direct' role) or replace them ('direct' role)."`
+	CorrectTime adminCorrectTimeCommand `cmd:"" group:"Rules and schedule:" help:"Correct the event log's time after a wrong clock has moved it ahead or left it behind. Requires the 'direct' role."`
+	WindDown    adminWindDownCommand    `cmd:"" group:"Rules and schedule:" help:"Close the Games now. Run it again later with --finish to end all sessions and destroy all contact cards. Requires the 'direct' role."`
 	Outcomes    adminOutcomesCommand    `cmd:"" group:"Reports and lookups:" help:"Count the uploaded tap records (halves) by outcome, such as matched or expired. Requires an operator token with any role."`
-	Leaderboard adminLeaderboardCommand `cmd:"" group:"Reports and lookups:" help:"Rank wearers by friends, or by steps on one day. Requires the support or audit role."`
-	Consents    adminConsentsCommand    `cmd:"" group:"Reports and lookups:" help:"Export the wearers who agreed to be named on the wall, for pinfold wall film. Requires the audit role."`
-	Find        adminFindCommand        `cmd:"" group:"Reports and lookups:" help:"Look up a pin or wearer, and show the wearer's pins, sessions and friend count. Requires the support or audit role."`
-	Timeline    adminTimelineCommand    `cmd:"" group:"Reports and lookups:" help:"Show a wearer's history of taps, awards, steps and pins. Requires the support or audit role."`
+	Leaderboard adminLeaderboardCommand `cmd:"" group:"Reports and lookups:" help:"Rank wearers by friends, or by steps on one day. Requires the 'support' or 'audit' role."`
+	Consents    adminConsentsCommand    `cmd:"" group:"Reports and lookups:" help:"Export the wearers who agreed to be named on the wall, for 'pinfold wall film'. Requires the 'audit' role."`
+	Find        adminFindCommand        `cmd:"" group:"Reports and lookups:" help:"Look up a pin or wearer, and show the wearer's pins, sessions and friend count. Requires the 'support' or 'audit' role."`
+	Timeline    adminTimelineCommand    `cmd:"" group:"Reports and lookups:" help:"Show a wearer's history of taps, awards, steps and pins. Requires the 'support' or 'audit' role."`
 }
 
 type adminSecretsCommand struct {
@@ -91,7 +91,7 @@ func (d *tokenLife) UnmarshalText(text []byte) error { return (*tolerance)(d).Un
 func (d tokenLife) String() string { return time.Duration(d).String() }
 
 type adminTokenCommand struct {
-	Role  []role    `help:"Roles to grant, separated by commas: register, support, audit or direct." required:"" placeholder:"ROLE,..."`
+	Role  []role    `help:"Roles to grant, separated by commas: register, support, audit or direct." required:"" placeholder:"ROLE"`
 	Name  string    `help:"Name of the desk that uses the token, such as desk-3. Never use a person's name. Use 1 to 32 lowercase letters, digits or hyphens." required:""`
 	For   tokenLife `help:"Lifetime of the token, at most 12h." default:"8h"`
 	Key   string    `help:"File containing the operator private key." default:"pinfold-data/keys/operator.key" type:"path" placeholder:"FILE"`

@@ -98,7 +98,7 @@ func (c *adminFindCommand) Run(s *session) error {
 func (s *session) printFound(r foundReport) error {
 	switch {
 	case r.Wearer == "":
-		fmt.Fprint(s.stdout, "No wearer: the pin is not paired.\n\n")
+		fmt.Fprint(s.stdout, "No wearer: the pin is paired with nobody.\n\n")
 	case r.Erased:
 		fmt.Fprintf(s.stdout, "Wearer %s, who was erased.\n\n", r.Wearer)
 	default:

@@ -35,7 +35,7 @@ type auditCommand struct {
 type auditExportCommand struct {
 	logFlags
 	newFile
-	Gateway string `help:"Read the log through this gateway instead of from --data or --nats. Separate several gateways with commas. Requires a token with the audit role. If the export is interrupted, run it again to resume from FILE.part. PINFOLD_GATEWAY is ignored." env:"-" placeholder:"HOST:PORT,..."`
+	Gateway string `help:"Read the log through this gateway instead of from --data or --nats. Separate several gateways with commas. Requires a token with the 'audit' role. If the export is interrupted, run it again to resume from FILE.part. PINFOLD_GATEWAY is ignored." env:"-" placeholder:"HOST:PORT,..."`
 	tokenFlag
 	caFlag
 }

@@ -96,7 +96,7 @@ type auditCertificateCommand struct {
 	Short bool `help:"Omit the taps that earned the award, so that the certificate reveals nothing about the wearer's friends." env:"-"`
 
 	Gateway    string  `help:"Address of the gateway's gRPC API. Separate several gateways with commas." default:"127.0.0.1:7400" placeholder:"HOST:PORT,..."`
-	Token      string  `help:"File containing the wearer's access token, or an operator token with the audit role." env:"-" type:"path" placeholder:"FILE"`
+	Token      string  `help:"File containing the wearer's access token, or an operator token with the 'audit' role." env:"-" type:"path" placeholder:"FILE"`
 	Archive    string  `help:"Build the certificate from this archive instead of calling a gateway. Requires --checkpoint and --checkpoint-key." env:"-" type:"existingfile" placeholder:"FILE"`
 	Checkpoint string  `help:"With --archive, a file of saved checkpoints of the archived log." env:"-" type:"existingfile" placeholder:"FILE"`
 	Key        keyFlag `name:"checkpoint-key" sep:"none" help:"With --archive, the public key that a gateway signs checkpoints with, or a file of such keys. Repeatable." env:"-" placeholder:"KEY"`

@@ -27,7 +27,7 @@ type auditVerifyCommand struct {
 	Unfinished bool        `help:"Accept an archive that was exported while the services were still catching up. Derived events missing from its end are counted instead of reported. This is always on for a log read from --data or --nats." env:"-"`
 	Checkpoint []string    `help:"File of saved checkpoints. The log must be consistent with each of them. Repeatable." env:"-" sep:"none" type:"existingfile" placeholder:"FILE"`
 	Key        keyFlag     `name:"checkpoint-key" sep:"none" help:"Public key that a gateway signs checkpoints with, as published by the organisers, or a file of such keys. Repeatable." env:"-" placeholder:"KEY"`
-	Admin      []string    `help:"Admin addresses of running services, whose views (read models) must match the log. With --data, the views of a stopped pinfold up are compared automatically." env:"-" placeholder:"HOST:PORT"`
+	Admin      []string    `help:"Admin addresses of running services, whose views (read models) must match the log. With --data, the views of a stopped 'pinfold up' are compared automatically." env:"-" placeholder:"HOST:PORT"`
 	Workers    workerCount `help:"Number of signatures to verify in parallel. 0 means one per CPU." default:"0"`
 }
 

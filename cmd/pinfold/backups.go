@@ -20,7 +20,7 @@ import (
 
 // backupFlags configure the backups and the key copy of "pinfold up".
 type backupFlags struct {
-	Backup      string      `help:"Directory on another disk for backups of the log and the vault. A backup runs at startup and then every --backup-every. See pinfold restore." type:"path" placeholder:"DIR"`
+	Backup      string      `help:"Directory on another disk for backups of the log and the vault. A backup runs at startup and then every --backup-every. See 'pinfold restore'." type:"path" placeholder:"DIR"`
 	BackupEvery backupPause `help:"Time between backups." default:"1h"`
 	keyCopyFlag
 }

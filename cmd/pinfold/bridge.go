@@ -13,7 +13,7 @@ import (
 
 type bridgeCommand struct {
 	tokenFlag
-	Pin      string `help:"Socket of the pin's phone link, as printed by pinfold pin run." required:"" placeholder:"unix:PATH"`
+	Pin      string `help:"Socket of the pin's phone link, as printed by 'pinfold pin run'." required:"" placeholder:"unix:PATH"`
 	Gateway  string `help:"Address of the gateway's gRPC API. Separate several gateways with commas." default:"127.0.0.1:7400" placeholder:"HOST:PORT,..."`
 	Register bool   `help:"Also register the pin, using the operator token. Intended for tests and demos."`
 	Memory   string `help:"Directory in which the phone stores each pin's session and state, so that it does not ask for a button press again." default:"pinfold-phone" type:"path" placeholder:"DIR"`

@@ -91,7 +91,7 @@ func (s *session) printKeys(keys []checkpointKey) error {
 
 type checkpointKeysRemoveCommand struct {
 	logFlags
-	Name string `arg:"" help:"Name of the key: the 8 hex digits shown by pinfold checkpoint-keys list."`
+	Name string `arg:"" help:"Name of the key: the 8 hex digits shown by 'pinfold checkpoint-keys list'."`
 }
 
 func (c *checkpointKeysRemoveCommand) Run(s *session) error {

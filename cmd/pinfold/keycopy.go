@@ -44,7 +44,7 @@ func checkKeyCopy(path, keys, data, backup string) error {
 type vaultKeyCopyCommand struct {
 	Dir     string `arg:"" optional:"" help:"Directory for the copy. It is created if necessary, and the keys in the previous one are destroyed." type:"path" placeholder:"DIR"`
 	Off     bool   `help:"Destroy the copy and stop maintaining it." env:"-"`
-	Data    string `help:"Data directory of pinfold up." default:"pinfold-data" type:"path"`
+	Data    string `help:"Data directory of 'pinfold up'." default:"pinfold-data" type:"path"`
 	Secrets string `help:"Secrets directory of a cluster, instead of --data." type:"existingdir" placeholder:"DIR"`
 }
 

@@ -14,7 +14,7 @@ import (
 type manualCommand struct{}
 
 // Help implements kong.HelpProvider.
-func (c *manualCommand) Help() string { return `To read the page, run: pinfold manual | man -l -` }
+func (c *manualCommand) Help() string { return `To read the page, run 'pinfold manual | man -l -'.` }
 
 func (c *manualCommand) Run(s *session, parser *kong.Kong) error {
 	info, ok := debug.ReadBuildInfo()

@@ -248,10 +248,13 @@ func referenceCode(text string) string {
 
 var (
 	referenceLiteral = regexp.MustCompile(`--[a-z]+(?:-[a-z]+)*|PINFOLD_[A-Z_]+|https://[\w.]*\w|~/\.\w+`)
+	referenceQuoted  = regexp.MustCompile(`\B'([^']+)'\B`)
 	referenceDocPath = regexp.MustCompile(`docs/([\w/-]+\.md)`)
 )
 
-// referenceText converts help text to Markdown: flags, variables and URLs become code, and paths of docs become links.
+// referenceText converts help text to Markdown: quoted words, flags, variables and URLs become code, and paths of docs become links.
 func referenceText(help string) string {
-	return referenceDocPath.ReplaceAllString(referenceLiteral.ReplaceAllString(help, "`$0`"), "[$0](../$1)")
+	help = referenceQuoted.ReplaceAllString(help, "`$1`")
+	help = referenceLiteral.ReplaceAllString(help, "`$0`")
+	return referenceDocPath.ReplaceAllString(help, "[$0](../$1)")
 }

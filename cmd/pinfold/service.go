@@ -54,7 +54,7 @@ type serviceFlags struct {
 	natsFlags
 	serviceCertFlags
 	metricsFlag
-	Secrets string `help:"Secrets directory shared by all gateways and services, as created by pinfold admin secrets. By default, the 'keys' directory in --data is created and used, which works only if they all share --data." type:"existingdir" placeholder:"DIR"`
+	Secrets string `help:"Secrets directory shared by all gateways and services, as created by 'pinfold admin secrets'. By default, the 'keys' directory in --data is created and used, which works only if they all share --data." type:"existingdir" placeholder:"DIR"`
 	Stay    bool   `help:"Stay running instead of exiting with code 3. The process reports not ready and gives the reason in its log, /readyz and /status. Use it under supervisors that restart on any exit code, such as Docker and Kubernetes."`
 }
 

@@ -62,7 +62,7 @@ type wallCommand struct {
 type wallFilmCommand struct {
 	sourceFlags
 	newFile
-	Consents string  `help:"File from pinfold admin consents, at most a day old, listing who may be named. If omitted, everyone is anonymous." type:"existingfile" placeholder:"FILE"`
+	Consents string  `help:"File from 'pinfold admin consents', at most a day old, listing who may be named. If omitted, everyone is anonymous." type:"existingfile" placeholder:"FILE"`
 	From     stored  `help:"Start with the events stored at this time, such as 2021-07-23T20:00:00+09:00. The default is the start of the log." env:"-" placeholder:"TIME"`
 	To       stored  `help:"End with the events stored at this time. The default is the end of the log." env:"-" placeholder:"TIME"`
 	Pace     float64 `help:"Playback speed as a multiple of real time. 0 fits the film into at most one minute. Idle periods are shortened to one second of playback." default:"0" env:"-"`
