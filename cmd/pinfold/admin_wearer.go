@@ -35,7 +35,7 @@ func (s *session) printAct(done *gatewayv1.ActResponse) error {
 	}
 	text := "done"
 	if done.GetAlready() {
-		text = "it was so before"
+		text = "already done"
 	}
 	_, err := fmt.Fprintf(s.stdout, "%s, as of sequence %d\n", text, done.GetSeq())
 	return err
@@ -46,15 +46,15 @@ func retirement(reason string) logv1.Retirement {
 }
 
 type adminRetireCommand struct {
-	Pin    pinArg `arg:"" help:"The pin: 16 hex digits, or its support id."`
-	Reason string `help:"Why: ${enum}." enum:"lost,returned,faulty,compromised" required:"" env:"-"`
+	Pin    pinArg `arg:"" help:"Pin to retire: its ID (16 hex digits) or its support ID."`
+	Reason string `help:"Reason for retiring the pin: ${enum}." enum:"lost,returned,faulty,compromised" required:"" env:"-"`
 	operatorFlags
 	yesFlag
 }
 
 func (c *adminRetireCommand) Run(s *session) error {
 	pin := client.PinID(c.Pin)
-	if err := c.confirm(s, fmt.Sprintf("Pin %v will be out of service for ever.", pin), pin.String()); err != nil {
+	if err := c.confirm(s, fmt.Sprintf("Pin %v will be retired permanently.", pin), pin.String()); err != nil {
 		return err
 	}
 	var done *gatewayv1.ActResponse
@@ -68,15 +68,15 @@ func (c *adminRetireCommand) Run(s *session) error {
 }
 
 type adminReplaceCommand struct {
-	Pin    pinArg `arg:"" help:"The pin that is replaced: 16 hex digits, or its support id."`
-	Reason string `help:"Why: ${enum}." enum:"lost,faulty" default:"faulty" env:"-"`
+	Pin    pinArg `arg:"" help:"Pin to replace: its ID (16 hex digits) or its support ID."`
+	Reason string `help:"Reason for retiring the pin: ${enum}." enum:"lost,faulty" default:"faulty" env:"-"`
 	operatorFlags
 	yesFlag
 }
 
 func (c *adminReplaceCommand) Run(s *session) error {
 	pin := client.PinID(c.Pin)
-	if err := c.confirm(s, fmt.Sprintf("Pin %v will be out of service for ever.", pin), pin.String()); err != nil {
+	if err := c.confirm(s, fmt.Sprintf("Pin %v will be retired permanently.", pin), pin.String()); err != nil {
 		return err
 	}
 	var issued issuedCode
@@ -90,7 +90,7 @@ func (c *adminReplaceCommand) Run(s *session) error {
 		return err
 	}
 	if s.output != "json" {
-		fmt.Fprintf(s.stderr, "Within an hour, this code pairs a new pin with wearer %s:\n", issued.Wearer)
+		fmt.Fprintf(s.stderr, "This code pairs a new pin with wearer %s and is valid for one hour:\n", issued.Wearer)
 	}
 	return s.printCode(issued)
 }
@@ -102,7 +102,7 @@ func replacePin(ctx context.Context, o *client.Operator, pin client.PinID, reaso
 		return wearer, "", err
 	}
 	if found.GetWearer() == "" {
-		return wearer, "", fmt.Errorf("pin %v is paired with nobody: retire it, and give out another one", pin)
+		return wearer, "", fmt.Errorf("cannot replace pin %v because it is not paired: retire it with pinfold admin retire, and hand out another pin", pin)
 	}
 	if wearer, err = client.ParseWearerID(found.GetWearer()); err != nil {
 		return wearer, "", err
@@ -114,7 +114,7 @@ func replacePin(ctx context.Context, o *client.Operator, pin client.PinID, reaso
 }
 
 type adminEndSessionsCommand struct {
-	Wearer wearerArg `arg:"" help:"The wearer: 26 base32 characters."`
+	Wearer wearerArg `arg:"" help:"Wearer ID (26 base32 characters)."`
 	operatorFlags
 }
 
@@ -134,14 +134,14 @@ func (c *adminEndSessionsCommand) Run(s *session) error {
 }
 
 type adminEraseCommand struct {
-	Wearer wearerArg `arg:"" help:"The wearer: 26 base32 characters."`
+	Wearer wearerArg `arg:"" help:"Wearer ID (26 base32 characters)."`
 	operatorFlags
 	yesFlag
 }
 
 func (c *adminEraseCommand) Run(s *session) error {
 	wearer := client.WearerID(c.Wearer)
-	if err := c.confirm(s, fmt.Sprintf("Wearer %v will be erased, with card, sessions and pins.", wearer), wearer.String()); err != nil {
+	if err := c.confirm(s, fmt.Sprintf("Wearer %v will be erased, including their card, sessions and pins.", wearer), wearer.String()); err != nil {
 		return err
 	}
 	var done *gatewayv1.ActResponse

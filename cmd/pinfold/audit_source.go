@@ -15,20 +15,20 @@ import (
 // sourceFlags say which log a command reads: an archive, or the log itself.
 type sourceFlags struct {
 	logFlags
-	File string `arg:"" optional:"" help:"Archive to read. Without it, the log of --data or --nats is." type:"existingfile"`
+	File string `arg:"" optional:"" help:"Archive to read. If omitted, the log is read from --data or --nats." type:"existingfile"`
 }
 
 // Validate implements kong.Validatable.
 func (f sourceFlags) Validate() error {
 	if f.File != "" && f.NATS != "" {
-		return errors.New("FILE and --nats are two logs: give one of them")
+		return errors.New("an archive FILE and --nats cannot be used together: give one of them")
 	}
 	return f.logFlags.Validate()
 }
 
 // scratchFlags say where a command that reads a whole log keeps what it learns of it meanwhile.
 type scratchFlags struct {
-	Scratch string `help:"Folder of temporary files, some hundred bytes for each fact. Without it the system's is used, which may be in memory." type:"existingdir" placeholder:"DIR"`
+	Scratch string `help:"Directory for temporary files, which need a few hundred bytes per event. The default is the system's temporary directory, which may be in memory." type:"existingdir" placeholder:"DIR"`
 }
 
 // logSource is a log that is read from its first fact, until it is closed. It can be read again, but for an archive that
@@ -79,7 +79,7 @@ func rereadable(file *os.File, reader *audit.Reader) iter.Seq2[eventlog.Message,
 		if !first {
 			again, err := rewind(file)
 			if err != nil {
-				yield(eventlog.Message{}, fmt.Errorf("%s: read it again: %w", file.Name(), err))
+				yield(eventlog.Message{}, fmt.Errorf("%s: rewind for a second pass: %w", file.Name(), err))
 				return
 			}
 			reader = again
@@ -112,5 +112,5 @@ func openArchive(path string) (reader *audit.Reader, file *os.File, err error) {
 
 // folded returns the messages, with a progress bar where there is a terminal.
 func (l logSource) folded(s *session) iter.Seq2[eventlog.Message, error] {
-	return withProgress(l.messages, s.factsBar("folded", l.last))
+	return withProgress(l.messages, s.factsBar("replayed", l.last))
 }

@@ -24,14 +24,14 @@ import (
 type keepFlags struct {
 	logFlags
 	vaultFlag
-	Secrets     string   `help:"With --nats, folder of the secrets that all gateways share, where the vault's keys are." type:"existingdir" placeholder:"DIR"`
-	Withdrawals []string `help:"Gateway's list of withdrawals, DIR/withdrawals of its --data. That of --data counts by itself. May be given again, for each gateway whose list can be reached." env:"-" sep:"none" type:"existingfile" placeholder:"FILE"`
+	Secrets     string   `help:"With --nats, the gateways' shared secrets directory, which contains the vault keys." type:"existingdir" placeholder:"DIR"`
+	Withdrawals []string `help:"A gateway's withdrawals list, which records erasures and revocations so that a restore cannot undo them. Repeat it for each gateway whose list is available. The file 'withdrawals' in --data is included automatically unless --nats is set." env:"-" sep:"none" type:"existingfile" placeholder:"FILE"`
 }
 
 // Validate implements kong.Validatable.
 func (f keepFlags) Validate() error {
 	if f.NATS != "" && f.Secrets == "" {
-		return errors.New("--nats needs --secrets too: the vault's keys are there")
+		return errors.New("--nats requires --secrets, the directory that contains the vault keys")
 	}
 	return f.logFlags.Validate()
 }
@@ -78,8 +78,8 @@ type backupCommand struct {
 	keyCopyFlag
 	scratchFlags
 	Out    string `help:"Backup directory. An existing backup is checked, repaired and extended." required:"" type:"path" placeholder:"DIR"`
-	Adopt  bool   `help:"Accept --out although it is not on the disk used before, for example after replacing the disk." env:"-" xor:"mode"`
-	Verify bool   `help:"Only check the backup in --out, and change nothing. Reports whether the keys in --data, --secrets or --key-copy decrypt its cards." env:"-" xor:"mode"`
+	Adopt  bool   `help:"Accept --out even if it is not on the disk used before, for example after replacing the disk." env:"-" xor:"mode"`
+	Verify bool   `help:"Check the backup in --out without changing anything, and report whether the keys in --data, --secrets or --key-copy decrypt its cards." env:"-" xor:"mode"`
 }
 
 func (c *backupCommand) Run(s *session) error {
@@ -178,7 +178,7 @@ func (s *session) printBackup(b backup.Taken) error {
 	fmt.Fprintf(w, "folder\t%s\n", b.Folder)
 	fmt.Fprintf(w, "games\t%s, epoch %d\n", m.Games, m.Epoch)
 	fmt.Fprintf(w, "facts\t%d, of which %d are new\n", m.Last, b.Facts)
-	fmt.Fprintf(w, "vault\t%d cards, which open with key %d, and %d sessions\n", b.Cards, m.Key, b.Sessions)
+	fmt.Fprintf(w, "vault\t%d cards, encrypted with key %d, and %d sessions\n", b.Cards, m.Key, b.Sessions)
 	if b.Notes > 0 {
 		fmt.Fprintf(w, "notes\t%d, encrypted with the same key\n", b.Notes)
 	}

@@ -13,10 +13,10 @@ import (
 
 type bridgeCommand struct {
 	tokenFlag
-	Pin      string `help:"Socket of the pin's phone link." required:"" placeholder:"unix:PATH"`
-	Gateway  string `help:"Address of the gateway's gRPC API; of several gateways, with commas between." default:"127.0.0.1:7400" placeholder:"HOST:PORT,..."`
-	Register bool   `help:"Also do the operator's part and register the pin: for tests and demonstrations."`
-	Memory   string `help:"Folder where the phone remembers what it must not forget of each pin, such as its session: it then does not ask for the button again." default:"pinfold-phone" type:"path" placeholder:"DIR"`
+	Pin      string `help:"Socket of the pin's phone link, as printed by 'pinfold pin run'." required:"" placeholder:"unix:PATH"`
+	Gateway  string `help:"Address of the gateway's gRPC API. Separate several gateways with commas." default:"127.0.0.1:7400" placeholder:"HOST:PORT,..."`
+	Register bool   `help:"Also register the pin, using the operator token. Intended for tests and demos."`
+	Memory   string `help:"Directory in which the phone stores each pin's session and state, so that it does not ask for a button press again." default:"pinfold-phone" type:"path" placeholder:"DIR"`
 	caFlag
 }
 
@@ -38,7 +38,7 @@ func (c *bridgeCommand) Run(s *session) error {
 	}
 	defer config.Gateway.Close()
 	if !c.verifies(c.Gateway) {
-		s.logger.Warn("nothing shows that it is the gateway which answers: who answers in its place on this machine can make the pin forget what it holds",
+		s.logger.Warn("the gateway is not authenticated: a local process that impersonates it can make the pin discard its statements; use TLS and --ca",
 			"gateway", c.Gateway)
 	}
 	return phone.Run(s.ctx, config)

@@ -12,8 +12,8 @@ import (
 
 // newFile is a file that a command makes.
 type newFile struct {
-	Out   string `help:"File that is written. It appears when it is whole." required:"" type:"path" placeholder:"FILE"`
-	Force bool   `help:"Replace the file if there is one." env:"-"`
+	Out   string `help:"Output file. It is written atomically." required:"" type:"path" placeholder:"FILE"`
+	Force bool   `help:"Overwrite the output file if it exists." env:"-"`
 }
 
 // checkFree tells early, before the work is done, what make would say.
@@ -42,7 +42,9 @@ func (f newFile) take(temp string) error {
 	return nil
 }
 
-func (f newFile) taken() error { return fmt.Errorf("%s is there already: --force replaces it", f.Out) }
+func (f newFile) taken() error {
+	return fmt.Errorf("%s already exists: use --force to overwrite it", f.Out)
+}
 
 // make makes the file by write, whole or not at all. Only its owner can read it: the log is pseudonymous, not anonymous.
 func (f newFile) make(write func(io.Writer) error) error {
