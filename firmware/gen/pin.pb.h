@@ -10,18 +10,20 @@
 #endif
 
 /* Enum definitions */
+/* Fault is the reason for an Error. */
 typedef enum _pinfold_pin_v1_Fault {
     pinfold_pin_v1_Fault_FAULT_UNSPECIFIED = 0,
-    /* The message, or a value in it, is not allowed. */
+    /* The message or one of its values is invalid. */
     pinfold_pin_v1_Fault_FAULT_MALFORMED = 1,
-    /* The button was not pressed in time, or was never pressed for this phone. */
+    /* The button was not pressed in time, or it was never pressed to approve this phone. */
     pinfold_pin_v1_Fault_FAULT_NOT_PRESSED = 2,
-    /* A Prove of another challenge, or a Wipe, took this one's place. */
+    /* A Wipe, or a Prove with another challenge, replaced this request. */
     pinfold_pin_v1_Fault_FAULT_REPLACED = 3,
-    /* The flash does not work. */
+    /* The pin's flash memory has failed. */
     pinfold_pin_v1_Fault_FAULT_FLASH = 4
 } pinfold_pin_v1_Fault;
 
+/* Medal is the grade of a medal. */
 typedef enum _pinfold_pin_v1_Medal {
     pinfold_pin_v1_Medal_MEDAL_UNSPECIFIED = 0,
     pinfold_pin_v1_Medal_MEDAL_BRONZE = 1,
@@ -30,219 +32,239 @@ typedef enum _pinfold_pin_v1_Medal {
 } pinfold_pin_v1_Medal;
 
 /* Struct definitions */
+/* Hello requests the pin's state. */
 typedef struct _pinfold_pin_v1_Hello {
     char dummy_field;
 } pinfold_pin_v1_Hello;
 
 /* SetTime sets the pin's clock. */
 typedef struct _pinfold_pin_v1_SetTime {
-    /* Milliseconds since the Unix epoch. */
+    /* The current time, in milliseconds since the Unix epoch. */
     int64_t time_ms;
-    /* Local time ahead of UTC, in quarter hours: what the pin calls today. From -96 to 96. */
+    /* How far local time is ahead of UTC, in quarter hours from -96 to 96. It determines the pin's current day. */
     int32_t offset_quarters;
-    /* From this slot on, quarter hours since the Unix epoch, local time is ahead by next_offset_quarters; 0 = no change is
- known. */
+    /* When the offset next changes, in quarter hours since the Unix epoch. It is 0 if no change is known. */
     uint32_t next_slot;
-    /* From -96 to 96. */
+    /* The offset from next_slot on, in quarter hours from -96 to 96. */
     int32_t next_offset_quarters;
 } pinfold_pin_v1_SetTime;
 
-/* Fetch asks for what the pin holds, oldest first. It takes nothing away: that needs an Acknowledge. */
+/* Fetch requests the pin's stored statements (records), oldest first. The pin keeps them until they are acknowledged. */
 typedef struct _pinfold_pin_v1_Fetch {
-    /* At most so many statements; 0 = 1, and never more than 32. */
+    /* The maximum number of statements to return. The default is 1, and the pin never returns more than 32. */
     uint32_t max;
-    /* Go on after this record, so that one that cannot be delivered yet holds up no other; 0 = from the oldest. */
+    /* Start after this record, or at the oldest record if it is 0. Use it to skip records that cannot be delivered yet. */
     uint32_t after;
 } pinfold_pin_v1_Fetch;
 
-/* Acknowledge says that the gateway stored these records, or refused them for good: the pin can drop them. A record
- that the pin does not hold is no error. */
+/* Acknowledge tells the pin to delete records that the gateway has stored or permanently refused. Unknown records are
+ ignored. */
 typedef struct _pinfold_pin_v1_Acknowledge {
-    /* At most 32. */
+    /* At most 32 record numbers. */
     pb_size_t records_count;
     uint32_t records[32];
 } pinfold_pin_v1_Acknowledge;
 
-/* MayDrop says that the gateway refused these records, but may take them yet: the pin keeps them until it needs room, and
- then drops the oldest of them before anything else. A pin that was started again has forgotten it, so the phone says all of it
- each time that it connects. A record that the pin does not hold is no error. */
+/* MayDrop marks records that the gateway refused but may still accept. The pin keeps them until it needs space, and
+ then deletes them before any other record, oldest first. Unknown records are ignored.
+
+ A restart clears the marks, so the phone resends all of them on each connection. */
 typedef struct _pinfold_pin_v1_MayDrop {
-    /* At most 32. */
+    /* At most 32 record numbers. */
     pb_size_t records_count;
     uint32_t records[32];
 } pinfold_pin_v1_MayDrop;
 
-/* Prove asks for a proof of possession, which pairs a new pin with a wearer, and lets an app in. While the pin waits for the
- button, a Prove with the same challenge takes the wait over as it stands: a phone that lost the link asks again, and one press
- is enough. */
+/* Prove requests a proof of possession, which pairs a new pin with a wearer or opens a session for an app.
+
+ If the pin is already waiting for its button with the same challenge, the wait continues under the new request. A
+ phone that lost the link can therefore repeat Prove without needing a second press. */
 typedef struct _pinfold_pin_v1_Prove {
-    /* 32 bytes, from the gateway. */
+    /* The gateway's challenge, 32 bytes. */
     pb_byte_t challenge[32];
 } pinfold_pin_v1_Prove;
 
-/* SetFace tells the pin what the gateway says it should show. */
+/* SetFace gives the pin the values to display, from the gateway's Face. */
 typedef struct _pinfold_pin_v1_SetFace {
+    /* The number of current friends. */
     uint32_t friends;
-    /* The highest medal held. */
+    /* The highest medal that the wearer holds. */
     pinfold_pin_v1_Medal medal;
-    /* A sport's id; empty = none chosen. */
+    /* The sport id of the background to display. It is empty if none is chosen. */
     char background[33];
-    /* Backgrounds held. */
+    /* The number of backgrounds that the wearer holds. */
     uint32_t backgrounds;
-    /* The sport of the next background; empty = every background was given. */
+    /* The sport id of the next background to unlock. It is empty if every background has been awarded. */
     char next_background[33];
-    /* So many friends more unlock it. */
+    /* The number of additional friends needed for the next background. */
     uint32_t next_background_friends;
-    /* The medal that comes next; unspecified = every medal was given. */
+    /* The next medal to earn. It is unspecified if every medal has been awarded. */
     pinfold_pin_v1_Medal next_medal;
-    /* So many friends more earn it. */
+    /* The number of additional friends needed for the next medal. */
     uint32_t next_medal_friends;
-    /* The wearer's steps of the local day, over all pins, as far as they were delivered. */
+    /* The wearer's delivered steps for `day`, across all of the wearer's pins. */
     uint32_t steps;
-    /* Which day that is: days since 1970-01-01, local. */
+    /* The local date of `steps`, in days since 1970-01-01. */
     uint32_t day;
-    /* The steps of a day that reach the goal. */
+    /* The daily step goal. */
     uint32_t step_goal;
-    /* What to draw of a background that the pin has no picture for: at most 32 printable ASCII characters; empty = the
- sport's id. */
+    /* The text to draw if the pin has no picture for the background, at most 32 printable ASCII characters. It defaults
+ to the sport id. */
     char background_name[33];
-    /* The same of the next background. */
+    /* The text to draw if the pin has no picture for the next background, with the same limit and default. */
     char next_background_name[33];
-    /* Every so many friends unlock a background: the segments of the ring; 0 = 5. */
+    /* The number of friends needed for each background, which is also the number of segments in the progress ring. The
+ default is 5. */
     uint32_t friends_per_background;
 } pinfold_pin_v1_SetFace;
 
-/* Retire says that the pin was retired, or its wearer erased: the gateway takes nothing more of what it signs. The pin shows that,
- takes part in no tap and counts no steps, until the next SetFace, also when it is started again. What it holds can be fetched as
- before, and a Wipe makes a new pin of it. */
+/* Retire tells the pin that it was retired or that its wearer was erased, so the gateway accepts no more of its
+ statements.
+
+ The pin then displays that it is retired, and stops tapping and counting steps. This state survives restarts and
+ lasts until the next SetFace. Fetch and Wipe still work. */
 typedef struct _pinfold_pin_v1_Retire {
     char dummy_field;
 } pinfold_pin_v1_Retire;
 
-/* ChooseBackground sets what the pin displays at once; the gateway judges whether the wearer holds it. */
+/* ChooseBackground changes the displayed background immediately. Only the gateway checks whether the wearer holds it. */
 typedef struct _pinfold_pin_v1_ChooseBackground {
-    /* A sport's id; empty = none. */
+    /* The background's sport id, or empty for no background. */
     char background[33];
 } pinfold_pin_v1_ChooseBackground;
 
-/* Wipe makes the pin forget its key, all that it holds and its wearer, and makes a new key: a new pin. */
+/* Wipe erases the pin's key, its records and its wearer's data. The pin generates a new key, which gives it a new id. */
 typedef struct _pinfold_pin_v1_Wipe {
     char dummy_field;
 } pinfold_pin_v1_Wipe;
 
-/* ToPin is one request of a phone. */
+/* ToPin is one request from a phone. It holds exactly one of the request types. */
 typedef struct _pinfold_pin_v1_ToPin {
-    /* Any number but 0 that tells the phone which request an answer is for. */
+    /* A non-zero number that the phone uses to match the response to this request. */
     uint32_t request;
     pb_size_t which_message;
     union {
-        /* Answered with Info. */
+        /* The pin responds with Info. */
         pinfold_pin_v1_Hello hello;
-        /* Answered with Info. */
+        /* The pin responds with Info. */
         pinfold_pin_v1_SetTime set_time;
-        /* Answered with Statements, or with Empty if there are none. */
+        /* The pin responds with one or more Statement messages, or with Empty if it has none. */
         pinfold_pin_v1_Fetch fetch;
-        /* Answered with Info. */
+        /* The pin responds with Info. */
         pinfold_pin_v1_Acknowledge acknowledge;
-        /* Answered with PressButton, and after the press with Proof. Of the challenge for which the button was pressed last,
-     with the same Proof at once. */
+        /* The pin responds with PressButton, and with Proof after the press. If the last press was for the same challenge,
+     the pin resends that Proof immediately. */
         pinfold_pin_v1_Prove prove;
-        /* Answered with Info. */
+        /* The pin responds with Info. */
         pinfold_pin_v1_SetFace set_face;
-        /* Answered with BackgroundChosen. */
+        /* The pin responds with BackgroundChosen. */
         pinfold_pin_v1_ChooseBackground choose_background;
-        /* Answered with PressButton, and after the press with the Info of what is then a new pin. */
+        /* The pin responds with PressButton. After the press, it sends the Info of its new identity. */
         pinfold_pin_v1_Wipe wipe;
-        /* Answered with Info. */
+        /* The pin responds with Info. */
         pinfold_pin_v1_MayDrop may_drop;
-        /* Answered with Info. */
+        /* The pin responds with Info. */
         pinfold_pin_v1_Retire retire;
     } message;
 } pinfold_pin_v1_ToPin;
 
 /* Info is the state of the pin. */
 typedef struct _pinfold_pin_v1_Info {
-    /* 8 bytes: the first of the SHA-256 of the key. */
+    /* The pin's id: the first 8 bytes of the SHA-256 of its public key. */
     pb_byte_t pin[8];
-    /* Ed25519, 32 bytes. */
+    /* The pin's Ed25519 public key, 32 bytes. */
     pb_byte_t public_key[32];
+    /* Whether the pin's clock has been set. */
     bool clock_set;
-    /* The pin's time in milliseconds since the Unix epoch; 0 = never set. */
+    /* The pin's time, in milliseconds since the Unix epoch. It is 0 if the clock was never set. */
     int64_t time_ms;
-    /* Statements that wait to be fetched and acknowledged. */
+    /* The number of stored statements that have not been acknowledged. */
     uint32_t records;
-    /* Step reports that a full store had to drop, since the pin was made or wiped. */
+    /* The number of step reports dropped for lack of space since the pin was manufactured or wiped. */
     uint32_t dropped_reports;
-    /* The version of the firmware. */
+    /* The firmware version. */
     char firmware[32];
-    /* The store takes no tap until something is acknowledged. */
+    /* Whether storage is full. A full pin cannot tap until some records are acknowledged. */
     bool full;
     /* The highest counter that the pin has signed. */
     uint32_t counter;
-    /* Steps that the pin itself counted this local day; 0 if its clock was never set. */
+    /* The steps that this pin counted on the current local day. It is 0 if the clock was never set. */
     uint32_t steps;
-    /* Phone frames that were not valid, since boot. */
+    /* The number of invalid frames received from phones since boot. */
     uint32_t bad_frames;
-    /* Of the records, those that may be dropped, as a phone has said since boot. */
+    /* The number of stored records that MayDrop has marked since boot. */
     uint32_t may_drop;
 } pinfold_pin_v1_Info;
 
 typedef PB_BYTES_ARRAY_T(88) pinfold_pin_v1_Statement_statement_t;
-/* Statement is one signed statement: a half, the pin's own or its peer's, or a step report. */
+/* Statement is one stored record: the pin's own half, the other pin's half of a tap, or a step report. */
 typedef struct _pinfold_pin_v1_Statement {
-    /* Names the record in Acknowledge and Fetch; never 0. */
+    /* The record number, for Acknowledge, MayDrop and Fetch. It is never 0. */
     uint32_t record;
-    /* 72 bytes beginning PFH1, or 26 to 88 beginning PFS1. */
+    /* A half (72 bytes that start with PFH1) or a step report (26 to 88 bytes that start with PFS1). */
     pinfold_pin_v1_Statement_statement_t statement;
-    /* Ed25519, 64 bytes. */
+    /* The Ed25519 signature of the statement, 64 bytes. */
     pb_byte_t signature[64];
-    /* Another statement of this answer follows. */
+    /* Whether another Statement follows in this response. */
     bool more;
 } pinfold_pin_v1_Statement;
 
-/* Proof is the proof of possession, signed after a press of the button. */
+/* Proof is the proof of possession, which the pin signs after its button is pressed. */
 typedef struct _pinfold_pin_v1_Proof {
-    /* 52 bytes, beginning PFP1. */
+    /* The signed statement: 52 bytes that start with PFP1. */
     pb_byte_t statement[52];
-    /* Ed25519, 64 bytes. */
+    /* The Ed25519 signature of the statement, 64 bytes. */
     pb_byte_t signature[64];
 } pinfold_pin_v1_Proof;
 
-/* PressButton says that the pin waits for a press of its button, and has shown so for a second: a press before was meant for
- what was shown before, and does not count. A minute later the pin gives up, with an Error. A Prove of another challenge, or
- a Wipe, takes the place of the one that waits. */
+/* PressButton reports that the pin is waiting for a button press. The pin shows its prompt for one second before it
+ sends this message. An earlier press does not count, because it was meant for the previous screen.
+
+ After a minute without a press, the pin sends an Error. A Wipe, or a Prove with another challenge, replaces the
+ waiting request. */
 typedef struct _pinfold_pin_v1_PressButton {
-    /* Of a Prove: the six digits of the challenge (docs/design.md section 4), which the display shows. The phone shows those of
- the challenge that it asked for, and the person compares. */
+    /* For Prove, the six digits on the pin's display (docs/reference/formats/statements.md). The phone shows the digits
+ of the challenge that it sent, and the person compares the two. */
     char digits[7];
 } pinfold_pin_v1_PressButton;
 
+/* Empty is the response to Fetch if there are no records to return. */
 typedef struct _pinfold_pin_v1_Empty {
     char dummy_field;
 } pinfold_pin_v1_Empty;
 
+/* BackgroundChosen reports which background the pin now displays. */
 typedef struct _pinfold_pin_v1_BackgroundChosen {
-    /* The sport's id as displayed, by its picture or by its name; empty = none. */
+    /* The sport id of the background, which is drawn as a picture or as a name. It is empty for no background. */
     char background[33];
 } pinfold_pin_v1_BackgroundChosen;
 
+/* Error reports that a request failed. */
 typedef struct _pinfold_pin_v1_Error {
+    /* Why the request failed. */
     pinfold_pin_v1_Fault fault;
 } pinfold_pin_v1_Error;
 
-/* FromPin is one answer of a pin. */
+/* FromPin is one response or notification from a pin. It holds exactly one of the response types. */
 typedef struct _pinfold_pin_v1_FromPin {
-    /* Of the request that is answered; 0 = the pin speaks by itself. It does so with Info, when it has started and each
- time it holds something new to fetch; and with an Error where a request could not be read or bore no number. */
+    /* The number of the request, or 0 for an unsolicited message. The pin sends an unsolicited Info when it starts and
+ whenever it has a new record. It sends an unsolicited Error if a request was unreadable or had no number. */
     uint32_t request;
     pb_size_t which_message;
     union {
+        /* The pin's state. */
         pinfold_pin_v1_Info info;
+        /* One record, in response to Fetch. */
         pinfold_pin_v1_Statement statement;
+        /* The signed challenge, in response to Prove. */
         pinfold_pin_v1_Proof proof;
+        /* The pin is waiting for its button. */
         pinfold_pin_v1_PressButton press_button;
+        /* The pin has no records to return. */
         pinfold_pin_v1_Empty empty;
+        /* The response to ChooseBackground. */
         pinfold_pin_v1_BackgroundChosen background_chosen;
+        /* The request failed. */
         pinfold_pin_v1_Error error;
     } message;
 } pinfold_pin_v1_FromPin;

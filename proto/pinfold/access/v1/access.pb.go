@@ -4,7 +4,7 @@
 // 	protoc        (unknown)
 // source: pinfold/access/v1/access.proto
 
-// Who may call what. Every RPC of ours states it, and one that does not may be called by nobody.
+// Access control for RPCs. Every RPC declares who may call it, and nobody can call an RPC that has no rule.
 
 package accessv1
 
@@ -23,28 +23,31 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
-// Rule says who may call an RPC.
+// Rule says who may call an RPC. The API reference uses the first sentence of each value's comment as its label.
 type Rule int32
 
 const (
 	Rule_RULE_UNSPECIFIED Rule = 0
-	// Who brings no token too: what is asked for is public, or the request proves by itself what it needs.
+	// Anyone. No token is needed, because the data is public or the request carries its own proof.
 	Rule_RULE_ANYONE Rule = 1
-	// Any wearer's session.
+	// Any session. The call needs the access token of a wearer's session.
 	Rule_RULE_SESSION Rule = 2
-	// A session of the wearer whom the request names; where it names none, it is that one.
+	// The wearer's own session. The request's wearer field must be empty or name the session's wearer.
 	Rule_RULE_WEARER Rule = 3
-	// A session of that wearer, or of a current friend.
+	// A session of the wearer or a friend. The request's wearer field must be empty, or name the session's wearer or a
+	// current friend.
 	Rule_RULE_FRIEND Rule = 4
-	// Registers pins, and gives out codes for it.
+	// An operator with the register role. This role registers pins and issues join codes.
 	Rule_RULE_REGISTER Rule = 5
-	// Helps a wearer: finds, reads the timeline, retires, replaces, ends sessions, gives out codes.
+	// An operator with the support role. This role finds wearers, reads timelines, retires and replaces pins, ends
+	// sessions and issues pairing codes.
 	Rule_RULE_SUPPORT Rule = 6
-	// Reads the whole log, and the timelines of wearers.
+	// An operator with the audit role. This role reads the whole log and the timelines of wearers.
 	Rule_RULE_AUDIT Rule = 7
-	// Directs the Games: rules, revocations, the time, the end.
+	// An operator with the direct role. This role changes the rules, revokes friendships and awards, erases wearers,
+	// corrects the time and finishes the Games.
 	Rule_RULE_DIRECT Rule = 8
-	// A gateway of these Games: what the services serve to it alone.
+	// A gateway of the same Games. The internal services accept no other callers.
 	Rule_RULE_GATEWAY Rule = 9
 )
 
@@ -119,11 +122,12 @@ var file_pinfold_access_v1_access_proto_extTypes = []protoimpl.ExtensionInfo{
 
 // Extension fields to descriptorpb.MethodOptions.
 var (
-	// Who may call the RPC. Any of several will do; behind the first stand only roles of operators, who may ask for anybody's.
+	// Who may call the RPC. A caller must match one of the rules. Every rule after the first must be an operator role,
+	// and an operator may request any wearer's data.
 	//
 	// repeated pinfold.access.v1.Rule rule = 76100;
 	E_Rule = &file_pinfold_access_v1_access_proto_extTypes[0]
-	// A session may call it, too, whose own pin was reported lost: it can do little else than pair another one.
+	// Also allow a session whose own pin was reported lost. Such a session can otherwise only pair another pin.
 	//
 	// optional bool with_lost_pin = 76101;
 	E_WithLostPin = &file_pinfold_access_v1_access_proto_extTypes[1]

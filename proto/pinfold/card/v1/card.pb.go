@@ -4,7 +4,8 @@
 // 	protoc        (unknown)
 // source: pinfold/card/v1/card.proto
 
-// The contact details that a wearer chooses to share. They stand in no log and in no view, only in the vault, sealed.
+// The contact details that a wearer chooses to share. Cards are stored encrypted in the vault, and never in the log or
+// a view.
 
 package cardv1
 
@@ -26,7 +27,7 @@ const (
 type Kind int32
 
 const (
-	// The gateway is of an earlier version, which recognises nothing.
+	// Sent by older gateways, which do not recognise kinds.
 	Kind_KIND_UNSPECIFIED Kind = 0
 	Kind_KIND_EMAIL       Kind = 1
 	Kind_KIND_PHONE       Kind = 2
@@ -101,14 +102,16 @@ func (x Kind) Number() protoreflect.EnumNumber {
 	return protoreflect.EnumNumber(x)
 }
 
-// Audience is whom a field is shown to.
+// Audience is who can see a field of a card.
 type Audience int32
 
 const (
-	// Nobody.
+	// Nobody but the wearer.
 	Audience_AUDIENCE_UNSPECIFIED Audience = 0
-	Audience_AUDIENCE_FRIENDS     Audience = 1
-	// Also on leaderboards and, with a consent of its own, on the wall. Only of a name and an organisation.
+	// Current friends.
+	Audience_AUDIENCE_FRIENDS Audience = 1
+	// Everyone. The field appears on leaderboards, and on the wall if on_wall is set. Only the name and the organisation
+	// can have this audience.
 	Audience_AUDIENCE_EVERYONE Audience = 2
 )
 
@@ -148,11 +151,13 @@ func (x Audience) Number() protoreflect.EnumNumber {
 	return protoreflect.EnumNumber(x)
 }
 
-// Card is a wearer's own card: what it says, and whom each field is shown to. Text is kept in Unicode's normal form C, without
-// white space at its ends. It has no control characters, marks of direction, invisible characters where no script needs them,
-// or heaps of marks. Lengths are in characters as people count them (grapheme clusters); the whole has at most 16 KiB.
-// SetCard removes the invisible characters that come with pasted text. Its MALFORMED errors have the metadata "field", "problem"
-// and "limit": see docs/contacts.md.
+// Card is a wearer's own contact details, with the audience of each field. The whole card can be at most 16 KiB.
+// Lengths count grapheme clusters.
+//
+// Text is stored in Unicode NFC, without leading or trailing white space. It cannot contain control characters,
+// direction marks, stacked combining marks, or invisible characters that no script needs. SetCard removes the invisible
+// characters that come with pasted text. Its MALFORMED errors have the metadata "field", "problem" and "limit"
+// (docs/guides/contacts.md).
 type Card struct {
 	state                   protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Name         *Field                 `protobuf:"bytes,1,opt,name=name,proto3"`
@@ -306,19 +311,19 @@ func (x *Card) ClearNote() {
 type Card_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// At most 80 characters.
+	// The wearer's name, at most 80 characters.
 	Name *Field
-	// At most 80 characters.
+	// The wearer's organisation, at most 80 characters.
 	Organisation *Field
-	// At most 500 characters, in at most 20 lines; not for everyone.
+	// Free text, at most 500 characters in 20 lines. It cannot be shown to everyone.
 	Note *Field
-	// Handles and links, at most 10; not for everyone.
+	// At most 10 contacts. They cannot be shown to everyone.
 	Handles []*Handle
-	// Ghost mode: while it is on, nothing is shown to anybody.
+	// Ghost mode, which hides the whole card from everyone else.
 	Ghost bool
-	// Leaderboards say nothing of the wearer, but that somebody has that rank.
+	// Hide the wearer on leaderboards. Others see only that the rank is taken.
 	Unlisted bool
-	// The wall may show the wearer as one who stays on it, with what the card shows to everyone.
+	// Allow the wall to show the wearer, with the fields that are shown to everyone.
 	OnWall bool
 }
 
@@ -336,7 +341,7 @@ func (b0 Card_builder) Build() *Card {
 	return m0
 }
 
-// Field is one line of a card.
+// Field is one text field of a card.
 type Field struct {
 	state               protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Text     string                 `protobuf:"bytes,1,opt,name=text,proto3"`
@@ -395,7 +400,9 @@ func (x *Field) SetAudience(v Audience) {
 type Field_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	Text     string
+	// The field's text.
+	Text string
+	// Who can see the field.
 	Audience Audience
 }
 
@@ -408,7 +415,7 @@ func (b0 Field_builder) Build() *Field {
 	return m0
 }
 
-// Handle is where else a person is found: a link, or the name that a network knows them by.
+// Handle is one way to contact a person, such as a link, a phone number or a username.
 type Handle struct {
 	state               protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Label    string                 `protobuf:"bytes,1,opt,name=label,proto3"`
@@ -503,15 +510,18 @@ func (x *Handle) SetLink(v string) {
 type Handle_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// What it is, such as Mastodon: at most 30 characters. The name of a Kind selects that kind for a username or number.
+	// A label such as Mastodon, at most 30 characters. A label that names a Kind selects that kind for a username or
+	// number.
 	Label string
-	// A name, an address, a number, or a link: at most 200 characters. A link must be http or https; it is stored with an ASCII
-	// host and without tracking parameters. Prefixes such as "tel:", "mailto:" and "ID:" are removed. A handle without text is left out.
-	Text     string
+	// A username, address, number or link, at most 200 characters. A link must be http or https, and is stored with an
+	// ASCII host and without tracking parameters. Prefixes such as "tel:", "mailto:" and "ID:" are removed. A handle
+	// without text is dropped.
+	Text string
+	// Who can see the handle.
 	Audience Audience
-	// Output only, as in ShownHandle. SetCard ignores it.
+	// Output only. The type of contact that the gateway recognised.
 	Kind Kind
-	// Output only, as in ShownHandle. SetCard ignores it.
+	// Output only. The https, http, mailto or tel URL that opens this contact, if there is one.
 	Link string
 }
 
@@ -527,7 +537,7 @@ func (b0 Handle_builder) Build() *Handle {
 	return m0
 }
 
-// Shown is what somebody else is shown of a card.
+// Shown is the part of a card that the caller may see. Hidden fields are empty.
 type Shown struct {
 	state                   protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Name         string                 `protobuf:"bytes,1,opt,name=name,proto3"`
@@ -612,10 +622,14 @@ func (x *Shown) SetHandles(v []*ShownHandle) {
 type Shown_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	Name         string
+	// The wearer's name.
+	Name string
+	// The wearer's organisation.
 	Organisation string
-	Note         string
-	Handles      []*ShownHandle
+	// The wearer's free text.
+	Note string
+	// The wearer's contacts.
+	Handles []*ShownHandle
 }
 
 func (b0 Shown_builder) Build() *Shown {
@@ -629,6 +643,7 @@ func (b0 Shown_builder) Build() *Shown {
 	return m0
 }
 
+// ShownHandle is a contact that the caller may see.
 type ShownHandle struct {
 	state            protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Label string                 `protobuf:"bytes,1,opt,name=label,proto3"`
@@ -711,9 +726,12 @@ func (x *ShownHandle) SetLink(v string) {
 type ShownHandle_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// The label, such as Mastodon.
 	Label string
-	Text  string
-	Kind  Kind
+	// The username, address, number or link.
+	Text string
+	// The type of contact that the gateway recognised.
+	Kind Kind
 	// The https, http, mailto or tel URL that opens this contact. If it is empty, offer to copy the text.
 	Link string
 }

@@ -26,13 +26,13 @@ type CodeKind int32
 
 const (
 	CodeKind_CODE_KIND_UNSPECIFIED CodeKind = 0
-	// Creates a new wearer. From OperatorService.MakePinCode.
+	// Creates a new wearer. OperatorService.MakePinCode issues it.
 	CodeKind_CODE_KIND_JOIN CodeKind = 1
-	// Adds a phone pin to a wearer. Lasts minutes.
+	// Adds a phone pin to a wearer. It expires after 10 minutes.
 	CodeKind_CODE_KIND_DEVICE CodeKind = 2
 	// Adds a phone pin to a wearer, who saved the code in advance.
 	CodeKind_CODE_KIND_RECOVERY CodeKind = 3
-	// Adds a phone pin to a wearer and retires their other phone pins. From OperatorService.MakePairingCode.
+	// Adds a phone pin to a wearer and retires their other phone pins. OperatorService.MakePairingCode issues it.
 	CodeKind_CODE_KIND_DESK CodeKind = 4
 )
 
@@ -122,6 +122,7 @@ func (x *InspectCodeRequest) SetCode(v string) {
 type InspectCodeRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// The one-time code.
 	Code string
 }
 
@@ -191,8 +192,9 @@ func (x *InspectCodeResponse) SetOwn(v bool) {
 type InspectCodeResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// What the code does.
 	Kind CodeKind
-	// The request had a session token, and the code is for that session's wearer.
+	// Whether the request had a session token and the code is for that session's wearer.
 	Own bool
 }
 
@@ -278,10 +280,11 @@ func (x *BeginRedemptionRequest) SetAppKey(v string) {
 type BeginRedemptionRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// The one-time code.
 	Code string
-	// The new pin's Ed25519 key, 32 bytes.
+	// The new pin's Ed25519 public key, 32 bytes.
 	PublicKey []byte
-	// As in BeginPairingRequest.
+	// The app's public key: a P-256 or Ed25519 JWK (RFC 7517), as JSON text.
 	AppKey string
 }
 
@@ -391,14 +394,14 @@ func (x *RedeemRequest) ClearProof() {
 type RedeemRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// As in BeginRedemptionRequest.
+	// The code that was passed to BeginRedemption.
 	Code string
-	// As in BeginRedemptionRequest.
+	// The pin's public key that was passed to BeginRedemption.
 	PublicKey []byte
-	// As for GatewayService.PairPin.
+	// The signed challenge, as for GatewayService.PairPin.
 	Proof *ProveRequest
-	// Replaces a recovery code; optional, and ignored for the other kinds. The app generates it from 80 random bits, so that
-	// a lost response cannot lose it.
+	// Optional. A new recovery code to replace the one being redeemed. It is ignored for other kinds of code. The app
+	// generates it from 80 random bits, so a lost response cannot lose the code.
 	NextCode string
 }
 
@@ -473,7 +476,8 @@ type CreateCodeRequest_builder struct {
 
 	// CODE_KIND_DEVICE or CODE_KIND_RECOVERY.
 	Kind CodeKind
-	// The app's signed consent, with the act "code" and the target "device" or "recovery".
+	// The app's signed consent, with the act "code" and the target "device" or "recovery"
+	// (docs/reference/authentication.md).
 	Consent string
 }
 
@@ -544,9 +548,10 @@ func (x *CreateCodeResponse) SetExpiresMs(v int64) {
 type CreateCodeResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// The server stores only its hash.
+	// The new code. The server stores only its hash.
 	Code string
-	// Milliseconds since the Unix epoch. A recovery code expires after ten years, so it outlasts the event.
+	// When the code expires, in milliseconds since the Unix epoch. A recovery code expires after ten years, so it
+	// outlasts the Games.
 	ExpiresMs int64
 }
 
@@ -664,7 +669,7 @@ type GetAccountResponse_builder struct {
 
 	// Every pin that was paired with the wearer, oldest first.
 	Pins []*AccountPin
-	// When the valid recovery code was created, in milliseconds since the Unix epoch; 0 = there is none.
+	// When the valid recovery code was created, in milliseconds since the Unix epoch. It is 0 if there is none.
 	RecoveryCodeMs int64
 }
 
@@ -677,6 +682,7 @@ func (b0 GetAccountResponse_builder) Build() *GetAccountResponse {
 	return m0
 }
 
+// AccountPin is a current or retired pin of the caller.
 type AccountPin struct {
 	state               protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Pin      string                 `protobuf:"bytes,1,opt,name=pin,proto3"`
@@ -771,12 +777,15 @@ func (x *AccountPin) SetAddedBy(v CodeKind) {
 type AccountPin_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	Pin      string
+	// The pin's id.
+	Pin string
+	// Whether the pin is a hardware device.
 	Hardware bool
-	Retired  bool
-	// Milliseconds since the Unix epoch.
+	// Whether the pin is retired.
+	Retired bool
+	// When the pin was paired, in milliseconds since the Unix epoch.
 	PairedMs int64
-	// The kind of code that added the pin; unspecified if it was paired without one.
+	// The kind of code that added the pin. It is unspecified if no code was used.
 	AddedBy CodeKind
 }
 

@@ -32,13 +32,15 @@ const (
 //
 // AccountService creates phone pins from one-time codes: to join, to add a device, or to recover an account.
 //
-// A code is 16 base32 characters. Requests accept it in any case, with spaces or hyphens, or as a link that ends in #pin=CODE.
+// A code is 16 base32 characters. Requests accept it in any case, with spaces or hyphens, or as a link that ends in
+// #pin=CODE. See docs/guides/accounts.md.
 type AccountServiceClient interface {
-	// InspectCode reports what a code would do, without spending it. It fails with CODE_SPENT if the code is unknown, used,
-	// expired or revoked. A session token is optional. To resume an interrupted redemption, skip it and call BeginRedemption.
+	// InspectCode reports what a code would do, without spending it. It fails with CODE_SPENT if the code is unknown,
+	// used, expired or revoked. A session token is optional. To resume an interrupted redemption, skip this call and call
+	// BeginRedemption.
 	InspectCode(ctx context.Context, in *InspectCodeRequest, opts ...grpc.CallOption) (*InspectCodeResponse, error)
-	// BeginRedemption returns a challenge for a new phone pin to sign. It does not spend the code. PAIRED_ELSEWHERE means
-	// that this key has already redeemed a code: call GatewayService.BeginSession.
+	// BeginRedemption returns a challenge for a new phone pin to sign. It does not spend the code. It fails with
+	// PAIRED_ELSEWHERE if this key has already redeemed a code. In that case, call GatewayService.BeginSession.
 	BeginRedemption(ctx context.Context, in *BeginRedemptionRequest, opts ...grpc.CallOption) (*Begun, error)
 	// Redeem spends the code, registers and pairs the pin, and opens a session. It is idempotent for the same key.
 	Redeem(ctx context.Context, in *RedeemRequest, opts ...grpc.CallOption) (*Session, error)
@@ -112,13 +114,15 @@ func (c *accountServiceClient) GetAccount(ctx context.Context, in *GetAccountReq
 //
 // AccountService creates phone pins from one-time codes: to join, to add a device, or to recover an account.
 //
-// A code is 16 base32 characters. Requests accept it in any case, with spaces or hyphens, or as a link that ends in #pin=CODE.
+// A code is 16 base32 characters. Requests accept it in any case, with spaces or hyphens, or as a link that ends in
+// #pin=CODE. See docs/guides/accounts.md.
 type AccountServiceServer interface {
-	// InspectCode reports what a code would do, without spending it. It fails with CODE_SPENT if the code is unknown, used,
-	// expired or revoked. A session token is optional. To resume an interrupted redemption, skip it and call BeginRedemption.
+	// InspectCode reports what a code would do, without spending it. It fails with CODE_SPENT if the code is unknown,
+	// used, expired or revoked. A session token is optional. To resume an interrupted redemption, skip this call and call
+	// BeginRedemption.
 	InspectCode(context.Context, *InspectCodeRequest) (*InspectCodeResponse, error)
-	// BeginRedemption returns a challenge for a new phone pin to sign. It does not spend the code. PAIRED_ELSEWHERE means
-	// that this key has already redeemed a code: call GatewayService.BeginSession.
+	// BeginRedemption returns a challenge for a new phone pin to sign. It does not spend the code. It fails with
+	// PAIRED_ELSEWHERE if this key has already redeemed a code. In that case, call GatewayService.BeginSession.
 	BeginRedemption(context.Context, *BeginRedemptionRequest) (*Begun, error)
 	// Redeem spends the code, registers and pairs the pin, and opens a session. It is idempotent for the same key.
 	Redeem(context.Context, *RedeemRequest) (*Session, error)

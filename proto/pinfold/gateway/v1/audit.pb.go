@@ -80,9 +80,10 @@ func (x *GetCheckpointRequest) SetMinSeq(v uint64) {
 type GetCheckpointRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// Facts that the checkpoint covers; 0 = as many as the log holds when it is asked for. The call waits for them.
+	// The number of facts that the checkpoint covers. The call waits until the log has that many. The default is the
+	// log's current size.
 	Size uint64
-	// With size 0: at least so many.
+	// If `size` is 0, the checkpoint covers at least this many facts.
 	MinSeq uint64
 }
 
@@ -153,9 +154,10 @@ func (x *GetCheckpointResponse) SetPublicKey(v string) {
 type GetCheckpointResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// The signed note.
+	// The checkpoint, as a signed note.
 	Checkpoint string
-	// The key that it is signed with, as golang.org/x/mod/sumdb/note writes one. Who trusts it has it from elsewhere too.
+	// The key that verifies the checkpoint, in the format of golang.org/x/mod/sumdb/note. Confirm the key through another
+	// channel before trusting it.
 	PublicKey string
 }
 
@@ -226,7 +228,9 @@ func (x *ListCheckpointsRequest) SetPageToken(v string) {
 type ListCheckpointsRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	PageSize  int32
+	// The number of results per page, at most 500. The default is 50.
+	PageSize int32
+	// The next_page_token of the previous page. Leave it empty for the first page.
 	PageToken string
 }
 
@@ -297,8 +301,9 @@ func (x *ListCheckpointsResponse) SetNextPageToken(v string) {
 type ListCheckpointsResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// Signed notes, by size.
-	Checkpoints   []string
+	// The checkpoints as signed notes, smallest tree first.
+	Checkpoints []string
+	// The token for the next page. It is empty on the last page.
 	NextPageToken string
 }
 
@@ -402,7 +407,7 @@ func (x *ListCheckpointKeysResponse) SetKeys(v []*CheckpointKey) {
 type ListCheckpointKeysResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// By name, as this gateway saw them at most a minute ago.
+	// The keys, ordered by name. The list may be up to a minute old.
 	Keys []*CheckpointKey
 }
 
@@ -414,6 +419,7 @@ func (b0 ListCheckpointKeysResponse_builder) Build() *ListCheckpointKeysResponse
 	return m0
 }
 
+// CheckpointKey is the key with which one gateway signs checkpoints.
 type CheckpointKey struct {
 	state                       protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Name             string                 `protobuf:"bytes,1,opt,name=name,proto3"`
@@ -496,13 +502,14 @@ func (x *CheckpointKey) SetRemoved(v bool) {
 type CheckpointKey_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// Its hash, 8 hex digits, as it stands in the key.
+	// The key's hash: the 8 hexadecimal digits that also appear in public_key.
 	Name string
-	// As golang.org/x/mod/sumdb/note writes one. Who trusts it has it from elsewhere too.
+	// The public key, in the format of golang.org/x/mod/sumdb/note. Confirm the key through another channel before
+	// trusting it.
 	PublicKey string
-	// A signed note; empty where it has signed nothing yet.
+	// The key's newest checkpoint, as a signed note. It is empty if the key has signed nothing yet.
 	NewestCheckpoint string
-	// By an operator: it signs nothing more.
+	// Whether an operator has removed the key. A removed key signs no more checkpoints.
 	Removed bool
 }
 
@@ -575,9 +582,9 @@ func (x *ProveInclusionRequest) SetSize(v uint64) {
 type ProveInclusionRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// Of the fact.
+	// The log sequence of the fact.
 	Seq uint64
-	// Of the tree.
+	// The size of the tree.
 	Size uint64
 }
 
@@ -651,9 +658,9 @@ func (x *ProveInclusionResponse) SetHashes(v [][]byte) {
 type ProveInclusionResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// 32 bytes: of the fact at that sequence.
+	// The leaf hash of the fact, 32 bytes.
 	LeafHash []byte
-	// 32 bytes each, from the leaf up (RFC 6962, section 2.1.1).
+	// The audit path from the leaf up, 32 bytes per hash (RFC 6962, section 2.1.1).
 	Hashes [][]byte
 }
 
@@ -724,9 +731,10 @@ func (x *ProveConsistencyRequest) SetToSize(v uint64) {
 type ProveConsistencyRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// Of the smaller tree, at least 1.
+	// The size of the smaller tree, at least 1.
 	FromSize uint64
-	ToSize   uint64
+	// The size of the larger tree.
+	ToSize uint64
 }
 
 func (b0 ProveConsistencyRequest_builder) Build() *ProveConsistencyRequest {
@@ -784,7 +792,7 @@ func (x *ProveConsistencyResponse) SetHashes(v [][]byte) {
 type ProveConsistencyResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// 32 bytes each (RFC 6962, section 2.1.2).
+	// The consistency proof, 32 bytes per hash (RFC 6962, section 2.1.2).
 	Hashes [][]byte
 }
 
@@ -950,17 +958,17 @@ func (x *GetCertificateRequest) WhichAward() case_GetCertificateRequest_Award {
 type GetCertificateRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// The wearer's id. It defaults to the session's wearer.
 	Wearer string
-	// One of the two.
-
 	// Fields of oneof xxx_hidden_Award:
+	// The medal to certify. Set either this field or `background`.
 	Medal *v1.Medal
-	// A sport's id.
+	// The sport id of the background to certify.
 	Background *string
 	// -- end of xxx_hidden_Award
-	// Leave out how it was earned.
+	// Omit the evidence of how the award was earned.
 	ShortForm bool
-	// Of a half that led to the award: the certificate then waits for what followed from it.
+	// Wait for this log sequence and its consequences. For a new award, pass the seq of the half that earned it.
 	MinSeq uint64
 }
 
@@ -995,11 +1003,12 @@ type isGetCertificateRequest_Award interface {
 }
 
 type getCertificateRequest_Medal struct {
+	// The medal to certify. Set either this field or `background`.
 	Medal v1.Medal `protobuf:"varint,2,opt,name=medal,proto3,enum=pinfold.log.v1.Medal,oneof"`
 }
 
 type getCertificateRequest_Background struct {
-	// A sport's id.
+	// The sport id of the background to certify.
 	Background string `protobuf:"bytes,3,opt,name=background,proto3,oneof"`
 }
 
@@ -1056,7 +1065,7 @@ func (x *GetCertificateResponse) SetCertificate(v []byte) {
 type GetCertificateResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// The certificate's file, JSON.
+	// The certificate as a JSON file (docs/reference/formats/certificate.md).
 	Certificate []byte
 }
 
@@ -1114,7 +1123,7 @@ func (x *ExportRequest) SetFrom(v uint64) {
 type ExportRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// The first sequence that is wanted; 0 = 1.
+	// The first log sequence to send. The default is 1.
 	From uint64
 }
 
@@ -1210,13 +1219,14 @@ func (x *ExportResponse) SetFacts(v []*StoredFact) {
 type ExportResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// Of the log.
+	// The log's epoch.
 	Epoch uint32
-	// Where the export ends.
+	// The last log sequence of this export.
 	End uint64
-	// The last sequence that a restore took over from the epoch before; 0 = the log is no restored one.
+	// For a restored log, the last sequence that was copied from the previous epoch. It is 0 if the log was never
+	// restored.
 	Kept uint64
-	// In log order, without a gap.
+	// The next facts, in log order and without gaps.
 	Facts []*StoredFact
 }
 
@@ -1231,6 +1241,7 @@ func (b0 ExportResponse_builder) Build() *ExportResponse {
 	return m0
 }
 
+// StoredFact is one fact as the log stores it.
 type StoredFact struct {
 	state               protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Seq      uint64                 `protobuf:"varint,1,opt,name=seq,proto3"`
@@ -1316,11 +1327,13 @@ func (x *StoredFact) SetPayload(v []byte) {
 type StoredFact_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// The fact's log sequence.
 	Seq uint64
-	// When the log stored it; of a restored one, when it was stored first.
+	// When the log stored the fact, in milliseconds since the Unix epoch. A restored fact keeps its original time.
 	StoredMs int64
-	Family   string
-	// As it is stored.
+	// The fact's family, such as roster or tap (docs/reference/formats/log.md).
+	Family string
+	// The stored bytes, which encode a pinfold.log.v1.Fact.
 	Payload []byte
 }
 

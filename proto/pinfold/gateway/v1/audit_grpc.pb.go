@@ -32,27 +32,31 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// AuditService lets anybody hold the operators to what the log once said, and wearers show what they have earned.
+// AuditService lets anyone verify that the log has not been rewritten, and lets wearers prove their awards.
 //
-// The facts of the log are the leaves of a Merkle tree as in RFC 6962: sequence n is leaf n-1. A checkpoint is a signed
-// note that says the tree's size and root (C2SP tlog-checkpoint). See docs/audit.md.
+// The facts of the log are the leaves of a Merkle tree as in RFC 6962, where log sequence n is leaf n-1. A checkpoint
+// is a signed note that states the tree's size and root hash (C2SP tlog-checkpoint). See docs/guides/audit.md.
 type AuditServiceClient interface {
-	// GetCheckpoint returns a signed checkpoint: the newest, or that of a size.
+	// GetCheckpoint returns a signed checkpoint for the current tree, or for the tree of a given size.
 	GetCheckpoint(ctx context.Context, in *GetCheckpointRequest, opts ...grpc.CallOption) (*GetCheckpointResponse, error)
-	// ListCheckpoints returns the checkpoints that the gateway signed by itself, each so many facts, oldest first.
+	// ListCheckpoints returns the checkpoints that this gateway signed automatically, oldest first. A gateway signs one
+	// after every fixed number of facts.
 	ListCheckpoints(ctx context.Context, in *ListCheckpointsRequest, opts ...grpc.CallOption) (*ListCheckpointsResponse, error)
-	// ListCheckpointKeys returns the keys of all gateways of the Games, each with the newest checkpoint that it signed.
+	// ListCheckpointKeys returns the signing key of every gateway, each with the newest checkpoint that it signed.
 	ListCheckpointKeys(ctx context.Context, in *ListCheckpointKeysRequest, opts ...grpc.CallOption) (*ListCheckpointKeysResponse, error)
-	// ProveInclusion proves that a leaf stands at a sequence of the tree of a size.
+	// ProveInclusion returns a proof that the tree of a given size contains the fact at a given log sequence.
 	ProveInclusion(ctx context.Context, in *ProveInclusionRequest, opts ...grpc.CallOption) (*ProveInclusionResponse, error)
-	// ProveConsistency proves that a tree begins with the leaves of a smaller one.
+	// ProveConsistency returns a proof that a smaller tree is a prefix of a larger one.
 	ProveConsistency(ctx context.Context, in *ProveConsistencyRequest, opts ...grpc.CallOption) (*ProveConsistencyResponse, error)
-	// GetCertificate returns what proves an award of a wearer to anybody, offline: `pinfold audit check`. The full form
-	// discloses the pins and wearers of the friends that the award counts, and when they tapped; the short form the award
-	// alone. NOT_AWARDED says that the wearer has no such award.
+	// GetCertificate returns a certificate for one of the wearer's awards. Anyone can verify it offline with `pinfold
+	// audit check`. The call fails with NOT_AWARDED if the wearer has no such award.
+	//
+	// The full form discloses the pin ids, wearer ids and tap times of the friends who count towards the award. The short
+	// form discloses only the award.
 	GetCertificate(ctx context.Context, in *GetCertificateRequest, opts ...grpc.CallOption) (*GetCertificateResponse, error)
-	// Export sends the log as it is stored, from a sequence up to its end when it is asked for: what `pinfold audit` makes an archive
-	// of. Who was cut off goes on behind the last message that came.
+	// Export streams the stored facts, from a given log sequence to the end of the log at the time of the call. `pinfold
+	// audit export` saves them as an archive. After an interruption, resume from the sequence after the last fact
+	// received.
 	Export(ctx context.Context, in *ExportRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[ExportResponse], error)
 }
 
@@ -147,27 +151,31 @@ type AuditService_ExportClient = grpc.ServerStreamingClient[ExportResponse]
 // All implementations must embed UnimplementedAuditServiceServer
 // for forward compatibility.
 //
-// AuditService lets anybody hold the operators to what the log once said, and wearers show what they have earned.
+// AuditService lets anyone verify that the log has not been rewritten, and lets wearers prove their awards.
 //
-// The facts of the log are the leaves of a Merkle tree as in RFC 6962: sequence n is leaf n-1. A checkpoint is a signed
-// note that says the tree's size and root (C2SP tlog-checkpoint). See docs/audit.md.
+// The facts of the log are the leaves of a Merkle tree as in RFC 6962, where log sequence n is leaf n-1. A checkpoint
+// is a signed note that states the tree's size and root hash (C2SP tlog-checkpoint). See docs/guides/audit.md.
 type AuditServiceServer interface {
-	// GetCheckpoint returns a signed checkpoint: the newest, or that of a size.
+	// GetCheckpoint returns a signed checkpoint for the current tree, or for the tree of a given size.
 	GetCheckpoint(context.Context, *GetCheckpointRequest) (*GetCheckpointResponse, error)
-	// ListCheckpoints returns the checkpoints that the gateway signed by itself, each so many facts, oldest first.
+	// ListCheckpoints returns the checkpoints that this gateway signed automatically, oldest first. A gateway signs one
+	// after every fixed number of facts.
 	ListCheckpoints(context.Context, *ListCheckpointsRequest) (*ListCheckpointsResponse, error)
-	// ListCheckpointKeys returns the keys of all gateways of the Games, each with the newest checkpoint that it signed.
+	// ListCheckpointKeys returns the signing key of every gateway, each with the newest checkpoint that it signed.
 	ListCheckpointKeys(context.Context, *ListCheckpointKeysRequest) (*ListCheckpointKeysResponse, error)
-	// ProveInclusion proves that a leaf stands at a sequence of the tree of a size.
+	// ProveInclusion returns a proof that the tree of a given size contains the fact at a given log sequence.
 	ProveInclusion(context.Context, *ProveInclusionRequest) (*ProveInclusionResponse, error)
-	// ProveConsistency proves that a tree begins with the leaves of a smaller one.
+	// ProveConsistency returns a proof that a smaller tree is a prefix of a larger one.
 	ProveConsistency(context.Context, *ProveConsistencyRequest) (*ProveConsistencyResponse, error)
-	// GetCertificate returns what proves an award of a wearer to anybody, offline: `pinfold audit check`. The full form
-	// discloses the pins and wearers of the friends that the award counts, and when they tapped; the short form the award
-	// alone. NOT_AWARDED says that the wearer has no such award.
+	// GetCertificate returns a certificate for one of the wearer's awards. Anyone can verify it offline with `pinfold
+	// audit check`. The call fails with NOT_AWARDED if the wearer has no such award.
+	//
+	// The full form discloses the pin ids, wearer ids and tap times of the friends who count towards the award. The short
+	// form discloses only the award.
 	GetCertificate(context.Context, *GetCertificateRequest) (*GetCertificateResponse, error)
-	// Export sends the log as it is stored, from a sequence up to its end when it is asked for: what `pinfold audit` makes an archive
-	// of. Who was cut off goes on behind the last message that came.
+	// Export streams the stored facts, from a given log sequence to the end of the log at the time of the call. `pinfold
+	// audit export` saves them as an archive. After an interruption, resume from the sequence after the last fact
+	// received.
 	Export(*ExportRequest, grpc.ServerStreamingServer[ExportResponse]) error
 	mustEmbedUnimplementedAuditServiceServer()
 }

@@ -4,12 +4,19 @@
 // 	protoc        (unknown)
 // source: pinfold/gateway/v1/gateway.proto
 
-// The public API: what phones, apps and operators call. See pinfold.tap.v1 for seq, min_seq and the text of ids; a pin
-// is 16 lower-case hex digits. Errors carry google.rpc.ErrorInfo with a Reason and the domain "pinfold", and where waiting
-// helps google.rpc.RetryInfo.
+// The public API of a Pinfold gateway, for phones, apps and operators.
 //
-// Each RPC says by its rule who may call it. A token goes into the header `authorization: Bearer TOKEN`: the access token of
-// a session, or an operator's. Where a request names a wearer, an empty one is the wearer of the session that asks.
+// The rule option of each method states who may call it. Send a session's access token or an operator token in the
+// header `authorization: Bearer TOKEN` (docs/reference/authentication.md).
+//
+// A pin id is 16 lower-case hexadecimal digits, and a wearer id is 26 lower-case base32 characters. Session ids and tap
+// ids are 32 hexadecimal digits. A log sequence is the position of a fact (event) in the log, counted from 1.
+//
+// The seq field of a response is the log sequence that the response reflects. A request with min_seq waits until the
+// gateway can reflect that sequence, and fails with SEQ_NOT_REACHED at its deadline.
+//
+// Errors carry google.rpc.ErrorInfo with the domain "pinfold" and a Reason. They also carry google.rpc.RetryInfo if
+// waiting can help (docs/reference/errors.md).
 
 package gatewayv1
 
@@ -33,89 +40,91 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
-// Reason says why something was refused. Those of admission stand first, in the order in which it checks.
+// Reason is a machine-readable code for why a call failed or a statement was refused. The values up to LOG_FULL are
+// checks that Deliver applies to a statement, listed in the order in which they run.
 type Reason int32
 
 const (
 	Reason_REASON_UNSPECIFIED Reason = 0
-	// More statements or pins than one request may hold; the limit is in the error.
+	// The request has too many statements or pins. The error states the limit.
 	Reason_REASON_UPLOAD_TOO_LARGE Reason = 1
-	// The first four bytes name no statement.
+	// The first four bytes of the statement are not a known statement type.
 	Reason_REASON_UNKNOWN_MAGIC Reason = 2
-	// A wrong length, or a value that the layout or the API does not allow.
+	// A value has the wrong length, or is not allowed by the statement format or the API.
 	Reason_REASON_MALFORMED Reason = 3
-	// Bytes that the layout keeps for later are not zero.
+	// The statement's reserved bytes are not zero.
 	Reason_REASON_RESERVED_NOT_ZERO Reason = 4
-	// The pin met itself.
+	// The half names the same pin on both sides of the tap.
 	Reason_REASON_SELF_TAP Reason = 5
-	// No such pin is registered.
+	// The pin is not registered.
 	Reason_REASON_UNKNOWN_PIN Reason = 6
-	// The pin was retired, or its wearer erased.
+	// The pin was retired, or its wearer was erased.
 	Reason_REASON_RETIRED_PIN Reason = 7
-	// The pin is paired with nobody yet.
+	// The pin is not paired with a wearer yet.
 	Reason_REASON_UNPAIRED_PIN Reason = 8
-	// By the time of the log it is before the opening, or past the closing and its grace.
+	// By the log's clock, the Games have not opened yet, or they have closed and the grace period for uploads is over.
 	Reason_REASON_CLOSED Reason = 16
-	// The signature does not hold, of a pin or of an app, or the ticket was not sealed by these gateways.
+	// The signature of a pin or an app is invalid, or the ticket was not issued by a gateway of these Games.
 	Reason_REASON_BAD_SIGNATURE Reason = 9
-	// The pin that was met is not registered.
+	// The other pin of the tap is not registered.
 	Reason_REASON_UNKNOWN_PEER Reason = 10
-	// It counts the steps of a slot that begins later than now and a tolerance.
+	// The step report covers a quarter hour that starts in the future, by more than the clock tolerance.
 	Reason_REASON_FROM_FUTURE Reason = 11
-	// More steps in a quarter hour than anybody takes.
+	// The step report has more than 4,500 steps in a quarter hour.
 	Reason_REASON_IMPLAUSIBLE_STEPS Reason = 12
-	// Too many statements of one pin, too many bad signatures of who calls, or more calls than the limits have for it: come again
-	// later.
+	// A rate limit was exceeded: statements per pin, bad signatures per caller, or calls. Retry later.
 	Reason_REASON_RATE_LIMITED Reason = 13
-	// Nobody knows whether the log has stored it: deliver it again.
+	// The log did not confirm the write, so it may or may not be stored. Send it again.
 	Reason_REASON_LOG_UNAVAILABLE Reason = 14
-	// The log has no room: deliver it again, once the operators have made some.
+	// The log is out of storage. Send the request again after the operators have added space.
 	Reason_REASON_LOG_FULL Reason = 15
-	// A pin id that is not the hash of its key.
+	// The pin id is not the hash of the public key.
 	Reason_REASON_KEY_MISMATCH Reason = 20
-	// The service has not folded min_seq within the deadline.
+	// The service did not process the log up to min_seq before the call's deadline.
 	Reason_REASON_SEQ_NOT_REACHED Reason = 21
 	// The wearer does not hold the background.
 	Reason_REASON_NOT_UNLOCKED Reason = 22
-	// No such friendship.
+	// The friendship does not exist.
 	Reason_REASON_NOT_FRIENDS Reason = 23
-	// The pin is paired with another wearer, for ever.
+	// The pin is already paired with a wearer. A pairing is permanent.
 	Reason_REASON_PAIRED_ELSEWHERE Reason = 24
-	// The ticket is too old, or of a log before this one, or the session that asked for it has ended: begin again.
+	// The ticket has expired, was issued before the log was restored, or was requested by a session that has ended.
+	// Request a new challenge.
 	Reason_REASON_CHALLENGE_EXPIRED Reason = 25
-	// The watcher did not take what it was sent.
+	// The client did not read the stream fast enough.
 	Reason_REASON_SLOW_READER Reason = 26
-	// The wearer was not given that medal or background.
+	// The wearer was not awarded that medal or background.
 	Reason_REASON_NOT_AWARDED Reason = 27
-	// The command follows one that is not the last any more: read again, and decide anew. Of a renewal: it was granted already, so
-	// sign a new one.
+	// The state changed after the caller read it. Read it again before retrying. For RenewSession, the renewal was
+	// already used, so sign a new one.
 	Reason_REASON_STALE Reason = 28
-	// What was signed tells of another time than the gateway's, which is in the error: sign again with that.
+	// The signed time is too far from the gateway's time. Sign again with the time_ms from the error's metadata.
 	Reason_REASON_CLOCK_WRONG Reason = 29
-	// The Merkle tree of this gateway cannot grow, or it signs nothing, for now: the message says why. Ask again later, or
-	// another gateway.
+	// This gateway currently cannot extend its Merkle tree or sign checkpoints, and the message explains why. Retry later
+	// or at another gateway.
 	Reason_REASON_AUDIT_PAUSED Reason = 30
-	// The call needs a token, and brought none that is good for it.
+	// The call needs a token, and the token is missing or invalid.
 	Reason_REASON_NO_TOKEN Reason = 31
-	// The access token is over, or of a log before this one: renew the session.
+	// The access token has expired, or was issued before the log was restored. Renew the session.
 	Reason_REASON_TOKEN_EXPIRED Reason = 32
-	// The session was ended, its pin retired, or its wearer erased: open another one, with a pin.
+	// The session was ended, its pin was retired, or its wearer was erased. Open a new session with a pin.
 	Reason_REASON_SESSION_ENDED Reason = 33
-	// Who calls may not do that. What is another's and what does not exist are answered alike.
+	// The caller lacks permission. A request for another wearer's data and a request for nonexistent data get the same
+	// error.
 	Reason_REASON_NOT_ALLOWED Reason = 34
-	// The log was restored, and its epoch, which is in the error, is another one: sign again with that.
+	// The log was restored from a backup and has a new epoch. Sign again with the epoch from the error's metadata.
 	Reason_REASON_EPOCH_CHANGED Reason = 35
-	// There is no such one-time code, or it was used, or its time is over.
+	// The one-time code is malformed, unknown, used, expired or revoked.
 	Reason_REASON_CODE_SPENT Reason = 36
-	// What the session asks for has to wait, as it is younger than a day and an older one lives, which is told and may refuse it:
-	// the metadata of the ErrorInfo names the act, and due_ms. Ending a session, a lost pin and an erasure are then done by
-	// themselves; to pair a pin and to export, ask again then.
+	// The action must wait, because the session is less than a day old and an older session may refuse it. The error's
+	// metadata has the action's id (act) and the end of the wait (due_ms). Ending a session, reporting a pin lost and
+	// erasing then happen automatically. For any other action, repeat the call after due_ms.
 	Reason_REASON_YOUNG_SESSION Reason = 37
-	// More software pins than these Games take.
+	// The Games have reached their limit of software pins.
 	Reason_REASON_TOO_MANY_PINS Reason = 38
-	// The act was refused by an older session.
+	// An older session refused the action.
 	Reason_REASON_ACT_REFUSED Reason = 39
-	// The rules in force do not enable QR taps. Deliver the half again after the organiser enables them.
+	// The current rules do not enable QR taps. Deliver the half again after the organiser enables them.
 	Reason_REASON_QR_TAPS_OFF Reason = 40
 	// The wearer has the maximum number of active pins. Report one lost first.
 	Reason_REASON_TOO_MANY_DEVICES Reason = 41
@@ -229,20 +238,30 @@ func (x Reason) Number() protoreflect.EnumNumber {
 	return protoreflect.EnumNumber(x)
 }
 
+// ActKind is the type of an account action.
 type ActKind int32
 
 const (
 	ActKind_ACT_KIND_UNSPECIFIED ActKind = 0
-	ActKind_ACT_KIND_PAIR        ActKind = 1
-	ActKind_ACT_KIND_EXPORT      ActKind = 2
-	ActKind_ACT_KIND_ERASE       ActKind = 3
+	// Pair another pin.
+	ActKind_ACT_KIND_PAIR ActKind = 1
+	// Export the wearer's data.
+	ActKind_ACT_KIND_EXPORT ActKind = 2
+	// Erase the wearer.
+	ActKind_ACT_KIND_ERASE ActKind = 3
+	// Report a pin lost.
 	ActKind_ACT_KIND_REPORT_LOST ActKind = 4
+	// End another session.
 	ActKind_ACT_KIND_END_SESSION ActKind = 5
-	ActKind_ACT_KIND_UNFRIEND    ActKind = 6
-	ActKind_ACT_KIND_BLOCK       ActKind = 7
-	ActKind_ACT_KIND_UNBLOCK     ActKind = 8
-	ActKind_ACT_KIND_SET_CARD    ActKind = 9
-	// AccountService.CreateCode.
+	// End a friendship.
+	ActKind_ACT_KIND_UNFRIEND ActKind = 6
+	// Block a wearer.
+	ActKind_ACT_KIND_BLOCK ActKind = 7
+	// Unblock a wearer.
+	ActKind_ACT_KIND_UNBLOCK ActKind = 8
+	// Change the card.
+	ActKind_ACT_KIND_SET_CARD ActKind = 9
+	// Create a device code or a recovery code with AccountService.CreateCode.
 	ActKind_ACT_KIND_CREATE_CODE ActKind = 10
 )
 
@@ -298,14 +317,18 @@ func (x ActKind) Number() protoreflect.EnumNumber {
 	return protoreflect.EnumNumber(x)
 }
 
+// ActState is the progress of an account action.
 type ActState int32
 
 const (
 	ActState_ACT_STATE_UNSPECIFIED ActState = 0
-	ActState_ACT_STATE_WAITING     ActState = 1
-	ActState_ACT_STATE_REFUSED     ActState = 2
-	ActState_ACT_STATE_DOING       ActState = 3
-	// It did not have to wait, and is shown for the older session to know.
+	// The action waits until due_ms, and an older session can refuse it.
+	ActState_ACT_STATE_WAITING ActState = 1
+	// An older session refused the action.
+	ActState_ACT_STATE_REFUSED ActState = 2
+	// The wait is over and the gateway is performing the action.
+	ActState_ACT_STATE_DOING ActState = 3
+	// The action needed no wait and is complete. It is listed to inform the older session.
 	ActState_ACT_STATE_DONE ActState = 4
 )
 
@@ -349,16 +372,17 @@ func (x ActState) Number() protoreflect.EnumNumber {
 	return protoreflect.EnumNumber(x)
 }
 
+// ExportFormat is the file format of ExportFriends.
 type ExportFormat int32
 
 const (
-	// vCard 4, one card behind another.
+	// Concatenated vCard 4 cards.
 	ExportFormat_EXPORT_FORMAT_UNSPECIFIED ExportFormat = 0
-	// Comma-separated, with a first line that names the columns. No cell is taken for a formula.
+	// CSV with a header line. Cells are escaped so that spreadsheets do not treat them as formulas.
 	ExportFormat_EXPORT_FORMAT_CSV ExportFormat = 1
-	// vCard 3.0, which more address books import.
+	// Concatenated vCard 3.0 cards, which more address books can import.
 	ExportFormat_EXPORT_FORMAT_VCARD3 ExportFormat = 2
-	// CSV with two more columns: the meeting time and the caller's private note.
+	// CSV with two more columns: `met` (the meeting time) and `private_note` (the caller's note).
 	ExportFormat_EXPORT_FORMAT_CSV_WITH_NOTES ExportFormat = 3
 )
 
@@ -400,14 +424,17 @@ func (x ExportFormat) Number() protoreflect.EnumNumber {
 	return protoreflect.EnumNumber(x)
 }
 
+// Status says whether the gateway accepted a statement.
 type Status int32
 
 const (
 	Status_STATUS_UNSPECIFIED Status = 0
-	Status_STATUS_ACCEPTED    Status = 1
-	// This gateway knows that the log holds it.
+	// The log has stored the statement durably.
+	Status_STATUS_ACCEPTED Status = 1
+	// This gateway knows that the log already has the statement.
 	Status_STATUS_ALREADY_ACCEPTED Status = 2
-	Status_STATUS_REFUSED          Status = 3
+	// The statement was refused. Answer.reason says why.
+	Status_STATUS_REFUSED Status = 3
 )
 
 // Enum value maps for Status.
@@ -448,6 +475,7 @@ func (x Status) Number() protoreflect.EnumNumber {
 	return protoreflect.EnumNumber(x)
 }
 
+// GetFaceRequest selects a wearer's face and says how recent it must be.
 type GetFaceRequest struct {
 	state             protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Wearer string                 `protobuf:"bytes,1,opt,name=wearer,proto3"`
@@ -529,9 +557,12 @@ func (x *GetFaceRequest) ClearSeen() {
 type GetFaceRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// The wearer's id. It defaults to the session's wearer.
 	Wearer string
+	// Wait until the face reflects this log sequence and its consequences, such as a friendship or an award.
 	MinSeq uint64
-	// What the last face that was seen reflected: nothing then goes back, whichever replicas answer.
+	// The `reflected` field of the last face that the client received. The response is then at least as recent, whichever
+	// replica serves it.
 	Seen *Reflected
 }
 
@@ -545,8 +576,8 @@ func (b0 GetFaceRequest_builder) Build() *GetFaceRequest {
 	return m0
 }
 
-// Reflected says how much of the log a face reflects. Its parts are kept by services that fold the log each at its own
-// pace, so it takes a sequence for each: with the lower of them as min_seq, what is shown of the other could go back.
+// Reflected records how much of the log each part of a face reflects. Separate services compute the parts, each at its
+// own pace. A single min_seq therefore cannot stop every part from reverting to an older state.
 type Reflected struct {
 	state             protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Awards uint64                 `protobuf:"varint,1,opt,name=awards,proto3"`
@@ -605,9 +636,9 @@ func (x *Reflected) SetSteps(v uint64) {
 type Reflected_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// Friends, medal and backgrounds.
+	// The log sequence that the friend count, medal and backgrounds reflect.
 	Awards uint64
-	// The steps of today.
+	// The log sequence that today's step count reflects.
 	Steps uint64
 }
 
@@ -620,7 +651,7 @@ func (b0 Reflected_builder) Build() *Reflected {
 	return m0
 }
 
-// Face is all that a wearer's pin shows.
+// Face is everything that a wearer's pin displays.
 type Face struct {
 	state                     protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Seq            uint64                 `protobuf:"varint,1,opt,name=seq,proto3"`
@@ -913,39 +944,43 @@ func (x *Face) ClearZone() {
 type Face_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// The lower of the sequences that its parts reflect.
-	Seq     uint64
-	Wearer  string
+	// The lower of the two log sequences in `reflected`.
+	Seq uint64
+	// The wearer's id.
+	Wearer string
+	// The number of current friends.
 	Friends uint32
-	// The highest medal held.
+	// The highest medal that the wearer holds.
 	Medal v1.Medal
-	// The background that the pin displays: a sport's id; empty = none chosen.
+	// The sport id of the background that the pin displays. It is empty if none is chosen.
 	Background string
-	// Backgrounds held.
+	// The number of backgrounds that the wearer holds.
 	Backgrounds uint32
-	// Absent when every background was given.
+	// The next background to unlock. It is absent if every background has been awarded.
 	NextBackground *v11.NextBackground
-	// Absent when every medal was given.
+	// The next medal to earn. It is absent if every medal has been awarded.
 	NextMedal *v11.NextMedal
-	// Today, in the time zone of the Games.
+	// Today's steps, in the time zone of the Games.
 	Today *v12.Day
-	// The steps of a day that reach the goal.
+	// The daily step goal.
 	StepGoal uint32
-	// For the next request, as what was seen.
+	// Pass this value as `seen` in the next request.
 	Reflected *Reflected
-	// The gateway's time as it answers, in milliseconds since the Unix epoch: a phone whose own is far from it is wrong. A
-	// watch sends no face only because time has passed. 0 = a gateway of an earlier version.
+	// The gateway's current time, in milliseconds since the Unix epoch. Use it to detect a wrong phone clock. WatchFace
+	// does not send a face just because this time advanced. Older gateways send 0.
 	TimeMs int64
-	// The English name of the background, by the rules in force; empty = none is chosen, or they do not have that sport any
-	// more. That of the next one stands in next_background.
+	// The English name of the displayed background. It is empty if none is chosen, or if the current rules no longer list
+	// that sport.
 	BackgroundName string
-	// Of the rules in force; absent before any were adopted, or from a rewards service of an earlier version.
+	// The friend counts that awards need under the current rules. It is absent if the log has no rules yet, or if the
+	// rewards service is an older version.
 	Thresholds *v11.Thresholds
-	// The local time by which today is today, and its next change; absent before any rules were adopted or any time has
-	// passed, or from a steps service of an earlier version. A watch sends a face when it changes.
+	// The time zone that defines today, and its next change. WatchFace sends a face when the zone changes. It is absent
+	// if the log has no rules or no time yet, or if the steps service is an older version.
 	Zone *v12.Zone
-	// Only in WatchFace: the sequence of the latest QR half that named the session's pin during this watch; 0 = none.
-	// Call QRService.ListTapRequests when a watch starts, and with this as min_seq whenever it grows.
+	// Set only by WatchFace: the log sequence of the latest QR half that named the session's pin during this stream, or
+	// 0. Call QRService.ListTapRequests when a stream starts. Call it again whenever this value grows, and pass the value
+	// as min_seq.
 	TapRequestSeq uint64
 }
 
@@ -1168,23 +1203,24 @@ func (x *GetGamesResponse) ClearZone() {
 type GetGamesResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// As an app names them in what it signs.
+	// The id of the Games. Apps sign it as the `iss` claim.
 	Games string
-	// Of the log.
+	// The log's epoch, which increases with each restore from a backup.
 	Epoch uint32
-	// As in Face.
+	// The gateway's current time, in milliseconds since the Unix epoch. Older gateways send 0.
 	TimeMs int64
-	// As in Face.
+	// The time zone of the Games, and its next change. It is absent if the steps service cannot supply it.
 	Zone *v12.Zone
-	// The rules in force enable QR taps.
+	// Whether the current rules enable QR taps.
 	QrTaps bool
-	// When the event opens, in milliseconds since the Unix epoch; 0 = the rules set no opening.
+	// When the Games open, in milliseconds since the Unix epoch. It is 0 if the rules set no opening.
 	OpensMs int64
-	// When the event closes; 0 = the rules set no closing.
+	// When the Games close, in milliseconds since the Unix epoch. It is 0 if the rules set no closing.
 	ClosesMs int64
-	// The event's name in the rules in force.
+	// The display name of the Games, from the current rules.
 	Name string
-	// The URL at which attendees reach the pages, without a trailing slash. Empty if the gateway has no --public-url.
+	// The URL at which attendees reach the web pages, without a trailing slash. It is empty if the gateway has no
+	// --public-url.
 	PublicUrl string
 }
 
@@ -1286,13 +1322,15 @@ func (x *BeginPairingRequest) SetConsent(v string) {
 type BeginPairingRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// That is to sign the challenge.
+	// The id of the pin that will sign the challenge.
 	Pin string
-	// The public key of the app, which alone can use the answer: a JWK (RFC 7517) of P-256 or Ed25519, as text.
+	// The app's public key: a P-256 or Ed25519 JWK (RFC 7517), as JSON text. Only the holder of this key can use the
+	// ticket.
 	AppKey string
-	// Of an operator, for a wearer who has lost every pin and every app.
+	// Optional. A one-time code from an operator, for a wearer who has lost every pin and every app.
 	Code string
-	// Of a session that pairs another pin with its wearer: what its app signs for that, as docs/api.md has it.
+	// Required if a session pairs another pin with its wearer: the app's signed consent, with the act "pair"
+	// (docs/reference/authentication.md).
 	Consent string
 }
 
@@ -1365,9 +1403,10 @@ func (x *BeginSessionRequest) SetAppKey(v string) {
 type BeginSessionRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// As in BeginPairingRequest.
+	// The id of the pin that will sign the challenge.
 	Pin string
-	// As in BeginPairingRequest.
+	// The app's public key: a P-256 or Ed25519 JWK (RFC 7517), as JSON text. Only the holder of this key can use the
+	// ticket.
 	AppKey string
 }
 
@@ -1380,7 +1419,7 @@ func (b0 BeginSessionRequest_builder) Build() *BeginSessionRequest {
 	return m0
 }
 
-// Begun is a pairing, or the opening of a session, that waits for the pin's proof.
+// Begun holds the challenge that a pin must sign to complete a pairing or to open a session.
 type Begun struct {
 	state                protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Challenge []byte                 `protobuf:"bytes,1,opt,name=challenge,proto3"`
@@ -1481,15 +1520,16 @@ func (x *Begun) SetGames(v string) {
 type Begun_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// 32 bytes, for the pin's proof of possession. Its six digits are to be the same on both screens.
+	// The 32 bytes for the pin to sign. The app and the pin each derive six digits from them, and the person checks that
+	// the digits match.
 	Challenge []byte
-	// Milliseconds since the Unix epoch.
+	// When the challenge and the ticket expire, in milliseconds since the Unix epoch.
 	ExpiresMs int64
-	// As in Face.
+	// The gateway's current time, in milliseconds since the Unix epoch. Older gateways send 0.
 	TimeMs int64
-	// All that the challenge was made of. Nobody but a gateway can read it.
+	// The inputs of the challenge, encrypted so that only gateways can read them. Send it back unchanged with the proof.
 	Ticket []byte
-	// The Games, as the app names them in what it signs.
+	// The id of the Games. Apps sign it as the `iss` claim.
 	Games string
 }
 
@@ -1505,6 +1545,7 @@ func (b0 Begun_builder) Build() *Begun {
 	return m0
 }
 
+// ProveRequest carries a pin's signed response to a challenge.
 type ProveRequest struct {
 	state                protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Statement []byte                 `protobuf:"bytes,1,opt,name=statement,proto3"`
@@ -1596,14 +1637,14 @@ func (x *ProveRequest) SetOpen(v string) {
 type ProveRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// The proof that the pin signed: 52 bytes, beginning PFP1.
+	// The proof that the pin signed: 52 bytes that start with PFP1.
 	Statement []byte
-	// Ed25519, 64 bytes.
+	// The pin's Ed25519 signature of the statement, 64 bytes.
 	Signature []byte
-	// As it was begun with.
+	// The ticket that came with the challenge.
 	Ticket []byte
-	// What the app signs to use the ticket: a compact JWS, typ pinfold-open, of {iss: the Games, challenge: in base64url}, with
-	// the app's JWK in its header.
+	// The app's signature: a compact JWS of type pinfold-open, with the app's JWK in its header. Its claims are `iss`
+	// (the id of the Games) and `challenge` (in base64url).
 	Open string
 }
 
@@ -1618,7 +1659,7 @@ func (b0 ProveRequest_builder) Build() *ProveRequest {
 	return m0
 }
 
-// Session is an app's right to speak for its wearer, with an access token.
+// Session authorises an app to act for a wearer.
 type Session struct {
 	state                  protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Id          string                 `protobuf:"bytes,1,opt,name=id,proto3"`
@@ -1761,21 +1802,23 @@ func (x *Session) SetSeq(v uint64) {
 type Session_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// 32 hex digits.
-	Id     string
+	// The session's id, 32 hexadecimal digits.
+	Id string
+	// The wearer's id.
 	Wearer string
-	// With which it was opened.
+	// The id of the pin that opened the session.
 	Pin string
-	// For the header `authorization: Bearer TOKEN`: a JWT, which nobody has to read.
+	// The token for the header `authorization: Bearer TOKEN`. It is a JWT, but apps do not need to parse it.
 	AccessToken string
-	// When the access token ends, in milliseconds since the Unix epoch. Renew the session before.
+	// When the access token expires, in milliseconds since the Unix epoch. Renew the session before then.
 	ExpiresMs int64
-	// As in Face.
+	// The gateway's current time, in milliseconds since the Unix epoch. Older gateways send 0.
 	TimeMs int64
-	// The Games and the epoch of their log, as the app names them in what it signs.
+	// The id of the Games. Apps sign it as the `iss` claim.
 	Games string
+	// The log's epoch. Apps sign it as the `epoch` claim.
 	Epoch uint32
-	// Of the pairing, where it was one: for min_seq.
+	// The log sequence of the pairing, if this call paired a pin. Pass it as min_seq to later reads.
 	Seq uint64
 }
 
@@ -1841,9 +1884,9 @@ func (x *RenewSessionRequest) SetRenewal(v string) {
 type RenewSessionRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// What the app signs: a compact JWS, typ pinfold-renew, of {iss: the Games, epoch, sid: the session, random: 16 bytes in
-	// base64url, iat: now in seconds}, with its JWK in the header. CLOCK_WRONG and EPOCH_CHANGED say in the metadata of their
-	// ErrorInfo what to sign instead: time_ms, epoch.
+	// A compact JWS of type pinfold-renew, signed by the app, with the app's JWK in its header. Its claims are `iss` (the
+	// id of the Games), `epoch`, `sid` (the session's id), `random` (16 bytes in base64url) and `iat` (the current time
+	// in seconds). After CLOCK_WRONG or EPOCH_CHANGED, sign again with the time_ms or epoch from the error's metadata.
 	Renewal string
 }
 
@@ -1946,6 +1989,7 @@ func (x *ListSessionsResponse) SetSessions(v []*SessionInfo) {
 type ListSessionsResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// The wearer's sessions, oldest first.
 	Sessions []*SessionInfo
 }
 
@@ -1957,6 +2001,7 @@ func (b0 ListSessionsResponse_builder) Build() *ListSessionsResponse {
 	return m0
 }
 
+// SessionInfo describes an open session.
 type SessionInfo struct {
 	state              protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Id      string                 `protobuf:"bytes,1,opt,name=id,proto3"`
@@ -2051,13 +2096,15 @@ func (x *SessionInfo) SetCurrent(v bool) {
 type SessionInfo_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	Id  string
+	// The session's id.
+	Id string
+	// The id of the pin that opened the session.
 	Pin string
-	// Milliseconds since the Unix epoch.
+	// When the session was opened, in milliseconds since the Unix epoch.
 	MadeMs int64
-	// When it was renewed last.
+	// When the session was last renewed, in milliseconds since the Unix epoch.
 	UsedMs int64
-	// It is the one that asks.
+	// Whether this is the calling session.
 	Current bool
 }
 
@@ -2131,9 +2178,9 @@ func (x *EndSessionRequest) SetConsent(v string) {
 type EndSessionRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// Empty = the one that asks.
+	// The id of the session to end. It defaults to the calling session.
 	Session string
-	// To end another one: what the app signs for that, as docs/api.md has it.
+	// Required to end another session: the app's signed consent, with the act "end" (docs/reference/authentication.md).
 	Consent string
 }
 
@@ -2259,10 +2306,12 @@ func (x *ReportLostRequest) SetKeepPaired(v bool) {
 type ReportLostRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// The id of the lost pin.
 	Pin string
-	// What the app signs for that, as docs/api.md has it.
+	// The app's signed consent, with the act "lost" (docs/reference/authentication.md).
 	Consent string
-	// Do not retire the pins that sessions of the lost one have paired: whoever found it may have done that.
+	// Keep the pins that the lost pin's sessions paired. By default they are retired too, because a finder may have
+	// paired them.
 	KeepPaired bool
 }
 
@@ -2334,8 +2383,9 @@ func (x *ReportLostResponse) SetPins(v []string) {
 type ReportLostResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// The log sequence that this response reflects.
 	Seq uint64
-	// All pins that were retired, now or before.
+	// The ids of all affected pins, including those that were already retired.
 	Pins []string
 }
 
@@ -2439,6 +2489,7 @@ func (x *ListActsResponse) SetActs(v []*Act) {
 type ListActsResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// The actions, ordered by due_ms.
 	Acts []*Act
 }
 
@@ -2450,7 +2501,8 @@ func (b0 ListActsResponse_builder) Build() *ListActsResponse {
 	return m0
 }
 
-// Act is what a young session asked for, or did, while an older one lived.
+// Act is an account action that a session less than a day old requested or performed while the wearer had an older
+// session.
 type Act struct {
 	state              protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Id      string                 `protobuf:"bytes,1,opt,name=id,proto3"`
@@ -2557,15 +2609,17 @@ func (x *Act) SetDueMs(v int64) {
 type Act_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// 32 hex digits.
-	Id    string
-	Kind  ActKind
+	// The action's id, 32 hexadecimal digits.
+	Id string
+	// What the action does.
+	Kind ActKind
+	// Whether the action is waiting, refused, in progress or done.
 	State ActState
-	// The session that asked.
+	// The id of the session that requested the action.
 	Session string
-	// What it is about, as text: a pin, a session, a wearer; may be empty.
+	// The object of the action: a pin id, a session id, a wearer id or a kind of code. It may be empty.
 	Target string
-	// When it may be done, or was, in milliseconds since the Unix epoch.
+	// When the wait ends, or when the action was performed, in milliseconds since the Unix epoch.
 	DueMs int64
 }
 
@@ -2628,6 +2682,7 @@ func (x *RefuseActRequest) SetId(v string) {
 type RefuseActRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// The action's id, from ListActs.
 	Id string
 }
 
@@ -2725,6 +2780,7 @@ func (b0 GetMyCardRequest_builder) Build() *GetMyCardRequest {
 	return m0
 }
 
+// MyCard is the wearer's own card and its version.
 type MyCard struct {
 	state              protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Card    *v13.Card              `protobuf:"bytes,1,opt,name=card,proto3"`
@@ -2806,10 +2862,12 @@ func (x *MyCard) ClearCard() {
 type MyCard_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// The card, with the audience of each field.
 	Card *v13.Card
-	// For SetCard; 0 = there is none yet.
+	// Pass this value as `replaces` to SetCard. It is 0 if the wearer has no card yet.
 	Version uint64
-	// It came back from a backup and is shown to nobody until it is set again: what was withdrawn since stays withdrawn.
+	// Whether the card was restored from a backup. Nobody else sees a restored card until the wearer sets it again, so
+	// details removed after the backup stay private.
 	Hidden bool
 }
 
@@ -2892,8 +2950,9 @@ func (x *SetCardRequest) ClearCard() {
 type SetCardRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// The complete new card.
 	Card *v13.Card
-	// The version that it replaces; 0 = there is none yet.
+	// The version of the card to replace, or 0 if the wearer has no card yet.
 	Replaces uint64
 }
 
@@ -2988,13 +3047,13 @@ func (x *GetCardRequest) SetVcard3(v bool) {
 type GetCardRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// The friend; empty = the wearer: what friends see.
+	// The friend's id. Leave it empty to get the caller's own card as friends see it.
 	Wearer string
-	// As vCard 4 too.
+	// Also return the card as vCard 4.
 	Vcard bool
-	// Of a tap, whose friend is asked for: the answer then waits for it.
+	// Wait for this log sequence. To read the card of a new friend, pass the seq of the tap.
 	MinSeq uint64
-	// With vcard: return version 3.0, which more address books import.
+	// With `vcard`, return version 3.0, which more address books can import.
 	Vcard3 bool
 }
 
@@ -3078,9 +3137,9 @@ func (x *GetCardResponse) ClearCard() {
 type GetCardResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// Empty where the friend shows nothing.
+	// The fields that the friend shares. It is empty if the friend shares nothing.
 	Card *v13.Shown
-	// Media type text/vcard; only where it was asked for.
+	// The card in the text/vcard format, if it was requested.
 	Vcard string
 }
 
@@ -3151,8 +3210,9 @@ func (x *ExportFriendsRequest) SetPageToken(v string) {
 type ExportFriendsRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// The file format.
 	Format ExportFormat
-	// From the previous part; empty = the first one. The parts one behind another are the file.
+	// The next_page_token of the previous page. Leave it empty for the first page.
 	PageToken string
 }
 
@@ -3226,8 +3286,9 @@ func (x *ExportFriendsResponse) SetNextPageToken(v string) {
 type ExportFriendsResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// One page of the file. Concatenate the pages unchanged to get the whole file.
 	File []byte
-	// Empty behind the last part.
+	// The token for the next page. It is empty on the last page.
 	NextPageToken string
 }
 
@@ -3298,8 +3359,9 @@ func (x *GetPairRequest) SetMinSeq(v uint64) {
 type GetPairRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// The other one.
+	// The other wearer's id.
 	Wearer string
+	// Wait until the response reflects this log sequence.
 	MinSeq uint64
 }
 
@@ -3312,6 +3374,7 @@ func (b0 GetPairRequest_builder) Build() *GetPairRequest {
 	return m0
 }
 
+// Pair is the caller's relationship with another wearer.
 type Pair struct {
 	state                 protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Seq        uint64                 `protobuf:"varint,1,opt,name=seq,proto3"`
@@ -3406,14 +3469,16 @@ func (x *Pair) SetBlocked(v bool) {
 type Pair_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// The log sequence that this response reflects.
 	Seq uint64
-	// The other one.
+	// The other wearer's id.
 	Wearer string
-	// The current friendship's name; 0 = they are no friends.
+	// The id of the current friendship, or 0 if the two are not friends.
 	Friendship uint64
-	// The wearer's last Block or Unblock of the other, for the next one to name; 0 = there was none.
+	// Identifies the caller's latest Block or Unblock of this wearer, or is 0 if there was none. Pass it as `after` to
+	// the next one.
 	LastBlock uint64
-	// The wearer has blocked the other.
+	// Whether the caller has blocked this wearer.
 	Blocked bool
 }
 
@@ -3487,10 +3552,10 @@ func (x *UnfriendRequest) SetCounter(v uint32) {
 type UnfriendRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// The friendship's name, as in ListFriends.
+	// The friendship's id, from ListFriends.
 	Friendship uint64
-	// The counter of the session's pin as its phone heard it last; 0 = not known. A tap from before the unfriending that is delivered
-	// later then changes nothing.
+	// The latest counter that the phone has seen from the session's pin, or 0 if unknown. Taps that the pin signed up to
+	// this counter cannot restore the friendship, even if they are delivered later.
 	Counter uint32
 }
 
@@ -3549,6 +3614,7 @@ func (x *UnfriendResponse) SetSeq(v uint64) {
 type UnfriendResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// The log sequence that this response reflects.
 	Seq uint64
 }
 
@@ -3630,11 +3696,12 @@ func (x *BlockRequest) SetCounter(v uint32) {
 type BlockRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// The other one.
+	// The id of the wearer to block.
 	Wearer string
-	// last_block of the Pair as it was when the person decided: 0 = there was none.
+	// The Pair.last_block value that the person saw when deciding, or 0 if there was none.
 	After uint64
-	// As in UnfriendRequest.
+	// The latest counter that the phone has seen from the session's pin, or 0 if unknown. Taps that the pin signed up to
+	// this counter cannot restore the friendship, even if they are delivered later.
 	Counter uint32
 }
 
@@ -3706,9 +3773,9 @@ func (x *UnblockRequest) SetAfter(v uint64) {
 type UnblockRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// The other one.
+	// The id of the wearer to unblock.
 	Wearer string
-	// As in BlockRequest.
+	// The Pair.last_block value that the person saw when deciding.
 	After uint64
 }
 
@@ -3791,10 +3858,11 @@ func (x *ListBlockedRequest) SetPageToken(v string) {
 type ListBlockedRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// Wait until the response reflects this log sequence.
 	MinSeq uint64
-	// At most 500; 0 = 50.
+	// The number of results per page, at most 500. The default is 50.
 	PageSize int32
-	// From the previous page; empty = the first page.
+	// The next_page_token of the previous page. Leave it empty for the first page.
 	PageToken string
 }
 
@@ -3880,9 +3948,11 @@ func (x *ListBlockedResponse) SetNextPageToken(v string) {
 type ListBlockedResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	Seq     uint64
+	// The log sequence that this response reflects.
+	Seq uint64
+	// One entry for each blocked wearer.
 	Blocked []*Pair
-	// Empty after the last page.
+	// The token for the next page. It is empty on the last page.
 	NextPageToken string
 }
 
@@ -3942,7 +4012,7 @@ func (x *ExportMeRequest) SetConsent(v string) {
 type ExportMeRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// What the app signs for that, as docs/api.md has it.
+	// The app's signed consent, with the act "export" (docs/reference/authentication.md).
 	Consent string
 }
 
@@ -4003,7 +4073,7 @@ func (x *ExportMeResponse) SetFile(v []byte) {
 type ExportMeResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// JSON.
+	// The wearer's data as a JSON file.
 	File []byte
 }
 
@@ -4061,7 +4131,7 @@ func (x *EraseMeRequest) SetConsent(v string) {
 type EraseMeRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// What the app signs for that, as docs/api.md has it.
+	// The app's signed consent, with the act "erase" (docs/reference/authentication.md).
 	Consent string
 }
 
@@ -4119,6 +4189,7 @@ func (x *EraseMeResponse) SetSeq(v uint64) {
 type EraseMeResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// The log sequence that this response reflects.
 	Seq uint64
 }
 
@@ -4191,9 +4262,10 @@ func (x *RegisterSoftwarePinRequest) SetCode(v string) {
 type RegisterSoftwarePinRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// Ed25519, 32 bytes.
+	// The pin's Ed25519 public key, 32 bytes.
 	PublicKey []byte
-	Code      string
+	// A one-time code from OperatorService.MakePinCode.
+	Code string
 }
 
 func (b0 RegisterSoftwarePinRequest_builder) Build() *RegisterSoftwarePinRequest {
@@ -4263,7 +4335,9 @@ func (x *RegisterSoftwarePinResponse) SetPin(v string) {
 type RegisterSoftwarePinResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// The log sequence that this response reflects.
 	Seq uint64
+	// The id of the registered pin.
 	Pin string
 }
 
@@ -4324,7 +4398,7 @@ func (x *DeliverRequest) SetStatements(v []*SignedStatement) {
 type DeliverRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// At most 500, of any pins.
+	// At most 500 statements, from any pins.
 	Statements []*SignedStatement
 }
 
@@ -4336,6 +4410,7 @@ func (b0 DeliverRequest_builder) Build() *DeliverRequest {
 	return m0
 }
 
+// SignedStatement is a statement and the signature of the pin that made it.
 type SignedStatement struct {
 	state                protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Statement []byte                 `protobuf:"bytes,1,opt,name=statement,proto3"`
@@ -4400,9 +4475,9 @@ func (x *SignedStatement) SetSignature(v []byte) {
 type SignedStatement_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// A half or a step report.
+	// A half or a step report (docs/reference/formats/statements.md).
 	Statement []byte
-	// Ed25519, 64 bytes.
+	// The pin's Ed25519 signature of the statement, 64 bytes.
 	Signature []byte
 }
 
@@ -4499,14 +4574,14 @@ func (x *DeliverResponse) SetTimeMs(v int64) {
 type DeliverResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// The highest sequence among the answers; 0 = nothing was accepted.
+	// The highest log sequence in `answers`, or 0 if no statement was accepted.
 	Seq uint64
-	// One for each statement, in their order.
+	// One result for each statement, in request order.
 	Answers []*Answer
-	// The epoch of the log that holds what was accepted. Where it changes, the log was restored: deliver again what was
-	// accepted in the last 48 hours, since the restore may not have kept it.
+	// The epoch of the log that stored the accepted statements. If it changes, the log was restored from a backup and may
+	// have lost statements. Deliver again everything that was accepted in the last 48 hours.
 	Epoch uint32
-	// As in Face.
+	// The gateway's current time, in milliseconds since the Unix epoch. Older gateways send 0.
 	TimeMs int64
 }
 
@@ -4521,6 +4596,7 @@ func (b0 DeliverResponse_builder) Build() *DeliverResponse {
 	return m0
 }
 
+// Answer is the result of delivering one statement.
 type Answer struct {
 	state                   protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Status       Status                 `protobuf:"varint,1,opt,name=status,proto3,enum=pinfold.gateway.v1.Status"`
@@ -4639,22 +4715,21 @@ func (x *Answer) SetClockAheadMs(v int64) {
 type Answer_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// Whether the statement was accepted.
 	Status Status
-	// Where the log holds the statement, if it was accepted now or before.
+	// The statement's log sequence, if it was accepted now or earlier.
 	Seq uint64
-	// Why it was refused.
+	// Why the statement was refused.
 	Reason Reason
-	// Of a refused one: delivering it again later can help. Otherwise the pin can drop it.
+	// Whether a refused statement may be accepted later. If false, the pin can drop the statement.
 	Retry bool
-	// The field, the value and the rule, for a developer to read.
+	// A description for developers, naming the field, the value and the rule that it broke.
 	Detail string
-	// Of a refused one with retry: for how long from now that can help, in milliseconds; 0 = no end is known. It is worth one
-	// more try once that time is over, and no further one. A day for UNKNOWN_PIN, UNPAIRED_PIN, UNKNOWN_PEER, and CLOSED past
-	// the closing; for CLOSED before the opening until that, by the log's time; for FROM_FUTURE until its last slot is over.
+	// With `retry`, how many milliseconds from now retrying can still help, or 0 if there is no known limit. Make one
+	// last attempt after that time. The period for each reason is in docs/reference/errors.md.
 	RetryForMs int64
-	// Of a half that was taken: by how much the clock of its pin was ahead of the gateway's, in milliseconds, where that is
-	// more than the tolerance; 0 = it was not. Nothing goes by it, but the steps that the pin counts will be refused: set
-	// its clock.
+	// For an accepted half, how many milliseconds the pin's clock was ahead of the gateway's. It is 0 if the difference
+	// is within the tolerance. The half is unaffected, but the pin's step reports will be refused until its clock is set.
 	ClockAheadMs int64
 }
 
@@ -4742,10 +4817,12 @@ func (x *ChooseBackgroundRequest) SetMinSeq(v uint64) {
 type ChooseBackgroundRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// The wearer's id. It defaults to the session's wearer.
 	Wearer string
-	// A sport's id.
+	// The background's sport id.
 	Background string
-	// Of a half whose background is being chosen: the choice then waits for what followed from it.
+	// Wait for this log sequence and its consequences. To choose a newly unlocked background, pass the seq of the half
+	// that unlocked it.
 	MinSeq uint64
 }
 
@@ -4805,6 +4882,7 @@ func (x *ChooseBackgroundResponse) SetSeq(v uint64) {
 type ChooseBackgroundResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// The log sequence that this response reflects.
 	Seq uint64
 }
 

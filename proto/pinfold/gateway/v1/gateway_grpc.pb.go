@@ -4,12 +4,19 @@
 // - protoc             (unknown)
 // source: pinfold/gateway/v1/gateway.proto
 
-// The public API: what phones, apps and operators call. See pinfold.tap.v1 for seq, min_seq and the text of ids; a pin
-// is 16 lower-case hex digits. Errors carry google.rpc.ErrorInfo with a Reason and the domain "pinfold", and where waiting
-// helps google.rpc.RetryInfo.
+// The public API of a Pinfold gateway, for phones, apps and operators.
 //
-// Each RPC says by its rule who may call it. A token goes into the header `authorization: Bearer TOKEN`: the access token of
-// a session, or an operator's. Where a request names a wearer, an empty one is the wearer of the session that asks.
+// The rule option of each method states who may call it. Send a session's access token or an operator token in the
+// header `authorization: Bearer TOKEN` (docs/reference/authentication.md).
+//
+// A pin id is 16 lower-case hexadecimal digits, and a wearer id is 26 lower-case base32 characters. Session ids and tap
+// ids are 32 hexadecimal digits. A log sequence is the position of a fact (event) in the log, counted from 1.
+//
+// The seq field of a response is the log sequence that the response reflects. A request with min_seq waits until the
+// gateway can reflect that sequence, and fails with SEQ_NOT_REACHED at its deadline.
+//
+// Errors carry google.rpc.ErrorInfo with the domain "pinfold" and a Reason. They also carry google.rpc.RetryInfo if
+// waiting can help (docs/reference/errors.md).
 
 package gatewayv1
 
@@ -73,99 +80,122 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// GatewayService is for phones and apps.
+// GatewayService is the main API for phones and apps: sessions, statements, friends, cards, awards and steps.
 type GatewayServiceClient interface {
-	// GetGames returns which Games these are, and what time it is there.
+	// GetGames returns the id, schedule and current time of the Games (the event that this gateway serves).
 	GetGames(ctx context.Context, in *GetGamesRequest, opts ...grpc.CallOption) (*GetGamesResponse, error)
-	// BeginPairing returns a challenge for a pin to sign that is not paired yet. It is to be paired with a new wearer; with
-	// the wearer of the session whose token is brought, and what its app signed for it; or with that of a one-time code.
-	// PAIRED_ELSEWHERE says that the pin is paired: BeginSession.
+	// BeginPairing returns a challenge for an unpaired pin to sign. By default the pin is paired with a new wearer. With
+	// a session token and a consent, it is paired with that session's wearer. With a one-time code, it is paired with the
+	// code's wearer.
+	//
+	// If the pin is already paired, the call fails with PAIRED_ELSEWHERE. Call BeginSession instead.
 	BeginPairing(ctx context.Context, in *BeginPairingRequest, opts ...grpc.CallOption) (*Begun, error)
-	// PairPin pairs the pin that signed the challenge of a ticket, and opens a session. Again is no error: who lost the answer
-	// gets it anew.
+	// PairPin pairs the pin that signed a challenge from BeginPairing, and opens a session. The call is idempotent.
+	// Repeat it if the response is lost.
 	PairPin(ctx context.Context, in *ProveRequest, opts ...grpc.CallOption) (*Session, error)
-	// BeginSession returns a challenge for a pin to sign that is paired already. UNPAIRED_PIN says that it is not: BeginPairing.
+	// BeginSession returns a challenge for a paired pin to sign. If the pin is not paired, the call fails with
+	// UNPAIRED_PIN. Call BeginPairing instead.
 	BeginSession(ctx context.Context, in *BeginSessionRequest, opts ...grpc.CallOption) (*Begun, error)
-	// OpenSession opens a session for the wearer of the pin that signed the challenge of a ticket. Again is no error, as in
-	// PairPin.
+	// OpenSession opens a session for the wearer of the pin that signed a challenge from BeginSession. The call is
+	// idempotent. Repeat it if the response is lost.
 	OpenSession(ctx context.Context, in *ProveRequest, opts ...grpc.CallOption) (*Session, error)
-	// RenewSession returns a new access token. Each renewal counts once.
+	// RenewSession returns a new access token for a session. Each signed renewal is accepted only once.
 	RenewSession(ctx context.Context, in *RenewSessionRequest, opts ...grpc.CallOption) (*Session, error)
-	// ListSessions returns the wearer's sessions, the oldest first.
+	// ListSessions returns the wearer's sessions, oldest first.
 	ListSessions(ctx context.Context, in *ListSessionsRequest, opts ...grpc.CallOption) (*ListSessionsResponse, error)
-	// EndSession ends a session of the wearer, for ever; its last access token is good until it ends. Again is no error.
+	// EndSession permanently ends one of the wearer's sessions. The session's last access token stays valid until it
+	// expires. The call is idempotent.
 	EndSession(ctx context.Context, in *EndSessionRequest, opts ...grpc.CallOption) (*EndSessionResponse, error)
-	// ReportLost retires a pin of the wearer, and ends its sessions. Where it is the pin of the session that asks, that one
-	// lives on, and can do nothing but pair another pin, export and erase. Again is no error.
+	// ReportLost retires one of the wearer's pins and ends that pin's sessions. By default it does the same to the pins
+	// that those sessions paired (docs/guides/accounts.md lists the exceptions). The call is idempotent.
+	//
+	// A session that reports its own pin stays open, but it can only pair another pin, call ExportMe and call EraseMe.
 	ReportLost(ctx context.Context, in *ReportLostRequest, opts ...grpc.CallOption) (*ReportLostResponse, error)
-	// RegisterSoftwarePin admits a pin whose key an app holds, for a one-time code of the operators. Then it is paired as any
-	// other. Again is no error.
+	// RegisterSoftwarePin registers a pin whose key is held by an app. It needs a one-time code from an operator. Pair
+	// the pin afterwards like any other. The call is idempotent.
 	RegisterSoftwarePin(ctx context.Context, in *RegisterSoftwarePinRequest, opts ...grpc.CallOption) (*RegisterSoftwarePinResponse, error)
-	// ListActs returns what waits until an older session of the wearer could refuse it, the first due first, and what young
-	// sessions have done in the last days, the newest last.
+	// ListActs returns the account actions of the wearer's young sessions, so that an older session can review them. A
+	// session is young if it is less than a day old and the wearer has an older one.
+	//
+	// The list holds waiting actions, refused actions, and the actions that were performed immediately in the last seven
+	// days. It is ordered by due_ms, earliest first.
 	ListActs(ctx context.Context, in *ListActsRequest, opts ...grpc.CallOption) (*ListActsResponse, error)
-	// RefuseAct keeps what a younger session of the wearer asked for from being done, for ever. NOT_ALLOWED says that the
-	// session which calls is not older than that one.
+	// RefuseAct permanently cancels an action that a younger session of the wearer requested. It fails with NOT_ALLOWED
+	// if the calling session is not older than the requesting one, and with STALE if the action has already started.
 	RefuseAct(ctx context.Context, in *RefuseActRequest, opts ...grpc.CallOption) (*RefuseActResponse, error)
-	// GetMyCard returns the wearer's own card, with whom each field is shown to. Without one it is empty, of version 0.
+	// GetMyCard returns the wearer's own card, with the audience of each field. A wearer without a card gets an empty
+	// card with version 0.
 	GetMyCard(ctx context.Context, in *GetMyCardRequest, opts ...grpc.CallOption) (*MyCard, error)
-	// SetCard replaces the wearer's card as a whole. STALE says that another app was first: read it again.
+	// SetCard replaces the wearer's whole card. It fails with STALE if another app changed the card first. In that case,
+	// read the card again and reapply the change. The call is idempotent.
 	SetCard(ctx context.Context, in *SetCardRequest, opts ...grpc.CallOption) (*MyCard, error)
-	// GetCard returns what a friend shows of their card. One who is no friend, or no longer, is answered as one who does not exist.
+	// GetCard returns the fields of a friend's card that the caller may see. Strangers, former friends and unknown
+	// wearers all give NOT_FRIENDS.
 	GetCard(ctx context.Context, in *GetCardRequest, opts ...grpc.CallOption) (*GetCardResponse, error)
-	// ExportFriends returns the cards of the wearer's friends as a file for address books and spreadsheets.
+	// ExportFriends returns the cards of the wearer's friends as a file for address books or spreadsheets.
 	ExportFriends(ctx context.Context, in *ExportFriendsRequest, opts ...grpc.CallOption) (*ExportFriendsResponse, error)
-	// GetPair returns what somebody is to the wearer whose session asks, as that one may know it.
+	// GetPair returns whether the caller is friends with another wearer, and whether the caller has blocked that wearer.
+	// It never reveals the other wearer's blocks.
 	GetPair(ctx context.Context, in *GetPairRequest, opts ...grpc.CallOption) (*Pair, error)
-	// Unfriend ends a friendship. The other is told no more than that it has ended. Again is no error. The two can become
-	// friends again by another tap.
+	// Unfriend ends a friendship. The other wearer learns only that it has ended, and a new tap can make the two friends
+	// again. The call is idempotent. It fails with STALE if the two have become friends again since.
 	Unfriend(ctx context.Context, in *UnfriendRequest, opts ...grpc.CallOption) (*UnfriendResponse, error)
-	// Block ends the friendship with somebody, if there is one, and keeps another one from forming. The other is not told:
-	// they see a friendship that has ended. STALE says that the wearer has blocked or unblocked them since.
+	// Block ends any friendship with another wearer and prevents a new one. The other wearer is not told about the block
+	// and sees only that the friendship has ended. The call fails with STALE if the caller has blocked or unblocked that
+	// wearer since the change named in `after`.
 	Block(ctx context.Context, in *BlockRequest, opts ...grpc.CallOption) (*Pair, error)
-	// Unblock takes a block back. Friends they are by another tap. STALE as in Block.
+	// Unblock removes a block. The two become friends again only after a new tap. The call fails with STALE if the caller
+	// has blocked or unblocked that wearer since the change named in `after`.
 	Unblock(ctx context.Context, in *UnblockRequest, opts ...grpc.CallOption) (*Pair, error)
-	// ListBlocked returns whom the wearer has blocked.
+	// ListBlocked returns the wearers whom the caller has blocked.
 	ListBlocked(ctx context.Context, in *ListBlockedRequest, opts ...grpc.CallOption) (*ListBlockedResponse, error)
-	// ExportMe returns what these Games know of the wearer, as one JSON file: docs/privacy.md says what stands in it.
+	// ExportMe returns the data that Pinfold stores about the wearer, as one JSON file. The contents are listed in
+	// docs/security/privacy.md.
 	ExportMe(ctx context.Context, in *ExportMeRequest, opts ...grpc.CallOption) (*ExportMeResponse, error)
-	// EraseMe ends the wearer's part in the Games, for ever: card and sessions go, the pins work no more, and within a day no key
-	// opens what was stored of the card. What the log holds stays under a random number that leads to nobody:
-	// docs/privacy.md. SESSION_ENDED says, too, that it was done.
+	// EraseMe permanently erases the wearer. It deletes the card and the sessions, and the wearer's pins stop working.
+	// Within a day, no key can decrypt any stored copy of the card. The log keeps its facts under the wearer's random id
+	// (docs/security/privacy.md).
+	//
+	// A repeated call fails with SESSION_ENDED, which confirms the erasure.
 	EraseMe(ctx context.Context, in *EraseMeRequest, opts ...grpc.CallOption) (*EraseMeResponse, error)
-	// Deliver takes in what pins signed. Each statement gets its own answer; accepted means stored durably.
+	// Deliver uploads statements that pins signed: halves of taps and step reports. Each statement gets its own result.
+	// An accepted statement is stored durably.
 	Deliver(ctx context.Context, in *DeliverRequest, opts ...grpc.CallOption) (*DeliverResponse, error)
-	// ChooseBackground sets what the wearer's pin displays; only a background that is held.
+	// ChooseBackground sets the background that the wearer's pin displays. It fails with NOT_UNLOCKED if the wearer does
+	// not hold that background.
 	ChooseBackground(ctx context.Context, in *ChooseBackgroundRequest, opts ...grpc.CallOption) (*ChooseBackgroundResponse, error)
-	// ListFriends returns the friends of a wearer, newest first.
+	// ListFriends returns the wearer's friends, newest first, with the card fields that each friend shares.
 	ListFriends(ctx context.Context, in *v1.ListFriendsRequest, opts ...grpc.CallOption) (*v1.ListFriendsResponse, error)
-	// GetFriendship returns one friendship of the wearer whose session asks, and its evidence.
+	// GetFriendship returns one of the caller's friendships and the tap that formed it.
 	GetFriendship(ctx context.Context, in *v1.GetFriendshipRequest, opts ...grpc.CallOption) (*v1.GetFriendshipResponse, error)
-	// GetOutcomes returns what became of all reported halves. Only operators are told of blocks: for all others, what one has refused
-	// counts as UNFRIENDED.
+	// GetOutcomes counts all delivered halves by outcome. Only operators see how many were refused because of a block.
+	// For other callers, those halves count as REFUSAL_UNFRIENDED.
 	GetOutcomes(ctx context.Context, in *v1.GetOutcomesRequest, opts ...grpc.CallOption) (*v1.GetOutcomesResponse, error)
-	// GetAwards returns what a wearer has earned, and what comes next. With the seq of a delivered half as min_seq, it
-	// reflects the awards that followed from that half.
+	// GetAwards returns the wearer's awards and the next ones to earn. To include the awards that a half caused, pass
+	// that half's seq as min_seq.
 	GetAwards(ctx context.Context, in *v11.GetAwardsRequest, opts ...grpc.CallOption) (*v11.GetAwardsResponse, error)
-	// GetTotals returns the sums over all wearers; min_seq as in GetAwards.
+	// GetTotals returns the number of medals and backgrounds held by all wearers together.
 	GetTotals(ctx context.Context, in *v11.GetTotalsRequest, opts ...grpc.CallOption) (*v11.GetTotalsResponse, error)
-	// ListLeaderboard returns the wearers with friends in the order of their number; min_seq as in GetAwards.
+	// ListLeaderboard returns the wearers who have friends, ordered by friend count, highest first.
 	ListLeaderboard(ctx context.Context, in *v11.ListLeaderboardRequest, opts ...grpc.CallOption) (*v11.ListLeaderboardResponse, error)
-	// GetStanding returns a wearer's rank by friends, and who stands around it; min_seq as in GetAwards.
+	// GetStanding returns the wearer's rank by friend count, and the neighbouring places on the leaderboard.
 	GetStanding(ctx context.Context, in *v11.GetStandingRequest, opts ...grpc.CallOption) (*v11.GetStandingResponse, error)
-	// GetDay returns the steps of a wearer on one day.
+	// GetDay returns the wearer's step count for one day.
 	GetDay(ctx context.Context, in *v12.GetDayRequest, opts ...grpc.CallOption) (*v12.GetDayResponse, error)
-	// ListDays returns the days on which a wearer has steps, newest first.
+	// ListDays returns the days on which the wearer has steps, newest first.
 	ListDays(ctx context.Context, in *v12.ListDaysRequest, opts ...grpc.CallOption) (*v12.ListDaysResponse, error)
-	// ListStepsLeaderboard returns the wearers with steps on one day in the order of their number.
+	// ListStepsLeaderboard returns the wearers who have steps on one day, ordered by step count, highest first.
 	ListStepsLeaderboard(ctx context.Context, in *v12.ListLeaderboardRequest, opts ...grpc.CallOption) (*v12.ListLeaderboardResponse, error)
-	// GetStepsStanding returns a wearer's rank by the steps of one day, and who stands around it.
+	// GetStepsStanding returns the wearer's rank by step count on one day, and the neighbouring places on the
+	// leaderboard.
 	GetStepsStanding(ctx context.Context, in *v12.GetStandingRequest, opts ...grpc.CallOption) (*v12.GetStandingResponse, error)
-	// GetFace returns all that a wearer's pin shows; min_seq as in GetAwards, and seen beside it.
+	// GetFace returns the wearer's face, which is everything that the pin displays.
 	GetFace(ctx context.Context, in *GetFaceRequest, opts ...grpc.CallOption) (*Face, error)
-	// WatchFace sends the face as it is, and again each time it has changed. Several changes in a row may come as one.
-	// Nothing that a watch shows goes back. The stream ends with UNAVAILABLE when the gateway stops: watch again, from any
-	// gateway, with what the last face reflected as seen. Who reads too slowly is dropped (SLOW_READER).
+	// WatchFace sends the current face, and then a new face after each change. Changes in quick succession may arrive as
+	// one. Within a stream, a face never reverts to an older state.
+	//
+	// The stream ends with UNAVAILABLE when the gateway stops. Reopen it at any gateway, and pass the last face's
+	// `reflected` as `seen`. A client that reads too slowly is disconnected with SLOW_READER.
 	WatchFace(ctx context.Context, in *GetFaceRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[Face], error)
 }
 
@@ -570,99 +600,122 @@ type GatewayService_WatchFaceClient = grpc.ServerStreamingClient[Face]
 // All implementations must embed UnimplementedGatewayServiceServer
 // for forward compatibility.
 //
-// GatewayService is for phones and apps.
+// GatewayService is the main API for phones and apps: sessions, statements, friends, cards, awards and steps.
 type GatewayServiceServer interface {
-	// GetGames returns which Games these are, and what time it is there.
+	// GetGames returns the id, schedule and current time of the Games (the event that this gateway serves).
 	GetGames(context.Context, *GetGamesRequest) (*GetGamesResponse, error)
-	// BeginPairing returns a challenge for a pin to sign that is not paired yet. It is to be paired with a new wearer; with
-	// the wearer of the session whose token is brought, and what its app signed for it; or with that of a one-time code.
-	// PAIRED_ELSEWHERE says that the pin is paired: BeginSession.
+	// BeginPairing returns a challenge for an unpaired pin to sign. By default the pin is paired with a new wearer. With
+	// a session token and a consent, it is paired with that session's wearer. With a one-time code, it is paired with the
+	// code's wearer.
+	//
+	// If the pin is already paired, the call fails with PAIRED_ELSEWHERE. Call BeginSession instead.
 	BeginPairing(context.Context, *BeginPairingRequest) (*Begun, error)
-	// PairPin pairs the pin that signed the challenge of a ticket, and opens a session. Again is no error: who lost the answer
-	// gets it anew.
+	// PairPin pairs the pin that signed a challenge from BeginPairing, and opens a session. The call is idempotent.
+	// Repeat it if the response is lost.
 	PairPin(context.Context, *ProveRequest) (*Session, error)
-	// BeginSession returns a challenge for a pin to sign that is paired already. UNPAIRED_PIN says that it is not: BeginPairing.
+	// BeginSession returns a challenge for a paired pin to sign. If the pin is not paired, the call fails with
+	// UNPAIRED_PIN. Call BeginPairing instead.
 	BeginSession(context.Context, *BeginSessionRequest) (*Begun, error)
-	// OpenSession opens a session for the wearer of the pin that signed the challenge of a ticket. Again is no error, as in
-	// PairPin.
+	// OpenSession opens a session for the wearer of the pin that signed a challenge from BeginSession. The call is
+	// idempotent. Repeat it if the response is lost.
 	OpenSession(context.Context, *ProveRequest) (*Session, error)
-	// RenewSession returns a new access token. Each renewal counts once.
+	// RenewSession returns a new access token for a session. Each signed renewal is accepted only once.
 	RenewSession(context.Context, *RenewSessionRequest) (*Session, error)
-	// ListSessions returns the wearer's sessions, the oldest first.
+	// ListSessions returns the wearer's sessions, oldest first.
 	ListSessions(context.Context, *ListSessionsRequest) (*ListSessionsResponse, error)
-	// EndSession ends a session of the wearer, for ever; its last access token is good until it ends. Again is no error.
+	// EndSession permanently ends one of the wearer's sessions. The session's last access token stays valid until it
+	// expires. The call is idempotent.
 	EndSession(context.Context, *EndSessionRequest) (*EndSessionResponse, error)
-	// ReportLost retires a pin of the wearer, and ends its sessions. Where it is the pin of the session that asks, that one
-	// lives on, and can do nothing but pair another pin, export and erase. Again is no error.
+	// ReportLost retires one of the wearer's pins and ends that pin's sessions. By default it does the same to the pins
+	// that those sessions paired (docs/guides/accounts.md lists the exceptions). The call is idempotent.
+	//
+	// A session that reports its own pin stays open, but it can only pair another pin, call ExportMe and call EraseMe.
 	ReportLost(context.Context, *ReportLostRequest) (*ReportLostResponse, error)
-	// RegisterSoftwarePin admits a pin whose key an app holds, for a one-time code of the operators. Then it is paired as any
-	// other. Again is no error.
+	// RegisterSoftwarePin registers a pin whose key is held by an app. It needs a one-time code from an operator. Pair
+	// the pin afterwards like any other. The call is idempotent.
 	RegisterSoftwarePin(context.Context, *RegisterSoftwarePinRequest) (*RegisterSoftwarePinResponse, error)
-	// ListActs returns what waits until an older session of the wearer could refuse it, the first due first, and what young
-	// sessions have done in the last days, the newest last.
+	// ListActs returns the account actions of the wearer's young sessions, so that an older session can review them. A
+	// session is young if it is less than a day old and the wearer has an older one.
+	//
+	// The list holds waiting actions, refused actions, and the actions that were performed immediately in the last seven
+	// days. It is ordered by due_ms, earliest first.
 	ListActs(context.Context, *ListActsRequest) (*ListActsResponse, error)
-	// RefuseAct keeps what a younger session of the wearer asked for from being done, for ever. NOT_ALLOWED says that the
-	// session which calls is not older than that one.
+	// RefuseAct permanently cancels an action that a younger session of the wearer requested. It fails with NOT_ALLOWED
+	// if the calling session is not older than the requesting one, and with STALE if the action has already started.
 	RefuseAct(context.Context, *RefuseActRequest) (*RefuseActResponse, error)
-	// GetMyCard returns the wearer's own card, with whom each field is shown to. Without one it is empty, of version 0.
+	// GetMyCard returns the wearer's own card, with the audience of each field. A wearer without a card gets an empty
+	// card with version 0.
 	GetMyCard(context.Context, *GetMyCardRequest) (*MyCard, error)
-	// SetCard replaces the wearer's card as a whole. STALE says that another app was first: read it again.
+	// SetCard replaces the wearer's whole card. It fails with STALE if another app changed the card first. In that case,
+	// read the card again and reapply the change. The call is idempotent.
 	SetCard(context.Context, *SetCardRequest) (*MyCard, error)
-	// GetCard returns what a friend shows of their card. One who is no friend, or no longer, is answered as one who does not exist.
+	// GetCard returns the fields of a friend's card that the caller may see. Strangers, former friends and unknown
+	// wearers all give NOT_FRIENDS.
 	GetCard(context.Context, *GetCardRequest) (*GetCardResponse, error)
-	// ExportFriends returns the cards of the wearer's friends as a file for address books and spreadsheets.
+	// ExportFriends returns the cards of the wearer's friends as a file for address books or spreadsheets.
 	ExportFriends(context.Context, *ExportFriendsRequest) (*ExportFriendsResponse, error)
-	// GetPair returns what somebody is to the wearer whose session asks, as that one may know it.
+	// GetPair returns whether the caller is friends with another wearer, and whether the caller has blocked that wearer.
+	// It never reveals the other wearer's blocks.
 	GetPair(context.Context, *GetPairRequest) (*Pair, error)
-	// Unfriend ends a friendship. The other is told no more than that it has ended. Again is no error. The two can become
-	// friends again by another tap.
+	// Unfriend ends a friendship. The other wearer learns only that it has ended, and a new tap can make the two friends
+	// again. The call is idempotent. It fails with STALE if the two have become friends again since.
 	Unfriend(context.Context, *UnfriendRequest) (*UnfriendResponse, error)
-	// Block ends the friendship with somebody, if there is one, and keeps another one from forming. The other is not told:
-	// they see a friendship that has ended. STALE says that the wearer has blocked or unblocked them since.
+	// Block ends any friendship with another wearer and prevents a new one. The other wearer is not told about the block
+	// and sees only that the friendship has ended. The call fails with STALE if the caller has blocked or unblocked that
+	// wearer since the change named in `after`.
 	Block(context.Context, *BlockRequest) (*Pair, error)
-	// Unblock takes a block back. Friends they are by another tap. STALE as in Block.
+	// Unblock removes a block. The two become friends again only after a new tap. The call fails with STALE if the caller
+	// has blocked or unblocked that wearer since the change named in `after`.
 	Unblock(context.Context, *UnblockRequest) (*Pair, error)
-	// ListBlocked returns whom the wearer has blocked.
+	// ListBlocked returns the wearers whom the caller has blocked.
 	ListBlocked(context.Context, *ListBlockedRequest) (*ListBlockedResponse, error)
-	// ExportMe returns what these Games know of the wearer, as one JSON file: docs/privacy.md says what stands in it.
+	// ExportMe returns the data that Pinfold stores about the wearer, as one JSON file. The contents are listed in
+	// docs/security/privacy.md.
 	ExportMe(context.Context, *ExportMeRequest) (*ExportMeResponse, error)
-	// EraseMe ends the wearer's part in the Games, for ever: card and sessions go, the pins work no more, and within a day no key
-	// opens what was stored of the card. What the log holds stays under a random number that leads to nobody:
-	// docs/privacy.md. SESSION_ENDED says, too, that it was done.
+	// EraseMe permanently erases the wearer. It deletes the card and the sessions, and the wearer's pins stop working.
+	// Within a day, no key can decrypt any stored copy of the card. The log keeps its facts under the wearer's random id
+	// (docs/security/privacy.md).
+	//
+	// A repeated call fails with SESSION_ENDED, which confirms the erasure.
 	EraseMe(context.Context, *EraseMeRequest) (*EraseMeResponse, error)
-	// Deliver takes in what pins signed. Each statement gets its own answer; accepted means stored durably.
+	// Deliver uploads statements that pins signed: halves of taps and step reports. Each statement gets its own result.
+	// An accepted statement is stored durably.
 	Deliver(context.Context, *DeliverRequest) (*DeliverResponse, error)
-	// ChooseBackground sets what the wearer's pin displays; only a background that is held.
+	// ChooseBackground sets the background that the wearer's pin displays. It fails with NOT_UNLOCKED if the wearer does
+	// not hold that background.
 	ChooseBackground(context.Context, *ChooseBackgroundRequest) (*ChooseBackgroundResponse, error)
-	// ListFriends returns the friends of a wearer, newest first.
+	// ListFriends returns the wearer's friends, newest first, with the card fields that each friend shares.
 	ListFriends(context.Context, *v1.ListFriendsRequest) (*v1.ListFriendsResponse, error)
-	// GetFriendship returns one friendship of the wearer whose session asks, and its evidence.
+	// GetFriendship returns one of the caller's friendships and the tap that formed it.
 	GetFriendship(context.Context, *v1.GetFriendshipRequest) (*v1.GetFriendshipResponse, error)
-	// GetOutcomes returns what became of all reported halves. Only operators are told of blocks: for all others, what one has refused
-	// counts as UNFRIENDED.
+	// GetOutcomes counts all delivered halves by outcome. Only operators see how many were refused because of a block.
+	// For other callers, those halves count as REFUSAL_UNFRIENDED.
 	GetOutcomes(context.Context, *v1.GetOutcomesRequest) (*v1.GetOutcomesResponse, error)
-	// GetAwards returns what a wearer has earned, and what comes next. With the seq of a delivered half as min_seq, it
-	// reflects the awards that followed from that half.
+	// GetAwards returns the wearer's awards and the next ones to earn. To include the awards that a half caused, pass
+	// that half's seq as min_seq.
 	GetAwards(context.Context, *v11.GetAwardsRequest) (*v11.GetAwardsResponse, error)
-	// GetTotals returns the sums over all wearers; min_seq as in GetAwards.
+	// GetTotals returns the number of medals and backgrounds held by all wearers together.
 	GetTotals(context.Context, *v11.GetTotalsRequest) (*v11.GetTotalsResponse, error)
-	// ListLeaderboard returns the wearers with friends in the order of their number; min_seq as in GetAwards.
+	// ListLeaderboard returns the wearers who have friends, ordered by friend count, highest first.
 	ListLeaderboard(context.Context, *v11.ListLeaderboardRequest) (*v11.ListLeaderboardResponse, error)
-	// GetStanding returns a wearer's rank by friends, and who stands around it; min_seq as in GetAwards.
+	// GetStanding returns the wearer's rank by friend count, and the neighbouring places on the leaderboard.
 	GetStanding(context.Context, *v11.GetStandingRequest) (*v11.GetStandingResponse, error)
-	// GetDay returns the steps of a wearer on one day.
+	// GetDay returns the wearer's step count for one day.
 	GetDay(context.Context, *v12.GetDayRequest) (*v12.GetDayResponse, error)
-	// ListDays returns the days on which a wearer has steps, newest first.
+	// ListDays returns the days on which the wearer has steps, newest first.
 	ListDays(context.Context, *v12.ListDaysRequest) (*v12.ListDaysResponse, error)
-	// ListStepsLeaderboard returns the wearers with steps on one day in the order of their number.
+	// ListStepsLeaderboard returns the wearers who have steps on one day, ordered by step count, highest first.
 	ListStepsLeaderboard(context.Context, *v12.ListLeaderboardRequest) (*v12.ListLeaderboardResponse, error)
-	// GetStepsStanding returns a wearer's rank by the steps of one day, and who stands around it.
+	// GetStepsStanding returns the wearer's rank by step count on one day, and the neighbouring places on the
+	// leaderboard.
 	GetStepsStanding(context.Context, *v12.GetStandingRequest) (*v12.GetStandingResponse, error)
-	// GetFace returns all that a wearer's pin shows; min_seq as in GetAwards, and seen beside it.
+	// GetFace returns the wearer's face, which is everything that the pin displays.
 	GetFace(context.Context, *GetFaceRequest) (*Face, error)
-	// WatchFace sends the face as it is, and again each time it has changed. Several changes in a row may come as one.
-	// Nothing that a watch shows goes back. The stream ends with UNAVAILABLE when the gateway stops: watch again, from any
-	// gateway, with what the last face reflected as seen. Who reads too slowly is dropped (SLOW_READER).
+	// WatchFace sends the current face, and then a new face after each change. Changes in quick succession may arrive as
+	// one. Within a stream, a face never reverts to an older state.
+	//
+	// The stream ends with UNAVAILABLE when the gateway stops. Reopen it at any gateway, and pass the last face's
+	// `reflected` as `seen`. A client that reads too slowly is disconnected with SLOW_READER.
 	WatchFace(*GetFaceRequest, grpc.ServerStreamingServer[Face]) error
 	mustEmbedUnimplementedGatewayServiceServer()
 }

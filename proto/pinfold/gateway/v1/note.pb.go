@@ -79,9 +79,9 @@ func (x *SetNoteRequest) SetText(v string) {
 type SetNoteRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// The friend.
+	// The friend's id.
 	Wearer string
-	// At most 500 characters in 20 lines; empty deletes the note.
+	// The note, at most 500 characters in 20 lines. Empty text deletes the note.
 	Text string
 }
 

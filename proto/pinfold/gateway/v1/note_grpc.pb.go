@@ -26,8 +26,10 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// NoteService stores a wearer's private notes about friends. Only the author can read a note, with ListFriends
-// (with_details), ExportFriends or ExportMe. A friends list with without_cards set also lacks the notes.
+// NoteService stores a wearer's private notes about friends.
+//
+// Only the author can read a note, with ListFriends (with_details), ExportFriends or ExportMe. A ListFriends response
+// that has without_cards set also lacks the notes.
 type NoteServiceClient interface {
 	// SetNote replaces the caller's note about a friend. The last write wins. It fails with NOT_FRIENDS if the two
 	// are not friends, and with MALFORMED if the text is invalid or the caller's notes would exceed 512 KiB in total.
@@ -58,8 +60,10 @@ func (c *noteServiceClient) SetNote(ctx context.Context, in *SetNoteRequest, opt
 // All implementations must embed UnimplementedNoteServiceServer
 // for forward compatibility.
 //
-// NoteService stores a wearer's private notes about friends. Only the author can read a note, with ListFriends
-// (with_details), ExportFriends or ExportMe. A friends list with without_cards set also lacks the notes.
+// NoteService stores a wearer's private notes about friends.
+//
+// Only the author can read a note, with ListFriends (with_details), ExportFriends or ExportMe. A ListFriends response
+// that has without_cards set also lacks the notes.
 type NoteServiceServer interface {
 	// SetNote replaces the caller's note about a friend. The last write wins. It fails with NOT_FRIENDS if the two
 	// are not friends, and with MALFORMED if the text is invalid or the caller's notes would exceed 512 KiB in total.

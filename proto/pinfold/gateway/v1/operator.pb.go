@@ -24,15 +24,18 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
+// Standing is the health status of a component.
 type Standing int32
 
 const (
 	Standing_STANDING_UNSPECIFIED Standing = 0
-	Standing_STANDING_FRESH       Standing = 1
-	Standing_STANDING_BEHIND      Standing = 2
-	// It starts, or stops.
+	// The component is up to date.
+	Standing_STANDING_FRESH Standing = 1
+	// The component is lagging.
+	Standing_STANDING_BEHIND Standing = 2
+	// The component is starting or stopping.
 	Standing_STANDING_NOT_SERVING Standing = 3
-	// It does not answer.
+	// The component does not respond.
 	Standing_STANDING_SILENT Standing = 4
 )
 
@@ -81,10 +84,13 @@ type EventType int32
 
 const (
 	EventType_EVENT_TYPE_UNSPECIFIED EventType = 0
-	EventType_EVENT_TYPE_TAP_FORMED  EventType = 1
+	// The tap formed a friendship.
+	EventType_EVENT_TYPE_TAP_FORMED EventType = 1
+	// The wearer's half was refused.
 	EventType_EVENT_TYPE_TAP_REFUSED EventType = 2
 	// The same half had already arrived.
-	EventType_EVENT_TYPE_TAP_REPEATED        EventType = 3
+	EventType_EVENT_TYPE_TAP_REPEATED EventType = 3
+	// The two wearers were already friends.
 	EventType_EVENT_TYPE_TAP_ALREADY_FRIENDS EventType = 4
 	// The other pin's half was refused.
 	EventType_EVENT_TYPE_TAP_PEER_REFUSED EventType = 5
@@ -94,26 +100,29 @@ const (
 	EventType_EVENT_TYPE_TAP_PEER_RETIRED EventType = 7
 	// The other half has not arrived, and its pin is not paired.
 	EventType_EVENT_TYPE_TAP_PEER_UNPAIRED EventType = 8
-	// The other half has not arrived. A QR tap is then a request without an answer.
-	EventType_EVENT_TYPE_TAP_WAITING         EventType = 9
-	EventType_EVENT_TYPE_UNFRIENDED          EventType = 10
+	// The other half has not arrived. For a QR tap, this means that the request has not been accepted.
+	EventType_EVENT_TYPE_TAP_WAITING EventType = 9
+	// The wearer ended a friendship.
+	EventType_EVENT_TYPE_UNFRIENDED EventType = 10
+	// The other wearer ended a friendship.
 	EventType_EVENT_TYPE_UNFRIENDED_BY_OTHER EventType = 11
 	// The wearer's block ended a friendship.
 	EventType_EVENT_TYPE_ENDED_BY_BLOCK EventType = 12
 	// The other wearer's block ended a friendship. The wearer must not be told why.
 	EventType_EVENT_TYPE_ENDED_BY_OTHERS_BLOCK EventType = 13
-	EventType_EVENT_TYPE_FRIENDSHIP_REVOKED    EventType = 14
-	EventType_EVENT_TYPE_BLOCKED               EventType = 15
-	EventType_EVENT_TYPE_UNBLOCKED             EventType = 16
-	EventType_EVENT_TYPE_AWARD_GIVEN           EventType = 17
-	EventType_EVENT_TYPE_AWARD_REVOKED         EventType = 18
-	EventType_EVENT_TYPE_BACKGROUND_CHOSEN     EventType = 19
-	EventType_EVENT_TYPE_STEPS_REPORTED        EventType = 20
-	EventType_EVENT_TYPE_STEP_GOAL_REACHED     EventType = 21
-	EventType_EVENT_TYPE_PIN_REGISTERED        EventType = 22
-	EventType_EVENT_TYPE_PIN_PAIRED            EventType = 23
-	EventType_EVENT_TYPE_PIN_RETIRED           EventType = 24
-	EventType_EVENT_TYPE_ERASED                EventType = 25
+	// An operator revoked a friendship.
+	EventType_EVENT_TYPE_FRIENDSHIP_REVOKED EventType = 14
+	EventType_EVENT_TYPE_BLOCKED            EventType = 15
+	EventType_EVENT_TYPE_UNBLOCKED          EventType = 16
+	EventType_EVENT_TYPE_AWARD_GIVEN        EventType = 17
+	EventType_EVENT_TYPE_AWARD_REVOKED      EventType = 18
+	EventType_EVENT_TYPE_BACKGROUND_CHOSEN  EventType = 19
+	EventType_EVENT_TYPE_STEPS_REPORTED     EventType = 20
+	EventType_EVENT_TYPE_STEP_GOAL_REACHED  EventType = 21
+	EventType_EVENT_TYPE_PIN_REGISTERED     EventType = 22
+	EventType_EVENT_TYPE_PIN_PAIRED         EventType = 23
+	EventType_EVENT_TYPE_PIN_RETIRED        EventType = 24
+	EventType_EVENT_TYPE_ERASED             EventType = 25
 )
 
 // Enum value maps for EventType.
@@ -198,19 +207,20 @@ func (x EventType) Number() protoreflect.EnumNumber {
 	return protoreflect.EnumNumber(x)
 }
 
+// EventKind is the category of a timeline event.
 type EventKind int32
 
 const (
 	EventKind_EVENT_KIND_UNSPECIFIED EventKind = 0
-	// A half, and what became of it: a friendship, it may be.
+	// A half and its outcome, such as a new friendship.
 	EventKind_EVENT_KIND_TAP EventKind = 1
-	// A friendship ended, or the wearer blocked somebody.
+	// A friendship ended, or the wearer blocked someone.
 	EventKind_EVENT_KIND_FRIENDSHIP EventKind = 2
-	// An award was given or revoked, or a background chosen.
+	// An award was given or revoked, or a background was chosen.
 	EventKind_EVENT_KIND_AWARD EventKind = 3
-	// Steps were reported, or a goal reached.
+	// Steps were reported, or the daily goal was reached.
 	EventKind_EVENT_KIND_STEPS EventKind = 4
-	// A pin was registered, paired or retired, or the wearer erased.
+	// A pin was registered, paired or retired, or the wearer was erased.
 	EventKind_EVENT_KIND_PIN EventKind = 5
 )
 
@@ -304,7 +314,7 @@ func (x *RegisterPinsRequest) SetPins(v []*Registration) {
 type RegisterPinsRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// At most 1,000.
+	// At most 1,000 pins.
 	Pins []*Registration
 }
 
@@ -316,6 +326,7 @@ func (b0 RegisterPinsRequest_builder) Build() *RegisterPinsRequest {
 	return m0
 }
 
+// Registration is one pin to register.
 type Registration struct {
 	state                protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Pin       string                 `protobuf:"bytes,1,opt,name=pin,proto3"`
@@ -377,9 +388,9 @@ func (x *Registration) SetPublicKey(v []byte) {
 type Registration_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// Must be the hash of the key.
+	// The pin's id, which must be the first 8 bytes of the SHA-256 of its public key.
 	Pin string
-	// Ed25519, 32 bytes.
+	// The pin's Ed25519 public key, 32 bytes.
 	PublicKey []byte
 }
 
@@ -450,8 +461,10 @@ func (x *RegisterPinsResponse) SetRegistered(v uint32) {
 type RegisterPinsResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// The log sequence that this response reflects.
 	Seq uint64
-	// Pins that this request registered, at least: after a try without an answer, some may seem registered before.
+	// The number of newly registered pins. It is a lower bound: after an attempt that got no response, some pins may
+	// count as already registered.
 	Registered uint32
 }
 
@@ -510,7 +523,7 @@ func (x *MakePinCodeRequest) SetLastsS(v int64) {
 type MakePinCodeRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// For how long it is good, in seconds, at most 30 days; 0 = a day.
+	// How long the code is valid, in seconds. The default is one day and the maximum is 30 days.
 	LastsS int64
 }
 
@@ -580,9 +593,9 @@ func (x *MakePinCodeResponse) SetExpiresMs(v int64) {
 type MakePinCodeResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// 16 characters, shown to nobody again.
+	// The code, 16 characters. It cannot be retrieved again.
 	Code string
-	// Milliseconds since the Unix epoch.
+	// When the code expires, in milliseconds since the Unix epoch.
 	ExpiresMs int64
 }
 
@@ -653,8 +666,9 @@ func (x *MakePairingCodeRequest) SetLastsS(v int64) {
 type MakePairingCodeRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// The wearer's id.
 	Wearer string
-	// For how long it is good, in seconds, at most a day; 0 = an hour.
+	// How long the code is valid, in seconds. The default is one hour and the maximum is one day.
 	LastsS int64
 }
 
@@ -725,7 +739,9 @@ func (x *MakePairingCodeResponse) SetExpiresMs(v int64) {
 type MakePairingCodeResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	Code      string
+	// The code. Pass it to GatewayService.BeginPairing or AccountService.BeginRedemption.
+	Code string
+	// When the code expires, in milliseconds since the Unix epoch.
 	ExpiresMs int64
 }
 
@@ -738,7 +754,7 @@ func (b0 MakePairingCodeResponse_builder) Build() *MakePairingCodeResponse {
 	return m0
 }
 
-// ActResponse is the answer to what an operator did.
+// ActResponse is the result of an operator's action.
 type ActResponse struct {
 	state              protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Seq     uint64                 `protobuf:"varint,1,opt,name=seq,proto3"`
@@ -797,9 +813,9 @@ func (x *ActResponse) SetAlready(v bool) {
 type ActResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// Of the fact that says so, or a later one.
+	// A log sequence at or after the fact that records the action.
 	Seq uint64
-	// It was so before: nothing was written.
+	// Whether the change had already been made, so that nothing was written.
 	Already bool
 }
 
@@ -999,19 +1015,20 @@ func (x *GetStateResponse) ClearSteps() {
 type GetStateResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// Up to which this gateway has folded the log.
+	// The log sequence up to which this gateway has processed the log.
 	Seq uint64
-	// The gateway's own time, in milliseconds since the Unix epoch.
+	// The gateway's current time, in milliseconds since the Unix epoch.
 	TimeMs int64
-	// The log, this gateway, and each replica of the other services.
+	// The state of the log, of this gateway, and of each replica of the other services.
 	Parts []*PartState
-	// What is wrong with this gateway though it answers, in words.
+	// Descriptions of any problems that degrade this gateway.
 	Problems []string
-	// Absent while no tap service answers.
+	// The number of halves by outcome. It is absent while no tap service responds.
 	Outcomes *v1.GetOutcomesResponse
-	// Absent while no steps service answers.
+	// The step totals. It is absent while no steps service responds.
 	Steps *v11.GetTotalsResponse
-	// Those of the last hour in which the log stored halves, the oldest first. A gateway knows none from before it was started.
+	// The minutes of the last hour in which the log stored halves, oldest first. Minutes before this gateway started are
+	// missing.
 	Minutes []*Minute
 }
 
@@ -1029,6 +1046,7 @@ func (b0 GetStateResponse_builder) Build() *GetStateResponse {
 	return m0
 }
 
+// PartState is the health of one component.
 type PartState struct {
 	state               protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Part     string                 `protobuf:"bytes,1,opt,name=part,proto3"`
@@ -1099,10 +1117,12 @@ func (x *PartState) SetLag(v uint64) {
 type PartState_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// log, gateway, tap, rewards or steps.
-	Part     string
+	// The component: log, gateway, tap, rewards or steps.
+	Part string
+	// The component's health.
 	Standing Standing
-	// Facts that it has not folded: the gateway of what the log holds, the others of what the gateway had folded 5 seconds ago.
+	// The number of facts that the component has yet to process. The gateway is compared with the log. Other services are
+	// compared with the gateway's position 5 seconds ago.
 	Lag uint64
 }
 
@@ -1116,6 +1136,7 @@ func (b0 PartState_builder) Build() *PartState {
 	return m0
 }
 
+// Minute counts the halves that the log stored in one minute.
 type Minute struct {
 	state              protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_BeganMs int64                  `protobuf:"varint,1,opt,name=began_ms,json=beganMs,proto3"`
@@ -1174,9 +1195,10 @@ func (x *Minute) SetHalves(v uint32) {
 type Minute_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// When it began by the log's clock, in milliseconds since the Unix epoch.
+	// The start of the minute by the log's clock, in milliseconds since the Unix epoch.
 	BeganMs int64
-	Halves  uint32
+	// The number of halves stored.
+	Halves uint32
 }
 
 func (b0 Minute_builder) Build() *Minute {
@@ -1246,9 +1268,10 @@ func (x *FindWearerRequest) SetPin(v string) {
 type FindWearerRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// One of the two.
+	// The wearer's id. Set either this field or `pin`.
 	Wearer string
-	Pin    string
+	// The id of a current or retired pin.
+	Pin string
 }
 
 func (b0 FindWearerRequest_builder) Build() *FindWearerRequest {
@@ -1370,15 +1393,18 @@ func (x *FoundWearer) SetFriends(v uint32) {
 type FoundWearer_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// The log sequence that this response reflects.
 	Seq uint64
-	// Empty where the pin is paired with nobody.
+	// The wearer's id. It is empty if the pin is not paired.
 	Wearer string
+	// Whether the wearer was erased.
 	Erased bool
-	// All that are or were the wearer's, or the one that was asked for.
+	// The wearer's current and retired pins. For an unpaired pin, it holds only that pin.
 	Pins []*FoundPin
-	// Those that live, the oldest first.
+	// The wearer's open sessions, oldest first.
 	Sessions []*SessionInfo
-	Friends  uint32
+	// The number of current friends.
+	Friends uint32
 }
 
 func (b0 FoundWearer_builder) Build() *FoundWearer {
@@ -1394,6 +1420,7 @@ func (b0 FoundWearer_builder) Build() *FoundWearer {
 	return m0
 }
 
+// FoundPin describes a pin and its history.
 type FoundPin struct {
 	state                 protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Pin        string                 `protobuf:"bytes,1,opt,name=pin,proto3"`
@@ -1488,12 +1515,16 @@ func (x *FoundPin) SetRetired(v uint64) {
 type FoundPin_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	Pin  string
+	// The pin's id.
+	Pin string
+	// Whether the pin is hardware or software.
 	Kind v12.PinKind
-	// The sequences of its facts; 0 = there is none.
+	// The log sequence of the pin's registration, or 0 if there is none.
 	Registered uint64
-	Paired     uint64
-	Retired    uint64
+	// The log sequence of the pin's pairing, or 0 if it is not paired.
+	Paired uint64
+	// The log sequence of the pin's retirement, or 0 if it is not retired.
+	Retired uint64
 }
 
 func (b0 FoundPin_builder) Build() *FoundPin {
@@ -1602,14 +1633,15 @@ func (x *GetTimelineRequest) SetPin(v string) {
 type GetTimelineRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// One of wearer and pin.
+	// The wearer's id. Set either this field or `pin`.
 	Wearer string
+	// Wait until the response reflects this log sequence.
 	MinSeq uint64
-	// At most 500; 0 = 50.
+	// The number of results per page, at most 500. The default is 50.
 	PageSize int32
-	// From the previous page, which is newer; empty = the newest.
+	// The next_page_token of the previous page. Leave it empty for the first page.
 	PageToken string
-	// For the wearer of this pin, or the pin alone where it is paired with nobody.
+	// A pin id, which selects that pin's wearer. For an unpaired pin, the timeline covers only the pin.
 	Pin string
 }
 
@@ -1697,10 +1729,11 @@ func (x *GetTimelineResponse) SetNextPageToken(v string) {
 type GetTimelineResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// The log sequence that this response reflects.
 	Seq uint64
-	// The newest first.
+	// The events, newest first.
 	Events []*Event
-	// Empty behind the oldest.
+	// The token for the next page. It is empty on the last page.
 	NextPageToken string
 }
 
@@ -1714,7 +1747,7 @@ func (b0 GetTimelineResponse_builder) Build() *GetTimelineResponse {
 	return m0
 }
 
-// Event is one line of a timeline.
+// Event is one entry of a timeline.
 type Event struct {
 	state                 protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Seq        uint64                 `protobuf:"varint,1,opt,name=seq,proto3"`
@@ -1880,23 +1913,25 @@ func (x *Event) ClearDetail() {
 type Event_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// Of the fact.
+	// The log sequence of the fact behind the event.
 	Seq uint64
-	// When the log stored it, in milliseconds since the Unix epoch.
+	// When the log stored the fact, in milliseconds since the Unix epoch.
 	StoredMs int64
-	Kind     EventKind
-	// What happened, and why, in a sentence for the help desk.
+	// The event's category.
+	Kind EventKind
+	// A sentence for the help desk that says what happened and why.
 	Text string
-	// Of the wearer; may be empty.
+	// The id of the wearer's pin that was involved. It may be empty.
 	Pin string
-	// The other wearer of a tap, a friendship or a block; may be empty.
+	// The id of the other wearer in a tap, friendship or block. It may be empty.
 	Other string
-	// The desk or the session that ordered it; may be empty.
+	// The name in the token of the operator who caused the event. It may be empty.
 	Operator string
-	Session  string
-	// The name of the friendship that was formed or ended; 0 = none.
+	// The id of the session that caused the event. It may be empty.
+	Session string
+	// The id of the friendship that was formed or ended, or 0.
 	Friendship uint64
-	// The content of text as fields, for apps that word it themselves. Older gateways omit it.
+	// The content of `text` as structured fields, for apps that write their own wording. Older gateways omit it.
 	Detail *EventDetail
 }
 
@@ -1917,7 +1952,7 @@ func (b0 Event_builder) Build() *Event {
 	return m0
 }
 
-// EventDetail describes an event. A field that does not apply to the type is unset.
+// EventDetail describes a timeline event. Fields that do not apply to the event's type are unset.
 type EventDetail struct {
 	state                 protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Type       EventType              `protobuf:"varint,1,opt,name=type,proto3,enum=pinfold.gateway.v1.EventType"`
@@ -2098,25 +2133,29 @@ func (x *EventDetail) SetAddedBy(v CodeKind) {
 type EventDetail_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// What happened.
 	Type EventType
-	// The other pin of a tap.
+	// The id of the other pin in a tap.
 	PeerPin string
-	// The tap used a QR code or its link.
+	// Whether the tap used a QR code or its link.
 	Qr bool
-	// When the tap happened by the pin's clock, in milliseconds since the Unix epoch; 0 = the clock was not set.
-	TappedMs   int64
-	Refusal    v12.Refusal
+	// When the tap happened by the pin's clock, in milliseconds since the Unix epoch. It is 0 if the clock was not set.
+	TappedMs int64
+	// Why a half was refused.
+	Refusal v12.Refusal
+	// Why a pin was retired.
 	Retirement v12.Retirement
+	// Why an award or a friendship was revoked.
 	Revocation v12.Revocation
-	// An award is a medal or a background.
+	// The medal, if the event is about a medal.
 	Medal v12.Medal
-	// A sport's id.
+	// The sport id, if the event is about a background.
 	Background string
-	// The number of friends when an award was given.
+	// The wearer's friend count when an award was given.
 	Friends uint32
-	// The steps that were reported, or that reached the goal, oldest day first.
+	// The step counts that were reported or that reached the goal, oldest day first.
 	Days []*EventSteps
-	// The kind of code that paired the pin; unspecified if there was none.
+	// The kind of code that paired the pin. It is unspecified if no code was used.
 	AddedBy CodeKind
 }
 
@@ -2139,6 +2178,7 @@ func (b0 EventDetail_builder) Build() *EventDetail {
 	return m0
 }
 
+// EventSteps is the step count of one day in a timeline event.
 type EventSteps struct {
 	state            protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Day   string                 `protobuf:"bytes,1,opt,name=day,proto3"`
@@ -2197,8 +2237,9 @@ func (x *EventSteps) SetSteps(v uint32) {
 type EventSteps_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// The local day, as YYYY-MM-DD.
-	Day   string
+	// The local date, as YYYY-MM-DD.
+	Day string
+	// The number of steps.
 	Steps uint32
 }
 
@@ -2269,7 +2310,9 @@ func (x *RetirePinRequest) SetReason(v v12.Retirement) {
 type RetirePinRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	Pin    string
+	// The pin's id.
+	Pin string
+	// Why the pin is retired. This field is required.
 	Reason v12.Retirement
 }
 
@@ -2328,6 +2371,7 @@ func (x *EndSessionsRequest) SetWearer(v string) {
 type EndSessionsRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// The wearer's id.
 	Wearer string
 }
 
@@ -2385,6 +2429,7 @@ func (x *EndSessionsResponse) SetEnded(v uint32) {
 type EndSessionsResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// The number of sessions that were ended.
 	Ended uint32
 }
 
@@ -2454,9 +2499,10 @@ func (x *RevokeFriendshipRequest) SetReason(v v12.Revocation) {
 type RevokeFriendshipRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// Its name: the sequence of its cause.
+	// The friendship's id, which is the log sequence of the half that completed its tap.
 	Friendship uint64
-	Reason     v12.Revocation
+	// Why the friendship is revoked. This field is required.
+	Reason v12.Revocation
 }
 
 func (b0 RevokeFriendshipRequest_builder) Build() *RevokeFriendshipRequest {
@@ -2610,14 +2656,15 @@ func (x *RevokeAwardRequest) WhichAward() case_RevokeAwardRequest_Award {
 type RevokeAwardRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// The wearer's id.
 	Wearer string
-	// One of the two.
-
 	// Fields of oneof xxx_hidden_Award:
+	// The medal to revoke. Set either this field or `background`.
 	Medal *v12.Medal
-	// A sport's id.
+	// The sport id of the background to revoke.
 	Background *string
 	// -- end of xxx_hidden_Award
+	// Why the award is revoked. This field is required.
 	Reason v12.Revocation
 }
 
@@ -2651,11 +2698,12 @@ type isRevokeAwardRequest_Award interface {
 }
 
 type revokeAwardRequest_Medal struct {
+	// The medal to revoke. Set either this field or `background`.
 	Medal v12.Medal `protobuf:"varint,2,opt,name=medal,proto3,enum=pinfold.log.v1.Medal,oneof"`
 }
 
 type revokeAwardRequest_Background struct {
-	// A sport's id.
+	// The sport id of the background to revoke.
 	Background string `protobuf:"bytes,3,opt,name=background,proto3,oneof"`
 }
 
@@ -2709,6 +2757,7 @@ func (x *EraseWearerRequest) SetWearer(v string) {
 type EraseWearerRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// The wearer's id.
 	Wearer string
 }
 
@@ -2856,12 +2905,13 @@ func (x *GetRulesResponse) ClearRules() {
 type GetRulesResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// The current rules.
 	Rules *v12.RulesAdopted
-	// Of their adoption.
+	// The log sequence at which these rules were adopted.
 	Seq uint64
-	// The time by which the log goes, in milliseconds since the Unix epoch.
+	// The time by the log's clock, in milliseconds since the Unix epoch.
 	LogTimeMs int64
-	// The gateway's own.
+	// The gateway's current time, in milliseconds since the Unix epoch.
 	TimeMs int64
 }
 
@@ -2945,8 +2995,9 @@ func (x *AdoptRulesRequest) ClearRules() {
 type AdoptRulesRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// The complete new rules.
 	Rules *v12.RulesAdopted
-	// The sequence of those that the caller saw in force.
+	// The seq that GetRules returned for the rules being replaced.
 	After uint64
 }
 
@@ -3005,7 +3056,8 @@ func (x *CorrectTimeRequest) SetTimeMs(v int64) {
 type CorrectTimeRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// Milliseconds since the Unix epoch. It cannot be ahead of the clock of the log's servers.
+	// The correct time, in milliseconds since the Unix epoch. It cannot be ahead of the clock of the servers that store
+	// the log.
 	TimeMs int64
 }
 
@@ -3087,10 +3139,12 @@ func (x *CorrectTimeResponse) SetNowMs(v int64) {
 type CorrectTimeResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// The log sequence that this response reflects.
 	Seq uint64
-	// The log's time before, and now.
+	// The log's time before the correction, in milliseconds since the Unix epoch.
 	BeforeMs int64
-	NowMs    int64
+	// The log's time after the correction, in milliseconds since the Unix epoch.
+	NowMs int64
 }
 
 func (b0 CorrectTimeResponse_builder) Build() *CorrectTimeResponse {
@@ -3204,8 +3258,10 @@ func (x *FinishGamesResponse) SetCards(v uint32) {
 type FinishGamesResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// The number of sessions that were ended.
 	Sessions uint32
-	Cards    uint32
+	// The number of cards that were destroyed.
+	Cards uint32
 }
 
 func (b0 FinishGamesResponse_builder) Build() *FinishGamesResponse {

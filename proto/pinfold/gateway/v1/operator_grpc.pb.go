@@ -40,40 +40,45 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// OperatorService is for those who run the Games.
+// OperatorService is for the staff who run the Games: registration, the help desk and administration.
 type OperatorServiceClient interface {
-	// RegisterPins admits pins to the Games, all of the request or none. A pin that is registered already is no error.
+	// RegisterPins atomically registers pins by their public keys. Registering a pin again is not an error.
 	RegisterPins(ctx context.Context, in *RegisterPinsRequest, opts ...grpc.CallOption) (*RegisterPinsResponse, error)
-	// MakePinCode gives out a one-time code with which an app registers one software pin.
+	// MakePinCode creates a one-time code with which an app can register one software pin.
 	MakePinCode(ctx context.Context, in *MakePinCodeRequest, opts ...grpc.CallOption) (*MakePinCodeResponse, error)
-	// MakePairingCode gives out a one-time code that pairs a new pin with a wearer who has lost every pin and every app.
+	// MakePairingCode creates a one-time code that pairs a new pin with a wearer who has lost every pin and every app.
 	MakePairingCode(ctx context.Context, in *MakePairingCodeRequest, opts ...grpc.CallOption) (*MakePairingCodeResponse, error)
-	// GetState returns how these Games are doing, as the gateway sees it that answers. It names nobody, and costs little: a page may
-	// ask each two seconds.
+	// GetState returns the health of the system and activity totals, as this gateway sees them. The response identifies
+	// nobody. The call is cheap enough to poll every two seconds.
 	GetState(ctx context.Context, in *GetStateRequest, opts ...grpc.CallOption) (*GetStateResponse, error)
-	// FindWearer returns what these Games have of a wearer, who is named by a pin, current or retired, or by themselves.
+	// FindWearer looks up a wearer by wearer id, or by the id of a current or retired pin. It returns the wearer's pins,
+	// sessions and friend count.
 	FindWearer(ctx context.Context, in *FindWearerRequest, opts ...grpc.CallOption) (*FoundWearer, error)
-	// GetTimeline returns what the log has of a wearer, the newest first: taps with what became of each half and why, pairings,
-	// awards, choices, and what they or an operator did to them.
+	// GetTimeline returns a wearer's history from the log, newest first. It covers taps with the outcome of each half,
+	// pairings, awards, background choices, and other actions by the wearer or an operator.
 	GetTimeline(ctx context.Context, in *GetTimelineRequest, opts ...grpc.CallOption) (*GetTimelineResponse, error)
-	// RetirePin ends a pin's service, for ever, and the sessions that were opened with it. Again is no error.
+	// RetirePin permanently retires a pin and ends the sessions that it opened. The call is idempotent.
 	RetirePin(ctx context.Context, in *RetirePinRequest, opts ...grpc.CallOption) (*ActResponse, error)
 	// EndSessions ends all sessions of a wearer.
 	EndSessions(ctx context.Context, in *EndSessionsRequest, opts ...grpc.CallOption) (*EndSessionsResponse, error)
-	// RevokeFriendship ends a friendship and keeps the two from another one, for ever. Again is no error.
+	// RevokeFriendship ends a friendship and permanently prevents the two wearers from becoming friends again. The call
+	// is idempotent. It fails with STALE if one of the two has already ended the friendship.
 	RevokeFriendship(ctx context.Context, in *RevokeFriendshipRequest, opts ...grpc.CallOption) (*ActResponse, error)
-	// RevokeAward takes an award, for ever: it is not given again. Again is no error.
+	// RevokeAward permanently removes an award. The wearer cannot earn it again. The call is idempotent.
 	RevokeAward(ctx context.Context, in *RevokeAwardRequest, opts ...grpc.CallOption) (*ActResponse, error)
-	// EraseWearer does what the wearer's own EraseMe does, for one who asks for it and has no app.
+	// EraseWearer erases a wearer as GatewayService.EraseMe does. Use it for a wearer who requests erasure and has no
+	// app.
 	EraseWearer(ctx context.Context, in *EraseWearerRequest, opts ...grpc.CallOption) (*ActResponse, error)
-	// GetRules returns the rules in force.
+	// GetRules returns the current rules.
 	GetRules(ctx context.Context, in *GetRulesRequest, opts ...grpc.CallOption) (*GetRulesResponse, error)
-	// AdoptRules puts rules into force from here on. STALE says that others have been adopted since those that the caller saw.
+	// AdoptRules replaces the rules for all later facts. It fails with STALE if other rules were adopted after the caller
+	// read them.
 	AdoptRules(ctx context.Context, in *AdoptRulesRequest, opts ...grpc.CallOption) (*ActResponse, error)
-	// CorrectTime sets the time by which the log goes, where a wrong clock has run it ahead, or it lags behind a right one.
+	// CorrectTime sets the log's clock. Use it if a wrong system clock has moved the log's time forward, or if the log's
+	// time lags behind the correct time.
 	CorrectTime(ctx context.Context, in *CorrectTimeRequest, opts ...grpc.CallOption) (*CorrectTimeResponse, error)
-	// FinishGames ends all sessions and destroys all cards and the keys to them, once the Games have closed and the time for late
-	// deliveries is over. The log stays.
+	// FinishGames ends all sessions, and destroys all cards and their encryption keys. It is allowed only after the Games
+	// have closed and the grace period for uploads is over. The log is kept.
 	FinishGames(ctx context.Context, in *FinishGamesRequest, opts ...grpc.CallOption) (*FinishGamesResponse, error)
 }
 
@@ -239,40 +244,45 @@ func (c *operatorServiceClient) FinishGames(ctx context.Context, in *FinishGames
 // All implementations must embed UnimplementedOperatorServiceServer
 // for forward compatibility.
 //
-// OperatorService is for those who run the Games.
+// OperatorService is for the staff who run the Games: registration, the help desk and administration.
 type OperatorServiceServer interface {
-	// RegisterPins admits pins to the Games, all of the request or none. A pin that is registered already is no error.
+	// RegisterPins atomically registers pins by their public keys. Registering a pin again is not an error.
 	RegisterPins(context.Context, *RegisterPinsRequest) (*RegisterPinsResponse, error)
-	// MakePinCode gives out a one-time code with which an app registers one software pin.
+	// MakePinCode creates a one-time code with which an app can register one software pin.
 	MakePinCode(context.Context, *MakePinCodeRequest) (*MakePinCodeResponse, error)
-	// MakePairingCode gives out a one-time code that pairs a new pin with a wearer who has lost every pin and every app.
+	// MakePairingCode creates a one-time code that pairs a new pin with a wearer who has lost every pin and every app.
 	MakePairingCode(context.Context, *MakePairingCodeRequest) (*MakePairingCodeResponse, error)
-	// GetState returns how these Games are doing, as the gateway sees it that answers. It names nobody, and costs little: a page may
-	// ask each two seconds.
+	// GetState returns the health of the system and activity totals, as this gateway sees them. The response identifies
+	// nobody. The call is cheap enough to poll every two seconds.
 	GetState(context.Context, *GetStateRequest) (*GetStateResponse, error)
-	// FindWearer returns what these Games have of a wearer, who is named by a pin, current or retired, or by themselves.
+	// FindWearer looks up a wearer by wearer id, or by the id of a current or retired pin. It returns the wearer's pins,
+	// sessions and friend count.
 	FindWearer(context.Context, *FindWearerRequest) (*FoundWearer, error)
-	// GetTimeline returns what the log has of a wearer, the newest first: taps with what became of each half and why, pairings,
-	// awards, choices, and what they or an operator did to them.
+	// GetTimeline returns a wearer's history from the log, newest first. It covers taps with the outcome of each half,
+	// pairings, awards, background choices, and other actions by the wearer or an operator.
 	GetTimeline(context.Context, *GetTimelineRequest) (*GetTimelineResponse, error)
-	// RetirePin ends a pin's service, for ever, and the sessions that were opened with it. Again is no error.
+	// RetirePin permanently retires a pin and ends the sessions that it opened. The call is idempotent.
 	RetirePin(context.Context, *RetirePinRequest) (*ActResponse, error)
 	// EndSessions ends all sessions of a wearer.
 	EndSessions(context.Context, *EndSessionsRequest) (*EndSessionsResponse, error)
-	// RevokeFriendship ends a friendship and keeps the two from another one, for ever. Again is no error.
+	// RevokeFriendship ends a friendship and permanently prevents the two wearers from becoming friends again. The call
+	// is idempotent. It fails with STALE if one of the two has already ended the friendship.
 	RevokeFriendship(context.Context, *RevokeFriendshipRequest) (*ActResponse, error)
-	// RevokeAward takes an award, for ever: it is not given again. Again is no error.
+	// RevokeAward permanently removes an award. The wearer cannot earn it again. The call is idempotent.
 	RevokeAward(context.Context, *RevokeAwardRequest) (*ActResponse, error)
-	// EraseWearer does what the wearer's own EraseMe does, for one who asks for it and has no app.
+	// EraseWearer erases a wearer as GatewayService.EraseMe does. Use it for a wearer who requests erasure and has no
+	// app.
 	EraseWearer(context.Context, *EraseWearerRequest) (*ActResponse, error)
-	// GetRules returns the rules in force.
+	// GetRules returns the current rules.
 	GetRules(context.Context, *GetRulesRequest) (*GetRulesResponse, error)
-	// AdoptRules puts rules into force from here on. STALE says that others have been adopted since those that the caller saw.
+	// AdoptRules replaces the rules for all later facts. It fails with STALE if other rules were adopted after the caller
+	// read them.
 	AdoptRules(context.Context, *AdoptRulesRequest) (*ActResponse, error)
-	// CorrectTime sets the time by which the log goes, where a wrong clock has run it ahead, or it lags behind a right one.
+	// CorrectTime sets the log's clock. Use it if a wrong system clock has moved the log's time forward, or if the log's
+	// time lags behind the correct time.
 	CorrectTime(context.Context, *CorrectTimeRequest) (*CorrectTimeResponse, error)
-	// FinishGames ends all sessions and destroys all cards and the keys to them, once the Games have closed and the time for late
-	// deliveries is over. The log stays.
+	// FinishGames ends all sessions, and destroys all cards and their encryption keys. It is allowed only after the Games
+	// have closed and the grace period for uploads is over. The log is kept.
 	FinishGames(context.Context, *FinishGamesRequest) (*FinishGamesResponse, error)
 	mustEmbedUnimplementedOperatorServiceServer()
 }

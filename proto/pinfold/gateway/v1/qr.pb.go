@@ -26,11 +26,13 @@ type Relation int32
 
 const (
 	Relation_RELATION_UNSPECIFIED Relation = 0
-	// They are not friends and never were.
+	// The two have never been friends.
 	Relation_RELATION_NONE Relation = 1
 	// The pin is one of the caller's own.
-	Relation_RELATION_SELF          Relation = 2
-	Relation_RELATION_FRIEND        Relation = 3
+	Relation_RELATION_SELF Relation = 2
+	// The two are friends.
+	Relation_RELATION_FRIEND Relation = 3
+	// The two were friends before.
 	Relation_RELATION_FORMER_FRIEND Relation = 4
 	// The caller has blocked this wearer.
 	Relation_RELATION_BLOCKED Relation = 5
@@ -136,8 +138,9 @@ func (x *PreviewTapRequest) SetMinSeq(v uint64) {
 type PreviewTapRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// The pin in the offer.
-	Pin    string
+	// The pin id from the scanned offer.
+	Pin string
+	// Wait until the response reflects this log sequence.
 	MinSeq uint64
 }
 
@@ -244,13 +247,15 @@ func (x *PreviewTapResponse) SetOrganisation(v string) {
 type PreviewTapResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// The log sequence that this response reflects.
 	Seq uint64
-	// The pin's wearer.
-	Wearer   string
+	// The id of the pin's wearer.
+	Wearer string
+	// How that wearer relates to the caller.
 	Relation Relation
-	// The name that the caller may see: the public one, or the one for friends if they are friends. May be empty.
+	// The wearer's name, if it is shown to everyone, or if it is shown to friends and the two are friends.
 	Name string
-	// As name.
+	// The wearer's organisation, under the same conditions as the name.
 	Organisation string
 }
 
@@ -336,10 +341,11 @@ func (x *ListTapRequestsRequest) SetPageToken(v string) {
 type ListTapRequestsRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// Wait until the response reflects this log sequence.
 	MinSeq uint64
-	// At most 500; 0 = 50.
+	// The number of results per page, at most 500. The default is 50.
 	PageSize int32
-	// From the previous page; empty = the first page.
+	// The next_page_token of the previous page. Leave it empty for the first page.
 	PageToken string
 }
 
@@ -425,9 +431,11 @@ func (x *ListTapRequestsResponse) SetNextPageToken(v string) {
 type ListTapRequestsResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	Seq      uint64
+	// The log sequence that this response reflects.
+	Seq uint64
+	// The requests, newest first.
 	Requests []*TapRequest
-	// Empty after the last page. A page may be short or empty even if more follow.
+	// The token for the next page. It is empty on the last page. A page may be short or empty even if more follow.
 	NextPageToken string
 }
 
@@ -441,8 +449,8 @@ func (b0 ListTapRequestsResponse_builder) Build() *ListTapRequestsResponse {
 	return m0
 }
 
-// TapRequest is a QR half that waits for its mate. To accept it, check that the caller's pin issued peer_nonce, then sign
-// and deliver a half with the two pins and the two nonces swapped.
+// TapRequest is a QR half that waits for the caller's matching half. To accept it, check that the caller's pin issued
+// peer_nonce. Then sign and deliver a half with the two pins and the two nonces swapped.
 type TapRequest struct {
 	state                   protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Seq          uint64                 `protobuf:"varint,1,opt,name=seq,proto3"`
@@ -581,19 +589,20 @@ type TapRequest_builder struct {
 
 	// The log sequence of the half.
 	Seq uint64
-	// The author's pin.
+	// The id of the pin that signed the half.
 	Pin string
-	// The author.
+	// The id of the author, who is that pin's wearer.
 	Wearer string
 	// The author's nonce, 16 bytes.
 	Nonce []byte
 	// The nonce of the offer that the author scanned, 16 bytes.
 	PeerNonce []byte
-	// The name that the author shares with friends. May be empty.
+	// The name that the author shares with friends. It may be empty.
 	Name string
-	// As name.
+	// The organisation that the author shares with friends. It may be empty.
 	Organisation string
-	// The two were friends before, or the caller once blocked the author. Such a request must not be accepted automatically.
+	// Whether the two were friends before, or the caller once blocked the author. Never accept such a request
+	// automatically.
 	FormerFriend bool
 }
 

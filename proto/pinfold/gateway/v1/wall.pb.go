@@ -64,8 +64,8 @@ func (b0 WatchWallRequest_builder) Build() *WatchWallRequest {
 	return m0
 }
 
-// WatchWallResponse is what changed on the wall. Films are made of the same. A message names only people that it or one before it has
-// brought, and it does not matter in which order its parts are taken, but for people, who come first.
+// WatchWallResponse is one update to the wall. Films use the same message. Apply `people` first and then the other
+// fields in any order. An update refers only to people whom it or an earlier update introduced.
 type WatchWallResponse struct {
 	state                  protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Time        int64                  `protobuf:"varint,1,opt,name=time,proto3"`
@@ -250,25 +250,27 @@ func (x *WatchWallResponse) ClearWalkers() {
 type WatchWallResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// The time of the log, in ms since 1970.
+	// The time by the log's clock, in milliseconds since the Unix epoch.
 	Time int64
-	// A viewing begins: what was shown before is gone.
+	// If true, clear the wall before applying this update.
 	Anew bool
-	// Who came, or changed: each as it is now.
+	// The current state of each person who was added or changed.
 	People []*WallPerson
-	// The numbers of those who are not on the wall any more, and their friendships with them.
+	// The numbers of the people who left the wall. Remove their friendships too.
 	Gone []uint32
-	// Friendships between people on the wall.
+	// Friendships to add between people on the wall.
 	Friendships []*WallFriendship
 	// Friendships that ended.
 	Ended []*WallFriendship
-	// Friendships of which at least one side is not on the wall, 30 to 90 s late.
+	// The number of new friendships in which at least one wearer is not on the wall. They are reported 30 to 90 seconds
+	// late.
 	Sparks uint32
-	// Absent when they did not change.
+	// The totals of the Games. It is absent if they did not change.
 	Totals *WallTotals
-	// The first of the leaderboard by friends, best first; empty when they did not change, and one of rank 0 when there are none any more.
+	// The top of the leaderboard by friend count, best first. It is empty if nothing changed. A single place with rank 0
+	// means that the leaderboard is now empty.
 	Leaders []*WallPlace
-	// Absent when they did not change, and in films.
+	// Today's top walkers. It is absent if they did not change, and in films.
 	Walkers *WallWalkers
 }
 
@@ -289,7 +291,7 @@ func (b0 WatchWallResponse_builder) Build() *WatchWallResponse {
 	return m0
 }
 
-// WallPerson is a wearer who allows to be shown.
+// WallPerson is a wearer who agreed to appear on the wall.
 type WallPerson struct {
 	state                   protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Number       uint32                 `protobuf:"varint,1,opt,name=number,proto3"`
@@ -396,16 +398,17 @@ func (x *WallPerson) SetFriends(v uint32) {
 type WallPerson_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// From 1.
+	// The number that identifies this person within the stream, from 1.
 	Number uint32
-	// What the card shows to everyone; may be empty.
-	Name         string
+	// The name, if the card shows it to everyone.
+	Name string
+	// The organisation, if the card shows it to everyone.
 	Organisation string
-	// The best medal: bronze, silver, gold, or empty.
+	// The highest medal: bronze, silver, gold, or empty.
 	Medal string
-	// The sport of the background on the pin; may be empty.
+	// The sport id of the pin's background. It may be empty.
 	Background string
-	// All current friends, on the wall or not; the others are counted 90 s late.
+	// The number of current friends. Friends who are not on the wall are counted 90 seconds late.
 	Friends uint32
 }
 
@@ -422,6 +425,7 @@ func (b0 WallPerson_builder) Build() *WallPerson {
 	return m0
 }
 
+// WallFriendship is a friendship between two people on the wall.
 type WallFriendship struct {
 	state           protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_A    uint32                 `protobuf:"varint,1,opt,name=a,proto3"`
@@ -492,9 +496,11 @@ func (x *WallFriendship) SetTime(v int64) {
 type WallFriendship_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// The number of one person.
 	A uint32
+	// The number of the other person.
 	B uint32
-	// When it began, in ms since 1970; 0 where it ended.
+	// When the friendship began, in milliseconds since the Unix epoch. It is 0 for a friendship that ended.
 	Time int64
 }
 
@@ -508,6 +514,8 @@ func (b0 WallFriendship_builder) Build() *WallFriendship {
 	return m0
 }
 
+// WallTotals counts the friendships and medals of all wearers. Those of people who are not on the wall are counted 90
+// seconds late.
 type WallTotals struct {
 	state                  protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Friendships uint64                 `protobuf:"varint,1,opt,name=friendships,proto3"`
@@ -590,12 +598,14 @@ func (x *WallTotals) SetGold(v uint64) {
 type WallTotals_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// Friendships of the Games, current ones; those of people who are not on the wall are counted 90 s late, and so are their medals.
+	// The number of current friendships.
 	Friendships uint64
-	// Wearers who hold each medal.
+	// The number of wearers who hold the bronze medal.
 	Bronze uint64
+	// The number of wearers who hold the silver medal.
 	Silver uint64
-	Gold   uint64
+	// The number of wearers who hold the gold medal.
+	Gold uint64
 }
 
 func (b0 WallTotals_builder) Build() *WallTotals {
@@ -609,6 +619,7 @@ func (b0 WallTotals_builder) Build() *WallTotals {
 	return m0
 }
 
+// WallPlace is one place on the wall's leaderboard by friend count.
 type WallPlace struct {
 	state              protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Rank    uint32                 `protobuf:"varint,1,opt,name=rank,proto3"`
@@ -679,11 +690,11 @@ func (x *WallPlace) SetNumber(v uint32) {
 type WallPlace_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// Who has the same number of friends shares it.
+	// The rank. Wearers with the same friend count share a rank.
 	Rank uint32
-	// 0 where it is somebody who is not shown.
+	// The friend count, or 0 if the wearer is not shown.
 	Friends uint64
-	// Who it is, if that is shown; 0 = somebody.
+	// The person's number, or 0 if the wearer is not shown.
 	Number uint32
 }
 
@@ -697,7 +708,7 @@ func (b0 WallPlace_builder) Build() *WallPlace {
 	return m0
 }
 
-// WallWalkers are the first of today's leaderboard by steps who stand on the wall, best first: at most three.
+// WallWalkers lists the people on the wall with the most steps today.
 type WallWalkers struct {
 	state             protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Places *[]*WallWalker         `protobuf:"bytes,1,rep,name=places,proto3"`
@@ -746,6 +757,7 @@ func (x *WallWalkers) SetPlaces(v []*WallWalker) {
 type WallWalkers_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// At most three people, best first.
 	Places []*WallWalker
 }
 
@@ -757,6 +769,7 @@ func (b0 WallWalkers_builder) Build() *WallWalkers {
 	return m0
 }
 
+// WallWalker is one of today's top walkers.
 type WallWalker struct {
 	state             protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Rank   uint32                 `protobuf:"varint,1,opt,name=rank,proto3"`
@@ -827,9 +840,11 @@ func (x *WallWalker) SetNumber(v uint32) {
 type WallWalker_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// Among all wearers.
-	Rank   uint32
-	Steps  uint32
+	// The rank by steps among all wearers, including those who are not on the wall.
+	Rank uint32
+	// Today's step count.
+	Steps uint32
+	// The person's number.
 	Number uint32
 }
 
@@ -901,7 +916,9 @@ func (x *ListConsentsRequest) SetPageToken(v string) {
 type ListConsentsRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	PageSize  int32
+	// The number of results per page, at most 500. The default is 50.
+	PageSize int32
+	// The next_page_token of the previous page. Leave it empty for the first page.
 	PageToken string
 }
 
@@ -974,7 +991,9 @@ func (x *ListConsentsResponse) SetNextPageToken(v string) {
 type ListConsentsResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	Consents      []*Consent
+	// One entry for each wearer who agrees to appear.
+	Consents []*Consent
+	// The token for the next page. It is empty on the last page.
 	NextPageToken string
 }
 
@@ -987,7 +1006,7 @@ func (b0 ListConsentsResponse_builder) Build() *ListConsentsResponse {
 	return m0
 }
 
-// Consent is that of a wearer to stand on the wall.
+// Consent describes a wearer who agrees to appear on the wall.
 type Consent struct {
 	state                   protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Wearer       string                 `protobuf:"bytes,1,opt,name=wearer,proto3"`
@@ -1058,9 +1077,11 @@ func (x *Consent) SetOrganisation(v string) {
 type Consent_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// The wearer's id.
 	Wearer string
-	// What the card shows to everyone; may be empty.
-	Name         string
+	// The name, if the card shows it to everyone.
+	Name string
+	// The organisation, if the card shows it to everyone.
 	Organisation string
 }
 

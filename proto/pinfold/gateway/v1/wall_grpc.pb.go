@@ -27,15 +27,19 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// WallService shows a hall who met whom.
+// WallService feeds the wall, a public display of who met whom.
 //
-// Only wearers who allow it stand on the wall, by number, and with what their card shows to everyone: at most 5,000. All others are
-// sparks: that somebody met somebody, 30 to 90 s later. Numbers are drawn anew for each viewing, and for who comes back.
+// The wall shows at most 5,000 wearers, and only those who opted in. Each appears with a number and the card fields
+// that they show to everyone. Numbers are assigned again for each stream, and when a wearer returns to the wall. A
+// meeting that involves any other wearer appears as an anonymous tap (a "spark"), 30 to 90 seconds late.
 type WallServiceClient interface {
-	// WatchWall sends the wall as it is, in one or more messages, and then what changes, a few times a second at most. The stream
-	// ends with UNAVAILABLE when the gateway stops: watch again, from any gateway. Who reads too slowly is dropped (SLOW_READER).
+	// WatchWall sends the current wall in one or more messages, and then sends changes at most four times a second.
+	//
+	// The stream ends with UNAVAILABLE when the gateway stops, and with SLOW_READER if the client reads too slowly. In
+	// both cases, reopen it at any gateway.
 	WatchWall(ctx context.Context, in *WatchWallRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[WatchWallResponse], error)
-	// ListConsents returns who allows to stand on the wall now, and what it shows of them: whoever makes a film of the log has to ask first.
+	// ListConsents returns the wearers who currently agree to appear on the wall, and the details that it shows. Check
+	// this list before making a film (a replay of the wall) from the log.
 	ListConsents(ctx context.Context, in *ListConsentsRequest, opts ...grpc.CallOption) (*ListConsentsResponse, error)
 }
 
@@ -80,15 +84,19 @@ func (c *wallServiceClient) ListConsents(ctx context.Context, in *ListConsentsRe
 // All implementations must embed UnimplementedWallServiceServer
 // for forward compatibility.
 //
-// WallService shows a hall who met whom.
+// WallService feeds the wall, a public display of who met whom.
 //
-// Only wearers who allow it stand on the wall, by number, and with what their card shows to everyone: at most 5,000. All others are
-// sparks: that somebody met somebody, 30 to 90 s later. Numbers are drawn anew for each viewing, and for who comes back.
+// The wall shows at most 5,000 wearers, and only those who opted in. Each appears with a number and the card fields
+// that they show to everyone. Numbers are assigned again for each stream, and when a wearer returns to the wall. A
+// meeting that involves any other wearer appears as an anonymous tap (a "spark"), 30 to 90 seconds late.
 type WallServiceServer interface {
-	// WatchWall sends the wall as it is, in one or more messages, and then what changes, a few times a second at most. The stream
-	// ends with UNAVAILABLE when the gateway stops: watch again, from any gateway. Who reads too slowly is dropped (SLOW_READER).
+	// WatchWall sends the current wall in one or more messages, and then sends changes at most four times a second.
+	//
+	// The stream ends with UNAVAILABLE when the gateway stops, and with SLOW_READER if the client reads too slowly. In
+	// both cases, reopen it at any gateway.
 	WatchWall(*WatchWallRequest, grpc.ServerStreamingServer[WatchWallResponse]) error
-	// ListConsents returns who allows to stand on the wall now, and what it shows of them: whoever makes a film of the log has to ask first.
+	// ListConsents returns the wearers who currently agree to appear on the wall, and the details that it shows. Check
+	// this list before making a film (a replay of the wall) from the log.
 	ListConsents(context.Context, *ListConsentsRequest) (*ListConsentsResponse, error)
 	mustEmbedUnimplementedWallServiceServer()
 }

@@ -23,14 +23,15 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
+// PinKind says whether a pin is hardware or software.
 type PinKind int32
 
 const (
-	// Not said: a device, as all were before there were others.
+	// A hardware pin that was registered before software pins existed.
 	PinKind_PIN_KIND_UNSPECIFIED PinKind = 0
-	// A device.
+	// A hardware device.
 	PinKind_PIN_KIND_HARDWARE PinKind = 1
-	// A page or a phone that holds the key itself.
+	// A web page or phone app that holds the pin's key.
 	PinKind_PIN_KIND_SOFTWARE PinKind = 2
 )
 
@@ -70,6 +71,7 @@ func (x PinKind) Number() protoreflect.EnumNumber {
 	return protoreflect.EnumNumber(x)
 }
 
+// Retirement is the reason why a pin was retired.
 type Retirement int32
 
 const (
@@ -120,6 +122,7 @@ func (x Retirement) Number() protoreflect.EnumNumber {
 	return protoreflect.EnumNumber(x)
 }
 
+// Revocation is the reason why an operator revoked a friendship or an award.
 type Revocation int32
 
 const (
@@ -164,6 +167,7 @@ func (x Revocation) Number() protoreflect.EnumNumber {
 	return protoreflect.EnumNumber(x)
 }
 
+// Ending is how a friendship ended.
 type Ending int32
 
 const (
@@ -211,25 +215,26 @@ func (x Ending) Number() protoreflect.EnumNumber {
 	return protoreflect.EnumNumber(x)
 }
 
+// Refusal is the reason why a half in the log formed no friendship.
 type Refusal int32
 
 const (
 	Refusal_REFUSAL_UNSPECIFIED Refusal = 0
-	// The author was not registered, or paired with nobody.
+	// The pin that signed the half was not registered or not paired.
 	Refusal_REFUSAL_UNPAIRED_PIN Refusal = 1
-	// The author was retired, or a wearer of the two erased.
+	// The pin that signed the half was retired, or one of the two wearers was erased.
 	Refusal_REFUSAL_RETIRED_PIN Refusal = 2
-	// Before the opening, or past the closing and its grace.
+	// The half arrived before the opening, or after the closing and its grace period.
 	Refusal_REFUSAL_CLOSED Refusal = 3
-	// Both pins are one wearer's.
+	// Both pins belong to the same wearer.
 	Refusal_REFUSAL_SAME_WEARER Refusal = 4
-	// One of the two has blocked the other.
+	// One of the two wearers has blocked the other.
 	Refusal_REFUSAL_BLOCKED Refusal = 5
-	// An operator revoked the pair's friendship.
+	// An operator revoked the friendship of the two wearers.
 	Refusal_REFUSAL_REVOKED Refusal = 6
-	// Tapped before the friendship was ended.
+	// The tap happened before the friendship of the two wearers was ended.
 	Refusal_REFUSAL_UNFRIENDED Refusal = 7
-	// The mate did not come in time.
+	// The matching half did not arrive in time.
 	Refusal_REFUSAL_EXPIRED Refusal = 8
 )
 
@@ -281,6 +286,7 @@ func (x Refusal) Number() protoreflect.EnumNumber {
 	return protoreflect.EnumNumber(x)
 }
 
+// Medal is the grade of a medal.
 type Medal int32
 
 const (
@@ -1921,7 +1927,8 @@ func (b0 WearerErased_builder) Build() *WearerErased {
 	return m0
 }
 
-// RulesAdopted puts rules into force.
+// RulesAdopted holds the rules of the Games (docs/reference/rules.md). As a fact in the log, it applies them to all
+// later facts.
 type RulesAdopted struct {
 	state                           protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Name                 string                 `protobuf:"bytes,1,opt,name=name,proto3"`
@@ -2155,32 +2162,38 @@ func (x *RulesAdopted) SetQrTaps(v bool) {
 type RulesAdopted_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// The display name of the Games.
 	Name string
-	// In the order in which their backgrounds are unlocked.
-	Sports               []*Sport
+	// The sports, in the order in which their backgrounds unlock.
+	Sports []*Sport
+	// The number of friends needed for each further background.
 	FriendsPerBackground uint32
-	StarterBackgrounds   uint32
-	// Friends, at least, that each medal takes.
+	// The number of backgrounds that a wearer gets when their first pin is paired.
+	StarterBackgrounds uint32
+	// The number of friends needed for the bronze medal.
 	BronzeFriends uint32
+	// The number of friends needed for the silver medal.
 	SilverFriends uint32
-	GoldFriends   uint32
-	// Local time, ascending; the first entry also holds for all slots before it.
+	// The number of friends needed for the gold medal.
+	GoldFriends uint32
+	// The time zone, as UTC offsets in chronological order. The first entry also applies to all earlier times.
 	Zone []*ZoneOffset
-	// Steps in a local day.
+	// The step goal for one local day.
 	StepGoal uint32
-	// Milliseconds that a half waits for its mate.
+	// How many milliseconds a half waits for its matching half.
 	PendingForMs int64
-	// Milliseconds since the Unix epoch; 0 = always open.
+	// When the Games open, in milliseconds since the Unix epoch. It is 0 if there is no opening.
 	OpensMs int64
-	// Milliseconds since the Unix epoch; 0 = never closed.
+	// When the Games close, in milliseconds since the Unix epoch. It is 0 if they never close.
 	ClosesMs int64
-	// Milliseconds.
+	// How many milliseconds after the closing statements are still accepted.
 	UploadGraceMs int64
-	// 16 bytes: the session that ordered it; none = no session.
+	// In the log, the id of the session that requested the change, 16 bytes. It is empty if no session did.
 	Session []byte
-	// The name of the desk that ordered it, [a-z0-9-]{1,32}; none = no operator.
+	// In the log, the name of the operator who requested the change, matching `[a-z0-9-]{1,32}`. It is empty if no
+	// operator did.
 	Operator string
-	// Gateways admit halves with link 4 (QR). Builds that predate this field stop at a fact that sets it.
+	// Whether gateways accept QR halves (link type 4). Versions that predate this field stop at a fact that sets it.
 	QrTaps bool
 }
 
@@ -2207,6 +2220,7 @@ func (b0 RulesAdopted_builder) Build() *RulesAdopted {
 	return m0
 }
 
+// Sport is one sport, which has one background.
 type Sport struct {
 	state               protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Id       string                 `protobuf:"bytes,1,opt,name=id,proto3"`
@@ -2289,10 +2303,14 @@ func (x *Sport) SetFrench(v string) {
 type Sport_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	Id       string
-	English  string
+	// The sport's id, such as aquatics.
+	Id string
+	// The English name.
+	English string
+	// The Japanese name.
 	Japanese string
-	French   string
+	// The French name.
+	French string
 }
 
 func (b0 Sport_builder) Build() *Sport {
@@ -2306,6 +2324,7 @@ func (b0 Sport_builder) Build() *Sport {
 	return m0
 }
 
+// ZoneOffset is a UTC offset and the time from which it applies.
 type ZoneOffset struct {
 	state               protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_FromSlot uint32                 `protobuf:"varint,1,opt,name=from_slot,json=fromSlot,proto3"`
@@ -2364,9 +2383,9 @@ func (x *ZoneOffset) SetQuarters(v int32) {
 type ZoneOffset_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// Quarter hours since the Unix epoch, UTC.
+	// When the offset starts to apply, in quarter hours since the Unix epoch.
 	FromSlot uint32
-	// Quarter hours that local time is ahead of UTC.
+	// How far local time is ahead of UTC, in quarter hours.
 	Quarters int32
 }
 

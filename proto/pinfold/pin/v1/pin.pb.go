@@ -4,11 +4,13 @@
 // 	protoc        (unknown)
 // source: pinfold/pin/v1/pin.proto
 
-// What a phone and a pin say to each other: each frame of the phone link is one ToPin or one FromPin. A frame is
-// 0x7E | escaped( message | CRC-32 (IEEE) of the message, big-endian ) | 0x7E; the escape is 0x7D, and the byte after it
-// is XOR 0x20. A message has at most 512 bytes. The phone asks, the pin answers; each answer repeats the request's number.
+// The messages that a phone and a pin exchange over the phone link (docs/reference/phone-link.md). The phone sends
+// requests as ToPin, and the pin sends responses as FromPin. Each response repeats the number of its request.
 //
-// The sizes that the pin takes are in pin.options; longer ones are malformed.
+// Each frame carries one message of at most 512 bytes: `0x7E | escaped(message | CRC) | 0x7E`. The CRC is the
+// big-endian CRC-32 (IEEE) of the message. The escape byte is 0x7D, and the byte after it is XORed with 0x20.
+//
+// The file pin.options sets the maximum size of each field. The pin rejects longer values as malformed.
 
 package pinv1
 
@@ -26,17 +28,18 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
+// Fault is the reason for an Error.
 type Fault int32
 
 const (
 	Fault_FAULT_UNSPECIFIED Fault = 0
-	// The message, or a value in it, is not allowed.
+	// The message or one of its values is invalid.
 	Fault_FAULT_MALFORMED Fault = 1
-	// The button was not pressed in time, or was never pressed for this phone.
+	// The button was not pressed in time, or it was never pressed to approve this phone.
 	Fault_FAULT_NOT_PRESSED Fault = 2
-	// A Prove of another challenge, or a Wipe, took this one's place.
+	// A Wipe, or a Prove with another challenge, replaced this request.
 	Fault_FAULT_REPLACED Fault = 3
-	// The flash does not work.
+	// The pin's flash memory has failed.
 	Fault_FAULT_FLASH Fault = 4
 )
 
@@ -80,6 +83,7 @@ func (x Fault) Number() protoreflect.EnumNumber {
 	return protoreflect.EnumNumber(x)
 }
 
+// Medal is the grade of a medal.
 type Medal int32
 
 const (
@@ -127,7 +131,7 @@ func (x Medal) Number() protoreflect.EnumNumber {
 	return protoreflect.EnumNumber(x)
 }
 
-// ToPin is one request of a phone.
+// ToPin is one request from a phone. It holds exactly one of the request types.
 type ToPin struct {
 	state              protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Request uint32                 `protobuf:"varint,1,opt,name=request,proto3"`
@@ -538,29 +542,29 @@ func (x *ToPin) WhichMessage() case_ToPin_Message {
 type ToPin_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// Any number but 0 that tells the phone which request an answer is for.
+	// A non-zero number that the phone uses to match the response to this request.
 	Request uint32
 	// Fields of oneof xxx_hidden_Message:
-	// Answered with Info.
+	// The pin responds with Info.
 	Hello *Hello
-	// Answered with Info.
+	// The pin responds with Info.
 	SetTime *SetTime
-	// Answered with Statements, or with Empty if there are none.
+	// The pin responds with one or more Statement messages, or with Empty if it has none.
 	Fetch *Fetch
-	// Answered with Info.
+	// The pin responds with Info.
 	Acknowledge *Acknowledge
-	// Answered with PressButton, and after the press with Proof. Of the challenge for which the button was pressed last,
-	// with the same Proof at once.
+	// The pin responds with PressButton, and with Proof after the press. If the last press was for the same challenge,
+	// the pin resends that Proof immediately.
 	Prove *Prove
-	// Answered with Info.
+	// The pin responds with Info.
 	SetFace *SetFace
-	// Answered with BackgroundChosen.
+	// The pin responds with BackgroundChosen.
 	ChooseBackground *ChooseBackground
-	// Answered with PressButton, and after the press with the Info of what is then a new pin.
+	// The pin responds with PressButton. After the press, it sends the Info of its new identity.
 	Wipe *Wipe
-	// Answered with Info.
+	// The pin responds with Info.
 	MayDrop *MayDrop
-	// Answered with Info.
+	// The pin responds with Info.
 	Retire *Retire
 	// -- end of xxx_hidden_Message
 }
@@ -618,53 +622,53 @@ type isToPin_Message interface {
 }
 
 type toPin_Hello struct {
-	// Answered with Info.
+	// The pin responds with Info.
 	Hello *Hello `protobuf:"bytes,2,opt,name=hello,proto3,oneof"`
 }
 
 type toPin_SetTime struct {
-	// Answered with Info.
+	// The pin responds with Info.
 	SetTime *SetTime `protobuf:"bytes,3,opt,name=set_time,json=setTime,proto3,oneof"`
 }
 
 type toPin_Fetch struct {
-	// Answered with Statements, or with Empty if there are none.
+	// The pin responds with one or more Statement messages, or with Empty if it has none.
 	Fetch *Fetch `protobuf:"bytes,4,opt,name=fetch,proto3,oneof"`
 }
 
 type toPin_Acknowledge struct {
-	// Answered with Info.
+	// The pin responds with Info.
 	Acknowledge *Acknowledge `protobuf:"bytes,5,opt,name=acknowledge,proto3,oneof"`
 }
 
 type toPin_Prove struct {
-	// Answered with PressButton, and after the press with Proof. Of the challenge for which the button was pressed last,
-	// with the same Proof at once.
+	// The pin responds with PressButton, and with Proof after the press. If the last press was for the same challenge,
+	// the pin resends that Proof immediately.
 	Prove *Prove `protobuf:"bytes,6,opt,name=prove,proto3,oneof"`
 }
 
 type toPin_SetFace struct {
-	// Answered with Info.
+	// The pin responds with Info.
 	SetFace *SetFace `protobuf:"bytes,7,opt,name=set_face,json=setFace,proto3,oneof"`
 }
 
 type toPin_ChooseBackground struct {
-	// Answered with BackgroundChosen.
+	// The pin responds with BackgroundChosen.
 	ChooseBackground *ChooseBackground `protobuf:"bytes,8,opt,name=choose_background,json=chooseBackground,proto3,oneof"`
 }
 
 type toPin_Wipe struct {
-	// Answered with PressButton, and after the press with the Info of what is then a new pin.
+	// The pin responds with PressButton. After the press, it sends the Info of its new identity.
 	Wipe *Wipe `protobuf:"bytes,9,opt,name=wipe,proto3,oneof"`
 }
 
 type toPin_MayDrop struct {
-	// Answered with Info.
+	// The pin responds with Info.
 	MayDrop *MayDrop `protobuf:"bytes,10,opt,name=may_drop,json=mayDrop,proto3,oneof"`
 }
 
 type toPin_Retire struct {
-	// Answered with Info.
+	// The pin responds with Info.
 	Retire *Retire `protobuf:"bytes,11,opt,name=retire,proto3,oneof"`
 }
 
@@ -688,7 +692,7 @@ func (*toPin_MayDrop) isToPin_Message() {}
 
 func (*toPin_Retire) isToPin_Message() {}
 
-// FromPin is one answer of a pin.
+// FromPin is one response or notification from a pin. It holds exactly one of the response types.
 type FromPin struct {
 	state              protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Request uint32                 `protobuf:"varint,1,opt,name=request,proto3"`
@@ -997,17 +1001,24 @@ func (x *FromPin) WhichMessage() case_FromPin_Message {
 type FromPin_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// Of the request that is answered; 0 = the pin speaks by itself. It does so with Info, when it has started and each
-	// time it holds something new to fetch; and with an Error where a request could not be read or bore no number.
+	// The number of the request, or 0 for an unsolicited message. The pin sends an unsolicited Info when it starts and
+	// whenever it has a new record. It sends an unsolicited Error if a request was unreadable or had no number.
 	Request uint32
 	// Fields of oneof xxx_hidden_Message:
-	Info             *Info
-	Statement        *Statement
-	Proof            *Proof
-	PressButton      *PressButton
-	Empty            *Empty
+	// The pin's state.
+	Info *Info
+	// One record, in response to Fetch.
+	Statement *Statement
+	// The signed challenge, in response to Prove.
+	Proof *Proof
+	// The pin is waiting for its button.
+	PressButton *PressButton
+	// The pin has no records to return.
+	Empty *Empty
+	// The response to ChooseBackground.
 	BackgroundChosen *BackgroundChosen
-	Error            *Error
+	// The request failed.
+	Error *Error
 	// -- end of xxx_hidden_Message
 }
 
@@ -1055,30 +1066,37 @@ type isFromPin_Message interface {
 }
 
 type fromPin_Info struct {
+	// The pin's state.
 	Info *Info `protobuf:"bytes,2,opt,name=info,proto3,oneof"`
 }
 
 type fromPin_Statement struct {
+	// One record, in response to Fetch.
 	Statement *Statement `protobuf:"bytes,3,opt,name=statement,proto3,oneof"`
 }
 
 type fromPin_Proof struct {
+	// The signed challenge, in response to Prove.
 	Proof *Proof `protobuf:"bytes,4,opt,name=proof,proto3,oneof"`
 }
 
 type fromPin_PressButton struct {
+	// The pin is waiting for its button.
 	PressButton *PressButton `protobuf:"bytes,5,opt,name=press_button,json=pressButton,proto3,oneof"`
 }
 
 type fromPin_Empty struct {
+	// The pin has no records to return.
 	Empty *Empty `protobuf:"bytes,6,opt,name=empty,proto3,oneof"`
 }
 
 type fromPin_BackgroundChosen struct {
+	// The response to ChooseBackground.
 	BackgroundChosen *BackgroundChosen `protobuf:"bytes,7,opt,name=background_chosen,json=backgroundChosen,proto3,oneof"`
 }
 
 type fromPin_Error struct {
+	// The request failed.
 	Error *Error `protobuf:"bytes,8,opt,name=error,proto3,oneof"`
 }
 
@@ -1096,6 +1114,7 @@ func (*fromPin_BackgroundChosen) isFromPin_Message() {}
 
 func (*fromPin_Error) isFromPin_Message() {}
 
+// Hello requests the pin's state.
 type Hello struct {
 	state         protoimpl.MessageState `protogen:"opaque.v1"`
 	unknownFields protoimpl.UnknownFields
@@ -1222,14 +1241,13 @@ func (x *SetTime) SetNextOffsetQuarters(v int32) {
 type SetTime_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// Milliseconds since the Unix epoch.
+	// The current time, in milliseconds since the Unix epoch.
 	TimeMs int64
-	// Local time ahead of UTC, in quarter hours: what the pin calls today. From -96 to 96.
+	// How far local time is ahead of UTC, in quarter hours from -96 to 96. It determines the pin's current day.
 	OffsetQuarters int32
-	// From this slot on, quarter hours since the Unix epoch, local time is ahead by next_offset_quarters; 0 = no change is
-	// known.
+	// When the offset next changes, in quarter hours since the Unix epoch. It is 0 if no change is known.
 	NextSlot uint32
-	// From -96 to 96.
+	// The offset from next_slot on, in quarter hours from -96 to 96.
 	NextOffsetQuarters int32
 }
 
@@ -1244,7 +1262,7 @@ func (b0 SetTime_builder) Build() *SetTime {
 	return m0
 }
 
-// Fetch asks for what the pin holds, oldest first. It takes nothing away: that needs an Acknowledge.
+// Fetch requests the pin's stored statements (records), oldest first. The pin keeps them until they are acknowledged.
 type Fetch struct {
 	state            protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Max   uint32                 `protobuf:"varint,1,opt,name=max,proto3"`
@@ -1303,9 +1321,9 @@ func (x *Fetch) SetAfter(v uint32) {
 type Fetch_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// At most so many statements; 0 = 1, and never more than 32.
+	// The maximum number of statements to return. The default is 1, and the pin never returns more than 32.
 	Max uint32
-	// Go on after this record, so that one that cannot be delivered yet holds up no other; 0 = from the oldest.
+	// Start after this record, or at the oldest record if it is 0. Use it to skip records that cannot be delivered yet.
 	After uint32
 }
 
@@ -1318,8 +1336,8 @@ func (b0 Fetch_builder) Build() *Fetch {
 	return m0
 }
 
-// Acknowledge says that the gateway stored these records, or refused them for good: the pin can drop them. A record
-// that the pin does not hold is no error.
+// Acknowledge tells the pin to delete records that the gateway has stored or permanently refused. Unknown records are
+// ignored.
 type Acknowledge struct {
 	state              protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Records []uint32               `protobuf:"varint,1,rep,packed,name=records,proto3"`
@@ -1366,7 +1384,7 @@ func (x *Acknowledge) SetRecords(v []uint32) {
 type Acknowledge_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// At most 32.
+	// At most 32 record numbers.
 	Records []uint32
 }
 
@@ -1378,9 +1396,10 @@ func (b0 Acknowledge_builder) Build() *Acknowledge {
 	return m0
 }
 
-// MayDrop says that the gateway refused these records, but may take them yet: the pin keeps them until it needs room, and
-// then drops the oldest of them before anything else. A pin that was started again has forgotten it, so the phone says all of it
-// each time that it connects. A record that the pin does not hold is no error.
+// MayDrop marks records that the gateway refused but may still accept. The pin keeps them until it needs space, and
+// then deletes them before any other record, oldest first. Unknown records are ignored.
+//
+// A restart clears the marks, so the phone resends all of them on each connection.
 type MayDrop struct {
 	state              protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Records []uint32               `protobuf:"varint,1,rep,packed,name=records,proto3"`
@@ -1427,7 +1446,7 @@ func (x *MayDrop) SetRecords(v []uint32) {
 type MayDrop_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// At most 32.
+	// At most 32 record numbers.
 	Records []uint32
 }
 
@@ -1439,9 +1458,10 @@ func (b0 MayDrop_builder) Build() *MayDrop {
 	return m0
 }
 
-// Prove asks for a proof of possession, which pairs a new pin with a wearer, and lets an app in. While the pin waits for the
-// button, a Prove with the same challenge takes the wait over as it stands: a phone that lost the link asks again, and one press
-// is enough.
+// Prove requests a proof of possession, which pairs a new pin with a wearer or opens a session for an app.
+//
+// If the pin is already waiting for its button with the same challenge, the wait continues under the new request. A
+// phone that lost the link can therefore repeat Prove without needing a second press.
 type Prove struct {
 	state                protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Challenge []byte                 `protobuf:"bytes,1,opt,name=challenge,proto3"`
@@ -1491,7 +1511,7 @@ func (x *Prove) SetChallenge(v []byte) {
 type Prove_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// 32 bytes, from the gateway.
+	// The gateway's challenge, 32 bytes.
 	Challenge []byte
 }
 
@@ -1503,7 +1523,7 @@ func (b0 Prove_builder) Build() *Prove {
 	return m0
 }
 
-// SetFace tells the pin what the gateway says it should show.
+// SetFace gives the pin the values to display, from the gateway's Face.
 type SetFace struct {
 	state                            protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Friends               uint32                 `protobuf:"varint,1,opt,name=friends,proto3"`
@@ -1706,33 +1726,35 @@ func (x *SetFace) SetFriendsPerBackground(v uint32) {
 type SetFace_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// The number of current friends.
 	Friends uint32
-	// The highest medal held.
+	// The highest medal that the wearer holds.
 	Medal Medal
-	// A sport's id; empty = none chosen.
+	// The sport id of the background to display. It is empty if none is chosen.
 	Background string
-	// Backgrounds held.
+	// The number of backgrounds that the wearer holds.
 	Backgrounds uint32
-	// The sport of the next background; empty = every background was given.
+	// The sport id of the next background to unlock. It is empty if every background has been awarded.
 	NextBackground string
-	// So many friends more unlock it.
+	// The number of additional friends needed for the next background.
 	NextBackgroundFriends uint32
-	// The medal that comes next; unspecified = every medal was given.
+	// The next medal to earn. It is unspecified if every medal has been awarded.
 	NextMedal Medal
-	// So many friends more earn it.
+	// The number of additional friends needed for the next medal.
 	NextMedalFriends uint32
-	// The wearer's steps of the local day, over all pins, as far as they were delivered.
+	// The wearer's delivered steps for `day`, across all of the wearer's pins.
 	Steps uint32
-	// Which day that is: days since 1970-01-01, local.
+	// The local date of `steps`, in days since 1970-01-01.
 	Day uint32
-	// The steps of a day that reach the goal.
+	// The daily step goal.
 	StepGoal uint32
-	// What to draw of a background that the pin has no picture for: at most 32 printable ASCII characters; empty = the
-	// sport's id.
+	// The text to draw if the pin has no picture for the background, at most 32 printable ASCII characters. It defaults
+	// to the sport id.
 	BackgroundName string
-	// The same of the next background.
+	// The text to draw if the pin has no picture for the next background, with the same limit and default.
 	NextBackgroundName string
-	// Every so many friends unlock a background: the segments of the ring; 0 = 5.
+	// The number of friends needed for each background, which is also the number of segments in the progress ring. The
+	// default is 5.
 	FriendsPerBackground uint32
 }
 
@@ -1757,9 +1779,11 @@ func (b0 SetFace_builder) Build() *SetFace {
 	return m0
 }
 
-// Retire says that the pin was retired, or its wearer erased: the gateway takes nothing more of what it signs. The pin shows that,
-// takes part in no tap and counts no steps, until the next SetFace, also when it is started again. What it holds can be fetched as
-// before, and a Wipe makes a new pin of it.
+// Retire tells the pin that it was retired or that its wearer was erased, so the gateway accepts no more of its
+// statements.
+//
+// The pin then displays that it is retired, and stops tapping and counting steps. This state survives restarts and
+// lasts until the next SetFace. Fetch and Wipe still work.
 type Retire struct {
 	state         protoimpl.MessageState `protogen:"opaque.v1"`
 	unknownFields protoimpl.UnknownFields
@@ -1803,7 +1827,7 @@ func (b0 Retire_builder) Build() *Retire {
 	return m0
 }
 
-// ChooseBackground sets what the pin displays at once; the gateway judges whether the wearer holds it.
+// ChooseBackground changes the displayed background immediately. Only the gateway checks whether the wearer holds it.
 type ChooseBackground struct {
 	state                 protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Background string                 `protobuf:"bytes,1,opt,name=background,proto3"`
@@ -1850,7 +1874,7 @@ func (x *ChooseBackground) SetBackground(v string) {
 type ChooseBackground_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// A sport's id; empty = none.
+	// The background's sport id, or empty for no background.
 	Background string
 }
 
@@ -1862,7 +1886,7 @@ func (b0 ChooseBackground_builder) Build() *ChooseBackground {
 	return m0
 }
 
-// Wipe makes the pin forget its key, all that it holds and its wearer, and makes a new key: a new pin.
+// Wipe erases the pin's key, its records and its wearer's data. The pin generates a new key, which gives it a new id.
 type Wipe struct {
 	state         protoimpl.MessageState `protogen:"opaque.v1"`
 	unknownFields protoimpl.UnknownFields
@@ -2091,28 +2115,29 @@ func (x *Info) SetMayDrop(v uint32) {
 type Info_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// 8 bytes: the first of the SHA-256 of the key.
+	// The pin's id: the first 8 bytes of the SHA-256 of its public key.
 	Pin []byte
-	// Ed25519, 32 bytes.
+	// The pin's Ed25519 public key, 32 bytes.
 	PublicKey []byte
-	ClockSet  bool
-	// The pin's time in milliseconds since the Unix epoch; 0 = never set.
+	// Whether the pin's clock has been set.
+	ClockSet bool
+	// The pin's time, in milliseconds since the Unix epoch. It is 0 if the clock was never set.
 	TimeMs int64
-	// Statements that wait to be fetched and acknowledged.
+	// The number of stored statements that have not been acknowledged.
 	Records uint32
-	// Step reports that a full store had to drop, since the pin was made or wiped.
+	// The number of step reports dropped for lack of space since the pin was manufactured or wiped.
 	DroppedReports uint32
-	// The version of the firmware.
+	// The firmware version.
 	Firmware string
-	// The store takes no tap until something is acknowledged.
+	// Whether storage is full. A full pin cannot tap until some records are acknowledged.
 	Full bool
 	// The highest counter that the pin has signed.
 	Counter uint32
-	// Steps that the pin itself counted this local day; 0 if its clock was never set.
+	// The steps that this pin counted on the current local day. It is 0 if the clock was never set.
 	Steps uint32
-	// Phone frames that were not valid, since boot.
+	// The number of invalid frames received from phones since boot.
 	BadFrames uint32
-	// Of the records, those that may be dropped, as a phone has said since boot.
+	// The number of stored records that MayDrop has marked since boot.
 	MayDrop uint32
 }
 
@@ -2135,7 +2160,7 @@ func (b0 Info_builder) Build() *Info {
 	return m0
 }
 
-// Statement is one signed statement: a half, the pin's own or its peer's, or a step report.
+// Statement is one stored record: the pin's own half, the other pin's half of a tap, or a step report.
 type Statement struct {
 	state                protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Record    uint32                 `protobuf:"varint,1,opt,name=record,proto3"`
@@ -2224,13 +2249,13 @@ func (x *Statement) SetMore(v bool) {
 type Statement_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// Names the record in Acknowledge and Fetch; never 0.
+	// The record number, for Acknowledge, MayDrop and Fetch. It is never 0.
 	Record uint32
-	// 72 bytes beginning PFH1, or 26 to 88 beginning PFS1.
+	// A half (72 bytes that start with PFH1) or a step report (26 to 88 bytes that start with PFS1).
 	Statement []byte
-	// Ed25519, 64 bytes.
+	// The Ed25519 signature of the statement, 64 bytes.
 	Signature []byte
-	// Another statement of this answer follows.
+	// Whether another Statement follows in this response.
 	More bool
 }
 
@@ -2245,7 +2270,7 @@ func (b0 Statement_builder) Build() *Statement {
 	return m0
 }
 
-// Proof is the proof of possession, signed after a press of the button.
+// Proof is the proof of possession, which the pin signs after its button is pressed.
 type Proof struct {
 	state                protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Statement []byte                 `protobuf:"bytes,1,opt,name=statement,proto3"`
@@ -2310,9 +2335,9 @@ func (x *Proof) SetSignature(v []byte) {
 type Proof_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// 52 bytes, beginning PFP1.
+	// The signed statement: 52 bytes that start with PFP1.
 	Statement []byte
-	// Ed25519, 64 bytes.
+	// The Ed25519 signature of the statement, 64 bytes.
 	Signature []byte
 }
 
@@ -2325,9 +2350,11 @@ func (b0 Proof_builder) Build() *Proof {
 	return m0
 }
 
-// PressButton says that the pin waits for a press of its button, and has shown so for a second: a press before was meant for
-// what was shown before, and does not count. A minute later the pin gives up, with an Error. A Prove of another challenge, or
-// a Wipe, takes the place of the one that waits.
+// PressButton reports that the pin is waiting for a button press. The pin shows its prompt for one second before it
+// sends this message. An earlier press does not count, because it was meant for the previous screen.
+//
+// After a minute without a press, the pin sends an Error. A Wipe, or a Prove with another challenge, replaces the
+// waiting request.
 type PressButton struct {
 	state             protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Digits string                 `protobuf:"bytes,1,opt,name=digits,proto3"`
@@ -2374,8 +2401,8 @@ func (x *PressButton) SetDigits(v string) {
 type PressButton_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// Of a Prove: the six digits of the challenge (docs/design.md section 4), which the display shows. The phone shows those of
-	// the challenge that it asked for, and the person compares.
+	// For Prove, the six digits on the pin's display (docs/reference/formats/statements.md). The phone shows the digits
+	// of the challenge that it sent, and the person compares the two.
 	Digits string
 }
 
@@ -2387,6 +2414,7 @@ func (b0 PressButton_builder) Build() *PressButton {
 	return m0
 }
 
+// Empty is the response to Fetch if there are no records to return.
 type Empty struct {
 	state         protoimpl.MessageState `protogen:"opaque.v1"`
 	unknownFields protoimpl.UnknownFields
@@ -2430,6 +2458,7 @@ func (b0 Empty_builder) Build() *Empty {
 	return m0
 }
 
+// BackgroundChosen reports which background the pin now displays.
 type BackgroundChosen struct {
 	state                 protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Background string                 `protobuf:"bytes,1,opt,name=background,proto3"`
@@ -2476,7 +2505,7 @@ func (x *BackgroundChosen) SetBackground(v string) {
 type BackgroundChosen_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// The sport's id as displayed, by its picture or by its name; empty = none.
+	// The sport id of the background, which is drawn as a picture or as a name. It is empty for no background.
 	Background string
 }
 
@@ -2488,6 +2517,7 @@ func (b0 BackgroundChosen_builder) Build() *BackgroundChosen {
 	return m0
 }
 
+// Error reports that a request failed.
 type Error struct {
 	state            protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Fault Fault                  `protobuf:"varint,1,opt,name=fault,proto3,enum=pinfold.pin.v1.Fault"`
@@ -2534,6 +2564,7 @@ func (x *Error) SetFault(v Fault) {
 type Error_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// Why the request failed.
 	Fault Fault
 }
 

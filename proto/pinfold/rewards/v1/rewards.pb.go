@@ -4,7 +4,8 @@
 // 	protoc        (unknown)
 // source: pinfold/rewards/v1/rewards.proto
 
-// What the rewards service serves: awards. See pinfold.tap.v1 for seq, min_seq and the text of ids.
+// The internal API of the rewards service, which computes awards. The gateway's public API reuses its messages. See
+// pinfold.gateway.v1 for seq, min_seq and the format of ids.
 
 package rewardsv1
 
@@ -82,7 +83,9 @@ func (x *GetAwardsRequest) SetMinSeq(v uint64) {
 type GetAwardsRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// The wearer's id. At the gateway, it defaults to the session's wearer.
 	Wearer string
+	// Wait until the response reflects this log sequence.
 	MinSeq uint64
 }
 
@@ -274,22 +277,24 @@ func (x *GetAwardsResponse) ClearThresholds() {
 type GetAwardsResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	Seq     uint64
+	// The log sequence that this response reflects.
+	Seq uint64
+	// The number of current friends.
 	Friends uint32
-	// Those held, in the order in which they were given.
+	// The medals that the wearer holds, in the order in which they were awarded.
 	Medals []*Medal
-	// All ever given, in that order.
+	// Every background that was awarded, in order, including revoked ones.
 	Backgrounds []*Background
-	// The background that the pin displays: a sport's id; empty = none chosen.
+	// The sport id of the background that the pin displays. It is empty if none is chosen.
 	Chosen string
-	// Absent when every background was given.
+	// The next background to unlock. It is absent if every background has been awarded.
 	NextBackground *NextBackground
-	// Absent when every medal was given.
+	// The next medal to earn. It is absent if every medal has been awarded.
 	NextMedal *NextMedal
-	// The English name of what is chosen, by the rules in force; empty = none is chosen, or they do not have that sport any
-	// more. It comes from the gateway: the service keeps no names, and leaves it empty.
+	// The English name of the chosen background. It is empty if none is chosen, or if the current rules no longer list
+	// that sport. Set by the gateway.
 	ChosenName string
-	// Of the rules in force; absent before any were adopted.
+	// The friend counts that awards need under the current rules. It is absent if the log has no rules yet.
 	Thresholds *Thresholds
 }
 
@@ -309,7 +314,7 @@ func (b0 GetAwardsResponse_builder) Build() *GetAwardsResponse {
 	return m0
 }
 
-// Thresholds are the numbers of friends that awards take.
+// Thresholds are the friend counts that awards need.
 type Thresholds struct {
 	state                           protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_FriendsPerBackground uint32                 `protobuf:"varint,1,opt,name=friends_per_background,json=friendsPerBackground,proto3"`
@@ -392,12 +397,14 @@ func (x *Thresholds) SetGold(v uint32) {
 type Thresholds_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// Every so many friends unlock a background.
+	// The number of friends needed for each further background.
 	FriendsPerBackground uint32
-	// Each medal takes at least so many.
+	// The number of friends needed for the bronze medal.
 	Bronze uint32
+	// The number of friends needed for the silver medal.
 	Silver uint32
-	Gold   uint32
+	// The number of friends needed for the gold medal.
+	Gold uint32
 }
 
 func (b0 Thresholds_builder) Build() *Thresholds {
@@ -411,6 +418,7 @@ func (b0 Thresholds_builder) Build() *Thresholds {
 	return m0
 }
 
+// Medal is a medal that a wearer holds.
 type Medal struct {
 	state            protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Medal v1.Medal               `protobuf:"varint,1,opt,name=medal,proto3,enum=pinfold.log.v1.Medal"`
@@ -480,7 +488,9 @@ func (x *Medal) ClearAward() {
 type Medal_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// Bronze, silver or gold.
 	Medal v1.Medal
+	// The award's id in the log.
 	Award *AwardName
 }
 
@@ -493,6 +503,7 @@ func (b0 Medal_builder) Build() *Medal {
 	return m0
 }
 
+// Background is a background that was awarded to a wearer.
 type Background struct {
 	state                 protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Background string                 `protobuf:"bytes,1,opt,name=background,proto3"`
@@ -574,10 +585,11 @@ func (x *Background) ClearAward() {
 type Background_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// A sport's id.
+	// The background's sport id.
 	Background string
-	Award      *AwardName
-	// It is no longer held.
+	// The award's id in the log.
+	Award *AwardName
+	// Whether an operator has revoked the background.
 	Revoked bool
 }
 
@@ -591,7 +603,7 @@ func (b0 Background_builder) Build() *Background {
 	return m0
 }
 
-// AwardName is how a log names an award.
+// AwardName identifies an award in the log.
 type AwardName struct {
 	state            protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Cause uint64                 `protobuf:"varint,1,opt,name=cause,proto3"`
@@ -650,7 +662,9 @@ func (x *AwardName) SetIndex(v uint32) {
 type AwardName_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// The log sequence of the fact that caused the award.
 	Cause uint64
+	// The award's position among the facts with that cause, from 0.
 	Index uint32
 }
 
@@ -663,6 +677,7 @@ func (b0 AwardName_builder) Build() *AwardName {
 	return m0
 }
 
+// NextBackground is the next background that a wearer can unlock.
 type NextBackground struct {
 	state                  protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Background  string                 `protobuf:"bytes,1,opt,name=background,proto3"`
@@ -733,11 +748,11 @@ func (x *NextBackground) SetName(v string) {
 type NextBackground_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// A sport's id.
+	// The background's sport id.
 	Background string
-	// So many friends more unlock it; 0 = the next change of the friend count does.
+	// The number of additional friends needed. If it is 0, the next change of the friend count unlocks the background.
 	FriendsMore uint32
-	// Its English name; from the gateway, as chosen_name.
+	// The background's English name. Set by the gateway.
 	Name string
 }
 
@@ -751,6 +766,7 @@ func (b0 NextBackground_builder) Build() *NextBackground {
 	return m0
 }
 
+// NextMedal is the next medal that a wearer can earn.
 type NextMedal struct {
 	state                  protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Medal       v1.Medal               `protobuf:"varint,1,opt,name=medal,proto3,enum=pinfold.log.v1.Medal"`
@@ -809,8 +825,9 @@ func (x *NextMedal) SetFriendsMore(v uint32) {
 type NextMedal_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// Bronze, silver or gold.
 	Medal v1.Medal
-	// So many friends more earn it; 0 = the next change of the friend count does.
+	// The number of additional friends needed. If it is 0, the next change of the friend count earns the medal.
 	FriendsMore uint32
 }
 
@@ -869,6 +886,7 @@ func (x *GetTotalsRequest) SetMinSeq(v uint64) {
 type GetTotalsRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// Wait until the response reflects this log sequence.
 	MinSeq uint64
 }
 
@@ -998,16 +1016,19 @@ func (x *GetTotalsResponse) SetSports(v uint32) {
 type GetTotalsResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// The log sequence that this response reflects.
 	Seq uint64
-	// Wearers who hold each medal.
+	// The number of wearers who hold the bronze medal.
 	Bronze uint64
+	// The number of wearers who hold the silver medal.
 	Silver uint64
-	Gold   uint64
-	// Backgrounds held, over all wearers.
+	// The number of wearers who hold the gold medal.
+	Gold uint64
+	// The number of backgrounds held by all wearers together.
 	Backgrounds uint64
-	// Wearers who hold the background of every sport.
+	// The number of wearers who hold the background of every sport.
 	CompleteCollections uint64
-	// Backgrounds that a wearer can hold: one for each sport of the rules in force.
+	// The number of sports in the current rules. Each sport has one background.
 	Sports uint32
 }
 
@@ -1095,10 +1116,11 @@ func (x *ListLeaderboardRequest) SetPageToken(v string) {
 type ListLeaderboardRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// Wait until the response reflects this log sequence.
 	MinSeq uint64
-	// At most 500; 0 = 50.
+	// The number of results per page, at most 500. The default is 50.
 	PageSize int32
-	// From the previous page; empty = the first page.
+	// The next_page_token of the previous page. Leave it empty for the first page.
 	PageToken string
 }
 
@@ -1184,9 +1206,11 @@ func (x *ListLeaderboardResponse) SetNextPageToken(v string) {
 type ListLeaderboardResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	Seq    uint64
+	// The log sequence that this response reflects.
+	Seq uint64
+	// The places, best first.
 	Places []*Place
-	// Empty after the last page.
+	// The token for the next page. It is empty on the last page.
 	NextPageToken string
 }
 
@@ -1200,7 +1224,8 @@ func (b0 ListLeaderboardResponse_builder) Build() *ListLeaderboardResponse {
 	return m0
 }
 
-// Place is one wearer's place. Equal numbers share a rank (1, 2, 2, 4), and are ordered by wearer.
+// Place is one wearer's place on the leaderboard by friend count. Ties share a rank (1, 2, 2, 4) and are ordered by
+// wearer id.
 type Place struct {
 	state                   protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Rank         uint32                 `protobuf:"varint,1,opt,name=rank,proto3"`
@@ -1307,13 +1332,17 @@ func (x *Place) SetHidden(v bool) {
 type Place_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	Rank    uint32
-	Wearer  string
+	// The rank, from 1.
+	Rank uint32
+	// The wearer's id.
+	Wearer string
+	// The number of current friends.
 	Friends uint32
-	// What the wearer's card shows to everyone. From the gateway: the service has no cards.
-	Name         string
+	// The name, if the wearer's card shows it to everyone. Set by the gateway.
+	Name string
+	// The organisation, if the wearer's card shows it to everyone. Set by the gateway.
 	Organisation string
-	// The wearer does not want to be listed: the line has nothing but its rank. From the gateway, too.
+	// Whether the wearer is unlisted or in ghost mode. A hidden place has only its rank. Set by the gateway.
 	Hidden bool
 }
 
@@ -1400,9 +1429,11 @@ func (x *GetStandingRequest) SetNeighbours(v int32) {
 type GetStandingRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// The wearer's id. At the gateway, it defaults to the session's wearer.
 	Wearer string
+	// Wait until the response reflects this log sequence.
 	MinSeq uint64
-	// Places before and after the wearer's own, each at most 50; 0 = none.
+	// The number of places to return on each side of the wearer's own, from 0 to 50.
 	Neighbours int32
 }
 
@@ -1500,11 +1531,13 @@ func (x *GetStandingResponse) SetPlaces(v []*Place) {
 type GetStandingResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// The log sequence that this response reflects.
 	Seq uint64
-	// 0 = the wearer has no friend, and no rank.
-	Rank    uint32
+	// The wearer's rank, or 0 if the wearer has no friends.
+	Rank uint32
+	// The number of current friends.
 	Friends uint32
-	// The wearer's own place among its neighbours, in their order.
+	// The wearer's own place and its neighbours, best first.
 	Places []*Place
 }
 

@@ -4,7 +4,8 @@
 // - protoc             (unknown)
 // source: pinfold/rewards/v1/rewards.proto
 
-// What the rewards service serves: awards. See pinfold.tap.v1 for seq, min_seq and the text of ids.
+// The internal API of the rewards service, which computes awards. The gateway's public API reuses its messages. See
+// pinfold.gateway.v1 for seq, min_seq and the format of ids.
 
 package rewardsv1
 
@@ -31,13 +32,13 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 type RewardsServiceClient interface {
-	// GetAwards returns what a wearer has earned, and what comes next.
+	// GetAwards returns a wearer's awards and the next ones to earn.
 	GetAwards(ctx context.Context, in *GetAwardsRequest, opts ...grpc.CallOption) (*GetAwardsResponse, error)
-	// GetTotals returns the sums over all wearers.
+	// GetTotals returns the number of medals and backgrounds held by all wearers together.
 	GetTotals(ctx context.Context, in *GetTotalsRequest, opts ...grpc.CallOption) (*GetTotalsResponse, error)
-	// ListLeaderboard returns the wearers with friends in the order of their number, from the top.
+	// ListLeaderboard returns the wearers who have friends, ordered by friend count, highest first.
 	ListLeaderboard(ctx context.Context, in *ListLeaderboardRequest, opts ...grpc.CallOption) (*ListLeaderboardResponse, error)
-	// GetStanding returns a wearer's rank, and who stands around it.
+	// GetStanding returns a wearer's rank and the neighbouring places.
 	GetStanding(ctx context.Context, in *GetStandingRequest, opts ...grpc.CallOption) (*GetStandingResponse, error)
 }
 
@@ -93,13 +94,13 @@ func (c *rewardsServiceClient) GetStanding(ctx context.Context, in *GetStandingR
 // All implementations must embed UnimplementedRewardsServiceServer
 // for forward compatibility.
 type RewardsServiceServer interface {
-	// GetAwards returns what a wearer has earned, and what comes next.
+	// GetAwards returns a wearer's awards and the next ones to earn.
 	GetAwards(context.Context, *GetAwardsRequest) (*GetAwardsResponse, error)
-	// GetTotals returns the sums over all wearers.
+	// GetTotals returns the number of medals and backgrounds held by all wearers together.
 	GetTotals(context.Context, *GetTotalsRequest) (*GetTotalsResponse, error)
-	// ListLeaderboard returns the wearers with friends in the order of their number, from the top.
+	// ListLeaderboard returns the wearers who have friends, ordered by friend count, highest first.
 	ListLeaderboard(context.Context, *ListLeaderboardRequest) (*ListLeaderboardResponse, error)
-	// GetStanding returns a wearer's rank, and who stands around it.
+	// GetStanding returns a wearer's rank and the neighbouring places.
 	GetStanding(context.Context, *GetStandingRequest) (*GetStandingResponse, error)
 	mustEmbedUnimplementedRewardsServiceServer()
 }

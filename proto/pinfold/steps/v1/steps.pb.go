@@ -4,8 +4,8 @@
 // 	protoc        (unknown)
 // source: pinfold/steps/v1/steps.proto
 
-// What the steps service serves: the steps of wearers by local day. See pinfold.tap.v1 for seq, min_seq and the text of
-// ids. A day is a date in the time zone of the Games, 2021-07-23; where a request leaves it empty, today.
+// The internal API of the steps service, which counts each wearer's steps per local day. The gateway's public API
+// reuses its messages. See pinfold.gateway.v1 for seq, min_seq and the format of ids.
 
 package stepsv1
 
@@ -24,6 +24,7 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
+// Day is a wearer's step count for one day.
 type Day struct {
 	state                  protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Day         string                 `protobuf:"bytes,1,opt,name=day,proto3"`
@@ -94,9 +95,11 @@ func (x *Day) SetGoalReached(v bool) {
 type Day_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	Day   string
+	// The date in the time zone of the Games, such as 2021-07-23.
+	Day string
+	// The number of steps.
 	Steps uint32
-	// The goal of a day was reached, by the rules in force at that moment.
+	// Whether the wearer reached the daily goal, under the rules that applied at the time.
 	GoalReached bool
 }
 
@@ -180,8 +183,11 @@ func (x *GetDayRequest) SetMinSeq(v uint64) {
 type GetDayRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// The wearer's id. At the gateway, it defaults to the session's wearer.
 	Wearer string
-	Day    string
+	// The date in the time zone of the Games, such as 2021-07-23. The default is today.
+	Day string
+	// Wait until the response reflects this log sequence.
 	MinSeq uint64
 }
 
@@ -299,12 +305,14 @@ func (x *GetDayResponse) ClearZone() {
 type GetDayResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// The log sequence that this response reflects.
 	Seq uint64
+	// The steps of the requested day.
 	Day *Day
-	// Of the rules in force: the steps of a day that reach it.
+	// The daily step goal in the current rules.
 	Goal uint32
-	// The local time at the time of the log, whatever day was asked for; absent before any rules were adopted or any time has
-	// passed.
+	// The time zone at the log's current time, whichever day was requested. It is absent if the log has no rules or no
+	// time yet.
 	Zone *Zone
 }
 
@@ -319,7 +327,7 @@ func (b0 GetDayResponse_builder) Build() *GetDayResponse {
 	return m0
 }
 
-// Zone is the local time of the Games at one moment, by which steps are added up, and the next change of it.
+// Zone is the current UTC offset of the Games, and its next change. Steps are grouped into days by this offset.
 type Zone struct {
 	state                         protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_OffsetQuarters     int32                  `protobuf:"zigzag32,1,opt,name=offset_quarters,json=offsetQuarters,proto3"`
@@ -390,10 +398,11 @@ func (x *Zone) SetNextOffsetQuarters(v int32) {
 type Zone_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// Ahead of UTC, in quarter hours.
+	// How far local time is ahead of UTC, in quarter hours.
 	OffsetQuarters int32
-	// From this slot on, quarter hours since the Unix epoch, by next_offset_quarters; 0 = no change is known.
-	NextSlot           uint32
+	// When the offset next changes, in quarter hours since the Unix epoch. It is 0 if no change is known.
+	NextSlot uint32
+	// The offset from next_slot on, in quarter hours.
 	NextOffsetQuarters int32
 }
 
@@ -489,11 +498,13 @@ func (x *ListDaysRequest) SetPageToken(v string) {
 type ListDaysRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// The wearer's id. At the gateway, it defaults to the session's wearer.
 	Wearer string
+	// Wait until the response reflects this log sequence.
 	MinSeq uint64
-	// At most 500; 0 = 50.
+	// The number of results per page, at most 500. The default is 50.
 	PageSize int32
-	// From the previous page; empty = the first page.
+	// The next_page_token of the previous page. Leave it empty for the first page.
 	PageToken string
 }
 
@@ -580,9 +591,11 @@ func (x *ListDaysResponse) SetNextPageToken(v string) {
 type ListDaysResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	Seq  uint64
+	// The log sequence that this response reflects.
+	Seq uint64
+	// The days with steps, newest first.
 	Days []*Day
-	// Empty after the last page.
+	// The token for the next page. It is empty on the last page.
 	NextPageToken string
 }
 
@@ -642,6 +655,7 @@ func (x *GetTotalsRequest) SetMinSeq(v uint64) {
 type GetTotalsRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// Wait until the response reflects this log sequence.
 	MinSeq uint64
 }
 
@@ -653,6 +667,7 @@ func (b0 GetTotalsRequest_builder) Build() *GetTotalsRequest {
 	return m0
 }
 
+// GetTotalsResponse holds the step totals of all wearers together.
 type GetTotalsResponse struct {
 	state              protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Seq     uint64                 `protobuf:"varint,1,opt,name=seq,proto3"`
@@ -759,14 +774,17 @@ func (x *GetTotalsResponse) SetGoals(v uint64) {
 type GetTotalsResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// The log sequence that this response reflects.
 	Seq uint64
-	// Step reports in the log, and those of them that count for a wearer.
+	// The number of step reports in the log.
 	Reports uint64
+	// The number of those reports that count for a wearer.
 	Counted uint64
-	Steps   uint64
-	// Days of wearers: each day of each wearer with steps is one.
+	// The total number of steps.
+	Steps uint64
+	// The number of wearer-days with steps.
 	Days uint64
-	// Of these, those whose goal was reached.
+	// The number of wearer-days on which the goal was reached.
 	Goals uint64
 }
 
@@ -865,11 +883,13 @@ func (x *ListLeaderboardRequest) SetPageToken(v string) {
 type ListLeaderboardRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	Day    string
+	// The date in the time zone of the Games, such as 2021-07-23. The default is today.
+	Day string
+	// Wait until the response reflects this log sequence.
 	MinSeq uint64
-	// At most 500; 0 = 50.
+	// The number of results per page, at most 500. The default is 50.
 	PageSize int32
-	// From the previous page; empty = the first page.
+	// The next_page_token of the previous page. Leave it empty for the first page.
 	PageToken string
 }
 
@@ -968,10 +988,13 @@ func (x *ListLeaderboardResponse) SetNextPageToken(v string) {
 type ListLeaderboardResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	Seq    uint64
-	Day    string
+	// The log sequence that this response reflects.
+	Seq uint64
+	// The date of the leaderboard.
+	Day string
+	// The places, best first.
 	Places []*Place
-	// Empty after the last page.
+	// The token for the next page. It is empty on the last page.
 	NextPageToken string
 }
 
@@ -986,7 +1009,8 @@ func (b0 ListLeaderboardResponse_builder) Build() *ListLeaderboardResponse {
 	return m0
 }
 
-// Place is one wearer's place on one day. Equal numbers share a rank (1, 2, 2, 4), and are ordered by wearer.
+// Place is one wearer's place on a day's leaderboard by steps. Ties share a rank (1, 2, 2, 4) and are ordered by wearer
+// id.
 type Place struct {
 	state                   protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Rank         uint32                 `protobuf:"varint,1,opt,name=rank,proto3"`
@@ -1093,13 +1117,17 @@ func (x *Place) SetHidden(v bool) {
 type Place_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	Rank   uint32
+	// The rank, from 1.
+	Rank uint32
+	// The wearer's id.
 	Wearer string
-	Steps  uint32
-	// What the wearer's card shows to everyone. From the gateway: the service has no cards.
-	Name         string
+	// The number of steps on that day.
+	Steps uint32
+	// The name, if the wearer's card shows it to everyone. Set by the gateway.
+	Name string
+	// The organisation, if the wearer's card shows it to everyone. Set by the gateway.
 	Organisation string
-	// The wearer does not want to be listed: the line has nothing but its rank. From the gateway, too.
+	// Whether the wearer is unlisted or in ghost mode. A hidden place has only its rank. Set by the gateway.
 	Hidden bool
 }
 
@@ -1198,10 +1226,13 @@ func (x *GetStandingRequest) SetNeighbours(v int32) {
 type GetStandingRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// The wearer's id. At the gateway, it defaults to the session's wearer.
 	Wearer string
-	Day    string
+	// The date in the time zone of the Games, such as 2021-07-23. The default is today.
+	Day string
+	// Wait until the response reflects this log sequence.
 	MinSeq uint64
-	// Places before and after the wearer's own, each at most 50; 0 = none.
+	// The number of places to return on each side of the wearer's own, from 0 to 50.
 	Neighbours int32
 }
 
@@ -1312,12 +1343,15 @@ func (x *GetStandingResponse) SetPlaces(v []*Place) {
 type GetStandingResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// The log sequence that this response reflects.
 	Seq uint64
+	// The date of the leaderboard.
 	Day string
-	// 0 = the wearer has no steps on that day, and no rank.
-	Rank  uint32
+	// The wearer's rank, or 0 if the wearer has no steps on that day.
+	Rank uint32
+	// The wearer's step count on that day.
 	Steps uint32
-	// The wearer's own place among its neighbours, in their order.
+	// The wearer's own place and its neighbours, best first.
 	Places []*Place
 }
 

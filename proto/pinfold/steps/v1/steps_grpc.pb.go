@@ -4,8 +4,8 @@
 // - protoc             (unknown)
 // source: pinfold/steps/v1/steps.proto
 
-// What the steps service serves: the steps of wearers by local day. See pinfold.tap.v1 for seq, min_seq and the text of
-// ids. A day is a date in the time zone of the Games, 2021-07-23; where a request leaves it empty, today.
+// The internal API of the steps service, which counts each wearer's steps per local day. The gateway's public API
+// reuses its messages. See pinfold.gateway.v1 for seq, min_seq and the format of ids.
 
 package stepsv1
 
@@ -33,15 +33,15 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 type StepsServiceClient interface {
-	// GetDay returns the steps of a wearer on one day.
+	// GetDay returns a wearer's step count for one day.
 	GetDay(ctx context.Context, in *GetDayRequest, opts ...grpc.CallOption) (*GetDayResponse, error)
 	// ListDays returns the days on which a wearer has steps, newest first.
 	ListDays(ctx context.Context, in *ListDaysRequest, opts ...grpc.CallOption) (*ListDaysResponse, error)
-	// GetTotals returns the sums over all wearers.
+	// GetTotals returns the step totals of all wearers together.
 	GetTotals(ctx context.Context, in *GetTotalsRequest, opts ...grpc.CallOption) (*GetTotalsResponse, error)
-	// ListLeaderboard returns the wearers with steps on one day in the order of their number, from the top.
+	// ListLeaderboard returns the wearers who have steps on one day, ordered by step count, highest first.
 	ListLeaderboard(ctx context.Context, in *ListLeaderboardRequest, opts ...grpc.CallOption) (*ListLeaderboardResponse, error)
-	// GetStanding returns a wearer's rank on one day, and who stands around it.
+	// GetStanding returns a wearer's rank on one day and the neighbouring places.
 	GetStanding(ctx context.Context, in *GetStandingRequest, opts ...grpc.CallOption) (*GetStandingResponse, error)
 }
 
@@ -107,15 +107,15 @@ func (c *stepsServiceClient) GetStanding(ctx context.Context, in *GetStandingReq
 // All implementations must embed UnimplementedStepsServiceServer
 // for forward compatibility.
 type StepsServiceServer interface {
-	// GetDay returns the steps of a wearer on one day.
+	// GetDay returns a wearer's step count for one day.
 	GetDay(context.Context, *GetDayRequest) (*GetDayResponse, error)
 	// ListDays returns the days on which a wearer has steps, newest first.
 	ListDays(context.Context, *ListDaysRequest) (*ListDaysResponse, error)
-	// GetTotals returns the sums over all wearers.
+	// GetTotals returns the step totals of all wearers together.
 	GetTotals(context.Context, *GetTotalsRequest) (*GetTotalsResponse, error)
-	// ListLeaderboard returns the wearers with steps on one day in the order of their number, from the top.
+	// ListLeaderboard returns the wearers who have steps on one day, ordered by step count, highest first.
 	ListLeaderboard(context.Context, *ListLeaderboardRequest) (*ListLeaderboardResponse, error)
-	// GetStanding returns a wearer's rank on one day, and who stands around it.
+	// GetStanding returns a wearer's rank on one day and the neighbouring places.
 	GetStanding(context.Context, *GetStandingRequest) (*GetStandingResponse, error)
 	mustEmbedUnimplementedStepsServiceServer()
 }

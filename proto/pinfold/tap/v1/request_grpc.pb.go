@@ -27,7 +27,7 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// RequestService gives gateways the data behind their QRService. Ids, seq and min_seq are as in TapService.
+// RequestService gives gateways the data behind their QRService. Ids, seq and min_seq are as in pinfold.gateway.v1.
 type RequestServiceClient interface {
 	// ListRequests returns the pending QR halves that a pin can answer, newest first and at most one per author.
 	ListRequests(ctx context.Context, in *ListRequestsRequest, opts ...grpc.CallOption) (*ListRequestsResponse, error)
@@ -67,7 +67,7 @@ func (c *requestServiceClient) GetRelation(ctx context.Context, in *GetRelationR
 // All implementations must embed UnimplementedRequestServiceServer
 // for forward compatibility.
 //
-// RequestService gives gateways the data behind their QRService. Ids, seq and min_seq are as in TapService.
+// RequestService gives gateways the data behind their QRService. Ids, seq and min_seq are as in pinfold.gateway.v1.
 type RequestServiceServer interface {
 	// ListRequests returns the pending QR halves that a pin can answer, newest first and at most one per author.
 	ListRequests(context.Context, *ListRequestsRequest) (*ListRequestsResponse, error)

@@ -4,10 +4,8 @@
 // 	protoc        (unknown)
 // source: pinfold/tap/v1/tap.proto
 
-// What the tap service serves: friendships and the outcomes of halves.
-//
-// A wearer is 26 lower-case base32 characters, a tap 32 hex digits. Every answer carries seq, the log sequence that it
-// reflects; a request may carry min_seq and then waits for that sequence, within its deadline (SEQ_NOT_REACHED).
+// The internal API of the tap service, which matches halves and tracks friendships. The gateway's public API reuses its
+// messages. See pinfold.gateway.v1 for seq, min_seq and the format of ids.
 
 package tapv1
 
@@ -122,11 +120,13 @@ func (x *ListFriendsRequest) SetWithDetails(v bool) {
 type ListFriendsRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// The wearer's id. At the gateway, it defaults to the session's wearer.
 	Wearer string
+	// Wait until the response reflects this log sequence.
 	MinSeq uint64
-	// At most 500; 0 = 50.
+	// The number of results per page, at most 500. The default is 50.
 	PageSize int32
-	// From the previous page; empty = the first page.
+	// The next_page_token of the previous page. Leave it empty for the first page.
 	PageToken string
 	// Also return met_ms and private_note for each friend.
 	WithDetails bool
@@ -240,13 +240,16 @@ func (x *ListFriendsResponse) SetWithoutCards(v bool) {
 type ListFriendsResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// The log sequence that this response reflects.
 	Seq uint64
-	// All friends of the wearer, not only those of this page.
-	Total   uint32
+	// The wearer's total number of friends, across all pages.
+	Total uint32
+	// The friends, newest first.
 	Friends []*Friend
-	// Empty after the last page.
+	// The token for the next page. It is empty on the last page.
 	NextPageToken string
-	// The gateway may show no cards for now: ask again. It comes from the gateway, as the cards do.
+	// Whether cards and private notes were omitted because the gateway cannot confirm that its copies are current. Retry
+	// later. Set by the gateway.
 	WithoutCards bool
 }
 
@@ -262,6 +265,7 @@ func (b0 ListFriendsResponse_builder) Build() *ListFriendsResponse {
 	return m0
 }
 
+// Friend is one of a wearer's friends.
 type Friend struct {
 	state                  protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Wearer      string                 `protobuf:"bytes,1,opt,name=wearer,proto3"`
@@ -367,12 +371,14 @@ func (x *Friend) ClearCard() {
 type Friend_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// The friend's id.
 	Wearer string
-	// The friendship's name: the sequence of its cause.
+	// The friendship's id, which is the log sequence of the half that completed its tap.
 	Friendship uint64
-	// What the friend shows of their card; absent = nothing. It comes from the gateway: the service has no cards.
+	// The card fields that the friend shares. It is absent if the friend shares nothing. Set by the gateway.
 	Card *v1.Shown
-	// When the two met, in milliseconds since the Unix epoch; 0 = not requested or unavailable. Set by the gateway.
+	// When the two met, in milliseconds since the Unix epoch. It is 0 if the time was not requested or is unavailable.
+	// Set by the gateway.
 	MetMs int64
 	// The caller's own note about this friend, if requested. Set by the gateway.
 	PrivateNote string
@@ -462,6 +468,7 @@ type GetPairRequest_builder struct {
 
 	Wearer string
 	Other  string
+	// Wait until the response reflects this log sequence.
 	MinSeq uint64
 }
 
@@ -569,11 +576,12 @@ func (x *Pair) SetBlocked(v bool) {
 type Pair_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// The log sequence that this response reflects.
 	Seq   uint64
 	Other string
-	// The current friendship's name; 0 = they are no friends.
+	// The id of the current friendship, or 0 if the two are not friends.
 	Friendship uint64
-	// The wearer's last Blocked or Unblocked of the other that took effect; 0 = there is none.
+	// The log sequence of the wearer's latest effective Blocked or Unblocked fact about the other wearer, or 0.
 	LastBlock uint64
 	Blocked   bool
 }
@@ -673,10 +681,11 @@ type ListBlockedRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
 	Wearer string
+	// Wait until the response reflects this log sequence.
 	MinSeq uint64
-	// At most 500; 0 = 50.
+	// The number of results per page, at most 500. The default is 50.
 	PageSize int32
-	// From the previous page; empty = the first page.
+	// The next_page_token of the previous page. Leave it empty for the first page.
 	PageToken string
 }
 
@@ -763,9 +772,10 @@ func (x *ListBlockedResponse) SetNextPageToken(v string) {
 type ListBlockedResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// The log sequence that this response reflects.
 	Seq     uint64
 	Blocked []*Pair
-	// Empty after the last page.
+	// The token for the next page. It is empty on the last page.
 	NextPageToken string
 }
 
@@ -837,9 +847,10 @@ func (x *GetFriendshipRequest) SetMinSeq(v uint64) {
 type GetFriendshipRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// The sequence of its cause.
+	// The friendship's id, from ListFriends.
 	Friendship uint64
-	MinSeq     uint64
+	// Wait until the response reflects this log sequence.
+	MinSeq uint64
 }
 
 func (b0 GetFriendshipRequest_builder) Build() *GetFriendshipRequest {
@@ -981,18 +992,21 @@ func (x *GetFriendshipResponse) SetEnding(v v11.Ending) {
 type GetFriendshipResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	Seq        uint64
+	// The log sequence that this response reflects.
+	Seq uint64
+	// The friendship's id.
 	Friendship uint64
-	// The lower wearer of the pair.
+	// The lower of the two wearer ids.
 	Lo string
-	// The higher one.
-	Hi  string
+	// The higher of the two wearer ids.
+	Hi string
+	// The id of the tap that formed the friendship.
 	Tap string
-	// The sequence of the half that came first.
+	// The log sequence of the half that arrived first.
 	FirstHalf uint64
-	// The sequence of the half that came second: the cause.
+	// The log sequence of the half that arrived second. It equals the friendship's id.
 	SecondHalf uint64
-	// How it ended; unspecified while it is current.
+	// How the friendship ended. It is unspecified for a current friendship.
 	Ending v11.Ending
 }
 
@@ -1057,6 +1071,7 @@ func (x *GetOutcomesRequest) SetMinSeq(v uint64) {
 type GetOutcomesRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// Wait until the response reflects this log sequence.
 	MinSeq uint64
 }
 
@@ -1068,7 +1083,8 @@ func (b0 GetOutcomesRequest_builder) Build() *GetOutcomesRequest {
 	return m0
 }
 
-// GetOutcomesResponse: halves = matched + already_friends + duplicate + expired + pending + all refused.
+// GetOutcomesResponse counts halves by outcome. The counts in matched, already_friends, duplicate, expired, pending and
+// refused add up to halves.
 type GetOutcomesResponse struct {
 	state                      protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Seq             uint64                 `protobuf:"varint,1,opt,name=seq,proto3"`
@@ -1237,22 +1253,28 @@ func (x *GetOutcomesResponse) SetOldestPendingMs(v int64) {
 type GetOutcomesResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// The log sequence that this response reflects.
 	Seq uint64
-	// HalfReported in the log up to seq.
+	// The number of halves in the log up to seq.
 	Halves uint64
-	// Halves that formed a friendship, two for each.
-	Matched        uint64
+	// The number of halves that formed a friendship. Each friendship has two.
+	Matched uint64
+	// The number of halves whose wearers were already friends.
 	AlreadyFriends uint64
-	Duplicate      uint64
-	Expired        uint64
-	Pending        uint64
-	Refused        []*RefusedCount
-	// Friendships that are current.
+	// The number of halves that repeated an earlier half.
+	Duplicate uint64
+	// The number of halves whose matching half did not arrive in time.
+	Expired uint64
+	// The number of halves that still wait for their matching half.
+	Pending uint64
+	// The number of refused halves for each reason.
+	Refused []*RefusedCount
+	// The number of current friendships.
 	Friendships uint64
-	// Friendships ever formed.
+	// The number of friendships ever formed.
 	Formed uint64
-	// For how long the oldest pending half has waited by the log's time, in milliseconds, as of some seconds ago; 0 = none waits, or it
-	// is not known. The gateway tells operators alone.
+	// How many milliseconds the oldest pending half has waited, by the log's clock. The value may be a few seconds old.
+	// It is 0 if no half is pending or the age is unknown. The gateway reports it only to operators.
 	OldestPendingMs int64
 }
 
@@ -1274,6 +1296,7 @@ func (b0 GetOutcomesResponse_builder) Build() *GetOutcomesResponse {
 	return m0
 }
 
+// RefusedCount is the number of halves that were refused for one reason.
 type RefusedCount struct {
 	state              protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Refusal v11.Refusal            `protobuf:"varint,1,opt,name=refusal,proto3,enum=pinfold.log.v1.Refusal"`
@@ -1344,9 +1367,11 @@ func (x *RefusedCount) SetText(v string) {
 type RefusedCount_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// The reason.
 	Refusal v11.Refusal
-	Halves  uint64
-	// What it means, and what to do, for the help desk. It comes from the gateway's GetState: the service leaves it empty.
+	// The number of halves.
+	Halves uint64
+	// An explanation and advice for the help desk. Only OperatorService.GetState sets it.
 	Text string
 }
 
@@ -1406,6 +1431,7 @@ func (x *SettleRequest) SetSeq(v uint64) {
 type SettleRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// The log sequence whose consequences to wait for.
 	Seq uint64
 }
 
@@ -1463,7 +1489,7 @@ func (x *SettleResponse) SetSeq(v uint64) {
 type SettleResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// A sequence behind all that followed: the min_seq to ask the next service for.
+	// A log sequence that covers all the derived facts. Pass it as min_seq to the next service.
 	Seq uint64
 }
 

@@ -4,10 +4,8 @@
 // - protoc             (unknown)
 // source: pinfold/tap/v1/tap.proto
 
-// What the tap service serves: friendships and the outcomes of halves.
-//
-// A wearer is 26 lower-case base32 characters, a tap 32 hex digits. Every answer carries seq, the log sequence that it
-// reflects; a request may carry min_seq and then waits for that sequence, within its deadline (SEQ_NOT_REACHED).
+// The internal API of the tap service, which matches halves and tracks friendships. The gateway's public API reuses its
+// messages. See pinfold.gateway.v1 for seq, min_seq and the format of ids.
 
 package tapv1
 
@@ -36,17 +34,17 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 type TapServiceClient interface {
-	// ListFriends returns the friends of a wearer, newest first.
+	// ListFriends returns a wearer's friends, newest first.
 	ListFriends(ctx context.Context, in *ListFriendsRequest, opts ...grpc.CallOption) (*ListFriendsResponse, error)
-	// GetFriendship returns one friendship and its evidence.
+	// GetFriendship returns one friendship and the tap that formed it.
 	GetFriendship(ctx context.Context, in *GetFriendshipRequest, opts ...grpc.CallOption) (*GetFriendshipResponse, error)
-	// GetPair returns what another is to a wearer, as that one may know it.
+	// GetPair returns a wearer's relationship with another wearer. It never reveals the other wearer's blocks.
 	GetPair(ctx context.Context, in *GetPairRequest, opts ...grpc.CallOption) (*Pair, error)
-	// ListBlocked returns whom a wearer has blocked.
+	// ListBlocked returns the wearers whom a wearer has blocked.
 	ListBlocked(ctx context.Context, in *ListBlockedRequest, opts ...grpc.CallOption) (*ListBlockedResponse, error)
-	// GetOutcomes returns what became of all reported halves.
+	// GetOutcomes counts all delivered halves by outcome.
 	GetOutcomes(ctx context.Context, in *GetOutcomesRequest, opts ...grpc.CallOption) (*GetOutcomesResponse, error)
-	// Settle waits until all that followed at this service from the facts up to a sequence stands in the log.
+	// Settle waits until the log holds every fact that this service derives from the facts up to a given sequence.
 	Settle(ctx context.Context, in *SettleRequest, opts ...grpc.CallOption) (*SettleResponse, error)
 }
 
@@ -122,17 +120,17 @@ func (c *tapServiceClient) Settle(ctx context.Context, in *SettleRequest, opts .
 // All implementations must embed UnimplementedTapServiceServer
 // for forward compatibility.
 type TapServiceServer interface {
-	// ListFriends returns the friends of a wearer, newest first.
+	// ListFriends returns a wearer's friends, newest first.
 	ListFriends(context.Context, *ListFriendsRequest) (*ListFriendsResponse, error)
-	// GetFriendship returns one friendship and its evidence.
+	// GetFriendship returns one friendship and the tap that formed it.
 	GetFriendship(context.Context, *GetFriendshipRequest) (*GetFriendshipResponse, error)
-	// GetPair returns what another is to a wearer, as that one may know it.
+	// GetPair returns a wearer's relationship with another wearer. It never reveals the other wearer's blocks.
 	GetPair(context.Context, *GetPairRequest) (*Pair, error)
-	// ListBlocked returns whom a wearer has blocked.
+	// ListBlocked returns the wearers whom a wearer has blocked.
 	ListBlocked(context.Context, *ListBlockedRequest) (*ListBlockedResponse, error)
-	// GetOutcomes returns what became of all reported halves.
+	// GetOutcomes counts all delivered halves by outcome.
 	GetOutcomes(context.Context, *GetOutcomesRequest) (*GetOutcomesResponse, error)
-	// Settle waits until all that followed at this service from the facts up to a sequence stands in the log.
+	// Settle waits until the log holds every fact that this service derives from the facts up to a given sequence.
 	Settle(context.Context, *SettleRequest) (*SettleResponse, error)
 	mustEmbedUnimplementedTapServiceServer()
 }
