@@ -9,3 +9,7 @@ plugins:
   - local: [go, tool, protoc-gen-go-grpc]
     out: proto
     opt: paths=source_relative
+  # The API reference: docs/reference/api.md and docs/reference/api/.
+  - local: [go, -C, tools, run, ./apidoc]
+    out: docs/reference
+    strategy: all

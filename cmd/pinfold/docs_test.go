@@ -35,21 +35,35 @@ func readText(t *testing.T, path string) string {
 	return string(b)
 }
 
-// TestExamplesInDocs compares the programs in docs/api.md with those that are run.
+// The pages that these tests check, relative to the repository's root.
+const (
+	appsPage           = "docs/guides/apps.md"
+	apiExamplesPage    = "docs/reference/api-examples.md"
+	authenticationPage = "docs/reference/authentication.md"
+	reasonsPage        = "docs/reference/api/reasons.md"
+)
+
+// TestExamplesInDocs checks that the code in the docs is copied from example programs, which other tests run.
 func TestExamplesInDocs(t *testing.T) {
-	page := readText(t, "../../docs/api.md")
-	if !strings.Contains(page, "```go\n"+readText(t, "../../examples/tap/main.go")+"```\n") {
-		t.Error("docs/api.md does not hold examples/tap/main.go")
-	}
-	python := regexp.MustCompile("(?s)```python\n(.*?)```").FindStringSubmatch(page)
-	if python == nil || !strings.Contains(readText(t, "../../examples/python/day.py"), python[1]) {
-		t.Error("what docs/api.md shows in Python is not in examples/python/day.py")
+	for _, c := range []struct{ page, language, program string }{
+		{appsPage, "go", "examples/tap/main.go"},
+		{authenticationPage, "python", "examples/python/day.py"},
+	} {
+		excerpts := regexp.MustCompile("(?s)```"+c.language+"\n(.*?)```").FindAllStringSubmatch(readText(t, "../../"+c.page), -1)
+		if len(excerpts) == 0 {
+			t.Errorf("%s has no %s code", c.page, c.language)
+		}
+		for _, excerpt := range excerpts {
+			if !strings.Contains(readText(t, "../../"+c.program), excerpt[1]) {
+				t.Errorf("%s shows code that is not in %s:\n%s", c.page, c.program, excerpt[1])
+			}
+		}
 	}
 }
 
-// TestCallsInDocs checks that docs/api.md shows every call of the public API, by gRPC and by HTTP, with a request that can be sent.
+// TestCallsInDocs checks that every gateway, audit and wall call has a valid example request, over both gRPC and HTTP.
 func TestCallsInDocs(t *testing.T) {
-	page := readText(t, "../../docs/api.md")
+	page := readText(t, "../../"+apiExamplesPage)
 	shown := map[protoreflect.FullName][]string{} // with which requests
 	for _, calls := range []string{`grpcurl .*-d '(.*)' 127\.0\.0\.1:7400 (\S+)/(\w+)`, `curl .*--json '(.*)' http://127\.0\.0\.1:7480/(\S+)/(\w+)`} {
 		for _, call := range regexp.MustCompile(`(?m)^`+calls).FindAllStringSubmatch(page, -1) {
@@ -76,53 +90,54 @@ func TestCallsInDocs(t *testing.T) {
 					times = 1 // curl sends it in another way
 				}
 				if requests := shown[name]; len(requests) < times || !slices.Contains(requests[1:], requests[0]) && times > 1 {
-					t.Errorf("docs/api.md shows %s with %q, want the same by grpcurl and by curl", name, requests)
+					t.Errorf("%s shows %s with %q, want the same request for grpcurl and curl", apiExamplesPage, name, requests)
 				}
 			}
 		}
 	}
 }
 
-// TestGoInDocs: what docs/api.md calls in Go is there.
+// TestGoInDocs checks that the Go methods named in the docs exist.
 func TestGoInDocs(t *testing.T) {
 	on := map[string]reflect.Type{
 		"gateway": reflect.TypeFor[*client.Gateway](), "session": reflect.TypeFor[*client.Session](), "operator": reflect.TypeFor[*client.Operator](),
 		"calls": reflect.TypeFor[gatewayv1.GatewayServiceClient](), "audit": reflect.TypeFor[gatewayv1.AuditServiceClient](),
 	}
-	named := regexp.MustCompile("`(gateway|session|operator|calls|audit)\\.([A-Z]\\w*)`").FindAllStringSubmatch(readText(t, "../../docs/api.md"), -1)
+	pages := readText(t, "../../"+appsPage) + readText(t, "../../"+apiExamplesPage)
+	named := regexp.MustCompile("`(gateway|session|operator|calls|audit)\\.([A-Z]\\w*)`").FindAllStringSubmatch(pages, -1)
 	for _, name := range named {
 		if _, ok := on[name[1]].MethodByName(name[2]); !ok {
-			t.Errorf("docs/api.md names %s.%s, which is not there", name[1], name[2])
+			t.Errorf("the docs name %s.%s, which does not exist", name[1], name[2])
 		}
 	}
 	if len(named) < 30 {
-		t.Errorf("docs/api.md names %d methods", len(named))
+		t.Errorf("the docs name %d methods, want at least 30", len(named))
 	}
 }
 
-// TestReasonsInDocs compares the table of docs/api.md with the enum, whose comments it holds.
+// TestReasonsInDocs checks that the generated table of reason codes matches the enum and its comments.
 func TestReasonsInDocs(t *testing.T) {
 	_, enum, _ := strings.Cut(readText(t, "../../proto/pinfold/gateway/v1/gateway.proto"), "enum Reason {\n  REASON_UNSPECIFIED = 0;\n")
 	enum, _, _ = strings.Cut(enum, "\n}")
-	table, says := "| reason | it says |\n|---|---|\n", ""
+	table, says := "| Reason | Number | Meaning |\n|---|---|---|\n", ""
 	for line := range strings.Lines(enum) {
 		line = strings.TrimSpace(line)
 		if comment, ok := strings.CutPrefix(line, "// "); ok {
 			says = strings.TrimSpace(says + " " + comment)
 		} else if name, ok := strings.CutPrefix(line, "REASON_"); ok {
-			name, _, _ = strings.Cut(name, " ")
+			name, number, _ := strings.Cut(strings.TrimSuffix(name, ";"), " = ")
 			if says == "" {
 				t.Errorf("%s has no comment", name)
 			}
-			table, says = table+"| `"+name+"` | "+says+" |\n", ""
+			table, says = table+"| `"+name+"` | "+number+" | "+says+" |\n", ""
 		}
 	}
-	if !strings.HasSuffix(readText(t, "../../docs/api.md"), table) {
-		t.Errorf("docs/api.md does not end with the reasons as they are:\n%s", table)
+	if !strings.HasSuffix(readText(t, "../../"+reasonsPage), table) {
+		t.Errorf("%s is out of date; run make generate. It should end with:\n%s", reasonsPage, table)
 	}
 }
 
-// TestSignedInDocs: what docs/api.md has an app sign, byte for byte, is what gateways take.
+// TestSignedInDocs signs the sample messages in the docs, byte for byte, and checks that a gateway would accept them.
 func TestSignedInDocs(t *testing.T) {
 	var vectors struct {
 		App     struct{ Seed string }
@@ -156,8 +171,8 @@ func TestSignedInDocs(t *testing.T) {
 		},
 		"pinfold-renew": func(text, _ string) error {
 			_, err := access.ReadRenewal(text, games, epoch, now, func(fact.SessionID) (access.Thumbprint, error) { return app.Thumbprint(), nil })
-			if !strings.Contains(readText(t, "../../docs/api.md"), `{"renewal": "`+text+`"}`) {
-				err = errors.Join(err, fmt.Errorf("it does not call with %s", text))
+			if !strings.Contains(readText(t, "../../"+apiExamplesPage), `{"renewal": "`+text+`"}`) {
+				err = errors.Join(err, fmt.Errorf("%s does not send %s", apiExamplesPage, text))
 			}
 			return err
 		},
@@ -165,7 +180,7 @@ func TestSignedInDocs(t *testing.T) {
 			return access.Consent{Session: session, Act: access.ReportLost, Target: "2000000000000027"}.Check(text, games, epoch, app.Thumbprint(), now)
 		},
 	}
-	for _, signed := range regexp.MustCompile("```json\n({\"alg\":\"EdDSA\",\"typ\":\"([a-z-]+)\".*)\n(.*)\n```").FindAllStringSubmatch(readText(t, "../../docs/api.md"), -1) {
+	for _, signed := range regexp.MustCompile("```json\n({\"alg\":\"EdDSA\",\"typ\":\"([a-z-]+)\".*)\n(.*)\n```").FindAllStringSubmatch(readText(t, "../../"+authenticationPage), -1) {
 		text := base64.RawURLEncoding.EncodeToString([]byte(signed[1])) + "." + base64.RawURLEncoding.EncodeToString([]byte(signed[3]))
 		text += "." + base64.RawURLEncoding.EncodeToString(ed25519.Sign(key, []byte(text)))
 		if err := check[signed[2]](text, signed[3]); err != nil {
@@ -174,7 +189,7 @@ func TestSignedInDocs(t *testing.T) {
 		delete(check, signed[2])
 	}
 	if len(check) > 0 {
-		t.Errorf("docs/api.md does not show all that apps sign: %d are missing", len(check))
+		t.Errorf("%s lacks samples of %d signed message types", authenticationPage, len(check))
 	}
 }
 

@@ -1,0 +1,427 @@
+// Command apidoc is a protoc plugin that writes the API reference as Markdown. buf.gen.yaml runs it.
+//
+// It documents the public services and the phone link, and only the types that they use. It fails if a method or a field has no
+// comment. General-purpose generators such as protoc-gen-doc cannot show the custom option that says who may call a method.
+package main
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+
+	"google.golang.org/protobuf/compiler/protogen"
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/reflect/protoreflect"
+	"google.golang.org/protobuf/reflect/protoregistry"
+	"google.golang.org/protobuf/types/descriptorpb"
+	"google.golang.org/protobuf/types/dynamicpb"
+)
+
+const (
+	apiPackage  = "pinfold.gateway.v1"
+	mainFile    = "pinfold/gateway/v1/gateway.proto"
+	linkFile    = "pinfold/pin/v1/pin.proto"
+	accessFile  = "pinfold/access/v1/access.proto"
+	reasonEnum  = apiPackage + ".Reason"
+	ruleOption  = "pinfold.access.v1.rule"
+	lostOption  = "pinfold.access.v1.with_lost_pin"
+	indexPage   = "api.md"
+	reasonsPage = "api/reasons.md"
+	linkPage    = "api/pin-messages.md"
+)
+
+func main() {
+	protogen.Options{}.Run(generate)
+}
+
+// definition is a message or an enum that the reference documents.
+type definition struct {
+	desc    protoreflect.Descriptor
+	message *protogen.Message // nil for an enum
+	enum    *protogen.Enum
+	page    string
+	uses    int  // by methods and fields
+	inline  bool // its only use is by one method, so it is shown under that method
+}
+
+// reference holds what all pages share.
+type reference struct {
+	plugin   *protogen.Plugin
+	services []*protogen.Service
+	types    map[protoreflect.FullName]*definition
+	rules    *protogen.Enum
+	options  protoregistry.Types // the method options of access.proto
+	errs     []error
+}
+
+func generate(plugin *protogen.Plugin) error {
+	for _, name := range []string{mainFile, linkFile, accessFile} {
+		if plugin.FilesByPath[name] == nil {
+			return fmt.Errorf("%s is missing from the input: run the plugin with strategy: all", name)
+		}
+	}
+	r := &reference{plugin: plugin, types: map[protoreflect.FullName]*definition{}, rules: plugin.FilesByPath[accessFile].Enums[0]}
+	for _, option := range plugin.FilesByPath[accessFile].Extensions {
+		if err := r.options.RegisterExtension(dynamicpb.NewExtensionType(option.Desc)); err != nil {
+			return err
+		}
+	}
+	r.collect()
+	r.writeIndex()
+	for _, s := range r.services {
+		r.writeService(s)
+	}
+	r.writeReasons()
+	r.writeLink()
+	return errors.Join(r.errs...)
+}
+
+// collect finds the public services and assigns each type to one page: that of the service in the same file, or else that of the
+// first service that uses it.
+func (r *reference) collect() {
+	r.services = slices.Clone(r.plugin.FilesByPath[mainFile].Services)
+	for _, f := range r.plugin.Files {
+		if f.Desc.Package() == apiPackage && f.Desc.Path() != mainFile {
+			r.services = append(r.services, f.Services...)
+		}
+	}
+	slices.SortFunc(r.services[1:], func(a, b *protogen.Service) int { return cmp.Compare(a.Desc.Name(), b.Desc.Name()) })
+
+	for _, s := range r.services {
+		for _, m := range s.Methods {
+			r.useMessage(m.Input, servicePage(s))
+			r.useMessage(m.Output, servicePage(s))
+		}
+	}
+	for _, s := range r.services {
+		for _, t := range r.types {
+			if t.desc.ParentFile() == s.Desc.ParentFile() {
+				t.page = servicePage(s)
+			}
+		}
+		for _, m := range s.Methods {
+			for _, message := range []*protogen.Message{m.Input, m.Output} {
+				t := r.types[message.Desc.FullName()]
+				t.inline = t.uses == 1
+			}
+		}
+	}
+	r.types[reasonEnum].page = reasonsPage
+	for _, m := range r.plugin.FilesByPath[linkFile].Messages {
+		r.useMessage(m, linkPage)
+	}
+}
+
+func (r *reference) useMessage(m *protogen.Message, page string) {
+	if !r.use(&definition{desc: m.Desc, message: m, page: page}) {
+		return
+	}
+	for _, f := range m.Fields {
+		if f.Message != nil {
+			r.useMessage(f.Message, page)
+		} else if f.Enum != nil {
+			r.use(&definition{desc: f.Enum.Desc, enum: f.Enum, page: page})
+		}
+	}
+}
+
+// use counts one use of a type and reports whether it is the first.
+func (r *reference) use(t *definition) (first bool) {
+	name := t.desc.FullName()
+	if first = r.types[name] == nil; first {
+		r.types[name] = t
+	}
+	r.types[name].uses++
+	return first
+}
+
+func (r *reference) writeIndex() {
+	p := r.newPage(indexPage, "API reference")
+	p.text(packageComment(r.plugin.FilesByPath[mainFile]))
+	p.text("To get started, read docs/guides/apps.md. For example requests and responses, see docs/reference/api-examples.md. " +
+		"Terms such as pin, wearer and half are defined in docs/glossary.md.")
+
+	p.heading(2, "Services")
+	p.table("Page", "Contents")
+	for _, s := range r.services {
+		p.row(p.link(string(s.Desc.Name()), servicePage(s), ""), p.cell(firstSentence(s.Comments.Leading)+"."))
+	}
+	p.row(p.link("Reason codes", reasonsPage, ""), "Why a call failed or a statement was refused.")
+	p.row(p.link("Pin messages", linkPage, ""), "The messages between a phone and a hardware pin.")
+
+	p.heading(2, "Callers")
+	p.text("Each method lists who may call it. No operator role includes another. An operator whose role is listed may call " +
+		"the method for any wearer.")
+	p.table("Rule", "Caller")
+	for _, v := range r.rules.Values[1:] {
+		p.row(code(v.Desc.Name()), p.cell(p.required(v.Desc, v.Comments.Leading)))
+	}
+}
+
+func (r *reference) writeService(s *protogen.Service) {
+	p := r.newPage(servicePage(s), string(s.Desc.Name()))
+	p.text(p.required(s.Desc, s.Comments.Leading))
+	p.source(s.Desc.ParentFile())
+
+	p.table("Method", "Callers")
+	for _, m := range s.Methods {
+		p.row(p.link(string(m.Desc.Name()), p.path, string(m.Desc.Name())), r.callers(m))
+	}
+	p.heading(2, "Methods")
+	for _, m := range s.Methods {
+		p.heading(3, string(m.Desc.Name()))
+		p.text(p.required(m.Desc, m.Comments.Leading))
+		p.block(fmt.Sprintf("- Route: `POST /%s/%s`\n- Callers: %s", s.Desc.FullName(), m.Desc.Name(), r.callers(m)))
+		p.body("Request", m.Input)
+		if m.Desc.IsStreamingServer() {
+			p.body("Response stream", m.Output)
+		} else {
+			p.body("Response", m.Output)
+		}
+	}
+	p.definitions()
+}
+
+func (r *reference) writeReasons() {
+	reasons := r.types[reasonEnum].enum
+	p := r.newPage(reasonsPage, "Reason codes")
+	p.text(string(reasons.Comments.Leading))
+	p.text("Errors use the names below. The results of Deliver add the prefix `REASON_`. For when to retry, see docs/reference/errors.md.")
+	p.table("Reason", "Number", "Meaning")
+	for _, v := range reasons.Values[1:] {
+		name := strings.TrimPrefix(string(v.Desc.Name()), "REASON_")
+		p.row(code(name), fmt.Sprint(v.Desc.Number()), p.cell(p.required(v.Desc, v.Comments.Leading)))
+	}
+}
+
+func (r *reference) writeLink() {
+	file := r.plugin.FilesByPath[linkFile]
+	p := r.newPage(linkPage, "Pin messages")
+	p.text(packageComment(file))
+	p.source(file.Desc)
+	p.definitions()
+}
+
+// callers describes who may call a method. Each rule's label is the first sentence of its comment.
+func (r *reference) callers(m *protogen.Method) string {
+	// This module does not link the generated code, so the options arrive as unknown fields and must be decoded again.
+	options := &descriptorpb.MethodOptions{}
+	raw := m.Desc.Options().ProtoReflect().GetUnknown()
+	if err := (proto.UnmarshalOptions{Resolver: &r.options}).Unmarshal(raw, options); err != nil {
+		r.errs = append(r.errs, fmt.Errorf("decode the options of %s: %w", m.Desc.FullName(), err))
+	}
+	var labels []string
+	lostPin := false
+	options.ProtoReflect().Range(func(option protoreflect.FieldDescriptor, value protoreflect.Value) bool {
+		switch option.FullName() {
+		case ruleOption:
+			for i := range value.List().Len() {
+				rule := r.rules.Values[r.rules.Desc.Values().ByNumber(value.List().Get(i).Enum()).Index()]
+				label := firstSentence(rule.Comments.Leading)
+				labels = append(labels, strings.ToLower(label[:1])+label[1:])
+			}
+		case lostOption:
+			lostPin = value.Bool()
+		}
+		return true
+	})
+	if len(labels) == 0 {
+		r.errs = append(r.errs, fmt.Errorf("%s has no %s option", m.Desc.FullName(), ruleOption))
+	}
+	text := strings.Join(labels, ", or ")
+	if lostPin {
+		text += ", even if its pin was reported lost"
+	}
+	return text
+}
+
+// page is one Markdown file. Its path is relative to docs/reference.
+type page struct {
+	*reference
+	out     *protogen.GeneratedFile
+	path    string
+	anchors map[string]bool
+}
+
+func (r *reference) newPage(path, title string) *page {
+	p := &page{reference: r, out: r.plugin.NewGeneratedFile(path, ""), path: path, anchors: map[string]bool{}}
+	p.out.P("<!-- Generated from the .proto files by tools/apidoc. Edit their comments and run `make generate`. -->")
+	p.heading(1, title)
+	return p
+}
+
+func (p *page) block(text string) {
+	p.out.P()
+	p.out.P(text)
+}
+
+func (p *page) heading(level int, title string) {
+	if p.anchors[anchor(title)] {
+		p.errs = append(p.errs, fmt.Errorf("%s: two headings have the anchor #%s", p.path, anchor(title)))
+	}
+	p.anchors[anchor(title)] = true
+	p.block(strings.Repeat("#", level) + " " + title)
+}
+
+func (p *page) table(columns ...string) {
+	p.out.P()
+	p.row(columns...)
+	p.out.P(strings.Repeat("|---", len(columns)), "|")
+}
+
+func (p *page) row(cells ...string) {
+	p.out.P("| ", strings.Join(cells, " | "), " |")
+}
+
+// text writes a comment as paragraphs.
+func (p *page) text(comment string) {
+	for paragraph := range strings.SplitSeq(comment, "\n\n") {
+		if text := p.line(paragraph); text != "" {
+			p.block(text)
+		}
+	}
+}
+
+var docPath = regexp.MustCompile(`\bdocs/[\w/-]+\.md`)
+
+// line joins a comment into one line and turns the paths of documents into links.
+func (p *page) line(comment string) string {
+	return docPath.ReplaceAllStringFunc(strings.Join(strings.Fields(comment), " "), func(doc string) string {
+		return p.link(path.Base(doc), "../../"+doc, "")
+	})
+}
+
+func (p *page) cell(comment string) string {
+	return strings.ReplaceAll(p.line(comment), "|", `\|`)
+}
+
+// required returns the comment of a declaration, and records an error if it has none.
+func (p *page) required(d protoreflect.Descriptor, comment protogen.Comments) string {
+	if comment == "" {
+		p.errs = append(p.errs, fmt.Errorf("%s: %s needs a comment for the API reference", d.ParentFile().Path(), d.FullName()))
+	}
+	return string(comment)
+}
+
+// link returns a relative link to a file, given by its path from docs/reference, and optionally to one of its headings.
+func (p *page) link(text, file, heading string) string {
+	from := strings.Split(path.Join("docs/reference", path.Dir(p.path)), "/")
+	to := strings.Split(path.Join("docs/reference", file), "/")
+	for len(from) > 0 && from[0] == to[0] {
+		from, to = from[1:], to[1:]
+	}
+	target := strings.Repeat("../", len(from)) + path.Join(to...)
+	if file == p.path {
+		target = ""
+	}
+	if heading != "" {
+		target += "#" + anchor(heading)
+	}
+	return "[" + text + "](" + target + ")"
+}
+
+func (p *page) source(file protoreflect.FileDescriptor) {
+	p.block("Source: " + p.link(path.Base(file.Path()), "../../proto/"+file.Path(), "") +
+		". This page is part of the " + p.link("API reference", indexPage, "") + ".")
+}
+
+// body writes the request or the response of a method.
+func (p *page) body(label string, m *protogen.Message) {
+	switch {
+	case !p.types[m.Desc.FullName()].inline:
+		p.block("**" + label + ":** " + p.typeLink(m.Desc))
+	case len(m.Fields) == 0:
+		p.block("**" + label + ":** " + code(typeName(m.Desc)) + ", which has no fields")
+	default:
+		p.block("**" + label + ":** " + code(typeName(m.Desc)))
+		p.message(m)
+	}
+}
+
+// definitions writes the page's types that are not shown under a method, in alphabetical order.
+func (p *page) definitions() {
+	var own []*definition
+	for _, t := range p.types {
+		if t.page == p.path && !t.inline {
+			own = append(own, t)
+		}
+	}
+	slices.SortFunc(own, func(a, b *definition) int { return cmp.Compare(typeName(a.desc), typeName(b.desc)) })
+	if len(own) > 0 {
+		p.heading(2, "Types")
+	}
+	for _, t := range own {
+		p.heading(3, typeName(t.desc))
+		if t.message != nil {
+			p.message(t.message)
+			continue
+		}
+		p.text(string(t.enum.Comments.Leading))
+		p.table("Value", "Number", "Meaning")
+		for _, v := range t.enum.Values {
+			p.row(code(v.Desc.Name()), fmt.Sprint(v.Desc.Number()), p.cell(string(v.Comments.Leading)))
+		}
+	}
+}
+
+func (p *page) message(m *protogen.Message) {
+	p.text(string(m.Comments.Leading))
+	if len(m.Fields) > 0 {
+		p.table("Field", "Type", "Description")
+	}
+	for _, f := range m.Fields {
+		kind := f.Desc.Kind().String()
+		if f.Message != nil {
+			kind = p.typeLink(f.Message.Desc)
+		} else if f.Enum != nil {
+			kind = p.typeLink(f.Enum.Desc)
+		}
+		if f.Desc.IsList() {
+			kind = "repeated " + kind
+		}
+		p.row(code(f.Desc.Name()), kind, p.cell(p.required(f.Desc, f.Comments.Leading)))
+	}
+}
+
+func (p *page) typeLink(d protoreflect.Descriptor) string {
+	if d.FullName() == reasonEnum {
+		return p.link(typeName(d), reasonsPage, "")
+	}
+	return p.link(typeName(d), p.types[d.FullName()].page, typeName(d))
+}
+
+// typeName prefixes a type from another package with that package's short name, as in rewards.Place.
+func typeName(d protoreflect.Descriptor) string {
+	file := d.ParentFile()
+	if file.Package() == apiPackage || file.Path() == linkFile {
+		return string(d.Name())
+	}
+	return string(file.Package().Parent().Name()) + "." + string(d.Name())
+}
+
+// servicePage returns a path such as api/gateway-service.md.
+func servicePage(s *protogen.Service) string {
+	return "api/" + strings.ToLower(strings.TrimSuffix(string(s.Desc.Name()), "Service")) + "-service.md"
+}
+
+func packageComment(f *protogen.File) string {
+	const packageField = 2 // of FileDescriptorProto
+	return f.Desc.SourceLocations().ByPath(protoreflect.SourcePath{packageField}).LeadingComments
+}
+
+// firstSentence returns the first sentence of a comment, without its full stop.
+func firstSentence(comment protogen.Comments) string {
+	sentence, _, _ := strings.Cut(strings.Join(strings.Fields(string(comment)), " ")+" ", ". ")
+	return sentence
+}
+
+// anchor returns the anchor that GitHub gives a heading.
+func anchor(heading string) string {
+	return strings.NewReplacer(" ", "-", ".", "").Replace(strings.ToLower(heading))
+}
+
+func code[S ~string](name S) string { return "`" + string(name) + "`" }
