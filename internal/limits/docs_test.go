@@ -11,21 +11,21 @@ import (
 	"time"
 )
 
-// TestDocument: docs/operations.md states the limits that there are.
+// TestDocument checks that docs/reference/limits.md lists the limits in this package.
 func TestDocument(t *testing.T) {
-	text, err := os.ReadFile("../../docs/operations.md")
+	text, err := os.ReadFile("../../docs/reference/limits.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, table := range []string{boundsTable(), callsTable()} {
 		if !strings.Contains(string(text), "\n\n"+table+"\n") {
-			t.Errorf("docs/operations.md does not have this table, by itself:\n%s", table)
+			t.Errorf("docs/reference/limits.md lacks this table, with a blank line before and after it:\n%s", table)
 		}
 	}
 }
 
 func boundsTable() string {
-	s := "| what | at most |\n|---|---|\n"
+	s := "| Resource | Limit |\n|---|---|\n"
 	row := func(what string, most ...any) {
 		s += "| " + what + " | "
 		for _, part := range most {
@@ -40,28 +40,31 @@ func boundsTable() string {
 		}
 		s += " |\n"
 	}
-	row("connections of a process, on all its listeners", maxConnections, "; fewer where it may not have so many files open: an eighth of those, and at least ", reservedFiles, ", are kept for other things")
-	row("of these, new ones that have not done their handshake", "a quarter")
-	row("of these, from one address", maxOfAddress, ", and an eighth; from a venue's any number")
-	row("a handshake", Handshake)
-	row("a connection that no call uses", Idle)
-	row("a connection whose other end does not answer", pingAfter+pingTimeout)
-	row("a write that the other end does not take", slowestWrite)
-	row("calls over one connection at the same time", maxStreams)
-	row("requests that are on their way at the same time", maxRequests)
-	row("calls over one connection that are given up before their request is there", resets.burst, " in a row, and then ", perSecond(resets.every), " a second")
-	row("headers of a request", MaxHeaders>>10, " KiB")
-	row("a request", MaxRequest>>10, " KiB")
-	row("an answer", MaxAnswer>>20, " MiB")
-	row("statements that wait for the log", WaitingStatements)
-	row("pairings and sessions begun for one pin, whoever asks", begun, " in ", begunWithin)
-	row("bad signatures, proofs and tokens of one caller, and renewals of sessions that are not there", tries.burst, " in a row, and then ", perSecond(tries.every), " a second")
-	row("unknown one-time codes of one caller; valid codes still work", tries.burst, " in a row, and then ", perSecond(tries.every), " a second")
+	rate := func(burst int, every time.Duration) string {
+		return fmt.Sprintf("Burst of %s, then %s per second", grouped(burst), grouped(perSecond(every)))
+	}
+	row("Connections per process", maxConnections, ", or fewer if the open-file limit is low. An eighth of that limit, and at least ", reservedFiles, " files, are reserved for other uses")
+	row("Connections still in their handshake", "A quarter of the connection limit")
+	row("Connections per address, except at venues", maxOfAddress, ", and at most an eighth of the connection limit")
+	row("Handshake timeout", Handshake)
+	row("Idle connection timeout", Idle)
+	row("Unresponsive connection timeout", pingAfter+pingTimeout)
+	row("Write timeout", slowestWrite)
+	row("Concurrent calls per connection", maxStreams)
+	row("Requests being received at once", maxRequests)
+	row("Calls cancelled before their request arrives, per connection", rate(resets.burst, resets.every))
+	row("Request headers", MaxHeaders>>10, " KiB")
+	row("Request size", MaxRequest>>10, " KiB")
+	row("Response size", MaxAnswer>>20, " MiB")
+	row("Statements waiting to be written to the log", WaitingStatements)
+	row("Pairing and login attempts per pin, across all callers", begun, " in ", begunWithin)
+	row("Invalid signatures, proofs, tokens and session renewals, per caller", rate(tries.burst, tries.every))
+	row("Unknown one-time codes per caller (valid codes still work)", rate(tries.burst, tries.every))
 	return s
 }
 
 func callsTable() string {
-	s := "| calls | of one caller in a row | and then a second | at the same time | of all callers at the same time |\n|---|---|---|---|---|\n"
+	s := "| Class and methods | Burst per caller | Calls per second per caller | Concurrent calls per caller | Concurrent calls in total |\n|---|---|---|---|---|\n"
 	for cost, class := range classes {
 		var names []string
 		for method, c := range methods {
@@ -75,16 +78,17 @@ func callsTable() string {
 		}
 		slices.Sort(names)
 		if int(read) == cost {
-			names = []string{"all that are not below"}
+			names = []string{"all methods not listed below"}
 		}
-		all := "any number"
+		label, all := class.name, "Unlimited"
 		if class.all > 0 {
 			all = grouped(class.all)
 		}
 		if int(dear) == cost {
-			all = fmt.Sprintf("%d, and %d of one caller; %d wait for up to %s", dearAtOnce, dearOfCaller, dearWaiting, spoken(dearPatience))
+			label = "expensive"
+			all = fmt.Sprintf("%d running (%d per caller), and %d queued for up to %s", dearAtOnce, dearOfCaller, dearWaiting, spoken(dearPatience))
 		}
-		s += fmt.Sprintf("| %s: %s | %s | %s | %s | %s |\n", class.name, strings.Join(names, ", "),
+		s += fmt.Sprintf("| %s: %s | %s | %s | %s | %s |\n", label, strings.Join(names, ", "),
 			grouped(class.burst), grouped(perSecond(class.every)), grouped(class.atOnce), all)
 	}
 	return s
