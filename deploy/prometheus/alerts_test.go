@@ -33,12 +33,12 @@ func TestRunbook(t *testing.T) {
 	if len(alerts) < 10 {
 		t.Fatalf("only %q are read as alerts", alerts)
 	}
-	_, runbook, _ := strings.Cut(read(t, "../../docs/operations.md"), "\n## Runbook\n")
+	_, runbook, _ := strings.Cut(read(t, "../../docs/operations/runbook.md"), "\n## Alerts\n")
 	runbook, _, _ = strings.Cut(runbook, "\n## ")
 	if entries := matches(`(?m)^### (\w+)$`, runbook); !slices.Equal(entries, alerts) {
 		t.Errorf("the runbook has the entries %q, want those of the alerts, in their order: %q", entries, alerts)
 	}
-	for i, anchor := range matches(`runbook: docs/operations\.md#(\w+)`, rules) {
+	for i, anchor := range matches(`runbook: docs/operations/runbook\.md#(\w+)`, rules) {
 		if want := strings.ToLower(alerts[i]); anchor != want {
 			t.Errorf("%s points to %s, want %s", alerts[i], anchor, want)
 		}

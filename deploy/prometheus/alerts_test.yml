@@ -36,8 +36,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: gateway, instance: "gateway-1:9090"}
             exp_annotations:
-              summary: gateway-1:9090 has written nothing for 1m 10s. Pins and phones keep their taps and deliver them later.
-              runbook: docs/operations.md#pinfoldwritesstopped
+              summary: gateway-1:9090 has not written to the log for 1m 10s. Pins and phones keep their taps and deliver them later.
+              runbook: docs/operations/runbook.md#pinfoldwritesstopped
 
   - name: the log stands still, and no gateway says so
     interval: 15s
@@ -64,14 +64,14 @@ tests:
         eval_time: 2m
         exp_alerts:
           - exp_labels: {severity: critical, job: tap}
-            exp_annotations: {summary: No tap serves., runbook: docs/operations.md#pinfoldnobodyserves}
+            exp_annotations: {summary: No tap replica is serving., runbook: docs/operations/runbook.md#pinfoldnobodyserves}
           - exp_labels: {severity: critical, job: rewards}
-            exp_annotations: {summary: No rewards serves., runbook: docs/operations.md#pinfoldnobodyserves}
+            exp_annotations: {summary: No rewards replica is serving., runbook: docs/operations/runbook.md#pinfoldnobodyserves}
       - alertname: PinfoldNobodyServes
         eval_time: 4m
         exp_alerts:
           - exp_labels: {severity: critical, job: rewards}
-            exp_annotations: {summary: No rewards serves., runbook: docs/operations.md#pinfoldnobodyserves}
+            exp_annotations: {summary: No rewards replica is serving., runbook: docs/operations/runbook.md#pinfoldnobodyserves}
       - {alertname: PinfoldProcessDown, eval_time: 2m30s}
     promql_expr_test:
       - expr: count by (instance) (ALERTS{alertname="PinfoldProcessDown", alertstate="firing"})
@@ -92,8 +92,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: tap, instance: "tap-1:9090", service: tap, why: diverged}
             exp_annotations:
-              summary: "tap on tap-1:9090 has stopped for good: diverged. Do not start it again before you have read why."
-              runbook: docs/operations.md#pinfoldstopped
+              summary: "tap on tap-1:9090 has stopped permanently: diverged. Read /readyz before you restart it."
+              runbook: docs/operations/runbook.md#pinfoldstopped
 
   # Whoever rebuilds a view is behind, and does not serve.
   - name: folds are behind
@@ -110,8 +110,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: tap, instance: "tap-1:9090", service: tap}
             exp_annotations:
-              summary: "tap on tap-1:9090 is 1m 30s behind the log: faces and awards come late."
-              runbook: docs/operations.md#pinfoldlagging
+              summary: "tap on tap-1:9090 is 1m 30s behind the log. Faces and awards are delayed."
+              runbook: docs/operations/runbook.md#pinfoldlagging
 
   - name: a NATS server is gone, and the log fills
     interval: 15s
@@ -146,8 +146,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, outcome: FROM_FUTURE}
             exp_annotations:
-              summary: "More than one in ten statements is refused: FROM_FUTURE."
-              runbook: docs/operations.md#pinfoldrefusals
+              summary: "Over 10% of statements are refused with the reason FROM_FUTURE."
+              runbook: docs/operations/runbook.md#pinfoldrefusals
   - name: refusals at night
     interval: 15s
     input_series:
@@ -173,8 +173,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: gateway, instance: "gateway-1:9090"}
             exp_annotations:
-              summary: The clock of gateway-1:9090 and that of Prometheus are 40s apart.
-              runbook: docs/operations.md#pinfoldclockwrong
+              summary: The clock of gateway-1:9090 differs from the Prometheus clock by 40s.
+              runbook: docs/operations/runbook.md#pinfoldclockwrong
     promql_expr_test:
       - expr: count by (alertname, key, certificate) (ALERTS{alertstate="firing"})
         eval_time: 3m

@@ -1,8 +1,8 @@
-# What Prometheus asks in a cluster of two of each service, whose processes run with --metrics 0.0.0.0:9090. It reads this folder as
-# /etc/prometheus. A job is named after its service: the alerts go by that.
+# Scrapes a cluster with two replicas of each service, each started with --metrics 0.0.0.0:9090. Mount this directory at
+# /etc/prometheus. The alerts require each job to be named after its service.
 #
-# NATS is not asked. Its monitoring port speaks JSON, which Prometheus does not read without an exporter. What matters of it is seen
-# from the gateways: whether writes get through, how many servers hold all of the log, and how much room it has left.
+# NATS is not scraped, because its monitoring port serves JSON and would need an exporter. The gateways report whether writes
+# succeed, how many NATS servers are in sync, and how much room the log has left.
 global:
   scrape_interval: 15s
   scrape_timeout: 5s
