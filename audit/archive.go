@@ -56,7 +56,7 @@ var (
 	// ErrChecksum: the bytes are not those that were written.
 	ErrChecksum = errors.New("checksum does not match")
 	// ErrFormat: this is no archive, or not one that a Writer of this version writes.
-	ErrFormat = errors.New("not the format of an archive")
+	ErrFormat = errors.New("invalid archive format")
 	// ErrNoArchive: it does not begin as an archive of this version does. It wraps ErrFormat.
 	ErrNoArchive = fmt.Errorf("%w", ErrFormat)
 )
@@ -95,7 +95,7 @@ func (h Header) check() error {
 	case h.First == 0:
 		return errors.New("first sequence 0: want 1 or more")
 	case h.Kept != 0 && h.Epoch == 1:
-		return fmt.Errorf("kept %d of epoch 1: want a later epoch", h.Kept)
+		return fmt.Errorf("kept is %d in epoch 1: only a restored log (epoch 2 or later) has kept facts", h.Kept)
 	}
 	return nil
 }
@@ -181,7 +181,7 @@ func (w *Writer) write(m eventlog.Message) error {
 	code, known := eventlog.FamilyCode(m.Family)
 	switch {
 	case m.Seq != w.next:
-		return fmt.Errorf("archive: sequence %d: want %d, the next", m.Seq, w.next)
+		return fmt.Errorf("archive: write sequence %d: want the next sequence, %d", m.Seq, w.next)
 	case !known:
 		return fmt.Errorf("archive: sequence %d: unknown family %.80q", m.Seq, m.Family)
 	case len(m.Payload) > maxPayload:
@@ -226,7 +226,7 @@ func (w *Writer) Close() error {
 	if w.err != nil {
 		return w.err
 	}
-	w.err = errors.New("archive: it is closed")
+	w.err = errors.New("archive: writer is closed")
 	if w.count > 0 {
 		if err := w.flush(); err != nil {
 			return err
@@ -296,11 +296,11 @@ func (h chunkHead) check(next fact.Seq) error {
 	case h.facts == 0 || h.facts > maxChunkFacts:
 		return fmt.Errorf("%w: chunk of %d facts: want 1 to %d", ErrFormat, h.facts, maxChunkFacts)
 	case h.first != next:
-		return fmt.Errorf("%w: the chunk begins at sequence %d", ErrFormat, h.first)
+		return fmt.Errorf("%w: chunk starts at unexpected sequence %d", ErrFormat, h.first)
 	case h.first+fact.Seq(h.facts) < h.first:
-		return fmt.Errorf("%w: sequences above 64 bits", ErrFormat)
+		return fmt.Errorf("%w: sequence numbers overflow 64 bits", ErrFormat)
 	case uint64(h.size) < uint64(h.facts)*(4+factHeadSize) || h.size > maxChunk:
-		return fmt.Errorf("%w: chunk of %d bytes", ErrFormat, h.size)
+		return fmt.Errorf("%w: invalid chunk size of %d bytes", ErrFormat, h.size)
 	case h.frame > maxFrame:
 		return fmt.Errorf("%w: zstd frame of %d bytes: want at most %d", ErrFormat, h.frame, maxFrame)
 	}
@@ -342,7 +342,7 @@ func (r *Reader) readHeader() error {
 	head := make([]byte, len(archiveMagic)+1+4)
 	n, err := io.ReadFull(r.in, head)
 	if n = min(n, len(archiveMagic)); string(head[:n]) != archiveMagic[:n] {
-		return fmt.Errorf("%w: it does not begin with %s", ErrNoArchive, archiveMagic)
+		return fmt.Errorf("%w: the file does not start with %s", ErrNoArchive, archiveMagic)
 	}
 	if err != nil {
 		return truncated(err)
@@ -381,7 +381,7 @@ func (h *Header) parse(text []byte) error {
 		return fmt.Errorf("%w: %w", ErrFormat, err)
 	}
 	if plain, err := json.Marshal(h); err != nil || !bytes.Equal(plain, text) {
-		return fmt.Errorf("%w: other JSON than a writer's: want %.200s", ErrFormat, plain)
+		return fmt.Errorf("%w: JSON is not in canonical form: want %.200s", ErrFormat, plain)
 	}
 	return nil
 }
@@ -502,12 +502,12 @@ func parseFacts(chunk []byte, head chunkHead) ([]eventlog.Message, error) {
 	messages := make([]eventlog.Message, 0, head.facts)
 	for seq := head.first; seq < head.first+fact.Seq(head.facts); seq++ {
 		if len(chunk) < 4 {
-			return nil, fmt.Errorf("%w: sequence %d: the chunk ends", ErrFormat, seq)
+			return nil, fmt.Errorf("%w: sequence %d: unexpected end of chunk", ErrFormat, seq)
 		}
 		size := binary.BigEndian.Uint32(chunk)
 		chunk = chunk[4:]
 		if size < factHeadSize || size > factHeadSize+maxPayload || int(size) > len(chunk) {
-			return nil, fmt.Errorf("%w: sequence %d: %d bytes", ErrFormat, seq, size)
+			return nil, fmt.Errorf("%w: sequence %d: invalid size of %d bytes", ErrFormat, seq, size)
 		}
 		m, err := parseFact(chunk[:size:size], seq)
 		if err != nil {
@@ -517,7 +517,7 @@ func parseFacts(chunk []byte, head chunkHead) ([]eventlog.Message, error) {
 		chunk = chunk[size:]
 	}
 	if len(chunk) > 0 {
-		return nil, fmt.Errorf("%w: %d bytes behind the chunk's last fact", ErrFormat, len(chunk))
+		return nil, fmt.Errorf("%w: %d extra bytes after the chunk's last fact", ErrFormat, len(chunk))
 	}
 	return messages, nil
 }
@@ -527,7 +527,7 @@ func parseFact(b []byte, want fact.Seq) (eventlog.Message, error) {
 		Seq: fact.Seq(binary.BigEndian.Uint64(b)), Stored: fact.UnixMilli(binary.BigEndian.Uint64(b[8:])), Payload: b[factHeadSize:],
 	}
 	if m.Seq != want {
-		return m, fmt.Errorf("%w: sequence %d stands where %d must", ErrFormat, m.Seq, want)
+		return m, fmt.Errorf("%w: found sequence %d, want %d", ErrFormat, m.Seq, want)
 	}
 	family, known := eventlog.FamilyOfCode(b[16])
 	if !known {
@@ -543,11 +543,11 @@ func (r *Reader) readEnd() error {
 		return err
 	}
 	if want := r.end(); !bytes.Equal(got[:], want) {
-		return fmt.Errorf("%w: the end record is not that of the %d facts up to sequence %d", ErrChecksum, r.facts, r.next-1)
+		return fmt.Errorf("%w: the end record does not match the %d facts up to sequence %d", ErrChecksum, r.facts, r.next-1)
 	}
 	switch _, err := r.in.Peek(1); {
 	case err == nil:
-		return fmt.Errorf("%w: bytes behind the end record", ErrFormat)
+		return fmt.Errorf("%w: extra bytes after the end record", ErrFormat)
 	case !errors.Is(err, io.EOF):
 		return err
 	}
@@ -609,7 +609,7 @@ func readTo(ctx context.Context, log eventlog.Log, at *eventlog.Position, last f
 		}
 		for i, m := range messages {
 			if next := at.Seq + fact.Seq(i) + 1; m.Seq != next {
-				return fmt.Errorf("log: sequence %d stands where %d must", m.Seq, next)
+				return fmt.Errorf("log: found sequence %d, want %d", m.Seq, next)
 			}
 			if !yield(m, nil) || m.Seq == last {
 				return nil

@@ -103,10 +103,10 @@ func (a *Archive) readEnd(p *place, raw []byte, offset, size int64) error {
 		return err
 	}
 	if !bytes.Equal(raw, p.end()) {
-		return fmt.Errorf("%w: the end record is not that of the %d facts up to sequence %d", ErrChecksum, p.facts, p.next-1)
+		return fmt.Errorf("%w: the end record does not match the %d facts up to sequence %d", ErrChecksum, p.facts, p.next-1)
 	}
 	if size > offset+endSize {
-		return fmt.Errorf("%w: bytes behind the end record", ErrFormat)
+		return fmt.Errorf("%w: extra bytes after the end record", ErrFormat)
 	}
 	return nil
 }

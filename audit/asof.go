@@ -36,7 +36,7 @@ func ParseMoment(text string) (Moment, error) {
 	}
 	t, err := time.Parse(time.RFC3339, text)
 	if err != nil || t.UnixMilli() <= 0 {
-		return Moment{}, fmt.Errorf(`moment %.80q: must be a sequence from 1, or an instant after 1970 in RFC 3339 such as "2021-07-23T20:00:00+09:00"`, text)
+		return Moment{}, fmt.Errorf(`moment %.80q: must be a sequence number (1 or more), or an RFC 3339 time after 1970 such as "2021-07-23T20:00:00+09:00"`, text)
 	}
 	return Moment{instant: fact.UnixMilli(t.UnixMilli()), text: text}, nil
 }
@@ -58,7 +58,7 @@ func (m Moment) in(ctx context.Context, messages iter.Seq2[eventlog.Message, err
 		}
 	}
 	if m.seq == 0 {
-		return m, fmt.Errorf("moment %s: no fact was stored by then", m.text)
+		return m, fmt.Errorf("moment %s: the log has no facts at or before that time", m.text)
 	}
 	return m, nil
 }
@@ -230,7 +230,7 @@ func (o Replay) WearerAt(ctx context.Context, messages iter.Seq2[eventlog.Messag
 		return WearerState{}, err
 	}
 	if !m.paired {
-		return WearerState{}, fmt.Errorf("wearer %v: was paired with no pin up to sequence %d", w, r.at.Seq)
+		return WearerState{}, fmt.Errorf("wearer %v: not paired with any pin as of sequence %d", w, r.at.Seq)
 	}
 	var s WearerState
 	err := viewAll(r.stores, nil, func(views []view.Reader) {

@@ -45,7 +45,7 @@ type lostByRestore struct {
 func newKept(games string, list []merkle.Checkpoint, out *findings) (kept, error) {
 	for _, c := range list {
 		if c.Games != games {
-			return kept{}, fmt.Errorf("checkpoint of %d facts: it is of the Games %.80q: want %.80q", c.Size, c.Games, games)
+			return kept{}, fmt.Errorf("checkpoint of %d facts: belongs to the Games %.80q: want %.80q", c.Size, c.Games, games)
 		}
 	}
 	list = slices.Clone(list)
@@ -71,8 +71,8 @@ func (k *kept) compare(tree *merkle.Edge) {
 	}
 	i := slices.IndexFunc(same, func(c merkle.Checkpoint) bool { return c.Root == root })
 	if n > 1 {
-		k.out.add(tree.Size(), Equivocation, fmt.Sprintf("one root that is signed for at size %d", tree.Size()),
-			fmt.Sprintf("%d: %v and %v, and the log has %v", n, same[0].Root, same[1].Root, root))
+		k.out.add(tree.Size(), Equivocation, fmt.Sprintf("one signed root at size %d", tree.Size()),
+			fmt.Sprintf("%d signed roots, including %v and %v; the log's root is %v", n, same[0].Root, same[1].Root, root))
 	}
 	switch {
 	case i >= 0:
@@ -118,14 +118,14 @@ func (k *kept) holds(c merkle.Checkpoint) {
 // end reports what does not hold. Nothing is said of the checkpoints behind the end of a log that could not be read on.
 func (k *kept) end(tree *merkle.Edge, cut bool) {
 	if c := k.broken; c != nil {
-		text := fmt.Sprintf("root %v: a fact of sequences %d to %d was rewritten, inserted, dropped or moved", k.found, k.from, c.Size)
+		text := fmt.Sprintf("root %v: a fact between sequences %d and %d was rewritten, inserted, dropped or moved", k.found, k.from, c.Size)
 		if k.fail > 0 {
-			text += fmt.Sprintf("; %d later checkpoints do not hold either, as must be", k.fail)
+			text += fmt.Sprintf("; as a result, %d later checkpoints also fail", k.fail)
 		}
-		k.out.add(k.from, RewrittenSince, fmt.Sprintf("root %v of the facts up to sequence %d, as was signed for", c.Root, c.Size), text)
+		k.out.add(k.from, RewrittenSince, fmt.Sprintf("the signed root %v for the facts up to sequence %d", c.Root, c.Size), text)
 		if k.after != nil {
-			k.out.add(c.Size, Equivocation, "checkpoints of one log",
-				fmt.Sprintf("root %v signed for at size %d, and root %v at size %d, which only a log without the first can have",
+			k.out.add(c.Size, Equivocation, "checkpoints of a single log",
+				fmt.Sprintf("signed root %v at size %d and signed root %v at size %d, which cannot belong to the same log",
 					c.Root, c.Size, k.after.Root, k.after.Size))
 		}
 	}
@@ -133,12 +133,12 @@ func (k *kept) end(tree *merkle.Edge, cut bool) {
 		k.rest = k.standing(k.rest)
 	}
 	for _, l := range k.lost {
-		k.out.add(l.by.at, LostByRestore, fmt.Sprintf("facts up to sequence %d, for which root %v was signed", l.largest.Size, l.largest.Root),
-			fmt.Sprintf("a log that was restored with %d facts, as epoch %d. Checkpoints of more, of earlier epochs: %d", l.by.at-1, l.by.epoch, l.count))
+		k.out.add(l.by.at, LostByRestore, fmt.Sprintf("facts up to sequence %d, covered by the signed root %v", l.largest.Size, l.largest.Root),
+			fmt.Sprintf("a log restored with %d facts as epoch %d. Larger checkpoints from earlier epochs: %d", l.by.at-1, l.by.epoch, l.count))
 	}
 	if n := len(k.rest); n > 0 && !cut {
 		c := k.rest[n-1]
-		k.out.add(tree.Size()+1, Cut, fmt.Sprintf("facts up to sequence %d, for which root %v was signed", c.Size, c.Root),
-			fmt.Sprintf("a log that ends at sequence %d, before %d of the kept checkpoints", tree.Size(), n))
+		k.out.add(tree.Size()+1, Cut, fmt.Sprintf("facts up to sequence %d, covered by the signed root %v", c.Size, c.Root),
+			fmt.Sprintf("a log that ends at sequence %d, short of %d of the saved checkpoints", tree.Size(), n))
 	}
 }

@@ -78,9 +78,9 @@ func Compare(ctx context.Context, a, b *Reader) (Comparison, error) {
 	ha, hb := a.Header(), b.Header()
 	switch {
 	case ha.Games != hb.Games:
-		return Comparison{}, fmt.Errorf("games %s of A and %s of B: must be the same", ha.Games, hb.Games)
+		return Comparison{}, fmt.Errorf("archive A is for the Games %s and B is for %s: must be the same", ha.Games, hb.Games)
 	case ha.First != hb.First:
-		return Comparison{}, fmt.Errorf("first sequence %d of A and %d of B: must be the same", ha.First, hb.First)
+		return Comparison{}, fmt.Errorf("archive A starts at sequence %d and B at %d: must be the same", ha.First, hb.First)
 	}
 	left, right := newTape("A", a.Messages()), newTape("B", b.Messages())
 	defer left.stop()
@@ -274,7 +274,7 @@ func describeMessage(m eventlog.Message) string {
 
 // inBytes tells messages apart that say the same.
 func inBytes(m eventlog.Message) string {
-	return fmt.Sprintf(", in %d bytes of SHA-256 %x", len(m.Payload), sha256.Sum256(m.Payload))
+	return fmt.Sprintf(", %d bytes with SHA-256 %x", len(m.Payload), sha256.Sum256(m.Payload))
 }
 
 // What facts are compared with each other, beside the names of the derived families.

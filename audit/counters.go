@@ -137,8 +137,8 @@ func (cs *counters) report(out *findings) error {
 		case first == use{} || !u.sameCounter(&first):
 			first = *u
 		case !u.sameStatement(&first):
-			out.add(u.seq(), ClonedKey, fmt.Sprintf("counter %d of pin %v on the statement of sequence %d only", u.counter(), u.pin(), first.seq()),
-				"it on another statement: "+u.describe())
+			out.add(u.seq(), ClonedKey, fmt.Sprintf("counter %d of pin %v only in the statement at sequence %d", u.counter(), u.pin(), first.seq()),
+				"the same counter in another statement: "+u.describe())
 		}
 	}
 	if cs.file != nil {

@@ -172,7 +172,7 @@ func describe(f fact.Fact) string {
 // describeRecord says a derived fact with its place among the facts of its cause.
 func describeRecord(r fact.Record) string {
 	d := r.Derivation
-	return fmt.Sprintf("%s, %d of %d of cause %d", describe(r.Fact), d.Index+1, d.Count, d.Cause)
+	return fmt.Sprintf("%s (%d of %d derived from sequence %d)", describe(r.Fact), d.Index+1, d.Count, d.Cause)
 }
 
 // describeStatement says of a half or a step report who signed it and which of the pin's it is.

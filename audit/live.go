@@ -61,7 +61,7 @@ func (r *refold) compareViews(next fact.Seq) error {
 			r.equal++
 			continue
 		}
-		r.out.add(d.Seq, ViewDiffers, fmt.Sprintf("a view of %s with digest %v, to which the log folds", d.Service, own), "digest "+d.Digest.String())
+		r.out.add(d.Seq, ViewDiffers, fmt.Sprintf("a %s view with digest %v, as computed from the log", d.Service, own), "digest "+d.Digest.String())
 	}
 	return nil
 }
@@ -72,7 +72,7 @@ func (r *refold) endViews(last fact.Seq, cut bool) error {
 		return err
 	}
 	for _, d := range r.views {
-		r.out.add(last+1, ViewDiffers, fmt.Sprintf("facts up to sequence %d, which the view of %s has folded", d.Seq, d.Service),
+		r.out.add(last+1, ViewDiffers, fmt.Sprintf("facts up to sequence %d, which the %s view has applied", d.Seq, d.Service),
 			fmt.Sprintf("a log that ends at sequence %d", last))
 	}
 	return nil

@@ -80,7 +80,7 @@ func differing(published, other fact.Rules) string {
 		differ = append(differ, "no "+key)
 	}
 	if from, another := rules.ZonesDifferFrom(published.Zone, other.Zone); another {
-		differ = append(differ, fmt.Sprintf("another %s from %v on", zoneKey, from))
+		differ = append(differ, fmt.Sprintf("a different %s from %v onwards", zoneKey, from))
 	}
 	slices.Sort(differ)
 	return strings.Join(differ, ", ")
@@ -90,7 +90,7 @@ func differing(published, other fact.Rules) string {
 const zoneKey = "time_zone"
 
 // errZone says why the zone cannot be changed.
-var errZone = errors.New(zoneKey + ": must stay that of the log, whose steps are counted by its days")
+var errZone = errors.New(zoneKey + ": cannot differ from the log's time zone, which defines the days for step counts")
 
 // set changes one value of a rules file. What the key and the value must be is for the reader of the file to say.
 func set(file map[string]any, setting string) error {

@@ -125,8 +125,8 @@ func (r *refold) fold(tx kv.Tx, c *run, i int) bool {
 		return false
 	case c.errs[i] != nil && acts:
 		r.done = true
-		r.out.add(m.Seq, FoldStopped, "facts of family "+string(m.Family)+" that can be decoded",
-			"one that cannot: what "+r.core.Name()+" derived was not checked from here on")
+		r.out.add(m.Seq, FoldStopped, "decodable facts of family "+string(m.Family),
+			"an undecodable fact: the output of "+r.core.Name()+" was not checked from here on")
 		return false
 	case c.errs[i] != nil:
 		r.forgive()
@@ -185,7 +185,7 @@ func (r *refold) compare(e fact.Entry) {
 	}
 	if want, late := r.late[got.Derivation]; late && want == got {
 		delete(r.late, got.Derivation)
-		r.out.add(e.Seq, Moved, describeRecord(want)+", further ahead", "it here")
+		r.out.add(e.Seq, Moved, describeRecord(want)+" at a later sequence", "that fact here")
 		return
 	}
 	window := r.queue[:min(len(r.queue), maxSearch)]
@@ -229,13 +229,13 @@ func (r *refold) giveUp() {
 }
 
 func (r *refold) reportMissing(want fact.Record) {
-	r.out.add(want.Derivation.Cause, Missing, describeRecord(want), "it nowhere")
+	r.out.add(want.Derivation.Cause, Missing, describeRecord(want), "no such fact")
 }
 
 // adjust takes note of a new shift.
 func (r *refold) adjust(e fact.Entry, want fact.Record) {
 	r.shift = e.Derivation.Cause - want.Derivation.Cause
-	r.out.add(e.Seq, Shifted, describeRecord(want), fmt.Sprintf("it with cause %d, %+d off, as it will be from here on",
+	r.out.add(e.Seq, Shifted, describeRecord(want), fmt.Sprintf("that fact with cause %d, an offset of %+d that is assumed from here on",
 		e.Derivation.Cause, int64(r.shift)))
 }
 
@@ -243,12 +243,12 @@ func (r *refold) adjust(e fact.Entry, want fact.Record) {
 func (r *refold) unexpected(e fact.Entry, got fact.Record) {
 	if want, found := r.late[got.Derivation]; found {
 		delete(r.late, got.Derivation)
-		r.out.add(e.Seq, Changed, describeRecord(want)+", further ahead", describeRecord(e.Record))
+		r.out.add(e.Seq, Changed, describeRecord(want)+" at a later sequence", describeRecord(e.Record))
 		return
 	}
-	expected := fmt.Sprintf("only what sequence %d leads to, once", e.Derivation.Cause)
+	expected := fmt.Sprintf("only the facts derived from sequence %d, once each", e.Derivation.Cause)
 	if got.Derivation.Cause >= e.Seq {
-		expected = "only facts whose causes stand before them"
+		expected = "only facts that come after their causes"
 		if len(r.early) < maxHeld { // of the others, what their causes lead to is found missing
 			r.early[got.Derivation] = hashOf(got.Fact)
 		}
@@ -324,7 +324,7 @@ func (r *refold) end(last fact.Seq, missing []fact.Record) error {
 	}
 	return r.view.View(func(at view.Reader) error {
 		for _, err := range errorsOf(r.check(at)) {
-			r.out.add(last, Inconsistent, "a state of "+r.core.Name()+" that holds together", err.Error())
+			r.out.add(last, Inconsistent, "a consistent "+r.core.Name()+" state", err.Error())
 		}
 		return nil
 	})

@@ -33,7 +33,7 @@ func replay(ctx context.Context, messages iter.Seq2[eventlog.Message, error], st
 					return nil
 				}
 				if err == nil && m.Seq != want {
-					err = fmt.Errorf("log: sequence %d stands where %d must", m.Seq, want)
+					err = fmt.Errorf("log: found sequence %d, want %d", m.Seq, want)
 				}
 				if err != nil {
 					return err

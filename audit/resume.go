@@ -50,7 +50,7 @@ func ReadTorn(from io.Reader) (*Torn, error) {
 func (p place) clone() (place, error) {
 	digest, ok := p.digest.(hash.Cloner)
 	if !ok {
-		return p, errors.New("archive: its digest cannot be copied")
+		return p, errors.New("archive: cannot copy the digest state")
 	}
 	var err error
 	p.digest, err = digest.Clone()

@@ -86,7 +86,7 @@ func (c *run) verify(games string, out *findings) {
 			continue
 		}
 		if !c.marks[i].ok {
-			out.add(e.Seq, BadSignature, "the signature of the pin over its statement", "another signature: "+describeStatement(e.Fact))
+			out.add(e.Seq, BadSignature, "the pin's valid signature on its statement", "an invalid signature: "+describeStatement(e.Fact))
 		}
 	}
 }
@@ -104,9 +104,9 @@ func verified(key fact.PublicKey, raw []byte, sig fact.Signature, m mark) mark {
 func checkProof(games string, key fact.PublicKey, seq fact.Seq, f fact.PinPaired, out *findings) {
 	who := fmt.Sprintf("pin %v, wearer %v", f.Proof.Pin, f.Wearer)
 	if f.Proof.Challenge != statement.Challenge(games, f.Wearer, f.Random) {
-		out.add(seq, BadProof, "a proof for the challenge of that wearer of the Games "+games, "a proof for another challenge: "+who)
+		out.add(seq, BadProof, "a proof for this wearer's challenge in the Games "+games, "a proof for a different challenge: "+who)
 	}
 	if !statement.Verify(key, statement.AppendProof(nil, f.Proof), f.Signature) {
-		out.add(seq, BadProof, "the signature of the pin over its proof", "another signature: "+who)
+		out.add(seq, BadProof, "the pin's valid signature on its proof", "an invalid signature: "+who)
 	}
 }

@@ -347,7 +347,7 @@ func (v *verifier) enter(c *run, i int) {
 	v.lastStored = max(v.lastStored, m.Stored)
 	v.counts.Facts++
 	if next := v.last + 1; m.Seq < next {
-		v.out.add(m.Seq, Sequence, "sequence "+next.String(), "sequence "+m.Seq.String()+" again or too late, of family "+string(m.Family))
+		v.out.add(m.Seq, Sequence, "sequence "+next.String(), "sequence "+m.Seq.String()+" repeated or out of order, in family "+string(m.Family))
 		c.skip[i] = true
 		return
 	} else if m.Seq > next {
@@ -361,7 +361,7 @@ func (v *verifier) enter(c *run, i int) {
 		return
 	}
 	if n := c.surplus[i]; n != 0 {
-		v.out.add(m.Seq, Surplus, "a message that holds its fact and nothing else", fmt.Sprintf("%d bytes more", n))
+		v.out.add(m.Seq, Surplus, "a message that contains only its fact", fmt.Sprintf("%d extra bytes", n))
 	}
 	v.count(c.entries[i])
 	c.keys[i] = v.keyFor(c.entries[i])
@@ -403,7 +403,7 @@ func (v *verifier) checkRestored(seq fact.Seq, f fact.Fact) {
 	case here && r.Epoch != v.Epoch:
 		v.out.add(seq, RestoredDiffers, fmt.Sprintf("epoch %d", v.Epoch), fmt.Sprintf("epoch %d", r.Epoch))
 	case v.Epoch != 0 && (seq > v.Kept+1 || !here && r.Epoch >= v.Epoch):
-		v.out.add(seq, RestoredDiffers, fmt.Sprintf("no Restored here: the log is epoch %d and kept %d facts", v.Epoch, v.Kept), describe(r))
+		v.out.add(seq, RestoredDiffers, fmt.Sprintf("no Restored fact here: the log is epoch %d and kept %d facts", v.Epoch, v.Kept), describe(r))
 	case r.Epoch <= v.restored:
 		v.out.add(seq, RestoredDiffers, fmt.Sprintf("an epoch above %d", v.restored), fmt.Sprintf("epoch %d", r.Epoch))
 	}
@@ -414,7 +414,7 @@ func (v *verifier) checkRestored(seq fact.Seq, f fact.Fact) {
 
 // restoredHere says what Restored is to stand behind so many facts, those of the tree.
 func (v *verifier) restoredHere(kept fact.Seq) string {
-	return fmt.Sprintf("Restored of %d facts with the root %v", kept, v.tree.Root())
+	return fmt.Sprintf("a Restored fact for %d facts with root %v", kept, v.tree.Root())
 }
 
 // count counts the fact, and takes note of keys and refusals.
@@ -444,10 +444,10 @@ func (v *verifier) register(seq fact.Seq, key fact.PublicKey) {
 		v.keys[id] = &key
 	}
 	if statement.SmallOrder(key) {
-		v.out.add(seq, WeakKey, "a key for which only the pin can sign", "one of small order: pin "+id.String())
+		v.out.add(seq, WeakKey, "a key that only the pin can sign with", "a small-order key: pin "+id.String())
 	}
 	if made, known := v.Factory[id]; v.Factory != nil && (!known || made != key) {
-		v.out.add(seq, InventedPin, "a pin of the factory's list", "another: pin "+id.String())
+		v.out.add(seq, InventedPin, "a pin on the factory list", "an unlisted key: pin "+id.String())
 	}
 }
 
@@ -479,7 +479,7 @@ func (v *verifier) adopt(seq fact.Seq, r fact.Rules) {
 func (v *verifier) endRules() {
 	for _, o := range v.unpublished {
 		if v.lastStored >= o.from {
-			v.out.add(o.adopted, OtherRules, "rules that were published", "others: "+o.differ)
+			v.out.add(o.adopted, OtherRules, "the published rules", "different rules: "+o.differ)
 		}
 	}
 }
@@ -510,7 +510,7 @@ func (v *verifier) keyFor(e fact.Entry) *fact.PublicKey {
 }
 
 func (v *verifier) reportUnverifiable(seq fact.Seq, pin fact.PinID) {
-	v.out.add(seq, Unverifiable, "a pin that was registered before, or a refusal", "neither: pin "+pin.String())
+	v.out.add(seq, Unverifiable, "a previously registered pin, or a refusal", "neither: pin "+pin.String())
 }
 
 // end reports what can be said only behind the last fact. A log that could not be read to its end is unfinished. The error
@@ -520,7 +520,7 @@ func (v *verifier) end(cut bool) error {
 		v.out.add(fact.Seq(v.read+1), Beginning, "RulesAdopted and TimePassed", fmt.Sprintf("a log of %d facts", v.read))
 	}
 	if v.Epoch > 1 && v.Kept == 0 {
-		v.out.add(1, RestoredDiffers, "how many facts it kept, of a log of a later epoch than the first", "none")
+		v.out.add(1, RestoredDiffers, "the number of kept facts, which every restored log records", "none")
 	}
 	if v.Kept != 0 && v.last <= v.Kept && !cut {
 		v.out.add(v.last+1, RestoredDiffers, v.restoredHere(v.Kept), fmt.Sprintf("the end of the log at sequence %d", v.last))
@@ -563,7 +563,7 @@ func (v *verifier) endUnverifiable(missing []fact.Record) {
 func (v *verifier) checkTap(r view.Reader) error {
 	err := tap.Check(r)
 	if t := tap.Totals(r); !v.tap.done && (t.Halves != t.Outcomes() || t.Halves != v.counts.Halves) {
-		err = errors.Join(err, fmt.Errorf("tap: %d halves in the log, %d folded, %d with an outcome", v.counts.Halves, t.Halves, t.Outcomes()))
+		err = errors.Join(err, fmt.Errorf("tap: %d halves in the log, %d applied, %d with an outcome", v.counts.Halves, t.Halves, t.Outcomes()))
 	}
 	return err
 }

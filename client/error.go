@@ -65,7 +65,7 @@ func Refusal(a *gatewayv1.Answer) error {
 			Reason: a.GetReason(), Detail: a.GetDetail(), Passes: a.GetRetry(), For: millis(a.GetRetryForMs()),
 		}
 	default: // of a gateway that is younger than this program
-		return &Error{Detail: fmt.Sprintf("an answer with the unknown status %d", a.GetStatus()), Passes: true}
+		return &Error{Detail: fmt.Sprintf("response has unknown status %d", a.GetStatus()), Passes: true}
 	}
 }
 

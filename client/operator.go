@@ -33,7 +33,7 @@ func TokenFile(path string) func() (string, error) {
 	return func() (string, error) {
 		text, err := os.ReadFile(path)
 		if err != nil {
-			return "", fmt.Errorf("operator's token: %w", err)
+			return "", fmt.Errorf("operator token: %w", err)
 		}
 		return strings.TrimSpace(string(text)), nil
 	}

@@ -80,9 +80,9 @@ func (s Signed) Verify(key PublicKey) error {
 	case err != nil:
 		return err
 	case author != key.PinID():
-		return fmt.Errorf("statement: the author is pin %v, want that of the key, %v", author, key.PinID())
+		return fmt.Errorf("statement: the author is pin %v, but the key belongs to pin %v", author, key.PinID())
 	case !statement.Verify(key, s.Statement, s.Signature):
-		return fmt.Errorf("statement: it is not signed by pin %v", author)
+		return fmt.Errorf("statement: not signed by pin %v", author)
 	}
 	return nil
 }
@@ -133,7 +133,7 @@ func (s *Side) Hello() Hello { return s.hello }
 // Sign returns the pin's half, once the other's hello is there. The time must not be negative.
 func (s *Side) Sign(peer Hello, at UnixMilli) (Signed, error) {
 	if peer.Pin == s.hello.Pin {
-		return Signed{}, errors.New("tap: the hello bears this pin's own id")
+		return Signed{}, errors.New("tap: the peer's hello has this pin's own id")
 	}
 	if peer.Key.PinID() != peer.Pin {
 		return Signed{}, fmt.Errorf("tap: the id %v is not the hash of its key", peer.Pin)
@@ -151,7 +151,7 @@ func (s *Side) Check(peer Hello, half Signed) error {
 		return fmt.Errorf("tap: %w", err)
 	}
 	if h.Pin != peer.Pin || h.Nonce != peer.Nonce || h.Peer != s.hello.Pin || h.PeerNonce != s.hello.Nonce {
-		return fmt.Errorf("tap: the half of pin %v is of another tap", h.Pin)
+		return fmt.Errorf("tap: the half from pin %v belongs to a different tap", h.Pin)
 	}
 	if !statement.Verify(peer.Key, half.Statement, half.Signature) {
 		return fmt.Errorf("tap: the half is not signed by pin %v", h.Pin)

@@ -77,7 +77,7 @@ func begunOf(r *gatewayv1.Begun, pairs bool, err error) (Begun, error) {
 		return Begun{}, callError(err)
 	}
 	if len(r.GetChallenge()) != len(Challenge{}) {
-		return Begun{}, &Error{Detail: fmt.Sprintf("a challenge of %d bytes: want %d", len(r.GetChallenge()), len(Challenge{}))}
+		return Begun{}, &Error{Detail: fmt.Sprintf("challenge has %d bytes: want %d", len(r.GetChallenge()), len(Challenge{}))}
 	}
 	return Begun{
 		Challenge: Challenge(r.GetChallenge()), Lasts: between(r.GetTimeMs(), r.GetExpiresMs()), Ticket: r.GetTicket(), Games: r.GetGames(), Pairs: pairs,
@@ -174,7 +174,7 @@ func keptOf(s *gatewayv1.Session) (k Kept, err error) {
 	k.Wearer, errs[1] = ParseWearerID(s.GetWearer())
 	k.Pin, errs[2] = ParsePinID(s.GetPin())
 	if err := errors.Join(errs[:]...); err != nil {
-		return k, &Error{Detail: "the gateway's session: " + err.Error()}
+		return k, &Error{Detail: "invalid session from the gateway: " + err.Error()}
 	}
 	return k, nil
 }

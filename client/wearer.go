@@ -35,7 +35,7 @@ func (s *Session) Deliver(ctx context.Context, statements ...Signed) (*gatewayv1
 		return nil, callError(err)
 	}
 	if len(r.GetAnswers()) != len(statements) {
-		return nil, &Error{Detail: fmt.Sprintf("%d answers to %d statements", len(r.GetAnswers()), len(statements))}
+		return nil, &Error{Detail: fmt.Sprintf("received %d results for %d statements", len(r.GetAnswers()), len(statements))}
 	}
 	return r, nil
 }

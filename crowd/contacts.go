@@ -68,7 +68,7 @@ func ReadContacts(path string) (Contacts, error) {
 	var text io.Reader = in
 	mark, _ := in.Peek(6) // an error comes again at the first line
 	if kind := foreign(mark); kind != "" {
-		return Contacts{}, fmt.Errorf("contacts: %s: %s: want plain text, or that in gzip", path, kind)
+		return Contacts{}, fmt.Errorf("contacts: %s: file is %s: want plain or gzip-compressed text", path, kind)
 	}
 	if strings.HasPrefix(string(mark), "\x1f\x8b") {
 		if text, err = gzip.NewReader(in); err != nil {
@@ -89,8 +89,8 @@ func foreign(mark []byte) string {
 		{"7z\xbc\xaf", "a 7z archive"},
 		{"Rar!", "a rar archive"},
 		{"%PDF", "a PDF"},
-		{"\xff\xfe", "text in UTF-16"},
-		{"\xfe\xff", "text in UTF-16"},
+		{"\xff\xfe", "UTF-16 text"},
+		{"\xfe\xff", "UTF-16 text"},
 	} {
 		if strings.HasPrefix(string(mark), f.mark) {
 			return f.kind
@@ -102,7 +102,7 @@ func foreign(mark []byte) string {
 // cutOff says in words that a compressed file has no end.
 func cutOff(err error) error {
 	if errors.Is(err, io.ErrUnexpectedEOF) {
-		return errors.New("the compressed file is cut off: it ends before its end")
+		return errors.New("compressed file is truncated")
 	}
 	return err
 }
@@ -134,7 +134,7 @@ func parseContacts(text io.Reader, path string) (Contacts, error) {
 		return Contacts{}, fmt.Errorf("contacts: %s:%d: %w", path, number+1, cutOff(err))
 	}
 	if len(m.of) == 0 {
-		return Contacts{}, fmt.Errorf("contacts: %s: no line in which two met", path)
+		return Contacts{}, fmt.Errorf("contacts: %s: no line records a contact between two people", path)
 	}
 	c := m.contacts(format)
 	c.SelfContacts = m.self
@@ -260,7 +260,7 @@ func (f *lineFormat) parse(line string, first bool) (slot int64, p pair, found b
 		line = strings.TrimPrefix(line, "\ufeff")
 	}
 	if strings.IndexByte(line, 0) >= 0 {
-		return 0, p, false, errors.New("a byte of zero: want text")
+		return 0, p, false, errors.New("line contains a NUL byte: want text")
 	}
 	columns := columnsOf(line)
 	if len(columns) == 0 || strings.HasPrefix(columns[0], "#") {
@@ -337,11 +337,11 @@ func (f *lineFormat) slot(t int64) (int64, error) {
 	since := t - f.midnight
 	switch {
 	case since < 0:
-		return 0, fmt.Errorf("t: %d: before the midnight before the first line, %d", t, f.midnight)
+		return 0, fmt.Errorf("t: %d: earlier than the midnight that starts the first line's day, %d", t, f.midnight)
 	case since > lastSecond && f.midnight == 0:
 		return 0, fmt.Errorf("t: %d: want less than a year", t)
 	case since > lastSecond:
-		return 0, fmt.Errorf("t: %d: want less than a year behind the first line", t)
+		return 0, fmt.Errorf("t: %d: want less than a year after the first line", t)
 	}
 	at := time.Duration(since)*time.Second - f.phase
 	if at < 0 { // a line before the first one, on its day
@@ -361,7 +361,7 @@ func (f *lineFormat) badge(text string) (int64, error) {
 	}
 	n, err := strconv.ParseInt(text, 10, 64)
 	if err != nil || n < 0 {
-		return 0, fmt.Errorf("%.80q: want a number from 0 on", text)
+		return 0, fmt.Errorf("%.80q: want a number of 0 or more", text)
 	}
 	return n, nil
 }

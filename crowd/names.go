@@ -70,7 +70,7 @@ func (c *Crowd) setCards(ctx context.Context) error {
 				return err
 			}, c.config.Failed)
 			if err != nil && client.ReasonOf(err) != gatewayv1.Reason_REASON_STALE {
-				return fmt.Errorf("card of pin %v: %w", p.pin.ID(), err)
+				return fmt.Errorf("set the card of pin %v: %w", p.pin.ID(), err)
 			}
 			return nil
 		})

@@ -163,14 +163,14 @@ func (p *phone) deliverOwed(ctx context.Context, epoch uint32) error {
 			_, err := p.session.Deliver(ctx, some...)
 			return err
 		}, p.failed); err != nil {
-			return fmt.Errorf("deliver again for pin %v: %w", p.pin.ID(), err)
+			return fmt.Errorf("redeliver for pin %v: %w", p.pin.ID(), err)
 		}
 	}
 	return nil
 }
 
 // errLost stands for an answer that the radio swallowed.
-var errLost = &client.Error{Detail: "the answer was lost", Passes: true}
+var errLost = &client.Error{Detail: "the response was lost", Passes: true}
 
 // redelivery spaces the uploads of statements that the gateway asked to have again.
 var redelivery = retry.Backoff{First: 10 * time.Millisecond, Max: time.Second}

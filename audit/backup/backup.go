@@ -163,7 +163,7 @@ func Take(ctx context.Context, from Source, folder string) (done Taken, err erro
 	done.Manifest, done.Facts = t.next, uint64(t.next.Last-before.Last)
 	done.Cards, done.Notes, done.Sessions = t.Cards, t.Notes, t.Sessions
 	for _, damage := range before.damage {
-		from.Vault.Logger.Warn("repaired a damaged backup file: check the disk", "file", damage.Path, "reason", damage.Reason)
+		from.Vault.Logger.Warn("repaired a corrupt backup file: check the disk", "file", damage.Path, "reason", damage.Reason)
 		done.Repaired = append(done.Repaired, filepath.Base(damage.Path))
 	}
 	return done, nil
@@ -245,7 +245,7 @@ func (t *taking) log(intact []File) func(context.Context) error {
 func (t *taking) holds(ctx context.Context, last eventlog.Message) error {
 	m, found, err := t.Log.At(ctx, last.Seq)
 	if err == nil && found && m.Stored != last.Stored {
-		err = &eventlog.RewrittenError{After: last.Position(t.next.Epoch), Reason: fmt.Sprintf("%s holds a backup of another one: sequence %d was stored at %v there, and at %v here",
+		err = &eventlog.RewrittenError{After: last.Position(t.next.Epoch), Reason: fmt.Sprintf("%s contains a backup of a different log: sequence %d was stored at %v in the backup, but at %v in this log",
 			t.folder, last.Seq, last.Stored, m.Stored)}
 	}
 	return err
@@ -269,7 +269,7 @@ func end(folder string, of File) (end eventlog.Message, err error) {
 	}
 	end, found, err := archive.At(context.Background(), of.last())
 	if err != nil || !found {
-		return end, damaged(path, errors.Join(err, fmt.Errorf("it does not hold sequence %d", of.last())))
+		return end, damaged(path, errors.Join(err, fmt.Errorf("sequence %d is missing", of.last())))
 	}
 	return end, nil
 }
@@ -283,7 +283,7 @@ func unreadable(path string, err error) error {
 }
 
 func damaged(path string, err error) error {
-	return &DamagedError{Path: path, Reason: "damaged, or not whole: " + err.Error()}
+	return &DamagedError{Path: path, Reason: "corrupt or incomplete: " + err.Error()}
 }
 
 // vault adds the vault, and has the backup whole before the key is destroyed with which the cards of the one before open.
@@ -377,7 +377,7 @@ func readManifest(folder string) (m Manifest, err error) {
 	}
 	body, sum, _ := bytes.Cut(text, []byte("\n"))
 	if want := fmt.Sprintf("%x\n", sha256.Sum256(body)); string(sum) != want {
-		return m, damaged(path, errors.New("its second line is not the SHA-256 of the first"))
+		return m, damaged(path, errors.New("the checksum on line 2 is not the SHA-256 of line 1"))
 	}
 	if err := json.Unmarshal(body, &m); err != nil {
 		return m, damaged(path, err)

@@ -40,7 +40,7 @@ func Open(ctx context.Context, folder string) (*Backup, error) {
 	}
 	m, err := readManifest(folder)
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil, &DamagedError{Path: folder, Reason: "no " + manifestFile + ": it is no backup, or its first one was cut off"}
+		return nil, &DamagedError{Path: folder, Reason: "no " + manifestFile + ": this is not a backup directory, or its first backup was interrupted"}
 	}
 	if err != nil {
 		return nil, err
@@ -48,7 +48,7 @@ func Open(ctx context.Context, folder string) (*Backup, error) {
 	b := &Backup{Folder: folder, Manifest: m}
 	for _, kind := range []string{vaultKind, checkpointsKind, withdrawalsKind} {
 		if n := len(m.of(kind)); n != 1 {
-			return nil, &DamagedError{Path: folder, Reason: fmt.Sprintf("%d files %s: want one", n, kind)}
+			return nil, &DamagedError{Path: folder, Reason: fmt.Sprintf("the manifest lists %d files of kind %s: want one", n, kind)}
 		}
 	}
 	var failures []error
@@ -84,11 +84,11 @@ func latest(folder string) (string, error) {
 func checkFile(ctx context.Context, folder string, f File) error {
 	path := filepath.Join(folder, f.Name)
 	if filepath.Base(f.Name) != f.Name {
-		return &DamagedError{Path: path, Reason: "want a name without a folder"}
+		return &DamagedError{Path: path, Reason: "want a file name without a directory"}
 	}
 	in, err := os.Open(path)
 	if errors.Is(err, fs.ErrNotExist) {
-		return &DamagedError{Path: path, Reason: "it is missing"}
+		return &DamagedError{Path: path, Reason: "file is missing"}
 	}
 	if err != nil {
 		return unreadable(path, err)
@@ -100,7 +100,7 @@ func checkFile(ctx context.Context, folder string, f File) error {
 		return cmp.Or(ctx.Err(), unreadable(path, err))
 	}
 	if got := hex.EncodeToString(sum.Sum(nil)); n != f.Bytes || got != f.SHA256 {
-		return &DamagedError{Path: path, Reason: fmt.Sprintf("damaged: %d bytes with SHA-256 %s: want %d with %s", n, got, f.Bytes, f.SHA256)}
+		return &DamagedError{Path: path, Reason: fmt.Sprintf("corrupt: %d bytes with SHA-256 %s: want %d bytes with %s", n, got, f.Bytes, f.SHA256)}
 	}
 	return nil
 }
@@ -134,7 +134,7 @@ func (b *Backup) Messages() iter.Seq2[eventlog.Message, error] {
 			}
 		}
 		if next != b.Last+1 {
-			yield(eventlog.Message{}, &DamagedError{Path: b.Folder, Reason: fmt.Sprintf("its archives end at sequence %d: want %d", next-1, b.Last)})
+			yield(eventlog.Message{}, &DamagedError{Path: b.Folder, Reason: fmt.Sprintf("the archives end at sequence %d: want %d", next-1, b.Last)})
 		}
 	}
 }
@@ -151,7 +151,7 @@ func (b *Backup) segment(f File, next *fact.Seq, yield func(eventlog.Message, er
 		return false, fmt.Errorf("%s: %w", path, err)
 	}
 	if h := r.Header(); h.Games != b.Games || h.Epoch != b.Epoch || h.Kept != b.Kept || h.First != *next {
-		return false, &DamagedError{Path: path, Reason: fmt.Sprintf("it is of %s, epoch %d, from sequence %d: want %s, epoch %d, from %d", h.Games, h.Epoch, h.First, b.Games, b.Epoch, *next)}
+		return false, &DamagedError{Path: path, Reason: fmt.Sprintf("archive is for %s, epoch %d, from sequence %d: want %s, epoch %d, from %d", h.Games, h.Epoch, h.First, b.Games, b.Epoch, *next)}
 	}
 	for m, err := range r.Messages() {
 		if err != nil {

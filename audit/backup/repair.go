@@ -33,7 +33,7 @@ func (t *taking) inspect(ctx context.Context, head eventlog.Head) (p previous, e
 		p.damage = append(p.damage, damage)
 	case errors.Is(err, fs.ErrNotExist):
 		if p.Manifest, err = reconstruct(t.folder); p.Run > 0 || p.Last > 0 {
-			p.damage = append(p.damage, &DamagedError{Path: filepath.Join(t.folder, manifestFile), Reason: "it is missing"})
+			p.damage = append(p.damage, &DamagedError{Path: filepath.Join(t.folder, manifestFile), Reason: "file is missing"})
 		}
 	}
 	if err != nil || len(p.damage) == 0 {
@@ -47,7 +47,7 @@ func (t *taking) inspect(ctx context.Context, head eventlog.Head) (p previous, e
 
 func (t *taking) checkFiles(ctx context.Context, head eventlog.Head, p *previous) error {
 	if p.Games != t.Games || p.Kept != head.Kept {
-		return fmt.Errorf("backup: %s holds one of %s that kept %d facts: want another folder", t.folder, p.Games, p.Kept)
+		return fmt.Errorf("backup: %s contains a backup of %s from a different restore (%d facts kept): use another directory", t.folder, p.Games, p.Kept)
 	}
 	broken := false
 	for _, f := range p.Files {
@@ -101,7 +101,7 @@ func (t *taking) sameLog(ctx context.Context, m Manifest) error {
 	different := func(seq fact.Seq) error {
 		return &eventlog.RewrittenError{
 			After:  eventlog.Position{Epoch: t.next.Epoch, Seq: seq},
-			Reason: fmt.Sprintf("%s holds a backup of another log or a longer one (sequence %d differs): keep it, and back up to another directory", t.folder, seq),
+			Reason: fmt.Sprintf("%s contains a backup of a different or longer log (sequence %d differs): keep it, and back up to another directory", t.folder, seq),
 		}
 	}
 	live, found, err := t.Log.At(ctx, m.Last)

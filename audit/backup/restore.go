@@ -71,11 +71,11 @@ type Result struct {
 type BrokenError struct{ Report audit.Report }
 
 func (e *BrokenError) Error() string {
-	return fmt.Sprintf("backup: its log is broken, and was not restored: findings: %d; the first: %v", uint64(len(e.Report.Findings))+e.Report.LeftOut, e.Report.Findings[0])
+	return fmt.Sprintf("backup: not restored because its log failed the audit: findings: %d; the first: %v", uint64(len(e.Report.Findings))+e.Report.LeftOut, e.Report.Findings[0])
 }
 
 // ErrNoWithdrawals says that a restore was given no list of withdrawals, and not told to go on without.
-var ErrNoWithdrawals = errors.New("backup: no list of withdrawals beside that of the backup: what was withdrawn since would come back")
+var ErrNoWithdrawals = errors.New("backup: no withdrawals list other than the backup's own: the restore would undo withdrawals made since the backup")
 
 // Restore makes a log and a vault of a new epoch of the backup. What was withdrawn stays withdrawn. Nobody is served before all of
 // it is done: a restore that was cut off is begun again, and removes what the one before has left. The error is a *BrokenError where
@@ -93,14 +93,14 @@ func (b *Backup) Restore(ctx context.Context, t Target) (Result, error) {
 		name string
 		do   func(context.Context) error
 	}{
-		{"reading the lists of withdrawals", r.readList},
-		{"looking at what is there", r.survey},
+		{"reading the withdrawals lists", r.readList},
+		{"checking for an existing log and vault", r.survey},
 		{"auditing the log", r.audit},
-		{"removing what a restore before has left", r.clear},
+		{"removing data left by an earlier restore", r.clear},
 		{"writing the log", r.writeLog},
-		{"comparing what was written", r.compare},
-		{"withdrawing what had come back", r.append},
-		{"filling the vault", r.fillVault},
+		{"verifying the written log", r.compare},
+		{"reapplying withdrawals", r.append},
+		{"restoring the vault", r.fillVault},
 	} {
 		r.Step(step.name)
 		if err := step.do(ctx); err != nil {
@@ -150,11 +150,11 @@ func (r *restoring) survey(ctx context.Context) (err error) {
 			return err
 		}
 		if opened {
-			return fmt.Errorf("backup: there is a vault of %s, epoch %d, that is in use: restore into an empty cluster or folder", r.Games, epoch)
+			return fmt.Errorf("backup: a vault for %s, epoch %d, is already in use: restore into an empty cluster or directory", r.Games, epoch)
 		}
 	}
 	if r.old.Epoch != 0 && (r.old.Kept == 0 || r.old.Last > r.old.Kept && !slices.Contains(r.vaults, r.old.Epoch)) {
-		return fmt.Errorf("backup: there is a log of %s, epoch %d, of %d facts: restore into an empty cluster or folder", r.Games, r.old.Epoch, r.old.Last)
+		return fmt.Errorf("backup: a log for %s, epoch %d, with %d facts already exists: restore into an empty cluster or directory", r.Games, r.old.Epoch, r.old.Last)
 	}
 	for _, w := range r.list {
 		next = max(next, w.Epoch)
@@ -163,7 +163,7 @@ func (r *restoring) survey(ctx context.Context) (err error) {
 		next = max(next, c.Epoch)
 	}
 	if r.Epoch != 0 && r.Epoch <= next {
-		return fmt.Errorf("backup: epoch %d: want a later one than %d, which was there", r.Epoch, next)
+		return fmt.Errorf("backup: epoch %d: want an epoch after %d, which was already used", r.Epoch, next)
 	}
 	r.result.Epoch = max(r.Epoch, next+1)
 	return nil
@@ -363,7 +363,7 @@ func (r *restoring) compare(ctx context.Context) error {
 		tree.Add(leaf)
 	}
 	if tree.Size() != r.Last || tree.Root() != r.root {
-		return fmt.Errorf("backup: %s holds %d facts with root %v, and %d with %v were written", r.log.Name(), tree.Size(), tree.Root(), r.Last, r.root)
+		return fmt.Errorf("backup: %s contains %d facts with root %v, but the restore wrote %d with root %v", r.log.Name(), tree.Size(), tree.Root(), r.Last, r.root)
 	}
 	return nil
 }
@@ -393,7 +393,7 @@ func (r *restoring) fillVault(ctx context.Context) error {
 	config := vault.Config{NATS: r.Vault, Games: r.Games, Keys: r.Keys, Logger: r.Logger}
 	r.result.Vault, err = vault.Restore(ctx, config, r.log, records, since, func(ctx context.Context) error {
 		rest := r.Rest - time.Since(r.begun)
-		r.Step("waiting until no gateway of before has a key, and opening the vault")
+		r.Step("waiting for the old gateways to drop the vault key, then opening the vault")
 		sleep.For(ctx, max(rest, 0))
 		return ctx.Err()
 	})

@@ -39,10 +39,10 @@ func ReadConsents(text []byte) (c Consents, err error) {
 	d := json.NewDecoder(bytes.NewReader(text))
 	d.DisallowUnknownFields()
 	if err := d.Decode(&c); err != nil {
-		return c, fmt.Errorf("no consents: %w", err)
+		return c, fmt.Errorf("invalid consents file: %w", err)
 	}
 	if d.More() {
-		return c, errors.New("no consents: there is more than one JSON object")
+		return c, errors.New("invalid consents file: more than one JSON object")
 	}
 	if err := eventlog.CheckGames(c.Games); err != nil {
 		return c, err
@@ -68,9 +68,9 @@ func (c Consent) check() error {
 func (c Consents) Check(games string, now time.Time) error {
 	switch age := now.Sub(time.UnixMilli(int64(c.Made))); {
 	case c.Games != games:
-		return fmt.Errorf("the consents are of the Games %s, and the log of %s", c.Games, games)
+		return fmt.Errorf("the consents are for the Games %s, but the log is for %s", c.Games, games)
 	case age.Abs() > good:
-		return fmt.Errorf("the consents are of %v, and a film goes by those of today: pinfold admin consents asks for them", c.Made)
+		return fmt.Errorf("the consents are dated %v, but a film needs today's: fetch them with pinfold admin consents", c.Made)
 	}
 	return nil
 }

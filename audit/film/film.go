@@ -120,7 +120,7 @@ func (m *making) take(ctx context.Context, messages iter.Seq2[eventlog.Message, 
 		m.settled = e.Stored.Add(settles)
 	}
 	if !m.begun {
-		return fmt.Errorf("nothing happened from %v on", m.Film.From)
+		return fmt.Errorf("the log has no activity from %v onwards", m.Film.From)
 	}
 	end := m.settled
 	if m.Film.To != 0 {

@@ -26,7 +26,7 @@ const (
 )
 
 // ErrClosed says that the link to the pin has ended.
-var ErrClosed = errors.New("the link to the pin has ended")
+var ErrClosed = errors.New("the connection to the pin is closed")
 
 // ErrTooLarge says that a request has more bytes than the pin takes. The link goes on.
 var ErrTooLarge = errors.New("pin: the message is too large")
@@ -171,7 +171,7 @@ func (p *Phone) write(ctx context.Context, frame []byte) error {
 	case p.writing <- struct{}{}:
 		defer func() { <-p.writing }()
 	case <-ctx.Done():
-		return fmt.Errorf("pin: it takes no request: %w", ctx.Err())
+		return fmt.Errorf("pin: send request: %w", ctx.Err())
 	}
 	deadline := time.Now().Add(answerTimeout)
 	if d, ok := ctx.Deadline(); ok && d.Before(deadline) {
@@ -181,7 +181,7 @@ func (p *Phone) write(ctx context.Context, frame []byte) error {
 	_, err := p.conn.Write(frame)
 	switch {
 	case errors.Is(err, os.ErrDeadlineExceeded):
-		return fmt.Errorf("pin: it takes no request: %w", context.DeadlineExceeded)
+		return fmt.Errorf("pin: send request: %w", context.DeadlineExceeded)
 	case err != nil:
 		return fmt.Errorf("%w: %w", ErrClosed, err)
 	}
@@ -209,7 +209,7 @@ func (c *call) next(ctx context.Context, within time.Duration) (*pinv1.FromPin, 
 			return nil, ErrClosed
 		}
 	case <-ctx.Done():
-		return nil, fmt.Errorf("pin: no answer: %w", ctx.Err())
+		return nil, fmt.Errorf("pin: no response: %w", ctx.Err())
 	}
 }
 
@@ -238,7 +238,7 @@ func (p *Phone) info(ctx context.Context, b pinv1.ToPin_builder) (*pinv1.Info, e
 }
 
 func unexpected(m *pinv1.FromPin, want string) error {
-	return fmt.Errorf("pin: the answer is %v, want %s", m.WhichMessage(), want)
+	return fmt.Errorf("pin: unexpected response %v, want %s", m.WhichMessage(), want)
 }
 
 // Hello returns the state of the pin.
@@ -275,7 +275,7 @@ func (p *Phone) Fetch(ctx context.Context, max, after uint32) ([]*pinv1.Statemen
 		case !m.HasStatement():
 			return nil, unexpected(m, "Statement")
 		case len(list) == MaxFetch:
-			return nil, fmt.Errorf("pin: more than %d statements in an answer", MaxFetch)
+			return nil, fmt.Errorf("pin: more than %d statements in one response", MaxFetch)
 		}
 		list = append(list, m.GetStatement())
 		if !m.GetStatement().GetMore() {

@@ -103,9 +103,9 @@ func (p *contact) heard(sent time.Time, gatewayMillis int64) {
 		return
 	}
 	if ahead != 0 {
-		p.Logger.Warn("this phone's time is wrong: the pin is set by the gateway's", "phone", received.UTC(), "gateway", told.UTC())
+		p.Logger.Warn("this phone's clock is wrong: setting the pin's clock from the gateway instead", "phone", received.UTC(), "gateway", told.UTC())
 	} else if p.clock.compared {
-		p.Logger.Info("this phone's time is right again", "phone", received.UTC())
+		p.Logger.Info("this phone's clock is correct again", "phone", received.UTC())
 	}
 	p.clock.compared, p.clock.ahead = true, ahead
 	p.clock.change()
@@ -132,7 +132,7 @@ func (p *contact) inZone(z *stepsv1.Zone) {
 		return
 	}
 	if max(abs(z.GetOffsetQuarters()), abs(z.GetNextOffsetQuarters())) > maxQuarters {
-		p.Logger.Warn("the gateway tells a zone that is none", "zone", z, "want", "quarter hours from -96 to 96")
+		p.Logger.Warn("the gateway sent an invalid time zone", "zone", z, "want", "quarter hours from -96 to 96")
 		return
 	}
 	p.clock.mu.Lock()
@@ -143,7 +143,7 @@ func (p *contact) inZone(z *stepsv1.Zone) {
 	p.zone = z
 	p.clock.change()
 	if err := p.memory.inZone(z); err != nil {
-		p.Logger.Warn("the zone of the Games is not remembered", "error", err)
+		p.Logger.Warn("cannot store the time zone of the Games", "error", err)
 	}
 }
 
@@ -199,7 +199,7 @@ func (p *contact) tellTime(ctx context.Context, fresh bool) error {
 		return nil
 	}
 	if fault, ok := errors.AsType[*link.FaultError](err); ok {
-		p.Logger.Warn("the pin does not take the time", "error", fault)
+		p.Logger.Warn("the pin rejected the time", "error", fault)
 		return nil
 	} else if err != nil {
 		return err

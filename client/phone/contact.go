@@ -47,7 +47,7 @@ func (c Config) connect(ctx context.Context, clock *clock, failures *failures) e
 	p.greet.Store(true)
 	info, err := p.link.Hello(ctx)
 	if errors.Is(err, context.DeadlineExceeded) { // it takes one phone at a time
-		return fmt.Errorf("the pin does not answer: is another phone at it? (%w)", err)
+		return fmt.Errorf("the pin does not respond: is another phone connected to it? (%w)", err)
 	}
 	if err != nil {
 		return err
@@ -74,11 +74,11 @@ func (c Config) connect(ctx context.Context, clock *clock, failures *failures) e
 // meet takes up which pin it is.
 func (p *contact) meet(info *pinv1.Info) error {
 	if len(info.GetPin()) != len(p.pin) || len(info.GetPublicKey()) != len(p.key) {
-		return fmt.Errorf("the pin says that its id is %x and its key %x: want 8 and 32 bytes", info.GetPin(), info.GetPublicKey())
+		return fmt.Errorf("the pin reports id %x and key %x: want 8 and 32 bytes", info.GetPin(), info.GetPublicKey())
 	}
 	p.pin, p.key = client.PinID(info.GetPin()), client.PublicKey(info.GetPublicKey())
 	if p.key.PinID() != p.pin {
-		return fmt.Errorf("the pin says that its id is %v, which is not that of its key %x", p.pin, p.key)
+		return fmt.Errorf("the pin reports id %v, which does not match its key %x", p.pin, p.key)
 	}
 	if !p.failures.lasts(failedLink) {
 		p.Logger.Info("connected to the pin", "pin", p.pin, "firmware", info.GetFirmware(), "statements", info.GetRecords())
@@ -130,7 +130,7 @@ func (p *contact) listen(ctx context.Context) error {
 				return err
 			}
 			if !info.GetClockSet() && p.timed.Load() { // behind a link that stayed: it waits for no button any more, and has forgotten time and face
-				return errors.New("the pin was started again")
+				return errors.New("the pin restarted")
 			}
 			p.lookAgain()
 		case <-p.link.Ended():
@@ -158,7 +158,7 @@ func (p *contact) greetAgain() {
 // same is the error of a request, or that another pin has answered it.
 func (p *contact) same(info *pinv1.Info, err error) error {
 	if err == nil && !bytes.Equal(info.GetPin(), p.pin[:]) {
-		return errors.New("the pin was wiped and is another one now")
+		return errors.New("the pin was wiped and has a new id")
 	}
 	return err
 }
@@ -167,11 +167,11 @@ func (p *contact) same(info *pinv1.Info, err error) error {
 func (p *contact) persist(ctx context.Context, what string, call func(context.Context) error) error {
 	err := client.Persist(ctx, call, func(err error) {
 		if p.failures.again(what, err.Error()) {
-			p.Logger.Warn("the gateway is away, trying again", "call", what, "error", err)
+			p.Logger.Warn("the gateway is unavailable, retrying", "call", what, "error", err)
 		}
 	})
 	if err == nil && p.failures.over(what) {
-		p.Logger.Info("the gateway is there again", "call", what)
+		p.Logger.Info("the gateway is available again", "call", what)
 	}
 	if err != nil && ctx.Err() == nil {
 		return fmt.Errorf("%s: %w", what, err)

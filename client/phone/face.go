@@ -20,7 +20,7 @@ func (p *contact) showFaces(ctx context.Context) error {
 		}
 		if err != nil {
 			if p.failures.again(failedFace, err.Error()) {
-				p.Logger.Warn("the face's stream ended, watching again", "error", err)
+				p.Logger.Warn("the face stream ended, reconnecting", "error", err)
 			}
 			p.greetAgain()
 			epoch = 0 // ask again at the next face, even if the token is unchanged
@@ -37,7 +37,7 @@ func (p *contact) showFaces(ctx context.Context) error {
 			return err
 		}
 		if _, ok := errors.AsType[*link.FaultError](err); ok || errors.Is(err, link.ErrTooLarge) { // what the pin holds is delivered all the same
-			p.Logger.Warn("the pin does not take the face", "error", err)
+			p.Logger.Warn("the pin rejected the face", "error", err)
 		} else if err != nil {
 			return err
 		}

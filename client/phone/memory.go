@@ -95,11 +95,11 @@ func openMemory(folder string, pin client.PinID, logger *slog.Logger) (*memory, 
 		if damaged.Aside, err = view.SetAside(path); err != nil {
 			return nil, noUse(err)
 		}
-		logger.Warn("the phone has forgotten the pin, and asks for a press of its button", "error", damaged)
+		logger.Warn("the phone lost its stored state for the pin: press the pin's button to reconnect", "error", damaged)
 		opened, err = view.OpenKept(path, takeOver)
 	}
 	if errors.Is(err, bbolterrors.ErrTimeout) { // it may end
-		return nil, fmt.Errorf("another phone with this memory is at the pin: %w", err)
+		return nil, fmt.Errorf("another phone is using the same state file for this pin: %w", err)
 	}
 	return &memory{file: opened}, noUse(err)
 }

@@ -70,12 +70,12 @@ func (p *contact) eachHeld(ctx context.Context, do func([]record) error) error {
 			return err
 		}
 		if count += len(held); count > maxHeld {
-			return fmt.Errorf("the pin gives more than %d records", maxHeld)
+			return fmt.Errorf("the pin sent more than %d records", maxHeld)
 		}
 		records := make([]record, len(held))
 		for i, s := range held {
 			if s.GetRecord() <= after { // it would go on without end
-				return fmt.Errorf("the pin gives record %d after %d", s.GetRecord(), after)
+				return fmt.Errorf("the pin sent record %d after record %d", s.GetRecord(), after)
 			}
 			after = s.GetRecord()
 			records[i] = record{number: after, signed: signedOf(s)}
@@ -144,7 +144,7 @@ func (p *contact) pairAgain(v verdict) error {
 	if !v.unpaired {
 		return nil
 	}
-	return errors.Join(errors.New("the pin is not paired any more"), p.memory.forgetSession())
+	return errors.Join(errors.New("the pin is no longer paired"), p.memory.forgetSession())
 }
 
 // record is a statement that the pin holds, or that it held once: then it has no number.
@@ -212,7 +212,7 @@ func (p *contact) deliver(ctx context.Context, records []record) (a answers, err
 		p.heardAt = a.now
 		owed, err := p.memory.inEpoch(r.GetEpoch(), a.now)
 		if owed > 0 {
-			p.Logger.Warn("the log was restored: what was accepted in the last 48 hours is delivered again", "epoch", r.GetEpoch(), "statements", owed)
+			p.Logger.Warn("the log was restored: redelivering the statements accepted in the last 48 hours", "epoch", r.GetEpoch(), "statements", owed)
 		}
 		return err
 	})
@@ -282,11 +282,11 @@ func (p *contact) judge(records []record, a answers) (verdict, error) {
 			log.Warn("refused")
 			v.dropped = append(v.dropped, r.signed)
 		case p.over(&v, r, before[i], refused):
-			log.Warn("refused, and the time is over in which it could be taken")
+			log.Warn("statement refused, and its retry period has expired")
 			v.dropped = append(v.dropped, r.signed)
 		default:
 			if p.newlyRefused(before[i], refused) {
-				log.Warn("not now")
+				log.Warn("statement refused for now, will retry")
 			}
 			continue
 		}

@@ -62,7 +62,7 @@ func (p *contact) tryEnter(ctx context.Context) error {
 	case gatewayv1.Reason_REASON_CHALLENGE_EXPIRED,
 		gatewayv1.Reason_REASON_PAIRED_ELSEWHERE, // by another phone meanwhile
 		gatewayv1.Reason_REASON_SESSION_ENDED:    // which this one had opened, and not heard of
-		p.Logger.Warn("the press of the button does not count any more: it has to be pressed anew", "pin", p.pin, "error", err)
+		p.Logger.Warn("the button press is no longer valid: press the button again", "pin", p.pin, "error", err)
 		return errors.Join(p.memory.forgetBegun(), errAgain)
 	}
 	if err != nil {
@@ -82,7 +82,7 @@ func (p *contact) sayRetired(ctx context.Context, why error) error {
 		p.Logger.Warn("the pin was retired, but cannot show it until a bonded phone connects", "pin", p.pin)
 		return why
 	}
-	p.Logger.Warn("the pin was retired: it says so on its display, and meets no other pin", "pin", p.pin)
+	p.Logger.Warn("the pin was retired: its display shows this, and it can no longer tap", "pin", p.pin)
 	if err != nil && !link.IsFault(err, pinv1.Fault_FAULT_MALFORMED) { // which is of a firmware before this request
 		return err
 	}
@@ -111,7 +111,7 @@ func (p *contact) begun(ctx context.Context) (*client.Begun, error) {
 func (p *contact) hasEnded(err error) error {
 	switch client.ReasonOf(err) {
 	case gatewayv1.Reason_REASON_SESSION_ENDED, gatewayv1.Reason_REASON_NOT_ALLOWED: // it is of other Games, as after a demonstration
-		p.Logger.Warn("the session has ended: the button has to be pressed for another one", "pin", p.pin, "error", err)
+		p.Logger.Warn("the session has ended: press the button to open a new one", "pin", p.pin, "error", err)
 		return errors.Join(errors.New("the session has ended"), p.memory.forgetSession())
 	}
 	return nil
@@ -122,8 +122,8 @@ func (p *contact) prove(ctx context.Context, challenge client.Challenge) (client
 	digits := client.Digits(challenge)
 	answer, err := p.link.Prove(ctx, challenge, func(shown *pinv1.PressButton) error {
 		if shown.GetDigits() != "" && shown.GetDigits() != digits {
-			return fmt.Errorf("the pin shows %.6q, which is of another challenge than this phone's, %s: do not press its button; "+
-				"is another phone at it?", shown.GetDigits(), digits)
+			return fmt.Errorf("the pin shows %.6q, but this phone's challenge is %s: do not press "+
+				"its button; is another phone connected to it?", shown.GetDigits(), digits)
 		}
 		if p.Press != nil {
 			p.Press(p.pin, digits)
@@ -137,7 +137,7 @@ func (p *contact) prove(ctx context.Context, challenge client.Challenge) (client
 		}
 		return client.Signed{}, errAgain
 	case link.IsFault(err, pinv1.Fault_FAULT_REPLACED):
-		p.Logger.Warn("another phone has asked for the button: this one waits, or the two would fight for it", "pin", p.pin)
+		p.Logger.Warn("another phone requested a button press: waiting for it to finish", "pin", p.pin)
 		if !sleep.For(ctx, replacedPause) {
 			return client.Signed{}, ctx.Err()
 		}
@@ -161,7 +161,7 @@ func (p *contact) checkProof(signed client.Signed, challenge client.Challenge) e
 		return err
 	}
 	if proof, err := statement.ParseProof(signed.Statement); err != nil || proof.Challenge != challenge {
-		return fmt.Errorf("the proof of pin %v is not one for the challenge %x", p.pin, challenge)
+		return fmt.Errorf("the proof from pin %v does not match the challenge %x", p.pin, challenge)
 	}
 	return nil
 }

@@ -58,7 +58,7 @@ const (
 var linkBackoff = retry.Backoff{First: FirstPause, Max: lastPause}
 
 // ErrNoUse marks an error that trying again does not help.
-var ErrNoUse = errors.New("trying again does not help")
+var ErrNoUse = errors.New("permanent failure")
 
 // noUse marks an error so.
 func noUse(err error) error {
@@ -104,7 +104,7 @@ func Run(ctx context.Context, c Config) error {
 			failures.over(failedLink)
 		}
 		if failures.again(failedLink, err.Error()) {
-			c.Logger.Warn("not connected to the pin, trying again", "error", err)
+			c.Logger.Warn("not connected to the pin, retrying", "error", err)
 		}
 		if !linkBackoff.Wait(ctx, retries) {
 			return nil

@@ -23,7 +23,7 @@ type Display struct {
 // draw takes one frame of the mirror.
 func (d *Display) draw(frame []byte) error {
 	if len(frame) < 5 || (len(frame)-2)%3 != 0 {
-		return fmt.Errorf("mirror: a frame of %d bytes: want 2 and some of 3", len(frame))
+		return fmt.Errorf("mirror: frame has %d bytes: want a 2-byte header and one or more 3-byte runs", len(frame))
 	}
 	y, x := int(frame[0]), int(frame[1])
 	if y >= DisplaySize {
@@ -36,7 +36,7 @@ func (d *Display) draw(frame []byte) error {
 	for run := frame[2:]; len(run) > 0; run = run[3:] {
 		n := int(run[0])
 		if n == 0 || x+n > DisplaySize {
-			return fmt.Errorf("mirror: a run of %d from (%d, %d): want 1 to the edge", n, x, y)
+			return fmt.Errorf("mirror: run of %d pixels from (%d, %d): want at least 1, ending within the line", n, x, y)
 		}
 		for ; n > 0; n-- {
 			d.pixels[y][x] = uint16(run[1])<<8 | uint16(run[2])
@@ -58,7 +58,7 @@ func ReadDisplay(r io.Reader) (*Display, error) {
 	for !d.whole() {
 		frame, err := in.Next()
 		if err != nil {
-			return nil, fmt.Errorf("mirror: the picture is not complete: %w", err)
+			return nil, fmt.Errorf("mirror: incomplete image: %w", err)
 		}
 		if err := d.draw(frame); err != nil {
 			return nil, err

@@ -86,7 +86,7 @@ func (f Folder) dial(ctx context.Context, socket string) (*net.UnixConn, error) 
 	path := filepath.Join(string(f), socket)
 	conn, err := (&net.Dialer{}).DialContext(ctx, "unix", path)
 	if err != nil {
-		return nil, fmt.Errorf("no pin runs in %s (%w): start one with pinfold pin run %s", f, err, f)
+		return nil, fmt.Errorf("no pin is running in %s (%w): start one with pinfold pin run %s", f, err, f)
 	}
 	return conn.(*net.UnixConn), nil
 }
@@ -206,7 +206,7 @@ func (c Config) firmware() (string, error) {
 	}
 	if c.Firmware != "" {
 		if _, err := os.Stat(c.Firmware); err != nil {
-			return "", fmt.Errorf("the pin's firmware: %w", err)
+			return "", fmt.Errorf("pin firmware: %w", err)
 		}
 		return c.Firmware, nil
 	}
@@ -218,7 +218,7 @@ func (c Config) firmware() (string, error) {
 		}
 		looked = append(looked, folder)
 	}
-	return "", fmt.Errorf("the pin's firmware is not built: no %s in %s: run %s in the repository, or name the file with --firmware",
+	return "", fmt.Errorf("the pin firmware is not built: no %s in %s: run %s in the repository, or pass the file with --firmware",
 		build.path, strings.Join(looked, ", "), build.target)
 }
 
@@ -310,11 +310,11 @@ func (p *Pin) clear(sockets []string) error {
 	for _, s := range sockets {
 		path := filepath.Join(string(p.Folder), s)
 		if len(path) > MaxSocketPath {
-			return fmt.Errorf("folder %s: a socket's path has at most %d bytes, and %s has %d", p.Folder, MaxSocketPath, path, len(path))
+			return fmt.Errorf("directory %s: socket paths are limited to %d bytes, but %s has %d: use a shorter directory path", p.Folder, MaxSocketPath, path, len(path))
 		}
 		if conn, err := net.Dial("unix", path); err == nil {
 			_ = conn.Close() // it was only to see whether somebody is there
-			return fmt.Errorf("a pin runs in %s already", p.Folder)
+			return fmt.Errorf("a pin is already running in %s", p.Folder)
 		}
 		if err := os.Remove(path); err != nil && !errors.Is(err, os.ErrNotExist) {
 			return err
@@ -378,9 +378,9 @@ func (p *Pin) await(ctx context.Context, sockets []string) error {
 			select {
 			case <-time.After(dialPause):
 			case <-p.ended:
-				return fmt.Errorf("the pin ended as it started: %w: %s", p.err, bytes.TrimSpace(p.errors.last))
+				return fmt.Errorf("the pin exited during startup: %w: %s", p.err, bytes.TrimSpace(p.errors.last))
 			case <-ctx.Done():
-				return fmt.Errorf("the pin does not listen on %s: %w", p.path(s), ctx.Err())
+				return fmt.Errorf("the pin is not listening on %s: %w", p.path(s), ctx.Err())
 			}
 		}
 	}
@@ -403,7 +403,7 @@ func (p *Pin) Stop() error {
 func (p *Pin) end() error {
 	select {
 	case <-p.ended:
-		return fmt.Errorf("the pin had ended: %w: %s", p.err, bytes.TrimSpace(p.errors.last))
+		return fmt.Errorf("the pin had already exited: %w: %s", p.err, bytes.TrimSpace(p.errors.last))
 	default:
 	}
 	var err error
@@ -416,7 +416,7 @@ func (p *Pin) end() error {
 		select {
 		case <-p.ended:
 		case <-time.After(stopTimeout):
-			err = errors.New("the pin does not end")
+			err = errors.New("timed out waiting for the pin to exit")
 		}
 	}
 	if err != nil {
@@ -424,7 +424,7 @@ func (p *Pin) end() error {
 	}
 	<-p.ended
 	if err == nil && p.err != nil {
-		err = fmt.Errorf("the pin ended: %w: %s", p.err, bytes.TrimSpace(p.errors.last))
+		err = fmt.Errorf("the pin exited: %w: %s", p.err, bytes.TrimSpace(p.errors.last))
 	}
 	return err
 }

@@ -108,7 +108,7 @@ func ReadSamples(r io.Reader) ([]Sample, error) {
 		case errors.Is(err, io.EOF):
 			return list, nil
 		case errors.Is(err, errEndless):
-			return nil, fmt.Errorf("behind line %d: %w", line, err)
+			return nil, fmt.Errorf("after line %d: %w", line, err)
 		case err != nil:
 			return nil, err
 		}
@@ -138,7 +138,7 @@ func ReadSamples(r io.Reader) ([]Sample, error) {
 	}
 }
 
-var errEndless = fmt.Errorf("want at most %d bytes from one sample to the next", maxRecord)
+var errEndless = fmt.Errorf("want at most %d bytes between samples", maxRecord)
 
 // paced fails where one sample takes no end: a quoted field may be as long as it likes.
 type paced struct {

@@ -53,7 +53,7 @@ func (f Folder) Look(ctx context.Context) (Seen, error) {
 
 func parseSeen(b []byte) (Seen, error) {
 	if len(b) != lookSize || b[0] != 'L' || b[2] > 1 {
-		return Seen{}, fmt.Errorf("sensors: the answer to a look is %x: want 'L', a state, 0 or 1, and 4 bytes", b)
+		return Seen{}, fmt.Errorf("sensors: invalid status response %x: want 'L', a state, 0 or 1, and 4 bytes", b)
 	}
 	return Seen{Tap: TapState(b[1]), Apart: b[2] == 1, Taps: binary.BigEndian.Uint32(b[3:])}, nil
 }
@@ -73,7 +73,7 @@ func (f Folder) Await(ctx context.Context, so func(Seen) bool) (Seen, error) {
 		if now, err = f.Look(ctx); err == nil {
 			seen = now
 		} else if ctx.Err() != nil {
-			err = fmt.Errorf("the pin in %s says %v after %d taps: %w", f, seen.Tap, seen.Taps, ctx.Err())
+			err = fmt.Errorf("the pin in %s reports state %v after %d taps: %w", f, seen.Tap, seen.Taps, ctx.Err())
 		}
 	}
 	return seen, err

@@ -34,7 +34,7 @@ func openApp(typ, text string) (*claims, Thumbprint) {
 // mustBeBy refuses what another app's key has signed.
 func (c *claims) mustBeBy(by, want Thumbprint) {
 	if by != want {
-		c.refuse(Elsewhere, "jwk", "the key "+by.String(), want.String()+", the app's")
+		c.refuse(Elsewhere, "jwk", "the key "+by.String(), want.String()+", the app's key")
 	}
 }
 
@@ -55,7 +55,7 @@ func (t Ticket) CheckOpen(text string) error {
 	c.mustBe("iss", t.Games)
 	var challenge fact.Challenge
 	if c.bytes("challenge", challenge[:]); challenge != t.Challenge() {
-		c.refuse(Elsewhere, "challenge", "another one", "that of the ticket")
+		c.refuse(Elsewhere, "challenge", "a different challenge", "the ticket's challenge")
 	}
 	return c.err
 }
@@ -75,7 +75,7 @@ func ReadRenewal(text, games string, epoch uint32, now time.Time, appOf func(fac
 	c, by := openApp(typeRenew, text)
 	c.mustBe("iss", games)
 	c.mustBeOf(epoch)
-	r := Renewal{Session: parsed(c, "sid", "a session", fact.ParseSessionID)}
+	r := Renewal{Session: parsed(c, "sid", "a session id", fact.ParseSessionID)}
 	c.bytes("random", r.Random[:])
 	r.Signed = c.signed(now)
 	if c.err != nil {

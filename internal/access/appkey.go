@@ -36,14 +36,14 @@ var appKeyMembers = []string{"kty", "crv", "x", "y", "alg", "ext", "key_ops", "k
 // ParseAppKey reads a public JWK (RFC 7517). It is an *Error where it is no JWK, one of another kind or curve, or with a
 // private part.
 func ParseAppKey(jwk []byte) (AppKey, error) {
-	const of = "app's key"
+	const of = "app key"
 	if len(jwk) > maxJWK {
 		return AppKey{}, &Error{Malformed, of, "size", bytesFound(len(jwk)), "at most " + bytesFound(maxJWK)}
 	}
 	c := readClaims(of, "jwk", jwk)
 	for name := range c.members {
 		if !slices.Contains(appKeyMembers, name) {
-			c.refuse(Malformed, "jwk", "one with "+quoted(name), "a public key alone: kty, crv, x and, of EC, y")
+			c.refuse(Malformed, "jwk", "a key with member "+quoted(name), "only the public key members kty, crv, x and (for EC) y")
 		}
 	}
 	kind := c.text("kty") + " " + c.text("crv")
@@ -61,7 +61,7 @@ func ParseAppKey(jwk []byte) (AppKey, error) {
 			return k, nil
 		}
 	}
-	return AppKey{}, &Error{Malformed, of, "x or y", "not a key", "a point of the curve in base64url, and no weak one"}
+	return AppKey{}, &Error{Malformed, of, "x or y", "not a valid key", "a base64url curve point that is not a weak key"}
 }
 
 // newAppKey returns the key with its thumbprint. It is an error where the key is none that an app may have.
@@ -69,11 +69,11 @@ func newAppKey(key any) (AppKey, error) {
 	switch key := key.(type) {
 	case *ecdsa.PublicKey:
 		if key.Curve != elliptic.P256() {
-			return AppKey{}, errors.New("a key of another curve than P-256")
+			return AppKey{}, errors.New("EC key is not on curve P-256")
 		}
 	case ed25519.PublicKey:
 	default:
-		return AppKey{}, errors.New("a key of neither EC nor OKP")
+		return AppKey{}, errors.New("key type is neither EC nor OKP")
 	}
 	sum, err := (&jose.JSONWebKey{Key: key}).Thumbprint(crypto.SHA256)
 	if err != nil {

@@ -21,7 +21,7 @@ type claims struct {
 func readClaims(of, field string, text []byte) *claims {
 	c := &claims{of: of}
 	if err := json.Unmarshal(text, &c.members); err != nil || c.members == nil {
-		c.refuse(Malformed, field, "something else", "one JSON object, no member twice")
+		c.refuse(Malformed, field, "invalid", "one JSON object without duplicate members")
 	}
 	return c
 }
@@ -59,7 +59,7 @@ func (c *claims) mustBe(name, want string) {
 // mustBeOf refuses another epoch of the log than this.
 func (c *claims) mustBeOf(epoch uint32) {
 	var e uint32
-	if c.read("epoch", "the epoch of the log, a number", &e); e != epoch {
+	if c.read("epoch", "the log's epoch as a number", &e); e != epoch {
 		c.refuse(Elsewhere, "epoch", strconv.FormatUint(uint64(e), 10), strconv.FormatUint(uint64(epoch), 10))
 	}
 }
@@ -85,7 +85,7 @@ func (c *claims) bytes(name string, b []byte) {
 	})
 }
 
-var errForm = errors.New("not of the one form")
+var errForm = errors.New("not in canonical form")
 
 // decode reads base64url without padding, and no other text for the same bytes.
 func decode(text string) ([]byte, error) {
@@ -113,13 +113,13 @@ func (c *claims) time(name string) time.Time {
 // current returns the time until which a token is good, and refuses it where that is over, or has not begun yet.
 func (c *claims) current(now time.Time) (ends time.Time) {
 	if ends = c.time("exp"); !now.Before(ends) {
-		c.refuse(Expired, "exp", clock(ends), "a time behind now, "+clock(now))
+		c.refuse(Expired, "exp", clock(ends), "a time after the current time, "+clock(now))
 	}
 	if _, ok := c.members["nbf"]; !ok {
 		return ends
 	}
 	if begins := c.time("nbf"); now.Before(begins) {
-		c.refuse(Expired, "nbf", clock(begins), "a time not behind now, "+clock(now))
+		c.refuse(Expired, "nbf", clock(begins), "a time no later than the current time, "+clock(now))
 	}
 	return ends
 }

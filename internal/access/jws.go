@@ -30,14 +30,14 @@ func (f form) open(text string) *claims {
 	}
 	parts := strings.Split(text, ".")
 	if len(parts) != 3 {
-		c.refuse(Malformed, "form", strconv.Itoa(len(parts))+" parts", "a compact JWS, three parts with a full stop between")
+		c.refuse(Malformed, "form", strconv.Itoa(len(parts))+" parts", "a compact JWS of three parts separated by dots")
 		return c
 	}
 	var raw [3][]byte
 	for i, name := range []string{"header", "payload", "signature"} {
 		var err error
 		if raw[i], err = decode(parts[i]); err != nil {
-			c.refuse(Malformed, name, "something else", "base64url without padding")
+			c.refuse(Malformed, name, "invalid", "base64url without padding")
 			return c
 		}
 	}
@@ -48,12 +48,12 @@ func (f form) open(text string) *claims {
 	}
 	signed, err := jose.ParseSignedCompact(text, f.algs)
 	if err != nil {
-		c.refuse(Malformed, "header", "something else", "one of a JWS")
+		c.refuse(Malformed, "header", "invalid", "a JWS header")
 		return c
 	}
 	payload, err := signed.Verify(key)
 	if err != nil {
-		c.refuse(Forged, "signature", "not that of the key", "one of the key over header and payload")
+		c.refuse(Forged, "signature", "invalid", "the key's signature over the header and payload")
 		return c
 	}
 	return readClaims(f.of, "payload", payload)
@@ -63,7 +63,7 @@ func (f form) open(text string) *claims {
 func (f form) check(header *claims) any {
 	for name := range header.members {
 		if name != "alg" && name != "typ" && name != f.keyBy { // crit and b64 among them, and ways to bring another key
-			header.refuse(Malformed, "header", "one with "+quoted(name), "alg, typ and "+f.keyBy+" alone")
+			header.refuse(Malformed, "header", "an object with member "+quoted(name), "only alg, typ and "+f.keyBy)
 		}
 	}
 	if alg := header.text("alg"); !slices.Contains(f.algs, jose.SignatureAlgorithm(alg)) {

@@ -55,23 +55,23 @@ func parseKeys(text string) (keys, error) {
 		at, err := time.Parse(time.RFC3339, made)
 		raw, notBase64 := base64.RawURLEncoding.DecodeString(strings.TrimSuffix(secret, "\n"))
 		if err != nil || notBase64 != nil || len(raw) != 32 {
-			return nil, fmt.Errorf("line %d: want when the key was made as in 2021-07-23T00:00:00Z, a space, and 32 bytes in base64url", len(ks)+1)
+			return nil, fmt.Errorf("line %d: want the key's creation time (such as 2021-07-23T00:00:00Z), a space, and 32 bytes in base64url", len(ks)+1)
 		}
 		k := key{at.UTC(), [32]byte(raw)}
 		switch {
 		case k.line() != line:
-			return nil, fmt.Errorf("line %d: want UTC, whole seconds, base64url without padding, and an end of the line", len(ks)+1)
+			return nil, fmt.Errorf("line %d: want UTC, whole seconds, base64url without padding, and a final newline", len(ks)+1)
 		case len(ks) > 0 && k.made.Before(ks[len(ks)-1].made):
-			return nil, fmt.Errorf("line %d: made before the key of the line above: want them in that order", len(ks)+1)
+			return nil, fmt.Errorf("line %d: key is older than the previous line's key: want oldest first", len(ks)+1)
 		case slices.ContainsFunc(ks, func(other key) bool { return other.bytes == k.bytes }):
-			return nil, fmt.Errorf("line %d: a key that stands above: want each once", len(ks)+1)
+			return nil, fmt.Errorf("line %d: duplicate key: want each key once", len(ks)+1)
 		case len(ks) == maxKeys:
 			return nil, fmt.Errorf("line %d: want at most %d keys", len(ks)+1, maxKeys)
 		}
 		ks = append(ks, k)
 	}
 	if len(ks) == 0 {
-		return nil, fmt.Errorf("no key: want at least one")
+		return nil, fmt.Errorf("no keys: want at least one")
 	}
 	return ks, nil
 }

@@ -73,7 +73,7 @@ func (o Operator) Meets(rules []accessv1.Rule) bool {
 	return slices.ContainsFunc(o.Roles, func(r Role) bool { return slices.Contains(rules, accessv1.Rule(r)) })
 }
 
-const wantRoles = "register, support, audit or direct, at least one and each once"
+const wantRoles = "one or more of register, support, audit and direct, without duplicates"
 
 func checkRoles(roles []Role) error {
 	for i, r := range roles {
@@ -115,7 +115,7 @@ func (k OperatorKey) Sign(o Operator, games string, now time.Time) (string, erro
 		return "", err
 	}
 	if left := o.Ends.Sub(now); left <= 0 || left > MaxOperatorLife {
-		return "", fmt.Errorf("ends: %s, want a time behind now, %s, by at most %v", clock(o.Ends), clock(now), MaxOperatorLife)
+		return "", fmt.Errorf("expiry: %s, want a time after the current time, %s, by at most %v", clock(o.Ends), clock(now), MaxOperatorLife)
 	}
 	c := operatorClaims{games, audienceOperator, o.ID.String(), o.Name, nil, now.Unix(), o.Ends.Unix()}
 	for _, r := range o.Roles {
@@ -133,19 +133,19 @@ type OperatorKeys struct {
 // Verify returns what an operator's token says. It is an *Error unless one of the keys has signed it for these Games and an
 // operator, its time is not over, it was made for at most MaxOperatorLife, and it is not denied.
 func (k OperatorKeys) Verify(text, games string, now time.Time) (Operator, error) {
-	c := k.public.open("operator's token", text)
+	c := k.public.open("operator token", text)
 	c.mustBe("iss", games)
 	c.mustBe("aud", audienceOperator)
 	o := Operator{Ends: c.current(now)}
 	made := c.time("iat")
 	if made.After(now.Add(ClockTolerance)) {
-		c.refuse(Expired, "iat", clock(made), fmt.Sprintf("at most %v behind now, %s", ClockTolerance, clock(now)))
+		c.refuse(Expired, "iat", clock(made), fmt.Sprintf("at most %v after the current time, %s", ClockTolerance, clock(now)))
 	}
 	if o.Ends.Sub(made) > MaxOperatorLife {
-		c.refuse(Malformed, "exp", clock(o.Ends), fmt.Sprintf("at most %v behind iat, %s", MaxOperatorLife, clock(made)))
+		c.refuse(Malformed, "exp", clock(o.Ends), fmt.Sprintf("at most %v after iat, %s", MaxOperatorLife, clock(made)))
 	}
 	if o.ID = parsed(c, "jti", "32 lower-case hex digits", ParseTokenID); k.denied[o.ID] {
-		c.refuse(Denied, "jti", o.ID.String(), "a token that is not denied")
+		c.refuse(Denied, "jti", o.ID.String(), "a token that has not been revoked")
 	}
 	if o.Name = c.text("name"); fact.CheckOperator(o.Name) != nil {
 		c.refuse(Malformed, "name", quoted(o.Name), "1 to 32 of a-z, 0-9 and -")

@@ -38,7 +38,7 @@ func RulesOf(method string) ([]accessv1.Rule, error) {
 	}
 	d, ok := found.(protoreflect.MethodDescriptor)
 	if !ok {
-		return nil, fmt.Errorf("method %s: that is no method", quoted(method))
+		return nil, fmt.Errorf("method %s: not a method", quoted(method))
 	}
 	rules, _ := proto.GetExtension(d.Options(), accessv1.E_Rule).([]accessv1.Rule)
 	if err := checkRules(rules); err != nil {
@@ -50,19 +50,19 @@ func RulesOf(method string) ([]accessv1.Rule, error) {
 // checkRules returns an error unless there is one rule, and beside it nothing but roles of operators.
 func checkRules(rules []accessv1.Rule) error {
 	if len(rules) == 0 {
-		return fmt.Errorf("it states no rule")
+		return fmt.Errorf("no access rule is declared")
 	}
 	for i, rule := range rules {
 		_, known := accessv1.Rule_name[int32(rule)]
 		switch {
 		case !known || rule == accessv1.Rule_RULE_UNSPECIFIED:
-			return fmt.Errorf("it states %v, which is no rule", rule)
+			return fmt.Errorf("access rule %v is invalid", rule)
 		case i > 0 && !slices.Contains(Roles(), Role(rule)):
-			return fmt.Errorf("it states %v behind another rule: only roles of operators may stand there", rule)
+			return fmt.Errorf("access rule %v follows another rule: only operator roles can be added to a rule", rule)
 		case i > 0 && rules[0] == accessv1.Rule_RULE_ANYONE:
-			return fmt.Errorf("it states %v behind RULE_ANYONE, which lets everybody in", rule)
+			return fmt.Errorf("access rule %v follows RULE_ANYONE, which already allows every caller", rule)
 		case slices.Contains(rules[:i], rule):
-			return fmt.Errorf("it states %v twice", rule)
+			return fmt.Errorf("access rule %v is declared twice", rule)
 		}
 	}
 	return nil

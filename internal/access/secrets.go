@@ -49,9 +49,9 @@ type Secrets struct {
 
 // What holds keys prints none, wherever it comes to be printed.
 
-func (TicketKeys) String() string  { return "keys of tickets" }
-func (TokenKeys) String() string   { return "keys of tokens" }
-func (OperatorKey) String() string { return "key of the operators" }
+func (TicketKeys) String() string  { return "ticket keys" }
+func (TokenKeys) String() string   { return "token keys" }
+func (OperatorKey) String() string { return "operator key" }
 
 // Folder is a folder of secrets, and what it held when it was read last. It may be used by many at once.
 type Folder struct {
@@ -119,7 +119,7 @@ func (f *Folder) parse(texts [4]string) (s Secrets, err error) {
 	for i, k := range operators {
 		public, err := newAppKey(ed25519.PublicKey(k.bytes[:]))
 		if err != nil {
-			return s, named(operatorFile, fmt.Errorf("line %d: a weak key", i+1))
+			return s, named(operatorFile, fmt.Errorf("line %d: weak key", i+1))
 		}
 		s.Operators.public[public.thumbprint.String()] = ed25519.PublicKey(k.bytes[:])
 	}
@@ -136,7 +136,7 @@ func parseDenied(text string) (map[TokenID]bool, error) {
 		n++
 		id, whole := strings.CutSuffix(line, "\n")
 		if !whole {
-			return nil, fmt.Errorf("line %d: want an end of the line", n)
+			return nil, fmt.Errorf("line %d: want a final newline", n)
 		}
 		if strings.HasPrefix(id, "#") {
 			continue
@@ -311,7 +311,7 @@ func IDOf(token string) (TokenID, error) {
 	if err != nil {
 		return TokenID{}, errors.New("token: want a JWT")
 	}
-	c := readClaims("operator's token", "payload", raw)
+	c := readClaims("operator token", "payload", raw)
 	id := parsed(c, "jti", "32 lower-case hex digits", ParseTokenID)
 	return id, c.err
 }

@@ -70,7 +70,7 @@ func (t Ticket) check() (field, found, want string) {
 	case t.Purpose < Pairing || t.Purpose > Redeeming:
 		return "purpose", t.Purpose.String(), "pairing, opening a session or redeeming a code"
 	case t.Purpose == Opening && t.Wearer != fact.WearerID{}:
-		return "wearer", t.Wearer.String(), "none: the pin's"
+		return "wearer", t.Wearer.String(), "none, because the pin determines the wearer"
 	case len(t.Games) < 1 || len(t.Games) > maxGames:
 		return "games", bytesFound(len(t.Games)), "1 to 32 bytes"
 	case t.Ends < 0:
@@ -99,10 +99,10 @@ func SessionOf(c fact.Challenge) fact.SessionID {
 // caller to know, who knows its key.
 func (t Ticket) CheckProof(p fact.Proof) error {
 	if p.Pin != t.Pin {
-		return &Error{Elsewhere, "proof", "pin", p.Pin.String(), t.Pin.String() + ", as the ticket says"}
+		return &Error{Elsewhere, "proof", "pin", p.Pin.String(), t.Pin.String() + ", as in the ticket"}
 	}
 	if p.Challenge != t.Challenge() {
-		return &Error{Elsewhere, "proof", "challenge", "another one", "that of the ticket"}
+		return &Error{Elsewhere, "proof", "challenge", "a different challenge", "the ticket's challenge"}
 	}
 	return nil
 }
@@ -138,7 +138,7 @@ func (t Ticket) fields() []byte {
 
 func ticketOf(b []byte) (Ticket, error) {
 	if len(b) < ticketFields {
-		return Ticket{}, &Error{Malformed, "ticket", "size", bytesFound(len(b)), "all fields"}
+		return Ticket{}, &Error{Malformed, "ticket", "size", bytesFound(len(b)), "enough bytes for all fields"}
 	}
 	t := Ticket{
 		Purpose: Purpose(b[0]),
@@ -219,7 +219,7 @@ func (k TicketKeys) Open(sealed []byte, p Purpose, games string, epoch uint32, n
 	case t.Purpose != p:
 		return elsewhere("purpose", t.Purpose.String(), p.String())
 	case now.UnixMilli() >= int64(t.Ends):
-		return Ticket{}, &Error{Expired, "ticket", "end", t.Ends.String(), "a time behind now, " + fact.UnixMilli(now.UnixMilli()).String()}
+		return Ticket{}, &Error{Expired, "ticket", "end", t.Ends.String(), "a time after the current time, " + fact.UnixMilli(now.UnixMilli()).String()}
 	}
 	return t, nil
 }
@@ -235,11 +235,11 @@ func (k TicketKeys) unseal(sealed []byte) (Ticket, error) {
 	header, nonce := sealed[:ticketHeader], sealed[ticketHeader:][:chacha20poly1305.NonceSizeX]
 	by := slices.Index(k.ids, [ticketKeyID]byte(header[len(ticketMagic):]))
 	if by < 0 {
-		return Ticket{}, &Error{Forged, "ticket", "key", fmt.Sprintf("%x", header[len(ticketMagic):]), "a key that is in use"}
+		return Ticket{}, &Error{Forged, "ticket", "key", fmt.Sprintf("%x", header[len(ticketMagic):]), "a key that is currently in use"}
 	}
 	fields, err := k.aeads[by].Open(nil, nonce, sealed[ticketHeader+len(nonce):], header)
 	if err != nil {
-		return Ticket{}, &Error{Forged, "ticket", "seal", "broken", "the whole ticket as it was given out"}
+		return Ticket{}, &Error{Forged, "ticket", "seal", "broken", "the complete, unmodified ticket"}
 	}
 	return ticketOf(fields)
 }

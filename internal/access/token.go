@@ -67,7 +67,7 @@ func (v verifiers) open(of, text string) *claims {
 		kid := header.text("kid")
 		public, ok := v[kid]
 		if !ok {
-			header.refuse(Forged, "kid", quoted(kid), "a key that is in use")
+			header.refuse(Forged, "kid", quoted(kid), "a key that is currently in use")
 		}
 		return public
 	}}.open(text)
@@ -113,7 +113,7 @@ type tokenClaims struct {
 // Sign returns an access token for these Games and this epoch of the log. It is to end in TokenLife at most.
 func (k TokenKeys) Sign(t Token, games string, epoch uint32, now time.Time) (string, error) {
 	if left := t.Ends.Sub(now); left <= 0 || left > TokenLife {
-		return "", fmt.Errorf("ends: %s, want a time behind now, %s, by at most %v", clock(t.Ends), clock(now), TokenLife)
+		return "", fmt.Errorf("expiry: %s, want a time after the current time, %s, by at most %v", clock(t.Ends), clock(now), TokenLife)
 	}
 	return k.signers[k.keys.current(now)].sign(tokenClaims{
 		games, audienceWearer, t.Wearer.String(), t.Pin.String(), t.Session.String(), epoch, t.Ends.Unix(),
@@ -129,9 +129,9 @@ func (k TokenKeys) Verify(text, games string, epoch uint32, now time.Time) (Toke
 	c.mustBeOf(epoch)
 	t := Token{
 		Ends:    c.current(now),
-		Wearer:  parsed(c, "sub", "a wearer", fact.ParseWearerID),
-		Pin:     parsed(c, "pin", "a pin", fact.ParsePinID),
-		Session: parsed(c, "sid", "a session", fact.ParseSessionID),
+		Wearer:  parsed(c, "sub", "a wearer id", fact.ParseWearerID),
+		Pin:     parsed(c, "pin", "a pin id", fact.ParsePinID),
+		Session: parsed(c, "sid", "a session id", fact.ParseSessionID),
 	}
 	if c.err != nil {
 		return Token{}, c.err

@@ -86,7 +86,7 @@ func cleanHandles(handles []*cardv1.Handle) (clean []*cardv1.Handle, err error) 
 		}
 	}
 	if len(clean) > maxHandles {
-		return nil, &Error{"card.handles", tooMany, maxHandles, fmt.Sprintf("card.handles: %d of them: must be at most %d", len(clean), maxHandles)}
+		return nil, &Error{"card.handles", tooMany, maxHandles, fmt.Sprintf("card.handles: has %d entries: must have at most %d", len(clean), maxHandles)}
 	}
 	return clean, nil
 }
@@ -116,10 +116,10 @@ func cleanHandle(path string, h *cardv1.Handle) (*cardv1.Handle, error) {
 
 func checkAudience(path string, a, widest cardv1.Audience) error {
 	if _, known := cardv1.Audience_name[int32(a)]; !known {
-		return &Error{path + ".audience", badAudience, 0, fmt.Sprintf("%s.audience %d: must be one that there is", path, a)}
+		return &Error{path + ".audience", badAudience, 0, fmt.Sprintf("%s.audience %d: must be a known audience", path, a)}
 	}
 	if a > widest {
-		message := fmt.Sprintf("%s.audience %v: must be for friends at most: only a name and an organisation are for everyone", path, a)
+		message := fmt.Sprintf("%s.audience %v: must be friends or narrower: only the name and organisation can be shown to everyone", path, a)
 		return &Error{path + ".audience", badAudience, 0, message}
 	}
 	return nil

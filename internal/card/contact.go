@@ -87,7 +87,7 @@ func unwrap(label, text string) (newLabel, newText string, err error) {
 		name, named, isScheme := strings.ToLower(prefix), serviceOf(prefix), scheme.MatchString(text)
 		switch {
 		case isScheme && (rest == "" || activeSchemes[name] || name != "tel" && strings.HasPrefix(rest, "//")):
-			return "", "", fmt.Errorf("begins as a link of the scheme %.20q: must be http, https or no link", name)
+			return "", "", fmt.Errorf("starts with the URL scheme %.20q: must be an http or https link, or plain text", name)
 		case rest == "" || prefix == "":
 			return label, text, nil
 		case name == "mailto" || name == "tel":

@@ -18,13 +18,13 @@ import (
 func webLink(named *service, text string) (contact, error) {
 	u, err := url.Parse(text)
 	if err != nil || u.Hostname() == "" || u.User != nil || strings.ContainsFunc(text, unicode.IsSpace) {
-		return contact{}, errors.New("must be a link with a host, without a user and without spaces")
+		return contact{}, errors.New("must be a link with a host name, and without a user name or spaces")
 	}
 	if text, err = asciiHost(u, text); err == nil {
 		u, err = url.Parse(text)
 	}
 	if err != nil || u.Hostname() == "" {
-		return contact{}, errors.New("must be a link with a host that can be")
+		return contact{}, errors.New("must be a link with a valid host name")
 	}
 	host := strings.ToLower(u.Hostname())
 	text = withoutTracking(host, text)

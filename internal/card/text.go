@@ -70,7 +70,7 @@ func brokenRule(text string, most bounds) *Error {
 	}
 	for line := range strings.SplitSeq(text, "\n") {
 		if first, _ := utf8.DecodeRuneInString(line); unicode.IsMark(first) {
-			return &Error{"", badCharacter, 0, fmt.Sprintf("must not begin a line with %U, which would stand on what is before it", first)}
+			return &Error{"", badCharacter, 0, fmt.Sprintf("must not start a line with the combining mark %U", first)}
 		}
 		for character, state := "", -1; line != ""; characters++ {
 			before := character
@@ -106,11 +106,11 @@ func brokenByCharacter(character string) string {
 		}
 	}
 	if marks > maxMarks || len(points) > maxPoints {
-		return fmt.Sprintf("must not heap marks on a character: at most %d, and %d code points in all", maxMarks, maxPoints)
+		return fmt.Sprintf("must not have more than %d combining marks or %d code points in one character", maxMarks, maxPoints)
 	}
 	for i, c := range points {
 		if what := unwanted(points, i); what != "" {
-			return fmt.Sprintf("must not hold %U, %s", c, what)
+			return fmt.Sprintf("must not contain %U, %s", c, what)
 		}
 	}
 	return ""
@@ -121,23 +121,23 @@ func unwanted(character []rune, i int) string {
 	c := character[i]
 	switch {
 	case c == utf8.RuneError:
-		return "which stands for what is no UTF-8"
+		return "the replacement character for invalid UTF-8"
 	case unicode.IsControl(c) || unicode.In(c, unicode.Zl, unicode.Zp):
 		return "a control character"
 	case unicode.Is(unicode.Bidi_Control, c):
-		return "a mark of direction"
+		return "a text direction control"
 	case c == joiner || c == nonJoiner:
 		if !joins(character, i) {
-			return "an invisible character that joins nothing here"
+			return "an invisible joiner with nothing to join"
 		}
 	case unicode.Is(unicode.Variation_Selector, c):
 		if i == 0 || unicode.Is(unicode.Variation_Selector, character[i-1]) {
-			return "an invisible character that selects nothing here"
+			return "a variation selector with nothing to modify"
 		}
 	case c == brailleBlank || unicode.In(c, unicode.Cf, unicode.Other_Default_Ignorable_Code_Point):
 		return "an invisible character"
 	case unicode.In(c, unicode.Cn, unicode.Co, unicode.Cs) && !isPicture(c):
-		return "which Unicode gives no meaning"
+		return "an unassigned or private-use code point"
 	}
 	return ""
 }

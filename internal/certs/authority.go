@@ -123,7 +123,7 @@ func openAuthority(f *folder, games string) (*authority, error) {
 		return nil, err
 	}
 	if _, err := os.Lstat(filepath.Join(f.path, authorityKey)); cert != nil && errors.Is(err, fs.ErrNotExist) {
-		return nil, fmt.Errorf("%s is there, and %s is not: bring it back to sign with, or begin in an empty folder",
+		return nil, fmt.Errorf("%s exists but %s is missing: restore the CA key, or start again in an empty directory",
 			filepath.Join(f.path, authorityCert), authorityKey)
 	}
 	a := &authority{folder: f, games: games}
@@ -141,10 +141,10 @@ func openAuthority(f *folder, games string) (*authority, error) {
 		}
 	}
 	if !isKeyOf(a.key, cert) {
-		return nil, fmt.Errorf("%s is not the key of %s", filepath.Join(f.path, authorityKey), authorityCert)
+		return nil, fmt.Errorf("%s is not the private key for %s", filepath.Join(f.path, authorityKey), authorityCert)
 	}
 	if want := "Pinfold " + games; cert.Subject.CommonName != want {
-		return nil, fmt.Errorf("%s is the authority of %.80q: want %q: each Games has its own", filepath.Join(f.path, authorityCert),
+		return nil, fmt.Errorf("%s is the CA certificate of %.80q: want %q: each Games needs its own CA", filepath.Join(f.path, authorityCert),
 			cert.Subject.CommonName, want)
 	}
 	a.cert, a.text = cert, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: cert.Raw})
@@ -209,7 +209,7 @@ func (a *authority) issue(folder, service string, hosts []string) (crypto.Public
 		return nil, err
 	}
 	if !isKeyOf(key, cert) {
-		return nil, fmt.Errorf("%s is not the certificate of %s: a renewal makes it anew", filepath.Join(a.path, name), keyFile)
+		return nil, fmt.Errorf("%s does not match the key %s: renew the certificate to replace it", filepath.Join(a.path, name), keyFile)
 	}
 	if a.Ends.IsZero() || cert.NotAfter.Before(a.Ends) {
 		a.Ends = cert.NotAfter

@@ -73,17 +73,17 @@ func (c Cluster) check() error {
 		return errors.New("epoch 0: want 1 or more")
 	}
 	if len(c.Hosts) == 0 || len(c.Nodes) == 0 {
-		return errors.New("want at least one name of the gateways, and one of a NATS server")
+		return errors.New("want at least one gateway host name and one NATS server name")
 	}
 	for i, h := range slices.Concat(c.Hosts, c.Nodes) {
 		ip, err := netip.ParseAddr(h)
 		if err != nil && (len(h) > 253 || !hostPattern.MatchString(h) || i >= len(c.Hosts) && h[0] == '*') || ip.Zone() != "" {
-			return fmt.Errorf("host %.80q: want the name of a host or its address, without a port", h)
+			return fmt.Errorf("host %.80q: want a host name or IP address, without a port", h)
 		}
 	}
 	for i, n := range c.Nodes {
 		if slices.Contains(c.Nodes[:i], n) {
-			return fmt.Errorf("NATS server %s is named twice: want each once", n)
+			return fmt.Errorf("NATS server %s is listed twice: list each server once", n)
 		}
 	}
 	return nil

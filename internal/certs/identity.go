@@ -80,13 +80,13 @@ func (i *Identity) Reasons() (list []string) {
 		pair tls.Certificate
 	}{{i.files.Cert, now.pair}, {i.files.PublicCert, now.public}} {
 		if ends := c.pair.Leaf.NotAfter; c.path != "" && time.Until(ends) < min(soon, ends.Sub(c.pair.Leaf.NotBefore)/4) {
-			list = append(list, fmt.Sprintf("%s ends at %s: renew it", c.path, ends.UTC().Format(time.RFC3339)))
+			list = append(list, fmt.Sprintf("%s expires at %s: renew it", c.path, ends.UTC().Format(time.RFC3339)))
 		}
 	}
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	if i.trouble != "" {
-		list = append(list, "the certificate from before is in use: "+i.trouble)
+		list = append(list, "the previous certificate is still in use: "+i.trouble)
 	}
 	return list
 }
@@ -118,11 +118,11 @@ func (i *Identity) now() *held {
 	case err != nil:
 		if i.trouble != err.Error() { // else it was said
 			i.trouble = err.Error()
-			i.logger.Warn("the certificate was not read again, the one from before stays in use", "error", err)
+			i.logger.Warn("cannot reload the certificate, keeping the previous one", "error", err)
 		}
 		return i.held
 	case next.sum != i.held.sum:
-		i.logger.Info("the certificate was read again", "file", i.files.Cert, "ends", next.pair.Leaf.NotAfter)
+		i.logger.Info("reloaded the certificate", "file", i.files.Cert, "ends", next.pair.Leaf.NotAfter)
 		i.held = next
 	}
 	i.trouble = ""
@@ -146,7 +146,7 @@ func (f Files) read() (h *held, err error) {
 			return nil, err
 		}
 		if err := h.trust(authorities); err != nil {
-			return nil, fmt.Errorf("%s with the authority %s: %w", f.Cert, f.CA, err)
+			return nil, fmt.Errorf("%s with the CA %s: %w", f.Cert, f.CA, err)
 		}
 		sum.Write(authorities)
 	}
@@ -168,7 +168,7 @@ func readPair(certPath, keyPath string, sum io.Writer) (pair tls.Certificate, er
 		return pair, fmt.Errorf("%s with the key %s: %w", certPath, keyPath, err)
 	}
 	if ends := pair.Leaf.NotAfter; time.Now().After(ends) {
-		return pair, fmt.Errorf("%s: it ended at %s", certPath, ends.UTC().Format(time.RFC3339))
+		return pair, fmt.Errorf("%s: certificate expired at %s", certPath, ends.UTC().Format(time.RFC3339))
 	}
 	_, err = fmt.Fprintf(sum, "%d %s%d %s", len(cert), cert, len(key), key)
 	return pair, err
@@ -178,7 +178,7 @@ func readPair(certPath, keyPath string, sum io.Writer) (pair tls.Certificate, er
 func (h *held) trust(authorities []byte) error {
 	h.others = x509.NewCertPool()
 	if !h.others.AppendCertsFromPEM(withoutBOM(authorities)) {
-		return errors.New("the authority's file holds no certificate")
+		return errors.New("the CA file contains no certificate")
 	}
 	chain := []*x509.Certificate{h.pair.Leaf}
 	for _, raw := range h.pair.Certificate[1:] {
@@ -207,7 +207,7 @@ func (h *held) nameIn(chain []*x509.Certificate, use x509.ExtKeyUsage) (Name, er
 	}
 	n, ok := nameOf(chain[0])
 	if !ok {
-		return Name{}, fmt.Errorf("it names no service: want one URI such as %v", Name{"tokyo2020", Gateway})
+		return Name{}, fmt.Errorf("the certificate names no service: want one URI such as %v", Name{"tokyo2020", Gateway})
 	}
 	return n, nil
 }

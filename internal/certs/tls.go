@@ -39,7 +39,7 @@ func (i *Identity) Mutual() *tls.Config {
 		GetConfigForClient: func(*tls.ClientHelloInfo) (*tls.Config, error) {
 			now := i.now()
 			if now.others == nil {
-				return nil, errors.New("no authority is known that signs for callers")
+				return nil, errors.New("no CA is configured to verify clients")
 			}
 			return &tls.Config{
 				MinVersion:   tls.VersionTLS13,
@@ -64,7 +64,7 @@ func (h *held) isOne(chain []*x509.Certificate, use x509.ExtKeyUsage, services .
 		return err
 	}
 	if n.Games != h.name.Games || !slices.Contains(services, n.Service) {
-		return fmt.Errorf("the certificate is that of %v: want one of %s, of %q", n, h.name.Games, services)
+		return fmt.Errorf("the certificate belongs to %v: want one for the Games %s and a service in %q", n, h.name.Games, services)
 	}
 	return nil
 }
@@ -86,7 +86,7 @@ func (i *Identity) To(service string) credentials.TransportCredentials {
 	return i.call(tls.VersionTLS13, func(s tls.ConnectionState) error {
 		now := i.now()
 		if now.others == nil {
-			return errors.New("no authority is known that signs for services")
+			return errors.New("no CA is configured to verify services")
 		}
 		return now.isOne(s.PeerCertificates, x509.ExtKeyUsageServerAuth, service)
 	})
@@ -103,7 +103,7 @@ func (i *Identity) ToSelf() credentials.TransportCredentials {
 		if shown := s.PeerCertificates; len(shown) > 0 && (shown[0].Equal(now.pair.Leaf) || shown[0].Equal(now.public.Leaf)) {
 			return nil
 		}
-		return errors.New("another answers here: that is not the certificate of this process")
+		return errors.New("another process answered at this address: its certificate is not this process's")
 	})
 }
 

@@ -46,7 +46,7 @@ func Decode(family fact.Family, payload []byte) (fact.Record, error) {
 		return fact.Record{}, err
 	}
 	if got := r.Fact.Family(); got != family {
-		return fact.Record{}, fmt.Errorf("%T is of family %s, not %s", r.Fact, got, family)
+		return fact.Record{}, fmt.Errorf("%T belongs to family %s, not %s", r.Fact, got, family)
 	}
 	return r, checkDerivation(family, r.Derivation)
 }
@@ -92,12 +92,12 @@ func Surplus(payload []byte, r fact.Record) int {
 func checkDerivation(family fact.Family, d fact.Derivation) error {
 	if !family.Derived() {
 		if d != (fact.Derivation{}) {
-			return fmt.Errorf("a reported fact with a derivation: cause %d, index %d, count %d", d.Cause, d.Index, d.Count)
+			return fmt.Errorf("a reported fact must not have a derivation: cause %d, index %d, count %d", d.Cause, d.Index, d.Count)
 		}
 		return nil
 	}
 	if d.Cause == 0 || d.Index >= d.Count {
-		return fmt.Errorf("derivation: cause %d, index %d, count %d: want a cause, and the index below the count", d.Cause, d.Index, d.Count)
+		return fmt.Errorf("derivation: cause %d, index %d, count %d: want a nonzero cause and an index below the count", d.Cause, d.Index, d.Count)
 	}
 	return nil
 }
@@ -203,7 +203,7 @@ func toProto(f fact.Fact) (*logv1.Fact, error) {
 	case fact.StepGoalReached:
 		b.StepGoalReached = logv1.StepGoalReached_builder{Wearer: f.Wearer[:], Day: int32(f.Day), Steps: f.Steps}.Build()
 	default:
-		return nil, fmt.Errorf("%T is no fact", f)
+		return nil, fmt.Errorf("%T is not a fact", f)
 	}
 	return b.Build(), err
 }
@@ -254,10 +254,10 @@ func checkOperator(name string) error {
 
 func checkRestored(f fact.Restored) error {
 	if f.Epoch < 2 {
-		return fmt.Errorf("epoch: %d: a restored log has 2 or more", f.Epoch)
+		return fmt.Errorf("epoch: %d: a restored log has epoch 2 or later", f.Epoch)
 	}
 	if f.Kept == 0 {
-		return errors.New("kept: 0: a restored log has facts of the epoch before")
+		return errors.New("kept: 0: a restored log keeps at least one fact from the previous epoch")
 	}
 	return checkOperator(f.Operator)
 }
@@ -442,7 +442,7 @@ func (d *decoder) derived(m *logv1.Fact) fact.Fact {
 		p := m.GetStepGoalReached()
 		return fact.StepGoalReached{Wearer: d.wearer("wearer", p.GetWearer()), Day: fact.Day(p.GetDay()), Steps: p.GetSteps()}
 	default:
-		d.fail("fact %v is not decoded", m.WhichFact())
+		d.fail("no decoder for fact %v", m.WhichFact())
 		return fact.TimePassed{}
 	}
 }
@@ -456,7 +456,7 @@ func (d *decoder) order(m interface {
 	o := fact.Order{Operator: m.GetOperator()}
 	if b := m.GetSession(); len(b) > 0 {
 		if o.Session = fixed[fact.SessionID](d, "session", b); o.Session == (fact.SessionID{}) {
-			d.fail("session: all zero: want none, or one that is not")
+			d.fail("session: all zero: want a nonzero id or no value")
 		}
 	}
 	if err := checkOperator(o.Operator); err != nil {
@@ -478,7 +478,7 @@ func (d *decoder) pinOrNone(field string, b []byte) (pin fact.PinID) {
 		return pin
 	}
 	if pin = fixed[fact.PinID](d, field, b); pin == (fact.PinID{}) {
-		d.fail("%s: all zero: want none, or one that is not", field)
+		d.fail("%s: all zero: want a nonzero id or no value", field)
 	}
 	return pin
 }

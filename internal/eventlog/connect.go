@@ -44,12 +44,12 @@ func options(name string, logger *slog.Logger) []nats.Option {
 		}),
 		nats.ReconnectErrHandler(func(_ *nats.Conn, err error) {
 			if !errors.Is(err, nats.ErrNoServers) { // the next try, which comes at once, says which and why
-				t.say("NATS is not reached, trying again", err)
+				t.say("cannot reach NATS, retrying", err)
 			}
 		}),
-		nats.ErrorHandler(func(_ *nats.Conn, _ *nats.Subscription, err error) { t.say("NATS refuses", err) }),
+		nats.ErrorHandler(func(_ *nats.Conn, _ *nats.Subscription, err error) { t.say("NATS reported an error", err) }),
 		nats.ConnectHandler(func(nc *nats.Conn) { t.over("NATS connected", nc) }),
-		nats.ReconnectHandler(func(nc *nats.Conn) { t.over("NATS connected again", nc) }),
+		nats.ReconnectHandler(func(nc *nats.Conn) { t.over("NATS reconnected", nc) }),
 	}
 }
 
@@ -94,7 +94,7 @@ func UntilClosed(ctx context.Context, nc *nats.Conn) error {
 		}
 	}
 	if err := nc.LastError(); err != nil {
-		return fmt.Errorf("NATS: the connection was closed for good: %w", err)
+		return fmt.Errorf("NATS: the connection was closed permanently: %w", err)
 	}
 	return errors.New("NATS: the connection was closed")
 }

@@ -79,7 +79,7 @@ func LeaveCutOff(ctx context.Context, nc *nats.Conn, logger *slog.Logger) error 
 		cancel()
 		asked = asked || err == nil
 		if server := nc.ConnectedServerName(); asked && ctx.Err() == nil && d.note(began, err == nil) {
-			logger.Warn("the NATS server is cut off from the others, trying another one", "server", server, "error", err)
+			logger.Warn("the NATS server is partitioned from its cluster, trying another server", "server", server, "error", err)
 		}
 	}
 }

@@ -36,7 +36,7 @@ func appendError(nc *nats.Conn, err error) error {
 	if !errors.As(err, &api) {
 		switch {
 		case errors.Is(err, nats.ErrMaxPayload):
-			return fmt.Errorf("%w: max_payload: the server takes no message above %d bytes", ErrRefused, nc.MaxPayload())
+			return fmt.Errorf("%w: max_payload: the server accepts messages of at most %d bytes", ErrRefused, nc.MaxPayload())
 		case errors.Is(err, nats.ErrReconnectBufExceeded): // the library's words for "not sent"
 			return fmt.Errorf("%w: %s", ErrNotStored, Disconnected(nc))
 		case errors.Is(err, nats.ErrNoResponders), errors.Is(err, jetstream.ErrNoStreamResponse):
@@ -90,7 +90,7 @@ func beside(nc *nats.Conn) string {
 		return "; " + why
 	}
 	if err := nc.LastError(); errors.Is(err, nats.ErrPermissionViolation) {
-		return "; last, the server said: " + err.Error()
+		return "; last server error: " + err.Error()
 	}
 	return ""
 }

@@ -41,7 +41,7 @@ func Open(ctx context.Context, nc *nats.Conn, games string) (*JetStream, error) 
 		return nil, err
 	}
 	if last := fact.Seq(l.stream.CachedInfo().State.LastSeq); l.kept > 0 && last <= l.kept {
-		return nil, fmt.Errorf("%w: %s is being restored: it has %d of %d facts. If no `pinfold restore` runs, run it again",
+		return nil, fmt.Errorf("%w: %s is being restored and has %d of %d facts. If `pinfold restore` is not running, run it again",
 			ErrUnreachable, l.Name(), last, l.kept)
 	}
 	if err := l.checkFormat(); err != nil {
@@ -66,7 +66,7 @@ func open(ctx context.Context, nc *nats.Conn, games string) (*JetStream, error) 
 		return nil, fmt.Errorf("%w: %s%s", ErrNoLog, games, whatElse(ctx, js))
 	}
 	if err != nil {
-		return nil, unreachable(nc, err, "look for the stream of %s", games)
+		return nil, unreachable(nc, err, "find the stream for %s", games)
 	}
 	epoch, err := epochOf(games, name)
 	if err != nil {
@@ -123,7 +123,7 @@ func whatElse(ctx context.Context, js jetstream.JetStream) string {
 	if n := len(games) - maxNamed; n > 0 {
 		games, more = games[:maxNamed], fmt.Sprintf(" and %d more", n)
 	}
-	return "; there are " + strings.Join(games, ", ") + more
+	return "; available Games: " + strings.Join(games, ", ") + more
 }
 
 // maxNamed is how many Games an error names.
@@ -132,7 +132,7 @@ const maxNamed = 10
 // checkFormat refuses a log of a later version, whose facts the folds might misread.
 func (l *JetStream) checkFormat() error {
 	if of := l.stream.CachedInfo().Config.Metadata[metadataFormat]; of != format && of != "" {
-		return fmt.Errorf("log: stream %s: %s %.20q: this version knows format %s, and that of the first version", l.Name(), metadataFormat, of, format)
+		return fmt.Errorf("log: stream %s: %s %.20q: this version supports only format %s and the original format", l.Name(), metadataFormat, of, format)
 	}
 	return nil
 }
@@ -202,9 +202,9 @@ func makeStream(ctx context.Context, nc *nats.Conn, games string, epoch uint32, 
 func createError(nc *nats.Conn, games string, err error) error {
 	api, answered := errors.AsType[*jetstream.APIError](err)
 	if answered && api.Code != http.StatusServiceUnavailable && api.ErrorCode != codeNoPeers {
-		return fmt.Errorf("log: make the stream of %s: %w", games, err)
+		return fmt.Errorf("log: create the stream for %s: %w", games, err)
 	}
-	return unreachable(nc, err, "make the stream of %s", games)
+	return unreachable(nc, err, "create the stream for %s", games)
 }
 
 // Name returns the name of the stream.
@@ -219,14 +219,14 @@ func (l *JetStream) Head(ctx context.Context) (Head, error) {
 	defer cancel()
 	info, err := l.stream.Info(ctx)
 	if errors.Is(err, jetstream.ErrStreamNotFound) {
-		return Head{}, fmt.Errorf("%w: %s is gone", ErrReplaced, streamName(l.games, l.epoch))
+		return Head{}, fmt.Errorf("%w: %s no longer exists", ErrReplaced, streamName(l.games, l.epoch))
 	}
 	if err != nil {
-		return Head{}, unreachable(l.js.Conn(), err, "where does it end")
+		return Head{}, unreachable(l.js.Conn(), err, "get the last sequence")
 	}
 	// A member of a group without a leader answers too, with what it has itself.
 	if info.Cluster != nil && info.Cluster.Leader == "" {
-		return Head{}, fmt.Errorf("%w: where does it end: the stream has no leader", ErrUnreachable)
+		return Head{}, fmt.Errorf("%w: get the last sequence: the stream has no leader", ErrUnreachable)
 	}
 	return Head{Epoch: l.epoch, Last: fact.Seq(info.State.LastSeq), Kept: l.kept, LegacySteps: info.Config.Metadata[metadataFormat] == ""}, nil
 }
@@ -353,7 +353,7 @@ func (l *JetStream) LastOf(ctx context.Context, f fact.Family) (Message, bool, e
 		return Message{}, false, nil
 	}
 	if err != nil {
-		return Message{}, false, unreachable(l.js.Conn(), err, "the last fact of %s", f)
+		return Message{}, false, unreachable(l.js.Conn(), err, "get the last fact of family %s", f)
 	}
 	m, err := message(l.games, l.kept, raw.Subject, fact.Seq(raw.Sequence), raw.Time, raw.Header, raw.Data)
 	return m, err == nil, err
@@ -371,7 +371,7 @@ func (l *JetStream) At(ctx context.Context, seq fact.Seq) (Message, bool, error)
 		return Message{}, false, nil
 	}
 	if err != nil {
-		return Message{}, false, unreachable(l.js.Conn(), err, "the fact at sequence %d", seq)
+		return Message{}, false, unreachable(l.js.Conn(), err, "get the fact at sequence %d", seq)
 	}
 	m, err := message(l.games, l.kept, raw.Subject, fact.Seq(raw.Sequence), raw.Time, raw.Header, raw.Data)
 	return m, err == nil, err

@@ -156,7 +156,7 @@ func End(ctx context.Context, log Log) (Position, error) {
 		return Position{}, err
 	}
 	if !found {
-		return Position{}, fmt.Errorf("%w: sequence %d was the last one and is not there now", ErrUnreachable, head.Last)
+		return Position{}, fmt.Errorf("%w: the last fact, sequence %d, is now missing", ErrUnreachable, head.Last)
 	}
 	return m.Position(head.Epoch), nil
 }
@@ -177,12 +177,12 @@ func (p Position) rewritten(m Message) error {
 	if found == p.Hash || m.Hash() == p.Hash { // as the first version kept it
 		return nil
 	}
-	return &RewrittenError{After: p, Reason: fmt.Sprintf("sequence %d holds the fact %.4x, and %.4x was read there", p.Seq, found, p.Hash)}
+	return &RewrittenError{After: p, Reason: fmt.Sprintf("sequence %d now has the fact with hash %.4x, but had %.4x when it was read", p.Seq, found, p.Hash)}
 }
 
 // shorter says that the log ends before the position.
 func (p Position) shorter(last fact.Seq) error {
-	return &RewrittenError{After: p, Reason: fmt.Sprintf("it was read up to sequence %d, and ends at %d", p.Seq, last)}
+	return &RewrittenError{After: p, Reason: fmt.Sprintf("previously read up to sequence %d, but the log now ends at %d", p.Seq, last)}
 }
 
 // otherEpoch compares the epochs; nil = they are the same, or that of the position is not known.
@@ -190,7 +190,7 @@ func (p Position) otherEpoch(epoch uint32) error {
 	if p.Epoch == 0 || p.Epoch == epoch {
 		return nil
 	}
-	return &RewrittenError{After: p, Reason: fmt.Sprintf("epoch %d was read, and this is epoch %d", p.Epoch, epoch), Restored: epoch > p.Epoch}
+	return &RewrittenError{After: p, Reason: fmt.Sprintf("previously read epoch %d, but the log is now epoch %d", p.Epoch, epoch), Restored: epoch > p.Epoch}
 }
 
 // Final reports whether who reads gets this error again, however often the reading begins again.
@@ -222,11 +222,11 @@ func (e *DecodeError) Unwrap() error { return e.Err }
 
 // The errors of Append, and the last one of Head and Read too; see Log.
 var (
-	ErrConflict   = errors.New("log: another writer of the family was first")
+	ErrConflict   = errors.New("log: write conflict: another writer appended to the family first")
 	ErrFull       = errors.New("log: full")
 	ErrNotStored  = errors.New("log: not stored")
-	ErrRefused    = errors.New("log: the server refuses it for good")
-	ErrUnanswered = errors.New("log: no answer, the batch may be stored or not")
+	ErrRefused    = errors.New("log: permanently rejected by the server")
+	ErrUnanswered = errors.New("log: no response: the batch may or may not be stored")
 	ErrReplaced   = errors.New("log: the stream was replaced by another epoch")
 )
 
@@ -237,10 +237,10 @@ var ErrBatchTooLarge = fmt.Errorf("%w: too many facts in one batch", ErrRefused)
 var ErrNoLog = errors.New("log: no stream for these Games")
 
 // ErrGap says that the log does not hold a fact that it must hold.
-var ErrGap = errors.New("log: a gap")
+var ErrGap = errors.New("log: sequence gap")
 
 // ErrUnreachable says that the log could not be asked: the server is away, starts, or has no leader. It passes.
-var ErrUnreachable = errors.New("log: not reached")
+var ErrUnreachable = errors.New("log: unreachable")
 
 // errClosed is what Next returns behind Close.
 var errClosed = errors.New("log: the reader is closed")

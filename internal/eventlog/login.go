@@ -71,7 +71,7 @@ func ReadKey(path string) (nkeys.KeyPair, error) {
 	}
 	pair, err := nkeys.ParseDecoratedUserNKey(text)
 	if err != nil {
-		return nil, fmt.Errorf("%s: want the seed of a user's nkey, which begins with SU", path)
+		return nil, fmt.Errorf("%s: want a NATS user nkey seed, which starts with SU", path)
 	}
 	return pair, nil
 }

@@ -295,7 +295,7 @@ func (r *memoryReader) Err() error {
 // err returns an error if the readers lost their places since the reading began. The caller holds log.mu.
 func (r *memoryReader) err() error {
 	if r.cuts != r.log.cuts {
-		return fmt.Errorf("%w: the reader lost its place", ErrUnreachable)
+		return fmt.Errorf("%w: the reader lost its position", ErrUnreachable)
 	}
 	return nil
 }
@@ -328,14 +328,14 @@ func (b Batch) send() (sent, error) {
 
 func (b Batch) check() error {
 	if len(b.Records) == 0 || len(b.Records) > MaxBatch {
-		return fmt.Errorf("log: a batch of %d facts: want 1 to %d", len(b.Records), MaxBatch)
+		return fmt.Errorf("log: batch has %d facts: want 1 to %d", len(b.Records), MaxBatch)
 	}
 	if b.Traces != nil && len(b.Traces) != len(b.Records) {
-		return fmt.Errorf("log: a batch of %d facts with %d traces", len(b.Records), len(b.Traces))
+		return fmt.Errorf("log: batch has %d facts but %d traces", len(b.Records), len(b.Traces))
 	}
 	for f := range b.Fences {
 		if !b.has(f) {
-			return fmt.Errorf("log: the batch is fenced on family %s but has no fact of it", f)
+			return fmt.Errorf("log: the batch is fenced on family %s but has no fact in that family", f)
 		}
 	}
 	return nil

@@ -88,15 +88,15 @@ func (l *JetStream) consume(ctx context.Context, from fact.Seq) (r *jetstreamRea
 		Replicas:          1,
 	})
 	if errors.Is(err, jetstream.ErrStreamNotFound) {
-		return nil, 0, fmt.Errorf("%w: %s is gone", ErrReplaced, streamName(l.games, l.epoch))
+		return nil, 0, fmt.Errorf("%w: %s no longer exists", ErrReplaced, streamName(l.games, l.epoch))
 	}
 	if err != nil {
-		return nil, 0, unreachable(l.js.Conn(), err, "read from %d", from)
+		return nil, 0, unreachable(l.js.Conn(), err, "read from sequence %d", from)
 	}
 	info := consumer.CachedInfo()
 	r, err = newReader(l, info.Name, from)
 	if err != nil {
-		return nil, 0, unreachable(l.js.Conn(), err, "read from %d", from)
+		return nil, 0, unreachable(l.js.Conn(), err, "read from sequence %d", from)
 	}
 	return r, info.NumPending, nil
 }
@@ -121,7 +121,7 @@ func (l *JetStream) compare(ctx context.Context, r *jetstreamReader, after Posit
 			return err
 		}
 		if head.Last >= after.Seq {
-			return fmt.Errorf("%w: sequence %d was asked for and did not come", ErrUnreachable, after.Seq)
+			return fmt.Errorf("%w: sequence %d was requested but not received", ErrUnreachable, after.Seq)
 		}
 		if said {
 			return after.shorter(head.Last)
@@ -172,7 +172,7 @@ func newReader(l *JetStream, consumer string, from fact.Seq) (*jetstreamReader, 
 			r.lose("the connection is %v", s)
 		}
 	}()
-	r.quiet = time.AfterFunc(maxSilence, func() { r.lose("nothing heard for %v", maxSilence) })
+	r.quiet = time.AfterFunc(maxSilence, func() { r.lose("nothing received for %v", maxSilence) })
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.ask()
@@ -194,7 +194,7 @@ func (r *jetstreamReader) ask() {
 		err = r.nc.PublishRequest(r.next, r.inbox, request)
 	}
 	if err != nil {
-		r.end(fmt.Errorf("%w: the reader asked for more: %w", ErrUnreachable, err))
+		r.end(fmt.Errorf("%w: request more messages: %w", ErrUnreachable, err))
 		return
 	}
 	r.asked += room
@@ -227,7 +227,7 @@ func (r *jetstreamReader) take(msg *nats.Msg) {
 func (r *jetstreamReader) put(msg *nats.Msg) {
 	meta, err := msg.Metadata()
 	if err != nil {
-		r.end(fmt.Errorf("%w: the reader got a message without its place: %w", ErrUnreachable, err))
+		r.end(fmt.Errorf("%w: received a message without position metadata: %w", ErrUnreachable, err))
 		return
 	}
 	seq := fact.Seq(meta.Sequence.Stream)
@@ -237,7 +237,7 @@ func (r *jetstreamReader) put(msg *nats.Msg) {
 		return
 	}
 	if seq != r.want {
-		r.end(fmt.Errorf("%w: sequence %d stands where %d must", ErrGap, seq, r.want))
+		r.end(fmt.Errorf("%w: found sequence %d, want %d", ErrGap, seq, r.want))
 		return
 	}
 	m, err := message(r.games, r.kept, msg.Subject, seq, meta.Timestamp, msg.Header, msg.Data)
@@ -258,13 +258,13 @@ func (r *jetstreamReader) heed(status string, h nats.Header) {
 	case "408": // the request has ended
 		rest, err := strconv.Atoi(h.Get("Nats-Pending-Messages"))
 		if err != nil {
-			r.end(fmt.Errorf("%w: the reader's request ended without a count: %w", ErrUnreachable, err))
+			r.end(fmt.Errorf("%w: the pull request ended without a pending count: %w", ErrUnreachable, err))
 			return
 		}
 		r.asked -= rest
 		r.ask()
 	default:
-		r.end(fmt.Errorf("%w: the reader's consumer: %s %s", ErrUnreachable, status, h.Get("Description")))
+		r.end(fmt.Errorf("%w: consumer status: %s %s", ErrUnreachable, status, h.Get("Description")))
 	}
 }
 
@@ -282,7 +282,7 @@ func (r *jetstreamReader) Err() error {
 func (r *jetstreamReader) lose(format string, args ...any) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.end(fmt.Errorf("%w: the reader lost its place: %s", ErrUnreachable, fmt.Sprintf(format, args...)))
+	r.end(fmt.Errorf("%w: the reader lost its position: %s", ErrUnreachable, fmt.Sprintf(format, args...)))
 }
 
 // end lets nothing more arrive. The caller holds r.mu.

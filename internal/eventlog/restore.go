@@ -47,7 +47,7 @@ func restore(ctx context.Context, nc *nats.Conn, games string, epoch uint32, kep
 		return nil, err
 	}
 	if last := l.stream.CachedInfo().State.LastSeq; l.epoch != epoch || l.kept != kept || last > 0 {
-		return nil, fmt.Errorf("log: restore: there is %s already, of %d facts", l.Name(), last)
+		return nil, fmt.Errorf("log: restore: %s already exists with %d facts", l.Name(), last)
 	}
 	return &Restoring{log: l, kept: kept}, nil
 }
@@ -82,7 +82,7 @@ func (r *Restoring) Take(ctx context.Context, messages []Message) error {
 func (r *Restoring) take(ctx context.Context, messages []Message) error {
 	end := r.last + fact.Seq(len(messages))
 	if messages[0].Seq != r.last+1 || end > r.kept {
-		return fmt.Errorf("log: restore: sequences %d to %d: want those behind %d, up to %d", messages[0].Seq, end, r.last, r.kept)
+		return fmt.Errorf("log: restore: sequences %d to %d: want sequences after %d, up to %d", messages[0].Seq, end, r.last, r.kept)
 	}
 	var err error
 	for try := range takeTries {
@@ -104,7 +104,7 @@ func (r *Restoring) take(ctx context.Context, messages []Message) error {
 			r.last = end
 			return nil
 		case head.Last != r.last:
-			return fmt.Errorf("log: restore: %s ends at %d, and %d facts were stored: somebody else writes to it", r.log.Name(), head.Last, r.last)
+			return fmt.Errorf("log: restore: %s ends at %d, but the restore stored %d facts: another process is writing to it", r.log.Name(), head.Last, r.last)
 		case errors.Is(err, ErrRefused), errors.Is(err, ErrFull):
 			return err
 		}
@@ -134,7 +134,7 @@ func (r *Restoring) send(ctx context.Context, messages []Message) error {
 // Log returns the log once it has taken over all facts. Others can open it when one more is appended.
 func (r *Restoring) Log() (*JetStream, error) {
 	if r.last != r.kept {
-		return nil, fmt.Errorf("log: restore: %s has taken over %d of %d facts", r.log.Name(), r.last, r.kept)
+		return nil, fmt.Errorf("log: restore: %s has only %d of %d facts", r.log.Name(), r.last, r.kept)
 	}
 	return r.log, nil
 }

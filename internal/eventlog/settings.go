@@ -31,7 +31,7 @@ func checkStream(games string, c jetstream.StreamConfig) error {
 
 		{c.Retention == jetstream.LimitsPolicy, "retention limits", lost, edit},
 		{c.Discard == jetstream.DiscardNew, "discard new", lost, edit},
-		{c.MaxMsgs <= 0 && c.MaxMsgsPerSubject <= 0 && c.MaxMsgSize <= 0 && c.MaxAge == 0, "no limit of messages, their size or age", lost, edit},
+		{c.MaxMsgs <= 0 && c.MaxMsgsPerSubject <= 0 && c.MaxMsgSize <= 0 && c.MaxAge == 0, "no limit on message count, size or age", lost, edit},
 		{c.DenyDelete, "deny_delete", lost, edit},
 		{c.DenyPurge && !c.AllowRollup, "deny_purge and allow_rollup_hdrs off", lost, edit},
 		{c.AllowAtomicPublish, "allow_atomic", "batches would be refused", edit},
@@ -42,7 +42,7 @@ func checkStream(games string, c jetstream.StreamConfig) error {
 		{c.SubjectTransform == nil, "no subject_transform", "facts could be stored in the wrong family", edit},
 	} {
 		if !rule.ok {
-			return fmt.Errorf("log: stream %s: it cannot hold a log: want %s, or %s; %s", c.Name, rule.want, rule.risk, rule.remedy)
+			return fmt.Errorf("log: stream %s: unsafe configuration: want %s, or %s; %s", c.Name, rule.want, rule.risk, rule.remedy)
 		}
 	}
 	return nil

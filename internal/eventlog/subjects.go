@@ -61,7 +61,7 @@ func streamName(games string, epoch uint32) string {
 	return streamPrefix + games + "_" + strconv.FormatUint(uint64(epoch), 10)
 }
 
-var errStreamName = errors.New("not the name of a stream of these Games")
+var errStreamName = errors.New("not a stream name for these Games")
 
 func epochOf(games, stream string) (uint32, error) {
 	n, ok := strings.CutPrefix(stream, streamPrefix+games+"_")
@@ -91,7 +91,7 @@ func keptOf(epoch uint32, metadata map[string]string) (fact.Seq, error) {
 	}
 	kept, err := strconv.ParseUint(text, 10, 64)
 	if err != nil || kept == 0 || epoch == 1 {
-		return 0, fmt.Errorf("%s: %.80q in epoch %d: want a sequence, in epoch 2 or later", metadataKept, text, epoch)
+		return 0, fmt.Errorf("%s: %.80q in epoch %d: want a sequence number, and epoch 2 or later", metadataKept, text, epoch)
 	}
 	return fact.Seq(kept), nil
 }

@@ -56,7 +56,7 @@ const (
 )
 
 // ErrTooLarge says that a full certificate of the award would exceed the limits of the format. A short one never does.
-var ErrTooLarge = fmt.Errorf("evidence: a certificate of more than %d facts or %d bytes", maxFacts, MaxCertificate)
+var ErrTooLarge = fmt.Errorf("evidence: the certificate exceeds %d facts or %d bytes", maxFacts, MaxCertificate)
 
 // Certificate is what Parse read. Only Check says whether it proves anything.
 type Certificate struct {
@@ -164,7 +164,7 @@ func (c *Certificate) indexes(size fact.Seq) ([]int64, error) {
 	})
 	for _, m := range c.Facts {
 		if m.Seq < 1 || m.Seq > size {
-			return nil, flaw(NotInLog, m.Seq, "want 1 to %d, what the checkpoint covers", size)
+			return nil, flaw(NotInLog, m.Seq, "want 1 to %d, the range that the checkpoint covers", size)
 		}
 		if _, err := tlog.ProveRecord(int64(size), int64(m.Seq-1), note); err != nil {
 			return nil, err
@@ -233,7 +233,7 @@ func (c *Certificate) checkText(b []byte) error {
 		return err // more than one object
 	}
 	if !bytes.Equal(got.Bytes(), want) {
-		return errors.New("the text is not as it is written: want the fields once and in order, and the plain notation")
+		return errors.New("the JSON is not in canonical form: want each field once, in order and in plain notation")
 	}
 	return nil
 }
@@ -271,7 +271,7 @@ func (f *file) certificate() (*Certificate, error) {
 	}
 	size := len(merkle.Hash{})
 	if len(f.Hashes)%size != 0 {
-		return nil, fmt.Errorf("hashes: %d bytes: want %d for each", len(f.Hashes), size)
+		return nil, fmt.Errorf("hashes: %d bytes: want a multiple of %d", len(f.Hashes), size)
 	}
 	for h := range slices.Chunk(f.Hashes, size) {
 		c.Hashes = append(c.Hashes, merkle.Hash(h))

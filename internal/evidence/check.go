@@ -96,14 +96,14 @@ func checkPlain(m eventlog.Message) error {
 		return &Error{Rule: Unreadable, Seq: m.Seq, Err: err}
 	}
 	if n := eventlog.Surplus(m.Payload, e.Record); n != 0 {
-		return flaw(Superfluous, m.Seq, "the message holds %d bytes more than its fact takes", n)
+		return flaw(Superfluous, m.Seq, "the message has %d extra bytes besides its fact", n)
 	}
 	return nil
 }
 
 func (c *Certificate) checkShort(checked *Checked) error {
 	if len(c.Facts) != 1 || c.Facts[0].Seq != c.Award {
-		return flaw(Superfluous, 0, "%d facts: want the award at %d alone, in the short form", len(c.Facts), c.Award)
+		return flaw(Superfluous, 0, "%d facts: the short form must contain only the award at %d", len(c.Facts), c.Award)
 	}
 	e, err := c.Facts[0].Decode()
 	if err != nil {
@@ -115,10 +115,10 @@ func (c *Certificate) checkShort(checked *Checked) error {
 	}
 	checked.Friends, checked.Stored = friends, e.Stored
 	checked.Proven = []string{
-		fmt.Sprintf("the log of %s, as the checkpoint of its first %d facts has it, says at sequence %d that %s was given to wearer %s, for %d friends",
+		fmt.Sprintf("the log of %s, under the checkpoint of its first %d facts, records at sequence %d that %s was given to wearer %s for %d friends",
 			c.Games, checked.Size, c.Award, c.What.inWords(), c.Wearer, friends),
 	}
-	checked.NotProven = []string{"how it was earned: only the full form shows that"}
+	checked.NotProven = []string{"how the award was earned: only the full form shows that"}
 	return nil
 }
 
@@ -133,17 +133,17 @@ func (c *Certificate) checkFull(checked *Checked) error {
 	story := Explain(ev)
 	checked.Friends, checked.Stored, checked.Story = ev.Friends, ev.Award.Stored, &story
 	checked.Proven = []string{
-		fmt.Sprintf("all %d facts of the certificate stand in the log of %s, as the checkpoint of its first %d facts has it", len(c.Facts), c.Games, checked.Size),
-		fmt.Sprintf("one of them, at sequence %d, gives %s to wearer %s, for %d friends", c.Award, c.What.inWords(), c.Wearer, ev.Friends),
-		fmt.Sprintf("that many friendships, with as many other wearers, were formed before, each by a tap of which two pins signed a half each (%d signatures)", 2*len(ev.Friendships)),
-		"each of these pins was registered, then proved to be there when it was paired with its wearer, then tapped",
+		fmt.Sprintf("all %d facts in the certificate appear in the log of %s, under the checkpoint of its first %d facts", len(c.Facts), c.Games, checked.Size),
+		fmt.Sprintf("the fact at sequence %d gives %s to wearer %s for %d friends", c.Award, c.What.inWords(), c.Wearer, ev.Friends),
+		fmt.Sprintf("that many friendships with distinct wearers were formed earlier, each by a tap that both pins signed (%d signatures)", 2*len(ev.Friendships)),
+		"each of these pins was registered, then signed a proof when it was paired with its wearer, then tapped",
 		fmt.Sprintf("the rules adopted at sequence %d give the award: %s", ev.Rules.Seq, story.Rule),
 	}
 	checked.NotProven = []string{
-		"that nothing else in the log speaks against it: that no friendship had ended before, no pin was retired or paired with another wearer before, and no other rules were adopted in between; only the whole log shows that",
-		"that these rules are those that were published: compare them",
-		"that the pins were made by the factory, and worn by people: an operator can register invented pins",
-		"that the award was not revoked since",
+		"that no other fact in the log contradicts the award, such as an ended friendship, a pin retired or paired with another wearer earlier, or a change of rules; only the full log shows that",
+		"that these rules match the published rules: compare them yourself",
+		"that the pins were made by the factory and worn by people: an operator can register fake pins",
+		"that the award has not been revoked since",
 	}
 	if story.QRTaps > 0 {
 		checked.NotProven = append(checked.NotProven, "that the wearers met in person: "+story.qrNote())
@@ -161,7 +161,7 @@ func (ev *Evidence) checkSignatures(games string) error {
 		}
 		proved[id] = true
 		if statement.SmallOrder(p.Registered.Fact.Key) {
-			return flaw(BadPin, p.Registered.Seq, "the key of pin %v is one for which signatures can be made up", id)
+			return flaw(BadPin, p.Registered.Seq, "pin %v has a weak key, so its signatures can be forged", id)
 		}
 		if err := p.checkProof(games); err != nil {
 			return err
@@ -170,7 +170,7 @@ func (ev *Evidence) checkSignatures(games string) error {
 	for _, f := range ev.Friendships {
 		for _, h := range []Half{f.First, f.Later} {
 			if !statement.Verify(h.Pin.Registered.Fact.Key, statement.AppendHalf(nil, h.Fact.Half), h.Fact.Signature) {
-				return flaw(BadSignature, h.Seq, "not that of pin %v over this half", h.Fact.Half.Pin)
+				return flaw(BadSignature, h.Seq, "this half is not signed by pin %v", h.Fact.Half.Pin)
 			}
 		}
 	}
@@ -192,10 +192,10 @@ func (ev *Evidence) pins() []Pin {
 func (p Pin) checkProof(games string) error {
 	f, seq := p.Paired.Fact, p.Paired.Seq
 	if f.Proof.Challenge != statement.Challenge(games, f.Wearer, f.Random) {
-		return flaw(BadProof, seq, "the proof of pin %v is for another challenge than that of wearer %v of the Games %s", f.Proof.Pin, f.Wearer, games)
+		return flaw(BadProof, seq, "the proof from pin %v does not match the challenge for wearer %v in the Games %s", f.Proof.Pin, f.Wearer, games)
 	}
 	if !statement.Verify(p.Registered.Fact.Key, statement.AppendProof(nil, f.Proof), f.Signature) {
-		return flaw(BadSignature, seq, "not that of pin %v over its proof", f.Proof.Pin)
+		return flaw(BadSignature, seq, "this proof is not signed by pin %v", f.Proof.Pin)
 	}
 	return nil
 }

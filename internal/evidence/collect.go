@@ -135,7 +135,7 @@ func (g gathered) fetch(seqs ...fact.Seq) error {
 		case err != nil:
 			return fmt.Errorf("evidence: sequence %d: %w", seq, err)
 		case !ok:
-			return flaw(Missing, seq, "the log ends before")
+			return flaw(Missing, seq, "the log ends before this sequence")
 		}
 		g.messages[seq] = m
 	}

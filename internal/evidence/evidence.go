@@ -48,7 +48,7 @@ const maxBackground = 32
 func (a Award) check() error {
 	switch {
 	case (a.Medal != 0) == (a.Background != ""):
-		return errors.New("award: want a medal or a background, one of the two")
+		return errors.New("award: want either a medal or a background")
 	case a.Medal > fact.Gold:
 		return fmt.Errorf("medal %v: want bronze, silver or gold", a.Medal)
 	case len(a.Background) > maxBackground:

@@ -52,13 +52,13 @@ func readAward(w fact.WearerID, what Award, e fact.Entry) (friends uint32, err e
 	to, got, friends, ok := given(e.Fact)
 	switch {
 	case !ok:
-		return 0, flaw(BadAward, e.Seq, "a %T gives no award", e.Fact)
+		return 0, flaw(BadAward, e.Seq, "a %T is not an award", e.Fact)
 	case to != w:
-		return 0, flaw(BadAward, e.Seq, "it is of wearer %v: want %v", to, w)
+		return 0, flaw(BadAward, e.Seq, "the award belongs to wearer %v: want %v", to, w)
 	case got != what:
-		return 0, flaw(BadAward, e.Seq, "it gives %v: want %v", got, what)
+		return 0, flaw(BadAward, e.Seq, "the award is %v: want %v", got, what)
 	case e.Derivation.Cause >= e.Seq:
-		return 0, flaw(BadOrder, e.Seq, "its cause, %d, does not stand before it", e.Derivation.Cause)
+		return 0, flaw(BadOrder, e.Seq, "the award does not come after its cause, %d", e.Derivation.Cause)
 	}
 	return friends, nil
 }
@@ -76,7 +76,7 @@ func (rd *reader) decode(messages []eventlog.Message) error {
 	var last fact.Seq
 	for _, m := range messages {
 		if m.Seq <= last {
-			return flaw(BadOrder, m.Seq, "it comes behind sequence %d", last)
+			return flaw(BadOrder, m.Seq, "listed after sequence %d", last)
 		}
 		last = m.Seq
 		e, err := m.Decode()
@@ -131,13 +131,13 @@ func (rd *reader) readPins() error {
 		case fact.PinRegistered:
 			pin := f.Key.PinID()
 			if first, twice := rd.registered[pin]; twice {
-				return flaw(BadPin, e.Seq, "pin %v is registered twice, first at %d", pin, first.Seq)
+				return flaw(BadPin, e.Seq, "pin %v is registered twice, first at sequence %d", pin, first.Seq)
 			}
 			rd.registered[pin] = Placed[fact.PinRegistered]{Seq: e.Seq, Stored: e.Stored, Fact: f}
 		case fact.PinPaired:
 			pin := f.Proof.Pin
 			if first, twice := rd.paired[pin]; twice {
-				return flaw(BadPin, e.Seq, "pin %v is paired twice, first at %d", pin, first.Seq)
+				return flaw(BadPin, e.Seq, "pin %v is paired twice, first at sequence %d", pin, first.Seq)
 			}
 			rd.paired[pin] = Placed[fact.PinPaired]{Seq: e.Seq, Stored: e.Stored, Fact: f}
 		}
@@ -149,11 +149,11 @@ func (rd *reader) readPins() error {
 func (rd *reader) pin(id fact.PinID, w fact.WearerID, needs fact.Seq) (p Pin, err error) {
 	registered, ok := rd.registered[id]
 	if !ok {
-		return Pin{}, flaw(Missing, needs, "the PinRegistered of its pin, %v", id)
+		return Pin{}, flaw(Missing, needs, "no PinRegistered fact for pin %v", id)
 	}
 	paired, ok := rd.paired[id]
 	if !ok {
-		return Pin{}, flaw(Missing, needs, "the PinPaired of its pin, %v", id)
+		return Pin{}, flaw(Missing, needs, "no PinPaired fact for pin %v", id)
 	}
 	for _, seq := range []fact.Seq{registered.Seq, paired.Seq} {
 		if _, err := rd.entry(seq, "a pin"); err != nil {
@@ -162,11 +162,11 @@ func (rd *reader) pin(id fact.PinID, w fact.WearerID, needs fact.Seq) (p Pin, er
 	}
 	switch {
 	case paired.Fact.Wearer != w:
-		return Pin{}, flaw(BadPin, needs, "its pin, %v, is paired with wearer %v: want %v", id, paired.Fact.Wearer, w)
+		return Pin{}, flaw(BadPin, needs, "pin %v is paired with wearer %v: want %v", id, paired.Fact.Wearer, w)
 	case registered.Seq >= paired.Seq:
-		return Pin{}, flaw(BadOrder, paired.Seq, "pin %v is paired before it is registered, at %d", id, registered.Seq)
+		return Pin{}, flaw(BadOrder, paired.Seq, "pin %v is paired before its registration at %d", id, registered.Seq)
 	case paired.Seq > needs:
-		return Pin{}, flaw(BadOrder, needs, "its pin, %v, is paired only later, at %d", id, paired.Seq)
+		return Pin{}, flaw(BadOrder, needs, "pin %v is not paired until sequence %d", id, paired.Seq)
 	}
 	return Pin{Registered: registered, Paired: paired}, nil
 }
@@ -175,13 +175,13 @@ func (rd *reader) readRules() (err error) {
 	cause := rd.ev.Award.Derivation.Cause
 	i := slices.IndexFunc(rd.entries, func(e fact.Entry) bool { _, ok := e.Fact.(fact.RulesAdopted); return ok })
 	if i < 0 {
-		return flaw(Missing, 0, "the RulesAdopted by which the award was given")
+		return flaw(Missing, 0, "no RulesAdopted fact for the award")
 	}
 	if rd.ev.Rules, err = placed[fact.RulesAdopted](rd, rd.entries[i].Seq, "the rules"); err != nil {
 		return err
 	}
 	if rd.ev.Rules.Seq >= cause {
-		return flaw(BadOrder, rd.ev.Rules.Seq, "the rules do not stand before the award's cause, %d", cause)
+		return flaw(BadOrder, rd.ev.Rules.Seq, "the rules do not come before the award's cause, %d", cause)
 	}
 	return nil
 }
@@ -221,13 +221,13 @@ func (rd *reader) readFriendships() error {
 			return err
 		}
 		if first, twice := met[f.Other]; twice {
-			return flaw(BadFriendship, e.Seq, "a second friendship with %v, after that at %d", f.Other, first)
+			return flaw(BadFriendship, e.Seq, "a second friendship with %v, after the one at %d", f.Other, first)
 		}
 		met[f.Other] = e.Seq
 		ev.Friendships = append(ev.Friendships, f)
 	}
 	if len(ev.Friendships) != int(ev.Friends) {
-		return flaw(BadCount, ev.Award.Seq, "%d friendships: want %d, as the award counts", len(ev.Friendships), ev.Friends)
+		return flaw(BadCount, ev.Award.Seq, "%d friendships: want %d, the count in the award", len(ev.Friendships), ev.Friends)
 	}
 	return nil
 }
@@ -245,16 +245,16 @@ func (rd *reader) readFriendship(e fact.Entry) (f Friendship, err error) {
 	case formed.Hi == w:
 		f.Other = formed.Lo
 	default:
-		return f, flaw(BadFriendship, e.Seq, "it is of %v and %v: want one of %v", formed.Lo, formed.Hi, w)
+		return f, flaw(BadFriendship, e.Seq, "the friendship is between %v and %v: want a friendship of %v", formed.Lo, formed.Hi, w)
 	}
 	later := e.Derivation.Cause
 	switch {
 	case e.Seq > cause:
 		return f, flaw(BadOrder, e.Seq, "the friendship is formed after the award's cause, %d", cause)
 	case later >= e.Seq:
-		return f, flaw(BadOrder, e.Seq, "its later half, %d, does not stand before it", later)
+		return f, flaw(BadOrder, e.Seq, "the friendship does not come after its later half, %d", later)
 	case formed.Mate >= later:
-		return f, flaw(BadOrder, e.Seq, "its first half, %d, does not stand before the later one, %d", formed.Mate, later)
+		return f, flaw(BadOrder, e.Seq, "the first half, %d, does not come before the later half, %d", formed.Mate, later)
 	}
 	return f, rd.readTap(&f, formed.Mate, later)
 }
@@ -270,11 +270,11 @@ func (rd *reader) readTap(f *Friendship, mate, later fact.Seq) (err error) {
 	a, b := f.First.Fact.Half, f.Later.Fact.Half
 	switch {
 	case statement.TapID(a) != f.Formed.Fact.Tap:
-		return flaw(BadTap, mate, "the half of tap %v: want %v, that of the friendship at %d", statement.TapID(a), f.Formed.Fact.Tap, f.Formed.Seq)
+		return flaw(BadTap, mate, "the half belongs to tap %v: want %v, the tap of the friendship at %d", statement.TapID(a), f.Formed.Fact.Tap, f.Formed.Seq)
 	case a.Pin != b.Peer || a.Peer != b.Pin:
 		return flaw(BadTap, later, "pin %v met %v: want %v and %v, as in the half at %d", b.Pin, b.Peer, a.Peer, a.Pin, mate)
 	case a.Nonce != b.PeerNonce || a.PeerNonce != b.Nonce:
-		return flaw(BadTap, later, "its nonces are not those of the half at %d", mate)
+		return flaw(BadTap, later, "the nonces do not match the half at %d", mate)
 	}
 	first, second := rd.ev.Wearer, f.Other
 	if p, ok := rd.paired[a.Pin]; ok && p.Fact.Wearer == second {
@@ -295,7 +295,7 @@ func (rd *reader) checkCause() error {
 	}
 	for _, f := range rd.ev.Friendships {
 		if f.Later.Seq == ended.Friendship {
-			return flaw(BadFriendship, f.Formed.Seq, "the award's cause, %d, is its end", rd.ev.Cause.Seq)
+			return flaw(BadFriendship, f.Formed.Seq, "the award's cause, %d, ends this friendship", rd.ev.Cause.Seq)
 		}
 	}
 	return nil
@@ -306,7 +306,7 @@ func (rd *reader) checkThreshold() error {
 	r, what, friends, seq := rd.ev.Rules.Fact.Rules, rd.ev.What, rd.ev.Friends, rd.ev.Award.Seq
 	if what.Medal != 0 {
 		if !rules.MedalDue(r, what.Medal, friends) {
-			return flaw(Threshold, seq, "%d friends: %v takes %d", friends, what.Medal, rules.Needed(r, what.Medal))
+			return flaw(Threshold, seq, "%d friends: %v requires %d", friends, what.Medal, rules.Needed(r, what.Medal))
 		}
 		return nil
 	}
@@ -327,7 +327,7 @@ func placeOf(r fact.Rules, background string) int {
 
 func (rd *reader) checkUsed() error {
 	if i := slices.Index(rd.used, false); i >= 0 {
-		return &Error{Rule: Superfluous, Seq: rd.entries[i].Seq, Err: errors.New("the award does not rest on this fact")}
+		return &Error{Rule: Superfluous, Seq: rd.entries[i].Seq, Err: errors.New("the award does not depend on this fact")}
 	}
 	return nil
 }

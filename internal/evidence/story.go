@@ -112,11 +112,11 @@ func causeInWords(f fact.Fact) string {
 
 func ruleInWords(r fact.Rules, what Award) string {
 	if what.Medal != 0 {
-		return fmt.Sprintf("%s takes %s or more", what.inWords(), plural(rules.Needed(r, what.Medal), "friend"))
+		return fmt.Sprintf("%s requires %s or more", what.inWords(), plural(rules.Needed(r, what.Medal), "friend"))
 	}
 	text := fmt.Sprintf("a background for every %s, in the order of the %s", plural(r.FriendsPerBackground, "friend"), plural(uint32(len(r.Sports)), "sport"))
 	if r.StarterBackgrounds > 0 {
-		text = plural(r.StarterBackgrounds, "background") + " at once, then " + text
+		text = plural(r.StarterBackgrounds, "background") + " from the start, then " + text
 	}
 	return fmt.Sprintf("%s, of which %s is number %d", text, what.Background, placeOf(r, what.Background))
 }
@@ -134,7 +134,7 @@ func (s Story) Write(w io.Writer) error {
 	fmt.Fprintf(b, "Wearer %s was given %s, with %s.\n", s.Wearer, s.Award, plural(s.Friends, "friend"))
 	fmt.Fprintf(b, "  sequence %d, stored %v\n", s.Seq, s.Stored)
 	fmt.Fprintf(b, "  because %s, at sequence %d\n", s.Cause, s.CauseSeq)
-	fmt.Fprintf(b, "  by the rules of %s, adopted at sequence %d: %s\n", s.Rules, s.RulesSeq, s.Rule)
+	fmt.Fprintf(b, "  under the rules of %s, adopted at sequence %d: %s\n", s.Rules, s.RulesSeq, s.Rule)
 	if s.QRTaps > 0 {
 		fmt.Fprintf(b, "  %s.\n", s.qrNote())
 	}
@@ -149,7 +149,7 @@ func (s Story) Write(w io.Writer) error {
 }
 
 func (h TapHalf) write(w io.Writer, wearer string) {
-	whose, clock, signal := "the friend's", "at a time unknown, its clock was never set", ""
+	whose, clock, signal := "the friend's", "at an unknown time (its clock was never set)", ""
 	if h.Wearer == wearer {
 		whose = "the wearer's"
 	}
@@ -167,7 +167,7 @@ func (h TapHalf) write(w io.Writer, wearer string) {
 func (h TapHalf) courier() string {
 	switch {
 	case h.ByOther:
-		return "the other's phone"
+		return "the other wearer's phone"
 	case h.Carrier == h.Pin:
 		return "its own phone"
 	}

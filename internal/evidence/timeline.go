@@ -85,7 +85,7 @@ func Registration(ctx context.Context, view View, src Source, pin fact.PinID) (P
 // entry reads one fact.
 func (g gathered) entry(seq fact.Seq) (fact.Entry, error) {
 	if seq == 0 {
-		return fact.Entry{}, flaw(Missing, 0, "a fact that the index does not have: it is being rebuilt, or no gateway wrote that log")
+		return fact.Entry{}, flaw(Missing, 0, "the index does not have this fact: it is being rebuilt, or the log was not written by a gateway")
 	}
 	if err := g.fetch(seq); err != nil {
 		return fact.Entry{}, err

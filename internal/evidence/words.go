@@ -17,10 +17,10 @@ func (l *line) tell() Event {
 		l.tellEnd(&ev, f)
 	case fact.Blocked:
 		ev.Kind, ev.Other, ev.Order = AboutFriendship, f.Other, f.Order
-		ev.Text = "Blocked the other wearer: taps of the two make no friends until it is taken back in the app. " + secret
+		ev.Text = "Blocked the other wearer: their taps form no friendship until the block is removed in the app. " + secret
 	case fact.Unblocked:
 		ev.Kind, ev.Other, ev.Order = AboutFriendship, f.Other, f.Order
-		ev.Text = "Took a block back: from the next tap on the two can be friends. " + secret
+		ev.Text = "Removed a block: the next tap can make the two friends again. " + secret
 	case fact.StepsReported, fact.StepGoalReached:
 		l.tellSteps(&ev)
 	case fact.PinRegistered, fact.PinPaired, fact.PinRetired, fact.WearerErased:
@@ -32,7 +32,7 @@ func (l *line) tell() Event {
 }
 
 // secret stands in what a help desk reads and must not tell.
-const secret = "The other side is not told: do not tell them."
+const secret = "The other wearer is not notified: do not tell them."
 
 func (l *line) tellTap(ev *Event, h fact.Half) {
 	ev.Kind, ev.Pin, ev.Other, ev.Friendship = AboutTap, h.Pin, l.fate.peer.Wearer, l.fate.formed
@@ -69,39 +69,39 @@ func (f fate) inWords() string {
 	case f.refusal != 0:
 		return "no friendship. " + RefusalInWords(f.refusal)
 	case f.repeats != 0:
-		return fmt.Sprintf("the same tap once more, which changes nothing. See sequence %d.", f.repeats)
+		return fmt.Sprintf("a duplicate of an earlier tap, which changes nothing. See sequence %d.", f.repeats)
 	case f.friends:
 		return "they were friends already. A friend counts once."
 	case f.refused != 0:
 		return "no friendship: the other pin's half was refused. " + RefusalInWords(f.refused)
 	case f.mate != 0:
-		return "both halves are here, and not judged yet. Look again in a minute."
+		return "both halves have arrived but are not processed yet. Check again in a minute."
 	case f.peer.Retired != 0:
-		return "no friendship yet: the other pin's half has not arrived, and that pin is retired. Tap with the one that is worn now."
+		return "no friendship yet: the other pin's half has not arrived, and that pin is retired. Tap the person's current pin."
 	case f.peer.Paired == 0:
-		return "no friendship yet: the other pin is paired with nobody. Once its wearer has paired it in the app, its half arrives by itself."
+		return "no friendship yet: the other pin is not paired. Once its wearer pairs it in the app, its half arrives automatically."
 	}
-	return "no friendship yet: the other pin's half has not arrived: that pin has not been near its phone, or its phone not online. " +
-		"Once it is, they are friends."
+	return "no friendship yet: the other pin's half has not arrived. That pin has not been near its phone, " +
+		"or the phone is offline. They become friends when the half arrives."
 }
 
 // RefusalInWords says why a half was refused, and what to do.
 func RefusalInWords(r fact.Refusal) string {
 	switch r {
 	case fact.RefusedUnpairedPin:
-		return "The pin was paired with nobody when its half arrived. Pair it in the app, then tap again."
+		return "The pin was not paired when its half arrived. Pair it in the app, then tap again."
 	case fact.RefusedRetiredPin:
-		return "A pin that was used is retired, or its wearer was erased. Tap with the pins that are worn now."
+		return "One of the pins is retired, or its wearer was erased. Tap again with the current pins."
 	case fact.RefusedClosed:
-		return "It arrived before the Games opened or too long after they closed. Before the opening: tap again once they are open."
+		return "The tap arrived before the Games opened or too long after they closed. If they have not opened yet, tap again once they do."
 	case fact.RefusedSameWearer:
 		return "Both pins are paired with the same wearer. If one is somebody else's, it was paired in the wrong app: that person needs a new pin."
 	case fact.RefusedBlocked:
-		return "One of the two has blocked the other, who is not told: say only that this tap made no friendship. Who blocked can take it back in the app."
+		return "One wearer has blocked the other, who is not notified: say only that this tap made no friendship. The blocker can remove the block in the app."
 	case fact.RefusedRevoked:
-		return "An operator has revoked this friendship, for good. No tap brings it back."
+		return "An operator permanently revoked this friendship. Tapping again does not restore it."
 	case fact.RefusedUnfriended:
-		return "The tap is older than the end of their friendship. Tap again."
+		return "The tap happened before their friendship ended. Tap again."
 	case fact.RefusedExpired:
 		return "The other pin's half did not arrive in time. Tap again, and bring both pins near their phones."
 	}
@@ -116,17 +116,17 @@ func (l *line) tellEnd(ev *Event, f fact.FriendshipEnded) {
 	}
 	switch by := l.command.Fact.(type) {
 	case fact.Unfriended:
-		ev.Text = "The other wearer ended the friendship. A new tap makes a new one."
+		ev.Text = "The other wearer ended the friendship. A new tap makes them friends again."
 		if by.Wearer == l.of {
-			ev.Text, ev.Order = "Ended the friendship. A new tap makes a new one.", by.Order
+			ev.Text, ev.Order = "Ended the friendship. A new tap makes them friends again.", by.Order
 		}
 	case fact.Blocked:
-		ev.Text = "The friendship ended: the other wearer has blocked this one, who is not told. Say only that the friendship has ended."
+		ev.Text = "The friendship ended because the other wearer blocked this wearer, who is not notified. Say only that the friendship has ended."
 		if by.Wearer == l.of {
-			ev.Text, ev.Order = "The friendship ended by a block. "+secret, by.Order
+			ev.Text, ev.Order = "The friendship ended because this wearer blocked the other. "+secret, by.Order
 		}
 	case fact.FriendshipRevoked:
-		ev.Text, ev.Order = "An operator revoked the friendship, for good: "+revocationInWords(by.Reason)+".", by.Order
+		ev.Text, ev.Order = "An operator permanently revoked the friendship: "+revocationInWords(by.Reason)+".", by.Order
 	}
 }
 
@@ -135,7 +135,7 @@ func revocationInWords(r fact.Revocation) string {
 	case fact.RevokedFraud:
 		return "it was not earned by meeting people"
 	case fact.RevokedError:
-		return "it was given by a mistake of the operators"
+		return "it was given by operator error"
 	}
 	return r.String()
 }
@@ -144,19 +144,19 @@ func (l *line) tellSteps(ev *Event) {
 	ev.Kind = AboutSteps
 	switch f := l.Fact.(type) {
 	case fact.StepGoalReached:
-		ev.Text = fmt.Sprintf("Reached the step goal of %v.", f.Day)
+		ev.Text = fmt.Sprintf("Reached the step goal on %v.", f.Day)
 	case fact.StepsReported:
 		ev.Pin, ev.Text = f.Report.Pin, "Steps arrived: "
 		var steps uint32
 		day := rules.LocalDay(l.zone, f.Report.FirstSlot)
 		for i, n := range f.Report.Steps {
 			if next := rules.LocalDay(l.zone, f.Report.FirstSlot+fact.Slot(i)); next != day {
-				ev.Text += fmt.Sprintf("%d of %v, ", steps, day)
+				ev.Text += fmt.Sprintf("%d on %v, ", steps, day)
 				steps, day = 0, next
 			}
 			steps += uint32(n)
 		}
-		ev.Text += fmt.Sprintf("%d of %v.", steps, day)
+		ev.Text += fmt.Sprintf("%d on %v.", steps, day)
 	}
 }
 
@@ -164,14 +164,14 @@ func (l *line) tellPin(ev *Event) {
 	ev.Kind = AboutPin
 	switch f := l.Fact.(type) {
 	case fact.PinRegistered:
-		ev.Pin, ev.Order, ev.Text = f.Key.PinID(), f.Order, "The pin was admitted to the Games."
+		ev.Pin, ev.Order, ev.Text = f.Key.PinID(), f.Order, "The pin was registered for the Games."
 	case fact.PinPaired:
-		ev.Pin, ev.Order, ev.Text = f.Proof.Pin, f.Order, "The pin was paired with the wearer, for ever."
+		ev.Pin, ev.Order, ev.Text = f.Proof.Pin, f.Order, "The pin was permanently paired with the wearer."
 	case fact.PinRetired:
 		ev.Pin, ev.Order = f.Pin, f.Order
-		ev.Text = "The pin was retired, for ever: " + retirementInWords(f.Reason) + ". The wearer keeps all friends and awards, and can pair another pin."
+		ev.Text = "The pin was permanently retired: " + retirementInWords(f.Reason) + ". The wearer keeps all friends and awards, and can pair another pin."
 	case fact.WearerErased:
-		ev.Order, ev.Text = f.Order, "The wearer was erased, for ever."
+		ev.Order, ev.Text = f.Order, "The wearer was permanently erased."
 	}
 }
 
@@ -180,11 +180,11 @@ func retirementInWords(r fact.Retirement) string {
 	case fact.RetiredLost:
 		return "it was reported lost"
 	case fact.RetiredReturned:
-		return "it was given back"
+		return "it was returned"
 	case fact.RetiredFaulty:
 		return "it is faulty"
 	case fact.RetiredCompromised:
-		return "its key is in other hands"
+		return "its key was compromised"
 	}
 	return r.String()
 }
@@ -195,7 +195,7 @@ func (l *line) tellAward(ev *Event) {
 	case fact.BackgroundChosen:
 		ev.Order, ev.Text = f.Order, "Chose the background "+f.Background+"."
 	case fact.AwardRevoked:
-		ev.Order, ev.Text = f.Order, "An operator revoked "+l.revoked.inWords()+", for good: "+revocationInWords(f.Reason)+"."
+		ev.Order, ev.Text = f.Order, "An operator permanently revoked "+l.revoked.inWords()+": "+revocationInWords(f.Reason)+"."
 	default:
 		_, what, friends, _ := given(f)
 		ev.Text = fmt.Sprintf("Was given %s, with %s.", what.inWords(), plural(friends, "friend"))

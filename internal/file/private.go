@@ -20,8 +20,8 @@ func (e *NotPrivateError) Error() string { return fmt.Sprintf("%s: %s: %s", e.Pa
 
 // The rules are those of ssh(1) for the keys of a user.
 const (
-	fileRule   = "a file with a secret must be a regular one, no symbolic link, of mode 0600 or less, and belong to the user that runs this (uid %d)"
-	folderRule = "a folder with secrets must belong to the user that runs this (uid %d) or to root, and be writable by nobody else"
+	fileRule   = "a secret file must be a regular file (not a symbolic link) with mode 0600 or stricter, owned by the current user (uid %d)"
+	folderRule = "a secrets directory must be owned by the current user (uid %d) or root, and must not be writable by anyone else"
 )
 
 // ReadPrivate returns what a file with a secret holds, at most so many bytes. It is a *NotPrivateError where the file is no
@@ -91,7 +91,7 @@ func checkOpen(path string, before, info fs.FileInfo, rule string) error {
 	case ownerOf(info) != os.Geteuid():
 		return &NotPrivateError{Path: path, Found: fmt.Sprintf("owned by uid %d", ownerOf(info)), Rule: rule}
 	case !os.SameFile(before, info):
-		return &NotPrivateError{Path: path, Found: "exchanged while it was opened", Rule: rule}
+		return &NotPrivateError{Path: path, Found: "replaced while it was being opened", Rule: rule}
 	}
 	return nil
 }
@@ -128,13 +128,13 @@ func kindOf(mode fs.FileMode) string {
 	case mode&fs.ModeSymlink != 0:
 		return "a symbolic link"
 	case mode.IsDir():
-		return "a folder"
+		return "a directory"
 	case mode&fs.ModeNamedPipe != 0:
 		return "a pipe"
 	case mode&fs.ModeDevice != 0:
 		return "a device"
 	}
-	return "no regular file"
+	return "not a regular file"
 }
 
 // named gives an error of a file in an opened folder its whole path.

@@ -17,7 +17,7 @@ type TooLargeError struct {
 
 func (e *TooLargeError) Error() string {
 	if e.Size == 0 {
-		return fmt.Sprintf("%s: more than %d bytes: want at most that", e.Name, e.Max)
+		return fmt.Sprintf("%s: exceeds the limit of %d bytes", e.Name, e.Max)
 	}
 	return fmt.Sprintf("%s: %d bytes: want at most %d", e.Name, e.Size, e.Max)
 }

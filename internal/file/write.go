@@ -24,7 +24,7 @@ func Replace(path string, mode fs.FileMode, write func(io.Writer) error) error {
 // Supplant is Give, but for a regular file of that name, which it replaces. Anything else of that name stays, and is an error.
 func Supplant(temp, path string) error {
 	if info, err := os.Lstat(path); err == nil && !info.Mode().IsRegular() {
-		return fmt.Errorf("%s is %s: only a regular file is replaced", path, kindOf(info.Mode()))
+		return fmt.Errorf("%s is %s: only a regular file can be replaced", path, kindOf(info.Mode()))
 	}
 	return Rename(temp, path)
 }
@@ -80,7 +80,7 @@ func give(temp, path string, link func(from, to string) error) error {
 }
 
 // ErrChanged says that somebody else has written the file since it was read.
-var ErrChanged = errors.New("it was changed meanwhile: try again")
+var ErrChanged = errors.New("the file was modified concurrently: try again")
 
 // Append writes text behind the first keep bytes of a file that was read with so many bytes, 0 where there was none:
 // durably, and whole or, if the disk lets it, not at all. What is behind the first keep bytes goes, as it is a part of what
@@ -101,7 +101,7 @@ func Append(path string, keep, size int64, text []byte) error {
 	case !info.Mode().IsRegular():
 		return fmt.Errorf("%s is %s: want a regular file", path, kindOf(info.Mode()))
 	case info.Size() != size:
-		return fmt.Errorf("%s: %d bytes, and it had %d: %w", path, info.Size(), size, ErrChanged)
+		return fmt.Errorf("%s: %d bytes, but expected %d: %w", path, info.Size(), size, ErrChanged)
 	}
 	if err := appendTo(f, keep, text); err != nil {
 		return err

@@ -48,7 +48,7 @@ func (e *emitter) append(ctx context.Context, records []fact.Record) error {
 		}
 		if errors.Is(err, eventlog.ErrBatchTooLarge) && part[0].Derivation.Cause != part[len(part)-1].Derivation.Cause {
 			e.most = len(part) / 2
-			e.logger.Warn("the log takes fewer derived facts at once, trying with half", "family", e.family, "facts", len(part), "error", err)
+			e.logger.Warn("the log rejected the batch of derived facts as too large, retrying with half", "family", e.family, "facts", len(part), "error", err)
 			continue
 		}
 		if ctx.Err() != nil {
@@ -59,7 +59,7 @@ func (e *emitter) append(ctx context.Context, records []fact.Record) error {
 		}
 		// That another replica was first is the normal course.
 		if !errors.Is(err, eventlog.ErrConflict) && eventlog.Noteworthy(failures) {
-			e.logger.Warn("derived facts are not known to be stored, trying again", "family", e.family, "facts", len(part), "failures", failures+1, "error", err)
+			e.logger.Warn("the write of derived facts was not confirmed, retrying", "family", e.family, "facts", len(part), "failures", failures+1, "error", err)
 		}
 		if err := e.wait(ctx, failures); err != nil {
 			return err

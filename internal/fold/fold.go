@@ -104,15 +104,15 @@ type DivergedError struct {
 
 func (e *DivergedError) Error() string {
 	if e.Want == nil {
-		return fmt.Sprintf("DIVERGED: %s: sequence %d holds %s, and this replica derived nothing", e.Core, e.Seq, describe(e.Got))
+		return fmt.Sprintf("DIVERGED: %s: sequence %d contains %s, but this replica derived nothing", e.Core, e.Seq, describe(e.Got))
 	}
-	return fmt.Sprintf("DIVERGED: %s: sequence %d holds %s, and this replica derived %s%s",
+	return fmt.Sprintf("DIVERGED: %s: sequence %d contains %s, but this replica derived %s%s",
 		e.Core, e.Seq, describe(e.Got), describe(*e.Want), differences(e.Got.Fact, e.Want.Fact))
 }
 
 // describe names a derived fact without what it says.
 func describe(r fact.Record) string {
-	return fmt.Sprintf("%T %d of %d of cause %d", r.Fact, r.Derivation.Index+1, r.Derivation.Count, r.Derivation.Cause)
+	return fmt.Sprintf("%T (%d of %d derived from sequence %d)", r.Fact, r.Derivation.Index+1, r.Derivation.Count, r.Derivation.Cause)
 }
 
 // differences names the fields in which two facts of one kind differ.
@@ -141,11 +141,11 @@ type MisfitError struct {
 }
 
 func (e *MisfitError) Error() string {
-	return fmt.Sprintf("the view of %s does not fit the log: %s", e.Core, e.Reason)
+	return fmt.Sprintf("the %s view does not match the log: %s", e.Core, e.Reason)
 }
 
 // errLost says that the reading must begin again before anything is appended.
-var errLost = errors.New("the reader lost its place")
+var errLost = errors.New("the reader lost its position")
 
 // Open checks that the view fits the log and returns a Runner that goes on from the view's position.
 func Open(ctx context.Context, c Config) (*Runner, error) {
@@ -304,7 +304,7 @@ func (r *Runner) read(ctx context.Context) ([]eventlog.Message, error) {
 		}
 		r.closeReader()
 		if eventlog.Noteworthy(failures) {
-			r.Logger.Warn("reading the log failed, trying again", "failures", failures+1, "error", err)
+			r.Logger.Warn("reading the log failed, retrying", "failures", failures+1, "error", err)
 		}
 		if err := r.wait(ctx, failures); err != nil {
 			return nil, err

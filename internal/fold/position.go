@@ -30,7 +30,7 @@ func load(r kv.Reader, core Core) (eventlog.Position, []fact.Record, error) {
 	for _, payload := range r.Scan(bucket, []byte{queuePrefix}, nil) {
 		record, err := eventlog.Decode(core.Derives(), payload)
 		if err != nil {
-			return pos, nil, fmt.Errorf("view of %s: an expected fact: %w", core.Name(), err)
+			return pos, nil, fmt.Errorf("%s view: decode an expected fact: %w", core.Name(), err)
 		}
 		queue = append(queue, record)
 	}
@@ -45,7 +45,7 @@ func loadPosition(r kv.Reader, core string) (pos eventlog.Position, err error) {
 	}
 	const fixed = 4 + 8 + sha256.Size
 	if len(v) < fixed || string(v[fixed:]) != core {
-		return pos, &MisfitError{Core: core, Reason: "it is the view of another service"}
+		return pos, &MisfitError{Core: core, Reason: "the view belongs to another service"}
 	}
 	pos.Epoch = binary.BigEndian.Uint32(v)
 	pos.Seq = fact.Seq(binary.BigEndian.Uint64(v[4:]))

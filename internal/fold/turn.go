@@ -51,7 +51,7 @@ func (t *turn) fold(tx kv.Tx, msgs []eventlog.Message) error {
 func (t *turn) step(tx kv.Tx, e fact.Entry) error {
 	facts := t.runner.Core.Step(tx, e)
 	if len(facts) > MaxDerived {
-		return fmt.Errorf("sequence %d: the core derived %d facts: at most %d fit a batch", e.Seq, len(facts), MaxDerived)
+		return fmt.Errorf("sequence %d: the core derived %d facts: a batch allows at most %d", e.Seq, len(facts), MaxDerived)
 	}
 	for i, f := range facts {
 		r := fact.Record{Fact: f, Derivation: fact.Derivation{Cause: e.Seq, Index: uint32(i), Count: uint32(len(facts))}}

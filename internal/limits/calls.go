@@ -117,16 +117,16 @@ func (c *Calls) take(who Caller, cost cost, now time.Duration) (*account, error)
 		again = retryWatch
 		free := class.all - c.atOnce[cost]
 		if free <= 0 {
-			return nil, &Over{class.name + " calls of all callers at the same time", class.all, again}
+			return nil, &Over{class.name + " calls in progress across all callers", class.all, again}
 		}
 		class.atOnce = min(class.atOnce, 1+free*scarce*who.times()/class.all)
 	}
 	if int(a.atOnce[cost]) >= class.atOnce {
-		return nil, &Over{class.name + " calls of one caller at the same time", class.atOnce, again}
+		return nil, &Over{class.name + " calls in progress from one caller", class.atOnce, again}
 	}
 	allowed := allowance{class.every, class.burst}
 	if wait := allowed.wait(a.whole[cost], now); wait > 0 {
-		return nil, &Over{class.name + " calls of one caller in a row, and one more each " + class.every.String(), class.burst, wait}
+		return nil, &Over{class.name + " calls in a burst from one caller, refilled at one every " + class.every.String(), class.burst, wait}
 	}
 	a.whole[cost] = allowed.take(a.whole[cost], now)
 	a.atOnce[cost]++
@@ -157,7 +157,7 @@ func (c *Calls) begin(pin fact.PinID, now time.Duration) error {
 		*times = (*times)[1:]
 	}
 	if len(*times) >= begun {
-		return &Over{"pairings and sessions begun for this pin in " + begunWithin.String(), begun, (*times)[0] + begunWithin - now}
+		return &Over{"pairings and sessions started for this pin in " + begunWithin.String(), begun, (*times)[0] + begunWithin - now}
 	}
 	*times = append(*times, now)
 	return nil

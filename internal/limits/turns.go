@@ -69,7 +69,7 @@ func (t *turns) enter(ctx context.Context, who Caller) (leave func(), err error)
 	case err := <-one.come:
 		return t.entered(one, err)
 	case <-patience.C:
-		err = &Over{"dear calls at work, for longer than a call waits", t.atOnce, t.patience}
+		err = &Over{"expensive calls in progress, and the wait for a free slot timed out", t.atOnce, t.patience}
 	case <-ctx.Done():
 		err = ctx.Err()
 	}
@@ -151,7 +151,7 @@ func (t *turns) sendAway() {
 	last := waiting[len(waiting)-1]
 	t.remove(last)
 	t.forget(last.of)
-	last.come <- &Over{"dear calls that wait", t.room, t.patience}
+	last.come <- &Over{"expensive calls queued", t.room, t.patience}
 }
 
 func (t *turns) forget(p *party) {

@@ -27,7 +27,7 @@ func Origin(games string) string { return originPrefix + games }
 func gamesOf(origin string) (string, error) {
 	games, ok := strings.CutPrefix(origin, originPrefix)
 	if !ok || eventlog.CheckGames(games) != nil {
-		return "", fmt.Errorf("%.80q: want %.80q and the name of the Games", origin, originPrefix)
+		return "", fmt.Errorf("%.80q: want %.80q followed by the name of the Games", origin, originPrefix)
 	}
 	return games, nil
 }
@@ -56,10 +56,10 @@ func (c Checkpoint) check() error {
 		return err
 	}
 	if c.Size == 0 && c.Root != sha256.Sum256(nil) {
-		return fmt.Errorf("root %v of size 0: want the SHA-256 of nothing", c.Root)
+		return fmt.Errorf("root %v at size 0: want the SHA-256 of empty input", c.Root)
 	}
 	if c.Epoch == 1 {
-		return errors.New("epoch 1: want 0 for the first, which no checkpoint names")
+		return errors.New("epoch 1: want 0, because checkpoints omit the first epoch")
 	}
 	return checkSize(c.Size)
 }
@@ -117,9 +117,9 @@ func explain(err error) error {
 		for i, sig := range unknown.Note.UnverifiedSigs {
 			keys[i] = fmt.Sprintf("%.80q+%08x", sig.Name, sig.Hash)
 		}
-		return fmt.Errorf("signed by no known key, only by %s", strings.Join(keys, ", "))
+		return fmt.Errorf("not signed by a known key, only by %s", strings.Join(keys, ", "))
 	case errors.As(err, &invalid):
-		return fmt.Errorf("the signature of key %s+%08x does not fit: the text or the signature was changed", invalid.Name, invalid.Hash)
+		return fmt.Errorf("the signature by key %s+%08x is invalid: the text or the signature was changed", invalid.Name, invalid.Hash)
 	}
 	return err
 }
@@ -166,7 +166,7 @@ func epochIn(extensions []string) (epoch uint32, err error) {
 		}
 		n, err := strconv.ParseUint(text, 10, 32)
 		if err != nil || n < 2 || strconv.FormatUint(n, 10) != text || epoch != 0 {
-			return 0, fmt.Errorf("epoch %.80q: want one, of 2 or more", text)
+			return 0, fmt.Errorf("epoch %.80q: want a single epoch line with a value of 2 or more", text)
 		}
 		epoch = uint32(n)
 	}
@@ -191,7 +191,7 @@ type TornError struct {
 }
 
 func (e *TornError) Error() string {
-	return fmt.Sprintf("checkpoints: the last one, at line %d, is torn: its %d bytes are the beginning of one", e.Line, e.Torn)
+	return fmt.Sprintf("checkpoints: the last checkpoint, at line %d, is truncated after %d bytes", e.Line, e.Torn)
 }
 
 // SplitCheckpoints returns the texts of a file of any number of checkpoints, one after the other, with or without blank
@@ -208,7 +208,7 @@ func SplitCheckpoints(file string) ([]string, error) {
 			if begins(rest) {
 				return texts, &TornError{Line: line, Whole: whole, Torn: len(rest)}
 			}
-			return nil, fmt.Errorf("checkpoints: the one at line %d: %w", line, err)
+			return nil, fmt.Errorf("checkpoints: checkpoint at line %d: %w", line, err)
 		}
 		end := len(body) + len("\n\n") + n
 		texts, rest = append(texts, rest[:end]), rest[end:]
@@ -255,7 +255,7 @@ func signatureLines(s string) (int, error) {
 	for strings.HasPrefix(s[n:], signaturePrefix) {
 		end := strings.IndexByte(s[n:], '\n')
 		if end < 0 {
-			return 0, errors.New("its last signature is cut off: want a newline at the end")
+			return 0, errors.New("the last signature is truncated: want a final newline")
 		}
 		n += end + 1
 	}
@@ -281,7 +281,7 @@ func NewSigner(private, games string) (s note.Signer, public string, err error) 
 	private = strings.TrimSpace(private)
 	s, err = note.NewSigner(private)
 	if err != nil {
-		return nil, "", errors.New("private key: want PRIVATE+KEY+name+hash+key, as it was generated")
+		return nil, "", errors.New("private key: want the generated format, PRIVATE+KEY+name+hash+key")
 	}
 	if s.Name() != Origin(games) {
 		return nil, "", fmt.Errorf("private key: name %.80q: want %.80q", s.Name(), Origin(games))
@@ -309,7 +309,7 @@ func publicOf(private, name string) (string, error) {
 func NewVerifier(public, games string) (note.Verifier, error) {
 	v, err := note.NewVerifier(strings.TrimSpace(public))
 	if err != nil {
-		return nil, fmt.Errorf("public key: %w: want name+hash+key, as it was generated", err)
+		return nil, fmt.Errorf("public key: %w: want the generated format, name+hash+key", err)
 	}
 	if _, err := gamesOf(v.Name()); err != nil {
 		return nil, fmt.Errorf("public key: name %w", err)

@@ -53,7 +53,7 @@ func checkLeaf(size, seq fact.Seq) error {
 // checkSizes returns an error unless a tree can have had the size from before it had the size to.
 func checkSizes(from, to fact.Seq) error {
 	if from < 1 || from > to {
-		return fmt.Errorf("size %d before size %d: want 1 to %d", from, to, to)
+		return fmt.Errorf("consistency range from size %d to size %d: want a first size of 1 to %d", from, to, to)
 	}
 	return checkSize(to)
 }
@@ -100,7 +100,7 @@ func Append(tx kv.Tx, leaves ...Hash) error {
 // storedEdge returns the right edge of the first size leaves of the tree.
 func storedEdge(r kv.Reader, size fact.Seq) (Edge, error) {
 	if err := checkSize(size); err != nil {
-		return Edge{}, fmt.Errorf("tree: damaged: %w", err)
+		return Edge{}, fmt.Errorf("tree: corrupt: %w", err)
 	}
 	e := Edge{size: size}
 	for level := 63; level >= 0; level-- {
@@ -128,7 +128,7 @@ func newChunkWriter(tx kv.Tx, index int64) (*chunkWriter, error) {
 	w := &chunkWriter{tx: tx, number: index / chunkHashes, chunk: make([]byte, 0, chunkSize)}
 	begun := tx.Get(treeBucket, chunkKey(w.number))
 	if want := int(index%chunkHashes) * tlog.HashSize; len(begun) != want {
-		return nil, fmt.Errorf("tree: damaged: last chunk %d has %d bytes, want %d", w.number, len(begun), want)
+		return nil, fmt.Errorf("tree: corrupt: last chunk %d has %d bytes, want %d", w.number, len(begun), want)
 	}
 	w.chunk = append(w.chunk, begun...)
 	return w, nil
@@ -172,7 +172,7 @@ func (s stored) hash(index int64) (Hash, error) {
 	chunk := s.r.Get(treeBucket, chunkKey(index/chunkHashes))
 	at := int(index%chunkHashes) * tlog.HashSize
 	if len(chunk) < at+tlog.HashSize {
-		return Hash{}, fmt.Errorf("tree: damaged: hash %d is missing", index)
+		return Hash{}, fmt.Errorf("tree: corrupt: hash %d is missing", index)
 	}
 	return Hash(chunk[at : at+tlog.HashSize]), nil
 }
@@ -230,7 +230,7 @@ func CheckConsistency(proof []Hash, from fact.Seq, fromRoot Hash, to fact.Seq, t
 		return fmt.Errorf("consistency: %w", err)
 	}
 	if err := tlog.CheckTree(proof, int64(to), toRoot, int64(from), fromRoot); err != nil {
-		return fmt.Errorf("consistency of the tree of size %d with that of size %d: %w", from, to, err)
+		return fmt.Errorf("consistency between tree sizes %d and %d: %w", from, to, err)
 	}
 	return nil
 }

@@ -63,8 +63,8 @@ func OpenSigned(folder, games, key string, epoch uint32) (*view.Bolt, error) {
 // signedError adds to the error of a damaged file what to do.
 func signedError(err error) error {
 	if _, damaged := errors.AsType[*view.DamagedError](err); damaged {
-		return fmt.Errorf("%w. It holds the checkpoints that were signed, and nothing can rebuild it: bring back a copy of it; "+
-			"without one see docs/operations.md before you move it away", err)
+		return fmt.Errorf("%w. This file records the signed checkpoints and cannot be rebuilt: restore it from a backup; if "+
+			"there is none, see docs/operations/runbook.md before you move it away", err)
 	}
 	return err
 }
@@ -170,10 +170,10 @@ func takeOver(from view.Reader, to kv.Tx, games string, known note.Verifiers) er
 	for k, v := range from.Scan(bucketUnasked, nil, nil) {
 		c, err := merkle.OpenCheckpoint(string(v), games, known)
 		if err != nil {
-			return fmt.Errorf("a checkpoint that was signed unasked: %w", err)
+			return fmt.Errorf("verify stored periodic checkpoint: %w", err)
 		}
 		if string(k) != string(sizeKey(c.Size)) {
-			return fmt.Errorf("the checkpoint of %d facts stands in another's place", c.Size)
+			return fmt.Errorf("the checkpoint of %d facts is stored under the wrong key", c.Size)
 		}
 		last = c.Size
 		to.Put(bucketUnasked, k, v)
@@ -183,24 +183,24 @@ func takeOver(from view.Reader, to kv.Tx, games string, known note.Verifiers) er
 		case string(keyNewest):
 			c, err := merkle.OpenCheckpoint(string(v), games, known)
 			if err != nil {
-				return fmt.Errorf("the newest checkpoint: %w", err)
+				return fmt.Errorf("verify the newest stored checkpoint: %w", err)
 			}
 			newest = c.Size
 		case string(keyUnasked):
 			if len(v) != 8 {
-				return fmt.Errorf("a size of %d bytes: want 8", len(v))
+				return fmt.Errorf("stored size has %d bytes: want 8", len(v))
 			}
 			noted = fact.Seq(binary.BigEndian.Uint64(v))
 		default:
-			return fmt.Errorf("a key %.32q in bucket %s", k, bucketNewest)
+			return fmt.Errorf("unexpected key %.32q in bucket %s", k, bucketNewest)
 		}
 		to.Put(bucketNewest, k, v)
 	}
 	if noted != last {
-		return fmt.Errorf("the last checkpoint that was signed unasked is of %d facts, and there is one of %d", noted, last)
+		return fmt.Errorf("the last periodic checkpoint is recorded as size %d, but the last one stored has size %d", noted, last)
 	}
 	if newest < last {
-		return fmt.Errorf("the newest checkpoint is of %d facts, and one of %d was signed", newest, last)
+		return fmt.Errorf("the newest checkpoint has size %d, but a checkpoint of size %d was signed", newest, last)
 	}
 	return nil
 }

@@ -49,10 +49,10 @@ type List interface {
 }
 
 // ErrListChanged says that somebody else changed the entry of a key first.
-var ErrListChanged = errors.New("the list of checkpoint keys: another was first")
+var ErrListChanged = errors.New("checkpoint key list: modified concurrently")
 
 // ErrNoList says that there is no list for the Games yet.
-var ErrNoList = errors.New("no list of checkpoint keys for these Games")
+var ErrNoList = errors.New("no checkpoint key list for these Games")
 
 // bucketPrefix begins the name of the key-value bucket, behind which the name of the Games stands. Its keys are the names of
 // checkpoint keys, its values are Listed as JSON.
@@ -132,7 +132,7 @@ func (b *Bucket) close() {
 }
 
 func listError(err error) error {
-	return fmt.Errorf("the list of checkpoint keys: %w: %w", eventlog.ErrUnreachable, err)
+	return fmt.Errorf("checkpoint key list: %w: %w", eventlog.ErrUnreachable, err)
 }
 
 // All implements List.
@@ -176,10 +176,10 @@ func sorted(entries map[string]Listed) []Listed {
 
 func parseListed(entry jetstream.KeyValueEntry) (l Listed, err error) {
 	if err := json.Unmarshal(entry.Value(), &l); err != nil {
-		return l, fmt.Errorf("the list of checkpoint keys: entry %s: %w", entry.Key(), err)
+		return l, fmt.Errorf("checkpoint key list: entry %s: %w", entry.Key(), err)
 	}
 	if name, err := l.Name(); err != nil || name != entry.Key() {
-		return l, fmt.Errorf("the list of checkpoint keys: entry %s holds the key %.80q: want the one of that name", entry.Key(), l.Public)
+		return l, fmt.Errorf("checkpoint key list: entry %s contains the key %.80q, which does not match the entry's name", entry.Key(), l.Public)
 	}
 	l.Revision = entry.Revision()
 	return l, nil
@@ -229,7 +229,7 @@ func Remove(ctx context.Context, list List, name string) error {
 		}
 		names = append(names, own)
 	}
-	return fmt.Errorf("checkpoint key %.80q: want one of the list: %.80q", name, names)
+	return fmt.Errorf("checkpoint key %.80q: want one of the listed keys: %.80q", name, names)
 }
 
 // MemoryList is a List in memory.

@@ -99,7 +99,7 @@ func Open(ctx context.Context, c Config) (*Notary, error) {
 		return nil, err
 	}
 	if c.Every == 0 {
-		return nil, errors.New("notary: a checkpoint every 0 facts: want 1 or more")
+		return nil, errors.New("notary: checkpoint interval of 0 facts: want 1 or more")
 	}
 	n := &Notary{
 		Config: c, signer: signer, public: public, name: name, moved: make(chan struct{}), hurry: make(chan struct{}, 1),
@@ -169,7 +169,7 @@ func (n *Notary) Wait(ctx context.Context, size fact.Seq) error {
 		case now.size >= size:
 			return nil
 		case now.paused != nil:
-			return &PausedError{Reason: fmt.Sprintf("the Merkle tree holds %d facts, of the %d that are asked for, and cannot grow: %v", now.at, size, now.paused)}
+			return &PausedError{Reason: fmt.Sprintf("the Merkle tree has %d of the %d requested facts and cannot grow: %v", now.at, size, now.paused)}
 		}
 		select {
 		case n.hurry <- struct{}{}:
@@ -233,12 +233,12 @@ func (n *Notary) keepTree(ctx context.Context) error {
 func (n *Notary) tellPaused(err error, failures int) {
 	if !errors.Is(err, errTree) {
 		if eventlog.Noteworthy(failures) {
-			n.Logger.Warn("following the log for the Merkle tree failed, trying again", "failures", failures+1, "error", err)
+			n.Logger.Warn("reading the log for the Merkle tree failed, retrying", "failures", failures+1, "error", err)
 		}
 		return
 	}
 	if now, _ := n.now(); now.paused == nil {
-		n.Logger.Error("the Merkle tree cannot grow, trying again", "error", err)
+		n.Logger.Error("the Merkle tree cannot grow, retrying", "error", err)
 	}
 	n.change(func(s *state) { s.paused = err })
 }

@@ -34,7 +34,7 @@ var (
 )
 
 // errSigned is wrapped by the errors of reading what was signed.
-var errSigned = errors.New("what was signed")
+var errSigned = errors.New("signed checkpoint store")
 
 func sizeKey(size fact.Seq) []byte { return binary.BigEndian.AppendUint64(nil, uint64(size)) }
 
@@ -58,7 +58,7 @@ func (n *Notary) remember(ctx context.Context) error {
 			return nil
 		}
 		if said {
-			return misfit("a checkpoint of %d facts was signed, and the log ends at sequence %d", newest.Size, head.Last)
+			return misfit("a checkpoint of %d facts was signed, but the log ends at sequence %d", newest.Size, head.Last)
 		}
 		if !sleep.For(ctx, n.Confirm) {
 			return ctx.Err()
@@ -114,7 +114,7 @@ func (n *Notary) settle(size fact.Seq) error {
 			return err
 		}
 		if root != signed.Root {
-			return misfit("the facts up to sequence %d are not those for which a checkpoint was signed", signed.Size)
+			return misfit("the facts up to sequence %d do not match the signed checkpoint", signed.Size)
 		}
 	}
 	if err := n.signDue(newest, size); err != nil {
@@ -173,7 +173,7 @@ func (n *Notary) lostByRestore(c merkle.Checkpoint) bool {
 // tellUnkept says whether what was signed could be kept: while it cannot, nothing is signed, and all else goes on.
 func (n *Notary) tellUnkept(err error) {
 	if now, _ := n.now(); err != nil && now.unkept == nil {
-		n.Logger.Error("no checkpoint is signed: it could not be kept", "error", err)
+		n.Logger.Error("checkpoint signing is paused: cannot store the checkpoint", "error", err)
 	}
 	n.change(func(s *state) { s.unkept = err })
 }
@@ -230,7 +230,7 @@ func (n *Notary) keep(newest fact.Seq, asked, unasked []merkle.Checkpoint) error
 // *PausedError where nothing is signed now, or the tree does not hold as many: it may be being rebuilt.
 func (n *Notary) Checkpoint(ctx context.Context, size fact.Seq) (string, error) {
 	if has := n.Size(); size == 0 || size > has {
-		return "", &PausedError{Reason: fmt.Sprintf("a checkpoint of %d facts: the Merkle tree holds 1 to %d", size, has)}
+		return "", &PausedError{Reason: fmt.Sprintf("checkpoint of %d facts: the Merkle tree covers only 1 to %d", size, has)}
 	}
 	if err := n.maySign(ctx); err != nil {
 		return "", err
@@ -249,7 +249,7 @@ func (n *Notary) Checkpoint(ctx context.Context, size fact.Seq) (string, error) 
 	if size > newest.Size { // an older one says nothing that the newest one does not commit to
 		if err := n.keep(newest.Size, []merkle.Checkpoint{c}, nil); err != nil {
 			n.tellUnkept(err)
-			return "", &PausedError{Reason: fmt.Sprintf("nothing is signed: it could not be kept: %v", err)}
+			return "", &PausedError{Reason: fmt.Sprintf("checkpoint signing is paused: cannot store the checkpoint: %v", err)}
 		}
 	}
 	return c.Sign(n.signer)
@@ -268,7 +268,7 @@ func (n *Notary) maySign(ctx context.Context) error {
 		case now.signs:
 			return nil
 		case now.rank >= tied, waiting.Err() != nil:
-			return &PausedError{Reason: "nothing is signed: " + cmp.Or(now.why, "the list of checkpoint keys is being looked at")}
+			return &PausedError{Reason: "checkpoint signing is paused: " + cmp.Or(now.why, "the checkpoint key list is still being read")}
 		}
 		select {
 		case <-moved:

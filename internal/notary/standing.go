@@ -58,10 +58,10 @@ func (n *Notary) tellUnseen(err error, again bool) {
 	if err == nil || again || errors.Is(err, ErrListChanged) {
 		return
 	}
-	n.Logger.Warn("looking at the list of checkpoint keys failed, trying again", "error", err)
+	n.Logger.Warn("reading the checkpoint key list failed, retrying", "error", err)
 	if now, _ := n.now(); !now.signs && now.why == "" {
 		n.change(func(s *state) {
-			s.why = "no checkpoint is signed before the list of keys was looked at: " + err.Error()
+			s.why = "cannot sign checkpoints until the key list has been read: " + err.Error()
 		})
 	}
 }
@@ -130,7 +130,7 @@ func (n *Notary) claims(all []Listed, own *ownEntry) (others []claim, err error)
 		}
 		c, err := openNote(n.Games, l.Public, l.Newest)
 		if err != nil {
-			return nil, fmt.Errorf("the list of checkpoint keys: key %s: %w", name, err)
+			return nil, fmt.Errorf("checkpoint key list: key %s: %w", name, err)
 		}
 		if !n.lostByRestore(c) {
 			others = append(others, claim{name, c.Size, c.Root})
@@ -143,17 +143,17 @@ func (n *Notary) claims(all []Listed, own *ownEntry) (others []claim, err error)
 // is held to nothing.
 func (n *Notary) recognise(entry Listed, own *ownEntry) error {
 	refuse := func(format string, args ...any) error { return &KeyError{n.name, fmt.Sprintf(format, args...)} }
-	const twin = "another gateway uses the same key, or this folder is an older copy. Each gateway needs a key of its own: " +
-		"move the folder of keys away and start with --join"
+	const twin = "another gateway uses the same key, or this directory is an older copy. Each gateway needs " +
+		"its own key: move the keys directory away and start with --join"
 	if entry.Public != n.public {
-		return refuse("another key of the same name is in the list: move the folder of keys away and start with --join")
+		return refuse("the key list has a different key with the same name: move the keys directory away and start with --join")
 	}
 	if entry.Removed {
-		return refuse("an operator removed it from the list: it signs nothing more. To go on with a new key, move the folder of keys away and start with --join")
+		return refuse("an operator removed this key from the list, so it can no longer sign. To continue with a new key, move the keys directory away and start with --join")
 	}
 	if own.entry.Revision > 0 {
 		if entry.Revision > own.entry.Revision && !slices.Contains(append(own.tried, own.entry.Newest), entry.Newest) {
-			return refuse("its entry in the list was changed by another: %s", twin)
+			return refuse("another process changed this key's entry in the list: %s", twin)
 		}
 		if entry.Revision > 0 && entry.Revision < own.entry.Revision {
 			entry = own.entry // the list is older than what was written
@@ -163,7 +163,7 @@ func (n *Notary) recognise(entry Listed, own *ownEntry) error {
 	if entry.Newest != "" {
 		c, err := openNote(n.Games, n.public, entry.Newest)
 		if err != nil {
-			return refuse("its entry in the list: %v: %s", err, twin)
+			return refuse("invalid entry in the key list: %v: %s", err, twin)
 		}
 		newest, _, err := n.newest()
 		if err != nil {
@@ -173,7 +173,7 @@ func (n *Notary) recognise(entry Listed, own *ownEntry) error {
 			return nil
 		}
 		if c.Size > newest.Size {
-			return refuse("it signed %d facts, as the list says, and only %d as this folder remembers: %s", c.Size, newest.Size, twin)
+			return refuse("the key list says this key signed %d facts, but this directory records only %d: %s", c.Size, newest.Size, twin)
 		}
 		own.claim = &claim{n.name, c.Size, c.Root}
 	}
@@ -242,8 +242,8 @@ func (n *Notary) compareOwn(ctx context.Context, own claim) error {
 	}
 	root, err := n.rootAt(own.size)
 	if err == nil && root != own.root {
-		err = &KeyError{n.name, fmt.Sprintf("it signed another tree of %d facts, as the list says: another gateway uses the same key, "+
-			"or the log was rewritten", own.size)}
+		err = &KeyError{n.name, fmt.Sprintf("the key list says this key signed a different tree of %d facts: another "+
+			"gateway uses the same key, or the log was rewritten", own.size)}
 	}
 	return err
 }
@@ -253,15 +253,15 @@ func (v verdict) why(own string) string {
 	keys := strings.Join(v.differ, ", ")
 	switch {
 	case v.rank == tied:
-		return fmt.Sprintf("checkpoint keys %s and %s signed different trees, and nobody signs until an operator has found out which log is "+
-			"the right one and removed the other key: pinfold checkpoint-keys remove", own, keys)
+		return fmt.Sprintf("checkpoint keys %s and %s signed different trees. Signing is paused until an operator determines which "+
+			"log is correct and removes the other key: pinfold checkpoint-keys remove", own, keys)
 	case v.rank == majority:
-		return fmt.Sprintf("checkpoint key %s signed another tree than this gateway and most others", keys)
+		return fmt.Sprintf("checkpoint key %s signed a different tree from this gateway and the majority", keys)
 	case v.rank == minority:
-		return fmt.Sprintf("most gateways signed another tree than this one: keys %s. It signs nothing more: see which log they "+
-			"read, and which this one", keys)
+		return fmt.Sprintf("most gateways signed a different tree from this one: keys %s. This gateway "+
+			"has stopped signing: check which log each gateway reads", keys)
 	case len(v.ahead) > 0:
-		return fmt.Sprintf("checkpoint key %s signed %d facts, and this gateway does not hold as many yet", v.ahead[0].key, v.ahead[0].size)
+		return fmt.Sprintf("checkpoint key %s signed %d facts, more than this gateway has read so far", v.ahead[0].key, v.ahead[0].size)
 	}
 	return ""
 }
@@ -297,7 +297,7 @@ func (n *Notary) Reasons() (list []string) {
 		list = append(list, "the Merkle tree cannot grow: "+now.paused.Error())
 	}
 	if now.unkept != nil {
-		list = append(list, "no checkpoint is signed: it could not be kept: "+now.unkept.Error())
+		list = append(list, "checkpoint signing is paused: cannot store the checkpoint: "+now.unkept.Error())
 	}
 	if now.why != "" {
 		list = append(list, now.why)

@@ -45,7 +45,7 @@ func (n *Notary) resume() error {
 		return fmt.Errorf("%w: %w", errTree, err)
 	}
 	if n.at.Epoch < n.epoch {
-		n.Logger.Info("the log was restored: the Merkle tree of the epoch before is removed, and rebuilt", "epoch", n.epoch)
+		n.Logger.Info("the log was restored: rebuilding the Merkle tree for the new epoch", "epoch", n.epoch)
 		if err := errors.Join(n.Close(), n.DropTree()); err != nil {
 			return fmt.Errorf("%w: %w", errTree, err)
 		}
@@ -74,7 +74,7 @@ func positionOf(r kv.Reader, epoch uint32) (at eventlog.Position, err error) {
 	}
 	kept := r.Get(bucketNotary, keyPosition)
 	if len(kept) != 4+len(at.Hash) {
-		return at, misfit("the tree does not say of which log it is")
+		return at, misfit("the tree does not record which log it belongs to")
 	}
 	at.Epoch = binary.BigEndian.Uint32(kept)
 	copy(at.Hash[:], kept[4:])

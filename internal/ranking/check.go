@@ -30,7 +30,7 @@ func NewChecker(r kv.Reader, index, counts string) *Checker {
 func (c *Checker) Expect(b Board, w fact.WearerID, score uint32) {
 	c.places++
 	k := b.indexKey(keyOf(score, w))
-	c.want(c.r.Get(c.index, k) != nil, "%s %x: %v is not there with a score of %d", c.index, b.Prefix, w, score)
+	c.want(c.r.Get(c.index, k) != nil, "%s %x: %v is missing at score %d", c.index, b.Prefix, w, score)
 	s := scoreBytes(score)
 	for level := range s {
 		k := string(b.nodeKey(s[:level]))
@@ -47,13 +47,13 @@ func (c *Checker) Err() error {
 	for range c.r.Scan(c.index, nil, nil) {
 		places++
 	}
-	c.want(places == c.places, "%s: holds %d places, want %d", c.index, places, c.places)
+	c.want(places == c.places, "%s: has %d entries, want %d", c.index, places, c.places)
 	nodes := 0
 	for k, n := range c.r.Scan(c.counts, nil, nil) {
 		nodes++
-		c.want(bytes.Equal(n, c.nodes[string(k)]), "%s: node %x does not count those who ought to be there", c.counts, k)
+		c.want(bytes.Equal(n, c.nodes[string(k)]), "%s: node %x has the wrong counts", c.counts, k)
 	}
-	c.want(nodes == len(c.nodes), "%s: holds %d nodes, want %d", c.counts, nodes, len(c.nodes))
+	c.want(nodes == len(c.nodes), "%s: has %d nodes, want %d", c.counts, nodes, len(c.nodes))
 	return errors.Join(c.findings...)
 }
 

@@ -50,7 +50,7 @@ func checkAll(r fact.Rules) (all error) {
 func checkNames(r fact.Rules) error {
 	all := checkText("name", r.Name)
 	if len(r.Sports) == 0 || len(r.Sports) > maxSports {
-		return errors.Join(all, fmt.Errorf("sports: %d of them: must be 1 to %d", len(r.Sports), maxSports))
+		return errors.Join(all, fmt.Errorf("sports: has %d entries: must have 1 to %d", len(r.Sports), maxSports))
 	}
 	seen := make(map[string]bool, len(r.Sports))
 	for i, sport := range r.Sports {
@@ -97,7 +97,7 @@ func checkText(path, text string) error {
 		return fmt.Errorf("%s %.80q: must be UTF-8 without replacement characters", path, text)
 	}
 	if strings.ContainsFunc(text, unicode.IsControl) {
-		return fmt.Errorf("%s %.80q: must not hold control characters", path, text)
+		return fmt.Errorf("%s %.80q: must not contain control characters", path, text)
 	}
 	return nil
 }
@@ -184,7 +184,7 @@ func checkZone(zone []fact.ZoneOffset) error {
 	}
 	for i, z := range zone {
 		if i > 0 && z.From <= zone[i-1].From {
-			return fmt.Errorf("zone[%d].from %d: must be after that of the entry before, %d", i, z.From, zone[i-1].From)
+			return fmt.Errorf("zone[%d].from %d: must be after the previous entry's, %d", i, z.From, zone[i-1].From)
 		}
 		if z.Quarters < minQuarters || z.Quarters > maxQuarters {
 			return fmt.Errorf("zone[%d].quarters %d: must be %d to %d", i, z.Quarters, minQuarters, maxQuarters)

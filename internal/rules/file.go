@@ -140,14 +140,14 @@ func readObject(path string, value []byte, fields []field) error {
 	for decoder.More() {
 		key, err := readField(decoder, path, fields)
 		if seen[key] && err == nil {
-			err = fmt.Errorf("%.80s: must be given once", join(path, key))
+			err = fmt.Errorf("%.80s: must appear only once", join(path, key))
 		}
 		seen[key] = true
 		problems = errors.Join(problems, err)
 	}
 	for _, f := range fields {
 		if !f.optional && !seen[f.key] {
-			problems = errors.Join(problems, fmt.Errorf("%s: must be given", join(path, f.key)))
+			problems = errors.Join(problems, fmt.Errorf("%s: is required", join(path, f.key)))
 		}
 	}
 	return problems

@@ -146,7 +146,7 @@ func (a *Admin) show(name string, s *shown, each, own []prometheus.Collector) (l
 	}
 	unregister, err := a.register(name, each, own)
 	if err != nil {
-		return nil, fmt.Errorf("metrics of %s: %w", name, err)
+		return nil, fmt.Errorf("register metrics for %s: %w", name, err)
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -275,7 +275,7 @@ func onlyLocal(next http.Handler) http.Handler {
 	next = notFromPages(next)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if !toLoopback(r) {
-			http.Error(w, "only for this machine", http.StatusForbidden)
+			http.Error(w, "this endpoint is available only from localhost", http.StatusForbidden)
 			return
 		}
 		next.ServeHTTP(w, r)
@@ -292,7 +292,7 @@ func notFromPages(next http.Handler) http.Handler {
 			}
 		}
 		if from != "" {
-			http.Error(w, from+": not for web pages", http.StatusForbidden)
+			http.Error(w, from+": requests from web pages are not allowed", http.StatusForbidden)
 			return
 		}
 		next.ServeHTTP(w, r)
@@ -305,7 +305,7 @@ func alone(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if !busy.TryLock() {
 			w.Header().Set("Retry-After", "1")
-			http.Error(w, "one such request is being answered: ask again", http.StatusTooManyRequests)
+			http.Error(w, "another request to this endpoint is in progress: try again", http.StatusTooManyRequests)
 			return
 		}
 		defer busy.Unlock()
@@ -334,7 +334,7 @@ func (a *Admin) readyz(w http.ResponseWriter, _ *http.Request) {
 		if s.Serving {
 			serving++
 		} else {
-			reasons = append(reasons, s.Name+" does not serve")
+			reasons = append(reasons, s.Name+" is not serving")
 		}
 		for _, r := range s.Reasons {
 			reasons = append(reasons, s.Name+": "+r)

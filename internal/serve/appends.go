@@ -22,10 +22,10 @@ func newAppends(log eventlog.Log) *appends {
 	a := &appends{
 		Log: log,
 		total: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: "pinfold_log_appends_total", Help: "Batches that the service sent to the log, by what became of them.",
+			Name: "pinfold_log_appends_total", Help: "Batches that the service appended to the log, by result.",
 		}, []string{"result"}),
 		seconds: prometheus.NewHistogram(prometheus.HistogramOpts{
-			Name: "pinfold_log_append_seconds", Help: "How long the log took to answer a batch of the service.",
+			Name: "pinfold_log_append_seconds", Help: "Time for the log to respond to an append.",
 			Buckets: []float64{.001, .0025, .005, .01, .025, .05, .1, .25, .5, 1, 2, 5, 10},
 		}),
 	}

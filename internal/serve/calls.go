@@ -22,10 +22,10 @@ type calls struct {
 func newCalls() *calls {
 	return &calls{
 		total: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: "pinfold_grpc_calls_total", Help: "gRPC calls that have ended, streams too, by method and status code.",
+			Name: "pinfold_grpc_calls_total", Help: "Completed gRPC calls, including streams, by method and status code.",
 		}, []string{"method", "code"}),
 		seconds: prometheus.NewHistogramVec(prometheus.HistogramOpts{
-			Name: "pinfold_grpc_call_seconds", Help: "How long gRPC calls took, by method; a stream lasts until it ends.",
+			Name: "pinfold_grpc_call_seconds", Help: "Duration of gRPC calls, by method. A stream is measured until it ends.",
 			Buckets: []float64{.001, .0025, .005, .01, .025, .05, .1, .25, .5, 1, 2.5, 5, 10, maxDeadline.Seconds()},
 		}, []string{"method"}),
 	}

@@ -39,7 +39,7 @@ type end struct {
 
 func newEnd(name string, of func() time.Time) end {
 	return end{prometheus.NewDesc("pinfold_certificate_end_timestamp_seconds",
-		"When a certificate ends: the process's own, the public one of a gateway, or that of the NATS server.", nil, prometheus.Labels{"certificate": name}), of}
+		"Expiry time of a certificate: the process's own, a gateway's public one, or the NATS server's.", nil, prometheus.Labels{"certificate": name}), of}
 }
 
 // Describe implements prometheus.Collector.

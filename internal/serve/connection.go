@@ -18,15 +18,15 @@ func (a *Admin) ShowConnection(nc *nats.Conn) error {
 	}
 	for _, c := range []prometheus.Collector{
 		prometheus.NewGaugeFunc(prometheus.GaugeOpts{
-			Name: "pinfold_nats_connected", Help: "1 while there is a connection to NATS.",
+			Name: "pinfold_nats_connected", Help: "1 if the process is connected to NATS, otherwise 0.",
 		}, func() float64 { return float64(one(nc.IsConnected())) }),
 		prometheus.NewCounterFunc(prometheus.CounterOpts{
-			Name: "pinfold_nats_reconnections_total", Help: "How often the connection to NATS was made again.",
+			Name: "pinfold_nats_reconnections_total", Help: "Number of reconnections to NATS.",
 		}, func() float64 { return float64(nc.Stats().Reconnects) }),
 		newEnd("nats", func() time.Time { return endOfServer(nc) }),
 	} {
 		if err := a.registry.Register(c); err != nil {
-			return fmt.Errorf("metrics of the connection to NATS: %w", err)
+			return fmt.Errorf("register NATS connection metrics: %w", err)
 		}
 	}
 	a.AddReasons(func() []string {

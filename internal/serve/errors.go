@@ -129,7 +129,7 @@ func WaitFor(ctx context.Context, field string, seq uint64, at func() fact.Seq, 
 	err := wait(waiting)
 	if errors.Is(err, context.DeadlineExceeded) {
 		return Errorf(codes.Unavailable, gatewayv1.Reason_REASON_SEQ_NOT_REACHED,
-			"%s %d: this service has folded up to %d", field, seq, at())
+			"%s %d: this service has only applied the log up to %d", field, seq, at())
 	}
 	if err != nil {
 		return status.FromContextError(err).Err()

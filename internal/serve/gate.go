@@ -21,7 +21,7 @@ type Gate interface {
 type closed struct{}
 
 func (closed) Enter(context.Context, string) (context.Context, func(), error) {
-	return nil, nil, status.Error(codes.PermissionDenied, "this server lets nobody in: it was given no gate")
+	return nil, nil, status.Error(codes.PermissionDenied, "this server rejects all calls: no access control is configured")
 }
 
 func (closed) Ask(context.Context, any) error { return nil }

@@ -80,7 +80,7 @@ func (l *InProcess) Invoke(ctx context.Context, method string, args, reply any, 
 	}
 	r := l.enter()
 	if r == nil {
-		return status.Error(codes.Unavailable, "the service does not run")
+		return status.Error(codes.Unavailable, "the service is not running")
 	}
 	defer r.calls.Done()
 	handle, ok := r.methods[method]
@@ -127,7 +127,7 @@ func (r *round) begin(caller context.Context, call *callWithin) (ctx context.Con
 
 // NewStream implements grpc.ClientConnInterface.
 func (*InProcess) NewStream(_ context.Context, _ *grpc.StreamDesc, method string, _ ...grpc.CallOption) (grpc.ClientStream, error) {
-	return nil, status.Errorf(codes.Unimplemented, "%s: there are no streams within a process", method)
+	return nil, status.Errorf(codes.Unimplemented, "%s: in-process connections do not support streams", method)
 }
 
 // callWithin is a call that came through an InProcess. It implements grpc.ServerTransportStream, through which handlers set headers.

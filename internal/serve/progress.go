@@ -52,9 +52,9 @@ type progress struct {
 
 // String implements fmt.Stringer.
 func (p progress) String() string {
-	text := fmt.Sprintf("%d of %d facts are folded", p.at, p.last)
+	text := fmt.Sprintf("%d of %d facts applied", p.at, p.last)
 	if p.left > 0 {
-		text += fmt.Sprintf(", %.0f a second, some %v more", p.pace, p.left)
+		text += fmt.Sprintf(", %.0f per second, about %v left", p.pace, p.left)
 	}
 	return text
 }
@@ -67,7 +67,7 @@ func (r *rebuild) follow(ctx context.Context, logger *slog.Logger, at func() fac
 		select {
 		case <-ticker.C:
 			if p, ok := r.progress(at()); ok && p.at < p.last {
-				logger.Info("folding the log", "seq", uint64(p.at), "of", uint64(p.last), "facts_per_second", int(p.pace), "left", p.left)
+				logger.Info("replaying the log", "seq", uint64(p.at), "of", uint64(p.last), "facts_per_second", int(p.pace), "left", p.left)
 			}
 		case <-ctx.Done():
 			return

@@ -21,9 +21,9 @@ func OpenView(path string, logger *slog.Logger) (*view.Bolt, error) {
 		return nil, err
 	}
 	if _, other := errors.AsType[*view.FormatError](store.Remade()); other {
-		logger.Info("a file of another version: it is rebuilt from the log", "file", path, "why", store.Remade())
+		logger.Info("file was written by another version: rebuilding it from the log", "file", path, "why", store.Remade())
 	} else if store.Remade() != nil {
-		logger.Error("a file is damaged: it is set aside and rebuilt from the log", "file", path, "error", store.Remade())
+		logger.Error("file is corrupt: moving it aside and rebuilding it from the log", "file", path, "error", store.Remade())
 	}
 	return store, nil
 }
@@ -56,7 +56,7 @@ func Rebuilding(ctx context.Context, c Config, run func(context.Context, Config)
 			_ = round.Web.Close()
 		}
 		if misfit, ok := errors.AsType[*fold.MisfitError](err); ok && misfit.Restored && ctx.Err() == nil {
-			c.Logger.Info("the log was restored: the view of the epoch before is removed, and rebuilt", "file", c.View, "why", misfit.Reason)
+			c.Logger.Info("the log was restored: rebuilding the view for the new epoch", "file", c.View, "why", misfit.Reason)
 			if err := os.Remove(c.View); err != nil {
 				return err
 			}
@@ -70,7 +70,7 @@ func Rebuilding(ctx context.Context, c Config, run func(context.Context, Config)
 		if err != nil && !errors.Is(err, os.ErrNotExist) {
 			return fmt.Errorf("%w: %w", damaged, err)
 		}
-		c.Logger.Error("a file in use is damaged: it is set aside and rebuilt from the log", "file", damaged.Path, "error", damaged, "aside", aside)
+		c.Logger.Error("an open file is corrupt: moving it aside and rebuilding it from the log", "file", damaged.Path, "error", damaged, "aside", aside)
 		if time.Since(began) > rebuildBackoff.Max {
 			rebuilds = 0
 		}

@@ -60,7 +60,7 @@ func listen(address string) (net.Listener, error) {
 	}
 	l, err := net.Listen("tcp", address)
 	if errors.Is(err, syscall.EADDRINUSE) {
-		return nil, fmt.Errorf("listen: %s is taken: another pinfold may run there (pinfold status), and --help says which flag gives another port", address)
+		return nil, fmt.Errorf("listen: %s is already in use: check for another pinfold with pinfold status, or choose another port (see --help)", address)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("listen: %w", err)
@@ -181,7 +181,7 @@ func (s *Server) streams(gate Gate) grpc.StreamServerInterceptor {
 // whileRebuilt is the answer to a call that met damage: another replica, or this one in a while, can answer it.
 func whileRebuilt(err error) error {
 	if _, damaged := errors.AsType[*view.DamagedError](err); damaged {
-		return status.Error(codes.Unavailable, "damaged: the service rebuilds its state from the log")
+		return status.Error(codes.Unavailable, "corrupt view: the service is rebuilding its state from the log")
 	}
 	return err
 }
@@ -191,7 +191,7 @@ func (s *Server) serves(method string) error {
 	if s.ready.Load() || strings.HasPrefix(method, "/grpc.health.v1.") || strings.HasPrefix(method, "/grpc.reflection.") {
 		return nil
 	}
-	return status.Error(codes.Unavailable, "starting: the service has not folded the log yet")
+	return status.Error(codes.Unavailable, "starting: the service is still replaying the log")
 }
 
 // recoverPanic answers INTERNAL to a call that panicked, and logs where.

@@ -48,7 +48,7 @@ func (a *Admin) Status() Status {
 	var s Status
 	if err != nil {
 		s.LogError = err.Error()
-		s.Reasons = append(s.Reasons, "the log does not answer: "+s.LogError)
+		s.Reasons = append(s.Reasons, "the log is not responding: "+s.LogError)
 	}
 	for _, reasons := range a.process {
 		s.Reasons = append(s.Reasons, reasons()...)
@@ -177,25 +177,25 @@ func serviceMetric(name, help string) *prometheus.Desc {
 }
 
 var (
-	descServing = serviceMetric("pinfold_serving", "1 while the service serves, 0 before and after.")
-	descSeq     = serviceMetric("pinfold_fold_seq", "The sequence of the log up to which every fact is folded.")
-	descSettled = serviceMetric("pinfold_fold_settled_seq", "The sequence of the log up to which all that follows from the facts is in the log.")
-	descLag     = serviceMetric("pinfold_fold_lag", "Facts of the log that are not folded yet.")
-	descView    = serviceMetric("pinfold_view_bytes", "Size of the file of the view.")
-	descReasons = serviceMetric("pinfold_reasons", "How much /readyz says against the service.")
-	descBehind  = serviceMetric("pinfold_fold_lag_seconds", "How much older the last fact that is folded is than the last one of the log.")
-	descFree    = serviceMetric("pinfold_disk_free_bytes", "What may still be written to the disk of the view.")
-	descDisk    = serviceMetric("pinfold_disk_size_bytes", "Size of the disk of the view.")
-	descStopped = prometheus.NewDesc("pinfold_stopped", "1 once the service has ended for good, by why.", []string{"service", "why"}, nil)
+	descServing = serviceMetric("pinfold_serving", "1 while the service is serving, otherwise 0.")
+	descSeq     = serviceMetric("pinfold_fold_seq", "Log sequence up to which the service has applied every fact.")
+	descSettled = serviceMetric("pinfold_fold_settled_seq", "Log sequence up to which all of the service's derived facts are stored in the log.")
+	descLag     = serviceMetric("pinfold_fold_lag", "Number of facts in the log that the service has not applied yet.")
+	descView    = serviceMetric("pinfold_view_bytes", "Size of the view file.")
+	descReasons = serviceMetric("pinfold_reasons", "Number of problems that /readyz reports for the service.")
+	descBehind  = serviceMetric("pinfold_fold_lag_seconds", "Time between the last applied fact and the last fact in the log.")
+	descFree    = serviceMetric("pinfold_disk_free_bytes", "Free space on the disk that holds the view.")
+	descDisk    = serviceMetric("pinfold_disk_size_bytes", "Total size of the disk that holds the view.")
+	descStopped = prometheus.NewDesc("pinfold_stopped", "1 once the service has stopped permanently, by reason.", []string{"service", "why"}, nil)
 
-	descAnswers = processMetric("pinfold_log_answers", "1 while the log says where it ends, else 0: the head and the lag are not known then.")
-	descHead    = processMetric("pinfold_log_head_seq", "The sequence of the last fact of the log, at most a second old.")
-	descNewest  = processMetric("pinfold_log_head_timestamp_seconds", "When the log stored its last fact.")
-	descBytes   = processMetric("pinfold_log_bytes", "What the log takes at each server that keeps it.")
-	descMax     = processMetric("pinfold_log_max_bytes", "What the log may take there. Without a bound of its own there is none.")
-	descServers = processMetric("pinfold_log_servers", "Servers that are to keep the log.")
-	descInSync  = processMetric("pinfold_log_servers_in_sync", "Servers that hold all of the log.")
-	descClock   = processMetric("pinfold_clock_timestamp_seconds", "What the clock of this machine shows.")
+	descAnswers = processMetric("pinfold_log_answers", "1 if the log reports its last sequence. If 0, the head and the lag are unknown.")
+	descHead    = processMetric("pinfold_log_head_seq", "Sequence of the last fact in the log, at most a second out of date.")
+	descNewest  = processMetric("pinfold_log_head_timestamp_seconds", "Time at which the log stored its last fact.")
+	descBytes   = processMetric("pinfold_log_bytes", "Size of the log on each server that stores it.")
+	descMax     = processMetric("pinfold_log_max_bytes", "Size limit of the log on each server. Absent if the log has no limit of its own.")
+	descServers = processMetric("pinfold_log_servers", "Number of servers configured to store the log.")
+	descInSync  = processMetric("pinfold_log_servers_in_sync", "Number of servers that have the complete log.")
+	descClock   = processMetric("pinfold_clock_timestamp_seconds", "Current time on this machine's clock.")
 )
 
 // Describe implements prometheus.Collector.

@@ -75,7 +75,7 @@ func (c asListened) ServerHandshake(conn net.Conn) (net.Conn, credentials.AuthIn
 	}
 	state := secured.ConnectionState()
 	if state.NegotiatedProtocol != "h2" {
-		return nil, nil, fmt.Errorf("TLS: the caller speaks %q: want h2", state.NegotiatedProtocol)
+		return nil, nil, fmt.Errorf("TLS: the client negotiated protocol %q: want h2", state.NegotiatedProtocol)
 	}
 	return &quiet{Conn: secured}, credentials.TLSInfo{
 		State: state, CommonAuthInfo: credentials.CommonAuthInfo{SecurityLevel: credentials.PrivacyAndIntegrity},

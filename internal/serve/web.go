@@ -144,7 +144,7 @@ func (d *door) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		}
 		h.Set("Access-Control-Expose-Headers", "Grpc-Status, Grpc-Message, Grpc-Status-Details-Bin")
 	} else if other := d.otherPage(r); other != "" && !followed(r) {
-		d.refuse(w, other+": web pages of other origins may not call here, unless --web-origin names them")
+		d.refuse(w, other+": cross-origin requests are not allowed unless --web-origin lists the origin")
 		return
 	}
 	d.next.ServeHTTP(w, r)

@@ -62,7 +62,7 @@ func checkHalf(h *fact.Half, reserved []byte) error {
 		return err
 	}
 	if h.Pin == h.Peer {
-		return &Error{SelfTap, KindHalf, "peer", h.Peer.String(), "another pin than the author"}
+		return &Error{SelfTap, KindHalf, "peer", h.Peer.String(), "a pin other than the author"}
 	}
 	return nil
 }

@@ -43,7 +43,7 @@ func Start(ctx context.Context, service string, logger *slog.Logger) (stop func(
 	if err != nil {
 		return nil, fmt.Errorf("traces: %w", err)
 	}
-	otel.SetErrorHandler(otel.ErrorHandlerFunc(func(err error) { logger.Warn("traces were not sent", "error", err) }))
+	otel.SetErrorHandler(otel.ErrorHandlerFunc(func(err error) { logger.Warn("cannot export traces", "error", err) }))
 	named := resource.NewSchemaless(attribute.String("service.name", cmp.Or(os.Getenv("OTEL_SERVICE_NAME"), "pinfold "+service)))
 	provider := sdk.NewTracerProvider(sdk.WithBatcher(exporter), sdk.WithResource(named))
 	otel.SetTracerProvider(provider)
@@ -52,7 +52,7 @@ func Start(ctx context.Context, service string, logger *slog.Logger) (stop func(
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), stopTimeout)
 		defer cancel()
 		if err := provider.Shutdown(ctx); err != nil {
-			logger.Warn("the last traces were not sent", "error", err)
+			logger.Warn("cannot export the final traces", "error", err)
 		}
 	}, nil
 }

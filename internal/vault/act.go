@@ -143,9 +143,9 @@ func (v *Vault) Start(ctx context.Context, id ActID, at fact.UnixMilli) (Act, er
 		if err := v.Finish(ctx, id); err != nil {
 			return Act{}, err
 		}
-		return Act{}, fmt.Errorf("vault: %s: its session: %w", actKey(id), ErrEnded)
+		return Act{}, fmt.Errorf("vault: %s: session: %w", actKey(id), ErrEnded)
 	case e.revision == 0:
-		return Act{}, fmt.Errorf("%w: %s, of the act %s", ErrNotThere, sessionKey(a.Session), id)
+		return Act{}, fmt.Errorf("%w: %s, for act %s", ErrNotThere, sessionKey(a.Session), id)
 	}
 	return a, nil
 }
@@ -232,7 +232,7 @@ func (id ActID) String() string { return hex.EncodeToString(id[:]) }
 func (a Act) check() error {
 	switch {
 	case a.ID == ActID{}, a.Wearer == fact.WearerID{}, a.Session == fact.SessionID{}:
-		return errors.New("want an id, a wearer and a session, none of them zero")
+		return errors.New("want a nonzero id, wearer and session")
 	case a.Kind < ActPair || a.Kind > ActCreateCode:
 		return fmt.Errorf("kind %d: want %d to %d", a.Kind, ActPair, ActCreateCode)
 	case a.State < ActWaiting || a.State > ActDone:

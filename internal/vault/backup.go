@@ -205,7 +205,7 @@ func (r *restoring) value(one Record) (value []byte, err error) {
 	case one.IsCode(), one.Key == codesMarker: // see codes
 		return nil, nil
 	}
-	return nil, errors.New("want cards, notes, sessions and codes only")
+	return nil, errors.New("want only cards, notes, sessions and codes")
 }
 
 // card returns a card or a note, encrypted under the new key.

@@ -34,7 +34,7 @@ const (
 )
 
 // errConflict says that the record has another revision than the writer named; nothing is stored.
-var errConflict = errors.New("another writer was first")
+var errConflict = errors.New("write conflict")
 
 // entry is a record as it stands at a revision.
 type entry struct {
@@ -170,10 +170,10 @@ func (v *Vault) publish(ctx context.Context, key string, m *nats.Msg) (uint64, e
 		case codeStreamNotMatch:
 			return 0, fmt.Errorf("%w: %s: %w", ErrReplaced, key, err)
 		case codeMessageTooLarge, codeHeaderTooLarge, codeSealed:
-			return 0, fmt.Errorf("vault: %s: the server refuses it for good: %w", key, err)
+			return 0, fmt.Errorf("vault: %s: permanently rejected by the server: %w", key, err)
 		}
 	}
-	return 0, fmt.Errorf("%w: %s: it may be written or not: %w", ErrRetry, key, err)
+	return 0, fmt.Errorf("%w: %s: the write may or may not be stored: %w", ErrRetry, key, err)
 }
 
 // look asks the leader for the record. Its answer may be one revision old, where it leads nobody any more: only a write
@@ -186,7 +186,7 @@ func (v *Vault) look(ctx context.Context, key string) (entry, error) {
 		return entry{}, nil
 	}
 	if err != nil {
-		return entry{}, fmt.Errorf("%w: look at %s: %w", ErrRetry, key, err)
+		return entry{}, fmt.Errorf("%w: read %s: %w", ErrRetry, key, err)
 	}
 	return entryOf(raw.Sequence, raw.Header, raw.Data), nil
 }
@@ -219,5 +219,5 @@ func (v *Vault) change(ctx context.Context, key string, f func(value []byte) ([]
 			return revision, err
 		}
 	}
-	return 0, fmt.Errorf("%w: %s: other writers were first", ErrRetry, key)
+	return 0, fmt.Errorf("%w: %s: too many write conflicts", ErrRetry, key)
 }

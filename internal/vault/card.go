@@ -90,7 +90,7 @@ func (s *setting) run(ctx context.Context) (version uint64, err error) {
 		}
 		return s.version, err
 	}
-	return 0, fmt.Errorf("%w: %s: other writers were first", ErrRetry, s.key)
+	return 0, fmt.Errorf("%w: %s: too many write conflicts", ErrRetry, s.key)
 }
 
 // catchUp waits until the watch has brought the record as it stands.
@@ -194,7 +194,7 @@ func (s *setting) settle(ctx context.Context) error {
 		case day.keyID == under:
 			return nil
 		case r.GetVersion() != s.version:
-			return fmt.Errorf("%w: %s: another version replaced it, under a key that goes", ErrRetry, s.key)
+			return fmt.Errorf("%w: %s: replaced by another version, encrypted with a key that is being rotated out", ErrRetry, s.key)
 		}
 		if err := s.put(ctx, r, day, e.revision); errors.Is(err, errConflict) {
 			err = s.v.catchUp(ctx, s.key)
@@ -205,7 +205,7 @@ func (s *setting) settle(ctx context.Context) error {
 			return err
 		}
 	}
-	return fmt.Errorf("%w: %s: its key goes on turning", ErrRetry, s.key)
+	return fmt.Errorf("%w: %s: the key kept rotating during the write", ErrRetry, s.key)
 }
 
 // dead reports whether the key lives no longer. A card is under one only if its write was stored so late that the keys had turned meanwhile:
@@ -275,7 +275,7 @@ func (v *Vault) openCard(at slot, r *vaultv1.Card, day dayKey) ([]byte, error) {
 func (v *Vault) openKey(at slot, r *vaultv1.Card, day dayKey) ([]byte, error) {
 	own, err := unseal(day.aead, r.GetSealedKey(), v.bound(sealTag, at, uint64(day.number)))
 	if err == nil && len(own) != chacha20poly1305.KeySize {
-		err = unreadable(errors.New("its key has another size"))
+		err = unreadable(errors.New("the record key has the wrong size"))
 	}
 	return own, err
 }
@@ -297,11 +297,11 @@ func seal(a cipher.AEAD, text, bound []byte) []byte {
 
 func unseal(a cipher.AEAD, sealed, bound []byte) ([]byte, error) {
 	if len(sealed) < a.NonceSize() {
-		return nil, unreadable(errors.New("it is shorter than its nonce"))
+		return nil, unreadable(errors.New("the ciphertext is shorter than its nonce"))
 	}
 	text, err := a.Open(nil, sealed[:a.NonceSize()], sealed[a.NonceSize():], bound)
 	if err != nil {
-		err = unreadable(errors.New("it was not sealed so"))
+		err = unreadable(errors.New("decryption failed"))
 	}
 	return text, err
 }

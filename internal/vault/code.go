@@ -250,7 +250,7 @@ func (v *Vault) Void(c Code) bool {
 func (v *Vault) UseCode(ctx context.Context, text string, kind CodeKind, by Spender, at fact.UnixMilli) (Code, error) {
 	use := by.Use
 	if use == (Use{}) || by.Pin == (fact.PinID{}) {
-		return Code{}, errors.New("vault: code: want a use and a pin that are not zero")
+		return Code{}, errors.New("vault: code: want a nonzero use and pin")
 	}
 	key, err := codeKey(text)
 	if err != nil {
@@ -302,9 +302,9 @@ func (v *Vault) UseCode(ctx context.Context, text string, kind CodeKind, by Spen
 func (c Code) check() error {
 	switch {
 	case (c.Wearer == fact.WearerID{}) != (c.Kind == CodeGuest):
-		return errors.New("wearer: want one for a code that pairs, and for no other")
+		return errors.New("wearer: required for pairing codes, and not allowed for guest codes")
 	case c.Made <= 0 || c.Ends <= c.Made:
-		return errors.New("ends: want a time behind that at which it is made")
+		return errors.New("expiry: want a time after the creation time")
 	case (c.Issuer != fact.PinID{}) != c.Kind.ByWearer():
 		return errors.New("issuer: required for device and recovery codes, and not allowed for others")
 	case c.Kind.ByWearer():

@@ -215,12 +215,12 @@ func (v *Vault) KeepTurning(ctx context.Context, every time.Duration) error {
 		case ctx.Err() != nil:
 		case err != nil:
 			if eventlog.Noteworthy(failures) {
-				v.Logger.Warn("the keys of cards did not turn, trying again", "error", err)
+				v.Logger.Warn("vault key rotation failed, retrying", "error", err)
 			}
 			failures++
 		default:
 			failures = 0
-			v.Logger.Info("the keys of cards have turned", "key", done.Key, "cards", done.Cards, "notes", done.Notes)
+			v.Logger.Info("rotated the vault key", "key", done.Key, "cards", done.Cards, "notes", done.Notes)
 		}
 	}
 }
@@ -237,7 +237,7 @@ func KeyMade(folder string) (time.Time, error) { return keyMade(folder, slices.M
 func keyMade(folder string, which func(numbers []uint32) uint32) (time.Time, error) {
 	numbers, err := keyNumbers(folder)
 	if err == nil && len(numbers) == 0 {
-		err = errors.New("vault: no key of the day")
+		err = errors.New("vault: no daily key-encryption key")
 	}
 	if err != nil {
 		return time.Time{}, err

@@ -225,7 +225,7 @@ func (v *Vault) takeKeys() error {
 			if !known {
 				var err error
 				if k, err = readKey(v.Keys, id.number); err == nil && k.keyID != id {
-					err = fmt.Errorf("vault: key %d: the file has another one than the gateways use", id.number)
+					err = fmt.Errorf("vault: key %d: the file contains a different key from the one that the gateways use", id.number)
 				}
 				if err != nil {
 					failed = append(failed, err)

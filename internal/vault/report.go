@@ -24,7 +24,7 @@ const (
 )
 
 // errLeft is for calls that a gateway still answers when it ends.
-var errLeft = fmt.Errorf("%w: this gateway ends", ErrRetry)
+var errLeft = fmt.Errorf("%w: this gateway is shutting down", ErrRetry)
 
 // instance is one start of a gateway, as its own record knows it.
 type instance struct {
@@ -79,7 +79,7 @@ func (v *Vault) keepReporting(ctx context.Context) error {
 		if err := errors.Join(v.takeKeys(), v.Report(ctx, 0), v.removeSuspects(ctx)); err == nil {
 			failures = 0
 		} else if failures++; ctx.Err() == nil && eventlog.Noteworthy(failures-1) {
-			v.Logger.Warn("the vault was not written to, trying again", "error", err)
+			v.Logger.Warn("writing to the vault failed, retrying", "error", err)
 		}
 		select {
 		case <-ticker.C:
@@ -192,7 +192,7 @@ func (v *Vault) settle(ctx context.Context) error {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	if e.gone || r.GetStopped() {
-		v.Logger.Warn("this gateway's record in the vault was stopped: it begins as a new instance", "record", key)
+		v.Logger.Warn("this gateway's record in the vault was marked as stopped: registering as a new instance", "record", key)
 		v.own.begin(v.now())
 		v.keys = held{}
 		return nil

@@ -42,7 +42,7 @@ func sessionKey(id fact.SessionID) string { return sessionPrefix + idText(id) }
 // ErrEnded: the session ended, or the roster forbids it, for good. ErrOther: another app, pin or wearer has it. ErrRetry.
 func (v *Vault) OpenSession(ctx context.Context, s Session) (Session, error) {
 	if s.ID == (fact.SessionID{}) || s.Wearer == (fact.WearerID{}) || s.Pin == (fact.PinID{}) || s.Thumbprint == (access.Thumbprint{}) || s.Made <= 0 {
-		return Session{}, errors.New("vault: session: want an id, a wearer, a pin, a thumbprint and when it was made, none of them zero")
+		return Session{}, errors.New("vault: session: want a nonzero id, wearer, pin, thumbprint and creation time")
 	}
 	key := sessionKey(s.ID)
 	s.Used = s.Made
@@ -87,7 +87,7 @@ func (v *Vault) admit(key string, value []byte) error {
 		return err
 	}
 	if v.forbids(key, value) {
-		return fmt.Errorf("vault: %s: the roster forbids it: %w", key, ErrEnded)
+		return fmt.Errorf("vault: %s: not allowed by the roster: %w", key, ErrEnded)
 	}
 	return nil
 }
@@ -170,7 +170,7 @@ func (v *Vault) lookBehind(ctx context.Context, key string) (entry, error) {
 	asked := v.now()
 	v.hurry()
 	if err := v.watched(ctx, func() bool { return v.own.proven.monotonic > asked.monotonic }); err != nil {
-		return entry{}, fmt.Errorf("%w: no report has come back: %w", ErrRetry, err)
+		return entry{}, fmt.Errorf("%w: no status report has been confirmed: %w", ErrRetry, err)
 	}
 	return v.held(key), nil
 }

@@ -76,9 +76,9 @@ func Create(ctx context.Context, nc *nats.Conn, games string, epoch uint32, repl
 	switch {
 	case err == nil, errors.Is(err, jetstream.ErrStreamNameAlreadyInUse):
 	case answered && api.Code != http.StatusServiceUnavailable && api.ErrorCode != codeNoPeers:
-		return fmt.Errorf("vault: make %s: %w", bucket, err)
+		return fmt.Errorf("vault: create %s: %w", bucket, err)
 	default:
-		return fmt.Errorf("%w: make %s: %w", ErrRetry, bucket, err)
+		return fmt.Errorf("%w: create %s: %w", ErrRetry, bucket, err)
 	}
 	_, err = openStream(ctx, js, bucket)
 	return err
@@ -101,7 +101,7 @@ func Epochs(ctx context.Context, nc *nats.Conn, games string) (epochs []uint32, 
 	}
 	slices.Sort(epochs)
 	if err := names.Err(); err != nil {
-		return nil, fmt.Errorf("%w: which vaults there are: %w", ErrRetry, err)
+		return nil, fmt.Errorf("%w: list vaults: %w", ErrRetry, err)
 	}
 	return epochs, nil
 }
@@ -126,7 +126,7 @@ func Opened(ctx context.Context, nc *nats.Conn, games string, epoch uint32) (boo
 		return false, nil
 	}
 	if err != nil {
-		return false, fmt.Errorf("%w: look at %s: %w", ErrRetry, keysKey, err)
+		return false, fmt.Errorf("%w: read %s: %w", ErrRetry, keysKey, err)
 	}
 	return true, nil
 }
@@ -173,21 +173,21 @@ func checkStream(bucket string, c jetstream.StreamConfig) error {
 		setting string
 		holds   bool
 	}{
-		{"its own subjects, and nobody else's messages", len(c.Subjects) == 1 && c.Subjects[0] == subjectPrefix+bucket+".>" &&
+		{"only the vault's own subjects, without transforms, mirrors or sources", len(c.Subjects) == 1 && c.Subjects[0] == subjectPrefix+bucket+".>" &&
 			c.SubjectTransform == nil && c.Mirror == nil && len(c.Sources) == 0},
-		{"storage file, written at once", c.Storage == jetstream.FileStorage && c.PersistMode == jetstream.DefaultPersistMode},
+		{"storage file and persist_mode default", c.Storage == jetstream.FileStorage && c.PersistMode == jetstream.DefaultPersistMode},
 		{"retention limits", c.Retention == jetstream.LimitsPolicy},
 		{"discard new", c.Discard == jetstream.DiscardNew},
 		{"history 1", c.MaxMsgsPerSubject == 1},
-		{"no limit of messages or age", c.MaxMsgs <= 0 && c.MaxAge == 0 && !c.AllowMsgTTL},
+		{"no limit on message count or age", c.MaxMsgs <= 0 && c.MaxAge == 0 && !c.AllowMsgTTL},
 		{"no direct gets", !c.AllowDirect && !c.MirrorDirect},
 		{"deny_delete", c.DenyDelete},
 		{"deny_purge and no rollups", c.DenyPurge && !c.AllowRollup},
 		{"allow_atomic, and no_ack off", c.AllowAtomicPublish && !c.NoAck},
 	} {
 		if !rule.holds {
-			return fmt.Errorf(`vault: stream %s: it cannot hold a vault: want %s; change the setting with "nats stream edit", `+
-				`or if NATS refuses, run "pinfold restore" on an empty cluster`, c.Name, rule.setting)
+			return fmt.Errorf(`vault: stream %s: unsafe configuration: want %s; change the setting with "nats stream `+
+				`edit", or if NATS refuses, run "pinfold restore" on an empty cluster`, c.Name, rule.setting)
 		}
 	}
 	return nil

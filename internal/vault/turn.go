@@ -30,7 +30,7 @@ func (v *Vault) putKeysInForce(ctx context.Context) error {
 		return err
 	}
 	if err := MakeKey(v.Keys); err != nil {
-		return fmt.Errorf("%w: `pinfold admin secrets` makes it where gateways cannot write", err)
+		return fmt.Errorf("%w: if gateways cannot write to this directory, create the key with `pinfold admin secrets`", err)
 	}
 	numbers, err := keyNumbers(v.Keys)
 	if err != nil {
@@ -76,7 +76,7 @@ func decodeKeys(e entry) (keyring, error) {
 		ring.living = append(ring.living, id)
 	}
 	if !slices.ContainsFunc(ring.living, func(id keyID) bool { return id.number == ring.sealing }) {
-		return ring, fmt.Errorf("vault: %s: the record cannot be read: key %d seals, and does not live", keysKey, ring.sealing)
+		return ring, fmt.Errorf("vault: %s: the record cannot be read: encryption key %d is not among the live keys", keysKey, ring.sealing)
 	}
 	return ring, nil
 }
@@ -173,7 +173,7 @@ func (t *turn) read(ctx context.Context, revision uint64) (keyring, error) {
 	case unread != nil:
 		err = unread
 	case ring.revision == 0:
-		err = fmt.Errorf("%w: it has no keys yet", ErrRetry)
+		err = fmt.Errorf("%w: the vault has no keys yet", ErrRetry)
 	}
 	return ring, err
 }
@@ -242,7 +242,7 @@ func (t *turn) finish(ctx context.Context, ring keyring) error {
 // buryErased leaves a tombstone where the card of an erased wearer is or could be, for all whom any gateway had folded.
 func (t *turn) buryErased(ctx context.Context) error {
 	if err := t.v.Roster.Wait(ctx, t.v.Need()); err != nil {
-		return fmt.Errorf("%w: the roster: %w", ErrRetry, err)
+		return fmt.Errorf("%w: wait for the roster: %w", ErrRetry, err)
 	}
 	for _, w := range t.v.Roster.AllErased() {
 		if key := cardKey(w); !t.v.held(key).gone {
@@ -301,7 +301,7 @@ func (t *turn) passOver(ctx context.Context, waits map[string]entry, began momen
 		}
 		if now.since(began) > named && !s.told {
 			s.told = true
-			t.v.Logger.Info("the turn of the keys waits for a gateway: it is silent, or does not see the new key", "record", key)
+			t.v.Logger.Info("key rotation is waiting for a gateway that is unresponsive or cannot see the new key", "record", key)
 		}
 		t.seen[key] = s
 	}

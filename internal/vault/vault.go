@@ -44,21 +44,21 @@ import (
 // The errors that callers tell apart. ErrRetry passes, and ErrNotThere is one of these. ErrReplaced ends a gateway, and the
 // others are final for what was asked.
 var (
-	ErrRetry    = errors.New("vault: not now, try again")
-	ErrNotThere = fmt.Errorf("%w: it is not there, or not yet", ErrRetry)
-	ErrNoVault  = errors.New("vault: no bucket of these Games and this epoch")
+	ErrRetry    = errors.New("vault: temporarily unavailable, try again")
+	ErrNotThere = fmt.Errorf("%w: record not found yet", ErrRetry)
+	ErrNoVault  = errors.New("vault: no bucket for these Games and this epoch")
 	ErrReplaced = errors.New("vault: the bucket was replaced by another epoch")
 
-	ErrEnded    = errors.New("it has ended, for ever")
-	ErrNone     = errors.New("there is none")
-	ErrOther    = errors.New("it is another's")
-	ErrExpired  = errors.New("its time is over")
-	ErrReplayed = errors.New("this renewal was granted already")
+	ErrEnded    = errors.New("permanently ended")
+	ErrNone     = errors.New("not found")
+	ErrOther    = errors.New("already in use by another owner")
+	ErrExpired  = errors.New("expired")
+	ErrReplayed = errors.New("this renewal was already granted")
 	ErrTooOften = fmt.Errorf("more than %d renewals in %v", maxRenewals, renewalMemory)
-	ErrNotDue   = errors.New("its time has not come")
-	ErrRefused  = errors.New("it was refused")
-	ErrTooLate  = errors.New("it has begun")
-	ErrNoCode   = errors.New("no code has such a text: want 16 of a-z and 2-7")
+	ErrNotDue   = errors.New("not due yet")
+	ErrRefused  = errors.New("already refused")
+	ErrTooLate  = errors.New("already started")
+	ErrNoCode   = errors.New("invalid code: want 16 characters from a-z and 2-7")
 )
 
 // Roster is what a gateway has folded of the log.
@@ -185,7 +185,7 @@ func (v *Vault) Ready() error {
 		return err
 	}
 	if folded < v.need() {
-		return fmt.Errorf("%w: the roster has folded up to %d, and %d is needed", ErrRetry, folded, v.need())
+		return fmt.Errorf("%w: the roster has applied the log up to %d, but %d is needed", ErrRetry, folded, v.need())
 	}
 	return nil
 }
@@ -203,11 +203,11 @@ func (v *Vault) fresh(lasts time.Duration) error {
 	case len(v.mem.unread) > 0:
 		return fmt.Errorf("%w: %w", ErrRetry, errors.Join(slices.Collect(maps.Values(v.mem.unread))...))
 	case v.mem.exact > 0 && v.mem.keys.revision == 0:
-		return fmt.Errorf("%w: it has no keys yet: a restore writes them last", ErrRetry)
+		return fmt.Errorf("%w: the vault has no keys yet: a restore writes them last", ErrRetry)
 	case !proven:
-		return fmt.Errorf("%w: no report of this gateway has come back yet", ErrRetry)
+		return fmt.Errorf("%w: no status report from this gateway has been confirmed yet", ErrRetry)
 	case age+lasts >= freshFor:
-		return fmt.Errorf("%w: the last report of this gateway that came back was sent %v ago", ErrRetry, age.Round(time.Millisecond))
+		return fmt.Errorf("%w: this gateway's last confirmed status report was sent %v ago", ErrRetry, age.Round(time.Millisecond))
 	}
 	return nil
 }
@@ -265,7 +265,7 @@ func (v *Vault) brought(ctx context.Context, revision uint64) error {
 // reached waits until the watch has brought the revision: until it is exact, there or behind it.
 func (v *Vault) reached(ctx context.Context, revision uint64) error {
 	if err := v.watched(ctx, func() bool { return v.mem.exact >= revision }); err != nil {
-		return fmt.Errorf("%w: the watch has not brought revision %d: %w", ErrRetry, revision, err)
+		return fmt.Errorf("%w: the watch has not reached revision %d: %w", ErrRetry, revision, err)
 	}
 	return nil
 }

@@ -44,7 +44,7 @@ func (v *Vault) watch(ctx context.Context) error {
 			failures = 0
 		}
 		if eventlog.Noteworthy(failures) {
-			v.Logger.Warn("the vault's watch was cut off, beginning again", "error", err)
+			v.Logger.Warn("the vault watch was interrupted, restarting it", "error", err)
 		}
 		if !sleep.For(ctx, watchAgain) {
 			return nil
@@ -97,7 +97,7 @@ func (v *Vault) consume(ctx context.Context) (name string, err error) {
 		InactiveThreshold: consumerIdle, MemoryStorage: true, Replicas: 1,
 	})
 	if errors.Is(err, jetstream.ErrStreamNotFound) {
-		return "", fmt.Errorf("%w: %s is gone", ErrReplaced, v.bucket)
+		return "", fmt.Errorf("%w: %s no longer exists", ErrReplaced, v.bucket)
 	}
 	if err != nil {
 		return "", err
@@ -120,7 +120,7 @@ func (r *reading) answer(ctx context.Context, sub *nats.Subscription) error {
 		m, err := sub.NextMsgWithContext(waiting)
 		cancel()
 		if err != nil {
-			return fmt.Errorf("nothing heard for %v: %w", maxSilence, err)
+			return fmt.Errorf("nothing received for %v: %w", maxSilence, err)
 		}
 		status := m.Header.Get("Status")
 		switch {
@@ -136,7 +136,7 @@ func (r *reading) answer(ctx context.Context, sub *nats.Subscription) error {
 		case status == "408": // nothing came
 			return nil
 		default:
-			return fmt.Errorf("the watch's consumer: %s %s", status, m.Header.Get("Description"))
+			return fmt.Errorf("watch consumer status: %s %s", status, m.Header.Get("Description"))
 		}
 	}
 	return nil
@@ -145,14 +145,14 @@ func (r *reading) answer(ctx context.Context, sub *nats.Subscription) error {
 func (r *reading) take(m *nats.Msg) error {
 	meta, err := m.Metadata()
 	if err != nil {
-		return fmt.Errorf("a record without its place: %w", err)
+		return fmt.Errorf("received a record without position metadata: %w", err)
 	}
 	if r.delivered++; meta.Sequence.Consumer != r.delivered {
 		return fmt.Errorf("delivery %d follows %d", meta.Sequence.Consumer, r.delivered-1)
 	}
 	key, ok := strings.CutPrefix(m.Subject, r.v.subjects)
 	if !ok {
-		return fmt.Errorf("subject %.80q is none of the bucket's", m.Subject)
+		return fmt.Errorf("subject %.80q does not belong to the bucket", m.Subject)
 	}
 	// The message holds the whole of what was read from the network.
 	r.v.bring(r.mem, key, entryOf(meta.Sequence.Stream, m.Header, bytes.Clone(m.Data)))

@@ -65,7 +65,7 @@ type TornError struct {
 }
 
 func (e *TornError) Error() string {
-	return fmt.Sprintf("%s: line %d, the last one, is torn: want a line break behind it; the %d bytes before it are whole", e.Path, e.Line, e.Size)
+	return fmt.Sprintf("%s: the last line, %d, is truncated: want a final newline; the first %d bytes are intact", e.Path, e.Line, e.Size)
 }
 
 // Withdrawals is a gateway's own list of withdrawals, a file that is only added to. All methods may be called by any number of
@@ -87,7 +87,7 @@ func OpenWithdrawals(path string, logger *slog.Logger) (*Withdrawals, error) {
 	w := &Withdrawals{path: path}
 	torn, err := w.mend()
 	if torn != nil {
-		logger.Warn("the list of withdrawals had a torn last line, which was cut off", "error", torn)
+		logger.Warn("removed a truncated last line from the withdrawals list", "error", torn)
 	}
 	return w, err
 }
@@ -108,7 +108,7 @@ func (w *Withdrawals) mend() (torn, err error) {
 		return nil, fmt.Errorf("withdrawals: %w", err)
 	}
 	if size < w.size {
-		return nil, fmt.Errorf("withdrawals: %s: %d bytes are whole, and %d were: it was removed or cut, and what it held must be brought back", w.path, size, w.size)
+		return nil, fmt.Errorf("withdrawals: %s: has %d intact bytes, but had %d: the file was deleted or truncated; restore its contents", w.path, size, w.size)
 	}
 	w.size, w.sure = size, true
 	return torn, nil
@@ -226,10 +226,10 @@ func parseWithdrawal(line []byte) (w Withdrawal, err error) {
 	d := json.NewDecoder(bytes.NewReader(line))
 	d.DisallowUnknownFields()
 	if err := d.Decode(&w); err != nil {
-		return w, fmt.Errorf("no withdrawal: %w", err)
+		return w, fmt.Errorf("invalid withdrawal: %w", err)
 	}
 	if _, err := d.Token(); !errors.Is(err, io.EOF) {
-		return w, errors.New("no withdrawal: want one object a line")
+		return w, errors.New("invalid withdrawal: want one object per line")
 	}
 	return w, w.check()
 }
@@ -262,9 +262,9 @@ func (w Withdrawal) check() error {
 	} {
 		switch must := slices.Contains(fields.must, name); {
 		case must && !has:
-			return fmt.Errorf("%s: %s: want one", w.Kind, name)
+			return fmt.Errorf("%s: %s: is required", w.Kind, name)
 		case has && !must && !slices.Contains(fields.may, name):
-			return fmt.Errorf("%s: %s: want none", w.Kind, name)
+			return fmt.Errorf("%s: %s: is not allowed", w.Kind, name)
 		}
 	}
 	return nil

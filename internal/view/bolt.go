@@ -215,7 +215,7 @@ func (r *boltReader) open(b *boltBucket, key, stored []byte) []byte {
 	}
 	value, checksum, ok := split(stored)
 	if !ok || r.of(b.seed, key, value) != checksum {
-		panic(damage{"bucket " + b.name + ": a value does not have its checksum"})
+		panic(damage{"bucket " + b.name + ": a value does not match its checksum"})
 	}
 	return value
 }
@@ -368,7 +368,7 @@ func (tx *boltTx) begin() {
 	}
 	v := tx.Get(sumBucket, sumKey)
 	if v == nil {
-		panic(damage{"its summary is missing"})
+		panic(damage{"the summary record is missing"})
 	}
 	_, tx.summary = decodeSummary(v)
 }

@@ -15,9 +15,9 @@ type DamagedError struct {
 
 func (e *DamagedError) Error() string {
 	if e.Aside != "" {
-		return fmt.Sprintf("%s was damaged and is %s now: %s", e.Path, e.Aside, e.Reason)
+		return fmt.Sprintf("%s was corrupt and was moved to %s: %s", e.Path, e.Aside, e.Reason)
 	}
-	return fmt.Sprintf("%s is damaged: %s", e.Path, e.Reason)
+	return fmt.Sprintf("%s is corrupt: %s", e.Path, e.Reason)
 }
 
 // FormatError says that another version of this program wrote the file.
@@ -64,7 +64,7 @@ func (b *Bolt) caught(err *error) {
 			error
 			Addr() uintptr
 		}); ok {
-			*err = b.condemn("reading it: " + fault.Error())
+			*err = b.condemn("read failed: " + fault.Error())
 			return
 		}
 		panic(p)

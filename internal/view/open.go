@@ -148,7 +148,7 @@ func lock(path string, flag int) (*os.File, error) {
 		return nil, err
 	}
 	if !info.Mode().IsRegular() {
-		return nil, &DamagedError{Path: path, Reason: "it is a folder or a device: want a file"}
+		return nil, &DamagedError{Path: path, Reason: "the path is a directory or device: want a regular file"}
 	}
 	for end := time.Now().Add(lockTimeout); ; {
 		opened, err := os.OpenFile(path, flag, 0)
@@ -164,7 +164,7 @@ func lock(path string, flag int) (*os.File, error) {
 			return nil, fmt.Errorf("locking %s: %w", path, err)
 		}
 		if time.Now().After(end) {
-			return nil, fmt.Errorf("%s: %w (does another process use it?)", path, bbolterrors.ErrTimeout)
+			return nil, fmt.Errorf("%s: %w (is another process using it?)", path, bbolterrors.ErrTimeout)
 		}
 		<-time.After(lockTimeout / 20)
 	}

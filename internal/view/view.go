@@ -42,11 +42,11 @@ func checkPut(bucket string, key, value []byte) error {
 	case bucket == "":
 		return errors.New("a bucket has no name")
 	case reserved(bucket):
-		return fmt.Errorf("bucket %s: its name begins with a dot, as those of package view do", bucket)
+		return fmt.Errorf("bucket %s: names that start with a dot are reserved for package view", bucket)
 	case len(key) == 0 || len(value) == 0:
 		return fmt.Errorf("bucket %s: a key or a value is empty", bucket)
 	case len(key) > bbolt.MaxKeySize:
-		return fmt.Errorf("bucket %s: a key of %d bytes: want at most %d", bucket, len(key), bbolt.MaxKeySize)
+		return fmt.Errorf("bucket %s: key has %d bytes: want at most %d", bucket, len(key), bbolt.MaxKeySize)
 	}
 	return nil
 }

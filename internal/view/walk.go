@@ -79,14 +79,14 @@ func readMeta(file io.ReaderAt, size int64) (newest meta, err error) {
 		return newest, err
 	}
 	if second.pageSize != first.pageSize {
-		return newest, errors.New("its two meta pages have different page sizes")
+		return newest, errors.New("the two meta pages have different page sizes")
 	}
 	newest = first
 	if second.transaction > first.transaction {
 		newest = second
 	}
 	if newest.end < 4 || newest.end > uint64(size)/newest.pageSize {
-		return newest, fmt.Errorf("it has %d bytes: want %d pages of %d bytes (was it cut?)", size, newest.end, newest.pageSize)
+		return newest, fmt.Errorf("the file has %d bytes: want %d pages of %d bytes (was it truncated?)", size, newest.end, newest.pageSize)
 	}
 	return newest, nil
 }
@@ -94,7 +94,7 @@ func readMeta(file io.ReaderAt, size int64) (newest meta, err error) {
 func metaPage(file io.ReaderAt, size int64, id, pageSize uint64) (m meta, err error) {
 	page := make([]byte, metaEnd)
 	if size < int64(id*pageSize)+metaEnd {
-		return m, fmt.Errorf("it has %d bytes, which is too short for meta page %d", size, id)
+		return m, fmt.Errorf("the file has %d bytes, which is too short for meta page %d", size, id)
 	}
 	if _, err := file.ReadAt(page, int64(id*pageSize)); err != nil {
 		return m, fmt.Errorf("meta page %d: %w", id, err)
@@ -107,11 +107,11 @@ func metaPage(file io.ReaderAt, size int64, id, pageSize uint64) (m meta, err er
 	}
 	switch {
 	case native.Uint32(page[16:]) != magic || native.Uint32(page[20:]) != version:
-		return m, fmt.Errorf("meta page %d is not one of a bbolt file", id)
+		return m, fmt.Errorf("meta page %d is not a bbolt meta page", id)
 	case native.Uint64(page[72:]) != sum.Sum64():
-		return m, fmt.Errorf("meta page %d does not have the checksum that it names", id)
+		return m, fmt.Errorf("meta page %d does not match its checksum", id)
 	case native.Uint64(page) != id || native.Uint16(page[8:]) != flagMeta:
-		return m, fmt.Errorf("meta page %d has the head of another page", id)
+		return m, fmt.Errorf("meta page %d has the header of another page", id)
 	case m.pageSize < minPageSize || m.pageSize > maxPageSize || m.pageSize&(m.pageSize-1) != 0:
 		return m, fmt.Errorf("meta page %d: page size %d: want a power of two, %d to %d", id, m.pageSize, minPageSize, maxPageSize)
 	}
@@ -171,7 +171,7 @@ func (w *walk) root(page uint64) error {
 // verdict compares what was walked with the summary.
 func (w *walk) verdict() (format uint32, err error) {
 	if w.sum != w.want {
-		return 0, fmt.Errorf("it holds %d pairs with the sum %016x: want %d with %016x", w.sum.pairs, w.sum.total, w.want.pairs, w.want.total)
+		return 0, fmt.Errorf("found %d pairs with checksum %016x: want %d with %016x", w.sum.pairs, w.sum.total, w.want.pairs, w.want.total)
 	}
 	return w.format, nil
 }
@@ -212,15 +212,15 @@ func (w *walk) page(id uint64, depth int) ([]byte, error) {
 		return nil, fmt.Errorf("page %d: %w", id, err)
 	}
 	if native.Uint64(page) != id {
-		return nil, fmt.Errorf("page %d: it says that it is page %d", id, native.Uint64(page))
+		return nil, fmt.Errorf("page %d: the header says page %d", id, native.Uint64(page))
 	}
 	more := uint64(native.Uint32(page[12:]))
 	if more >= w.end-id {
-		return nil, fmt.Errorf("page %d: %d pages follow it: want fewer than %d", id, more, w.end-id)
+		return nil, fmt.Errorf("page %d: %d overflow pages: want fewer than %d", id, more, w.end-id)
 	}
 	for i := id; i <= id+more; i++ {
 		if w.seen[i/64]>>(i%64)&1 == 1 {
-			return nil, fmt.Errorf("page %d: it is in two places", i)
+			return nil, fmt.Errorf("page %d: referenced twice", i)
 		}
 		w.seen[i/64] |= 1 << (i % 64)
 	}
@@ -276,7 +276,7 @@ func (w *walk) branch(page []byte, depth int) (first []byte, err error) {
 			return nil, err
 		}
 		if len(key) == 0 || !bytes.Equal(key, below) {
-			return nil, errors.New("a key that is not the first one of the page that it stands for")
+			return nil, errors.New("a branch key does not match the first key of its child page")
 		}
 		if i == 0 {
 			first = key
@@ -300,7 +300,7 @@ func (w *walk) leaf(page []byte) (first []byte, err error) {
 		}
 		key, value := both[:keySize], both[keySize:]
 		if len(key) == 0 || w.last != nil && bytes.Compare(w.last, key) >= 0 {
-			return nil, errors.New("its keys do not ascend")
+			return nil, errors.New("keys are not in ascending order")
 		}
 		w.last = append(w.last[:0], key...)
 		if i == 0 {
@@ -326,7 +326,7 @@ func (w *walk) pair(flags uint32, key, value []byte) error {
 	}
 	plain, checksum, ok := split(value)
 	if !ok || w.of(w.seed, key, plain) != checksum {
-		return errors.New("a value does not have its checksum")
+		return errors.New("a value does not match its checksum")
 	}
 	if w.bucket == sumBucket {
 		w.format, w.want = decodeSummary(plain)
@@ -345,7 +345,7 @@ func (w *walk) nest(flags uint32, key, value []byte) error {
 	if n.page == 0 {
 		n.inline = bytes.Clone(value[bucketHead:])
 		if len(n.inline) < pageHead || native.Uint64(n.inline) != 0 || native.Uint16(n.inline[8:]) != flagLeaf {
-			return errors.New("an inline bucket that is no leaf")
+			return errors.New("an inline bucket is not a leaf")
 		}
 	}
 	if n.name == sumBucket {
@@ -376,7 +376,7 @@ func (w *walk) freelist(id uint64) error {
 	for i := range count {
 		free := native.Uint64(ids[8*i:])
 		if free <= last || free >= w.end {
-			return fmt.Errorf("freelist: page %d behind %d: want ascending, less than %d", free, last, w.end)
+			return fmt.Errorf("freelist: page %d after %d: want ascending order, below %d", free, last, w.end)
 		}
 		if w.seen[free/64]>>(free%64)&1 == 1 {
 			return fmt.Errorf("freelist: page %d is in use", free)

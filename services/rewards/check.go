@@ -33,7 +33,7 @@ func Check(r kv.Reader) error {
 		c.errs = append(c.errs, err)
 	}
 	if got := totalsOf(r); got != c.sum {
-		c.failf("totals: are %v, the records add up to %v", got, c.sum)
+		c.failf("totals: stored as %v, but the records add up to %v", got, c.sum)
 	}
 	return errors.Join(c.errs...)
 }
@@ -84,7 +84,7 @@ func (c *checker) checkWearer(w fact.WearerID, v []byte) {
 	}
 	rec := decodeRecord(v)
 	if !bytes.Equal(rec.encode(), v) {
-		c.failf("wearer %v: record %x is not in its one form", w, v)
+		c.failf("wearer %v: record %x is not in canonical form", w, v)
 	}
 	// The head follows from the awards, but for these.
 	want := c.checkAwards(w, rec)
@@ -93,7 +93,7 @@ func (c *checker) checkWearer(w fact.WearerID, v []byte) {
 		c.failf("wearer %v: head %+v, want %+v", w, rec.head, want)
 	}
 	if rec.complete && rec.held == 0 {
-		c.failf("wearer %v: a complete collection of nothing", w)
+		c.failf("wearer %v: collection is marked complete but is empty", w)
 	}
 	for i, share := range rec.share() {
 		c.sum[i] += share
@@ -115,10 +115,10 @@ func (c *checker) checkAwards(w fact.WearerID, rec record) head {
 			c.failf("wearer %v: award %v/%d has no key that names the wearer", w, a.cause, a.index)
 		}
 		if i > 0 && (a.cause < last.cause || a.cause == last.cause && a.index <= last.index) {
-			c.failf("wearer %v: award %v/%d stands after %v/%d", w, a.cause, a.index, last.cause, last.index)
+			c.failf("wearer %v: award %v/%d is out of order after %v/%d", w, a.cause, a.index, last.cause, last.index)
 		}
 		if a.medal == 0 && (!c.isSport(a.sport) || given[a.sport]) {
-			c.failf("wearer %v: award %v/%d is of sport %d, unknown or given twice", w, a.cause, a.index, a.sport)
+			c.failf("wearer %v: award %v/%d is for sport %d, which is unknown or was awarded twice", w, a.cause, a.index, a.sport)
 		}
 		if a.medal != 0 && (a.medal != h.medal+1 || a.medal > fact.Gold || a.sport != 0) {
 			c.failf("wearer %v: award %v/%d is medal %v of sport %d after %v", w, a.cause, a.index, a.medal, a.sport, h.medal)
@@ -133,7 +133,7 @@ func (c *checker) checkAwards(w fact.WearerID, rec record) head {
 		}
 	}
 	if rec.chosen != 0 && !chosen {
-		c.failf("wearer %v: chose sport %d and does not hold it", w, rec.chosen)
+		c.failf("wearer %v: chose sport %d but does not have its background", w, rec.chosen)
 	}
 	return h.head
 }

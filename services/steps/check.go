@@ -64,7 +64,7 @@ func (c *checker) checkRules() {
 	for i := range len(c.rules.zone) / offsetSize {
 		z := c.rules.entry(i)
 		c.want(z.Quarters >= -mostBehind && z.Quarters <= mostAhead, "rules: zone[%d]: %d quarter hours", i, z.Quarters)
-		c.want(i == 0 || z.From > c.rules.entry(i-1).From, "rules: zone[%d]: from slot %d, not after the one before", i, z.From)
+		c.want(i == 0 || z.From > c.rules.entry(i-1).From, "rules: zone[%d]: starts at slot %d, not after the previous entry", i, z.From)
 	}
 }
 
@@ -80,8 +80,8 @@ func (c *checker) checkDay(k, v []byte) {
 		c.want(false, "%v of %v: a day without steps", day, w)
 		return
 	}
-	c.want(bytes.Equal(rec.encode(), v), "%v of %v: record %x is not in its one form", day, w, v)
-	c.want(rec.steps == sum, "%v of %v: %d steps, its slots add up to %d", day, w, rec.steps, sum)
+	c.want(bytes.Equal(rec.encode(), v), "%v of %v: record %x is not in canonical form", day, w, v)
+	c.want(rec.steps == sum, "%v of %v: %d steps, but the slots add up to %d", day, w, rec.steps, sum)
 	c.boards.Expect(boardOf(day), w, sum)
 	c.sum.Days++
 	c.sum.Steps += uint64(sum)
@@ -98,7 +98,7 @@ func (c *checker) checkSlots(w fact.WearerID, day fact.Day, rec *record) (sum ui
 		}
 		slot := slotAt(day, place)
 		of := slot >= 0 && slot <= math.MaxUint32 && c.rules.dayOf(fact.Slot(slot)) == day
-		c.want(of, "%v of %v: slot %d is not of that day", day, w, slot)
+		c.want(of, "%v of %v: slot %d is outside that day", day, w, slot)
 		sum += uint32(steps)
 	}
 	return sum
@@ -108,8 +108,8 @@ func (c *checker) checkTotals() {
 	t := Totals(c.r)
 	c.want(t.Reports == t.Outcomes(), "totals: %d reports have %d outcomes", t.Reports, t.Outcomes())
 	c.want(t.Counted == 0 || c.rules.adopted(), "totals: %d reports counted without rules", t.Counted)
-	c.want(t.Counted > 0 || c.sum.Days == 0, "totals: no report counted, and there are %d days", c.sum.Days)
-	c.want(t.Days == c.sum.Days, "totals: %d days, the records are %d", t.Days, c.sum.Days)
-	c.want(t.Goals == c.sum.Goals, "totals: %d goals, the records have %d", t.Goals, c.sum.Goals)
-	c.want(t.Steps == c.sum.Steps, "totals: %d steps, the records add up to %d", t.Steps, c.sum.Steps)
+	c.want(t.Counted > 0 || c.sum.Days == 0, "totals: no report was counted, but there are %d days", c.sum.Days)
+	c.want(t.Days == c.sum.Days, "totals: %d days, but the records have %d", t.Days, c.sum.Days)
+	c.want(t.Goals == c.sum.Goals, "totals: %d goals, but the records have %d", t.Goals, c.sum.Goals)
+	c.want(t.Steps == c.sum.Steps, "totals: %d steps, but the records add up to %d", t.Steps, c.sum.Steps)
 }

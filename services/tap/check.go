@@ -94,9 +94,9 @@ func (c *checker) checkLayouts() {
 func (c *checker) checkEras() {
 	for i, e := range c.eras {
 		lasts := i == len(c.eras)-1
-		c.want(lasts == (e.limit == noLimit), "era %v has the limit %v, and of %d eras is number %d", e.seq, e.limit, len(c.eras), i+1)
+		c.want(lasts == (e.limit == noLimit), "era %v has the wrong limit %v for its position (%d eras, this is number %d)", e.seq, e.limit, len(c.eras), i+1)
 		c.want(i == 0 || c.eras[i-1].seq < e.seq, "era %v does not come before era %v", c.eras[max(i, 1)-1].seq, e.seq)
-		c.want(!lasts || e.dead == 0, "era %v lasts, and up to %v all is dead", e.seq, e.dead)
+		c.want(!lasts || e.dead == 0, "era %v is current, but is marked expired up to %v", e.seq, e.dead)
 	}
 }
 
@@ -110,7 +110,7 @@ func (c *checker) checkHalves() {
 		live := !era.overdue(h.deadline, now)
 		due := dueKey(era.seq, h.deadline, h.seq)
 		c.want(bytes.Equal(c.r.Get(bucketDue, due), k), "half %v is not in the due index", h.seq)
-		c.want(bytes.Compare(era.frontKey(), due) < 0, "half %v is not behind the front of its era", h.seq)
+		c.want(bytes.Compare(era.frontKey(), due) < 0, "half %v is not after the front of its era", h.seq)
 		if h.pending {
 			c.counted.Pending++
 			pin, _ := roster.PinByID(c.r, h.author)
@@ -129,7 +129,7 @@ func (c *checker) checkDue() {
 		c.want(rec != nil, "half %v is due and has no record", seq)
 		if rec != nil {
 			h := decodeHalf(v, rec)
-			c.want(h.deadline == deadline && h.seq == seq, "half %v is due at %v, by its record half %v at %v", seq, deadline, h.seq, h.deadline)
+			c.want(h.deadline == deadline && h.seq == seq, "half %v is indexed as due at %v, but its record has half %v due at %v", seq, deadline, h.seq, h.deadline)
 		}
 	}
 }
@@ -166,9 +166,9 @@ func (c *checker) checkPairs() {
 		c.checkSide(p, p.lo)
 		c.checkSide(p, p.hi)
 		f, formed := FriendshipByCause(c.r, p.cause)
-		c.want(formed == (p.cause != 0), "pair %v %v: there is no friendship %v", p.lo, p.hi, p.cause)
-		c.want(!formed || f.Lo == p.lo && f.Hi == p.hi, "pair %v %v: friendship %v is another pair's", p.lo, p.hi, p.cause)
-		c.want(p.standing == standingBy(f, formed), "pair %v %v has standing %d, by its friendship %d", p.lo, p.hi, p.standing, standingBy(f, formed))
+		c.want(formed == (p.cause != 0), "pair %v %v: friendship %v does not exist", p.lo, p.hi, p.cause)
+		c.want(!formed || f.Lo == p.lo && f.Hi == p.hi, "pair %v %v: friendship %v belongs to another pair", p.lo, p.hi, p.cause)
+		c.want(p.standing == standingBy(f, formed), "pair %v %v has standing %d, but its friendship implies %d", p.lo, p.hi, p.standing, standingBy(f, formed))
 	}
 }
 
@@ -176,7 +176,7 @@ func (c *checker) checkBlocked() {
 	for k, v := range c.r.Scan(bucketBlocked, nil, nil) {
 		by, other := fact.WearerID(k[:wearerSize]), fact.WearerID(k[wearerSize:])
 		last, blocked := LastBlock(c.r, by, other)
-		c.want(blocked && last == fact.Seq(binary.BigEndian.Uint64(v)), "%v is indexed as blocked by %v, and that is not in their pair", other, by)
+		c.want(blocked && last == fact.Seq(binary.BigEndian.Uint64(v)), "%v is indexed as blocked by %v, but their pair record has no such block", other, by)
 	}
 }
 
@@ -186,14 +186,14 @@ func (c *checker) checkSide(p pair, w fact.WearerID) {
 	if w == p.lo {
 		other = p.hi
 	}
-	c.want(s.blocked == (c.r.Get(bucketBlocked, pairKey(w, other)) != nil), "pair %v %v: what %v blocked is not indexed so", p.lo, p.hi, w)
-	c.want(s.block <= s.last && (s.block != 0 || !s.blocked), "pair %v %v: %v blocked by %v, and ordered last by %v", p.lo, p.hi, w, s.block, s.last)
-	c.want(s.last != 0 || len(s.marks) == 0, "pair %v %v has marks of %v, who ordered nothing", p.lo, p.hi, w)
+	c.want(s.blocked == (c.r.Get(bucketBlocked, pairKey(w, other)) != nil), "pair %v %v: the block index does not match the record for %v", p.lo, p.hi, w)
+	c.want(s.block <= s.last && (s.block != 0 || !s.blocked), "pair %v %v: %v has a block at %v, inconsistent with their last command at %v", p.lo, p.hi, w, s.block, s.last)
+	c.want(s.last != 0 || len(s.marks) == 0, "pair %v %v has counter watermarks for %v, who issued no command", p.lo, p.hi, w)
 	var before fact.PinID
 	for _, m := range s.marks {
 		pin, _ := roster.PinByID(c.r, m.pin)
-		c.want(pin.Paired != 0 && pin.Paired < s.last && pin.Wearer == w, "pair %v %v has a mark of %v by pin %v", p.lo, p.hi, w, m.pin)
-		c.want(bytes.Compare(before[:], m.pin[:]) < 0 && m.counter > 0, "pair %v %v has a mark of pin %v at %d behind pin %v", p.lo, p.hi, m.pin, m.counter, before)
+		c.want(pin.Paired != 0 && pin.Paired < s.last && pin.Wearer == w, "pair %v %v has an invalid counter watermark for %v from pin %v", p.lo, p.hi, w, m.pin)
+		c.want(bytes.Compare(before[:], m.pin[:]) < 0 && m.counter > 0, "pair %v %v has a counter watermark for pin %v at %d that is zero or out of order after pin %v", p.lo, p.hi, m.pin, m.counter, before)
 		before = m.pin
 	}
 }
@@ -216,8 +216,8 @@ func (c *checker) checkFriendships() {
 		f := decodeFriendship(k, v)
 		c.counted.FriendshipsFormed++
 		c.counted.Matched += 2
-		c.want(f.Mate < f.Cause, "friendship %v has the later half %v as its first", f.Cause, f.Mate)
-		c.want(f.Current() == (f.Ending == 0), "friendship %v ended at %v by %v", f.Cause, f.Ended, f.Ending)
+		c.want(f.Mate < f.Cause, "friendship %v has the later half %v as its first half", f.Cause, f.Mate)
+		c.want(f.Current() == (f.Ending == 0), "friendship %v has an inconsistent end: sequence %v, reason %v", f.Cause, f.Ended, f.Ending)
 		c.want(f.Current() || f.Ended > f.Cause, "friendship %v ended at %v, before it began", f.Cause, f.Ended)
 		p := getPair(c.r, f.Lo, f.Hi)
 		c.want(p.cause >= f.Cause, "friendship %v is later than its pair's last, %v", f.Cause, p.cause)
@@ -247,12 +247,12 @@ func (c *checker) checkFriends() {
 		}
 		if len(k) == wearerSize { // it stands before the older runs
 			count, v = decodeCount(v), v[countSize:]
-			c.want(count > 0, "%v has a count of no friends", owner)
+			c.want(count > 0, "%v has a stored friend count of zero", owner)
 		}
 		for _, line := range run(v).all() {
 			listed++
 			f, formed := FriendshipByCause(c.r, line.Friendship)
-			c.want(formed && f.Current() && f.of(owner) && f.of(line.Wearer) && owner != line.Wearer, "%v is listed with %v by friendship %v", line.Wearer, owner, line.Friendship)
+			c.want(formed && f.Current() && f.of(owner) && f.of(line.Wearer) && owner != line.Wearer, "%v is listed as a friend of %v, which does not match friendship %v", line.Wearer, owner, line.Friendship)
 			c.want(line.Friendship < newer, "friendship %v is out of order in the list of %v", line.Friendship, owner)
 			newer = line.Friendship
 		}
@@ -266,8 +266,8 @@ func (c *checker) checkFriends() {
 func (c *checker) checkTotals() {
 	t := Totals(c.r)
 	c.want(t.Halves == t.Outcomes(), "%d halves have %d outcomes", t.Halves, t.Outcomes())
-	c.want(t.Pending == c.counted.Pending, "%d halves are pending, in total %d", c.counted.Pending, t.Pending)
-	c.want(t.Matched == c.counted.Matched, "%d halves formed friendships, in total %d", c.counted.Matched, t.Matched)
-	c.want(t.Friendships == c.counted.Friendships, "%d friendships are current, in total %d", c.counted.Friendships, t.Friendships)
-	c.want(t.FriendshipsFormed == c.counted.FriendshipsFormed, "%d friendships were formed, in total %d", c.counted.FriendshipsFormed, t.FriendshipsFormed)
+	c.want(t.Pending == c.counted.Pending, "%d halves are pending, but the total says %d", c.counted.Pending, t.Pending)
+	c.want(t.Matched == c.counted.Matched, "%d halves formed friendships, but the total says %d", c.counted.Matched, t.Matched)
+	c.want(t.Friendships == c.counted.Friendships, "%d friendships are current, but the total says %d", c.counted.Friendships, t.Friendships)
+	c.want(t.FriendshipsFormed == c.counted.FriendshipsFormed, "%d friendships were formed, but the total says %d", c.counted.FriendshipsFormed, t.FriendshipsFormed)
 }

@@ -111,14 +111,14 @@ func (g *Gate) Enter(ctx context.Context, name string) (context.Context, func(),
 	}
 	if c.LostPin && m.rules[0] != accessv1.Rule_RULE_ANYONE && !m.lostPin {
 		return nil, nil, refuse(codes.PermissionDenied, gatewayv1.Reason_REASON_SESSION_ENDED,
-			"session: its pin was reported lost: it can pair another one, export and erase, and nothing else")
+			"session: its pin was reported lost: this session can only pair another pin, export or erase")
 	}
 	if !c.meets(m.rules) {
 		if token == "" {
 			return nil, nil, refuse(codes.Unauthenticated, gatewayv1.Reason_REASON_NO_TOKEN,
-				"authorization: none: want Bearer and the token of %s", wanted(m.rules))
+				"authorization: missing: want Bearer and the token of %s", wanted(m.rules))
 		}
-		return nil, nil, refuse(codes.PermissionDenied, gatewayv1.Reason_REASON_NOT_ALLOWED, "the token is not that of %s", wanted(m.rules))
+		return nil, nil, refuse(codes.PermissionDenied, gatewayv1.Reason_REASON_NOT_ALLOWED, "permission denied: want the token of %s", wanted(m.rules))
 	}
 	leave, err := g.limit(ctx, c, name)
 	if err != nil {
@@ -137,7 +137,7 @@ func (g *Gate) Enter(ctx context.Context, name string) (context.Context, func(),
 
 // errLasted ends a stream. All have the same, since there are many.
 var errLasted = refuse(codes.Unauthenticated, gatewayv1.Reason_REASON_TOKEN_EXPIRED,
-	"the stream has lasted as long as its token: call again with another one")
+	"the stream's token expired: call again with a new token")
 
 func (g *Gate) method(name string) (method, error) {
 	if known, ok := g.methods.Load(name); ok {
@@ -198,7 +198,7 @@ func (g *Gate) Ask(ctx context.Context, request any) error {
 		SetWearer(wearer string)
 	})
 	if !ok {
-		return refuse(codes.PermissionDenied, gatewayv1.Reason_REASON_NOT_ALLOWED, "%T names no wearer whom it could belong to", request)
+		return refuse(codes.PermissionDenied, gatewayv1.Reason_REASON_NOT_ALLOWED, "%T has no wearer field to authorize against", request)
 	}
 	wearer := asks.wearer.String()
 	if r.GetWearer() == "" {
@@ -223,7 +223,7 @@ func (g *Gate) Ask(ctx context.Context, request any) error {
 
 func notOwn(wearer string) error {
 	return refuse(codes.PermissionDenied, gatewayv1.Reason_REASON_NOT_ALLOWED,
-		"wearer %.80q: want the one whose session asks, or none for the same", wearer)
+		"wearer %.80q: want the session's own wearer, or omit the field", wearer)
 }
 
 const scheme = "bearer "
@@ -235,7 +235,7 @@ func bearer(ctx context.Context) (string, error) {
 		return "", nil
 	}
 	if len(said) > 1 || len(said[0]) <= len(scheme) || !strings.EqualFold(said[0][:len(scheme)], scheme) {
-		return "", refuse(codes.Unauthenticated, gatewayv1.Reason_REASON_NO_TOKEN, "authorization: want it once, as Bearer and a token")
+		return "", refuse(codes.Unauthenticated, gatewayv1.Reason_REASON_NO_TOKEN, "authorization: want exactly one header, with Bearer and a token")
 	}
 	return said[0][len(scheme):], nil
 }

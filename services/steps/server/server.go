@@ -200,7 +200,7 @@ func parseDate(text string) (fact.Day, error) {
 	}
 	days := t.Unix() / int64(24*time.Hour/time.Second)
 	if days < 0 || days > math.MaxInt32 {
-		return 0, fmt.Errorf("%.80q: want a date from 1970 on", text)
+		return 0, fmt.Errorf("%.80q: want a date in 1970 or later", text)
 	}
 	return fact.Day(days), nil
 }

@@ -19,8 +19,8 @@ type outcomes struct{ runner *fold.Runner }
 
 var (
 	descHalves = prometheus.NewDesc("pinfold_halves",
-		"Halves in the log by outcome: matched, already_friends, duplicate, expired, pending, or the reason for which they were refused.", []string{"outcome"}, nil)
-	descFriendships = prometheus.NewDesc("pinfold_friendships", "Friendships that are current.", nil, nil)
+		"Halves in the log by outcome: matched, already_friends, duplicate, expired, pending, or the refusal reason.", []string{"outcome"}, nil)
+	descFriendships = prometheus.NewDesc("pinfold_friendships", "Number of current friendships.", nil, nil)
 )
 
 // Describe implements prometheus.Collector.
@@ -71,7 +71,7 @@ type oldest struct {
 
 func (o *oldest) metric() prometheus.Collector {
 	return prometheus.NewGaugeFunc(prometheus.GaugeOpts{
-		Name: "pinfold_pending_oldest_seconds", Help: "For how long the oldest pending half has waited for its mate; 0 = none does.",
+		Name: "pinfold_pending_oldest_seconds", Help: "How long the oldest pending half has waited for its mate. 0 if no half is pending.",
 	}, func() float64 { return float64(o.waited.Load()) / 1000 })
 }
 

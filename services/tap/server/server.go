@@ -122,7 +122,7 @@ func (a *api) GetFriendship(ctx context.Context, req *tapv1.GetFriendshipRequest
 		f, ok := tap.FriendshipByCause(r, fact.Seq(req.GetFriendship()))
 		if !ok {
 			return serve.Errorf(codes.NotFound, gatewayv1.Reason_REASON_NOT_FRIENDS,
-				"friendship %d: none was formed by the fact of this sequence", req.GetFriendship())
+				"friendship %d: the fact at this sequence did not form a friendship", req.GetFriendship())
 		}
 		answer = tapv1.GetFriendshipResponse_builder{
 			Seq: uint64(seq), Friendship: uint64(f.Cause), Lo: f.Lo.String(), Hi: f.Hi.String(), Tap: f.Tap.String(),
