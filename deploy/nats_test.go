@@ -76,7 +76,7 @@ func (s *said) refusals() (lines []string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for line := range strings.Lines(s.text.String()) {
-		if strings.Contains(line, "refuses") {
+		if strings.Contains(line, "NATS reported an error") {
 			lines = append(lines, line)
 		}
 	}
@@ -451,7 +451,7 @@ func TestStrangers(t *testing.T) {
 		"without a login":        {s.Login("", ""), "Authorization Violation"},
 		"with another's login":   {stranger, "Authorization Violation"},
 		"to a stranger's server": {elsewhere.Login("tap", "nats.nk"), "unknown authority"},
-		"with a key for TLS":     {s.Login("tap", "tls.key"), "want the seed of a user's nkey"},
+		"with a key for TLS":     {s.Login("tap", "tls.key"), "want a NATS user nkey seed"},
 		"without a file":         {s.Login("nobody", "nats.nk"), "no such file"},
 	} {
 		t.Run(name, func(t *testing.T) {

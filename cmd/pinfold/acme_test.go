@@ -334,7 +334,7 @@ func TestACMEFlags(t *testing.T) {
 		"needs the web listener":   {"--http", ""},
 		"--gateway pins.test:443":  {"--listen", "0.0.0.0:0"},
 		"want HOST:PORT":           {"--http-redirect", "80"},
-		"is taken":                 {"--http", ca.management},
+		"is already in use":                 {"--http", ca.management},
 	} {
 		if code, _, stderr := pinfold(t, ca.upArgs(t.TempDir(), args...)...); code == exitOK || !strings.Contains(stderr, want) {
 			t.Errorf("%v: exit code %d, %s, want an error with %q", args, code, stderr, want)

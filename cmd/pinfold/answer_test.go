@@ -222,7 +222,7 @@ func untilAnswered(t *testing.T, line []string) (code int, stdout, stderr string
 			return code, c.stdout.String(), c.stderr.String()
 		case <-time.After(pollInterval):
 		}
-		if c.stdout.String() != "" || strings.Contains(c.stderr.String(), "trying again") && line[2] == "bridge" {
+		if c.stdout.String() != "" || strings.Contains(c.stderr.String(), "retrying") && line[2] == "bridge" {
 			code := c.end()
 			return code, c.stdout.String(), c.stderr.String()
 		}

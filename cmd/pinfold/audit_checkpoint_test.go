@@ -106,17 +106,17 @@ func TestCheckpointKey(t *testing.T) {
 		"as text":                    {[]string{"--checkpoint-key", key}, exitOK, ""},
 		"as a file":                  {[]string{"--checkpoint-key", keyFile}, exitOK, ""},
 		"one of two keys":            {[]string{"--checkpoint-key", write(t, "two.pub", wrong+"\n"+key+"\n"+wrong+"\n")}, exitOK, ""},
-		"another key":                {[]string{"--checkpoint-key", wrong}, exitFailed, "signed by no known key"},
-		"another key, in a file":     {[]string{"--checkpoint-key", write(t, "wrong.pub", wrong+"\n")}, exitFailed, "signed by no known key"},
+		"another key":                {[]string{"--checkpoint-key", wrong}, exitFailed, "not signed by a known key"},
+		"another key, in a file":     {[]string{"--checkpoint-key", write(t, "wrong.pub", wrong+"\n")}, exitFailed, "not signed by a known key"},
 		"a key of other Games":       {[]string{"--checkpoint-key", otherGames}, exitFailed, `name "pinfold/paris2024": want "pinfold/tokyo2020"`},
 		"other Games":                {[]string{"--games", "paris2024"}, exitFailed, `name "pinfold/tokyo2020": want "pinfold/paris2024"`},
-		"other Games with their key": {[]string{"--games", "paris2024", "--checkpoint-key", otherGames}, exitFailed, "signed by no known key"},
-		"the private key":            {[]string{"--checkpoint-key", secretFile}, exitFailed, "want name+hash+key"},
+		"other Games with their key": {[]string{"--games", "paris2024", "--checkpoint-key", otherGames}, exitFailed, "not signed by a known key"},
+		"the private key":            {[]string{"--checkpoint-key", secretFile}, exitFailed, "want the generated format, name+hash+key"},
 		"no key":                     {[]string{"--checkpoint-key", "nowhere.pub"}, exitUsage, `"nowhere.pub" is neither an existing file nor a public key: want a key in the form name+hash+key`},
 		"no key, with a plus":        {[]string{"--checkpoint-key", "no+where.pub"}, exitUsage, "the value is neither an existing file nor a public key: "},
 		"the private key itself":     {[]string{"--checkpoint-key", readText(t, secretFile)}, exitUsage, "the value is neither an existing file nor a public key: "},
-		"keys without end":           {[]string{"--checkpoint-key", "/dev/zero"}, exitFailed, "/dev/zero: more than 65536 bytes"},
-		"kept without end":           {[]string{"--keep", "/dev/zero"}, exitFailed, "/dev/zero: more than 67108864 bytes"},
+		"keys without end":           {[]string{"--checkpoint-key", "/dev/zero"}, exitFailed, "/dev/zero: exceeds the limit of 65536 bytes"},
+		"kept without end":           {[]string{"--keep", "/dev/zero"}, exitFailed, "/dev/zero: exceeds the limit of 67108864 bytes"},
 		"an empty file":              {[]string{"--checkpoint-key", write(t, "empty", "")}, exitFailed, "is empty: want a public key in the form name+hash+key"},
 		"a folder":                   {[]string{"--checkpoint-key", dir}, exitFailed, "is a directory"},
 		"all of nothing":             {[]string{"--all"}, exitUsage, "--all requires --keep"},
@@ -308,7 +308,7 @@ func TestCheckpointKeptTorn(t *testing.T) {
 	for _, torn := range []string{last[:1], last[:20], last[:strings.Index(last, "—")], last[:len(last)-10], last[:40] + "\x00\x00"} {
 		write(t, path, before+torn)
 		code, printed, said := pinfold(t, "audit", "checkpoint", "--gateway", w.at.Gateway, "--checkpoint-key", key, "--keep", path, "--all")
-		if code != exitOK || !strings.Contains(said, path+": checkpoints: the last one, at line ") || !strings.Contains(said, fmt.Sprintf("using the %d checkpoints before it", len(texts)-1)) {
+		if code != exitOK || !strings.Contains(said, path+": checkpoints: the last checkpoint, at line ") || !strings.Contains(said, fmt.Sprintf("using the %d checkpoints before it", len(texts)-1)) {
 			t.Fatalf("torn at %q: exit code %d and %q, want that it is told", torn, code, said)
 		}
 		if after := readText(t, path); !strings.HasPrefix(after, before+"pinfold/tokyo2020\n") || !strings.HasSuffix(after, printed+"\n") {
@@ -322,7 +322,7 @@ func TestCheckpointKeptTorn(t *testing.T) {
 	w.stop()
 	mustRun(t, "audit", "export", "--data", w.data, "--out", archive)
 	code, printed, said := pinfold(t, "audit", "verify", archive, "--checkpoint", path, "--checkpoint-key", key)
-	if code != exitOK || !strings.Contains(printed, fmt.Sprintf("checkpoints  %d hold", len(texts)-1)) || !strings.Contains(said, "is torn") {
+	if code != exitOK || !strings.Contains(printed, fmt.Sprintf("checkpoints  %d hold", len(texts)-1)) || !strings.Contains(said, "is truncated") {
 		t.Errorf("verify: exit code %d, %q and %q, want that all but the torn one hold", code, printed, said)
 	}
 	if readText(t, path) != before+last[:20] {
@@ -360,10 +360,10 @@ func TestCheckpointKeptDamaged(t *testing.T) {
 		"cut in the first":      {texts[0][:len(texts[0])-10] + "\n" + texts[1], "checkpoint 1"},
 		"no signature within":   {strings.Replace(kept, "—", "-", 1), "no signature"},
 		"something else behind": {kept + "a note of mine", "no signature"},
-		"another size":          {strings.Replace(kept, "\n4\n", "\n5\n", 1), "checkpoint 2: checkpoint: the signature of key"},
-		"another root":          {strings.Replace(kept, "\n4\n", "\n4\nA", 1), "does not fit"},
-		"signed by another key": {kept + sign("tokyo2020", "tokyo2020"), "signed by no known key"},
-		"of other Games":        {sign("paris2024", "paris2024") + kept, "checkpoint 1: checkpoint: signed by no known key"},
+		"another size":          {strings.Replace(kept, "\n4\n", "\n5\n", 1), "checkpoint 2: checkpoint: the signature by key"},
+		"another root":          {strings.Replace(kept, "\n4\n", "\n4\nA", 1), "is invalid"},
+		"signed by another key": {kept + sign("tokyo2020", "tokyo2020"), "not signed by a known key"},
+		"of other Games":        {sign("paris2024", "paris2024") + kept, "checkpoint 1: checkpoint: not signed by a known key"},
 		"something else":        {"hello\n", "no signature"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -506,7 +506,7 @@ func TestUpOtherLog(t *testing.T) {
 		t.Fatal(err)
 	}
 	said = refusedUp(t, k.data)
-	if !strings.Contains(said, "a checkpoint of "+k.last(t).String()+" facts was signed, and the log ends at sequence ") {
+	if !strings.Contains(said, "a checkpoint of "+k.last(t).String()+" facts was signed, but the log ends at sequence ") {
 		t.Errorf("an older log, without views: %s", said)
 	}
 	replaceFolder(t, log, filepath.Join(other, "log"))
@@ -514,7 +514,7 @@ func TestUpOtherLog(t *testing.T) {
 		t.Fatal(err)
 	}
 	said = refusedUp(t, k.data)
-	if !strings.Contains(said, "the facts up to sequence "+k.last(t).String()+" are not those for which a checkpoint was signed") {
+	if !strings.Contains(said, "the facts up to sequence "+k.last(t).String()+" do not match the signed checkpoint") {
 		t.Errorf("another log, without views: %s", said)
 	}
 	if readText(t, filepath.Join(k.data, "keys", "signed.db")) != signed {

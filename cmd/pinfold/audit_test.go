@@ -206,7 +206,7 @@ func TestAuditVerify(t *testing.T) {
 		"an archive":         {[]string{archive}, exitOK, `"findings":[]`},
 		"cut short":          {[]string{write("cut", string(whole[:len(whole)/2]))}, exitBroken, "UNREADABLE"},
 		"pins never made":    {[]string{archive, "--roster", write("made.csv", line(alice)+line(bob))}, exitBroken, "INVENTED_PIN"},
-		"other rules":        {[]string{archive, "--rules", write("rules.json", strings.Replace(string(published), `"step_goal": 10000`, `"step_goal": 9999`, 1))}, exitBroken, `OTHER_RULES","verdict":"broken","expected":"rules that were published","found":"others: step_goal 10000"`},
+		"other rules":        {[]string{archive, "--rules", write("rules.json", strings.Replace(string(published), `"step_goal": 10000`, `"step_goal": 9999`, 1))}, exitBroken, `OTHER_RULES","verdict":"broken","expected":"the published rules","found":"different rules: step_goal 10000"`},
 		"published rules":    {[]string{archive, "--rules", write("published.json", string(published))}, exitOK, `"rules_adopted":1`},
 		"default rules":      {[]string{archive, "--rules", "../../internal/rules/tokyo2020.json"}, exitOK, `"rules_adopted":1`},
 		"without QR taps":    {[]string{archive, "--rules", write("off.json", strings.Replace(string(published), "true", "false", 1))}, exitBroken, `"found":"others: qr_taps true"`},

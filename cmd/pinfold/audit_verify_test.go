@@ -150,7 +150,7 @@ func TestAuditVerifyAtRest(t *testing.T) {
 	}
 	v := verifyJSON(t, exitBroken, "--data", data)
 	wantKind(t, v, audit.ViewDiffers)
-	if v.Views != 3 || !strings.Contains(v.Findings[0].Expected, "a view of rewards") {
+	if v.Views != 3 || !strings.Contains(v.Findings[0].Expected, "a rewards view") {
 		t.Errorf("%d views equal, %v: want 3, and rewards to differ", v.Views, v.Findings)
 	}
 	if err := os.Remove(path("rewards")); err != nil { // it is rebuilt at the next start
@@ -162,7 +162,7 @@ func TestAuditVerifyAtRest(t *testing.T) {
 	if err := os.Rename(path("steps"), path("rewards")); err != nil {
 		t.Fatal(err)
 	}
-	verifyRefuses(t, exitDiverged, "it is the view of another service", "--data", data)
+	verifyRefuses(t, exitDiverged, "the view belongs to another service", "--data", data)
 
 	// It reports what is damaged, and changes nothing.
 	for name, content := range map[string][]byte{
@@ -171,7 +171,7 @@ func TestAuditVerifyAtRest(t *testing.T) {
 		if err := errors.Join(os.Remove(path("tap")), os.WriteFile(path("tap"), content, 0o400)); err != nil {
 			t.Fatal(err)
 		}
-		verifyRefuses(t, exitDiverged, path("tap")+" is damaged: ", "--data", data)
+		verifyRefuses(t, exitDiverged, path("tap")+" is corrupt: ", "--data", data)
 		if now, err := os.ReadFile(path("tap")); err != nil || !bytes.Equal(now, content) {
 			t.Errorf("%s: the file was changed (error %v)", name, err)
 		}
@@ -179,7 +179,7 @@ func TestAuditVerifyAtRest(t *testing.T) {
 	if err := errors.Join(os.Remove(path("tap")), os.Mkdir(path("tap"), 0o700)); err != nil {
 		t.Fatal(err)
 	}
-	verifyRefuses(t, exitDiverged, path("tap")+" is damaged: it is a folder", "--data", data)
+	verifyRefuses(t, exitDiverged, path("tap")+" is corrupt: the path is a directory", "--data", data)
 }
 
 // changeAny changes a value of a core.
@@ -257,8 +257,8 @@ func TestAuditVerifyCheckpoints(t *testing.T) {
 		t.Fatal(err)
 	}
 	verifyRefuses(t, exitUsage, "--checkpoint requires --checkpoint-key", archive, "--checkpoint", two)
-	verifyRefuses(t, exitFailed, "signed by no known key", archive, "--checkpoint", two, "--checkpoint-key", stranger)
+	verifyRefuses(t, exitFailed, "not signed by a known key", archive, "--checkpoint", two, "--checkpoint-key", stranger)
 	verifyRefuses(t, exitFailed, fmt.Sprintf("want %q", merkle.Origin("tokyo2020")), archive, "--checkpoint", two, "--checkpoint-key", otherGames)
 	verifyRefuses(t, exitFailed, "no checkpoint: want at least one", archive, "--checkpoint", write("empty", "\n"), "--checkpoint-key", key)
-	verifyRefuses(t, exitFailed, "does not fit", archive, "--checkpoint", write("changed", strings.Replace(sign(end), end.Size.String(), "7", 1)), "--checkpoint-key", key)
+	verifyRefuses(t, exitFailed, "is invalid", archive, "--checkpoint", write("changed", strings.Replace(sign(end), end.Size.String(), "7", 1)), "--checkpoint-key", key)
 }

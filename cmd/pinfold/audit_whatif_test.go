@@ -125,7 +125,7 @@ func TestAuditWhatIfRefuses(t *testing.T) {
 		"both":              {[]string{archive, "--set", "step_goal=1", "--rules", zone}, exitUsage, "--rules"},
 		"unknown key":       {[]string{archive, "--set", "medals.tin=1"}, exitUsage, `"medals.tin": unknown key`},
 		"bad value":         {[]string{archive, "--set", "medals.silver=1"}, exitFailed, "medals.silver 1: must be more than medals.bronze, 50"},
-		"another zone":      {[]string{archive, "--rules", zone}, exitFailed, "time_zone: must stay that of the log"},
+		"another zone":      {[]string{archive, "--rules", zone}, exitFailed, "time_zone: cannot differ from the log's time zone"},
 		"broken rules":      {[]string{archive, "--rules", archive}, exitFailed, "rules: must be UTF-8"},
 		"no archive":        {[]string{zone, "--set", "step_goal=1"}, exitFailed, "zone.json: archive: header"},
 		"two logs":          {[]string{archive, "--nats", "nats://127.0.0.1:1", "--set", "step_goal=1"}, exitUsage, "give one of them"},

@@ -178,9 +178,9 @@ func TestBridgeGatewayAway(t *testing.T) {
 	w.stop()
 	own, peers := tapPins(t, alice, bob)
 	pin.Take(own)
-	b.said.Await(t, 2, "the gateway is away")
+	b.said.Await(t, 2, "the gateway is unavailable")
 	pin.Take(peers)
-	b.said.Await(t, 3, "the gateway is away")
+	b.said.Await(t, 3, "the gateway is unavailable")
 	pin.Look(func() {
 		if len(pin.Acked) != 0 {
 			t.Errorf("records %d were acknowledged while the gateway was away", pin.Acked)
@@ -230,14 +230,14 @@ func TestBridgeExchanged(t *testing.T) {
 	w.stop()
 	old, _ := tapPins(t, alice, bob)
 	pin.Take(old)
-	b.said.Await(t, 1, "the gateway is away")
+	b.said.Await(t, 1, "the gateway is unavailable")
 	other, _ := tapPins(t, again, bob)
 	pin.Change(func() {
 		pin.Exchange(again.pin)
 		pin.Hold(other)
 		pin.Announce()
 	})
-	b.said.Await(t, 1, "is another one now")
+	b.said.Await(t, 1, "was wiped and has a new id")
 	w = start()
 	pin.AwaitEmpty(t)
 	w.checkStored(t, again.pin, other)
@@ -279,9 +279,9 @@ func TestBridgeFace(t *testing.T) {
 	})
 	now := slotOfToday()
 	pin.Take(alice.pin.Count(now, []uint16{4000}))
-	b.said.Await(t, 1, "does not take the face")
+	b.said.Await(t, 1, "rejected the face")
 	pin.Take(alice.pin.Count(now, []uint16{4001}))
-	b.said.Await(t, 2, "does not take the face")
+	b.said.Await(t, 2, "rejected the face")
 	pin.AwaitEmpty(t)
 	pin.Look(func() {
 		last := pin.Faces[len(pin.Faces)-1]
@@ -301,7 +301,7 @@ func TestBridgePinAway(t *testing.T) {
 	alice := newPerson(1)
 	pin := linktest.NewPin(t, alice.pin)
 	b := startBridge(t, pin, address, t.TempDir(), "--register", "--token", w.at.Token)
-	b.said.Await(t, 1, "the gateway is away")
+	b.said.Await(t, 1, "the gateway is unavailable")
 	pin.HangUp()
 	pin.Await(t, "the pin is connected to again", func() bool { return pin.Links == 2 })
 	start()
@@ -336,7 +336,7 @@ func TestBridgeRefused(t *testing.T) {
 		"reported lost":                   {bob, privateFolder(t), 0, "RETIRED_PIN"},
 		"not registered":                  {stranger, privateFolder(t), 0, "UNKNOWN_PIN"},
 		"a memory that is a file":         {alice, file, 0, "not a directory"},
-		"a memory that cannot be read":    {alice, unreadable, 0, "a folder: a file with a secret must be a regular one"},
+		"a memory that cannot be read":    {alice, unreadable, 0, "a directory: a secret file must be a regular file"},
 		"a memory that cannot be written": {alice, "/proc", 0, "/proc"},
 		"a memory that cannot be made":    {alice, "/proc/pinfold", 0, "/proc/pinfold"},
 	} {

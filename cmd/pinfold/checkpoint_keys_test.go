@@ -225,7 +225,7 @@ func TestGatewaysBegin(t *testing.T) {
 		g.register(t, people(20+2*i, 21+2*i)...)
 	}
 	if code, _, stderr := pinfold(t, "audit", "checkpoint", "--gateway", two.at.Gateway, "--checkpoint-key", keyA, "--keep", kept); code != exitFailed ||
-		!strings.Contains(stderr, "signed by no known key") {
+		!strings.Contains(stderr, "not signed by a known key") {
 		t.Errorf("with one of two keys: exit code %d, %s", code, stderr)
 	}
 	awaitListed(t, one.world)
@@ -285,7 +285,7 @@ func TestGatewayRestored(t *testing.T) {
 	if err := os.RemoveAll(filepath.Join(a, "views")); err != nil {
 		t.Fatal(err)
 	}
-	refusedGateway(t, nats.URL(), a, "facts was signed, and the log ends at sequence ", "--begin", "--join")
+	refusedGateway(t, nats.URL(), a, "facts was signed, but the log ends at sequence ", "--begin", "--join")
 	twin := t.TempDir()
 	copyKey(t, a, twin)
 	refusedGateway(t, nats.URL(), twin, "another gateway uses the same key", "--begin", "--join")

@@ -102,7 +102,7 @@ func (d *desk) meet(a, b *person) fact.Seq {
 	return d.bring(a, one, other)
 }
 
-// deskQuestions live what people come to a help desk with, in the order of docs/help-desk.md, and return whose pin it is about.
+// deskQuestions live what people come to a help desk with, in the order of docs/guides/help-desk.md, and return whose pin it is about.
 var deskQuestions = []func(d *desk, me *person) client.PinID{
 	func(d *desk, me *person) client.PinID { // a child's pin, paired in the parent's app
 		d.count++
@@ -195,14 +195,14 @@ func (d *desk) deskToken() string {
 	return path
 }
 
-// TestHelpDesk lives each question of docs/help-desk.md, asks what the page says to ask, and wants the lines that it shows.
+// TestHelpDesk lives each question of docs/guides/help-desk.md, asks what the page says to ask, and wants the lines that it shows.
 func TestHelpDesk(t *testing.T) {
 	t.Parallel()
 	d := startDesk(t)
 	flags := []string{"--gateway", d.at.Gateway, "--token", d.deskToken()}
-	sections := regexp.MustCompile("(?s)\n## \\d+\\. ([^\n]*)\n\n`pinfold (admin \\w+) PIN`\n\n```\n(.*?)```\n").FindAllStringSubmatch(readText(t, "../../docs/help-desk.md"), -1)
+	sections := regexp.MustCompile("(?s)\n## \\d+\\. ([^\n]*)\n\n`pinfold (admin \\w+) PIN`\n\n```\n(.*?)```\n").FindAllStringSubmatch(readText(t, "../../docs/guides/help-desk.md"), -1)
 	if len(sections) != len(deskQuestions) {
-		t.Fatalf("docs/help-desk.md has %d questions with their answers, want %d", len(sections), len(deskQuestions))
+		t.Fatalf("docs/guides/help-desk.md has %d questions with their answers, want %d", len(sections), len(deskQuestions))
 	}
 	for i, section := range sections {
 		t.Run(section[1], func(t *testing.T) {
@@ -266,7 +266,7 @@ func TestState(t *testing.T) {
 	if o.GetHalves() != 4 || halves != 4 || o.GetMatched() != 2 || state.GetSteps().GetSteps() != 1200 || len(state.GetProblems()) > 0 {
 		t.Errorf("got %v, want 4 halves, of which 2 matched, and 1200 steps", state)
 	}
-	if r := o.GetRefused(); len(r) != 1 || r[0].GetText() != "An operator has revoked this friendship, for good. No tap brings it back." {
+	if r := o.GetRefused(); len(r) != 1 || r[0].GetText() != "An operator permanently revoked this friendship. Tapping again does not restore it." {
 		t.Errorf("got %v, want that a revoked friendship has refused halves, in the words of the timeline", r)
 	}
 	for _, p := range []*person{alice, bob} {

@@ -67,7 +67,7 @@ func TestEndlessAnswers(t *testing.T) {
 	}))
 	defer endless.Close()
 	address := endless.Listener.Addr().String()
-	const want = "more than 1048576 bytes"
+	const want = "exceeds the limit of 1048576 bytes"
 	for _, args := range [][]string{{"status"}, {"audit", "verify", "--data", t.TempDir()}} {
 		code, _, stderr := pinfold(t, append(args, "--admin", address)...)
 		if code != exitFailed || !strings.Contains(stderr, want) || !strings.Contains(stderr, address) {
@@ -121,16 +121,16 @@ func TestKeyOfOthers(t *testing.T) {
 	}{
 		"mode 0666": {
 			func() error { return os.Chmod(key, 0o666) }, func() error { return os.Chmod(key, 0o600) },
-			key + ": mode 0666: a file with a secret must be",
+			key + ": mode 0666: a secret file must be",
 		},
 		"a link": {
 			func() error { return errors.Join(os.Rename(key, key+"2"), os.Symlink(key+"2", key)) },
 			func() error { return os.Rename(key+"2", key) },
-			key + ": a symbolic link: a file with a secret must be",
+			key + ": a symbolic link: a secret file must be",
 		},
 		"a folder that all write": {
 			func() error { return os.Chmod(keys, 0o777) }, func() error { return os.Chmod(keys, 0o700) },
-			keys + ": mode 0777: a folder with secrets must",
+			keys + ": mode 0777: a secrets directory must",
 		},
 	} {
 		if err := tt.damage(); err != nil {

@@ -127,12 +127,12 @@ func TestFirstVersion(t *testing.T) {
 	}
 	w.stop()
 	for _, name := range []string{"gateway", "tap", "rewards", "steps", "tree"} {
-		if path := filepath.Join(data, "views", name+".db"); !strings.Contains(said.String(), "a file of another version: it is rebuilt from the log\" service=gateway file="+path) &&
+		if path := filepath.Join(data, "views", name+".db"); !strings.Contains(said.String(), `file was written by another version: rebuilding it from the log" service=gateway file=`+path) &&
 			!strings.Contains(said.String(), "service="+name+" file="+path) {
 			t.Errorf("%s was not rebuilt", name)
 		}
 	}
-	if strings.Contains(said.String(), "damaged") {
+	if strings.Contains(said.String(), "corrupt") {
 		t.Errorf("it said %s", said.String())
 	}
 	v := verifyJSON(t, exitOK, "--data", data)

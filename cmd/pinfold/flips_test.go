@@ -334,12 +334,12 @@ func (w *flipWorld) suffer(t *testing.T, harms []harm) ([]fate, error) {
 		case all == refused && h.file != signedFile:
 			all = crashed
 			fallthrough
-		case all == refused && !strings.Contains(said, path+" is damaged"), all == wrong, all == crashed:
+		case all == refused && !strings.Contains(said, path+" is corrupt"), all == wrong, all == crashed:
 			t.Errorf("%v: %s", h, tail([]byte(said), 4000))
 			of[i] = max(all, wrong)
 		case all == refused:
 			of[i] = refused
-		case strings.Contains(said, "rebuilt from the log") && strings.Contains(said, "file="+path):
+		case strings.Contains(said, "rebuilding it from the log") && strings.Contains(said, "file="+path):
 			of[i] = rebuilt
 		}
 	}

@@ -115,7 +115,7 @@ func TestCrashFrozen(t *testing.T) {
 		t.Errorf("without NATS: got %v, %v, want LOG_UNAVAILABLE", r, err)
 	}
 	awaitReadyz(t, admin, "that writes stopped", func(text string) bool {
-		return strings.Contains(text, "writes stopped") && strings.Contains(text, "the log does not answer")
+		return strings.Contains(text, "writes stopped") && strings.Contains(text, "the log is not responding")
 	})
 	if _, metrics := adminGet(t, admin, "/metrics"); !strings.Contains(metrics, "\npinfold_log_answers 0\n") || strings.Contains(metrics, "\npinfold_fold_lag{") {
 		t.Error("without NATS the metrics do not say so, or tell a lag")

@@ -94,7 +94,7 @@ func TestNATSComesLate(t *testing.T) {
 	}
 	embedded.Stop()
 	for _, c := range both {
-		c.untilSays(t, "reading the log failed, trying again")
+		c.untilSays(t, "reading the log failed, retrying")
 		if code := c.end(); code != exitOK {
 			t.Errorf("exit code %d: %s", code, c.stderr.String())
 		}

@@ -259,7 +259,7 @@ func TestRestoreCutOff(t *testing.T) {
 		if v := verifyJSON(t, exitOK, "--data", data); v.Verdict != audit.Clean || v.Size != r.Report.Size {
 			t.Errorf("behind %q: the audit says %+v", cut.said.String(), v)
 		}
-		if code, _, said := pinfold(t, "restore", backups, "--data", data); code != exitFailed || !strings.Contains(said, "that is in use: restore into an empty cluster or folder") {
+		if code, _, said := pinfold(t, "restore", backups, "--data", data); code != exitFailed || !strings.Contains(said, "is already in use: restore into an empty cluster or directory") {
 			t.Errorf("into a log that is served: exit code %d, %s", code, said)
 		}
 	}

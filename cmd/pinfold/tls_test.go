@@ -36,11 +36,11 @@ func TestCertificateFlags(t *testing.T) {
 		"of other Games":               {[][]string{tap, cert("tap"), ca, {"--games", "paris2024"}}, "want the certificate of pinfold://paris2024/tap"},
 		"half a public one":            {[][]string{gateway, cert("gateway"), {"--public-cert", in("gateway", "tls.crt")}}, "--public-cert and --public-key must be given together"},
 		"no such login":                {[][]string{tap, cert("tap"), ca, {"--nats-key", in("tap", "vault.nk")}}, "vault.nk: no such file"},
-		"a login that is none":         {[][]string{tap, cert("tap"), ca, {"--nats-key", in("tap", "tls.key")}}, "want the seed of a user's nkey"},
+		"a login that is none":         {[][]string{tap, cert("tap"), ca, {"--nats-key", in("tap", "tls.key")}}, "want a NATS user nkey seed"},
 		"an authority that is none":    {[][]string{{"try", "--ca", in("ca.key")}}, "want certificates in PEM"},
 		"certificates without a host":  {[][]string{{"certs", "--out", in("other")}}, "--host"},
 		"certificates for a bad host":  {[][]string{{"certs", "--out", in("other"), "--host", "a b"}}, `host "a b"`},
-		"certificates for other Games": {[][]string{{"certs", "--out", dir, "--host", "a", "--games", "paris2024"}}, "each Games has its own"},
+		"certificates for other Games": {[][]string{{"certs", "--out", dir, "--host", "a", "--games", "paris2024"}}, "each Games needs its own CA"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var args []string

@@ -92,7 +92,7 @@ func TestCommands(t *testing.T) {
 			t.Errorf("the screenshot is %+v, %v", c, err)
 		}
 
-		if out, err := command(t, "pin", "run", a, "--board", string(board), "--firmware", firmware[board]); err == nil || !strings.Contains(out, "a pin runs in "+a+" already") {
+		if out, err := command(t, "pin", "run", a, "--board", string(board), "--firmware", firmware[board]); err == nil || !strings.Contains(out, "a pin is already running in "+a) {
 			t.Errorf("a second pin run in the same folder: %v, %q", err, out)
 		}
 		stop()
