@@ -1,0 +1,11 @@
+package admincmd
+
+type FoundReport = foundReport
+
+type RulesReport = rulesReport
+
+type StatusReport = statusReport
+
+var Absent = absent
+
+var ReplacePin = replacePin

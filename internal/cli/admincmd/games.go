@@ -1,0 +1,182 @@
+package admincmd
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"math"
+	"strings"
+	"text/tabwriter"
+	"time"
+
+	"google.golang.org/protobuf/encoding/protojson"
+
+	"pinfold/client"
+	"pinfold/internal/cli/cmdutil"
+	"pinfold/internal/eventlog"
+	"pinfold/internal/fact"
+	"pinfold/internal/rules"
+	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+)
+
+type adminRulesCommand struct {
+	File cmdutil.RulesFile `arg:"" optional:"" help:"Rules file to apply from now on (see docs/reference/rules.md). If omitted, the current rules are shown."`
+	operatorFlags
+	cmdutil.YesFlag
+}
+
+func (c *adminRulesCommand) Run(s *cmdutil.Env) error {
+	if c.File == "" {
+		var now *gatewayv1.GetRulesResponse
+		if err := c.call(s, func(ctx context.Context, o *client.Operator) (err error) {
+			now, err = o.Rules(ctx)
+			return err
+		}); err != nil {
+			return err
+		}
+		return printRulesInForce(s, now)
+	}
+	next, err := cmdutil.ReadRules(string(c.File))
+	if err != nil {
+		return err
+	}
+	return adopt(s, c.operatorFlags, c.YesFlag, func(*gatewayv1.GetRulesResponse, fact.Rules) (fact.Rules, error) { return next, nil })
+}
+
+// adopt puts the rules into force that next makes of those in force, once it was shown what differs.
+func adopt(s *cmdutil.Env, f operatorFlags, yes cmdutil.YesFlag, next func(*gatewayv1.GetRulesResponse, fact.Rules) (fact.Rules, error)) error {
+	var done *gatewayv1.ActResponse
+	if err := f.call(s, func(ctx context.Context, o *client.Operator) error {
+		now, err := o.Rules(ctx)
+		if err != nil {
+			return err
+		}
+		inForce, err := eventlog.RulesFromProto(now.GetRules())
+		if err != nil {
+			return err
+		}
+		to, err := next(now, inForce)
+		if err != nil {
+			return err
+		}
+		if differ := rules.Differences(inForce, to, math.MaxInt64); len(differ) > 0 {
+			fmt.Fprintf(s.Stderr, "Changes (rule: current value, new value):\n  %s\n", strings.Join(differ, "\n  "))
+			if err := yes.Confirm(s, "These rules will apply from now on. Results decided under them cannot be undone.", "yes"); err != nil {
+				return err
+			}
+		}
+		done, err = o.AdoptRules(ctx, eventlog.RulesToProto(to), now.GetSeq())
+		return err
+	}); err != nil {
+		return err
+	}
+	return printAct(s, done)
+}
+
+func printRulesInForce(s *cmdutil.Env, now *gatewayv1.GetRulesResponse) error {
+	if s.Output == "json" {
+		text, err := protojson.MarshalOptions{UseProtoNames: true}.Marshal(now)
+		if err != nil {
+			return err
+		}
+		return s.PrintJSON(json.RawMessage(text))
+	}
+	r, err := eventlog.RulesFromProto(now.GetRules())
+	if err != nil {
+		return err
+	}
+	w := tabwriter.NewWriter(s.Stdout, 0, 0, 2, ' ', 0)
+	fmt.Fprintf(w, "adopted\tat sequence %d\n", now.GetSeq())
+	fmt.Fprintf(w, "log's time\t%v\n", fact.UnixMilli(now.GetLogTimeMs()))
+	fmt.Fprintf(w, "gateway's time\t%v\n", fact.UnixMilli(now.GetTimeMs()))
+	printRules(w, r, "")
+	return w.Flush()
+}
+
+type adminWindDownCommand struct {
+	Finish bool `help:"End all sessions, and destroy all contact cards and their keys. Allowed only after the Games have closed and the grace period for late uploads has passed." env:"-"`
+	operatorFlags
+	cmdutil.YesFlag
+}
+
+func (c *adminWindDownCommand) Run(s *cmdutil.Env) error {
+	if c.Finish {
+		return c.finish(s)
+	}
+	return adopt(s, c.operatorFlags, c.YesFlag, func(now *gatewayv1.GetRulesResponse, r fact.Rules) (fact.Rules, error) {
+		at := fact.UnixMilli(now.GetTimeMs())
+		if r.Closes != 0 && r.Closes <= at {
+			return r, errors.New("the Games already closed at " + r.Closes.String() + ": run this command with --finish once the grace period of " + r.UploadGrace.String() + " has passed")
+		}
+		r.Closes = at
+		return r, rules.Check(r)
+	})
+}
+
+func (c *adminWindDownCommand) finish(s *cmdutil.Env) error {
+	if err := c.Confirm(s, "All sessions will end, and all cards and their keys will be destroyed.", "yes"); err != nil {
+		return err
+	}
+	var sessions, cards int
+	if err := c.call(s, func(ctx context.Context, o *client.Operator) (err error) {
+		sessions, cards, err = o.Finish(ctx)
+		return err
+	}); err != nil {
+		return err
+	}
+	if s.Output == "json" {
+		return s.PrintJSON(map[string]int{"sessions": sessions, "cards": cards})
+	}
+	_, err := fmt.Fprintf(s.Stdout, "%d sessions ended, %d cards destroyed\n", sessions, cards)
+	return err
+}
+
+type adminCorrectTimeCommand struct {
+	Time instant `arg:"" help:"Correct time, such as 2021-07-23T11:00:00Z, or 'now' to use the gateway's clock." placeholder:"TIME|now"`
+	operatorFlags
+	cmdutil.YesFlag
+}
+
+// instant is a moment; the zero one is now.
+type instant client.UnixMilli
+
+// UnmarshalText reads a time of RFC 3339, or now.
+func (i *instant) UnmarshalText(text []byte) error {
+	if string(text) == "now" {
+		return nil
+	}
+	t, err := time.Parse(time.RFC3339, string(text))
+	if err != nil || t.UnixMilli() <= 0 {
+		return fmt.Errorf("%.80q: want a time such as 2021-07-23T11:00:00Z, or now", text)
+	}
+	*i = instant(t.UnixMilli())
+	return nil
+}
+
+func (c *adminCorrectTimeCommand) Run(s *cmdutil.Env) error {
+	var before, now client.UnixMilli
+	if err := c.call(s, func(ctx context.Context, o *client.Operator) error {
+		is, err := o.Rules(ctx)
+		if err != nil {
+			return err
+		}
+		to := client.UnixMilli(c.Time)
+		if to == 0 {
+			to = client.UnixMilli(is.GetTimeMs())
+		}
+		what := fmt.Sprintf("The log's time will be set to %v (currently %v). Anything that has already expired stays expired.", to, client.UnixMilli(is.GetLogTimeMs()))
+		if err := c.Confirm(s, what, "yes"); err != nil {
+			return err
+		}
+		before, now, err = o.CorrectTime(ctx, to)
+		return err
+	}); err != nil {
+		return err
+	}
+	if s.Output == "json" {
+		return s.PrintJSON(map[string]string{"before": before.String(), "now": now.String()})
+	}
+	_, err := fmt.Fprintf(s.Stdout, "before  %v\nnow     %v\n", before, now)
+	return err
+}

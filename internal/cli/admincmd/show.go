@@ -1,0 +1,146 @@
+package admincmd
+
+import (
+	"context"
+	"encoding/csv"
+	"fmt"
+	"strings"
+	"text/tabwriter"
+	"time"
+
+	"pinfold/client"
+	"pinfold/internal/cli/cmdutil"
+	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+	rewardsv1 "pinfold/proto/pinfold/rewards/v1"
+	stepsv1 "pinfold/proto/pinfold/steps/v1"
+	tapv1 "pinfold/proto/pinfold/tap/v1"
+)
+
+type adminOutcomesCommand struct {
+	operatorFlags
+}
+
+// Run prints how many halves were reported, and what became of each: the lines below the first add up to it.
+func (c *adminOutcomesCommand) Run(s *cmdutil.Env) error {
+	var o *tapv1.GetOutcomesResponse
+	if err := c.call(s, func(ctx context.Context, operator *client.Operator) (err error) {
+		o, err = gatewayv1.NewGatewayServiceClient(operator).GetOutcomes(ctx, &tapv1.GetOutcomesRequest{})
+		return err
+	}); err != nil {
+		return err
+	}
+	type sum struct {
+		name string
+		n    uint64
+	}
+	sums := []sum{
+		{"halves", o.GetHalves()},
+		{"matched", o.GetMatched()},
+		{"already_friends", o.GetAlreadyFriends()},
+		{"duplicate", o.GetDuplicate()},
+		{"expired", o.GetExpired()},
+		{"pending", o.GetPending()},
+	}
+	for _, r := range o.GetRefused() {
+		sums = append(sums, sum{"refused_" + strings.ToLower(strings.TrimPrefix(r.GetRefusal().String(), "REFUSAL_")), r.GetHalves()})
+	}
+	if s.Output == "json" {
+		object := map[string]uint64{"seq": o.GetSeq()}
+		for _, one := range sums {
+			object[one.name] = one.n
+		}
+		return s.PrintJSON(object)
+	}
+	w := tabwriter.NewWriter(s.Stdout, 0, 0, 2, ' ', 0)
+	for _, one := range sums {
+		fmt.Fprintf(w, "%s\t%d\n", strings.ReplaceAll(one.name, "_", " "), one.n)
+	}
+	return w.Flush()
+}
+
+type adminLeaderboardCommand struct {
+	Steps day  `help:"Rank by steps on this day, such as 2021-07-23, instead of by friends." env:"-" placeholder:"DAY"`
+	CSV   bool `name:"csv" help:"Print CSV instead of a table." env:"-"`
+	operatorFlags
+}
+
+// day is one of the calendar; "" = none.
+type day string
+
+// Validate implements kong.Validatable.
+func (d day) Validate() error {
+	if _, err := time.Parse(time.DateOnly, string(d)); err != nil && d != "" {
+		return fmt.Errorf("%.80q: want a day such as 2021-07-23", string(d))
+	}
+	return nil
+}
+
+// leader is a line of a leaderboard, as operators see it: without what is on cards.
+type leader struct {
+	Rank    uint32 `json:"rank"`
+	Wearer  string `json:"wearer"`
+	Friends uint32 `json:"friends,omitempty"`
+	Steps   uint32 `json:"steps,omitempty"` // of the day
+}
+
+// boardPage is the most places that a gateway gives at once.
+const boardPage = 500
+
+func (c *adminLeaderboardCommand) Run(s *cmdutil.Env) error {
+	list := []leader{}
+	if err := c.call(s, func(ctx context.Context, o *client.Operator) error {
+		g, page := gatewayv1.NewGatewayServiceClient(o), byFriends
+		if c.Steps != "" {
+			page = bySteps
+		}
+		for token, more := "", true; more; more = token != "" {
+			places, next, err := page(ctx, g, string(c.Steps), token)
+			if err != nil {
+				return err
+			}
+			list, token = append(list, places...), next
+		}
+		return nil
+	}); err != nil {
+		return err
+	}
+	if s.Output == "json" {
+		return s.PrintJSON(map[string][]leader{"places": list})
+	}
+	return c.print(s, list)
+}
+
+func byFriends(ctx context.Context, g gatewayv1.GatewayServiceClient, _, token string) (list []leader, next string, err error) {
+	r, err := g.ListLeaderboard(ctx, rewardsv1.ListLeaderboardRequest_builder{PageSize: boardPage, PageToken: token}.Build())
+	for _, p := range r.GetPlaces() {
+		list = append(list, leader{Rank: p.GetRank(), Wearer: p.GetWearer(), Friends: p.GetFriends()})
+	}
+	return list, r.GetNextPageToken(), err
+}
+
+func bySteps(ctx context.Context, g gatewayv1.GatewayServiceClient, day, token string) (list []leader, next string, err error) {
+	r, err := g.ListStepsLeaderboard(ctx, stepsv1.ListLeaderboardRequest_builder{Day: day, PageSize: boardPage, PageToken: token}.Build())
+	for _, p := range r.GetPlaces() {
+		list = append(list, leader{Rank: p.GetRank(), Wearer: p.GetWearer(), Steps: p.GetSteps()})
+	}
+	return list, r.GetNextPageToken(), err
+}
+
+func (c *adminLeaderboardCommand) print(s *cmdutil.Env, list []leader) error {
+	counted := "friends"
+	if c.Steps != "" {
+		counted = "steps"
+	}
+	rows := [][]string{{"rank", counted, "wearer"}}
+	for _, l := range list {
+		rows = append(rows, []string{fmt.Sprint(l.Rank), fmt.Sprint(l.Friends + l.Steps), l.Wearer})
+	}
+	if !c.CSV {
+		w := tabwriter.NewWriter(s.Stdout, 0, 0, 2, ' ', 0)
+		for _, row := range rows {
+			fmt.Fprintln(w, strings.Join(row, "\t"))
+		}
+		return w.Flush()
+	}
+	return csv.NewWriter(s.Stdout).WriteAll(rows)
+}

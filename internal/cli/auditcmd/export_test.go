@@ -1,0 +1,5 @@
+package auditcmd
+
+type WhatIfAnswer = whatIfAnswer
+
+var AskDigests = askDigests

@@ -1,0 +1,285 @@
+package auditcmd
+
+import (
+	"bufio"
+	"crypto/ed25519"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"slices"
+	"strings"
+	"text/tabwriter"
+	"time"
+
+	"pinfold/audit"
+	"pinfold/internal/cli/cmdutil"
+	"pinfold/internal/fact"
+	"pinfold/internal/merkle"
+)
+
+type auditVerifyCommand struct {
+	sourceFlags
+	ScratchFlags
+	stepRuleFlag
+	Roster     string      `help:"File listing every manufactured pin, one per line: the pin ID, a comma and the public key, both in hex. Any other pin in the log is reported. Without this file, invented pins cannot be detected." env:"-" type:"existingfile" placeholder:"FILE"`
+	Rules      []string    `help:"Published rules file. Any other rules that the log adopts are reported. Repeatable. PINFOLD_RULES is ignored." env:"-" sep:"none" type:"existingfile" placeholder:"FILE"`
+	Unfinished bool        `help:"Accept an archive that was exported while the services were still catching up. Derived events missing from its end are counted instead of reported. This is always on for a log read from --data or --nats." env:"-"`
+	Checkpoint []string    `help:"File of saved checkpoints. The log must be consistent with each of them. Repeatable." env:"-" sep:"none" type:"existingfile" placeholder:"FILE"`
+	Key        KeyFlag     `name:"checkpoint-key" sep:"none" help:"Public key that a gateway signs checkpoints with, as published by the organisers, or a file of such keys. Repeatable." env:"-" placeholder:"KEY"`
+	Admin      []string    `help:"Admin addresses of running services, whose views (read models) must match the log. With --data, the views of a stopped 'pinfold up' are compared automatically." env:"-" placeholder:"HOST:PORT"`
+	Workers    workerCount `help:"Number of signatures to verify in parallel. 0 means one per CPU." default:"0"`
+}
+
+// Validate implements kong.Validatable.
+func (c auditVerifyCommand) Validate() error {
+	if len(c.Checkpoint) > 0 && len(c.Key) == 0 {
+		return errors.New("--checkpoint requires --checkpoint-key to verify its signatures")
+	}
+	for _, address := range c.Admin {
+		if err := cmdutil.CheckAddress("--admin", strings.TrimSpace(address)); err != nil {
+			return err
+		}
+	}
+	return errors.Join(c.Key.Check(), c.check(c.sourceFlags), c.sourceFlags.Validate())
+}
+
+// TimedReport is an audit report with its duration.
+type TimedReport struct {
+	audit.Report
+	Seconds        float64 `json:"seconds"`
+	FactsPerSecond float64 `json:"facts_per_second"`
+}
+
+// Run prints the report and returns a *brokenError if the log is broken. A log that is suspect holds.
+func (c *auditVerifyCommand) Run(s *cmdutil.Env) error {
+	options := audit.Options{Workers: int(c.Workers), Unfinished: c.Unfinished || c.File == "", Scratch: c.Scratch}
+	var err error
+	if c.Roster != "" {
+		if options.Factory, err = ReadRoster(c.Roster); err != nil {
+			return err
+		}
+	}
+	for _, path := range c.Rules {
+		published, err := cmdutil.ReadRules(path)
+		if err != nil {
+			return err
+		}
+		options.Rules = append(options.Rules, published)
+		if cmdutil.IsDefaultRules(path, published) {
+			published.QRTaps = true
+			options.Rules = append(options.Rules, published)
+		}
+	}
+	live, err := askDigests(s.Ctx, c.Admin) // before the log is read, so that the log holds all that they have folded
+	if err != nil {
+		return cmdutil.Interrupted(err)
+	}
+	source, err := c.source(s)
+	if err != nil {
+		return err
+	}
+	defer source.close()
+	if c.File == "" && c.NATS == "" {
+		resting, err := restingDigests(c.Data)
+		if err != nil {
+			return err
+		}
+		live = append(live, resting...)
+	}
+	options.Epoch, options.Kept, options.LegacySteps = source.epoch, source.kept, c.replay(source).LegacySteps
+	if options.Views, err = viewsOf(source.epoch, live); err != nil {
+		return err
+	}
+	if options.Checkpoints, err = ReadCheckpoints(s, c.Checkpoint, c.Key, source.games); err != nil {
+		return err
+	}
+	if progress := factsBar(s, "verified", source.last); progress != nil {
+		options.Progress = func(facts uint64) { progress(int(facts)) }
+	}
+	begin := time.Now()
+	report, err := audit.Verify(s.Ctx, source.games, source.messages, options)
+	if s.Ctx.Err() != nil {
+		return cmdutil.Interrupted(s.Ctx.Err())
+	}
+	if report.Verdict == "" {
+		return err
+	}
+	result := TimedReport{Report: report, Seconds: time.Since(begin).Seconds()}
+	result.FactsPerSecond = float64(report.Facts) / result.Seconds
+	return errors.Join(judge(s, report, err), source.stepRuleHint(report), otherRulesHint(report), err, PrintReport(s, source.games, result))
+}
+
+// otherRulesHint returns the remedy for a log that changed its rules openly, or nil.
+func otherRulesHint(r audit.Report) error {
+	if r.RulesAdopted < 2 || !slices.ContainsFunc(r.Findings, func(f audit.Finding) bool { return f.Kind == audit.OtherRules }) {
+		return nil
+	}
+	return errors.New(`the log changed its rules: give --rules once for each published set; "admin wind-down" adopts a set with a new "closes"`)
+}
+
+// judge returns a *brokenError if the log is broken, and not merely what was read of it before an error.
+func judge(s *cmdutil.Env, r audit.Report, readErr error) error {
+	findings := uint64(len(r.Findings)) + r.LeftOut
+	broken := slices.ContainsFunc(r.Findings, func(f audit.Finding) bool {
+		return f.Verdict == audit.Broken && (readErr == nil || f.Kind != audit.Unreadable)
+	})
+	switch {
+	case broken:
+		return &BrokenError{Findings: findings}
+	case r.Verdict == audit.Suspect:
+		fmt.Fprintf(s.Stderr, "SUSPECT: findings: %d. The log is valid, but it shows unusual activity: review the findings.\n", findings)
+	}
+	return nil
+}
+
+// ReadCheckpoints reads files of saved checkpoints and verifies their signatures.
+func ReadCheckpoints(s *cmdutil.Env, paths []string, keys KeyFlag, games string) ([]merkle.Checkpoint, error) {
+	if len(paths) == 0 {
+		return nil, nil
+	}
+	known, err := keys.Verifiers(games)
+	if err != nil {
+		return nil, err
+	}
+	var all []merkle.Checkpoint
+	for _, path := range paths {
+		list, err := (&keptFile{path: path, stderr: s.Stderr}).checkpoints(games, known)
+		if err != nil {
+			return nil, err
+		}
+		if len(list) == 0 {
+			return nil, fmt.Errorf("%s: no checkpoint: want at least one", path)
+		}
+		all = append(all, list...)
+	}
+	return all, nil
+}
+
+// The largest list of the factory.
+const (
+	maxFactory     = 5_000_000 // pins
+	maxFactoryLine = 1 << 12   // bytes
+)
+
+// ReadRoster reads the list of manufactured pins: lines of "pin id,public key" in hex. It skips empty lines and lines that start with #. An
+// error names the line.
+func ReadRoster(path string) (map[fact.PinID]fact.PublicKey, error) {
+	file, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	defer file.Close()
+	return parseFactory(path, file)
+}
+
+func parseFactory(name string, r io.Reader) (map[fact.PinID]fact.PublicKey, error) {
+	made := map[fact.PinID]fact.PublicKey{}
+	lines := bufio.NewScanner(r)
+	lines.Buffer(nil, maxFactoryLine)
+	n := 1
+	for ; lines.Scan(); n++ {
+		line := strings.TrimSpace(lines.Text())
+		if line == "" || strings.HasPrefix(line, "#") {
+			continue
+		}
+		id, key, err := parsePin(line)
+		if err != nil {
+			return nil, fmt.Errorf("%s: line %d: %w", name, n, err)
+		}
+		if made[id] = key; len(made) > maxFactory {
+			return nil, fmt.Errorf("%s: line %d: want at most %d pins", name, n, maxFactory)
+		}
+	}
+	err := lines.Err()
+	if errors.Is(err, bufio.ErrTooLong) {
+		err = fmt.Errorf("want lines of less than %d bytes", maxFactoryLine)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("%s: line %d: %w", name, n, err)
+	}
+	return made, nil
+}
+
+// parsePin reads a line of the factory's list. The id is the hash of the key, so one of the two would do: a line in which
+// they disagree is a mistake that is not to be passed over.
+func parsePin(line string) (fact.PinID, fact.PublicKey, error) {
+	idText, keyText, _ := strings.Cut(line, ",")
+	id, err := fact.ParsePinID(strings.TrimSpace(idText))
+	if err != nil {
+		return fact.PinID{}, fact.PublicKey{}, err
+	}
+	raw, err := hex.DecodeString(strings.TrimSpace(keyText))
+	if err != nil || len(raw) != ed25519.PublicKeySize {
+		return fact.PinID{}, fact.PublicKey{}, fmt.Errorf("public key %.80q: want %d hex digits", keyText, 2*ed25519.PublicKeySize)
+	}
+	key := fact.PublicKey(raw)
+	if key.PinID() != id {
+		return fact.PinID{}, fact.PublicKey{}, fmt.Errorf("pin %v does not match its public key, whose pin ID is %v", id, key.PinID())
+	}
+	return id, key, nil
+}
+
+func times(n uint64) string {
+	if n == 1 {
+		return "once"
+	}
+	return fmt.Sprintf("%d times", n)
+}
+
+// maxPrinted is how many findings the table shows; JSON has more.
+const maxPrinted = 50
+
+// PrintReport prints an audit report.
+func PrintReport(s *cmdutil.Env, games string, r TimedReport) error {
+	if s.Output == "json" {
+		return s.PrintJSON(r)
+	}
+	w := tabwriter.NewWriter(s.Stdout, 0, 0, 2, ' ', 0)
+	fmt.Fprintf(w, "games\t%s\n", games)
+	fmt.Fprintf(w, "verdict\t%s\n", r.Verdict)
+	fmt.Fprintf(w, "facts\t%d\n", r.Facts)
+	fmt.Fprintf(w, "rules\tadopted %s\n", times(r.RulesAdopted))
+	if r.LegacySteps {
+		fmt.Fprint(w, "steps\tlegacy rule: counted at any time under the first rules\n")
+	}
+	fmt.Fprintf(w, "halves\t%d\n", r.Halves)
+	fmt.Fprintf(w, "friendships\t%d\n", r.Friendships)
+	fmt.Fprintf(w, "medals\t%d\n", r.Medals)
+	fmt.Fprintf(w, "backgrounds\t%d\n", r.Backgrounds)
+	if r.Outstanding > 0 {
+		fmt.Fprintf(w, "outstanding\t%d facts that the services had not derived yet\n", r.Outstanding)
+	}
+	fmt.Fprintf(w, "root\t%v\n", r.Root)
+	if r.Checkpoints > 0 {
+		fmt.Fprintf(w, "checkpoints\t%d hold\n", r.Checkpoints)
+	}
+	if r.Views > 0 {
+		fmt.Fprintf(w, "views\t%d match the log\n", r.Views)
+	}
+	fmt.Fprintf(w, "rate\t%.0f facts/s\n", r.FactsPerSecond)
+	fmt.Fprintf(w, "findings\t%d\n", uint64(len(r.Findings))+r.LeftOut)
+	if err := w.Flush(); err != nil {
+		return err
+	}
+	for i, f := range r.Findings {
+		if i == maxPrinted {
+			fmt.Fprintf(s.Stdout, "The first %d are shown: --output json has more.\n", maxPrinted)
+			break
+		}
+		fmt.Fprintf(s.Stdout, "\nsequence %d: %s\n  expected  %s\n  found     %s\n", f.Seq, f.Kind, f.Expected, f.Found)
+	}
+	return nil
+}
+
+// workerCount is a number of workers; 0 = as many as there are processors.
+type workerCount int
+
+// Validate implements kong.Validatable.
+func (n workerCount) Validate() error {
+	if n < 0 || n > 1024 {
+		return fmt.Errorf("%d: want 0 to 1024", int(n))
+	}
+	return nil
+}

@@ -1,0 +1,37 @@
+// Package cmdutil has what the commands share: their environment, exit codes, output and common flags.
+package cmdutil
+
+import (
+	"context"
+	"io"
+	"log/slog"
+	"runtime/debug"
+)
+
+// Version returns the program's name and version, as recorded in archives and backups.
+func Version() string {
+	if info, ok := debug.ReadBuildInfo(); ok && info.Main.Version != "" {
+		return "pinfold " + info.Main.Version
+	}
+	return "pinfold"
+}
+
+// Env is the context, output streams and logger that every command runs with.
+type Env struct {
+	Ctx    context.Context //nolint:containedctx // it lives as long as the command
+	Stdout io.Writer
+	Stderr io.Writer
+	Screen io.Writer // standard error as it is, for what draws on a terminal and prints nothing that came from outside
+	Output string
+	Logger *slog.Logger
+
+	PrintedJSON bool // in JSON
+}
+
+// quiet is a logger that passes on warnings only, for where a crowd's progress is shown.
+func quiet(s *Env) *slog.Logger { return WarningLogger(s.Stderr) }
+
+// WarningLogger returns a logger that prints only warnings and errors.
+func WarningLogger(w io.Writer) *slog.Logger {
+	return slog.New(slog.NewTextHandler(w, &slog.HandlerOptions{Level: slog.LevelWarn}))
+}

@@ -1,0 +1,47 @@
+package cmdutil
+
+import (
+	"bytes"
+	"fmt"
+	"math"
+
+	"pinfold/internal/fact"
+	"pinfold/internal/file"
+	"pinfold/internal/rules"
+)
+
+// RulesFile is the path of a rules file. It is validated before the command creates anything.
+type RulesFile string
+
+// Validate implements kong.Validatable.
+func (f RulesFile) Validate() error {
+	if f == "" {
+		return nil
+	}
+	_, err := ReadRules(string(f))
+	return err
+}
+
+// ReadRules reads a rules file. Its errors name the file.
+func ReadRules(path string) (fact.Rules, error) {
+	document, err := file.Read(path, rules.MaxFile)
+	if err != nil {
+		return fact.Rules{}, err
+	}
+	problems := rules.Problems(document)
+	if len(problems) > 1 {
+		return fact.Rules{}, fmt.Errorf("%s: %w, and %d more problems: run pinfold rules check to list them all", path, problems[0], len(problems)-1)
+	}
+	r, err := rules.Parse(document)
+	if err != nil {
+		return fact.Rules{}, fmt.Errorf("%s: %w", path, err)
+	}
+	return r, nil
+}
+
+// IsDefaultRules reports whether a file holds the default rules and does not mention QR taps. Such a file, as "rules show" prints it,
+// also matches a log that "up" began with its defaults, which enable them.
+func IsDefaultRules(path string, parsed fact.Rules) bool {
+	document, err := file.Read(path, rules.MaxFile)
+	return err == nil && !bytes.Contains(document, []byte(`"qr_taps"`)) && rules.Same(parsed, rules.Tokyo2020(), math.MaxInt64)
+}

@@ -1,0 +1,168 @@
+package servecmd
+
+import (
+	"errors"
+	"fmt"
+	"net/netip"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"pinfold/internal/cli/cmdutil"
+	"pinfold/internal/fact"
+	"pinfold/internal/limits"
+	"pinfold/internal/serve"
+	gateway "pinfold/services/gateway/server"
+)
+
+// GatewayFlags configure a gateway, with an embedded or an external log.
+type GatewayFlags struct {
+	Listen    string            `help:"Address of the public gRPC API. A non-loopback address requires --tls-cert." default:"127.0.0.1:7400"`
+	HTTP      string            `name:"http" help:"Address of the web pages and the JSON-over-HTTP API. A non-loopback address requires --tls-cert. An empty value disables the listener." default:"127.0.0.1:7480"`
+	PublicURL serve.Origin      `name:"public-url" help:"URL at which attendees reach this server, such as https://pins.example.org. Used for origin checks and links. Behind a reverse proxy on this machine, no other flag is needed." placeholder:"URL"`
+	WebOrigin []serve.Origin    `help:"Additional web origins that may call the HTTP API (CORS)." placeholder:"ORIGIN"`
+	Rules     cmdutil.RulesFile `help:"Rules file for a new log (see docs/reference/rules.md). The default is the Tokyo 2020 rules. An existing log keeps its rules, and startup fails if it never adopted the ones in this file." type:"existingfile" placeholder:"FILE"`
+	Tolerance Tolerance         `help:"Maximum time that a pin's clock may be ahead of the gateway's clock." default:"${tolerance}"`
+	PinRate   Rate              `help:"Sustained rate limit per pin, in signed statements per second." default:"${pin_rate}"`
+	PinBurst  Burst             `help:"Burst limit per pin, in signed statements." default:"${pin_burst}"`
+
+	Venue venues `help:"Addresses or networks that many phones share, such as 192.0.2.7 or 192.0.2.0/24, separated by commas. Each address gets 100 times the normal per-address call limits." placeholder:"CIDR,..."`
+
+	TrustedProxy venues `help:"Addresses or networks of proxies whose X-Forwarded-For header is trusted, separated by commas. Loopback is included if --public-url is set and --http is on loopback." placeholder:"CIDR"`
+
+	GuestPins pinCount `help:"Maximum number of phone pins that join codes may create. 0 allows none. Added devices and account recoveries count towards the limit only while QR taps are off." default:"0"`
+
+	CheckpointEvery FactCount `help:"Sign a checkpoint automatically each time the log has grown by this many events." default:"${checkpoint_every}"`
+}
+
+// FactCount is a positive number of facts.
+type FactCount uint64
+
+// Validate implements kong.Validatable.
+func (f FactCount) Validate() error {
+	if f == 0 {
+		return errors.New("0: want 1 or more")
+	}
+	return nil
+}
+
+// Tolerance is how far ahead of the gateway's clock a pin's clock may be.
+type Tolerance time.Duration
+
+// Validate implements kong.Validatable. A day and more would let a pin count the steps of tomorrow.
+func (d Tolerance) Validate() error {
+	if d < 0 || time.Duration(d) > 24*time.Hour {
+		return fmt.Errorf("%v: want 0s to 24h", time.Duration(d))
+	}
+	return nil
+}
+
+// UnmarshalText reads a duration as Go writes them.
+func (d *Tolerance) UnmarshalText(text []byte) error {
+	value, err := time.ParseDuration(string(text))
+	if err != nil {
+		return fmt.Errorf("%.80q: want a duration such as 10m", text)
+	}
+	*d = Tolerance(value)
+	return nil
+}
+
+// String implements fmt.Stringer.
+func (d Tolerance) String() string { return time.Duration(d).String() }
+
+// The most that an allowance may be: above it there is none.
+const maxAllowance = 1_000_000
+
+// Rate is a rate limit in statements per second.
+type Rate float64
+
+// Validate implements kong.Validatable.
+func (r Rate) Validate() error {
+	if !(r > 0 && r <= maxAllowance) { // NaN is neither
+		return fmt.Errorf("%v: want more than 0, and at most %d", float64(r), maxAllowance)
+	}
+	return nil
+}
+
+// Burst is the number of statements that a pin may deliver at once.
+type Burst int
+
+// Validate implements kong.Validatable.
+func (b Burst) Validate() error {
+	if b < 1 || b > maxAllowance {
+		return fmt.Errorf("%d: want 1 to %d", int(b), maxAllowance)
+	}
+	return nil
+}
+
+// pinCount is a number of pins.
+type pinCount int
+
+// Validate implements kong.Validatable.
+func (n pinCount) Validate() error {
+	if n < 0 || n > 1_000_000 {
+		return fmt.Errorf("%d: want 0 to 1000000", int(n))
+	}
+	return nil
+}
+
+// venues are networks.
+type venues []netip.Prefix
+
+// UnmarshalText reads addresses and networks that are separated by commas.
+func (v *venues) UnmarshalText(text []byte) error {
+	for one := range strings.SplitSeq(string(text), ",") {
+		network, err := parseNetwork(strings.TrimSpace(one))
+		if err != nil {
+			return fmt.Errorf("%.80q: want an IP address such as 192.0.2.7, or a network such as 192.0.2.0/24", one)
+		}
+		*v = append(*v, network)
+	}
+	return nil
+}
+
+// parseNetwork reads a network in CIDR notation, or a single address.
+func parseNetwork(text string) (netip.Prefix, error) {
+	network, err := netip.ParsePrefix(text)
+	if address, notAddress := netip.ParseAddr(strings.Trim(text, "[]")); notAddress == nil {
+		network, err = address.Prefix(address.BitLen())
+	}
+	const mappedBits = 96
+	if network.Addr().Is4In6() && network.Bits() >= mappedBits { // callers' addresses are compared as IPv4
+		network = netip.PrefixFrom(network.Addr().Unmap(), network.Bits()-mappedBits)
+	}
+	return network.Masked(), err
+}
+
+// proxies returns the trusted proxies. A public URL can only lead to a loopback listener through a proxy on this machine. Unless that
+// proxy is trusted, all attendees share the limits of its address, and one of them can exhaust those for everyone.
+func (f GatewayFlags) proxies() limits.Venues {
+	if f.PublicURL == "" || f.HTTP == "" || serve.BeyondLoopback(f.HTTP) {
+		return limits.Venues(f.TrustedProxy)
+	}
+	return append(limits.Venues{netip.MustParsePrefix("127.0.0.0/8"), netip.MustParsePrefix("::1/128")}, f.TrustedProxy...)
+}
+
+// config fills in what the flags say. Where the other services are is left to the caller.
+func (f GatewayFlags) config(base serve.Config, store StoreFlags, secrets string) (gateway.Config, error) {
+	var inForce *fact.Rules
+	if f.Rules != "" {
+		r, err := cmdutil.ReadRules(string(f.Rules))
+		if err != nil {
+			return gateway.Config{}, err
+		}
+		inForce = &r
+	}
+	base.PublicURL, base.Origins = f.PublicURL, f.WebOrigin
+	base.Connections = limits.NewConnections(slices.Concat(limits.Venues(f.Venue), limits.Venues(f.TrustedProxy)))
+	return gateway.Config{
+		Config: base, Replicas: 1, Rules: inForce, AnyQRTaps: inForce != nil && cmdutil.IsDefaultRules(string(f.Rules), *inForce),
+		Limits: gateway.Limits{
+			Tolerance: time.Duration(f.Tolerance), Rate: float64(f.PinRate), Burst: int(f.PinBurst),
+		},
+		Venues: limits.Venues(f.Venue), Proxies: f.proxies(),
+		Sessions: gateway.Sessions{Secrets: secrets, Withdrawals: filepath.Join(store.Data, "withdrawals"), GuestPins: int(f.GuestPins)},
+		Notary:   gateway.Notary{Tree: store.view("tree"), Keys: store.keys(), Every: fact.Seq(f.CheckpointEvery)},
+	}, nil
+}

@@ -1,0 +1,68 @@
+package simcmd
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"strings"
+
+	"pinfold/client"
+	"pinfold/client/phone"
+	"pinfold/firmware/host"
+	"pinfold/internal/cli/cmdutil"
+)
+
+// BridgeCommand is "pinfold bridge".
+type BridgeCommand struct {
+	cmdutil.TokenFlag
+	Pin      string `help:"Socket of the pin's phone link, as printed by 'pinfold pin run'." required:"" placeholder:"unix:PATH"`
+	Gateway  string `help:"Address of the gateway's gRPC API. Separate several gateways with commas." default:"127.0.0.1:7400" placeholder:"HOST:PORT,..."`
+	Register bool   `help:"Also register the pin, using the operator token. Intended for tests and demos."`
+	Memory   string `help:"Directory in which the phone stores each pin's session and state, so that it does not ask for a button press again." default:"pinfold-phone" type:"path" placeholder:"DIR"`
+	cmdutil.CAFlag
+}
+
+// Validate implements kong.Validatable.
+func (c *BridgeCommand) Validate() error {
+	if !strings.HasPrefix(c.Pin, "unix:") || c.Pin == "unix:" {
+		return fmt.Errorf("--pin=%s: want unix:PATH", c.Pin)
+	}
+	if path := strings.TrimPrefix(c.Pin, "unix:"); len(path) > host.MaxSocketPath {
+		return fmt.Errorf("--pin=%s: the path has %d bytes: want at most %d", c.Pin, len(path), host.MaxSocketPath)
+	}
+	return nil
+}
+
+func (c *BridgeCommand) Run(s *cmdutil.Env) error {
+	config, err := c.phone(s)
+	if err != nil {
+		return err
+	}
+	defer config.Gateway.Close()
+	if !c.UsesTLS(c.Gateway) {
+		s.Logger.Warn("the gateway is not authenticated: a local process that impersonates it can make the pin discard its statements; use TLS and --ca",
+			"gateway", c.Gateway)
+	}
+	return phone.Run(s.Ctx, config)
+}
+
+// phone returns the phone that the command runs. Its gateway is to be closed.
+func (c *BridgeCommand) phone(s *cmdutil.Env) (phone.Config, error) {
+	gateway, err := c.Dial(c.Gateway)
+	if err != nil {
+		return phone.Config{}, err
+	}
+	var operator *client.Operator
+	if c.Register {
+		operator = c.Operator(gateway)
+	}
+	return phone.Config{
+		Gateway: gateway, Operator: operator, Memory: c.Memory, Logger: s.Logger,
+		Connect: func(ctx context.Context) (net.Conn, error) {
+			return (&net.Dialer{}).DialContext(ctx, "unix", strings.TrimPrefix(c.Pin, "unix:"))
+		},
+		Press: func(pin client.PinID, digits string) {
+			fmt.Fprintf(s.Stderr, "Press the button of pin %v, if it shows %s %s.\n", pin, digits[:3], digits[3:])
+		},
+	}, nil
+}

@@ -1,0 +1,156 @@
+package harness
+
+import (
+	"context"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"google.golang.org/grpc"
+
+	"pinfold/client"
+	"pinfold/crowd"
+	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+)
+
+// Apps is a connection that stands for every signed-in person's app and an operator. It makes each call as the wearer named in the request,
+// or as any wearer if none is named.
+type Apps struct {
+	*client.Gateway
+	Desk *client.Operator
+
+	mu      sync.Mutex
+	of      map[string]*client.Session // by wearer, and by pin
+	Someone *client.Session
+}
+
+// NewApps returns apps that use this connection and operator token file.
+func NewApps(conn grpc.ClientConnInterface, token string) *Apps {
+	g := client.New(conn)
+	return &Apps{Gateway: g, Desk: g.Operator(client.TokenFile(token)), of: map[string]*client.Session{}}
+}
+
+func (a *Apps) by(method string, request any) grpc.ClientConnInterface {
+	if strings.Contains(method, ".OperatorService/") {
+		return a.Desk
+	}
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if named, ok := request.(interface{ GetWearer() string }); ok && a.of[named.GetWearer()] != nil {
+		return a.of[named.GetWearer()]
+	}
+	if a.Someone != nil {
+		return a.Someone
+	}
+	return a.Conn()
+}
+
+// Invoke implements grpc.ClientConnInterface.
+func (a *Apps) Invoke(ctx context.Context, method string, request, reply any, options ...grpc.CallOption) error {
+	return a.by(method, request).Invoke(ctx, method, request, reply, options...)
+}
+
+// NewStream implements grpc.ClientConnInterface. Whose it is, the first message says.
+func (a *Apps) NewStream(ctx context.Context, desc *grpc.StreamDesc, method string, options ...grpc.CallOption) (grpc.ClientStream, error) {
+	return &appStream{begin: func(request any) (grpc.ClientStream, error) {
+		return a.by(method, request).NewStream(ctx, desc, method, options...)
+	}}, nil
+}
+
+// appStream is a stream that begins with its first message.
+type appStream struct {
+	grpc.ClientStream
+	begin func(request any) (grpc.ClientStream, error)
+}
+
+func (s *appStream) SendMsg(m any) (err error) {
+	if s.ClientStream == nil {
+		if s.ClientStream, err = s.begin(m); err != nil {
+			return err
+		}
+	}
+	return s.ClientStream.SendMsg(m)
+}
+
+// AddCrowd adds the sessions of the first people of a crowd, and returns their wearer ids.
+func (a *Apps) AddCrowd(people *crowd.Crowd, first int) (wearers []string) {
+	for i := range first {
+		s := people.Session(i)
+		a.AddSession(&Person{}, s)
+		wearers = append(wearers, s.Wearer().String())
+	}
+	return wearers
+}
+
+// Pair pairs the person's pin and signs them in.
+func (a *Apps) Pair(ctx context.Context, p *Person) error {
+	press := func(c client.Challenge) client.Signed { return p.Pin.Prove(c, client.Now()) }
+	s, err := a.Enter(ctx, client.NewApp(), p.Pin.ID(), press, nil)
+	if err == nil {
+		a.AddSession(p, s)
+	}
+	return err
+}
+
+// AddSession records a person's session.
+func (a *Apps) AddSession(p *Person, s *client.Session) {
+	p.Session, p.Wearer = s, s.Wearer()
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.of[s.Wearer().String()], a.of[s.Pin().String()] = s, s
+	if a.Someone == nil {
+		a.Someone = s
+	}
+}
+
+// Register registers the pins of people.
+func (a *Apps) Register(t testing.TB, people ...*Person) {
+	t.Helper()
+	var b gatewayv1.RegisterPinsRequest_builder
+	for _, p := range people {
+		b.Pins = append(b.Pins, Registration(p.Pin))
+	}
+	if _, err := gatewayv1.NewOperatorServiceClient(a).RegisterPins(t.Context(), b.Build()); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// Deliver uploads statements from the phone of a pin.
+func (a *Apps) Deliver(ctx context.Context, carrier *client.Pin, statements ...client.Signed) (*gatewayv1.DeliverResponse, error) {
+	a.mu.Lock()
+	s := a.of[carrier.ID().String()]
+	a.mu.Unlock()
+	if s == nil {
+		p := &Person{Pin: carrier}
+		if err := a.Pair(ctx, p); err != nil {
+			return nil, err
+		}
+		s = p.Session
+	}
+	return s.Deliver(ctx, statements...)
+}
+
+// Retrying is a connection that retries rate-limited calls, because tests call faster than an app would.
+type Retrying struct{ grpc.ClientConnInterface }
+
+func (p Retrying) Invoke(ctx context.Context, method string, args, reply any, opts ...grpc.CallOption) error {
+	for {
+		err := p.ClientConnInterface.Invoke(ctx, method, args, reply, opts...)
+		if client.ReasonOf(err) != gatewayv1.Reason_REASON_RATE_LIMITED {
+			return err
+		}
+		<-time.After(10 * time.Millisecond)
+	}
+}
+
+// insist calls again where the log or the vault has not answered a gateway in time: a disk that others use is that slow now and then.
+func insist(ctx context.Context, method string, args, reply any, conn *grpc.ClientConn, invoke grpc.UnaryInvoker, options ...grpc.CallOption) error {
+	for end := time.Now().Add(Timeout); ; {
+		err := invoke(ctx, method, args, reply, conn, options...)
+		if client.ReasonOf(err) != gatewayv1.Reason_REASON_LOG_UNAVAILABLE || ctx.Err() != nil || time.Now().After(end) {
+			return err
+		}
+		<-time.After(10 * time.Millisecond)
+	}
+}

@@ -1,0 +1,38 @@
+//go:build servers && browser && long
+
+package browser
+
+import (
+	"syscall"
+	"testing"
+)
+
+// countHeartbeats counts the messages and interruptions of the streams in a page.
+const countHeartbeats = `import("/web/lib/api.js").then(({ streams }) => {
+	window.counts = { flowing: 0, interrupted: 0 };
+	for (const type in counts) streams.addEventListener(type, () => counts[type]++);
+	return true;
+})`
+
+// TestIdleStreamThroughNginx runs in real time: an idle face outlasts nginx's default 60 s read timeout, and a frozen nginx is reported.
+func TestIdleStreamThroughNginx(t *testing.T) {
+	t.Parallel()
+	p := newReverseProxy(t)
+	w, browser := p.startGateway(), startProxyBrowser(t)
+	p.bareNginx("")
+	alice := look{"en", 390, "light"}.visit(browser, t, p.url(), pinLink(browser, w, t))
+	alice.join("", "")
+	evaluate[bool](alice.window, countHeartbeats)
+	alice.await(`counts.flowing >= 4`) // 80 s
+	if got := evaluate[int](alice.window, `counts.interrupted`); got != 0 {
+		t.Errorf("the idle stream was interrupted %d times", got)
+	}
+	if err := p.process.Signal(syscall.SIGSTOP); err != nil {
+		t.Fatal(err)
+	}
+	alice.await(`counts.interrupted > 0 && !!document.querySelector("#offline").textContent`)
+	if err := p.process.Signal(syscall.SIGCONT); err != nil {
+		t.Fatal(err)
+	}
+	alice.await(`!document.querySelector("#offline").textContent`)
+}
