@@ -26,7 +26,7 @@ x-container: &container
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
   cpus: 2
-  mem_limit: 256m # to try it with some thousand phones: docs/operations.md, "Sizing", says what the Games take
+  mem_limit: 256m # to try it with some thousand phones: docs/performance.md#sizing, says what the Games take
   pids_limit: 256
   logging: {driver: json-file, options: {max-size: 10m, max-file: "3"}}
 

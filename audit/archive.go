@@ -20,7 +20,7 @@ import (
 	"pinfold/internal/fact"
 )
 
-// The layout of an archive; docs/archive.md has it byte by byte. Integers are big-endian.
+// The layout of an archive; docs/reference/formats/archive.md has it byte by byte. Integers are big-endian.
 const (
 	archiveMagic   = "PINFOLD"
 	archiveVersion = 1

@@ -2,7 +2,7 @@
 // gateway, which brings it into the log and serves what came of it. The program in examples/tap uses nearly all of it.
 //
 // What it returns of the gateway's answers are the messages of pinfold/proto/pinfold/gateway/v1 and of the packages
-// beside it, which docs/api.md explains call by call. Package client/link is the link to a pin that is a device,
+// beside it, which docs/reference/api.md explains call by call. Package client/link is the link to a pin that is a device,
 // and client/phone all that a phone does for one.
 package client
 

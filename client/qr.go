@@ -24,7 +24,7 @@ const (
 )
 
 // Offer invites another pin to a QR tap. One phone shows it as a QR code or shares it as a link, and the other answers
-// with [Pin.Connect]. docs/qr-taps.md describes the whole exchange.
+// with [Pin.Connect]. docs/reference/qr-taps.md describes the whole exchange.
 type Offer struct {
 	Pin   PinID
 	Nonce Nonce

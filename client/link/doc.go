@@ -2,5 +2,5 @@
 // the phone's side of the protocol. The messages are pinfold.pin.v1; the pin's side is firmware/core/phone.c.
 //
 // Nobody logs in on this link: whoever holds it may fetch what the pin signed, and acknowledge it, which erases it
-// (docs/link.md#security).
+// (docs/reference/phone-link.md#security).
 package link

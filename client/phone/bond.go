@@ -14,7 +14,7 @@ func needsBond(err error) bool {
 	return link.IsFault(err, pinv1.Fault_FAULT_NOT_PRESSED)
 }
 
-// bond asks for a button press that approves this phone (docs/link.md#bonding). It keeps the session and needs no gateway.
+// bond asks for a button press that approves this phone (docs/reference/phone-link.md#bonding). It keeps the session and needs no gateway.
 // The challenge is not stored: a press counts even if the Proof is lost.
 func (p *contact) bond(ctx context.Context) error {
 	p.Logger.Warn("the pin is no longer bonded to this phone: press its button to bond again", "pin", p.pin)

@@ -13,7 +13,7 @@ import (
 
 const (
 	// maxAhead is how far from the gateway's a phone's clock may be and still be believed: what phones sign for themselves has
-	// to be as near (docs/design.md section 11).
+	// to be as near (docs/reference/authentication.md).
 	maxAhead = 5 * time.Minute
 	// compareTimeout is how long a pin that has just come waits for the gateway's time.
 	compareTimeout = 3 * time.Second

@@ -64,7 +64,7 @@ func faceOf(f *gatewayv1.Face) *pinv1.SetFace {
 // maxName is the longest name that a pin draws, in characters.
 const maxName = 32
 
-// nameOf returns a name if a pin can draw it: at most 32 printable ASCII characters (docs/design.md section 3). Otherwise it
+// nameOf returns a name if a pin can draw it: at most 32 printable ASCII characters (docs/reference/phone-link.md). Otherwise it
 // draws the sport's id.
 func nameOf(name string) string {
 	unprintable := func(r rune) bool { return r < ' ' || r > '~' }

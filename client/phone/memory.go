@@ -48,7 +48,7 @@ const (
 	bucketKept    = "kept"
 	bucketOwed    = "owed"
 
-	// keptFor is for how long a restore may lose what a log accepted (docs/design.md section 7).
+	// keptFor is for how long a restore may lose what a log accepted (docs/reference/phone-link.md).
 	keptFor = 48 * time.Hour
 	// maxEpochs is how often a statement is delivered at most, for that logs change. More are no restores, but gateways that do
 	// not agree, or make epochs up.

@@ -1,6 +1,6 @@
 // Package phone is what a phone does for a pin: it opens a session for the pin's wearer, with whom it pairs a new pin, carries
 // what the pin signed to a gateway, and tells the pin the time, the zone and the face. `pinfold bridge` is a command over it.
-// docs/link.md says step by step what it does on the link, for who writes it anew.
+// docs/reference/phone-link.md says step by step what it does on the link, for who writes it anew.
 //
 // A phone is a courier. All that must not be lost stays in the pin until a gateway has answered for it; what the phone itself
 // must not forget it keeps in a file for each pin.

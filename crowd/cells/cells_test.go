@@ -92,7 +92,7 @@ func TestSame(t *testing.T) {
 	}
 }
 
-// mutation is a rule of docs/growth.md that is broken.
+// mutation is a rule of docs/sharding.md that is broken.
 type mutation string
 
 const (

@@ -1,4 +1,4 @@
-// Package cells runs Games that have outgrown one log, as docs/growth.md describes them: cells of pairs, which match halves, and
+// Package cells runs Games that have outgrown one log, as docs/sharding.md describes them: cells of pairs, which match halves, and
 // cells of wearers, which count friends and give awards, with the real cores, the real runner of folds and logs in memory. All
 // of it is in the tests.
 //

@@ -16,7 +16,7 @@
 // started on the view of their last commit, clocks jump, readers lose their places, people change their minds, and the log
 // is restored from a copy that lacks its end.
 //
-// What must hold is that of docs/design.md, "Invariants". As it runs: what a phone is told to be stored stands in the log
+// What must hold is that of docs/architecture.md#invariants. As it runs: what a phone is told to be stored stands in the log
 // where the answer says; views of one core at one sequence are equal; no process stops by itself, but where the log is
 // another one. At the end, and before each restore: the log holds what a plain fold over it derives, each once and in
 // order; every half has one outcome; all views and all answers that anybody got were the state at their sequence; and what

@@ -1,4 +1,4 @@
-// Command bridge is the phone of a pin, written from docs/link.md and the .proto files alone. Whatever goes wrong, it ends the
+// Command bridge is the phone of a pin, written from docs/reference/phone-link.md and the .proto files alone. Whatever goes wrong, it ends the
 // link and begins again at Hello: what must not be lost is in the pin, and in its memory.
 package main
 

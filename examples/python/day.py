@@ -2,7 +2,7 @@
 """A day at the Games, through JSON over HTTP alone: a wearer meets five people, and shows the background that they unlock.
 
 It needs Python 3.9, the package cryptography (Debian: python3-cryptography), and a gateway such as that of `pinfold up`.
-docs/api.md explains each step.
+docs/guides/apps.md explains each step.
 """
 
 import argparse
@@ -89,7 +89,7 @@ class App:
 
 
 class Pin:
-    """A pin in software. One that is a device signs the same behind its phone link: docs/link.md."""
+    """A pin in software. One that is a device signs the same behind its phone link: docs/reference/phone-link.md."""
 
     def __init__(self):
         self.key = Ed25519PrivateKey.generate()

@@ -1,4 +1,4 @@
-/* The phones that the wearer has approved with the button (docs/link.md#bonding). The list is one piece of state in the store,
+/* The phones that the wearer has approved with the button (docs/reference/phone-link.md#bonding). The list is one piece of state in the store,
    so it survives a restart and a wipe erases it. */
 #ifndef PINFOLD_BOND_H
 #define PINFOLD_BOND_H

@@ -56,7 +56,7 @@ struct pin {
    is no end: the face says so, and mounting is tried again. */
 void pin_init(struct pin *pin, enum half_link link);
 
-/* Does one round of everything. To be called every 10 ms or so; a round that erases flash takes longer (../README.md#flash-stalls). */
+/* Does one round of everything. To be called every 10 ms or so; a round that erases flash takes longer (../PORTING.md#flash-stalls). */
 void pin_poll(struct pin *pin);
 
 #endif

@@ -22,7 +22,7 @@ func buildExample(t *testing.T) string {
 	return bridge
 }
 
-// TestExampleBridge: the bridge that was written from docs/link.md alone serves a real pin. It is killed while the pin waits for
+// TestExampleBridge: the bridge that was written from docs/reference/phone-link.md alone serves a real pin. It is killed while the pin waits for
 // the button; one press pairs all the same, and it delivers both halves of a tap.
 func TestExampleBridge(t *testing.T) {
 	bridge := buildExample(t)

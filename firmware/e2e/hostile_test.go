@@ -94,7 +94,7 @@ func (e *ear) next(t *testing.T, what string, is func([]byte) bool, again func()
 	}
 }
 
-// Kinds of datagrams (docs/design.md section 5).
+// Kinds of datagrams (docs/reference/formats/statements.md#the-tap-protocol).
 const (
 	helloKind = 0x01
 	halfKind  = 0x02

@@ -1,5 +1,5 @@
 /* What the pin needs from the board under it. One header, one folder of drivers for each board: posix (a process, for
-   tests and play), mps2 (QEMU's mps2-an386). Only hal_idle and the flash calls may block: ../README.md#flash-stalls.
+   tests and play), mps2 (QEMU's mps2-an386). Only hal_idle and the flash calls may block: ../PORTING.md#flash-stalls.
    There is one board per process, so its state is the drivers' own. */
 #ifndef PINFOLD_HAL_H
 #define PINFOLD_HAL_H
@@ -16,7 +16,7 @@
 #define HAL_FLASH_WORD 4u
 #define HAL_FLASH_WRITES 2u /* the most writes to one word between erases of its page */
 
-/* Largest datagram of the peer link, in bytes (docs/design.md section 5). */
+/* Largest datagram of the peer link, in bytes (docs/reference/formats/statements.md#the-tap-protocol). */
 #define HAL_PEER_MAX 244u
 #define HAL_PEER_NOISE 4096
 

@@ -36,7 +36,7 @@ func Skip(d time.Duration) Command {
 }
 
 // Identify makes the phone link behave like a radio link to the phone with this identity, until the next Identify or a restart.
-// The pin then requires a bond (docs/link.md#bonding). Send it while no phone is connected.
+// The pin then requires a bond (docs/reference/phone-link.md#bonding). Send it while no phone is connected.
 func Identify(phone [16]byte) Command { return append(Command{'P'}, phone[:]...) }
 
 // Sample is one of the accelerometer: milliseconds since any moment, and thousandths of g.

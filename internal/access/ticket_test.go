@@ -65,7 +65,7 @@ func TestNewTicket(t *testing.T) {
 	}
 }
 
-// TestChallenge: a ticket's challenge is that of docs/design.md section 11, and changes with each part that goes into it.
+// TestChallenge: a ticket's challenge is that of docs/reference/authentication.md, and changes with each part that goes into it.
 func TestChallenge(t *testing.T) {
 	random := ticket(access.Pairing).Random
 	if got, want := ticket(access.Pairing).Challenge(), statement.Challenge(games, wearer, random); got != want {
@@ -189,7 +189,7 @@ type wireTicket struct {
 	Ends    int64
 }
 
-// sealByHand seals as docs/design.md section 11 says, without this package.
+// sealByHand seals as docs/reference/authentication.md says, without this package.
 func sealByHand(t testing.TB, key []byte, nonce [24]byte, w wireTicket, games string) []byte {
 	t.Helper()
 	var fields bytes.Buffer

@@ -66,7 +66,7 @@ type tokenVector struct {
 
 func generate(t *testing.T) vectors {
 	v := vectors{
-		Note: "Made by go test ./internal/access -update, without the code that it tests: docs/design.md section 11.", Games: games, Epoch: epoch, TimeMS: now.UnixMilli(),
+		Note: "Made by go test ./internal/access -update, without the code that it tests: docs/reference/authentication.md.", Games: games, Epoch: epoch, TimeMS: now.UnixMilli(),
 		App: appVector{hex.EncodeToString(seed(appSeed).Seed()), okp(public(appSeed)), thumbprint(public(appSeed)).String()},
 	}
 	for _, p := range purposes {

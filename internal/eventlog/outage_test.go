@@ -473,7 +473,7 @@ func deleteConsumers(t *testing.T, nc *nats.Conn) {
 	}
 }
 
-// TestLeastPermissions: what docs/operations.md says that a service's user needs is enough.
+// TestLeastPermissions: what docs/operations/nats.md says that a service's user needs is enough.
 func TestLeastPermissions(t *testing.T) {
 	t.Parallel()
 	s := logtest.Start(t)

@@ -1,5 +1,5 @@
 // Package limits holds every bound on what callers can ask of a process, and says why it is what it is: connections, requests,
-// calls by what they cost, and what waits. docs/operations.md, section Limits, states them; a test holds it against the code.
+// calls by what they cost, and what waits. docs/reference/limits.md states them; a test holds it against the code.
 //
 // One rule stands behind most of it: where all together have come to a bound, who holds the most gives way.
 package limits

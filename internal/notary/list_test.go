@@ -77,7 +77,7 @@ func TestListRefusesForgetfulBuckets(t *testing.T) {
 	}
 }
 
-// TestListPermissions: what docs/operations.md says that a gateway's user needs for the list is enough.
+// TestListPermissions: what docs/operations/nats.md says that a gateway's user needs for the list is enough.
 func TestListPermissions(t *testing.T) {
 	const bucket = "PINFOLD_CHECKPOINTS_" + games
 	s := logtest.Start(t, func(o *server.Options) {

@@ -48,7 +48,7 @@ type Core struct {
 	Legacy bool
 }
 
-// maxSlots is how many slots a report may have, docs/design.md section 4.
+// maxSlots is how many slots a report may have, docs/reference/formats/statements.md.
 const maxSlots = 32
 
 // Name returns the name of the service.

@@ -37,7 +37,7 @@ import (
 	tapv1 "pinfold/proto/pinfold/tap/v1"
 )
 
-// What stops those who attack a gateway: docs/threat-model.md names these tests.
+// What stops those who attack a gateway: docs/security/threat-model.md names these tests.
 
 // withHTTP lets `pinfold up` listen for browsers and scripts.
 func withHTTP(c *servecmd.UpCommand) { c.HTTP = "127.0.0.1:0" }

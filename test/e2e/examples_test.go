@@ -141,7 +141,7 @@ func startBridgeExample(t *testing.T, program string, said *linktest.Said, gatew
 	return kill
 }
 
-// TestExampleBridge: a bridge that was written from docs/link.md alone does what the page says, also when it is killed while the
+// TestExampleBridge: a bridge that was written from docs/reference/phone-link.md alone does what the page says, also when it is killed while the
 // pin waits for its button: one prompt, one press, and nothing that the pin holds is lost.
 func TestExampleBridge(t *testing.T) {
 	t.Parallel()

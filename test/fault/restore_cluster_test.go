@@ -22,7 +22,7 @@ import (
 	"pinfold/internal/harness"
 )
 
-// TestRestoreCluster: a cluster is lost with all that its NATS servers hold. It is restored as docs/operations.md says, each step by the user who
+// TestRestoreCluster: a cluster is lost with all that its NATS servers hold. It is restored as docs/operations/backup.md says, each step by the user who
 // may do no more than that, and the services go on with the folders of before.
 func TestRestoreCluster(t *testing.T) {
 	cluster := certstest.Start(t, 1)

@@ -35,7 +35,7 @@ var (
 	capacityWatches = flag.Int("watches", 2000, "faces that TestCapacity watches at the same time")
 )
 
-// TestCapacity measures what docs/operations.md says of one gateway and one process of each service, with NATS in a process
+// TestCapacity measures what docs/performance.md says of one gateway and one process of each service, with NATS in a process
 // of its own and a crowd in this one. It fails only where what came of the crowd is not what must.
 func TestCapacity(t *testing.T) {
 	c := startCapacity(t)

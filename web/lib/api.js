@@ -1,5 +1,5 @@
 /**
- * Calls to the gateway that served the page, with JSON: docs/api.md says what there is.
+ * Calls to the gateway that served the page, with JSON: docs/reference/api.md says what there is.
  *
  * Numbers of 64 bits are strings in JSON, such as seq, and stay so: give them back as they came, and compare them as BigInt(seq).
  * Times in milliseconds are exact as Number(timeMs). Fields of bytes are base64: bytes.js.

@@ -1,5 +1,5 @@
 /**
- * An app that speaks for who wears a pin: docs/api.md, "How a program is let in". A page begins so, and again from enter when the
+ * An app that speaks for who wears a pin: docs/reference/authentication.md#open-a-session. A page begins so, and again from enter when the
  * session has ended:
  *
  *     const pin = await SoftwarePin.ofWindow();
@@ -224,7 +224,7 @@ export class App extends EventTarget {
 	}
 
 	/**
-	 * Makes a call that takes the app's consent: docs/api.md, "What an app signs".
+	 * Makes a call that takes the app's consent: docs/reference/authentication.md#messages-that-an-app-signs.
 	 * @param {"pair" | "end" | "lost" | "export" | "erase" | "code"} act
 	 * @param {string} target the other pin or session, the pin that is lost, the wearer, or the kind of code
 	 * @param {string} method as in api.js

@@ -1,4 +1,4 @@
-/** A pin that is a device, over Bluetooth: docs/link.md. */
+/** A pin that is a device, over Bluetooth: docs/reference/phone-link.md. */
 
 import * as languages from "../words/companion.js";
 import { Pauses, Refused, call, sleep } from "./api.js";
@@ -220,7 +220,7 @@ export class BluetoothPin extends KnownPin {
 		return this.#prove(challenge, signal, show);
 	}
 
-	/** Asks for a press in a dialog until the pin approves this phone again. The session stays: docs/link.md, "Bonding". */
+	/** Asks for a press in a dialog until the pin approves this phone again. The session stays: docs/reference/phone-link.md, "Bonding". */
 	async #bond() {
 		if (this.#bonding) return;
 		this.#bonding = new AbortController();

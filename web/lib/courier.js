@@ -1,4 +1,4 @@
-/** Carries what a pin holds to a gateway: docs/link.md, "4. Delivering". */
+/** Carries what a pin holds to a gateway: docs/reference/phone-link.md, "4. Deliver statements". */
 
 import { Pauses, Refused, jitter, sleep } from "./api.js";
 import { join, sha256, toBase64, toHex } from "./bytes.js";

@@ -1,4 +1,4 @@
-/** The tree over the log (RFC 6962), and the signed notes that say how large it is and what its root is: docs/audit.md. */
+/** The tree over the log (RFC 6962), and the signed notes that say how large it is and what its root is: docs/guides/audit.md. */
 
 import { equal, fromBase64, fromText, join, number, sha256, toHex } from "./bytes.js";
 import { FAMILIES } from "./proto.js";

@@ -1,4 +1,4 @@
-/** The offer in a QR code, and the nonces that only their issuer can recognise. See docs/qr-taps.md. */
+/** The offer in a QR code, and the nonces that only their issuer can recognise. See docs/reference/qr-taps.md. */
 
 import { equal, fromBase64, fromHex, join, number, toBase64URL, toHex } from "./bytes.js";
 import { publicURL } from "./site.js";

@@ -15,7 +15,7 @@ export const sign = async (key, statement) => ({ statement, signature: await sig
 export const jwkOf = publicKey => ({ crv: "Ed25519", kty: "OKP", x: toBase64URL(publicKey) });
 
 /**
- * A compact JWS, as an app signs it: docs/api.md. Names stand in the order of the alphabet, as in the test vectors.
+ * A compact JWS, as an app signs it: docs/reference/authentication.md. Names stand in the order of the alphabet, as in the test vectors.
  * @param {CryptoKey} key @param {ReturnType<typeof jwkOf>} jwk @param {"pinfold-open" | "pinfold-renew" | "pinfold-consent"} typ
  * @param {object} claims
  */

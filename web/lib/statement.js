@@ -1,4 +1,4 @@
-/** What pins sign: docs/design.md, section 4. */
+/** What pins sign: docs/reference/formats/statements.md. */
 
 import { equal, fromHex, fromText, join, number, sha256, toHex } from "./bytes.js";
 

@@ -1,4 +1,4 @@
-/** QR taps of one phone pin: its offers, the requests that it sent and those that it received. See docs/qr-taps.md. */
+/** QR taps of one phone pin: its offers, the requests that it sent and those that it received. See docs/reference/qr-taps.md. */
 
 import { persist } from "./api.js";
 import { fromBase64, toHex } from "./bytes.js";

@@ -1,4 +1,4 @@
-/** The part of Me that keeps an account reachable: the recovery link, other devices and the support id. See docs/accounts.md. */
+/** The part of Me that keeps an account reachable: the recovery link, other devices and the support id. See docs/guides/accounts.md. */
 
 import { codeLink, grouped } from "../lib/code.js";
 import { ask, button, confirmDanger, copy, fill, make, save } from "../lib/dom.js";

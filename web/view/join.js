@@ -1,4 +1,4 @@
-/** The screens before an account is open: welcome, redeeming a code, and the first run. See docs/accounts.md. */
+/** The screens before an account is open: welcome, redeeming a code, and the first run. See docs/guides/accounts.md. */
 
 import { call, persist } from "../lib/api.js";
 import { App, isLost } from "../lib/app.js";

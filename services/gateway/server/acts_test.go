@@ -179,7 +179,7 @@ func TestRefusedReport(t *testing.T) {
 }
 
 // TestQuietSession: a session of which one act was refused, and which then keeps quiet until it is a day old, may do another one at once. So
-// docs/help-desk.md says to end it.
+// docs/guides/help-desk.md says to end it.
 func TestQuietSession(t *testing.T) {
 	l := openLobby(t, gatewaytest.NewLog(t, eventlog.Faults{}))
 	carol := gatewaytest.NewPerson("carol")

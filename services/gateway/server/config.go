@@ -75,7 +75,7 @@ type Notary struct {
 // locate a change of the log to within so many facts; each takes some 200 bytes.
 const DefaultEvery = 1000
 
-// TimeInterval is how often a gateway says that time has passed (docs/design.md section 6: about once a minute).
+// TimeInterval is how often a gateway says that time has passed (docs/reference/formats/log.md: about once a minute).
 const TimeInterval = clock.Interval
 
 // MaxUpload is the largest number of statements in one Deliver.

@@ -21,7 +21,7 @@ import (
 )
 
 // GracePeriod is how old a session must be to perform an irreversible action while an older session exists. Anyone who finds a
-// pin can open a session with it (docs/design.md section 11).
+// pin can open a session with it (docs/reference/authentication.md).
 const GracePeriod = 24 * time.Hour
 
 // Action is a sensitive operation that the caller's app must consent to.

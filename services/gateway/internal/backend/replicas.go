@@ -21,7 +21,7 @@ import (
 	"pinfold/services/gateway/internal/backoff"
 )
 
-// The numbers of docs/design.md section 7, "Fresh or behind".
+// The numbers of docs/architecture.md#reads.
 const (
 	// healthEvery is how often each replica is asked how it is, and how long it may take to answer.
 	healthEvery = time.Second

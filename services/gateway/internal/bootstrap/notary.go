@@ -13,7 +13,7 @@ import (
 )
 
 // confirmShorter is how far apart a log of several servers must have said twice that it ends before what was signed: a
-// leader that was just elected may not have caught up (docs/design.md section 7).
+// leader that was just elected may not have caught up (docs/architecture.md#the-fold-runner).
 const confirmShorter = 10 * time.Second
 
 // OpenNotary opens the notary, which builds the Merkle tree and signs checkpoints. Call it after OpenLog.

@@ -19,7 +19,7 @@ import (
 	"pinfold/services/gateway/internal/commit"
 )
 
-// Interval is how often a gateway writes that time has passed (docs/design.md section 6).
+// Interval is how often a gateway writes that time has passed (docs/reference/formats/log.md).
 const Interval = time.Minute
 
 // Options holds the dependencies of a Keeper.

@@ -12,7 +12,7 @@ import (
 )
 
 const (
-	// staleAfter is for how long a write may wait before writes have stopped (docs/design.md section 7, "Fresh or behind").
+	// staleAfter is for how long a write may wait before writes have stopped (docs/architecture.md#reads).
 	staleAfter = 5 * time.Second
 	// maxToCome bounds the stored writes that are remembered until they come by.
 	maxToCome = 1024
