@@ -7,11 +7,12 @@ section: net
 priority: optional
 maintainer: Pinfold maintainers <maintainers@pinfold.invalid>
 description: |
-  The system behind a digital pin for the Games
-  Two pins tapped together make two people friends. Friends unlock backgrounds
-  and medals, and the log of all that happened proves each of them.
+  Server and tools for a digital event pin
+  Attendees tap their pins together to become friends. Friends unlock
+  backgrounds and medals, and an auditable event log proves each award.
   .
-  This is the one program, with a service that runs all of it on one machine.
+  This package has the pinfold command and a systemd service that runs all
+  services on one machine.
 depends:
   - systemd
 

@@ -69,7 +69,7 @@ func newBackoff() *backoff.ExponentialBackOff {
 func dial(address, authority string) (*grpc.ClientConn, error) {
 	by := insecure.NewCredentials()
 	if authority == "" {
-		log.Print("nothing shows that it is the gateway which answers: who answers in its place can make the pin forget what it holds")
+		log.Print("the gateway is not authenticated: a local process that impersonates it can make the pin discard its statements")
 	} else {
 		var err error
 		if by, err = credentials.NewClientTLSFromFile(authority, ""); err != nil {

@@ -9,7 +9,7 @@
  * - voisard: walks of 2 x 10 m with a turn, at the lower back, PERSON-WALK.csv.gz (Voisard and others, IPOL 2023, article 497;
  *   AGPL 3.0), true steps from the feet;
  * - casale: pieces of one activity each, at the chest, PERSON_ACTIVITY_ROW.csv.gz (Casale, Pujol, Radeva: "Activity Recognition
- *   from a Single Chest-Mounted Accelerometer", UCI; CC BY 4.0), without true steps: casale_counts.h has ours.
+ *   from a Single Chest-Mounted Accelerometer", UCI; CC BY 4.0), without true steps: casale_counts.h has model-labelled ones.
  */
 #define _POSIX_C_SOURCE 200809L
 
@@ -133,7 +133,7 @@ static int only_recordings(const struct dirent *entry) {
 
 /* --- Who chose the constants --- */
 
-/* cross.py chose the constants on some people, from values that were found by hand with all of them in view. */
+/* cross.py chose the constants on some people, from values that were first chosen with all of them in view. */
 enum { CHOSEN_ON, HELD_OUT, FOLDS };
 
 static const struct {

@@ -8,24 +8,16 @@ import (
 	"runtime/debug"
 )
 
-// Version returns the program's name and version, as recorded in archives and backups.
-func Version() string {
-	if info, ok := debug.ReadBuildInfo(); ok && info.Main.Version != "" {
-		return "pinfold " + info.Main.Version
-	}
-	return "pinfold"
-}
-
 // Env is the context, output streams and logger that every command runs with.
 type Env struct {
 	Ctx    context.Context //nolint:containedctx // it lives as long as the command
 	Stdout io.Writer
 	Stderr io.Writer
-	Screen io.Writer // standard error as it is, for what draws on a terminal and prints nothing that came from outside
+	Screen io.Writer // standard error without escaping, for drawing on a terminal; never print untrusted text to it
 	Output string
 	Logger *slog.Logger
 
-	PrintedJSON bool // in JSON
+	PrintedJSON bool // the command has printed its JSON object
 }
 
 // quiet is a logger that passes on warnings only, for where a crowd's progress is shown.
@@ -34,4 +26,12 @@ func quiet(s *Env) *slog.Logger { return WarningLogger(s.Stderr) }
 // WarningLogger returns a logger that prints only warnings and errors.
 func WarningLogger(w io.Writer) *slog.Logger {
 	return slog.New(slog.NewTextHandler(w, &slog.HandlerOptions{Level: slog.LevelWarn}))
+}
+
+// Version returns the program's name and version, as recorded in archives and backups.
+func Version() string {
+	if info, ok := debug.ReadBuildInfo(); ok && info.Main.Version != "" {
+		return "pinfold " + info.Main.Version
+	}
+	return "pinfold"
 }

@@ -10,21 +10,13 @@ import (
 	"pinfold/internal/view"
 )
 
-// Interrupted replaces a context cancellation with a short message for the user.
-func Interrupted(err error) error {
-	if errors.Is(err, context.Canceled) {
-		return errors.New("interrupted")
-	}
-	return err
-}
-
 // Exit codes.
 const (
 	ExitOK       = 0
 	ExitFailed   = 1
 	ExitUsage    = 2
-	ExitDiverged = 3 // a view, a replica, a key and the log do not agree, or are damaged: look before you start it again
-	ExitBroken   = 4 // an audit found that a log, an archive or a certificate does not hold
+	ExitDiverged = 3 // stored data is corrupt or does not match the log; investigate before restarting
+	ExitBroken   = 4 // a log, archive or certificate failed verification
 )
 
 // A command's error selects an exit code by matching one of these with errors.Is.
@@ -55,4 +47,12 @@ func ExitCode(err error) int {
 		return ExitDiverged
 	}
 	return ExitFailed
+}
+
+// Interrupted replaces a context cancellation with a short message for the user.
+func Interrupted(err error) error {
+	if errors.Is(err, context.Canceled) {
+		return errors.New("interrupted")
+	}
+	return err
 }
