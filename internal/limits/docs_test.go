@@ -80,15 +80,14 @@ func callsTable() string {
 		if int(read) == cost {
 			names = []string{"all methods not listed below"}
 		}
-		label, all := class.name, "Unlimited"
+		all := "Unlimited"
 		if class.all > 0 {
 			all = grouped(class.all)
 		}
 		if int(dear) == cost {
-			label = "expensive"
 			all = fmt.Sprintf("%d running (%d per caller), and %d queued for up to %s", dearAtOnce, dearOfCaller, dearWaiting, spoken(dearPatience))
 		}
-		s += fmt.Sprintf("| %s: %s | %s | %s | %s | %s |\n", label, strings.Join(names, ", "),
+		s += fmt.Sprintf("| %s: %s | %s | %s | %s | %s |\n", class.name, strings.Join(names, ", "),
 			grouped(class.burst), grouped(perSecond(class.every)), grouped(class.atOnce), all)
 	}
 	return s
