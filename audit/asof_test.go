@@ -179,7 +179,7 @@ func TestWearerAt(t *testing.T) {
 			want, paired := p.wearer(wearerOf(pin))
 			got, err := audit.WearerAt(context.Background(), each(messages, nil), moment(t, at.String()), wearerOf(pin))
 			if !paired {
-				if err == nil || !strings.Contains(err.Error(), "was paired with no pin up to sequence "+at.String()) {
+				if err == nil || !strings.Contains(err.Error(), "not paired with any pin as of sequence "+at.String()) {
 					t.Fatalf("at %d, before the pairing: error %v", at, err)
 				}
 				continue
@@ -296,8 +296,8 @@ func TestAsOfErrors(t *testing.T) {
 		want     [2]string // of the leaderboard, of the wearer
 	}{
 		"beyond the end": {false, messages, nil, moment(t, "100000"), [2]string{"moment 100000: the log ends at", "moment 100000: the log ends at"}},
-		"too early":      {false, messages, nil, moment(t, "2001-01-01T00:00:00Z"), [2]string{"no fact was stored by then", "no fact was stored by then"}},
-		"a part":         {false, messages[1:], nil, audit.Moment{}, [2]string{"log: sequence 2 stands where 1 must", "log: sequence 2 stands where 1 must"}},
+		"too early":      {false, messages, nil, moment(t, "2001-01-01T00:00:00Z"), [2]string{"the log has no facts at or before that time", "the log has no facts at or before that time"}},
+		"a part":         {false, messages[1:], nil, audit.Moment{}, [2]string{"log: found sequence 2, want 1", "log: found sequence 2, want 1"}},
 		"empty":          {false, nil, nil, audit.Moment{}, [2]string{"the log is empty", "the log is empty"}},
 		"not to be read": {false, undecodable, nil, audit.Moment{}, [2]string{"", "log: sequence 2"}},
 		"reading fails":  {false, messages, errors.New("lost"), audit.Moment{}, [2]string{"lost", "lost"}},

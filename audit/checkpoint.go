@@ -118,7 +118,7 @@ func (k *kept) holds(c merkle.Checkpoint) {
 // end reports what does not hold. Nothing is said of the checkpoints behind the end of a log that could not be read on.
 func (k *kept) end(tree *merkle.Edge, cut bool) {
 	if c := k.broken; c != nil {
-		text := fmt.Sprintf("root %v: a fact between sequences %d and %d was rewritten, inserted, dropped or moved", k.found, k.from, c.Size)
+		text := fmt.Sprintf("root %v: a fact in sequences %d to %d was rewritten, inserted, dropped or moved", k.found, k.from, c.Size)
 		if k.fail > 0 {
 			text += fmt.Sprintf("; as a result, %d later checkpoints also fail", k.fail)
 		}

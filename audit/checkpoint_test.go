@@ -94,10 +94,10 @@ func TestVerifyCheckpoints(t *testing.T) {
 		"only those kept":  {log: clean[:100], holds: 3},
 		"rewritten behind": {log: rewriteCarrier(t, clean, 100), holds: 3},
 		"rewritten in the first range": {log: rewriteCarrier(t, clean, 20), want: []found{
-			{at{1, audit.RewrittenSince}, "sequences 1 to 30 was rewritten, inserted, dropped or moved; 2 later"},
+			{at{1, audit.RewrittenSince}, "sequences 1 to 30 was rewritten, inserted, dropped or moved; as a result, 2 later"},
 		}},
 		"rewritten in the second range": {log: rewriteCarrier(t, clean, 40), holds: 1, want: []found{
-			{at{31, audit.RewrittenSince}, "sequences 31 to 60 was rewritten, inserted, dropped or moved; 1 later"},
+			{at{31, audit.RewrittenSince}, "sequences 31 to 60 was rewritten, inserted, dropped or moved; as a result, 1 later"},
 		}},
 		"rewritten in the last range": {log: rewriteCarrier(t, clean, 70), holds: 2, want: []found{
 			{at{61, audit.RewrittenSince}, "sequences 61 to 100 was rewritten, inserted, dropped or moved"},
@@ -128,17 +128,17 @@ func TestVerifyCheckpoints(t *testing.T) {
 			return renumber(m)
 		}(), holds: 1, want: []found{{at{31, audit.RewrittenSince}, "31 to 60"}}},
 		"cut": {log: clean[:80], holds: 2, want: []found{
-			{at{81, audit.Cut}, "a log that ends at sequence 80, before 1 of"},
+			{at{81, audit.Cut}, "a log that ends at sequence 80, short of 1 of"},
 		}},
-		"cut before all":    {log: clean[:29], want: []found{{at{30, audit.Cut}, "at sequence 29, before 3 of"}}},
+		"cut before all":    {log: clean[:29], want: []found{{at{30, audit.Cut}, "at sequence 29, short of 3 of"}}},
 		"cut and rewritten": {log: rewriteCarrier(t, clean, 40)[:99], holds: 1, want: []found{{at{31, audit.RewrittenSince}, "31 to 60"}, {at{100, audit.Cut}, "at sequence 99"}}},
 		"two roots of one size": {
 			log: clean, kept: append(keep(t, rewriteCarrier(t, clean, 40), 60), kept...), holds: 3,
-			want: []found{{at{60, audit.Equivocation}, "the log has"}},
+			want: []found{{at{60, audit.Equivocation}, "the log's root is"}},
 		},
 		"two roots of one size, neither this log's": {
 			log: rewriteCarrier(t, clean, 44), kept: append(keep(t, rewriteCarrier(t, clean, 40), 60), kept...), holds: 1,
-			want: []found{{at{31, audit.RewrittenSince}, "31 to 60"}, {at{60, audit.Equivocation}, "the log has"}},
+			want: []found{{at{31, audit.RewrittenSince}, "31 to 60"}, {at{60, audit.Equivocation}, "the log's root is"}},
 		},
 		"rewritten and signed again": {
 			log: rewriteCarrier(t, clean, 40), kept: append(keep(t, rewriteCarrier(t, clean, 40), 90, 110), keep(t, clean, 30, 60, 80)...), holds: 3,

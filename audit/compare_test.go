@@ -313,10 +313,10 @@ func TestCompareErrors(t *testing.T) {
 	whole := archiveOf(t, compareHeader(), log)
 	games, first := compareHeader(), compareHeader()
 	games.Games, first.First = "paris2024", 5
-	if _, err := compareArchives(t, whole, archiveOf(t, games, log)); err == nil || !strings.Contains(err.Error(), "games tokyo2020 of A and paris2024 of B") {
+	if _, err := compareArchives(t, whole, archiveOf(t, games, log)); err == nil || !strings.Contains(err.Error(), "archive A is for the Games tokyo2020 and B is for paris2024") {
 		t.Errorf("other Games: error %v", err)
 	}
-	if _, err := compareArchives(t, whole, archiveOf(t, first, log)); err == nil || !strings.Contains(err.Error(), "first sequence 1 of A and 5 of B") {
+	if _, err := compareArchives(t, whole, archiveOf(t, first, log)); err == nil || !strings.Contains(err.Error(), "archive A starts at sequence 1 and B at 5") {
 		t.Errorf("another first sequence: error %v", err)
 	}
 	if _, err := compareArchives(t, whole[:len(whole)-1], whole); !errors.Is(err, audit.ErrTruncated) || !strings.HasPrefix(err.Error(), "A: ") {

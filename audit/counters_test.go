@@ -44,8 +44,8 @@ func TestCounters(t *testing.T) {
 				case !used:
 					seen[key{m.pin, m.counter}] = value{m.hash, seq}
 				case first.hash != m.hash:
-					want.add(seq, ClonedKey, fmt.Sprintf("counter %d of pin %v on the statement of sequence %d only", m.counter, m.pin, first.seq),
-						"it on another statement: "+describeStatement(f))
+					want.add(seq, ClonedKey, fmt.Sprintf("counter %d of pin %v only in the statement at sequence %d", m.counter, m.pin, first.seq),
+						"the same counter in another statement: "+describeStatement(f))
 				}
 			}
 			if err := cs.add(c); err != nil {

@@ -33,7 +33,7 @@ func TestVerifyOtherRules(t *testing.T) {
 	}
 	o := audit.Options{Rules: []fact.Rules{verifyRules()}}
 	wantFindings(t, messages, o, at{adopted, audit.OtherRules})
-	want := `others: medals {"bronze":1,"gold":4,"silver":3}, opens "2017-07-14T02:40:00.000Z"`
+	want := `different rules: medals {"bronze":1,"gold":4,"silver":3}, opens "2017-07-14T02:40:00.000Z"`
 	if got := verify(t, messages, o).Findings[0].Found; got != want {
 		t.Errorf("found %q, want %q", got, want)
 	}
@@ -43,7 +43,7 @@ func TestVerifyOtherRules(t *testing.T) {
 	}
 	for _, published := range [][]fact.Rules{{cheap}, {rules.Tokyo2020(), cheap}} { // what differs is said of the last ones
 		o.Rules = published
-		if got, want := verify(t, messages, o).Findings[0].Found, `others: medals {"bronze":2,"gold":4,"silver":3}, no opens`; got != want {
+		if got, want := verify(t, messages, o).Findings[0].Found, `different rules: medals {"bronze":2,"gold":4,"silver":3}, no opens`; got != want {
 			t.Errorf("found %q, want %q", got, want)
 		}
 	}
@@ -91,11 +91,11 @@ func TestZonesToCome(t *testing.T) {
 	w.now = first - 1000
 	w.add(fact.TimePassed{Time: w.now})
 	wantFindings(t, w.messages(), published, at{1, audit.OtherRules})
-	want := "others: another time_zone from " + first.String() + " on"
+	want := "different rules: a different time_zone from " + first.String() + " onwards"
 	if got := verify(t, w.messages(), published).Findings[0].Found; got != want {
 		t.Errorf("found %q, want %q", got, want)
 	}
-	if err := whatIf(); err == nil || !strings.Contains(err.Error(), "rules adopted at sequence 1: time_zone: must stay that of the log") {
+	if err := whatIf(); err == nil || !strings.Contains(err.Error(), "rules adopted at sequence 1: time_zone: cannot differ from the log's time zone") {
 		t.Errorf("what if the rules had another zone: %v", err)
 	}
 }

@@ -354,7 +354,7 @@ func TestWhatIfErrors(t *testing.T) {
 		change   func(fact.Rules) (fact.Rules, error)
 		want     string
 	}{
-		"another zone":    {false, messages, nil, zone, "sequence 1: time_zone: must stay that of the log"},
+		"another zone":    {false, messages, nil, zone, "sequence 1: time_zone: cannot differ from the log's time zone"},
 		"rules no good":   {false, messages, nil, bad, "sequence 1: step_goal 0: must be"},
 		"unknown key":     {false, messages, nil, settings("medal=1"), `rules adopted at sequence 1: "medal": unknown key`},
 		"reading fails":   {false, messages, lost, settings(), "connection lost"},
@@ -438,7 +438,7 @@ func TestChangeRules(t *testing.T) {
 		"pending_for=1s":    "pending_for 1s: must be 1m0s",
 		"closes=2000":       `closes 2000: must be a string`,
 		"opens=now":         `opens "now": must be RFC 3339`,
-		"time_zone=UTC":     "time_zone: must stay that of the log",
+		"time_zone=UTC":     "time_zone: cannot differ from the log's time zone",
 		"time_zone.name=ab": `"time_zone.name": unknown key`,
 	} {
 		if _, err := audit.ChangeRules(verifyRules(), []string{setting}); err == nil || !strings.Contains(err.Error(), want) {

@@ -227,7 +227,7 @@ func TestMalformedAnswers(t *testing.T) {
 	fake := newGateway()
 	s := open(t, fake)
 	fake.Change(func() { fake.delivered = &gatewayv1.DeliverResponse{} })
-	if _, err := s.Deliver(t.Context(), client.Signed{}); err == nil || !strings.Contains(err.Error(), "0 answers to 1 statements") {
+	if _, err := s.Deliver(t.Context(), client.Signed{}); err == nil || !strings.Contains(err.Error(), "received 0 results for 1 statements") {
 		t.Errorf("got %v, want an error about 0 answers", err)
 	}
 }

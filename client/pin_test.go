@@ -105,13 +105,13 @@ func TestHalfRefused(t *testing.T) {
 		half Signed
 		want string
 	}{
-		"the own one, echoed":         {halfA, "another tap"},
-		"of another tap of the two":   {earlier, "another tap"},
-		"of another pin":              {ofC, "another tap"},
-		"for another pin":             {signedBy(b, func(h *fact.Half) { h.Peer = c.ID() }), "another tap"},
-		"with another nonce":          {signedBy(b, func(h *fact.Half) { h.Nonce[0]++ }), "another tap"},
-		"that answers another nonce":  {signedBy(b, func(h *fact.Half) { h.PeerNonce[0]++ }), "another tap"},
-		"with the nonces exchanged":   {signedBy(b, func(h *fact.Half) { h.Nonce, h.PeerNonce = h.PeerNonce, h.Nonce }), "another tap"},
+		"the own one, echoed":         {halfA, "a different tap"},
+		"of another tap of the two":   {earlier, "a different tap"},
+		"of another pin":              {ofC, "a different tap"},
+		"for another pin":             {signedBy(b, func(h *fact.Half) { h.Peer = c.ID() }), "a different tap"},
+		"with another nonce":          {signedBy(b, func(h *fact.Half) { h.Nonce[0]++ }), "a different tap"},
+		"that answers another nonce":  {signedBy(b, func(h *fact.Half) { h.PeerNonce[0]++ }), "a different tap"},
+		"with the nonces exchanged":   {signedBy(b, func(h *fact.Half) { h.Nonce, h.PeerNonce = h.PeerNonce, h.Nonce }), "a different tap"},
 		"with a signature changed":    {forged, "not signed"},
 		"with no signature":           {Signed{Statement: halfB.Statement}, "not signed"},
 		"with the signature of a":     {Signed{halfB.Statement, halfA.Signature}, "not signed"},

@@ -474,7 +474,7 @@ func TestHostileSession(t *testing.T) {
 		fake, pin := newGateway(), client.NewPin()
 		fake.session = say
 		_, err := connect(t, fake).Enter(t.Context(), client.NewApp(), pin.ID(), prover(pin), nil)
-		if err == nil || !strings.HasPrefix(err.Error(), "the gateway's session: ") || len(err.Error()) > 300 {
+		if err == nil || !strings.HasPrefix(err.Error(), "invalid session from the gateway: ") || len(err.Error()) > 300 {
 			t.Errorf("%s: got %.400v, want an error that says so", name, err)
 		}
 	}

@@ -496,7 +496,7 @@ func TestDeliverMiscounted(t *testing.T) {
 		err := p.deliver(t.Context(), numbered(t, 2), func(client.Signed, *gatewayv1.Answer) {
 			t.Errorf("%d answers to 2 statements: one was reported", n)
 		})
-		if want := fmt.Sprintf("%d answers to 2 statements", n); err == nil || !strings.Contains(err.Error(), want) {
+		if want := fmt.Sprintf("received %d results for 2 statements", n); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %s", err, want)
 		}
 	}

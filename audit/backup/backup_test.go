@@ -264,7 +264,7 @@ func TestRefused(t *testing.T) {
 	if _, err := eventlog.Create(t.Context(), nc, games, 1); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := good.Restore(t.Context(), target); err == nil || !strings.Contains(err.Error(), "there is a log of tokyo2020, epoch 1") {
+	if _, err := good.Restore(t.Context(), target); err == nil || !strings.Contains(err.Error(), "a log for tokyo2020, epoch 1") {
 		t.Errorf("where there is a log: got %v", err)
 	}
 }

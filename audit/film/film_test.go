@@ -80,7 +80,7 @@ func TestConsents(t *testing.T) {
 		t.Errorf("got %+v, %v", c, err)
 	}
 	for rule, err := range map[string]error{
-		"and the log of paris2024": c.Check("paris2024", now), "goes by those of today": c.Check("tokyo2020", now.Add(25*time.Hour)),
+		"but the log is for paris2024": c.Check("paris2024", now), "needs today's": c.Check("tokyo2020", now.Add(25*time.Hour)),
 	} {
 		if err == nil || !strings.Contains(err.Error(), rule) {
 			t.Errorf("got %v, want that %s", err, rule)

@@ -318,7 +318,7 @@ func TestPhoneFails(t *testing.T) {
 				if wanted.kind == "Info" {
 					was = "empty"
 				}
-				if want := fmt.Sprintf("pin: the answer is %s, want %s", was, wanted.kind); err.Error() != want {
+				if want := fmt.Sprintf("pin: unexpected response %s, want %s", was, wanted.kind); err.Error() != want {
 					return "want " + want
 				}
 				return ""
@@ -329,7 +329,7 @@ func TestPhoneFails(t *testing.T) {
 			func(pin *fakePin, r uint32, _ part) { pin.answer(r, pinv1.FromPin_builder{}) },
 			nil,
 			func(err error, wanted part, _ time.Duration) string {
-				if want := "pin: the answer is not set, want " + wanted.kind; err.Error() != want {
+				if want := "pin: unexpected response not set, want " + wanted.kind; err.Error() != want {
 					return "want " + want
 				}
 				return ""

@@ -65,7 +65,7 @@ func TestClockWrong(t *testing.T) {
 			pin.HangUp()
 			ready(t, r, 2)
 			checkTime(t, pin, right.now(), 36, 2)
-			if n := r.said.Count("this phone's time is wrong"); n != 1 {
+			if n := r.said.Count("this phone's clock is wrong"); n != 1 {
 				t.Errorf("it is said %d times that the time is wrong, want once", n)
 			}
 			g.leave()
@@ -80,7 +80,7 @@ func TestClockWrong(t *testing.T) {
 			pin.HangUp()
 			ready(t, r, 4)
 			checkTime(t, pin, right.now(), 36, 3)
-			r.said.Await(t, 1, "right again")
+			r.said.Await(t, 1, "correct again")
 			r.stop(t)
 		})
 	}
@@ -118,8 +118,8 @@ func TestClockLater(t *testing.T) {
 		pin.Await(t, "the time is told again", func() bool { return len(pin.Times) == 2+i })
 		checkTime(t, pin, right.now(), 36, 2+i)
 	}
-	r.said.Await(t, 1, "this phone's time is wrong")
-	r.said.Await(t, 1, "right again")
+	r.said.Await(t, 1, "this phone's clock is wrong")
+	r.said.Await(t, 1, "correct again")
 	pin.Check(t, 1, 1)
 }
 
@@ -167,7 +167,7 @@ func TestClockStarted(t *testing.T) {
 	g := newGateway(t)
 	g.away = true
 	r := start(t, configure(t, pin, g))
-	r.said.Await(t, 2, "the gateway is away")
+	r.said.Await(t, 2, "the gateway is unavailable")
 	pin.Check(t, 0, 1)
 	told, times := lastTime(pin)
 	if ago := time.Since(time.UnixMilli(told.GetTimeMs())); ago.Abs() > linktest.Patience || times != 1 {
@@ -175,7 +175,7 @@ func TestClockStarted(t *testing.T) {
 	}
 	pin.Change(pin.Restart)
 	pin.Await(t, "the time is told again", func() bool { return len(pin.Times) == 2 && pin.Clock })
-	r.said.Await(t, 1, "started again")
+	r.said.Await(t, 1, "the pin restarted")
 }
 
 // TestZone: the zone is that of the face, its next change is passed on, and one that is heard while the phone is connected is told
@@ -205,7 +205,7 @@ func TestZone(t *testing.T) {
 	}
 	for i, zone := range bad {
 		g.show(gatewayv1.Face_builder{Zone: zone}.Build())
-		r.said.Await(t, i+1, "a zone that is none")
+		r.said.Await(t, i+1, "an invalid time zone")
 	}
 	g.show(gatewayv1.Face_builder{Friends: 5}.Build()) // does not tell the zone
 	pin.Await(t, "the face is shown", func() bool { return pin.Faces[len(pin.Faces)-1].GetFriends() == 5 })
@@ -233,7 +233,7 @@ func TestTimeRefused(t *testing.T) {
 	r := start(t, configure(t, pin, g))
 	pin.AwaitEmpty(t)
 	g.checkStored(t, half)
-	r.said.Await(t, 1, "the pin does not take the time")
+	r.said.Await(t, 1, "the pin rejected the time")
 	pin.Check(t, 1, 1)
 }
 

@@ -80,7 +80,7 @@ func TestFaceRefused(t *testing.T) {
 	} {
 		g.Await(t, "the face is watched", func() bool { return len(g.faces) > 0 })
 		g.show(face)
-		r.said.Await(t, i+1, "does not take the face")
+		r.said.Await(t, i+1, "rejected the face")
 		half, _ := tap(t, alice, bob)
 		pin.Take(half)
 		pin.AwaitEmpty(t)

@@ -42,7 +42,7 @@ func TestRefusedOnce(t *testing.T) {
 	c.Poll = time.Millisecond
 	r := start(t, c)
 	g.Await(t, "they are tried often", func() bool { return g.uploads >= 20 })
-	if n := r.said.Count("not now"); n != 2 {
+	if n := r.said.Count("statement deferred"); n != 2 {
 		t.Errorf("it is said %d times that 2 statements are refused, want 2", n)
 	}
 }
@@ -52,7 +52,7 @@ func TestSecondPhone(t *testing.T) {
 	t.Parallel()
 	pin := linktest.NewPin(t, newKey(1), linktest.Bent(func(*linktest.Pin, *pinv1.ToPin) bool { return true }))
 	r := start(t, configure(t, pin, newGateway(t)))
-	r.said.Await(t, 1, "is another phone at it?")
+	r.said.Await(t, 1, "is another phone connected to it?")
 }
 
 // TestPressedInVain: where the gateway does not take the challenge any more, the phone says why the button is to be pressed once
@@ -66,7 +66,7 @@ func TestPressedInVain(t *testing.T) {
 	g.Change(func() { g.Epoch++ })
 	pin.Change(pin.Press)
 	pin.Await(t, "the press is asked for again", func() bool { return pin.Asked == 2 })
-	r.said.Await(t, 1, "it has to be pressed anew")
+	r.said.Await(t, 1, "no longer valid: press the button again")
 	pin.Change(pin.NotPressed)
 	r.said.Await(t, 1, "the button was not pressed")
 }
@@ -99,7 +99,7 @@ func TestClockSet(t *testing.T) {
 			pin.HangUp()
 			ready(t, r, 4)
 			checkTime(t, pin, right.now(), 36, 3)
-			r.said.Await(t, 1, "this phone's time is wrong")
+			r.said.Await(t, 1, "this phone's clock is wrong")
 		})
 	}
 }
@@ -114,7 +114,7 @@ func TestPairingClockSet(t *testing.T) {
 	r.stop(t)
 	wrong.pass(60 * day)
 	r = start(t, c)
-	r.said.Await(t, 1, "this phone's time is wrong")
+	r.said.Await(t, 1, "this phone's clock is wrong")
 	pin.Await(t, "the phone is there again", func() bool { return pin.Links == 2 })
 	pin.Change(pin.Press)
 	ready(t, r, 1)

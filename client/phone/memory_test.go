@@ -182,7 +182,7 @@ func TestMemoryDamaged(t *testing.T) {
 			pin.Take(half)
 			pin.AwaitEmpty(t)
 			pin.Check(t, 2, 2)
-			r.said.Await(t, 1, "the phone has forgotten the pin, and asks for a press of its button")
+			r.said.Await(t, 1, "the phone lost its stored state for the pin: press the pin's button to reconnect")
 			if aside, err := os.ReadFile(path + ".damaged"); err != nil || string(aside) != string(damaged) {
 				t.Errorf("aside are %d bytes, %v, want the %d damaged ones", len(aside), err, len(damaged))
 			}
@@ -236,7 +236,7 @@ func TestMemoryOfTwo(t *testing.T) {
 	second := configure(t, twin, g)
 	second.Memory = c.Memory
 	two := start(t, second)
-	two.said.Await(t, 1, "another phone with this memory is at the pin")
+	two.said.Await(t, 1, "another phone is using the same state file for this pin")
 	twin.Check(t, 0, 1)
 	one.stop(t)
 	twin.Await(t, "the second has its turn", func() bool { return len(twin.Fetches) > 0 })

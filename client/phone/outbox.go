@@ -286,7 +286,7 @@ func (p *contact) judge(records []record, a answers) (verdict, error) {
 			v.dropped = append(v.dropped, r.signed)
 		default:
 			if p.newlyRefused(before[i], refused) {
-				log.Warn("statement refused for now, will retry")
+				log.Warn("statement deferred, will retry")
 			}
 			continue
 		}

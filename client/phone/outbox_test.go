@@ -299,12 +299,12 @@ func TestRestored(t *testing.T) {
 	r = start(t, c)
 	g.awaitStored(t, good...)
 	r.said.Await(t, 1, "the log was restored")
-	g.Await(t, "the others are tried too", func() bool { return r.said.Count("refused") > 0 && r.said.Count("not now") > 0 })
+	g.Await(t, "the others are tried too", func() bool { return r.said.Count("refused") > 0 && r.said.Count("statement deferred") > 0 })
 	lookOver(t, pin)
 	r.stop(t)
 	clock.pass(day) // for the last of them, the time is over
 	r = start(t, c)
-	r.said.Await(t, 1, "the time is over")
+	r.said.Await(t, 1, "its retry period has expired")
 	lookOver(t, pin)
 	uploads := 0
 	g.Look(func() {

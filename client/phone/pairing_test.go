@@ -50,7 +50,7 @@ func TestDigits(t *testing.T) {
 	c.Press = func(client.PinID, string) { pressed.Change(func() { asked++ }) }
 	r := start(t, c)
 	r.said.Await(t, 2, "do not press its button")
-	if text := r.said.Text(); !strings.Contains(text, `the pin shows \"12345\"`) || !strings.Contains(text, "is another phone at it?") {
+	if text := r.said.Text(); !strings.Contains(text, `the pin shows \"12345\"`) || !strings.Contains(text, "is another phone connected to it?") {
 		t.Errorf("it says %q, want which digits the pin shows", text)
 	}
 	g.Look(func() {
@@ -211,7 +211,7 @@ func TestSessionEnded(t *testing.T) {
 			pin.AwaitEmpty(t)
 			g.checkStored(t, half)
 			pin.Check(t, 2, tt.links)
-			r.said.Await(t, 1, "the session has ended: the button has to be pressed")
+			r.said.Await(t, 1, "the session has ended: press the button")
 			r.stop(t)
 			g.checkPaired(t, c, pin.Key.ID())
 		})
@@ -313,7 +313,7 @@ func TestReplaced(t *testing.T) {
 		waiting(t, pin, 1)
 		other := client.Challenge{7}
 		pin.Change(func() { pin.Replace(other) })
-		r.said.Await(t, 1, "another phone has asked for the button")
+		r.said.Await(t, 1, "another phone requested a button press")
 		r.stopImmediately(t)
 		pin.Look(func() {
 			if pin.Waits != other || pin.Asked != 1 {

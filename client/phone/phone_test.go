@@ -443,7 +443,7 @@ func TestEnds(t *testing.T) {
 				}
 				r := start(t, c)
 				if tt.ready == nil {
-					r.said.Await(t, 2, "trying again")
+					r.said.Await(t, 2, "retrying")
 				} else {
 					pin.Await(t, "the phone is there", func() bool { return tt.ready(pin) })
 				}

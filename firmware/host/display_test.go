@@ -77,22 +77,22 @@ func TestDraw(t *testing.T) {
 		want  string            // of the error; "" = none
 		drawn map[[2]int]uint16 // (x, y) of all pixels that change
 	}{
-		{"nothing", nil, "a frame of 0 bytes", nil},
-		{"no place", []byte{1}, "a frame of 1 bytes", nil},
-		{"no run", []byte{1, 2}, "a frame of 2 bytes", nil},
-		{"two thirds of a run", []byte{1, 2, 3, 4}, "a frame of 4 bytes", nil},
-		{"a run and a third", []byte{1, 2, 1, 0, 0, 1}, "a frame of 6 bytes", nil},
+		{"nothing", nil, "frame has 0 bytes", nil},
+		{"no place", []byte{1}, "frame has 1 bytes", nil},
+		{"no run", []byte{1, 2}, "frame has 2 bytes", nil},
+		{"two thirds of a run", []byte{1, 2, 3, 4}, "frame has 4 bytes", nil},
+		{"a run and a third", []byte{1, 2, 1, 0, 0, 1}, "frame has 6 bytes", nil},
 		{"the first line below the display", []byte{240, 0, 1, 0, 0}, "line 240", nil},
 		{"the last line that a frame can name", []byte{255, 0, 1, 0, 0}, "line 255", nil},
-		{"a run of no pixel", []byte{line, 9, 0, 0, 0}, "a run of 0 from (9, 7)", nil},
-		{"a run longer than a line", []byte{line, 0, 241, 0, 0}, "a run of 241 from (0, 7)", nil},
-		{"a run across the edge", []byte{line, 239, 2, 0, 0}, "a run of 2 from (239, 7)", nil},
-		{"a run from behind the edge", []byte{line, 240, 1, 0, 0}, "a run of 1 from (240, 7)", nil},
-		{"a run from far behind it", []byte{line, 255, 1, 0, 0}, "a run of 1 from (255, 7)", nil},
+		{"a run of no pixel", []byte{line, 9, 0, 0, 0}, "run of 0 pixels from (9, 7)", nil},
+		{"a run longer than a line", []byte{line, 0, 241, 0, 0}, "run of 241 pixels from (0, 7)", nil},
+		{"a run across the edge", []byte{line, 239, 2, 0, 0}, "run of 2 pixels from (239, 7)", nil},
+		{"a run from behind the edge", []byte{line, 240, 1, 0, 0}, "run of 1 pixels from (240, 7)", nil},
+		{"a run from far behind it", []byte{line, 255, 1, 0, 0}, "run of 1 pixels from (255, 7)", nil},
 		{
 			"a second run across the edge",
 			[]byte{line, 238, 1, 0xF8, 0, 2, 0, 0},
-			"a run of 2 from (239, 7)",
+			"run of 2 pixels from (239, 7)",
 			map[[2]int]uint16{{238, 7}: red565},
 		},
 		{"one pixel", []byte{line, 9, 1, 0xAB, 0xCD}, "", map[[2]int]uint16{{9, 7}: 0xABCD}},
@@ -209,7 +209,7 @@ func TestReadDisplayErrors(t *testing.T) {
 	for _, size := range []int{0, 1, len(stream) / 2, len(stream) - 1} {
 		t.Run(fmt.Sprintf("interrupted after %d of %d bytes", size, len(stream)), func(t *testing.T) {
 			d, err := ReadDisplay(io.MultiReader(bytes.NewReader(stream[:size]), iotest.ErrReader(broken)))
-			if d != nil || !errors.Is(err, broken) || !strings.Contains(err.Error(), "not complete") {
+			if d != nil || !errors.Is(err, broken) || !strings.Contains(err.Error(), "incomplete image") {
 				t.Errorf("got %v and a picture: %v, want the reader's error and none", err, d != nil)
 			}
 		})

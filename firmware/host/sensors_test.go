@@ -211,7 +211,7 @@ func TestReadSamplesEndless(t *testing.T) {
 			}
 			rest := &forever{text: text}
 			got, err := ReadSamples(io.MultiReader(strings.NewReader(begin), rest))
-			if want := "behind line 3: want at most 1048576 bytes from one sample to the next"; got != nil || err == nil || err.Error() != want {
+			if want := "after line 3: want at most 1048576 bytes between samples"; got != nil || err == nil || err.Error() != want {
 				t.Errorf("got %v, %v, want %q", got, err, want)
 			}
 			if rest.read > maxRecord+64<<10 {

@@ -75,7 +75,7 @@ func TestTapFails(t *testing.T) {
 		}
 	}
 	err := air.Tap(ctx, done.guest(air), waits.guest(air))
-	if !errors.Is(err, context.Canceled) || !strings.Contains(err.Error(), string(waits.folder)+" says waiting for your friend's pin after 7 taps") {
+	if !errors.Is(err, context.Canceled) || !strings.Contains(err.Error(), string(waits.folder)+" reports state waiting for your friend's pin after 7 taps") {
 		t.Errorf("got %v", err)
 	}
 	for _, p := range []*tapper{done, waits} {

@@ -73,10 +73,10 @@ func TestES256(t *testing.T) {
 		t.Error(err)
 	}
 	everyChange(t, good, asked.CheckOpen)
-	refused(t, asked.CheckOpen(jws(t, with(header, object{"alg": "EdDSA"}), payload, sign)), access.Forged, "pinfold-open: signature is not that of the key, ...")
-	refused(t, asked.CheckOpen(jws(t, header, payload, bySeed(appSeed))), access.Forged, "pinfold-open: signature is not that of the key, ...")
+	refused(t, asked.CheckOpen(jws(t, with(header, object{"alg": "EdDSA"}), payload, sign)), access.Forged, "pinfold-open: signature is invalid, ...")
+	refused(t, asked.CheckOpen(jws(t, header, payload, bySeed(appSeed))), access.Forged, "pinfold-open: signature is invalid, ...")
 	refused(t, asked.CheckOpen(jws(t, with(header, object{"alg": "ES384"}), payload, sign)), access.Forged, `pinfold-open: alg is "ES384", want [ES256 EdDSA]`)
-	refused(t, asked.CheckOpen(jws(t, with(openHeader(), object{"alg": "ES256"}), payload, sign)), access.Forged, "pinfold-open: signature is not that of the key, ...")
+	refused(t, asked.CheckOpen(jws(t, with(openHeader(), object{"alg": "ES256"}), payload, sign)), access.Forged, "pinfold-open: signature is invalid, ...")
 }
 
 func TestOpenRefused(t *testing.T) {
@@ -88,19 +88,19 @@ func TestOpenRefused(t *testing.T) {
 	bad := append(badJWS(t, openHeader(), openClaims(access.Pairing), sign), []badText{
 		{"HS256 with the public key", jws(t, with(openHeader(), object{"alg": "HS256"}), openClaims(access.Pairing), hs256(public(appSeed))), access.Forged, `alg is "HS256", want [ES256 EdDSA]`},
 		{"a renewal", jws(t, renewHeader(), openClaims(access.Pairing), sign), access.Elsewhere, `typ is "pinfold-renew", want "pinfold-open"`},
-		{"a stranger's key", jws(t, stranger, openClaims(access.Pairing), bySeed(otherAppSeed)), access.Elsewhere, "jwk is the key " + kid(otherAppSeed) + ", want " + kid(appSeed) + ", the app's"},
-		{"the app's key, not its signature", jws(t, openHeader(), openClaims(access.Pairing), bySeed(otherAppSeed)), access.Forged, "signature is not that of the key, ..."},
+		{"a stranger's key", jws(t, stranger, openClaims(access.Pairing), bySeed(otherAppSeed)), access.Elsewhere, "jwk is the key " + kid(otherAppSeed) + ", want " + kid(appSeed) + ", the app's key"},
+		{"the app's key, not its signature", jws(t, openHeader(), openClaims(access.Pairing), bySeed(otherAppSeed)), access.Forged, "signature is invalid, ..."},
 		{"other Games", say(object{"iss": "paris2024"}), access.Elsewhere, `iss is "paris2024", want "tokyo2020"`},
 		{"no iss", say(object{"iss": nil}), access.Malformed, "iss is missing, want a string"},
 		{"no challenge", say(object{"challenge": nil}), access.Malformed, "challenge is missing, want a string"},
 		{"a challenge in hex", say(object{"challenge": strings.Repeat("0f", 32)}), access.Malformed, `challenge is "` + strings.Repeat("0f", 32) + `", want 32 bytes in base64url`},
 		{"a long challenge", say(object{"challenge": long}), access.Malformed, "challenge is " + longEcho + ", want 32 bytes in base64url"},
-		{"the other challenge", jws(t, openHeader(), openClaims(access.Opening), sign), access.Elsewhere, "challenge is another one, want that of the ticket"},
+		{"the other challenge", jws(t, openHeader(), openClaims(access.Opening), sign), access.Elsewhere, "challenge is a different challenge, want the ticket's challenge"},
 	}...)
 	refuseAll(t, "pinfold-open", bad, ticket(access.Pairing).CheckOpen)
-	refuseAll(t, "app's key", []badText{
-		{"no key", jws(t, with(openHeader(), object{"jwk": nil}), openClaims(access.Pairing), sign), access.Malformed, "jwk is something else, want ..."},
-		{"a private key", jws(t, with(openHeader(), object{"jwk": with(okp(public(appSeed)), object{"d": "AA"})}), openClaims(access.Pairing), sign), access.Malformed, `jwk is one with "d", want ...`},
+	refuseAll(t, "app key", []badText{
+		{"no key", jws(t, with(openHeader(), object{"jwk": nil}), openClaims(access.Pairing), sign), access.Malformed, "jwk is invalid, want ..."},
+		{"a private key", jws(t, with(openHeader(), object{"jwk": with(okp(public(appSeed)), object{"d": "AA"})}), openClaims(access.Pairing), sign), access.Malformed, `jwk is a key with member "d", want ...`},
 	}, ticket(access.Pairing).CheckOpen)
 }
 
@@ -130,14 +130,14 @@ func TestRenewalRefused(t *testing.T) {
 	bad := append(badJWS(t, renewHeader(), renewClaims(), sign), []badText{
 		{"HS256 with the public key", jws(t, with(renewHeader(), object{"alg": "HS256"}), renewClaims(), hs256(public(appSeed))), access.Forged, `alg is "HS256", want [ES256 EdDSA]`},
 		{"an opening", jws(t, openHeader(), renewClaims(), sign), access.Elsewhere, `typ is "pinfold-open", want "pinfold-renew"`},
-		{"another app", jws(t, stranger, renewClaims(), bySeed(otherAppSeed)), access.Elsewhere, "jwk is the key " + kid(otherAppSeed) + ", want " + kid(appSeed) + ", the app's"},
-		{"the app's key, not its signature", jws(t, renewHeader(), renewClaims(), bySeed(otherAppSeed)), access.Forged, "signature is not that of the key, ..."},
+		{"another app", jws(t, stranger, renewClaims(), bySeed(otherAppSeed)), access.Elsewhere, "jwk is the key " + kid(otherAppSeed) + ", want " + kid(appSeed) + ", the app's key"},
+		{"the app's key, not its signature", jws(t, renewHeader(), renewClaims(), bySeed(otherAppSeed)), access.Forged, "signature is invalid, ..."},
 		{"other Games", say(object{"iss": "paris2024"}), access.Elsewhere, `iss is "paris2024", want "tokyo2020"`},
-		{"no epoch", say(object{"epoch": nil}), access.Malformed, "epoch is missing, want the epoch of the log, a number"},
+		{"no epoch", say(object{"epoch": nil}), access.Malformed, "epoch is missing, want the log's epoch as a number"},
 		{"an epoch before", say(object{"epoch": epoch - 1}), access.Elsewhere, "epoch is 2, want 3"},
-		{"an epoch below zero", say(object{"epoch": -1}), access.Malformed, `epoch is "-1", want the epoch of the log, a number`},
+		{"an epoch below zero", say(object{"epoch": -1}), access.Malformed, `epoch is "-1", want the log's epoch as a number`},
 		{"no sid", say(object{"sid": nil}), access.Malformed, "sid is missing, want a string"},
-		{"sid is none", say(object{"sid": long}), access.Malformed, "sid is " + longEcho + ", want a session"},
+		{"sid is none", say(object{"sid": long}), access.Malformed, "sid is " + longEcho + ", want a session id"},
 		{"no random", say(object{"random": nil}), access.Malformed, "random is missing, want a string"},
 		{"less random", say(object{"random": base64url(renewRandom[:15])}), access.Malformed, `random is "` + base64url(renewRandom[:15]) + `", want 16 bytes in base64url`},
 		{"the same random otherwise", say(object{"random": base64url(renewRandom[:])[:21] + "x"}), access.Malformed, `random is "` + base64url(renewRandom[:])[:21] + `x", want 16 bytes in base64url`},
@@ -162,16 +162,16 @@ func TestRenewalRefused(t *testing.T) {
 func TestTokensAndSignaturesAreApart(t *testing.T) {
 	s := secrets(t)
 	verify := map[string]func(string) error{
-		"token":            func(text string) error { _, err := s.Tokens.Verify(text, games, epoch, now); return err },
-		"operator's token": func(text string) error { _, err := s.Operators.Verify(text, games, now); return err },
-		"pinfold-open":     ticket(access.Pairing).CheckOpen,
-		"pinfold-renew":    func(text string) error { _, err := renew(text); return err },
+		"token":          func(text string) error { _, err := s.Tokens.Verify(text, games, epoch, now); return err },
+		"operator token": func(text string) error { _, err := s.Operators.Verify(text, games, now); return err },
+		"pinfold-open":   ticket(access.Pairing).CheckOpen,
+		"pinfold-renew":  func(text string) error { _, err := renew(text); return err },
 	}
 	texts := map[string]string{
-		"token":            jws(t, wearerHeader(), wearerClaims(), bySeed(oldTokenSeed)),
-		"operator's token": jws(t, operatorHeader(), operatorClaims(), bySeed(operatorSeed)),
-		"pinfold-open":     jws(t, openHeader(), openClaims(access.Pairing), bySeed(appSeed)),
-		"pinfold-renew":    jws(t, renewHeader(), renewClaims(), bySeed(appSeed)),
+		"token":          jws(t, wearerHeader(), wearerClaims(), bySeed(oldTokenSeed)),
+		"operator token": jws(t, operatorHeader(), operatorClaims(), bySeed(operatorSeed)),
+		"pinfold-open":   jws(t, openHeader(), openClaims(access.Pairing), bySeed(appSeed)),
+		"pinfold-renew":  jws(t, renewHeader(), renewClaims(), bySeed(appSeed)),
 	}
 	for of, text := range texts {
 		for as, verify := range verify {

@@ -69,19 +69,19 @@ func TestAppKeyRefused(t *testing.T) {
 	ec, _ := p256(t)
 	other, _ := p256(t)
 	p384 := elliptic.P384().Params()
-	const point = "x or y is not a key, want a point of the curve in base64url, and no weak one"
+	const point = "x or y is not a valid key, want a base64url curve point that is not a weak key"
 	const kind = "kty and crv is ..."
 	text := func(jwk, changes object) string { return mustJSON(t, with(jwk, changes)) }
 	bad := []badText{
-		{"empty", "", access.Malformed, "jwk is something else, want one JSON object, no member twice"},
-		{"null", "null", access.Malformed, "jwk is something else, want one JSON object, no member twice"},
-		{"a list", "[]", access.Malformed, "jwk is something else, want one JSON object, no member twice"},
-		{"two", mustJSON(t, ed) + mustJSON(t, ed), access.Malformed, "jwk is something else, want one JSON object, no member twice"},
-		{"a member twice", strings.Replace(mustJSON(t, ed), "{", `{"x":"AA",`, 1), access.Malformed, "jwk is something else, want one JSON object, no member twice"},
+		{"empty", "", access.Malformed, "jwk is invalid, want one JSON object without duplicate members"},
+		{"null", "null", access.Malformed, "jwk is invalid, want one JSON object without duplicate members"},
+		{"a list", "[]", access.Malformed, "jwk is invalid, want one JSON object without duplicate members"},
+		{"two", mustJSON(t, ed) + mustJSON(t, ed), access.Malformed, "jwk is invalid, want one JSON object without duplicate members"},
+		{"a member twice", strings.Replace(mustJSON(t, ed), "{", `{"x":"AA",`, 1), access.Malformed, "jwk is invalid, want one JSON object without duplicate members"},
 		{"too large", text(ed, object{"kid": strings.Repeat("x", 1024)}), access.Malformed, "size is 1112 bytes, want at most 1024 bytes"},
-		{"with a private part", text(ed, object{"d": base64url(seed(appSeed).Seed())}), access.Malformed, `jwk is one with "d", want a public key alone: kty, crv, x and, of EC, y`},
-		{"with a private part of RSA", text(ed, object{"p": "AA"}), access.Malformed, `jwk is one with "p", want ...`},
-		{"with certificates", text(ed, object{"x5c": []string{}}), access.Malformed, `jwk is one with "x5c", want ...`},
+		{"with a private part", text(ed, object{"d": base64url(seed(appSeed).Seed())}), access.Malformed, `jwk is a key with member "d", want only the public key members kty, crv, x and (for EC) y`},
+		{"with a private part of RSA", text(ed, object{"p": "AA"}), access.Malformed, `jwk is a key with member "p", want ...`},
+		{"with certificates", text(ed, object{"x5c": []string{}}), access.Malformed, `jwk is a key with member "x5c", want ...`},
 		{"no kty", text(ed, object{"kty": nil}), access.Malformed, "kty is missing, want a string"},
 		{"no crv", text(ed, object{"crv": nil}), access.Malformed, "crv is missing, want a string"},
 		{"symmetric", text(ed, object{"kty": "oct"}), access.Malformed, `kty and crv is "oct Ed25519", want EC with P-256, or OKP with Ed25519`},
@@ -100,7 +100,7 @@ func TestAppKeyRefused(t *testing.T) {
 		{"a short y", text(ec, object{"y": "AA"}), access.Malformed, point},
 		{"alg is no text", text(ed, object{"alg": 7}), access.Malformed, point},
 	}
-	refuseAll(t, "app's key", bad, func(text string) error {
+	refuseAll(t, "app key", bad, func(text string) error {
 		key, err := access.ParseAppKey([]byte(text))
 		if err != nil && key.Thumbprint() != (access.Thumbprint{}) {
 			t.Errorf("refused, and returned %v", key.Thumbprint())

@@ -166,7 +166,7 @@ func TestRulesOfNoMethod(t *testing.T) {
 		{"/pinfold.tap.v1.TapService/Settle/", `method "/pinfold.tap.v1.TapService/Settle/": want /package.Service/Method`},
 		{"//pinfold.tap.v1.TapService/Settle", `method "//pinfold.tap.v1.TapService/Settle": want /package.Service/Method`},
 		{"/pinfold.tap.v1.TapService/Unsettle", `method "/pinfold.tap.v1.TapService/Unsettle": proto: not found`},
-		{"/pinfold.tap.v1.SettleRequest/seq", `method "/pinfold.tap.v1.SettleRequest/seq": that is no method`},
+		{"/pinfold.tap.v1.SettleRequest/seq", `method "/pinfold.tap.v1.SettleRequest/seq": not a method`},
 		{"/" + long + "/" + long, `method "/` + long[1:80] + `"...: proto: not found`},
 	} {
 		rules, err := access.RulesOf(tt.method)
@@ -185,13 +185,13 @@ func TestRulesThatMakeNoSense(t *testing.T) {
 		rules []accessv1.Rule
 		want  string
 	}{
-		{nil, "it states no rule"},
-		{[]accessv1.Rule{none}, "it states RULE_UNSPECIFIED, which is no rule"},
-		{[]accessv1.Rule{unknown}, "it states 99, which is no rule"},
-		{[]accessv1.Rule{support, unknown}, "it states 99, which is no rule"},
-		{[]accessv1.Rule{support, anyone}, "it states RULE_ANYONE behind another rule: only roles of operators may stand there"},
-		{[]accessv1.Rule{anyone, support}, "it states RULE_SUPPORT behind RULE_ANYONE, which lets everybody in"},
-		{[]accessv1.Rule{support, audit, support}, "it states RULE_SUPPORT twice"},
+		{nil, "no access rule is declared"},
+		{[]accessv1.Rule{none}, "access rule RULE_UNSPECIFIED is invalid"},
+		{[]accessv1.Rule{unknown}, "access rule 99 is invalid"},
+		{[]accessv1.Rule{support, unknown}, "access rule 99 is invalid"},
+		{[]accessv1.Rule{support, anyone}, "access rule RULE_ANYONE follows another rule: only operator roles can be added to a rule"},
+		{[]accessv1.Rule{anyone, support}, "access rule RULE_SUPPORT follows RULE_ANYONE, which already allows every caller"},
+		{[]accessv1.Rule{support, audit, support}, "access rule RULE_SUPPORT is declared twice"},
 	} {
 		if err := access.CheckRules(tt.rules...); err == nil || err.Error() != tt.want {
 			t.Errorf("%v: got %v, want %s", tt.rules, err, tt.want)

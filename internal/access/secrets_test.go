@@ -129,14 +129,14 @@ func TestMakeFolderThatOthersWrite(t *testing.T) {
 func TestFolderRefused(t *testing.T) {
 	made := "2021-07-22T12:00:00Z"
 	good := line(made, seed(oldTicketSeed).Seed())
-	const form = "want when the key was made as in 2021-07-23T00:00:00Z, a space, and 32 bytes in base64url"
-	const exact = "want UTC, whole seconds, base64url without padding, and an end of the line"
+	const form = "want the key's creation time (such as 2021-07-23T00:00:00Z), a space, and 32 bytes in base64url"
+	const exact = "want UTC, whole seconds, base64url without padding, and a final newline"
 	var many strings.Builder
 	for i := range byte(17) {
 		many.WriteString(line(made, seed(i).Seed()))
 	}
 	for _, tt := range []struct{ name, text, want string }{
-		{"ticket.key", "", "no key: want at least one"},
+		{"ticket.key", "", "no keys: want at least one"},
 		{"ticket.key", "\n", "line 1: " + form},
 		{"ticket.key", good + "\n", "line 2: " + form},
 		{"ticket.key", made + "\n", "line 1: " + form},
@@ -149,13 +149,13 @@ func TestFolderRefused(t *testing.T) {
 		{"ticket.key", line("2021-07-22T14:00:00+02:00", seed(1).Seed()), "line 1: " + exact},
 		{"ticket.key", line("2021-07-22T12:00:00.5Z", seed(1).Seed()), "line 1: " + exact},
 		{"ticket.key", good[:len(good)-2] + "9\n", "line 1: " + exact},
-		{"ticket.key", good + line("2021-07-22T11:59:59Z", seed(9).Seed()), "line 2: made before the key of the line above: want them in that order"},
-		{"ticket.key", good + good, "line 2: a key that stands above: want each once"},
+		{"ticket.key", good + line("2021-07-22T11:59:59Z", seed(9).Seed()), "line 2: key is older than the previous line's key: want oldest first"},
+		{"ticket.key", good + good, "line 2: duplicate key: want each key once"},
 		{"token.key", many.String(), "line 17: want at most 16 keys"},
-		{"operator.pub", line(made, make([]byte, 32)), "line 1: a weak key"},
-		{"operator.pub", line(made, public(operatorSeed)) + line(made, append([]byte{1}, make([]byte, 31)...)), "line 2: a weak key"},
+		{"operator.pub", line(made, make([]byte, 32)), "line 1: weak key"},
+		{"operator.pub", line(made, public(operatorSeed)) + line(made, append([]byte{1}, make([]byte, 31)...)), "line 2: weak key"},
 		{"operator.denied", "# why\nde\n", `line 2: token id "de": want 32 lower-case hex digits`},
-		{"operator.denied", denied.String(), "line 1: want an end of the line"},
+		{"operator.denied", denied.String(), "line 1: want a final newline"},
 		{"operator.denied", "\n", `line 1: token id "": want 32 lower-case hex digits`},
 		{"operator.denied", long + "\n", "line 1: token id " + longEcho + ": want 32 lower-case hex digits"},
 	} {
@@ -214,10 +214,10 @@ func TestFolderChanges(t *testing.T) {
 		t.Errorf("before the folder is read again: %v", err)
 	}
 	refresh(true, false)
-	refused(t, verify(), access.Denied, "operator's token: jti is "+strings.Repeat("0a", 16)+", want a token that is not denied")
+	refused(t, verify(), access.Denied, "operator token: jti is "+strings.Repeat("0a", 16)+", want a token that has not been revoked")
 	write(t, dir, "operator.denied", list+strings.Repeat("0a", 15)) // half written
 	refresh(false, true)
-	refused(t, verify(), access.Denied, "operator's token: jti is ...")
+	refused(t, verify(), access.Denied, "operator token: jti is ...")
 	write(t, dir, "operator.denied", list)
 	refresh(true, false)
 	if err := verify(); err != nil {
@@ -308,7 +308,7 @@ func TestReadOperatorKeyRefused(t *testing.T) {
 		t.Fatal(err)
 	}
 	write(t, dir, "operator.key", "x\n")
-	if _, err := access.ReadOperatorKey(path); err == nil || !strings.HasPrefix(err.Error(), path+": line 1: want when") {
+	if _, err := access.ReadOperatorKey(path); err == nil || !strings.HasPrefix(err.Error(), path+": line 1: want the key's creation time") {
 		t.Error(err)
 	}
 	if _, err := access.ReadOperatorKey(path + "s"); !errors.Is(err, fs.ErrNotExist) {

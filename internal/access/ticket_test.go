@@ -108,16 +108,16 @@ func TestTicketRefused(t *testing.T) {
 		{"too small", sealed[:133], now, access.Malformed, fmt.Sprintf("size is 133 bytes, want 134 to %d", most)},
 		{"too large", append(keys.Seal(long, now), 0), now, access.Malformed, fmt.Sprintf("size is %d bytes, want 134 to %d", most+1, most)},
 		{"another magic", write(0, 'P', 'F', 'C', '1'), now, access.Malformed, `magic is "PFC1", want PFK1`},
-		{"an unknown key", write(4, 1, 2, 3, 4), now, access.Forged, "key is 01020304, want a key that is in use"},
-		{"another key of ours", write(4, newKeyID(t)...), now, access.Forged, "seal is broken, want the whole ticket as it was given out"},
-		{"cut", sealed[:len(sealed)-1], now, access.Forged, "seal is broken, want the whole ticket as it was given out"},
-		{"more", append(bytes.Clone(sealed), 0), now, access.Forged, "seal is broken, want the whole ticket as it was given out"},
+		{"an unknown key", write(4, 1, 2, 3, 4), now, access.Forged, "key is 01020304, want a key that is currently in use"},
+		{"another key of ours", write(4, newKeyID(t)...), now, access.Forged, "seal is broken, want the complete, unmodified ticket"},
+		{"cut", sealed[:len(sealed)-1], now, access.Forged, "seal is broken, want the complete, unmodified ticket"},
+		{"more", append(bytes.Clone(sealed), 0), now, access.Forged, "seal is broken, want the complete, unmodified ticket"},
 		{"other Games", change(func(t *access.Ticket) { t.Games = "paris2024" }), now, access.Elsewhere, `games is "paris2024", want "tokyo2020"`},
 		{"longer Games", change(func(t *access.Ticket) { t.Games += "-" }), now, access.Elsewhere, `games is "tokyo2020-", want "tokyo2020"`},
 		{"another epoch", change(func(t *access.Ticket) { t.Epoch++ }), now, access.Elsewhere, "epoch is 4, want 3"},
 		{"for a session", keys.Seal(ticket(access.Opening), now), now, access.Elsewhere, "purpose is opening a session, want pairing"},
-		{"at its end", sealed, now.Add(access.TicketLife), access.Expired, "end is 2021-07-23T12:05:00.000Z, want a time behind now, 2021-07-23T12:05:00.000Z"},
-		{"a day later", sealed, now.Add(24 * time.Hour), access.Expired, "end is 2021-07-23T12:05:00.000Z, want a time behind now, 2021-07-24T12:00:00.000Z"},
+		{"at its end", sealed, now.Add(access.TicketLife), access.Expired, "end is 2021-07-23T12:05:00.000Z, want a time after the current time, 2021-07-23T12:05:00.000Z"},
+		{"a day later", sealed, now.Add(24 * time.Hour), access.Expired, "end is 2021-07-23T12:05:00.000Z, want a time after the current time, 2021-07-24T12:00:00.000Z"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			got, err := keys.Open(tt.sealed, access.Pairing, games, epoch, tt.at)
@@ -172,7 +172,7 @@ func TestTicketKeysTurn(t *testing.T) {
 		t.Fatal(err)
 	}
 	_, err = f.Secrets().Tickets.Open(old, access.Pairing, games, epoch, now)
-	refused(t, err, access.Forged, fmt.Sprintf("ticket: key is %x, want a key that is in use", old[4:8]))
+	refused(t, err, access.Forged, fmt.Sprintf("ticket: key is %x, want a key that is currently in use", old[4:8]))
 	if _, err := f.Secrets().Tickets.Open(later, access.Pairing, games, epoch, now); err != nil {
 		t.Error(err)
 	}
@@ -227,7 +227,7 @@ func TestTicketThatIsNone(t *testing.T) {
 	}{
 		{func(t *access.Ticket) { t.Purpose = 0 }, "purpose is Purpose(0), want pairing, opening a session or redeeming a code"},
 		{func(t *access.Ticket) { t.Purpose = 4 }, "purpose is Purpose(4), want pairing, opening a session or redeeming a code"},
-		{func(t *access.Ticket) { t.Wearer = wearer }, "wearer is " + wearer.String() + ", want none: the pin's"},
+		{func(t *access.Ticket) { t.Wearer = wearer }, "wearer is " + wearer.String() + ", want none, because the pin determines the wearer"},
 		{func(t *access.Ticket) { t.Games = "" }, "games is 0 bytes, want 1 to 32 bytes"},
 		{func(t *access.Ticket) { t.Games = long[:33] }, "games is 33 bytes, want 1 to 32 bytes"},
 		{func(t *access.Ticket) { t.Ends = -1 }, "end is 1969-12-31T23:59:59.999Z, want a time since the Unix epoch"},
@@ -246,7 +246,7 @@ func TestTicketThatIsNone(t *testing.T) {
 		}()
 	}
 	_, err := access.TicketOf(ticket(access.Opening).Fields()[:84])
-	refused(t, err, access.Malformed, "ticket: size is 84 bytes, want all fields")
+	refused(t, err, access.Malformed, "ticket: size is 84 bytes, want enough bytes for all fields")
 }
 
 // TestProof: a proof is good for the ticket that it was made for, and for no other, least of all one of another purpose.
@@ -259,11 +259,11 @@ func TestProof(t *testing.T) {
 				t.Errorf("%v: %v", p, err)
 			}
 			if p != q {
-				refused(t, err, access.Elsewhere, "proof: challenge is another one, want that of the ticket")
+				refused(t, err, access.Elsewhere, "proof: challenge is a different challenge, want the ticket's challenge")
 			}
 		}
 	}
 	other := proof(access.Pairing)
 	other.Pin[0] ^= 1
-	refused(t, ticket(access.Pairing).CheckProof(other), access.Elsewhere, "proof: pin is 2100000000000027, want 2000000000000027, as the ticket says")
+	refused(t, ticket(access.Pairing).CheckProof(other), access.Elsewhere, "proof: pin is 2100000000000027, want 2000000000000027, as in the ticket")
 }

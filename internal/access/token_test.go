@@ -71,22 +71,22 @@ func badJWS(t *testing.T, header, payload object, sign func([]byte) []byte) []ba
 	withHeader := func(changes object) string { return jws(t, with(header, changes), payload, sign) }
 	twice := strings.Replace(mustJSON(t, header), "{", `{"typ":"JWT",`, 1)
 	return []badText{
-		{"empty", "", access.Malformed, "form is 1 parts, want a compact JWS, three parts with a full stop between"},
-		{"two parts", join(parts[0], parts[1]), access.Malformed, "form is 2 parts, want a compact JWS, three parts with a full stop between"},
-		{"four parts", join(good, parts[2]), access.Malformed, "form is 4 parts, want a compact JWS, three parts with a full stop between"},
+		{"empty", "", access.Malformed, "form is 1 parts, want a compact JWS of three parts separated by dots"},
+		{"two parts", join(parts[0], parts[1]), access.Malformed, "form is 2 parts, want a compact JWS of three parts separated by dots"},
+		{"four parts", join(good, parts[2]), access.Malformed, "form is 4 parts, want a compact JWS of three parts separated by dots"},
 		{"too large", strings.Repeat(".", 2049), access.Malformed, "size is 2049 bytes, want at most 2048 bytes"},
 		{"too large by its payload", jws(t, header, with(payload, object{"more": strings.Repeat("x", 2048)}), sign), access.Malformed, "size is ..."},
 		{"JSON form", `{"payload":"` + parts[1] + `","protected":"` + parts[0] + `","signature":"` + parts[2] + `"}`, access.Malformed, "form is 1 parts, want ..."},
-		{"padding", join(parts[0]+"=", parts[1], parts[2]), access.Malformed, "header is something else, want base64url without padding"},
-		{"an end of a line", join(parts[0], parts[1]+"\n", parts[2]), access.Malformed, "payload is something else, want base64url without padding"},
-		{"no base64", join(parts[0], parts[1], "!"), access.Malformed, "signature is something else, want base64url without padding"},
-		{"another alphabet", join(parts[0], parts[1], strings.Repeat("+/", 43)), access.Malformed, "signature is something else, want base64url without padding"},
-		{"no header", join("", parts[1], parts[2]), access.Malformed, "header is something else, want one JSON object, no member twice"},
-		{"header is null", jws(t, "null", payload, sign), access.Malformed, "header is something else, want one JSON object, no member twice"},
-		{"header is no object", jws(t, `["alg"]`, payload, sign), access.Malformed, "header is something else, want one JSON object, no member twice"},
-		{"a member twice", jws(t, twice, payload, sign), access.Malformed, "header is something else, want one JSON object, no member twice"},
-		{"payload is no JSON", jws(t, header, "{", sign), access.Malformed, "payload is something else, want one JSON object, no member twice"},
-		{"a claim twice", jws(t, header, strings.Replace(mustJSON(t, payload), "{", `{"iss":"tokyo2020",`, 1), sign), access.Malformed, "payload is something else, want one JSON object, no member twice"},
+		{"padding", join(parts[0]+"=", parts[1], parts[2]), access.Malformed, "header is invalid, want base64url without padding"},
+		{"an end of a line", join(parts[0], parts[1]+"\n", parts[2]), access.Malformed, "payload is invalid, want base64url without padding"},
+		{"no base64", join(parts[0], parts[1], "!"), access.Malformed, "signature is invalid, want base64url without padding"},
+		{"another alphabet", join(parts[0], parts[1], strings.Repeat("+/", 43)), access.Malformed, "signature is invalid, want base64url without padding"},
+		{"no header", join("", parts[1], parts[2]), access.Malformed, "header is invalid, want one JSON object without duplicate members"},
+		{"header is null", jws(t, "null", payload, sign), access.Malformed, "header is invalid, want one JSON object without duplicate members"},
+		{"header is no object", jws(t, `["alg"]`, payload, sign), access.Malformed, "header is invalid, want one JSON object without duplicate members"},
+		{"a member twice", jws(t, twice, payload, sign), access.Malformed, "header is invalid, want one JSON object without duplicate members"},
+		{"payload is no JSON", jws(t, header, "{", sign), access.Malformed, "payload is invalid, want one JSON object without duplicate members"},
+		{"a claim twice", jws(t, header, strings.Replace(mustJSON(t, payload), "{", `{"iss":"tokyo2020",`, 1), sign), access.Malformed, "payload is invalid, want one JSON object without duplicate members"},
 
 		{"no alg", withHeader(object{"alg": nil}), access.Malformed, "alg is missing, want a string"},
 		{"alg is no string", withHeader(object{"alg": 1}), access.Malformed, `alg is "1", want a string`},
@@ -94,17 +94,17 @@ func badJWS(t *testing.T, header, payload object, sign func([]byte) []byte) []ba
 		{"alg None", jws(t, with(header, object{"alg": "None"}), payload, nobody), access.Forged, `alg is "None", want [...`},
 		{"alg RS256", withHeader(object{"alg": "RS256"}), access.Forged, `alg is "RS256", want [...`},
 		{"alg of a length", withHeader(object{"alg": long}), access.Forged, "alg is " + longEcho + ", want [..."},
-		{"crit", withHeader(object{"crit": []string{"exp"}}), access.Malformed, `header is one with "crit", want alg, typ and ...`},
-		{"b64", withHeader(object{"b64": false}), access.Malformed, `header is one with "b64", want alg, typ and ...`},
-		{"another key", withHeader(object{"jku": "https://example.com"}), access.Malformed, `header is one with "jku", want alg, typ and ...`},
-		{"a long member", withHeader(object{long: 1}), access.Malformed, "header is one with " + longEcho + ", want ..."},
+		{"crit", withHeader(object{"crit": []string{"exp"}}), access.Malformed, `header is an object with member "crit", want only alg, typ and ...`},
+		{"b64", withHeader(object{"b64": false}), access.Malformed, `header is an object with member "b64", want only alg, typ and ...`},
+		{"another key", withHeader(object{"jku": "https://example.com"}), access.Malformed, `header is an object with member "jku", want only alg, typ and ...`},
+		{"a long member", withHeader(object{long: 1}), access.Malformed, "header is an object with member " + longEcho + ", want ..."},
 		{"no typ", withHeader(object{"typ": nil}), access.Malformed, "typ is missing, want a string"},
 		{"typ is null", jws(t, strings.Replace(mustJSON(t, header), `"typ":"`+header["typ"].(string)+`"`, `"typ":null`, 1), payload, sign), access.Malformed, `typ is "null", want a string`},
 		{"another typ", withHeader(object{"typ": "jwt"}), access.Elsewhere, `typ is "jwt", want "...`},
 
-		{"no signature", join(parts[0], parts[1], ""), access.Forged, "signature is not that of the key, want one of the key over header and payload"},
-		{"half a signature", join(parts[0], parts[1], parts[2][:40]), access.Forged, "signature is not that of the key, ..."},
-		{"another's payload", join(parts[0], strings.Split(jws(t, header, with(payload, object{"iss": "x"}), sign), ".")[1], parts[2]), access.Forged, "signature is not that of the key, ..."},
+		{"no signature", join(parts[0], parts[1], ""), access.Forged, "signature is invalid, want the key's signature over the header and payload"},
+		{"half a signature", join(parts[0], parts[1], parts[2][:40]), access.Forged, "signature is invalid, ..."},
+		{"another's payload", join(parts[0], strings.Split(jws(t, header, with(payload, object{"iss": "x"}), sign), ".")[1], parts[2]), access.Forged, "signature is invalid, ..."},
 	}
 }
 
@@ -145,10 +145,10 @@ func TestTokenRefused(t *testing.T) {
 		{"HS256 with the public key", jws(t, with(wearerHeader(), object{"alg": "HS256"}), wearerClaims(), hs256(public(oldTokenSeed))), access.Forged, `alg is "HS256", want [EdDSA]`},
 		{"ES256", jws(t, with(wearerHeader(), object{"alg": "ES256"}), wearerClaims(), sign), access.Forged, `alg is "ES256", want [EdDSA]`},
 		{"no kid", jws(t, with(wearerHeader(), object{"kid": nil}), wearerClaims(), sign), access.Malformed, "kid is missing, want a string"},
-		{"an unknown key", jws(t, with(wearerHeader(), object{"kid": kid(strangerSeed)}), wearerClaims(), bySeed(strangerSeed)), access.Forged, `kid is "` + kid(strangerSeed) + `", want a key that is in use`},
-		{"a stranger's signature", jws(t, wearerHeader(), wearerClaims(), bySeed(strangerSeed)), access.Forged, "signature is not that of the key, ..."},
+		{"an unknown key", jws(t, with(wearerHeader(), object{"kid": kid(strangerSeed)}), wearerClaims(), bySeed(strangerSeed)), access.Forged, `kid is "` + kid(strangerSeed) + `", want a key that is currently in use`},
+		{"a stranger's signature", jws(t, wearerHeader(), wearerClaims(), bySeed(strangerSeed)), access.Forged, "signature is invalid, ..."},
 		{"the operators' key", jws(t, operatorHeader(), wearerClaims(), bySeed(operatorSeed)), access.Forged, `kid is "` + kid(operatorSeed) + `", want ...`},
-		{"its own key", jws(t, with(wearerHeader(), object{"kid": nil, "jwk": okp(public(strangerSeed))}), wearerClaims(), bySeed(strangerSeed)), access.Malformed, `header is one with "jwk", want alg, typ and kid alone`},
+		{"its own key", jws(t, with(wearerHeader(), object{"kid": nil, "jwk": okp(public(strangerSeed))}), wearerClaims(), bySeed(strangerSeed)), access.Malformed, `header is an object with member "jwk", want only alg, typ and kid`},
 
 		{"no iss", say(object{"iss": nil}), access.Malformed, "iss is missing, want a string"},
 		{"other Games", say(object{"iss": "paris2024"}), access.Elsewhere, `iss is "paris2024", want "tokyo2020"`},
@@ -156,9 +156,9 @@ func TestTokenRefused(t *testing.T) {
 		{"no aud", say(object{"aud": nil}), access.Malformed, "aud is missing, want a string"},
 		{"an operator's aud", say(object{"aud": "pinfold-operator"}), access.Elsewhere, `aud is "pinfold-operator", want "pinfold-wearer"`},
 		{"several aud", say(object{"aud": []string{"pinfold-wearer"}}), access.Malformed, `aud is "[\"pinfold-wearer\"]", want a string`},
-		{"no epoch", say(object{"epoch": nil}), access.Malformed, "epoch is missing, want the epoch of the log, a number"},
+		{"no epoch", say(object{"epoch": nil}), access.Malformed, "epoch is missing, want the log's epoch as a number"},
 		{"another epoch", say(object{"epoch": epoch + 1}), access.Elsewhere, "epoch is 4, want 3"},
-		{"a large epoch", say(object{"epoch": 1 << 32}), access.Malformed, `epoch is "4294967296", want the epoch of the log, a number`},
+		{"a large epoch", say(object{"epoch": 1 << 32}), access.Malformed, `epoch is "4294967296", want the log's epoch as a number`},
 		{"no exp", say(object{"exp": nil}), access.Malformed, "exp is missing, want whole seconds since the Unix epoch"},
 		{"exp is null", jws(t, wearerHeader(), strings.Replace(mustJSON(t, wearerClaims()), `"exp":`, `"exp":null,"x":`, 1), sign), access.Malformed, `exp is "null", want whole seconds since the Unix epoch`},
 		{"exp is text", say(object{"exp": "1627042500"}), access.Malformed, `exp is "\"1627042500\"", want whole seconds since the Unix epoch`},
@@ -166,17 +166,17 @@ func TestTokenRefused(t *testing.T) {
 		{"exp before all time", say(object{"exp": -1}), access.Malformed, "exp is -1, want whole seconds since the Unix epoch"},
 		{"exp behind all time", say(object{"exp": int64(1)<<40 + 1}), access.Malformed, "exp is 1099511627777, want whole seconds since the Unix epoch"},
 		{"exp too large for a number", say(object{"exp": uint64(1) << 63}), access.Malformed, `exp is "9223372036854775808", want whole seconds since the Unix epoch`},
-		{"over now", say(object{"exp": seconds(0)}), access.Expired, "exp is 2021-07-23T12:00:00Z, want a time behind now, 2021-07-23T12:00:00Z"},
-		{"over long ago", say(object{"exp": 0}), access.Expired, "exp is 1970-01-01T00:00:00Z, want a time behind now, 2021-07-23T12:00:00Z"},
-		{"not yet", say(object{"nbf": seconds(time.Second)}), access.Expired, "nbf is 2021-07-23T12:00:01Z, want a time not behind now, 2021-07-23T12:00:00Z"},
+		{"over now", say(object{"exp": seconds(0)}), access.Expired, "exp is 2021-07-23T12:00:00Z, want a time after the current time, 2021-07-23T12:00:00Z"},
+		{"over long ago", say(object{"exp": 0}), access.Expired, "exp is 1970-01-01T00:00:00Z, want a time after the current time, 2021-07-23T12:00:00Z"},
+		{"not yet", say(object{"nbf": seconds(time.Second)}), access.Expired, "nbf is 2021-07-23T12:00:01Z, want a time no later than the current time, 2021-07-23T12:00:00Z"},
 		{"nbf is text", say(object{"nbf": "now"}), access.Malformed, `nbf is "\"now\"", want whole seconds since the Unix epoch`},
 		{"no sub", say(object{"sub": nil}), access.Malformed, "sub is missing, want a string"},
-		{"sub is no wearer", say(object{"sub": strings.ToUpper(wearer.String())}), access.Malformed, `sub is "` + strings.ToUpper(wearer.String()) + `", want a wearer`},
-		{"a long sub", say(object{"sub": long}), access.Malformed, "sub is " + longEcho + ", want a wearer"},
+		{"sub is no wearer", say(object{"sub": strings.ToUpper(wearer.String())}), access.Malformed, `sub is "` + strings.ToUpper(wearer.String()) + `", want a wearer id`},
+		{"a long sub", say(object{"sub": long}), access.Malformed, "sub is " + longEcho + ", want a wearer id"},
 		{"no pin", say(object{"pin": nil}), access.Malformed, "pin is missing, want a string"},
-		{"pin is none", say(object{"pin": "20"}), access.Malformed, `pin is "20", want a pin`},
+		{"pin is none", say(object{"pin": "20"}), access.Malformed, `pin is "20", want a pin id`},
 		{"no sid", say(object{"sid": nil}), access.Malformed, "sid is missing, want a string"},
-		{"sid is none", say(object{"sid": "30"}), access.Malformed, `sid is "30", want a session`},
+		{"sid is none", say(object{"sid": "30"}), access.Malformed, `sid is "30", want a session id`},
 	}...)
 	refuseAll(t, "token", bad, func(text string) error {
 		got, err := s.Tokens.Verify(text, games, epoch, now)
@@ -262,11 +262,11 @@ func TestOperatorNotMade(t *testing.T) {
 		{func(o *access.Operator) { o.Name = "" }, `operator: "": want 1 to 32 of a-z, 0-9 and -`},
 		{func(o *access.Operator) { o.Name = "Desk 3" }, `operator: "Desk 3": want 1 to 32 of a-z, 0-9 and -`},
 		{func(o *access.Operator) { o.Name = long[:33] }, `operator: "` + long[:33] + `": want 1 to 32 of a-z, 0-9 and -`},
-		{func(o *access.Operator) { o.Roles = nil }, "roles: none, want register, support, audit or direct, at least one and each once"},
+		{func(o *access.Operator) { o.Roles = nil }, "roles: none, want one or more of register, support, audit and direct, without duplicates"},
 		{func(o *access.Operator) { o.Roles = append(o.Roles, access.Support) }, "roles: [support support], want ..."},
 		{func(o *access.Operator) { o.Roles = append(o.Roles, 2) }, "roles: [support session], want ..."},
-		{func(o *access.Operator) { o.Ends = now }, "ends: 2021-07-23T12:00:00Z, want a time behind now, 2021-07-23T12:00:00Z, by at most 12h0m0s"},
-		{func(o *access.Operator) { o.Ends = now.Add(12*time.Hour + time.Second) }, "ends: 2021-07-24T00:00:01Z, want ..."},
+		{func(o *access.Operator) { o.Ends = now }, "expiry: 2021-07-23T12:00:00Z, want a time after the current time, 2021-07-23T12:00:00Z, by at most 12h0m0s"},
+		{func(o *access.Operator) { o.Ends = now.Add(12*time.Hour + time.Second) }, "expiry: 2021-07-24T00:00:01Z, want ..."},
 	} {
 		o := good
 		tt.change(&o)
@@ -282,22 +282,22 @@ func TestOperatorRefused(t *testing.T) {
 	s := secrets(t)
 	sign := bySeed(operatorSeed)
 	say := func(changes object) string { return jws(t, operatorHeader(), with(operatorClaims(), changes), sign) }
-	const roles = "register, support, audit or direct, at least one and each once"
+	const roles = "one or more of register, support, audit and direct, without duplicates"
 	bad := append(badJWS(t, operatorHeader(), operatorClaims(), sign), []badText{
 		{"HS256 with the public key", jws(t, with(operatorHeader(), object{"alg": "HS256"}), operatorClaims(), hs256(public(operatorSeed))), access.Forged, `alg is "HS256", want [EdDSA]`},
-		{"a gateway's key", jws(t, wearerHeader(), operatorClaims(), bySeed(oldTokenSeed)), access.Forged, `kid is "` + kid(oldTokenSeed) + `", want a key that is in use`},
-		{"a stranger's signature", jws(t, operatorHeader(), operatorClaims(), bySeed(strangerSeed)), access.Forged, "signature is not that of the key, ..."},
+		{"a gateway's key", jws(t, wearerHeader(), operatorClaims(), bySeed(oldTokenSeed)), access.Forged, `kid is "` + kid(oldTokenSeed) + `", want a key that is currently in use`},
+		{"a stranger's signature", jws(t, operatorHeader(), operatorClaims(), bySeed(strangerSeed)), access.Forged, "signature is invalid, ..."},
 		{"other Games", say(object{"iss": "paris2024"}), access.Elsewhere, `iss is "paris2024", want "tokyo2020"`},
 		{"a wearer's aud", say(object{"aud": "pinfold-wearer"}), access.Elsewhere, `aud is "pinfold-wearer", want "pinfold-operator"`},
-		{"over", say(object{"exp": now.Unix()}), access.Expired, "exp is 2021-07-23T12:00:00Z, want a time behind now, 2021-07-23T12:00:00Z"},
+		{"over", say(object{"exp": now.Unix()}), access.Expired, "exp is 2021-07-23T12:00:00Z, want a time after the current time, 2021-07-23T12:00:00Z"},
 		{"not yet", say(object{"nbf": now.Unix() + 1}), access.Expired, "nbf is 2021-07-23T12:00:01Z, want ..."},
 		{"no iat", say(object{"iat": nil}), access.Malformed, "iat is missing, want whole seconds since the Unix epoch"},
-		{"made later than now", say(object{"iat": now.Add(5*time.Minute + time.Second).Unix()}), access.Expired, "iat is 2021-07-23T12:05:01Z, want at most 5m0s behind now, 2021-07-23T12:00:00Z"},
-		{"for too long", say(object{"exp": now.Add(12*time.Hour + time.Second).Unix()}), access.Malformed, "exp is 2021-07-24T00:00:01Z, want at most 12h0m0s behind iat, 2021-07-23T12:00:00Z"},
-		{"made long ago, for long", say(object{"iat": 0, "exp": now.Unix() + 1}), access.Malformed, "exp is 2021-07-23T12:00:01Z, want at most 12h0m0s behind iat, 1970-01-01T00:00:00Z"},
+		{"made later than now", say(object{"iat": now.Add(5*time.Minute + time.Second).Unix()}), access.Expired, "iat is 2021-07-23T12:05:01Z, want at most 5m0s after the current time, 2021-07-23T12:00:00Z"},
+		{"for too long", say(object{"exp": now.Add(12*time.Hour + time.Second).Unix()}), access.Malformed, "exp is 2021-07-24T00:00:01Z, want at most 12h0m0s after iat, 2021-07-23T12:00:00Z"},
+		{"made long ago, for long", say(object{"iat": 0, "exp": now.Unix() + 1}), access.Malformed, "exp is 2021-07-23T12:00:01Z, want at most 12h0m0s after iat, 1970-01-01T00:00:00Z"},
 		{"no jti", say(object{"jti": nil}), access.Malformed, "jti is missing, want a string"},
 		{"a long jti", say(object{"jti": long}), access.Malformed, "jti is " + longEcho + ", want 32 lower-case hex digits"},
-		{"denied", say(object{"jti": denied.String()}), access.Denied, "jti is " + denied.String() + ", want a token that is not denied"},
+		{"denied", say(object{"jti": denied.String()}), access.Denied, "jti is " + denied.String() + ", want a token that has not been revoked"},
 		{"denied, in capitals", say(object{"jti": strings.ToUpper(denied.String())}), access.Malformed, `jti is "` + strings.ToUpper(denied.String()) + `", want 32 lower-case hex digits`},
 		{"no name", say(object{"name": nil}), access.Malformed, "name is missing, want a string"},
 		{"a person's name", say(object{"name": "Zoë"}), access.Malformed, `name is "Zo\u00eb", want 1 to 32 of a-z, 0-9 and -`},
@@ -310,7 +310,7 @@ func TestOperatorRefused(t *testing.T) {
 		{"all rules are no roles", say(object{"roles": []string{"support", "gateway"}}), access.Malformed, `roles is "gateway", want ` + roles},
 		{"a long role", say(object{"roles": []string{long}}), access.Malformed, "roles is " + longEcho + ", want " + roles},
 	}...)
-	refuseAll(t, "operator's token", bad, func(text string) error {
+	refuseAll(t, "operator token", bad, func(text string) error {
 		got, err := s.Operators.Verify(text, games, now)
 		if err != nil && mustJSON(t, got) != mustJSON(t, access.Operator{}) {
 			t.Errorf("refused, and returned %+v", got)

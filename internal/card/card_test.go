@@ -106,21 +106,21 @@ func TestCleanRefuses(t *testing.T) {
 	}{
 		{
 			"a note for everyone", cardv1.Card_builder{Note: field("hello", everyone)}.Build(),
-			"card.note.audience AUDIENCE_EVERYONE: must be for friends at most: only a name and an organisation are for everyone",
+			"card.note.audience AUDIENCE_EVERYONE: must be friends or narrower: only the name and organisation can be shown to everyone",
 		},
 		{
 			"a handle for everyone", withHandle(handle("", "ana", friends), handle("", "ana", everyone)),
-			"card.handles[1].audience AUDIENCE_EVERYONE: must be for friends at most: only a name and an organisation are for everyone",
+			"card.handles[1].audience AUDIENCE_EVERYONE: must be friends or narrower: only the name and organisation can be shown to everyone",
 		},
 		{
 			"an audience that is none", cardv1.Card_builder{Name: field("Ana", 3)}.Build(),
-			"card.name.audience 3: must be one that there is",
+			"card.name.audience 3: must be a known audience",
 		},
 		{
 			"an audience below all", cardv1.Card_builder{Organisation: field("Ana", -1)}.Build(),
-			"card.organisation.audience -1: must be one that there is",
+			"card.organisation.audience -1: must be a known audience",
 		},
-		{"11 handles", withHandle(many...), "card.handles: 11 of them: must be at most 10"},
+		{"11 handles", withHandle(many...), "card.handles: has 11 entries: must have at most 10"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			if got, err := card.Clean(test.card); got != nil || err == nil || err.Error() != test.want {

@@ -36,37 +36,37 @@ func TestHonestText(t *testing.T) {
 
 // hostile are texts with the rule that refuses each.
 var hostile = []struct{ name, text, rule string }{
-	{"invalid UTF-8", "Ana\xff\xfe", "must not hold U+FFFD, which stands for what is no UTF-8"},
-	{"half a character", "Ana\xe3\x81", "must not hold U+FFFD, which stands for what is no UTF-8"},
-	{"surrogate", "Ana\xed\xa0\x80", "must not hold U+FFFD, which stands for what is no UTF-8"},
-	{"terminal escape", "\x1b[2J\x1b]0;root\x07Ana", "must not hold U+001B, a control character"},
-	{"C1 escape", "Ana\u009b31m", "must not hold U+009B, a control character"},
-	{"null", "Ana\x00", "must not hold U+0000, a control character"},
-	{"carriage return", "Ana\rBob", "must not hold U+000D, a control character"},
-	{"line separator", "Ana\u2028Bob", "must not hold U+2028, a control character"},
-	{"override", "Ana \u202egpj.exe", "must not hold U+202E, a mark of direction"},
-	{"embedding", "\u202a+81 3\u202c", "must not hold U+202A, a mark of direction"},
-	{"isolate", "Ana\u2067", "must not hold U+2067, a mark of direction"},
-	{"left-to-right mark", "Ana\u200e", "must not hold U+200E, a mark of direction"},
-	{"Arabic letter mark", "Ana\u061c", "must not hold U+061C, a mark of direction"},
-	{"zero width space", "A\u200bna", "must not hold U+200B, an invisible character"},
-	{"byte order mark", "\ufeffAna", "must not hold U+FEFF, an invisible character"},
-	{"soft hyphen", "A\u00adna", "must not hold U+00AD, an invisible character"},
-	{"filler", "\u3164", "must not hold U+3164, an invisible character"},
-	{"braille blank", "\u2800", "must not hold U+2800, an invisible character"},
-	{"hidden letters", "Ana\U000e0041\U000e0042", "must not hold U+E0041, an invisible character"},
-	{"hidden letters in a flag", "🏴\U000e0061\U000e0062\U000e007f", "must not hold U+E0061, an invisible character"},
-	{"hidden bytes", "😊\ufe00\U000e0101", "must not hold U+E0101, an invisible character that selects nothing here"},
-	{"joiner in Latin", "A\u200dna", "must not hold U+200D, an invisible character that joins nothing here"},
-	{"non-joiner alone", "\u200c", "must not hold U+200C, an invisible character that joins nothing here"},
-	{"joiners in a row", "ن\u200c\u200cن", "must not hold U+200C, an invisible character that joins nothing here"},
-	{"joiner behind a picture", "👩\u200d Ana", "must not hold U+200D, an invisible character that joins nothing here"},
-	{"private use", "Ana\uf8ff", "must not hold U+F8FF, which Unicode gives no meaning"},
-	{"unassigned", "Ana\u0378", "must not hold U+0378, which Unicode gives no meaning"},
-	{"noncharacter", "Ana\uffff", "must not hold U+FFFF, which Unicode gives no meaning"},
-	{"combining flood", "A" + strings.Repeat("\u0336", 7), "must not heap marks on a character: at most 6, and 12 code points in all"},
-	{"endless family", "👨" + strings.Repeat("\u200d👨", 500), "must not heap marks on a character: at most 6, and 12 code points in all"},
-	{"mark on what is before", "\u0338Ana", "must not begin a line with U+0338, which would stand on what is before it"},
+	{"invalid UTF-8", "Ana\xff\xfe", "must not contain U+FFFD, the replacement character for invalid UTF-8"},
+	{"half a character", "Ana\xe3\x81", "must not contain U+FFFD, the replacement character for invalid UTF-8"},
+	{"surrogate", "Ana\xed\xa0\x80", "must not contain U+FFFD, the replacement character for invalid UTF-8"},
+	{"terminal escape", "\x1b[2J\x1b]0;root\x07Ana", "must not contain U+001B, a control character"},
+	{"C1 escape", "Ana\u009b31m", "must not contain U+009B, a control character"},
+	{"null", "Ana\x00", "must not contain U+0000, a control character"},
+	{"carriage return", "Ana\rBob", "must not contain U+000D, a control character"},
+	{"line separator", "Ana\u2028Bob", "must not contain U+2028, a control character"},
+	{"override", "Ana \u202egpj.exe", "must not contain U+202E, a text direction control"},
+	{"embedding", "\u202a+81 3\u202c", "must not contain U+202A, a text direction control"},
+	{"isolate", "Ana\u2067", "must not contain U+2067, a text direction control"},
+	{"left-to-right mark", "Ana\u200e", "must not contain U+200E, a text direction control"},
+	{"Arabic letter mark", "Ana\u061c", "must not contain U+061C, a text direction control"},
+	{"zero width space", "A\u200bna", "must not contain U+200B, an invisible character"},
+	{"byte order mark", "\ufeffAna", "must not contain U+FEFF, an invisible character"},
+	{"soft hyphen", "A\u00adna", "must not contain U+00AD, an invisible character"},
+	{"filler", "\u3164", "must not contain U+3164, an invisible character"},
+	{"braille blank", "\u2800", "must not contain U+2800, an invisible character"},
+	{"hidden letters", "Ana\U000e0041\U000e0042", "must not contain U+E0041, an invisible character"},
+	{"hidden letters in a flag", "🏴\U000e0061\U000e0062\U000e007f", "must not contain U+E0061, an invisible character"},
+	{"hidden bytes", "😊\ufe00\U000e0101", "must not contain U+E0101, a variation selector with nothing to modify"},
+	{"joiner in Latin", "A\u200dna", "must not contain U+200D, an invisible joiner with nothing to join"},
+	{"non-joiner alone", "\u200c", "must not contain U+200C, an invisible joiner with nothing to join"},
+	{"joiners in a row", "ن\u200c\u200cن", "must not contain U+200C, an invisible joiner with nothing to join"},
+	{"joiner behind a picture", "👩\u200d Ana", "must not contain U+200D, an invisible joiner with nothing to join"},
+	{"private use", "Ana\uf8ff", "must not contain U+F8FF, an unassigned or private-use code point"},
+	{"unassigned", "Ana\u0378", "must not contain U+0378, an unassigned or private-use code point"},
+	{"noncharacter", "Ana\uffff", "must not contain U+FFFF, an unassigned or private-use code point"},
+	{"combining flood", "A" + strings.Repeat("\u0336", 7), "must not have more than 6 combining marks or 12 code points in one character"},
+	{"endless family", "👨" + strings.Repeat("\u200d👨", 500), "must not have more than 6 combining marks or 12 code points in one character"},
+	{"mark on what is before", "\u0338Ana", "must not start a line with the combining mark U+0338"},
 }
 
 func TestHostileText(t *testing.T) {
@@ -94,8 +94,8 @@ func TestHostileText(t *testing.T) {
 
 func TestLinks(t *testing.T) {
 	const (
-		strange = "must be a link with a host, without a user and without spaces"
-		foreign = "begins as a link of the scheme %q: must be http, https or no link"
+		strange = "must be a link with a host name, and without a user name or spaces"
+		foreign = "starts with the URL scheme %q: must be an http or https link, or plain text"
 	)
 	for _, test := range []struct{ text, want, rule string }{
 		{text: "https://example.com/ana?x=1#y", want: "https://example.com/ana?x=1#y"},
@@ -120,7 +120,7 @@ func TestLinks(t *testing.T) {
 		{text: `https://evil.example\.bank.example/`, rule: strange},
 		{text: "https://example.com/ and more", rule: strange},
 		{text: "https://example.com/%zz", rule: strange},
-		{text: "https://例_え.jp", rule: "must be a link with a host that can be"},
+		{text: "https://例_え.jp", rule: "must be a link with a valid host name"},
 		{text: "https://" + strings.Repeat("例.", 40) + "jp/" + strings.Repeat("a", 100), rule: "has 431 characters: must have at most 200"},
 	} {
 		got, err := card.Clean(places["card.handles[0].text"](test.text))

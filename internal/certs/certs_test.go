@@ -269,10 +269,10 @@ func TestExchanged(t *testing.T) {
 		t.Fatal(err)
 	}
 	until(t, "the new one is shown", func() bool { return !bytes.Equal(shown(), first) })
-	if r := i.Reasons(); len(r) != 1 || !strings.Contains(r[0], "ends at") {
+	if r := i.Reasons(); len(r) != 1 || !strings.Contains(r[0], "expires at") {
 		t.Errorf("got the reasons %q, want that it ends soon", r)
 	}
-	if n := strings.Count(log.String(), "was not read again"); n != 1 {
+	if n := strings.Count(log.String(), "cannot reload the certificate"); n != 1 {
 		t.Errorf("it was logged %d times that the certificate is no good, want once:\n%s", n, log.String())
 	}
 }
@@ -329,9 +329,9 @@ func TestOpen(t *testing.T) {
 		"a key that others can read": {func(f *certs.Files) { f.Key = f.Cert }, "mode 0644"},
 		"another's key":              {func(f *certs.Files) { f.Key = files(dir, "tap").Key }, "private key does not match"},
 		"another's authority":        {func(f *certs.Files) { f.CA = files(old, "tap").CA }, "unknown authority"},
-		"no authority":               {func(f *certs.Files) { f.CA = junk }, "holds no certificate"},
-		"it has ended":               {func(f *certs.Files) { *f = files(old, "tap") }, "it ended at"},
-		"it names no service": {func(f *certs.Files) {
+		"no authority":               {func(f *certs.Files) { f.CA = junk }, "contains no certificate"},
+		"it has ended":               {func(f *certs.Files) { *f = files(old, "tap") }, "certificate expired at"},
+		"the certificate names no service": {func(f *certs.Files) {
 			f.Cert, f.Key = filepath.Join(dir, "ca.crt"), filepath.Join(dir, "ca.key")
 		}, "want one URI such as pinfold://tokyo2020/gateway"},
 	} {
@@ -415,7 +415,7 @@ func TestMakeAgain(t *testing.T) {
 	if err := os.Remove(filepath.Join(dir, "ca.key")); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := c.Make(dir, true, time.Now()); err == nil || !strings.Contains(err.Error(), "ca.key is not: bring it back") {
+	if _, err := c.Make(dir, true, time.Now()); err == nil || !strings.Contains(err.Error(), "ca.key is missing: restore the CA key") {
 		t.Errorf("without the authority's key: got %v", err)
 	}
 }
@@ -441,9 +441,9 @@ func TestMakeRefuses(t *testing.T) {
 		"a port":          {func(c *certs.Cluster) { c.Hosts = []string{"example.org:7400"} }, `"example.org:7400"`},
 		"a path":          {func(c *certs.Cluster) { c.Nodes = []string{"../up"} }, `"../up"`},
 		"dots":            {func(c *certs.Cluster) { c.Nodes = []string{".."} }, `".."`},
-		"quotes":          {func(c *certs.Cluster) { c.Nodes = []string{`a"b`} }, `want the name of a host`},
+		"quotes":          {func(c *certs.Cluster) { c.Nodes = []string{`a"b`} }, `want a host name`},
 		"a wildcard node": {func(c *certs.Cluster) { c.Nodes = []string{"*.example.org"} }, `"*.example.org"`},
-		"a node twice":    {func(c *certs.Cluster) { c.Nodes = []string{"a", "b", "a"} }, "a is named twice"},
+		"a node twice":    {func(c *certs.Cluster) { c.Nodes = []string{"a", "b", "a"} }, "a is listed twice"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := cluster()

@@ -525,14 +525,14 @@ func testRewritten(t *testing.T, log eventlog.Log) {
 		after eventlog.Position
 		want  string
 	}{
-		{"another fact", other.Position(1), "sequence 3 holds the fact"},
-		{"another fact, epoch not known", other.Position(0), "sequence 3 holds the fact"},
-		{"the same fact, stored anew", again.Position(1), "sequence 3 holds the fact"},
-		{"the hash of another place", eventlog.Position{Epoch: 1, Seq: 4, Hash: positionBefore(t, log, 4).Hash}, "sequence 4 holds the fact"},
-		{"another epoch", eventlog.Position{Epoch: 2, Seq: 3, Hash: positionBefore(t, log, 4).Hash}, "epoch 2 was read, and this is epoch 1"},
-		{"another epoch from the beginning", eventlog.Position{Epoch: 2}, "epoch 2 was read, and this is epoch 1"},
-		{"past the end", eventlog.Position{Epoch: 1, Seq: 6, Hash: other.Hash()}, "read up to sequence 6, and ends at 5"},
-		{"far past the end", eventlog.Position{Epoch: 1, Seq: 1 << 40, Hash: other.Hash()}, "and ends at 5"},
+		{"another fact", other.Position(1), "sequence 3 now has the fact"},
+		{"another fact, epoch not known", other.Position(0), "sequence 3 now has the fact"},
+		{"the same fact, stored anew", again.Position(1), "sequence 3 now has the fact"},
+		{"the hash of another place", eventlog.Position{Epoch: 1, Seq: 4, Hash: positionBefore(t, log, 4).Hash}, "sequence 4 now has the fact"},
+		{"another epoch", eventlog.Position{Epoch: 2, Seq: 3, Hash: positionBefore(t, log, 4).Hash}, "previously read epoch 2, but the log is now epoch 1"},
+		{"another epoch from the beginning", eventlog.Position{Epoch: 2}, "previously read epoch 2, but the log is now epoch 1"},
+		{"past the end", eventlog.Position{Epoch: 1, Seq: 6, Hash: other.Hash()}, "read up to sequence 6, but the log now ends at 5"},
+		{"far past the end", eventlog.Position{Epoch: 1, Seq: 1 << 40, Hash: other.Hash()}, "but the log now ends at 5"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			r, err := log.Read(patience(t), tt.after)

@@ -35,7 +35,7 @@ func TestOtherGames(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	want("tokyo2021", "; there are a-1, tokyo2020")
+	want("tokyo2021", "; available Games: a-1, tokyo2020")
 	if got, err := eventlog.Games(t.Context(), nc); err != nil || !slices.Equal(got, []string{"a-1", "tokyo2020"}) {
 		t.Errorf("got %v, %v", got, err)
 	}

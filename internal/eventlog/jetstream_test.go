@@ -288,7 +288,7 @@ func TestFirstVersion(t *testing.T) {
 		"opens":  {nil, &opens, ""},
 		"closes": {nil, &closes, ""},
 		"ours":   {map[string]string{"pinfold-format": "2"}, &opens, ""},
-		"later":  {map[string]string{"pinfold-format": "3"}, nil, "this version knows format 2"},
+		"later":  {map[string]string{"pinfold-format": "3"}, nil, "this version supports only format 2"},
 	} {
 		if _, err := js.CreateStream(t.Context(), jetstream.StreamConfig{
 			Name: "PINFOLD_" + name + "_1", Subjects: []string{"pinfold." + name + ".*"}, Storage: jetstream.FileStorage,
@@ -322,7 +322,7 @@ func TestStoredHeader(t *testing.T) {
 	long := nats.Header{"Pinfold-Stored": {"1626998400123"}}
 	_, err := restoreStream(t, nc, games, "2")
 	for have, h := range []nats.Header{long, nil, long} { // before there is a fact of its own, nobody may come between
-		if want := fmt.Sprintf("it has %d of 2 facts", have); !errors.Is(err, eventlog.ErrUnreachable) || !strings.Contains(err.Error(), want) {
+		if want := fmt.Sprintf("and has %d of 2 facts", have); !errors.Is(err, eventlog.ErrUnreachable) || !strings.Contains(err.Error(), want) {
 			t.Errorf("with %d facts: got %v, want that it is being restored: %s", have, err, want)
 		}
 		publish(t, nc, timeFamily, h, payload)

@@ -65,11 +65,11 @@ func TestOlderCopy(t *testing.T) {
 		before, behind int // facts that are written anew before the reading begins again, and while it does
 		want           string
 	}{
-		"it is shorter":                         {0, 0, "was read up to sequence 120, and ends at 60"},
-		"it is still shorter":                   {59, 0, "was read up to sequence 120, and ends at 119"},
-		"it has grown anew":                     {60, 0, "sequence 120 holds the fact"},
-		"it has grown beyond":                   {100, 0, "sequence 120 holds the fact"},
-		"it grows anew while a leader is asked": {10, 60, "sequence 120 holds the fact"},
+		"it is shorter":                         {0, 0, "previously read up to sequence 120, but the log now ends at 60"},
+		"it is still shorter":                   {59, 0, "previously read up to sequence 120, but the log now ends at 119"},
+		"it has grown anew":                     {60, 0, "sequence 120 now has the fact"},
+		"it has grown beyond":                   {100, 0, "sequence 120 now has the fact"},
+		"it grows anew while a leader is asked": {10, 60, "sequence 120 now has the fact"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -153,12 +153,12 @@ func TestOutage(t *testing.T) {
 		t.Errorf("next: got %v, %v, want ErrUnreachable", msgs, err)
 	}
 	for what, ask := range map[string]func() error{
-		"where does it end":          func() error { _, err := log.Head(t.Context()); return err },
-		"the last fact of time":      func() error { _, _, err := log.LastOf(t.Context(), fact.Clock); return err },
-		"the fact at sequence 2":     func() error { _, _, err := log.At(t.Context(), 2); return err },
-		"read from 1":                func() error { _, err := log.Read(t.Context(), eventlog.Position{}); return err },
-		"look for the stream":        func() error { _, err := eventlog.Open(t.Context(), nc, games); return err },
-		"look for the stream of new": func() error { _, err := eventlog.Create(t.Context(), nc, "new", 1); return err },
+		"get the last sequence":        func() error { _, err := log.Head(t.Context()); return err },
+		"the last fact of family time": func() error { _, _, err := log.LastOf(t.Context(), fact.Clock); return err },
+		"the fact at sequence 2":       func() error { _, _, err := log.At(t.Context(), 2); return err },
+		"read from sequence 1":         func() error { _, err := log.Read(t.Context(), eventlog.Position{}); return err },
+		"find the stream":              func() error { _, err := eventlog.Open(t.Context(), nc, games); return err },
+		"find the stream for new":      func() error { _, err := eventlog.Create(t.Context(), nc, "new", 1); return err },
 	} {
 		if err := ask(); !errors.Is(err, eventlog.ErrUnreachable) || !strings.Contains(err.Error(), what) {
 			t.Errorf("got %v, want ErrUnreachable and what was asked: %s", err, what)

@@ -36,13 +36,13 @@ func TestRestore(t *testing.T) {
 		}
 	}
 	take(0, 1000)
-	if err := r.Take(t.Context(), messages[1001:]); err == nil || !strings.Contains(err.Error(), "want those behind 1000") {
+	if err := r.Take(t.Context(), messages[1001:]); err == nil || !strings.Contains(err.Error(), "want sequences after 1000") {
 		t.Errorf("with a gap: got %v", err)
 	}
 	if _, err := r.Log(); err == nil {
 		t.Error("a log that lacks facts: got no error")
 	}
-	if _, err := eventlog.Restore(t.Context(), nc, games, 2, 1400, 1, 0); err == nil || !strings.Contains(err.Error(), "there is PINFOLD_tokyo2020_2 already") {
+	if _, err := eventlog.Restore(t.Context(), nc, games, 2, 1400, 1, 0); err == nil || !strings.Contains(err.Error(), "PINFOLD_tokyo2020_2 already exists") {
 		t.Errorf("a second restore: got %v", err)
 	}
 	take(1000, 1400)
@@ -93,7 +93,7 @@ func TestRestoreAmong(t *testing.T) {
 	for range 2 {
 		publish(t, nc, timeFamily, nil, messages[2].Payload)
 	}
-	if err := r.Take(t.Context(), messages[2:3]); err == nil || !strings.Contains(err.Error(), "somebody else writes to it") {
+	if err := r.Take(t.Context(), messages[2:3]); err == nil || !strings.Contains(err.Error(), "another process is writing to it") {
 		t.Errorf("got %v, want that somebody else writes", err)
 	}
 }

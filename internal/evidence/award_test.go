@@ -71,7 +71,7 @@ func TestStarters(t *testing.T) {
 		if len(ev.Messages()) != 4 || checked.Friends != 0 {
 			t.Errorf("%s: got %d facts and %d friends, want the award, the rules, a registration and a pairing", sport.ID, len(ev.Messages()), checked.Friends)
 		}
-		if want := "2 backgrounds at once, then a background for every 2 friends"; !strings.Contains(checked.Story.Rule, want) {
+		if want := "2 backgrounds from the start, then a background for every 2 friends"; !strings.Contains(checked.Story.Rule, want) {
 			t.Errorf("%s, number %d: got the rule %q", sport.ID, place+1, checked.Story.Rule)
 		}
 		if checked.Story.Taps == nil || len(checked.Story.Taps) != 0 {

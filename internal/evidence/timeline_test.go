@@ -49,13 +49,13 @@ func TestTimeline(t *testing.T) {
 		"alone": {func(w *world, me, other *client.Pin) {
 			mine, _ := w.halves(me, other)
 			w.add(mine)
-		}, tap("no friendship yet: the other pin's half has not arrived: that pin has not been near its phone")},
+		}, tap("no friendship yet: the other pin's half has not arrived. That pin has not been near its phone")},
 		"with a pin of nobody's": {func(w *world, me, _ *client.Pin) {
 			other := w.newPin()
 			w.add(fact.PinRegistered{Key: other.Key()})
 			mine, _ := w.halves(me, other)
 			w.add(mine)
-		}, ": no friendship yet: the other pin is paired with nobody."},
+		}, ": no friendship yet: the other pin is not paired."},
 		"with a retired pin": {func(w *world, me, other *client.Pin) {
 			w.add(fact.PinRetired{Pin: other.ID(), Reason: fact.RetiredLost})
 			mine, _ := w.halves(me, other)
@@ -66,14 +66,14 @@ func TestTimeline(t *testing.T) {
 			mine, theirs := w.halves(me, other)
 			w.add(theirs)
 			w.add(mine)
-		}, tap("no friendship: the other pin's half was refused. A pin that was used is retired")},
+		}, tap("no friendship: the other pin's half was refused. One of the pins is retired")},
 		"friends twice": {func(w *world, me, other *client.Pin) { w.meet(me, other); w.meet(me, other) }, tap("they were friends already.")},
 		"delivered twice": {func(w *world, me, other *client.Pin) {
 			mine, theirs := w.halves(me, other)
 			w.add(mine)
 			w.add(theirs)
 			w.add(mine)
-		}, tap("the same tap once more, which changes nothing. See sequence 7.")},
+		}, tap("a duplicate of an earlier tap, which changes nothing. See sequence 7.")},
 		"unfriended": {func(w *world, me, other *client.Pin) {
 			w.meet(me, other)
 			w.add(fact.Unfriended{Wearer: wearerOf(me), Pin: me.ID(), Friendship: w.friendship(wearerOf(me), wearerOf(other))})
@@ -88,30 +88,30 @@ func TestTimeline(t *testing.T) {
 			w.add(fact.Unfriended{Wearer: wearerOf(me), Pin: me.ID(), Friendship: w.friendship(wearerOf(me), wearerOf(other))})
 			w.add(theirs)
 			w.add(mine)
-		}, tap("no friendship. The tap is older than the end of their friendship.")},
+		}, tap("no friendship. The tap happened before their friendship ended.")},
 		"revoked": {func(w *world, me, other *client.Pin) {
 			w.meet(me, other)
 			w.add(fact.FriendshipRevoked{Friendship: w.friendship(wearerOf(me), wearerOf(other)), Reason: fact.RevokedFraud})
-		}, "An operator revoked the friendship, for good: it was not earned by meeting people."},
+		}, "An operator permanently revoked the friendship: it was not earned by meeting people."},
 		"blocked": {func(w *world, me, other *client.Pin) {
 			w.add(fact.Blocked{Wearer: wearerOf(me), Pin: me.ID(), Other: wearerOf(other)})
 		}, "Blocked the other wearer: "},
 		"unblocked": {func(w *world, me, other *client.Pin) {
 			w.add(fact.Blocked{Wearer: wearerOf(me), Pin: me.ID(), Other: wearerOf(other)})
 			w.add(fact.Unblocked{Wearer: wearerOf(me), Other: wearerOf(other), After: w.next - 1})
-		}, "Took a block back: "},
+		}, "Removed a block: "},
 		"a background": {func(w *world, me, _ *client.Pin) {
 			w.add(fact.BackgroundChosen{Wearer: wearerOf(me), Background: "judo"})
 		}, "Chose the background judo."},
 		"a medal": {func(w *world, me, other *client.Pin) { w.meet(me, other); w.meet(me, w.wearer()) }, "Was given "},
 		"a goal": {func(w *world, me, _ *client.Pin) {
 			w.addRecords(fact.Record{Fact: fact.StepGoalReached{Wearer: wearerOf(me), Day: 18831}, Derivation: fact.Derivation{Cause: 1, Count: 1}})
-		}, "Reached the step goal of 2021-07-23."},
+		}, "Reached the step goal on 2021-07-23."},
 		"steps over midnight": {func(w *world, me, _ *client.Pin) {
 			w.add(fact.StepsReported{Report: fact.StepReport{Pin: me.ID(), FirstSlot: client.SlotAt(1_627_052_400_000) - 1, Steps: []uint16{5, 6, 7}}})
-		}, "Steps arrived: 5 of 2021-07-23, 13 of 2021-07-24."},
-		"a lost pin": {func(w *world, me, _ *client.Pin) { w.add(fact.PinRetired{Pin: me.ID(), Reason: fact.RetiredLost}) }, "The pin was retired, for ever: it was reported lost."},
-		"erased":     {func(w *world, me, _ *client.Pin) { w.add(fact.WearerErased{Wearer: wearerOf(me)}) }, "The wearer was erased, for ever."},
+		}, "Steps arrived: 5 on 2021-07-23, 13 on 2021-07-24."},
+		"a lost pin": {func(w *world, me, _ *client.Pin) { w.add(fact.PinRetired{Pin: me.ID(), Reason: fact.RetiredLost}) }, "The pin was permanently retired: it was reported lost."},
+		"erased":     {func(w *world, me, _ *client.Pin) { w.add(fact.WearerErased{Wearer: wearerOf(me)}) }, "The wearer was permanently erased."},
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t, easyRules())
@@ -121,7 +121,7 @@ func TestTimeline(t *testing.T) {
 			if want := strings.ReplaceAll(tt.want, "PEER", other.ID().String()); !strings.Contains(got[0].Text, want) {
 				t.Errorf("got %q, want %q", got[0].Text, want)
 			}
-			if last := got[len(got)-1]; last.Text != "The pin was admitted to the Games." || last.Pin != me.ID() {
+			if last := got[len(got)-1]; last.Text != "The pin was registered for the Games." || last.Pin != me.ID() {
 				t.Errorf("it ends with %+v, want the registration of the pin", last)
 			}
 		})

@@ -62,7 +62,7 @@ func TestExchanged(t *testing.T) {
 		}
 		infos[i] = mustStat(t, filepath.Join(folder, name))
 	}
-	if err := checkOpen("a", infos[0], infos[1], "rule"); err == nil || !strings.Contains(err.Error(), "exchanged") {
+	if err := checkOpen("a", infos[0], infos[1], "rule"); err == nil || !strings.Contains(err.Error(), "replaced while") {
 		t.Error(err)
 	}
 }

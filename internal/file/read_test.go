@@ -50,7 +50,7 @@ func TestRead(t *testing.T) {
 // TestReadEndless: a device that never ends is left at the bound.
 func TestReadEndless(t *testing.T) {
 	got, err := file.Read("/dev/zero", most)
-	if want := "/dev/zero: more than 1000 bytes: want at most that"; err == nil || err.Error() != want {
+	if want := "/dev/zero: exceeds the limit of 1000 bytes"; err == nil || err.Error() != want {
 		t.Errorf("got %d bytes, %v, want %q", len(got), err, want)
 	}
 }
@@ -154,7 +154,7 @@ func TestReadPrivate(t *testing.T) {
 		"a folder in its place": {func(t *testing.T, _, path string) {
 			must(t, os.Remove(path))
 			must(t, os.Mkdir(path, 0o600))
-		}, "a folder"},
+		}, "a directory"},
 		"a pipe that nobody writes": {func(t *testing.T, _, path string) {
 			must(t, os.Remove(path))
 			must(t, syscall.Mkfifo(path, 0o600))

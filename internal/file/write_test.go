@@ -118,7 +118,7 @@ func TestReplaceOnlyFiles(t *testing.T) {
 	folder := t.TempDir()
 	path := filepath.Join(folder, "out")
 	for kind, put := range map[string]func() error{
-		"a folder":        func() error { return os.Mkdir(path, 0o700) },
+		"a directory":     func() error { return os.Mkdir(path, 0o700) },
 		"a pipe":          func() error { return syscall.Mkfifo(path, 0o600) },
 		"a symbolic link": func() error { return os.Symlink("elsewhere", path) },
 	} {

@@ -332,7 +332,7 @@ func wantDiverged(t *testing.T, err error, seq fact.Seq, want *fact.Record, got 
 		(diverged.Want == nil) != (want == nil) || want != nil && *diverged.Want != *want {
 		t.Errorf("got %+v, want sequence %d, want %+v, got %+v", diverged, seq, want, got)
 	}
-	parts := []string{"DIVERGED", "counting", fmt.Sprintf("sequence %d ", seq), "holds " + named(got), "derived nothing"}
+	parts := []string{"DIVERGED", "counting", fmt.Sprintf("sequence %d ", seq), "contains " + named(got), "derived nothing"}
 	if want != nil {
 		parts[4] = "derived " + named(*want)
 	}
@@ -345,7 +345,7 @@ func wantDiverged(t *testing.T, err error, seq fact.Seq, want *fact.Record, got 
 
 // named is how the text of a DivergedError names a fact, which is without ids.
 func named(r fact.Record) string {
-	return fmt.Sprintf("%T %d of %d of cause %d", r.Fact, r.Derivation.Index+1, r.Derivation.Count, r.Derivation.Cause)
+	return fmt.Sprintf("%T (%d of %d derived from sequence %d)", r.Fact, r.Derivation.Index+1, r.Derivation.Count, r.Derivation.Cause)
 }
 
 // TestDivergedText shows that the text tells where two facts differ, and not whose they are.
@@ -356,8 +356,8 @@ func TestDivergedText(t *testing.T) {
 		Core: "steps", Seq: 9, Got: fact.Record{Fact: fact.StepGoalReached{Wearer: secret, Day: 1}, Derivation: d},
 		Want: &fact.Record{Fact: fact.StepGoalReached{Wearer: secret, Day: 2}, Derivation: d},
 	}
-	const want = "DIVERGED: steps: sequence 9 holds fact.StepGoalReached 1 of 1 of cause 5, " +
-		"and this replica derived fact.StepGoalReached 1 of 1 of cause 5: they differ in Day"
+	const want = "DIVERGED: steps: sequence 9 contains fact.StepGoalReached (1 of 1 derived from sequence 5), " +
+		"but this replica derived fact.StepGoalReached (1 of 1 derived from sequence 5): they differ in Day"
 	if got := e.Error(); got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
@@ -428,7 +428,7 @@ func (l otherEpoch) Head(ctx context.Context) (eventlog.Head, error) {
 
 func (l otherEpoch) Read(ctx context.Context, after eventlog.Position) (eventlog.Reader, error) {
 	if after.Epoch == 1 {
-		return nil, &eventlog.RewrittenError{After: after, Reason: "epoch 1 was read, and this is epoch 2"}
+		return nil, &eventlog.RewrittenError{After: after, Reason: "previously read epoch 1, but the log is now epoch 2"}
 	}
 	after.Epoch = 1
 	return l.Log.Read(ctx, after)
@@ -459,30 +459,30 @@ func TestMisfit(t *testing.T) {
 			"another epoch",
 			counting{},
 			func(log *eventlog.Memory) eventlog.Log { return otherEpoch{log} },
-			"epoch 1 was read, and this is epoch 2",
+			"previously read epoch 1, but the log is now epoch 2",
 		},
 		{
 			"a truncated log",
 			counting{},
 			func(log *eventlog.Memory) eventlog.Log { log.Truncate(3); return log },
-			"it was read up to sequence 4, and ends at 3",
+			"previously read up to sequence 4, but the log now ends at 3",
 		},
 		{
 			"an empty log",
 			counting{},
 			func(*eventlog.Memory) eventlog.Log { return newLog() },
-			"it was read up to sequence 4, and ends at 0",
+			"previously read up to sequence 4, but the log now ends at 0",
 		},
 		{"a truncated log that grew again", counting{}, func(log *eventlog.Memory) eventlog.Log {
 			log.Truncate(3)
 			input(t, log, 10, 0, 0)
 			return log
-		}, "sequence 4 holds the fact"},
+		}, "sequence 4 now has the fact"},
 		{
 			"another service",
 			another{},
 			func(log *eventlog.Memory) eventlog.Log { return log },
-			"it is the view of another service",
+			"the view belongs to another service",
 		},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
@@ -1377,7 +1377,7 @@ func TestRefusedLog(t *testing.T) {
 	if !errors.Is(err, eventlog.ErrRefused) {
 		t.Errorf("got %v, want ErrRefused", err)
 	}
-	if n := strings.Count(told.String(), "not known to be stored"); n != 3 { // the first, second and fourth
+	if n := strings.Count(told.String(), "was not confirmed"); n != 3 { // the first, second and fourth
 		t.Errorf("4 tries failed, and %d are told, want 3:\n%s", n, &told)
 	}
 }
@@ -1393,7 +1393,7 @@ func TestTailLost(t *testing.T) {
 		}}
 	})
 	misfit, ok := errors.AsType[*fold.MisfitError](err)
-	if !ok || misfit.Core != "counting" || !strings.Contains(err.Error(), "holds the fact") {
+	if !ok || misfit.Core != "counting" || !strings.Contains(err.Error(), "now has the fact") {
 		t.Errorf("got %v, want a MisfitError of counting", err)
 	}
 }

@@ -126,13 +126,13 @@ func TestOpenCheckpointRefuses(t *testing.T) {
 		{"no signature", head, tokyo, "malformed note"},
 		{"cut off", golden[:len(golden)-1], tokyo, "malformed note"},
 		{"carriage returns", strings.ReplaceAll(golden, "\n", "\r\n"), tokyo, "malformed note"},
-		{"no key", golden, nil, `signed by no known key, only by "pinfold/tokyo2020"+1619a394`},
-		{"unknown keys", sign(t, head, tokyoPrivate, parisPrivate), known(t, witnessPublic), `signed by no known key, only by "pinfold/tokyo2020"+1619a394, "pinfold/paris2024"+762e3a52`},
-		{"other size", strings.Replace(golden, "\n8\n", "\n9\n", 1), tokyo, "the signature of key pinfold/tokyo2020+1619a394 does not fit: the text or the signature was changed"},
-		{"other signature", strings.Replace(golden, "SQQ=", "SQU=", 1), tokyo, "does not fit"},
+		{"no key", golden, nil, `not signed by a known key, only by "pinfold/tokyo2020"+1619a394`},
+		{"unknown keys", sign(t, head, tokyoPrivate, parisPrivate), known(t, witnessPublic), `not signed by a known key, only by "pinfold/tokyo2020"+1619a394, "pinfold/paris2024"+762e3a52`},
+		{"other size", strings.Replace(golden, "\n8\n", "\n9\n", 1), tokyo, "the signature by key pinfold/tokyo2020+1619a394 is invalid: the text or the signature was changed"},
+		{"other signature", strings.Replace(golden, "SQQ=", "SQU=", 1), tokyo, "is invalid"},
 		{"a witness only", sign(t, head, witnessPrivate), known(t, witnessPublic), `origin "pinfold/tokyo2020", but signed by the key of "example.com/witness"`},
 		{"key of other Games", sign(t, strings.Replace(head, "tokyo2020", "paris2024", 1), tokyoPrivate), tokyo, `origin "pinfold/paris2024": want "pinfold/tokyo2020"`},
-		{"foreign origin", ours("example.com/log\n8\n" + someRoot + "\n"), tokyo, `origin "example.com/log": want "pinfold/" and the name of the Games`},
+		{"foreign origin", ours("example.com/log\n8\n" + someRoot + "\n"), tokyo, `origin "example.com/log": want "pinfold/" followed by the name of the Games`},
 		{"origin without Games", ours("pinfold/\n8\n" + someRoot + "\n"), tokyo, `origin "pinfold/": want`},
 		{"origin of no Games", ours("pinfold/Tokyo\n8\n" + someRoot + "\n"), tokyo, `origin "pinfold/Tokyo": want`},
 		{"two lines", ours("pinfold/tokyo2020\n8\n"), tokyo, "2 lines: want origin, size and root"},
@@ -149,7 +149,7 @@ func TestOpenCheckpointRefuses(t *testing.T) {
 		{"too large", ours("pinfold/tokyo2020\n2305843009213693953\n" + someRoot + "\n"), tokyo, "size 2305843009213693953: want at most 2305843009213693952"},
 		{"short root", ours("pinfold/tokyo2020\n8\nAAAA\n"), tokyo, `root "AAAA": want 32 bytes in base64`},
 		{"root with other trailing bits", ours("pinfold/tokyo2020\n8\nXcnaeacGWamtVZy3Ad7ZoqudgjqtL0lgz+Nw7/RgQyh=\n"), tokyo, `root "XcnaeacGWamtVZy3Ad7ZoqudgjqtL0lgz+Nw7/RgQyh=": want`},
-		{"root of an empty tree", ours("pinfold/tokyo2020\n0\n" + someRoot + "\n"), tokyo, "root " + someRoot + " of size 0: want the SHA-256 of nothing"},
+		{"root of an empty tree", ours("pinfold/tokyo2020\n0\n" + someRoot + "\n"), tokyo, "root " + someRoot + " at size 0: want the SHA-256 of empty input"},
 	} {
 		c, err := merkle.OpenCheckpoint(tt.text, "tokyo2020", tt.known)
 		if err == nil || !strings.HasPrefix(err.Error(), "checkpoint: ") || !strings.Contains(err.Error(), tt.want) {
@@ -177,7 +177,7 @@ func TestSignRefuses(t *testing.T) {
 		{merkle.Checkpoint{Games: "tokyo2020\n9", Size: 1}, `checkpoint: games "tokyo2020\n9": want 1 to 32 of a-z, 0-9 and -`},
 		{merkle.Checkpoint{Games: "paris2024", Size: 1}, `checkpoint: key "pinfold/tokyo2020": want "pinfold/paris2024"`},
 		{merkle.Checkpoint{Games: "tokyo2020", Size: math.MaxUint64}, `checkpoint: size 18446744073709551615: want at most 2305843009213693952`},
-		{merkle.Checkpoint{Games: "tokyo2020"}, `checkpoint: root AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA= of size 0: want the SHA-256 of nothing`},
+		{merkle.Checkpoint{Games: "tokyo2020"}, `checkpoint: root AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA= at size 0: want the SHA-256 of empty input`},
 	} {
 		if text, err := tt.c.Sign(s); err == nil || err.Error() != tt.want || text != "" {
 			t.Errorf("%v: %q, %v, want %q", tt.c, text, err, tt.want)
@@ -236,9 +236,9 @@ func TestPublicOfAnySeed(t *testing.T) {
 
 func TestKeysRefused(t *testing.T) {
 	for _, tt := range []struct{ name, private, games, want string }{
-		{"nothing", "", "tokyo2020", "private key: want PRIVATE+KEY+name+hash+key, as it was generated"},
-		{"a public one", tokyoPublic, "tokyo2020", "private key: want PRIVATE+KEY+name+hash+key, as it was generated"},
-		{"changed", strings.Replace(tokyoPrivate, "AQAB", "AQAC", 1), "tokyo2020", "private key: want PRIVATE+KEY+name+hash+key, as it was generated"},
+		{"nothing", "", "tokyo2020", "private key: want the generated format, PRIVATE+KEY+name+hash+key"},
+		{"a public one", tokyoPublic, "tokyo2020", "private key: want the generated format, PRIVATE+KEY+name+hash+key"},
+		{"changed", strings.Replace(tokyoPrivate, "AQAB", "AQAC", 1), "tokyo2020", "private key: want the generated format, PRIVATE+KEY+name+hash+key"},
 		{"of other Games", parisPrivate, "tokyo2020", `private key: name "pinfold/paris2024": want "pinfold/tokyo2020"`},
 		{"of no Games", tokyoPrivate, "", `private key: name "pinfold/tokyo2020": want "pinfold/"`},
 		{"of a witness", witnessPrivate, "tokyo2020", `private key: name "example.com/witness": want "pinfold/tokyo2020"`},
@@ -248,11 +248,11 @@ func TestKeysRefused(t *testing.T) {
 		}
 	}
 	for _, tt := range []struct{ name, public, games, want string }{
-		{"nothing", "", "tokyo2020", "public key: malformed verifier id: want name+hash+key, as it was generated"},
-		{"a private one", tokyoPrivate, "tokyo2020", "public key: malformed verifier id: want name+hash+key, as it was generated"},
-		{"changed", strings.Replace(tokyoPublic, "AQOh", "AQOi", 1), "tokyo2020", "public key: invalid verifier hash: want name+hash+key, as it was generated"},
+		{"nothing", "", "tokyo2020", "public key: malformed verifier id: want the generated format, name+hash+key"},
+		{"a private one", tokyoPrivate, "tokyo2020", "public key: malformed verifier id: want the generated format, name+hash+key"},
+		{"changed", strings.Replace(tokyoPublic, "AQOh", "AQOi", 1), "tokyo2020", "public key: invalid verifier hash: want the generated format, name+hash+key"},
 		{"of other Games", tokyoPublic, "paris2024", `public key: name "pinfold/tokyo2020": want "pinfold/paris2024"`},
-		{"of a witness", witnessPublic, "", `public key: name "example.com/witness": want "pinfold/" and the name of the Games`},
+		{"of a witness", witnessPublic, "", `public key: name "example.com/witness": want "pinfold/" followed by the name of the Games`},
 	} {
 		if v, err := merkle.NewVerifier(tt.public, tt.games); err == nil || err.Error() != tt.want || v != nil {
 			t.Errorf("public, %s: %v, want %q", tt.name, err, tt.want)
@@ -281,15 +281,15 @@ func TestSplitCheckpoints(t *testing.T) {
 func TestSplitCheckpointsRefuses(t *testing.T) {
 	unsigned := fmt.Sprintf("no signature: want a blank line and lines that begin with %q", "— ")
 	for _, tt := range []struct{ name, file, want string }{
-		{"second without", golden + head + "\n" + golden, "the one at line 6: " + unsigned},
-		{"something else", "a file of mine\n", "the one at line 1: " + unsigned},
-		{"a public key", tokyoPublic, "the one at line 1: " + unsigned},
-		{"a public key and a line", tokyoPublic + "\n", "the one at line 1: " + unsigned},
-		{"the last with a size that is none", golden + "pinfold/tokyo2020\nmany\n", "the one at line 6: " + unsigned},
-		{"the last with a root that is none", golden + "pinfold/tokyo2020\n7\nroot\n", "the one at line 6: " + unsigned},
-		{"the last without the mark of its signature", golden + strings.Replace(golden, "— ", "", 1), "the one at line 6: " + unsigned},
-		{"two blank lines before the signature", strings.Replace(golden, "\n\n", "\n\n\n", 1), "the one at line 1: " + unsigned},
-		{"carriage returns", strings.ReplaceAll(golden, "\n", "\r\n"), "the one at line 1: " + unsigned},
+		{"second without", golden + head + "\n" + golden, "checkpoint at line 6: " + unsigned},
+		{"something else", "a file of mine\n", "checkpoint at line 1: " + unsigned},
+		{"a public key", tokyoPublic, "checkpoint at line 1: " + unsigned},
+		{"a public key and a line", tokyoPublic + "\n", "checkpoint at line 1: " + unsigned},
+		{"the last with a size that is none", golden + "pinfold/tokyo2020\nmany\n", "checkpoint at line 6: " + unsigned},
+		{"the last with a root that is none", golden + "pinfold/tokyo2020\n7\nroot\n", "checkpoint at line 6: " + unsigned},
+		{"the last without the mark of its signature", golden + strings.Replace(golden, "— ", "", 1), "checkpoint at line 6: " + unsigned},
+		{"two blank lines before the signature", strings.Replace(golden, "\n\n", "\n\n\n", 1), "checkpoint at line 1: " + unsigned},
+		{"carriage returns", strings.ReplaceAll(golden, "\n", "\r\n"), "checkpoint at line 1: " + unsigned},
 	} {
 		texts, err := merkle.SplitCheckpoints(tt.file)
 		if want := "checkpoints: " + tt.want; err == nil || err.Error() != want || texts != nil {

@@ -53,7 +53,7 @@ func checkLeaf(size, seq fact.Seq) error {
 // checkSizes returns an error unless a tree can have had the size from before it had the size to.
 func checkSizes(from, to fact.Seq) error {
 	if from < 1 || from > to {
-		return fmt.Errorf("consistency range from size %d to size %d: want a first size of 1 to %d", from, to, to)
+		return fmt.Errorf("from size %d to size %d: want a first size of 1 to %d", from, to, to)
 	}
 	return checkSize(to)
 }

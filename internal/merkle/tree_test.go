@@ -324,8 +324,8 @@ func TestOutOfRange(t *testing.T) {
 			{"inclusion of 0", second(merkle.Inclusion(r, 5, 0)), "inclusion: sequence 0: want 1 to 5, the size of the tree"},
 			{"inclusion behind", second(merkle.Inclusion(r, 4, 5)), "inclusion: sequence 5: want 1 to 4, the size of the tree"},
 			{"inclusion in more", second(merkle.Inclusion(r, 6, 5)), "inclusion: size 6: the tree has 5 leaves"},
-			{"consistency from 0", second(merkle.Consistency(r, 0, 5)), "consistency: size 0 before size 5: want 1 to 5"},
-			{"consistency backwards", second(merkle.Consistency(r, 5, 4)), "consistency: size 5 before size 4: want 1 to 4"},
+			{"consistency from 0", second(merkle.Consistency(r, 0, 5)), "consistency: from size 0 to size 5: want a first size of 1 to 5"},
+			{"consistency backwards", second(merkle.Consistency(r, 5, 4)), "consistency: from size 5 to size 4: want a first size of 1 to 4"},
 			{"consistency with more", second(merkle.Consistency(r, 5, 6)), "consistency: size 6: the tree has 5 leaves"},
 			{"nodes of 0", second(merkle.Nodes(r, 5, []fact.Seq{1, 0})), "nodes: sequence 0: want 1 to 5, the size of the tree"},
 			{"nodes of 6", second(merkle.Nodes(r, 5, []fact.Seq{6})), "nodes: sequence 6: want 1 to 5, the size of the tree"},
@@ -413,7 +413,7 @@ func TestDamaged(t *testing.T) {
 			err := store.Update(func(tx kv.Tx) error {
 				tt.damage(tx)
 				err := merkle.Append(tx, leaves(1)...)
-				if err == nil || !strings.Contains(err.Error(), "tree: damaged: ") || !strings.Contains(err.Error(), tt.want) {
+				if err == nil || !strings.Contains(err.Error(), "tree: corrupt: ") || !strings.Contains(err.Error(), tt.want) {
 					t.Errorf("append: %v, want %q", err, tt.want)
 				}
 				return nil

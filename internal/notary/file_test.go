@@ -82,19 +82,19 @@ func TestTakeOver(t *testing.T) {
 		"all signed":            {func(map[string]map[string]string) {}, ""},
 		"nothing signed":        {func(p map[string]map[string]string) { clear(p) }, ""},
 		"none unasked":          {func(p map[string]map[string]string) { delete(p, "unasked"); delete(p["newest"], "unasked") }, ""},
-		"by another key":        {func(p map[string]map[string]string) { p["unasked"][size(10)] = sign(other, 10) }, "signed by no known key"},
-		"newest by another key": {func(p map[string]map[string]string) { p["newest"]["checkpoint"] = sign(other, 25) }, "the newest checkpoint: "},
+		"by another key":        {func(p map[string]map[string]string) { p["unasked"][size(10)] = sign(other, 10) }, "not signed by a known key"},
+		"newest by another key": {func(p map[string]map[string]string) { p["newest"]["checkpoint"] = sign(other, 25) }, "verify the newest stored checkpoint: "},
 		"a flipped byte": {func(p map[string]map[string]string) {
 			p["newest"]["checkpoint"] = strings.Replace(sign(private, 25), "25", "24", 1)
-		}, "the newest checkpoint: "},
-		"in another's place":       {func(p map[string]map[string]string) { p["unasked"][size(10)] = sign(private, 20) }, "stands in another's place"},
-		"the last one lost":        {func(p map[string]map[string]string) { delete(p["unasked"], size(20)) }, "is of 20 facts, and there is one of 10"},
-		"the newest lost":          {func(p map[string]map[string]string) { delete(p["newest"], "checkpoint") }, "the newest checkpoint is of 0 facts"},
-		"the newest is older":      {func(p map[string]map[string]string) { p["newest"]["checkpoint"] = sign(private, 10) }, "the newest checkpoint is of 10 facts"},
-		"the note of the last one": {func(p map[string]map[string]string) { delete(p["newest"], "unasked") }, "is of 0 facts, and there is one of 20"},
-		"a short note":             {func(p map[string]map[string]string) { p["newest"]["unasked"] = "20" }, "a size of 2 bytes"},
+		}, "verify the newest stored checkpoint: "},
+		"in another's place":       {func(p map[string]map[string]string) { p["unasked"][size(10)] = sign(private, 20) }, "is stored under the wrong key"},
+		"the last one lost":        {func(p map[string]map[string]string) { delete(p["unasked"], size(20)) }, "recorded as size 20, but the last one stored has size 10"},
+		"the newest lost":          {func(p map[string]map[string]string) { delete(p["newest"], "checkpoint") }, "the newest checkpoint has size 0,"},
+		"the newest is older":      {func(p map[string]map[string]string) { p["newest"]["checkpoint"] = sign(private, 10) }, "the newest checkpoint has size 10,"},
+		"the note of the last one": {func(p map[string]map[string]string) { delete(p["newest"], "unasked") }, "recorded as size 0, but the last one stored has size 20"},
+		"a short note":             {func(p map[string]map[string]string) { p["newest"]["unasked"] = "20" }, "stored size has 2 bytes"},
 		"another bucket":           {func(p map[string]map[string]string) { p["tree"] = map[string]string{"k": "v"} }, "bucket \"tree\""},
-		"another key's name":       {func(p map[string]map[string]string) { p["newest"]["oldest"] = "v" }, "a key \"oldest\""},
+		"another key's name":       {func(p map[string]map[string]string) { p["newest"]["oldest"] = "v" }, "unexpected key \"oldest\""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			folder := t.TempDir()

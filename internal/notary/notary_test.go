@@ -453,7 +453,7 @@ func TestTailLost(t *testing.T) {
 		return logtest.Follower{Run: n.Run, Reached: n.Wait}
 	})
 	misfit, ok := errors.AsType[*fold.MisfitError](err)
-	if !ok || misfit.Core != "notary" || !strings.Contains(err.Error(), "holds the fact") {
+	if !ok || misfit.Core != "notary" || !strings.Contains(err.Error(), "now has the fact") {
 		t.Errorf("got %v, want a MisfitError of the notary", err)
 	}
 	if n.Size() != 120 {

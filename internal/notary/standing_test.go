@@ -193,10 +193,10 @@ func TestTwoTrees(t *testing.T) {
 		putNewest(t, &list, c)
 		a.grow(20)
 		b.wantSigns(true) // two against one
-		b.wantReason("checkpoint key " + a.name + " signed another tree than this gateway and most others")
+		b.wantReason("checkpoint key " + a.name + " signed a different tree from this gateway and the majority")
 		b.wantUnasked(b.n, 10, 20, 30, 40)
 		a.wantSigns(false) // one against two
-		wantKeyError(t, a.ends(), "most gateways signed another tree", b.name, c.name)
+		wantKeyError(t, a.ends(), "most gateways signed a different tree", b.name, c.name)
 		b.wantSigns(true)
 
 		if err := notary.Remove(t.Context(), &list, a.name); err != nil {
@@ -206,7 +206,7 @@ func TestTwoTrees(t *testing.T) {
 		b.wantSigns(true)
 		b.wantReason()
 		a.start()
-		wantKeyError(t, a.ends(), a.name, "an operator removed it", "--join")
+		wantKeyError(t, a.ends(), a.name, "an operator removed this key", "--join")
 		if err := b.stop(); err != nil {
 			t.Error(err)
 		}
@@ -258,7 +258,7 @@ func TestTie(t *testing.T) {
 		minutes(1)
 		a.wantSigns(true)
 		a.wantUnasked(a.n, 10, 20, 30, 40)
-		wantKeyError(t, b.ends(), b.name, "an operator removed it")
+		wantKeyError(t, b.ends(), b.name, "an operator removed this key")
 		if err := a.stop(); err != nil {
 			t.Error(err)
 		}
@@ -278,7 +278,7 @@ func TestTwins(t *testing.T) {
 			minutes(0)
 			b := twin(a)
 			b.start()
-			wantKeyError(t, b.ends(), b.name, "it signed 10 facts, as the list says, and only 0", "--join")
+			wantKeyError(t, b.ends(), b.name, "this key signed 10 facts, but this directory records only 0", "--join")
 			if err := a.stop(); err != nil {
 				t.Error(err)
 			}
@@ -326,7 +326,7 @@ func TestTwins(t *testing.T) {
 			}
 			b.config.Keys = a.config.Keys
 			b.start()
-			wantKeyError(t, b.ends(), b.name, "it signed another tree of 30 facts")
+			wantKeyError(t, b.ends(), b.name, "this key signed a different tree of 30 facts")
 			if err := a.stop(); err != nil {
 				t.Error(err)
 			}
@@ -354,7 +354,7 @@ func TestListFails(t *testing.T) {
 				if !stored {
 					minutes(1)
 					a.wantSigns(false)
-					a.wantReason("before the list of keys was looked at", errAway.Error())
+					a.wantReason("until the key list has been read", errAway.Error())
 				}
 				a.grow(20)
 				a.grow(20)

@@ -183,13 +183,13 @@ func TestChecker(t *testing.T) {
 		damage func(tx kv.Tx)
 		want   string
 	}{
-		{"Place lost", func(tx kv.Tx) { tx.Delete("rank", boards[0].indexKey(keyOf(7, ann))) }, "is not there with a score of 7"},
-		{"Place too many", func(tx kv.Tx) { tx.Put("rank", boards[1].indexKey(keyOf(7, ann)), []byte{1}) }, "rank: holds 3 places, want 2"},
-		{"Counter", func(tx kv.Tx) { boards[0].bump(tx, nil, 0, 1) }, "node 646179203100 does not count"},
-		{"Node lost", func(tx kv.Tx) { tx.Delete("count", boards[0].nodeKey(nil)) }, "count: holds 7 nodes, want 8"},
-		{"Node too many", func(tx kv.Tx) { boards[0].bump(tx, []byte{9}, 0, 1) }, "count: holds 9 nodes, want 8"},
-		{"Empty node", func(tx kv.Tx) { tx.Put("count", boards[0].nodeKey([]byte{9}), nobody) }, "count: holds 9 nodes, want 8"},
-		{"Moved", func(tx kv.Tx) { boards[0].Move(tx, ann, 7, 8) }, "is not there with a score of 7"},
+		{"Place lost", func(tx kv.Tx) { tx.Delete("rank", boards[0].indexKey(keyOf(7, ann))) }, "is missing at score 7"},
+		{"Place too many", func(tx kv.Tx) { tx.Put("rank", boards[1].indexKey(keyOf(7, ann)), []byte{1}) }, "rank: has 3 entries, want 2"},
+		{"Counter", func(tx kv.Tx) { boards[0].bump(tx, nil, 0, 1) }, "node 646179203100 has the wrong counts"},
+		{"Node lost", func(tx kv.Tx) { tx.Delete("count", boards[0].nodeKey(nil)) }, "count: has 7 nodes, want 8"},
+		{"Node too many", func(tx kv.Tx) { boards[0].bump(tx, []byte{9}, 0, 1) }, "count: has 9 nodes, want 8"},
+		{"Empty node", func(tx kv.Tx) { tx.Put("count", boards[0].nodeKey([]byte{9}), nobody) }, "count: has 9 nodes, want 8"},
+		{"Moved", func(tx kv.Tx) { boards[0].Move(tx, ann, 7, 8) }, "is missing at score 7"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			update(t, view.NewMemory(), func(tx kv.Tx) {

@@ -41,10 +41,10 @@ func TestCheckRefuses(t *testing.T) {
 		{"long name", func(r *fact.Rules) { r.Name = long }, `name "` + long + `": has 65 bytes: must be at most 64`},
 		{"name not UTF-8", func(r *fact.Rules) { r.Name = "a\xff" }, `name "a\xff": must be UTF-8 without replacement characters`},
 		{"name with a replacement", func(r *fact.Rules) { r.Name = "a\ufffd" }, `name "a�": must be UTF-8 without replacement characters`},
-		{"name with control", func(r *fact.Rules) { r.Name = "a\x1b[2J" }, `name "a\x1b[2J": must not hold control characters`},
+		{"name with control", func(r *fact.Rules) { r.Name = "a\x1b[2J" }, `name "a\x1b[2J": must not contain control characters`},
 
-		{"no sports", func(r *fact.Rules) { r.Sports = nil }, `sports: 0 of them: must be 1 to 120`},
-		{"many sports", func(r *fact.Rules) { r.Sports = sportsOf(121) }, `sports: 121 of them: must be 1 to 120`},
+		{"no sports", func(r *fact.Rules) { r.Sports = nil }, `sports: has 0 entries: must have 1 to 120`},
+		{"many sports", func(r *fact.Rules) { r.Sports = sportsOf(121) }, `sports: has 121 entries: must have 1 to 120`},
 		{"no id", func(r *fact.Rules) { r.Sports[2].ID = "" }, `sports[2].id "": must be 1 to 32 of a-z, 0-9 and -`},
 		{"long id", func(r *fact.Rules) { r.Sports[2].ID = long[:33] }, `sports[2].id "` + long[:33] + `": must be 1 to 32 of a-z, 0-9 and -`},
 		{"id in capitals", func(r *fact.Rules) { r.Sports[2].ID = "Judo" }, `sports[2].id "Judo": must be 1 to 32 of a-z, 0-9 and -`},
@@ -55,7 +55,7 @@ func TestCheckRefuses(t *testing.T) {
 		{"no French", func(r *fact.Rules) { r.Sports[1].French = "" }, `sports[1].french "": must not be empty`},
 		{"long French", func(r *fact.Rules) { r.Sports[1].French = long }, `sports[1].french "` + long + `": has 65 bytes: must be at most 64`},
 		{"Japanese not UTF-8", func(r *fact.Rules) { r.Sports[1].Japanese = "\xe6" }, `sports[1].japanese "\xe6": must be UTF-8 without replacement characters`},
-		{"English with control", func(r *fact.Rules) { r.Sports[1].English = "\n" }, `sports[1].english "\n": must not hold control characters`},
+		{"English with control", func(r *fact.Rules) { r.Sports[1].English = "\n" }, `sports[1].english "\n": must not contain control characters`},
 
 		{"no friends for a background", func(r *fact.Rules) { r.FriendsPerBackground = 0 }, `friends_per_background 0: must be 1 to 1000000`},
 		{"many friends for a background", func(r *fact.Rules) { r.FriendsPerBackground = 1_000_001 }, `friends_per_background 1000001: must be 1 to 1000000`},
@@ -86,8 +86,8 @@ func TestCheckRefuses(t *testing.T) {
 
 		{"no zone", func(r *fact.Rules) { r.Zone = nil }, `zone: 0 entries: must be 1 to 512`},
 		{"long zone", func(r *fact.Rules) { r.Zone = zoneOfLength(513) }, `zone: 513 entries: must be 1 to 512`},
-		{"zone standing still", func(r *fact.Rules) { r.Zone = []fact.ZoneOffset{{From: 7}, {From: 7, Quarters: 1}} }, `zone[1].from 7: must be after that of the entry before, 7`},
-		{"zone going back", func(r *fact.Rules) { r.Zone = []fact.ZoneOffset{{From: 7}, {From: 6, Quarters: 1}} }, `zone[1].from 6: must be after that of the entry before, 7`},
+		{"zone standing still", func(r *fact.Rules) { r.Zone = []fact.ZoneOffset{{From: 7}, {From: 7, Quarters: 1}} }, `zone[1].from 7: must be after the previous entry's, 7`},
+		{"zone going back", func(r *fact.Rules) { r.Zone = []fact.ZoneOffset{{From: 7}, {From: 6, Quarters: 1}} }, `zone[1].from 6: must be after the previous entry's, 7`},
 		{"zone far west", func(r *fact.Rules) { r.Zone[0].Quarters = -49 }, `zone[0].quarters -49: must be -48 to 56`},
 		{"zone far east", func(r *fact.Rules) { r.Zone[0].Quarters = 57 }, `zone[0].quarters 57: must be -48 to 56`},
 	}

@@ -60,7 +60,7 @@ func TestProblems(t *testing.T) {
 	}
 	broken := strings.NewReplacer(`"step_goal": 10000`, `"step_goal": "many"`, `"Asia/Tokyo"`, `"Asia/Edo"`, `"upload_grace"`, `"grace"`).Replace(string(tokyo2020))
 	got := Problems([]byte(broken))
-	want := []string{`time_zone "Asia/Edo"`, `step_goal "many": must be a whole number`, `"grace": unknown key`, "upload_grace: must be given"}
+	want := []string{`time_zone "Asia/Edo"`, `step_goal "many": must be a whole number`, `"grace": unknown key`, "upload_grace: is required"}
 	if len(got) != len(want) {
 		t.Fatalf("got %v, want %q", got, want)
 	}

@@ -157,16 +157,16 @@ func TestAdmin(t *testing.T) {
 	wantAnswer(t, a, "/healthz", http.StatusOK, "alive")
 	wantAnswer(t, a, "/debug/pprof/goroutine?debug=1", http.StatusOK, "goroutine profile")
 	for range 2 {
-		wantAnswer(t, a, "/readyz", http.StatusServiceUnavailable, "not ready: idle does not serve; absent does not serve\n")
+		wantAnswer(t, a, "/readyz", http.StatusServiceUnavailable, "not ready: idle is not serving; absent is not serving\n")
 		wantAnswer(t, a, "/digest", http.StatusOK, "[]\n")
 		checkScrape(t, a, false)
 		ready, catching := make(chan struct{}), make(chan struct{})
 		address, stop := idleService(t, a, log, ready, catching)
 		<-catching
-		wantAnswer(t, a, "/readyz", http.StatusServiceUnavailable, "idle does not serve")
+		wantAnswer(t, a, "/readyz", http.StatusServiceUnavailable, "idle is not serving")
 		close(ready)
 		awaitHealth(t, address)
-		wantAnswer(t, a, "/readyz", http.StatusOK, "ready, but: idle: marbles are lost; absent does not serve\n")
+		wantAnswer(t, a, "/readyz", http.StatusOK, "ready, but: idle: marbles are lost; absent is not serving\n")
 		checkStatus(t, a)
 		wantAnswer(t, a, "/digest", http.StatusOK, `[{"service":"idle","epoch":1,"seq":2,`+
 			`"digest":"e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855"}]`)
@@ -434,7 +434,7 @@ func TestReadyz(t *testing.T) {
 	a, stopAdmin := runAdmin(t, "idle")
 	defer stopAdmin()
 	a.AddReasons(func() []string { return []string{"the roof leaks"} })
-	wantAnswer(t, a, "/readyz", http.StatusServiceUnavailable, "not ready: the roof leaks; idle does not serve\n")
+	wantAnswer(t, a, "/readyz", http.StatusServiceUnavailable, "not ready: the roof leaks; idle is not serving\n")
 	ready, catching := make(chan struct{}), make(chan struct{}, 1)
 	close(ready)
 	address, stop := idleService(t, a, log, ready, catching)
@@ -445,7 +445,7 @@ func TestReadyz(t *testing.T) {
 	a.head.mu.Lock()
 	a.head.asked = time.Time{} // as if it were long ago
 	a.head.mu.Unlock()
-	wantAnswer(t, a, "/readyz", http.StatusOK, "ready, but: the log does not answer: "+eventlog.ErrUnreachable.Error()+"; the roof leaks; idle: marbles are lost\n")
+	wantAnswer(t, a, "/readyz", http.StatusOK, "ready, but: the log is not responding: "+eventlog.ErrUnreachable.Error()+"; the roof leaks; idle: marbles are lost\n")
 	_, scrape := adminGet(t, a, "/metrics")
 	if !strings.Contains(scrape, "\npinfold_log_answers 0\n") || strings.Contains(scrape, "\npinfold_fold_lag{") || strings.Contains(scrape, "\npinfold_log_head_seq") {
 		t.Errorf("got %s, want a log that does not answer, and no lag behind it", scrape)

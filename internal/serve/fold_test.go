@@ -247,7 +247,7 @@ func TestRunView(t *testing.T) {
 	first := runService(t, serve.Config{View: path}, of(log, nothing))
 	first.awaitServing(t)
 	second := runService(t, serve.Config{View: path}, of(log, nothing))
-	if err := <-second.ended; err == nil || !strings.Contains(err.Error(), "does another process use it?") {
+	if err := <-second.ended; err == nil || !strings.Contains(err.Error(), "is another process using it?") {
 		t.Errorf("a view in use: got %v", err)
 	}
 	if err := first.end(); err != nil {

@@ -21,7 +21,7 @@ func TestRebuildProgress(t *testing.T) {
 			t.Errorf("got %v before it began", p)
 		}
 		r.begin(100, 1100)
-		if p, ok := r.progress(100); !ok || p.String() != "100 of 1100 facts are folded" {
+		if p, ok := r.progress(100); !ok || p.String() != "100 of 1100 facts applied" {
 			t.Errorf("got %v", p)
 		}
 		var said bytes.Buffer
@@ -36,13 +36,13 @@ func TestRebuildProgress(t *testing.T) {
 		synctest.Wait()
 		end()
 		<-ended
-		if p, _ := r.progress(500); p.String() != "500 of 1100 facts are folded, 40 a second, some 15s more" {
+		if p, _ := r.progress(500); p.String() != "500 of 1100 facts applied, 40 per second, about 15s left" {
 			t.Errorf("got %v", p)
 		}
 		if p, _ := r.progress(9000); p.at != 1100 || p.left != 0 {
 			t.Errorf("got %v", p)
 		}
-		if text := said.String(); strings.Count(text, "folding the log") != 2 || !strings.Contains(text, "seq=500 of=1100 facts_per_second=40 left=15s") {
+		if text := said.String(); strings.Count(text, "replaying the log") != 2 || !strings.Contains(text, "seq=500 of=1100 facts_per_second=40 left=15s") {
 			t.Errorf("it said %s", text)
 		}
 		r.begin(1100, 1100)
@@ -59,7 +59,7 @@ func TestTaken(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer l.Close()
-	if _, err := Listen(l.Addr().String()); err == nil || !strings.Contains(err.Error(), l.Addr().String()+" is taken") || !strings.Contains(err.Error(), "--help") {
+	if _, err := Listen(l.Addr().String()); err == nil || !strings.Contains(err.Error(), l.Addr().String()+" is already in use") || !strings.Contains(err.Error(), "--help") {
 		t.Errorf("got %v", err)
 	}
 }

@@ -117,7 +117,7 @@ func TestRebuilt(t *testing.T) {
 	if err := s.end(); err != nil {
 		t.Errorf("Run: %v", err)
 	}
-	if text := said.String(); !strings.Contains(text, "a file in use is damaged") || !strings.Contains(text, path) {
+	if text := said.String(); !strings.Contains(text, "an open file is corrupt") || !strings.Contains(text, path) {
 		t.Errorf("it said %q", text)
 	}
 	wantAside()
@@ -128,7 +128,7 @@ func TestRebuilt(t *testing.T) {
 	if err := s.end(); err != nil {
 		t.Errorf("Run: %v", err)
 	}
-	if text := said.String(); !strings.Contains(text, "a file is damaged") {
+	if text := said.String(); !strings.Contains(text, `"file is corrupt`) {
 		t.Errorf("it said %q", text)
 	}
 	wantAside()

@@ -158,7 +158,7 @@ func TestErrorText(t *testing.T) {
 		},
 		{
 			statement.KindHalf, with(half, 12, pinA[:]...),
-			`statement: peer of half is 56475aa75463474c, want another pin than the author (SELF_TAP)`,
+			`statement: peer of half is 56475aa75463474c, want a pin other than the author (SELF_TAP)`,
 		},
 	}
 	for _, tt := range tests {

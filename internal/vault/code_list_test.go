@@ -86,8 +86,8 @@ func TestListedCodeFormat(t *testing.T) {
 		{":CAI", ":CAk", "the record cannot be read"},
 		{`"join":"`, `"join":"AAAA`, "join: "},
 		{goldenJoin, `"join":"AAAA"`, "join: "},
-		{goldenCode + ",", "", "spent: code: want one"},
-		{`"spent","wearer":"aeaqaaaaaaaaaaaaaaaaaaaaaa","pin":"0102000000000000"`, `"revoked"`, "revoked: join: want none"},
+		{goldenCode + ",", "", "spent: code: is required"},
+		{`"spent","wearer":"aeaqaaaaaaaaaaaaaaaaaaaaaa","pin":"0102000000000000"`, `"revoked"`, "revoked: join: is not allowed"},
 	} {
 		line := strings.Replace(goldenCodeLines[0], tt.old, tt.new, 1)
 		if _, err := vault.ParseWithdrawal([]byte(line)); err == nil || !strings.Contains(err.Error(), tt.want) {

@@ -88,17 +88,17 @@ func TestStreamRefused(t *testing.T) {
 		t.Errorf("as nats.go makes it: %v", err)
 	}
 	for rule, change := range map[string]func(*jetstream.StreamConfig){
-		"storage file":     func(c *jetstream.StreamConfig) { c.Storage = jetstream.MemoryStorage },
-		"written at once":  func(c *jetstream.StreamConfig) { c.PersistMode = jetstream.AsyncPersistMode },
-		"history 1":        func(c *jetstream.StreamConfig) { c.MaxMsgsPerSubject = 2 },
-		"discard new":      func(c *jetstream.StreamConfig) { c.Discard = jetstream.DiscardOld },
-		"or age":           func(c *jetstream.StreamConfig) { c.MaxAge = time.Hour },
-		"no limit of":      func(c *jetstream.StreamConfig) { c.MaxMsgs = 1 << 20 },
-		"deny_delete":      func(c *jetstream.StreamConfig) { c.DenyDelete = false },
-		"deny_purge":       func(c *jetstream.StreamConfig) { c.DenyPurge = false },
-		"no direct gets":   func(c *jetstream.StreamConfig) { c.AllowDirect = true },
-		"allow_atomic":     func(c *jetstream.StreamConfig) { c.AllowAtomicPublish = false },
-		"its own subjects": func(c *jetstream.StreamConfig) { c.Subjects = append(c.Subjects, "more.>") },
+		"storage file":             func(c *jetstream.StreamConfig) { c.Storage = jetstream.MemoryStorage },
+		"persist_mode default":     func(c *jetstream.StreamConfig) { c.PersistMode = jetstream.AsyncPersistMode },
+		"history 1":                func(c *jetstream.StreamConfig) { c.MaxMsgsPerSubject = 2 },
+		"discard new":              func(c *jetstream.StreamConfig) { c.Discard = jetstream.DiscardOld },
+		"or age":                   func(c *jetstream.StreamConfig) { c.MaxAge = time.Hour },
+		"no limit on":              func(c *jetstream.StreamConfig) { c.MaxMsgs = 1 << 20 },
+		"deny_delete":              func(c *jetstream.StreamConfig) { c.DenyDelete = false },
+		"deny_purge":               func(c *jetstream.StreamConfig) { c.DenyPurge = false },
+		"no direct gets":           func(c *jetstream.StreamConfig) { c.AllowDirect = true },
+		"allow_atomic":             func(c *jetstream.StreamConfig) { c.AllowAtomicPublish = false },
+		"the vault's own subjects": func(c *jetstream.StreamConfig) { c.Subjects = append(c.Subjects, "more.>") },
 	} {
 		c := jetstream.StreamConfig{
 			Name: "KV_" + bucket, Subjects: []string{"$KV." + bucket + ".>"}, Storage: jetstream.FileStorage, Discard: jetstream.DiscardNew,

@@ -203,7 +203,7 @@ func TestTurnWaits(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
 	a := start(t, nc, func(v *vault.Vault) {
-		v.Logger = slog.New(slog.NewTextHandler(onLog{"waits for a gateway", cancel}, nil))
+		v.Logger = slog.New(slog.NewTextHandler(onLog{"is waiting for a gateway", cancel}, nil))
 	})
 	apart := t.TempDir()
 	b := start(t, nc, func(v *vault.Vault) { v.Keys = apart })

@@ -110,12 +110,12 @@ func TestWithdrawalsCrash(t *testing.T) {
 		if isTorn != (n > len(before) && n < len(after)) || !isTorn && err != nil || !equal(got, all[:3]) {
 			t.Fatalf("%d bytes: read with a whole one %+v, %v", n, got, err)
 		}
-		if isTorn && (torn.Line != 3 || torn.Size != int64(len(before)) || !strings.Contains(err.Error(), path+": line 3")) {
+		if isTorn && (torn.Line != 3 || torn.Size != int64(len(before)) || !strings.Contains(err.Error(), path+": the last line, 3,")) {
 			t.Errorf("%d bytes: %v", n, err)
 		}
 		var said bytes.Buffer
 		again, err := vault.OpenWithdrawals(path, slog.New(slog.NewTextHandler(&said, nil)))
-		if err != nil || strings.Contains(said.String(), "torn") != isTorn {
+		if err != nil || strings.Contains(said.String(), "truncated") != isTorn {
 			t.Fatalf("%d bytes: opened %v, said %s", n, err, &said)
 		}
 		mustAppend(t, again, all[5])
@@ -190,16 +190,16 @@ func TestWithdrawalsAtOnce(t *testing.T) {
 func TestWithdrawalsRefused(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "withdrawals")
 	for line, rule := range map[string]string{
-		`x`:                                  "no withdrawal",
+		`x`:                                  "invalid withdrawal",
 		`{"at":1,"epoch":1,"kind":"gone"}`:   `kind "gone": want one of ["blocked"`,
-		`{"at":1,"epoch":1,"kind":"erased"}`: "erased: wearer: want one",
+		`{"at":1,"epoch":1,"kind":"erased"}`: "erased: wearer: is required",
 		`{"at":1,"epoch":1,"kind":"erased","wearer":"x"}`:                                                                          `wearer "x": want 26`,
 		`{"at":1,"epoch":1,"kind":"ended","session":"01"}`:                                                                         `session "01": want 32`,
 		`{"at":1,"epoch":1,"kind":"ended","session":"0102030405060708090A0B0C0D0E0F10"}`:                                           "want 32 lower-case hex digits",
 		`{"at":1,"epoch":1,"kind":"ended","session":"010203040506070809000b0c0d0e0f1011"}`:                                         "want 32 lower-case hex digits",
-		`{"at":1,"epoch":1,"kind":"ended","session":"01030000000000000000000000000000","pin":"0102000000000000"}`:                  "ended: pin: want none",
+		`{"at":1,"epoch":1,"kind":"ended","session":"01030000000000000000000000000000","pin":"0102000000000000"}`:                  "ended: pin: is not allowed",
 		`{"at":0,"epoch":1,"kind":"ended","session":"01030000000000000000000000000000"}`:                                           "want a time and an epoch",
-		`{"at":1,"epoch":1,"kind":"ended","session":"01030000000000000000000000000000"} {}`:                                        "one object a line",
+		`{"at":1,"epoch":1,"kind":"ended","session":"01030000000000000000000000000000"} {}`:                                        "one object per line",
 		`{"at":1,"epoch":1,"kind":"ended","session":"01030000000000000000000000000000","more":1}`:                                  `unknown field "more"`,
 		`{"at":1,"epoch":1,"kind":"ended","session":"01030000000000000000000000000000"` + strings.Repeat(" ", vault.MaxLine) + `}`: "want at most",
 	} {

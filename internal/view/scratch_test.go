@@ -60,7 +60,7 @@ func TestOpenReadOnly(t *testing.T) {
 	if err := written.Update(func(tx kv.Tx) error { tx.Put("b", []byte("k"), []byte("v")); return nil }); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := view.OpenReadOnly(path); err == nil || !strings.Contains(err.Error(), "does another process use it?") {
+	if _, err := view.OpenReadOnly(path); err == nil || !strings.Contains(err.Error(), "is another process using it?") {
 		t.Errorf("got %v, want an error of a view that is being written", err)
 	}
 	if err := written.Close(); err != nil {

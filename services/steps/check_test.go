@@ -33,33 +33,33 @@ func TestCheck(t *testing.T) {
 		{"ZoneDescends", func(tx kv.Tx) {
 			v := tx.Get(rulings, now)
 			tx.Put(rulings, now, slices.Concat(v, v[rulingHead:]))
-		}, "zone[1]: from slot 0, not after"},
-		{"AnotherZone", func(tx kv.Tx) { flip(tx, rulings, now, rulingHead+4, 36^23) }, "is not of that day"},
+		}, "zone[1]: starts at slot 0, not after"},
+		{"AnotherZone", func(tx kv.Tx) { flip(tx, rulings, now, rulingHead+4, 36^23) }, "is outside that day"},
 		{"NoRules", func(tx kv.Tx) { tx.Delete(rulings, now) }, "counted without rules"},
 		{"KeyOfDay", func(tx kv.Tx) { tx.Put(days, anna[:19], tx.Get(days, anna)) }, "bucket day, key"},
 		{"DayTooShort", func(tx kv.Tx) { tx.Put(days, anna, []byte("12345")) }, ": 5 bytes"},
 		{"DayTooLong", func(tx kv.Tx) { tx.Put(days, anna, make([]byte, recordHead+slotSize*(placesPerDay+1))) }, ": 408 bytes"},
 		{"DayTooLate", func(tx kv.Tx) { flip(tx, days, anna, 5, 0xf0) }, "bucket day, key"},
 		{"DayOfNothing", func(tx kv.Tx) { tx.Put(days, anna, make([]byte, recordHead+slotSize)) }, "without steps"},
-		{"DayWithRoom", func(tx kv.Tx) { tx.Put(days, anna, slices.Concat(tx.Get(days, anna), []byte{0, 0})) }, "one form"},
-		{"DayOddlyReached", func(tx kv.Tx) { flip(tx, days, anna, 4, 2) }, "one form"},
-		{"DaysSteps", func(tx kv.Tx) { flip(tx, days, anna, 3, 1) }, "its slots add up to"},
-		{"SlotsSteps", func(tx kv.Tx) { flip(tx, days, anna, recordHead+1, 1) }, "its slots add up to"},
+		{"DayWithRoom", func(tx kv.Tx) { tx.Put(days, anna, slices.Concat(tx.Get(days, anna), []byte{0, 0})) }, "canonical form"},
+		{"DayOddlyReached", func(tx kv.Tx) { flip(tx, days, anna, 4, 2) }, "canonical form"},
+		{"DaysSteps", func(tx kv.Tx) { flip(tx, days, anna, 3, 1) }, "the slots add up to"},
+		{"SlotsSteps", func(tx kv.Tx) { flip(tx, days, anna, recordHead+1, 1) }, "the slots add up to"},
 		{"DayMoved", func(tx kv.Tx) {
 			tx.Put(days, dayKey(wearerOf("anna"), day+1), tx.Get(days, anna))
 			tx.Delete(days, anna)
-		}, "is not there with a score of 21"},
-		{"DayLost", func(tx kv.Tx) { tx.Delete(days, anna) }, "totals: 3 days, the records are 2"},
+		}, "is missing at score 21"},
+		{"DayLost", func(tx kv.Tx) { tx.Delete(days, anna) }, "totals: 3 days, but the records have 2"},
 		{"DayOfNobody", func(tx kv.Tx) { tx.Put(days, dayKey(wearerOf("eve"), day), tx.Get(days, anna)) }, "rank "},
-		{"PlaceLost", func(tx kv.Tx) { boardOf(day).Move(tx, wearerOf("anna"), 21, 0) }, "is not there with a score of 21"},
-		{"PlaceOfNobody", func(tx kv.Tx) { boardOf(day).Move(tx, wearerOf("eve"), 0, 21) }, "rank: holds 4 places, want 3"},
-		{"PlaceOfAnotherDay", func(tx kv.Tx) { boardOf(day+1).Move(tx, wearerOf("eve"), 0, 21) }, "count: holds"},
+		{"PlaceLost", func(tx kv.Tx) { boardOf(day).Move(tx, wearerOf("anna"), 21, 0) }, "is missing at score 21"},
+		{"PlaceOfNobody", func(tx kv.Tx) { boardOf(day).Move(tx, wearerOf("eve"), 0, 21) }, "rank: has 4 entries, want 3"},
+		{"PlaceOfAnotherDay", func(tx kv.Tx) { boardOf(day+1).Move(tx, wearerOf("eve"), 0, 21) }, "count: has"},
 		{"Outcomes", func(tx kv.Tx) { changeTally(tx, func(t *Tally) { t.Reports++ }) }, "4 reports have 3 outcomes"},
-		{"Counted", func(tx kv.Tx) { changeTally(tx, func(t *Tally) { t.Counted, t.NoRules = 0, t.Counted }) }, "no report counted"},
-		{"Days", func(tx kv.Tx) { changeTally(tx, func(t *Tally) { t.Days++ }) }, "4 days, the records are 3"},
-		{"Goals", func(tx kv.Tx) { changeTally(tx, func(t *Tally) { t.Goals-- }) }, "0 goals, the records have 1"},
-		{"Reached", func(tx kv.Tx) { flip(tx, days, anna, 4, 1) }, "1 goals, the records have 0"},
-		{"Steps", func(tx kv.Tx) { changeTally(tx, func(t *Tally) { t.Steps++ }) }, "41 steps, the records add up to 40"},
+		{"Counted", func(tx kv.Tx) { changeTally(tx, func(t *Tally) { t.Counted, t.NoRules = 0, t.Counted }) }, "no report was counted"},
+		{"Days", func(tx kv.Tx) { changeTally(tx, func(t *Tally) { t.Days++ }) }, "4 days, but the records have 3"},
+		{"Goals", func(tx kv.Tx) { changeTally(tx, func(t *Tally) { t.Goals-- }) }, "0 goals, but the records have 1"},
+		{"Reached", func(tx kv.Tx) { flip(tx, days, anna, 4, 1) }, "1 goals, but the records have 0"},
+		{"Steps", func(tx kv.Tx) { changeTally(tx, func(t *Tally) { t.Steps++ }) }, "41 steps, but the records add up to 40"},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {

@@ -26,10 +26,10 @@ func TestCheck(t *testing.T) {
 		{"DueWithoutRecord", func(tx kv.Tx) { deleteFirst(tx, bucketHalf) }, "has no record"},
 		{"DueAtAnotherTime", func(tx kv.Tx) {
 			changeHalf(tx, first, func(h *half) { h.deadline++ })
-		}, "by its record"},
+		}, "but its record"},
 		{"DueForAnother", func(tx kv.Tx) {
 			changeHalf(tx, first, func(h *half) { h.seq-- })
-		}, "by its record"},
+		}, "but its record"},
 		{"PendingForAnother", func(tx kv.Tx) {
 			changeHalf(tx, waiting, func(h *half) { h.wearer = anna })
 		}, "who does not have pin"},
@@ -43,13 +43,13 @@ func TestCheck(t *testing.T) {
 		}, "friends and blocked"},
 		{"MarkOfAnother", func(tx kv.Tx) {
 			putMarks(tx, side{last: 9, marks: []mark{{pinOf("ben"), 1}}})
-		}, "has a mark of " + anna.String() + " by pin"},
+		}, "has an invalid counter watermark for " + anna.String() + " from pin"},
 		{"MarkOfLaterPin", func(tx kv.Tx) {
 			putMarks(tx, side{last: 3, marks: []mark{{pinOf("anna"), 1}}})
-		}, "by pin"},
+		}, "from pin"},
 		{"MarkTwice", func(tx kv.Tx) {
 			putMarks(tx, side{last: 9, marks: []mark{{pinOf("anna"), 1}, {pinOf("anna"), 2}}})
-		}, "behind pin"},
+		}, "after pin"},
 		{"MarkOfNothing", func(tx kv.Tx) {
 			putMarks(tx, side{last: 9, marks: []mark{{pinOf("anna"), 0}}})
 		}, "at 0"},
@@ -58,9 +58,9 @@ func TestCheck(t *testing.T) {
 				lo: anna, hi: ben, cause: current, standing: friends,
 				sides: [2]side{{marks: []mark{{pinOf("anna"), 1}}}, {last: 9}},
 			})
-		}, "who ordered nothing"},
-		{"BlockedByNothing", func(tx kv.Tx) { putMarks(tx, side{last: 9, blocked: true}) }, "blocked by 0"},
-		{"BlockBehindLast", func(tx kv.Tx) { putMarks(tx, side{last: 9, block: 10}) }, "blocked by 10, and ordered last by 9"},
+		}, "who issued no command"},
+		{"BlockedByNothing", func(tx kv.Tx) { putMarks(tx, side{last: 9, blocked: true}) }, "has a block at 0"},
+		{"BlockBehindLast", func(tx kv.Tx) { putMarks(tx, side{last: 9, block: 10}) }, "has a block at 10, inconsistent with their last command at 9"},
 		{"LayoutOfPair", func(tx kv.Tx) {
 			p := pair{sides: [2]side{{last: 9}, {last: 9}}}
 			tx.Put(bucketPair, pairKey(anna, ben), append(p.encode(), 1))
@@ -75,18 +75,18 @@ func TestCheck(t *testing.T) {
 		}, "bucket pair"},
 		{"EraWithoutEnd", func(tx kv.Tx) {
 			putEras(tx, era{limit: noLimit}, era{seq: 5, limit: noLimit})
-		}, "era 0 has the limit"},
+		}, "era 0 has the wrong limit"},
 		{"ErasDescend", func(tx kv.Tx) {
 			putEras(tx, era{seq: 5, limit: 1 << 40}, era{seq: 5, limit: noLimit})
 		}, "era 5 does not come before era 5"},
-		{"LastEraEnds", func(tx kv.Tx) { putEras(tx, era{limit: 7}) }, "of 1 eras is number 1"},
-		{"LastEraDies", func(tx kv.Tx) { putEras(tx, era{limit: noLimit, dead: 7}) }, "era 0 lasts"},
+		{"LastEraEnds", func(tx kv.Tx) { putEras(tx, era{limit: 7}) }, "1 eras, this is number 1"},
+		{"LastEraDies", func(tx kv.Tx) { putEras(tx, era{limit: noLimit, dead: 7}) }, "era 0 is current"},
 		{"DueInAnotherEra", func(tx kv.Tx) {
 			putEras(tx, era{limit: 1 << 40}, era{seq: 5, limit: noLimit})
 		}, "is not in the due index"},
 		{"LayoutOfEras", func(tx kv.Tx) { tx.Put(bucketEra, erasKey, make([]byte, eraSize+1)) }, "bucket era"},
-		{"PairOfNoFriendship", func(tx kv.Tx) { put(tx, pair{lo: anna, hi: ben, cause: 99}) }, "there is no friendship 99"},
-		{"PairOfAnothersFriendship", func(tx kv.Tx) { put(tx, pair{lo: anna, hi: ben, cause: ended}) }, "is another pair's"},
+		{"PairOfNoFriendship", func(tx kv.Tx) { put(tx, pair{lo: anna, hi: ben, cause: 99}) }, "friendship 99 does not exist"},
+		{"PairOfAnothersFriendship", func(tx kv.Tx) { put(tx, pair{lo: anna, hi: ben, cause: ended}) }, "belongs to another pair"},
 		{"PairApart", func(tx kv.Tx) { put(tx, pair{lo: anna, hi: ben, cause: current}) }, "has standing 0"},
 		{"PairRevoked", func(tx kv.Tx) { put(tx, pair{lo: anna, hi: chloe, cause: ended, standing: revoked}) }, "has standing 2"},
 		{"PairMissing", func(tx kv.Tx) { tx.Delete(bucketPair, pairKey(anna, ben)) }, "friendship 10 is later than its pair's last, 0"},
@@ -95,7 +95,7 @@ func TestCheck(t *testing.T) {
 		}, "as its first"},
 		{"EndedHalfway", func(tx kv.Tx) {
 			changeFriendship(tx, current, func(f *Friendship) { f.Ending = fact.EndedBlocked })
-		}, "friendship 10 ended at 0"},
+		}, "friendship 10 has an inconsistent end: sequence 0"},
 		{"EndedTooEarly", func(tx kv.Tx) {
 			changeFriendship(tx, ended, func(f *Friendship) { f.Ended = f.Cause })
 		}, "before it began"},
@@ -106,8 +106,8 @@ func TestCheck(t *testing.T) {
 		}, "and so is 10 of the same pair"},
 		{"NotListedByOne", func(tx kv.Tx) { removeFriend(tx, anna, current) }, "not in the list of " + anna.String()},
 		{"NotListedByOther", func(tx kv.Tx) { removeFriend(tx, ben, current) }, "not in the list of " + ben.String()},
-		{"ListedWithoutFriendship", func(tx kv.Tx) { tx.Put(bucketFriend, friendKey(ben, 3), Friend{chloe, 3}.line()) }, "is listed with"},
-		{"ListedThoughEnded", func(tx kv.Tx) { tx.Put(bucketFriend, friendKey(anna, ended), Friend{chloe, ended}.line()) }, "by friendship 12"},
+		{"ListedWithoutFriendship", func(tx kv.Tx) { tx.Put(bucketFriend, friendKey(ben, 3), Friend{chloe, 3}.line()) }, "is listed as a friend of"},
+		{"ListedThoughEnded", func(tx kv.Tx) { tx.Put(bucketFriend, friendKey(anna, ended), Friend{chloe, ended}.line()) }, "does not match friendship 12"},
 		{"Miscounted", func(tx kv.Tx) { tx.Put(bucketFriend, anna[:], append(encodeCount(7), Friend{ben, current}.line()...)) }, "1 friends listed and 7 counted"},
 		{"MiscountedLast", func(tx kv.Tx) {
 			tx.Delete(bucketFriend, ben[:])
@@ -116,14 +116,14 @@ func TestCheck(t *testing.T) {
 		{"ListedTwice", func(tx kv.Tx) { addFriend(tx, anna, Friend{ben, current}) }, "out of order in the list"},
 		{"BeforeTheFront", func(tx kv.Tx) {
 			tx.Put(bucketEra, erasKey, eras{{limit: noLimit, front: place{deadline: noLimit}}}.encode())
-		}, "not behind the front"},
-		{"CountOfNone", func(tx kv.Tx) { tx.Put(bucketFriend, chloe[:], encodeCount(0)) }, "a count of no friends"},
+		}, "not after the front"},
+		{"CountOfNone", func(tx kv.Tx) { tx.Put(bucketFriend, chloe[:], encodeCount(0)) }, "a stored friend count of zero"},
 		{"Outcomes", func(tx kv.Tx) { changeTally(tx, func(t *Tally) { t.Halves++ }) }, "6 halves have 5 outcomes"},
 		{"Refusals", func(tx kv.Tx) { changeTally(tx, func(t *Tally) { t.Refused[fact.RefusedUnfriended]++ }) }, "5 halves have 6 outcomes"},
-		{"Pending", func(tx kv.Tx) { changeTally(tx, func(t *Tally) { t.Pending-- }) }, "1 halves are pending, in total 0"},
-		{"Matched", func(tx kv.Tx) { changeTally(tx, func(t *Tally) { t.Matched++ }) }, "4 halves formed friendships, in total 5"},
-		{"Friendships", func(tx kv.Tx) { changeTally(tx, func(t *Tally) { t.Friendships++ }) }, "1 friendships are current, in total 2"},
-		{"Formed", func(tx kv.Tx) { changeTally(tx, func(t *Tally) { t.FriendshipsFormed++ }) }, "2 friendships were formed, in total 3"},
+		{"Pending", func(tx kv.Tx) { changeTally(tx, func(t *Tally) { t.Pending-- }) }, "1 halves are pending, but the total says 0"},
+		{"Matched", func(tx kv.Tx) { changeTally(tx, func(t *Tally) { t.Matched++ }) }, "4 halves formed friendships, but the total says 5"},
+		{"Friendships", func(tx kv.Tx) { changeTally(tx, func(t *Tally) { t.Friendships++ }) }, "1 friendships are current, but the total says 2"},
+		{"Formed", func(tx kv.Tx) { changeTally(tx, func(t *Tally) { t.FriendshipsFormed++ }) }, "2 friendships were formed, but the total says 3"},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
