@@ -41,7 +41,7 @@ var classes = [costs]class{
 	// 20,000 phones at the opening need three calls each. One takes up to 0.3 ms of a core, for signatures.
 	open: {name: "open", every: 10 * time.Millisecond, burst: 2000, atOnce: 500},
 	// An app may fetch a certificate for each of 33 backgrounds and 3 medals. One takes up to seconds.
-	dear: {name: "dear", every: time.Second, burst: 50, atOnce: 8},
+	dear: {name: "expensive", every: time.Second, burst: 50, atOnce: 8},
 	// A wearer has a phone, a browser and a bridge. A phone that changes its network leaves a watch behind, until the ping finds
 	// nobody there. All: the 20,000 pins of the Games, and a quarter more; 45 kB each.
 	watch: {name: "watch", every: time.Second, burst: 100, atOnce: 16, all: 25_000},
