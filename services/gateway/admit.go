@@ -33,7 +33,7 @@ type Caller interface {
 // checkSignature checks that the pin with the key signed these bytes, as far as the caller may ask that.
 func checkSignature(c Caller, id fact.PinID, key fact.PublicKey, raw []byte, sig fact.Signature) error {
 	if c != nil && !c.Allowed() {
-		return refuse(RateLimited, "signature: not checked: more bad ones came from this caller than broken pins make: deliver the rest later")
+		return refuse(RateLimited, "signature: not checked because this caller sent too many invalid signatures: deliver the rest later")
 	}
 	if statement.Verify(key, raw, sig) {
 		return nil
@@ -41,7 +41,7 @@ func checkSignature(c Caller, id fact.PinID, key fact.PublicKey, raw []byte, sig
 	if c != nil {
 		c.Failed()
 	}
-	return refuse(BadSignature, "signature: not that of pin %v over these bytes", id)
+	return refuse(BadSignature, "signature: not a valid signature of these bytes by pin %v", id)
 }
 
 // ClockAhead returns by how much the clock of a half's pin was ahead of now when it signed, if that is more than the
@@ -82,7 +82,7 @@ func (a Admission) Admit(r kv.Reader, carrier fact.PinID, raw, signature []byte)
 		}
 		return a.admitSteps(r, fact.StepsReported{Report: report, Signature: sig, Carrier: carrier}, raw)
 	}
-	return nil, refuse(Malformed, "statement: %v is not delivered: want a half or a step report", kind)
+	return nil, refuse(Malformed, "statement: %v cannot be delivered: want a half or a step report", kind)
 }
 
 // ParseSignature reads an Ed25519 signature, or returns a *Refusal.
@@ -136,12 +136,12 @@ func (a Admission) admitSteps(r kv.Reader, f fact.StepsReported, raw []byte) (fa
 	}
 	last := f.Report.FirstSlot + fact.Slot(len(f.Report.Steps)) - 1 // a slot that there is: see statement.ParseStepReport
 	if begins := last.Start(); begins > a.latest() {
-		return nil, refuse(FromFuture, "last slot: %v: later than %v, which is now and a tolerance of %v", begins, a.latest(), a.Tolerance).
+		return nil, refuse(FromFuture, "last slot: %v: later than %v, which is the current time plus a tolerance of %v", begins, a.latest(), a.Tolerance).
 			until(a.Now, begins.Add(fact.SlotLength))
 	}
 	for i, n := range f.Report.Steps {
 		if n > MaxStepsPerSlot {
-			return nil, refuse(ImplausibleSteps, "steps[%d]: %d: at most %d in a quarter hour", i, n, MaxStepsPerSlot)
+			return nil, refuse(ImplausibleSteps, "steps[%d]: %d: exceeds the limit of %d steps in 15 minutes", i, n, MaxStepsPerSlot)
 		}
 	}
 	return f, nil
@@ -178,9 +178,9 @@ func checkOpen(r kv.Reader) error {
 	case rules.Open(window, now):
 		return nil
 	case now < window.Opens:
-		return refuse(Closed, "closed until %v: by the log it is %v", window.Opens, now).until(now, window.Opens)
+		return refuse(Closed, "closed until %v: the log's time is %v", window.Opens, now).until(now, window.Opens)
 	}
-	return refuse(Closed, "closed since %v, and a grace of %v: by the log it is %v", window.Closes, window.UploadGrace, now)
+	return refuse(Closed, "closed since %v, and the upload grace period of %v is over: the log's time is %v", window.Closes, window.UploadGrace, now)
 }
 
 // layoutRefusal says a statement's error in the words of admission.

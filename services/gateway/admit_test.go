@@ -497,10 +497,10 @@ func TestAdmitDetails(t *testing.T) {
 	}{
 		{[]byte("NONE of these"), `statement: magic is "NONE", want PFH1, PFS1 or PFP1 (UNKNOWN_MAGIC)`},
 		{[]byte("PFH1"), "statement: length of half is 4, want 72 bytes (MALFORMED)"},
-		{[]byte("PFP1"), "statement: proof is not delivered: want a half or a step report"},
+		{[]byte("PFP1"), "statement: proof cannot be delivered: want a half or a step report"},
 		{reserved, "statement: reserved of step report is 000001, want only zero bytes (RESERVED_NOT_ZERO)"},
 		{unknownPeer, "peer 0100000000000000: not registered"},
-		{future, "last slot: 2021-07-23T00:15:00.000Z: later than 2021-07-23T00:00:00.000Z, which is now and a tolerance of 10m0s"},
+		{future, "last slot: 2021-07-23T00:15:00.000Z: later than 2021-07-23T00:00:00.000Z, which is the current time plus a tolerance of 10m0s"},
 	} {
 		err := admit(t, store, tt.raw, alice.sign(tt.raw))
 		if got := refusalOf(t, err).Detail; got != tt.want {
@@ -512,8 +512,8 @@ func TestAdmitDetails(t *testing.T) {
 		window rules.Window
 		want   string
 	}{
-		{rules.Window{Opens: slot.Start().Add(time.Hour)}, "closed until 2021-07-23T01:00:00.000Z: by the log it is 2021-07-23T00:00:00.000Z"},
-		{rules.Window{Closes: 1000, UploadGrace: time.Hour}, "closed since 1970-01-01T00:00:01.000Z, and a grace of 1h0m0s: by the log it is 2021-07-23T00:00:00.000Z"},
+		{rules.Window{Opens: slot.Start().Add(time.Hour)}, "closed until 2021-07-23T01:00:00.000Z: the log's time is 2021-07-23T00:00:00.000Z"},
+		{rules.Window{Closes: 1000, UploadGrace: time.Hour}, "closed since 1970-01-01T00:00:01.000Z, and the upload grace period of 1h0m0s is over: the log's time is 2021-07-23T00:00:00.000Z"},
 	} {
 		err := admit(t, peopleAt(t, tt.window, slot.Start()), half, sig)
 		if got := refusalOf(t, err).Detail; got != tt.want {

@@ -37,10 +37,11 @@ func (a Adoption) Facts(r kv.Reader) ([]fact.Fact, error) {
 		return nil, nil
 	}
 	if last := LastAdoption(r); last != a.After {
-		return nil, refuse(Stale, "after %d: the rules in force were adopted at sequence %d: look at them, and decide anew", a.After, last)
+		return nil, refuse(Stale, "after %d: the current rules were adopted at sequence %d: review them and try again", a.After, last)
 	}
 	if from, differ := rules.ZonesDifferFrom(inForce.Zone, a.Rules.Zone); differ && a.Steps != 0 && from <= a.Steps {
-		return nil, refuse(Malformed, "rules.zone: local times that differ from %v on: they are fixed up to %v, as steps were counted by them", from, a.Steps)
+		return nil, refuse(Malformed, "rules.zone: the change affects local times from %v on: "+
+			"local times up to %v cannot change because steps were already counted with them", from, a.Steps)
 	}
 	return []fact.Fact{a.RulesAdopted}, nil
 }
@@ -54,11 +55,13 @@ func MayFinish(r kv.Reader, now fact.UnixMilli) error {
 	in, _ := windowInForce(r)
 	switch folds := roster.Now(r); {
 	case now > folds.Add(clocksAgree) || folds > now.Add(clocksAgree):
-		return refuse(Closed, "time: the log's is %v and the gateway's %v: want at most %v between them: correct-time", folds, now, clocksAgree)
+		return refuse(Closed, "time: the log's time is %v and the gateway's clock shows %v: want a difference of at most %v: "+
+			"fix the clock, or run `pinfold admin correct-time now`", folds, now, clocksAgree)
 	case in.Closes == 0:
-		return refuse(Closed, "the Games have no closing: `pinfold admin wind-down` closes them")
+		return refuse(Closed, "the Games have no closing time: close them with `pinfold admin wind-down`")
 	case rules.Open(in, now) || rules.Open(in, folds) || now < in.Closes:
-		return refuse(Closed, "the Games are open, or take late deliveries yet: they close at %v, and take them until %v", in.Closes, in.Closes.Add(in.UploadGrace))
+		return refuse(Closed, "the Games are still open or accepting late deliveries: they close at %v and accept deliveries until %v",
+			in.Closes, in.Closes.Add(in.UploadGrace))
 	}
 	return nil
 }

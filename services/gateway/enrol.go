@@ -16,14 +16,14 @@ func Register(r kv.Reader, as fact.PinRegistered, ids []fact.PinID, keys []fact.
 	asked := make(map[fact.PinID]bool, len(ids))
 	for i, key := range keys {
 		if key.PinID() != ids[i] {
-			return nil, refuse(KeyMismatch, "pins[%d]: pin %v: the first 8 bytes of the SHA-256 of its key are %v", i, ids[i], key.PinID())
+			return nil, refuse(KeyMismatch, "pins[%d]: pin %v: id does not match the key: the first 8 bytes of the key's SHA-256 are %v", i, ids[i], key.PinID())
 		}
 		if statement.SmallOrder(key) {
-			return nil, refuse(Malformed, "pins[%d]: pin %v: its key is a point of small order, for which signatures can be made up", i, ids[i])
+			return nil, refuse(Malformed, "pins[%d]: pin %v: the key is a point of small order, so its signatures can be forged", i, ids[i])
 		}
 		pin, known := roster.PinByID(r, ids[i])
 		if known && pin.Key != key {
-			return nil, refuse(KeyMismatch, "pins[%d]: pin %v: registered already, with another key that has the same id", i, ids[i])
+			return nil, refuse(KeyMismatch, "pins[%d]: pin %v: already registered with a different key that has the same id", i, ids[i])
 		}
 		if known || asked[ids[i]] {
 			continue
@@ -51,7 +51,7 @@ type Pairing struct {
 // ever, and so is what Check found of the signature.
 func (p Pairing) Check(r kv.Reader, c Caller) error {
 	if p.Proof.Challenge != statement.Challenge(p.Games, p.Wearer, p.Random) {
-		return refuse(ChallengeExpired, "challenge: not the one that was made for wearer %v", p.Wearer)
+		return refuse(ChallengeExpired, "challenge: does not match the challenge issued for wearer %v", p.Wearer)
 	}
 	pin, err := inService(r, p.Proof.Pin, p.Wearer)
 	if err != nil {
@@ -72,7 +72,7 @@ func (p Pairing) Facts(r kv.Reader) ([]fact.Fact, error) {
 		return nil, err
 	}
 	if by, _ := roster.PinByID(r, p.AskedBy); by.Retired != 0 && LivesOn(r, p.AskedBy) != p.Asker {
-		return nil, refuse(ChallengeExpired, "challenge: the session that asked for it has ended: its pin %v was retired", p.AskedBy)
+		return nil, refuse(ChallengeExpired, "challenge: the session that requested it has ended because its pin %v was retired", p.AskedBy)
 	}
 	return []fact.Fact{p.fact()}, nil
 }
@@ -85,7 +85,7 @@ func (p Pairing) fact() fact.PinPaired {
 func Pairable(r kv.Reader, id fact.PinID, w fact.WearerID) (roster.Pin, error) {
 	pin, err := inService(r, id, w)
 	if err == nil && pin.Paired != 0 && pin.Wearer != w {
-		return pin, refuse(PairedElsewhere, "pin %v: paired with another wearer, for ever", id)
+		return pin, refuse(PairedElsewhere, "pin %v: permanently paired with another wearer", id)
 	}
 	return pin, err
 }
@@ -129,7 +129,7 @@ func ReportLost(r kv.Reader, pins []fact.PinID, w fact.WearerID, by fact.Order) 
 	var facts []fact.Fact
 	for _, id := range pins {
 		if pin, _ := roster.PinByID(r, id); pin.Paired == 0 || pin.Wearer != w {
-			return nil, refuse(UnknownPin, "pin %v: none of the wearer's", id)
+			return nil, refuse(UnknownPin, "pin %v: not paired with this wearer", id)
 		}
 		some, err := Retire(r, fact.PinRetired{Pin: id, Reason: fact.RetiredLost, Order: by})
 		if err != nil {

@@ -60,7 +60,7 @@ func (Core) Step(tx kv.Tx, e fact.Entry) []fact.Fact {
 	case fact.RulesAdopted:
 		v, err := json.Marshal(f.Rules)
 		if err != nil {
-			panic(fmt.Sprintf("gateway: rules as JSON: %v", err)) // a struct of numbers and strings
+			panic(fmt.Sprintf("gateway: encode rules as JSON: %v", err)) // a struct of numbers and strings
 		}
 		tx.Put(bucketRules, rulesKey, v)
 		tx.Put(bucketRules, windowKey, rules.AppendWindow(nil, rules.WindowOf(f.Rules)))
@@ -134,7 +134,7 @@ func RulesInForce(r kv.Reader) (fact.Rules, bool) {
 	}
 	var inForce fact.Rules
 	if err := json.Unmarshal(v, &inForce); err != nil {
-		panic(fmt.Sprintf("gateway: rules in the view: %v", err)) // Step wrote them
+		panic(fmt.Sprintf("gateway: decode rules from the view: %v", err)) // Step wrote them
 	}
 	return inForce, true
 }

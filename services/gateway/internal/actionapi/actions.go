@@ -70,16 +70,16 @@ func (h *Handler) RefuseAct(ctx context.Context, req *gatewayv1.RefuseActRequest
 		}
 		if by, known := v.Session(one.Session); known && by.Made <= own.Made {
 			return nil, serve.Errorf(codes.PermissionDenied, gatewayv1.Reason_REASON_NOT_ALLOWED,
-				"id: the session that asked for it was made at %v: only an older one can refuse it", by.Made)
+				"id: the session that requested this action was created at %v: only an older session can refuse it", by.Made)
 		}
 		if err := v.Refuse(ctx, one.ID); errors.Is(err, vault.ErrTooLate) {
-			return nil, serve.Errorf(codes.FailedPrecondition, gatewayv1.Reason_REASON_STALE, "id: it is done, or being done")
+			return nil, serve.Errorf(codes.FailedPrecondition, gatewayv1.Reason_REASON_STALE, "id: too late to refuse: the action is in progress or complete")
 		} else if err != nil && !errors.Is(err, vault.ErrEnded) {
 			return nil, rpcerr.FromVault(err)
 		}
 		return &gatewayv1.RefuseActResponse{}, nil
 	}
-	return nil, serve.Errorf(codes.NotFound, gatewayv1.Reason_REASON_NOT_ALLOWED, "id %.80q: no act of the wearer's has it", req.GetId())
+	return nil, serve.Errorf(codes.NotFound, gatewayv1.Reason_REASON_NOT_ALLOWED, "id %.80q: the wearer has no action with this id", req.GetId())
 }
 
 // keepPaired stands behind the pin in a report that waits, where the pins are to be kept that its sessions had paired.

@@ -40,7 +40,7 @@ func (h *Handler) Run(ctx context.Context) error {
 			continue
 		}
 		if eventlog.Noteworthy(failures) {
-			h.Logger.Warn("what a session had asked for was not done, trying again", "error", err)
+			h.Logger.Warn("a pending account action failed, retrying", "error", err)
 		}
 		failures++
 	}
@@ -84,7 +84,7 @@ func (h *Handler) do(ctx context.Context, id vault.ActID, now fact.UnixMilli) er
 		}
 	}
 	if status.Code(err) == codes.FailedPrecondition { // it was refused, and would be for ever
-		h.Logger.Warn("what a session had asked for cannot be done, and is given up", "error", err)
+		h.Logger.Warn("a pending account action was rejected and will not be retried", "error", err)
 		err = nil
 	}
 	if err != nil {

@@ -108,7 +108,7 @@ func (h *Handler) ListCheckpointKeys(context.Context, *gatewayv1.ListCheckpointK
 func (h *Handler) ProveInclusion(ctx context.Context, req *gatewayv1.ProveInclusionRequest) (*gatewayv1.ProveInclusionResponse, error) {
 	seq, size := fact.Seq(req.GetSeq()), fact.Seq(req.GetSize())
 	if seq == 0 || seq > size {
-		return nil, serve.Malformed("seq", fmt.Errorf("%d: want 1 to size, which is %d", seq, size))
+		return nil, serve.Malformed("seq", fmt.Errorf("%d: want a value from 1 to size (%d)", seq, size))
 	}
 	if err := h.index.Wait(ctx, "size", req.GetSize()); err != nil {
 		return nil, err
@@ -130,7 +130,7 @@ func (h *Handler) ProveInclusion(ctx context.Context, req *gatewayv1.ProveInclus
 func (h *Handler) ProveConsistency(ctx context.Context, req *gatewayv1.ProveConsistencyRequest) (*gatewayv1.ProveConsistencyResponse, error) {
 	from, to := fact.Seq(req.GetFromSize()), fact.Seq(req.GetToSize())
 	if from == 0 || from > to {
-		return nil, serve.Malformed("from_size", fmt.Errorf("%d: want 1 to to_size, which is %d", from, to))
+		return nil, serve.Malformed("from_size", fmt.Errorf("%d: want a value from 1 to to_size (%d)", from, to))
 	}
 	if err := h.index.Wait(ctx, "to_size", req.GetToSize()); err != nil {
 		return nil, err
@@ -181,7 +181,7 @@ func (h *Handler) GetCertificate(ctx context.Context, req *gatewayv1.GetCertific
 	}
 	certificate, err := h.issue(ctx, found, req.GetShortForm())
 	if errors.Is(err, evidence.ErrTooLarge) {
-		return nil, serve.Errorf(codes.FailedPrecondition, gatewayv1.Reason_REASON_UPLOAD_TOO_LARGE, "%v: ask for the short form", err)
+		return nil, serve.Errorf(codes.FailedPrecondition, gatewayv1.Reason_REASON_UPLOAD_TOO_LARGE, "%v: request the short form instead", err)
 	}
 	if err != nil {
 		return nil, err
@@ -228,7 +228,7 @@ func awarded(awards *rewardsv1.GetAwardsResponse, what evidence.Award) bool {
 
 // NotAwarded returns the gRPC error for an award that the wearer does not hold.
 func NotAwarded(what evidence.Award) error {
-	return serve.Errorf(codes.NotFound, gatewayv1.Reason_REASON_NOT_AWARDED, "award %v: the wearer does not hold it", what)
+	return serve.Errorf(codes.NotFound, gatewayv1.Reason_REASON_NOT_AWARDED, "award %v: the wearer has not earned it", what)
 }
 
 // issue issues a certificate under the newest checkpoint.

@@ -77,7 +77,7 @@ func auditError(err error) error {
 		return serve.Errorf(codes.Unavailable, gatewayv1.Reason_REASON_AUDIT_PAUSED, "%s", folders.ReplaceAllString(paused.Error(), ""))
 	}
 	if _, ok := errors.AsType[*view.DamagedError](err); ok {
-		return serve.Errorf(codes.Unavailable, gatewayv1.Reason_REASON_AUDIT_PAUSED, "the Merkle tree is damaged, and is being rebuilt")
+		return serve.Errorf(codes.Unavailable, gatewayv1.Reason_REASON_AUDIT_PAUSED, "the Merkle tree is corrupt and is being rebuilt")
 	}
 	return err
 }
@@ -94,13 +94,13 @@ func (x *Index) Metrics() []prometheus.Collector {
 		return 0
 	}
 	return []prometheus.Collector{
-		one("pinfold_notary_seq", "The sequence of the log up to which every fact is in the Merkle tree.",
+		one("pinfold_notary_seq", "Log sequence up to which all facts are in the Merkle tree.",
 			func(n notary.Numbers) uint64 { return uint64(n.At) }),
-		one("pinfold_notary_signed_seq", "Facts that the newest checkpoint of this gateway covers.",
+		one("pinfold_notary_signed_seq", "Number of facts covered by this gateway's newest checkpoint.",
 			func(n notary.Numbers) uint64 { return uint64(n.Signed) }),
 		one("pinfold_notary_paused", "1 while the Merkle tree cannot grow.", func(n notary.Numbers) uint64 { return flag(n.Paused) }),
 		one("pinfold_notary_signs", "1 while this gateway signs checkpoints.", func(n notary.Numbers) uint64 { return flag(n.Signs) }),
-		one("pinfold_checkpoint_keys_differ", "Keys in the list that signed another tree than this gateway's.",
+		one("pinfold_checkpoint_keys_differ", "Number of listed checkpoint keys that signed a Merkle tree different from this gateway's.",
 			func(n notary.Numbers) uint64 { return uint64(n.Differ) }),
 	}
 }

@@ -127,7 +127,7 @@ func (s *Authenticator) RefreshSecrets(ctx context.Context) error {
 			now = err.Error()
 		}
 		if now != said && err != nil {
-			s.logger.Warn("the secrets cannot be read again: those of before stay in use", "error", err)
+			s.logger.Warn("reloading the secrets failed; the previous secrets stay in use", "error", err)
 		}
 		said = now
 	}
@@ -137,7 +137,7 @@ func (s *Authenticator) RefreshSecrets(ctx context.Context) error {
 func (s *Authenticator) PublicKeys() []byte {
 	keys, err := s.secrets.Secrets().Tokens.JWKS()
 	if err != nil {
-		s.logger.Warn("the public keys of tokens cannot be written", "error", err)
+		s.logger.Warn("encoding the public keys for access tokens failed", "error", err)
 	}
 	return keys
 }
@@ -169,7 +169,7 @@ func (s *Authenticator) open(ctx context.Context, token string, now time.Time) (
 	tries := s.callers.AnonymousTries(ctx)
 	if !tries.Allowed() {
 		return gate.Caller{}, serve.Errorf(codes.ResourceExhausted, gatewayv1.Reason_REASON_RATE_LIMITED,
-			"authorization: not looked at: more bad tokens came from this address than apps make: come again later")
+			"authorization: not checked because this address sent too many invalid tokens: try again later")
 	}
 	c, err := gate.Open(s.secrets.Secrets(), token, s.games, s.epoch, now)
 	if err != nil {
@@ -198,7 +198,7 @@ func CheckSession(runner *fold.Runner, t access.Token) (lostPin bool, err error)
 }
 
 func sessionEnded(why string) error {
-	return serve.Errorf(codes.Unauthenticated, gatewayv1.Reason_REASON_SESSION_ENDED, "session: it has ended: %s: open another one, with a pin", why)
+	return serve.Errorf(codes.Unauthenticated, gatewayv1.Reason_REASON_SESSION_ENDED, "session: ended because %s: open a new session with a pin", why)
 }
 
 // IssueToken returns the session with a new access token. at is when the session was opened or renewed.

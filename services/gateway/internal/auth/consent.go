@@ -63,11 +63,11 @@ func (s *Authenticator) Consent(ctx context.Context, w Action, signed string) er
 	}
 	return serve.ErrorTelling(map[string]string{"act": a.ID.String(), "due_ms": strconv.FormatInt(int64(a.Due), 10)},
 		codes.FailedPrecondition, gatewayv1.Reason_REASON_YOUNG_SESSION,
-		"session: made at %v: while an older one lives, that waits until %v, and the older one may refuse it", own.Made, a.Due)
+		"session: created at %v: because an older session is still open, this action waits until %v and the older session can refuse it", own.Made, a.Due)
 }
 
 func actRefused() error {
-	return serve.Errorf(codes.FailedPrecondition, gatewayv1.Reason_REASON_ACT_REFUSED, "an older session of the wearer has refused it")
+	return serve.Errorf(codes.FailedPrecondition, gatewayv1.Reason_REASON_ACT_REFUSED, "an older session of the wearer refused this action")
 }
 
 // young returns whether the session is younger than a day while an older one lives, and from when on it is not.

@@ -62,7 +62,7 @@ func (s *Authenticator) Reasons() (reasons []string) {
 func (s *Authenticator) Metrics() []prometheus.Collector {
 	made := func(key string, when func() time.Time) prometheus.Collector {
 		return prometheus.NewGaugeFunc(prometheus.GaugeOpts{
-			Name: "pinfold_key_made_timestamp_seconds", Help: "When the newest of the keys was made that turn once a day: of the day, for cards, and of access tokens.",
+			Name: "pinfold_key_made_timestamp_seconds", Help: "Creation time of the newest vault key or access token key. Both rotate daily.",
 			ConstLabels: prometheus.Labels{"key": key},
 		}, func() float64 { return float64(max(0, when().Unix())) })
 	}
@@ -86,7 +86,7 @@ func (s *Authenticator) Metrics() []prometheus.Collector {
 			}
 			return 1
 		}),
-		serve.Gauge("pinfold_vault_records", "Records of the vault, and traces of those that were removed, which this gateway holds in memory.", s.vault.Records),
+		serve.Gauge("pinfold_vault_records", "Number of vault records in this gateway's memory, including tombstones of deleted records.", s.vault.Records),
 		made("day", func() time.Time {
 			at, _ := vault.KeyMade(s.vault.Keys) // an error is the age of all time, and so noticed
 			return at

@@ -112,7 +112,7 @@ func (r *replicas) keepAsking(ctx context.Context, one *replica, logger *slog.Lo
 		}
 		before, after := r.heard(one, said, err)
 		if after != before {
-			logger.Info("a replica stands otherwise", "replica", r.service+" at "+one.address, "was", before.String(), "is", after.String(),
+			logger.Info("replica health changed", "replica", r.service+" at "+one.address, "was", before.String(), "is", after.String(),
 				"seq", uint64(said.Seq), "error", err)
 		}
 		select {
@@ -242,7 +242,7 @@ func (r *replicas) gaveUp(told error) error {
 	if status.Code(told) == codes.Unavailable {
 		return told
 	}
-	return status.Errorf(codes.Unavailable, "no replica of %s answers", r.service)
+	return status.Errorf(codes.Unavailable, "no replica of %s is responding", r.service)
 }
 
 func left(ctx context.Context) time.Duration {
@@ -252,7 +252,7 @@ func left(ctx context.Context) time.Duration {
 
 // NewStream implements grpc.ClientConnInterface.
 func (r *replicas) NewStream(_ context.Context, _ *grpc.StreamDesc, method string, _ ...grpc.CallOption) (grpc.ClientStream, error) {
-	return nil, status.Errorf(codes.Unimplemented, "%s: reads of services are no streams", method)
+	return nil, status.Errorf(codes.Unimplemented, "%s: streaming calls to backend services are not supported", method)
 }
 
 // standings returns how the replicas stand that were asked so far.

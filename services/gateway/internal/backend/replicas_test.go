@@ -238,7 +238,7 @@ func TestAllFrozen(t *testing.T) {
 		for range 2 { // before and after they are left
 			for within := 5 * time.Second; within > 2*leastShare; within -= 97 * time.Millisecond {
 				took, err := readOnce(r, within)
-				if status.Code(err) != codes.Unavailable || !strings.Contains(err.Error(), "no replica of tap answers") || took >= within {
+				if status.Code(err) != codes.Unavailable || !strings.Contains(err.Error(), "no replica of tap is responding") || took >= within {
 					t.Errorf("got %v after %v, want that no replica answers, before %v", err, took, within)
 				}
 			}

@@ -68,7 +68,7 @@ func Dial(as *certs.Identity, within map[string]grpc.ClientConnInterface, tap, r
 			}
 			if as == nil && serve.BeyondLoopback(address) {
 				s.Close()
-				return nil, fmt.Errorf("service %s at %.80q: want a loopback address, or certificates: --tls-ca", service.name, address)
+				return nil, fmt.Errorf("service %s at %.80q: use a loopback address, or configure TLS with --tls-ca", service.name, address)
 			}
 			secured := grpc.WithTransportCredentials(as.To(service.name))
 			conn, err := grpc.NewClient("passthrough:///"+address, slices.Concat(dialOptions(), []grpc.DialOption{secured}, reach)...)

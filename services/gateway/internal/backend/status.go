@@ -38,7 +38,7 @@ func (s *Services) Metrics() []prometheus.Collector { return []prometheus.Collec
 type replicaMetrics struct{ services *Services }
 
 var descReplicas = prometheus.NewDesc("pinfold_replicas",
-	"Replicas of a service by how they stand, as this gateway sees them: fresh, behind, not_serving or silent.", []string{"of", "standing"}, nil)
+	"Number of replicas of a service in each health state, as seen by this gateway: fresh, behind, not_serving or silent.", []string{"of", "standing"}, nil)
 
 // Describe implements prometheus.Collector.
 func (m replicaMetrics) Describe(to chan<- *prometheus.Desc) { to <- descReplicas }

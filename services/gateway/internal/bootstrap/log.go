@@ -71,19 +71,19 @@ const (
 func (s situation) next() (step, error) {
 	switch {
 	case s.signed && !s.key:
-		return 0, s.refuse("%s holds what a key signed, and not the key: it was lost. Put it back from a copy; or move the folder away and "+
-			"start with --join, and publish the new key", s.keys)
+		return 0, s.refuse("%s contains signed checkpoints, but the key that signed them is missing. Restore the key from a "+
+			"backup, or move the directory away, start with --join and publish the new key", s.keys)
 	case s.signed && s.log != begunLog:
-		return 0, s.refuse("this gateway signed checkpoints, as %s remembers, and there is no log: it was lost. Put it back from a copy. "+
-			"To begin anew all the same, move the whole data folder away", s.keys)
+		return 0, s.refuse("%s shows that this gateway has signed checkpoints, but the log is missing. Restore the log from a "+
+			"backup. To start a new log instead, move the whole data directory away", s.keys)
 	case s.begin && s.log != begunLog && s.others != "":
-		return 0, s.refuse("%s, and there is no log: it was lost. Put it back from a copy. To begin anew all the same, remove each "+
-			"key: pinfold checkpoint-keys remove", s.others)
+		return 0, s.refuse("%s, but the log is missing. Restore the log from a backup. To start a new log "+
+			"instead, remove each key with: pinfold checkpoint-keys remove", s.others)
 	case !s.key && s.log == begunLog && s.join, !s.key && s.log != begunLog && s.begin:
 		return makeKey, nil
 	case !s.key && s.log == begunLog:
-		return 0, s.refuse("%s holds none, and the log has begun. If the folder was lost, put it back from a copy. A new gateway, or "+
-			"one whose folder is lost for good, makes a key with --join", s.keys)
+		return 0, s.refuse("%s contains no key, but the log already exists. If the directory was lost, restore it from a backup. For a "+
+			"new gateway, or if the directory cannot be restored, create a key with --join", s.keys)
 	case s.log == begunLog:
 		return goOn, nil
 	case s.begin:
@@ -91,7 +91,7 @@ func (s situation) next() (step, error) {
 	case s.key || s.join:
 		return await, nil
 	}
-	return 0, s.refuse("%s holds none, and there is no log. The first gateway of new Games starts with --begin, any other with --join", s.keys)
+	return 0, s.refuse("%s contains no key, and there is no log. Start the first gateway of new Games with --begin, and any other gateway with --join", s.keys)
 }
 
 func (situation) refuse(format string, args ...any) error {
@@ -120,7 +120,7 @@ func OpenLog(ctx context.Context, c Options, keys *Keys) (log *eventlog.JetStrea
 			case makeLog:
 				err = makeTheLog(ctx, c)
 			case await:
-				err = fmt.Errorf("%w: another gateway makes it", eventlog.ErrNoLog)
+				err = fmt.Errorf("%w: waiting for another gateway to create it", eventlog.ErrNoLog)
 			}
 		}
 		return err
@@ -162,8 +162,8 @@ func survey(ctx context.Context, c Options, keys *Keys) (s situation, log *event
 // with it what was accepted.
 func enoughReplicas(log *eventlog.JetStream, want int) error {
 	if got := log.Replicas(); got < want {
-		return fmt.Errorf("--replicas %d was given, and %d keep the stream %s: have the stream kept by %d "+
-			"(nats stream edit %s --replicas %d), or give --replicas %d", want, got, log.Name(), want, log.Name(), want, got)
+		return fmt.Errorf("--replicas %d exceeds the replica count (%d) of stream %s: raise the count to %d "+
+			"(nats stream edit %s --replicas %d), or use --replicas %d", want, got, log.Name(), want, log.Name(), want, got)
 	}
 	return nil
 }
@@ -183,7 +183,7 @@ func signedByOthers(ctx context.Context, c Options) (string, error) {
 	}
 	for _, l := range all {
 		if name, err := l.Name(); err == nil && l.Newest != "" && !l.Removed {
-			return "checkpoint key " + name + " of the list has signed for these Games", nil
+			return "checkpoint key " + name + " in the key list has signed checkpoints for these Games", nil
 		}
 	}
 	return "", nil
@@ -219,10 +219,10 @@ func genesis(ctx context.Context, c Options, log eventlog.Log) error {
 			return nil
 		}
 		if !errors.Is(err, eventlog.ErrConflict) && !errors.Is(err, eventlog.ErrUnanswered) && !errors.Is(err, eventlog.ErrNotStored) {
-			return fmt.Errorf("begin the log: %w", err)
+			return fmt.Errorf("initialise the log: %w", err)
 		}
 		if eventlog.Noteworthy(failures) {
-			c.Logger.Warn("the log cannot be begun, trying again", "failures", failures+1, "error", err)
+			c.Logger.Warn("initialising the log failed, retrying", "failures", failures+1, "error", err)
 		}
 		if !sleep.For(ctx, backoff.Delay(failures)) { // another gateway was first, or nobody knows yet: look again
 			return ctx.Err()

@@ -147,30 +147,30 @@ func TestNextStep(t *testing.T) {
 		want step
 		says string // "" = it is no error
 	}{
-		{noLog, 0, 0, "The first gateway of new Games starts with --begin"},
+		{noLog, 0, 0, "Start the first gateway of new Games with --begin"},
 		{noLog, begin, makeKey, ""},
 		{noLog, join, await, ""},
 		{noLog, begin | join, makeKey, ""},
 		{noLog, key, await, ""},
 		{noLog, key | begin, makeLog, ""},
 		{noLog, key | join, await, ""},
-		{noLog, key | signed, 0, "there is no log: it was lost"},
-		{noLog, key | signed | begin | join, 0, "there is no log: it was lost"},
-		{noLog, signed | begin | join, 0, "and not the key: it was lost"},
-		{emptyLog, 0, 0, "The first gateway of new Games starts with --begin"},
+		{noLog, key | signed, 0, "but the log is missing"},
+		{noLog, key | signed | begin | join, 0, "but the log is missing"},
+		{noLog, signed | begin | join, 0, "but the key that signed them is missing"},
+		{emptyLog, 0, 0, "Start the first gateway of new Games with --begin"},
 		{emptyLog, begin, makeKey, ""},
 		{emptyLog, join, await, ""},
 		{emptyLog, key, await, ""},
 		{emptyLog, key | begin, makeLog, ""},
-		{emptyLog, key | signed | begin, 0, "there is no log: it was lost"},
-		{begunLog, 0, 0, "makes a key with --join"},
-		{begunLog, begin, 0, "makes a key with --join"},
+		{emptyLog, key | signed | begin, 0, "but the log is missing"},
+		{begunLog, 0, 0, "create a key with --join"},
+		{begunLog, begin, 0, "create a key with --join"},
 		{begunLog, join, makeKey, ""},
 		{begunLog, begin | join, makeKey, ""},
 		{begunLog, key, goOn, ""},
 		{begunLog, key | begin, goOn, ""},
 		{begunLog, key | signed | begin | join, goOn, ""},
-		{begunLog, signed | begin | join, 0, "and not the key: it was lost"},
+		{begunLog, signed | begin | join, 0, "but the key that signed them is missing"},
 	} {
 		s := situation{keys: "DIR", log: tt.log, key: tt.is&key > 0, signed: tt.is&signed > 0, begin: tt.is&begin > 0, join: tt.is&join > 0}
 		got, err := s.next()
@@ -281,7 +281,7 @@ func TestFewerReplicas(t *testing.T) {
 	if errors.Is(err, eventlog.ErrUnreachable) || err == nil {
 		t.Fatalf("got %v, want an error that is final", err)
 	}
-	for _, part := range []string{"--replicas 3 was given", "1 keep the stream PINFOLD_tokyo2020_1", "--replicas 1"} {
+	for _, part := range []string{"--replicas 3 exceeds", "replica count (1) of stream PINFOLD_tokyo2020_1", "--replicas 1"} {
 		if !strings.Contains(err.Error(), part) {
 			t.Errorf("got %q, want %q in it", err, part)
 		}

@@ -68,7 +68,7 @@ func (h *Handler) SetCard(ctx context.Context, req *gatewayv1.SetCardRequest) (*
 	version, err := h.Vault.SetCard(ctx, w, req.GetReplaces(), content)
 	if stale, ok := errors.AsType[*vault.StaleError](err); ok {
 		return nil, serve.ErrorTelling(map[string]string{"version": strconv.FormatUint(stale.Version, 10)},
-			codes.FailedPrecondition, gatewayv1.Reason_REASON_STALE, "replaces: %d: the card has version %d: read it again", req.GetReplaces(), stale.Version)
+			codes.FailedPrecondition, gatewayv1.Reason_REASON_STALE, "replaces: %d: the card is now at version %d: read it again", req.GetReplaces(), stale.Version)
 	}
 	if err != nil {
 		return nil, rpcerr.FromVault(err)

@@ -45,7 +45,7 @@ type Keeper struct {
 func New(o Options) *Keeper {
 	return &Keeper{Options: o, began: time.Now(), jumps: prometheus.NewCounter(prometheus.CounterOpts{
 		Name: "pinfold_clock_jumps_total",
-		Help: "Times that the clock of this gateway's machine went ahead by more than a minute, or was found a day ahead at the start.",
+		Help: "Number of times this machine's clock jumped forward by more than a minute, or was a day ahead at startup.",
 	})}
 }
 
@@ -59,7 +59,7 @@ func (k *Keeper) Run(ctx context.Context) error {
 	defer ticker.Stop()
 	for {
 		if err := k.claimTime(ctx); err != nil && ctx.Err() == nil {
-			k.Logger.Warn("the time was not written, trying again", "error", err)
+			k.Logger.Warn("writing the time to the log failed, retrying", "error", err)
 		}
 		select {
 		case <-ticker.C:
@@ -102,13 +102,13 @@ func (k *Keeper) next(folds fact.UnixMilli, corrected fact.Seq) (claim, last fac
 	switch v {
 	case jumped:
 		k.jumps.Inc()
-		k.Logger.Warn("the clock of this machine went ahead and is believed: if it is wrong, set it, and then "+correctTime,
+		k.Logger.Warn("the system clock jumped forward and the new time was accepted: if it is wrong, fix the clock, then run "+correctTime,
 			"clock", r.wall.String(), "expected", due.String())
 	case doubted:
 		k.jumps.Inc()
-		k.Logger.Warn("the clock of this machine is too far ahead to be believed at once", "why", k.claims.doubt.String())
+		k.Logger.Warn("the system clock is too far ahead to be trusted yet", "why", k.claims.doubt.String())
 	case believed:
-		k.Logger.Warn("the clock of this machine has said so for an hour and is believed: if it is wrong, set it, and then "+correctTime,
+		k.Logger.Warn("the system clock has stayed ahead for an hour and is now trusted: if it is wrong, fix the clock, then run "+correctTime,
 			"clock", r.wall.String(), "expected", due.String())
 	}
 	return claim, k.claims.last
@@ -132,8 +132,8 @@ func (k *Keeper) Reasons() []string {
 }
 
 func (d doubt) String() string {
-	return fmt.Sprintf("the clock showed %v where %v was expected: the log's time goes on from there until the clock has said so for an hour; "+
-		"set the clock if it is wrong, or the time of the log at once if it is right: "+correctTime, d.wall, d.due)
+	return fmt.Sprintf("the system clock showed %v instead of the expected %v: the log continues from the expected time until the clock "+
+		"has stayed ahead for an hour; if the clock is wrong, fix it; if it is right, run "+correctTime, d.wall, d.due)
 }
 
 // correctTime is how an operator sets the log's time.

@@ -244,7 +244,7 @@ func TestKeepTimeGlitch(t *testing.T) {
 		gatewaytest.Advance(10*time.Minute + time.Second)
 		clock.set(15 * 365 * day)
 		gatewaytest.Advance(20 * time.Second)
-		want := []string{"the clock showed "}
+		want := []string{"the system clock showed "}
 		if got := a.reasons(); len(got) != 1 || !strings.HasPrefix(got[0], want[0]) || !strings.Contains(got[0], "correct-time") ||
 			!strings.Contains(got[0], gatewaytest.Now().String()[:10]) || !strings.Contains(got[0], clock.now().String()[:10]) {
 			t.Errorf("/readyz says %q, want both times and what helps", got)

@@ -99,7 +99,7 @@ type Pending struct {
 func NewCommitter(log eventlog.Log, logger *slog.Logger) *Committer {
 	return &Committer{
 		log: log, logger: logger, wake: make(chan struct{}, 1), batches: newBatches(),
-		outage:   &outage{logger: logger, what: "statements are not known to be stored", over: "statements are stored again"},
+		outage:   &outage{logger: logger, what: "the write of statements was not confirmed", over: "writes of statements have recovered"},
 		inFlight: make(map[[32]byte]*passage), memory: newMemory(), largest: eventlog.MaxBatch,
 	}
 }
@@ -142,8 +142,8 @@ func (c *Committer) find(key [32]byte) *Pending {
 }
 
 var (
-	errOverloaded = errors.New("too many statements wait for the log")
-	errEnded      = errors.New("the gateway stops")
+	errOverloaded = errors.New("too many statements are waiting to be written to the log")
+	errEnded      = errors.New("the gateway is shutting down")
 )
 
 // submit takes a fact on its way, which belongs to that span; "" = to none. The key identifies the statement: of two with the same key,
@@ -339,7 +339,7 @@ func (c *Committer) learn(largest int, err error) {
 	defer c.mu.Unlock()
 	if largest < c.largest {
 		c.largest = largest
-		c.logger.Warn("the server takes smaller batches only than the log needs under load", "statements", largest, "error", err)
+		c.logger.Warn("the NATS server's batch size limit is lower than the log needs under load", "statements", largest, "error", err)
 	}
 }
 
@@ -380,7 +380,7 @@ func (c *Committer) Observe(msgs []eventlog.Message) {
 }
 
 func (c *Committer) forgot(at fact.Seq) {
-	c.logger.Error("the log lost its end and grew anew: what was known to be stored is forgotten", "seq", uint64(at))
+	c.logger.Error("the end of the log was lost and overwritten: cleared the deduplication cache", "seq", uint64(at))
 }
 
 // finish answers the passages of a batch whose last fact has the given sequence, or none of which is known to be stored.

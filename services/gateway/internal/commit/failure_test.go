@@ -123,7 +123,7 @@ func TestCommitterRests(t *testing.T) {
 		if got := strings.Count(text, "level=WARN"); got != 4 { // at once, and every 10 s
 			t.Errorf("got %d warnings in %v, want 4:\n%s", got, outage, text)
 		}
-		for _, want := range []string{"no responders", "statements are stored again", "failures="} {
+		for _, want := range []string{"no responders", "writes of statements have recovered", "failures="} {
 			if !strings.Contains(text, want) {
 				t.Errorf("got no %q in:\n%s", want, text)
 			}

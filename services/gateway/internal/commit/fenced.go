@@ -68,8 +68,8 @@ func NewFencedWriter(log eventlog.Log, runner *fold.Runner, family fact.Family, 
 		log: log, runner: runner, family: family, turn: make(chan struct{}, 1), largest: eventlog.MaxBatch,
 		ahead: map[fact.PinID]fact.Seq{},
 		outage: &outage{
-			logger: logger, what: "facts of " + string(family) + " are not known to be stored",
-			over: "facts of " + string(family) + " are stored again",
+			logger: logger, what: "the write of " + string(family) + " facts was not confirmed",
+			over: "writes of " + string(family) + " facts have recovered",
 		},
 	}
 }

@@ -10,7 +10,7 @@ import (
 func newBatches() prometheus.Histogram {
 	return prometheus.NewHistogram(prometheus.HistogramOpts{
 		Name:    "pinfold_committer_batch_statements",
-		Help:    "Statements in one batch that the committer sent to the log, stored or not.",
+		Help:    "Number of statements in each batch sent to the log, including batches that failed.",
 		Buckets: []float64{1, 2, 5, 10, 20, 50, 100, 200, 500, eventlog.MaxBatch},
 	})
 }
@@ -24,13 +24,13 @@ func (c *Committer) Waiting() int {
 
 // Metrics returns the batch size and queue length collectors.
 func (c *Committer) Metrics() []prometheus.Collector {
-	return []prometheus.Collector{c.batches, serve.Gauge("pinfold_committer_waiting", "Statements that wait for the log.", c.Waiting)}
+	return []prometheus.Collector{c.batches, serve.Gauge("pinfold_committer_waiting", "Number of statements waiting to be written to the log.", c.Waiting)}
 }
 
 // Metrics returns the collector for stalled writes.
 func (w *MonitoredLog) Metrics() []prometheus.Collector {
 	return []prometheus.Collector{
-		serve.Gauge("pinfold_writes_stopped_seconds", "For how long no write of this gateway has come back; 0 = none waits for longer than 5 s.", func() int {
+		serve.Gauge("pinfold_writes_stopped_seconds", "How long this gateway's writes to the log have been stalled; 0 if no write has waited longer than 5 s.", func() int {
 			d, _ := w.stopped()
 			return int(d.Seconds())
 		}),

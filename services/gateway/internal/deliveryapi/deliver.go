@@ -67,7 +67,7 @@ func (h *Handler) Deliver(ctx context.Context, req *gatewayv1.DeliverRequest) (*
 	statements := req.GetStatements()
 	if len(statements) > MaxUpload {
 		return nil, serve.Errorf(codes.InvalidArgument, gatewayv1.Reason_REASON_UPLOAD_TOO_LARGE,
-			"statements: %d: at most %d in one upload", len(statements), MaxUpload)
+			"statements: %d: exceeds the limit of %d per upload", len(statements), MaxUpload)
 	}
 	carrier := gate.CallerOf(ctx).Token.Pin
 	d := &delivery{
@@ -173,7 +173,7 @@ func (h *Handler) admitKnown(d *delivery, final bool) (absent bool, err error) {
 	err = h.Runner.Query(func(_ fact.Seq, r view.Reader) error {
 		if _, known := roster.PinByID(r, d.carrier); !known {
 			absent = true
-			return serve.Errorf(codes.FailedPrecondition, gatewayv1.Reason_REASON_UNKNOWN_PIN, "pin %v, whose session delivers: not registered", d.carrier)
+			return serve.Errorf(codes.FailedPrecondition, gatewayv1.Reason_REASON_UNKNOWN_PIN, "pin %v of the delivering session: not registered", d.carrier)
 		}
 		for i, s := range d.statements {
 			if d.pending[i] != nil || d.refusals[i] != nil {
@@ -221,7 +221,7 @@ func refusalAnswer(err error) *gatewayv1.Answer {
 func (h *Handler) submit(key [32]byte, f fact.Fact, of string) (*commit.Pending, *gatewayv1.Answer) {
 	if pin, _ := authorOf(f); !h.limiter.allow(pin) {
 		return nil, commit.Refused(gatewayv1.Reason_REASON_RATE_LIMITED, true,
-			"pin "+pin.String()+": more statements than one pin makes: deliver the rest later")
+			"pin "+pin.String()+": statement rate limit exceeded: deliver the rest later")
 	}
 	t := h.Committer.Enqueue(key, f, of)
 	if t.Repeat {

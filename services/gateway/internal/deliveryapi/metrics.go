@@ -16,7 +16,7 @@ const (
 func newAdmissions() *prometheus.CounterVec {
 	v := prometheus.NewCounterVec(prometheus.CounterOpts{
 		Name: "pinfold_admission_total",
-		Help: "Statements that were answered: accepted, already_accepted, or the reason for which they were refused.",
+		Help: "Number of delivered statements by outcome: accepted, already_accepted, or the reason for refusal.",
 	}, []string{"outcome"})
 	v.WithLabelValues(outcomeAccepted) // so that both are there from the start, and rates have a zero to begin with
 	v.WithLabelValues(outcomeAlreadyAccepted)

@@ -57,7 +57,7 @@ func (h *Handler) CheckFriends(ctx context.Context, wearer, other fact.WearerID,
 		Wearer: wearer.String(), Other: other.String(), MinSeq: max(minSeq, uint64(h.Vault.Answered())),
 	}.Build())
 	if err == nil && pair.GetFriendship() == 0 {
-		err = serve.Errorf(codes.NotFound, gatewayv1.Reason_REASON_NOT_FRIENDS, "wearer %v: no friend of the one whose session asks", other)
+		err = serve.Errorf(codes.NotFound, gatewayv1.Reason_REASON_NOT_FRIENDS, "wearer %v: not a friend of the caller", other)
 	}
 	return err
 }
@@ -77,7 +77,7 @@ func (h *Handler) GetFriendship(ctx context.Context, req *tapv1.GetFriendshipReq
 // noFriendship is what the tap service says where there is none: others' friendships are answered alike.
 func noFriendship(cause uint64) error {
 	return serve.Errorf(codes.NotFound, gatewayv1.Reason_REASON_NOT_FRIENDS,
-		"friendship %d: none was formed by the fact of this sequence", cause)
+		"friendship %d: no friendship was formed at this sequence", cause)
 }
 
 // ListFriends implements GatewayService.

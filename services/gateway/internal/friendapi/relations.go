@@ -21,8 +21,8 @@ import (
 // and every gateway knows from then on that a card may have been withdrawn.
 
 var (
-	errSelf    = errors.New("want another wearer")
-	errNoBlock = errors.New("want the Block that it takes back")
+	errSelf    = errors.New("want a wearer other than the caller")
+	errNoBlock = errors.New("want the sequence of the Block to undo")
 )
 
 // GetPair implements GatewayService.
@@ -112,7 +112,7 @@ func (h *Handler) endedBefore(ctx context.Context, other fact.WearerID, f *tapv1
 	if err == nil && p.GetFriendship() != 0 {
 		err = serve.ErrorTelling(map[string]string{"friendship": strconv.FormatUint(p.GetFriendship(), 10)},
 			codes.FailedPrecondition, gatewayv1.Reason_REASON_STALE,
-			"friendship %d: it has ended, and the two are friends again: by friendship %d", f.GetFriendship(), p.GetFriendship())
+			"friendship %d: already ended; the two wearers are friends again in friendship %d", f.GetFriendship(), p.GetFriendship())
 	}
 	if err == nil { // whoever ended it may have died before the others heard of it
 		err = rpcerr.FromVault(h.Vault.Report(ctx, fact.Seq(p.GetSeq())))
@@ -198,7 +198,8 @@ func (h *Handler) sameOrder(ctx context.Context, f fact.Fact, p *tapv1.Pair) err
 		}
 	}
 	return serve.ErrorTelling(map[string]string{"last_block": strconv.FormatUint(last, 10)},
-		codes.FailedPrecondition, gatewayv1.Reason_REASON_STALE, "after: the wearer's last Block or Unblock of the other is %d: read again, and decide anew", last)
+		codes.FailedPrecondition, gatewayv1.Reason_REASON_STALE,
+		"after: the wearer's last Block or Unblock of the other wearer is at sequence %d: call GetPair and try again", last)
 }
 
 // withdraw writes a command down in the list of withdrawals, and then in the log.

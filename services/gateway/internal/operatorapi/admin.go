@@ -160,7 +160,7 @@ func (h *Handler) RevokeFriendship(ctx context.Context, req *gatewayv1.RevokeFri
 	}
 	if f.GetEnding() != logv1.Ending_ENDING_REVOKED {
 		return nil, serve.Errorf(codes.FailedPrecondition, gatewayv1.Reason_REASON_STALE,
-			"friendship %d: one of the two has ended it: only a current one can be revoked", req.GetFriendship())
+			"friendship %d: already ended by one of the wearers: only a current friendship can be revoked", req.GetFriendship())
 	}
 	return gatewayv1.ActResponse_builder{Seq: f.GetSeq(), Already: already}.Build(), nil
 }
@@ -243,7 +243,7 @@ func (h *Handler) GetRules(context.Context, *gatewayv1.GetRulesRequest) (*gatewa
 // AdoptRules implements OperatorService.
 func (h *Handler) AdoptRules(ctx context.Context, req *gatewayv1.AdoptRulesRequest) (*gatewayv1.ActResponse, error) {
 	if !req.HasRules() {
-		return nil, serve.Malformed("rules", errors.New("none: want all of them"))
+		return nil, serve.Malformed("rules", errors.New("missing: want the complete rules"))
 	}
 	adopted, err := eventlog.RulesFromProto(req.GetRules())
 	if err != nil {

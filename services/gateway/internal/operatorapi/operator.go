@@ -64,7 +64,7 @@ func (h *Handler) RegisterPins(ctx context.Context, req *gatewayv1.RegisterPinsR
 	pins := req.GetPins()
 	if len(pins) > eventlog.MaxBatch {
 		return nil, serve.Errorf(codes.InvalidArgument, gatewayv1.Reason_REASON_UPLOAD_TOO_LARGE,
-			"pins: %d: at most %d in one request", len(pins), eventlog.MaxBatch)
+			"pins: %d: exceeds the limit of %d per request", len(pins), eventlog.MaxBatch)
 	}
 	ids := make([]fact.PinID, len(pins))
 	keys := make([]fact.PublicKey, len(pins))

@@ -22,7 +22,7 @@ import (
 // find returns whom a request of the help desk is about: one of a wearer and a pin is given.
 func (h *Handler) find(ctx context.Context, wearer, pin string) (found gateway.Found, err error) {
 	if (wearer == "") == (pin == "") {
-		return found, serve.Malformed("wearer", errors.New("want a wearer or a pin, one of the two"))
+		return found, serve.Malformed("wearer", errors.New("want either a wearer or a pin"))
 	}
 	if wearer != "" {
 		id, err := serve.Wearer("wearer", wearer)

@@ -157,7 +157,7 @@ func (h *Handler) ChooseBackground(ctx context.Context, req *gatewayv1.ChooseBac
 	}
 	if !backend.HasBackground(awards, req.GetBackground()) {
 		return nil, serve.Errorf(codes.FailedPrecondition, gatewayv1.Reason_REASON_NOT_UNLOCKED,
-			"background %.80q: the wearer does not hold it", req.GetBackground())
+			"background %.80q: the wearer has not unlocked it", req.GetBackground())
 	}
 	seq, err := h.Committer.Write(ctx, fact.BackgroundChosen{
 		Wearer: wearer, Background: req.GetBackground(), Order: fact.Order{Session: gate.CallerOf(ctx).Token.Session},

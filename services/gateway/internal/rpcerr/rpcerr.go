@@ -46,11 +46,11 @@ func FromRefusal(err error) error {
 func FromVault(err error) error {
 	switch {
 	case errors.Is(err, vault.ErrEnded), errors.Is(err, vault.ErrNone):
-		return serve.Errorf(codes.FailedPrecondition, gatewayv1.Reason_REASON_SESSION_ENDED, "session: it has ended: open another one, with a pin")
+		return serve.Errorf(codes.FailedPrecondition, gatewayv1.Reason_REASON_SESSION_ENDED, "session: ended: open a new session with a pin")
 	case errors.Is(err, vault.ErrOther):
-		return serve.Errorf(codes.PermissionDenied, gatewayv1.Reason_REASON_NOT_ALLOWED, "session: another app has opened it")
+		return serve.Errorf(codes.PermissionDenied, gatewayv1.Reason_REASON_NOT_ALLOWED, "session: already opened by another app")
 	case errors.Is(err, vault.ErrReplayed):
-		return serve.Errorf(codes.FailedPrecondition, gatewayv1.Reason_REASON_STALE, "renewal: it was granted already: sign a new one")
+		return serve.Errorf(codes.FailedPrecondition, gatewayv1.Reason_REASON_STALE, "renewal: already used: sign a new renewal")
 	case errors.Is(err, vault.ErrTooOften):
 		return serve.Errorf(codes.ResourceExhausted, gatewayv1.Reason_REASON_RATE_LIMITED, "renewal: %v", vault.ErrTooOften)
 	case errors.Is(err, vault.ErrRetry):
@@ -64,7 +64,7 @@ func FromCode(err error) error {
 	for _, spent := range []error{vault.ErrEnded, vault.ErrOther, vault.ErrExpired, vault.ErrNoCode, vault.ErrNone, vault.ErrNotThere} {
 		if errors.Is(err, spent) {
 			return serve.Errorf(codes.FailedPrecondition, gatewayv1.Reason_REASON_CODE_SPENT,
-				"code: there is none of this text, or it was used, or its time is over: ask for another one")
+				"code: unknown, already used or expired: ask for a new code")
 		}
 	}
 	if errors.Is(err, vault.ErrRetry) {

@@ -37,7 +37,7 @@ func (h *Handler) BeginPairing(ctx context.Context, req *gatewayv1.BeginPairingR
 	}
 	switch withSession := gate.CallerOf(ctx).Token != nil; {
 	case withSession && req.GetCode() != "":
-		return nil, serve.Malformed("code", errors.New("want none beside a session"))
+		return nil, serve.Malformed("code", errors.New("not allowed in a request that has a session"))
 	case withSession:
 		action := auth.Action{Act: access.PairAnother, Kind: vault.ActPair, Text: pin.String(), Target: pin[:]}
 		err = h.Auth.Consent(ctx, action, req.GetConsent())
@@ -93,7 +93,7 @@ func (h *Handler) PairPin(ctx context.Context, req *gatewayv1.ProveRequest) (*ga
 	if one.AskedBy != (fact.PinID{}) {
 		switch _, err := h.Vault.Find(ctx, one.Asker); {
 		case errors.Is(err, vault.ErrEnded), errors.Is(err, vault.ErrNone):
-			return nil, serve.Errorf(codes.FailedPrecondition, gatewayv1.Reason_REASON_CHALLENGE_EXPIRED, "ticket: the session that asked for it has ended")
+			return nil, serve.Errorf(codes.FailedPrecondition, gatewayv1.Reason_REASON_CHALLENGE_EXPIRED, "ticket: the session that requested it has ended")
 		case err != nil:
 			return nil, rpcerr.FromVault(err)
 		}
@@ -136,7 +136,7 @@ func CheckGuestPins(r kv.Reader, limit int) error {
 		return nil
 	}
 	return serve.Errorf(codes.ResourceExhausted, gatewayv1.Reason_REASON_TOO_MANY_PINS,
-		"public_key: no more software pins: these Games take %d (--guest-pins)", limit)
+		"public_key: these Games have reached their limit of %d software pins (--guest-pins)", limit)
 }
 
 // RegisterSoftwarePin implements GatewayService.

@@ -76,7 +76,7 @@ func (h *Handler) RenewSession(ctx context.Context, req *gatewayv1.RenewSessionR
 	tries := h.Callers.Tries(ctx)
 	if !tries.Allowed() {
 		return nil, serve.Errorf(codes.ResourceExhausted, gatewayv1.Reason_REASON_RATE_LIMITED,
-			"renewal: not looked at: more of sessions that are not there came from this caller than apps make: come again later")
+			"renewal: not checked because this caller tried to renew too many unknown sessions: try again later")
 	}
 	now := h.Now()
 	var failed error // to find the session
@@ -88,7 +88,7 @@ func (h *Handler) RenewSession(ctx context.Context, req *gatewayv1.RenewSessionR
 	if errors.Is(failed, vault.ErrNone) { // to find that costs a write, and anybody can make such renewals up
 		tries.Failed()
 		return nil, serve.ErrorTelling(map[string]string{"session": "unknown"}, codes.FailedPrecondition, gatewayv1.Reason_REASON_SESSION_ENDED,
-			"session: unknown, as after a restore from an older backup: open another one, with a pin")
+			"session: unknown, possibly because an older backup was restored: open a new session with a pin")
 	}
 	if failed != nil {
 		return nil, rpcerr.FromVault(failed)
@@ -125,7 +125,7 @@ func (h *Handler) EndSession(ctx context.Context, req *gatewayv1.EndSessionReque
 		case err != nil:
 			return nil, rpcerr.FromVault(err)
 		case !own:
-			return nil, serve.Errorf(codes.PermissionDenied, gatewayv1.Reason_REASON_NOT_ALLOWED, "session %v: none of the wearer's", id)
+			return nil, serve.Errorf(codes.PermissionDenied, gatewayv1.Reason_REASON_NOT_ALLOWED, "session %v: not one of the wearer's sessions", id)
 		}
 		action := auth.Action{Act: access.EndSession, Kind: vault.ActEndSession, Text: text, Target: id[:]}
 		if err := h.Auth.Consent(ctx, action, req.GetConsent()); err != nil {

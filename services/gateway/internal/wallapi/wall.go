@@ -210,7 +210,7 @@ func (h *Handler) Run(ctx context.Context) error {
 			failures = -1
 			continue
 		case eventlog.Noteworthy(failures):
-			h.Logger.Warn("the wall could not be shown on, and is begun anew", "error", err)
+			h.Logger.Warn("updating the wall failed, restarting it", "error", err)
 		}
 		h.ask() // for those who wait for it
 		sleep.For(ctx, backoff.Delay(failures))
@@ -218,7 +218,7 @@ func (h *Handler) Run(ctx context.Context) error {
 }
 
 // errNobody says that nobody has looked for a while.
-var errNobody = errors.New("nobody looks")
+var errNobody = errors.New("the wall has no watchers")
 
 // show makes the wall, and shows it as long as somebody looks.
 func (h *Handler) show(ctx context.Context) error {
@@ -271,7 +271,7 @@ func (s *showing) read(ctx context.Context) error {
 			failures = 0
 		}
 		if eventlog.Noteworthy(failures) {
-			s.Logger.Warn("reading the log for the wall failed, trying again", "failures", failures+1, "error", err)
+			s.Logger.Warn("reading the log for the wall failed, retrying", "failures", failures+1, "error", err)
 		}
 		if !sleep.For(ctx, backoff.Delay(failures)) {
 			return ctx.Err()
@@ -446,7 +446,7 @@ func (s *showing) hears() bool {
 
 // Metrics returns the collector for open wall streams.
 func (h *Handler) Metrics() []prometheus.Collector {
-	return []prometheus.Collector{serve.Gauge("pinfold_wall_watchers", "Open watches of the wall.", h.count)}
+	return []prometheus.Collector{serve.Gauge("pinfold_wall_watchers", "Number of open streams watching the wall.", h.count)}
 }
 
 // ListConsents implements WallService. A page token is the wearer behind whom the page begins.

@@ -139,7 +139,7 @@ func (h *Hub) Run(ctx context.Context) error {
 			failures = 0
 		}
 		if eventlog.Noteworthy(failures) {
-			h.logger.Warn("reading the log for watchers failed, trying again", "failures", failures+1, "error", err)
+			h.logger.Warn("reading the log for watchers failed, retrying", "failures", failures+1, "error", err)
 		}
 		if !sleep.For(ctx, backoff.Delay(failures)) {
 			return ctx.Err()
@@ -311,7 +311,7 @@ func (h *Hub) RunDayChanges(ctx context.Context) error {
 			return nil //nolint:nilerr // it was asked to end, which is why no answer came
 		}
 		if err != nil {
-			h.logger.Warn("the steps service does not say what day it is, trying again", "error", err)
+			h.logger.Warn("reading the current day from the steps service failed, retrying", "error", err)
 			sleep.For(ctx, backoff.Max)
 			h.tick()
 			continue
@@ -338,5 +338,5 @@ func (h *Hub) Watchers() int {
 
 // Metrics returns the collector for open subscriptions.
 func (h *Hub) Metrics() []prometheus.Collector {
-	return []prometheus.Collector{serve.Gauge("pinfold_watchers", "Open watches of a face.", h.Watchers)}
+	return []prometheus.Collector{serve.Gauge("pinfold_watchers", "Number of open streams watching a face.", h.Watchers)}
 }

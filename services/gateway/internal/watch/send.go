@@ -19,7 +19,7 @@ const (
 )
 
 // ErrStopping ends a stream when the gateway shuts down.
-var ErrStopping = status.Error(codes.Unavailable, "the gateway stops: watch again")
+var ErrStopping = status.Error(codes.Unavailable, "the gateway is shutting down: start a new watch")
 
 // Send sends one message. If the transport's buffer stays full for the whole timeout, it returns a SLOW_READER error. The handler
 // must then return, which also ends the blocked send.
@@ -33,6 +33,6 @@ func Send[M any](stream grpc.ServerStreamingServer[M], message *M, timeout time.
 		return err
 	case <-slow.C:
 		return serve.Errorf(codes.ResourceExhausted, gatewayv1.Reason_REASON_SLOW_READER,
-			"the watcher has taken nothing for %v: watch again, and read", timeout)
+			"the client has not read from the stream for %v: start a new watch and keep reading", timeout)
 	}
 }
