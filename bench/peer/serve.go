@@ -47,7 +47,7 @@ var accepted = gatewayv1.Answer_builder{Status: gatewayv1.Status_STATUS_ACCEPTED
 func (s *service) Deliver(ctx context.Context, req *gatewayv1.DeliverRequest) (*gatewayv1.DeliverResponse, error) {
 	statements := req.GetStatements()
 	if len(statements) > maxUpload {
-		return nil, status.Errorf(codes.InvalidArgument, "statements: %d: at most %d in one upload", len(statements), maxUpload)
+		return nil, status.Errorf(codes.InvalidArgument, "statements: %d: exceeds the limit of %d per upload", len(statements), maxUpload)
 	}
 	halves, answers := make([]fact.Half, len(statements)), make([]*gatewayv1.Answer, len(statements))
 	onAllCores(len(statements), func(i int) { halves[i], answers[i] = s.admit(statements[i]) })

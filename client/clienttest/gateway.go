@@ -185,7 +185,7 @@ func (g *Gateway) identify(_ context.Context, token string) (c gate.Caller, err 
 }
 
 func ended(code codes.Code) error {
-	return serve.Errorf(code, gatewayv1.Reason_REASON_SESSION_ENDED, "session: it has ended")
+	return serve.Errorf(code, gatewayv1.Reason_REASON_SESSION_ENDED, "session: ended")
 }
 
 // EndAll ends all sessions, at once, as those of a retired pin. It is called within Change.
@@ -363,7 +363,7 @@ func (g *Gateway) RenewSession(_ context.Context, req *gatewayv1.RenewSessionReq
 	}
 	s := g.sessions[r.Session]
 	if s.renewals[r.Random] {
-		return nil, serve.Errorf(codes.FailedPrecondition, gatewayv1.Reason_REASON_STALE, "renewal: it was granted already")
+		return nil, serve.Errorf(codes.FailedPrecondition, gatewayv1.Reason_REASON_STALE, "renewal: already used")
 	}
 	s.renewals[r.Random] = true
 	return g.token(s)

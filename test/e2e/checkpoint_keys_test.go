@@ -92,14 +92,14 @@ func TestUpLost(t *testing.T) {
 	if err := os.RemoveAll(log); err != nil {
 		t.Fatal(err)
 	}
-	if said := harness.UpFails(t, data); !strings.Contains(said, "there is no log: it was lost") {
+	if said := harness.UpFails(t, data); !strings.Contains(said, "but the log is missing") {
 		t.Errorf("without its log: %s", said)
 	}
 	harness.ReplaceDir(t, log, keptLog)
 	if err := os.RemoveAll(keys); err != nil {
 		t.Fatal(err)
 	}
-	if said := harness.UpFails(t, data); !strings.Contains(said, "makes a key with --join") {
+	if said := harness.UpFails(t, data); !strings.Contains(said, "create a key with --join") {
 		t.Errorf("without its keys: %s", said)
 	}
 	if _, err := os.Stat(filepath.Join(keys, "checkpoint.key")); err == nil {
@@ -111,7 +111,7 @@ func TestUpLost(t *testing.T) {
 	if err := os.Remove(filepath.Join(keys, "checkpoint.key")); err != nil {
 		t.Fatal(err)
 	}
-	if said := harness.UpFails(t, data); !strings.Contains(said, "and not the key: it was lost") {
+	if said := harness.UpFails(t, data); !strings.Contains(said, "but the key that signed them is missing") {
 		t.Errorf("without its key: %s", said)
 	}
 
@@ -147,10 +147,10 @@ func TestGatewaysBegin(t *testing.T) {
 	store := t.TempDir()
 	nats := harness.StartNATS(t, store)
 	a, b := t.TempDir(), t.TempDir()
-	refusedGateway(t, nats.URL(), a, "starts with --begin")
+	refusedGateway(t, nats.URL(), a, "Start the first gateway of new Games with --begin")
 	one := harness.StartGateway(t, nats.URL(), a, "--begin")
-	refusedGateway(t, nats.URL(), b, "makes a key with --join")
-	refusedGateway(t, nats.URL(), b, "makes a key with --join", "--begin")
+	refusedGateway(t, nats.URL(), b, "create a key with --join")
+	refusedGateway(t, nats.URL(), b, "create a key with --join", "--begin")
 	two := harness.StartGateway(t, nats.URL(), b, "--begin", "--join")
 	one.Register(t, harness.People(1, 12)...)
 	keyA, _ := harness.PublicKey(t, a)
@@ -188,7 +188,7 @@ func TestGatewaysBegin(t *testing.T) {
 	nats = harness.StartNATS(t, t.TempDir())
 	defer nats.Stop()
 	for _, flags := range [][]string{nil, {"--begin"}, {"--begin", "--join"}} {
-		refusedGateway(t, nats.URL(), a, "there is no log: it was lost", flags...)
+		refusedGateway(t, nats.URL(), a, "but the log is missing", flags...)
 	}
 	nc, err := nats.Connect()
 	if err != nil {

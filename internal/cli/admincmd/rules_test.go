@@ -64,7 +64,7 @@ func TestOtherGamesInFolder(t *testing.T) {
 	if code == cmdutil.ExitOK || !strings.Contains(errs, "--games tokio2020") || !strings.Contains(errs, "the log of tokyo2020") {
 		t.Errorf("exit code %d, %s", code, errs)
 	}
-	if code, _, errs := harness.Run(t, "audit", "verify", "--data", data, "--games", "tokio2020"); code == cmdutil.ExitOK || !strings.Contains(errs, "there are tokyo2020") {
+	if code, _, errs := harness.Run(t, "audit", "verify", "--data", data, "--games", "tokio2020"); code == cmdutil.ExitOK || !strings.Contains(errs, "available Games: tokyo2020") {
 		t.Errorf("exit code %d, %s", code, errs)
 	}
 }

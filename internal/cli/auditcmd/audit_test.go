@@ -197,7 +197,7 @@ func TestAuditVerify(t *testing.T) {
 		"other rules":        {[]string{archive, "--rules", write("rules.json", strings.Replace(string(published), `"step_goal": 10000`, `"step_goal": 9999`, 1))}, cmdutil.ExitBroken, `OTHER_RULES","verdict":"broken","expected":"the published rules","found":"different rules: step_goal 10000"`},
 		"published rules":    {[]string{archive, "--rules", write("published.json", string(published))}, cmdutil.ExitOK, `"rules_adopted":1`},
 		"default rules":      {[]string{archive, "--rules", "../../../internal/rules/tokyo2020.json"}, cmdutil.ExitOK, `"rules_adopted":1`},
-		"without QR taps":    {[]string{archive, "--rules", write("off.json", strings.Replace(string(published), "true", "false", 1))}, cmdutil.ExitBroken, `"found":"others: qr_taps true"`},
+		"without QR taps":    {[]string{archive, "--rules", write("off.json", strings.Replace(string(published), "true", "false", 1))}, cmdutil.ExitBroken, `"found":"different rules: qr_taps true"`},
 		"a broken list":      {[]string{archive, "--roster", write("bad.csv", "# pins\n"+line(alice)+"x,y\n")}, cmdutil.ExitFailed, "bad.csv: line 3"},
 		"not an archive":     {[]string{write("other", "hello")}, cmdutil.ExitFailed, "other"},
 		"no such folder":     {[]string{"--data", filepath.Join(dir, "nowhere")}, cmdutil.ExitFailed, "no log in"},
