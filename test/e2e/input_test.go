@@ -161,7 +161,7 @@ func TestBadCalls(t *testing.T) {
 		"an upload of 501": {func() error {
 			_, err := w.Deliver(t.Context(), alice.Pin, slices.Repeat([]client.Signed{half}, 501)...)
 			return err
-		}, codes.InvalidArgument, "UPLOAD_TOO_LARGE", "at most 500"},
+		}, codes.InvalidArgument, "UPLOAD_TOO_LARGE", "the limit of 500"},
 		"a pin of capitals":  {func() error { return begin("XYZ", key) }, codes.InvalidArgument, "MALFORMED", `pin: pin "XYZ"`},
 		"a key that is none": {func() error { return begin(harness.NewPerson(5).Pin.ID().String(), "{}") }, codes.InvalidArgument, "MALFORMED", "app_key: "},
 		"an id that is not the hash of its key": {func() error {
@@ -188,7 +188,7 @@ func TestBadCalls(t *testing.T) {
 				Pins: slices.Repeat([]*gatewayv1.Registration{harness.Registration(alice.Pin)}, 1001),
 			}.Build())
 			return err
-		}, codes.InvalidArgument, "UPLOAD_TOO_LARGE", "at most 1000"},
+		}, codes.InvalidArgument, "UPLOAD_TOO_LARGE", "the limit of 1000"},
 		"a pin of another wearer": {func() error {
 			_, err := bob.Session.BeginAnother(t.Context(), alice.Pin.ID())
 			return errors.Unwrap(err)

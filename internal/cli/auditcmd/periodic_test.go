@@ -81,7 +81,7 @@ func TestUnasked(t *testing.T) {
 		{"what was kept", func(string) ([]string, string) { return []string{signed(10)}, "" }, nil, "10 facts after one of 10"},
 		{"backwards", func(string) ([]string, string) { return []string{signed(30), signed(20)}, "" }, nil, "20 facts after one of 30"},
 		{"empty pages for ever", func(string) ([]string, string) { return nil, "x" }, nil, "an empty page of checkpoints"},
-		{"too much", func(string) ([]string, string) { next++; return []string{large(next)}, "x" }, nil, "exceeds the limit of 67108864 bytes"},
+		{"too much", func(string) ([]string, string) { next++; return []string{large(next)}, "x" }, nil, "more than 67108864 bytes"},
 		{"unsigned", func(string) ([]string, string) { return []string{"nonsense"}, "" }, nil, "checkpoint"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {

@@ -77,7 +77,7 @@ func (h *Handler) GetFriendship(ctx context.Context, req *tapv1.GetFriendshipReq
 // noFriendship is what the tap service says where there is none: others' friendships are answered alike.
 func noFriendship(cause uint64) error {
 	return serve.Errorf(codes.NotFound, gatewayv1.Reason_REASON_NOT_FRIENDS,
-		"friendship %d: no friendship was formed at this sequence", cause)
+		"friendship %d: the fact at this sequence did not form a friendship", cause)
 }
 
 // ListFriends implements GatewayService.
