@@ -66,7 +66,7 @@ func (f keepFlags) lists() []string {
 
 // withVault runs with a connection to the vault's account, which is that of the log where it has no login of its own.
 func (f keepFlags) withVault(s *cmdutil.Env, nc *nats.Conn, run func(context.Context, *nats.Conn) error) error {
-	return f.VaultFlag.WithVault(s.Ctx, cmdutil.NATSFlags{NATS: f.NATS, LoginFlags: f.LoginFlags}, s.Logger, func(ctx context.Context, own *nats.Conn) error {
+	return f.WithVault(s.Ctx, cmdutil.NATSFlags{NATS: f.NATS, LoginFlags: f.LoginFlags}, s.Logger, func(ctx context.Context, own *nats.Conn) error {
 		if own == nil {
 			own = nc
 		}
