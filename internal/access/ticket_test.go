@@ -65,7 +65,7 @@ func TestNewTicket(t *testing.T) {
 	}
 }
 
-// TestChallenge: a ticket's challenge is that of docs/reference/authentication.md, and changes with each part that goes into it.
+// TestChallenge: a ticket's challenge is that of docs/reference/formats/statements.md, and changes with each part that goes into it.
 func TestChallenge(t *testing.T) {
 	random := ticket(access.Pairing).Random
 	if got, want := ticket(access.Pairing).Challenge(), statement.Challenge(games, wearer, random); got != want {

@@ -14,7 +14,7 @@ const (
 	maxNeighbours = 50
 )
 
-// PageSize reads the page_size of a request: 0 means 50, the most is 500 (docs/reference/api.md).
+// PageSize reads the page_size of a request: 0 means 50, the most is 500 (docs/reference/api/gateway-service.md).
 func PageSize(asked int32) (int, error) {
 	switch {
 	case asked == 0:

@@ -47,7 +47,7 @@ func Challenge(games string, w fact.WearerID, random [16]byte) fact.Challenge {
 	return challenge("PFC1", games, w[:], random[:])
 }
 
-// SessionChallenge returns what a pin has to sign to open a session for an app, docs/reference/authentication.md: the thumbprint is the
+// SessionChallenge returns what a pin has to sign to open a session for an app, docs/reference/formats/statements.md: the thumbprint is the
 // SHA-256 of RFC 7638 of the app's key. It never equals a Challenge. It panics as Challenge does.
 func SessionChallenge(games string, pin fact.PinID, random [16]byte, thumbprint [sha256.Size]byte) fact.Challenge {
 	return challenge("PFC2", games, pin[:], random[:], thumbprint[:])

@@ -46,7 +46,7 @@ func (r *Refusal) Error() string { return r.Detail }
 func (r *Refusal) Retry() bool { return r.RetryFor > 0 || r.Reason == RateLimited }
 
 // retryDay is how long it can take until an operator has registered a pin, a wearer has paired it, or the log's time was
-// corrected (docs/architecture.md#admission).
+// corrected (docs/reference/errors.md#retry-a-refused-statement).
 const retryDay = 24 * time.Hour
 
 func refuse(reason Reason, format string, args ...any) *Refusal {

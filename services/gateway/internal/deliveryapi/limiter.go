@@ -23,7 +23,7 @@ func newLimiter(perSecond float64, burst int) *limiter {
 	return &limiter{perSecond: perSecond, burst: burst, pins: recent.New[fact.PinID, *rate.Limiter](maxLimited)}
 }
 
-// giveBack takes back that a statement of the pin was allowed (docs/architecture.md#admission): the log did not take it.
+// giveBack takes back that a statement of the pin was allowed (docs/reference/errors.md#rate-limits): the log did not take it.
 func (l *limiter) giveBack(pin fact.PinID) {
 	if one, ok := l.pins.Get(pin); ok {
 		one.AllowN(time.Now(), -1) // never above its burst: time adds no more than up to that
