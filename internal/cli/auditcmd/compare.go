@@ -95,5 +95,5 @@ func looksLike(d audit.Difference) string {
 	case audit.Reordered:
 		return fmt.Sprintf("Moved: the same facts, in another order (%s).", d.Among)
 	}
-	return fmt.Sprintf("Diverged: the archives do not match again within the range searched (%s facts).", d.Among)
+	return fmt.Sprintf("Parted: the archives do not match again within the range searched (%s facts).", d.Among)
 }
