@@ -40,25 +40,25 @@ Examples:
 type CLI struct {
 	Output      string `help:"Output format: ${enum}." enum:"table,json" default:"table"`
 	LogLevel    string `help:"Minimum level of log messages: ${enum}." enum:"debug,info,warn,error" default:"info"`
-	PrintConfig bool   `help:"Print each flag's effective value and its source, then exit without running the command." env:"-"`
+	PrintConfig bool   `help:"Print the value of each flag and where that value came from. The command itself does not run." env:"-"`
 
-	Up      servecmd.UpCommand      `cmd:"" group:"Run services:" help:"Run all services and an embedded event log in one process."`
-	Gateway servecmd.GatewayCommand `cmd:"" group:"Run services:" help:"Run a gateway, which serves the public API, in a NATS cluster."`
-	Tap     servecmd.TapCommand     `cmd:"" group:"Run services:" help:"Run the tap service, which turns taps into friendships, in a NATS cluster."`
-	Rewards servecmd.RewardsCommand `cmd:"" group:"Run services:" help:"Run the rewards service, which awards medals and backgrounds, in a NATS cluster."`
-	Steps   servecmd.StepsCommand   `cmd:"" group:"Run services:" help:"Run the steps service, which totals step counts, in a NATS cluster."`
-	Try     simcmd.TryCommand       `cmd:"" group:"Demo and simulation:" help:"Simulate one tap between two new pins against a running gateway."`
-	Status  admincmd.StatusCommand  `cmd:"" group:"Operate and audit:" help:"Show the health and lag of running services."`
-	Crowd   simcmd.CrowdCommand     `cmd:"" group:"Demo and simulation:" help:"Simulate a crowd of attendees against a running gateway."`
+	Up      servecmd.UpCommand      `cmd:"" group:"Run services:" help:"Run all services in one process, with an embedded NATS server for the event log."`
+	Gateway servecmd.GatewayCommand `cmd:"" group:"Run services:" help:"Run a gateway, which serves the public API. Requires a NATS cluster."`
+	Tap     servecmd.TapCommand     `cmd:"" group:"Run services:" help:"Run the tap service, which turns taps into friendships. Requires a NATS cluster."`
+	Rewards servecmd.RewardsCommand `cmd:"" group:"Run services:" help:"Run the rewards service, which awards medals and backgrounds. Requires a NATS cluster."`
+	Steps   servecmd.StepsCommand   `cmd:"" group:"Run services:" help:"Run the steps service, which totals step counts. Requires a NATS cluster."`
+	Try     simcmd.TryCommand       `cmd:"" group:"Demo and simulation:" help:"Test a running gateway by simulating one tap between two new pins."`
+	Status  admincmd.StatusCommand  `cmd:"" group:"Operate and audit:" help:"Show whether running services are healthy and how far they lag behind the log."`
+	Crowd   simcmd.CrowdCommand     `cmd:"" group:"Demo and simulation:" help:"Simulate a crowd of attendees and send their taps to a running gateway."`
 	Demo    simcmd.DemoCommand      `cmd:"" group:"Demo and simulation:" help:"Run all services and a simulated crowd in one process."`
 	Pin     simcmd.PinCommand       `cmd:"" group:"Demo and simulation:" help:"Run the pin firmware on this machine and simulate its inputs."`
-	Bridge  simcmd.BridgeCommand    `cmd:"" group:"Demo and simulation:" help:"Act as the phone of a running pin: pair it and sync it with a gateway."`
+	Bridge  simcmd.BridgeCommand    `cmd:"" group:"Demo and simulation:" help:"Simulate the phone of a running pin. Pairs the pin and relays data between the pin and a gateway."`
 	Rules   admincmd.RulesCommand   `cmd:"" group:"Operate and audit:" help:"Validate or display a rules file."`
 	Audit   auditcmd.Command        `cmd:"" group:"Operate and audit:" help:"Export and verify the event log, and prove awards."`
 
-	Wall auditcmd.WallCommand `cmd:"" group:"Operate and audit:" help:"Create films of the wall, the live display of who meets whom."`
+	Wall auditcmd.WallCommand `cmd:"" group:"Operate and audit:" help:"Create animated replays of the wall, the live display of who meets whom."`
 
-	Backup  backupcmd.BackupCommand  `cmd:"" group:"Backups, keys and certificates:" help:"Back up the event log and the vault while they are in use, or verify a backup."`
+	Backup  backupcmd.BackupCommand  `cmd:"" group:"Backups, keys and certificates:" help:"Back up the event log and the vault, or verify a backup. Services can keep running."`
 	Restore backupcmd.RestoreCommand `cmd:"" group:"Backups, keys and certificates:" help:"Restore a backup into an empty data directory or cluster."`
 
 	Admin          admincmd.Command               `cmd:"" group:"Operate and audit:" help:"Manage operator tokens, pins, wearers and rules."`

@@ -50,7 +50,7 @@ func (c *completionCommand) Run(s *cmdutil.Env) error {
 
 // candidatesCommand is what the scripts ask.
 type candidatesCommand struct {
-	Words []string `arg:"" optional:"" passthrough:"" help:"Words after the program name. The last word is completed."`
+	Words []string `arg:"" optional:"" passthrough:"" help:"Command line to complete, without the program name. Candidates are listed for its last word."`
 }
 
 func (c *candidatesCommand) Run(s *cmdutil.Env, parser *kong.Kong) error {

@@ -22,30 +22,30 @@ import (
 
 // Command is "pinfold admin".
 type Command struct {
-	Secrets  adminSecretsCommand  `cmd:"" group:"Secrets and operator tokens:" help:"Create the secrets directory that all gateways share, or rotate its keys."`
-	Token    adminTokenCommand    `cmd:"" group:"Secrets and operator tokens:" help:"Create an operator token. Requires the operator private key."`
+	Secrets  adminSecretsCommand  `cmd:"" group:"Secrets and operator tokens:" help:"Create the secrets directory that all gateways share, or rotate the keys in that directory."`
+	Token    adminTokenCommand    `cmd:"" group:"Secrets and operator tokens:" help:"Create an operator token. Requires the private key that signs operator tokens (--key)."`
 	Deny     adminDenyCommand     `cmd:"" group:"Secrets and operator tokens:" help:"Revoke an operator token."`
-	Register adminRegisterCommand `cmd:"" group:"Pins and wearers:" help:"Register the pins listed in a file, skipping those already registered. Requires the 'register' role."`
-	Code     adminCodeCommand     `cmd:"" group:"Pins and wearers:" help:"Issue a one-time code that lets an attendee join with a phone ('register' role) or recover an account ('support' role)."`
+	Register adminRegisterCommand `cmd:"" group:"Pins and wearers:" help:"Register the pins listed in a file. Pins that are already registered are skipped. Requires the 'register' role."`
+	Code     adminCodeCommand     `cmd:"" group:"Pins and wearers:" help:"Issue a one-time code that lets an attendee join with a phone or recover an account. A code for joining requires the 'register' role. A code for recovery requires the 'support' role."`
 
-	Retire      adminRetireCommand      `cmd:"" group:"Pins and wearers:" help:"Permanently retire a pin and end the sessions opened with it. Requires the 'support' role."`
-	Replace     adminReplaceCommand     `cmd:"" group:"Pins and wearers:" help:"Retire a wearer's pin and issue a one-time code for pairing a new one. Requires the 'support' role."`
+	Retire      adminRetireCommand      `cmd:"" group:"Pins and wearers:" help:"Permanently disable a pin, and sign out the apps that logged in with that pin. Requires the 'support' role."`
+	Replace     adminReplaceCommand     `cmd:"" group:"Pins and wearers:" help:"Permanently disable a wearer's pin, and issue a one-time code for pairing a new pin. Requires the 'support' role."`
 	EndSessions adminEndSessionsCommand `cmd:"" group:"Pins and wearers:" help:"Sign a wearer out of every app. Requires the 'support' role."`
-	Erase       adminEraseCommand       `cmd:"" group:"Pins and wearers:" help:"Erase a wearer who requests it but has no app to do it with. Requires the 'direct' role."`
+	Erase       adminEraseCommand       `cmd:"" group:"Pins and wearers:" help:"Erase a wearer's account at their request. Use this command if the wearer cannot erase the account in an app. Requires the 'direct' role."`
 	Revoke      adminRevokeCommand      `cmd:"" group:"Pins and wearers:" help:"Permanently revoke a friendship or an award. Requires the 'direct' role."`
-	Rules       adminRulesCommand       `cmd:"" group:"Rules and schedule:" help:"Show the current rules ('support', 'audit' or 'direct' role) or replace them ('direct' role)."`
-	CorrectTime adminCorrectTimeCommand `cmd:"" group:"Rules and schedule:" help:"Correct the event log's time after a wrong clock has moved it ahead or left it behind. Requires the 'direct' role."`
-	WindDown    adminWindDownCommand    `cmd:"" group:"Rules and schedule:" help:"Close the Games now. Run it again later with --finish to end all sessions and destroy all contact cards. Requires the 'direct' role."`
+	Rules       adminRulesCommand       `cmd:"" group:"Rules and schedule:" help:"Show or replace the current rules. Showing them requires the 'support', 'audit' or 'direct' role. Replacing them requires the 'direct' role."`
+	CorrectTime adminCorrectTimeCommand `cmd:"" group:"Rules and schedule:" help:"Set the current time in the log. Use this command if a wrong server clock has put the log's time ahead or behind. Requires the 'direct' role."`
+	WindDown    adminWindDownCommand    `cmd:"" group:"Rules and schedule:" help:"Close the Games now. Later, run this command with --finish to end all sessions and destroy all contact cards. Requires the 'direct' role."`
 	Outcomes    adminOutcomesCommand    `cmd:"" group:"Reports and lookups:" help:"Count the uploaded tap records (halves) by outcome, such as matched or expired. Requires an operator token with any role."`
-	Leaderboard adminLeaderboardCommand `cmd:"" group:"Reports and lookups:" help:"Rank wearers by friends, or by steps on one day. Requires the 'support' or 'audit' role."`
-	Consents    adminConsentsCommand    `cmd:"" group:"Reports and lookups:" help:"Export the wearers who agreed to be named on the wall, for 'pinfold wall film'. Requires the 'audit' role."`
+	Leaderboard adminLeaderboardCommand `cmd:"" group:"Reports and lookups:" help:"Rank wearers by number of friends, or by steps taken on one day. Requires the 'support' or 'audit' role."`
+	Consents    adminConsentsCommand    `cmd:"" group:"Reports and lookups:" help:"Export the list of wearers who agreed to have their names shown on the wall. 'pinfold wall film' reads this list. Requires the 'audit' role."`
 	Find        adminFindCommand        `cmd:"" group:"Reports and lookups:" help:"Look up a pin or wearer, and show the wearer's pins, sessions and friend count. Requires the 'support' or 'audit' role."`
 	Timeline    adminTimelineCommand    `cmd:"" group:"Reports and lookups:" help:"Show a wearer's history of taps, awards, steps and pins. Requires the 'support' or 'audit' role."`
 }
 
 type adminSecretsCommand struct {
 	Folder string `arg:"" help:"Secrets directory. Missing files are created." type:"path" placeholder:"DIR"`
-	Turn   bool   `help:"Also rotate the keys for login tickets and access tokens. Old keys are removed once nothing valid depends on them."`
+	Turn   bool   `help:"Also rotate the keys that protect wearers' login challenges and access tokens. A later rotation removes the old keys, after those challenges and tokens have expired."`
 	cmdutil.EveryFlag
 }
 
@@ -99,9 +99,9 @@ func (d tokenLife) String() string { return time.Duration(d).String() }
 
 type adminTokenCommand struct {
 	Role  []role    `help:"Roles to grant, separated by commas: register, support, audit or direct." required:"" placeholder:"ROLE"`
-	Name  string    `help:"Name of the desk that uses the token, such as desk-3. Never use a person's name. Use 1 to 32 lowercase letters, digits or hyphens." required:""`
+	Name  string    `help:"Name of the help desk or workstation that will use the token, such as desk-3. Never use a person's name. Use 1 to 32 lowercase letters, digits or hyphens." required:""`
 	For   tokenLife `help:"Lifetime of the token, at most 12h." default:"8h"`
-	Key   string    `help:"File containing the operator private key." default:"pinfold-data/keys/operator.key" type:"path" placeholder:"FILE"`
+	Key   string    `help:"File containing the private key that signs operator tokens." default:"pinfold-data/keys/operator.key" type:"path" placeholder:"FILE"`
 	Games string    `help:"ID of the Games, such as tokyo2020. Use 1 to 32 lowercase letters, digits or hyphens." default:"tokyo2020"`
 }
 
@@ -182,7 +182,7 @@ func (f operatorFlags) call(s *cmdutil.Env, calls func(context.Context, *client.
 }
 
 type adminRegisterCommand struct {
-	File string `arg:"" help:"File with one pin per line: the pin ID, a comma and the public key, both in hex." type:"existingfile" placeholder:"FILE"`
+	File string `arg:"" help:"File of pins to register. Each line has a pin ID and a public key, in hex and separated by a comma." type:"existingfile" placeholder:"FILE"`
 	operatorFlags
 }
 
@@ -216,8 +216,8 @@ func (c *adminRegisterCommand) Run(s *cmdutil.Env) error {
 
 type adminCodeCommand struct {
 	operatorFlags
-	Wearer string        `help:"Issue a recovery code that pairs a new pin with this wearer. Without this flag, the command issues a join code for a phone pin." placeholder:"ID"`
-	For    time.Duration `help:"Lifetime of the code. 0 means one hour for a recovery code and one day for a join code." default:"0"`
+	Wearer string        `help:"Issue a code that lets this wearer recover their account by pairing a new pin. Without this flag, the code lets a new attendee join with a phone." placeholder:"ID"`
+	For    time.Duration `help:"Lifetime of the code. 0 means one hour with --wearer, and one day otherwise." default:"0"`
 }
 
 // Validate implements kong.Validatable.

@@ -24,7 +24,7 @@ type clusterFlags struct {
 	Host  []string `help:"Host names and IP addresses at which phones and apps reach the gateways." required:"" placeholder:"NAME"`
 	Node  []string `help:"Host name or IP address of each NATS server." default:"nats-1,nats-2,nats-3" placeholder:"NAME"`
 	Games string   `help:"ID of the Games, such as tokyo2020. Use 1 to 32 lowercase letters, digits or hyphens." default:"tokyo2020"`
-	Epoch uint32   `help:"Epoch of the log. It starts at 1 and increases with each restore." default:"1"`
+	Epoch uint32   `help:"Epoch (generation number) of the log. The epoch starts at 1 and increases with each restore from a backup." default:"1"`
 	Renew bool     `help:"Regenerate the certificates and the NATS configuration, using the existing keys." env:"-"`
 }
 

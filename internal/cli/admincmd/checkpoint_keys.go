@@ -14,8 +14,8 @@ import (
 
 // CheckpointKeysCommand is "pinfold checkpoint-keys".
 type CheckpointKeysCommand struct {
-	List   checkpointKeysListCommand   `cmd:"" group:"Commands:" help:"List each gateway's checkpoint key and the log size at its newest checkpoint."`
-	Remove checkpointKeysRemoveCommand `cmd:"" group:"Commands:" help:"Remove a checkpoint key. Its gateway stops signing and exits, and other gateways no longer compare their checkpoints with it."`
+	List   checkpointKeysListCommand   `cmd:"" group:"Commands:" help:"List each gateway's checkpoint key, with the number of facts that the gateway's newest checkpoint covers."`
+	Remove checkpointKeysRemoveCommand `cmd:"" group:"Commands:" help:"Remove a checkpoint key. The gateway that uses the key stops signing and exits. Other gateways stop comparing their checkpoints with that gateway's checkpoints."`
 }
 
 // checkpointKey is a key in the list, for people.

@@ -20,7 +20,7 @@ import (
 // ComposeSetupCommand is the setup service of docker-compose.yml, whose image has no shell. It runs before every start.
 type ComposeSetupCommand struct {
 	Folder string     `arg:"" help:"Directory of the cluster's certificates and secrets." type:"path" placeholder:"DIR"`
-	Owner  *fileOwner `help:"Give a new directory to this user and group, and create the files as them." placeholder:"UID:GID"`
+	Owner  *fileOwner `help:"User and group that will own the created files. If the directory is new, they will own the directory too." placeholder:"UID:GID"`
 	clusterFlags
 }
 

@@ -16,7 +16,7 @@ import (
 
 // whoFlags name a wearer, or somebody by a pin.
 type whoFlags struct {
-	Who string `arg:"" name:"pin-or-wearer" help:"Pin ID (16 hex digits), support ID or wearer ID (26 base32 characters). Retired pins are found too." placeholder:"PIN|WEARER"`
+	Who string `arg:"" name:"pin-or-wearer" help:"Pin ID (16 hex digits), wearer ID (26 base32 characters), or the support ID shown in the wearer's app. The pin may be retired." placeholder:"PIN|WEARER"`
 	operatorFlags
 }
 
@@ -124,8 +124,8 @@ func deskTime(ms int64) string { return time.UnixMilli(ms).Format("2006-01-02 15
 
 type adminTimelineCommand struct {
 	whoFlags
-	Since string `help:"Show only events stored within this duration, such as 24h, or since this time, such as 2021-07-23T20:00:00+09:00." env:"-" placeholder:"DURATION|TIME"`
-	Last  int    `help:"Maximum number of events to show, newest first." env:"-" default:"50"`
+	Since string `help:"Show only recent history. Give a duration, such as 24h, or a start time, such as 2021-07-23T20:00:00+09:00." env:"-" placeholder:"DURATION|TIME"`
+	Last  int    `help:"Maximum number of entries to show. The newest entry comes first." env:"-" default:"50"`
 }
 
 // Validate implements kong.Validatable.

@@ -95,7 +95,7 @@ func printRulesInForce(s *cmdutil.Env, now *gatewayv1.GetRulesResponse) error {
 }
 
 type adminWindDownCommand struct {
-	Finish bool `help:"End all sessions, and destroy all contact cards and their keys. Allowed only after the Games have closed and the grace period for late uploads has passed." env:"-"`
+	Finish bool `help:"End all sessions, and destroy all contact cards and their encryption keys. The Games must be closed, and the grace period for late uploads must be over." env:"-"`
 	operatorFlags
 	cmdutil.YesFlag
 }
@@ -133,7 +133,7 @@ func (c *adminWindDownCommand) finish(s *cmdutil.Env) error {
 }
 
 type adminCorrectTimeCommand struct {
-	Time instant `arg:"" help:"Correct time, such as 2021-07-23T11:00:00Z, or 'now' to use the gateway's clock." placeholder:"TIME|now"`
+	Time instant `arg:"" help:"Time to set, such as 2021-07-23T11:00:00Z. Give 'now' to use the gateway's clock." placeholder:"TIME|now"`
 	operatorFlags
 	cmdutil.YesFlag
 }

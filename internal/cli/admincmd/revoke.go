@@ -14,12 +14,12 @@ import (
 
 type adminRevokeCommand struct {
 	Friendship adminRevokeFriendshipCommand `cmd:"" group:"Commands:" help:"End a friendship and prevent the two wearers from becoming friends again."`
-	Award      adminRevokeAwardCommand      `cmd:"" group:"Commands:" help:"Revoke a wearer's medal or background. It cannot be earned again."`
+	Award      adminRevokeAwardCommand      `cmd:"" group:"Commands:" help:"Revoke a wearer's medal or background. The wearer cannot earn that award again."`
 }
 
 // revocationFlag says why something is revoked.
 type revocationFlag struct {
-	Reason string `help:"Reason for the revocation: fraud if it was not earned by meeting people, or error if an operator made a mistake." enum:"fraud,error" required:"" env:"-"`
+	Reason string `help:"Reason for the revocation. Use 'fraud' if the friendship or award was not earned by meeting people. Use 'error' if an operator made a mistake." enum:"fraud,error" required:"" env:"-"`
 }
 
 func (f revocationFlag) reason() logv1.Revocation {
@@ -27,7 +27,7 @@ func (f revocationFlag) reason() logv1.Revocation {
 }
 
 type adminRevokeFriendshipCommand struct {
-	Friendship uint64 `arg:"" help:"Friendship ID, as shown in friend lists and timelines. It is the sequence number of the event that caused the friendship."`
+	Friendship uint64 `arg:"" help:"Friendship ID, as shown in friend lists and by 'pinfold admin timeline'. The ID is the sequence number of the fact that caused the friendship."`
 	revocationFlag
 	operatorFlags
 	cmdutil.YesFlag

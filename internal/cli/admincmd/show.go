@@ -59,7 +59,7 @@ func (c *adminOutcomesCommand) Run(s *cmdutil.Env) error {
 }
 
 type adminLeaderboardCommand struct {
-	Steps day  `help:"Rank by steps on this day, such as 2021-07-23, instead of by friends." env:"-" placeholder:"DAY"`
+	Steps day  `help:"Rank wearers by the steps taken on this day, such as 2021-07-23. The default is to rank by number of friends." env:"-" placeholder:"DAY"`
 	CSV   bool `name:"csv" help:"Print CSV instead of a table." env:"-"`
 	operatorFlags
 }

@@ -18,9 +18,9 @@ import (
 
 // StatusCommand is "pinfold status".
 type StatusCommand struct {
-	Admin   string        `help:"Admin listener addresses to query, separated by commas. Those that respond are shown." default:"127.0.0.1:7490,127.0.0.1:7491,127.0.0.1:7492,127.0.0.1:7493" placeholder:"HOST:PORT,..."`
-	Ready   string        `help:"Run a health check: exit with code 0 if this service is ready, or 1 if not. Choose gateway, tap, rewards, steps or nats. For nats, set --admin to the NATS server's monitoring address." enum:"gateway,tap,rewards,steps,nats," default:"" placeholder:"SERVICE"`
-	Timeout time.Duration `help:"Timeout for querying the admin listeners." default:"3s"`
+	Admin   string        `help:"The --admin addresses of the services to query, separated by commas. Only services that respond are shown." default:"127.0.0.1:7490,127.0.0.1:7491,127.0.0.1:7492,127.0.0.1:7493" placeholder:"HOST:PORT,..."`
+	Ready   string        `help:"Check whether this service is ready: gateway, tap, rewards, steps or nats. Exits with code 0 if the service is ready, or 1 if not. For 'nats', set --admin to the NATS server's monitoring address." enum:"gateway,tap,rewards,steps,nats," default:"" placeholder:"SERVICE"`
+	Timeout time.Duration `help:"Maximum time to wait for the services to respond." default:"3s"`
 }
 
 // Validate implements kong.Validatable.

@@ -15,7 +15,7 @@ import (
 
 // VaultCommand is "pinfold vault".
 type VaultCommand struct {
-	Turn    vaultTurnCommand         `cmd:"" group:"Commands:" help:"Rotate the vault key and destroy the old one. Previously deleted cards can no longer be decrypted, even from backups."`
+	Turn    vaultTurnCommand         `cmd:"" group:"Commands:" help:"Rotate the vault key and destroy the old key. Contact cards that were deleted earlier can then no longer be decrypted, even from backups."`
 	KeyCopy backupcmd.KeyCopyCommand `cmd:"" group:"Commands:" help:"Set, change or remove the directory that holds a copy of the vault key. Gateways can keep running."`
 }
 
@@ -23,7 +23,7 @@ type vaultTurnCommand struct {
 	cmdutil.NATSFlags
 	cmdutil.VaultFlag
 	Games   string `help:"ID of the Games, such as tokyo2020. Use 1 to 32 lowercase letters, digits or hyphens." default:"tokyo2020"`
-	Secrets string `help:"Secrets directory that all gateways share. The new key is written there." required:"" type:"existingdir" placeholder:"DIR"`
+	Secrets string `help:"Secrets directory that all gateways share. The new vault key is written to this directory." required:"" type:"existingdir" placeholder:"DIR"`
 	backupcmd.KeyCopyFlag
 	cmdutil.EveryFlag
 }

@@ -47,7 +47,7 @@ func retirement(reason string) logv1.Retirement {
 }
 
 type adminRetireCommand struct {
-	Pin    pinArg `arg:"" help:"Pin to retire: its ID (16 hex digits) or its support ID."`
+	Pin    pinArg `arg:"" help:"ID of the pin to retire (16 hex digits). The support ID shown in the wearer's app also works."`
 	Reason string `help:"Reason for retiring the pin: ${enum}." enum:"lost,returned,faulty,compromised" required:"" env:"-"`
 	operatorFlags
 	cmdutil.YesFlag
@@ -69,7 +69,7 @@ func (c *adminRetireCommand) Run(s *cmdutil.Env) error {
 }
 
 type adminReplaceCommand struct {
-	Pin    pinArg `arg:"" help:"Pin to replace: its ID (16 hex digits) or its support ID."`
+	Pin    pinArg `arg:"" help:"ID of the pin to replace (16 hex digits). The support ID shown in the wearer's app also works."`
 	Reason string `help:"Reason for retiring the pin: ${enum}." enum:"lost,faulty" default:"faulty" env:"-"`
 	operatorFlags
 	cmdutil.YesFlag

@@ -13,7 +13,7 @@ import (
 
 // momentFlag says up to where the log is folded.
 type momentFlag struct {
-	At string `help:"Replay the log up to this sequence number, or up to the events stored by this time, such as 2021-07-23T20:00:00+09:00. The default is the end of the log." env:"-" placeholder:"SEQ|INSTANT"`
+	At string `help:"Show the state at this point in the log. Give a sequence number or a time, such as 2021-07-23T20:00:00+09:00. The default is the end of the log." env:"-" placeholder:"SEQ|INSTANT"`
 }
 
 func (f momentFlag) moment() (audit.Moment, error) {

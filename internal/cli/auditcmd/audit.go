@@ -21,10 +21,10 @@ import (
 // Command is "pinfold audit".
 type Command struct {
 	Export      auditExportCommand      `cmd:"" group:"Export and verify the log:" help:"Export the event log to an archive file that can be audited offline."`
-	Checkpoint  auditCheckpointCommand  `cmd:"" group:"Export and verify the log:" help:"Fetch a signed checkpoint of the log from a gateway, and optionally check it against saved checkpoints."`
+	Checkpoint  auditCheckpointCommand  `cmd:"" group:"Export and verify the log:" help:"Fetch a signed checkpoint of the log from a gateway. Optionally check it against checkpoints that you saved earlier."`
 	Certificate auditCertificateCommand `cmd:"" group:"Prove an award:" help:"Create a certificate that proves a wearer's award and can be verified offline."`
 	Check       auditCheckCommand       `cmd:"" group:"Prove an award:" help:"Verify an award certificate offline."`
-	Explain     auditExplainCommand     `cmd:"" group:"Prove an award:" help:"List the taps that earned an award, with their times and signed records."`
+	Explain     auditExplainCommand     `cmd:"" group:"Prove an award:" help:"List the taps that earned an award, with the time and the signed halves of each tap."`
 	Verify      auditVerifyCommand      `cmd:"" group:"Export and verify the log:" help:"Replay an archive or the live log and report every inconsistency."`
 
 	WhatIf      auditWhatIfCommand      `cmd:"" name:"whatif" group:"Query past states:" help:"Replay the log under different rules and show who would gain or lose awards."`
@@ -36,7 +36,7 @@ type Command struct {
 type auditExportCommand struct {
 	cmdutil.LogFlags
 	cmdutil.NewFile
-	Gateway string `help:"Read the log through this gateway instead of from --data or --nats. Separate several gateways with commas. Requires a token with the 'audit' role. If the export is interrupted, run it again to resume from FILE.part. PINFOLD_GATEWAY is ignored." env:"-" placeholder:"HOST:PORT,..."`
+	Gateway string `help:"Download the log from this gateway instead of reading --data or --nats. Separate several gateways with commas. Requires an operator token with the 'audit' role. To resume an interrupted download, run the command again. The variable PINFOLD_GATEWAY is ignored." env:"-" placeholder:"HOST:PORT,..."`
 	cmdutil.TokenFlag
 	cmdutil.CAFlag
 }

@@ -28,7 +28,7 @@ import (
 type awardFlags struct {
 	Wearer     string `help:"ID of the wearer who has the award (26 base32 characters)." env:"-" required:"" placeholder:"WEARER"`
 	Medal      string `help:"Medal to prove: bronze, silver or gold." env:"-" placeholder:"MEDAL"`
-	Background string `help:"Sport ID of the background to prove, instead of --medal." env:"-" placeholder:"SPORT"`
+	Background string `help:"Prove that the wearer unlocked the background for this sport ID. Use this flag instead of --medal." env:"-" placeholder:"SPORT"`
 }
 
 // award returns the wearer and the award.
@@ -98,9 +98,9 @@ type auditCertificateCommand struct {
 
 	Gateway    string  `help:"Address of the gateway's gRPC API. Separate several gateways with commas." default:"127.0.0.1:7400" placeholder:"HOST:PORT,..."`
 	Token      string  `help:"File containing the wearer's access token, or an operator token with the 'audit' role." env:"-" type:"path" placeholder:"FILE"`
-	Archive    string  `help:"Build the certificate from this archive instead of calling a gateway. Requires --checkpoint and --checkpoint-key." env:"-" type:"existingfile" placeholder:"FILE"`
-	Checkpoint string  `help:"With --archive, a file of saved checkpoints of the archived log." env:"-" type:"existingfile" placeholder:"FILE"`
-	Key        KeyFlag `name:"checkpoint-key" sep:"none" help:"With --archive, the public key that a gateway signs checkpoints with, or a file of such keys. Repeatable." env:"-" placeholder:"KEY"`
+	Archive    string  `help:"Create the award certificate from this archive instead of requesting it from a gateway. Requires --checkpoint and --checkpoint-key." env:"-" type:"existingfile" placeholder:"FILE"`
+	Checkpoint string  `help:"With --archive, a file of checkpoints that were saved from the same log." env:"-" type:"existingfile" placeholder:"FILE"`
+	Key        KeyFlag `name:"checkpoint-key" sep:"none" help:"With --archive, the public key for verifying a gateway's checkpoints. Give the key itself or a file of keys. Repeatable." env:"-" placeholder:"KEY"`
 	cmdutil.CAFlag
 }
 
@@ -194,7 +194,7 @@ func (c *auditCertificateCommand) fromArchive(s *cmdutil.Env, w fact.WearerID, w
 
 type auditCheckCommand struct {
 	File string  `arg:"" help:"Certificate file to verify." type:"existingfile"`
-	Key  KeyFlag `name:"checkpoint-key" sep:"none" help:"Public key that a gateway signs checkpoints with, as published by the organisers, or a file of such keys. Repeatable." env:"-" required:"" placeholder:"KEY"`
+	Key  KeyFlag `name:"checkpoint-key" sep:"none" help:"Public key for verifying a gateway's checkpoints. Give a key that the organisers published, or a file of such keys. Repeatable." env:"-" required:"" placeholder:"KEY"`
 }
 
 // Validate implements kong.Validatable.

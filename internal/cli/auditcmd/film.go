@@ -14,16 +14,16 @@ import (
 
 // WallCommand is "pinfold wall".
 type WallCommand struct {
-	Film wallFilmCommand `cmd:"" group:"Commands:" help:"Create a film of who met whom, as a standalone HTML page, from an archive or the live log."`
+	Film wallFilmCommand `cmd:"" group:"Commands:" help:"Create an animation of who met whom, as a standalone HTML page. Reads an archive or the live log."`
 }
 
 type wallFilmCommand struct {
 	sourceFlags
 	cmdutil.NewFile
-	Consents string  `help:"File from 'pinfold admin consents', at most a day old, listing who may be named. If omitted, everyone is anonymous." type:"existingfile" placeholder:"FILE"`
-	From     stored  `help:"Start with the events stored at this time, such as 2021-07-23T20:00:00+09:00. The default is the start of the log." env:"-" placeholder:"TIME"`
-	To       stored  `help:"End with the events stored at this time. The default is the end of the log." env:"-" placeholder:"TIME"`
-	Pace     float64 `help:"Playback speed as a multiple of real time. 0 fits the film into at most one minute. Idle periods are shortened to one second of playback." default:"0" env:"-"`
+	Consents string  `help:"File listing the wearers who agreed to have their names shown. Create the file with 'pinfold admin consents'. It must be at most a day old. By default, everyone is anonymous." type:"existingfile" placeholder:"FILE"`
+	From     stored  `help:"Start the animation at this time in the log, such as 2021-07-23T20:00:00+09:00. The default is the start of the log." env:"-" placeholder:"TIME"`
+	To       stored  `help:"End the animation at this time in the log. The default is the end of the log." env:"-" placeholder:"TIME"`
+	Pace     float64 `help:"Playback speed as a multiple of real time. 0 chooses a speed at which the animation lasts at most one minute. Idle periods are shortened to one second of playback." default:"0" env:"-"`
 }
 
 // stored is an instant at which the log has stored something; 0 = none.

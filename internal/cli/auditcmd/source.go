@@ -29,7 +29,7 @@ func (f sourceFlags) Validate() error {
 
 // ScratchFlags choose the directory for the temporary files of a command that reads a whole log.
 type ScratchFlags struct {
-	Scratch string `help:"Directory for temporary files, which need a few hundred bytes per event. The default is the system's temporary directory, which may be in memory." type:"existingdir" placeholder:"DIR"`
+	Scratch string `help:"Directory for temporary files. Allow a few hundred bytes for each fact in the log. The default is the system's temporary directory, which on some systems uses RAM." type:"existingdir" placeholder:"DIR"`
 }
 
 // logSource is a log that is read from its first fact, until it is closed. It can be read again, but for an archive that

@@ -9,7 +9,7 @@ import (
 
 // stepRuleFlag selects the step rule for the commands that fold steps.
 type stepRuleFlag struct {
-	LegacySteps bool `help:"Count steps outside the opening and closing times of the first rules, as the first version of Pinfold did. Use it for an archive of a log that the first version created. A log read with --data or --nats needs no flag." env:"-"`
+	LegacySteps bool `help:"Count steps as the first version of Pinfold did, including steps taken before the Games opened or after they closed. Use this flag only with an archive of a log created by that version. See docs/guides/audit.md." env:"-"`
 }
 
 const legacyStepsRemedy = "if the first version of Pinfold created this log, run the command again with --legacy-steps"

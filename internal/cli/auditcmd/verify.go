@@ -23,12 +23,12 @@ type auditVerifyCommand struct {
 	sourceFlags
 	ScratchFlags
 	stepRuleFlag
-	Roster     string      `help:"File listing every manufactured pin, one per line: the pin ID, a comma and the public key, both in hex. Any other pin in the log is reported. Without this file, invented pins cannot be detected." env:"-" type:"existingfile" placeholder:"FILE"`
-	Rules      []string    `help:"Published rules file. Any other rules that the log adopts are reported. Repeatable. PINFOLD_RULES is ignored." env:"-" sep:"none" type:"existingfile" placeholder:"FILE"`
-	Unfinished bool        `help:"Accept an archive that was exported while the services were still catching up. Derived events missing from its end are counted instead of reported. This is always on for a log read from --data or --nats." env:"-"`
-	Checkpoint []string    `help:"File of saved checkpoints. The log must be consistent with each of them. Repeatable." env:"-" sep:"none" type:"existingfile" placeholder:"FILE"`
-	Key        KeyFlag     `name:"checkpoint-key" sep:"none" help:"Public key that a gateway signs checkpoints with, as published by the organisers, or a file of such keys. Repeatable." env:"-" placeholder:"KEY"`
-	Admin      []string    `help:"Admin addresses of running services, whose views (read models) must match the log. With --data, the views of a stopped 'pinfold up' are compared automatically." env:"-" placeholder:"HOST:PORT"`
+	Roster     string      `help:"Report any pin that is in the log but not in this file of manufactured pins. Each line has a pin ID and a public key, in hex and separated by a comma. Without this file, the audit cannot detect fake pins." env:"-" type:"existingfile" placeholder:"FILE"`
+	Rules      []string    `help:"Check that the log used only the rules in this file. Repeat this flag for each set of rules that the organisers published. The variable PINFOLD_RULES is ignored." env:"-" sep:"none" type:"existingfile" placeholder:"FILE"`
+	Unfinished bool        `help:"Accept an archive that was exported before the services had processed the whole log. Derived facts that are missing from the end of the archive then do not fail the audit. This is automatic with --data or --nats." env:"-"`
+	Checkpoint []string    `help:"Check that the log is consistent with the checkpoints saved in this file. Repeatable." env:"-" sep:"none" type:"existingfile" placeholder:"FILE"`
+	Key        KeyFlag     `name:"checkpoint-key" sep:"none" help:"Public key for verifying a gateway's checkpoints. Give a key that the organisers published, or a file of such keys. Repeatable." env:"-" placeholder:"KEY"`
+	Admin      []string    `help:"Also check that the state of running services matches the log. Give each service's --admin address, separated by commas." env:"-" placeholder:"HOST:PORT"`
 	Workers    workerCount `help:"Number of signatures to verify in parallel. 0 means one per CPU." default:"0"`
 }
 

@@ -15,8 +15,8 @@ import (
 type auditWhatIfCommand struct {
 	sourceFlags
 	stepRuleFlag
-	Set   []string `help:"Override one rule, using the keys of a rules file, such as medals.silver=75. Repeatable." env:"-" sep:"none" xor:"rules" required:"" placeholder:"KEY=VALUE"`
-	Rules string   `help:"Rules file to replay the log with. PINFOLD_RULES is ignored." env:"-" xor:"rules" required:"" type:"existingfile" placeholder:"FILE"`
+	Set   []string `help:"Change one rule for the replay, such as 'medals.silver=75'. The keys are the same as in a rules file. Repeatable." env:"-" sep:"none" xor:"rules" required:"" placeholder:"KEY=VALUE"`
+	Rules string   `help:"Replay the log with the rules in this file. The variable PINFOLD_RULES is ignored." env:"-" xor:"rules" required:"" type:"existingfile" placeholder:"FILE"`
 }
 
 // Validate implements kong.Validatable.

@@ -27,8 +27,8 @@ import (
 type keepFlags struct {
 	cmdutil.LogFlags
 	cmdutil.VaultFlag
-	Secrets     string   `help:"With --nats, the gateways' shared secrets directory, which contains the vault keys." type:"existingdir" placeholder:"DIR"`
-	Withdrawals []string `help:"A gateway's withdrawals list, which records erasures and revocations so that a restore cannot undo them. Repeat it for each gateway whose list is available. The file 'withdrawals' in --data is included automatically unless --nats is set." env:"-" sep:"none" type:"existingfile" placeholder:"FILE"`
+	Secrets     string   `help:"With --nats, the secrets directory that the gateways share. The vault keys are read from this directory." type:"existingdir" placeholder:"DIR"`
+	Withdrawals []string `help:"File in which a gateway lists erasures and revocations, so that a restore cannot undo them. Repeat this flag for each gateway whose file is available. Without --nats, the file 'withdrawals' in --data is included automatically." env:"-" sep:"none" type:"existingfile" placeholder:"FILE"`
 }
 
 // Validate implements kong.Validatable.
@@ -81,9 +81,9 @@ type BackupCommand struct {
 	keepFlags
 	KeyCopyFlag
 	auditcmd.ScratchFlags
-	Out    string `help:"Backup directory. An existing backup is checked, repaired and extended." required:"" type:"path" placeholder:"DIR"`
-	Adopt  bool   `help:"Accept --out even if it is not on the disk used before, for example after replacing the disk." env:"-" xor:"mode"`
-	Verify bool   `help:"Check the backup in --out without changing anything, and report whether the keys in --data, --secrets or --key-copy decrypt its cards." env:"-" xor:"mode"`
+	Out    string `help:"Backup directory. If it already contains a backup, the command checks, repairs and updates that backup." required:"" type:"path" placeholder:"DIR"`
+	Adopt  bool   `help:"Allow the --out directory to be on a different disk than earlier backups. Use this flag once after replacing the backup disk." env:"-" xor:"mode"`
+	Verify bool   `help:"Check the backup in --out instead of making a new backup. Changes nothing. See docs/operations/backup.md." env:"-" xor:"mode"`
 }
 
 func (c *BackupCommand) Run(s *cmdutil.Env) error {

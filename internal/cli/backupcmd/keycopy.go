@@ -13,7 +13,7 @@ import (
 
 // KeyCopyFlag is the --key-copy flag of commands that rotate the vault key.
 type KeyCopyFlag struct {
-	KeyCopy string `help:"Directory on another disk for a copy of the current vault key, so that cards survive the loss of this server. The setting is remembered, and every rotation replaces the copy. Keep it out of backups and snapshots." type:"path" placeholder:"DIR"`
+	KeyCopy string `help:"Keep a copy of the current vault key in this directory, so that contact cards can be restored if this server is lost. Pinfold remembers the directory and updates the copy at every key rotation. Choose another disk, and exclude the directory from backups and snapshots." type:"path" placeholder:"DIR"`
 }
 
 // CheckKeyCopy refuses a key copy that would be lost with the key, or archived with a backup. It checks path, or the recorded key copy if
@@ -44,10 +44,10 @@ func CheckKeyCopy(path, keys, data, backup string) error {
 
 // KeyCopyCommand is "pinfold vault key-copy".
 type KeyCopyCommand struct {
-	Dir     string `arg:"" optional:"" help:"Directory for the copy. It is created if necessary, and the keys in the previous one are destroyed." type:"path" placeholder:"DIR"`
-	Off     bool   `help:"Destroy the copy and stop maintaining it." env:"-"`
+	Dir     string `arg:"" optional:"" help:"Directory in which to keep the copy of the vault key. The directory is created if necessary. Any copy in the previously used directory is destroyed." type:"path" placeholder:"DIR"`
+	Off     bool   `help:"Destroy the copy of the vault key, and stop making new copies." env:"-"`
 	Data    string `help:"Data directory of 'pinfold up'." default:"pinfold-data" type:"path"`
-	Secrets string `help:"Secrets directory of a cluster, instead of --data." type:"existingdir" placeholder:"DIR"`
+	Secrets string `help:"Secrets directory of a cluster. Use this flag instead of --data." type:"existingdir" placeholder:"DIR"`
 }
 
 // Validate implements kong.Validatable.

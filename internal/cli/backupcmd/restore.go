@@ -30,14 +30,14 @@ type RestoreCommand struct {
 	keepFlags
 	auditcmd.ScratchFlags
 	Backup             string               `arg:"" help:"Backup directory to restore from." type:"path" placeholder:"DIR"`
-	KeyCopy            string               `help:"Directory with a copy of the vault key, used to decrypt contact cards if the key directory is lost. It is not modified." type:"path" placeholder:"DIR"`
-	WithoutWithdrawals bool                 `help:"Restore even though withdrawals lists are missing. Wearers erased and sessions ended since the backup come back, and the log records this. Device, recovery and desk codes become invalid, even if some lists are given." env:"-"`
+	KeyCopy            string               `help:"Directory containing a copy of the vault key. If the original key is lost, the restore uses this copy to decrypt contact cards. The directory is not modified." type:"path" placeholder:"DIR"`
+	WithoutWithdrawals bool                 `help:"Restore even if a gateway's 'withdrawals' file is missing. This can bring back wearers who were erased, and sessions that were ended, after the backup. All one-time codes except join codes become invalid. The log records that you used this flag." env:"-"`
 	Operator           string               `help:"Operator name to record in the log for this restore." default:"restore"`
-	Epoch              laterEpoch           `help:"Epoch of the restored log. The default is one more than the highest epoch in the backup, the withdrawals lists and the checkpoints. Set it if a later epoch was in service and has been lost." env:"-"`
-	Checkpoint         []string             `help:"File of saved checkpoints. The backup must be consistent with each of them. A checkpoint newer than the backup shows how many events were lost. Repeatable." env:"-" sep:"none" type:"existingfile" placeholder:"FILE"`
-	Key                auditcmd.KeyFlag     `name:"checkpoint-key" sep:"none" help:"Public key that signed the checkpoints in --checkpoint, or a file of such keys. Repeatable." env:"-" placeholder:"KEY"`
-	Replicas           cmdutil.ReplicaCount `help:"With --nats, the replica count of the restored log." default:"1"`
-	LogBytes           cmdutil.ByteCount    `help:"Maximum size of the log in bytes, reserved on each NATS server. 0 means no limit." default:"0"`
+	Epoch              laterEpoch           `help:"Epoch (generation number) to give the restored log. The default is one more than the highest epoch found in the backup, the 'withdrawals' files and the checkpoints. Set this flag if the lost log had a higher epoch than those files show." env:"-"`
+	Checkpoint         []string             `help:"Check that the backup is consistent with the checkpoints saved in this file. If a checkpoint is newer than the backup, the command reports how many facts were lost. Repeatable." env:"-" sep:"none" type:"existingfile" placeholder:"FILE"`
+	Key                auditcmd.KeyFlag     `name:"checkpoint-key" sep:"none" help:"Public key for verifying the checkpoints in --checkpoint. Give the key itself or a file of keys. Repeatable." env:"-" placeholder:"KEY"`
+	Replicas           cmdutil.ReplicaCount `help:"With --nats, the number of NATS servers that store a copy of the restored log." default:"1"`
+	LogBytes           cmdutil.ByteCount    `help:"Maximum size of the restored log, in bytes. Each NATS server reserves this much space. 0 means no limit." default:"0"`
 }
 
 // laterEpoch is one that a restore makes; 0 = whichever comes next.

@@ -14,7 +14,7 @@ import (
 
 // YesFlag is the --yes flag of commands that cannot be undone.
 type YesFlag struct {
-	Yes bool `help:"Skip the confirmation prompt. The action cannot be undone." env:"-"`
+	Yes bool `help:"Do not ask for confirmation, even though the command cannot be undone." env:"-"`
 }
 
 // Confirm describes the action and asks the user to type a word. It returns nil if they do, or if --yes was given.

@@ -10,7 +10,7 @@ import (
 
 // EveryFlag is the --every flag, which repeats a daily command on machines without cron, such as a container.
 type EveryFlag struct {
-	Every interval `help:"Run now, then repeat at this interval (1m to 720h) until stopped. A failed run is retried after a minute. By default, the command runs once." placeholder:"24h"`
+	Every interval `help:"Run the command now and then repeatedly at this interval (1m to 720h). A failed run is retried after a minute. By default, the command runs once." placeholder:"24h"`
 }
 
 // interval is the time from one to the next; 0 = there is no next.

@@ -41,13 +41,13 @@ func (n ByteCount) Validate() error {
 
 // VaultFlag is the login to the vault, if the vault has its own NATS account.
 type VaultFlag struct {
-	VaultKey string `help:"File containing the nkey seed for the vault's NATS account. If omitted, the vault uses the log's account." type:"path" placeholder:"FILE"`
+	VaultKey string `help:"File containing the private key (nkey seed) for the vault's NATS account. By default, the vault uses the same NATS account as the log." type:"path" placeholder:"FILE"`
 }
 
 // LoginFlags configure the login to NATS.
 type LoginFlags struct {
-	NATSKey string `name:"nats-key" help:"File containing the nkey seed that authenticates this process to NATS." type:"path" placeholder:"FILE"`
-	NATSCA  string `name:"nats-ca" help:"CA certificate file for verifying the NATS servers. Setting it makes TLS mandatory." type:"path" placeholder:"FILE"`
+	NATSKey string `name:"nats-key" help:"File containing the private key (nkey seed) that this process uses to log in to NATS." type:"path" placeholder:"FILE"`
+	NATSCA  string `name:"nats-ca" help:"CA certificate file for verifying the NATS servers. With this flag, connections to NATS must use TLS." type:"path" placeholder:"FILE"`
 }
 
 // Login returns the NATS login for a key file.

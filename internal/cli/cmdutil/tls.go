@@ -12,7 +12,7 @@ import (
 
 // CAFlag is the --ca flag of commands that call a gateway.
 type CAFlag struct {
-	CA string `name:"ca" help:"CA certificate file for verifying the gateway, if the system does not trust its CA. Without this flag, loopback connections use plain text and all others use TLS." type:"path" placeholder:"FILE"`
+	CA string `name:"ca" help:"CA certificate file for verifying the gateway. Use it if the system does not trust the gateway's CA. Without this flag, only non-loopback connections use TLS." type:"path" placeholder:"FILE"`
 }
 
 // Dial connects to a gateway, or to a comma-separated list of them.

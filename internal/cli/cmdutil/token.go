@@ -6,7 +6,7 @@ import (
 
 // TokenFlag is the --token flag of commands that call a gateway as an operator.
 type TokenFlag struct {
-	Token string `help:"File containing an operator token. Create one with 'pinfold admin token'. The default is the token that 'pinfold up' maintains, which has only the 'register' role." default:"pinfold-data/keys/operator.token" type:"path" placeholder:"FILE"`
+	Token string `help:"File containing an operator token. Create a token with 'pinfold admin token'. The default file is written by 'pinfold up', and its token has only the 'register' role." default:"pinfold-data/keys/operator.token" type:"path" placeholder:"FILE"`
 }
 
 // Operator returns a client that authenticates with the token.

@@ -21,7 +21,7 @@ import (
 
 // BackupFlags configure the backups and the key copy of "pinfold up".
 type BackupFlags struct {
-	Backup      string         `help:"Directory on another disk for backups of the log and the vault. A backup runs at startup and then every --backup-every. See 'pinfold restore'." type:"path" placeholder:"DIR"`
+	Backup      string         `help:"Back up the log and the vault to this directory, which should be on another disk. A backup runs at startup and then at the interval set by --backup-every." type:"path" placeholder:"DIR"`
 	BackupEvery BackupInterval `help:"Time between backups." default:"1h"`
 	backupcmd.KeyCopyFlag
 }

@@ -24,11 +24,11 @@ import (
 
 // domainFlags make `up` a public HTTPS site with an automatic certificate.
 type domainFlags struct {
-	Domain        acmecert.Domain    `help:"Serve https://NAME on port 443 (or at --http) with a certificate that is obtained and renewed automatically. Using it accepts the certificate authority's terms of service." placeholder:"NAME"`
-	ACMEEmail     acmecert.Email     `name:"acme-email" help:"Contact address to give the certificate authority of --domain." placeholder:"ADDRESS"`
-	ACMEDirectory acmecert.Directory `name:"acme-directory" help:"ACME directory of the certificate authority of --domain." default:"https://acme-v02.api.letsencrypt.org/directory"`
-	ACMECA        string             `name:"acme-ca" help:"PEM file of the root certificates that verify --acme-directory, for a private certificate authority." type:"path" placeholder:"FILE"`
-	HTTPRedirect  string             `name:"http-redirect" help:"With --domain, the plain HTTP address that redirects to HTTPS and answers ACME challenges. Empty disables it." default:"0.0.0.0:80"`
+	Domain        acmecert.Domain    `help:"Serve HTTPS for this domain name, and obtain and renew its TLS certificate automatically. The port is 443 unless you set --http. By using this flag, you accept the certificate authority's terms of service." placeholder:"NAME"`
+	ACMEEmail     acmecert.Email     `name:"acme-email" help:"With --domain, the contact email address to give to the certificate authority." placeholder:"ADDRESS"`
+	ACMEDirectory acmecert.Directory `name:"acme-directory" help:"With --domain, the ACME directory URL of the certificate authority that issues the TLS certificate." default:"https://acme-v02.api.letsencrypt.org/directory"`
+	ACMECA        string             `name:"acme-ca" help:"PEM file of root certificates for verifying the server at --acme-directory. Use it with a private certificate authority." type:"path" placeholder:"FILE"`
+	HTTPRedirect  string             `name:"http-redirect" help:"With --domain, redirect plain HTTP requests on this address to HTTPS. The same listener answers ACME challenges. An empty value disables the listener." default:"0.0.0.0:80"`
 }
 
 // httpsAddress is the default of --http with --domain. Go listens on IPv6 there too.

@@ -19,21 +19,21 @@ import (
 // GatewayFlags configure a gateway, with an embedded or an external log.
 type GatewayFlags struct {
 	Listen    string            `help:"Address of the public gRPC API. A non-loopback address requires --tls-cert." default:"127.0.0.1:7400"`
-	HTTP      string            `name:"http" help:"Address of the web pages and the JSON-over-HTTP API. A non-loopback address requires --tls-cert. An empty value disables the listener." default:"127.0.0.1:7480"`
-	PublicURL serve.Origin      `name:"public-url" help:"URL at which attendees reach this server, such as https://pins.example.org. Used for origin checks and links. Behind a reverse proxy on this machine, no other flag is needed." placeholder:"URL"`
+	HTTP      string            `name:"http" help:"Address of the web pages and the JSON-over-HTTP API. A non-loopback address requires --tls-cert. An empty value turns off the pages and this API." default:"127.0.0.1:7480"`
+	PublicURL serve.Origin      `name:"public-url" help:"URL at which attendees reach this server, such as https://pins.example.org. The gateway uses this URL to build links and to check the origin of requests. For reverse proxies, see docs/operations/proxy.md." placeholder:"URL"`
 	WebOrigin []serve.Origin    `help:"Additional web origins that may call the HTTP API (CORS)." placeholder:"ORIGIN"`
-	Rules     cmdutil.RulesFile `help:"Rules file for a new log (see docs/reference/rules.md). The default is the Tokyo 2020 rules. An existing log keeps its rules, and startup fails if it never adopted the ones in this file." type:"existingfile" placeholder:"FILE"`
+	Rules     cmdutil.RulesFile `help:"Rules file to use when creating a new log. The default is the Tokyo 2020 rules. This flag never changes an existing log. See docs/reference/rules.md." type:"existingfile" placeholder:"FILE"`
 	Tolerance Tolerance         `help:"Maximum time that a pin's clock may be ahead of the gateway's clock." default:"${tolerance}"`
-	PinRate   Rate              `help:"Sustained rate limit per pin, in signed statements per second." default:"${pin_rate}"`
-	PinBurst  Burst             `help:"Burst limit per pin, in signed statements." default:"${pin_burst}"`
+	PinRate   Rate              `help:"Number of signed statements per second that each pin may send on average." default:"${pin_rate}"`
+	PinBurst  Burst             `help:"Number of signed statements that each pin may send in one burst." default:"${pin_burst}"`
 
-	Venue venues `help:"Addresses or networks that many phones share, such as 192.0.2.7 or 192.0.2.0/24, separated by commas. Each address gets 100 times the normal per-address call limits." placeholder:"CIDR,..."`
+	Venue venues `help:"Raise the rate limits for addresses that many phones share, such as a venue's Wi-Fi. Each address gets 100 times the normal limits. Separate addresses or networks with commas, as in 192.0.2.7,198.51.100.0/24." placeholder:"CIDR,..."`
 
-	TrustedProxy venues `help:"Addresses or networks of proxies whose X-Forwarded-For header is trusted, separated by commas. Loopback is included if --public-url is set and --http is on loopback." placeholder:"CIDR"`
+	TrustedProxy venues `help:"Trust the X-Forwarded-For header from proxies at these addresses or networks, separated by commas. A proxy on this machine is trusted automatically if --public-url is set and --http is a loopback address." placeholder:"CIDR"`
 
-	GuestPins pinCount `help:"Maximum number of phone pins that join codes may create. 0 allows none. Added devices and account recoveries count towards the limit only while QR taps are off." default:"0"`
+	GuestPins pinCount `help:"Maximum number of software pins that attendees can create by joining with a phone. 0 disables joining by phone. See docs/guides/accounts.md for which pins count towards the limit." default:"0"`
 
-	CheckpointEvery FactCount `help:"Sign a checkpoint automatically each time the log has grown by this many events." default:"${checkpoint_every}"`
+	CheckpointEvery FactCount `help:"Sign a checkpoint automatically each time the log has grown by this many facts." default:"${checkpoint_every}"`
 }
 
 // FactCount is a positive number of facts.

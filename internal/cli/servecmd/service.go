@@ -39,7 +39,7 @@ func (f StoreFlags) keys() string { return filepath.Join(f.Data, "keys") }
 
 // metricsFlag is that of every process that serves.
 type metricsFlag struct {
-	Metrics string `help:"Address that serves only /metrics, /livez and /readyz, without TLS, for Prometheus and remote health probes. Disabled by default." placeholder:"HOST:PORT"`
+	Metrics string `help:"Serve /metrics, /livez and /readyz on this address, without TLS. Use it for Prometheus and remote health probes. Disabled by default." placeholder:"HOST:PORT"`
 }
 
 // serviceFlags are those of one service of a cluster.
@@ -48,8 +48,8 @@ type serviceFlags struct {
 	cmdutil.NATSFlags
 	serviceCertFlags
 	metricsFlag
-	Secrets string `help:"Secrets directory shared by all gateways and services, as created by 'pinfold admin secrets'. By default, the 'keys' directory in --data is created and used, which works only if they all share --data." type:"existingdir" placeholder:"DIR"`
-	Stay    bool   `help:"Stay running instead of exiting with code 3. The process reports not ready and gives the reason in its log, /readyz and /status. Use it under supervisors that restart on any exit code, such as Docker and Kubernetes."`
+	Secrets string `help:"Directory of the secrets that all gateways and services share. Create it with 'pinfold admin secrets'. The default is the 'keys' directory in --data, which works only if all processes use the same --data." type:"existingdir" placeholder:"DIR"`
+	Stay    bool   `help:"Keep the process running after an error that needs an operator, instead of exiting with code 3. The process then reports 'not ready', with the reason in /readyz, /status and its log output. Use this flag with Docker or Kubernetes, which would otherwise restart the process repeatedly."`
 }
 
 // secrets returns the folder of secrets, and what gateways bring services by it.
@@ -152,7 +152,7 @@ func printService(s *cmdutil.Env, name, address string, admin *serve.Admin) erro
 type TapCommand struct {
 	serviceFlags
 	Listen string `help:"Address of the service's gRPC API. A non-loopback address requires --tls-cert." default:"127.0.0.1:7401"`
-	Admin  string `help:"Loopback address of the admin HTTP listener, which serves metrics, status, readiness and profiles. An empty value disables it." default:"127.0.0.1:7491"`
+	Admin  string `help:"Serve metrics, status, readiness checks and Go profiles over HTTP on this loopback address. An empty value disables these endpoints." default:"127.0.0.1:7491"`
 }
 
 func (c *TapCommand) Run(s *cmdutil.Env) error {
@@ -163,7 +163,7 @@ func (c *TapCommand) Run(s *cmdutil.Env) error {
 type RewardsCommand struct {
 	serviceFlags
 	Listen string `help:"Address of the service's gRPC API. A non-loopback address requires --tls-cert." default:"127.0.0.1:7402"`
-	Admin  string `help:"Loopback address of the admin HTTP listener, which serves metrics, status, readiness and profiles. An empty value disables it." default:"127.0.0.1:7492"`
+	Admin  string `help:"Serve metrics, status, readiness checks and Go profiles over HTTP on this loopback address. An empty value disables these endpoints." default:"127.0.0.1:7492"`
 }
 
 func (c *RewardsCommand) Run(s *cmdutil.Env) error {
@@ -174,7 +174,7 @@ func (c *RewardsCommand) Run(s *cmdutil.Env) error {
 type StepsCommand struct {
 	serviceFlags
 	Listen string `help:"Address of the service's gRPC API. A non-loopback address requires --tls-cert." default:"127.0.0.1:7403"`
-	Admin  string `help:"Loopback address of the admin HTTP listener, which serves metrics, status, readiness and profiles. An empty value disables it." default:"127.0.0.1:7493"`
+	Admin  string `help:"Serve metrics, status, readiness checks and Go profiles over HTTP on this loopback address. An empty value disables these endpoints." default:"127.0.0.1:7493"`
 }
 
 func (c *StepsCommand) Run(s *cmdutil.Env) error {
@@ -183,20 +183,20 @@ func (c *StepsCommand) Run(s *cmdutil.Env) error {
 
 // joinFlag lets a gateway that has no checkpoint key make one.
 type joinFlag struct {
-	Join bool `help:"Create a checkpoint signing key for an existing log. Use it for an additional gateway, or if a gateway's keys are permanently lost. It has no effect if --data already has a key."`
+	Join bool `help:"Create this gateway's key for signing checkpoints of an existing log. Use this flag when you add a gateway, or if a gateway's key is permanently lost. Does nothing if --data already contains a key."`
 }
 
 // GatewayCommand is "pinfold gateway".
 type GatewayCommand struct {
 	serviceFlags
 	GatewayFlags
-	Admin    string               `help:"Loopback address of the admin HTTP listener, which serves metrics, status, readiness and profiles. An empty value disables it." default:"127.0.0.1:7490"`
+	Admin    string               `help:"Serve metrics, status, readiness checks and Go profiles over HTTP on this loopback address. An empty value disables these endpoints." default:"127.0.0.1:7490"`
 	Tap      string               `help:"Addresses of the tap service, separated by commas." default:"127.0.0.1:7401" placeholder:"HOST:PORT,..."`
 	Rewards  string               `help:"Addresses of the rewards service, separated by commas." default:"127.0.0.1:7402" placeholder:"HOST:PORT,..."`
 	Steps    string               `help:"Addresses of the steps service, separated by commas." default:"127.0.0.1:7403" placeholder:"HOST:PORT,..."`
-	Replicas cmdutil.ReplicaCount `help:"Replica count for a new log. Startup fails if the existing log has fewer replicas." default:"1"`
-	LogBytes cmdutil.ByteCount    `help:"Maximum size of a new log in bytes, reserved on each NATS server. 0 means no limit." default:"0"`
-	Begin    bool                 `help:"Create the log and a checkpoint signing key. Use it for the first gateway of new Games. It has no effect if the log exists, and is refused if this gateway has signed checkpoints of a log that is now missing."`
+	Replicas cmdutil.ReplicaCount `help:"Number of NATS servers that store a copy of a new log. If the log already exists with fewer copies, startup fails." default:"1"`
+	LogBytes cmdutil.ByteCount    `help:"Maximum size of a new log, in bytes. Each NATS server reserves this much space. 0 means no limit." default:"0"`
+	Begin    bool                 `help:"Create the log and a key for signing checkpoints. Use this flag on the first gateway only. Does nothing if the log exists."`
 	joinFlag
 	publicFlags
 	cmdutil.VaultFlag

@@ -12,7 +12,7 @@ import (
 
 // certFlags say what a process shows of itself to who connects.
 type certFlags struct {
-	TLSCert string `name:"tls-cert" help:"TLS certificate file. Without one, the process listens only on loopback. TLS files are reloaded when they change." type:"path" placeholder:"FILE"`
+	TLSCert string `name:"tls-cert" help:"TLS certificate file. Without a certificate, the process listens only on loopback addresses. The process reloads its TLS files when they change." type:"path" placeholder:"FILE"`
 	TLSKey  string `name:"tls-key" help:"Private key file for --tls-cert." type:"path" placeholder:"FILE"`
 }
 
@@ -38,7 +38,7 @@ type serviceCertFlags struct {
 
 // publicFlags say what a gateway shows to phones and browsers.
 type publicFlags struct {
-	PublicCert string `help:"Publicly trusted TLS certificate file to present to phones and browsers instead of --tls-cert." type:"path" placeholder:"FILE"`
+	PublicCert string `help:"TLS certificate file to present to phones and browsers, instead of --tls-cert. Use a certificate from a publicly trusted CA." type:"path" placeholder:"FILE"`
 	PublicKey  string `help:"Private key file for --public-cert." type:"path" placeholder:"FILE"`
 }
 

@@ -39,10 +39,10 @@ type UpCommand struct {
 	certFlags
 	metricsFlag
 	BackupFlags
-	TapListen     string `help:"Loopback address on which to expose the tap service's gRPC API. Callers must present the secret in keys/services.secret in --data. Disabled by default." placeholder:"HOST:PORT"`
-	RewardsListen string `help:"Loopback address on which to expose the rewards service's gRPC API, as with --tap-listen." placeholder:"HOST:PORT"`
-	StepsListen   string `help:"Loopback address on which to expose the steps service's gRPC API, as with --tap-listen." placeholder:"HOST:PORT"`
-	Admin         string `help:"Loopback address of the admin HTTP listener, which serves metrics, status, readiness and profiles. An empty value disables it." default:"127.0.0.1:7490"`
+	TapListen     string `help:"Serve the tap service's gRPC API on this loopback address. Callers must present the secret from the file 'keys/services.secret' in the data directory. Disabled by default." placeholder:"HOST:PORT"`
+	RewardsListen string `help:"Serve the rewards service's gRPC API on this loopback address. Callers need the same secret as for --tap-listen. Disabled by default." placeholder:"HOST:PORT"`
+	StepsListen   string `help:"Serve the steps service's gRPC API on this loopback address. Callers need the same secret as for --tap-listen. Disabled by default." placeholder:"HOST:PORT"`
+	Admin         string `help:"Serve metrics, status, readiness checks and Go profiles over HTTP on this loopback address. An empty value disables these endpoints." default:"127.0.0.1:7490"`
 }
 
 func (c *UpCommand) Run(s *cmdutil.Env) error {

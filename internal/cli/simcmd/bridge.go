@@ -15,10 +15,10 @@ import (
 // BridgeCommand is "pinfold bridge".
 type BridgeCommand struct {
 	cmdutil.TokenFlag
-	Pin      string `help:"Socket of the pin's phone link, as printed by 'pinfold pin run'." required:"" placeholder:"unix:PATH"`
+	Pin      string `help:"Socket on which the pin accepts a phone's connection. 'pinfold pin run' prints this value." required:"" placeholder:"unix:PATH"`
 	Gateway  string `help:"Address of the gateway's gRPC API. Separate several gateways with commas." default:"127.0.0.1:7400" placeholder:"HOST:PORT,..."`
-	Register bool   `help:"Also register the pin, using the operator token. Intended for tests and demos."`
-	Memory   string `help:"Directory in which the phone stores each pin's session and state, so that it does not ask for a button press again." default:"pinfold-phone" type:"path" placeholder:"DIR"`
+	Register bool   `help:"Register the pin before pairing it, using the operator token in --token. Intended for tests and demos."`
+	Memory   string `help:"Directory in which the simulated phone saves each pin's session and state. With a saved session, you need not press the pin's button again." default:"pinfold-phone" type:"path" placeholder:"DIR"`
 	cmdutil.CAFlag
 }
 

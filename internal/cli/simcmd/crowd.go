@@ -17,13 +17,13 @@ import (
 
 // crowdFlags say who meets whom.
 type crowdFlags struct {
-	Contacts string  `help:"Contact trace to replay, in SocioPatterns format (lines of: time, person, person), plain or gzip. If omitted, a small synthetic crowd is generated." type:"existingfile" placeholder:"FILE"`
+	Contacts string  `help:"File of recorded encounters to replay, in SocioPatterns format. Each line has a time and two person IDs. The file may be compressed with gzip. By default, a small synthetic crowd is generated." type:"existingfile" placeholder:"FILE"`
 	People   int     `help:"Number of people in the synthetic crowd." default:"400"`
-	Days     int     `help:"Number of days that the synthetic crowd meets for." default:"2"`
-	Phones   string  `help:"Phone behaviour: ${enum}. Perfect phones upload their own pin's records once. Real phones go offline, upload late, out of order or repeatedly, and carry both pins' records of a tap." enum:"perfect,real" default:"perfect"`
-	Seed     uint64  `help:"Random seed for keys, nonces and behaviour. The same seed, contacts and phones reproduce the same run." default:"1"`
+	Days     int     `help:"Number of days to simulate for the synthetic crowd." default:"2"`
+	Phones   string  `help:"How the simulated phones behave: ${enum}. A 'perfect' phone uploads each of its pin's records once. A 'real' phone goes offline, and its uploads can be late, out of order or repeated. A 'real' phone also uploads the other pin's half of each tap." enum:"perfect,real" default:"perfect"`
+	Seed     uint64  `help:"Random seed for keys, nonces and behaviour. A run is reproducible if --seed, --contacts and --phones are the same." default:"1"`
 	Times    int     `help:"Number of times to send each upload." default:"1"`
-	Nameless bool    `help:"Create no contact cards, so that everyone is anonymous on the wall. By default, everyone shows a synthetic name."`
+	Nameless bool    `help:"Do not create contact cards, so that everyone is anonymous on the wall. By default, the wall shows a synthetic name for each person."`
 	Speed    float64 `help:"Simulation speed as a multiple of real time. 0 means as fast as possible." default:"0"`
 }
 

@@ -19,7 +19,7 @@ type DemoCommand struct {
 	Data  string `help:"Data directory. The default is a temporary directory that is removed on exit." type:"path" placeholder:"DIR"`
 	Games string `help:"ID of the Games, such as tokyo2020. Use 1 to 32 lowercase letters, digits or hyphens." default:"tokyo2020"`
 	Exit  bool   `help:"Exit when the simulation has finished."`
-	Admin string `help:"Address of the admin HTTP listener. Disabled by default."`
+	Admin string `help:"Serve metrics, status, readiness checks and Go profiles over HTTP on this address. Disabled by default."`
 
 	servecmd.GatewayFlags
 	crowdFlags

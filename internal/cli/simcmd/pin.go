@@ -18,7 +18,7 @@ import (
 
 // PinCommand is "pinfold pin". It runs the firmware on this machine and simulates taps, steps and button presses.
 type PinCommand struct {
-	Run        pinRunCommand        `cmd:"" group:"Commands:" help:"Run a simulated pin until Ctrl-C. Its state persists in its directory."`
+	Run        pinRunCommand        `cmd:"" group:"Commands:" help:"Run a simulated pin until you press Ctrl-C. The pin saves its state in the given directory."`
 	Tap        pinTapCommand        `cmd:"" group:"Commands:" help:"Make two running pins tap each other."`
 	Walk       pinWalkCommand       `cmd:"" group:"Commands:" help:"Feed recorded accelerometer samples to a running pin."`
 	Press      pinPressCommand      `cmd:"" group:"Commands:" help:"Press the button of a running pin."`
@@ -35,7 +35,7 @@ func (f pinFolder) pin() host.Folder { return host.Folder(f.Folder) }
 type pinRunCommand struct {
 	pinFolder
 	Board    string `help:"Platform to run the firmware on: ${enum}." enum:"native,qemu" default:"native"`
-	Firmware string `help:"Firmware file. By default, the repository's build output is searched for in the current directory and its parents, next to this program, and where this program was built." type:"path" placeholder:"FILE"`
+	Firmware string `help:"Firmware file to run. The default is the firmware that you built in the Pinfold repository." type:"path" placeholder:"FILE"`
 	Seed     uint64 `help:"Derive the pin's key and nonces from this seed, for tests. 0 uses real randomness." default:"0"`
 }
 
@@ -129,7 +129,7 @@ func (c *pinTapCommand) Run(s *cmdutil.Env) error {
 
 type pinWalkCommand struct {
 	pinFolder
-	File string `arg:"" help:"Accelerometer samples, plain or gzip: CSV with the header t_ms,x_mg,y_mg,z_mg, or a file from the Oxford step counter data set." type:"existingfile"`
+	File string `arg:"" help:"File of accelerometer samples. Use CSV with the header 't_ms,x_mg,y_mg,z_mg', or a file from the Oxford step counter data set. The file may be compressed with gzip." type:"existingfile"`
 }
 
 func (c *pinWalkCommand) Run(s *cmdutil.Env) error {
