@@ -10,14 +10,14 @@
 #endif
 
 /* Enum definitions */
-/* Fault is the reason for an Error. */
+/* Fault is the reason for an `Error`. */
 typedef enum _pinfold_pin_v1_Fault {
     pinfold_pin_v1_Fault_FAULT_UNSPECIFIED = 0,
     /* The message or one of its values is invalid. */
     pinfold_pin_v1_Fault_FAULT_MALFORMED = 1,
-    /* The button was not pressed in time, or it was never pressed to approve this phone. */
+    /* The button was not pressed in time, or the wearer has not yet approved this phone by pressing the button. */
     pinfold_pin_v1_Fault_FAULT_NOT_PRESSED = 2,
-    /* A Wipe, or a Prove with another challenge, replaced this request. */
+    /* This request was replaced by a `Wipe` request, or by a `Prove` request with a different challenge. */
     pinfold_pin_v1_Fault_FAULT_REPLACED = 3,
     /* The pin's flash memory has failed. */
     pinfold_pin_v1_Fault_FAULT_FLASH = 4
@@ -41,93 +41,100 @@ typedef struct _pinfold_pin_v1_Hello {
 typedef struct _pinfold_pin_v1_SetTime {
     /* The current time, in milliseconds since the Unix epoch. */
     int64_t time_ms;
-    /* How far local time is ahead of UTC, in quarter hours from -96 to 96. It determines the pin's current day. */
+    /* How far local time is ahead of UTC, in quarter hours from -96 to 96. This offset determines the pin's current day. */
     int32_t offset_quarters;
-    /* When the offset next changes, in quarter hours since the Unix epoch. It is 0 if no change is known. */
+    /* When the offset next changes, in quarter hours since the Unix epoch. This field is 0 if no change is known. */
     uint32_t next_slot;
-    /* The offset from next_slot on, in quarter hours from -96 to 96. */
+    /* The offset that applies from `next_slot` onwards, in quarter hours from -96 to 96. */
     int32_t next_offset_quarters;
 } pinfold_pin_v1_SetTime;
 
-/* Fetch requests the pin's stored statements (records), oldest first. The pin keeps them until they are acknowledged. */
+/* Fetch requests the statements that the pin has stored, oldest first. Each stored statement is called a record. The
+ pin keeps a record until the phone acknowledges it. */
 typedef struct _pinfold_pin_v1_Fetch {
     /* The maximum number of statements to return. The default is 1, and the pin never returns more than 32. */
     uint32_t max;
-    /* Start after this record, or at the oldest record if it is 0. Use it to skip records that cannot be delivered yet. */
+    /* The number of the record after which to start, or 0 to start at the oldest record. Use this field to skip records
+ that cannot be delivered yet. */
     uint32_t after;
 } pinfold_pin_v1_Fetch;
 
-/* Acknowledge tells the pin to delete records that the gateway has stored or permanently refused. Unknown records are
- ignored. */
+/* Acknowledge tells the pin to delete records that the gateway has stored or permanently refused. The pin ignores
+ unknown record numbers. */
 typedef struct _pinfold_pin_v1_Acknowledge {
     /* At most 32 record numbers. */
     pb_size_t records_count;
     uint32_t records[32];
 } pinfold_pin_v1_Acknowledge;
 
-/* MayDrop marks records that the gateway refused but may still accept. The pin keeps them until it needs space, and
- then deletes them before any other record, oldest first. Unknown records are ignored.
+/* MayDrop marks records that the gateway refused but may still accept. The pin keeps the marked records until it needs
+ space. It then deletes them, oldest first, before it deletes any unmarked record. The pin ignores unknown record
+ numbers.
 
- A restart clears the marks, so the phone resends all of them on each connection. */
+ The pin forgets the marks when it restarts, so the phone must mark all such records again on each connection. */
 typedef struct _pinfold_pin_v1_MayDrop {
     /* At most 32 record numbers. */
     pb_size_t records_count;
     uint32_t records[32];
 } pinfold_pin_v1_MayDrop;
 
-/* Prove requests a proof of possession, which pairs a new pin with a wearer or opens a session for an app.
+/* Prove asks the pin to sign a challenge, as proof that the app's user has the pin. The app uses the proof to pair a
+ new pin with a wearer or to open a session.
 
- If the pin is already waiting for its button with the same challenge, the wait continues under the new request. A
- phone that lost the link can therefore repeat Prove without needing a second press. */
+ If the pin is already waiting for a button press for the same challenge, it keeps waiting and then responds to the
+ new request. A phone that lost its connection can therefore repeat `Prove`, and the wearer does not have to press the
+ button twice. */
 typedef struct _pinfold_pin_v1_Prove {
     /* The gateway's challenge, 32 bytes. */
     pb_byte_t challenge[32];
 } pinfold_pin_v1_Prove;
 
-/* SetFace gives the pin the values to display, from the gateway's Face. */
+/* SetFace gives the pin the values to display, from the gateway's `Face`. */
 typedef struct _pinfold_pin_v1_SetFace {
     /* The number of current friends. */
     uint32_t friends;
-    /* The highest medal that the wearer holds. */
+    /* The highest medal that the wearer has. */
     pinfold_pin_v1_Medal medal;
-    /* The sport id of the background to display. It is empty if none is chosen. */
+    /* The sport id of the background to display. This field is empty if none is chosen. */
     char background[33];
-    /* The number of backgrounds that the wearer holds. */
+    /* The number of backgrounds that the wearer has. */
     uint32_t backgrounds;
-    /* The sport id of the next background to unlock. It is empty if every background has been awarded. */
+    /* The sport id of the next background to unlock. This field is empty if every background has been awarded. */
     char next_background[33];
     /* The number of additional friends needed for the next background. */
     uint32_t next_background_friends;
-    /* The next medal to earn. It is unspecified if every medal has been awarded. */
+    /* The next medal to earn. This field is unspecified if every medal has been awarded. */
     pinfold_pin_v1_Medal next_medal;
     /* The number of additional friends needed for the next medal. */
     uint32_t next_medal_friends;
-    /* The wearer's delivered steps for `day`, across all of the wearer's pins. */
+    /* The wearer's step count for `day`, based on the reports that all of the wearer's pins have delivered. */
     uint32_t steps;
     /* The local date of `steps`, in days since 1970-01-01. */
     uint32_t day;
     /* The daily step goal. */
     uint32_t step_goal;
-    /* The text to draw if the pin has no picture for the background, at most 32 printable ASCII characters. It defaults
- to the sport id. */
+    /* The text to draw if the pin has no picture for the background, at most 32 printable ASCII characters. This field
+ defaults to the sport id. */
     char background_name[33];
-    /* The text to draw if the pin has no picture for the next background, with the same limit and default. */
+    /* The text to draw if the pin has no picture for the next background, at most 32 printable ASCII characters. This
+ field defaults to the sport id. */
     char next_background_name[33];
-    /* The number of friends needed for each background, which is also the number of segments in the progress ring. The
- default is 5. */
+    /* The number of friends needed for each background, which is also the number of segments in the progress ring on the
+ pin's display. The default is 5. */
     uint32_t friends_per_background;
 } pinfold_pin_v1_SetFace;
 
 /* Retire tells the pin that it was retired or that its wearer was erased, so the gateway accepts no more of its
  statements.
 
- The pin then displays that it is retired, and stops tapping and counting steps. This state survives restarts and
- lasts until the next SetFace. Fetch and Wipe still work. */
+ After `Retire`, the pin displays that it is retired, and stops tapping and counting steps. This state survives
+ restarts and lasts until the next `SetFace`. `Fetch` and `Wipe` still work. */
 typedef struct _pinfold_pin_v1_Retire {
     char dummy_field;
 } pinfold_pin_v1_Retire;
 
-/* ChooseBackground changes the displayed background immediately. Only the gateway checks whether the wearer holds it. */
+/* ChooseBackground changes the displayed background immediately. The pin does not check whether the wearer has unlocked
+ the background. Only the gateway checks that. */
 typedef struct _pinfold_pin_v1_ChooseBackground {
     /* The background's sport id, or empty for no background. */
     char background[33];
@@ -138,32 +145,33 @@ typedef struct _pinfold_pin_v1_Wipe {
     char dummy_field;
 } pinfold_pin_v1_Wipe;
 
-/* ToPin is one request from a phone. It holds exactly one of the request types. */
+/* ToPin is one request from a phone. It contains exactly one of the request types. */
 typedef struct _pinfold_pin_v1_ToPin {
     /* A non-zero number that the phone uses to match the response to this request. */
     uint32_t request;
     pb_size_t which_message;
     union {
-        /* The pin responds with Info. */
+        /* The pin responds with `Info`. */
         pinfold_pin_v1_Hello hello;
-        /* The pin responds with Info. */
+        /* The pin responds with `Info`. */
         pinfold_pin_v1_SetTime set_time;
-        /* The pin responds with one or more Statement messages, or with Empty if it has none. */
+        /* The pin responds with one or more `Statement` messages, or with `Empty` if it has no statements to send. */
         pinfold_pin_v1_Fetch fetch;
-        /* The pin responds with Info. */
+        /* The pin responds with `Info`. */
         pinfold_pin_v1_Acknowledge acknowledge;
-        /* The pin responds with PressButton, and with Proof after the press. If the last press was for the same challenge,
-     the pin resends that Proof immediately. */
+        /* The pin responds with `PressButton`, and then with `Proof` after the wearer presses the button. If the last
+     button press approved the same challenge, the pin immediately resends the earlier `Proof`. */
         pinfold_pin_v1_Prove prove;
-        /* The pin responds with Info. */
+        /* The pin responds with `Info`. */
         pinfold_pin_v1_SetFace set_face;
-        /* The pin responds with BackgroundChosen. */
+        /* The pin responds with `BackgroundChosen`. */
         pinfold_pin_v1_ChooseBackground choose_background;
-        /* The pin responds with PressButton. After the press, it sends the Info of its new identity. */
+        /* The pin responds with `PressButton`. After the wearer presses the button, the pin sends an `Info` with its new id
+     and key. */
         pinfold_pin_v1_Wipe wipe;
-        /* The pin responds with Info. */
+        /* The pin responds with `Info`. */
         pinfold_pin_v1_MayDrop may_drop;
-        /* The pin responds with Info. */
+        /* The pin responds with `Info`. */
         pinfold_pin_v1_Retire retire;
     } message;
 } pinfold_pin_v1_ToPin;
@@ -176,7 +184,7 @@ typedef struct _pinfold_pin_v1_Info {
     pb_byte_t public_key[32];
     /* Whether the pin's clock has been set. */
     bool clock_set;
-    /* The pin's time, in milliseconds since the Unix epoch. It is 0 if the clock was never set. */
+    /* The pin's time, in milliseconds since the Unix epoch. This field is 0 if the clock was never set. */
     int64_t time_ms;
     /* The number of stored statements that have not been acknowledged. */
     uint32_t records;
@@ -186,56 +194,59 @@ typedef struct _pinfold_pin_v1_Info {
     char firmware[32];
     /* Whether storage is full. A full pin cannot tap until some records are acknowledged. */
     bool full;
-    /* The highest counter that the pin has signed. */
+    /* The highest counter in any statement that the pin has signed. The pin increases the counter with each half and step
+ report. */
     uint32_t counter;
-    /* The steps that this pin counted on the current local day. It is 0 if the clock was never set. */
+    /* The steps that this pin counted on the current local day. This field is 0 if the clock was never set. */
     uint32_t steps;
     /* The number of invalid frames received from phones since boot. */
     uint32_t bad_frames;
-    /* The number of stored records that MayDrop has marked since boot. */
+    /* The number of stored records that `MayDrop` has marked since boot. */
     uint32_t may_drop;
 } pinfold_pin_v1_Info;
 
 typedef PB_BYTES_ARRAY_T(88) pinfold_pin_v1_Statement_statement_t;
-/* Statement is one stored record: the pin's own half, the other pin's half of a tap, or a step report. */
+/* Statement is one record that the pin has stored. The record is a step report, this pin's half of a tap, or the other
+ pin's half of a tap. */
 typedef struct _pinfold_pin_v1_Statement {
-    /* The record number, for Acknowledge, MayDrop and Fetch. It is never 0. */
+    /* The number that identifies this record in `Acknowledge`, `MayDrop` and `Fetch`. This field is never 0. */
     uint32_t record;
-    /* A half (72 bytes that start with PFH1) or a step report (26 to 88 bytes that start with PFS1). */
+    /* A half (72 bytes that start with `PFH1`) or a step report (26 to 88 bytes that start with `PFS1`). */
     pinfold_pin_v1_Statement_statement_t statement;
     /* The Ed25519 signature of the statement, 64 bytes. */
     pb_byte_t signature[64];
-    /* Whether another Statement follows in this response. */
+    /* Whether another `Statement` follows in this response. */
     bool more;
 } pinfold_pin_v1_Statement;
 
-/* Proof is the proof of possession, which the pin signs after its button is pressed. */
+/* Proof shows that the app's user has the pin. The pin signs the proof after its button is pressed. */
 typedef struct _pinfold_pin_v1_Proof {
-    /* The signed statement: 52 bytes that start with PFP1. */
+    /* The signed statement: 52 bytes that start with `PFP1`. */
     pb_byte_t statement[52];
     /* The Ed25519 signature of the statement, 64 bytes. */
     pb_byte_t signature[64];
 } pinfold_pin_v1_Proof;
 
 /* PressButton reports that the pin is waiting for a button press. The pin shows its prompt for one second before it
- sends this message. An earlier press does not count, because it was meant for the previous screen.
+ sends this message. The pin ignores a press during that second, because the press was meant for the previous screen.
 
- After a minute without a press, the pin sends an Error. A Wipe, or a Prove with another challenge, replaces the
- waiting request. */
+ After a minute without a press, the pin sends an `Error`. The waiting request is replaced if the pin receives `Wipe`,
+ or receives `Prove` with a different challenge. */
 typedef struct _pinfold_pin_v1_PressButton {
-    /* For Prove, the six digits on the pin's display (docs/reference/formats/statements.md). The phone shows the digits
- of the challenge that it sent, and the person compares the two. */
+    /* In a response to `Prove`, the six digits that the pin displays (docs/reference/formats/statements.md). The phone
+ shows six digits derived from the challenge that it sent. The wearer checks that the phone and the pin show the
+ same digits. */
     char digits[7];
 } pinfold_pin_v1_PressButton;
 
-/* Empty is the response to Fetch if there are no records to return. */
+/* Empty is the response to `Fetch` if there are no records to return. */
 typedef struct _pinfold_pin_v1_Empty {
     char dummy_field;
 } pinfold_pin_v1_Empty;
 
 /* BackgroundChosen reports which background the pin now displays. */
 typedef struct _pinfold_pin_v1_BackgroundChosen {
-    /* The sport id of the background, which is drawn as a picture or as a name. It is empty for no background. */
+    /* The sport id of the background, which is drawn as a picture or as a name. This field is empty for no background. */
     char background[33];
 } pinfold_pin_v1_BackgroundChosen;
 
@@ -245,24 +256,25 @@ typedef struct _pinfold_pin_v1_Error {
     pinfold_pin_v1_Fault fault;
 } pinfold_pin_v1_Error;
 
-/* FromPin is one response or notification from a pin. It holds exactly one of the response types. */
+/* FromPin is one response or notification from a pin. It contains exactly one of the response types. */
 typedef struct _pinfold_pin_v1_FromPin {
-    /* The number of the request, or 0 for an unsolicited message. The pin sends an unsolicited Info when it starts and
- whenever it has a new record. It sends an unsolicited Error if a request was unreadable or had no number. */
+    /* The number of the request, or 0 for an unsolicited message. The pin sends an unsolicited `Info` when it starts and
+ whenever it stores a new statement. The pin sends an unsolicited `Error` if a request was unreadable or had no
+ number. */
     uint32_t request;
     pb_size_t which_message;
     union {
         /* The pin's state. */
         pinfold_pin_v1_Info info;
-        /* One record, in response to Fetch. */
+        /* One stored statement, in response to `Fetch`. */
         pinfold_pin_v1_Statement statement;
-        /* The signed challenge, in response to Prove. */
+        /* The signed challenge, in response to `Prove`. */
         pinfold_pin_v1_Proof proof;
-        /* The pin is waiting for its button. */
+        /* The pin is waiting for the wearer to press its button. */
         pinfold_pin_v1_PressButton press_button;
         /* The pin has no records to return. */
         pinfold_pin_v1_Empty empty;
-        /* The response to ChooseBackground. */
+        /* The response to `ChooseBackground`. */
         pinfold_pin_v1_BackgroundChosen background_chosen;
         /* The request failed. */
         pinfold_pin_v1_Error error;

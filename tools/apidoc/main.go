@@ -148,14 +148,14 @@ func (r *reference) writeIndex() {
 	p.heading(2, "Services")
 	p.table("Page", "Contents")
 	for _, s := range r.services {
-		p.row(p.link(string(s.Desc.Name()), servicePage(s), ""), p.cell(firstSentence(s.Comments.Leading)+"."))
+		p.row(p.link(string(s.Desc.Name()), servicePage(s), ""), p.cell(markName(s.Desc, firstSentence(s.Comments.Leading))+"."))
 	}
 	p.row(p.link("Reason codes", reasonsPage, ""), "Why a call failed or a statement was refused.")
 	p.row(p.link("Pin messages", linkPage, ""), "The messages between a phone and a hardware pin.")
 
 	p.heading(2, "Callers")
-	p.text("Each method lists who may call it. No operator role includes another. An operator whose role is listed may call " +
-		"the method for any wearer.")
+	p.text("The table explains the callers that a method can list. Operator roles are independent: no role includes the permissions " +
+		"of another role. If a method lists an operator's role, that operator may call the method for any wearer.")
 	p.table("Rule", "Caller")
 	for _, v := range r.rules.Values[1:] {
 		p.row(code(v.Desc.Name()), p.cell(p.required(v.Desc, v.Comments.Leading)))
@@ -164,7 +164,7 @@ func (r *reference) writeIndex() {
 
 func (r *reference) writeService(s *protogen.Service) {
 	p := r.newPage(servicePage(s), string(s.Desc.Name()))
-	p.text(p.required(s.Desc, s.Comments.Leading))
+	p.text(markName(s.Desc, p.required(s.Desc, s.Comments.Leading)))
 	p.source(s.Desc.ParentFile())
 
 	p.table("Method", "Callers")
@@ -174,7 +174,7 @@ func (r *reference) writeService(s *protogen.Service) {
 	p.heading(2, "Methods")
 	for _, m := range s.Methods {
 		p.heading(3, string(m.Desc.Name()))
-		p.text(p.required(m.Desc, m.Comments.Leading))
+		p.text(markName(m.Desc, p.required(m.Desc, m.Comments.Leading)))
 		p.block(fmt.Sprintf("- Route: `POST /%s/%s`\n- Callers: %s", s.Desc.FullName(), m.Desc.Name(), r.callers(m)))
 		p.body("Request", m.Input)
 		if m.Desc.IsStreamingServer() {
@@ -189,8 +189,9 @@ func (r *reference) writeService(s *protogen.Service) {
 func (r *reference) writeReasons() {
 	reasons := r.types[reasonEnum].enum
 	p := r.newPage(reasonsPage, "Reason codes")
-	p.text(string(reasons.Comments.Leading))
-	p.text("Errors use the names below. The results of Deliver add the prefix `REASON_`. For when to retry, see docs/reference/errors.md.")
+	p.text(markName(reasons.Desc, string(reasons.Comments.Leading)))
+	p.text("A failed call reports its reason code exactly as it is written below. In the results of `Deliver`, each code has the " +
+		"prefix `REASON_`. To decide when to retry, see docs/reference/errors.md.")
 	p.table("Reason", "Number", "Meaning")
 	for _, v := range reasons.Values[1:] {
 		name := strings.TrimPrefix(string(v.Desc.Name()), "REASON_")
@@ -234,7 +235,7 @@ func (r *reference) callers(m *protogen.Method) string {
 	}
 	text := strings.Join(labels, ", or ")
 	if lostPin {
-		text += ", even if its pin was reported lost"
+		text += ", even if the session's pin was reported lost"
 	}
 	return text
 }
@@ -360,7 +361,7 @@ func (p *page) definitions() {
 			p.message(t.message)
 			continue
 		}
-		p.text(string(t.enum.Comments.Leading))
+		p.text(markName(t.desc, string(t.enum.Comments.Leading)))
 		p.table("Value", "Number", "Meaning")
 		for _, v := range t.enum.Values {
 			p.row(code(v.Desc.Name()), fmt.Sprint(v.Desc.Number()), p.cell(string(v.Comments.Leading)))
@@ -369,7 +370,7 @@ func (p *page) definitions() {
 }
 
 func (p *page) message(m *protogen.Message) {
-	p.text(string(m.Comments.Leading))
+	p.text(markName(m.Desc, string(m.Comments.Leading)))
 	if len(m.Fields) > 0 {
 		p.table("Field", "Type", "Description")
 	}
@@ -411,6 +412,15 @@ func servicePage(s *protogen.Service) string {
 func packageComment(f *protogen.File) string {
 	const packageField = 2 // of FileDescriptorProto
 	return f.Desc.SourceLocations().ByPath(protoreflect.SourcePath{packageField}).LeadingComments
+}
+
+// markName formats the name of a declaration as code if the comment opens with it. The .proto files leave that name plain, as Go doc
+// comments do.
+func markName(d protoreflect.Descriptor, comment string) string {
+	if rest, ok := strings.CutPrefix(strings.TrimSpace(comment), string(d.Name())+" "); ok {
+		return code(d.Name()) + " " + rest
+	}
+	return comment
 }
 
 // firstSentence returns the first sentence of a comment, without its full stop.

@@ -32,20 +32,21 @@ const (
 	Rule_RULE_ANYONE Rule = 1
 	// Any session. The call needs the access token of a wearer's session.
 	Rule_RULE_SESSION Rule = 2
-	// The wearer's own session. The request's wearer field must be empty or name the session's wearer.
+	// The wearer's own session. The request's `wearer` field must be empty or name the session's wearer.
 	Rule_RULE_WEARER Rule = 3
-	// A session of the wearer or a friend. The request's wearer field must be empty, or name the session's wearer or a
+	// A session of the wearer or a friend. The request's `wearer` field must be empty, or name the session's wearer or a
 	// current friend.
 	Rule_RULE_FRIEND Rule = 4
-	// An operator with the register role. This role registers pins and issues join codes.
+	// An operator with the `register` role. This role can register pins and issue the one-time codes with which attendees
+	// join.
 	Rule_RULE_REGISTER Rule = 5
-	// An operator with the support role. This role finds wearers, reads timelines, retires and replaces pins, ends
-	// sessions and issues pairing codes.
+	// An operator with the `support` role. This role can look up wearers, read their histories, retire and replace pins,
+	// end sessions and issue pairing codes.
 	Rule_RULE_SUPPORT Rule = 6
-	// An operator with the audit role. This role reads the whole log and the timelines of wearers.
+	// An operator with the `audit` role. This role can read the whole log and each wearer's history.
 	Rule_RULE_AUDIT Rule = 7
-	// An operator with the direct role. This role changes the rules, revokes friendships and awards, erases wearers,
-	// corrects the time and finishes the Games.
+	// An operator with the `direct` role. This role can change the rules, revoke friendships and awards, erase wearers,
+	// correct the log's clock and finish the Games.
 	Rule_RULE_DIRECT Rule = 8
 	// A gateway of the same Games. The internal services accept no other callers.
 	Rule_RULE_GATEWAY Rule = 9

@@ -23,7 +23,7 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
-// Kind is the type of a contact. The gateway recognises it from the label and text.
+// Kind is the type of a contact. The gateway determines the kind from the contact's label and text.
 type Kind int32
 
 const (
@@ -102,7 +102,7 @@ func (x Kind) Number() protoreflect.EnumNumber {
 	return protoreflect.EnumNumber(x)
 }
 
-// Audience is who can see a field of a card.
+// Audience says who can see a field of a card.
 type Audience int32
 
 const (
@@ -110,8 +110,8 @@ const (
 	Audience_AUDIENCE_UNSPECIFIED Audience = 0
 	// Current friends.
 	Audience_AUDIENCE_FRIENDS Audience = 1
-	// Everyone. The field appears on leaderboards, and on the wall if on_wall is set. Only the name and the organisation
-	// can have this audience.
+	// Everyone. The field appears on leaderboards, and on the wall if `on_wall` is set. Only the name and the
+	// organisation can have this audience.
 	Audience_AUDIENCE_EVERYONE Audience = 2
 )
 
@@ -151,13 +151,13 @@ func (x Audience) Number() protoreflect.EnumNumber {
 	return protoreflect.EnumNumber(x)
 }
 
-// Card is a wearer's own contact details, with the audience of each field. The whole card can be at most 16 KiB.
-// Lengths count grapheme clusters.
+// Card is a wearer's own contact details, including who may see each field. The whole card can be at most 16 KiB. The
+// length limits of the fields are measured in grapheme clusters (user-perceived characters).
 //
-// Text is stored in Unicode NFC, without leading or trailing white space. It cannot contain control characters,
-// direction marks, stacked combining marks, or invisible characters that no script needs. SetCard removes the invisible
-// characters that come with pasted text. Its MALFORMED errors have the metadata "field", "problem" and "limit"
-// (docs/guides/contacts.md).
+// Text is stored in Unicode NFC, without leading or trailing white space. The text cannot contain control characters,
+// direction marks, stacked combining marks, or invisible characters that no script needs. `SetCard` removes the
+// invisible characters that come with pasted text. If `SetCard` fails with `MALFORMED`, the error's metadata has the
+// keys `field`, `problem` and `limit` (docs/guides/contacts.md).
 type Card struct {
 	state                   protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Name         *Field                 `protobuf:"bytes,1,opt,name=name,proto3"`
@@ -315,13 +315,13 @@ type Card_builder struct {
 	Name *Field
 	// The wearer's organisation, at most 80 characters.
 	Organisation *Field
-	// Free text, at most 500 characters in 20 lines. It cannot be shown to everyone.
+	// Free text, at most 500 characters and 20 lines. Its audience cannot be `AUDIENCE_EVERYONE`.
 	Note *Field
-	// At most 10 contacts. They cannot be shown to everyone.
+	// At most 10 ways to contact the wearer. Their audience cannot be `AUDIENCE_EVERYONE`.
 	Handles []*Handle
 	// Ghost mode, which hides the whole card from everyone else.
 	Ghost bool
-	// Hide the wearer on leaderboards. Others see only that the rank is taken.
+	// Hide the wearer on leaderboards. Other wearers see only that someone has that rank.
 	Unlisted bool
 	// Allow the wall to show the wearer, with the fields that are shown to everyone.
 	OnWall bool
@@ -510,18 +510,18 @@ func (x *Handle) SetLink(v string) {
 type Handle_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// A label such as Mastodon, at most 30 characters. A label that names a Kind selects that kind for a username or
-	// number.
+	// A label such as Mastodon, at most 30 characters. If `text` is a username or a number and the label names a `Kind`,
+	// the handle gets that kind.
 	Label string
-	// A username, address, number or link, at most 200 characters. A link must be http or https, and is stored with an
-	// ASCII host and without tracking parameters. Prefixes such as "tel:", "mailto:" and "ID:" are removed. A handle
+	// A username, address, number or link, at most 200 characters. A link must use `http` or `https`, and is stored with
+	// an ASCII host and without tracking parameters. Prefixes such as `tel:`, `mailto:` and `ID:` are removed. A handle
 	// without text is dropped.
 	Text string
 	// Who can see the handle.
 	Audience Audience
 	// Output only. The type of contact that the gateway recognised.
 	Kind Kind
-	// Output only. The https, http, mailto or tel URL that opens this contact, if there is one.
+	// Output only. The `https`, `http`, `mailto` or `tel` URL that opens this contact, if there is one.
 	Link string
 }
 
@@ -732,7 +732,8 @@ type ShownHandle_builder struct {
 	Text string
 	// The type of contact that the gateway recognised.
 	Kind Kind
-	// The https, http, mailto or tel URL that opens this contact. If it is empty, offer to copy the text.
+	// The `https`, `http`, `mailto` or `tel` URL that opens this contact. If this field is empty, the app should offer to
+	// copy `text` instead.
 	Link string
 }
 

@@ -21,18 +21,19 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
-// CodeKind is what a one-time code does.
+// CodeKind says what a one-time code does.
 type CodeKind int32
 
 const (
 	CodeKind_CODE_KIND_UNSPECIFIED CodeKind = 0
-	// Creates a new wearer. OperatorService.MakePinCode issues it.
+	// A join code, which creates a new wearer. `OperatorService.MakePinCode` issues join codes.
 	CodeKind_CODE_KIND_JOIN CodeKind = 1
-	// Adds a phone pin to a wearer. It expires after 10 minutes.
+	// A device code, which adds a phone pin to a wearer's account. The code expires after 10 minutes.
 	CodeKind_CODE_KIND_DEVICE CodeKind = 2
-	// Adds a phone pin to a wearer, who saved the code in advance.
+	// A recovery code, which the wearer saves in advance. It adds a phone pin to the wearer's account.
 	CodeKind_CODE_KIND_RECOVERY CodeKind = 3
-	// Adds a phone pin to a wearer and retires their other phone pins. OperatorService.MakePairingCode issues it.
+	// A help desk code, which adds a phone pin to a wearer's account and retires the wearer's other phone pins.
+	// `OperatorService.MakePairingCode` issues these codes.
 	CodeKind_CODE_KIND_DESK CodeKind = 4
 )
 
@@ -394,14 +395,14 @@ func (x *RedeemRequest) ClearProof() {
 type RedeemRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// The code that was passed to BeginRedemption.
+	// The code that was passed to `BeginRedemption`.
 	Code string
-	// The pin's public key that was passed to BeginRedemption.
+	// The pin's public key that was passed to `BeginRedemption`.
 	PublicKey []byte
-	// The signed challenge, as for GatewayService.PairPin.
+	// The signed challenge, in the same form as the request of `GatewayService.PairPin`.
 	Proof *ProveRequest
-	// Optional. A new recovery code to replace the one being redeemed. It is ignored for other kinds of code. The app
-	// generates it from 80 random bits, so a lost response cannot lose the code.
+	// Optional. A new recovery code to replace the one being redeemed. This field is ignored unless `code` is a recovery
+	// code. The app generates the new code from 80 random bits, so the app knows the code even if the response is lost.
 	NextCode string
 }
 
@@ -474,10 +475,10 @@ func (x *CreateCodeRequest) SetConsent(v string) {
 type CreateCodeRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// CODE_KIND_DEVICE or CODE_KIND_RECOVERY.
+	// `CODE_KIND_DEVICE` or `CODE_KIND_RECOVERY`.
 	Kind CodeKind
-	// The app's signed consent, with the act "code" and the target "device" or "recovery"
-	// (docs/reference/authentication.md).
+	// A consent message that the app signed, with the `act` claim set to `code` and the `target` claim set to `device` or
+	// `recovery` (docs/reference/authentication.md).
 	Consent string
 }
 
@@ -669,7 +670,8 @@ type GetAccountResponse_builder struct {
 
 	// Every pin that was paired with the wearer, oldest first.
 	Pins []*AccountPin
-	// When the valid recovery code was created, in milliseconds since the Unix epoch. It is 0 if there is none.
+	// When the wearer's current recovery code was created, in milliseconds since the Unix epoch. This field is 0 if the
+	// wearer has no valid recovery code.
 	RecoveryCodeMs int64
 }
 
@@ -785,7 +787,7 @@ type AccountPin_builder struct {
 	Retired bool
 	// When the pin was paired, in milliseconds since the Unix epoch.
 	PairedMs int64
-	// The kind of code that added the pin. It is unspecified if no code was used.
+	// The kind of code that added the pin. This field is unspecified if no code was used.
 	AddedBy CodeKind
 }
 

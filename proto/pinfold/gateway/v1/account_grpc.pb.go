@@ -30,19 +30,22 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// AccountService creates phone pins from one-time codes: to join, to add a device, or to recover an account.
+// AccountService lets an attendee use a one-time code to join the Games, add a device or recover an account. Each code
+// creates a phone pin, which is a software pin whose key is stored on the attendee's phone.
 //
-// A code is 16 base32 characters. Requests accept it in any case, with spaces or hyphens, or as a link that ends in
-// #pin=CODE. See docs/guides/accounts.md.
+// A code is 16 base32 characters. The gateway ignores letter case, spaces and hyphens in a code. It also accepts a link
+// that ends in `#pin=CODE`. See docs/guides/accounts.md.
 type AccountServiceClient interface {
-	// InspectCode reports what a code would do, without spending it. It fails with CODE_SPENT if the code is unknown,
-	// used, expired or revoked. A session token is optional. To resume an interrupted redemption, skip this call and call
-	// BeginRedemption.
+	// InspectCode reports what a code would do, without using up the code. The call fails with `CODE_SPENT` if the code
+	// is unknown, used, expired or revoked. A session token is optional. If an earlier attempt to redeem the code was
+	// interrupted, skip `InspectCode` and call `BeginRedemption`.
 	InspectCode(ctx context.Context, in *InspectCodeRequest, opts ...grpc.CallOption) (*InspectCodeResponse, error)
-	// BeginRedemption returns a challenge for a new phone pin to sign. It does not spend the code. It fails with
-	// PAIRED_ELSEWHERE if this key has already redeemed a code. In that case, call GatewayService.BeginSession.
+	// BeginRedemption returns a challenge for a new phone pin to sign. The call does not use up the code. The call fails
+	// with `PAIRED_ELSEWHERE` if the pin's key has already been used to redeem a code. In that case, call
+	// `GatewayService.BeginSession`.
 	BeginRedemption(ctx context.Context, in *BeginRedemptionRequest, opts ...grpc.CallOption) (*Begun, error)
-	// Redeem spends the code, registers and pairs the pin, and opens a session. It is idempotent for the same key.
+	// Redeem uses up the one-time code, registers and pairs the pin, and opens a session. The call is idempotent if it is
+	// repeated with the same `public_key`.
 	Redeem(ctx context.Context, in *RedeemRequest, opts ...grpc.CallOption) (*Session, error)
 	// CreateCode issues a device code or a recovery code for the caller's account. A new recovery code revokes the previous one.
 	CreateCode(ctx context.Context, in *CreateCodeRequest, opts ...grpc.CallOption) (*CreateCodeResponse, error)
@@ -112,19 +115,22 @@ func (c *accountServiceClient) GetAccount(ctx context.Context, in *GetAccountReq
 // All implementations must embed UnimplementedAccountServiceServer
 // for forward compatibility.
 //
-// AccountService creates phone pins from one-time codes: to join, to add a device, or to recover an account.
+// AccountService lets an attendee use a one-time code to join the Games, add a device or recover an account. Each code
+// creates a phone pin, which is a software pin whose key is stored on the attendee's phone.
 //
-// A code is 16 base32 characters. Requests accept it in any case, with spaces or hyphens, or as a link that ends in
-// #pin=CODE. See docs/guides/accounts.md.
+// A code is 16 base32 characters. The gateway ignores letter case, spaces and hyphens in a code. It also accepts a link
+// that ends in `#pin=CODE`. See docs/guides/accounts.md.
 type AccountServiceServer interface {
-	// InspectCode reports what a code would do, without spending it. It fails with CODE_SPENT if the code is unknown,
-	// used, expired or revoked. A session token is optional. To resume an interrupted redemption, skip this call and call
-	// BeginRedemption.
+	// InspectCode reports what a code would do, without using up the code. The call fails with `CODE_SPENT` if the code
+	// is unknown, used, expired or revoked. A session token is optional. If an earlier attempt to redeem the code was
+	// interrupted, skip `InspectCode` and call `BeginRedemption`.
 	InspectCode(context.Context, *InspectCodeRequest) (*InspectCodeResponse, error)
-	// BeginRedemption returns a challenge for a new phone pin to sign. It does not spend the code. It fails with
-	// PAIRED_ELSEWHERE if this key has already redeemed a code. In that case, call GatewayService.BeginSession.
+	// BeginRedemption returns a challenge for a new phone pin to sign. The call does not use up the code. The call fails
+	// with `PAIRED_ELSEWHERE` if the pin's key has already been used to redeem a code. In that case, call
+	// `GatewayService.BeginSession`.
 	BeginRedemption(context.Context, *BeginRedemptionRequest) (*Begun, error)
-	// Redeem spends the code, registers and pairs the pin, and opens a session. It is idempotent for the same key.
+	// Redeem uses up the one-time code, registers and pairs the pin, and opens a session. The call is idempotent if it is
+	// repeated with the same `public_key`.
 	Redeem(context.Context, *RedeemRequest) (*Session, error)
 	// CreateCode issues a device code or a recovery code for the caller's account. A new recovery code revokes the previous one.
 	CreateCode(context.Context, *CreateCodeRequest) (*CreateCodeResponse, error)

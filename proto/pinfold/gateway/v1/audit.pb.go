@@ -80,8 +80,8 @@ func (x *GetCheckpointRequest) SetMinSeq(v uint64) {
 type GetCheckpointRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// The number of facts that the checkpoint covers. The call waits until the log has that many. The default is the
-	// log's current size.
+	// The number of facts that the checkpoint covers. The call waits until the log has that many facts. The default is
+	// the log's current size.
 	Size uint64
 	// If `size` is 0, the checkpoint covers at least this many facts.
 	MinSeq uint64
@@ -156,8 +156,8 @@ type GetCheckpointResponse_builder struct {
 
 	// The checkpoint, as a signed note.
 	Checkpoint string
-	// The key that verifies the checkpoint, in the format of golang.org/x/mod/sumdb/note. Confirm the key through another
-	// channel before trusting it.
+	// The key that verifies the checkpoint, in the format of the Go package `golang.org/x/mod/sumdb/note`. Confirm the
+	// key through another channel before trusting it.
 	PublicKey string
 }
 
@@ -230,7 +230,7 @@ type ListCheckpointsRequest_builder struct {
 
 	// The number of results per page, at most 500. The default is 50.
 	PageSize int32
-	// The next_page_token of the previous page. Leave it empty for the first page.
+	// The `next_page_token` of the previous page. Leave it empty for the first page.
 	PageToken string
 }
 
@@ -303,7 +303,7 @@ type ListCheckpointsResponse_builder struct {
 
 	// The checkpoints as signed notes, smallest tree first.
 	Checkpoints []string
-	// The token for the next page. It is empty on the last page.
+	// The token for the next page. This field is empty on the last page.
 	NextPageToken string
 }
 
@@ -502,12 +502,12 @@ func (x *CheckpointKey) SetRemoved(v bool) {
 type CheckpointKey_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// The key's hash: the 8 hexadecimal digits that also appear in public_key.
+	// The key's hash: the 8 hexadecimal digits that also appear in `public_key`.
 	Name string
-	// The public key, in the format of golang.org/x/mod/sumdb/note. Confirm the key through another channel before
-	// trusting it.
+	// The public key, in the format of the Go package `golang.org/x/mod/sumdb/note`. Confirm the key through another
+	// channel before trusting it.
 	PublicKey string
-	// The key's newest checkpoint, as a signed note. It is empty if the key has signed nothing yet.
+	// The key's newest checkpoint, as a signed note. This field is empty if the key has signed nothing yet.
 	NewestCheckpoint string
 	// Whether an operator has removed the key. A removed key signs no more checkpoints.
 	Removed bool
@@ -958,7 +958,7 @@ func (x *GetCertificateRequest) WhichAward() case_GetCertificateRequest_Award {
 type GetCertificateRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// The wearer's id. It defaults to the session's wearer.
+	// The wearer's id. This field defaults to the session's wearer.
 	Wearer string
 	// Fields of oneof xxx_hidden_Award:
 	// The medal to certify. Set either this field or `background`.
@@ -966,9 +966,10 @@ type GetCertificateRequest_builder struct {
 	// The sport id of the background to certify.
 	Background *string
 	// -- end of xxx_hidden_Award
-	// Omit the evidence of how the award was earned.
+	// If true, the certificate omits the evidence of how the award was earned.
 	ShortForm bool
-	// Wait for this log sequence and its consequences. For a new award, pass the seq of the half that earned it.
+	// Wait until this log sequence and any awards that result from it have been processed. For a new award, pass the
+	// `seq` of the half that earned the award.
 	MinSeq uint64
 }
 
@@ -1223,7 +1224,7 @@ type ExportResponse_builder struct {
 	Epoch uint32
 	// The last log sequence of this export.
 	End uint64
-	// For a restored log, the last sequence that was copied from the previous epoch. It is 0 if the log was never
+	// For a restored log, the last sequence that was copied from the previous epoch. This field is 0 if the log was never
 	// restored.
 	Kept uint64
 	// The next facts, in log order and without gaps.
@@ -1331,9 +1332,9 @@ type StoredFact_builder struct {
 	Seq uint64
 	// When the log stored the fact, in milliseconds since the Unix epoch. A restored fact keeps its original time.
 	StoredMs int64
-	// The fact's family, such as roster or tap (docs/reference/formats/log.md).
+	// The fact's family, such as `roster` or `tap` (docs/reference/formats/log.md).
 	Family string
-	// The stored bytes, which encode a pinfold.log.v1.Fact.
+	// The stored bytes, which encode a `pinfold.log.v1.Fact`.
 	Payload []byte
 }
 

@@ -34,29 +34,31 @@ const (
 //
 // AuditService lets anyone verify that the log has not been rewritten, and lets wearers prove their awards.
 //
-// The facts of the log are the leaves of a Merkle tree as in RFC 6962, where log sequence n is leaf n-1. A checkpoint
-// is a signed note that states the tree's size and root hash (C2SP tlog-checkpoint). See docs/guides/audit.md.
+// The facts of the log are the leaves of a Merkle tree as defined in RFC 6962. The fact at log sequence n is leaf n-1.
+// A checkpoint is a signed text that states the tree's size and root hash, in the "signed note" format of the C2SP
+// tlog-checkpoint specification. See docs/guides/audit.md.
 type AuditServiceClient interface {
 	// GetCheckpoint returns a signed checkpoint for the current tree, or for the tree of a given size.
 	GetCheckpoint(ctx context.Context, in *GetCheckpointRequest, opts ...grpc.CallOption) (*GetCheckpointResponse, error)
-	// ListCheckpoints returns the checkpoints that this gateway signed automatically, oldest first. A gateway signs one
-	// after every fixed number of facts.
+	// ListCheckpoints returns the checkpoints that this gateway signed automatically, oldest first. A gateway signs a
+	// checkpoint each time the log grows by a configured number of facts.
 	ListCheckpoints(ctx context.Context, in *ListCheckpointsRequest, opts ...grpc.CallOption) (*ListCheckpointsResponse, error)
-	// ListCheckpointKeys returns the signing key of every gateway, each with the newest checkpoint that it signed.
+	// ListCheckpointKeys returns the public checkpoint key of every gateway, and the newest checkpoint that was signed
+	// with each key.
 	ListCheckpointKeys(ctx context.Context, in *ListCheckpointKeysRequest, opts ...grpc.CallOption) (*ListCheckpointKeysResponse, error)
 	// ProveInclusion returns a proof that the tree of a given size contains the fact at a given log sequence.
 	ProveInclusion(ctx context.Context, in *ProveInclusionRequest, opts ...grpc.CallOption) (*ProveInclusionResponse, error)
-	// ProveConsistency returns a proof that a smaller tree is a prefix of a larger one.
+	// ProveConsistency returns a proof that the Merkle tree of one size is a prefix of the tree of a larger size.
 	ProveConsistency(ctx context.Context, in *ProveConsistencyRequest, opts ...grpc.CallOption) (*ProveConsistencyResponse, error)
-	// GetCertificate returns a certificate for one of the wearer's awards. Anyone can verify it offline with `pinfold
-	// audit check`. The call fails with NOT_AWARDED if the wearer has no such award.
+	// GetCertificate returns a certificate for one of the wearer's awards. Anyone can verify the certificate offline with
+	// `pinfold audit check`. The call fails with `NOT_AWARDED` if the wearer has no such award.
 	//
-	// The full form discloses the pin ids, wearer ids and tap times of the friends who count towards the award. The short
-	// form discloses only the award.
+	// A full certificate discloses the pin ids, wearer ids and tap times of the friends who count towards the award. A
+	// certificate requested with `short_form` discloses only the award.
 	GetCertificate(ctx context.Context, in *GetCertificateRequest, opts ...grpc.CallOption) (*GetCertificateResponse, error)
-	// Export streams the stored facts, from a given log sequence to the end of the log at the time of the call. `pinfold
-	// audit export` saves them as an archive. After an interruption, resume from the sequence after the last fact
-	// received.
+	// Export streams the stored facts, from a given log sequence to the end of the log at the time of the call.
+	// `pinfold audit export` saves the facts as an archive. To resume an interrupted export, set `from` to one more than
+	// the sequence of the last fact that you received.
 	Export(ctx context.Context, in *ExportRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[ExportResponse], error)
 }
 
@@ -153,29 +155,31 @@ type AuditService_ExportClient = grpc.ServerStreamingClient[ExportResponse]
 //
 // AuditService lets anyone verify that the log has not been rewritten, and lets wearers prove their awards.
 //
-// The facts of the log are the leaves of a Merkle tree as in RFC 6962, where log sequence n is leaf n-1. A checkpoint
-// is a signed note that states the tree's size and root hash (C2SP tlog-checkpoint). See docs/guides/audit.md.
+// The facts of the log are the leaves of a Merkle tree as defined in RFC 6962. The fact at log sequence n is leaf n-1.
+// A checkpoint is a signed text that states the tree's size and root hash, in the "signed note" format of the C2SP
+// tlog-checkpoint specification. See docs/guides/audit.md.
 type AuditServiceServer interface {
 	// GetCheckpoint returns a signed checkpoint for the current tree, or for the tree of a given size.
 	GetCheckpoint(context.Context, *GetCheckpointRequest) (*GetCheckpointResponse, error)
-	// ListCheckpoints returns the checkpoints that this gateway signed automatically, oldest first. A gateway signs one
-	// after every fixed number of facts.
+	// ListCheckpoints returns the checkpoints that this gateway signed automatically, oldest first. A gateway signs a
+	// checkpoint each time the log grows by a configured number of facts.
 	ListCheckpoints(context.Context, *ListCheckpointsRequest) (*ListCheckpointsResponse, error)
-	// ListCheckpointKeys returns the signing key of every gateway, each with the newest checkpoint that it signed.
+	// ListCheckpointKeys returns the public checkpoint key of every gateway, and the newest checkpoint that was signed
+	// with each key.
 	ListCheckpointKeys(context.Context, *ListCheckpointKeysRequest) (*ListCheckpointKeysResponse, error)
 	// ProveInclusion returns a proof that the tree of a given size contains the fact at a given log sequence.
 	ProveInclusion(context.Context, *ProveInclusionRequest) (*ProveInclusionResponse, error)
-	// ProveConsistency returns a proof that a smaller tree is a prefix of a larger one.
+	// ProveConsistency returns a proof that the Merkle tree of one size is a prefix of the tree of a larger size.
 	ProveConsistency(context.Context, *ProveConsistencyRequest) (*ProveConsistencyResponse, error)
-	// GetCertificate returns a certificate for one of the wearer's awards. Anyone can verify it offline with `pinfold
-	// audit check`. The call fails with NOT_AWARDED if the wearer has no such award.
+	// GetCertificate returns a certificate for one of the wearer's awards. Anyone can verify the certificate offline with
+	// `pinfold audit check`. The call fails with `NOT_AWARDED` if the wearer has no such award.
 	//
-	// The full form discloses the pin ids, wearer ids and tap times of the friends who count towards the award. The short
-	// form discloses only the award.
+	// A full certificate discloses the pin ids, wearer ids and tap times of the friends who count towards the award. A
+	// certificate requested with `short_form` discloses only the award.
 	GetCertificate(context.Context, *GetCertificateRequest) (*GetCertificateResponse, error)
-	// Export streams the stored facts, from a given log sequence to the end of the log at the time of the call. `pinfold
-	// audit export` saves them as an archive. After an interruption, resume from the sequence after the last fact
-	// received.
+	// Export streams the stored facts, from a given log sequence to the end of the log at the time of the call.
+	// `pinfold audit export` saves the facts as an archive. To resume an interrupted export, set `from` to one more than
+	// the sequence of the last fact that you received.
 	Export(*ExportRequest, grpc.ServerStreamingServer[ExportResponse]) error
 	mustEmbedUnimplementedAuditServiceServer()
 }

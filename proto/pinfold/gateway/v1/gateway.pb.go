@@ -6,17 +6,18 @@
 
 // The public API of a Pinfold gateway, for phones, apps and operators.
 //
-// The rule option of each method states who may call it. Send a session's access token or an operator token in the
-// header `authorization: Bearer TOKEN` (docs/reference/authentication.md).
+// Each method lists who may call it. Send a session's access token or an operator token in the header
+// `authorization: Bearer TOKEN` (docs/reference/authentication.md).
 //
 // A pin id is 16 lower-case hexadecimal digits, and a wearer id is 26 lower-case base32 characters. Session ids and tap
-// ids are 32 hexadecimal digits. A log sequence is the position of a fact (event) in the log, counted from 1.
+// ids are 32 hexadecimal digits. A log sequence is the position of a fact in the log, starting at 1.
 //
-// The seq field of a response is the log sequence that the response reflects. A request with min_seq waits until the
-// gateway can reflect that sequence, and fails with SEQ_NOT_REACHED at its deadline.
+// A response reflects a log sequence if it includes the effects of every fact up to that sequence. The `seq` field of a
+// response gives that sequence. If a request sets `min_seq`, the call waits until its response can reflect `min_seq`.
+// If the call's deadline passes first, the call fails with `SEQ_NOT_REACHED`.
 //
-// Errors carry google.rpc.ErrorInfo with the domain "pinfold" and a Reason. They also carry google.rpc.RetryInfo if
-// waiting can help (docs/reference/errors.md).
+// An error carries a `google.rpc.ErrorInfo` with the domain `pinfold` and a reason code. If waiting before a retry can
+// help, the error also carries a `google.rpc.RetryInfo` (docs/reference/errors.md).
 
 package gatewayv1
 
@@ -40,8 +41,9 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
-// Reason is a machine-readable code for why a call failed or a statement was refused. The values up to LOG_FULL are
-// checks that Deliver applies to a statement, listed in the order in which they run.
+// Reason is a machine-readable code for why a call failed or a statement was refused. The codes from `UPLOAD_TOO_LARGE`
+// to `LOG_FULL` come from the checks that `Deliver` applies to a statement. They are listed in the order in which the
+// checks run.
 type Reason int32
 
 const (
@@ -62,46 +64,49 @@ const (
 	Reason_REASON_RETIRED_PIN Reason = 7
 	// The pin is not paired with a wearer yet.
 	Reason_REASON_UNPAIRED_PIN Reason = 8
-	// By the log's clock, the Games have not opened yet, or they have closed and the grace period for uploads is over.
+	// The Games have not opened yet, or they have closed and the grace period for uploads is over. The gateway decides
+	// this by the time recorded in the log.
 	Reason_REASON_CLOSED Reason = 16
-	// The signature of a pin or an app is invalid, or the ticket was not issued by a gateway of these Games.
+	// The signature of a pin or an app is invalid, or the request's `ticket` was not issued by a gateway of these Games.
 	Reason_REASON_BAD_SIGNATURE Reason = 9
 	// The other pin of the tap is not registered.
 	Reason_REASON_UNKNOWN_PEER Reason = 10
-	// The step report covers a quarter hour that starts in the future, by more than the clock tolerance.
+	// The step report covers a quarter hour that starts further in the future than the tolerance for clock errors allows.
 	Reason_REASON_FROM_FUTURE Reason = 11
 	// The step report has more than 4,500 steps in a quarter hour.
 	Reason_REASON_IMPLAUSIBLE_STEPS Reason = 12
-	// A rate limit was exceeded: statements per pin, bad signatures per caller, or calls. Retry later.
+	// A rate limit was exceeded. There are limits on calls, on statements per pin, and on invalid signatures per caller.
+	// Retry later.
 	Reason_REASON_RATE_LIMITED Reason = 13
-	// The log did not confirm the write, so it may or may not be stored. Send it again.
+	// The log did not confirm the write, so the data may or may not be stored. Send the request again.
 	Reason_REASON_LOG_UNAVAILABLE Reason = 14
 	// The log is out of storage. Send the request again after the operators have added space.
 	Reason_REASON_LOG_FULL Reason = 15
 	// The pin id is not the hash of the public key.
 	Reason_REASON_KEY_MISMATCH Reason = 20
-	// The service did not process the log up to min_seq before the call's deadline.
+	// The service did not process the log up to `min_seq` before the call's deadline.
 	Reason_REASON_SEQ_NOT_REACHED Reason = 21
-	// The wearer does not hold the background.
+	// The wearer has not unlocked the background, or it was revoked.
 	Reason_REASON_NOT_UNLOCKED Reason = 22
 	// The friendship does not exist.
 	Reason_REASON_NOT_FRIENDS Reason = 23
 	// The pin is already paired with a wearer. A pairing is permanent.
 	Reason_REASON_PAIRED_ELSEWHERE Reason = 24
-	// The ticket has expired, was issued before the log was restored, or was requested by a session that has ended.
-	// Request a new challenge.
+	// The challenge's `ticket` has expired, was issued before the log was restored, or was requested by a session that
+	// has ended. Request a new challenge.
 	Reason_REASON_CHALLENGE_EXPIRED Reason = 25
 	// The client did not read the stream fast enough.
 	Reason_REASON_SLOW_READER Reason = 26
 	// The wearer was not awarded that medal or background.
 	Reason_REASON_NOT_AWARDED Reason = 27
-	// The state changed after the caller read it. Read it again before retrying. For RenewSession, the renewal was
-	// already used, so sign a new one.
+	// The state changed after the caller read it. Read the state again before retrying. From `RenewSession`, this code
+	// means that the signed renewal was already used, so sign a new renewal.
 	Reason_REASON_STALE Reason = 28
-	// The signed time is too far from the gateway's time. Sign again with the time_ms from the error's metadata.
+	// The time that the app signed is too far from the gateway's time. Sign again with the `time_ms` from the error's
+	// metadata.
 	Reason_REASON_CLOCK_WRONG Reason = 29
-	// This gateway currently cannot extend its Merkle tree or sign checkpoints, and the message explains why. Retry later
-	// or at another gateway.
+	// This gateway currently cannot extend its Merkle tree or sign checkpoints. The error message explains why. Retry
+	// later or at another gateway.
 	Reason_REASON_AUDIT_PAUSED Reason = 30
 	// The call needs a token, and the token is missing or invalid.
 	Reason_REASON_NO_TOKEN Reason = 31
@@ -112,21 +117,22 @@ const (
 	// The caller lacks permission. A request for another wearer's data and a request for nonexistent data get the same
 	// error.
 	Reason_REASON_NOT_ALLOWED Reason = 34
-	// The log was restored from a backup and has a new epoch. Sign again with the epoch from the error's metadata.
+	// The log was restored from a backup and has a new epoch. Sign again with the `epoch` from the error's metadata.
 	Reason_REASON_EPOCH_CHANGED Reason = 35
 	// The one-time code is malformed, unknown, used, expired or revoked.
 	Reason_REASON_CODE_SPENT Reason = 36
-	// The action must wait, because the session is less than a day old and an older session may refuse it. The error's
-	// metadata has the action's id (act) and the end of the wait (due_ms). Ending a session, reporting a pin lost and
-	// erasing then happen automatically. For any other action, repeat the call after due_ms.
+	// The account action is delayed, because the calling session is less than a day old. During the delay, an older
+	// session can refuse the action. The error's metadata gives the action's id (`act`) and the end of the delay
+	// (`due_ms`). If the action ends a session, reports a pin lost or erases the wearer, the gateway performs it
+	// automatically after the delay. For any other action, repeat the call after `due_ms`.
 	Reason_REASON_YOUNG_SESSION Reason = 37
 	// The Games have reached their limit of software pins.
 	Reason_REASON_TOO_MANY_PINS Reason = 38
-	// An older session refused the action.
+	// An older session of the same wearer refused the account action.
 	Reason_REASON_ACT_REFUSED Reason = 39
 	// The current rules do not enable QR taps. Deliver the half again after the organiser enables them.
 	Reason_REASON_QR_TAPS_OFF Reason = 40
-	// The wearer has the maximum number of active pins. Report one lost first.
+	// The wearer has the maximum number of active pins. Report a pin lost before adding another.
 	Reason_REASON_TOO_MANY_DEVICES Reason = 41
 )
 
@@ -261,7 +267,7 @@ const (
 	ActKind_ACT_KIND_UNBLOCK ActKind = 8
 	// Change the card.
 	ActKind_ACT_KIND_SET_CARD ActKind = 9
-	// Create a device code or a recovery code with AccountService.CreateCode.
+	// Create a device code or a recovery code with `AccountService.CreateCode`.
 	ActKind_ACT_KIND_CREATE_CODE ActKind = 10
 )
 
@@ -322,13 +328,13 @@ type ActState int32
 
 const (
 	ActState_ACT_STATE_UNSPECIFIED ActState = 0
-	// The action waits until due_ms, and an older session can refuse it.
+	// The action waits until `due_ms`, and an older session can refuse it.
 	ActState_ACT_STATE_WAITING ActState = 1
-	// An older session refused the action.
+	// An older session of the same wearer refused the account action.
 	ActState_ACT_STATE_REFUSED ActState = 2
 	// The wait is over and the gateway is performing the action.
 	ActState_ACT_STATE_DOING ActState = 3
-	// The action needed no wait and is complete. It is listed to inform the older session.
+	// The action needed no wait and is complete. The action is listed only to inform the wearer's older sessions.
 	ActState_ACT_STATE_DONE ActState = 4
 )
 
@@ -372,7 +378,7 @@ func (x ActState) Number() protoreflect.EnumNumber {
 	return protoreflect.EnumNumber(x)
 }
 
-// ExportFormat is the file format of ExportFriends.
+// ExportFormat is the format of the file that `ExportFriends` returns.
 type ExportFormat int32
 
 const (
@@ -382,7 +388,8 @@ const (
 	ExportFormat_EXPORT_FORMAT_CSV ExportFormat = 1
 	// Concatenated vCard 3.0 cards, which more address books can import.
 	ExportFormat_EXPORT_FORMAT_VCARD3 ExportFormat = 2
-	// CSV with two more columns: `met` (the meeting time) and `private_note` (the caller's note).
+	// The same as `EXPORT_FORMAT_CSV`, with two more columns: `met` (the meeting time) and `private_note` (the caller's
+	// note).
 	ExportFormat_EXPORT_FORMAT_CSV_WITH_NOTES ExportFormat = 3
 )
 
@@ -433,7 +440,7 @@ const (
 	Status_STATUS_ACCEPTED Status = 1
 	// This gateway knows that the log already has the statement.
 	Status_STATUS_ALREADY_ACCEPTED Status = 2
-	// The statement was refused. Answer.reason says why.
+	// The statement was refused. `Answer.reason` says why.
 	Status_STATUS_REFUSED Status = 3
 )
 
@@ -557,12 +564,12 @@ func (x *GetFaceRequest) ClearSeen() {
 type GetFaceRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// The wearer's id. It defaults to the session's wearer.
+	// The wearer's id. This field defaults to the session's wearer.
 	Wearer string
-	// Wait until the face reflects this log sequence and its consequences, such as a friendship or an award.
+	// Wait until the face reflects this log sequence and any friendship or award that results from it.
 	MinSeq uint64
-	// The `reflected` field of the last face that the client received. The response is then at least as recent, whichever
-	// replica serves it.
+	// The `reflected` field of the last face that the client received. If this field is set, the response is at least as
+	// recent as that face, whichever replica serves the request.
 	Seen *Reflected
 }
 
@@ -576,8 +583,9 @@ func (b0 GetFaceRequest_builder) Build() *GetFaceRequest {
 	return m0
 }
 
-// Reflected records how much of the log each part of a face reflects. Separate services compute the parts, each at its
-// own pace. A single min_seq therefore cannot stop every part from reverting to an older state.
+// Reflected gives, for each part of a face, the log sequence up to which that part is current. Separate services
+// compute the awards and the steps, and either service can lag behind the other. A single `min_seq` therefore cannot
+// guarantee that both parts are as recent as in the previous face.
 type Reflected struct {
 	state             protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Awards uint64                 `protobuf:"varint,1,opt,name=awards,proto3"`
@@ -950,15 +958,15 @@ type Face_builder struct {
 	Wearer string
 	// The number of current friends.
 	Friends uint32
-	// The highest medal that the wearer holds.
+	// The highest medal that the wearer has.
 	Medal v1.Medal
-	// The sport id of the background that the pin displays. It is empty if none is chosen.
+	// The sport id of the background that the pin displays. This field is empty if none is chosen.
 	Background string
-	// The number of backgrounds that the wearer holds.
+	// The number of backgrounds that the wearer has.
 	Backgrounds uint32
-	// The next background to unlock. It is absent if every background has been awarded.
+	// The next background to unlock. This field is absent if every background has been awarded.
 	NextBackground *v11.NextBackground
-	// The next medal to earn. It is absent if every medal has been awarded.
+	// The next medal to earn. This field is absent if every medal has been awarded.
 	NextMedal *v11.NextMedal
 	// Today's steps, in the time zone of the Games.
 	Today *v12.Day
@@ -966,21 +974,22 @@ type Face_builder struct {
 	StepGoal uint32
 	// Pass this value as `seen` in the next request.
 	Reflected *Reflected
-	// The gateway's current time, in milliseconds since the Unix epoch. Use it to detect a wrong phone clock. WatchFace
-	// does not send a face just because this time advanced. Older gateways send 0.
+	// The gateway's current time, in milliseconds since the Unix epoch. Use this value to detect a wrong phone clock.
+	// `WatchFace` does not send a face just because this time advanced. Older gateways send 0.
 	TimeMs int64
-	// The English name of the displayed background. It is empty if none is chosen, or if the current rules no longer list
-	// that sport.
+	// The English name of the displayed background. This field is empty if none is chosen, or if the current rules no
+	// longer list that sport.
 	BackgroundName string
-	// The friend counts that awards need under the current rules. It is absent if the log has no rules yet, or if the
-	// rewards service is an older version.
+	// The number of friends needed for each award under the current rules. This field is absent if the log has no rules
+	// yet, or if the rewards service is an older version.
 	Thresholds *v11.Thresholds
-	// The time zone that defines today, and its next change. WatchFace sends a face when the zone changes. It is absent
-	// if the log has no rules or no time yet, or if the steps service is an older version.
+	// The UTC offset that determines the current day, and the next change of that offset. `WatchFace` sends a face when
+	// the offset changes. This field is absent if the log has not recorded any rules or any time yet, or if the steps
+	// service is an older version.
 	Zone *v12.Zone
-	// Set only by WatchFace: the log sequence of the latest QR half that named the session's pin during this stream, or
-	// 0. Call QRService.ListTapRequests when a stream starts. Call it again whenever this value grows, and pass the value
-	// as min_seq.
+	// The log sequence of the latest QR tap request that was addressed to the session's pin during this stream, or 0 if
+	// there was none. Only `WatchFace` sets this field. Call `QRService.ListTapRequests` when a stream starts. Whenever
+	// this field increases, call `ListTapRequests` again with the new value as `min_seq`.
 	TapRequestSeq uint64
 }
 
@@ -1203,24 +1212,25 @@ func (x *GetGamesResponse) ClearZone() {
 type GetGamesResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// The id of the Games. Apps sign it as the `iss` claim.
+	// The id of the Games. Apps put this id in the `iss` claim of the messages that they sign.
 	Games string
 	// The log's epoch, which increases with each restore from a backup.
 	Epoch uint32
 	// The gateway's current time, in milliseconds since the Unix epoch. Older gateways send 0.
 	TimeMs int64
-	// The time zone of the Games, and its next change. It is absent if the steps service cannot supply it.
+	// The current UTC offset of the Games, and the next change of that offset. This field is absent if the steps service
+	// cannot supply the offset.
 	Zone *v12.Zone
 	// Whether the current rules enable QR taps.
 	QrTaps bool
-	// When the Games open, in milliseconds since the Unix epoch. It is 0 if the rules set no opening.
+	// When the Games open, in milliseconds since the Unix epoch. This field is 0 if the rules set no opening time.
 	OpensMs int64
-	// When the Games close, in milliseconds since the Unix epoch. It is 0 if the rules set no closing.
+	// When the Games close, in milliseconds since the Unix epoch. This field is 0 if the rules set no closing time.
 	ClosesMs int64
 	// The display name of the Games, from the current rules.
 	Name string
-	// The URL at which attendees reach the web pages, without a trailing slash. It is empty if the gateway has no
-	// --public-url.
+	// The URL at which attendees reach the web pages, without a trailing slash. This field is empty if the gateway was
+	// started without `--public-url`.
 	PublicUrl string
 }
 
@@ -1324,13 +1334,13 @@ type BeginPairingRequest_builder struct {
 
 	// The id of the pin that will sign the challenge.
 	Pin string
-	// The app's public key: a P-256 or Ed25519 JWK (RFC 7517), as JSON text. Only the holder of this key can use the
-	// ticket.
+	// The app's public key: a P-256 or Ed25519 JWK (RFC 7517), as JSON text. Only the app that has the matching private
+	// key can use the `ticket` in the response.
 	AppKey string
 	// Optional. A one-time code from an operator, for a wearer who has lost every pin and every app.
 	Code string
-	// Required if a session pairs another pin with its wearer: the app's signed consent, with the act "pair"
-	// (docs/reference/authentication.md).
+	// A consent message that the app signed, with the `act` claim set to `pair` (docs/reference/authentication.md). This
+	// field is required if a session adds another pin to its wearer's account.
 	Consent string
 }
 
@@ -1405,8 +1415,8 @@ type BeginSessionRequest_builder struct {
 
 	// The id of the pin that will sign the challenge.
 	Pin string
-	// The app's public key: a P-256 or Ed25519 JWK (RFC 7517), as JSON text. Only the holder of this key can use the
-	// ticket.
+	// The app's public key: a P-256 or Ed25519 JWK (RFC 7517), as JSON text. Only the app that has the matching private
+	// key can use the `ticket` in the response.
 	AppKey string
 }
 
@@ -1419,7 +1429,7 @@ func (b0 BeginSessionRequest_builder) Build() *BeginSessionRequest {
 	return m0
 }
 
-// Begun holds the challenge that a pin must sign to complete a pairing or to open a session.
+// Begun contains the challenge that a pin must sign to complete a pairing or to open a session.
 type Begun struct {
 	state                protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Challenge []byte                 `protobuf:"bytes,1,opt,name=challenge,proto3"`
@@ -1520,16 +1530,17 @@ func (x *Begun) SetGames(v string) {
 type Begun_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// The 32 bytes for the pin to sign. The app and the pin each derive six digits from them, and the person checks that
-	// the digits match.
+	// The 32 bytes for the pin to sign. The app and the pin each derive six digits from these bytes. The wearer checks
+	// that the app and the pin show the same digits.
 	Challenge []byte
 	// When the challenge and the ticket expire, in milliseconds since the Unix epoch.
 	ExpiresMs int64
 	// The gateway's current time, in milliseconds since the Unix epoch. Older gateways send 0.
 	TimeMs int64
-	// The inputs of the challenge, encrypted so that only gateways can read them. Send it back unchanged with the proof.
+	// The data from which the challenge was derived, encrypted so that only gateways can read it. Send the ticket back
+	// unchanged in `ProveRequest`.
 	Ticket []byte
-	// The id of the Games. Apps sign it as the `iss` claim.
+	// The id of the Games. Apps put this id in the `iss` claim of the messages that they sign.
 	Games string
 }
 
@@ -1637,13 +1648,13 @@ func (x *ProveRequest) SetOpen(v string) {
 type ProveRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// The proof that the pin signed: 52 bytes that start with PFP1.
+	// The proof that the pin signed: 52 bytes that start with `PFP1`.
 	Statement []byte
 	// The pin's Ed25519 signature of the statement, 64 bytes.
 	Signature []byte
 	// The ticket that came with the challenge.
 	Ticket []byte
-	// The app's signature: a compact JWS of type pinfold-open, with the app's JWK in its header. Its claims are `iss`
+	// The app's signature: a compact JWS of type `pinfold-open`, with the app's JWK in its header. Its claims are `iss`
 	// (the id of the Games) and `challenge` (in base64url).
 	Open string
 }
@@ -1814,11 +1825,11 @@ type Session_builder struct {
 	ExpiresMs int64
 	// The gateway's current time, in milliseconds since the Unix epoch. Older gateways send 0.
 	TimeMs int64
-	// The id of the Games. Apps sign it as the `iss` claim.
+	// The id of the Games. Apps put this id in the `iss` claim of the messages that they sign.
 	Games string
-	// The log's epoch. Apps sign it as the `epoch` claim.
+	// The log's epoch. Apps put this number in the `epoch` claim of the messages that they sign.
 	Epoch uint32
-	// The log sequence of the pairing, if this call paired a pin. Pass it as min_seq to later reads.
+	// The log sequence of the pairing, if this call paired a pin. Pass it as `min_seq` to later reads.
 	Seq uint64
 }
 
@@ -1884,9 +1895,10 @@ func (x *RenewSessionRequest) SetRenewal(v string) {
 type RenewSessionRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// A compact JWS of type pinfold-renew, signed by the app, with the app's JWK in its header. Its claims are `iss` (the
-	// id of the Games), `epoch`, `sid` (the session's id), `random` (16 bytes in base64url) and `iat` (the current time
-	// in seconds). After CLOCK_WRONG or EPOCH_CHANGED, sign again with the time_ms or epoch from the error's metadata.
+	// A compact JWS of type `pinfold-renew`, signed by the app, with the app's JWK in its header. Its claims are `iss`
+	// (the id of the Games), `epoch`, `sid` (the session's id), `random` (16 bytes in base64url) and `iat` (the current
+	// time in seconds). If the call fails with `CLOCK_WRONG` or `EPOCH_CHANGED`, sign again with the `time_ms` or `epoch`
+	// from the error's metadata.
 	Renewal string
 }
 
@@ -2178,9 +2190,10 @@ func (x *EndSessionRequest) SetConsent(v string) {
 type EndSessionRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// The id of the session to end. It defaults to the calling session.
+	// The id of the session to end. This field defaults to the calling session.
 	Session string
-	// Required to end another session: the app's signed consent, with the act "end" (docs/reference/authentication.md).
+	// A consent message that the app signed, with the `act` claim set to `end` (docs/reference/authentication.md). This
+	// field is required to end any session other than the calling session.
 	Consent string
 }
 
@@ -2308,10 +2321,10 @@ type ReportLostRequest_builder struct {
 
 	// The id of the lost pin.
 	Pin string
-	// The app's signed consent, with the act "lost" (docs/reference/authentication.md).
+	// A consent message that the app signed, with the `act` claim set to `lost` (docs/reference/authentication.md).
 	Consent string
-	// Keep the pins that the lost pin's sessions paired. By default they are retired too, because a finder may have
-	// paired them.
+	// If true, pins that were added from the lost pin's sessions stay active. By default those pins are retired too,
+	// because someone who found the lost pin may have added them.
 	KeepPaired bool
 }
 
@@ -2489,7 +2502,7 @@ func (x *ListActsResponse) SetActs(v []*Act) {
 type ListActsResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// The actions, ordered by due_ms.
+	// The actions, ordered by `due_ms`.
 	Acts []*Act
 }
 
@@ -2501,8 +2514,8 @@ func (b0 ListActsResponse_builder) Build() *ListActsResponse {
 	return m0
 }
 
-// Act is an account action that a session less than a day old requested or performed while the wearer had an older
-// session.
+// Act is an account action that a young session requested or performed. A session is young if it is less than a day old
+// and the wearer also has an older session.
 type Act struct {
 	state              protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Id      string                 `protobuf:"bytes,1,opt,name=id,proto3"`
@@ -2617,9 +2630,10 @@ type Act_builder struct {
 	State ActState
 	// The id of the session that requested the action.
 	Session string
-	// The object of the action: a pin id, a session id, a wearer id or a kind of code. It may be empty.
+	// The object of the action: a pin id, a session id, a wearer id or a kind of code. This field may be empty.
 	Target string
-	// When the wait ends, or when the action was performed, in milliseconds since the Unix epoch.
+	// When the action's waiting period ends, in milliseconds since the Unix epoch. For an action that needed no wait,
+	// this is when the action was performed.
 	DueMs int64
 }
 
@@ -2682,7 +2696,7 @@ func (x *RefuseActRequest) SetId(v string) {
 type RefuseActRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// The action's id, from ListActs.
+	// The action's id, from `ListActs`.
 	Id string
 }
 
@@ -2862,12 +2876,12 @@ func (x *MyCard) ClearCard() {
 type MyCard_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// The card, with the audience of each field.
+	// The card, including who may see each field.
 	Card *v13.Card
-	// Pass this value as `replaces` to SetCard. It is 0 if the wearer has no card yet.
+	// The card's version. Pass this value as `replaces` to `SetCard`. The version is 0 if the wearer has no card yet.
 	Version uint64
-	// Whether the card was restored from a backup. Nobody else sees a restored card until the wearer sets it again, so
-	// details removed after the backup stay private.
+	// Whether the card was restored from a backup. Nobody else sees a restored card until the wearer saves it again with
+	// `SetCard`. This protects any details that the wearer removed after the backup was made.
 	Hidden bool
 }
 
@@ -3051,9 +3065,10 @@ type GetCardRequest_builder struct {
 	Wearer string
 	// Also return the card as vCard 4.
 	Vcard bool
-	// Wait for this log sequence. To read the card of a new friend, pass the seq of the tap.
+	// Wait until the response reflects this log sequence. To read the card of a new friend, pass the `seq` that `Deliver`
+	// returned for the tap.
 	MinSeq uint64
-	// With `vcard`, return version 3.0, which more address books can import.
+	// If `vcard` is also set, return vCard 3.0 instead of vCard 4. More address books can import vCard 3.0.
 	Vcard3 bool
 }
 
@@ -3137,9 +3152,9 @@ func (x *GetCardResponse) ClearCard() {
 type GetCardResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// The fields that the friend shares. It is empty if the friend shares nothing.
+	// The fields that the friend shares. This field is empty if the friend shares nothing.
 	Card *v13.Shown
-	// The card in the text/vcard format, if it was requested.
+	// The card in the `text/vcard` format, if the request set `vcard`.
 	Vcard string
 }
 
@@ -3212,7 +3227,7 @@ type ExportFriendsRequest_builder struct {
 
 	// The file format.
 	Format ExportFormat
-	// The next_page_token of the previous page. Leave it empty for the first page.
+	// The `next_page_token` of the previous page. Leave it empty for the first page.
 	PageToken string
 }
 
@@ -3288,7 +3303,7 @@ type ExportFriendsResponse_builder struct {
 
 	// One page of the file. Concatenate the pages unchanged to get the whole file.
 	File []byte
-	// The token for the next page. It is empty on the last page.
+	// The token for the next page. This field is empty on the last page.
 	NextPageToken string
 }
 
@@ -3473,10 +3488,10 @@ type Pair_builder struct {
 	Seq uint64
 	// The other wearer's id.
 	Wearer string
-	// The id of the current friendship, or 0 if the two are not friends.
+	// The id of the current friendship, or 0 if the two wearers are not friends.
 	Friendship uint64
-	// Identifies the caller's latest Block or Unblock of this wearer, or is 0 if there was none. Pass it as `after` to
-	// the next one.
+	// A number that identifies the caller's latest block or unblock of the other wearer, or 0 if there was none. Pass
+	// this number as `after` in the next call to `Block` or `Unblock`.
 	LastBlock uint64
 	// Whether the caller has blocked this wearer.
 	Blocked bool
@@ -3552,10 +3567,11 @@ func (x *UnfriendRequest) SetCounter(v uint32) {
 type UnfriendRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// The friendship's id, from ListFriends.
+	// The friendship's id, from `ListFriends`.
 	Friendship uint64
-	// The latest counter that the phone has seen from the session's pin, or 0 if unknown. Taps that the pin signed up to
-	// this counter cannot restore the friendship, even if they are delivered later.
+	// The latest statement counter that the phone has seen from the session's pin, or 0 if unknown. A pin numbers its
+	// statements with this counter. Halves with this counter or a lower one cannot restore the friendship, even if they
+	// are delivered later.
 	Counter uint32
 }
 
@@ -3698,10 +3714,11 @@ type BlockRequest_builder struct {
 
 	// The id of the wearer to block.
 	Wearer string
-	// The Pair.last_block value that the person saw when deciding, or 0 if there was none.
+	// The value of `Pair.last_block` that the app had when the caller chose to block, or 0 if there was none.
 	After uint64
-	// The latest counter that the phone has seen from the session's pin, or 0 if unknown. Taps that the pin signed up to
-	// this counter cannot restore the friendship, even if they are delivered later.
+	// The latest statement counter that the phone has seen from the session's pin, or 0 if unknown. A pin numbers its
+	// statements with this counter. Halves with this counter or a lower one cannot restore the friendship, even if they
+	// are delivered later.
 	Counter uint32
 }
 
@@ -3775,7 +3792,7 @@ type UnblockRequest_builder struct {
 
 	// The id of the wearer to unblock.
 	Wearer string
-	// The Pair.last_block value that the person saw when deciding.
+	// The value of `Pair.last_block` that the app had when the caller chose to unblock.
 	After uint64
 }
 
@@ -3862,7 +3879,7 @@ type ListBlockedRequest_builder struct {
 	MinSeq uint64
 	// The number of results per page, at most 500. The default is 50.
 	PageSize int32
-	// The next_page_token of the previous page. Leave it empty for the first page.
+	// The `next_page_token` of the previous page. Leave it empty for the first page.
 	PageToken string
 }
 
@@ -3952,7 +3969,7 @@ type ListBlockedResponse_builder struct {
 	Seq uint64
 	// One entry for each blocked wearer.
 	Blocked []*Pair
-	// The token for the next page. It is empty on the last page.
+	// The token for the next page. This field is empty on the last page.
 	NextPageToken string
 }
 
@@ -4012,7 +4029,7 @@ func (x *ExportMeRequest) SetConsent(v string) {
 type ExportMeRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// The app's signed consent, with the act "export" (docs/reference/authentication.md).
+	// A consent message that the app signed, with the `act` claim set to `export` (docs/reference/authentication.md).
 	Consent string
 }
 
@@ -4131,7 +4148,7 @@ func (x *EraseMeRequest) SetConsent(v string) {
 type EraseMeRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// The app's signed consent, with the act "erase" (docs/reference/authentication.md).
+	// A consent message that the app signed, with the `act` claim set to `erase` (docs/reference/authentication.md).
 	Consent string
 }
 
@@ -4264,7 +4281,7 @@ type RegisterSoftwarePinRequest_builder struct {
 
 	// The pin's Ed25519 public key, 32 bytes.
 	PublicKey []byte
-	// A one-time code from OperatorService.MakePinCode.
+	// A one-time code from `OperatorService.MakePinCode`.
 	Code string
 }
 
@@ -4578,8 +4595,8 @@ type DeliverResponse_builder struct {
 	Seq uint64
 	// One result for each statement, in request order.
 	Answers []*Answer
-	// The epoch of the log that stored the accepted statements. If it changes, the log was restored from a backup and may
-	// have lost statements. Deliver again everything that was accepted in the last 48 hours.
+	// The epoch of the log that stored the accepted statements. If the epoch changes, the log was restored from a backup
+	// and may have lost statements. In that case, resend every statement that was accepted in the last 48 hours.
 	Epoch uint32
 	// The gateway's current time, in milliseconds since the Unix epoch. Older gateways send 0.
 	TimeMs int64
@@ -4725,11 +4742,13 @@ type Answer_builder struct {
 	Retry bool
 	// A description for developers, naming the field, the value and the rule that it broke.
 	Detail string
-	// With `retry`, how many milliseconds from now retrying can still help, or 0 if there is no known limit. Make one
-	// last attempt after that time. The period for each reason is in docs/reference/errors.md.
+	// If `retry` is true, this field gives the period during which a retry may succeed, in milliseconds from now. This
+	// field is 0 if there is no known limit. Make one last attempt when the period ends. The period for each reason is in
+	// docs/reference/errors.md.
 	RetryForMs int64
-	// For an accepted half, how many milliseconds the pin's clock was ahead of the gateway's. It is 0 if the difference
-	// is within the tolerance. The half is unaffected, but the pin's step reports will be refused until its clock is set.
+	// For an accepted half, how many milliseconds the pin's clock was ahead of the gateway's clock. This field is 0 if
+	// the difference is within the tolerance for clock errors. A fast clock does not affect the half, but the gateway
+	// will refuse the pin's step reports until the pin's clock is corrected.
 	ClockAheadMs int64
 }
 
@@ -4817,12 +4836,12 @@ func (x *ChooseBackgroundRequest) SetMinSeq(v uint64) {
 type ChooseBackgroundRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// The wearer's id. It defaults to the session's wearer.
+	// The wearer's id. This field defaults to the session's wearer.
 	Wearer string
 	// The background's sport id.
 	Background string
-	// Wait for this log sequence and its consequences. To choose a newly unlocked background, pass the seq of the half
-	// that unlocked it.
+	// Wait until this log sequence and any awards that result from it have been processed. To choose a newly unlocked
+	// background, pass the `seq` of the half that unlocked the background.
 	MinSeq uint64
 }
 

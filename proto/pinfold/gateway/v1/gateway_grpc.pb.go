@@ -6,17 +6,18 @@
 
 // The public API of a Pinfold gateway, for phones, apps and operators.
 //
-// The rule option of each method states who may call it. Send a session's access token or an operator token in the
-// header `authorization: Bearer TOKEN` (docs/reference/authentication.md).
+// Each method lists who may call it. Send a session's access token or an operator token in the header
+// `authorization: Bearer TOKEN` (docs/reference/authentication.md).
 //
 // A pin id is 16 lower-case hexadecimal digits, and a wearer id is 26 lower-case base32 characters. Session ids and tap
-// ids are 32 hexadecimal digits. A log sequence is the position of a fact (event) in the log, counted from 1.
+// ids are 32 hexadecimal digits. A log sequence is the position of a fact in the log, starting at 1.
 //
-// The seq field of a response is the log sequence that the response reflects. A request with min_seq waits until the
-// gateway can reflect that sequence, and fails with SEQ_NOT_REACHED at its deadline.
+// A response reflects a log sequence if it includes the effects of every fact up to that sequence. The `seq` field of a
+// response gives that sequence. If a request sets `min_seq`, the call waits until its response can reflect `min_seq`.
+// If the call's deadline passes first, the call fails with `SEQ_NOT_REACHED`.
 //
-// Errors carry google.rpc.ErrorInfo with the domain "pinfold" and a Reason. They also carry google.rpc.RetryInfo if
-// waiting can help (docs/reference/errors.md).
+// An error carries a `google.rpc.ErrorInfo` with the domain `pinfold` and a reason code. If waiting before a retry can
+// help, the error also carries a `google.rpc.RetryInfo` (docs/reference/errors.md).
 
 package gatewayv1
 
@@ -84,97 +85,104 @@ const (
 type GatewayServiceClient interface {
 	// GetGames returns the id, schedule and current time of the Games (the event that this gateway serves).
 	GetGames(ctx context.Context, in *GetGamesRequest, opts ...grpc.CallOption) (*GetGamesResponse, error)
-	// BeginPairing returns a challenge for an unpaired pin to sign. By default the pin is paired with a new wearer. With
-	// a session token and a consent, it is paired with that session's wearer. With a one-time code, it is paired with the
-	// code's wearer.
+	// BeginPairing returns a challenge for an unpaired pin to sign. By default, the pin will be paired with a new wearer.
+	// If the request has a session's access token and a signed `consent`, the pin will be paired with that session's
+	// wearer. If the request has a one-time code, the pin will be paired with the wearer for whom the code was issued.
 	//
-	// If the pin is already paired, the call fails with PAIRED_ELSEWHERE. Call BeginSession instead.
+	// If the pin is already paired, the call fails with `PAIRED_ELSEWHERE`. In that case, call `BeginSession`.
 	BeginPairing(ctx context.Context, in *BeginPairingRequest, opts ...grpc.CallOption) (*Begun, error)
-	// PairPin pairs the pin that signed a challenge from BeginPairing, and opens a session. The call is idempotent.
-	// Repeat it if the response is lost.
+	// PairPin pairs the pin that signed a challenge from `BeginPairing`, and opens a session. The call is idempotent, so
+	// repeat it if the response is lost.
 	PairPin(ctx context.Context, in *ProveRequest, opts ...grpc.CallOption) (*Session, error)
 	// BeginSession returns a challenge for a paired pin to sign. If the pin is not paired, the call fails with
-	// UNPAIRED_PIN. Call BeginPairing instead.
+	// `UNPAIRED_PIN`. In that case, call `BeginPairing`.
 	BeginSession(ctx context.Context, in *BeginSessionRequest, opts ...grpc.CallOption) (*Begun, error)
-	// OpenSession opens a session for the wearer of the pin that signed a challenge from BeginSession. The call is
-	// idempotent. Repeat it if the response is lost.
+	// OpenSession opens a session for the wearer of the pin that signed a challenge from `BeginSession`. The call is
+	// idempotent, so repeat it if the response is lost.
 	OpenSession(ctx context.Context, in *ProveRequest, opts ...grpc.CallOption) (*Session, error)
-	// RenewSession returns a new access token for a session. Each signed renewal is accepted only once.
+	// RenewSession returns a new access token for a session. The gateway accepts each signed renewal request only once.
 	RenewSession(ctx context.Context, in *RenewSessionRequest, opts ...grpc.CallOption) (*Session, error)
 	// ListSessions returns the wearer's sessions, oldest first.
 	ListSessions(ctx context.Context, in *ListSessionsRequest, opts ...grpc.CallOption) (*ListSessionsResponse, error)
 	// EndSession permanently ends one of the wearer's sessions. The session's last access token stays valid until it
 	// expires. The call is idempotent.
 	EndSession(ctx context.Context, in *EndSessionRequest, opts ...grpc.CallOption) (*EndSessionResponse, error)
-	// ReportLost retires one of the wearer's pins and ends that pin's sessions. By default it does the same to the pins
-	// that those sessions paired (docs/guides/accounts.md lists the exceptions). The call is idempotent.
+	// ReportLost retires one of the wearer's pins and ends that pin's sessions. By default, the call also retires any
+	// pins that were added from the lost pin's sessions, and ends their sessions (docs/guides/accounts.md lists the
+	// exceptions). The call is idempotent.
 	//
-	// A session that reports its own pin stays open, but it can only pair another pin, call ExportMe and call EraseMe.
+	// If a session reports the loss of the pin that opened it, the session stays open. That session can then only pair
+	// another pin, or call `ExportMe` or `EraseMe`.
 	ReportLost(ctx context.Context, in *ReportLostRequest, opts ...grpc.CallOption) (*ReportLostResponse, error)
-	// RegisterSoftwarePin registers a pin whose key is held by an app. It needs a one-time code from an operator. Pair
-	// the pin afterwards like any other. The call is idempotent.
+	// RegisterSoftwarePin registers a pin whose key is held by an app. The call needs a one-time code from an operator.
+	// Afterwards, pair the pin with `BeginPairing` and `PairPin`. The call is idempotent.
 	RegisterSoftwarePin(ctx context.Context, in *RegisterSoftwarePinRequest, opts ...grpc.CallOption) (*RegisterSoftwarePinResponse, error)
-	// ListActs returns the account actions of the wearer's young sessions, so that an older session can review them. A
-	// session is young if it is less than a day old and the wearer has an older one.
+	// ListActs returns the account actions that the wearer's young sessions requested, so that an older session can
+	// review the actions. A session is young if it is less than a day old and the wearer also has an older session.
 	//
-	// The list holds waiting actions, refused actions, and the actions that were performed immediately in the last seven
-	// days. It is ordered by due_ms, earliest first.
+	// The list contains actions that are waiting or were refused. It also contains the last seven days of actions that
+	// needed no wait. The list is ordered by `due_ms`, earliest first.
 	ListActs(ctx context.Context, in *ListActsRequest, opts ...grpc.CallOption) (*ListActsResponse, error)
-	// RefuseAct permanently cancels an action that a younger session of the wearer requested. It fails with NOT_ALLOWED
-	// if the calling session is not older than the requesting one, and with STALE if the action has already started.
+	// RefuseAct permanently cancels an account action that a newer session of the same wearer requested. The call fails
+	// with `NOT_ALLOWED` if the calling session is not older than the session that requested the action. The call fails
+	// with `STALE` if the action has already started.
 	RefuseAct(ctx context.Context, in *RefuseActRequest, opts ...grpc.CallOption) (*RefuseActResponse, error)
-	// GetMyCard returns the wearer's own card, with the audience of each field. A wearer without a card gets an empty
+	// GetMyCard returns the wearer's own card, including who may see each field. A wearer without a card gets an empty
 	// card with version 0.
 	GetMyCard(ctx context.Context, in *GetMyCardRequest, opts ...grpc.CallOption) (*MyCard, error)
-	// SetCard replaces the wearer's whole card. It fails with STALE if another app changed the card first. In that case,
-	// read the card again and reapply the change. The call is idempotent.
+	// SetCard replaces the wearer's whole card. The call fails with `STALE` if another app changed the card first. In
+	// that case, read the card again and reapply the change. The call is idempotent.
 	SetCard(ctx context.Context, in *SetCardRequest, opts ...grpc.CallOption) (*MyCard, error)
-	// GetCard returns the fields of a friend's card that the caller may see. Strangers, former friends and unknown
-	// wearers all give NOT_FRIENDS.
+	// GetCard returns the fields of a friend's card that the caller may see. The call fails with `NOT_FRIENDS` if the
+	// requested wearer is a stranger, is a former friend or does not exist.
 	GetCard(ctx context.Context, in *GetCardRequest, opts ...grpc.CallOption) (*GetCardResponse, error)
 	// ExportFriends returns the cards of the wearer's friends as a file for address books or spreadsheets.
 	ExportFriends(ctx context.Context, in *ExportFriendsRequest, opts ...grpc.CallOption) (*ExportFriendsResponse, error)
 	// GetPair returns whether the caller is friends with another wearer, and whether the caller has blocked that wearer.
-	// It never reveals the other wearer's blocks.
+	// The response never reveals whether the other wearer has blocked the caller.
 	GetPair(ctx context.Context, in *GetPairRequest, opts ...grpc.CallOption) (*Pair, error)
-	// Unfriend ends a friendship. The other wearer learns only that it has ended, and a new tap can make the two friends
-	// again. The call is idempotent. It fails with STALE if the two have become friends again since.
+	// Unfriend ends a friendship. The other wearer learns only that the friendship has ended. The two wearers can become
+	// friends again with a new tap. The call is idempotent, but it fails with `STALE` if the friendship has already ended
+	// and the same wearers have formed a new friendship.
 	Unfriend(ctx context.Context, in *UnfriendRequest, opts ...grpc.CallOption) (*UnfriendResponse, error)
-	// Block ends any friendship with another wearer and prevents a new one. The other wearer is not told about the block
-	// and sees only that the friendship has ended. The call fails with STALE if the caller has blocked or unblocked that
-	// wearer since the change named in `after`.
+	// Block ends any friendship between the caller and another wearer, and prevents a new friendship between them. The
+	// other wearer is not told about the block and sees only that the friendship has ended. The call fails with `STALE`
+	// if `after` does not identify the caller's latest block or unblock of the other wearer. Repeating a call whose
+	// response was lost is not an error.
 	Block(ctx context.Context, in *BlockRequest, opts ...grpc.CallOption) (*Pair, error)
-	// Unblock removes a block. The two become friends again only after a new tap. The call fails with STALE if the caller
-	// has blocked or unblocked that wearer since the change named in `after`.
+	// Unblock removes a block. The two wearers become friends again only after a new tap. The call fails with `STALE` if
+	// `after` does not identify the caller's latest block or unblock of the other wearer. Repeating a call whose response
+	// was lost is not an error.
 	Unblock(ctx context.Context, in *UnblockRequest, opts ...grpc.CallOption) (*Pair, error)
 	// ListBlocked returns the wearers whom the caller has blocked.
 	ListBlocked(ctx context.Context, in *ListBlockedRequest, opts ...grpc.CallOption) (*ListBlockedResponse, error)
 	// ExportMe returns the data that Pinfold stores about the wearer, as one JSON file. The contents are listed in
 	// docs/security/privacy.md.
 	ExportMe(ctx context.Context, in *ExportMeRequest, opts ...grpc.CallOption) (*ExportMeResponse, error)
-	// EraseMe permanently erases the wearer. It deletes the card and the sessions, and the wearer's pins stop working.
-	// Within a day, no key can decrypt any stored copy of the card. The log keeps its facts under the wearer's random id
-	// (docs/security/privacy.md).
+	// EraseMe permanently erases the wearer. The call deletes the wearer's card and sessions, and the wearer's pins stop
+	// working. After at most a day, no stored copy of the card can be decrypted. Facts about the wearer stay in the log,
+	// under the wearer's random id (docs/security/privacy.md).
 	//
-	// A repeated call fails with SESSION_ENDED, which confirms the erasure.
+	// Calling `EraseMe` again fails with `SESSION_ENDED`, which confirms that the wearer was erased.
 	EraseMe(ctx context.Context, in *EraseMeRequest, opts ...grpc.CallOption) (*EraseMeResponse, error)
-	// Deliver uploads statements that pins signed: halves of taps and step reports. Each statement gets its own result.
-	// An accepted statement is stored durably.
+	// Deliver uploads signed statements from pins. A statement is either a step report or one half of a tap. The response
+	// has a separate result for each statement. An accepted statement is stored durably.
 	Deliver(ctx context.Context, in *DeliverRequest, opts ...grpc.CallOption) (*DeliverResponse, error)
-	// ChooseBackground sets the background that the wearer's pin displays. It fails with NOT_UNLOCKED if the wearer does
-	// not hold that background.
+	// ChooseBackground sets the background that the wearer's pin displays. The call fails with `NOT_UNLOCKED` if the
+	// wearer has not unlocked that background, or if it was revoked.
 	ChooseBackground(ctx context.Context, in *ChooseBackgroundRequest, opts ...grpc.CallOption) (*ChooseBackgroundResponse, error)
 	// ListFriends returns the wearer's friends, newest first, with the card fields that each friend shares.
 	ListFriends(ctx context.Context, in *v1.ListFriendsRequest, opts ...grpc.CallOption) (*v1.ListFriendsResponse, error)
 	// GetFriendship returns one of the caller's friendships and the tap that formed it.
 	GetFriendship(ctx context.Context, in *v1.GetFriendshipRequest, opts ...grpc.CallOption) (*v1.GetFriendshipResponse, error)
-	// GetOutcomes counts all delivered halves by outcome. Only operators see how many were refused because of a block.
-	// For other callers, those halves count as REFUSAL_UNFRIENDED.
+	// GetOutcomes returns the number of delivered halves with each outcome. Only operators see how many halves were
+	// refused because one wearer had blocked the other. For other callers, the response includes those halves under
+	// `REFUSAL_UNFRIENDED`.
 	GetOutcomes(ctx context.Context, in *v1.GetOutcomesRequest, opts ...grpc.CallOption) (*v1.GetOutcomesResponse, error)
-	// GetAwards returns the wearer's awards and the next ones to earn. To include the awards that a half caused, pass
-	// that half's seq as min_seq.
+	// GetAwards returns the wearer's awards and the next awards that the wearer can earn. To include the awards from a
+	// tap that you just delivered, set `min_seq` to the `seq` that `Deliver` returned for the half.
 	GetAwards(ctx context.Context, in *v11.GetAwardsRequest, opts ...grpc.CallOption) (*v11.GetAwardsResponse, error)
-	// GetTotals returns the number of medals and backgrounds held by all wearers together.
+	// GetTotals returns the total numbers of medals and backgrounds across all wearers.
 	GetTotals(ctx context.Context, in *v11.GetTotalsRequest, opts ...grpc.CallOption) (*v11.GetTotalsResponse, error)
 	// ListLeaderboard returns the wearers who have friends, ordered by friend count, highest first.
 	ListLeaderboard(ctx context.Context, in *v11.ListLeaderboardRequest, opts ...grpc.CallOption) (*v11.ListLeaderboardResponse, error)
@@ -191,11 +199,12 @@ type GatewayServiceClient interface {
 	GetStepsStanding(ctx context.Context, in *v12.GetStandingRequest, opts ...grpc.CallOption) (*v12.GetStandingResponse, error)
 	// GetFace returns the wearer's face, which is everything that the pin displays.
 	GetFace(ctx context.Context, in *GetFaceRequest, opts ...grpc.CallOption) (*Face, error)
-	// WatchFace sends the current face, and then a new face after each change. Changes in quick succession may arrive as
-	// one. Within a stream, a face never reverts to an older state.
+	// WatchFace sends the current face, and then a new face after each change. Several changes in quick succession may
+	// arrive as one update. Within a stream, a face never reverts to an older state.
 	//
-	// The stream ends with UNAVAILABLE when the gateway stops. Reopen it at any gateway, and pass the last face's
-	// `reflected` as `seen`. A client that reads too slowly is disconnected with SLOW_READER.
+	// The stream ends with `UNAVAILABLE` when the gateway stops. To resume, call `WatchFace` at any gateway, and set
+	// `seen` to the `reflected` field of the last face that you received. A client that reads too slowly is disconnected
+	// with `SLOW_READER`.
 	WatchFace(ctx context.Context, in *GetFaceRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[Face], error)
 }
 
@@ -604,97 +613,104 @@ type GatewayService_WatchFaceClient = grpc.ServerStreamingClient[Face]
 type GatewayServiceServer interface {
 	// GetGames returns the id, schedule and current time of the Games (the event that this gateway serves).
 	GetGames(context.Context, *GetGamesRequest) (*GetGamesResponse, error)
-	// BeginPairing returns a challenge for an unpaired pin to sign. By default the pin is paired with a new wearer. With
-	// a session token and a consent, it is paired with that session's wearer. With a one-time code, it is paired with the
-	// code's wearer.
+	// BeginPairing returns a challenge for an unpaired pin to sign. By default, the pin will be paired with a new wearer.
+	// If the request has a session's access token and a signed `consent`, the pin will be paired with that session's
+	// wearer. If the request has a one-time code, the pin will be paired with the wearer for whom the code was issued.
 	//
-	// If the pin is already paired, the call fails with PAIRED_ELSEWHERE. Call BeginSession instead.
+	// If the pin is already paired, the call fails with `PAIRED_ELSEWHERE`. In that case, call `BeginSession`.
 	BeginPairing(context.Context, *BeginPairingRequest) (*Begun, error)
-	// PairPin pairs the pin that signed a challenge from BeginPairing, and opens a session. The call is idempotent.
-	// Repeat it if the response is lost.
+	// PairPin pairs the pin that signed a challenge from `BeginPairing`, and opens a session. The call is idempotent, so
+	// repeat it if the response is lost.
 	PairPin(context.Context, *ProveRequest) (*Session, error)
 	// BeginSession returns a challenge for a paired pin to sign. If the pin is not paired, the call fails with
-	// UNPAIRED_PIN. Call BeginPairing instead.
+	// `UNPAIRED_PIN`. In that case, call `BeginPairing`.
 	BeginSession(context.Context, *BeginSessionRequest) (*Begun, error)
-	// OpenSession opens a session for the wearer of the pin that signed a challenge from BeginSession. The call is
-	// idempotent. Repeat it if the response is lost.
+	// OpenSession opens a session for the wearer of the pin that signed a challenge from `BeginSession`. The call is
+	// idempotent, so repeat it if the response is lost.
 	OpenSession(context.Context, *ProveRequest) (*Session, error)
-	// RenewSession returns a new access token for a session. Each signed renewal is accepted only once.
+	// RenewSession returns a new access token for a session. The gateway accepts each signed renewal request only once.
 	RenewSession(context.Context, *RenewSessionRequest) (*Session, error)
 	// ListSessions returns the wearer's sessions, oldest first.
 	ListSessions(context.Context, *ListSessionsRequest) (*ListSessionsResponse, error)
 	// EndSession permanently ends one of the wearer's sessions. The session's last access token stays valid until it
 	// expires. The call is idempotent.
 	EndSession(context.Context, *EndSessionRequest) (*EndSessionResponse, error)
-	// ReportLost retires one of the wearer's pins and ends that pin's sessions. By default it does the same to the pins
-	// that those sessions paired (docs/guides/accounts.md lists the exceptions). The call is idempotent.
+	// ReportLost retires one of the wearer's pins and ends that pin's sessions. By default, the call also retires any
+	// pins that were added from the lost pin's sessions, and ends their sessions (docs/guides/accounts.md lists the
+	// exceptions). The call is idempotent.
 	//
-	// A session that reports its own pin stays open, but it can only pair another pin, call ExportMe and call EraseMe.
+	// If a session reports the loss of the pin that opened it, the session stays open. That session can then only pair
+	// another pin, or call `ExportMe` or `EraseMe`.
 	ReportLost(context.Context, *ReportLostRequest) (*ReportLostResponse, error)
-	// RegisterSoftwarePin registers a pin whose key is held by an app. It needs a one-time code from an operator. Pair
-	// the pin afterwards like any other. The call is idempotent.
+	// RegisterSoftwarePin registers a pin whose key is held by an app. The call needs a one-time code from an operator.
+	// Afterwards, pair the pin with `BeginPairing` and `PairPin`. The call is idempotent.
 	RegisterSoftwarePin(context.Context, *RegisterSoftwarePinRequest) (*RegisterSoftwarePinResponse, error)
-	// ListActs returns the account actions of the wearer's young sessions, so that an older session can review them. A
-	// session is young if it is less than a day old and the wearer has an older one.
+	// ListActs returns the account actions that the wearer's young sessions requested, so that an older session can
+	// review the actions. A session is young if it is less than a day old and the wearer also has an older session.
 	//
-	// The list holds waiting actions, refused actions, and the actions that were performed immediately in the last seven
-	// days. It is ordered by due_ms, earliest first.
+	// The list contains actions that are waiting or were refused. It also contains the last seven days of actions that
+	// needed no wait. The list is ordered by `due_ms`, earliest first.
 	ListActs(context.Context, *ListActsRequest) (*ListActsResponse, error)
-	// RefuseAct permanently cancels an action that a younger session of the wearer requested. It fails with NOT_ALLOWED
-	// if the calling session is not older than the requesting one, and with STALE if the action has already started.
+	// RefuseAct permanently cancels an account action that a newer session of the same wearer requested. The call fails
+	// with `NOT_ALLOWED` if the calling session is not older than the session that requested the action. The call fails
+	// with `STALE` if the action has already started.
 	RefuseAct(context.Context, *RefuseActRequest) (*RefuseActResponse, error)
-	// GetMyCard returns the wearer's own card, with the audience of each field. A wearer without a card gets an empty
+	// GetMyCard returns the wearer's own card, including who may see each field. A wearer without a card gets an empty
 	// card with version 0.
 	GetMyCard(context.Context, *GetMyCardRequest) (*MyCard, error)
-	// SetCard replaces the wearer's whole card. It fails with STALE if another app changed the card first. In that case,
-	// read the card again and reapply the change. The call is idempotent.
+	// SetCard replaces the wearer's whole card. The call fails with `STALE` if another app changed the card first. In
+	// that case, read the card again and reapply the change. The call is idempotent.
 	SetCard(context.Context, *SetCardRequest) (*MyCard, error)
-	// GetCard returns the fields of a friend's card that the caller may see. Strangers, former friends and unknown
-	// wearers all give NOT_FRIENDS.
+	// GetCard returns the fields of a friend's card that the caller may see. The call fails with `NOT_FRIENDS` if the
+	// requested wearer is a stranger, is a former friend or does not exist.
 	GetCard(context.Context, *GetCardRequest) (*GetCardResponse, error)
 	// ExportFriends returns the cards of the wearer's friends as a file for address books or spreadsheets.
 	ExportFriends(context.Context, *ExportFriendsRequest) (*ExportFriendsResponse, error)
 	// GetPair returns whether the caller is friends with another wearer, and whether the caller has blocked that wearer.
-	// It never reveals the other wearer's blocks.
+	// The response never reveals whether the other wearer has blocked the caller.
 	GetPair(context.Context, *GetPairRequest) (*Pair, error)
-	// Unfriend ends a friendship. The other wearer learns only that it has ended, and a new tap can make the two friends
-	// again. The call is idempotent. It fails with STALE if the two have become friends again since.
+	// Unfriend ends a friendship. The other wearer learns only that the friendship has ended. The two wearers can become
+	// friends again with a new tap. The call is idempotent, but it fails with `STALE` if the friendship has already ended
+	// and the same wearers have formed a new friendship.
 	Unfriend(context.Context, *UnfriendRequest) (*UnfriendResponse, error)
-	// Block ends any friendship with another wearer and prevents a new one. The other wearer is not told about the block
-	// and sees only that the friendship has ended. The call fails with STALE if the caller has blocked or unblocked that
-	// wearer since the change named in `after`.
+	// Block ends any friendship between the caller and another wearer, and prevents a new friendship between them. The
+	// other wearer is not told about the block and sees only that the friendship has ended. The call fails with `STALE`
+	// if `after` does not identify the caller's latest block or unblock of the other wearer. Repeating a call whose
+	// response was lost is not an error.
 	Block(context.Context, *BlockRequest) (*Pair, error)
-	// Unblock removes a block. The two become friends again only after a new tap. The call fails with STALE if the caller
-	// has blocked or unblocked that wearer since the change named in `after`.
+	// Unblock removes a block. The two wearers become friends again only after a new tap. The call fails with `STALE` if
+	// `after` does not identify the caller's latest block or unblock of the other wearer. Repeating a call whose response
+	// was lost is not an error.
 	Unblock(context.Context, *UnblockRequest) (*Pair, error)
 	// ListBlocked returns the wearers whom the caller has blocked.
 	ListBlocked(context.Context, *ListBlockedRequest) (*ListBlockedResponse, error)
 	// ExportMe returns the data that Pinfold stores about the wearer, as one JSON file. The contents are listed in
 	// docs/security/privacy.md.
 	ExportMe(context.Context, *ExportMeRequest) (*ExportMeResponse, error)
-	// EraseMe permanently erases the wearer. It deletes the card and the sessions, and the wearer's pins stop working.
-	// Within a day, no key can decrypt any stored copy of the card. The log keeps its facts under the wearer's random id
-	// (docs/security/privacy.md).
+	// EraseMe permanently erases the wearer. The call deletes the wearer's card and sessions, and the wearer's pins stop
+	// working. After at most a day, no stored copy of the card can be decrypted. Facts about the wearer stay in the log,
+	// under the wearer's random id (docs/security/privacy.md).
 	//
-	// A repeated call fails with SESSION_ENDED, which confirms the erasure.
+	// Calling `EraseMe` again fails with `SESSION_ENDED`, which confirms that the wearer was erased.
 	EraseMe(context.Context, *EraseMeRequest) (*EraseMeResponse, error)
-	// Deliver uploads statements that pins signed: halves of taps and step reports. Each statement gets its own result.
-	// An accepted statement is stored durably.
+	// Deliver uploads signed statements from pins. A statement is either a step report or one half of a tap. The response
+	// has a separate result for each statement. An accepted statement is stored durably.
 	Deliver(context.Context, *DeliverRequest) (*DeliverResponse, error)
-	// ChooseBackground sets the background that the wearer's pin displays. It fails with NOT_UNLOCKED if the wearer does
-	// not hold that background.
+	// ChooseBackground sets the background that the wearer's pin displays. The call fails with `NOT_UNLOCKED` if the
+	// wearer has not unlocked that background, or if it was revoked.
 	ChooseBackground(context.Context, *ChooseBackgroundRequest) (*ChooseBackgroundResponse, error)
 	// ListFriends returns the wearer's friends, newest first, with the card fields that each friend shares.
 	ListFriends(context.Context, *v1.ListFriendsRequest) (*v1.ListFriendsResponse, error)
 	// GetFriendship returns one of the caller's friendships and the tap that formed it.
 	GetFriendship(context.Context, *v1.GetFriendshipRequest) (*v1.GetFriendshipResponse, error)
-	// GetOutcomes counts all delivered halves by outcome. Only operators see how many were refused because of a block.
-	// For other callers, those halves count as REFUSAL_UNFRIENDED.
+	// GetOutcomes returns the number of delivered halves with each outcome. Only operators see how many halves were
+	// refused because one wearer had blocked the other. For other callers, the response includes those halves under
+	// `REFUSAL_UNFRIENDED`.
 	GetOutcomes(context.Context, *v1.GetOutcomesRequest) (*v1.GetOutcomesResponse, error)
-	// GetAwards returns the wearer's awards and the next ones to earn. To include the awards that a half caused, pass
-	// that half's seq as min_seq.
+	// GetAwards returns the wearer's awards and the next awards that the wearer can earn. To include the awards from a
+	// tap that you just delivered, set `min_seq` to the `seq` that `Deliver` returned for the half.
 	GetAwards(context.Context, *v11.GetAwardsRequest) (*v11.GetAwardsResponse, error)
-	// GetTotals returns the number of medals and backgrounds held by all wearers together.
+	// GetTotals returns the total numbers of medals and backgrounds across all wearers.
 	GetTotals(context.Context, *v11.GetTotalsRequest) (*v11.GetTotalsResponse, error)
 	// ListLeaderboard returns the wearers who have friends, ordered by friend count, highest first.
 	ListLeaderboard(context.Context, *v11.ListLeaderboardRequest) (*v11.ListLeaderboardResponse, error)
@@ -711,11 +727,12 @@ type GatewayServiceServer interface {
 	GetStepsStanding(context.Context, *v12.GetStandingRequest) (*v12.GetStandingResponse, error)
 	// GetFace returns the wearer's face, which is everything that the pin displays.
 	GetFace(context.Context, *GetFaceRequest) (*Face, error)
-	// WatchFace sends the current face, and then a new face after each change. Changes in quick succession may arrive as
-	// one. Within a stream, a face never reverts to an older state.
+	// WatchFace sends the current face, and then a new face after each change. Several changes in quick succession may
+	// arrive as one update. Within a stream, a face never reverts to an older state.
 	//
-	// The stream ends with UNAVAILABLE when the gateway stops. Reopen it at any gateway, and pass the last face's
-	// `reflected` as `seen`. A client that reads too slowly is disconnected with SLOW_READER.
+	// The stream ends with `UNAVAILABLE` when the gateway stops. To resume, call `WatchFace` at any gateway, and set
+	// `seen` to the `reflected` field of the last face that you received. A client that reads too slowly is disconnected
+	// with `SLOW_READER`.
 	WatchFace(*GetFaceRequest, grpc.ServerStreamingServer[Face]) error
 	mustEmbedUnimplementedGatewayServiceServer()
 }

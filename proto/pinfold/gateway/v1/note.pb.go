@@ -81,7 +81,7 @@ type SetNoteRequest_builder struct {
 
 	// The friend's id.
 	Wearer string
-	// The note, at most 500 characters in 20 lines. Empty text deletes the note.
+	// The note, at most 500 characters and 20 lines. Empty text deletes the note.
 	Text string
 }
 
@@ -140,7 +140,7 @@ func (x *SetNoteResponse) SetText(v string) {
 type SetNoteResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// The text as stored, after cleaning.
+	// The text of the note as the gateway stored it, after normalisation.
 	Text string
 }
 

@@ -28,13 +28,16 @@ const (
 //
 // NoteService stores a wearer's private notes about friends.
 //
-// Only the author can read a note, with ListFriends (with_details), ExportFriends or ExportMe. A ListFriends response
-// that has without_cards set also lacks the notes.
+// Only the author of a note can read it. Notes are returned by `ExportFriends` and `ExportMe`, and by `ListFriends` if
+// the request sets `with_details`. If a `ListFriends` response has `without_cards` set, the response omits the notes
+// too.
 type NoteServiceClient interface {
-	// SetNote replaces the caller's note about a friend. The last write wins. It fails with NOT_FRIENDS if the two
-	// are not friends, and with MALFORMED if the text is invalid or the caller's notes would exceed 512 KiB in total.
+	// SetNote replaces the caller's note about a friend. The last write wins. The call fails with `NOT_FRIENDS` if the
+	// other wearer is not the caller's friend. The call fails with `MALFORMED` if the text is invalid or the caller's
+	// notes would exceed 512 KiB in total.
 	//
-	// A note outlasts the friendship. It stays in ExportMe, can still be deleted, and returns if the two become friends again.
+	// A note is kept after the friendship ends. `ExportMe` still includes the note, and the author can still delete it.
+	// If the two wearers become friends again, the note reappears in the list of friends.
 	SetNote(ctx context.Context, in *SetNoteRequest, opts ...grpc.CallOption) (*SetNoteResponse, error)
 }
 
@@ -62,13 +65,16 @@ func (c *noteServiceClient) SetNote(ctx context.Context, in *SetNoteRequest, opt
 //
 // NoteService stores a wearer's private notes about friends.
 //
-// Only the author can read a note, with ListFriends (with_details), ExportFriends or ExportMe. A ListFriends response
-// that has without_cards set also lacks the notes.
+// Only the author of a note can read it. Notes are returned by `ExportFriends` and `ExportMe`, and by `ListFriends` if
+// the request sets `with_details`. If a `ListFriends` response has `without_cards` set, the response omits the notes
+// too.
 type NoteServiceServer interface {
-	// SetNote replaces the caller's note about a friend. The last write wins. It fails with NOT_FRIENDS if the two
-	// are not friends, and with MALFORMED if the text is invalid or the caller's notes would exceed 512 KiB in total.
+	// SetNote replaces the caller's note about a friend. The last write wins. The call fails with `NOT_FRIENDS` if the
+	// other wearer is not the caller's friend. The call fails with `MALFORMED` if the text is invalid or the caller's
+	// notes would exceed 512 KiB in total.
 	//
-	// A note outlasts the friendship. It stays in ExportMe, can still be deleted, and returns if the two become friends again.
+	// A note is kept after the friendship ends. `ExportMe` still includes the note, and the author can still delete it.
+	// If the two wearers become friends again, the note reappears in the list of friends.
 	SetNote(context.Context, *SetNoteRequest) (*SetNoteResponse, error)
 	mustEmbedUnimplementedNoteServiceServer()
 }

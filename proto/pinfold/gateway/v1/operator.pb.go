@@ -79,7 +79,7 @@ func (x Standing) Number() protoreflect.EnumNumber {
 	return protoreflect.EnumNumber(x)
 }
 
-// EventType is what happened, from the wearer's point of view.
+// EventType says what happened in a timeline entry, from the wearer's point of view.
 type EventType int32
 
 const (
@@ -100,15 +100,15 @@ const (
 	EventType_EVENT_TYPE_TAP_PEER_RETIRED EventType = 7
 	// The other half has not arrived, and its pin is not paired.
 	EventType_EVENT_TYPE_TAP_PEER_UNPAIRED EventType = 8
-	// The other half has not arrived. For a QR tap, this means that the request has not been accepted.
+	// The other half has not arrived. For a QR tap, this means that the other wearer has not accepted the tap request.
 	EventType_EVENT_TYPE_TAP_WAITING EventType = 9
 	// The wearer ended a friendship.
 	EventType_EVENT_TYPE_UNFRIENDED EventType = 10
 	// The other wearer ended a friendship.
 	EventType_EVENT_TYPE_UNFRIENDED_BY_OTHER EventType = 11
-	// The wearer's block ended a friendship.
+	// A friendship ended because the wearer blocked the friend.
 	EventType_EVENT_TYPE_ENDED_BY_BLOCK EventType = 12
-	// The other wearer's block ended a friendship. The wearer must not be told why.
+	// A friendship ended because the friend blocked the wearer. Do not tell the wearer why the friendship ended.
 	EventType_EVENT_TYPE_ENDED_BY_OTHERS_BLOCK EventType = 13
 	// An operator revoked a friendship.
 	EventType_EVENT_TYPE_FRIENDSHIP_REVOKED EventType = 14
@@ -207,7 +207,7 @@ func (x EventType) Number() protoreflect.EnumNumber {
 	return protoreflect.EnumNumber(x)
 }
 
-// EventKind is the category of a timeline event.
+// EventKind is the category of a timeline entry.
 type EventKind int32
 
 const (
@@ -463,8 +463,8 @@ type RegisterPinsResponse_builder struct {
 
 	// The log sequence that this response reflects.
 	Seq uint64
-	// The number of newly registered pins. It is a lower bound: after an attempt that got no response, some pins may
-	// count as already registered.
+	// The number of newly registered pins. The number can be too low: if an earlier attempt got no response, the pins
+	// that it registered may not be included.
 	Registered uint32
 }
 
@@ -593,7 +593,7 @@ func (x *MakePinCodeResponse) SetExpiresMs(v int64) {
 type MakePinCodeResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// The code, 16 characters. It cannot be retrieved again.
+	// The code, 16 characters. The code cannot be retrieved again.
 	Code string
 	// When the code expires, in milliseconds since the Unix epoch.
 	ExpiresMs int64
@@ -739,7 +739,7 @@ func (x *MakePairingCodeResponse) SetExpiresMs(v int64) {
 type MakePairingCodeResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// The code. Pass it to GatewayService.BeginPairing or AccountService.BeginRedemption.
+	// The code. Pass it to `GatewayService.BeginPairing` or `AccountService.BeginRedemption`.
 	Code string
 	// When the code expires, in milliseconds since the Unix epoch.
 	ExpiresMs int64
@@ -813,7 +813,7 @@ func (x *ActResponse) SetAlready(v bool) {
 type ActResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// A log sequence at or after the fact that records the action.
+	// The log sequence of the fact that records the action, or a later log sequence.
 	Seq uint64
 	// Whether the change had already been made, so that nothing was written.
 	Already bool
@@ -1021,14 +1021,14 @@ type GetStateResponse_builder struct {
 	TimeMs int64
 	// The state of the log, of this gateway, and of each replica of the other services.
 	Parts []*PartState
-	// Descriptions of any problems that degrade this gateway.
+	// A description of each problem that currently affects this gateway.
 	Problems []string
-	// The number of halves by outcome. It is absent while no tap service responds.
+	// The number of halves by outcome. This field is absent while no tap service responds.
 	Outcomes *v1.GetOutcomesResponse
-	// The step totals. It is absent while no steps service responds.
+	// The step totals. This field is absent while no steps service responds.
 	Steps *v11.GetTotalsResponse
-	// The minutes of the last hour in which the log stored halves, oldest first. Minutes before this gateway started are
-	// missing.
+	// The number of halves that the log stored in each minute of the last hour, oldest first. The list omits minutes
+	// without halves, and minutes before this gateway started.
 	Minutes []*Minute
 }
 
@@ -1117,12 +1117,12 @@ func (x *PartState) SetLag(v uint64) {
 type PartState_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// The component: log, gateway, tap, rewards or steps.
+	// The component: `log`, `gateway`, `tap`, `rewards` or `steps`.
 	Part string
 	// The component's health.
 	Standing Standing
-	// The number of facts that the component has yet to process. The gateway is compared with the log. Other services are
-	// compared with the gateway's position 5 seconds ago.
+	// The number of facts that the component has yet to process. The gateway's lag is measured from the end of the log.
+	// The lag of any other service is measured from the log sequence that the gateway had reached 5 seconds earlier.
 	Lag uint64
 }
 
@@ -1136,7 +1136,7 @@ func (b0 PartState_builder) Build() *PartState {
 	return m0
 }
 
-// Minute counts the halves that the log stored in one minute.
+// Minute gives the number of halves that the log stored in one minute.
 type Minute struct {
 	state              protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_BeganMs int64                  `protobuf:"varint,1,opt,name=began_ms,json=beganMs,proto3"`
@@ -1395,11 +1395,11 @@ type FoundWearer_builder struct {
 
 	// The log sequence that this response reflects.
 	Seq uint64
-	// The wearer's id. It is empty if the pin is not paired.
+	// The wearer's id. This field is empty if the pin is not paired.
 	Wearer string
 	// Whether the wearer was erased.
 	Erased bool
-	// The wearer's current and retired pins. For an unpaired pin, it holds only that pin.
+	// The wearer's current and retired pins. If the request named an unpaired pin, the list contains only that pin.
 	Pins []*FoundPin
 	// The wearer's open sessions, oldest first.
 	Sessions []*SessionInfo
@@ -1639,7 +1639,7 @@ type GetTimelineRequest_builder struct {
 	MinSeq uint64
 	// The number of results per page, at most 500. The default is 50.
 	PageSize int32
-	// The next_page_token of the previous page. Leave it empty for the first page.
+	// The `next_page_token` of the previous page. Leave it empty for the first page.
 	PageToken string
 	// A pin id, which selects that pin's wearer. For an unpaired pin, the timeline covers only the pin.
 	Pin string
@@ -1731,9 +1731,9 @@ type GetTimelineResponse_builder struct {
 
 	// The log sequence that this response reflects.
 	Seq uint64
-	// The events, newest first.
+	// The entries of the timeline, newest first.
 	Events []*Event
-	// The token for the next page. It is empty on the last page.
+	// The token for the next page. This field is empty on the last page.
 	NextPageToken string
 }
 
@@ -1747,7 +1747,7 @@ func (b0 GetTimelineResponse_builder) Build() *GetTimelineResponse {
 	return m0
 }
 
-// Event is one entry of a timeline.
+// Event is one entry in a wearer's timeline.
 type Event struct {
 	state                 protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Seq        uint64                 `protobuf:"varint,1,opt,name=seq,proto3"`
@@ -1913,21 +1913,21 @@ func (x *Event) ClearDetail() {
 type Event_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// The log sequence of the fact behind the event.
+	// The log sequence of the fact that this entry describes.
 	Seq uint64
 	// When the log stored the fact, in milliseconds since the Unix epoch.
 	StoredMs int64
-	// The event's category.
+	// The entry's category.
 	Kind EventKind
 	// A sentence for the help desk that says what happened and why.
 	Text string
-	// The id of the wearer's pin that was involved. It may be empty.
+	// The id of the wearer's pin that was involved. This field may be empty.
 	Pin string
-	// The id of the other wearer in a tap, friendship or block. It may be empty.
+	// The id of the other wearer in a tap, friendship or block. This field may be empty.
 	Other string
-	// The name in the token of the operator who caused the event. It may be empty.
+	// The name of the operator who performed the action, taken from the operator's token. This field may be empty.
 	Operator string
-	// The id of the session that caused the event. It may be empty.
+	// The id of the session that performed the action. This field may be empty.
 	Session string
 	// The id of the friendship that was formed or ended, or 0.
 	Friendship uint64
@@ -1952,7 +1952,7 @@ func (b0 Event_builder) Build() *Event {
 	return m0
 }
 
-// EventDetail describes a timeline event. Fields that do not apply to the event's type are unset.
+// EventDetail describes a timeline entry. Fields that do not apply to the entry's type are unset.
 type EventDetail struct {
 	state                 protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Type       EventType              `protobuf:"varint,1,opt,name=type,proto3,enum=pinfold.gateway.v1.EventType"`
@@ -2139,7 +2139,8 @@ type EventDetail_builder struct {
 	PeerPin string
 	// Whether the tap used a QR code or its link.
 	Qr bool
-	// When the tap happened by the pin's clock, in milliseconds since the Unix epoch. It is 0 if the clock was not set.
+	// When the tap happened by the pin's clock, in milliseconds since the Unix epoch. This field is 0 if the clock was
+	// not set.
 	TappedMs int64
 	// Why a half was refused.
 	Refusal v12.Refusal
@@ -2147,15 +2148,15 @@ type EventDetail_builder struct {
 	Retirement v12.Retirement
 	// Why an award or a friendship was revoked.
 	Revocation v12.Revocation
-	// The medal, if the event is about a medal.
+	// The medal, if the entry is about a medal.
 	Medal v12.Medal
-	// The sport id, if the event is about a background.
+	// The sport id, if the entry is about a background.
 	Background string
 	// The wearer's friend count when an award was given.
 	Friends uint32
-	// The step counts that were reported or that reached the goal, oldest day first.
+	// The daily step counts, oldest day first, if the entry is about a step report or about reaching the step goal.
 	Days []*EventSteps
-	// The kind of code that paired the pin. It is unspecified if no code was used.
+	// The kind of code that paired the pin. This field is unspecified if no code was used.
 	AddedBy CodeKind
 }
 
@@ -2178,7 +2179,7 @@ func (b0 EventDetail_builder) Build() *EventDetail {
 	return m0
 }
 
-// EventSteps is the step count of one day in a timeline event.
+// EventSteps is the step count of one day in a timeline entry.
 type EventSteps struct {
 	state            protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Day   string                 `protobuf:"bytes,1,opt,name=day,proto3"`
@@ -2907,7 +2908,7 @@ type GetRulesResponse_builder struct {
 
 	// The current rules.
 	Rules *v12.RulesAdopted
-	// The log sequence at which these rules were adopted.
+	// The log sequence at which these rules took effect.
 	Seq uint64
 	// The time by the log's clock, in milliseconds since the Unix epoch.
 	LogTimeMs int64
@@ -2997,7 +2998,7 @@ type AdoptRulesRequest_builder struct {
 
 	// The complete new rules.
 	Rules *v12.RulesAdopted
-	// The seq that GetRules returned for the rules being replaced.
+	// The `seq` that `GetRules` returned with the rules that this request replaces.
 	After uint64
 }
 

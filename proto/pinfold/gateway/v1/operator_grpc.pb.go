@@ -48,37 +48,37 @@ type OperatorServiceClient interface {
 	MakePinCode(ctx context.Context, in *MakePinCodeRequest, opts ...grpc.CallOption) (*MakePinCodeResponse, error)
 	// MakePairingCode creates a one-time code that pairs a new pin with a wearer who has lost every pin and every app.
 	MakePairingCode(ctx context.Context, in *MakePairingCodeRequest, opts ...grpc.CallOption) (*MakePairingCodeResponse, error)
-	// GetState returns the health of the system and activity totals, as this gateway sees them. The response identifies
-	// nobody. The call is cheap enough to poll every two seconds.
+	// GetState returns activity totals and the health of each component, as seen from this gateway. The response does not
+	// identify any wearer. The call is cheap enough to poll every two seconds.
 	GetState(ctx context.Context, in *GetStateRequest, opts ...grpc.CallOption) (*GetStateResponse, error)
 	// FindWearer looks up a wearer by wearer id, or by the id of a current or retired pin. It returns the wearer's pins,
 	// sessions and friend count.
 	FindWearer(ctx context.Context, in *FindWearerRequest, opts ...grpc.CallOption) (*FoundWearer, error)
-	// GetTimeline returns a wearer's history from the log, newest first. It covers taps with the outcome of each half,
-	// pairings, awards, background choices, and other actions by the wearer or an operator.
+	// GetTimeline returns a wearer's history from the log, newest first. The history covers taps, pairings, awards,
+	// background choices, and other actions by the wearer or an operator. For each tap, it gives the outcome of the half.
 	GetTimeline(ctx context.Context, in *GetTimelineRequest, opts ...grpc.CallOption) (*GetTimelineResponse, error)
 	// RetirePin permanently retires a pin and ends the sessions that it opened. The call is idempotent.
 	RetirePin(ctx context.Context, in *RetirePinRequest, opts ...grpc.CallOption) (*ActResponse, error)
 	// EndSessions ends all sessions of a wearer.
 	EndSessions(ctx context.Context, in *EndSessionsRequest, opts ...grpc.CallOption) (*EndSessionsResponse, error)
 	// RevokeFriendship ends a friendship and permanently prevents the two wearers from becoming friends again. The call
-	// is idempotent. It fails with STALE if one of the two has already ended the friendship.
+	// is idempotent, but it fails with `STALE` if one of the wearers has already ended the friendship.
 	RevokeFriendship(ctx context.Context, in *RevokeFriendshipRequest, opts ...grpc.CallOption) (*ActResponse, error)
-	// RevokeAward permanently removes an award. The wearer cannot earn it again. The call is idempotent.
+	// RevokeAward permanently removes an award. The wearer cannot earn that award again. The call is idempotent.
 	RevokeAward(ctx context.Context, in *RevokeAwardRequest, opts ...grpc.CallOption) (*ActResponse, error)
-	// EraseWearer erases a wearer as GatewayService.EraseMe does. Use it for a wearer who requests erasure and has no
+	// EraseWearer erases a wearer as `GatewayService.EraseMe` does. Use it for a wearer who requests erasure and has no
 	// app.
 	EraseWearer(ctx context.Context, in *EraseWearerRequest, opts ...grpc.CallOption) (*ActResponse, error)
 	// GetRules returns the current rules.
 	GetRules(ctx context.Context, in *GetRulesRequest, opts ...grpc.CallOption) (*GetRulesResponse, error)
-	// AdoptRules replaces the rules for all later facts. It fails with STALE if other rules were adopted after the caller
-	// read them.
+	// AdoptRules replaces the rules of the Games. The new rules apply to all later facts. The call fails with `STALE` if
+	// the rules have changed since the caller read them.
 	AdoptRules(ctx context.Context, in *AdoptRulesRequest, opts ...grpc.CallOption) (*ActResponse, error)
-	// CorrectTime sets the log's clock. Use it if a wrong system clock has moved the log's time forward, or if the log's
-	// time lags behind the correct time.
+	// CorrectTime sets the log's clock, which is the time that the log has recorded and that the services use. Use this
+	// call if a wrong system clock has moved the log's clock forward, or if the log's clock is slow.
 	CorrectTime(ctx context.Context, in *CorrectTimeRequest, opts ...grpc.CallOption) (*CorrectTimeResponse, error)
-	// FinishGames ends all sessions, and destroys all cards and their encryption keys. It is allowed only after the Games
-	// have closed and the grace period for uploads is over. The log is kept.
+	// FinishGames ends all sessions, and destroys all cards and their encryption keys. The call is allowed only after the
+	// Games have closed and the grace period for uploads is over. The log is kept.
 	FinishGames(ctx context.Context, in *FinishGamesRequest, opts ...grpc.CallOption) (*FinishGamesResponse, error)
 }
 
@@ -252,37 +252,37 @@ type OperatorServiceServer interface {
 	MakePinCode(context.Context, *MakePinCodeRequest) (*MakePinCodeResponse, error)
 	// MakePairingCode creates a one-time code that pairs a new pin with a wearer who has lost every pin and every app.
 	MakePairingCode(context.Context, *MakePairingCodeRequest) (*MakePairingCodeResponse, error)
-	// GetState returns the health of the system and activity totals, as this gateway sees them. The response identifies
-	// nobody. The call is cheap enough to poll every two seconds.
+	// GetState returns activity totals and the health of each component, as seen from this gateway. The response does not
+	// identify any wearer. The call is cheap enough to poll every two seconds.
 	GetState(context.Context, *GetStateRequest) (*GetStateResponse, error)
 	// FindWearer looks up a wearer by wearer id, or by the id of a current or retired pin. It returns the wearer's pins,
 	// sessions and friend count.
 	FindWearer(context.Context, *FindWearerRequest) (*FoundWearer, error)
-	// GetTimeline returns a wearer's history from the log, newest first. It covers taps with the outcome of each half,
-	// pairings, awards, background choices, and other actions by the wearer or an operator.
+	// GetTimeline returns a wearer's history from the log, newest first. The history covers taps, pairings, awards,
+	// background choices, and other actions by the wearer or an operator. For each tap, it gives the outcome of the half.
 	GetTimeline(context.Context, *GetTimelineRequest) (*GetTimelineResponse, error)
 	// RetirePin permanently retires a pin and ends the sessions that it opened. The call is idempotent.
 	RetirePin(context.Context, *RetirePinRequest) (*ActResponse, error)
 	// EndSessions ends all sessions of a wearer.
 	EndSessions(context.Context, *EndSessionsRequest) (*EndSessionsResponse, error)
 	// RevokeFriendship ends a friendship and permanently prevents the two wearers from becoming friends again. The call
-	// is idempotent. It fails with STALE if one of the two has already ended the friendship.
+	// is idempotent, but it fails with `STALE` if one of the wearers has already ended the friendship.
 	RevokeFriendship(context.Context, *RevokeFriendshipRequest) (*ActResponse, error)
-	// RevokeAward permanently removes an award. The wearer cannot earn it again. The call is idempotent.
+	// RevokeAward permanently removes an award. The wearer cannot earn that award again. The call is idempotent.
 	RevokeAward(context.Context, *RevokeAwardRequest) (*ActResponse, error)
-	// EraseWearer erases a wearer as GatewayService.EraseMe does. Use it for a wearer who requests erasure and has no
+	// EraseWearer erases a wearer as `GatewayService.EraseMe` does. Use it for a wearer who requests erasure and has no
 	// app.
 	EraseWearer(context.Context, *EraseWearerRequest) (*ActResponse, error)
 	// GetRules returns the current rules.
 	GetRules(context.Context, *GetRulesRequest) (*GetRulesResponse, error)
-	// AdoptRules replaces the rules for all later facts. It fails with STALE if other rules were adopted after the caller
-	// read them.
+	// AdoptRules replaces the rules of the Games. The new rules apply to all later facts. The call fails with `STALE` if
+	// the rules have changed since the caller read them.
 	AdoptRules(context.Context, *AdoptRulesRequest) (*ActResponse, error)
-	// CorrectTime sets the log's clock. Use it if a wrong system clock has moved the log's time forward, or if the log's
-	// time lags behind the correct time.
+	// CorrectTime sets the log's clock, which is the time that the log has recorded and that the services use. Use this
+	// call if a wrong system clock has moved the log's clock forward, or if the log's clock is slow.
 	CorrectTime(context.Context, *CorrectTimeRequest) (*CorrectTimeResponse, error)
-	// FinishGames ends all sessions, and destroys all cards and their encryption keys. It is allowed only after the Games
-	// have closed and the grace period for uploads is over. The log is kept.
+	// FinishGames ends all sessions, and destroys all cards and their encryption keys. The call is allowed only after the
+	// Games have closed and the grace period for uploads is over. The log is kept.
 	FinishGames(context.Context, *FinishGamesRequest) (*FinishGamesResponse, error)
 	mustEmbedUnimplementedOperatorServiceServer()
 }

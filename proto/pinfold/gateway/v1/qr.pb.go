@@ -21,18 +21,18 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
-// Relation is how another wearer relates to the caller.
+// Relation is the relationship between another wearer and the caller.
 type Relation int32
 
 const (
 	Relation_RELATION_UNSPECIFIED Relation = 0
-	// The two have never been friends.
+	// The two wearers have never been friends.
 	Relation_RELATION_NONE Relation = 1
 	// The pin is one of the caller's own.
 	Relation_RELATION_SELF Relation = 2
-	// The two are friends.
+	// The two wearers are friends.
 	Relation_RELATION_FRIEND Relation = 3
-	// The two were friends before.
+	// The two wearers were friends, but the friendship has ended.
 	Relation_RELATION_FORMER_FRIEND Relation = 4
 	// The caller has blocked this wearer.
 	Relation_RELATION_BLOCKED Relation = 5
@@ -138,7 +138,7 @@ func (x *PreviewTapRequest) SetMinSeq(v uint64) {
 type PreviewTapRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// The pin id from the scanned offer.
+	// The pin id from the scanned QR code.
 	Pin string
 	// Wait until the response reflects this log sequence.
 	MinSeq uint64
@@ -251,11 +251,13 @@ type PreviewTapResponse_builder struct {
 	Seq uint64
 	// The id of the pin's wearer.
 	Wearer string
-	// How that wearer relates to the caller.
+	// The relationship between the pin's wearer and the caller.
 	Relation Relation
-	// The wearer's name, if it is shown to everyone, or if it is shown to friends and the two are friends.
+	// The wearer's name. This field is set if the wearer's card shows the name to everyone, or if the card shows the name
+	// to friends and the caller is a friend.
 	Name string
-	// The wearer's organisation, under the same conditions as the name.
+	// The wearer's organisation. This field is set if the wearer's card shows the organisation to everyone, or if the
+	// card shows the organisation to friends and the caller is a friend.
 	Organisation string
 }
 
@@ -345,7 +347,7 @@ type ListTapRequestsRequest_builder struct {
 	MinSeq uint64
 	// The number of results per page, at most 500. The default is 50.
 	PageSize int32
-	// The next_page_token of the previous page. Leave it empty for the first page.
+	// The `next_page_token` of the previous page. Leave it empty for the first page.
 	PageToken string
 }
 
@@ -435,7 +437,8 @@ type ListTapRequestsResponse_builder struct {
 	Seq uint64
 	// The requests, newest first.
 	Requests []*TapRequest
-	// The token for the next page. It is empty on the last page. A page may be short or empty even if more follow.
+	// The token for the next page. This field is empty on the last page. A page may be short or empty even if more
+	// follow.
 	NextPageToken string
 }
 
@@ -449,8 +452,9 @@ func (b0 ListTapRequestsResponse_builder) Build() *ListTapRequestsResponse {
 	return m0
 }
 
-// TapRequest is a QR half that waits for the caller's matching half. To accept it, check that the caller's pin issued
-// peer_nonce. Then sign and deliver a half with the two pins and the two nonces swapped.
+// TapRequest is the sender's half of a QR tap, which is waiting for the caller's matching half. To accept the request,
+// first check that the caller's pin issued `peer_nonce`. Then sign and deliver the matching half, which has the same
+// two pin ids and two nonces with the sides swapped.
 type TapRequest struct {
 	state                   protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Seq          uint64                 `protobuf:"varint,1,opt,name=seq,proto3"`
@@ -591,18 +595,18 @@ type TapRequest_builder struct {
 	Seq uint64
 	// The id of the pin that signed the half.
 	Pin string
-	// The id of the author, who is that pin's wearer.
+	// The id of the sender, who is the wearer of the pin that signed the half.
 	Wearer string
-	// The author's nonce, 16 bytes.
+	// The sender's nonce, 16 bytes.
 	Nonce []byte
-	// The nonce of the offer that the author scanned, 16 bytes.
+	// The nonce in the QR code that the sender scanned, 16 bytes.
 	PeerNonce []byte
-	// The name that the author shares with friends. It may be empty.
+	// The name that the sender shares with friends. This field may be empty.
 	Name string
-	// The organisation that the author shares with friends. It may be empty.
+	// The organisation that the sender shares with friends. This field may be empty.
 	Organisation string
-	// Whether the two were friends before, or the caller once blocked the author. Never accept such a request
-	// automatically.
+	// Whether the sender is a former friend of the caller, or was once blocked by the caller. If this field is true,
+	// never accept the request automatically.
 	FormerFriend bool
 }
 

@@ -27,16 +27,18 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// QRService supports QR taps between phone pins. Both halves of a QR tap are sent with GatewayService.Deliver. See
-// docs/reference/qr-taps.md.
+// QRService supports taps by QR code between software pins on phones. Both halves of a QR tap are sent with
+// `GatewayService.Deliver`. See docs/reference/qr-taps.md.
 type QRServiceClient interface {
-	// PreviewTap describes the wearer of a scanned pin, before the caller signs anything. It fails with UNKNOWN_PEER if the
-	// pin is unknown, unpaired or retired, or its wearer was erased. It never reveals that the other wearer blocked the caller.
-	// It fails with QR_TAPS_OFF unless the current rules enable QR taps.
+	// PreviewTap describes the wearer of a scanned pin, before the caller signs anything. The call fails with
+	// `UNKNOWN_PEER` if the pin is unknown, unpaired or retired, or if its wearer was erased. The response never reveals
+	// whether the other wearer has blocked the caller. The call fails with `QR_TAPS_OFF` unless the current rules enable
+	// QR taps.
 	PreviewTap(ctx context.Context, in *PreviewTapRequest, opts ...grpc.CallOption) (*PreviewTapResponse, error)
-	// ListTapRequests returns the pending QR halves that name the session's pin, newest first and at most one per author.
-	// Face.tap_request_seq signals when to call it again. The list is empty while QR taps are off or the Games are
-	// closed.
+	// ListTapRequests returns the pending tap requests for the session's pin, newest first. A tap request is the half
+	// that another wearer delivered after scanning the caller's QR code. The list shows each sender at most once. Call
+	// `ListTapRequests` again whenever `Face.tap_request_seq` increases. The list is empty while QR taps are off or the
+	// Games are closed.
 	ListTapRequests(ctx context.Context, in *ListTapRequestsRequest, opts ...grpc.CallOption) (*ListTapRequestsResponse, error)
 }
 
@@ -72,16 +74,18 @@ func (c *qRServiceClient) ListTapRequests(ctx context.Context, in *ListTapReques
 // All implementations must embed UnimplementedQRServiceServer
 // for forward compatibility.
 //
-// QRService supports QR taps between phone pins. Both halves of a QR tap are sent with GatewayService.Deliver. See
-// docs/reference/qr-taps.md.
+// QRService supports taps by QR code between software pins on phones. Both halves of a QR tap are sent with
+// `GatewayService.Deliver`. See docs/reference/qr-taps.md.
 type QRServiceServer interface {
-	// PreviewTap describes the wearer of a scanned pin, before the caller signs anything. It fails with UNKNOWN_PEER if the
-	// pin is unknown, unpaired or retired, or its wearer was erased. It never reveals that the other wearer blocked the caller.
-	// It fails with QR_TAPS_OFF unless the current rules enable QR taps.
+	// PreviewTap describes the wearer of a scanned pin, before the caller signs anything. The call fails with
+	// `UNKNOWN_PEER` if the pin is unknown, unpaired or retired, or if its wearer was erased. The response never reveals
+	// whether the other wearer has blocked the caller. The call fails with `QR_TAPS_OFF` unless the current rules enable
+	// QR taps.
 	PreviewTap(context.Context, *PreviewTapRequest) (*PreviewTapResponse, error)
-	// ListTapRequests returns the pending QR halves that name the session's pin, newest first and at most one per author.
-	// Face.tap_request_seq signals when to call it again. The list is empty while QR taps are off or the Games are
-	// closed.
+	// ListTapRequests returns the pending tap requests for the session's pin, newest first. A tap request is the half
+	// that another wearer delivered after scanning the caller's QR code. The list shows each sender at most once. Call
+	// `ListTapRequests` again whenever `Face.tap_request_seq` increases. The list is empty while QR taps are off or the
+	// Games are closed.
 	ListTapRequests(context.Context, *ListTapRequestsRequest) (*ListTapRequestsResponse, error)
 	mustEmbedUnimplementedQRServiceServer()
 }

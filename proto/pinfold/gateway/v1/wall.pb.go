@@ -64,8 +64,9 @@ func (b0 WatchWallRequest_builder) Build() *WatchWallRequest {
 	return m0
 }
 
-// WatchWallResponse is one update to the wall. Films use the same message. Apply `people` first and then the other
-// fields in any order. An update refers only to people whom it or an earlier update introduced.
+// WatchWallResponse is one update to the wall. Recorded replays of the wall use the same message. Apply `people` first
+// and then the other fields in any order. An update refers only to people who were listed in `people`, either in the
+// same update or in an earlier update.
 type WatchWallResponse struct {
 	state                  protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Time        int64                  `protobuf:"varint,1,opt,name=time,proto3"`
@@ -256,21 +257,23 @@ type WatchWallResponse_builder struct {
 	Anew bool
 	// The current state of each person who was added or changed.
 	People []*WallPerson
-	// The numbers of the people who left the wall. Remove their friendships too.
+	// The identifying numbers of the people who left the wall. Remove these people and their friendships from the
+	// display.
 	Gone []uint32
 	// Friendships to add between people on the wall.
 	Friendships []*WallFriendship
 	// Friendships that ended.
 	Ended []*WallFriendship
-	// The number of new friendships in which at least one wearer is not on the wall. They are reported 30 to 90 seconds
-	// late.
+	// The number of new friendships in which at least one wearer is not on the wall. These friendships are reported after
+	// a delay of 30 to 90 seconds.
 	Sparks uint32
-	// The totals of the Games. It is absent if they did not change.
+	// The friendship and medal totals of the Games. This field is absent if the totals did not change.
 	Totals *WallTotals
-	// The top of the leaderboard by friend count, best first. It is empty if nothing changed. A single place with rank 0
-	// means that the leaderboard is now empty.
+	// The top of the leaderboard by friend count, best first. This field is empty if nothing changed. A single place with
+	// rank 0 means that the leaderboard is now empty.
 	Leaders []*WallPlace
-	// Today's top walkers. It is absent if they did not change, and in films.
+	// The people with the most steps today. This field is absent if the list did not change, and is always absent in
+	// recorded replays.
 	Walkers *WallWalkers
 }
 
@@ -404,11 +407,11 @@ type WallPerson_builder struct {
 	Name string
 	// The organisation, if the card shows it to everyone.
 	Organisation string
-	// The highest medal: bronze, silver, gold, or empty.
+	// The person's highest medal: `bronze`, `silver` or `gold`. This field is empty if the person has no medal.
 	Medal string
-	// The sport id of the pin's background. It may be empty.
+	// The sport id of the pin's background. This field may be empty.
 	Background string
-	// The number of current friends. Friends who are not on the wall are counted 90 seconds late.
+	// The number of current friends. A friend who is not on the wall is included only after a delay of 90 seconds.
 	Friends uint32
 }
 
@@ -496,11 +499,11 @@ func (x *WallFriendship) SetTime(v int64) {
 type WallFriendship_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// The number of one person.
+	// The `WallPerson.number` of one friend.
 	A uint32
-	// The number of the other person.
+	// The `WallPerson.number` of the other friend.
 	B uint32
-	// When the friendship began, in milliseconds since the Unix epoch. It is 0 for a friendship that ended.
+	// When the friendship began, in milliseconds since the Unix epoch. This field is 0 for a friendship that ended.
 	Time int64
 }
 
@@ -514,8 +517,8 @@ func (b0 WallFriendship_builder) Build() *WallFriendship {
 	return m0
 }
 
-// WallTotals counts the friendships and medals of all wearers. Those of people who are not on the wall are counted 90
-// seconds late.
+// WallTotals gives the numbers of friendships and medals across all wearers. The friendships and medals of people who
+// are not on the wall are included only after a delay of 90 seconds.
 type WallTotals struct {
 	state                  protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Friendships uint64                 `protobuf:"varint,1,opt,name=friendships,proto3"`
@@ -600,11 +603,11 @@ type WallTotals_builder struct {
 
 	// The number of current friendships.
 	Friendships uint64
-	// The number of wearers who hold the bronze medal.
+	// The number of wearers who have the bronze medal.
 	Bronze uint64
-	// The number of wearers who hold the silver medal.
+	// The number of wearers who have the silver medal.
 	Silver uint64
-	// The number of wearers who hold the gold medal.
+	// The number of wearers who have the gold medal.
 	Gold uint64
 }
 
@@ -692,9 +695,9 @@ type WallPlace_builder struct {
 
 	// The rank. Wearers with the same friend count share a rank.
 	Rank uint32
-	// The friend count, or 0 if the wearer is not shown.
+	// The friend count, or 0 if the wearer is not shown on the wall.
 	Friends uint64
-	// The person's number, or 0 if the wearer is not shown.
+	// The wearer's `WallPerson.number`, or 0 if the wearer is not shown on the wall.
 	Number uint32
 }
 
@@ -769,7 +772,7 @@ func (b0 WallWalkers_builder) Build() *WallWalkers {
 	return m0
 }
 
-// WallWalker is one of today's top walkers.
+// WallWalker is one of the people on the wall with the most steps today.
 type WallWalker struct {
 	state             protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Rank   uint32                 `protobuf:"varint,1,opt,name=rank,proto3"`
@@ -844,7 +847,7 @@ type WallWalker_builder struct {
 	Rank uint32
 	// Today's step count.
 	Steps uint32
-	// The person's number.
+	// The person's `WallPerson.number`.
 	Number uint32
 }
 
@@ -918,7 +921,7 @@ type ListConsentsRequest_builder struct {
 
 	// The number of results per page, at most 500. The default is 50.
 	PageSize int32
-	// The next_page_token of the previous page. Leave it empty for the first page.
+	// The `next_page_token` of the previous page. Leave it empty for the first page.
 	PageToken string
 }
 
@@ -991,9 +994,9 @@ func (x *ListConsentsResponse) SetNextPageToken(v string) {
 type ListConsentsResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// One entry for each wearer who agrees to appear.
+	// One entry for each wearer who agrees to appear on the wall.
 	Consents []*Consent
-	// The token for the next page. It is empty on the last page.
+	// The token for the next page. This field is empty on the last page.
 	NextPageToken string
 }
 

@@ -27,19 +27,20 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// WallService feeds the wall, a public display of who met whom.
+// WallService supplies the data for the wall, a public display of who met whom.
 //
-// The wall shows at most 5,000 wearers, and only those who opted in. Each appears with a number and the card fields
-// that they show to everyone. Numbers are assigned again for each stream, and when a wearer returns to the wall. A
-// meeting that involves any other wearer appears as an anonymous tap (a "spark"), 30 to 90 seconds late.
+// The wall shows at most 5,000 wearers, and only those who opted in. Each of these wearers appears with an identifying
+// number and with the card fields that the wearer shows to everyone. A wearer gets a new number in each stream, and
+// also after leaving and rejoining the wall. If a meeting involves a wearer who is not on the wall, the meeting appears
+// as an anonymous tap (a "spark") after a delay of 30 to 90 seconds.
 type WallServiceClient interface {
 	// WatchWall sends the current wall in one or more messages, and then sends changes at most four times a second.
 	//
-	// The stream ends with UNAVAILABLE when the gateway stops, and with SLOW_READER if the client reads too slowly. In
-	// both cases, reopen it at any gateway.
+	// The stream ends with `UNAVAILABLE` when the gateway stops, and with `SLOW_READER` if the client reads too slowly.
+	// In both cases, call `WatchWall` again at any gateway.
 	WatchWall(ctx context.Context, in *WatchWallRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[WatchWallResponse], error)
-	// ListConsents returns the wearers who currently agree to appear on the wall, and the details that it shows. Check
-	// this list before making a film (a replay of the wall) from the log.
+	// ListConsents returns the wearers who currently agree to appear on the wall, and the details that the wall shows
+	// about them. Check this list before you generate a replay of the wall (a "film") from the log.
 	ListConsents(ctx context.Context, in *ListConsentsRequest, opts ...grpc.CallOption) (*ListConsentsResponse, error)
 }
 
@@ -84,19 +85,20 @@ func (c *wallServiceClient) ListConsents(ctx context.Context, in *ListConsentsRe
 // All implementations must embed UnimplementedWallServiceServer
 // for forward compatibility.
 //
-// WallService feeds the wall, a public display of who met whom.
+// WallService supplies the data for the wall, a public display of who met whom.
 //
-// The wall shows at most 5,000 wearers, and only those who opted in. Each appears with a number and the card fields
-// that they show to everyone. Numbers are assigned again for each stream, and when a wearer returns to the wall. A
-// meeting that involves any other wearer appears as an anonymous tap (a "spark"), 30 to 90 seconds late.
+// The wall shows at most 5,000 wearers, and only those who opted in. Each of these wearers appears with an identifying
+// number and with the card fields that the wearer shows to everyone. A wearer gets a new number in each stream, and
+// also after leaving and rejoining the wall. If a meeting involves a wearer who is not on the wall, the meeting appears
+// as an anonymous tap (a "spark") after a delay of 30 to 90 seconds.
 type WallServiceServer interface {
 	// WatchWall sends the current wall in one or more messages, and then sends changes at most four times a second.
 	//
-	// The stream ends with UNAVAILABLE when the gateway stops, and with SLOW_READER if the client reads too slowly. In
-	// both cases, reopen it at any gateway.
+	// The stream ends with `UNAVAILABLE` when the gateway stops, and with `SLOW_READER` if the client reads too slowly.
+	// In both cases, call `WatchWall` again at any gateway.
 	WatchWall(*WatchWallRequest, grpc.ServerStreamingServer[WatchWallResponse]) error
-	// ListConsents returns the wearers who currently agree to appear on the wall, and the details that it shows. Check
-	// this list before making a film (a replay of the wall) from the log.
+	// ListConsents returns the wearers who currently agree to appear on the wall, and the details that the wall shows
+	// about them. Check this list before you generate a replay of the wall (a "film") from the log.
 	ListConsents(context.Context, *ListConsentsRequest) (*ListConsentsResponse, error)
 	mustEmbedUnimplementedWallServiceServer()
 }

@@ -224,7 +224,7 @@ const (
 	Refusal_REFUSAL_UNPAIRED_PIN Refusal = 1
 	// The pin that signed the half was retired, or one of the two wearers was erased.
 	Refusal_REFUSAL_RETIRED_PIN Refusal = 2
-	// The half arrived before the opening, or after the closing and its grace period.
+	// The half arrived before the Games opened, or after the Games closed and the grace period for uploads ended.
 	Refusal_REFUSAL_CLOSED Refusal = 3
 	// Both pins belong to the same wearer.
 	Refusal_REFUSAL_SAME_WEARER Refusal = 4
@@ -1927,8 +1927,8 @@ func (b0 WearerErased_builder) Build() *WearerErased {
 	return m0
 }
 
-// RulesAdopted holds the rules of the Games (docs/reference/rules.md). As a fact in the log, it applies them to all
-// later facts.
+// RulesAdopted contains the rules of the Games (docs/reference/rules.md). When this message is stored as a fact in the
+// log, its rules apply to all later facts.
 type RulesAdopted struct {
 	state                           protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Name                 string                 `protobuf:"bytes,1,opt,name=name,proto3"`
@@ -2182,18 +2182,21 @@ type RulesAdopted_builder struct {
 	StepGoal uint32
 	// How many milliseconds a half waits for its matching half.
 	PendingForMs int64
-	// When the Games open, in milliseconds since the Unix epoch. It is 0 if there is no opening.
+	// When the Games open, in milliseconds since the Unix epoch. This field is 0 if there is no opening time.
 	OpensMs int64
-	// When the Games close, in milliseconds since the Unix epoch. It is 0 if they never close.
+	// When the Games close, in milliseconds since the Unix epoch. This field is 0 if they never close.
 	ClosesMs int64
-	// How many milliseconds after the closing statements are still accepted.
+	// The grace period for uploads, in milliseconds. Gateways still accept statements for this long after the Games
+	// close.
 	UploadGraceMs int64
-	// In the log, the id of the session that requested the change, 16 bytes. It is empty if no session did.
+	// In a stored fact, the id of the session that requested the change of rules, 16 bytes. This field is empty if no
+	// session requested the change.
 	Session []byte
-	// In the log, the name of the operator who requested the change, matching `[a-z0-9-]{1,32}`. It is empty if no
-	// operator did.
+	// In a stored fact, the name of the operator who requested the change of rules. The name matches `[a-z0-9-]{1,32}`.
+	// This field is empty if no operator requested the change.
 	Operator string
-	// Whether gateways accept QR halves (link type 4). Versions that predate this field stop at a fact that sets it.
+	// Whether gateways accept the halves of QR taps (halves with link type 4). A Pinfold version that predates this field
+	// stops reading the log at the first fact that sets the field.
 	QrTaps bool
 }
 
@@ -2303,7 +2306,7 @@ func (x *Sport) SetFrench(v string) {
 type Sport_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// The sport's id, such as aquatics.
+	// The sport's id, such as `aquatics`.
 	Id string
 	// The English name.
 	English string

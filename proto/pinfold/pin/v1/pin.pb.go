@@ -4,13 +4,14 @@
 // 	protoc        (unknown)
 // source: pinfold/pin/v1/pin.proto
 
-// The messages that a phone and a pin exchange over the phone link (docs/reference/phone-link.md). The phone sends
-// requests as ToPin, and the pin sends responses as FromPin. Each response repeats the number of its request.
+// The messages that a phone and a pin exchange over the phone link (docs/reference/phone-link.md). The phone sends each
+// request as a `ToPin` message, and the pin sends each response as a `FromPin` message. Each response repeats the
+// number of its request.
 //
 // Each frame carries one message of at most 512 bytes: `0x7E | escaped(message | CRC) | 0x7E`. The CRC is the
 // big-endian CRC-32 (IEEE) of the message. The escape byte is 0x7D, and the byte after it is XORed with 0x20.
 //
-// The file pin.options sets the maximum size of each field. The pin rejects longer values as malformed.
+// The file `pin.options` sets the maximum size of each field. The pin rejects longer values as malformed.
 
 package pinv1
 
@@ -28,16 +29,16 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
-// Fault is the reason for an Error.
+// Fault is the reason for an `Error`.
 type Fault int32
 
 const (
 	Fault_FAULT_UNSPECIFIED Fault = 0
 	// The message or one of its values is invalid.
 	Fault_FAULT_MALFORMED Fault = 1
-	// The button was not pressed in time, or it was never pressed to approve this phone.
+	// The button was not pressed in time, or the wearer has not yet approved this phone by pressing the button.
 	Fault_FAULT_NOT_PRESSED Fault = 2
-	// A Wipe, or a Prove with another challenge, replaced this request.
+	// This request was replaced by a `Wipe` request, or by a `Prove` request with a different challenge.
 	Fault_FAULT_REPLACED Fault = 3
 	// The pin's flash memory has failed.
 	Fault_FAULT_FLASH Fault = 4
@@ -131,7 +132,7 @@ func (x Medal) Number() protoreflect.EnumNumber {
 	return protoreflect.EnumNumber(x)
 }
 
-// ToPin is one request from a phone. It holds exactly one of the request types.
+// ToPin is one request from a phone. It contains exactly one of the request types.
 type ToPin struct {
 	state              protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Request uint32                 `protobuf:"varint,1,opt,name=request,proto3"`
@@ -545,26 +546,27 @@ type ToPin_builder struct {
 	// A non-zero number that the phone uses to match the response to this request.
 	Request uint32
 	// Fields of oneof xxx_hidden_Message:
-	// The pin responds with Info.
+	// The pin responds with `Info`.
 	Hello *Hello
-	// The pin responds with Info.
+	// The pin responds with `Info`.
 	SetTime *SetTime
-	// The pin responds with one or more Statement messages, or with Empty if it has none.
+	// The pin responds with one or more `Statement` messages, or with `Empty` if it has no statements to send.
 	Fetch *Fetch
-	// The pin responds with Info.
+	// The pin responds with `Info`.
 	Acknowledge *Acknowledge
-	// The pin responds with PressButton, and with Proof after the press. If the last press was for the same challenge,
-	// the pin resends that Proof immediately.
+	// The pin responds with `PressButton`, and then with `Proof` after the wearer presses the button. If the last
+	// button press approved the same challenge, the pin immediately resends the earlier `Proof`.
 	Prove *Prove
-	// The pin responds with Info.
+	// The pin responds with `Info`.
 	SetFace *SetFace
-	// The pin responds with BackgroundChosen.
+	// The pin responds with `BackgroundChosen`.
 	ChooseBackground *ChooseBackground
-	// The pin responds with PressButton. After the press, it sends the Info of its new identity.
+	// The pin responds with `PressButton`. After the wearer presses the button, the pin sends an `Info` with its new id
+	// and key.
 	Wipe *Wipe
-	// The pin responds with Info.
+	// The pin responds with `Info`.
 	MayDrop *MayDrop
-	// The pin responds with Info.
+	// The pin responds with `Info`.
 	Retire *Retire
 	// -- end of xxx_hidden_Message
 }
@@ -622,53 +624,54 @@ type isToPin_Message interface {
 }
 
 type toPin_Hello struct {
-	// The pin responds with Info.
+	// The pin responds with `Info`.
 	Hello *Hello `protobuf:"bytes,2,opt,name=hello,proto3,oneof"`
 }
 
 type toPin_SetTime struct {
-	// The pin responds with Info.
+	// The pin responds with `Info`.
 	SetTime *SetTime `protobuf:"bytes,3,opt,name=set_time,json=setTime,proto3,oneof"`
 }
 
 type toPin_Fetch struct {
-	// The pin responds with one or more Statement messages, or with Empty if it has none.
+	// The pin responds with one or more `Statement` messages, or with `Empty` if it has no statements to send.
 	Fetch *Fetch `protobuf:"bytes,4,opt,name=fetch,proto3,oneof"`
 }
 
 type toPin_Acknowledge struct {
-	// The pin responds with Info.
+	// The pin responds with `Info`.
 	Acknowledge *Acknowledge `protobuf:"bytes,5,opt,name=acknowledge,proto3,oneof"`
 }
 
 type toPin_Prove struct {
-	// The pin responds with PressButton, and with Proof after the press. If the last press was for the same challenge,
-	// the pin resends that Proof immediately.
+	// The pin responds with `PressButton`, and then with `Proof` after the wearer presses the button. If the last
+	// button press approved the same challenge, the pin immediately resends the earlier `Proof`.
 	Prove *Prove `protobuf:"bytes,6,opt,name=prove,proto3,oneof"`
 }
 
 type toPin_SetFace struct {
-	// The pin responds with Info.
+	// The pin responds with `Info`.
 	SetFace *SetFace `protobuf:"bytes,7,opt,name=set_face,json=setFace,proto3,oneof"`
 }
 
 type toPin_ChooseBackground struct {
-	// The pin responds with BackgroundChosen.
+	// The pin responds with `BackgroundChosen`.
 	ChooseBackground *ChooseBackground `protobuf:"bytes,8,opt,name=choose_background,json=chooseBackground,proto3,oneof"`
 }
 
 type toPin_Wipe struct {
-	// The pin responds with PressButton. After the press, it sends the Info of its new identity.
+	// The pin responds with `PressButton`. After the wearer presses the button, the pin sends an `Info` with its new id
+	// and key.
 	Wipe *Wipe `protobuf:"bytes,9,opt,name=wipe,proto3,oneof"`
 }
 
 type toPin_MayDrop struct {
-	// The pin responds with Info.
+	// The pin responds with `Info`.
 	MayDrop *MayDrop `protobuf:"bytes,10,opt,name=may_drop,json=mayDrop,proto3,oneof"`
 }
 
 type toPin_Retire struct {
-	// The pin responds with Info.
+	// The pin responds with `Info`.
 	Retire *Retire `protobuf:"bytes,11,opt,name=retire,proto3,oneof"`
 }
 
@@ -692,7 +695,7 @@ func (*toPin_MayDrop) isToPin_Message() {}
 
 func (*toPin_Retire) isToPin_Message() {}
 
-// FromPin is one response or notification from a pin. It holds exactly one of the response types.
+// FromPin is one response or notification from a pin. It contains exactly one of the response types.
 type FromPin struct {
 	state              protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Request uint32                 `protobuf:"varint,1,opt,name=request,proto3"`
@@ -1001,21 +1004,22 @@ func (x *FromPin) WhichMessage() case_FromPin_Message {
 type FromPin_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// The number of the request, or 0 for an unsolicited message. The pin sends an unsolicited Info when it starts and
-	// whenever it has a new record. It sends an unsolicited Error if a request was unreadable or had no number.
+	// The number of the request, or 0 for an unsolicited message. The pin sends an unsolicited `Info` when it starts and
+	// whenever it stores a new statement. The pin sends an unsolicited `Error` if a request was unreadable or had no
+	// number.
 	Request uint32
 	// Fields of oneof xxx_hidden_Message:
 	// The pin's state.
 	Info *Info
-	// One record, in response to Fetch.
+	// One stored statement, in response to `Fetch`.
 	Statement *Statement
-	// The signed challenge, in response to Prove.
+	// The signed challenge, in response to `Prove`.
 	Proof *Proof
-	// The pin is waiting for its button.
+	// The pin is waiting for the wearer to press its button.
 	PressButton *PressButton
 	// The pin has no records to return.
 	Empty *Empty
-	// The response to ChooseBackground.
+	// The response to `ChooseBackground`.
 	BackgroundChosen *BackgroundChosen
 	// The request failed.
 	Error *Error
@@ -1071,17 +1075,17 @@ type fromPin_Info struct {
 }
 
 type fromPin_Statement struct {
-	// One record, in response to Fetch.
+	// One stored statement, in response to `Fetch`.
 	Statement *Statement `protobuf:"bytes,3,opt,name=statement,proto3,oneof"`
 }
 
 type fromPin_Proof struct {
-	// The signed challenge, in response to Prove.
+	// The signed challenge, in response to `Prove`.
 	Proof *Proof `protobuf:"bytes,4,opt,name=proof,proto3,oneof"`
 }
 
 type fromPin_PressButton struct {
-	// The pin is waiting for its button.
+	// The pin is waiting for the wearer to press its button.
 	PressButton *PressButton `protobuf:"bytes,5,opt,name=press_button,json=pressButton,proto3,oneof"`
 }
 
@@ -1091,7 +1095,7 @@ type fromPin_Empty struct {
 }
 
 type fromPin_BackgroundChosen struct {
-	// The response to ChooseBackground.
+	// The response to `ChooseBackground`.
 	BackgroundChosen *BackgroundChosen `protobuf:"bytes,7,opt,name=background_chosen,json=backgroundChosen,proto3,oneof"`
 }
 
@@ -1243,11 +1247,11 @@ type SetTime_builder struct {
 
 	// The current time, in milliseconds since the Unix epoch.
 	TimeMs int64
-	// How far local time is ahead of UTC, in quarter hours from -96 to 96. It determines the pin's current day.
+	// How far local time is ahead of UTC, in quarter hours from -96 to 96. This offset determines the pin's current day.
 	OffsetQuarters int32
-	// When the offset next changes, in quarter hours since the Unix epoch. It is 0 if no change is known.
+	// When the offset next changes, in quarter hours since the Unix epoch. This field is 0 if no change is known.
 	NextSlot uint32
-	// The offset from next_slot on, in quarter hours from -96 to 96.
+	// The offset that applies from `next_slot` onwards, in quarter hours from -96 to 96.
 	NextOffsetQuarters int32
 }
 
@@ -1262,7 +1266,8 @@ func (b0 SetTime_builder) Build() *SetTime {
 	return m0
 }
 
-// Fetch requests the pin's stored statements (records), oldest first. The pin keeps them until they are acknowledged.
+// Fetch requests the statements that the pin has stored, oldest first. Each stored statement is called a record. The
+// pin keeps a record until the phone acknowledges it.
 type Fetch struct {
 	state            protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Max   uint32                 `protobuf:"varint,1,opt,name=max,proto3"`
@@ -1323,7 +1328,8 @@ type Fetch_builder struct {
 
 	// The maximum number of statements to return. The default is 1, and the pin never returns more than 32.
 	Max uint32
-	// Start after this record, or at the oldest record if it is 0. Use it to skip records that cannot be delivered yet.
+	// The number of the record after which to start, or 0 to start at the oldest record. Use this field to skip records
+	// that cannot be delivered yet.
 	After uint32
 }
 
@@ -1336,8 +1342,8 @@ func (b0 Fetch_builder) Build() *Fetch {
 	return m0
 }
 
-// Acknowledge tells the pin to delete records that the gateway has stored or permanently refused. Unknown records are
-// ignored.
+// Acknowledge tells the pin to delete records that the gateway has stored or permanently refused. The pin ignores
+// unknown record numbers.
 type Acknowledge struct {
 	state              protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Records []uint32               `protobuf:"varint,1,rep,packed,name=records,proto3"`
@@ -1396,10 +1402,11 @@ func (b0 Acknowledge_builder) Build() *Acknowledge {
 	return m0
 }
 
-// MayDrop marks records that the gateway refused but may still accept. The pin keeps them until it needs space, and
-// then deletes them before any other record, oldest first. Unknown records are ignored.
+// MayDrop marks records that the gateway refused but may still accept. The pin keeps the marked records until it needs
+// space. It then deletes them, oldest first, before it deletes any unmarked record. The pin ignores unknown record
+// numbers.
 //
-// A restart clears the marks, so the phone resends all of them on each connection.
+// The pin forgets the marks when it restarts, so the phone must mark all such records again on each connection.
 type MayDrop struct {
 	state              protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Records []uint32               `protobuf:"varint,1,rep,packed,name=records,proto3"`
@@ -1458,10 +1465,12 @@ func (b0 MayDrop_builder) Build() *MayDrop {
 	return m0
 }
 
-// Prove requests a proof of possession, which pairs a new pin with a wearer or opens a session for an app.
+// Prove asks the pin to sign a challenge, as proof that the app's user has the pin. The app uses the proof to pair a
+// new pin with a wearer or to open a session.
 //
-// If the pin is already waiting for its button with the same challenge, the wait continues under the new request. A
-// phone that lost the link can therefore repeat Prove without needing a second press.
+// If the pin is already waiting for a button press for the same challenge, it keeps waiting and then responds to the
+// new request. A phone that lost its connection can therefore repeat `Prove`, and the wearer does not have to press the
+// button twice.
 type Prove struct {
 	state                protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Challenge []byte                 `protobuf:"bytes,1,opt,name=challenge,proto3"`
@@ -1523,7 +1532,7 @@ func (b0 Prove_builder) Build() *Prove {
 	return m0
 }
 
-// SetFace gives the pin the values to display, from the gateway's Face.
+// SetFace gives the pin the values to display, from the gateway's `Face`.
 type SetFace struct {
 	state                            protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Friends               uint32                 `protobuf:"varint,1,opt,name=friends,proto3"`
@@ -1728,33 +1737,34 @@ type SetFace_builder struct {
 
 	// The number of current friends.
 	Friends uint32
-	// The highest medal that the wearer holds.
+	// The highest medal that the wearer has.
 	Medal Medal
-	// The sport id of the background to display. It is empty if none is chosen.
+	// The sport id of the background to display. This field is empty if none is chosen.
 	Background string
-	// The number of backgrounds that the wearer holds.
+	// The number of backgrounds that the wearer has.
 	Backgrounds uint32
-	// The sport id of the next background to unlock. It is empty if every background has been awarded.
+	// The sport id of the next background to unlock. This field is empty if every background has been awarded.
 	NextBackground string
 	// The number of additional friends needed for the next background.
 	NextBackgroundFriends uint32
-	// The next medal to earn. It is unspecified if every medal has been awarded.
+	// The next medal to earn. This field is unspecified if every medal has been awarded.
 	NextMedal Medal
 	// The number of additional friends needed for the next medal.
 	NextMedalFriends uint32
-	// The wearer's delivered steps for `day`, across all of the wearer's pins.
+	// The wearer's step count for `day`, based on the reports that all of the wearer's pins have delivered.
 	Steps uint32
 	// The local date of `steps`, in days since 1970-01-01.
 	Day uint32
 	// The daily step goal.
 	StepGoal uint32
-	// The text to draw if the pin has no picture for the background, at most 32 printable ASCII characters. It defaults
-	// to the sport id.
+	// The text to draw if the pin has no picture for the background, at most 32 printable ASCII characters. This field
+	// defaults to the sport id.
 	BackgroundName string
-	// The text to draw if the pin has no picture for the next background, with the same limit and default.
+	// The text to draw if the pin has no picture for the next background, at most 32 printable ASCII characters. This
+	// field defaults to the sport id.
 	NextBackgroundName string
-	// The number of friends needed for each background, which is also the number of segments in the progress ring. The
-	// default is 5.
+	// The number of friends needed for each background, which is also the number of segments in the progress ring on the
+	// pin's display. The default is 5.
 	FriendsPerBackground uint32
 }
 
@@ -1782,8 +1792,8 @@ func (b0 SetFace_builder) Build() *SetFace {
 // Retire tells the pin that it was retired or that its wearer was erased, so the gateway accepts no more of its
 // statements.
 //
-// The pin then displays that it is retired, and stops tapping and counting steps. This state survives restarts and
-// lasts until the next SetFace. Fetch and Wipe still work.
+// After `Retire`, the pin displays that it is retired, and stops tapping and counting steps. This state survives
+// restarts and lasts until the next `SetFace`. `Fetch` and `Wipe` still work.
 type Retire struct {
 	state         protoimpl.MessageState `protogen:"opaque.v1"`
 	unknownFields protoimpl.UnknownFields
@@ -1827,7 +1837,8 @@ func (b0 Retire_builder) Build() *Retire {
 	return m0
 }
 
-// ChooseBackground changes the displayed background immediately. Only the gateway checks whether the wearer holds it.
+// ChooseBackground changes the displayed background immediately. The pin does not check whether the wearer has unlocked
+// the background. Only the gateway checks that.
 type ChooseBackground struct {
 	state                 protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Background string                 `protobuf:"bytes,1,opt,name=background,proto3"`
@@ -2121,7 +2132,7 @@ type Info_builder struct {
 	PublicKey []byte
 	// Whether the pin's clock has been set.
 	ClockSet bool
-	// The pin's time, in milliseconds since the Unix epoch. It is 0 if the clock was never set.
+	// The pin's time, in milliseconds since the Unix epoch. This field is 0 if the clock was never set.
 	TimeMs int64
 	// The number of stored statements that have not been acknowledged.
 	Records uint32
@@ -2131,13 +2142,14 @@ type Info_builder struct {
 	Firmware string
 	// Whether storage is full. A full pin cannot tap until some records are acknowledged.
 	Full bool
-	// The highest counter that the pin has signed.
+	// The highest counter in any statement that the pin has signed. The pin increases the counter with each half and step
+	// report.
 	Counter uint32
-	// The steps that this pin counted on the current local day. It is 0 if the clock was never set.
+	// The steps that this pin counted on the current local day. This field is 0 if the clock was never set.
 	Steps uint32
 	// The number of invalid frames received from phones since boot.
 	BadFrames uint32
-	// The number of stored records that MayDrop has marked since boot.
+	// The number of stored records that `MayDrop` has marked since boot.
 	MayDrop uint32
 }
 
@@ -2160,7 +2172,8 @@ func (b0 Info_builder) Build() *Info {
 	return m0
 }
 
-// Statement is one stored record: the pin's own half, the other pin's half of a tap, or a step report.
+// Statement is one record that the pin has stored. The record is a step report, this pin's half of a tap, or the other
+// pin's half of a tap.
 type Statement struct {
 	state                protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Record    uint32                 `protobuf:"varint,1,opt,name=record,proto3"`
@@ -2249,13 +2262,13 @@ func (x *Statement) SetMore(v bool) {
 type Statement_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// The record number, for Acknowledge, MayDrop and Fetch. It is never 0.
+	// The number that identifies this record in `Acknowledge`, `MayDrop` and `Fetch`. This field is never 0.
 	Record uint32
-	// A half (72 bytes that start with PFH1) or a step report (26 to 88 bytes that start with PFS1).
+	// A half (72 bytes that start with `PFH1`) or a step report (26 to 88 bytes that start with `PFS1`).
 	Statement []byte
 	// The Ed25519 signature of the statement, 64 bytes.
 	Signature []byte
-	// Whether another Statement follows in this response.
+	// Whether another `Statement` follows in this response.
 	More bool
 }
 
@@ -2270,7 +2283,7 @@ func (b0 Statement_builder) Build() *Statement {
 	return m0
 }
 
-// Proof is the proof of possession, which the pin signs after its button is pressed.
+// Proof shows that the app's user has the pin. The pin signs the proof after its button is pressed.
 type Proof struct {
 	state                protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Statement []byte                 `protobuf:"bytes,1,opt,name=statement,proto3"`
@@ -2335,7 +2348,7 @@ func (x *Proof) SetSignature(v []byte) {
 type Proof_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// The signed statement: 52 bytes that start with PFP1.
+	// The signed statement: 52 bytes that start with `PFP1`.
 	Statement []byte
 	// The Ed25519 signature of the statement, 64 bytes.
 	Signature []byte
@@ -2351,10 +2364,10 @@ func (b0 Proof_builder) Build() *Proof {
 }
 
 // PressButton reports that the pin is waiting for a button press. The pin shows its prompt for one second before it
-// sends this message. An earlier press does not count, because it was meant for the previous screen.
+// sends this message. The pin ignores a press during that second, because the press was meant for the previous screen.
 //
-// After a minute without a press, the pin sends an Error. A Wipe, or a Prove with another challenge, replaces the
-// waiting request.
+// After a minute without a press, the pin sends an `Error`. The waiting request is replaced if the pin receives `Wipe`,
+// or receives `Prove` with a different challenge.
 type PressButton struct {
 	state             protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Digits string                 `protobuf:"bytes,1,opt,name=digits,proto3"`
@@ -2401,8 +2414,9 @@ func (x *PressButton) SetDigits(v string) {
 type PressButton_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// For Prove, the six digits on the pin's display (docs/reference/formats/statements.md). The phone shows the digits
-	// of the challenge that it sent, and the person compares the two.
+	// In a response to `Prove`, the six digits that the pin displays (docs/reference/formats/statements.md). The phone
+	// shows six digits derived from the challenge that it sent. The wearer checks that the phone and the pin show the
+	// same digits.
 	Digits string
 }
 
@@ -2414,7 +2428,7 @@ func (b0 PressButton_builder) Build() *PressButton {
 	return m0
 }
 
-// Empty is the response to Fetch if there are no records to return.
+// Empty is the response to `Fetch` if there are no records to return.
 type Empty struct {
 	state         protoimpl.MessageState `protogen:"opaque.v1"`
 	unknownFields protoimpl.UnknownFields
@@ -2505,7 +2519,7 @@ func (x *BackgroundChosen) SetBackground(v string) {
 type BackgroundChosen_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// The sport id of the background, which is drawn as a picture or as a name. It is empty for no background.
+	// The sport id of the background, which is drawn as a picture or as a name. This field is empty for no background.
 	Background string
 }
 

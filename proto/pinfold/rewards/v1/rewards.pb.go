@@ -83,7 +83,7 @@ func (x *GetAwardsRequest) SetMinSeq(v uint64) {
 type GetAwardsRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// The wearer's id. At the gateway, it defaults to the session's wearer.
+	// The wearer's id. In a call to a gateway, this field defaults to the session's wearer.
 	Wearer string
 	// Wait until the response reflects this log sequence.
 	MinSeq uint64
@@ -281,20 +281,21 @@ type GetAwardsResponse_builder struct {
 	Seq uint64
 	// The number of current friends.
 	Friends uint32
-	// The medals that the wearer holds, in the order in which they were awarded.
+	// The wearer's medals, in the order in which they were awarded.
 	Medals []*Medal
-	// Every background that was awarded, in order, including revoked ones.
+	// Every background that the wearer was awarded, in the order of the awards. The list includes revoked backgrounds.
 	Backgrounds []*Background
-	// The sport id of the background that the pin displays. It is empty if none is chosen.
+	// The sport id of the background that the pin displays. This field is empty if none is chosen.
 	Chosen string
-	// The next background to unlock. It is absent if every background has been awarded.
+	// The next background to unlock. This field is absent if every background has been awarded.
 	NextBackground *NextBackground
-	// The next medal to earn. It is absent if every medal has been awarded.
+	// The next medal to earn. This field is absent if every medal has been awarded.
 	NextMedal *NextMedal
-	// The English name of the chosen background. It is empty if none is chosen, or if the current rules no longer list
-	// that sport. Set by the gateway.
+	// The English name of the chosen background. This field is empty if none is chosen, or if the current rules no longer
+	// list that sport. Only the gateway sets this field.
 	ChosenName string
-	// The friend counts that awards need under the current rules. It is absent if the log has no rules yet.
+	// The number of friends needed for each award under the current rules. This field is absent if the log has no rules
+	// yet.
 	Thresholds *Thresholds
 }
 
@@ -314,7 +315,7 @@ func (b0 GetAwardsResponse_builder) Build() *GetAwardsResponse {
 	return m0
 }
 
-// Thresholds are the friend counts that awards need.
+// Thresholds gives the number of friends needed for each award.
 type Thresholds struct {
 	state                           protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_FriendsPerBackground uint32                 `protobuf:"varint,1,opt,name=friends_per_background,json=friendsPerBackground,proto3"`
@@ -418,7 +419,7 @@ func (b0 Thresholds_builder) Build() *Thresholds {
 	return m0
 }
 
-// Medal is a medal that a wearer holds.
+// Medal is a medal that a wearer has.
 type Medal struct {
 	state            protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Medal v1.Medal               `protobuf:"varint,1,opt,name=medal,proto3,enum=pinfold.log.v1.Medal"`
@@ -664,7 +665,7 @@ type AwardName_builder struct {
 
 	// The log sequence of the fact that caused the award.
 	Cause uint64
-	// The award's position among the facts with that cause, from 0.
+	// The award's position among the facts that were derived from the fact at `cause`, starting at 0.
 	Index uint32
 }
 
@@ -752,7 +753,7 @@ type NextBackground_builder struct {
 	Background string
 	// The number of additional friends needed. If it is 0, the next change of the friend count unlocks the background.
 	FriendsMore uint32
-	// The background's English name. Set by the gateway.
+	// The background's English name. Only the gateway sets this field.
 	Name string
 }
 
@@ -1018,15 +1019,15 @@ type GetTotalsResponse_builder struct {
 
 	// The log sequence that this response reflects.
 	Seq uint64
-	// The number of wearers who hold the bronze medal.
+	// The number of wearers who have the bronze medal.
 	Bronze uint64
-	// The number of wearers who hold the silver medal.
+	// The number of wearers who have the silver medal.
 	Silver uint64
-	// The number of wearers who hold the gold medal.
+	// The number of wearers who have the gold medal.
 	Gold uint64
-	// The number of backgrounds held by all wearers together.
+	// The total number of backgrounds across all wearers.
 	Backgrounds uint64
-	// The number of wearers who hold the background of every sport.
+	// The number of wearers who have the background of every sport.
 	CompleteCollections uint64
 	// The number of sports in the current rules. Each sport has one background.
 	Sports uint32
@@ -1120,7 +1121,7 @@ type ListLeaderboardRequest_builder struct {
 	MinSeq uint64
 	// The number of results per page, at most 500. The default is 50.
 	PageSize int32
-	// The next_page_token of the previous page. Leave it empty for the first page.
+	// The `next_page_token` of the previous page. Leave it empty for the first page.
 	PageToken string
 }
 
@@ -1210,7 +1211,7 @@ type ListLeaderboardResponse_builder struct {
 	Seq uint64
 	// The places, best first.
 	Places []*Place
-	// The token for the next page. It is empty on the last page.
+	// The token for the next page. This field is empty on the last page.
 	NextPageToken string
 }
 
@@ -1224,8 +1225,8 @@ func (b0 ListLeaderboardResponse_builder) Build() *ListLeaderboardResponse {
 	return m0
 }
 
-// Place is one wearer's place on the leaderboard by friend count. Ties share a rank (1, 2, 2, 4) and are ordered by
-// wearer id.
+// Place is one wearer's place on the leaderboard by friend count. Tied wearers share a rank (1, 2, 2, 4) and are
+// ordered by wearer id.
 type Place struct {
 	state                   protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Rank         uint32                 `protobuf:"varint,1,opt,name=rank,proto3"`
@@ -1338,11 +1339,12 @@ type Place_builder struct {
 	Wearer string
 	// The number of current friends.
 	Friends uint32
-	// The name, if the wearer's card shows it to everyone. Set by the gateway.
+	// The name, if the wearer's card shows it to everyone. Only the gateway sets this field.
 	Name string
-	// The organisation, if the wearer's card shows it to everyone. Set by the gateway.
+	// The organisation, if the wearer's card shows it to everyone. Only the gateway sets this field.
 	Organisation string
-	// Whether the wearer is unlisted or in ghost mode. A hidden place has only its rank. Set by the gateway.
+	// Whether the wearer's card has `unlisted` or `ghost` set. A hidden place gives only the rank. Only the gateway sets
+	// this field.
 	Hidden bool
 }
 
@@ -1429,11 +1431,11 @@ func (x *GetStandingRequest) SetNeighbours(v int32) {
 type GetStandingRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// The wearer's id. At the gateway, it defaults to the session's wearer.
+	// The wearer's id. In a call to a gateway, this field defaults to the session's wearer.
 	Wearer string
 	// Wait until the response reflects this log sequence.
 	MinSeq uint64
-	// The number of places to return on each side of the wearer's own, from 0 to 50.
+	// The number of places to return on each side of the wearer's own place, from 0 to 50.
 	Neighbours int32
 }
 

@@ -183,7 +183,7 @@ func (x *GetDayRequest) SetMinSeq(v uint64) {
 type GetDayRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// The wearer's id. At the gateway, it defaults to the session's wearer.
+	// The wearer's id. In a call to a gateway, this field defaults to the session's wearer.
 	Wearer string
 	// The date in the time zone of the Games, such as 2021-07-23. The default is today.
 	Day string
@@ -311,8 +311,8 @@ type GetDayResponse_builder struct {
 	Day *Day
 	// The daily step goal in the current rules.
 	Goal uint32
-	// The time zone at the log's current time, whichever day was requested. It is absent if the log has no rules or no
-	// time yet.
+	// The UTC offset that applies now by the log's clock, regardless of the requested day. This field is absent if the
+	// log has not recorded any rules or any time yet.
 	Zone *Zone
 }
 
@@ -327,7 +327,8 @@ func (b0 GetDayResponse_builder) Build() *GetDayResponse {
 	return m0
 }
 
-// Zone is the current UTC offset of the Games, and its next change. Steps are grouped into days by this offset.
+// Zone is the current UTC offset of the Games, and the next change of that offset. Steps are grouped into days by this
+// offset.
 type Zone struct {
 	state                         protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_OffsetQuarters     int32                  `protobuf:"zigzag32,1,opt,name=offset_quarters,json=offsetQuarters,proto3"`
@@ -400,9 +401,9 @@ type Zone_builder struct {
 
 	// How far local time is ahead of UTC, in quarter hours.
 	OffsetQuarters int32
-	// When the offset next changes, in quarter hours since the Unix epoch. It is 0 if no change is known.
+	// When the offset next changes, in quarter hours since the Unix epoch. This field is 0 if no change is known.
 	NextSlot uint32
-	// The offset from next_slot on, in quarter hours.
+	// The offset that applies from `next_slot` onwards, in quarter hours.
 	NextOffsetQuarters int32
 }
 
@@ -498,13 +499,13 @@ func (x *ListDaysRequest) SetPageToken(v string) {
 type ListDaysRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// The wearer's id. At the gateway, it defaults to the session's wearer.
+	// The wearer's id. In a call to a gateway, this field defaults to the session's wearer.
 	Wearer string
 	// Wait until the response reflects this log sequence.
 	MinSeq uint64
 	// The number of results per page, at most 500. The default is 50.
 	PageSize int32
-	// The next_page_token of the previous page. Leave it empty for the first page.
+	// The `next_page_token` of the previous page. Leave it empty for the first page.
 	PageToken string
 }
 
@@ -595,7 +596,7 @@ type ListDaysResponse_builder struct {
 	Seq uint64
 	// The days with steps, newest first.
 	Days []*Day
-	// The token for the next page. It is empty on the last page.
+	// The token for the next page. This field is empty on the last page.
 	NextPageToken string
 }
 
@@ -667,7 +668,7 @@ func (b0 GetTotalsRequest_builder) Build() *GetTotalsRequest {
 	return m0
 }
 
-// GetTotalsResponse holds the step totals of all wearers together.
+// GetTotalsResponse gives the step totals across all wearers.
 type GetTotalsResponse struct {
 	state              protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Seq     uint64                 `protobuf:"varint,1,opt,name=seq,proto3"`
@@ -778,13 +779,13 @@ type GetTotalsResponse_builder struct {
 	Seq uint64
 	// The number of step reports in the log.
 	Reports uint64
-	// The number of those reports that count for a wearer.
+	// The number of step reports that were credited to a wearer.
 	Counted uint64
 	// The total number of steps.
 	Steps uint64
-	// The number of wearer-days with steps.
+	// The number of days with steps, summed over all wearers.
 	Days uint64
-	// The number of wearer-days on which the goal was reached.
+	// The number of days on which a wearer reached the step goal, summed over all wearers.
 	Goals uint64
 }
 
@@ -889,7 +890,7 @@ type ListLeaderboardRequest_builder struct {
 	MinSeq uint64
 	// The number of results per page, at most 500. The default is 50.
 	PageSize int32
-	// The next_page_token of the previous page. Leave it empty for the first page.
+	// The `next_page_token` of the previous page. Leave it empty for the first page.
 	PageToken string
 }
 
@@ -994,7 +995,7 @@ type ListLeaderboardResponse_builder struct {
 	Day string
 	// The places, best first.
 	Places []*Place
-	// The token for the next page. It is empty on the last page.
+	// The token for the next page. This field is empty on the last page.
 	NextPageToken string
 }
 
@@ -1009,8 +1010,8 @@ func (b0 ListLeaderboardResponse_builder) Build() *ListLeaderboardResponse {
 	return m0
 }
 
-// Place is one wearer's place on a day's leaderboard by steps. Ties share a rank (1, 2, 2, 4) and are ordered by wearer
-// id.
+// Place is one wearer's place on a day's leaderboard by steps. Tied wearers share a rank (1, 2, 2, 4) and are ordered
+// by wearer id.
 type Place struct {
 	state                   protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Rank         uint32                 `protobuf:"varint,1,opt,name=rank,proto3"`
@@ -1123,11 +1124,12 @@ type Place_builder struct {
 	Wearer string
 	// The number of steps on that day.
 	Steps uint32
-	// The name, if the wearer's card shows it to everyone. Set by the gateway.
+	// The name, if the wearer's card shows it to everyone. Only the gateway sets this field.
 	Name string
-	// The organisation, if the wearer's card shows it to everyone. Set by the gateway.
+	// The organisation, if the wearer's card shows it to everyone. Only the gateway sets this field.
 	Organisation string
-	// Whether the wearer is unlisted or in ghost mode. A hidden place has only its rank. Set by the gateway.
+	// Whether the wearer's card has `unlisted` or `ghost` set. A hidden place gives only the rank. Only the gateway sets
+	// this field.
 	Hidden bool
 }
 
@@ -1226,13 +1228,13 @@ func (x *GetStandingRequest) SetNeighbours(v int32) {
 type GetStandingRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// The wearer's id. At the gateway, it defaults to the session's wearer.
+	// The wearer's id. In a call to a gateway, this field defaults to the session's wearer.
 	Wearer string
 	// The date in the time zone of the Games, such as 2021-07-23. The default is today.
 	Day string
 	// Wait until the response reflects this log sequence.
 	MinSeq uint64
-	// The number of places to return on each side of the wearer's own, from 0 to 50.
+	// The number of places to return on each side of the wearer's own place, from 0 to 50.
 	Neighbours int32
 }
 

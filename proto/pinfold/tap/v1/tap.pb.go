@@ -120,15 +120,15 @@ func (x *ListFriendsRequest) SetWithDetails(v bool) {
 type ListFriendsRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// The wearer's id. At the gateway, it defaults to the session's wearer.
+	// The wearer's id. In a call to a gateway, this field defaults to the session's wearer.
 	Wearer string
 	// Wait until the response reflects this log sequence.
 	MinSeq uint64
 	// The number of results per page, at most 500. The default is 50.
 	PageSize int32
-	// The next_page_token of the previous page. Leave it empty for the first page.
+	// The `next_page_token` of the previous page. Leave it empty for the first page.
 	PageToken string
-	// Also return met_ms and private_note for each friend.
+	// Also return `met_ms` and `private_note` for each friend.
 	WithDetails bool
 }
 
@@ -246,10 +246,10 @@ type ListFriendsResponse_builder struct {
 	Total uint32
 	// The friends, newest first.
 	Friends []*Friend
-	// The token for the next page. It is empty on the last page.
+	// The token for the next page. This field is empty on the last page.
 	NextPageToken string
-	// Whether cards and private notes were omitted because the gateway cannot confirm that its copies are current. Retry
-	// later. Set by the gateway.
+	// Whether cards and private notes were omitted because the gateway cannot confirm that its copies of them are
+	// current. If this field is true, retry later. Only the gateway sets this field.
 	WithoutCards bool
 }
 
@@ -375,12 +375,13 @@ type Friend_builder struct {
 	Wearer string
 	// The friendship's id, which is the log sequence of the half that completed its tap.
 	Friendship uint64
-	// The card fields that the friend shares. It is absent if the friend shares nothing. Set by the gateway.
+	// The card fields that the friend shares. This field is absent if the friend shares nothing. Only the gateway sets
+	// this field.
 	Card *v1.Shown
-	// When the two met, in milliseconds since the Unix epoch. It is 0 if the time was not requested or is unavailable.
-	// Set by the gateway.
+	// When the two wearers met, in milliseconds since the Unix epoch. This field is 0 if the time was not requested or is
+	// unavailable. Only the gateway sets this field.
 	MetMs int64
-	// The caller's own note about this friend, if requested. Set by the gateway.
+	// The caller's own note about this friend, if requested. Only the gateway sets this field.
 	PrivateNote string
 }
 
@@ -685,7 +686,7 @@ type ListBlockedRequest_builder struct {
 	MinSeq uint64
 	// The number of results per page, at most 500. The default is 50.
 	PageSize int32
-	// The next_page_token of the previous page. Leave it empty for the first page.
+	// The `next_page_token` of the previous page. Leave it empty for the first page.
 	PageToken string
 }
 
@@ -775,7 +776,7 @@ type ListBlockedResponse_builder struct {
 	// The log sequence that this response reflects.
 	Seq     uint64
 	Blocked []*Pair
-	// The token for the next page. It is empty on the last page.
+	// The token for the next page. This field is empty on the last page.
 	NextPageToken string
 }
 
@@ -847,7 +848,7 @@ func (x *GetFriendshipRequest) SetMinSeq(v uint64) {
 type GetFriendshipRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// The friendship's id, from ListFriends.
+	// The friendship's id, from `ListFriends`.
 	Friendship uint64
 	// Wait until the response reflects this log sequence.
 	MinSeq uint64
@@ -1006,7 +1007,7 @@ type GetFriendshipResponse_builder struct {
 	FirstHalf uint64
 	// The log sequence of the half that arrived second. It equals the friendship's id.
 	SecondHalf uint64
-	// How the friendship ended. It is unspecified for a current friendship.
+	// How the friendship ended. This field is unspecified for a current friendship.
 	Ending v11.Ending
 }
 
@@ -1083,8 +1084,8 @@ func (b0 GetOutcomesRequest_builder) Build() *GetOutcomesRequest {
 	return m0
 }
 
-// GetOutcomesResponse counts halves by outcome. The counts in matched, already_friends, duplicate, expired, pending and
-// refused add up to halves.
+// GetOutcomesResponse gives the number of halves with each outcome. The counts in `matched`, `already_friends`,
+// `duplicate`, `expired`, `pending` and `refused` add up to the `halves` field.
 type GetOutcomesResponse struct {
 	state                      protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Seq             uint64                 `protobuf:"varint,1,opt,name=seq,proto3"`
@@ -1255,9 +1256,9 @@ type GetOutcomesResponse_builder struct {
 
 	// The log sequence that this response reflects.
 	Seq uint64
-	// The number of halves in the log up to seq.
+	// The number of halves in the log up to `seq`.
 	Halves uint64
-	// The number of halves that formed a friendship. Each friendship has two.
+	// The number of halves that formed a friendship. Each friendship has two halves.
 	Matched uint64
 	// The number of halves whose wearers were already friends.
 	AlreadyFriends uint64
@@ -1265,7 +1266,7 @@ type GetOutcomesResponse_builder struct {
 	Duplicate uint64
 	// The number of halves whose matching half did not arrive in time.
 	Expired uint64
-	// The number of halves that still wait for their matching half.
+	// The number of halves that are still waiting for their matching half.
 	Pending uint64
 	// The number of refused halves for each reason.
 	Refused []*RefusedCount
@@ -1274,7 +1275,7 @@ type GetOutcomesResponse_builder struct {
 	// The number of friendships ever formed.
 	Formed uint64
 	// How many milliseconds the oldest pending half has waited, by the log's clock. The value may be a few seconds old.
-	// It is 0 if no half is pending or the age is unknown. The gateway reports it only to operators.
+	// This field is 0 if no half is pending or the age is unknown. The gateway reports this value only to operators.
 	OldestPendingMs int64
 }
 
@@ -1371,7 +1372,7 @@ type RefusedCount_builder struct {
 	Refusal v11.Refusal
 	// The number of halves.
 	Halves uint64
-	// An explanation and advice for the help desk. Only OperatorService.GetState sets it.
+	// An explanation of the reason, with advice for the help desk. Only `OperatorService.GetState` sets this field.
 	Text string
 }
 
