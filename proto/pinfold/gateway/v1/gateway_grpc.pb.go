@@ -161,7 +161,7 @@ type GatewayServiceClient interface {
 	ExportMe(ctx context.Context, in *ExportMeRequest, opts ...grpc.CallOption) (*ExportMeResponse, error)
 	// EraseMe permanently erases the wearer. The call deletes the wearer's card and sessions, and the wearer's pins stop
 	// working. After at most a day, no stored copy of the card can be decrypted. Facts about the wearer stay in the log,
-	// under the wearer's random id (docs/security/privacy.md).
+	// under the wearer's pseudonymous id (docs/security/privacy.md).
 	//
 	// Calling `EraseMe` again fails with `SESSION_ENDED`, which confirms that the wearer was erased.
 	EraseMe(ctx context.Context, in *EraseMeRequest, opts ...grpc.CallOption) (*EraseMeResponse, error)
@@ -689,7 +689,7 @@ type GatewayServiceServer interface {
 	ExportMe(context.Context, *ExportMeRequest) (*ExportMeResponse, error)
 	// EraseMe permanently erases the wearer. The call deletes the wearer's card and sessions, and the wearer's pins stop
 	// working. After at most a day, no stored copy of the card can be decrypted. Facts about the wearer stay in the log,
-	// under the wearer's random id (docs/security/privacy.md).
+	// under the wearer's pseudonymous id (docs/security/privacy.md).
 	//
 	// Calling `EraseMe` again fails with `SESSION_ENDED`, which confirms that the wearer was erased.
 	EraseMe(context.Context, *EraseMeRequest) (*EraseMeResponse, error)
