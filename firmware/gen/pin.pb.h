@@ -67,11 +67,12 @@ typedef struct _pinfold_pin_v1_Acknowledge {
     uint32_t records[32];
 } pinfold_pin_v1_Acknowledge;
 
-/* MayDrop marks records that the gateway refused but may still accept. The pin keeps the marked records until it needs
- space. It then deletes them, oldest first, before it deletes any unmarked record. The pin ignores unknown record
- numbers.
+/* MayDrop tells the pin which records it may delete if its storage fills up. Use `MayDrop` to mark records that the
+ gateway has refused for now but may accept on a retry. When the pin needs space, it deletes the marked records,
+ oldest first, before any unmarked record. The pin ignores unknown record numbers.
 
- The pin forgets the marks when it restarts, so the phone must mark all such records again on each connection. */
+ A restart makes the pin forget which records were marked. The phone must therefore send `MayDrop` for all of these
+ records each time it connects. */
 typedef struct _pinfold_pin_v1_MayDrop {
     /* At most 32 record numbers. */
     pb_size_t records_count;
@@ -81,9 +82,9 @@ typedef struct _pinfold_pin_v1_MayDrop {
 /* Prove asks the pin to sign a challenge, as proof that the app's user has the pin. The app uses the proof to pair a
  new pin with a wearer or to open a session.
 
- If the pin is already waiting for a button press for the same challenge, it keeps waiting and then responds to the
- new request. A phone that lost its connection can therefore repeat `Prove`, and the wearer does not have to press the
- button twice. */
+ If the phone repeats `Prove` with the same challenge while the pin is waiting for a button press, the pin keeps
+ waiting. After the press, the pin responds to the repeated request. A phone that lost its connection can therefore
+ repeat `Prove`, and the wearer does not have to press the button twice. */
 typedef struct _pinfold_pin_v1_Prove {
     /* The gateway's challenge, 32 bytes. */
     pb_byte_t challenge[32];
@@ -127,14 +128,15 @@ typedef struct _pinfold_pin_v1_SetFace {
 /* Retire tells the pin that it was retired or that its wearer was erased, so the gateway accepts no more of its
  statements.
 
- After `Retire`, the pin displays that it is retired, and stops tapping and counting steps. This state survives
- restarts and lasts until the next `SetFace`. `Fetch` and `Wipe` still work. */
+ After `Retire`, the pin displays that it is retired, and stops tapping and counting steps. The pin stays in this
+ retired state, even across restarts, until it receives `SetFace`. A retired pin still accepts `Fetch` and `Wipe`
+ requests. */
 typedef struct _pinfold_pin_v1_Retire {
     char dummy_field;
 } pinfold_pin_v1_Retire;
 
-/* ChooseBackground changes the displayed background immediately. The pin does not check whether the wearer has unlocked
- the background. Only the gateway checks that. */
+/* ChooseBackground changes the displayed background immediately. Only the gateway, not the pin, checks whether the
+ wearer has unlocked the background. */
 typedef struct _pinfold_pin_v1_ChooseBackground {
     /* The background's sport id, or empty for no background. */
     char background[33];
@@ -145,7 +147,7 @@ typedef struct _pinfold_pin_v1_Wipe {
     char dummy_field;
 } pinfold_pin_v1_Wipe;
 
-/* ToPin is one request from a phone. It contains exactly one of the request types. */
+/* ToPin is one request from a phone. Set exactly one of its fields in addition to `request`. */
 typedef struct _pinfold_pin_v1_ToPin {
     /* A non-zero number that the phone uses to match the response to this request. */
     uint32_t request;
@@ -227,11 +229,12 @@ typedef struct _pinfold_pin_v1_Proof {
     pb_byte_t signature[64];
 } pinfold_pin_v1_Proof;
 
-/* PressButton reports that the pin is waiting for a button press. The pin shows its prompt for one second before it
- sends this message. The pin ignores a press during that second, because the press was meant for the previous screen.
+/* PressButton reports that the pin is waiting for a button press. The pin first displays a prompt to press the button,
+ and sends `PressButton` one second later. The pin ignores button presses during the prompt's first second, because
+ the wearer probably meant them for the previous screen.
 
- After a minute without a press, the pin sends an `Error`. The waiting request is replaced if the pin receives `Wipe`,
- or receives `Prove` with a different challenge. */
+ After a minute without a press, the pin sends an `Error`. While the pin waits for a button press, a new `Wipe`
+ request replaces the pending request. So does a `Prove` request with a different challenge. */
 typedef struct _pinfold_pin_v1_PressButton {
     /* In a response to `Prove`, the six digits that the pin displays (docs/reference/formats/statements.md). The phone
  shows six digits derived from the challenge that it sent. The wearer checks that the phone and the pin show the
@@ -256,7 +259,7 @@ typedef struct _pinfold_pin_v1_Error {
     pinfold_pin_v1_Fault fault;
 } pinfold_pin_v1_Error;
 
-/* FromPin is one response or notification from a pin. It contains exactly one of the response types. */
+/* FromPin is one response or notification from a pin. The pin sets exactly one field in addition to `request`. */
 typedef struct _pinfold_pin_v1_FromPin {
     /* The number of the request, or 0 for an unsolicited message. The pin sends an unsolicited `Info` when it starts and
  whenever it stores a new statement. The pin sends an unsolicited `Error` if a request was unreadable or had no

@@ -154,8 +154,8 @@ func (r *reference) writeIndex() {
 	p.row(p.link("Pin messages", linkPage, ""), "The messages between a phone and a hardware pin.")
 
 	p.heading(2, "Callers")
-	p.text("The table explains the callers that a method can list. Operator roles are independent: no role includes the permissions " +
-		"of another role. If a method lists an operator's role, that operator may call the method for any wearer.")
+	p.text("Each method allows one or more of the kinds of caller in this table. Operator roles are independent: no role includes the " +
+		"permissions of another role. An operator who is allowed to call a method can call it for any wearer.")
 	p.table("Rule", "Caller")
 	for _, v := range r.rules.Values[1:] {
 		p.row(code(v.Desc.Name()), p.cell(p.required(v.Desc, v.Comments.Leading)))

@@ -154,10 +154,11 @@ func (x Audience) Number() protoreflect.EnumNumber {
 // Card is a wearer's own contact details, including who may see each field. The whole card can be at most 16 KiB. The
 // length limits of the fields are measured in grapheme clusters (user-perceived characters).
 //
-// Text is stored in Unicode NFC, without leading or trailing white space. The text cannot contain control characters,
-// direction marks, stacked combining marks, or invisible characters that no script needs. `SetCard` removes the
-// invisible characters that come with pasted text. If `SetCard` fails with `MALFORMED`, the error's metadata has the
-// keys `field`, `problem` and `limit` (docs/guides/contacts.md).
+// Text is stored in Unicode NFC, without leading or trailing white space. A card's text cannot contain control
+// characters, text direction marks or stacked combining marks. Invisible characters are allowed only where a writing
+// system or an emoji needs them. `SetCard` removes unneeded invisible characters, which are common in pasted text. If
+// `SetCard` fails with `MALFORMED`, the error's metadata has the keys `field`, `problem` and `limit`
+// (docs/guides/contacts.md).
 type Card struct {
 	state                   protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Name         *Field                 `protobuf:"bytes,1,opt,name=name,proto3"`

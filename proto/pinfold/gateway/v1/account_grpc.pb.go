@@ -33,16 +33,16 @@ const (
 // AccountService lets an attendee use a one-time code to join the Games, add a device or recover an account. Each code
 // creates a phone pin, which is a software pin whose key is stored on the attendee's phone.
 //
-// A code is 16 base32 characters. The gateway ignores letter case, spaces and hyphens in a code. It also accepts a link
-// that ends in `#pin=CODE`. See docs/guides/accounts.md.
+// A code is 16 base32 characters. The gateway ignores letter case, spaces and hyphens in a code. In place of a code,
+// the gateway also accepts a link that ends in `#pin=CODE`. See docs/guides/accounts.md.
 type AccountServiceClient interface {
 	// InspectCode reports what a code would do, without using up the code. The call fails with `CODE_SPENT` if the code
-	// is unknown, used, expired or revoked. A session token is optional. If an earlier attempt to redeem the code was
-	// interrupted, skip `InspectCode` and call `BeginRedemption`.
+	// is unknown, used, expired or revoked. A session token is optional. An interrupted call to `Redeem` may already have
+	// used up the code. To retry after such an interruption, call `BeginRedemption` without calling `InspectCode` first.
 	InspectCode(ctx context.Context, in *InspectCodeRequest, opts ...grpc.CallOption) (*InspectCodeResponse, error)
 	// BeginRedemption returns a challenge for a new phone pin to sign. The call does not use up the code. The call fails
-	// with `PAIRED_ELSEWHERE` if the pin's key has already been used to redeem a code. In that case, call
-	// `GatewayService.BeginSession`.
+	// with `PAIRED_ELSEWHERE` if the pin's key has already been used to redeem a code. To open a session with a pin that
+	// is already paired, call `GatewayService.BeginSession`.
 	BeginRedemption(ctx context.Context, in *BeginRedemptionRequest, opts ...grpc.CallOption) (*Begun, error)
 	// Redeem uses up the one-time code, registers and pairs the pin, and opens a session. The call is idempotent if it is
 	// repeated with the same `public_key`.
@@ -118,16 +118,16 @@ func (c *accountServiceClient) GetAccount(ctx context.Context, in *GetAccountReq
 // AccountService lets an attendee use a one-time code to join the Games, add a device or recover an account. Each code
 // creates a phone pin, which is a software pin whose key is stored on the attendee's phone.
 //
-// A code is 16 base32 characters. The gateway ignores letter case, spaces and hyphens in a code. It also accepts a link
-// that ends in `#pin=CODE`. See docs/guides/accounts.md.
+// A code is 16 base32 characters. The gateway ignores letter case, spaces and hyphens in a code. In place of a code,
+// the gateway also accepts a link that ends in `#pin=CODE`. See docs/guides/accounts.md.
 type AccountServiceServer interface {
 	// InspectCode reports what a code would do, without using up the code. The call fails with `CODE_SPENT` if the code
-	// is unknown, used, expired or revoked. A session token is optional. If an earlier attempt to redeem the code was
-	// interrupted, skip `InspectCode` and call `BeginRedemption`.
+	// is unknown, used, expired or revoked. A session token is optional. An interrupted call to `Redeem` may already have
+	// used up the code. To retry after such an interruption, call `BeginRedemption` without calling `InspectCode` first.
 	InspectCode(context.Context, *InspectCodeRequest) (*InspectCodeResponse, error)
 	// BeginRedemption returns a challenge for a new phone pin to sign. The call does not use up the code. The call fails
-	// with `PAIRED_ELSEWHERE` if the pin's key has already been used to redeem a code. In that case, call
-	// `GatewayService.BeginSession`.
+	// with `PAIRED_ELSEWHERE` if the pin's key has already been used to redeem a code. To open a session with a pin that
+	// is already paired, call `GatewayService.BeginSession`.
 	BeginRedemption(context.Context, *BeginRedemptionRequest) (*Begun, error)
 	// Redeem uses up the one-time code, registers and pairs the pin, and opens a session. The call is idempotent if it is
 	// repeated with the same `public_key`.

@@ -12,9 +12,9 @@
 // A pin id is 16 lower-case hexadecimal digits, and a wearer id is 26 lower-case base32 characters. Session ids and tap
 // ids are 32 hexadecimal digits. A log sequence is the position of a fact in the log, starting at 1.
 //
-// A response reflects a log sequence if it includes the effects of every fact up to that sequence. The `seq` field of a
-// response gives that sequence. If a request sets `min_seq`, the call waits until its response can reflect `min_seq`.
-// If the call's deadline passes first, the call fails with `SEQ_NOT_REACHED`.
+// A response "reflects" log sequence N if the response includes the effects of facts 1 to N. A response's `seq` field
+// gives the log sequence that the response reflects. If a request sets `min_seq`, the call waits until the service has
+// processed the log up to that sequence. If the call's deadline passes first, the call fails with `SEQ_NOT_REACHED`.
 //
 // An error carries a `google.rpc.ErrorInfo` with the domain `pinfold` and a reason code. If waiting before a retry can
 // help, the error also carries a `google.rpc.RetryInfo` (docs/reference/errors.md).
@@ -42,8 +42,8 @@ const (
 )
 
 // Reason is a machine-readable code for why a call failed or a statement was refused. The codes from `UPLOAD_TOO_LARGE`
-// to `LOG_FULL` come from the checks that `Deliver` applies to a statement. They are listed in the order in which the
-// checks run.
+// to `LOG_FULL` come from the checks that `Deliver` applies to a statement. The table lists those codes in the order in
+// which `Deliver` runs its checks.
 type Reason int32
 
 const (
@@ -583,9 +583,9 @@ func (b0 GetFaceRequest_builder) Build() *GetFaceRequest {
 	return m0
 }
 
-// Reflected gives, for each part of a face, the log sequence up to which that part is current. Separate services
-// compute the awards and the steps, and either service can lag behind the other. A single `min_seq` therefore cannot
-// guarantee that both parts are as recent as in the previous face.
+// Reflected says how up to date a face is, with one log sequence for the awards and another for the steps. Two
+// sequences are needed because the rewards service and the steps service process the log independently, and either can
+// lag behind the other.
 type Reflected struct {
 	state             protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Awards uint64                 `protobuf:"varint,1,opt,name=awards,proto3"`

@@ -12,9 +12,9 @@
 // A pin id is 16 lower-case hexadecimal digits, and a wearer id is 26 lower-case base32 characters. Session ids and tap
 // ids are 32 hexadecimal digits. A log sequence is the position of a fact in the log, starting at 1.
 //
-// A response reflects a log sequence if it includes the effects of every fact up to that sequence. The `seq` field of a
-// response gives that sequence. If a request sets `min_seq`, the call waits until its response can reflect `min_seq`.
-// If the call's deadline passes first, the call fails with `SEQ_NOT_REACHED`.
+// A response "reflects" log sequence N if the response includes the effects of facts 1 to N. A response's `seq` field
+// gives the log sequence that the response reflects. If a request sets `min_seq`, the call waits until the service has
+// processed the log up to that sequence. If the call's deadline passes first, the call fails with `SEQ_NOT_REACHED`.
 //
 // An error carries a `google.rpc.ErrorInfo` with the domain `pinfold` and a reason code. If waiting before a retry can
 // help, the error also carries a `google.rpc.RetryInfo` (docs/reference/errors.md).
@@ -86,16 +86,16 @@ type GatewayServiceClient interface {
 	// GetGames returns the id, schedule and current time of the Games (the event that this gateway serves).
 	GetGames(ctx context.Context, in *GetGamesRequest, opts ...grpc.CallOption) (*GetGamesResponse, error)
 	// BeginPairing returns a challenge for an unpaired pin to sign. By default, the pin will be paired with a new wearer.
-	// If the request has a session's access token and a signed `consent`, the pin will be paired with that session's
-	// wearer. If the request has a one-time code, the pin will be paired with the wearer for whom the code was issued.
+	// To add the pin to an existing wearer's account, send that wearer's access token and set the `consent` field. If the
+	// request has a one-time code, the pin will be paired with the wearer for whom the code was issued.
 	//
-	// If the pin is already paired, the call fails with `PAIRED_ELSEWHERE`. In that case, call `BeginSession`.
+	// If the pin is already paired, the call fails with `PAIRED_ELSEWHERE`. Use `BeginSession` for a paired pin.
 	BeginPairing(ctx context.Context, in *BeginPairingRequest, opts ...grpc.CallOption) (*Begun, error)
 	// PairPin pairs the pin that signed a challenge from `BeginPairing`, and opens a session. The call is idempotent, so
 	// repeat it if the response is lost.
 	PairPin(ctx context.Context, in *ProveRequest, opts ...grpc.CallOption) (*Session, error)
 	// BeginSession returns a challenge for a paired pin to sign. If the pin is not paired, the call fails with
-	// `UNPAIRED_PIN`. In that case, call `BeginPairing`.
+	// `UNPAIRED_PIN`. Use `BeginPairing` for an unpaired pin.
 	BeginSession(ctx context.Context, in *BeginSessionRequest, opts ...grpc.CallOption) (*Begun, error)
 	// OpenSession opens a session for the wearer of the pin that signed a challenge from `BeginSession`. The call is
 	// idempotent, so repeat it if the response is lost.
@@ -107,21 +107,24 @@ type GatewayServiceClient interface {
 	// EndSession permanently ends one of the wearer's sessions. The session's last access token stays valid until it
 	// expires. The call is idempotent.
 	EndSession(ctx context.Context, in *EndSessionRequest, opts ...grpc.CallOption) (*EndSessionResponse, error)
-	// ReportLost retires one of the wearer's pins and ends that pin's sessions. By default, the call also retires any
-	// pins that were added from the lost pin's sessions, and ends their sessions (docs/guides/accounts.md lists the
-	// exceptions). The call is idempotent.
+	// ReportLost retires one of the wearer's pins and ends that pin's sessions. Someone who found the lost pin may have
+	// used it to add other pins to the account. By default, the call therefore also retires every pin that was added
+	// using the lost pin, and ends the sessions of those pins. For the exceptions, see docs/guides/accounts.md. The call
+	// is idempotent.
 	//
-	// If a session reports the loss of the pin that opened it, the session stays open. That session can then only pair
-	// another pin, or call `ExportMe` or `EraseMe`.
+	// The calling session stays open even if it was opened with the lost pin. A session whose pin was reported lost can
+	// only pair another pin, call `ExportMe` or call `EraseMe`.
 	ReportLost(ctx context.Context, in *ReportLostRequest, opts ...grpc.CallOption) (*ReportLostResponse, error)
 	// RegisterSoftwarePin registers a pin whose key is held by an app. The call needs a one-time code from an operator.
 	// Afterwards, pair the pin with `BeginPairing` and `PairPin`. The call is idempotent.
 	RegisterSoftwarePin(ctx context.Context, in *RegisterSoftwarePinRequest, opts ...grpc.CallOption) (*RegisterSoftwarePinResponse, error)
-	// ListActs returns the account actions that the wearer's young sessions requested, so that an older session can
-	// review the actions. A session is young if it is less than a day old and the wearer also has an older session.
+	// ListActs returns the account actions that the wearer's young sessions requested. The wearer can review these
+	// actions from an older session. A session is young if it is less than a day old and the wearer also has an older
+	// session.
 	//
-	// The list contains actions that are waiting or were refused. It also contains the last seven days of actions that
-	// needed no wait. The list is ordered by `due_ms`, earliest first.
+	// A young session must wait before a protected action, such as erasing the account. `ListActs` returns the protected
+	// actions that are still waiting or that an older session refused. The list also includes actions from the last seven
+	// days that took effect immediately, such as changing the card. The list is ordered by `due_ms`, earliest first.
 	ListActs(ctx context.Context, in *ListActsRequest, opts ...grpc.CallOption) (*ListActsResponse, error)
 	// RefuseAct permanently cancels an account action that a newer session of the same wearer requested. The call fails
 	// with `NOT_ALLOWED` if the calling session is not older than the session that requested the action. The call fails
@@ -130,8 +133,8 @@ type GatewayServiceClient interface {
 	// GetMyCard returns the wearer's own card, including who may see each field. A wearer without a card gets an empty
 	// card with version 0.
 	GetMyCard(ctx context.Context, in *GetMyCardRequest, opts ...grpc.CallOption) (*MyCard, error)
-	// SetCard replaces the wearer's whole card. The call fails with `STALE` if another app changed the card first. In
-	// that case, read the card again and reapply the change. The call is idempotent.
+	// SetCard replaces the wearer's whole card. The call fails with `STALE` if another app changed the card first. After
+	// a `STALE` error, read the card again and reapply your change. The call is idempotent.
 	SetCard(ctx context.Context, in *SetCardRequest, opts ...grpc.CallOption) (*MyCard, error)
 	// GetCard returns the fields of a friend's card that the caller may see. The call fails with `NOT_FRIENDS` if the
 	// requested wearer is a stranger, is a former friend or does not exist.
@@ -142,17 +145,17 @@ type GatewayServiceClient interface {
 	// The response never reveals whether the other wearer has blocked the caller.
 	GetPair(ctx context.Context, in *GetPairRequest, opts ...grpc.CallOption) (*Pair, error)
 	// Unfriend ends a friendship. The other wearer learns only that the friendship has ended. The two wearers can become
-	// friends again with a new tap. The call is idempotent, but it fails with `STALE` if the friendship has already ended
-	// and the same wearers have formed a new friendship.
+	// friends again with a new tap. The call is idempotent. However, it fails with `STALE` if the two wearers have become
+	// friends again since the given friendship ended.
 	Unfriend(ctx context.Context, in *UnfriendRequest, opts ...grpc.CallOption) (*UnfriendResponse, error)
 	// Block ends any friendship between the caller and another wearer, and prevents a new friendship between them. The
 	// other wearer is not told about the block and sees only that the friendship has ended. The call fails with `STALE`
-	// if `after` does not identify the caller's latest block or unblock of the other wearer. Repeating a call whose
-	// response was lost is not an error.
+	// if the request's `after` field differs from the current `Pair.last_block`, which `GetPair` returns. If the response
+	// is lost, you can safely repeat the same request.
 	Block(ctx context.Context, in *BlockRequest, opts ...grpc.CallOption) (*Pair, error)
 	// Unblock removes a block. The two wearers become friends again only after a new tap. The call fails with `STALE` if
-	// `after` does not identify the caller's latest block or unblock of the other wearer. Repeating a call whose response
-	// was lost is not an error.
+	// the request's `after` field differs from the current `Pair.last_block`, which `GetPair` returns. If the response is
+	// lost, you can safely repeat the same request.
 	Unblock(ctx context.Context, in *UnblockRequest, opts ...grpc.CallOption) (*Pair, error)
 	// ListBlocked returns the wearers whom the caller has blocked.
 	ListBlocked(ctx context.Context, in *ListBlockedRequest, opts ...grpc.CallOption) (*ListBlockedResponse, error)
@@ -176,8 +179,8 @@ type GatewayServiceClient interface {
 	// GetFriendship returns one of the caller's friendships and the tap that formed it.
 	GetFriendship(ctx context.Context, in *v1.GetFriendshipRequest, opts ...grpc.CallOption) (*v1.GetFriendshipResponse, error)
 	// GetOutcomes returns the number of delivered halves with each outcome. Only operators see how many halves were
-	// refused because one wearer had blocked the other. For other callers, the response includes those halves under
-	// `REFUSAL_UNFRIENDED`.
+	// refused because one wearer had blocked the other. If the caller is not an operator, halves that were refused
+	// because of a block are counted as `REFUSAL_UNFRIENDED`.
 	GetOutcomes(ctx context.Context, in *v1.GetOutcomesRequest, opts ...grpc.CallOption) (*v1.GetOutcomesResponse, error)
 	// GetAwards returns the wearer's awards and the next awards that the wearer can earn. To include the awards from a
 	// tap that you just delivered, set `min_seq` to the `seq` that `Deliver` returned for the half.
@@ -202,9 +205,9 @@ type GatewayServiceClient interface {
 	// WatchFace sends the current face, and then a new face after each change. Several changes in quick succession may
 	// arrive as one update. Within a stream, a face never reverts to an older state.
 	//
-	// The stream ends with `UNAVAILABLE` when the gateway stops. To resume, call `WatchFace` at any gateway, and set
-	// `seen` to the `reflected` field of the last face that you received. A client that reads too slowly is disconnected
-	// with `SLOW_READER`.
+	// The stream ends with `UNAVAILABLE` when the gateway stops. To resume the stream, call `WatchFace` again at any
+	// gateway. Copy the `reflected` field of the last face that you received into the `seen` field of the new request. A
+	// client that reads too slowly is disconnected with `SLOW_READER`.
 	WatchFace(ctx context.Context, in *GetFaceRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[Face], error)
 }
 
@@ -614,16 +617,16 @@ type GatewayServiceServer interface {
 	// GetGames returns the id, schedule and current time of the Games (the event that this gateway serves).
 	GetGames(context.Context, *GetGamesRequest) (*GetGamesResponse, error)
 	// BeginPairing returns a challenge for an unpaired pin to sign. By default, the pin will be paired with a new wearer.
-	// If the request has a session's access token and a signed `consent`, the pin will be paired with that session's
-	// wearer. If the request has a one-time code, the pin will be paired with the wearer for whom the code was issued.
+	// To add the pin to an existing wearer's account, send that wearer's access token and set the `consent` field. If the
+	// request has a one-time code, the pin will be paired with the wearer for whom the code was issued.
 	//
-	// If the pin is already paired, the call fails with `PAIRED_ELSEWHERE`. In that case, call `BeginSession`.
+	// If the pin is already paired, the call fails with `PAIRED_ELSEWHERE`. Use `BeginSession` for a paired pin.
 	BeginPairing(context.Context, *BeginPairingRequest) (*Begun, error)
 	// PairPin pairs the pin that signed a challenge from `BeginPairing`, and opens a session. The call is idempotent, so
 	// repeat it if the response is lost.
 	PairPin(context.Context, *ProveRequest) (*Session, error)
 	// BeginSession returns a challenge for a paired pin to sign. If the pin is not paired, the call fails with
-	// `UNPAIRED_PIN`. In that case, call `BeginPairing`.
+	// `UNPAIRED_PIN`. Use `BeginPairing` for an unpaired pin.
 	BeginSession(context.Context, *BeginSessionRequest) (*Begun, error)
 	// OpenSession opens a session for the wearer of the pin that signed a challenge from `BeginSession`. The call is
 	// idempotent, so repeat it if the response is lost.
@@ -635,21 +638,24 @@ type GatewayServiceServer interface {
 	// EndSession permanently ends one of the wearer's sessions. The session's last access token stays valid until it
 	// expires. The call is idempotent.
 	EndSession(context.Context, *EndSessionRequest) (*EndSessionResponse, error)
-	// ReportLost retires one of the wearer's pins and ends that pin's sessions. By default, the call also retires any
-	// pins that were added from the lost pin's sessions, and ends their sessions (docs/guides/accounts.md lists the
-	// exceptions). The call is idempotent.
+	// ReportLost retires one of the wearer's pins and ends that pin's sessions. Someone who found the lost pin may have
+	// used it to add other pins to the account. By default, the call therefore also retires every pin that was added
+	// using the lost pin, and ends the sessions of those pins. For the exceptions, see docs/guides/accounts.md. The call
+	// is idempotent.
 	//
-	// If a session reports the loss of the pin that opened it, the session stays open. That session can then only pair
-	// another pin, or call `ExportMe` or `EraseMe`.
+	// The calling session stays open even if it was opened with the lost pin. A session whose pin was reported lost can
+	// only pair another pin, call `ExportMe` or call `EraseMe`.
 	ReportLost(context.Context, *ReportLostRequest) (*ReportLostResponse, error)
 	// RegisterSoftwarePin registers a pin whose key is held by an app. The call needs a one-time code from an operator.
 	// Afterwards, pair the pin with `BeginPairing` and `PairPin`. The call is idempotent.
 	RegisterSoftwarePin(context.Context, *RegisterSoftwarePinRequest) (*RegisterSoftwarePinResponse, error)
-	// ListActs returns the account actions that the wearer's young sessions requested, so that an older session can
-	// review the actions. A session is young if it is less than a day old and the wearer also has an older session.
+	// ListActs returns the account actions that the wearer's young sessions requested. The wearer can review these
+	// actions from an older session. A session is young if it is less than a day old and the wearer also has an older
+	// session.
 	//
-	// The list contains actions that are waiting or were refused. It also contains the last seven days of actions that
-	// needed no wait. The list is ordered by `due_ms`, earliest first.
+	// A young session must wait before a protected action, such as erasing the account. `ListActs` returns the protected
+	// actions that are still waiting or that an older session refused. The list also includes actions from the last seven
+	// days that took effect immediately, such as changing the card. The list is ordered by `due_ms`, earliest first.
 	ListActs(context.Context, *ListActsRequest) (*ListActsResponse, error)
 	// RefuseAct permanently cancels an account action that a newer session of the same wearer requested. The call fails
 	// with `NOT_ALLOWED` if the calling session is not older than the session that requested the action. The call fails
@@ -658,8 +664,8 @@ type GatewayServiceServer interface {
 	// GetMyCard returns the wearer's own card, including who may see each field. A wearer without a card gets an empty
 	// card with version 0.
 	GetMyCard(context.Context, *GetMyCardRequest) (*MyCard, error)
-	// SetCard replaces the wearer's whole card. The call fails with `STALE` if another app changed the card first. In
-	// that case, read the card again and reapply the change. The call is idempotent.
+	// SetCard replaces the wearer's whole card. The call fails with `STALE` if another app changed the card first. After
+	// a `STALE` error, read the card again and reapply your change. The call is idempotent.
 	SetCard(context.Context, *SetCardRequest) (*MyCard, error)
 	// GetCard returns the fields of a friend's card that the caller may see. The call fails with `NOT_FRIENDS` if the
 	// requested wearer is a stranger, is a former friend or does not exist.
@@ -670,17 +676,17 @@ type GatewayServiceServer interface {
 	// The response never reveals whether the other wearer has blocked the caller.
 	GetPair(context.Context, *GetPairRequest) (*Pair, error)
 	// Unfriend ends a friendship. The other wearer learns only that the friendship has ended. The two wearers can become
-	// friends again with a new tap. The call is idempotent, but it fails with `STALE` if the friendship has already ended
-	// and the same wearers have formed a new friendship.
+	// friends again with a new tap. The call is idempotent. However, it fails with `STALE` if the two wearers have become
+	// friends again since the given friendship ended.
 	Unfriend(context.Context, *UnfriendRequest) (*UnfriendResponse, error)
 	// Block ends any friendship between the caller and another wearer, and prevents a new friendship between them. The
 	// other wearer is not told about the block and sees only that the friendship has ended. The call fails with `STALE`
-	// if `after` does not identify the caller's latest block or unblock of the other wearer. Repeating a call whose
-	// response was lost is not an error.
+	// if the request's `after` field differs from the current `Pair.last_block`, which `GetPair` returns. If the response
+	// is lost, you can safely repeat the same request.
 	Block(context.Context, *BlockRequest) (*Pair, error)
 	// Unblock removes a block. The two wearers become friends again only after a new tap. The call fails with `STALE` if
-	// `after` does not identify the caller's latest block or unblock of the other wearer. Repeating a call whose response
-	// was lost is not an error.
+	// the request's `after` field differs from the current `Pair.last_block`, which `GetPair` returns. If the response is
+	// lost, you can safely repeat the same request.
 	Unblock(context.Context, *UnblockRequest) (*Pair, error)
 	// ListBlocked returns the wearers whom the caller has blocked.
 	ListBlocked(context.Context, *ListBlockedRequest) (*ListBlockedResponse, error)
@@ -704,8 +710,8 @@ type GatewayServiceServer interface {
 	// GetFriendship returns one of the caller's friendships and the tap that formed it.
 	GetFriendship(context.Context, *v1.GetFriendshipRequest) (*v1.GetFriendshipResponse, error)
 	// GetOutcomes returns the number of delivered halves with each outcome. Only operators see how many halves were
-	// refused because one wearer had blocked the other. For other callers, the response includes those halves under
-	// `REFUSAL_UNFRIENDED`.
+	// refused because one wearer had blocked the other. If the caller is not an operator, halves that were refused
+	// because of a block are counted as `REFUSAL_UNFRIENDED`.
 	GetOutcomes(context.Context, *v1.GetOutcomesRequest) (*v1.GetOutcomesResponse, error)
 	// GetAwards returns the wearer's awards and the next awards that the wearer can earn. To include the awards from a
 	// tap that you just delivered, set `min_seq` to the `seq` that `Deliver` returned for the half.
@@ -730,9 +736,9 @@ type GatewayServiceServer interface {
 	// WatchFace sends the current face, and then a new face after each change. Several changes in quick succession may
 	// arrive as one update. Within a stream, a face never reverts to an older state.
 	//
-	// The stream ends with `UNAVAILABLE` when the gateway stops. To resume, call `WatchFace` at any gateway, and set
-	// `seen` to the `reflected` field of the last face that you received. A client that reads too slowly is disconnected
-	// with `SLOW_READER`.
+	// The stream ends with `UNAVAILABLE` when the gateway stops. To resume the stream, call `WatchFace` again at any
+	// gateway. Copy the `reflected` field of the last face that you received into the `seen` field of the new request. A
+	// client that reads too slowly is disconnected with `SLOW_READER`.
 	WatchFace(*GetFaceRequest, grpc.ServerStreamingServer[Face]) error
 	mustEmbedUnimplementedGatewayServiceServer()
 }

@@ -29,15 +29,15 @@ const (
 // NoteService stores a wearer's private notes about friends.
 //
 // Only the author of a note can read it. Notes are returned by `ExportFriends` and `ExportMe`, and by `ListFriends` if
-// the request sets `with_details`. If a `ListFriends` response has `without_cards` set, the response omits the notes
-// too.
+// the request sets `with_details`. If `without_cards` is true in a `ListFriends` response, that response contains
+// neither cards nor notes.
 type NoteServiceClient interface {
 	// SetNote replaces the caller's note about a friend. The last write wins. The call fails with `NOT_FRIENDS` if the
 	// other wearer is not the caller's friend. The call fails with `MALFORMED` if the text is invalid or the caller's
 	// notes would exceed 512 KiB in total.
 	//
-	// A note is kept after the friendship ends. `ExportMe` still includes the note, and the author can still delete it.
-	// If the two wearers become friends again, the note reappears in the list of friends.
+	// A note is kept after the friendship ends. The author can still delete a note about a former friend, or export the
+	// note with `ExportMe`. If the two wearers become friends again, the note reappears in the list of friends.
 	SetNote(ctx context.Context, in *SetNoteRequest, opts ...grpc.CallOption) (*SetNoteResponse, error)
 }
 
@@ -66,15 +66,15 @@ func (c *noteServiceClient) SetNote(ctx context.Context, in *SetNoteRequest, opt
 // NoteService stores a wearer's private notes about friends.
 //
 // Only the author of a note can read it. Notes are returned by `ExportFriends` and `ExportMe`, and by `ListFriends` if
-// the request sets `with_details`. If a `ListFriends` response has `without_cards` set, the response omits the notes
-// too.
+// the request sets `with_details`. If `without_cards` is true in a `ListFriends` response, that response contains
+// neither cards nor notes.
 type NoteServiceServer interface {
 	// SetNote replaces the caller's note about a friend. The last write wins. The call fails with `NOT_FRIENDS` if the
 	// other wearer is not the caller's friend. The call fails with `MALFORMED` if the text is invalid or the caller's
 	// notes would exceed 512 KiB in total.
 	//
-	// A note is kept after the friendship ends. `ExportMe` still includes the note, and the author can still delete it.
-	// If the two wearers become friends again, the note reappears in the list of friends.
+	// A note is kept after the friendship ends. The author can still delete a note about a former friend, or export the
+	// note with `ExportMe`. If the two wearers become friends again, the note reappears in the list of friends.
 	SetNote(context.Context, *SetNoteRequest) (*SetNoteResponse, error)
 	mustEmbedUnimplementedNoteServiceServer()
 }

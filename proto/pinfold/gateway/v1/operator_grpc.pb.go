@@ -55,7 +55,7 @@ type OperatorServiceClient interface {
 	// sessions and friend count.
 	FindWearer(ctx context.Context, in *FindWearerRequest, opts ...grpc.CallOption) (*FoundWearer, error)
 	// GetTimeline returns a wearer's history from the log, newest first. The history covers taps, pairings, awards,
-	// background choices, and other actions by the wearer or an operator. For each tap, it gives the outcome of the half.
+	// background choices, and other actions by the wearer or an operator. The entry for a tap includes the tap's outcome.
 	GetTimeline(ctx context.Context, in *GetTimelineRequest, opts ...grpc.CallOption) (*GetTimelineResponse, error)
 	// RetirePin permanently retires a pin and ends the sessions that it opened. The call is idempotent.
 	RetirePin(ctx context.Context, in *RetirePinRequest, opts ...grpc.CallOption) (*ActResponse, error)
@@ -74,8 +74,9 @@ type OperatorServiceClient interface {
 	// AdoptRules replaces the rules of the Games. The new rules apply to all later facts. The call fails with `STALE` if
 	// the rules have changed since the caller read them.
 	AdoptRules(ctx context.Context, in *AdoptRulesRequest, opts ...grpc.CallOption) (*ActResponse, error)
-	// CorrectTime sets the log's clock, which is the time that the log has recorded and that the services use. Use this
-	// call if a wrong system clock has moved the log's clock forward, or if the log's clock is slow.
+	// CorrectTime sets the log's clock. Gateways record the current time in the log, and the services use this recorded
+	// time as their clock. Call `CorrectTime` if the recorded time is ahead of or behind the real time, for example
+	// because a gateway's system clock was wrong.
 	CorrectTime(ctx context.Context, in *CorrectTimeRequest, opts ...grpc.CallOption) (*CorrectTimeResponse, error)
 	// FinishGames ends all sessions, and destroys all cards and their encryption keys. The call is allowed only after the
 	// Games have closed and the grace period for uploads is over. The log is kept.
@@ -259,7 +260,7 @@ type OperatorServiceServer interface {
 	// sessions and friend count.
 	FindWearer(context.Context, *FindWearerRequest) (*FoundWearer, error)
 	// GetTimeline returns a wearer's history from the log, newest first. The history covers taps, pairings, awards,
-	// background choices, and other actions by the wearer or an operator. For each tap, it gives the outcome of the half.
+	// background choices, and other actions by the wearer or an operator. The entry for a tap includes the tap's outcome.
 	GetTimeline(context.Context, *GetTimelineRequest) (*GetTimelineResponse, error)
 	// RetirePin permanently retires a pin and ends the sessions that it opened. The call is idempotent.
 	RetirePin(context.Context, *RetirePinRequest) (*ActResponse, error)
@@ -278,8 +279,9 @@ type OperatorServiceServer interface {
 	// AdoptRules replaces the rules of the Games. The new rules apply to all later facts. The call fails with `STALE` if
 	// the rules have changed since the caller read them.
 	AdoptRules(context.Context, *AdoptRulesRequest) (*ActResponse, error)
-	// CorrectTime sets the log's clock, which is the time that the log has recorded and that the services use. Use this
-	// call if a wrong system clock has moved the log's clock forward, or if the log's clock is slow.
+	// CorrectTime sets the log's clock. Gateways record the current time in the log, and the services use this recorded
+	// time as their clock. Call `CorrectTime` if the recorded time is ahead of or behind the real time, for example
+	// because a gateway's system clock was wrong.
 	CorrectTime(context.Context, *CorrectTimeRequest) (*CorrectTimeResponse, error)
 	// FinishGames ends all sessions, and destroys all cards and their encryption keys. The call is allowed only after the
 	// Games have closed and the grace period for uploads is over. The log is kept.

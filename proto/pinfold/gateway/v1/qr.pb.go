@@ -452,9 +452,10 @@ func (b0 ListTapRequestsResponse_builder) Build() *ListTapRequestsResponse {
 	return m0
 }
 
-// TapRequest is the sender's half of a QR tap, which is waiting for the caller's matching half. To accept the request,
-// first check that the caller's pin issued `peer_nonce`. Then sign and deliver the matching half, which has the same
-// two pin ids and two nonces with the sides swapped.
+// TapRequest is the sender's half of a QR tap, which is waiting for the caller's matching half. Before you accept a tap
+// request, check that its `peer_nonce` comes from a QR code that your own pin issued. To accept the request, sign and
+// deliver the matching half. The matching half is the sender's half with the two pin ids swapped and the two nonces
+// swapped.
 type TapRequest struct {
 	state                   protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Seq          uint64                 `protobuf:"varint,1,opt,name=seq,proto3"`

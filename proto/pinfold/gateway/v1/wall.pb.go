@@ -64,9 +64,9 @@ func (b0 WatchWallRequest_builder) Build() *WatchWallRequest {
 	return m0
 }
 
-// WatchWallResponse is one update to the wall. Recorded replays of the wall use the same message. Apply `people` first
-// and then the other fields in any order. An update refers only to people who were listed in `people`, either in the
-// same update or in an earlier update.
+// WatchWallResponse is one update to the wall. Recorded replays of the wall use the same message. To apply an update to
+// the display, process its `people` field first. You can process the remaining fields in any order. An update refers
+// only to people who were listed in `people`, either in the same update or in an earlier update.
 type WatchWallResponse struct {
 	state                  protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Time        int64                  `protobuf:"varint,1,opt,name=time,proto3"`
@@ -517,8 +517,8 @@ func (b0 WallFriendship_builder) Build() *WallFriendship {
 	return m0
 }
 
-// WallTotals gives the numbers of friendships and medals across all wearers. The friendships and medals of people who
-// are not on the wall are included only after a delay of 90 seconds.
+// WallTotals gives the numbers of friendships and medals across all wearers. If a wearer is not on the wall, that
+// wearer's new friendships and medals are added to the totals 90 seconds late.
 type WallTotals struct {
 	state                  protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Friendships uint64                 `protobuf:"varint,1,opt,name=friendships,proto3"`

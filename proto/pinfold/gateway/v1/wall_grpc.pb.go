@@ -37,10 +37,11 @@ type WallServiceClient interface {
 	// WatchWall sends the current wall in one or more messages, and then sends changes at most four times a second.
 	//
 	// The stream ends with `UNAVAILABLE` when the gateway stops, and with `SLOW_READER` if the client reads too slowly.
-	// In both cases, call `WatchWall` again at any gateway.
+	// After either error, call `WatchWall` again at any gateway.
 	WatchWall(ctx context.Context, in *WatchWallRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[WatchWallResponse], error)
 	// ListConsents returns the wearers who currently agree to appear on the wall, and the details that the wall shows
-	// about them. Check this list before you generate a replay of the wall (a "film") from the log.
+	// about them. When you generate a film (a replay of the wall) from the log, use this list to decide whose names the
+	// film may show.
 	ListConsents(ctx context.Context, in *ListConsentsRequest, opts ...grpc.CallOption) (*ListConsentsResponse, error)
 }
 
@@ -95,10 +96,11 @@ type WallServiceServer interface {
 	// WatchWall sends the current wall in one or more messages, and then sends changes at most four times a second.
 	//
 	// The stream ends with `UNAVAILABLE` when the gateway stops, and with `SLOW_READER` if the client reads too slowly.
-	// In both cases, call `WatchWall` again at any gateway.
+	// After either error, call `WatchWall` again at any gateway.
 	WatchWall(*WatchWallRequest, grpc.ServerStreamingServer[WatchWallResponse]) error
 	// ListConsents returns the wearers who currently agree to appear on the wall, and the details that the wall shows
-	// about them. Check this list before you generate a replay of the wall (a "film") from the log.
+	// about them. When you generate a film (a replay of the wall) from the log, use this list to decide whose names the
+	// film may show.
 	ListConsents(context.Context, *ListConsentsRequest) (*ListConsentsResponse, error)
 	mustEmbedUnimplementedWallServiceServer()
 }

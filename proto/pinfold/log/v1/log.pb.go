@@ -1927,8 +1927,8 @@ func (b0 WearerErased_builder) Build() *WearerErased {
 	return m0
 }
 
-// RulesAdopted contains the rules of the Games (docs/reference/rules.md). When this message is stored as a fact in the
-// log, its rules apply to all later facts.
+// RulesAdopted contains the rules of the Games (docs/reference/rules.md). The rules in a `RulesAdopted` fact apply to
+// the facts that follow it in the log.
 type RulesAdopted struct {
 	state                           protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Name                 string                 `protobuf:"bytes,1,opt,name=name,proto3"`

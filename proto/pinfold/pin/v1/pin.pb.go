@@ -11,7 +11,8 @@
 // Each frame carries one message of at most 512 bytes: `0x7E | escaped(message | CRC) | 0x7E`. The CRC is the
 // big-endian CRC-32 (IEEE) of the message. The escape byte is 0x7D, and the byte after it is XORed with 0x20.
 //
-// The file `pin.options` sets the maximum size of each field. The pin rejects longer values as malformed.
+// The file `pin.options` sets the maximum size of each field. The pin rejects a request as malformed if a field exceeds
+// its maximum size.
 
 package pinv1
 
@@ -132,7 +133,7 @@ func (x Medal) Number() protoreflect.EnumNumber {
 	return protoreflect.EnumNumber(x)
 }
 
-// ToPin is one request from a phone. It contains exactly one of the request types.
+// ToPin is one request from a phone. Set exactly one of its fields in addition to `request`.
 type ToPin struct {
 	state              protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Request uint32                 `protobuf:"varint,1,opt,name=request,proto3"`
@@ -695,7 +696,7 @@ func (*toPin_MayDrop) isToPin_Message() {}
 
 func (*toPin_Retire) isToPin_Message() {}
 
-// FromPin is one response or notification from a pin. It contains exactly one of the response types.
+// FromPin is one response or notification from a pin. The pin sets exactly one field in addition to `request`.
 type FromPin struct {
 	state              protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Request uint32                 `protobuf:"varint,1,opt,name=request,proto3"`
@@ -1402,11 +1403,12 @@ func (b0 Acknowledge_builder) Build() *Acknowledge {
 	return m0
 }
 
-// MayDrop marks records that the gateway refused but may still accept. The pin keeps the marked records until it needs
-// space. It then deletes them, oldest first, before it deletes any unmarked record. The pin ignores unknown record
-// numbers.
+// MayDrop tells the pin which records it may delete if its storage fills up. Use `MayDrop` to mark records that the
+// gateway has refused for now but may accept on a retry. When the pin needs space, it deletes the marked records,
+// oldest first, before any unmarked record. The pin ignores unknown record numbers.
 //
-// The pin forgets the marks when it restarts, so the phone must mark all such records again on each connection.
+// A restart makes the pin forget which records were marked. The phone must therefore send `MayDrop` for all of these
+// records each time it connects.
 type MayDrop struct {
 	state              protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Records []uint32               `protobuf:"varint,1,rep,packed,name=records,proto3"`
@@ -1468,9 +1470,9 @@ func (b0 MayDrop_builder) Build() *MayDrop {
 // Prove asks the pin to sign a challenge, as proof that the app's user has the pin. The app uses the proof to pair a
 // new pin with a wearer or to open a session.
 //
-// If the pin is already waiting for a button press for the same challenge, it keeps waiting and then responds to the
-// new request. A phone that lost its connection can therefore repeat `Prove`, and the wearer does not have to press the
-// button twice.
+// If the phone repeats `Prove` with the same challenge while the pin is waiting for a button press, the pin keeps
+// waiting. After the press, the pin responds to the repeated request. A phone that lost its connection can therefore
+// repeat `Prove`, and the wearer does not have to press the button twice.
 type Prove struct {
 	state                protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Challenge []byte                 `protobuf:"bytes,1,opt,name=challenge,proto3"`
@@ -1792,8 +1794,9 @@ func (b0 SetFace_builder) Build() *SetFace {
 // Retire tells the pin that it was retired or that its wearer was erased, so the gateway accepts no more of its
 // statements.
 //
-// After `Retire`, the pin displays that it is retired, and stops tapping and counting steps. This state survives
-// restarts and lasts until the next `SetFace`. `Fetch` and `Wipe` still work.
+// After `Retire`, the pin displays that it is retired, and stops tapping and counting steps. The pin stays in this
+// retired state, even across restarts, until it receives `SetFace`. A retired pin still accepts `Fetch` and `Wipe`
+// requests.
 type Retire struct {
 	state         protoimpl.MessageState `protogen:"opaque.v1"`
 	unknownFields protoimpl.UnknownFields
@@ -1837,8 +1840,8 @@ func (b0 Retire_builder) Build() *Retire {
 	return m0
 }
 
-// ChooseBackground changes the displayed background immediately. The pin does not check whether the wearer has unlocked
-// the background. Only the gateway checks that.
+// ChooseBackground changes the displayed background immediately. Only the gateway, not the pin, checks whether the
+// wearer has unlocked the background.
 type ChooseBackground struct {
 	state                 protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Background string                 `protobuf:"bytes,1,opt,name=background,proto3"`
@@ -2363,11 +2366,12 @@ func (b0 Proof_builder) Build() *Proof {
 	return m0
 }
 
-// PressButton reports that the pin is waiting for a button press. The pin shows its prompt for one second before it
-// sends this message. The pin ignores a press during that second, because the press was meant for the previous screen.
+// PressButton reports that the pin is waiting for a button press. The pin first displays a prompt to press the button,
+// and sends `PressButton` one second later. The pin ignores button presses during the prompt's first second, because
+// the wearer probably meant them for the previous screen.
 //
-// After a minute without a press, the pin sends an `Error`. The waiting request is replaced if the pin receives `Wipe`,
-// or receives `Prove` with a different challenge.
+// After a minute without a press, the pin sends an `Error`. While the pin waits for a button press, a new `Wipe`
+// request replaces the pending request. So does a `Prove` request with a different challenge.
 type PressButton struct {
 	state             protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Digits string                 `protobuf:"bytes,1,opt,name=digits,proto3"`

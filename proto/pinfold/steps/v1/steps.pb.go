@@ -327,8 +327,8 @@ func (b0 GetDayResponse_builder) Build() *GetDayResponse {
 	return m0
 }
 
-// Zone is the current UTC offset of the Games, and the next change of that offset. Steps are grouped into days by this
-// offset.
+// Zone is the current UTC offset of the Games, and the next change of that offset. The UTC offset determines when each
+// day's step count starts.
 type Zone struct {
 	state                         protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_OffsetQuarters     int32                  `protobuf:"zigzag32,1,opt,name=offset_quarters,json=offsetQuarters,proto3"`
