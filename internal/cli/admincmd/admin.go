@@ -34,7 +34,7 @@ type Command struct {
 	Erase       adminEraseCommand       `cmd:"" group:"Pins and wearers:" help:"Erase a wearer's account at their request. Use this command if the wearer cannot erase the account in an app. Requires the 'direct' role."`
 	Revoke      adminRevokeCommand      `cmd:"" group:"Pins and wearers:" help:"Permanently revoke a friendship or an award. Requires the 'direct' role."`
 	Rules       adminRulesCommand       `cmd:"" group:"Rules and schedule:" help:"Show or replace the current rules. Showing them requires the 'support', 'audit' or 'direct' role. Replacing them requires the 'direct' role."`
-	CorrectTime adminCorrectTimeCommand `cmd:"" group:"Rules and schedule:" help:"Set the current time in the log. Use this command if a wrong server clock has put the log's time ahead or behind. Requires the 'direct' role."`
+	CorrectTime adminCorrectTimeCommand `cmd:"" group:"Rules and schedule:" help:"Correct the current time that the log records. Use this command if a server's clock was wrong and the gateway wrote that time to the log. Requires the 'direct' role."`
 	WindDown    adminWindDownCommand    `cmd:"" group:"Rules and schedule:" help:"Close the Games now. Later, run this command with --finish to end all sessions and destroy all contact cards. Requires the 'direct' role."`
 	Outcomes    adminOutcomesCommand    `cmd:"" group:"Reports and lookups:" help:"Count the uploaded tap records (halves) by outcome, such as matched or expired. Requires an operator token with any role."`
 	Leaderboard adminLeaderboardCommand `cmd:"" group:"Reports and lookups:" help:"Rank wearers by number of friends, or by steps taken on one day. Requires the 'support' or 'audit' role."`
@@ -45,7 +45,7 @@ type Command struct {
 
 type adminSecretsCommand struct {
 	Folder string `arg:"" help:"Secrets directory. Missing files are created." type:"path" placeholder:"DIR"`
-	Turn   bool   `help:"Also rotate the keys that protect wearers' login challenges and access tokens. A later rotation removes the old keys, after those challenges and tokens have expired."`
+	Turn   bool   `help:"Also rotate the keys that protect wearers' login challenges and access tokens. Existing challenges and tokens stay valid until they expire. A later rotation then removes the old keys."`
 	cmdutil.EveryFlag
 }
 

@@ -14,7 +14,7 @@ import (
 
 // CheckpointKeysCommand is "pinfold checkpoint-keys".
 type CheckpointKeysCommand struct {
-	List   checkpointKeysListCommand   `cmd:"" group:"Commands:" help:"List each gateway's checkpoint key, with the number of facts that the gateway's newest checkpoint covers."`
+	List   checkpointKeysListCommand   `cmd:"" group:"Commands:" help:"List the keys that gateways use to sign checkpoints. For each key, show the length of the log at its newest checkpoint."`
 	Remove checkpointKeysRemoveCommand `cmd:"" group:"Commands:" help:"Remove a checkpoint key. The gateway that uses the key stops signing and exits. Other gateways stop comparing their checkpoints with that gateway's checkpoints."`
 }
 

@@ -27,7 +27,7 @@ func (f revocationFlag) reason() logv1.Revocation {
 }
 
 type adminRevokeFriendshipCommand struct {
-	Friendship uint64 `arg:"" help:"Friendship ID, as shown in friend lists and by 'pinfold admin timeline'. The ID is the sequence number of the fact that caused the friendship."`
+	Friendship uint64 `arg:"" help:"Friendship ID, as shown in friend lists and by 'pinfold admin timeline'. The ID is a sequence number in the log."`
 	revocationFlag
 	operatorFlags
 	cmdutil.YesFlag

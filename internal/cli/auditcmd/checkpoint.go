@@ -28,8 +28,8 @@ type auditCheckpointCommand struct {
 	Gateway string  `help:"Address of the gateway's gRPC API. Give only one address, because each gateway signs checkpoints with a different key." default:"127.0.0.1:7400" placeholder:"HOST:PORT"`
 	Games   string  `help:"ID of the Games, such as tokyo2020. Use 1 to 32 lowercase letters, digits or hyphens." default:"tokyo2020"`
 	Key     KeyFlag `name:"checkpoint-key" sep:"none" help:"Public key for verifying a gateway's checkpoints. Give a key that the organisers published, or a file of such keys. Repeatable. Without this flag, the command trusts whichever key the gateway reports." env:"-" placeholder:"KEY"`
-	Keep    string  `help:"Append the new checkpoint to this file. The command first verifies that the log has only grown since the file's newest checkpoint." env:"-" type:"path" placeholder:"FILE"`
-	All     bool    `help:"With --keep, also save the checkpoints that this gateway has signed automatically since you last saved one. The newest checkpoint of every other gateway is saved too." env:"-"`
+	Keep    string  `help:"Append the new checkpoint to this file. The command first uses the file's newest checkpoint to verify that no earlier fact was changed or removed." env:"-" type:"path" placeholder:"FILE"`
+	All     bool    `help:"Save more checkpoints to the --keep file: this gateway's periodic checkpoints since your last save, and the newest checkpoint from each other gateway." env:"-"`
 	cmdutil.CAFlag
 }
 

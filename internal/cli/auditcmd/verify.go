@@ -25,7 +25,7 @@ type auditVerifyCommand struct {
 	stepRuleFlag
 	Roster     string      `help:"Report any pin that is in the log but not in this file of manufactured pins. Each line has a pin ID and a public key, in hex and separated by a comma. Without this file, the audit cannot detect fake pins." env:"-" type:"existingfile" placeholder:"FILE"`
 	Rules      []string    `help:"Check that the log used only the rules in this file. Repeat this flag for each set of rules that the organisers published. The variable PINFOLD_RULES is ignored." env:"-" sep:"none" type:"existingfile" placeholder:"FILE"`
-	Unfinished bool        `help:"Accept an archive that was exported before the services had processed the whole log. Derived facts that are missing from the end of the archive then do not fail the audit. This is automatic with --data or --nats." env:"-"`
+	Unfinished bool        `help:"Do not fail the audit if derived facts, such as friendships, are missing from the end of the archive. Use this flag if the services were still processing the log when you exported it. --data and --nats imply this flag." env:"-"`
 	Checkpoint []string    `help:"Check that the log is consistent with the checkpoints saved in this file. Repeatable." env:"-" sep:"none" type:"existingfile" placeholder:"FILE"`
 	Key        KeyFlag     `name:"checkpoint-key" sep:"none" help:"Public key for verifying a gateway's checkpoints. Give a key that the organisers published, or a file of such keys. Repeatable." env:"-" placeholder:"KEY"`
 	Admin      []string    `help:"Also check that the state of running services matches the log. Give each service's --admin address, separated by commas." env:"-" placeholder:"HOST:PORT"`

@@ -82,7 +82,7 @@ type BackupCommand struct {
 	KeyCopyFlag
 	auditcmd.ScratchFlags
 	Out    string `help:"Backup directory. If it already contains a backup, the command checks, repairs and updates that backup." required:"" type:"path" placeholder:"DIR"`
-	Adopt  bool   `help:"Allow the --out directory to be on a different disk than earlier backups. Use this flag once after replacing the backup disk." env:"-" xor:"mode"`
+	Adopt  bool   `help:"Accept a new backup disk at --out. Without this flag, a backup fails if the disk has changed. Use this flag once after replacing the disk." env:"-" xor:"mode"`
 	Verify bool   `help:"Check the backup in --out instead of making a new backup. Changes nothing. See docs/operations/backup.md." env:"-" xor:"mode"`
 }
 

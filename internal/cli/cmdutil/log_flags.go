@@ -16,7 +16,7 @@ import (
 // LogFlags select the log that a command reads.
 type LogFlags struct {
 	Data  string `help:"Data directory of 'pinfold up'. The server can be running or stopped." default:"pinfold-data" type:"path"`
-	NATS  string `name:"nats" help:"Use the log in this NATS cluster instead of the log in --data. Separate server URLs with commas. The variable PINFOLD_NATS is ignored, so that it cannot override --data." env:"-" placeholder:"URL,..."`
+	NATS  string `name:"nats" help:"Use the log in this NATS cluster instead of the log in --data. Separate server URLs with commas. This command ignores the environment variable PINFOLD_NATS." env:"-" placeholder:"URL,..."`
 	Games string `help:"ID of the Games, such as tokyo2020. Use 1 to 32 lowercase letters, digits or hyphens." default:"tokyo2020"`
 	LoginFlags
 }
