@@ -288,7 +288,7 @@ func misbehave(t *testing.T, w *harness.Fixture) {
 
 // TestPasswordIsNotPrinted gives a URL that cannot be parsed.
 func TestPasswordIsNotPrinted(t *testing.T) {
-	code, stdout, stderr := harness.Run(t, "rewards", "--nats", "nats://me:secret@h:port", "--listen", "127.0.0.1:0", "--admin", "")
+	code, stdout, stderr := harness.Run(t, "rewards", "--data", t.TempDir(), "--nats", "nats://me:secret@h:port", "--listen", "127.0.0.1:0", "--admin", "")
 	if code != cmdutil.ExitFailed || !strings.Contains(stderr, "nats://xxxxx@h:port") || strings.Contains(stdout+stderr, "secret") {
 		t.Errorf("exit code %d and %q, want the URL without its password", code, stdout+stderr)
 	}
