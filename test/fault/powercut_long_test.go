@@ -46,12 +46,13 @@ func TestPowerCuts(t *testing.T) {
 		{"steps", cutSteps, []string{"StepsReported", "StepGoalReached"}, retryRepairs},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			r := recordRequest(t, tt.prepare)
-			for _, want := range tt.facts {
-				if !slices.Contains(factNames(t, slices.Concat(r.batches...)), want) {
-					t.Errorf("no batch has a %s", want)
-				}
-			}
+			// A fold batches its output only if it reads several facts at once, which depends on scheduling.
+			var r *cutRecording
+			harness.Await(t, fmt.Sprintf("a recording with %v in batches", tt.facts), func() bool {
+				r = recordRequest(t, tt.prepare)
+				batched := factNames(t, slices.Concat(r.batches...))
+				return !slices.ContainsFunc(tt.facts, func(want string) bool { return !slices.Contains(batched, want) })
+			})
 			r.cutEverywhere(t, tt.half)
 		})
 	}
