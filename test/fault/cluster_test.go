@@ -21,35 +21,8 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
-	"pinfold/internal/cli/cmdutil"
 	"pinfold/internal/harness"
 )
-
-func init() {
-	harness.Programs["nats-server"] = func(args []string) int {
-		if err := runNATS(args[0]); err != nil {
-			fmt.Fprintln(os.Stderr, err)
-			return cmdutil.ExitFailed
-		}
-		return cmdutil.ExitOK
-	}
-}
-
-// runNATS is a NATS server until the process ends.
-func runNATS(path string) error {
-	options, err := server.ProcessConfigFile(path)
-	if err != nil {
-		return err
-	}
-	s, err := server.NewServer(options)
-	if err != nil {
-		return err
-	}
-	s.ConfigureLogger()
-	s.Start()
-	s.WaitForShutdown()
-	return nil
-}
 
 // node is one server of a NATS cluster, in a process of its own.
 type node struct {
