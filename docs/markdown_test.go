@@ -1,11 +1,9 @@
 package docs_test
 
 import (
-	"errors"
 	"fmt"
 	"io/fs"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -130,20 +128,25 @@ func TestBrokenReferences(t *testing.T) {
 	}
 }
 
-// repositoryFiles returns the regular files that Git tracks or would track, at any depth.
-func repositoryFiles(t *testing.T) []string {
+// repositoryFiles returns the regular files of the source tree at any depth, without build output and local data.
+func repositoryFiles(t *testing.T) (paths []string) {
 	t.Helper()
-	if _, err := os.Stat("../.git"); errors.Is(err, fs.ErrNotExist) {
-		t.Skip("not a Git checkout")
-	}
-	out, err := exec.Command("git", "ls-files", "-z", "--cached", "--others", "--exclude-standard", "..").Output()
-	if err != nil {
-		t.Fatalf("git ls-files: %v", err)
-	}
-	return slices.DeleteFunc(strings.Split(string(out), "\x00"), func(path string) bool {
-		info, err := os.Lstat(path)
-		return err != nil || !info.Mode().IsRegular() // deleted but not yet committed, or a link
+	ignored := []string{".git", "bin", "build", "pinfold-data", "pinfold-cluster"}
+	err := filepath.WalkDir("..", func(path string, entry fs.DirEntry, err error) error {
+		switch {
+		case err != nil:
+			return err
+		case entry.IsDir() && slices.Contains(ignored, entry.Name()):
+			return filepath.SkipDir
+		case entry.Type().IsRegular():
+			paths = append(paths, path)
+		}
+		return nil
 	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return paths
 }
 
 // slug returns the anchor that GitHub generates for a heading.
