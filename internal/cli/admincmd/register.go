@@ -1,0 +1,45 @@
+package admincmd
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"pinfold/client"
+	"pinfold/internal/cli/auditcmd"
+	"pinfold/internal/cli/cmdutil"
+)
+
+type adminRegisterCommand struct {
+	File string `arg:"" help:"File of pins to register. Each line has a pin ID and a public key, in hex and separated by a comma." type:"existingfile" placeholder:"FILE"`
+	operatorFlags
+}
+
+func (c *adminRegisterCommand) Run(s *cmdutil.Env) error {
+	made, err := auditcmd.ReadRoster(c.File)
+	if err != nil {
+		return err
+	}
+	keys := make([]client.PublicKey, 0, len(made))
+	for _, key := range made {
+		keys = append(keys, key)
+	}
+	slices.SortFunc(keys, func(a, b client.PublicKey) int { return strings.Compare(string(a[:]), string(b[:])) })
+	waits, bar, registered := &cmdutil.RetryNotice{Out: s.Stderr, Gateway: c.Gateway}, s.ProgressBar("pins"), 0
+	if err := c.call(s, func(ctx context.Context, o *client.Operator) (err error) {
+		registered, err = o.RegisterAll(ctx, keys, func(n int) {
+			if bar != nil {
+				bar(n, len(keys))
+			}
+		}, waits.Report)
+		return err
+	}); err != nil {
+		return err
+	}
+	if s.Output == "json" {
+		return s.PrintJSON(map[string]int{"pins": len(keys), "registered": registered})
+	}
+	_, err = fmt.Fprintf(s.Stdout, "%d pins, of which %d were not there before\n", len(keys), registered)
+	return err
+}
