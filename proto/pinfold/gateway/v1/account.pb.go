@@ -136,11 +136,13 @@ func (b0 InspectCodeRequest_builder) Build() *InspectCodeRequest {
 }
 
 type InspectCodeResponse struct {
-	state           protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Kind CodeKind               `protobuf:"varint,1,opt,name=kind,proto3,enum=pinfold.gateway.v1.CodeKind"`
-	xxx_hidden_Own  bool                   `protobuf:"varint,2,opt,name=own,proto3"`
-	unknownFields   protoimpl.UnknownFields
-	sizeCache       protoimpl.SizeCache
+	state                  protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Kind        CodeKind               `protobuf:"varint,1,opt,name=kind,proto3,enum=pinfold.gateway.v1.CodeKind"`
+	xxx_hidden_Own         bool                   `protobuf:"varint,2,opt,name=own,proto3"`
+	xxx_hidden_InvitedName string                 `protobuf:"bytes,3,opt,name=invited_name,json=invitedName,proto3"`
+	xxx_hidden_Invited     bool                   `protobuf:"varint,4,opt,name=invited,proto3"`
+	unknownFields          protoimpl.UnknownFields
+	sizeCache              protoimpl.SizeCache
 }
 
 func (x *InspectCodeResponse) Reset() {
@@ -182,12 +184,34 @@ func (x *InspectCodeResponse) GetOwn() bool {
 	return false
 }
 
+func (x *InspectCodeResponse) GetInvitedName() string {
+	if x != nil {
+		return x.xxx_hidden_InvitedName
+	}
+	return ""
+}
+
+func (x *InspectCodeResponse) GetInvited() bool {
+	if x != nil {
+		return x.xxx_hidden_Invited
+	}
+	return false
+}
+
 func (x *InspectCodeResponse) SetKind(v CodeKind) {
 	x.xxx_hidden_Kind = v
 }
 
 func (x *InspectCodeResponse) SetOwn(v bool) {
 	x.xxx_hidden_Own = v
+}
+
+func (x *InspectCodeResponse) SetInvitedName(v string) {
+	x.xxx_hidden_InvitedName = v
+}
+
+func (x *InspectCodeResponse) SetInvited(v bool) {
+	x.xxx_hidden_Invited = v
 }
 
 type InspectCodeResponse_builder struct {
@@ -197,6 +221,10 @@ type InspectCodeResponse_builder struct {
 	Kind CodeKind
 	// Whether the request had a session token and the code is for that session's wearer.
 	Own bool
+	// The attendee's name, if the code is an invitation that has one.
+	InvitedName string
+	// Whether the code is an invitation with details, by which the help desk can find the new account.
+	Invited bool
 }
 
 func (b0 InspectCodeResponse_builder) Build() *InspectCodeResponse {
@@ -205,6 +233,8 @@ func (b0 InspectCodeResponse_builder) Build() *InspectCodeResponse {
 	_, _ = b, x
 	x.xxx_hidden_Kind = b.Kind
 	x.xxx_hidden_Own = b.Own
+	x.xxx_hidden_InvitedName = b.InvitedName
+	x.xxx_hidden_Invited = b.Invited
 	return m0
 }
 
@@ -809,10 +839,12 @@ const file_pinfold_gateway_v1_account_proto_rawDesc = "" +
 	"\n" +
 	" pinfold/gateway/v1/account.proto\x12\x12pinfold.gateway.v1\x1a\x1epinfold/access/v1/access.proto\x1a pinfold/gateway/v1/gateway.proto\"(\n" +
 	"\x12InspectCodeRequest\x12\x12\n" +
-	"\x04code\x18\x01 \x01(\tR\x04code\"Y\n" +
+	"\x04code\x18\x01 \x01(\tR\x04code\"\x96\x01\n" +
 	"\x13InspectCodeResponse\x120\n" +
 	"\x04kind\x18\x01 \x01(\x0e2\x1c.pinfold.gateway.v1.CodeKindR\x04kind\x12\x10\n" +
-	"\x03own\x18\x02 \x01(\bR\x03own\"d\n" +
+	"\x03own\x18\x02 \x01(\bR\x03own\x12!\n" +
+	"\finvited_name\x18\x03 \x01(\tR\vinvitedName\x12\x18\n" +
+	"\ainvited\x18\x04 \x01(\bR\ainvited\"d\n" +
 	"\x16BeginRedemptionRequest\x12\x12\n" +
 	"\x04code\x18\x01 \x01(\tR\x04code\x12\x1d\n" +
 	"\n" +
