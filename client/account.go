@@ -2,9 +2,7 @@ package client
 
 import (
 	"context"
-	"crypto/rand"
 	"errors"
-	"strings"
 	"time"
 
 	"google.golang.org/grpc"
@@ -21,7 +19,7 @@ func ParseCode(text string) (string, error) { return access.ParseCode(text) }
 func ParseSupportID(text string) (PinID, error) { return access.ParseSupportID(text) }
 
 // NewRecoveryCode generates the replacement for a recovery code. See [Redemption.NextCode].
-func NewRecoveryCode() string { return strings.ToLower(rand.Text()[:16]) }
+func NewRecoveryCode() string { return NewCode() }
 
 // InspectCode returns the kind of a code without spending it. It fails with CODE_SPENT if the code is unknown, used, expired or
 // revoked.

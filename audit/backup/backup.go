@@ -121,6 +121,8 @@ type Taken struct {
 	Notes    int
 	Sessions int
 	Repaired []string // names of the files that were missing or corrupt
+
+	Invitations int
 }
 
 // Take makes a backup in the folder, or adds to the one that is there what is new since. It is a *eventlog.RewrittenError where
@@ -161,7 +163,7 @@ func Take(ctx context.Context, from Source, folder string) (done Taken, err erro
 		}
 	}
 	done.Manifest, done.Facts = t.next, uint64(t.next.Last-before.Last)
-	done.Cards, done.Notes, done.Sessions = t.Cards, t.Notes, t.Sessions
+	done.Cards, done.Notes, done.Invitations, done.Sessions = t.Cards, t.Notes, t.Invitations, t.Sessions
 	for _, damage := range before.damage {
 		from.Vault.Logger.Warn("repaired a corrupt backup file: check the disk", "file", damage.Path, "reason", damage.Reason)
 		done.Repaired = append(done.Repaired, filepath.Base(damage.Path))

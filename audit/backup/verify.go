@@ -23,7 +23,7 @@ type Verified struct {
 }
 
 // Counts are the numbers of vault records in a backup.
-type Counts struct{ Cards, Notes, Sessions int }
+type Counts struct{ Cards, Notes, Invitations, Sessions int }
 
 func count(records []vault.Record) (c Counts) {
 	for _, r := range records {
@@ -32,6 +32,8 @@ func count(records []vault.Record) (c Counts) {
 			c.Cards++
 		case r.IsNote():
 			c.Notes++
+		case r.IsInvitation():
+			c.Invitations++
 		case r.IsSession():
 			c.Sessions++
 		}

@@ -111,7 +111,7 @@ func (t *tail) withdrawOne(tx kv.Tx, w vault.Withdrawal) (err error) {
 		err = t.unfriend(tx, w, by)
 	case vault.Blocked, vault.Unblocked:
 		err = t.block(tx, w, by)
-	case vault.SessionEnded, vault.CodeSpent, vault.CodeRevoked: // sessions and codes are the vault's
+	case vault.SessionEnded, vault.CodeSpent, vault.CodeRevoked, vault.InvitationRevoked: // these are the vault's
 	}
 	return err
 }

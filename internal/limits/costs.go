@@ -68,6 +68,7 @@ const (
 	qr       = "/pinfold.gateway.v1.QRService/"
 	accounts = "/pinfold.gateway.v1.AccountService/"
 	notes    = "/pinfold.gateway.v1.NoteService/"
+	invites  = "/pinfold.gateway.v1.InvitationService/"
 )
 
 // methods says what each call costs. One that is missing is dear.
@@ -149,6 +150,12 @@ var methods = map[string]cost{
 	accounts + "GetAccount":      read,
 
 	notes + "SetNote": act,
+
+	invites + "CreateInvitations": write,
+	invites + "FindInvitations":   act, // decrypts every invitation
+	invites + "ReissueInvitation": act,
+	invites + "RevokeInvitation":  act,
+	invites + "GetMyInvitation":   read,
 
 	wall + "ListConsents": read,
 

@@ -25,7 +25,7 @@ const (
 	restorePause = 2 * time.Second
 )
 
-// Record is a card, a note, a session or a code as a backup keeps it. Cards and notes stay encrypted.
+// Record is a vault record as a backup stores it. Encrypted records stay encrypted. A removed invitation has no value.
 type Record struct {
 	Key   string `json:"key"`
 	Value []byte `json:"value"`
@@ -43,6 +43,11 @@ func (r Record) IsSession() bool { return strings.HasPrefix(r.Key, sessionPrefix
 // IsCode reports whether it is the hash and state of a one-time code.
 func (r Record) IsCode() bool { return strings.HasPrefix(r.Key, codePrefix) }
 
+// IsInvitation reports whether it is an invitation that has not been removed.
+func (r Record) IsInvitation() bool {
+	return strings.HasPrefix(r.Key, invitationPrefix) && len(r.Value) > 0
+}
+
 // BackUp turns the keys, as TurnFrom does, and has save keep the records, with the number of the key under which the cards
 // are: what was removed before is not among them. Once they are kept, what is left of it in older backups opens for nobody, nor do the
 // cards there; where save fails they open until the next turn. With that, the cards of this one do not open either.
@@ -59,7 +64,9 @@ func (v *Vault) records() (list []Record) {
 	defer v.mu.RUnlock()
 	list = []Record{{Key: codesMarker}}
 	for key, e := range v.mem.entries {
-		if r := (Record{key, e.value}); !e.gone && (r.IsCard() || r.IsNote() || r.IsSession() || r.IsCode()) {
+		r := Record{key, e.value}
+		wanted := r.IsCard() || r.IsNote() || r.IsSession() || r.IsCode() || key == invitationSecretKey || key == invitationCountsKey
+		if wanted && !e.gone || strings.HasPrefix(key, invitationPrefix) {
 			list = append(list, r)
 		}
 	}
@@ -76,6 +83,9 @@ type Restored struct {
 
 	Notes     int `json:"notes"`
 	NotesLost int `json:"notes_lost"` // notes whose key is gone
+
+	Invitations     int `json:"invitations"`
+	InvitationsLost int `json:"invitations_lost"` // invitations whose key is gone; their codes still work
 
 	Codes      int `json:"codes"`       // unused one-time codes that still work
 	CodesSpent int `json:"codes_spent"` // codes spent since the backup, which work only for the key that spent them
@@ -115,6 +125,13 @@ func Restore(ctx context.Context, c Config, log eventlog.Log, records []Record, 
 		for _, w := range since.Withdrawals {
 			if w.Kind == SessionEnded {
 				r.ended[sessionKey(w.Session)] = true
+			} else if w.Kind == InvitationRevoked {
+				r.ended[w.Invitation.key()] = true
+			}
+		}
+		for _, one := range records {
+			if strings.HasPrefix(one.Key, invitationPrefix) && !one.IsInvitation() {
+				r.ended[one.Key] = true
 			}
 		}
 		if err := r.fill(ctx, records); err != nil {
@@ -142,7 +159,7 @@ type restoring struct {
 	v      *Vault
 	roster *logRoster
 	since  Since
-	ended  map[string]bool // keys of sessions
+	ended  map[string]bool // keys of ended sessions and removed invitations
 	to     dayKey
 	from   map[keyID]*dayKey // that cards are under; of those that are gone, one without a secret
 	done   Restored
@@ -202,10 +219,18 @@ func (r *restoring) value(one Record) (value []byte, err error) {
 		return r.card(one)
 	case one.IsSession():
 		return r.session(one)
-	case one.IsCode(), one.Key == codesMarker: // see codes
+	case one.IsCode(), one.Key == codesMarker, strings.HasPrefix(one.Key, invitationPrefix): // see codes
 		return nil, nil
+	case one.Key == invitationSecretKey:
+		secret, _, err := decodeCard(one.Value)
+		if err != nil {
+			return nil, err
+		}
+		return r.reencrypt(one.Key, secret), nil
+	case one.Key == invitationCountsKey:
+		return one.Value, nil
 	}
-	return nil, errors.New("want only cards, notes, sessions and codes")
+	return nil, errors.New("want only cards, notes, sessions, codes and invitations")
 }
 
 // card returns a card or a note, encrypted under the new key.
@@ -218,22 +243,12 @@ func (r *restoring) card(one Record) ([]byte, error) {
 		r.done.LeftOut++
 		return nil, nil
 	}
-	card, under, err := decodeCard(one.Value)
+	card, _, err := decodeCard(one.Value)
 	if err != nil {
 		return nil, err
 	}
-	if r.from[under] == nil {
-		k, err := readKey(r.v.Keys, under.number)
-		if err != nil || k.keyID != under {
-			k = dayKey{}
-		}
-		r.from[under] = &k
-	}
 	card.SetHidden(!at.isNote()) // only its author reads a note
-	var value []byte
-	if from := r.from[under]; from.aead != nil {
-		value = r.v.reseal(one.Key, card, *from, r.to)
-	}
+	value := r.reencrypt(one.Key, card)
 	restored, lost := &r.done.Cards, &r.done.Lost
 	if at.isNote() {
 		restored, lost = &r.done.Notes, &r.done.NotesLost
@@ -244,6 +259,25 @@ func (r *restoring) card(one Record) ([]byte, error) {
 		*restored++
 	}
 	return value, nil
+}
+
+// reencrypt moves the record to the new key and returns it encoded. It returns nil if the record's key is lost.
+func (r *restoring) reencrypt(key string, record *vaultv1.Card) []byte {
+	under, err := idOfKey(record.GetKey())
+	if err != nil {
+		return nil
+	}
+	if r.from[under] == nil {
+		k, err := readKey(r.v.Keys, under.number)
+		if err != nil || k.keyID != under {
+			k = dayKey{}
+		}
+		r.from[under] = &k
+	}
+	if r.from[under].aead == nil {
+		return nil
+	}
+	return r.v.reseal(key, record, *r.from[under], r.to)
 }
 
 func (r *restoring) session(one Record) ([]byte, error) {

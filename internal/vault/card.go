@@ -236,6 +236,7 @@ const (
 	contentTag = "PFV1" // a card, under its own key
 	sealTag    = "PFV2" // that key, under the key of the day
 	noteTag    = "PFV4" // precedes either tag in a note
+	namedTag   = "PFV5" // precedes the record's key and either tag in an invitation or the invitations' secret
 )
 
 // bound returns what a sealed text belongs to, and opens with nothing else: tag, Games, wearer, and a version or the number of a key.
@@ -244,6 +245,8 @@ func (v *Vault) bound(tag string, at slot, n uint64) []byte {
 	var b []byte
 	if at.isNote() {
 		b = append([]byte(noteTag), at.about[:]...)
+	} else if at.name != "" {
+		b = []byte(namedTag + at.name)
 	}
 	b = append(append(b, tag...), at.wearer[:]...)
 	return append(binary.BigEndian.AppendUint64(b, n), v.Games...)

@@ -48,6 +48,10 @@ type Code struct {
 	Issuer     fact.PinID     // the pin that issued it, if the wearer did; retiring that pin voids the code
 	Session    fact.SessionID // the session that issued a CodeDevice
 	Revoked    bool
+
+	Invited    bool          // a CodeGuest that was issued with an invitation
+	Invitation InvitationID  // that invitation; zero if a restore has lost it
+	Joined     fact.WearerID // the wearer that an invitation's code created
 }
 
 // Use names what uses a code up, such as the session that is to be opened or the pin that is to be registered. Whoever
@@ -229,6 +233,9 @@ func (v *Vault) FindCode(ctx context.Context, text string) (Code, error) {
 	if err == nil && v.Void(c) {
 		return Code{}, fmt.Errorf("vault: %s: %w", key, ErrEnded)
 	}
+	if err == nil {
+		err = v.checkInvitation(ctx, key, c)
+	}
 	return c, err
 }
 
@@ -271,7 +278,7 @@ func (v *Vault) UseCode(ctx context.Context, text string, kind CodeKind, by Spen
 		switch {
 		case v.Void(c):
 			return nil, ErrEnded
-		case c.Kind != kind, c.Use != use && c.Use != Use{}:
+		case c.Kind != kind, c.Use != use && c.Use != Use{}, c.Invited && by.Wearer == fact.WearerID{}:
 			return nil, ErrOther
 		case c.Use == use:
 			return nil, nil
@@ -281,6 +288,10 @@ func (v *Vault) UseCode(ctx context.Context, text string, kind CodeKind, by Spen
 		}
 		c.Use = use
 		r.SetUse(use[:])
+		if c.Invited {
+			c.Joined = by.Wearer
+			r.SetJoined(by.Wearer[:])
+		}
 		record, err = proto.Marshal(r)
 		return record, err
 	})
@@ -291,7 +302,9 @@ func (v *Vault) UseCode(ctx context.Context, text string, kind CodeKind, by Spen
 	case v.Void(c): // folded meanwhile
 		err = fmt.Errorf("vault: %s: %w", key, ErrEnded)
 	default:
-		err = v.listSpend(key, record, by, at)
+		if err = v.claimInvitation(ctx, key, c, at); err == nil {
+			err = v.listSpend(key, record, by, at)
+		}
 	}
 	if err != nil {
 		return Code{}, err
@@ -315,7 +328,10 @@ func (c Code) check() error {
 
 func (c Code) message() *vaultv1.Code {
 	b := vaultv1.Code_builder{
-		Kind: vaultv1.CodeKind(c.Kind), Operator: c.Operator, Made: int64(c.Made), Ends: int64(c.Ends),
+		Kind: vaultv1.CodeKind(c.Kind), Operator: c.Operator, Made: int64(c.Made), Ends: int64(c.Ends), Invited: c.Invited,
+	}
+	if c.Invitation != (InvitationID{}) {
+		b.Invitation = c.Invitation[:]
 	}
 	if c.Wearer != (fact.WearerID{}) {
 		b.Wearer = c.Wearer[:]
@@ -336,11 +352,12 @@ func decodeCode(value []byte) (Code, *vaultv1.Code, error) {
 	}
 	c := Code{
 		Kind: CodeKind(r.GetKind()), Operator: strings.Clone(r.GetOperator()), Made: fact.UnixMilli(r.GetMade()), Ends: fact.UnixMilli(r.GetEnds()),
-		Revoked: r.GetRevoked(),
+		Revoked: r.GetRevoked(), Invited: r.GetInvited(),
 	}
 	err := errors.Join(
 		sizedOrNone(c.Wearer[:], r.GetWearer(), "wearer"), sizedOrNone(c.Use[:], r.GetUse(), "use"),
 		sizedOrNone(c.Issuer[:], r.GetIssuer(), "issuer"), sizedOrNone(c.Session[:], r.GetSession(), "session"),
+		sizedOrNone(c.Invitation[:], r.GetInvitation(), "invitation"), sizedOrNone(c.Joined[:], r.GetJoined(), "joined"),
 	)
 	if err == nil {
 		if err = c.check(); err != nil {

@@ -19,9 +19,10 @@ type restoredCode struct {
 	usable  bool // it was unused and not expired in the backup
 	lost    bool // its redemption is missing from the backup's log
 	void    bool
+	revoked bool // a withdrawals list revokes it
 }
 
-// codes returns the code records of the new vault. A void code is stored as revoked, so that it stays void after a second restore
+// codes returns the code and invitation records of the new vault. A void code is stored as revoked, so that it stays void after a second restore
 // whose lists no longer have the reason.
 func (r *restoring) codes(records []Record) ([]update, error) {
 	all, err := r.backedUpCodes(records)
@@ -37,7 +38,10 @@ func (r *restoring) codes(records []Record) ([]update, error) {
 	if err := r.applyListedCodes(all, retired); err != nil {
 		return nil, err
 	}
-	var updates []update
+	updates, err := r.invitations(records, all)
+	if err != nil {
+		return nil, err
+	}
 	for key, c := range all {
 		void := c.void || r.v.Void(c.Code) || retired[c.Issuer] || r.since.Incomplete && c.Kind != CodeGuest
 		switch {
@@ -98,12 +102,13 @@ func (r *restoring) applyListedCodes(all map[string]*restoredCode, retired map[f
 			all[w.Code.key] = c
 		}
 		if w.Kind == CodeRevoked {
-			c.void = true
+			c.void, c.revoked = true, true
 			continue
 		}
 		if c.Use == (Use{}) {
 			c.Use = listed.Use
 			c.message.SetUse(listed.Use[:])
+			c.message.SetJoined(message.GetJoined())
 		}
 		// Two keys can have spent one code, if an earlier restore lacked a list.
 		c.void = c.void || c.Use != listed.Use || retired[w.Pin] || r.roster.Erased(w.Wearer)

@@ -125,7 +125,7 @@ func Opens(v *Vault, w fact.WearerID, record []byte) bool {
 }
 
 // NoteKey returns the key of a note.
-func NoteKey(author, about fact.WearerID) string { return slot{author, about}.key() }
+func NoteKey(author, about fact.WearerID) string { return slot{wearer: author, about: about}.key() }
 
 // NoteRecord returns a note as it is stored.
 func NoteRecord(v *Vault, author, about fact.WearerID) []byte {
@@ -145,7 +145,7 @@ func NoteOpens(v *Vault, author, about fact.WearerID, record []byte) bool {
 			continue
 		}
 		k.number = id.number // what it is called is no secret
-		if _, err := v.openCard(slot{author, about}, r, k); err == nil {
+		if _, err := v.openCard(slot{wearer: author, about: about}, r, k); err == nil {
 			return true
 		}
 	}

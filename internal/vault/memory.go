@@ -15,6 +15,10 @@ const (
 	actPrefix     = "act."
 	cardPrefix    = "card."
 	notePrefix    = "note."
+
+	invitationPrefix    = "invitation."
+	invitationSecretKey = "invitation-secret" //nolint:gosec // the name of a record
+	invitationCountsKey = "invitation-counts"
 )
 
 // memory is the bucket as the watch has brought it. Records stay encoded until they are asked for: there are many.
@@ -32,12 +36,16 @@ type memory struct {
 	need     fact.Seq         // the largest that a gateway folded or answered with
 	answered fact.Seq         // the largest that a gateway answered with
 	unread   map[string]error // records of gateways and of the keys that cannot be read, for which need may be too small
+
+	invitations          map[string]struct{} // without tombstones
+	spentInvitationCodes int64
 }
 
 func newMemory() *memory {
 	return &memory{
 		entries: map[string]entry{}, of: map[fact.WearerID]map[string]struct{}{}, acts: map[string]struct{}{},
 		gateways: map[string]struct{}{}, cards: map[string]struct{}{}, notes: map[string]struct{}{}, unread: map[string]error{},
+		invitations: map[string]struct{}{},
 	}
 }
 
@@ -80,7 +88,7 @@ func (m *memory) set(key string, e entry) {
 
 // index notes, or forgets, whom the record concerns.
 func (m *memory) index(key string, value []byte, there bool) {
-	for prefix, of := range map[string]map[string]struct{}{actPrefix: m.acts, cardPrefix: m.cards, notePrefix: m.notes} {
+	for prefix, of := range map[string]map[string]struct{}{actPrefix: m.acts, cardPrefix: m.cards, notePrefix: m.notes, invitationPrefix: m.invitations} {
 		if !strings.HasPrefix(key, prefix) {
 			continue
 		}
@@ -90,6 +98,7 @@ func (m *memory) index(key string, value []byte, there bool) {
 	}
 	wearer, _, _ := concerns(key, value)
 	if wearer == (fact.WearerID{}) {
+		m.countInvitationCode(key, value, there)
 		return
 	}
 	if m.of[wearer] == nil {
@@ -100,6 +109,20 @@ func (m *memory) index(key string, value []byte, there bool) {
 	}
 	if len(m.of[wearer]) == 0 {
 		delete(m.of, wearer)
+	}
+}
+
+func (m *memory) countInvitationCode(key string, value []byte, there bool) {
+	if !strings.HasPrefix(key, codePrefix) {
+		return
+	}
+	if c, _, err := decodeCode(value); err != nil || c.Joined == (fact.WearerID{}) {
+		return
+	}
+	if there {
+		m.spentInvitationCodes++
+	} else {
+		m.spentInvitationCodes--
 	}
 }
 
@@ -123,6 +146,10 @@ func concerns(key string, value []byte) (wearer fact.WearerID, pin fact.PinID, s
 	case notePrefix:
 		if at, err := slotOf(key); err == nil {
 			wearer = at.wearer
+		}
+	case invitationPrefix:
+		if i, _, err := decodeInvitation(key, value); err == nil {
+			wearer = i.Wearer
 		}
 	}
 	return wearer, pin, session

@@ -21,23 +21,30 @@ const MaxNotes = 512 << 10
 // ErrNotesFull means that a note would exceed MaxNotes.
 var ErrNotesFull = fmt.Errorf("a wearer's notes are limited to %d KiB in total: shorten or delete other notes", MaxNotes>>10)
 
-// slot identifies an encrypted record: a wearer's card, or their note about someone.
+// slot identifies an encrypted record: a wearer's card, their note about someone, an invitation or the invitations' secret.
 type slot struct {
 	wearer fact.WearerID
 	about  fact.WearerID // zero for the card
+	name   string        // the key of an invitation or the secret, which have no wearer
 }
 
 func (s slot) isNote() bool { return s.about != fact.WearerID{} }
 
 func (s slot) key() string {
+	if s.name != "" {
+		return s.name
+	}
 	if !s.isNote() {
 		return cardKey(s.wearer)
 	}
 	return notePrefix + idText(s.wearer) + "." + idText(s.about)
 }
 
-// slotOf parses the key of a card or a note.
+// slotOf parses the key of an encrypted record.
 func slotOf(key string) (s slot, err error) {
+	if key == invitationSecretKey || strings.HasPrefix(key, invitationPrefix) {
+		return slot{name: key}, nil
+	}
 	ids, isNote := strings.CutPrefix(key, notePrefix)
 	if !isNote {
 		err = idOf(s.wearer[:], key, cardPrefix)
@@ -50,9 +57,16 @@ func slotOf(key string) (s slot, err error) {
 	return s, nil
 }
 
-// encrypted returns the keys of all cards and notes.
+// encrypted returns the keys of all encrypted records.
 func (m *memory) encrypted() []string {
-	return slices.AppendSeq(slices.Collect(maps.Keys(m.cards)), maps.Keys(m.notes))
+	var keys []string
+	for _, family := range []map[string]struct{}{m.cards, m.notes, m.invitations} {
+		keys = slices.AppendSeq(keys, maps.Keys(family))
+	}
+	if e := m.entries[invitationSecretKey]; e.revision != 0 && !e.gone {
+		keys = append(keys, invitationSecretKey)
+	}
+	return keys
 }
 
 // orphaned reports whether the slot is a note whose author's card has a tombstone.
@@ -69,7 +83,7 @@ type Note struct {
 
 // Note returns the author's note about a wearer, or "" if there is none. Call Ready first. It may fail with ErrRetry.
 func (v *Vault) Note(author, about fact.WearerID) (string, error) {
-	at := slot{author, about}
+	at := slot{wearer: author, about: about}
 	if !at.isNote() || v.orphaned(at) {
 		return "", nil
 	}
@@ -85,7 +99,7 @@ func (v *Vault) Notes(author fact.WearerID) ([]Note, error) {
 	var notes []Note
 	for _, key := range slices.Sorted(maps.Keys(v.heldOf(author))) {
 		at, err := slotOf(key)
-		if err != nil { // a session, code or act
+		if err != nil || !at.isNote() {
 			continue
 		}
 		text, err := v.Note(author, at.about)
@@ -101,14 +115,14 @@ func (v *Vault) Notes(author fact.WearerID) ([]Note, error) {
 
 // HasNote reports whether the author ever stored a note about the wearer, even if it is now deleted.
 func (v *Vault) HasNote(author, about fact.WearerID) bool {
-	at := slot{author, about}
+	at := slot{wearer: author, about: about}
 	return at.isNote() && v.held(at.key()).revision != 0
 }
 
 // SetNote replaces the author's note about a wearer, and returns once this gateway shows it. Empty text deletes the note. The last write
 // wins. It fails with ErrNotesFull, with ErrEnded if the author was erased, or with ErrRetry.
 func (v *Vault) SetNote(ctx context.Context, author, about fact.WearerID, text string) error {
-	at := slot{author, about}
+	at := slot{wearer: author, about: about}
 	switch {
 	case !at.isNote():
 		return errors.New("vault: note: the friend's id is zero")

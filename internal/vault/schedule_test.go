@@ -160,7 +160,7 @@ func (w *world) any() *node {
 
 func person(i int) fact.WearerID { return fact.WearerID{byte(i + 1)} }
 
-func (w *world) slot(i int) slot { return slot{person(i), w.about} }
+func (w *world) slot(i int) slot { return slot{wearer: person(i), about: w.about} }
 
 // write sets the wearer's card or note.
 func (w *world) write(v *Vault, i int, replaces uint64, text string) (version uint64, err error) {

@@ -5,7 +5,7 @@ import "testing"
 // FuzzSlotOf checks that each slot has exactly one key.
 func FuzzSlotOf(f *testing.F) {
 	for _, key := range []string{
-		cardKey(person(1)), slot{person(1), person(2)}.key(), notePrefix + idText(person(1)), notePrefix + idText(person(1)) + "." + idText([16]byte{}),
+		cardKey(person(1)), slot{wearer: person(1), about: person(2)}.key(), notePrefix + idText(person(1)), notePrefix + idText(person(1)) + "." + idText([16]byte{}),
 		idText(person(1)), "note..", keysKey,
 	} {
 		f.Add(key)

@@ -86,14 +86,19 @@ type Turned struct {
 	Key   uint32 // the number of the one that seals now
 	Cards int    // that were sealed anew
 	Notes int    // that were re-encrypted
+
+	Invitations int // that were re-encrypted
 }
 
 func (t *Turned) count(written []update) {
 	for _, u := range written {
-		if strings.HasPrefix(u.key, notePrefix) {
-			t.Notes++
-		} else {
+		switch r := (Record{Key: u.key, Value: u.value}); {
+		case r.IsCard():
 			t.Cards++
+		case r.IsNote():
+			t.Notes++
+		case r.IsInvitation():
+			t.Invitations++
 		}
 	}
 }
@@ -246,6 +251,11 @@ func (t *turn) buryErased(ctx context.Context) error {
 	}
 	for _, w := range t.v.Roster.AllErased() {
 		if key := cardKey(w); !t.v.held(key).gone {
+			if err := t.v.remove(ctx, key); err != nil {
+				return err
+			}
+		}
+		if key, ok := t.v.invitationKeyOf(w); ok { // it must not be encrypted under the next key
 			if err := t.v.remove(ctx, key); err != nil {
 				return err
 			}
@@ -406,9 +416,12 @@ func (v *Vault) Watch(ctx context.Context) error {
 	return v.watch(ctx)
 }
 
-// Clear ends all sessions, and removes all cards and notes: with the next turn of the keys nobody can open one again.
+// Clear ends all sessions, and removes all cards, notes and invitations: with the next turn of the keys nobody can open one again.
 func (v *Vault) Clear(ctx context.Context, at fact.UnixMilli) (sessions, cards int, err error) {
 	if _, err := v.lookBehind(ctx, keysKey); err != nil { // so that the watch has brought what there is
+		return 0, 0, err
+	}
+	if err := v.saveInvitationCounts(ctx); err != nil {
 		return 0, 0, err
 	}
 	v.mu.RLock()

@@ -1,5 +1,5 @@
-// Package vault keeps what the log must not hold and all gateways share: cards, private notes, sessions, one-time codes, acts that
-// wait, and what each gateway says of itself. It is a key-value bucket of JetStream, the same in one process and in a cluster.
+// Package vault keeps what the log must not hold and all gateways share: cards, private notes, invitations, sessions, one-time
+// codes, acts that wait, and what each gateway says of itself. It is a key-value bucket of JetStream, the same in one process and in a cluster.
 //
 // The rules by which it is written, each of which something breaks without:
 //
@@ -31,6 +31,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/nats-io/nats.go"
@@ -106,6 +107,8 @@ type Vault struct {
 	taking    sync.Mutex    // held by who takes or drops keys
 	spends    sync.Map      // the set of listedSpend
 	due       chan struct{} // holds a token while a report does not wait for its second: keys have turned, or somebody looks behind it
+
+	spentInvitationCodes atomic.Int64 // a copy of the count in mem
 
 	mu       sync.RWMutex
 	own      instance

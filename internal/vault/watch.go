@@ -191,6 +191,7 @@ func (v *Vault) reach(mem *memory) {
 			v.suspect(key, e)
 		}
 	}
+	v.spentInvitationCodes.Store(mem.spentInvitationCodes)
 	v.own.prove(mem.exact)
 	close(v.moved)
 	v.moved = make(chan struct{})

@@ -32,6 +32,8 @@ const (
 	Unblocked    WithdrawalKind = "unblocked"
 	CodeSpent    WithdrawalKind = "spent"
 	CodeRevoked  WithdrawalKind = "revoked"
+
+	InvitationRevoked WithdrawalKind = "uninvited"
 )
 
 // Withdrawal is what must not come back, whatever backup a restore begins with: a line of JSON. Sequences are those of its
@@ -51,6 +53,8 @@ type Withdrawal struct {
 	// A CodeSpent also has the Pin that spent the code. If that created a wearer, it has the Wearer and the Join.
 	Code ListedCode `json:"code,omitzero"` // of CodeSpent and CodeRevoked
 	Join Join       `json:"join,omitzero"`
+
+	Invitation InvitationID `json:"invitation,omitzero"` // of InvitationRevoked
 }
 
 // maxLine bounds a line of a list of withdrawals, in bytes.
@@ -244,6 +248,8 @@ var withdrawalFields = map[WithdrawalKind]struct{ must, may []string }{
 	Unblocked:    {must: []string{"wearer", "other", "after"}},
 	CodeSpent:    {must: []string{"code", "pin"}, may: []string{"wearer", "join"}},
 	CodeRevoked:  {must: []string{"code"}},
+
+	InvitationRevoked: {must: []string{"invitation"}},
 }
 
 // check returns an error unless the withdrawal has the fields of its kind, and no others.
@@ -258,7 +264,7 @@ func (w Withdrawal) check() error {
 	for name, has := range map[string]bool{
 		"wearer": w.Wearer != fact.WearerID{}, "other": w.Other != fact.WearerID{}, "pin": w.Pin != fact.PinID{}, "counter": w.Counter != 0,
 		"reason": w.Reason != 0, "session": w.Session != fact.SessionID{}, "after": w.After != 0,
-		"code": w.Code != ListedCode{}, "join": w.Join != Join{},
+		"code": w.Code != ListedCode{}, "join": w.Join != Join{}, "invitation": w.Invitation != InvitationID{},
 	} {
 		switch must := slices.Contains(fields.must, name); {
 		case must && !has:

@@ -175,7 +175,7 @@ func printBackup(s *cmdutil.Env, b backup.Taken) error {
 	if s.Output == "json" {
 		return s.PrintJSON(map[string]any{
 			"folder": b.Folder, "games": m.Games, "epoch": m.Epoch, "last_seq": m.Last, "added": b.Facts, "cards": b.Cards, "sessions": b.Sessions, "key": m.Key,
-			"notes": b.Notes, "repaired": append([]string{}, b.Repaired...),
+			"notes": b.Notes, "invitations": b.Invitations, "repaired": append([]string{}, b.Repaired...),
 		})
 	}
 	w := tabwriter.NewWriter(s.Stdout, 0, 0, 2, ' ', 0)
@@ -185,6 +185,9 @@ func printBackup(s *cmdutil.Env, b backup.Taken) error {
 	fmt.Fprintf(w, "vault\t%d cards, encrypted with key %d, and %d sessions\n", b.Cards, m.Key, b.Sessions)
 	if b.Notes > 0 {
 		fmt.Fprintf(w, "notes\t%d, encrypted with the same key\n", b.Notes)
+	}
+	if b.Invitations > 0 {
+		fmt.Fprintf(w, "invitations\t%d, encrypted with the same key\n", b.Invitations)
 	}
 	for _, name := range b.Repaired {
 		fmt.Fprintf(w, "repaired\t%s\n", name)

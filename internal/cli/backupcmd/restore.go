@@ -101,8 +101,8 @@ func (c *RestoreCommand) Run(s *cmdutil.Env) error {
 		if err := c.keepLists(s); err != nil {
 			return fmt.Errorf("the restore is complete, but its withdrawals lists were not copied, so keep them until the next backup: %w", err)
 		}
-		if lost := done.Vault.Lost + done.Vault.NotesLost; lost > 0 {
-			s.Logger.Warn("cards or notes were not restored because their key is missing: if it has a copy, restore again into an empty log with --key-copy",
+		if lost := done.Vault.Lost + done.Vault.NotesLost + done.Vault.InvitationsLost; lost > 0 {
+			s.Logger.Warn("cards, notes or invitations were not restored because their key is missing: if it has a copy, restore again into an empty log with --key-copy",
 				"lost", lost, "key", from.Key)
 		}
 		// A new data directory has no record of the backup disk. A cluster's record survives in its secrets directory.
@@ -198,6 +198,12 @@ func (c *RestoreCommand) print(s *cmdutil.Env, done backup.Result, took time.Dur
 	fmt.Fprintf(w, "cards\t%d, hidden until their owners save them again; %d lost because their key is missing\n", done.Vault.Cards, done.Vault.Lost)
 	if v := done.Vault; v.Notes+v.NotesLost > 0 {
 		fmt.Fprintf(w, "notes\t%d restored; %d lost because their key was destroyed\n", v.Notes, v.NotesLost)
+	}
+	if v := done.Vault; v.InvitationsLost > 0 {
+		fmt.Fprintf(w, "invitations\t%d restored; %d lost their details because the key is missing: repeat pinfold admin invite with the same --out\n",
+			v.Invitations, v.InvitationsLost)
+	} else if v.Invitations > 0 {
+		fmt.Fprintf(w, "invitations\t%d restored\n", v.Invitations)
 	}
 	fmt.Fprintf(w, "sessions\t%d\n", done.Vault.Sessions)
 	if v := done.Vault; v.CodesNotStored {

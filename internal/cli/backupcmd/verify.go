@@ -57,6 +57,7 @@ func printVerifiedBackup(s *cmdutil.Env, v backup.Verified) error {
 		return s.PrintJSON(map[string]any{
 			"folder": v.Folder, "games": v.Games, "epoch": v.Epoch, "time_ms": v.Time, "files": len(v.Files), "last_seq": v.Last, "verdict": v.Report.Verdict,
 			"cards": v.Cards, "notes": v.Notes, "sessions": v.Sessions, "key": v.Key, "keys": append([]vault.KeyCheck{}, v.Keys...),
+			"invitations": v.Invitations,
 		})
 	}
 	w := tabwriter.NewWriter(s.Stdout, 0, 0, 2, ' ', 0)
@@ -67,14 +68,19 @@ func printVerifiedBackup(s *cmdutil.Env, v backup.Verified) error {
 	fmt.Fprintf(w, "facts\t%d\n", v.Last)
 	fmt.Fprintf(w, "audit\t%s\n", v.Report.Verdict)
 	fmt.Fprintf(w, "vault\t%d cards, %d notes and %d sessions\n", v.Cards, v.Notes, v.Sessions)
+	encrypted := "cards and notes"
+	if v.Invitations > 0 {
+		fmt.Fprintf(w, "invitations\t%d\n", v.Invitations)
+		encrypted = "cards, notes and invitations"
+	}
 	if len(v.Keys) == 0 {
 		fmt.Fprintf(w, "key %d\tnot checked: give --data, --secrets or --key-copy\n", v.Key)
 	}
 	for _, k := range v.Keys {
 		if k.Undecryptable > 0 {
-			fmt.Fprintf(w, "key %d\t%s CANNOT decrypt %d of %d cards and notes\n", v.Key, k.Dir, k.Undecryptable, k.Decryptable+k.Undecryptable)
+			fmt.Fprintf(w, "key %d\t%s CANNOT decrypt %d of %d %s\n", v.Key, k.Dir, k.Undecryptable, k.Decryptable+k.Undecryptable, encrypted)
 		} else {
-			fmt.Fprintf(w, "key %d\t%s can decrypt all cards and notes\n", v.Key, k.Dir)
+			fmt.Fprintf(w, "key %d\t%s can decrypt all %s\n", v.Key, k.Dir, encrypted)
 		}
 	}
 	return w.Flush()

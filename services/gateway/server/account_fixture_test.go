@@ -108,6 +108,8 @@ func (c alternating) call(ctx context.Context, method string, request any) (prot
 	var service any = a.gatewayService
 	if strings.Contains(method, "AccountService") {
 		service = a.accounts
+	} else if strings.Contains(method, "InvitationService") {
+		service = a.invitations
 	}
 	out := reflect.ValueOf(service).MethodByName(path.Base(method)).Call([]reflect.Value{reflect.ValueOf(gate.WithCaller(ctx, caller)), reflect.ValueOf(request)})
 	err, _ = out[1].Interface().(error)

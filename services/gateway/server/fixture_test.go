@@ -17,6 +17,7 @@ import (
 	"pinfold/services/gateway/internal/auth"
 	"pinfold/services/gateway/internal/backend"
 	"pinfold/services/gateway/internal/gatewaytest"
+	"pinfold/services/gateway/internal/invitationapi"
 	"pinfold/services/gateway/internal/operatorapi"
 )
 
@@ -25,7 +26,8 @@ type testGateway struct {
 	*components
 	*gatewayService
 	*operatorapi.Handler
-	accounts *accountapi.Handler
+	accounts    *accountapi.Handler
+	invitations *invitationapi.Handler
 }
 
 // startGateway assembles a gateway and runs its fold and committer. With withVault it also runs a vault.
@@ -58,7 +60,7 @@ func startGateway(t testing.TB, log eventlog.Log, change ...func(*Config)) *test
 	if p.vault != nil {
 		gatewaytest.Go(t, p.vault.Run)
 	}
-	return &testGateway{p, api.gateway, newOperatorAPI(p, api.gateway.progressHandler, nil, nil), api.accounts}
+	return &testGateway{p, api.gateway, newOperatorAPI(p, api.gateway.progressHandler, nil, nil), api.accounts, api.invitations}
 }
 
 // withVault starts a NATS server and creates secrets. All gateways that use the returned option share one vault.

@@ -10,6 +10,7 @@ import (
 	"pinfold/services/gateway/internal/deliveryapi"
 	"pinfold/services/gateway/internal/exportapi"
 	"pinfold/services/gateway/internal/friendapi"
+	"pinfold/services/gateway/internal/invitationapi"
 	"pinfold/services/gateway/internal/operatorapi"
 	"pinfold/services/gateway/internal/pinorigin"
 	"pinfold/services/gateway/internal/progressapi"
@@ -48,6 +49,8 @@ type wearerAPI struct {
 	accounts *accountapi.Handler
 	notes    *friendapi.NoteHandler
 	qr       *qrapi.Handler
+
+	invitations *invitationapi.Handler
 }
 
 func newWearerAPI(p *components, registration pinorigin.RegistrationFunc) wearerAPI {
@@ -75,12 +78,14 @@ func newWearerAPI(p *components, registration pinorigin.RegistrationFunc) wearer
 			Callers: p.callers, Vault: p.vault, Auth: p.auth, Codes: codes,
 		}),
 	}
+	invitations := invitationapi.New(invitationapi.Options{Now: c.Now, Logger: c.Logger, Barrier: p.barrier, Vault: p.vault})
 	g.exportHandler = exportapi.New(exportapi.Options{
 		Games: c.Games, Epoch: p.epoch, Now: c.Now, Barrier: p.barrier, Tap: p.services.Tap, Vault: p.vault, Auth: p.auth,
 		Actions: g.actionHandler, Cards: g.cardHandler, Friends: g.friendHandler, Progress: g.progressHandler, Sessions: g.sessionHandler,
+		Invitations: invitations,
 	})
 	return wearerAPI{
-		gateway: g,
+		gateway: g, invitations: invitations,
 		accounts: accountapi.New(accountapi.Options{
 			Games: c.Games, Now: c.Now, GuestPins: c.Sessions.GuestPins, Barrier: p.barrier, Roster: p.roster, Callers: p.callers,
 			Vault: p.vault, Auth: p.auth, Codes: codes, Withdrawals: p.withdrawals, Origins: origins,

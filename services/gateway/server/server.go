@@ -98,6 +98,7 @@ func runUntilDamaged(ctx context.Context, c Config) error {
 				gatewayv1.RegisterQRServiceServer(s, api.qr)
 				gatewayv1.RegisterAccountServiceServer(s, api.accounts)
 				gatewayv1.RegisterNoteServiceServer(s, api.notes)
+				gatewayv1.RegisterInvitationServiceServer(s, api.invitations)
 			},
 			Ready: func() error {
 				authenticator.AwaitVault()

@@ -488,14 +488,15 @@ func (b0 Key_builder) Build() *Key {
 
 // Card is the record card.<wearer>. Where it was removed, the wearer was erased, and there never will be one again.
 type Card struct {
-	state                protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Version   uint64                 `protobuf:"varint,1,opt,name=version,proto3"`
-	xxx_hidden_Key       *Key                   `protobuf:"bytes,2,opt,name=key,proto3"`
-	xxx_hidden_SealedKey []byte                 `protobuf:"bytes,3,opt,name=sealed_key,json=sealedKey,proto3"`
-	xxx_hidden_Content   []byte                 `protobuf:"bytes,4,opt,name=content,proto3"`
-	xxx_hidden_Hidden    bool                   `protobuf:"varint,5,opt,name=hidden,proto3"`
-	unknownFields        protoimpl.UnknownFields
-	sizeCache            protoimpl.SizeCache
+	state                 protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Version    uint64                 `protobuf:"varint,1,opt,name=version,proto3"`
+	xxx_hidden_Key        *Key                   `protobuf:"bytes,2,opt,name=key,proto3"`
+	xxx_hidden_SealedKey  []byte                 `protobuf:"bytes,3,opt,name=sealed_key,json=sealedKey,proto3"`
+	xxx_hidden_Content    []byte                 `protobuf:"bytes,4,opt,name=content,proto3"`
+	xxx_hidden_Hidden     bool                   `protobuf:"varint,5,opt,name=hidden,proto3"`
+	xxx_hidden_Invitation *Invitation            `protobuf:"bytes,6,opt,name=invitation,proto3"`
+	unknownFields         protoimpl.UnknownFields
+	sizeCache             protoimpl.SizeCache
 }
 
 func (x *Card) Reset() {
@@ -558,6 +559,13 @@ func (x *Card) GetHidden() bool {
 	return false
 }
 
+func (x *Card) GetInvitation() *Invitation {
+	if x != nil {
+		return x.xxx_hidden_Invitation
+	}
+	return nil
+}
+
 func (x *Card) SetVersion(v uint64) {
 	x.xxx_hidden_Version = v
 }
@@ -584,6 +592,10 @@ func (x *Card) SetHidden(v bool) {
 	x.xxx_hidden_Hidden = v
 }
 
+func (x *Card) SetInvitation(v *Invitation) {
+	x.xxx_hidden_Invitation = v
+}
+
 func (x *Card) HasKey() bool {
 	if x == nil {
 		return false
@@ -591,8 +603,19 @@ func (x *Card) HasKey() bool {
 	return x.xxx_hidden_Key != nil
 }
 
+func (x *Card) HasInvitation() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Invitation != nil
+}
+
 func (x *Card) ClearKey() {
 	x.xxx_hidden_Key = nil
+}
+
+func (x *Card) ClearInvitation() {
+	x.xxx_hidden_Invitation = nil
 }
 
 type Card_builder struct {
@@ -607,6 +630,8 @@ type Card_builder struct {
 	Content   []byte
 	// It came back from a backup, and is shown to nobody until the wearer sets it again.
 	Hidden bool
+	// Set only in the record invitation.<id>, whose content is a pinfold.gateway.v1.Attendee.
+	Invitation *Invitation
 }
 
 func (b0 Card_builder) Build() *Card {
@@ -618,6 +643,188 @@ func (b0 Card_builder) Build() *Card {
 	x.xxx_hidden_SealedKey = b.SealedKey
 	x.xxx_hidden_Content = b.Content
 	x.xxx_hidden_Hidden = b.Hidden
+	x.xxx_hidden_Invitation = b.Invitation
+	return m0
+}
+
+// Invitation is the unencrypted part of an invitation.
+type Invitation struct {
+	state              protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Code    []byte                 `protobuf:"bytes,1,opt,name=code,proto3"`
+	xxx_hidden_Wearer  []byte                 `protobuf:"bytes,2,opt,name=wearer,proto3"`
+	xxx_hidden_Made    int64                  `protobuf:"varint,3,opt,name=made,proto3"`
+	xxx_hidden_Claimed int64                  `protobuf:"varint,4,opt,name=claimed,proto3"`
+	unknownFields      protoimpl.UnknownFields
+	sizeCache          protoimpl.SizeCache
+}
+
+func (x *Invitation) Reset() {
+	*x = Invitation{}
+	mi := &file_pinfold_vault_v1_vault_proto_msgTypes[4]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Invitation) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Invitation) ProtoMessage() {}
+
+func (x *Invitation) ProtoReflect() protoreflect.Message {
+	mi := &file_pinfold_vault_v1_vault_proto_msgTypes[4]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *Invitation) GetCode() []byte {
+	if x != nil {
+		return x.xxx_hidden_Code
+	}
+	return nil
+}
+
+func (x *Invitation) GetWearer() []byte {
+	if x != nil {
+		return x.xxx_hidden_Wearer
+	}
+	return nil
+}
+
+func (x *Invitation) GetMade() int64 {
+	if x != nil {
+		return x.xxx_hidden_Made
+	}
+	return 0
+}
+
+func (x *Invitation) GetClaimed() int64 {
+	if x != nil {
+		return x.xxx_hidden_Claimed
+	}
+	return 0
+}
+
+func (x *Invitation) SetCode(v []byte) {
+	if v == nil {
+		v = []byte{}
+	}
+	x.xxx_hidden_Code = v
+}
+
+func (x *Invitation) SetWearer(v []byte) {
+	if v == nil {
+		v = []byte{}
+	}
+	x.xxx_hidden_Wearer = v
+}
+
+func (x *Invitation) SetMade(v int64) {
+	x.xxx_hidden_Made = v
+}
+
+func (x *Invitation) SetClaimed(v int64) {
+	x.xxx_hidden_Claimed = v
+}
+
+type Invitation_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// The hash of the current join code, as in the key of that code's record. 16 bytes.
+	Code []byte
+	// The wearer who claimed the invitation, 16 bytes. Empty until someone does.
+	Wearer []byte
+	Made   int64
+	// When the wearer last tried to join.
+	Claimed int64
+}
+
+func (b0 Invitation_builder) Build() *Invitation {
+	m0 := &Invitation{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Code = b.Code
+	x.xxx_hidden_Wearer = b.Wearer
+	x.xxx_hidden_Made = b.Made
+	x.xxx_hidden_Claimed = b.Claimed
+	return m0
+}
+
+// InvitationCounts is the record invitation-counts, which is written when the Games are finished and the invitations are removed.
+type InvitationCounts struct {
+	state              protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Invited uint32                 `protobuf:"varint,1,opt,name=invited,proto3"`
+	xxx_hidden_Joined  uint32                 `protobuf:"varint,2,opt,name=joined,proto3"`
+	unknownFields      protoimpl.UnknownFields
+	sizeCache          protoimpl.SizeCache
+}
+
+func (x *InvitationCounts) Reset() {
+	*x = InvitationCounts{}
+	mi := &file_pinfold_vault_v1_vault_proto_msgTypes[5]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *InvitationCounts) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*InvitationCounts) ProtoMessage() {}
+
+func (x *InvitationCounts) ProtoReflect() protoreflect.Message {
+	mi := &file_pinfold_vault_v1_vault_proto_msgTypes[5]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *InvitationCounts) GetInvited() uint32 {
+	if x != nil {
+		return x.xxx_hidden_Invited
+	}
+	return 0
+}
+
+func (x *InvitationCounts) GetJoined() uint32 {
+	if x != nil {
+		return x.xxx_hidden_Joined
+	}
+	return 0
+}
+
+func (x *InvitationCounts) SetInvited(v uint32) {
+	x.xxx_hidden_Invited = v
+}
+
+func (x *InvitationCounts) SetJoined(v uint32) {
+	x.xxx_hidden_Joined = v
+}
+
+type InvitationCounts_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	Invited uint32
+	Joined  uint32
+}
+
+func (b0 InvitationCounts_builder) Build() *InvitationCounts {
+	m0 := &InvitationCounts{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Invited = b.Invited
+	x.xxx_hidden_Joined = b.Joined
 	return m0
 }
 
@@ -631,7 +838,7 @@ type Turn struct {
 
 func (x *Turn) Reset() {
 	*x = Turn{}
-	mi := &file_pinfold_vault_v1_vault_proto_msgTypes[4]
+	mi := &file_pinfold_vault_v1_vault_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -643,7 +850,7 @@ func (x *Turn) String() string {
 func (*Turn) ProtoMessage() {}
 
 func (x *Turn) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_vault_v1_vault_proto_msgTypes[4]
+	mi := &file_pinfold_vault_v1_vault_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -698,7 +905,7 @@ type Session struct {
 
 func (x *Session) Reset() {
 	*x = Session{}
-	mi := &file_pinfold_vault_v1_vault_proto_msgTypes[5]
+	mi := &file_pinfold_vault_v1_vault_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -710,7 +917,7 @@ func (x *Session) String() string {
 func (*Session) ProtoMessage() {}
 
 func (x *Session) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_vault_v1_vault_proto_msgTypes[5]
+	mi := &file_pinfold_vault_v1_vault_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -838,7 +1045,7 @@ type Renewal struct {
 
 func (x *Renewal) Reset() {
 	*x = Renewal{}
-	mi := &file_pinfold_vault_v1_vault_proto_msgTypes[6]
+	mi := &file_pinfold_vault_v1_vault_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -850,7 +1057,7 @@ func (x *Renewal) String() string {
 func (*Renewal) ProtoMessage() {}
 
 func (x *Renewal) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_vault_v1_vault_proto_msgTypes[6]
+	mi := &file_pinfold_vault_v1_vault_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -905,23 +1112,26 @@ func (b0 Renewal_builder) Build() *Renewal {
 
 // Code is the record code.<hash> of a one-time code.
 type Code struct {
-	state               protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Kind     CodeKind               `protobuf:"varint,1,opt,name=kind,proto3,enum=pinfold.vault.v1.CodeKind"`
-	xxx_hidden_Wearer   []byte                 `protobuf:"bytes,2,opt,name=wearer,proto3"`
-	xxx_hidden_Operator string                 `protobuf:"bytes,3,opt,name=operator,proto3"`
-	xxx_hidden_Made     int64                  `protobuf:"varint,4,opt,name=made,proto3"`
-	xxx_hidden_Ends     int64                  `protobuf:"varint,5,opt,name=ends,proto3"`
-	xxx_hidden_Use      []byte                 `protobuf:"bytes,6,opt,name=use,proto3"`
-	xxx_hidden_Issuer   []byte                 `protobuf:"bytes,7,opt,name=issuer,proto3"`
-	xxx_hidden_Session  []byte                 `protobuf:"bytes,8,opt,name=session,proto3"`
-	xxx_hidden_Revoked  bool                   `protobuf:"varint,9,opt,name=revoked,proto3"`
-	unknownFields       protoimpl.UnknownFields
-	sizeCache           protoimpl.SizeCache
+	state                 protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Kind       CodeKind               `protobuf:"varint,1,opt,name=kind,proto3,enum=pinfold.vault.v1.CodeKind"`
+	xxx_hidden_Wearer     []byte                 `protobuf:"bytes,2,opt,name=wearer,proto3"`
+	xxx_hidden_Operator   string                 `protobuf:"bytes,3,opt,name=operator,proto3"`
+	xxx_hidden_Made       int64                  `protobuf:"varint,4,opt,name=made,proto3"`
+	xxx_hidden_Ends       int64                  `protobuf:"varint,5,opt,name=ends,proto3"`
+	xxx_hidden_Use        []byte                 `protobuf:"bytes,6,opt,name=use,proto3"`
+	xxx_hidden_Issuer     []byte                 `protobuf:"bytes,7,opt,name=issuer,proto3"`
+	xxx_hidden_Session    []byte                 `protobuf:"bytes,8,opt,name=session,proto3"`
+	xxx_hidden_Revoked    bool                   `protobuf:"varint,9,opt,name=revoked,proto3"`
+	xxx_hidden_Invited    bool                   `protobuf:"varint,10,opt,name=invited,proto3"`
+	xxx_hidden_Invitation []byte                 `protobuf:"bytes,11,opt,name=invitation,proto3"`
+	xxx_hidden_Joined     []byte                 `protobuf:"bytes,12,opt,name=joined,proto3"`
+	unknownFields         protoimpl.UnknownFields
+	sizeCache             protoimpl.SizeCache
 }
 
 func (x *Code) Reset() {
 	*x = Code{}
-	mi := &file_pinfold_vault_v1_vault_proto_msgTypes[7]
+	mi := &file_pinfold_vault_v1_vault_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -933,7 +1143,7 @@ func (x *Code) String() string {
 func (*Code) ProtoMessage() {}
 
 func (x *Code) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_vault_v1_vault_proto_msgTypes[7]
+	mi := &file_pinfold_vault_v1_vault_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1007,6 +1217,27 @@ func (x *Code) GetRevoked() bool {
 	return false
 }
 
+func (x *Code) GetInvited() bool {
+	if x != nil {
+		return x.xxx_hidden_Invited
+	}
+	return false
+}
+
+func (x *Code) GetInvitation() []byte {
+	if x != nil {
+		return x.xxx_hidden_Invitation
+	}
+	return nil
+}
+
+func (x *Code) GetJoined() []byte {
+	if x != nil {
+		return x.xxx_hidden_Joined
+	}
+	return nil
+}
+
 func (x *Code) SetKind(v CodeKind) {
 	x.xxx_hidden_Kind = v
 }
@@ -1055,6 +1286,24 @@ func (x *Code) SetRevoked(v bool) {
 	x.xxx_hidden_Revoked = v
 }
 
+func (x *Code) SetInvited(v bool) {
+	x.xxx_hidden_Invited = v
+}
+
+func (x *Code) SetInvitation(v []byte) {
+	if v == nil {
+		v = []byte{}
+	}
+	x.xxx_hidden_Invitation = v
+}
+
+func (x *Code) SetJoined(v []byte) {
+	if v == nil {
+		v = []byte{}
+	}
+	x.xxx_hidden_Joined = v
+}
+
 type Code_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
@@ -1073,6 +1322,12 @@ type Code_builder struct {
 	Session []byte
 	// The record of a revoked code is kept, because it counts towards the wearer's daily limit.
 	Revoked bool
+	// The code is an invitation's join code, which --guest-pins does not limit.
+	Invited bool
+	// The id of that invitation, 16 bytes. Empty if a restore has lost the invitation.
+	Invitation []byte
+	// The wearer that an invitation's code created, 16 bytes.
+	Joined []byte
 }
 
 func (b0 Code_builder) Build() *Code {
@@ -1088,6 +1343,9 @@ func (b0 Code_builder) Build() *Code {
 	x.xxx_hidden_Issuer = b.Issuer
 	x.xxx_hidden_Session = b.Session
 	x.xxx_hidden_Revoked = b.Revoked
+	x.xxx_hidden_Invited = b.Invited
+	x.xxx_hidden_Invitation = b.Invitation
+	x.xxx_hidden_Joined = b.Joined
 	return m0
 }
 
@@ -1106,7 +1364,7 @@ type Act struct {
 
 func (x *Act) Reset() {
 	*x = Act{}
-	mi := &file_pinfold_vault_v1_vault_proto_msgTypes[8]
+	mi := &file_pinfold_vault_v1_vault_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1118,7 +1376,7 @@ func (x *Act) String() string {
 func (*Act) ProtoMessage() {}
 
 func (x *Act) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_vault_v1_vault_proto_msgTypes[8]
+	mi := &file_pinfold_vault_v1_vault_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1248,14 +1506,26 @@ const file_pinfold_vault_v1_vault_proto_rawDesc = "" +
 	"\x03log\x18\x03 \x01(\x04R\x03log\"1\n" +
 	"\x03Key\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\rR\x06number\x12\x12\n" +
-	"\x04hash\x18\x02 \x01(\fR\x04hash\"\x9a\x01\n" +
+	"\x04hash\x18\x02 \x01(\fR\x04hash\"\xd8\x01\n" +
 	"\x04Card\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\x04R\aversion\x12'\n" +
 	"\x03key\x18\x02 \x01(\v2\x15.pinfold.vault.v1.KeyR\x03key\x12\x1d\n" +
 	"\n" +
 	"sealed_key\x18\x03 \x01(\fR\tsealedKey\x12\x18\n" +
 	"\acontent\x18\x04 \x01(\fR\acontent\x12\x16\n" +
-	"\x06hidden\x18\x05 \x01(\bR\x06hidden\"\x18\n" +
+	"\x06hidden\x18\x05 \x01(\bR\x06hidden\x12<\n" +
+	"\n" +
+	"invitation\x18\x06 \x01(\v2\x1c.pinfold.vault.v1.InvitationR\n" +
+	"invitation\"f\n" +
+	"\n" +
+	"Invitation\x12\x12\n" +
+	"\x04code\x18\x01 \x01(\fR\x04code\x12\x16\n" +
+	"\x06wearer\x18\x02 \x01(\fR\x06wearer\x12\x12\n" +
+	"\x04made\x18\x03 \x01(\x03R\x04made\x12\x18\n" +
+	"\aclaimed\x18\x04 \x01(\x03R\aclaimed\"D\n" +
+	"\x10InvitationCounts\x12\x18\n" +
+	"\ainvited\x18\x01 \x01(\rR\ainvited\x12\x16\n" +
+	"\x06joined\x18\x02 \x01(\rR\x06joined\"\x18\n" +
 	"\x04Turn\x12\x10\n" +
 	"\x03run\x18\x01 \x01(\fR\x03run\"\xb2\x01\n" +
 	"\aSession\x12\x16\n" +
@@ -1269,7 +1539,7 @@ const file_pinfold_vault_v1_vault_proto_rawDesc = "" +
 	"\brenewals\x18\x06 \x03(\v2\x19.pinfold.vault.v1.RenewalR\brenewals\"5\n" +
 	"\aRenewal\x12\x16\n" +
 	"\x06random\x18\x01 \x01(\fR\x06random\x12\x12\n" +
-	"\x04time\x18\x02 \x01(\x03R\x04time\"\xf0\x01\n" +
+	"\x04time\x18\x02 \x01(\x03R\x04time\"\xc2\x02\n" +
 	"\x04Code\x12.\n" +
 	"\x04kind\x18\x01 \x01(\x0e2\x1a.pinfold.vault.v1.CodeKindR\x04kind\x12\x16\n" +
 	"\x06wearer\x18\x02 \x01(\fR\x06wearer\x12\x1a\n" +
@@ -1279,7 +1549,13 @@ const file_pinfold_vault_v1_vault_proto_rawDesc = "" +
 	"\x03use\x18\x06 \x01(\fR\x03use\x12\x16\n" +
 	"\x06issuer\x18\a \x01(\fR\x06issuer\x12\x18\n" +
 	"\asession\x18\b \x01(\fR\asession\x12\x18\n" +
-	"\arevoked\x18\t \x01(\bR\arevoked\"\xc2\x01\n" +
+	"\arevoked\x18\t \x01(\bR\arevoked\x12\x18\n" +
+	"\ainvited\x18\n" +
+	" \x01(\bR\ainvited\x12\x1e\n" +
+	"\n" +
+	"invitation\x18\v \x01(\fR\n" +
+	"invitation\x12\x16\n" +
+	"\x06joined\x18\f \x01(\fR\x06joined\"\xc2\x01\n" +
 	"\x03Act\x12\x16\n" +
 	"\x06wearer\x18\x01 \x01(\fR\x06wearer\x12\x18\n" +
 	"\asession\x18\x02 \x01(\fR\asession\x12-\n" +
@@ -1314,33 +1590,36 @@ const file_pinfold_vault_v1_vault_proto_rawDesc = "" +
 	"\x0eACT_STATE_DONE\x10\x04B(Z&pinfold/proto/pinfold/vault/v1;vaultv1b\x06proto3"
 
 var file_pinfold_vault_v1_vault_proto_enumTypes = make([]protoimpl.EnumInfo, 3)
-var file_pinfold_vault_v1_vault_proto_msgTypes = make([]protoimpl.MessageInfo, 9)
+var file_pinfold_vault_v1_vault_proto_msgTypes = make([]protoimpl.MessageInfo, 11)
 var file_pinfold_vault_v1_vault_proto_goTypes = []any{
-	(CodeKind)(0),   // 0: pinfold.vault.v1.CodeKind
-	(ActKind)(0),    // 1: pinfold.vault.v1.ActKind
-	(ActState)(0),   // 2: pinfold.vault.v1.ActState
-	(*Gateway)(nil), // 3: pinfold.vault.v1.Gateway
-	(*Keys)(nil),    // 4: pinfold.vault.v1.Keys
-	(*Key)(nil),     // 5: pinfold.vault.v1.Key
-	(*Card)(nil),    // 6: pinfold.vault.v1.Card
-	(*Turn)(nil),    // 7: pinfold.vault.v1.Turn
-	(*Session)(nil), // 8: pinfold.vault.v1.Session
-	(*Renewal)(nil), // 9: pinfold.vault.v1.Renewal
-	(*Code)(nil),    // 10: pinfold.vault.v1.Code
-	(*Act)(nil),     // 11: pinfold.vault.v1.Act
+	(CodeKind)(0),            // 0: pinfold.vault.v1.CodeKind
+	(ActKind)(0),             // 1: pinfold.vault.v1.ActKind
+	(ActState)(0),            // 2: pinfold.vault.v1.ActState
+	(*Gateway)(nil),          // 3: pinfold.vault.v1.Gateway
+	(*Keys)(nil),             // 4: pinfold.vault.v1.Keys
+	(*Key)(nil),              // 5: pinfold.vault.v1.Key
+	(*Card)(nil),             // 6: pinfold.vault.v1.Card
+	(*Invitation)(nil),       // 7: pinfold.vault.v1.Invitation
+	(*InvitationCounts)(nil), // 8: pinfold.vault.v1.InvitationCounts
+	(*Turn)(nil),             // 9: pinfold.vault.v1.Turn
+	(*Session)(nil),          // 10: pinfold.vault.v1.Session
+	(*Renewal)(nil),          // 11: pinfold.vault.v1.Renewal
+	(*Code)(nil),             // 12: pinfold.vault.v1.Code
+	(*Act)(nil),              // 13: pinfold.vault.v1.Act
 }
 var file_pinfold_vault_v1_vault_proto_depIdxs = []int32{
-	5, // 0: pinfold.vault.v1.Keys.living:type_name -> pinfold.vault.v1.Key
-	5, // 1: pinfold.vault.v1.Card.key:type_name -> pinfold.vault.v1.Key
-	9, // 2: pinfold.vault.v1.Session.renewals:type_name -> pinfold.vault.v1.Renewal
-	0, // 3: pinfold.vault.v1.Code.kind:type_name -> pinfold.vault.v1.CodeKind
-	1, // 4: pinfold.vault.v1.Act.kind:type_name -> pinfold.vault.v1.ActKind
-	2, // 5: pinfold.vault.v1.Act.state:type_name -> pinfold.vault.v1.ActState
-	6, // [6:6] is the sub-list for method output_type
-	6, // [6:6] is the sub-list for method input_type
-	6, // [6:6] is the sub-list for extension type_name
-	6, // [6:6] is the sub-list for extension extendee
-	0, // [0:6] is the sub-list for field type_name
+	5,  // 0: pinfold.vault.v1.Keys.living:type_name -> pinfold.vault.v1.Key
+	5,  // 1: pinfold.vault.v1.Card.key:type_name -> pinfold.vault.v1.Key
+	7,  // 2: pinfold.vault.v1.Card.invitation:type_name -> pinfold.vault.v1.Invitation
+	11, // 3: pinfold.vault.v1.Session.renewals:type_name -> pinfold.vault.v1.Renewal
+	0,  // 4: pinfold.vault.v1.Code.kind:type_name -> pinfold.vault.v1.CodeKind
+	1,  // 5: pinfold.vault.v1.Act.kind:type_name -> pinfold.vault.v1.ActKind
+	2,  // 6: pinfold.vault.v1.Act.state:type_name -> pinfold.vault.v1.ActState
+	7,  // [7:7] is the sub-list for method output_type
+	7,  // [7:7] is the sub-list for method input_type
+	7,  // [7:7] is the sub-list for extension type_name
+	7,  // [7:7] is the sub-list for extension extendee
+	0,  // [0:7] is the sub-list for field type_name
 }
 
 func init() { file_pinfold_vault_v1_vault_proto_init() }
@@ -1354,7 +1633,7 @@ func file_pinfold_vault_v1_vault_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_pinfold_vault_v1_vault_proto_rawDesc), len(file_pinfold_vault_v1_vault_proto_rawDesc)),
 			NumEnums:      3,
-			NumMessages:   9,
+			NumMessages:   11,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -15,6 +15,7 @@ import (
 	"pinfold/services/gateway"
 	"pinfold/services/gateway/internal/auth"
 	"pinfold/services/gateway/internal/commit"
+	"pinfold/services/gateway/internal/invitationapi"
 	"pinfold/services/gateway/internal/pinorigin"
 	"pinfold/services/gateway/internal/ratelimit"
 	"pinfold/services/gateway/internal/rpcerr"
@@ -52,7 +53,26 @@ func (h *Handler) InspectCode(ctx context.Context, req *gatewayv1.InspectCodeReq
 		return nil, err
 	}
 	t := gate.CallerOf(ctx).Token
-	return gatewayv1.InspectCodeResponse_builder{Kind: codeKinds[code.Kind], Own: t != nil && t.Wearer == code.Wearer}.Build(), nil
+	b := gatewayv1.InspectCodeResponse_builder{Kind: codeKinds[code.Kind], Own: t != nil && t.Wearer == code.Wearer}
+	if code.Invited {
+		if err := h.Barrier.Check(ctx, func(r kv.Reader) error { return h.checkInvitationOpen(r, code) }); err != nil {
+			return nil, err
+		}
+		attendee, err := invitationapi.Attendee(ctx, h.Vault, code.Invitation)
+		if err != nil {
+			return nil, err
+		}
+		b.Invited, b.InvitedName = attendee != nil, attendee.GetName()
+	}
+	return b.Build(), nil
+}
+
+// checkInvitationOpen refuses an unspent invitation code once the Games have closed.
+func (h *Handler) checkInvitationOpen(r kv.Reader, code vault.Code) error {
+	if code.Use != (vault.Use{}) {
+		return nil
+	}
+	return invitationapi.CheckOpen(r, h.Now())
 }
 
 // CreateCode implements AccountService.

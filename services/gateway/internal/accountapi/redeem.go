@@ -78,8 +78,11 @@ func (h *Handler) checkRedemption(r kv.Reader, code vault.Code, key fact.PublicK
 	if join && (wearer != joinedWearer(h.Games, key) || len(gateway.PinsOf(r, wearer)) > 0) || !join && wearer != code.Wearer {
 		return serve.Errorf(codes.PermissionDenied, gatewayv1.Reason_REASON_NOT_ALLOWED, "ticket: issued for another code: call BeginRedemption again")
 	}
+	if code.Invited {
+		return h.checkInvitationOpen(r, code)
+	}
 	if _, registered := roster.PinByID(r, key.PinID()); join && !registered {
-		return sessionapi.CheckGuestPins(r, h.GuestPins)
+		return sessionapi.CheckGuestPins(r, h.Vault, h.GuestPins)
 	}
 	if !code.Kind.ByWearer() {
 		return nil

@@ -3,6 +3,7 @@ package auth
 import (
 	"context"
 	"crypto/sha256"
+	"time"
 
 	"google.golang.org/grpc/codes"
 
@@ -14,6 +15,9 @@ import (
 	"pinfold/services/gateway/internal/ratelimit"
 	"pinfold/services/gateway/internal/rpcerr"
 )
+
+// DeskCodeLife is the default lifetime of a code with which the help desk recovers an account.
+const DeskCodeLife = time.Hour
 
 // Codes looks up and spends one-time codes.
 type Codes struct {
@@ -67,6 +71,9 @@ func (c *Codes) Spend(ctx context.Context, typed string, kind vault.CodeKind, by
 	text, code, err := c.Find(ctx, typed)
 	if err != nil {
 		return code, err
+	}
+	if code.Invited {
+		return code, serve.Errorf(codes.PermissionDenied, gatewayv1.Reason_REASON_NOT_ALLOWED, "code: this is an invitation: use AccountService.Redeem")
 	}
 	if code, err = c.vault.UseCode(ctx, text, kind, by, c.now()); err != nil {
 		return code, rpcerr.FromCode(err)

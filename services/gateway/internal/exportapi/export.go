@@ -23,6 +23,7 @@ import (
 	"pinfold/services/gateway/internal/cardapi"
 	"pinfold/services/gateway/internal/commit"
 	"pinfold/services/gateway/internal/friendapi"
+	"pinfold/services/gateway/internal/invitationapi"
 	"pinfold/services/gateway/internal/progressapi"
 	"pinfold/services/gateway/internal/rpcerr"
 	"pinfold/services/gateway/internal/sessionapi"
@@ -44,6 +45,8 @@ type Options struct {
 	Friends  *friendapi.Handler
 	Progress *progressapi.Handler
 	Sessions *sessionapi.Handler
+
+	Invitations *invitationapi.Handler
 }
 
 // Handler implements the ExportMe call of GatewayService.
@@ -67,6 +70,8 @@ type export struct {
 	Blocked []json.RawMessage `json:"blocked"`
 	Awards  json.RawMessage   `json:"awards"`
 	Days    []json.RawMessage `json:"days"`
+
+	Invitation json.RawMessage `json:"invitation"`
 }
 
 type exportedPin struct {
@@ -123,6 +128,7 @@ func (h *Handler) exportAnswers(ctx context.Context, e *export) error {
 		{&e.Card, func() (proto.Message, error) { return h.Cards.GetMyCard(ctx, nil) }},
 		{&e.Session, func() (proto.Message, error) { return h.Sessions.ListSessions(ctx, nil) }},
 		{&e.Acts, func() (proto.Message, error) { return h.Actions.ListActs(ctx, nil) }},
+		{&e.Invitation, func() (proto.Message, error) { return h.Invitations.GetMyInvitation(ctx, nil) }},
 		{&e.Awards, func() (proto.Message, error) {
 			return h.Progress.GetAwards(ctx, rewardsv1.GetAwardsRequest_builder{Wearer: e.Wearer.String()}.Build())
 		}},

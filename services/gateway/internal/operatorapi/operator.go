@@ -92,7 +92,7 @@ const (
 	// PinCodeLife is the default lifetime of a join code, which is handed out on paper.
 	// A pairing code expires sooner, because it is used at the help desk.
 	PinCodeLife, longestPinCode         = 24 * time.Hour, 30 * 24 * time.Hour
-	pairingCodeLife, longestPairingCode = time.Hour, 24 * time.Hour
+	pairingCodeLife, longestPairingCode = auth.DeskCodeLife, 24 * time.Hour
 )
 
 // MakePinCode implements OperatorService.

@@ -130,9 +130,10 @@ func ParsePublicKey(key []byte) (fact.PublicKey, error) {
 	return fact.PublicKey(key), nil
 }
 
-// CheckGuestPins returns an error if the roster already has limit software pins (--guest-pins).
-func CheckGuestPins(r kv.Reader, limit int) error {
-	if gateway.SoftwarePins(r) < uint64(limit) {
+// CheckGuestPins returns an error if the roster already has limit software pins (--guest-pins). Pins that invitations created
+// do not count.
+func CheckGuestPins(r kv.Reader, v *vault.Vault, limit int) error {
+	if limit > 0 && gateway.SoftwarePins(r) < uint64(limit+v.SpentInvitationCodes()) {
 		return nil
 	}
 	return serve.Errorf(codes.ResourceExhausted, gatewayv1.Reason_REASON_TOO_MANY_PINS,
@@ -149,7 +150,7 @@ func (h *Handler) RegisterSoftwarePin(ctx context.Context, req *gatewayv1.Regist
 	register := func(r kv.Reader) ([]fact.Fact, error) {
 		facts, err := gateway.Register(r, as, []fact.PinID{key.PinID()}, []fact.PublicKey{key})
 		if err == nil && len(facts) > 0 {
-			err = CheckGuestPins(r, h.GuestPins)
+			err = CheckGuestPins(r, h.Vault, h.GuestPins)
 		}
 		return facts, err
 	}

@@ -1,0 +1,110 @@
+package invitationapi
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"pinfold/internal/access"
+	"pinfold/internal/kv"
+	"pinfold/internal/serve"
+	"pinfold/internal/vault"
+	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+	"pinfold/services/gateway/internal/rpcerr"
+)
+
+const (
+	maxMatches = 50
+	maxQuery   = 1024 // bytes
+)
+
+// match is an invitation that a search has found.
+type match struct {
+	vault.Invitation
+	rank rank
+	name string // in the form that is compared
+}
+
+// FindInvitations implements InvitationService.
+func (h *Handler) FindInvitations(ctx context.Context, req *gatewayv1.FindInvitationsRequest) (*gatewayv1.FindInvitationsResponse, error) {
+	query := strings.TrimSpace(req.GetQuery())
+	switch {
+	case (query == "") == (req.GetWearer() == ""):
+		return nil, serve.Malformed("query", errors.New("want either a query or a wearer"))
+	case len(query) > maxQuery:
+		return nil, serve.Malformed("query", fmt.Errorf("%d bytes: want at most %d", len(query), maxQuery))
+	}
+	if err := h.catchUp(ctx); err != nil {
+		return nil, err
+	}
+	matches, err := h.find(ctx, query, req.GetWearer())
+	if err != nil {
+		return nil, rpcerr.FromVault(err)
+	}
+	b := gatewayv1.FindInvitationsResponse_builder{Total: uint32(len(matches))}
+	err = h.Barrier.Check(ctx, func(r kv.Reader) error {
+		b.Invitations = nil
+		for _, m := range matches[:min(len(matches), maxMatches)] {
+			found := gatewayv1.Invitation_builder{Id: m.ID.String(), Attendee: attendeeOf(m.Invitation), CreatedMs: int64(m.Made)}
+			if hasJoined(r, m.Invitation) {
+				found.Wearer = m.Wearer.String()
+			}
+			b.Invitations = append(b.Invitations, found.Build())
+		}
+		return nil
+	})
+	return b.Build(), err
+}
+
+func (h *Handler) find(ctx context.Context, query, wearerText string) ([]match, error) {
+	if wearerText != "" {
+		wearer, err := serve.Wearer("wearer", wearerText)
+		if err != nil {
+			return nil, err
+		}
+		return only(h.Vault.InvitationOf(wearer))
+	}
+	var id vault.InvitationID
+	if code, err := access.ParseCode(query); err == nil && h.Vault.KnowsCode(code) {
+		c, err := h.Vault.FindCode(ctx, code)
+		if err != nil {
+			return only(vault.Invitation{}, err)
+		}
+		id = c.Invitation
+	} else if id.UnmarshalText([]byte(query)) != nil {
+		return h.search(query)
+	}
+	if matches, err := only(h.Vault.Invitation(id)); err != nil || len(matches) > 0 {
+		return matches, err
+	}
+	return h.search(query) // a ticket reference can look like an id
+}
+
+// only returns the result of a lookup as a list of at most one match.
+func only(i vault.Invitation, err error) ([]match, error) {
+	switch {
+	case errors.Is(err, vault.ErrNone), errors.Is(err, vault.ErrEnded):
+		return nil, nil
+	case err != nil:
+		return nil, err
+	}
+	return []match{{Invitation: i}}, nil
+}
+
+// search decrypts every invitation. There is no index, because one would hold the details in plain text after their erasure.
+func (h *Handler) search(text string) (matches []match, err error) {
+	q := parseQuery(text)
+	err = h.Vault.EachInvitation(func(i vault.Invitation) {
+		a := attendeeOf(i)
+		if r := q.rank(a); r != noMatch {
+			matches = append(matches, match{Invitation: i, rank: r, name: strings.Join(terms(a.GetName()), " ")})
+		}
+	})
+	slices.SortFunc(matches, func(a, b match) int {
+		return cmp.Or(cmp.Compare(a.rank, b.rank), strings.Compare(a.name, b.name), slices.Compare(a.ID[:], b.ID[:]))
+	})
+	return matches, err
+}

@@ -1,0 +1,174 @@
+// Package invitationapi invites attendees and lets the help desk find them by the details on their invitations.
+package invitationapi
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"time"
+
+	"google.golang.org/grpc/codes"
+	"google.golang.org/protobuf/proto"
+
+	"pinfold/internal/access/gate"
+	"pinfold/internal/fact"
+	"pinfold/internal/kv"
+	"pinfold/internal/serve"
+	"pinfold/internal/vault"
+	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+	"pinfold/services/gateway"
+	"pinfold/services/gateway/internal/auth"
+	"pinfold/services/gateway/internal/commit"
+	"pinfold/services/gateway/internal/rpcerr"
+)
+
+// joinTime is longer than any call of Redeem. A claim that is older, and whose wearer is not in the log, was abandoned.
+const joinTime = time.Minute
+
+// Options holds the dependencies of a Handler.
+type Options struct {
+	Now     func() fact.UnixMilli
+	Logger  *slog.Logger
+	Barrier *commit.Barrier
+	Vault   *vault.Vault
+}
+
+// Handler implements InvitationService.
+type Handler struct {
+	gatewayv1.UnimplementedInvitationServiceServer
+	Options
+}
+
+// New returns a Handler.
+func New(o Options) *Handler { return &Handler{Options: o} }
+
+// CheckOpen returns an error once the Games have closed, which ends all unused invitations.
+func CheckOpen(r kv.Reader, now fact.UnixMilli) error {
+	if _, closes := gateway.Schedule(r); closes != 0 && now >= closes {
+		return serve.Errorf(codes.FailedPrecondition, gatewayv1.Reason_REASON_CLOSED,
+			"invitation: the event closed at %v, so nobody can join: to extend it, change \"closes\" with `pinfold admin rules FILE`", closes)
+	}
+	return nil
+}
+
+// Attendee returns the details of an invitation, or nil if it has none.
+func Attendee(ctx context.Context, v *vault.Vault, id vault.InvitationID) (*gatewayv1.Attendee, error) {
+	i, err := v.Invitation(id)
+	if errors.Is(err, vault.ErrNone) && id != (vault.InvitationID{}) { // another gateway has just stored it
+		if err = v.CatchUp(ctx); err == nil {
+			i, err = v.Invitation(id)
+		}
+	}
+	if errors.Is(err, vault.ErrRetry) {
+		return nil, rpcerr.FromVault(err)
+	}
+	return attendeeOf(i), nil
+}
+
+// GetMyInvitation implements InvitationService.
+func (h *Handler) GetMyInvitation(ctx context.Context, _ *gatewayv1.GetMyInvitationRequest) (*gatewayv1.GetMyInvitationResponse, error) {
+	wearer := gate.CallerOf(ctx).Token.Wearer
+	// The claim precedes the caller's session in the vault, so a gateway that knows the session knows the claim.
+	if _, err := h.Vault.Find(ctx, gate.CallerOf(ctx).Token.Session); err != nil {
+		return nil, rpcerr.FromVault(err)
+	}
+	i, err := h.Vault.InvitationOf(wearer)
+	if errors.Is(err, vault.ErrRetry) {
+		return nil, rpcerr.FromVault(err)
+	}
+	return gatewayv1.GetMyInvitationResponse_builder{Attendee: attendeeOf(i)}.Build(), nil
+}
+
+// attendeeOf returns nil if the invitation is anonymous or its details are unreadable.
+func attendeeOf(i vault.Invitation) *gatewayv1.Attendee {
+	a := &gatewayv1.Attendee{}
+	if len(i.Details) == 0 || proto.Unmarshal(i.Details, a) != nil {
+		return nil
+	}
+	return a
+}
+
+// ReissueInvitation implements InvitationService.
+func (h *Handler) ReissueInvitation(ctx context.Context, req *gatewayv1.ReissueInvitationRequest) (*gatewayv1.ReissueInvitationResponse, error) {
+	id, err := h.catchUpFor(ctx, req.GetId())
+	if err != nil {
+		return nil, err
+	}
+	i, err := h.Vault.Invitation(id)
+	if err != nil {
+		return nil, fromVault(err)
+	}
+	operator, now := gate.CallerOf(ctx).Operator.Name, h.Now()
+	var joined bool
+	if err := h.Barrier.Check(ctx, func(r kv.Reader) error {
+		if joined = hasJoined(r, i); joined {
+			return nil
+		}
+		return CheckOpen(r, now)
+	}); err != nil {
+		return nil, err
+	}
+	b := gatewayv1.ReissueInvitationResponse_builder{Kind: gatewayv1.CodeKind_CODE_KIND_JOIN}
+	switch {
+	case joined:
+		desk := vault.Code{Kind: vault.CodePair, Wearer: i.Wearer, Operator: operator, Made: now, Ends: now.Add(auth.DeskCodeLife)}
+		b.Kind, b.ExpiresMs = gatewayv1.CodeKind_CODE_KIND_DESK, int64(desk.Ends)
+		b.Code, err = h.Vault.MakeCode(ctx, desk)
+	case now < i.Claimed.Add(joinTime):
+		return nil, serve.Errorf(codes.FailedPrecondition, gatewayv1.Reason_REASON_STALE,
+			"invitation: someone is joining with it right now: try again in a minute")
+	default:
+		b.Code, err = h.Vault.ReissueInvitation(ctx, i, operator, now)
+	}
+	if err != nil {
+		return nil, fromVault(err)
+	}
+	h.Logger.Info("an operator reissued an invitation", "operator", operator, "recovery", joined)
+	return b.Build(), nil
+}
+
+// RevokeInvitation implements InvitationService.
+func (h *Handler) RevokeInvitation(ctx context.Context, req *gatewayv1.RevokeInvitationRequest) (*gatewayv1.RevokeInvitationResponse, error) {
+	id, err := h.catchUpFor(ctx, req.GetId())
+	if err != nil {
+		return nil, err
+	}
+	already, err := h.Vault.RevokeInvitation(ctx, id, h.Now())
+	if err != nil {
+		return nil, fromVault(err)
+	}
+	h.Logger.Info("an operator revoked an invitation", "operator", gate.CallerOf(ctx).Operator.Name)
+	return gatewayv1.RevokeInvitationResponse_builder{Already: already}.Build(), nil
+}
+
+// catchUpFor parses an invitation's id, and catches up with the other gateways.
+func (h *Handler) catchUpFor(ctx context.Context, text string) (id vault.InvitationID, err error) {
+	if err := id.UnmarshalText([]byte(text)); err != nil {
+		return id, serve.Malformed("id", err)
+	}
+	return id, h.catchUp(ctx)
+}
+
+// catchUp waits until this gateway has seen every invitation and join that was confirmed before the call.
+func (h *Handler) catchUp(ctx context.Context) error {
+	if err := h.Barrier.CatchUp(ctx); err != nil {
+		return rpcerr.Unavailable(err)
+	}
+	return rpcerr.FromVault(h.Vault.CatchUp(ctx))
+}
+
+func hasJoined(r kv.Reader, i vault.Invitation) bool {
+	return i.Wearer != fact.WearerID{} && gateway.Known(r, i.Wearer) == nil
+}
+
+// fromVault converts an error from an operation on one invitation.
+func fromVault(err error) error {
+	switch {
+	case errors.Is(err, vault.ErrEnded):
+		return serve.Errorf(codes.FailedPrecondition, gatewayv1.Reason_REASON_CODE_SPENT,
+			"invitation: revoked or erased: to let this person join, create a walk-in invitation")
+	case errors.Is(err, vault.ErrNone):
+		return serve.Malformed("id", errors.New("no such invitation: search for the attendee again"))
+	}
+	return rpcerr.FromVault(err)
+}

@@ -1,0 +1,75 @@
+package invitationapi
+
+import (
+	"slices"
+	"strings"
+	"unicode"
+
+	"golang.org/x/text/unicode/norm"
+
+	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+)
+
+// rank orders matches, best first.
+type rank int
+
+const (
+	wholeField rank = iota // the query is one whole field
+	partial                // each word of the query occurs in some field
+	noMatch
+)
+
+// plainLetters replaces letters that Unicode does not decompose, and variants that keyboards disagree on. The companion's search of
+// friends (web/lib/search.js) uses the same ones.
+var plainLetters = map[rune]string{
+	'ß': "ss", 'æ': "ae", 'œ': "oe", 'ø': "o", 'ł': "l", 'đ': "d", 'ð': "d", 'þ': "th", 'ħ': "h", 'ı': "i", 'ς': "σ", 'ی': "ي", 'ک': "ك", '\u0640': "",
+}
+
+// terms returns the words of a text without case, accents, width or punctuation.
+func terms(text string) []string {
+	var b strings.Builder
+	for _, c := range strings.ToLower(norm.NFKD.String(text)) {
+		switch plain, replaced := plainLetters[c]; {
+		case replaced:
+			b.WriteString(plain)
+		case 'ァ' <= c && c <= 'ヶ':
+			b.WriteRune(c - 'ァ' + 'ぁ')
+		case c <= unicode.MaxASCII || !unicode.In(c, unicode.M, unicode.Cf):
+			b.WriteRune(c)
+		}
+	}
+	return strings.FieldsFunc(b.String(), func(c rune) bool { return unicode.IsSpace(c) || unicode.IsPunct(c) || strings.ContainsRune("+<>", c) })
+}
+
+// query is the words that the help desk typed.
+type query struct {
+	words  []string
+	joined string
+}
+
+func parseQuery(text string) query {
+	words := terms(strings.TrimPrefix(text, "mailto:"))
+	return query{words: words, joined: strings.Join(words, "")}
+}
+
+func (q query) rank(a *gatewayv1.Attendee) rank {
+	if a == nil || len(q.words) == 0 {
+		return noMatch
+	}
+	// The name is there in both orders, for queries typed without spaces.
+	name := terms(a.GetName())
+	fields := []string{strings.Join(name, "")}
+	slices.Reverse(name)
+	for _, words := range [][]string{name, terms(a.GetEmail()), terms(a.GetTicket()), terms(a.GetOrganisation())} {
+		fields = append(fields, strings.Join(words, ""))
+	}
+	if slices.Contains(fields, q.joined) {
+		return wholeField
+	}
+	for _, word := range q.words {
+		if !slices.ContainsFunc(fields, func(field string) bool { return strings.Contains(field, word) }) {
+			return noMatch
+		}
+	}
+	return partial
+}
