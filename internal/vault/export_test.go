@@ -134,6 +134,10 @@ func NoteRecord(v *Vault, author, about fact.WearerID) []byte {
 
 // NoteOpens reports whether any key left in the folder decrypts the record as this note.
 func NoteOpens(v *Vault, author, about fact.WearerID, record []byte) bool {
+	return opens(v, slot{wearer: author, about: about}, record)
+}
+
+func opens(v *Vault, at slot, record []byte) bool {
 	r, id, err := decodeCard(record)
 	if err != nil {
 		return false
@@ -145,7 +149,7 @@ func NoteOpens(v *Vault, author, about fact.WearerID, record []byte) bool {
 			continue
 		}
 		k.number = id.number // what it is called is no secret
-		if _, err := v.openCard(slot{wearer: author, about: about}, r, k); err == nil {
+		if _, err := v.openCard(at, r, k); err == nil {
 			return true
 		}
 	}
@@ -155,4 +159,12 @@ func NoteOpens(v *Vault, author, about fact.WearerID, record []byte) bool {
 // OneByOne has a turn write its cards one by one, so that Intercept sees each.
 func OneByOne(v *Vault) {
 	v.sendAll = func(context.Context, []*nats.Msg) (uint64, error) { return 0, nats.ErrTimeout }
+}
+
+// InvitationRecord returns an invitation as it is stored.
+func InvitationRecord(v *Vault, id InvitationID) []byte { return v.held(id.key()).value }
+
+// InvitationOpens reports whether any key left in the folder decrypts the record as this invitation.
+func InvitationOpens(v *Vault, id InvitationID, record []byte) bool {
+	return opens(v, slot{name: id.key()}, record)
 }

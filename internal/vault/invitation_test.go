@@ -1,0 +1,184 @@
+package vault_test
+
+import (
+	"bytes"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/nats-io/nats.go"
+
+	"pinfold/internal/vault"
+)
+
+func newInvitation(name string) vault.NewInvitation {
+	return vault.NewInvitation{Identity: name, Details: []byte(name), Code: strings.ToLower(rand.Text()[:16])}
+}
+
+func invite(t *testing.T, g *gateway, one vault.NewInvitation) vault.InviteResult {
+	t.Helper()
+	var results []vault.InviteResult
+	if err := insist(t, func() (err error) {
+		results, err = g.Invite(t.Context(), []vault.NewInvitation{one}, vault.InviteOptions{Operator: "desk", At: now})
+		return err
+	}); err != nil {
+		t.Error(err)
+		return vault.InviteResult{}
+	}
+	return results[0]
+}
+
+func join(t *testing.T, g *gateway, code string, n byte) error {
+	t.Helper()
+	return insist(t, func() error {
+		if _, err := g.FindCode(t.Context(), code); errors.Is(err, vault.ErrNone) { // UseCode would ask for a retry
+			return err
+		}
+		_, err := g.UseCode(t.Context(), code, vault.CodeGuest, vault.Spender{Use: vault.Use{n}, Pin: pin(n), Wearer: wearer(n)}, now)
+		return err
+	})
+}
+
+func readInvitation(t *testing.T, g *gateway, id vault.InvitationID) (i vault.Invitation) {
+	t.Helper()
+	if err := insist(t, func() (err error) {
+		if err = g.CatchUp(t.Context()); err == nil {
+			i, err = g.Invitation(id)
+		}
+		return err
+	}); err != nil {
+		t.Fatal(err)
+	}
+	return i
+}
+
+// TestInviteInterrupted loses the request or the response of each write, or rotates the key just before it.
+func TestInviteInterrupted(t *testing.T) {
+	t.Parallel()
+	nc, hook := embedded(t), &at{}
+	a, b := start(t, nc, hook.in), start(t, nc)
+	invite(t, a, newInvitation("first"))
+	lose := func(error) error { return nats.ErrTimeout }
+	rotateNow := func(error) error { mustTurn(t, b); return nil }
+	for name, fault := range map[string][2]func(error) error{"request lost": {lose, nil}, "response lost": {nil, lose}, "rotation": {rotateNow, nil}} {
+		for n := 1; n <= 2; n++ { // the invitation, then its code
+			one := newInvitation(fmt.Sprint(name, n))
+			hook.set(n, fault[0], fault[1])
+			got := invite(t, a, one)
+			if got.Outcome != vault.InviteCreated && got.Outcome != vault.InviteUnchanged {
+				t.Fatalf("%s: got outcome %d", one.Identity, got.Outcome)
+			}
+			if i := readInvitation(t, b, got.ID); string(i.Details) != one.Identity {
+				t.Errorf("%s: got the details %q", one.Identity, i.Details)
+			}
+			if c, err := b.FindCode(t.Context(), one.Code); err != nil || c.Invitation != got.ID {
+				t.Errorf("%s: got the code %+v, %v", one.Identity, c, err)
+			}
+		}
+	}
+}
+
+// TestConcurrentImports starts with no secret, so the gateways also race to create that.
+func TestConcurrentImports(t *testing.T) {
+	t.Parallel()
+	nc := embedded(t)
+	both := []*gateway{start(t, nc), start(t, nc)}
+	for round := range 5 {
+		var imports [2]vault.NewInvitation
+		var results [2]vault.InviteResult
+		var group sync.WaitGroup
+		for n, g := range both {
+			imports[n] = newInvitation(fmt.Sprint(round))
+			group.Go(func() { results[n] = invite(t, g, imports[n]) })
+		}
+		group.Wait()
+		valid := 0
+		for n, r := range results {
+			err := join(t, both[n], imports[n].Code, byte(1+2*round+n))
+			if (err == nil) != (r.Outcome != vault.InviteOtherCode) {
+				t.Errorf("round %d: outcome %d, but joining gives %v", round, r.Outcome, err)
+			}
+			if err == nil {
+				valid++
+			}
+		}
+		if valid != 1 || results[0].ID != results[1].ID {
+			t.Errorf("round %d: got %d valid codes and %v, want one invitation with one code", round, valid, results)
+		}
+	}
+}
+
+// TestReissueMeetsJoin runs each operation in the middle of the other.
+func TestReissueMeetsJoin(t *testing.T) {
+	t.Parallel()
+	nc, hook := embedded(t), &at{}
+	a, b := start(t, nc, hook.in), start(t, nc)
+	ana, ben := newInvitation("ana"), newInvitation("ben")
+
+	was := readInvitation(t, a, invite(t, a, ana).ID)
+	hook.set(2, func(error) error { return join(t, b, ana.Code, 1) }, nil)
+	code, err := a.ReissueInvitation(t.Context(), was, "desk", now)
+	want(t, "a reissue that the join overtook", err, vault.ErrRetry)
+	want(t, "its code", join(t, b, code, 2), vault.ErrEnded)
+	if got := readInvitation(t, b, was.ID).Wearer; got != wearer(1) {
+		t.Errorf("got wearer %v, want the one who joined first", got)
+	}
+
+	was = readInvitation(t, b, invite(t, a, ben).ID)
+	hook.set(2, func(error) (err error) { code, err = b.ReissueInvitation(t.Context(), was, "desk", now); return err }, nil)
+	want(t, "a join that the reissue overtook", join(t, a, ben.Code, 3), vault.ErrEnded)
+	want(t, "the new code", join(t, a, code, 4), nil)
+	if got := readInvitation(t, b, was.ID).Wearer; got != wearer(4) {
+		t.Errorf("got wearer %v, want the one with the new code", got)
+	}
+}
+
+// TestInvitationErasure checks that one rotation makes removed details unreadable, even if nobody swept after the erasure.
+func TestInvitationErasure(t *testing.T) {
+	t.Parallel()
+	g := start(t, embedded(t))
+	ids, records := map[string]vault.InvitationID{}, map[string][]byte{}
+	for n, name := range []string{"stays", "was erased", "was revoked"} {
+		one := newInvitation(name)
+		ids[name] = invite(t, g, one).ID
+		want(t, name, join(t, g, one.Code, byte(n+1)), nil)
+		records[name] = vault.InvitationRecord(g.Vault, ids[name])
+		if bytes.Contains(records[name], one.Details) || !vault.InvitationOpens(g.Vault, ids[name], records[name]) {
+			t.Fatalf("%s: want a record that is encrypted and can be decrypted", name)
+		}
+	}
+	if vault.InvitationOpens(g.Vault, ids["stays"], records["was erased"]) {
+		t.Error("a record also decrypts as another invitation")
+	}
+	g.roster.fold(func(r *roster) { r.erased[wearer(2)] = true })
+	_, err := g.RevokeInvitation(t.Context(), ids["was revoked"], now)
+	want(t, "revoke", err, nil)
+	if done := rotate(t, g); done.Invitations != 1 || done.Cards != 0 {
+		t.Errorf("got %+v, want only one invitation re-encrypted", done)
+	}
+	for _, name := range []string{"was erased", "was revoked"} {
+		if vault.InvitationOpens(g.Vault, ids[name], records[name]) || invite(t, g, newInvitation(name)).Outcome != vault.InviteRemoved {
+			t.Errorf("%s: want the details destroyed, and no new invitation", name)
+		}
+	}
+	if i := readInvitation(t, g, ids["stays"]); string(i.Details) != "stays" || i.Wearer != wearer(1) {
+		t.Errorf("after the rotation, got %+v", i)
+	}
+
+	invite(t, g, newInvitation("never came"))
+	record := vault.InvitationRecord(g.Vault, ids["stays"])
+	for range 2 { // finishing can be repeated
+		_, _, err := g.Clear(t.Context(), now)
+		want(t, "clear", err, nil)
+		if invited, joined, err := g.InvitationCounts(); invited != 2 || joined != 1 || err != nil {
+			t.Errorf("after Clear, got %d invited, %d joined, %v, want 2 and 1", invited, joined, err)
+		}
+	}
+	rotate(t, g)
+	if _, err := g.Invitation(ids["stays"]); !errors.Is(err, vault.ErrEnded) || vault.InvitationOpens(g.Vault, ids["stays"], record) {
+		t.Errorf("an invitation survived Clear: %v", err)
+	}
+}

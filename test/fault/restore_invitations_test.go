@@ -1,0 +1,154 @@
+package fault
+
+import (
+	"encoding/json"
+	"maps"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"pinfold/client"
+	"pinfold/internal/cli/servecmd"
+	"pinfold/internal/harness"
+	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+)
+
+// invitedEvent is an event whose attendees are known by their names.
+type invitedEvent struct {
+	harness.CodeEvent
+	slips map[string]string // the first code of each attendee
+}
+
+func (e *invitedEvent) desk() gatewayv1.InvitationServiceClient {
+	return gatewayv1.NewInvitationServiceClient(e.OperatorWith(e.T, "register", "support"))
+}
+
+// invite imports the attendees as a repeated "admin invite" does, and checks their outcome.
+func (e *invitedEvent) invite(want gatewayv1.InvitationOutcome, names ...string) {
+	e.T.Helper()
+	var b gatewayv1.CreateInvitationsRequest_builder
+	for _, name := range names {
+		if e.slips[name] == "" {
+			e.slips[name] = client.NewCode()
+		}
+		attendee := gatewayv1.Attendee_builder{Name: name, Email: "office@example.org"}.Build()
+		b.Invitations = append(b.Invitations, gatewayv1.NewInvitation_builder{Identity: name, Attendee: attendee, Code: e.slips[name]}.Build())
+	}
+	r, err := e.desk().CreateInvitations(e.T.Context(), b.Build())
+	e.Must(err)
+	for n, result := range r.GetResults() {
+		if result.GetOutcome() != want {
+			e.T.Errorf("%s: got %v, want %v", names[n], result.GetOutcome(), want)
+		}
+	}
+}
+
+func (e *invitedEvent) find(query string) []*gatewayv1.Invitation {
+	e.T.Helper()
+	r, err := e.desk().FindInvitations(e.T.Context(), gatewayv1.FindInvitationsRequest_builder{Query: query}.Build())
+	e.Must(err)
+	return r.GetInvitations()
+}
+
+func (e *invitedEvent) revoke(name string) {
+	e.T.Helper()
+	_, err := e.desk().RevokeInvitation(e.T.Context(), gatewayv1.RevokeInvitationRequest_builder{Id: e.find(name)[0].GetId()}.Build())
+	e.Must(err)
+}
+
+func (e *invitedEvent) reissue(name string) string {
+	e.T.Helper()
+	r, err := e.desk().ReissueInvitation(e.T.Context(), gatewayv1.ReissueInvitationRequest_builder{Id: e.find(name)[0].GetId()}.Build())
+	e.Must(err)
+	return r.GetCode()
+}
+
+// wantWearers checks everyone whom the desk can find, by name.
+func (e *invitedEvent) wantWearers(want map[string]string) {
+	e.T.Helper()
+	got := map[string]string{}
+	for _, i := range e.find("example.org") {
+		got[i.GetAttendee().GetName()] = i.GetWearer()
+	}
+	if !maps.Equal(got, want) {
+		e.T.Errorf("the desk finds %v, want %v", got, want)
+	}
+}
+
+// TestRestoreInvitations changes invitations in every way after a backup, and restores with and without the vault key.
+func TestRestoreInvitations(t *testing.T) {
+	t.Parallel()
+	const (
+		created   = gatewayv1.InvitationOutcome_INVITATION_OUTCOME_CREATED
+		unchanged = gatewayv1.InvitationOutcome_INVITATION_OUTCOME_UNCHANGED
+		removed   = gatewayv1.InvitationOutcome_INVITATION_OUTCOME_REMOVED
+	)
+	lost, backups := t.TempDir(), filepath.Join(t.TempDir(), "backups")
+	e := &invitedEvent{CodeEvent: harness.CodeEvent{T: t}, slips: map[string]string{}}
+	join := func(name string) *harness.CodeHolder { return e.RedeemOnNewPhone(e.slips[name]) }
+	e.Start(lost)
+	e.invite(created, "Unused", "Early", "Later", "Reissued", "Erased", "Revoked", "Cancelled")
+	early := join("Early")
+	e.revoke("Cancelled")
+	harness.MustRun(t, "backup", "--data", lost, "--out", backups)
+
+	e.invite(created, "Newcomer", "Leaver", "Absent")
+	later, reissued, newcomer := join("Later"), e.RedeemOnNewPhone(e.reissue("Reissued")), join("Newcomer")
+	e.Must(join("Erased").Session.EraseMe(t.Context()))
+	e.Must(join("Leaver").Session.EraseMe(t.Context()))
+	e.revoke("Revoked")
+	var export struct {
+		Invitation struct{ Attendee struct{ Name string } }
+	}
+	file, err := later.Session.ExportMe(t.Context())
+	e.Must(err)
+	if e.Must(json.Unmarshal(file, &export)); export.Invitation.Attendee.Name != "Later" {
+		t.Errorf("the export lacks the invitation: %s", file)
+	}
+	e.Stop()
+	list := filepath.Join(lost, "withdrawals")
+	files, err := filepath.Glob(filepath.Join(backups, "*", "vault-*"))
+	e.Must(err)
+	for _, file := range append(files, list) {
+		if text := harness.ReadText(t, file); strings.Contains(text, e.slips["Unused"]) || strings.Contains(text, "example.org") {
+			t.Errorf("%s holds a code or an email address", file)
+		}
+	}
+	check := func() {
+		t.Helper()
+		e.invite(removed, "Erased", "Revoked", "Cancelled", "Leaver")
+		for _, name := range []string{"Reissued", "Erased", "Revoked", "Cancelled", "Leaver", "Later"} {
+			e.Refuses(name, client.NewPin(), e.slips[name], gatewayv1.Reason_REASON_CODE_SPENT)
+		}
+	}
+
+	data, r := e.Restore(backups, lost, "--withdrawals", list)
+	if r.Vault.Invitations != 4 || r.Vault.InvitationsLost != 0 {
+		t.Errorf("got %+v, want 4 invitations", r.Vault)
+	}
+	e.Start(data)
+	want := map[string]string{"Unused": "", "Early": early.Wearer.String(), "Later": later.Wearer.String(), "Reissued": reissued.Wearer.String()}
+	e.wantWearers(want)
+	check()
+	e.invite(unchanged, "Unused", "Early", "Later")
+	e.invite(created, "Newcomer", "Absent")
+	want["Newcomer"], want["Absent"] = newcomer.Wearer.String(), join("Absent").Wearer.String()
+	e.wantWearers(want)
+	printed := e.slips
+	e.slips = map[string]string{} // as in an import from another computer
+	e.invite(removed, "Erased", "Revoked", "Cancelled", "Leaver")
+	e.slips = printed
+	e.Stop()
+
+	t.Log("Without the key, slips still work, and importing again stores the details again")
+	data, r = e.Restore(backups, "", "--withdrawals", list)
+	if r.Vault.Invitations != 0 || r.Vault.InvitationsLost != 4 {
+		t.Errorf("got %+v, want 4 lost invitations", r.Vault)
+	}
+	e.Start(data, func(c *servecmd.UpCommand) { c.Join = true })
+	e.wantWearers(map[string]string{})
+	unused := join("Unused")
+	check()
+	e.invite(created, "Unused", "Later")
+	e.wantWearers(map[string]string{"Unused": unused.Wearer.String(), "Later": later.Wearer.String()})
+}
