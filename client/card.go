@@ -83,7 +83,7 @@ func (s *Session) ExportFriends(ctx context.Context, to io.Writer, format gatewa
 	}
 }
 
-// ExportMe returns what the Games know of the wearer, as JSON: docs/security/privacy.md says what stands in it. A young session has to ask again
+// ExportMe returns what the Games know of the wearer, as JSON: docs/security/erasure.md says what stands in it. A young session has to ask again
 // when its time has come: see [WaitOf].
 func (s *Session) ExportMe(ctx context.Context) (file []byte, err error) {
 	err = s.consent(access.ExportMe, s.kept.Wearer.String(), func(consent string) error {
