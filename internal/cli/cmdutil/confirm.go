@@ -26,11 +26,11 @@ func (f YesFlag) Confirm(s *Env, what, word string) error {
 		return fmt.Errorf("%s Nothing was done: pass --yes to confirm", what)
 	}
 	fmt.Fprintf(s.Stderr, "%s Type %s to confirm: ", what, word)
-	return typed(s.Ctx, os.Stdin, word)
+	return readAnswer(s.Ctx, os.Stdin, word)
 }
 
-// typed returns nil if the next line is the word.
-func typed(ctx context.Context, from io.Reader, word string) error {
+// readAnswer returns nil if the next line is the word.
+func readAnswer(ctx context.Context, from io.Reader, word string) error {
 	line := make(chan string, 1)
 	go func() {
 		text, _ := bufio.NewReader(from).ReadString('\n') // an end is no word

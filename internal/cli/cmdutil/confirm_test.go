@@ -10,7 +10,7 @@ import (
 // TestTyped: only the very word is a yes.
 func TestTyped(t *testing.T) {
 	for text, yes := range map[string]bool{"yes\n": true, "yes": true, " yes \n": true, "": false, "\n": false, "y\n": false, "Yes\n": false, "no\nyes\n": false} {
-		if err := typed(t.Context(), strings.NewReader(text), "yes"); (err == nil) != yes {
+		if err := readAnswer(t.Context(), strings.NewReader(text), "yes"); (err == nil) != yes {
 			t.Errorf("%q: %v", text, err)
 		}
 	}
@@ -22,7 +22,7 @@ func TestTyped(t *testing.T) {
 	}
 	defer w.Close()
 	defer r.Close()
-	if err := typed(ctx, r, "yes"); err == nil {
+	if err := readAnswer(ctx, r, "yes"); err == nil {
 		t.Error("an interrupted question was a yes")
 	}
 }
