@@ -6,8 +6,8 @@ import (
 	"math"
 
 	"pinfold/internal/fact"
-	"pinfold/internal/file"
 	"pinfold/internal/rules"
+	"pinfold/internal/rulesfile"
 )
 
 // RulesFile is the path of a rules file. It is validated before the command creates anything.
@@ -24,24 +24,21 @@ func (f RulesFile) Validate() error {
 
 // ReadRules reads a rules file. Its errors name the file.
 func ReadRules(path string) (fact.Rules, error) {
-	document, err := file.Read(path, rules.MaxFile)
-	if err != nil {
+	f, err := rulesfile.Read(path)
+	switch {
+	case err != nil:
 		return fact.Rules{}, err
+	case len(f.Problems) > 1:
+		return fact.Rules{}, fmt.Errorf("%s: %w, and %d more problems: run pinfold rules check to list them all", path, f.Problems[0], len(f.Problems)-1)
+	case len(f.Problems) == 1:
+		return fact.Rules{}, fmt.Errorf("%s: %w", path, f.Problems[0])
 	}
-	problems := rules.Problems(document)
-	if len(problems) > 1 {
-		return fact.Rules{}, fmt.Errorf("%s: %w, and %d more problems: run pinfold rules check to list them all", path, problems[0], len(problems)-1)
-	}
-	r, err := rules.Parse(document)
-	if err != nil {
-		return fact.Rules{}, fmt.Errorf("%s: %w", path, err)
-	}
-	return r, nil
+	return f.Rules, nil
 }
 
 // IsDefaultRules reports whether a file holds the default rules and does not mention QR taps. Such a file, as "rules show" prints it,
 // also matches a log that "up" began with its defaults, which enable them.
 func IsDefaultRules(path string, parsed fact.Rules) bool {
-	document, err := file.Read(path, rules.MaxFile)
-	return err == nil && !bytes.Contains(document, []byte(`"qr_taps"`)) && rules.Same(parsed, rules.Tokyo2020(), math.MaxInt64)
+	f, err := rulesfile.Read(path)
+	return err == nil && !bytes.Contains(f.JSON, []byte(`"qr_taps"`)) && rules.Same(parsed, rules.Tokyo2020(), math.MaxInt64)
 }

@@ -1,0 +1,40 @@
+package cmdutil
+
+import (
+	"reflect"
+	"time"
+
+	"github.com/alecthomas/kong"
+
+	"pinfold/internal/typed"
+)
+
+// TypedValues makes every integer flag decimal, so that 0600 is 600, and lets every time.Duration flag accept days.
+func TypedValues() kong.Option {
+	standard := kong.NewRegistry().RegisterDefaults()
+	integer := kong.MapperFunc(func(ctx *kong.DecodeContext, target reflect.Value) error {
+		var value string
+		if err := ctx.Scan.PopValueInto("number", &value); err != nil {
+			return err
+		}
+		ctx.Scan.PushTyped(typed.Integer(value), kong.FlagValueToken)
+		return standard.ForValue(target).Decode(ctx, target)
+	})
+	duration := kong.MapperFunc(func(ctx *kong.DecodeContext, target reflect.Value) error {
+		var value string
+		if err := ctx.Scan.PopValueInto("duration", &value); err != nil {
+			return err
+		}
+		d, err := typed.Duration(value)
+		target.SetInt(int64(d))
+		return err
+	})
+	return kong.OptionFunc(func(k *kong.Kong) error {
+		for kind := reflect.Int; kind <= reflect.Uint64; kind++ {
+			if err := kong.KindMapper(kind, integer).Apply(k); err != nil {
+				return err
+			}
+		}
+		return kong.TypeMapper(reflect.TypeFor[time.Duration](), duration).Apply(k)
+	})
+}
