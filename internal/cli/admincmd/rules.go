@@ -9,8 +9,8 @@ import (
 
 	"pinfold/internal/cli/cmdutil"
 	"pinfold/internal/fact"
-	"pinfold/internal/file"
 	"pinfold/internal/rules"
+	"pinfold/internal/rulesfile"
 )
 
 // RulesCommand is "pinfold rules".
@@ -32,12 +32,12 @@ type rulesReport struct {
 
 // Run fails if there is anything wrong with the file.
 func (c *rulesCheckCommand) Run(s *cmdutil.Env) error {
-	document, err := file.Read(c.File, rules.MaxFile)
+	f, err := rulesfile.Read(c.File)
 	if err != nil {
 		return err
 	}
 	report := rulesReport{File: c.File, Good: true, Problems: []string{}}
-	for _, problem := range rules.Problems(document) {
+	for _, problem := range f.Problems {
 		report.Good, report.Problems = false, append(report.Problems, problem.Error())
 	}
 	if s.Output == "json" {
@@ -63,10 +63,14 @@ type rulesShowCommand struct {
 func (c *rulesShowCommand) Run(s *cmdutil.Env) error {
 	document := rules.Default()
 	if c.File != "" {
-		var err error
-		if document, err = file.Read(c.File, rules.MaxFile); err != nil {
+		f, err := rulesfile.Read(c.File)
+		if err != nil {
 			return err
 		}
+		if len(f.Problems) > 0 {
+			return fmt.Errorf("%s: %w", c.File, f.Problems[0])
+		}
+		document = f.JSON
 	}
 	r, err := rules.Parse(document)
 	if err != nil {
