@@ -16,7 +16,7 @@ var separatorLine = regexp.MustCompile(`^"?(?i:sep)=([,;\t|])"?[,;\t ]*(\n|$)`)
 var markup = regexp.MustCompile(`^\s*<(?i:\?xml|!doctype|html|table)`)
 
 // separated returns a source for each separator that a text file may use. Commas come last because values often contain them.
-func separated(data []byte) ([]source, error) {
+func separated(data []byte, comments bool) ([]source, error) {
 	s, err := text.Decode(data)
 	if errors.Is(err, text.ErrBinary) || markup.MatchString(s) {
 		return nil, errFormat
@@ -29,7 +29,7 @@ func separated(data []byte) ([]source, error) {
 	}
 	var sources []source
 	for _, separator := range []byte(separators) {
-		sources = append(sources, source{rows: splitter{s, separator, line}.rows})
+		sources = append(sources, source{rows: splitter{s, separator, line, comments}.rows})
 	}
 	return sources, nil
 }
@@ -40,33 +40,44 @@ type splitter struct {
 	rest      string
 	separator byte
 	line      int
+	comments  bool
 }
 
 func (p splitter) rows(yield func(Row) bool) error {
 	for width := 0; p.rest != ""; p.line++ {
-		if p.rest[0] == '\n' {
-			p.rest = p.rest[1:]
+		if p.rest[0] == '\n' || p.comments && p.rest[0] == '#' { // a comment may have unbalanced quotes
+			_, p.rest, _ = strings.Cut(p.rest, "\n")
 			continue
 		}
-		row := Row{Line: p.line, Cells: make([]string, 0, width)}
-		for more := true; more; {
-			cell, err := p.cell()
-			if len(row.Cells) < MaxColumns {
-				row.Cells = append(row.Cells, unguard(unwrap(cell)))
-			} else if cell != "" {
-				err = errColumns
-			}
-			if err != nil {
-				return fmt.Errorf("line %d: %w", p.line, err)
-			}
-			more = p.rest != "" && p.rest[0] == p.separator
-			p.rest = p.rest[min(1, len(p.rest)):]
+		line := p.line
+		cells, err := p.row(width)
+		if err != nil {
+			return fmt.Errorf("line %d: %w", p.line, err)
 		}
-		if width = len(row.Cells); !yield(row) {
+		if width = len(cells); !yield(Row{line, cells}) {
 			break
 		}
 	}
 	return nil
+}
+
+// row consumes one row, which is expected to have about width cells.
+func (p *splitter) row(width int) ([]string, error) {
+	cells := make([]string, 0, width)
+	for more := true; more; {
+		cell, err := p.cell()
+		switch {
+		case err != nil:
+			return nil, err
+		case len(cells) < MaxColumns:
+			cells = append(cells, unguard(unwrap(cell)))
+		case cell != "":
+			return nil, errColumns
+		}
+		more = p.rest != "" && p.rest[0] == p.separator
+		p.rest = p.rest[min(1, len(p.rest)):]
+	}
+	return cells, nil
 }
 
 // cell consumes one cell, up to the separator or line break after it.

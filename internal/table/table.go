@@ -4,9 +4,11 @@ package table
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"iter"
+	"os"
 	"slices"
 	"strings"
 	"unicode"
@@ -14,7 +16,7 @@ import (
 	"pinfold/internal/file"
 )
 
-// The limits of a table.
+// The limits of a table. Options can change the first two.
 const (
 	MaxBytes   = 256 << 20 // size of the file
 	MaxRows    = 1 << 20   // rows that are not empty
@@ -23,6 +25,12 @@ const (
 
 // sampleRows is how many rows, not counting empty ones, are searched for the header.
 const sampleRows = 50
+
+// The first bytes of xlsx, and of xls and encrypted workbooks.
+const (
+	zipMark       = "PK\x03\x04"
+	oldOfficeMark = "\xd0\xcf\x11\xe0"
+)
 
 var (
 	errFormat  = errors.New("this file format is not supported: save the table as CSV or xlsx")
@@ -44,6 +52,9 @@ func (r Row) Cell(i int) string {
 }
 
 func trim(s string) string {
+	if printable := func(b byte) bool { return b > ' ' && b <= '~' }; s == "" || printable(s[0]) && printable(s[len(s)-1]) {
+		return s
+	}
 	return strings.TrimFunc(s, func(r rune) bool { return unicode.IsSpace(r) || r == '\ufeff' || r == '\u200b' })
 }
 
@@ -55,6 +66,10 @@ type Options struct {
 	Header func(Row) int
 	// Sheet names the sheet of a workbook. The default is the visible sheet with the best header, or else the first one with data.
 	Sheet string
+	// Comments skips the rows that start with #.
+	Comments bool
+	// MaxBytes and MaxRows replace the default limits, unless they are 0.
+	MaxBytes, MaxRows int
 }
 
 // Table is an open table. It needs no closing.
@@ -63,18 +78,23 @@ type Table struct {
 	Above  []Row  // the rows above the header, usually a title
 	Sheet  string // the name of the chosen sheet, or "" for a text file
 
-	source source
+	source  source
+	maxRows int
 }
 
 // A source is one way to read a file: with one separator, or from one sheet. Each call starts at the first row.
 type source struct {
-	sheet string
-	rows  func(yield func(Row) bool) error
+	sheet    string
+	comments bool
+	rows     func(yield func(Row) bool) error
 }
 
 // Open opens the table in a file. Its errors name the file. The errors of Rows do not.
 func Open(path string, opts Options) (*Table, error) {
-	data, err := file.Read(path, MaxBytes)
+	if info, err := os.Stat(path); err == nil && info.Mode()&os.ModeDevice != 0 { // it may never end
+		return nil, fmt.Errorf("%s is a device: give a file or a pipe", path)
+	}
+	data, err := file.Read(path, int64(cmp.Or(opts.MaxBytes, MaxBytes)))
 	if err != nil {
 		return nil, err
 	}
@@ -89,15 +109,15 @@ func Open(path string, opts Options) (*Table, error) {
 func Parse(data []byte, opts Options) (*Table, error) {
 	var sources []source
 	var err error
-	switch {
-	case len(data) > MaxBytes:
-		err = fmt.Errorf("the file is larger than %d MiB: split it", MaxBytes>>20)
-	case bytes.HasPrefix(data, []byte("PK\x03\x04")):
+	switch limit := cmp.Or(opts.MaxBytes, MaxBytes); {
+	case len(data) > limit:
+		err = fmt.Errorf("the file is larger than %d MiB: split it", limit>>20)
+	case bytes.HasPrefix(data, []byte(zipMark)):
 		sources, err = sheets(data, opts.Sheet)
-	case bytes.HasPrefix(data, []byte("\xd0\xcf\x11\xe0")):
+	case bytes.HasPrefix(data, []byte(oldOfficeMark)):
 		err = errors.New("this is an old .xls workbook or has a password: save it as CSV or xlsx, without a password")
 	default:
-		sources, err = separated(data)
+		sources, err = separated(data, opts.Comments)
 	}
 	if err != nil {
 		return nil, err
@@ -105,10 +125,12 @@ func Parse(data []byte, opts Options) (*Table, error) {
 	var best *Table
 	var bestRank []int
 	for _, s := range sources {
+		s.comments = opts.Comments
 		if t, rank := sample(s, opts.Header); slices.Compare(rank, bestRank) > 0 {
 			best, bestRank = t, rank
 		}
 	}
+	best.maxRows = cmp.Or(opts.MaxRows, MaxRows)
 	// A problem above the header would otherwise be reported as a missing header.
 	if best.Header.Line == 0 {
 		if _, err := best.source.first(); err != nil {
@@ -127,14 +149,14 @@ func (t *Table) Rows() iter.Seq2[Row, error] {
 			if row.Line <= t.Header.Line || slices.Equal(row.Cells, t.Header.Cells) {
 				return true
 			}
-			if count++; count > MaxRows {
+			if count++; count > t.maxRows {
 				return false
 			}
 			more = yield(row, nil)
 			return more
 		})
-		if count > MaxRows {
-			err = fmt.Errorf("more than %d rows: split the file", MaxRows)
+		if count > t.maxRows {
+			err = fmt.Errorf("more than %d rows: split the file", t.maxRows)
 		}
 		if err != nil && more {
 			yield(Row{}, err)
@@ -148,7 +170,7 @@ func (s source) filled(yield func(Row) bool) error {
 		for len(row.Cells) > 0 && row.Cell(len(row.Cells)-1) == "" {
 			row.Cells = row.Cells[:len(row.Cells)-1]
 		}
-		return len(row.Cells) == 0 || yield(row)
+		return len(row.Cells) == 0 || s.comments && strings.HasPrefix(row.Cell(0), "#") || yield(row)
 	})
 }
 

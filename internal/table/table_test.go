@@ -119,5 +119,8 @@ func FuzzWriter(f *testing.F) {
 func FuzzParse(f *testing.F) {
 	f.Add([]byte("sep=;\nname;ticket\n\"a\nb\";=\"1\"\n"))
 	f.Add(handmade(f, `<row><c t="s"><v>0</v></c></row>`, `<si><t>name</t></si>`))
-	f.Fuzz(func(_ *testing.T, data []byte) { _, _ = read(data, "") })
+	f.Fuzz(func(_ *testing.T, data []byte) {
+		_, _ = read(data, "")
+		_, _, _ = table.Split(string(data))
+	})
 }

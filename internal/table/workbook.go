@@ -78,7 +78,7 @@ func sheets(data []byte, name string) ([]source, error) {
 		visible := sheet.State == "" || sheet.State == "visible"
 		if part := targets[sheet.ID]; part != nil && (name == "" && visible || strings.EqualFold(name, sheet.Name)) {
 			chosen = append(chosen, part)
-			sources = append(sources, source{sheet.Name, func(yield func(Row) bool) error { return w.rows(part, yield) }})
+			sources = append(sources, source{sheet: sheet.Name, rows: func(yield func(Row) bool) error { return w.rows(part, yield) }})
 		}
 	}
 	switch {

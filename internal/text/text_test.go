@@ -1,10 +1,13 @@
 package text_test
 
 import (
+	"bytes"
+	"io"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
+	"testing/iotest"
 	"unicode/utf8"
 
 	"golang.org/x/text/encoding"
@@ -81,4 +84,29 @@ func FuzzDecode(f *testing.F) {
 			t.Errorf("got %q", s)
 		}
 	})
+}
+
+func TestToken(t *testing.T) {
+	for _, in := range []string{"ab.cd", "\ufeffab.cd\r\n", "ab\r\n  .c\u200bd\n\n", "Bearer ab.cd", "\"ab.cd\"\n", "\xff\xfea\x00b\x00.\x00c\x00d\x00"} {
+		if got, err := text.Token([]byte(in)); got != "ab.cd" {
+			t.Errorf("%q: got %q, %v", in, got, err)
+		}
+	}
+	for _, in := range []string{" \n", "ab.cd…", "ab\x01"} {
+		if got, err := text.Token([]byte(in)); err == nil {
+			t.Errorf("%q: got %q", in, got)
+		}
+	}
+}
+
+func TestNewReader(t *testing.T) {
+	for _, e := range []encoding.Encoding{unicode.UTF8BOM, unicode.UTF16(unicode.BigEndian, unicode.UseBOM)} {
+		r, err := text.NewReader(iotest.OneByteReader(bytes.NewReader(encode(t, e, strings.Repeat("é\r\nb\r\rc\n", 500)))))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got, err := io.ReadAll(r); err != nil || string(got) != strings.Repeat("é\nb\n\nc\n", 500) {
+			t.Errorf("%v: got %.40q, %v", e, got, err)
+		}
+	}
 }
