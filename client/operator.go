@@ -3,13 +3,13 @@ package client
 import (
 	"context"
 	"fmt"
-	"os"
 	"slices"
-	"strings"
 	"time"
 
 	"google.golang.org/grpc"
 
+	"pinfold/internal/file"
+	"pinfold/internal/text"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
@@ -28,14 +28,22 @@ func (g *Gateway) Operator(token func() (string, error)) *Operator {
 	return o
 }
 
-// TokenFile returns the token in a file, as it is at each call. `pinfold up` keeps one in DIR/keys/operator.token.
+// maxTokenFile limits the size of a token file, in bytes.
+const maxTokenFile = 64 << 10
+
+// TokenFile returns the token in a file, as it is at each call. The token may be wrapped over several lines.
+// `pinfold up` keeps one in DIR/keys/operator.token.
 func TokenFile(path string) func() (string, error) {
 	return func() (string, error) {
-		text, err := os.ReadFile(path)
+		saved, err := file.Read(path, maxTokenFile)
 		if err != nil {
 			return "", fmt.Errorf("operator token: %w", err)
 		}
-		return strings.TrimSpace(string(text)), nil
+		token, err := text.Token(saved)
+		if err != nil {
+			return "", fmt.Errorf("operator token: %s: %w", path, err)
+		}
+		return token, nil
 	}
 }
 

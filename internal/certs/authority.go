@@ -19,6 +19,7 @@ import (
 	"time"
 
 	"pinfold/internal/file"
+	"pinfold/internal/text"
 )
 
 const (
@@ -70,11 +71,11 @@ func (f *folder) key(name string) (crypto.Signer, error) {
 		return nil, err
 	}
 	path := filepath.Join(f.path, name) // it may have been there
-	text, err := file.ReadPrivate(path, maxFile)
+	saved, err := file.ReadPrivate(path, maxFile)
 	if err != nil {
 		return nil, err
 	}
-	if block, _ := pem.Decode(text); block != nil {
+	if block, _ := pem.Decode(text.Tidy(saved)); block != nil {
 		if key, err := x509.ParsePKCS8PrivateKey(block.Bytes); err == nil {
 			if signer, ok := key.(crypto.Signer); ok {
 				return signer, nil
@@ -87,14 +88,14 @@ func (f *folder) key(name string) (crypto.Signer, error) {
 // certificate reads a certificate, and returns nil where there is none.
 func (f *folder) certificate(name string) (*x509.Certificate, error) {
 	path := filepath.Join(f.path, name)
-	text, err := file.Read(path, maxFile)
+	saved, err := file.Read(path, maxFile)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil //nolint:nilnil // that is what it says
 	}
 	if err != nil {
 		return nil, err
 	}
-	if block, _ := pem.Decode(text); block != nil {
+	if block, _ := pem.Decode(text.Tidy(saved)); block != nil {
 		if c, err := x509.ParseCertificate(block.Bytes); err == nil {
 			return c, nil
 		}

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"pinfold/internal/file"
+	"pinfold/internal/text"
 )
 
 const (
@@ -177,7 +178,7 @@ func readPair(certPath, keyPath string, sum io.Writer) (pair tls.Certificate, er
 // trust notes the authorities, and whose the certificate is. One that the others will refuse is noticed here.
 func (h *held) trust(authorities []byte) error {
 	h.others = x509.NewCertPool()
-	if !h.others.AppendCertsFromPEM(withoutBOM(authorities)) {
+	if !h.others.AppendCertsFromPEM(text.Tidy(authorities)) {
 		return errors.New("the CA file contains no certificate")
 	}
 	chain := []*x509.Certificate{h.pair.Leaf}

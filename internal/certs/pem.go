@@ -8,11 +8,12 @@ import (
 	"fmt"
 
 	"pinfold/internal/file"
+	"pinfold/internal/text"
 )
 
 // parsePair parses a certificate chain and its private key. Either input may also contain the other.
 func parsePair(chain, key []byte) (tls.Certificate, error) {
-	pair, err := tls.X509KeyPair(withoutBOM(chain), withoutBOM(key))
+	pair, err := tls.X509KeyPair(text.Tidy(chain), text.Tidy(key))
 	switch {
 	case err == nil:
 		return pair, nil
@@ -24,16 +25,13 @@ func parsePair(chain, key []byte) (tls.Certificate, error) {
 
 // ReadRoots reads a PEM file of root certificates.
 func ReadRoots(path string) (*x509.CertPool, error) {
-	text, err := file.Read(path, maxFile)
+	saved, err := file.Read(path, maxFile)
 	if err != nil {
 		return nil, err
 	}
 	roots := x509.NewCertPool()
-	if !roots.AppendCertsFromPEM(withoutBOM(text)) {
+	if !roots.AppendCertsFromPEM(text.Tidy(saved)) {
 		return nil, fmt.Errorf("%s: want certificates in PEM", path)
 	}
 	return roots, nil
 }
-
-// withoutBOM removes the byte order mark that Windows editors add. It would hide the first PEM block.
-func withoutBOM(text []byte) []byte { return bytes.TrimPrefix(text, []byte("\ufeff")) }

@@ -10,6 +10,7 @@ import (
 	"github.com/nats-io/nkeys"
 
 	"pinfold/internal/file"
+	"pinfold/internal/text"
 )
 
 // Login is how a process proves to NATS who it is, and knows that it is NATS. The zero Login proves nothing, and is for
@@ -65,11 +66,11 @@ const maxSeed = 4 << 10
 // ReadKey reads the nkey of a user of NATS from the file with its seed. The errors are those of file.ReadPrivate, and that the
 // file holds no such seed.
 func ReadKey(path string) (nkeys.KeyPair, error) {
-	text, err := file.ReadPrivate(path, maxSeed)
+	saved, err := file.ReadPrivate(path, maxSeed)
 	if err != nil {
 		return nil, err
 	}
-	pair, err := nkeys.ParseDecoratedUserNKey(text)
+	pair, err := nkeys.ParseDecoratedUserNKey(text.Tidy(saved))
 	if err != nil {
 		return nil, fmt.Errorf("%s: want a NATS user nkey seed, which starts with SU", path)
 	}

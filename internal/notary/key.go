@@ -7,9 +7,11 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"strings"
 
 	"pinfold/internal/file"
 	"pinfold/internal/merkle"
+	"pinfold/internal/text"
 )
 
 // The files in the folder of keys.
@@ -36,18 +38,19 @@ func (e *KeyError) Error() string {
 // *file.NotPrivateError.
 func ReadKey(folder, games string) (private string, err error) {
 	path := filepath.Join(folder, keyFile)
-	text, err := file.ReadPrivate(path, merkle.MaxKeys)
+	saved, err := file.ReadPrivate(path, merkle.MaxKeys)
 	if errors.Is(err, fs.ErrNotExist) {
 		return "", nil
 	}
 	if err != nil {
 		return "", err
 	}
-	_, public, err := merkle.NewSigner(string(text), games)
+	private = strings.Join(strings.Fields(string(text.Tidy(saved))), "") + "\n" // an editor may have wrapped it
+	_, public, err := merkle.NewSigner(private, games)
 	if err != nil {
 		return "", fmt.Errorf("%s: %w", path, err)
 	}
-	return string(text), writePublic(folder, public)
+	return private, writePublic(folder, public)
 }
 
 // MakeKey makes a private key of the Games in the folder, which must have none.

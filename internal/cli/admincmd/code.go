@@ -24,7 +24,7 @@ func (c *adminCodeCommand) Validate() error {
 	if c.Wearer == "" {
 		return nil
 	}
-	_, err := client.ParseWearerID(c.Wearer)
+	_, err := cmdutil.ParseWearerID(c.Wearer)
 	return err
 }
 
@@ -45,7 +45,7 @@ func (c *adminCodeCommand) issue(ctx context.Context, o *client.Operator) (code 
 	if c.Wearer == "" {
 		return o.PinCode(ctx, c.For)
 	}
-	wearer, err := client.ParseWearerID(c.Wearer)
+	wearer, err := cmdutil.ParseWearerID(c.Wearer)
 	if err != nil {
 		return "", err
 	}

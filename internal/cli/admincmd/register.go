@@ -12,7 +12,7 @@ import (
 )
 
 type adminRegisterCommand struct {
-	File string `arg:"" help:"File of pins to register. Each line has a pin ID and a public key, in hex and separated by a comma." type:"existingfile" placeholder:"FILE"`
+	File string `arg:"" help:"CSV or xlsx file of pins to register. Each row has a public key in hex, and optionally the pin ID." type:"existingfile" placeholder:"FILE"`
 	operatorFlags
 }
 
@@ -20,6 +20,9 @@ func (c *adminRegisterCommand) Run(s *cmdutil.Env) error {
 	made, err := auditcmd.ReadRoster(c.File)
 	if err != nil {
 		return err
+	}
+	if len(made) == 0 {
+		return fmt.Errorf("%s lists no pins: want a row with a public key for each pin", c.File)
 	}
 	keys := make([]client.PublicKey, 0, len(made))
 	for _, key := range made {

@@ -5,22 +5,26 @@ import (
 	"fmt"
 	"io"
 	"text/tabwriter"
+	"time"
 
 	"pinfold/audit"
 	"pinfold/internal/cli/cmdutil"
-	"pinfold/internal/fact"
+	"pinfold/internal/typed"
 )
 
 // momentFlag says up to where the log is folded.
 type momentFlag struct {
-	At string `help:"Show the state at this point in the log. Give a sequence number or a time, such as 2021-07-23T20:00:00+09:00. The default is the end of the log." env:"-" placeholder:"SEQ|INSTANT"`
+	At string `help:"Show the state at this point in the log. Give a sequence number or a time, such as '2021-07-23 20:00' in this machine's time zone. A date includes that day. The default is the end of the log." env:"-" placeholder:"SEQ|INSTANT"`
 }
 
 func (f momentFlag) moment() (audit.Moment, error) {
 	if f.At == "" {
 		return audit.Moment{}, nil
 	}
-	m, err := audit.ParseMoment(f.At)
+	m, err := audit.ParseMoment(typed.Integer(f.At))
+	if t, notTime := typed.End(f.At, time.Local); err != nil && notTime == nil {
+		m, err = audit.ParseMoment(t.Format(time.RFC3339Nano))
+	}
 	if err != nil {
 		err = fmt.Errorf("--at: %w", err)
 	}
@@ -82,14 +86,14 @@ type auditWearerCommand struct {
 
 // Validate implements kong.Validatable.
 func (c *auditWearerCommand) Validate() error {
-	_, wearerErr := fact.ParseWearerID(c.Wearer)
+	_, wearerErr := cmdutil.ParseWearerID(c.Wearer)
 	_, momentErr := c.moment()
 	return errors.Join(wearerErr, momentErr, c.check(c.sourceFlags), c.sourceFlags.Validate())
 }
 
 // Run prints what there was of a wearer.
 func (c *auditWearerCommand) Run(s *cmdutil.Env) error {
-	wearer, err := fact.ParseWearerID(c.Wearer)
+	wearer, err := cmdutil.ParseWearerID(c.Wearer)
 	if err != nil {
 		return err
 	}

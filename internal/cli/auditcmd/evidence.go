@@ -6,6 +6,7 @@ import (
 	"io"
 	"iter"
 	"os"
+	"strings"
 	"text/tabwriter"
 
 	"golang.org/x/mod/sumdb/note"
@@ -19,6 +20,7 @@ import (
 	"pinfold/internal/file"
 	"pinfold/internal/kv"
 	"pinfold/internal/merkle"
+	"pinfold/internal/text"
 	"pinfold/internal/view"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	logv1 "pinfold/proto/pinfold/log/v1"
@@ -33,13 +35,13 @@ type awardFlags struct {
 
 // award returns the wearer and the award.
 func (f awardFlags) award() (w fact.WearerID, what evidence.Award, err error) {
-	if w, err = fact.ParseWearerID(f.Wearer); err != nil {
+	if w, err = cmdutil.ParseWearerID(f.Wearer); err != nil {
 		return w, what, fmt.Errorf("--wearer: %w", err)
 	}
 	if (f.Medal == "") == (f.Background == "") {
 		return w, what, errors.New("want exactly one of --medal and --background")
 	}
-	if what, err = evidence.ParseAward(f.Medal + f.Background); err != nil {
+	if what, err = evidence.ParseAward(strings.ToLower(f.Medal + f.Background)); err != nil {
 		return w, what, err
 	}
 	if f.Medal != "" && what.Medal == 0 {
@@ -208,7 +210,7 @@ type checked struct {
 
 // Run checks the certificate, and prints what it proves.
 func (c *auditCheckCommand) Run(s *cmdutil.Env) error {
-	text, err := file.Read(c.File, evidence.MaxCertificate)
+	saved, err := file.Read(c.File, evidence.MaxCertificate)
 	if _, ok := errors.AsType[*file.TooLargeError](err); ok {
 		return &unprovenError{file: c.File, err: err}
 	}
@@ -219,7 +221,7 @@ func (c *auditCheckCommand) Run(s *cmdutil.Env) error {
 	if err != nil {
 		return err
 	}
-	certificate, err := evidence.Parse(text)
+	certificate, err := evidence.Parse(text.Tidy(saved))
 	var proven evidence.Checked
 	if err == nil {
 		proven, err = certificate.Check(known)

@@ -9,7 +9,8 @@ import (
 	"pinfold/audit/film"
 	"pinfold/internal/cli/cmdutil"
 	"pinfold/internal/fact"
-	"pinfold/internal/file"
+	"pinfold/internal/text"
+	"pinfold/internal/typed"
 )
 
 // WallCommand is "pinfold wall".
@@ -20,28 +21,35 @@ type WallCommand struct {
 type wallFilmCommand struct {
 	sourceFlags
 	cmdutil.NewFile
-	Consents string  `help:"File listing the wearers who agreed to have their names shown. Create the file with 'pinfold admin consents'. It must be at most a day old. By default, everyone is anonymous." type:"existingfile" placeholder:"FILE"`
-	From     stored  `help:"Start the animation at this time in the log, such as 2021-07-23T20:00:00+09:00. The default is the start of the log." env:"-" placeholder:"TIME"`
-	To       stored  `help:"End the animation at this time in the log. The default is the end of the log." env:"-" placeholder:"TIME"`
-	Pace     float64 `help:"Playback speed as a multiple of real time. 0 chooses a speed at which the animation lasts at most one minute. Idle periods are shortened to one second of playback." default:"0" env:"-"`
+	Consents string      `help:"File listing the wearers who agreed to have their names shown. Create the file with 'pinfold admin consents'. It must be at most a day old. By default, everyone is anonymous." type:"existingfile" placeholder:"FILE"`
+	From     stored      `help:"Start the animation at this time in the log, such as '2021-07-23 20:00' in this machine's time zone. The default is the start of the log." env:"-" placeholder:"TIME"`
+	To       storedUntil `help:"End the animation at this time in the log. A date includes that day. The default is the end of the log." env:"-" placeholder:"TIME"`
+	Pace     float64     `help:"Playback speed as a multiple of real time. 0 chooses a speed at which the animation lasts at most one minute. Idle periods are shortened to one second of playback." default:"0" env:"-"`
 }
 
 // stored is an instant at which the log has stored something; 0 = none.
 type stored fact.UnixMilli
 
-// UnmarshalText reads an instant as RFC 3339 has it.
-func (s *stored) UnmarshalText(text []byte) error {
-	t, err := time.Parse(time.RFC3339, string(text))
-	if err != nil {
-		return fmt.Errorf("%.80q: want a time such as 2021-07-23T20:00:00+09:00", text)
-	}
+// UnmarshalText reads a time, or a date for the start of that day.
+func (s *stored) UnmarshalText(value []byte) error {
+	t, err := typed.Start(string(value), time.Local)
 	*s = stored(t.UnixMilli())
-	return nil
+	return err
+}
+
+// storedUntil is like stored, but a date means the end of that day.
+type storedUntil fact.UnixMilli
+
+// UnmarshalText implements encoding.TextUnmarshaler.
+func (s *storedUntil) UnmarshalText(value []byte) error {
+	t, err := typed.End(string(value), time.Local)
+	*s = storedUntil(t.UnixMilli())
+	return err
 }
 
 // Validate implements kong.Validatable.
 func (c *wallFilmCommand) Validate() error {
-	if c.To != 0 && c.To <= c.From {
+	if c.To != 0 && stored(c.To) <= c.From {
 		return fmt.Errorf("--to=%v: want later than --from=%v", fact.UnixMilli(c.To), fact.UnixMilli(c.From))
 	}
 	if !(c.Pace == 0 || c.Pace >= 0.01 && c.Pace <= 1_000_000) { // NaN is neither
@@ -92,11 +100,11 @@ func (c *wallFilmCommand) Run(s *cmdutil.Env) error {
 }
 
 func readConsents(path, games string) (film.Consents, error) {
-	text, err := file.Read(path, film.MaxConsents)
+	saved, err := text.ReadFile(path, film.MaxConsents)
 	if err != nil {
 		return film.Consents{}, err
 	}
-	c, err := film.ReadConsents(text)
+	c, err := film.ReadConsents([]byte(saved))
 	if err == nil {
 		err = c.Check(games, time.Now())
 	}

@@ -1,14 +1,19 @@
 package auditcmd
 
 import (
+	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
+	"path/filepath"
+	"regexp"
 
 	"golang.org/x/mod/sumdb/note"
 
 	"pinfold/internal/file"
 	"pinfold/internal/merkle"
+	"pinfold/internal/text"
 )
 
 // keptFile is a file of checkpoints that were kept. One that is torn, where the disk was full or the power failed while it
@@ -16,14 +21,19 @@ import (
 type keptFile struct {
 	path       string
 	stderr     io.Writer
-	whole, all int64 // bytes of the checkpoints that are whole, and of the file, as it was read
+	whole, all int64  // bytes of the checkpoints that are whole, and of the file, in its normal form
+	normal     []byte // the normal form, if an editor has saved the file in another
 }
 
 // read returns the texts of the checkpoints. The error wraps fs.ErrNotExist where there is no such file.
 func (k *keptFile) read() ([]string, error) {
-	text, err := file.Read(k.path, merkle.MaxKept)
+	saved, err := file.Read(k.path, merkle.MaxKept)
 	if err != nil {
 		return nil, err
+	}
+	text := normalCheckpoints(saved)
+	if !bytes.Equal(text, saved) {
+		k.normal = text
 	}
 	k.all = int64(len(text))
 	k.whole = k.all
@@ -37,6 +47,22 @@ func (k *keptFile) read() ([]string, error) {
 		return nil, fmt.Errorf("%s: %w", k.path, err)
 	}
 	return texts, nil
+}
+
+// wholeSignature matches the end of a line with a complete Ed25519 signature.
+var wholeSignature = regexp.MustCompile(` [A-Za-z0-9+/]{91}=\n$`)
+
+// normalCheckpoints undoes what an editor did to the file: its encoding, line endings, indentation and missing final newline.
+// The signatures are verified on the result. A truncated checkpoint stays truncated.
+func normalCheckpoints(saved []byte) []byte {
+	if bytes.HasSuffix(saved, []byte("—")[:1]) || bytes.HasSuffix(saved, []byte("—")[:2]) {
+		return saved // truncated inside the dash of a signature line, which is not a legacy encoding
+	}
+	normal := text.Tidy(saved)
+	if !bytes.HasSuffix(saved, []byte("\n")) && !wholeSignature.Match(normal[max(0, len(normal)-100):]) {
+		return bytes.TrimSuffix(normal, []byte("\n"))
+	}
+	return normal
 }
 
 // checkpoints reads the checkpoints, all of which are to be signed with a known key.
@@ -60,10 +86,31 @@ func (k *keptFile) add(text string) error {
 	if k.whole+int64(len(text)) > merkle.MaxKept {
 		return fmt.Errorf("%s: another checkpoint would exceed the file size limit of %d bytes: continue in a new file", k.path, merkle.MaxKept)
 	}
+	if k.normal != nil {
+		if err := k.rewrite(); err != nil {
+			return err
+		}
+	}
 	if err := file.Append(k.path, k.whole, k.all, []byte(text)); err != nil {
 		return err
 	}
 	k.whole += int64(len(text))
 	k.all = k.whole
+	return nil
+}
+
+// rewrite replaces the file with its normal form, so that it has one encoding after a checkpoint is added.
+func (k *keptFile) rewrite() error {
+	path, err := filepath.EvalSymlinks(k.path)
+	if err != nil {
+		return err
+	}
+	if now, err := file.Read(path, merkle.MaxKept); err != nil || !bytes.Equal(normalCheckpoints(now), k.normal) {
+		return fmt.Errorf("%s: %w", k.path, cmp.Or(err, file.ErrChanged))
+	}
+	if err := file.Replace(path, 0o644, func(w io.Writer) error { _, err := w.Write(k.normal); return err }); err != nil {
+		return err
+	}
+	k.normal = nil
 	return nil
 }

@@ -11,8 +11,8 @@ import (
 
 	"golang.org/x/mod/sumdb/note"
 
-	"pinfold/internal/file"
 	"pinfold/internal/merkle"
+	"pinfold/internal/text"
 )
 
 // KeyFlag holds the public keys that verify checkpoints. Each gateway has its own key, so the flag is repeatable, and a file may hold
@@ -61,12 +61,12 @@ func (f KeyFlag) Verifiers(games string) (note.Verifiers, error) {
 // keyText returns what --checkpoint-key means, without white space around it: what the file of that name holds, or the text
 // itself where there is no such file. What is neither is an error that says so; it never shows what may be a private key.
 func keyText(textOrName string) (string, error) {
-	text, err := file.Read(textOrName, merkle.MaxKeys)
+	saved, err := text.ReadFile(textOrName, merkle.MaxKeys)
 	switch {
-	case err == nil && strings.TrimSpace(string(text)) == "":
+	case err == nil && strings.TrimSpace(saved) == "":
 		return "", fmt.Errorf("--checkpoint-key: %s is empty: want a public key in the form name+hash+key", textOrName)
 	case err == nil:
-		return strings.TrimSpace(string(text)), nil
+		return strings.TrimSpace(saved), nil
 	case !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, syscall.ENOTDIR) && !errors.Is(err, syscall.ENAMETOOLONG):
 		return "", fmt.Errorf("--checkpoint-key: %w", err)
 	}
@@ -82,7 +82,7 @@ func keyText(textOrName string) (string, error) {
 }
 
 func parseKeys(text, games string) (note.Verifiers, error) {
-	keys := strings.Fields(text)
+	keys := splitKeys(text)
 	if len(keys) == 0 {
 		return nil, errors.New("no public key: want a key in the form name+hash+key")
 	}
@@ -96,4 +96,25 @@ func parseKeys(text, games string) (note.Verifiers, error) {
 		list = append(list, verifier)
 	}
 	return note.VerifierList(list...), nil
+}
+
+// splitKeys splits text at white space, and joins the parts of a key that was wrapped. It skips lines that start with #.
+func splitKeys(text string) (keys []string) {
+	const longestKey = 128
+	complete := true
+	for line := range strings.Lines(text) {
+		if strings.HasPrefix(strings.TrimSpace(line), "#") {
+			continue
+		}
+		for _, field := range strings.Fields(line) {
+			if complete || strings.HasPrefix(field, merkle.Origin("")) || strings.HasPrefix(field, "PRIVATE") {
+				keys = append(keys, "")
+			}
+			last := &keys[len(keys)-1]
+			*last += field
+			_, err := note.NewVerifier(*last)
+			complete = err == nil || len(*last) > longestKey
+		}
+	}
+	return keys
 }

@@ -1,13 +1,8 @@
 package auditcmd
 
 import (
-	"bufio"
-	"crypto/ed25519"
-	"encoding/hex"
 	"errors"
 	"fmt"
-	"io"
-	"os"
 	"slices"
 	"strings"
 	"text/tabwriter"
@@ -15,7 +10,6 @@ import (
 
 	"pinfold/audit"
 	"pinfold/internal/cli/cmdutil"
-	"pinfold/internal/fact"
 	"pinfold/internal/merkle"
 )
 
@@ -23,7 +17,7 @@ type auditVerifyCommand struct {
 	sourceFlags
 	ScratchFlags
 	stepRuleFlag
-	Roster     string      `help:"Report any pin that is in the log but not in this file of manufactured pins. Each line has a pin ID and a public key, in hex and separated by a comma. Without this file, the audit cannot detect fake pins." env:"-" type:"existingfile" placeholder:"FILE"`
+	Roster     string      `help:"Report any pin that is in the log but not in this file of manufactured pins. It has the same format as for 'pinfold admin register'. Without this file, the audit cannot detect fake pins." env:"-" type:"existingfile" placeholder:"FILE"`
 	Rules      []string    `help:"Check that the log used only the rules in this file. Repeat this flag for each set of rules that the organisers published. The variable PINFOLD_RULES is ignored." env:"-" sep:"none" type:"existingfile" placeholder:"FILE"`
 	Unfinished bool        `help:"Do not fail the audit if derived facts, such as friendships, are missing from the end of the archive. Use this flag if the services were still processing the log when you exported it. --data and --nats imply this flag." env:"-"`
 	Checkpoint []string    `help:"Check that the log is consistent with the checkpoints saved in this file. Repeatable." env:"-" sep:"none" type:"existingfile" placeholder:"FILE"`
@@ -155,70 +149,6 @@ func ReadCheckpoints(s *cmdutil.Env, paths []string, keys KeyFlag, games string)
 		all = append(all, list...)
 	}
 	return all, nil
-}
-
-// The largest list of the factory.
-const (
-	maxFactory     = 5_000_000 // pins
-	maxFactoryLine = 1 << 12   // bytes
-)
-
-// ReadRoster reads the list of manufactured pins: lines of "pin id,public key" in hex. It skips empty lines and lines that start with #. An
-// error names the line.
-func ReadRoster(path string) (map[fact.PinID]fact.PublicKey, error) {
-	file, err := os.Open(path)
-	if err != nil {
-		return nil, err
-	}
-	defer file.Close()
-	return parseFactory(path, file)
-}
-
-func parseFactory(name string, r io.Reader) (map[fact.PinID]fact.PublicKey, error) {
-	made := map[fact.PinID]fact.PublicKey{}
-	lines := bufio.NewScanner(r)
-	lines.Buffer(nil, maxFactoryLine)
-	n := 1
-	for ; lines.Scan(); n++ {
-		line := strings.TrimSpace(lines.Text())
-		if line == "" || strings.HasPrefix(line, "#") {
-			continue
-		}
-		id, key, err := parsePin(line)
-		if err != nil {
-			return nil, fmt.Errorf("%s: line %d: %w", name, n, err)
-		}
-		if made[id] = key; len(made) > maxFactory {
-			return nil, fmt.Errorf("%s: line %d: want at most %d pins", name, n, maxFactory)
-		}
-	}
-	err := lines.Err()
-	if errors.Is(err, bufio.ErrTooLong) {
-		err = fmt.Errorf("want lines of less than %d bytes", maxFactoryLine)
-	}
-	if err != nil {
-		return nil, fmt.Errorf("%s: line %d: %w", name, n, err)
-	}
-	return made, nil
-}
-
-// parsePin reads a line of the factory's list. The id is the hash of the key, so one of the two would do: a line in which
-// they disagree is a mistake that is not to be passed over.
-func parsePin(line string) (fact.PinID, fact.PublicKey, error) {
-	idText, keyText, _ := strings.Cut(line, ",")
-	id, err := fact.ParsePinID(strings.TrimSpace(idText))
-	if err != nil {
-		return fact.PinID{}, fact.PublicKey{}, err
-	}
-	raw, err := hex.DecodeString(strings.TrimSpace(keyText))
-	if err != nil || len(raw) != ed25519.PublicKeySize {
-		return fact.PinID{}, fact.PublicKey{}, fmt.Errorf("public key %.80q: want %d hex digits", keyText, 2*ed25519.PublicKeySize)
-	}
-	key := fact.PublicKey(raw)
-	if key.PinID() != id {
-		return fact.PinID{}, fact.PublicKey{}, fmt.Errorf("pin %v does not match its public key, whose pin ID is %v", id, key.PinID())
-	}
-	return id, key, nil
 }
 
 func times(n uint64) string {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/alecthomas/kong"
 
+	"pinfold/internal/fact"
 	"pinfold/internal/typed"
 )
 
@@ -37,4 +38,12 @@ func TypedValues() kong.Option {
 		}
 		return kong.TypeMapper(reflect.TypeFor[time.Duration](), duration).Apply(k)
 	})
+}
+
+// ParseWearerID parses a wearer id in any case, which may be grouped by spaces, colons or hyphens.
+func ParseWearerID(s string) (fact.WearerID, error) {
+	if id, err := fact.ParseWearerID(typed.ID(s)); err == nil {
+		return id, nil
+	}
+	return fact.ParseWearerID(s) // for an error that shows what was typed
 }
