@@ -3,7 +3,6 @@ package crowd
 import (
 	"bufio"
 	"cmp"
-	"compress/gzip"
 	"errors"
 	"fmt"
 	"io"
@@ -13,6 +12,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"pinfold/internal/table"
 )
 
 // SlotLength is the resolution of contact data: a line t says that two badges faced each other during [t-20 s, t].
@@ -48,9 +49,9 @@ const (
 	MaxEncounters   = 2_000_000
 )
 
-// ReadContacts reads a file of face-to-face contacts as SocioPatterns and others publish them, plain or gzip: lines of three
-// columns or more, "t i j", of which the rest is passed over. Columns are parted by white space, commas or semicolons. Blank
-// lines, lines that begin with # and a header are passed over too, and so is a first column to which the header gives no name.
+// ReadContacts reads a file of face-to-face contacts as SocioPatterns and others publish them: plain text, gzip or xlsx. Each line has the
+// columns "t i j", in that order unless a header names another. Columns are separated by white space, commas or semicolons. Other
+// columns, empty rows, lines that begin with # and a title above the header are skipped.
 //
 // t is in seconds, since the midnight before the first day, or since the Unix epoch, which then says what day it was in
 // Tokyo. i and j are the numbers of two badges, or their names where the first line has a name. A line in which a badge
@@ -65,15 +66,16 @@ func ReadContacts(path string) (Contacts, error) {
 	}
 	defer f.Close()
 	in := bufio.NewReader(f)
-	var text io.Reader = in
 	mark, _ := in.Peek(6) // an error comes again at the first line
 	if kind := foreign(mark); kind != "" {
 		return Contacts{}, fmt.Errorf("contacts: %s: file is %s: want plain or gzip-compressed text", path, kind)
 	}
-	if strings.HasPrefix(string(mark), "\x1f\x8b") {
-		if text, err = gzip.NewReader(in); err != nil {
-			return Contacts{}, fmt.Errorf("contacts: %s: %w", path, cutOff(err))
-		}
+	zipped := strings.HasPrefix(string(mark), "PK\x03\x04")
+	text, err := table.Lines(in)
+	if err != nil && zipped {
+		return Contacts{}, fmt.Errorf("contacts: %s: file is a zip archive, but no usable workbook: %w", path, err)
+	} else if err != nil {
+		return Contacts{}, fmt.Errorf("contacts: %s: %w", path, cutOff(err))
 	}
 	return parseContacts(text, path)
 }
@@ -81,7 +83,6 @@ func ReadContacts(path string) (Contacts, error) {
 // foreign names what a file is that begins so, and that ReadContacts does not read; "" = it may be text.
 func foreign(mark []byte) string {
 	for _, f := range []struct{ mark, kind string }{
-		{"PK\x03\x04", "a zip archive"},
 		{"PK\x05\x06", "an empty zip archive"},
 		{"\xfd7zXZ", "an xz file"},
 		{"BZh", "a bzip2 file"},
@@ -89,8 +90,6 @@ func foreign(mark []byte) string {
 		{"7z\xbc\xaf", "a 7z archive"},
 		{"Rar!", "a rar archive"},
 		{"%PDF", "a PDF"},
-		{"\xff\xfe", "UTF-16 text"},
-		{"\xfe\xff", "UTF-16 text"},
 	} {
 		if strings.HasPrefix(string(mark), f.mark) {
 			return f.kind
@@ -107,15 +106,29 @@ func cutOff(err error) error {
 	return err
 }
 
+// maxTitleLines is how many lines may precede a header.
+const maxTitleLines = 50
+
 func parseContacts(text io.Reader, path string) (Contacts, error) {
 	m := meetings{of: map[pair]*spans{}, badges: map[int64]bool{}}
-	var format lineFormat
+	format := lineFormat{at: [3]int{0, 1, 2}}
+	var title error // of the first line that is wrong unless a header follows
 	lines := bufio.NewScanner(text)
 	lines.Buffer(nil, MaxContactLine)
 	number := 0
 	for lines.Scan() {
 		number++
-		slot, p, found, err := format.parse(lines.Text(), number == 1)
+		slot, p, found, err := format.parse(lines.Text())
+		if err != nil && !format.known && !format.named && number <= maxTitleLines {
+			title = cmp.Or(title, fmt.Errorf("contacts: %s:%d: %w", path, number, err))
+			continue
+		}
+		if format.named {
+			title = nil
+		}
+		if title != nil && (found || err != nil) {
+			return Contacts{}, title
+		}
 		if err == nil && found {
 			err = m.add(p, slot)
 		}
@@ -125,6 +138,9 @@ func parseContacts(text io.Reader, path string) (Contacts, error) {
 		if err != nil {
 			return Contacts{}, fmt.Errorf("contacts: %s:%d: %w", path, number, err)
 		}
+	}
+	if title != nil {
+		return Contacts{}, title
 	}
 	err := lines.Err()
 	if errors.Is(err, bufio.ErrTooLong) {
@@ -239,8 +255,9 @@ func (m *meetings) contacts(f lineFormat) Contacts {
 
 // lineFormat is what the first lines say of all.
 type lineFormat struct {
-	header   bool             // a header has come by
-	rows     bool             // the first column is the row's number, as R and pandas write it
+	header   []string         // nil if there was none
+	named    bool             // the header names all three columns
+	at       [3]int           // the columns of t, i and j
 	known    bool             // a line with a time has
 	midnight int64            // before the first day, in seconds as the lines count them
 	phase    time.Duration    // of the first line's time against the grid of SlotLength
@@ -255,26 +272,24 @@ const (
 )
 
 // parse returns the slot and the badges of a line; found is false where the line has none.
-func (f *lineFormat) parse(line string, first bool) (slot int64, p pair, found bool, err error) {
-	if first {
-		line = strings.TrimPrefix(line, "\ufeff")
-	}
+func (f *lineFormat) parse(line string) (slot int64, p pair, found bool, err error) {
+	line = strings.TrimPrefix(line, "\ufeff")
 	if strings.IndexByte(line, 0) >= 0 {
 		return 0, p, false, errors.New("line contains a NUL byte: want text")
 	}
-	columns := columnsOf(line)
-	if len(columns) == 0 || strings.HasPrefix(columns[0], "#") {
-		return 0, p, false, nil
+	if comment, ok := strings.CutPrefix(strings.TrimSpace(line), "#"); ok && !f.known {
+		if names, _ := columnsOf(comment); len(names) >= 3 && f.header == nil && slices.IndexFunc(names[:3], isOtherHeading) < 0 {
+			f.at, _ = headerColumns(names)
+		}
 	}
-	if f.rows {
-		columns = columns[1:]
+	all, err := columnsOf(line)
+	if len(all) == 0 || f.isHeader(all) {
+		return 0, p, false, err
 	}
-	if len(columns) < 3 {
+	if len(all) <= slices.Max(f.at[:]) {
 		return 0, p, false, fmt.Errorf("%.80q: want three columns or more: t i j", line)
 	}
-	if f.isHeader(columns) {
-		return 0, p, false, nil
-	}
+	columns := []string{wholeNumber(all[f.at[0]]), all[f.at[1]], all[f.at[2]]}
 	t, err := strconv.ParseInt(columns[0], 10, 64)
 	if err != nil || t < 0 || t > lastEpoch {
 		return 0, p, false, fmt.Errorf("t: %.80q: want a number of seconds, from 0 to %d", columns[0], lastEpoch)
@@ -293,26 +308,18 @@ func (f *lineFormat) parse(line string, first bool) (slot int64, p pair, found b
 	return slot, pair{min(p[0], p[1]), max(p[0], p[1])}, true, nil
 }
 
-// isHeader says that the columns are those of the header. One that begins with a column of no name is that of a table with
-// its rows' numbers.
+// isHeader reports whether the columns are a header or repeat it, and learns their order. A header with known names replaces a title
+// that looked like a header.
 func (f *lineFormat) isHeader(columns []string) bool {
-	if f.known || f.header || columns[0] != "" && numeric(columns[0]) || slices.ContainsFunc(columns[1:3], numeric) {
+	if repeated := slices.Equal(columns, f.header); repeated || f.known || len(columns) < 3 {
+		return repeated
+	}
+	at, named := headerColumns(columns)
+	if !named && (f.header != nil || columns[0] != "" && numeric(columns[0]) || slices.ContainsFunc(columns[1:3], numeric)) {
 		return false
 	}
-	f.header, f.rows = true, columns[0] == ""
+	f.header, f.at, f.named = columns, at, named
 	return true
-}
-
-// columnsOf parts a line at commas or semicolons, or else at white space.
-func columnsOf(line string) []string {
-	if line = strings.TrimSpace(line); !strings.ContainsAny(line, ",;") {
-		return strings.Fields(line)
-	}
-	columns := strings.FieldsFunc(strings.NewReplacer(",", " ,", ";", " ,").Replace(line), func(r rune) bool { return r == ',' })
-	for i := range columns {
-		columns[i] = strings.Trim(strings.TrimSpace(columns[i]), `"`)
-	}
-	return columns
 }
 
 // numeric says that a text begins as a number.
@@ -359,7 +366,7 @@ func (f *lineFormat) badge(text string) (int64, error) {
 		}
 		return id, nil
 	}
-	n, err := strconv.ParseInt(text, 10, 64)
+	n, err := strconv.ParseInt(wholeNumber(text), 10, 64)
 	if err != nil || n < 0 {
 		return 0, fmt.Errorf("%.80q: want a number of 0 or more", text)
 	}

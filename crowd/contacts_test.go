@@ -109,6 +109,16 @@ func TestReadContacts(t *testing.T) {
 		"since the Unix epoch":  {"1247652000 1 2\n1247670040 1 2\n", 2, []Encounter{meets(19*3600-20, 0, 1), meets(24*3600+20, 0, 1)}},
 		"an epoch off the grid": {"1247652007 1 2\n1247652027 1 2\n1247652000 1 2\n", 2, []Encounter{meets(19*3600-33, 0, 1)}},
 
+		// As editors and spreadsheets save them.
+		"CR":                     {"20 1 2\r40 2 3\r", 3, []Encounter{meets(0, 0, 1), meets(20, 1, 2)}},
+		"UTF-16":                 {"\xff\xfe4\x000\x00 \x001\x00 \x002\x00", 2, []Encounter{meets(20, 0, 1)}},
+		"the time last":          {"i,j,t\n1,2,20\n2,3,40\n", 3, []Encounter{meets(0, 0, 1), meets(20, 1, 2)}},
+		"unknown people columns": {"left,right,Time (s)\n1,2,40\n", 2, []Encounter{meets(20, 0, 1)}},
+		"a header in a comment":  {"# i j t\n1 2 40\n", 2, []Encounter{meets(20, 0, 1)}},
+		"a title and empty rows": {"sep=;\nDay 1;;\nWho met whom\n;;\nT;I;J\n40,0;1;=\"2\"\n;;\nT;I;J\n", 2, []Encounter{meets(20, 0, 1)}},
+		"names with spaces":      {"40\tAna Silva\tLi, Bo\n60\tLi, Bo\tAna Silva\n", 2, []Encounter{meets(20, 0, 1)}},
+		"a comma further on":     {"40 1 2 June 4, 2009\n", 2, []Encounter{meets(20, 0, 1)}},
+
 		// Badges are numbered in ascending order, as numbers, not in the order of the lines.
 		"badges":              {"20 1000 42\n40 42 7\n", 3, []Encounter{meets(0, 1, 2), meets(20, 0, 1)}},
 		"badges as numbers":   {"20 10 9\n20 9 100\n", 3, []Encounter{meets(0, 0, 1), meets(0, 0, 2)}},
@@ -134,7 +144,8 @@ func TestReadContactsErrors(t *testing.T) {
 		"two numbers":         {"20 1 2\n20 1\n", `:2: "20 1": want three columns or more: t i j`},
 		"words":               {"I met her\nand him\n", `:2: "and him": want three columns or more: t i j`},
 		"a word as the time":  {"x 1 2\n", `:1: t: "x": want a number of seconds, from 0 to 99999999999`},
-		"a second header":     {"t i j\nt i j\n", `:2: t: "t": want a number of seconds, from 0 to 99999999999`},
+		"another header":      {"t i j\n20 1 2\ni j t\n", `:3: t: "i": want a number of seconds, from 0 to 99999999999`},
+		"a bad first line":    {"20 1\n40 1 2\n", `:1: "20 1": want three columns or more: t i j`},
 		"a header within":     {"20 1 2\nt i j\n", `:2: t: "t": want a number of seconds, from 0 to 99999999999`},
 		"a date":              {"2009-06-04 1 2\n", `:1: t: "2009-06-04": want a number of seconds, from 0 to 99999999999`},
 		"a word as a badge":   {"20 1 2\n40 y 2\n", `:2: i: "y": want a number of 0 or more`},
@@ -202,7 +213,6 @@ func TestReadContactsForeign(t *testing.T) {
 		"an xz file":                   "\xfd7zXZ\x00\x00",
 		"a bzip2 file":                 "BZh91AY&SY",
 		"a zstd file":                  "\x28\xb5\x2f\xfd\x04\x00",
-		"UTF-16 text":                  "\xff\xfe2\x000\x00",
 		"compressed file is truncated": string(whole[:len(whole)-12]),
 	} {
 		path := writeFile(t, "contacts.dat", []byte(content))

@@ -2,15 +2,18 @@ package host
 
 import (
 	"bufio"
+	"cmp"
 	"encoding/binary"
-	"encoding/csv"
 	"errors"
 	"fmt"
 	"io"
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
+
+	"pinfold/internal/table"
 )
 
 // Command is one command to a pin's sensors, firmware/hal/inject.h.
@@ -73,57 +76,58 @@ const (
 
 const (
 	standardGravity = 9.80665 // m/s², of one g
-	ours            = "t_ms,x_mg,y_mg,z_mg"
 	oxfordColumns   = 7
 )
 
-// ReadSamples reads an accelerometer file. Its first line is `t_ms,x_mg,y_mg,z_mg`, and the others are such numbers; or it
+// ReadSamples reads an accelerometer file: plain text, gzip or xlsx. Its header names the columns t_ms, x_mg, y_mg and z_mg; or it
 // is one of the Oxford step counter set: nanoseconds, three columns of m/s², and three of step counts that are left out.
 // Times begin with 0, and a sample older than the one before it is left out. There are at most MaxSamples. Errors name the
 // line.
 func ReadSamples(r io.Reader) ([]Sample, error) {
-	pace := &paced{r: r}
-	in := bufio.NewReader(pace)
-	head, err := in.Peek(len(ours))
-	if err != nil && !errors.Is(err, io.EOF) {
+	text, err := table.Lines(r)
+	if err != nil {
 		return nil, err
 	}
-	lines := csv.NewReader(in)
-	lines.Comment, lines.TrimLeadingSpace, lines.ReuseRecord = '#', true, true
-	columns, perMilli, perMilliG := oxfordColumns, 1e6, standardGravity/1000
-	if string(head) == ours {
-		columns, perMilli, perMilliG = 4, 1, 1
-		if _, err := lines.Read(); err != nil {
-			return nil, err
-		}
-	}
-	lines.FieldsPerRecord = columns
+	pace := &paced{r: text}
+	in := bufio.NewReader(pace)
+	format := sampleFormat{columns: oxfordColumns, at: [4]int{0, 1, 2, 3}, perMilli: 1e6, perMilliG: standardGravity / 1000}
 	var list []Sample
 	var begin, last float64
-	line := 0
-	for {
-		pace.since = 0
-		fields, err := lines.Read()
-		switch {
-		case errors.Is(err, io.EOF):
-			return list, nil
-		case errors.Is(err, errEndless):
-			return nil, fmt.Errorf("after line %d: %w", line, err)
-		case err != nil:
+	var title error // of the first line that is wrong unless a header follows
+	for line, lastSample, more := 1, 0, true; more; line++ {
+		row, err := in.ReadString('\n')
+		if errors.Is(err, errEndless) {
+			return nil, fmt.Errorf("after line %d: %w", lastSample, err)
+		} else if more = err == nil; !more && !errors.Is(err, io.EOF) {
 			return nil, err
 		}
-		line, _ = lines.FieldPos(0)
-		if len(list) == MaxSamples {
+		fields, separator, err := table.Split(row)
+		if err == nil && fields == nil {
+			continue
+		}
+		if list == nil && !format.named && format.learn(fields) {
+			title = nil
+			continue
+		}
+		var v [4]float64
+		if err == nil {
+			v, err = format.numbers(fields, separator)
+		}
+		switch {
+		case err != nil && line == 1 && len(fields) == oxfordColumns:
+			continue // a header
+		case err != nil && list == nil && !format.named:
+			title = cmp.Or(title, fmt.Errorf("line %d: %w", line, err))
+			continue
+		case title != nil:
+			return nil, title
+		case err != nil:
+			return nil, fmt.Errorf("line %d: %w", line, err)
+		case len(list) == MaxSamples:
 			return nil, fmt.Errorf("line %d: want at most %d samples", line, MaxSamples)
 		}
-		v, err := numbers(fields[:4])
-		if err != nil {
-			if len(list) == 0 && begin == 0 && line == 1 {
-				continue // a heading
-			}
-			return nil, fmt.Errorf("line %d: %w", line, err)
-		}
-		t := v[0] / perMilli
+		pace.since, lastSample = 0, line
+		t := v[0] / format.perMilli
 		if len(list) == 0 {
 			begin, last = t, t
 		}
@@ -131,11 +135,13 @@ func ReadSamples(r io.Reader) ([]Sample, error) {
 			continue
 		}
 		if t-begin > math.MaxUint32 {
-			return nil, fmt.Errorf("line %d: time %s: want less than 49 days after the first", line, fields[0])
+			return nil, fmt.Errorf("line %d: time %s: want less than 49 days after the first", line, fields[format.at[0]])
 		}
 		last = t
-		list = append(list, Sample{Time: uint32(t - begin), X: milliG(v[1] / perMilliG), Y: milliG(v[2] / perMilliG), Z: milliG(v[3] / perMilliG)})
+		g := format.perMilliG
+		list = append(list, Sample{Time: uint32(t - begin), X: milliG(v[1] / g), Y: milliG(v[2] / g), Z: milliG(v[3] / g)})
 	}
+	return list, title
 }
 
 var errEndless = fmt.Errorf("want at most %d bytes between samples", maxRecord)
@@ -156,10 +162,44 @@ func (p *paced) Read(b []byte) (int, error) {
 	return n, err
 }
 
-func numbers(fields []string) (v [4]float64, err error) {
-	for i, f := range fields {
-		if v[i], err = strconv.ParseFloat(strings.TrimSpace(f), 64); err != nil || math.IsNaN(v[i]) || math.IsInf(v[i], 0) {
-			return v, fmt.Errorf("column %d is %.80q: want a number", i+1, f)
+// sampleFormat describes the columns of an accelerometer file.
+type sampleFormat struct {
+	named               bool // by a header
+	columns             int
+	at                  [4]int // the columns of the time, x, y and z
+	perMilli, perMilliG float64
+}
+
+// learn reports whether the fields are a header with the four names, and then adopts its columns.
+func (f *sampleFormat) learn(fields []string) bool {
+	named := sampleFormat{named: true, columns: len(fields), perMilli: 1, perMilliG: 1}
+	for named.columns > 0 && fields[named.columns-1] == "" {
+		named.columns--
+	}
+	plain := strings.NewReplacer("_", "", "-", "", " ", "", "(", "", ")", "")
+	for i, name := range []string{"tms", "xmg", "ymg", "zmg"} {
+		if named.at[i] = slices.IndexFunc(fields, func(field string) bool { return strings.EqualFold(plain.Replace(field), name) }); named.at[i] < 0 {
+			return false
+		}
+	}
+	*f = named
+	return true
+}
+
+func (f *sampleFormat) numbers(fields []string, separator byte) (v [4]float64, err error) {
+	if len(fields) < f.columns && (!f.named || len(fields) <= slices.Max(f.at[:])) || strings.Join(fields[min(f.columns, len(fields)):], "") != "" {
+		return v, fmt.Errorf("wrong number of fields, %d: want those of a header with t_ms, x_mg, y_mg and z_mg, or the %d of an Oxford file", len(fields), oxfordColumns)
+	}
+	for i, column := range f.at {
+		number := fields[column]
+		if whole, fraction, ok := strings.Cut(number, ","); ok && separator != ',' {
+			// 1,000 could be one or a thousand, unless the separator shows that the comma is the decimal mark.
+			if separator == ';' || len(fraction) != 3 || strings.TrimLeft(whole, "-") == "0" {
+				number = whole + "." + fraction
+			}
+		}
+		if v[i], err = strconv.ParseFloat(number, 64); err != nil || math.IsNaN(v[i]) || math.IsInf(v[i], 0) {
+			return v, fmt.Errorf("column %d is %.80q: want a number without thousands separators", column+1, fields[column])
 		}
 	}
 	return v, nil

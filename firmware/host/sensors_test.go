@@ -110,6 +110,8 @@ func TestReadSamples(t *testing.T) {
 		{"comments, empty lines and spaces", heading + "# still\n\n 10 ,\t1 , 2,3 \n#12,9,9,9\n20,4,5,6\n", []Sample{{0, 1, 2, 3}, {10, 4, 5, 6}}},
 		{"quotes", heading + "\"10\", \"1\",2,3\n", []Sample{{0, 1, 2, 3}}},
 		{"lines of Windows", "t_ms,x_mg,y_mg,z_mg\r\n10,1,2,3\r\n20,4,5,6\r\n", []Sample{{0, 1, 2, 3}, {10, 4, 5, 6}}},
+		{"the heading after a comment", "# walk\n" + heading + "1,2,3,4\n", []Sample{{0, 2, 3, 4}}},
+		{"saved by a spreadsheet", "\ufeffMy walk;;\rX_mg;Y_mg;Z_mg;T (ms);note\r1,6;2;3;10;a\r;;;;\r4;5;6;20\r", []Sample{{0, 2, 2, 3}, {10, 4, 5, 6}}},
 		{"fractions", heading + "10.5,0.4,0.5,-0.5\n12.4,1.49,-1.51,1e3\n", []Sample{{0, 0, 1, -1}, {1, 1, -2, 1000}}},
 		{"beyond the range of a sensor", heading + "0,32767.4,40000,-1e300\n1,-32768.4,-40000,1e300\n", []Sample{{0, 32767, 32767, -32768}, {1, -32768, -32768, 32767}}},
 		{"the last time there is", heading + "1,0,0,0\n4294967296,1,2,3\n", []Sample{{0, 0, 0, 0}, {math.MaxUint32, 1, 2, 3}}},
@@ -161,9 +163,9 @@ func TestReadSamplesErrors(t *testing.T) {
 		{"empty lines and comments count", heading + "\n# one\n1,2,3,4\n\n#\n2,2,3,x\n", []string{"line 7", `column 4 is "x"`}},
 		{"a time 49 days late", heading + "1,0,0,0\n4294967297,1,2,3\n", []string{"line 3", "4294967297", "49 days"}},
 		{"times past all numbers", heading + "-1e308,0,0,0\n1e308,1,2,3\n", []string{"line 3", "1e308"}},
-		{"a quote in the heading", "t_ms,x_mg,y_mg,z_mg\"\n1,2,3,4\n", []string{"line 1", `bare "`}},
+		{"a quote in the heading", "t_ms,x_mg,y_mg,z_mg\"\n1,2,3,4\n", []string{"line 1", "number of fields"}},
 		{"a quote", heading + "1,2,\"3,4\n2,2,3,4\n", []string{"line 2", "quote"}},
-		{"the heading after a comment", "# walk\n" + heading + "1,2,3,4\n", []string{"line 2", "number of fields"}},
+		{"thousands or a fraction", "t_ms\tx_mg\ty_mg\tz_mg\n1,000\t2\t3\t4\n", []string{"line 2", `column 1 is "1,000"`}},
 		{"Oxford without its step counts", "1000000,0,0,9.8\n", []string{"line 1", "number of fields"}},
 		{"Oxford with a column more", oxford + "1000000,0,0,9.8,0,0,0,0\n", []string{"line 2", "number of fields"}},
 		{"Oxford with a text", oxford + "2000000,x,0,9.8,0,0,0\n", []string{"line 2", `column 2 is "x"`}},
@@ -211,7 +213,11 @@ func TestReadSamplesEndless(t *testing.T) {
 			}
 			rest := &forever{text: text}
 			got, err := ReadSamples(io.MultiReader(strings.NewReader(begin), rest))
-			if want := "after line 3: want at most 1048576 bytes between samples"; got != nil || err == nil || err.Error() != want {
+			want := "after line 3: want at most 1048576 bytes between samples"
+			if name == "a quoted field" {
+				want = `line 4: a quoted value does not end properly: add the closing quote, and write "" for a quote inside it`
+			}
+			if got != nil || err == nil || err.Error() != want {
 				t.Errorf("got %v, %v, want %q", got, err, want)
 			}
 			if rest.read > maxRecord+64<<10 {

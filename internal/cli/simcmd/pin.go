@@ -1,14 +1,12 @@
 package simcmd
 
 import (
-	"compress/gzip"
 	"context"
 	"errors"
 	"fmt"
 	"image/png"
 	"io"
 	"os"
-	"strings"
 	"time"
 
 	"pinfold/firmware/host"
@@ -157,15 +155,7 @@ func readSamples(path string) ([]host.Sample, error) {
 		return nil, err
 	}
 	defer f.Close()
-	var in io.Reader = f
-	if strings.HasSuffix(path, ".gz") {
-		unzipped, err := gzip.NewReader(f)
-		if err != nil {
-			return nil, err
-		}
-		in = unzipped
-	}
-	return host.ReadSamples(in)
+	return host.ReadSamples(f)
 }
 
 type pinPressCommand struct{ pinFolder }
