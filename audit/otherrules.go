@@ -9,9 +9,12 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"pinfold/internal/fact"
 	"pinfold/internal/rules"
+	"pinfold/internal/rulesfile"
+	"pinfold/internal/typed"
 )
 
 // ChangeRules returns the rules with some fields changed. A setting is KEY=VALUE, where the key is that of a rules file,
@@ -21,7 +24,7 @@ import (
 func ChangeRules(r fact.Rules, settings []string) (fact.Rules, error) {
 	file := rulesFile(r)
 	for _, s := range settings {
-		if err := set(file, s); err != nil {
+		if err := set(file, s, r.Zone); err != nil {
 			return fact.Rules{}, err
 		}
 	}
@@ -93,7 +96,7 @@ const zoneKey = "time_zone"
 var errZone = errors.New(zoneKey + ": cannot differ from the log's time zone, which defines the days for step counts")
 
 // set changes one value of a rules file. What the key and the value must be is for the reader of the file to say.
-func set(file map[string]any, setting string) error {
+func set(file map[string]any, setting string, zone []fact.ZoneOffset) error {
 	path, value, ok := strings.Cut(setting, "=")
 	if !ok {
 		return fmt.Errorf("setting %.80q: must be KEY=VALUE", setting)
@@ -119,18 +122,39 @@ func set(file map[string]any, setting string) error {
 		return fmt.Errorf("%.80q: unknown key", path)
 	}
 	if _, number := old.(uint32); number {
-		if _, err := strconv.ParseUint(value, 10, 32); err != nil {
+		n, err := strconv.ParseUint(typed.Integer(value), 10, 32)
+		if err != nil {
 			return fmt.Errorf("%s %.80q: must be a whole number from 0 to %d", path, value, uint32(math.MaxUint32))
 		}
+		value = strconv.FormatUint(n, 10)
 	}
-	in[key] = valueOf(old, value)
+	in[key] = valueOf(old, strictValue(path, value, zone))
 	return nil
+}
+
+// strictValue converts durations in days and local times, as in a rules file. It leaves invalid values for the parser to report.
+func strictValue(key, value string, zone []fact.ZoneOffset) string {
+	strict, location := value, time.UTC
+	// The log has no zone name, only offsets by instant. Each round finds the offset at the previous round's estimate.
+	for range 3 {
+		var err error
+		if strict, err = rulesfile.Value(key, value, location); err != nil {
+			return value
+		}
+		t, _ := time.Parse(time.RFC3339, strict) // the zero time for a value of another kind
+		for _, offset := range zone {
+			if int64(offset.From.Start()) <= t.UnixMilli() {
+				location = time.FixedZone("", int(offset.Quarters)*15*60)
+			}
+		}
+	}
+	return strict
 }
 
 // CheckSettings returns the error of what can be no setting of ChangeRules, whatever the rules are.
 func CheckSettings(settings []string) error {
 	for _, s := range settings {
-		if err := set(rulesFile(rules.Tokyo2020()), s); err != nil {
+		if err := set(rulesFile(rules.Tokyo2020()), s, nil); err != nil {
 			return err
 		}
 	}

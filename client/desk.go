@@ -4,6 +4,7 @@ import (
 	"context"
 	"iter"
 
+	"pinfold/internal/typed"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
@@ -46,6 +47,9 @@ func (o *Operator) Timeline(ctx context.Context, who string) iter.Seq2[*gatewayv
 func wearerOrPin(who string) (wearer, pin string) {
 	if id, err := ParseSupportID(who); err == nil {
 		return "", id.String()
+	}
+	if id, err := ParseWearerID(typed.ID(who)); err == nil {
+		return id.String(), ""
 	}
 	return who, ""
 }

@@ -17,6 +17,7 @@ import (
 	"pinfold/internal/eventlog"
 	"pinfold/internal/fact"
 	"pinfold/internal/rules"
+	"pinfold/internal/typed"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
@@ -141,13 +142,13 @@ type adminCorrectTimeCommand struct {
 // instant is a moment; the zero one is now.
 type instant client.UnixMilli
 
-// UnmarshalText reads a time of RFC 3339, or now.
+// UnmarshalText reads a time, or now. A date without a time of day is refused.
 func (i *instant) UnmarshalText(text []byte) error {
 	if string(text) == "now" {
 		return nil
 	}
-	t, err := time.Parse(time.RFC3339, string(text))
-	if err != nil || t.UnixMilli() <= 0 {
+	t, err := typed.Start(string(text), time.Local)
+	if _, notDate := typed.Date(string(text)); err != nil || notDate == nil || t.UnixMilli() <= 0 {
 		return fmt.Errorf("%.80q: want a time such as 2021-07-23T11:00:00Z, or now", text)
 	}
 	*i = instant(t.UnixMilli())

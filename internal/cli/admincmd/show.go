@@ -2,7 +2,6 @@ package admincmd
 
 import (
 	"context"
-	"encoding/csv"
 	"fmt"
 	"strings"
 	"text/tabwriter"
@@ -10,6 +9,8 @@ import (
 
 	"pinfold/client"
 	"pinfold/internal/cli/cmdutil"
+	"pinfold/internal/table"
+	"pinfold/internal/typed"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	rewardsv1 "pinfold/proto/pinfold/rewards/v1"
 	stepsv1 "pinfold/proto/pinfold/steps/v1"
@@ -67,12 +68,14 @@ type adminLeaderboardCommand struct {
 // day is one of the calendar; "" = none.
 type day string
 
-// Validate implements kong.Validatable.
-func (d day) Validate() error {
-	if _, err := time.Parse(time.DateOnly, string(d)); err != nil && d != "" {
-		return fmt.Errorf("%.80q: want a day such as 2021-07-23", string(d))
+// UnmarshalText implements encoding.TextUnmarshaler.
+func (d *day) UnmarshalText(text []byte) error {
+	if len(text) == 0 {
+		return nil
 	}
-	return nil
+	t, err := typed.Date(string(text))
+	*d = day(t.Format(time.DateOnly))
+	return err
 }
 
 // leader is a line of a leaderboard, as operators see it: without what is on cards.
@@ -142,5 +145,11 @@ func (c *adminLeaderboardCommand) print(s *cmdutil.Env, list []leader) error {
 		}
 		return w.Flush()
 	}
-	return csv.NewWriter(s.Stdout).WriteAll(rows)
+	w := table.NewWriter(s.Stdout)
+	for _, row := range rows {
+		if err := w.Write(row...); err != nil {
+			return err
+		}
+	}
+	return w.Flush()
 }

@@ -25,7 +25,7 @@ type wearerArg client.WearerID
 
 // UnmarshalText reads their id.
 func (w *wearerArg) UnmarshalText(text []byte) (err error) {
-	*(*client.WearerID)(w), err = client.ParseWearerID(string(text))
+	*(*client.WearerID)(w), err = cmdutil.ParseWearerID(string(text))
 	return err
 }
 
