@@ -60,7 +60,7 @@ func parseKeys(text string) (keys, error) {
 		k := key{at.UTC(), [32]byte(raw)}
 		switch {
 		case k.line() != line:
-			return nil, fmt.Errorf("line %d: want UTC, whole seconds, base64url without padding, and a final newline", len(ks)+1)
+			return nil, fmt.Errorf("line %d: want UTC, whole seconds, and base64url without padding", len(ks)+1)
 		case len(ks) > 0 && k.made.Before(ks[len(ks)-1].made):
 			return nil, fmt.Errorf("line %d: key is older than the previous line's key: want oldest first", len(ks)+1)
 		case slices.ContainsFunc(ks, func(other key) bool { return other.bytes == k.bytes }):

@@ -103,15 +103,15 @@ func (f *Folder) parse(texts [4]string) (s Secrets, err error) {
 	named := func(name string, err error) error {
 		return fmt.Errorf("%s: %w", filepath.Join(f.path, name), err)
 	}
-	tickets, err := parseKeys(texts[0])
+	tickets, err := parseKeys(savedKeys(texts[0]))
 	if err != nil {
 		return s, named(ticketFile, err)
 	}
-	tokens, err := parseKeys(texts[1])
+	tokens, err := parseKeys(savedKeys(texts[1]))
 	if err != nil {
 		return s, named(tokenFile, err)
 	}
-	operators, err := parseKeys(texts[2])
+	operators, err := parseKeys(savedKeys(texts[2]))
 	if err != nil {
 		return s, named(operatorFile, err)
 	}
@@ -132,13 +132,10 @@ func (f *Folder) parse(texts [4]string) (s Secrets, err error) {
 // parseDenied reads the ids of denied tokens, one a line. A line that begins with # says something to people.
 func parseDenied(text string) (map[TokenID]bool, error) {
 	denied, n := map[TokenID]bool{}, 0
-	for line := range strings.Lines(text) {
+	for line := range strings.Lines(tidy(text)) {
 		n++
-		id, whole := strings.CutSuffix(line, "\n")
-		if !whole {
-			return nil, fmt.Errorf("line %d: want a final newline", n)
-		}
-		if strings.HasPrefix(id, "#") {
+		id := strings.ToLower(strings.TrimSpace(line))
+		if id == "" || strings.HasPrefix(id, "#") {
 			continue
 		}
 		token, err := ParseTokenID(id)
@@ -210,7 +207,7 @@ func readKeys(path string, read secretReader) (keys, error) {
 	if err != nil {
 		return nil, err
 	}
-	ks, err := parseKeys(string(text))
+	ks, err := parseKeys(savedKeys(string(text)))
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
@@ -266,7 +263,7 @@ func SuppliedServicesSecret(folder string) (string, error) {
 
 func servicesSecret(folder string, read secretReader) (string, error) {
 	text, err := read(filepath.Join(folder, servicesFile), maxSecret)
-	return strings.TrimSpace(string(text)), err
+	return strings.TrimSpace(tidy(string(text))), err
 }
 
 // RenewOperatorToken writes a token that registers pins, good for MaxOperatorLife, into the folder of secrets of a machine that is
@@ -299,6 +296,9 @@ func Deny(folder string, id TokenID) error {
 	}
 	if denied[id] {
 		return nil
+	}
+	if normal := tidy(string(text)); normal != string(text) { // an editor has saved it in another form
+		return file.Replace(path, 0o600, func(w io.Writer) error { _, err := io.WriteString(w, normal+id.String()+"\n"); return err })
 	}
 	return file.Append(path, int64(len(text)), int64(len(text)), []byte(id.String()+"\n"))
 }

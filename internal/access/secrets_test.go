@@ -130,22 +130,19 @@ func TestFolderRefused(t *testing.T) {
 	made := "2021-07-22T12:00:00Z"
 	good := line(made, seed(oldTicketSeed).Seed())
 	const form = "want the key's creation time (such as 2021-07-23T00:00:00Z), a space, and 32 bytes in base64url"
-	const exact = "want UTC, whole seconds, base64url without padding, and a final newline"
+	const exact = "want UTC, whole seconds, and base64url without padding"
 	var many strings.Builder
 	for i := range byte(17) {
 		many.WriteString(line(made, seed(i).Seed()))
 	}
 	for _, tt := range []struct{ name, text, want string }{
 		{"ticket.key", "", "no keys: want at least one"},
-		{"ticket.key", "\n", "line 1: " + form},
-		{"ticket.key", good + "\n", "line 2: " + form},
+		{"ticket.key", "\n", "no keys: want at least one"},
 		{"ticket.key", made + "\n", "line 1: " + form},
 		{"ticket.key", strings.TrimSpace(strings.Split(good, " ")[1]) + "\n", "line 1: " + form},
 		{"ticket.key", line("2021-07-22", seed(1).Seed()), "line 1: " + form},
 		{"ticket.key", line(made, seed(1).Seed()[:31]), "line 1: " + form},
 		{"ticket.key", line(made, seed(1)), "line 1: " + form},
-		{"ticket.key", strings.TrimSuffix(good, "\n"), "line 1: " + exact},
-		{"ticket.key", strings.TrimSuffix(good, "\n") + "\r\n", "line 1: " + exact},
 		{"ticket.key", line("2021-07-22T14:00:00+02:00", seed(1).Seed()), "line 1: " + exact},
 		{"ticket.key", line("2021-07-22T12:00:00.5Z", seed(1).Seed()), "line 1: " + exact},
 		{"ticket.key", good[:len(good)-2] + "9\n", "line 1: " + exact},
@@ -155,8 +152,7 @@ func TestFolderRefused(t *testing.T) {
 		{"operator.pub", line(made, make([]byte, 32)), "line 1: weak key"},
 		{"operator.pub", line(made, public(operatorSeed)) + line(made, append([]byte{1}, make([]byte, 31)...)), "line 2: weak key"},
 		{"operator.denied", "# why\nde\n", `line 2: token id "de": want 32 lower-case hex digits`},
-		{"operator.denied", denied.String(), "line 1: want a final newline"},
-		{"operator.denied", "\n", `line 1: token id "": want 32 lower-case hex digits`},
+		{"operator.denied", denied.String()[:8], `line 1: token id "` + denied.String()[:8] + `": want 32 lower-case hex digits`},
 		{"operator.denied", long + "\n", "line 1: token id " + longEcho + ": want 32 lower-case hex digits"},
 	} {
 		dir := folder(t)
