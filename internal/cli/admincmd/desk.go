@@ -10,6 +10,7 @@ import (
 
 	"pinfold/client"
 	"pinfold/internal/cli/cmdutil"
+	"pinfold/internal/typed"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	logv1 "pinfold/proto/pinfold/log/v1"
 )
@@ -22,7 +23,7 @@ type whoFlags struct {
 
 // Validate implements kong.Validatable.
 func (f whoFlags) Validate() error {
-	_, wearerErr := client.ParseWearerID(f.Who)
+	_, wearerErr := cmdutil.ParseWearerID(f.Who)
 	_, pinErr := client.ParseSupportID(f.Who)
 	if wearerErr != nil && pinErr != nil {
 		return fmt.Errorf("%.80q: want a pin or support ID (16 hex digits), or a wearer ID (26 base32 characters)", f.Who)
@@ -124,7 +125,7 @@ func deskTime(ms int64) string { return time.UnixMilli(ms).Format("2006-01-02 15
 
 type adminTimelineCommand struct {
 	whoFlags
-	Since string `help:"Show only recent history. Give a duration, such as 24h, or a start time, such as 2021-07-23T20:00:00+09:00." env:"-" placeholder:"DURATION|TIME"`
+	Since string `help:"Show only recent history. Give a duration, such as 2d, or a date or time, such as '2021-07-23 20:00' in this machine's time zone." env:"-" placeholder:"DURATION|TIME"`
 	Last  int    `help:"Maximum number of entries to show. The newest entry comes first." env:"-" default:"50"`
 }
 
@@ -142,12 +143,9 @@ func (c *adminTimelineCommand) since(now time.Time) (time.Time, error) {
 	if c.Since == "" {
 		return time.Time{}, nil
 	}
-	if d, err := time.ParseDuration(c.Since); err == nil && d > 0 {
-		return now.Add(-d), nil
-	}
-	t, err := time.Parse(time.RFC3339, c.Since)
+	t, err := typed.Since(c.Since, now)
 	if err != nil {
-		return t, fmt.Errorf("--since=%.80q: want a duration such as 24h, or a time such as 2021-07-23T20:00:00+09:00", c.Since)
+		return t, fmt.Errorf("--since=%w", err)
 	}
 	return t, nil
 }
