@@ -3,14 +3,16 @@ package admincmd
 import (
 	"errors"
 	"fmt"
-	"os"
+	"strings"
 	"time"
 
+	"pinfold/client"
 	"pinfold/internal/access"
 	"pinfold/internal/cli/cmdutil"
 	"pinfold/internal/cli/servecmd"
 	"pinfold/internal/eventlog"
 	"pinfold/internal/fact"
+	"pinfold/internal/typed"
 )
 
 // role is one of an operator.
@@ -18,7 +20,7 @@ type role access.Role
 
 // UnmarshalText reads its name.
 func (r *role) UnmarshalText(text []byte) error {
-	known, err := access.ParseRole(string(text))
+	known, err := access.ParseRole(strings.ToLower(strings.TrimSpace(string(text))))
 	*r = role(known)
 	return err
 }
@@ -83,16 +85,16 @@ type adminDenyCommand struct {
 }
 
 func (c *adminDenyCommand) Run(s *cmdutil.Env) error {
-	id, err := access.ParseTokenID(c.Token)
+	id, err := access.ParseTokenID(typed.ID(c.Token))
 	if whole, wrong := access.IDOf(c.Token); wrong == nil { // before it is taken for a file, whose name an error would say
 		id, err = whole, nil
 	}
 	if err != nil {
-		text, readErr := os.ReadFile(c.Token)
+		token, readErr := client.TokenFile(c.Token)()
 		if readErr != nil {
 			return fmt.Errorf("%w; reading it as a token file also failed: %w", err, readErr)
 		}
-		if id, err = access.IDOf(string(text)); err != nil {
+		if id, err = access.IDOf(token); err != nil {
 			return fmt.Errorf("%s: %w", c.Token, err)
 		}
 	}
