@@ -1,0 +1,55 @@
+// Package brand is an event's own look: its name and collectibles from the rules, and a logo, an accent colour and pictures from a
+// directory. Supplied images are decoded and encoded again, so none of an organiser's bytes reach a browser.
+package brand
+
+import (
+	"encoding/base64"
+
+	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+)
+
+// Look is what a page or a printed document needs to carry the event's identity. The zero Look is usable.
+type Look struct {
+	Name   string // plain text, which must be escaped in HTML
+	Accent string // "#rrggbb"; "" = the default colour
+	Logo   []byte // a PNG; nil = none
+}
+
+// LookFromProto converts a GetLook response. It drops an invalid colour, so the result is safe to put in a style sheet.
+func LookFromProto(r *gatewayv1.GetLookResponse) Look {
+	l := Look{Name: r.GetName()}
+	if c, err := parseColour(r.GetAccent()); err == nil {
+		l.Accent = c.String()
+	}
+	if len(r.GetLogo()) > 0 {
+		l.Logo = r.GetLogo()
+	}
+	return l
+}
+
+// LogoURI returns the logo as a data: URI, or "" if there is none.
+func (l Look) LogoURI() string {
+	if len(l.Logo) == 0 {
+		return ""
+	}
+	return "data:image/png;base64," + base64.StdEncoding.EncodeToString(l.Logo)
+}
+
+// Fill returns the accent colour for filled areas, as "#rrggbb". It may be too pale or too dark for text.
+func (l Look) Fill() string { return l.accent().String() }
+
+// TextOnFill returns black or white, whichever is more readable on [Look.Fill].
+func (l Look) TextOnFill() string { return l.accent().text().String() }
+
+// OnLight returns the accent, darkened if necessary to be readable as text on paper or on a light page.
+func (l Look) OnLight() string { return l.accent().readableOn(lightSurface).String() }
+
+// OnDark returns the accent, lightened if necessary to be readable as text on a dark page.
+func (l Look) OnDark() string { return l.accent().readableOn(darkSurface).String() }
+
+func (l Look) accent() colour {
+	if c, err := parseColour(l.Accent); err == nil {
+		return c
+	}
+	return defaultAccent
+}
