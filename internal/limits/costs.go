@@ -152,6 +152,8 @@ var methods = map[string]cost{
 
 	wall + "ListConsents": read,
 
+	"/pinfold.gateway.v1.BrandService/GetLook": act, // anyone may call it, and the logo can be large
+
 	wall + "WatchWall": look,
 
 	audit + "Export": export,

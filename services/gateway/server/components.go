@@ -6,6 +6,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"pinfold/internal/brand"
 	"pinfold/internal/eventlog"
 	"pinfold/internal/fact"
 	"pinfold/internal/fold"
@@ -13,6 +14,7 @@ import (
 	"pinfold/internal/vault"
 	"pinfold/services/gateway/internal/auth"
 	"pinfold/services/gateway/internal/backend"
+	"pinfold/services/gateway/internal/brandapi"
 	"pinfold/services/gateway/internal/clock"
 	"pinfold/services/gateway/internal/commit"
 	"pinfold/services/gateway/internal/operatorapi"
@@ -30,6 +32,7 @@ type components struct {
 	runner   *fold.Runner
 	services *backend.Services
 	callers  *ratelimit.Callers
+	brand    *brand.Source
 
 	health      *commit.MonitoredLog // all writes go through it
 	committer   *commit.Committer
@@ -53,6 +56,7 @@ func newComponents(
 	p := &components{
 		config: c, log: log, epoch: end.Epoch, runner: runner, services: services, auth: authenticator,
 		callers: &ratelimit.Callers{Calls: limits.NewCalls(), Venues: c.Venues, Proxies: c.Proxies},
+		brand:   brandapi.NewSource(runner),
 		barrier: commit.NewBarrier(log, runner, fact.Roster),
 		hub:     watch.NewHub(log, end, runner, services.Today, c.Logger),
 	}

@@ -21,6 +21,7 @@ import (
 	"pinfold/services/gateway/internal/auth"
 	"pinfold/services/gateway/internal/backend"
 	"pinfold/services/gateway/internal/bootstrap"
+	"pinfold/services/gateway/internal/brandapi"
 	"pinfold/services/gateway/internal/wallapi"
 	"pinfold/web"
 )
@@ -95,6 +96,7 @@ func runUntilDamaged(ctx context.Context, c Config) error {
 				gatewayv1.RegisterOperatorServiceServer(s, operator)
 				gatewayv1.RegisterAuditServiceServer(s, audit)
 				gatewayv1.RegisterWallServiceServer(s, wall)
+				gatewayv1.RegisterBrandServiceServer(s, brandapi.Handler{Source: p.brand})
 				gatewayv1.RegisterQRServiceServer(s, api.qr)
 				gatewayv1.RegisterAccountServiceServer(s, api.accounts)
 				gatewayv1.RegisterNoteServiceServer(s, api.notes)
