@@ -5,6 +5,8 @@ import (
 	"context"
 	"crypto/subtle"
 	"errors"
+	"fmt"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -118,7 +120,7 @@ func (g *Gate) Enter(ctx context.Context, name string) (context.Context, func(),
 			return nil, nil, refuse(codes.Unauthenticated, gatewayv1.Reason_REASON_NO_TOKEN,
 				"authorization: missing: want Bearer and the token of %s", wanted(m.rules))
 		}
-		return nil, nil, refuse(codes.PermissionDenied, gatewayv1.Reason_REASON_NOT_ALLOWED, "permission denied: want the token of %s", wanted(m.rules))
+		return nil, nil, refuse(codes.PermissionDenied, gatewayv1.Reason_REASON_NOT_ALLOWED, "permission denied: %s", c.lacks(m.rules))
 	}
 	leave, err := g.limit(ctx, c, name)
 	if err != nil {
@@ -170,6 +172,29 @@ func (c Caller) meets(rules []accessv1.Rule) bool {
 		return rules[0] == accessv1.Rule_RULE_GATEWAY
 	}
 	return c.Operator != nil && c.Operator.Meets(rules) // and nobody by a rule that is not known here
+}
+
+// lacks explains why the rules refuse the caller. It tells an operator which role is missing and how to get it.
+func (c Caller) lacks(rules []accessv1.Rule) string {
+	var missing []access.Role
+	for _, rule := range rules {
+		if slices.Contains(access.Roles(), access.Role(rule)) {
+			missing = append(missing, access.Role(rule))
+		}
+	}
+	if c.Operator == nil || len(missing) == 0 {
+		return "want the token of " + wanted(rules)
+	}
+	return fmt.Sprintf("want the token of an operator with the role %s, but this token has only %s; create one with: pinfold admin token --role %s --name %s",
+		joinRoles(missing, " or "), joinRoles(c.Operator.Roles, " and "), joinRoles(append(slices.Clone(c.Operator.Roles), missing[0]), ","), c.Operator.Name)
+}
+
+func joinRoles(roles []access.Role, separator string) string {
+	names := make([]string, len(roles))
+	for i, role := range roles {
+		names[i] = role.String()
+	}
+	return strings.Join(names, separator)
 }
 
 // wanted says whose token the rules want.
