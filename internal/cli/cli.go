@@ -18,6 +18,7 @@ import (
 	"pinfold/internal/cli/auditcmd"
 	"pinfold/internal/cli/backupcmd"
 	"pinfold/internal/cli/cmdutil"
+	"pinfold/internal/cli/initcmd"
 	"pinfold/internal/cli/servecmd"
 	"pinfold/internal/cli/simcmd"
 	gateway "pinfold/services/gateway/server"
@@ -25,14 +26,16 @@ import (
 
 const description = `Server and tools for a digital pin that attendees tap together to become friends.
 
-Most flags can also be set as environment variables: PINFOLD_DATA sets --data. Results go to standard output, and
-everything else to standard error. With --output json, each command prints one JSON object.
+Most flags can also be set as environment variables: PINFOLD_DATA sets --data. In an event directory, commands
+also read pinfold-event.env, and find the event's server by themselves. Results go to standard output, and everything else
+to standard error. With --output json, each command prints one JSON object.
 
 Exit codes: 0 success, 1 failure, 2 usage error, 3 inconsistent or corrupt state (read the message before restarting),
 4 failed audit. If several apply, 4 takes precedence over 3, and 3 over 1.
 
 Examples:
   pinfold demo               run everything, with a simulated crowd
+  pinfold init games         set up your own event in ./games
   pinfold up --data games    run a server that stores its data in ./games
   pinfold admin --help       list the commands for operators`
 
@@ -42,6 +45,7 @@ type CLI struct {
 	LogLevel    string `help:"Minimum level of log messages: ${enum}." enum:"debug,info,warn,error" default:"info"`
 	PrintConfig bool   `help:"Print the value of each flag and where that value came from. The command itself does not run." env:"-"`
 
+	Init    initcmd.Command         `cmd:"" group:"Run services:" help:"Create an event directory with settings, rules and branding. On a terminal, the command asks for whatever the flags leave out."`
 	Up      servecmd.UpCommand      `cmd:"" group:"Run services:" help:"Run all services in one process, with an embedded NATS server for the event log."`
 	Gateway servecmd.GatewayCommand `cmd:"" group:"Run services:" help:"Run a gateway, which serves the public API. Requires a NATS cluster."`
 	Tap     servecmd.TapCommand     `cmd:"" group:"Run services:" help:"Run the tap service, which turns taps into friendships. Requires a NATS cluster."`
@@ -93,7 +97,8 @@ func Run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	exited := -1
 	raw := stderr
 	stdout, stderr = &cmdutil.EscapingWriter{To: stdout}, &cmdutil.EscapingWriter{To: stderr}
-	parser, err := newParser(&cli, stdout, stderr, func(code int) { exited = code })
+	resolver := &eventResolver{}
+	parser, err := newParser(&cli, stdout, stderr, func(code int) { exited = code }, kong.Resolvers(resolver))
 	if err != nil {
 		fmt.Fprintln(stderr, "pinfold:", err)
 		return cmdutil.ExitFailed
@@ -109,7 +114,12 @@ func Run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	if err == nil {
 		err = cmdutil.CheckFlags(command)
 	}
-	if err != nil {
+	if err != nil || command.Selected().Name != "complete" { // a warning would garble the line that is being completed
+		for _, warning := range append(resolver.warnings, unknownVariables(parser.Model.Node, os.Environ(), resolver.event)...) {
+			fmt.Fprintln(stderr, "pinfold: warning:", warning)
+		}
+	}
+	if err = resolver.explain(err); err != nil {
 		err = cmdutil.Shorten(err)
 		fmt.Fprintf(stderr, "pinfold: %v\nTry pinfold --help.\n", err)
 		if cmdutil.WantsJSON(args) {
@@ -121,11 +131,12 @@ func Run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	_ = level.UnmarshalText([]byte(cli.LogLevel)) // one of the enum
 	s := &cmdutil.Env{
 		Ctx: ctx, Stdout: stdout, Stderr: stderr, Screen: raw, Output: cli.Output,
+		Command: command, Origins: resolver.origins, Event: resolver.event, Nearby: resolver.nearby,
 		Logger: slog.New(slog.NewTextHandler(stderr, &slog.HandlerOptions{Level: level})),
 	}
 	work := func() error { return command.Run(s, parser) }
 	if cli.PrintConfig {
-		work = func() error { return s.PrintConfig(command) }
+		work = func() error { return s.PrintConfig() }
 	}
 	if err = work(); err != nil {
 		err = cmdutil.Shorten(err)
@@ -140,10 +151,10 @@ func Run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	return cmdutil.ExitOK
 }
 
-func newParser(cli *CLI, stdout, stderr io.Writer, exit func(int)) (*kong.Kong, error) {
-	return kong.New(cli, kong.Name("pinfold"), kong.Description(description), kong.DefaultEnvars("PINFOLD"),
+func newParser(cli *CLI, stdout, stderr io.Writer, exit func(int), more ...kong.Option) (*kong.Kong, error) {
+	return kong.New(cli, append(more, kong.Name("pinfold"), kong.Description(description), kong.DefaultEnvars("PINFOLD"),
 		kong.Writers(stdout, stderr), kong.Exit(exit), variables(),
-		kong.ConfigureHelp(kong.HelpOptions{Compact: true, NoExpandSubcommands: true, FlagsLast: true}))
+		kong.ConfigureHelp(kong.HelpOptions{Compact: true, NoExpandSubcommands: true, FlagsLast: true}))...)
 }
 
 // variables are the defaults that the flags name.

@@ -18,6 +18,7 @@ import (
 
 // StatusCommand is "pinfold status".
 type StatusCommand struct {
+	cmdutil.EventFlag
 	Admin   string        `help:"The --admin addresses of the services to query, separated by commas. Only services that respond are shown." default:"127.0.0.1:7490,127.0.0.1:7491,127.0.0.1:7492,127.0.0.1:7493" placeholder:"HOST:PORT,..."`
 	Ready   string        `help:"Check whether this service is ready: gateway, tap, rewards, steps or nats. Exits with code 0 if the service is ready, or 1 if not. For 'nats', set --admin to the NATS server's monitoring address." enum:"gateway,tap,rewards,steps,nats," default:"" placeholder:"SERVICE"`
 	Timeout time.Duration `help:"Maximum time to wait for the services to respond." default:"3s"`
@@ -50,6 +51,9 @@ func (c *StatusCommand) Run(s *cmdutil.Env) error {
 	if c.Ready == "nats" {
 		return printReady(s, c.Ready, natsHealth(ctx, c.Admin))
 	}
+	if err := checkOwnServer(s); err != nil {
+		return err
+	}
 	report, err := askStatus(ctx, strings.Split(c.Admin, ","))
 	if err != nil {
 		return err
@@ -69,6 +73,18 @@ func (c *StatusCommand) Run(s *cmdutil.Env) error {
 		return errors.New("no service is serving")
 	}
 	return err
+}
+
+// checkOwnServer keeps the status of an event from showing another server that happens to use the same port.
+func checkOwnServer(s *cmdutil.Env) error {
+	source := s.Source("admin")
+	switch {
+	case s.Event == nil || source != "default" && s.Origins["admin"] == "":
+		return nil
+	case s.Event.Server.Gateway != "" && s.Event.Server.Admin == "":
+		return fmt.Errorf("the server of %s is running without an admin listener: restart it with --admin 127.0.0.1:7490", s.Event.Path)
+	}
+	return s.Event.CheckRunning()
 }
 
 // serves reports whether a service of that name serves in one of the processes; "" = any.

@@ -20,7 +20,9 @@ type VaultCommand struct {
 }
 
 type vaultTurnCommand struct {
-	cmdutil.NATSFlags
+	cmdutil.EventFlag
+	NATS string `name:"nats" help:"NATS server URLs, separated by commas. Required outside an event directory." placeholder:"URL,..."`
+	cmdutil.LoginFlags
 	cmdutil.VaultFlag
 	Games   string `help:"ID of the Games, such as tokyo2020. Use 1 to 32 lowercase letters, digits or hyphens." default:"tokyo2020"`
 	Secrets string `help:"Secrets directory that all gateways share. The new vault key is written to this directory." required:"" type:"existingdir" placeholder:"DIR"`
@@ -29,7 +31,12 @@ type vaultTurnCommand struct {
 }
 
 // Validate implements kong.Validatable.
-func (c *vaultTurnCommand) Validate() error { return eventlog.CheckGames(c.Games) }
+func (c *vaultTurnCommand) Validate() error {
+	if c.NATS == "" && c.Data == "" {
+		return errors.New("missing flags: --nats=URL,... for a cluster, or --data=DIR for the server of pinfold up")
+	}
+	return eventlog.CheckGames(c.Games)
+}
 
 func (c *vaultTurnCommand) Run(s *cmdutil.Env) error {
 	if err := errors.Join(backupcmd.CheckKeyCopy(c.KeyCopy, c.Secrets, "", ""), vault.CheckKeyAccess(c.Secrets)); err != nil {
@@ -55,18 +62,28 @@ func (c *vaultTurnCommand) Run(s *cmdutil.Env) error {
 	})
 }
 
-func (c *vaultTurnCommand) turn(s *cmdutil.Env) error {
-	nc, err := c.Login(c.NATSKey).Connect(c.NATS, "pinfold vault turn", false, s.Logger)
-	if err != nil {
-		return fmt.Errorf("NATS at %s: %w", cmdutil.RedactURLs(c.NATS), err)
+func (c *vaultTurnCommand) connect(s *cmdutil.Env) (nc *nats.Conn, disconnect func(), err error) {
+	if c.NATS == "" {
+		return cmdutil.LogFlags{Data: c.Data, Games: c.Games}.Connect(s)
 	}
-	defer nc.Close()
+	if nc, err = c.Login(c.NATSKey).Connect(c.NATS, "pinfold vault turn", false, s.Logger); err != nil {
+		return nil, nil, fmt.Errorf("NATS at %s: %w", cmdutil.RedactURLs(c.NATS), err)
+	}
+	return nc, nc.Close, nil
+}
+
+func (c *vaultTurnCommand) turn(s *cmdutil.Env) error {
+	nc, disconnect, err := c.connect(s)
+	if err != nil {
+		return err
+	}
+	defer disconnect()
 	log, err := eventlog.Open(s.Ctx, nc, c.Games)
 	if err != nil {
 		return err
 	}
 	var done vault.Turned
-	if err := c.WithVault(s.Ctx, c.NATSFlags, s.Logger, func(ctx context.Context, own *nats.Conn) error {
+	if err := c.WithVault(s.Ctx, cmdutil.NATSFlags{NATS: c.NATS, LoginFlags: c.LoginFlags}, s.Logger, func(ctx context.Context, own *nats.Conn) error {
 		if own == nil {
 			own = nc
 		}

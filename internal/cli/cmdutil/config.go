@@ -1,6 +1,7 @@
 package cmdutil
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"strings"
@@ -15,7 +16,8 @@ type ConfigReport struct {
 	Flags   []ConfigValue `json:"flags"`
 }
 
-// ConfigValue is a flag with its value and the value's source: "flag", "environment NAME" or "default".
+// ConfigValue is a flag with its value and the value's source: "flag", "environment NAME", "file PATH", "event directory",
+// "data directory PATH" or "default".
 type ConfigValue struct {
 	Flag   string `json:"flag"`
 	Value  string `json:"value"`
@@ -23,12 +25,13 @@ type ConfigValue struct {
 }
 
 // PrintConfig prints the configuration that the command would run with.
-func (s *Env) PrintConfig(command *kong.Context) error {
+func (s *Env) PrintConfig() error {
+	command := s.Command
 	report := ConfigReport{Command: command.Command()}
 	for _, f := range command.Flags() {
 		if f.Name != "help" && f.Name != "print-config" {
 			value := RedactURLs(fmt.Sprint(command.FlagValue(f)))
-			report.Flags = append(report.Flags, ConfigValue{Flag: "--" + f.Name, Value: value, Origin: FlagSource(command, f)})
+			report.Flags = append(report.Flags, ConfigValue{Flag: "--" + f.Name, Value: value, Origin: s.Source(f.Name)})
 		}
 	}
 	if s.Output == "json" {
@@ -42,11 +45,24 @@ func (s *Env) PrintConfig(command *kong.Context) error {
 	return w.Flush()
 }
 
-// FlagSource returns where a flag's value came from. The command line overrides the environment, and the environment overrides the default,
-// even if the variable is empty.
+// Source returns where the value of the command's flag came from, as in ConfigValue.
+func (s *Env) Source(flag string) string {
+	for _, f := range s.Command.Flags() {
+		if f.Name == flag {
+			return cmp.Or(s.Origins[flag], FlagSource(s.Command, f))
+		}
+	}
+	return "default"
+}
+
+// FlagSource returns where a flag's value came from. The order of precedence is the command line, the environment (even an empty
+// variable), the event directory and the default.
 func FlagSource(command *kong.Context, f *kong.Flag) string {
 	for _, p := range command.Path {
-		if p.Flag == f && !p.Resolved {
+		if p.Flag == f && p.Resolved {
+			return "event directory"
+		}
+		if p.Flag == f {
 			return "flag"
 		}
 	}

@@ -6,6 +6,10 @@ import (
 	"io"
 	"log/slog"
 	"runtime/debug"
+
+	"github.com/alecthomas/kong"
+
+	"pinfold/internal/cli/eventdir"
 )
 
 // Env is the context, output streams and logger that every command runs with.
@@ -16,6 +20,11 @@ type Env struct {
 	Screen io.Writer // standard error without escaping, for drawing on a terminal; never print untrusted text to it
 	Output string
 	Logger *slog.Logger
+
+	Command *kong.Context     // the parsed command line
+	Origins map[string]string // the sources of the flags that a directory supplied, by flag name
+	Event   *eventdir.Dir     // selected by --data or by the working directory; nil if there is none
+	Nearby  *eventdir.Dir     // without an Event, the data directory that the defaults point to; nil if there is none
 
 	PrintedJSON bool // the command has printed its JSON object
 }

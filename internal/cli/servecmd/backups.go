@@ -145,7 +145,7 @@ func (b *backups) attempt(ctx context.Context, nc *nats.Conn, last backupAttempt
 	began := time.Now()
 	keyHasCopy := destination.KeyCopyJob.Status(b.keys).Error == "" && vault.SyncKeyCopy(ctx, b.keys) == nil
 	done, err := backupcmd.Job{
-		Games: b.store.Games, Keys: b.keys, Lists: []string{filepath.Join(b.store.Data, "withdrawals")}, Out: b.Backup, Logger: b.logger,
+		Data: b.store.Data, Games: b.store.Games, Keys: b.keys, Lists: []string{filepath.Join(b.store.Data, "withdrawals")}, Out: b.Backup, Logger: b.logger,
 		KeepKey: !rotate || !keyHasCopy && !vault.RotationDue(b.keys),
 	}.Run(ctx, nc, nc)
 	switch {

@@ -43,6 +43,9 @@ type UpCommand struct {
 	RewardsListen string `help:"Serve the rewards service's gRPC API on this loopback address. Callers need the same secret as for --tap-listen. Disabled by default." placeholder:"HOST:PORT"`
 	StepsListen   string `help:"Serve the steps service's gRPC API on this loopback address. Callers need the same secret as for --tap-listen. Disabled by default." placeholder:"HOST:PORT"`
 	Admin         string `help:"Serve metrics, status, readiness checks and Go profiles over HTTP on this loopback address. An empty value disables these endpoints." default:"127.0.0.1:7490"`
+
+	initialised bool // the data directory has settings from "pinfold init"
+	ownRules    bool // --rules comes from those settings
 }
 
 func (c *UpCommand) Run(s *cmdutil.Env) error {
@@ -52,6 +55,8 @@ func (c *UpCommand) Run(s *cmdutil.Env) error {
 		return err
 	}
 	defer stopTraces()
+	c.initialised = s.Event != nil && s.Event.Settings != nil
+	c.ownRules = s.Origins["rules"] != ""
 	return c.Serve(s.Ctx, s.Logger, func(_ context.Context, at Addresses) error { return printAddresses(s, at) })
 }
 
@@ -104,8 +109,13 @@ func (c *UpCommand) Serve(ctx context.Context, logger *slog.Logger, ready func(c
 	}
 	defer web.close()
 	at.HTTP = web.address()
+	if c.initialised && c.PublicURL == "" {
+		c.PublicURL = c.localURL(at.HTTP)
+		at.URL = string(c.PublicURL)
+	}
 	backups := c.backups(c.StoreFlags, logger)
 	var secret string
+	var keepRules bool                              // the log has rules, which an edit of the event's rules file does not change
 	within := map[string]grpc.ClientConnInterface{} // the services without a listener, by their names
 	services := []*service{
 		{name: "gateway", address: &at.Gateway, run: func(ctx context.Context, base serve.Config) error {
@@ -118,6 +128,9 @@ func (c *UpCommand) Serve(ctx context.Context, logger *slog.Logger, ready func(c
 			config.Notary.Begin, config.Notary.Join = true, c.Join
 			web.configure(&config, c.TrustedProxy)
 			config.DefaultQRTaps = true
+			if keepRules {
+				config.Rules = nil
+			}
 			backups.configure(&config)
 			return gateway.Run(ctx, config)
 		}},
@@ -163,10 +176,16 @@ func (c *UpCommand) Serve(ctx context.Context, logger *slog.Logger, ready func(c
 	if err := c.rightGames(ctx, embedded); err != nil {
 		return err
 	}
+	if c.ownRules {
+		if keepRules, err = c.hasBegun(ctx, embedded); err != nil {
+			return err
+		}
+	}
 
 	if secret, err = c.makeSecrets(); err != nil {
 		return err
 	}
+	defer c.announce(ctx, at, logger)()
 	group, ctx := errgroup.WithContext(ctx)
 	for _, s := range services {
 		group.Go(func() error {
@@ -196,6 +215,9 @@ func (c *UpCommand) Serve(ctx context.Context, logger *slog.Logger, ready func(c
 		}
 		group.Go(func() error { return backups.run(ctx, embedded) })
 		group.Go(func() error { return web.run(ctx) })
+		if keepRules {
+			c.warnOfOtherRules(ctx, logger)
+		}
 		return ready(ctx, at)
 	})
 	return group.Wait()

@@ -1,0 +1,147 @@
+package initcmd
+
+import (
+	"fmt"
+	"math"
+	"os"
+	"regexp"
+	"strconv"
+	"strings"
+	"time"
+	"unicode"
+	"unicode/utf8"
+
+	"golang.org/x/text/unicode/norm"
+
+	"pinfold/internal/typed"
+)
+
+// fold lowers the case of an answer, narrows full-width characters, and removes accents, invisible characters and surrounding quotes.
+func fold(s string) string {
+	s = strings.Map(func(r rune) rune {
+		if unicode.In(r, unicode.Mn, unicode.Cf) {
+			return -1
+		}
+		return unicode.ToLower(r)
+	}, norm.NFKD.String(s))
+	return unquote(s)
+}
+
+// unquote collapses white space, and removes the quotes that people type around an answer out of habit.
+func unquote(s string) string {
+	s = strings.Join(strings.Fields(s), " ")
+	for _, quotes := range [][2]string{{`"`, `"`}, {"'", "'"}, {"“", "”"}} {
+		inner, opened := strings.CutPrefix(s, quotes[0])
+		inner, closed := strings.CutSuffix(inner, quotes[1])
+		if opened && closed && !strings.Contains(inner, quotes[1]) {
+			return strings.TrimSpace(inner)
+		}
+	}
+	return s
+}
+
+// maxName is the limit of the rules, in bytes.
+const maxName = 64
+
+func parseName(s string) (string, error) {
+	name := norm.NFC.String(unquote(s))
+	switch {
+	case !utf8.ValidString(name) || strings.ContainsFunc(name, unicode.IsControl):
+		return "", fmt.Errorf("%.80q: want text in UTF-8, without control characters", name)
+	case name == "" || len(name) > maxName:
+		return "", fmt.Errorf("%.80q has %d bytes: want a name of 1 to %d (a Japanese character takes 3)", name, len(name), maxName)
+	}
+	return name, nil
+}
+
+var (
+	notInID = regexp.MustCompile(`[^a-z0-9]+`)
+	// idLetters are the Latin letters that do not decompose into a base letter and an accent.
+	idLetters = strings.NewReplacer("ß", "ss", "æ", "ae", "œ", "oe", "ø", "o", "ł", "l", "đ", "d", "ð", "d", "þ", "th", "ı", "i", "'", "", "’", "")
+)
+
+// deriveID returns a valid id of Games. If the name has no Latin letters, it uses the directory's name.
+func deriveID(name, dir string) string {
+	const longest = 32
+	for _, source := range []string{name, dir, "event " + name} {
+		id := strings.Trim(notInID.ReplaceAllString(idLetters.Replace(fold(source)), "-"), "-")
+		if id = strings.TrimRight(id[:min(len(id), longest)], "-"); strings.ContainsFunc(id, unicode.IsLetter) {
+			return id
+		}
+	}
+	return "event"
+}
+
+// sizeAnswer matches a number or a range, with words around it. Its groups are the (upper) number and a "k" for thousands.
+var sizeAnswer = regexp.MustCompile(`^(?:[a-z. ]+|[~≈<]|約)? ?(?:\d[\d,.' ]*k? ?(?:-|–|to) ?)?(\d[\d,.' ]*?) ?(k)?\+?` +
+	` ?(?:ish|people|persons|personnes|attendees|guests|participants|visitors|pax|人|名)?$`)
+
+const maxSize = 1_000_000
+
+func parseSize(s string) (int, error) {
+	if m := sizeAnswer.FindStringSubmatch(fold(s)); m != nil {
+		size, err := strconv.Atoi(typed.Integer(strings.ReplaceAll(m[1], ".", ",")))
+		if m[2] != "" {
+			var thousands float64
+			thousands, err = strconv.ParseFloat(strings.ReplaceAll(m[1], ",", "."), 64)
+			size = int(math.Round(min(thousands, maxSize) * 1000))
+		}
+		if err == nil && size >= 2 && size <= maxSize {
+			return size, nil
+		}
+	}
+	return 0, fmt.Errorf("%.80q: want a number of attendees from 2 to 1,000,000, such as 600", s)
+}
+
+// zoneAliases maps common abbreviations to a place, because people who type them expect daylight saving time to apply.
+var zoneAliases = map[string]string{
+	"et": "America/New_York", "est": "America/New_York", "edt": "America/New_York", "eastern": "America/New_York",
+	"cdt": "America/Chicago", "central": "America/Chicago", "mdt": "America/Denver", "mountain": "America/Denver",
+	"pt": "America/Los_Angeles", "pst": "America/Los_Angeles", "pdt": "America/Los_Angeles", "pacific": "America/Los_Angeles",
+	"bst": "Europe/London", "uk": "Europe/London", "cest": "CET", "eest": "EET", "jst": "Asia/Tokyo", "kst": "Asia/Seoul", "india": "Asia/Kolkata",
+}
+
+var (
+	zoneRegions = []string{"", "Europe/", "America/", "Asia/", "Africa/", "Australia/", "Pacific/", "Atlantic/", "Indian/"}
+	zoneOffset  = regexp.MustCompile(`^(?:utc|gmt)? ?([+-]) ?0?(\d\d?)(?::?00)?$`)
+)
+
+// parseZone accepts an IANA name, its city alone, a common abbreviation, or an offset in whole hours.
+func parseZone(s string) (*time.Location, error) {
+	name := strings.ReplaceAll(fold(s), "−", "-")
+	if m := zoneOffset.FindStringSubmatch(name); m != nil {
+		name = "Etc/GMT" + map[string]string{"+": "-", "-": "+"}[m[1]] + m[2] // these names have the sign reversed
+	} else if alias, ok := zoneAliases[name]; ok {
+		name = alias
+	}
+	for _, region := range zoneRegions {
+		if zone, err := typed.Zone(region + name); err == nil {
+			return zone, nil
+		}
+	}
+	return nil, fmt.Errorf("%.80q: want a time zone such as Europe/Lisbon, or the largest city in the venue's zone", s)
+}
+
+// localZone returns the name of this machine's time zone, or UTC if it is unknown.
+func localZone() string {
+	link, _ := os.Readlink("/etc/localtime") // absent on Windows and in many containers
+	for _, name := range []string{strings.TrimPrefix(os.Getenv("TZ"), ":"), link} {
+		if _, inDatabase, found := strings.Cut(name, "zoneinfo/"); found {
+			name = inDatabase
+		}
+		if zone, err := typed.Zone(name); err == nil {
+			return zone.String()
+		}
+	}
+	return "UTC"
+}
+
+func parseYesNo(s string) (bool, error) {
+	switch fold(s) {
+	case "y", "yes", "oui", "はい":
+		return true, nil
+	case "n", "no", "non", "いいえ":
+		return false, nil
+	}
+	return false, fmt.Errorf("%.80q: want yes or no", s)
+}
