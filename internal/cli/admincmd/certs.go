@@ -24,7 +24,7 @@ type clusterFlags struct {
 	Host  []string `help:"Host names and IP addresses at which phones and apps reach the gateways." required:"" placeholder:"NAME"`
 	Node  []string `help:"Host name or IP address of each NATS server." default:"nats-1,nats-2,nats-3" placeholder:"NAME"`
 	Games string   `help:"ID of the Games, such as tokyo2020. Use 1 to 32 lowercase letters, digits or hyphens." default:"tokyo2020"`
-	Epoch uint32   `help:"Epoch (generation number) of the log. The epoch starts at 1 and increases with each restore from a backup." default:"1"`
+	Epoch uint32   `help:"Epoch (generation number) of the log. The epoch starts at 1 and increases with each restore from a backup. If the directory already contains a NATS configuration, the default is that configuration's epoch." default:"1"`
 	Renew bool     `help:"Regenerate the certificates and the NATS configuration, using the existing keys." env:"-"`
 }
 
@@ -37,7 +37,14 @@ func (c clusterFlags) Validate() error {
 }
 
 // makeCerts creates the missing certificates, logins and NATS configuration in dir.
-func (c clusterFlags) makeCerts(dir string) (certs.Made, error) {
+func (c clusterFlags) makeCerts(s *cmdutil.Env, dir string) (certs.Made, error) {
+	if s.Source("epoch") == "default" { // after a restore, epoch 1 would lock the services out of the log
+		existing, err := certs.EpochIn(dir)
+		if err != nil {
+			return certs.Made{}, fmt.Errorf("find the current epoch: %w; pass --epoch", err)
+		}
+		c.Epoch = max(c.Epoch, existing)
+	}
 	cluster := certs.Cluster{Games: c.Games, Epoch: c.Epoch, Hosts: c.Host, Nodes: c.Node}
 	made, err := cluster.Make(dir, c.Renew, time.Now())
 	if err != nil {
@@ -53,7 +60,7 @@ func (c clusterFlags) makeCerts(dir string) (certs.Made, error) {
 }
 
 func (c *CertsCommand) Run(s *cmdutil.Env) error {
-	made, err := c.makeCerts(c.Out)
+	made, err := c.makeCerts(s, c.Out)
 	if err != nil {
 		return err
 	}

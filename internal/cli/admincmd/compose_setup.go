@@ -51,7 +51,7 @@ func (c *ComposeSetupCommand) Run(s *cmdutil.Env) error {
 	certs := filepath.Join(c.Folder, "certs")
 	// Operators are told to move the CA's key offline. The cluster must still start then.
 	if c.Renew || absent(filepath.Join(certs, "ca.crt")) || !absent(filepath.Join(certs, "ca.key")) {
-		if _, err := c.makeCerts(certs); err != nil {
+		if _, err := c.makeCerts(s, certs); err != nil {
 			return err
 		}
 	}
