@@ -1,10 +1,15 @@
 // Package admincmd implements the commands that operators run: admin, status, rules, certs, vault and checkpoint-keys.
 package admincmd
 
+import "pinfold/internal/cli/cmdutil"
+
 // Command is "pinfold admin".
 type Command struct {
+	cmdutil.EventFlag
+
 	Secrets  adminSecretsCommand  `cmd:"" group:"Secrets and operator tokens:" help:"Create the secrets directory that all gateways share, or rotate the keys in that directory."`
 	Token    adminTokenCommand    `cmd:"" group:"Secrets and operator tokens:" help:"Create an operator token. Requires the private key that signs operator tokens (--key)."`
+	DeskLink adminDeskLinkCommand `cmd:"" group:"Secrets and operator tokens:" help:"Create a link that signs a help desk in to the board, with the roles 'support' and 'register'."`
 	Deny     adminDenyCommand     `cmd:"" group:"Secrets and operator tokens:" help:"Revoke an operator token."`
 	Register adminRegisterCommand `cmd:"" group:"Pins and wearers:" help:"Register the pins listed in a file. Pins that are already registered are skipped. Requires the 'register' role."`
 	Code     adminCodeCommand     `cmd:"" group:"Pins and wearers:" help:"Issue a one-time code that lets an attendee join with a phone or recover an account. A code for joining requires the 'register' role. A code for recovery requires the 'support' role."`
