@@ -31,6 +31,7 @@ type auditCheckpointCommand struct {
 	Keep    string  `help:"Append the new checkpoint to this file. The command first uses the file's newest checkpoint to verify that no earlier fact was changed or removed." env:"-" type:"path" placeholder:"FILE"`
 	All     bool    `help:"Save more checkpoints to the --keep file: this gateway's periodic checkpoints since your last save, and the newest checkpoint from each other gateway." env:"-"`
 	cmdutil.CAFlag
+	cmdutil.EventFlag
 }
 
 // Validate implements kong.Validatable.
@@ -55,6 +56,9 @@ func (c *auditCheckpointCommand) Run(s *cmdutil.Env) error {
 		return err
 	}
 	defer gateway.Close()
+	if c.Games, err = s.GamesAt(gateway, c.Games); err != nil {
+		return fmt.Errorf("gateway at %s: %w", c.Gateway, err)
+	}
 	w := witness{ctx: s.Ctx, gateway: gatewayv1.NewAuditServiceClient(gateway.Conn()), games: c.Games}
 	text, newest, err := w.meet(given)
 	if err != nil {

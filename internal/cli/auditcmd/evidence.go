@@ -91,6 +91,7 @@ func (c *auditExplainCommand) Run(s *cmdutil.Env) error {
 }
 
 type auditCertificateCommand struct {
+	cmdutil.EventFlag
 	awardFlags
 	cmdutil.NewFile
 	ScratchFlags
@@ -155,7 +156,7 @@ func (c *auditCertificateCommand) fromGateway(s *cmdutil.Env, w fact.WearerID, w
 	} else {
 		request.Background = &what.Background
 	}
-	auditor := gateway.Operator(client.TokenFile(c.Token))
+	auditor := gateway.Operator(cmdutil.TokenSource(c.Token))
 	answer, err := gatewayv1.NewAuditServiceClient(auditor).GetCertificate(s.Ctx, request.Build())
 	if err != nil {
 		return nil, fmt.Errorf("gateway at %s: %w", c.Gateway, err)

@@ -30,6 +30,9 @@ func (c *auditExportCommand) throughGateway(s *cmdutil.Env) (ExportResult, error
 	if err != nil {
 		return ExportResult{}, fmt.Errorf("gateway at %s: %w", c.Gateway, err)
 	}
+	if s.Source("games") == "default" && eventlog.CheckGames(games.GetGames()) == nil {
+		c.Games = games.GetGames()
+	}
 	if games.GetGames() != c.Games {
 		return ExportResult{}, fmt.Errorf("gateway at %s: it serves the Games %.80q, not %s: check --games", c.Gateway, games.GetGames(), c.Games)
 	}

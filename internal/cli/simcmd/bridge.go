@@ -14,6 +14,7 @@ import (
 
 // BridgeCommand is "pinfold bridge".
 type BridgeCommand struct {
+	cmdutil.EventFlag
 	cmdutil.TokenFlag
 	Pin      string `help:"Socket on which the pin accepts a phone's connection. 'pinfold pin run' prints this value." required:"" placeholder:"unix:PATH"`
 	Gateway  string `help:"Address of the gateway's gRPC API. Separate several gateways with commas." default:"127.0.0.1:7400" placeholder:"HOST:PORT,..."`

@@ -53,6 +53,7 @@ func (f crowdFlags) contacts() (crowd.Contacts, error) {
 
 // CrowdCommand is "pinfold crowd".
 type CrowdCommand struct {
+	cmdutil.EventFlag
 	cmdutil.TokenFlag
 	crowdFlags
 	Gateway string `help:"Address of the gateway's gRPC API. Separate several gateways with commas." default:"127.0.0.1:7400" placeholder:"HOST:PORT,..."`
@@ -86,7 +87,7 @@ func play(
 		waits.Report(err)
 	}
 	config := crowd.Config{
-		Gateway: conn, Operator: client.TokenFile(token), Contacts: contacts, Phones: crowd.Phones(f.Phones), Seed: f.Seed, Times: f.Times,
+		Gateway: conn, Operator: cmdutil.TokenSource(token), Contacts: contacts, Phones: crowd.Phones(f.Phones), Seed: f.Seed, Times: f.Times,
 		Cards: !f.Nameless, Speed: f.Speed, Progress: progress, Failed: waits.Report,
 	}
 	if picture != nil {

@@ -16,6 +16,7 @@ import (
 
 // TryCommand is "pinfold try".
 type TryCommand struct {
+	cmdutil.EventFlag
 	cmdutil.TokenFlag
 	Gateway string `help:"Address of the gateway's gRPC API. Separate several gateways with commas." default:"127.0.0.1:7400" placeholder:"HOST:PORT,..."`
 	Keep    string `help:"Save the access token of one of the two test wearers to this file, for manual API calls. The token is valid for 15 minutes." type:"path" placeholder:"FILE"`
