@@ -16,6 +16,7 @@ import (
 	"pinfold/audit/backup"
 	"pinfold/internal/cli/auditcmd"
 	"pinfold/internal/cli/cmdutil"
+	"pinfold/internal/cli/eventdir"
 	"pinfold/internal/destination"
 	"pinfold/internal/eventlog"
 	"pinfold/internal/fact"
@@ -90,7 +91,7 @@ func (c *BackupCommand) Run(s *cmdutil.Env) error {
 	if c.Verify {
 		return c.verify(s)
 	}
-	job := Job{Games: c.Games, Keys: c.keys(), Lists: c.lists(), Out: c.Out, adopt: c.Adopt, Logger: s.Logger}
+	job := Job{Data: c.ownData(), Games: c.Games, Keys: c.keys(), Lists: c.lists(), Out: c.Out, adopt: c.Adopt, Logger: s.Logger}
 	if err := CheckKeyCopy(c.KeyCopy, c.keys(), c.ownData(), c.Out); err != nil {
 		return err
 	}
@@ -128,6 +129,7 @@ func (c *BackupCommand) Run(s *cmdutil.Env) error {
 
 // Job is one backup, made by "pinfold backup" or "pinfold up".
 type Job struct {
+	Data    string // the data directory, whose settings are backed up too; "" for a cluster
 	Games   string
 	Keys    string   // the key directory
 	Lists   []string // the withdrawals lists
@@ -142,6 +144,11 @@ func (j Job) Run(ctx context.Context, logConn, vaultConn *nats.Conn) (backup.Tak
 	done, err := j.take(ctx, logConn, vaultConn)
 	if err != nil && ctx.Err() != nil {
 		return done, err
+	}
+	if err == nil {
+		if err := eventdir.BackUpSetup(j.Data, j.Out); err != nil {
+			j.Logger.Warn("the backup is complete, but it lacks the current settings, rules and branding", "error", err)
+		}
 	}
 	if err := destination.BackupJob.Report(j.Keys, err); err != nil {
 		j.Logger.Warn("could not record the outcome of the backup for monitoring", "error", err)

@@ -17,6 +17,7 @@ import (
 	"pinfold/audit/backup"
 	"pinfold/internal/cli/auditcmd"
 	"pinfold/internal/cli/cmdutil"
+	"pinfold/internal/cli/eventdir"
 	"pinfold/internal/destination"
 	"pinfold/internal/eventlog"
 	"pinfold/internal/fact"
@@ -111,6 +112,11 @@ func (c *RestoreCommand) Run(s *cmdutil.Env) error {
 				s.Logger.Warn("could not record the backup directory: check that its disk is mounted for the next backup", "error", err)
 			}
 		}
+		notice, err := eventdir.RestoreSetup(filepath.Dir(from.Folder), c.ownData())
+		if err != nil {
+			s.Logger.Warn("the log is restored, but the event's settings are not: pass them to pinfold up as flags", "error", err)
+		}
+		fmt.Fprint(s.Stderr, notice)
 		return c.print(s, done, time.Since(began))
 	})
 }
