@@ -15,7 +15,7 @@ A running server picks up changes within a few seconds.
   NAME.png       A picture for the collectible whose id or name in the rules
                  is NAME, such as tram-28.png. It is cropped to a circle.
 
-Images can be PNG, JPEG, WebP or GIF files of up to 32 MiB and 50 megapixels.
+Images can be PNG, JPEG, WebP or GIF files of up to 32 MiB and 52 megapixels.
 Export an SVG or PDF logo as a PNG, at least 512 pixels wide.
 
 The event's name and its list of collectibles come from the rules.

@@ -12,7 +12,7 @@ import (
 type Look struct {
 	Name   string // plain text, which must be escaped in HTML
 	Accent string // "#rrggbb"; "" = the default colour
-	Logo   []byte // a PNG; nil = none
+	Logo   []byte // an opaque PNG; nil = none
 }
 
 // LookFromProto converts a GetLook response. It drops an invalid colour, so the result is safe to put in a style sheet.

@@ -3,6 +3,8 @@ package brandapi
 
 import (
 	"context"
+	"log/slog"
+	"sync"
 
 	"pinfold/internal/brand"
 	"pinfold/internal/fact"
@@ -12,15 +14,25 @@ import (
 	"pinfold/services/gateway"
 )
 
-// NewSource returns the look of a gateway, which follows the rules in the runner's view.
-func NewSource(runner *fold.Runner) *brand.Source {
-	return brand.NewSource(func() (inForce fact.Rules, err error) {
-		err = runner.Query(func(_ fact.Seq, r view.Reader) error {
-			inForce, _ = gateway.RulesInForce(r)
+// NewSource returns the look of a gateway, which follows a branding directory and the rules in the runner's view.
+func NewSource(dir string, runner *fold.Runner, logger *slog.Logger) *brand.Source {
+	var (
+		mu      sync.Mutex
+		adopted fact.Seq
+		inForce fact.Rules // cached, because every open page polls for the look
+	)
+	return brand.NewSource(dir, func() (fact.Rules, error) {
+		mu.Lock()
+		defer mu.Unlock()
+		err := runner.Query(func(_ fact.Seq, r view.Reader) error {
+			if seq := gateway.LastAdoption(r); seq != adopted {
+				adopted = seq
+				inForce, _ = gateway.RulesInForce(r)
+			}
 			return nil
 		})
 		return inForce, err
-	})
+	}, logger)
 }
 
 // Handler implements BrandService.

@@ -1,0 +1,79 @@
+package brand
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"image"
+	_ "image/gif" // The formats that image.Decode accepts.
+	_ "image/jpeg"
+	_ "image/png"
+
+	"golang.org/x/image/draw"
+	_ "golang.org/x/image/webp"
+)
+
+const (
+	maxFileSize = 32 << 20
+	// maxPixels admits the photos of a 50-megapixel camera, which have slightly more than that.
+	maxPixels = 52_000_000
+	// workingSize limits the longer side of a decoded image, in pixels. It leaves room for cropping and for a smooth final scaling.
+	workingSize = 1536
+)
+
+var errFormat = errors.New("not a PNG, JPEG, WebP or GIF image: export it as a PNG, at least 512 pixels wide")
+
+// decode returns the upright pixels of an image file, at most workingSize pixels wide and high. It detects the format from the content.
+func decode(data []byte) (img *image.RGBA, err error) {
+	defer func() {
+		if r := recover(); r != nil { // A decoder's bug must not stop the gateway.
+			img, err = nil, corrupt(r)
+		}
+	}()
+	config, _, err := image.DecodeConfig(bytes.NewReader(data))
+	switch {
+	case errors.Is(err, image.ErrFormat):
+		return nil, errFormat
+	case err != nil:
+		return nil, corrupt(err)
+	case int64(config.Width)*int64(config.Height) > maxPixels:
+		return nil, fmt.Errorf("%d by %d pixels is more than %d megapixels: scale the image down", config.Width, config.Height, maxPixels/1_000_000)
+	}
+	full, format, err := image.Decode(bytes.NewReader(data))
+	if err != nil {
+		return nil, corrupt(err)
+	}
+	if full.Bounds().Empty() {
+		return nil, corrupt("no pixels")
+	}
+	if format == "webp" {
+		expandVideoRange(full)
+	}
+	img = image.NewRGBA(image.Rectangle{Max: shrunk(full.Bounds().Size(), workingSize)})
+	draw.ApproxBiLinear.Scale(img, img.Rect, full, full.Bounds(), draw.Src, nil)
+	return jpegOrientation(data).apply(img), nil
+}
+
+// expandVideoRange corrects a lossy WebP. Its samples use the limited range of video, but package image reads them as full range, which
+// would turn white to grey.
+func expandVideoRange(img image.Image) {
+	if withAlpha, ok := img.(*image.NYCbCrA); ok {
+		img = &withAlpha.YCbCr
+	}
+	planes, lossy := img.(*image.YCbCr)
+	if !lossy {
+		return
+	}
+	expand := func(samples []uint8, from, to, steps int) {
+		for i, v := range samples {
+			samples[i] = uint8(min(max(to+(int(v)-from)*255/steps, 0), 255))
+		}
+	}
+	expand(planes.Y, 16, 0, 219)
+	expand(planes.Cb, 128, 128, 224)
+	expand(planes.Cr, 128, 128, 224)
+}
+
+func corrupt(cause any) error {
+	return fmt.Errorf("cannot read the image (%v): export it again as a still PNG or JPEG", cause)
+}

@@ -1,0 +1,81 @@
+package brand
+
+import (
+	"bytes"
+	"encoding/binary"
+	"image"
+)
+
+// orientation is the EXIF tag that says how a camera was held, from 1 (upright) to 8.
+type orientation uint16
+
+const upright orientation = 1
+
+// jpegOrientation returns the orientation of a JPEG file. Missing or corrupt metadata, and any other format, count as upright.
+func jpegOrientation(data []byte) orientation {
+	const app1, startOfScan = 0xe1, 0xda
+	rest, ok := bytes.CutPrefix(data, []byte{0xff, 0xd8})
+	for ok && len(rest) >= 4 && rest[0] == 0xff && rest[1] != startOfScan {
+		end := 2 + int(binary.BigEndian.Uint16(rest[2:]))
+		if end < 4 || end > len(rest) {
+			break
+		}
+		if tiff, exif := bytes.CutPrefix(rest[4:end], []byte("Exif\x00\x00")); exif && rest[1] == app1 {
+			return tiffOrientation(tiff)
+		}
+		rest = rest[end:]
+	}
+	return upright
+}
+
+func tiffOrientation(tiff []byte) orientation {
+	const headerSize, entrySize, orientationTag = 8, 12, 0x0112
+	if len(tiff) < headerSize {
+		return upright
+	}
+	var order binary.ByteOrder = binary.BigEndian
+	if tiff[0] == 'I' {
+		order = binary.LittleEndian
+	}
+	offset := int64(order.Uint32(tiff[4:]))
+	if offset+2 > int64(len(tiff)) {
+		return upright
+	}
+	entries := tiff[offset+2:]
+	for n := order.Uint16(tiff[offset:]); n > 0 && len(entries) >= entrySize; n, entries = n-1, entries[entrySize:] {
+		if value := order.Uint16(entries[8:]); order.Uint16(entries) == orientationTag && value >= 1 && value <= 8 {
+			return orientation(value)
+		}
+	}
+	return upright
+}
+
+// apply returns the image as it is meant to be seen. The image's bounds must start at the origin.
+func (o orientation) apply(stored *image.RGBA) *image.RGBA {
+	if o == upright {
+		return stored
+	}
+	transposed := o >= 5
+	mirrorX, mirrorY := o == 2 || o == 3 || o == 6 || o == 7, o == 3 || o == 4 || o == 7 || o == 8
+	size := stored.Rect.Size()
+	if transposed {
+		size.X, size.Y = size.Y, size.X
+	}
+	seen := image.NewRGBA(image.Rectangle{Max: size})
+	for y := range size.Y {
+		for x := range size.X {
+			fromX, fromY := x, y
+			if mirrorX {
+				fromX = size.X - 1 - x
+			}
+			if mirrorY {
+				fromY = size.Y - 1 - y
+			}
+			if transposed {
+				fromX, fromY = fromY, fromX
+			}
+			seen.SetRGBA(x, y, stored.RGBAAt(fromX, fromY))
+		}
+	}
+	return seen
+}
