@@ -1,5 +1,6 @@
 /** The page that checks a certificate: one that is dropped, chosen or pasted, or comes behind the # of the address. */
 
+import { applyBrand, collectibleName, loadBrand, setTitle } from "./lib/brand.js";
 import { fromText } from "./lib/bytes.js";
 import { check, Flaw, MAX_SIZE, read } from "./lib/certificate.js";
 import { make } from "./lib/dom.js";
@@ -37,16 +38,18 @@ const when = ms => Number.isNaN(new Date(Number(ms)).valueOf()) ? String(ms) : d
 /** The event's name. A short certificate has only its id, so the name comes from the gateway if it runs that event. @param {Certificate} c @param {Proven} [proven] */
 const eventOf = (c, proven) => proven?.rules?.name ?? (localStorage.getItem(`event ${c.games}`) || c.games);
 
+/** The collectible in the rules that a full certificate contains. @param {Certificate} c @param {Proven} [proven] */
+const collectibleIn = (c, proven) => proven?.rules?.sports.find((/** @type {any} */ sport) => sport.id === c.background);
+
 /** @param {Certificate} c @param {Proven} [proven] */
 function nameOf(c, proven) {
-	const sport = proven?.rules?.sports.find((/** @type {any} */ sport) => sport.id === c.background);
-	return c.medal ? words.medals[/** @type {"gold"} */ (c.medal)] : words.background(sport?.[lang] ?? c.background);
+	return c.medal ? words.medals[/** @type {"gold"} */ (c.medal)] : words.background(collectibleIn(c, proven)?.[lang] ?? collectibleName(c.background));
 }
 
 /** The award's picture and name, and the event. @param {Certificate} c @param {Proven} [proven] undefined = only claimed, so a medal is not filled in */
 function awardOf(c, proven) {
 	const shown = c.medal ? picture("pinfold-medal", { medal: `MEDAL_${c.medal.toUpperCase()}`, ...proven && { held: "" } })
-		: picture("pinfold-background", { sport: c.background, ...!proven && { locked: "" } });
+		: picture("pinfold-background", { sport: c.background, name: collectibleIn(c, proven)?.en ?? "", ...!proven && { locked: "" } });
 	shown.ariaHidden = "true";
 	return [
 		shown, make("p", { className: "award" }, nameOf(c, proven)),
@@ -149,6 +152,7 @@ async function verdictOn(file, brought) {
 	let certificate;
 	try {
 		certificate = read(file);
+		if (!certificate.medal) await loadBrand();
 		const keys = brought.size ? brought : await statedKeys().catch(() => undefined);
 		if (!keys?.size) return ["", words.unchecked, [words.unreachable], awardOf(certificate)];
 		const proven = await check(certificate, keys);
@@ -179,7 +183,8 @@ const takeFile = async file => file && take(new Uint8Array(await file.slice(0, M
 const takeLink = async () => location.hash.length > 1 && take(await unpack(location.hash.slice(1), MAX_SIZE).catch(() => new Uint8Array()));
 
 for (const place of document.querySelectorAll("[data-word]")) place.textContent = String(words[/** @type {"title"} */ (place.getAttribute("data-word"))]);
-document.title = words.title;
+setTitle(words.title);
+void applyBrand();
 
 fields.file.addEventListener("change", () => takeFile(fields.file.files?.[0]));
 fields.text.addEventListener("input", () => take(fields.text.value.trim() ? fromText(fields.text.value) : undefined));

@@ -6,6 +6,7 @@
 import { Refused, call, streams } from "./lib/api.js";
 import { App, isLost } from "./lib/app.js";
 import { BluetoothPin } from "./lib/bluetooth.js";
+import { applyBrand, setTitle } from "./lib/brand.js";
 import { carry } from "./lib/courier.js";
 import { make } from "./lib/dom.js";
 import { Memory } from "./lib/memory.js";
@@ -55,7 +56,7 @@ function show(asked) {
 	const name = hasOffer() ? "connect" : Object.hasOwn(tabs, location.hash.slice(1)) ? location.hash.slice(1) : "tap";
 	for (const [key, { element }] of views) element.hidden = key !== name;
 	for (const link of document.querySelectorAll("nav a")) link.ariaCurrent = link.getAttribute("href") === `#${name}` ? "page" : null;
-	document.title = `${words.views[/** @type {"tap"} */ (name)]} – Pinfold`;
+	setTitle(words.views[/** @type {"tap"} */ (name)]);
 	if (asked) {
 		clearProblems();
 		find("main").focus({ preventScroll: true });
@@ -268,4 +269,6 @@ async function run() {
 	}
 }
 
+setTitle("");
+void applyBrand();
 run().catch(problem);

@@ -8,23 +8,36 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"mime"
 	"path"
 	"regexp"
 	"strconv"
 	"strings"
+
+	"pinfold/internal/brand"
+	"pinfold/internal/rules"
 )
 
 // Film writes the page of the wall as one that opens from a disk, without a gateway. It shows what data writes, messages of WatchWall, each
 // behind its length as package protodelim has them, so many times as fast as they came.
 func Film(to io.Writer, pace float64, data func(io.Writer) error) error {
+	return BrandedFilm(to, pace, func(w io.Writer) (*brand.Event, error) { return brand.FromRules(rules.Tokyo2020()), data(w) })
+}
+
+// BrandedFilm is like [Film], for the event that data returns once it has read the log.
+func BrandedFilm(to io.Writer, pace float64, data func(io.Writer) (*brand.Event, error)) error {
 	return filmOf(files, to, pace, data)
+}
+
+func dataURI(name string, content []byte) string {
+	return "data:" + mime.TypeByExtension(path.Ext(name)) + ";base64," + base64.StdEncoding.EncodeToString(content)
 }
 
 // filmPolicy lets the page run what it has brought itself, and ask nobody for anything. A module that one with the nonce imports has it too.
 const filmPolicy = "default-src 'none'; script-src 'nonce-%[1]s'; style-src 'nonce-%[1]s'; img-src data: blob:; base-uri 'none'; " +
 	"form-action 'none'; require-trusted-types-for 'script'; trusted-types 'none'"
 
-func filmOf(from fs.FS, to io.Writer, pace float64, data func(io.Writer) error) error {
+func filmOf(from fs.FS, to io.Writer, pace float64, data func(io.Writer) (*brand.Event, error)) error {
 	page, err := fs.ReadFile(from, "wall.html")
 	if err != nil {
 		return err
@@ -42,7 +55,8 @@ func filmOf(from fs.FS, to io.Writer, pace float64, data func(io.Writer) error) 
 	}
 	text := base64.NewEncoder(base64.StdEncoding, to)
 	packed := gzip.NewWriter(text)
-	if err := data(packed); err != nil {
+	event, err := data(packed)
+	if err != nil {
 		return err
 	}
 	if err := packed.Close(); err != nil {
@@ -51,7 +65,9 @@ func filmOf(from fs.FS, to io.Writer, pace float64, data func(io.Writer) error) 
 	if err := text.Close(); err != nil {
 		return err
 	}
-	_, err = io.WriteString(to, "</script>\n"+after)
+	// JSON escapes "<", so no name can end the element.
+	look := `<script type="application/json" id="brand">` + string(describe(event, dataURI)) + "</script>\n"
+	_, err = io.WriteString(to, "</script>\n"+look+after)
 	return err
 }
 

@@ -14,6 +14,7 @@ import (
 	"google.golang.org/protobuf/encoding/protodelim"
 	"google.golang.org/protobuf/encoding/protojson"
 
+	"pinfold/internal/brand"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/web"
 )
@@ -58,22 +59,22 @@ func TestFilmPlays(t *testing.T) {
 	}
 	defer file.Close()
 	var want []map[string]any
-	if err := web.FilmOf(files, file, 1000, func(w io.Writer) error {
+	if err := web.FilmOf(files, file, 1000, func(w io.Writer) (*brand.Event, error) {
 		for _, m := range films {
 			if _, err := protodelim.MarshalTo(w, m); err != nil {
-				return err
+				return nil, err
 			}
 			text, err := protojson.MarshalOptions{EmitDefaultValues: true}.Marshal(m)
 			if err != nil {
-				return err
+				return nil, err
 			}
 			one := map[string]any{}
 			if err := json.Unmarshal(text, &one); err != nil {
-				return err
+				return nil, err
 			}
 			want = append(want, one)
 		}
-		return nil
+		return &brand.Event{}, nil
 	}); err != nil {
 		t.Fatal(err)
 	}

@@ -8,16 +8,12 @@ import (
 	"image/png"
 
 	"pinfold/art"
-	"pinfold/internal/rules"
 )
 
-// A sport has its background, compiled, and its names in the languages of the pages.
+// sport is a built-in background, compiled.
 type sport struct {
 	ID  string `json:"id"`
 	Ops []byte `json:"ops"`
-	En  string `json:"en"`
-	Ja  string `json:"ja"`
-	Fr  string `json:"fr"`
 }
 
 // pictures returns what lib/art.js draws with, as JSON.
@@ -28,9 +24,8 @@ func pictures() []byte {
 		Scrim  []byte   `json:"scrim"`
 		Glyphs [][]byte `json:"glyphs"`
 	}
-	for _, s := range rules.Tokyo2020().Sports {
-		background, _ := art.Sport(s.ID)
-		all.Sports = append(all.Sports, sport{ID: s.ID, Ops: background.Ops, En: s.English, Ja: s.Japanese, Fr: s.French})
+	for _, background := range art.Sports() {
+		all.Sports = append(all.Sports, sport{ID: background.Name, Ops: background.Ops})
 	}
 	for _, name := range []string{"none", "bronze", "silver", "gold"} {
 		medal, _ := art.Medal(name)

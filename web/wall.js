@@ -2,6 +2,7 @@
 
 import { Pauses, sleep, streams, watch } from "./lib/api.js";
 import { Frame, loadArt } from "./lib/art.js";
+import { applyBrand, collectible, pictureOf } from "./lib/brand.js";
 import { make } from "./lib/dom.js";
 import { drawBackground } from "./lib/scene.js";
 import { loadPublicURL, publicURL } from "./lib/site.js";
@@ -36,15 +37,20 @@ const LOOK = 60_000;
 /** For how long names are shown that no gateway stands by, in ms: longer than one takes to start again, and people may take their names back. */
 const KEPT = 60_000;
 
-/** Pictures of what pins show, drawn when they are first needed. @param {import("./lib/art.js").Art} art */
-function pinsOf(art) {
+/** Pictures of what pins show, drawn when they are first needed. @param {import("./lib/art.js").Art} art @param {() => void} changed */
+function pinsOf(art, changed) {
 	/** @type {Map<string, HTMLCanvasElement>} */
 	const pins = new Map();
+	const redraw = () => {
+		pins.clear();
+		changed();
+	};
+	addEventListener("brand", redraw);
 	return (/** @type {string} */ background) => {
 		let pin = pins.get(background);
-		if (!pin && art.sports.has(background)) {
+		if (!pin && background) {
 			const frame = new Frame(art, 96);
-			drawBackground(frame, background);
+			drawBackground(frame, background, collectible(background)?.en, pictureOf(background, redraw));
 			pin = make("canvas", { width: frame.size, height: frame.size });
 			const pen = /** @type {CanvasRenderingContext2D} */ (pin.getContext("2d"));
 			pen.putImageData(frame.image(), 0, 0);
@@ -90,7 +96,7 @@ class Wall {
 	/** @param {Promise<import("./lib/art.js").Art>} [art] */
 	constructor(art) {
 		art?.then(art => {
-			this.#picture.pinOf = pinsOf(art);
+			this.#picture.pinOf = pinsOf(art, () => this.#picture.change());
 			this.#picture.change();
 		}, () => {}); // people are dots then
 		const light = matchMedia("(prefers-color-scheme: light) and (width < 100rem)"), still = matchMedia("(prefers-reduced-motion: reduce)");
@@ -234,6 +240,7 @@ class Wall {
 export async function play(source, art) {
 	find("main").hidden = false;
 	const wall = new Wall(art);
+	void applyBrand();
 	for await (const change of source) {
 		if (change) wall.take(change);
 		else wall.forget();

@@ -9,8 +9,6 @@ import (
 	"crypto/sha256"
 	"embed"
 	"encoding/base64"
-	"encoding/json"
-	"fmt"
 	"io/fs"
 	"mime"
 	"net/http"
@@ -20,6 +18,9 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"pinfold/internal/brand"
+	"pinfold/internal/rules"
 )
 
 // lib holds what needs no page: bytes that pins sign, sessions, certificates, pictures.
@@ -43,7 +44,7 @@ type file struct {
 func newFile(name string, content []byte) file {
 	sum := sha256.Sum256(content)
 	f := file{kind: mime.TypeByExtension(path.Ext(name)), content: content, version: base64.RawURLEncoding.EncodeToString(sum[:12])}
-	if path.Ext(name) != ".png" {
+	if !strings.HasPrefix(f.kind, "image/") {
 		f.gzipped = sync.OnceValue(func() []byte { return compress(content) })
 	}
 	return f
@@ -79,8 +80,14 @@ func acceptsGzip(r *http.Request) bool {
 }
 
 // Add adds the pages to what a gateway serves: index.html at /, any other NAME.html at /NAME, and all that they load at its own path below
-// /web/. worker.js is at /worker.js, since a browser lets it serve what stands below it.
+// /web/. worker.js is at /worker.js, since a browser lets it serve what stands below it. The pages show the event of the default rules.
 func Add(mux *http.ServeMux) {
+	event := brand.FromRules(rules.Tokyo2020())
+	AddBranded(mux, func() *brand.Event { return event })
+}
+
+// AddBranded is like [Add], for the event that current returns. It must return the same pointer while the event is unchanged.
+func AddBranded(mux *http.ServeMux, current func() *brand.Event) {
 	served := map[string]file{"/web/art.json": newFile("art.json", pictures())}
 	_ = fs.WalkDir(files, ".", func(name string, entry fs.DirEntry, err error) error { // embedded files do not fail
 		if err != nil || entry.IsDir() || path.Ext(name) == ".art" {
@@ -97,25 +104,24 @@ func Add(mux *http.ServeMux) {
 		served[at] = newFile(name, content)
 		return err
 	})
-	served["/worker.js"] = newFile("worker.js", listing(served["/web/worker.js"].content, served))
+	branded := &brandedFiles{current: current, worker: served["/web/worker.js"].content, manifest: served[manifestPath].content}
 	delete(served, "/web/worker.js")
+	delete(served, manifestPath)
+	branded.offline = offlineFiles(served)
+	branded.register(mux)
 	for at, f := range served {
 		if at == "/" {
 			at = "/{$}"
 		}
 		mux.Handle("GET "+at, f)
 	}
-	for _, size := range []int{180, 192, 512} { // of iOS, and of a manifest
-		draw := sync.OnceValue(func() file { return newFile("icon.png", icon(size)) })
-		mux.HandleFunc(fmt.Sprintf("GET /web/icon-%d.png", size), func(w http.ResponseWriter, r *http.Request) { draw().ServeHTTP(w, r) })
-	}
 }
 
 // loaded matches the path of what a page, a style or a module loads.
 var loaded = regexp.MustCompile(`"([\w./-]+\.(?:js|css|json))"`)
 
-// listing returns the worker with a list of the files that it keeps: the pages that are of use without a connection, and what they load.
-func listing(worker []byte, served map[string]file) []byte {
+// offlineFiles returns the version of each file that the worker caches: the pages that work offline, and what they load.
+func offlineFiles(served map[string]file) map[string]string {
 	versions := map[string]string{}
 	var add func(at string)
 	add = func(at string) {
@@ -133,11 +139,7 @@ func listing(worker []byte, served map[string]file) []byte {
 	}
 	add("/")
 	add("/check")
-	list, err := json.Marshal(versions)
-	if err != nil {
-		panic(err) // strings do not fail
-	}
-	return bytes.Replace(worker, []byte("{}"), list, 1)
+	return versions
 }
 
 // ServeHTTP answers with the file. A browser keeps it, and asks each time whether it is still the same.

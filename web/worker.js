@@ -28,6 +28,7 @@ async function clean() {
 worker.addEventListener("install", (/** @type {any} */ event) => event.waitUntil(install()));
 worker.addEventListener("activate", (/** @type {any} */ event) => event.waitUntil(clean()));
 worker.addEventListener("fetch", (/** @type {any} */ event) => {
-	const { origin, pathname } = new URL(event.request.url), version = origin === location.origin && files[pathname];
+	const { origin, pathname, search } = new URL(event.request.url);
+	const version = origin === location.origin && search !== "?current" && files[pathname]; // lib/brand.js asks for the current look
 	if (version) event.respondWith(caches.match(`${pathname}?${version}`).then(kept => kept ?? fetch(event.request)));
 });

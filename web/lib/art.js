@@ -7,7 +7,7 @@ import { fromBase64 } from "./bytes.js";
 /** @typedef {{ colour: number, alpha: number }} Ink an RGB565 colour, and how much of it is seen, to 255 */
 /** @typedef {{ x: number, y: number }} Point */
 /** @typedef {{ mode: number, top: number, bottom: number, cover: (mask: Mask, y: number) => void }} Element of a shape, on these lines */
-/** @typedef {{ ops: Uint8Array, en: string, ja: string, fr: string }} Sport */
+/** @typedef {{ ops: Uint8Array }} Sport */
 /** @typedef {{ sports: Map<string, Sport>, medals: Uint8Array[], scrim: Uint8Array, glyphs: Uint8Array[] }} Art */
 
 /** @type {Promise<Art> | undefined} */
@@ -28,7 +28,7 @@ async function load() {
 
 /** The pictures as they stand in art.json. @param {any} json @returns {Art} */
 export const readArt = ({ sports, medals, scrim, glyphs }) => ({
-	sports: new Map(sports.map((/** @type {any} */ sport) => [sport.id, { ...sport, ops: fromBase64(sport.ops) }])),
+	sports: new Map(sports.map((/** @type {any} */ sport) => [sport.id, { ops: fromBase64(sport.ops) }])),
 	medals: medals.map(fromBase64), scrim: fromBase64(scrim), glyphs: glyphs.map(fromBase64),
 });
 
@@ -321,6 +321,19 @@ export class Frame {
 			const ground = paint(ops[at++]), shape = [];
 			for (; ops[at] > 3; shape.push(element(ops[at - 1] >> 2, ops[at - 1] & 3))) at++;
 			this.paint(shape, ground);
+		}
+	}
+
+	/** Fills the display with a square image, dithered to its colours. @param {CanvasImageSource} image */
+	photo(image) {
+		const { size, pixels } = this, canvas = Object.assign(document.createElement("canvas"), { width: size, height: size });
+		const pen = /** @type {CanvasRenderingContext2D} */ (canvas.getContext("2d", { willReadFrequently: true }));
+		pen.imageSmoothingQuality = "high";
+		pen.drawImage(image, 0, 0, size, size);
+		const { data } = pen.getImageData(0, 0, size, size);
+		for (let i = 0; i < pixels.length; i++) {
+			const noise = DITHER[(int(i / size) & 3) * 4 + (i % size & 3)];
+			pixels[i] = int((data[4 * i] * 31 + noise) / 255) << 11 | int((data[4 * i + 1] * 63 + noise) / 255) << 5 | int((data[4 * i + 2] * 31 + noise) / 255);
 		}
 	}
 

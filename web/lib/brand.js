@@ -1,4 +1,102 @@
-/** The event's own look. */
+/** The event's own look: its name, logo, colour and collectibles. web/brand.go generates the data. */
 
-/** Shows the event's name, logo and colour on this page, and keeps them current. Call it once. It never fails. */
-export async function applyBrand() {}
+import { lang } from "./words.js";
+
+/**
+ * @typedef {{ id: string, en: string, ja: string, fr: string, picture?: string }} Collectible
+ * @typedef {{ name: string, logo?: string, colours?: Record<string, string>, collectibles: Collectible[] }} Brand
+ */
+
+const pollMs = 60_000, timeoutMs = 10_000;
+/** A film has no gateway, so it contains the data. */
+const embedded = document.querySelector("script#brand")?.textContent;
+
+/** Empty until it is loaded. The window gets a "brand" event after each change. @type {Brand} */
+export let brand = { name: "", collectibles: [] };
+let json = "";
+/** @type {string | undefined} */
+let pageTitle;
+/** @type {Promise<void> | undefined} */
+let loading;
+
+/** A failure leaves the look as it is. @param {string} query */
+async function load(query) {
+	try {
+		const text = embedded ?? await fetch(`/web/brand.json${query}`, { signal: AbortSignal.timeout(timeoutMs) }).then(r => r.ok ? r.text() : json);
+		if (text === json) return;
+		brand = JSON.parse(text);
+		// The worker's offline copy is out of date too.
+		if (json && navigator.serviceWorker?.controller) navigator.serviceWorker.ready.then(registration => registration.update()).catch(() => {});
+		json = text;
+		dispatchEvent(new Event("brand"));
+	} catch { /* offline */ }
+}
+
+/** Resolves when the look is known, possibly from the offline copy, or cannot be loaded. */
+export const loadBrand = () => loading ??= load("").then(() => { if (!json) loading = undefined; });
+
+/** Asks the gateway for the current look. worker.js lets this request through. */
+export const refreshBrand = () => loadBrand().then(() => load("?current"));
+
+/** @param {string | undefined} id */
+export const collectible = id => brand.collectibles.find(c => c.id === id);
+
+/** A collectible's name in the reader's language. @param {string} [id] @param {string} [english] its name in a face, which may be newer */
+export function collectibleName(id = "", english = "") {
+	const known = collectible(id);
+	return lang !== "en" && known?.[lang] || english || known?.en || id;
+}
+
+/** By URL. @type {Map<string, HTMLImageElement>} */
+const images = new Map();
+
+/** Returns the organiser's picture of a collectible, if it is loaded. @param {string | undefined} id @param {() => void} loaded called if it arrives later */
+export function pictureOf(id, loaded) {
+	const src = collectible(id)?.picture;
+	if (!src) return undefined;
+	const image = images.get(src) ?? Object.assign(new Image(), { src, onerror: () => images.delete(src) });
+	images.set(src, image);
+	if (image.complete && image.naturalWidth) return image;
+	image.addEventListener("load", loaded, { once: true });
+	return undefined;
+}
+
+/** Sets the document's title, followed by the event's name. @param {string} title "" = only the name */
+export function setTitle(title) {
+	pageTitle = title;
+	document.title = [title, brand.name].filter(Boolean).join(" – ") || "Pinfold";
+}
+
+/**
+ * Shows the event's name, logo and colour on this page, and keeps them current. Call it once. It never fails.
+ * The name and logo go into the element of class "brand", or else at the top of the page.
+ */
+export async function applyBrand() {
+	const logo = Object.assign(new Image(), { alt: "", hidden: true }), name = document.createElement("bdi");
+	const place = document.querySelector(".brand") ?? Object.assign(document.createElement("p"), { className: "brand" });
+	if (!place.isConnected) document.body.prepend(place);
+	place.append(logo, name);
+	/** @type {string[]} */
+	let properties = [];
+	function show() {
+		const { style } = document.documentElement, { colours = {} } = brand;
+		for (const property of properties) style.removeProperty(property);
+		properties = Object.keys(colours);
+		for (const property of properties) style.setProperty(property, colours[property]);
+		name.textContent = brand.name;
+		logo.hidden = !brand.logo;
+		if (brand.logo) {
+			logo.src = brand.logo;
+			document.querySelector("link[rel=icon]")?.setAttribute("href", `/web/icon-192.png?${brand.logo.split("/").pop()}`);
+		}
+		setTitle(pageTitle ?? document.title);
+	}
+	await loadBrand();
+	show();
+	addEventListener("brand", show);
+	if (embedded) return;
+	const poll = () => document.hidden || refreshBrand();
+	document.addEventListener("visibilitychange", poll);
+	setInterval(poll, pollMs);
+	if (navigator.serviceWorker?.controller) void refreshBrand();
+}

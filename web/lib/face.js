@@ -7,6 +7,7 @@
  */
 import * as all from "../words/face.js";
 import { Frame, TURN, ink, loadArt } from "./art.js";
+import { collectible, collectibleName, loadBrand, pictureOf } from "./brand.js";
 import { MEDALS, drawBackground, drawFace, drawScene, medalFirst } from "./scene.js";
 import { inLanguage, lang } from "./words.js";
 
@@ -32,12 +33,6 @@ const sizes = new ResizeObserver(entries => {
 /** Pixels across that are drawn at most: more take long, and are not seen. */
 const MOST = 720;
 
-/** What a sport is called. The rules of the Games may give it another English name. @param {import("./art.js").Art | undefined} art */
-export function sportName(art, id = "", name = "") {
-	const sport = art?.sports.get(id);
-	return lang !== "en" && sport?.[lang] || name || sport?.en || id;
-}
-
 /**
  * Draws a centred line of outlined text. It shrinks to fit the width.
  * @param {CanvasRenderingContext2D} pen @param {string} text @param {number} y @param {number} height of capitals @param {number} most
@@ -51,12 +46,12 @@ function drawCaption(pen, text, y, height, most) {
 	pen.fillText(text, 480, y);
 }
 
-/** The face's captions in the reader's language; undefined = the pin's own English. @param {Frame} frame @param {Face} face @param {Write} write */
-function translate({ art }, face, write) {
+/** The face's captions in the reader's language; undefined = the pin's own English. @param {Face} face @param {Write} write */
+function translate(face, write) {
 	if (!words.drawn) return undefined;
 	const { friends, today, backgrounds, nextBackground } = face, medal = medalFirst(face);
 	const next = medal ? words.drawn.next(number(medal.friendsMore), medalOf(medal.medal))
-		: nextBackground ? words.drawn.next(number(nextBackground.friendsMore), sportName(art, nextBackground.background, nextBackground.name))
+		: nextBackground ? words.drawn.next(number(nextBackground.friendsMore), collectibleName(nextBackground.background, nextBackground.name))
 		: backgrounds ? words.drawn.complete : "";
 	return { write, friends: words.drawn.friends((friends ?? 0) < 2), steps: words.drawn.steps(number(today?.steps)), next };
 }
@@ -64,6 +59,7 @@ function translate({ art }, face, write) {
 /** A round picture with a name. */
 class Round extends HTMLElement {
 	#canvas = document.createElement("canvas");
+	pictureLoaded = () => void this.redraw();
 
 	constructor() {
 		super();
@@ -83,8 +79,9 @@ class Round extends HTMLElement {
 
 	/** Draws what is to be seen by then, pixel for pixel of the screen. Without the pictures there are words. */
 	async redraw() {
-		const art = await loadArt().catch(() => undefined), size = Math.min(Math.round(this.clientWidth * devicePixelRatio), MOST);
-		this.#canvas.setAttribute("aria-label", this.say(art));
+		const [art] = await Promise.all([loadArt().catch(() => undefined), loadBrand()]);
+		const size = Math.min(Math.round(this.clientWidth * devicePixelRatio), MOST);
+		this.#canvas.setAttribute("aria-label", this.say());
 		if (!art || size === 0) return;
 		const frame = new Frame(art, size);
 		/** @type {Parameters<Write>[]} */
@@ -98,8 +95,7 @@ class Round extends HTMLElement {
 		for (const caption of captions) drawCaption(pen, ...caption);
 	}
 
-	/** @param {import("./art.js").Art | undefined} art @returns {string} */
-	say(art) {
+	say() {
 		return "";
 	}
 
@@ -160,13 +156,14 @@ class FaceElement extends Round {
 			const lines = moment < 1 ? [] : drawn?.met(number(friends)) ?? ["friends!", `that makes ${friends.toLocaleString("en")}`];
 			drawScene(frame, "friends", { lines, write: drawn && write, apart: Math.round(400 * (1 - moment) ** 2) });
 		} else if (this.#face) {
+			const { background, backgroundName } = this.#face;
+			const extras = { image: pictureOf(background, this.pictureLoaded), name: collectibleName(background, backgroundName), write };
 			// A phone pin counts no steps, so "0 steps" would be misleading.
-			drawFace(frame, this.#face, "", { steps: !!today?.steps, translation: translate(frame, this.#face, write) });
+			drawFace(frame, this.#face, "", { steps: !!today?.steps, translation: translate(this.#face, write), extras });
 		}
 	}
 
-	/** @param {import("./art.js").Art | undefined} art */
-	say(art) {
+	say() {
 		if (this.#scene) return [words.scenes[this.#scene], ...this.#digits].join(" ");
 		if (!this.#face) return "";
 		const { friends = 0, medal = "", background, backgroundName, nextBackground, nextMedal, today, stepGoal } = this.#face;
@@ -174,14 +171,17 @@ class FaceElement extends Round {
 			this.#moment !== undefined && words.scenes.friends,
 			words.friends(number(friends), friends === 1),
 			medalOf(medal),
-			background && words.background(sportName(art, background, backgroundName)),
-			nextBackground && words.next(number(nextBackground.friendsMore), sportName(art, nextBackground.background, nextBackground.name)),
+			background && words.background(collectibleName(background, backgroundName)),
+			nextBackground && words.next(number(nextBackground.friendsMore), collectibleName(nextBackground.background, nextBackground.name)),
 			nextMedal && words.next(number(nextMedal.friendsMore), medalOf(nextMedal.medal)),
 			today?.steps && words.steps(number(today.steps), today.steps === 1),
 			today?.steps && stepGoal && words.goal(number(stepGoal)),
 		].filter(Boolean).join(words.comma);
 	}
 }
+
+/** @param {string} name */
+const initial = name => name.match(/[\p{L}\p{N}\p{Extended_Pictographic}]\p{M}*/u)?.[0].toUpperCase() ?? "";
 
 let last = Promise.resolve();
 
@@ -198,10 +198,13 @@ class BackgroundElement extends Round {
 		if (this.isConnected) this.redraw();
 	}
 
-	/** @param {Frame} frame */
-	draw(frame) {
-		drawBackground(frame, this.getAttribute("sport") ?? "", this.getAttribute("name") ?? "");
-		if (!this.hasAttribute("locked")) return;
+	/** A generated pattern gets the name's first letter. @param {Frame} frame @param {Write} write */
+	draw(frame, write) {
+		const id = this.getAttribute("sport") ?? "", name = this.getAttribute("name") || collectible(id)?.en;
+		const image = pictureOf(id, this.pictureLoaded), locked = this.hasAttribute("locked");
+		drawBackground(frame, id, name, image);
+		if (!image && !frame.art.sports.has(id)) write(initial(collectibleName(id, name)), locked ? 420 : 500, 340, 560);
+		if (!locked) return;
 		frame.disc(480, 480, 480, ink(0x101C30, 130));
 		for (const [wider, colour] of /** @type {[number, import("./art.js").Ink][]} */ ([[36, ink(0x101C30)], [0, ink(0xFFFFFF)]])) {
 			frame.arc(480, 748, 46, 20 + wider, colour, TURN * 3 / 4, TURN / 2);
@@ -209,9 +212,8 @@ class BackgroundElement extends Round {
 		}
 	}
 
-	/** @param {import("./art.js").Art | undefined} art */
-	say(art) {
-		const name = sportName(art, this.getAttribute("sport") ?? "", this.getAttribute("name") ?? "");
+	say() {
+		const name = collectibleName(this.getAttribute("sport") ?? "", this.getAttribute("name") ?? "");
 		return this.hasAttribute("locked") ? words.locked(name) : name;
 	}
 }
@@ -224,8 +226,7 @@ class MedalElement extends Round {
 		frame.draw(art.medals[held ? MEDALS.indexOf(this.getAttribute("medal") ?? "") : 0], 480, 480, 700);
 	}
 
-	/** @param {import("./art.js").Art | undefined} art */
-	say(art) {
+	say() {
 		return words.medals[MEDALS.indexOf(this.getAttribute("medal") ?? "")];
 	}
 }
@@ -233,6 +234,9 @@ class MedalElement extends Round {
 customElements.define("pinfold-face", FaceElement);
 customElements.define("pinfold-medal", MedalElement);
 customElements.define("pinfold-background", BackgroundElement);
+addEventListener("brand", () => {
+	for (const element of document.querySelectorAll("pinfold-face, pinfold-background")) /** @type {Round} */ (element).redraw();
+});
 
 /** One of these elements. @param {string} name @param {Record<string, string>} attributes */
 export function picture(name, attributes) {

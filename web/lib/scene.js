@@ -31,8 +31,10 @@ const number = (n = 0) => n.toLocaleString("en");
 /** A pin has room for so much of a text. @param {string} text */
 const cut = text => text.slice(0, 32);
 
+/** Whether a pin's font can draw a name. @param {string} name */
+const drawable = name => /^[ -~]{1,32}$/.test(name);
 /** A name if a pin can draw it, or else the sport's id. @param {string} id */
-const nameOf = (id, name = "") => /^[ -~]{1,32}$/.test(name) ? name : id.replaceAll("-", " ");
+const nameOf = (id, name = "") => drawable(name) ? name : id.replaceAll("-", " ");
 
 /** Draws text that is to be read on any picture: in its own shade, and smaller where it would be too wide.
  * @param {Frame} frame @param {string} text @param {number} y @param {number} height @param {number} most @param {Ink} colour */
@@ -112,23 +114,32 @@ function shorten(frame, text, height, most) {
 	return text;
 }
 
-/** Draws a sport's background, or its name where it has no picture. @param {Frame} frame @param {string} id @param {string} [name] */
-export function drawBackground(frame, id, name) {
+/** Draws the organiser's picture, or the built-in one for this id, or else a pattern generated from the English name.
+ * @param {Frame} frame @param {string} id @param {string} [name] @param {CanvasImageSource} [image] */
+export function drawBackground(frame, id, name, image) {
 	const sport = frame.art.sports.get(id);
-	if (sport) frame.draw(sport.ops);
+	if (image) frame.photo(image);
+	else if (sport) frame.draw(sport.ops);
 	else drawGround(frame, nameOf(id, name));
 }
 
+/**
+ * What a browser has and a pin lacks: the background's picture, its name in the reader's language, and a font for every script.
+ * @typedef {{ image?: CanvasImageSource, name: string, write: Write }} Extras
+ */
+
 /** Draws what the pin shows when nothing happens.
  * @param {Frame} frame @param {Face} face @param {string} notice in place of what comes next
- * @param {{ steps?: boolean, translation?: Translation }} options without steps, what comes next moves up to their place */
-export function drawFace(frame, face, notice = "", { steps = true, translation } = {}) {
-	const { background, backgroundName } = face, title = Boolean(background) && !frame.art.sports.has(background ?? "");
-	if (background) drawBackground(frame, background, backgroundName);
+ * @param {{ steps?: boolean, translation?: Translation, extras?: Extras }} options without steps, what comes next moves up to their place */
+export function drawFace(frame, face, notice = "", { steps = true, translation, extras } = {}) {
+	const { background = "", backgroundName, nextBackground: coming } = face;
+	const title = Boolean(background) && !extras?.image && !frame.art.sports.has(background);
+	if (background) drawBackground(frame, background, backgroundName, extras?.image);
 	else frame.disc(480, 480, 480, NIGHT);
 	frame.draw(frame.art.scrim);
 	drawRing(frame, face);
-	if (title) drawTitle(frame, nameOf(background ?? "", backgroundName));
+	if (title && extras && !drawable(extras.name)) extras.write(extras.name, 216, 84, 570);
+	else if (title) drawTitle(frame, extras?.name ?? nameOf(background, backgroundName));
 	drawFriends(frame, face, title);
 	if (translation) translation.write(translation.friends, 562, 48, 500);
 	else put(frame, face.friends === 1 ? "friend" : "friends", 562, 48, 500, SOFT);
@@ -139,6 +150,8 @@ export function drawFace(frame, face, notice = "", { steps = true, translation }
 		frame.text(notice, 480, 800, 40, 7, BLACK);
 	} else if (translation) {
 		translation.write(translation.next, y, 42, most);
+	} else if (extras && coming?.name && !drawable(coming.name) && !medalFirst(face)) {
+		extras.write(`${number(coming.friendsMore)} more: ${coming.name}`, y, 42, most);
 	} else {
 		put(frame, shorten(frame, cut(next(face)), 30, most), y, 42, most, WHITE);
 	}

@@ -1,9 +1,9 @@
 /** Medals with their proofs, and the gallery of backgrounds. */
 
-import { loadArt } from "../lib/art.js";
+import { brand, collectibleName, loadBrand, refreshBrand } from "../lib/brand.js";
 import { fromBase64 } from "../lib/bytes.js";
 import { arrange, ask, bar, button, fill, make, save, share } from "../lib/dom.js";
-import { picture, sportName } from "../lib/face.js";
+import { picture } from "../lib/face.js";
 import { fitsMessage, pack } from "../lib/link.js";
 import { MEDALS } from "../lib/scene.js";
 import { publicURL } from "../lib/site.js";
@@ -52,6 +52,8 @@ export function awards(visit) {
 	const ranks = make("div", { className: "ranking" });
 	const status = make("p", { role: "status", className: "status" });
 	let drawn = "";
+	/** The awards that the gallery shows. @type {Message | undefined} */
+	let latest;
 
 	/** Gives the proof of a medal, after the person has chosen what it discloses. @param {string} medal @param {string} name */
 	async function prove(medal, name) {
@@ -83,11 +85,12 @@ export function awards(visit) {
 
 	/** @param {Message} said */
 	async function drawGallery({ backgrounds, chosen }) {
-		const art = await loadArt().catch(() => undefined);
+		await loadBrand();
 		const held = new Set(backgrounds.filter((/** @type {Message} */ b) => !b.revoked).map((/** @type {Message} */ b) => b.background));
-		arrange(gallery, Array.from(new Set([...art?.sports.keys() ?? [], ...held]), sport => {
-			const name = sportName(art, sport), open = held.has(sport);
-			return [`${sport} ${open}`, () => {
+		const ids = brand.name ? brand.collectibles.map(c => c.id) : [...held];
+		arrange(gallery, ids.map(sport => {
+			const name = collectibleName(sport), open = held.has(sport);
+			return [`${sport} ${open} ${name}`, () => {
 				const parts = [picture("pinfold-background", open ? { sport } : { sport, locked: "" }), make("span", { ariaHidden: "true" }, name)];
 				if (!open) return make("li", {}, ...parts);
 				const choose = button("", async () => {
@@ -99,7 +102,7 @@ export function awards(visit) {
 				return make("li", {}, choose);
 			}];
 		}));
-		collected.textContent = `${held.size} / ${gallery.children.length}`;
+		collected.textContent = `${ids.filter(id => held.has(id)).length} / ${ids.length}`;
 		mark((await memory.waiting("ChooseBackground"))?.background ?? chosen);
 	}
 
@@ -107,15 +110,18 @@ export function awards(visit) {
 		const { method, request: { background } } = /** @type {CustomEvent} */ (event).detail;
 		if (method !== "ChooseBackground") return;
 		mark(background);
-		loadArt().catch(() => undefined).then(art => { status.textContent = words.chosen(sportName(art, background)); });
+		loadBrand().then(() => { status.textContent = words.chosen(collectibleName(background)); });
 	});
+	addEventListener("brand", () => latest && gallery.isConnected && drawGallery(latest));
 	const all = make("div", { hidden: true }, medals, status, make("h2", {}, words.backgrounds, " ", collected), gallery, make("h2", {}, words.ranking), ranks);
 	return {
 		element: make("section", { className: "awards" }, make("h1", {}, inLanguage(companion).views.awards), all),
 		async refresh(face, anew) {
 			const { friends, backgrounds, background, medal, seq } = face, now = [friends, backgrounds, background, medal].join();
 			if (!anew && now === drawn) return;
+			void refreshBrand();
 			await memory.read("GetAwards", { minSeq: seq }, async said => {
+				latest = said;
 				drawMedals(said, face);
 				await drawGallery(said);
 				all.hidden = false; // at once, so that nothing moves

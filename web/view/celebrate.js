@@ -1,9 +1,9 @@
 /** Announces new backgrounds and medals, once per device, in a banner that closes automatically. */
 
 import { persist } from "../lib/api.js";
-import { loadArt } from "../lib/art.js";
+import { collectible, collectibleName, loadBrand, refreshBrand } from "../lib/brand.js";
 import { arrange, button, make } from "../lib/dom.js";
-import { picture, sportName } from "../lib/face.js";
+import { picture } from "../lib/face.js";
 import { MEDALS } from "../lib/scene.js";
 import { change } from "../lib/store.js";
 import { inLanguage } from "../lib/words.js";
@@ -75,9 +75,9 @@ export function celebrations(visit) {
 		return use;
 	}
 
-	/** @param {string[]} fresh @param {import("../lib/art.js").Art | undefined} art */
-	function show(fresh, art) {
-		const describe = (/** @type {string} */ id) => MEDALS.includes(id) ? [words.won, words.medals[MEDALS.indexOf(id)]] : [words.unlocked, sportName(art, id)];
+	/** @param {string[]} fresh */
+	function show(fresh) {
+		const describe = (/** @type {string} */ id) => MEDALS.includes(id) ? [words.won, words.medals[MEDALS.indexOf(id)]] : [words.unlocked, collectibleName(id)];
 		shown = [...fresh, ...shown];
 		if (!shown.length) return close();
 		arrange(list, shown.map(id => [id, () => {
@@ -107,16 +107,17 @@ export function celebrations(visit) {
 		const key = [face.backgrounds, face.medal, face.nextBackground?.background, face.nextMedal?.medal].join(), { wearer } = app;
 		if (key === checked || !wearer) return;
 		checked = key;
-		let awards = {}, art;
+		let awards = {};
 		if (face.backgrounds || MEDALS.indexOf(face.medal ?? "") > 0) {
 			awards = await persist(() => app.call("GetAwards", { minSeq: face.reflected?.awards ?? face.seq }));
 			if (key === checked) await memory.see("GetAwards", awards); // the gallery shows a new award offline too
-			art = await loadArt().catch(() => undefined);
+			await loadBrand();
+			if (heldIn(awards).some(id => !MEDALS.includes(id) && !collectible(id))) await refreshBrand(); // the rules may have changed
 			await screenFree();
 			if (key !== checked) return; // a newer face takes over
 		}
 		const held = heldIn(awards), fresh = await claim(wearer, held);
 		shown = shown.filter(id => held.includes(id));
-		show(fresh, art);
+		show(fresh);
 	};
 }

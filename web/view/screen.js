@@ -1,6 +1,7 @@
 /** The parts of the companion that every view shares: full-page screens, error messages and toasts. */
 
 import { Refused } from "../lib/api.js";
+import { setTitle } from "../lib/brand.js";
 import { button, make } from "../lib/dom.js";
 import { inLanguage, lang } from "../lib/words.js";
 import * as languages from "../words/companion.js";
@@ -17,7 +18,7 @@ export const dateTime = ms => new Date(Number(ms)).toLocaleString(lang, { dateSt
 export function screen(...content) {
 	find("header").hidden = true;
 	find("main").replaceChildren(make("section", { className: "welcome" }, make("img", { src: "/web/icon-192.png", alt: "" }), ...content));
-	document.title = "Pinfold";
+	setTitle("");
 }
 
 /** Shows a message on its own screen until its button is pressed. @param {string} title @param {string} text @param {string} [action] @returns {Promise<void>} */

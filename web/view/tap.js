@@ -1,9 +1,9 @@
 /** The first view: the pin's face, the next awards, and the QR code that makes friends. */
 
 import { App } from "../lib/app.js";
-import { loadArt } from "../lib/art.js";
+import { collectibleName, loadBrand } from "../lib/brand.js";
 import { bar, button, fill, make } from "../lib/dom.js";
-import { picture, sportName } from "../lib/face.js";
+import { picture } from "../lib/face.js";
 import { SoftwarePin } from "../lib/pin.js";
 import { MEDALS } from "../lib/scene.js";
 import { inLanguage, lang } from "../lib/words.js";
@@ -23,11 +23,11 @@ const way = (shown, what, more, of) => make("li", {}, shown, words.next(more.toL
 
 /** What the next awards are. @param {import("../companion.js").Face} face */
 async function ways({ friends = 0, nextBackground: next, nextMedal, thresholds }) {
-	const art = await loadArt().catch(() => undefined);
+	await loadBrand();
 	const medal = MEDALS.indexOf(nextMedal?.medal ?? ""), more = nextMedal?.friendsMore ?? 0;
 	return [
 		next && way(picture("pinfold-background", { sport: next.background, name: next.name ?? "", "aria-hidden": "true" }),
-			sportName(art, next.background, next.name), next.friendsMore ?? 0, thresholds?.friendsPerBackground || 5),
+			collectibleName(next.background, next.name), next.friendsMore ?? 0, thresholds?.friendsPerBackground || 5),
 		nextMedal && medal > 0 && way(picture("pinfold-medal", { medal: nextMedal.medal, held: "", "aria-hidden": "true" }), inLanguage(awardLanguages).medals[medal], more, friends + more),
 	].filter(part => !!part);
 }

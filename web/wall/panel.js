@@ -1,5 +1,6 @@
 /** What stands beside the picture, as text: totals, medals, who just met, and who has most friends and steps. */
 
+import { setTitle } from "../lib/brand.js";
 import { make } from "../lib/dom.js";
 import { inLanguage, lang } from "../lib/words.js";
 import * as languages from "../words/wall.js";
@@ -93,7 +94,7 @@ export class Panel {
 	/** @param {() => void} pick is called when somebody chose another person, or nobody */
 	constructor(pick) {
 		for (const place of document.querySelectorAll("[data-word]")) place.textContent = String(words[/** @type {"title"} */ (place.getAttribute("data-word"))]);
-		document.title = words.title;
+		setTitle(words.title);
 		for (const { row, names: [one, other] } of this.#latest) row.append(one.element, "+", other.element);
 		find("#latest").append(...this.#latest.map(({ row }) => row));
 		find("#honoured").append(make("li", {}, ...this.#honoured.map(name => name.element)));
