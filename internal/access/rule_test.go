@@ -90,6 +90,7 @@ var callable = map[string]string{
 	"gateway.v1.AccountService/Redeem":               "ANYONE",
 	"gateway.v1.AccountService/CreateCode":           "SESSION",
 	"gateway.v1.AccountService/GetAccount":           "SESSION",
+	"gateway.v1.BrandService/GetLook":                "ANYONE",
 	"gateway.v1.NoteService/SetNote":                 "SESSION",
 }
 
@@ -101,6 +102,7 @@ func TestEveryMethodHasARule(t *testing.T) {
 	gatewayv1.RegisterQRServiceServer(server, gatewayv1.UnimplementedQRServiceServer{})
 	gatewayv1.RegisterAccountServiceServer(server, gatewayv1.UnimplementedAccountServiceServer{})
 	gatewayv1.RegisterNoteServiceServer(server, gatewayv1.UnimplementedNoteServiceServer{})
+	gatewayv1.RegisterBrandServiceServer(server, gatewayv1.UnimplementedBrandServiceServer{})
 	gatewayv1.RegisterAuditServiceServer(server, gatewayv1.UnimplementedAuditServiceServer{})
 	gatewayv1.RegisterWallServiceServer(server, gatewayv1.UnimplementedWallServiceServer{})
 	tapv1.RegisterTapServiceServer(server, tapv1.UnimplementedTapServiceServer{})

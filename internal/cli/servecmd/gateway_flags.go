@@ -27,6 +27,8 @@ type GatewayFlags struct {
 	PinRate   Rate              `help:"Number of signed statements per second that each pin may send on average." default:"${pin_rate}"`
 	PinBurst  Burst             `help:"Number of signed statements that each pin may send in one burst." default:"${pin_burst}"`
 
+	Branding string `help:"Directory with the event's logo, accent colour and a picture for each collectible. Changes take effect without a restart. See docs/guides/branding.md." placeholder:"DIR"`
+
 	Venue venues `help:"Raise the rate limits for addresses that many phones share, such as a venue's Wi-Fi. Each address gets 100 times the normal limits. Separate addresses or networks with commas, as in 192.0.2.7,198.51.100.0/24." placeholder:"CIDR,..."`
 
 	TrustedProxy venues `help:"Trust the X-Forwarded-For header from proxies at these addresses or networks, separated by commas. A proxy on this machine is trusted automatically if --public-url is set and --http is a loopback address." placeholder:"CIDR"`
@@ -161,7 +163,7 @@ func (f GatewayFlags) config(base serve.Config, store StoreFlags, secrets string
 		Limits: gateway.Limits{
 			Tolerance: time.Duration(f.Tolerance), Rate: float64(f.PinRate), Burst: int(f.PinBurst),
 		},
-		Venues: limits.Venues(f.Venue), Proxies: f.proxies(),
+		Venues: limits.Venues(f.Venue), Proxies: f.proxies(), Branding: f.Branding,
 		Sessions: gateway.Sessions{Secrets: secrets, Withdrawals: filepath.Join(store.Data, "withdrawals"), GuestPins: int(f.GuestPins)},
 		Notary:   gateway.Notary{Tree: store.view("tree"), Keys: store.keys(), Every: fact.Seq(f.CheckpointEvery)},
 	}, nil

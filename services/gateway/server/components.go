@@ -56,7 +56,7 @@ func newComponents(
 	p := &components{
 		config: c, log: log, epoch: end.Epoch, runner: runner, services: services, auth: authenticator,
 		callers: &ratelimit.Callers{Calls: limits.NewCalls(), Venues: c.Venues, Proxies: c.Proxies},
-		brand:   brandapi.NewSource(runner),
+		brand:   brandapi.NewSource(c.Branding, runner, c.Logger),
 		barrier: commit.NewBarrier(log, runner, fact.Roster),
 		hub:     watch.NewHub(log, end, runner, services.Today, c.Logger),
 	}

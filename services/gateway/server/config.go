@@ -34,6 +34,8 @@ type Config struct {
 	Sessions Sessions
 	Now      func() fact.UnixMilli // the clock; nil = this machine's
 
+	// Branding is the directory with the event's logo, colour and pictures; "" = none.
+	Branding string
 	// DefaultQRTaps enables QR taps if this gateway creates the log with the default rules. It never changes an existing log.
 	DefaultQRTaps bool
 	// AnyQRTaps lets Rules match an existing log whether or not it enables QR taps.

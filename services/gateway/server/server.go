@@ -80,14 +80,14 @@ func runUntilDamaged(ctx context.Context, c Config) error {
 		index := auditapi.NewIndex(witness, log)
 		api := newWearerAPI(p, index.Registration)
 		operator := newOperatorAPI(p, api.gateway.progressHandler, index, func() []string {
-			return slices.Concat(p.health.Reasons(), p.timekeeper.Reasons(), authenticator.Reasons(), witness.Reasons())
+			return slices.Concat(p.health.Reasons(), p.timekeeper.Reasons(), authenticator.Reasons(), witness.Reasons(), p.brand.Reasons())
 		})
 		audit := auditapi.New(auditapi.Options{Games: c.Games, Log: log, Notary: witness, Awards: api.gateway.GetAwards})
 		wall := wallapi.New(wallapi.Options{Now: c.Now, Logger: c.Logger, Log: p.log, Hub: p.hub, Vault: p.vault, Steps: services.Steps})
 		actions, deliveries := api.gateway.actionHandler, api.gateway.deliveryHandler
 		return serve.API{
 			Pages: func(mux *http.ServeMux) {
-				web.Add(mux)
+				web.AddBranded(mux, p.brand.Event)
 				mux.Handle("GET /.well-known/jwks.json", serve.Document("application/json", authenticator.PublicKeys))
 			},
 			Gate: gate.New(authenticator.Identify, p.callers.Enter, api.gateway.CheckFriends),
@@ -102,11 +102,15 @@ func runUntilDamaged(ctx context.Context, c Config) error {
 				gatewayv1.RegisterNoteServiceServer(s, api.notes)
 			},
 			Ready: func() error {
+				if err := p.brand.Refresh(); err != nil {
+					return err
+				}
 				authenticator.AwaitVault()
 				return bootstrap.CheckRules(ctx, c.bootstrapOptions(), runner, witness, last.Stored)
 			},
 			Tasks: append(
 				p.tasks(), witness.Run, keys.Watch, p.vault.Run, authenticator.RefreshSecrets, authenticator.RotateKeys, actions.Run, wall.Run,
+				p.brand.Run,
 			),
 			Numbers: func() map[string]uint64 {
 				tree := witness.Numbers()
