@@ -7,11 +7,13 @@ import (
 	"fmt"
 	"io"
 	"iter"
+	"log/slog"
 	"math/rand/v2"
 	"time"
 
 	"google.golang.org/protobuf/encoding/protodelim"
 
+	"pinfold/internal/brand"
 	"pinfold/internal/eventlog"
 	"pinfold/internal/fact"
 	"pinfold/internal/wall"
@@ -35,6 +37,8 @@ type Film struct {
 	Pace float64
 	// Consents are of those who are shown; all others are sparks.
 	Consents Consents
+	// Branding is the directory with the event's logo, colour and pictures; "" = none.
+	Branding string
 }
 
 // Made says what became of a film.
@@ -57,9 +61,15 @@ func (f Film) Make(ctx context.Context, to io.Writer, messages iter.Seq2[eventlo
 	for _, c := range f.Consents.People {
 		m.wall.Allow(c.Wearer, wall.Card{Name: c.Name, Organisation: c.Organisation})
 	}
-	err := web.Film(to, f.Pace, func(w io.Writer) error {
+	err := web.BrandedFilm(to, f.Pace, func(w io.Writer) (*brand.Event, error) {
 		m.to = w
-		return m.take(ctx, messages)
+		if err := m.take(ctx, messages); err != nil {
+			return nil, err
+		}
+		// The gateway warns about unused files. A film of earlier rules may rightly leave some unused.
+		source := brand.NewSource(f.Branding, func() (fact.Rules, error) { return m.rules, nil }, slog.New(slog.DiscardHandler))
+		err := source.Refresh()
+		return source.Event(), err
 	})
 	return m.Made, err
 }
@@ -93,6 +103,7 @@ type making struct {
 	last    fact.UnixMilli // when the last frame was
 	settled fact.UnixMilli // from when on the wall has nothing to tell of what has happened
 	shown   map[uint32]bool
+	rules   fact.Rules // in force at the end of the film
 }
 
 func (m *making) take(ctx context.Context, messages iter.Seq2[eventlog.Message, error]) error {
@@ -115,6 +126,9 @@ func (m *making) take(ctx context.Context, messages iter.Seq2[eventlog.Message, 
 		}
 		if err != nil {
 			return err
+		}
+		if adopted, ok := e.Fact.(fact.RulesAdopted); ok {
+			m.rules = adopted.Rules
 		}
 		m.wall.Step(e)
 		m.settled = e.Stored.Add(settles)

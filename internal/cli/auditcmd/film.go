@@ -21,6 +21,7 @@ type wallFilmCommand struct {
 	sourceFlags
 	cmdutil.NewFile
 	Consents string  `help:"File listing the wearers who agreed to have their names shown. Create the file with 'pinfold admin consents'. It must be at most a day old. By default, everyone is anonymous." type:"existingfile" placeholder:"FILE"`
+	Branding string  `help:"Directory with the event's logo, accent colour and pictures. See docs/guides/branding.md." placeholder:"DIR"`
 	From     stored  `help:"Start the animation at this time in the log, such as 2021-07-23T20:00:00+09:00. The default is the start of the log." env:"-" placeholder:"TIME"`
 	To       stored  `help:"End the animation at this time in the log. The default is the end of the log." env:"-" placeholder:"TIME"`
 	Pace     float64 `help:"Playback speed as a multiple of real time. 0 chooses a speed at which the animation lasts at most one minute. Idle periods are shortened to one second of playback." default:"0" env:"-"`
@@ -69,7 +70,7 @@ func (c *wallFilmCommand) Run(s *cmdutil.Env) error {
 		return err
 	}
 	defer source.close()
-	f := film.Film{From: fact.UnixMilli(c.From), To: fact.UnixMilli(c.To), Pace: c.Pace}
+	f := film.Film{From: fact.UnixMilli(c.From), To: fact.UnixMilli(c.To), Pace: c.Pace, Branding: c.Branding}
 	if c.Consents != "" {
 		if f.Consents, err = readConsents(c.Consents, source.games); err != nil {
 			return err
