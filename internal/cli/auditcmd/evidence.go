@@ -11,7 +11,6 @@ import (
 	"golang.org/x/mod/sumdb/note"
 
 	"pinfold/audit"
-	"pinfold/client"
 	"pinfold/internal/cli/cmdutil"
 	"pinfold/internal/eventlog"
 	"pinfold/internal/evidence"
