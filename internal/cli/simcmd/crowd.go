@@ -10,7 +10,6 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/health/grpc_health_v1"
 
-	"pinfold/client"
 	"pinfold/crowd"
 	"pinfold/internal/cli/cmdutil"
 )
