@@ -134,7 +134,12 @@ func Run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 		Command: command, Origins: resolver.origins, Event: resolver.event, Nearby: resolver.nearby,
 		Logger: slog.New(slog.NewTextHandler(stderr, &slog.HandlerOptions{Level: level})),
 	}
-	work := func() error { return command.Run(s, parser) }
+	work := func() error {
+		if err := resolver.checkServer(); err != nil {
+			return err
+		}
+		return command.Run(s, parser)
+	}
 	if cli.PrintConfig {
 		work = func() error { return s.PrintConfig() }
 	}

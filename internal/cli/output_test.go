@@ -61,6 +61,7 @@ func TestOneObject(t *testing.T) {
 		code       int
 		key        string // of the object
 	}{
+		{"init", dir + "/event --name Fair", cmdutil.ExitOK, "games"},
 		{"up", up + " --data " + dir + "/up", cmdutil.ExitOK, "gateway"},
 		{"gateway", "--begin --http= " + service + "gateway", cmdutil.ExitOK, "gateway"},
 		{"tap", service + "tap", cmdutil.ExitOK, "tap"},
@@ -83,6 +84,7 @@ func TestOneObject(t *testing.T) {
 		{"compose-setup", dir + "/cluster --host gw.example", cmdutil.ExitOK, "folder"},
 		{"admin secrets", dir + "/secrets", cmdutil.ExitOK, "secrets"},
 		{"admin token", "--role audit,support --name desk-1 --key " + dir + "/secrets/operator.key", cmdutil.ExitOK, "token"},
+		{"admin desk-link", "--data " + w.Data + " --public-url https://pins.example.org", cmdutil.ExitOK, "link"},
 		{"admin deny", "0123456789abcdef0123456789abcdef --secrets " + dir + "/secrets", cmdutil.ExitOK, "denied"},
 		{"admin register", made + " --token " + at.Token + " --gateway " + at.Gateway, cmdutil.ExitOK, "registered"},
 		{"admin code", "--token " + at.Token + " --gateway " + at.Gateway, cmdutil.ExitOK, "code"},

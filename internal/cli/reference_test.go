@@ -57,7 +57,8 @@ This page lists every ´pinfold´ command with its arguments and flags. ´pinfol
 ### Environment variables
 
 Most flags can also be set in the environment: ´PINFOLD_DATA´ sets ´--data´, for example. A flag on the command line overrides its
-variable. ´--print-config´ prints each flag's effective value and its source.
+variable, and both override the settings in an [event directory](../operations/event-directory.md). Pinfold warns about a ´PINFOLD_´
+variable that no command reads. ´--print-config´ prints each flag's effective value and its source.
 
 Flags that determine an audit's findings ignore the environment. So do some flags meant for a single invocation, such as ´--yes´,
 ´--force´ and ´--reason´. The tables below show no variable for these flags.

@@ -128,10 +128,10 @@ func (r *eventResolver) applySettings() {
 			if !ok || flag.Name == "data" || flag.Name == "admin" && r.command.Command() == "status" && r.event.Running {
 				continue
 			}
-			switch isPath := slices.Contains([]string{"path", "existingfile", "existingdir"}, flag.Tag.Type); {
+			switch {
 			case value == "" && !slices.Contains([]string{"http", "http-redirect", "admin"}, flag.Name): // only listeners are disabled that way
 				continue
-			case isPath:
+			case flag.Tag.Type == "path" || flag.PlaceHolder == "FILE" || flag.PlaceHolder == "DIR":
 				value = r.event.Locate(value)
 			}
 			r.set(flag.Name, value, "file "+r.event.SettingsPath())
@@ -170,6 +170,16 @@ func (r *eventResolver) applyEvent() {
 	if r.value("gateway") == event.Server.Gateway {
 		derive("ca", event.Server.TLSCert)
 	}
+}
+
+// checkServer fails a command that needs the event's server while that is stopped. The default port may belong to another event.
+func (r *eventResolver) checkServer() error {
+	ownToken := r.flag("token") == nil || r.origins["token"] != ""
+	waits := r.command.Command() == "bridge" // like a phone
+	if r.event == nil || !ownToken || waits || r.given("gateway") || r.value("gateway") == "" || r.value("archive") != "" {
+		return nil
+	}
+	return r.event.CheckRunning()
 }
 
 // callsOwnGateway reports whether the command calls no gateway but the event's own. No other may receive a token with every role.

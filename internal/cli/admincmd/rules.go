@@ -1,13 +1,20 @@
 package admincmd
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
+	"slices"
+	"strings"
 	"text/tabwriter"
+	"time"
+
+	"github.com/alecthomas/kong"
 
 	"pinfold/internal/cli/cmdutil"
+	"pinfold/internal/cli/eventdir"
 	"pinfold/internal/fact"
 	"pinfold/internal/rules"
 	"pinfold/internal/rulesfile"
@@ -15,12 +22,23 @@ import (
 
 // RulesCommand is "pinfold rules".
 type RulesCommand struct {
+	cmdutil.EventFlag
+
 	Check rulesCheckCommand `cmd:"" group:"Commands:" help:"Validate a rules file and list every problem."`
-	Show  rulesShowCommand  `cmd:"" group:"Commands:" help:"Show the rules in a file, or the default rules. With --output json, the output is a valid rules file."`
+	Show  rulesShowCommand  `cmd:"" group:"Commands:" help:"Show the rules in a file, those of the event, or the default rules. With --output json, the output is a valid rules file."`
 }
 
 type rulesCheckCommand struct {
-	File string `arg:"" help:"Rules file to validate (see docs/reference/rules.md)." type:"existingfile"`
+	File string `arg:"" optional:"" help:"Rules file to validate (see docs/reference/rules.md). In an event directory, the default is the event's file." type:"existingfile"`
+}
+
+// AfterApply is a kong hook. It requires a file outside an event directory.
+func (c *rulesCheckCommand) AfterApply(command *kong.Context) error {
+	hasData := func(f *kong.Flag) bool { return f.Name == "data" && command.FlagValue(f) != "" }
+	if c.File == "" && !slices.ContainsFunc(command.Flags(), hasData) {
+		return errors.New("name the rules file to check, or run this command in an event directory")
+	}
+	return nil
 }
 
 // rulesReport is what rules check prints.
@@ -32,6 +50,12 @@ type rulesReport struct {
 
 // Run fails if there is anything wrong with the file.
 func (c *rulesCheckCommand) Run(s *cmdutil.Env) error {
+	if c.File == "" && s.Event != nil {
+		c.File = s.Event.RulesFile()
+	}
+	if c.File == "" {
+		return errors.New("the event has no rules file: name the file to check")
+	}
 	f, err := rulesfile.Read(c.File)
 	if err != nil {
 		return err
@@ -57,10 +81,16 @@ func (c *rulesCheckCommand) Run(s *cmdutil.Env) error {
 }
 
 type rulesShowCommand struct {
-	File string `arg:"" optional:"" help:"Rules file. If omitted, the default rules are shown." type:"existingfile"`
+	File string `arg:"" optional:"" help:"Rules file. If omitted, the rules of the event are shown, or outside an event directory the default rules." type:"existingfile"`
 }
 
 func (c *rulesShowCommand) Run(s *cmdutil.Env) error {
+	var event *eventdir.Dir
+	if c.File == "" {
+		if event = eventOf(s); event != nil {
+			c.File = event.RulesFile()
+		}
+	}
 	document := rules.Default()
 	if c.File != "" {
 		f, err := rulesfile.Read(c.File)
@@ -76,12 +106,47 @@ func (c *rulesShowCommand) Run(s *cmdutil.Env) error {
 	if err != nil {
 		return fmt.Errorf("%s: %w", c.File, err)
 	}
+	zone := rules.ZoneName(document)
+	if event != nil {
+		inForce := compareWithServer(s, event, r)
+		if !slices.Equal(inForce.Zone, r.Zone) {
+			zone = "" // the log does not store the name
+		}
+		r = inForce
+	}
 	if s.Output == "json" {
 		return s.PrintJSON(json.RawMessage(document))
 	}
 	w := tabwriter.NewWriter(s.Stdout, 0, 0, 2, ' ', 0)
-	printRules(w, r, rules.ZoneName(document))
+	printRules(w, r, zone)
 	return w.Flush()
+}
+
+// eventOf returns the event whose rules "rules show" prints, or nil for the default rules. The default data directory counts only if it
+// has its own id or rules.
+func eventOf(s *cmdutil.Env) *eventdir.Dir {
+	if near := s.Nearby; near != nil && (near.RulesFile() != "" || near.Games != "tokyo2020") {
+		return near
+	}
+	return s.Event
+}
+
+// compareWithServer returns the rules in force if the event's server responds, and otherwise those in its file. It reports any difference.
+func compareWithServer(s *cmdutil.Env, event *eventdir.Dir, inFile fact.Rules) fact.Rules {
+	if event.Games == "" {
+		return inFile // the first start will adopt them
+	}
+	name := cmp.Or(event.RulesFile(), "the default rules file")
+	inForce, err := cmdutil.RulesInForce(s.Ctx, event.Path)
+	if err != nil {
+		fmt.Fprintf(s.Stderr, "Showing %s, which may differ from the rules in force: %v\n", name, err)
+		return inFile
+	}
+	if differences := rules.Differences(inForce, inFile, fact.UnixMilli(time.Now().UnixMilli())); len(differences) > 0 {
+		fmt.Fprintf(s.Stderr, "The table shows the rules in force, and JSON output shows %s. They differ (rule: in force, in the file):\n  %s\n",
+			name, strings.Join(differences, "\n  "))
+	}
+	return inForce
 }
 
 // printRules writes rules, and the name of their time zone, "" = it is not known.

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"pinfold/internal/sleep"
+	"pinfold/internal/typed"
 )
 
 // EveryFlag is the --every flag, which repeats a daily command on machines without cron, such as a container.
@@ -16,9 +17,9 @@ type EveryFlag struct {
 // interval is the time from one to the next; 0 = there is no next.
 type interval time.Duration
 
-// UnmarshalText reads a duration as Go writes them.
+// UnmarshalText reads a duration.
 func (d *interval) UnmarshalText(text []byte) error {
-	value, err := time.ParseDuration(string(text))
+	value, err := typed.Duration(string(text))
 	if err != nil || value < time.Minute || value > 720*time.Hour {
 		return fmt.Errorf("%.80q: want a duration from 1m to 720h", text)
 	}

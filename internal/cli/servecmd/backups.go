@@ -15,6 +15,7 @@ import (
 	"pinfold/internal/destination"
 	"pinfold/internal/eventlog"
 	"pinfold/internal/sleep"
+	"pinfold/internal/typed"
 	"pinfold/internal/vault"
 	gateway "pinfold/services/gateway/server"
 )
@@ -29,9 +30,9 @@ type BackupFlags struct {
 // BackupInterval is the time between two backups.
 type BackupInterval time.Duration
 
-// UnmarshalText reads a duration as Go writes them.
+// UnmarshalText reads a duration.
 func (d *BackupInterval) UnmarshalText(text []byte) error {
-	value, err := time.ParseDuration(string(text))
+	value, err := typed.Duration(string(text))
 	if err != nil || value < time.Minute || value > 24*time.Hour {
 		return fmt.Errorf("%.80q: want a duration of 1m to 24h", text)
 	}

@@ -78,7 +78,7 @@ func (c *UpCommand) warnOfOtherRules(ctx context.Context, logger *slog.Logger) {
 	if err != nil {
 		logger.Debug("could not compare the rules file with the rules in force", "error", err)
 	} else if differences := rules.Differences(inForce, inFile, fact.UnixMilli(time.Now().UnixMilli())); len(differences) > 0 {
-		logger.Warn("the rules file differs from the rules in force, which stay; to apply the file, run: pinfold admin rules "+string(c.Rules),
+		logger.Warn("the rules file differs from the rules in force, which stay; if you have edited the file, apply it with: pinfold admin rules "+string(c.Rules),
 			"in_force_and_in_file", strings.Join(differences, "; "))
 	}
 }

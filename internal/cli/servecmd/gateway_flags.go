@@ -13,6 +13,7 @@ import (
 	"pinfold/internal/fact"
 	"pinfold/internal/limits"
 	"pinfold/internal/serve"
+	"pinfold/internal/typed"
 	gateway "pinfold/services/gateway/server"
 )
 
@@ -60,9 +61,9 @@ func (d Tolerance) Validate() error {
 	return nil
 }
 
-// UnmarshalText reads a duration as Go writes them.
+// UnmarshalText reads a duration.
 func (d *Tolerance) UnmarshalText(text []byte) error {
-	value, err := time.ParseDuration(string(text))
+	value, err := typed.Duration(string(text))
 	if err != nil {
 		return fmt.Errorf("%.80q: want a duration such as 10m", text)
 	}
