@@ -33,6 +33,7 @@ func today(now time.Time) time.Time { return date{now.Year(), int(now.Month()), 
 var (
 	// rangeMark matches what can separate two dates. A hyphen can also be part of a date, so parseDays tries each match.
 	rangeMark = regexp.MustCompile(`[-–—−~〜/]|\.\.|から|\b(to|until|till|through|thru|and|au|et)\b`)
+	shortYear = regexp.MustCompile(`^\d+-[a-z]+-\d\d$`) // 1-Jun-27, as spreadsheets write it, is no range
 	dateToken = regexp.MustCompile(`\d+月?|[a-z]+|[^\s,./\-年日()]`)
 	dateNoise = regexp.MustCompile(`^(st|nd|rd|th|er|of|the|from|on|du|le|(mon|tues?|wed(nes)?|thu(rs?)?|fri|sat(ur)?|sun)(day)?)$`)
 
@@ -68,7 +69,7 @@ func parseDays(s string, today time.Time) (days, error) {
 		}
 	}
 	switch {
-	case len(readings) != 1:
+	case len(readings) != 1, shortYear.MatchString(text):
 	case readings[0].last.Before(readings[0].first):
 		problem = errors.New("the last day is before the first day")
 	case readings[0].last.Before(today):
