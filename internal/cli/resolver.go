@@ -58,7 +58,7 @@ func (r *eventResolver) Resolve(command *kong.Context, _ *kong.Path, flag *kong.
 // find selects the event directory.
 func (r *eventResolver) find() (err error) {
 	data := r.flag("data")
-	if data == nil || slices.Contains(withoutEvent, r.command.Command()) || r.value("nats") != "" {
+	if data == nil || r.command.Selected() == nil || slices.Contains(withoutEvent, r.command.Command()) || r.value("nats") != "" {
 		return nil
 	}
 	if r.given("data") && r.value("data") != "" {
@@ -121,11 +121,11 @@ func (r *eventResolver) warnOfEventsIn(here string) {
 
 // applySettings fills in the flags whose variables the settings file sets.
 func (r *eventResolver) applySettings() {
-	r.set("data", r.event.Path, "event directory")
+	r.set("data", r.event.Path, "event directory") // first, so that no setting can change it
 	for _, flag := range r.command.Flags() {
 		for _, variable := range flag.Envs {
 			value, ok := r.event.Settings[variable]
-			if !ok || flag.Name == "data" || flag.Name == "admin" && r.command.Command() == "status" && r.event.Running {
+			if !ok || r.ignoresSetting(flag.Name) {
 				continue
 			}
 			switch {
@@ -137,6 +137,17 @@ func (r *eventResolver) applySettings() {
 			r.set(flag.Name, value, "file "+r.event.SettingsPath())
 		}
 	}
+}
+
+// ignoresSetting reports whether a setting of the server does not apply to the command's flag of the same name.
+func (r *eventResolver) ignoresSetting(flag string) bool {
+	switch r.command.Selected().Name {
+	case "status":
+		return flag == "admin" && r.event.Running // the server's record has the actual port
+	case "restore":
+		return flag == "key-copy" // a restore must work while that disk is missing
+	}
+	return false
 }
 
 // applyEvent fills in what follows from the directory's contents and its running server.

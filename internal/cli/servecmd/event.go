@@ -67,8 +67,8 @@ func (c *UpCommand) hasBegun(ctx context.Context, embedded *eventlog.Embedded) (
 	return head.Last > 0, err
 }
 
-// warnOfOtherRules tells the organiser if the event's rules file is not what is in force. The server runs either way, because an edit
-// must not keep it from restarting.
+// warnOfOtherRules tells the organiser if the event's rules file is not what is in force. The server runs either way, because a valid
+// edit must not keep it from restarting.
 func (c *UpCommand) warnOfOtherRules(ctx context.Context, logger *slog.Logger) {
 	inFile, err := cmdutil.ReadRules(string(c.Rules))
 	var inForce fact.Rules
