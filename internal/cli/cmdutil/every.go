@@ -17,7 +17,7 @@ type EveryFlag struct {
 // interval is the time from one to the next; 0 = there is no next.
 type interval time.Duration
 
-// UnmarshalText reads a duration.
+// UnmarshalText reads a duration, which may be in days.
 func (d *interval) UnmarshalText(text []byte) error {
 	value, err := typed.Duration(string(text))
 	if err != nil || value < time.Minute || value > 720*time.Hour {

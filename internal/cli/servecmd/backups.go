@@ -30,7 +30,7 @@ type BackupFlags struct {
 // BackupInterval is the time between two backups.
 type BackupInterval time.Duration
 
-// UnmarshalText reads a duration.
+// UnmarshalText reads a duration, which may be in days.
 func (d *BackupInterval) UnmarshalText(text []byte) error {
 	value, err := typed.Duration(string(text))
 	if err != nil || value < time.Minute || value > 24*time.Hour {

@@ -61,7 +61,7 @@ func (d Tolerance) Validate() error {
 	return nil
 }
 
-// UnmarshalText reads a duration.
+// UnmarshalText reads a duration, which may be in days.
 func (d *Tolerance) UnmarshalText(text []byte) error {
 	value, err := typed.Duration(string(text))
 	if err != nil {
