@@ -13,7 +13,7 @@ import * as languages from "../words/friends.js";
  */
 
 const words = inLanguage(languages);
-const audiences = ["AUDIENCE_UNSPECIFIED", "AUDIENCE_FRIENDS", "AUDIENCE_EVERYONE"], [, friends, everyone] = audiences;
+const audiences = ["AUDIENCE_UNSPECIFIED", "AUDIENCE_FRIENDS", "AUDIENCE_EVERYONE"], [onlyMe, friends, everyone] = audiences;
 const maxHandles = 10;
 /** Keeps phone keyboards from changing addresses and usernames. */
 const verbatim = { autocapitalize: "none", spellcheck: false, inputMode: "email", dir: "auto" };
@@ -59,6 +59,18 @@ function onSubmit(form, save) {
 		}).catch(detail => void form.dispatchEvent(new CustomEvent("problem", { bubbles: true, detail })));
 	});
 }
+
+/**
+ * Returns the details of the wearer's invitation. They are a convenience, so a failure gives undefined, as for no invitation.
+ * @param {import("../lib/app.js").App} app @returns {Promise<Message | undefined>}
+ */
+export const invitationDetails = app =>
+	app.call("InvitationService/GetMyInvitation", {}, { signal: AbortSignal.timeout(5_000) }).then(({ attendee }) => attendee, () => undefined);
+
+/** A first card from an invitation. Only the wearer sees its email address. @param {Message} details */
+const suggestedCard = ({ name, organisation, email }) => ({
+	name: { text: name, audience: friends }, organisation: { text: organisation, audience: friends }, handles: email ? [{ label: "", text: email, audience: onlyMe }] : [],
+});
 
 /** Shows the card that waits to be sent, or else the cached card and then the gateway's. @param {Memory} memory @param {(mine: Message) => void} show */
 async function loadCard(memory, show) {
@@ -141,21 +153,25 @@ function cardFields(card) {
 	};
 }
 
-/** The editor of the whole card. refresh loads the card, unless that would discard unsaved changes. @param {{ memory: Memory }} visit */
-export function cardEditor({ memory }) {
+/** The editor of the whole card. refresh loads the card, unless that would discard unsaved changes. @param {import("../companion.js").Visit} visit */
+export function cardEditor({ app, memory }) {
 	const status = make("p", { role: "status", className: "status" }), rows = make("div", { className: "fields" });
 	const element = make("form", { className: "card", hidden: true }, make("h2", {}, words.card), rows, make("button", { className: "act" }, words.save), status);
 	let fields = cardFields({}), version = "0", drawn = "", changed = false, saves = 0;
+	/** The invitation's details, which fill the form until a card is saved. @type {Message | undefined} */
+	let invited;
+	const isBlank = (/** @type {Message} */ mine) => mine.version === "0" && !mine.waiting;
 
 	/** @param {Message} mine */
 	function show(mine) {
-		const state = JSON.stringify([mine.card, mine.version, mine.hidden]);
+		const suggested = isBlank(mine) && invited && suggestedCard(invited), card = suggested || mine.card;
+		const state = JSON.stringify([card, mine.version, mine.hidden]);
 		if (changed || state === drawn) return;
 		const controls = () => Array.from(rows.querySelectorAll("input, select, textarea")), focused = controls().findIndex(one => one === document.activeElement);
-		[fields, version, drawn] = [cardFields(mine.card ?? {}), mine.version, state];
+		[fields, version, drawn] = [cardFields(card ?? {}), mine.version, state];
 		rows.replaceChildren(...fields.rows);
 		/** @type {HTMLElement | undefined} */ (controls()[focused])?.focus();
-		status.textContent = mine.hidden ? words.fromBackup : mine.waiting ? words.waiting : "";
+		status.textContent = mine.hidden ? words.fromBackup : mine.waiting ? words.waiting : suggested ? words.prefilled : "";
 		element.hidden = false;
 	}
 
@@ -196,32 +212,41 @@ export function cardEditor({ memory }) {
 		element,
 		refresh() {
 			const before = saves;
-			return loadCard(memory, mine => { if (saves === before) show(mine); }); // a save in the meantime is newer
+			return loadCard(memory, async mine => {
+				if (isBlank(mine)) invited ??= await invitationDetails(app);
+				if (saves === before) show(mine); // a save in the meantime is newer
+			});
 		},
 	};
 }
 
-/** Asks a new wearer for a name and one contact, and calls done once they are saved or skipped. @param {{ memory: Memory }} visit @param {() => void} done */
-export function introduction({ memory }, done) {
-	const name = make("input", { name: "name", autocomplete: "name", dir: "auto" });
-	const contact = make("input", { ...verbatim, name: "contact", placeholder: words.contactPlaceholder });
-	const isPublic = box(words.publicName);
-	const form = make("form", { className: "introduction" }, make("h1", {}, words.introduce),
-		make("label", {}, words.name, name), make("label", {}, words.contact, contact), make("p", {}, words.whoSees), isPublic.row,
+/**
+ * Asks a new wearer for a name and one contact, and calls done once they are saved or skipped.
+ * @param {{ memory: Memory }} visit @param {() => void} done @param {Message} [invited] the invitation's details, which fill the form
+ */
+export function introduction({ memory }, done, invited) {
+	const name = make("input", { name: "name", autocomplete: "name", dir: "auto", value: invited?.name ?? "" });
+	const organisation = make("input", { name: "organisation", dir: "auto", value: invited?.organisation ?? "" });
+	const contact = make("input", { ...verbatim, name: "contact", placeholder: words.contactPlaceholder, value: invited?.email ?? "" });
+	const isPublic = box(words.publicName), shareContact = box(words.shareContact, !invited?.email);
+	const form = make("form", { className: "introduction" }, make("h1", {}, words.introduce), invited && make("p", {}, words.prefilled),
+		make("label", {}, words.name, name), !!invited?.organisation && make("label", {}, words.organisation, organisation), make("label", {}, words.contact, contact),
+		!!invited?.email && shareContact.row, make("p", {}, invited?.email || invited?.organisation ? words.whoSeesInvited : words.whoSees), isPublic.row,
 		make("button", { className: "act" }, words.proceed), button(words.skip, done));
 	let finished = false;
 	onSubmit(form, async () => {
 		if (finished) return;
-		if (name.value.trim() || contact.value.trim()) {
+		if ([name, organisation, contact].some(input => input.value.trim())) {
 			/** @type {Message} */
 			let mine = {};
 			await loadCard(memory, loaded => { mine = loaded; }); // another device may have saved a card already
-			const card = { ...mine.card, handles: [{ label: "", text: contact.value, audience: friends }, ...mine.card?.handles ?? []] };
+			const card = { ...mine.card, handles: [{ label: "", text: contact.value, audience: shareContact.input.checked ? friends : onlyMe }, ...mine.card?.handles ?? []] };
 			if (name.value.trim()) card.name = { text: name.value, audience: isPublic.input.checked ? everyone : friends };
+			if (organisation.value.trim()) card.organisation = { text: organisation.value, audience: friends };
 			try {
 				await memory.send("SetCard", { replaces: mine.version ?? "0", card });
 			} catch (error) {
-				if (showAtField(error, { "card.name.text": name, "card.handles[0].text": contact, "card.handles[0].label": contact })) return;
+				if (showAtField(error, { "card.name.text": name, "card.organisation.text": organisation, "card.handles[0].text": contact, "card.handles[0].label": contact })) return;
 				throw error;
 			}
 		}

@@ -9,7 +9,7 @@ import { SoftwarePin } from "../lib/pin.js";
 import { inLanguage } from "../lib/words.js";
 import * as languages from "../words/companion.js";
 import { codePanel } from "./account.js";
-import { introduction } from "./card.js";
+import { introduction, invitationDetails } from "./card.js";
 import { pinForm } from "./pins.js";
 import { announce, describe, screen } from "./screen.js";
 
@@ -67,7 +67,7 @@ export async function openCode(link, current) {
 			let found = await persist(() => call("AccountService/InspectCode", { code }, { signal }), { signal, failed });
 			const account = current && await accountOf(current, signal);
 			if (account && !account.lost) found = await persist(() => account.app.call("AccountService/InspectCode", { code }, { signal }), { signal, failed });
-			if (!found.own || found.kind === "CODE_KIND_DESK") return { pin: await decide(code, found.kind, account, found.own) ?? current };
+			if (!found.own || found.kind === "CODE_KIND_DESK") return { pin: await decide(code, found, account) ?? current };
 			notice = words.ownCode;
 		}
 	} catch (error) {
@@ -96,7 +96,7 @@ async function reopen(code, own, current) {
 	const record = await own.record();
 	if (!current) await own.takeUp();
 	if (!current || own.id === current.id) return own;
-	if (record.firstRun === replacement) return await decide(code, "CODE_KIND_JOIN", { app: await App.of(current), lost: true }) ?? current;
+	if (record.firstRun === replacement) return await decide(code, { kind: "CODE_KIND_JOIN" }, { app: await App.of(current), lost: true }) ?? current;
 	if (record.code) return own; // its redemption was interrupted
 	const [now, then] = await Promise.all([App.of(current), App.of(own)]);
 	if (now.wearer && now.wearer === then.wearer) return current; // the account has since moved to a newer pin
@@ -107,11 +107,11 @@ async function reopen(code, own, current) {
 }
 
 /**
- * @param {string} code @param {string} kind @param {{ app: App, lost: boolean }} [account] the account that is open on this device
- * @param {boolean} [same] whether the code is for that account
+ * @param {string} code @param {import("../lib/api.js").Message} inspected an InspectCode response
+ * @param {{ app: App, lost: boolean }} [account] the account that is open on this device
  * @returns {Promise<Pin | undefined>} undefined if the person keeps the current account
  */
-function decide(code, kind, account, same) {
+function decide(code, { kind, own, invited, invitedName }, account) {
 	const text = words.redeem[/** @type {"CODE_KIND_JOIN"} */ (kind)] ?? words.redeem.CODE_KIND_JOIN;
 	return new Promise(resolve => {
 		const stay = () => resolve(undefined);
@@ -126,18 +126,20 @@ function decide(code, kind, account, same) {
 			await (await App.of(pin)).pairWith(code);
 			await choose(pin);
 		}
+		const offer = () => screen(invitedName ? make("h1", {}, words.hello[0], make("bdi", {}, invitedName), words.hello[1]) : heading(text.title),
+			!!invitedName && paragraph(words.notYou), paragraph(text.about), !!invited && make("p", { className: "notice" }, words.deskFinds),
+			button(text.action, redeem, { className: "act" }), kind === "CODE_KIND_DESK" && BluetoothPin.offered && button(words.bluetooth, useHardware),
+			account && button(words.no, stay), make("small", {}, words.usualBrowser));
 		if (account?.lost && kind === "CODE_KIND_JOIN") {
 			screen(heading(words.lostNow), paragraph(words.replaceLost), button(words.redeem.CODE_KIND_DEVICE.action, async () => {
 				const pin = await SoftwarePin.of(code, replacement);
 				await pair(account.app, pin);
 				resolve(pin);
 			}, { className: "act" }), button(words.no, stay));
-		} else if (account && !account.lost && !same) {
-			askToSwitch(kind === "CODE_KIND_JOIN" ? words.secondInvitation : words.otherAccount, stay, redeem);
+		} else if (account && !account.lost && !own) {
+			askToSwitch(kind === "CODE_KIND_JOIN" ? words.secondInvitation : words.otherAccount, stay, invited ? offer : redeem);
 		} else {
-			screen(heading(text.title), paragraph(text.about), button(text.action, redeem, { className: "act" }),
-				kind === "CODE_KIND_DESK" && BluetoothPin.offered && button(words.bluetooth, useHardware), account && button(words.no, stay),
-				make("small", {}, words.usualBrowser));
+			offer();
 		}
 	});
 }
@@ -147,7 +149,10 @@ export async function firstRun(visit) {
 	const { pin } = visit;
 	if (!(pin instanceof SoftwarePin)) return;
 	const { firstRun: kind, nextCode } = await pin.record();
-	if (kind === "CODE_KIND_JOIN") await new Promise(resolve => screen(introduction(visit, () => resolve(undefined))));
+	if (kind === "CODE_KIND_JOIN") {
+		const details = await invitationDetails(visit.app);
+		await new Promise(resolve => screen(introduction(visit, () => resolve(undefined), details)));
+	}
 	if (kind === "CODE_KIND_RECOVERY" && nextCode) {
 		await new Promise(resolve => screen(heading(words.recovered), paragraph(words.newRecoveryLink), codePanel(nextCode, true),
 			button(words.proceed, () => resolve(undefined), { className: "act" })));

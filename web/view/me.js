@@ -7,7 +7,7 @@ import { change } from "../lib/store.js";
 import { inLanguage } from "../lib/words.js";
 import * as languages from "../words/companion.js";
 import { account, revealFlag } from "./account.js";
-import { cardEditor } from "./card.js";
+import { cardEditor, invitationDetails } from "./card.js";
 import { pinForm } from "./pins.js";
 import { dateTime } from "./screen.js";
 
@@ -67,6 +67,11 @@ export function me(visit) {
 			button(words.unblock, async () => { await app.call("Unblock", { wearer: pair.wearer, after: pair.lastBlock }); await drawBlocked(); }))));
 	}
 
+	const deskNotice = make("p", { hidden: true }, words.deskFinds);
+	async function drawDeskNotice() {
+		deskNotice.hidden = !await invitationDetails(app);
+	}
+
 	/** Retires a pin, which ends its sessions. @param {string} lost */
 	async function reportLost(lost) {
 		await app.consent("lost", lost, "ReportLost", { pin: lost });
@@ -76,7 +81,7 @@ export function me(visit) {
 
 	const others = make("div", { hidden: true }, asked, access.element, make("h2", {}, words.sessions), sessions, shut,
 		make("details", {}, make("summary", {}, words.another), make("p", {}, words.anotherMeans), pinForm(restart)),
-		make("h2", {}, words.data), rights(app, pin));
+		make("h2", {}, words.data), deskNotice, rights(app, pin));
 	let loaded = false;
 	return {
 		element: make("section", { className: "me" }, make("h1", {}, words.views.me), card.element, others),
@@ -85,7 +90,7 @@ export function me(visit) {
 			loaded = true;
 			try {
 				await card.refresh();
-				await Promise.all([access.refresh(), ...app.online ? [drawSessions(), drawActs(), drawBlocked()] : []]);
+				await Promise.all([access.refresh(), ...app.online ? [drawSessions(), drawActs(), drawBlocked(), drawDeskNotice()] : []]);
 				loaded = app.online;
 			} catch (error) {
 				loaded = false;
