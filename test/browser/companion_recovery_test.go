@@ -77,7 +77,7 @@ func TestCompanionRecovery(t *testing.T) {
 	desk := v.openBoard()
 
 	t.Log("Ana joins with the board's QR code, and the response is lost")
-	desk.clicks("New join code")
+	desk.clicks("Walk-in")
 	desk.click(usable("dialog .act", "true"))
 	invitation, _ := desk.readCode()
 	ana := v.newPhone("en")

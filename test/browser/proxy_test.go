@@ -108,7 +108,7 @@ func TestProxyLinks(t *testing.T) {
 	p := newReverseProxy(t)
 	w, browser := p.startGateway(), startProxyBrowser(t)
 	board := openPage(browser, t, "http://"+p.http+"/board?lang=en#token="+w.OperatorToken(t, "register"))
-	board.press("New join code")
+	board.press("Walk-in")
 	board.click(usable("dialog[open] .act", "true"))
 	link := board.scan()
 	if !strings.HasPrefix(link, p.url()+"/#pin=") {

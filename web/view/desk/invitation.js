@@ -1,0 +1,28 @@
+/** Shows invitations: one person's details, and a list of search matches. */
+
+import { button, make } from "../../lib/dom.js";
+import { inLanguage } from "../../lib/words.js";
+import * as languages from "../../words/board.js";
+
+/** @typedef {import("../../lib/api.js").Message} Message */
+
+const words = inLanguage(languages);
+const isolated = (/** @type {string} */ text) => make("bdi", {}, text);
+
+/** The best available name for an invited person, or "". @param {Message} [invitation] */
+export const nameOf = invitation => invitation?.attendee?.name || invitation?.attendee?.email || "";
+
+/** @param {Message} invitation @param {(keyof typeof words.details)[]} [fields] */
+export const detailList = ({ attendee }, fields = ["name", "organisation", "email", "ticket"]) => make("dl", { className: "details" },
+	...fields.filter(field => attendee?.[field]).flatMap(field => [make("dt", {}, words.details[field]), make("dd", {}, isolated(attendee[field]))]));
+
+/** @param {Message} invitation */
+export const joinState = ({ wearer }) => make("span", { className: wearer ? "tag joined" : "tag" }, wearer ? words.joined : words.notJoined);
+
+/** A search match, with everything that tells namesakes apart. @param {Message} invitation @param {() => unknown} open */
+export function matchRow(invitation, open) {
+	const { name, organisation, email, ticket } = invitation.attendee ?? {}, row = button("", open);
+	row.append(make("strong", {}, isolated(name || words.unnamed)), joinState(invitation),
+		make("small", {}, ...[organisation, email, ticket].filter(Boolean).map(isolated)));
+	return make("li", {}, row);
+}
