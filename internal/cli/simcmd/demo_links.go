@@ -58,7 +58,7 @@ func (c *DemoCommand) printLinks(ctx context.Context, s *cmdutil.Env, at servecm
 	fmt.Fprintf(s.Stderr, demoLinks, "http://"+at.HTTP, codes[0], codes[1], token)
 	for _, origin := range c.WebOrigin {
 		if strings.HasPrefix(string(origin), "https://") {
-			fmt.Fprintf(s.Stderr, "For phones, open the board through your HTTPS proxy and press \"New join code\":\n  %s/board#token=%s\n\n", origin, token)
+			fmt.Fprintf(s.Stderr, "For phones, open the board through your HTTPS proxy and press \"Walk-in\":\n  %s/board#token=%s\n\n", origin, token)
 		}
 	}
 	return nil
