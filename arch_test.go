@@ -36,6 +36,7 @@ var floors = map[string]int{
 	"client":           2,
 
 	"internal/access":      1,
+	"internal/brand":       1,
 	"internal/browsertest": 1,
 	"internal/card":        1,
 	"internal/certs":       1,
@@ -57,7 +58,9 @@ var floors = map[string]int{
 	"internal/sleep":       1,
 	"internal/retry":       1,
 	"internal/statement":   1,
+	"internal/table":       1,
 	"internal/testseed":    1,
+	"internal/text":        1,
 	"internal/trace":       1,
 	"internal/vault":       1,
 	"internal/view":        1,
