@@ -16,31 +16,54 @@ var hints = map[gozxing.DecodeHintType]any{gozxing.DecodeHintType_TRY_HARDER: tr
 
 // Decode returns the text of a QR code anywhere in a PNG image.
 func Decode(png []byte) (string, error) {
-	img, _, err := image.Decode(bytes.NewReader(png))
+	bitmap, err := read(png)
 	if err != nil {
-		return "", fmt.Errorf("read screenshot: %w", err)
-	}
-	bitmap, err := gozxing.NewBinaryBitmapFromImage(img)
-	if err != nil {
-		return "", fmt.Errorf("read screenshot: %w", err)
+		return "", err
 	}
 	result, err := qrcode.NewQRCodeReader().Decode(bitmap, hints)
 	if err == nil {
 		return result.GetText(), nil
 	}
-	// gozxing's detector misses some valid codes. A screenshot has no perspective, so the grid can be sampled directly.
-	pixels, matrixErr := bitmap.GetBlackMatrix()
-	if matrixErr != nil {
-		return "", fmt.Errorf("read screenshot: %w", matrixErr)
+	// gozxing's detector misses some valid codes.
+	if texts, _ := decodeUpright(bitmap); len(texts) > 0 {
+		return texts[0], nil
 	}
+	return "", fmt.Errorf("no readable QR code in the screenshot: %w", err)
+}
+
+// DecodeAll returns the texts of all upright QR codes in a PNG image, such as a printed page, row by row.
+func DecodeAll(png []byte) ([]string, error) {
+	bitmap, err := read(png)
+	if err != nil {
+		return nil, err
+	}
+	return decodeUpright(bitmap)
+}
+
+func read(png []byte) (*gozxing.BinaryBitmap, error) {
+	img, _, err := image.Decode(bytes.NewReader(png))
+	if err != nil {
+		return nil, fmt.Errorf("read screenshot: %w", err)
+	}
+	return gozxing.NewBinaryBitmapFromImage(img)
+}
+
+// decodeUpright samples each code's grid directly, which works because a screenshot has no perspective.
+func decodeUpright(bitmap *gozxing.BinaryBitmap) ([]string, error) {
+	pixels, err := bitmap.GetBlackMatrix()
+	if err != nil {
+		return nil, fmt.Errorf("read screenshot: %w", err)
+	}
+	var texts []string
 	for _, area := range candidates(pixels) {
 		for size := 21; size <= min(177, area.Dx()); size += 4 {
 			if result, err := decoder.NewDecoder().DecodeBoolMap(sample(pixels, area, size), hints); err == nil {
-				return result.GetText(), nil
+				texts = append(texts, result.GetText())
+				break
 			}
 		}
 	}
-	return "", fmt.Errorf("no readable QR code in the screenshot: %w", err)
+	return texts, nil
 }
 
 // candidates returns the areas that have similar dark squares in the top left, top right and bottom left corners.
