@@ -56,6 +56,7 @@ var floors = map[string]int{
 	"internal/rules":       1,
 	"internal/serve":       1,
 	"internal/sleep":       1,
+	"internal/slips":       1,
 	"internal/retry":       1,
 	"internal/statement":   1,
 	"internal/testseed":    1,
