@@ -57,6 +57,7 @@ var floors = map[string]int{
 	"internal/rulesfile":   1,
 	"internal/serve":       1,
 	"internal/sleep":       1,
+	"internal/slips":       1,
 	"internal/retry":       1,
 	"internal/statement":   1,
 	"internal/table":       1,
