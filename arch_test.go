@@ -36,6 +36,7 @@ var floors = map[string]int{
 	"client":           2,
 
 	"internal/access":      1,
+	"internal/brand":       1,
 	"internal/browsertest": 1,
 	"internal/card":        1,
 	"internal/certs":       1,
@@ -56,6 +57,7 @@ var floors = map[string]int{
 	"internal/rulesfile":   1,
 	"internal/serve":       1,
 	"internal/sleep":       1,
+	"internal/slips":       1,
 	"internal/retry":       1,
 	"internal/statement":   1,
 	"internal/table":       1,
