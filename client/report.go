@@ -1,0 +1,29 @@
+package client
+
+import (
+	"context"
+	"errors"
+	"io"
+	"iter"
+
+	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+)
+
+// Report has the gateway build the event report, and yields its progress, the chunks of its files and finally its totals. An error
+// ends the sequence. It requires the audit or direct role.
+func (o *Operator) Report(ctx context.Context, req *gatewayv1.BuildReportRequest) iter.Seq2[*gatewayv1.BuildReportResponse, error] {
+	return func(yield func(*gatewayv1.BuildReportResponse, error) bool) {
+		ctx, cancel := context.WithCancel(ctx)
+		defer cancel()
+		stream, err := gatewayv1.NewReportServiceClient(o).BuildReport(ctx, req)
+		for err == nil {
+			var m *gatewayv1.BuildReportResponse
+			if m, err = stream.Recv(); err == nil && !yield(m, nil) {
+				return
+			}
+		}
+		if !errors.Is(err, io.EOF) {
+			yield(nil, callError(err))
+		}
+	}
+}

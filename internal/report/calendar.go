@@ -1,0 +1,42 @@
+package report
+
+import (
+	"sort"
+	"time"
+
+	"pinfold/internal/fact"
+	"pinfold/internal/rules"
+)
+
+const slotsPerDay = int64(24 * time.Hour / fact.SlotLength)
+
+// localTime returns an instant with the UTC offset that the zone has at that instant.
+func localTime(zone []fact.ZoneOffset, t fact.UnixMilli) time.Time {
+	next := sort.Search(len(zone), func(i int) bool { return zone[i].From.Start() > t })
+	offset := time.Duration(zone[max(next-1, 0)].Quarters) * fact.SlotLength
+	return time.UnixMilli(int64(t)).In(time.FixedZone("", int(offset.Seconds())))
+}
+
+// hoursOf sums the slots of a local day by hour. If the clocks go back, the repeated hour appears twice, with different offsets.
+func hoursOf(zone []fact.ZoneOffset, date fact.Day, formed map[fact.Slot]uint64) []Hour {
+	var hours []Hour
+	// No zone is a whole day away from UTC.
+	for s := max(int64(date)-1, 0) * slotsPerDay; s < (int64(date)+2)*slotsPerDay; s++ {
+		slot := fact.Slot(s)
+		if rules.LocalDay(zone, slot) != date {
+			continue
+		}
+		start := localTime(zone, slot.Start())
+		if len(hours) == 0 || start.Minute() == 0 || utcOffset(start) != utcOffset(hours[len(hours)-1].Start) {
+			hours = append(hours, Hour{Start: start})
+		}
+		hours[len(hours)-1].Formed += formed[slot]
+	}
+	return hours
+}
+
+// utcOffset formats a time's offset, such as UTC+02:00.
+func utcOffset(t time.Time) string { return "UTC" + t.Format("-07:00") }
+
+// midnight returns a time with the day's date.
+func midnight(date fact.Day) time.Time { return time.Unix(0, 0).UTC().AddDate(0, 0, int(date)) }
