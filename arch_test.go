@@ -52,6 +52,7 @@ var floors = map[string]int{
 	"internal/notary":      1,
 	"internal/qrtest":      1,
 	"internal/ranking":     1,
+	"internal/report":      1,
 	"internal/roster":      1,
 	"internal/rules":       1,
 	"internal/serve":       1,

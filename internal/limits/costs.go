@@ -158,6 +158,8 @@ var methods = map[string]cost{
 
 	audit + "Export": export,
 
+	"/pinfold.gateway.v1.ReportService/BuildReport": export,
+
 	gateway + "WatchFace":                                            watch,
 	"/grpc.health.v1.Health/Watch":                                   watch,
 	"/grpc.reflection.v1.ServerReflection/ServerReflectionInfo":      watch,

@@ -22,6 +22,7 @@ import (
 	"pinfold/services/gateway/internal/backend"
 	"pinfold/services/gateway/internal/bootstrap"
 	"pinfold/services/gateway/internal/brandapi"
+	"pinfold/services/gateway/internal/reportapi"
 	"pinfold/services/gateway/internal/wallapi"
 	"pinfold/web"
 )
@@ -84,6 +85,7 @@ func runUntilDamaged(ctx context.Context, c Config) error {
 		})
 		audit := auditapi.New(auditapi.Options{Games: c.Games, Log: log, Notary: witness, Awards: api.gateway.GetAwards})
 		wall := wallapi.New(wallapi.Options{Now: c.Now, Logger: c.Logger, Log: p.log, Hub: p.hub, Vault: p.vault, Steps: services.Steps})
+		report := reportapi.New(reportapi.Options{Now: c.Now, Log: log, Vault: p.vault, Steps: services.Steps, Look: p.brand.Look})
 		actions, deliveries := api.gateway.actionHandler, api.gateway.deliveryHandler
 		return serve.API{
 			Pages: func(mux *http.ServeMux) {
@@ -100,6 +102,7 @@ func runUntilDamaged(ctx context.Context, c Config) error {
 				gatewayv1.RegisterQRServiceServer(s, api.qr)
 				gatewayv1.RegisterAccountServiceServer(s, api.accounts)
 				gatewayv1.RegisterNoteServiceServer(s, api.notes)
+				gatewayv1.RegisterReportServiceServer(s, report)
 			},
 			Ready: func() error {
 				authenticator.AwaitVault()
