@@ -103,6 +103,7 @@ func runUntilDamaged(ctx context.Context, c Config) error {
 				gatewayv1.RegisterAccountServiceServer(s, api.accounts)
 				gatewayv1.RegisterNoteServiceServer(s, api.notes)
 				gatewayv1.RegisterReportServiceServer(s, report)
+				gatewayv1.RegisterInvitationServiceServer(s, api.invitations)
 			},
 			Ready: func() error {
 				authenticator.AwaitVault()
