@@ -87,13 +87,12 @@ func highest(data []datum) (peak int) {
 
 // barRow is a table row with a horizontal bar.
 type barRow struct {
-	Label, Value string
-	Notes        []string
-	Width        string // a percentage
+	Label, Note, Value string
+	Width              string // a percentage
 }
 
-func newBarRow(w words, label string, value, top uint64, notes ...string) barRow {
-	return barRow{Label: label, Value: w.Number(value), Notes: notes, Width: css(100 * float64(value) / float64(max(top, 1)))}
+func newBarRow(w words, label string, value, top uint64, note string) barRow {
+	return barRow{Label: label, Value: w.Number(value), Note: note, Width: css(100 * float64(value) / float64(max(top, 1)))}
 }
 
 func css(percent float64) string { return fmt.Sprintf("%.2f%%", percent) }

@@ -81,20 +81,16 @@ func (p page) Funnel() []barRow {
 	invited, accepted, joined := p.Totals.GetInvited(), p.Totals.GetJoinedByInvitation(), p.Totals.GetJoined()
 	top := max(invited, joined)
 	var rows []barRow
-	var joinedNotes, friendNotes []string
 	if invited > 0 {
-		rows = append(rows, newBarRow(p.words, p.Say("invited"), invited, top))
-		joinedNotes = append(joinedNotes, p.Say("ofInvitations", p.percent(accepted, invited)))
-		if joined > accepted {
-			joinedNotes = append(joinedNotes, p.Say("uninvited", joined-accepted))
-		}
+		rows = append(rows, newBarRow(p.words, p.Say("invited"), invited, top, p.Say("used", accepted, p.percent(accepted, invited))))
 	}
+	var share string
 	if joined > 0 {
-		friendNotes = append(friendNotes, p.Say("ofJoined", p.percent(p.Totals.GetMadeFirstFriend(), joined)))
+		share = p.Say("ofJoined", p.percent(p.Totals.GetMadeFirstFriend(), joined))
 	}
 	return append(rows,
-		newBarRow(p.words, p.Say("joined"), joined, top, joinedNotes...),
-		newBarRow(p.words, p.Say("firstFriend"), p.Totals.GetMadeFirstFriend(), top, friendNotes...))
+		newBarRow(p.words, p.Say("joined"), joined, top, ""),
+		newBarRow(p.words, p.Say("firstFriend"), p.Totals.GetMadeFirstFriend(), top, share))
 }
 
 func (p page) FormedByDay() []barRow { return p.byDay(func(d Day) uint64 { return d.Formed }) }
@@ -109,7 +105,7 @@ func (p page) byDay(value func(Day) uint64) []barRow {
 	var rows []barRow
 	for _, d := range p.Days {
 		if value(d) > 0 {
-			rows = append(rows, newBarRow(p.words, p.day(midnight(d.Date)), value(d), top))
+			rows = append(rows, newBarRow(p.words, p.day(midnight(d.Date)), value(d), top, ""))
 		}
 	}
 	return rows

@@ -468,7 +468,8 @@ func (b0 ReportChunk_builder) Build() *ReportChunk {
 	return m0
 }
 
-// ReportTotals holds the headline figures of a report. All figures include erased wearers.
+// ReportTotals holds the headline figures of a report. All figures except the two about invitations include erased
+// wearers.
 type ReportTotals struct {
 	state                          protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Invited             uint64                 `protobuf:"varint,1,opt,name=invited,proto3"`
@@ -707,9 +708,9 @@ func (x *ReportTotals) SetFacts(v uint64) {
 type ReportTotals_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// The number of invitations. This field is 0 if the Games use none.
+	// The number of invitations, without those that were revoked or erased.
 	Invited uint64
-	// The number of invitations with which someone joined.
+	// The number of those invitations with which someone joined.
 	JoinedByInvitation uint64
 	// The number of wearers who ever had a pin. A wearer with several pins counts once.
 	Joined uint64
