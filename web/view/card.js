@@ -169,9 +169,9 @@ export function cardEditor({ app, memory }) {
 		if (changed || state === drawn) return;
 		const controls = () => Array.from(rows.querySelectorAll("input, select, textarea")), focused = controls().findIndex(one => one === document.activeElement);
 		[fields, version, drawn] = [cardFields(card ?? {}), mine.version, state];
-		rows.replaceChildren(...fields.rows);
+		rows.replaceChildren(...suggested ? [make("small", {}, words.prefilled)] : [], ...fields.rows);
 		/** @type {HTMLElement | undefined} */ (controls()[focused])?.focus();
-		status.textContent = mine.hidden ? words.fromBackup : mine.waiting ? words.waiting : suggested ? words.prefilled : "";
+		status.textContent = mine.hidden ? words.fromBackup : mine.waiting ? words.waiting : "";
 		element.hidden = false;
 	}
 

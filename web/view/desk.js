@@ -16,8 +16,8 @@ import { walkIn } from "./desk/walkin.js";
  */
 
 const words = inLanguage(languages);
-/** How long typing must pause before a search starts, in ms. */
-const typingPause = 250;
+/** How long typing must pause before a search starts, in ms. Searches are rate limited, because each one decrypts every invitation. */
+const typingPause = 400;
 const isUnknownID = (/** @type {unknown} */ error) => error instanceof Refused && (["UNKNOWN_PIN", "UNPAIRED_PIN"].includes(error.reason) || error.code === "invalid_argument");
 
 /** @param {import("../board.js").Call} call @param {import("../board.js").May} may */
@@ -96,11 +96,10 @@ export function desk(call, may) {
 		return open(id);
 	}
 
-	async function startRecovery() {
-		field.value = "";
-		await search(false);
+	function startRecovery() {
 		status.textContent = words.findFirst;
 		field.focus();
+		field.select();
 	}
 
 	async function inviteWalkIn() {

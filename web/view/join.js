@@ -130,13 +130,13 @@ function decide(code, { kind, own, invited, invitedName }, account) {
 			!!invitedName && paragraph(words.notYou), paragraph(text.about), !!invited && make("p", { className: "notice" }, words.deskFinds),
 			button(text.action, redeem, { className: "act" }), kind === "CODE_KIND_DESK" && BluetoothPin.offered && button(words.bluetooth, useHardware),
 			account && button(words.no, stay), make("small", {}, words.usualBrowser));
-		if (account?.lost && kind === "CODE_KIND_JOIN") {
+		if (account?.lost && kind === "CODE_KIND_JOIN" && !invited) { // an invitation can only start an account
 			screen(heading(words.lostNow), paragraph(words.replaceLost), button(words.redeem.CODE_KIND_DEVICE.action, async () => {
 				const pin = await SoftwarePin.of(code, replacement);
 				await pair(account.app, pin);
 				resolve(pin);
 			}, { className: "act" }), button(words.no, stay));
-		} else if (account && !account.lost && !own) {
+		} else if (account && (!account.lost || invited) && !own) {
 			askToSwitch(kind === "CODE_KIND_JOIN" ? words.secondInvitation : words.otherAccount, stay, invited ? offer : redeem);
 		} else {
 			offer();

@@ -19,7 +19,7 @@ import { detailList, joinState, nameOf } from "./invitation.js";
 const words = inLanguage(languages);
 
 /** @param {Message} invitation */
-const identity = invitation => [make("h2", { tabIndex: -1 }, make("bdi", {}, nameOf(invitation) || words.unnamed), " ", joinState(invitation)),
+const identity = invitation => [make("h2", {}, make("bdi", {}, nameOf(invitation) || words.unnamed), " ", joinState(invitation)),
 	detailList(invitation, ["organisation", "email", "ticket"])];
 
 /** @param {HTMLElement} button @param {string} hint */
@@ -68,7 +68,7 @@ export function drawAccount({ call, may, act, loadCollectibles }, { wearer, eras
 
 	const title = [wearer ? words.wearer : words.nobody, " ", make("code", {}, wearer)];
 	return [
-		...named ? identity(named) : [make("h2", { tabIndex: -1 }, ...title)],
+		...named ? identity(named) : [make("h2", {}, ...title)],
 		make("p", {}, erased ? words.erased : wearer ? words.friends(friends.toLocaleString(lang)) : words.unpairedMeans, named && make("small", { className: "wearer" }, ...title)),
 		...support ? [mainAction(act({ name: "recover", id: named ? "" : wearer, style: "primary", fields: identityCheck, run: () => call("MakePairingCode", { wearer }) }), words.recoverHint)] : [],
 		make("ul", { className: "rows" }, ...pins.toSorted((/** @type {Message} */ a, /** @type {Message} */ b) => b.paired - a.paired).map(drawPin)),

@@ -62,7 +62,7 @@ export function personPage(call, may, open) {
 		if (!person) return;
 		const { id, invitation, found, page } = person;
 		fill(head, [{ ...found, seq: 0 }, invitation], () =>
-			found ? drawAccount(tools, found, invitation) : invitation ? drawInvited(tools, invitation) : [make("h2", { tabIndex: -1 }, words.revoked)]);
+			found ? drawAccount(tools, found, invitation) : invitation ? drawInvited(tools, invitation) : [make("h2", {}, words.revoked)]);
 		history.element.hidden = !page;
 		if (!found || !page) return;
 		history.show(id, page, collectibles);
@@ -76,7 +76,11 @@ export function personPage(call, may, open) {
 		if (turn === reloads && id === current?.id) show(person);
 	}
 
-	const focus = () => head.querySelector("h2")?.focus();
+	/** Moves the focus to the person's name, from which Tab reaches the main action. */
+	function focus() {
+		const heading = head.querySelector("h2");
+		if (heading) Object.assign(heading, { tabIndex: -1, onblur: () => heading.removeAttribute("tabindex") }).focus();
+	}
 
 	/** @param {import("./action.js").ActionName} name @param {Message} response */
 	async function finished(name, response) {
