@@ -42,6 +42,8 @@ export function reportPanel({ token, may }) {
 		downloads.replaceChildren();
 	};
 	const names = make("input", { type: "checkbox", checked: true, onchange: clear });
+	const option = make("label", {}, names, words.names);
+	Object.assign(option.style, { display: "flex", alignItems: "center", gap: ".75rem", minHeight: "2.75rem" });
 	const create = button(words.create, async () => {
 		clear();
 		[status.textContent, bar.value, bar.hidden, names.disabled] = [words.working, 0, false, true];
@@ -57,6 +59,6 @@ export function reportPanel({ token, may }) {
 		}
 	}, { className: "act" });
 	return make("section", { id: "report", hidden: !may("audit", "direct") },
-		make("h2", {}, words.title), make("p", {}, words.about), make("label", { className: "check" }, names, " ", words.names),
+		make("h2", {}, words.title), make("p", {}, words.about), option,
 		make("p", {}, create, " ", bar), status, downloads);
 }
