@@ -1,0 +1,56 @@
+// Package attendees reads attendee lists, as ticketing services export them and as organisers type them, and writes invitations.csv.
+package attendees
+
+import gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+
+// MaxDetail is the longest detail that a gateway stores, in bytes.
+const MaxDetail = 256
+
+// Details describe an invited person. Each is optional, is a single line, and has at most MaxDetail bytes.
+type Details struct {
+	Name         string `json:"name,omitempty"`
+	Organisation string `json:"organisation,omitempty"`
+	Email        string `json:"email,omitempty"`
+	Ticket       string `json:"ticket,omitempty"`
+}
+
+// DetailsOf converts the gateway's form of the details.
+func DetailsOf(a *gatewayv1.Attendee) Details {
+	return Details{Name: a.GetName(), Organisation: a.GetOrganisation(), Email: a.GetEmail(), Ticket: a.GetTicket()}
+}
+
+// Proto returns the gateway's form of the details, or nil if there are none.
+func (d Details) Proto() *gatewayv1.Attendee {
+	if d == (Details{}) {
+		return nil
+	}
+	return gatewayv1.Attendee_builder{Name: d.Name, Organisation: d.Organisation, Email: d.Email, Ticket: d.Ticket}.Build()
+}
+
+// Attendee is one ticket of a list.
+type Attendee struct {
+	Line int
+	// Identity recognises the ticket in a later export. It is a short hash, and is unique within a List.
+	Identity string
+	// Alias is the identity that the ticket has in an export without ticket ids. It is empty if this export has none.
+	Alias string
+	Details
+}
+
+// Skipped is a row that gets no invitation.
+type Skipped struct {
+	Line   int    `json:"line"`
+	Reason string `json:"reason"`
+}
+
+// List is an attendee list.
+type List struct {
+	Sheet     string   // empty unless the file is a workbook
+	Columns   []Column // the columns that were read
+	Attendees []Attendee
+	Skipped   []Skipped
+	// Cancelled has the tickets that were skipped because of their status. An earlier import may have invited them.
+	Cancelled []Attendee
+	// Warnings are sentences about the whole list.
+	Warnings []string
+}

@@ -1,0 +1,158 @@
+package attendees
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// Field is the meaning of a column.
+type Field string
+
+// The fields that Overrides can choose.
+const (
+	Name         Field = "name"
+	FirstName    Field = "first-name"
+	LastName     Field = "last-name"
+	Email        Field = "email"
+	Organisation Field = "organisation"
+	Ticket       Field = "ticket" // an order or booking reference, which several rows may share
+	ID           Field = "id"     // different for each ticket of an order
+	Status       Field = "status"
+)
+
+// The fields that are only detected.
+const (
+	position  Field = "position" // pretix numbers the tickets of each order
+	approval  Field = "approval" // Luma's status, which has a closed set of values
+	cancelled Field = "cancelled"
+	addOn     Field = "add-on"
+	quantity  Field = "quantity"
+)
+
+// Fields returns the fields that Overrides can choose.
+func Fields() []Field {
+	return []Field{Name, FirstName, LastName, Email, Organisation, Ticket, ID, Status}
+}
+
+// Overrides replace the detected columns of some fields. A value is a header or a column number, from 1. An empty value ignores the field.
+type Overrides map[Field]string
+
+// ParseOverrides parses values of the form FIELD=HEADER.
+func ParseOverrides(values []string) (Overrides, error) {
+	overrides := Overrides{}
+	for _, value := range values {
+		name, header, ok := strings.Cut(value, "=")
+		name = strings.Replace(headerKey(name), "organization", "organisation", 1)
+		i := slices.IndexFunc(Fields(), func(f Field) bool { return headerKey(string(f)) == name })
+		if !ok || i < 0 {
+			return nil, fmt.Errorf("column %.80q: want FIELD=HEADER, where FIELD is one of %v", value, Fields())
+		}
+		overrides[Fields()[i]] = strings.TrimSpace(header)
+	}
+	return overrides, nil
+}
+
+// Column is a column that was read.
+type Column struct {
+	Field  Field  `json:"field"`
+	Header string `json:"header"` // empty if the list has no header row
+	Number int    `json:"number"` // from 1
+
+	owner owner
+}
+
+// layout has the columns of each field. A row's value comes from the first column that has one.
+type layout map[Field][]Column
+
+func (l layout) has(fields ...Field) bool {
+	return slices.ContainsFunc(fields, func(f Field) bool { return len(l[f]) > 0 })
+}
+
+// namesPeople reports whether the layout is that of an attendee list.
+func (l layout) namesPeople() bool { return l.has(Name, FirstName, LastName, Email) }
+
+// columns returns all columns, from left to right.
+func (l layout) columns() []Column {
+	var all []Column
+	for _, field := range slices.Sorted(maps.Keys(l)) {
+		all = append(all, l[field]...)
+	}
+	slices.SortStableFunc(all, func(a, b Column) int { return a.Number - b.Number })
+	return all
+}
+
+// detect returns the columns that have known headers.
+func detect(header []string) layout {
+	found := layout{}
+	var guesses []Column
+	for i, text := range header {
+		column := Column{Header: clean(text), Number: i + 1}
+		if known, ok := lookUpHeader(text); ok {
+			column.Field, column.owner = known.field, known.owner
+			found[known.field] = append(found[known.field], column)
+		} else if mentionsEmail(text) {
+			column.Field = Email
+			guesses = append(guesses, column)
+		}
+	}
+	if !found.has(Email) && len(guesses) == 1 && found.namesPeople() {
+		found[Email] = guesses
+	}
+	// Outside a pretix export, "Position" is a job title.
+	if !slices.ContainsFunc(found[Ticket], func(c Column) bool { return isPretixOrder(c.Header) }) ||
+		!slices.ContainsFunc(found[Name], func(c Column) bool { return c.owner == attendee }) {
+		found[position] = slices.DeleteFunc(found[position], func(c Column) bool { return headerKey(c.Header) == "position" })
+	}
+	for _, columns := range found {
+		slices.SortStableFunc(columns, func(a, b Column) int { return int(a.owner - b.owner) })
+	}
+	return found
+}
+
+// replaces lists the detected fields that an override makes irrelevant, besides its own.
+var replaces = map[Field][]Field{
+	Name: {FirstName, LastName}, FirstName: {Name}, LastName: {Name}, ID: {position}, Status: {approval, cancelled},
+}
+
+// override applies the overrides to the layout of a header row.
+func (l layout) override(header []string, overrides Overrides) error {
+	for field, wanted := range overrides {
+		delete(l, field)
+		if wanted != "" || field == ID || field == Status {
+			for _, other := range replaces[field] {
+				delete(l, other)
+			}
+		}
+	}
+	for _, field := range Fields() {
+		wanted := overrides[field]
+		if wanted == "" {
+			continue
+		}
+		i := findColumn(header, wanted)
+		if i < 0 {
+			return fmt.Errorf("no column %.80q for %s", wanted, field)
+		}
+		if isSecret(header[i]) {
+			return fmt.Errorf("column %.80q admits its holder to the event, so it is never read: choose another column for %s", header[i], field)
+		}
+		l[field] = []Column{{Field: field, Header: clean(header[i]), Number: i + 1}}
+	}
+	return nil
+}
+
+// findColumn returns the index of the column with this header or number, or -1.
+func findColumn(header []string, wanted string) int {
+	for _, key := range []func(string) string{clean, headerKey} {
+		if i := slices.IndexFunc(header, func(h string) bool { return key(h) != "" && key(h) == key(wanted) }); i >= 0 {
+			return i
+		}
+	}
+	if n, err := strconv.Atoi(wanted); err == nil && n >= 1 && n <= len(header) {
+		return n - 1
+	}
+	return -1
+}
