@@ -36,6 +36,7 @@ var floors = map[string]int{
 	"client":           2,
 
 	"internal/access":      1,
+	"internal/attendees":   1,
 	"internal/brand":       1,
 	"internal/browsertest": 1,
 	"internal/card":        1,
