@@ -1,0 +1,71 @@
+package invitationfiles
+
+import (
+	"encoding/json"
+	"io"
+	"net/http"
+
+	"google.golang.org/grpc/codes"
+
+	"pinfold/internal/attendees"
+	"pinfold/internal/serve"
+	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+)
+
+// list is the response of /invitations/read.
+type list struct {
+	Sheet     string              `json:"sheet,omitempty"`
+	Labels    []string            `json:"labels,omitempty"`
+	Columns   []attendees.Column  `json:"columns,omitempty"`
+	Attendees []ticket            `json:"attendees,omitempty"`
+	Cancelled []ticket            `json:"cancelled,omitempty"`
+	Skipped   []attendees.Skipped `json:"skipped,omitempty"`
+	Warnings  []string            `json:"warnings,omitempty"`
+}
+
+type ticket struct {
+	Line     int               `json:"line"`
+	Identity string            `json:"identity"`
+	Alias    string            `json:"alias,omitempty"`
+	Attendee attendees.Details `json:"attendee"`
+}
+
+func tickets(rows []attendees.Attendee) []ticket {
+	converted := make([]ticket, len(rows))
+	for i, a := range rows {
+		converted[i] = ticket{a.Line, a.Identity, a.Alias, a.Details}
+	}
+	return converted
+}
+
+// readList parses the attendee list in the body.
+func readList(w http.ResponseWriter, r *http.Request) error {
+	query := r.URL.Query()
+	overrides, err := attendees.ParseOverrides(query["column"])
+	if err != nil {
+		return serve.Malformed("query", err)
+	}
+	data, err := io.ReadAll(r.Body)
+	if err != nil {
+		return badBody(err)
+	}
+	options := attendees.Options{Columns: overrides, Sheet: query.Get("sheet")}
+	labels := attendees.Labels(data, options)
+	read, err := attendees.Parse(data, options)
+	if err != nil {
+		// With the labels, the operator can choose the columns that were not detected.
+		encoded, _ := json.Marshal(labels) // strings always marshal
+		return serve.ErrorTelling(map[string]string{"labels": string(encoded)}, codes.InvalidArgument, gatewayv1.Reason_REASON_MALFORMED, "%v", err)
+	}
+	if len(read.Attendees) > maxInvitations {
+		return tooLarge(maxInvitations, "attendees")
+	}
+	if len(read.Skipped) > maxInvitations {
+		return tooLarge(maxInvitations, "skipped rows")
+	}
+	w.Header().Set("Content-Type", "application/json")
+	return started(json.NewEncoder(w).Encode(list{
+		Sheet: read.Sheet, Labels: labels, Columns: read.Columns, Attendees: tickets(read.Attendees), Cancelled: tickets(read.Cancelled),
+		Skipped: read.Skipped, Warnings: read.Warnings,
+	}))
+}
