@@ -22,6 +22,7 @@ import (
 	"pinfold/services/gateway/internal/backend"
 	"pinfold/services/gateway/internal/bootstrap"
 	"pinfold/services/gateway/internal/brandapi"
+	"pinfold/services/gateway/internal/invitationfiles"
 	"pinfold/services/gateway/internal/wallapi"
 	"pinfold/web"
 )
@@ -85,12 +86,14 @@ func runUntilDamaged(ctx context.Context, c Config) error {
 		audit := auditapi.New(auditapi.Options{Games: c.Games, Log: log, Notary: witness, Awards: api.gateway.GetAwards})
 		wall := wallapi.New(wallapi.Options{Now: c.Now, Logger: c.Logger, Log: p.log, Hub: p.hub, Vault: p.vault, Steps: services.Steps})
 		actions, deliveries := api.gateway.actionHandler, api.gateway.deliveryHandler
+		admit := gate.New(authenticator.Identify, p.callers.Enter, api.gateway.CheckFriends)
 		return serve.API{
 			Pages: func(mux *http.ServeMux) {
 				web.Add(mux)
+				invitationfiles.Add(mux, admit, p.brand.Look)
 				mux.Handle("GET /.well-known/jwks.json", serve.Document("application/json", authenticator.PublicKeys))
 			},
-			Gate: gate.New(authenticator.Identify, p.callers.Enter, api.gateway.CheckFriends),
+			Gate: admit,
 			Register: func(s grpc.ServiceRegistrar) {
 				gatewayv1.RegisterGatewayServiceServer(s, api.gateway)
 				gatewayv1.RegisterOperatorServiceServer(s, operator)
