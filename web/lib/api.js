@@ -46,10 +46,10 @@ export class Refused extends Error {
 	}
 }
 
-/** @param {string} method @param {Record<string, string>} headers @param {BodyInit} body @param {Options} options @returns {Promise<Response>} */
-async function post(method, headers, body, { token, signal }) {
+/** @param {string} method as in call, or the path of a route @param {Record<string, string>} headers @param {BodyInit} body @param {Options} options @returns {Promise<Response>} */
+export async function post(method, headers, body, { token, signal }) {
 	const path = method.includes("/") ? method : `GatewayService/${method}`;
-	const answer = await fetch(`/pinfold.gateway.v1.${path}`, {
+	const answer = await fetch(method.startsWith("/") ? method : `/pinfold.gateway.v1.${path}`, {
 		method: "POST", body, signal, cache: "no-store", headers: { ...headers, ...token && { Authorization: `Bearer ${token}` } },
 	});
 	if (answer.ok) return answer;
@@ -61,7 +61,7 @@ async function post(method, headers, body, { token, signal }) {
 }
 
 /** What failed as a Refused, unless the caller ended it. @param {any} error @param {AbortSignal} [signal] */
-function refusal(error, signal) {
+export function refusal(error, signal) {
 	signal?.throwIfAborted();
 	return error instanceof Refused ? error : new Refused({ code: "unavailable", message: String(error?.message ?? error) });
 }
