@@ -51,7 +51,7 @@ func (b *builder) add(line int, cells []string) error {
 	}
 
 	a := Attendee{
-		Line: line, Alias: identity("person", referenceKey(order), fold(name), fold(email)),
+		Line: line, Alias: identity("person", referenceKey(order), Fold(name), Fold(email)),
 		Details: Details{Name: shorten(name), Organisation: shorten(r.value(Organisation)), Email: email, Ticket: shorten(cmp.Or(order, id))},
 	}
 	if id != "" {

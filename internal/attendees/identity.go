@@ -38,7 +38,7 @@ func reference(value string) (string, error) {
 
 // referenceKey also ignores leading zeros, which spreadsheets drop.
 func referenceKey(value string) string {
-	if key := strings.TrimLeft(fold(value), "0"); key != "" || value == "" {
+	if key := strings.TrimLeft(Fold(value), "0"); key != "" || value == "" {
 		return key
 	}
 	return "0"

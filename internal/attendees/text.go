@@ -40,9 +40,9 @@ func shorten(text string) string {
 // Turkish and English disagree about the case of i, and typing and exporting about apostrophes.
 var lookalikes = strings.NewReplacer("ı", "i", "i\u0307", "i", "’", "'", " ", "")
 
-// fold removes the differences that saving a value again can introduce: case, spacing, width and Unicode normalisation.
+// Fold removes the differences that saving a value again can introduce: case, spacing, width and Unicode normalisation.
 // Identities depend on it, so a change here makes running events invite people twice.
-func fold(text string) string {
+func Fold(text string) string {
 	return lookalikes.Replace(norm.NFKD.String(cases.Fold().String(norm.NFKD.String(text))))
 }
 
@@ -53,7 +53,7 @@ func headerKey(text string) string {
 			return r
 		}
 		return -1
-	}, fold(text))
+	}, Fold(text))
 }
 
 var emailAddress = regexp.MustCompile(`[^\s<>@:,;"]+@[^\s<>@:,;"]+`)

@@ -1,0 +1,193 @@
+package invitecmd
+
+import (
+	"context"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+
+	"golang.org/x/sync/errgroup"
+	"google.golang.org/grpc/status"
+
+	"pinfold/client"
+	"pinfold/internal/attendees"
+	"pinfold/internal/brand"
+	"pinfold/internal/cli/cmdutil"
+	"pinfold/internal/limits"
+	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+)
+
+// Gateway is how an import reaches the gateway.
+type Gateway struct {
+	// Call connects and makes calls as the operator.
+	Call func(*cmdutil.Env, func(context.Context, *client.Operator) error) error
+	// Retrying is told of each transient error.
+	Retrying func(error)
+}
+
+// CallError removes gRPC's framing from the error of a call, and leaves the gateway's message.
+func CallError(err error) error {
+	if s, ok := status.FromError(err); ok && err != nil {
+		return errors.New(s.Message())
+	}
+	return err
+}
+
+// event is what an import needs to know about the event.
+type event struct {
+	id, url string
+	// origin is the hash of the log's first fact, which includes its time. It survives a restore, and differs between events with one id.
+	origin string
+	look   brand.Look
+}
+
+// event describes the event, and checks that the operator may invite people to it. It does not retry, so a wrong address fails at once.
+func (g Gateway) event(s *cmdutil.Env) (e event, err error) {
+	err = g.Call(s, func(ctx context.Context, o *client.Operator) error {
+		games, err := gatewayv1.NewGatewayServiceClient(o).GetGames(ctx, &gatewayv1.GetGamesRequest{})
+		if err != nil {
+			return CallError(err)
+		}
+		e.id, e.url = games.GetGames(), games.GetPublicUrl()
+		return CallError(client.Persist(ctx, func(ctx context.Context) error {
+			probe := gatewayv1.CreateInvitationsRequest_builder{DryRun: true}.Build()
+			if _, err := gatewayv1.NewInvitationServiceClient(o).CreateInvitations(ctx, probe); err != nil {
+				return err
+			}
+			first, err := gatewayv1.NewAuditServiceClient(o).ProveInclusion(ctx, gatewayv1.ProveInclusionRequest_builder{Seq: 1, Size: 1}.Build())
+			if err != nil {
+				return err
+			}
+			look, err := gatewayv1.NewBrandServiceClient(o).GetLook(ctx, &gatewayv1.GetLookRequest{})
+			e.origin, e.look = hex.EncodeToString(first.GetLeafHash()), brand.LookFromProto(look)
+			return err
+		}, g.Retrying))
+	})
+	return e, err
+}
+
+// dropUnwanted removes the entries that an interrupted run saved but never uploaded, unless this run asks for them too. It also finds the
+// cancelled rows that were invited without this directory.
+func (g Gateway) dropUnwanted(s *cmdutil.Env, l *ledger, p *plan) error {
+	var probes []*entry
+	for _, e := range l.entries {
+		if e.Import == 0 && !e.Removed && !p.wanted[e] {
+			probes = append(probes, e)
+		}
+	}
+	unknown := map[int]*entry{}
+	for i, m := range p.cancelled {
+		if m.entry == nil {
+			unknown[i] = &entry{Identity: m.Identity}
+			probes = append(probes, unknown[i])
+		}
+	}
+	if err := g.send(s, probes, true, nil); err != nil {
+		return err
+	}
+	l.entries = slices.DeleteFunc(l.entries, func(e *entry) bool { return e.outcome == created })
+	for i, m := range p.cancelled {
+		if m.entry == nil && unknown[i].outcome == otherCode {
+			p.invitedElsewhere = append(p.invitedElsewhere, m.Attendee)
+		}
+	}
+	return nil
+}
+
+const (
+	created   = gatewayv1.InvitationOutcome_INVITATION_OUTCOME_CREATED
+	unchanged = gatewayv1.InvitationOutcome_INVITATION_OUTCOME_UNCHANGED
+	otherCode = gatewayv1.InvitationOutcome_INVITATION_OUTCOME_OTHER_CODE
+	removed   = gatewayv1.InvitationOutcome_INVITATION_OUTCOME_REMOVED
+)
+
+// upload sends every invitation of the ledger, not only the new ones. That restores what a backup lacked, and reveals what was revoked,
+// reissued or erased since the last run.
+func (g Gateway) upload(s *cmdutil.Env, l *ledger, dryRun bool) error {
+	entries := slices.DeleteFunc(slices.Clone(l.entries), func(e *entry) bool { return e.Removed })
+	if err := g.send(s, entries, dryRun, s.ProgressBar("invitations")); err != nil {
+		return err
+	}
+	for _, e := range entries {
+		switch e.outcome {
+		case created, unchanged:
+			if e.Import == 0 {
+				e.Import = l.Imports + 1
+			}
+		case otherCode:
+			if e.Import != 0 { // the code may have been replaced because it leaked, so it must not be uploaded after a restore
+				e.Code, e.Import = client.NewCode(), 0
+			}
+		case removed:
+			e.Removed, e.Code, e.ID, e.Import, e.Details = true, "", "", 0, attendees.Details{}
+		default:
+			return fmt.Errorf("the gateway reported the unknown outcome %v: upgrade this program", e.outcome)
+		}
+	}
+	return nil
+}
+
+// send calls CreateInvitations in batches, and sets each entry's outcome and id. progress may be nil.
+func (g Gateway) send(s *cmdutil.Env, entries []*entry, dryRun bool, progress func(done, total int)) error {
+	const concurrentCalls = 4
+	return g.Call(s, func(ctx context.Context, o *client.Operator) error {
+		calls, ctx := errgroup.WithContext(ctx)
+		calls.SetLimit(concurrentCalls)
+		var mu sync.Mutex
+		done := 0
+		for _, batch := range batches(entries) {
+			calls.Go(func() error {
+				err := client.Persist(ctx, func(ctx context.Context) error { return sendBatch(ctx, o, batch, dryRun) }, g.Retrying)
+				mu.Lock()
+				defer mu.Unlock()
+				if done += len(batch); err == nil && progress != nil {
+					progress(done, len(entries))
+				}
+				return CallError(err)
+			})
+		}
+		return calls.Wait()
+	})
+}
+
+// batches splits the entries into the largest requests that a gateway accepts.
+func batches(entries []*entry) (all [][]*entry) {
+	const maxCount, framing = 200, 32 // framing exceeds the tags and lengths of one invitation, in bytes
+	start, size := 0, 0
+	for i, e := range entries {
+		n := framing + len(e.Identity) + len(e.Code) + len(e.Name) + len(e.Organisation) + len(e.Email) + len(e.Ticket)
+		if size += n; i-start == maxCount || size > limits.MaxRequest && i > start {
+			all, start, size = append(all, entries[start:i]), i, n
+		}
+	}
+	if start < len(entries) {
+		all = append(all, entries[start:])
+	}
+	return all
+}
+
+func requestFor(batch []*entry, dryRun bool) *gatewayv1.CreateInvitationsRequest {
+	request := gatewayv1.CreateInvitationsRequest_builder{DryRun: dryRun}
+	for _, e := range batch {
+		request.Invitations = append(request.Invitations, gatewayv1.NewInvitation_builder{Identity: e.Identity, Attendee: e.Proto(), Code: e.Code}.Build())
+	}
+	return request.Build()
+}
+
+func sendBatch(ctx context.Context, o *client.Operator, batch []*entry, dryRun bool) error {
+	response, err := gatewayv1.NewInvitationServiceClient(o).CreateInvitations(ctx, requestFor(batch, dryRun))
+	if err != nil {
+		return err
+	}
+	if len(response.GetResults()) != len(batch) {
+		return fmt.Errorf("%d results for %d invitations", len(response.GetResults()), len(batch))
+	}
+	for i, result := range response.GetResults() {
+		if batch[i].outcome = result.GetOutcome(); !dryRun {
+			batch[i].ID = result.GetId()
+		}
+	}
+	return nil
+}

@@ -1,0 +1,145 @@
+// Package invitecmd implements "pinfold admin invite". A gateway stores only hashes of join codes, so the output directory has the only
+// copy of them. An import therefore saves the codes first, uploads them second, and last derives the files to mail and print.
+package invitecmd
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"pinfold/internal/attendees"
+	"pinfold/internal/cli/cmdutil"
+	"pinfold/internal/slips"
+	"pinfold/internal/table"
+)
+
+// Flags are the arguments and flags of an import, apart from those that reach the gateway.
+type Flags struct {
+	File     string   `arg:"" optional:"" help:"Attendee list in CSV or xlsx: an export from pretix, Eventbrite or Luma, or your own list with names or email addresses." type:"path" placeholder:"FILE"`
+	Out      string   `help:"Directory for the links and slips. Use the same directory for every import. Its files let anyone join as any attendee." type:"path" placeholder:"DIR" env:"-"`
+	Count    int      `help:"Create anonymous invitations until the directory has N of them." placeholder:"N" env:"-"`
+	Column   []string `help:"Choose a column, by header or number, instead of detecting it. FIELD is name, first-name, last-name, email, organisation, ticket, id or status. An empty HEADER ignores the field. Repeatable." sep:"none" placeholder:"FIELD=HEADER" env:"-"`
+	Sheet    string   `help:"Sheet of the workbook to read. The default is the sheet with the most attendee columns." placeholder:"NAME" env:"-"`
+	Language string   `help:"Language of the slips: en, fr or ja. The default is the directory's previous language, or en." placeholder:"CODE" env:"-"`
+	DryRun   bool     `help:"Report what the import would do, without storing or writing anything." env:"-"`
+}
+
+// Validate implements kong.Validatable.
+func (f *Flags) Validate() error {
+	switch {
+	case f.Count < 0 || f.Count > table.MaxRows:
+		return fmt.Errorf("--count=%d: want 1 to %d", f.Count, table.MaxRows)
+	case f.File == "" && f.Count == 0:
+		return errors.New("give an attendee list, or --count N for anonymous invitations")
+	case f.Out == "" && !f.DryRun:
+		return errors.New("give --out DIR, the directory for the links and slips")
+	case f.Language != "" && !slices.Contains(slips.Languages(), f.Language):
+		return fmt.Errorf("--language=%.80q: want one of %s", f.Language, strings.Join(slips.Languages(), ", "))
+	}
+	_, err := attendees.ParseOverrides(f.Column)
+	return err
+}
+
+// Import invites the attendees, brings the output directory up to date, and prints a report.
+func (f *Flags) Import(s *cmdutil.Env, g Gateway) error {
+	list, err := f.read()
+	if err != nil {
+		return err
+	}
+	r := newReport(list, f.DryRun)
+	if f.DryRun {
+		err = f.preview(s, g, list, r)
+	} else {
+		err = f.apply(s, g, list, r)
+	}
+	if err != nil {
+		return cmdutil.Interrupted(err)
+	}
+	return r.print(s)
+}
+
+func (f *Flags) read() (*attendees.List, error) {
+	if f.File == "" {
+		return &attendees.List{}, nil
+	}
+	columns, err := attendees.ParseOverrides(f.Column)
+	if err != nil {
+		return nil, err
+	}
+	return attendees.Read(f.File, attendees.Options{Columns: columns, Sheet: f.Sheet})
+}
+
+var errNoURL = errors.New("the gateway has no public URL, so links and QR codes cannot be made: " +
+	"restart it with --public-url, set to the address that attendees will open")
+
+// preview is a dry run. Without a gateway it still reports on the list, so that a list can be checked before the event is set up.
+func (f *Flags) preview(s *cmdutil.Env, g Gateway, list *attendees.List, r *report) error {
+	e, err := g.event(s)
+	if err != nil {
+		r.Warnings = append(r.Warnings, fmt.Sprintf("The list was not compared with the event's invitations: %v", err))
+		return s.Ctx.Err()
+	}
+	if e.url == "" {
+		r.Warnings = append(r.Warnings, fmt.Sprintf("The import would fail: %v", errNoURL))
+	}
+	l := &ledger{}
+	if f.Out != "" {
+		if l, err = loadLedger(f.Out, e); err != nil {
+			return err
+		}
+	}
+	p := l.merge(list, f.Count)
+	if err := g.dropUnwanted(s, l, p); err != nil {
+		return err
+	}
+	if err := g.upload(s, l, true); err != nil {
+		return err
+	}
+	r.add(l, p)
+	return nil
+}
+
+func (f *Flags) apply(s *cmdutil.Env, g Gateway, list *attendees.List, r *report) error {
+	e, err := g.event(s)
+	if err != nil {
+		return err
+	}
+	if e.url == "" {
+		return errNoURL
+	}
+	lock, err := lockDirectory(s, f.Out)
+	if err != nil {
+		return err
+	}
+	defer lock.Close()
+	l, err := loadLedger(f.Out, e)
+	if err != nil {
+		return err
+	}
+	l.Language = cmp.Or(f.Language, l.Language, "en")
+	p := l.merge(list, f.Count)
+	if err := g.dropUnwanted(s, l, p); err != nil {
+		return err
+	}
+	if err := l.save(f.Out); err != nil {
+		return err
+	}
+	err = g.upload(s, l, false)
+	if err == nil {
+		err = l.save(f.Out)
+	}
+	if err == nil {
+		r.add(l, p)
+		err = writeOutputs(s, f.Out, l, e)
+	}
+	if err == nil {
+		r.Directory, r.Newcomers = f.Out, l.finishImport(f.Out)
+		err = l.save(f.Out)
+	}
+	if err != nil {
+		return fmt.Errorf("%w; no link is lost: run the same command again to finish", cmdutil.Interrupted(err))
+	}
+	return nil
+}
