@@ -1,15 +1,21 @@
 package admincmd
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"text/tabwriter"
 	"time"
 
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
 	"pinfold/client"
 	"pinfold/internal/cli/cmdutil"
+	"pinfold/internal/cli/invitecmd"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	logv1 "pinfold/proto/pinfold/log/v1"
 )
@@ -22,17 +28,25 @@ type whoFlags struct {
 
 // Validate implements kong.Validatable.
 func (f whoFlags) Validate() error {
-	_, wearerErr := client.ParseWearerID(f.Who)
-	_, pinErr := client.ParseSupportID(f.Who)
-	if wearerErr != nil && pinErr != nil {
+	if !isWearerOrPin(f.Who) {
 		return fmt.Errorf("%.80q: want a pin or support ID (16 hex digits), or a wearer ID (26 base32 characters)", f.Who)
 	}
 	return nil
 }
 
-type adminFindCommand struct {
-	whoFlags
+func isWearerOrPin(text string) bool {
+	_, wearerErr := client.ParseWearerID(text)
+	_, pinErr := client.ParseSupportID(text)
+	return wearerErr == nil || pinErr == nil
 }
+
+type adminFindCommand struct {
+	Who []string `arg:"" help:"Pin ID, wearer ID or support ID. With the 'support' role, also words from the name, email address or ticket reference on an invitation."`
+	operatorFlags
+}
+
+// Validate implements kong.Validatable.
+func (c *adminFindCommand) Validate() error { return checkWords(c.Who) }
 
 // foundReport is what there is of a wearer. Times are in milliseconds since the Unix epoch.
 type foundReport struct {
@@ -41,6 +55,8 @@ type foundReport struct {
 	Friends  uint32         `json:"friends"`
 	Pins     []foundPin     `json:"pins"`
 	Sessions []foundSession `json:"sessions"`
+
+	Invitation *foundInvitation `json:"invitation,omitempty"` // only for the 'support' role
 }
 
 // foundPin names the sequences of a pin's facts; 0 = there is none.
@@ -70,11 +86,34 @@ type foundSession struct {
 	Used    int64  `json:"used_ms"`
 }
 
-// Run prints whose a pin is, and what there is of them.
+// Run prints the wearer that an id names, or else the invitations that match the words.
 func (c *adminFindCommand) Run(s *cmdutil.Env) error {
+	who := strings.Join(c.Who, " ")
+	var idErr error
+	if isWearerOrPin(who) {
+		idErr = c.showWearer(s, who)
+		// A ticket reference can look like an id.
+		if refused, ok := errors.AsType[*client.Error](idErr); !ok || !slices.Contains(unknownID, refused.Reason) {
+			return idErr
+		}
+	}
+	found, err := c.search(s, c.Who)
+	switch {
+	case err != nil:
+		return cmp.Or(idErr, err)
+	case s.Output == "json":
+		return s.PrintJSON(found)
+	}
+	return found.print(s.Stdout)
+}
+
+// unknownID has the reasons for which FindWearer refuses an id that names nobody.
+var unknownID = []gatewayv1.Reason{gatewayv1.Reason_REASON_UNKNOWN_PIN, gatewayv1.Reason_REASON_UNPAIRED_PIN}
+
+func (c *adminFindCommand) showWearer(s *cmdutil.Env, who string) error {
 	r := foundReport{Pins: []foundPin{}, Sessions: []foundSession{}}
 	if err := c.call(s, func(ctx context.Context, o *client.Operator) error {
-		found, err := o.Find(ctx, c.Who)
+		found, err := o.Find(ctx, who)
 		r.Wearer, r.Erased, r.Friends = found.GetWearer(), found.GetErased(), found.GetFriends()
 		for _, p := range found.GetPins() {
 			kind := "hardware"
@@ -86,6 +125,9 @@ func (c *adminFindCommand) Run(s *cmdutil.Env) error {
 		for _, one := range found.GetSessions() {
 			r.Sessions = append(r.Sessions, foundSession{one.GetId(), one.GetPin(), one.GetMadeMs(), one.GetUsedMs()})
 		}
+		if r.Wearer != "" && !r.Erased {
+			r.Invitation = invitationOf(ctx, s, o, r.Wearer)
+		}
 		return err
 	}); err != nil {
 		return err
@@ -96,6 +138,19 @@ func (c *adminFindCommand) Run(s *cmdutil.Env) error {
 	return printFound(s, r)
 }
 
+// invitationOf returns the invitation with which a wearer joined, or nil. The lookup of the wearer succeeds without it: the token may
+// have only the 'audit' role, and the gateway may be older or its vault unavailable.
+func invitationOf(ctx context.Context, s *cmdutil.Env, o *client.Operator, wearer string) *foundInvitation {
+	found, err := findInvitations(ctx, o, gatewayv1.FindInvitationsRequest_builder{Wearer: wearer})
+	if code := status.Code(err); code != codes.OK && code != codes.PermissionDenied && code != codes.Unimplemented {
+		fmt.Fprintf(s.Stderr, "The wearer's invitation cannot be shown: %v\n", invitecmd.CallError(err))
+	}
+	if len(found.Invitations) == 0 {
+		return nil
+	}
+	return &found.Invitations[0]
+}
+
 func printFound(s *cmdutil.Env, r foundReport) error {
 	switch {
 	case r.Wearer == "":
@@ -104,6 +159,9 @@ func printFound(s *cmdutil.Env, r foundReport) error {
 		fmt.Fprintf(s.Stdout, "Wearer %s, who was erased.\n\n", r.Wearer)
 	default:
 		fmt.Fprintf(s.Stdout, "Wearer %s, friends: %d.\n\n", r.Wearer, r.Friends)
+	}
+	if r.Invitation != nil {
+		fmt.Fprintf(s.Stdout, "Joined with invitation %s.\n\n", r.Invitation)
 	}
 	w := tabwriter.NewWriter(s.Stdout, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(w, "pin\tkind\tstate")
