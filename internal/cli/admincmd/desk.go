@@ -16,6 +16,7 @@ import (
 	"pinfold/client"
 	"pinfold/internal/cli/cmdutil"
 	"pinfold/internal/cli/invitecmd"
+	"pinfold/internal/typed"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	logv1 "pinfold/proto/pinfold/log/v1"
 )
@@ -182,7 +183,7 @@ func deskTime(ms int64) string { return time.UnixMilli(ms).Format("2006-01-02 15
 
 type adminTimelineCommand struct {
 	whoFlags
-	Since string `help:"Show only recent history. Give a duration, such as 24h, or a start time, such as 2021-07-23T20:00:00+09:00." env:"-" placeholder:"DURATION|TIME"`
+	Since string `help:"Show only recent history. Give a duration, such as 24h or 2d, or a start, such as 2021-07-23 or 2021-07-23T20:00:00+09:00." env:"-" placeholder:"DURATION|TIME"`
 	Last  int    `help:"Maximum number of entries to show. The newest entry comes first." env:"-" default:"50"`
 }
 
@@ -200,12 +201,9 @@ func (c *adminTimelineCommand) since(now time.Time) (time.Time, error) {
 	if c.Since == "" {
 		return time.Time{}, nil
 	}
-	if d, err := time.ParseDuration(c.Since); err == nil && d > 0 {
-		return now.Add(-d), nil
-	}
-	t, err := time.Parse(time.RFC3339, c.Since)
+	t, err := typed.Since(c.Since, now)
 	if err != nil {
-		return t, fmt.Errorf("--since=%.80q: want a duration such as 24h, or a time such as 2021-07-23T20:00:00+09:00", c.Since)
+		return t, fmt.Errorf("--since=%.80q: want a duration such as 24h or 2d, a date such as 2021-07-23, or a time such as 2021-07-23T20:00:00+09:00", c.Since)
 	}
 	return t, nil
 }

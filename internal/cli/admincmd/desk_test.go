@@ -204,7 +204,7 @@ func TestHelpDesk(t *testing.T) {
 
 	me := d.person()
 	d.meet(me, d.person())
-	for line, want := range map[string]int{"": 3, "--last 1": 1, "--since 1h": 3, "--since 2100-01-01T00:00:00Z": 0} {
+	for line, want := range map[string]int{"": 3, "--last 1": 1, "--since 1h": 3, "--since 2d": 3, "--since 2100-01-01": 0, "--since 2100-01-01T00:00:00Z": 0} {
 		args := append(append(strings.Fields("admin timeline "+me.Wearer.String()+" "+line), flags...), "--output", "json")
 		if events, ok := harness.OneObject(t, harness.MustRun(t, args...))["events"].([]any); !ok || len(events) != want {
 			t.Errorf("%q: got %v, want %d events", line, events, want)
