@@ -1,0 +1,79 @@
+//go:build long
+
+package perf
+
+import (
+	"bufio"
+	"encoding/json"
+	"flag"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"syscall"
+	"testing"
+	"time"
+
+	"pinfold/internal/cli/servecmd"
+	"pinfold/internal/harness"
+)
+
+var inviteRows = flag.Int("invite-rows", 20_000, "rows of the attendee list in TestInvite")
+
+// TestInvite prints the time and peak memory of "pinfold admin invite", for a first import and for the same list again.
+func TestInvite(t *testing.T) {
+	binary, dir := harness.BuildBinary(t), t.TempDir()
+	list := filepath.Join(dir, "attendees.csv")
+	writeAttendees(t, list, *inviteRows)
+
+	// A child's peak memory starts at its parent's, so the server must be a process of its own.
+	address, data := harness.FreeAddress(t), filepath.Join(dir, "data")
+	server := harness.NewProcess(t, binary, "up", "--data", data, "--listen", address, "--http=", "--admin=", "--public-url", "https://pins.example.org",
+		"--tap-listen", "127.0.0.1:0", "--rewards-listen", "127.0.0.1:0", "--steps-listen", "127.0.0.1:0", "--output", "json")
+	var at servecmd.Addresses
+	if err := json.NewDecoder(server.Start(t)).Decode(&at); err != nil {
+		t.Fatal(err)
+	}
+	defer server.Stop(t)
+
+	for _, run := range []struct {
+		name    string
+		wantNew int
+	}{{"first import", *inviteRows}, {"same list again", 0}} {
+		command := exec.CommandContext(t.Context(), binary, "admin", "invite", list, "--out", filepath.Join(dir, "invitations"),
+			"--gateway", address, "--token", at.Token, "--output", "json")
+		began := time.Now()
+		out, err := command.Output()
+		took := time.Since(began)
+		var report struct{ New, Existing int }
+		if err != nil || json.Unmarshal(out, &report) != nil || report.New != run.wantNew || report.New+report.Existing != *inviteRows {
+			t.Fatalf("%s: %v: %.1000s", run.name, err, out)
+		}
+		usage, ok := command.ProcessState.SysUsage().(*syscall.Rusage)
+		if !ok {
+			t.Fatal("the system reports no resource usage")
+		}
+		t.Logf("%d rows, %s: %.1f s, %.1f s of CPU, peak memory %d MiB; the server's peak is %.0f MiB", *inviteRows, run.name, took.Seconds(),
+			(command.ProcessState.UserTime() + command.ProcessState.SystemTime()).Seconds(), usage.Maxrss>>10, harness.ProcessMemory(t, server, "VmHWM")/(1<<20))
+	}
+}
+
+// writeAttendees writes a synthetic pretix export, with three tickets in each order.
+func writeAttendees(t *testing.T, path string, rows int) {
+	t.Helper()
+	f, err := os.Create(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer f.Close()
+	w := bufio.NewWriter(f)
+	fmt.Fprintln(w, "Event slug,Order code,Position ID,Status,Email,Order date,Product,Price,Attendee name,Attendee email,Company,Ticket secret")
+	names := []string{"José Díaz", "山田 太郎", "Zoë O'Neill", "Maria Silva", "علی رضا"}
+	for i := range rows {
+		fmt.Fprintf(w, "fair,K%05X,%d,paid,buyer%d@example.org,2026-11-01,Conference ticket,120.00,%s %d,attendee%d@example.org,Company %d GmbH,%032x\n",
+			i/3, i%3+1, i/3, names[i%len(names)], i, i, i%500, i)
+	}
+	if err := w.Flush(); err != nil {
+		t.Fatal(err)
+	}
+}
