@@ -22,12 +22,14 @@ import (
 // inviter is an operator at the board's invitation panel.
 type inviter struct {
 	visitor
+	t         *testing.T
 	downloads string
 }
 
-func newInviter(v visitor) inviter {
-	v.Helper()
-	i := inviter{v, v.TempDir()}
+func newInviter(ctx context.Context, t *testing.T) inviter {
+	t.Helper()
+	v := visitor{&window{TB: t, ctx: startBrowser(ctx, t)}}
+	i := inviter{v, t, t.TempDir()}
 	if _, err := chromedp.CallBrowser(v.ctx, browser.SetDownloadBehavior, browser.SetDownloadBehaviorParams{Behavior: "allow", DownloadPath: i.downloads}); err != nil {
 		v.Fatal(err)
 	}
@@ -44,7 +46,7 @@ func (i inviter) use(selector string) {
 func (i inviter) upload(content string) {
 	i.Helper()
 	i.until(usable("#attendees:enabled", "true"))
-	if err := chromedp.Do(i.ctx, chromedp.SetUploadFiles("#attendees", []string{attendeeFile(i, content)})); err != nil {
+	if err := chromedp.Do(i.ctx, chromedp.SetUploadFiles("#attendees", []string{attendeeFile(i.t, content)})); err != nil {
 		i.Fatal(err)
 	}
 }
@@ -65,15 +67,15 @@ func (i inviter) download(button, name string) string {
 	i.Helper()
 	i.use(button)
 	path := filepath.Join(i.downloads, name)
-	harness.Await(i.TB, name, func() bool {
+	harness.Await(i.t, name, func() bool {
 		info, err := os.Stat(path)
 		return err == nil && info.Size() > 0
 	})
 	defer os.Remove(path)
-	return harness.ReadText(i.TB, path)
+	return harness.ReadText(i.t, path)
 }
 
-func attendeeFile(t testing.TB, content string) string {
+func attendeeFile(t *testing.T, content string) string {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "attendees.csv")
 	if err := os.WriteFile(path, []byte(content), 0o600); err != nil {
@@ -114,8 +116,8 @@ func TestBoardInvites(t *testing.T) {
 	defer cancel()
 	at := harness.FreeAddress(t)
 	w := harness.StartUp(t, t.TempDir(), func(c *servecmd.UpCommand) { c.HTTP, c.PublicURL = at, "https://pins.example.org" })
-	w.Admin(t, "invite", attendeeFile(t, guests(3, "")), "--out", filepath.Join(t.TempDir(), "out"))
-	i := newInviter(visitor{&window{TB: t, ctx: startBrowser(ctx, t)}})
+	harness.MustRun(t, "admin", "invite", attendeeFile(t, guests(3, "")), "--out", filepath.Join(t.TempDir(), "out"), "--gateway", w.At.Gateway, "--token", w.At.Token)
+	i := newInviter(ctx, t)
 	signIn := func() {
 		t.Helper()
 		if err := chromedp.Do(i.ctx, chromedp.Navigate("about:blank"), chromedp.Navigate("http://"+at+"/board?lang=en#token="+w.OperatorToken(t, "register"))); err != nil {
@@ -160,7 +162,7 @@ func TestBoardInvites(t *testing.T) {
 	}
 	for k, row := range rows[1:] {
 		name, link, organisation := row[0], row[2], row[3]
-		found, err := gatewayv1.NewAccountServiceClient(w.Conn).InspectCode(ctx, gatewayv1.InspectCodeRequest_builder{Code: link}.Build())
+		found, err := gatewayv1.NewAccountServiceClient(w.GRPC).InspectCode(ctx, gatewayv1.InspectCodeRequest_builder{Code: link}.Build())
 		if err != nil || found.GetInvitedName() != name || name != fmt.Sprint("Zoë Guest ", k+3) || organisation != "Harbour Trust" ||
 			!strings.HasPrefix(link, "https://pins.example.org/#pin=") {
 			t.Fatalf("row %q: the gateway reports %v, %v", row, found, err)
