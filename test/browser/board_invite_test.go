@@ -107,9 +107,11 @@ const (
 		};
 		return true;
 	})()`
+	// spoilToken makes the gateway refuse the operator's token, as it does once the token has expired.
+	spoilToken = `(real => !!(window.fetch = (url, options) => real(url, { ...options, headers: { ...options.headers, Authorization: "Bearer x" } })))(fetch)`
 )
 
-// TestBoardInvites uploads a later export of a list that the command imported, and loses responses and the page on the way.
+// TestBoardInvites uploads a later export of a list that the command imported, and loses responses, the page and the token on the way.
 func TestBoardInvites(t *testing.T) {
 	t.Parallel()
 	ctx, cancel := context.WithTimeout(t.Context(), 4*harness.Timeout)
@@ -152,6 +154,10 @@ func TestBoardInvites(t *testing.T) {
 	signIn()
 	i.sees("interrupted after 200 of 407")
 	i.picture("invite-interrupted")
+	evaluate[bool](i.window, spoilToken)
+	i.use("#resume")
+	i.until(`document.querySelector("#problem").textContent`)
+	signIn()
 	i.use("#resume")
 	i.sees("Invitations created: 407")
 	i.picture("invite-files")

@@ -50,7 +50,7 @@ export function invitePanel({ token, may }) {
 
 	/** Shows a saved import, or else the first step. */
 	const begin = () => busy(words.loading, async () => {
-		show(make("menu", {}, button(words.retry, begin)));
+		show(make("menu", { className: "retry" }, button(words.retry, begin)));
 		event = await gateway.event();
 		const saved = await Import.saved(event);
 		if (saved) showImport(saved);
@@ -89,7 +89,7 @@ export function invitePanel({ token, may }) {
 		try {
 			const list = await gateway.read(file, overrides), found = await gateway.compare(list, progress), { newcomers } = found;
 			const confirm = newcomers.length > 0 && button(words.create(number(newcomers.length)), () => create(newcomers), { id: "create", className: "act" });
-			show(heading, choices(list), comparison(list, found), addressWarning(), make("menu", {}, confirm, cancel));
+			show(heading, addressWarning(), choices(list), comparison(list, found), make("menu", { className: "decision" }, confirm, cancel));
 		} catch (error) {
 			// The previous comparison must go in any case, because it is for other columns.
 			const unreadable = error instanceof Refused && error.code === "invalid_argument";
@@ -142,10 +142,10 @@ export function invitePanel({ token, may }) {
 		show(make("h3", {}, complete ? words.created(number(valid.length)) : words.interrupted(number(valid.length), number(total))),
 			complete && valid.length < total && paragraph(words.takenMeanwhile(number(total - valid.length))),
 			!complete && make("menu", {}, button(words.resume, () => busy(words.creating, () => upload(job)), { id: "resume", className: "act" })),
-			...valid.length ? [paragraph(words.aboutFiles), addressWarning(), make("label", {}, words.slipLanguage, language), make("menu", {},
+			...valid.length ? [paragraph(complete ? words.aboutFiles : words.partialFiles), addressWarning(), make("label", {}, words.slipLanguage, language), make("menu", {},
 				download("get-csv", words.csv, () => "csv"),
 				download("get-a4", words.slips("A4"), () => `slips?paper=a4&language=${language.value}`),
-				download("get-letter", words.slips("Letter"), () => `slips?paper=letter&language=${language.value}`)), kept] : [],
+				download("get-letter", words.slips("Letter"), () => `slips?paper=letter&language=${language.value}`)), complete && kept] : [],
 			make("menu", {}, finish));
 	}
 

@@ -31,6 +31,7 @@ export const en = {
 
 	safeToReload: "If this is interrupted, open Invitations again in this browser to continue. No link will be lost.",
 	/** @type {Phrase} */ interrupted: (done, total) => `An import was interrupted after ${done} of ${total} invitations`,
+	partialFiles: "If the import cannot continue, download the invitations that were created so far.",
 	resume: "Continue the import", discard: "Discard the import",
 	/** @type {Phrase} */ created: n => `Invitations created: ${n}`,
 	/** @type {Phrase} */ takenMeanwhile: n => `Invited by another import or revoked in the meantime, and not in these files: ${n}`,
@@ -76,6 +77,7 @@ export const ja = {
 
 	safeToReload: "中断した場合は、このブラウザーで「招待」を開き直すと再開できます。リンクは失われません。",
 	interrupted: (done, total) => `インポートが${total}件中${done}件で中断しました`,
+	partialFiles: "再開できない場合は、ここまでに作成された招待をダウンロードしてください。",
 	resume: "インポートを再開", discard: "インポートを破棄",
 	created: n => `招待を${n}件作成しました`,
 	takenMeanwhile: n => `${n}件は別のインポートで招待されたか取り消されたため、ファイルに含まれません。`,
@@ -121,6 +123,7 @@ export const fr = {
 
 	safeToReload: "En cas d’interruption, rouvrez Invitations dans ce navigateur pour continuer. Aucun lien ne sera perdu.",
 	interrupted: (done, total) => `Import interrompu. Invitations créées : ${done} sur ${total}`,
+	partialFiles: "Si l’import ne peut pas reprendre, téléchargez les invitations déjà créées.",
 	resume: "Reprendre l’import", discard: "Abandonner l’import",
 	created: n => `Invitations créées : ${n}`,
 	takenMeanwhile: n => `Créées par un autre import ou révoquées entre-temps, et absentes de ces fichiers : ${n}`,
