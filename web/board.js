@@ -17,7 +17,7 @@ import * as languages from "./words/board.js";
 
 const words = inLanguage(languages);
 const find = (/** @type {string} */ selector) => /** @type {HTMLElement} */ (document.querySelector(selector));
-const clock = new Intl.DateTimeFormat(lang, { timeStyle: "short" }), dateTime = new Intl.DateTimeFormat(lang, { dateStyle: "medium", timeStyle: "short" });
+const clock = new Intl.DateTimeFormat(lang, { timeStyle: "short" });
 /** How often the gateway is asked how the Games are doing, and for how long it may think, in ms. */
 const every = 2_000, patience = 5_000;
 /** Each so many times, the person who is looked at is looked up anew. */
@@ -54,7 +54,7 @@ async function serve({ token, name, roles, ends }) {
 	for (let n = 1, ahead = 0, silent = 0; !signal.aborted; n++) {
 		const left = ends - Date.now() - ahead;
 		if (left <= 0) end.abort(words.ended(name));
-		until.textContent = words.until((left < 12 * 3_600_000 ? clock : dateTime).format(ends - ahead));
+		until.textContent = words.until(clock.format(ends - ahead));
 		until.className = left < 600_000 ? "bad" : "";
 		if (left > 0 && !state.element.hidden && !document.hidden) {
 			try {
