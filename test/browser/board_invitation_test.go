@@ -125,6 +125,12 @@ func TestBoardInvitations(t *testing.T) {
 	zoe.press("views.friends")
 	zoe.sees("unnamed")
 
+	t.Log("Switching to another invitation first shows whose it is")
+	other.follow(e.invite(gatewayv1.Attendee_builder{Name: "Ben Okafor"})[0])
+	other.confirm("switchAccount")
+	other.visitor.sees("Welcome, Ben Okafor")
+	other.sees("deskFinds")
+
 	t.Log("The desk finds her by support id and by name, and recovers her account")
 	desk.fills("#who", zoe.supportID())
 	desk.reads("Friends: 1", "zoe@acme.example", "T-100")
