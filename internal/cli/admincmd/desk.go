@@ -36,7 +36,7 @@ func (f whoFlags) Validate() error {
 }
 
 func isWearerOrPin(text string) bool {
-	_, wearerErr := client.ParseWearerID(text)
+	_, wearerErr := cmdutil.ParseWearerID(text)
 	_, pinErr := client.ParseSupportID(text)
 	return wearerErr == nil || pinErr == nil
 }
