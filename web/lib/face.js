@@ -203,7 +203,8 @@ class BackgroundElement extends Round {
 		const id = this.getAttribute("sport") ?? "", name = this.getAttribute("name") || collectible(id)?.en;
 		const image = pictureOf(id, this.pictureLoaded), locked = this.hasAttribute("locked");
 		drawBackground(frame, id, name, image);
-		if (!image && !frame.art.sports.has(id)) write(initial(collectibleName(id, name)), locked ? 420 : 500, 340, 560);
+		if (image) frame.arc(480, 480, 480, 24, ink(0x9AA5AD)); // outlines a picture that has the page's colour
+		else if (!frame.art.sports.has(id)) write(initial(collectibleName(id, name)), locked ? 420 : 500, 340, 560);
 		if (!locked) return;
 		frame.disc(480, 480, 480, ink(0x101C30, 130));
 		for (const [wider, colour] of /** @type {[number, import("./art.js").Ink][]} */ ([[36, ink(0x101C30)], [0, ink(0xFFFFFF)]])) {
