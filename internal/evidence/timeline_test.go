@@ -121,7 +121,7 @@ func TestTimeline(t *testing.T) {
 			if want := strings.ReplaceAll(tt.want, "PEER", other.ID().String()); !strings.Contains(got[0].Text, want) {
 				t.Errorf("got %q, want %q", got[0].Text, want)
 			}
-			if last := got[len(got)-1]; last.Text != "The pin was registered for the Games." || last.Pin != me.ID() {
+			if last := got[len(got)-1]; last.Text != "The pin was registered for the event." || last.Pin != me.ID() {
 				t.Errorf("it ends with %+v, want the registration of the pin", last)
 			}
 		})

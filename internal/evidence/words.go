@@ -93,7 +93,7 @@ func RefusalInWords(r fact.Refusal) string {
 	case fact.RefusedRetiredPin:
 		return "One of the pins is retired, or its wearer was erased. Tap again with the current pins."
 	case fact.RefusedClosed:
-		return "The tap arrived before the Games opened or too long after they closed. If they have not opened yet, tap again once they do."
+		return "The tap arrived before the event opened or too long after it closed. If it has not opened yet, tap again once it does."
 	case fact.RefusedSameWearer:
 		return "Both pins are paired with the same wearer. If one is somebody else's, it was paired in the wrong app: that person needs a new pin."
 	case fact.RefusedBlocked:
@@ -164,7 +164,7 @@ func (l *line) tellPin(ev *Event) {
 	ev.Kind = AboutPin
 	switch f := l.Fact.(type) {
 	case fact.PinRegistered:
-		ev.Pin, ev.Order, ev.Text = f.Key.PinID(), f.Order, "The pin was registered for the Games."
+		ev.Pin, ev.Order, ev.Text = f.Key.PinID(), f.Order, "The pin was registered for the event."
 	case fact.PinPaired:
 		ev.Pin, ev.Order, ev.Text = f.Proof.Pin, f.Order, "The pin was permanently paired with the wearer."
 	case fact.PinRetired:
