@@ -42,6 +42,7 @@ var floors = map[string]int{
 	"internal/card":        1,
 	"internal/certs":       1,
 	"internal/destination": 1,
+	"internal/doctest":     1,
 	"internal/eventlog":    1,
 	"internal/evidence":    1,
 	"internal/fact":        1,

@@ -3,7 +3,6 @@
 package docs_test
 
 import (
-	"bufio"
 	"bytes"
 	"context"
 	"encoding/json"
@@ -18,11 +17,9 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"syscall"
 	"testing"
-	"time"
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials/insecure"
@@ -33,116 +30,17 @@ import (
 	"google.golang.org/protobuf/reflect/protoregistry"
 	"google.golang.org/protobuf/types/dynamicpb"
 
+	"pinfold/internal/doctest"
 	"pinfold/internal/eventlog/logtest"
 	"pinfold/internal/serve/porttest"
 	_ "pinfold/proto/pinfold/gateway/v1" // its calls
 )
 
-// A document's commands stand in blocks marked `sh`, one command a line. A block marked `text` right behind one is what its
-// last command prints, where `...` stands for anything: a line of its own for any number of lines. A command ends with 0, or
-// as a comment behind it says: `# exit code 4`. One that ends with & is a program that goes on; what it prints is waited for.
-
-// block is a fenced block of a document.
-type block struct {
-	line int // of its first line
-	mark string
-	text string
-}
-
-// blocks returns the fenced blocks of a document.
-func blocks(t *testing.T, document string) (all []block) {
-	t.Helper()
-	var open *block
-	for i, line := range strings.Split(document, "\n") {
-		mark, fence := strings.CutPrefix(line, "```")
-		switch {
-		case fence && open == nil:
-			open = &block{line: i + 2, mark: mark}
-		case fence:
-			all, open = append(all, *open), nil
-		case open != nil:
-			open.text += line + "\n"
-		}
-	}
-	if open != nil {
-		t.Fatalf("line %d: a block that does not end", open.line)
-	}
-	return all
-}
-
-// step is one command of a document.
-type step struct {
-	line    int
-	command string
-	prints  string // pattern of what it prints; "" = not said
-	code    int
-	pins    bool // pins run in its block
-}
-
-var exitCodeComment = regexp.MustCompile(`# .*\bexit code (\d+)\b`)
-
-// program says that the command goes on while others run.
-func (s *step) program() bool {
-	command, _, _ := strings.Cut(s.command, " #")
-	return strings.HasSuffix(strings.TrimSpace(command), "&")
-}
-
 // runsPins finds commands that need the firmware built.
 var runsPins = regexp.MustCompile(`(?m)^pinfold (pin|bridge) `)
 
-// stepsOf returns the commands of a document.
-func stepsOf(t *testing.T, document string) (all []step) {
-	t.Helper()
-	of := -1 // how many steps there were where a text says what the last one prints
-	for _, b := range blocks(t, document) {
-		switch b.mark {
-		case "sh":
-			line := b.line
-			for command := range strings.Lines(strings.ReplaceAll(b.text, "\\\n", "\\\x00")) {
-				s := step{line: line, command: strings.TrimSpace(strings.ReplaceAll(command, "\x00", "\n")), pins: runsPins.MatchString(b.text)}
-				line += 1 + strings.Count(command, "\x00")
-				if s.command == "" || strings.HasPrefix(s.command, "#") {
-					continue
-				}
-				if code := exitCodeComment.FindStringSubmatch(s.command); code != nil {
-					s.code, _ = strconv.Atoi(code[1])
-				}
-				all = append(all, s)
-			}
-			of = len(all)
-		case "text":
-			if of > 0 && of == len(all) {
-				all[of-1].prints = b.text
-			}
-			of = -1
-		default:
-			of = -1
-		}
-	}
-	return all
-}
-
-var (
-	anyLines = regexp.MustCompile(`(?m)^\\\.\\\.\\\.\n?`)
-	gap      = regexp.MustCompile(` {2,}`)
-)
-
-// agrees says whether a command printed what the document says; of a program, whether it has begun to.
-func (s *step) agrees(got string) bool {
-	if s.prints == "" {
-		return true
-	}
-	pattern := anyLines.ReplaceAllString(regexp.QuoteMeta(strings.TrimSpace(s.prints)), `(?s:.*)`)
-	pattern = strings.ReplaceAll(pattern, `\.\.\.`, `.*`)
-	pattern = gap.ReplaceAllString(pattern, ` +`) // columns are as wide as what stands in them
-	if !s.program() {
-		pattern += `\s*\z`
-	}
-	return regexp.MustCompile(`\A\s*` + pattern).MatchString(got)
-}
-
 // ports are those that documents name. A run of one has its own in their place, so that it is alone on the machine.
-var ports = []string{"4222", "7400", "7401", "7402", "7403", "7480", "7490", "7491", "7492", "7493"}
+var ports = []string{"4222", "7400", "7401", "7402", "7403", "7480", "7490", "7491", "7492", "7493", "8080"}
 
 // Variables that tell the stand-in of pinfold what it stands for.
 const (
@@ -195,7 +93,7 @@ func pinfold(args []string) error {
 func here(text string) string {
 	for pair := range strings.SplitSeq(os.Getenv(portsVariable), ",") {
 		documented, own, _ := strings.Cut(pair, "=")
-		text = strings.ReplaceAll(text, "127.0.0.1:"+documented, "127.0.0.1:"+own)
+		text = strings.NewReplacer("127.0.0.1:"+documented, "127.0.0.1:"+own, "localhost:"+documented, "localhost:"+own).Replace(text)
 	}
 	return text
 }
@@ -212,17 +110,17 @@ func TestDocuments(t *testing.T) {
 	for _, path := range documents(t) {
 		t.Run(filepath.Base(path), func(t *testing.T) {
 			t.Parallel()
-			run := newReader(t, binary)
-			for _, s := range stepsOf(t, readText(t, path)) {
-				if s.checkout() {
-					s.standsInCheckout(t)
+			shell := newShell(t, binary)
+			for _, s := range doctest.Steps(t, readText(t, path)) {
+				if needsCheckout(s) {
+					standsInCheckout(t, s)
 					continue
 				}
-				if s.pins && !withFirmware {
+				if runsPins.MatchString(s.Block.Text) && !withFirmware {
 					continue
 				}
-				if err := run.do(s); err != nil {
-					t.Fatalf("%s:%d: %s\n%v", path, s.line, s.command, err)
+				if _, err := shell.Run(s); err != nil {
+					t.Fatalf("%s:%d: %s\n%v", path, s.Line, s.Command, err)
 				}
 			}
 		})
@@ -232,21 +130,21 @@ func TestDocuments(t *testing.T) {
 // installCommand is how getting-started.md installs pinfold.
 const installCommand = "go install ./cmd/pinfold"
 
-// checkout says that the command is one of who works on the project: it wants the whole repository, and some take hours.
-func (s *step) checkout() bool {
-	return strings.HasPrefix(s.command, "make ") || strings.HasPrefix(s.command, "go ")
+// needsCheckout says that the command is one of who works on the project: it wants the whole repository, and some take hours.
+func needsCheckout(s doctest.Step) bool {
+	return strings.HasPrefix(s.Command, "make ") || strings.HasPrefix(s.Command, "go ")
 }
 
 // standsInCheckout checks that a command that this test does not run is run by .ci/run or before a release, or names tests
 // and benchmarks that there are.
-func (s *step) standsInCheckout(t *testing.T) {
+func standsInCheckout(t *testing.T, s doctest.Step) {
 	t.Helper()
-	command, _, _ := strings.Cut(s.command, " #")
+	command, _, _ := strings.Cut(s.Command, " #")
 	command = strings.TrimSpace(command)
 	scripts := readText(t, "../.ci/run") + readText(t, "../Makefile") + readText(t, "../firmware/Makefile") + readText(t, "../firmware/art.mk")
 	if strings.HasPrefix(command, "go test ") {
 		if err := tests(command); err != nil {
-			t.Errorf("line %d: %s: %v", s.line, command, err)
+			t.Errorf("line %d: %s: %v", s.Line, command, err)
 		}
 		return
 	}
@@ -261,7 +159,7 @@ func (s *step) standsInCheckout(t *testing.T) {
 		}
 	}
 	if !run {
-		t.Errorf("line %d: %s: nothing runs it", s.line, command)
+		t.Errorf("line %d: %s: nothing runs it", s.Line, command)
 	}
 }
 
@@ -306,10 +204,10 @@ func TestNothingElse(t *testing.T) {
 	command := regexp.MustCompile(`^(?:\$ )?(?:\w+=\S+ )*(?:pinfold|make|go|grpcurl|curl|nats|docker)(?: |$)`)
 	for _, path := range documents(t) {
 		text := readText(t, path)
-		for _, b := range blocks(t, text) {
-			for line := range strings.Lines(b.text) {
-				if b.mark != "sh" && b.mark != "text" && command.MatchString(strings.TrimSpace(line)) {
-					t.Errorf("%s:%d: %q is not run: mark the block sh", path, b.line, line)
+		for _, b := range doctest.Blocks(t, text) {
+			for line := range strings.Lines(b.Text) {
+				if b.Mark != "sh" && b.Mark != "text" && command.MatchString(strings.TrimSpace(line)) {
+					t.Errorf("%s:%d: %q is not run: mark the block sh", path, b.Line, line)
 				}
 			}
 		}
@@ -352,21 +250,10 @@ func readText(t *testing.T, path string) string {
 	return string(b)
 }
 
-// reader is somebody with a shell who does what a document says.
-type reader struct {
-	t     *testing.T
-	shell *exec.Cmd
-	input *os.File
-	codes *bufio.Reader // of the commands, a line each
-	dir   string        // what the commands printed
-	ports *strings.Replacer
-	count int
-}
-
-func newReader(t *testing.T, binary string) *reader {
+// newShell returns a shell in which pinfold, grpcurl and curl are the stand-ins, with ports of its own.
+func newShell(t *testing.T, binary string) *doctest.Shell {
 	t.Helper()
-	r := &reader{t: t, dir: t.TempDir()}
-	programs, folder := t.TempDir(), t.TempDir()
+	programs := t.TempDir()
 	own, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
@@ -382,76 +269,10 @@ func newReader(t *testing.T, binary string) *reader {
 		if p == "4222" {
 			_, free, _ = net.SplitHostPort(strings.TrimPrefix(logtest.Start(t).URL(), "nats://"))
 		}
-		pairs, back = append(pairs, p+"="+free), append(back, "127.0.0.1:"+free, "127.0.0.1:"+p)
+		pairs, back = append(pairs, p+"="+free), append(back, "127.0.0.1:"+free, "127.0.0.1:"+p, "localhost:"+free, "localhost:"+p)
 	}
-	r.ports = strings.NewReplacer(back...)
-
-	r.shell = exec.Command("bash", "--norc")
-	r.shell.Dir = folder
-	r.shell.Env = append(os.Environ(), "PATH="+programs+":"+os.Getenv("PATH"), portsVariable+"="+strings.Join(pairs, ","), binaryVariable+"="+binary)
-	r.shell.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
-	input, codes := pipe(t), pipe(t)
-	r.shell.Stdin, r.shell.Stderr, r.shell.ExtraFiles = input[0], os.Stderr, []*os.File{codes[1]}
-	if err := r.shell.Start(); err != nil {
-		t.Fatal(err)
-	}
-	_, _ = input[0].Close(), codes[1].Close()
-	r.input, r.codes = input[1], bufio.NewReader(codes[0])
-	t.Cleanup(r.leave)
-	return r
-}
-
-// leave ends what still runs, and waits for it.
-func (r *reader) leave() {
-	_ = r.input.Close()
-	_ = syscall.Kill(-r.shell.Process.Pid, syscall.SIGTERM)
-	_, _ = r.codes.ReadString(0) // until all that have the other end are gone
-	_ = r.shell.Wait()
-}
-
-func pipe(t *testing.T) [2]*os.File {
-	t.Helper()
-	in, out, err := os.Pipe()
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _, _ = in.Close(), out.Close() })
-	return [2]*os.File{in, out}
-}
-
-// patience is for ever here.
-const patience = time.Minute
-
-// do does one step, and returns what did not come as the document says.
-func (r *reader) do(s step) error {
-	r.count++
-	out := filepath.Join(r.dir, strconv.Itoa(r.count))
-	if _, err := fmt.Fprintf(r.input, "exec >%s 2>&1\n%s\necho $? >&3\n", out, s.command); err != nil {
-		return err
-	}
-	code, err := r.codes.ReadString('\n')
-	if err != nil {
-		return fmt.Errorf("the shell ended: %w", err)
-	}
-	got, err := r.printed(out)
-	for end := time.Now().Add(patience); s.program() && err == nil && !s.agrees(got) && time.Now().Before(end); {
-		<-time.After(10 * time.Millisecond)
-		got, err = r.printed(out)
-	}
-	switch {
-	case err != nil:
-		return err
-	case strings.TrimSpace(code) != strconv.Itoa(s.code):
-		return fmt.Errorf("it ended with %s, not %d, and printed:\n%s", strings.TrimSpace(code), s.code, got)
-	case !s.agrees(got):
-		return fmt.Errorf("it printed:\n%s\nand not, as is said:\n%s", got, s.prints)
-	}
-	return nil
-}
-
-func (r *reader) printed(path string) (string, error) {
-	b, err := os.ReadFile(path)
-	return r.ports.Replace(string(b)), err
+	return doctest.NewShell(t, strings.NewReplacer(back...),
+		"PATH="+programs+":"+os.Getenv("PATH"), portsVariable+"="+strings.Join(pairs, ","), binaryVariable+"="+binary)
 }
 
 // grpcurl makes one call, as `grpcurl -plaintext [-H HEADER] -d JSON ADDRESS SERVICE/METHOD` does. It is itself no part of this.
