@@ -6,6 +6,8 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
+	"strings"
+	"unicode"
 )
 
 // builder collects the rows of one table into a List.
@@ -30,6 +32,9 @@ func (b *builder) skip(line int, reason string) { b.skipped = append(b.skipped, 
 
 var totalRow = regexp.MustCompile(`(?i)^((grand |sub)?totals?|sum|summe|gesamt|合計)[\s:\d]*$`)
 
+// isWritten reports whether a character can make a name. A row of dashes or asterisks is a divider.
+func isWritten(r rune) bool { return unicode.In(r, unicode.Letter, unicode.Number, unicode.So) }
+
 // add reads one row.
 func (b *builder) add(line int, cells []string) error {
 	r := row{b.layout, cells}
@@ -40,7 +45,7 @@ func (b *builder) add(line int, cells []string) error {
 	case email == "" && slices.ContainsFunc([]string{name, order, id, clean(cells[0])}, totalRow.MatchString):
 		b.skip(line, "a row of totals")
 		return nil
-	case name == "" && email == "" && (order == "" || id == ""): // a ticket sold at a box office has only its numbers
+	case !strings.ContainsFunc(name, isWritten) && email == "" && (order == "" || id == ""): // a ticket sold at a box office has only its numbers
 		b.skip(line, "no name or email address")
 		return nil
 	case r.value(addOn) != "":

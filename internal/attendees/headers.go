@@ -11,6 +11,7 @@ type owner int
 const (
 	attendee owner = iota
 	unspecified
+	doubtful // next to "Name", a column "Guest" may be about a companion
 	buyer
 )
 
@@ -22,13 +23,13 @@ type meaning struct {
 // knownHeaders are the headers of pretix, Eventbrite and Luma, and those that people type in English, German, French and Japanese.
 // headerKey decides which differences matter. A header that is not here is never read, unless an override names it.
 var knownHeaders = indexHeaders(map[meaning]string{
-	{Name, attendee}: "Attendee name|Attendee full name|Attendee|Participant|Participant name|Guest|Guest name|Ticket holder|" +
-		"Name Teilnehmer*in|Name Teilnehmer|Name des Teilnehmers|Teilnehmername|Teilnehmer|Teilnehmer*in|Nom du participant|参加者名|参加者氏名|参加者",
+	{Name, attendee}: "Attendee name|Attendee full name|Participant name|Ticket holder|" +
+		"Name Teilnehmer*in|Name Teilnehmer|Name des Teilnehmers|Teilnehmername|Nom du participant|参加者名|参加者氏名",
 	{FirstName, attendee}: "Attendee first name|Attendee name: Given name|Attendee name: First name|Name Teilnehmer*in: Vorname|" +
 		"Vorname Teilnehmer*in|Prénom du participant",
 	{LastName, attendee}: "Attendee last name|Attendee surname|Attendee name: Family name|Name Teilnehmer*in: Nachname|" +
 		"Nachname Teilnehmer*in|Nom de famille du participant",
-	{Email, attendee}: "Attendee email|Attendee email address|Participant email|Guest email|E-Mail Teilnehmer*in|E-Mail Teilnehmer|" +
+	{Email, attendee}: "Attendee email|Attendee email address|Participant email|E-Mail Teilnehmer*in|E-Mail Teilnehmer|" +
 		"E-Mail des Teilnehmers|Teilnehmer-E-Mail|E-mail du participant|参加者のメールアドレス|参加者メールアドレス",
 
 	{Name, unspecified}: "Name|Names|Full name|Your name|Display name|Vollständiger Name|Vor- und Nachname|Nom|Nom complet|Nom et prénom|" +
@@ -39,6 +40,9 @@ var knownHeaders = indexHeaders(map[meaning]string{
 		"Adresse courriel|Adresse électronique|メール|メールアドレス|Eメール|Eメールアドレス|電子メール",
 	{Organisation, unspecified}: "Organisation|Organization|Organisation name|Organization name|Org|Company|Company name|Affiliation|Institution|" +
 		"Employer|Firma|Unternehmen|Société|Entreprise|Organisme|会社|会社名|所属|ご所属|組織|組織名|団体名|企業名",
+
+	{Name, doubtful}:  "Attendee|Participant|Guest|Guest name|Teilnehmer|Teilnehmer*in|Invité|参加者",
+	{Email, doubtful}: "Guest email",
 
 	{Name, buyer}:      "Buyer|Buyer name|Purchaser name|Invoice address name|Rechnungsadresse: Name|Nom de l'acheteur|購入者名",
 	{FirstName, buyer}: "Buyer first name|Purchaser first name|Prénom de l'acheteur",

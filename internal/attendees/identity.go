@@ -16,6 +16,7 @@ func identity(kind string, values ...string) string {
 }
 
 var (
+	grouped     = regexp.MustCompile(`^[1-9]\d{0,2}([ .,'’]\d{3})+$`)
 	wholeNumber = regexp.MustCompile(`^(\d+)(?:[.,]0+)?$`)
 	scientific  = regexp.MustCompile(`^(\d)[.,](\d+)[eE]\+(\d{1,2})$`)
 )
@@ -23,6 +24,9 @@ var (
 // reference undoes a spreadsheet's formatting of an order number or ticket id. It fails if digits were lost, because different tickets
 // would then look the same.
 func reference(value string) (string, error) {
+	if grouped.MatchString(value) {
+		return headerKey(value), nil
+	}
 	if m := wholeNumber.FindStringSubmatch(value); m != nil {
 		return m[1], nil
 	}

@@ -127,6 +127,12 @@ func TestRead(t *testing.T) {
 		"a repeated ticket": {
 			text: "Ticket ID,Name\nT1,Ana\nT1,Ana\n", want: []string{"Ana|||T1", "3: the same ticket as line 2"},
 		},
+		"companions and dividers": {
+			text: "Guest,Name\nyes,Ana\n,=====\n", want: []string{"Ana|||", "3: no name or email address"},
+		},
+		"formatted numbers": {
+			text: "Order #;Attendee #;Name\n10.000;9 001;Ana\n1,2345E+04;7.0;Ben\n", want: []string{"Ana|||10000-9001", "Ben|||12345-7"},
+		},
 		"only addresses": {text: "ana@example.org\nben@example.org\n", want: []string{"|ana@example.org||", "|ben@example.org||"}},
 		"no header":      {text: "Ana,ana@example.org\nGuest,ben@example.org\n", want: []string{"Ana|ana@example.org||", "Guest|ben@example.org||"}},
 		"overrides by header": {

@@ -41,7 +41,7 @@ func (r row) value(field Field, owners ...owner) string {
 
 // name returns the attendee's name if the row has it, and otherwise the buyer's.
 func (r row) name() string {
-	for _, o := range []owner{attendee, unspecified, buyer} {
+	for _, o := range []owner{attendee, unspecified, doubtful, buyer} {
 		full, first, last := r.value(Name, o), r.value(FirstName, o), r.value(LastName, o)
 		// Next to "Vorname" or "Prénom" alone, "Name" or "Nom" is usually the family name.
 		if !r.layout.has(LastName) && first != "" && !hasWords(full, first) {
