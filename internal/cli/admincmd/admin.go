@@ -1,10 +1,15 @@
 // Package admincmd implements the commands that operators run: admin, status, rules, certs, vault and checkpoint-keys.
 package admincmd
 
+import "pinfold/internal/cli/cmdutil"
+
 // Command is "pinfold admin".
 type Command struct {
+	cmdutil.EventFlag
+
 	Secrets  adminSecretsCommand  `cmd:"" group:"Secrets and operator tokens:" help:"Create the secrets directory that all gateways share, or rotate the keys in that directory."`
 	Token    adminTokenCommand    `cmd:"" group:"Secrets and operator tokens:" help:"Create an operator token. Requires the private key that signs operator tokens (--key)."`
+	DeskLink adminDeskLinkCommand `cmd:"" group:"Secrets and operator tokens:" help:"Create a link that signs a help desk in to the board, with the roles 'support' and 'register'."`
 	Deny     adminDenyCommand     `cmd:"" group:"Secrets and operator tokens:" help:"Revoke an operator token."`
 	Invite   adminInviteCommand   `cmd:"" group:"Pins and wearers:" help:"Invite the attendees of a list, and write their links and printable slips to a directory. Importing again adds only newcomers. Requires the 'register' role."`
 	Reissue  adminReissueCommand  `cmd:"" group:"Pins and wearers:" help:"Print a new link for an invitation. If the attendee has already joined, the link recovers their account. Requires the 'support' role."`
@@ -19,6 +24,7 @@ type Command struct {
 	Rules       adminRulesCommand       `cmd:"" group:"Rules and schedule:" help:"Show or replace the current rules. Showing them requires the 'support', 'audit' or 'direct' role. Replacing them requires the 'direct' role."`
 	CorrectTime adminCorrectTimeCommand `cmd:"" group:"Rules and schedule:" help:"Correct the current time that the log records. Use this command if a server's clock was wrong and the gateway wrote that time to the log. Requires the 'direct' role."`
 	WindDown    adminWindDownCommand    `cmd:"" group:"Rules and schedule:" help:"Close the Games now. Later, run this command with --finish to end all sessions and destroy all contact cards. Requires the 'direct' role."`
+	Report      adminReportCommand      `cmd:"" group:"Reports and lookups:" help:"Create the event report: one self-contained page with charts, and CSV files. Requires the 'audit' or 'direct' role."`
 	Outcomes    adminOutcomesCommand    `cmd:"" group:"Reports and lookups:" help:"Count the uploaded tap records (halves) by outcome, such as matched or expired. Requires an operator token with any role."`
 	Leaderboard adminLeaderboardCommand `cmd:"" group:"Reports and lookups:" help:"Rank wearers by number of friends, or by steps taken on one day. Requires the 'support' or 'audit' role."`
 	Consents    adminConsentsCommand    `cmd:"" group:"Reports and lookups:" help:"Export the list of wearers who agreed to have their names shown on the wall. 'pinfold wall film' reads this list. Requires the 'audit' role."`

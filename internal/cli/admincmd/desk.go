@@ -36,7 +36,7 @@ func (f whoFlags) Validate() error {
 }
 
 func isWearerOrPin(text string) bool {
-	_, wearerErr := client.ParseWearerID(text)
+	_, wearerErr := cmdutil.ParseWearerID(text)
 	_, pinErr := client.ParseSupportID(text)
 	return wearerErr == nil || pinErr == nil
 }
@@ -183,7 +183,7 @@ func deskTime(ms int64) string { return time.UnixMilli(ms).Format("2006-01-02 15
 
 type adminTimelineCommand struct {
 	whoFlags
-	Since string `help:"Show only recent history. Give a duration, such as 24h or 2d, or a start, such as 2021-07-23 or 2021-07-23T20:00:00+09:00." env:"-" placeholder:"DURATION|TIME"`
+	Since string `help:"Show only recent history. Give a duration, such as 2d, or a date or time, such as '2021-07-23 20:00' in this machine's time zone." env:"-" placeholder:"DURATION|TIME"`
 	Last  int    `help:"Maximum number of entries to show. The newest entry comes first." env:"-" default:"50"`
 }
 
@@ -203,7 +203,7 @@ func (c *adminTimelineCommand) since(now time.Time) (time.Time, error) {
 	}
 	t, err := typed.Since(c.Since, now)
 	if err != nil {
-		return t, fmt.Errorf("--since=%.80q: want a duration such as 24h or 2d, a date such as 2021-07-23, or a time such as 2021-07-23T20:00:00+09:00", c.Since)
+		return t, fmt.Errorf("--since=%w", err)
 	}
 	return t, nil
 }

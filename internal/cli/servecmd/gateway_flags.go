@@ -13,6 +13,7 @@ import (
 	"pinfold/internal/fact"
 	"pinfold/internal/limits"
 	"pinfold/internal/serve"
+	"pinfold/internal/typed"
 	gateway "pinfold/services/gateway/server"
 )
 
@@ -26,6 +27,8 @@ type GatewayFlags struct {
 	Tolerance Tolerance         `help:"Maximum time that a pin's clock may be ahead of the gateway's clock." default:"${tolerance}"`
 	PinRate   Rate              `help:"Number of signed statements per second that each pin may send on average." default:"${pin_rate}"`
 	PinBurst  Burst             `help:"Number of signed statements that each pin may send in one burst." default:"${pin_burst}"`
+
+	Branding string `help:"Directory with the event's logo, accent colour and a picture for each collectible. Changes take effect without a restart. See docs/guides/branding.md." placeholder:"DIR"`
 
 	Venue venues `help:"Raise the rate limits for addresses that many phones share, such as a venue's Wi-Fi. Each address gets 100 times the normal limits. Separate addresses or networks with commas, as in 192.0.2.7,198.51.100.0/24." placeholder:"CIDR,..."`
 
@@ -58,9 +61,9 @@ func (d Tolerance) Validate() error {
 	return nil
 }
 
-// UnmarshalText reads a duration as Go writes them.
+// UnmarshalText reads a duration, which may be in days.
 func (d *Tolerance) UnmarshalText(text []byte) error {
-	value, err := time.ParseDuration(string(text))
+	value, err := typed.Duration(string(text))
 	if err != nil {
 		return fmt.Errorf("%.80q: want a duration such as 10m", text)
 	}
@@ -161,7 +164,7 @@ func (f GatewayFlags) config(base serve.Config, store StoreFlags, secrets string
 		Limits: gateway.Limits{
 			Tolerance: time.Duration(f.Tolerance), Rate: float64(f.PinRate), Burst: int(f.PinBurst),
 		},
-		Venues: limits.Venues(f.Venue), Proxies: f.proxies(),
+		Venues: limits.Venues(f.Venue), Proxies: f.proxies(), Branding: f.Branding,
 		Sessions: gateway.Sessions{Secrets: secrets, Withdrawals: filepath.Join(store.Data, "withdrawals"), GuestPins: int(f.GuestPins)},
 		Notary:   gateway.Notary{Tree: store.view("tree"), Keys: store.keys(), Every: fact.Seq(f.CheckpointEvery)},
 	}, nil
