@@ -84,6 +84,7 @@ func (f *Flags) preview(s *cmdutil.Env, g Gateway, list *attendees.List, r *repo
 	if e.url == "" {
 		r.Warnings = append(r.Warnings, fmt.Sprintf("The import would fail: %v", errNoURL))
 	}
+	r.warnIfLocal(e.url)
 	l := &ledger{}
 	if f.Out != "" {
 		if l, err = loadLedger(f.Out, e); err != nil {
@@ -109,6 +110,7 @@ func (f *Flags) apply(s *cmdutil.Env, g Gateway, list *attendees.List, r *report
 	if e.url == "" {
 		return errNoURL
 	}
+	r.warnIfLocal(e.url)
 	lock, err := lockDirectory(s, f.Out)
 	if err != nil {
 		return err

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"pinfold/internal/cli/servecmd"
 	"pinfold/internal/harness"
 )
 
@@ -160,7 +161,12 @@ func TestRefusals(t *testing.T) {
 	if r := other.invite(header+ana, "--dry-run"); r.Compared || r.Attendees != 1 {
 		t.Errorf("a dry run without a gateway: %+v", r)
 	}
-	other.serve(other.Data) // its id is the same as the first event's
+	other.Fixture = harness.StartUp(t, other.Data, func(c *servecmd.UpCommand) { c.PublicURL = "http://localhost:7480" })
+	other.useRoles("register")
+	if printed := harness.MustRun(t, other.inviteArgs(header+ana)...); !strings.Contains(printed, "phones cannot open") {
+		t.Errorf("no warning of a local address in\n%s", printed)
+	}
+	// The two events have the same id.
 	other.out = e.out
 	other.fails(other.inviteArgs(header+ana), "another event")
 	if e.everything() != before {

@@ -5,6 +5,8 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"net"
+	"net/url"
 	"slices"
 	"strings"
 
@@ -54,6 +56,14 @@ func newReport(list *attendees.List, dryRun bool) *report {
 		r.Sample = append(r.Sample, list.Attendees[i].Details)
 	}
 	return r
+}
+
+// warnIfLocal warns of links that work only on the server's own machine.
+func (r *report) warnIfLocal(publicURL string) {
+	if u, err := url.Parse(publicURL); err == nil && (u.Hostname() == "localhost" || net.ParseIP(u.Hostname()).IsLoopback()) {
+		r.Warnings = append(r.Warnings, fmt.Sprintf("The links point to %s, which phones cannot open. Before you mail or print them, "+
+			"restart the server with its real --public-url and run this command again.", publicURL))
+	}
 }
 
 // add records the outcomes of the upload.
