@@ -14,7 +14,11 @@ import (
 type Options struct {
 	Columns Overrides
 	Sheet   string // the sheet of a workbook
+	MaxRows int    // if above 0, reading stops with ErrTooManyRows after this many rows
 }
+
+// ErrTooManyRows reports a list that exceeds Options.MaxRows.
+var ErrTooManyRows = errors.New("the list has too many rows")
 
 // Read reads the list in a CSV, TSV or xlsx file.
 func Read(path string, opts Options) (*List, error) {
@@ -22,7 +26,7 @@ func Read(path string, opts Options) (*List, error) {
 	if err != nil {
 		return nil, err
 	}
-	list, err := read(t, opts.Columns)
+	list, err := read(t, opts)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
@@ -35,7 +39,7 @@ func Parse(data []byte, opts Options) (*List, error) {
 	if err != nil {
 		return nil, err
 	}
-	return read(t, opts.Columns)
+	return read(t, opts)
 }
 
 func (o Options) table() table.Options { return table.Options{Header: o.rateHeader, Sheet: o.Sheet} }
@@ -62,8 +66,8 @@ func (o Options) rateHeader(r table.Row) int {
 
 var errEmpty = errors.New("the list has no attendees")
 
-func read(t *table.Table, overrides Overrides) (*List, error) {
-	b := &builder{}
+func read(t *table.Table, opts Options) (*List, error) {
+	b, overrides := &builder{}, opts.Columns
 	if t.Header.Line != 0 {
 		if err := b.useHeader(t, overrides); err != nil {
 			return nil, err
@@ -72,6 +76,9 @@ func read(t *table.Table, overrides Overrides) (*List, error) {
 	for r, err := range t.Rows() {
 		if err != nil {
 			return nil, err
+		}
+		if opts.MaxRows > 0 && len(b.coming)+len(b.skipped) >= opts.MaxRows {
+			return nil, ErrTooManyRows
 		}
 		if b.layout == nil {
 			if b.layout, err = guessLayout(r, overrides); err != nil {
