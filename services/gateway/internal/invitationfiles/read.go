@@ -2,6 +2,7 @@ package invitationfiles
 
 import (
 	"encoding/json"
+	"errors"
 	"io"
 	"net/http"
 
@@ -49,19 +50,16 @@ func readList(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return badBody(err)
 	}
-	options := attendees.Options{Columns: overrides, Sheet: query.Get("sheet")}
+	options := attendees.Options{Columns: overrides, Sheet: query.Get("sheet"), MaxRows: maxInvitations}
 	labels := attendees.Labels(data, options)
 	read, err := attendees.Parse(data, options)
+	if errors.Is(err, attendees.ErrTooManyRows) {
+		return tooLarge(maxInvitations, "rows")
+	}
 	if err != nil {
 		// With the labels, the operator can choose the columns that were not detected.
 		encoded, _ := json.Marshal(labels) // strings always marshal
 		return serve.ErrorTelling(map[string]string{"labels": string(encoded)}, codes.InvalidArgument, gatewayv1.Reason_REASON_MALFORMED, "%v", err)
-	}
-	if len(read.Attendees) > maxInvitations {
-		return tooLarge(maxInvitations, "attendees")
-	}
-	if len(read.Skipped) > maxInvitations {
-		return tooLarge(maxInvitations, "skipped rows")
 	}
 	w.Header().Set("Content-Type", "application/json")
 	return started(json.NewEncoder(w).Encode(list{

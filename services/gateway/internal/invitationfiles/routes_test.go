@@ -136,7 +136,7 @@ func TestBadRequests(t *testing.T) {
 		{"read", "Who,Where,Why\nAna,Lima,talk\n", "no header names a column"},
 		{"read?column=colour%3D1", "Name\nAna\n", "want FIELD=HEADER"},
 		{"read", strings.Repeat("x", maxListBytes+1), "limit of 16 MiB"},
-		{"read", "Name\n" + strings.Repeat("A\n", maxInvitations+1), "limit of 25000 attendees"},
+		{"read", "Name\n" + strings.Repeat("A\n", maxInvitations+1), "limit of 25000 rows"},
 		{"csv", "", "one JSON object per invitation"},
 		{"csv", invitation + `{"code":"abc"}`, "invitation 2: code"},
 		{"csv", `{"code":"abcdefghijklmnop"}`, "invitation 1: link"},
