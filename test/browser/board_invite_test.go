@@ -71,7 +71,6 @@ func (i inviter) download(button, name string) string {
 		info, err := os.Stat(path)
 		return err == nil && info.Size() > 0
 	})
-	defer os.Remove(path)
 	return harness.ReadText(i.t, path)
 }
 

@@ -46,7 +46,8 @@ export class Gateway {
 
 	/** @param {string} token @param {(failed: boolean) => void} attempt is called before each attempt and after each failed one; it may throw to stop */
 	constructor(token, attempt) {
-		[this.#token, this.#attempt] = [token, attempt];
+		this.#token = token;
+		this.#attempt = attempt;
 	}
 
 	/** Repeats a call until it has a result. @param {string} method @param {import("./api.js").Message} [request] */
