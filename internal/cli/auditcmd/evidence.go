@@ -6,12 +6,12 @@ import (
 	"io"
 	"iter"
 	"os"
+	"strings"
 	"text/tabwriter"
 
 	"golang.org/x/mod/sumdb/note"
 
 	"pinfold/audit"
-	"pinfold/client"
 	"pinfold/internal/cli/cmdutil"
 	"pinfold/internal/eventlog"
 	"pinfold/internal/evidence"
@@ -19,6 +19,7 @@ import (
 	"pinfold/internal/file"
 	"pinfold/internal/kv"
 	"pinfold/internal/merkle"
+	"pinfold/internal/text"
 	"pinfold/internal/view"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	logv1 "pinfold/proto/pinfold/log/v1"
@@ -33,13 +34,13 @@ type awardFlags struct {
 
 // award returns the wearer and the award.
 func (f awardFlags) award() (w fact.WearerID, what evidence.Award, err error) {
-	if w, err = fact.ParseWearerID(f.Wearer); err != nil {
+	if w, err = cmdutil.ParseWearerID(f.Wearer); err != nil {
 		return w, what, fmt.Errorf("--wearer: %w", err)
 	}
 	if (f.Medal == "") == (f.Background == "") {
 		return w, what, errors.New("want exactly one of --medal and --background")
 	}
-	if what, err = evidence.ParseAward(f.Medal + f.Background); err != nil {
+	if what, err = evidence.ParseAward(strings.ToLower(f.Medal + f.Background)); err != nil {
 		return w, what, err
 	}
 	if f.Medal != "" && what.Medal == 0 {
@@ -91,6 +92,7 @@ func (c *auditExplainCommand) Run(s *cmdutil.Env) error {
 }
 
 type auditCertificateCommand struct {
+	cmdutil.EventFlag
 	awardFlags
 	cmdutil.NewFile
 	ScratchFlags
@@ -155,7 +157,7 @@ func (c *auditCertificateCommand) fromGateway(s *cmdutil.Env, w fact.WearerID, w
 	} else {
 		request.Background = &what.Background
 	}
-	auditor := gateway.Operator(client.TokenFile(c.Token))
+	auditor := gateway.Operator(cmdutil.TokenSource(c.Token))
 	answer, err := gatewayv1.NewAuditServiceClient(auditor).GetCertificate(s.Ctx, request.Build())
 	if err != nil {
 		return nil, fmt.Errorf("gateway at %s: %w", c.Gateway, err)
@@ -208,7 +210,7 @@ type checked struct {
 
 // Run checks the certificate, and prints what it proves.
 func (c *auditCheckCommand) Run(s *cmdutil.Env) error {
-	text, err := file.Read(c.File, evidence.MaxCertificate)
+	saved, err := file.Read(c.File, evidence.MaxCertificate)
 	if _, ok := errors.AsType[*file.TooLargeError](err); ok {
 		return &unprovenError{file: c.File, err: err}
 	}
@@ -219,7 +221,7 @@ func (c *auditCheckCommand) Run(s *cmdutil.Env) error {
 	if err != nil {
 		return err
 	}
-	certificate, err := evidence.Parse(text)
+	certificate, err := evidence.Parse(text.Tidy(saved))
 	var proven evidence.Checked
 	if err == nil {
 		proven, err = certificate.Check(known)

@@ -23,6 +23,7 @@ import (
 	"pinfold/services/gateway/internal/bootstrap"
 	"pinfold/services/gateway/internal/brandapi"
 	"pinfold/services/gateway/internal/invitationfiles"
+	"pinfold/services/gateway/internal/reportapi"
 	"pinfold/services/gateway/internal/wallapi"
 	"pinfold/web"
 )
@@ -81,15 +82,16 @@ func runUntilDamaged(ctx context.Context, c Config) error {
 		index := auditapi.NewIndex(witness, log)
 		api := newWearerAPI(p, index.Registration)
 		operator := newOperatorAPI(p, api.gateway.progressHandler, index, func() []string {
-			return slices.Concat(p.health.Reasons(), p.timekeeper.Reasons(), authenticator.Reasons(), witness.Reasons())
+			return slices.Concat(p.health.Reasons(), p.timekeeper.Reasons(), authenticator.Reasons(), witness.Reasons(), p.brand.Reasons())
 		})
 		audit := auditapi.New(auditapi.Options{Games: c.Games, Log: log, Notary: witness, Awards: api.gateway.GetAwards})
 		wall := wallapi.New(wallapi.Options{Now: c.Now, Logger: c.Logger, Log: p.log, Hub: p.hub, Vault: p.vault, Steps: services.Steps})
+		report := reportapi.New(reportapi.Options{Now: c.Now, Log: log, Vault: p.vault, Steps: services.Steps, Look: p.brand.Look})
 		actions, deliveries := api.gateway.actionHandler, api.gateway.deliveryHandler
 		admit := gate.New(authenticator.Identify, p.callers.Enter, api.gateway.CheckFriends)
 		return serve.API{
 			Pages: func(mux *http.ServeMux) {
-				web.Add(mux)
+				web.AddBranded(mux, p.brand.Event)
 				invitationfiles.Add(mux, admit, p.brand.Look)
 				mux.Handle("GET /.well-known/jwks.json", serve.Document("application/json", authenticator.PublicKeys))
 			},
@@ -103,14 +105,19 @@ func runUntilDamaged(ctx context.Context, c Config) error {
 				gatewayv1.RegisterQRServiceServer(s, api.qr)
 				gatewayv1.RegisterAccountServiceServer(s, api.accounts)
 				gatewayv1.RegisterNoteServiceServer(s, api.notes)
+				gatewayv1.RegisterReportServiceServer(s, report)
 				gatewayv1.RegisterInvitationServiceServer(s, api.invitations)
 			},
 			Ready: func() error {
+				if err := p.brand.Refresh(); err != nil {
+					return err
+				}
 				authenticator.AwaitVault()
 				return bootstrap.CheckRules(ctx, c.bootstrapOptions(), runner, witness, last.Stored)
 			},
 			Tasks: append(
 				p.tasks(), witness.Run, keys.Watch, p.vault.Run, authenticator.RefreshSecrets, authenticator.RotateKeys, actions.Run, wall.Run,
+				p.brand.Run,
 			),
 			Numbers: func() map[string]uint64 {
 				tree := witness.Numbers()
