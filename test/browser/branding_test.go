@@ -97,6 +97,7 @@ func TestCompanionBranding(t *testing.T) {
 	v.until(`document.querySelector(".celebration").innerText.includes("In use")`)
 	v.press("Awards")
 	v.sees("2 / 3")
+	v.showsBrand("GopherConf Lisbon", "#ffcc00")
 	v.showsGallery("Pastel de Belém", "Gopher", "Elétrico 28")
 	v.until(`fetch("/web/manifest.json").then(r => r.json()).then(m => m.name === "GopherConf Lisbon")`)
 
@@ -113,8 +114,6 @@ func TestCompanionBranding(t *testing.T) {
 
 	directorToken := filepath.Join(t.TempDir(), "token")
 	writeFiles(t, filepath.Dir(directorToken), map[string]string{"token": w.OperatorToken(t, "direct")})
-	v.browse("http://" + at + "/?lang=en#awards")
-	v.showsBrand("GopherConf Lisbon", "#ffcc00")
 	writeFiles(t, dir, map[string]string{
 		"accent.txt": "#800080", "rules.json": strings.NewReplacer("Conf Lisbon", "Conf </b>", "pastel-de-nata", "fish", "Pastel de Belém", "Sardinha").Replace(lisbonRules),
 	})
