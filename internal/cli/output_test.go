@@ -61,6 +61,7 @@ func TestOneObject(t *testing.T) {
 		code       int
 		key        string // of the object
 	}{
+		{"init", dir + "/event --name Fair", cmdutil.ExitOK, "games"},
 		{"up", up + " --data " + dir + "/up", cmdutil.ExitOK, "gateway"},
 		{"gateway", "--begin --http= " + service + "gateway", cmdutil.ExitOK, "gateway"},
 		{"tap", service + "tap", cmdutil.ExitOK, "tap"},
@@ -83,6 +84,7 @@ func TestOneObject(t *testing.T) {
 		{"compose-setup", dir + "/cluster --host gw.example", cmdutil.ExitOK, "folder"},
 		{"admin secrets", dir + "/secrets", cmdutil.ExitOK, "secrets"},
 		{"admin token", "--role audit,support --name desk-1 --key " + dir + "/secrets/operator.key", cmdutil.ExitOK, "token"},
+		{"admin desk-link", "--data " + w.Data + " --public-url https://pins.example.org", cmdutil.ExitOK, "link"},
 		{"admin deny", "0123456789abcdef0123456789abcdef --secrets " + dir + "/secrets", cmdutil.ExitOK, "denied"},
 		{"admin register", made + " --token " + at.Token + " --gateway " + at.Gateway, cmdutil.ExitOK, "registered"},
 		{"admin code", "--token " + at.Token + " --gateway " + at.Gateway, cmdutil.ExitOK, "code"},
@@ -91,6 +93,9 @@ func TestOneObject(t *testing.T) {
 		{"admin end-sessions", known + desk, cmdutil.ExitOK, "ended"},
 		{"admin erase", nobody + " --yes" + desk, cmdutil.ExitFailed, "error"},
 		{"admin revoke friendship", "1 --reason fraud --yes" + desk, cmdutil.ExitFailed, "error"},
+		{"admin invite", "--count 1 --dry-run" + desk, cmdutil.ExitOK, "attendees"},
+		{"admin reissue", "nobody" + desk, cmdutil.ExitFailed, "error"},
+		{"admin revoke invitation", "nobody --yes" + desk, cmdutil.ExitFailed, "error"},
 		{"admin revoke award", known + " gold --reason fraud --yes" + desk, cmdutil.ExitFailed, "error"},
 		{"admin rules", desk, cmdutil.ExitOK, "rules"},
 		{"admin correct-time", "now --yes" + desk, cmdutil.ExitOK, "before"},
