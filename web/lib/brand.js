@@ -9,10 +9,11 @@ import { lang } from "./words.js";
 
 const pollMs = 60_000, timeoutMs = 10_000;
 /** A film has no gateway, so it contains the data. */
-const embedded = document.querySelector("script#brand")?.textContent;
+const embedded = document.querySelector("script#brand")?.textContent ?? "";
 
 /** Empty until it is loaded. The window gets a "brand" event after each change. @type {Brand} */
 export let brand = { name: "", collectibles: [] };
+/** The text that `brand` was read from. @type {string} */
 let json = "";
 /** @type {string | undefined} */
 let pageTitle;
@@ -22,7 +23,7 @@ let loading;
 /** A failure leaves the look as it is. @param {string} query */
 async function load(query) {
 	try {
-		const text = embedded ?? await fetch(`/web/brand.json${query}`, { signal: AbortSignal.timeout(timeoutMs) }).then(r => r.ok ? r.text() : json);
+		const text = embedded || await fetch(`/web/brand.json${query}`, { signal: AbortSignal.timeout(timeoutMs) }).then(r => r.ok ? r.text() : json);
 		if (text === json) return;
 		brand = JSON.parse(text);
 		// The worker's offline copy is out of date too.
