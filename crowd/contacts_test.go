@@ -153,6 +153,7 @@ func TestReadContactsErrors(t *testing.T) {
 		"rows of two":         {",t,i,j\n0,40,1\n", `:2: "0,40,1": want three columns or more: t i j`},
 		"an empty column":     {"20,1,2\n20,,2,1\n", `:2: i: "": want a number of 0 or more`},
 		"an empty name":       {"20,a,b\n20,,b\n", `:2: i: "": want a number of 0 or more`},
+		"a failed formula":    {"20,1,2\n#N/A,1,2\n", `:2: t: "#N/A": want a number of seconds, from 0 to 99999999999`},
 		"a fraction":          {"20.5 1 2\n", `:1: t: "20.5": want a number of seconds, from 0 to 99999999999`},
 		"before midnight":     {"-20 1 2\n", `:1: t: "-20": want a number of seconds, from 0 to 99999999999`},
 		"a badge below 0":     {"20 1 -2\n", `:1: j: "-2": want a number of 0 or more`},

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"math"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -168,7 +169,10 @@ type sampleFormat struct {
 	columns             int
 	at                  [4]int // the columns of the time, x, y and z
 	perMilli, perMilliG float64
+	points              bool // a number has shown that the point is the decimal mark
 }
+
+var maybeThousands = regexp.MustCompile(`^-?[1-9]\d{0,2}\.\d{3}$`)
 
 // learn reports whether the fields are a header with the four names, and then adopts its columns.
 func (f *sampleFormat) learn(fields []string) bool {
@@ -191,7 +195,12 @@ func (f *sampleFormat) numbers(fields []string, separator byte) (v [4]float64, e
 		return v, fmt.Errorf("wrong number of fields, %d: want those of a header with t_ms, x_mg, y_mg and z_mg, or the %d of an Oxford file", len(fields), oxfordColumns)
 	}
 	for i, column := range f.at {
-		number := fields[column]
+		number := strings.Replace(fields[column], "−", "-", 1)
+		if separator == ';' && !f.points && strings.Contains(number, ".") {
+			if f.points = !maybeThousands.MatchString(number); !f.points {
+				return v, fmt.Errorf("column %d is %.80q, which could be thousands or a fraction: save the file with commas as separators, and without thousands separators", column+1, number)
+			}
+		}
 		if whole, fraction, ok := strings.Cut(number, ","); ok && separator != ',' {
 			// 1,000 could be one or a thousand, unless the separator shows that the comma is the decimal mark.
 			if separator == ';' || len(fraction) != 3 || strings.TrimLeft(whole, "-") == "0" {
@@ -199,7 +208,7 @@ func (f *sampleFormat) numbers(fields []string, separator byte) (v [4]float64, e
 			}
 		}
 		if v[i], err = strconv.ParseFloat(number, 64); err != nil || math.IsNaN(v[i]) || math.IsInf(v[i], 0) {
-			return v, fmt.Errorf("column %d is %.80q: want a number without thousands separators", column+1, fields[column])
+			return v, fmt.Errorf("column %d is %.80q: want a plain number, such as -1234.5", column+1, fields[column])
 		}
 	}
 	return v, nil

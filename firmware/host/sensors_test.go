@@ -165,6 +165,7 @@ func TestReadSamplesErrors(t *testing.T) {
 		{"times past all numbers", heading + "-1e308,0,0,0\n1e308,1,2,3\n", []string{"line 3", "1e308"}},
 		{"a quote in the heading", "t_ms,x_mg,y_mg,z_mg\"\n1,2,3,4\n", []string{"line 1", "number of fields"}},
 		{"a quote", heading + "1,2,\"3,4\n2,2,3,4\n", []string{"line 2", "quote"}},
+		{"points as thousands", "t_ms;x_mg;y_mg;z_mg\n0;1,5;3;1.000\n", []string{"line 2", `column 4 is "1.000"`}},
 		{"thousands or a fraction", "t_ms\tx_mg\ty_mg\tz_mg\n1,000\t2\t3\t4\n", []string{"line 2", `column 1 is "1,000"`}},
 		{"Oxford without its step counts", "1000000,0,0,9.8\n", []string{"line 1", "number of fields"}},
 		{"Oxford with a column more", oxford + "1000000,0,0,9.8,0,0,0,0\n", []string{"line 2", "number of fields"}},

@@ -45,7 +45,7 @@ type splitter struct {
 
 func (p splitter) rows(yield func(Row) bool) error {
 	for width := 0; p.rest != ""; p.line++ {
-		if p.rest[0] == '\n' || p.comments && p.rest[0] == '#' { // a comment may have unbalanced quotes
+		if p.rest[0] == '\n' || p.comments && isComment(p.rest) { // a comment may have unbalanced quotes
 			_, p.rest, _ = strings.Cut(p.rest, "\n")
 			continue
 		}

@@ -64,7 +64,7 @@ func workbookLines(r io.Reader) (io.Reader, error) {
 // and so do comments, which start with #, and a sep= line.
 func Split(line string) (cells []string, separator byte, err error) {
 	line = strings.TrimPrefix(strings.TrimSuffix(line, "\n"), text.BOM)
-	if content := trim(line); strings.HasPrefix(content, "#") || len(content) < 16 && strings.Contains(content, "=") && separatorLine.MatchString(line) {
+	if content := trim(line); isComment(content) || len(content) < 16 && strings.Contains(content, "=") && separatorLine.MatchString(line) {
 		return nil, 0, nil
 	}
 	p := splitter{rest: line, separator: separatorOf(strings.TrimSpace(line))}

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"iter"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"unicode"
@@ -58,6 +59,11 @@ func trim(s string) string {
 	return strings.TrimFunc(s, func(r rune) bool { return unicode.IsSpace(r) || r == '\ufeff' || r == '\u200b' })
 }
 
+// cellError matches what a spreadsheet writes for a failed formula or a column that is too narrow.
+var cellError = regexp.MustCompile(`^#(N/A|[A-Z/0]+[!?]|#+[,;\t])`)
+
+func isComment(s string) bool { return strings.HasPrefix(s, "#") && !cellError.MatchString(s) }
+
 // Options says how to find the table in a file.
 type Options struct {
 	// Header rates a row as the header, for example by counting the column names that it knows. It returns 0 for any other row.
@@ -91,7 +97,7 @@ type source struct {
 
 // Open opens the table in a file. Its errors name the file. The errors of Rows do not.
 func Open(path string, opts Options) (*Table, error) {
-	if info, err := os.Stat(path); err == nil && info.Mode()&os.ModeDevice != 0 { // it may never end
+	if info, err := os.Stat(path); err == nil && info.Mode()&os.ModeDevice != 0 && path != os.DevNull { // it may never end
 		return nil, fmt.Errorf("%s is a device: give a file or a pipe", path)
 	}
 	data, err := file.Read(path, int64(cmp.Or(opts.MaxBytes, MaxBytes)))
@@ -170,7 +176,7 @@ func (s source) filled(yield func(Row) bool) error {
 		for len(row.Cells) > 0 && row.Cell(len(row.Cells)-1) == "" {
 			row.Cells = row.Cells[:len(row.Cells)-1]
 		}
-		return len(row.Cells) == 0 || s.comments && strings.HasPrefix(row.Cell(0), "#") || yield(row)
+		return len(row.Cells) == 0 || s.comments && isComment(row.Cell(0)) || yield(row)
 	})
 }
 

@@ -30,7 +30,7 @@ func Date(s string) (time.Time, error) {
 			return t, nil
 		}
 	}
-	return time.Time{}, fmt.Errorf("%.80q: want a day with the year first, such as 2021-07-23", s)
+	return time.Time{}, fmt.Errorf("%.80q: want a day such as 2021-07-23, with the year first", s)
 }
 
 // Since parses the start of a period that lasts until now: a duration, or a time in now's zone.

@@ -147,7 +147,7 @@ func (c rosterColumns) pin(row table.Row) (fact.PublicKey, error) {
 		return fact.PublicKey{}, fmt.Errorf("public key %.80q: want %d hex digits", row.Cell(c.key), keyDigits)
 	}
 	key := fact.PublicKey(raw)
-	if id := row.Cell(c.id); c.id >= 0 && hexDigits(id) != key.PinID().String() {
+	if id := row.Cell(c.id); id != "" && hexDigits(id) != key.PinID().String() {
 		return key, fmt.Errorf("pin %.80q does not match its public key, whose pin ID is %v: correct the row, and keep the column as text in a spreadsheet", id, key.PinID())
 	}
 	return key, nil

@@ -52,6 +52,7 @@ func TestRosterErrors(t *testing.T) {
 		"id,key\n$a,$A\n4.8E+15,$B\n":           `line 3: pin "4.8E+15" does not match`,
 		"$a,$A\nid,key\n$b,$B\n":                "line 1: a pin is above the header",
 		"private_key\n$A\n":                     "line 1: the header names a private key",
+		"$a,$A\n#REF!,$B\n":                     `line 2: pin "#REF!"`,
 		"$A,$B\n":                               "line 1: two columns could be the public key",
 		"name,email\nAna,ana@example.org\n":     "line 2:",
 		"# pins\n" + strings.Repeat("1", 1<<17): "line 2: public key",

@@ -64,7 +64,7 @@ func TestAuditUsage(t *testing.T) {
 		{"leaderboard", file, "--at", "0"},
 		{"leaderboard", file, "--limit", "-1"},
 		{"wearer", w, file, "--at", "-5"},
-		{"wearer", strings.ToUpper(w), file},
+		{"wearer", w + "1", file},
 		{"whatif", file, "--set", "medals"},
 		{"whatif", file, "--set", "medals.silver=many"},
 		{"verify", file, "--workers", "-1"},

@@ -116,7 +116,7 @@ func TestAuditWhatIfRefuses(t *testing.T) {
 		"unknown key":       {[]string{archive, "--set", "medals.tin=1"}, cmdutil.ExitUsage, `"medals.tin": unknown key`},
 		"bad value":         {[]string{archive, "--set", "medals.silver=1"}, cmdutil.ExitFailed, "medals.silver 1: must be more than medals.bronze, 50"},
 		"another zone":      {[]string{archive, "--rules", zone}, cmdutil.ExitFailed, "time_zone: cannot differ from the log's time zone"},
-		"broken rules":      {[]string{archive, "--rules", archive}, cmdutil.ExitFailed, "rules: must be UTF-8"},
+		"broken rules":      {[]string{archive, "--rules", archive}, cmdutil.ExitFailed, "rules: not a text file"},
 		"no archive":        {[]string{zone, "--set", "step_goal=1"}, cmdutil.ExitFailed, "zone.json: archive: header"},
 		"two logs":          {[]string{archive, "--nats", "nats://127.0.0.1:1", "--set", "step_goal=1"}, cmdutil.ExitUsage, "give one of them"},
 		"no log":            {[]string{"--data", t.TempDir(), "--set", "step_goal=1"}, cmdutil.ExitFailed, "no log in"},
