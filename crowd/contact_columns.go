@@ -3,6 +3,7 @@ package crowd
 import (
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"pinfold/internal/table"
@@ -71,10 +72,22 @@ func headerColumns(header []string) (at [3]int, named bool) {
 	return [3]int{first, first + 1, first + 2}, false
 }
 
-// wholeNumber removes the zero decimals that spreadsheets and pandas add to whole numbers. It leaves three, which may be thousands.
+var exponentForm = regexp.MustCompile(`^(\d)[.,](\d+)[eE]\+?(\d\d?)$`)
+
+// wholeNumber undoes the zero decimals and exponents with which spreadsheets, pandas and NumPy write whole numbers. It leaves three
+// decimals, which may be thousands, and a number such as 1.24765E+09, which has lost digits.
 func wholeNumber(cell string) string {
-	if i := strings.IndexAny(cell, ".,"); i > 0 && (cell[i+1:] == "0" || cell[i+1:] == "00") {
+	i := strings.IndexAny(cell, ".,")
+	if i <= 0 {
+		return cell
+	}
+	if cell[i+1:] == "0" || cell[i+1:] == "00" {
 		return cell[:i]
+	}
+	if m := exponentForm.FindStringSubmatch(cell); m != nil {
+		if n, _ := strconv.Atoi(m[3]); n <= len(m[2]) && strings.Trim(m[2][n:], "0") == "" {
+			return m[1] + m[2][:n]
+		}
 	}
 	return cell
 }

@@ -112,6 +112,7 @@ func TestReadContacts(t *testing.T) {
 		// As editors and spreadsheets save them.
 		"CR":                     {"20 1 2\r40 2 3\r", 3, []Encounter{meets(0, 0, 1), meets(20, 1, 2)}},
 		"UTF-16":                 {"\xff\xfe4\x000\x00 \x001\x00 \x002\x00", 2, []Encounter{meets(20, 0, 1)}},
+		"NumPy":                  {"4.0000e+01 1.0000e+00 2.0000e+00\n", 2, []Encounter{meets(20, 0, 1)}},
 		"the time last":          {"i,j,t\n1,2,20\n2,3,40\n", 3, []Encounter{meets(0, 0, 1), meets(20, 1, 2)}},
 		"unknown people columns": {"left,right,Time (s)\n1,2,40\n", 2, []Encounter{meets(20, 0, 1)}},
 		"a header in a comment":  {"# i j t\n1 2 40\n", 2, []Encounter{meets(20, 0, 1)}},
@@ -154,6 +155,7 @@ func TestReadContactsErrors(t *testing.T) {
 		"an empty column":     {"20,1,2\n20,,2,1\n", `:2: i: "": want a number of 0 or more`},
 		"an empty name":       {"20,a,b\n20,,b\n", `:2: i: "": want a number of 0 or more`},
 		"a failed formula":    {"20,1,2\n#N/A,1,2\n", `:2: t: "#N/A": want a number of seconds, from 0 to 99999999999`},
+		"lost digits":         {"1.24765E+09 1 2\n", `:1: t: "1.24765E+09": want a number of seconds, from 0 to 99999999999`},
 		"a fraction":          {"20.5 1 2\n", `:1: t: "20.5": want a number of seconds, from 0 to 99999999999`},
 		"before midnight":     {"-20 1 2\n", `:1: t: "-20": want a number of seconds, from 0 to 99999999999`},
 		"a badge below 0":     {"20 1 -2\n", `:1: j: "-2": want a number of 0 or more`},

@@ -107,7 +107,8 @@ func FuzzWriter(f *testing.F) {
 			t.Fatal(err)
 		}
 		var cells []string
-		for row := range back.Rows() {
+		for row, err := range back.Rows() {
+			must(t, err)
 			cells = append(cells, row.Cells...)
 		}
 		if !slices.Equal(cells, []string{value, value, "x"}) {
