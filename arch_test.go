@@ -36,6 +36,7 @@ var floors = map[string]int{
 	"client":           2,
 
 	"internal/access":      1,
+	"internal/attendees":   1,
 	"internal/brand":       1,
 	"internal/browsertest": 1,
 	"internal/card":        1,
@@ -52,6 +53,7 @@ var floors = map[string]int{
 	"internal/notary":      1,
 	"internal/qrtest":      1,
 	"internal/ranking":     1,
+	"internal/report":      1,
 	"internal/roster":      1,
 	"internal/rules":       1,
 	"internal/rulesfile":   1,

@@ -22,6 +22,8 @@ import (
 	"pinfold/services/gateway/internal/backend"
 	"pinfold/services/gateway/internal/bootstrap"
 	"pinfold/services/gateway/internal/brandapi"
+	"pinfold/services/gateway/internal/invitationfiles"
+	"pinfold/services/gateway/internal/reportapi"
 	"pinfold/services/gateway/internal/wallapi"
 	"pinfold/web"
 )
@@ -84,13 +86,16 @@ func runUntilDamaged(ctx context.Context, c Config) error {
 		})
 		audit := auditapi.New(auditapi.Options{Games: c.Games, Log: log, Notary: witness, Awards: api.gateway.GetAwards})
 		wall := wallapi.New(wallapi.Options{Now: c.Now, Logger: c.Logger, Log: p.log, Hub: p.hub, Vault: p.vault, Steps: services.Steps})
+		report := reportapi.New(reportapi.Options{Now: c.Now, Log: log, Vault: p.vault, Steps: services.Steps, Look: p.brand.Look})
 		actions, deliveries := api.gateway.actionHandler, api.gateway.deliveryHandler
+		admit := gate.New(authenticator.Identify, p.callers.Enter, api.gateway.CheckFriends)
 		return serve.API{
 			Pages: func(mux *http.ServeMux) {
 				web.AddBranded(mux, p.brand.Event)
+				invitationfiles.Add(mux, admit, p.brand.Look)
 				mux.Handle("GET /.well-known/jwks.json", serve.Document("application/json", authenticator.PublicKeys))
 			},
-			Gate: gate.New(authenticator.Identify, p.callers.Enter, api.gateway.CheckFriends),
+			Gate: admit,
 			Register: func(s grpc.ServiceRegistrar) {
 				gatewayv1.RegisterGatewayServiceServer(s, api.gateway)
 				gatewayv1.RegisterOperatorServiceServer(s, operator)
@@ -100,6 +105,7 @@ func runUntilDamaged(ctx context.Context, c Config) error {
 				gatewayv1.RegisterQRServiceServer(s, api.qr)
 				gatewayv1.RegisterAccountServiceServer(s, api.accounts)
 				gatewayv1.RegisterNoteServiceServer(s, api.notes)
+				gatewayv1.RegisterReportServiceServer(s, report)
 				gatewayv1.RegisterInvitationServiceServer(s, api.invitations)
 			},
 			Ready: func() error {
