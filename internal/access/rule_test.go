@@ -90,6 +90,12 @@ var callable = map[string]string{
 	"gateway.v1.AccountService/Redeem":               "ANYONE",
 	"gateway.v1.AccountService/CreateCode":           "SESSION",
 	"gateway.v1.AccountService/GetAccount":           "SESSION",
+	"gateway.v1.InvitationService/CreateInvitations": "REGISTER",
+	"gateway.v1.InvitationService/FindInvitations":   "SUPPORT",
+	"gateway.v1.InvitationService/ReissueInvitation": "SUPPORT",
+	"gateway.v1.InvitationService/RevokeInvitation":  "SUPPORT",
+	"gateway.v1.InvitationService/GetMyInvitation":   "SESSION",
+	"gateway.v1.ReportService/BuildReport":           "AUDIT DIRECT",
 	"gateway.v1.BrandService/GetLook":                "ANYONE",
 	"gateway.v1.NoteService/SetNote":                 "SESSION",
 }
