@@ -39,7 +39,7 @@ var (
 
 	monthNames = [][]string{
 		strings.Fields("january february march april may june july august september october november december"),
-		strings.Fields("janvier fevrier mars avril mai juin juillet aout septembre octobre novembre decembre"),
+		strings.Fields("janvier fevrier mars avril mai juin juillet aout septembre octobre novembre decembre"), //nolint:misspell // French
 	}
 
 	errDayOrMonth = errors.New("the day and the month could be swapped: write the year first, as in 2027-06-01, or the month as a word")

@@ -39,10 +39,18 @@ func (e event) Medals() medals {
 type collectible struct{ ID, English, Japanese, French string }
 
 var collectibles = []collectible{
-	{"spark", "Spark", "火花", "Étincelle"}, {"leaf", "Leaf", "木の葉", "Feuille"}, {"wave", "Wave", "波", "Vague"},
-	{"compass", "Compass", "羅針盤", "Boussole"}, {"lantern", "Lantern", "ランタン", "Lanterne"}, {"bridge", "Bridge", "橋", "Pont"},
-	{"rainbow", "Rainbow", "虹", "Arc-en-ciel"}, {"summit", "Summit", "山頂", "Sommet"}, {"moon", "Moon", "月", "Lune"},
-	{"comet", "Comet", "彗星", "Comète"}, {"sun", "Sun", "太陽", "Soleil"}, {"galaxy", "Galaxy", "銀河", "Galaxie"},
+	{"spark", "Spark", "火花", "Étincelle"},
+	{"leaf", "Leaf", "木の葉", "Feuille"},
+	{"wave", "Wave", "波", "Vague"},
+	{"compass", "Compass", "羅針盤", "Boussole"},
+	{"lantern", "Lantern", "ランタン", "Lanterne"},
+	{"bridge", "Bridge", "橋", "Pont"},
+	{"rainbow", "Rainbow", "虹", "Arc-en-ciel"},
+	{"summit", "Summit", "山頂", "Sommet"},
+	{"moon", "Moon", "月", "Lune"},
+	{"comet", "Comet", "彗星", "Comète"},
+	{"sun", "Sun", "太陽", "Soleil"},
+	{"galaxy", "Galaxy", "銀河", "Galaxie"},
 }
 
 // Collectibles returns no more than a wearer with the gold medal can have unlocked.
