@@ -135,8 +135,8 @@ func Run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 		Logger: slog.New(slog.NewTextHandler(stderr, &slog.HandlerOptions{Level: level})),
 	}
 	work := func() error {
-		if err := resolver.checkServer(); err != nil {
-			return err
+		if s.Stopped = resolver.checkServer(); s.Stopped != nil && resolver.value("dry-run") != "true" { // a dry run does what it can offline
+			return s.Stopped
 		}
 		return command.Run(s, parser)
 	}

@@ -76,7 +76,14 @@ func TestEventDirectory(t *testing.T) {
 		expect(t, line, failed, "is not running: start it with pinfold up")
 	}
 
+	list := harness.WriteFile(t, filepath.Join(root, "list.csv"), "name,email\nAda,ada@example.org\n")
+	expect(t, "admin invite --dry-run "+list, ok, "is not running")
+
 	first := startServer(t)
+	expect(t, "admin invite --out ../invites "+list, ok)
+	if links := harness.ReadText(t, "../invites/invitations.csv"); !strings.Contains(links, first.at.URL+"/#") {
+		t.Errorf("want a link to %s in %s", first.at.URL, links)
+	}
 	expect(t, "status", ok, first.at.Admin)
 	wearer := harness.OneObject(t, expect(t, "try --output json", ok))["faces"].([]any)[0].(map[string]any)["wearer"].(string)
 	expect(t, "admin code", ok, "http://localhost:", "/#pin=")
@@ -168,6 +175,8 @@ func TestSettingsPrecedence(t *testing.T) {
 	expect(t, "up --print-config", cmdutil.ExitUsage, "PINFOLD_PIN_BURST is set in /")
 	edit(t, eventdir.SettingsFile, "BURST=seven", "BURST 7")
 	expect(t, "up --print-config", cmdutil.ExitUsage, eventdir.SettingsFile+": line ")
+	harness.WriteFile(t, eventdir.SettingsFile, "")
+	expect(t, "up --print-config", cmdutil.ExitUsage, "does not set the event's id")
 }
 
 func TestUnknownVariables(t *testing.T) {

@@ -45,6 +45,7 @@ func (r *eventResolver) Resolve(command *kong.Context, _ *kong.Path, flag *kong.
 		if r.err = r.find(); r.event != nil {
 			r.applySettings()
 			r.applyEvent()
+			r.err = r.checkID()
 		} else if r.nearby != nil {
 			r.applyNearby()
 		}
@@ -181,6 +182,14 @@ func (r *eventResolver) applyEvent() {
 	if r.value("gateway") == event.Server.Gateway {
 		derive("ca", event.Server.TLSCert)
 	}
+}
+
+// checkID keeps an event whose settings have lost their id from starting under the default id, which could not be changed afterwards.
+func (r *eventResolver) checkID() error {
+	if r.command.Command() == "up" && !r.given("games") {
+		return fmt.Errorf("%s does not set the event's id: add a line such as PINFOLD_GAMES=my-event", r.event.SettingsPath())
+	}
+	return nil
 }
 
 // checkServer fails a command that needs the event's server while that is stopped. The default port may belong to another event.

@@ -17,6 +17,9 @@ type operatorFlags struct {
 
 // call makes calls in the operator's name.
 func (f operatorFlags) call(s *cmdutil.Env, calls func(context.Context, *client.Operator) error) error {
+	if s.Stopped != nil {
+		return s.Stopped
+	}
 	g, err := f.Dial(f.Gateway)
 	if err != nil {
 		return err

@@ -25,6 +25,7 @@ type Env struct {
 	Origins map[string]string // the sources of the flags that a directory supplied, by flag name
 	Event   *eventdir.Dir     // selected by --data or by the working directory; nil if there is none
 	Nearby  *eventdir.Dir     // without an Event, the data directory that the defaults point to; nil if there is none
+	Stopped error             // not nil if the command would call the Event's server, which is not running
 
 	PrintedJSON bool // the command has printed its JSON object
 }
