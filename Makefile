@@ -23,6 +23,7 @@ PINS ?= 20000
 VIEWERS ?= 10000
 TAPS ?= 1000
 CARDS ?= 20000
+ROWS ?= 20000
 BENCH_ROUNDS ?= 5
 ONLY ?=
 PROFILES ?=
@@ -105,6 +106,10 @@ firefox-test: ## Test the browser drivers, and the main journey between Chromium
 	go test -tags browser -count 1 ./internal/browsertest
 	$(RUN) TestCompanionEngines -tags browser ./test/browser -engine firefox
 
+organiser-test: ## Print slips in many scripts, kill imports, read the largest attendee list, and report from a cluster
+	go test -tags browser -count 1 ./internal/slips
+	$(RUN) 'TestKilledWhileWriting|TestLargestExport|TestReportInCluster' -tags long -timeout 20m ./internal/cli/invitecmd ./internal/table ./test/e2e
+
 servers-test-long: ## Hold an idle stream through nginx for longer than its read timeout
 	$(RUN) TestIdleStreamThroughNginx -tags servers,browser,long -timeout 10m ./test/browser
 
@@ -180,6 +185,9 @@ capacity: ## Measure the throughput and resources of each service (PEOPLE, WATCH
 
 opening: ## Measure registering and pairing pins over TLS (PINS)
 	$(RUN) TestOpening -tags long -timeout 30m ./test/perf -pins $(PINS)
+
+invite: ## Measure the import of an attendee list (ROWS)
+	$(RUN) 'TestInvite$$' -tags long -timeout 30m ./test/perf -invite-rows $(ROWS)
 
 cards: ## Measure a page of friends under load, and a key rotation (CARDS)
 	$(RUN) TestCards -tags long -timeout 30m ./test/perf -cards $(CARDS)

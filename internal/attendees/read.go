@@ -80,6 +80,10 @@ func read(t *table.Table, opts Options) (*List, error) {
 		if opts.MaxRows > 0 && len(b.coming)+len(b.skipped) >= opts.MaxRows {
 			return nil, ErrTooManyRows
 		}
+		if n := len(t.Header.Cells); t.Sheet == "" && n > 0 && len(r.Cells) > n { // its values may have moved into the wrong columns
+			return nil, fmt.Errorf("line %d: %d values, but the header has %d: put quotes around a value that contains the separator, "+
+				"or give every column a header", r.Line, len(r.Cells), n)
+		}
 		if b.layout == nil {
 			if b.layout, err = guessLayout(r, overrides); err != nil {
 				return nil, err

@@ -170,6 +170,7 @@ func TestReadRefuses(t *testing.T) {
 	}{
 		{"", nil, "no attendees"},
 		{"Name,Email\n", nil, "no attendees"},
+		{"Name,Email\nBo,bo@example.org\nSilva, Ana,ana@example.org\n", nil, "line 3: 3 values, but the header has 2"},
 		{"Ana,Acme,s3cr3t\n", nil, "line 1: no header"},
 		{"Name\nAna\n", attendees.Overrides{attendees.Email: "Correo"}, `no column "Correo" for email; the columns are "Name"`},
 		{pretixCheckIn, attendees.Overrides{attendees.Ticket: "secret"}, "never read"},

@@ -104,6 +104,7 @@ func TestOneObject(t *testing.T) {
 		{"admin outcomes", desk, cmdutil.ExitOK, "halves"},
 		{"admin leaderboard", desk, cmdutil.ExitOK, "places"},
 		{"admin consents", "--out " + dir + "/consents.json" + desk, cmdutil.ExitOK, "people"},
+		{"admin report", "--out " + dir + "/report" + desk, cmdutil.ExitOK, "joined"},
 		{"vault turn", "--nats nats://127.0.0.1:1 --secrets " + dir + "/secrets", cmdutil.ExitFailed, "error"},
 		{"vault key-copy", dir + "/key-copy --secrets " + dir + "/secrets", cmdutil.ExitOK, "key_copy"},
 		{"admin find", "ceirceirceirceirceirceirce --token " + at.Token + " --gateway " + at.Gateway, cmdutil.ExitFailed, "error"},

@@ -194,7 +194,7 @@ func (b *backups) enforceKeyLife(ctx context.Context, nc *nats.Conn) {
 
 // logKeyCopy logs at startup where the key copy is, or that there is none.
 func (b *backups) logKeyCopy() {
-	const none = "the vault key has no second copy: if this server is lost, backups restore no cards or notes; see --key-copy"
+	const none = "the vault key has no second copy: if this server is lost, backups restore no cards, notes or invitations; see --key-copy"
 	switch dir, _ := destination.KeyCopy(b.keys); { // maintainKeyCopy logs errors
 	case dir.Path != "":
 		b.logger.Info("the vault key has a second location", "dir", dir.Path)
