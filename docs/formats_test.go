@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"pinfold/internal/doctest"
 	"pinfold/internal/rules"
 )
 
@@ -119,11 +120,11 @@ func TestLayouts(t *testing.T) {
 
 // TestRulesExample checks that the example on the rules page is a valid rules file.
 func TestRulesExample(t *testing.T) {
-	for _, b := range blocks(t, readText(t, "reference/rules.md")) {
-		if b.mark != "json" {
+	for _, b := range doctest.Blocks(t, readText(t, "reference/rules.md")) {
+		if b.Mark != "json" {
 			continue
 		}
-		r, err := rules.Parse([]byte(b.text))
+		r, err := rules.Parse([]byte(b.Text))
 		if err != nil || r.Sports[1].Japanese != "Sailing" {
 			t.Errorf("got %+v, %v", r, err)
 		}

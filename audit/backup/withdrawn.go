@@ -51,7 +51,7 @@ func (t *tail) add(tx kv.Tx, f fact.Fact) (fact.Seq, error) {
 func (t *tail) rejoin(games string, list []vault.Withdrawal, logger *slog.Logger) (rejoined int, err error) {
 	t.awaited = map[fact.WearerID]bool{}
 	err = t.state.Update(func(tx kv.Tx) error {
-		for _, w := range list {
+		for _, w := range vault.WithoutAbandonedJoins(list) {
 			pin, _ := roster.PinByID(tx, w.Pin)
 			if w.Kind != vault.CodeSpent || pin.Paired != 0 || pin.Retired != 0 || roster.Erased(tx, w.Wearer) {
 				continue

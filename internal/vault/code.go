@@ -52,6 +52,7 @@ type Code struct {
 	Invited    bool          // a CodeGuest that was issued with an invitation
 	Invitation InvitationID  // that invitation; zero if a restore has lost it
 	Joined     fact.WearerID // the wearer that an invitation's code created
+	latest     [16]byte      // the hash of the lost invitation's last known code
 }
 
 // Use names what uses a code up, such as the session that is to be opened or the pin that is to be registered. Whoever
@@ -358,6 +359,7 @@ func decodeCode(value []byte) (Code, *vaultv1.Code, error) {
 		sizedOrNone(c.Wearer[:], r.GetWearer(), "wearer"), sizedOrNone(c.Use[:], r.GetUse(), "use"),
 		sizedOrNone(c.Issuer[:], r.GetIssuer(), "issuer"), sizedOrNone(c.Session[:], r.GetSession(), "session"),
 		sizedOrNone(c.Invitation[:], r.GetInvitation(), "invitation"), sizedOrNone(c.Joined[:], r.GetJoined(), "joined"),
+		sizedOrNone(c.latest[:], r.GetLatest(), "latest"),
 	)
 	if err == nil {
 		if err = c.check(); err != nil {

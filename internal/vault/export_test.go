@@ -168,3 +168,6 @@ func InvitationRecord(v *Vault, id InvitationID) []byte { return v.held(id.key()
 func InvitationOpens(v *Vault, id InvitationID, record []byte) bool {
 	return opens(v, slot{name: id.key()}, record)
 }
+
+// WithdrawalsPath returns the file of the vault's withdrawals list.
+func WithdrawalsPath(v *Vault) string { return v.Withdrawals.path }

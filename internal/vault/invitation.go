@@ -47,7 +47,8 @@ type Invitation struct {
 	Wearer  fact.WearerID
 	Claimed fact.UnixMilli
 
-	code string // the key of the current join code
+	code     string // the key of the current join code
+	revision uint64 // of the record
 }
 
 func decodeInvitation(key string, value []byte) (i Invitation, r *vaultv1.Card, err error) {
@@ -63,15 +64,20 @@ func decodeInvitation(key string, value []byte) (i Invitation, r *vaultv1.Card, 
 	return i, r, err
 }
 
+// codeHash returns the hash in the valid key of a code.
+func codeHash(key string) []byte {
+	hash := make([]byte, 16)
+	_ = idOf(hash, key, codePrefix)
+	return hash
+}
+
 // storeState copies the unencrypted fields to the record.
 func (i Invitation) storeState(r *vaultv1.Card) {
 	if !r.HasInvitation() {
 		r.SetInvitation(&vaultv1.Invitation{})
 	}
-	var hash [16]byte
-	_ = idOf(hash[:], i.code, codePrefix) // codeKey or decodeInvitation produced it
 	state := r.GetInvitation()
-	state.SetCode(hash[:])
+	state.SetCode(codeHash(i.code))
 	state.SetMade(int64(i.Made))
 	state.SetClaimed(int64(i.Claimed))
 	state.SetWearer(nil)
@@ -91,7 +97,7 @@ func (v *Vault) invitation(key string) (Invitation, error) {
 		return Invitation{}, err
 	}
 	i, _, err := decodeInvitation(key, e.value)
-	i.Details = details.Content
+	i.Details, i.revision = details.Content, e.revision
 	return i, err
 }
 
@@ -197,11 +203,8 @@ func (v *Vault) claimInvitation(ctx context.Context, codeKey string, c Code, at 
 // ReissueInvitation gives the invitation a new join code, voids the old one and drops any claim. It fails with ErrRetry if the
 // invitation has changed since it was read.
 func (v *Vault) ReissueInvitation(ctx context.Context, was Invitation, operator string, at fact.UnixMilli) (text string, err error) {
-	if old := v.held(was.code); old.revision != 0 && !old.gone {
-		revoked := Withdrawal{At: at, Epoch: v.Epoch, Kind: CodeRevoked, Code: ListedCode{key: was.code, record: string(old.value)}}
-		if err := v.listCodes(revoked); err != nil {
-			return "", err
-		}
+	if err := v.listCodes(v.codeRevocation(was, at)...); err != nil {
+		return "", err
 	}
 	if text, err = v.MakeCode(ctx, invitationCode(was.ID, operator, at)); err != nil {
 		return "", err
@@ -216,6 +219,15 @@ func (v *Vault) ReissueInvitation(ctx context.Context, was Invitation, operator 
 	})
 }
 
+// codeRevocation returns the withdrawal of the invitation's current code, or none if that code was never stored.
+func (v *Vault) codeRevocation(i Invitation, at fact.UnixMilli) []Withdrawal {
+	code := v.held(i.code)
+	if code.revision == 0 || code.gone {
+		return nil
+	}
+	return []Withdrawal{{At: at, Epoch: v.Epoch, Kind: CodeRevoked, Code: ListedCode{key: i.code, record: string(code.value)}}}
+}
+
 // RevokeInvitation permanently removes an invitation. Call CatchUp first. It fails with ErrNone or ErrRetry.
 func (v *Vault) RevokeInvitation(ctx context.Context, id InvitationID, at fact.UnixMilli) (already bool, err error) {
 	e := v.held(id.key())
@@ -225,7 +237,9 @@ func (v *Vault) RevokeInvitation(ctx context.Context, id InvitationID, at fact.U
 	case e.gone:
 		return true, nil
 	}
-	if err := v.listCodes(Withdrawal{At: at, Epoch: v.Epoch, Kind: InvitationRevoked, Invitation: id}); err != nil {
+	// The code is listed too, because a restore that loses the invitations' secret gives the same attendee another id.
+	i, _, _ := decodeInvitation(id.key(), e.value) // a corrupt record names no code, and is removed all the same
+	if err := v.listCodes(append(v.codeRevocation(i, at), Withdrawal{At: at, Epoch: v.Epoch, Kind: InvitationRevoked, Invitation: id})...); err != nil {
 		return false, err
 	}
 	revision, err := v.bury(ctx, id.key())

@@ -120,101 +120,108 @@ type invitePlan struct {
 	updates []update
 }
 
+// storedCode is a join code and its record, if it has one.
+type storedCode struct {
+	Code
+	key string
+	entry
+}
+
 // add plans the writes for one invitation. The invitation comes before its code, so that a code always finds its invitation.
 func (p *invitePlan) add(id InvitationID, one NewInvitation) (InviteResult, error) {
-	key, stored, code, err := p.storedCode(one.Code)
+	given, code, err := p.codes(one.Code)
 	if err != nil {
 		return InviteResult{}, err
 	}
 	if code.Invitation != (InvitationID{}) {
 		id = code.Invitation
 	}
-	void := code.Revoked || code.Joined != fact.WearerID{} && p.v.Roster.Erased(code.Joined)
 	result := InviteResult{ID: id, Outcome: InviteUnchanged}
-	switch existing, err := p.v.invitation(id.key()); {
-	case errors.Is(err, ErrEnded), errors.Is(err, ErrNone) && void:
+	i, err := p.v.invitation(id.key())
+	switch missing := errors.Is(err, ErrNone); {
+	case errors.Is(err, ErrEnded), missing && code.Joined != fact.WearerID{} && p.v.Roster.Erased(code.Joined):
 		return InviteResult{Outcome: InviteRemoved}, nil
-	case errors.Is(err, ErrNone):
-		result.Outcome = InviteCreated
-		err = p.encrypt(Invitation{ID: id, Details: one.Details, Made: p.At, Wearer: code.Joined, code: key})
-		if err != nil {
-			return result, err
-		}
+	case missing:
+		i, result.Outcome = Invitation{ID: id, Made: p.At, code: code.key}, InviteCreated
 	case err != nil:
 		return result, err
-	case existing.code != key || void:
+	case i.code != code.key:
 		return InviteResult{ID: id, Outcome: InviteOtherCode}, nil
-	default:
-		existing.Details = one.Details
-		if err := p.encrypt(existing); err != nil {
-			return result, err
-		}
+	}
+	if given != code.key || code.Revoked && code.Use == (Use{}) {
+		result.Outcome = InviteOtherCode
 	}
 	if code.Invitation == id {
-		return result, nil
+		return result, p.store(i, one.Details)
 	}
-	return result, p.attachCode(key, stored, id)
+	i.Wearer = code.Joined // spending a detached code claims no invitation
+	if err := p.store(i, one.Details); err != nil {
+		return result, err
+	}
+	return result, p.attach(code, id)
 }
 
-// attachCode plans a new code for the invitation, or links one that a restore has detached.
-func (p *invitePlan) attachCode(key string, stored entry, id InvitationID) (err error) {
+// codes returns the key of the given code, and the code that its invitation should have. They differ only if the given code was
+// replaced and a restore then lost the invitation.
+func (p *invitePlan) codes(text string) (given string, code storedCode, err error) {
+	if text == "" && p.DryRun {
+		return "", code, nil
+	}
+	if given, err = codeKey(text); err != nil {
+		return "", code, err
+	}
+	if code, err = p.code(given); err == nil && code.latest != [16]byte{} {
+		code, err = p.code(codePrefix + idText(code.latest))
+	}
+	return given, code, err
+}
+
+func (p *invitePlan) code(key string) (c storedCode, err error) {
+	if c = (storedCode{key: key, entry: p.v.held(key)}); c.revision == 0 {
+		return c, nil
+	}
+	if c.Code, _, err = decodeCode(c.value); err != nil || !c.Invited {
+		err = fmt.Errorf("code: %w", ErrOther)
+	}
+	return c, err
+}
+
+// attach plans a new code for the invitation, or links one that a restore has detached.
+func (p *invitePlan) attach(code storedCode, id InvitationID) (err error) {
 	r := invitationCode(id, p.Operator, p.At).message()
-	if stored.revision != 0 {
-		if _, r, err = decodeCode(stored.value); err != nil {
+	if code.revision != 0 {
+		if _, r, err = decodeCode(code.value); err != nil {
 			return err
 		}
 		r.SetInvitation(id[:])
+		r.SetLatest(nil)
 	}
 	value, err := proto.Marshal(r)
-	p.updates = append(p.updates, update{key: key, value: value, revision: stored.revision})
+	p.updates = append(p.updates, update{key: code.key, value: value, revision: code.revision})
 	return err
 }
 
-// storedCode returns the key of the code, and its record if it has one.
-func (p *invitePlan) storedCode(text string) (key string, e entry, c Code, err error) {
-	if text == "" && p.DryRun {
-		return "", e, c, nil
-	}
-	if key, err = codeKey(text); err != nil {
-		return "", e, c, err
-	}
-	if e = p.v.held(key); e.revision == 0 {
-		return key, e, c, nil
-	}
-	if c, _, err = decodeCode(e.value); err != nil || !c.Invited {
-		err = fmt.Errorf("code: %w", ErrOther)
-	}
-	return key, e, c, err
-}
-
-// encrypt plans a write unless the invitation is already stored under the current key. Details that are stored and can still be
-// decrypted take precedence over those in i.
-func (p *invitePlan) encrypt(i Invitation) error {
+// store plans a write unless the invitation is already stored with its wearer and under the current key. It uses the given details only
+// for a new invitation, or one whose key is gone.
+func (p *invitePlan) store(i Invitation, details []byte) error {
 	at := slot{name: i.ID.key()}
 	e := p.v.held(at.key())
-	if e.gone {
-		return fmt.Errorf("%w: the invitation has just been removed", ErrRetry)
+	if e.revision != i.revision {
+		return fmt.Errorf("%w: the invitation has just changed", ErrRetry)
 	}
 	r, under, err := decodeCard(e.value)
 	if err != nil {
 		return err
 	}
 	day, err := p.v.sealing(under)
-	if err != nil || day.keyID == under {
+	if stored, _, _ := concerns(at.key(), e.value); err != nil || day.keyID == under && stored == i.Wearer {
 		return err
 	}
-	if e.revision == 0 {
-		i.storeState(r)
-	} else if !p.v.dead(under) {
-		old, err := p.v.dayKey(under)
-		if err != nil {
-			return err
-		}
-		if i.Details, err = p.v.openCard(at, r, old); err != nil {
-			return err
-		}
+	if e.revision != 0 && !p.v.dead(under) {
+		details = i.Details
 	}
-	p.v.sealCard(at, r, r.GetVersion()+1, i.Details, day)
+	i.storeState(r)
+	p.v.sealCard(at, r, r.GetVersion()+1, details, day)
 	value, err := proto.Marshal(r)
 	p.updates = append(p.updates, update{key: at.key(), value: value, revision: e.revision})
 	return err

@@ -2,6 +2,7 @@ package vault
 
 import (
 	"fmt"
+	"slices"
 
 	"google.golang.org/protobuf/proto"
 
@@ -16,24 +17,14 @@ type restoredInvitation struct {
 }
 
 // invitations returns the invitation records of the new vault, and adds the keys of the removed ones to r.ended. It also updates
-// the codes. A code is void if its invitation was removed or has another code. If its invitation is lost, the code stays valid and is
-// detached, so that a printed slip keeps working and importing it again stores the details again.
+// their codes.
 func (r *restoring) invitations(records []Record, codes map[string]*restoredCode) ([]update, error) {
 	all, err := r.backedUpInvitations(records)
 	if err != nil {
 		return nil, err
 	}
 	r.applyListedJoins(all, codes)
-	for key, c := range codes {
-		if c.Invitation == (InvitationID{}) {
-			continue
-		}
-		i := all[c.Invitation]
-		c.void = c.void || r.ended[c.Invitation.key()] || i != nil && i.code != key
-		if (i == nil || i.record == nil) && !r.ended[c.Invitation.key()] {
-			c.message.SetInvitation(nil)
-		}
-	}
+	r.updateInvitationCodes(all, codes)
 	var updates []update
 	for id, i := range all {
 		switch {
@@ -52,6 +43,47 @@ func (r *restoring) invitations(records []Record, codes map[string]*restoredCode
 		}
 	}
 	return updates, nil
+}
+
+// updateInvitationCodes voids the codes whose invitation was removed or has another code. If an invitation is lost, its codes are detached:
+// a printed slip keeps working, and importing any of the codes again recreates the invitation.
+func (r *restoring) updateInvitationCodes(all map[InvitationID]*restoredInvitation, codes map[string]*restoredCode) {
+	latest := map[InvitationID]string{}
+	for key, c := range codes {
+		if i := all[c.Invitation]; i != nil {
+			latest[c.Invitation] = i.code
+		} else if !c.revoked || latest[c.Invitation] == "" {
+			latest[c.Invitation] = key
+		}
+	}
+	for key, c := range codes {
+		if c.Invitation == (InvitationID{}) {
+			continue
+		}
+		i, removed := all[c.Invitation], r.ended[c.Invitation.key()]
+		c.void = c.void || removed || latest[c.Invitation] != key
+		if !removed && (i == nil || i.record == nil) {
+			c.message.SetInvitation(nil)
+			c.message.SetLatest(codeHash(latest[c.Invitation]))
+		}
+	}
+}
+
+// WithoutAbandonedJoins drops the spends of invitation codes whose join never finished: the code was replaced, and a later one spent.
+func WithoutAbandonedJoins(list []Withdrawal) []Withdrawal {
+	revoked, invitations, joined := map[string]bool{}, map[string]InvitationID{}, map[InvitationID]bool{}
+	for _, w := range list {
+		revoked[w.Code.key] = revoked[w.Code.key] || w.Kind == CodeRevoked
+	}
+	for _, w := range list {
+		if c, _, err := decodeCode([]byte(w.Code.record)); w.Kind == CodeSpent && err == nil && c.Invitation != (InvitationID{}) {
+			invitations[w.Code.key] = c.Invitation
+			joined[c.Invitation] = joined[c.Invitation] || !revoked[w.Code.key]
+		}
+	}
+	return slices.DeleteFunc(slices.Clone(list), func(w Withdrawal) bool {
+		return w.Kind == CodeSpent && revoked[w.Code.key] && joined[invitations[w.Code.key]]
+	})
 }
 
 func (r *restoring) backedUpInvitations(records []Record) (map[InvitationID]*restoredInvitation, error) {

@@ -5,6 +5,7 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -180,5 +181,31 @@ func TestInvitationErasure(t *testing.T) {
 	rotate(t, g)
 	if _, err := g.Invitation(ids["stays"]); !errors.Is(err, vault.ErrEnded) || vault.InvitationOpens(g.Vault, ids["stays"], record) {
 		t.Errorf("an invitation survived Clear: %v", err)
+	}
+}
+
+// TestAbandonedJoins checks which spends a restore repeats.
+func TestAbandonedJoins(t *testing.T) {
+	t.Parallel()
+	g := start(t, embedded(t))
+	for n, replaced := range map[byte]bool{1: true, 3: false} {
+		one := newInvitation(fmt.Sprint(n))
+		id := invite(t, g, one).ID
+		want(t, "the first join", join(t, g, one.Code, n), nil)
+		code, err := g.ReissueInvitation(t.Context(), readInvitation(t, g, id), "desk", now)
+		if want(t, "reissue", err, nil); replaced {
+			want(t, "the second join", join(t, g, code, n+1), nil)
+		}
+	}
+	list, err := vault.ReadWithdrawals(vault.WithdrawalsPath(g.Vault))
+	want(t, "read", err, nil)
+	var joined []byte
+	for _, w := range vault.WithoutAbandonedJoins(list) {
+		if w.Kind == vault.CodeSpent {
+			joined = append(joined, w.Wearer[0])
+		}
+	}
+	if slices.Sort(joined); !slices.Equal(joined, []byte{2, 3}) {
+		t.Errorf("got the joins of wearers %v, want 2 and 3", joined)
 	}
 }

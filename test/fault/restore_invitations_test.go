@@ -13,6 +13,13 @@ import (
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
+const (
+	created   = gatewayv1.InvitationOutcome_INVITATION_OUTCOME_CREATED
+	unchanged = gatewayv1.InvitationOutcome_INVITATION_OUTCOME_UNCHANGED
+	otherCode = gatewayv1.InvitationOutcome_INVITATION_OUTCOME_OTHER_CODE
+	removed   = gatewayv1.InvitationOutcome_INVITATION_OUTCOME_REMOVED
+)
+
 // invitedEvent is an event whose attendees are known by their names.
 type invitedEvent struct {
 	harness.CodeEvent
@@ -78,11 +85,6 @@ func (e *invitedEvent) wantWearers(want map[string]string) {
 // TestRestoreInvitations changes invitations in every way after a backup, and restores with and without the vault key.
 func TestRestoreInvitations(t *testing.T) {
 	t.Parallel()
-	const (
-		created   = gatewayv1.InvitationOutcome_INVITATION_OUTCOME_CREATED
-		unchanged = gatewayv1.InvitationOutcome_INVITATION_OUTCOME_UNCHANGED
-		removed   = gatewayv1.InvitationOutcome_INVITATION_OUTCOME_REMOVED
-	)
 	lost, backups := t.TempDir(), filepath.Join(t.TempDir(), "backups")
 	e := &invitedEvent{CodeEvent: harness.CodeEvent{T: t}, slips: map[string]string{}}
 	join := func(name string) *harness.CodeHolder { return e.RedeemOnNewPhone(e.slips[name]) }
@@ -151,4 +153,35 @@ func TestRestoreInvitations(t *testing.T) {
 	check()
 	e.invite(created, "Unused", "Later")
 	e.wantWearers(map[string]string{"Unused": unused.Wearer.String(), "Later": later.Wearer.String()})
+}
+
+// TestRestoreBeforeImport restores a backup that has no invitations, so only the withdrawals list and the printed codes identify anyone.
+func TestRestoreBeforeImport(t *testing.T) {
+	t.Parallel()
+	lost, backups := t.TempDir(), filepath.Join(t.TempDir(), "backups")
+	e := &invitedEvent{CodeEvent: harness.CodeEvent{T: t}, slips: map[string]string{}}
+	e.Start(lost)
+	harness.MustRun(t, "backup", "--data", lost, "--out", backups)
+	e.invite(created, "Revoked", "Reissued", "Waiting", "Recovered", "Erased")
+	e.revoke("Revoked")
+	reissued := e.RedeemOnNewPhone(e.reissue("Reissued"))
+	e.reissue("Waiting")
+	e.RedeemOnNewPhone(e.slips["Recovered"])
+	recovered := e.RedeemOnNewPhone(e.reissue("Recovered"))
+	e.Must(e.RedeemOnNewPhone(e.reissue("Erased")).Session.EraseMe(t.Context()))
+	e.Stop()
+
+	data, _ := e.Restore(backups, lost, "--withdrawals", filepath.Join(lost, "withdrawals"))
+	e.Start(data)
+	e.invite(created, "Recovered")
+	for range 2 {
+		e.invite(removed, "Revoked", "Erased")
+		e.invite(otherCode, "Reissued", "Waiting")
+		e.invite(unchanged, "Recovered")
+	}
+	for name, code := range e.slips {
+		e.Refuses(name, client.NewPin(), code, gatewayv1.Reason_REASON_CODE_SPENT)
+	}
+	waiting := e.RedeemOnNewPhone(e.reissue("Waiting"))
+	e.wantWearers(map[string]string{"Reissued": reissued.Wearer.String(), "Waiting": waiting.Wearer.String(), "Recovered": recovered.Wearer.String()})
 }

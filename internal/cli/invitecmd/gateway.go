@@ -73,7 +73,7 @@ func (g Gateway) event(s *cmdutil.Env) (e event, err error) {
 func (g Gateway) dropUnwanted(s *cmdutil.Env, l *ledger, p *plan) error {
 	var probes []*entry
 	for _, e := range l.entries {
-		if e.Import == 0 && !e.Removed && !p.wanted[e] {
+		if e.Import == 0 && !e.Removed && !e.Elsewhere && !p.wanted[e] {
 			probes = append(probes, e)
 		}
 	}
@@ -106,20 +106,25 @@ const (
 // upload sends every invitation of the ledger, not only the new ones. That restores what a backup lacked, and reveals what was revoked,
 // reissued or erased since the last run.
 func (g Gateway) upload(s *cmdutil.Env, l *ledger, dryRun bool) error {
-	entries := slices.DeleteFunc(slices.Clone(l.entries), func(e *entry) bool { return e.Removed })
+	entries := slices.DeleteFunc(slices.Clone(l.entries), func(e *entry) bool { return e.Removed || e.Elsewhere })
+	elsewhere := slices.DeleteFunc(slices.Clone(l.entries), func(e *entry) bool { return e.Removed || !e.Elsewhere })
+	if err := g.send(s, elsewhere, true, nil); err != nil {
+		return err
+	}
 	if err := g.send(s, entries, dryRun, s.ProgressBar("invitations")); err != nil {
 		return err
 	}
-	for _, e := range entries {
+	for _, e := range slices.Concat(entries, elsewhere) {
+		if e.Elsewhere && e.outcome == created {
+			e.outcome = otherCode
+		}
 		switch e.outcome {
 		case created, unchanged:
 			if e.Import == 0 {
 				e.Import = l.Imports + 1
 			}
 		case otherCode:
-			if e.Import != 0 { // the code may have been replaced because it leaked, so it must not be uploaded after a restore
-				e.Code, e.Import = client.NewCode(), 0
-			}
+			e.Elsewhere, e.Code, e.Import = true, "", 0
 		case removed:
 			e.Removed, e.Code, e.ID, e.Import, e.Details = true, "", "", 0, attendees.Details{}
 		default:

@@ -137,6 +137,26 @@ func TestRestore(t *testing.T) {
 	}
 }
 
+// TestRestoreAfterReissue loses an invitation whose holder joined with a reissued link.
+func TestRestoreAfterReissue(t *testing.T) {
+	t.Parallel()
+	e := start(t)
+	backup, restored := filepath.Join(t.TempDir(), "backup"), filepath.Join(t.TempDir(), "restored")
+	harness.MustRun(t, "backup", "--data", e.Data, "--out", backup)
+	e.invite(header + ben)
+	e.join(strings.TrimSpace(harness.MustRun(t, e.admin("reissue", "okri")...)))
+	e.invite(header + ben)
+	e.Stop()
+
+	harness.MustRun(t, "restore", backup, "--data", restored, "--withdrawals", filepath.Join(e.Data, "withdrawals"))
+	harness.CopyKey(t, e.Data, restored)
+	e.serve(restored)
+	if r := e.invite(header + ben); r.New != 0 || len(r.OtherCode) != 1 {
+		t.Errorf("got %+v, want no second invitation", r)
+	}
+	e.wantWorking(0)
+}
+
 func TestRefusals(t *testing.T) {
 	t.Parallel()
 	e := start(t)

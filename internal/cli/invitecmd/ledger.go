@@ -46,6 +46,9 @@ type entry struct {
 	Import int `json:"import,omitempty"`
 	// Removed entries have no details or code. They stay so that no restore and no other kind of export invites the person again.
 	Removed bool `json:"removed,omitempty"`
+	// Elsewhere entries have no code, because the person got their link from the board or a reissue. They are never uploaded: if a restore
+	// has lost the invitation, that could give the person a second account.
+	Elsewhere bool `json:"elsewhere,omitempty"`
 	attendees.Details
 
 	outcome gatewayv1.InvitationOutcome // of this run
@@ -82,7 +85,7 @@ func decodeLedger(r io.Reader) (*ledger, error) {
 	for lines.More() {
 		e := &entry{}
 		err := lines.Decode(e)
-		if err == nil && (e.Identity == "" || e.Code == "" && !e.Removed) {
+		if err == nil && (e.Identity == "" || e.Code == "" && !e.Removed && !e.Elsewhere) {
 			err = errors.New("no identity or no code")
 		}
 		if err != nil {

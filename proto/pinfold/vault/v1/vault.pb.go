@@ -1125,6 +1125,7 @@ type Code struct {
 	xxx_hidden_Invited    bool                   `protobuf:"varint,10,opt,name=invited,proto3"`
 	xxx_hidden_Invitation []byte                 `protobuf:"bytes,11,opt,name=invitation,proto3"`
 	xxx_hidden_Joined     []byte                 `protobuf:"bytes,12,opt,name=joined,proto3"`
+	xxx_hidden_Latest     []byte                 `protobuf:"bytes,13,opt,name=latest,proto3"`
 	unknownFields         protoimpl.UnknownFields
 	sizeCache             protoimpl.SizeCache
 }
@@ -1238,6 +1239,13 @@ func (x *Code) GetJoined() []byte {
 	return nil
 }
 
+func (x *Code) GetLatest() []byte {
+	if x != nil {
+		return x.xxx_hidden_Latest
+	}
+	return nil
+}
+
 func (x *Code) SetKind(v CodeKind) {
 	x.xxx_hidden_Kind = v
 }
@@ -1304,6 +1312,13 @@ func (x *Code) SetJoined(v []byte) {
 	x.xxx_hidden_Joined = v
 }
 
+func (x *Code) SetLatest(v []byte) {
+	if v == nil {
+		v = []byte{}
+	}
+	x.xxx_hidden_Latest = v
+}
+
 type Code_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
@@ -1328,6 +1343,8 @@ type Code_builder struct {
 	Invitation []byte
 	// The wearer that an invitation's code created, 16 bytes.
 	Joined []byte
+	// Set if a restore has lost the code's invitation: the hash of that invitation's last known code, which may be this one. 16 bytes.
+	Latest []byte
 }
 
 func (b0 Code_builder) Build() *Code {
@@ -1346,6 +1363,7 @@ func (b0 Code_builder) Build() *Code {
 	x.xxx_hidden_Invited = b.Invited
 	x.xxx_hidden_Invitation = b.Invitation
 	x.xxx_hidden_Joined = b.Joined
+	x.xxx_hidden_Latest = b.Latest
 	return m0
 }
 
@@ -1539,7 +1557,7 @@ const file_pinfold_vault_v1_vault_proto_rawDesc = "" +
 	"\brenewals\x18\x06 \x03(\v2\x19.pinfold.vault.v1.RenewalR\brenewals\"5\n" +
 	"\aRenewal\x12\x16\n" +
 	"\x06random\x18\x01 \x01(\fR\x06random\x12\x12\n" +
-	"\x04time\x18\x02 \x01(\x03R\x04time\"\xc2\x02\n" +
+	"\x04time\x18\x02 \x01(\x03R\x04time\"\xda\x02\n" +
 	"\x04Code\x12.\n" +
 	"\x04kind\x18\x01 \x01(\x0e2\x1a.pinfold.vault.v1.CodeKindR\x04kind\x12\x16\n" +
 	"\x06wearer\x18\x02 \x01(\fR\x06wearer\x12\x1a\n" +
@@ -1555,7 +1573,8 @@ const file_pinfold_vault_v1_vault_proto_rawDesc = "" +
 	"\n" +
 	"invitation\x18\v \x01(\fR\n" +
 	"invitation\x12\x16\n" +
-	"\x06joined\x18\f \x01(\fR\x06joined\"\xc2\x01\n" +
+	"\x06joined\x18\f \x01(\fR\x06joined\x12\x16\n" +
+	"\x06latest\x18\r \x01(\fR\x06latest\"\xc2\x01\n" +
 	"\x03Act\x12\x16\n" +
 	"\x06wearer\x18\x01 \x01(\fR\x06wearer\x12\x18\n" +
 	"\asession\x18\x02 \x01(\fR\asession\x12-\n" +
