@@ -125,7 +125,8 @@ func Restore(ctx context.Context, c Config, log eventlog.Log, records []Record, 
 		for _, w := range since.Withdrawals {
 			if w.Kind == SessionEnded {
 				r.ended[sessionKey(w.Session)] = true
-			} else if w.Kind == InvitationRevoked {
+			}
+			if w.Kind == InvitationRevoked {
 				r.ended[w.Invitation.key()] = true
 			}
 		}
