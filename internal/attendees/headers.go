@@ -43,6 +43,8 @@ var knownHeaders = indexHeaders(map[meaning]string{
 
 	{Name, doubtful}:  "Attendee|Participant|Guest|Guest name|Teilnehmer|Teilnehmer*in|Invité|参加者",
 	{Email, doubtful}: "Guest email",
+	// Luma names a column after the registration question.
+	{Organisation, doubtful}: "What company do you work for?|Where do you work?|Your company",
 
 	{Name, buyer}:      "Buyer|Buyer name|Purchaser name|Invoice address name|Rechnungsadresse: Name|Nom de l'acheteur|購入者名",
 	{FirstName, buyer}: "Buyer first name|Purchaser first name|Prénom de l'acheteur",

@@ -204,3 +204,15 @@ func TestRefusals(t *testing.T) {
 	e.fails(e.inviteArgs(header+ana), "would be overwritten")
 	e.wantWorking(3)
 }
+
+func TestSecondTicketingSystem(t *testing.T) {
+	t.Parallel()
+	e := start(t)
+	e.invite(header + ana)
+	const luma = "api_id,name,email,approval_status,What company do you work for?\n" +
+		"gst-1,Dai Sato,dai@example.org,approved,Acme\ngst-2,ANA DÍAZ,ana@example.org,approved,\n"
+	printed := harness.MustRun(t, e.inviteArgs(luma)...)
+	if !strings.Contains(printed, "but another ticket: 1, the first on line 3") || !strings.Contains(e.everything(), "Acme") {
+		t.Errorf("want a warning about Ana, and Dai's company:\n%s", printed)
+	}
+}

@@ -62,7 +62,7 @@ func newReport(list *attendees.List, dryRun bool) *report {
 func (r *report) warnIfLocal(publicURL string) {
 	if u, err := url.Parse(publicURL); err == nil && (u.Hostname() == "localhost" || net.ParseIP(u.Hostname()).IsLoopback()) {
 		r.Warnings = append(r.Warnings, fmt.Sprintf("The links point to %s, which phones cannot open. Before you mail or print them, "+
-			"restart the server with its real --public-url and run this command again.", publicURL))
+			"set the real address (PINFOLD_DOMAIN in pinfold-event.env, or --public-url), restart the server and run this command again.", publicURL))
 	}
 }
 
@@ -104,6 +104,26 @@ func (r *report) add(l *ledger, p *plan) {
 		if lines[e] == 0 && !e.Anonymous && len(r.Columns) > 0 {
 			r.Unlisted = append(r.Unlisted, person{ID: e.ID, Details: e.Details})
 		}
+	}
+	r.warnOfRepeats(l, lines)
+}
+
+// warnOfRepeats warns of newcomers who look like someone from an earlier list. That happens with exports from two ticketing systems.
+func (r *report) warnOfRepeats(l *ledger, lines map[*entry]int) {
+	key := func(d attendees.Details) [2]string { return [2]string{attendees.Fold(d.Name), attendees.Fold(d.Email)} }
+	earlier := map[[2]string]bool{}
+	for _, p := range r.Unlisted {
+		earlier[key(p.Details)] = p.Email != ""
+	}
+	var repeats []int
+	for _, e := range l.entries {
+		if e.outcome == created && lines[e] != 0 && earlier[key(e.Details)] {
+			repeats = append(repeats, lines[e])
+		}
+	}
+	if len(repeats) > 0 {
+		r.Warnings = append(r.Warnings, fmt.Sprintf("Newcomers with the name and email address of an earlier invitation, but another ticket: %d, "+
+			"the first on line %d. Each has two invitations. Revoke one of them if it is the same person.", len(repeats), slices.Min(repeats)))
 	}
 }
 
@@ -168,7 +188,8 @@ func (r *report) printPeople(w io.Writer) {
 	section("Invited earlier, and not in this list", revoke, r.Unlisted, some)
 	section("Name or email address changed", "The files have the new details and the same links. The help desk still finds the earlier details.", r.Changed, some)
 	section("Reissued, or invited from the board or another directory",
-		"Their links are not in this directory. For a new link, run: pinfold admin reissue ID|NAME", r.OtherCode, some)
+		"Their links are not in this directory. To get the files of an earlier import, pass its directory as --out.\n"+
+			"To replace one person's link, which stops their old slip from working, run: pinfold admin reissue ID|NAME", r.OtherCode, some)
 	if len(r.Removed) > 0 {
 		fmt.Fprintf(w, "Revoked or erased, and not invited again: %d\n", len(r.Removed))
 		for _, line := range r.Removed {
@@ -187,6 +208,10 @@ func (r *report) printSummary(w io.Writer) {
 	}
 	if r.DryRun {
 		fmt.Fprintln(w, "This was a dry run: nothing was stored or written.")
+		return
+	}
+	if r.New+r.Existing+r.Restored == 0 {
+		fmt.Fprintf(w, "%s has no links to mail or print.\n", r.Directory)
 		return
 	}
 	fmt.Fprintf(w, "To mail or print for everyone: %s and the slips in %s\n", attendees.FileName, r.Directory)
