@@ -112,9 +112,9 @@ func TestEventDirectory(t *testing.T) {
 	expect(t, "rules show", ok, "Harbour", "gold from 41", "medals.gold: 41, 42")
 	first.stop()
 	second := startServer(t)
-	if log := second.Stderr.String(); !strings.Contains(log, "apply it with: pinfold admin rules") {
-		t.Errorf("no warning about the edited rules: %s", log)
-	}
+	harness.Await(t, "a warning about the edited rules", func() bool {
+		return strings.Contains(second.Stderr.String(), "\n  medals.gold: 41, 42\nIf you have edited the file, leave the server running and apply it with:\n  pinfold admin rules ")
+	})
 	expect(t, "admin rules ../rules.json --yes", ok)
 	expect(t, "admin wind-down --yes", ok)
 	expect(t, "backup", ok, "harbour")

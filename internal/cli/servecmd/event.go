@@ -3,11 +3,14 @@ package servecmd
 import (
 	"context"
 	"errors"
+	"fmt"
 	"log/slog"
 	"net"
+	"path/filepath"
 	"strings"
 	"time"
 
+	"pinfold/internal/brand"
 	"pinfold/internal/cli/cmdutil"
 	"pinfold/internal/cli/eventdir"
 	"pinfold/internal/eventlog"
@@ -67,18 +70,40 @@ func (c *UpCommand) hasBegun(ctx context.Context, embedded *eventlog.Embedded) (
 	return head.Last > 0, err
 }
 
+// checkFirstBranding validates the branding before the first start stores the rules, after which an edit of the rules file has no effect.
+// On later starts the gateway validates it, against the rules in force.
+func (c *UpCommand) checkFirstBranding() error {
+	if c.Branding == "" || len(eventlog.StoredGames(filepath.Join(c.Data, "log"))) > 0 {
+		return nil
+	}
+	firstRules := func() (fact.Rules, error) {
+		if c.Rules == "" {
+			return rules.Tokyo2020(), nil
+		}
+		return cmdutil.ReadRules(string(c.Rules))
+	}
+	return brand.NewSource(c.Branding, firstRules, slog.New(slog.DiscardHandler)).Refresh() // the gateway logs the warnings
+}
+
 // warnOfOtherRules tells the organiser if the event's rules file is not what is in force. The server runs either way, because a valid
-// edit must not keep it from restarting.
-func (c *UpCommand) warnOfOtherRules(ctx context.Context, logger *slog.Logger) {
+// edit must not keep it from restarting. The warning is plain text, so that it stands out from the log.
+func (c *UpCommand) warnOfOtherRules(ctx context.Context, s *cmdutil.Env) {
 	inFile, err := cmdutil.ReadRules(string(c.Rules))
 	var inForce fact.Rules
 	if err == nil {
 		inForce, err = cmdutil.RulesInForce(ctx, c.Data)
 	}
 	if err != nil {
-		logger.Debug("could not compare the rules file with the rules in force", "error", err)
+		s.Logger.Debug("could not compare the rules file with the rules in force", "error", err)
 	} else if differences := rules.Differences(inForce, inFile, fact.UnixMilli(time.Now().UnixMilli())); len(differences) > 0 {
-		logger.Warn("the rules file differs from the rules in force, which stay; if you have edited the file, apply it with: pinfold admin rules "+string(c.Rules),
-			"in_force_and_in_file", strings.Join(differences, "; "))
+		fmt.Fprintf(s.Stderr, otherRulesWarning, filepath.Base(string(c.Rules)), strings.Join(differences, "\n  "), c.Rules, c.Data)
 	}
 }
+
+const otherRulesWarning = `
+WARNING: %s differs from the rules in force, and is NOT in use (rule: in force, in the file):
+  %s
+If you have edited the file, leave the server running and apply it with:
+  pinfold admin rules %q --data %q
+
+`

@@ -57,7 +57,15 @@ func (c *UpCommand) Run(s *cmdutil.Env) error {
 	defer stopTraces()
 	c.initialised = s.Event != nil && s.Event.Settings != nil
 	c.ownRules = s.Origins["rules"] != ""
-	return c.Serve(s.Ctx, s.Logger, func(_ context.Context, at Addresses) error { return printAddresses(s, at) })
+	return c.Serve(s.Ctx, s.Logger, func(ctx context.Context, at Addresses) error {
+		if err := printAddresses(s, at); err != nil {
+			return err
+		}
+		if c.ownRules {
+			c.warnOfOtherRules(ctx, s)
+		}
+		return nil
+	})
 }
 
 // Addresses are the listen addresses of a running "pinfold up".
@@ -99,6 +107,9 @@ var spareProcessors = sync.OnceFunc(func() {
 // context that is cancelled if one fails.
 func (c *UpCommand) Serve(ctx context.Context, logger *slog.Logger, ready func(context.Context, Addresses) error) (err error) {
 	at := Addresses{Gateway: c.Listen, URL: string(c.PublicURL), Tap: c.TapListen, Rewards: c.RewardsListen, Steps: c.StepsListen, Token: filepath.Join(c.keys(), access.OperatorTokenFile)}
+	if err := c.checkFirstBranding(); err != nil {
+		return err
+	}
 	identity, err := c.identity(certs.Files{}, logger)
 	if err != nil {
 		return err
@@ -215,9 +226,6 @@ func (c *UpCommand) Serve(ctx context.Context, logger *slog.Logger, ready func(c
 		}
 		group.Go(func() error { return backups.run(ctx, embedded) })
 		group.Go(func() error { return web.run(ctx) })
-		if keepRules {
-			c.warnOfOtherRules(ctx, logger)
-		}
 		return ready(ctx, at)
 	})
 	return group.Wait()
