@@ -121,7 +121,7 @@ func Run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	}
 	if err = resolver.explain(err); err != nil {
 		err = cmdutil.Shorten(err)
-		fmt.Fprintf(stderr, "pinfold: %v\nTry pinfold --help.\n", err)
+		fmt.Fprintf(stderr, "pinfold: %v\n%sTry pinfold --help.\n", err, resolver.noEventHint(err))
 		if cmdutil.WantsJSON(args) {
 			_ = (&cmdutil.Env{Stdout: stdout}).PrintJSON(cmdutil.Failure{Error: err.Error(), Exit: cmdutil.ExitUsage})
 		}
@@ -149,7 +149,7 @@ func Run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	s.FinishJSON(err)
 	if err != nil {
 		if !cmdutil.IsBrokenPipe(err) {
-			fmt.Fprintln(stderr, "pinfold:", err)
+			fmt.Fprintf(stderr, "pinfold: %v\n%s", err, resolver.noEventHint(err))
 		}
 		return cmdutil.ExitCode(err)
 	}

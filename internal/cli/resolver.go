@@ -31,6 +31,8 @@ type eventResolver struct {
 	values  map[string]string // by flag name
 	origins map[string]string // by flag name, for --print-config
 
+	searched string // the working directory, if it has neither an event nor a data directory
+
 	warnings []string
 	err      error // reported after parsing, because kong would blame an arbitrary flag
 }
@@ -99,6 +101,8 @@ func (r *eventResolver) findNearby(here string) error {
 	case errors.Is(err, eventdir.ErrNotFound):
 		if r.command.Command() == "up" {
 			r.warnOfEventsIn(here)
+		} else if r.event == nil && r.command.Selected().Name != "restore" { // like up, it creates the directory
+			r.searched = here
 		}
 	case err != nil:
 		return err
@@ -112,12 +116,40 @@ func (r *eventResolver) findNearby(here string) error {
 
 // warnOfEventsIn helps someone who runs "pinfold up" right after "pinfold init DIR", without entering DIR.
 func (r *eventResolver) warnOfEventsIn(here string) {
-	entries, _ := os.ReadDir(here) // only for a hint
+	for _, name := range eventsIn(here) {
+		r.warnings = append(r.warnings, fmt.Sprintf("this starts new Games in %s; to start the event in %[2]s, pass --data %[2]s", defaultData, name))
+	}
+}
+
+// eventsIn returns the names of the event directories directly below dir.
+func eventsIn(dir string) (names []string) {
+	entries, _ := os.ReadDir(dir) // only for a hint
 	for _, entry := range entries {
-		if entry.IsDir() && eventdir.HasSettings(filepath.Join(here, entry.Name())) {
-			r.warnings = append(r.warnings, fmt.Sprintf("this starts new Games in %s; to start the event in %[2]s, pass --data %[2]s", defaultData, entry.Name()))
+		if entry.IsDir() && eventdir.HasSettings(filepath.Join(dir, entry.Name())) {
+			names = append(names, entry.Name())
 		}
 	}
+	return names
+}
+
+// noEventHint returns a line with the remedy if a command failed because it ran outside an event directory, and otherwise "".
+func (r *eventResolver) noEventHint(err error) string {
+	if r.searched == "" {
+		return ""
+	}
+	below := eventsIn(r.searched)
+	usedDefault := strings.Contains(err.Error(), filepath.Join(r.searched, defaultData))
+	lacksSetting := len(below) > 0 && r.command.Command() == "backup" && !r.given("out")
+	if !usedDefault && !lacksSetting {
+		return ""
+	}
+	dir, list := "DIR", ""
+	if len(below) == 1 && !strings.Contains(below[0], " ") {
+		dir = below[0]
+	} else if len(below) > 0 {
+		list = " (event directories here: " + strings.Join(below, ", ") + ")"
+	}
+	return fmt.Sprintf("This is not an event directory: cd %s, or pass --data %s%s\n", dir, dir, list)
 }
 
 // applySettings fills in the flags whose variables the settings file sets.
