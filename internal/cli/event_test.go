@@ -121,6 +121,7 @@ func TestEventDirectory(t *testing.T) {
 	second.stop()
 
 	t.Chdir(root)
+	expect(t, "restore backups --data new", failed, "--withdrawals FILE", "--without-withdrawals")
 	expect(t, "restore backups --data new --key-copy key-copy --withdrawals fair/withdrawals", ok, "Backups are OFF")
 	if err := os.RemoveAll("fair"); err != nil {
 		t.Fatal(err)

@@ -96,6 +96,10 @@ func (c *RestoreCommand) Run(s *cmdutil.Env) error {
 			findings := uint64(len(broken.Report.Findings)) + broken.Report.LeftOut
 			return errors.Join(&auditcmd.BrokenError{Findings: findings}, err, auditcmd.PrintReport(s, from.Games, auditcmd.TimedReport{Report: broken.Report}))
 		}
+		if errors.Is(err, backup.ErrNoWithdrawals) {
+			return fmt.Errorf("%w: pass --withdrawals FILE with the file 'withdrawals' from the old data directory, or its newest copy; "+
+				"if it is lost, pass --without-withdrawals, which may undo erasures and sign-outs", err)
+		}
 		if err != nil {
 			return cmdutil.Interrupted(err)
 		}
