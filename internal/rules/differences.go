@@ -30,8 +30,12 @@ func Differences(a, b fact.Rules, last fact.UnixMilli) (all []string) {
 	}
 	differ("step_goal", a.StepGoal, b.StepGoal)
 	differ("pending_for", a.PendingFor, b.PendingFor)
-	differ("opens", boundary(a.Opens), boundary(b.Opens))
-	differ("closes", boundary(a.Closes), boundary(b.Closes))
+	if a.Opens != b.Opens {
+		all = append(all, "opens: "+boundary(a.Zone, a.Opens)+", "+boundary(b.Zone, b.Opens))
+	}
+	if a.Closes != b.Closes {
+		all = append(all, "closes: "+boundary(a.Zone, a.Closes)+", "+boundary(b.Zone, b.Closes))
+	}
 	differ("upload_grace", a.UploadGrace, b.UploadGrace)
 	return all
 }
@@ -49,14 +53,22 @@ func sportsDiffer(a, b []fact.Sport) []string {
 	return nil
 }
 
+// sportText leaves out the translations that repeat the English name.
 func sportText(s fact.Sport) string {
-	return s.ID + " " + s.English + " " + s.Japanese + " " + s.French
+	details := "id " + s.ID
+	if s.Japanese != s.English {
+		details += ", ja " + s.Japanese
+	}
+	if s.French != s.English {
+		details += ", fr " + s.French
+	}
+	return s.English + " (" + details + ")"
 }
 
 // boundary is an opening or a closing, of which 0 is none.
-func boundary(t fact.UnixMilli) string {
+func boundary(zone []fact.ZoneOffset, t fact.UnixMilli) string {
 	if t == 0 {
 		return "none"
 	}
-	return t.String()
+	return FormatTime(zone, t)
 }
