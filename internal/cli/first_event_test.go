@@ -35,3 +35,20 @@ func TestCommandsOutsideTheEventNameTheRemedy(t *testing.T) {
 		t.Errorf("a hint for an unrelated error: %s", stderr)
 	}
 }
+
+func TestRulesAreShownInTheEventsTerms(t *testing.T) {
+	t.Chdir(t.TempDir())
+	expect(t, "init . --name Fair --size 200 --time-zone Berlin --dates 2090-12-26 --address localhost:0", ok)
+	edit(t, "rules.json", `"friends_per_background": 2`, `"friends_per_background": 1`)
+	expect(t, "rules show", ok, "collectibles 12 in all: 1 at the start, then one for every new friend",
+		"opens 2090-12-26 00:00 (UTC+01:00)", "closes 2090-12-27 00:00 (UTC+01:00), plus 24h for")
+
+	edit(t, "rules.json", `"opens": "2090-12-26"`, `"opens": "2020-07-01"`)
+	startServer(t)
+	edit(t, "rules.json", `"sports": [`, `"sports": [{"id": "cod", "english": "Cod"},`)
+	edit(t, "rules.json", `"opens": "2020-07-01"`, `"opens": "2020-07-02"`)
+	expect(t, "rules show", ok, `"Spark (id spark, ja 火花, fr Étincelle)", "Cod (id cod)"`, "2020-07-01 00:00 (UTC+02:00), 2020-07-02 00:00 (UTC+02:00)")
+
+	expect(t, "admin wind-down --yes", ok)
+	expect(t, "admin wind-down --finish --yes", failed, "phones may still upload taps: wait until 20", "(UTC+0")
+}

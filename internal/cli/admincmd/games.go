@@ -1,15 +1,17 @@
 package admincmd
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"math"
 	"strings"
 	"text/tabwriter"
 	"time"
 
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/encoding/protojson"
 
 	"pinfold/client"
@@ -108,7 +110,7 @@ func (c *adminWindDownCommand) Run(s *cmdutil.Env) error {
 	return adopt(s, c.operatorFlags, c.YesFlag, func(now *gatewayv1.GetRulesResponse, r fact.Rules) (fact.Rules, error) {
 		at := fact.UnixMilli(now.GetTimeMs())
 		if r.Closes != 0 && r.Closes <= at {
-			return r, errors.New("the Games already closed at " + r.Closes.String() + ": run this command with --finish once the grace period of " + r.UploadGrace.String() + " has passed")
+			return r, fmt.Errorf("the Games already closed at %s: run this command with --finish after %s", rules.FormatTime(r.Zone, r.Closes), graceEnd(r))
 		}
 		r.Closes = at
 		return r, rules.Check(r)
@@ -120,17 +122,37 @@ func (c *adminWindDownCommand) finish(s *cmdutil.Env) error {
 		return err
 	}
 	var sessions, cards int
+	var tooEarly error
 	if err := c.call(s, func(ctx context.Context, o *client.Operator) (err error) {
-		sessions, cards, err = o.Finish(ctx)
+		if sessions, cards, err = o.Finish(ctx); status.Code(err) == codes.FailedPrecondition {
+			tooEarly = explainWait(ctx, o)
+		}
 		return err
 	}); err != nil {
-		return err
+		return cmp.Or(tooEarly, err)
 	}
 	if s.Output == "json" {
 		return s.PrintJSON(map[string]int{"sessions": sessions, "cards": cards})
 	}
 	_, err := fmt.Fprintf(s.Stdout, "%d sessions ended, %d cards destroyed\n", sessions, cards)
 	return err
+}
+
+// explainWait returns an error that says until when to wait if the Games are in their grace period, and otherwise nil.
+func explainWait(ctx context.Context, o *client.Operator) error {
+	if now, err := o.Rules(ctx); err == nil {
+		at := fact.UnixMilli(now.GetTimeMs())
+		if r, err := eventlog.RulesFromProto(now.GetRules()); err == nil && r.Closes != 0 && r.Closes <= at && at <= r.Closes.Add(r.UploadGrace) {
+			return fmt.Errorf("nothing was done, because phones may still upload taps: wait until %s, then repeat this command", graceEnd(r))
+		}
+	}
+	return nil
+}
+
+// graceEnd returns a time by which the grace period is over in the log too, whose time advances once a minute.
+func graceEnd(r fact.Rules) string {
+	const minute = 60_000
+	return rules.FormatTime(r.Zone, (r.Closes.Add(r.UploadGrace)/minute+2)*minute)
 }
 
 type adminCorrectTimeCommand struct {

@@ -152,15 +152,19 @@ func compareWithServer(s *cmdutil.Env, event *eventdir.Dir, inFile fact.Rules) f
 // printRules writes rules, and the name of their time zone, "" = it is not known.
 func printRules(w io.Writer, r fact.Rules, zone string) {
 	fmt.Fprintf(w, "name\t%s\n", r.Name)
-	fmt.Fprintf(w, "sports\t%d, a background every %d friends, %d at the start\n", len(r.Sports), r.FriendsPerBackground, r.StarterBackgrounds)
+	friends := "new friend"
+	if r.FriendsPerBackground != 1 {
+		friends = fmt.Sprintf("%d new friends", r.FriendsPerBackground)
+	}
+	fmt.Fprintf(w, "collectibles\t%d in all: %d at the start, then one for every %s\n", len(r.Sports), r.StarterBackgrounds, friends)
 	fmt.Fprintf(w, "medals\tbronze from %d friends, silver from %d, gold from %d\n", r.Medals.Bronze, r.Medals.Silver, r.Medals.Gold)
 	fmt.Fprintf(w, "step goal\t%d a day\n", r.StepGoal)
 	if zone != "" {
 		fmt.Fprintf(w, "time zone\t%s\n", zone)
 	}
-	fmt.Fprintf(w, "opens\t%s\n", orAlways(r.Opens))
-	fmt.Fprintf(w, "closes\t%s, plus %v for late uploads\n", orAlways(r.Closes), r.UploadGrace)
-	fmt.Fprintf(w, "halves wait\t%v\n", r.PendingFor)
+	fmt.Fprintf(w, "opens\t%s\n", orNoLimit(r, r.Opens))
+	fmt.Fprintf(w, "closes\t%s, plus %s for late uploads\n", orNoLimit(r, r.Closes), shortDuration(r.UploadGrace))
+	fmt.Fprintf(w, "taps wait\t%s for the other person's side\n", shortDuration(r.PendingFor))
 	if r.QRTaps {
 		fmt.Fprintln(w, "QR taps\ton")
 	}
@@ -169,9 +173,14 @@ func printRules(w io.Writer, r fact.Rules, zone string) {
 	}
 }
 
-func orAlways(t fact.UnixMilli) string {
+func orNoLimit(r fact.Rules, t fact.UnixMilli) string {
 	if t == 0 {
-		return "always"
+		return "no limit"
 	}
-	return t.String()
+	return rules.FormatTime(r.Zone, t)
+}
+
+// shortDuration writes 24h instead of 24h0m0s.
+func shortDuration(d time.Duration) string {
+	return strings.NewReplacer("h0m0s", "h", "m0s", "m").Replace(d.String())
 }
