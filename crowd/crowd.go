@@ -3,6 +3,7 @@
 package crowd
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"fmt"
@@ -18,7 +19,7 @@ import (
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
-// Midnight is the midnight before the first day of every crowd: 23 July 2021 in Tokyo. It is fixed, so that a crowd
+// Midnight is the midnight before the first day of a crowd without Config.Start: 23 July 2021 in Tokyo. It is fixed, so that a crowd
 // that plays again signs the very same statements.
 var Midnight = fact.UnixMilli(time.Date(2021, 7, 23, 0, 0, 0, 0, time.FixedZone("JST", 9*3600)).UnixMilli())
 
@@ -32,6 +33,8 @@ type Config struct {
 	Times    int     // how often each upload is delivered; 0 = once
 	Speed    float64 // how many times as fast as real time the days go by; 0 = as fast as they can
 	Cards    bool    // everybody shows a made up name to everyone, and stands on the wall
+	// Start is the midnight before the first day; 0 = Midnight. A crowd with another Start has other pins and wearers.
+	Start fact.UnixMilli
 	// Enrolled, if not nil, is called as people pair their pins, by several goroutines.
 	Enrolled func(enrolled, total int)
 	// Progress, if not nil, is called as statements get their final answer.
@@ -84,6 +87,9 @@ func New(c Config) *Crowd {
 func (c *Config) story() []byte {
 	h := sha256.New()
 	fmt.Fprintf(h, "crowd %d %q %d people\n", c.Seed, c.Phones, c.Contacts.People)
+	if c.Start != 0 {
+		fmt.Fprintln(h, "start", int64(c.Start))
+	}
 	for _, e := range c.Contacts.Encounters {
 		fmt.Fprintln(h, e.Begin, e.A, e.B)
 	}
@@ -92,6 +98,9 @@ func (c *Config) story() []byte {
 	}
 	return h.Sum(nil)
 }
+
+// at returns the instant of an encounter or a walk.
+func (c *Config) at(begin time.Duration) fact.UnixMilli { return cmp.Or(c.Start, Midnight).Add(begin) }
 
 // appOf returns the secret of the app on a phone, which follows from that of its pin.
 func appOf(secret [32]byte) [32]byte { return sha256.Sum256(append([]byte("app of "), secret[:]...)) }

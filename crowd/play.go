@@ -103,7 +103,7 @@ func (g *game) live(ctx context.Context, meetings chan<- meeting) error {
 		if err := g.room.Acquire(ctx, int64(a.carries()+b.carries())); err != nil {
 			return err
 		}
-		m := meeting{a: a, b: b, sideA: a.pin.Approach(), sideB: b.pin.Approach(), at: Midnight.Add(e.Begin)}
+		m := meeting{a: a, b: b, sideA: a.pin.Approach(), sideB: b.pin.Approach(), at: g.crowd.config.at(e.Begin)}
 		select {
 		case meetings <- m:
 		case <-ctx.Done():
@@ -123,7 +123,7 @@ func (g *game) walk(ctx context.Context, walks []Walk) error {
 		if err := g.room.Acquire(ctx, 1); err != nil {
 			return err
 		}
-		g.hand(p, p.pin.Count(client.SlotAt(Midnight.Add(w.Begin)), w.Steps))
+		g.hand(p, p.pin.Count(client.SlotAt(g.crowd.config.at(w.Begin)), w.Steps))
 	}
 	return nil
 }

@@ -6,6 +6,8 @@ import (
 	"math/rand/v2"
 	"slices"
 	"time"
+
+	"pinfold/internal/fact"
 )
 
 // The shape of a made up crowd is that of the SFHH conference of 2009 (Génois and Barrat, EPJ Data Science 7:11, 2018):
@@ -50,6 +52,14 @@ func Synthetic(people, days int, seed uint64) Contacts {
 	slices.SortFunc(c.Encounters, compareEncounters)
 	c.Walks = walks(rng, people, days)
 	return c
+}
+
+// RecentStart returns the latest Config.Start, a midnight at now's UTC offset, with which a synthetic crowd signs nothing later than now.
+// It allows for pins whose clocks are ahead.
+func RecentStart(now time.Time, days int) fact.UnixMilli {
+	const dayEnds = firstWalkedHour*time.Hour + walkedSlots*fact.SlotLength + clockWrong
+	year, month, lastDay := now.Add(-dayEnds).Date()
+	return fact.UnixMilli(time.Date(year, month, lastDay-days+1, 0, 0, 0, 0, now.Location()).UnixMilli())
 }
 
 // gamma returns a random number of the gamma distribution with the given shape, at least 1, and scale 1 (Marsaglia and

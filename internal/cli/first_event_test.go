@@ -3,6 +3,7 @@ package cli_test
 import (
 	"strings"
 	"testing"
+	"time"
 
 	"pinfold/internal/cli/cmdutil"
 	"pinfold/internal/harness"
@@ -51,4 +52,27 @@ func TestRulesAreShownInTheEventsTerms(t *testing.T) {
 
 	expect(t, "admin wind-down --yes", ok)
 	expect(t, "admin wind-down --finish --yes", failed, "phones may still upload taps: wait until 20", "(UTC+0")
+}
+
+func TestRehearsalHasRecentDates(t *testing.T) {
+	t.Chdir(t.TempDir())
+	expect(t, "init . --name Fair --time-zone UTC-8 --address localhost:0", ok)
+	startServer(t)
+	expect(t, "crowd --people 10 --days 1", ok, "0 refused")
+	expect(t, "admin report --out report", ok)
+	busy := 0
+	for _, row := range strings.Split(strings.TrimSpace(harness.ReadText(t, "report/hours.csv")), "\n")[1:] {
+		cells := strings.Split(strings.TrimSpace(row), ",") // date, hour, UTC offset, friendships
+		if cells[3] == "0" {
+			continue
+		}
+		busy++
+		at, err := time.Parse("2006-01-02 15:04 -07:00", cells[0]+" "+cells[1]+" -08:00")
+		if age := time.Since(at); err != nil || age < 0 || age > 48*time.Hour || at.Hour() < 8 || at.Hour() > 21 {
+			t.Errorf("want friendships in the daytime of a recent day: %s, %v", row, err)
+		}
+	}
+	if busy == 0 {
+		t.Error("the report has no friendships")
+	}
 }

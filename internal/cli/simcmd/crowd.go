@@ -12,6 +12,8 @@ import (
 
 	"pinfold/crowd"
 	"pinfold/internal/cli/cmdutil"
+	"pinfold/internal/fact"
+	"pinfold/internal/rules"
 )
 
 // crowdFlags say who meets whom.
@@ -24,6 +26,8 @@ type crowdFlags struct {
 	Times    int     `help:"Number of times to send each upload." default:"1"`
 	Nameless bool    `help:"Do not create contact cards, so that everyone is anonymous on the wall. By default, the wall shows a synthetic name for each person."`
 	Speed    float64 `help:"Simulation speed as a multiple of real time. 0 means as fast as possible." default:"0"`
+
+	start fact.UnixMilli // as in crowd.Config
 }
 
 // Validate implements kong.Validatable.
@@ -64,6 +68,14 @@ func (c *CrowdCommand) Run(s *cmdutil.Env) error {
 	if err != nil {
 		return err
 	}
+	if event := s.Event; c.Contacts == "" && event != nil && event.Settings != nil && c.Gateway == event.Server.Gateway {
+		// A rehearsal in a directory of "pinfold init" gets recent dates, because they appear in the event's report.
+		r, err := cmdutil.RulesInForce(s.Ctx, event.Path)
+		if err != nil {
+			return fmt.Errorf("read the event's time zone: %w", err)
+		}
+		c.start = crowd.RecentStart(rules.LocalTime(r.Zone, fact.UnixMilli(time.Now().UnixMilli())), c.Days)
+	}
 	summary, err := play(s.Ctx, s, c.Gateway, c.CAFlag, c.Token, contacts, c.crowdFlags, nil, s.ProgressBar("statements"))
 	if err != nil {
 		return err
@@ -87,7 +99,7 @@ func play(
 	}
 	config := crowd.Config{
 		Gateway: conn, Operator: cmdutil.TokenSource(token), Contacts: contacts, Phones: crowd.Phones(f.Phones), Seed: f.Seed, Times: f.Times,
-		Cards: !f.Nameless, Speed: f.Speed, Progress: progress, Failed: waits.Report,
+		Cards: !f.Nameless, Speed: f.Speed, Start: f.start, Progress: progress, Failed: waits.Report,
 	}
 	if picture != nil {
 		config.Enrolled = picture.enrol
