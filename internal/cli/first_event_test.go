@@ -61,7 +61,7 @@ func TestRehearsalHasRecentDates(t *testing.T) {
 	expect(t, "crowd --people 10 --days 1", ok, "0 refused")
 	expect(t, "admin report --out report", ok)
 	busy := 0
-	for _, row := range strings.Split(strings.TrimSpace(harness.ReadText(t, "report/hours.csv")), "\n")[1:] {
+	for _, row := range strings.Split(strings.TrimSpace(harness.ReadText(t, "report/report-hours.csv")), "\n")[1:] {
 		cells := strings.Split(strings.TrimSpace(row), ",") // date, hour, UTC offset, friendships
 		if cells[3] == "0" {
 			continue
