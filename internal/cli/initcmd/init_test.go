@@ -47,7 +47,7 @@ func TestQuestions(t *testing.T) {
 		t.Errorf("got %+v, %v", event, err)
 	}
 	rules := harness.MustRun(t, "rules", "show", "--data", dir)
-	for _, want := range []string{"Fête du Port", "Europe/Paris", "2090-05-31T22:00", "2090-06-03T22:00"} {
+	for _, want := range []string{"Fête du Port", "Europe/Paris", "2090-06-01 00:00 (UTC+02:00)", "2090-06-04 00:00 (UTC+02:00)"} {
 		if !strings.Contains(rules, want) {
 			t.Errorf("want %q in the rules:\n%s", want, rules)
 		}
