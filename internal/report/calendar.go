@@ -1,7 +1,6 @@
 package report
 
 import (
-	"sort"
 	"time"
 
 	"pinfold/internal/fact"
@@ -9,13 +8,6 @@ import (
 )
 
 const slotsPerDay = int64(24 * time.Hour / fact.SlotLength)
-
-// localTime returns an instant with the UTC offset that the zone has at that instant.
-func localTime(zone []fact.ZoneOffset, t fact.UnixMilli) time.Time {
-	next := sort.Search(len(zone), func(i int) bool { return zone[i].From.Start() > t })
-	offset := time.Duration(zone[max(next-1, 0)].Quarters) * fact.SlotLength
-	return time.UnixMilli(int64(t)).In(time.FixedZone("", int(offset.Seconds())))
-}
 
 // hoursOf sums the slots of a local day by hour. If the clocks go back, the repeated hour appears twice, with different offsets.
 func hoursOf(zone []fact.ZoneOffset, date fact.Day, formed map[fact.Slot]uint64) []Hour {
@@ -26,7 +18,7 @@ func hoursOf(zone []fact.ZoneOffset, date fact.Day, formed map[fact.Slot]uint64)
 		if rules.LocalDay(zone, slot) != date {
 			continue
 		}
-		start := localTime(zone, slot.Start())
+		start := rules.LocalTime(zone, slot.Start())
 		if len(hours) == 0 || start.Minute() == 0 || utcOffset(start) != utcOffset(hours[len(hours)-1].Start) {
 			hours = append(hours, Hour{Start: start})
 		}

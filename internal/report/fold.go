@@ -167,7 +167,7 @@ type NameFunc func(fact.WearerID) (name, organisation string, err error)
 
 // Report returns the report of everything counted so far. If names is nil, it names nobody. It never names an erased wearer.
 func (f *Fold) Report(now fact.UnixMilli, names NameFunc) (*Report, error) {
-	r := &Report{Rules: f.rules, Created: localTime(f.rules.Zone, now), Days: f.days()}
+	r := &Report{Rules: f.rules, Created: rules.LocalTime(f.rules.Zone, now), Days: f.days()}
 	totals := f.totals
 	totals.Joined = uint64(len(f.wearers))
 	totals.FriendshipsCurrent = totals.FriendshipsFormed - totals.FriendshipsEnded

@@ -23,7 +23,7 @@ type Command struct {
 	Revoke      adminRevokeCommand      `cmd:"" group:"Pins and wearers:" help:"Permanently revoke a friendship, an award or an invitation. Invitations require the 'support' role, and the others the 'direct' role."`
 	Rules       adminRulesCommand       `cmd:"" group:"Rules and schedule:" help:"Show or replace the current rules. Showing them requires the 'support', 'audit' or 'direct' role. Replacing them requires the 'direct' role."`
 	CorrectTime adminCorrectTimeCommand `cmd:"" group:"Rules and schedule:" help:"Correct the current time that the log records. Use this command if a server's clock was wrong and the gateway wrote that time to the log. Requires the 'direct' role."`
-	WindDown    adminWindDownCommand    `cmd:"" group:"Rules and schedule:" help:"Close the Games now. Later, run this command with --finish to end all sessions and destroy all contact cards. Requires the 'direct' role."`
+	WindDown    adminWindDownCommand    `cmd:"" group:"Rules and schedule:" help:"Close the Games now. Later, run this command with --finish to end all sessions and destroy all contact cards and invitations. Requires the 'direct' role."`
 	Report      adminReportCommand      `cmd:"" group:"Reports and lookups:" help:"Create the event report: one self-contained page with charts, and CSV files. Requires the 'audit' or 'direct' role."`
 	Outcomes    adminOutcomesCommand    `cmd:"" group:"Reports and lookups:" help:"Count the uploaded tap records (halves) by outcome, such as matched or expired. Requires an operator token with any role."`
 	Leaderboard adminLeaderboardCommand `cmd:"" group:"Reports and lookups:" help:"Rank wearers by number of friends, or by steps taken on one day. Requires the 'support' or 'audit' role."`

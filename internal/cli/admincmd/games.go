@@ -98,7 +98,7 @@ func printRulesInForce(s *cmdutil.Env, now *gatewayv1.GetRulesResponse) error {
 }
 
 type adminWindDownCommand struct {
-	Finish bool `help:"End all sessions, and destroy all contact cards and their encryption keys. The Games must be closed, and the grace period for late uploads must be over." env:"-"`
+	Finish bool `help:"End all sessions, and destroy all contact cards and invitations, and their encryption keys. The Games must be closed, and the grace period for late uploads must be over." env:"-"`
 	operatorFlags
 	cmdutil.YesFlag
 }
@@ -118,7 +118,7 @@ func (c *adminWindDownCommand) Run(s *cmdutil.Env) error {
 }
 
 func (c *adminWindDownCommand) finish(s *cmdutil.Env) error {
-	if err := c.Confirm(s, "All sessions will end, and all cards and their keys will be destroyed.", "yes"); err != nil {
+	if err := c.Confirm(s, "All sessions will end, and all cards and invitations, and their keys, will be destroyed.", "yes"); err != nil {
 		return err
 	}
 	var sessions, cards int

@@ -142,7 +142,7 @@ type adminEraseCommand struct {
 
 func (c *adminEraseCommand) Run(s *cmdutil.Env) error {
 	wearer := client.WearerID(c.Wearer)
-	if err := c.Confirm(s, fmt.Sprintf("Wearer %v will be erased, including their card, sessions and pins.", wearer), wearer.String()); err != nil {
+	if err := c.Confirm(s, fmt.Sprintf("Wearer %v will be erased, including their card, invitation, sessions and pins.", wearer), wearer.String()); err != nil {
 		return err
 	}
 	var done *gatewayv1.ActResponse

@@ -78,8 +78,8 @@ type OperatorServiceClient interface {
 	// time as their clock. Call `CorrectTime` if the recorded time is ahead of or behind the real time, for example
 	// because a gateway's system clock was wrong.
 	CorrectTime(ctx context.Context, in *CorrectTimeRequest, opts ...grpc.CallOption) (*CorrectTimeResponse, error)
-	// FinishGames ends all sessions, and destroys all cards and their encryption keys. The call is allowed only after the
-	// Games have closed and the grace period for uploads is over. The log is kept.
+	// FinishGames ends all sessions, and destroys all cards, notes and invitations, and their encryption keys. The call is
+	// allowed only after the Games have closed and the grace period for uploads is over. The log is kept.
 	FinishGames(ctx context.Context, in *FinishGamesRequest, opts ...grpc.CallOption) (*FinishGamesResponse, error)
 }
 
@@ -283,8 +283,8 @@ type OperatorServiceServer interface {
 	// time as their clock. Call `CorrectTime` if the recorded time is ahead of or behind the real time, for example
 	// because a gateway's system clock was wrong.
 	CorrectTime(context.Context, *CorrectTimeRequest) (*CorrectTimeResponse, error)
-	// FinishGames ends all sessions, and destroys all cards and their encryption keys. The call is allowed only after the
-	// Games have closed and the grace period for uploads is over. The log is kept.
+	// FinishGames ends all sessions, and destroys all cards, notes and invitations, and their encryption keys. The call is
+	// allowed only after the Games have closed and the grace period for uploads is over. The log is kept.
 	FinishGames(context.Context, *FinishGamesRequest) (*FinishGamesResponse, error)
 	mustEmbedUnimplementedOperatorServiceServer()
 }
