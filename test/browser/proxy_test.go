@@ -119,7 +119,7 @@ func TestProxyLinks(t *testing.T) {
 	if link := alice.scan(); !strings.HasPrefix(link, p.url()+"/#tap=") {
 		t.Errorf("the companion's QR code is %s, want an offer at %s", link, p.url())
 	}
-	openPage(browser, t, "http://"+p.http+"/wall?lang=en").sees("Your own pin: " + p.host())
+	openPage(browser, t, "http://"+p.http+"/wall?lang=en").sees("Open the app: " + p.host())
 }
 
 // TestProxyStall: the pages report a proxy that holds back their data, and recover without a reload once it is fixed.
