@@ -5,6 +5,7 @@ package browser
 import (
 	"context"
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -155,6 +156,20 @@ func TestBoardInvitations(t *testing.T) {
 	desk.click(usable("dialog .act", "true"))
 	desk.reads("Remove invitation details: done.", "Friends: 1")
 	desk.wantTexts("#desk dd")
+
+	t.Log("After the event has closed, a reopened page offers no QR code, and an unused invitation says why it does not work")
+	unused := e.invite(gatewayv1.Attendee_builder{Name: "Lena Late"})[0]
+	other.open("")
+	other.atHome()
+	dir := t.TempDir()
+	writeFiles(t, dir, map[string]string{"token": e.OperatorToken(t, "direct")})
+	harness.MustRun(t, "admin", "wind-down", "--yes", "--gateway", e.At.Gateway, "--token", filepath.Join(dir, "token"))
+	other.reload()
+	other.sees("closed")
+	other.wantTexts(".offer")
+	late := openLink(e.browser, t, unused)
+	late.sees("problems.CLOSED")
+	late.picture("invitation-closed")
 }
 
 // TestBoardSearch covers walk-ins, revocation, queries that resemble ids, and what each role gets.

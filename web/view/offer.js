@@ -14,6 +14,8 @@ const words = inLanguage(languages);
 const rotateEveryMs = 30_000;
 /** How long the event's rules are cached while they allow taps. */
 const rulesMaxAgeMs = 300_000;
+/** Whether this page has loaded the rules. The organiser may have closed the event since an earlier page cached them. */
+let rulesLoaded = false;
 
 /**
  * Reports why QR taps are not possible now, or "" if they are: first from the cached rules, then from the gateway's.
@@ -26,12 +28,13 @@ export async function checkRules({ app, memory }, report) {
 				: qrTaps ? "" : words.problems.QR_TAPS_OFF;
 	const cached = await memory.seen("GetGames");
 	if (cached) report(reasonOf(cached));
-	if (cached && !reasonOf(cached) && app.nowMs - Number(cached.timeMs) < rulesMaxAgeMs) return;
+	if (rulesLoaded && cached && !reasonOf(cached) && app.nowMs - Number(cached.timeMs) < rulesMaxAgeMs) return;
 	const games = await app.call("GetGames").catch(() => undefined); // offline, the cached rules apply
 	if (!games) return;
 	setPublicURL(games);
 	report(reasonOf(games));
 	await memory.see("GetGames", games);
+	rulesLoaded = true;
 }
 
 /** Asks for a friend's link. An installed app needs this, because the phone opens links in the browser. */
