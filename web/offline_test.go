@@ -82,6 +82,8 @@ func TestOffline(t *testing.T) {
 		}
 	}
 
+	wait(ctx, t, `caches.open("pages").then(cache => cache.keys("/", { ignoreSearch: true })).then(copies => copies.length === 1)`)
+
 	server.CloseClientConnections()
 	server.Close()
 	if err := chromedp.Do(ctx, chromedp.Navigate("about:blank")); err != nil {
