@@ -14,8 +14,11 @@ const words = inLanguage(languages);
 const rotateEveryMs = 30_000;
 /** How long the event's rules are cached while they allow taps. */
 const rulesMaxAgeMs = 300_000;
-/** Whether this page has loaded the rules. The organiser may have closed the event since an earlier page cached them. */
-let rulesLoaded = false;
+/**
+ * The rules that this page has loaded. The organiser may have closed the event since an earlier page cached them.
+ * @type {import("../lib/api.js").Message | undefined}
+ */
+let loaded;
 
 /**
  * Reports why QR taps are not possible now, or "" if they are: first from the cached rules, then from the gateway's.
@@ -26,15 +29,15 @@ export async function checkRules({ app, memory }, report) {
 		Number(closesMs) > 0 && app.nowMs >= Number(closesMs) ? words.closed
 			: app.nowMs < Number(opensMs) ? words.opens(dateTime(opensMs))
 				: qrTaps ? "" : words.problems.QR_TAPS_OFF;
-	const cached = await memory.seen("GetGames");
+	const stored = await memory.seen("GetGames"), cached = loaded ?? stored; // a concurrent call may have loaded newer rules
 	if (cached) report(reasonOf(cached));
-	if (rulesLoaded && cached && !reasonOf(cached) && app.nowMs - Number(cached.timeMs) < rulesMaxAgeMs) return;
+	if (loaded && cached && !reasonOf(cached) && app.nowMs - Number(cached.timeMs) < rulesMaxAgeMs) return;
 	const games = await app.call("GetGames").catch(() => undefined); // offline, the cached rules apply
 	if (!games) return;
+	loaded = games;
 	setPublicURL(games);
 	report(reasonOf(games));
 	await memory.see("GetGames", games);
-	rulesLoaded = true;
 }
 
 /** Asks for a friend's link. An installed app needs this, because the phone opens links in the browser. */
@@ -50,6 +53,7 @@ export function offerPanel(visit, taps) {
 	const frame = make("div", { className: "frame" }), notice = make("p", { className: "notice", role: "status", hidden: true });
 	const shareLink = button(words.shareLink, () => share(words.shareTitle, link, shareLink));
 	const panel = make("div", { className: "offer" }, frame, make("p", {}, words.scanMe), make("menu", {}, shareLink, button(words.pasteLink, pasteLink)));
+	const element = make("div", { className: "offers" }, notice, panel);
 	let link = "", timer = 0, rotatedMs = 0;
 	taps.isShowing = () => !document.hidden && frame.getClientRects().length > 0;
 
@@ -65,10 +69,11 @@ export function offerPanel(visit, taps) {
 
 	const refresh = () => Promise.all([Date.now() - rotatedMs > rotateEveryMs - 1000 && rotate(), checkRules(visit, reason => {
 		if (link && !link.startsWith(`${publicURL}/`)) rotate().catch(problem); // it was drawn before the gateway's URL was known
+		if (reason && !panel.hidden) element.style.minHeight = `${element.offsetHeight}px`; // so that the buttons below do not move
 		notice.textContent = reason;
 		[notice.hidden, panel.hidden] = [!reason, !!reason];
 	})]);
 	taps.addEventListener("scanned", () => void rotate().catch(problem));
 	rotate().catch(problem);
-	return { element: make("div", { className: "offers" }, notice, panel), refresh };
+	return { element, refresh };
 }

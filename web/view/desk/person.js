@@ -32,7 +32,7 @@ export function personPage(call, may, open) {
 	let collectibles = {};
 	/** @type {Person | undefined} */
 	let current;
-	let reloads = 0;
+	let reloads = 0, shownReload = 0;
 
 	async function loadCollectibles() {
 		const name = /** @type {const} */ ({ en: "english", ja: "japanese", fr: "french" })[lang];
@@ -73,7 +73,9 @@ export function personPage(call, may, open) {
 	async function reload() {
 		if (!current) return;
 		const { id } = current, turn = ++reloads, person = await load(id);
-		if (turn === reloads && id === current?.id) show(person);
+		if (turn < shownReload || id !== current?.id) return; // a later request has answered first
+		shownReload = turn;
+		show(person);
 	}
 
 	/** Moves the focus to the person's name, from which Tab reaches the main action. */
