@@ -47,8 +47,9 @@ RUN := tools/run-tests
 
 # Uncached, because Go's test cache sees neither the seed nor the programs that tests build.
 # Many tests wait for I/O, so more run at once than there are cores. The longest packages start first.
+# The processes are small and short-lived, so less garbage collection saves time.
 test: ## Run the quick tests
-	go test -count 1 -p $$(($(CORES) + 1)) -parallel $$(($(CORES) * 2)) -timeout 10m ./test/e2e ./test/fault ./...
+	GOGC=400 go test -count 1 -p $$(($(CORES) + 1)) -parallel $$(($(CORES) * 2)) -timeout 10m ./test/e2e ./test/fault ./...
 
 demo: ## Run all services and a small crowd in one process
 	go run ./cmd/pinfold demo
@@ -90,7 +91,8 @@ servers-test: ## Test behind nginx and Caddy, and ACME against Pebble
 
 # These packages start no goroutines.
 SEQUENTIAL := . ./art ./crowd/cells ./firmware/test/% ./internal/card ./internal/evidence ./internal/fact ./internal/kv ./internal/merkle \
-	./internal/ranking ./internal/roster ./internal/rules ./internal/statement ./proto/% ./services/gateway ./services/rewards ./services/steps ./services/tap
+	./internal/ranking ./internal/roster ./internal/rules ./internal/statement ./proto/% ./services/gateway ./services/rewards ./services/steps ./services/tap \
+	./internal/attendees ./internal/report ./internal/rulesfile ./internal/slips ./internal/table ./internal/text ./internal/typed
 # These are programs and whole-system tests, which race-all covers.
 SYSTEM := ./cmd/% ./internal/cli% ./internal/harness ./crowd/world ./deploy% ./docs ./examples/% ./test/%
 

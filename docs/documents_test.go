@@ -102,7 +102,7 @@ func here(text string) string {
 func TestDocuments(t *testing.T) {
 	dir := t.TempDir()
 	install := exec.Command("bash", "-c", installCommand)
-	install.Dir, install.Env = "..", append(os.Environ(), "GOBIN="+dir)
+	install.Dir, install.Env = "..", append(os.Environ(), "GOBIN="+dir, "GOFLAGS="+os.Getenv("GOFLAGS")+" -ldflags=-s") // links faster
 	if out, err := install.CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
