@@ -336,13 +336,14 @@ func runSchedule(t *testing.T, seed uint64, about fact.WearerID) {
 		}
 	}
 	acts.Wait()
-	w.twin.late.Wait()
 	w.twin.faults.Store(false)
+	rest(time.Second + lateSpread) // in virtual time, until every late write is stored
 	w.settle()
 	for _, n := range w.nodes {
 		n.stop()
 	}
 	w.wg.Wait()
+	w.twin.late.Wait()
 }
 
 // settle turns the keys once more, and looks what has become of all cards.

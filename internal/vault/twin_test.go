@@ -23,6 +23,9 @@ type twin struct {
 	written []version // the first has revision 1
 }
 
+// lateSpread is how much longer than a second a late write may take.
+const lateSpread = 5 * time.Second
+
 type version struct {
 	subject string
 	header  nats.Header
@@ -76,7 +79,7 @@ func (l *link) publish(ctx context.Context, all ...*nats.Msg) (revision uint64, 
 		_, _ = l.store(all)
 	case fate == 3: // it is stored when nobody expects it any more
 		l.late.Go(func() {
-			rest(time.Second + l.random.upTo(5*time.Second))
+			rest(time.Second + l.random.upTo(lateSpread))
 			_, _ = l.store(all)
 		})
 	default:
