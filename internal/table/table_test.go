@@ -85,22 +85,22 @@ func TestRefusedFiles(t *testing.T) {
 
 // FuzzWriter checks that no way of splitting the output starts a cell with a formula, and that the values can be read back.
 func FuzzWriter(f *testing.F) {
-	for _, seed := range []string{"plain", "=1+1", "x;=1+1;", "a\t@b", "a\n-1", " +1", "'=1", "''-", `="007"`, `x;"=1"`, "＝1", "O'Neil;'x", "a,=1"} {
+	for _, seed := range []string{"plain", "=1+1", "x;=1+1;", "a\t@b", "a\n-1", " +1", "'=1", "''-", `="007"`, `x;"=1"`, "＝1", "O'Neil;'x", "a,=1", "a\r=1"} {
 		f.Add(seed)
 	}
 	f.Fuzz(func(t *testing.T, value string) {
-		if !utf8.ValidString(value) || strings.ContainsAny(value, "\x00\r\ufeff") {
-			t.Skip("not preserved by text.Decode")
-		}
 		var out bytes.Buffer
 		w, err := table.NewFile(&out, "name", "ticket", "end")
 		if err != nil || w.Write(value, value, "x") != nil || w.Flush() != nil {
 			t.Fatal("cannot write")
 		}
-		for _, cell := range strings.FieldsFunc(out.String(), func(r rune) bool { return strings.ContainsRune(";\t\n", r) }) {
+		for _, cell := range strings.FieldsFunc(out.String(), func(r rune) bool { return strings.ContainsRune(";\t\r\n", r) }) {
 			if strings.IndexAny(strings.TrimLeft(strings.TrimPrefix(cell, `"`), " "), "=+-@") == 0 {
 				t.Errorf("%q has the formula %q", out.String(), cell)
 			}
+		}
+		if !utf8.ValidString(value) || strings.ContainsAny(value, "\x00\r\ufeff") {
+			return // decoding changes or refuses these, so they cannot be read back
 		}
 		back, err := table.Parse(out.Bytes(), table.Options{Header: known})
 		if err != nil {
