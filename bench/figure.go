@@ -11,6 +11,12 @@ type figure struct {
 	class class
 }
 
+// released returns the same figure as measured with the released build.
+func (f figure) released() figure {
+	f.label, f.key = f.label+", released build", "released build: "+f.key
+	return f
+}
+
 type unit string
 
 const (
@@ -43,6 +49,7 @@ const (
 	steady   = "steady"
 	matcher  = "fold"
 	large    = "large"
+	reads    = "reads"
 )
 
 // system is one that takes halves.
@@ -82,6 +89,7 @@ var (
 	facesMedian  = figure{"Display update, median", "second half delivered to both faces updated, median", steady, millis, synced}
 	facesLast    = figure{"Display update, p99", "second half delivered to both faces updated, p99", steady, millis, synced}
 	readLast     = figure{"Read time, p99", "10,000 reads/s under that load, p99", steady, millis, nothing}
+	readRate     = figure{"Reads with p99 under 50 ms", "highest read rate with p99 under 50 ms", reads, perSecond, nothing}
 	idleWork     = figure{"Idle CPU, of one core", "idle: of a core", path, percent, nothing}
 	idleMemory   = figure{"Idle memory", "idle: anonymous memory", path, mebibytes, nothing}
 

@@ -86,6 +86,7 @@ var measurements = []measurement{
 		return b.peer(ctx, peer.OpenRedis, redisBare, redisService)
 	}},
 	{steady, false, (*bench).steady},
+	{reads, false, (*bench).reads},
 	{matcher, false, (*bench).fold},
 	{large, true, (*bench).large},
 }
@@ -94,6 +95,7 @@ var measurements = []measurement{
 func measure(ctx context.Context, args []string, out io.Writer) error {
 	flags := flag.NewFlagSet("bench", flag.ExitOnError)
 	pinfold := flags.String("pinfold", "build/pinfold", "the program that is measured")
+	released := flags.String("released", "", "a released build to measure in the same rounds; \"\" = none")
 	dir := flags.String("dir", "/var/tmp", "folder for files, on the disk that is measured; PostgreSQL, which never runs as root, must come there")
 	quick := flags.Bool("quick", false, "one short round")
 	rounds := flags.Int("rounds", 5, "how often each is measured, unless it is quick")
@@ -123,17 +125,10 @@ func measure(ctx context.Context, args []string, out io.Writer) error {
 			if m.long && round > 0 {
 				continue
 			}
-			began := time.Now()
-			running, end := context.WithTimeout(ctx, b.scale.patience)
-			found, err := m.run(b, running)
-			end() // what it has started, if it failed on the way
-			if ctx.Err() != nil {
-				return ctx.Err()
-			}
-			results.add(round, m, found, err)
-			fmt.Fprintf(os.Stderr, "round %d of %d: %s, %.0f s\n", round+1, *rounds, m.name, time.Since(began).Seconds())
-			if err := b.clear(); err != nil {
-				return err
+			for _, build := range b.builds(m, *released, round) {
+				if err := build.run(ctx, m, round, results); err != nil {
+					return err
+				}
 			}
 		}
 	}
