@@ -9,6 +9,7 @@ import (
 	"os/exec"
 	"os/user"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"syscall"
 
@@ -56,32 +57,50 @@ func OpenPostgres(ctx context.Context, dir string, people []Person) (Store, erro
 	return p, nil
 }
 
-func startPostgres(ctx context.Context, dir string) (*server, error) {
+// startPostgres creates a database in dir and starts it. The settings override postgresSettings.
+func startPostgres(ctx context.Context, dir string, settings ...string) (*server, error) {
+	if err := os.MkdirAll(dir, 0o755); err != nil {
+		return nil, err
+	}
+	if err := runPostgresTool(ctx, "initdb",
+		"--pgdata", filepath.Join(dir, "data"), "--username=pinfold", "--auth=trust", "--locale=C", "--encoding=UTF8"); err != nil {
+		return nil, err
+	}
+	return runPostgres(dir, settings...)
+}
+
+// runPostgres starts the existing database in dir.
+func runPostgres(dir string, settings ...string) (*server, error) {
+	cmd, err := postgresCommand(context.Background(), "postgres", "-D", filepath.Join(dir, "data"), "-c", "unix_socket_directories="+dir)
+	if err != nil {
+		return nil, err
+	}
+	for _, setting := range slices.Concat(postgresSettings, settings) {
+		cmd.Args = append(cmd.Args, "-c", setting)
+	}
+	return start(cmd)
+}
+
+// runPostgresTool runs one of PostgreSQL's programs to completion.
+func runPostgresTool(ctx context.Context, name string, args ...string) error {
+	cmd, err := postgresCommand(ctx, name, args...)
+	if err != nil {
+		return err
+	}
+	if out, err := cmd.CombinedOutput(); err != nil {
+		return fmt.Errorf("%s: %w: %s", name, err, out)
+	}
+	return nil
+}
+
+func postgresCommand(ctx context.Context, name string, args ...string) (*exec.Cmd, error) {
 	found, err := filepath.Glob("/usr/lib/postgresql/*/bin")
 	if err != nil || len(found) == 0 {
 		return nil, errors.New("PostgreSQL is not installed: apt-get install postgresql")
 	}
-	bin := found[len(found)-1]
-	if err := os.MkdirAll(dir, 0o755); err != nil {
-		return nil, err
-	}
-	attr, err := notRoot()
-	if err != nil {
-		return nil, err
-	}
-	data := filepath.Join(dir, "data")
-	initdb := exec.CommandContext(ctx, filepath.Join(bin, "initdb"),
-		"--pgdata", data, "--username=pinfold", "--auth=trust", "--locale=C", "--encoding=UTF8")
-	initdb.SysProcAttr = attr
-	if out, err := initdb.CombinedOutput(); err != nil {
-		return nil, fmt.Errorf("initdb: %w: %s", err, out)
-	}
-	cmd := exec.Command(filepath.Join(bin, "postgres"), "-D", data, "-c", "unix_socket_directories="+dir)
-	for _, setting := range postgresSettings {
-		cmd.Args = append(cmd.Args, "-c", setting)
-	}
-	cmd.SysProcAttr = attr
-	return start(cmd)
+	cmd := exec.CommandContext(ctx, filepath.Join(found[len(found)-1], name), args...)
+	cmd.SysProcAttr, err = notRoot()
+	return cmd, err
 }
 
 // notRoot makes root run a process as Debian's user postgres, since PostgreSQL does not run as root. It may still go into folders
@@ -109,14 +128,16 @@ func notRoot() (*syscall.SysProcAttr, error) {
 }
 
 func (p *postgres) prepare(ctx context.Context, dir string) error {
-	config, err := pgxpool.ParseConfig(fmt.Sprintf("host=%s user=pinfold dbname=postgres pool_max_conns=%d", dir, connections))
-	if err != nil {
+	if err := p.connect(ctx, "host="+dir); err != nil {
 		return err
 	}
-	if p.pool, err = pgxpool.NewWithConfig(ctx, config); err != nil {
-		return err
-	}
-	_, err = p.pool.Exec(ctx, schema)
+	_, err := p.pool.Exec(ctx, schema)
+	return err
+}
+
+// connect creates the pool for the server in a connection string.
+func (p *postgres) connect(ctx context.Context, server string) (err error) {
+	p.pool, err = pgxpool.New(ctx, fmt.Sprintf("%s user=pinfold dbname=postgres pool_max_conns=%d", server, connections))
 	return err
 }
 

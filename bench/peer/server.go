@@ -29,7 +29,7 @@ func start(cmd *exec.Cmd) (*server, error) {
 	}
 	var said strings.Builder
 	for lines := bufio.NewScanner(out); lines.Scan(); {
-		if strings.Contains(lines.Text(), "ready to accept connections") { // PostgreSQL and Redis have the same words for it
+		if strings.Contains(lines.Text(), "ready to accept") { // printed by PostgreSQL, its standbys and Redis
 			go io.Copy(io.Discard, out) //nolint:errcheck // it ends with the server
 			return &server{cmd}, nil
 		}
