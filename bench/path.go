@@ -29,14 +29,19 @@ const (
 
 // wholePath measures the whole path: halves one by one, and then in uploads. Only Pinfold has an admin listener.
 func (b *bench) wholePath(ctx context.Context, s taker, of system, admin string) (figures, error) {
+	return b.profiledPath(ctx, s, of, func(name string, work func() error) error { return b.profiles.ofProcess(ctx, admin, name, work) })
+}
+
+// profiledPath is wholePath with a function that profiles each workload.
+func (b *bench) profiledPath(ctx context.Context, s taker, of system, profile func(name string, work func() error) error) (figures, error) {
 	found, one := figures{}, b.scale.taps
-	if err := b.profiles.ofProcess(ctx, admin, "singly", func() (err error) {
+	if err := profile("singly", func() (err error) {
 		found[of.singly()], err = halvesPerSecond(ctx, s, b.crew.taps[:one], phones, 1)
 		return err
 	}); err != nil {
 		return nil, err
 	}
-	if err := b.profiles.ofProcess(ctx, admin, "uploads", func() (err error) {
+	if err := profile("uploads", func() (err error) {
 		found[of.inUploads()], err = halvesPerSecond(ctx, s, b.crew.taps[one:], uploaders, uploaded)
 		return err
 	}); err != nil {

@@ -69,17 +69,23 @@ func (b *bench) openPinfold(ctx context.Context, data string, people *crew, args
 	if err != nil {
 		return nil, err
 	}
-	s := &service{process: p, sessions: make([]*client.Session, len(people.pins)), wearers: make([]string, len(people.pins))}
+	s := &service{process: p}
 	if s.phones, err = p.phones(phones); err != nil {
 		return nil, err
 	}
+	return s, s.enter(ctx, people)
+}
+
+// enter registers and pairs the people's pins.
+func (s *service) enter(ctx context.Context, people *crew) error {
+	s.sessions, s.wearers = make([]*client.Session, len(people.pins)), make([]string, len(people.pins))
 	gateway := client.New(s.phones[0])
 	var keys []client.PublicKey
 	for _, pin := range people.pins {
 		keys = append(keys, pin.Key())
 	}
-	if _, err := gateway.Operator(client.TokenFile(p.at.Token)).RegisterAll(ctx, keys, nil, nil); err != nil {
-		return nil, err
+	if _, err := gateway.Operator(client.TokenFile(s.at.Token)).RegisterAll(ctx, keys, nil, nil); err != nil {
+		return err
 	}
 	entering, ctx := errgroup.WithContext(ctx)
 	entering.SetLimit(256)
@@ -90,7 +96,7 @@ func (b *bench) openPinfold(ctx context.Context, data string, people *crew, args
 			return err
 		})
 	}
-	return s, entering.Wait()
+	return entering.Wait()
 }
 
 // as returns a context of calls that a person makes.
