@@ -24,8 +24,15 @@ func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 	run := measure
-	if len(os.Args) > 1 && os.Args[1] == servePeer {
-		run = serve
+	if len(os.Args) > 1 {
+		switch os.Args[1] {
+		case servePeer:
+			run = serve
+		case replicatedCommand:
+			run = serveReplicated
+		case natsCommand:
+			run = serveNATS
+		}
 	}
 	if err := run(ctx, os.Args[1:], os.Stdout); err != nil {
 		fmt.Fprintln(os.Stderr, "bench:", err)
@@ -85,6 +92,8 @@ var measurements = []measurement{
 	{redis, false, func(b *bench, ctx context.Context) (figures, error) {
 		return b.peer(ctx, peer.OpenRedis, redisBare, redisService)
 	}},
+	{cluster, false, (*bench).cluster},
+	{postgresCluster, false, (*bench).postgresCluster},
 	{steady, false, (*bench).steady},
 	{reads, false, (*bench).reads},
 	{matcher, false, (*bench).fold},
