@@ -22,7 +22,6 @@ import (
 )
 
 const (
-	gamesID     = "tokyo2020"
 	natsNodes   = 3
 	gatewayPort = "7400"
 	pagePort    = "7480"
@@ -52,7 +51,7 @@ type deployment struct {
 // makeCerts runs `pinfold certs` for that many gateways, and returns the directory that it wrote.
 func (b *bench) makeCerts(ctx context.Context, dir string, gateways int) (string, error) {
 	certs := filepath.Join(dir, "certs")
-	args := []string{"certs", "--out", certs, "--games", gamesID}
+	args := []string{"certs", "--out", certs, "--games", games}
 	for i := range natsNodes {
 		args = append(args, "--node", natsHost(i))
 	}
@@ -81,7 +80,7 @@ func (b *bench) deploy(ctx context.Context, gateways int, flags ...string) (*dep
 	if err := access.MakeFolder(d.secrets(), time.Now()); err != nil {
 		return nil, err
 	}
-	if err := access.RenewOperatorToken(d.secrets(), gamesID, "bench", time.Now()); err != nil {
+	if err := access.RenewOperatorToken(d.secrets(), games, "bench", time.Now()); err != nil {
 		return nil, err
 	}
 
@@ -137,7 +136,7 @@ func (d *deployment) command(program, service, name, listen string) []string {
 	}
 	own := func(file string) string { return filepath.Join(d.certs, service, file) }
 	return []string{
-		program, service, "--games", gamesID, "--data", filepath.Join(d.dir, name), "--secrets", d.secrets(), "--listen", listen,
+		program, service, "--games", games, "--data", filepath.Join(d.dir, name), "--secrets", d.secrets(), "--listen", listen,
 		"--tls-cert", own("tls.crt"), "--tls-key", own("tls.key"), "--tls-ca", d.ca(),
 		"--nats", strings.Join(urls, ","), "--nats-key", own("nats.nk"), "--nats-ca", d.ca(),
 		"--admin", "127.0.0.1:0", "--log-level", "error", "--output", "json",

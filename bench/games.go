@@ -1,0 +1,292 @@
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"runtime"
+	"runtime/debug"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"pinfold/internal/sleep"
+)
+
+const gamesName = "games"
+
+// gamesScale is the size of a Games day.
+type gamesScale struct {
+	wearers, apps int           // apps is a multiple of four
+	taps          int           // per second, of two halves each
+	warm, steady  time.Duration // before the steady window, and of it
+	after         time.Duration // the minimum time under load after the kill
+}
+
+var (
+	wholeGames = gamesScale{wearers: 20_000, apps: 10_000, taps: 165, warm: 5 * time.Second, steady: 30 * time.Second, after: 10 * time.Second}
+	shortGames = gamesScale{wearers: 1000, apps: 500, taps: 20, warm: time.Second, steady: 4 * time.Second, after: 2 * time.Second}
+)
+
+// longestFailover is how long the planned taps last after the kill.
+const longestFailover = 90 * time.Second
+
+func gamesFigure(label string, u unit, c class) figure {
+	return figure{"Games day: " + label, "games: " + label, gamesName, u, c}
+}
+
+var (
+	gamesMedian     = gamesFigure("last half to both faces, median", millis, synced)
+	gamesP99        = gamesFigure("last half to both faces, p99", millis, synced)
+	gamesQRMedian   = gamesFigure("QR Connect to both faces, median", millis, synced)
+	gamesQRP99      = gamesFigure("QR Connect to both faces, p99", millis, synced)
+	gamesErrors     = gamesFigure("errors", "", nothing)
+	gamesRequests   = gamesFigure("requests", perSecond, nothing)
+	gamesMemory     = gamesFigure("memory of the larger gateway", mebibytes, nothing)
+	failoverSeconds = gamesFigure("gateway killed, until every app is live", " s", nothing)
+	failoverSlowest = gamesFigure("gateway killed, slowest tap", " s", synced)
+	failoverErrors  = gamesFigure("gateway killed, failed attempts", "", nothing)
+	failoverMemory  = gamesFigure("gateway killed, memory of the other", mebibytes, nothing)
+)
+
+// gamesCPU is the CPU use of a group of processes in the steady window. Two busy cores are 200%.
+func gamesCPU(group string) figure { return gamesFigure("CPU, "+group, percent, nothing) }
+
+// gamesDay is a cluster with two gateways under the load of a venue.
+type gamesDay struct {
+	gamesScale
+	*deployment
+	*venue
+	found figures
+}
+
+// games measures a busy period of a Games day, and then the loss of a gateway under the same load. It fails if a tap is lost.
+// A release without QR taps gets only taps of hardware pins, and the requests of its own, simpler page.
+func (b *bench) games(ctx context.Context) (figures, error) {
+	g := &gamesDay{gamesScale: b.scale.games, found: figures{}}
+	flags, qr, err := b.enableQRTaps(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if g.deployment, err = b.deploy(ctx, 2, append(flags, "--venue", "127.0.0.0/8")...); err != nil {
+		return nil, err
+	}
+	defer g.close()
+	people := newCrew(g.wearers, 0)
+	s, err := g.deployment.open(ctx, people)
+	if err != nil {
+		return nil, err
+	}
+	defer hangUp(s.phones)
+	if g.venue, err = newVenue(ctx, g.deployment, s, people, g.gamesScale.apps, !qr); err != nil {
+		return nil, err
+	}
+	taps, err := g.populate(ctx, s)
+	if err != nil {
+		return nil, err
+	}
+	meetings, err := g.plan(g.tapsIn(g.warm+g.steady+longestFailover), qr, func() bool { return false })
+	if err != nil {
+		return nil, err
+	}
+
+	ctx, leave := context.WithCancel(ctx)
+	defer leave()
+	if err := g.venue.open(ctx); err != nil {
+		return nil, err
+	}
+	if meetings, err = g.run(ctx, meetings, b.profiles); err != nil {
+		return nil, err
+	}
+	taps = append(taps, tapsOf(meetings)...)
+	if err := errors.Join(g.check(taps), friendsOf(ctx, s, len(g.venue.apps), taps)); err != nil {
+		return nil, err
+	}
+	g.latencies(meetings)
+	return g.found, nil
+}
+
+// enableQRTaps returns the gateway flags for the default rules with QR taps, if the program supports those.
+func (b *bench) enableQRTaps(ctx context.Context) (flags []string, supported bool, err error) {
+	text, err := exec.CommandContext(ctx, b.pinfold, "rules", "show", "--output", "json").Output()
+	if err != nil {
+		return nil, false, fmt.Errorf("pinfold rules show: %w", err)
+	}
+	var rules map[string]any
+	if err := json.Unmarshal(text, &rules); err != nil {
+		return nil, false, err
+	}
+	rules["qr_taps"] = true
+	if text, err = json.Marshal(rules); err != nil {
+		return nil, false, err
+	}
+	file := filepath.Join(b.dir, "rules.json")
+	if err := os.WriteFile(file, text, 0o600); err != nil {
+		return nil, false, err
+	}
+	out, err := exec.CommandContext(ctx, b.pinfold, "rules", "check", file).CombinedOutput()
+	switch {
+	case err == nil:
+		return []string{"--rules", file}, true, nil
+	case strings.Contains(string(out), "qr_taps"):
+		fmt.Fprintf(os.Stderr, "games: %s has no QR taps, so its load is lighter: hardware taps and the requests of its own page\n", b.pinfold)
+		return nil, false, nil
+	}
+	return nil, false, fmt.Errorf("pinfold rules check: %w: %s", err, out)
+}
+
+func (g *gamesDay) tapsIn(d time.Duration) int { return int(d.Seconds() * float64(g.taps)) }
+
+// run applies the load through the steady window and the failover. It returns the taps that took place, once all faces show them.
+func (g *gamesDay) run(ctx context.Context, meetings []meeting, to profiles) ([]meeting, error) {
+	// Real phones do not pause together, so the generator does not collect garbage during the run.
+	runtime.GC()
+	defer debug.SetGCPercent(debug.SetGCPercent(-1))
+
+	began, stop := time.Now(), make(chan struct{})
+	var playing sync.WaitGroup
+	playing.Go(func() { meetings = g.play(ctx, meetings, began, g.taps, stop) })
+	go g.poll(ctx)
+	sleep.For(ctx, g.warm)
+	err := g.measureSteady(ctx, to)
+	if err == nil {
+		sleep.For(ctx, tapLead+2*time.Second) // so that the kill does not delay the window's last taps
+		g.countErrors("after the steady window")
+		err = g.measureFailover(ctx, to)
+	}
+	close(stop)
+	playing.Wait()
+	if err != nil {
+		return nil, err
+	}
+	if _, err := lastOf(ctx, meetings, g.shown); err != nil {
+		return nil, fmt.Errorf("a tap did not reach both faces: %w; failed requests: %v", err, g.tally.take().examples)
+	}
+	g.found[failoverErrors] = float64(g.tally.take().errors)
+	g.found[failoverMemory], err = g.processes[gatewayName(0)].memory()
+	return meetings, err
+}
+
+// countErrors resets the tally, adds its errors to gamesErrors, and prints examples of them.
+func (g *gamesDay) countErrors(when string) traffic {
+	counted := g.tally.take()
+	for path, err := range counted.examples {
+		fmt.Fprintf(os.Stderr, "games: %s, %s failed: %v\n", when, path, err)
+	}
+	g.found[gamesErrors] += float64(counted.errors)
+	return counted
+}
+
+// measureSteady records the errors, CPU use and memory of the steady window.
+func (g *gamesDay) measureSteady(ctx context.Context, to profiles) error {
+	g.countErrors("before the steady window")
+	before, err := g.worked()
+	if err != nil {
+		return err
+	}
+	began, profiled := time.Now(), g.profileFor(ctx, to, gamesName, g.steady)
+	if err := to.ofSelf(gamesName+"-generator", func() error { sleep.For(ctx, g.steady); return ctx.Err() }); err != nil {
+		return err
+	}
+	after, err := g.worked()
+	if err != nil {
+		return err
+	}
+	elapsed := time.Since(began).Seconds()
+	for group := range after {
+		g.found[gamesCPU(group)] = 100 * (after[group] - before[group]).Seconds() / elapsed
+	}
+	g.found[gamesRequests] = float64(g.countErrors("in the steady window").requests) / elapsed
+	for i := range 2 {
+		memory, err := g.processes[gatewayName(i)].memory()
+		if err != nil {
+			return err
+		}
+		g.found[gamesMemory] = max(g.found[gamesMemory], memory)
+	}
+	return profiled()
+}
+
+// measureFailover kills the second gateway, and records how long it takes until each of its apps has a new stream with a face.
+func (g *gamesDay) measureFailover(ctx context.Context, to profiles) error {
+	moving := slices.DeleteFunc(slices.Clone(g.venue.apps), func(app *companion) bool { return strings.HasPrefix(app.gateways[0], gatewayHost(0)+":") })
+	killed := time.Now()
+	g.kill(gatewayName(1))
+	profiled := g.profileFor(ctx, to, "failover", g.after)
+	last, err := lastOf(ctx, moving, func(app *companion) time.Time {
+		if since := app.live(); since.After(killed) {
+			return since
+		}
+		return time.Time{}
+	})
+	if err == nil {
+		_, err = lastOf(ctx, g.venue.apps, (*companion).live)
+	}
+	if err != nil {
+		return fmt.Errorf("an app is not live after the kill: %w; failed requests: %v", err, g.tally.take().examples)
+	}
+	g.found[failoverSeconds] = last.Sub(killed).Seconds()
+	sleep.For(ctx, time.Until(killed.Add(g.after)))
+	return profiled()
+}
+
+// latencies records how long the taps of the steady window took, and the slowest tap after it.
+func (g *gamesDay) latencies(meetings []meeting) {
+	first, end := g.tapsIn(g.warm), g.tapsIn(g.warm+g.steady)
+	var all, qr spread
+	for _, m := range meetings[first:end] {
+		all = append(all, g.shown(m).Sub(g.lastHalfDue(m)))
+		if m.qr {
+			qr = append(qr, g.shown(m).Sub(m.due))
+		}
+	}
+	g.found[gamesMedian], g.found[gamesP99] = all.at(0.5), all.at(0.99)
+	if len(qr) > 0 {
+		g.found[gamesQRMedian], g.found[gamesQRP99] = qr.at(0.5), qr.at(0.99)
+	}
+	for _, m := range meetings[end:] {
+		g.found[failoverSlowest] = max(g.found[failoverSlowest], g.shown(m).Sub(m.due).Seconds())
+	}
+}
+
+// worked returns the CPU time so far of each group of processes.
+func (g *gamesDay) worked() (map[string]time.Duration, error) {
+	self := &process{cmd: &exec.Cmd{Process: &os.Process{Pid: os.Getpid()}}}
+	own, err := self.worked()
+	groups := map[string]time.Duration{"load generator": own}
+	for name, p := range g.processes {
+		group := "services"
+		if strings.HasPrefix(name, "gateway") {
+			group = "gateways"
+		} else if strings.HasPrefix(name, "nats") {
+			group = "NATS"
+		}
+		worked, failed := p.worked()
+		groups[group], err = groups[group]+worked, errors.Join(err, failed)
+	}
+	return groups, err
+}
+
+// profileFor starts one CPU profile of every process, and returns a function that waits for them.
+func (g *gamesDay) profileFor(ctx context.Context, to profiles, name string, d time.Duration) (wait func() error) {
+	var all errgroup.Group
+	if to == "" {
+		return all.Wait
+	}
+	for process, p := range g.processes {
+		all.Go(func() error {
+			return to.write(name+"-"+process, func(file io.Writer) error {
+				return fetch(ctx, p.at.Admin, fmt.Sprintf("/debug/pprof/profile?seconds=%.0f", d.Seconds()), file)
+			})
+		})
+	}
+	return all.Wait
+}

@@ -1,0 +1,247 @@
+package main
+
+import (
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"net"
+	"os"
+	"slices"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"pinfold/client"
+	"pinfold/internal/sleep"
+	cardv1 "pinfold/proto/pinfold/card/v1"
+)
+
+const (
+	// earlierRounds are the rounds of taps before the measurement. Two thirds of them take place, so that wearers have about eight
+	// friends and earn their next awards at different times.
+	earlierRounds = 12
+	// tapLead is the time from a tap's first action, which is the scan or the first half, to Connect or the second half.
+	tapLead = 500 * time.Millisecond
+	// setupCalls limits the concurrent calls and connection attempts during setup.
+	setupCalls = 256
+)
+
+// venue is the wearers who have the companion page open. Those with even numbers use phone pins, show their QR code, and tap
+// by QR. The others use hardware pins, and are spread evenly over the four tabs.
+type venue struct {
+	apps    []*companion
+	tally   tally
+	friends []int // by app, after the taps that are planned so far
+	planned int
+}
+
+// meeting is a planned tap.
+type meeting struct {
+	tap
+	qr      bool      // people[0] scans the code of people[1], whose half is signed when its request arrives
+	friends [2]int    // how many each has afterwards
+	due     time.Time // of Connect or the second half
+}
+
+// newVenue creates apps for the first wearers of a service, each on a random gateway.
+func newVenue(ctx context.Context, d *deployment, s *service, people *crew, apps int, legacy bool) (*venue, error) {
+	ca, err := os.ReadFile(d.ca())
+	if err != nil {
+		return nil, err
+	}
+	config := &tls.Config{RootCAs: x509.NewCertPool(), NextProtos: []string{"h2"}}
+	config.RootCAs.AppendCertsFromPEM(ca)
+	v, rng := &venue{friends: make([]int, apps)}, rand.New(rand.NewPCG(1, 1))
+	for i := range apps {
+		token, err := s.sessions[i].AccessToken(ctx)
+		if err != nil {
+			return nil, err
+		}
+		first := rng.IntN(2)
+		app := &companion{
+			session: s.sessions[i], pin: people.pins[i], authorization: "Bearer " + token, legacy: legacy, phonePin: i%2 == 0,
+			online: make(chan struct{}), accepted: map[string]time.Time{},
+		}
+		app.gateways = []string{net.JoinHostPort(gatewayHost(first), pagePort), net.JoinHostPort(gatewayHost(1-first), pagePort)}
+		app.tls, app.tally = config, &v.tally
+		if !app.phonePin {
+			app.tab = tab(rng.IntN(int(stepsTab) + 1))
+		}
+		v.apps = append(v.apps, app)
+	}
+	return v, nil
+}
+
+// pairing returns the people of the nth tap. Taps alternate between the even and the odd people. Everybody taps once in a round of
+// people/2 taps, and no two people meet twice in people/4 rounds.
+func pairing(people, n int) [2]int {
+	quarter, parity := people/4, n%2
+	i, round := n/2%quarter, n/2/quarter
+	return [2]int{2*i + parity, 2*(quarter+(i+round)%quarter) + parity}
+}
+
+// plan signs the next n taps, without those that skip rejects. Phone pins tap by QR if qr is set.
+func (v *venue) plan(n int, qr bool, skip func() bool) (list []meeting, err error) {
+	for first := v.planned; v.planned < first+n; v.planned++ {
+		if skip() {
+			continue
+		}
+		m, now := meeting{tap: tap{people: pairing(len(v.apps), v.planned)}}, client.Now()
+		a, b := v.apps[m.people[0]], v.apps[m.people[1]]
+		if m.qr = qr && a.phonePin; m.qr {
+			m.halves[0], err = a.pin.Connect(b.pin.Offer(now), now)
+		} else {
+			m.halves[0], m.halves[1], err = client.Tap(a.pin.Approach(), b.pin.Approach(), now, now)
+		}
+		if err != nil {
+			return nil, err
+		}
+		for side, person := range m.people {
+			v.friends[person]++
+			m.friends[side] = v.friends[person]
+		}
+		list = append(list, m)
+	}
+	return list, nil
+}
+
+func tapsOf(meetings []meeting) (taps []tap) {
+	for _, m := range meetings {
+		taps = append(taps, m.tap)
+	}
+	return taps
+}
+
+// populate gives the wearers cards and friends, and returns the taps.
+func (v *venue) populate(ctx context.Context, s *service) ([]tap, error) {
+	writing, calls := errgroup.WithContext(ctx)
+	writing.SetLimit(setupCalls)
+	for i, app := range v.apps {
+		field := func(text string) *cardv1.Field {
+			return cardv1.Field_builder{Text: fmt.Sprint(text, i), Audience: cardv1.Audience_AUDIENCE_EVERYONE}.Build()
+		}
+		writing.Go(func() error {
+			return persist(calls, func(ctx context.Context) error {
+				_, err := app.session.ChangeCard(ctx, func(card *cardv1.Card) {
+					card.SetName(field("Wearer "))
+					card.SetOrganisation(field("Team "))
+				})
+				return err
+			})
+		})
+	}
+	rng := rand.New(rand.NewPCG(2, 2))
+	earlier, err := v.plan(earlierRounds*len(v.apps)/2, false, func() bool { return rng.IntN(3) == 0 })
+	if err := errors.Join(err, writing.Wait()); err != nil {
+		return nil, err
+	}
+	taps := tapsOf(earlier)
+	return taps, bring(ctx, s, taps, uploaders, uploaded)
+}
+
+// open opens all apps, a few at a time, and returns when each shows a face. They stay open until the context ends.
+func (v *venue) open(ctx context.Context) error {
+	for apps := range slices.Chunk(v.apps, setupCalls) {
+		for _, app := range apps {
+			go app.watch(ctx)
+		}
+		if _, err := lastOf(ctx, apps, (*companion).live); err != nil {
+			return fmt.Errorf("open the apps: %w; failed requests: %v", err, v.tally.take().examples)
+		}
+	}
+	return nil
+}
+
+// lastOf waits until the time of every item is set, and returns the latest.
+func lastOf[T any](ctx context.Context, items []T, timeOf func(T) time.Time) (last time.Time, err error) {
+	const patience = 2 * time.Minute
+	ctx, cancel := context.WithTimeout(ctx, patience)
+	defer cancel()
+	for i, item := range items {
+		at := timeOf(item)
+		for ; at.IsZero(); at = timeOf(item) {
+			if !sleep.For(ctx, 20*time.Millisecond) {
+				return last, fmt.Errorf("wait for number %d of %d: %w", i+1, len(items), ctx.Err())
+			}
+		}
+		if at.After(last) {
+			last = at
+		}
+	}
+	return last, nil
+}
+
+// poll fires the timers of all apps, spread evenly over time, until the context ends.
+func (v *venue) poll(ctx context.Context) {
+	began, order := time.Now(), rand.New(rand.NewPCG(3, 3)).Perm(len(v.apps))
+	for n := 0; sleep.For(ctx, time.Until(began.Add(time.Duration(n)*refreshEvery/time.Duration(len(order))))); n++ {
+		place, round := n%len(order), n/len(order)
+		go v.apps[order[place]].tick(ctx, place+round)
+	}
+}
+
+// play starts taps at a fixed rate, whatever becomes of them, until stop is closed. It returns those that it started.
+func (v *venue) play(ctx context.Context, meetings []meeting, began time.Time, perSecond int, stop <-chan struct{}) []meeting {
+	for i := range meetings {
+		m, at := &meetings[i], dueAt(began, perSecond, i)
+		select {
+		case <-time.After(time.Until(at)):
+		case <-stop:
+			return meetings[:i]
+		}
+		m.due = at.Add(tapLead)
+		a, b := v.apps[m.people[0]], v.apps[m.people[1]]
+		if m.qr {
+			go a.preview(ctx, b.session.Pin())
+			time.AfterFunc(time.Until(m.due), func() { a.connect(ctx, b.session.Pin(), m.halves[0]) })
+		} else {
+			go a.deliver(ctx, m.halves[0])
+			time.AfterFunc(time.Until(m.due), func() { b.deliver(ctx, m.halves[1]) })
+		}
+	}
+	return meetings
+}
+
+// shown returns when both faces had shown a tap's friendship, or the zero time.
+func (v *venue) shown(m meeting) time.Time {
+	a, b := v.apps[m.people[0]].showed(m.friends[0]), v.apps[m.people[1]].showed(m.friends[1])
+	if a.IsZero() || !b.IsZero() && a.After(b) {
+		return a
+	}
+	return b
+}
+
+// lastHalfDue returns when a finished tap's second half was due. In a QR tap, that is when the issuer's page received the request.
+func (v *venue) lastHalfDue(m meeting) time.Time {
+	if !m.qr {
+		return m.due
+	}
+	issuer := v.apps[m.people[1]]
+	issuer.mu.Lock()
+	defer issuer.mu.Unlock()
+	return issuer.accepted[v.apps[m.people[0]].session.Pin().String()]
+}
+
+// check returns an error unless every app shows exactly the friends of the taps, and never showed a wrong face.
+func (v *venue) check(taps []tap) error {
+	want := make([]int, len(v.apps))
+	for _, t := range taps {
+		want[t.people[0]]++
+		want[t.people[1]]++
+	}
+	for i, app := range v.apps {
+		app.mu.Lock()
+		got, err := app.face.Friends, app.wrong
+		app.mu.Unlock()
+		if err == nil && got != want[i] {
+			err = fmt.Errorf("it shows %d friends, want %d", got, want[i])
+		}
+		if err != nil {
+			return fmt.Errorf("app %d: %w", i, err)
+		}
+	}
+	return nil
+}
