@@ -62,16 +62,19 @@ type scale struct {
 	pending       int           // halves that wait in it for their mates
 	facts         fact.Seq      // that it has in all
 	patience      time.Duration // with each measurement
+	games         gamesScale
 }
 
 var (
 	whole = scale{
 		wearers: 4000, taps: 30_000, watching: 1000, steady: 10 * time.Second, lasts: 3 * time.Second, logged: 200_000, idle: 20 * time.Second,
 		grown: 5_000_000, grownW: 1_000_000, pending: 1_000_000, facts: 50_000_000, patience: 3 * time.Hour,
+		games: wholeGames,
 	}
 	short = scale{
 		wearers: 1000, taps: 5000, watching: 200, steady: 3 * time.Second, lasts: 300 * time.Millisecond, logged: 20_000, idle: 4 * time.Second,
 		grown: 50_000, grownW: 10_000, pending: 10_000, facts: 500_000, patience: 5 * time.Minute,
+		games: shortGames,
 	}
 )
 
@@ -94,6 +97,7 @@ var measurements = []measurement{
 	}},
 	{cluster, false, (*bench).cluster},
 	{postgresCluster, false, (*bench).postgresCluster},
+	{gamesName, false, (*bench).games},
 	{steady, false, (*bench).steady},
 	{reads, false, (*bench).reads},
 	{matcher, false, (*bench).fold},
