@@ -36,9 +36,6 @@ var (
 	shortGames = gamesScale{wearers: 1000, apps: 500, taps: 20, warm: time.Second, steady: 4 * time.Second, after: 2 * time.Second}
 )
 
-// longestFailover is how long the planned taps last after the kill.
-const longestFailover = 90 * time.Second
-
 func gamesFigure(label string, u unit, c class) figure {
 	return figure{"Games day: " + label, "games: " + label, gamesName, u, c}
 }
@@ -93,7 +90,7 @@ func (b *bench) games(ctx context.Context) (figures, error) {
 	if err != nil {
 		return nil, err
 	}
-	meetings, err := g.plan(g.tapsIn(g.warm+g.steady+longestFailover), qr, func() bool { return false })
+	meetings, err := g.plan(g.tapsIn(g.warm+g.steady+longestWait), qr, func() bool { return false })
 	if err != nil {
 		return nil, err
 	}
@@ -147,8 +144,9 @@ func (g *gamesDay) tapsIn(d time.Duration) int { return int(d.Seconds() * float6
 
 // run applies the load through the steady window and the failover. It returns the taps that took place, once all faces show them.
 func (g *gamesDay) run(ctx context.Context, meetings []meeting, to profiles) ([]meeting, error) {
-	// Real phones do not pause together, so the generator does not collect garbage during the run.
+	// Real phones do not pause together, so the generator collects garbage during the run only if it reaches 4 GiB.
 	runtime.GC()
+	defer debug.SetMemoryLimit(debug.SetMemoryLimit(4 << 30))
 	defer debug.SetGCPercent(debug.SetGCPercent(-1))
 
 	began, stop := time.Now(), make(chan struct{})

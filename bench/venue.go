@@ -27,6 +27,8 @@ const (
 	tapLead = 500 * time.Millisecond
 	// setupCalls limits the concurrent calls and connection attempts during setup.
 	setupCalls = 256
+	// longestWait is how long apps may take to reconnect, and taps to show, before the measurement fails.
+	longestWait = 2 * time.Minute
 )
 
 // venue is the wearers who have the companion page open. Those with even numbers use phone pins, show their QR code, and tap
@@ -157,8 +159,7 @@ func (v *venue) open(ctx context.Context) error {
 
 // lastOf waits until the time of every item is set, and returns the latest.
 func lastOf[T any](ctx context.Context, items []T, timeOf func(T) time.Time) (last time.Time, err error) {
-	const patience = 2 * time.Minute
-	ctx, cancel := context.WithTimeout(ctx, patience)
+	ctx, cancel := context.WithTimeout(ctx, longestWait)
 	defer cancel()
 	for i, item := range items {
 		at := timeOf(item)
