@@ -101,6 +101,9 @@ func (b *bench) games(ctx context.Context) (figures, error) {
 		return nil, err
 	}
 	if meetings, err = g.run(ctx, meetings, b.profiles); err != nil {
+		for f, value := range g.found { // the CPU use shows whether the machine was overloaded
+			fmt.Fprintf(os.Stderr, "%s: %s\n", f.key, f.unit.text(value))
+		}
 		return nil, err
 	}
 	taps = append(taps, tapsOf(meetings)...)
