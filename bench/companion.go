@@ -53,7 +53,8 @@ type companion struct {
 	brandTag      string
 	face          pageFace
 	shown         []time.Time             // when the face first showed one friend, two, and so on
-	liveSince     time.Time               // when the current stream sent its first face; zero = there is no stream
+	streaming     bool                    // the current stream has sent a face
+	liveSince     time.Time               // the first face after the last failure; zero = none yet. A token's expiry is no failure.
 	wrong         error                   // the first face that was corrupt or went back
 	endStream     context.CancelCauseFunc // of the current stream
 	endRequests   context.CancelCauseFunc // of the current ListTapRequests
@@ -140,10 +141,12 @@ func (c *companion) watch(ctx context.Context) {
 			return
 		}
 		c.mu.Lock()
-		if !c.liveSince.IsZero() {
-			delays = backoff{}
+		if c.streaming {
+			delays, c.streaming = backoff{}, false
 		}
-		c.liveSince = time.Time{}
+		if !errors.Is(err, errAborted) {
+			c.liveSince = time.Time{}
+		}
 		c.mu.Unlock()
 		c.tally.count(gatewayv1.GatewayService_WatchFace_FullMethodName, err)
 		sleep.For(ctx, delays.next(err))
@@ -202,7 +205,7 @@ func (c *companion) show(ctx context.Context, message []byte) {
 	err := json.Unmarshal(message, &face)
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	before, first := c.face, c.liveSince.IsZero()
+	before, first := c.face, !c.streaming
 	if err == nil && face.Friends < before.Friends {
 		err = fmt.Errorf("the face went back from %d friends to %d", before.Friends, face.Friends)
 	}
@@ -214,7 +217,7 @@ func (c *companion) show(ctx context.Context, message []byte) {
 		c.shown = append(c.shown, now)
 	}
 	if first {
-		c.liveSince = now
+		c.streaming, c.liveSince = true, cmp.Or(c.liveSince, now)
 		select {
 		case c.online <- struct{}{}:
 		default:
@@ -374,7 +377,14 @@ func (c *companion) renew(ctx context.Context) {
 	}
 }
 
-// live returns when the current stream sent its first face, or the zero time.
+// markDown makes the app count as not live until its next stream sends a face.
+func (c *companion) markDown() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.liveSince = time.Time{}
+}
+
+// live returns since when the app has been live without a failure, or the zero time.
 func (c *companion) live() time.Time {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -11,7 +11,6 @@ import (
 	"path/filepath"
 	"runtime"
 	"runtime/debug"
-	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -216,26 +215,22 @@ func (g *gamesDay) measureSteady(ctx context.Context, to profiles) error {
 	return profiled()
 }
 
-// measureFailover kills the second gateway, and records how long it takes until each of its apps has a new stream with a face.
+// measureFailover kills the second gateway, and records how long it takes until every app that lost its stream has a face again.
 func (g *gamesDay) measureFailover(ctx context.Context, to profiles) error {
-	moving := slices.DeleteFunc(slices.Clone(g.venue.apps), func(app *companion) bool { return strings.HasPrefix(app.gateways[0], gatewayHost(0)+":") })
+	for _, app := range g.venue.apps {
+		if strings.HasPrefix(app.gateways[0], gatewayHost(1)+":") {
+			app.markDown()
+		}
+	}
 	killed := time.Now()
 	g.kill(gatewayName(1))
 	profiled := g.profileFor(ctx, to, "failover", g.after)
-	last, err := lastOf(ctx, moving, func(app *companion) time.Time {
-		if since := app.live(); since.After(killed) {
-			return since
-		}
-		return time.Time{}
-	})
-	if err == nil {
-		_, err = lastOf(ctx, g.venue.apps, (*companion).live)
-	}
+	sleep.For(ctx, g.after)
+	last, err := lastOf(ctx, g.venue.apps, (*companion).live)
 	if err != nil {
 		return fmt.Errorf("an app is not live after the kill: %w; failed requests: %v", err, g.tally.take().examples)
 	}
 	g.found[failoverSeconds] = last.Sub(killed).Seconds()
-	sleep.For(ctx, time.Until(killed.Add(g.after)))
 	return profiled()
 }
 
