@@ -225,21 +225,32 @@ func (c *companion) show(ctx context.Context, message []byte) {
 	}
 
 	opened, befriended := before.Seq == 0, face.Friends != before.Friends
-	if befriended && !opened {
+	prepended := !c.legacy && c.friendsLoaded && face.Friends == before.Friends+1
+	switch {
+	case !befriended || opened:
+	case c.legacy:
 		go c.get(ctx, "GatewayService/ListFriends", `{"pageSize":1,"minSeq":"%d"}`, face.Seq)
+	default:
+		go func() {
+			if c.call(ctx, "GatewayService/ListFriends", nil, `{"pageSize":2,"withDetails":true,"minSeq":"%d"}`, face.Seq) != nil && prepended {
+				c.loadFriends(ctx)
+			}
+		}()
 	}
 	if c.tab == awardsTab && (opened || befriended) || c.tab == stepsTab && opened {
 		go c.refreshTab(ctx, face)
 	}
-	if (befriended || !c.friendsLoaded) && (!c.legacy || c.tab == friendsTab) {
+	if (befriended && !prepended || !c.friendsLoaded) && (!c.legacy || c.tab == friendsTab) {
 		c.friendsLoaded = true
 		go c.loadFriends(ctx)
 	}
 	if c.legacy {
 		return
 	}
-	if c.phonePin && (first || befriended || face.TapRequestSeq > before.TapRequestSeq) {
+	if c.phonePin && (first || face.TapRequestSeq > before.TapRequestSeq) {
 		c.followRequests(ctx)
+	} else if befriended {
+		c.checkSent(ctx)
 	}
 	if face.Backgrounds > 0 && (face.Backgrounds != before.Backgrounds || face.Medal != before.Medal) {
 		go retry(ctx, func() error {
@@ -278,6 +289,11 @@ func (c *companion) followRequests(ctx context.Context) {
 			c.accept(ctx, list.GetRequests())
 		}
 	}()
+	c.checkSent(ctx)
+}
+
+// checkSent drops the sent QR requests that became friendships. The caller holds the lock.
+func (c *companion) checkSent(ctx context.Context) {
 	for _, pin := range c.sent {
 		go func() {
 			if c.preview(ctx, pin) == gatewayv1.Relation_RELATION_FRIEND {

@@ -35,7 +35,10 @@ import * as languages from "./words/companion.js";
  * What the views work with. taps is absent if the wearer has no phone pin in this browser. restart rebuilds the page, after
  * pairing the given hardware pin.
  * @typedef {{ app: App, pin: Pin, memory: Memory, taps?: Taps, restart: (another?: Pin) => void }} Visit
- * @typedef {{ element: HTMLElement, refresh: (face: Face, anew: boolean) => unknown, open?: (link: string) => Promise<void> }} View
+ * @typedef {{ element: HTMLElement, refresh: Refresh, open?: (link: string) => Promise<void> }} View
+ *
+ * newest is the start of the friends list, which the page requests when a face has more friends than the one before.
+ * @typedef {(face: Face, anew: boolean, newest?: Promise<import("./lib/api.js").Message>) => unknown} Refresh
  */
 
 const words = inLanguage(languages);
@@ -83,11 +86,11 @@ function furnish(visit) {
 	show();
 }
 
-/** Says for a while that there is a new friend, whatever the person looks at, and who it is. The app then gets a "greeted" event. @param {App} app @param {Face} face */
-async function greet(app, { seq }) {
+/** Says for a while that there is a new friend, whatever the person looks at, and who it is. The app then gets a "greeted" event. @param {App} app @param {Promise<import("./lib/api.js").Message>} page */
+async function greet(app, page) {
 	const link = toast("#friends", words.newFriend);
 	navigator.vibrate?.([60, 60, 120]);
-	const { friends: [newest] } = await app.call("ListFriends", { pageSize: 1, minSeq: seq });
+	const { friends: [newest] } = await page;
 	link.append(make("strong", {}, make("bdi", {}, newest?.card?.name ?? "")));
 	requestAnimationFrame(() => setTimeout(() => app.dispatchEvent(new Event("greeted")))); // after it is painted
 }
@@ -183,11 +186,13 @@ async function live(pin) {
 	if (phone && phone !== pin) runPhonePin(phoneApp, phone, visit, end.signal).catch(problem);
 	try {
 		for await (const next of app.watch("WatchFace", {}, end)) {
-			if (face && next.friends > (face.friends ?? 0)) greet(app, next).catch(() => {}); // the name can be missed
+			const newest = face && next.friends > (face.friends ?? 0) ? app.call("ListFriends", { pageSize: 2, withDetails: true, minSeq: next.seq }) : undefined;
+			if (newest) greet(app, newest).catch(() => {}); // the name can be missed
 			face = /** @type {Face} */ (next);
 			follow?.(face);
+			const list = views.get("friends"); // refreshed even if hidden, for offline use
+			Promise.resolve(list?.refresh(face, false, newest)).catch(error => list?.element.hidden || problem(error));
 			refresh(false);
-			Promise.resolve(views.get("friends")?.refresh(face, false)).catch(() => {}); // caches the list for offline use; the view reports errors
 			celebrate(face).catch(problem);
 			void pin.show(next);
 			await memory.see("WatchFace", next);

@@ -153,6 +153,7 @@ func TestCompanionContacts(t *testing.T) {
 	p.click(usable(`nav a[href="#friends"]`, "true"))
 	p.sees("52 friends")
 	p.checkRows()
+	p.checkPrepend()
 
 	// Another friend arrives while a note is half typed.
 	p.openFriend(joseName)
@@ -201,6 +202,30 @@ func TestCompanionContacts(t *testing.T) {
 
 	p.checkEditor(w, me)
 	p.takePictures(host)
+}
+
+// checkPrepend checks that the list is extended without a reload only if one new friend is the whole change.
+func (p contactsPage) checkPrepend() {
+	p.Helper()
+	for _, c := range []struct{ name, cached, page, want string }{
+		{"first friend", `[]`, `{ friends: list(1), total: 1 }`, "1"},
+		{"one more", `[2, 1]`, `{ friends: list(3, 2), total: 3 }`, "3,2,1"},
+		{"two more", `[1]`, `{ friends: list(3, 2), total: 3 }`, "reload"},
+		{"two more and one fewer", `[2, 1]`, `{ friends: list(4, 3), total: 3 }`, "reload"},
+		{"one more and one fewer", `[2, 1]`, `{ friends: list(3, 2), total: 2 }`, "reload"},
+		{"no cards", `[1]`, `{ friends: list(2, 1), total: 2, withoutCards: true }`, "reload"},
+	} {
+		got := evaluate[string](p.window, `import("/web/lib/friends.js").then(async ({ FriendList }) => {
+			const list = (...ids) => ids.map(id => ({ wearer: "w" + id, friendship: String(id) }));
+			let stored;
+			const memory = Object.assign(new EventTarget(), { seen: () => new Promise(() => {}), see: (_, value) => stored = value });
+			const known = Object.assign(new FriendList({ memory }, () => {}), { all: list(...`+c.cached+`) });
+			return await known.prepend(`+c.page+`) ? stored.friends.map(friend => friend.friendship).join() : "reload";
+		})`)
+		if got != c.want {
+			p.Errorf("%s: got %s, want %s", c.name, got, c.want)
+		}
+	}
 }
 
 // checkRows checks links, copy buttons, avatars, text direction and paging.

@@ -70,6 +70,18 @@ export class FriendList {
 		return complete;
 	}
 
+	/**
+	 * Adds one new friend to a complete list. Returns false if the list changed in any other way, and so must be loaded.
+	 * @param {Message} page the first two friends, with details
+	 */
+	async prepend({ friends: [newest, previous], total, withoutCards }) {
+		const all = this.all ?? [];
+		if (withoutCards || total !== all.length + 1 || previous?.friendship !== all[0]?.friendship) return false;
+		delete this.#confirmed[newest.wearer]; // a note from an earlier friendship
+		await this.#set([newest, ...all]);
+		return true;
+	}
+
 	/** @param {string} wearer a former friend */
 	remove(wearer) {
 		this.#loads++; // a load in flight may still have them

@@ -123,7 +123,18 @@ export class Taps extends EventTarget {
 	 */
 	follow(signal, report) {
 		let seq = 0n, friends = -1;
-		const load = (/** @type {string | undefined} */ minSeq) => void Promise.all([this.loadReceived(minSeq), this.#checkSent()]).catch(report);
+		/** @type {Promise<unknown> | undefined} */
+		let loading;
+		const load = (/** @type {string | undefined} */ minSeq) => { loading = Promise.all([this.loadReceived(minSeq), this.#checkSent()]).catch(report); };
+		// A new friendship can only remove requests, so an empty list needs no call.
+		const befriended = async (/** @type {string} */ minSeq) => {
+			const awaited = loading;
+			await awaited;
+			const { received } = await this.state();
+			if (signal.aborted || loading !== awaited) return; // a later load reflects the friendship
+			if (received.length > 0) load(minSeq);
+			else await this.#checkSent();
+		};
 		this.#app.addEventListener("watching", () => { [seq, friends] = [0n, -1]; }, { signal });
 		const recheck = setInterval(async () => { // withdrawn and expired requests change no face
 			const { received, sent } = await this.state();
@@ -135,7 +146,9 @@ export class Taps extends EventTarget {
 		});
 		return (/** @type {import("./api.js").Message} */ face) => {
 			const latest = BigInt(face.tapRequestSeq ?? 0);
-			if (latest > seq || face.friends !== friends) load(String(latest > BigInt(face.seq) ? latest : face.seq));
+			const minSeq = String(latest > BigInt(face.seq) ? latest : face.seq);
+			if (latest > seq || friends < 0 || face.friends < friends) load(minSeq);
+			else if (face.friends > friends) befriended(minSeq).catch(report);
 			[seq, friends] = [latest, face.friends];
 		};
 	}

@@ -58,7 +58,7 @@ export function friends({ app, pin, memory }) {
 	const problems = new Map();
 	/** @type {WeakMap<Message, { note: string, text: string }>} */
 	const indexed = new WeakMap();
-	let limit = pageSize, loadedFor = -1;
+	let limit = pageSize, loadedFor = -1, complete = false, refreshes = 0;
 
 	/** @param {Message} friend */
 	function textOf(friend) {
@@ -165,14 +165,17 @@ export function friends({ app, pin, memory }) {
 		button(words.exportCSV, saveTable));
 	return {
 		element: make("section", {}, make("h1", {}, words.friends), find, status, first, list, more, exports),
-		async refresh({ friends = 0 }, anew) {
+		async refresh({ friends = 0 }, anew, newest) {
 			if (!anew && loadedFor === friends) return;
-			loadedFor = friends;
-			let complete = false;
+			const turn = ++refreshes, addition = complete ? newest : undefined;
+			[loadedFor, complete] = [friends, false];
 			try {
-				complete = await known.load();
+				const page = await addition?.catch(() => undefined);
+				if (turn !== refreshes) return;
+				const loaded = !!page && await known.prepend(page) || await known.load();
+				if (turn === refreshes) complete = loaded;
 			} finally {
-				if (!complete && loadedFor === friends) loadedFor = -1; // try again with the next face
+				if (!complete && turn === refreshes) loadedFor = -1; // try again with the next face
 			}
 		},
 	};
