@@ -91,7 +91,7 @@ func (c *Calls) Enter(ctx context.Context, who Caller, method string) (leave fun
 	if !ok {
 		cost = dear
 	}
-	a, err := c.take(who, cost, c.now())
+	a, err := c.take(who, cost)
 	if err != nil {
 		return nil, err
 	}
@@ -107,10 +107,11 @@ func (c *Calls) Enter(ctx context.Context, who Caller, method string) (leave fun
 }
 
 // take counts a call that begins.
-func (c *Calls) take(who Caller, cost cost, now time.Duration) (*account, error) {
+func (c *Calls) take(who Caller, cost cost) (*account, error) {
 	class := classes[cost].of(who.times())
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	now := c.now() // under the lock: with an earlier time, a delayed call would look like part of a burst
 	a := c.account(who, now)
 	again := retry
 	if class.all > 0 {
