@@ -36,10 +36,14 @@ type Bolt struct {
 }
 
 // Update implements Store.
-func (b *Bolt) Update(f func(kv.Tx) error) (err error) {
+func (b *Bolt) Update(f func(kv.Tx) error) error { return b.update(0, f) }
+
+// update is Update. It also records the checksum of the journal that is being applied, or 0 if none is.
+func (b *Bolt) update(journal uint64, f func(kv.Tx) error) error {
 	return b.transact(true, func(r *boltReader) error {
 		tx := &boltTx{boltReader: r}
 		tx.begin()
+		tx.summary.journal = journal
 		if err := f(tx); err != nil {
 			return err
 		}

@@ -23,6 +23,27 @@ func NewLazyBy(file *Bolt, lag time.Duration) *Lazy {
 	return newLazy(file, func(time.Duration) time.Duration { return lag })
 }
 
+// SetBulkLimits makes bulk mode journal every batch, and write a batch when it has that many bytes.
+func SetBulkLimits(l *Lazy, bytes int64) {
+	l.most, l.bulkBytes = 1, func() int64 { return bytes }
+}
+
+// MemoryLimit is memoryLimit.
+var MemoryLimit = memoryLimit
+
+// WriteJournaled writes the changes of f as one journaled batch, and calls committed after each part.
+func WriteJournaled(b *Bolt, f func(kv.Tx), committed func() error) error {
+	batch := newChanges()
+	f(&lazyTx{lazyReader: lazyReader{unwritten: batch, tx: 1}})
+	return b.writeJournaled(batch.parts, committed)
+}
+
+// StoredFormat returns the format number as a version without journals reads it.
+func StoredFormat(b *Bolt) (format uint32, err error) {
+	err = b.View(func(r Reader) error { format = binary.BigEndian.Uint32(r.Get(sumBucket, sumKey)); return nil })
+	return format, err
+}
+
 // Write brings l's file up to date.
 func Write(l *Lazy) error { return l.write() }
 

@@ -1,6 +1,7 @@
 package view
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"iter"
@@ -17,7 +18,7 @@ const (
 	lag = time.Second
 	// maxLag is for how long it rests at most.
 	maxLag = 5 * time.Second
-	// maxUnwritten is how many changes wait at most beside those that are being written: some 20 MB.
+	// maxUnwritten is how many changes wait at most beside those that are being written: some 10 MB.
 	maxUnwritten = 100_000
 	// maxShared is how large a file may be so that readers share a snapshot of it. A larger one might outgrow its mapping with the next
 	// commit, which would then wait for the snapshot to end.
@@ -34,11 +35,13 @@ func Rest(commit time.Duration) time.Duration { return min(max(lag, 19*commit), 
 // A crash takes the last transactions, and never a part of one. That is for caches of the log only: a fold goes on from where its
 // view is, and comes to the same.
 type Lazy struct {
-	file *Bolt
-	rest func(commit time.Duration) time.Duration
-	full chan struct{} // holds a token when the changes are not to wait any longer
-	end  chan struct{} // closed by Close
-	done chan struct{} // closed when nothing more is written
+	file      *Bolt
+	rest      func(commit time.Duration) time.Duration
+	most      int // maxUnwritten, except in tests
+	bulkBytes func() int64
+	full      chan struct{} // holds a token when the changes are not to wait any longer
+	end       chan struct{} // closed by Close
+	done      chan struct{} // closed when nothing more is written
 
 	writing sync.Mutex // held by a transaction, and while the changes are handed on
 
@@ -49,6 +52,8 @@ type Lazy struct {
 	leaving   *changes  // that are being written, and may be in the file already; nil = none are
 	committed uint64    // the number of the last transaction
 	failed    error     // why the file takes nothing more
+	bulk      bool      // see Bulk
+	restoreGC func()    // not nil once bulk mode has collected a large batch
 	written   *sync.Cond
 }
 
@@ -56,20 +61,26 @@ type Lazy struct {
 func NewLazy(file *Bolt) *Lazy { return newLazy(file, Rest) }
 
 func newLazy(file *Bolt, rest func(time.Duration) time.Duration) *Lazy {
-	l := &Lazy{file: file, rest: rest, unwritten: newChanges(), full: make(chan struct{}, 1), end: make(chan struct{}), done: make(chan struct{})}
+	l := &Lazy{
+		file: file, rest: rest, most: maxUnwritten, bulkBytes: bulkBytes, unwritten: newChanges(),
+		full: make(chan struct{}, 1), end: make(chan struct{}), done: make(chan struct{}),
+	}
 	l.written = sync.NewCond(&l.mu)
 	l.shared, l.failed = l.share()
 	go l.run()
 	return l
 }
 
-// Close implements Store. It writes what is left.
-func (l *Lazy) Close() error {
+// Close implements Store. It writes what is left, unless the file is a scratch file.
+func (l *Lazy) Close() (err error) {
 	close(l.end)
 	<-l.done
-	err := l.write()
+	if !l.file.isScratch() {
+		err = l.write()
+	}
 	if l.shared != nil {
 		l.shared.release()
+		l.shared = nil // later calls get the closed file's error
 	}
 	return errors.Join(err, l.file.Close())
 }
@@ -82,6 +93,10 @@ func (l *Lazy) run() {
 	for {
 		select {
 		case <-tick.C:
+			if l.inBulk() {
+				tick.Reset(l.rest(0))
+				continue
+			}
 		case <-l.full:
 		case <-l.end:
 			return
@@ -92,6 +107,12 @@ func (l *Lazy) run() {
 		}
 		tick.Reset(l.rest(time.Since(began)))
 	}
+}
+
+func (l *Lazy) inBulk() bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.bulk
 }
 
 // write brings the file up to where the last transaction was.
@@ -111,19 +132,45 @@ func (l *Lazy) write() error {
 	if err != nil || leaving == nil {
 		return err
 	}
-	err = l.file.Update(func(tx kv.Tx) error { leaving.writeTo(tx); return nil })
-	var next *snapshot
-	if err == nil {
-		next, err = l.share()
+	if err = l.writeBatch(leaving); err == nil {
+		err = l.reshare()
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.written.Broadcast()
-	if l.failed = err; err != nil {
+	if l.failed = err; err == nil {
+		l.leaving = nil
+	}
+	return err
+}
+
+// writeBatch writes changes to the file. A crash never leaves half a batch, except in a scratch file.
+func (l *Lazy) writeBatch(batch *changes) error {
+	switch {
+	case l.file.isScratch():
+		return l.file.writeScratch(batch.parts, l.reshare)
+	case batch.bulk:
+		return l.file.writeJournaled(batch.parts, l.reshare)
+	}
+	return l.file.Update(func(tx kv.Tx) error {
+		for p := range batch.parts {
+			p.writeTo(tx)
+		}
+		return nil
+	})
+}
+
+// reshare moves new readers to the file's last commit, so that bbolt can reuse the pages of earlier commits. That commit may hold
+// only some of l.leaving, because readers look there first.
+func (l *Lazy) reshare() error {
+	next, err := l.share()
+	if err != nil {
 		return err
 	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
 	last := l.shared
-	l.shared, l.leaving = next, nil
+	l.shared = next
 	if last != nil && last.readers == 0 {
 		last.release()
 	}
@@ -164,21 +211,34 @@ func (l *Lazy) Update(f func(kv.Tx) error) error {
 		l.mu.Lock()
 		defer l.mu.Unlock()
 		l.committed = r.tx
-		if l.unwritten.len() >= maxUnwritten {
-			select {
-			case l.full <- struct{}{}:
-			default:
-			}
+		if l.bulk {
+			l.markBulk()
+		}
+		if l.isFull() {
+			l.writeSoon()
 		}
 		return nil
 	})
+}
+
+// isFull reports whether the unwritten changes have reached their limit. The caller holds l.mu.
+func (l *Lazy) isFull() bool {
+	return l.unwritten.len() >= l.most && (!l.bulk || l.unwritten.size() >= l.bulkBytes()/bulkViews.Load())
+}
+
+// writeSoon wakes the writer.
+func (l *Lazy) writeSoon() {
+	select {
+	case l.full <- struct{}{}:
+	default:
+	}
 }
 
 // await waits while more changes wait than are to.
 func (l *Lazy) await() error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	for l.failed == nil && l.leaving != nil && l.unwritten.len() >= maxUnwritten {
+	for l.failed == nil && l.leaving != nil && l.isFull() {
 		l.written.Wait()
 	}
 	return l.failed
@@ -239,12 +299,14 @@ func (r lazyReader) Get(bucket string, key []byte) []byte {
 }
 
 func (r lazyReader) Scan(bucket string, prefix, from []byte) iter.Seq2[[]byte, []byte] {
-	all, within := r.file.Scan(bucket, prefix, from), string(prefix)
-	start := max(within, string(from))
-	if r.leaving != nil {
-		all = r.leaving.above(all, r.tx, bucket, within, start)
+	all, start := r.file.Scan(bucket, prefix, from), prefix
+	if bytes.Compare(from, prefix) > 0 {
+		start = from
 	}
-	return r.unwritten.above(all, r.tx, bucket, within, start)
+	if r.leaving != nil {
+		all = r.leaving.above(all, r.tx, bucket, prefix, start)
+	}
+	return r.unwritten.above(all, r.tx, bucket, prefix, start)
 }
 
 func (r lazyReader) Buckets() []string {
@@ -268,12 +330,22 @@ type lazyTx struct {
 
 func (tx *lazyTx) Put(bucket string, key, value []byte) {
 	if err := checkPut(bucket, key, value); err != nil {
-		if tx.err == nil {
-			tx.err = fmt.Errorf("view: %w", err)
-		}
+		tx.fail(err)
 		return
 	}
-	tx.unwritten.set(tx.tx, bucket, key, slices.Clone(value))
+	tx.set(bucket, key, value)
 }
 
-func (tx *lazyTx) Delete(bucket string, key []byte) { tx.unwritten.set(tx.tx, bucket, key, nil) }
+func (tx *lazyTx) Delete(bucket string, key []byte) { tx.set(bucket, key, nil) }
+
+func (tx *lazyTx) set(bucket string, key, value []byte) {
+	if !tx.unwritten.set(tx.tx, bucket, key, value) {
+		tx.fail(errors.New("unwritten changes exceed 2 GiB"))
+	}
+}
+
+func (tx *lazyTx) fail(err error) {
+	if tx.err == nil {
+		tx.err = fmt.Errorf("view: %w", err)
+	}
+}

@@ -26,7 +26,7 @@ const lockTimeout = time.Second
 
 // OpenBolt opens the view at path, making the file and its folder if need be. The whole file is read first. One that is
 // damaged is set aside, one of another format removed, and an empty view takes its place: Remade then says why. The file
-// is locked: a second process that opens it gets an error after a second.
+// is locked: a second process that opens it gets an error after a second. A journaled batch that a crash interrupted is completed.
 func OpenBolt(path string) (*Bolt, error) {
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		return nil, fmt.Errorf("view %s: %w", path, err)
@@ -42,12 +42,22 @@ func OpenBolt(path string) (*Bolt, error) {
 		}
 		return moveAway(path, bad)
 	}
-	b, err := openOrMake(path, retire)
-	if err != nil {
-		return nil, fmt.Errorf("view %w", err)
+	for {
+		b, err := openOrMake(path, retire)
+		if err != nil {
+			return nil, fmt.Errorf("view %w", err)
+		}
+		b.cache, b.remade = true, remade
+		if err = b.finishJournal(); err == nil {
+			return b, nil
+		}
+		if damaged, ok := errors.AsType[*DamagedError](err); ok {
+			err = retire(damaged)
+		}
+		if err := errors.Join(err, b.Close()); err != nil {
+			return nil, fmt.Errorf("view %s: %w", path, err)
+		}
 	}
-	b.cache, b.remade = true, remade
-	return b, nil
 }
 
 // Remade returns why OpenBolt made the file anew where there was one: a *DamagedError, or a *FormatError. Nil = it did not.
@@ -110,6 +120,13 @@ func OpenReadOnly(path string) (*Bolt, error) {
 	b, err := open(path, os.O_RDONLY, refuse)
 	if err != nil {
 		return nil, fmt.Errorf("view %w", err)
+	}
+	journal, err := b.unfinished()
+	if journal != 0 {
+		err = fmt.Errorf("view %s: a rebuild was interrupted: start the service to finish it", path)
+	}
+	if err != nil {
+		return nil, errors.Join(err, b.Close())
 	}
 	return b, nil
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"iter"
 	"maps"
+	"math"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -36,17 +37,30 @@ func TestAgainstMap(t *testing.T) {
 		defer lazy.Close()
 		stores := map[string]view.Store{"Bolt": view.WithoutSync(bolt), "Memory": view.NewMemory(), "Lazy": lazy}
 		model := contents{}
-		for range rapid.IntRange(1, 6).Draw(rt, "transactions") {
-			model = model.transact(rt, stores)
-			if rapid.Bool().Draw(rt, "written") {
-				if err := view.Write(lazy); err != nil {
-					rt.Fatal(err)
+		transactions := func() error {
+			for range rapid.IntRange(1, 6).Draw(rt, "transactions") {
+				model = model.transact(rt, stores)
+				if rapid.Bool().Draw(rt, "written") {
+					if err := view.Write(lazy); err != nil {
+						return err
+					}
+					model.compare(rt, "the file of Lazy", file)
 				}
-				model.compare(rt, "the file of Lazy", file)
+				for name, s := range stores {
+					model.compare(rt, name, s)
+				}
 			}
-			for name, s := range stores {
-				model.compare(rt, name, s)
-			}
+			return nil
+		}
+		if rapid.Bool().Draw(rt, "bulk") {
+			view.SetBulkLimits(lazy, math.MaxInt64)
+			err = lazy.Bulk(t.Context(), transactions)
+			model.compare(rt, "the file after bulk mode", file)
+		} else {
+			err = transactions()
+		}
+		if err != nil {
+			rt.Fatal(err)
 		}
 	})
 }

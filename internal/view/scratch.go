@@ -3,9 +3,13 @@ package view
 import (
 	"errors"
 	"fmt"
+	"iter"
 	"os"
+	"time"
 
 	"go.etcd.io/bbolt"
+
+	"pinfold/internal/kv"
 )
 
 // OpenScratch makes an empty view in a temporary file of the folder; "" is that of os.TempDir. It is for state that does
@@ -31,4 +35,28 @@ func OpenScratch(dir string) (*Bolt, error) {
 		b.remove = path // it has to be closed first
 	}
 	return b, nil
+}
+
+// OpenLazyScratch is OpenScratch with a memtable, for a view that gets many scattered writes. The memtable takes up to about 20 MB.
+func OpenLazyScratch(dir string) (*Lazy, error) {
+	file, err := OpenScratch(dir)
+	if err != nil {
+		return nil, err
+	}
+	return newLazy(file, func(time.Duration) time.Duration { return time.Hour }), nil // only a full memtable is worth writing
+}
+
+func (b *Bolt) isScratch() bool { return b.file == nil }
+
+// writeScratch is writeJournaled for a scratch file, which needs no journal because it does not survive a crash.
+func (b *Bolt) writeScratch(parts iter.Seq[*part], committed func() error) error {
+	for p := range parts {
+		if err := b.Update(func(tx kv.Tx) error { p.writeTo(tx); return nil }); err != nil {
+			return err
+		}
+		if err := committed(); err != nil {
+			return err
+		}
+	}
+	return nil
 }

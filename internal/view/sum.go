@@ -21,6 +21,10 @@ const (
 	sumBucket    = ".view"
 	sumSize      = 4 + 8 + 8
 	checksumSize = 8
+
+	// While a journal is being applied, the summary has this format and ends with the journal's checksum. Versions without
+	// journals then rebuild the view, and never read half a batch.
+	unfinishedFormat = Format | 1<<31
 )
 
 var sumKey = []byte("sum")
@@ -30,6 +34,8 @@ var sumKey = []byte("sum")
 type summary struct {
 	pairs uint64
 	total uint64 // sum of the checksums, modulo 2^64
+
+	journal uint64 // checksum of the journal that is being applied; 0 = none
 }
 
 func (s *summary) add(checksum uint64) { s.pairs, s.total = s.pairs+1, s.total+checksum }
@@ -39,7 +45,12 @@ func (s *summary) remove(checksum uint64) { s.pairs, s.total = s.pairs-1, s.tota
 func (s summary) encode() []byte {
 	v := binary.BigEndian.AppendUint32(make([]byte, 0, sumSize), Format)
 	v = binary.BigEndian.AppendUint64(v, s.pairs)
-	return binary.BigEndian.AppendUint64(v, s.total)
+	v = binary.BigEndian.AppendUint64(v, s.total)
+	if s.journal != 0 {
+		binary.BigEndian.PutUint32(v, unfinishedFormat)
+		v = binary.BigEndian.AppendUint64(v, s.journal)
+	}
+	return v
 }
 
 // decodeSummary is of a value that another format may have written. The summary is zero if it was.
@@ -47,8 +58,11 @@ func decodeSummary(v []byte) (format uint32, s summary) {
 	if len(v) < 4 {
 		return 0, s
 	}
-	if format = binary.BigEndian.Uint32(v); format == Format && len(v) == sumSize {
-		s = summary{pairs: binary.BigEndian.Uint64(v[4:]), total: binary.BigEndian.Uint64(v[12:])}
+	if format = binary.BigEndian.Uint32(v); format == unfinishedFormat && len(v) == sumSize+checksumSize {
+		format, s.journal, v = Format, binary.BigEndian.Uint64(v[sumSize:]), v[:sumSize]
+	}
+	if format == Format && len(v) == sumSize {
+		s.pairs, s.total = binary.BigEndian.Uint64(v[4:]), binary.BigEndian.Uint64(v[12:])
 	}
 	return format, s
 }

@@ -45,7 +45,15 @@ func TestStore(t *testing.T) {
 	for name, open := range map[string]func(t *testing.T) view.Store{
 		"Bolt":   func(t *testing.T) view.Store { return openBolt(t) },
 		"Memory": func(*testing.T) view.Store { return view.NewMemory() },
-		"Lazy":   func(t *testing.T) view.Store { return view.NewLazyBy(view.WithoutSync(openBolt(t)), time.Microsecond) },
+		"LazyScratch": func(t *testing.T) view.Store {
+			s, err := view.OpenLazyScratch(t.TempDir())
+			if err != nil {
+				t.Fatal(err)
+			}
+			view.SetBulkLimits(s, 0) // every transaction fills the memtable
+			return s
+		},
+		"Lazy": func(t *testing.T) view.Store { return view.NewLazyBy(view.WithoutSync(openBolt(t)), time.Microsecond) },
 		"Scratch": func(t *testing.T) view.Store {
 			s, err := view.OpenScratch(t.TempDir())
 			if err != nil {

@@ -170,7 +170,7 @@ func (w *walk) root(page uint64) error {
 
 // verdict compares what was walked with the summary.
 func (w *walk) verdict() (format uint32, err error) {
-	if w.sum != w.want {
+	if w.sum.pairs != w.want.pairs || w.sum.total != w.want.total {
 		return 0, fmt.Errorf("found %d pairs with checksum %016x: want %d with %016x", w.sum.pairs, w.sum.total, w.want.pairs, w.want.total)
 	}
 	return w.format, nil

@@ -1,0 +1,114 @@
+package view
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"runtime/debug"
+	"sync"
+	"sync/atomic"
+)
+
+const (
+	// maxBulkBytes limits the batches that all views of a process collect in bulk mode. The process needs about three times as much,
+	// because the previous batches are being written meanwhile.
+	maxBulkBytes = 288 << 20
+	// bulkGCPercent replaces GOGC in bulk mode. The default would let garbage grow as large as the batches. Frequent collections
+	// are cheap, because batches have few pointers.
+	bulkGCPercent = 25
+)
+
+// bulkBytes is maxBulkBytes, reduced to a sixth of GOMEMLIMIT, of the container's limit or of the machine's memory.
+var bulkBytes = sync.OnceValue(func() int64 { return min(maxBulkBytes, memoryLimit(os.ReadFile)/6) })
+
+// bulkViews counts the views in bulk mode, which share bulkBytes equally.
+var bulkViews atomic.Int64
+
+// lowGC counts the views that have large batches, and remembers the GOGC setting from before the first.
+var lowGC struct {
+	sync.Mutex
+	views, before int
+}
+
+// lowerGCPercent applies bulkGCPercent until every caller has called restore. It keeps a GOGC that is lower or "off".
+func lowerGCPercent() (restore func()) {
+	lowGC.Lock()
+	defer lowGC.Unlock()
+	if lowGC.views++; lowGC.views == 1 {
+		lowGC.before = debug.SetGCPercent(bulkGCPercent)
+		debug.SetGCPercent(min(lowGC.before, bulkGCPercent))
+	}
+	return func() {
+		lowGC.Lock()
+		defer lowGC.Unlock()
+		if lowGC.views--; lowGC.views == 0 {
+			debug.SetGCPercent(lowGC.before)
+		}
+	}
+}
+
+// memoryLimit returns the lowest known limit on the process's memory, in bytes.
+func memoryLimit(readFile func(string) ([]byte, error)) int64 {
+	limit := debug.SetMemoryLimit(-1)
+	for _, source := range []struct {
+		path, format string
+		unit         int64
+	}{
+		{"/sys/fs/cgroup/memory.max", "%d", 1},
+		{"/sys/fs/cgroup/memory/memory.limit_in_bytes", "%d", 1},
+		{"/proc/meminfo", "MemTotal: %d kB", 1024},
+	} {
+		text, _ := readFile(source.path) // a missing file sets no limit, nor does "max"
+		var n int64
+		if _, err := fmt.Sscanf(string(text), source.format, &n); err == nil {
+			limit = min(limit, n*source.unit)
+		}
+	}
+	return limit
+}
+
+// Bulk runs catchUp in bulk mode, which is for a view that may be far behind its log. Changes are then written when they fill
+// their share of memory, and not every few seconds. In a larger batch more keys share a page, so far fewer pages are written.
+//
+// If catchUp succeeds, Bulk waits until any large batch is in the file, and returns the memory to the operating system.
+// Calls must not overlap.
+func (l *Lazy) Bulk(ctx context.Context, catchUp func() error) error {
+	bulkViews.Add(1)
+	defer bulkViews.Add(-1)
+	l.mu.Lock()
+	l.bulk = true
+	l.mu.Unlock()
+
+	err := catchUp()
+
+	defer context.AfterFunc(ctx, func() {
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		l.written.Broadcast()
+	})()
+	l.mu.Lock()
+	l.bulk = false
+	for err == nil && l.failed == nil && (l.unwritten.bulk || l.leaving != nil && l.leaving.bulk) {
+		l.writeSoon()
+		if err = ctx.Err(); err == nil {
+			l.written.Wait()
+		}
+	}
+	restoreGC := l.restoreGC
+	l.restoreGC = nil
+	l.mu.Unlock()
+	if restoreGC != nil {
+		restoreGC()
+		debug.FreeOSMemory()
+	}
+	return err
+}
+
+// markBulk marks the unwritten changes for the journal, from the first batch that outgrows one transaction of the file until bulk
+// mode ends. The caller holds l.mu.
+func (l *Lazy) markBulk() {
+	if l.restoreGC == nil && l.unwritten.len() >= l.most {
+		l.restoreGC = lowerGCPercent()
+	}
+	l.unwritten.bulk = l.restoreGC != nil && l.unwritten.len() > 0
+}
