@@ -20,7 +20,7 @@ import (
 type refold struct {
 	core  fold.Core
 	acts  map[fact.Family]bool
-	view  *view.Bolt
+	view  view.Store
 	check func(view.Reader) error // of the state at the end; nil = none
 	out   *findings
 	done  bool         // it was stopped
@@ -39,8 +39,7 @@ type refold struct {
 // maxHeld bounds how many facts are remembered that came too late or too early, each of which is a finding.
 const maxHeld = 50_000
 
-// maxFolded is how many facts a core steps over in one transaction: the more there are, the fewer pages are written
-// twice, and the more of them are in memory until then.
+// maxFolded is how many facts a core steps over in one transaction. The view can write its memtable only between transactions.
 const maxFolded = 2048
 
 // maxSearch bounds how far behind the next expected fact one is looked for that says the same with another cause, so
@@ -49,7 +48,7 @@ const maxSearch = 256
 
 // newRefold opens the scratch file of a core in the folder.
 func newRefold(core fold.Core, o Options, check func(view.Reader) error, out *findings) (*refold, error) {
-	store, err := view.OpenScratch(o.Scratch)
+	store, err := view.OpenLazyScratch(o.Scratch)
 	if err != nil {
 		return nil, err
 	}

@@ -14,6 +14,7 @@ import (
 	"pinfold/internal/eventlog"
 	"pinfold/internal/fact"
 	"pinfold/internal/fold"
+	"pinfold/internal/kv"
 	"pinfold/internal/merkle"
 	"pinfold/internal/rules"
 	"pinfold/internal/statement"
@@ -561,7 +562,15 @@ func (v *verifier) endUnverifiable(missing []fact.Record) {
 
 // checkTap checks the state of the tap fold, and that its outcomes add up to the halves that were read.
 func (v *verifier) checkTap(r view.Reader) error {
-	err := tap.Check(r)
+	var pool errgroup.Group
+	pool.SetLimit(v.Workers)
+	err := tap.CheckInParts(r, func(parts []func(kv.Reader)) {
+		for _, part := range slices.Backward(parts) { // the last parts take longest
+			pool.Go(func() error { return v.tap.view.View(func(at view.Reader) error { part(at); return nil }) })
+		}
+		_ = pool.Wait() // its error is returned below
+	})
+	err = errors.Join(err, pool.Wait())
 	if t := tap.Totals(r); !v.tap.done && (t.Halves != t.Outcomes() || t.Halves != v.counts.Halves) {
 		err = errors.Join(err, fmt.Errorf("tap: %d halves in the log, %d applied, %d with an outcome", v.counts.Halves, t.Halves, t.Outcomes()))
 	}

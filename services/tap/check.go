@@ -30,22 +30,49 @@ const maxFindings = 100
 //  5. The outcomes add up to the reported halves (invariant 4), and the totals to what the view holds.
 //  6. Each request names a pending QR half for that peer, and the request and requester indexes name each other.
 func Check(r kv.Reader) error {
+	return CheckInParts(r, func(parts []func(kv.Reader)) {
+		for _, part := range parts {
+			part(r)
+		}
+	})
+}
+
+// CheckInParts is Check for a caller with several cores. runAll must call every part once, with a reader of the same state as r.
+// It may call them in any order or concurrently, and the result is the same.
+func CheckInParts(r kv.Reader, runAll func(parts []func(kv.Reader))) error {
 	c := checker{r: r, eras: eras{{limit: noLimit}}}
 	c.checkLayouts()
 	if c.findings != nil { // what follows could not be read
 		return errors.Join(c.findings...)
 	}
 	c.eras = getEras(r)
-	c.checkEras()
-	c.checkHalves()
-	c.checkDue()
-	c.checkRequests()
-	c.checkPairs()
-	c.checkBlocked()
-	c.checkFriendships()
-	c.checkFriends()
+	checks := []func(*checker){
+		(*checker).checkEras, (*checker).checkHalves, (*checker).checkDue, (*checker).checkRequests,
+		(*checker).checkPairs, (*checker).checkBlocked, (*checker).checkFriendships, (*checker).checkFriends,
+	}
+	results, parts := make([]checker, len(checks)), make([]func(kv.Reader), len(checks))
+	for i, check := range checks {
+		parts[i] = func(r kv.Reader) {
+			own := checker{r: r, eras: c.eras}
+			check(&own)
+			results[i] = own
+		}
+	}
+	runAll(parts)
+	for _, result := range results {
+		c.add(result)
+	}
 	c.checkTotals()
 	return errors.Join(c.findings...)
+}
+
+// add merges the findings and counts of one part.
+func (c *checker) add(part checker) {
+	c.findings = append(c.findings, part.findings[:min(len(part.findings), maxFindings-len(c.findings))]...)
+	sums := c.counted.sums()
+	for i, n := range part.counted.sums() {
+		*sums[i] += *n
+	}
 }
 
 type checker struct {
