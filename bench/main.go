@@ -101,6 +101,7 @@ var measurements = []measurement{
 	{steady, false, (*bench).steady},
 	{reads, false, (*bench).reads},
 	{matcher, false, (*bench).fold},
+	{rebuilding, false, (*bench).rebuildTap},
 	{large, true, (*bench).large},
 }
 
@@ -182,7 +183,7 @@ func (b *bench) folder() (string, error) { return os.MkdirTemp(b.dir, "") }
 func (b *bench) clear() error {
 	entries, err := os.ReadDir(b.dir)
 	for _, e := range entries {
-		if err == nil {
+		if err == nil && e.Name() != sharedLog {
 			err = os.RemoveAll(filepath.Join(b.dir, e.Name()))
 		}
 	}

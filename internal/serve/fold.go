@@ -118,14 +118,14 @@ func run(ctx context.Context, c Config, log eventlog.Log, core fold.Core, api fu
 			return server.RunWeb(ctx, Bounded(c.Web, c.Connections), Web{PublicURL: c.PublicURL, Origins: c.Origins, Pages: a.Pages})
 		})
 	}
-	group.Go(func() error { return IgnoreEnd(ctx, catchUp(ctx, c, page, a.Ready)) })
+	group.Go(func() error { return IgnoreEnd(ctx, catchUp(ctx, c, page, store, a.Ready)) })
 	for _, task := range a.Tasks {
 		group.Go(func() error { return IgnoreEnd(ctx, task(ctx)) })
 	}
 	return group.Wait()
 }
 
-func catchUp(ctx context.Context, c Config, shown *shown, ready func() error) error {
+func catchUp(ctx context.Context, c Config, shown *shown, store *view.Lazy, ready func() error) error {
 	log, runner, server := shown.log, shown.runner, shown.server
 	var head eventlog.Head
 	if err := Reach(ctx, c.Logger, func() (err error) {
@@ -138,7 +138,7 @@ func catchUp(ctx context.Context, c Config, shown *shown, ready func() error) er
 	following, end := context.WithCancel(ctx)
 	var progress sync.WaitGroup
 	progress.Go(func() { shown.rebuild.follow(following, c.Logger, func() fact.Seq { return runner.Progress().Seq }) })
-	err := runner.Wait(ctx, head.Last)
+	err := store.Bulk(ctx, func() error { return runner.Wait(ctx, head.Last) })
 	end()
 	progress.Wait()
 	if err != nil {
