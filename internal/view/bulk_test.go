@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"runtime/debug"
+	"runtime/metrics"
 	"strings"
 	"sync"
 	"testing"
@@ -196,5 +197,35 @@ func TestMemoryLimit(t *testing.T) {
 		}); got != tt.want {
 			t.Errorf("%v: got %d, want %d", tt.files, got, tt.want)
 		}
+	}
+}
+
+// TestBulkRestoresGCPercent overlaps the bulk modes of two views, as `pinfold up` does.
+func TestBulkRestoresGCPercent(t *testing.T) {
+	const configured = 150
+	defer debug.SetGCPercent(debug.SetGCPercent(configured))
+	percent := func() uint64 {
+		sample := []metrics.Sample{{Name: "/gc/gogc:percent"}}
+		metrics.Read(sample)
+		return sample[0].Value.Uint64()
+	}
+	inBulk := func(meanwhile func()) {
+		lazy := view.NewLazyBy(view.WithoutSync(openBolt(t)), time.Hour)
+		defer lazy.Close()
+		view.SetBulkLimits(lazy, math.MaxInt64)
+		if err := lazy.Bulk(t.Context(), func() error {
+			contents{"x": {"a": "1"}}.write(t, lazy, false)
+			meanwhile()
+			if got := percent(); got >= configured {
+				t.Errorf("GOGC is %d in bulk mode, want less than %d", got, configured)
+			}
+			return nil
+		}); err != nil {
+			t.Error(err)
+		}
+	}
+	inBulk(func() { inBulk(func() {}) })
+	if got := percent(); got != configured {
+		t.Errorf("GOGC is %d after bulk mode, want %d", got, configured)
 	}
 }

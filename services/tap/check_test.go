@@ -1,6 +1,7 @@
 package tap
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -138,6 +139,14 @@ func TestCheck(t *testing.T) {
 			w.view(func(r view.Reader) {
 				if err := Check(r); err == nil || !strings.Contains(err.Error(), tt.want) {
 					t.Errorf("got the findings\n%v\nwant one with %q", err, tt.want)
+				}
+				backwards := CheckInParts(r, func(parts []func(kv.Reader)) {
+					for _, part := range slices.Backward(parts) {
+						part(r)
+					}
+				})
+				if got, want := fmt.Sprint(backwards), fmt.Sprint(Check(r)); got != want {
+					t.Errorf("the parts in reverse order found\n%s\nwant\n%s", got, want)
 				}
 			})
 		})
