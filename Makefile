@@ -172,8 +172,13 @@ alerts: ## Test the Prometheus alerts and the dashboard
 
 BENCH = go build -o build/pinfold ./cmd/pinfold && go -C bench build -o ../build/bench . && build/bench -only "$(ONLY)" -profiles "$(PROFILES)" -json build/bench.json
 
-bench: ## Measure all of docs/performance.md in about an hour (BENCH_ROUNDS, ONLY=path,steady, PROFILES=DIR)
-	$(BENCH) -rounds $(BENCH_ROUNDS)
+build/pinfold-$(RELEASED):
+	mkdir -p build
+	set -e; source=$$(mktemp -d); trap 'rm -rf "$$source"' EXIT; \
+		git archive $(RELEASED) | tar -x -C "$$source"; go -C "$$source" build -o "$(CURDIR)/$@" ./cmd/pinfold
+
+bench: build/pinfold-$(RELEASED) ## Measure this build, the released one and the baselines; takes hours (BENCH_ROUNDS, ONLY=path,steady, PROFILES=DIR)
+	$(BENCH) -rounds $(BENCH_ROUNDS) -released $<
 
 bench-quick: ## Test the benchmarks and run each briefly, without the large logs
 	go -C bench test -count 1 ./...

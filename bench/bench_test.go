@@ -59,15 +59,30 @@ func TestTable(t *testing.T) {
 	}
 }
 
-// TestDocument checks that docs/performance.md lists every row with its goal.
+// TestHighestRate checks that the search ends just below the true limit, although the first trial of each rate fails.
+func TestHighestRate(t *testing.T) {
+	for _, limit := range []int{300, 2000, 7777, 50_000} {
+		tried := map[int]bool{}
+		got, err := highestRate(firstReadRate, func(rate int) (bool, error) {
+			again := tried[rate]
+			tried[rate] = true
+			return again && rate <= limit, nil
+		})
+		if err != nil || got > limit || limit-got > max(limit, firstReadRate)>>bisections || 2*len(tried) > readTrials {
+			t.Errorf("limit %d: got %d after %d rates, %v", limit, got, len(tried), err)
+		}
+	}
+}
+
+// TestDocument checks that docs/performance.md explains every measurement.
 func TestDocument(t *testing.T) {
 	text, err := os.ReadFile("../docs/performance.md")
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, row := range table {
-		if l := newResults(0).line(row); !strings.Contains(string(text), "| "+l.What+" | "+l.Goal+" |") {
-			t.Errorf("docs/performance.md lacks the row | %s | %s |", l.What, l.Goal)
+	for _, m := range measurements {
+		if !strings.Contains(string(text), "`"+m.name+"`") {
+			t.Errorf("docs/performance.md does not mention `%s`", m.name)
 		}
 	}
 }

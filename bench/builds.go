@@ -10,7 +10,7 @@ import (
 
 // currentOnly lists the measurements that are not repeated with the released build. They measure a baseline, or code that is linked
 // into this program.
-var currentOnly = []string{limits, postgres, redis, matcher, large}
+var currentOnly = []string{limits, postgres, postgresCluster, redis, matcher, large}
 
 // build is the bench set up for one Pinfold binary.
 type build struct {

@@ -126,7 +126,7 @@ func again(list ...figure) string {
 type report struct {
 	Machine string               `json:"machine"`
 	Rounds  []map[string]float64 `json:"rounds"` // the figures of each, by key, in the units of the tables
-	Others  []line               `json:"others"` // peers and limits of the machine
+	Others  []line               `json:"others"` // figures without a goal
 	Rows    []line               `json:"rows"`
 }
 
@@ -167,11 +167,11 @@ func processor() string {
 // write writes the tables in Markdown, the one with the goals last.
 func (all report) write(out io.Writer) {
 	fmt.Fprintf(out, "%d rounds: medians, and between what they lie. %s.\n\n", len(all.Rounds), all.Machine)
-	fmt.Fprintln(out, "| peer or limit | reached | on the disk by then | command |\n|---|---|---|---|")
+	fmt.Fprintln(out, "| Measurement | Result | Durability | Command |\n|---|---|---|---|")
 	for _, l := range all.Others {
 		fmt.Fprintf(out, "| %s | %s | %s | `%s` |\n", l.What, l.Reached, l.Class, l.Command)
 	}
-	fmt.Fprintln(out, "\n| Pinfold | goal | reached | peer or limit | ratio | on the disk by then | | command |\n|---|---|---|---|---|---|---|---|")
+	fmt.Fprintln(out, "\n| Measurement | Goal | Result | Baseline | Ratio | Durability | | Command |\n|---|---|---|---|---|---|---|---|")
 	for _, l := range all.Rows {
 		fmt.Fprintf(out, "| %s | %s | %s | %s | %s | %s | %s | `%s` |\n", l.What, l.Goal, l.Reached, l.Beside, l.Ratio, l.Class, l.Verdict, l.Command)
 	}
