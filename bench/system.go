@@ -64,8 +64,8 @@ type service struct {
 }
 
 // openPinfold starts `pinfold up` on the folder, and lets the people in.
-func (b *bench) openPinfold(ctx context.Context, data string, people *crew, args ...string) (*service, error) {
-	p, err := b.startUp(ctx, data, args...)
+func (b *bench) openPinfold(ctx context.Context, data string, people *crew) (*service, error) {
+	p, err := b.startUp(ctx, data)
 	if err != nil {
 		return nil, err
 	}

@@ -15,6 +15,7 @@ func Aside(f func() error) error {
 				panicked = &panicAside{p, stack()}
 			}
 		}()
+		growStack(false)
 		err = f()
 	}()
 	<-done

@@ -42,6 +42,7 @@ func (c *calls) ended(method string, began time.Time, err error) {
 }
 
 func (c *calls) unary(ctx context.Context, req any, info *grpc.UnaryServerInfo, handler grpc.UnaryHandler) (any, error) {
+	growStack(false)
 	began := time.Now()
 	ctx, end := traced(ctx, info.FullMethod)
 	resp, err := handler(ctx, req)
