@@ -17,31 +17,21 @@ import (
 	"pinfold/internal/fact"
 )
 
-// originPrefix begins the origin of every checkpoint of ours.
-const originPrefix = "pinfold/"
-
-// Origin returns the first line of the checkpoints of these Games, which is also the name of the key that signs them.
-func Origin(games string) string { return originPrefix + games }
-
-// gamesOf returns the Games whose origin it is.
-func gamesOf(origin string) (string, error) {
-	games, ok := strings.CutPrefix(origin, originPrefix)
-	if !ok || eventlog.CheckGames(games) != nil {
-		return "", fmt.Errorf("%.80q: want %.80q followed by the name of the Games", origin, originPrefix)
-	}
-	return games, nil
-}
-
 // Checkpoint says how large the tree of the log was and what its root was. Its text is a signed note as in
 // https://c2sp.org/tlog-checkpoint: the origin, the size in decimal and the root in base64, a line each, then a blank line
-// and the signatures. Behind the root, that of a restored log has the line "epoch N".
+// and the signatures. Behind the root, that of a restored log has the line "epoch N", unless its origin includes the epoch.
 type Checkpoint struct {
 	Games string
 	Size  fact.Seq
 	Root  Hash
 	// Epoch is that of a restored log, 2 or more; 0 = the first.
 	Epoch uint32
+	// LogID is set if the origin is unique to the installation and epoch; see Log.
+	LogID string
 }
+
+// Log returns the log that the checkpoint describes.
+func (c Checkpoint) Log() Log { return Log{Games: c.Games, Epoch: c.Epoch, ID: c.LogID} }
 
 // EpochOf returns what a checkpoint says of a log of that epoch.
 func EpochOf(epoch uint32) uint32 {
@@ -61,30 +51,33 @@ func (c Checkpoint) check() error {
 	if c.Epoch == 1 {
 		return errors.New("epoch 1: want 0, because checkpoints omit the first epoch")
 	}
+	if _, err := parseOrigin(c.Log().Origin()); err != nil {
+		return fmt.Errorf("origin %w", err)
+	}
 	return checkSize(c.Size)
 }
 
 // Sign returns the text of the checkpoint. The error says that the checkpoint cannot be one, or that the key is not that
-// of its Games.
-func (c Checkpoint) Sign(s note.Signer) (string, error) {
+// of its Games. Each further signer adds a signature line.
+func (c Checkpoint) Sign(s note.Signer, more ...note.Signer) (string, error) {
 	if err := c.check(); err != nil {
 		return "", fmt.Errorf("checkpoint: %w", err)
 	}
 	if s.Name() != Origin(c.Games) {
 		return "", fmt.Errorf("checkpoint: key %.80q: want %.80q", s.Name(), Origin(c.Games))
 	}
-	body := fmt.Sprintf("%s\n%d\n%v\n", Origin(c.Games), c.Size, c.Root)
-	if c.Epoch != 0 {
+	body := fmt.Sprintf("%s\n%d\n%v\n", c.Log().Origin(), c.Size, c.Root)
+	if c.Epoch != 0 && c.LogID == "" {
 		body += fmt.Sprintf("%s%d\n", epochPrefix, c.Epoch)
 	}
-	text, err := note.Sign(&note.Note{Text: body}, s)
+	text, err := note.Sign(&note.Note{Text: body}, append([]note.Signer{s}, more...)...)
 	if err != nil {
 		return "", fmt.Errorf("checkpoint: %w", err)
 	}
 	return string(text), nil
 }
 
-// OpenCheckpoint returns the checkpoint of the text, which a known key with the name of its origin has signed. With games
+// OpenCheckpoint returns the checkpoint of the text, which a known key named after its Games or its origin has signed. With games
 // "" it may be of any Games. Other extension lines than that of the epoch are passed over, as are signatures of unknown keys; one of a known key that
 // does not fit the text is an error.
 func OpenCheckpoint(text, games string, known note.Verifiers) (Checkpoint, error) {
@@ -100,11 +93,11 @@ func OpenCheckpoint(text, games string, known note.Verifiers) (Checkpoint, error
 		return Checkpoint{}, fmt.Errorf("checkpoint: origin %.80q: want %.80q", Origin(c.Games), Origin(games))
 	}
 	for _, sig := range n.Sigs {
-		if sig.Name == Origin(c.Games) {
+		if sig.Name == Origin(c.Games) || sig.Name == c.Log().Origin() {
 			return c, nil
 		}
 	}
-	return Checkpoint{}, fmt.Errorf("checkpoint: origin %.80q, but signed by the key of %.80q", Origin(c.Games), n.Sigs[0].Name)
+	return Checkpoint{}, fmt.Errorf("checkpoint: origin %.80q, but signed by the key of %.80q", c.Log().Origin(), n.Sigs[0].Name)
 }
 
 // explain returns the error of note.Open for people.
@@ -135,7 +128,7 @@ func parseCheckpoint(text string) (Checkpoint, error) {
 			return Checkpoint{}, fmt.Errorf("line %d is empty", i+1)
 		}
 	}
-	games, err := gamesOf(lines[0])
+	log, err := parseOrigin(lines[0])
 	if err != nil {
 		return Checkpoint{}, fmt.Errorf("origin %w", err)
 	}
@@ -147,9 +140,15 @@ func parseCheckpoint(text string) (Checkpoint, error) {
 	if err != nil || root.String() != lines[2] {
 		return Checkpoint{}, fmt.Errorf("root %.80q: want 32 bytes in base64", lines[2])
 	}
-	c := Checkpoint{Games: games, Size: fact.Seq(size), Root: root}
+	c := Checkpoint{Games: log.Games, Size: fact.Seq(size), Root: root, LogID: log.ID}
 	if c.Epoch, err = epochIn(lines[3:]); err != nil {
 		return Checkpoint{}, err
+	}
+	if c.LogID != "" {
+		if c.Epoch != 0 {
+			return Checkpoint{}, errors.New("epoch line: want none, because the origin includes the epoch")
+		}
+		c.Epoch = log.Epoch
 	}
 	return c, c.check()
 }
@@ -229,7 +228,7 @@ func begins(text string) bool {
 	last := len(lines) - 1
 	switch last {
 	case 0:
-		return strings.HasPrefix(originPrefix, lines[0]) || isOrigin(lines[0])
+		return beginsOrigin(lines[0])
 	case 1:
 		return isOrigin(lines[0]) && strings.Trim(lines[1], "0123456789") == ""
 	case 2:
@@ -240,7 +239,7 @@ func begins(text string) bool {
 }
 
 func isOrigin(line string) bool {
-	_, err := gamesOf(line)
+	_, err := parseOrigin(line)
 	return err == nil
 }
 
@@ -258,6 +257,9 @@ func signatureLines(s string) (int, error) {
 			return 0, errors.New("the last signature is truncated: want a final newline")
 		}
 		n += end + 1
+	}
+	if rest := strings.TrimRight(s[n:], "\x00"); n > 0 && rest != "" && strings.HasPrefix(signaturePrefix, rest) {
+		return 0, errors.New("the last signature is truncated")
 	}
 	if n == 0 {
 		return 0, fmt.Errorf("no signature: want a blank line and lines that begin with %.80q", signaturePrefix)
@@ -304,17 +306,28 @@ func publicOf(private, name string) (string, error) {
 	return note.NewEd25519VerifierKey(name, ed25519.PublicKey(pair[ed25519.SeedSize:]))
 }
 
-// NewVerifier returns the verifier of a public key as GenerateKey returns it; white space around the text is no matter.
+// publicBytes returns the Ed25519 key of a public key that NewVerifier accepts.
+func publicBytes(public string) (ed25519.PublicKey, error) {
+	fields := strings.SplitN(strings.TrimSpace(public), "+", 3)
+	key, err := base64.StdEncoding.DecodeString(fields[len(fields)-1])
+	if err != nil || len(key) != 1+ed25519.PublicKeySize {
+		return nil, errors.New("public key: want an Ed25519 key")
+	}
+	return key[1:], nil
+}
+
+// NewVerifier returns the verifier of a public key as GenerateKey or Log.Key returns it; white space around the text is no matter.
 // With games "" the key may be of any Games. The error says that the text is none, or that the key is of other Games.
 func NewVerifier(public, games string) (note.Verifier, error) {
 	v, err := note.NewVerifier(strings.TrimSpace(public))
 	if err != nil {
 		return nil, fmt.Errorf("public key: %w: want the generated format, name+hash+key", err)
 	}
-	if _, err := gamesOf(v.Name()); err != nil {
+	log, err := parseOrigin(v.Name())
+	if err != nil {
 		return nil, fmt.Errorf("public key: name %w", err)
 	}
-	if games != "" && v.Name() != Origin(games) {
+	if games != "" && log.Games != games {
 		return nil, fmt.Errorf("public key: name %.80q: want %.80q", v.Name(), Origin(games))
 	}
 	return v, nil

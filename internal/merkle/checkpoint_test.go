@@ -332,6 +332,7 @@ func FuzzOpenCheckpoint(f *testing.F) {
 	f.Add(golden)
 	f.Add(head)
 	f.Add(head + "more")
+	f.Add("pinfold/tokyo2020/2/" + logID + "\n7\n" + someRoot)
 	f.Add("pinfold/tokyo2020\n0\n" + emptyRoot)
 	f.Add("pinfold/tokyo2020\n18446744073709551615\n" + someRoot)
 	f.Add(strings.ReplaceAll(golden, "\n", "\r\n"))

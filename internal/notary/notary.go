@@ -47,6 +47,8 @@ type Config struct {
 	Every fact.Seq
 	// Confirm is how far apart the log must have said twice that it ends before what was signed.
 	Confirm time.Duration
+	// UniqueOrigin signs checkpoints under an origin that is unique to the installation and epoch, as witnesses require.
+	UniqueOrigin bool
 }
 
 // Notary follows one log. Any number of them, with a key for each, may follow the same log: they come to the same tree, and
@@ -63,6 +65,11 @@ type Notary struct {
 	name   string   // of the key in the list
 	epoch  uint32   // of the log
 	kept   fact.Seq // as in eventlog.Head
+
+	// These are set with UniqueOrigin.
+	logID      string
+	alsoAs     []note.Signer
+	witnessKey string
 
 	signing sync.Mutex // held while a checkpoint is signed and kept: the newest one never goes back
 
@@ -104,7 +111,10 @@ func Open(ctx context.Context, c Config) (*Notary, error) {
 	n := &Notary{
 		Config: c, signer: signer, public: public, name: name, moved: make(chan struct{}), hurry: make(chan struct{}, 1),
 	}
-	return n, n.remember(ctx)
+	if err := n.remember(ctx); err != nil || !c.UniqueOrigin {
+		return n, err
+	}
+	return n, n.useUniqueOrigin(ctx)
 }
 
 // PublicKey returns the key that checkpoints are signed with, as package note writes one.

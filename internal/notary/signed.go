@@ -23,6 +23,7 @@ import (
 //	unasked  size          a checkpoint, as a signed note: one each Every facts
 //	newest   "checkpoint"  the newest checkpoint of all
 //	newest   "unasked"     size of the last one that was signed unasked
+//	newest   "cosigned"    the newest checkpoints with cosignatures; only with witnesses
 const (
 	bucketUnasked = "unasked"
 	bucketNewest  = "newest"
@@ -162,7 +163,7 @@ func (n *Notary) signDue(newest merkle.Checkpoint, size fact.Seq) error {
 }
 
 func (n *Notary) checkpoint(size fact.Seq, root merkle.Hash) merkle.Checkpoint {
-	return merkle.Checkpoint{Games: n.Games, Size: size, Root: root, Epoch: merkle.EpochOf(n.epoch)}
+	return merkle.Checkpoint{Games: n.Games, Size: size, Root: root, Epoch: merkle.EpochOf(n.epoch), LogID: n.logID}
 }
 
 // lostByRestore reports whether the checkpoint was signed for facts that a restore has lost since.
@@ -205,7 +206,7 @@ func (n *Notary) keep(newest fact.Seq, asked, unasked []merkle.Checkpoint) error
 	size := newest
 	if err := n.Signed.Update(func(tx kv.Tx) error {
 		for i, c := range append(asked[:len(asked):len(asked)], unasked...) {
-			text, err := c.Sign(n.signer)
+			text, err := c.Sign(n.signer, n.alsoAs...)
 			if err != nil {
 				return err
 			}
@@ -238,7 +239,7 @@ func (n *Notary) Checkpoint(ctx context.Context, size fact.Seq) (string, error) 
 	n.signing.Lock()
 	defer n.signing.Unlock()
 	newest, text, err := n.newest()
-	if err != nil || newest.Size == size {
+	if err != nil || newest.Size == size && newest.LogID == n.logID {
 		return text, err
 	}
 	root, err := n.rootAt(size)
@@ -252,7 +253,7 @@ func (n *Notary) Checkpoint(ctx context.Context, size fact.Seq) (string, error) 
 			return "", &PausedError{Reason: fmt.Sprintf("checkpoint signing is paused: cannot store the checkpoint: %v", err)}
 		}
 	}
-	return c.Sign(n.signer)
+	return c.Sign(n.signer, n.alsoAs...)
 }
 
 // undecided is how long who asks for a checkpoint waits for a notary that is about to look whether it may sign.
