@@ -71,6 +71,7 @@ var floors = map[string]int{
 	"internal/vault":       1,
 	"internal/view":        1,
 	"internal/wall":        1,
+	"internal/witness":     1,
 	"web":                  1,
 
 	// Beside the floors: every floor may import them, and they import none.

@@ -63,6 +63,8 @@ type Report struct {
 	// StepRuleInDoubt reports that the step goals do not match in a log whose first rules open or close. The wrong value of
 	// Options.LegacySteps has that effect, and so does forgery.
 	StepRuleInDoubt bool `json:"step_rule_in_doubt,omitempty"`
+	// Witnessed is the largest of Options.Cosigned that matches the log, or nil.
+	Witnessed *Witnessed `json:"witnessed,omitempty"`
 }
 
 // Options change what Verify does. The zero value is good.
@@ -87,6 +89,9 @@ type Options struct {
 	Kept  fact.Seq
 	// Checkpoints are those that the auditor kept, in any order. They must be of these Games.
 	Checkpoints []merkle.Checkpoint
+	// Cosigned are the Checkpoints that enough trusted witnesses cosigned. With RequireCosigned, one of them must match the log.
+	Cosigned        []merkle.Checkpoint
+	RequireCosigned bool
 	// Views are what views of services were, any number of each, at sequences of this log.
 	Views []ViewDigest
 	// Scratch is the folder of temporary files; "" = that of os.TempDir. It should be on a disk: where it is in memory, so
@@ -167,6 +172,7 @@ type verifier struct {
 	// Of the ordered stage.
 	tree         merkle.Edge
 	kept         kept
+	cosigned     cosigned
 	counts       Report
 	last         fact.Seq
 	read         uint64
@@ -198,6 +204,7 @@ func newVerifier(games string, o Options) (*verifier, error) {
 	if v.kept, err = newKept(games, o.Checkpoints, &v.out); err != nil {
 		return nil, err
 	}
+	v.cosigned = newCosigned(games, o.Cosigned)
 	if err := v.openFolds(); err != nil {
 		v.close()
 		return nil, err
@@ -313,6 +320,7 @@ func (v *verifier) order(ctx context.Context, pool *errgroup.Group, from <-chan 
 			v.checkRestored(c.messages[i].Seq, c.entries[i].Fact)
 			v.tree.Add(c.leaves[i])
 			v.kept.compare(&v.tree)
+			v.cosigned.compare(&v.tree, c.leaves[i], v.kept.restored)
 			v.enter(c, i)
 		}
 		pool.Go(func() error { c.verify(v.games, &v.out); return nil })
@@ -528,6 +536,9 @@ func (v *verifier) end(cut bool) error {
 	}
 	v.endRules()
 	v.kept.end(&v.tree, cut)
+	if v.RequireCosigned && !cut {
+		v.cosigned.require(&v.out)
+	}
 	for _, f := range v.folds {
 		missing, outstanding := f.missing(v.Unfinished || cut)
 		v.counts.Outstanding += uint64(outstanding)
@@ -586,6 +597,7 @@ func (v *verifier) report(err error) Report {
 	}
 	r := v.counts
 	r.Size, r.Root, r.Checkpoints = v.tree.Size(), v.tree.Root(), v.kept.hold
+	r.Witnessed = v.cosigned.largest
 	r.Findings, r.LeftOut = v.out.sorted()
 	if r.Verdict = Clean; len(r.Findings) > 0 {
 		r.Verdict = r.Findings[0].Verdict

@@ -73,6 +73,10 @@ func runUntilDamaged(ctx context.Context, c Config) error {
 		return serve.IgnoreEnd(ctx, err)
 	}
 	defer witness.Close()
+	cosigner, err := c.openCosigner(witness)
+	if err != nil {
+		return err
+	}
 	authenticator, err := auth.Open(ctx, c.authOptions(end.Epoch))
 	if err != nil {
 		return serve.IgnoreEnd(ctx, err)
@@ -82,9 +86,9 @@ func runUntilDamaged(ctx context.Context, c Config) error {
 		index := auditapi.NewIndex(witness, log)
 		api := newWearerAPI(p, index.Registration)
 		operator := newOperatorAPI(p, api.gateway.progressHandler, index, func() []string {
-			return slices.Concat(p.health.Reasons(), p.timekeeper.Reasons(), authenticator.Reasons(), witness.Reasons(), p.brand.Reasons())
+			return slices.Concat(p.health.Reasons(), p.timekeeper.Reasons(), authenticator.Reasons(), witness.Reasons(), p.brand.Reasons(), cosigner.Reasons())
 		})
-		audit := auditapi.New(auditapi.Options{Games: c.Games, Log: log, Notary: witness, Awards: api.gateway.GetAwards})
+		audit := auditapi.New(auditapi.Options{Games: c.Games, Log: log, Notary: witness, Cosigner: cosigner, Awards: api.gateway.GetAwards})
 		wall := wallapi.New(wallapi.Options{Now: c.Now, Logger: c.Logger, Log: p.log, Hub: p.hub, Vault: p.vault, Steps: services.Steps})
 		report := reportapi.New(reportapi.Options{Now: c.Now, Log: log, Vault: p.vault, Steps: services.Steps, Look: p.brand.Look})
 		actions, deliveries := api.gateway.actionHandler, api.gateway.deliveryHandler
@@ -117,7 +121,7 @@ func runUntilDamaged(ctx context.Context, c Config) error {
 			},
 			Tasks: append(
 				p.tasks(), witness.Run, keys.Watch, p.vault.Run, authenticator.RefreshSecrets, authenticator.RotateKeys, actions.Run, wall.Run,
-				p.brand.Run,
+				p.brand.Run, cosigner.Run,
 			),
 			Numbers: func() map[string]uint64 {
 				tree := witness.Numbers()
@@ -127,9 +131,9 @@ func runUntilDamaged(ctx context.Context, c Config) error {
 				}
 			},
 			Reasons: func() []string {
-				return slices.Concat(p.health.Reasons(), p.timekeeper.Reasons(), services.Reasons(), authenticator.Reasons(), witness.Reasons())
+				return slices.Concat(p.health.Reasons(), p.timekeeper.Reasons(), services.Reasons(), authenticator.Reasons(), witness.Reasons(), cosigner.Reasons())
 			},
-			Metrics: slices.Concat(p.metrics(), deliveries.Metrics(), authenticator.Metrics(), index.Metrics(), wall.Metrics()),
+			Metrics: slices.Concat(p.metrics(), deliveries.Metrics(), authenticator.Metrics(), index.Metrics(), wall.Metrics(), cosigner.Metrics()),
 		}
 	})
 }

@@ -17,6 +17,7 @@ import (
 	"pinfold/internal/merkle"
 	"pinfold/internal/notary"
 	"pinfold/internal/serve"
+	"pinfold/internal/witness"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	logv1 "pinfold/proto/pinfold/log/v1"
 	rewardsv1 "pinfold/proto/pinfold/rewards/v1"
@@ -29,7 +30,9 @@ type Options struct {
 	Games  string
 	Log    eventlog.Log
 	Notary *notary.Notary
-	Awards func(context.Context, *rewardsv1.GetAwardsRequest) (*rewardsv1.GetAwardsResponse, error)
+	// Cosigner is nil if the gateway has no witnesses.
+	Cosigner *witness.Cosigner
+	Awards   func(context.Context, *rewardsv1.GetAwardsRequest) (*rewardsv1.GetAwardsResponse, error)
 }
 
 // Handler implements AuditService.
@@ -58,6 +61,9 @@ func (h *Handler) GetCheckpoint(ctx context.Context, req *gatewayv1.GetCheckpoin
 	text, err := h.Notary.Checkpoint(ctx, fact.Seq(size))
 	if err != nil {
 		return nil, auditError(err)
+	}
+	if cosigned, ok := h.Cosigner.Covering(ctx, fact.Seq(size)); ok && (req.GetSize() == 0 || uint64(cosigned.Size) == size) {
+		text = cosigned.Note
 	}
 	return gatewayv1.GetCheckpointResponse_builder{Checkpoint: text, PublicKey: h.Notary.PublicKey()}.Build(), nil
 }
@@ -135,12 +141,9 @@ func (h *Handler) ProveConsistency(ctx context.Context, req *gatewayv1.ProveCons
 	if err := h.index.Wait(ctx, "to_size", req.GetToSize()); err != nil {
 		return nil, err
 	}
-	var proof []merkle.Hash
-	if err := h.index.View(func(r kv.Reader) (err error) {
-		proof, err = merkle.Consistency(r, from, to)
-		return err
-	}); err != nil {
-		return nil, err
+	proof, err := h.Notary.Consistency(from, to)
+	if err != nil {
+		return nil, auditError(err)
 	}
 	return gatewayv1.ProveConsistencyResponse_builder{Hashes: hashes(proof)}.Build(), nil
 }
@@ -231,12 +234,15 @@ func NotAwarded(what evidence.Award) error {
 	return serve.Errorf(codes.NotFound, gatewayv1.Reason_REASON_NOT_AWARDED, "award %v: the wearer has not earned it", what)
 }
 
-// issue issues a certificate under the newest checkpoint.
+// issue issues a certificate under the checkpoint with the most cosignatures that covers the award, or else under the newest one.
 func (h *Handler) issue(ctx context.Context, found *evidence.Evidence, short bool) (certificate []byte, err error) {
 	size := h.Notary.Size()
 	text, err := h.Notary.Checkpoint(ctx, size)
 	if err != nil {
 		return nil, auditError(err)
+	}
+	if cosigned, ok := h.Cosigner.Covering(ctx, found.Award.Seq); ok {
+		size, text = cosigned.Size, cosigned.Note
 	}
 	err = h.index.View(func(r kv.Reader) error {
 		root, err := merkle.Root(r, size)

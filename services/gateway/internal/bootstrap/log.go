@@ -37,6 +37,8 @@ type Options struct {
 	Join  bool     // allow creating a checkpoint key for an existing log
 	Tree  string   // file of the Merkle tree
 	Every fact.Seq // sign a checkpoint automatically every so many facts
+
+	UniqueOrigin bool // sign checkpoints under the origin that witnesses need
 }
 
 // situation is what a gateway finds when it starts.

@@ -27,7 +27,7 @@ func OpenNotary(ctx context.Context, c Options, log *eventlog.JetStream, keys *K
 		return nil, err
 	}
 	config := notary.Config{
-		Games: c.Games, Log: log, Logger: c.Logger, Every: c.Every,
+		Games: c.Games, Log: log, Logger: c.Logger, Every: c.Every, UniqueOrigin: c.UniqueOrigin,
 		Tree:     func() (view.Store, error) { return openTree(c.Tree, c.Logger) },
 		DropTree: func() error { return os.Remove(c.Tree) },
 		Before:   before,
