@@ -124,6 +124,7 @@ func TestOneObject(t *testing.T) {
 		{"backup", "--data " + w.Data + " --out " + dir + "/backup", cmdutil.ExitOK, "folder"},
 		{"restore", dir + "/backup --data " + dir + "/restored --without-withdrawals", cmdutil.ExitOK, "epoch"},
 		{"checkpoint-keys list", "--data " + w.Data, cmdutil.ExitOK, "keys"},
+		{"checkpoint-keys witness", "--data " + w.Data, cmdutil.ExitOK, "origin"},
 		{"checkpoint-keys remove", "--data " + w.Data + " 00000000", cmdutil.ExitFailed, "error"},
 		{"rules show", "", cmdutil.ExitOK, "medals"},
 		{"rules check", "../../internal/rules/tokyo2020.json", cmdutil.ExitOK, "good"},

@@ -14,8 +14,9 @@ import (
 
 // CheckpointKeysCommand is "pinfold checkpoint-keys".
 type CheckpointKeysCommand struct {
-	List   checkpointKeysListCommand   `cmd:"" group:"Commands:" help:"List the keys that gateways use to sign checkpoints. For each key, show the length of the log at its newest checkpoint."`
-	Remove checkpointKeysRemoveCommand `cmd:"" group:"Commands:" help:"Remove a checkpoint key. The gateway that uses the key stops signing and exits. Other gateways stop comparing their checkpoints with that gateway's checkpoints."`
+	List    checkpointKeysListCommand    `cmd:"" group:"Commands:" help:"List the keys that gateways use to sign checkpoints. For each key, show the length of the log at its newest checkpoint."`
+	Remove  checkpointKeysRemoveCommand  `cmd:"" group:"Commands:" help:"Remove a checkpoint key. The gateway that uses the key stops signing and exits. Other gateways stop comparing their checkpoints with that gateway's checkpoints."`
+	Witness checkpointKeysWitnessCommand `cmd:"" group:"Commands:" help:"Print the log's origin and the gateways' public keys, which a witness's operator needs before the witness cosigns. A restore changes them."`
 }
 
 // checkpointKey is a key in the list, for people.

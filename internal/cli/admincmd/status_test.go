@@ -9,6 +9,7 @@ import (
 	"io"
 	"log/slog"
 	"net/http"
+	"net/http/httptest"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -22,6 +23,7 @@ import (
 	"pinfold/internal/cli"
 	"pinfold/internal/cli/admincmd"
 	"pinfold/internal/cli/cmdutil"
+	"pinfold/internal/cli/servecmd"
 	"pinfold/internal/eventlog"
 	"pinfold/internal/fact"
 	"pinfold/internal/harness"
@@ -151,7 +153,13 @@ func TestStatusOfOneService(t *testing.T) {
 // TestMetricsAreDocumented compares the metrics of processes that have done something with those that the pages name, and with
 // those by which a cluster is watched.
 func TestMetricsAreDocumented(t *testing.T) {
-	w := harness.StartUp(t, t.TempDir())
+	witness := httptest.NewServer(http.NotFoundHandler())
+	t.Cleanup(witness.Close)
+	w := harness.StartUp(t, t.TempDir(), func(c *servecmd.UpCommand) {
+		if err := c.Witness.UnmarshalText([]byte(witness.URL + "=one.example+881e1012+BFM/RZdNXGsKeSCNzLrkpVKhE7zmwU86mXq20U7oZ8FL")); err != nil {
+			t.Fatal(err)
+		}
+	})
 	w.Play(t, crowd.Synthetic(10, 1, 1))
 	_, text := harness.AdminGet(t, w.At.Admin, "/metrics")
 	if want := fmt.Sprintf(`pinfold_admission_total{outcome="accepted"} %d`, acceptedBy(t, w)); !strings.Contains(text, want) {

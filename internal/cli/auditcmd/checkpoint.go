@@ -59,7 +59,7 @@ func (c *auditCheckpointCommand) Run(s *cmdutil.Env) error {
 	if c.Games, err = s.GamesAt(gateway, c.Games); err != nil {
 		return fmt.Errorf("gateway at %s: %w", c.Gateway, err)
 	}
-	w := witness{ctx: s.Ctx, gateway: gatewayv1.NewAuditServiceClient(gateway.Conn()), games: c.Games}
+	w := monitor{ctx: s.Ctx, gateway: gatewayv1.NewAuditServiceClient(gateway.Conn()), games: c.Games}
 	text, newest, err := w.meet(given)
 	if err != nil {
 		return fmt.Errorf("gateway at %s: %w", c.Gateway, err)
@@ -69,12 +69,13 @@ func (c *auditCheckpointCommand) Run(s *cmdutil.Env) error {
 	}
 	kept := &keptFile{path: c.Keep, stderr: s.Stderr}
 	var last merkle.Checkpoint
+	var saved savedCheckpoints
 	if c.Keep != "" {
-		all, err := kept.checkpoints(c.Games, w.known)
+		saved, err = kept.checkpoints(c.Games, w.known)
 		if err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}
-		if last, err = w.last(s, all, newest); err != nil {
+		if last, err = w.last(s, saved.all(), newest); err != nil {
 			return err
 		}
 	}
@@ -83,7 +84,7 @@ func (c *auditCheckpointCommand) Run(s *cmdutil.Env) error {
 			"or has lost part of its log. This is not yet proof of tampering: try again later", c.Gateway, newest.Size, last.Size)
 	}
 	if c.Keep != "" {
-		err = c.keep(w, kept, last, text)
+		err = c.keep(w, kept, saved, last, text)
 	}
 	return errors.Join(err, printCheckpoint(s, text, w.public, err))
 }
@@ -110,7 +111,7 @@ func printCheckpoint(s *cmdutil.Env, text, public string, keepErr error) error {
 }
 
 // keep adds the checkpoint to the file, if it is consistent with the last one there.
-func (c *auditCheckpointCommand) keep(w witness, kept *keptFile, last merkle.Checkpoint, text string) (err error) {
+func (c *auditCheckpointCommand) keep(w monitor, kept *keptFile, saved savedCheckpoints, last merkle.Checkpoint, text string) (err error) {
 	others, err := w.others(last.Size, text)
 	if err != nil {
 		return err
@@ -129,7 +130,7 @@ func (c *auditCheckpointCommand) keep(w witness, kept *keptFile, last merkle.Che
 		if err != nil {
 			return err
 		}
-		if next == last {
+		if next == last && countSignatures(text) <= saved.signatures(next) { // otherwise a witness has cosigned it since
 			continue
 		}
 		if err := w.consistent(last, next); err != nil {
@@ -138,13 +139,13 @@ func (c *auditCheckpointCommand) keep(w witness, kept *keptFile, last merkle.Che
 		if err := kept.add(text); err != nil {
 			return err
 		}
-		last = next
+		last, saved = next, append(saved, savedCheckpoint{next, text})
 	}
 	return nil
 }
 
-// witness asks a gateway for its checkpoints, and believes only what is signed and proven.
-type witness struct {
+// monitor asks a gateway for its checkpoints, and believes only what is signed and proven.
+type monitor struct {
 	ctx     context.Context //nolint:containedctx // it lives as long as the command
 	gateway gatewayv1.AuditServiceClient
 	games   string
@@ -155,7 +156,7 @@ type witness struct {
 
 // meet learns the key of the checkpoints: the given one, or with "" the one that the gateway states. It returns the newest
 // checkpoint.
-func (w *witness) meet(key string) (text string, newest merkle.Checkpoint, err error) {
+func (w *monitor) meet(key string) (text string, newest merkle.Checkpoint, err error) {
 	ctx, cancel := context.WithTimeout(w.ctx, checkpointTimeout)
 	defer cancel()
 	answer, err := w.gateway.GetCheckpoint(ctx, &gatewayv1.GetCheckpointRequest{})
@@ -183,7 +184,7 @@ func (w *witness) meet(key string) (text string, newest merkle.Checkpoint, err e
 }
 
 // list returns the keys of all gateways, as this one says.
-func (w *witness) list(ctx context.Context) ([]*gatewayv1.CheckpointKey, error) {
+func (w *monitor) list(ctx context.Context) ([]*gatewayv1.CheckpointKey, error) {
 	answer, err := w.gateway.ListCheckpointKeys(ctx, &gatewayv1.ListCheckpointKeysRequest{})
 	if status.Code(err) == codes.Unimplemented { // an older gateway
 		return nil, nil
@@ -193,7 +194,7 @@ func (w *witness) list(ctx context.Context) ([]*gatewayv1.CheckpointKey, error) 
 
 // last returns the largest of the checkpoints that were kept, by which the newest one is judged; the zero one where there is none. In the first
 // one of a new epoch that is the largest which holds: a restore may have lost what later ones were signed for, and says so in the log.
-func (w *witness) last(s *cmdutil.Env, all []merkle.Checkpoint, newest merkle.Checkpoint) (last merkle.Checkpoint, err error) {
+func (w *monitor) last(s *cmdutil.Env, all []merkle.Checkpoint, newest merkle.Checkpoint) (last merkle.Checkpoint, err error) {
 	slices.SortFunc(all, func(a, b merkle.Checkpoint) int {
 		return cmp.Or(cmp.Compare(a.Epoch, b.Epoch), cmp.Compare(a.Size, b.Size))
 	})
@@ -225,7 +226,7 @@ func (w *witness) last(s *cmdutil.Env, all []merkle.Checkpoint, newest merkle.Ch
 
 // others returns the newest checkpoints of the other known keys in the list that are of more than so many facts, and of
 // fewer than the newest one. It is a *partedError if one of any size is not of the log of the newest one.
-func (w *witness) others(after fact.Seq, newest string) (texts []string, err error) {
+func (w *monitor) others(after fact.Seq, newest string) (texts []string, err error) {
 	end, err := merkle.OpenCheckpoint(newest, w.games, w.known)
 	if err != nil {
 		return nil, err
@@ -250,7 +251,7 @@ func (w *witness) others(after fact.Seq, newest string) (texts []string, err err
 }
 
 // bySize sorts checkpoints by size, and leaves out those that say what another says.
-func (w *witness) bySize(texts []string) ([]string, error) {
+func (w *monitor) bySize(texts []string) ([]string, error) {
 	bySize := map[fact.Seq]string{}
 	for _, text := range texts {
 		c, err := merkle.OpenCheckpoint(text, w.games, w.known)
@@ -267,7 +268,7 @@ func (w *witness) bySize(texts []string) ([]string, error) {
 }
 
 // unasked returns the checkpoints of more than so many facts that the gateway signed unasked, and the newest one, by size.
-func (w *witness) unasked(after fact.Seq, newest string) (texts []string, err error) {
+func (w *monitor) unasked(after fact.Seq, newest string) (texts []string, err error) {
 	end, err := merkle.OpenCheckpoint(newest, w.games, w.known)
 	if err != nil {
 		return nil, err
@@ -300,14 +301,14 @@ func (w *witness) unasked(after fact.Seq, newest string) (texts []string, err er
 }
 
 // page asks for one page of what was signed unasked.
-func (w *witness) page(token string) (*gatewayv1.ListCheckpointsResponse, error) {
+func (w *monitor) page(token string) (*gatewayv1.ListCheckpointsResponse, error) {
 	ctx, cancel := context.WithTimeout(w.ctx, checkpointTimeout)
 	defer cancel()
 	return w.gateway.ListCheckpoints(ctx, gatewayv1.ListCheckpointsRequest_builder{PageSize: 500, PageToken: token}.Build())
 }
 
 // consistent returns a *partedError unless the log of the later checkpoint begins with the facts of the earlier one.
-func (w *witness) consistent(before, after merkle.Checkpoint) error {
+func (w *monitor) consistent(before, after merkle.Checkpoint) error {
 	parted := &partedError{kept: before, found: after}
 	switch {
 	case before.Size == 0:

@@ -1,6 +1,7 @@
 package auditcmd
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -197,15 +198,19 @@ func (c *auditCertificateCommand) fromArchive(s *cmdutil.Env, w fact.WearerID, w
 type auditCheckCommand struct {
 	File string  `arg:"" help:"Certificate file to verify." type:"existingfile"`
 	Key  KeyFlag `name:"checkpoint-key" sep:"none" help:"Public key for verifying a gateway's checkpoints. Give a key that the organisers published, or a file of such keys. Repeatable." env:"-" required:"" placeholder:"KEY"`
+	witnessFlags
 }
 
 // Validate implements kong.Validatable.
-func (c *auditCheckCommand) Validate() error { return c.Key.Check() }
+func (c *auditCheckCommand) Validate() error {
+	return errors.Join(c.Key.Check(), c.checkWitnessFlags())
+}
 
 // checked is a certificate that holds, in JSON.
 type checked struct {
 	Verdict string `json:"verdict"` // holds
 	evidence.Checked
+	Witnessed *witnessedCertificate `json:"witnessed,omitempty"`
 }
 
 // Run checks the certificate, and prints what it proves.
@@ -221,18 +226,25 @@ func (c *auditCheckCommand) Run(s *cmdutil.Env) error {
 	if err != nil {
 		return err
 	}
+	policy, err := c.policy()
+	if err != nil {
+		return err
+	}
 	certificate, err := evidence.Parse(text.Tidy(saved))
-	var proven evidence.Checked
+	result := checked{Verdict: "holds"}
 	if err == nil {
-		proven, err = certificate.Check(known)
+		result.Checked, err = certificate.Check(known)
+	}
+	if err == nil && policy != nil {
+		err = requireWitnesses(policy, certificate.Checkpoint, &result)
 	}
 	if err != nil {
 		return &unprovenError{file: c.File, err: err}
 	}
 	if s.Output == "json" {
-		return s.PrintJSON(checked{Verdict: "holds", Checked: proven})
+		return s.PrintJSON(result)
 	}
-	return printChecked(s, proven)
+	return printChecked(s, result.Checked)
 }
 
 func printChecked(s *cmdutil.Env, c evidence.Checked) error {
@@ -378,7 +390,7 @@ func (x *indexed) enter(messages iter.Seq2[eventlog.Message, error]) error {
 	return nil
 }
 
-// checkpoint returns the smallest checkpoint of the file that covers the sequence and is of this log.
+// checkpoint returns the checkpoint of the file that covers the sequence and is of this log. It prefers more cosignatures, then a smaller size.
 func (x *indexed) checkpoint(s *cmdutil.Env, path string, known note.Verifiers, covers fact.Seq) (best merkle.Checkpoint, text string, err error) {
 	texts, err := (&keptFile{path: path, stderr: s.Stderr}).read()
 	if err != nil {
@@ -390,7 +402,8 @@ func (x *indexed) checkpoint(s *cmdutil.Env, path string, known note.Verifiers, 
 			if err != nil {
 				return fmt.Errorf("%s: %w", path, err)
 			}
-			if c.Size < covers || c.Size > merkle.Size(r) || text != "" && c.Size >= best.Size {
+			better := cmp.Or(cmp.Compare(countSignatures(t), countSignatures(text)), cmp.Compare(best.Size, c.Size)) > 0
+			if c.Size < covers || c.Size > merkle.Size(r) || !better {
 				continue
 			}
 			if root, err := merkle.Root(r, c.Size); err != nil || root != c.Root {

@@ -14,6 +14,7 @@ import (
 	"pinfold/internal/file"
 	"pinfold/internal/merkle"
 	"pinfold/internal/text"
+	"pinfold/internal/witness"
 )
 
 // keptFile is a file of checkpoints that were kept. One that is torn, where the disk was full or the power failed while it
@@ -49,8 +50,8 @@ func (k *keptFile) read() ([]string, error) {
 	return texts, nil
 }
 
-// wholeSignature matches the end of a line with a complete Ed25519 signature.
-var wholeSignature = regexp.MustCompile(` [A-Za-z0-9+/]{91}=\n$`)
+// wholeSignature matches the end of a line with a complete Ed25519 signature or cosignature.
+var wholeSignature = regexp.MustCompile(` ([A-Za-z0-9+/]{91}=|[A-Za-z0-9+/]{102}==)\n$`)
 
 // normalCheckpoints undoes what an editor did to the file: its encoding, line endings, indentation and missing final newline.
 // The signatures are verified on the result. A truncated checkpoint stays truncated.
@@ -59,21 +60,60 @@ func normalCheckpoints(saved []byte) []byte {
 		return saved // truncated inside the dash of a signature line, which is not a legacy encoding
 	}
 	normal := text.Tidy(saved)
-	if !bytes.HasSuffix(saved, []byte("\n")) && !wholeSignature.Match(normal[max(0, len(normal)-100):]) {
+	if !bytes.HasSuffix(saved, []byte("\n")) && !wholeSignature.Match(normal[max(0, len(normal)-110):]) {
 		return bytes.TrimSuffix(normal, []byte("\n"))
 	}
 	return normal
 }
 
+// savedCheckpoint is a verified checkpoint with its text, which may include cosignatures.
+type savedCheckpoint struct {
+	merkle.Checkpoint
+	text string
+}
+
+type savedCheckpoints []savedCheckpoint
+
+func (l savedCheckpoints) all() (list []merkle.Checkpoint) {
+	for _, c := range l {
+		list = append(list, c.Checkpoint)
+	}
+	return list
+}
+
+// cosigned returns the checkpoints that satisfy the policy, or none if the policy is nil.
+func (l savedCheckpoints) cosigned(p *witness.Policy) (list []merkle.Checkpoint) {
+	if p == nil {
+		return nil
+	}
+	for _, c := range l {
+		if _, enough := p.Cosigners(c.text); enough {
+			list = append(list, c.Checkpoint)
+		}
+	}
+	return list
+}
+
+// signatures returns the largest number of signatures with which this checkpoint was saved.
+func (l savedCheckpoints) signatures(c merkle.Checkpoint) (most int) {
+	for _, saved := range l {
+		if saved.Checkpoint == c {
+			most = max(most, countSignatures(saved.text))
+		}
+	}
+	return most
+}
+
 // checkpoints reads the checkpoints, all of which are to be signed with a known key.
-func (k *keptFile) checkpoints(games string, known note.Verifiers) ([]merkle.Checkpoint, error) {
+func (k *keptFile) checkpoints(games string, known note.Verifiers) (savedCheckpoints, error) {
 	texts, err := k.read()
 	if err != nil {
 		return nil, err
 	}
-	list := make([]merkle.Checkpoint, len(texts))
+	list := make(savedCheckpoints, len(texts))
 	for i, text := range texts {
-		if list[i], err = merkle.OpenCheckpoint(text, games, known); err != nil {
+		list[i].text = text
+		if list[i].Checkpoint, err = merkle.OpenCheckpoint(text, games, known); err != nil {
 			return nil, fmt.Errorf("%s: checkpoint %d: %w", k.path, i+1, err)
 		}
 	}

@@ -85,7 +85,7 @@ func TestUnasked(t *testing.T) {
 		{"unsigned", func(string) ([]string, string) { return []string{"nonsense"}, "" }, nil, "checkpoint"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			w := witness{ctx: t.Context(), gateway: lister{page: tt.page}, games: games, known: note.VerifierList(verifier)}
+			w := monitor{ctx: t.Context(), gateway: lister{page: tt.page}, games: games, known: note.VerifierList(verifier)}
 			texts, err := w.unasked(10, signed(100))
 			if tt.err != "" {
 				if err == nil || !strings.Contains(err.Error(), tt.err) {
@@ -160,7 +160,7 @@ func TestOthers(t *testing.T) {
 		{"nothing signed", other, "", false, false},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			w := witness{ctx: t.Context(), gateway: lister{}, games: games, known: note.VerifierList(verifiers...), public: own.public}
+			w := monitor{ctx: t.Context(), gateway: lister{}, games: games, known: note.VerifierList(verifiers...), public: own.public}
 			w.listed = []*gatewayv1.CheckpointKey{
 				gatewayv1.CheckpointKey_builder{Name: "own", PublicKey: own.public, NewestCheckpoint: newest}.Build(),
 				gatewayv1.CheckpointKey_builder{Name: "it", PublicKey: tt.key.public, NewestCheckpoint: tt.text, Removed: tt.removed}.Build(),

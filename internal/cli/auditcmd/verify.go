@@ -24,6 +24,7 @@ type auditVerifyCommand struct {
 	Key        KeyFlag     `name:"checkpoint-key" sep:"none" help:"Public key for verifying a gateway's checkpoints. Give a key that the organisers published, or a file of such keys. Repeatable." env:"-" placeholder:"KEY"`
 	Admin      []string    `help:"Also check that the state of running services matches the log. Give each service's --admin address, separated by commas." env:"-" placeholder:"HOST:PORT"`
 	Workers    workerCount `help:"Number of signatures to verify in parallel. 0 means one per CPU." default:"0"`
+	witnessFlags
 }
 
 // Validate implements kong.Validatable.
@@ -31,12 +32,15 @@ func (c auditVerifyCommand) Validate() error {
 	if len(c.Checkpoint) > 0 && len(c.Key) == 0 {
 		return errors.New("--checkpoint requires --checkpoint-key to verify its signatures")
 	}
+	if len(c.WitnessKey) > 0 && len(c.Checkpoint) == 0 {
+		return errors.New(`--witness-key requires --checkpoint: cosignatures are in the checkpoints that "pinfold audit checkpoint --keep" saves`)
+	}
 	for _, address := range c.Admin {
 		if err := cmdutil.CheckAddress("--admin", strings.TrimSpace(address)); err != nil {
 			return err
 		}
 	}
-	return errors.Join(c.Key.Check(), c.check(c.sourceFlags), c.sourceFlags.Validate())
+	return errors.Join(c.Key.Check(), c.checkWitnessFlags(), c.check(c.sourceFlags), c.sourceFlags.Validate())
 }
 
 // TimedReport is an audit report with its duration.
@@ -49,7 +53,10 @@ type TimedReport struct {
 // Run prints the report and returns a *brokenError if the log is broken. A log that is suspect holds.
 func (c *auditVerifyCommand) Run(s *cmdutil.Env) error {
 	options := audit.Options{Workers: int(c.Workers), Unfinished: c.Unfinished || c.File == "", Scratch: c.Scratch}
-	var err error
+	policy, err := c.policy()
+	if err != nil {
+		return err
+	}
 	if c.Roster != "" {
 		if options.Factory, err = ReadRoster(c.Roster); err != nil {
 			return err
@@ -86,9 +93,11 @@ func (c *auditVerifyCommand) Run(s *cmdutil.Env) error {
 	if options.Views, err = viewsOf(source.epoch, live); err != nil {
 		return err
 	}
-	if options.Checkpoints, err = ReadCheckpoints(s, c.Checkpoint, c.Key, source.games); err != nil {
+	saved, err := readSaved(s, c.Checkpoint, c.Key, source.games)
+	if err != nil {
 		return err
 	}
+	options.Checkpoints, options.Cosigned, options.RequireCosigned = saved.all(), saved.cosigned(policy), policy != nil
 	if progress := factsBar(s, "verified", source.last); progress != nil {
 		options.Progress = func(facts uint64) { progress(int(facts)) }
 	}
@@ -130,6 +139,11 @@ func judge(s *cmdutil.Env, r audit.Report, readErr error) error {
 
 // ReadCheckpoints reads files of saved checkpoints and verifies their signatures.
 func ReadCheckpoints(s *cmdutil.Env, paths []string, keys KeyFlag, games string) ([]merkle.Checkpoint, error) {
+	saved, err := readSaved(s, paths, keys, games)
+	return saved.all(), err
+}
+
+func readSaved(s *cmdutil.Env, paths []string, keys KeyFlag, games string) (savedCheckpoints, error) {
 	if len(paths) == 0 {
 		return nil, nil
 	}
@@ -137,7 +151,7 @@ func ReadCheckpoints(s *cmdutil.Env, paths []string, keys KeyFlag, games string)
 	if err != nil {
 		return nil, err
 	}
-	var all []merkle.Checkpoint
+	var all savedCheckpoints
 	for _, path := range paths {
 		list, err := (&keptFile{path: path, stderr: s.Stderr}).checkpoints(games, known)
 		if err != nil {
@@ -184,6 +198,9 @@ func PrintReport(s *cmdutil.Env, games string, r TimedReport) error {
 	fmt.Fprintf(w, "root\t%v\n", r.Root)
 	if r.Checkpoints > 0 {
 		fmt.Fprintf(w, "checkpoints\t%d hold\n", r.Checkpoints)
+	}
+	if r.Witnessed != nil {
+		fmt.Fprintf(w, "witnessed\tthe first %d of %d facts, as %s\n", r.Witnessed.Size, r.Size, r.Witnessed.Origin)
 	}
 	if r.Views > 0 {
 		fmt.Fprintf(w, "views\t%d match the log\n", r.Views)

@@ -14,6 +14,7 @@ import (
 	"pinfold/internal/limits"
 	"pinfold/internal/serve"
 	"pinfold/internal/typed"
+	"pinfold/internal/witness"
 	gateway "pinfold/services/gateway/server"
 )
 
@@ -37,6 +38,8 @@ type GatewayFlags struct {
 	GuestPins pinCount `help:"Maximum number of software pins that attendees can create by joining with a phone. 0 disables joining by phone. See docs/guides/accounts.md for which pins count towards the limit." default:"0"`
 
 	CheckpointEvery FactCount `help:"Sign a checkpoint automatically each time the log has grown by this many facts." default:"${checkpoint_every}"`
+
+	Witness witness.List `help:"Have checkpoints cosigned by this independent witness. Give the witness's URL and its verifier key. Repeat the flag, or separate several witnesses with commas. This changes the first line of checkpoints, so auditors need a version of Pinfold that supports witnesses. See docs/guides/witnesses.md." placeholder:"URL=KEY"`
 }
 
 // FactCount is a positive number of facts.
@@ -166,6 +169,6 @@ func (f GatewayFlags) config(base serve.Config, store StoreFlags, secrets string
 		},
 		Venues: limits.Venues(f.Venue), Proxies: f.proxies(), Branding: f.Branding,
 		Sessions: gateway.Sessions{Secrets: secrets, Withdrawals: filepath.Join(store.Data, "withdrawals"), GuestPins: int(f.GuestPins)},
-		Notary:   gateway.Notary{Tree: store.view("tree"), Keys: store.keys(), Every: fact.Seq(f.CheckpointEvery)},
+		Notary:   gateway.Notary{Tree: store.view("tree"), Keys: store.keys(), Every: fact.Seq(f.CheckpointEvery), Witnesses: f.Witness},
 	}, nil
 }

@@ -38,7 +38,9 @@ const (
 // A checkpoint is a signed text that states the tree's size and root hash, in the "signed note" format of the C2SP
 // tlog-checkpoint specification. See docs/guides/audit.md.
 type AuditServiceClient interface {
-	// GetCheckpoint returns a signed checkpoint for the current tree, or for the tree of a given size.
+	// GetCheckpoint returns a signed checkpoint for the current tree, or for the tree of a given size. If the gateway has
+	// witnesses, the call waits up to 3 seconds for their cosignatures (docs/guides/witnesses.md). A checkpoint of an
+	// earlier size usually has none.
 	GetCheckpoint(ctx context.Context, in *GetCheckpointRequest, opts ...grpc.CallOption) (*GetCheckpointResponse, error)
 	// ListCheckpoints returns the checkpoints that this gateway signed automatically, oldest first. A gateway signs a
 	// checkpoint each time the log grows by a configured number of facts.
@@ -55,6 +57,8 @@ type AuditServiceClient interface {
 	//
 	// A full certificate discloses the pin ids, wearer ids and tap times of the friends who count towards the award. A
 	// certificate requested with `short_form` discloses only the award.
+	//
+	// If the gateway has witnesses, the call waits up to 3 seconds for their cosignatures.
 	GetCertificate(ctx context.Context, in *GetCertificateRequest, opts ...grpc.CallOption) (*GetCertificateResponse, error)
 	// Export streams the stored facts, from a given log sequence to the end of the log at the time of the call.
 	// `pinfold audit export` saves the facts as an archive. To resume an interrupted export, set `from` to one more than
@@ -159,7 +163,9 @@ type AuditService_ExportClient = grpc.ServerStreamingClient[ExportResponse]
 // A checkpoint is a signed text that states the tree's size and root hash, in the "signed note" format of the C2SP
 // tlog-checkpoint specification. See docs/guides/audit.md.
 type AuditServiceServer interface {
-	// GetCheckpoint returns a signed checkpoint for the current tree, or for the tree of a given size.
+	// GetCheckpoint returns a signed checkpoint for the current tree, or for the tree of a given size. If the gateway has
+	// witnesses, the call waits up to 3 seconds for their cosignatures (docs/guides/witnesses.md). A checkpoint of an
+	// earlier size usually has none.
 	GetCheckpoint(context.Context, *GetCheckpointRequest) (*GetCheckpointResponse, error)
 	// ListCheckpoints returns the checkpoints that this gateway signed automatically, oldest first. A gateway signs a
 	// checkpoint each time the log grows by a configured number of facts.
@@ -176,6 +182,8 @@ type AuditServiceServer interface {
 	//
 	// A full certificate discloses the pin ids, wearer ids and tap times of the friends who count towards the award. A
 	// certificate requested with `short_form` discloses only the award.
+	//
+	// If the gateway has witnesses, the call waits up to 3 seconds for their cosignatures.
 	GetCertificate(context.Context, *GetCertificateRequest) (*GetCertificateResponse, error)
 	// Export streams the stored facts, from a given log sequence to the end of the log at the time of the call.
 	// `pinfold audit export` saves the facts as an archive. To resume an interrupted export, set `from` to one more than
