@@ -8,16 +8,18 @@ import { picture } from "./lib/face.js";
 import { fitsMessage, pack, unpack } from "./lib/link.js";
 import { readKeys } from "./lib/merkle.js";
 import { settle } from "./lib/offline.js";
+import { cosigners, distinct, readWitnesses } from "./lib/witness.js";
 import { inLanguage, lang } from "./lib/words.js";
 import * as languages from "./words/check.js";
 
 /** @typedef {import("./lib/certificate.js").Certificate} Certificate */
 /** @typedef {import("./lib/certificate.js").Proven} Proven */
+/** @typedef {{ witnesses: import("./lib/witness.js").Witness[], trusted: number, quorum: number }} Policy trusted counts distinct keys */
 
 const words = inLanguage(languages);
 const find = (/** @type {string} */ selector) => /** @type {HTMLElement} */ (document.querySelector(selector));
-const fields = /** @type {{ file: HTMLInputElement, text: HTMLTextAreaElement, key: HTMLTextAreaElement }} */ (
-	Object.fromEntries(["file", "text", "key"].map(id => [id, find(`#${id}`)])));
+const fields = /** @type {Record<"file" | "quorum", HTMLInputElement> & Record<"text" | "key" | "witnesses", HTMLTextAreaElement>} */ (
+	Object.fromEntries(["file", "text", "key", "witnesses", "quorum"].map(id => [id, find(`#${id}`)])));
 
 /** @param {keyof HTMLElementTagNameMap} name @param {(Node | string)[]} within */
 const element = (name, ...within) => make(name, {}, ...within);
@@ -124,19 +126,33 @@ async function broughtKeys() {
 	return keys;
 }
 
+/** The witnesses that the visitor requires, or undefined if the fields are invalid. @returns {Promise<Policy | undefined>} */
+async function broughtPolicy() {
+	const witnesses = await readWitnesses(fields.witnesses.value).catch(() => undefined);
+	const trusted = distinct(witnesses ?? []).length, typed = fields.quorum.value.normalize("NFKC").trim();
+	const quorum = typed ? Number(typed) : trusted;
+	const possible = !typed || /^\d+$/.test(typed) && quorum >= 1 && quorum <= trusted;
+	fields.witnesses.ariaInvalid = String(!witnesses);
+	fields.quorum.ariaInvalid = String(Boolean(witnesses) && !possible);
+	find("#witness-wrong").textContent = !witnesses ? words.noWitnessKey : possible ? "" : words.noQuorum;
+	return witnesses && possible ? { witnesses, trusted, quorum } : undefined;
+}
+
+const trustInput = () => JSON.stringify([fields.key.value, fields.witnesses.value, fields.quorum.value]);
+
 /** The certificate that is checked, as it came. @type {Uint8Array | undefined} */
 let current;
 
 /** Checks the current certificate, and shows the verdict unless another one has come meanwhile. */
 async function judge() {
-	const file = current, given = fields.key.value;
-	const brought = await broughtKeys();
-	if (!file || !brought) {
+	const file = current, given = trustInput();
+	const brought = await broughtKeys(), policy = await broughtPolicy();
+	if (!file || !brought || !policy) {
 		find("#verdict").hidden = true;
 		return;
 	}
-	const verdict = await verdictOn(file, brought);
-	if (file === current && given === fields.key.value) show(...verdict);
+	const verdict = await verdictOn(file, brought, policy);
+	if (file === current && given === trustInput()) show(...verdict);
 }
 
 /** The link to a certificate, unless it is so long that messages would cut it off. @param {Uint8Array} file */
@@ -146,8 +162,8 @@ async function linkTo(file) {
 	return fitsMessage(link.href) ? [element("p", link, " ", words.linkShows)] : [];
 }
 
-/** @param {Uint8Array} file @param {Map<string, Uint8Array>} brought @returns {Promise<Parameters<typeof show>>} */
-async function verdictOn(file, brought) {
+/** @param {Uint8Array} file @param {Map<string, Uint8Array>} brought @param {Policy} policy @returns {Promise<Parameters<typeof show>>} */
+async function verdictOn(file, brought, { witnesses, trusted, quorum }) {
 	/** @type {Certificate | undefined} */
 	let certificate;
 	try {
@@ -156,8 +172,14 @@ async function verdictOn(file, brought) {
 		const keys = brought.size ? brought : await statedKeys().catch(() => undefined);
 		if (!keys?.size) return ["", words.unchecked, [words.unreachable], awardOf(certificate)];
 		const proven = await check(certificate, keys);
+		const names = await cosigners(certificate.checkpoint, witnesses);
+		if (names.length < quorum) {
+			return ["broken", words.unwitnessed, [words.unwitnessedMeans(count(names.length), count(trusted), count(quorum))], awardOf(certificate)];
+		}
+		const [origin] = certificate.checkpoint.split("\n", 1);
+		const witnessed = quorum ? [words.witnessed(count(names.length), count(trusted), names.join(", "), count(proven.size), origin)] : [];
 		const award = awardOf(certificate, proven), details = [...detailsOf(certificate, proven), ...await linkTo(file)];
-		const limits = [...proven.qrTaps ? [words.qr(count(proven.qrTaps), proven.qrTaps === 1)] : [], words.limits];
+		const limits = [...witnessed, ...proven.qrTaps ? [words.qr(count(proven.qrTaps), proven.qrTaps === 1)] : [], words.limits];
 		return brought.size ? ["holds", words.holds, [words.holdsMeans, ...limits], award, details]
 			: ["word", words.word, [words.wordMeans(location.host), ...limits], award, details];
 	} catch (error) {
@@ -188,7 +210,8 @@ void applyBrand();
 
 fields.file.addEventListener("change", () => takeFile(fields.file.files?.[0]));
 fields.text.addEventListener("input", () => take(fields.text.value.trim() ? fromText(fields.text.value) : undefined));
-fields.key.addEventListener("input", judge);
+for (const field of [fields.key, fields.witnesses, fields.quorum]) field.addEventListener("input", judge);
+find("form").addEventListener("submit", event => event.preventDefault()); // Enter in the quorum field would reload the page
 addEventListener("hashchange", takeLink);
 addEventListener("dragover", event => {
 	event.preventDefault();

@@ -4,7 +4,8 @@ import { equal, fromBase64, fromText, join, number, sha256, toHex } from "./byte
 import { FAMILIES } from "./proto.js";
 import { verify } from "./statement.js";
 
-const origin = /^pinfold\/([a-z0-9-]{1,32})$/;
+/** The Games, and with witnesses also the epoch and the log's ID. */
+const origin = /^pinfold\/([a-z0-9-]{1,32})(?:\/([1-9]\d{0,9})\/[0-9a-f]{16})?$/;
 
 /** As package note of Go reads it: bits that padding leaves over are passed over. @param {string} text */
 function looseBase64(text) {
@@ -30,23 +31,30 @@ export async function readKeys(text) {
 	return keys;
 }
 
-/** Returns the text of a note, which one of the keys has signed and none in vain, and who did. @param {string} note @param {Map<string, Uint8Array>} keys */
-async function openNote(note, keys) {
+/** Splits a signed note into its text and its unverified signatures. A signature's id is the key's name and hash. @param {string} note */
+export function readNote(note) {
 	const split = note.lastIndexOf("\n\n");
 	const lines = note.slice(split + 2).split("\n");
 	if (split < 0 || lines.length < 2 || lines.length > 101 || lines.pop() !== "" || /[\0-\x09\x0b-\x1f]/.test(note)) throw new Error("note: not signed");
-	const text = note.slice(0, split + 1);
-	const seen = new Set(), names = [];
-	for (const line of lines) {
+	const signatures = lines.map(line => {
 		const [, name, base64] = /^— ([^\p{White_Space}+]+) (.+)$/u.exec(line) ?? [];
 		if (!name) throw new Error("note: no signature");
 		const signature = looseBase64(base64);
 		if (signature.length < 5) throw new Error("note: no signature");
-		const signer = `${name}+${toHex(signature.subarray(0, 4))}`;
-		const key = keys.get(signer);
-		if (!key || seen.has(signer)) continue;
-		seen.add(signer);
-		if (!await verify(key, fromText(text), signature.subarray(4))) throw new Error("note: the text or the signature was changed");
+		return { name, id: `${name}+${toHex(signature.subarray(0, 4))}`, signature: signature.subarray(4) };
+	});
+	return { text: note.slice(0, split + 1), signatures };
+}
+
+/** Returns the text of a note, which one of the keys has signed and none in vain, and who did. @param {string} note @param {Map<string, Uint8Array>} keys */
+async function openNote(note, keys) {
+	const { text, signatures } = readNote(note);
+	const seen = new Set(), names = [];
+	for (const { name, id, signature } of signatures) {
+		const key = keys.get(id);
+		if (!key || seen.has(id)) continue;
+		seen.add(id);
+		if (!await verify(key, fromText(text), signature)) throw new Error("note: the text or the signature was changed");
 		names.push(name);
 	}
 	return { text, names };
@@ -62,7 +70,10 @@ export async function openCheckpoint(note, games, keys) {
 	const [name, size, base64, ...more] = text.slice(0, -1).split("\n");
 	const root = fromBase64(base64 ?? "");
 	const epochs = more.filter(line => line.startsWith("epoch "));
-	const good = origin.exec(name)?.[1] === games && names.includes(name) && /^(0|[1-9]\d*)$/.test(size) && BigInt(size) <= 1n << 61n &&
+	const [, named, epoch] = origin.exec(name) ?? [];
+	const signed = names.includes(name) || names.includes(`pinfold/${games}`);
+	const good = named === games && signed && (!epoch || Number(epoch) < 2 ** 32 && !epochs.length) &&
+		/^(0|[1-9]\d*)$/.test(size) && BigInt(size) <= 1n << 61n &&
 		root.length === 32 && !more.includes("") && epochs.length < 2 &&
 		epochs.every(line => /^epoch [1-9]\d{0,9}$/.test(line) && Number(line.slice(6)) > 1 && Number(line.slice(6)) < 2 ** 32);
 	if (!good) throw new Error("checkpoint: none of these Games");
