@@ -86,8 +86,8 @@ browser-test: ## Test the pages in Chromium, and the main journey with WebKit
 	$(RUN) 'TestBrowser|TestCompanion|TestAccessible|TestKeyboard|TestAway|TestBoard|TestOwnEvent' -tags browser -timeout 10m ./test/browser
 	$(RUN) TestBrowserStorage -tags browser ./test/compat
 
-servers-test: ## Test behind nginx and Caddy, and ACME against Pebble
-	$(RUN) 'TestProxy|TestACME' -tags servers,browser -timeout 10m -p 1 ./test/browser ./test/e2e
+servers-test: ## Test behind nginx and Caddy, ACME against Pebble, and cosigning against litewitness
+	$(RUN) 'TestProxy|TestACME|TestWitness' -tags servers,browser -timeout 10m -p 1 ./test/browser ./test/e2e
 
 # These packages start no goroutines.
 SEQUENTIAL := . ./art ./crowd/cells ./firmware/test/% ./internal/card ./internal/evidence ./internal/fact ./internal/kv ./internal/merkle \
