@@ -179,18 +179,25 @@ func (v *Vault) Run(ctx context.Context) error {
 	return group.Wait()
 }
 
-// Ready returns nil while this gateway may speak of wearers, and else an ErrRetry that says why it may not.
+// rosterWait is how long Ready waits for the roster. With several gateways, another one's status report is often a few facts ahead.
+const rosterWait = 500 * time.Millisecond
+
+// Ready returns nil if this gateway may serve wearers' data, or else an ErrRetry with the reason. The roster must have reached what
+// was needed when Ready was called, and Ready waits briefly for that.
 func (v *Vault) Ready() error {
-	folded := v.Roster.Folded()
 	v.mu.RLock()
-	defer v.mu.RUnlock()
-	if err := v.fresh(0); err != nil {
+	need, err := v.need(), v.fresh(0)
+	v.mu.RUnlock()
+	if err != nil || v.Roster.Folded() >= need {
 		return err
 	}
-	if folded < v.need() {
-		return fmt.Errorf("%w: the roster has applied the log up to %d, but %d is needed", ErrRetry, folded, v.need())
+	ctx, cancel := context.WithTimeout(context.Background(), rosterWait)
+	defer cancel()
+	_ = v.Roster.Wait(ctx, need) // the roster's position decides
+	if folded := v.Roster.Folded(); folded < need {
+		return fmt.Errorf("%w: the roster has applied the log up to %d, but %d is needed", ErrRetry, folded, need)
 	}
-	return nil
+	return v.Fresh(0)
 }
 
 // Fresh returns nil if this gateway will have heard of all that others have withdrawn 5 s before, for so long from now; and else an ErrRetry.

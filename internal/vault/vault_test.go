@@ -44,6 +44,8 @@ type roster struct {
 	folded  fact.Seq
 	erased  map[fact.WearerID]bool
 	retired map[fact.PinID]fact.SessionID
+
+	catchesUp bool // it advances only while someone waits
 }
 
 func (r *roster) Folded() fact.Seq {
@@ -72,6 +74,11 @@ func (r *roster) AllErased() []fact.WearerID {
 }
 
 func (r *roster) Wait(ctx context.Context, seq fact.Seq) error {
+	r.fold(func(r *roster) {
+		if r.catchesUp {
+			r.folded = max(r.folded, seq)
+		}
+	})
 	for r.Folded() < seq {
 		select {
 		case <-time.After(time.Millisecond):
@@ -393,8 +400,8 @@ func TestNeed(t *testing.T) {
 	until(t, "the other knows", func() bool { return b.Need() == 9 })
 	b.roster.fold(func(r *roster) { r.folded = 8 })
 	want(t, "the other, which folded less", b.Ready(), vault.ErrRetry)
-	b.roster.fold(func(r *roster) { r.folded = 9 })
-	until(t, "the other has folded as much", func() bool { return b.Ready() == nil })
+	b.roster.fold(func(r *roster) { r.catchesUp = true })
+	until(t, "Ready waits for a roster that is catching up", func() bool { return b.Ready() == nil })
 	// A report that cannot be read may have held more, until another one is in its place, or none for ever.
 	for _, next := range []nats.Header{nil, {"KV-Operation": {"DEL"}}} {
 		raw(t, nc, "gw.00", nil, []byte{0xff})
