@@ -26,8 +26,8 @@ type JetStream struct {
 	games  string
 	epoch  uint32
 	kept   fact.Seq
-	tail   *tail   // where readers of this process meet; nil = each reads alone
-	join   *joiner // where its writers do; nil = each writes alone
+	tail   *tail   // lets readers share one consumer
+	join   *joiner // lets the writers of an embedded log share batches; nil for other logs
 
 	confirm time.Duration // confirmShorter
 	deserts *deserter     // by what became of batches
@@ -84,6 +84,7 @@ func open(ctx context.Context, nc *nats.Conn, games string) (*JetStream, error) 
 		return nil, fmt.Errorf("log: stream %s: %w", name, err)
 	}
 	l := &JetStream{js: js, stream: stream, games: games, epoch: epoch, kept: kept, confirm: confirmShorter, deserts: &deserter{nc: nc}}
+	l.tail = &tail{kept: prefetch}
 	if within, ok := nc.Opts.InProcessServer.(*Embedded); ok {
 		l.tail = within.tail(name)
 		if l.join, err = within.joiner(name); err != nil {

@@ -47,13 +47,10 @@ func timeoutOf(nc *nats.Conn) time.Duration {
 // Read implements Log.
 func (l *JetStream) Read(ctx context.Context, after Position) (Reader, error) {
 	r, err := l.read(ctx, after)
-	switch {
-	case err != nil:
+	if err != nil {
 		return nil, err
-	case l.tail != nil:
-		return newFollower(l, after, r), nil
 	}
-	return r, nil
+	return newFollower(l, after, r), nil
 }
 
 // read is Read for a reader that has a consumer of its own.

@@ -19,6 +19,10 @@ type tail struct {
 	end *ending // that of now; nil = nobody has come to the end
 }
 
+// isLive reports whether a shared reader is still following the log. After a lost connection its messages may come from a log that
+// has since been rewritten, so nobody joins it. The caller holds t.mu.
+func (t *tail) isLive() bool { return t.end != nil && t.end.err == nil && t.end.source.Err() == nil }
+
 // ending is one reader at the end of the log, for all who have joined it. It is guarded by the tail's mu.
 type ending struct {
 	source   *jetstreamReader
@@ -84,7 +88,7 @@ func (f *follower) take(max int) (got []Message, more <-chan struct{}, err error
 	if f.alone == nil && f.with == nil {
 		return nil, nil, errClosed
 	}
-	if f.alone != nil && t.end != nil && t.end.err == nil && t.end.first <= f.next() {
+	if f.alone != nil && t.isLive() && t.end.first <= f.next() {
 		f.alone.Close()
 		f.join(t.end)
 	}
@@ -93,7 +97,7 @@ func (f *follower) take(max int) (got []Message, more <-chan struct{}, err error
 		if len(got) > 0 || err != nil {
 			return got, nil, err
 		}
-		if t.end != nil && t.end.err == nil {
+		if t.isLive() {
 			return nil, f.alone.arrived, nil // the others are ahead
 		}
 		t.end = &ending{source: f.alone, first: f.next(), grown: make(chan struct{})}
