@@ -25,6 +25,7 @@ TAPS ?= 1000
 CARDS ?= 20000
 ROWS ?= 20000
 BENCH_ROUNDS ?= 5
+APPS ?= 0
 ONLY ?=
 PROFILES ?=
 HOUR_TIMES ?= 10s,1m,10m,1h
@@ -177,8 +178,8 @@ build/pinfold-$(RELEASED):
 	set -e; source=$$(mktemp -d); trap 'rm -rf "$$source"' EXIT; \
 		git archive $(RELEASED) | tar -x -C "$$source"; go -C "$$source" build -o "$(CURDIR)/$@" ./cmd/pinfold
 
-bench: build/pinfold-$(RELEASED) ## Measure this build, the released one and the baselines; takes hours (BENCH_ROUNDS, ONLY=path,steady, PROFILES=DIR)
-	$(BENCH) -rounds $(BENCH_ROUNDS) -released $<
+bench: build/pinfold-$(RELEASED) ## Measure this build, the released one and the baselines; takes hours (BENCH_ROUNDS, ONLY=path,steady, APPS, PROFILES=DIR)
+	$(BENCH) -rounds $(BENCH_ROUNDS) -apps $(APPS) -released $<
 
 bench-quick: ## Test the benchmarks and run each briefly, without the large logs
 	go -C bench test -count 1 ./...

@@ -35,6 +35,13 @@ var (
 	shortGames = gamesScale{wearers: 1000, apps: 500, taps: 20, warm: time.Second, steady: 4 * time.Second, after: 2 * time.Second}
 )
 
+// withApps scales the wearers and taps to about that many open apps.
+func (s gamesScale) withApps(apps int) gamesScale {
+	apps = max(apps, shortGames.apps) &^ 3
+	s.wearers, s.taps, s.apps = s.wearers*apps/s.apps, s.taps*apps/s.apps, apps
+	return s
+}
+
 func gamesFigure(label string, u unit, c class) figure {
 	return figure{"Games day: " + label, "games: " + label, gamesName, u, c}
 }

@@ -112,6 +112,7 @@ func measure(ctx context.Context, args []string, out io.Writer) error {
 	released := flags.String("released", "", "a released build to measure in the same rounds; \"\" = none")
 	dir := flags.String("dir", "/var/tmp", "folder for files, on the disk that is measured; PostgreSQL, which never runs as root, must come there")
 	quick := flags.Bool("quick", false, "one short round")
+	apps := flags.Int("apps", 0, "open apps in the games measurement, with wearers and taps in proportion; 0 = 10,000")
 	rounds := flags.Int("rounds", 5, "how often each is measured, unless it is quick")
 	only := flags.String("only", "", "names of measurements, with commas between; \"\" = all")
 	kept := flags.String("json", "", "file that gets the figures of each round, and the table; \"\" = none")
@@ -120,6 +121,9 @@ func measure(ctx context.Context, args []string, out io.Writer) error {
 	b := &bench{pinfold: *pinfold, scale: whole, profiles: profiles(*profiled)}
 	if *quick {
 		b.scale, *rounds = short, 1
+	}
+	if *apps > 0 {
+		b.scale.games = b.scale.games.withApps(*apps)
 	}
 	chosen, err := choose(*only, *quick)
 	if err != nil {
