@@ -48,6 +48,21 @@ func Alone(m Message) Message {
 // KeepForReaders sets how many messages are kept for readers that are behind the others.
 func KeepForReaders(l *JetStream, n int) { l.tail.kept = n }
 
+// Starve makes a new reader look as if the server had more to send but nothing had arrived, and lets it try to take messages.
+// It reports whether the reader then shares its consumer.
+func Starve(r Reader) bool {
+	source := sourceOf(r)
+	source.mu.Lock()
+	source.pending = 1000
+	source.mu.Unlock()
+	f := r.(*follower)
+	_, _, _ = f.take(1)
+	return f.with != nil
+}
+
+// Lose ends a reader's consumer as a lost connection does.
+func Lose(r Reader) { sourceOf(r).lose("the connection is lost") }
+
 func sourceOf(r Reader) *jetstreamReader {
 	f := r.(*follower)
 	f.log.tail.mu.Lock()

@@ -91,7 +91,7 @@ func (l *JetStream) consume(ctx context.Context, from fact.Seq) (r *jetstreamRea
 		return nil, 0, unreachable(l.js.Conn(), err, "read from sequence %d", from)
 	}
 	info := consumer.CachedInfo()
-	r, err = newReader(l, info.Name, from)
+	r, err = newReader(l, info.Name, from, info.NumPending)
 	if err != nil {
 		return nil, 0, unreachable(l.js.Conn(), err, "read from sequence %d", from)
 	}
@@ -144,15 +144,16 @@ type jetstreamReader struct {
 	ready     []Message
 	want      fact.Seq // the next one to arrive
 	delivered uint64   // by the consumer, as it counts
+	pending   uint64   // messages after the last delivered one, when the server sent it
 	asked     int      // messages that were asked for and have not arrived
 	err       error    // why nothing more arrives
 	arrived   chan struct{}
 }
 
-func newReader(l *JetStream, consumer string, from fact.Seq) (*jetstreamReader, error) {
+func newReader(l *JetStream, consumer string, from fact.Seq, pending uint64) (*jetstreamReader, error) {
 	nc := l.js.Conn()
 	r := &jetstreamReader{
-		games: l.games, kept: l.kept, nc: nc, inbox: nc.NewInbox(), want: from, arrived: make(chan struct{}, 1),
+		games: l.games, kept: l.kept, nc: nc, inbox: nc.NewInbox(), want: from, pending: pending, arrived: make(chan struct{}, 1),
 		next: "$JS.API.CONSUMER.MSG.NEXT." + streamName(l.games, l.epoch) + "." + consumer,
 	}
 	r.made = nc.Stats().Reconnects
@@ -243,6 +244,7 @@ func (r *jetstreamReader) put(msg *nats.Msg) {
 		return
 	}
 	r.want++
+	r.pending = meta.NumPending
 	r.asked--
 	r.ready = append(r.ready, m)
 	r.wake()
@@ -326,6 +328,13 @@ func (r *jetstreamReader) got(max int) ([]Message, error) {
 	r.ready = r.ready[n:]
 	r.ask()
 	return got, nil
+}
+
+// isAtEnd reports whether the server had nothing more to send after its last delivery.
+func (r *jetstreamReader) isAtEnd() bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.pending == 0
 }
 
 // first returns the first message, if one comes within the wait.

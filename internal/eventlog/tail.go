@@ -33,6 +33,11 @@ type ending struct {
 	grown    chan struct{}
 }
 
+// continues reports whether the message at seq is buffered, or is the next to arrive.
+func (e *ending) continues(seq fact.Seq) bool {
+	return e.first <= seq && seq <= e.first+fact.Seq(len(e.messages))
+}
+
 // follower is a Reader that reads alone or with others.
 type follower struct {
 	log    *JetStream
@@ -88,7 +93,7 @@ func (f *follower) take(max int) (got []Message, more <-chan struct{}, err error
 	if f.alone == nil && f.with == nil {
 		return nil, nil, errClosed
 	}
-	if f.alone != nil && t.isLive() && t.end.first <= f.next() {
+	if f.alone != nil && t.isLive() && t.end.continues(f.next()) && f.alone.Err() == nil {
 		f.alone.Close()
 		f.join(t.end)
 	}
@@ -97,8 +102,8 @@ func (f *follower) take(max int) (got []Message, more <-chan struct{}, err error
 		if len(got) > 0 || err != nil {
 			return got, nil, err
 		}
-		if t.isLive() {
-			return nil, f.alone.arrived, nil // the others are ahead
+		if t.isLive() || !f.alone.isAtEnd() { // an empty buffer may only mean that the network is slower than the reader
+			return nil, f.alone.arrived, nil
 		}
 		t.end = &ending{source: f.alone, first: f.next(), grown: make(chan struct{})}
 		f.join(t.end)

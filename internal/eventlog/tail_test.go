@@ -109,3 +109,27 @@ func TestLostTogether(t *testing.T) {
 		t.Run(fmt.Sprint(i), func(t *testing.T) { readN(t, reader(t, log, 2), 2, 1) })
 	}
 }
+
+// TestStarvedReaderIsNotShared checks that a reader with an empty buffer does not lead the others while it is behind the log.
+func TestStarvedReaderIsNotShared(t *testing.T) {
+	_, nc := startEmbedded(t, t.TempDir())
+	if eventlog.Starve(reader(t, create(t, nc, games), 1)) {
+		t.Error("a reader that is behind became the shared reader")
+	}
+}
+
+// TestLostReaderDoesNotJoin checks that a reader which lost its consumer reports that, so that its position is compared again.
+func TestLostReaderDoesNotJoin(t *testing.T) {
+	_, nc := startEmbedded(t, t.TempDir())
+	log := create(t, nc, games)
+	a, b, lost := reader(t, log, 1), reader(t, log, 1), reader(t, log, 1)
+	eventlog.Lose(lost)
+	next := []<-chan result{nextInBackground(patience(t), a), nextInBackground(patience(t), b)}
+	until(t, "they read together", func() bool { return eventlog.Together(a, b) })
+	mustAppend(t, log, times(1, 1)...)
+	<-next[0]
+	<-next[1]
+	if got, err := lost.Next(patience(t), 1); !errors.Is(err, eventlog.ErrUnreachable) {
+		t.Errorf("got %v, %v, want ErrUnreachable", got, err)
+	}
+}
