@@ -184,14 +184,19 @@ const rosterWait = 500 * time.Millisecond
 
 // Ready returns nil if this gateway may serve wearers' data, or else an ErrRetry with the reason. The roster must have reached what
 // was needed when Ready was called, and Ready waits briefly for that.
-func (v *Vault) Ready() error {
+func (v *Vault) Ready() error { return v.ready(rosterWait) }
+
+// ReadyNow is Ready without the wait, for status pages and metrics.
+func (v *Vault) ReadyNow() error { return v.ready(0) }
+
+func (v *Vault) ready(wait time.Duration) error {
 	v.mu.RLock()
 	need, err := v.need(), v.fresh(0)
 	v.mu.RUnlock()
 	if err != nil || v.Roster.Folded() >= need {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), rosterWait)
+	ctx, cancel := context.WithTimeout(context.Background(), wait)
 	defer cancel()
 	_ = v.Roster.Wait(ctx, need) // the roster's position decides
 	if folded := v.Roster.Folded(); folded < need {

@@ -396,7 +396,7 @@ func TestNeed(t *testing.T) {
 	if got := a.Need(); got != 9 {
 		t.Errorf("who answered with 9 needs %d", got)
 	}
-	want(t, "who answered with 9 and folded 7", a.Ready(), vault.ErrRetry)
+	want(t, "who answered with 9 and folded 7", a.ReadyNow(), vault.ErrRetry)
 	until(t, "the other knows", func() bool { return b.Need() == 9 })
 	b.roster.fold(func(r *roster) { r.folded = 8 })
 	want(t, "the other, which folded less", b.Ready(), vault.ErrRetry)

@@ -46,7 +46,7 @@ func (s *Authenticator) RotateKeys(ctx context.Context) error {
 
 // Reasons reports an unavailable vault and a failed backup or key copy, for /readyz.
 func (s *Authenticator) Reasons() (reasons []string) {
-	if err := s.vault.Ready(); err != nil {
+	if err := s.vault.ReadyNow(); err != nil {
 		reasons = append(reasons, err.Error())
 	}
 	if failure := destination.BackupJob.Status(s.vault.Keys).Error; failure != "" {
@@ -81,7 +81,7 @@ func (s *Authenticator) Metrics() []prometheus.Collector {
 		}),
 		serve.Gauge("pinfold_key_copy_failed", "1 if the last attempt to update the copy of the vault key failed.", failed(destination.KeyCopyJob)),
 		serve.Gauge("pinfold_vault_ready", "1 while this gateway can open, renew and end sessions, and show cards.", func() int {
-			if s.vault.Ready() != nil {
+			if s.vault.ReadyNow() != nil {
 				return 0
 			}
 			return 1
