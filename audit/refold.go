@@ -3,6 +3,7 @@ package audit
 import (
 	"cmp"
 	"crypto/sha256"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -313,6 +314,9 @@ func (r *refold) missing(unfinished bool) (missing []fact.Record, outstanding in
 	return append(missing, r.queue...), 0
 }
 
+// readError reports that a check could not read the scratch file. It says nothing about the log.
+type readError struct{ error }
+
 // end reports what is missing, and checks the state. The error is the scratch file's.
 func (r *refold) end(last fact.Seq, missing []fact.Record) error {
 	for _, want := range missing {
@@ -322,7 +326,11 @@ func (r *refold) end(last fact.Seq, missing []fact.Record) error {
 		return nil
 	}
 	return r.view.View(func(at view.Reader) error {
-		for _, err := range errorsOf(r.check(at)) {
+		found := r.check(at)
+		if failed, ok := errors.AsType[*readError](found); ok {
+			return failed.error
+		}
+		for _, err := range errorsOf(found) {
 			r.out.add(last, Inconsistent, "a consistent "+r.core.Name()+" state", err.Error())
 		}
 		return nil

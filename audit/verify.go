@@ -581,7 +581,9 @@ func (v *verifier) checkTap(r view.Reader) error {
 		}
 		_ = pool.Wait() // its error is returned below
 	})
-	err = errors.Join(err, pool.Wait())
+	if err := pool.Wait(); err != nil {
+		return &readError{err}
+	}
 	if t := tap.Totals(r); !v.tap.done && (t.Halves != t.Outcomes() || t.Halves != v.counts.Halves) {
 		err = errors.Join(err, fmt.Errorf("tap: %d halves in the log, %d applied, %d with an outcome", v.counts.Halves, t.Halves, t.Outcomes()))
 	}

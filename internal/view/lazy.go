@@ -78,10 +78,12 @@ func (l *Lazy) Close() (err error) {
 	if !l.file.isScratch() {
 		err = l.write()
 	}
-	if l.shared != nil {
+	l.mu.Lock()
+	if l.shared != nil && l.shared.readers == 0 { // otherwise its last reader releases it
 		l.shared.release()
-		l.shared = nil // later calls get the closed file's error
 	}
+	l.shared = nil // later calls get the closed file's error
+	l.mu.Unlock()
 	return errors.Join(err, l.file.Close())
 }
 

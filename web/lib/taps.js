@@ -129,6 +129,7 @@ export class Taps extends EventTarget {
 		// A new friendship can only remove requests, so an empty list needs no call.
 		const befriended = async (/** @type {string} */ minSeq) => {
 			const awaited = loading;
+			this.#minSeq = minSeq;
 			await awaited;
 			const { received } = await this.state();
 			if (signal.aborted || loading !== awaited) return; // a later load reflects the friendship
