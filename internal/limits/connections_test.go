@@ -3,6 +3,7 @@ package limits
 import (
 	"context"
 	"encoding/binary"
+	"io"
 	"net"
 	"net/http"
 	"net/http/httptest"
@@ -356,6 +357,7 @@ func TestHTTPConnections(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+		_, _ = io.Copy(io.Discard, answer.Body) // the client closes a connection whose response is unread
 		_ = answer.Body.Close()
 		c.mu.Lock()
 		if c.silent.held != 0 || c.greeted.held != 1 {
