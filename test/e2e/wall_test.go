@@ -147,24 +147,22 @@ func TestWall(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	// The server keeps for a while what a reader had that began again.
-	readers := func() (n int) {
-		harness.Await(t, "consumers that are read", func() bool {
+	// Each process has one consumer once its readers have caught up. The server keeps abandoned ones for a while, without a request.
+	awaitOneConsumerEach := func() {
+		const services = 3
+		harness.Await(t, "one active consumer per process", func() bool {
 			stream, err := js.Stream(t.Context(), log.Name())
 			if err != nil {
 				t.Fatal(err)
 			}
-			left := false
-			n = 0
+			active := 0
 			for c := range stream.ListConsumers(t.Context()).Info() {
-				left = left || c.NumWaiting == 0
-				n++
+				active += min(c.NumWaiting, 1)
 			}
-			return !left
+			return active == services+len(l.at)
 		})
-		return n
 	}
-	before := readers()
+	awaitOneConsumerEach()
 	var screens []<-chan string
 	for range 5 {
 		for _, g := range l.at {
@@ -200,9 +198,7 @@ func TestWall(t *testing.T) {
 	friendship := l.met(l.alice, l.bob)
 	l.change(func(c *cardv1.Card) { c.SetName(field("Alice", everyone)); c.SetOnWall(true) })
 	everybody("both allow it", "Alice Alice-Bob Bob")
-	if now := readers(); now != before+len(l.at) {
-		t.Errorf("%d read the log, and %d did before %d looked at %d gateways", now, before, len(screens), len(l.at))
-	}
+	awaitOneConsumerEach()
 	screens = append(screens, lookAt(t, l.at[1].GRPC))
 	if _, err := l.alice.Session.Unfriend(t.Context(), friendship, l.alice.Pin.Counter()); err != nil {
 		t.Fatal(err)
