@@ -21,8 +21,9 @@ type Checkpoint struct {
 // cosigners, so there is usually only one. During an outage, older awards keep the cosignature of the unavailable witness.
 type cosigned []Checkpoint
 
-// with returns the list after adding the cosignature line of witness i to a checkpoint that only the gateway has signed.
-func (l cosigned) with(c Checkpoint, i int, line string) cosigned {
+// with returns the list after adding the cosignature line of witness i to a checkpoint that only the gateway has signed. It keeps
+// the sizes in awaited, for which a slower witness may still respond.
+func (l cosigned) with(c Checkpoint, i int, line string, awaited []fact.Seq) cosigned {
 	if at := slices.IndexFunc(l, func(other Checkpoint) bool { return other.Size == c.Size }); at >= 0 {
 		c = l[at]
 	}
@@ -30,7 +31,9 @@ func (l cosigned) with(c Checkpoint, i int, line string) cosigned {
 		return l
 	}
 	c.Note, c.by = c.Note+line, c.by|1<<i
-	next := slices.DeleteFunc(slices.Clone(l), func(other Checkpoint) bool { return other.Size <= c.Size && other.by&^c.by == 0 })
+	next := slices.DeleteFunc(slices.Clone(l), func(other Checkpoint) bool {
+		return other.Size == c.Size || other.Size < c.Size && other.by&^c.by == 0 && !slices.Contains(awaited, other.Size)
+	})
 	at, _ := slices.BinarySearchFunc(next, c.Size, func(other Checkpoint, size fact.Seq) int { return cmp.Compare(other.Size, size) })
 	return slices.Insert(next, at, c)
 }

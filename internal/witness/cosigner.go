@@ -165,11 +165,11 @@ func (c *Cosigner) round(ctx context.Context, submissions *sync.WaitGroup) {
 		}
 		checkpoint, results, pending := Checkpoint{Size: size, Note: note}, make(chan fact.Seq, len(c.peers)), 0
 		for _, p := range c.peers {
-			if !c.snapshot().has(size, p.index) && p.busy.CompareAndSwap(false, true) {
+			if !c.snapshot().has(size, p.index) && p.submitting.CompareAndSwap(0, uint64(size)) {
 				pending++
 				submissions.Go(func() {
 					ahead := c.submit(ctx, p, checkpoint)
-					p.busy.Store(false)
+					p.submitting.Store(0)
 					results <- ahead
 				})
 			}
@@ -249,7 +249,11 @@ func (c *Cosigner) request(ctx context.Context, p *peer, checkpoint Checkpoint) 
 func (c *Cosigner) store(checkpoint Checkpoint, p *peer, line string) error {
 	c.storing.Lock()
 	defer c.storing.Unlock()
-	next := c.snapshot().with(checkpoint, p.index, line)
+	var awaited []fact.Seq
+	for _, other := range c.peers {
+		awaited = append(awaited, fact.Seq(other.submitting.Load()))
+	}
+	next := c.snapshot().with(checkpoint, p.index, line, awaited)
 	if err := c.notary.StoreCosigned(next.String()); err != nil {
 		return fmt.Errorf("%w: %w", errStore, err)
 	}

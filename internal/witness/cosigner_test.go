@@ -107,6 +107,35 @@ func TestHangingWitness(t *testing.T) {
 	}
 }
 
+// TestSlowWitness has one witness respond after the other has cosigned a larger checkpoint. They must still share the earlier one.
+func TestSlowWitness(t *testing.T) {
+	log, one, two := newLog(t), startFake(t, 1), startFake(t, 2)
+	n, hasty := startNotary(t, log), patient
+	hasty.round = 10 * time.Millisecond
+	first, release := n.Size(), make(chan struct{})
+	line := cosign(two.signer, must(n.Checkpoint(t.Context(), first)))
+	two.set(func(w http.ResponseWriter, r *http.Request) {
+		select {
+		case <-release:
+			fmt.Fprint(w, line)
+		case <-r.Context().Done():
+		}
+	})
+	c := startCosigner(t, n, hasty, one, two)
+	for !c.snapshot().has(first, 0) {
+		c.Covering(t.Context(), first)
+	}
+	await(t, n, grow(t, log, 1))
+	for !c.snapshot().has(n.Size(), 0) {
+		c.Covering(t.Context(), n.Size())
+	}
+	close(release)
+	for c.snapshot().largestBy(1) == 0 {
+		c.Covering(t.Context(), n.Size())
+	}
+	wantCovering(t, c, first, one, two)
+}
+
 func TestFailures(t *testing.T) {
 	n := startNotary(t, newLog(t))
 	checkpoint := must(n.Checkpoint(t.Context(), 1))

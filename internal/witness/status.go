@@ -18,9 +18,9 @@ type peer struct {
 	Witness
 	index int // in the List
 
-	busy    atomic.Bool             // a submission is in flight
-	size    fact.Seq                // of the witness's latest checkpoint, as far as known; guarded by busy
-	failing atomic.Pointer[failure] // why the last submission failed; nil if it succeeded
+	submitting atomic.Uint64           // size of the checkpoint in flight; 0 = none
+	size       fact.Seq                // of the witness's latest checkpoint, as far as known; guarded by submitting
+	failing    atomic.Pointer[failure] // why the last submission failed; nil if it succeeded
 }
 
 var (
