@@ -100,7 +100,12 @@ func TestCheckWitnesses(t *testing.T) {
 		shows(tt.kind, tt.text)
 	}
 	for _, tt := range []struct{ keys, quorum, field string }{
-		{keyA + " " + keyAlias, "2", "quorum"}, {key, "", "witnesses"}, {keyA, "0", "quorum"}, {keyA[:len(keyA)-1], "", "witnesses"}, {"", "1", "quorum"},
+		{keyA + " " + keyAlias, "2", "quorum"},
+		{key, "", "witnesses"},
+		{keyA, "0", "quorum"},
+		{keyA[:len(keyA)-1], "", "witnesses"},
+		{"", "1", "quorum"},
+		{"# witness " + keyA, "", "witnesses"},
 	} {
 		enter(ctx, t, "#witnesses", tt.keys)
 		enter(ctx, t, "#quorum", tt.quorum)

@@ -10,7 +10,7 @@ const COSIGNATURE_KEY = 4;
 
 /**
  * Reads verifier keys that are separated by white space or commas. It joins wrapped keys, skips lines that start with #, and throws if
- * anything else is not a key.
+ * anything else is not a key, or if there are only comments.
  * @param {string} text @returns {Promise<Witness[]>}
  */
 export async function readWitnesses(text) {
@@ -25,7 +25,7 @@ export async function readWitnesses(text) {
 		witnesses.push({ name, id: `${name}+${sum}`, key: key.subarray(1) });
 		pending = "";
 	}
-	if (pending) throw new Error("witness key: want name+hash+key");
+	if (pending || text.trim() && witnesses.length === 0) throw new Error("witness key: want name+hash+key");
 	return witnesses;
 }
 

@@ -18,7 +18,8 @@ export const en = {
 	noWitnessKey: "This is not a witness’s public key. Copy the whole line that the witness publishes.",
 	noQuorum: "Enter a number from 1 to the number of different witness keys above.",
 	witnessed: /** @type {(n: string, of: string, names: string, size: string, origin: string) => string} */ ((n, of, names, size, origin) =>
-		`Witnesses who signed: ${n} of ${of} (${names}). Their signatures cover the first ${size} entries of the record ${origin}.`),
+		`Witnesses who signed: ${n} of ${of} (${names}). Their signatures cover the first ${size} entries of the record ${origin}. ` +
+		"Check that the organisers published this name."),
 	unwitnessed: "Not enough witnesses signed this certificate",
 	unwitnessedMeans: /** @type {(n: string, of: string, quorum: string) => string} */ ((n, of, quorum) =>
 		`Witnesses who signed: ${n} of ${of}. You require ${quorum}. A witness may have been unavailable, so ask the sender for a new certificate.`),
@@ -100,7 +101,8 @@ export const ja = {
 	quorum: "必要な署名の数（空欄の場合はすべて）",
 	noWitnessKey: "証人の公開鍵ではありません。証人が公開している行全体をコピーしてください。",
 	noQuorum: "1以上で、上に入力した異なる公開鍵の数以下の数を入力してください。",
-	witnessed: (n, of, names, size, origin) => `署名した証人は${of}件中${n}件です（${names}）。署名の対象は、記録 ${origin} の最初の${size}件です。`,
+	witnessed: (n, of, names, size, origin) => `署名した証人は${of}件中${n}件です（${names}）。署名の対象は、記録 ${origin} の最初の${size}件です。` +
+		"この名前が主催者の公表したものと同じか確認してください。",
 	unwitnessed: "証人の署名が足りません",
 	unwitnessedMeans: (n, of, quorum) => `署名した証人は${of}件中${n}件ですが、${quorum}件必要です。証人が停止していた可能性があります。送った人に新しい証明書を依頼してください。`,
 	checking: "確認しています…",
@@ -179,7 +181,8 @@ export const fr = {
 	noWitnessKey: "Ce n’est pas la clé publique d’un témoin. Copiez toute la ligne publiée par le témoin.",
 	noQuorum: "Saisissez un nombre entre 1 et le nombre de clés différentes ci-dessus.",
 	witnessed: (n, of, names, size, origin) =>
-		`Témoins ayant signé : ${n} sur ${of} (${names}). Leurs signatures couvrent les ${size} premières entrées du registre ${origin}.`,
+		`Témoins ayant signé : ${n} sur ${of} (${names}). Leurs signatures couvrent les ${size} premières entrées du registre ${origin}. ` +
+		"Vérifiez que les organisateurs ont publié ce nom.",
 	unwitnessed: "Trop peu de témoins ont signé ce certificat",
 	unwitnessedMeans: (n, of, quorum) =>
 		`Témoins ayant signé : ${n} sur ${of}. Vous en exigez ${quorum}. Un témoin était peut-être indisponible : demandez un nouveau certificat.`,
