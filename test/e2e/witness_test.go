@@ -268,10 +268,17 @@ func TestWitnessRestore(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	harness.MustRun(t, append([]string{
-		"audit", "certificate", "--archive", archive, "--checkpoint", kept, "--wearer", first.Wearer.String(), "--medal", "bronze", "--out", offline,
-	}, keys...)...)
+	issue := append([]string{"audit", "certificate", "--archive", archive, "--wearer", first.Wearer.String(), "--medal", "bronze"}, keys...)
+	harness.MustRun(t, slices.Concat(issue, []string{"--checkpoint", kept, "--out", offline})...)
 	wantCheck(t, cmdutil.ExitOK, "1 of the 1", offline, data, required...)
+
+	// A cosigned checkpoint that the restore lost is skipped, even if it is the first in the file.
+	second, err := evidence.Parse([]byte(harness.ReadText(t, certificates[1])))
+	if err != nil {
+		t.Fatal(err)
+	}
+	withLost := harness.WriteFile(t, filepath.Join(dir, "lost.txt"), second.Checkpoint+"\n"+harness.ReadText(t, kept)+"\n")
+	harness.MustRun(t, slices.Concat(issue, []string{"--checkpoint", withLost, "--out", filepath.Join(dir, "despite.json")})...)
 
 	// A second restore of the same backup is another log.
 	rehearsal := filepath.Join(dir, "rehearsal")

@@ -397,6 +397,7 @@ func (x *indexed) checkpoint(s *cmdutil.Env, path string, known note.Verifiers, 
 		return best, "", err
 	}
 	err = x.view(func(r kv.Reader) error {
+		var mismatch error
 		for _, t := range texts {
 			c, err := merkle.OpenCheckpoint(t, x.games, known)
 			if err != nil {
@@ -406,10 +407,17 @@ func (x *indexed) checkpoint(s *cmdutil.Env, path string, known note.Verifiers, 
 			if c.Size < covers || c.Size > merkle.Size(r) || !better {
 				continue
 			}
-			if root, err := merkle.Root(r, c.Size); err != nil || root != c.Root {
-				return errors.Join(err, &unsoundError{fmt.Errorf("%s: the checkpoint of %d facts does not match this archive", path, c.Size)})
+			switch root, err := merkle.Root(r, c.Size); {
+			case err != nil:
+				return err
+			case root == c.Root:
+				best, text = c, t
+			default: // a restore may have lost its facts; judging that is the job of audit verify
+				mismatch = &unsoundError{fmt.Errorf("%s: the checkpoint of %d facts does not match this archive", path, c.Size)}
 			}
-			best, text = c, t
+		}
+		if text == "" {
+			return mismatch
 		}
 		return nil
 	})
