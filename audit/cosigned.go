@@ -2,6 +2,7 @@ package audit
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 
 	"pinfold/internal/fact"
@@ -41,9 +42,14 @@ func (c *cosigned) compare(tree *merkle.Edge, leaf merkle.Hash, start epochStart
 	}
 }
 
-// require reports a finding if no cosigned checkpoint matched.
-func (c *cosigned) require(out *findings) {
-	if c.largest == nil {
+// require reports a finding unless the largest saved checkpoint that matches the log is cosigned. Otherwise one early cosignature
+// would satisfy every later audit, even after the witnesses have refused a fork.
+func (c *cosigned) require(saved fact.Seq, out *findings) {
+	switch {
+	case c.largest == nil:
 		out.add(1, Unwitnessed, "a saved checkpoint of this log, cosigned by the required witnesses", "none; the log's origin is "+c.log.Origin())
+	case c.largest.Size < saved:
+		out.add(c.largest.Size+1, Unwitnessed, fmt.Sprintf("the required cosignatures on the saved checkpoint of %d facts", saved),
+			fmt.Sprintf("only the first %d facts are witnessed; if a witness was unavailable, save a new checkpoint", c.largest.Size))
 	}
 }

@@ -47,4 +47,10 @@ func TestVerifyCosigned(t *testing.T) {
 			t.Errorf("%s: got %+v and %v, want size %d", name, r.Witnessed, r.Findings, tt.want)
 		}
 	}
+
+	// The witnesses cosigned the start of the log, and not the later checkpoint.
+	r := verify(t, messages, audit.Options{Checkpoints: []merkle.Checkpoint{early, newest}, Cosigned: []merkle.Checkpoint{early}, RequireCosigned: true})
+	if r.Verdict != audit.Broken || r.Findings[0].Kind != audit.Unwitnessed || r.Findings[0].Seq != early.Size+1 {
+		t.Errorf("with a later checkpoint that is not cosigned: got %v, want UNWITNESSED at %d", r.Findings, early.Size+1)
+	}
 }

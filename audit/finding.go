@@ -70,7 +70,7 @@ const (
 	// LostByRestore: a kept checkpoint covers more facts than a later restore took over. It holds up to there, and nobody can
 	// tell for what it was signed behind that. The sequence is that of the Restored. Said once for each, of the largest.
 	LostByRestore Kind = "LOST_BY_RESTORE"
-	// Unwitnessed: cosignatures were required, and no checkpoint that has them matches the log.
+	// Unwitnessed: cosignatures were required, and the largest saved checkpoint that matches the log lacks them.
 	Unwitnessed Kind = "UNWITNESSED"
 	// ViewDiffers: a service's view is not the fold of the log up to its sequence, or is ahead of a log that should have
 	// been read behind it.

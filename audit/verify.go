@@ -89,7 +89,8 @@ type Options struct {
 	Kept  fact.Seq
 	// Checkpoints are those that the auditor kept, in any order. They must be of these Games.
 	Checkpoints []merkle.Checkpoint
-	// Cosigned are the Checkpoints that enough trusted witnesses cosigned. With RequireCosigned, one of them must match the log.
+	// Cosigned are the Checkpoints that enough trusted witnesses cosigned. With RequireCosigned, they must include the
+	// largest of Checkpoints that matches the log.
 	Cosigned        []merkle.Checkpoint
 	RequireCosigned bool
 	// Views are what views of services were, any number of each, at sequences of this log.
@@ -537,7 +538,7 @@ func (v *verifier) end(cut bool) error {
 	v.endRules()
 	v.kept.end(&v.tree, cut)
 	if v.RequireCosigned && !cut {
-		v.cosigned.require(&v.out)
+		v.cosigned.require(v.kept.last, &v.out)
 	}
 	for _, f := range v.folds {
 		missing, outstanding := f.missing(v.Unfinished || cut)
