@@ -47,7 +47,7 @@ func cosignedCertificate(t *testing.T, witnesses ...note.Signer) (certificate, k
 	if err := errors.Join(openErr, keyErr, signerErr, renameErr, err); err != nil {
 		t.Fatal(err)
 	}
-	text, err := c.Sign(signer, append([]note.Signer{renamed}, witnesses...)...)
+	text, err := c.SignWith(signer, append([]note.Signer{renamed}, witnesses...)...)
 	if err != nil {
 		t.Fatal(err)
 	}

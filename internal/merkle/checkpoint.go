@@ -58,8 +58,11 @@ func (c Checkpoint) check() error {
 }
 
 // Sign returns the text of the checkpoint. The error says that the checkpoint cannot be one, or that the key is not that
-// of its Games. Each further signer adds a signature line.
-func (c Checkpoint) Sign(s note.Signer, more ...note.Signer) (string, error) {
+// of its Games.
+func (c Checkpoint) Sign(s note.Signer) (string, error) { return c.SignWith(s) }
+
+// SignWith is Sign with one more signature line for each further signer.
+func (c Checkpoint) SignWith(s note.Signer, more ...note.Signer) (string, error) {
 	if err := c.check(); err != nil {
 		return "", fmt.Errorf("checkpoint: %w", err)
 	}

@@ -21,7 +21,7 @@ func signUnique(t *testing.T, epoch uint32) (c merkle.Checkpoint, text, key stri
 	if err != nil {
 		t.Fatal(err)
 	}
-	text, signErr := c.Sign(s, renamed)
+	text, signErr := c.SignWith(s, renamed)
 	key, keyErr := c.Log().Key(tokyoPublic)
 	if err := errors.Join(signErr, keyErr); err != nil {
 		t.Fatal(err)
@@ -53,7 +53,7 @@ func TestOriginKeyPins(t *testing.T) {
 	}
 	for _, other := range []merkle.Checkpoint{{Epoch: 2, LogID: logID}, {LogID: strings.Repeat("f", 16)}, {}} {
 		other.Games, other.Size = "tokyo2020", 7
-		text, err := other.Sign(s, renamed)
+		text, err := other.SignWith(s, renamed)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -206,7 +206,7 @@ func (n *Notary) keep(newest fact.Seq, asked, unasked []merkle.Checkpoint) error
 	size := newest
 	if err := n.Signed.Update(func(tx kv.Tx) error {
 		for i, c := range append(asked[:len(asked):len(asked)], unasked...) {
-			text, err := c.Sign(n.signer, n.alsoAs...)
+			text, err := c.SignWith(n.signer, n.alsoAs...)
 			if err != nil {
 				return err
 			}
@@ -253,7 +253,7 @@ func (n *Notary) Checkpoint(ctx context.Context, size fact.Seq) (string, error) 
 			return "", &PausedError{Reason: fmt.Sprintf("checkpoint signing is paused: cannot store the checkpoint: %v", err)}
 		}
 	}
-	return c.Sign(n.signer, n.alsoAs...)
+	return c.SignWith(n.signer, n.alsoAs...)
 }
 
 // undecided is how long who asks for a checkpoint waits for a notary that is about to look whether it may sign.

@@ -168,7 +168,8 @@ func (f GatewayFlags) config(base serve.Config, store StoreFlags, secrets string
 			Tolerance: time.Duration(f.Tolerance), Rate: float64(f.PinRate), Burst: int(f.PinBurst),
 		},
 		Venues: limits.Venues(f.Venue), Proxies: f.proxies(), Branding: f.Branding,
-		Sessions: gateway.Sessions{Secrets: secrets, Withdrawals: filepath.Join(store.Data, "withdrawals"), GuestPins: int(f.GuestPins)},
-		Notary:   gateway.Notary{Tree: store.view("tree"), Keys: store.keys(), Every: fact.Seq(f.CheckpointEvery), Witnesses: f.Witness},
+		Sessions:  gateway.Sessions{Secrets: secrets, Withdrawals: filepath.Join(store.Data, "withdrawals"), GuestPins: int(f.GuestPins)},
+		Notary:    gateway.Notary{Tree: store.view("tree"), Keys: store.keys(), Every: fact.Seq(f.CheckpointEvery)},
+		Witnesses: f.Witness,
 	}, nil
 }

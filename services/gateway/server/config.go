@@ -41,6 +41,8 @@ type Config struct {
 	DefaultQRTaps bool
 	// AnyQRTaps lets Rules match an existing log whether or not it enables QR taps.
 	AnyQRTaps bool
+	// Witnesses cosign the checkpoints.
+	Witnesses witness.List
 }
 
 // Sessions says where the gateway has what it lets callers in by.
@@ -72,8 +74,6 @@ type Notary struct {
 	Every fact.Seq // facts from one checkpoint that is signed unasked to the next
 	Begin bool     // make the log, and before it a key, where nothing was signed
 	Join  bool     // make a key for a log that has begun
-
-	Witnesses witness.List // cosign the checkpoints
 }
 
 // DefaultEvery is how many facts lie between two checkpoints that are signed unasked. An auditor who keeps them can
@@ -91,12 +91,12 @@ func (c Config) bootstrapOptions() bootstrap.Options {
 		Games: c.Games, Now: c.Now, Logger: c.Logger, NATS: c.NATS, Replicas: c.Replicas, MaxBytes: c.MaxBytes,
 		Rules: c.Rules, DefaultQRTaps: c.DefaultQRTaps, AnyQRTaps: c.AnyQRTaps,
 		Begin: c.Notary.Begin, Join: c.Notary.Join, Tree: c.Notary.Tree, Every: c.Notary.Every,
-		UniqueOrigin: len(c.Notary.Witnesses) > 0,
+		UniqueOrigin: len(c.Witnesses) > 0,
 	}
 }
 
 func (c Config) openCosigner(n witness.Notary) (*witness.Cosigner, error) {
-	return witness.NewCosigner(c.Notary.Witnesses, n, c.Logger)
+	return witness.NewCosigner(c.Witnesses, n, c.Logger)
 }
 
 func (c Config) authOptions(epoch uint32) auth.Options {
