@@ -26,15 +26,8 @@ func (b *bench) reads(ctx context.Context) (figures, error) {
 	window := b.scale.steady / 5
 	befriended, perTrial := (page+2)*b.scale.watching/2, int(busyMinute*window.Seconds()/2)
 	people := newCrew(b.scale.watching, befriended+readTrials*perTrial)
-	data, err := b.folder()
+	s, err := b.openWithFriends(ctx, people, befriended)
 	if err != nil {
-		return nil, err
-	}
-	s, err := b.openPinfold(ctx, data, people)
-	if err != nil {
-		return nil, err
-	}
-	if err := bring(ctx, s, people.taps[:befriended], uploaders, uploaded); err != nil {
 		return nil, err
 	}
 	used := befriended

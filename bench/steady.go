@@ -31,15 +31,8 @@ func (b *bench) steady(ctx context.Context) (figures, error) {
 	befriended := (page + 2) * b.scale.watching / 2 // taps, until everybody has a page of friends
 	begun := befriended + tapsIn(warm)
 	people := newCrew(b.scale.watching, begun+2*tapsIn(lasts))
-	data, err := b.folder()
+	s, err := b.openWithFriends(ctx, people, befriended)
 	if err != nil {
-		return nil, err
-	}
-	s, err := b.openPinfold(ctx, data, people)
-	if err != nil {
-		return nil, err
-	}
-	if err := bring(ctx, s, people.taps[:befriended], uploaders, uploaded); err != nil {
 		return nil, err
 	}
 	faces, leave := s.watch(ctx)

@@ -63,6 +63,19 @@ type service struct {
 	last     atomic.Uint64     // sequence of the log up to which halves were accepted; 0 = it has no log
 }
 
+// openWithFriends starts `pinfold up` on a new log, and delivers that many of the people's first taps.
+func (b *bench) openWithFriends(ctx context.Context, people *crew, taps int) (*service, error) {
+	data, err := b.folder()
+	if err != nil {
+		return nil, err
+	}
+	s, err := b.openPinfold(ctx, data, people)
+	if err != nil {
+		return nil, err
+	}
+	return s, bring(ctx, s, people.taps[:taps], uploaders, uploaded)
+}
+
 // openPinfold starts `pinfold up` on the folder, and lets the people in.
 func (b *bench) openPinfold(ctx context.Context, data string, people *crew) (*service, error) {
 	p, err := b.startUp(ctx, data)
