@@ -72,7 +72,7 @@ var (
 		games: wholeGames,
 	}
 	short = scale{
-		wearers: 1000, taps: 5000, watching: 200, steady: 3 * time.Second, lasts: 300 * time.Millisecond, logged: 20_000, idle: 4 * time.Second,
+		wearers: 1000, taps: 5000, watching: 300, steady: 3 * time.Second, lasts: 300 * time.Millisecond, logged: 20_000, idle: 4 * time.Second,
 		grown: 50_000, grownW: 10_000, pending: 10_000, facts: 500_000, patience: 5 * time.Minute,
 		games: shortGames,
 	}
