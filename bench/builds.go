@@ -51,5 +51,8 @@ func (b build) run(ctx context.Context, m measurement, round int, to *results) e
 	}
 	to.add(round, m, found, err)
 	fmt.Fprintf(os.Stderr, "round %d of %d: %s, %.0f s\n", round+1, len(to.rounds), m.name, time.Since(began).Seconds())
+	if err != nil {
+		fmt.Fprintln(os.Stderr, "  failed:", err)
+	}
 	return b.clear()
 }

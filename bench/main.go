@@ -4,7 +4,6 @@ package main
 
 import (
 	"context"
-	"encoding/json"
 	"flag"
 	"fmt"
 	"io"
@@ -147,20 +146,13 @@ func measure(ctx context.Context, args []string, out io.Writer) error {
 				if err := build.run(ctx, m, round, results); err != nil {
 					return err
 				}
+				if err := results.save(*kept); err != nil {
+					return err
+				}
 			}
 		}
 	}
-	found := results.report()
-	if *kept != "" {
-		text, err := json.MarshalIndent(found, "", "\t")
-		if err == nil {
-			err = os.WriteFile(*kept, append(text, '\n'), 0o600)
-		}
-		if err != nil {
-			return err
-		}
-	}
-	found.write(out)
+	results.report().write(out)
 	return results.failed()
 }
 

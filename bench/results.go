@@ -1,6 +1,7 @@
 package main
 
 import (
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -35,6 +36,18 @@ func (r *results) add(round int, m measurement, found figures, err error) {
 		return
 	}
 	maps.Copy(r.rounds[round], found)
+}
+
+// save writes the results so far as JSON, so that an interrupted run keeps them. It does nothing if path is empty.
+func (r *results) save(path string) error {
+	if path == "" {
+		return nil
+	}
+	text, err := json.MarshalIndent(r.report(), "", "\t")
+	if err != nil {
+		return err
+	}
+	return os.WriteFile(path, append(text, '\n'), 0o600)
 }
 
 // failed returns why something was not measured.
