@@ -118,6 +118,15 @@ groups:
           summary: The copy of the vault key cannot be updated.
           runbook: docs/operations/runbook.md#pinfoldkeycopyfailing
 
+      # The reason is left out, so that a change of reason does not restart the wait.
+      - alert: PinfoldWitnessFailing
+        expr: max by (witness) (pinfold_witness_failing) == 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The witness {{ $labels.witness }} is not cosigning checkpoints."
+          runbook: docs/operations/runbook.md#pinfoldwitnessfailing
+
       - alert: PinfoldCertificateEnds
         expr: pinfold_certificate_end_timestamp_seconds - time() < 14 * 86400
         labels: {severity: warning}

@@ -200,6 +200,21 @@ tests:
           - {labels: '{alertname="PinfoldKeyCopyFailing"}', value: 1}
       - {expr: 'ALERTS{alertstate="firing"}', eval_time: 11m, exp_samples: []}
 
+  - name: one witness is down, then refuses one gateway, and then cosigns again
+    interval: 1m
+    input_series:
+      - {series: 'pinfold_witness_failing{instance="gateway-1:9090", witness="a.example", reason="unavailable"}', values: 1x5 0x14}
+      - {series: 'pinfold_witness_failing{instance="gateway-1:9090", witness="a.example", reason="unregistered"}', values: 0x5 1x8 0x5}
+      - {series: 'pinfold_witness_failing{instance="gateway-2:9090", witness="a.example", reason="unregistered"}', values: 0x20}
+      - {series: 'pinfold_witness_failing{instance="gateway-1:9090", witness="b.example", reason="unavailable"}', values: 0x20}
+    promql_expr_test:
+      - {expr: 'ALERTS{alertstate="firing"}', eval_time: 9m, exp_samples: []}
+      - expr: count by (alertname, witness) (ALERTS{alertstate="firing"})
+        eval_time: 11m
+        exp_samples:
+          - {labels: '{alertname="PinfoldWitnessFailing", witness="a.example"}', value: 1}
+      - {expr: 'ALERTS{alertstate="firing"}', eval_time: 16m, exp_samples: []}
+
   - name: the backup job stops running
     interval: 1m
     input_series:
