@@ -58,7 +58,7 @@ func report(t *testing.T, seed uint64, err error) {
 // TestSame: the same seed gives the same run.
 func TestSame(t *testing.T) {
 	first := *seedFlag
-	for i := range uint64(max(3, *seedsFlag/50)) {
+	for i := range uint64(max(3, *seedsFlag/10)) {
 		var runs [2][]string
 		var outcomes [2]outcome
 		for j := range runs {

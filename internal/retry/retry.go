@@ -3,6 +3,7 @@ package retry
 
 import (
 	"context"
+	"math/rand/v2"
 	"time"
 
 	"github.com/cenkalti/backoff/v5"
@@ -21,14 +22,18 @@ const maxDoublings = 63
 
 // Delay returns the delay before the next attempt. failures counts the consecutive failures before the latest one.
 func (b Backoff) Delay(failures int) time.Duration {
-	// The library adds jitter on both sides of its interval: 3/4 of the bound, plus or minus a third of that.
-	intervals := backoff.ExponentialBackOff{
-		InitialInterval: min(b.First, b.Max) / 4 * 3, MaxInterval: b.Max / 4 * 3, Multiplier: 2, RandomizationFactor: 1.0 / 3,
-	}
+	bounds := backoff.ExponentialBackOff{InitialInterval: min(b.First, b.Max), MaxInterval: b.Max, Multiplier: 2}
 	for range min(failures, maxDoublings) {
-		intervals.NextBackOff()
+		bounds.NextBackOff()
 	}
-	return intervals.NextBackOff()
+	bound := bounds.NextBackOff()
+	return bound - time.Duration(jitter()*float64(bound/2))
+}
+
+// jitter returns a number in [0, 1) that is seeded by the clock's nanoseconds. A simulation in virtual time therefore repeats exactly,
+// which it would not with the library's jitter.
+func jitter() float64 {
+	return rand.New(rand.NewPCG(uint64(time.Now().UnixNano()), 0)).Float64()
 }
 
 // Wait sleeps for Delay(failures). It returns false if the context has ended.

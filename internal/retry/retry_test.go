@@ -5,8 +5,28 @@ import (
 	"math"
 	"slices"
 	"testing"
+	"testing/synctest"
 	"time"
 )
+
+// sample returns the delays of 1,000 clients that fail one nanosecond apart.
+func sample(t *testing.T, b Backoff, failures int) []time.Duration {
+	delays := make([]time.Duration, 1000)
+	synctest.Test(t, func(*testing.T) {
+		for i := range delays {
+			delays[i] = b.Delay(failures)
+			<-time.After(time.Nanosecond)
+		}
+	})
+	return delays
+}
+
+func TestDelayRepeatsInVirtualTime(t *testing.T) {
+	b := Backoff{time.Millisecond, time.Second}
+	if !slices.Equal(sample(t, b, 3), sample(t, b, 3)) {
+		t.Error("two runs at the same virtual times gave different delays")
+	}
+}
 
 func TestDelay(t *testing.T) {
 	const ms = time.Millisecond
@@ -22,11 +42,7 @@ func TestDelay(t *testing.T) {
 		{Backoff{10 * ms, time.Second}, math.MaxInt, time.Second},
 		{Backoff{time.Second, 10 * ms}, 0, 10 * ms},
 	} {
-		delays := make([]time.Duration, 1000)
-		for i := range delays {
-			delays[i] = c.backoff.Delay(c.failures)
-		}
-		// The chance that 1,000 delays all miss the lowest or the highest fifth of the range is below 1e-96.
+		delays := sample(t, c.backoff, c.failures)
 		lowest, highest := slices.Min(delays), slices.Max(delays)
 		if lowest < c.bound/2 || lowest > c.bound*6/10 || highest < c.bound*9/10 || highest > c.bound {
 			t.Errorf("%+v after %d failures: delays from %v to %v, want %v to %v", c.backoff, c.failures, lowest, highest, c.bound/2, c.bound)
