@@ -254,14 +254,29 @@ func (at *attacker) burst(t *testing.T, to *person, d time.Duration) (sent int) 
 	_ = conn.Close()
 	to.forget(t)
 	to.leave(t)
-	// A pin takes datagrams in their order: when it answers this one, it has taken all before.
-	to.do(t, host.Near(true), host.Skip(strangersRest))
-	last := at.pins[at.rng.IntN(len(at.pins))].Approach().Hello()
-	at.ear.next(t, "half for the last hello", func(d []byte) bool {
-		h, ok := parseHalf(d)
-		return ok && h.PeerNonce == last.Nonce
-	}, func() { at.send(t, to, link.AppendFrame(nil, helloDatagram(last))) })
+	at.drain(t, to)
 	return sent
+}
+
+// drain waits until the pin has read everything on its peer link. The pin reads datagrams in order, so its reply to a hello shows
+// that it has read all earlier ones.
+func (at *attacker) drain(t *testing.T, to *person) {
+	t.Helper()
+	newHello := func() (send func(), isReply func([]byte) bool) {
+		to.do(t, host.Near(true), host.Skip(strangersRest)) // lets the pin sign one more half
+		hello := at.pins[at.rng.IntN(len(at.pins))].Approach().Hello()
+		return func() { at.send(t, to, link.AppendFrame(nil, helloDatagram(hello))) }, func(d []byte) bool {
+			h, ok := parseHalf(d)
+			return ok && h.PeerNonce == hello.Nonce
+		}
+	}
+	// The first hello is repeated, because queued hostile hellos may use up the pin's allowance of halves.
+	send, isReply := newHello()
+	at.ear.next(t, "half for the repeated hello", isReply, send)
+	// A slow emulator still has those repeats queued, and they would delay the next tap. The second hello is sent only once.
+	send, isReply = newHello()
+	send()
+	at.ear.next(t, "half for the last hello", isReply, nil)
 }
 
 // send gives the pin's peer link bytes. Linux wakes a writer to a full unix socket only when a quarter is left in it, which
