@@ -11,6 +11,7 @@ SEEDS ?= 2000
 SCHEDULES ?= 20000
 KILLS ?= 36
 FUZZTIME ?= 20s
+PACKAGES ?= ./...
 FACTS ?= 5000000
 FLIPS ?= 100
 PEOPLE ?= 2000
@@ -119,8 +120,9 @@ servers-test-long: ## Hold an idle stream through nginx for longer than its read
 race-all: ## Run all quick tests with the race detector
 	go test -race -count 1 -timeout 60m ./...
 
-fuzz: ## Run each Go fuzz target (FUZZTIME)
-	@set -e; for package in $$(go list ./...); do \
+fuzz: ## Run each Go fuzz target (FUZZTIME, PACKAGES)
+	@set -e; packages=$$(go list $(PACKAGES)); for package in $$packages; do \
+		grep -qs '^func Fuzz' .$${package#pinfold}/*_test.go || continue; \
 		listed=$$(go test -list '^Fuzz' $$package); \
 		for target in $$(echo "$$listed" | grep '^Fuzz'); do \
 			echo "$$package $$target"; \
