@@ -211,7 +211,7 @@ func TestBluetooth(t *testing.T) {
 	g.register(t, keyOf(t, phone))
 	_ = phone.Close()
 
-	alice.do(t, host.Identify([16]byte{1})) // as on a real radio, the page has to bond
+	alice.identify(t, [16]byte{1}) // as on a real radio, the page has to bond
 	r := &radio{socket: alice.PhoneSocket()}
 	c := openCompanion(t, g.http, r)
 	c.press("Connect a pin over Bluetooth")

@@ -19,7 +19,7 @@ func TestBonding(t *testing.T) {
 		p := &person{Pin: startPin(t, board, folder, &output{})}
 		wantFetch := func(id [16]byte, allowed bool) {
 			t.Helper()
-			p.do(t, host.Identify(id))
+			p.identify(t, id)
 			phone := p.phone(t)
 			defer phone.Close()
 			keyOf(t, phone)

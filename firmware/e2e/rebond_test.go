@@ -22,7 +22,7 @@ var ownPhone = [16]byte{1}
 func (p *person) evict(t *testing.T) {
 	t.Helper()
 	for id := byte(2); id <= 5; id++ {
-		p.do(t, host.Identify([16]byte{id}))
+		p.identify(t, [16]byte{id})
 		phone := p.phone(t)
 		if _, err := phone.Prove(t.Context(), fact.Challenge{id}, func(*pinv1.PressButton) error {
 			p.do(t, host.Press())
@@ -32,7 +32,7 @@ func (p *person) evict(t *testing.T) {
 		}
 		_ = phone.Close()
 	}
-	p.do(t, host.Identify(ownPhone))
+	p.identify(t, ownPhone)
 	phone := p.phone(t)
 	defer phone.Close()
 	if _, err := phone.Fetch(t.Context(), 1, 0); !link.IsFault(err, pinv1.Fault_FAULT_NOT_PRESSED) {
@@ -88,7 +88,7 @@ func TestBridgesBond(t *testing.T) {
 				tap(t, air, alice, other)
 			}
 
-			alice.do(t, host.Identify(ownPhone))
+			alice.identify(t, ownPhone)
 			bond(1, func() { meet(bob) })
 
 			carol := newPerson(t, host.Native)
@@ -99,7 +99,7 @@ func TestBridgesBond(t *testing.T) {
 				t.Fatal(err)
 			}
 			alice.Pin = startPin(t, host.Native, folder, &output{})
-			alice.do(t, host.Identify(ownPhone))
+			alice.identify(t, ownPhone)
 			bond(2, func() {})
 		})
 	}
@@ -115,7 +115,7 @@ func TestPageBondsAgain(t *testing.T) {
 	_ = phone.Close()
 
 	const prompt = "Press your pin’s button if it shows the same"
-	alice.do(t, host.Identify(ownPhone))
+	alice.identify(t, ownPhone)
 	r := &radio{socket: alice.PhoneSocket()}
 	c := openCompanion(t, g.http, r)
 	c.press("Connect a pin over Bluetooth")
@@ -138,7 +138,7 @@ func TestPageBondsAgain(t *testing.T) {
 				t.Fatal(err)
 			}
 			alice.Pin = startPin(t, host.Native, folder, &output{})
-			alice.do(t, host.Identify(ownPhone))
+			alice.identify(t, ownPhone)
 		}
 
 		r.takeAway(false)

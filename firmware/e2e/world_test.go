@@ -229,6 +229,16 @@ func (p *person) phone(t *testing.T) *link.Phone {
 	return phone
 }
 
+// identify selects the phone on the pin's link, and waits until the pin has switched. Under QEMU, Do returns while the command is
+// still queued, and the switch would then discard the next request.
+func (p *person) identify(t *testing.T, phone [16]byte) {
+	t.Helper()
+	p.do(t, host.Identify(phone))
+	if _, err := p.Look(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+}
+
 // keyOf returns the key of the pin at the other end.
 func keyOf(t *testing.T, phone *link.Phone) client.PublicKey {
 	t.Helper()
