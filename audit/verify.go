@@ -124,7 +124,7 @@ type Options struct {
 // It goes over the messages once. Signatures are verified, and messages decoded, by as many workers as Options says; each
 // fold has a goroutine of its own.
 //
-// The memory it takes does not grow with the log: some 100 MiB, and some 10 MiB for each worker. It grows by some hundred
+// The memory it takes does not grow with the log: about 230 MiB, and 10 MiB for each worker. It grows by some hundred
 // bytes for each pin, for each time that rules were adopted which were not published, and for each fact that services were
 // still to derive at the worst point of the log; and by the findings, which are bounded. The states of the folds and the
 // counters of the statements are in temporary files, some hundred bytes for each fact.
