@@ -10,6 +10,7 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
+	"unicode/utf8"
 
 	"golang.org/x/net/idna"
 )
@@ -73,7 +74,8 @@ func canonicalHost(u *url.URL) (string, bool) {
 		return "[" + ip.String() + "]", err == nil && ip.Is6() && ip.Zone() == ""
 	}
 	name, err := browserNames.ToASCII(u.Hostname())
-	return name, err == nil && asciiName.MatchString(name)
+	// ToASCII does not reject invalid UTF-8, such as a name saved in Latin-1. It returns a different name.
+	return name, err == nil && utf8.ValidString(u.Hostname()) && asciiName.MatchString(name)
 }
 
 // isNamedBy reports whether the request's Host header has the origin's host name. It ignores the port, which proxies add or drop.

@@ -27,6 +27,7 @@ func TestOrigin(t *testing.T) {
 	for text, remedy := range map[string]string{
 		"": "start with https://", "*": "start with https://", "null": "start with https://", "games.example:8443": "start with https://",
 		"https://": "want a host", "https://*.example": "want a host", "https://a b": "want a URL", "ftp://games.example": "want a URL",
+		"https://b\xfccher.example": "want a host", "https://b%FCcher.example": "want a host",
 		"https://games.example:0": "want a port", "https://games.example:70000": "want a port",
 		"https://games.example/app": "pass https://games.example", "https://a@games.example": "pass https://games.example",
 		"https://games.example/#pin=x": "pass https://games.example",

@@ -33,6 +33,7 @@ func TestDomain(t *testing.T) {
 		"https://pins.example.org/me":        "a full DNS name",
 		"pins..example.org":                  "a full DNS name",
 		"pins.example.org..":                 "a full DNS name",
+		"b\xfccher.example":                  "a full DNS name",
 		"ops@example.org":                    "a full DNS name",
 		"../example.org":                     "a full DNS name",
 		strings.Repeat("a", 64) + ".example": "a full DNS name",
