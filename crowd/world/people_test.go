@@ -124,7 +124,9 @@ func (w *world) call(p *person, at *slot, what string, f func(context.Context, *
 		} else if err != nil {
 			answer = "that it may not be done" // which of several errors came first is no part of a run
 		}
-		_ = w.await(context.Background(), nil, p.name+" "+what+", and hears "+answer) // it fails where the world is over
+		if w.await(context.Background(), nil, p.name+" "+what+", and hears "+answer) != nil {
+			return // the simulation has ended and released all callers at once, so they must not touch shared state
+		}
 		if refused {
 			p.registered = p.registered && refusal.Reason != gateway.UnknownPin // by a gateway that knew more than the log does now
 			p.out = !refusal.Retry()
