@@ -258,25 +258,27 @@ func (at *attacker) burst(t *testing.T, to *person, d time.Duration) (sent int) 
 	return sent
 }
 
-// drain waits until the pin has read everything on its peer link. The pin reads datagrams in order, so its reply to a hello shows
-// that it has read all earlier ones.
+// helloRetry is how long drain waits for a reply before it sends a new hello.
+const helloRetry = 5 * time.Second
+
+// drain waits until the pin has read everything on its peer link. The pin reads datagrams in order, so a reply to the newest hello
+// shows that nothing is queued. The pin ignores a hello if earlier ones have used up its allowance of halves.
 func (at *attacker) drain(t *testing.T, to *person) {
 	t.Helper()
-	newHello := func() (send func(), isReply func([]byte) bool) {
-		to.do(t, host.Near(true), host.Skip(strangersRest)) // lets the pin sign one more half
-		hello := at.pins[at.rng.IntN(len(at.pins))].Approach().Hello()
-		return func() { at.send(t, to, link.AppendFrame(nil, helloDatagram(hello))) }, func(d []byte) bool {
-			h, ok := parseHalf(d)
-			return ok && h.PeerNonce == hello.Nonce
+	var newest client.Hello
+	var sent time.Time
+	at.ear.next(t, "half for the last hello", func(d []byte) bool {
+		h, ok := parseHalf(d)
+		return ok && !sent.IsZero() && h.PeerNonce == newest.Nonce
+	}, func() {
+		if time.Since(sent) < helloRetry {
+			return
 		}
-	}
-	// The first hello is repeated, because queued hostile hellos may use up the pin's allowance of halves.
-	send, isReply := newHello()
-	at.ear.next(t, "half for the repeated hello", isReply, send)
-	// A slow emulator still has those repeats queued, and they would delay the next tap. The second hello is sent only once.
-	send, isReply = newHello()
-	send()
-	at.ear.next(t, "half for the last hello", isReply, nil)
+		to.do(t, host.Near(true), host.Skip(strangersRest)) // lets the pin sign one more half
+		newest = at.pins[at.rng.IntN(len(at.pins))].Approach().Hello()
+		at.send(t, to, link.AppendFrame(nil, helloDatagram(newest)))
+		sent = time.Now()
+	})
 }
 
 // send gives the pin's peer link bytes. Linux wakes a writer to a full unix socket only when a quarter is left in it, which
