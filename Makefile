@@ -269,7 +269,7 @@ firmware-units: firmware ## Run the unit tests under sanitizers, the power-cut t
 	$(FIRMWARE) core-test test art-test cpin-test
 
 firmware-fuzz: ## Fuzz C against Go (FUZZTIME)
-	$(FIRMWARE) cpin-fuzz FUZZTIME=$(FUZZTIME)
+	$(FIRMWARE) cpin-fuzz art-fuzz FUZZTIME=$(FUZZTIME)
 
 firmware-smoke: firmware ## Tap two pins under QEMU, and boot the flash of a released pin
 	$(RUN) 'TestTap$$/qemu' -tags firmware ./firmware/e2e

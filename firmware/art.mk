@@ -1,6 +1,6 @@
 # The pictures and their renderer. core/draw.c, core/shape.c, core/glyph.c and gen/art.c build with the other sources.
 
-.PHONY: art art-sheet art-test art-time
+.PHONY: art art-sheet art-test art-fuzz art-time
 
 art: ## gen/art.h and gen/art.c from the descriptions in art/
 	cd ../art && go run generate.go
@@ -11,6 +11,9 @@ art-sheet: ## all pictures side by side, as build/art.png
 
 art-test: ## the C renderer draws the pixels that the Go renderer draws
 	cd .. && tools/run-tests Firmware -tags firmware -timeout 5m ./art
+
+art-fuzz: ## fuzz the C renderer against the Go renderer for FUZZTIME
+	cd .. && tools/fuzz -tags firmware -run '^$$' -fuzz '^FuzzFirmware$$' -fuzztime $(FUZZTIME) -fuzzminimizetime 10x ./art
 
 $(BUILD)/art/time: test/test_draw.c core/draw.c core/shape.c core/glyph.c gen/art.c
 	@mkdir -p $(@D)
