@@ -3,6 +3,8 @@ package world
 import (
 	"context"
 	"errors"
+	"slices"
+	"time"
 
 	"golang.org/x/sync/errgroup"
 	"google.golang.org/grpc"
@@ -144,6 +146,9 @@ func (l wire) Invoke(ctx context.Context, method string, args, reply any, opts .
 	p, call, frozen := l.find(method)
 	if frozen {
 		<-ctx.Done()
+		// A gateway checks all replicas on the same tick. If two checks timed out at the same instant, Go's scheduler would
+		// decide which replica a waiting read abandons first, and the seed would no longer determine the run.
+		<-time.After(time.Microsecond + time.Duration(slices.Index(l.world.slots, l.to)))
 		return status.FromContextError(ctx.Err()).Err()
 	}
 	if p == nil {
