@@ -7,9 +7,10 @@ import (
 
 // claim is the newest checkpoint of another key of the list.
 type claim struct {
-	key  string // its name
-	size fact.Seq
-	root merkle.Hash
+	key   string // its name
+	size  fact.Seq
+	root  merkle.Hash
+	epoch uint32 // as in merkle.Checkpoint
 }
 
 // verdict says what a tree is worth among the claims.

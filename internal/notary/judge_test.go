@@ -20,7 +20,7 @@ func treeOf(tree byte) func(fact.Seq) (merkle.Hash, error) {
 	return func(size fact.Seq) (merkle.Hash, error) { return rootOf(tree, size), nil }
 }
 
-func by(key string, tree byte, size fact.Seq) claim { return claim{key, size, rootOf(tree, size)} }
+func by(key string, tree byte, size fact.Seq) claim { return claim{key, size, rootOf(tree, size), 0} }
 
 // TestJudge: the tree is A's, of 100 facts.
 func TestJudge(t *testing.T) {

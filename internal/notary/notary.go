@@ -36,9 +36,8 @@ type Config struct {
 	DropTree func() error
 	// Signed keeps what was signed. It is no cache: without it, nothing holds this notary to what it once said.
 	Signed view.Store
-	// Before is the largest checkpoint that the notary signed in earlier epochs of what a restore took over: the log must begin with
-	// its facts. The zero one = there is none.
-	Before merkle.Checkpoint
+	// Before lists checkpoints that the notary signed in earlier epochs. The log must match the largest one whose facts no restore lost.
+	Before []merkle.Checkpoint
 	// Keys is the list of the keys of all notaries of the log.
 	Keys List
 	// Key is the private key, as merkle.GenerateKey makes one. No other notary has the same.
@@ -336,6 +335,9 @@ func (n *Notary) enter(messages []eventlog.Message) error {
 	var bad error
 	err := n.tree.Update(func(tx kv.Tx) error {
 		if bad = evidence.Enter(tx, messages...); bad != nil {
+			return bad
+		}
+		if bad = n.recordLineage(tx, messages); bad != nil {
 			return bad
 		}
 		putPosition(tx, at)

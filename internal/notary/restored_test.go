@@ -4,10 +4,12 @@ import (
 	"context"
 	"errors"
 	"testing"
+	"testing/synctest"
 
 	"pinfold/internal/eventlog"
 	"pinfold/internal/fact"
 	"pinfold/internal/fold"
+	"pinfold/internal/kv"
 	"pinfold/internal/merkle"
 	"pinfold/internal/notary"
 	"pinfold/internal/view"
@@ -46,7 +48,7 @@ func TestRestored(t *testing.T) {
 	w.tick(12)
 
 	drops := 0
-	w.config.Log, w.config.Signed, w.config.Before = restoredLog{w.log, 20}, view.NewMemory(), before
+	w.config.Log, w.config.Signed, w.config.Before = restoredLog{w.log, 20}, view.NewMemory(), []merkle.Checkpoint{before}
 	w.config.DropTree = func() error { drops++; tree = view.NewMemory(); return nil }
 	n := w.follow()
 	text, err := n.Checkpoint(t.Context(), 32)
@@ -61,11 +63,71 @@ func TestRestored(t *testing.T) {
 		t.Errorf("%d checkpoints were signed unasked, %v, want those of 10, 20 and 30 facts", len(list), err)
 	}
 
-	w.config.Signed, w.config.Before.Root, tree = view.NewMemory(), merkle.Hash{1}, view.NewMemory()
+	w.config.Signed, w.config.Before[0].Root, tree = view.NewMemory(), merkle.Hash{1}, view.NewMemory()
 	w.config.Keys = &notary.MemoryList{} // the other one remembers what this Signed does not
 	n = w.open()
 	err = n.Run(t.Context())
 	if _, misfit := errors.AsType[*fold.MisfitError](err); !misfit || n.Size() != 0 {
 		t.Errorf("a log that does not begin with what was signed: got %v, and shows %d facts", err, n.Size())
 	}
+}
+
+// restore replaces the log with the next epoch, which keeps the given number of facts.
+func (w *world) restore(kept fact.Seq) {
+	root := w.root(kept)
+	w.log.Restore(kept)
+	head, err := w.log.Head(w.t.Context())
+	if err != nil {
+		w.t.Fatal(err)
+	}
+	w.appendTo(w.log, fact.Restored{Epoch: head.Epoch, Kept: kept, Root: root, Operator: "restore"})
+}
+
+// TestRestoredTwice starts a notary on a log that has grown past the checkpoints which its first restore lost. One of them is the
+// notary's own, and one is listed for a gateway that never returned.
+func TestRestoredTwice(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t)
+		w.tick(39)
+		gone := w.join(w.config.Keys)
+		minutes(1)
+		gone.wantNewest(w.config.Keys, 40)
+		if err := gone.stop(); err != nil {
+			t.Fatal(err)
+		}
+		preserved := merkle.Checkpoint{Games: games, Size: 20, Root: w.root(20)}
+		lost := merkle.Checkpoint{Games: games, Size: 40, Root: w.root(40)}
+		w.restore(25)
+		w.tick(30)
+		w.restore(50)
+
+		w.config.Before = []merkle.Checkpoint{lost, preserved}
+		tree, drops := view.NewMemory(), 0
+		w.config.Tree = func() (view.Store, error) { return tree, nil }
+		w.config.DropTree = func() error { drops++; tree = view.NewMemory(); return nil }
+		for _, start := range []string{"new tree", "existing tree", "tree of an older version"} {
+			if start == "tree of an older version" {
+				if err := tree.Update(func(tx kv.Tx) error { tx.Delete("notary", []byte("lineage")); return nil }); err != nil {
+					t.Fatal(err)
+				}
+			}
+			n := w.open()
+			stop := w.run(n)
+			minutes(1)
+			if _, err := n.Checkpoint(t.Context(), 51); err != nil || len(n.Reasons()) > 0 {
+				t.Errorf("%s: got %v and %q, want a checkpoint", start, err, n.Reasons())
+			}
+			if err := stop(); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if drops != 1 {
+			t.Errorf("the tree was rebuilt %d times, want once", drops)
+		}
+
+		w.config.Before[1].Root = merkle.Hash{1}
+		stop := w.run(w.open())
+		synctest.Wait()
+		w.wantMisfit(stop())
+	})
 }

@@ -103,10 +103,16 @@ func (n *Notary) settle(size fact.Seq) error {
 	if err != nil {
 		return err
 	}
-	if size < max(newest.Size, n.Before.Size) || size == 0 {
+	if size < newest.Size || size == 0 || len(n.Before) > 0 && size <= n.kept {
 		return nil
 	}
-	for _, signed := range []merkle.Checkpoint{n.Before, newest} {
+	var inherited merkle.Checkpoint
+	if len(n.Before) > 0 && n.Size() == 0 {
+		if inherited, err = n.inherited(); err != nil {
+			return err
+		}
+	}
+	for _, signed := range []merkle.Checkpoint{inherited, newest} {
 		if signed.Size <= n.Size() { // it was compared before
 			continue
 		}
@@ -164,11 +170,6 @@ func (n *Notary) signDue(newest merkle.Checkpoint, size fact.Seq) error {
 
 func (n *Notary) checkpoint(size fact.Seq, root merkle.Hash) merkle.Checkpoint {
 	return merkle.Checkpoint{Games: n.Games, Size: size, Root: root, Epoch: merkle.EpochOf(n.epoch), LogID: n.logID}
-}
-
-// lostByRestore reports whether the checkpoint was signed for facts that a restore has lost since.
-func (n *Notary) lostByRestore(c merkle.Checkpoint) bool {
-	return c.Epoch < merkle.EpochOf(n.epoch) && c.Size > n.kept
 }
 
 // tellUnkept says whether what was signed could be kept: while it cannot, nothing is signed, and all else goes on.

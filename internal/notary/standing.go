@@ -132,8 +132,8 @@ func (n *Notary) claims(all []Listed, own *ownEntry) (others []claim, err error)
 		if err != nil {
 			return nil, fmt.Errorf("checkpoint key list: key %s: %w", name, err)
 		}
-		if !n.lostByRestore(c) {
-			others = append(others, claim{name, c.Size, c.Root})
+		if !n.lostByLastRestore(c) {
+			others = append(others, claim{name, c.Size, c.Root, c.Epoch})
 		}
 	}
 	return others, n.recognise(entry, own)
@@ -175,7 +175,7 @@ func (n *Notary) recognise(entry Listed, own *ownEntry) error {
 		if c.Size > newest.Size {
 			return refuse("the key list says this key signed %d facts, but this directory records only %d: %s", c.Size, newest.Size, twin)
 		}
-		own.claim = &claim{n.name, c.Size, c.Root}
+		own.claim = &claim{n.name, c.Size, c.Root, c.Epoch}
 	}
 	return nil
 }
@@ -214,6 +214,10 @@ func (n *Notary) decide(ctx context.Context, own *claim, others []claim) error {
 		if err := n.compareOwn(ctx, *own); err != nil {
 			return err
 		}
+	}
+	others, err := n.withoutLost(ctx, others)
+	if err != nil {
+		return err
 	}
 	for {
 		v, err := judge(n.Size(), n.rootAt, others)

@@ -14,6 +14,7 @@ import (
 // The tree's file holds, beside the tree and the index of the evidence:
 //
 //	notary  "position"  the epoch of the log, 4 bytes, big-endian, and the SHA-256 of the last payload in the tree
+//	notary  "lineage"   the epochs of a restored log; see keyLineage
 const bucketNotary = "notary"
 
 var keyPosition = []byte("position")
@@ -34,8 +35,10 @@ func (n *Notary) resume() error {
 		n.opened.Unlock()
 	}
 	var bad error
+	var lacksLineage bool
 	err := n.tree.View(func(r view.Reader) error {
 		n.at, bad = positionOf(r, n.epoch)
+		lacksLineage = n.kept > 0 && n.at.Seq > 0 && r.Get(bucketNotary, keyLineage) == nil
 		return bad
 	})
 	if bad != nil {
@@ -44,7 +47,7 @@ func (n *Notary) resume() error {
 	if err != nil {
 		return fmt.Errorf("%w: %w", errTree, err)
 	}
-	if n.at.Epoch < n.epoch {
+	if n.at.Epoch < n.epoch || n.at.Epoch == n.epoch && lacksLineage {
 		n.Logger.Info("the log was restored: rebuilding the Merkle tree for the new epoch", "epoch", n.epoch)
 		if err := errors.Join(n.Close(), n.DropTree()); err != nil {
 			return fmt.Errorf("%w: %w", errTree, err)

@@ -27,18 +27,12 @@ func OpenKeys(dir, games string) (k *Keys, err error) {
 	return k, err
 }
 
-// openSigned opens what was signed in that epoch of the log, and returns the largest checkpoint that was signed before of what it took over.
-func (k *Keys) openSigned(head eventlog.Head) (before merkle.Checkpoint, err error) {
+// openSigned opens the file of signed checkpoints for the log's epoch, and returns the newest checkpoints of earlier epochs.
+func (k *Keys) openSigned(head eventlog.Head) (before []merkle.Checkpoint, err error) {
 	if k.signed, err = notary.OpenSigned(k.path, k.games, k.key, head.Epoch); err != nil || head.Epoch == 1 {
-		return before, err
+		return nil, err
 	}
-	earlier, err := notary.SignedBefore(k.path, k.games, k.key, head.Epoch, head.Kept)
-	for _, c := range earlier {
-		if c.Size <= head.Kept && c.Size > before.Size {
-			before = c
-		}
-	}
-	return before, err
+	return notary.SignedBefore(k.path, k.games, k.key, head.Epoch, head.Kept)
 }
 
 // Close closes the file of signed checkpoints.
