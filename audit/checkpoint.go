@@ -17,6 +17,8 @@ type kept struct {
 	hold uint64              // how many do
 	last fact.Seq            // the largest size of those
 
+	reached  []reached       // by size
+	lineage  merkle.Lineage  // the Restored facts so far
 	restored epochStart      // the last Restored of the tree so far
 	lost     []lostByRestore // by the place of the Restored
 
@@ -28,15 +30,29 @@ type kept struct {
 	after  *merkle.Checkpoint // the last later one that holds: it was signed for another log than the broken one
 }
 
+// reached pairs the checkpoints of one size with the log's state at that size. They are judged at the end of the log, because only
+// then is it known which epochs were abandoned.
+type reached struct {
+	checkpoints []merkle.Checkpoint
+	root        merkle.Hash
+	restored    epochStart
+}
+
 // epochStart is where an epoch of the log begins, behind what it took over.
 type epochStart struct {
 	epoch uint32 // 0 = the first, from the beginning of the log
 	at    fact.Seq
 }
 
+// loss identifies the restore that lost a checkpoint's facts.
+type loss struct {
+	by        epochStart
+	abandoned uint32 // the checkpoint's epoch, if the facts differ before the restore's own sequence number; otherwise 0
+}
+
 // lostByRestore says which checkpoints cover what one restore lost.
 type lostByRestore struct {
-	by      epochStart
+	loss
 	largest merkle.Checkpoint
 	count   int
 }
@@ -55,7 +71,7 @@ func newKept(games string, list []merkle.Checkpoint, out *findings) (kept, error
 	return kept{rest: slices.Compact(list), out: out}, nil
 }
 
-// compare compares the checkpoints of the size that the tree has now.
+// compare records the tree's root for the checkpoints of its current size.
 func (k *kept) compare(tree *merkle.Edge) {
 	n := 0
 	for n < len(k.rest) && k.rest[n].Size == tree.Size() {
@@ -64,14 +80,20 @@ func (k *kept) compare(tree *merkle.Edge) {
 	if n == 0 {
 		return
 	}
-	same, root := k.standing(k.rest[:n]), tree.Root()
+	k.reached = append(k.reached, reached{k.rest[:n], tree.Root(), k.restored})
 	k.rest = k.rest[n:]
-	if n = len(same); n == 0 {
+}
+
+// judge compares the checkpoints of one size with the log's root.
+func (k *kept) judge(at reached) {
+	same, root := k.standing(at), at.root
+	n := len(same)
+	if n == 0 {
 		return
 	}
 	i := slices.IndexFunc(same, func(c merkle.Checkpoint) bool { return c.Root == root })
 	if n > 1 {
-		k.out.add(tree.Size(), Equivocation, fmt.Sprintf("one signed root at size %d", tree.Size()),
+		k.out.add(same[0].Size, Equivocation, fmt.Sprintf("one signed root at size %d", same[0].Size),
 			fmt.Sprintf("%d signed roots, including %v and %v; the log's root is %v", n, same[0].Root, same[1].Root, root))
 	}
 	switch {
@@ -86,25 +108,35 @@ func (k *kept) compare(tree *merkle.Edge) {
 
 // standing returns those of checkpoints of one size, no larger than the tree, that were signed for this log, one for each root. The others
 // cover what a restore lost.
-func (k *kept) standing(same []merkle.Checkpoint) (list []merkle.Checkpoint) {
-	for _, c := range same {
-		if c.Epoch < k.restored.epoch && c.Size >= k.restored.at {
-			k.lose(c)
-		} else if len(list) == 0 || list[len(list)-1].Root != c.Root {
+func (k *kept) standing(at reached) (list []merkle.Checkpoint) {
+	for _, c := range at.checkpoints {
+		switch {
+		case c.Epoch < at.restored.epoch && c.Size >= at.restored.at:
+			k.lose(c, loss{by: at.restored})
+		case c.Root != at.root && k.lineage.Shared(c.Epoch) == 0:
+			abandoning := k.lineage[slices.IndexFunc(k.lineage, func(r fact.Restored) bool { return r.Epoch > c.Epoch })]
+			k.lose(c, loss{epochStart{abandoning.Epoch, abandoning.Kept + 1}, c.Epoch})
+		case len(list) == 0 || list[len(list)-1].Root != c.Root:
 			list = append(list, c)
 		}
 	}
 	return list
 }
 
-// lose takes note of a checkpoint that covers what the last restore lost.
-func (k *kept) lose(c merkle.Checkpoint) {
-	if n := len(k.lost); n == 0 || k.lost[n-1].by != k.restored {
-		k.lost = append(k.lost, lostByRestore{by: k.restored})
+// lose records a checkpoint that covers facts which a restore lost.
+func (k *kept) lose(c merkle.Checkpoint, how loss) {
+	i := slices.IndexFunc(k.lost, func(l lostByRestore) bool { return l.loss == how })
+	if i < 0 {
+		i, k.lost = len(k.lost), append(k.lost, lostByRestore{loss: how})
 	}
-	l := &k.lost[len(k.lost)-1]
-	l.count++
-	l.largest = c // they come by size
+	k.lost[i].count++
+	k.lost[i].largest = c // they come by size
+}
+
+// restore records a Restored fact at the given sequence number.
+func (k *kept) restore(epoch uint32, seq fact.Seq) {
+	k.restored = epochStart{epoch, seq}
+	k.lineage = append(k.lineage, fact.Restored{Epoch: epoch, Kept: seq - 1})
 }
 
 func (k *kept) holds(c merkle.Checkpoint) {
@@ -117,6 +149,9 @@ func (k *kept) holds(c merkle.Checkpoint) {
 
 // end reports what does not hold. Nothing is said of the checkpoints behind the end of a log that could not be read on.
 func (k *kept) end(tree *merkle.Edge, cut bool) {
+	for _, at := range k.reached {
+		k.judge(at)
+	}
 	if c := k.broken; c != nil {
 		text := fmt.Sprintf("root %v: a fact in sequences %d to %d was rewritten, inserted, dropped or moved", k.found, k.from, c.Size)
 		if k.fail > 0 {
@@ -130,11 +165,15 @@ func (k *kept) end(tree *merkle.Edge, cut bool) {
 		}
 	}
 	if !cut { // what is larger than the log
-		k.rest = k.standing(k.rest)
+		k.rest = k.standing(reached{checkpoints: k.rest, restored: k.restored})
 	}
 	for _, l := range k.lost {
-		k.out.add(l.by.at, LostByRestore, fmt.Sprintf("facts up to sequence %d, covered by the signed root %v", l.largest.Size, l.largest.Root),
-			fmt.Sprintf("a log restored with %d facts as epoch %d. Larger checkpoints from earlier epochs: %d", l.by.at-1, l.by.epoch, l.count))
+		found := fmt.Sprintf("a log restored with %d facts as epoch %d. Larger checkpoints from earlier epochs: %d", l.by.at-1, l.by.epoch, l.count)
+		if l.abandoned != 0 {
+			found = fmt.Sprintf("a log restored with %d facts as epoch %d, from a backup of an epoch before %d. Checkpoints of epoch %[3]d that do not match: %d",
+				l.by.at-1, l.by.epoch, l.abandoned, l.count)
+		}
+		k.out.add(l.by.at, LostByRestore, fmt.Sprintf("facts up to sequence %d, covered by the signed root %v", l.largest.Size, l.largest.Root), found)
 	}
 	if n := len(k.rest); n > 0 && !cut {
 		c := k.rest[n-1]

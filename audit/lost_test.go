@@ -56,3 +56,35 @@ func TestLostByRestore(t *testing.T) {
 		})
 	}
 }
+
+// TestAbandonedEpoch audits a log that went from epoch 1 to epoch 3, because the second restore ignored epoch 2.
+func TestAbandonedEpoch(t *testing.T) {
+	w, _ := cleanWorld(t)
+	before := w.messages()
+	kept := fact.Seq(len(before))
+	w.add(fact.Restored{Epoch: 3, Kept: kept, Root: rootOf(t, before), Operator: "desk-3"})
+	w.add(fact.TimePassed{Time: w.now})
+	for name, tt := range map[string]struct {
+		epoch uint32
+		root  merkle.Hash
+		want  []audit.Kind
+	}{
+		"the abandoned epoch matches": {2, rootOf(t, before), nil},
+		"the abandoned epoch differs": {2, merkle.Hash{1}, []audit.Kind{audit.LostByRestore}},
+		"the first epoch differs":     {0, merkle.Hash{1}, []audit.Kind{audit.RewrittenSince}},
+		"the current epoch differs":   {3, merkle.Hash{1}, []audit.Kind{audit.RewrittenSince}},
+		"a later epoch differs":       {4, merkle.Hash{1}, []audit.Kind{audit.RewrittenSince}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			saved := merkle.Checkpoint{Games: verifyGames, Size: kept, Root: tt.root, Epoch: tt.epoch}
+			r := verify(t, w.messages(), audit.Options{Epoch: 3, Kept: kept, Checkpoints: []merkle.Checkpoint{saved}})
+			var kinds []audit.Kind
+			for _, f := range r.Findings {
+				kinds = append(kinds, f.Kind)
+			}
+			if !slices.Equal(kinds, tt.want) || (r.Checkpoints == 1) != (tt.want == nil) {
+				t.Errorf("got %+v and %d matching checkpoints, want %v", r.Findings, r.Checkpoints, tt.want)
+			}
+		})
+	}
+}

@@ -418,7 +418,8 @@ func (v *verifier) checkRestored(seq fact.Seq, f fact.Fact) {
 		v.out.add(seq, RestoredDiffers, fmt.Sprintf("an epoch above %d", v.restored), fmt.Sprintf("epoch %d", r.Epoch))
 	}
 	if r.Epoch > v.restored {
-		v.restored, v.kept.restored = r.Epoch, epochStart{r.Epoch, seq}
+		v.restored = r.Epoch
+		v.kept.restore(r.Epoch, seq)
 	}
 }
 

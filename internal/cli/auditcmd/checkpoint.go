@@ -201,27 +201,38 @@ func (w *monitor) last(s *cmdutil.Env, all []merkle.Checkpoint, newest merkle.Ch
 	if len(all) == 0 || all[len(all)-1].Epoch >= newest.Epoch {
 		return append([]merkle.Checkpoint{{}}, all...)[len(all)], nil
 	}
-	slices.SortStableFunc(all, func(a, b merkle.Checkpoint) int { return cmp.Compare(a.Size, b.Size) })
-	holds := sort.Search(len(all), func(i int) bool { // up to some size all hold, and behind it none
+	holds := 0
+	for rest := all; len(rest) > 0; {
+		epoch := rest[:sort.Search(len(rest), func(i int) bool { return rest[i].Epoch > rest[0].Epoch })]
+		rest = rest[len(epoch):]
+		n, err := w.countMatching(epoch, newest)
+		if err != nil {
+			return last, err
+		}
+		if holds += n; n > 0 && epoch[n-1].Size > last.Size {
+			last = epoch[n-1]
+		}
+	}
+	fmt.Fprintf(s.Stderr, "SUSPECT: the log was restored and is now at epoch %d. Of the saved checkpoints, %d still match (up to %d facts) and %d do not. "+
+		"To check whether the restore explains the difference, run pinfold audit verify --checkpoint.\n", newest.Epoch, holds, last.Size, len(all)-holds)
+	return last, nil
+}
+
+// countMatching returns how many checkpoints are consistent with the newest one. They must be from one epoch and sorted by size, so
+// that all matches come first.
+func (w *monitor) countMatching(epoch []merkle.Checkpoint, newest merkle.Checkpoint) (n int, err error) {
+	n = sort.Search(len(epoch), func(i int) bool {
 		if err != nil {
 			return true
 		}
-		err = w.consistent(all[i], newest)
+		err = w.consistent(epoch[i], newest)
 		_, parted := errors.AsType[*partedError](err)
 		if parted {
 			err = nil
 		}
 		return parted
 	})
-	if err != nil {
-		return last, err
-	}
-	if holds > 0 {
-		last = all[holds-1]
-	}
-	fmt.Fprintf(s.Stderr, "SUSPECT: the log was restored and is now at epoch %d. Of the saved checkpoints, %d still match (up to %d facts) and %d do not. "+
-		"To check whether the restore explains the difference, run pinfold audit verify --checkpoint.\n", newest.Epoch, holds, last.Size, len(all)-holds)
-	return last, nil
+	return n, err
 }
 
 // others returns the newest checkpoints of the other known keys in the list that are of more than so many facts, and of
