@@ -51,7 +51,10 @@ RUN := tools/run-tests
 # Many tests wait for I/O, so more run at once than there are cores. The longest packages start first.
 # The processes are small and short-lived, so less garbage collection saves time.
 test: ## Run the quick tests
-	GOGC=400 go test -count 1 -p $$(($(CORES) + 1)) -parallel $$(($(CORES) * 2)) -timeout 10m ./test/e2e ./test/fault ./...
+	GOGC=400 go test -count 1 -p $$(($(CORES) + 1)) -parallel $$(($(CORES) * 2)) -timeout 10m -skip '^TestDocuments$$' ./test/e2e ./test/fault ./...
+
+docs-test: ## Run the commands in the docs and compare their output
+	GOGC=400 $(RUN) TestDocuments -parallel $$(($(CORES) * 2)) -timeout 10m ./docs
 
 demo: ## Run all services and a small crowd in one process
 	go run ./cmd/pinfold demo
