@@ -81,9 +81,9 @@ func HasSigned(folder string) (yes bool, err error) {
 	return yes, err
 }
 
-// SignedBefore returns the newest checkpoints that the private key signed, as the folder remembers: of each epoch before that one, the
-// largest, and the largest of at most so many facts.
-func SignedBefore(folder, games, key string, epoch uint32, most fact.Seq) (list []merkle.Checkpoint, err error) {
+// SignedBefore returns checkpoints that the private key signed, from the files in the folder. For each epoch before the given one, it
+// returns the newest checkpoint, and the last periodic checkpoint whose facts the lineage preserves.
+func SignedBefore(folder, games, key string, epoch uint32, lineage merkle.Lineage) (list []merkle.Checkpoint, err error) {
 	_, public, err := merkle.NewSigner(key, games)
 	if err != nil {
 		return nil, err
@@ -96,7 +96,7 @@ func SignedBefore(folder, games, key string, epoch uint32, most fact.Seq) (list 
 		if before >= epoch {
 			continue
 		}
-		texts, err := signedUpTo(signedPath(folder, before), most)
+		texts, err := signedUpTo(signedPath(folder, before), lineage.Shared(before))
 		if err != nil {
 			return nil, signedError(err)
 		}

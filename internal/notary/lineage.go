@@ -25,7 +25,7 @@ func (n *Notary) recordLineage(tx kv.Tx, messages []eventlog.Message) error {
 	}
 	list := slices.Clone(tx.Get(bucketNotary, keyLineage))
 	if messages[0].Seq == 1 {
-		list = appendEpoch(nil, fact.Restored{Epoch: 1})
+		list = appendEpoch(nil, fact.Restored{Epoch: 1}) // so that the key exists from the tree's first write
 	}
 	for _, m := range messages {
 		if m.Family != fact.Clock {
@@ -47,7 +47,7 @@ func appendEpoch(list []byte, r fact.Restored) []byte {
 	return binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint32(list, r.Epoch), uint64(r.Kept))
 }
 
-// lineage returns the recorded restores. The list is complete once the tree has more than n.kept facts.
+// lineage returns the recorded epochs. The list is complete once the tree has more than n.kept facts.
 func (n *Notary) lineage() (l merkle.Lineage, err error) {
 	if err := n.View(func(r kv.Reader) error {
 		for list := r.Get(bucketNotary, keyLineage); len(list) >= lineageEntrySize; list = list[lineageEntrySize:] {
@@ -65,15 +65,22 @@ func (n *Notary) lostByLastRestore(c merkle.Checkpoint) bool {
 	return c.Epoch < merkle.EpochOf(n.epoch) && c.Size > n.kept
 }
 
-// inherited returns the largest checkpoint in Before that every later restore preserved, or the zero checkpoint.
+// inherited returns the largest checkpoint from Before whose facts every later restore preserved, or the zero checkpoint.
 func (n *Notary) inherited() (largest merkle.Checkpoint, err error) {
 	lineage, err := n.lineage()
-	for _, c := range n.Before {
+	if err != nil {
+		return largest, err
+	}
+	before, err := n.Before(lineage)
+	if err != nil {
+		return largest, fmt.Errorf("%w: %w", errSigned, err)
+	}
+	for _, c := range before {
 		if c.Size > largest.Size && c.Size <= lineage.Shared(c.Epoch) {
 			largest = c
 		}
 	}
-	return largest, err
+	return largest, nil
 }
 
 // withoutLost removes the claims that cover facts which an earlier restore lost. If a claim predates the latest restore, it first

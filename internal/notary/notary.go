@@ -36,8 +36,9 @@ type Config struct {
 	DropTree func() error
 	// Signed keeps what was signed. It is no cache: without it, nothing holds this notary to what it once said.
 	Signed view.Store
-	// Before lists checkpoints that the notary signed in earlier epochs. The log must match the largest one whose facts no restore lost.
-	Before []merkle.Checkpoint
+	// Before returns checkpoints that the notary signed in earlier epochs, as SignedBefore does. The log must match the largest one
+	// whose facts no restore lost. It is nil for a log that was never restored.
+	Before func(merkle.Lineage) ([]merkle.Checkpoint, error)
 	// Keys is the list of the keys of all notaries of the log.
 	Keys List
 	// Key is the private key, as merkle.GenerateKey makes one. No other notary has the same.

@@ -3,6 +3,7 @@ package notary_test
 import (
 	"context"
 	"errors"
+	"strings"
 	"testing"
 	"testing/synctest"
 
@@ -48,7 +49,8 @@ func TestRestored(t *testing.T) {
 	w.tick(12)
 
 	drops := 0
-	w.config.Log, w.config.Signed, w.config.Before = restoredLog{w.log, 20}, view.NewMemory(), []merkle.Checkpoint{before}
+	w.config.Log, w.config.Signed = restoredLog{w.log, 20}, view.NewMemory()
+	w.config.Before = func(merkle.Lineage) ([]merkle.Checkpoint, error) { return []merkle.Checkpoint{before}, nil }
 	w.config.DropTree = func() error { drops++; tree = view.NewMemory(); return nil }
 	n := w.follow()
 	text, err := n.Checkpoint(t.Context(), 32)
@@ -63,7 +65,7 @@ func TestRestored(t *testing.T) {
 		t.Errorf("%d checkpoints were signed unasked, %v, want those of 10, 20 and 30 facts", len(list), err)
 	}
 
-	w.config.Signed, w.config.Before[0].Root, tree = view.NewMemory(), merkle.Hash{1}, view.NewMemory()
+	w.config.Signed, before.Root, tree = view.NewMemory(), merkle.Hash{1}, view.NewMemory()
 	w.config.Keys = &notary.MemoryList{} // the other one remembers what this Signed does not
 	n = w.open()
 	err = n.Run(t.Context())
@@ -95,13 +97,11 @@ func TestRestoredTwice(t *testing.T) {
 		if err := gone.stop(); err != nil {
 			t.Fatal(err)
 		}
-		preserved := merkle.Checkpoint{Games: games, Size: 20, Root: w.root(20)}
-		lost := merkle.Checkpoint{Games: games, Size: 40, Root: w.root(40)}
+		w.signFirstEpoch()
 		w.restore(25)
 		w.tick(30)
 		w.restore(50)
 
-		w.config.Before = []merkle.Checkpoint{lost, preserved}
 		tree, drops := view.NewMemory(), 0
 		w.config.Tree = func() (view.Store, error) { return tree, nil }
 		w.config.DropTree = func() error { drops++; tree = view.NewMemory(); return nil }
@@ -124,10 +124,42 @@ func TestRestoredTwice(t *testing.T) {
 		if drops != 1 {
 			t.Errorf("the tree was rebuilt %d times, want once", drops)
 		}
-
-		w.config.Before[1].Root = merkle.Hash{1}
-		stop := w.run(w.open())
-		synctest.Wait()
-		w.wantMisfit(stop())
 	})
+}
+
+// TestRewrittenBeforeTwoRestores changes facts that both restores claim to have kept. The notary was offline during epoch 2.
+func TestRewrittenBeforeTwoRestores(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t)
+		w.tick(39)
+		w.signFirstEpoch()
+		w.log.Truncate(10)
+		w.tick(20)
+		w.restore(25)
+		w.tick(30)
+		w.restore(50)
+		stop := w.run(w.open())
+		minutes(1)
+		if err := stop(); err == nil || !strings.Contains(err.Error(), "up to sequence 20 do not match") {
+			t.Errorf("got %v, want a mismatch with the checkpoint of 20 facts", err)
+		}
+	})
+}
+
+// signFirstEpoch signs the log's checkpoints into a key directory, and configures the notary to read them in epoch 3.
+func (w *world) signFirstEpoch() {
+	dir := w.t.TempDir()
+	signed, err := notary.OpenSigned(dir, games, w.config.Key, 1)
+	if err != nil {
+		w.t.Fatal(err)
+	}
+	first := *w
+	first.config.Signed, first.config.Tree = signed, kept(view.NewMemory())
+	first.follow()
+	if err := signed.Close(); err != nil {
+		w.t.Fatal(err)
+	}
+	w.config.Before = func(lineage merkle.Lineage) ([]merkle.Checkpoint, error) {
+		return notary.SignedBefore(dir, games, w.config.Key, 3, lineage)
+	}
 }

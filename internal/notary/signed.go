@@ -103,11 +103,11 @@ func (n *Notary) settle(size fact.Seq) error {
 	if err != nil {
 		return err
 	}
-	if size < newest.Size || size == 0 || len(n.Before) > 0 && size <= n.kept {
+	if size < newest.Size || size == 0 || n.Before != nil && size <= n.kept {
 		return nil
 	}
 	var inherited merkle.Checkpoint
-	if len(n.Before) > 0 && n.Size() == 0 {
+	if n.Before != nil && n.Size() == 0 {
 		if inherited, err = n.inherited(); err != nil {
 			return err
 		}

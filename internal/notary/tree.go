@@ -47,14 +47,18 @@ func (n *Notary) resume() error {
 	if err != nil {
 		return fmt.Errorf("%w: %w", errTree, err)
 	}
-	if n.at.Epoch < n.epoch || n.at.Epoch == n.epoch && lacksLineage {
+	switch {
+	case n.at.Epoch < n.epoch:
 		n.Logger.Info("the log was restored: rebuilding the Merkle tree for the new epoch", "epoch", n.epoch)
-		if err := errors.Join(n.Close(), n.DropTree()); err != nil {
-			return fmt.Errorf("%w: %w", errTree, err)
-		}
-		return n.resume()
+	case n.at.Epoch == n.epoch && lacksLineage:
+		n.Logger.Info("the Merkle tree was written by an older version: rebuilding it from the log")
+	default:
+		return nil
 	}
-	return nil
+	if err := errors.Join(n.Close(), n.DropTree()); err != nil {
+		return fmt.Errorf("%w: %w", errTree, err)
+	}
+	return n.resume()
 }
 
 // dropTree closes a tree that is damaged and sets it aside, so that it is rebuilt.

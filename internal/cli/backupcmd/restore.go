@@ -190,7 +190,7 @@ func (c *RestoreCommand) signedBefore(ctx context.Context, nc *nats.Conn, games 
 	if err != nil || key == "" {
 		return known, err
 	}
-	own, err := notary.SignedBefore(c.keys(), games, key, math.MaxUint32, math.MaxUint64)
+	own, err := notary.SignedBefore(c.keys(), games, key, math.MaxUint32, nil)
 	return append(known, own...), err
 }
 

@@ -3,7 +3,6 @@ package bootstrap
 import (
 	"context"
 
-	"pinfold/internal/eventlog"
 	"pinfold/internal/merkle"
 	"pinfold/internal/notary"
 	"pinfold/internal/view"
@@ -27,12 +26,16 @@ func OpenKeys(dir, games string) (k *Keys, err error) {
 	return k, err
 }
 
-// openSigned opens the file of signed checkpoints for the log's epoch, and returns the newest checkpoints of earlier epochs.
-func (k *Keys) openSigned(head eventlog.Head) (before []merkle.Checkpoint, err error) {
-	if k.signed, err = notary.OpenSigned(k.path, k.games, k.key, head.Epoch); err != nil || head.Epoch == 1 {
+// openSigned opens the file of signed checkpoints for the given epoch. It returns the value for notary.Config.Before.
+func (k *Keys) openSigned(epoch uint32) (before func(merkle.Lineage) ([]merkle.Checkpoint, error), err error) {
+	if k.signed, err = notary.OpenSigned(k.path, k.games, k.key, epoch); err != nil || epoch == 1 {
 		return nil, err
 	}
-	return notary.SignedBefore(k.path, k.games, k.key, head.Epoch, head.Kept)
+	before = func(lineage merkle.Lineage) ([]merkle.Checkpoint, error) {
+		return notary.SignedBefore(k.path, k.games, k.key, epoch, lineage)
+	}
+	_, err = before(nil) // reports a corrupt file before the gateway serves
+	return before, err
 }
 
 // Close closes the file of signed checkpoints.

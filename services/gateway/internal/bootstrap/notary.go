@@ -22,7 +22,7 @@ func OpenNotary(ctx context.Context, c Options, log *eventlog.JetStream, keys *K
 	if err := serve.Reach(ctx, c.Logger, func() (err error) { head, err = log.Head(ctx); return err }); err != nil {
 		return nil, err
 	}
-	before, err := keys.openSigned(head)
+	before, err := keys.openSigned(head.Epoch)
 	if err != nil {
 		return nil, err
 	}
