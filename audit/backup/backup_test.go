@@ -16,6 +16,7 @@ import (
 	"pinfold/audit"
 	"pinfold/internal/eventlog"
 	"pinfold/internal/fact"
+	"pinfold/internal/merkle"
 	"pinfold/internal/notary"
 	"pinfold/internal/rules"
 	"pinfold/internal/vault"
@@ -266,5 +267,32 @@ func TestRefused(t *testing.T) {
 	}
 	if _, err := good.Restore(t.Context(), target); err == nil || !strings.Contains(err.Error(), "a log for tokyo2020, epoch 1") {
 		t.Errorf("where there is a log: got %v", err)
+	}
+}
+
+// TestVerifyComparesCheckpoints backs up a log of epoch 1 that contradicts a gateway's checkpoint.
+func TestVerifyComparesCheckpoints(t *testing.T) {
+	from, pass := newSource(t)
+	pass(4)
+	private, public, err := merkle.GenerateKey(games)
+	if err != nil {
+		t.Fatal(err)
+	}
+	signer, _, err := merkle.NewSigner(private, games)
+	if err != nil {
+		t.Fatal(err)
+	}
+	text, err := merkle.Checkpoint{Games: games, Size: 3, Root: merkle.Hash{1}}.Sign(signer)
+	if err != nil {
+		t.Fatal(err)
+	}
+	list := &notary.MemoryList{}
+	if _, err := list.Put(t.Context(), notary.Listed{Public: public, Newest: text}); err != nil {
+		t.Fatal(err)
+	}
+	from.Keys = list
+	_, err = Verify(t.Context(), take(t, from, t.TempDir()).Folder, t.TempDir(), nil)
+	if _, broken := errors.AsType[*BrokenError](err); !broken {
+		t.Errorf("got %v, want a failed audit", err)
 	}
 }

@@ -100,7 +100,7 @@ func (b *Backup) coveredCheckpoints() (list []merkle.Checkpoint, err error) {
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", b.path(checkpointsKind), err)
 		}
-		if signed && !l.Removed && c.Epoch == b.Epoch {
+		if signed && !l.Removed && c.Epoch == merkle.EpochOf(b.Epoch) {
 			list = append(list, c)
 		}
 	}
