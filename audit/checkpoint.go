@@ -17,10 +17,10 @@ type kept struct {
 	hold uint64              // how many do
 	last fact.Seq            // the largest size of those
 
-	reached  []reached       // by size
-	lineage  merkle.Lineage  // the Restored facts so far
-	restored epochStart      // the last Restored of the tree so far
-	lost     []lostByRestore // by the place of the Restored
+	reached  []reached      // by size
+	lineage  merkle.Lineage // the Restored facts so far
+	restored epochStart     // the last Restored of the tree so far
+	lost     []lostByRestore
 
 	// Of the first that does not hold; the findings wait for what the later ones say.
 	broken *merkle.Checkpoint
@@ -47,12 +47,13 @@ type epochStart struct {
 // loss identifies the restore that lost a checkpoint's facts.
 type loss struct {
 	by        epochStart
-	abandoned uint32 // the checkpoint's epoch, if the facts differ before the restore's own sequence number; otherwise 0
+	abandoned uint32 // the abandoned epoch that signed the checkpoint, or 0 if the checkpoint extends past the restore
 }
 
 // lostByRestore says which checkpoints cover what one restore lost.
 type lostByRestore struct {
 	loss
+	from    fact.Seq // for an abandoned epoch, the first sequence that may differ
 	largest merkle.Checkpoint
 	count   int
 }
@@ -106,14 +107,14 @@ func (k *kept) judge(at reached) {
 	}
 }
 
-// standing returns those of checkpoints of one size, no larger than the tree, that were signed for this log, one for each root. The others
-// cover what a restore lost.
+// standing returns the checkpoints that the log must match, one for each root. It records the others as lost by a restore.
 func (k *kept) standing(at reached) (list []merkle.Checkpoint) {
 	for _, c := range at.checkpoints {
+		conflicts := func(other merkle.Checkpoint) bool { return other.Epoch == c.Epoch && other.Root != c.Root }
 		switch {
 		case c.Epoch < at.restored.epoch && c.Size >= at.restored.at:
 			k.lose(c, loss{by: at.restored})
-		case c.Root != at.root && k.lineage.Shared(c.Epoch) == 0:
+		case c.Root != at.root && k.lineage.Shared(c.Epoch) == 0 && !slices.ContainsFunc(at.checkpoints, conflicts):
 			abandoning := k.lineage[slices.IndexFunc(k.lineage, func(r fact.Restored) bool { return r.Epoch > c.Epoch })]
 			k.lose(c, loss{epochStart{abandoning.Epoch, abandoning.Kept + 1}, c.Epoch})
 		case len(list) == 0 || list[len(list)-1].Root != c.Root:
@@ -127,7 +128,7 @@ func (k *kept) standing(at reached) (list []merkle.Checkpoint) {
 func (k *kept) lose(c merkle.Checkpoint, how loss) {
 	i := slices.IndexFunc(k.lost, func(l lostByRestore) bool { return l.loss == how })
 	if i < 0 {
-		i, k.lost = len(k.lost), append(k.lost, lostByRestore{loss: how})
+		i, k.lost = len(k.lost), append(k.lost, lostByRestore{loss: how, from: k.last + 1})
 	}
 	k.lost[i].count++
 	k.lost[i].largest = c // they come by size
@@ -170,8 +171,8 @@ func (k *kept) end(tree *merkle.Edge, cut bool) {
 	for _, l := range k.lost {
 		found := fmt.Sprintf("a log restored with %d facts as epoch %d. Larger checkpoints from earlier epochs: %d", l.by.at-1, l.by.epoch, l.count)
 		if l.abandoned != 0 {
-			found = fmt.Sprintf("a log restored with %d facts as epoch %d, from a backup of an epoch before %d. Checkpoints of epoch %[3]d that do not match: %d",
-				l.by.at-1, l.by.epoch, l.abandoned, l.count)
+			found = fmt.Sprintf("a log that may differ from sequence %d on, because epoch %d was restored from a backup that predates epoch %d. "+
+				"Checkpoints of epoch %[3]d that do not match: %d", l.from, l.by.epoch, l.abandoned, l.count)
 		}
 		k.out.add(l.by.at, LostByRestore, fmt.Sprintf("facts up to sequence %d, covered by the signed root %v", l.largest.Size, l.largest.Root), found)
 	}

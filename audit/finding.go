@@ -69,7 +69,8 @@ const (
 	Equivocation Kind = "EQUIVOCATION"
 	// LostByRestore: a kept checkpoint covers more facts than a later restore took over. It holds up to there, and nobody can
 	// tell for what it was signed behind that. The sequence is that of the Restored. Said once for each, of the largest.
-	// It also applies to a checkpoint that does not match, if the log skipped its epoch by restoring a backup of an earlier epoch.
+	// A separate finding covers the mismatched checkpoints of each epoch that a restore abandoned. It names the first sequence that
+	// may differ, which can be long before the Restored.
 	LostByRestore Kind = "LOST_BY_RESTORE"
 	// Unwitnessed: cosignatures were required, and the largest saved checkpoint that matches the log lacks them.
 	Unwitnessed Kind = "UNWITNESSED"

@@ -2,6 +2,7 @@ package audit_test
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"pinfold/audit"
@@ -86,5 +87,17 @@ func TestAbandonedEpoch(t *testing.T) {
 				t.Errorf("got %+v and %d matching checkpoints, want %v", r.Findings, r.Checkpoints, tt.want)
 			}
 		})
+	}
+
+	differs := merkle.Checkpoint{Games: verifyGames, Size: kept, Root: merkle.Hash{1}, Epoch: 2}
+	r := verify(t, w.messages(), audit.Options{Checkpoints: append(keep(t, before, 3), differs)})
+	if len(r.Findings) != 1 || !strings.Contains(r.Findings[0].Found, "may differ from sequence 4 on") {
+		t.Errorf("got %+v, want one finding that starts after the last matching checkpoint", r.Findings)
+	}
+	conflicting := differs
+	conflicting.Root = merkle.Hash{2}
+	r = verify(t, w.messages(), audit.Options{Checkpoints: []merkle.Checkpoint{differs, conflicting}})
+	if !slices.ContainsFunc(r.Findings, func(f audit.Finding) bool { return f.Kind == audit.Equivocation }) {
+		t.Errorf("got %+v, want an equivocation for two roots of one size and epoch", r.Findings)
 	}
 }

@@ -200,7 +200,7 @@ func (r *restoring) audit(ctx context.Context) error {
 		return &BrokenError{report}
 	}
 	for _, c := range r.Checkpoints {
-		if c.Size > r.Last {
+		if c.Size > r.Last && c.Epoch >= merkle.EpochOf(r.Manifest.Epoch) { // an earlier restore lost the facts of earlier epochs
 			r.result.Lost = max(r.result.Lost, c.Size-r.Last)
 		}
 	}

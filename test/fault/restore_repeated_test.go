@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"pinfold/audit"
+	"pinfold/audit/backup"
 	"pinfold/internal/cli/cmdutil"
 	"pinfold/internal/harness"
 )
@@ -24,10 +25,11 @@ func TestRepeatedRestores(t *testing.T) {
 		}
 	}
 	// With an empty list, no restore repeats the joins, so the test controls the log's length.
-	restore := func(from string) {
+	restore := func(from string) (r backup.Result) {
 		e.Stop()
-		data, _ = e.Restore(filepath.Join(backups, from), data, "--without-withdrawals")
+		data, r = e.Restore(filepath.Join(backups, from), data, "--without-withdrawals")
 		e.Start(data)
+		return r
 	}
 	saveCheckpoint := func(want string) {
 		t.Helper()
@@ -49,6 +51,7 @@ func TestRepeatedRestores(t *testing.T) {
 
 	t.Log("Epoch 3 is longer than the lost checkpoints of epoch 1")
 	restore("epoch-2")
+	join(3)
 	saveCheckpoint("epoch 3. Of the saved checkpoints, 1 still match")
 
 	t.Log("Epoch 4 uses the wrong backup, and epoch 5 corrects that")
@@ -58,9 +61,11 @@ func TestRepeatedRestores(t *testing.T) {
 	restore("epoch-2")
 	saveCheckpoint("epoch 5. Of the saved checkpoints, 1 still match")
 
-	t.Log("Epoch 6 matches a checkpoint that is larger than several lost ones")
+	t.Log("Epoch 6 loses nothing, and matches a checkpoint that is larger than several lost ones")
 	harness.MustRun(t, "backup", "--data", data, "--out", backups)
-	restore("epoch-5")
+	if r := restore("epoch-5"); r.Lost != 0 {
+		t.Errorf("a restore from a current backup reports %d lost facts", r.Lost)
+	}
 	saveCheckpoint("epoch 6. Of the saved checkpoints, 2 still match")
 	e.Stop()
 
