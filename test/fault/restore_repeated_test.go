@@ -24,7 +24,7 @@ func TestRepeatedRestores(t *testing.T) {
 			e.RedeemOnNewPhone(e.JoinCode())
 		}
 	}
-	// With an empty list, no restore repeats the joins, so the test controls the log's length.
+	// A withdrawals list would repeat the lost joins and make the restored log longer.
 	restore := func(from string) (r backup.Result) {
 		e.Stop()
 		data, r = e.Restore(filepath.Join(backups, from), data, "--without-withdrawals")
