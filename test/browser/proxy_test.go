@@ -219,6 +219,10 @@ func TestProxyForwardedFor(t *testing.T) {
 	t.Parallel()
 	trusted := limits.Venues{netip.MustParsePrefix("127.0.0.1/32")}
 	upstream := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		// net/http resets an HTTP/2 stream if its body arrives after the response, and nginx then discards the response.
+		if _, err := io.Copy(io.Discard, r.Body); err != nil {
+			t.Errorf("read request body: %v", err)
+		}
 		fmt.Fprint(w, limits.ClientAddress(netip.MustParseAddrPort(r.RemoteAddr).Addr(), r.Header.Values("X-Forwarded-For"), trusted))
 	}))
 	upstream.Config.Protocols = new(http.Protocols)
