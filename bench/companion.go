@@ -37,7 +37,7 @@ const (
 	tokenTicks   = 20 // a token is renewed after 10 of its 15 minutes, so streams expire at the same interval
 )
 
-// companion makes the requests of one open companion page: web/companion.js, with its views and libraries. Update it when the page's
+// companion makes the requests of one open companion page: web/companion/companion.js, with its views and libraries. Update it when the page's
 // traffic changes.
 type companion struct {
 	pageClient

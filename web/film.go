@@ -80,7 +80,7 @@ var (
 
 const (
 	charset = `<meta charset="utf-8">`
-	script  = `<script type="module" src="/web/wall.js"></script>`
+	script  = `<script type="module" src="/web/wall/wall.js"></script>`
 )
 
 // alone returns the page with all that it loads in it, in two parts: between them belongs what it shows.
@@ -103,7 +103,7 @@ func alone(from fs.FS, page, nonce string) (before, after string, err error) {
 	policy := charset + `<meta http-equiv="Content-Security-Policy" content="` + fmt.Sprintf(filmPolicy, nonce) + `">`
 	before = strings.Replace(before, charset, policy, 1)
 	modules := map[string]string{}
-	if err := gather(from, "film.js", modules); err != nil {
+	if err := gather(from, "wall/film.js", modules); err != nil {
 		return "", "", err
 	}
 	imports, err := json.Marshal(map[string]map[string]string{"imports": modules})
@@ -111,7 +111,7 @@ func alone(from fs.FS, page, nonce string) (before, after string, err error) {
 		return "", "", err
 	}
 	before += `<script type="importmap" nonce="` + nonce + `">` + string(imports) + "</script>\n" +
-		`<script type="module" nonce="` + nonce + `">import "film.js";</script>` + "\n"
+		`<script type="module" nonce="` + nonce + `">import "wall/film.js";</script>` + "\n"
 	return before, after, nil
 }
 

@@ -25,7 +25,7 @@ import (
 
 // lib holds what needs no page: bytes that pins sign, sessions, certificates, pictures.
 //
-//go:embed *.html *.css *.js *.art manifest.json lib view wall words
+//go:embed *.html *.css *.js *.art manifest.json board check companion lib wall words
 var files embed.FS
 
 // policy lets a page load and call this gateway alone, and makes no text a program.

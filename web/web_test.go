@@ -68,7 +68,7 @@ func fetch(t *testing.T, mux *http.ServeMux, at string, headers ...string) (*htt
 
 // TestCompression checks content negotiation, and that revalidation and the worker's version check work for both encodings.
 func TestCompression(t *testing.T) {
-	const at = "/web/companion.js"
+	const at = "/web/companion/companion.js"
 	mux := http.NewServeMux()
 	web.Add(mux)
 	plain, want := fetch(t, mux, at)
@@ -213,7 +213,7 @@ func TestWorker(t *testing.T) {
 	w := httptest.NewRecorder()
 	mux.ServeHTTP(w, httptest.NewRequest(http.MethodGet, "/worker.js", http.NoBody))
 	for at, want := range map[string]bool{
-		"/": true, "/check": true, "/web/companion.js": true, "/web/lib/art.js": true, "/web/art.json": true, "/web/view/me.js": true,
+		"/": true, "/check": true, "/web/companion/companion.js": true, "/web/lib/art.js": true, "/web/art.json": true, "/web/companion/view/me.js": true,
 		"/worker.js": false, "/web/worker.js": false,
 	} {
 		if got := strings.Contains(w.Body.String(), strconv.Quote(at)+":"); got != want {

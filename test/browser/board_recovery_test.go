@@ -210,7 +210,7 @@ func checkBoardWording(o officer, lang string) {
 		o.Fatal(err)
 	}
 	seen := map[string]bool{}
-	for i, text := range evaluate[[]string](o.window, fmt.Sprintf(`import("/web/view/timeline.js").then(({ describeEvent }) => %s.map(([type, refusal]) => describeEvent({
+	for i, text := range evaluate[[]string](o.window, fmt.Sprintf(`import("/web/board/timeline.js").then(({ describeEvent }) => %s.map(([type, refusal]) => describeEvent({
 		text: "SERVER TEXT", detail: { type, refusal, medal: "MEDAL_GOLD", friends: 1, days: [{ day: "2021-07-23", steps: 1 }], retirement: "RETIREMENT_LOST", revocation: "REVOCATION_FRAUD" },
 	}, {})))`, list)) {
 		if seen[text] || boardJargon.MatchString(text) {

@@ -1,0 +1,132 @@
+/** The help desk: one search field, its matches, and the page of the chosen person. */
+
+import { Refused } from "../lib/api.js";
+import { button, make } from "../lib/dom.js";
+import { inLanguage, lang } from "../lib/words.js";
+import * as languages from "../words/board.js";
+import { describeError } from "./desk/action.js";
+import { formatID, isWholeID, parseID, verbatim } from "./desk/format.js";
+import { matchRow } from "./desk/invitation.js";
+import { personPage } from "./desk/person.js";
+import { walkIn } from "./desk/walkin.js";
+
+/**
+ * @typedef {import("../lib/api.js").Message} Message
+ * @typedef {{ person?: import("./desk/person.js").Person, matches?: Message, error?: string }} Result
+ */
+
+const words = inLanguage(languages);
+/** How long typing must pause before a search starts, in ms. Searches are rate limited, because each one decrypts every invitation. */
+const typingPause = 400;
+const isUnknownID = (/** @type {unknown} */ error) => error instanceof Refused && (["UNKNOWN_PIN", "UNPAIRED_PIN"].includes(error.reason) || error.code === "invalid_argument");
+
+/** @param {import("./board.js").Call} call @param {import("./board.js").May} may */
+export function desk(call, may) {
+	const byName = may("support"), label = byName ? words.who : words.whoByID;
+	const field = make("input", { id: "who", type: "search", placeholder: label, ariaLabel: label, enterKeyHint: "search", dir: "auto", ...verbatim });
+	const notFound = make("p", { id: "not-found", className: "error", role: "alert" }), status = make("p", { id: "found", className: "status", role: "status" });
+	const list = make("ul", { id: "matches" }), person = personPage(call, may, openOther);
+	const back = button(words.back, () => search(true, false), { id: "back", hidden: true });
+	let turn = 0, timer = 0;
+
+	/** @param {Result} result */
+	function show({ person: chosen, matches, error = "" }) {
+		const { invitations = [], total = 0 } = matches ?? {}, count = (/** @type {number} */ n) => n.toLocaleString(lang);
+		person.show(chosen);
+		list.replaceChildren(...invitations.map((/** @type {Message} */ invitation) => matchRow(invitation, () => openMatch(invitation))));
+		status.textContent = total > invitations.length ? words.moreMatches(count(invitations.length), count(total)) : total ? words.matches(count(total)) : "";
+		[notFound.textContent, field.ariaInvalid, back.hidden] = [error, String(error !== ""), true];
+		if (chosen || matches) element.dispatchEvent(new CustomEvent("problem", { bubbles: true })); // clears an earlier error
+	}
+
+	/** Shows a result unless a later request has started. @param {() => Promise<Result>} load @returns {Promise<Result>} empty if it was superseded */
+	async function showLatest(load) {
+		clearTimeout(timer);
+		const mine = ++turn, result = await load().catch(error => ({ error: describeError(error) }));
+		if (mine !== turn) return {};
+		show(result);
+		return result;
+	}
+
+	/** Tries the text as an id, then as invitation details, then as part of an id that was shown before. @param {string} text @param {boolean} submitted @returns {Promise<Result>} */
+	async function find(text, submitted) {
+		if (!text) return {};
+		const id = parseID(text), whole = isWholeID(id);
+		try {
+			if (whole) return { person: await person.load(id) };
+		} catch (error) {
+			if (!isUnknownID(error)) throw error;
+		}
+		const matches = byName ? await call("InvitationService/FindInvitations", { query: text }) : undefined;
+		if (matches?.total) return { matches };
+		const partial = submitted && id.length >= 4 ? Array.from(person.seen).filter(seen => seen.includes(id)) : [];
+		if (partial.length === 1) return { person: await person.load(partial[0]) };
+		if (whole && (!byName || /\d/.test(text))) return { error: words.notFound };
+		return { error: byName ? words.noMatch : submitted ? words.wanted : "" };
+	}
+
+	/** @param {boolean} submitted whether the operator has finished typing @param {boolean} [openSingle] whether to open an only match */
+	async function search(submitted, openSingle = submitted) {
+		const text = field.value.trim(), { person: found, matches } = await showLatest(() => find(text, submitted));
+		if (found) {
+			field.value = formatID(found.id);
+			field.select(); // the next search is typed over it
+		} else if (openSingle && matches?.total === 1) {
+			await open(matches.invitations[0].id);
+		} else if (submitted) {
+			list.querySelector("button")?.focus();
+		}
+	}
+
+	/** @param {string} id @returns {Promise<boolean>} whether the person is shown */
+	async function open(id) {
+		const result = await showLatest(async () => ({ person: await person.load(id) }));
+		if (result.person) person.focus();
+		return !!result.person;
+	}
+
+	/** @param {Message} invitation */
+	async function openMatch({ id, wearer }) {
+		if (await open(wearer || id)) back.hidden = false;
+	}
+
+	/** Shows someone whom the search field does not name. @param {string} id */
+	function openOther(id) {
+		field.value = "";
+		return open(id);
+	}
+
+	function startRecovery() {
+		status.textContent = words.findFirst;
+		field.focus();
+		field.select();
+	}
+
+	async function inviteWalkIn() {
+		const id = await walkIn(call);
+		if (id && byName) await openOther(id);
+	}
+
+	const form = make("form", { role: "search" }, may("support", "audit") ? field : make("p", {}, words.mayNotFind),
+		byName && button(words.lostPhone, startRecovery, { className: "act" }), may("register") && button(words.acts.walkIn[0], inviteWalkIn, { className: "act" }));
+	const element = make("div", { id: "help" }, form, notFound, status, list, back, person.element);
+	field.setAttribute("aria-describedby", `${notFound.id} ${status.id}`);
+	field.addEventListener("input", () => {
+		clearTimeout(timer);
+		turn++; // a late result must not replace the text that is being typed
+		if (!field.value || isWholeID(parseID(field.value))) void search(false);
+		else timer = setTimeout(search, typingPause, false);
+	});
+	form.addEventListener("submit", event => {
+		event.preventDefault();
+		void search(true);
+	});
+	return {
+		element,
+		/** Reloads the person who is shown, unless a dialog is open. */
+		async refresh() {
+			if (document.querySelector("dialog")) return;
+			await person.reload().catch(detail => element.dispatchEvent(new CustomEvent("problem", { bubbles: true, detail })));
+		},
+	};
+}

@@ -1,0 +1,96 @@
+/** One person's page: loads their invitation, account and timeline, and reloads them after each action. */
+
+import { fill, make } from "../../lib/dom.js";
+import { inLanguage, lang } from "../../lib/words.js";
+import * as languages from "../../words/board.js";
+import { drawAccount, drawInvited } from "./account.js";
+import { actionButton, reasons, showCode } from "./action.js";
+import { byID, formatID, isWholeID } from "./format.js";
+import { historyView } from "./history.js";
+import { nameOf } from "./invitation.js";
+
+/**
+ * @typedef {import("../../lib/api.js").Message} Message
+ *
+ * id is a pin id or a wearer id, or an invitation's id until the person joins. A revoked invitation has only its id.
+ * @typedef {{ id: string, invitation?: Message, found?: Message, page?: Message }} Person
+ */
+
+const words = inLanguage(languages);
+
+/** @param {import("../board.js").Call} call @param {import("../board.js").May} may @param {(wearer: string) => unknown} open shows another wearer */
+export function personPage(call, may, open) {
+	const head = make("div"), done = make("p", { role: "status", className: "status" }), known = make("datalist", { id: "known" });
+	const act = (/** @type {import("./action.js").Action} */ action) => actionButton(action, finished), tools = { call, may, act, loadCollectibles };
+	const history = historyView(call, open, friendship => may("direct") && act({
+		name: "friendship", id: friendship, style: "danger", fields: () => [reasons("REVOCATION", "fraud", "error")], run: reason => call("RevokeFriendship", { friendship, reason }),
+	}));
+	const element = make("section", { id: "desk", hidden: true }, head, done, history.element, known);
+	/** The pin ids and wearer ids that were shown. @type {Set<string>} */
+	const seen = new Set();
+	/** @type {Record<string, string>} */
+	let collectibles = {};
+	/** @type {Person | undefined} */
+	let current;
+	let reloads = 0, shownReload = 0;
+
+	async function loadCollectibles() {
+		const name = /** @type {const} */ ({ en: "english", ja: "japanese", fr: "french" })[lang];
+		const { rules } = await call("GetRules");
+		collectibles = Object.fromEntries(rules.sports.map((/** @type {Message} */ s) => [s.id, s[name] || s.english]));
+		return collectibles;
+	}
+
+	/** @param {Message} request @returns {Promise<Message | undefined>} */
+	const findInvitation = async request => (await call("InvitationService/FindInvitations", request)).invitations[0];
+
+	/** @param {string} id @returns {Promise<Person>} */
+	async function load(id) {
+		if (!isWholeID(id)) {
+			const invitation = await findInvitation({ query: id });
+			return invitation?.wearer ? load(invitation.wearer) : { id, invitation };
+		}
+		const [found, page] = await Promise.all([call("FindWearer", byID(id)), call("GetTimeline", byID(id)), id === current?.id || loadCollectibles()]);
+		return { id, found, page, invitation: may("support") && found.wearer && !found.erased ? await findInvitation({ wearer: found.wearer }) : undefined };
+	}
+
+	/** Shows a person, or hides the page. @param {Person} [person] */
+	function show(person) {
+		if (person?.id !== current?.id) done.textContent = "";
+		current = person;
+		element.hidden = !person;
+		if (!person) return;
+		const { id, invitation, found, page } = person;
+		fill(head, [{ ...found, seq: 0 }, invitation], () =>
+			found ? drawAccount(tools, found, invitation) : invitation ? drawInvited(tools, invitation) : [make("h2", {}, words.revoked)]);
+		history.element.hidden = !page;
+		if (!found || !page) return;
+		history.show(id, page, collectibles);
+		for (const one of [found.wearer, ...found.pins.map((/** @type {Message} */ p) => p.pin)]) if (one) seen.add(one);
+		fill(known, seen.size, () => Array.from(seen, one => make("option", { value: formatID(one) })));
+	}
+
+	async function reload() {
+		if (!current) return;
+		const { id } = current, turn = ++reloads, person = await load(id);
+		if (turn < shownReload || id !== current?.id) return; // a later request has answered first
+		shownReload = turn;
+		show(person);
+	}
+
+	/** Moves the focus to the person's name, from which Tab reaches the main action. */
+	function focus() {
+		const heading = head.querySelector("h2");
+		if (heading) Object.assign(heading, { tabIndex: -1, onblur: () => heading.removeAttribute("tabindex") }).focus();
+	}
+
+	/** @param {import("./action.js").ActionName} name @param {Message} response */
+	async function finished(name, response) {
+		if (response.code) await showCode(name, nameOf(current?.invitation), response);
+		await reload();
+		done.textContent = response.code ? "" : response.notice ?? (response.already ? words.already : words.done(words.acts[name][0]));
+		if (document.activeElement === document.body) focus(); // the button has gone
+	}
+
+	return { element, seen, load, show, reload, focus };
+}

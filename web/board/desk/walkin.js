@@ -1,0 +1,44 @@
+/** Invites someone at the desk who is not on the attendee list. */
+
+import { randomCode } from "../../lib/code.js";
+import { ask, make } from "../../lib/dom.js";
+import { inLanguage } from "../../lib/words.js";
+import * as languages from "../../words/board.js";
+import { describeError, showCode } from "./action.js";
+import { verbatim } from "./format.js";
+
+/** @typedef {import("../../lib/api.js").Message} Message */
+
+const words = inLanguage(languages);
+
+/**
+ * Asks for the details, creates the invitation and shows its code. After a failure, the form reopens as it was typed.
+ * @param {import("../board.js").Call} call
+ * @returns {Promise<string | undefined>} the invitation's id, or undefined if the operator cancels
+ */
+export async function walkIn(call) {
+	const [title, effect] = words.acts.walkIn, error = make("p", { className: "error", role: "alert" });
+	const inputs = /** @type {const} */ (["name", "organisation", "email"]).map(name =>
+		make("input", { name, dir: "auto", ...verbatim, ...name === "email" ? { inputMode: "email" } : { autocapitalize: "words" } }));
+	const fields = inputs.map(input => make("label", {}, words.details[/** @type {"name"} */ (input.name)], input));
+	/** @type {Message | undefined} */
+	let invitation;
+	while (await ask(title, [effect], { yes: words.showInvitation }, words.no, ...fields, error)) {
+		const attendee = Object.fromEntries(inputs.map(input => [input.name, input.value.trim()]));
+		// A retry repeats the request, so a lost response leaves no duplicate. Edited details need a new identity, because the
+		// gateway never changes an invitation.
+		if (!invitation || JSON.stringify(attendee) !== JSON.stringify(invitation.attendee)) invitation = { identity: `walk-in ${randomCode()}`, code: randomCode(), attendee };
+		try {
+			const { results: [{ id, outcome }] } = await call("InvitationService/CreateInvitations", { invitations: [invitation] });
+			if (["INVITATION_OUTCOME_CREATED", "INVITATION_OUTCOME_UNCHANGED"].includes(outcome)) {
+				await showCode("walkIn", attendee.name, { code: invitation.code });
+				return id;
+			}
+			[invitation, error.textContent] = [undefined, words.changedElsewhere];
+		} catch (failure) {
+			error.textContent = describeError(failure);
+			if (!error.textContent) return undefined; // the operator was signed out
+		}
+	}
+	return undefined;
+}

@@ -1,0 +1,172 @@
+/** Creates invitations from the board. The gateway stores only hashes of the codes, so this browser saves them before it uploads any. */
+
+import { call, persist, post, refusal } from "../lib/api.js";
+import { fromText } from "../lib/bytes.js";
+import { codeLink, randomCode } from "../lib/code.js";
+import { setPublicURL } from "../lib/site.js";
+import { change } from "../lib/store.js";
+
+/**
+ * @typedef {{ name?: string, organisation?: string, email?: string, ticket?: string }} Attendee
+ * @typedef {{ line: number, identity: string, alias?: string, attendee: Attendee }} Ticket
+ * @typedef {{ identity: string, attendee?: Attendee, code?: string, id?: string }} Invitation the id is set once the code is valid
+ * @typedef {{ sheet?: string, labels?: string[], columns?: { field: string, number: number }[], attendees?: Ticket[], cancelled?: Ticket[],
+ *   skipped?: { line: number, reason: string }[], warnings?: string[] }} List
+ * @typedef {{ sheet: string, columns: Record<string, string> }} Overrides column numbers by field; "" ignores the field
+ * @typedef {{ place: import("../lib/store.js").Place, invitations: Invitation[], uploaded: boolean }} Batch
+ * @typedef {(part: number) => void} Progress
+ */
+
+/** The limits of services/gateway/internal/invitationfiles. */
+export const maxListMiB = 16, maxInvitations = 25_000;
+/** The limits of one CreateInvitations call. The bytes leave room for the codes. */
+const maxBatch = { count: 200, bytes: 100_000 };
+
+/** @param {Invitation[]} invitations @returns {Invitation[][]} */
+function inBatches(invitations) {
+	/** @type {Invitation[][]} */
+	const batches = [];
+	let [count, bytes] = [Infinity, 0];
+	for (const invitation of invitations) {
+		const size = fromText(JSON.stringify(invitation)).length;
+		if (count >= maxBatch.count || bytes + size > maxBatch.bytes) {
+			batches.push([]);
+			[count, bytes] = [0, 0];
+		}
+		batches[batches.length - 1].push(invitation);
+		[count, bytes] = [count + 1, bytes + size];
+	}
+	return batches;
+}
+
+/** The gateway, called with an operator's token. */
+export class Gateway {
+	#token;
+	#attempt;
+
+	/** @param {string} token @param {(failed: boolean) => void} attempt is called before each attempt and after each failed one; it may throw to stop */
+	constructor(token, attempt) {
+		this.#token = token;
+		this.#attempt = attempt;
+	}
+
+	/** Repeats a call until it has a result. @param {string} method @param {import("../lib/api.js").Message} [request] */
+	async #call(method, request) {
+		this.#attempt(false);
+		return persist(() => call(method, request, { token: this.#token }), { failed: () => this.#attempt(true) });
+	}
+
+	/** Posts to one of the file routes. @param {string} path @param {Blob} body */
+	async #convert(path, body) {
+		try {
+			const response = await post(`/invitations/${path}`, { "Content-Type": "application/octet-stream" }, body, { token: this.#token });
+			return { content: await response.blob(), name: response.headers.get("Content-Disposition")?.match(/filename="(.+)"/)?.[1] ?? "" };
+		} catch (error) {
+			throw refusal(error);
+		}
+	}
+
+	/** Returns the event's id, and loads the address for links. @returns {Promise<string>} */
+	async event() {
+		const games = await this.#call("GetGames");
+		setPublicURL(games);
+		return games.games;
+	}
+
+	/** @param {Blob} file @param {Overrides} overrides @returns {Promise<List>} */
+	async read(file, { sheet, columns }) {
+		const query = new URLSearchParams([["sheet", sheet], ...Object.entries(columns).map(([field, number]) => ["column", `${field}=${number}`])]);
+		return JSON.parse(await (await this.#convert(`read?${query}`, file)).content.text());
+	}
+
+	/** Returns invitations.csv or slips. @param {string} path @param {Invitation[]} invitations */
+	file(path, invitations) {
+		return this.#convert(path, new Blob(invitations.map(({ attendee, id, code = "" }) => `${JSON.stringify({ ...attendee, id, code, link: codeLink(code) })}\n`)));
+	}
+
+	/** @param {Invitation[]} invitations @param {boolean} dryRun @returns {Promise<{ id: string, outcome: string }[]>} */
+	async create(invitations, dryRun) {
+		return (await this.#call("InvitationService/CreateInvitations", { invitations, dryRun })).results;
+	}
+
+	/**
+	 * Compares a list with the invitations that exist. A ticket also counts as invited if an export without ticket ids had it.
+	 * @param {List} list @param {Progress} progress
+	 */
+	async compare({ attendees = [], cancelled = [] }, progress) {
+		const identities = new Set([...attendees, ...cancelled].flatMap(({ identity, alias }) => alias ? [identity, alias] : [identity]));
+		/** The outcomes of the identities that exist. @type {Map<string | undefined, string>} */
+		const known = new Map();
+		const batches = inBatches(Array.from(identities, identity => ({ identity })));
+		for (const [n, batch] of batches.entries()) {
+			for (const [i, { outcome }] of (await this.create(batch, true)).entries()) {
+				if (outcome !== "INVITATION_OUTCOME_CREATED") known.set(batch[i].identity, outcome === "INVITATION_OUTCOME_REMOVED" ? "removed" : "invited");
+			}
+			progress((n + 1) / batches.length);
+		}
+		const are = (/** @type {string} */ state) => (/** @type {Ticket} */ t) => (known.get(t.identity) ?? known.get(t.alias) ?? "new") === state;
+		return {
+			newcomers: attendees.filter(are("new")), invited: attendees.filter(are("invited")), removed: attendees.filter(are("removed")),
+			stillValid: cancelled.filter(are("invited")),
+		};
+	}
+}
+
+/** An import whose codes stay in this browser's storage until it is erased. */
+export class Import {
+	#batches;
+	erased = false;
+
+	/** @param {Batch[]} batches */
+	constructor(batches) {
+		this.#batches = batches;
+	}
+
+	/** Generates the codes and saves them. @param {string} event @param {{ identity: string, attendee?: Attendee }[]} people */
+	static async start(event, people) {
+		const id = `${Date.now()} ${randomCode()}`;
+		const batches = inBatches(people.map(({ identity, attendee }) => ({ identity, attendee, code: randomCode() })))
+			.map((invitations, n) => ({ place: ["invitations", event, id, n], invitations, uploaded: false }));
+		await change(store => batches.forEach(batch => store.put(batch.place, batch)));
+		return new Import(batches);
+	}
+
+	/** Returns the event's oldest saved import, if it has one. @param {string} event */
+	static async saved(event) {
+		/** @type {Batch[]} */
+		const all = await change(store => store.list(["invitations", event]));
+		return all.length ? new Import(all.filter(({ place }) => place[2] === all[0].place[2])) : undefined;
+	}
+
+	get total() {
+		return this.#batches.reduce((sum, batch) => sum + batch.invitations.length, 0);
+	}
+
+	get complete() {
+		return this.#batches.every(batch => batch.uploaded);
+	}
+
+	/** The invitations whose codes the gateway has accepted. */
+	get valid() {
+		return this.#batches.flatMap(batch => batch.invitations.filter(({ id }) => id));
+	}
+
+	/** Uploads the remaining batches. Repeating a batch is harmless. @param {Gateway} gateway @param {Progress} progress */
+	async upload(gateway, progress) {
+		for (const [n, batch] of this.#batches.entries()) {
+			if (batch.uploaded) continue;
+			for (const [i, { id, outcome }] of (await gateway.create(batch.invitations, false)).entries()) {
+				if (["INVITATION_OUTCOME_CREATED", "INVITATION_OUTCOME_UNCHANGED"].includes(outcome)) batch.invitations[i].id = id;
+			}
+			batch.uploaded = true;
+			await change(store => store.put(batch.place, batch));
+			progress((n + 1) / this.#batches.length);
+		}
+	}
+
+	/** Deletes the saved copy. This object keeps its own. */
+	async erase() {
+		await change(store => store.delete(this.#batches[0].place.slice(0, -1)));
+		this.erased = true;
+	}
+}

@@ -1,0 +1,25 @@
+/** A part of a leaderboard. */
+
+import { make } from "../../lib/dom.js";
+import { inLanguage, lang } from "../../lib/words.js";
+import * as languages from "../../words/awards.js";
+
+const words = inLanguage(languages);
+
+/**
+ * @param {import("../../lib/api.js").Message[]} places in their order @param {string | undefined} own the wearer who looks
+ * @param {"friends" | "steps"} what is counted
+ */
+export function board(places, own, what) {
+	if (!places.length) return make("p", { className: "status" }, words.noPlace[what]);
+	return make("table", { className: "board" },
+		make("thead", {}, make("tr", {}, ...[words.rank, words.who, words.units[what]].map(text => make("th", { scope: "col" }, text)))),
+		make("tbody", {}, ...places.map(place => {
+			const me = place.wearer === own;
+			// Each text is isolated, so a right-to-left name cannot reorder its neighbours.
+			const [name, organisation] = me ? [words.you] : place.hidden ? [] : [place.name, place.organisation].filter(Boolean);
+			return make("tr", { className: me ? "own" : "" }, make("td", {}, place.rank.toLocaleString(lang)),
+				make("td", {}, make("bdi", {}, name ?? words.hidden), organisation && make("small", {}, make("bdi", {}, organisation))),
+				make("td", {}, place.hidden ? "" : (place[what] ?? 0).toLocaleString(lang)));
+		})));
+}
