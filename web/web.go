@@ -31,7 +31,7 @@ var files embed.FS
 // policy lets a page load and call this gateway alone, and makes no text a program.
 const policy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data: blob:; connect-src 'self'; " +
 	"manifest-src 'self'; worker-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'; " +
-	"require-trusted-types-for 'script'; trusted-types worker" // one policy, of lib/offline.js
+	"require-trusted-types-for 'script'; trusted-types worker" // one policy, of lib/trusted.js
 
 // A file is one that browsers load: its type, what is in it, and its version.
 type file struct {

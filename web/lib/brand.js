@@ -20,23 +20,27 @@ let pageTitle;
 /** @type {Promise<void> | undefined} */
 let loading;
 
-/** A failure leaves the look as it is. @param {string} query */
+/** Returns whether it succeeded. A failure leaves the look as it is. @param {string} query */
 async function load(query) {
 	try {
-		const text = embedded || await fetch(`/web/brand.json${query}`, { signal: AbortSignal.timeout(timeoutMs) }).then(r => r.ok ? r.text() : json);
-		if (text === json) return;
+		const text = embedded || await fetch(`/web/brand.json${query}`, { signal: AbortSignal.timeout(timeoutMs) }).then(r => r.ok ? r.text() : "");
+		if (!text) return false;
+		if (text === json) return true;
 		brand = JSON.parse(text);
 		// The worker's offline copy is out of date too.
 		if (json && navigator.serviceWorker?.controller) navigator.serviceWorker.ready.then(registration => registration.update()).catch(() => {});
 		json = text;
 		dispatchEvent(new Event("brand"));
-	} catch { /* offline */ }
+		return true;
+	} catch {
+		return false;
+	}
 }
 
 /** Resolves when the look is known, possibly from the offline copy, or cannot be loaded. */
 export const loadBrand = () => loading ??= load("").then(() => { if (!json) loading = undefined; });
 
-/** Asks the gateway for the current look. worker.js lets this request through. */
+/** Asks the gateway for the current look, and resolves to whether that succeeded. worker.js lets this request through. */
 export const refreshBrand = () => loadBrand().then(() => load("?current"));
 
 /** @param {string | undefined} id */
@@ -71,8 +75,9 @@ export function setTitle(title) {
 /**
  * Shows the event's name, logo and colour on this page, and keeps them current. Call it once. It never fails.
  * The name and logo go into the element of class "brand", or else at the top of the page.
+ * @param {{ poll?: boolean }} [options] without poll, the caller calls refreshBrand when the look changes
  */
-export async function applyBrand() {
+export async function applyBrand({ poll = true } = {}) {
 	const logo = Object.assign(new Image(), { alt: "", hidden: true }), name = document.createElement("bdi");
 	const place = document.querySelector(".brand") ?? Object.assign(document.createElement("p"), { className: "brand" });
 	if (!place.isConnected) document.body.prepend(place);
@@ -95,9 +100,9 @@ export async function applyBrand() {
 	await loadBrand();
 	show();
 	addEventListener("brand", show);
-	if (embedded) return;
-	const poll = () => document.hidden || refreshBrand();
-	document.addEventListener("visibilitychange", poll);
-	setInterval(poll, pollMs);
+	if (embedded || !poll) return;
+	const refresh = () => document.hidden || refreshBrand();
+	document.addEventListener("visibilitychange", refresh);
+	setInterval(refresh, pollMs);
 	if (navigator.serviceWorker?.controller) void refreshBrand();
 }

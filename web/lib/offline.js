@@ -1,6 +1,6 @@
 /** Lets the pages open without a connection: worker.js. Browsers have that where a page came by TLS, or from this machine. */
 
-const policy = /** @type {any} */ (globalThis).trustedTypes?.createPolicy("worker", { createScriptURL: () => "/worker.js" });
+import { scriptURL } from "./trusted.js";
 
 /**
  * Has the browser keep the pages. One that stays open is loaded anew once the gateway has a newer one, and nobody looks.
@@ -8,7 +8,7 @@ const policy = /** @type {any} */ (globalThis).trustedTypes?.createPolicy("worke
  */
 export async function settle(idle = () => false) {
 	const workers = navigator.serviceWorker;
-	const registration = await workers?.register(policy?.createScriptURL("") ?? "/worker.js").catch(() => undefined);
+	const registration = await workers?.register(scriptURL("/worker.js")).catch(() => undefined);
 	if (!registration) return;
 	let newer = false;
 	workers.addEventListener("controllerchange", () => { newer = true; });
