@@ -97,6 +97,7 @@ var callable = map[string]string{
 	"gateway.v1.InvitationService/GetMyInvitation":   "SESSION",
 	"gateway.v1.ReportService/BuildReport":           "AUDIT DIRECT",
 	"gateway.v1.BrandService/GetLook":                "ANYONE",
+	"gateway.v1.UpdateService/WatchUpdates":          "SESSION",
 	"gateway.v1.NoteService/SetNote":                 "SESSION",
 }
 

@@ -167,6 +167,8 @@ var methods = map[string]cost{
 
 	"/pinfold.gateway.v1.ReportService/BuildReport": export,
 
+	"/pinfold.gateway.v1.UpdateService/WatchUpdates": watch,
+
 	gateway + "WatchFace":                                            watch,
 	"/grpc.health.v1.Health/Watch":                                   watch,
 	"/grpc.reflection.v1.ServerReflection/ServerReflectionInfo":      watch,

@@ -49,6 +49,15 @@ func (a Adoption) Facts(r kv.Reader) ([]fact.Fact, error) {
 // clocksAgree is how far the time of the log may be from a gateway's clock for the Games to be finished: it is written once a minute.
 const clocksAgree = 10 * time.Minute
 
+// EarliestFinish returns the time after which MayFinish allows the cards to be destroyed, or 0 if the Games have no closing time.
+func EarliestFinish(r kv.Reader) fact.UnixMilli {
+	in, _ := windowInForce(r)
+	if in.Closes == 0 {
+		return 0
+	}
+	return in.Closes.Add(in.UploadGrace)
+}
+
 // MayFinish returns a *Refusal unless the Games have closed, and the time for late deliveries is over, by the time of the log and by the
 // gateway's clock.
 func MayFinish(r kv.Reader, now fact.UnixMilli) error {

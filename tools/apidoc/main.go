@@ -119,6 +119,9 @@ func (r *reference) useMessage(m *protogen.Message, page string) {
 		return
 	}
 	for _, f := range m.Fields {
+		if f.Desc.IsMap() {
+			f = f.Message.Fields[1]
+		}
 		if f.Message != nil {
 			r.useMessage(f.Message, page)
 		} else if f.Enum != nil {

@@ -147,17 +147,24 @@ func (p *page) message(m *protogen.Message) {
 		p.table("Field", "Type", "Description")
 	}
 	for _, f := range m.Fields {
-		kind := f.Desc.Kind().String()
-		if f.Message != nil {
-			kind = p.typeLink(f.Message.Desc)
-		} else if f.Enum != nil {
-			kind = p.typeLink(f.Enum.Desc)
-		}
+		kind := p.fieldType(f)
 		if f.Desc.IsList() {
 			kind = "repeated " + kind
 		}
 		p.row(code(f.Desc.Name()), kind, p.cell(p.required(f.Desc, f.Comments.Leading)))
 	}
+}
+
+func (p *page) fieldType(f *protogen.Field) string {
+	switch {
+	case f.Desc.IsMap():
+		return "map from " + p.fieldType(f.Message.Fields[0]) + " to " + p.fieldType(f.Message.Fields[1])
+	case f.Message != nil:
+		return p.typeLink(f.Message.Desc)
+	case f.Enum != nil:
+		return p.typeLink(f.Enum.Desc)
+	}
+	return f.Desc.Kind().String()
 }
 
 func (p *page) typeLink(d protoreflect.Descriptor) string {

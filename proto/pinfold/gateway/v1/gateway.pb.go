@@ -1060,18 +1060,19 @@ func (b0 GetGamesRequest_builder) Build() *GetGamesRequest {
 }
 
 type GetGamesResponse struct {
-	state                protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Games     string                 `protobuf:"bytes,1,opt,name=games,proto3"`
-	xxx_hidden_Epoch     uint32                 `protobuf:"varint,2,opt,name=epoch,proto3"`
-	xxx_hidden_TimeMs    int64                  `protobuf:"varint,3,opt,name=time_ms,json=timeMs,proto3"`
-	xxx_hidden_Zone      *v12.Zone              `protobuf:"bytes,4,opt,name=zone,proto3"`
-	xxx_hidden_QrTaps    bool                   `protobuf:"varint,5,opt,name=qr_taps,json=qrTaps,proto3"`
-	xxx_hidden_OpensMs   int64                  `protobuf:"varint,6,opt,name=opens_ms,json=opensMs,proto3"`
-	xxx_hidden_ClosesMs  int64                  `protobuf:"varint,7,opt,name=closes_ms,json=closesMs,proto3"`
-	xxx_hidden_Name      string                 `protobuf:"bytes,8,opt,name=name,proto3"`
-	xxx_hidden_PublicUrl string                 `protobuf:"bytes,9,opt,name=public_url,json=publicUrl,proto3"`
-	unknownFields        protoimpl.UnknownFields
-	sizeCache            protoimpl.SizeCache
+	state                       protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Games            string                 `protobuf:"bytes,1,opt,name=games,proto3"`
+	xxx_hidden_Epoch            uint32                 `protobuf:"varint,2,opt,name=epoch,proto3"`
+	xxx_hidden_TimeMs           int64                  `protobuf:"varint,3,opt,name=time_ms,json=timeMs,proto3"`
+	xxx_hidden_Zone             *v12.Zone              `protobuf:"bytes,4,opt,name=zone,proto3"`
+	xxx_hidden_QrTaps           bool                   `protobuf:"varint,5,opt,name=qr_taps,json=qrTaps,proto3"`
+	xxx_hidden_OpensMs          int64                  `protobuf:"varint,6,opt,name=opens_ms,json=opensMs,proto3"`
+	xxx_hidden_ClosesMs         int64                  `protobuf:"varint,7,opt,name=closes_ms,json=closesMs,proto3"`
+	xxx_hidden_Name             string                 `protobuf:"bytes,8,opt,name=name,proto3"`
+	xxx_hidden_PublicUrl        string                 `protobuf:"bytes,9,opt,name=public_url,json=publicUrl,proto3"`
+	xxx_hidden_CardsKeptUntilMs int64                  `protobuf:"varint,10,opt,name=cards_kept_until_ms,json=cardsKeptUntilMs,proto3"`
+	unknownFields               protoimpl.UnknownFields
+	sizeCache                   protoimpl.SizeCache
 }
 
 func (x *GetGamesResponse) Reset() {
@@ -1162,6 +1163,13 @@ func (x *GetGamesResponse) GetPublicUrl() string {
 	return ""
 }
 
+func (x *GetGamesResponse) GetCardsKeptUntilMs() int64 {
+	if x != nil {
+		return x.xxx_hidden_CardsKeptUntilMs
+	}
+	return 0
+}
+
 func (x *GetGamesResponse) SetGames(v string) {
 	x.xxx_hidden_Games = v
 }
@@ -1198,6 +1206,10 @@ func (x *GetGamesResponse) SetPublicUrl(v string) {
 	x.xxx_hidden_PublicUrl = v
 }
 
+func (x *GetGamesResponse) SetCardsKeptUntilMs(v int64) {
+	x.xxx_hidden_CardsKeptUntilMs = v
+}
+
 func (x *GetGamesResponse) HasZone() bool {
 	if x == nil {
 		return false
@@ -1232,6 +1244,9 @@ type GetGamesResponse_builder struct {
 	// The URL at which attendees reach the web pages, without a trailing slash. This field is empty if the gateway was
 	// started without `--public-url`.
 	PublicUrl string
+	// The earliest time at which the organiser can finish the Games and destroy the cards, in milliseconds since the Unix
+	// epoch. This field is 0 if the rules set no closing time.
+	CardsKeptUntilMs int64
 }
 
 func (b0 GetGamesResponse_builder) Build() *GetGamesResponse {
@@ -1247,6 +1262,7 @@ func (b0 GetGamesResponse_builder) Build() *GetGamesResponse {
 	x.xxx_hidden_ClosesMs = b.ClosesMs
 	x.xxx_hidden_Name = b.Name
 	x.xxx_hidden_PublicUrl = b.PublicUrl
+	x.xxx_hidden_CardsKeptUntilMs = b.CardsKeptUntilMs
 	return m0
 }
 
@@ -4948,7 +4964,7 @@ const file_pinfold_gateway_v1_gateway_proto_rawDesc = "" +
 	"thresholds\x12*\n" +
 	"\x04zone\x18\x0f \x01(\v2\x16.pinfold.steps.v1.ZoneR\x04zone\x12&\n" +
 	"\x0ftap_request_seq\x18\x10 \x01(\x04R\rtapRequestSeq\"\x11\n" +
-	"\x0fGetGamesRequest\"\x87\x02\n" +
+	"\x0fGetGamesRequest\"\xb6\x02\n" +
 	"\x10GetGamesResponse\x12\x14\n" +
 	"\x05games\x18\x01 \x01(\tR\x05games\x12\x14\n" +
 	"\x05epoch\x18\x02 \x01(\rR\x05epoch\x12\x17\n" +
@@ -4959,7 +4975,9 @@ const file_pinfold_gateway_v1_gateway_proto_rawDesc = "" +
 	"\tcloses_ms\x18\a \x01(\x03R\bclosesMs\x12\x12\n" +
 	"\x04name\x18\b \x01(\tR\x04name\x12\x1d\n" +
 	"\n" +
-	"public_url\x18\t \x01(\tR\tpublicUrl\"t\n" +
+	"public_url\x18\t \x01(\tR\tpublicUrl\x12-\n" +
+	"\x13cards_kept_until_ms\x18\n" +
+	" \x01(\x03R\x10cardsKeptUntilMs\"t\n" +
 	"\x13BeginPairingRequest\x12\x10\n" +
 	"\x03pin\x18\x02 \x01(\tR\x03pin\x12\x17\n" +
 	"\aapp_key\x18\x03 \x01(\tR\x06appKey\x12\x12\n" +

@@ -54,7 +54,7 @@ func (h *Handler) GetGames(ctx context.Context, _ *gatewayv1.GetGamesRequest) (*
 		opens, closes := gateway.Schedule(r)
 		b.QrTaps, b.OpensMs, b.ClosesMs = gateway.CheckQRTaps(r) == nil, int64(opens), int64(closes)
 		inForce, _ := gateway.RulesInForce(r)
-		b.Name = inForce.Name
+		b.Name, b.CardsKeptUntilMs = inForce.Name, int64(gateway.EarliestFinish(r))
 		return nil
 	}); err != nil {
 		return nil, err
