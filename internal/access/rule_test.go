@@ -90,6 +90,7 @@ var callable = map[string]string{
 	"gateway.v1.AccountService/Redeem":               "ANYONE",
 	"gateway.v1.AccountService/CreateCode":           "SESSION",
 	"gateway.v1.AccountService/GetAccount":           "SESSION",
+	"gateway.v1.MoveService/MoveAccount":             "ANYONE",
 	"gateway.v1.InvitationService/CreateInvitations": "REGISTER",
 	"gateway.v1.InvitationService/FindInvitations":   "SUPPORT",
 	"gateway.v1.InvitationService/ReissueInvitation": "SUPPORT",
@@ -108,6 +109,7 @@ func TestEveryMethodHasARule(t *testing.T) {
 	gatewayv1.RegisterOperatorServiceServer(server, gatewayv1.UnimplementedOperatorServiceServer{})
 	gatewayv1.RegisterQRServiceServer(server, gatewayv1.UnimplementedQRServiceServer{})
 	gatewayv1.RegisterAccountServiceServer(server, gatewayv1.UnimplementedAccountServiceServer{})
+	gatewayv1.RegisterMoveServiceServer(server, gatewayv1.UnimplementedMoveServiceServer{})
 	gatewayv1.RegisterNoteServiceServer(server, gatewayv1.UnimplementedNoteServiceServer{})
 	gatewayv1.RegisterBrandServiceServer(server, gatewayv1.UnimplementedBrandServiceServer{})
 	gatewayv1.RegisterAuditServiceServer(server, gatewayv1.UnimplementedAuditServiceServer{})

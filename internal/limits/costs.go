@@ -149,6 +149,8 @@ var methods = map[string]cost{
 	accounts + "CreateCode":      act,
 	accounts + "GetAccount":      read,
 
+	"/pinfold.gateway.v1.MoveService/MoveAccount": open,
+
 	notes + "SetNote": act,
 
 	invites + "CreateInvitations": write,

@@ -33,7 +33,7 @@ const (
 	// A recovery code, which the wearer saves in advance. It adds a phone pin to the wearer's account.
 	CodeKind_CODE_KIND_RECOVERY CodeKind = 3
 	// A help desk code, which adds a phone pin to a wearer's account and retires the wearer's other phone pins.
-	// `OperatorService.MakePairingCode` issues these codes.
+	// `OperatorService.MakePairingCode` issues these codes. A move code from `MoveService` also has this kind.
 	CodeKind_CODE_KIND_DESK CodeKind = 4
 )
 
@@ -141,6 +141,7 @@ type InspectCodeResponse struct {
 	xxx_hidden_Own         bool                   `protobuf:"varint,2,opt,name=own,proto3"`
 	xxx_hidden_InvitedName string                 `protobuf:"bytes,3,opt,name=invited_name,json=invitedName,proto3"`
 	xxx_hidden_Invited     bool                   `protobuf:"varint,4,opt,name=invited,proto3"`
+	xxx_hidden_Movable     bool                   `protobuf:"varint,5,opt,name=movable,proto3"`
 	unknownFields          protoimpl.UnknownFields
 	sizeCache              protoimpl.SizeCache
 }
@@ -198,6 +199,13 @@ func (x *InspectCodeResponse) GetInvited() bool {
 	return false
 }
 
+func (x *InspectCodeResponse) GetMovable() bool {
+	if x != nil {
+		return x.xxx_hidden_Movable
+	}
+	return false
+}
+
 func (x *InspectCodeResponse) SetKind(v CodeKind) {
 	x.xxx_hidden_Kind = v
 }
@@ -214,6 +222,10 @@ func (x *InspectCodeResponse) SetInvited(v bool) {
 	x.xxx_hidden_Invited = v
 }
 
+func (x *InspectCodeResponse) SetMovable(v bool) {
+	x.xxx_hidden_Movable = v
+}
+
 type InspectCodeResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
@@ -225,6 +237,8 @@ type InspectCodeResponse_builder struct {
 	InvitedName string
 	// Whether the code is an invitation with details, by which the help desk can find the new account.
 	Invited bool
+	// Whether the code is an invitation that can move the account for an hour after joining. See `MoveService`.
+	Movable bool
 }
 
 func (b0 InspectCodeResponse_builder) Build() *InspectCodeResponse {
@@ -235,6 +249,7 @@ func (b0 InspectCodeResponse_builder) Build() *InspectCodeResponse {
 	x.xxx_hidden_Own = b.Own
 	x.xxx_hidden_InvitedName = b.InvitedName
 	x.xxx_hidden_Invited = b.Invited
+	x.xxx_hidden_Movable = b.Movable
 	return m0
 }
 
@@ -722,6 +737,7 @@ type AccountPin struct {
 	xxx_hidden_Retired  bool                   `protobuf:"varint,3,opt,name=retired,proto3"`
 	xxx_hidden_PairedMs int64                  `protobuf:"varint,4,opt,name=paired_ms,json=pairedMs,proto3"`
 	xxx_hidden_AddedBy  CodeKind               `protobuf:"varint,5,opt,name=added_by,json=addedBy,proto3,enum=pinfold.gateway.v1.CodeKind"`
+	xxx_hidden_Moved    bool                   `protobuf:"varint,6,opt,name=moved,proto3"`
 	unknownFields       protoimpl.UnknownFields
 	sizeCache           protoimpl.SizeCache
 }
@@ -786,6 +802,13 @@ func (x *AccountPin) GetAddedBy() CodeKind {
 	return CodeKind_CODE_KIND_UNSPECIFIED
 }
 
+func (x *AccountPin) GetMoved() bool {
+	if x != nil {
+		return x.xxx_hidden_Moved
+	}
+	return false
+}
+
 func (x *AccountPin) SetPin(v string) {
 	x.xxx_hidden_Pin = v
 }
@@ -806,6 +829,10 @@ func (x *AccountPin) SetAddedBy(v CodeKind) {
 	x.xxx_hidden_AddedBy = v
 }
 
+func (x *AccountPin) SetMoved(v bool) {
+	x.xxx_hidden_Moved = v
+}
+
 type AccountPin_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
@@ -819,6 +846,8 @@ type AccountPin_builder struct {
 	PairedMs int64
 	// The kind of code that added the pin. This field is unspecified if no code was used.
 	AddedBy CodeKind
+	// Whether the account moved to this pin through `MoveService`. `added_by` is then `CODE_KIND_JOIN`.
+	Moved bool
 }
 
 func (b0 AccountPin_builder) Build() *AccountPin {
@@ -830,6 +859,7 @@ func (b0 AccountPin_builder) Build() *AccountPin {
 	x.xxx_hidden_Retired = b.Retired
 	x.xxx_hidden_PairedMs = b.PairedMs
 	x.xxx_hidden_AddedBy = b.AddedBy
+	x.xxx_hidden_Moved = b.Moved
 	return m0
 }
 
@@ -839,12 +869,13 @@ const file_pinfold_gateway_v1_account_proto_rawDesc = "" +
 	"\n" +
 	" pinfold/gateway/v1/account.proto\x12\x12pinfold.gateway.v1\x1a\x1epinfold/access/v1/access.proto\x1a pinfold/gateway/v1/gateway.proto\"(\n" +
 	"\x12InspectCodeRequest\x12\x12\n" +
-	"\x04code\x18\x01 \x01(\tR\x04code\"\x96\x01\n" +
+	"\x04code\x18\x01 \x01(\tR\x04code\"\xb0\x01\n" +
 	"\x13InspectCodeResponse\x120\n" +
 	"\x04kind\x18\x01 \x01(\x0e2\x1c.pinfold.gateway.v1.CodeKindR\x04kind\x12\x10\n" +
 	"\x03own\x18\x02 \x01(\bR\x03own\x12!\n" +
 	"\finvited_name\x18\x03 \x01(\tR\vinvitedName\x12\x18\n" +
-	"\ainvited\x18\x04 \x01(\bR\ainvited\"d\n" +
+	"\ainvited\x18\x04 \x01(\bR\ainvited\x12\x18\n" +
+	"\amovable\x18\x05 \x01(\bR\amovable\"d\n" +
 	"\x16BeginRedemptionRequest\x12\x12\n" +
 	"\x04code\x18\x01 \x01(\tR\x04code\x12\x1d\n" +
 	"\n" +
@@ -866,14 +897,15 @@ const file_pinfold_gateway_v1_account_proto_rawDesc = "" +
 	"\x11GetAccountRequest\"r\n" +
 	"\x12GetAccountResponse\x122\n" +
 	"\x04pins\x18\x01 \x03(\v2\x1e.pinfold.gateway.v1.AccountPinR\x04pins\x12(\n" +
-	"\x10recovery_code_ms\x18\x02 \x01(\x03R\x0erecoveryCodeMs\"\xaa\x01\n" +
+	"\x10recovery_code_ms\x18\x02 \x01(\x03R\x0erecoveryCodeMs\"\xc0\x01\n" +
 	"\n" +
 	"AccountPin\x12\x10\n" +
 	"\x03pin\x18\x01 \x01(\tR\x03pin\x12\x1a\n" +
 	"\bhardware\x18\x02 \x01(\bR\bhardware\x12\x18\n" +
 	"\aretired\x18\x03 \x01(\bR\aretired\x12\x1b\n" +
 	"\tpaired_ms\x18\x04 \x01(\x03R\bpairedMs\x127\n" +
-	"\badded_by\x18\x05 \x01(\x0e2\x1c.pinfold.gateway.v1.CodeKindR\aaddedBy*{\n" +
+	"\badded_by\x18\x05 \x01(\x0e2\x1c.pinfold.gateway.v1.CodeKindR\aaddedBy\x12\x14\n" +
+	"\x05moved\x18\x06 \x01(\bR\x05moved*{\n" +
 	"\bCodeKind\x12\x19\n" +
 	"\x15CODE_KIND_UNSPECIFIED\x10\x00\x12\x12\n" +
 	"\x0eCODE_KIND_JOIN\x10\x01\x12\x14\n" +

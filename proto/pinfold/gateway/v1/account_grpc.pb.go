@@ -39,6 +39,9 @@ type AccountServiceClient interface {
 	// InspectCode reports what a code would do, without using up the code. The call fails with `CODE_SPENT` if the code
 	// is unknown, used, expired or revoked. A session token is optional. An interrupted call to `Redeem` may already have
 	// used up the code. To retry after such an interruption, call `BeginRedemption` without calling `InspectCode` first.
+	//
+	// If someone has joined with the code, the error's metadata has `joined` set to `true`. It also has `movable` if
+	// `MoveService` can move that account now, and `own` if the request had a session token of that account.
 	InspectCode(ctx context.Context, in *InspectCodeRequest, opts ...grpc.CallOption) (*InspectCodeResponse, error)
 	// BeginRedemption returns a challenge for a new phone pin to sign. The call does not use up the code. The call fails
 	// with `PAIRED_ELSEWHERE` if the pin's key has already been used to redeem a code. To open a session with a pin that
@@ -124,6 +127,9 @@ type AccountServiceServer interface {
 	// InspectCode reports what a code would do, without using up the code. The call fails with `CODE_SPENT` if the code
 	// is unknown, used, expired or revoked. A session token is optional. An interrupted call to `Redeem` may already have
 	// used up the code. To retry after such an interruption, call `BeginRedemption` without calling `InspectCode` first.
+	//
+	// If someone has joined with the code, the error's metadata has `joined` set to `true`. It also has `movable` if
+	// `MoveService` can move that account now, and `own` if the request had a session token of that account.
 	InspectCode(context.Context, *InspectCodeRequest) (*InspectCodeResponse, error)
 	// BeginRedemption returns a challenge for a new phone pin to sign. The call does not use up the code. The call fails
 	// with `PAIRED_ELSEWHERE` if the pin's key has already been used to redeem a code. To open a session with a pin that

@@ -186,6 +186,7 @@ type NewInvitation struct {
 	xxx_hidden_Identity string                 `protobuf:"bytes,1,opt,name=identity,proto3"`
 	xxx_hidden_Attendee *Attendee              `protobuf:"bytes,2,opt,name=attendee,proto3"`
 	xxx_hidden_Code     string                 `protobuf:"bytes,3,opt,name=code,proto3"`
+	xxx_hidden_Movable  bool                   `protobuf:"varint,4,opt,name=movable,proto3"`
 	unknownFields       protoimpl.UnknownFields
 	sizeCache           protoimpl.SizeCache
 }
@@ -236,6 +237,13 @@ func (x *NewInvitation) GetCode() string {
 	return ""
 }
 
+func (x *NewInvitation) GetMovable() bool {
+	if x != nil {
+		return x.xxx_hidden_Movable
+	}
+	return false
+}
+
 func (x *NewInvitation) SetIdentity(v string) {
 	x.xxx_hidden_Identity = v
 }
@@ -246,6 +254,10 @@ func (x *NewInvitation) SetAttendee(v *Attendee) {
 
 func (x *NewInvitation) SetCode(v string) {
 	x.xxx_hidden_Code = v
+}
+
+func (x *NewInvitation) SetMovable(v bool) {
+	x.xxx_hidden_Movable = v
 }
 
 func (x *NewInvitation) HasAttendee() bool {
@@ -269,6 +281,10 @@ type NewInvitation_builder struct {
 	Attendee *Attendee
 	// The join code: 80 random bits as 16 base32 characters. It may be empty in a dry run.
 	Code string
+	// Lets the code move the account to another browser for an hour after joining (see `MoveService`). Set it only if the
+	// slip or message that carries the code says so. Setting it has no effect on an existing invitation. Sending an existing
+	// invitation's code without it turns moving off for that invitation.
+	Movable bool
 }
 
 func (b0 NewInvitation_builder) Build() *NewInvitation {
@@ -278,6 +294,7 @@ func (b0 NewInvitation_builder) Build() *NewInvitation {
 	x.xxx_hidden_Identity = b.Identity
 	x.xxx_hidden_Attendee = b.Attendee
 	x.xxx_hidden_Code = b.Code
+	x.xxx_hidden_Movable = b.Movable
 	return m0
 }
 
@@ -1137,11 +1154,12 @@ const file_pinfold_gateway_v1_invitation_proto_rawDesc = "" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\"\n" +
 	"\forganisation\x18\x02 \x01(\tR\forganisation\x12\x14\n" +
 	"\x05email\x18\x03 \x01(\tR\x05email\x12\x16\n" +
-	"\x06ticket\x18\x04 \x01(\tR\x06ticket\"y\n" +
+	"\x06ticket\x18\x04 \x01(\tR\x06ticket\"\x93\x01\n" +
 	"\rNewInvitation\x12\x1a\n" +
 	"\bidentity\x18\x01 \x01(\tR\bidentity\x128\n" +
 	"\battendee\x18\x02 \x01(\v2\x1c.pinfold.gateway.v1.AttendeeR\battendee\x12\x12\n" +
-	"\x04code\x18\x03 \x01(\tR\x04code\"x\n" +
+	"\x04code\x18\x03 \x01(\tR\x04code\x12\x18\n" +
+	"\amovable\x18\x04 \x01(\bR\amovable\"x\n" +
 	"\x18CreateInvitationsRequest\x12C\n" +
 	"\vinvitations\x18\x01 \x03(\v2!.pinfold.gateway.v1.NewInvitationR\vinvitations\x12\x17\n" +
 	"\adry_run\x18\x02 \x01(\bR\x06dryRun\"[\n" +

@@ -36,7 +36,8 @@ const (
 // vault, and stores only a hash of the code. The code is valid until the Games close, and does not need `--guest-pins`.
 type InvitationServiceClient interface {
 	// CreateInvitations stores up to 200 invitations. The caller generates the codes and should save them before calling,
-	// because the gateway cannot return them later. The call is idempotent, and never changes an existing invitation.
+	// because the gateway cannot return them later. The call is idempotent, and never changes an existing invitation's
+	// details or code.
 	CreateInvitations(ctx context.Context, in *CreateInvitationsRequest, opts ...grpc.CallOption) (*CreateInvitationsResponse, error)
 	// FindInvitations searches the invitations' details, or returns the invitation with which a wearer joined. It never
 	// searches contact cards.
@@ -120,7 +121,8 @@ func (c *invitationServiceClient) GetMyInvitation(ctx context.Context, in *GetMy
 // vault, and stores only a hash of the code. The code is valid until the Games close, and does not need `--guest-pins`.
 type InvitationServiceServer interface {
 	// CreateInvitations stores up to 200 invitations. The caller generates the codes and should save them before calling,
-	// because the gateway cannot return them later. The call is idempotent, and never changes an existing invitation.
+	// because the gateway cannot return them later. The call is idempotent, and never changes an existing invitation's
+	// details or code.
 	CreateInvitations(context.Context, *CreateInvitationsRequest) (*CreateInvitationsResponse, error)
 	// FindInvitations searches the invitations' details, or returns the invitation with which a wearer joined. It never
 	// searches contact cards.

@@ -1967,6 +1967,7 @@ type EventDetail struct {
 	xxx_hidden_Friends    uint32                 `protobuf:"varint,10,opt,name=friends,proto3"`
 	xxx_hidden_Days       *[]*EventSteps         `protobuf:"bytes,11,rep,name=days,proto3"`
 	xxx_hidden_AddedBy    CodeKind               `protobuf:"varint,12,opt,name=added_by,json=addedBy,proto3,enum=pinfold.gateway.v1.CodeKind"`
+	xxx_hidden_Moved      bool                   `protobuf:"varint,13,opt,name=moved,proto3"`
 	unknownFields         protoimpl.UnknownFields
 	sizeCache             protoimpl.SizeCache
 }
@@ -2082,6 +2083,13 @@ func (x *EventDetail) GetAddedBy() CodeKind {
 	return CodeKind_CODE_KIND_UNSPECIFIED
 }
 
+func (x *EventDetail) GetMoved() bool {
+	if x != nil {
+		return x.xxx_hidden_Moved
+	}
+	return false
+}
+
 func (x *EventDetail) SetType(v EventType) {
 	x.xxx_hidden_Type = v
 }
@@ -2130,6 +2138,10 @@ func (x *EventDetail) SetAddedBy(v CodeKind) {
 	x.xxx_hidden_AddedBy = v
 }
 
+func (x *EventDetail) SetMoved(v bool) {
+	x.xxx_hidden_Moved = v
+}
+
 type EventDetail_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
@@ -2158,6 +2170,8 @@ type EventDetail_builder struct {
 	Days []*EventSteps
 	// The kind of code that paired the pin. This field is unspecified if no code was used.
 	AddedBy CodeKind
+	// Whether the pin was registered, paired or retired because the account moved through `MoveService`.
+	Moved bool
 }
 
 func (b0 EventDetail_builder) Build() *EventDetail {
@@ -2176,6 +2190,7 @@ func (b0 EventDetail_builder) Build() *EventDetail {
 	x.xxx_hidden_Friends = b.Friends
 	x.xxx_hidden_Days = &b.Days
 	x.xxx_hidden_AddedBy = b.AddedBy
+	x.xxx_hidden_Moved = b.Moved
 	return m0
 }
 
@@ -3364,7 +3379,7 @@ const file_pinfold_gateway_v1_operator_proto_rawDesc = "" +
 	"friendship\x18\t \x01(\x04R\n" +
 	"friendship\x127\n" +
 	"\x06detail\x18\n" +
-	" \x01(\v2\x1f.pinfold.gateway.v1.EventDetailR\x06detail\"\x87\x04\n" +
+	" \x01(\v2\x1f.pinfold.gateway.v1.EventDetailR\x06detail\"\x9d\x04\n" +
 	"\vEventDetail\x121\n" +
 	"\x04type\x18\x01 \x01(\x0e2\x1d.pinfold.gateway.v1.EventTypeR\x04type\x12\x19\n" +
 	"\bpeer_pin\x18\x02 \x01(\tR\apeerPin\x12\x0e\n" +
@@ -3384,7 +3399,8 @@ const file_pinfold_gateway_v1_operator_proto_rawDesc = "" +
 	"\afriends\x18\n" +
 	" \x01(\rR\afriends\x122\n" +
 	"\x04days\x18\v \x03(\v2\x1e.pinfold.gateway.v1.EventStepsR\x04days\x127\n" +
-	"\badded_by\x18\f \x01(\x0e2\x1c.pinfold.gateway.v1.CodeKindR\aaddedBy\"4\n" +
+	"\badded_by\x18\f \x01(\x0e2\x1c.pinfold.gateway.v1.CodeKindR\aaddedBy\x12\x14\n" +
+	"\x05moved\x18\r \x01(\bR\x05moved\"4\n" +
 	"\n" +
 	"EventSteps\x12\x10\n" +
 	"\x03day\x18\x01 \x01(\tR\x03day\x12\x14\n" +
