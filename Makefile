@@ -63,7 +63,7 @@ help: ## List the targets
 	@echo 'Usage: make TARGET [VARIABLE=value]. SEED=n changes the seed of randomised tests.'
 	@awk -F ':.*## ' '/^##@/ { print "\n" substr($$0, 5) } /^[a-z0-9-]+:.*## / { printf "  %-16s %s\n", $$1, $$2 }' Makefile
 
-generate: ## Lint the .proto files, and generate their Go code and the API and CLI references
+generate: ## Lint the .proto files, and generate their Go code, their JavaScript types and the API and CLI references
 	$(TOOLS) buf lint
 	$(TOOLS) buf generate
 	PINFOLD_UPDATE_DOCS=1 $(RUN) TestReference ./internal/cli

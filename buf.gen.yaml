@@ -13,3 +13,7 @@ plugins:
   - local: [go, -C, tools, run, ./apidoc]
     out: docs/reference
     strategy: all
+  # The types of the JSON messages, for the web pages: web/lib/messages.d.ts.
+  - local: [go, -C, tools, run, ./webtypes]
+    out: web/lib
+    strategy: all

@@ -90,7 +90,7 @@ func Add(mux *http.ServeMux) {
 func AddBranded(mux *http.ServeMux, current func() *brand.Event) {
 	served := map[string]file{"/web/art.json": newFile("art.json", pictures())}
 	_ = fs.WalkDir(files, ".", func(name string, entry fs.DirEntry, err error) error { // embedded files do not fail
-		if err != nil || entry.IsDir() || path.Ext(name) == ".art" {
+		if err != nil || entry.IsDir() || path.Ext(name) == ".art" || path.Ext(name) == ".ts" {
 			return err
 		}
 		content, err := files.ReadFile(name)
