@@ -11,6 +11,8 @@ import (
 	"net/http/httptest"
 	"testing"
 	"time"
+
+	"github.com/chromedp/chromedp"
 )
 
 // Engine names a browser engine.
@@ -48,8 +50,8 @@ type Browser struct {
 	driver driver
 }
 
-// Start starts a browser that can reach only loopback addresses. The test's cleanup stops it.
-func Start(t testing.TB, engine Engine) *Browser {
+// Start starts a browser that can reach only loopback addresses. The test's cleanup stops it. Only Chromium uses the options.
+func Start(t testing.TB, engine Engine, options ...chromedp.ExecAllocatorOption) *Browser {
 	t.Helper()
 	// Browsers bypass a proxy for loopback addresses, so this one receives all other requests.
 	proxy := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
@@ -57,7 +59,10 @@ func Start(t testing.TB, engine Engine) *Browser {
 	}))
 	t.Cleanup(proxy.Close)
 	start, ok := map[Engine]func(context.Context, testing.TB, string) (driver, error){
-		Chromium: startChromium, Firefox: startFirefox, WebKit: startWebKit,
+		Chromium: func(ctx context.Context, t testing.TB, proxy string) (driver, error) {
+			return startChromium(ctx, t, proxy, options)
+		},
+		Firefox: startFirefox, WebKit: startWebKit,
 	}[engine]
 	if !ok {
 		t.Fatalf("unknown browser engine %q: use chromium, firefox or webkit", engine)

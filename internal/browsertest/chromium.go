@@ -14,9 +14,10 @@ type chromium struct {
 	tab context.Context //nolint:containedctx // chromedp identifies a tab by its context
 }
 
-func startChromium(ctx context.Context, t testing.TB, proxy string) (driver, error) {
+func startChromium(ctx context.Context, t testing.TB, proxy string, extra []chromedp.ExecAllocatorOption) (driver, error) {
+	options := append([]chromedp.ExecAllocatorOption{chromedp.WSURLReadTimeout(timeout), chromedp.ProxyServer(proxy)}, extra...)
 	// The default options create a temporary profile and turn off background networking.
-	tab, cancel := chromedp.NewContext(t.Context(), chromedp.WithAllocatorOptions(chromedp.WSURLReadTimeout(timeout), chromedp.ProxyServer(proxy)))
+	tab, cancel := chromedp.NewContext(t.Context(), chromedp.WithAllocatorOptions(options...))
 	t.Cleanup(cancel)
 	defer context.AfterFunc(ctx, cancel)()
 	return chromium{tab}, chromedp.Do(tab, chromedp.EmulateViewport(width, height))
