@@ -1,7 +1,8 @@
 # `make help` lists the targets. docs/development.md explains the test tiers and what each target needs.
 
-# The released commit that `make compat` compares with.
-RELEASED := 46bf94d
+# The released commits, oldest first. `make compat` compares with each, and `make bench` with the last.
+RELEASES := 46bf94d 5f59c00
+RELEASED := $(lastword $(RELEASES))
 
 SEED ?= 1
 export PINFOLD_TEST_SEED = $(SEED)
@@ -82,9 +83,9 @@ web-lint: ## Type-check the JavaScript
 shell-lint: ## Lint the CI and tool scripts
 	shellcheck --external-sources .ci/* tools/check-api tools/fuzz tools/go-image tools/image-files tools/run-tests
 
-compat: ## Check the protobuf and Go APIs against the released commit
+compat: ## Check the protobuf and Go APIs against every release
 	go -C tools test ./...
-	tools/check-api $(RELEASED)
+	set -e; for release in $(RELEASES); do tools/check-api $$release; done
 
 browser-test: ## Test the pages in Chromium, and the main journey with WebKit
 	go test -tags browser -timeout 10m -count 1 ./web

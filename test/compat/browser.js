@@ -1,12 +1,7 @@
-// The in-page half of browser_test.go, which evaluates this file as the body of an async function.
+// The in-page half of browser_test.go, which evaluates indexeddb.js and this file as the body of an async function.
 
-const [{ Refused }, { App }, { toBase64, fromBase64 }, { carry }, { Memory }, { SoftwarePin }] =
-	await Promise.all(["api", "app", "bytes", "courier", "memory", "pin"].map(name => import(`/web/lib/${name}.js`)));
-
-const result = request => new Promise((resolve, reject) => {
-	request.onsuccess = () => resolve(request.result);
-	request.onerror = () => reject(request.error);
-});
+const [{ Refused }, { App }, { carry }, { Memory }, { SoftwarePin }] =
+	await Promise.all(["api", "app", "courier", "memory", "pin"].map(name => import(`/web/lib/${name}.js`)));
 
 /** Runs the courier for one pass. */
 async function carryOnce(app, pin) {
@@ -17,9 +12,7 @@ async function carryOnce(app, pin) {
 
 /** Fills the storage through the page's modules and returns a dump. */
 async function write(codes) {
-	// The page creates non-extractable keys, which cannot be dumped. load makes them non-extractable again.
-	const generateKey = crypto.subtle.generateKey.bind(crypto.subtle);
-	crypto.subtle.generateKey = (algorithm, _, usages) => generateKey(algorithm, true, usages);
+	allowKeyExport();
 	const pins = await Promise.all(codes.map(code => SoftwarePin.of(code)));
 	for (const pin of pins) await (await App.of(pin)).enter();
 	const [pin, first, second] = pins, app = await App.of(pin);
@@ -40,34 +33,7 @@ async function write(codes) {
 	await new Memory(app, pin).see("WatchFace", await app.call("GetFace"));
 	const offline = { call: () => Promise.reject(new Refused({ code: "unavailable" })) };
 	await new Memory(offline, pin).send("SetCard", { replaces: "0", card: { onWall: true, name: { text: "Ada", audience: "AUDIENCE_EVERYONE" } } });
-
-	const db = await result(indexedDB.open("pinfold")), stores = {};
-	for (const name of db.objectStoreNames) {
-		const store = db.transaction(name).objectStore(name);
-		const [keys, values] = await Promise.all([store.getAllKeys(), store.getAll()].map(result));
-		for (const value of values) if (value.key) value.key = await crypto.subtle.exportKey("jwk", value.key);
-		stores[name] = keys.map((key, i) => [key, values[i]]);
-	}
-	db.close();
-	return JSON.stringify({ name: db.name, version: db.version, stores }, (_, v) => v instanceof Uint8Array ? { $bytes: toBase64(v) } : v);
-}
-
-/** Recreates the database at its recorded version, without using the page's storage code. */
-async function load(dump) {
-	const { name, version, stores } = JSON.parse(dump, (_, v) => v?.$bytes ? fromBase64(v.$bytes) : v);
-	for (const [, value] of Object.values(stores).flat()) {
-		if (value.key) value.key = await crypto.subtle.importKey("jwk", value.key, "Ed25519", false, ["sign"]);
-	}
-	await result(indexedDB.deleteDatabase(name));
-	const request = indexedDB.open(name, version);
-	request.onupgradeneeded = () => {
-		for (const [name, records] of Object.entries(stores)) {
-			const store = request.result.createObjectStore(name);
-			for (const [key, value] of records) store.put(value, key);
-		}
-	};
-	(await result(request)).close();
-	return true;
+	return dump();
 }
 
 /** Reads the storage through the page's modules, without a gateway. This empties the pin. */

@@ -18,6 +18,9 @@ import (
 //go:embed browser.js
 var browserScript string
 
+//go:embed indexeddb.js
+var databaseScript string
+
 type browserResults struct {
 	Time        client.UnixMilli
 	State       object // as the page's modules read it
@@ -75,7 +78,13 @@ func startBrowser(t *testing.T, s *server) context.Context {
 // script calls a function of browser.js.
 func script[T any](ctx context.Context, t *testing.T, function string, argument any) T {
 	t.Helper()
-	program := fmt.Sprintf("(async () => {%s\nreturn %s(%s)})()", browserScript, function, encode(t, argument))
+	return callScript[T](ctx, t, databaseScript+browserScript, function, argument)
+}
+
+// callScript calls a function that the source defines.
+func callScript[T any](ctx context.Context, t *testing.T, source, function string, argument any) T {
+	t.Helper()
+	program := fmt.Sprintf("(async () => {%s\nreturn %s(%s)})()", source, function, encode(t, argument))
 	return must(chromedp.Run(ctx, chromedp.Evaluate[T](program, chromedp.EvalAwaitPromise)))(t)
 }
 

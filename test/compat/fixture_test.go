@@ -23,6 +23,9 @@ var record = flag.String("record", "", "write the missing fixtures of this relea
 // fixture is the path of a fixture without its extension. PATH.tar.zst has the stored files, PATH.json the expected results.
 type fixture string
 
+// absent lists the fixtures of data that a release did not store. Any other missing fixture is an error.
+var absent = map[string][]string{"46bf94d": {"event", "journal", "pages"}}
+
 // eachRelease runs test on the named fixture of every release. With -record, it first calls write if the fixture is missing.
 // write fills a directory and returns the expected results.
 func eachRelease[T any](t *testing.T, name string, write func(t *testing.T, dir string) T, test func(t *testing.T, f fixture, want T)) {
@@ -34,7 +37,9 @@ func eachRelease[T any](t *testing.T, name string, write func(t *testing.T, dir 
 			fixture(path).save(t, dir, write(t, dir))
 		}
 	}
-	releases := slices.DeleteFunc(must(os.ReadDir("testdata"))(t), func(d os.DirEntry) bool { return d.Name() == firstVersion })
+	releases := slices.DeleteFunc(must(os.ReadDir("testdata"))(t), func(d os.DirEntry) bool {
+		return d.Name() == firstVersion || slices.Contains(absent[d.Name()], name)
+	})
 	if len(releases) == 0 {
 		t.Fatal("testdata has no releases")
 	}

@@ -100,7 +100,7 @@ func up(t *testing.T, dir string, flags ...string) *server {
 	var at struct{ Gateway, HTTP string }
 	check(t, json.NewDecoder(stdout).Decode(&at))
 	s.Gateway, s.address, s.url = must(client.Dial(at.Gateway))(t), at.Gateway, "http://"+at.HTTP
-	s.token = strings.TrimSpace(string(run(t, dir, "admin token --key data/keys/operator.key --name desk --role register,support,audit,direct")))
+	s.token = strings.TrimSpace(string(run(t, dir, "admin token --data data --key data/keys/operator.key --name desk --role register,support,audit,direct")))
 	s.operator = s.Operator(func() (string, error) { return s.token, nil })
 	s.settle(t)
 	return s
@@ -171,6 +171,12 @@ func seededApp(name string) *client.App {
 func (s *server) enter(t *testing.T, name string, pin *client.Pin) *client.Session {
 	prove := func(c client.Challenge) client.Signed { return pin.Prove(c, client.Now()) }
 	return must(s.Enter(t.Context(), seededApp(name), pin.ID(), prove, nil))(t)
+}
+
+// redeem opens a session of the named app with a one-time code.
+func (s *server) redeem(t *testing.T, name string, pin *client.Pin, code string) (*client.Session, error) {
+	prove := func(c client.Challenge) client.Signed { return pin.Prove(c, client.Now()) }
+	return s.Redeem(t.Context(), seededApp(name), client.Redemption{Code: code, Key: pin.Key(), Prove: prove})
 }
 
 // tap returns both halves of a tap.

@@ -32,7 +32,7 @@ const (
 	checkpointFlag = "--checkpoint-every 25"
 )
 
-// event generates the server fixture.
+// event generates the server and event fixtures.
 type event struct {
 	*server
 	serverResults
@@ -189,14 +189,19 @@ func (e *event) writeAuditFiles() {
 	certify := "audit certificate --archive archive.pinfold --checkpoint checkpoints.txt --wearer " + ada + keyFlag
 	run(e.t, e.dir, certify+" --medal silver --out certificate.json")
 	run(e.t, e.dir, certify+" --background sailing --short --out short-certificate.json")
-	for _, args := range []string{
+	e.recordCommands(
 		"rules show rules.json",
-		"audit verify archive.pinfold --rules first-rules.json --rules rules.json --checkpoint checkpoints.txt" + keyFlag,
+		"audit verify archive.pinfold --rules first-rules.json --rules rules.json --checkpoint checkpoints.txt"+keyFlag,
 		"audit leaderboard archive.pinfold",
-		"audit wearer " + ada + " archive.pinfold",
-		"audit check certificate.json" + keyFlag,
-		"audit check short-certificate.json" + keyFlag,
-	} {
+		"audit wearer "+ada+" archive.pinfold",
+		"audit check certificate.json"+keyFlag,
+		"audit check short-certificate.json"+keyFlag,
+	)
+}
+
+// recordCommands records the JSON output of each command, without prose and timings.
+func (e *event) recordCommands(commands ...string) {
+	for _, args := range commands {
 		args += " --output json"
 		output := decode[object](e.t, run(e.t, e.dir, args))
 		omit(output, "seconds", "facts_per_second", "proven", "not_proven")
@@ -266,6 +271,7 @@ func (e *event) record(list []exchange) []exchange {
 	for i, x := range list {
 		response := ask(x)
 		delete(response, "seq")
+		delete(response, "logo") // its bytes depend on the PNG encoder
 		omit(response, "timeMs", "logTimeMs", "usedMs", "oldestPendingMs", "message", "detail")
 		omit(response["events"], "text")
 		omit(response["refused"], "text")

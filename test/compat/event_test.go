@@ -1,0 +1,141 @@
+package compat
+
+import (
+	"bytes"
+	"encoding/csv"
+	"fmt"
+	"maps"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"pinfold/client"
+	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+)
+
+// eventResults is what a release reported about its event fixture.
+type eventResults struct {
+	serverResults
+	Dir        string            // where the fixture was recorded
+	Unused     []unusedCode      // in an order in which none revokes a later one
+	Invalid    map[string]string // spent and revoked codes by description
+	Checkpoint string            // the last cosigned checkpoint
+}
+
+type unusedCode struct {
+	Name, Code string
+	Account    string // the session whose account the code opens, or "" for a new account
+}
+
+func TestEventDirectory(t *testing.T) {
+	eachRelease(t, "event", writeEvent, func(t *testing.T, f fixture, want eventResults) {
+		subtest := func(name string, test func(t *testing.T, dir string)) {
+			t.Run(name, func(t *testing.T) {
+				t.Parallel()
+				dir := f.unpack(t)
+				relocate(t, want.Dir, dir)
+				test(t, dir)
+			})
+		}
+		subtest("in place", func(t *testing.T, dir string) {
+			// This witness cosigns nothing, so a cosignature can come only from storage.
+			witness := httptest.NewServer(http.NotFoundHandler())
+			t.Cleanup(witness.Close)
+			s := up(t, dir, "--witness "+witness.URL+"="+string(must(os.ReadFile(filepath.Join(dir, "witness.txt")))(t)))
+			compare(t, "checkpoint", s.cosigned(t, want.Checkpoint), want.Checkpoint)
+			want.use(t, s, dir, want.Reads)
+			s.stop()
+			checkKeyCopy(t, dir)
+		})
+		subtest("restored with the key copy", func(t *testing.T, dir string) {
+			want.use(t, restoreEvent(t, dir), dir, want.Restored)
+		})
+		subtest("witnessed files", func(t *testing.T, dir string) {
+			for args, output := range want.Commands {
+				compare(t, args, decode[any](t, run(t, dir, args)), output)
+			}
+		})
+	})
+}
+
+// relocate updates the absolute paths of the backup and the key copy after the fixture has moved.
+func relocate(t *testing.T, from, dir string) {
+	for _, name := range []string{"pinfold-event.env", "keys/key-copy.json", "keys/backup-targets.json"} {
+		path := filepath.Join(dir, "data", name)
+		check(t, os.WriteFile(path, bytes.ReplaceAll(must(os.ReadFile(path))(t), []byte(from), []byte(dir)), 0o600))
+	}
+}
+
+// cosigned requests a checkpoint of the same size as the given one.
+func (s *server) cosigned(t *testing.T, checkpoint string) any {
+	return s.call(t, s.token, "AuditService/GetCheckpoint", object{"size": strings.Split(checkpoint, "\n")[1]})["checkpoint"]
+}
+
+// restoreEvent deletes the event directory with its keys, restores it and serves it.
+func restoreEvent(t *testing.T, dir string) *server {
+	check(t, os.Rename(filepath.Join(dir, "data", "withdrawals"), filepath.Join(dir, "withdrawals")))
+	check(t, os.RemoveAll(filepath.Join(dir, "data")))
+	run(t, dir, "restore backup --data data --key-copy key-copy --withdrawals withdrawals")
+	return up(t, dir, "--join")
+}
+
+// use repeats the recorded reads, imports a longer attendee list and redeems every code.
+func (want eventResults) use(t *testing.T, s *server, dir string, reads []exchange) {
+	ask := s.asker(t, want.Sessions)
+	for _, e := range reads {
+		compare(t, fmt.Sprintf("%s %s(%s)", e.As, e.Method, encode(t, e.Request)), ask(e), e.Response)
+	}
+
+	before := invitedCodes(t, dir)
+	report := invite(t, dir, string(must(os.ReadFile(filepath.Join(dir, "attendees.csv")))(t))+"Zoe Late,zoe@example.org,\n")
+	compare(t, "import", report, object{"new": 1, "restored": 0})
+	after := invitedCodes(t, dir)
+	compare(t, "codes", after, before)
+	compare(t, "number of codes", len(after), len(before)+1)
+
+	for _, name := range slices.Sorted(maps.Keys(want.Invalid)) {
+		if _, err := s.redeem(t, name, seededPin(99), want.Invalid[name]); client.ReasonOf(err) != gatewayv1.Reason_REASON_CODE_SPENT {
+			t.Errorf("%s: got %v, want CODE_SPENT", name, err)
+		}
+	}
+	for i, c := range want.Unused {
+		session, err := s.redeem(t, c.Name, seededPin(byte(100+i)), c.Code)
+		if err != nil {
+			t.Errorf("%s: %v", c.Name, err)
+		} else if c.Account != "" {
+			compare(t, c.Name, session.Wearer(), want.Sessions[c.Account].Wearer)
+		}
+	}
+}
+
+// checkKeyCopy makes a backup, which rotates the vault key, and checks that the key copy decrypts it.
+func checkKeyCopy(t *testing.T, dir string) {
+	run(t, dir, "backup --data data")
+	verified := decode[object](t, run(t, dir, "backup --verify --out backup --key-copy key-copy --output json"))
+	compare(t, "keys", verified["keys"], []object{{"undecryptable": 0}})
+}
+
+// invite imports an attendee list into dir/invitations and returns the report.
+func invite(t *testing.T, dir, list string, flags ...string) object {
+	check(t, os.WriteFile(filepath.Join(dir, "attendees.csv"), []byte(list), 0o600))
+	return decode[object](t, run(t, dir, "admin invite attendees.csv --data data --out invitations --output json "+strings.Join(flags, " ")))
+}
+
+// invitedCodes returns the codes in invitations.csv by email address.
+func invitedCodes(t *testing.T, dir string) map[string]string {
+	text := must(os.ReadFile(filepath.Join(dir, "invitations", "invitations.csv")))(t)
+	rows := must(csv.NewReader(bytes.NewReader(bytes.TrimPrefix(text, []byte("\ufeff")))).ReadAll())(t)
+	email, link := slices.Index(rows[0], "email"), slices.Index(rows[0], "link")
+	if email < 0 || link < 0 {
+		t.Fatalf("invitations.csv has the columns %q, want email and link", rows[0])
+	}
+	codes := map[string]string{}
+	for _, row := range rows[1:] {
+		codes[row[email]] = must(client.ParseCode(row[link]))(t)
+	}
+	return codes
+}

@@ -1,0 +1,152 @@
+//go:build browser
+
+package compat
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"github.com/chromedp/cdproto/page"
+	"github.com/chromedp/chromedp"
+
+	"pinfold/client"
+)
+
+// pagesResults describes the storage that a release's companion and board left in Ada's browser.
+//
+// Ben and Cho are her friends. She has a request from Dev, and Eva has one from her. Offline, she then connected with Fay, changed
+// her name, wrote a note about Ben and began one about Cho.
+type pagesResults struct {
+	Time     client.UnixMilli
+	Sessions map[string]client.Kept // "ada" is Ada's second device
+	Codes    []string               // saved by the board but not uploaded
+}
+
+const (
+	queuedName = "Ada Offline"
+	queuedNote = "Queued: café à 9 h"
+	draftNote  = "Draft: 金曜"
+)
+
+// pinOf returns the pin of a person in the pages fixture.
+func pinOf(name string) *client.Pin { return seededPin(name[0]) }
+
+// TestBrowserStorageOfPages uses only the pages and the server, so it does not depend on the pages' modules.
+func TestBrowserStorageOfPages(t *testing.T) {
+	eachRelease(t, "pages", writePages, func(t *testing.T, f fixture, want pagesResults) {
+		dir := f.unpack(t)
+		s := up(t, dir)
+		b := startTab(t, s, fmt.Sprintf(`const now = Date.now; Date.now = () => now() - %d;`, client.Now()-want.Time))
+		callScript[bool](b.ctx, t, databaseScript, "load", string(must(os.ReadFile(filepath.Join(dir, "indexeddb.json")))(t)))
+
+		b.setOffline(true)
+		b.open("/?lang=en#friends")
+		b.contains("ben 山田", "cho 山田")
+		b.click(withText(".friends summary", "ben 山田"))
+		b.contains("ben@example.org", queuedNote)
+		b.click(withText(".friends summary", "cho 山田"))
+		b.contains("cho@example.org", draftNote)
+		b.click(first(`nav [href="#me"]`))
+		b.contains(queuedName, "ada@example.org")
+		b.click(first(`nav [href="#tap"]`))
+		b.contains("dev 山田", "eva 山田")
+
+		b.setOffline(false)
+		b.open("/?lang=en#tap")
+		ask := s.asker(t, want.Sessions)
+		arrives := func(as, method string, request, response object) {
+			t.Helper()
+			eventually(t, fmt.Sprint(as, " ", method, " ", response), func() bool {
+				return len(diff("", ask(query(as, method, request)), decode[any](t, encode(t, response)))) == 0
+			})
+		}
+		arrives("ada", "ListFriends", object{"withDetails": true}, object{"friends": []object{{"privateNote": draftNote}, {"privateNote": queuedNote}}})
+		friendOfAda := object{"friends": []object{{
+			"wearer": want.Sessions["ada"].Wearer, "card": object{"name": queuedName, "handles": []object{{"text": "ada@example.org"}}},
+		}}}
+		arrives("ben", "ListFriends", object{}, friendOfAda)
+		b.click(withText("button", "Accept"))
+		arrives("dev", "ListFriends", object{}, friendOfAda)
+		for _, name := range []string{"eva", "fay"} {
+			acceptRequest(t, s.Resume(seededApp(name), want.Sessions[name]), pinOf(name))
+			arrives(name, "ListFriends", object{}, friendOfAda)
+		}
+		found := must(s.operator.Find(b.ctx, want.Sessions["ada"].Wearer.String()))(t)
+		compare(t, "sessions", len(found.GetSessions()), 2)
+
+		b.open("/board?lang=en#token=" + s.token)
+		b.click(first("#tab-invite"))
+		b.click(first("#resume"))
+		b.until(first("#get-csv"))
+		for i, code := range want.Codes {
+			must(s.redeem(t, code, seededPin(byte(i)), code))(t)
+		}
+	})
+}
+
+// tab drives the pages of one server.
+type tab struct {
+	t   *testing.T
+	ctx context.Context
+	url string
+}
+
+// offlineSwitch makes API calls fail while sessionStorage has the key "offline". The page's files still load.
+const offlineSwitch = `const send = fetch;
+globalThis.fetch = (url, options) => sessionStorage.offline && options?.method === "POST" ? Promise.reject(new TypeError("offline")) : send(url, options);`
+
+// startTab starts a browser that runs the setup script before each page.
+func startTab(t *testing.T, s *server, setup string) tab {
+	ctx := startBrowser(t, s)
+	must(chromedp.Call(ctx, page.AddScriptToEvaluateOnNewDocument, page.AddScriptToEvaluateOnNewDocumentParams{Source: "{" + offlineSwitch + setup + "}"}))(t)
+	return tab{t, ctx, s.url}
+}
+
+func (b tab) setOffline(offline bool) {
+	b.until(fmt.Sprintf(`%t ? sessionStorage.offline = "yes" : delete sessionStorage.offline`, offline))
+}
+
+// open loads a new document, even if only the fragment differs.
+func (b tab) open(path string) {
+	b.t.Helper()
+	check(b.t, chromedp.Do(b.ctx, chromedp.Navigate(b.url+"/check"), chromedp.Navigate(b.url+path)))
+}
+
+// until waits for an expression to be truthy. The page may reload in the meantime.
+func (b tab) until(expression string) {
+	b.t.Helper()
+	for poll, deadline := time.Tick(20*time.Millisecond), time.Now().Add(timeout); ; <-poll {
+		done, err := chromedp.Run(b.ctx, chromedp.Evaluate[bool]("!!("+expression+")"))
+		if done {
+			return
+		}
+		if time.Now().After(deadline) {
+			text, _ := chromedp.Run(b.ctx, chromedp.Evaluate[string]("document.body.innerText"))
+			b.t.Fatalf("timed out waiting for %s: %v; the page shows:\n%s", expression, err, text)
+		}
+	}
+}
+
+// contains waits until each text is in the document or in one of its fields.
+func (b tab) contains(texts ...string) {
+	b.t.Helper()
+	for _, text := range texts {
+		b.until(fmt.Sprintf(`[...document.querySelectorAll("body, input, textarea")].some(e => (e.value ?? e.textContent).includes(%q))`, text))
+	}
+}
+
+func (b tab) click(element string) {
+	b.t.Helper()
+	b.until(fmt.Sprintf(`(e => (e?.click(), e))(%s)`, element))
+}
+
+// withText returns an expression for the first visible element that matches the selector and contains the text.
+func withText(selector, text string) string {
+	return fmt.Sprintf(`[...document.querySelectorAll(%q)].find(e => e.checkVisibility() && e.ariaDisabled !== "true" && e.textContent.includes(%q))`, selector, text)
+}
+
+func first(selector string) string { return withText(selector, "") }

@@ -1,0 +1,124 @@
+//go:build browser
+
+package compat
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"pinfold/client"
+)
+
+// pageHelpers obtains a shareable offer from the modules of the open companion.
+const pageHelpers = `
+const [{ App }, { offerLink }, { SoftwarePin }, { Taps }] = await Promise.all(["app", "offer", "pin", "taps"].map(name => import("/web/lib/" + name + ".js")));
+const pin = await SoftwarePin.ofWindow(), app = await App.of(pin);
+const offer = async () => offerLink(await new Taps(app, pin).offer(true));`
+
+func writePages(t *testing.T, dir string) pagesResults {
+	rules := decode[object](t, fmt.Appendf(nil, rulesFormat, "8784h", "2026-01-01T00:00:00Z"))
+	rules["qr_taps"], rules["friends_per_background"], rules["medals"] = true, 10, object{"bronze": 10, "silver": 20, "gold": 30}
+	check(t, os.WriteFile(filepath.Join(dir, "rules.json"), encode(t, rules), 0o600))
+	s, ctx := up(t, dir, "--rules rules.json"), t.Context()
+	defer s.stop()
+	want, sessions := pagesResults{Sessions: map[string]client.Kept{}}, map[string]*client.Session{}
+	for _, name := range []string{"ben", "cho", "dev", "eva", "fay"} {
+		sessions[name] = must(s.redeem(t, name, pinOf(name), must(s.operator.PinCode(ctx, 0))(t)))(t)
+		want.Sessions[name] = sessions[name].Kept()
+		s.do(t, must(sessions[name].AccessToken(ctx))(t), "SetCard", sharedCard(name))
+	}
+	b := startTab(t, s, databaseScript+"allowKeyExport();")
+	want.Codes = b.interruptImport(s.token)
+
+	b.open("/?lang=en#pin=" + must(s.operator.PinCode(ctx, 0))(t))
+	b.click(withText("button", "Join"))
+	b.fill(first("[name=name]"), "Ada")
+	b.fill(first("[name=contact]"), "ada@example.org")
+	b.click(first(".introduction .act"))
+	b.click(first(`nav [href="#me"]`))
+	b.click(withText("button", "Add a device"))
+	b.until(deviceCode)
+	code := callScript[string](b.ctx, t, "const code = () => "+deviceCode, "code", nil)
+	want.Sessions["ada"] = must(s.redeem(t, "ada", pinOf("ada"), must(client.ParseCode(code))(t)))(t).Kept()
+	b.open("/?lang=en")
+	for _, name := range []string{"ben", "cho"} {
+		b.connect(name, name+" 山田")
+		acceptRequest(t, sessions[name], pinOf(name))
+		b.stores(name + "@example.org")
+	}
+	b.connect("eva", "eva 山田")
+	offer := must(client.ParseOffer(callScript[string](b.ctx, t, pageHelpers, "offer", nil)))(t)
+	must(sessions["dev"].Deliver(ctx, must(pinOf("dev").Connect(offer, client.Now()))(t)))(t)
+	b.stores("dev 山田")
+	eventually(t, "the delivery", func() bool { return !strings.Contains(b.stores(""), `["held",`) })
+
+	check(t, os.WriteFile(filepath.Join(dir, "indexeddb.json"), []byte(b.workOffline()), 0o600))
+	want.Time = client.Now()
+	return want
+}
+
+const deviceCode = `document.querySelector("dialog code").textContent`
+
+// interruptImport creates two invitations on the board while it is offline, and returns their codes.
+func (b tab) interruptImport(token string) (codes []string) {
+	b.open("/board?lang=en#token=" + token)
+	b.click(first("#tab-invite"))
+	b.fill(first("#anonymous"), "2")
+	b.setOffline(true)
+	b.click(first("form:has(#anonymous) button"))
+	for _, found := range regexp.MustCompile(`"code":"(\w+)"`).FindAllStringSubmatch(b.stores(`"uploaded":false`), -1) {
+		codes = append(codes, found[1])
+	}
+	compare(b.t, "saved codes", len(codes), 2)
+	b.open("/check")
+	b.setOffline(false)
+	return codes
+}
+
+// workOffline queues a tap, a card and a note, begins another note, and returns the dump.
+func (b tab) workOffline() string {
+	b.setOffline(true)
+	b.connect("fay", "")
+	b.click(first(`nav [href="#me"]`))
+	b.fill(first(".card [autocomplete=name]"), queuedName)
+	b.click(first(".card .act"))
+	b.stores(queuedName)
+	b.click(first(`nav [href="#friends"]`))
+	write := func(name, note string) {
+		b.click(withText(".friends summary", name))
+		b.fill(withText(".friends details", name)+`.querySelector("textarea")`, note)
+	}
+	write("ben 山田", queuedNote)
+	b.stores("NoteService/SetNote")
+	b.until(`globalThis.setTimeout = () => 0`) // the next note stays a draft
+	write("cho 山田", draftNote)
+	return b.stores(draftNote)
+}
+
+// connect opens a person's offer, waits for the preview and presses Connect.
+func (b tab) connect(name, preview string) {
+	b.until(first("nav a"))
+	b.until(fmt.Sprintf(`location.hash = "#tap=%s"`, pinOf(name).Offer(client.Now())))
+	b.until(withText(".connect .who", preview))
+	b.click(first(".connect .act"))
+	b.until(`location.hash === "#tap"`)
+}
+
+func (b tab) fill(element, text string) {
+	b.t.Helper()
+	b.until(fmt.Sprintf(`Object.assign(%s, { value: %q }).dispatchEvent(new Event("input", { bubbles: true }))`, element, text))
+}
+
+// stores returns a dump of the database once it contains the text.
+func (b tab) stores(text string) (dump string) {
+	b.t.Helper()
+	eventually(b.t, text+" in the database", func() bool {
+		dump = callScript[string](b.ctx, b.t, databaseScript, "dump", nil)
+		return strings.Contains(dump, text)
+	})
+	return dump
+}
