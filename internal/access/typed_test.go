@@ -21,6 +21,7 @@ var codeInputs = map[string]bool{
 	"https://a.example/#pin=" + typedCode:                                                true,
 	"Join: <https://a.example/?lang=fr#pin=ABCD-OIBH-2345-67YZ>.":                        true,
 	"https://mail.example/?url=https%3A%2F%2Fa.example%2F%23pin%3D" + typedCode + "&x=1": true,
+	"https://a.example/#pin%3D" + typedCode:                                              true,
 
 	"":                                    false,
 	typedCode[1:]:                         false,

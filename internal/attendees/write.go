@@ -15,6 +15,8 @@ const idHeader = "invitation"
 type Invitation struct {
 	Details
 	ID, Code, Link string
+	// Movable selects the warning on the slip. It is not in the CSV file.
+	Movable bool
 }
 
 // WriteCSV writes invitations.csv, for mail merge.

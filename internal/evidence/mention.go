@@ -7,6 +7,7 @@ import (
 
 	"pinfold/internal/fact"
 	"pinfold/internal/kv"
+	"pinfold/internal/roster"
 )
 
 // What the log has of one pin or wearer is found by mentions. A record for each pin, written anew for each half, would cost a
@@ -81,6 +82,17 @@ func mentionsOf(r kv.Reader, subjects ...subject) iter.Seq[mention] {
 			}
 		}
 	}
+}
+
+// Delivered reports whether the index has a half or a step report of a paired pin.
+func Delivered(r kv.Reader, id fact.PinID) bool {
+	pin, _ := roster.PinByID(rosterReader{r}, id)
+	for m := range mentionsOf(r, subject(id)) {
+		if m.seq > pin.Paired && m.seq != pin.Retired {
+			return true
+		}
+	}
+	return false
 }
 
 // refusalOf returns why the half was refused; 0 if it was not.

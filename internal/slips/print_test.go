@@ -32,10 +32,11 @@ func TestPrintedSlipsScan(t *testing.T) {
 		language, address string
 		look              brand.Look
 	}{
+		{slips.Letter, "en", "https://pins.example.org", lookWithLogo(t, "Harbour Days 2027")},
 		{slips.A4, "ja", "https://pins.example.org", lookWithLogo(t, "Harbour Days 2027")},
 		{slips.Letter, "fr", "https://pins.annual-meeting.conferences.example.org:8443", lookWithLogo(t, "The 41st International Conference on Harbours, Rivers and Inland Waterways")},
 	} {
-		list, path := invite(c.address, len(people)), filepath.Join(dir, string(c.paper))
+		list, path := invite(c.address, len(people)), filepath.Join(dir, c.language+"-"+string(c.paper))
 		if err := os.WriteFile(path+".html", []byte(write(t, c.look, c.paper, c.language, list)), 0o600); err != nil {
 			t.Fatal(err)
 		}

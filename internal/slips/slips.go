@@ -28,6 +28,8 @@ type Slip struct {
 	Code string
 	// Link is the content of the QR code: the event's address followed by "/#pin=CODE".
 	Link string
+	// Movable is true if the code can move the account for an hour after joining. The slip then says so.
+	Movable bool
 }
 
 // Paper is a paper size. Its value is suitable for file names and flags.

@@ -45,6 +45,7 @@ func invite(address string, n int) []slips.Slip {
 		}
 		list[i] = people[i%len(people)]
 		list[i].Code, list[i].Link = string(code), address+"/#pin="+string(code)
+		list[i].Movable = i%4 != 0
 	}
 	return list
 }
@@ -169,6 +170,17 @@ func BenchmarkWrite20000(b *testing.B) {
 	for b.Loop() {
 		if err := slips.Write(io.Discard, look, slips.A4, "en", list); err != nil {
 			b.Fatal(err)
+		}
+	}
+}
+
+func TestOnlyMovableSlipsWarnOfTheHour(t *testing.T) {
+	list := invite("https://pins.example.org", 2)
+	for language, hour := range map[string]string{"en": "an hour", "ja": "1時間", "fr": "1\u00a0h"} {
+		for i, text := range texts(t, write(t, brand.Look{}, slips.A4, language, list)) {
+			if strings.Contains(text, hour) != list[i].Movable {
+				t.Errorf("%s, movable=%v: got %q", language, list[i].Movable, text)
+			}
 		}
 	}
 }

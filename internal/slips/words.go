@@ -5,6 +5,7 @@ type words struct {
 	Title, Print              string // shown only on screen; Print takes the paper's name
 	Anonymous, Ticket, Action string
 	Private, Warning          string
+	MovableWarning            string // replaces Warning
 }
 
 // Languages returns the languages in which slips can be written.
@@ -19,6 +20,8 @@ var translations = map[string]words{
 		Action:    "To join, scan the QR code, or open this address and enter the code.",
 		Private:   "This slip is private.",
 		Warning:   "Whoever scans it first gets the account. Do not wear it on your badge or share a photo of it.",
+
+		MovableWarning: "Anyone who scans it can take the account, even up to an hour after you join. Do not wear it or share a photo.",
 	},
 	"ja": {
 		Title:     "招待状",
@@ -28,6 +31,8 @@ var translations = map[string]words{
 		Action:    "QRコードを読み取るか、このアドレスでコードを入力してご参加ください。",
 		Private:   "ご本人専用です。",
 		Warning:   "最初に読み取った人のアカウントになります。名札に付けたり、写真を共有したりしないでください。",
+
+		MovableWarning: "参加後も最長1時間は、読み取った人がアカウントを移せます。名札に付けたり、写真を共有したりしないでください。",
 	},
 	"fr": {
 		Title:     "Coupons d’invitation",
@@ -37,5 +42,7 @@ var translations = map[string]words{
 		Action:    "Scannez le code QR, ou ouvrez cette adresse et saisissez le code.",
 		Private:   "Ce coupon est personnel.",
 		Warning:   "La première personne qui le scanne obtient le compte. Ne le portez pas sur un badge, n’en partagez pas de photo.",
+
+		MovableWarning: "Qui le scanne peut prendre le compte, jusqu’à 1\u00a0h après votre inscription. Ne le montrez pas, même en photo.",
 	},
 }

@@ -45,6 +45,7 @@ type Code struct {
 	Operator   string        // the desk that gave it out
 	Made, Ends fact.UnixMilli
 	Use        Use            // what used it up, zero = nothing
+	Spender    fact.PinID     // the pin that spent it; zero if an earlier release recorded the use
 	Issuer     fact.PinID     // the pin that issued it, if the wearer did; retiring that pin voids the code
 	Session    fact.SessionID // the session that issued a CodeDevice
 	Revoked    bool
@@ -53,6 +54,9 @@ type Code struct {
 	Invitation InvitationID  // that invitation; zero if a restore has lost it
 	Joined     fact.WearerID // the wearer that an invitation's code created
 	latest     [16]byte      // the hash of the lost invitation's last known code
+
+	Movable bool // an invitation's code that can move its new account
+	Move    Move // zero except in a move code
 }
 
 // Use names what uses a code up, such as the session that is to be opened or the pin that is to be registered. Whoever
@@ -97,8 +101,8 @@ func (v *Vault) MakeCode(ctx context.Context, c Code) (text string, err error) {
 	return text, nil
 }
 
-// StoreCode stores a code whose text the caller chose. It is idempotent for the same issuing pin, and fails with ErrOther if
-// another code has that text.
+// StoreCode stores a code whose text the caller chose. It is idempotent for the same issuing pin or moving wearer, and fails
+// with ErrOther if another code has that text.
 //
 // A recovery code revokes the wearer's earlier recovery codes, except one that was spent by keep: that redemption may have to be
 // repeated. Of two concurrent calls, the later write wins.
@@ -122,7 +126,7 @@ func (v *Vault) StoreCode(ctx context.Context, text string, c Code, keep Use) er
 	if errors.Is(err, errConflict) {
 		revision, err = v.change(ctx, key, func(value []byte) ([]byte, error) {
 			stored, _, err := decodeCode(value)
-			if err == nil && (!c.Kind.ByWearer() || stored.Kind != c.Kind || stored.Issuer != c.Issuer || stored.Revoked) {
+			if err == nil && (!c.repeats(stored) || stored.Revoked) {
 				err = ErrOther
 			}
 			return nil, err
@@ -137,6 +141,14 @@ func (v *Vault) StoreCode(ctx context.Context, text string, c Code, keep Use) er
 	return v.revokeCodes(ctx, c.Wearer, c.Made, func(old Code, at uint64) bool {
 		return old.Kind == CodeRecovery && at < revision && (keep == Use{} || old.Use != keep)
 	})
+}
+
+// repeats reports whether storing c repeats the call that stored the other code.
+func (c Code) repeats(stored Code) bool {
+	if c.IsMove() {
+		return stored.IsMove() && stored.Wearer == c.Wearer
+	}
+	return c.Kind.ByWearer() && stored.Kind == c.Kind && stored.Issuer == c.Issuer
 }
 
 // RevokeCodes revokes every code that the wearer has issued, and every desk code for them that another than keep has spent. A
@@ -287,8 +299,9 @@ func (v *Vault) UseCode(ctx context.Context, text string, kind CodeKind, by Spen
 			expired = true
 			return value, nil
 		}
-		c.Use = use
+		c.Use, c.Spender = use, by.Pin
 		r.SetUse(use[:])
+		r.SetSpender(by.Pin[:])
 		if c.Invited {
 			c.Joined = by.Wearer
 			r.SetJoined(by.Wearer[:])
@@ -330,6 +343,10 @@ func (c Code) check() error {
 func (c Code) message() *vaultv1.Code {
 	b := vaultv1.Code_builder{
 		Kind: vaultv1.CodeKind(c.Kind), Operator: c.Operator, Made: int64(c.Made), Ends: int64(c.Ends), Invited: c.Invited,
+		Movable: c.Movable,
+	}
+	if c.IsMove() { // Invited stops an earlier release from spending it as a desk code
+		b.Move, b.Invited = vaultv1.Move_builder{Epoch: c.Move.Epoch}.Build(), true
 	}
 	if c.Invitation != (InvitationID{}) {
 		b.Invitation = c.Invitation[:]
@@ -353,13 +370,14 @@ func decodeCode(value []byte) (Code, *vaultv1.Code, error) {
 	}
 	c := Code{
 		Kind: CodeKind(r.GetKind()), Operator: strings.Clone(r.GetOperator()), Made: fact.UnixMilli(r.GetMade()), Ends: fact.UnixMilli(r.GetEnds()),
-		Revoked: r.GetRevoked(), Invited: r.GetInvited(),
+		Revoked: r.GetRevoked(), Invited: r.GetInvited() && !r.HasMove(), Movable: r.GetMovable(),
+		Move: Move{Epoch: r.GetMove().GetEpoch(), Finished: fact.UnixMilli(r.GetMove().GetFinished())},
 	}
 	err := errors.Join(
 		sizedOrNone(c.Wearer[:], r.GetWearer(), "wearer"), sizedOrNone(c.Use[:], r.GetUse(), "use"),
 		sizedOrNone(c.Issuer[:], r.GetIssuer(), "issuer"), sizedOrNone(c.Session[:], r.GetSession(), "session"),
 		sizedOrNone(c.Invitation[:], r.GetInvitation(), "invitation"), sizedOrNone(c.Joined[:], r.GetJoined(), "joined"),
-		sizedOrNone(c.latest[:], r.GetLatest(), "latest"),
+		sizedOrNone(c.latest[:], r.GetLatest(), "latest"), sizedOrNone(c.Spender[:], r.GetSpender(), "spender"),
 	)
 	if err == nil {
 		if err = c.check(); err != nil {

@@ -57,6 +57,9 @@ func (r *restoring) codes(records []Record) ([]update, error) {
 			continue
 		}
 		c.message.SetRevoked(void)
+		if c.Use != (Use{}) { // the account may look new only because its taps, pins or recovery code are lost
+			c.message.SetMovable(false)
+		}
 		value, err := proto.Marshal(c.message)
 		if err != nil {
 			return nil, fmt.Errorf("vault: restore %s: %w", key, err)
@@ -109,6 +112,7 @@ func (r *restoring) applyListedCodes(all map[string]*restoredCode, retired map[f
 			c.Use = listed.Use
 			c.message.SetUse(listed.Use[:])
 			c.message.SetJoined(message.GetJoined())
+			c.message.SetSpender(w.Pin[:])
 		}
 		// Two keys can have spent one code, if an earlier restore lacked a list.
 		c.void = c.void || c.Use != listed.Use || retired[w.Pin] || r.roster.Erased(w.Wearer)

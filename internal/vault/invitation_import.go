@@ -25,6 +25,7 @@ type NewInvitation struct {
 	Identity string // the same attendee has the same identity in every import
 	Details  []byte
 	Code     string // may be empty in a dry run
+	Movable  bool   // the slip says that the code can move the new account
 }
 
 // InviteOutcome says what Invite did with an invitation.
@@ -151,14 +152,18 @@ func (p *invitePlan) add(id InvitationID, one NewInvitation) (InviteResult, erro
 	if given != code.key || code.Revoked && code.Use == (Use{}) {
 		result.Outcome = InviteOtherCode
 	}
-	if code.Invitation == id {
+	// A caller that has the code and omits Movable may print a slip without the warning. The reverse never makes a stored code movable.
+	movable := one.Movable && (code.Movable || code.revision == 0 && given == code.key)
+	if code.Invitation == id && movable == code.Movable {
 		return result, p.store(i, one.Details)
 	}
-	i.Wearer = code.Joined // spending a detached code claims no invitation
+	if code.Invitation != id {
+		i.Wearer = code.Joined // spending a detached code claims no invitation
+	}
 	if err := p.store(i, one.Details); err != nil {
 		return result, err
 	}
-	return result, p.attach(code, id)
+	return result, p.attach(code, id, movable)
 }
 
 // codes returns the key of the given code, and the code that its invitation should have. They differ only if the given code was
@@ -186,8 +191,8 @@ func (p *invitePlan) code(key string) (c storedCode, err error) {
 	return c, err
 }
 
-// attach plans a new code for the invitation, or links one that a restore has detached.
-func (p *invitePlan) attach(code storedCode, id InvitationID) (err error) {
+// attach plans a new code for the invitation, or updates a stored one, which a restore may have detached.
+func (p *invitePlan) attach(code storedCode, id InvitationID, movable bool) (err error) {
 	r := invitationCode(id, p.Operator, p.At).message()
 	if code.revision != 0 {
 		if _, r, err = decodeCode(code.value); err != nil {
@@ -196,6 +201,7 @@ func (p *invitePlan) attach(code storedCode, id InvitationID) (err error) {
 		r.SetInvitation(id[:])
 		r.SetLatest(nil)
 	}
+	r.SetMovable(movable)
 	value, err := proto.Marshal(r)
 	p.updates = append(p.updates, update{key: code.key, value: value, revision: code.revision})
 	return err

@@ -39,7 +39,7 @@ func (e *invitedEvent) invite(want gatewayv1.InvitationOutcome, names ...string)
 			e.slips[name] = client.NewCode()
 		}
 		attendee := gatewayv1.Attendee_builder{Name: name, Email: "office@example.org"}.Build()
-		b.Invitations = append(b.Invitations, gatewayv1.NewInvitation_builder{Identity: name, Attendee: attendee, Code: e.slips[name]}.Build())
+		b.Invitations = append(b.Invitations, gatewayv1.NewInvitation_builder{Identity: name, Attendee: attendee, Code: e.slips[name], Movable: true}.Build())
 	}
 	r, err := e.desk().CreateInvitations(e.T.Context(), b.Build())
 	e.Must(err)

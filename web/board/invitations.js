@@ -9,7 +9,7 @@ import { change } from "../lib/store.js";
 /**
  * @typedef {{ name?: string, organisation?: string, email?: string, ticket?: string }} Attendee
  * @typedef {{ line: number, identity: string, alias?: string, attendee: Attendee }} Ticket
- * @typedef {{ identity: string, attendee?: Attendee, code?: string, id?: string }} Invitation the id is set once the code is valid
+ * @typedef {{ identity: string, attendee?: Attendee, code?: string, movable?: boolean, id?: string }} Invitation the id is set once the code is valid
  * @typedef {{ sheet?: string, labels?: string[], columns?: { field: string, number: number }[], attendees?: Ticket[], cancelled?: Ticket[],
  *   skipped?: { line: number, reason: string }[], warnings?: string[] }} List
  * @typedef {{ sheet: string, columns: Record<string, string> }} Overrides column numbers by field; "" ignores the field
@@ -81,7 +81,8 @@ export class Gateway {
 
 	/** Returns invitations.csv or slips. @param {string} path @param {Invitation[]} invitations */
 	file(path, invitations) {
-		return this.#convert(path, new Blob(invitations.map(({ attendee, id, code = "" }) => `${JSON.stringify({ ...attendee, id, code, link: codeLink(code) })}\n`)));
+		return this.#convert(path, new Blob(invitations.map(({ attendee, id, code = "", movable }) =>
+			`${JSON.stringify({ ...attendee, id, code, movable, link: codeLink(code) })}\n`)));
 	}
 
 	/** @param {Invitation[]} invitations @param {boolean} dryRun @returns {Promise<{ id: string, outcome: string }[]>} */
@@ -125,7 +126,7 @@ export class Import {
 	/** Generates the codes and saves them. @param {string} event @param {{ identity: string, attendee?: Attendee }[]} people */
 	static async start(event, people) {
 		const id = `${Date.now()} ${randomCode()}`;
-		const batches = inBatches(people.map(({ identity, attendee }) => ({ identity, attendee, code: randomCode() })))
+		const batches = inBatches(people.map(({ identity, attendee }) => ({ identity, attendee, code: randomCode(), movable: true })))
 			.map((invitations, n) => ({ place: ["invitations", event, id, n], invitations, uploaded: false }));
 		await change(store => batches.forEach(batch => store.put(batch.place, batch)));
 		return new Import(batches);

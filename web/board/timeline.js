@@ -21,7 +21,7 @@ const lookUp = (table, key) => table[key] ?? "";
 export function describeEvent({ detail, text }, sports) {
 	if (!detail) return text;
 	const { peerPin, qr, tappedMs, refusal, medal, background } = detail, type = String(detail.type).replace("EVENT_TYPE_", "");
-	const wording = qr && lookUp(words.qrEvents, type) || lookUp(words.events, type);
+	const wording = detail.moved && lookUp(words.moveEvents, type) || qr && lookUp(words.qrEvents, type) || lookUp(words.events, type);
 	if (!wording) return text;
 	const reason = type === "PIN_RETIRED" ? detail.retirement : detail.revocation;
 	const sentence = typeof wording === "string" ? wording : wording({

@@ -78,6 +78,10 @@ export const en = {
 	},
 	/** Wording that differs for a QR tap. */
 	qrEvents: { TAP_WAITING: "The request is waiting for an answer. The other person can accept it in Pinfold when they are online." },
+	moveEvents: {
+		PIN_PAIRED: "The invitation was opened in another browser, and the account moved to this pin. The card was cleared.",
+		PIN_RETIRED: "The pin was retired because the account moved to another browser.",
+	},
 	requestExpired: "The request was not accepted in time. Scan the QR code again.",
 	refusals: {
 		REFUSAL_UNPAIRED_PIN: "The pin was not paired when the tap arrived. Pair it, then tap again.",
@@ -111,7 +115,7 @@ export const en = {
 		award: ["Revoke award", "The wearer loses this award and cannot earn it again."],
 		erase: ["Erase", "The account is erased, with its card, notes, sessions and pins."],
 		walkIn: ["Walk-in", "Invites someone who is not on the list to a new, empty account. The details are optional. They let the desk find the person later.",
-			"Scan this with your phone’s camera and press “Join”."],
+			"Scan this with your phone’s camera and press “Join”. Keep the code private: it can move the account for up to an hour after joining."],
 		reissue: ["Show a new invitation", "You get a new QR code for this person. Their old slip or link stops working. Check their ID or ticket first.",
 			"Scan this with your phone’s camera and press “Join”. Your old slip no longer works."],
 		revoke: ["Revoke invitation", "The slip or link stops working, and these details are erased. This cannot be undone, even by importing the list again."],
@@ -211,6 +215,10 @@ export const ja = {
 		ERASED: "アカウントが完全に消去されました。",
 	},
 	qrEvents: { TAP_WAITING: "リクエストは返事待ちです。相手はオンラインのときにPinfoldで承認できます。" },
+	moveEvents: {
+		PIN_PAIRED: "招待が別のブラウザで開かれ、アカウントがこのピンに移りました。カードは消去されました。",
+		PIN_RETIRED: "アカウントが別のブラウザに移ったため、このピンは使用終了になりました。",
+	},
 	requestExpired: "リクエストが期限内に承認されませんでした。QRコードをもう一度読み取ってください。",
 	refusals: {
 		REFUSAL_UNPAIRED_PIN: "タップが届いたとき、ピンが未ペアリングでした。ペアリングしてから、もう一度タップしてください。",
@@ -240,7 +248,7 @@ export const ja = {
 		award: ["メダルや背景を取り消す", "参加者はこれを失い、再び獲得することはできません。"],
 		erase: ["消去", "アカウントを、カード、メモ、セッション、ピンとともに消去します。"],
 		walkIn: ["当日受付", "名簿にない人を、新しい空のアカウントに招待します。入力は任意です。入力しておくと、あとでヘルプデスクが検索できます。",
-			"スマートフォンのカメラで読み取り、「参加する」を押してください。"],
+			"スマートフォンのカメラで読み取り、「参加する」を押してください。参加後も最長1時間はこのコードでアカウントを移せるため、他の人には見せないでください。"],
 		reissue: ["新しい招待を表示", "この人の新しいQRコードを発行します。以前の招待状やリンクは使えなくなります。先に身分証かチケットを確認してください。",
 			"スマートフォンのカメラで読み取り、「参加する」を押してください。以前の招待状はもう使えません。"],
 		revoke: ["招待を取り消す", "招待状やリンクは使えなくなり、この情報は消去されます。名簿を読み込み直しても元に戻せません。"],
@@ -340,6 +348,10 @@ export const fr = {
 		ERASED: "Le compte a été effacé définitivement.",
 	},
 	qrEvents: { TAP_WAITING: "La demande attend une réponse. L’autre personne peut l’accepter dans Pinfold une fois en ligne." },
+	moveEvents: {
+		PIN_PAIRED: "L’invitation a été ouverte dans un autre navigateur et le compte a été transféré vers ce badge. La carte a été effacée.",
+		PIN_RETIRED: "Le badge a été désactivé, car le compte a été transféré vers un autre navigateur.",
+	},
 	requestExpired: "La demande n’a pas été acceptée à temps. Scannez de nouveau le code QR.",
 	refusals: {
 		REFUSAL_UNPAIRED_PIN: "Le badge n’était pas associé à l’arrivée de la rencontre. Associez-le, puis recommencez.",
@@ -369,7 +381,7 @@ export const fr = {
 		award: ["Révoquer une récompense", "La personne perdra cette récompense et ne pourra plus l’obtenir."],
 		erase: ["Effacer", "Le compte sera effacé, avec sa carte, ses notes, ses sessions et ses badges."],
 		walkIn: ["Inscrire sur place", "Invite une personne absente de la liste à créer un compte vide. Les informations sont facultatives. Elles permettent à l’accueil de la retrouver.",
-			"Scannez ce code avec votre téléphone, puis appuyez sur « Participer »."],
+			"Scannez ce code avec votre téléphone, puis appuyez sur « Participer ». Ce code est personnel\u00a0: il permet de transférer le compte jusqu’à une heure après l’inscription."],
 		reissue: ["Afficher une nouvelle invitation", "Vous recevrez un nouveau code QR pour cette personne. Son ancien coupon ou lien cessera de fonctionner. Vérifiez d’abord sa pièce d’identité ou son billet.",
 			"Scannez ce code avec votre téléphone, puis appuyez sur « Participer ». Votre ancien coupon ne fonctionne plus."],
 		revoke: ["Révoquer l’invitation", "Le coupon ou le lien cessera de fonctionner, et ces informations seront effacées. C’est irréversible, même en important de nouveau la liste."],

@@ -176,7 +176,9 @@ func batches(entries []*entry) (all [][]*entry) {
 func requestFor(batch []*entry, dryRun bool) *gatewayv1.CreateInvitationsRequest {
 	request := gatewayv1.CreateInvitationsRequest_builder{DryRun: dryRun}
 	for _, e := range batch {
-		request.Invitations = append(request.Invitations, gatewayv1.NewInvitation_builder{Identity: e.Identity, Attendee: e.Proto(), Code: e.Code}.Build())
+		request.Invitations = append(request.Invitations, gatewayv1.NewInvitation_builder{
+			Identity: e.Identity, Attendee: e.Proto(), Code: e.Code, Movable: e.Movable,
+		}.Build())
 	}
 	return request.Build()
 }

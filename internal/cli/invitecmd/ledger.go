@@ -49,6 +49,8 @@ type entry struct {
 	// Elsewhere entries have no code, because the person got their link from the board or a reissue. They are never uploaded: if a restore
 	// has lost the invitation, that could give the person a second account.
 	Elsewhere bool `json:"elsewhere,omitempty"`
+	// Movable is set when the code is generated. Entries of earlier releases lack it, because their slips do not warn of a move.
+	Movable bool `json:"movable,omitempty"`
 	attendees.Details
 
 	outcome gatewayv1.InvitationOutcome // of this run

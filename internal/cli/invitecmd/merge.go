@@ -30,12 +30,15 @@ func (l *ledger) merge(list *attendees.List, anonymous int) *plan {
 	for i := range p.coming {
 		m := &p.coming[i]
 		if m.entry == nil {
-			m.entry = &entry{Identity: m.Identity, Alias: m.Alias, Code: client.NewCode(), Details: m.Details}
+			m.entry = &entry{Identity: m.Identity, Alias: m.Alias, Code: client.NewCode(), Movable: true, Details: m.Details}
 			l.entries = append(l.entries, m.entry)
 		}
 		if !m.entry.Removed {
 			m.changed = !sameText(m.entry.Name, m.Name) || !sameText(m.entry.Email, m.Email)
 			m.entry.Details = m.Details
+			if m.changed { // someone else may have received the same link
+				m.entry.Movable = false
+			}
 		}
 		p.wanted[m.entry] = true
 	}
@@ -46,7 +49,7 @@ func (l *ledger) merge(list *attendees.List, anonymous int) *plan {
 		}
 	}
 	for range anonymous {
-		e := &entry{Identity: rand.Text(), Anonymous: true, Code: client.NewCode()}
+		e := &entry{Identity: rand.Text(), Anonymous: true, Code: client.NewCode(), Movable: true}
 		l.entries, p.wanted[e] = append(l.entries, e), true
 	}
 	return p

@@ -67,7 +67,7 @@ func outputsOf(dir string, entries []*entry, e event, language string) []output 
 			outputs = append(outputs, output{filepath.Join(dir, slips.FileName(paper, part, len(entries))), func(w io.Writer) error {
 				list := make([]slips.Slip, len(some))
 				for i, one := range some {
-					list[i] = slips.Slip{Name: one.Name, Organisation: one.Organisation, Ticket: one.Ticket, Code: one.Code, Link: link(one)}
+					list[i] = slips.Slip{Name: one.Name, Organisation: one.Organisation, Ticket: one.Ticket, Code: one.Code, Link: link(one), Movable: one.Movable}
 					if one.Name == "" { // the slip must still reach the right person
 						list[i].Name = one.Email
 					}

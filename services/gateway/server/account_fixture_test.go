@@ -85,7 +85,7 @@ type alternating struct {
 }
 
 func (c alternating) Invoke(ctx context.Context, method string, request, reply any, _ ...grpc.CallOption) error {
-	if name := path.Base(method); c.repeat && slices.Contains([]string{"BeginRedemption", "Redeem"}, name) {
+	if name := path.Base(method); c.repeat && slices.Contains([]string{"BeginRedemption", "Redeem", "MoveAccount"}, name) {
 		if _, err := c.call(ctx, method, request); err != nil { // the response is lost
 			return err
 		}
@@ -110,6 +110,8 @@ func (c alternating) call(ctx context.Context, method string, request any) (prot
 		service = a.accounts
 	} else if strings.Contains(method, "InvitationService") {
 		service = a.invitations
+	} else if strings.Contains(method, "MoveService") {
+		service = a.moves
 	}
 	out := reflect.ValueOf(service).MethodByName(path.Base(method)).Call([]reflect.Value{reflect.ValueOf(gate.WithCaller(ctx, caller)), reflect.ValueOf(request)})
 	err, _ = out[1].Interface().(error)

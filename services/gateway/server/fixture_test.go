@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"path/filepath"
+	"slices"
 	"testing"
 	"time"
 
@@ -18,6 +19,7 @@ import (
 	"pinfold/services/gateway/internal/backend"
 	"pinfold/services/gateway/internal/gatewaytest"
 	"pinfold/services/gateway/internal/invitationapi"
+	"pinfold/services/gateway/internal/moveapi"
 	"pinfold/services/gateway/internal/operatorapi"
 )
 
@@ -28,6 +30,7 @@ type testGateway struct {
 	*operatorapi.Handler
 	accounts    *accountapi.Handler
 	invitations *invitationapi.Handler
+	moves       *moveapi.Handler
 }
 
 // startGateway assembles a gateway and runs its fold and committer. With withVault it also runs a vault.
@@ -55,12 +58,17 @@ func startGateway(t testing.TB, log eventlog.Log, change ...func(*Config)) *test
 			}
 		}
 		return fact.PinRegistered{}, errors.New("not registered")
+	}, func(_ context.Context, pin fact.PinID) (bool, error) {
+		return slices.ContainsFunc(gatewaytest.Entries(t, log), func(e fact.Entry) bool {
+			h, ok := e.Fact.(fact.HalfReported)
+			return ok && h.Half.Pin == pin
+		}), nil
 	})
 	gatewaytest.Go(t, p.committer.Run)
 	if p.vault != nil {
 		gatewaytest.Go(t, p.vault.Run)
 	}
-	return &testGateway{p, api.gateway, newOperatorAPI(p, api.gateway.progressHandler, nil, nil), api.accounts, api.invitations}
+	return &testGateway{p, api.gateway, newOperatorAPI(p, api.gateway.progressHandler, nil, nil), api.accounts, api.invitations, api.moves}
 }
 
 // withVault starts a NATS server and creates secrets. All gateways that use the returned option share one vault.

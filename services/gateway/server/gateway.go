@@ -30,7 +30,7 @@ type Replicas struct{ Tap, Rewards, Steps []grpc.ClientConnInterface }
 // New returns a gateway for the log, which ended there, and for the runner of its fold.
 func New(c Config, log eventlog.Log, end eventlog.Position, runner *fold.Runner, to Replicas) *Gateway {
 	p := newComponents(c, log, end, runner, backend.New(to.Tap, to.Rewards, to.Steps), nil)
-	api := newWearerAPI(p, nil)
+	api := newWearerAPI(p, nil, nil)
 	return &Gateway{GatewayServiceServer: api.gateway, QR: api.qr, components: p}
 }
 

@@ -11,6 +11,7 @@ import (
 	"pinfold/services/gateway/internal/exportapi"
 	"pinfold/services/gateway/internal/friendapi"
 	"pinfold/services/gateway/internal/invitationapi"
+	"pinfold/services/gateway/internal/moveapi"
 	"pinfold/services/gateway/internal/operatorapi"
 	"pinfold/services/gateway/internal/pinorigin"
 	"pinfold/services/gateway/internal/progressapi"
@@ -51,12 +52,16 @@ type wearerAPI struct {
 	qr       *qrapi.Handler
 
 	invitations *invitationapi.Handler
+	moves       *moveapi.Handler
 }
 
-func newWearerAPI(p *components, registration pinorigin.RegistrationFunc) wearerAPI {
+func newWearerAPI(p *components, registration pinorigin.RegistrationFunc, delivered moveapi.DeliveredFunc) wearerAPI {
 	c := p.config
 	codes := auth.NewCodes(p.vault, p.callers, c.Now)
 	origins := pinorigin.NewFinder(p.log, p.barrier, registration)
+	moves := moveapi.New(moveapi.Options{
+		Now: c.Now, Barrier: p.barrier, Vault: p.vault, Codes: codes, Withdrawals: p.withdrawals, Origins: origins, Delivered: delivered,
+	})
 	g := &gatewayService{
 		actionHandler: actionapi.New(actionapi.Options{
 			Now: c.Now, Logger: c.Logger, Barrier: p.barrier, Vault: p.vault, Auth: p.auth, Withdrawals: p.withdrawals, Origins: origins,
@@ -75,7 +80,7 @@ func newWearerAPI(p *components, registration pinorigin.RegistrationFunc) wearer
 		}),
 		sessionHandler: sessionapi.New(sessionapi.Options{
 			Games: c.Games, Epoch: p.epoch, Now: c.Now, GuestPins: c.Sessions.GuestPins, Barrier: p.barrier, Roster: p.roster,
-			Callers: p.callers, Vault: p.vault, Auth: p.auth, Codes: codes,
+			Callers: p.callers, Vault: p.vault, Auth: p.auth, Codes: codes, Moves: moves,
 		}),
 	}
 	invitations := invitationapi.New(invitationapi.Options{Now: c.Now, Logger: c.Logger, Barrier: p.barrier, Vault: p.vault})
@@ -85,10 +90,10 @@ func newWearerAPI(p *components, registration pinorigin.RegistrationFunc) wearer
 		Invitations: invitations,
 	})
 	return wearerAPI{
-		gateway: g, invitations: invitations,
+		gateway: g, invitations: invitations, moves: moves,
 		accounts: accountapi.New(accountapi.Options{
 			Games: c.Games, Now: c.Now, GuestPins: c.Sessions.GuestPins, Barrier: p.barrier, Roster: p.roster, Callers: p.callers,
-			Vault: p.vault, Auth: p.auth, Codes: codes, Withdrawals: p.withdrawals, Origins: origins,
+			Vault: p.vault, Auth: p.auth, Codes: codes, Withdrawals: p.withdrawals, Origins: origins, Moves: moves,
 		}),
 		notes: friendapi.NewNoteHandler(p.log, p.vault, g.friendHandler),
 		qr:    qrapi.New(qrapi.Options{Runner: p.runner, Barrier: p.barrier, Hub: p.hub, Requests: p.services.Requests, Vault: p.vault}),

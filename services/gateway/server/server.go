@@ -84,7 +84,7 @@ func runUntilDamaged(ctx context.Context, c Config) error {
 	return serve.Run(ctx, c.Config, log, gateway.Core{}, func(runner *fold.Runner) serve.API {
 		p := newComponents(c, runner.Log, end, runner, services, authenticator)
 		index := auditapi.NewIndex(witness, log)
-		api := newWearerAPI(p, index.Registration)
+		api := newWearerAPI(p, index.Registration, index.Delivered)
 		operator := newOperatorAPI(p, api.gateway.progressHandler, index, func() []string {
 			return slices.Concat(p.health.Reasons(), p.timekeeper.Reasons(), authenticator.Reasons(), witness.Reasons(), p.brand.Reasons(), cosigner.Reasons())
 		})
@@ -108,6 +108,7 @@ func runUntilDamaged(ctx context.Context, c Config) error {
 				gatewayv1.RegisterBrandServiceServer(s, brandapi.Handler{Source: p.brand})
 				gatewayv1.RegisterQRServiceServer(s, api.qr)
 				gatewayv1.RegisterAccountServiceServer(s, api.accounts)
+				gatewayv1.RegisterMoveServiceServer(s, api.moves)
 				gatewayv1.RegisterNoteServiceServer(s, api.notes)
 				gatewayv1.RegisterReportServiceServer(s, report)
 				gatewayv1.RegisterInvitationServiceServer(s, api.invitations)

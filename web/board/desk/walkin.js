@@ -27,7 +27,9 @@ export async function walkIn(call) {
 		const attendee = Object.fromEntries(inputs.map(input => [input.name, input.value.trim()]));
 		// A retry repeats the request, so a lost response leaves no duplicate. Edited details need a new identity, because the
 		// gateway never changes an invitation.
-		if (!invitation || JSON.stringify(attendee) !== JSON.stringify(invitation.attendee)) invitation = { identity: `walk-in ${randomCode()}`, code: randomCode(), attendee };
+		if (!invitation || JSON.stringify(attendee) !== JSON.stringify(invitation.attendee)) {
+			invitation = { identity: `walk-in ${randomCode()}`, code: randomCode(), movable: true, attendee };
+		}
 		try {
 			const { results: [{ id, outcome }] } = await call("InvitationService/CreateInvitations", { invitations: [invitation] });
 			if (["INVITATION_OUTCOME_CREATED", "INVITATION_OUTCOME_UNCHANGED"].includes(outcome)) {

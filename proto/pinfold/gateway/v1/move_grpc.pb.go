@@ -31,7 +31,7 @@ const (
 // An account can move once, within an hour of joining, and only while it has no tap, second pin, recovery code or help
 // desk code. Its invitation must have been created with `movable`, and never reissued or revoked. See docs/guides/accounts.md.
 type MoveServiceClient interface {
-	// MoveAccount makes `new_code` a move code, which is valid for up to 10 minutes. The account does not change until the
+	// MoveAccount makes `new_code` a move code, which expires an hour after the join. The account does not change until the
 	// caller redeems that code with `AccountService`, which checks the conditions again. Redemption retires the first pin
 	// and clears the contact card. The new pin's sensitive actions then wait for a day.
 	//
@@ -68,7 +68,7 @@ func (c *moveServiceClient) MoveAccount(ctx context.Context, in *MoveAccountRequ
 // An account can move once, within an hour of joining, and only while it has no tap, second pin, recovery code or help
 // desk code. Its invitation must have been created with `movable`, and never reissued or revoked. See docs/guides/accounts.md.
 type MoveServiceServer interface {
-	// MoveAccount makes `new_code` a move code, which is valid for up to 10 minutes. The account does not change until the
+	// MoveAccount makes `new_code` a move code, which expires an hour after the join. The account does not change until the
 	// caller redeems that code with `AccountService`, which checks the conditions again. Redemption retires the first pin
 	// and clears the contact card. The new pin's sensitive actions then wait for a day.
 	//

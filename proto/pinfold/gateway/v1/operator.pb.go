@@ -2170,7 +2170,7 @@ type EventDetail_builder struct {
 	Days []*EventSteps
 	// The kind of code that paired the pin. This field is unspecified if no code was used.
 	AddedBy CodeKind
-	// Whether the pin was registered, paired or retired because the account moved through `MoveService`.
+	// Whether the pin was paired or retired because the account moved through `MoveService`.
 	Moved bool
 }
 

@@ -1126,6 +1126,9 @@ type Code struct {
 	xxx_hidden_Invitation []byte                 `protobuf:"bytes,11,opt,name=invitation,proto3"`
 	xxx_hidden_Joined     []byte                 `protobuf:"bytes,12,opt,name=joined,proto3"`
 	xxx_hidden_Latest     []byte                 `protobuf:"bytes,13,opt,name=latest,proto3"`
+	xxx_hidden_Spender    []byte                 `protobuf:"bytes,14,opt,name=spender,proto3"`
+	xxx_hidden_Movable    bool                   `protobuf:"varint,15,opt,name=movable,proto3"`
+	xxx_hidden_Move       *Move                  `protobuf:"bytes,16,opt,name=move,proto3"`
 	unknownFields         protoimpl.UnknownFields
 	sizeCache             protoimpl.SizeCache
 }
@@ -1246,6 +1249,27 @@ func (x *Code) GetLatest() []byte {
 	return nil
 }
 
+func (x *Code) GetSpender() []byte {
+	if x != nil {
+		return x.xxx_hidden_Spender
+	}
+	return nil
+}
+
+func (x *Code) GetMovable() bool {
+	if x != nil {
+		return x.xxx_hidden_Movable
+	}
+	return false
+}
+
+func (x *Code) GetMove() *Move {
+	if x != nil {
+		return x.xxx_hidden_Move
+	}
+	return nil
+}
+
 func (x *Code) SetKind(v CodeKind) {
 	x.xxx_hidden_Kind = v
 }
@@ -1319,6 +1343,32 @@ func (x *Code) SetLatest(v []byte) {
 	x.xxx_hidden_Latest = v
 }
 
+func (x *Code) SetSpender(v []byte) {
+	if v == nil {
+		v = []byte{}
+	}
+	x.xxx_hidden_Spender = v
+}
+
+func (x *Code) SetMovable(v bool) {
+	x.xxx_hidden_Movable = v
+}
+
+func (x *Code) SetMove(v *Move) {
+	x.xxx_hidden_Move = v
+}
+
+func (x *Code) HasMove() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Move != nil
+}
+
+func (x *Code) ClearMove() {
+	x.xxx_hidden_Move = nil
+}
+
 type Code_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
@@ -1345,6 +1395,13 @@ type Code_builder struct {
 	Joined []byte
 	// Set if a restore has lost the code's invitation: the hash of that invitation's last known code, which may be this one. 16 bytes.
 	Latest []byte
+	// The pin that spent the code, 8 bytes. Earlier releases did not record it.
+	Spender []byte
+	// The code is an invitation's join code that can move its new account to another browser.
+	Movable bool
+	// Set only in a move code, whose kind is CODE_KIND_PAIR. A move code also has `invited` set. Earlier releases can then read and
+	// back up the record, but refuse to spend it as a desk code.
+	Move *Move
 }
 
 func (b0 Code_builder) Build() *Code {
@@ -1364,6 +1421,83 @@ func (b0 Code_builder) Build() *Code {
 	x.xxx_hidden_Invitation = b.Invitation
 	x.xxx_hidden_Joined = b.Joined
 	x.xxx_hidden_Latest = b.Latest
+	x.xxx_hidden_Spender = b.Spender
+	x.xxx_hidden_Movable = b.Movable
+	x.xxx_hidden_Move = b.Move
+	return m0
+}
+
+// Move is the state of a move code.
+type Move struct {
+	state               protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Epoch    uint32                 `protobuf:"varint,1,opt,name=epoch,proto3"`
+	xxx_hidden_Finished int64                  `protobuf:"varint,2,opt,name=finished,proto3"`
+	unknownFields       protoimpl.UnknownFields
+	sizeCache           protoimpl.SizeCache
+}
+
+func (x *Move) Reset() {
+	*x = Move{}
+	mi := &file_pinfold_vault_v1_vault_proto_msgTypes[10]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Move) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Move) ProtoMessage() {}
+
+func (x *Move) ProtoReflect() protoreflect.Message {
+	mi := &file_pinfold_vault_v1_vault_proto_msgTypes[10]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *Move) GetEpoch() uint32 {
+	if x != nil {
+		return x.xxx_hidden_Epoch
+	}
+	return 0
+}
+
+func (x *Move) GetFinished() int64 {
+	if x != nil {
+		return x.xxx_hidden_Finished
+	}
+	return 0
+}
+
+func (x *Move) SetEpoch(v uint32) {
+	x.xxx_hidden_Epoch = v
+}
+
+func (x *Move) SetFinished(v int64) {
+	x.xxx_hidden_Finished = v
+}
+
+type Move_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// The epoch in which the code was created.
+	Epoch uint32
+	// When the card was cleared for the last time. The new pin gets no session until this is set.
+	Finished int64
+}
+
+func (b0 Move_builder) Build() *Move {
+	m0 := &Move{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Epoch = b.Epoch
+	x.xxx_hidden_Finished = b.Finished
 	return m0
 }
 
@@ -1382,7 +1516,7 @@ type Act struct {
 
 func (x *Act) Reset() {
 	*x = Act{}
-	mi := &file_pinfold_vault_v1_vault_proto_msgTypes[10]
+	mi := &file_pinfold_vault_v1_vault_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1394,7 +1528,7 @@ func (x *Act) String() string {
 func (*Act) ProtoMessage() {}
 
 func (x *Act) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_vault_v1_vault_proto_msgTypes[10]
+	mi := &file_pinfold_vault_v1_vault_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1557,7 +1691,7 @@ const file_pinfold_vault_v1_vault_proto_rawDesc = "" +
 	"\brenewals\x18\x06 \x03(\v2\x19.pinfold.vault.v1.RenewalR\brenewals\"5\n" +
 	"\aRenewal\x12\x16\n" +
 	"\x06random\x18\x01 \x01(\fR\x06random\x12\x12\n" +
-	"\x04time\x18\x02 \x01(\x03R\x04time\"\xda\x02\n" +
+	"\x04time\x18\x02 \x01(\x03R\x04time\"\xba\x03\n" +
 	"\x04Code\x12.\n" +
 	"\x04kind\x18\x01 \x01(\x0e2\x1a.pinfold.vault.v1.CodeKindR\x04kind\x12\x16\n" +
 	"\x06wearer\x18\x02 \x01(\fR\x06wearer\x12\x1a\n" +
@@ -1574,7 +1708,13 @@ const file_pinfold_vault_v1_vault_proto_rawDesc = "" +
 	"invitation\x18\v \x01(\fR\n" +
 	"invitation\x12\x16\n" +
 	"\x06joined\x18\f \x01(\fR\x06joined\x12\x16\n" +
-	"\x06latest\x18\r \x01(\fR\x06latest\"\xc2\x01\n" +
+	"\x06latest\x18\r \x01(\fR\x06latest\x12\x18\n" +
+	"\aspender\x18\x0e \x01(\fR\aspender\x12\x18\n" +
+	"\amovable\x18\x0f \x01(\bR\amovable\x12*\n" +
+	"\x04move\x18\x10 \x01(\v2\x16.pinfold.vault.v1.MoveR\x04move\"8\n" +
+	"\x04Move\x12\x14\n" +
+	"\x05epoch\x18\x01 \x01(\rR\x05epoch\x12\x1a\n" +
+	"\bfinished\x18\x02 \x01(\x03R\bfinished\"\xc2\x01\n" +
 	"\x03Act\x12\x16\n" +
 	"\x06wearer\x18\x01 \x01(\fR\x06wearer\x12\x18\n" +
 	"\asession\x18\x02 \x01(\fR\asession\x12-\n" +
@@ -1609,7 +1749,7 @@ const file_pinfold_vault_v1_vault_proto_rawDesc = "" +
 	"\x0eACT_STATE_DONE\x10\x04B(Z&pinfold/proto/pinfold/vault/v1;vaultv1b\x06proto3"
 
 var file_pinfold_vault_v1_vault_proto_enumTypes = make([]protoimpl.EnumInfo, 3)
-var file_pinfold_vault_v1_vault_proto_msgTypes = make([]protoimpl.MessageInfo, 11)
+var file_pinfold_vault_v1_vault_proto_msgTypes = make([]protoimpl.MessageInfo, 12)
 var file_pinfold_vault_v1_vault_proto_goTypes = []any{
 	(CodeKind)(0),            // 0: pinfold.vault.v1.CodeKind
 	(ActKind)(0),             // 1: pinfold.vault.v1.ActKind
@@ -1624,7 +1764,8 @@ var file_pinfold_vault_v1_vault_proto_goTypes = []any{
 	(*Session)(nil),          // 10: pinfold.vault.v1.Session
 	(*Renewal)(nil),          // 11: pinfold.vault.v1.Renewal
 	(*Code)(nil),             // 12: pinfold.vault.v1.Code
-	(*Act)(nil),              // 13: pinfold.vault.v1.Act
+	(*Move)(nil),             // 13: pinfold.vault.v1.Move
+	(*Act)(nil),              // 14: pinfold.vault.v1.Act
 }
 var file_pinfold_vault_v1_vault_proto_depIdxs = []int32{
 	5,  // 0: pinfold.vault.v1.Keys.living:type_name -> pinfold.vault.v1.Key
@@ -1632,13 +1773,14 @@ var file_pinfold_vault_v1_vault_proto_depIdxs = []int32{
 	7,  // 2: pinfold.vault.v1.Card.invitation:type_name -> pinfold.vault.v1.Invitation
 	11, // 3: pinfold.vault.v1.Session.renewals:type_name -> pinfold.vault.v1.Renewal
 	0,  // 4: pinfold.vault.v1.Code.kind:type_name -> pinfold.vault.v1.CodeKind
-	1,  // 5: pinfold.vault.v1.Act.kind:type_name -> pinfold.vault.v1.ActKind
-	2,  // 6: pinfold.vault.v1.Act.state:type_name -> pinfold.vault.v1.ActState
-	7,  // [7:7] is the sub-list for method output_type
-	7,  // [7:7] is the sub-list for method input_type
-	7,  // [7:7] is the sub-list for extension type_name
-	7,  // [7:7] is the sub-list for extension extendee
-	0,  // [0:7] is the sub-list for field type_name
+	13, // 5: pinfold.vault.v1.Code.move:type_name -> pinfold.vault.v1.Move
+	1,  // 6: pinfold.vault.v1.Act.kind:type_name -> pinfold.vault.v1.ActKind
+	2,  // 7: pinfold.vault.v1.Act.state:type_name -> pinfold.vault.v1.ActState
+	8,  // [8:8] is the sub-list for method output_type
+	8,  // [8:8] is the sub-list for method input_type
+	8,  // [8:8] is the sub-list for extension type_name
+	8,  // [8:8] is the sub-list for extension extendee
+	0,  // [0:8] is the sub-list for field type_name
 }
 
 func init() { file_pinfold_vault_v1_vault_proto_init() }
@@ -1652,7 +1794,7 @@ func file_pinfold_vault_v1_vault_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_pinfold_vault_v1_vault_proto_rawDesc), len(file_pinfold_vault_v1_vault_proto_rawDesc)),
 			NumEnums:      3,
-			NumMessages:   11,
+			NumMessages:   12,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

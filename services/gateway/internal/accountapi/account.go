@@ -16,6 +16,7 @@ import (
 	"pinfold/services/gateway/internal/auth"
 	"pinfold/services/gateway/internal/commit"
 	"pinfold/services/gateway/internal/invitationapi"
+	"pinfold/services/gateway/internal/moveapi"
 	"pinfold/services/gateway/internal/pinorigin"
 	"pinfold/services/gateway/internal/ratelimit"
 	"pinfold/services/gateway/internal/rpcerr"
@@ -35,6 +36,7 @@ type Options struct {
 	Codes       *auth.Codes
 	Withdrawals *withdrawal.Writer
 	Origins     *pinorigin.Finder
+	Moves       *moveapi.Handler
 }
 
 // Handler implements AccountService.
@@ -50,7 +52,7 @@ func New(o Options) *Handler { return &Handler{Options: o} }
 func (h *Handler) InspectCode(ctx context.Context, req *gatewayv1.InspectCodeRequest) (*gatewayv1.InspectCodeResponse, error) {
 	_, code, err := h.Codes.FindUsable(ctx, req.GetCode(), vault.Use{})
 	if err != nil {
-		return nil, err
+		return nil, h.Moves.ExplainSpent(ctx, code, err)
 	}
 	t := gate.CallerOf(ctx).Token
 	b := gatewayv1.InspectCodeResponse_builder{Kind: codeKinds[code.Kind], Own: t != nil && t.Wearer == code.Wearer}
@@ -63,6 +65,7 @@ func (h *Handler) InspectCode(ctx context.Context, req *gatewayv1.InspectCodeReq
 			return nil, err
 		}
 		b.Invited, b.InvitedName = attendee != nil, attendee.GetName()
+		b.Movable = code.Movable && code.Invitation != vault.InvitationID{}
 	}
 	return b.Build(), nil
 }
@@ -133,7 +136,7 @@ func (h *Handler) GetAccount(ctx context.Context, _ *gatewayv1.GetAccountRequest
 		active[pin.ID] = pin.Retired == 0
 		b.Pins = append(b.Pins, gatewayv1.AccountPin_builder{
 			Pin: pin.ID.String(), Hardware: !o.Phone(), Retired: pin.Retired != 0,
-			PairedMs: int64(o.PairedAt), AddedBy: o.AddedBy(i == 0),
+			PairedMs: int64(o.PairedAt), AddedBy: o.AddedBy(i == 0), Moved: o.Moved(),
 		}.Build())
 	}
 	for _, c := range v.Codes(wearer) {

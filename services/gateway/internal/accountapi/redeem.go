@@ -48,7 +48,7 @@ func (h *Handler) BeginRedemption(ctx context.Context, req *gatewayv1.BeginRedem
 		}
 		return h.checkRedemption(r, code, key, wearer)
 	}); err != nil {
-		return nil, rpcerr.FromRefusal(err)
+		return nil, h.Moves.ExplainRetired(ctx, key.PinID(), err)
 	}
 	return h.Auth.Challenge(h.Auth.NewTicket(access.Redeeming, key.PinID(), wearer, app)), nil
 }
@@ -65,8 +65,14 @@ func joinedWearer(games string, key fact.PublicKey) (w fact.WearerID) {
 // another gateway may have just changed that wearer's pins.
 func (h *Handler) codeToRedeem(ctx context.Context, typed string, key fact.PublicKey) (string, vault.Code, error) {
 	text, code, err := h.Codes.FindUsable(ctx, typed, auth.CodeUse(key[:]))
-	if err == nil && code.Kind != vault.CodeGuest {
+	if err != nil {
+		return text, code, h.Moves.ExplainSpent(ctx, code, err)
+	}
+	if code.Kind != vault.CodeGuest {
 		err = rpcerr.Unavailable(h.Barrier.CatchUp(ctx))
+	}
+	if err == nil && code.IsMove() {
+		err = h.Moves.Check(ctx, code, key.PinID())
 	}
 	return text, code, err
 }
@@ -118,6 +124,9 @@ func (h *Handler) Redeem(ctx context.Context, req *gatewayv1.RedeemRequest) (*ga
 	if err != nil {
 		return nil, rpcerr.FromRefusal(err)
 	}
+	if err := h.Moves.Finish(ctx, one.Wearer, one.Pin); err != nil {
+		return nil, err
+	}
 	session, err := h.Auth.OpenSession(ctx, one, one.Wearer)
 	if err == nil {
 		session.SetSeq(uint64(seq))
@@ -163,6 +172,9 @@ func (d *redemption) run(ctx context.Context, typed, nextTyped string) (fact.Seq
 	if _, err := v.UseCode(ctx, text, code.Kind, d.spender(), h.Now()); err != nil {
 		return 0, rpcerr.FromCode(err)
 	}
+	if code.IsMove() {
+		return h.Moves.Commit(ctx, code, d.pairing.Order.Session, d.facts)
+	}
 	if next != "" { // it becomes usable when its issuer, the new pin, is paired
 		now := h.Now()
 		replacement := vault.Code{Kind: vault.CodeRecovery, Wearer: code.Wearer, Issuer: d.key.PinID(), Made: now, Ends: now.Add(recoveryCodeLife)}
@@ -202,6 +214,9 @@ func (d *redemption) facts(r kv.Reader) ([]fact.Fact, error) {
 // registeredBy returns who ordered the registration. Origin.AddedBy reads the kind of code back from it. Only a join code has no session,
 // which is how the fold tells what counts towards --guest-pins.
 func (d *redemption) registeredBy() fact.Order {
+	if d.code.IsMove() {
+		return d.pairing.Order
+	}
 	switch d.code.Kind {
 	case vault.CodeGuest:
 		return fact.Order{Operator: d.code.Operator}

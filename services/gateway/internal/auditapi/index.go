@@ -68,6 +68,15 @@ func (x *Index) Registration(ctx context.Context, pin gateway.FoundPin) (fact.Pi
 	return e.Fact, err
 }
 
+// Delivered reports whether the log now holds a half or a step report of a paired pin.
+func (x *Index) Delivered(ctx context.Context, pin fact.PinID) (delivered bool, err error) {
+	if err := x.CatchUp(ctx, 0); err != nil {
+		return false, err
+	}
+	err = x.View(func(r kv.Reader) error { delivered = evidence.Delivered(r, pin); return nil })
+	return delivered, err
+}
+
 // folders are the folders of the files that a reason names: of no use to callers, who may be anybody.
 var folders = regexp.MustCompile(`/(?:[^\s:/]+/)+`)
 

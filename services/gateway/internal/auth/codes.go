@@ -48,12 +48,13 @@ func (c *Codes) Find(ctx context.Context, typed string) (string, vault.Code, err
 	}
 	code, err := c.vault.FindCode(ctx, text)
 	if err != nil {
-		return "", code, rpcerr.FromCode(err)
+		return "", vault.Code{}, rpcerr.FromCode(err)
 	}
 	return text, code, nil
 }
 
-// FindUsable is like Find, but the code must be unspent and unexpired, or already spent for this use.
+// FindUsable is like Find, but the code must be unspent and unexpired, or already spent for this use. It returns a
+// spent or expired code along with the error.
 func (c *Codes) FindUsable(ctx context.Context, typed string, use vault.Use) (string, vault.Code, error) {
 	text, code, err := c.Find(ctx, typed)
 	switch spent := code.Use != (vault.Use{}); {
@@ -72,8 +73,8 @@ func (c *Codes) Spend(ctx context.Context, typed string, kind vault.CodeKind, by
 	if err != nil {
 		return code, err
 	}
-	if code.Invited {
-		return code, serve.Errorf(codes.PermissionDenied, gatewayv1.Reason_REASON_NOT_ALLOWED, "code: this is an invitation: use AccountService.Redeem")
+	if code.Invited || code.IsMove() {
+		return code, serve.Errorf(codes.PermissionDenied, gatewayv1.Reason_REASON_NOT_ALLOWED, "code: this is an invitation or a move code: use AccountService.Redeem")
 	}
 	if code, err = c.vault.UseCode(ctx, text, kind, by, c.now()); err != nil {
 		return code, rpcerr.FromCode(err)

@@ -61,17 +61,34 @@ func (s *Authenticator) Consent(ctx context.Context, w Action, signed string) er
 	case a.State == vault.ActRefused:
 		return actRefused()
 	}
+	why := "an older session is still open and can refuse it"
+	if _, older := s.outranked(own); !older {
+		why = "the account has just moved to this device"
+	}
 	return serve.ErrorTelling(map[string]string{"act": a.ID.String(), "due_ms": strconv.FormatInt(int64(a.Due), 10)},
 		codes.FailedPrecondition, gatewayv1.Reason_REASON_YOUNG_SESSION,
-		"session: created at %v: because an older session is still open, this action waits until %v and the older session can refuse it", own.Made, a.Due)
+		"session: created at %v: this action waits until %v because %s", own.Made, a.Due, why)
 }
 
 func actRefused() error {
 	return serve.Errorf(codes.FailedPrecondition, gatewayv1.Reason_REASON_ACT_REFUSED, "an older session of the wearer refused this action")
 }
 
-// young returns whether the session is younger than a day while an older one lives, and from when on it is not.
+// young returns whether the session's protected actions must wait, and until when. A pin to which the account has moved waits even
+// without an older session, because anyone who finds an invitation can do that.
 func (s *Authenticator) young(own vault.Session) (may fact.UnixMilli, young bool) {
+	if may, young = s.outranked(own); young {
+		return may, true
+	}
+	if to, at := s.vault.Moved(own.Wearer); at != 0 && to == own.Pin {
+		may = at.Add(GracePeriod)
+		return may, s.now() < may
+	}
+	return may, false
+}
+
+// outranked returns whether the session is younger than a day while an older one lives, and from when on it is not.
+func (s *Authenticator) outranked(own vault.Session) (may fact.UnixMilli, young bool) {
 	may = own.Made.Add(GracePeriod)
 	if s.now() >= may {
 		return may, false
@@ -92,7 +109,7 @@ func ActionID(session fact.SessionID, w Action) vault.ActID {
 func (s *Authenticator) NotifyOlder(ctx context.Context, kind vault.ActKind, target []byte) error {
 	t := gate.CallerOf(ctx).Token
 	own, known := s.vault.Session(t.Session)
-	if _, young := s.young(own); !known || !young {
+	if _, young := s.outranked(own); !known || !young {
 		return nil
 	}
 	a := vault.Act{Wearer: t.Wearer, Session: t.Session, Kind: kind, Target: target, Due: s.now(), State: vault.ActDone}

@@ -35,10 +35,12 @@ func New(o Options) *Handler { return &Handler{Options: o} }
 
 // GetMyCard implements GatewayService.
 func (h *Handler) GetMyCard(ctx context.Context, _ *gatewayv1.GetMyCardRequest) (*gatewayv1.MyCard, error) {
-	if err := h.Vault.Ready(); err != nil {
+	t := gate.CallerOf(ctx).Token
+	// A move clears the card before it opens the session, so a gateway that knows the session cannot show the earlier card.
+	if _, err := h.Vault.Find(ctx, t.Session); errors.Is(err, vault.ErrRetry) {
 		return nil, rpcerr.FromVault(err)
 	}
-	return h.myCard(gate.CallerOf(ctx).Token.Wearer)
+	return h.myCard(t.Wearer)
 }
 
 func (h *Handler) myCard(w fact.WearerID) (*gatewayv1.MyCard, error) {

@@ -86,6 +86,7 @@ func parseInvitation(given *gatewayv1.NewInvitation, dryRun bool) (one vault.New
 			return one, fmt.Errorf("code: %w", err)
 		}
 	}
+	one.Movable = given.GetMovable()
 	a := given.GetAttendee()
 	for name, text := range map[string]string{"name": a.GetName(), "organisation": a.GetOrganisation(), "email": a.GetEmail(), "ticket": a.GetTicket()} {
 		if len(text) > maxField {

@@ -108,7 +108,7 @@ func (h *Handler) GetTimeline(ctx context.Context, req *gatewayv1.GetTimelineReq
 	b := gatewayv1.GetTimelineResponse_builder{Seq: uint64(seq)}
 	page, more := serve.Page(events, limit)
 	for _, e := range page {
-		if err := h.describePairing(ctx, e, found.Pins); err != nil {
+		if err := h.describePairing(ctx, &e, found.Pins); err != nil {
 			return nil, err
 		}
 		b.Events = append(b.Events, eventOf(e))
@@ -119,8 +119,12 @@ func (h *Handler) GetTimeline(ctx context.Context, req *gatewayv1.GetTimelineReq
 	return b.Build(), nil
 }
 
-// describePairing adds to a pairing event the kind of code that was used. It ignores other events.
-func (h *Handler) describePairing(ctx context.Context, e evidence.Event, pins []gateway.FoundPin) error {
+// describePairing adds to a pairing event the kind of code that was used, and marks the events of a move.
+func (h *Handler) describePairing(ctx context.Context, e *evidence.Event, pins []gateway.FoundPin) error {
+	if pinorigin.IsMoveRetirement(e.Fact) {
+		e.Detail.SetMoved(true)
+		e.Text = "The pin was permanently retired: the invitation moved the account to another browser."
+	}
 	paired, ok := e.Fact.(fact.PinPaired)
 	if !ok {
 		return nil
@@ -130,7 +134,9 @@ func (h *Handler) describePairing(ctx context.Context, e evidence.Event, pins []
 		return rpcerr.FromLogRead(ctx, err)
 	}
 	first := !slices.ContainsFunc(pins, func(p gateway.FoundPin) bool { return p.Paired < e.Seq })
-	e.Detail.SetAddedBy(pinorigin.Origin{Registered: registered.Fact, Paired: paired}.AddedBy(first))
+	origin := pinorigin.Origin{Registered: registered.Fact, Paired: paired}
+	e.Detail.SetAddedBy(origin.AddedBy(first))
+	e.Detail.SetMoved(origin.Moved())
 	return nil
 }
 

@@ -31,7 +31,7 @@ func (o Origin) Phone() bool { return o.Registered.Kind == fact.SoftwarePin }
 // AddedBy returns the kind of code that added the pin. first is true for the wearer's first pin.
 func (o Origin) AddedBy(first bool) gatewayv1.CodeKind {
 	switch {
-	case first && o.Phone():
+	case first && o.Phone(), o.Moved():
 		return gatewayv1.CodeKind_CODE_KIND_JOIN
 	case first:
 		return gatewayv1.CodeKind_CODE_KIND_UNSPECIFIED
@@ -54,11 +54,15 @@ type Finder struct {
 	barrier      *commit.Barrier
 	registration RegistrationFunc
 	cache        *recent.Cache[fact.PinID, Origin]
+	movedAway    *recent.Cache[fact.PinID, bool]
 }
 
 // NewFinder returns a Finder. It calls registration only if a pin's registration does not directly precede its pairing.
 func NewFinder(log eventlog.Log, barrier *commit.Barrier, registration RegistrationFunc) *Finder {
-	return &Finder{log: log, barrier: barrier, registration: registration, cache: recent.New[fact.PinID, Origin](maxOrigins)}
+	return &Finder{
+		log: log, barrier: barrier, registration: registration,
+		cache: recent.New[fact.PinID, Origin](maxOrigins), movedAway: recent.New[fact.PinID, bool](maxOrigins),
+	}
 }
 
 // Find returns the origin of a paired pin.

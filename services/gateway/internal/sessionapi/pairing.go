@@ -33,7 +33,7 @@ func (h *Handler) BeginPairing(ctx context.Context, req *gatewayv1.BeginPairingR
 		_, _ = rand.Read(wearer[:]) // never fails
 	}
 	if err := h.Barrier.Check(ctx, func(r kv.Reader) error { _, err := gateway.Pairable(r, pin, wearer); return err }); err != nil {
-		return nil, rpcerr.FromRefusal(err)
+		return nil, h.Moves.ExplainRetired(ctx, pin, err)
 	}
 	switch withSession := gate.CallerOf(ctx).Token != nil; {
 	case withSession && req.GetCode() != "":
@@ -105,7 +105,7 @@ func (h *Handler) PairPin(ctx context.Context, req *gatewayv1.ProveRequest) (*ga
 	if err != nil {
 		return nil, err
 	}
-	s, err := h.Auth.OpenSession(ctx, one, one.Wearer)
+	s, err := h.open(ctx, one, one.Wearer)
 	if err == nil {
 		s.SetSeq(uint64(seq))
 	}

@@ -17,6 +17,7 @@ import (
 	"pinfold/services/gateway"
 	"pinfold/services/gateway/internal/auth"
 	"pinfold/services/gateway/internal/commit"
+	"pinfold/services/gateway/internal/moveapi"
 	"pinfold/services/gateway/internal/ratelimit"
 	"pinfold/services/gateway/internal/rpcerr"
 )
@@ -33,6 +34,7 @@ type Options struct {
 	Vault     *vault.Vault
 	Auth      *auth.Authenticator
 	Codes     *auth.Codes
+	Moves     *moveapi.Handler
 }
 
 // Handler implements the pairing and session calls of GatewayService.
@@ -48,7 +50,7 @@ func (h *Handler) BeginSession(ctx context.Context, req *gatewayv1.BeginSessionR
 		return nil, err
 	}
 	if err := h.Barrier.Check(ctx, func(r kv.Reader) error { _, err := gateway.Worn(r, pin); return err }); err != nil {
-		return nil, rpcerr.FromRefusal(err)
+		return nil, h.Moves.ExplainRetired(ctx, pin, err)
 	}
 	return h.begin(h.Auth.NewTicket(access.Opening, pin, fact.WearerID{}, app))
 }
@@ -66,7 +68,15 @@ func (h *Handler) OpenSession(ctx context.Context, req *gatewayv1.ProveRequest) 
 		wearer = pin.Wearer
 		return err
 	}); err != nil {
-		return nil, rpcerr.FromRefusal(err)
+		return nil, h.Moves.ExplainRetired(ctx, one.Pin, err)
+	}
+	return h.open(ctx, one, wearer)
+}
+
+// open opens the session of a verified proof, after finishing any interrupted move to its pin.
+func (h *Handler) open(ctx context.Context, one auth.Proven, wearer fact.WearerID) (*gatewayv1.Session, error) {
+	if err := h.Moves.Finish(ctx, wearer, one.Pin); err != nil {
+		return nil, err
 	}
 	return h.Auth.OpenSession(ctx, one, wearer)
 }

@@ -1,0 +1,103 @@
+// Package moveapi lets an invitation move a new account to another browser. MoveAccount creates a move code, and accountapi redeems it
+// with the steps in redeem.go.
+package moveapi
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"google.golang.org/grpc/codes"
+
+	"pinfold/internal/access"
+	"pinfold/internal/fact"
+	"pinfold/internal/serve"
+	"pinfold/internal/vault"
+	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+	"pinfold/services/gateway/internal/auth"
+	"pinfold/services/gateway/internal/commit"
+	"pinfold/services/gateway/internal/pinorigin"
+	"pinfold/services/gateway/internal/rpcerr"
+	"pinfold/services/gateway/internal/withdrawal"
+)
+
+const (
+	// Window is how long after joining an account can move.
+	Window = time.Hour
+	// MaxCodes is how many move codes an account can have.
+	MaxCodes = 20
+)
+
+// DeliveredFunc reports whether the log holds a half or a step report of the pin.
+type DeliveredFunc func(context.Context, fact.PinID) (bool, error)
+
+// Options holds the dependencies of a Handler.
+type Options struct {
+	Now         func() fact.UnixMilli
+	Barrier     *commit.Barrier
+	Vault       *vault.Vault
+	Codes       *auth.Codes
+	Withdrawals *withdrawal.Writer
+	Origins     *pinorigin.Finder
+	Delivered   DeliveredFunc
+}
+
+// Handler implements MoveService.
+type Handler struct {
+	gatewayv1.UnimplementedMoveServiceServer
+	Options
+}
+
+// New returns a Handler.
+func New(o Options) *Handler { return &Handler{Options: o} }
+
+// MoveAccount implements MoveService.
+func (h *Handler) MoveAccount(ctx context.Context, req *gatewayv1.MoveAccountRequest) (*gatewayv1.MoveAccountResponse, error) {
+	text, err := access.ParseCode(req.GetNewCode())
+	if err != nil {
+		return nil, serve.Malformed("new_code", err)
+	}
+	_, invitation, err := h.Codes.Find(ctx, req.GetCode())
+	if err != nil {
+		return nil, err
+	}
+	state, err := h.inspect(ctx, invitation)
+	if err != nil {
+		return nil, err
+	}
+	known := h.Vault.KnowsCode(text)
+	if known {
+		c, err := h.Vault.FindCode(ctx, text)
+		if errors.Is(err, vault.ErrRetry) {
+			return nil, rpcerr.FromVault(err)
+		}
+		if err == nil && c.IsMove() && c.Wearer == invitation.Joined && c.Use != (vault.Use{}) { // repeated after the redemption
+			return &gatewayv1.MoveAccountResponse{}, nil
+		}
+	}
+	now := h.Now()
+	switch {
+	case now >= state.movableUntil:
+		return nil, state.refusal(now)
+	case !known && h.countCodes(invitation.Joined) >= MaxCodes:
+		return nil, serve.Errorf(codes.ResourceExhausted, gatewayv1.Reason_REASON_RATE_LIMITED,
+			"new_code: this account already has %d move codes: redeem one of them, or ask the help desk", MaxCodes)
+	}
+	err = h.Vault.StoreCode(ctx, text, vault.Code{
+		Kind: vault.CodePair, Wearer: invitation.Joined, Operator: invitation.Operator, Made: now, Ends: state.movableUntil,
+		Move: vault.Move{Epoch: h.Vault.Epoch},
+	}, vault.Use{})
+	if errors.Is(err, vault.ErrOther) || errors.Is(err, vault.ErrEnded) {
+		return nil, serve.Malformed("new_code", errors.New("already used: generate a new one from 80 random bits"))
+	}
+	return &gatewayv1.MoveAccountResponse{}, rpcerr.FromVault(err)
+}
+
+func (h *Handler) countCodes(wearer fact.WearerID) (n int) {
+	for _, c := range h.Vault.Codes(wearer) {
+		if c.IsMove() {
+			n++
+		}
+	}
+	return n
+}
