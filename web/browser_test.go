@@ -22,7 +22,10 @@ func startPages(t testing.TB, add func(*http.ServeMux)) string {
 	if add != nil {
 		add(mux)
 	}
-	server := httptest.NewServer(mux)
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		w.Header().Set("Cross-Origin-Resource-Policy", "same-origin") // api.js recognises a gateway by this header
+		mux.ServeHTTP(w, r)
+	}))
 	t.Cleanup(server.Close)
 	return server.URL
 }

@@ -46,18 +46,52 @@ export class Refused extends Error {
 	}
 }
 
+/**
+ * A page cannot close an HTTP/2 connection that has died silently, and the browser would reuse it. But Chromium has separate
+ * connections for requests with and without cookies, which Pinfold does not use. So a stalled stream switches between the two.
+ */
+let omitCookies = false;
+
+/**
+ * Whether a response has the headers that every gateway version sends. One is enough, because a proxy may replace the other.
+ * A gateway sends HTML only as a download.
+ * @param {Response} response
+ */
+function isFromGateway({ headers }) {
+	if (headers.get("Content-Type")?.startsWith("text/html") && !headers.has("Content-Disposition")) return false;
+	return headers.get("Content-Security-Policy")?.includes("default-src 'none'; frame-ancestors 'none'") || headers.get("Cross-Origin-Resource-Policy")?.includes("same-origin");
+}
+
+/** The Connect codes, except "unimplemented": during an upgrade, the next gateway may have the method. */
+const codes = ["canceled", "unknown", "invalid_argument", "deadline_exceeded", "not_found", "already_exists", "permission_denied",
+	"resource_exhausted", "failed_precondition", "aborted", "out_of_range", "internal", "unavailable", "data_loss", "unauthenticated"];
+
+/** A Connect error as it is, and anything else as a transient error. @param {Message | undefined} error @param {string} message */
+const fromConnect = (error, message) => new Refused(error && codes.includes(error.code) ? error : { code: "unavailable", message });
+
 /** @param {string} method as in call, or the path of a route @param {Record<string, string>} headers @param {BodyInit} body @param {Options} options @returns {Promise<Response>} */
 export async function post(method, headers, body, { token, signal }) {
 	const path = method.includes("/") ? method : `GatewayService/${method}`;
-	const answer = await fetch(method.startsWith("/") ? method : `/pinfold.gateway.v1.${path}`, {
-		method: "POST", body, signal, cache: "no-store", headers: { ...headers, ...token && { Authorization: `Bearer ${token}` } },
-	});
+	let answer;
+	try {
+		answer = await fetch(method.startsWith("/") ? method : `/pinfold.gateway.v1.${path}`, {
+			method: "POST", body, signal, cache: "no-store", redirect: "manual", credentials: omitCookies ? "omit" : "same-origin",
+			headers: { ...headers, ...token && { Authorization: `Bearer ${token}` } },
+		});
+		if (!isFromGateway(answer)) {
+			answer.body?.cancel().catch(() => {});
+			throw new Refused({ code: "unavailable", message: `HTTP ${answer.status || "redirect"} from a proxy or a captive portal` });
+		}
+	} catch (error) {
+		if (!signal?.aborted) omitCookies = false; // a proxy may require a cookie or a client certificate
+		throw error;
+	}
 	if (answer.ok) return answer;
-	const plain = answer.headers.get("Content-Type")?.startsWith("text/plain") ? `: ${await answer.clone().text()}` : ""; // the remedy for a 403
-	const said = await answer.json().catch(() => ({ // of a proxy that speaks for the gateway
-		code: answer.status >= 500 || answer.status === 429 ? "unavailable" : "unknown", message: `HTTP ${answer.status}${plain}`,
-	}));
-	throw new Refused(said);
+	if (answer.status === 403 && answer.headers.get("Content-Type")?.startsWith("text/plain")) {
+		const remedy = await answer.text();
+		throw new Refused({ code: remedy.includes("--public-url") ? "unknown" : "unavailable", message: `HTTP 403: ${remedy}` });
+	}
+	throw fromConnect(await answer.json().catch(() => undefined), `HTTP ${answer.status}`);
 }
 
 /** What failed as a Refused, unless the caller ended it. @param {any} error @param {AbortSignal} [signal] */
@@ -90,28 +124,35 @@ export async function call(method, request = {}, { token, signal } = {}) {
  * Yields what a stream brings, without its heartbeats. To end one that waits, abort the signal. A stalled stream fails with STALLED.
  * @param {string} method as in call
  * @param {Message} [request]
- * @param {Options} [options]
+ * @param {Options & { stallMs?: () => number }} [options] stallMs returns the allowed silence after the first message
  * @returns {AsyncGenerator<Message, void, void>}
  * @throws {Refused} or the reason of the signal
  */
-export async function* watch(method, request = {}, { token, signal } = {}) {
-	const body = fromText(JSON.stringify(request)), end = new AbortController();
-	/** Ends the stream unless data arrives in time. @template T @param {Promise<T>} data @param {number} ms */
-	const within = (data, ms) => {
-		const timer = setTimeout(() => end.abort(), ms);
+export async function* watch(method, request = {}, { token, signal, stallMs = () => stall.later } = {}) {
+	const body = fromText(JSON.stringify(request)), end = new AbortController(), omitted = omitCookies;
+	/** Ends the stream unless data arrives in time. The limit may grow meanwhile. @template T @param {Promise<T>} data @param {() => number} limit */
+	const within = (data, limit) => {
+		let allowed = limit();
+		let timer = setTimeout(function expire() {
+			const extra = limit() - allowed;
+			allowed += extra;
+			if (extra > 0) return void (timer = setTimeout(expire, extra));
+			omitCookies = !omitted;
+			end.abort();
+		}, allowed);
 		return data.finally(() => clearTimeout(timer));
 	};
 	try {
+		let limit = () => stall.first;
 		const headers = { "Content-Type": "application/connect+json", "Pinfold-Heartbeat": `${heartbeat}` };
 		const answer = await within(post(method, headers, new Blob([/** @type {BlobPart} */ (join([0], number(4, body.length), body))]), {
 			token, signal: signal ? AbortSignal.any([signal, end.signal]) : end.signal,
-		}), stall.first);
+		}), limit);
 		const reader = /** @type {ReadableStream<Uint8Array>} */ (answer.body).getReader();
-		let limit = stall.first;
 		for await (const [flags, message] of messages(() => within(reader.read(), limit))) {
-			limit = stall.later;
+			limit = stallMs;
 			if (flags & 2) {
-				if (message.error) throw new Refused(message.error);
+				if (message.error) throw fromConnect(message.error, message.error.message);
 				return;
 			}
 			streams.dispatchEvent(new Event("flowing"));
@@ -162,6 +203,14 @@ export function sleep(ms, ...signals) {
 	});
 }
 
+/** Calls a function whenever the page or the network comes back, until the signal is aborted. @param {() => void} listener @param {AbortSignal} signal */
+export function onWake(listener, signal) {
+	document.addEventListener("visibilitychange", () => document.hidden || listener(), { signal });
+	document.addEventListener("resume", listener, { signal });
+	addEventListener("pageshow", event => event.persisted && listener(), { signal });
+	addEventListener("online", listener, { signal });
+}
+
 /** Lengthens a retry delay by up to half, at random, so that pages that failed together do not retry together. @param {number} ms */
 export const jitter = ms => ms * (1 + Math.random() / 2);
 
@@ -170,7 +219,7 @@ export class Pauses {
 	#next = pauses.first;
 	/** The next one, in ms. @param {unknown} [error] may say how long it is at least @param {number} [longest] in ms */
 	next(error, longest = pauses.last) {
-		const pause = this.#next;
+		const pause = Math.min(this.#next, longest);
 		this.#next = Math.min(2 * this.#next, longest);
 		return jitter(Math.max(pause, error instanceof Refused ? error.retryAfterMs : 0));
 	}

@@ -9,8 +9,9 @@
  *     for await (const face of app.watch("WatchFace")) draw(face);
  */
 
-import { Pauses, Refused, call, jitter, persist, sleep, watch } from "./api.js";
+import { Pauses, Refused, call, jitter, onWake, persist, refusal, sleep, watch } from "./api.js";
 import { fromBase64, toBase64, toBase64URL } from "./bytes.js";
+import { confirmEvent } from "./event.js";
 import { SoftwarePin } from "./pin.js";
 import { jwkOf, signJWS } from "./sign.js";
 import { change, get } from "./store.js";
@@ -34,6 +35,8 @@ import { generateKey } from "./support.js";
 const signTimes = 3;
 /** After a renewal that failed the token is used for so long before the next one, in ms, if it is still good. */
 const renewAgain = 20_000;
+/** How long a renewal may take, and how long a call with a valid token waits for it, in ms. */
+const renewTimeout = 10_000, renewWait = 1_000;
 /** How much time a challenge must have left for a person to press the button, in ms. */
 const pressTime = 10_000;
 const hour = 3_600_000;
@@ -61,6 +64,15 @@ function once(hidden, signal) {
 	return end;
 }
 
+/** Rethrows an error, but a final refusal only if it is from the event whose storage is in use. @param {unknown} error @returns {Promise<never>} */
+async function rethrowConfirmed(error) {
+	if (error instanceof Refused && !error.passes) await confirmEvent();
+	throw error;
+}
+
+/** Whether a challenge leaves enough time to press the button. @param {Begun} [begun] */
+const isFresh = begun => !!begun && begun.endsMs - Date.now() > pressTime;
+
 async function makeKey() {
 	const { key, publicKey } = await generateKey();
 	return { key, jwk: jwkOf(publicKey) };
@@ -70,7 +82,7 @@ async function makeKey() {
  * App speaks for the wearer of one pin. All windows of the browser share its key and its session, which renews itself.
  *
  * Events: "offline" and "online", when the gateway is not reached and is again, or was restored; "ended", once, when the session is over, by whomever:
- * then enter opens another one; "watching", with the first message of each stream.
+ * then enter opens another one; "watching", with the first message of each stream; "reconnect", when reconnect is called.
  */
 export class App extends EventTarget {
 	#pin;
@@ -129,7 +141,7 @@ export class App extends EventTarget {
 	 */
 	async enter({ show, begin, signal } = {}) {
 		while (!this.#kept.session) {
-			const begun = await persist(() => this.#begin(begin), { signal, failed: error => this.#heard(error) });
+			const begun = await persist(() => this.#begin(begin).catch(rethrowConfirmed), { signal, failed: error => this.#heard(error) });
 			if (!begun) return; // another window was first
 			const late = AbortSignal.timeout(Math.max(begun.endsMs - Date.now() - pressTime, 0));
 			const proof = await this.#pin.prove(begun.challenge, signal ? AbortSignal.any([signal, late]) : late, show).catch(error => {
@@ -138,7 +150,7 @@ export class App extends EventTarget {
 			if (!proof) continue;
 			const request = await this.#proven(begun, proof);
 			try {
-				await this.#take(await persist(() => call(begun.by, request, { signal }), { signal, failed: error => this.#heard(error) }));
+				await this.#take(await persist(() => call(begun.by, request, { signal }).catch(rethrowConfirmed), { signal, failed: error => this.#heard(error) }));
 			} catch (error) {
 				if (!(error instanceof Refused)) throw error;
 				await this.#keep({ begun: undefined });
@@ -170,31 +182,29 @@ export class App extends EventTarget {
 	}
 
 	/** Gets a challenge for the pin, or that which the pin may be showing since before. @param {(request: Message) => Promise<Message>} [begin] */
-	#begin(begin) {
-		return this.#alone(async () => {
-			const { session, begun: before } = this.#kept;
-			if (session) return undefined;
-			if (before && !begin && before.endsMs - Date.now() > pressTime) return before;
+	async #begin(begin) {
+		await this.#load();
+		if (!this.#kept.session && (begin || !isFresh(this.#kept.begun))) {
 			const begun = await this.#challenge(begin);
-			await this.#keep({ begun });
-			return begun;
-		});
+			await this.#keep({ begun }, stored => !stored.session && (!!begin || !isFresh(stored.begun))); // another tab may have been first
+		}
+		return this.#kept.session ? undefined : this.#kept.begun;
 	}
 
-	/** Asks for a new challenge, by whichever call suits the pin. @param {(request: Message) => Promise<Message>} [begin] @returns {Promise<Begun>} */
-	async #challenge(begin) {
+	/** Asks for a new challenge, by whichever call suits the pin. @param {(request: Message) => Promise<Message>} [begin] @param {Options} [options] @returns {Promise<Begun>} */
+	async #challenge(begin, options) {
 		const request = { pin: this.#pin.id, appKey: this.key };
 		/** @type {Begun["by"]} */
 		let by = "PairPin";
 		const redemption = begin ? undefined : await this.#redemption();
-		const said = await (begin?.(request) ?? call("BeginPairing", { ...request, code: this.#kept.code })).catch(error => {
+		const said = await (begin?.(request) ?? call("BeginPairing", { ...request, code: this.#kept.code }, options)).catch(error => {
 			if (!redemption || error.reason !== "UNKNOWN_PIN") throw error;
 			by = "AccountService/Redeem";
-			return call("AccountService/BeginRedemption", { code: redemption.code, publicKey: redemption.publicKey, appKey: this.key });
+			return call("AccountService/BeginRedemption", { code: redemption.code, publicKey: redemption.publicKey, appKey: this.key }, options);
 		}).catch(error => {
 			if (begin || error.reason !== "PAIRED_ELSEWHERE") throw error;
 			by = "OpenSession";
-			return call("BeginSession", request);
+			return call("BeginSession", request, options);
 		});
 		const { challenge, ticket, games, expiresMs, timeMs } = said;
 		return { by, challenge: fromBase64(challenge), ticket, games, endsMs: Date.now() + Number(expiresMs) - Number(timeMs) };
@@ -213,11 +223,11 @@ export class App extends EventTarget {
 			const token = await this.#token();
 			try {
 				const said = await call(method, request, { token, signal });
-				if (said.timeMs && this.#kept.session) this.#kept.session.aheadMs = Number(said.timeMs) - Date.now();
+				this.#setClock(said);
 				this.#heard();
 				return said;
-			} catch (error) {
-				await this.#heard(error, token);
+			} catch (failure) {
+				const error = await this.#failed(failure, token);
 				if (again || !noToken(error)) throw error;
 			}
 		}
@@ -239,47 +249,66 @@ export class App extends EventTarget {
 	 * Yields what a stream brings, and begins again after a break, with growing pauses. What a face shows does not go back, unless the
 	 * log was restored. It ends when the signal is aborted.
 	 * It rests while the page is hidden: without TLS a browser has six connections to a gateway for all its windows, and a stream takes one.
+	 * It reconnects at once when the page or the network comes back.
 	 * @param {string} method such as "WatchFace"
-	 * @param {Message} [request]
-	 * @param {Options} [options]
+	 * @param {Message | (() => Message | Promise<Message>)} [request] a function is called before each attempt, and its result is sent unchanged
+	 * @param {Options & { stallMs?: () => number }} [options] as in api.js
 	 * @returns {AsyncGenerator<Message, void, void>}
 	 * @throws {Refused} what does not pass, such as SESSION_ENDED
 	 */
-	async *watch(method, request = {}, { signal } = {}) {
+	async *watch(method, request = {}, { signal, stallMs } = {}) {
 		const pauses = new Pauses();
-		let from = /** @type {Message} */ (request);
+		let from = /** @type {Message} */ ({});
 		let unreached = 0, epoch = this.epoch;
 		while (!signal?.aborted) {
 			await sleep(hour, once(false, signal).signal);
-			const hidden = once(true, signal);
-			this.addEventListener("ended", () => hidden.abort(), { signal: hidden.signal }); // and the next time fails
-			/** @type {unknown} */
-			let broke;
+			const attempt = once(true, signal);
+			if (attempt.signal.aborted) continue;
+			this.addEventListener("ended", () => attempt.abort(), { signal: attempt.signal }); // and the next time fails
+			this.#abortOnWake(attempt);
 			let token = "";
 			try {
 				token = await this.#token();
-				if (epoch !== this.epoch) [from, epoch] = [request, this.epoch]; // a restored log has other sequences
+				if (epoch !== this.epoch) [from, epoch] = [{}, this.epoch]; // a restored log has other sequences
+				const next = typeof request === "function" ? await request() : { ...request, ...from };
 				let first = true;
-				for await (const message of watch(method, from, { token, signal: hidden.signal })) {
+				for await (const message of watch(method, next, { token, signal: attempt.signal, stallMs })) {
+					this.#setClock(message);
 					this.#heard();
 					if (first) this.dispatchEvent(new Event("watching"));
 					first = false;
 					pauses.reset();
 					unreached = 0;
-					if (message.reflected) from = { ...from, minSeq: message.seq, seen: message.reflected };
+					if (message.reflected) from = { minSeq: message.seq, seen: message.reflected };
 					yield message;
 				}
-			} catch (error) {
-				if (hidden.signal.aborted) continue;
-				await this.#heard(error, token);
+				await sleep(pauses.next(), attempt.signal);
+			} catch (failure) {
+				if (attempt.signal.aborted) continue;
+				const error = await this.#failed(failure, token);
 				if (!(error instanceof Refused && (error.passes || noToken(error)))) throw error;
-				if (error.reason === "SEQ_NOT_REACHED" && ++unreached === restoredAfter) from = { ...from, minSeq: "0", seen: undefined };
-				broke = error;
+				if (error.reason === "SEQ_NOT_REACHED" && ++unreached === restoredAfter) from = { minSeq: "0", seen: undefined };
+				await sleep(pauses.next(error), attempt.signal);
 			} finally {
-				hidden.abort();
+				attempt.abort();
 			}
-			await sleep(pauses.next(broke), signal);
 		}
+	}
+
+	/** Restarts the streams now, and a renewal that is in flight. */
+	reconnect() {
+		this.dispatchEvent(new Event("reconnect"));
+	}
+
+	/** Aborts an attempt when its connection may have died, or a new one may succeed. @param {AbortController} attempt */
+	#abortOnWake(attempt) {
+		onWake(() => attempt.abort(), attempt.signal);
+		this.addEventListener("reconnect", () => attempt.abort(), { signal: attempt.signal });
+	}
+
+	/** @param {Message} message */
+	#setClock({ timeMs }) {
+		if (Number(timeMs) && this.#kept.session) this.#kept.session.aheadMs = Number(timeMs) - Date.now();
 	}
 
 	/** Ends the session, for ever. */
@@ -298,46 +327,57 @@ export class App extends EventTarget {
 			if (kept?.session?.id !== session.id) return;
 			c.put(["app", this.#pin.id], { ...kept, session: undefined });
 			c.delete(["memory", this.#pin.id]);
-		});
-		this.dispatchEvent(new Event("ended"));
+		}).finally(() => this.dispatchEvent(new Event("ended")));
 	}
 
-	/** Goes by how a call went. @param {unknown} [error] @param {string} [token] that it brought */
-	async #heard(error, token = "") {
+	/** Handles a failed call, and returns the error to report. @param {unknown} error @param {string} token that the call used */
+	async #failed(error, token) {
+		if (this.wearer && (isOver(error) || isLost(error))) error = await rethrowConfirmed(error).catch(confirmed => confirmed);
+		this.#heard(error);
+		if (noToken(error)) this.#bad = token;
+		if (isOver(error)) await this.forget();
+		return error;
+	}
+
+	/** Records whether a call reached the gateway. @param {unknown} [error] */
+	#heard(error) {
 		if (error && !(error instanceof Refused)) return; // the caller has ended it
 		const online = !(error instanceof Refused && error.passes && !error.reason);
 		if (online !== this.online) {
 			this.online = online;
 			this.dispatchEvent(new Event(online ? "online" : "offline"));
 		}
-		if (noToken(error)) this.#bad = token;
-		if (isOver(error)) await this.forget();
 	}
 
-	/** Only one window does this at a time, with what the others have kept. @template T @param {() => Promise<T>} work @returns {Promise<T>} */
-	#alone(work) {
-		return navigator.locks.request(`pinfold app ${this.#pin.id}`, async () => {
-			const { session } = this.#kept;
-			this.#kept = await get(["app", this.#pin.id]) ?? this.#kept;
-			if (session && !this.#kept.session) this.dispatchEvent(new Event("ended")); // as another window has learnt
-			return work();
-		});
+	/** Continues with the stored record, which another tab may have changed. @param {Kept} kept */
+	#adopt(kept) {
+		const { session } = this.#kept;
+		this.#kept = kept;
+		if (session && !kept.session) this.dispatchEvent(new Event("ended"));
 	}
 
-	/** @param {Partial<Kept>} part */
-	#keep(part) {
-		return change(async c => {
-			this.#kept = { ...this.#kept, ...await c.get(["app", this.#pin.id]), ...part };
-			c.put(["app", this.#pin.id], this.#kept);
-		});
+	async #load() {
+		this.#adopt(await get(["app", this.#pin.id]) ?? this.#kept);
 	}
 
-	/** Takes up a session as a gateway tells it. It is renewed when a third of its time is left. @param {Message} said */
-	async #take({ id, wearer, games, epoch, accessToken: token, expiresMs, timeMs }) {
+	/** Updates the stored record, if it meets the condition. @param {Partial<Kept>} part @param {(stored: Kept) => boolean} [condition] */
+	async #keep(part, condition = () => true) {
+		this.#adopt(await change(async c => {
+			const stored = { ...this.#kept, ...await c.get(["app", this.#pin.id]) };
+			if (condition(stored)) c.put(["app", this.#pin.id], Object.assign(stored, part));
+			return stored;
+		}));
+	}
+
+	/**
+	 * Stores a session. It is renewed when a third of its time is left.
+	 * @param {Message} said @param {string} [renewed] the id of the session that it continues, unless another tab has ended or replaced that
+	 */
+	async #take({ id, wearer, games, epoch, accessToken: token, expiresMs, timeMs }, renewed) {
 		const [endsMs, nowMs] = [Number(expiresMs), Number(timeMs)];
 		const before = (await get(["app", this.#pin.id]))?.session?.epoch; // #learn may have changed the one in memory
 		const session = { id, wearer, games, epoch, token, endsMs, dueMs: endsMs - (endsMs - nowMs) / 3, aheadMs: nowMs - Date.now() };
-		await this.#keep({ session, begun: undefined, code: undefined });
+		await this.#keep({ session, begun: undefined, code: undefined }, stored => !renewed || stored.session?.id === renewed);
 		this.#heard();
 		if (before && epoch !== before) this.dispatchEvent(new Event("online")); // the courier delivers what the restore has lost
 	}
@@ -357,38 +397,49 @@ export class App extends EventTarget {
 	async #token() {
 		if (!this.#good("dueMs")) {
 			this.#renewing ??= this.#renew().finally(() => { this.#renewing = undefined; });
-			await this.#renewing;
+			await Promise.race([this.#renewing, sleep(renewWait)]);
+			if (!this.#good("endsMs")) await this.#renewing;
 		}
 		return this.#session().token;
 	}
 
-	#renew() {
-		return this.#alone(async () => {
+	/** Renews the session. Tabs may do so concurrently, because a new token does not revoke the others. @returns {Promise<void>} */
+	async #renew() {
+		const attempt = new AbortController(), options = { signal: AbortSignal.any([attempt.signal, AbortSignal.timeout(renewTimeout)]) };
+		this.#abortOnWake(attempt);
+		try {
+			await this.#load();
 			if (this.#good("dueMs")) return; // another window was first
-			try {
-				await this.#take(await this.#signed("pinfold-renew", {}, renewal => call("RenewSession", { renewal })).catch(error => this.#reopen(error)));
-			} catch (error) {
-				await this.#heard(error);
-				if (!this.#good("endsMs")) throw error;
-				this.#session().dueMs = this.nowMs + jitter(renewAgain);
-			}
-		});
+			const { id } = this.#session();
+			const renewing = this.#signed("pinfold-renew", {}, renewal => call("RenewSession", { renewal }, options));
+			await this.#take(await renewing.catch(rethrowConfirmed).catch(error => this.#reopen(error, options)), id);
+		} catch (failure) {
+			if (attempt.signal.aborted) return this.#renew();
+			const error = refusal(failure); // a timeout or a storage error is transient
+			this.#heard(error);
+			if (isOver(error)) await this.forget();
+			if (!this.#good("endsMs")) throw error;
+			this.#session().dueMs = this.nowMs + jitter(renewAgain);
+		} finally {
+			attempt.abort();
+		}
 	}
 
 	/**
 	 * Replaces a phone pin's session that a restore has lost, without asking: nobody ended it. If the restore has lost the pin too,
 	 * this redeems its code again.
 	 * @param {unknown} error why the renewal failed. It is thrown again unless there is a new session, or there may be one later.
+	 * @param {Options} options
 	 * @returns {Promise<Message>}
 	 */
-	async #reopen(error) {
+	async #reopen(error, options) {
 		if (!(this.#pin instanceof SoftwarePin && error instanceof Refused && error.metadata.session === "unknown")) throw error;
 		try {
-			const begun = await this.#challenge();
+			const begun = await this.#challenge(undefined, options);
 			if (begun.by === "PairPin") throw error; // that would create another wearer
-			return await call(begun.by, await this.#proven(begun, await this.#pin.prove(begun.challenge)));
+			return await call(begun.by, await this.#proven(begun, await this.#pin.prove(begun.challenge)), options);
 		} catch (failure) {
-			throw failure instanceof Refused && failure.passes ? failure : error;
+			throw refusal(failure).passes ? failure : error;
 		}
 	}
 

@@ -154,9 +154,14 @@ export class BluetoothPin extends KnownPin {
 	static async ofWindow() {
 		const kept = await ofWindow();
 		if (!kept?.device) return undefined;
-		const pin = new BluetoothPin(kept), devices = await bluetooth?.getDevices?.() ?? [];
+		const pin = new BluetoothPin(kept), devices = await bluetooth?.getDevices?.().catch(() => []) ?? [];
 		void pin.#stay(devices.find((/** @type {Device} */ device) => device.id === kept.device));
 		return pin;
+	}
+
+	/** Whether the link comes back automatically. Otherwise the person must choose the device again, with find. */
+	get reconnects() {
+		return !!this.#device;
 	}
 
 	/** Asks the person which device it is. @throws {DOMException} NotFoundError: none */

@@ -5,11 +5,12 @@ import { fromText, sha256, toBase64, toHex } from "./bytes.js";
 import { randomCode } from "./code.js";
 import { sign } from "./sign.js";
 import { pinOf, writeHalf, writeProof } from "./statement.js";
-import { change, get } from "./store.js";
+import { areaInUse, change, get } from "./store.js";
 import { generateKey } from "./support.js";
 
 /**
  * @typedef {import("./statement.js").Signed} Signed
+ * @typedef {{ peer: string, nonce: string, peerNonce: string }} Tap
  * @typedef {Signed & { number: number }} Held a statement that a pin holds; numbers grow
  *
  * A pin, be it in software or a device. Event: "news", when it holds something new.
@@ -33,8 +34,8 @@ import { generateKey } from "./support.js";
  * @typedef {Known & { key: CryptoKey, counter: number, held: number, code?: string, spentCode?: string, nextCode?: string, firstRun?: string }} Kept
  */
 
-/** What a window remembers when it is loaded again. */
-const windowsPin = "pinfold pin";
+/** The sessionStorage key for the name of this window's pin. Each event has its own. */
+const windowsPin = async () => `pinfold pin${await areaInUse() || ""}`;
 /** The link value of a half that was exchanged by QR code. */
 const linkQR = 4;
 
@@ -45,7 +46,7 @@ async function known(name) {
 }
 
 /** The same of the pin of this window: that of before it was loaded again, or else the one that was taken up last. */
-export const ofWindow = async () => known(sessionStorage.getItem(windowsPin) ?? await get(["last pin"]) ?? "");
+export const ofWindow = async () => known(sessionStorage.getItem(await windowsPin()) ?? await get(["last pin"]) ?? "");
 
 /** A pin that this browser knows. */
 export class KnownPin extends EventTarget {
@@ -60,7 +61,7 @@ export class KnownPin extends EventTarget {
 
 	/** Makes it the pin of this window, and of those that open later. */
 	async takeUp() {
-		sessionStorage.setItem(windowsPin, this.name);
+		sessionStorage.setItem(await windowsPin(), this.name);
 		await change(c => c.put(["last pin"], this.name));
 	}
 
@@ -81,7 +82,7 @@ export class KnownPin extends EventTarget {
 			for (const of of ["held", "carried", "app", "memory", "taps", "phone pin"]) c.delete([of, this.id]);
 			if (await c.get(["last pin"]) === this.name) c.delete(["last pin"]);
 		});
-		if (sessionStorage.getItem(windowsPin) === this.name) sessionStorage.removeItem(windowsPin);
+		if (sessionStorage.getItem(await windowsPin()) === this.name) sessionStorage.removeItem(await windowsPin());
 	}
 }
 
@@ -176,11 +177,6 @@ export class SoftwarePin extends KnownPin {
 	/** The page is its display. @type {Does["show"]} */
 	async show() {}
 
-	/** The next counter. It is on disk before anything is signed with it, so that none is used twice. @returns {Promise<number>} */
-	#count() {
-		return this.#change(kept => ++kept.counter);
-	}
-
 	/** @template T @param {(kept: Kept, c: import("./store.js").Change) => T | Promise<T>} work @returns {Promise<T>} */
 	#change(work) {
 		return change(async c => {
@@ -193,16 +189,24 @@ export class SoftwarePin extends KnownPin {
 	}
 
 	/**
-	 * Signs a half of a QR tap and queues it for delivery.
-	 * @param {{ peer: string, nonce: string, peerNonce: string }} tap
-	 * @param {(c: import("./store.js").Change) => Promise<boolean>} record runs in the transaction that queues the half, and
-	 * returns false to discard it
+	 * Signs a half of each QR tap and queues them for delivery.
+	 * @param {Tap[]} taps
+	 * @param {(c: import("./store.js").Change) => Promise<boolean[]> | boolean[]} record runs in the change that queues the halves,
+	 * possibly more than once, and returns false for each half to discard
 	 */
-	async signTap(tap, record) {
-		const half = await sign(this.#key, writeHalf({ ...tap, pin: this.id, counter: await this.#count(), time: Date.now(), link: linkQR }));
+	async signTaps(taps, record) {
+		// The counters are on disk before anything is signed with them, so that none is used twice.
+		const first = await this.#change(kept => kept.counter += taps.length) - taps.length + 1;
+		const halves = await Promise.all(taps.map((tap, i) => sign(this.#key, writeHalf({ ...tap, pin: this.id, counter: first + i, time: Date.now(), link: linkQR }))));
 		await this.#change(async (kept, c) => {
-			if (await record(c)) c.put(["held", this.id, ++kept.held], { number: kept.held, ...half });
+			const wanted = await record(c);
+			for (const half of halves.filter((_, i) => wanted[i])) c.put(["held", this.id, ++kept.held], { number: kept.held, ...half });
 		});
 		this.dispatchEvent(new Event("news"));
+	}
+
+	/** signTaps for one tap. @param {Tap} tap @param {(c: import("./store.js").Change) => Promise<boolean> | boolean} record */
+	signTap(tap, record) {
+		return this.signTaps([tap], async c => [await record(c)]);
 	}
 }

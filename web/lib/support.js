@@ -1,5 +1,7 @@
 /** Tests whether the browser can run the companion. This file and its imports avoid syntax that old browsers reject. */
 
+import { isDisconnected, range, transact } from "./database.js";
+
 /**
  * Generates an Ed25519 key pair whose private key cannot be exported. WebKit fails about 4 of 1,000 attempts, so it retries.
  * @returns {Promise<{ key: CryptoKey, publicKey: Uint8Array }>}
@@ -15,15 +17,32 @@ export async function generateKey() {
 	}
 }
 
-/** Resolves if the site may store data. */
-async function probeStorage() {
+/** Stores a key, reads it back and signs with the copy. It leaves nothing behind. @param {CryptoKey} key */
+async function probeKey(key) {
+	const [copy] = await transact("readwrite", store => {
+		store.put({ key }, ["probe"]);
+		const request = store.get(["probe"]);
+		store.delete(["probe"]);
+		return [request];
+	}, "relaxed");
+	await crypto.subtle.sign("Ed25519", copy.key, new Uint8Array(1));
+}
+
+/** Resolves if the site can store a key, or has done so before. @param {CryptoKey} key */
+async function probeStorage(key) {
 	sessionStorage.getItem("");
-	await indexedDB.databases();
+	await probeKey(key).catch(async error => {
+		// If the database is unreachable, it may hold an account. The page then offers to retry, and cannot spend a code meanwhile.
+		const mayHaveJoined = await transact("readonly", store => [store.count(range(["app"])), store.count(range(["area"]))])
+			.then(counts => counts.some(Boolean), isDisconnected);
+		if (!mayHaveJoined) throw error;
+	});
 }
 
 /** Returns what stops the companion from running here, or "" if nothing does. @returns {Promise<"insecure" | "browser" | "storage" | "">} */
 export async function missingFeature() {
 	if (!isSecureContext) return "insecure";
-	if (!("HTMLDialogElement" in self && "CompressionStream" in self && "toReversed" in [] && navigator.locks && await generateKey().catch(() => false))) return "browser";
-	return probeStorage().then(() => "", () => "storage");
+	const pair = "HTMLDialogElement" in self && "CompressionStream" in self && "toReversed" in [] && navigator.locks && await generateKey().catch(() => undefined);
+	if (!pair) return "browser";
+	return probeStorage(pair.key).then(() => "", () => "storage");
 }

@@ -43,9 +43,9 @@ export function pinForm(chosen) {
 
 /** Says whether a device is near, and looks for it. @param {any} pin a BluetoothPin */
 export function device(pin) {
-	const status = make("p", { role: "status" }), find = button(words.bluetooth, () => pin.find(), { className: "act" });
+	const status = make("p", { role: "status" }), find = button(words.reconnect, () => pin.find().then(draw), { className: "act" });
 	const draw = () => {
-		status.textContent = pin.near ? words.pinNear : words.pinAway;
+		status.textContent = pin.near ? words.pinNear : pin.reconnects ? words.pinAway : words.pinDisconnected;
 		find.hidden = pin.near;
 	};
 	pin.addEventListener("link", draw);
