@@ -63,6 +63,9 @@ const storeChecks = `(async () => {
 	check("own writes", await change(c => (c.delete(["list", 1]), c.put(["list", 2], 2), view(c))), [[2, 3], null, 2]);
 	check("committed writes", await change(view), [[2, 3], null, 2]);
 
+	await change(c => c.put(["large"], Array.from({ length: 50_000 }, Math.random)));
+	for (const tab of tabs) check("a large value", (await tab.get(["large"])).length, 50_000);
+
 	const { commit } = IDBTransaction.prototype;
 	IDBTransaction.prototype.commit = function () {
 		commit.call(this);

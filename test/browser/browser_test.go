@@ -206,6 +206,8 @@ func checkRenewal(ctx context.Context, t *testing.T, at string, w *window) {
 			window.called = app.call("ListSessions");
 			return true;
 		})()`)
+		// Windows never wait for each other, so the second one can reuse only a renewal that is already stored.
+		w.await(`import("/web/lib/store.js").then(s => s.get(["app", pin.id])).then(({ session }) => session.aheadMs < -10 * 60_000)`)
 	}
 	var renewals []int
 	for _, w := range []*window{w, twin} {

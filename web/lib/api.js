@@ -11,6 +11,7 @@ import { decodeDetails } from "./details.js";
 
 /**
  * @typedef {Record<string, any>} Message a request or an answer, with names as in minSeq
+ * @typedef {import("./messages.js").Methods} Methods
  * @typedef {{ token?: string, signal?: AbortSignal }} Options
  */
 
@@ -102,10 +103,11 @@ export function refusal(error, signal) {
 
 /**
  * Makes a call.
- * @param {string} method such as "GetFace", or with its service, "AuditService/GetCertificate"
+ * @template {string} M
+ * @param {M} method such as "GetFace", or with its service, "AuditService/GetCertificate"
  * @param {Message} [request]
  * @param {Options} [options]
- * @returns {Promise<Message>}
+ * @returns {Promise<M extends keyof Methods ? Methods[M]["response"] : Message>}
  * @throws {Refused} or the reason of the signal
  */
 export async function call(method, request = {}, { token, signal } = {}) {

@@ -19,6 +19,7 @@ import { generateKey } from "./support.js";
 
 /**
  * @typedef {import("./api.js").Message} Message
+ * @typedef {import("./messages.js").Methods} Methods
  * @typedef {import("./pin.js").Pin} Pin
  * @typedef {{ signal?: AbortSignal }} Options
  *
@@ -212,10 +213,11 @@ export class App extends EventTarget {
 
 	/**
 	 * Makes a call for the wearer.
-	 * @param {string} method as in api.js
-	 * @param {Message} [request]
+	 * @template {keyof Methods} M
+	 * @param {M} method
+	 * @param {Methods[M]["request"]} [request]
 	 * @param {Options} [options]
-	 * @returns {Promise<Message>}
+	 * @returns {Promise<Methods[M]["response"]>}
 	 * @throws {Refused} or the reason of the signal
 	 */
 	async call(method, request, { signal } = {}) {
@@ -235,10 +237,12 @@ export class App extends EventTarget {
 
 	/**
 	 * Makes a call that takes the app's consent: docs/reference/authentication.md#messages-that-an-app-signs.
+	 * @template {keyof Methods} M
 	 * @param {"pair" | "end" | "lost" | "export" | "erase" | "code"} act
 	 * @param {string} target the other pin or session, the pin that is lost, the wearer, or the kind of code
-	 * @param {string} method as in api.js
-	 * @param {Message} [request] without consent
+	 * @param {M} method
+	 * @param {Methods[M]["request"]} [request] without consent
+	 * @returns {Promise<Methods[M]["response"]>}
 	 * @throws {Refused} with YOUNG_SESSION, metadata says when it is due
 	 */
 	consent(act, target, method, request) {
@@ -250,10 +254,11 @@ export class App extends EventTarget {
 	 * log was restored. It ends when the signal is aborted.
 	 * It rests while the page is hidden: without TLS a browser has six connections to a gateway for all its windows, and a stream takes one.
 	 * It reconnects at once when the page or the network comes back.
-	 * @param {string} method such as "WatchFace"
-	 * @param {Message | (() => Message | Promise<Message>)} [request] a function is called before each attempt, and its result is sent unchanged
+	 * @template {keyof Methods} M
+	 * @param {M} method such as "WatchFace"
+	 * @param {Methods[M]["request"] | (() => Methods[M]["request"] | Promise<Methods[M]["request"]>)} [request] a function is called before each attempt, and its result is sent unchanged
 	 * @param {Options & { stallMs?: () => number }} [options] as in api.js
-	 * @returns {AsyncGenerator<Message, void, void>}
+	 * @returns {AsyncGenerator<Methods[M]["response"], void, void>}
 	 * @throws {Refused} what does not pass, such as SESSION_ENDED
 	 */
 	async *watch(method, request = {}, { signal, stallMs } = {}) {
@@ -280,7 +285,7 @@ export class App extends EventTarget {
 					pauses.reset();
 					unreached = 0;
 					if (message.reflected) from = { minSeq: message.seq, seen: message.reflected };
-					yield message;
+					yield /** @type {any} */ (message);
 				}
 				await sleep(pauses.next(), attempt.signal);
 			} catch (failure) {

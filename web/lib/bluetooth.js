@@ -210,7 +210,7 @@ export class BluetoothPin extends KnownPin {
 	/** Sends the time and the face. @param {unknown} clockSet whether the pin has a time */
 	async #update(clockSet) {
 		const games = await call("GetGames", {}, { signal: AbortSignal.timeout(3_000) }).catch(() => ({ timeMs: Date.now(), zone: { offsetQuarters: -new Date().getTimezoneOffset() / 15 }, own: true }));
-		if (!games.own || !clockSet) await this.#tell(SET_TIME, timeOf(games)); // or else the pin's may be the better one
+		if (!("own" in games) || !clockSet) await this.#tell(SET_TIME, timeOf(games)); // or else the pin's may be the better one
 		if (this.#shows) await this.#tell(...this.#shows);
 	}
 

@@ -39,8 +39,12 @@ export const isDisconnected = error => error instanceof DOMException && ["Invali
 function commit(transaction, issue) {
 	return new Promise((resolve, reject) => {
 		try {
-			const requests = issue(transaction.objectStore(storeName));
-			transaction.oncomplete = () => resolve(requests.map(request => request.result));
+			// Chromium may complete a transaction before it has loaded a large result.
+			const results = issue(transaction.objectStore(storeName)).map(request => new Promise(loaded => {
+				request.onsuccess = () => loaded(request.result);
+				request.onerror = () => reject(request.error);
+			}));
+			transaction.oncomplete = () => Promise.all(results).then(resolve);
 			transaction.onerror = event => reject(/** @type {IDBRequest} */ (event.target).error); // more specific than the transaction's
 			transaction.onabort = () => reject(transaction.error || new DOMException("the transaction was aborted", "AbortError"));
 			transaction.commit();

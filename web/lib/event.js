@@ -11,7 +11,7 @@ import { areaInUse, change, get } from "./store.js";
  * The event of each area. Area 0 has none until a gateway has confirmed it.
  * @typedef {(Identity | null)[]} Events
  *
- * @typedef {import("./api.js").Message} Friend
+ * @typedef {import("./messages.js").Friend} Friend
  * @typedef {import("./store.js").Change} Change
  */
 
@@ -75,7 +75,7 @@ async function savedFriends(c) {
 		name = games?.name || name || (await c.get(["app", pin]))?.session?.games || "";
 		for (const friend of (await c.get(["memory", pin, "seen", "ListFriends", ""]))?.friends ?? []) {
 			const unsent = await c.get(["memory", pin, "waits", `NoteService/SetNote${friend.wearer}`]);
-			if (unsent || !friends.has(friend.wearer)) friends.set(friend.wearer, unsent ? { ...friend, note: unsent.request.text } : friend);
+			if (unsent || !friends.has(friend.wearer)) friends.set(friend.wearer, unsent ? { ...friend, privateNote: unsent.request.text } : friend);
 		}
 	}
 	return { name, friends: [...friends.values()] };

@@ -1,0 +1,221 @@
+//go:build browser
+
+package web_test
+
+import (
+	"context"
+	"encoding/base64"
+	"fmt"
+	"net/http"
+	"testing"
+	"time"
+
+	"github.com/chromedp/cdproto/debugger"
+	"github.com/chromedp/cdproto/page"
+	"github.com/chromedp/chromedp"
+	"google.golang.org/genproto/googleapis/rpc/errdetails"
+	"google.golang.org/protobuf/proto"
+)
+
+// TestPhones checks the modules under the conditions of real phones. Each case has its own origin, and so its own storage.
+func TestPhones(t *testing.T) {
+	browser, cancel := chromedp.NewContext(t.Context(), chromedp.WithAllocatorOptions(
+		chromedp.WSURLReadTimeout(patience), chromedp.Flag("ignore-certificate-errors", true)))
+	defer cancel()
+	if err := chromedp.Do(browser); err != nil {
+		t.Fatal(err)
+	}
+	for name, test := range map[string]func(context.Context, *testing.T, *scriptedGateway){
+		"paused change": testPausedChange, "frozen courier": testFrozenCourier, "many taps": testManyTaps, "hanging renewal": testHangingRenewal,
+		"reconnect": testReconnect, "foreign responses": testForeignResponses, "events": testEvents, "support": testSupport, "bluetooth": testBluetoothReload,
+	} {
+		t.Run(name, func(t *testing.T) { test(browser, t, startScriptedGateway(t)) })
+	}
+}
+
+// testPausedChange stops a tab, without any event, right after it issues a read or a write. Chromium stores large values separately.
+func testPausedChange(browser context.Context, t *testing.T, g *scriptedGateway) {
+	const increment = `change(async c => c.put(["n"], { n: ((await c.get(["n"]))?.n ?? 0) + 1, large: Array.from({ length: 50_000 }, Math.random) }))`
+	paused, visible := g.openTab(browser, t), g.openTab(browser, t)
+	paused.run(`await ` + increment)
+	paused.check(chromedp.Call(paused.ctx, debugger.Enable, debugger.EnableParams{}))
+	for _, mode := range []string{"readonly", "readwrite"} {
+		runUntil[debugger.EventPaused](paused, `
+			const { commit } = IDBTransaction.prototype;
+			IDBTransaction.prototype.commit = function () {
+				commit.call(this);
+				if (this.mode !== "`+mode+`") return;
+				IDBTransaction.prototype.commit = commit;
+				debugger;
+			};
+			window.pending = `+increment)
+		visible.run(`await ` + increment)
+		paused.check(chromedp.Call(paused.ctx, debugger.Resume, debugger.ResumeParams{}))
+		paused.run(`await pending`)
+	}
+	visible.expect(`return (await get(["n"])).n`, "5")
+}
+
+func testFrozenCourier(browser context.Context, t *testing.T, g *scriptedGateway) {
+	g.on("Deliver", neverRespond)
+	old := g.openTab(browser, t)
+	old.run(`await signIn();
+		for (const name of ["open", "app " + pin.id, "courier " + pin.id]) { // the released page's locks
+			await new Promise(held => navigator.locks.request("pinfold " + name, () => new Promise(() => held())));
+		}
+		await pin.signTap(tap, () => true);
+		carry(app, pin);
+		await called("Deliver");`)
+	old.freeze()
+	g.on("Deliver", acceptStatements)
+	visible := g.openTab(browser, t)
+	visible.expect(`await signIn(); carry(app, pin); await pin.signTap(tap, () => true); return delivered()`, "2")
+	visible.expect(`await (await SoftwarePin.of("A")).signTap(tap, () => true); return delivered()`, "3") // the courier gets no event
+
+	for i, wake := range []string{`app.dispatchEvent(new Event("watching"))`, `document.dispatchEvent(new Event("visibilitychange"))`} {
+		g.on("Deliver", neverRespond)
+		visible.run(fmt.Sprintf(`await pin.signTap(tap, () => true); await until(async () => await (await fetch("/calls/Deliver")).json() > %d)`, g.count("Deliver")))
+		g.on("Deliver", acceptStatements)
+		visible.expect(wake+`; return delivered()`, fmt.Sprint(4+i))
+	}
+}
+
+func testManyTaps(browser context.Context, t *testing.T, g *scriptedGateway) {
+	g.on("Deliver", acceptStatements)
+	tab := g.openTab(browser, t)
+	tab.expect(`await signIn();
+		let count = 0;
+		const { commit } = IDBTransaction.prototype, taps = Array(301).fill(tap);
+		IDBTransaction.prototype.commit = function () { count++; commit.call(this); };
+		await pin.signTaps(taps, () => taps.map((_, i) => i !== 7));
+		const transactions = count, counters = new Set((await pin.fetch(999)).map(({ statement }) => new DataView(statement.buffer).getUint32(52)));
+		return [transactions, counters.size, counters.has(8), await pin.counter()]`, "[4,300,false,301]")
+	tab.expect(`pin.fetch = async () => { delete pin.fetch; throw new DOMException("", "UnknownError"); }; carry(app, pin); return delivered()`, "300")
+	if got := g.count("Deliver"); got != 3 {
+		t.Errorf("got %d Deliver calls, want 3", got)
+	}
+}
+
+func testHangingRenewal(browser context.Context, t *testing.T, g *scriptedGateway) {
+	g.on("RenewSession", neverRespond)
+	g.on("GetFace", func(w http.ResponseWriter, r *http.Request) {
+		fmt.Fprintf(w, `{"token":%q}`, r.Header.Get("Authorization"))
+	})
+	tab := g.openTab(browser, t)
+	tab.run(`await signIn(); window.advance = ms => { const now = Date.now() + ms; Date.now = () => now; }`)
+	tab.expect(`advance(700e3); return app.call("GetFace")`, `{"token":"Bearer t"}`) // due, but still valid
+	tab.run(`advance(700e3); window.pending = app.call("GetFace"); await called("RenewSession")`)
+	g.on("RenewSession", respondJSON(http.StatusOK, `{"id":"s","wearer":"w","games":"a","epoch":1,"accessToken":"new","timeMs":"1","expiresMs":"900001"}`))
+	tab.expect(`dispatchEvent(new Event("online")); return pending`, `{"token":"Bearer new"}`)
+}
+
+func testReconnect(browser context.Context, t *testing.T, g *scriptedGateway) {
+	g.on("WatchFace", echoStream)
+	tab := g.openTab(browser, t)
+	tab.run(`await signIn();
+		let n = 0;
+		window.silence = 45_000;
+		window.stream = app.watch("WatchFace", () => ({ n: n++ }), { stallMs: () => silence });
+		window.first = (await stream.next()).value;`)
+	tab.expect(`return new Date(app.nowMs).getUTCFullYear()`, "1970")
+	for i, wake := range []string{
+		`app.reconnect()`, `dispatchEvent(new Event("online"))`, `document.dispatchEvent(new Event("resume"))`,
+		`dispatchEvent(new PageTransitionEvent("pageshow", { persisted: true }))`,
+	} {
+		tab.expect(`const next = stream.next(); `+wake+`; return (window.last = (await next).value).request`, fmt.Sprintf(`{"n":%d}`, i+1))
+	}
+	// Only a stall moves the stream to another connection.
+	tab.expect(`silence = 1; return [last.from === first.from, (await stream.next()).value.from === first.from]`, "[true,false]")
+}
+
+func testForeignResponses(browser context.Context, t *testing.T, g *scriptedGateway) {
+	const outcomes = `return Promise.all([call("GetFace"), watch("GetFace").next()].map(p => p.then(() => "success", e => e.passes && !e.reason ? "offline" : e.code)))`
+	foreign := func(h http.HandlerFunc) http.HandlerFunc {
+		return func(w http.ResponseWriter, r *http.Request) {
+			clear(w.Header())
+			h(w, r)
+		}
+	}
+	tab := g.openTab(browser, t)
+	g.on("Elsewhere", respondJSON(http.StatusOK, `{}`))
+	for name, handler := range map[string]http.HandlerFunc{
+		"404":            foreign(http.NotFound),
+		"401":            foreign(respondJSON(http.StatusUnauthorized, `{"code":"unauthenticated"}`)),
+		"403":            func(w http.ResponseWriter, _ *http.Request) { http.Error(w, "blocked", http.StatusForbidden) },
+		"200 with JSON":  foreign(respondJSON(http.StatusOK, `{}`)),
+		"200 with HTML":  func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, "<html>Sign in") },
+		"redirect":       http.RedirectHandler("/Elsewhere", http.StatusTemporaryRedirect).ServeHTTP,
+		"missing route":  http.NotFound,
+		"missing method": respondJSON(http.StatusNotImplemented, `{"code":"unimplemented"}`),
+	} {
+		g.on("GetFace", handler)
+		tab.expect("/* "+name+" */"+outcomes, `["offline","offline"]`)
+	}
+	g.on("GetFace", respondJSON(http.StatusNotFound, `{"code":"not_found"}`))
+	tab.expect(outcomes, `["not_found","not_found"]`)
+}
+
+// testEvents starts with storage that names no event, as the released page leaves it.
+func testEvents(browser context.Context, t *testing.T, g *scriptedGateway) {
+	info, err := proto.Marshal(&errdetails.ErrorInfo{Reason: "SESSION_ENDED"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	ended := respondJSON(http.StatusUnauthorized,
+		`{"code":"unauthenticated","details":[{"type":"google.rpc.ErrorInfo","value":"`+base64.RawStdEncoding.EncodeToString(info)+`"}]}`)
+	g.on("GetFace", ended)
+	g.on("RenewSession", ended)
+	tab := g.openTab(browser, t)
+	switchTo := func(games string, createdMs int64, trigger string) {
+		t.Helper()
+		g.on("GetGames", respondJSON(http.StatusOK, fmt.Sprintf(`{"games":%q,"createdMs":"%d"}`, games, createdMs)))
+		runUntil[page.EventLoadEventFired](tab, trigger)
+		tab.run(tabSetup)
+	}
+	tab.run(`await signIn(); await pin.signTap(tap, () => true); await change(c => {
+		c.put(["memory", pin.id, "seen", "GetGames", ""], { name: "Event A" });
+		c.put(["memory", pin.id, "seen", "ListFriends", ""], { friends: [{ wearer: "f", privateNote: "old" }] });
+		c.put(["memory", pin.id, "waits", "NoteService/SetNotef"], { request: { wearer: "f", text: "new" } });
+	})`)
+	const refused = `return [await app.call("GetFace").catch(error => error.code), app.wearer]`
+	tab.expect(`await checkEvent();`+refused, `["unavailable","w"]`) // GetGames fails, so the refusal proves nothing
+
+	const state = `const pin = await SoftwarePin.ofWindow();
+		return [location.hash, pin && [(await App.of(pin)).wearer, (await pin.fetch(9)).length], await earlierEvents()]`
+	const elsewhere = `["#pin=CODE",null,[{"name":"Event A","friends":[{"wearer":"f","privateNote":"new"}]}]]`
+	switchTo("b", 0, `app.call("GetFace")`)
+	tab.expect(state, elsewhere)
+	switchTo("a", time.Now().Add(time.Hour).UnixMilli(), `await signIn(); Date.now = () => 9e12; app.call("GetFace")`) // a new log with the same id
+	tab.expect(state, elsewhere)
+	switchTo("a", 1, `checkEvent()`)
+	tab.expect(state, `["#pin=CODE",["w",1],[]]`)
+	tab.expect(`await signIn();`+refused, `["unauthenticated",null]`)
+}
+
+func testSupport(browser context.Context, t *testing.T, g *scriptedGateway) {
+	g.openTab(browser, t).expect(`
+		const failing = (type, method, name) => {
+			const real = type.prototype[method];
+			type.prototype[method] = () => { throw new DOMException("", name); };
+			return missingFeature().finally(() => { type.prototype[method] = real; });
+		};
+		const before = [await failing(IDBObjectStore, "put", "DataCloneError"), await failing(SubtleCrypto, "sign", "OperationError")];
+		await signIn();
+		return [...before, await failing(IDBObjectStore, "put", "QuotaExceededError"), await failing(IDBDatabase, "transaction", "UnknownError")]`,
+		`["storage","storage","",""]`)
+}
+
+// testBluetoothReload loads a stored hardware pin in a browser without getDevices.
+func testBluetoothReload(browser context.Context, t *testing.T, g *scriptedGateway) {
+	g.openTab(browser, t).expect(`
+		const outOfRange = Object.assign(new EventTarget(), { gatt: { connect: () => new Promise(() => {}) } });
+		Object.defineProperty(navigator, "bluetooth", { value: { requestDevice: async () => outOfRange } });
+		const { BluetoothPin } = await import("/web/lib/bluetooth.js"), { device } = await import("/web/companion/view/pins.js");
+		const { en } = await import("/web/words/companion.js");
+		await change(c => (c.put(["pin", "p"], { publicKey: new Uint8Array(32), device: "d" }), c.put(["last pin"], "p")));
+		const [status, button] = document.body.appendChild(device(await BluetoothPin.ofWindow())).children;
+		const before = [status.textContent === en.pinAway, button.hidden];
+		button.click();
+		await until(() => status.textContent === en.pinAway);
+		return before`, "[false,false]")
+}
