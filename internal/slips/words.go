@@ -32,7 +32,7 @@ var translations = map[string]words{
 		Private:   "ご本人専用です。",
 		Warning:   "最初に読み取った人のアカウントになります。名札に付けたり、写真を共有したりしないでください。",
 
-		MovableWarning: "参加後も最長1時間は、読み取った人がアカウントを移せます。名札に付けたり、写真を共有したりしないでください。",
+		MovableWarning: "参加後も最長1時間は他人がアカウントを移せます。名札に付けたり写真を共有したりしないでください。",
 	},
 	"fr": {
 		Title:     "Coupons d’invitation",
@@ -43,6 +43,6 @@ var translations = map[string]words{
 		Private:   "Ce coupon est personnel.",
 		Warning:   "La première personne qui le scanne obtient le compte. Ne le portez pas sur un badge, n’en partagez pas de photo.",
 
-		MovableWarning: "Qui le scanne peut prendre le compte, jusqu’à 1\u00a0h après votre inscription. Ne le montrez pas, même en photo.",
+		MovableWarning: "Il donne accès au compte jusqu’à 1\u00a0h après l’inscription. Ne le montrez pas, même en photo.",
 	},
 }
