@@ -207,7 +207,7 @@ cards: ## Measure a page of friends under load, and a key rotation (CARDS)
 	$(RUN) TestCards -tags long -timeout 30m ./test/perf -cards $(CARDS)
 
 watchers: ## Measure the memory and latency of watches against a bare relay (VIEWERS, TAPS per second)
-	$(RUN) 'TestWatchers$$' -tags long -timeout 60m ./test/perf -viewers $(VIEWERS) -taps $(TAPS)
+	$(RUN) 'Test(Update)?Watchers$$' -tags long -timeout 60m ./test/perf -viewers $(VIEWERS) -taps $(TAPS)
 
 hour: ## Watch the demo on three screen sizes, print memory use, save pictures in build/hour (HOUR_TIMES, HOUR_PAGES)
 	mkdir -p build/hour

@@ -95,6 +95,7 @@ type Vault struct {
 	subjects string // of the records, before their keys
 	js       jetstream.JetStream
 	now      func() moment
+	onChange func(Change) // may be nil
 
 	// What its servers do.
 	send    func(context.Context, *nats.Msg) (*jetstream.PubAck, error)

@@ -163,12 +163,14 @@ func (r *reading) take(m *nats.Msg) error {
 func (v *Vault) bring(mem *memory, key string, e entry) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
+	before := mem.entries[key]
 	mem.set(key, e)
 	if key == keysKey {
 		v.hurry()
 	}
 	if mem == v.mem {
 		v.suspect(key, e)
+		v.notify(key, before, e)
 	}
 	v.own.heed(key, e)
 }
@@ -186,6 +188,7 @@ func (v *Vault) reach(mem *memory) {
 		if age, _ := v.own.age(v.now()); mem.exact < v.mem.exact && (age < freshFor || v.alone) {
 			return
 		}
+		v.notifyAll(v.mem, mem)
 		v.mem = mem
 		for key, e := range mem.entries { // what was folded while they were brought
 			v.suspect(key, e)

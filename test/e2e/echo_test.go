@@ -121,6 +121,12 @@ func request(m protoreflect.MessageDescriptor, good map[string]string, path []pr
 	fillGood(msg, good)
 	at := protoreflect.Message(msg)
 	for _, f := range path[:len(path)-1] {
+		if f.IsMap() {
+			entry := map[protoreflect.Name]string{"key": "face", "value": "1"}
+			entry[path[len(path)-1].Name()] = value
+			at.Mutable(f).Map().Set(protoreflect.ValueOfString(entry["key"]).MapKey(), protoreflect.ValueOfString(entry["value"]))
+			return msg
+		}
 		if f.IsList() {
 			list := at.Mutable(f).List()
 			if list.Len() == 0 {

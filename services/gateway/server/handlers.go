@@ -17,6 +17,7 @@ import (
 	"pinfold/services/gateway/internal/progressapi"
 	"pinfold/services/gateway/internal/qrapi"
 	"pinfold/services/gateway/internal/sessionapi"
+	"pinfold/services/gateway/internal/updateapi"
 )
 
 // The aliases give the embedded handlers distinct field names.
@@ -98,6 +99,15 @@ func newWearerAPI(p *components, registration pinorigin.RegistrationFunc, delive
 		notes: friendapi.NewNoteHandler(p.log, p.vault, g.friendHandler),
 		qr:    qrapi.New(qrapi.Options{Runner: p.runner, Barrier: p.barrier, Hub: p.hub, Requests: p.services.Requests, Vault: p.vault}),
 	}
+}
+
+func newUpdateAPI(p *components, api wearerAPI) *updateapi.Handler {
+	g := api.gateway
+	return updateapi.New(updateapi.Options{
+		Epoch: p.epoch, Now: p.config.Now, Logger: p.config.Logger, Runner: p.runner, Hub: p.hub, Vault: p.vault, Auth: p.auth, Brand: p.brand,
+		Accounts: api.accounts, Actions: g.actionHandler, Cards: g.cardHandler, Friends: g.friendHandler, Invitations: api.invitations,
+		Progress: g.progressHandler, QR: api.qr,
+	})
 }
 
 func newOperatorAPI(p *components, progress *progressapi.Handler, index *auditapi.Index, problems func() []string) *operatorapi.Handler {

@@ -125,7 +125,7 @@ type WatchUpdatesRequest_builder struct {
 	Versions map[string]string
 	// The `seq` of the last update that the app received, so that the stream does not go back to an older state.
 	MinSeq uint64
-	// The `epoch` of that update. If the log has another epoch, `min_seq` is ignored.
+	// The `epoch` of that update. If the log has another epoch, `min_seq` is ignored. 0 means the current epoch.
 	Epoch uint32
 	// For this many seconds, at most 600, the stream sends a message at least every 4 seconds.
 	FastHeartbeatSeconds uint32
@@ -584,7 +584,7 @@ type FriendChanges_builder struct {
 	Changed []*v12.Friend
 	// The ids of wearers who are no longer friends.
 	Removed []string
-	// The changes continue in a later update. Apply them together.
+	// The changes continue in the next update. Apply them together.
 	More bool
 	// The gateway cannot read cards and notes now, so `changed` has none. Keep the stored ones. They follow later.
 	WithoutCards bool
@@ -693,7 +693,7 @@ type RequestChanges_builder struct {
 	Changed []*TapRequest
 	// The ids of wearers whose requests are no longer pending.
 	Removed []string
-	// The changes continue in a later update. Apply them together.
+	// The changes continue in the next update. Apply them together.
 	More bool
 }
 

@@ -26,7 +26,8 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// UpdateService keeps an app's copy of a wearer's data current over one stream.
+// UpdateService keeps an app's copy of a wearer's data current over one stream. docs/reference/updates.md explains how
+// to apply changes and reconnect.
 type UpdateServiceClient interface {
 	// WatchUpdates sends the topics that differ from the app's copy, and then each change. The first update is sent even
 	// if nothing differs. An update without any field is a heartbeat.
@@ -64,7 +65,8 @@ type UpdateService_WatchUpdatesClient = grpc.ServerStreamingClient[Update]
 // All implementations must embed UnimplementedUpdateServiceServer
 // for forward compatibility.
 //
-// UpdateService keeps an app's copy of a wearer's data current over one stream.
+// UpdateService keeps an app's copy of a wearer's data current over one stream. docs/reference/updates.md explains how
+// to apply changes and reconnect.
 type UpdateServiceServer interface {
 	// WatchUpdates sends the topics that differ from the app's copy, and then each change. The first update is sent even
 	// if nothing differs. An update without any field is a heartbeat.

@@ -31,6 +31,16 @@ func (h *Handler) GetFace(ctx context.Context, req *gatewayv1.GetFaceRequest) (*
 	return h.face(ctx, req.GetWearer(), notBefore(settled.GetMinSeq(), req.GetSeen()))
 }
 
+// FaceAt returns the face at minSeq or later, and a digest of what it shows. Unlike GetFace, it does not wait for derived facts.
+func (h *Handler) FaceAt(ctx context.Context, wearer fact.WearerID, minSeq uint64) (*gatewayv1.Face, [sha256.Size]byte, error) {
+	face, err := h.face(ctx, wearer.String(), notBefore(minSeq, nil))
+	if err != nil {
+		return nil, imprint{}, err
+	}
+	shows, err := imprintOf(face)
+	return face, shows, err
+}
+
 // notBefore is what a face reflects at least that is not to be older than the sequence, nor than what was seen.
 func notBefore(seq uint64, seen *gatewayv1.Reflected) *gatewayv1.Reflected {
 	return gatewayv1.Reflected_builder{Awards: max(seq, seen.GetAwards()), Steps: max(seq, seen.GetSteps())}.Build()

@@ -49,6 +49,11 @@ func New(o Options) *Handler { return &Handler{Options: o} }
 
 // GetGames implements GatewayService.
 func (h *Handler) GetGames(ctx context.Context, _ *gatewayv1.GetGamesRequest) (*gatewayv1.GetGamesResponse, error) {
+	return h.GamesAt(ctx, 0)
+}
+
+// GamesAt is like GetGames, with the time zone at minSeq or later.
+func (h *Handler) GamesAt(ctx context.Context, minSeq uint64) (*gatewayv1.GetGamesResponse, error) {
 	b := gatewayv1.GetGamesResponse_builder{Games: h.Games, Epoch: h.Epoch, PublicUrl: h.PublicURL}
 	if err := h.Runner.Query(func(_ fact.Seq, r view.Reader) error {
 		opens, closes := gateway.Schedule(r)
@@ -61,7 +66,7 @@ func (h *Handler) GetGames(ctx context.Context, _ *gatewayv1.GetGamesRequest) (*
 	}
 	ctx, cancel := context.WithTimeout(ctx, zoneTimeout)
 	defer cancel()
-	if day, err := h.Services.Steps.GetDay(ctx, stepsv1.GetDayRequest_builder{Wearer: fact.WearerID{}.String()}.Build()); err == nil {
+	if day, err := h.Services.Steps.GetDay(ctx, stepsv1.GetDayRequest_builder{Wearer: fact.WearerID{}.String(), MinSeq: minSeq}.Build()); err == nil {
 		b.Zone = day.GetZone()
 	}
 	b.TimeMs = int64(h.Now())
@@ -108,6 +113,11 @@ func (h *Handler) GetAwards(ctx context.Context, req *rewardsv1.GetAwardsRequest
 		return nil, err
 	}
 	return h.awards(ctx, req)
+}
+
+// AwardsAt returns the awards at minSeq or later. Unlike GetAwards, it does not wait for derived facts.
+func (h *Handler) AwardsAt(ctx context.Context, wearer fact.WearerID, minSeq uint64) (*rewardsv1.GetAwardsResponse, error) {
+	return h.awards(ctx, rewardsv1.GetAwardsRequest_builder{Wearer: wearer.String(), MinSeq: minSeq}.Build())
 }
 
 // awards reads awards, and names their sports: rewards knows only their ids.

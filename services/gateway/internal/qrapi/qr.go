@@ -89,6 +89,18 @@ func (h *Handler) ListTapRequests(ctx context.Context, req *gatewayv1.ListTapReq
 	if err != nil {
 		return nil, err
 	}
+	return h.list(ctx, req, minSeq, cards)
+}
+
+// ListWithoutNames is like ListTapRequests, but does not use the vault.
+func (h *Handler) ListWithoutNames(ctx context.Context, req *gatewayv1.ListTapRequestsRequest) (*gatewayv1.ListTapRequestsResponse, error) {
+	if err := serve.WaitSeq(ctx, h.Runner, req.GetMinSeq()); err != nil {
+		return nil, err
+	}
+	return h.list(ctx, req, req.GetMinSeq(), false)
+}
+
+func (h *Handler) list(ctx context.Context, req *gatewayv1.ListTapRequestsRequest, minSeq uint64, cards bool) (*gatewayv1.ListTapRequestsResponse, error) {
 	var b gatewayv1.ListTapRequestsResponse_builder
 	enabled := false
 	if err := h.Runner.Query(func(seq fact.Seq, r view.Reader) error {

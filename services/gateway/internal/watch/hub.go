@@ -1,4 +1,4 @@
-// Package watch supports streaming calls. It wakes watchers when the log changes a face, and drops clients that stop reading.
+// Package watch supports streaming calls. It wakes streams when their data may have changed, and drops clients that stop reading.
 package watch
 
 import (
@@ -28,6 +28,8 @@ type Hub struct {
 	OnRead func([]eventlog.Message)
 	// OnSessionsEnded, if set, is called after a fact that ends a wearer's sessions has been folded. Set it before Run.
 	OnSessionsEnded func(fact.WearerID)
+	// Updates holds the subscriptions of update streams.
+	Updates *Subscriptions
 
 	log    eventlog.Log
 	runner *fold.Runner
@@ -63,7 +65,7 @@ func NewHub(
 ) *Hub {
 	runs, stop := context.WithCancel(context.Background())
 	return &Hub{
-		log: log, runner: runner, today: today, logger: logger, runs: runs, end: stop, pos: end,
+		log: log, runner: runner, today: today, logger: logger, runs: runs, end: stop, pos: end, Updates: newSubscriptions(),
 		watchers: map[fact.WearerID][]*Watcher{}, byPin: map[fact.PinID][]*Watcher{}, ticked: make(chan struct{}, 1),
 	}
 }
@@ -176,20 +178,25 @@ func (h *Hub) read(ctx context.Context) error {
 func (h *Hub) pass(ctx context.Context, m eventlog.Message) error {
 	var wearers []fact.WearerID
 	everyone := false
-	if m.Family != fact.Tap { // what follows from taps comes by as friendships
-		e, err := m.Decode()
-		if err != nil {
+	var e fact.Entry
+	peer, request := m.QRPeer()
+	if peer == (fact.PinID{}) { // halves are not decoded: their effects arrive as friendships
+		var err error
+		if e, err = m.Decode(); err != nil {
 			return err
 		}
 		if wearers, everyone, err = h.touched(ctx, e); err != nil {
 			return err
 		}
 	}
-	peer, request := m.QRPeer()
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.pos = m.Position(h.pos.Epoch)
+	if e.Fact != nil {
+		h.Updates.factRead(e, wearers)
+	}
 	if request {
+		h.Updates.requestRead(peer, m.Seq)
 		for _, w := range h.byPin[peer] {
 			w.request = m.Seq
 		}
@@ -299,7 +306,7 @@ func (h *Hub) RunDayChanges(ctx context.Context) error {
 			return nil
 		}
 		h.mu.Lock()
-		seq, alone := h.timed, len(h.watchers) == 0
+		seq, alone := h.timed, len(h.watchers) == 0 && h.Updates.Len() == 0
 		h.mu.Unlock()
 		if alone {
 			continue
@@ -320,6 +327,7 @@ func (h *Hub) RunDayChanges(ctx context.Context) error {
 			h.mu.Lock()
 			h.wakeEveryone(seq)
 			h.mu.Unlock()
+			h.Updates.MarkAll(Face|Days|Games, seq)
 		}
 		known = now
 	}
@@ -329,7 +337,7 @@ func (h *Hub) RunDayChanges(ctx context.Context) error {
 func (h *Hub) Watchers() int {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	n := 0
+	n := h.Updates.Len()
 	for _, watchers := range h.watchers {
 		n += len(watchers)
 	}
@@ -338,5 +346,5 @@ func (h *Hub) Watchers() int {
 
 // Metrics returns the collector for open subscriptions.
 func (h *Hub) Metrics() []prometheus.Collector {
-	return []prometheus.Collector{serve.Gauge("pinfold_watchers", "Number of open streams watching a face.", h.Watchers)}
+	return []prometheus.Collector{serve.Gauge("pinfold_watchers", "Number of open WatchFace and WatchUpdates streams.", h.Watchers)}
 }

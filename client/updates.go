@@ -1,0 +1,75 @@
+package client
+
+import (
+	"context"
+	"iter"
+	"time"
+
+	"google.golang.org/grpc"
+	"google.golang.org/protobuf/proto"
+
+	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+)
+
+// Updates yields the wearer's current state, and the new state after each change, until the caller stops or the context ends. It
+// starts from an earlier state of this session, or from the zero State, and transfers only the topics that differ. Without topics,
+// it watches all of them.
+//
+// An error comes with the latest state. If the error [Passes] and the caller continues, Updates reconnects after a backoff of up to
+// 1 s and catches up. Any other error, such as SESSION_ENDED, ends the sequence. An expired token is renewed without an error.
+func (s *Session) Updates(ctx context.Context, from State, topics ...Topic) iter.Seq2[State, error] {
+	return func(yield func(State, error) bool) {
+		state := from
+		var renewed time.Time
+		for failures, again := 0, false; ; again = true {
+			began := time.Now()
+			err := s.streamUpdates(ctx, &state, topics, again, yield)
+			if noToken(err) && time.Since(renewed) > callTimeout { // a second refusal so soon is not an expiry
+				renewed = time.Now()
+				continue
+			}
+			if time.Since(began) > callBackoff.Max {
+				failures = 0
+			}
+			state.Changed = Changes{}
+			if err == nil || over(ctx) || !yield(state, err) || !Passes(err) || !callBackoff.Wait(ctx, failures) {
+				return
+			}
+			failures++
+		}
+	}
+}
+
+// streamUpdates applies one stream's updates to the state. It returns nil if the caller stops.
+func (s *Session) streamUpdates(ctx context.Context, state *State, topics []Topic, await bool, yield func(State, error) bool) error {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	request := gatewayv1.WatchUpdatesRequest_builder{Versions: state.Versions, MinSeq: state.Seq, Epoch: state.Epoch}
+	for _, topic := range topics {
+		request.Topics = append(request.Topics, string(topic))
+	}
+	stream, err := gatewayv1.NewUpdateServiceClient(s).WatchUpdates(ctx, request.Build(), grpc.WaitForReady(await))
+	if err != nil {
+		return callError(err)
+	}
+	for {
+		update, err := receiveWhole(stream)
+		if err != nil {
+			return callError(err)
+		}
+		if *state = state.with(update); !yield(*state, nil) {
+			return nil
+		}
+	}
+}
+
+// receiveWhole receives the next update, and merges any that continue its lists into it.
+func receiveWhole(stream grpc.ServerStreamingClient[gatewayv1.Update]) (*gatewayv1.Update, error) {
+	whole, err := stream.Recv()
+	for last := whole; err == nil && (last.GetFriends().GetMore() || last.GetRequests().GetMore()); {
+		if last, err = stream.Recv(); err == nil {
+			proto.Merge(whole, last)
+		}
+	}
+	return whole, err
+}

@@ -1,0 +1,196 @@
+package updateapi
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"runtime/debug"
+	"time"
+
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/status"
+	"google.golang.org/protobuf/types/known/emptypb"
+
+	"pinfold/internal/retry"
+	"pinfold/internal/serve"
+	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+	"pinfold/services/gateway/internal/watch"
+)
+
+const (
+	// An update waits this long for topics that are still being read, so that related changes arrive together.
+	firstLinger, linger = time.Second, 5 * time.Millisecond
+	// fastHeartbeat leaves a margin below the 4 seconds that the API promises.
+	fastHeartbeat = 3500 * time.Millisecond
+)
+
+var readBackoff = retry.Backoff{First: 100 * time.Millisecond, Max: 2 * time.Second}
+
+// stream is one WatchUpdates call. It runs each reader on a short-lived goroutine, so an unavailable service delays only its own
+// topics. A reader does not run again until its result has been sent.
+type stream struct {
+	*Handler
+	subscriber
+	out       grpc.ServerStreamingServer[gatewayv1.Update]
+	versions  map[string]string // of the app's copy; readers share the map, so it is replaced and never modified
+	seq       uint64            // every read must reflect it
+	fastUntil time.Time
+
+	results  chan *reading
+	running  watch.Topics // of the readers that have not finished
+	unsent   watch.Topics // of the readers in finished
+	finished []*reading
+	failures [len(readers)]int // consecutive
+	retries  [len(readers)]*time.Timer
+
+	flushDue, heartbeatDue <-chan time.Time // nil if not scheduled
+}
+
+func (s *stream) run() (err error) {
+	ctx, cancel := context.WithCancel(s.out.Context())
+	defer cancel()
+	s.flushDue = time.After(firstLinger)
+	for err == nil {
+		if err := s.startReads(ctx); err != nil {
+			return err
+		}
+		select {
+		case <-s.changes.Woken():
+		case r := <-s.results:
+			err = s.collect(r)
+		case <-s.flushDue:
+			err = serve.Aside(s.flush)
+		case <-s.heartbeatDue:
+			err = send(s, &emptypb.Empty{}) // in JSON, an empty Update would list its zero fields
+		case <-s.Hub.Context().Done():
+			return watch.ErrStopping
+		case <-ctx.Done():
+			return status.FromContextError(ctx.Err()).Err()
+		}
+	}
+	return err
+}
+
+// close waits for the cancelled readers and unsubscribes.
+func (s *stream) close() {
+	for s.running != 0 {
+		s.running &^= readers[(<-s.results).reader].topics
+	}
+	s.friends.close(s.changes)
+	s.requests.close(s.changes)
+	s.changes.Close()
+}
+
+// startReads starts the idle readers whose topics have changed.
+func (s *stream) startReads(ctx context.Context) error {
+	changed, seq := s.changes.Take(s.running | s.unsent)
+	s.seq = max(s.seq, uint64(seq))
+	for i := range readers {
+		if topics := readers[i].topics; changed&topics != 0 {
+			s.running |= topics
+			go s.read(ctx, &reading{Handler: s.Handler, subscriber: &s.subscriber, reader: i, due: changed & topics, seq: s.seq, known: s.versions})
+		}
+	}
+	if changed&watch.Session == 0 {
+		return nil
+	}
+	return serve.Aside(func() error { return s.checkSession(s.token) })
+}
+
+// read runs one reader and reports its result.
+func (s *stream) read(ctx context.Context, r *reading) {
+	defer func() {
+		if p := recover(); p != nil {
+			r.panicked = fmt.Sprintf("%v\n%s", p, debug.Stack())
+		}
+		s.results <- r
+	}()
+	select {
+	case s.slots[r.reader] <- struct{}{}:
+		defer func() { <-s.slots[r.reader] }()
+	case <-ctx.Done():
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, watch.ReadTimeout)
+	defer cancel()
+	if r.err = readers[r.reader].read(r, ctx); r.err != nil && !errors.Is(ctx.Err(), context.Canceled) {
+		s.Logger.Debug("reading a topic for an update stream failed, retrying", "code", status.Code(r.err), "reason", serve.Reason(r.err))
+	}
+}
+
+// collect queues a reader's result, and sends the update if no other reader is running.
+func (s *stream) collect(r *reading) error {
+	topics := readers[r.reader].topics
+	s.running &^= topics
+	if r.panicked != "" {
+		panic(r.panicked) // the server recovers on this goroutine
+	}
+	s.seq = max(s.seq, r.seq)
+	s.scheduleRetry(r)
+	if len(r.update.GetVersions()) > 0 {
+		s.finished, s.unsent = append(s.finished, r), s.unsent|topics
+		if s.flushDue == nil {
+			s.flushDue = time.After(linger)
+		}
+	}
+	if s.running != 0 || s.flushDue == nil {
+		return nil
+	}
+	return serve.Aside(s.flush)
+}
+
+// scheduleRetry makes a failed reader run again.
+func (s *stream) scheduleRetry(r *reading) {
+	i := r.reader
+	switch {
+	case r.err == nil:
+		s.failures[i] = 0
+	case errors.Is(r.err, errNoVault):
+		s.changes.Postpone(r.due)
+	default:
+		if s.retries[i] != nil {
+			s.retries[i].Stop()
+		}
+		s.retries[i] = time.AfterFunc(readBackoff.Delay(s.failures[i]), func() { s.changes.Mark(readers[i].topics) })
+		s.failures[i]++
+	}
+}
+
+// flush sends the finished results as one update, or as several if its lists are long.
+func (s *stream) flush() error {
+	update, versions := &gatewayv1.Update{}, map[string]string{}
+	for _, r := range s.finished {
+		maps.Copy(versions, r.update.GetVersions())
+		for field, value := range r.update.ProtoReflect().Range {
+			update.ProtoReflect().Set(field, value)
+		}
+	}
+	update.SetVersions(versions)
+	s.versions = maps.Clone(s.versions)
+	maps.Copy(s.versions, versions)
+	s.finished, s.unsent, s.flushDue = nil, 0, nil
+	for update != nil {
+		if err := s.checkSession(s.token); err != nil {
+			return err
+		}
+		rest := split(update)
+		// s.seq alone could point at a fact that woke the stream but must stay hidden, such as a block.
+		update.SetSeq(max(s.seq, uint64(s.Hub.Position())))
+		update.SetEpoch(s.Epoch)
+		update.SetTimeMs(int64(s.Now()))
+		if err := send(s, update); err != nil {
+			return err
+		}
+		update = rest
+	}
+	return nil
+}
+
+// send sends a message and schedules the next fast heartbeat.
+func send[M any](s *stream, message *M) error {
+	if s.heartbeatDue = nil; time.Now().Before(s.fastUntil) {
+		s.heartbeatDue = time.After(fastHeartbeat)
+	}
+	return watch.Send(&grpc.GenericServerStream[gatewayv1.WatchUpdatesRequest, M]{ServerStream: s.out}, message, watch.SendTimeout)
+}

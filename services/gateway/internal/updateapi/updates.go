@@ -1,0 +1,178 @@
+// Package updateapi streams changes of a wearer's data to their app. Package watch reports which topics may have changed. A stream
+// reads those through the handlers of the read calls, and sends what differs from the digests of the app's copy.
+package updateapi
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+
+	"pinfold/internal/access"
+	"pinfold/internal/access/gate"
+	"pinfold/internal/brand"
+	"pinfold/internal/fact"
+	"pinfold/internal/fold"
+	"pinfold/internal/serve"
+	"pinfold/internal/sleep"
+	"pinfold/internal/vault"
+	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+	"pinfold/services/gateway/internal/accountapi"
+	"pinfold/services/gateway/internal/actionapi"
+	"pinfold/services/gateway/internal/auth"
+	"pinfold/services/gateway/internal/cardapi"
+	"pinfold/services/gateway/internal/friendapi"
+	"pinfold/services/gateway/internal/invitationapi"
+	"pinfold/services/gateway/internal/progressapi"
+	"pinfold/services/gateway/internal/qrapi"
+	"pinfold/services/gateway/internal/watch"
+)
+
+const (
+	maxFastHeartbeatSeconds = 600
+	// maxReads limits the concurrent reads of one topic by all streams. It bounds the memory that a change for everyone takes, and
+	// the retries that an unavailable service receives.
+	maxReads = 256
+	// checkInterval is how often the gateway checks whether the branding has changed or the vault has recovered.
+	checkInterval = 500 * time.Millisecond
+)
+
+var topicsByName = map[string]watch.Topics{
+	"face": watch.Face, "awards": watch.Awards, "days": watch.Days, "friends": watch.Friends, "requests": watch.Requests,
+	"card": watch.Card, "account": watch.Account, "games": watch.Games, "brand": watch.Brand,
+}
+
+// Options holds the dependencies of a Handler.
+type Options struct {
+	Epoch  uint32
+	Now    func() fact.UnixMilli
+	Logger *slog.Logger
+	Runner *fold.Runner
+	Hub    *watch.Hub
+	Vault  *vault.Vault
+	Auth   *auth.Authenticator
+	Brand  *brand.Source
+
+	Accounts    *accountapi.Handler
+	Actions     *actionapi.Handler
+	Cards       *cardapi.Handler
+	Friends     *friendapi.Handler
+	Invitations *invitationapi.Handler
+	Progress    *progressapi.Handler
+	QR          *qrapi.Handler
+}
+
+// Handler implements UpdateService.
+type Handler struct {
+	gatewayv1.UnsafeUpdateServiceServer
+	Options
+	slots        []chan struct{} // by reader; each holds one token per running read
+	brandVersion brandVersion
+}
+
+// New returns a Handler.
+func New(o Options) *Handler {
+	h := &Handler{Options: o}
+	for range readers {
+		h.slots = append(h.slots, make(chan struct{}, maxReads))
+	}
+	return h
+}
+
+// Run wakes streams when the branding changes or the vault recovers, until the context ends.
+func (h *Handler) Run(ctx context.Context) error {
+	var last *brand.Event
+	for sleep.For(ctx, checkInterval) {
+		if event := h.Brand.Event(); event != last {
+			last = event
+			h.Hub.Updates.MarkAll(watch.Brand, 0)
+		}
+		if h.Vault.Fresh(0) == nil {
+			h.Hub.Updates.Resume()
+		}
+	}
+	return nil
+}
+
+// WatchUpdates implements UpdateService.
+func (h *Handler) WatchUpdates(req *gatewayv1.WatchUpdatesRequest, out grpc.ServerStreamingServer[gatewayv1.Update]) error {
+	var s *stream
+	if err := serve.Aside(func() (err error) { s, err = h.open(req, out); return err }); err != nil {
+		return err
+	}
+	defer s.close()
+	return s.run()
+}
+
+// open validates the request and subscribes to its topics.
+func (h *Handler) open(req *gatewayv1.WatchUpdatesRequest, out grpc.ServerStreamingServer[gatewayv1.Update]) (*stream, error) {
+	topics, err := parseTopics(req.GetTopics())
+	if err != nil {
+		return nil, err
+	}
+	fast := req.GetFastHeartbeatSeconds()
+	if fast > maxFastHeartbeatSeconds {
+		return nil, serve.Malformed("fast_heartbeat_seconds", fmt.Errorf("%d: want at most %d", fast, maxFastHeartbeatSeconds))
+	}
+	minSeq := req.GetMinSeq()
+	if req.GetEpoch() != 0 && req.GetEpoch() != h.Epoch {
+		minSeq = 0
+	}
+	ctx, cancel := context.WithTimeout(out.Context(), watch.ReadTimeout)
+	defer cancel()
+	defer context.AfterFunc(h.Hub.Context(), cancel)()
+	if err := serve.WaitSeq(ctx, h.Runner, minSeq); h.Hub.Context().Err() != nil {
+		return nil, watch.ErrStopping
+	} else if err != nil {
+		return nil, err
+	}
+	s := &stream{
+		out: out, versions: map[string]string{}, results: make(chan *reading, len(readers)),
+		fastUntil: time.Now().Add(time.Duration(fast) * time.Second),
+		Handler:   h, subscriber: subscriber{token: gate.CallerOf(ctx).Token, topics: topics},
+	}
+	for name := range topicsByName {
+		if version := req.GetVersions()[name]; len(version) == versionLength {
+			s.versions[name] = version
+		}
+	}
+	req.Reset() // it would stay in memory for as long as the stream
+	s.changes = h.Hub.Updates.Add(s.token, topics)
+	s.seq = max(minSeq, uint64(h.Hub.Position()))
+	return s, nil
+}
+
+func parseTopics(names []string) (topics watch.Topics, err error) {
+	all := slices.Sorted(maps.Keys(topicsByName))
+	if len(names) == 0 {
+		names = all
+	}
+	for _, name := range names {
+		topic, known := topicsByName[name]
+		if !known {
+			return 0, serve.Malformed("topics", fmt.Errorf("%.80q: want one of %s", name, strings.Join(all, ", ")))
+		}
+		topics |= topic
+	}
+	return topics, nil
+}
+
+// checkSession returns an error if the session may no longer read the wearer's data.
+func (h *Handler) checkSession(t *access.Token) error {
+	switch lostPin, err := auth.CheckSession(h.Runner, *t); {
+	case err != nil:
+		return err
+	case h.Vault.HasEnded(t.Session):
+		return serve.Errorf(codes.Unauthenticated, gatewayv1.Reason_REASON_SESSION_ENDED, "session: ended: open a new session with a pin")
+	case lostPin:
+		return serve.Errorf(codes.PermissionDenied, gatewayv1.Reason_REASON_SESSION_ENDED,
+			"session: its pin was reported lost: this session can only pair another pin, export or erase")
+	}
+	return nil
+}

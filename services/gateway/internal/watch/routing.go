@@ -1,0 +1,84 @@
+package watch
+
+import (
+	"pinfold/internal/fact"
+	"pinfold/internal/vault"
+)
+
+// factRead marks the topics that a fact may change. wearers are those whose face it may change.
+func (u *Subscriptions) factRead(e fact.Entry, wearers []fact.WearerID) {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	own := Face | Awards
+	switch f := e.Fact.(type) {
+	case fact.FriendshipFormed, fact.FriendshipEnded:
+		own |= Friends | heldRequests
+	case fact.StepsReported, fact.StepGoalReached:
+		own = Face | Days
+	case fact.PinPaired:
+		own |= Account
+	case fact.PinRetired, fact.WearerErased:
+		own |= Account | Session
+		u.withdrew(wearers[0], e.Seq)
+	case fact.Blocked:
+		u.byWearer.mark(f.Wearer, Account|heldRequests, e.Seq)
+		u.byWearer.mark(f.Other, heldRequests, e.Seq)
+	case fact.Unblocked:
+		u.byWearer.mark(f.Wearer, Account, e.Seq)
+	case fact.AwardRevoked:
+		u.markAll(Face|Awards, e.Seq)
+	case fact.RulesAdopted:
+		u.markAll(Face|Awards|Days|Requests|Games|Brand, e.Seq)
+	case fact.TimePassed: // only the tap service knows when a request expires
+		u.markAll(heldRequests, e.Seq)
+	case fact.TimeCorrected: // it can reopen the Games
+		u.markAll(Requests, e.Seq)
+	}
+	for _, w := range wearers {
+		u.byWearer.mark(w, own, e.Seq)
+	}
+}
+
+// withdrew marks the lists that may contain a wearer who was erased or whose pin was retired.
+func (u *Subscriptions) withdrew(w fact.WearerID, seq fact.Seq) {
+	for _, s := range u.followers[w] {
+		s.markPerson(w, seq)
+	}
+	for s := range u.all {
+		if s.requests == ReadingRequests {
+			s.mark(Requests, seq)
+		}
+	}
+}
+
+// requestRead marks the requests of the pin that a QR half names.
+func (u *Subscriptions) requestRead(peer fact.PinID, seq fact.Seq) {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	u.byPin.mark(peer, Requests, seq)
+}
+
+// VaultChanged marks the topics that show a vault record.
+func (u *Subscriptions) VaultChanged(c vault.Change) {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	switch c.Kind {
+	case vault.CardChanged:
+		u.byWearer.mark(c.Wearer, Card, 0)
+		for _, s := range u.followers[c.Wearer] {
+			s.markPerson(c.Wearer, 0)
+		}
+	case vault.NoteChanged:
+		for _, s := range u.byWearer[c.Wearer] {
+			s.markPerson(c.About, 0)
+		}
+	case vault.SessionUsed:
+		for _, s := range u.byWearer[c.Wearer] {
+			if s.token.Session != c.Session {
+				s.mark(Account, 0)
+			}
+		}
+	case vault.AccountChanged:
+		u.byWearer.mark(c.Wearer, Account|Session, 0)
+	}
+}

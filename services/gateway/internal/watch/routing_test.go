@@ -1,0 +1,58 @@
+package watch
+
+import (
+	"testing"
+
+	"pinfold/internal/access"
+	"pinfold/internal/fact"
+	"pinfold/internal/vault"
+)
+
+// TestRouting checks that a change marks only the affected topics of the affected streams.
+func TestRouting(t *testing.T) {
+	u, author := newSubscriptions(), fact.WearerID{9}
+	var streams [3]*Subscription // one lists the author's request, one is reading its requests, and one has none
+	for i, state := range []RequestState{HasRequests, ReadingRequests, NoRequests} {
+		id := byte(i + 1)
+		streams[i] = u.Add(&access.Token{Wearer: fact.WearerID{id}, Pin: fact.PinID{id}, Session: fact.SessionID{id}}, Session-1)
+		streams[i].SetRequests(state)
+		streams[i].Take(0)
+	}
+	streams[0].Follow(author)
+	first, third := fact.WearerID{1}, fact.WearerID{3}
+	check := func(change string, want ...Topics) {
+		t.Helper()
+		for i, s := range streams {
+			if got, _ := s.Take(0); got != want[i] {
+				t.Errorf("%s: stream %d got topics %b, want %b", change, i, got, want[i])
+			}
+		}
+	}
+	read := func(f fact.Fact, wearers ...fact.WearerID) { u.factRead(fact.Entry{Fact: f}, wearers) }
+
+	read(fact.TimePassed{})
+	check("time", Requests, Requests, 0)
+	read(fact.FriendshipFormed{}, first, third)
+	check("a friendship", Face|Awards|Friends|Requests, 0, Face|Awards|Friends)
+	read(fact.StepsReported{}, third)
+	check("steps", 0, 0, Face|Days)
+	read(fact.Blocked{Wearer: first, Other: third})
+	check("a block", Account|Requests, 0, 0)
+	read(fact.PinRetired{}, author)
+	check("a retired author", Friends|Requests, Requests, 0)
+	u.requestRead(fact.PinID{3}, 1)
+	check("a request", 0, 0, Requests)
+	u.VaultChanged(vault.Change{Kind: vault.CardChanged, Wearer: author})
+	check("a card", Friends|Requests, 0, 0)
+	u.VaultChanged(vault.Change{Kind: vault.SessionUsed, Wearer: first, Session: fact.SessionID{1}})
+	check("the stream's own renewal", 0, 0, 0)
+
+	streams[0].Unfollow(author)
+	for _, s := range streams {
+		s.Postpone(Card)
+		s.Close()
+	}
+	if len(u.all)+len(u.byWearer)+len(u.byPin)+len(u.followers)+len(u.postponed) != 0 {
+		t.Errorf("closed subscriptions remain in %+v", u)
+	}
+}

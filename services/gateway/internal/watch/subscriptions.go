@@ -1,0 +1,220 @@
+package watch
+
+import (
+	"slices"
+	"sync"
+
+	"pinfold/internal/access"
+	"pinfold/internal/fact"
+)
+
+// Topics is a set of the parts of a wearer's data that an update stream carries.
+type Topics uint16
+
+// The topics. Every subscription includes Session, which means that its session may have ended.
+const (
+	Face Topics = 1 << iota
+	Awards
+	Days
+	Friends
+	Requests
+	Card
+	Account
+	Games
+	Brand
+	Session
+
+	// heldRequests is for changes that cannot add a request. It counts as Requests unless the stream's list is empty.
+	heldRequests
+)
+
+// RequestState describes a stream's list of tap requests.
+type RequestState uint8
+
+// The values of RequestState.
+const (
+	NoRequests RequestState = iota
+	HasRequests
+	ReadingRequests // the stream may not follow all of their authors yet
+)
+
+// Subscriptions records which topics each update stream must read again. It stores none of their data.
+type Subscriptions struct {
+	mu        sync.Mutex
+	all       map[*Subscription]struct{}
+	byWearer  index[fact.WearerID]
+	byPin     index[fact.PinID]
+	followers index[fact.WearerID]     // the streams that list the wearer, once for each list
+	postponed map[*Subscription]Topics // until the vault is available
+}
+
+type index[K comparable] map[K][]*Subscription
+
+func (x index[K]) add(key K, s *Subscription) { x[key] = append(x[key], s) }
+
+// remove removes one occurrence of s.
+func (x index[K]) remove(key K, s *Subscription) {
+	if i := slices.Index(x[key], s); i >= 0 {
+		x[key] = slices.Delete(x[key], i, i+1)
+	}
+	if len(x[key]) == 0 {
+		delete(x, key)
+	}
+}
+
+func (x index[K]) mark(key K, topics Topics, seq fact.Seq) {
+	for _, s := range x[key] {
+		s.mark(topics, seq)
+	}
+}
+
+func newSubscriptions() *Subscriptions {
+	return &Subscriptions{
+		all: map[*Subscription]struct{}{}, byWearer: index[fact.WearerID]{}, byPin: index[fact.PinID]{},
+		followers: index[fact.WearerID]{}, postponed: map[*Subscription]Topics{},
+	}
+}
+
+// Subscription collects the changes for one stream. Changes that arrive before Take are merged.
+type Subscription struct {
+	owner  *Subscriptions
+	token  *access.Token
+	topics Topics
+	wake   chan struct{}
+
+	// owner.mu guards the remaining fields.
+	changed  Topics
+	seq      fact.Seq
+	people   map[fact.WearerID]struct{}
+	requests RequestState
+}
+
+// Add subscribes a session to topics, all of which start as changed. Read them at the hub's position after Add, or later.
+func (u *Subscriptions) Add(token *access.Token, topics Topics) *Subscription {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	s := &Subscription{owner: u, token: token, topics: topics | Session, wake: make(chan struct{}, 1), changed: topics}
+	u.all[s] = struct{}{}
+	u.byWearer.add(token.Wearer, s)
+	u.byPin.add(token.Pin, s)
+	return s
+}
+
+// Len returns the number of subscriptions.
+func (u *Subscriptions) Len() int {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	return len(u.all)
+}
+
+// MarkAll marks topics as changed at seq for every stream.
+func (u *Subscriptions) MarkAll(topics Topics, seq fact.Seq) {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	u.markAll(topics, seq)
+}
+
+func (u *Subscriptions) markAll(topics Topics, seq fact.Seq) {
+	for s := range u.all {
+		s.mark(topics, seq)
+	}
+}
+
+// Resume marks all postponed topics as changed.
+func (u *Subscriptions) Resume() {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	for s, topics := range u.postponed {
+		s.mark(topics, 0)
+	}
+	clear(u.postponed)
+}
+
+// Close ends the subscription. The caller must also undo each Follow.
+func (s *Subscription) Close() {
+	u := s.owner
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	delete(u.all, s)
+	delete(u.postponed, s)
+	u.byWearer.remove(s.token.Wearer, s)
+	u.byPin.remove(s.token.Pin, s)
+}
+
+// Woken receives a value after a topic has changed.
+func (s *Subscription) Woken() <-chan struct{} { return s.wake }
+
+// Take returns and clears the changed topics, except for the busy ones. Read them at seq or later.
+func (s *Subscription) Take(busy Topics) (changed Topics, seq fact.Seq) {
+	s.owner.mu.Lock()
+	defer s.owner.mu.Unlock()
+	changed = s.changed &^ busy
+	s.changed &= busy
+	return changed, s.seq
+}
+
+// TakePeople returns and clears the wearers whose card changed, or about whom the subscriber's note changed.
+func (s *Subscription) TakePeople() map[fact.WearerID]struct{} {
+	s.owner.mu.Lock()
+	defer s.owner.mu.Unlock()
+	people := s.people
+	s.people = nil
+	return people
+}
+
+// Follow subscribes to changes of another wearer's card and pins. Call it before reading the card.
+func (s *Subscription) Follow(w fact.WearerID) {
+	s.owner.mu.Lock()
+	defer s.owner.mu.Unlock()
+	s.owner.followers.add(w, s)
+}
+
+// Unfollow undoes one Follow.
+func (s *Subscription) Unfollow(w fact.WearerID) {
+	s.owner.mu.Lock()
+	defer s.owner.mu.Unlock()
+	s.owner.followers.remove(w, s)
+}
+
+// SetRequests records the state of the stream's request list.
+func (s *Subscription) SetRequests(state RequestState) {
+	s.owner.mu.Lock()
+	defer s.owner.mu.Unlock()
+	s.requests = state
+}
+
+// Postpone marks topics as changed at the next Resume.
+func (s *Subscription) Postpone(topics Topics) {
+	s.owner.mu.Lock()
+	defer s.owner.mu.Unlock()
+	s.owner.postponed[s] |= topics
+}
+
+// Mark marks topics as changed.
+func (s *Subscription) Mark(topics Topics) {
+	s.owner.mu.Lock()
+	defer s.owner.mu.Unlock()
+	s.mark(topics, 0)
+}
+
+func (s *Subscription) mark(topics Topics, seq fact.Seq) {
+	if topics&heldRequests != 0 && s.requests != NoRequests {
+		topics |= Requests
+	}
+	if topics &= s.topics; topics == 0 {
+		return
+	}
+	s.changed, s.seq = s.changed|topics, max(s.seq, seq)
+	select {
+	case s.wake <- struct{}{}:
+	default:
+	}
+}
+
+func (s *Subscription) markPerson(w fact.WearerID, seq fact.Seq) {
+	if s.people == nil {
+		s.people = map[fact.WearerID]struct{}{}
+	}
+	s.people[w] = struct{}{}
+	s.mark(Friends|heldRequests, seq)
+}
