@@ -194,6 +194,9 @@ bench-quick: ## Test the benchmarks and run each briefly, without the large logs
 bench-connect: ## Measure the time from pressing Connect to the friendship on both screens
 	$(RUN) TestConnectTime -tags browser,long ./test/browser
 
+bench-first-visit: ## Measure the first visit to an invitation link on a slow network
+	$(RUN) TestFirstVisitTime -tags browser,long ./test/browser
+
 capacity: ## Measure the throughput and resources of each service (PEOPLE, WATCHES)
 	$(RUN) TestCapacity -tags long -timeout 60m ./test/perf -people $(PEOPLE) -watches $(WATCHES)
 

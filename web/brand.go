@@ -27,9 +27,8 @@ func iconPath(size int) string { return fmt.Sprintf("/web/icon-%d.png", size) }
 
 // brandedFiles serves the files that depend on the event, and rebuilds them when it changes.
 type brandedFiles struct {
-	current          func() *brand.Event
-	worker, manifest []byte            // templates
-	offline          map[string]string // versions of the other files that the worker caches
+	current func() *brand.Event
+	site    func() (*site, error)
 
 	mu    sync.Mutex
 	event *brand.Event
@@ -62,7 +61,7 @@ func (b *brandedFiles) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 }
 
 func (b *brandedFiles) build(event *brand.Event) map[string]func() file {
-	built, offline := map[string]func() file{}, maps.Clone(b.offline)
+	built, offline := map[string]func() file{}, map[string]string{}
 	add := func(at string, f file) { built[at], offline[at] = func() file { return f }, f.version }
 	add(brandPath, newFile(brandPath, describe(event, func(name string, content []byte) string {
 		f := newFile(name, content)
@@ -70,8 +69,15 @@ func (b *brandedFiles) build(event *brand.Event) map[string]func() file {
 		add(at, f)
 		return at
 	})))
-	add(manifestPath, newFile(manifestPath, manifest(b.manifest, event.Look)))
-	add(workerPath, newFile(workerPath, bytes.Replace(b.worker, []byte("{}"), marshal(offline), 1)))
+	add(manifestPath, newFile(manifestPath, manifest(embedded("manifest.json"), event.Look)))
+	built[workerPath] = sync.OnceValue(func() file {
+		s, err := b.site()
+		if err != nil { // a script that throws leaves the browser's current worker in place
+			return newFile(workerPath, fmt.Appendf(nil, "throw new Error(%s);", marshal(err.Error())))
+		}
+		maps.Copy(offline, s.offline)
+		return newFile(workerPath, bytes.Replace(embedded("worker.js"), []byte("{}"), marshal(offline), 1))
+	})
 	for _, size := range iconSizes {
 		built[iconPath(size)] = sync.OnceValue(func() file {
 			content, err := event.Icon(size)

@@ -41,10 +41,13 @@ func startBrowser(t testing.TB) context.Context {
 	return ctx
 }
 
-// open opens a page, and returns once it is loaded.
+// open opens a page, and returns once its script, which may arrive after the load event, has shown it.
 func open(ctx context.Context, t testing.TB, address string) {
 	t.Helper()
 	if err := chromedp.Do(ctx, chromedp.Navigate(address)); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := chromedp.Run(ctx, chromedp.Poll[bool](`location.protocol === "file:" || !document.querySelector("main[hidden], #loading")`, chromedp.WithPollingTimeout(patience))); err != nil {
 		t.Fatal(err)
 	}
 }

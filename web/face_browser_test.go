@@ -245,7 +245,7 @@ func TestFaces(t *testing.T) {
 
 // elements are functions for programs that put the elements on a page: until awaits words of an element, which come with its pixels.
 const elements = `
-	await import("/web/lib/face.js");
+	await customElements.whenDefined("pinfold-face");
 	const { Frame, loadArt } = await import("/web/lib/art.js");
 	const { drawFace, drawScene } = await import("/web/lib/scene.js");
 	const art = await loadArt();

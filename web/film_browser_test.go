@@ -9,7 +9,6 @@ import (
 	"path/filepath"
 	"reflect"
 	"testing"
-	"testing/fstest"
 
 	"google.golang.org/protobuf/encoding/protodelim"
 	"google.golang.org/protobuf/encoding/protojson"
@@ -44,14 +43,7 @@ func TestFilmPlays(t *testing.T) {
 			Leaders:     []*gatewayv1.WallPlace{gatewayv1.WallPlace_builder{Rank: 1, Friends: 9, Number: 300}.Build()},
 		}.Build(),
 	}
-	files := fstest.MapFS{"wall.js": {Data: []byte(collecting)}}
-	for _, name := range []string{"wall.html", "film.js", "lib/art.js", "lib/bytes.js", "style.css", "wall.css"} {
-		content, err := os.ReadFile(name)
-		if err != nil {
-			t.Fatal(err)
-		}
-		files[name] = &fstest.MapFile{Data: content}
-	}
+	files := editedSources(t, map[string]string{"wall/wall.js": collecting})
 	path := filepath.Join(t.TempDir(), "film.html")
 	file, err := os.Create(path)
 	if err != nil {

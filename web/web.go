@@ -1,5 +1,5 @@
 // Package web is what people see of Pinfold in a browser. Its pages call the gateway that serves them as any app does, by the public
-// API. They need no build step and ask no other host for anything. Scripts are served without their JSDoc comments.
+// API. They ask no other host for anything. The first request for a page bundles the embedded sources, so there is no build step.
 package web
 
 import (
@@ -13,7 +13,6 @@ import (
 	"mime"
 	"net/http"
 	"path"
-	"regexp"
 	"strconv"
 	"strings"
 	"sync"
@@ -38,12 +37,13 @@ type file struct {
 	kind    string
 	content []byte
 	version string
+	policy  string
 	gzipped func() []byte // compresses the content on the first call; nil for images, which are already compressed
 }
 
 func newFile(name string, content []byte) file {
 	sum := sha256.Sum256(content)
-	f := file{kind: mime.TypeByExtension(path.Ext(name)), content: content, version: base64.RawURLEncoding.EncodeToString(sum[:12])}
+	f := file{kind: mime.TypeByExtension(path.Ext(name)), content: content, policy: policy, version: base64.RawURLEncoding.EncodeToString(sum[:12])}
 	if !strings.HasPrefix(f.kind, "image/") {
 		f.gzipped = sync.OnceValue(func() []byte { return compress(content) })
 	}
@@ -56,16 +56,6 @@ func compress(content []byte) []byte {
 	_, _ = w.Write(content)
 	_ = w.Close()
 	return b.Bytes()
-}
-
-// docComment matches a JSDoc comment that starts a line. No multi-line string in the scripts may contain one.
-var docComment = regexp.MustCompile(`(?ms)^\t*/\*\*\s.*?\*/`)
-
-// stripDocs removes those comments, which browsers do not need. It keeps their line breaks, so stack traces match the source.
-func stripDocs(script []byte) []byte {
-	return docComment.ReplaceAllFunc(script, func(comment []byte) []byte {
-		return bytes.Repeat([]byte("\n"), bytes.Count(comment, []byte("\n")))
-	})
 }
 
 // acceptsGzip reports whether Accept-Encoding lists gzip with a weight above zero.
@@ -88,66 +78,78 @@ func Add(mux *http.ServeMux) {
 
 // AddBranded is like [Add], for the event that current returns. It must return the same pointer while the event is unchanged.
 func AddBranded(mux *http.ServeMux, current func() *brand.Event) {
-	served := map[string]file{"/web/art.json": newFile("art.json", pictures())}
-	_ = fs.WalkDir(files, ".", func(name string, entry fs.DirEntry, err error) error { // embedded files do not fail
-		if err != nil || entry.IsDir() || path.Ext(name) == ".art" || path.Ext(name) == ".ts" {
-			return err
+	addSite(mux, current, embeddedSite)
+}
+
+var embeddedSite = sync.OnceValues(func() (*site, error) { return buildSite(files) })
+
+func addSite(mux *http.ServeMux, current func() *brand.Event, built func() (*site, error)) {
+	(&brandedFiles{current: current, site: built}).register(mux)
+	for _, route := range []string{"/{$}", checkPage.route, boardPage.route, wallPage.route, assetsPath, artPath, "/web/" + scanWorker} {
+		mux.HandleFunc("GET "+route, func(w http.ResponseWriter, r *http.Request) {
+			s, err := built()
+			if err != nil {
+				http.Error(w, err.Error(), http.StatusInternalServerError)
+				return
+			}
+			serveFrom(s.files, w, r)
+		})
+	}
+	mux.HandleFunc("GET /web/", func(w http.ResponseWriter, r *http.Request) { serveFrom(sourceFiles(), w, r) })
+}
+
+// sourceFiles are the unbundled scripts and styles by URL, for other programs and tests to import.
+var sourceFiles = sync.OnceValue(func() map[string]file {
+	served := map[string]file{}
+	_ = fs.WalkDir(files, ".", func(name string, _ fs.DirEntry, err error) error { // embedded files do not fail
+		if ext := path.Ext(name); (ext == ".js" || ext == ".css") && name != "worker.js" {
+			served["/web/"+name] = newFile(name, embedded(name))
 		}
-		content, err := files.ReadFile(name)
-		if path.Ext(name) == ".js" {
-			content = stripDocs(content)
-		}
-		at := "/web/" + name
-		if page, ok := strings.CutSuffix(name, ".html"); ok {
-			at = "/" + strings.TrimSuffix(page, "index")
-		}
-		served[at] = newFile(name, content)
 		return err
 	})
-	branded := &brandedFiles{current: current, worker: served["/web/worker.js"].content, manifest: served[manifestPath].content}
-	delete(served, "/web/worker.js")
-	delete(served, manifestPath)
-	branded.offline = offlineFiles(served)
-	branded.register(mux)
-	for at, f := range served {
-		if at == "/" {
-			at = "/{$}"
-		}
-		mux.Handle("GET "+at, f)
+	// During a rolling upgrade, the HTML of a release without bundles may request its entry point here.
+	for _, name := range []string{"start.js", "check.js", "board.js", "wall.js"} {
+		served["/web/"+name] = newFile(name, []byte("setTimeout(() => location.reload(), 1000);\n"))
 	}
+	return served
+})
+
+func embedded(name string) []byte {
+	content, err := files.ReadFile(name)
+	if err != nil {
+		panic(err) // no name comes from a request
+	}
+	return content
 }
 
-// loaded matches the path of what a page, a style or a module loads.
-var loaded = regexp.MustCompile(`"([\w./-]+\.(?:js|css|json))"`)
-
-// offlineFiles returns the version of each file that the worker caches: the pages that work offline, and what they load.
-func offlineFiles(served map[string]file) map[string]string {
-	versions := map[string]string{}
-	var add func(at string)
-	add = func(at string) {
-		f, ok := served[at]
-		if !ok || versions[at] != "" {
-			return
-		}
-		versions[at] = f.version
-		if path.Ext(at) != ".json" {
-			for _, found := range loaded.FindAllSubmatch(f.content, -1) {
-				add(path.Join(path.Dir(at), string(found[1])))
-				add(string(found[1]))
-			}
-		}
+func serveFrom(served map[string]file, w http.ResponseWriter, r *http.Request) {
+	if f, ok := served[r.URL.Path]; ok {
+		f.ServeHTTP(w, r)
+		return
 	}
-	add("/")
-	add("/check")
-	return versions
+	w.Header().Set("Cache-Control", "no-store") // a gateway of another version may have it
+	http.NotFound(w, r)
 }
 
-// ServeHTTP answers with the file. A browser keeps it, and asks each time whether it is still the same.
+// ServeHTTP answers with the file. Browsers revalidate it on each use, unless it is an icon or its URL contains its hash.
 func (f file) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	h := w.Header()
 	h.Set("Content-Type", f.kind)
-	h.Set("Cache-Control", "no-cache")
-	h.Set("Content-Security-Policy", policy)
+	switch at := r.URL.Path; {
+	case strings.HasPrefix(at, assetsPath):
+		// Imports send an Origin header and the service worker does not, so "Vary: Origin" would download each script twice.
+		// Only the gateway's own pages use these files.
+		h.Del("Vary")
+		h.Del("Access-Control-Allow-Origin")
+		fallthrough
+	case strings.HasPrefix(at, imagesPath):
+		h.Set("Cache-Control", "max-age=31536000, immutable")
+	case strings.HasPrefix(f.kind, "image/"):
+		h.Set("Cache-Control", "max-age=300") // browsers request the icon after each change of the address
+	default:
+		h.Set("Cache-Control", "no-cache")
+	}
+	h.Set("Content-Security-Policy", f.policy)
 	body, tag := f.content, f.version
 	if f.gzipped != nil {
 		h.Add("Vary", "Accept-Encoding")

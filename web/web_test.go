@@ -9,12 +9,8 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
-	"os"
-	"path"
-	"path/filepath"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"testing"
 
@@ -68,7 +64,7 @@ func fetch(t *testing.T, mux *http.ServeMux, at string, headers ...string) (*htt
 
 // TestCompression checks content negotiation, and that revalidation and the worker's version check work for both encodings.
 func TestCompression(t *testing.T) {
-	const at = "/web/companion/companion.js"
+	const at = "/check"
 	mux := http.NewServeMux()
 	web.Add(mux)
 	plain, want := fetch(t, mux, at)
@@ -99,86 +95,6 @@ func TestCompression(t *testing.T) {
 	}
 }
 
-// TestScriptsKeepTheirCode: each served line is the source line with the same number, less a leading JSDoc comment.
-func TestScriptsKeepTheirCode(t *testing.T) {
-	mux := http.NewServeMux()
-	web.Add(mux)
-	names, err := filepath.Glob("*/*.js")
-	if err != nil {
-		t.Fatal(err)
-	}
-	comment, removed := regexp.MustCompile(`^\s*(/\*)?\*`), 0
-	for _, name := range names {
-		source, err := os.ReadFile(name)
-		if err != nil {
-			t.Fatal(err)
-		}
-		_, served := fetch(t, mux, "/web/"+name)
-		got, want := strings.Split(string(served), "\n"), strings.Split(string(source), "\n")
-		if len(got) != len(want) {
-			t.Fatalf("%s: got %d lines, want %d", name, len(got), len(want))
-		}
-		for i, line := range want {
-			if _, code, _ := strings.Cut(line, "*/"); got[i] != line && (!comment.MatchString(line) || got[i] != code) {
-				t.Errorf("%s:%d: got %q for %q", name, i+1, got[i], line)
-			}
-		}
-		removed += len(source) - len(served)
-	}
-	if removed <= 0 {
-		t.Error("no comment was removed")
-	}
-}
-
-// maxSize limits the compressed bytes of a page with its styles and scripts. Pictures and the code that draws them are not counted.
-const maxSize = 100_000
-
-var (
-	notCounted = regexp.MustCompile(`^/web/lib/(art|face|scene|title)\.js$`)
-	loads      = regexp.MustCompile(`(?m)(?:src|href)="(/web/[^"]+\.(?:css|js))"|(?:^import | from |await import\()"(\.[^"]+)"`)
-)
-
-// sizeOf returns the bytes that the gateway sends for a file and everything it loads, except for the files already seen.
-func sizeOf(t *testing.T, mux *http.ServeMux, at string, seen map[string]bool) (sum int) {
-	t.Helper()
-	if seen[at] {
-		return 0
-	}
-	seen[at] = true
-	w, text := fetch(t, mux, at, "Accept-Encoding", "gzip, deflate, br")
-	if w.Code != http.StatusOK {
-		t.Fatalf("%s: got status %d", at, w.Code)
-	}
-	if !notCounted.MatchString(at) {
-		sum = w.Body.Len()
-	}
-	for _, load := range loads.FindAllSubmatch(text, -1) {
-		next := string(load[1])
-		if next == "" {
-			next = path.Join(path.Dir(at), string(load[2]))
-		}
-		sum += sizeOf(t, mux, next, seen)
-	}
-	return sum
-}
-
-func TestSize(t *testing.T) {
-	mux := http.NewServeMux()
-	web.Add(mux)
-	pages, err := filepath.Glob("*.html")
-	if err != nil || len(pages) == 0 {
-		t.Fatalf("pages: %q, %v", pages, err)
-	}
-	for _, page := range pages {
-		seen := map[string]bool{}
-		size := sizeOf(t, mux, "/"+strings.TrimSuffix(strings.TrimSuffix(page, ".html"), "index"), seen)
-		t.Logf("%s: %d bytes compressed, %d files", page, size, len(seen))
-		if size >= maxSize {
-			t.Errorf("%s is %d bytes compressed, want under %d", page, size, maxSize)
-		}
-	}
-}
-
 // TestIcons: each icon of the manifest is there, in its size, and drawn over its whole square, as masks want it.
 func TestIcons(t *testing.T) {
 	mux := http.NewServeMux()
@@ -202,22 +118,6 @@ func TestIcons(t *testing.T) {
 		}
 		if opaque, ok := picture.(interface{ Opaque() bool }); !ok || !opaque.Opaque() {
 			t.Errorf("%s: something is seen through it", icon.Src)
-		}
-	}
-}
-
-// TestWorker: the browser keeps both pages and all that they load, and nothing else.
-func TestWorker(t *testing.T) {
-	mux := http.NewServeMux()
-	web.Add(mux)
-	w := httptest.NewRecorder()
-	mux.ServeHTTP(w, httptest.NewRequest(http.MethodGet, "/worker.js", http.NoBody))
-	for at, want := range map[string]bool{
-		"/": true, "/check": true, "/web/companion/companion.js": true, "/web/lib/art.js": true, "/web/art.json": true, "/web/companion/view/me.js": true,
-		"/worker.js": false, "/web/worker.js": false,
-	} {
-		if got := strings.Contains(w.Body.String(), strconv.Quote(at)+":"); got != want {
-			t.Errorf("%s is kept: %t, want %t", at, got, want)
 		}
 	}
 }

@@ -14,14 +14,28 @@ const places = Object.entries(files).map(([path, version]) => `${path}?${version
  */
 const look = "/web/brand.json", lookImage = /^\/web\/brand\/([\w-]+)\./; // an image is named after its version
 
-/** Gets what is not there in its version. While a cluster is being upgraded another gateway may answer with another one: then later. */
+/** Scripts whose names contain their hash. The latest outdated ones stay cached, because a page that is still open may import them later. */
+const assets = "/web/assets/", outdatedAssets = 24;
+
+/**
+ * Downloads a file in exactly this version, which rules out a proxy's error page. The first attempt reuses what the page has loaded.
+ * During a rolling upgrade, later attempts may reach a gateway that has the version.
+ * @param {string} path @param {string} version
+ */
+async function download(path, version) {
+	for (let attempt = 0; attempt < 6; attempt++) {
+		const response = await fetch(path, { cache: attempt ? "reload" : "force-cache", priority: "low" });
+		if (response.ok && response.headers.get("ETag")?.includes(version)) return response;
+		await response.body?.cancel();
+	}
+	throw new Error(`${path}: version ${version} is unavailable`);
+}
+
+/** Caches the missing files. If one fails, the previous worker stays in use and the next installation continues from here. */
 async function install() {
 	const kept = await caches.open("pages");
-	await Promise.all(places.map(async place => {
-		if (await kept.match(place)) return;
-		const [path, version] = place.split("?"), answer = await fetch(path, { cache: "no-cache" });
-		if (!answer.headers.get("ETag")?.includes(version)) throw new Error(`${path}: another version than ${version}`);
-		await kept.put(place, answer);
+	await Promise.all(Object.entries(files).map(async ([path, version]) => {
+		if (!await kept.match(`${path}?${version}`)) await kept.put(`${path}?${version}`, await download(path, version));
 	}));
 	for (const { url } of await kept.keys(look, { ignoreSearch: true })) if (!url.endsWith(files[look])) await kept.delete(url);
 	await worker.skipWaiting();
@@ -30,14 +44,16 @@ async function install() {
 async function clean() {
 	if (worker.registration.installing || worker.registration.waiting) return; // a newer worker needs its files, and cleans up later
 	const kept = await caches.open("pages");
-	for (const { url } of await kept.keys()) if (!places.includes(url.slice(location.origin.length))) await kept.delete(url);
+	const outdated = (await kept.keys()).map(({ url }) => url.slice(location.origin.length)).filter(place => !places.includes(place));
+	const spared = outdated.filter(place => place.startsWith(assets)).slice(-outdatedAssets);
+	for (const place of outdated) if (!spared.includes(place)) await kept.delete(place);
 }
 
 worker.addEventListener("install", (/** @type {any} */ event) => event.waitUntil(install()));
-worker.addEventListener("activate", (/** @type {any} */ event) => event.waitUntil(clean()));
+worker.addEventListener("activate", (/** @type {any} */ event) => event.waitUntil(Promise.all([worker.clients.claim(), clean()])));
 worker.addEventListener("fetch", (/** @type {any} */ event) => {
 	const { origin, pathname, search } = new URL(event.request.url);
 	if (origin !== location.origin || search === "?current") return; // lib/brand.js asks for the current look
-	const version = files[pathname] ?? pathname.match(lookImage)?.[1], ignoreSearch = pathname === look;
-	if (version) event.respondWith(caches.match(`${pathname}?${version}`, { ignoreSearch }).then(kept => kept ?? fetch(event.request)));
+	const version = files[pathname] ?? pathname.match(lookImage)?.[1], ignoreSearch = pathname === look || pathname.startsWith(assets);
+	if (version || ignoreSearch) event.respondWith(caches.match(`${pathname}?${version}`, { ignoreSearch }).catch(() => undefined).then(kept => kept ?? fetch(event.request)));
 });

@@ -54,6 +54,7 @@ func TestEngines(t *testing.T) {
 			}
 
 			const text = "Zoë O'Neil <ZOE@pins.example> 山田"
+			b.Wait(`!document.querySelector("main").hidden`)
 			b.Eval(form, nil)
 			b.Type("input", text)
 			b.Click("button")

@@ -7,12 +7,17 @@ import (
 	"testing"
 )
 
-// countHeartbeats counts the messages and interruptions of the streams in a page.
-const countHeartbeats = `import("/web/lib/api.js").then(({ streams }) => {
+// countHeartbeats counts the reads from a page's streams, and the connection notices that it shows.
+const countHeartbeats = `(() => {
 	window.counts = { flowing: 0, interrupted: 0 };
-	for (const type in counts) streams.addEventListener(type, () => counts[type]++);
+	const { prototype } = ReadableStreamDefaultReader, { read } = prototype, notice = document.querySelector("#offline");
+	prototype.read = function () {
+		counts.flowing++; // the previous read has delivered a message
+		return read.call(this);
+	};
+	new MutationObserver(() => notice.textContent && counts.interrupted++).observe(notice, { childList: true });
 	return true;
-})`
+})()`
 
 // TestIdleStreamThroughNginx runs in real time: an idle face outlasts nginx's default 60 s read timeout, and a frozen nginx is reported.
 func TestIdleStreamThroughNginx(t *testing.T) {

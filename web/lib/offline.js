@@ -1,19 +1,40 @@
-/** Lets the pages open without a connection: worker.js. Browsers have that where a page came by TLS, or from this machine. */
+/** Registers the service worker, worker.js, which lets the pages open offline. Browsers allow one only over HTTPS or on localhost. */
 
 import { scriptURL } from "./trusted.js";
 
+const firstScreenTimeoutMs = 5_000, retryMs = 30_000;
+
+/** Resolves when the page offers a main button or a field, so that the worker's downloads cannot delay that. @returns {Promise<void>} */
+const firstScreen = () => new Promise(resolve => {
+	const done = () => { observer.disconnect(); resolve(); };
+	const check = () => { if (document.querySelector("main .act, main input, nav a")) done(); };
+	const observer = new MutationObserver(check);
+	observer.observe(document.body, { childList: true, subtree: true });
+	setTimeout(done, firstScreenTimeoutMs);
+	check();
+});
+
 /**
- * Has the browser keep the pages. One that stays open is loaded anew once the gateway has a newer one, and nobody looks.
- * @param {() => boolean} [idle] whether nothing would be lost
+ * Caches the pages for offline use. After an upgrade, an open page reloads when it is next hidden.
+ * @param {() => boolean} [idle] whether a reload would lose nothing
  */
 export async function settle(idle = () => false) {
 	const workers = navigator.serviceWorker;
-	const registration = await workers?.register(scriptURL("/worker.js")).catch(() => undefined);
-	if (!registration) return;
-	let newer = false;
-	workers.addEventListener("controllerchange", () => { newer = true; });
+	if (!workers) return;
+	let controlled = !!workers.controller, newer = false;
+	workers.addEventListener("controllerchange", () => {
+		newer = controlled; // the first worker is not an upgrade
+		controlled = true;
+	});
+	await firstScreen();
+	const register = () => workers.register(scriptURL("/worker.js")).catch(() => undefined);
 	document.addEventListener("visibilitychange", () => {
-		if (!document.hidden) registration.update().catch(() => {}); // without a connection
+		if (!document.hidden) register().then(registration => registration?.update()).catch(() => {}); // offline
 		else if (newer && idle()) location.reload();
 	});
+	// The browser drops a registration whose first installation fails. Repeating a successful one makes no request.
+	addEventListener("online", register);
+	const retry = setInterval(register, retryMs);
+	void workers.ready.then(() => clearInterval(retry));
+	await register();
 }

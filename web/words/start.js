@@ -1,6 +1,7 @@
-/** Why the companion cannot start. */
+/** What a page shows before it starts, or if it cannot. */
 
 export const en = {
+	loading: "Loading…",
 	title: "Pinfold cannot start here",
 	browser: "This browser lacks a feature that Pinfold needs. Open the link below in Safari 17 (iOS 17), Chrome 137, Firefox 129 or a newer version.",
 	storage: "This browser does not let Pinfold save your account. Allow cookies and site data, or open the link below in Safari, Chrome or Firefox.",
@@ -12,6 +13,7 @@ export const en = {
 
 /** @type {typeof en} */
 export const ja = {
+	loading: "読み込み中…",
 	title: "ここではPinfoldを使えません",
 	browser: "このブラウザーには必要な機能がありません。下のリンクを、Safari 17（iOS 17）、Chrome 137、Firefox 129 以降で開いてください。",
 	storage: "このブラウザーではアカウントを保存できません。Cookieとサイトデータを許可するか、下のリンクをSafari、Chrome、Firefoxで開いてください。",
@@ -23,6 +25,7 @@ export const ja = {
 
 /** @type {typeof en} */
 export const fr = {
+	loading: "Chargement…",
 	title: "Pinfold ne peut pas démarrer ici",
 	browser: "Il manque une fonction à ce navigateur. Ouvrez le lien ci-dessous dans Safari 17 (iOS 17), Chrome 137, Firefox 129 ou une version plus récente.",
 	storage: "Ce navigateur empêche Pinfold d’enregistrer votre compte. Autorisez les cookies et les données de site, ou ouvrez le lien ci-dessous dans Safari, Chrome ou Firefox.",

@@ -1,0 +1,32 @@
+/** Loads a page's bundled scripts and one language. It is inlined in the HTML, and runs in old browsers too. */
+
+import { lang } from "./words.js";
+
+/** Filled in by site.go. The first script is the entry point. @type {{ scripts: string[], words: Record<string, string> }} */
+const { scripts, words } = /** @type {any} */ (globalThis).pinfoldURLs;
+const urls = [words[lang], ...scripts];
+const attempts = 6, reloadedFlag = "reloaded for scripts";
+
+for (const href of urls) document.head.append(Object.assign(document.createElement("link"), { rel: "modulepreload", href }));
+
+/** Tries to get a script into the HTTP cache. During a rolling upgrade, only some gateways have it. @param {string} url */
+async function refetch(url) {
+	for (let attempt = 0; attempt < attempts; attempt++) {
+		const response = await fetch(url, { cache: attempt ? "reload" : "default" });
+		await response.blob();
+		if (response.ok && response.headers.get("Content-Type")?.includes("javascript")) return;
+	}
+}
+
+/** Runs the page. Browsers remember a failed import, so after a failure this reloads once. It rejects if that did not help. */
+export async function loadPage() {
+	try {
+		await import(urls[0]);
+		await import(scripts[0]);
+	} catch (error) {
+		if (error instanceof SyntaxError || sessionStorage.getItem(reloadedFlag + urls)) throw error;
+		for (const url of urls) await refetch(url);
+		sessionStorage.setItem(reloadedFlag + urls, "yes");
+		location.reload();
+	}
+}

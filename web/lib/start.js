@@ -1,0 +1,10 @@
+/** Starts the board, the wall or the check page. The companion has its own start.js. */
+
+import { loadPage } from "./load.js";
+import { inLanguage } from "./words.js";
+import * as languages from "../words/start.js";
+
+loadPage().catch(error => {
+	document.body.prepend(Object.assign(document.createElement("p"), { role: "alert", textContent: inLanguage(languages).load }));
+	throw error;
+});
