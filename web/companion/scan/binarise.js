@@ -39,10 +39,11 @@ function blurRows({ data: from, width, height }, radius) {
  * Returns each pixel's darkness relative to the mean around it: positive is dark. The magnitude locates edges between pixels.
  * @param {Plane} grey
  * @param {number} radius must exceed two modules, or the centre of a finder pattern becomes hollow
+ * @param {number} threshold the boundary between dark and light, as a fraction of the mean
  */
-export function binarise(grey, radius) {
+export function binarise(grey, radius, threshold) {
 	const plane = blurRows(blurRows(grey, radius), radius);
-	for (let i = 0; i < plane.data.length; i++) plane.data[i] -= grey.data[i];
+	for (let i = 0; i < plane.data.length; i++) plane.data[i] = threshold * plane.data[i] - grey.data[i];
 	return plane;
 }
 

@@ -10,10 +10,11 @@ import { readSymbol } from "./symbol.js";
 /** Yields binarised versions of an image, from the smallest and cheapest to full size. @param {Plane} grey @returns {Generator<Plane>} */
 function* planes(grey) {
 	if (Math.min(grey.width, grey.height) >= 200) yield* planes(halve(grey));
-	const plane = binarise(grey, 20);
+	const plane = binarise(grey, 20, 1);
 	yield plane;
 	yield invert(plane); // a browser's forced dark mode can invert a code
-	yield binarise(grey, 8); // for small or blurred modules, and the edge of a reflection
+	yield binarise(grey, 8, 1); // for small or blurred modules, and the edge of a reflection
+	yield binarise(grey, 20, 0.75); // for moiré, which draws grey stripes across the light modules
 }
 
 /** Returns the text of one QR code in an image, or null if none is readable. @param {ImageData} image */

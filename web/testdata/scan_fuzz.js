@@ -1,0 +1,29 @@
+/** Seeded fuzzing of the QR decoder's stages. */
+
+import { decode } from "../companion/scan/decode.js";
+import { parseSegments } from "../companion/scan/segments.js";
+import { readSymbol } from "../companion/scan/symbol.js";
+import { formatBits, template } from "../lib/qrspec.js";
+
+/** Returns the texts that were decoded from input that contains none. @param {number} seed @param {number} rounds */
+export function fuzz(seed, rounds) {
+	/** @param {number} limit */
+	const random = limit => Math.floor((seed = Math.imul(seed, 1664525) + 1013904223 >>> 0) / 2 ** 32 * limit);
+	const symbol = () => template(1 + random(10), formatBits(random(4), random(8))).map(row => row.map(dark => dark < 0 ? random(2) : dark));
+	const texts = [];
+	for (let round = 0; round < rounds; round++) {
+		for (let i = 0; i < 200; i++) parseSegments(Array.from({ length: random(40) }, () => random(256) >> random(8)), 1 + random(10));
+		for (let i = 0; i < 10; i++) texts.push(readSymbol(symbol()));
+		// Noise, a field of finder patterns, and a field of codes with random data.
+		const rows = symbol(), pitch = 1 + random(30) / 10;
+		for (const period of [0, 8, rows.length + 2]) {
+			const image = new ImageData(1 + random(random(4) ? 260 : 3), 1 + random(random(4) ? 260 : 3));
+			for (let i = 0; i < image.width * image.height; i++) {
+				const dark = rows[Math.floor(i / image.width / pitch) % period]?.[Math.floor(i % image.width / pitch) % period];
+				image.data.fill(period ? (dark ? 0 : 255) : random(256), 4 * i, 4 * i + 4);
+			}
+			texts.push(decode(image));
+		}
+	}
+	return texts.filter(Boolean);
+}
