@@ -85,6 +85,7 @@ func runUntilDamaged(ctx context.Context, c Config) error {
 		p := newComponents(c, runner.Log, end, runner, services, authenticator)
 		index := auditapi.NewIndex(witness, log)
 		api := newWearerAPI(p, index.Registration, index.Delivered)
+		updates := newUpdateAPI(p, api)
 		operator := newOperatorAPI(p, api.gateway.progressHandler, index, func() []string {
 			return slices.Concat(p.health.Reasons(), p.timekeeper.Reasons(), authenticator.Reasons(), witness.Reasons(), p.brand.Reasons(), cosigner.Reasons())
 		})
@@ -107,6 +108,7 @@ func runUntilDamaged(ctx context.Context, c Config) error {
 				gatewayv1.RegisterWallServiceServer(s, wall)
 				gatewayv1.RegisterBrandServiceServer(s, brandapi.Handler{Source: p.brand})
 				gatewayv1.RegisterQRServiceServer(s, api.qr)
+				gatewayv1.RegisterUpdateServiceServer(s, updates)
 				gatewayv1.RegisterAccountServiceServer(s, api.accounts)
 				gatewayv1.RegisterMoveServiceServer(s, api.moves)
 				gatewayv1.RegisterNoteServiceServer(s, api.notes)
@@ -122,7 +124,7 @@ func runUntilDamaged(ctx context.Context, c Config) error {
 			},
 			Tasks: append(
 				p.tasks(), witness.Run, keys.Watch, p.vault.Run, authenticator.RefreshSecrets, authenticator.RotateKeys, actions.Run, wall.Run,
-				p.brand.Run, cosigner.Run,
+				p.brand.Run, cosigner.Run, updates.Run,
 			),
 			Numbers: func() map[string]uint64 {
 				tree := witness.Numbers()

@@ -183,7 +183,7 @@ func (r *reading) account(ctx context.Context) error {
 	sessions := r.Auth.ListSessions(r.token.Wearer, r.token.Session)
 	state := gatewayv1.AccountState_builder{
 		Pins: account.GetPins(), RecoveryCodeMs: account.GetRecoveryCodeMs(), Sessions: sessions, Acts: acts.GetActs(),
-		Blocked: blocked, Attendee: invitation.GetAttendee(), YoungUntilMs: youngUntil(sessions, int64(r.Now())),
+		Blocked: blocked, Attendee: invitation.GetAttendee(), YoungUntilMs: r.youngUntil(sessions),
 	}.Build()
 	if r.differs("account", accountDigest(state)) {
 		r.update.SetAccount(state)
@@ -192,11 +192,16 @@ func (r *reading) account(ctx context.Context) error {
 }
 
 // youngUntil returns the end of the current session's grace period, or 0 if it need not wait. The oldest session comes first.
-func youngUntil(sessions []*gatewayv1.SessionInfo, now int64) int64 {
+// It must agree with the wait that auth.Authenticator.Consent imposes.
+func (r *reading) youngUntil(sessions []*gatewayv1.SessionInfo) int64 {
+	now := int64(r.Now())
 	for _, s := range sessions {
 		if until := s.GetMadeMs() + auth.GracePeriod.Milliseconds(); s.GetCurrent() && sessions[0].GetMadeMs() < s.GetMadeMs() && now < until {
 			return until
 		}
+	}
+	if to, at := r.Vault.Moved(r.token.Wearer); to == r.token.Pin && now < int64(at.Add(auth.GracePeriod)) {
+		return int64(at.Add(auth.GracePeriod))
 	}
 	return 0
 }

@@ -28,7 +28,11 @@ func TestRouting(t *testing.T) {
 			}
 		}
 	}
-	read := func(f fact.Fact, wearers ...fact.WearerID) { u.factRead(fact.Entry{Fact: f}, wearers) }
+	read := func(f fact.Fact, wearers ...fact.WearerID) {
+		var e fact.Entry
+		e.Fact = f
+		u.factRead(e, wearers)
+	}
 
 	read(fact.TimePassed{})
 	check("time", Requests, Requests, 0)
