@@ -31,6 +31,9 @@ var (
 
 const scanPhotos = "../../shared/data/qr"
 
+// scanPage has the pages' CSP but starts no worker, so the source modules can create the only Trusted Types policy.
+const scanPage = "/board"
+
 // decodePNG decodes an image in the worker, and times the round trip.
 const decodePNG = `async base64 => {
 	window.decoder ??= new Worker((await import("/web/lib/trusted.js")).scriptURL("/web/companion/scan/worker.js"), { type: "module" });
@@ -51,7 +54,7 @@ func TestScan(t *testing.T) {
 	s := scanner{browsertest.Start(t, browsertest.Engine(*scanEngine))}
 	s.Open(startPages(t, func(mux *http.ServeMux) {
 		mux.Handle("GET /web/testdata/scan_fuzz.js", http.StripPrefix("/web", http.FileServer(http.Dir("."))))
-	}) + "/check")
+	}) + scanPage)
 	t.Run("photos", s.photos)
 	t.Run("distortions", s.distortions)
 	t.Run("formats", s.formats)

@@ -104,7 +104,7 @@ func (b *Browser) Reload() {
 // Eval evaluates a JavaScript expression, awaits it, and unmarshals its JSON into result. The result may be nil.
 func (b *Browser) Eval(js string, result any) {
 	b.t.Helper()
-	b.do("evaluate "+js, func(ctx context.Context) error { return b.eval(ctx, js, result) })
+	b.do(fmt.Sprintf("evaluate %.2000s", js), func(ctx context.Context) error { return b.eval(ctx, js, result) })
 }
 
 func (b *Browser) eval(ctx context.Context, js string, result any) error {
