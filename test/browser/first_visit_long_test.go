@@ -28,11 +28,11 @@ func (l *slowLink) transmit(bytes int) {
 	queue := max(time.Until(l.free), 0) + time.Duration(bytes)*slowPerByte
 	l.free = time.Now().Add(queue)
 	l.mu.Unlock()
-	time.Sleep(queue)
+	time.Sleep(queue) //nolint:forbidigo // it simulates the network
 }
 
 func (l *slowLink) serve(w http.ResponseWriter, r *http.Request, gateway *httputil.ReverseProxy) {
-	time.Sleep(slowLatency)
+	time.Sleep(slowLatency) //nolint:forbidigo // it simulates the network
 	gateway.ModifyResponse = func(response *http.Response) error {
 		header, err := httputil.DumpResponse(response, false)
 		l.transmit(len(header))
