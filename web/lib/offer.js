@@ -1,6 +1,6 @@
 /** The offer in a QR code, and the nonces that only their issuer can recognise. See docs/reference/qr-taps.md. */
 
-import { equal, fromBase64, fromHex, join, number, toBase64URL, toHex } from "./bytes.js";
+import { equal, fromBase64, fromHex, fromText, join, number, toBase64URL, toHex } from "./bytes.js";
 import { publicURL } from "./site.js";
 
 /** @typedef {{ pin: string, nonce: string }} Offer both in hex */
@@ -10,8 +10,34 @@ const version = 1;
 /** Encodes an offer as 34 base64url characters. @param {Offer} offer */
 export const formatOffer = ({ pin, nonce }) => toBase64URL(join([version], fromHex(pin + nonce)));
 
-/** The link that a QR code contains. @param {Offer} offer */
-export const offerLink = offer => `${publicURL}/#tap=${formatOffer(offer)}`;
+/** The most bytes that qr.js encodes. */
+const maxLinkBytes = 213;
+/** The longest name on a card, in grapheme clusters. */
+const maxNameLength = 80;
+
+const graphemesOf = (/** @type {string} */ text) => Array.from(new Intl.Segmenter().segment(text), part => part.segment).slice(0, maxNameLength);
+
+/** Percent-encodes punctuation too, which chat apps would drop from the end of a link. @param {string} name */
+const encodeName = name => encodeURIComponent(name.toWellFormed()).replace(/[.!'()*~]/g, mark => `%${mark.charCodeAt(0).toString(16).toUpperCase()}`);
+
+/** The link that a QR code contains. @param {Offer} offer @param {string} [name] of its issuer, which is shortened to fit */
+export function offerLink(offer, name = "") {
+	const link = `${publicURL}/#tap=${formatOffer(offer)}`;
+	for (let parts = graphemesOf(name), ending = ""; parts.length > 0; parts.pop(), ending = "…") {
+		const named = `${link}&n=${encodeName(parts.join("").trimEnd() + ending)}`;
+		if (fromText(named).length <= maxLinkBytes) return named;
+	}
+	return link;
+}
+
+/** Undoes the percent-encoding that some mail programs apply to a link's fragment. @param {string} text */
+const unescapeLink = text => /tap%3d/i.test(text) ? text.replace(/%(23|25|26|3d)/gi, decodeURIComponent) : text;
+
+/** Returns the name in an offer's link, or "". Anyone can write such a link, so the name is only a hint. @param {string} text */
+export function nameInLink(text) {
+	const encoded = unescapeLink(text).match(/tap=[\w-]+&(n=[^&\s.!)>"]{1,1000})/)?.[1], name = new URLSearchParams(encoded).get("n") ?? "";
+	return graphemesOf(name.replace(/[\p{Cc}\p{Bidi_Control}\ufffd]/gu, "").replace(/(\p{M}{4})\p{M}+/gu, "$1").replace(/\s+/g, " ").trim()).join("");
+}
 
 /**
  * Parses an offer, alone or in a link with text around it.
@@ -19,7 +45,7 @@ export const offerLink = offer => `${publicURL}/#tap=${formatOffer(offer)}`;
  * @returns {Offer | undefined} undefined if the text is truncated, corrupt or of another version
  */
 export function parseOffer(text) {
-	const encoded = text.trim().match(/(?:^|#tap=)([\w-]{33}[AQgw])(?![\w-])/)?.[1];
+	const encoded = unescapeLink(text).trim().match(/(?:^|[#&]tap=)([\w-]{33}[AQgw])(?![\w-])/)?.[1];
 	const bytes = encoded ? fromBase64(`${encoded.replaceAll("-", "+").replaceAll("_", "/")}==`) : undefined;
 	return bytes?.[0] === version ? { pin: toHex(bytes.subarray(1, 9)), nonce: toHex(bytes.subarray(9)) } : undefined;
 }

@@ -18,8 +18,6 @@ export const en = {
 	ranking: "Around you", rank: "Rank", who: "Name", you: "You", hidden: "Anonymous", units: { friends: "Friends", steps: "Steps" },
 	noPlace: { friends: "Make a friend to join the ranking.", steps: "Today’s ranking appears after your first steps." },
 	today: (/** @type {S} */ goal) => ` steps today. Your goal is ${goal}.`,
-	phoneSteps: "Only a wearable pin counts steps. This phone does not.",
-	phoneStepsMore: "You do not need steps to win medals or backgrounds. If you get a wearable pin, its steps will appear here.",
 };
 
 /** @type {typeof en} */
@@ -39,8 +37,6 @@ export const ja = {
 	ranking: "あなたの順位", rank: "順位", who: "名前", you: "あなた", hidden: "匿名", units: { friends: "友だち", steps: "歩数" },
 	noPlace: { friends: "友だちができるとランキングに載ります。", steps: "歩数が記録されると、今日のランキングが表示されます。" },
 	today: goal => `今日の歩数（目標：${goal}歩）`,
-	phoneSteps: "歩数を数えられるのは、身に着けるピンだけです。このスマートフォンでは数えません。",
-	phoneStepsMore: "メダルや背景の獲得に歩数は必要ありません。身に着けるピンを追加すると、その歩数がここに表示されます。",
 };
 
 /** @type {typeof en} */
@@ -60,6 +56,4 @@ export const fr = {
 	ranking: "Autour de vous", rank: "Rang", who: "Nom", you: "Vous", hidden: "Anonyme", units: { friends: "Amis", steps: "Pas" },
 	noPlace: { friends: "Faites-vous un ami pour entrer au classement.", steps: "Le classement du jour apparaîtra après vos premiers pas." },
 	today: goal => ` pas aujourd’hui. Votre objectif : ${goal}.`,
-	phoneSteps: "Seul un badge physique compte les pas. Ce téléphone ne les compte pas.",
-	phoneStepsMore: "Les pas ne sont pas nécessaires pour gagner des médailles ou des fonds. Si vous ajoutez un badge physique, ses pas apparaîtront ici.",
 };

@@ -5,9 +5,10 @@ import { ask, button, confirmDanger, copy, fill, make, save } from "../../lib/do
 import { qrCode } from "../../lib/qr.js";
 import { inLanguage } from "../../lib/words.js";
 import * as languages from "../../words/companion.js";
-import { dateTime } from "./screen.js";
+import { untilClosingMs } from "./schedule.js";
+import { dateTime, setText } from "./screen.js";
 
-/** @typedef {import("../../lib/api.js").Message} Message */
+/** @import { Visit } from "../model/visit.js" */
 
 const words = inLanguage(languages);
 
@@ -22,65 +23,70 @@ export function codePanel(code, lasting) {
 		make("menu", {}, copyLink, lasting && button(words.download, download)));
 }
 
-/** Issues a code for the wearer's own account. @param {import("../../lib/app.js").App} app @param {"device" | "recovery"} kind */
-export const createCode = (app, kind) => app.consent("code", kind, "AccountService/CreateCode", { kind: `CODE_KIND_${kind.toUpperCase()}` });
+/** Shows a code that adds another device or browser to the account. @param {Visit} visit */
+export async function addDevice({ actions }) {
+	const { code, expiresMs } = await actions.createCode("device");
+	await ask(words.addDevice, [words.addDeviceMeans(dateTime(expiresMs))], {}, words.done, codePanel(code, false));
+}
 
-/** @param {import("../companion.js").Visit} visit @param {(pin: string) => Promise<void>} reportLost */
-export function account({ app, pin, memory, taps }, reportLost) {
-	const status = make("p"), devices = make("ul", { className: "rows devices" });
-	let hasLink = false;
-
-	async function saveRecoveryLink() {
-		if (hasLink && !await confirmDanger(words.replaceLinkAsk, [words.replaceLinkMeans], words.replaceLink, words.no)) return;
-		const { code } = await createCode(app, "recovery");
+/** @param {Visit} visit */
+export function account(visit) {
+	const { actions, pin, store, taps } = visit, status = make("p"), devices = make("ul", { className: "rows devices" });
+	const hasLink = () => Number(store.state.account?.recoveryCodeMs) > 0;
+	const saveLink = button(words.saveLink, async () => {
+		if (hasLink() && !await confirmDanger(words.replaceLinkAsk, [words.replaceLinkMeans], words.replaceLink, words.no)) return;
+		const { code } = await actions.createCode("recovery");
 		await ask(words.recoveryLink, [words.recoveryLinkMeans], {}, words.done, codePanel(code, true));
-		await refresh();
-	}
+	});
 
-	async function addDevice() {
-		const { code, expiresMs } = await createCode(app, "device");
-		await ask(words.addDevice, [words.addDeviceMeans(dateTime(expiresMs))], {}, words.done, codePanel(code, false));
-		await refresh();
-	}
-
-	/** @param {Message} device an AccountPin */
-	function row({ pin: id, hardware, retired, pairedMs, addedBy }) {
+	/** @param {import("../../lib/messages.js").AccountPin} device */
+	function row({ pin: id, hardware, retired, pairedMs, addedBy, moved }) {
 		const here = !hardware && id === taps?.pin, name = hardware ? words.hardwarePin : here ? words.thisPhone : words.otherPhone;
-		const how = words.addedBy[/** @type {"CODE_KIND_JOIN"} */ (addedBy)] ?? words.addedBy.CODE_KIND_JOIN, label = hardware ? words.lost : words.remove;
+		const how = moved ? words.addedBy.moved : words.addedBy[/** @type {"CODE_KIND_JOIN"} */ (addedBy)] ?? words.addedBy.CODE_KIND_JOIN, label = hardware ? words.lost : words.remove;
 		return make("li", {}, make("span", {}, name, retired && ` (${words.removed})`, make("br"), make("small", {}, `${how} · ${dateTime(pairedMs)}`)),
 			!retired && !here && button(label, async () => {
 				if (!await confirmDanger(hardware ? words.lostAsk : words.removeAsk, [words.lostMeans], label, words.no)) return;
-				await reportLost(id);
-				if (id !== pin.id) await refresh();
+				await actions.reportLost(id);
+				if (id === pin.id) visit.end();
 			}, { className: "danger", ariaLabel: `${label}: ${name} ${grouped(id)}` }));
 	}
 
-	async function refresh() {
-		await memory.read("AccountService/GetAccount", {}, async ({ pins, recoveryCodeMs }) => {
-			hasLink = Number(recoveryCodeMs) > 0;
-			status.textContent = hasLink ? words.hasLink(dateTime(recoveryCodeMs)) : words.noLink;
-			fill(devices, pins, () => pins.map(row));
-			await memory.see("reviewed pins", { count: pins.length });
-		});
+	function render() {
+		if (!store.state.account) return;
+		const { pins, recoveryCodeMs, youngUntilMs } = store.state.account;
+		setText(status, hasLink() ? words.hasLink(dateTime(recoveryCodeMs)) : visit.mustWait ? words.linkLater(dateTime(youngUntilMs)) : words.noLink);
+		saveLink.className = visit.mustWait ? "" : "act";
+		fill(devices, pins, () => pins.map(row));
+		if (store.state.reviewed?.count !== pins.length) store.set({ reviewed: { count: pins.length } });
 	}
 
 	return {
-		refresh,
+		render,
 		element: make("div", {}, make("h2", {}, words.keepAccess), status,
-			make("menu", {}, button(words.saveLink, saveRecoveryLink, { className: "act" }), button(words.addDevice, addDevice)),
+			make("menu", {}, saveLink, button(words.addDevice, () => addDevice(visit))),
 			make("p", {}, words.supportID, " ", make("code", { id: "support-id" }, grouped(pin.id)), make("br"), make("small", {}, words.supportIDMeans)),
 			make("h2", {}, words.devices), devices),
 	};
 }
 
-/**
- * Returns what the wearer should look at under Me, most urgent first, or "".
- * @param {import("../companion.js").Visit} visit @param {number} friends
- */
-export async function accountReminder({ app, pin, memory, taps }, friends) {
-	const [{ pins, recoveryCodeMs }, { acts }, reviewed] = await Promise.all([app.call("AccountService/GetAccount"), app.call("ListActs"), memory.seen("reviewed pins")]);
-	const ids = pins.map((/** @type {Message} */ other) => other.pin), known = Math.max(reviewed?.count ?? 0, ids.indexOf(pin.id) + 1, ids.indexOf(taps?.pin) + 1);
-	if (acts.some((/** @type {Message} */ act) => act.state === "ACT_STATE_WAITING")) return words.remindActs;
+/** Returns what the wearer should look at under Me, most urgent first, or "". @param {Visit} visit */
+function reminderText(visit) {
+	const { outbox, pin, store, taps } = visit, { account, card, reviewed } = store.state;
+	if (!account) return "";
+	const ids = account.pins.map(other => other.pin), known = Math.max(reviewed?.count ?? 0, ids.indexOf(pin.id) + 1, ids.indexOf(taps?.pin ?? "") + 1);
+	const own = account.sessions.find(session => session.current)?.id;
+	if (account.acts.some(act => act.state === "ACT_STATE_WAITING" && act.session !== own)) return words.remindActs;
 	if (ids.length > known) return words.remindDevice;
-	return friends > 0 && !Number(recoveryCodeMs) ? words.remindLink : "";
+	if (outbox.get("SetCard")?.refused || card?.hidden) return words.remindCard;
+	return store.friends.length > 0 && !Number(account.recoveryCodeMs) && !visit.mustWait && untilClosingMs(visit) > 0 ? words.remindLink : "";
+}
+
+/** A link to Me, while something there needs attention. @param {Visit} visit */
+export function accountReminder(visit) {
+	const element = make("p", { className: "reminder" });
+	function render() {
+		const text = reminderText(visit), onclick = () => { if (text !== words.remindCard) sessionStorage.setItem(revealFlag, "yes"); };
+		fill(element, text, () => text ? [make("a", { href: "#me", onclick }, text)] : []);
+	}
+	return { element, render };
 }

@@ -1,8 +1,8 @@
 /** Medals with their proofs, and the gallery of backgrounds. */
 
-import { brand, collectibleName, loadBrand, refreshBrand } from "../../lib/brand.js";
-import { fromBase64 } from "../../lib/bytes.js";
-import { arrange, ask, bar, button, fill, make, save, share } from "../../lib/dom.js";
+import { brand, collectibleName } from "../../lib/brand.js";
+import { fromBase64, toText } from "../../lib/bytes.js";
+import { arrange, ask, bar, button, fill, make, share } from "../../lib/dom.js";
 import { picture } from "../../lib/face.js";
 import { fitsMessage, pack } from "../../lib/link.js";
 import { MEDALS } from "../../lib/scene.js";
@@ -10,9 +10,14 @@ import { publicURL } from "../../lib/site.js";
 import { inLanguage, lang } from "../../lib/words.js";
 import * as languages from "../../words/awards.js";
 import * as companion from "../../words/companion.js";
+import { download } from "./download.js";
 import { board } from "./leaderboard.js";
+import { setText } from "./screen.js";
 
-/** @typedef {import("../../lib/api.js").Message} Message */
+/**
+ * @import { GetAwardsResponse } from "../../lib/messages.js"
+ * @import { Medal } from "../model/actions.js"
+ */
 
 const words = inLanguage(languages);
 
@@ -22,17 +27,15 @@ const linkTo = async file => `${publicURL}/check#${await pack(file)}`;
 /**
  * A button that shares a medal's short certificate, which discloses no friends. Safari allows sharing and copying only directly in a
  * press, so the link is prepared now. The last certificate is stored for sharing offline.
- * @param {import("../companion.js").Visit} visit @param {string} medal
+ * @param {import("../model/visit.js").Visit} visit @param {Medal} medal
  */
-export function shareMedal({ app, memory }, medal) {
+export function shareMedal({ actions, store }, medal) {
 	const name = words.medals[MEDALS.indexOf(medal)];
 	let url = "";
 	async function prepare() {
-		const stored = await memory.seen("GetCertificate", medal);
+		const stored = store.state[medal];
 		if (stored) url = await linkTo(fromBase64(stored.certificate));
-		const fetched = await app.call("AuditService/GetCertificate", { medal, shortForm: true });
-		url = await linkTo(fromBase64(fetched.certificate));
-		await memory.see("GetCertificate", fetched, medal);
+		url = await linkTo(await actions.certificate(medal, true));
 	}
 	const prepared = prepare().catch(() => {}); // a press tries again and reports the error
 	const made = button(words.share, async () => {
@@ -43,34 +46,33 @@ export function shareMedal({ app, memory }, medal) {
 	return made;
 }
 
-/** @param {import("../companion.js").Visit} visit @returns {import("../companion.js").View} */
+/** @param {import("../model/visit.js").Visit} visit @returns {import("./screen.js").View} */
 export function awards(visit) {
-	const { app, memory } = visit;
+	const { app, actions, outbox, store } = visit;
 	const medals = make("ul", { className: "medals" });
 	const gallery = make("ul", { className: "gallery" });
 	const collected = make("small");
 	const ranks = make("div", { className: "ranking" });
 	const status = make("p", { role: "status", className: "status" });
-	let drawn = "";
-	/** The awards that the gallery shows. @type {Message | undefined} */
-	let latest;
+	/** Whether the status line reports a chosen background. */
+	let choosing = false;
 
-	/** Gives the proof of a medal, after the person has chosen what it discloses. @param {string} medal @param {string} name */
+	/** Gives the proof of a medal, after the person has chosen what it discloses. @param {Medal} medal @param {string} name */
 	async function prove(medal, name) {
 		const form = await ask(words.download(name), [words.proofShort, words.proofFull], { short: words.short, full: words.full }, words.cancel);
 		if (!form) return;
-		const { certificate } = await app.call("AuditService/GetCertificate", { medal, shortForm: form === "short" });
-		const file = fromBase64(certificate);
-		save(`${medal.toLowerCase().replace("_", "-")}.json`, "application/json", [file]);
+		const file = await actions.certificate(medal, form === "short");
+		choosing = false;
+		download(status, `${medal.toLowerCase().replace("_", "-")}.json`, "application/json", toText(file));
 		const url = await linkTo(file), send = button(words.shareThis, () => share(name, url, send));
 		status.replaceChildren(make("a", { href: url, target: "_blank" }, words.check), " ", fitsMessage(url) ? send : ""); // or else there is the file
 	}
 
-	/** @param {Message} said @param {import("../companion.js").Face} face */
-	function drawMedals({ medals: held, thresholds = {} }, { friends = 0 }) {
-		arrange(medals, ["bronze", "silver", "gold"].map((key, i) => {
-			const medal = MEDALS[i + 1], name = words.medals[i + 1], given = held.some((/** @type {Message} */ m) => m.medal === medal);
-			const left = Math.max((thresholds[key] ?? 0) - friends, 0);
+	/** @param {GetAwardsResponse} awards */
+	function drawMedals({ medals: held, thresholds, friends }) {
+		arrange(medals, /** @type {const} */ (["bronze", "silver", "gold"]).map((key, i) => {
+			const medal = /** @type {Medal} */ (MEDALS[i + 1]), name = words.medals[i + 1], given = held.some(m => m.medal === medal);
+			const left = Math.max((thresholds?.[key] ?? 0) - friends, 0);
 			return [`${key} ${given || left}`, () => make("li", {}, picture("pinfold-medal", given ? { medal, held: "" } : { medal }),
 				make("strong", { ariaHidden: "true" }, name), given
 					? make("div", {}, shareMedal(visit, medal), button(words.certificate, () => prove(medal, name), { ariaLabel: `${words.certificate}: ${name}` }))
@@ -78,56 +80,38 @@ export function awards(visit) {
 		}));
 	}
 
-	/** @param {string | undefined} chosen */
-	function mark(chosen) {
-		for (const button of gallery.querySelectorAll("button")) button.ariaPressed = String(button.value === chosen);
-	}
-
-	/** @param {Message} said */
-	async function drawGallery({ backgrounds, chosen }) {
-		await loadBrand();
-		const held = new Set(backgrounds.filter((/** @type {Message} */ b) => !b.revoked).map((/** @type {Message} */ b) => b.background));
+	/** @param {GetAwardsResponse} awards */
+	function drawGallery({ backgrounds, chosen }) {
+		const held = new Set(backgrounds.filter(b => !b.revoked).map(b => b.background));
 		const ids = brand.name ? brand.collectibles.map(c => c.id) : [...held];
 		arrange(gallery, ids.map(sport => {
 			const name = collectibleName(sport), open = held.has(sport);
 			return [`${sport} ${open} ${name}`, () => {
 				const parts = [picture("pinfold-background", open ? { sport } : { sport, locked: "" }), make("span", { ariaHidden: "true" }, name)];
 				if (!open) return make("li", {}, ...parts);
-				const choose = button("", async () => {
-					if (!await memory.send("ChooseBackground", { background: sport })) return;
-					status.textContent = words.waiting;
-					mark(sport);
-				}, { value: sport });
+				const choose = button("", () => outbox.put({ method: "ChooseBackground", request: { background: sport } }), { value: sport });
 				choose.append(...parts);
 				return make("li", {}, choose);
 			}];
 		}));
-		collected.textContent = `${ids.filter(id => held.has(id)).length} / ${ids.length}`;
-		mark((await memory.waiting("ChooseBackground"))?.background ?? chosen);
+		setText(collected, `${ids.filter(id => held.has(id)).length} / ${ids.length}`);
+		const pending = outbox.get("ChooseBackground")?.request.background;
+		for (const button of gallery.querySelectorAll("button")) button.ariaPressed = String(button.value === (pending ?? chosen));
+		choosing ||= !!pending;
+		if (choosing) setText(status, outbox.status("ChooseBackground") === "waiting" ? words.waiting : pending || !chosen ? "" : words.chosen(collectibleName(chosen)));
 	}
 
-	memory.addEventListener("sent", event => {
-		const { method, request: { background } } = /** @type {CustomEvent} */ (event).detail;
-		if (method !== "ChooseBackground") return;
-		mark(background);
-		loadBrand().then(() => { status.textContent = words.chosen(collectibleName(background)); });
-	});
-	addEventListener("brand", () => latest && gallery.isConnected && drawGallery(latest));
 	const all = make("div", { hidden: true }, medals, status, make("h2", {}, words.backgrounds, " ", collected), gallery, make("h2", {}, words.ranking), ranks);
 	return {
 		element: make("section", { className: "awards" }, make("h1", {}, inLanguage(companion).views.awards), all),
-		async refresh(face, anew) {
-			const { friends, backgrounds, background, medal, seq } = face, now = [friends, backgrounds, background, medal].join();
-			if (!anew && now === drawn) return;
-			void refreshBrand();
-			await memory.read("GetAwards", { minSeq: seq }, async said => {
-				latest = said;
-				drawMedals(said, face);
-				await drawGallery(said);
-				all.hidden = false; // at once, so that nothing moves
-			});
-			await memory.read("GetStanding", { neighbours: 3 }, ({ places }) => fill(ranks, places, () => [board(places, app.wearer, "friends")]));
-			if (app.online) drawn = now;
+		render() {
+			const { awards, standing } = store.state;
+			if (!awards) return;
+			drawMedals(awards);
+			drawGallery(awards);
+			all.hidden = false;
+			if (standing) fill(ranks, standing.places, () => [board(standing.places, app.wearer, "friends")]);
+			actions.refreshLeaderboard("standing", awards.friends);
 		},
 	};
 }

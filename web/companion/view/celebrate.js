@@ -1,6 +1,5 @@
 /** Announces new backgrounds and medals, once per device, in a banner that closes automatically. */
 
-import { persist } from "../../lib/api.js";
 import { collectible, collectibleName, loadBrand, refreshBrand } from "../../lib/brand.js";
 import { arrange, button, make } from "../../lib/dom.js";
 import { picture } from "../../lib/face.js";
@@ -8,17 +7,16 @@ import { MEDALS } from "../../lib/scene.js";
 import { change } from "../../lib/store.js";
 import { inLanguage } from "../../lib/words.js";
 import * as languages from "../../words/awards.js";
+import { serialize } from "../model/serialize.js";
 import { shareMedal } from "./awards.js";
-
-/** @typedef {import("../../lib/api.js").Message} Message */
 
 const words = inLanguage(languages);
 // Screen readers announce changes only in a live region that already exists.
 const announcer = make("p", { role: "status", className: "unseen" });
 
-/** The IDs of the awards held: medals first, then backgrounds, each newest first. @param {Message} awards @returns {string[]} */
+/** The IDs of the awards held: medals first, then backgrounds, each newest first. @param {import("../../lib/messages.js").GetAwardsResponse} awards @returns {string[]} */
 const heldIn = ({ medals = [], backgrounds = [] }) =>
-	[...backgrounds, ...medals].filter(award => !award.revoked).map(award => award.medal ?? award.background).reverse();
+	[...backgrounds.filter(award => !award.revoked).map(award => award.background), ...medals.map(award => award.medal)].reverse();
 
 /**
  * Records the awards as celebrated and returns the new ones. The transaction gives each award to only one tab.
@@ -39,17 +37,17 @@ async function screenFree() {
 }
 
 /**
- * Returns a function that the page calls with every face from the gateway.
- * @param {import("../companion.js").Visit} visit
- * @returns {(face: import("../companion.js").Face) => Promise<void>}
+ * Returns a function that the page calls after each render.
+ * @param {import("../model/visit.js").Visit} visit
  */
 export function celebrations(visit) {
-	const { app, memory } = visit;
+	const { app, outbox, signal, store } = visit;
 	const list = make("ul");
 	const banner = make("aside", { className: "celebration", ariaLabel: words.newAwards }, list, button("×", close, { ariaLabel: words.close }));
 	/** The IDs in the banner. @type {string[]} */
 	let shown = [];
-	let checked = "";
+	/** The awards that were last compared with the celebrated ones. @type {string | undefined} */
+	let checked;
 
 	function close() {
 		if (banner.contains(document.activeElement)) document.querySelector("main")?.focus({ preventScroll: true });
@@ -66,8 +64,9 @@ export function celebrations(visit) {
 
 	/** @param {string} background @param {string} name */
 	function useButton(background, name) {
-		const use = button(words.use, async () => {
-			const waits = await memory.send("ChooseBackground", { background });
+		const use = button(words.use, () => {
+			const waits = !app.online;
+			outbox.put({ method: "ChooseBackground", request: { background } });
 			for (const other of list.querySelectorAll("[value]")) other.textContent = words.use;
 			use.textContent = `✓ ${waits ? words.saved : words.inUse}`;
 			announcer.textContent = waits ? words.waiting : words.chosen(name);
@@ -78,13 +77,13 @@ export function celebrations(visit) {
 	/** @param {string[]} fresh */
 	function show(fresh) {
 		const describe = (/** @type {string} */ id) => MEDALS.includes(id) ? [words.won, words.medals[MEDALS.indexOf(id)]] : [words.unlocked, collectibleName(id)];
-		shown = [...fresh, ...shown];
+		shown = [...fresh, ...shown].sort((a, b) => MEDALS.indexOf(b) - MEDALS.indexOf(a)); // the best medal first
 		if (!shown.length) return close();
 		arrange(list, shown.map(id => [id, () => {
 			const medal = MEDALS.includes(id), [title, name] = describe(id);
 			return make("li", {},
 				medal ? picture("pinfold-medal", { medal: id, held: "", "aria-hidden": "true" }) : picture("pinfold-background", { sport: id, "aria-hidden": "true" }),
-				make("p", {}, make("small", {}, title), make("strong", {}, name)), medal ? shareMedal(visit, id) : useButton(id, name));
+				make("p", {}, make("small", {}, title), make("strong", {}, name)), medal ? shareMedal(visit, /** @type {import("../model/actions.js").Medal} */ (id)) : useButton(id, name));
 		}]));
 		if (!fresh.length) return;
 		if (!banner.isConnected) announcer.after(banner);
@@ -96,28 +95,21 @@ export function celebrations(visit) {
 	document.addEventListener("visibilitychange", () => {
 		banner.classList.toggle("paused", document.hidden);
 		restartTimer();
-	});
+	}, { signal });
 	banner.addEventListener("pointerdown", restartTimer);
 	banner.addEventListener("animationend", event => event.target === banner && close());
 	banner.addEventListener("keydown", event => event.key === "Escape" && close());
-	app.addEventListener("ended", close);
+	signal.addEventListener("abort", close);
 
-	return async face => {
-		// What comes next is part of the key: after a revocation and a new award, the totals can be the same as before.
-		const key = [face.backgrounds, face.medal, face.nextBackground?.background, face.nextMedal?.medal].join(), { wearer } = app;
-		if (key === checked || !wearer) return;
-		checked = key;
-		let awards = {};
-		if (face.backgrounds || MEDALS.indexOf(face.medal ?? "") > 0) {
-			awards = await persist(() => app.call("GetAwards", { minSeq: face.reflected?.awards ?? face.seq }));
-			if (key === checked) await memory.see("GetAwards", awards); // the gallery shows a new award offline too
-			await loadBrand();
-			if (heldIn(awards).some(id => !MEDALS.includes(id) && !collectible(id))) await refreshBrand(); // the rules may have changed
-			await screenFree();
-			if (key !== checked) return; // a newer face takes over
-		}
-		const held = heldIn(awards), fresh = await claim(wearer, held);
+	return serialize(async () => {
+		const { awards } = store.state, { wearer } = app, held = awards && heldIn(awards);
+		if (!held || held.join() === checked || !wearer) return;
+		await loadBrand();
+		if (held.some(id => !MEDALS.includes(id) && !collectible(id))) await refreshBrand(); // the rules may have changed
+		if (held.length > 0) await screenFree();
+		const fresh = await claim(wearer, held);
+		checked = held.join();
 		shown = shown.filter(id => held.includes(id));
 		show(fresh);
-	};
+	});
 }

@@ -1,15 +1,17 @@
-/** The screens before an account is open: welcome, redeeming a code, and the first run. See docs/guides/accounts.md. */
+/** The screens before an account is open: welcome, and redeeming a code. See docs/guides/accounts.md. */
 
-import { call, persist } from "../../lib/api.js";
+import { Refused, call, persist } from "../../lib/api.js";
 import { App, isLost } from "../../lib/app.js";
 import { BluetoothPin } from "../../lib/bluetooth.js";
 import { parseCode } from "../../lib/code.js";
 import { button, confirmDanger, make } from "../../lib/dom.js";
+import { checkEvent } from "../../lib/event.js";
 import { SoftwarePin } from "../../lib/pin.js";
 import { inLanguage } from "../../lib/words.js";
 import * as languages from "../../words/companion.js";
-import { codePanel } from "./account.js";
-import { introduction, invitationDetails } from "./card.js";
+import { holdOffer } from "../model/address.js";
+import { handoverFlag, inAppWarning, joinedElsewhere, linkWithOffer } from "./browsers.js";
+import { earlierContacts } from "./earlier.js";
 import { pinForm } from "./pins.js";
 import { announce, describe, screen } from "./screen.js";
 
@@ -18,10 +20,12 @@ import { announce, describe, screen } from "./screen.js";
 const words = inLanguage(languages);
 const heading = (/** @type {string} */ text) => make("h1", {}, text), paragraph = (/** @type {string} */ text) => make("p", {}, text);
 
-/** Asks for a code or a hardware pin. Entering a code reloads the page. @param {string} notice @param {boolean} scanned whether an offer waits @returns {Promise<Pin>} */
-export const welcome = (notice, scanned) => new Promise(resolve => screen(heading(words.welcome),
-	notice !== "" && make("p", { className: "error", role: "alert" }, notice), paragraph(scanned ? words.joinFirst : words.needsCode), pinForm(resolve),
-	make("h2", {}, words.joinedBefore), paragraph(words.joinedBeforeHelp)));
+/** Asks for a code or a hardware pin. Entering a code reloads the page. @param {string} notice @param {string} offer the pending scan, or "" @returns {Promise<Pin>} */
+export const welcome = (notice, offer) => new Promise(resolve => {
+	void checkEvent();
+	screen(heading(words.welcome), notice !== "" && make("p", { className: "error", role: "alert" }, notice), inAppWarning(`${location.origin}/${offer}`),
+		paragraph(offer ? words.joinFirst : words.needsCode), pinForm(resolve), make("h2", {}, words.joinedBefore), paragraph(words.joinedBeforeHelp), earlierContacts());
+});
 
 /** Returns a function that shows a hardware pin's pairing digits, or undefined for a phone pin. @param {Pin} pin */
 export const digitsScreen = pin => pin instanceof BluetoothPin ? (/** @type {string} */ digits) => {
@@ -50,28 +54,52 @@ async function accountOf(pin, signal) {
 }
 
 /**
+ * Asks the gateway about a code, and about the account that is open here. If someone has joined with the code, found is the refusal.
+ * @param {string} code @param {Pin | undefined} current @param {{ signal: AbortSignal, failed: () => void }} options
+ */
+async function inspect(code, current, options) {
+	const method = "AccountService/InspectCode", { signal } = options;
+	const unlessJoined = (/** @type {unknown} */ error) => {
+		if (error instanceof Refused && error.metadata.joined) return error;
+		throw error;
+	};
+	const [found] = await persist(() => Promise.all([call(method, { code }, { signal }).catch(unlessJoined), checkEvent()]), options);
+	const account = current && await accountOf(current, signal);
+	return { account, found: account && !account.lost ? await persist(() => account.app.call(method, { code }, { signal }), options).catch(unlessJoined) : found };
+}
+
+/** Makes the home screen offer Add a device, unless the wearer is still joining. @param {Pin} pin whose used code was opened again */
+async function offerHandover(pin) {
+	if (!(pin instanceof SoftwarePin && (await pin.record()).firstRun)) sessionStorage.setItem(handoverFlag, "yes");
+	return pin;
+}
+
+/**
  * Shows what the code in a link would do, and waits for the person to decide. Nothing is spent before they press a button.
  * @param {string} link @param {Pin} [current] the pin in use
  * @returns {Promise<{ pin?: Pin, notice?: string }>} the pin to continue with
  */
 export async function openCode(link, current) {
 	const code = parseCode(link), cancel = new AbortController(), { signal } = cancel;
-	const own = code && await SoftwarePin.find(code);
+	const own = code && await SoftwarePin.find(code), offer = await holdOffer();
 	if (own) return { pin: await reopen(code, own, current) };
 	let notice = words.damagedCode;
 	try {
 		if (code) {
 			const status = make("p", { role: "status" });
 			screen(heading(words.checking), status, button(words.no, () => cancel.abort()));
-			const failed = () => { status.textContent = words.needsConnection; };
-			let found = await persist(() => call("AccountService/InspectCode", { code }, { signal }), { signal, failed });
-			const account = current && await accountOf(current, signal);
-			if (account && !account.lost) found = await persist(() => account.app.call("AccountService/InspectCode", { code }, { signal }), { signal, failed });
-			if (!found.own || found.kind === "CODE_KIND_DESK") return { pin: await decide(code, found, account) ?? current };
+			const { found, account } = await inspect(code, current, { signal, failed: () => { status.textContent = words.needsConnection; } });
+			if (found instanceof Refused) {
+				if (found.metadata.own && current) return { pin: await offerHandover(current) };
+				if (account && !account.lost) throw found;
+				return { pin: await joinedElsewhere(code, !!found.metadata.movable, offer) };
+			}
+			if (!found.own || found.kind === "CODE_KIND_DESK") return { pin: await decide(code, found, account, offer) ?? current };
 			notice = words.ownCode;
 		}
 	} catch (error) {
 		if (signal.aborted) return { pin: current };
+		if (!(error instanceof Refused)) throw error;
 		notice = describe(error);
 	}
 	if (current) await announce(words.codeNotUsed, notice, words.openAccount);
@@ -95,7 +123,7 @@ const askToSwitch = (text, stay, leave) => screen(heading(words.haveAccount), pa
 async function reopen(code, own, current) {
 	const record = await own.record();
 	if (!current) await own.takeUp();
-	if (!current || own.id === current.id) return own;
+	if (!current || own.id === current.id) return offerHandover(own);
 	if (record.firstRun === replacement) return await decide(code, { kind: "CODE_KIND_JOIN" }, { app: await App.of(current), lost: true }) ?? current;
 	if (record.code) return own; // its redemption was interrupted
 	const [now, then] = await Promise.all([App.of(current), App.of(own)]);
@@ -107,11 +135,12 @@ async function reopen(code, own, current) {
 }
 
 /**
- * @param {string} code @param {import("../../lib/api.js").Message} inspected an InspectCode response
+ * @param {string} code @param {Partial<import("../../lib/messages.js").InspectCodeResponse>} inspected
  * @param {{ app: App, lost: boolean }} [account] the account that is open on this device
+ * @param {string} [scanned] the pending scan
  * @returns {Promise<Pin | undefined>} undefined if the person keeps the current account
  */
-function decide(code, { kind, own, invited, invitedName }, account) {
+function decide(code, { kind, own, invited, invitedName, movable }, account, scanned = "") {
 	const text = words.redeem[/** @type {"CODE_KIND_JOIN"} */ (kind)] ?? words.redeem.CODE_KIND_JOIN;
 	return new Promise(resolve => {
 		const stay = () => resolve(undefined);
@@ -127,9 +156,9 @@ function decide(code, { kind, own, invited, invitedName }, account) {
 			await choose(pin);
 		}
 		const offer = () => screen(invitedName ? make("h1", {}, words.hello[0], make("bdi", {}, invitedName), words.hello[1]) : heading(text.title),
-			!!invitedName && paragraph(words.notYou), paragraph(text.about), !!invited && make("p", { className: "notice" }, words.deskFinds),
+			inAppWarning(linkWithOffer(code, scanned)), !!invitedName && paragraph(words.notYou), paragraph(text.about), !!invited && make("p", { className: "notice" }, words.deskFinds),
 			button(text.action, redeem, { className: "act" }), kind === "CODE_KIND_DESK" && BluetoothPin.offered && button(words.bluetooth, useHardware),
-			account && button(words.no, stay), make("small", {}, words.usualBrowser));
+			account && button(words.no, stay), make("small", {}, words.usualBrowser, " ", movable ? words.worksAnHour : words.worksOnce));
 		if (account?.lost && kind === "CODE_KIND_JOIN" && !invited) { // an invitation can only start an account
 			screen(heading(words.lostNow), paragraph(words.replaceLost), button(words.redeem.CODE_KIND_DEVICE.action, async () => {
 				const pin = await SoftwarePin.of(code, replacement);
@@ -142,20 +171,4 @@ function decide(code, { kind, own, invited, invitedName }, account) {
 			offer();
 		}
 	});
-}
-
-/** Shows the screen that follows redemption, once: the introduction, or the recovery link that replaces the used one. @param {import("../companion.js").Visit} visit */
-export async function firstRun(visit) {
-	const { pin } = visit;
-	if (!(pin instanceof SoftwarePin)) return;
-	const { firstRun: kind, nextCode } = await pin.record();
-	if (kind === "CODE_KIND_JOIN") {
-		const details = await invitationDetails(visit.app);
-		await new Promise(resolve => screen(introduction(visit, () => resolve(undefined), details)));
-	}
-	if (kind === "CODE_KIND_RECOVERY" && nextCode) {
-		await new Promise(resolve => screen(heading(words.recovered), paragraph(words.newRecoveryLink), codePanel(nextCode, true),
-			button(words.proceed, () => resolve(undefined), { className: "act" })));
-	}
-	if (kind) await pin.finishFirstRun();
 }

@@ -1,105 +1,83 @@
 /** The wearer: the own card and who sees it, the account, sessions, and what the gateway holds. */
 
-import { fromBase64 } from "../../lib/bytes.js";
+import { toText } from "../../lib/bytes.js";
 import { grouped } from "../../lib/code.js";
-import { button, confirmDanger, fill, make, save } from "../../lib/dom.js";
-import { change } from "../../lib/store.js";
+import { button, confirmDanger, fill, make } from "../../lib/dom.js";
 import { inLanguage } from "../../lib/words.js";
 import * as languages from "../../words/companion.js";
 import { account, revealFlag } from "./account.js";
-import { cardEditor, invitationDetails } from "./card.js";
+import { cardEditor } from "./card.js";
+import { download } from "./download.js";
+import { box } from "./form.js";
 import { pinForm } from "./pins.js";
-import { dateTime } from "./screen.js";
+import { dateTime, problem } from "./screen.js";
 
-/** @typedef {import("../../lib/api.js").Message} Message */
+/**
+ * @import { Act, Pair, SessionInfo } from "../../lib/messages.js"
+ * @import { Visit } from "../model/visit.js"
+ */
 
 const words = inLanguage(languages);
 
 /** The sessionStorage key that makes the next page load confirm an erasure. */
 export const erasedFlag = "pinfold erased";
 
-/** What the wearer can always ask for: the data, and to be erased. @param {import("../../lib/app.js").App} app @param {import("../companion.js").Pin} pin */
-export function rights(app, pin) {
-	const wearer = /** @type {string} */ (app.wearer);
-	return make("menu", {},
-		button(words.export, async () => save("pinfold.json", "application/json", [fromBase64((await app.consent("export", wearer, "ExportMe", {})).file)])),
+/** What the wearer can always ask for: the data, and to be erased. @param {Visit} visit */
+export function rights({ actions }) {
+	/** @type {HTMLElement} */
+	const menu = make("menu", {},
+		button(words.export, async () => download(menu, "pinfold.json", "application/json", toText(await actions.exportMe()))),
 		button(words.erase, async () => {
 			if (!await confirmDanger(words.eraseAsk, words.eraseMeans, words.eraseNow, words.no)) return;
-			await app.consent("erase", wearer, "EraseMe", {});
-			await (await pin.phonePin())?.forget();
-			await pin.forget();
-			await change(c => c.delete(["celebrated", wearer]));
+			await actions.eraseMe();
 			sessionStorage.setItem(erasedFlag, "yes");
 			location.reload();
 		}, { className: "danger" }));
+	return menu;
 }
 
-/** @param {import("../companion.js").Visit} visit @returns {import("../companion.js").View} */
+/** @param {Visit} visit @returns {import("./screen.js").View} */
 export function me(visit) {
-	const { app, pin, restart } = visit, card = cardEditor(visit), access = account(visit, reportLost);
+	const { actions, store, taps } = visit, card = cardEditor(visit), access = account(visit);
 	const sessions = make("ul", { className: "rows" }), acts = make("ul", { className: "rows" }), blocked = make("ul", { className: "rows" });
 	const asked = make("section", { hidden: true }, make("h2", {}, words.asked), acts), shut = make("section", { hidden: true }, make("h2", {}, words.blocked), blocked);
+	const deskNotice = make("p", { hidden: true }, words.deskFinds), named = box(words.showName);
+	named.input.addEventListener("change", () => taps?.setNamed(named.input.checked).catch(problem));
 
-	async function drawSessions() {
-		const { sessions: list } = await app.call("ListSessions");
-		fill(sessions, list, () => list.map((/** @type {Message} */ s) => {
-			const name = s.current ? words.thisApp : words.otherApp(grouped(s.pin));
-			return make("li", {}, make("span", {}, name, make("br"), make("small", {}, words.used(dateTime(s.usedMs)))), button(words.end, async () => {
-				if (s.current) return app.end();
-				await app.consent("end", s.id, "EndSession", { session: s.id });
-				await drawSessions();
-			}, { ariaLabel: `${words.end}: ${name}` }));
-		}));
+	/** @param {SessionInfo} session */
+	function sessionRow(session) {
+		const name = session.current ? words.thisApp : words.otherApp(grouped(session.pin));
+		return make("li", {}, make("span", {}, name, make("br"), !session.current && make("small", {}, words.used(dateTime(session.usedMs)))),
+			button(words.end, () => actions.endSession(session), { ariaLabel: `${words.end}: ${name}` }));
 	}
 
-	async function drawActs() {
-		const waiting = (await app.call("ListActs")).acts.filter((/** @type {Message} */ act) => act.state === "ACT_STATE_WAITING");
-		asked.hidden = !waiting.length;
-		fill(acts, waiting, () => waiting.map((/** @type {Message} */ act) => make("li", {},
-			make("span", {}, words.acts[/** @type {"ACT_KIND_PAIR"} */ (act.kind)] ?? words.acts.other, make("br"), make("small", {}, words.refuseBy(dateTime(act.dueMs)))),
-			button(words.refuse, async () => { await app.call("RefuseAct", { id: act.id }); await drawActs(); }))));
-	}
+	/** @param {Act} act */
+	const actRow = act => make("li", {},
+		make("span", {}, words.acts[/** @type {"ACT_KIND_PAIR"} */ (act.kind)] ?? words.acts.other, make("br"), make("small", {}, words.refuseBy(dateTime(act.dueMs)))),
+		button(words.refuse, () => actions.refuseAct(act.id)));
 
-	async function drawBlocked() {
-		const { blocked: list } = await app.call("ListBlocked");
-		shut.hidden = !list.length;
-		fill(blocked, list, () => list.map((/** @type {Message} */ pair) => make("li", {}, make("span", {}, words.blockedPerson(pair.wearer.slice(0, 4).toUpperCase())),
-			button(words.unblock, async () => { await app.call("Unblock", { wearer: pair.wearer, after: pair.lastBlock }); await drawBlocked(); }))));
-	}
+	/** @param {Pair} pair */
+	const blockedRow = pair => make("li", {}, make("span", {}, words.blockedPerson(pair.wearer.slice(0, 4).toUpperCase())), button(words.unblock, () => actions.unblock(pair)));
 
-	const deskNotice = make("p", { hidden: true }, words.deskFinds);
-	async function drawDeskNotice() {
-		deskNotice.hidden = !await invitationDetails(app);
-	}
-
-	/** Retires a pin, which ends its sessions. @param {string} lost */
-	async function reportLost(lost) {
-		await app.consent("lost", lost, "ReportLost", { pin: lost });
-		if (lost === pin.id) restart();
-		else await drawSessions();
-	}
-
-	const others = make("div", { hidden: true }, asked, access.element, make("h2", {}, words.sessions), sessions, shut,
-		make("details", {}, make("summary", {}, words.another), make("p", {}, words.anotherMeans), pinForm(restart)),
-		make("h2", {}, words.data), deskNotice, rights(app, pin));
-	let loaded = false;
+	const others = make("div", { hidden: true }, taps && named.row, taps && make("small", {}, words.showNameMeans), asked, access.element, make("h2", {}, words.sessions), sessions, shut,
+		make("details", {}, make("summary", {}, words.another), make("p", {}, words.anotherMeans), pinForm(next => visit.end(next))),
+		make("h2", {}, words.data), deskNotice, rights(visit));
 	return {
 		element: make("section", { className: "me" }, make("h1", {}, words.views.me), card.element, others),
-		async refresh(_, anew) {
-			if (loaded && !anew) return;
-			loaded = true;
-			try {
-				await card.refresh();
-				await Promise.all([access.refresh(), ...app.online ? [drawSessions(), drawActs(), drawBlocked(), drawDeskNotice()] : []]);
-				loaded = app.online;
-			} catch (error) {
-				loaded = false;
-				if (app.online) throw error;
-			} finally {
-				others.hidden = false; // at once, so that nothing moves
-				if (sessionStorage.getItem(revealFlag)) others.scrollIntoView();
-				sessionStorage.removeItem(revealFlag);
-			}
+		render() {
+			const { account: state, position } = store.state;
+			card.render();
+			access.render();
+			named.input.checked = !!taps?.state.named;
+			others.hidden = !position && visit.app.online; // shown together with the card, so that nothing moves
+			if (!state) return;
+			const own = state.sessions.find(session => session.current)?.id, waiting = state.acts.filter(act => act.state === "ACT_STATE_WAITING" && act.session !== own);
+			[asked.hidden, shut.hidden, deskNotice.hidden] = [!waiting.length, !state.blocked.length, !state.attendee];
+			fill(sessions, state.sessions, () => state.sessions.map(sessionRow));
+			fill(acts, waiting, () => waiting.map(actRow));
+			fill(blocked, state.blocked, () => state.blocked.map(blockedRow));
+			if (sessionStorage.getItem(revealFlag)) others.scrollIntoView();
+			sessionStorage.removeItem(revealFlag);
 		},
 	};
 }

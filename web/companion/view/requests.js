@@ -1,22 +1,23 @@
 /** Friend requests that wait for an answer, received and sent. */
 
 import { arrange, button, confirmDanger, make } from "../../lib/dom.js";
-import { requestID } from "../../lib/taps.js";
 import { inLanguage } from "../../lib/words.js";
-import * as languages from "../../words/companion.js";
-import { dateTime, find, problem, toast } from "./screen.js";
+import * as companion from "../../words/companion.js";
+import * as languages from "../../words/meeting.js";
+import { requestID } from "../model/taps.js";
+import { dateTime, setText } from "./screen.js";
 
-/** @typedef {import("../../lib/taps.js").Received} Received @typedef {import("../../lib/taps.js").Sent} Sent */
+/** @typedef {import("../model/taps.js").Received} Received @typedef {import("../model/taps.js").Sent} Sent */
 
-const words = inLanguage(languages);
+const words = { ...inLanguage(companion), ...inLanguage(languages) };
 const pageSize = 20;
 
-/** @param {import("../../lib/taps.js").Taps} taps */
+/** @param {import("../model/taps.js").Taps} taps */
 export function requests(taps) {
 	const received = make("ul", { className: "rows received" }), sent = make("ul", { className: "rows sent" });
 	const receivedTitle = make("h2", { hidden: true }, words.received), sentTitle = make("summary"), outbox = make("details", { hidden: true }, sentTitle, sent);
 	let shown = pageSize;
-	const more = button(words.more, () => { shown += pageSize; return draw(); }, { hidden: true });
+	const more = button(words.more, () => { shown += pageSize; render(); }, { hidden: true });
 
 	/** @param {Received | Sent} request @param {string} name @param {string} detail @param {[string, () => unknown, string?][]} actions */
 	function row(request, name, detail, actions) {
@@ -28,25 +29,26 @@ export function requests(taps) {
 
 	/** @param {Received} request */
 	const receivedRow = request => row(request, request.name || words.someone, [request.organisation, request.formerFriend && words.formerFriend].filter(Boolean).join(" · "),
-		[[words.accept, () => taps.accept(request), "act"], [words.ignore, () => taps.ignore(request)]]);
+		[[words.accept, () => taps.accept([request]), "act"], [words.ignore, () => taps.ignore(request)]]);
 	/** @param {Sent} request */
 	const sentRow = request => row(request, request.name || words.someone, words.sentAt(dateTime(request.sentMs)), [[words.hide, () => taps.dismiss(request)]]);
 
-	async function draw() {
-		const state = await taps.state();
-		arrange(received, state.received.slice(0, shown).map(request => [requestID(request) + request.name, () => receivedRow(request)]));
-		arrange(sent, state.sent.map(request => [request.nonce + request.name, () => sentRow(request)]));
-		sentTitle.textContent = `${words.sent} (${state.sent.length})`;
-		[receivedTitle.hidden, outbox.hidden, more.hidden] = [!state.received.length, !state.sent.length, state.received.length <= shown];
-		find("nav").querySelector("[href='#tap']")?.toggleAttribute("data-badge", state.received.length > 0);
+	/** Accept all leaves out former friends, who need a press of their own. */
+	const newPeople = () => taps.state.received.filter(request => !request.formerFriend);
+	const acceptAll = button("", () => taps.accept(newPeople()), { className: "act" });
+	const reveal = button("", () => Object.assign(received, { tabIndex: -1 }).focus());
+	const count = make("menu", { className: "request-count", hidden: true }, reveal, acceptAll);
+
+	function render() {
+		const waiting = taps.state.received, only = waiting.length === 1 ? waiting[0] : undefined;
+		arrange(received, waiting.slice(0, shown).map(request => [requestID(request) + request.name + request.organisation, () => receivedRow(request)]));
+		arrange(sent, taps.sent.map(request => [request.nonce + request.name, () => sentRow(request)]));
+		setText(sentTitle, `${words.sent} (${taps.sent.length})`);
+		setText(reveal, only?.name ? words.requestFrom(`\u2068${only.name}\u2069`) : words.requests(waiting.length));
+		setText(acceptAll, only ? words.accept : words.acceptAll);
+		count.hidden = receivedTitle.hidden = !waiting.length;
+		[acceptAll.hidden, outbox.hidden, more.hidden] = [!newPeople().length, !taps.sent.length, waiting.length <= shown];
 	}
 
-	taps.addEventListener("change", () => void draw().catch(problem));
-	taps.addEventListener("request", event => {
-		const { name } = /** @type {CustomEvent<Received>} */ (event).detail, reveal = () => received.scrollIntoView({ block: "center" });
-		if (taps.isShowing()) void draw().then(() => received.lastElementChild?.scrollIntoView({ block: "nearest" }), problem);
-		else toast("#tap", words.newRequest, make("strong", {}, make("bdi", {}, name))).addEventListener("click", () => setTimeout(reveal));
-	});
-	draw().catch(problem);
-	return make("div", { className: "requests", ariaLive: "polite" }, outbox, receivedTitle, received, more);
+	return { element: make("div", { className: "requests" }, outbox, receivedTitle, received, more), count, render };
 }

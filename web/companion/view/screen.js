@@ -6,10 +6,21 @@ import { button, make } from "../../lib/dom.js";
 import { inLanguage, lang } from "../../lib/words.js";
 import * as languages from "../../words/companion.js";
 
+/**
+ * A screen of a signed-in wearer. render draws the store, and must be cheap if nothing changed.
+ * open is called when the screen appears, with a signal that aborts when it disappears.
+ * @typedef {{ element: HTMLElement, render: () => void, open?: (signal: AbortSignal) => unknown }} View
+ */
+
 const words = inLanguage(languages);
 
 /** Returns an element of index.html. @param {string} selector */
 export const find = selector => /** @type {HTMLElement} */ (document.querySelector(selector));
+
+/** Sets text only if it differs, because screen readers announce every change. @param {Element} element @param {string} text */
+export function setText(element, text) {
+	if (element.textContent !== text) element.textContent = text;
+}
 
 /** Formats a time for the reader. @param {number | string} ms */
 export const dateTime = ms => new Date(Number(ms)).toLocaleString(lang, { dateStyle: "medium", timeStyle: "short" });
@@ -29,6 +40,7 @@ export const announce = (title, text, action = words.proceed) =>
 export function describe(error) {
 	if (error instanceof Refused) {
 		if (error.reason === "YOUNG_SESSION") return words.waits(dateTime(error.metadata.due_ms));
+		if (error.metadata.moved) return words.moved;
 		const known = words.problems[/** @type {"STALE"} */ (error.reason)];
 		if (known || error.passes) return known ?? words.unavailable;
 	}

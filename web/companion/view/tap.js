@@ -1,7 +1,6 @@
-/** The first view: the pin's face, the next awards, and the QR code that makes friends. */
+/** The home screen: the QR code, the person just met, requests, the pin's face and the next awards. */
 
-import { App } from "../../lib/app.js";
-import { collectibleName, loadBrand } from "../../lib/brand.js";
+import { collectibleName } from "../../lib/brand.js";
 import { bar, button, fill, make } from "../../lib/dom.js";
 import { picture } from "../../lib/face.js";
 import { SoftwarePin } from "../../lib/pin.js";
@@ -9,11 +8,15 @@ import { MEDALS } from "../../lib/scene.js";
 import { inLanguage, lang } from "../../lib/words.js";
 import * as awardLanguages from "../../words/awards.js";
 import * as languages from "../../words/companion.js";
-import { accountReminder, createCode, revealFlag } from "./account.js";
+import { accountReminder } from "./account.js";
+import { handoverNotice } from "./browsers.js";
+import { meeting } from "./meeting.js";
 import { offerPanel } from "./offer.js";
 import { device } from "./pins.js";
 import { requests } from "./requests.js";
+import { closingNotice } from "./schedule.js";
 
+/** @import { Visit } from "../model/visit.js" */
 /** @typedef {HTMLElement & { face: import("../../lib/scene.js").Face, show: (scene?: string, digits?: string) => void }} Display */
 
 const words = inLanguage(languages);
@@ -21,9 +24,8 @@ const words = inLanguage(languages);
 /** How far it is to an award. @param {HTMLElement} shown @param {string} what @param {number} more friends @param {number} of so many in all */
 const way = (shown, what, more, of) => make("li", {}, shown, words.next(more.toLocaleString(lang), what, more === 1), bar(Math.max(of - more, 0) / of));
 
-/** What the next awards are. @param {import("../companion.js").Face} face */
-async function ways({ friends = 0, nextBackground: next, nextMedal, thresholds }) {
-	await loadBrand();
+/** What the next awards are. @param {import("../../lib/messages.js").Face} face */
+function ways({ friends = 0, nextBackground: next, nextMedal, thresholds }) {
 	const medal = MEDALS.indexOf(nextMedal?.medal ?? ""), more = nextMedal?.friendsMore ?? 0;
 	return [
 		next && way(picture("pinfold-background", { sport: next.background, name: next.name ?? "", "aria-hidden": "true" }),
@@ -32,44 +34,30 @@ async function ways({ friends = 0, nextBackground: next, nextMedal, thresholds }
 	].filter(part => !!part);
 }
 
-/** How often the view checks the account for reminders. */
-const remindEveryMs = 300_000;
-
-/** Gives the wearer of a hardware pin a phone pin, too. @param {import("../companion.js").Visit} visit */
-export function addPhonePin({ app, pin, restart }) {
+/** Gives the wearer of a hardware pin a phone pin, too. @param {Visit} visit */
+export function addPhonePin(visit) {
 	return make("div", {}, make("p", {}, words.phonePinMeans), button(words.phonePin, async () => {
-		const phone = await SoftwarePin.of((await createCode(app, "device")).code);
-		await (await App.of(phone)).enter();
-		await pin.setPhonePin(phone);
-		restart();
+		await visit.actions.addPhonePin();
+		visit.end();
 	}));
 }
 
-/** @param {import("../companion.js").Visit} visit @returns {import("../companion.js").View} */
+/** @param {Visit} visit @returns {import("./screen.js").View} */
 export function tap(visit) {
-	const { pin, taps } = visit, display = /** @type {Display} */ (document.createElement("pinfold-face"));
-	const next = make("ul", { className: "ways" }), reminder = make("p", { className: "reminder" }), offer = taps && offerPanel(visit, taps);
-	let remindedMs = 0, friends = 0;
-
-	/** @param {number} now friends */
-	async function remind(now) {
-		if (Date.now() - remindedMs < remindEveryMs && (friends > 0 || now === 0)) return;
-		[remindedMs, friends] = [Date.now(), now];
-		const text = await accountReminder(visit, now).catch(() => void (remindedMs = 0)); // tried again with the next refresh
-		if (text !== undefined) fill(reminder, text, () => text ? [make("a", { href: "#me", onclick: () => { sessionStorage.setItem(revealFlag, "yes"); } }, text)] : []);
-	}
-	addEventListener("hashchange", () => { if (location.hash === "#me") remindedMs = 0; });
-
+	const { pin, store, taps } = visit, display = /** @type {Display} */ (document.createElement("pinfold-face")), next = make("ul", { className: "ways" });
+	const pending = taps && requests(taps), offer = taps && pending && offerPanel(visit, taps, pending.count);
+	const met = meeting(visit), closing = closingNotice(visit), reminder = accountReminder(visit);
 	return {
-		element: make("section", { className: "tap" }, make("h1", { className: "unseen" }, words.views.tap), make("div", { className: "progress" }, display, next),
-			!(pin instanceof SoftwarePin) && device(pin), offer?.element ?? addPhonePin(visit), taps && requests(taps), reminder),
-		async refresh(face) {
-			const loading = [offer?.refresh(), remind(face.friends ?? 0)];
-			if (face !== display.face) {
-				display.face = face;
-				next.replaceChildren(...await ways(face));
-			}
-			await Promise.all(loading);
+		element: make("section", { className: "tap" }, make("h1", { className: "unseen" }, words.views.tap), handoverNotice(visit), offer?.element,
+			make("div", { className: "news" }, met.element, closing.element, make("div", { className: "progress" }, display, next),
+				!(pin instanceof SoftwarePin) && device(pin), offer?.links ?? addPhonePin(visit), pending?.element, reminder.element)),
+		open: offer?.open,
+		render() {
+			const { face } = store.state;
+			for (const part of [pending, offer, met, closing, reminder]) part?.render();
+			if (!face) return;
+			if (face !== display.face) display.face = face;
+			fill(next, [face.friends, face.nextBackground, face.nextMedal, collectibleName(face.nextBackground?.background)], () => ways(face));
 		},
 	};
 }

@@ -1,0 +1,126 @@
+/** What the wearer can do only online. The stream brings the results to the store. Edits that can wait go through outbox.js. */
+
+import { App } from "../../lib/app.js";
+import { fromBase64, join } from "../../lib/bytes.js";
+import { SoftwarePin } from "../../lib/pin.js";
+import { change } from "../../lib/store.js";
+
+/** @import { Friend, Pair, SessionInfo } from "../../lib/messages.js" */
+/** @typedef {"MEDAL_BRONZE" | "MEDAL_SILVER" | "MEDAL_GOLD"} Medal */
+
+/** How often a visible leaderboard is loaded. */
+const leaderboardEveryMs = 30_000;
+
+export class Actions {
+	#app;
+	#pin;
+	#store;
+	/** When each leaderboard was requested, and the wearer's score at that time. @type {Map<string, { atMs: number, score: number }>} */
+	#requested = new Map();
+
+	/** @param {App} app @param {import("../../lib/pin.js").Pin} pin @param {import("./store.js").Store} store */
+	constructor(app, pin, store) {
+		this.#app = app;
+		this.#pin = pin;
+		this.#store = store;
+	}
+
+	/** @param {Friend} friend */
+	async unfriend({ friendship }) {
+		await this.#app.call("Unfriend", { friendship, counter: await this.#pin.counter() });
+		this.#remove(friendship);
+	}
+
+	/** @param {Friend} friend */
+	async block({ wearer, friendship }) {
+		const { lastBlock } = await this.#app.call("GetPair", { wearer });
+		await this.#app.call("Block", { wearer, after: lastBlock, counter: await this.#pin.counter() });
+		this.#remove(friendship);
+	}
+
+	/** @param {string} friendship */
+	#remove(friendship) {
+		const others = this.#store.friends.filter(friend => friend.friendship !== friendship);
+		if (others.length < this.#store.friends.length) this.#store.setFriends(others);
+	}
+
+	/** @param {Pair} pair */
+	unblock({ wearer, lastBlock }) {
+		return this.#app.call("Unblock", { wearer, after: lastBlock });
+	}
+
+	/** Returns all friends as CSV. */
+	async exportFriends() {
+		const parts = [];
+		let pageToken = "";
+		do {
+			const page = await this.#app.call("ExportFriends", { format: "EXPORT_FORMAT_CSV_WITH_NOTES", pageToken });
+			parts.push(fromBase64(page.file));
+			pageToken = page.nextPageToken;
+		} while (pageToken);
+		return join(...parts);
+	}
+
+	/** Returns a medal's certificate. The short one is also stored, for sharing offline. @param {Medal} medal @param {boolean} shortForm */
+	async certificate(medal, shortForm) {
+		const { certificate } = await this.#app.call("AuditService/GetCertificate", { medal, shortForm });
+		if (shortForm) this.#store.set({ [medal]: { certificate } });
+		return fromBase64(certificate);
+	}
+
+	/**
+	 * Loads a leaderboard into the store if it is due, or if the wearer's score has changed. After a failure, the stored one stays.
+	 * @param {"standing" | "stepsStanding"} part @param {number} score
+	 */
+	refreshLeaderboard(part, score) {
+		const last = this.#requested.get(part);
+		if (!this.#app.online) this.#requested.clear();
+		if (!this.#app.online || last?.score === score && Date.now() - last.atMs < leaderboardEveryMs) return;
+		const attempt = { atMs: Date.now(), score };
+		this.#requested.set(part, attempt);
+		this.#app.call(part === "standing" ? "GetStanding" : "GetStepsStanding", { neighbours: 3 })
+			.then(places => { if (this.#requested.get(part) === attempt) this.#store.set({ [part]: places }); }, () => {});
+	}
+
+	/** Issues a code for the wearer's own account. @param {"device" | "recovery"} kind */
+	createCode(kind) {
+		return this.#app.consent("code", kind, "AccountService/CreateCode", { kind: kind === "device" ? "CODE_KIND_DEVICE" : "CODE_KIND_RECOVERY" });
+	}
+
+	/** Gives the wearer of a hardware pin a phone pin, too. */
+	async addPhonePin() {
+		const phone = await SoftwarePin.of((await this.createCode("device")).code);
+		await (await App.of(phone)).enter();
+		await this.#pin.setPhonePin(phone);
+	}
+
+	/** Retires a pin, which ends its sessions. @param {string} pin */
+	reportLost(pin) {
+		return this.#app.consent("lost", pin, "ReportLost", { pin });
+	}
+
+	/** @param {SessionInfo} session */
+	endSession({ id, current }) {
+		return current ? this.#app.end() : this.#app.consent("end", id, "EndSession", { session: id });
+	}
+
+	/** @param {string} id */
+	refuseAct(id) {
+		return this.#app.call("RefuseAct", { id });
+	}
+
+	/** Returns the wearer's data as JSON. */
+	async exportMe() {
+		return fromBase64((await this.#app.consent("export", this.#app.wearer ?? "", "ExportMe", {})).file);
+	}
+
+	/** Erases the account, and everything that this browser stores about it. */
+	async eraseMe() {
+		const { wearer = "" } = this.#app;
+		await this.#app.consent("erase", wearer, "EraseMe", {});
+		await this.#app.forget();
+		await (await this.#pin.phonePin())?.forget();
+		await this.#pin.forget();
+		await change(c => c.delete(["celebrated", wearer]));
+	}
+}

@@ -1,0 +1,41 @@
+/** The codes and offers that arrive in the page's address. */
+
+import { formatOffer, nameInLink, parseOffer } from "../../lib/offer.js";
+import { change, get } from "../../lib/store.js";
+
+/** The sessionStorage key of the last offer's whole fragment. It keeps the name across a reload, but out of the history. */
+const lastOffer = "pinfold offer";
+
+export const hasCode = () => /^#pin(=|%3d)/i.test(location.hash);
+export const hasOffer = () => /^#tap(=|%3d)/i.test(location.hash);
+export const clearHash = () => history.replaceState(null, "", location.pathname + location.search);
+
+/** Returns the fragment of a link's offer without the name, which this tab remembers. @param {string} link with a valid offer */
+export function offerFragment(link) {
+	const offer = parseOffer(link), name = nameInLink(link), fragment = `#tap=${offer ? formatOffer(offer) : ""}`;
+	if (name) sessionStorage.setItem(lastOffer, `${fragment}&n=${encodeURIComponent(name)}`);
+	return fragment;
+}
+
+/** Returns the offer in the address as a fragment with its name, or "". It removes the name from the address. */
+export function takeOffer() {
+	if (!hasOffer() && !parseOffer(location.hash)) return "";
+	const fragment = offerFragment(location.hash), whole = sessionStorage.getItem(lastOffer);
+	if (hasOffer()) history.replaceState(null, "", fragment);
+	return whole?.startsWith(`${fragment}&`) ? whole : fragment;
+}
+
+/** Stores the offer of someone who scans before joining. Returns the stored offer, or "". @returns {Promise<string>} */
+export async function holdOffer() {
+	const offer = takeOffer();
+	if (offer) await change(c => c.put(["offer"], offer));
+	return offer || (await get(["offer"]) ?? "");
+}
+
+/** Puts a stored offer back into the address, once an account is open. */
+export async function resumeOffer() {
+	const offer = await get(["offer"]);
+	if (!offer) return;
+	if (!hasOffer()) history.replaceState(null, "", offerFragment(offer));
+	await change(c => c.delete(["offer"]));
+}

@@ -1,0 +1,132 @@
+/** Builds the model for one signed-in pin, and runs its background work. */
+
+import { Refused, call } from "../../lib/api.js";
+import { App } from "../../lib/app.js";
+import { carry } from "../../lib/courier.js";
+import { SoftwarePin } from "../../lib/pin.js";
+import { setPublicURL } from "../../lib/site.js";
+import { Actions } from "./actions.js";
+import { Outbox, setNote } from "./outbox.js";
+import { serialize } from "./serialize.js";
+import { Store } from "./store.js";
+import { Sync, allTopics } from "./sync.js";
+import { Taps } from "./taps.js";
+
+/**
+ * @import { Audience, Friend, Update } from "../../lib/messages.js"
+ * @import { Pin } from "../../lib/pin.js"
+ */
+
+/** A retired pin cannot sign in again. @param {Pin} pin */
+export const isRetired = async pin => call("BeginSession", { pin: pin.id, appKey: (await App.of(pin)).key }).then(() => false, error => error.reason === "RETIRED_PIN");
+
+/** Returns what a card shows to friends. @param {import("./outbox.js").Draft | undefined} card */
+function shownToFriends(card) {
+	/** @param {{ text: string, audience: Audience } | undefined} field */
+	const text = field => !card?.ghost && field?.audience && field.audience !== "AUDIENCE_UNSPECIFIED" ? field.text.trim() : "";
+	return { name: text(card?.name), organisation: text(card?.organisation), note: text(card?.note), handles: card?.handles?.filter(text) ?? [] };
+}
+
+/** Everything that the views work with. */
+export class Visit {
+	#end = new AbortController();
+	#sync;
+	#phoneApp;
+	/** Aborts when the visit ends. */
+	signal = this.#end.signal;
+	/** The hardware pin to pair and continue with after the visit. @type {Pin | undefined} */
+	next;
+
+	/** @param {Pin} pin @param {App} app @param {SoftwarePin | undefined} phone the pin that makes QR taps, which may be pin itself @param {App} phoneApp */
+	constructor(pin, app, phone, phoneApp) {
+		this.pin = pin;
+		this.app = app;
+		this.phone = phone;
+		this.#phoneApp = phoneApp;
+		this.store = new Store(app, pin);
+		this.outbox = new Outbox(app, pin, this.store, this.signal);
+		this.actions = new Actions(app, pin, this.store);
+		/** Absent if the wearer has no phone pin in this browser. */
+		this.taps = phone && new Taps(phoneApp, phone, this.store);
+		this.#sync = new Sync(app, this.store, allTopics.filter(topic => topic !== "requests" || phone === pin));
+		/** The stream that brings tap requests. A hardware pin's phone pin needs its own, because requests name a pin. */
+		this.requestSync = phoneApp === app ? this.#sync : new Sync(phoneApp, this.store, ["requests"]);
+	}
+
+	/** Returns a visit with the stored data. It needs no network. @param {Pin} pin */
+	static async of(pin) {
+		const app = await App.of(pin), phone = pin instanceof SoftwarePin ? pin : await pin.phonePin();
+		const visit = new Visit(pin, app, phone, phone && phone !== pin ? await App.of(phone) : app);
+		await visit.#load();
+		return visit;
+	}
+
+	/** What friends see of the wearer's card, including an edit that is not confirmed yet. */
+	get sharedCard() {
+		const edit = this.outbox.get("SetCard"), { card } = this.store.state;
+		return shownToFriends(edit && (!edit.refused || edit.request.card.ghost) ? edit.request.card : card?.hidden ? undefined : card?.card);
+	}
+
+	/** Whether protected actions, such as creating a code, would have to wait. */
+	get mustWait() {
+		return Number(this.store.state.account?.youngUntilMs ?? 0) > this.app.nowMs;
+	}
+
+	/** The private note about a friend, including an edit that is not confirmed yet. @param {Friend} friend */
+	note({ wearer, privateNote = "" }) {
+		return this.outbox.get(setNote, wearer)?.request.text ?? privateNote;
+	}
+
+	/** Ends the visit. The page then starts another. @param {Pin} [next] */
+	end(next) {
+		this.next ??= next;
+		this.#end.abort();
+	}
+
+	/** Receives updates and sends queued work until the visit ends. It throws if the session ends. @param {(error: unknown) => void} report other errors */
+	run(report) {
+		const { app, pin, phone, signal } = this;
+		const resume = serialize(async () => {
+			if (signal.aborted || !app.wearer) return;
+			if (!document.hidden && await this.#load()) for (const sync of new Set([this.#sync, this.requestSync])) sync.reconnect();
+			this.outbox.flush();
+		});
+		document.addEventListener("visibilitychange", resume, { signal }); // another tab may have changed anything
+		for (const type of ["online", "offline"]) app.addEventListener(type, () => this.store.notify(), { signal });
+		this.outbox.flush();
+		carry(app, pin, signal).catch(report);
+		if (phone && phone !== pin) this.#runPhonePin(phone, report).catch(report);
+		return this.#sync.run(signal, (update, first) => this.#applied(update, first));
+	}
+
+	/** Reports whether a topic's version changed. */
+	async #load() {
+		const [changed] = await Promise.all([this.store.load(), this.outbox.load(), this.taps?.load()]);
+		setPublicURL(this.store.state.games);
+		return changed;
+	}
+
+	/** @param {Update} update @param {boolean} first */
+	#applied(update, first) {
+		const { face } = this.store.state;
+		if (update.games) setPublicURL(update.games);
+		if (face && (first || update.face)) void this.pin.show({ ...face, timeMs: update.timeMs });
+		if (first || update.requests || update.friends || update.account) this.taps?.review();
+		if (first) this.outbox.flush();
+	}
+
+	/** @param {SoftwarePin} phone of a hardware pin @param {(error: unknown) => void} report */
+	async #runPhonePin(phone, report) {
+		const { signal } = this;
+		try {
+			await this.#phoneApp.enter({ signal });
+			carry(this.#phoneApp, phone, signal).catch(report);
+			await this.requestSync.run(signal, () => this.taps?.review());
+		} catch (error) {
+			if (signal.aborted) return;
+			if (!(error instanceof Refused && ["RETIRED_PIN", "SESSION_ENDED"].includes(error.reason))) throw error;
+			if (await isRetired(phone)) await phone.forget();
+			this.end();
+		}
+	}
+}

@@ -1,0 +1,79 @@
+/** Shows the view that the address names, and renders it whenever the store changes. */
+
+import { setTitle } from "../lib/brand.js";
+import { make } from "../lib/dom.js";
+import { inLanguage } from "../lib/words.js";
+import * as languages from "../words/companion.js";
+import { hasCode, hasOffer } from "./model/address.js";
+import { awards } from "./view/awards.js";
+import { celebrations } from "./view/celebrate.js";
+import { connect } from "./view/connect.js";
+import { friends } from "./view/friends.js";
+import { me } from "./view/me.js";
+import { notifications } from "./view/notify.js";
+import { scan } from "./view/scan.js";
+import { clearProblems, find } from "./view/screen.js";
+import { countsSteps, steps } from "./view/steps.js";
+import { tap } from "./view/tap.js";
+
+const words = inLanguage(languages);
+const screens = { tap, friends, awards, steps, me, connect, scan };
+const tabs = /** @type {const} */ (["tap", "friends", "awards", "steps", "me"]);
+/** How often the open view is rendered without a change, for the parts that depend on the time. */
+const tickMs = 5_000;
+
+/** @param {import("./model/visit.js").Visit} visit */
+function route(visit) {
+	const name = location.hash.slice(1);
+	if (name === "steps" && visit.store.state.account && !countsSteps(visit)) return "tap";
+	return hasOffer() ? "connect" : name !== "connect" && Object.hasOwn(screens, name) ? /** @type {keyof typeof screens} */ (name) : "tap";
+}
+
+/** Shows the navigation and the views until the visit ends. @param {import("./model/visit.js").Visit} visit */
+export function startRouter(visit) {
+	const { store, signal } = visit;
+	const views = Object.fromEntries(Object.entries(screens).map(([name, create]) => [name, create(visit)]));
+	const links = Object.fromEntries(tabs.map(name => [name, make("a", { href: `#${name}` }, words.views[name])]));
+	const overlays = [notifications(visit), celebrations(visit)];
+	let current = route(visit), opened = new AbortController();
+
+	function render() {
+		if (document.hidden) return;
+		links.steps.hidden = !countsSteps(visit);
+		links.tap.toggleAttribute("data-badge", !!visit.taps?.state.received.length);
+		views[current].render();
+		for (const overlay of overlays) overlay();
+	}
+
+	function show() {
+		opened.abort();
+		[current, opened] = [route(visit), new AbortController()];
+		for (const [name, { element }] of Object.entries(views)) element.hidden = name !== current;
+		for (const name of tabs) links[name].ariaCurrent = name === current ? "page" : null;
+		setTitle(words.views[current]);
+		if (!document.hidden) views[current].open?.(opened.signal);
+		render();
+	}
+
+	addEventListener("hashchange", () => {
+		if (hasCode()) return; // the page reloads
+		clearProblems();
+		find("main").focus({ preventScroll: true });
+		scrollTo(0, 0);
+		show();
+	}, { signal });
+	document.addEventListener("visibilitychange", show, { signal });
+	store.addEventListener("change", render, { signal });
+	addEventListener("brand", render, { signal });
+	const tick = setInterval(render, tickMs);
+	signal.addEventListener("abort", () => {
+		clearInterval(tick);
+		opened.abort();
+	});
+
+	find("nav").replaceChildren(...Object.values(links));
+	find("main").replaceChildren(...Object.values(views).map(view => view.element));
+	find("header").hidden = false;
+	scrollTo(0, 0);
+	show();
+}

@@ -1,0 +1,128 @@
+/** Decides which pin the page uses: joining, signing in, switching pins, and what follows when a session ends. */
+
+import { Refused } from "../lib/api.js";
+import { isLost } from "../lib/app.js";
+import { BluetoothPin } from "../lib/bluetooth.js";
+import { make } from "../lib/dom.js";
+import { SoftwarePin } from "../lib/pin.js";
+import { inLanguage } from "../lib/words.js";
+import * as languages from "../words/companion.js";
+import { clearHash, hasCode, holdOffer, resumeOffer } from "./model/address.js";
+import { Visit, isRetired } from "./model/visit.js";
+import { startRouter } from "./router.js";
+import { reportConnection } from "./view/connection.js";
+import { firstRun } from "./view/introduction.js";
+import { digitsScreen, openCode, pair, welcome } from "./view/join.js";
+import { erasedFlag, rights } from "./view/me.js";
+import { device, pinForm } from "./view/pins.js";
+import { announce, describe, problem, screen } from "./view/screen.js";
+
+/** @import { Pin } from "../lib/pin.js" */
+
+const words = inLanguage(languages);
+/** The reasons for which a pin cannot open an account. */
+const unusable = ["CODE_SPENT", "TOO_MANY_PINS", "TOO_MANY_DEVICES", "RETIRED_PIN", "UNKNOWN_PIN"];
+
+/** @type {Pin | undefined} */
+export let pinInUse;
+
+const storedPin = async () => await SoftwarePin.ofWindow() ?? await BluetoothPin.ofWindow();
+
+/** Pairs a hardware pin with the wearer, and returns the pin to continue with. @param {Visit} visit @param {Pin} next @param {boolean} lost */
+async function switchTo({ app, pin }, next, lost) {
+	try {
+		await pair(app, next);
+		const phone = pin instanceof SoftwarePin && !lost ? pin : await pin.phonePin();
+		if (phone) await next.setPhonePin(phone);
+		if (!lost) await app.end();
+		if (phone !== pin) await pin.forget();
+		return next;
+	} catch (error) {
+		problem(error);
+		return pin;
+	}
+}
+
+/** Returns the pin to continue with after the visit's pin was reported lost. @param {Visit} visit @returns {Promise<Pin>} */
+async function replaceLost(visit) {
+	const { pin, phone } = visit;
+	if (phone && phone !== pin) {
+		if (!await isRetired(phone)) {
+			await phone.takeUp();
+			return phone;
+		}
+		await phone.forget();
+	}
+	const next = await new Promise(resolve => screen(make("h1", {}, words.lostNow), make("p", {}, words.lostNext), pinForm(resolve), rights(visit)));
+	return switchTo(visit, next, true);
+}
+
+/** Shows a pin's account until the visit ends, and returns the pin to continue with. @param {Pin} pin @returns {Promise<Pin>} */
+async function openAccount(pin) {
+	const visit = await Visit.of(pin), { app, signal } = visit, signedIn = !!app.wearer;
+	async function showViews() {
+		await firstRun(visit);
+		if (!signal.aborted) await resumeOffer();
+		if (!signal.aborted) startRouter(visit);
+	}
+	try {
+		reportConnection(app, signal);
+		if (!signedIn) screen(make("h1", {}, words.signingIn), pin instanceof BluetoothPin && device(pin));
+		await app.enter({ show: digitsScreen(pin) });
+		if (!signedIn) await pin.takeUp(); // a stored session proves nothing: an old tab's pin may have been retired
+		if (hasCode()) clearHash();
+		const running = visit.run(problem);
+		await Promise.race([running, showViews().then(() => running)]);
+		return visit.next ? switchTo(visit, visit.next, false) : pin;
+	} catch (error) {
+		if (!isLost(error)) throw error;
+		return replaceLost(visit);
+	} finally {
+		visit.end();
+	}
+}
+
+/** Stops using a pin that cannot open an account, and returns another stored pin, if there is one. @param {Pin} pin @param {Refused} error */
+async function abandon(pin, error) {
+	const redeeming = hasCode(), retired = error.reason === "RETIRED_PIN";
+	if (redeeming) clearHash();
+	if (retired) await pin.show(); // a hardware pin then displays that it is retired
+	if (!(pin instanceof SoftwarePin) || retired || error.reason === "CODE_SPENT" && (await pin.record()).code) await pin.forget();
+	const previous = await storedPin();
+	if (!previous || previous.id === pin.id) return undefined;
+	if (redeeming) await announce(words.codeNotUsed, describe(error), words.openAccount);
+	return previous;
+}
+
+/** Runs one visit after another. It throws on an unexpected error, such as unavailable storage. */
+async function runVisits() {
+	let notice = "";
+	pinInUse ??= await storedPin();
+	if (hasCode()) {
+		const current = pinInUse;
+		({ pin: pinInUse, notice = "" } = await openCode(location.hash, current));
+		if (pinInUse === current) clearHash();
+	}
+	for (;;) {
+		/** @type {Pin} */
+		const pin = pinInUse ??= await welcome(notice, await holdOffer());
+		try {
+			pinInUse = await openAccount(pin);
+		} catch (error) {
+			if (!(error instanceof Refused)) throw error;
+			if (unusable.includes(error.reason)) [pinInUse, notice] = [await abandon(pin, error), describe(error)];
+			else if (error.reason !== "SESSION_ENDED") throw error;
+			else if (!await isRetired(pin)) await announce(words.ended, words.endedMeans, words.signIn);
+		}
+	}
+}
+
+/** Runs the page until it is closed. */
+export async function run() {
+	if (sessionStorage.getItem(erasedFlag)) {
+		sessionStorage.removeItem(erasedFlag);
+		clearHash();
+		await announce(words.erased, words.erasedMeans);
+	}
+	for (;;) await runVisits().catch(error => announce(words.problemTitle, describe(error), words.retry));
+}

@@ -1,0 +1,70 @@
+/** Help for people who joined, or are about to join, in the wrong browser. See docs/guides/accounts.md. */
+
+import { call, persist } from "../../lib/api.js";
+import { codeLink, randomCode } from "../../lib/code.js";
+import { button, copy, make } from "../../lib/dom.js";
+import { SoftwarePin } from "../../lib/pin.js";
+import { inLanguage } from "../../lib/words.js";
+import * as languages from "../../words/browsers.js";
+import * as companion from "../../words/companion.js";
+import { addDevice } from "./account.js";
+import { pinForm } from "./pins.js";
+import { screen } from "./screen.js";
+
+/** @import { Pin } from "../../lib/pin.js" */
+
+const words = { ...inLanguage(companion), ...inLanguage(languages) };
+
+/** The sessionStorage key that makes the home screen offer Add a device. */
+export const handoverFlag = "pinfold handover";
+
+/** Reports whether the page runs inside another app, as far as the user agent shows. */
+function isInApp() {
+	const agent = navigator.userAgent, installed = "standalone" in navigator && navigator.standalone;
+	return /; wv\)|\b(FBAN|FBAV|FB_IAB|Instagram|Line\/|MicroMessenger|LinkedInApp|KAKAOTALK|Snapchat|musical_ly|GSA\/|Outlook-)/.test(agent)
+		|| /iPhone|iPad/.test(agent) && !agent.includes("Safari/") && !installed;
+}
+
+/** Returns a warning with a Copy link button in an in-app browser, and false elsewhere. @param {string} link to open in the main browser */
+export function inAppWarning(link) {
+	const copier = button(words.copyLink, () => copy(link, copier));
+	return isInApp() && make("div", { className: "notice in-app" }, make("strong", {}, words.inApp), make("p", {}, words.inAppMeans), copier);
+}
+
+/** The link of a code, which takes a pending scan along to another browser. @param {string} code @param {string} offer a fragment, or "" */
+export const linkWithOffer = (code, offer) => codeLink(code) + offer.replace("#", "&");
+
+/**
+ * Handles an invitation that was used in another browser: it offers to move a new account here, or else explains Add a device.
+ * @param {string} code @param {boolean} movable @param {string} offer the pending scan, or ""
+ * @returns {Promise<Pin>}
+ */
+export const joinedElsewhere = (code, movable, offer) => new Promise(resolve => {
+	const newCode = randomCode(), status = make("p", { role: "status" });
+	const explain = () => screen(make("h1", {}, words.elsewhere), make("ol", { className: "guide" }, ...words.elsewhereSteps.map(step => make("li", {}, step))),
+		pinForm(resolve), !!offer && make("p", {}, words.scanKept), make("small", {}, words.elsewhereGone));
+	async function move() {
+		try {
+			await persist(() => call("MoveService/MoveAccount", { code, newCode }), { failed: () => { status.textContent = words.needsConnection; } });
+		} catch (error) {
+			if (/** @type {{ reason?: string }} */ (error).reason === "CODE_SPENT") return explain();
+			throw error;
+		}
+		const pin = await SoftwarePin.of(newCode, "CODE_KIND_JOIN");
+		await pin.takeUp();
+		resolve(pin);
+	}
+	if (!movable) return explain();
+	screen(make("h1", {}, words.elsewhere), inAppWarning(linkWithOffer(code, offer)), make("p", {}, words.moveMeans),
+		button(words.move, move, { className: "act" }), button(words.useBoth, explain), status);
+});
+
+/** Offers Add a device if the wearer has just opened their used invitation here again. @param {import("../model/visit.js").Visit} visit */
+export function handoverNotice(visit) {
+	if (!sessionStorage.getItem(handoverFlag)) return undefined;
+	sessionStorage.removeItem(handoverFlag);
+	/** @type {HTMLElement} */
+	const element = make("div", { className: "notice handover" }, make("p", {}, visit.mustWait ? words.handoverAtDesk : words.handover),
+		make("menu", {}, !visit.mustWait && button(words.addDevice, () => addDevice(visit)), button(words.close, () => element.remove())));
+	return element;
+}

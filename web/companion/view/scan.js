@@ -1,0 +1,55 @@
+/** The screen that reads a friend's QR code with the camera. It works offline. */
+
+import { ask, button, make } from "../../lib/dom.js";
+import { parseOffer } from "../../lib/offer.js";
+import { publicURL } from "../../lib/site.js";
+import { inLanguage } from "../../lib/words.js";
+import * as companion from "../../words/companion.js";
+import * as languages from "../../words/meeting.js";
+import { offerFragment } from "../model/address.js";
+import { setText } from "./screen.js";
+
+const words = { ...inLanguage(companion), ...inLanguage(languages) };
+
+/** Reports whether scanned text is an offer's link at this event's address. @param {string} text */
+const isOurs = text => URL.canParse(text) && [location.origin, new URL(publicURL).origin].includes(new URL(text).origin) && !!parseOffer(text);
+
+/** Asks for a friend's link. An installed app needs this, because the phone opens links in the browser. */
+export async function pasteLink() {
+	const input = make("input", { required: true, autocomplete: "off", autocapitalize: "none", spellcheck: false });
+	input.addEventListener("input", () => input.setCustomValidity(parseOffer(input.value) ? "" : words.damagedOffer));
+	if (await ask(words.pasteLink, [], { open: words.proceed }, words.no, make("label", {}, words.link, input))) location.hash = offerFragment(input.value);
+}
+
+/** @returns {import("./screen.js").View} */
+export function scan() {
+	const video = make("video", { ariaHidden: "true" }), status = make("p", { role: "status" }), retry = make("button", { className: "act" }, words.retry);
+	const viewfinder = make("div", { className: "viewfinder" }, video, status, retry);
+
+	/** @param {AbortSignal} signal */
+	async function open(signal) {
+		retry.onclick = () => open(signal);
+		retry.hidden = true;
+		viewfinder.classList.remove("off");
+		setText(status, words.aim);
+		try {
+			const camera = await import("../scan/camera.js");
+			for await (const text of camera.scan(video, signal)) {
+				if (isOurs(text)) return location.replace(offerFragment(text));
+				setText(status, words.otherCode);
+			}
+		} catch (error) {
+			if (signal.aborted) return;
+			setText(status, words.camera[/** @type {{ problem?: keyof typeof words.camera }} */ (error).problem ?? "failed"]);
+			viewfinder.classList.add("off");
+			retry.hidden = false;
+		}
+	}
+
+	return {
+		element: make("section", { className: "scan" }, make("h1", {}, words.views.scan), viewfinder,
+			make("menu", {}, make("a", { href: "#tap", className: "back" }, words.showMyQR), button(words.pasteLink, pasteLink))),
+		open,
+		render() {},
+	};
+}

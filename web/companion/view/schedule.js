@@ -1,0 +1,43 @@
+/** What the event's rules and dates mean for the wearer. */
+
+import { make } from "../../lib/dom.js";
+import { inLanguage } from "../../lib/words.js";
+import * as languages from "../../words/companion.js";
+import { saveButton } from "./contact.js";
+import { dateTime, setText } from "./screen.js";
+
+/** @import { Visit } from "../model/visit.js" */
+
+const words = inLanguage(languages);
+/** How long before closing the page asks the wearer to save their contacts. */
+const warnMs = 24 * 3_600_000;
+
+/** The time until the event closes: negative afterwards, and Infinity if it has no closing time. @param {Visit} visit */
+export const untilClosingMs = ({ app, store }) => (Number(store.state.games?.closesMs) || Infinity) - app.nowMs;
+
+/** Why QR taps are not possible now, or "" if they are or the rules are not known yet. @param {Visit} visit */
+export function whyNoTaps(visit) {
+	const { games } = visit.store.state;
+	if (!games) return "";
+	if (untilClosingMs(visit) <= 0) return words.closed;
+	if (visit.app.nowMs < Number(games.opensMs)) return words.opens(dateTime(games.opensMs));
+	return games.qrTaps ? "" : words.problems.QR_TAPS_OFF;
+}
+
+/** When friends' cards may be deleted. @param {Visit} visit */
+export function whenDeleted({ app, store: { state: { games } } }) {
+	const ms = Number(games?.cardsKeptUntilMs ?? games?.closesMs ?? 0);
+	return !ms ? words.deletedAfterEvent : ms > app.nowMs ? words.deletedFrom(dateTime(ms)) : words.deletedAnyTime;
+}
+
+/** Offers Save all contacts on the event's last day and afterwards. @param {Visit} visit */
+export function closingNotice(visit) {
+	const when = make("p"), element = make("div", { className: "notice closing", hidden: true }, make("strong", {}, words.keepContacts), when, saveButton(visit));
+	return {
+		element,
+		render() {
+			element.hidden = untilClosingMs(visit) > warnMs || !visit.store.friends.length;
+			setText(when, whenDeleted(visit));
+		},
+	};
+}
