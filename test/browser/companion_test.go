@@ -236,10 +236,10 @@ func (v guest) open(fragment string) {
 	}
 }
 
-// text returns words of the page, in its language, by their names in words/companion.js, friends.js or awards.js.
+// text returns words of the page, in its language, by their names in web/words.
 func (v guest) text(words string) string {
 	v.Helper()
-	return poll[string](v.visitor, fmt.Sprintf(`Promise.all(["awards", "friends", "companion"].map(name => import("/web/words/" + name + ".js")))
+	return poll[string](v.visitor, fmt.Sprintf(`Promise.all(["awards", "friends", "meeting", "browsers", "companion"].map(name => import("/web/words/" + name + ".js")))
 		.then(all => Object.assign({}, ...all.map(file => file[%q])).%s)`, cmp.Or(v.lang, "en"), words))
 }
 

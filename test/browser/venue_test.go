@@ -51,6 +51,10 @@ func (v guest) introduce(name, contact string) {
 	}
 	v.paste(usable("[name=name]", "true"), name)
 	v.paste(usable("[name=contact]", "true"), contact)
+	if contact == "" {
+		v.press("shareNameOnly")
+		return
+	}
 	v.click(usable(".introduction .act", "true"))
 }
 
@@ -105,7 +109,8 @@ type uplink struct {
 	mu      sync.Mutex
 	online  context.Context //nolint:containedctx // cancelled while the phone is offline
 	cut     context.CancelFunc
-	swallow string // the method whose next response is lost, after which the phone is offline
+	swallow string   // the method whose next response is lost, after which the phone is offline
+	paths   []string // of the requests since takeRequests
 }
 
 func (u *uplink) setOnline(online bool) {
@@ -125,8 +130,17 @@ func (u *uplink) loseResponse(method string) {
 	u.swallow = method
 }
 
+// takeRequests returns the paths that the phone has requested since the last call.
+func (u *uplink) takeRequests() (paths []string) {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	paths, u.paths = u.paths, nil
+	return paths
+}
+
 func (u *uplink) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	u.mu.Lock()
+	u.paths = append(u.paths, r.URL.Path)
 	online, swallow := u.online, u.swallow != "" && strings.HasSuffix(r.URL.Path, "/"+u.swallow)
 	if swallow {
 		u.swallow = ""
@@ -157,7 +171,7 @@ type venue struct {
 	phones   int
 }
 
-func startVenue(t *testing.T) *venue {
+func startVenue(t *testing.T, options ...chromedp.ExecAllocatorOption) *venue {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 6*harness.Timeout)
 	t.Cleanup(cancel)
@@ -180,7 +194,7 @@ func startVenue(t *testing.T) *venue {
 	}))
 	t.Cleanup(balancer.Close)
 	t.Cleanup(balancer.CloseClientConnections)
-	v.host, v.browser = balancer.Listener.Addr().String(), startBrowser(ctx, t)
+	v.host, v.browser = balancer.Listener.Addr().String(), startBrowser(ctx, t, options...)
 	return v
 }
 

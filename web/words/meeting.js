@@ -3,7 +3,7 @@
 /** @typedef {string} S @typedef {number} N */
 
 export const en = {
-	aim: "Point the camera at your friend’s QR code.", otherCode: "That is not a friend’s code for this event. Ask them to open their Pin tab.",
+	scan: "Scan", aim: "Point the camera at your friend’s QR code.", otherCode: "That is not a friend’s code for this event. Ask them to open their Pin tab.",
 	camera: {
 		denied: "This page is not allowed to use the camera. Allow it in your browser’s settings for this site, or scan with your camera app. Your friend can also scan you.",
 		missing: "This browser has no camera. Scan with your camera app, or let your friend scan you.",
@@ -18,7 +18,7 @@ export const en = {
 
 /** @type {typeof en} */
 export const ja = {
-	aim: "友だちのQRコードにカメラを向けてください。", otherCode: "このイベントの友だちのコードではありません。「ピン」の画面を見せてもらってください。",
+	scan: "読み取る", aim: "友だちのQRコードにカメラを向けてください。", otherCode: "このイベントの友だちのコードではありません。「ピン」の画面を見せてもらってください。",
 	camera: {
 		denied: "カメラの使用が許可されていません。ブラウザーのサイト設定で許可するか、カメラアプリで読み取ってください。相手に読み取ってもらうこともできます。",
 		missing: "このブラウザーではカメラを使えません。カメラアプリを使うか、相手に読み取ってもらってください。",
@@ -33,7 +33,7 @@ export const ja = {
 
 /** @type {typeof en} */
 export const fr = {
-	aim: "Visez le code QR de votre ami.", otherCode: "Ce n’est pas le code d’un participant. Demandez-lui d’ouvrir son onglet Badge.",
+	scan: "Scanner", aim: "Visez le code QR de votre ami.", otherCode: "Ce n’est pas le code d’un participant. Demandez-lui d’ouvrir son onglet Badge.",
 	camera: {
 		denied: "Cette page n’a pas accès à la caméra. Autorisez-la dans les réglages du site, ou scannez avec l’appareil photo. Votre ami peut aussi scanner votre code.",
 		missing: "Ce navigateur n’a pas de caméra. Scannez avec l’appareil photo, ou faites scanner votre code.",

@@ -24,7 +24,7 @@ export function offerPanel(visit, taps, requestCount) {
 	const group = button(words.groupMode, () => taps.setGroup(!taps.group), { role: "switch" });
 	const notice = make("p", { className: "notice", role: "status", hidden: true });
 	const panel = make("div", { className: "offer" }, owner, frame, hint, requestCount,
-		make("menu", {}, make("a", { href: "#scan", className: "act" }, words.views.scan), group));
+		make("menu", {}, make("a", { href: "#scan", className: "act" }, words.scan), group));
 	const shareLink = button(words.shareLink, () => share(words.shareTitle, offerLink(offers[1], name()), shareLink));
 	const links = make("menu", { className: "links" }, shareLink, button(words.pasteLink, pasteLink));
 	/** For the screen and for sharing. Browsers allow sharing only directly after a press, so that offer must be ready. @type {import("../../lib/offer.js").Offer[]} */

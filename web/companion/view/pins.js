@@ -29,7 +29,9 @@ export function pinForm(chosen) {
 		const code = parseCode(input.value);
 		if (!code) return setError(words.notACode);
 		try {
-			if (!await SoftwarePin.find(code)) await call("AccountService/InspectCode", { code });
+			if (!await SoftwarePin.find(code)) await call("AccountService/InspectCode", { code }).catch(refusal => {
+				if (!refusal.metadata?.joined || code === parseCode(location.hash)) throw refusal; // a used invitation has its own screen
+			});
 			location.hash = `pin=${code}`;
 		} catch (failure) {
 			setError(describe(failure));
