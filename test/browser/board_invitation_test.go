@@ -205,7 +205,7 @@ func TestBoardSearch(t *testing.T) {
 	desk.reads("The gateway cannot be reached")
 	desk.picture("desk-walk-in")
 	desk.clicks("Show the invitation")
-	desk.reads("Copy link")
+	desk.reads("Copy link", "it can move the account")
 	desk.picture("desk-code")
 	link := desk.scansCode()
 	desk.until(usable("#desk h2", `e.innerText === "山田 太郎 Not joined"`))

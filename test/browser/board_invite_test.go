@@ -169,7 +169,7 @@ func TestBoardInvites(t *testing.T) {
 		name, link, organisation := row[0], row[2], row[3]
 		found, err := gatewayv1.NewAccountServiceClient(w.GRPC).InspectCode(ctx, gatewayv1.InspectCodeRequest_builder{Code: link}.Build())
 		if err != nil || found.GetInvitedName() != name || name != fmt.Sprint("Zoë Guest ", k+3) || organisation != "Harbour Trust" ||
-			!strings.HasPrefix(link, "https://pins.example.org/#pin=") {
+			!strings.HasPrefix(link, "https://pins.example.org/#pin=") || !found.GetMovable() {
 			t.Fatalf("row %q: the gateway reports %v, %v", row, found, err)
 		}
 	}
@@ -189,6 +189,8 @@ func TestBoardInvites(t *testing.T) {
 	}
 	if document := i.download("#get-letter", "slips-letter.html"); !strings.Contains(document, groupedID(rows[1][5])) {
 		t.Error("the Letter slips lack the first code")
+	} else if !strings.Contains(document, "an hour after you join") {
+		t.Error("the slips do not say that they can move the account")
 	}
 	i.use("#finish")
 

@@ -26,6 +26,21 @@ func (e *invitedEvent) wantUnmovable(name, moveCode string) {
 	e.Refuses(name, client.NewPin(), moveCode, gatewayv1.Reason_REASON_CODE_SPENT)
 }
 
+// wantWait checks that a protected action waits for as long as the update stream says.
+func (e *invitedEvent) wantWait(name string, s *client.Session) {
+	e.T.Helper()
+	wait, waits := client.WaitOf(s.EraseMe(e.T.Context()))
+	for state, err := range s.Updates(e.T.Context(), client.State{}, "account") {
+		if e.Must(err); state.Account == nil {
+			continue
+		}
+		if until := state.Account.GetYoungUntilMs(); !waits || until != int64(wait.Due) {
+			e.T.Errorf("%s: the stream says to wait until %d, and EraseMe says %+v", name, until, wait)
+		}
+		return
+	}
+}
+
 // TestRestoreMoves moves accounts before and after a backup.
 func TestRestoreMoves(t *testing.T) {
 	t.Parallel()
@@ -80,8 +95,6 @@ func TestRestoreMoves(t *testing.T) {
 		if mine, err := moved[name].Session.MyCard(ctx); err != nil || mine.GetCard().GetName().GetText() != card {
 			t.Errorf("%s: got card %v, %v, want the name %q", name, mine, err, card)
 		}
-		if err := moved[name].Session.EraseMe(ctx); client.ReasonOf(err) != gatewayv1.Reason_REASON_YOUNG_SESSION {
-			t.Errorf("%s: got %v, want YOUNG_SESSION", name, err)
-		}
+		e.wantWait(name, moved[name].Session)
 	}
 }

@@ -74,6 +74,15 @@ func actRefused() error {
 	return serve.Errorf(codes.FailedPrecondition, gatewayv1.Reason_REASON_ACT_REFUSED, "an older session of the wearer refused this action")
 }
 
+// YoungUntil returns until when the session's protected actions must wait, or 0 if they need not.
+func (s *Authenticator) YoungUntil(id fact.SessionID) fact.UnixMilli {
+	own, known := s.vault.Session(id)
+	if until, young := s.young(own); known && young {
+		return until
+	}
+	return 0
+}
+
 // young returns whether the session's protected actions must wait, and until when. A pin to which the account has moved waits even
 // without an older session, because anyone who finds an invitation can do that.
 func (s *Authenticator) young(own vault.Session) (may fact.UnixMilli, young bool) {

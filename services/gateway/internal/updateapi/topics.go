@@ -10,7 +10,6 @@ import (
 	"pinfold/internal/serve"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	stepsv1 "pinfold/proto/pinfold/steps/v1"
-	"pinfold/services/gateway/internal/auth"
 	"pinfold/services/gateway/internal/watch"
 )
 
@@ -183,27 +182,12 @@ func (r *reading) account(ctx context.Context) error {
 	sessions := r.Auth.ListSessions(r.token.Wearer, r.token.Session)
 	state := gatewayv1.AccountState_builder{
 		Pins: account.GetPins(), RecoveryCodeMs: account.GetRecoveryCodeMs(), Sessions: sessions, Acts: acts.GetActs(),
-		Blocked: blocked, Attendee: invitation.GetAttendee(), YoungUntilMs: r.youngUntil(sessions),
+		Blocked: blocked, Attendee: invitation.GetAttendee(), YoungUntilMs: int64(r.Auth.YoungUntil(r.token.Session)),
 	}.Build()
 	if r.differs("account", accountDigest(state)) {
 		r.update.SetAccount(state)
 	}
 	return nil
-}
-
-// youngUntil returns the end of the current session's grace period, or 0 if it need not wait. The oldest session comes first.
-// It must agree with the wait that auth.Authenticator.Consent imposes.
-func (r *reading) youngUntil(sessions []*gatewayv1.SessionInfo) int64 {
-	now := int64(r.Now())
-	for _, s := range sessions {
-		if until := s.GetMadeMs() + auth.GracePeriod.Milliseconds(); s.GetCurrent() && sessions[0].GetMadeMs() < s.GetMadeMs() && now < until {
-			return until
-		}
-	}
-	if to, at := r.Vault.Moved(r.token.Wearer); to == r.token.Pin && now < int64(at.Add(auth.GracePeriod)) {
-		return int64(at.Add(auth.GracePeriod))
-	}
-	return 0
 }
 
 // accountDigest ignores log positions and the current session's renewals.
