@@ -33,13 +33,20 @@ func (v *venue) invite(name, email string) string {
 	return "#pin=" + code
 }
 
-// invited joins on a small phone by pressing only the main buttons.
-func (v *venue) invited(lang, name, email string) handset {
+// smallPhone opens the welcome screen at 360 x 640.
+func (v *venue) smallPhone(lang string) handset {
 	v.t.Helper()
 	h := v.newPhone(lang)
 	if err := chromedp.Do(h.ctx, chromedp.EmulateViewport(360, 640)); err != nil {
 		v.t.Fatal(err)
 	}
+	return h
+}
+
+// invited joins on a small phone by pressing only the main buttons.
+func (v *venue) invited(lang, name, email string) handset {
+	v.t.Helper()
+	h := v.smallPhone(lang)
 	h.open(v.invite(name, email))
 	h.sees("deskFinds")
 	h.capture("join")
@@ -182,7 +189,11 @@ func TestCompanionMeeting(t *testing.T) {
 	}
 
 	t.Log("The camera acts only on this event's links")
-	evaluate[bool](ana.window, fmt.Sprintf(`import("/web/lib/qr.js").then(({ qrCode }) => !document.querySelector(".offer").replaceChildren(qrCode(%q, "")))`,
+	evaluate[bool](ana.window, fmt.Sprintf(`import("/web/lib/qr.js").then(({ qrCode }) => {
+		const frame = document.querySelector(".frame"), other = frame.cloneNode();
+		other.append(qrCode(%q, ""));
+		return !frame.replaceWith(other);
+	})`,
 		strings.Replace(first, v.host, "other.example", 1)))
 	camera.Show(ana.screenshot())
 	ben.press("scan")

@@ -18,7 +18,12 @@ function onScreen(selector) {
 
 /** Announces a part of the home screen. If that part is on screen, only screen readers need the message. @param {string} selector @param {string} text @param {string} name */
 function pointTo(selector, text, name) {
-	if (onScreen(selector)) return find("#met").replaceChildren(make("span", { className: "unseen" }, `${text} ${name}`));
+	if (onScreen(selector)) {
+		const message = make("span", { className: "unseen" }, `${text} ${name}`);
+		find("#met").replaceChildren(message);
+		setTimeout(() => message.remove(), 5_000);
+		return;
+	}
 	toast("#tap", text, make("strong", {}, make("bdi", {}, name)))
 		.addEventListener("click", () => setTimeout(() => document.querySelector(selector)?.scrollIntoView({ block: "nearest" })));
 }
