@@ -268,7 +268,7 @@ func TestInterruptedMove(t *testing.T) {
 	_, _, err = f.gateways[0].roster.Write(ctx, func(kv.Reader) ([]fact.Fact, error) {
 		return []fact.Fact{
 			fact.PinRegistered{Key: second.pin.Key(), Kind: fact.SoftwarePin, Order: by},
-			fact.PinPaired{Wearer: first.Wearer(), Proof: proof, Signature: fact.Signature(signed.Signature), Random: random, Order: by},
+			fact.PinPaired{Wearer: first.Wearer(), Proof: proof, Signature: signed.Signature, Random: random, Order: by},
 			pinorigin.MoveRetirement(first.Pin(), by.Session),
 		}, nil
 	})
