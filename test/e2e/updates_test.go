@@ -176,6 +176,25 @@ func TestUpdatesOfAccount(t *testing.T) {
 	}
 }
 
+func TestUpdatesOfMovedAccount(t *testing.T) {
+	t.Parallel()
+	ctx, e, slip, move := t.Context(), &harness.CodeEvent{T: t}, client.NewCode(), client.NewCode()
+	e.Start(t.TempDir())
+	invitation := gatewayv1.NewInvitation_builder{Identity: "ana", Attendee: gatewayv1.Attendee_builder{Name: "Ana"}.Build(), Code: slip, Movable: true}
+	_, err := gatewayv1.NewInvitationServiceClient(e.Desk).CreateInvitations(ctx, gatewayv1.CreateInvitationsRequest_builder{
+		Invitations: []*gatewayv1.NewInvitation{invitation.Build()},
+	}.Build())
+	noError(t, err)
+	first := followAll(t, e.Fixture, e.RedeemOnNewPhone(slip).Session)
+	noError(t, e.MoveAccount(ctx, slip, move))
+	moved := e.RedeemOnNewPhone(move).Session
+	harness.WantRefused(t, "the first browser's stream", first.end(), codes.Unauthenticated, "SESSION_ENDED")
+	wait, waits := client.WaitOf(moved.EraseMe(ctx))
+	if got := followAll(t, e.Fixture, moved).Account; !waits || got.GetYoungUntilMs() != int64(wait.Due) || got.GetAttendee().GetName() != "Ana" {
+		t.Errorf("got %v, want Ana's details and a wait until %v", got, wait.Due)
+	}
+}
+
 // TestUpdatesDuringOutages starts without the rewards and steps services, and makes the vault unreadable for a while.
 func TestUpdatesDuringOutages(t *testing.T) {
 	t.Parallel()
