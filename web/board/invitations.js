@@ -13,7 +13,8 @@ import { change } from "../lib/store.js";
  * @typedef {{ sheet?: string, labels?: string[], columns?: { field: string, number: number }[], attendees?: Ticket[], cancelled?: Ticket[],
  *   skipped?: { line: number, reason: string }[], warnings?: string[] }} List
  * @typedef {{ sheet: string, columns: Record<string, string> }} Overrides column numbers by field; "" ignores the field
- * @typedef {{ place: import("../lib/store.js").Place, invitations: Invitation[], uploaded: boolean }} Batch
+ * @typedef {{ place: import("../lib/store.js").Place, invitations: Invitation[], uploaded: boolean, createdMs?: number }} Batch
+ * @typedef {import("../lib/event.js").Identity} Identity
  * @typedef {(part: number) => void} Progress
  */
 
@@ -66,11 +67,11 @@ export class Gateway {
 		}
 	}
 
-	/** Returns the event's id, and loads the address for links. @returns {Promise<string>} */
+	/** Returns the event's identity, and loads the address for links. @returns {Promise<Identity>} */
 	async event() {
 		const games = await this.#call("GetGames");
 		setPublicURL(games);
-		return games.games;
+		return { games: games.games, createdMs: Number(games.createdMs ?? 0) };
 	}
 
 	/** @param {Blob} file @param {Overrides} overrides @returns {Promise<List>} */
@@ -123,19 +124,20 @@ export class Import {
 		this.#batches = batches;
 	}
 
-	/** Generates the codes and saves them. @param {string} event @param {{ identity: string, attendee?: Attendee }[]} people */
+	/** Generates the codes and saves them. @param {Identity} event @param {{ identity: string, attendee?: Attendee }[]} people */
 	static async start(event, people) {
 		const id = `${Date.now()} ${randomCode()}`;
 		const batches = inBatches(people.map(({ identity, attendee }) => ({ identity, attendee, code: randomCode(), movable: true })))
-			.map((invitations, n) => ({ place: ["invitations", event, id, n], invitations, uploaded: false }));
+			.map((invitations, n) => ({ place: ["invitations", event.games, id, n], invitations, uploaded: false, createdMs: event.createdMs }));
 		await change(store => batches.forEach(batch => store.put(batch.place, batch)));
 		return new Import(batches);
 	}
 
-	/** Returns the event's oldest saved import, if it has one. @param {string} event */
+	/** Returns the event's oldest saved import, if it has one. @param {Identity} event */
 	static async saved(event) {
 		/** @type {Batch[]} */
-		const all = await change(store => store.list(["invitations", event]));
+		const stored = await change(store => store.list(["invitations", event.games]));
+		const all = stored.filter(({ createdMs }) => !createdMs || !event.createdMs || createdMs === event.createdMs);
 		return all.length ? new Import(all.filter(({ place }) => place[2] === all[0].place[2])) : undefined;
 	}
 

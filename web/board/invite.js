@@ -26,9 +26,9 @@ export function invitePanel({ token, may }) {
 	const title = make("h2", { tabIndex: -1 }, words.title);
 	const panel = make("section", { id: "invite", hidden: !may("register") }, make("link", { rel: "stylesheet", href: "/web/board/invite.css" }), title, status, bar, step);
 	const progress = (/** @type {number} */ part) => { bar.value = part; };
-	let event = "", activity = "";
+	let event = { games: "", createdMs: 0 }, activity = "";
 	const gateway = new Gateway(token, failed => {
-		if (event && !panel.isConnected) throw new DOMException("the operator signed out", "AbortError");
+		if (event.games && !panel.isConnected) throw new DOMException("the operator signed out", "AbortError");
 		status.textContent = failed ? words.retrying : activity;
 	});
 
@@ -42,7 +42,7 @@ export function invitePanel({ token, may }) {
 		const focused = step.contains(document.activeElement) && document.activeElement?.id;
 		[status.textContent, activity, bar.hidden, step.disabled] = [text, text, false, true];
 		bar.removeAttribute("value");
-		if (event) report();
+		if (event.games) report();
 		await task().catch(report);
 		[status.textContent, bar.hidden, step.disabled] = ["", true, false];
 		if (focused !== false && document.activeElement === document.body) (document.getElementById(focused ?? "") ?? title).focus({ preventScroll: true });

@@ -596,6 +596,7 @@ export interface GetGamesResponse {
 	name: string;
 	publicUrl: string;
 	cardsKeptUntilMs: string;
+	createdMs: string;
 }
 
 export interface GetLookRequest {

@@ -76,7 +76,7 @@ func newWearerAPI(p *components, registration pinorigin.RegistrationFunc, delive
 			Logger: c.Logger, Log: p.log, Committer: p.committer, Tap: p.services.Tap, Vault: p.vault, Auth: p.auth, Withdrawals: p.withdrawals,
 		}),
 		progressHandler: progressapi.New(progressapi.Options{
-			Games: c.Games, Epoch: p.epoch, PublicURL: string(c.PublicURL), Now: c.Now, Runner: p.runner, Committer: p.committer,
+			Games: c.Games, Epoch: p.epoch, PublicURL: string(c.PublicURL), Now: c.Now, Log: p.log, Runner: p.runner, Committer: p.committer,
 			Services: p.services, Hub: p.hub, Vault: p.vault,
 		}),
 		sessionHandler: sessionapi.New(sessionapi.Options{

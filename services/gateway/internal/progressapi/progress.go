@@ -4,11 +4,13 @@ package progressapi
 
 import (
 	"context"
+	"sync/atomic"
 	"time"
 
 	"google.golang.org/grpc/codes"
 
 	"pinfold/internal/access/gate"
+	"pinfold/internal/eventlog"
 	"pinfold/internal/fact"
 	"pinfold/internal/fold"
 	"pinfold/internal/serve"
@@ -31,6 +33,7 @@ type Options struct {
 	Epoch     uint32
 	PublicURL string
 	Now       func() fact.UnixMilli
+	Log       eventlog.Log
 	Runner    *fold.Runner
 	Committer *commit.Committer
 	Services  *backend.Services
@@ -41,7 +44,8 @@ type Options struct {
 // Handler implements the GatewayService calls that show progress, and ChooseBackground.
 type Handler struct {
 	Options
-	names names
+	names   names
+	created atomic.Int64 // caches createdMs
 }
 
 // New returns a Handler.
@@ -54,7 +58,7 @@ func (h *Handler) GetGames(ctx context.Context, _ *gatewayv1.GetGamesRequest) (*
 
 // GamesAt is like GetGames, with the time zone at minSeq or later.
 func (h *Handler) GamesAt(ctx context.Context, minSeq uint64) (*gatewayv1.GetGamesResponse, error) {
-	b := gatewayv1.GetGamesResponse_builder{Games: h.Games, Epoch: h.Epoch, PublicUrl: h.PublicURL}
+	b := gatewayv1.GetGamesResponse_builder{Games: h.Games, Epoch: h.Epoch, PublicUrl: h.PublicURL, CreatedMs: h.createdMs(ctx)}
 	if err := h.Runner.Query(func(_ fact.Seq, r view.Reader) error {
 		opens, closes := gateway.Schedule(r)
 		b.QrTaps, b.OpensMs, b.ClosesMs = gateway.CheckQRTaps(r) == nil, int64(opens), int64(closes)
@@ -71,6 +75,18 @@ func (h *Handler) GamesAt(ctx context.Context, minSeq uint64) (*gatewayv1.GetGam
 	}
 	b.TimeMs = int64(h.Now())
 	return b.Build(), nil
+}
+
+// createdMs returns when the log stored its first fact, or 0 if that is unknown. GetGames must work while the log is unavailable.
+func (h *Handler) createdMs(ctx context.Context) int64 {
+	if h.created.Load() == 0 && h.Log != nil {
+		ctx, cancel := context.WithTimeout(ctx, time.Second)
+		defer cancel()
+		if first, found, err := h.Log.At(ctx, 1); err == nil && found {
+			h.created.Store(int64(first.Stored))
+		}
+	}
+	return h.created.Load()
 }
 
 // zoneTimeout is how long who asks for the time waits for a steps service that is away: the zone is left out then.
