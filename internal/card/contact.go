@@ -6,6 +6,7 @@ import (
 	"net/mail"
 	"net/url"
 	"regexp"
+	"slices"
 	"strings"
 	"unicode"
 
@@ -36,7 +37,7 @@ func stored(label, text string) contact {
 // The label decides what a bare username or number is. A link, an email address or a full Mastodon address is recognised by
 // its text, so that a label cannot pass off one site as another.
 func recognise(label, text string) (contact, error) {
-	label, text, err := unwrap(label, text)
+	label, text, err := unwrap(label, withoutStrayMarks(text))
 	if err != nil {
 		return contact{}, err
 	}
@@ -48,12 +49,18 @@ func recognise(label, text string) (contact, error) {
 	}
 	narrow := width.Fold.String(text) // Japanese and Chinese keyboards type full-width letters and digits
 	for _, try := range []func(*service, string) (contact, bool){username, phoneNumber, fediverseAddress, bareLink, emailAddress} {
-		if c, ok := try(named, narrow); ok {
+		if c, ok := try(named, narrow); ok && !contradicts(label, c) {
 			c.label = label
 			return c, nil
 		}
 	}
 	return contact{label: label, text: text, kind: cmp.Or(named, unknown).kind}, nil
+}
+
+// contradicts reports whether the label suggests that a text without a scheme only looks like a web or email address.
+func contradicts(label string, c contact) bool {
+	return c.kind == cardv1.Kind_KIND_WEBSITE && mayBeUsername(label, c.text) ||
+		c.kind == cardv1.Kind_KIND_EMAIL && slices.ContainsFunc(labelWords(label), isFederated)
 }
 
 var (
@@ -95,6 +102,8 @@ func unwrap(label, text string) (newLabel, newText string, err error) {
 			if label == "" && name == "tel" && !isPhone(text) { // a short number needs the label
 				label = byName[name].label
 			}
+		case named == nil && label == "" && len(prefix) <= aLabel.characters && domain.MatchString(rest) && mayBeUsername(prefix, rest):
+			label, text = prefix, rest // without "ID:", the name would become a link
 		case named == nil || named != unknown && named == serviceOf(label):
 			text = rest
 		case label == "" && named != unknown:

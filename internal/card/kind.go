@@ -5,8 +5,6 @@ import (
 	"strings"
 	"unicode"
 
-	"golang.org/x/text/width"
-
 	cardv1 "pinfold/proto/pinfold/card/v1"
 )
 
@@ -31,7 +29,7 @@ var services = []service{
 		username: regexp.MustCompile(`^(?:@|/?in/)?([\pL\pN-]{3,100})/?$`), profile: "https://www.linkedin.com/in/",
 	},
 	{
-		kind: cardv1.Kind_KIND_INSTAGRAM, label: "Instagram", aliases: "insta ig インスタ", domains: "instagram.com",
+		kind: cardv1.Kind_KIND_INSTAGRAM, label: "Instagram", aliases: "insta ig インスタ インスタグラム 인스타 인스타그램 инстаграм", domains: "instagram.com",
 		username: regexp.MustCompile(`^@?(\w[\w.]{0,29})$`), profile: "https://www.instagram.com/",
 	},
 	{
@@ -76,7 +74,7 @@ var fillers = map[string]bool{
 // serviceOf returns the service that a label such as "LINE ID" or "Twitter/X" names, unknown if it has other words,
 // and nil if it is empty or has only fillers.
 func serviceOf(label string) (named *service) {
-	for word := range strings.FieldsFuncSeq(strings.ToLower(width.Fold.String(label)), func(c rune) bool {
+	for word := range strings.FieldsFuncSeq(foldLabel(label), func(c rune) bool {
 		return unicode.IsSpace(c) || strings.ContainsRune("/():.", c)
 	}) {
 		if fillers[word] {

@@ -2,6 +2,7 @@ package card
 
 import (
 	"regexp"
+	"strconv"
 	"strings"
 	"unicode"
 
@@ -27,30 +28,80 @@ func phoneNumber(named *service, text string) (contact, bool) {
 	if text == "" || unicode.IsLetter(rune(text[0])) && text[0] <= unicode.MaxASCII || text[0] == '@' {
 		return contact{}, false
 	}
-	text = strings.Map(plainDigit, text)
+	text = strings.Map(plainDigit, strings.ReplaceAll(text, keycap, ""))
 	found := dialled.FindStringSubmatch(text)
 	if found == nil {
 		return contact{}, false
 	}
 	international, typed, extension := found[1] != "", found[2], found[3]
 	dial := phonenumbers.NormalizeDigitsOnly(typed)
-	if len(dial) < minDigits(named, international, typed == dial && dial[0] != '0') || len(dial) > 15 {
+	if len(dial) < minDigits(named, international, typed == dial && dial[0] != '0') {
 		return contact{}, false
 	}
+	prefix, number := "+", ""
 	if international {
-		dial = "+" + dial
-		// The library knows which countries drop a trunk prefix, as in "+44 (0)20", and which keep it, as Italy does.
-		if n, err := phonenumbers.Parse(dial, phonenumbers.UNKNOWN_REGION); err == nil {
-			dial = phonenumbers.Format(n, phonenumbers.E164)
-		}
-		if named == byName["whatsapp"] {
-			return contact{text: text, kind: cardv1.Kind_KIND_WHATSAPP, link: whatsAppChat + dial[1:]}, true
-		}
+		number, _ = withoutTrunkPrefix(strings.TrimPrefix(dial, "00"))
+	} else {
+		prefix, number = splitExitCode(typed, dial)
 	}
+	if number == "" || len(number) > 15 {
+		return contact{}, false
+	}
+	if prefix == "+" && named == byName["whatsapp"] {
+		return contact{text: text, kind: cardv1.Kind_KIND_WHATSAPP, link: whatsAppChat + number}, true
+	}
+	dial = prefix + number
 	if extension != "" {
 		dial += ";ext=" + extension
 	}
 	return contact{text: text, kind: cardv1.Kind_KIND_PHONE, link: "tel:" + dial}, true
+}
+
+// withoutTrunkPrefix takes digits that start with a country code. It returns the digits to dial from abroad, or "" if no country has
+// that code, and the parsed number. The library knows which countries drop a trunk prefix, and which keep the 0, as Italy does.
+func withoutTrunkPrefix(digits string) (string, *phonenumbers.PhoneNumber) {
+	n, err := phonenumbers.Parse("+"+digits, phonenumbers.UNKNOWN_REGION)
+	if err != nil {
+		return "", nil
+	}
+	if n.GetItalianLeadingZero() && !phonenumbers.IsValidNumber(n) { // people also write "(0)" in countries that have no trunk prefix
+		if short := (&phonenumbers.PhoneNumber{CountryCode: n.CountryCode, NationalNumber: n.NationalNumber}); phonenumbers.IsValidNumber(short) {
+			n = short
+		}
+	}
+	return phonenumbers.Format(n, phonenumbers.E164)[1:], n
+}
+
+// exitCodes start an international call in most countries. "+" stands for a number that lacks its plus sign.
+var exitCodes = []string{"00", "011", "010", "0011", "001", "810", "+"}
+
+// maxNational is the number of digits up to which a leading 010, 011 or 810 may be an area code.
+const maxNational = 13
+
+// splitExitCode removes the trunk prefix from a number such as "0044 (0)20 7946 0958", and returns the exit code and the rest.
+// Other numbers are returned unchanged. The number is "" if it has a "(0)" after digits that are no country code.
+func splitExitCode(typed, digits string) (exit, number string) {
+	before, _, marked := strings.Cut(strings.ReplaceAll(typed, " ", ""), "(0)")
+	before = phonenumbers.NormalizeDigitsOnly(before)
+	marked = marked && before != ""
+	for _, exit := range exitCodes {
+		rest, ok := strings.CutPrefix(digits, strings.TrimPrefix(exit, "+"))
+		if certain := marked || exit == "00" || exit != "+" && len(digits) > maxNational; !ok || !certain {
+			continue
+		}
+		number, n := withoutTrunkPrefix(rest)
+		country := strconv.Itoa(int(n.GetCountryCode()))
+		if n == nil || !strings.HasPrefix(rest, country+"0") {
+			continue
+		}
+		if before == exit+country || phonenumbers.IsPossibleNumber(n) && (!marked || before == country) {
+			return exit, number
+		}
+	}
+	if marked {
+		return "", ""
+	}
+	return "", digits
 }
 
 // minDigits returns how many digits make a phone number. Bare digits may be an account number, so they need more, or the right label.

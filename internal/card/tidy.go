@@ -7,6 +7,7 @@ import (
 
 	"github.com/rivo/uniseg"
 	"golang.org/x/text/unicode/norm"
+	"golang.org/x/text/width"
 	"google.golang.org/protobuf/proto"
 
 	cardv1 "pinfold/proto/pinfold/card/v1"
@@ -69,11 +70,38 @@ func dropInvisible(text string) string {
 		}
 		points := []rune(character)
 		for i, c := range points {
-			invisible := unicode.In(c, unicode.Cf, unicode.Co, unicode.Variation_Selector, unicode.Other_Default_Ignorable_Code_Point)
-			if !invisible || c == rightToLeftOverride || unwanted(points, i) == "" {
+			if !isInvisible(c) || unwanted(points, i) == "" {
 				kept.WriteRune(c)
 			}
 		}
 	}
 	return kept.String()
+}
+
+// isInvisible reports whether c has no glyph of its own, and can be removed if it modifies nothing.
+func isInvisible(c rune) bool {
+	return c > unicode.MaxASCII && c != rightToLeftOverride &&
+		unicode.In(c, unicode.Cf, unicode.Co, unicode.Variation_Selector, unicode.Other_Default_Ignorable_Code_Point)
+}
+
+// keycap turns the digit before it into an emoji.
+const keycap = "\ufe0f\u20e3"
+
+// withoutStrayMarks removes invisible characters that follow the letters, digits and punctuation of an address or number.
+// Emoji and other scripts keep their joiners and variation selectors.
+func withoutStrayMarks(text string) string {
+	if !strings.ContainsFunc(text, isInvisible) {
+		return text
+	}
+	var kept strings.Builder
+	plain := true
+	for i, c := range text {
+		if !isInvisible(c) {
+			plain = plainDigit(c) <= unicode.MaxASCII || unicode.Is(unicode.Latin, c) || width.LookupRune(c).Kind() == width.EastAsianFullwidth
+		} else if plain && !strings.HasPrefix(text[i:], keycap) {
+			continue
+		}
+		kept.WriteRune(c)
+	}
+	return strings.TrimSpace(norm.NFC.String(kept.String()))
 }
