@@ -29,6 +29,16 @@ function write(place, text) {
 	if (place.textContent !== text) place.textContent = text;
 }
 
+/** Hides the last rows of the longest lists until the footer is on screen. If even one row each is too much, the panel scrolls. */
+function fitRows() {
+	const panel = find("aside"), overflows = () => panel.scrollHeight > panel.clientHeight;
+	const rows = ["#walkers", "#latest", "#leaders"].flatMap(list => Array.from(find(list).querySelectorAll("li"), (row, index) => ({ row, index })).slice(1));
+	const showAll = () => { for (const { row } of rows) row.hidden = false; };
+	showAll();
+	for (const { row } of rows.sort((a, b) => b.index - a.index)) row.hidden = overflows();
+	if (overflows()) showAll();
+}
+
 /** A button that shows a person in the picture. */
 class Name {
 	#medal = make("i", { role: "img" });
@@ -106,6 +116,9 @@ export class Panel {
 				pick();
 			});
 		}
+		addEventListener("resize", fitRows);
+		const resized = new ResizeObserver(fitRows);
+		for (const part of ["aside header", "#total", "footer"]) resized.observe(find(part));
 	}
 
 	/** A viewing begins, with numbers of its own. */
