@@ -42,7 +42,7 @@ func writeJournal(t *testing.T, dir string) journalResults {
 	}))
 	lazy, written := view.NewLazy(file), make(chan error, 1)
 	defer lazy.Close()
-	batch := func(tx kv.Tx) error {
+	batch := func(tx kv.Tx) error { //nolint:unparam // the signature that Update requires
 		for i := range keys {
 			if i%1000 == 0 {
 				tx.Put("numbers", key(i), key(keys-i))

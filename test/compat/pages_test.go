@@ -91,7 +91,7 @@ func TestBrowserStorageOfPages(t *testing.T) {
 // tab drives the pages of one server.
 type tab struct {
 	t   *testing.T
-	ctx context.Context
+	ctx context.Context //nolint:containedctx // chromedp identifies a tab by its context
 	url string
 }
 
