@@ -262,7 +262,7 @@ func TestCompanionGroups(t *testing.T) {
 	ana.visitor.sees("0 accepted")
 	v.scanAll(ana.scan(), slices.Concat(group, table[:1]))
 	v.scanAll(poll[string](ana.visitor, "window.shared"), audience[1:])
-	ana.visitor.sees("5 accepted")
+	ana.visitor.sees("Group mode (5)")
 	ana.hasFriends(9)
 	ana.sees("requests(300)")
 	ana.capture("group")

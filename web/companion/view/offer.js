@@ -56,7 +56,8 @@ export function offerPanel(visit, taps, requestCount) {
 		fill(owner, [name(), undecided], () => [undecided ? button(words.showName, askToName) : make("bdi", {}, name() || words.myQR)]);
 		group.ariaChecked = String(!!mode);
 		setText(hint, mode ? words.groupCount(mode.accepted.length, Math.ceil(mode.leftMs / 60_000)) : words.scanMe);
-		hint.hidden = !mode && !requestCount.hidden;
+		hint.hidden = !requestCount.hidden;
+		setText(group, mode && hint.hidden ? `${words.groupMode} (${mode.accepted.length})` : words.groupMode);
 
 		const inUse = taps.isShowing() && (recentlyUsed() || !!mode);
 		keepAwake(inUse);

@@ -14,7 +14,7 @@ import { meeting } from "./meeting.js";
 import { offerPanel } from "./offer.js";
 import { device } from "./pins.js";
 import { requests } from "./requests.js";
-import { closingNotice } from "./schedule.js";
+import { closingNotice, untilClosingMs } from "./schedule.js";
 
 /** @import { Visit } from "../model/visit.js" */
 /** @typedef {HTMLElement & { face: import("../../lib/scene.js").Face, show: (scene?: string, digits?: string) => void }} Display */
@@ -55,6 +55,7 @@ export function tap(visit) {
 		render() {
 			const { face } = store.state;
 			for (const part of [pending, offer, met, closing, reminder]) part?.render();
+			next.hidden = untilClosingMs(visit) <= 0;
 			if (!face) return;
 			if (face !== display.face) display.face = face;
 			fill(next, [face.friends, face.nextBackground, face.nextMedal, collectibleName(face.nextBackground?.background)], () => ways(face));

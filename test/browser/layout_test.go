@@ -1,0 +1,85 @@
+//go:build browser
+
+package browser
+
+import (
+	"testing"
+
+	"github.com/chromedp/cdproto/page"
+	"github.com/chromedp/chromedp"
+)
+
+// layoutFaults lists what is cut off at the side of the screen, and fields and labels that are too narrow to use.
+const layoutFaults = `[...document.querySelectorAll("main *, dialog *, #met a > *")].filter(e => e.checkVisibility() && !e.closest(".unseen, option")).flatMap(e => {
+	const { left, right, width } = e.getBoundingClientRect(), name = e.outerHTML.slice(0, 120);
+	if (left < -1 || right > innerWidth + 1) return ["cut off: " + name];
+	return e.matches("input:not([type=checkbox]), textarea, .rows li > span") && width < 150 ? [Math.round(width) + " px wide: " + name] : [];
+}).concat(document.documentElement.scrollWidth > innerWidth ? ["the page scrolls sideways"] : [])`
+
+func (v guest) checkLayout(screen string) {
+	v.Helper()
+	v.capture("large-" + screen)
+	for _, fault := range evaluate[[]string](v.window, layoutFaults) {
+		v.Errorf("%s in %s: %s", screen, v.lang, fault)
+	}
+}
+
+// TestCompanionLargeText goes through the main screens at 360 x 640 with 200% text.
+func TestCompanionLargeText(t *testing.T) {
+	t.Parallel()
+	v := startVenue(t)
+	largeText := func(lang string) handset {
+		h := v.smallPhone(lang)
+		if err := chromedp.Do(h.ctx, chromedp.Navigate("about:blank")); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := chromedp.Call(h.ctx, page.SetFontSizes, page.SetFontSizesParams{FontSizes: &page.FontSizes{Standard: 32, Fixed: 26}}); err != nil {
+			t.Fatal(err)
+		}
+		return h
+	}
+	ana, ben := largeText("en"), largeText("fr")
+	for h, name := range map[handset]string{ana: "Ana", ben: "Ben"} {
+		h.open(v.invite(name+" Featherstonehaugh", name+".featherstonehaugh@example.org"))
+		h.sees("deskFinds")
+		h.until(`getComputedStyle(document.body).fontSize === "32px"`)
+		h.checkLayout("join")
+		h.press("redeem.CODE_KIND_JOIN.action")
+		h.sees("friendsGet")
+		h.checkLayout("introduction")
+		h.press("shareAndContinue")
+		h.atHome()
+		h.checkLayout("home")
+	}
+	ben.follow(ana.displayedCode())
+	ben.sees("connectMeans")
+	ben.checkLayout("connect")
+	ben.press("connect")
+	for _, h := range []handset{ana, ben} {
+		h.hasFriends(1)
+		h.sees("saveContact")
+		h.checkLayout("met")
+		h.displayedCode()
+		evaluate[bool](h.window, `(document.querySelectorAll(".celebration > button, #met a").forEach(e => e.click()), true)`)
+		h.checkLayout("meeting")
+		h.press("views.friends")
+		h.click(usable(".friends summary", "true"))
+		h.checkLayout("friends")
+		h.press("views.me")
+		h.sees("card")
+		h.checkLayout("me")
+	}
+
+	t.Log("After a recovery, removing the old phone has to wait, and its row stays legible")
+	ana.press("saveLink")
+	link := ana.copyLink()
+	ana.checkLayout("recovery")
+	next := largeText("en")
+	next.follow(link)
+	next.press("redeem.CODE_KIND_RECOVERY.action")
+	next.press("proceed")
+	next.press("views.me")
+	next.confirm("remove")
+	next.until(`document.querySelector(".devices .failure")`)
+	next.checkLayout("devices")
+}
