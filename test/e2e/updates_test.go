@@ -335,7 +335,7 @@ func TestUpdatesProtocol(t *testing.T) {
 		return err
 	}
 	bodies := []io.Reader{postUpdates(t, w, token, `{"topics":["brand"]}`, "1"), postUpdates(t, w, token, `{"topics":["brand"],"fastHeartbeatSeconds":60}`, "")}
-	harness.WantRefused(t, "an unknown topic", ends(token, request{Topics: []string{"freinds"}}), codes.InvalidArgument, "MALFORMED")
+	harness.WantRefused(t, "an unknown topic", ends(token, request{Topics: []string{"contacts"}}), codes.InvalidArgument, "MALFORMED")
 	harness.WantRefused(t, "too many seconds", ends(token, request{FastHeartbeatSeconds: 601}), codes.InvalidArgument, "MALFORMED")
 	short := w.AccessToken(t, ana, "tokyo2020", time.Now().Add(2*time.Second))
 	harness.WantRefused(t, "an expired token", ends(short, request{}), codes.Unauthenticated, "TOKEN_EXPIRED")
