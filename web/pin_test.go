@@ -33,12 +33,14 @@ func TestTapsSignOnce(t *testing.T) {
 	ctx := startBrowser(t)
 	open(ctx, t, startPages(t, nil)+"/check")
 	got := evaluate[[]int](ctx, t, `(async () => {
-		const { SoftwarePin } = await import("/web/lib/pin.js"), { Taps } = await import("/web/lib/taps.js");
-		const pin = await SoftwarePin.of("A"), tabs = [1, 2].map(() => new Taps(new EventTarget(), pin));
+		const { SoftwarePin } = await import("/web/lib/pin.js"), { Taps } = await import("/web/companion/model/taps.js");
+		const { Store } = await import("/web/companion/model/store.js");
+		const pin = await SoftwarePin.of("A"), app = new EventTarget(), tabs = [1, 2].map(() => new Taps(app, pin, new Store(app, pin)));
+		await Promise.all(tabs.map(taps => taps.load()));
 		const offer = { pin: "11".repeat(8), nonce: "22".repeat(16) }, queued = async () => (await pin.fetch(9)).length;
 		await Promise.all(tabs.map(taps => taps.connect(offer, "")));
 		const connected = await queued();
-		await Promise.all(tabs.map(taps => taps.accept({ ...offer, peerNonce: "33".repeat(16) })));
+		await Promise.all(tabs.map(taps => taps.accept([{ ...offer, peerNonce: "33".repeat(16) }])));
 		return [connected, await queued()];
 	})()`)
 	if !slices.Equal(got, []int{1, 2}) {

@@ -267,7 +267,7 @@ func meetByQR(t *testing.T, g *games, c companion) {
 	other.sees("Welcome")
 	other.run(fmt.Sprintf(`location.hash = "pin=%s"`, code))
 	other.press("Join")
-	other.press("Skip")
+	other.press("Share nothing")
 	other.sees("5 more friends for")
 
 	c.press("Use QR codes on this phone")

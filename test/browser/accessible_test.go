@@ -152,7 +152,7 @@ const faults = `(() => {
 })()`
 
 // acts are the roles of what people act on.
-var acts = []string{"button", "link", "textbox", "searchbox", "combobox", "checkbox", "DisclosureTriangle", "DisclosureTriangleGrouped"}
+var acts = []string{"button", "link", "textbox", "searchbox", "combobox", "checkbox", "switch", "DisclosureTriangle", "DisclosureTriangleGrouped"}
 
 // checkView: what the page shows is told to a screen reader in the order in which the tabulator goes through it, each thing as what it is
 // and under a name of its own, and is seen well by day and by night.
@@ -207,6 +207,9 @@ func (v visitor) checkView(name string) {
 	}
 }
 
+// noCamera hides the machine's cameras from the browser.
+var noCamera = chromedp.Flag("use-fake-device-for-media-stream", "device-count=0")
+
 // TestAccessible looks at each view of the pages as those do who hear them, use keys, or see little.
 func TestAccessible(t *testing.T) {
 	t.Parallel()
@@ -215,12 +218,15 @@ func TestAccessible(t *testing.T) {
 	at := harness.FreeAddress(t)
 	w := harness.StartUp(t, t.TempDir(), func(c *servecmd.UpCommand) { c.HTTP = at })
 	star := star(t, w, 6)
-	v := wear(startBrowser(ctx, t), t, at, star)
+	v := wear(startBrowser(ctx, t, noCamera), t, at, star)
 	if err := chromedp.Do(v.ctx, chromedp.EmulateViewport(390, 844)); err != nil {
 		t.Fatal(err)
 	}
 	v.sees("more friends for")
 	v.checkView("tap")
+	v.press("Scan")
+	v.sees("This browser has no camera")
+	v.checkView("scan without a camera")
 	for _, view := range []struct{ name, sees, opens string }{
 		{"Friends", "6 friends", "Mei"}, {"Awards", "Around you", ""}, {"Steps", "steps today", ""}, {"Me", "This page", ""},
 	} {
@@ -288,36 +294,49 @@ func (v visitor) tabTo(name string) {
 	v.Fatalf("the tabulator does not come to %q: the page says\n%s", name, evaluate[string](v.window, `document.body?.innerText ?? ""`))
 }
 
-// TestKeyboard: who has only keys pairs a pin, meets a friend, reads a card, chooses a background, and changes the own card.
+// TestKeyboard joins, meets people, reads a card, chooses a background and edits the own card, using only keys.
 func TestKeyboard(t *testing.T) {
 	t.Parallel()
 	ctx, cancel := context.WithTimeout(t.Context(), 4*harness.Timeout)
 	defer cancel()
 	file, at := qrRules(t, ""), harness.FreeAddress(t)
 	w := harness.StartUp(t, t.TempDir(), func(c *servecmd.UpCommand) { c.HTTP, c.GuestPins, c.Rules = at, 2, cmdutil.RulesFile(file) })
-	ctx = startBrowser(ctx, t)
-	friend := openWindow(ctx, t, at, pinLink(ctx, w, t))
-	evaluate[any](friend, `app.call("SetCard", { card: { name: { text: "Bob", audience: "AUDIENCE_FRIENDS" }, note: { text: "Hello!", audience: "AUDIENCE_FRIENDS" } } })`)
+	ctx = startBrowser(ctx, t, noCamera)
+	friend := look{"en", 390, "light"}.visit(ctx, t, at, pinLink(ctx, w, t))
+	friend.join("Bob", "bob@example.org")
+	link := friend.scan()
+	friend.press("views.me") // so that a request needs Accept
+	friend.write("About me", "Hello!")
+	friend.click(usable("form.card .act", "true"))
+	friend.sees("saved")
 	code := strings.TrimPrefix(pinLink(ctx, w, t), "#pin=")
 
-	evaluate[bool](friend, `import("/web/lib/store.js").then(s => s.change(c => c.delete(["last pin"]))).then(() => true)`) // as in a browser of one's own
-
 	v := visit(ctx, t, at, "#")
+	if err := chromedp.Do(v.ctx, chromedp.EmulateViewport(390, 844)); err != nil {
+		t.Fatal(err)
+	}
 	v.sees("or enter a code")
 	v.checkView("welcome")
 	v.tabTo("Code")
 	v.keys(code + "\r")
 	v.sees("You’re invited")
+	v.holdBanner()
 	v.checkView("invitation")
 	v.tabTo("Join")
 	v.keys("\r")
 	v.sees("Introduce yourself")
 	v.checkView("introduction")
-	v.tabTo("Skip")
-	v.keys("\r")
+	v.tabTo("Name")
+	v.keys("Al\r")
+	v.sees("Enter a contact")
+	v.until(`document.activeElement.name === "contact"`)
+	v.checkView("introduction with an error")
+	v.tabTo("One way")
+	v.keys("alice@example.org\r")
 	guest{visitor: v}.atHome()
-	link := evaluate[string](friend, `import("/web/lib/taps.js").then(async ({ Taps }) =>
-		(await import("/web/lib/offer.js")).offerLink(await (window.taps = new Taps(app, pin)).offer(true)))`)
+	v.tabTo("Scan")
+	v.keys("\r")
+	v.sees("This browser has no camera")
 	v.tabTo("Paste a link")
 	v.keys("\r")
 	v.keys(link + "\r")
@@ -326,9 +345,18 @@ func TestKeyboard(t *testing.T) {
 	v.tabTo("Connect")
 	v.keys("\r")
 	v.sees("Waiting for an answer")
+	v.dismissToast()
 	v.checkView("sent request")
-	friend.await(`taps.loadReceived().then(() => taps.state()).then(({ received: [request] }) => request && taps.accept(request).then(() => true))`)
+	friend.until(`document.querySelector("nav [data-badge]")`)
+	friend.press("views.tap")
+	friend.press("accept")
 	v.sees("New friend!")
+	v.celebrates("Aquatics")
+	v.dismissToast()
+	v.checkView("meeting card")
+	v.tabTo("Private note")
+	v.keys("Likes judo")
+	v.sees("Saved.")
 
 	v.tabTo("Friends")
 	v.keys("\r")
@@ -352,7 +380,41 @@ func TestKeyboard(t *testing.T) {
 	v.tabTo("Save")
 	v.keys("\r")
 	v.sees("Saved.")
-	if got := evaluate[string](friend, `app.call("ListFriends").then(({ friends }) => friends[0].card.name)`); got != "Alice" {
-		t.Errorf("the friend reads %q, want Alice", got)
-	}
+	friend.until(usable(".meeting strong", `e.innerText === "Alice"`))
+	v.checkRequests(&venue{Fixture: w, t: t, browser: ctx})
+}
+
+// dismissToast removes a toast, whose timer could otherwise change the tab order during checkView.
+func (v visitor) dismissToast() {
+	v.Helper()
+	evaluate[bool](v.window, `document.querySelector("#met").replaceChildren() ?? true`)
+}
+
+// checkRequests has two people use the wearer's link, and accepts them and starts group mode with keys.
+func (v visitor) checkRequests(at *venue) {
+	v.Helper()
+	people := harness.People(1, 2)
+	at.Enrol(v.TB, people...)
+	at.SetCard(v.TB, people[0], contactCard("Cleo", "Rowing", ""))
+	evaluate[bool](v.window, shareAsSafari)
+	v.tabTo("Pin")
+	v.keys("\r")
+	v.tabTo("Share my link")
+	v.keys("\r")
+	at.scanAll(poll[string](v, "globalThis.shared"), people)
+	v.until(usable(".request-count", `e.innerText.includes("2 friend requests")`))
+	v.dismissToast()
+	v.checkView("request count")
+	v.tabTo("2 friend requests")
+	v.keys("\r\t")
+	v.until(`document.activeElement.ariaLabel === "Accept: Cleo"`)
+	v.tabTo("Accept all")
+	v.keys("\r")
+	v.sees("3 new friends")
+	v.celebrates("Athletics", "Archery", "Aquatics")
+	v.tabTo("Group mode")
+	v.keys(" ")
+	v.until(`document.activeElement.ariaChecked === "true"`)
+	v.dismissToast()
+	v.checkView("group mode")
 }

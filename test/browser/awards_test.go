@@ -182,12 +182,10 @@ func TestCompanionCelebrates(t *testing.T) {
 	v.sees("View the certificate")
 	full := evaluate[string](v.window, `document.querySelector(".medals + .status a").href`)
 
-	v.press("Steps")
-	v.sees("You do not need steps")
-	v.picture("steps-phone")
-	if text := evaluate[string](v.window, `document.querySelector("main").innerText`); strings.Contains(text, "steps today") {
-		t.Errorf("a phone without steps shows a step count:\n%s", text)
-	}
+	// A wearer without a step counter has no Steps tab, and its address opens the home screen.
+	v.browse("about:blank", v.address+"#steps")
+	guest{visitor: v}.atHome()
+	v.wantTexts("nav a", "Pin", "Friends", "Awards", "Me")
 
 	v.browse(full)
 	v.sees("Tokyo 2020")

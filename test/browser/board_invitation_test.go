@@ -93,9 +93,10 @@ func TestBoardInvitations(t *testing.T) {
 	other.sees("notYou")
 	other.picture("invitation-join")
 	other.press("redeem.CODE_KIND_JOIN.action")
-	other.sees("prefilled")
+	other.sees("friendsGet")
 	other.reload()
-	other.sees("prefilled")
+	other.sees("friendsGet")
+	other.wantTexts(".introduction input[name]", "Zoë Martin", "Globex", "zm@globex.example")
 	other.picture("invitation-introduce")
 	other.press("skip")
 	other.press("views.me")
@@ -112,7 +113,7 @@ func TestBoardInvitations(t *testing.T) {
 	desk.click(usable("dialog .act", "true"))
 	desk.reads("This person has just joined", "Recover account")
 
-	t.Log("A friend sees the confirmed name and organisation, but not the email address")
+	t.Log("A friend sees only the details that the person chose to share")
 	zoe.press("views.tap")
 	other.press("views.tap")
 	zoe.connectTo(other.scan())
@@ -120,11 +121,20 @@ func TestBoardInvitations(t *testing.T) {
 	other.press("views.friends")
 	other.click(usable(".friends summary", `e.innerText.includes("Zoë Martin") && e.innerText.includes("Acme <Labs>")`))
 	other.sees("saveContact")
-	if text := evaluate[string](other.window, `document.querySelector(".friends").textContent`); strings.Contains(text, "zoe@acme.example") {
-		t.Errorf("a friend sees the invitation's email address: %s", text)
-	}
+	other.wantTexts(".friends dd", "zoe@acme.example")
 	zoe.press("views.friends")
 	zoe.sees("unnamed")
+	ivo := openLink(e.browser, t, e.invite(gatewayv1.Attendee_builder{Name: "Ivo Reis", Organisation: "Initech", Email: "ivo@initech.example"})[0])
+	ivo.press("redeem.CODE_KIND_JOIN.action")
+	ivo.press("shareNameOnly")
+	other.connectTo(ivo.scan())
+	other.press("views.friends")
+	other.until(usable(".friends summary", `e.innerText.includes("Ivo Reis")`))
+	for private, friend := range map[string]guest{"globex": zoe, "initech": other} {
+		if text := evaluate[string](friend.window, `document.querySelector(".friends").textContent`); strings.Contains(strings.ToLower(text), private) {
+			t.Errorf("a friend sees an organisation or email address that was not shared: %s", text)
+		}
+	}
 
 	t.Log("Switching to another invitation first shows whose it is")
 	other.follow(e.invite(gatewayv1.Attendee_builder{Name: "Ben Okafor"})[0])

@@ -42,7 +42,25 @@ func (u engineUser) screenshot(step string) []byte {
 	return shot
 }
 
-// scan opens the link in the other person's QR code.
+func (u engineUser) email() string { return strings.ToLower(u.name) + "@example.org" }
+
+// shows waits for a visible element with exactly this text.
+func (u engineUser) shows(selector, text string) {
+	u.t.Helper()
+	u.Wait(fmt.Sprintf(`[...document.querySelectorAll(%q)].some(e => e.getClientRects().length && e.textContent === %q)`, selector, text))
+}
+
+// met waits for the meeting card with the other person's name and contact.
+func (u engineUser) met(other engineUser) {
+	u.t.Helper()
+	u.shows(".meeting h2", "New friend!")
+	u.shows(".meeting strong", other.name)
+	u.shows(".meeting a[href='mailto:"+other.email()+"']", other.email())
+	u.shows(".meeting .act", "Save contact")
+	u.screenshot("met")
+}
+
+// scan opens the link in the other person's QR code, and waits until Connect names them.
 func (u engineUser) scan(other engineUser) {
 	u.t.Helper()
 	other.Wait(`document.querySelector(".offer .qr")?.getClientRects().length`)
@@ -51,6 +69,8 @@ func (u engineUser) scan(other engineUser) {
 		u.t.Fatal(err)
 	}
 	u.Open(link)
+	u.shows(".connect .who strong", other.name)
+	u.screenshot("connect")
 }
 
 // TestCompanionEngines runs the main journey between Chromium and another engine, with each one scanning once.
@@ -64,21 +84,25 @@ func TestCompanionEngines(t *testing.T) {
 		u.Open("http://" + at + "/" + pinLink(t.Context(), w, t))
 		u.Click(".welcome > .act")
 		u.Type("[name=name]", u.name)
-		u.Type("[name=contact]", strings.ToLower(u.name)+"@example.org")
+		u.Type("[name=contact]", u.email())
 		u.Click(".introduction .act")
 		u.Wait(`document.querySelector(".ways .bar")`)
 	}
-	// Leaving a page in the middle of a delivery must not block the next page.
+	// Leaving a page in the middle of a storage change must not block the next page.
 	ben.Eval(`(async () => {
-		const { change } = await import("/web/lib/store.js"), { id } = await (await import("/web/lib/pin.js")).ofWindow();
-		await new Promise(started => navigator.locks.request("pinfold courier " + id, () => change(async c => {
+		const { change } = await import("/web/lib/store.js");
+		await new Promise(started => change(async c => {
 			for (;;) started(await c.get(["nothing"]));
-		})));
+		}));
 	})()`, nil)
 
 	ben.scan(ana)
 	ben.Click(".connect .act")
-	for u, friend := range map[engineUser]string{ana: "Ben", ben: "Ana"} {
+	for u, friend := range map[engineUser]engineUser{ana: ben, ben: ana} {
+		u.met(friend)
+		u.Type(".meeting textarea", "Met at lunch")
+		u.sees("Saved.")
+		u.Click(".meeting .close")
 		u.Wait(`document.querySelector("pinfold-face").face.friends === 1`)
 		u.Click("nav [href='#awards']")
 		u.Click(".gallery button")
@@ -87,7 +111,8 @@ func TestCompanionEngines(t *testing.T) {
 		u.Reload()
 		u.Click("nav [href='#friends']")
 		u.Click(".friends summary")
-		u.Wait(fmt.Sprintf(`document.querySelector(".friends a[href='mailto:%s@example.org']")`, strings.ToLower(friend)))
+		u.Wait(fmt.Sprintf(`document.querySelector(".friends a[href='mailto:%s']")`, friend.email()))
+		u.Wait(`document.querySelector(".friends textarea").value === "Met at lunch"`)
 		u.screenshot("friends")
 	}
 
@@ -98,9 +123,8 @@ func TestCompanionEngines(t *testing.T) {
 	ana.scan(ben)
 	ana.Click(".connect .act")
 	ben.Click(".received .act")
-	for _, u := range []engineUser{ana, ben} {
-		u.sees("New friend!")
-	}
+	ana.met(ben)
+	ben.met(ana)
 	ben.Click("nav [href='#me']")
 	ben.sees("This phone")
 	ben.screenshot("me")

@@ -13,18 +13,18 @@ import (
 )
 
 // stamp records when Connect is pressed, and when the page has painted the new friend's name.
-const stamp = `(() => {
-	const now = () => performance.timeOrigin + performance.now(), met = document.querySelector("#met");
+const stamp = `(name => {
+	const now = () => performance.timeOrigin + performance.now(), met = document.querySelector(".meeting");
 	window.pressedMs = window.shownMs = 0;
 	addEventListener("click", () => { pressedMs = now(); }, { capture: true, once: true });
 	const observer = new MutationObserver(() => {
-		if (!met.querySelector("strong")) return;
+		if (met.hidden || met.querySelector("strong")?.textContent !== name) return;
 		observer.disconnect();
 		requestAnimationFrame(() => { shownMs = now(); });
 	});
 	observer.observe(met, { childList: true, subtree: true });
 	return true;
-})()`
+})(%q)`
 
 // TestConnectTime measures the time from pressing Connect until both screens name the new friend.
 // One attendee shows the code, and each iteration adds a new attendee in a new browser profile.
@@ -38,13 +38,13 @@ func TestConnectTime(t *testing.T) {
 	for range 31 {
 		ctx, leave := context.WithCancel(browser)
 		v := phone.visit(ctx, t, at, pinLink(ctx, w, t))
-		v.join(fmt.Sprint("Guest ", len(times)), "")
+		name := fmt.Sprint("Guest ", len(times))
+		v.join(name, "")
 		v.follow(host.scan())
 		v.sees("connectMeans")
 		v.until(`navigator.serviceWorker.getRegistration().then(r => r?.active?.state === "activated")`)
-		for _, person := range []guest{host, v} {
-			evaluate[bool](person.window, stamp)
-		}
+		evaluate[bool](host.window, fmt.Sprintf(stamp, name))
+		evaluate[bool](v.window, fmt.Sprintf(stamp, "Host"))
 		v.press("connect")
 		shown := max(poll[float64](v.visitor, "shownMs"), poll[float64](host.visitor, "shownMs"))
 		times = append(times, shown-evaluate[float64](v.window, "pressedMs"))

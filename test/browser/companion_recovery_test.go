@@ -126,7 +126,8 @@ func TestCompanionRecovery(t *testing.T) {
 	tablet.typeCode("abc")
 	tablet.sees("notACode")
 	tablet.typeCode(invitation)
-	tablet.sees("problems.CODE_SPENT")
+	tablet.sees("elsewhereGone")
+	tablet.until("!" + usable("button", fmt.Sprintf("e.innerText === %q", tablet.text("move")))) // Ana has a friend
 	tablet.picture("account-spent")
 	tablet.typeCode(" " + strings.ReplaceAll(printed, "-", " "))
 	tablet.press("redeem.CODE_KIND_DEVICE.action")

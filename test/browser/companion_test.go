@@ -383,7 +383,6 @@ func goOn(alice, bob guest, link string) {
 	alice.sees(fmt.Sprintf(`chosen(%q)`, background))
 	alice.press("views.tap") // a view is drawn when it is seen
 	alice.await(fmt.Sprintf(`document.querySelector("pinfold-face").shadowRoot.querySelector("canvas").ariaLabel.includes(%q)`, background))
-	alice.press("views.steps")
 
 	saved := func() {
 		bob.sees("saved")
@@ -402,10 +401,7 @@ func goOn(alice, bob guest, link string) {
 	alice.picture(alice.lang + "-friends")
 	bob.press("ghost")
 	saved()
-	alice.press("views.steps")
-	alice.await(`!document.querySelector(".friends").checkVisibility()`)
-	alice.press("views.friends") // without loading the page again
-	alice.sees("unnamed")
+	alice.sees("unnamed") // on the open screen
 	alice.open("#friends")
 	alice.sees("unnamed")
 

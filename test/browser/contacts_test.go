@@ -3,7 +3,6 @@
 package browser
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -30,8 +29,7 @@ import (
 	tapv1 "pinfold/proto/pinfold/tap/v1"
 )
 
-// contactsProxy serves the pages and fails every API call while offline is set. It also shortens the pages of the friends list,
-// so that a few friends need several calls.
+// contactsProxy serves the pages and fails every API call while offline is set.
 func contactsProxy(t *testing.T, gateway string, offline *atomic.Bool) (host string) {
 	t.Helper()
 	proxy := &httputil.ReverseProxy{FlushInterval: -1, ErrorLog: stdlog.New(io.Discard, "", 0), Rewrite: func(r *httputil.ProxyRequest) {
@@ -41,13 +39,6 @@ func contactsProxy(t *testing.T, gateway string, offline *atomic.Bool) (host str
 		if offline.Load() && r.Method == http.MethodPost {
 			http.Error(w, "offline", http.StatusBadGateway)
 			return
-		}
-		if strings.HasSuffix(r.URL.Path, "/ListFriends") {
-			body, err := io.ReadAll(r.Body)
-			if err != nil {
-				return // the page cancelled the call
-			}
-			r.Body = io.NopCloser(bytes.NewReader(bytes.Replace(body, []byte(`"pageSize":200`), []byte(`"pageSize": 20`), 1)))
 		}
 		proxy.ServeHTTP(w, r)
 	}))
@@ -153,7 +144,6 @@ func TestCompanionContacts(t *testing.T) {
 	p.click(usable(`nav a[href="#friends"]`, "true"))
 	p.sees("52 friends")
 	p.checkRows()
-	p.checkPrepend()
 
 	// Another friend arrives while a note is half typed.
 	p.openFriend(joseName)
@@ -202,29 +192,36 @@ func TestCompanionContacts(t *testing.T) {
 
 	p.checkEditor(w, me)
 	p.takePictures(host)
+	p.checkCatchUp(w, me)
 }
 
-// checkPrepend checks that the list is extended without a reload only if one new friend is the whole change.
-func (p contactsPage) checkPrepend() {
+// checkCatchUp checks that the stored list catches up with friends who were added and removed while the page was closed.
+func (p contactsPage) checkCatchUp(w *harness.Fixture, me *harness.Person) {
 	p.Helper()
-	for _, c := range []struct{ name, cached, page, want string }{
-		{"first friend", `[]`, `{ friends: list(1), total: 1 }`, "1"},
-		{"one more", `[2, 1]`, `{ friends: list(3, 2), total: 3 }`, "3,2,1"},
-		{"two more", `[1]`, `{ friends: list(3, 2), total: 3 }`, "reload"},
-		{"two more and one fewer", `[2, 1]`, `{ friends: list(4, 3), total: 3 }`, "reload"},
-		{"one more and one fewer", `[2, 1]`, `{ friends: list(3, 2), total: 2 }`, "reload"},
-		{"no cards", `[1]`, `{ friends: list(2, 1), total: 2, withoutCards: true }`, "reload"},
-	} {
-		got := evaluate[string](p.window, `import("/web/lib/friends.js").then(async ({ FriendList }) => {
-			const list = (...ids) => ids.map(id => ({ wearer: "w" + id, friendship: String(id) }));
-			let stored;
-			const memory = Object.assign(new EventTarget(), { seen: () => new Promise(() => {}), see: (_, value) => stored = value });
-			const known = Object.assign(new FriendList({ memory }, () => {}), { all: list(...`+c.cached+`) });
-			return await known.prepend(`+c.page+`) ? stored.friends.map(friend => friend.friendship).join() : "reload";
-		})`)
-		if got != c.want {
-			p.Errorf("%s: got %s, want %s", c.name, got, c.want)
+	var added []*harness.Person // newest first, like the names
+	var names []string
+	for round, change := range []struct{ more, fewer int }{{1, 0}, {2, 0}, {2, 1}, {1, 1}} {
+		p.browse("about:blank")
+		for range change.fewer {
+			list, err := gatewayv1.NewGatewayServiceClient(added[0].Session).ListFriends(p.ctx, &tapv1.ListFriendsRequest{})
+			if err != nil || len(list.GetFriends()) != 1 {
+				p.Fatalf("got %v, %v; want one friend", list, err)
+			}
+			if _, err := added[0].Session.Unfriend(p.ctx, list.GetFriends()[0].GetFriendship(), added[0].Pin.Counter()); err != nil {
+				p.Fatal(err)
+			}
+			added, names = added[1:], names[1:]
 		}
+		for i := range change.more {
+			friend, name := harness.NewPerson(300+10*round+i), fmt.Sprintf("Late %d.%d", round, i)
+			w.Enrol(p.TB, friend)
+			w.SetCard(p.TB, friend, contactCard(name, "", ""))
+			w.Befriend(p.TB, me, friend)
+			added, names = slices.Insert(added, 0, friend), slices.Insert(names, 0, name)
+		}
+		p.browse(p.address + "#friends")
+		p.until(fmt.Sprintf(`%s.join().startsWith(%q)`, friendNames, strings.Join(names, ",")+",No name shared,"+joseName))
+		p.sees(fmt.Sprint(53+len(names), " friends"))
 	}
 }
 
@@ -292,8 +289,8 @@ func (p contactsPage) checkSavedContacts(year int) {
 		p.Errorf("got the note %q, want the friend's note, the LINE ID, the date and the private note", note)
 	}
 	all := p.saved("Save all contacts")
-	if len(all) != 52 || !strings.HasPrefix(all[3].Value(vcard.FieldNote), strings.Repeat("語😀", 30)+"\nEND:VCARD\n") {
-		p.Errorf("got %d contacts, want the 52 with a card and their notes intact", len(all))
+	if len(all) != 53 || !strings.HasPrefix(all[4].Value(vcard.FieldNote), strings.Repeat("語😀", 30)+"\nEND:VCARD\n") {
+		p.Errorf("got %d contacts, want all 53 with their notes intact", len(all))
 	}
 }
 
@@ -301,7 +298,7 @@ func (p contactsPage) checkSavedContacts(year int) {
 func (p contactsPage) checkEditor(w *harness.Fixture, me *harness.Person) {
 	p.Helper()
 	const text = `document.querySelector(".handles li:last-child input:last-of-type")`
-	save := func() { p.click(usable("form.card > button", "true")) }
+	save := func() { p.click(usable("form.card > .act", "true")) }
 	p.click(usable(`nav a[href="#me"]`, "true"))
 	p.press("Add a contact")
 	p.paste(text, "ftp://example.org/me")
@@ -357,11 +354,11 @@ func TestCompanionIntroduction(t *testing.T) {
 	v.press("Join")
 	v.write("Name", "\u200fMaria Silva")
 	v.write("One way", "https://")
-	v.press("Continue")
+	v.press("Share and continue")
 	v.until(`document.querySelector("[name=contact]").nextSibling?.textContent.startsWith("This link does not work")`)
 	v.picture("contacts-introduction")
 	v.write("One way", "x.com/maria?s=21")
-	v.press("Continue")
+	v.press("Share and continue")
 	v.until(`!document.querySelector(".introduction")`)
 	v.click(usable(`nav a[href="#me"]`, "true"))
 	v.sees("X → x.com/maria")

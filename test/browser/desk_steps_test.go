@@ -89,7 +89,7 @@ func joinInvited(browser context.Context, t testing.TB, link, name string) guest
 	v.sees("deskFinds")
 	v.press("redeem.CODE_KIND_JOIN.action")
 	v.until(fmt.Sprintf(`document.querySelector(".introduction [name=name]")?.value === %q`, name))
-	v.press("proceed")
+	v.press("shareAndContinue")
 	v.atHome()
 	return v
 }

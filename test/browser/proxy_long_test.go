@@ -19,7 +19,20 @@ const countHeartbeats = `(() => {
 	return true;
 })()`
 
-// TestIdleStreamThroughNginx runs in real time: an idle face outlasts nginx's default 60 s read timeout, and a frozen nginx is reported.
+// skipFastHeartbeats reconnects, and makes each stream start as if its first minutes of frequent heartbeats had passed.
+const skipFastHeartbeats = `(() => {
+	const { stringify } = JSON, { now } = Date;
+	window.skippedMs = 0;
+	Date.now = () => now() + skippedMs;
+	JSON.stringify = (value, ...rest) => {
+		if (!value?.fastHeartbeatSeconds) return stringify(value, ...rest);
+		skippedMs += 1000 * value.fastHeartbeatSeconds;
+		return stringify({ ...value, fastHeartbeatSeconds: 0 });
+	};
+	return dispatchEvent(new Event("online"));
+})()`
+
+// TestIdleStreamThroughNginx runs in real time: an idle stream outlasts nginx's default 60 s read timeout, and a frozen nginx is reported.
 func TestIdleStreamThroughNginx(t *testing.T) {
 	t.Parallel()
 	p := newReverseProxy(t)
@@ -27,8 +40,10 @@ func TestIdleStreamThroughNginx(t *testing.T) {
 	p.bareNginx("")
 	alice := look{"en", 390, "light"}.visit(browser, t, p.url(), pinLink(browser, w, t))
 	alice.join("", "")
+	alice.press("views.friends")
 	evaluate[bool](alice.window, countHeartbeats)
-	alice.await(`counts.flowing >= 4`) // 80 s
+	evaluate[bool](alice.window, skipFastHeartbeats)
+	alice.await(`window.skippedMs > 0 && counts.flowing >= 6`) // two reads for the new stream, then 80 s
 	if got := evaluate[int](alice.window, `counts.interrupted`); got != 0 {
 		t.Errorf("the idle stream was interrupted %d times", got)
 	}

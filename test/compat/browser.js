@@ -1,7 +1,8 @@
 // The in-page half of browser_test.go, which evaluates indexeddb.js and this file as the body of an async function.
 
-const [{ Refused }, { App }, { carry }, { Memory }, { SoftwarePin }] =
-	await Promise.all(["api", "app", "courier", "memory", "pin"].map(name => import(`/web/lib/${name}.js`)));
+const [{ sleep }, { App }, { carry }, { SoftwarePin }, { change }] =
+	await Promise.all(["api", "app", "courier", "pin", "store"].map(name => import(`/web/lib/${name}.js`)));
+const { Visit } = await import("/web/companion/model/visit.js");
 
 /** Runs the courier for one pass. */
 async function carryOnce(app, pin) {
@@ -29,16 +30,17 @@ async function write(codes) {
 	await tap(second);
 	await first.forget();
 	await second.forget();
-	await new Memory(app, pin).read("ListFriends", {}, () => {});
-	await new Memory(app, pin).see("WatchFace", await app.call("GetFace"));
-	const offline = { call: () => Promise.reject(new Refused({ code: "unavailable" })) };
-	await new Memory(offline, pin).send("SetCard", { replaces: "0", card: { onWall: true, name: { text: "Ada", audience: "AUDIENCE_EVERYONE" } } });
+	const visit = await Visit.of(pin);
+	visit.end(); // so that the card stays queued
+	visit.store.set({ friends: await app.call("ListFriends"), face: await app.call("GetFace") });
+	visit.outbox.put({ method: "SetCard", request: { replaces: "0", card: { onWall: true, name: { text: "Ada", audience: "AUDIENCE_EVERYONE" } } } });
+	while ((await change(c => c.list(["memory", pin.id]))).length < 3) await sleep(10);
 	return dump();
 }
 
 /** Reads the storage through the page's modules, without a gateway. This empties the pin. */
 async function read(nowMs) {
-	const pin = await SoftwarePin.ofWindow(), app = await App.of(pin), memory = new Memory(app, pin), statements = [];
+	const pin = await SoftwarePin.ofWindow(), { app, outbox, store } = await Visit.of(pin), statements = [];
 	// In a new epoch the courier sends the undelivered statements, and those delivered in the 48 hours before nowMs.
 	await carryOnce(Object.assign(new EventTarget(), {
 		wearer: app.wearer, epoch: 2, nowMs,
@@ -49,6 +51,6 @@ async function read(nowMs) {
 	}), pin);
 	return {
 		pin: pin.id, counter: await pin.counter(), wearer: app.wearer, epoch: app.epoch, appKey: JSON.parse(app.key), statements,
-		friends: await memory.seen("ListFriends"), face: await memory.seen("WatchFace"), card: await memory.waiting("SetCard"),
+		friends: store.state.friends, face: store.state.face, card: outbox.get("SetCard")?.request,
 	};
 }

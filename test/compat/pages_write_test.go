@@ -15,9 +15,9 @@ import (
 
 // pageHelpers obtains a shareable offer from the modules of the open companion.
 const pageHelpers = `
-const [{ App }, { offerLink }, { SoftwarePin }, { Taps }] = await Promise.all(["app", "offer", "pin", "taps"].map(name => import("/web/lib/" + name + ".js")));
-const pin = await SoftwarePin.ofWindow(), app = await App.of(pin);
-const offer = async () => offerLink(await new Taps(app, pin).offer(true));`
+const [{ offerLink }, { SoftwarePin }, { Visit }] = await Promise.all(["lib/offer", "lib/pin", "companion/model/visit"].map(name => import("/web/" + name + ".js")));
+const { taps } = await Visit.of(await SoftwarePin.ofWindow());
+const offer = async () => offerLink(await taps.offer(true));`
 
 func writePages(t *testing.T, dir string) pagesResults {
 	rules := decode[object](t, fmt.Appendf(nil, rulesFormat, "8784h", "2026-01-01T00:00:00Z"))

@@ -39,12 +39,14 @@ export function startRouter(visit) {
 
 	function render() {
 		if (document.hidden) return;
+		if (current === "steps" && route(visit) === "tap") return show(); // the account has no step counter
 		links.steps.hidden = !countsSteps(visit);
 		links.tap.toggleAttribute("data-badge", !!visit.taps?.state.received.length);
 		views[current].render();
 		for (const overlay of overlays) overlay();
 	}
 
+	/** @returns {void} */
 	function show() {
 		opened.abort();
 		[current, opened] = [route(visit), new AbortController()];

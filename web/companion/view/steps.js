@@ -8,8 +8,6 @@ import * as companion from "../../words/companion.js";
 import { board } from "./leaderboard.js";
 
 const words = inLanguage(languages);
-/** Days that are shown. */
-const most = 14;
 const date = new Intl.DateTimeFormat(lang, { weekday: "short", day: "numeric", month: "short", timeZone: "UTC" });
 
 /** Reports whether the wearer has a step counter, or had one. @param {import("../model/visit.js").Visit} visit */
