@@ -352,6 +352,7 @@ func TestKeyboard(t *testing.T) {
 	friend.press("accept")
 	v.sees("New friend!")
 	v.celebrates("Aquatics")
+	v.until(`!document.querySelector(".sent li")`)
 	v.dismissToast()
 	v.checkView("meeting card")
 	v.tabTo("Private note")

@@ -162,7 +162,7 @@ func TestCompanionCelebrates(t *testing.T) {
 		}
 		v.until(fmt.Sprintf(`getComputedStyle(document.querySelector(".celebration pinfold-background")).animationName === %q`, want))
 	}
-	v.click(usable(".celebration button", `e.ariaLabel === "Close"`))
+	v.click(usable(".celebration button", `e.ariaLabel === "Close: New awards"`))
 	v.until(`!document.querySelector(".celebration")`)
 
 	// Without Web Share the press copies the link. The stored certificate works offline.

@@ -43,7 +43,7 @@ async function screenFree() {
 export function celebrations(visit) {
 	const { app, outbox, signal, store } = visit;
 	const list = make("ul");
-	const banner = make("aside", { className: "celebration", ariaLabel: words.newAwards }, list, button("×", close, { ariaLabel: words.close }));
+	const banner = make("aside", { className: "celebration", ariaLabel: words.newAwards }, list, button("×", close, { ariaLabel: `${words.close}: ${words.newAwards}` }));
 	/** The IDs in the banner. @type {string[]} */
 	let shown = [];
 	/** The awards that were last compared with the celebrated ones. @type {string | undefined} */
