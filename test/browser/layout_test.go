@@ -80,6 +80,8 @@ func TestCompanionLargeText(t *testing.T) {
 	next.press("proceed")
 	next.press("views.me")
 	next.confirm("remove")
-	next.until(`document.querySelector(".devices .failure")`)
+	next.sees(`waits("|").split("|")[1]`)
+	next.checkLayout("wait")
+	next.press("done")
 	next.checkLayout("devices")
 }

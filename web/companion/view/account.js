@@ -6,7 +6,7 @@ import { qrCode } from "../../lib/qr.js";
 import { inLanguage } from "../../lib/words.js";
 import * as languages from "../../words/companion.js";
 import { untilClosingMs } from "./schedule.js";
-import { dateTime, setText } from "./screen.js";
+import { dateTime, describe, setText } from "./screen.js";
 
 /** @import { Visit } from "../model/visit.js" */
 
@@ -46,8 +46,10 @@ export function account(visit) {
 		return make("li", {}, make("span", {}, name, retired && ` (${words.removed})`, make("br"), make("small", {}, `${how} · ${dateTime(pairedMs)}`)),
 			!retired && !here && button(label, async () => {
 				if (!await confirmDanger(hardware ? words.lostAsk : words.removeAsk, [words.lostMeans], label, words.no)) return;
-				await actions.reportLost(id);
-				if (id === pin.id) visit.end();
+				await actions.reportLost(id).then(() => { if (id === pin.id) visit.end(); }, error => {
+					if (error.reason !== "YOUNG_SESSION") throw error;
+					return ask(`${label}: ${name}`, [describe(error)], {}, words.done); // scheduled, so not a failure
+				});
 			}, { className: "danger", ariaLabel: `${label}: ${name} ${grouped(id)}` }));
 	}
 
