@@ -19,16 +19,23 @@ import (
 
 // TestPhones checks the modules under the conditions of real phones. Each case has its own origin, and so its own storage.
 func TestPhones(t *testing.T) {
+	runModuleCases(t, map[string]moduleCase{
+		"paused change": testPausedChange, "frozen courier": testFrozenCourier, "many taps": testManyTaps, "hanging renewal": testHangingRenewal,
+		"reconnect": testReconnect, "foreign responses": testForeignResponses, "events": testEvents, "support": testSupport, "bluetooth": testBluetoothReload,
+	})
+}
+
+type moduleCase func(browser context.Context, t *testing.T, g *scriptedGateway)
+
+// runModuleCases runs each case with its own gateway, in one browser.
+func runModuleCases(t *testing.T, cases map[string]moduleCase) {
 	browser, cancel := chromedp.NewContext(t.Context(), chromedp.WithAllocatorOptions(
 		chromedp.WSURLReadTimeout(patience), chromedp.Flag("ignore-certificate-errors", true)))
 	defer cancel()
 	if err := chromedp.Do(browser); err != nil {
 		t.Fatal(err)
 	}
-	for name, test := range map[string]func(context.Context, *testing.T, *scriptedGateway){
-		"paused change": testPausedChange, "frozen courier": testFrozenCourier, "many taps": testManyTaps, "hanging renewal": testHangingRenewal,
-		"reconnect": testReconnect, "foreign responses": testForeignResponses, "events": testEvents, "support": testSupport, "bluetooth": testBluetoothReload,
-	} {
+	for name, test := range cases {
 		t.Run(name, func(t *testing.T) { test(browser, t, startScriptedGateway(t)) })
 	}
 }

@@ -18,7 +18,7 @@ const maxNameLength = 80;
 const graphemesOf = (/** @type {string} */ text) => Array.from(new Intl.Segmenter().segment(text), part => part.segment).slice(0, maxNameLength);
 
 /** Percent-encodes punctuation too, which chat apps would drop from the end of a link. @param {string} name */
-const encodeName = name => encodeURIComponent(name.toWellFormed()).replace(/[.!'()*~]/g, mark => `%${mark.charCodeAt(0).toString(16).toUpperCase()}`);
+export const encodeName = name => encodeURIComponent(name.toWellFormed()).replace(/[.!'()*~]/g, mark => `%${mark.charCodeAt(0).toString(16).toUpperCase()}`);
 
 /** The link that a QR code contains. @param {Offer} offer @param {string} [name] of its issuer, which is shortened to fit */
 export function offerLink(offer, name = "") {
@@ -31,7 +31,7 @@ export function offerLink(offer, name = "") {
 }
 
 /** Undoes the percent-encoding that some mail programs apply to a link's fragment. @param {string} text */
-const unescapeLink = text => /tap%3d/i.test(text) ? text.replace(/%(23|25|26|3d)/gi, decodeURIComponent) : text;
+const unescapeLink = text => /tap%3d/i.test(text) && !text.includes("#tap=") ? text.replace(/%(23|25|26|3d)/gi, decodeURIComponent) : text;
 
 /** Returns the name in an offer's link, or "". Anyone can write such a link, so the name is only a hint. @param {string} text */
 export function nameInLink(text) {

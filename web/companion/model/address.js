@@ -1,6 +1,6 @@
 /** The codes and offers that arrive in the page's address. */
 
-import { formatOffer, nameInLink, parseOffer } from "../../lib/offer.js";
+import { encodeName, formatOffer, nameInLink, parseOffer } from "../../lib/offer.js";
 import { change, get } from "../../lib/store.js";
 
 /** The sessionStorage key of the last offer's whole fragment. It keeps the name across a reload, but out of the history. */
@@ -13,7 +13,7 @@ export const clearHash = () => history.replaceState(null, "", location.pathname 
 /** Returns the fragment of a link's offer without the name, which this tab remembers. @param {string} link with a valid offer */
 export function offerFragment(link) {
 	const offer = parseOffer(link), name = nameInLink(link), fragment = `#tap=${offer ? formatOffer(offer) : ""}`;
-	if (name) sessionStorage.setItem(lastOffer, `${fragment}&n=${encodeURIComponent(name)}`);
+	if (name) sessionStorage.setItem(lastOffer, `${fragment}&n=${encodeName(name)}`);
 	return fragment;
 }
 

@@ -3,6 +3,7 @@
 import { Refused, sleep } from "../../lib/api.js";
 import { change, get } from "../../lib/store.js";
 import { serialize } from "./serialize.js";
+import { isLater } from "./store.js";
 
 /**
  * @import { Card, Handle, SetNoteRequest } from "../../lib/messages.js"
@@ -19,6 +20,8 @@ import { serialize } from "./serialize.js";
  * @property {M} method
  * @property {Requests[M]} request
  * @property {string} [key] separates independent edits of one method
+ * @property {number} [madeMs] when the wearer made it
+ * @property {number} [resends] raising it stops a call in flight from confirming the edit
  * @property {Refusal} [refused] why the gateway refused it. The edit stays until the wearer corrects or discards it.
  * @property {Requests[M][]} [earlier] the unconfirmed cards that this one replaced. The gateway may have stored one of them.
  */
@@ -27,10 +30,14 @@ export const setNote = "NoteService/SetNote";
 const callTimeoutMs = 15_000;
 /** How long typing must pause before a note is sent. */
 const typingPauseMs = 1000;
+/** An edit this young has no successor in another tab, so it is stored without reading first. */
+const freshMs = 100;
 
 const idOf = (/** @type {Edit} */ { method, key = "" }) => method + key;
-/** @param {Edit | undefined} a @param {Edit} b */
-const same = (a, b) => JSON.stringify(a?.request) === JSON.stringify(b.request);
+/** @param {unknown} a @param {unknown} b */
+const same = (a, b) => JSON.stringify(a) === JSON.stringify(b);
+/** Whether the gateway refused the edit itself. @param {unknown} error @returns {error is Refused} */
+const isFinal = error => error instanceof Refused && !error.passes && !["unauthenticated", "internal", "unknown", "canceled"].includes(error.code);
 
 /** Event: "card", with the MyCard as its detail, when this tab has saved the card. */
 export class Outbox extends EventTarget {
@@ -84,6 +91,7 @@ export class Outbox extends EventTarget {
 	put(edit, typing = false) {
 		const replaced = this.get("SetCard");
 		if (edit.method === "SetCard" && replaced) edit.earlier = [...replaced.earlier ?? [], replaced.request];
+		edit.madeMs = Date.now();
 		this.#unstored.set(idOf(edit), edit);
 		this.#write(edit).catch(this.flush); // not queued behind a call, because the page may close
 		clearTimeout(this.#typing);
@@ -112,6 +120,7 @@ export class Outbox extends EventTarget {
 	flush = serialize(async () => {
 		if (this.#signal.aborted || !this.#app.wearer) return;
 		for (const edit of this.#unstored.values()) await this.#write(edit);
+		if (document.hidden) await this.#store.load();
 		await this.#read();
 		/** @type {unknown} */
 		let failure;
@@ -126,15 +135,27 @@ export class Outbox extends EventTarget {
 	});
 
 	async #read() {
-		const edits = /** @type {Edit[]} */ (await change(c => c.list(this.#place("waits"))));
-		this.#stored = new Map(edits.map(edit => [idOf(edit), edit]));
+		const list = async () => new Map(/** @type {Edit[]} */ (await change(c => c.list(this.#place("waits")))).map(edit => [idOf(edit), edit]));
+		let edits = await list();
+		if (Array.from(this.#stored.keys()).some(id => !edits.has(id))) { // another tab sent it, and stored the result
+			[, edits] = await Promise.all([this.#store.load(), list()]);
+		}
+		this.#stored = edits;
 		this.#store.notify();
 	}
 
-	/** @param {Edit} edit */
+	/** Returns the waiting and the last confirmed edit. @param {import("../../lib/store.js").Change} c @param {string} id @returns {Promise<(Edit | undefined)[]>} */
+	#lookUp(c, id) {
+		return Promise.all([c.get(this.#place("waits", id)), c.get(this.#place("sent", id))]);
+	}
+
+	/** Stores an edit, unless the wearer has since made a later one in another tab. @param {Edit} edit */
 	async #write(edit) {
-		const id = idOf(edit), isLatest = () => this.#unstored.get(id) === edit;
-		await change(c => { if (this.#app.wearer && isLatest()) c.put(this.#place("waits", id), edit); });
+		const id = idOf(edit), isLatest = () => this.#unstored.get(id) === edit, { madeMs = 0 } = edit;
+		await change(async c => {
+			const others = Date.now() - madeMs < freshMs ? [] : await this.#lookUp(c, id);
+			if (this.#app.wearer && isLatest() && !others.some(other => isLater(other?.madeMs, madeMs))) c.put(this.#place("waits", id), edit);
+		});
 		if (!isLatest()) return;
 		this.#unstored.delete(id);
 		this.#stored.set(id, edit);
@@ -149,7 +170,7 @@ export class Outbox extends EventTarget {
 			await this.#call(edit);
 			next = undefined;
 		} catch (error) {
-			if (!(error instanceof Refused) || error.passes || ["unauthenticated", "internal", "unknown", "canceled"].includes(error.code)) throw error;
+			if (!isFinal(error)) throw error;
 			next = await this.#afterRefusal(edit, error);
 		} finally {
 			await this.#replace(edit, next);
@@ -157,23 +178,28 @@ export class Outbox extends EventTarget {
 		if (next && !next.refused) this.flush();
 	}
 
-	/** Makes an edit's call, and applies the result to the store unless the stream was faster. @param {Edit} edit */
+	/** Makes an edit's call, and stores the result unless the stream or another tab has brought a newer one. @param {Edit} edit */
 	async #call({ method, request }) {
-		const store = this.#store, options = { signal: AbortSignal.timeout(callTimeoutMs) };
+		const store = this.#store, before = store.state, options = { signal: AbortSignal.timeout(callTimeoutMs) };
 		if (method === "SetCard") {
 			const card = await this.#app.call(method, request, options);
-			if (Number(card.version) > Number(store.state.card?.version ?? 0)) store.set({ card });
-			this.dispatchEvent(new CustomEvent("card", { detail: card }));
+			await store.update(state => {
+				const newer = Number(card.version) - Number(state.card?.version ?? 0);
+				if (newer > 0) store.set({ card });
+				if (newer >= 0) this.dispatchEvent(new CustomEvent("card", { detail: card }));
+			});
 		} else if (method === setNote) {
-			const before = store.friends.find(friend => friend.wearer === request.wearer);
 			const { text } = await this.#app.call(method, request, options);
-			if (before && before.privateNote !== text && store.friends.includes(before)) {
-				store.setFriends(store.friends.map(friend => friend === before ? { ...friend, privateNote: text } : friend));
-			}
+			await store.update(state => {
+				const [was, now] = [before, state].map(({ friends }) => friends?.friends.find(friend => friend.wearer === request.wearer));
+				if (!now || now.privateNote === text || now.privateNote !== was?.privateNote) return;
+				store.setFriends(store.friends.map(friend => friend === now ? { ...friend, privateNote: text } : friend));
+			});
 		} else {
-			const { awards } = store.state;
 			await this.#app.call(method, request, options);
-			if (awards && awards === store.state.awards) store.set({ awards: { ...awards, chosen: request.background, topicVersion: undefined } });
+			await store.update(({ awards }) => {
+				if (awards && awards.chosen === before.awards?.chosen) store.set({ awards: { ...awards, chosen: request.background, topicVersion: undefined } });
+			});
 		}
 	}
 
@@ -182,12 +208,12 @@ export class Outbox extends EventTarget {
 		if (edit.method === "ChooseBackground" || reason === "NOT_FRIENDS") return undefined;
 		if (edit.method === "SetCard" && reason === "STALE") {
 			// The conflict may be with an own card whose response was lost. Repeating that call succeeds only if it is.
-			for (const earlier of edit.earlier?.filter(({ replaces }) => Number(replaces) + 1 === Number(metadata.version)) ?? []) {
+			for (const { card } of edit.earlier?.filter(({ replaces }) => Number(replaces) < Number(metadata.version)) ?? []) {
 				try {
-					await this.#call({ method: "SetCard", request: earlier });
+					await this.#call({ method: "SetCard", request: { card, replaces: String(Number(metadata.version) - 1) } });
 					return { ...edit, request: { ...edit.request, replaces: metadata.version } };
 				} catch (error) {
-					if (!(error instanceof Refused) || error.passes) throw error;
+					if (!isFinal(error)) throw error;
 				}
 			}
 		}
@@ -196,25 +222,26 @@ export class Outbox extends EventTarget {
 
 	/**
 	 * Replaces or removes an edit after an attempt to send it, unless it has a successor.
-	 * If another tab has already sent that successor, this tab was suspended and may have overwritten it, so it is sent again.
-	 * Cards do not need this, because they have versions.
+	 * Another tab may have sent that successor before this attempt arrived, so it is sent again. Cards have versions instead.
 	 * @param {Edit} edit @param {Edit | undefined} next
 	 */
 	async #replace(edit, next) {
-		const waiting = this.#place("waits", idOf(edit)), lastSent = this.#place("sent", idOf(edit));
-		const requeued = await change(async c => {
-			const [current, request] = await Promise.all([c.get(waiting), c.get(lastSent)]);
-			if (!current && request && !same({ ...edit, request }, edit)) {
-				c.put(waiting, { ...edit, request });
-				return true;
+		const id = idOf(edit), waiting = this.#place("waits", id);
+		const outcome = await change(async c => {
+			const [current, sent] = await this.#lookUp(c, id), latest = current ?? sent;
+			if (same(current, edit)) {
+				if (next === edit) return "kept";
+				if (next) c.put(waiting, next);
+				else c.delete(waiting);
+				if (!next && edit.method !== "SetCard") c.put(this.#place("sent", id), edit);
+				return next ? "kept" : "removed";
 			}
-			if (next === edit || !same(current, edit)) return false;
-			if (next) c.put(waiting, next);
-			else c.delete(waiting);
-			if (!next && edit.method !== "SetCard") c.put(lastSent, edit.request);
-			return false;
+			if (same(latest?.request, edit.request)) return "flush";
+			if (latest && edit.method !== "SetCard") c.put(waiting, { ...latest, resends: (latest.resends ?? 0) + 1 });
+			return current ? "kept" : "flush"; // a waiting successor has its own flush, after the typing pause
 		});
-		if (requeued) this.flush();
+		if (outcome === "removed") this.#stored.delete(id);
+		if (outcome === "flush") this.flush();
 		await this.#read();
 	}
 }

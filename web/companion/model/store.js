@@ -38,13 +38,20 @@ const keys = {
 	MEDAL_BRONZE: ["GetCertificate", "MEDAL_BRONZE"], MEDAL_SILVER: ["GetCertificate", "MEDAL_SILVER"], MEDAL_GOLD: ["GetCertificate", "MEDAL_GOLD"],
 };
 const names = /** @type {(keyof Parts)[]} */ (Object.keys(keys));
+/** @param {Record<string, unknown>} record @param {string[]} wanted */
+const pick = (record, wanted) => Object.fromEntries(wanted.map(name => [name, record[name]]));
 
-/** Event: "change", after the state, the outbox or the taps have changed. */
+/** Whether another tab's time is after this tab's. A future time means that the clock was set back. @param {number | undefined} otherMs @param {number} ownMs */
+export const isLater = (otherMs, ownMs) => !!otherMs && ownMs < otherMs && otherMs <= Date.now();
+
+/** Events: "change", after the state, the outbox or the taps have changed; "versions", after another tab's version of a topic was loaded. */
 export class Store extends EventTarget {
 	/** Replaced on every change, never modified. @type {State} */
 	state = {};
 	/** The state that was last read or written. @type {State} */
 	#saved = {};
+	/** When this tab last set each part. @type {Record<string, number>} */
+	#setMs = {};
 	#notifying = false;
 	#app;
 	#pin;
@@ -61,7 +68,7 @@ export class Store extends EventTarget {
 		return this.state.friends?.friends ?? [];
 	}
 
-	/** Reads what any tab has stored, but keeps this tab's newer changes. Reports whether a topic's version changed. */
+	/** Reads what any tab has stored, but keeps this tab's newer changes. */
 	async load() {
 		const saved = this.#saved, values = await change(c => Promise.all(names.map(name => c.get(this.#place(name)))));
 		const before = this.state;
@@ -69,14 +76,22 @@ export class Store extends EventTarget {
 		this.state = { ...before, ...loaded };
 		this.#saved = { ...this.#saved, ...loaded };
 		this.notify();
-		return names.some(name => before[name]?.topicVersion !== this.state[name]?.topicVersion);
+		if (names.some(name => before[name]?.topicVersion !== this.state[name]?.topicVersion)) this.dispatchEvent(new Event("versions"));
 	}
 
 	/** Replaces parts at once, and stores them in the background. @param {State} parts */
 	set(parts) {
 		this.state = { ...this.state, ...parts };
-		this.#save();
+		for (const name of Object.keys(parts)) this.#setMs[name] = Date.now();
+		this.#saveSoon();
 		this.notify();
+	}
+
+	/** Runs a function that sets parts, and waits until they are stored. @param {(state: State) => void} apply gets the current state */
+	async update(apply) {
+		await (document.hidden ? this.load() : change(() => {})); // a hidden tab has no stream, and one that was just shown is still loading
+		apply(this.state);
+		await this.#save();
 	}
 
 	/** Applies a confirmed action before the stream reports it. The list then has no version. @param {api.Friend[]} friends */
@@ -94,13 +109,23 @@ export class Store extends EventTarget {
 		});
 	}
 
-	#save = serialize(async () => {
-		const { state } = this, changed = names.filter(name => state[name] !== this.#saved[name]);
-		await change(c => {
-			if (this.#app.wearer) for (const name of changed) c.put(this.#place(name), state[name]);
+	#saveSoon = serialize(() => this.#save());
+
+	/** Stores the changed parts. If this tab was suspended and another has set a part since, it loads that instead. */
+	async #save() {
+		const timesPlace = ["memory", this.#pin.id, "times"];
+		const { parts, outdated } = await change(async c => {
+			const times = await c.get(timesPlace) ?? {}, changed = names.filter(name => this.state[name] !== this.#saved[name]);
+			const newest = changed.filter(name => !isLater(times[name], this.#setMs[name]));
+			if (this.#app.wearer && newest.length > 0) {
+				for (const name of newest) c.put(this.#place(name), this.state[name]);
+				c.put(timesPlace, { ...times, ...pick(this.#setMs, newest) });
+			}
+			return { parts: pick(this.state, changed), outdated: newest.length < changed.length };
 		});
-		this.#saved = { ...this.#saved, ...Object.fromEntries(changed.map(name => [name, state[name]])) };
-	});
+		this.#saved = { ...this.#saved, ...parts };
+		if (outdated) await this.load();
+	}
 
 	/** @param {keyof Parts} name */
 	#place(name) {

@@ -187,6 +187,7 @@ export class Taps {
 			used.add(request.peerNonce);
 		}
 		if (agreed.length > 0) await this.accept(agreed);
+		if (document.hidden) return; // it has no stream, so the visible tab's list is newer
 		if (!this.#app.wearer || JSON.stringify(waiting) === JSON.stringify(this.state.received)) return;
 		await this.#update(state => {
 			state.used = remember(state.used, waiting.map(request => request.peerNonce));

@@ -88,10 +88,11 @@ export class Visit {
 		const { app, pin, phone, signal } = this;
 		const resume = serialize(async () => {
 			if (signal.aborted || !app.wearer) return;
-			if (!document.hidden && await this.#load()) for (const sync of new Set([this.#sync, this.requestSync])) sync.reconnect();
+			if (!document.hidden) await this.#load();
 			this.outbox.flush();
 		});
 		document.addEventListener("visibilitychange", resume, { signal }); // another tab may have changed anything
+		for (const sync of new Set([this.#sync, this.requestSync])) this.store.addEventListener("versions", () => sync.reconnect(), { signal });
 		for (const type of ["online", "offline"]) app.addEventListener(type, () => this.store.notify(), { signal });
 		this.outbox.flush();
 		carry(app, pin, signal).catch(report);
@@ -99,11 +100,9 @@ export class Visit {
 		return this.#sync.run(signal, (update, first) => this.#applied(update, first));
 	}
 
-	/** Reports whether a topic's version changed. */
 	async #load() {
-		const [changed] = await Promise.all([this.store.load(), this.outbox.load(), this.taps?.load()]);
+		await Promise.all([this.store.load(), this.outbox.load(), this.taps?.load()]);
 		setPublicURL(this.store.state.games);
-		return changed;
 	}
 
 	/** @param {Update} update @param {boolean} first */
