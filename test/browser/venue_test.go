@@ -4,9 +4,11 @@ package browser
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	stdlog "log"
+	"maps"
 	"net/http"
 	"net/http/httptest"
 	"net/http/httputil"
@@ -16,6 +18,7 @@ import (
 	"sync"
 	"testing"
 
+	requests "github.com/chromedp/cdproto/network"
 	"github.com/chromedp/chromedp"
 
 	"pinfold/internal/cli/cmdutil"
@@ -102,25 +105,54 @@ func (v guest) hasFriends(n int) {
 	v.until(fmt.Sprintf(`document.querySelector(".tap pinfold-face")?.face?.friends === %d`, n))
 }
 
+// condition is what a network does with requests.
+type condition string
+
+const (
+	working        condition = "working"
+	dropping       condition = "dropping"        // connections fail at once
+	hanging        condition = "hanging"         // requests never arrive
+	losingReplies  condition = "losing replies"  // calls arrive, and then their connections fail
+	holdingReplies condition = "holding replies" // calls arrive, and their responses wait for the next condition
+	proxyNotFound  condition = "proxy 404"
+	captivePortal  condition = "captive portal"
+)
+
 // uplink is one phone's network connection to one gateway.
 type uplink struct {
 	proxy *httputil.ReverseProxy
 
-	mu      sync.Mutex
-	online  context.Context //nolint:containedctx // cancelled while the phone is offline
-	cut     context.CancelFunc
-	swallow string   // the method whose next response is lost, after which the phone is offline
-	paths   []string // of the requests since takeRequests
+	mu        sync.Mutex
+	condition condition
+	period    context.Context //nolint:containedctx // cancelled when the condition changes
+	endPeriod context.CancelCauseFunc
+	swallow   string   // the method whose next response is lost, after which the phone is offline
+	paths     []string // of the requests since takeRequests
+}
+
+var errSilent = errors.New("the connection died silently")
+
+// setCondition applies to new requests, and breaks those in flight.
+func (u *uplink) setCondition(c condition) { u.startPeriod(c, nil) }
+
+// reconnectSilently lets new requests work. Those in flight get neither data nor an error, as after a change of networks.
+func (u *uplink) reconnectSilently() { u.startPeriod(working, errSilent) }
+
+func (u *uplink) startPeriod(c condition, cause error) {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	if u.endPeriod != nil {
+		u.endPeriod(cause)
+	}
+	u.condition = c
+	u.period, u.endPeriod = context.WithCancelCause(context.Background())
 }
 
 func (u *uplink) setOnline(online bool) {
-	u.mu.Lock()
-	defer u.mu.Unlock()
-	if u.cut != nil {
-		u.cut()
-	}
 	if online {
-		u.online, u.cut = context.WithCancel(context.Background())
+		u.setCondition(working)
+	} else {
+		u.setCondition(dropping)
 	}
 }
 
@@ -138,28 +170,62 @@ func (u *uplink) takeRequests() (paths []string) {
 	return paths
 }
 
+// requested counts the calls of a method since takeRequests.
+func (u *uplink) requested(method string) int {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	return strings.Count(strings.Join(u.paths, " ")+" ", "/"+method+" ")
+}
+
 func (u *uplink) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	u.mu.Lock()
 	u.paths = append(u.paths, r.URL.Path)
-	online, swallow := u.online, u.swallow != "" && strings.HasSuffix(r.URL.Path, "/"+u.swallow)
-	if swallow {
-		u.swallow = ""
+	now, period := u.condition, u.period
+	if u.swallow != "" && strings.HasSuffix(r.URL.Path, "/"+u.swallow) {
+		u.swallow, now = "", losingReplies
+		defer u.setOnline(false)
 	}
 	u.mu.Unlock()
-	if swallow {
-		u.proxy.ServeHTTP(httptest.NewRecorder(), r)
-		u.setOnline(false)
-	}
-	if online.Err() != nil {
-		panic(http.ErrAbortHandler)
-	}
 	ctx, cancel := context.WithCancel(r.Context())
 	defer cancel()
-	defer context.AfterFunc(online, cancel)()
-	u.proxy.ServeHTTP(w, r.WithContext(ctx))
+	defer context.AfterFunc(period, cancel)()
+	defer func() {
+		if errors.Is(context.Cause(period), errSilent) {
+			<-r.Context().Done()
+		}
+	}()
+	u.serve(now, w, r.WithContext(ctx))
+}
+
+func (u *uplink) serve(c condition, w http.ResponseWriter, r *http.Request) {
+	switch c {
+	case working:
+		u.proxy.ServeHTTP(w, r)
+	case proxyNotFound:
+		http.NotFound(w, r)
+	case captivePortal:
+		fmt.Fprint(w, "<!DOCTYPE html><title>Wi-Fi</title>Accept the terms to continue")
+	case holdingReplies:
+		held := httptest.NewRecorder()
+		u.proxy.ServeHTTP(held, r)
+		<-r.Context().Done()
+		maps.Copy(w.Header(), held.Header())
+		w.WriteHeader(held.Code)
+		_, _ = held.Body.WriteTo(w) // the phone may have given up
+	case losingReplies:
+		u.proxy.ServeHTTP(httptest.NewRecorder(), r)
+		panic(http.ErrAbortHandler)
+	case hanging:
+		_, _ = io.Copy(io.Discard, r.Body) // the server notices a closed connection only after the body
+		<-r.Context().Done()
+		panic(http.ErrAbortHandler)
+	case dropping:
+		panic(http.ErrAbortHandler)
+	}
 }
 
 // venue is an event with two gateways behind one address. A cookie tells the load balancer which phone is calling.
+// Tabs also send a header, because the page omits cookies after a stalled stream.
 type venue struct {
 	*harness.Fixture
 	t        *testing.T
@@ -185,9 +251,11 @@ func startVenue(t *testing.T, options ...chromedp.ExecAllocatorOption) *venue {
 	v.At.Token = harness.TokenOf(t)
 	fallback := v.newUplink(0)
 	balancer := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		route := fallback
+		route, phone := fallback, r.Header.Get("Phone")
 		if cookie, err := r.Cookie("phone"); err == nil {
-			found, _ := v.uplinks.Load(cookie.Value)
+			phone = cookie.Value
+		}
+		if found, ok := v.uplinks.Load(phone); ok {
 			route = found.(*uplink)
 		}
 		route.ServeHTTP(w, r)
@@ -199,8 +267,9 @@ func startVenue(t *testing.T, options ...chromedp.ExecAllocatorOption) *venue {
 }
 
 func (v *venue) newUplink(gateway int) *uplink {
+	host := v.gateways[gateway]
 	u := &uplink{proxy: &httputil.ReverseProxy{FlushInterval: -1, ErrorLog: stdlog.New(io.Discard, "", 0), Rewrite: func(r *httputil.ProxyRequest) {
-		r.Out.URL.Scheme, r.Out.URL.Host = "http", v.gateways[gateway]
+		r.Out.URL.Scheme, r.Out.URL.Host = "http", host
 	}}}
 	u.setOnline(true)
 	return u
@@ -219,8 +288,18 @@ func (v *venue) newPhone(lang string) handset {
 	h := handset{look{lang, 390, "light"}.visit(v.browser, v.t, v.host, ""), v.newUplink(v.phones % len(v.gateways))}
 	v.uplinks.Store(fmt.Sprint(v.phones), h.uplink)
 	evaluate[string](h.window, fmt.Sprintf(`document.cookie = "phone=%d"`, v.phones))
+	h.labelRequests()
 	h.sees("welcome")
 	return h
+}
+
+// labelRequests copies the phone's cookie into a header of the tab's requests.
+func (h handset) labelRequests() {
+	h.Helper()
+	headers := requests.Headers{"Phone": poll[string](h.visitor, `document.cookie.match(/phone=(\d+)/)[1]`)}
+	if _, err := chromedp.Call(h.ctx, requests.SetExtraHTTPHeaders, requests.SetExtraHTTPHeadersParams{Headers: headers}); err != nil {
+		h.Fatal(err)
+	}
 }
 
 // attendee joins on a new phone.
@@ -235,7 +314,7 @@ func (v *venue) attendee(lang, name, contact string) handset {
 // goOffline cuts the connection once the service worker has cached the page.
 func (h handset) goOffline() {
 	h.Helper()
-	h.until(`navigator.serviceWorker.getRegistration().then(r => r?.active?.state === "activated")`)
+	h.awaitCached()
 	h.setOnline(false)
 	h.sees("offline")
 }
