@@ -9,6 +9,7 @@ export PINFOLD_TEST_SEED = $(SEED)
 export RAPID_SEED = $(SEED)
 
 SEEDS ?= 2000
+PHONE_SEEDS ?= 20
 SCHEDULES ?= 20000
 KILLS ?= 36
 FUZZTIME ?= 20s
@@ -113,6 +114,9 @@ release: ## Run CI and then every long check, seeded by the date; takes hours
 firefox-test: ## Test the browser drivers, and the main journey between Chromium and Firefox
 	go test -tags browser -count 1 ./internal/browsertest
 	$(RUN) TestCompanionEngines -tags browser ./test/browser -engine firefox
+
+companion-test-long: ## Inject random faults into the companion (PHONE_SEEDS), and count its requests in an idle minute
+	$(RUN) 'TestCompanionFaults|TestIdleMinute' -tags browser,long -timeout 60m ./test/browser -fault-seeds $(PHONE_SEEDS)
 
 organiser-test: ## Print slips in many scripts, kill imports, read the largest attendee list, and report from a cluster
 	go test -tags browser -count 1 ./internal/slips

@@ -171,6 +171,14 @@ func TestSync(t *testing.T) {
 		"reconnect in the middle of a list": modelCase(syncSetup+`
 			return follow([chunk("v1", []), chunk("v2", [friend("g", 2)], { replace: true, more: true })], [chunk("v3", [friend("h", 3)])])`,
 			`["from nothing","f","f","from v1","h,f"]`),
+		"silence is noticed within 10 seconds while the code is in use": modelCase(`
+			const sync = new Sync(a.app, a.store, allTopics), quick = [];
+			a.app.watch = async function* (_, request, { stallMs }) {
+				a.app.reconnect = request;
+				for (const step of [request, () => advance(300_000), () => sync.keepAlert()]) quick.push((step(), stallMs() < 10_000));
+			};
+			await sync.run();
+			return quick`, `[true,false,true]`),
 		"without cards": modelCase(syncSetup+`
 			const seen = await follow([chunk("v1", [friend("g", 2, "!"), friend("h", 3, "!")]),
 				chunk("v2", [friend("g", 2), friend("h", 4), friend("i", 5)], { replace: true, withoutCards: true })]);
