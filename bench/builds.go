@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"path/filepath"
 	"slices"
 	"time"
 )
@@ -23,7 +24,10 @@ func (b *bench) builds(m measurement, released string, round int) []build {
 	list := []build{{bench: b}}
 	if released != "" && !slices.Contains(currentOnly, m.name) {
 		old := *b
-		old.pinfold, old.profiles = released, ""
+		old.pinfold = released
+		if b.profiles != "" {
+			old.profiles = profiles(filepath.Join(string(b.profiles), "released"))
+		}
 		list = append(list, build{bench: &old, released: true})
 	}
 	if round%2 == 1 {

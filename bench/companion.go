@@ -8,7 +8,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"slices"
 	"sync"
 	"time"
 
@@ -32,19 +31,46 @@ const (
 // refreshEvery is the period of the page's refresh. Its other periods are multiples of this one.
 const (
 	refreshEvery = 30 * time.Second
-	brandTicks   = 2  // brand.json: every minute
-	rulesTicks   = 10 // the rules and the account reminder: every 5 minutes
 	tokenTicks   = 20 // a token is renewed after 10 of its 15 minutes, so streams expire at the same interval
 )
 
-// companion makes the requests of one open companion page: web/companion/companion.js, with its views and libraries. Update it when the page's
-// traffic changes.
+var errStalled = errors.New("the stream stalled")
+
+// The causes of a stream's end that are not failures.
+var (
+	errExpired   = fmt.Errorf("%w in place of TOKEN_EXPIRED", errAborted)
+	errReconnect = fmt.Errorf("%w to reconnect without a backoff", errAborted)
+)
+
+// pageModel is the part of a companion that differs between builds. The companion's lock protects its state.
+type pageModel interface {
+	// method returns the path of the page's stream.
+	method() string
+	// begin returns the request for a new stream. The caller holds the lock.
+	begin() ([]byte, error)
+	// stallAfter returns the silence that the page allows after a message, in a stream of that age.
+	stallAfter(age time.Duration) time.Duration
+	// stalled is called before the page replaces a stalled stream.
+	stalled()
+	// apply records a message of the stream, and starts the requests that it causes. The caller holds the lock.
+	apply(ctx context.Context, message []byte, first bool) error
+	// tick makes the requests of the page's timers for its nth refresh.
+	tick(ctx context.Context, n int)
+	// scan makes the requests for a scanned QR code.
+	scan(ctx context.Context, pin client.PinID)
+	// connect delivers the half for a scanned offer.
+	connect(ctx context.Context, to client.PinID, half client.Signed)
+	// checkLists compares the page's lists with the expected friends' names, by wearer. The caller holds the lock.
+	checkLists(friends map[string]string) error
+}
+
+// companion makes the requests of one open companion page.
 type companion struct {
 	pageClient
+	page     pageModel
 	session  *client.Session
 	tab      tab
 	phonePin bool          // the page is its own pin, and follows QR requests; otherwise it carries a hardware pin's halves
-	legacy   bool          // it is the page of a release without QR taps, branding, accounts, heartbeats and a cached friends list
 	online   chan struct{} // wakes the courier when the stream is back
 
 	mu            sync.Mutex
@@ -53,14 +79,12 @@ type companion struct {
 	brandTag      string
 	face          pageFace
 	shown         []time.Time             // when the face first showed one friend, two, and so on
-	streaming     bool                    // the current stream has sent a face
-	liveSince     time.Time               // the first face after the last failure; zero = none yet. A token's expiry is no failure.
-	wrong         error                   // the first face that was corrupt or went back
+	streaming     bool                    // the current stream has sent a message
+	liveSince     time.Time               // the first message after the last failure; zero = none yet. A token's expiry is no failure.
+	wrong         error                   // the first message that was corrupt or went back
 	endStream     context.CancelCauseFunc // of the current stream
-	endRequests   context.CancelCauseFunc // of the current ListTapRequests
-	friendsLoaded bool
-	sent          []client.PinID       // the pins whose offers wait for an answer
-	accepted      map[string]time.Time // when the second half of a QR tap was due, by the scanner's pin
+	endDelivery   context.CancelCauseFunc // of the latest Deliver; nil = there was none
+	accepted      map[string]time.Time    // when the second half of a QR tap was due, by the scanner's pin
 }
 
 // pageFace has the fields of a face that decide what the page requests.
@@ -100,7 +124,14 @@ func (c *companion) deliver(ctx context.Context, half client.Signed) {
 	encode := base64.StdEncoding.EncodeToString
 	for delays := (backoff{}); ctx.Err() == nil; {
 		var r gatewayv1.DeliverResponse
-		err := c.call(ctx, "GatewayService/Deliver", &r, `{"statements":[{"statement":%q,"signature":%q}]}`, encode(half.Statement), encode(half.Signature[:]))
+		attempt, end := context.WithCancelCause(ctx)
+		c.mu.Lock()
+		c.endDelivery = end
+		c.mu.Unlock()
+		err := c.call(attempt, "GatewayService/Deliver", &r, `{"statements":[{"statement":%q,"signature":%q}]}`, encode(half.Statement), encode(half.Signature[:]))
+		if end(nil); errors.Is(err, errAborted) {
+			continue
+		}
 		if err == nil {
 			answer := r.GetAnswers()[0]
 			if err = client.Refusal(answer); err != nil {
@@ -125,15 +156,7 @@ func (c *companion) preview(ctx context.Context, pin client.PinID) gatewayv1.Rel
 	return r.GetRelation()
 }
 
-// connect delivers the half for a scanned offer.
-func (c *companion) connect(ctx context.Context, to client.PinID, half client.Signed) {
-	c.mu.Lock()
-	c.sent = append(c.sent, to)
-	c.mu.Unlock()
-	c.deliver(ctx, half)
-}
-
-// watch keeps a WatchFace stream open until the context ends.
+// watch keeps the page's stream open until the context ends.
 func (c *companion) watch(ctx context.Context) {
 	for delays := (backoff{}); ; {
 		err := c.stream(ctx)
@@ -148,8 +171,13 @@ func (c *companion) watch(ctx context.Context) {
 			c.liveSince = time.Time{}
 		}
 		c.mu.Unlock()
-		c.tally.count(gatewayv1.GatewayService_WatchFace_FullMethodName, err)
-		sleep.For(ctx, delays.next(err))
+		c.tally.count(c.page.method(), err)
+		if errors.Is(err, errStalled) {
+			c.page.stalled()
+		}
+		if !errors.Is(err, errReconnect) {
+			sleep.For(ctx, delays.next(err))
+		}
 	}
 }
 
@@ -158,25 +186,20 @@ func (c *companion) stream(ctx context.Context) error {
 	const prefix, endOfStream = 5, 2 // a byte of flags and the length; the flag of the last message
 	streaming, end := context.WithCancelCause(ctx)
 	defer end(nil)
-	stall := time.AfterFunc(firstFaceStall, func() { end(errors.New("the stream stalled")) })
+	stall := time.AfterFunc(firstStall, func() { end(errStalled) })
 	defer stall.Stop()
 
 	c.mu.Lock()
-	request, authorization, beat := "{}", c.authorization, heartbeat
-	if f := c.face; f.Seq > 0 {
-		request = fmt.Sprintf(`{"minSeq":"%d","seen":{"awards":%q,"steps":%q}}`, f.Seq, cmp.Or(f.Reflected.Awards, "0"), cmp.Or(f.Reflected.Steps, "0"))
-	}
+	request, err := c.page.begin()
+	began, authorization := time.Now(), c.authorization
 	c.endStream = end
 	c.mu.Unlock()
-	if c.legacy {
-		beat = ""
-		stall.Stop()
+	if err != nil {
+		return err
 	}
 
 	r := &response{onData: func(body []byte) []byte {
-		if !c.legacy {
-			stall.Reset(laterFaceStall)
-		}
+		stall.Reset(c.page.stallAfter(time.Since(began)))
 		for len(body) >= prefix && streaming.Err() == nil {
 			size := prefix + int(binary.BigEndian.Uint32(body[1:]))
 			if len(body) < size {
@@ -186,130 +209,53 @@ func (c *companion) stream(ctx context.Context) error {
 				var last struct{ Error connectError }
 				end(errors.Join(json.Unmarshal(message, &last), &last.Error))
 			} else if string(message) != "{}" { // a heartbeat
-				c.show(ctx, message)
+				c.receive(ctx, message)
 			}
 			body = body[size:]
 		}
 		return body
 	}}
 	body := append(binary.BigEndian.AppendUint32([]byte{0}, uint32(len(request))), request...)
-	err := c.send(streaming, r, gatewayv1.GatewayService_WatchFace_FullMethodName, body,
-		header("content-type", "application/connect+json"), header("authorization", authorization), header("pinfold-heartbeat", beat))
+	err = c.send(streaming, r, c.page.method(), body,
+		header("content-type", "application/connect+json"), header("authorization", authorization), header("pinfold-heartbeat", heartbeat))
 	return cmp.Or(context.Cause(streaming), err, errors.New("the stream broke off"))
 }
 
-// show records a face, and starts the requests that it causes.
-func (c *companion) show(ctx context.Context, message []byte) {
-	now := time.Now()
-	var face pageFace
-	err := json.Unmarshal(message, &face)
+// errHeartbeat is returned by [pageModel.apply] for a message without content.
+var errHeartbeat = errors.New("heartbeat")
+
+// receive handles a message of the stream.
+func (c *companion) receive(ctx context.Context, message []byte) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	before, first := c.face, !c.streaming
-	if err == nil && face.Friends < before.Friends {
-		err = fmt.Errorf("the face went back from %d friends to %d", before.Friends, face.Friends)
-	}
-	if err != nil {
-		c.wrong = cmp.Or(c.wrong, err)
+	err := c.page.apply(ctx, message, !c.streaming)
+	if errors.Is(err, errHeartbeat) {
 		return
 	}
-	for c.face = face; len(c.shown) < face.Friends; {
-		c.shown = append(c.shown, now)
-	}
-	if first {
-		c.streaming, c.liveSince = true, cmp.Or(c.liveSince, now)
+	c.wrong = cmp.Or(c.wrong, err)
+	if !c.streaming {
+		c.streaming, c.liveSince = true, cmp.Or(c.liveSince, time.Now())
 		select {
 		case c.online <- struct{}{}:
 		default:
 		}
 	}
-
-	opened, befriended := before.Seq == 0, face.Friends != before.Friends
-	prepended := !c.legacy && c.friendsLoaded && face.Friends == before.Friends+1
-	switch {
-	case !befriended || opened:
-	case c.legacy:
-		go c.get(ctx, "GatewayService/ListFriends", `{"pageSize":1,"minSeq":"%d"}`, face.Seq)
-	default:
-		go func() {
-			if c.call(ctx, "GatewayService/ListFriends", nil, `{"pageSize":2,"withDetails":true,"minSeq":"%d"}`, face.Seq) != nil && prepended {
-				c.loadFriends(ctx)
-			}
-		}()
-	}
-	if c.tab == awardsTab && (opened || befriended) || c.tab == stepsTab && opened {
-		go c.refreshTab(ctx, face)
-	}
-	if (befriended && !prepended || !c.friendsLoaded) && (!c.legacy || c.tab == friendsTab) {
-		c.friendsLoaded = true
-		go c.loadFriends(ctx)
-	}
-	if c.legacy {
-		return
-	}
-	if c.phonePin && (first || face.TapRequestSeq > before.TapRequestSeq) {
-		c.followRequests(ctx)
-	} else if befriended {
-		c.checkSent(ctx)
-	}
-	if face.Backgrounds > 0 && (face.Backgrounds != before.Backgrounds || face.Medal != before.Medal) {
-		go retry(ctx, func() error {
-			return c.call(ctx, "GatewayService/GetAwards", nil, `{"minSeq":%q}`, face.Reflected.Awards)
-		})
-	}
 }
 
-// loadFriends fetches the whole friends list. After a failure, the next face causes another attempt.
-func (c *companion) loadFriends(ctx context.Context) {
-	request := `{"withDetails":true,"pageSize":200,"pageToken":""}`
-	if c.legacy {
-		request = `{"pageToken":""}`
+// show records a face. The caller holds the lock.
+func (c *companion) show(face pageFace) error {
+	if face.Friends < c.face.Friends {
+		return fmt.Errorf("the face went back from %d friends to %d", c.face.Friends, face.Friends)
 	}
-	if c.call(ctx, "GatewayService/ListFriends", nil, "%s", request) != nil {
-		c.mu.Lock()
-		defer c.mu.Unlock()
-		c.friendsLoaded = false
+	for c.face = face; len(c.shown) < face.Friends; {
+		c.shown = append(c.shown, time.Now())
 	}
+	return nil
 }
 
-// followRequests reloads the received and sent QR requests as web/lib/taps.js does. The caller holds the lock.
-func (c *companion) followRequests(ctx context.Context) {
-	if c.endRequests != nil {
-		c.endRequests(errAborted)
-	}
-	loading, end := context.WithCancelCause(ctx)
-	c.endRequests = end
-	minSeq := max(c.face.Seq, c.face.TapRequestSeq)
-	go func() {
-		defer end(nil)
-		var list gatewayv1.ListTapRequestsResponse
-		if retry(loading, func() error {
-			return c.call(loading, "QRService/ListTapRequests", &list, `{"minSeq":"%d","pageToken":"","pageSize":500}`, minSeq)
-		}) {
-			c.accept(ctx, list.GetRequests())
-		}
-	}()
-	c.checkSent(ctx)
-}
-
-// checkSent drops the sent QR requests that became friendships. The caller holds the lock.
-func (c *companion) checkSent(ctx context.Context) {
-	for _, pin := range c.sent {
-		go func() {
-			if c.preview(ctx, pin) == gatewayv1.Relation_RELATION_FRIEND {
-				c.mu.Lock()
-				defer c.mu.Unlock()
-				c.sent = slices.DeleteFunc(c.sent, func(other client.PinID) bool { return other == pin })
-			}
-		}()
-	}
-}
-
-// accept signs and delivers the second half for each new request.
+// accept signs and delivers the second half for each new request. The caller holds the lock.
 func (c *companion) accept(ctx context.Context, requests []*gatewayv1.TapRequest) {
 	now := time.Now()
-	c.mu.Lock()
-	defer c.mu.Unlock()
 	for _, request := range requests {
 		if _, answered := c.accepted[request.GetPin()]; answered {
 			continue
@@ -324,54 +270,9 @@ func (c *companion) accept(ctx context.Context, requests []*gatewayv1.TapRequest
 	}
 }
 
-// tick makes the requests of the page's timers for its nth refresh.
-func (c *companion) tick(ctx context.Context, n int) {
-	c.mu.Lock()
-	face := c.face
-	if len(c.sent) > 0 {
-		c.followRequests(ctx)
-	}
-	if n%tokenTicks == tokenTicks/2 {
-		c.endStream(errAborted) // in place of TOKEN_EXPIRED
-	}
-	c.mu.Unlock()
-	if n%tokenTicks == 0 {
-		c.renew(ctx)
-	}
-	if n%brandTicks == 0 {
-		go c.loadBrand(ctx)
-	}
-	if n%rulesTicks == 0 && c.tab == tapTab && !c.legacy {
-		go c.get(ctx, "AccountService/GetAccount", "{}")
-		go c.get(ctx, "GatewayService/ListActs", "{}")
-		if c.phonePin {
-			go c.get(ctx, "GatewayService/GetGames", "{}")
-		}
-	}
-	c.refreshTab(ctx, face)
-}
-
-// refreshTab fetches what the open tab shows.
-func (c *companion) refreshTab(ctx context.Context, face pageFace) {
-	switch c.tab {
-	case friendsTab:
-		c.loadFriends(ctx)
-	case awardsTab:
-		go c.loadBrand(ctx)
-		c.get(ctx, "GatewayService/GetAwards", `{"minSeq":"%d"}`, face.Seq)
-		c.get(ctx, "GatewayService/GetStanding", `{"neighbours":3}`)
-	case stepsTab:
-		go c.get(ctx, "GatewayService/GetStepsStanding", `{"neighbours":3}`)
-		c.get(ctx, "GatewayService/ListDays", `{"pageSize":14,"minSeq":"%d"}`, face.Seq)
-	}
-}
-
-// loadBrand revalidates the browser's copy of brand.json.
-func (c *companion) loadBrand(ctx context.Context) {
+// loadBrand revalidates the browser's copy of brand.json, and reports whether that succeeded.
+func (c *companion) loadBrand(ctx context.Context) bool {
 	const path = "/web/brand.json?current"
-	if c.legacy {
-		return
-	}
 	c.mu.Lock()
 	tag := c.brandTag
 	c.mu.Unlock()
@@ -382,6 +283,7 @@ func (c *companion) loadBrand(ctx context.Context) {
 		defer c.mu.Unlock()
 		c.brandTag = r.etag
 	}
+	return err == nil
 }
 
 // renew replaces the access token. After a failure the old one stays in use.
@@ -393,7 +295,7 @@ func (c *companion) renew(ctx context.Context) {
 	}
 }
 
-// markDown makes the app count as not live until its next stream sends a face.
+// markDown makes the app count as not live until its next stream sends a message.
 func (c *companion) markDown() {
 	c.mu.Lock()
 	defer c.mu.Unlock()

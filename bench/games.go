@@ -72,10 +72,10 @@ type gamesDay struct {
 }
 
 // games measures a busy period of a Games day, and then the loss of a gateway under the same load. It fails if a tap is lost.
-// A release without QR taps gets only taps of hardware pins, and the requests of its own, simpler page.
+// Each build gets the requests of its own page.
 func (b *bench) games(ctx context.Context) (figures, error) {
 	g := &gamesDay{gamesScale: b.scale.games, found: figures{}}
-	flags, qr, err := b.enableQRTaps(ctx)
+	flags, err := b.enableQRTaps(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -89,14 +89,14 @@ func (b *bench) games(ctx context.Context) (figures, error) {
 		return nil, err
 	}
 	defer hangUp(s.phones)
-	if g.venue, err = newVenue(ctx, g.deployment, s, people, g.gamesScale.apps, !qr); err != nil {
+	if g.venue, err = newVenue(ctx, g.deployment, s, people, g.gamesScale.apps); err != nil {
 		return nil, err
 	}
 	taps, err := g.populate(ctx, s)
 	if err != nil {
 		return nil, err
 	}
-	meetings, err := g.plan(g.tapsIn(g.warm+g.steady+longestWait), qr, func() bool { return false })
+	meetings, err := g.plan(g.tapsIn(g.warm+g.steady+longestWait), true, func() bool { return false })
 	if err != nil {
 		return nil, err
 	}
@@ -113,40 +113,35 @@ func (b *bench) games(ctx context.Context) (figures, error) {
 		return nil, err
 	}
 	taps = append(taps, tapsOf(meetings)...)
-	if err := errors.Join(g.check(taps), friendsOf(ctx, s, len(g.venue.apps), taps)); err != nil {
+	if err := errors.Join(g.settle(ctx, taps), friendsOf(ctx, s, len(g.venue.apps), taps)); err != nil {
 		return nil, err
 	}
 	g.latencies(meetings)
 	return g.found, nil
 }
 
-// enableQRTaps returns the gateway flags for the default rules with QR taps, if the program supports those.
-func (b *bench) enableQRTaps(ctx context.Context) (flags []string, supported bool, err error) {
+// enableQRTaps returns the gateway flags for the default rules with QR taps.
+func (b *bench) enableQRTaps(ctx context.Context) ([]string, error) {
 	text, err := exec.CommandContext(ctx, b.pinfold, "rules", "show", "--output", "json").Output()
 	if err != nil {
-		return nil, false, fmt.Errorf("pinfold rules show: %w", err)
+		return nil, fmt.Errorf("pinfold rules show: %w", err)
 	}
 	var rules map[string]any
 	if err := json.Unmarshal(text, &rules); err != nil {
-		return nil, false, err
+		return nil, err
 	}
 	rules["qr_taps"] = true
 	if text, err = json.Marshal(rules); err != nil {
-		return nil, false, err
+		return nil, err
 	}
 	file := filepath.Join(b.dir, "rules.json")
 	if err := os.WriteFile(file, text, 0o600); err != nil {
-		return nil, false, err
+		return nil, err
 	}
-	out, err := exec.CommandContext(ctx, b.pinfold, "rules", "check", file).CombinedOutput()
-	switch {
-	case err == nil:
-		return []string{"--rules", file}, true, nil
-	case strings.Contains(string(out), "qr_taps"):
-		fmt.Fprintf(os.Stderr, "games: %s has no QR taps, so its load is lighter: hardware taps and the requests of its own page\n", b.pinfold)
-		return nil, false, nil
+	if out, err := exec.CommandContext(ctx, b.pinfold, "rules", "check", file).CombinedOutput(); err != nil {
+		return nil, fmt.Errorf("enable QR taps, which need release 5f59c00 or later: %w: %s", err, out)
 	}
-	return nil, false, fmt.Errorf("pinfold rules check: %w: %s", err, out)
+	return []string{"--rules", file}, nil
 }
 
 func (g *gamesDay) tapsIn(d time.Duration) int { return int(d.Seconds() * float64(g.taps)) }
@@ -222,7 +217,7 @@ func (g *gamesDay) measureSteady(ctx context.Context, to profiles) error {
 	return profiled()
 }
 
-// measureFailover kills the second gateway, and records how long it takes until every app that lost its stream has a face again.
+// measureFailover kills the second gateway, and records how long it takes until every app that lost its stream is live again.
 func (g *gamesDay) measureFailover(ctx context.Context, to profiles) error {
 	for _, app := range g.venue.apps {
 		if strings.HasPrefix(app.gateways[0], gatewayHost(1)+":") {
@@ -252,9 +247,7 @@ func (g *gamesDay) latencies(meetings []meeting) {
 		}
 	}
 	g.found[gamesMedian], g.found[gamesP99] = all.at(0.5), all.at(0.99)
-	if len(qr) > 0 {
-		g.found[gamesQRMedian], g.found[gamesQRP99] = qr.at(0.5), qr.at(0.99)
-	}
+	g.found[gamesQRMedian], g.found[gamesQRP99] = qr.at(0.5), qr.at(0.99)
 	for _, m := range meetings[end:] {
 		g.found[failoverSlowest] = max(g.found[failoverSlowest], g.shown(m).Sub(m.due).Seconds())
 	}

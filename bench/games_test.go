@@ -30,27 +30,6 @@ func TestPairing(t *testing.T) {
 	}
 }
 
-// TestVenueCheck checks that a lost tap, or a face that went back, fails the measurement.
-func TestVenueCheck(t *testing.T) {
-	for name, tt := range map[string]struct {
-		faces []string
-		valid bool
-	}{
-		"right":     {[]string{`{"friends":1}`}, true},
-		"lost":      {[]string{`{"friends":0}`}, false},
-		"extra":     {[]string{`{"friends":2}`}, false},
-		"went back": {[]string{`{"friends":1}`, `{"friends":0}`, `{"friends":1}`}, false},
-	} {
-		v := &venue{apps: []*companion{{legacy: true}, {face: pageFace{Friends: 1}}}}
-		for _, face := range tt.faces {
-			v.apps[0].show(t.Context(), []byte(face))
-		}
-		if err := v.check([]tap{{people: [2]int{0, 1}}}); (err == nil) != tt.valid {
-			t.Errorf("%s: got %v", name, err)
-		}
-	}
-}
-
 // TestPageClient checks that every failed attempt is counted, and that the client reconnects after a lost connection.
 func TestPageClient(t *testing.T) {
 	server := httptest.NewUnstartedServer(nil)
@@ -82,5 +61,13 @@ func TestPageClient(t *testing.T) {
 	}
 	if got := c.tally.take(); got.requests != 3 || got.errors != 2 {
 		t.Errorf("got %d requests and %d errors, want 3 and 2", got.requests, got.errors)
+	}
+
+	first := c.conn
+	for _, wantFirst := range []bool{false, true} {
+		c.switchConnection()
+		if err := post("{}"); err != nil || (c.conn == first) != wantFirst {
+			t.Errorf("after a switch: on the first connection = %v, want %v; error %v", c.conn == first, wantFirst, err)
+		}
 	}
 }

@@ -24,8 +24,8 @@ import (
 // The timeouts and backoff of web/lib/api.js.
 const (
 	pageCallTimeout = 40 * time.Second
-	firstFaceStall  = 15 * time.Second
-	laterFaceStall  = 45 * time.Second
+	firstStall      = 15 * time.Second
+	laterStall      = 45 * time.Second
 	heartbeat       = "20" // seconds
 	firstBackoff    = 160 * time.Millisecond
 	lastBackoff     = 4 * time.Second
@@ -124,6 +124,8 @@ type pageClient struct {
 
 	mu      sync.Mutex
 	conn    *browserConn
+	spare   *browserConn  // the connection before the last switch
+	dialed  *browserConn  // the result of the last attempt to connect
 	dialing chan struct{} // closed when the current attempt to connect ends; nil = there is none
 	dialErr error
 }
@@ -148,7 +150,7 @@ func (c *pageClient) connection(ctx context.Context) (*browserConn, error) {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.conn, c.dialErr
+	return c.dialed, c.dialErr
 }
 
 func (c *pageClient) dial(ctx context.Context) {
@@ -164,7 +166,14 @@ func (c *pageClient) dial(ctx context.Context) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	close(c.dialing)
-	c.conn, c.dialErr, c.dialing = conn, err, nil
+	c.conn, c.dialed, c.dialErr, c.dialing = conn, conn, err, nil
+}
+
+// switchConnection alternates between two connections, as omitCookies in web/lib/api.js does in Chromium.
+func (c *pageClient) switchConnection() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.conn, c.spare = c.spare, c.conn
 }
 
 // send makes one attempt at a request. Headers with an empty value are omitted.

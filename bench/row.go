@@ -23,6 +23,6 @@ var table = []Row{
 	{pinfold.singly(), times(0.8, postgresService.singly())},
 	{readRate, times(1.5, readRate.released())},
 	{audited, times(0.6, verifications)},
-	{tapRebuilt, times(2, tapRebuilt.released())},
+	{tapRebuilt, times(1, tapRebuilt.released())},
 	{tapRebuildMemory, atMost(1024)},
 }

@@ -13,10 +13,14 @@ import (
 	"time"
 
 	"golang.org/x/sync/errgroup"
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
 
 	"pinfold/client"
 	"pinfold/internal/sleep"
 	cardv1 "pinfold/proto/pinfold/card/v1"
+	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
 const (
@@ -34,10 +38,11 @@ const (
 // venue is the wearers who have the companion page open. Those with even numbers use phone pins, show their QR code, and tap
 // by QR. The others use hardware pins, and are spread evenly over the four tabs.
 type venue struct {
-	apps    []*companion
-	tally   tally
-	friends []int // by app, after the taps that are planned so far
-	planned int
+	apps      []*companion
+	wearerIDs []string // by app
+	tally     tally
+	friends   []int // by app, after the taps that are planned so far
+	planned   int
 }
 
 // meeting is a planned tap.
@@ -48,8 +53,31 @@ type meeting struct {
 	due     time.Time // of Connect or the second half
 }
 
+// detectPage returns the constructor for the page that a gateway serves. Its probe has no token, so a gateway with UpdateService rejects it.
+func detectPage(ctx context.Context, conn grpc.ClientConnInterface) (func(*companion) pageModel, error) {
+	ctx, cancel := context.WithTimeout(ctx, pageCallTimeout)
+	defer cancel()
+	stream, err := gatewayv1.NewUpdateServiceClient(conn).WatchUpdates(ctx, &gatewayv1.WatchUpdatesRequest{})
+	if err == nil {
+		_, err = stream.Recv()
+	}
+	switch status.Code(err) {
+	case codes.OK, codes.Unauthenticated:
+		return newStreamingPage, nil
+	case codes.Unimplemented:
+		fmt.Fprintln(os.Stderr, "games: this build has no UpdateService, so its apps poll")
+		return newPollingPage, nil
+	default:
+		return nil, fmt.Errorf("detect UpdateService: %w", err)
+	}
+}
+
 // newVenue creates apps for the first wearers of a service, each on a random gateway.
-func newVenue(ctx context.Context, d *deployment, s *service, people *crew, apps int, legacy bool) (*venue, error) {
+func newVenue(ctx context.Context, d *deployment, s *service, people *crew, apps int) (*venue, error) {
+	newPage, err := detectPage(ctx, s.phones[0])
+	if err != nil {
+		return nil, err
+	}
 	ca, err := os.ReadFile(d.ca())
 	if err != nil {
 		return nil, err
@@ -64,15 +92,15 @@ func newVenue(ctx context.Context, d *deployment, s *service, people *crew, apps
 		}
 		first := rng.IntN(2)
 		app := &companion{
-			session: s.sessions[i], pin: people.pins[i], authorization: "Bearer " + token, legacy: legacy, phonePin: i%2 == 0,
+			session: s.sessions[i], pin: people.pins[i], authorization: "Bearer " + token, phonePin: i%2 == 0,
 			online: make(chan struct{}), accepted: map[string]time.Time{},
 		}
 		app.gateways = []string{net.JoinHostPort(gatewayHost(first), pagePort), net.JoinHostPort(gatewayHost(1-first), pagePort)}
-		app.tls, app.tally = config, &v.tally
+		app.tls, app.tally, app.page = config, &v.tally, newPage(app)
 		if !app.phonePin {
 			app.tab = tab(rng.IntN(int(stepsTab) + 1))
 		}
-		v.apps = append(v.apps, app)
+		v.apps, v.wearerIDs = append(v.apps, app), append(v.wearerIDs, app.session.Wearer().String())
 	}
 	return v, nil
 }
@@ -117,19 +145,21 @@ func tapsOf(meetings []meeting) (taps []tap) {
 	return taps
 }
 
+func cardName(app int) string { return fmt.Sprint("Wearer ", app) }
+
 // populate gives the wearers cards and friends, and returns the taps.
 func (v *venue) populate(ctx context.Context, s *service) ([]tap, error) {
 	writing, calls := errgroup.WithContext(ctx)
 	writing.SetLimit(setupCalls)
 	for i, app := range v.apps {
 		field := func(text string) *cardv1.Field {
-			return cardv1.Field_builder{Text: fmt.Sprint(text, i), Audience: cardv1.Audience_AUDIENCE_EVERYONE}.Build()
+			return cardv1.Field_builder{Text: text, Audience: cardv1.Audience_AUDIENCE_EVERYONE}.Build()
 		}
 		writing.Go(func() error {
 			return persist(calls, func(ctx context.Context) error {
 				_, err := app.session.ChangeCard(ctx, func(card *cardv1.Card) {
-					card.SetName(field("Wearer "))
-					card.SetOrganisation(field("Team "))
+					card.SetName(field(cardName(i)))
+					card.SetOrganisation(field(fmt.Sprint("Team ", i)))
 				})
 				return err
 			})
@@ -144,7 +174,7 @@ func (v *venue) populate(ctx context.Context, s *service) ([]tap, error) {
 	return taps, bring(ctx, s, taps, uploaders, uploaded)
 }
 
-// open opens all apps, a few at a time, and returns when each shows a face. They stay open until the context ends.
+// open opens all apps, a few at a time, and returns when each is live. They stay open until the context ends.
 func (v *venue) open(ctx context.Context) error {
 	for apps := range slices.Chunk(v.apps, setupCalls) {
 		for _, app := range apps {
@@ -180,7 +210,7 @@ func (v *venue) poll(ctx context.Context) {
 	began, order := time.Now(), rand.New(rand.NewPCG(3, 3)).Perm(len(v.apps))
 	for n := 0; sleep.For(ctx, time.Until(began.Add(time.Duration(n)*refreshEvery/time.Duration(len(order))))); n++ {
 		place, round := n%len(order), n/len(order)
-		go v.apps[order[place]].tick(ctx, place+round)
+		go v.apps[order[place]].page.tick(ctx, place+round)
 	}
 }
 
@@ -196,8 +226,8 @@ func (v *venue) play(ctx context.Context, meetings []meeting, began time.Time, p
 		m.due = at.Add(tapLead)
 		a, b := v.apps[m.people[0]], v.apps[m.people[1]]
 		if m.qr {
-			go a.preview(ctx, b.session.Pin())
-			time.AfterFunc(time.Until(m.due), func() { a.connect(ctx, b.session.Pin(), m.halves[0]) })
+			go a.page.scan(ctx, b.session.Pin())
+			time.AfterFunc(time.Until(m.due), func() { a.page.connect(ctx, b.session.Pin(), m.halves[0]) })
 		} else {
 			go a.deliver(ctx, m.halves[0])
 			time.AfterFunc(time.Until(m.due), func() { b.deliver(ctx, m.halves[1]) })
@@ -226,19 +256,33 @@ func (v *venue) lastHalfDue(m meeting) time.Time {
 	return issuer.accepted[v.apps[m.people[0]].session.Pin().String()]
 }
 
-// check returns an error unless every app shows exactly the friends of the taps, and never showed a wrong face.
+// settle repeats check until it passes or longestWait is over, because a list can arrive after its face.
+func (v *venue) settle(ctx context.Context, taps []tap) error {
+	ctx, cancel := context.WithTimeout(ctx, longestWait)
+	defer cancel()
+	for {
+		if err := v.check(taps); err == nil || !sleep.For(ctx, time.Second) {
+			return err
+		}
+	}
+}
+
+// check returns an error unless every app shows exactly the friends of the taps, and never received a wrong message.
 func (v *venue) check(taps []tap) error {
-	want := make([]int, len(v.apps))
+	want := make([]map[string]string, len(v.apps))
+	for i := range want {
+		want[i] = map[string]string{}
+	}
 	for _, t := range taps {
-		want[t.people[0]]++
-		want[t.people[1]]++
+		a, b := t.people[0], t.people[1]
+		want[a][v.wearerIDs[b]], want[b][v.wearerIDs[a]] = cardName(b), cardName(a)
 	}
 	for i, app := range v.apps {
 		app.mu.Lock()
-		got, err := app.face.Friends, app.wrong
+		got, err := app.face.Friends, errors.Join(app.wrong, app.page.checkLists(want[i]))
 		app.mu.Unlock()
-		if err == nil && got != want[i] {
-			err = fmt.Errorf("it shows %d friends, want %d", got, want[i])
+		if err == nil && got != len(want[i]) {
+			err = fmt.Errorf("it shows %d friends, want %d", got, len(want[i]))
 		}
 		if err != nil {
 			return fmt.Errorf("app %d: %w", i, err)
