@@ -116,6 +116,7 @@ func TestCompanionCelebrates(t *testing.T) {
 	v.failCalls()
 	v.press("Pin")
 	v.until(`document.querySelector("pinfold-face").face?.background === "archery"`)
+	v.sees("✓ In use")
 	v.picture("celebration")
 
 	v.until(`import("/web/lib/store.js").then(store => store.change(c => c.list(["memory"]))).then(all => all.some(stored => stored.certificate))`)
@@ -181,11 +182,6 @@ func TestCompanionCelebrates(t *testing.T) {
 	v.press("Full")
 	v.sees("View the certificate")
 	full := evaluate[string](v.window, `document.querySelector(".medals + .status a").href`)
-
-	// A wearer without a step counter has no Steps tab, and its address opens the home screen.
-	v.browse("about:blank", v.address+"#steps")
-	guest{visitor: v}.atHome()
-	v.wantTexts("nav a", "Pin", "Friends", "Awards", "Me")
 
 	v.browse(full)
 	v.sees("Tokyo 2020")

@@ -100,7 +100,7 @@ func TestCompanionQR(t *testing.T) {
 	t.Log("Links that cannot make a friend say why")
 	ben.follow(ana.scan())
 	ben.sees("alreadyFriends")
-	ben.follow(first[:len(first)-3])
+	ben.follow(first[:strings.Index(first, "&n=")-3])
 	ben.sees("damagedOffer")
 	ana.follow(first)
 	ana.sees("ownOffer")
@@ -159,7 +159,7 @@ func TestCompanionQR(t *testing.T) {
 	ana.sees("youBlocked")
 	ana.open("")
 	ana.atHome()
-	genuine := ben.scan()
+	genuine, _, _ := strings.Cut(ben.scan(), "&n=")
 	cleo.connectTo(genuine[:len(genuine)-8] + "AAAAAAAA")
 	v.awaitOutcomes(10, 4, 2)
 	for _, h := range []handset{ana, ben} {

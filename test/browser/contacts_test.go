@@ -369,4 +369,9 @@ func TestCompanionIntroduction(t *testing.T) {
 	v.click(usable(`nav a[href="#friends"]`, "true"))
 	v.until(usable(`a[href="#tap"]`, `e.innerText === "Show my QR code"`))
 	v.picture("contacts-empty")
+
+	// A wearer without a step counter has no Steps tab, and its address opens the home screen.
+	v.browse("about:blank", v.address+"#steps")
+	guest{visitor: v}.atHome()
+	v.wantTexts("nav a", "Pin", "Friends", "Awards", "Me")
 }

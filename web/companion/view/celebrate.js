@@ -9,6 +9,7 @@ import { inLanguage } from "../../lib/words.js";
 import * as languages from "../../words/awards.js";
 import { serialize } from "../model/serialize.js";
 import { shareMedal } from "./awards.js";
+import { setText } from "./screen.js";
 
 const words = inLanguage(languages);
 // Screen readers announce changes only in a live region that already exists.
@@ -48,6 +49,8 @@ export function celebrations(visit) {
 	let shown = [];
 	/** The awards that were last compared with the celebrated ones. @type {string | undefined} */
 	let checked;
+	/** The background that was last chosen in the banner. */
+	let choice = "";
 
 	function close() {
 		if (banner.contains(document.activeElement)) document.querySelector("main")?.focus({ preventScroll: true });
@@ -63,15 +66,20 @@ export function celebrations(visit) {
 	}
 
 	/** @param {string} background @param {string} name */
-	function useButton(background, name) {
-		const use = button(words.use, () => {
-			const waits = !app.online;
-			outbox.put({ method: "ChooseBackground", request: { background } });
-			for (const other of list.querySelectorAll("[value]")) other.textContent = words.use;
-			use.textContent = `✓ ${waits ? words.saved : words.inUse}`;
-			announcer.textContent = waits ? words.waiting : words.chosen(name);
-		}, { className: "act", value: background, ariaLabel: `${words.use}: ${name}` });
-		return use;
+	const useButton = (background, name) => button(words.use, () => {
+		choice = background;
+		outbox.put({ method: "ChooseBackground", request: { background } });
+	}, { className: "act", value: background, ariaLabel: `${words.use}: ${name}` });
+
+	/** Marks the background that was chosen in the banner, once it is in use or waits for a connection. */
+	function renderChoice() {
+		const pending = outbox.get("ChooseBackground")?.request.background, waits = outbox.status("ChooseBackground") === "waiting";
+		const settled = pending ? waits && pending : store.state.awards?.chosen;
+		for (const use of list.querySelectorAll("[value]")) {
+			const marked = choice === settled && choice === use.getAttribute("value"), label = marked ? `✓ ${waits ? words.saved : words.inUse}` : words.use;
+			if (marked && use.textContent !== label) announcer.textContent = waits ? words.waiting : words.chosen(collectibleName(choice));
+			setText(use, label);
+		}
 	}
 
 	/** @param {string[]} fresh */
@@ -99,6 +107,7 @@ export function celebrations(visit) {
 	banner.addEventListener("pointerdown", restartTimer);
 	banner.addEventListener("animationend", event => event.target === banner && close());
 	banner.addEventListener("keydown", event => event.key === "Escape" && close());
+	store.addEventListener("change", renderChoice, { signal });
 	signal.addEventListener("abort", close);
 
 	return serialize(async () => {
