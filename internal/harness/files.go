@@ -60,7 +60,7 @@ func PrivateDir(t testing.TB) string {
 }
 
 // ReadText returns the content of a file.
-func ReadText(t *testing.T, path string) string {
+func ReadText(t testing.TB, path string) string {
 	t.Helper()
 	b, err := os.ReadFile(path)
 	if err != nil {

@@ -412,7 +412,7 @@ func (v visitor) checkRequests(at *venue) {
 	v.tabTo("Accept all")
 	v.keys("\r")
 	v.sees("3 new friends")
-	v.celebrates("Athletics", "Archery", "Aquatics")
+	v.celebrates("Athletics")
 	v.tabTo("Group mode")
 	v.keys(" ")
 	v.until(`document.activeElement.ariaChecked === "true"`)

@@ -114,9 +114,9 @@ func TestCompanionCelebrates(t *testing.T) {
 	v.press("Use it")
 	v.sees("Your pin changes when you are back online")
 	v.failCalls()
+	v.sees("✓ In use")
 	v.press("Pin")
 	v.until(`document.querySelector("pinfold-face").face?.background === "archery"`)
-	v.sees("✓ In use")
 	v.picture("celebration")
 
 	v.until(`import("/web/lib/store.js").then(store => store.change(c => c.list(["memory"]))).then(all => all.some(stored => stored.certificate))`)

@@ -63,7 +63,7 @@ func poll[T any](v visitor, expression string) T {
 			return got
 		}
 		if time.Now().After(deadline) || v.ctx.Err() != nil {
-			v.Fatalf("%s: %v; the page says:\n%s", expression, err, evaluate[string](v.window, `document.body?.innerText ?? ""`))
+			v.Fatalf("%.1000s: %v; the page says:\n%s", expression, err, evaluate[string](v.window, `document.body?.innerText ?? ""`))
 		}
 	}
 }
@@ -145,11 +145,12 @@ type guest struct {
 
 // watches has a page write an error where what it shows moves by more than 0.1 in all within 5 s (https://web.dev/articles/cls), but for
 // what a person has just asked for, and where another page takes the place of all that main shows, however long the gateway took.
+// The end of the event, which removes the QR code, also counts as another page.
 const watches = `{
 	let sum = 0, first = 0, last = 0, replaced = -Infinity;
 	new MutationObserver(changes => {
-		if (changes.some(({ target }) => target.localName === "main")) replaced = performance.now();
-	}).observe(document, { childList: true, subtree: true });
+		if (changes.some(({ type, target, oldValue }) => type === "childList" ? target.localName === "main" : oldValue === null && target.matches(".offer"))) replaced = performance.now();
+	}).observe(document, { childList: true, subtree: true, attributeFilter: ["hidden"], attributeOldValue: true });
 	new PerformanceObserver(list => {
 		for (const { startTime, value, hadRecentInput, sources } of list.getEntries()) {
 			if (hadRecentInput) continue;
@@ -236,11 +237,15 @@ func (v guest) open(fragment string) {
 	}
 }
 
-// text returns words of the page, in its language, by their names in web/words.
+// text returns words of the page, in its language, by their names in web/words. It reads the source files, because the page may be offline.
 func (v guest) text(words string) string {
 	v.Helper()
-	return poll[string](v.visitor, fmt.Sprintf(`Promise.all(["awards", "friends", "meeting", "browsers", "companion"].map(name => import("/web/words/" + name + ".js")))
-		.then(all => Object.assign({}, ...all.map(file => file[%q])).%s)`, cmp.Or(v.lang, "en"), words))
+	var files []string
+	for _, name := range []string{"awards", "friends", "meeting", "browsers", "companion"} {
+		source := strings.ReplaceAll(harness.ReadText(v.TB, "../../web/words/"+name+".js"), "\nexport ", "\n")
+		files = append(files, fmt.Sprintf("(() => { %s; return %s; })()", source, cmp.Or(v.lang, "en")))
+	}
+	return poll[string](v.visitor, fmt.Sprintf(`(words => words.%s)(Object.assign(%s))`, words, strings.Join(files, ", ")))
 }
 
 func (v guest) sees(words string) {
