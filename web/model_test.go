@@ -137,6 +137,11 @@ func TestOutbox(t *testing.T) {
 			hide(true); sent.respond(); await a.drain(); hide(false);
 			await b.outbox.load();
 			return b.store.friends.map(friend => friend.privateNote ?? friend.wearer)`, `["text","g"]`),
+		"a response after signing out stores nothing": modelCase(`
+			a.card("private"); const late = await a.nextCall();
+			await app.forget();
+			late.respond(); await until(() => !a.outbox.get("SetCard"));
+			return change(c => c.list(["memory"]))`, `[]`),
 		"a list that is stored late yields to a newer one": modelCase(`
 			const fault = failWrites("older");
 			a.store.setFriends(["older"]); advance(5000);

@@ -133,6 +133,21 @@ func testReconnect(browser context.Context, t *testing.T, g *scriptedGateway) {
 	}
 	// Only a stall moves the stream to another connection.
 	tab.expect(`silence = 1; return [last.from === first.from, (await stream.next()).value.from === first.from]`, "[true,false]")
+
+	// After a failed call, a heartbeat is enough to be online again.
+	beat := make(chan struct{})
+	g.on("WatchFace", func(w http.ResponseWriter, r *http.Request) {
+		select {
+		case <-beat:
+			fmt.Fprint(w, "\x00\x00\x00\x00\x02{}")
+			_ = http.NewResponseController(w).Flush()
+			neverRespond(w, r)
+		case <-r.Context().Done():
+		}
+	})
+	tab.expect(`silence = 45_000; stream.next(); app.reconnect(); return app.call("GetFace").catch(() => app.online)`, "false")
+	close(beat)
+	tab.run(`await until(() => app.online)`)
 }
 
 func testForeignResponses(browser context.Context, t *testing.T, g *scriptedGateway) {

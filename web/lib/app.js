@@ -9,7 +9,7 @@
  *     for await (const face of app.watch("WatchFace")) draw(face);
  */
 
-import { Pauses, Refused, call, jitter, onWake, persist, refusal, sleep, watch } from "./api.js";
+import { Pauses, Refused, call, jitter, onWake, persist, refusal, sleep, streams, watch } from "./api.js";
 import { fromBase64, toBase64, toBase64URL } from "./bytes.js";
 import { confirmEvent } from "./event.js";
 import { SoftwarePin } from "./pin.js";
@@ -271,6 +271,7 @@ export class App extends EventTarget {
 			if (attempt.signal.aborted) continue;
 			this.addEventListener("ended", () => attempt.abort(), { signal: attempt.signal }); // and the next time fails
 			this.#abortOnWake(attempt);
+			streams.addEventListener("flowing", () => this.#heard(), { signal: attempt.signal }); // heartbeats too
 			let token = "";
 			try {
 				token = await this.#token();
@@ -279,7 +280,6 @@ export class App extends EventTarget {
 				let first = true;
 				for await (const message of watch(method, next, { token, signal: attempt.signal, stallMs })) {
 					this.#setClock(message);
-					this.#heard();
 					if (first) this.dispatchEvent(new Event("watching"));
 					first = false;
 					pauses.reset();

@@ -115,9 +115,10 @@ export class Store extends EventTarget {
 	async #save() {
 		const timesPlace = ["memory", this.#pin.id, "times"];
 		const { parts, outdated } = await change(async c => {
-			const times = await c.get(timesPlace) ?? {}, changed = names.filter(name => this.state[name] !== this.#saved[name]);
+			const [times = {}, app] = await Promise.all([c.get(timesPlace), c.get(["app", this.#pin.id])]);
+			const changed = names.filter(name => this.state[name] !== this.#saved[name]);
 			const newest = changed.filter(name => !isLater(times[name], this.#setMs[name]));
-			if (this.#app.wearer && newest.length > 0) {
+			if (this.#app.wearer && app?.session && newest.length > 0) { // another tab may have signed out
 				for (const name of newest) c.put(this.#place(name), this.state[name]);
 				c.put(timesPlace, { ...times, ...pick(this.#setMs, newest) });
 			}
