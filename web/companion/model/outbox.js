@@ -144,7 +144,7 @@ export class Outbox extends EventTarget {
 		this.#store.notify();
 	}
 
-	/** Returns the waiting and the last confirmed edit. @param {import("../../lib/store.js").Change} c @param {string} id @returns {Promise<(Edit | undefined)[]>} */
+	/** Returns the waiting and the last confirmed edit. @param {import("../../lib/store.js").Change} c @param {string} id @returns {Promise<(Partial<Edit> | undefined)[]>} */
 	#lookUp(c, id) {
 		return Promise.all([c.get(this.#place("waits", id)), c.get(this.#place("sent", id))]);
 	}
@@ -233,11 +233,11 @@ export class Outbox extends EventTarget {
 				if (next === edit) return "kept";
 				if (next) c.put(waiting, next);
 				else c.delete(waiting);
-				if (!next && edit.method !== "SetCard") c.put(this.#place("sent", id), edit);
+				if (!next && edit.method !== "SetCard") c.put(this.#place("sent", id), { request: edit.request, madeMs: edit.madeMs });
 				return next ? "kept" : "removed";
 			}
 			if (same(latest?.request, edit.request)) return "flush";
-			if (latest && edit.method !== "SetCard") c.put(waiting, { ...latest, resends: (latest.resends ?? 0) + 1 });
+			if (latest && edit.method !== "SetCard") c.put(waiting, { ...edit, ...latest, resends: (latest.resends ?? 0) + 1 });
 			return current ? "kept" : "flush"; // a waiting successor has its own flush, after the typing pause
 		});
 		if (outcome === "removed") this.#stored.delete(id);
