@@ -200,6 +200,14 @@ func (c companion) press(name string) {
 	c.await(fmt.Sprintf(`(found => (found?.click(), !!found))([...document.querySelectorAll("button")].find(b => b.checkVisibility() && b.innerText === %q))`, name))
 }
 
+// closeMeeting waits for the card of a new friend and closes it, which reveals the next awards.
+func (c companion) closeMeeting() {
+	c.Helper()
+	c.await(`!!document.querySelector(".meeting")?.checkVisibility()`)
+	c.sees("New friend!")
+	c.run(`document.querySelector(".meeting .close").click()`)
+}
+
 // TestBluetooth: the companion page is the phone of a real pin, over what a browser takes for Bluetooth. One press pairs it, what it signs is
 // carried, it shows what the gateway says, and a link that was lost comes back by itself, also to a page that was loaded again. The friends' phones are off.
 func TestBluetooth(t *testing.T) {
@@ -222,7 +230,7 @@ func TestBluetooth(t *testing.T) {
 
 	air := newAir(t, host.AirConfig{}, alice, bob, carol)
 	tap(t, air, alice, bob)
-	c.sees("New friend!")
+	c.closeMeeting()
 	c.sees("4 more friends for")
 	alice.do(t, host.Skip(10*time.Second)) // past "friends!"
 	eventually(t, "the pin shows the friend", func() (bool, string) {
@@ -233,6 +241,7 @@ func TestBluetooth(t *testing.T) {
 	c.sees("Your pin is out of range.")
 	tap(t, air, alice, carol)
 	r.takeAway(false)
+	c.closeMeeting()
 	c.sees("3 more friends for")
 	if err := chromedp.Do(c.ctx, chromedp.Reload()); err != nil {
 		t.Fatal(err)
@@ -285,6 +294,8 @@ func meetByQR(t *testing.T, g *games, c companion) {
 	}
 	other.run(fmt.Sprintf(`location.hash = new URL(%q).hash`, link))
 	other.press("Connect")
+	other.closeMeeting()
 	other.sees("4 more friends for")
+	c.closeMeeting()
 	c.sees("2 more friends for")
 }
