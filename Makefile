@@ -90,7 +90,7 @@ compat: ## Check the protobuf and Go APIs against every release
 
 browser-test: ## Test the pages in Chromium, and the main journey with WebKit
 	go test -tags browser -timeout 10m -count 1 ./web
-	$(RUN) 'TestBrowser|TestCompanion|TestAccessible|TestKeyboard|TestAway|TestBoard|TestOwnEvent' -tags browser -timeout 10m ./test/browser
+	$(RUN) 'TestBrowser|TestCompanion|TestAccessible|TestKeyboard|TestAway|TestBoard|TestOwnEvent|TestEventsAtOneAddress' -tags browser -timeout 10m ./test/browser
 	$(RUN) TestBrowserStorage -tags browser ./test/compat
 
 servers-test: ## Test behind nginx and Caddy, ACME against Pebble, and cosigning against litewitness

@@ -29,7 +29,8 @@ func TestAway(t *testing.T) {
 		v.sees(view[1])
 	}
 	v.until(`navigator.serviceWorker.getRegistration().then(r => r?.active?.state === "activated")`)
-	v.until(`document.querySelector(".board td")`) // so that all is kept
+	v.press("Awards")
+	v.until(usable(".board td", "true")) // so that the leaderboard is stored too
 
 	w.Stop()
 	if err := chromedp.Do(v.ctx, chromedp.Navigate("about:blank"), chromedp.Navigate(v.address+"#friends")); err != nil {
