@@ -145,12 +145,11 @@ type guest struct {
 
 // watches has a page write an error where what it shows moves by more than 0.1 in all within 5 s (https://web.dev/articles/cls), but for
 // what a person has just asked for, and where another page takes the place of all that main shows, however long the gateway took.
-// The end of the event, which removes the QR code, also counts as another page.
 const watches = `{
 	let sum = 0, first = 0, last = 0, replaced = -Infinity;
 	new MutationObserver(changes => {
-		if (changes.some(({ type, target, oldValue }) => type === "childList" ? target.localName === "main" : oldValue === null && target.matches(".offer"))) replaced = performance.now();
-	}).observe(document, { childList: true, subtree: true, attributeFilter: ["hidden"], attributeOldValue: true });
+		if (changes.some(({ target }) => target.localName === "main")) replaced = performance.now();
+	}).observe(document, { childList: true, subtree: true });
 	new PerformanceObserver(list => {
 		for (const { startTime, value, hadRecentInput, sources } of list.getEntries()) {
 			if (hadRecentInput) continue;

@@ -19,7 +19,7 @@ const stallMs = { fast: 9_000, slow: 45_000 };
 /** After this many failed attempts, the page stops asking for its last sequence, which the log may have lost. */
 const attemptsWithMinSeq = 3;
 /** How long the home screen shows a new friend. */
-const meetingMs = 30 * 60_000;
+const meetingMs = 5 * 60_000;
 
 /**
  * @template {{ wearer: string }} T

@@ -34,7 +34,8 @@ export function meeting(visit) {
 	for (const type of ["pointerdown", "input"]) element.addEventListener(type, () => { usedMs = Date.now(); });
 
 	function render() {
-		const wearers = new Set(recentlyMet(store.state)), met = store.friends.filter(friend => wearers.has(friend.wearer));
+		const expires = !element.contains(document.activeElement); // not while a note is being written
+		const wearers = new Set(expires ? recentlyMet(store.state) : store.state.met?.wearers), met = store.friends.filter(friend => wearers.has(friend.wearer));
 		element.hidden = !met.length;
 		if (!met.length) return;
 		const previous = met.slice(1).find(friend => friend.wearer === shown?.wearer);

@@ -9,7 +9,7 @@ import * as languages from "../../words/meeting.js";
 import { rotateEveryMs } from "../model/taps.js";
 import { keepAwake, markUsed, recentlyUsed } from "./awake.js";
 import { pasteLink } from "./scan.js";
-import { whyNoTaps } from "./schedule.js";
+import { closingNotice, whyNoTaps } from "./schedule.js";
 import { problem, setText } from "./screen.js";
 
 const words = { ...inLanguage(companion), ...inLanguage(languages) };
@@ -25,6 +25,7 @@ export function offerPanel(visit, taps, requestCount) {
 	const notice = make("p", { className: "notice", role: "status", hidden: true });
 	const panel = make("div", { className: "offer" }, owner, frame, hint, requestCount,
 		make("menu", {}, make("a", { href: "#scan", className: "act" }, words.scan), group));
+	const closing = closingNotice(visit), element = make("div", { className: "offers" }, notice, closing.element, panel);
 	const shareLink = button(words.shareLink, () => share(words.shareTitle, offerLink(offers[1], name()), shareLink));
 	const links = make("menu", { className: "links" }, shareLink, button(words.pasteLink, pasteLink));
 	/** For the screen and for sharing. Browsers allow sharing only directly after a press, so that offer must be ready. @type {import("../../lib/offer.js").Offer[]} */
@@ -45,7 +46,9 @@ export function offerPanel(visit, taps, requestCount) {
 
 	function render() {
 		const reason = whyNoTaps(visit), mode = taps.group, scanned = lastUsed !== taps.state.used.at(-1);
+		if (reason && !panel.hidden && offers[0]) element.style.minHeight = `${element.offsetHeight}px`; // so that the buttons below do not move
 		setText(notice, reason);
+		closing.render(!!reason);
 		[notice.hidden, panel.hidden, links.hidden] = [!reason, !!reason, !!reason];
 		lastUsed = taps.state.used.at(-1);
 		if (scanned) markUsed();
@@ -70,5 +73,5 @@ export function offerPanel(visit, taps, requestCount) {
 		signal.addEventListener("abort", () => keepAwake(false));
 	}
 
-	return { element: make("div", { className: "offers" }, notice, panel), links, render, open };
+	return { element, links, render, open };
 }

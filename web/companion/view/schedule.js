@@ -35,8 +35,8 @@ export function closingNotice(visit) {
 	const when = make("p"), element = make("div", { className: "notice closing", hidden: true }, make("strong", {}, words.keepContacts), when, saveButton(visit));
 	return {
 		element,
-		render() {
-			element.hidden = untilClosingMs(visit) > warnMs || !visit.store.friends.length;
+		render(wanted = true) {
+			element.hidden = !wanted || untilClosingMs(visit) > warnMs || !visit.store.friends.length;
 			setText(when, whenDeleted(visit));
 		},
 	};

@@ -14,7 +14,7 @@ import { meeting } from "./meeting.js";
 import { offerPanel } from "./offer.js";
 import { device } from "./pins.js";
 import { requests } from "./requests.js";
-import { closingNotice, untilClosingMs } from "./schedule.js";
+import { closingNotice, untilClosingMs, whyNoTaps } from "./schedule.js";
 
 /** @import { Visit } from "../model/visit.js" */
 /** @typedef {HTMLElement & { face: import("../../lib/scene.js").Face, show: (scene?: string, digits?: string) => void }} Display */
@@ -54,7 +54,8 @@ export function tap(visit) {
 		open: offer?.open,
 		render() {
 			const { face } = store.state;
-			for (const part of [pending, offer, met, closing, reminder]) part?.render();
+			for (const part of [pending, offer, met, reminder]) part?.render();
+			closing.render(!offer || !whyNoTaps(visit)); // otherwise it takes the place of the code
 			next.hidden = untilClosingMs(visit) <= 0;
 			if (!face) return;
 			if (face !== display.face) display.face = face;
