@@ -11,6 +11,7 @@ import (
 
 	"github.com/chromedp/chromedp"
 
+	"pinfold/internal/browsertest"
 	"pinfold/web"
 )
 
@@ -36,7 +37,7 @@ const patience = 5 * time.Minute
 // startBrowser returns the context of a browser, Debian's chromium.
 func startBrowser(t testing.TB) context.Context {
 	t.Helper()
-	ctx, cancel := chromedp.NewContext(t.Context(), chromedp.WithAllocatorOptions(chromedp.WSURLReadTimeout(patience)))
+	ctx, cancel := chromedp.NewContext(t.Context(), browsertest.WithChromium(chromedp.WSURLReadTimeout(patience)))
 	t.Cleanup(cancel)
 	return ctx
 }

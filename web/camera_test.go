@@ -50,6 +50,7 @@ func expectScan(t *testing.T, b *browsertest.Browser, name, js, want string) {
 }
 
 func TestCamera(t *testing.T) {
+	t.Parallel()
 	const ada, ben = "https://pins.example/#ada", "https://pins.example/#ben"
 	camera, page := browsertest.NewCamera(t), startPages(t, nil)+"/web/style.css" // a real page would already own the Trusted Types policy
 	b, other := browsertest.Start(t, browsertest.Chromium, camera.Option()), browsertest.Start(t, browsertest.Chromium, camera.DeniedOption())

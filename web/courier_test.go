@@ -49,6 +49,7 @@ const delivers = `(async () => {
 // TestCourier: the pin keeps what may be taken later, until its time is over. A restored log is brought again what it took, also while
 // the pin is away, and until it has answered for good.
 func TestCourier(t *testing.T) {
+	t.Parallel()
 	ctx := startBrowser(t)
 	open(ctx, t, startPages(t, nil)+"/check")
 	got := evaluate[[]string](ctx, t, delivers)

@@ -67,6 +67,7 @@ func modelCase(program, want string) moduleCase {
 }
 
 func TestOutbox(t *testing.T) {
+	t.Parallel()
 	runModuleCases(t, map[string]moduleCase{
 		"a response leaves another tab's newer edit waiting": modelCase(`
 			a.card("older"); const older = await a.nextCall();
@@ -169,6 +170,7 @@ const syncSetup = `
 	};`
 
 func TestSync(t *testing.T) {
+	t.Parallel()
 	runModuleCases(t, map[string]moduleCase{
 		"chunks": modelCase(syncSetup+`
 			return follow([chunk("", [friend("g", 9)], { replace: true, more: true }), { epoch: 0 }, chunk("v1", [friend("h", 10)]),
@@ -211,6 +213,7 @@ const consentSetup = `
 	};`
 
 func TestConsent(t *testing.T) {
+	t.Parallel()
 	runModuleCases(t, map[string]moduleCase{"requests": func(browser context.Context, t *testing.T, g *scriptedGateway) {
 		tab := g.openTab(browser, t)
 		tab.run(modelSetup + consentSetup)

@@ -39,6 +39,7 @@ const hostileNames = `import("/web/lib/offer.js").then(({ nameInLink, parseOffer
 }))`
 
 func TestNameInLink(t *testing.T) {
+	t.Parallel()
 	const family = "👩\u200d👩\u200d👧"
 	rng := rand.New(rand.NewPCG(testseed.Default(), 0))
 	random := func(most int, parts ...string) string {

@@ -98,6 +98,7 @@ const (
 
 // TestOffline follows one browser through a first visit, a failed upgrade, a rolling upgrade and an outage.
 func TestOffline(t *testing.T) {
+	t.Parallel()
 	older, newer := newBuild(t, "older"), newBuild(t, "newer")
 	server, ctx := startBalancer(t, older), startBrowser(t)
 	open(ctx, t, server.URL+"/?lang=en")
@@ -138,6 +139,7 @@ func TestOffline(t *testing.T) {
 
 // TestFirstLoad opens an invitation while the scripts are missing for good, and then while only some gateways have them.
 func TestFirstLoad(t *testing.T) {
+	t.Parallel()
 	gateway := newBuild(t, "newer")
 	server, ctx := startBalancer(t, mixed(gateway, errorPage(http.StatusOK), 1000)), startBrowser(t)
 	open(ctx, t, "about:blank")
@@ -151,6 +153,7 @@ func TestFirstLoad(t *testing.T) {
 
 // TestReleasedWorker upgrades a browser whose pages are served by the service worker of 5f59c00.
 func TestReleasedWorker(t *testing.T) {
+	t.Parallel()
 	worker, err := os.ReadFile("testdata/worker-5f59c00.js.txt")
 	if err != nil {
 		t.Fatal(err)

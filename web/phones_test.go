@@ -15,10 +15,13 @@ import (
 	"github.com/chromedp/chromedp"
 	"google.golang.org/genproto/googleapis/rpc/errdetails"
 	"google.golang.org/protobuf/proto"
+
+	"pinfold/internal/browsertest"
 )
 
 // TestPhones checks the modules under the conditions of real phones. Each case has its own origin, and so its own storage.
 func TestPhones(t *testing.T) {
+	t.Parallel()
 	runModuleCases(t, map[string]moduleCase{
 		"paused change": testPausedChange, "frozen courier": testFrozenCourier, "many taps": testManyTaps, "hanging renewal": testHangingRenewal,
 		"reconnect": testReconnect, "foreign responses": testForeignResponses, "events": testEvents, "support": testSupport, "bluetooth": testBluetoothReload,
@@ -29,7 +32,7 @@ type moduleCase func(browser context.Context, t *testing.T, g *scriptedGateway)
 
 // runModuleCases runs each case with its own gateway, in one browser.
 func runModuleCases(t *testing.T, cases map[string]moduleCase) {
-	browser, cancel := chromedp.NewContext(t.Context(), chromedp.WithAllocatorOptions(
+	browser, cancel := chromedp.NewContext(t.Context(), browsertest.WithChromium(
 		chromedp.WSURLReadTimeout(patience), chromedp.Flag("ignore-certificate-errors", true)))
 	defer cancel()
 	if err := chromedp.Do(browser); err != nil {

@@ -51,6 +51,7 @@ const decodePNG = `async base64 => {
 type scanner struct{ *browsertest.Browser }
 
 func TestScan(t *testing.T) {
+	t.Parallel()
 	s := scanner{browsertest.Start(t, browsertest.Engine(*scanEngine))}
 	s.Open(startPages(t, func(mux *http.ServeMux) {
 		mux.Handle("GET /web/testdata/scan_fuzz.js", http.StripPrefix("/web", http.FileServer(http.Dir("."))))

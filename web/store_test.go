@@ -103,6 +103,7 @@ const writeOnce = `import("/web/lib/store.js").then(({ change }) => change(async
 var storeEngine = flag.String("engine", string(browsertest.Chromium), "the browser for TestStore: chromium, firefox or webkit")
 
 func TestStore(t *testing.T) {
+	t.Parallel()
 	b, address := browsertest.Start(t, browsertest.Engine(*storeEngine)), startPages(t, addBlankPage)+"/blank"
 	b.Open(address)
 	var faults []string

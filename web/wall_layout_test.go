@@ -13,6 +13,7 @@ import (
 
 // TestWallFits checks that a full panel needs no scrolling on the screens of a venue.
 func TestWallFits(t *testing.T) {
+	t.Parallel()
 	const began = 1_700_000_000_000
 	full := gatewayv1.WatchWallResponse_builder{
 		Time: began, Anew: true, Totals: gatewayv1.WallTotals_builder{Friendships: 1_234_567, Gold: 1234, Silver: 12_345, Bronze: 23_456}.Build(),

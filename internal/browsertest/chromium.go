@@ -17,7 +17,7 @@ type chromium struct {
 func startChromium(ctx context.Context, t testing.TB, proxy string, extra []chromedp.ExecAllocatorOption) (driver, error) {
 	options := append([]chromedp.ExecAllocatorOption{chromedp.WSURLReadTimeout(timeout), chromedp.ProxyServer(proxy)}, extra...)
 	// The default options create a temporary profile and turn off background networking.
-	tab, cancel := chromedp.NewContext(t.Context(), chromedp.WithAllocatorOptions(options...))
+	tab, cancel := chromedp.NewContext(t.Context(), WithChromium(options...))
 	t.Cleanup(cancel)
 	defer context.AfterFunc(ctx, cancel)()
 	return chromium{tab}, chromedp.Do(tab, chromedp.EmulateViewport(width, height))
@@ -56,4 +56,12 @@ func (c chromium) keys(ctx context.Context, text string) error {
 
 func (c chromium) screenshot(ctx context.Context) ([]byte, error) {
 	return run(ctx, c, chromedp.CaptureScreenshot())
+}
+
+// WithChromium is like chromedp.WithAllocatorOptions, but turns off the parts of the browser's own interface that are web pages.
+// They take a second of CPU time for each profile.
+func WithChromium(options ...chromedp.ExecAllocatorOption) chromedp.ContextOption {
+	const features = "Translate,BlinkGenPropertyTrees," + // chromedp's defaults
+		"InitialWebUI,WebUIReloadButton,WebUIOmniboxPopup,WebUIOmniboxAimPopup,WebUIOmniboxFullPopup,PreloadTopChromeWebUI,SpareRendererForSitePerProcess"
+	return chromedp.WithAllocatorOptions(append(options, chromedp.Flag("disable-features", features))...)
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/chromedp/chromedp"
 
+	"pinfold/internal/browsertest"
 	"pinfold/internal/cli/servecmd"
 	"pinfold/internal/harness"
 	tapv1 "pinfold/proto/pinfold/tap/v1"
@@ -102,7 +103,7 @@ func (w *window) delivered() []int {
 // startBrowser starts the browser in which all windows of a test are.
 func startBrowser(ctx context.Context, t testing.TB, options ...chromedp.ExecAllocatorOption) context.Context {
 	t.Helper()
-	ctx, cancel := chromedp.NewContext(ctx, chromedp.WithAllocatorOptions(append(options, chromedp.WSURLReadTimeout(harness.Timeout))...))
+	ctx, cancel := chromedp.NewContext(ctx, browsertest.WithChromium(append(options, chromedp.WSURLReadTimeout(harness.Timeout))...))
 	t.Cleanup(cancel)
 	if err := chromedp.Do(ctx); err != nil {
 		t.Fatal(err)

@@ -19,6 +19,7 @@ import (
 	"google.golang.org/grpc/credentials"
 
 	"pinfold/client"
+	"pinfold/internal/browsertest"
 	"pinfold/internal/cli/admincmd"
 	"pinfold/internal/harness"
 	"pinfold/internal/limits"
@@ -31,7 +32,7 @@ func startProxyBrowser(t *testing.T) context.Context {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 6*harness.Timeout)
 	t.Cleanup(cancel)
-	ctx, cancel = chromedp.NewContext(ctx, chromedp.WithAllocatorOptions(
+	ctx, cancel = chromedp.NewContext(ctx, browsertest.WithChromium(
 		chromedp.WSURLReadTimeout(harness.Timeout), chromedp.Flag("ignore-certificate-errors", true), chromedp.Flag("no-proxy-server", true),
 		chromedp.Flag("host-resolver-rules", "MAP "+proxyName+" 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1")))
 	t.Cleanup(cancel)

@@ -13,6 +13,7 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"pinfold/client"
+	"pinfold/internal/browsertest"
 )
 
 //go:embed browser.js
@@ -69,7 +70,7 @@ func writeBrowser(t *testing.T, dir string) browserResults {
 func startBrowser(t *testing.T, s *server) context.Context {
 	ctx, cancel := context.WithTimeout(t.Context(), 2*timeout)
 	t.Cleanup(cancel)
-	ctx, cancel = chromedp.NewContext(ctx, chromedp.WithAllocatorOptions(chromedp.WSURLReadTimeout(timeout)))
+	ctx, cancel = chromedp.NewContext(ctx, browsertest.WithChromium(chromedp.WSURLReadTimeout(timeout)))
 	t.Cleanup(cancel)
 	check(t, chromedp.Do(ctx, chromedp.Navigate(s.url+"/check")))
 	return ctx
