@@ -3,6 +3,7 @@
 package browser
 
 import (
+	"encoding/base64"
 	"flag"
 	"fmt"
 	"os"
@@ -60,7 +61,29 @@ func (u engineUser) met(other engineUser) {
 	u.screenshot("met")
 }
 
-// scan opens the link in the other person's QR code, and waits until Connect names them.
+// scanInPage presses Scan, and waits until Connect names the other person. Only Chromium can take its camera from a file, so a
+// canvas supplies the video of the other person's screen.
+func (u engineUser) scanInPage(other engineUser) {
+	u.t.Helper()
+	other.Wait(`document.querySelector(".offer .qr")?.getClientRects().length`)
+	u.Eval(fmt.Sprintf(`(async () => {
+		const picture = await createImageBitmap(new Blob([Uint8Array.from(atob(%q), c => c.charCodeAt(0))]));
+		const canvas = Object.assign(document.createElement("canvas"), { width: picture.width, height: picture.height }), context = canvas.getContext("2d");
+		const getUserMedia = async () => {
+			window.camera = canvas.captureStream();
+			const frames = setInterval(() => camera.active ? context.drawImage(picture, 0, 0) : clearInterval(frames), 100);
+			return camera;
+		};
+		Object.defineProperty(navigator, "mediaDevices", { value: { getUserMedia } });
+		delete window.BarcodeDetector;
+	})()`, base64.StdEncoding.EncodeToString(other.screenshot("qr"))), nil)
+	u.Click(".offer [href='#scan']")
+	u.shows(".connect .who strong", other.name)
+	u.Wait(`!camera.active`)
+	u.screenshot("connect")
+}
+
+// scan opens the link in the other person's QR code as a camera app does, and waits until Connect names them.
 func (u engineUser) scan(other engineUser) {
 	u.t.Helper()
 	other.Wait(`document.querySelector(".offer .qr")?.getClientRects().length`)
@@ -97,6 +120,8 @@ func TestCompanionEngines(t *testing.T) {
 	})()`, nil)
 
 	ben.scan(ana)
+	ben.Click(".connect .back")
+	ben.scanInPage(ana)
 	ben.Click(".connect .act")
 	for u, friend := range map[engineUser]engineUser{ana: ben, ben: ana} {
 		u.met(friend)
