@@ -104,7 +104,7 @@ func TestCompanionCelebrates(t *testing.T) {
 	v.until(`(field => field?.checkVisibility() && (field.focus(), document.activeElement === field))(document.querySelector("input[type=search]"))`)
 	w.Befriend(t, ana, others[1])
 	v.celebrates("Bronze medal", "Archery")
-	v.until(`document.querySelector("#met").getBoundingClientRect().top > document.querySelector(".celebration").getBoundingClientRect().bottom`)
+	v.until(`[...document.querySelectorAll("#met a")].every(toast => toast.getBoundingClientRect().top > document.querySelector(".celebration").getBoundingClientRect().bottom)`)
 	v.until(`[...document.querySelectorAll("[role=status]")].some(e => /Bronze medal.*Archery/.test(e.textContent))`)
 	if !evaluate[bool](v.window, `document.activeElement.type === "search"`) {
 		t.Error("the banner took the focus from the search field")

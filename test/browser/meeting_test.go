@@ -170,6 +170,13 @@ func TestCompanionMeeting(t *testing.T) {
 		h.showsUnscrolled(".connect .who", name)
 		h.press("connect")
 		h.atHome()
+		h.capture("offline")
+		if !evaluate[bool](h.window, `[...document.querySelectorAll("#met a")].every(toast => {
+			toast.getAnimations().forEach(animation => animation.finish());
+			return toast.getBoundingClientRect().bottom <= document.querySelector("#offline").getBoundingClientRect().top;
+		})`) {
+			t.Error("the confirmation covers the offline notice")
+		}
 		h.press("views.friends")
 	}
 	ana.goOnline()
