@@ -24,13 +24,14 @@ export async function pasteLink() {
 /** @returns {import("./screen.js").View} */
 export function scan() {
 	const video = make("video", { ariaHidden: "true" }), status = make("p", { role: "status" }), retry = make("button", { className: "act" }, words.retry);
-	const viewfinder = make("div", { className: "viewfinder" }, video, status, retry);
+	const failure = make("p", { role: "alert" }), viewfinder = make("div", { className: "viewfinder" }, video, status, failure, retry);
 
 	/** @param {AbortSignal} signal */
 	async function open(signal) {
 		retry.onclick = () => open(signal);
 		retry.hidden = true;
 		viewfinder.classList.remove("off");
+		setText(failure, "");
 		setText(status, words.aim);
 		try {
 			const camera = await import("../scan/camera.js");
@@ -40,7 +41,7 @@ export function scan() {
 			}
 		} catch (error) {
 			if (signal.aborted) return;
-			setText(status, words.camera[/** @type {{ problem?: keyof typeof words.camera }} */ (error).problem ?? "failed"]);
+			setText(failure, words.camera[/** @type {{ problem?: keyof typeof words.camera }} */ (error).problem ?? "failed"]);
 			viewfinder.classList.add("off");
 			retry.hidden = false;
 		}
