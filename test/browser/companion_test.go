@@ -143,29 +143,6 @@ type guest struct {
 	look
 }
 
-// watches has a page write an error where what it shows moves by more than 0.1 in all within 5 s (https://web.dev/articles/cls), but for
-// what a person has just asked for, and where another page takes the place of all that main shows, however long the gateway took.
-const watches = `{
-	let sum = 0, first = 0, last = 0, replaced = -Infinity;
-	new MutationObserver(changes => {
-		if (changes.some(({ target }) => target.localName === "main")) replaced = performance.now();
-	}).observe(document, { childList: true, subtree: true });
-	new PerformanceObserver(list => {
-		for (const { startTime, value, hadRecentInput, sources } of list.getEntries()) {
-			if (hadRecentInput) continue;
-			if (startTime - replaced > 0 && startTime - replaced < 1000) {
-				replaced = -Infinity; // the frame behind it
-				continue;
-			}
-			if (startTime - last > 1000 || startTime - first > 5000) [sum, first] = [0, startTime];
-			last = startTime;
-			sum += value;
-			if (sum > 0.1) console.error("what the page shows has moved by " + sum + ": " + sources.map(({ node, previousRect: from, currentRect: to }) =>
-				"from " + from.y + " to " + to.y + ", " + from.height + " to " + to.height + " high: " + (node?.outerHTML ?? node?.textContent ?? "").slice(0, 300)));
-		}
-	}).observe({ type: "layout-shift", buffered: true });
-}`
-
 // visit opens the page in a new browser profile, which shares no storage with others. When the test ends, no page must have written an error, or asked another host for anything.
 func (l look) visit(ctx context.Context, t testing.TB, gateway, fragment string) guest {
 	t.Helper()
@@ -214,7 +191,7 @@ func (l look) visit(ctx context.Context, t testing.TB, gateway, fragment string)
 	}); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := chromedp.Call(ctx, page.AddScriptToEvaluateOnNewDocument, page.AddScriptToEvaluateOnNewDocumentParams{Source: watches}); err != nil {
+	if _, err := chromedp.Call(ctx, page.AddScriptToEvaluateOnNewDocument, page.AddScriptToEvaluateOnNewDocumentParams{Source: reportShifts}); err != nil {
 		t.Fatal(err)
 	}
 	scheme := emulation.SetEmulatedMediaParams{Features: []*emulation.MediaFeature{{Name: "prefers-color-scheme", Value: l.theme}}}
