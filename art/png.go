@@ -1,10 +1,13 @@
 package art
 
 import (
+	"bytes"
 	"image"
 	"image/color"
 	"image/png"
 	"io"
+	"slices"
+	"sync"
 )
 
 // Image returns the pixels of a frame as a picture that is transparent outside the round display.
@@ -26,3 +29,30 @@ func colour(pixel uint16) color.NRGBA {
 
 // WritePNG writes the pixels of a frame as a PNG.
 func (b *Band) WritePNG(w io.Writer) error { return png.Encode(w, b.Image()) }
+
+// backgroundPNGs maps the id of each built-in background to a function that draws it once.
+var backgroundPNGs = sync.OnceValue(func() map[string]func() []byte {
+	pngs := map[string]func() []byte{}
+	for _, picture := range Sports() {
+		pngs[picture.Name] = sync.OnceValue(func() []byte {
+			frame := NewFrame()
+			frame.Draw(picture.Ops, Everywhere)
+			var encoded bytes.Buffer
+			if err := frame.WritePNG(&encoded); err != nil {
+				panic(err) // writing to memory cannot fail
+			}
+			return encoded.Bytes()
+		})
+	}
+	return pngs
+})
+
+// BackgroundPNG returns the built-in background of a sport or collectible as a PNG of Size x Size pixels, transparent outside the circle.
+// Each picture is drawn only once. It is safe for concurrent use.
+func BackgroundPNG(id string) (picture []byte, ok bool) {
+	draw, ok := backgroundPNGs()[id]
+	if !ok {
+		return nil, false
+	}
+	return slices.Clone(draw()), true
+}
