@@ -37,6 +37,7 @@ var floors = map[string]int{
 
 	"internal/access":      1,
 	"internal/attendees":   1,
+	"internal/badge":       1,
 	"internal/brand":       1,
 	"internal/browsertest": 1,
 	"internal/card":        1,

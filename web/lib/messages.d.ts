@@ -16,11 +16,26 @@ export interface Methods {
 	"AuditService/ListCheckpoints": { request: DeepPartial<ListCheckpointsRequest>, response: ListCheckpointsResponse };
 	"AuditService/ProveConsistency": { request: DeepPartial<ProveConsistencyRequest>, response: ProveConsistencyResponse };
 	"AuditService/ProveInclusion": { request: DeepPartial<ProveInclusionRequest>, response: ProveInclusionResponse };
+	"BadgeService/ClaimBadge": { request: DeepPartial<ClaimBadgeRequest>, response: MyBadges };
+	"BadgeService/CreateBadges": { request: DeepPartial<CreateBadgesRequest>, response: CreateBadgesResponse };
+	"BadgeService/CreateMyBadge": { request: DeepPartial<CreateMyBadgeRequest>, response: MyBadges };
+	"BadgeService/DisableBadge": { request: DeepPartial<DisableBadgeRequest>, response: DisableBadgeResponse };
+	"BadgeService/DisableMyBadge": { request: DeepPartial<DisableMyBadgeRequest>, response: MyBadges };
+	"BadgeService/FindBadges": { request: DeepPartial<FindBadgesRequest>, response: FindBadgesResponse };
+	"BadgeService/IssueBadge": { request: DeepPartial<IssueBadgeRequest>, response: Badge };
+	"BadgeService/ListBadgeHolders": { request: DeepPartial<ListBadgeHoldersRequest>, response: ListBadgeHoldersResponse };
+	"BadgeService/ListMyBadges": { request: DeepPartial<ListMyBadgesRequest>, response: MyBadges };
+	"BadgeService/ResolveBadge": { request: DeepPartial<ResolveBadgeRequest>, response: ResolveBadgeResponse };
 	"BeginPairing": { request: DeepPartial<BeginPairingRequest>, response: Begun };
 	"BeginSession": { request: DeepPartial<BeginSessionRequest>, response: Begun };
 	"Block": { request: DeepPartial<BlockRequest>, response: Pair };
 	"BrandService/GetLook": { request: DeepPartial<GetLookRequest>, response: GetLookResponse };
 	"ChooseBackground": { request: DeepPartial<ChooseBackgroundRequest>, response: ChooseBackgroundResponse };
+	"CollectionService/DrawPin": { request: DeepPartial<DrawPinRequest>, response: DrawPinResponse };
+	"CollectionService/GetAlbum": { request: DeepPartial<GetAlbumRequest>, response: GetAlbumResponse };
+	"CollectionService/GetDesign": { request: DeepPartial<GetDesignRequest>, response: MyDesign };
+	"CollectionService/ListParts": { request: DeepPartial<ListPartsRequest>, response: ListPartsResponse };
+	"CollectionService/SetDesign": { request: DeepPartial<SetDesignRequest>, response: MyDesign };
 	"Deliver": { request: DeepPartial<DeliverRequest>, response: DeliverResponse };
 	"EndSession": { request: DeepPartial<EndSessionRequest>, response: EndSessionResponse };
 	"EraseMe": { request: DeepPartial<EraseMeRequest>, response: EraseMeResponse };
@@ -100,6 +115,16 @@ export interface Card {
 	onWall: boolean;
 }
 
+export interface Design {
+	shape: string;
+	metal: string;
+	palette: string;
+	pattern: string;
+	motif: string;
+	background: string;
+	ribbon: string;
+}
+
 export interface Field {
 	text: string;
 	audience: Audience;
@@ -160,6 +185,7 @@ export interface AccountState {
 	blocked: Pair[];
 	attendee?: Attendee;
 	youngUntilMs: string;
+	badges: Badge[];
 }
 
 export interface Act {
@@ -201,6 +227,12 @@ export interface AdoptRulesRequest {
 	after: string;
 }
 
+export interface AlbumTeam {
+	id: string;
+	name: string;
+	friends: number;
+}
+
 export interface Answer {
 	status: Status;
 	seq: string;
@@ -217,6 +249,35 @@ export interface Attendee {
 	email: string;
 	ticket: string;
 }
+
+export interface Badge {
+	id: string;
+	invitation: string;
+	wearer: string;
+	createdMs: string;
+}
+
+export interface BadgeHolder {
+	invitation: string;
+	name: string;
+	organisation: string;
+	badge: string;
+	disabled: boolean;
+}
+
+export type BadgeOutcome =
+	| "BADGE_OUTCOME_UNSPECIFIED"
+	| "BADGE_OUTCOME_CREATED"
+	| "BADGE_OUTCOME_UNCHANGED"
+	| "BADGE_OUTCOME_TAKEN"
+	| "BADGE_OUTCOME_DISABLED"
+	| "BADGE_OUTCOME_NO_INVITATION";
+
+export type BadgeState =
+	| "BADGE_STATE_UNSPECIFIED"
+	| "BADGE_STATE_BLANK"
+	| "BADGE_STATE_WAITING"
+	| "BADGE_STATE_READY";
 
 export interface BeginPairingRequest {
 	pin: string;
@@ -281,6 +342,10 @@ export interface ChooseBackgroundResponse {
 	seq: string;
 }
 
+export interface ClaimBadgeRequest {
+	id: string;
+}
+
 export type CodeKind =
 	| "CODE_KIND_UNSPECIFIED"
 	| "CODE_KIND_JOIN"
@@ -304,6 +369,14 @@ export interface CorrectTimeResponse {
 	nowMs: string;
 }
 
+export interface CreateBadgesRequest {
+	badges: NewBadge[];
+}
+
+export interface CreateBadgesResponse {
+	outcomes: BadgeOutcome[];
+}
+
 export interface CreateCodeRequest {
 	kind: CodeKind;
 	consent: string;
@@ -323,6 +396,9 @@ export interface CreateInvitationsResponse {
 	results: InvitationResult[];
 }
 
+export interface CreateMyBadgeRequest {
+}
+
 export interface DeliverRequest {
 	statements: SignedStatement[];
 }
@@ -332,6 +408,27 @@ export interface DeliverResponse {
 	answers: Answer[];
 	epoch: number;
 	timeMs: string;
+}
+
+export interface DisableBadgeRequest {
+	id: string;
+}
+
+export interface DisableBadgeResponse {
+}
+
+export interface DisableMyBadgeRequest {
+	id: string;
+}
+
+export interface DrawPinRequest {
+	design?: Design;
+	wearer: string;
+	team: string;
+}
+
+export interface DrawPinResponse {
+	svg: string;
 }
 
 export interface EndSessionRequest {
@@ -486,6 +583,16 @@ export interface Face {
 	tapRequestSeq: string;
 }
 
+export interface FindBadgesRequest {
+	invitation: string;
+	wearer: string;
+	id: string;
+}
+
+export interface FindBadgesResponse {
+	badges: Badge[];
+}
+
 export interface FindInvitationsRequest {
 	query: string;
 	wearer: string;
@@ -542,6 +649,15 @@ export interface GetAccountResponse {
 	recoveryCodeMs: string;
 }
 
+export interface GetAlbumRequest {
+	minSeq: string;
+}
+
+export interface GetAlbumResponse {
+	seq: string;
+	teams: AlbumTeam[];
+}
+
 export interface GetCardRequest {
 	wearer: string;
 	vcard: boolean;
@@ -574,6 +690,9 @@ export interface GetCheckpointRequest {
 export interface GetCheckpointResponse {
 	checkpoint: string;
 	publicKey: string;
+}
+
+export interface GetDesignRequest {
 }
 
 export interface GetFaceRequest {
@@ -691,11 +810,27 @@ export interface InvitationResult {
 	outcome: InvitationOutcome;
 }
 
+export interface IssueBadgeRequest {
+	invitation: string;
+	wearer: string;
+}
+
 export interface ListActsRequest {
 }
 
 export interface ListActsResponse {
 	acts: Act[];
+}
+
+export interface ListBadgeHoldersRequest {
+	pageSize: number;
+	pageToken: string;
+}
+
+export interface ListBadgeHoldersResponse {
+	holders: BadgeHolder[];
+	nextPageToken: string;
+	total: number;
 }
 
 export interface ListBlockedRequest {
@@ -735,6 +870,20 @@ export interface ListConsentsRequest {
 export interface ListConsentsResponse {
 	consents: Consent[];
 	nextPageToken: string;
+}
+
+export interface ListMyBadgesRequest {
+}
+
+export interface ListPartsRequest {
+}
+
+export interface ListPartsResponse {
+	shapes: string[];
+	metals: string[];
+	palettes: string[];
+	patterns: string[];
+	motifs: string[];
 }
 
 export interface ListSessionsRequest {
@@ -788,10 +937,24 @@ export interface MoveAccountRequest {
 export interface MoveAccountResponse {
 }
 
+export interface MyBadges {
+	badges: Badge[];
+}
+
 export interface MyCard {
 	card?: Card;
 	version: string;
 	hidden: boolean;
+}
+
+export interface MyDesign {
+	design?: Design;
+	chosen: boolean;
+}
+
+export interface NewBadge {
+	id: string;
+	invitation: string;
 }
 
 export interface NewInvitation {
@@ -1008,6 +1171,20 @@ export interface RequestChanges {
 	more: boolean;
 }
 
+export interface ResolveBadgeRequest {
+	id: string;
+}
+
+export interface ResolveBadgeResponse {
+	state: BadgeState;
+	pin: string;
+	nonce: string;
+	wearer: string;
+	relation: Relation;
+	name: string;
+	organisation: string;
+}
+
 export interface RetirePinRequest {
 	pin: string;
 	reason: Retirement;
@@ -1058,6 +1235,10 @@ export interface SetCardRequest {
 	replaces: string;
 }
 
+export interface SetDesignRequest {
+	design?: Design;
+}
+
 export interface SetNoteRequest {
 	wearer: string;
 	text: string;
@@ -1101,6 +1282,7 @@ export interface TapRequest {
 	name: string;
 	organisation: string;
 	formerFriend: boolean;
+	badge: boolean;
 }
 
 export interface UnblockRequest {
@@ -1131,6 +1313,7 @@ export interface Update {
 	account?: AccountState;
 	games?: GetGamesResponse;
 	brand?: BrandChange;
+	design?: MyDesign;
 }
 
 export interface WallFriendship {
@@ -1177,6 +1360,7 @@ export interface WatchUpdatesRequest {
 	minSeq: string;
 	epoch: number;
 	fastHeartbeatSeconds: number;
+	badgeRequests: boolean;
 }
 
 export interface WatchWallRequest {
@@ -1456,6 +1640,8 @@ export interface Friend {
 	card?: Shown;
 	metMs: string;
 	privateNote: string;
+	design?: Design;
+	team: string;
 }
 
 export interface GetFriendshipRequest {

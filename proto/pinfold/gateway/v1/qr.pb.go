@@ -466,6 +466,7 @@ type TapRequest struct {
 	xxx_hidden_Name         string                 `protobuf:"bytes,6,opt,name=name,proto3"`
 	xxx_hidden_Organisation string                 `protobuf:"bytes,7,opt,name=organisation,proto3"`
 	xxx_hidden_FormerFriend bool                   `protobuf:"varint,8,opt,name=former_friend,json=formerFriend,proto3"`
+	xxx_hidden_Badge        bool                   `protobuf:"varint,9,opt,name=badge,proto3"`
 	unknownFields           protoimpl.UnknownFields
 	sizeCache               protoimpl.SizeCache
 }
@@ -551,6 +552,13 @@ func (x *TapRequest) GetFormerFriend() bool {
 	return false
 }
 
+func (x *TapRequest) GetBadge() bool {
+	if x != nil {
+		return x.xxx_hidden_Badge
+	}
+	return false
+}
+
 func (x *TapRequest) SetSeq(v uint64) {
 	x.xxx_hidden_Seq = v
 }
@@ -589,6 +597,10 @@ func (x *TapRequest) SetFormerFriend(v bool) {
 	x.xxx_hidden_FormerFriend = v
 }
 
+func (x *TapRequest) SetBadge(v bool) {
+	x.xxx_hidden_Badge = v
+}
+
 type TapRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
@@ -609,6 +621,9 @@ type TapRequest_builder struct {
 	// Whether the sender is a former friend of the caller, or was once blocked by the caller. If this field is true,
 	// never accept the request automatically.
 	FormerFriend bool
+	// Whether the sender scanned one of the caller's enabled badges. The gateway has then verified `peer_nonce`, which
+	// the caller's pin did not issue. Accept automatically only if the wearer has also asked the sender to connect.
+	Badge bool
 }
 
 func (b0 TapRequest_builder) Build() *TapRequest {
@@ -623,6 +638,7 @@ func (b0 TapRequest_builder) Build() *TapRequest {
 	x.xxx_hidden_Name = b.Name
 	x.xxx_hidden_Organisation = b.Organisation
 	x.xxx_hidden_FormerFriend = b.FormerFriend
+	x.xxx_hidden_Badge = b.Badge
 	return m0
 }
 
@@ -648,7 +664,7 @@ const file_pinfold_gateway_v1_qr_proto_rawDesc = "" +
 	"\x17ListTapRequestsResponse\x12\x10\n" +
 	"\x03seq\x18\x01 \x01(\x04R\x03seq\x12:\n" +
 	"\brequests\x18\x02 \x03(\v2\x1e.pinfold.gateway.v1.TapRequestR\brequests\x12&\n" +
-	"\x0fnext_page_token\x18\x03 \x01(\tR\rnextPageToken\"\xda\x01\n" +
+	"\x0fnext_page_token\x18\x03 \x01(\tR\rnextPageToken\"\xf0\x01\n" +
 	"\n" +
 	"TapRequest\x12\x10\n" +
 	"\x03seq\x18\x01 \x01(\x04R\x03seq\x12\x10\n" +
@@ -659,7 +675,8 @@ const file_pinfold_gateway_v1_qr_proto_rawDesc = "" +
 	"peer_nonce\x18\x05 \x01(\fR\tpeerNonce\x12\x12\n" +
 	"\x04name\x18\x06 \x01(\tR\x04name\x12\"\n" +
 	"\forganisation\x18\a \x01(\tR\forganisation\x12#\n" +
-	"\rformer_friend\x18\b \x01(\bR\fformerFriend*\x91\x01\n" +
+	"\rformer_friend\x18\b \x01(\bR\fformerFriend\x12\x14\n" +
+	"\x05badge\x18\t \x01(\bR\x05badge*\x91\x01\n" +
 	"\bRelation\x12\x18\n" +
 	"\x14RELATION_UNSPECIFIED\x10\x00\x12\x11\n" +
 	"\rRELATION_NONE\x10\x01\x12\x11\n" +

@@ -31,6 +31,7 @@ type WatchUpdatesRequest struct {
 	xxx_hidden_MinSeq               uint64                 `protobuf:"varint,3,opt,name=min_seq,json=minSeq,proto3"`
 	xxx_hidden_Epoch                uint32                 `protobuf:"varint,4,opt,name=epoch,proto3"`
 	xxx_hidden_FastHeartbeatSeconds uint32                 `protobuf:"varint,5,opt,name=fast_heartbeat_seconds,json=fastHeartbeatSeconds,proto3"`
+	xxx_hidden_BadgeRequests        bool                   `protobuf:"varint,6,opt,name=badge_requests,json=badgeRequests,proto3"`
 	unknownFields                   protoimpl.UnknownFields
 	sizeCache                       protoimpl.SizeCache
 }
@@ -95,6 +96,13 @@ func (x *WatchUpdatesRequest) GetFastHeartbeatSeconds() uint32 {
 	return 0
 }
 
+func (x *WatchUpdatesRequest) GetBadgeRequests() bool {
+	if x != nil {
+		return x.xxx_hidden_BadgeRequests
+	}
+	return false
+}
+
 func (x *WatchUpdatesRequest) SetTopics(v []string) {
 	x.xxx_hidden_Topics = v
 }
@@ -115,11 +123,15 @@ func (x *WatchUpdatesRequest) SetFastHeartbeatSeconds(v uint32) {
 	x.xxx_hidden_FastHeartbeatSeconds = v
 }
 
+func (x *WatchUpdatesRequest) SetBadgeRequests(v bool) {
+	x.xxx_hidden_BadgeRequests = v
+}
+
 type WatchUpdatesRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
 	// The topics to watch, named after the fields of `Update`: `face`, `awards`, `days`, `friends`, `requests`, `card`,
-	// `account`, `games` and `brand`. The default is all of them.
+	// `design`, `account`, `games` and `brand`. The default is all of them.
 	Topics []string
 	// The version of each topic that the app already has, from `Update.versions`. Versions are valid at every gateway.
 	Versions map[string]string
@@ -129,6 +141,9 @@ type WatchUpdatesRequest_builder struct {
 	Epoch uint32
 	// For this many seconds, at most 600, the stream sends a message at least every 4 seconds.
 	FastHeartbeatSeconds uint32
+	// The app shows tap requests marked `badge`. If the session's pin is a phone pin, people who scan the wearer's badges
+	// are directed to it from now on.
+	BadgeRequests bool
 }
 
 func (b0 WatchUpdatesRequest_builder) Build() *WatchUpdatesRequest {
@@ -140,6 +155,7 @@ func (b0 WatchUpdatesRequest_builder) Build() *WatchUpdatesRequest {
 	x.xxx_hidden_MinSeq = b.MinSeq
 	x.xxx_hidden_Epoch = b.Epoch
 	x.xxx_hidden_FastHeartbeatSeconds = b.FastHeartbeatSeconds
+	x.xxx_hidden_BadgeRequests = b.BadgeRequests
 	return m0
 }
 
@@ -159,6 +175,7 @@ type Update struct {
 	xxx_hidden_Account  *AccountState          `protobuf:"bytes,11,opt,name=account,proto3"`
 	xxx_hidden_Games    *GetGamesResponse      `protobuf:"bytes,12,opt,name=games,proto3"`
 	xxx_hidden_Brand    *BrandChange           `protobuf:"bytes,13,opt,name=brand,proto3"`
+	xxx_hidden_Design   *MyDesign              `protobuf:"bytes,14,opt,name=design,proto3"`
 	unknownFields       protoimpl.UnknownFields
 	sizeCache           protoimpl.SizeCache
 }
@@ -279,6 +296,13 @@ func (x *Update) GetBrand() *BrandChange {
 	return nil
 }
 
+func (x *Update) GetDesign() *MyDesign {
+	if x != nil {
+		return x.xxx_hidden_Design
+	}
+	return nil
+}
+
 func (x *Update) SetVersions(v map[string]string) {
 	x.xxx_hidden_Versions = v
 }
@@ -329,6 +353,10 @@ func (x *Update) SetGames(v *GetGamesResponse) {
 
 func (x *Update) SetBrand(v *BrandChange) {
 	x.xxx_hidden_Brand = v
+}
+
+func (x *Update) SetDesign(v *MyDesign) {
+	x.xxx_hidden_Design = v
 }
 
 func (x *Update) HasFace() bool {
@@ -394,6 +422,13 @@ func (x *Update) HasBrand() bool {
 	return x.xxx_hidden_Brand != nil
 }
 
+func (x *Update) HasDesign() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Design != nil
+}
+
 func (x *Update) ClearFace() {
 	x.xxx_hidden_Face = nil
 }
@@ -430,6 +465,10 @@ func (x *Update) ClearBrand() {
 	x.xxx_hidden_Brand = nil
 }
 
+func (x *Update) ClearDesign() {
+	x.xxx_hidden_Design = nil
+}
+
 type Update_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
@@ -457,8 +496,10 @@ type Update_builder struct {
 	Account *AccountState
 	// The event and its schedule, as in `GetGames`.
 	Games *GetGamesResponse
-	// Present if the event's name, colour, logo, collectibles or pictures changed. Load them again.
+	// Present if the event's name, colour, logo, collectibles, teams or pictures changed. Load them again.
 	Brand *BrandChange
+	// The wearer's enamel pin, as in `GetDesign`.
+	Design *MyDesign
 }
 
 func (b0 Update_builder) Build() *Update {
@@ -478,6 +519,7 @@ func (b0 Update_builder) Build() *Update {
 	x.xxx_hidden_Account = b.Account
 	x.xxx_hidden_Games = b.Games
 	x.xxx_hidden_Brand = b.Brand
+	x.xxx_hidden_Design = b.Design
 	return m0
 }
 
@@ -718,6 +760,7 @@ type AccountState struct {
 	xxx_hidden_Blocked        *[]*Pair               `protobuf:"bytes,5,rep,name=blocked,proto3"`
 	xxx_hidden_Attendee       *Attendee              `protobuf:"bytes,6,opt,name=attendee,proto3"`
 	xxx_hidden_YoungUntilMs   int64                  `protobuf:"varint,7,opt,name=young_until_ms,json=youngUntilMs,proto3"`
+	xxx_hidden_Badges         *[]*Badge              `protobuf:"bytes,8,rep,name=badges,proto3"`
 	unknownFields             protoimpl.UnknownFields
 	sizeCache                 protoimpl.SizeCache
 }
@@ -804,6 +847,15 @@ func (x *AccountState) GetYoungUntilMs() int64 {
 	return 0
 }
 
+func (x *AccountState) GetBadges() []*Badge {
+	if x != nil {
+		if x.xxx_hidden_Badges != nil {
+			return *x.xxx_hidden_Badges
+		}
+	}
+	return nil
+}
+
 func (x *AccountState) SetPins(v []*AccountPin) {
 	x.xxx_hidden_Pins = &v
 }
@@ -830,6 +882,10 @@ func (x *AccountState) SetAttendee(v *Attendee) {
 
 func (x *AccountState) SetYoungUntilMs(v int64) {
 	x.xxx_hidden_YoungUntilMs = v
+}
+
+func (x *AccountState) SetBadges(v []*Badge) {
+	x.xxx_hidden_Badges = &v
 }
 
 func (x *AccountState) HasAttendee() bool {
@@ -860,6 +916,8 @@ type AccountState_builder struct {
 	Attendee *Attendee
 	// Until when this session's protected actions must wait, in milliseconds since the Unix epoch, or 0.
 	YoungUntilMs int64
+	// As in `ListMyBadges`.
+	Badges []*Badge
 }
 
 func (b0 AccountState_builder) Build() *AccountState {
@@ -873,6 +931,7 @@ func (b0 AccountState_builder) Build() *AccountState {
 	x.xxx_hidden_Blocked = &b.Blocked
 	x.xxx_hidden_Attendee = b.Attendee
 	x.xxx_hidden_YoungUntilMs = b.YoungUntilMs
+	x.xxx_hidden_Badges = &b.Badges
 	return m0
 }
 
@@ -924,16 +983,17 @@ var File_pinfold_gateway_v1_update_proto protoreflect.FileDescriptor
 
 const file_pinfold_gateway_v1_update_proto_rawDesc = "" +
 	"\n" +
-	"\x1fpinfold/gateway/v1/update.proto\x12\x12pinfold.gateway.v1\x1a\x1epinfold/access/v1/access.proto\x1a pinfold/gateway/v1/account.proto\x1a pinfold/gateway/v1/gateway.proto\x1a#pinfold/gateway/v1/invitation.proto\x1a\x1bpinfold/gateway/v1/qr.proto\x1a pinfold/rewards/v1/rewards.proto\x1a\x1cpinfold/steps/v1/steps.proto\x1a\x18pinfold/tap/v1/tap.proto\"\xa2\x02\n" +
+	"\x1fpinfold/gateway/v1/update.proto\x12\x12pinfold.gateway.v1\x1a\x1epinfold/access/v1/access.proto\x1a pinfold/gateway/v1/account.proto\x1a\x1epinfold/gateway/v1/badge.proto\x1a#pinfold/gateway/v1/collection.proto\x1a pinfold/gateway/v1/gateway.proto\x1a#pinfold/gateway/v1/invitation.proto\x1a\x1bpinfold/gateway/v1/qr.proto\x1a pinfold/rewards/v1/rewards.proto\x1a\x1cpinfold/steps/v1/steps.proto\x1a\x18pinfold/tap/v1/tap.proto\"\xc9\x02\n" +
 	"\x13WatchUpdatesRequest\x12\x16\n" +
 	"\x06topics\x18\x01 \x03(\tR\x06topics\x12Q\n" +
 	"\bversions\x18\x02 \x03(\v25.pinfold.gateway.v1.WatchUpdatesRequest.VersionsEntryR\bversions\x12\x17\n" +
 	"\amin_seq\x18\x03 \x01(\x04R\x06minSeq\x12\x14\n" +
 	"\x05epoch\x18\x04 \x01(\rR\x05epoch\x124\n" +
-	"\x16fast_heartbeat_seconds\x18\x05 \x01(\rR\x14fastHeartbeatSeconds\x1a;\n" +
+	"\x16fast_heartbeat_seconds\x18\x05 \x01(\rR\x14fastHeartbeatSeconds\x12%\n" +
+	"\x0ebadge_requests\x18\x06 \x01(\bR\rbadgeRequests\x1a;\n" +
 	"\rVersionsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\xcd\x05\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\x83\x06\n" +
 	"\x06Update\x12D\n" +
 	"\bversions\x18\x01 \x03(\v2(.pinfold.gateway.v1.Update.VersionsEntryR\bversions\x12\x10\n" +
 	"\x03seq\x18\x02 \x01(\x04R\x03seq\x12\x14\n" +
@@ -948,7 +1008,8 @@ const file_pinfold_gateway_v1_update_proto_rawDesc = "" +
 	" \x01(\v2\x1a.pinfold.gateway.v1.MyCardR\x04card\x12:\n" +
 	"\aaccount\x18\v \x01(\v2 .pinfold.gateway.v1.AccountStateR\aaccount\x12:\n" +
 	"\x05games\x18\f \x01(\v2$.pinfold.gateway.v1.GetGamesResponseR\x05games\x125\n" +
-	"\x05brand\x18\r \x01(\v2\x1f.pinfold.gateway.v1.BrandChangeR\x05brand\x1a;\n" +
+	"\x05brand\x18\r \x01(\v2\x1f.pinfold.gateway.v1.BrandChangeR\x05brand\x124\n" +
+	"\x06design\x18\x0e \x01(\v2\x1c.pinfold.gateway.v1.MyDesignR\x06design\x1a;\n" +
 	"\rVersionsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\xae\x01\n" +
@@ -962,7 +1023,7 @@ const file_pinfold_gateway_v1_update_proto_rawDesc = "" +
 	"\areplace\x18\x01 \x01(\bR\areplace\x128\n" +
 	"\achanged\x18\x02 \x03(\v2\x1e.pinfold.gateway.v1.TapRequestR\achanged\x12\x18\n" +
 	"\aremoved\x18\x03 \x03(\tR\aremoved\x12\x12\n" +
-	"\x04more\x18\x04 \x01(\bR\x04more\"\xea\x02\n" +
+	"\x04more\x18\x04 \x01(\bR\x04more\"\x9d\x03\n" +
 	"\fAccountState\x122\n" +
 	"\x04pins\x18\x01 \x03(\v2\x1e.pinfold.gateway.v1.AccountPinR\x04pins\x12(\n" +
 	"\x10recovery_code_ms\x18\x02 \x01(\x03R\x0erecoveryCodeMs\x12;\n" +
@@ -970,7 +1031,8 @@ const file_pinfold_gateway_v1_update_proto_rawDesc = "" +
 	"\x04acts\x18\x04 \x03(\v2\x17.pinfold.gateway.v1.ActR\x04acts\x122\n" +
 	"\ablocked\x18\x05 \x03(\v2\x18.pinfold.gateway.v1.PairR\ablocked\x128\n" +
 	"\battendee\x18\x06 \x01(\v2\x1c.pinfold.gateway.v1.AttendeeR\battendee\x12$\n" +
-	"\x0eyoung_until_ms\x18\a \x01(\x03R\fyoungUntilMs\"\r\n" +
+	"\x0eyoung_until_ms\x18\a \x01(\x03R\fyoungUntilMs\x121\n" +
+	"\x06badges\x18\b \x03(\v2\x19.pinfold.gateway.v1.BadgeR\x06badges\"\r\n" +
 	"\vBrandChange2m\n" +
 	"\rUpdateService\x12\\\n" +
 	"\fWatchUpdates\x12'.pinfold.gateway.v1.WatchUpdatesRequest\x1a\x1a.pinfold.gateway.v1.Update\"\x05\xa2\x94%\x01\x020\x01B,Z*pinfold/proto/pinfold/gateway/v1;gatewayv1b\x06proto3"
@@ -990,13 +1052,15 @@ var file_pinfold_gateway_v1_update_proto_goTypes = []any{
 	(*v11.ListDaysResponse)(nil), // 10: pinfold.steps.v1.ListDaysResponse
 	(*MyCard)(nil),               // 11: pinfold.gateway.v1.MyCard
 	(*GetGamesResponse)(nil),     // 12: pinfold.gateway.v1.GetGamesResponse
-	(*v12.Friend)(nil),           // 13: pinfold.tap.v1.Friend
-	(*TapRequest)(nil),           // 14: pinfold.gateway.v1.TapRequest
-	(*AccountPin)(nil),           // 15: pinfold.gateway.v1.AccountPin
-	(*SessionInfo)(nil),          // 16: pinfold.gateway.v1.SessionInfo
-	(*Act)(nil),                  // 17: pinfold.gateway.v1.Act
-	(*Pair)(nil),                 // 18: pinfold.gateway.v1.Pair
-	(*Attendee)(nil),             // 19: pinfold.gateway.v1.Attendee
+	(*MyDesign)(nil),             // 13: pinfold.gateway.v1.MyDesign
+	(*v12.Friend)(nil),           // 14: pinfold.tap.v1.Friend
+	(*TapRequest)(nil),           // 15: pinfold.gateway.v1.TapRequest
+	(*AccountPin)(nil),           // 16: pinfold.gateway.v1.AccountPin
+	(*SessionInfo)(nil),          // 17: pinfold.gateway.v1.SessionInfo
+	(*Act)(nil),                  // 18: pinfold.gateway.v1.Act
+	(*Pair)(nil),                 // 19: pinfold.gateway.v1.Pair
+	(*Attendee)(nil),             // 20: pinfold.gateway.v1.Attendee
+	(*Badge)(nil),                // 21: pinfold.gateway.v1.Badge
 }
 var file_pinfold_gateway_v1_update_proto_depIdxs = []int32{
 	6,  // 0: pinfold.gateway.v1.WatchUpdatesRequest.versions:type_name -> pinfold.gateway.v1.WatchUpdatesRequest.VersionsEntry
@@ -1010,20 +1074,22 @@ var file_pinfold_gateway_v1_update_proto_depIdxs = []int32{
 	4,  // 8: pinfold.gateway.v1.Update.account:type_name -> pinfold.gateway.v1.AccountState
 	12, // 9: pinfold.gateway.v1.Update.games:type_name -> pinfold.gateway.v1.GetGamesResponse
 	5,  // 10: pinfold.gateway.v1.Update.brand:type_name -> pinfold.gateway.v1.BrandChange
-	13, // 11: pinfold.gateway.v1.FriendChanges.changed:type_name -> pinfold.tap.v1.Friend
-	14, // 12: pinfold.gateway.v1.RequestChanges.changed:type_name -> pinfold.gateway.v1.TapRequest
-	15, // 13: pinfold.gateway.v1.AccountState.pins:type_name -> pinfold.gateway.v1.AccountPin
-	16, // 14: pinfold.gateway.v1.AccountState.sessions:type_name -> pinfold.gateway.v1.SessionInfo
-	17, // 15: pinfold.gateway.v1.AccountState.acts:type_name -> pinfold.gateway.v1.Act
-	18, // 16: pinfold.gateway.v1.AccountState.blocked:type_name -> pinfold.gateway.v1.Pair
-	19, // 17: pinfold.gateway.v1.AccountState.attendee:type_name -> pinfold.gateway.v1.Attendee
-	0,  // 18: pinfold.gateway.v1.UpdateService.WatchUpdates:input_type -> pinfold.gateway.v1.WatchUpdatesRequest
-	1,  // 19: pinfold.gateway.v1.UpdateService.WatchUpdates:output_type -> pinfold.gateway.v1.Update
-	19, // [19:20] is the sub-list for method output_type
-	18, // [18:19] is the sub-list for method input_type
-	18, // [18:18] is the sub-list for extension type_name
-	18, // [18:18] is the sub-list for extension extendee
-	0,  // [0:18] is the sub-list for field type_name
+	13, // 11: pinfold.gateway.v1.Update.design:type_name -> pinfold.gateway.v1.MyDesign
+	14, // 12: pinfold.gateway.v1.FriendChanges.changed:type_name -> pinfold.tap.v1.Friend
+	15, // 13: pinfold.gateway.v1.RequestChanges.changed:type_name -> pinfold.gateway.v1.TapRequest
+	16, // 14: pinfold.gateway.v1.AccountState.pins:type_name -> pinfold.gateway.v1.AccountPin
+	17, // 15: pinfold.gateway.v1.AccountState.sessions:type_name -> pinfold.gateway.v1.SessionInfo
+	18, // 16: pinfold.gateway.v1.AccountState.acts:type_name -> pinfold.gateway.v1.Act
+	19, // 17: pinfold.gateway.v1.AccountState.blocked:type_name -> pinfold.gateway.v1.Pair
+	20, // 18: pinfold.gateway.v1.AccountState.attendee:type_name -> pinfold.gateway.v1.Attendee
+	21, // 19: pinfold.gateway.v1.AccountState.badges:type_name -> pinfold.gateway.v1.Badge
+	0,  // 20: pinfold.gateway.v1.UpdateService.WatchUpdates:input_type -> pinfold.gateway.v1.WatchUpdatesRequest
+	1,  // 21: pinfold.gateway.v1.UpdateService.WatchUpdates:output_type -> pinfold.gateway.v1.Update
+	21, // [21:22] is the sub-list for method output_type
+	20, // [20:21] is the sub-list for method input_type
+	20, // [20:20] is the sub-list for extension type_name
+	20, // [20:20] is the sub-list for extension extendee
+	0,  // [0:20] is the sub-list for field type_name
 }
 
 func init() { file_pinfold_gateway_v1_update_proto_init() }
@@ -1032,6 +1098,8 @@ func file_pinfold_gateway_v1_update_proto_init() {
 		return
 	}
 	file_pinfold_gateway_v1_account_proto_init()
+	file_pinfold_gateway_v1_badge_proto_init()
+	file_pinfold_gateway_v1_collection_proto_init()
 	file_pinfold_gateway_v1_gateway_proto_init()
 	file_pinfold_gateway_v1_invitation_proto_init()
 	file_pinfold_gateway_v1_qr_proto_init()

@@ -273,6 +273,8 @@ type Friend struct {
 	xxx_hidden_Card        *v1.Shown              `protobuf:"bytes,3,opt,name=card,proto3"`
 	xxx_hidden_MetMs       int64                  `protobuf:"varint,4,opt,name=met_ms,json=metMs,proto3"`
 	xxx_hidden_PrivateNote string                 `protobuf:"bytes,5,opt,name=private_note,json=privateNote,proto3"`
+	xxx_hidden_Design      *v1.Design             `protobuf:"bytes,6,opt,name=design,proto3"`
+	xxx_hidden_Team        string                 `protobuf:"bytes,7,opt,name=team,proto3"`
 	unknownFields          protoimpl.UnknownFields
 	sizeCache              protoimpl.SizeCache
 }
@@ -337,6 +339,20 @@ func (x *Friend) GetPrivateNote() string {
 	return ""
 }
 
+func (x *Friend) GetDesign() *v1.Design {
+	if x != nil {
+		return x.xxx_hidden_Design
+	}
+	return nil
+}
+
+func (x *Friend) GetTeam() string {
+	if x != nil {
+		return x.xxx_hidden_Team
+	}
+	return ""
+}
+
 func (x *Friend) SetWearer(v string) {
 	x.xxx_hidden_Wearer = v
 }
@@ -357,6 +373,14 @@ func (x *Friend) SetPrivateNote(v string) {
 	x.xxx_hidden_PrivateNote = v
 }
 
+func (x *Friend) SetDesign(v *v1.Design) {
+	x.xxx_hidden_Design = v
+}
+
+func (x *Friend) SetTeam(v string) {
+	x.xxx_hidden_Team = v
+}
+
 func (x *Friend) HasCard() bool {
 	if x == nil {
 		return false
@@ -364,8 +388,19 @@ func (x *Friend) HasCard() bool {
 	return x.xxx_hidden_Card != nil
 }
 
+func (x *Friend) HasDesign() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Design != nil
+}
+
 func (x *Friend) ClearCard() {
 	x.xxx_hidden_Card = nil
+}
+
+func (x *Friend) ClearDesign() {
+	x.xxx_hidden_Design = nil
 }
 
 type Friend_builder struct {
@@ -383,6 +418,11 @@ type Friend_builder struct {
 	MetMs int64
 	// The caller's own note about this friend, if requested. Only the gateway sets this field.
 	PrivateNote string
+	// The friend's enamel pin, if details were requested. If this field is absent, draw the friend's default design. Only
+	// the gateway sets this field.
+	Design *v1.Design
+	// The id of the friend's team, if they have one and details were requested. Only the gateway sets this field.
+	Team string
 }
 
 func (b0 Friend_builder) Build() *Friend {
@@ -394,6 +434,8 @@ func (b0 Friend_builder) Build() *Friend {
 	x.xxx_hidden_Card = b.Card
 	x.xxx_hidden_MetMs = b.MetMs
 	x.xxx_hidden_PrivateNote = b.PrivateNote
+	x.xxx_hidden_Design = b.Design
+	x.xxx_hidden_Team = b.Team
 	return m0
 }
 
@@ -1506,7 +1548,7 @@ var File_pinfold_tap_v1_tap_proto protoreflect.FileDescriptor
 
 const file_pinfold_tap_v1_tap_proto_rawDesc = "" +
 	"\n" +
-	"\x18pinfold/tap/v1/tap.proto\x12\x0epinfold.tap.v1\x1a\x1epinfold/access/v1/access.proto\x1a\x1apinfold/card/v1/card.proto\x1a\x18pinfold/log/v1/log.proto\"\xa4\x01\n" +
+	"\x18pinfold/tap/v1/tap.proto\x12\x0epinfold.tap.v1\x1a\x1epinfold/access/v1/access.proto\x1a\x1apinfold/card/v1/card.proto\x1a\x1cpinfold/card/v1/design.proto\x1a\x18pinfold/log/v1/log.proto\"\xa4\x01\n" +
 	"\x12ListFriendsRequest\x12\x16\n" +
 	"\x06wearer\x18\x01 \x01(\tR\x06wearer\x12\x17\n" +
 	"\amin_seq\x18\x02 \x01(\x04R\x06minSeq\x12\x1b\n" +
@@ -1519,7 +1561,7 @@ const file_pinfold_tap_v1_tap_proto_rawDesc = "" +
 	"\x05total\x18\x02 \x01(\rR\x05total\x120\n" +
 	"\afriends\x18\x03 \x03(\v2\x16.pinfold.tap.v1.FriendR\afriends\x12&\n" +
 	"\x0fnext_page_token\x18\x04 \x01(\tR\rnextPageToken\x12#\n" +
-	"\rwithout_cards\x18\x05 \x01(\bR\fwithoutCards\"\xa6\x01\n" +
+	"\rwithout_cards\x18\x05 \x01(\bR\fwithoutCards\"\xeb\x01\n" +
 	"\x06Friend\x12\x16\n" +
 	"\x06wearer\x18\x01 \x01(\tR\x06wearer\x12\x1e\n" +
 	"\n" +
@@ -1527,7 +1569,9 @@ const file_pinfold_tap_v1_tap_proto_rawDesc = "" +
 	"friendship\x12*\n" +
 	"\x04card\x18\x03 \x01(\v2\x16.pinfold.card.v1.ShownR\x04card\x12\x15\n" +
 	"\x06met_ms\x18\x04 \x01(\x03R\x05metMs\x12!\n" +
-	"\fprivate_note\x18\x05 \x01(\tR\vprivateNote\"W\n" +
+	"\fprivate_note\x18\x05 \x01(\tR\vprivateNote\x12/\n" +
+	"\x06design\x18\x06 \x01(\v2\x17.pinfold.card.v1.DesignR\x06design\x12\x12\n" +
+	"\x04team\x18\a \x01(\tR\x04team\"W\n" +
 	"\x0eGetPairRequest\x12\x16\n" +
 	"\x06wearer\x18\x01 \x01(\tR\x06wearer\x12\x14\n" +
 	"\x05other\x18\x02 \x01(\tR\x05other\x12\x17\n" +
@@ -1618,33 +1662,35 @@ var file_pinfold_tap_v1_tap_proto_goTypes = []any{
 	(*SettleRequest)(nil),         // 12: pinfold.tap.v1.SettleRequest
 	(*SettleResponse)(nil),        // 13: pinfold.tap.v1.SettleResponse
 	(*v1.Shown)(nil),              // 14: pinfold.card.v1.Shown
-	(v11.Ending)(0),               // 15: pinfold.log.v1.Ending
-	(v11.Refusal)(0),              // 16: pinfold.log.v1.Refusal
+	(*v1.Design)(nil),             // 15: pinfold.card.v1.Design
+	(v11.Ending)(0),               // 16: pinfold.log.v1.Ending
+	(v11.Refusal)(0),              // 17: pinfold.log.v1.Refusal
 }
 var file_pinfold_tap_v1_tap_proto_depIdxs = []int32{
 	2,  // 0: pinfold.tap.v1.ListFriendsResponse.friends:type_name -> pinfold.tap.v1.Friend
 	14, // 1: pinfold.tap.v1.Friend.card:type_name -> pinfold.card.v1.Shown
-	4,  // 2: pinfold.tap.v1.ListBlockedResponse.blocked:type_name -> pinfold.tap.v1.Pair
-	15, // 3: pinfold.tap.v1.GetFriendshipResponse.ending:type_name -> pinfold.log.v1.Ending
-	11, // 4: pinfold.tap.v1.GetOutcomesResponse.refused:type_name -> pinfold.tap.v1.RefusedCount
-	16, // 5: pinfold.tap.v1.RefusedCount.refusal:type_name -> pinfold.log.v1.Refusal
-	0,  // 6: pinfold.tap.v1.TapService.ListFriends:input_type -> pinfold.tap.v1.ListFriendsRequest
-	7,  // 7: pinfold.tap.v1.TapService.GetFriendship:input_type -> pinfold.tap.v1.GetFriendshipRequest
-	3,  // 8: pinfold.tap.v1.TapService.GetPair:input_type -> pinfold.tap.v1.GetPairRequest
-	5,  // 9: pinfold.tap.v1.TapService.ListBlocked:input_type -> pinfold.tap.v1.ListBlockedRequest
-	9,  // 10: pinfold.tap.v1.TapService.GetOutcomes:input_type -> pinfold.tap.v1.GetOutcomesRequest
-	12, // 11: pinfold.tap.v1.TapService.Settle:input_type -> pinfold.tap.v1.SettleRequest
-	1,  // 12: pinfold.tap.v1.TapService.ListFriends:output_type -> pinfold.tap.v1.ListFriendsResponse
-	8,  // 13: pinfold.tap.v1.TapService.GetFriendship:output_type -> pinfold.tap.v1.GetFriendshipResponse
-	4,  // 14: pinfold.tap.v1.TapService.GetPair:output_type -> pinfold.tap.v1.Pair
-	6,  // 15: pinfold.tap.v1.TapService.ListBlocked:output_type -> pinfold.tap.v1.ListBlockedResponse
-	10, // 16: pinfold.tap.v1.TapService.GetOutcomes:output_type -> pinfold.tap.v1.GetOutcomesResponse
-	13, // 17: pinfold.tap.v1.TapService.Settle:output_type -> pinfold.tap.v1.SettleResponse
-	12, // [12:18] is the sub-list for method output_type
-	6,  // [6:12] is the sub-list for method input_type
-	6,  // [6:6] is the sub-list for extension type_name
-	6,  // [6:6] is the sub-list for extension extendee
-	0,  // [0:6] is the sub-list for field type_name
+	15, // 2: pinfold.tap.v1.Friend.design:type_name -> pinfold.card.v1.Design
+	4,  // 3: pinfold.tap.v1.ListBlockedResponse.blocked:type_name -> pinfold.tap.v1.Pair
+	16, // 4: pinfold.tap.v1.GetFriendshipResponse.ending:type_name -> pinfold.log.v1.Ending
+	11, // 5: pinfold.tap.v1.GetOutcomesResponse.refused:type_name -> pinfold.tap.v1.RefusedCount
+	17, // 6: pinfold.tap.v1.RefusedCount.refusal:type_name -> pinfold.log.v1.Refusal
+	0,  // 7: pinfold.tap.v1.TapService.ListFriends:input_type -> pinfold.tap.v1.ListFriendsRequest
+	7,  // 8: pinfold.tap.v1.TapService.GetFriendship:input_type -> pinfold.tap.v1.GetFriendshipRequest
+	3,  // 9: pinfold.tap.v1.TapService.GetPair:input_type -> pinfold.tap.v1.GetPairRequest
+	5,  // 10: pinfold.tap.v1.TapService.ListBlocked:input_type -> pinfold.tap.v1.ListBlockedRequest
+	9,  // 11: pinfold.tap.v1.TapService.GetOutcomes:input_type -> pinfold.tap.v1.GetOutcomesRequest
+	12, // 12: pinfold.tap.v1.TapService.Settle:input_type -> pinfold.tap.v1.SettleRequest
+	1,  // 13: pinfold.tap.v1.TapService.ListFriends:output_type -> pinfold.tap.v1.ListFriendsResponse
+	8,  // 14: pinfold.tap.v1.TapService.GetFriendship:output_type -> pinfold.tap.v1.GetFriendshipResponse
+	4,  // 15: pinfold.tap.v1.TapService.GetPair:output_type -> pinfold.tap.v1.Pair
+	6,  // 16: pinfold.tap.v1.TapService.ListBlocked:output_type -> pinfold.tap.v1.ListBlockedResponse
+	10, // 17: pinfold.tap.v1.TapService.GetOutcomes:output_type -> pinfold.tap.v1.GetOutcomesResponse
+	13, // 18: pinfold.tap.v1.TapService.Settle:output_type -> pinfold.tap.v1.SettleResponse
+	13, // [13:19] is the sub-list for method output_type
+	7,  // [7:13] is the sub-list for method input_type
+	7,  // [7:7] is the sub-list for extension type_name
+	7,  // [7:7] is the sub-list for extension extendee
+	0,  // [0:7] is the sub-list for field type_name
 }
 
 func init() { file_pinfold_tap_v1_tap_proto_init() }
