@@ -18,6 +18,8 @@ const (
 	imagesPath   = "/web/brand/"
 	manifestPath = "/web/manifest.json"
 	workerPath   = "/worker.js"
+	// teamPicture names the images that the service worker does not fetch in advance, because there may be hundreds.
+	teamPicture = "team.jpg"
 )
 
 // iconSizes are those that iOS and the manifest use.
@@ -66,7 +68,11 @@ func (b *brandedFiles) build(event *brand.Event) map[string]func() file {
 	add(brandPath, newFile(brandPath, describe(event, func(name string, content []byte) string {
 		f := newFile(name, content)
 		at := imagesPath + f.version + path.Ext(name)
-		add(at, f)
+		if name == teamPicture {
+			built[at] = func() file { return f }
+		} else {
+			add(at, f)
+		}
 		return at
 	})))
 	add(manifestPath, newFile(manifestPath, manifest(embedded("manifest.json"), event.Look)))
@@ -99,11 +105,17 @@ func describe(event *brand.Event, link func(name string, content []byte) string)
 		Fr      string `json:"fr"`
 		Picture string `json:"picture,omitempty"`
 	}
+	type team struct {
+		ID      string `json:"id"`
+		Name    string `json:"name"`
+		Picture string `json:"picture,omitempty"`
+	}
 	all := struct {
 		Name         string            `json:"name"`
 		Logo         string            `json:"logo,omitempty"`
 		Colours      map[string]string `json:"colours,omitempty"` // custom properties of style.css
 		Collectibles []collectible     `json:"collectibles"`
+		Teams        []team            `json:"teams,omitempty"`
 	}{Name: event.Name, Collectibles: []collectible{}}
 	if event.Logo != nil {
 		all.Logo = link("logo.png", event.Logo)
@@ -117,6 +129,13 @@ func describe(event *brand.Event, link func(name string, content []byte) string)
 			c.Picture = link("picture.jpg", picture)
 		}
 		all.Collectibles = append(all.Collectibles, c)
+	}
+	for _, t := range event.Teams {
+		described := team{ID: t.ID, Name: t.Name}
+		if t.Picture != nil {
+			described.Picture = link(teamPicture, t.Picture)
+		}
+		all.Teams = append(all.Teams, described)
 	}
 	return marshal(all)
 }

@@ -58,8 +58,10 @@ func filmOf(from fs.FS, to io.Writer, pace float64, data func(io.Writer) (*brand
 	if err := text.Close(); err != nil {
 		return err
 	}
+	shown := *event
+	shown.Teams = nil // the wall does not show them, and their pictures are large
 	// JSON escapes "<", so no name can end the element.
-	look := `<script type="application/json" id="brand">` + string(describe(event, dataURI)) + "</script>\n"
+	look := `<script type="application/json" id="brand">` + string(describe(&shown, dataURI)) + "</script>\n"
 	_, err = io.WriteString(to, "</script>\n"+look+doc.body)
 	return err
 }

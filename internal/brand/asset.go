@@ -9,7 +9,7 @@ import (
 	"pinfold/internal/text"
 )
 
-const maxAccentSize = 1024
+const maxAccentSize, maxTeamsSize = 1024, 1 << 20
 
 // asset is the converted content of the file for one role.
 type asset struct {
@@ -35,11 +35,15 @@ func convert(r role, e entry) ([]byte, error) {
 		return nil, fmt.Errorf("%s: not a regular file, or a broken link: replace it with a copy of the file", e.path)
 	}
 	limit, converter := int64(maxFileSize), makePicture
-	switch r {
-	case logoRole:
+	switch {
+	case r == logoRole:
 		converter = makeLogo
-	case accentRole:
+	case r == accentRole:
 		limit, converter = maxAccentSize, makeAccent
+	case r == teamsRole:
+		limit, converter = maxTeamsSize, checkTeams
+	case strings.HasPrefix(string(r), string(teamPictureRole)):
+		converter = makeTeamPicture
 	}
 	data, err := file.Read(e.path, limit)
 	if _, tooLarge := errors.AsType[*file.TooLargeError](err); tooLarge {

@@ -14,6 +14,10 @@ A running server picks up changes within a few seconds.
   accent.txt     One colour for buttons and links, such as #0b63ce.
   NAME.png       A picture for the collectible whose id or name in the rules
                  is NAME, such as tram-28.png. It is cropped to a circle.
+  teams.csv      Delegations, sponsors and other teams whose pins attendees
+                 collect. One team per line: its name, then any other names
+                 that your attendee list uses for it, separated by commas.
+  teams/NAME.png The logo or flag of the team with this name.
 
 Images can be PNG, JPEG, WebP or GIF files of up to 32 MiB and 52 megapixels.
 Export an SVG or PDF logo as a PNG, at least 512 pixels wide.

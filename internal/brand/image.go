@@ -15,6 +15,7 @@ import (
 const (
 	logoSize    = 512 // pixels on the longer side, at most
 	pictureSize = 480 // twice the display of a pin
+	teamSize    = 320 // a phone loads hundreds of these
 )
 
 var errInvisible = errors.New("the image is completely transparent: export it again")
@@ -59,8 +60,59 @@ func makePicture(data []byte) ([]byte, error) {
 		size := scaled(content.Size(), pictureSize/diameter(img, content))
 		draw.CatmullRom.Scale(picture, centred(picture.Rect, size), img, content, draw.Over, nil)
 	}
+	return encodeJPEG(picture)
+}
+
+// makeTeamPicture is like makePicture, but never crops, because the image is usually a logo or a flag.
+func makeTeamPicture(data []byte) ([]byte, error) {
+	const margin = 0.92
+	img, err := decode(data)
+	if err != nil {
+		return nil, err
+	}
+	if plain := img.RGBAAt(0, 0); img.Opaque() { // a logo on a plain ground is trimmed, and the ground fills the circle
+		if content := differing(img, plain); !content.Empty() && content.In(img.Rect.Inset(1)) {
+			return fitted(img, content, plain, margin*teamSize/math.Hypot(float64(content.Dx()), float64(content.Dy())))
+		}
+	}
+	content, backdrop := inspect(img)
+	if content.Empty() {
+		return nil, errInvisible
+	}
+	if img.Opaque() {
+		backdrop = color.Gray{Y: 0xe8} // the white parts of a flag stay visible
+	}
+	return fitted(img, content, backdrop, margin*teamSize/diameter(img, content))
+}
+
+func fitted(img image.Image, content image.Rectangle, backdrop color.Color, factor float64) ([]byte, error) {
+	picture := filled(image.Rect(0, 0, teamSize, teamSize), backdrop)
+	draw.CatmullRom.Scale(picture, centred(picture.Rect, scaled(content.Size(), factor)), img, content, draw.Over, nil)
+	return encodeJPEG(picture)
+}
+
+// similar allows for the noise of a JPEG.
+func similar(a, b color.RGBA) bool {
+	const tolerance = 24
+	near := func(x, y uint8) bool { return max(x, y)-min(x, y) <= tolerance }
+	return near(a.R, b.R) && near(a.G, b.G) && near(a.B, b.B)
+}
+
+// differing returns the bounds of the pixels that are unlike a colour.
+func differing(img *image.RGBA, plain color.RGBA) (content image.Rectangle) {
+	for y := range img.Rect.Dy() {
+		for x := range img.Rect.Dx() {
+			if !similar(img.RGBAAt(x, y), plain) {
+				content = content.Union(image.Rect(x, y, x+1, y+1))
+			}
+		}
+	}
+	return content
+}
+
+func encodeJPEG(img image.Image) ([]byte, error) {
 	var b bytes.Buffer
-	err = jpeg.Encode(&b, picture, &jpeg.Options{Quality: 82})
+	err := jpeg.Encode(&b, img, &jpeg.Options{Quality: 82})
 	return b.Bytes(), err
 }
 

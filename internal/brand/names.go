@@ -15,7 +15,8 @@ import (
 	"pinfold/internal/fact"
 )
 
-// A role is what a file is used for: the logo, the accent colour, or the picture of the collectible with this id.
+// A role is what a file is used for: the logo, the accent colour, the team list, a team's picture, or the picture of the
+// collectible with this id.
 type role string
 
 // No collectible's id contains a space.
@@ -56,11 +57,12 @@ func assign(dir string, collectibles []fact.Sport) (files map[role]entry, warnin
 	for _, e := range entries {
 		r, isImage := roleOf(e, collectibles), slices.Contains(readable, e.extension())
 		switch first, taken := files[r]; {
+		case isTeamDirectory(e): // assignTeamPictures reads it
 		case e.IsDir():
 			warnings = append(warnings, fmt.Sprintf("%s: subdirectories are not read: move its images to %s", e.path, dir))
 		case r == "" && isImage:
 			warnings = append(warnings, fmt.Sprintf("%s matches no collectible: name it logo, or after an id in the rules (%s)", e.path, someIDs(collectibles)))
-		case taken && (isImage || r == accentRole):
+		case taken && (isImage || r == accentRole || r == teamsRole):
 			warnings = append(warnings, fmt.Sprintf("%s is ignored because %s is used for %s: remove one of them", e.path, first.Name(), r))
 		case r != "" && !taken:
 			files[r] = e
@@ -100,6 +102,9 @@ func roleOf(e entry, collectibles []fact.Sport) role {
 	stem := e.stem()
 	if ext := e.extension(); (ext == ".txt" || ext == "") && slices.Contains(accentNames, simplified(stem)) {
 		return accentRole
+	}
+	if isTeamList(e) {
+		return teamsRole
 	}
 	if !slices.Contains(imageExtensions, e.extension()) {
 		return ""

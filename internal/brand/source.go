@@ -23,6 +23,9 @@ type Event struct {
 	Look
 	Collectibles []fact.Sport      // in the order of the rules
 	Pictures     map[string][]byte // square JPEGs by collectible id, for those that have one
+	Teams        []Team            // in the organiser's order
+
+	teams teamIndex
 }
 
 // FromRules returns the Event of rules without a branding directory.
@@ -107,8 +110,11 @@ func (s *Source) Refresh() error {
 			e.Pictures[c.ID] = picture
 		}
 	}
+	e.Teams = teamsIn(s.assets)
 	old := s.current.Load()
-	if !old.follows(r) || old.Accent != e.Accent || !bytes.Equal(old.Logo, e.Logo) || !maps.EqualFunc(old.Pictures, e.Pictures, bytes.Equal) {
+	if !old.follows(r) || old.Accent != e.Accent || !bytes.Equal(old.Logo, e.Logo) || !maps.EqualFunc(old.Pictures, e.Pictures, bytes.Equal) ||
+		!slices.EqualFunc(old.Teams, e.Teams, Team.equal) {
+		e.teams = indexTeams(e.Teams)
 		s.current.Store(e)
 	}
 	return errors.Join(errs...)
@@ -122,16 +128,25 @@ func (s *Source) readFiles(collectibles []fact.Sport) (errs []error) {
 	if err != nil {
 		return []error{err}
 	}
+	assets := make(map[role]asset, len(files))
+	update := func(files map[role]entry) {
+		for _, r := range slices.Sorted(maps.Keys(files)) {
+			assets[r] = s.assets[r].updated(r, files[r])
+			if err := assets[r].err; err != nil {
+				errs = append(errs, err)
+			}
+		}
+	}
+	update(files)
+	files, more, err := assignTeamPictures(s.dir, teamsIn(assets))
+	if err != nil {
+		return append(errs, err)
+	}
+	update(files)
+	warnings = append(warnings, more...)
 	for _, warning := range warnings {
 		if !slices.Contains(s.warnings, warning) {
 			s.logger.Warn(warning)
-		}
-	}
-	assets := make(map[role]asset, len(files))
-	for _, r := range slices.Sorted(maps.Keys(files)) {
-		assets[r] = s.assets[r].updated(r, files[r])
-		if err := assets[r].err; err != nil {
-			errs = append(errs, err)
 		}
 	}
 	s.assets, s.warnings = assets, warnings

@@ -1,10 +1,11 @@
-/** The event's own look: its name, logo, colour and collectibles. web/brand.go generates the data. */
+/** The event's own look: its name, logo, colour, collectibles and teams. web/brand.go generates the data. */
 
 import { lang } from "./words.js";
 
 /**
  * @typedef {{ id: string, en: string, ja: string, fr: string, picture?: string }} Collectible
- * @typedef {{ name: string, logo?: string, colours?: Record<string, string>, collectibles: Collectible[] }} Brand
+ * @typedef {{ id: string, name: string, picture?: string }} Team
+ * @typedef {{ name: string, logo?: string, colours?: Record<string, string>, collectibles: Collectible[], teams?: Team[] }} Brand
  */
 
 const pollMs = 60_000, timeoutMs = 10_000;
