@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"unicode"
@@ -35,6 +36,11 @@ func (t Team) equal(other Team) bool {
 
 // TeamOf returns the id of the team that an organisation names, or "".
 func (e *Event) TeamOf(organisation string) string { return e.teams.find(organisation) }
+
+// SameMembers reports whether [Event.TeamOf] gives the same results for both events.
+func (e *Event) SameMembers(other *Event) bool {
+	return maps.Equal(e.teams.exact, other.teams.exact) && maps.Equal(e.teams.loose, other.teams.loose)
+}
 
 // teamIndex finds team ids by name.
 type teamIndex struct {

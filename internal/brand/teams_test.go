@@ -82,8 +82,13 @@ func TestBadTeamFilesKeepTheLastGoodOnes(t *testing.T) {
 	}
 	f.write("Teams/nw.png", asPNG(plain(60, 40, red)))
 	f.write("teams.csv", []byte("Northwind,NW\nContoso,CT\n"))
-	if got := f.load().TeamOf("CT"); got != "contoso" {
-		t.Errorf("after adding an alias, TeamOf = %q", got)
+	if got := f.load().TeamOf("CT"); got != "contoso" || f.Event().SameMembers(good) {
+		t.Errorf("after adding an alias, TeamOf = %q and SameMembers = %v", got, f.Event().SameMembers(good))
+	}
+	before := f.Event()
+	f.write("Teams/contoso.png", asPNG(plain(60, 40, blue)))
+	if after := f.load(); after == before || !after.SameMembers(before) {
+		t.Error("a new picture must change the event, but not the members")
 	}
 }
 
