@@ -7,6 +7,8 @@ import (
 	"io/fs"
 	"slices"
 	"strings"
+
+	"pinfold/art/enamel"
 )
 
 // languages are the exports of every words file. lib/words.js chooses one.
@@ -23,7 +25,8 @@ var (
 )
 
 const (
-	artPath = "/web/art.json"
+	artPath  = "/web/art.json"
+	pinsPath = "/web/pins.json"
 	// scanWorker is served at a fixed URL, because lib/trusted.js lists it.
 	scanWorker = "companion/scan/worker.js"
 	// inlineMarker is where an HTML file gets its style and script.
@@ -39,6 +42,7 @@ type site struct {
 func buildSite(sources fs.FS) (*site, error) {
 	b := &bundler{sources: sources}
 	s := &site{files: map[string]file{artPath: newFile(artPath, pictures())}, offline: map[string]string{}}
+	s.files[pinsPath] = newFile(pinsPath, enamel.Catalogue())
 	s.files["/web/"+scanWorker] = newFile(scanWorker, b.single(scanWorker))
 	s.addPages(b, companionPage, checkPage)
 	for at, f := range s.files {

@@ -177,7 +177,7 @@ func TestWorker(t *testing.T) {
 		t.Error("a dynamic import is loaded at the start")
 	}
 	want, got := map[string]string{}, map[string]string{}
-	for queue := []string{"/", "/check", "/web/art.json", "/web/brand.json", "/web/manifest.json", "/web/companion/scan/worker.js"}; len(queue) > 0; queue = queue[1:] {
+	for queue := []string{"/", "/check", "/web/art.json", "/web/pins.json", "/web/brand.json", "/web/manifest.json", "/web/companion/scan/worker.js"}; len(queue) > 0; queue = queue[1:] {
 		if w, body := fetch(t, mux, queue[0]); want[queue[0]] == "" {
 			want[queue[0]], queue = w.Header().Get("ETag"), append(queue, assetsIn(body, anyImport)...)
 		}

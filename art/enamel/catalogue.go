@@ -1,0 +1,95 @@
+// Package enamel draws the enamel pins that wearers design and collect. catalogue.json defines every part, and web/lib/enamel.js draws
+// the same pictures from it. See docs/reference/designs.md.
+package enamel
+
+import (
+	"bytes"
+	_ "embed"
+	"encoding/json"
+	"slices"
+	"sync"
+)
+
+//go:embed catalogue.json
+var catalogueJSON []byte
+
+// Catalogue returns the JSON that defines all parts, with their names in English, Japanese and French.
+func Catalogue() []byte {
+	var b bytes.Buffer
+	_ = json.Compact(&b, catalogueJSON) // a test parses the embedded file
+	return b.Bytes()
+}
+
+type catalogue struct {
+	// Defaults is the number of parts of each kind, from the start of its list, that Default chooses from.
+	Defaults                                            map[string]int
+	Gradients                                           map[string]gradient
+	Base, Inset, Team, TeamPicture                      part
+	Shapes, Metals, Palettes, Patterns, Motifs, Ribbons []part
+	// Fields are the backgrounds of a team's initials.
+	Fields []part
+	// LetterSizes is the font size for initials of one, two, three and four letters.
+	LetterSizes []float64
+}
+
+// A part defines named values and groups of layers. It replaces those of the same name from the parts before it.
+type part struct {
+	ID     string
+	Values map[string]string
+	Groups map[string][]layer
+}
+
+// A layer is a path, a group, the picture or the initials. A string that starts with "$" names a value or a gradient.
+type layer struct {
+	D, Use, Clip, At, Fill, Stroke string
+	Width                          float64
+	Layers                         []layer
+	Picture, Text                  bool
+}
+
+type gradient struct {
+	Line  [4]float64
+	Stops []struct {
+		Offset float64
+		Colour string
+	}
+}
+
+var parts = sync.OnceValue(func() *catalogue {
+	var c catalogue
+	if err := json.Unmarshal(catalogueJSON, &c); err != nil {
+		panic(err) // a test parses the embedded file
+	}
+	return &c
+})
+
+// Shapes returns the ids of the outlines.
+func Shapes() []string { return ids(parts().Shapes) }
+
+// Metals returns the ids of the metals.
+func Metals() []string { return ids(parts().Metals) }
+
+// Palettes returns the ids of the enamel colour schemes.
+func Palettes() []string { return ids(parts().Palettes) }
+
+// Patterns returns the ids of the patterns behind the motif.
+func Patterns() []string { return ids(parts().Patterns) }
+
+// Motifs returns the ids of the pictures in the middle.
+func Motifs() []string { return ids(parts().Motifs) }
+
+func ids(list []part) []string {
+	all := make([]string, len(list))
+	for i, p := range list {
+		all[i] = p.ID
+	}
+	return all
+}
+
+// find returns the part with this id, or an empty part.
+func find(list []part, id string) part {
+	if i := slices.IndexFunc(list, func(p part) bool { return p.ID == id }); i >= 0 {
+		return list[i]
+	}
+	return part{}
+}

@@ -1,0 +1,81 @@
+package enamel
+
+import (
+	"fmt"
+	"hash/fnv"
+	"strings"
+)
+
+// Design describes a personal pin by the ids of its parts. Background is the id of a collectible, and Ribbon is bronze, silver or gold.
+// Both are optional.
+type Design struct{ Shape, Metal, Palette, Pattern, Motif, Background, Ribbon string }
+
+// A choice is a field of a Design, with the parts that it can name.
+type choice struct {
+	kind string
+	id   *string
+	list []part
+}
+
+// choices returns the parts that every pin has, in the order in which they are combined.
+func (d *Design) choices() []choice {
+	c := parts()
+	return []choice{
+		{"shape", &d.Shape, c.Shapes},
+		{"metal", &d.Metal, c.Metals},
+		{"palette", &d.Palette, c.Palettes},
+		{"pattern", &d.Pattern, c.Patterns},
+		{"motif", &d.Motif, c.Motifs},
+	}
+}
+
+// Default returns the design of a wearer who has not chosen one. The seed is the wearer id in lower-case hex, or any text. The result
+// does not change when parts are added.
+func Default(seed string) Design { return Design{}.Complete(seed) }
+
+// Complete replaces empty and unknown parts with those of Default(seed), and removes an unknown ribbon.
+func (d Design) Complete(seed string) Design {
+	for _, c := range d.choices() {
+		if find(c.list, *c.id).ID == "" {
+			*c.id = pick(c.kind, c.list, seed).ID
+		}
+	}
+	d.Ribbon = find(parts().Ribbons, d.Ribbon).ID
+	return d
+}
+
+// Validate reports the first unknown part. Empty parts are valid. It does not check Background, which depends on the event.
+func (d Design) Validate() error {
+	for _, c := range append(d.choices(), choice{"ribbon", &d.Ribbon, parts().Ribbons}) {
+		if *c.id != "" && find(c.list, *c.id).ID == "" {
+			return fmt.Errorf("unknown %s %.40q: use one of %s", c.kind, *c.id, strings.Join(ids(c.list), ", "))
+		}
+	}
+	return nil
+}
+
+// pick returns the default part of a kind. The low bits of FNV-1a are poorly mixed, so MurmurHash3's finaliser follows it.
+func pick(kind string, list []part, seed string) part {
+	sum := fnv.New32a()
+	_, _ = sum.Write([]byte(kind + ":" + seed)) // writing to a hash cannot fail
+	h := sum.Sum32()
+	h = (h ^ h>>16) * 0x85ebca6b
+	h = (h ^ h>>13) * 0xc2b2ae35
+	return list[int64(h^h>>16)%int64(parts().Defaults[kind])]
+}
+
+// SVG returns the pin as a square, self-contained image. A PNG or JPEG picture replaces the motif as a round inset; other data is
+// ignored. The caller supplies the picture of d.Background. Missing parts come from Default(""), so call Complete first for a wearer.
+func (d Design) SVG(picture []byte) []byte {
+	d = d.Complete("")
+	c, image := parts(), dataURL(picture)
+	stack := []part{c.Base}
+	for _, choice := range d.choices() {
+		stack = append(stack, find(choice.list, *choice.id))
+	}
+	stack = append(stack, find(c.Ribbons, d.Ribbon))
+	if image != "" {
+		stack = append(stack, c.Inset)
+	}
+	return render(stack, image, nil)
+}
