@@ -2,7 +2,8 @@
 
 import { BluetoothPin } from "../lib/bluetooth.js";
 import { applyBrand, setTitle } from "../lib/brand.js";
-import { settle } from "../lib/offline.js";
+import { firstScreen, settle } from "../lib/offline.js";
+import { fetchViews } from "./loadviews.js";
 import { hasCode, hasOffer, takeOffer } from "./model/address.js";
 import { pinInUse, run } from "./session.js";
 import { clearProblems, find, problem } from "./view/screen.js";
@@ -19,6 +20,7 @@ addEventListener("hashchange", () => { if (hasCode() || hasOffer() && find("head
 
 takeOffer();
 setTitle("");
-void settle(canReload);
+// One download at a time: a code's first screen, then the views, then the rest for offline use.
+void (hasCode() ? firstScreen().then(fetchViews) : fetchViews()).then(() => settle(canReload));
 void applyBrand({ poll: false });
 run().catch(problem);

@@ -7,13 +7,11 @@ import { make } from "../lib/dom.js";
 import { SoftwarePin } from "../lib/pin.js";
 import { inLanguage } from "../lib/words.js";
 import * as languages from "../words/companion.js";
+import { loadViews } from "./loadviews.js";
 import { clearHash, hasCode, holdOffer, resumeOffer } from "./model/address.js";
 import { Visit, isRetired } from "./model/visit.js";
-import { startRouter } from "./router.js";
 import { reportConnection } from "./view/connection.js";
-import { firstRun } from "./view/introduction.js";
-import { digitsScreen, openCode, pair, welcome } from "./view/join.js";
-import { erasedFlag, rights } from "./view/me.js";
+import { digitsScreen, erasedFlag, openCode, pair, welcome } from "./view/join.js";
 import { device, pinForm } from "./view/pins.js";
 import { announce, describe, problem, screen } from "./view/screen.js";
 
@@ -53,6 +51,7 @@ async function replaceLost(visit) {
 		}
 		await phone.forget();
 	}
+	const { rights } = await loadViews();
 	const next = await new Promise(resolve => screen(make("h1", {}, words.lostNow), make("p", {}, words.lostNext), pinForm(resolve), rights(visit)));
 	return switchTo(visit, next, true);
 }
@@ -61,14 +60,15 @@ async function replaceLost(visit) {
 async function openAccount(pin) {
 	const visit = await Visit.of(pin), { app, signal } = visit, signedIn = !!app.wearer;
 	async function showViews() {
-		await firstRun(visit);
+		const { firstRun, startRouter } = await loadViews();
+		if (!signal.aborted) await firstRun(visit);
 		if (!signal.aborted) await resumeOffer();
 		if (!signal.aborted) startRouter(visit);
 	}
 	try {
 		reportConnection(app, signal);
 		if (!signedIn) screen(make("h1", {}, words.signingIn), pin instanceof BluetoothPin && device(pin));
-		await app.enter({ show: digitsScreen(pin) });
+		await app.enter({ show: await digitsScreen(pin) });
 		if (!signedIn) await pin.takeUp(); // a stored session proves nothing: an old tab's pin may have been retired
 		if (hasCode()) clearHash();
 		const running = visit.run(problem);

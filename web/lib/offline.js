@@ -4,8 +4,8 @@ import { scriptURL } from "./trusted.js";
 
 const firstScreenTimeoutMs = 5_000, retryMs = 30_000;
 
-/** Resolves when the page offers a main button or a field, so that the worker's downloads cannot delay that. @returns {Promise<void>} */
-const firstScreen = () => new Promise(resolve => {
+/** Resolves when the page offers a main button or a field, so that other downloads cannot delay that. @returns {Promise<void>} */
+export const firstScreen = () => new Promise(resolve => {
 	const done = () => { observer.disconnect(); resolve(); };
 	const check = () => { if (document.querySelector("main .act, main input, nav a")) done(); };
 	const observer = new MutationObserver(check);

@@ -9,9 +9,9 @@ import { checkEvent } from "../../lib/event.js";
 import { SoftwarePin } from "../../lib/pin.js";
 import { inLanguage } from "../../lib/words.js";
 import * as languages from "../../words/companion.js";
+import { fetchViews, loadViews } from "../loadviews.js";
 import { holdOffer } from "../model/address.js";
 import { handoverFlag, inAppWarning, joinedElsewhere, linkWithOffer } from "./browsers.js";
-import { earlierContacts } from "./earlier.js";
 import { pinForm } from "./pins.js";
 import { announce, describe, screen } from "./screen.js";
 
@@ -20,24 +20,33 @@ import { announce, describe, screen } from "./screen.js";
 const words = inLanguage(languages);
 const heading = (/** @type {string} */ text) => make("h1", {}, text), paragraph = (/** @type {string} */ text) => make("p", {}, text);
 
+/** The sessionStorage key that makes the next page load confirm an erasure. */
+export const erasedFlag = "pinfold erased";
+
 /** Asks for a code or a hardware pin. Entering a code reloads the page. @param {string} notice @param {string} offer the pending scan, or "" @returns {Promise<Pin>} */
 export const welcome = (notice, offer) => new Promise(resolve => {
+	const help = paragraph(words.joinedBeforeHelp);
 	void checkEvent();
+	void fetchViews().then(views => views && help.after(views.earlierContacts()));
 	screen(heading(words.welcome), notice !== "" && make("p", { className: "error", role: "alert" }, notice), inAppWarning(`${location.origin}/${offer}`),
-		paragraph(offer ? words.joinFirst : words.needsCode), pinForm(resolve), make("h2", {}, words.joinedBefore), paragraph(words.joinedBeforeHelp), earlierContacts());
+		paragraph(offer ? words.joinFirst : words.needsCode), pinForm(resolve), make("h2", {}, words.joinedBefore), help);
 });
 
 /** Returns a function that shows a hardware pin's pairing digits, or undefined for a phone pin. @param {Pin} pin */
-export const digitsScreen = pin => pin instanceof BluetoothPin ? (/** @type {string} */ digits) => {
-	const display = /** @type {import("./tap.js").Display} */ (document.createElement("pinfold-face"));
-	display.show("prove", digits);
-	screen(heading(words.press), display);
-} : undefined;
+export async function digitsScreen(pin) {
+	if (!(pin instanceof BluetoothPin)) return undefined;
+	await loadViews(); // they define the element
+	return (/** @type {string} */ digits) => {
+		const display = /** @type {import("./tap.js").Display} */ (document.createElement("pinfold-face"));
+		display.show("prove", digits);
+		screen(heading(words.press), display);
+	};
+}
 
 /** Pairs another pin with the wearer of a session. @param {App} app @param {Pin} next */
 export async function pair(app, next) {
 	if (next instanceof SoftwarePin) await next.register();
-	await (await App.of(next)).enter({ show: digitsScreen(next), begin: request => app.consent("pair", next.id, "BeginPairing", request) });
+	await (await App.of(next)).enter({ show: await digitsScreen(next), begin: request => app.consent("pair", next.id, "BeginPairing", request) });
 	await next.takeUp();
 }
 

@@ -9,6 +9,7 @@ import { account, revealFlag } from "./account.js";
 import { cardEditor } from "./card.js";
 import { download } from "./download.js";
 import { box } from "./form.js";
+import { erasedFlag } from "./join.js";
 import { pinForm } from "./pins.js";
 import { dateTime, problem } from "./screen.js";
 
@@ -18,9 +19,6 @@ import { dateTime, problem } from "./screen.js";
  */
 
 const words = inLanguage(languages);
-
-/** The sessionStorage key that makes the next page load confirm an erasure. */
-export const erasedFlag = "pinfold erased";
 
 /** What the wearer can always ask for: the data, and to be erased. @param {Visit} visit */
 export function rights({ actions }) {

@@ -7,6 +7,7 @@ import { inLanguage } from "../../lib/words.js";
 import * as companion from "../../words/companion.js";
 import * as languages from "../../words/meeting.js";
 import { offerFragment } from "../model/address.js";
+import * as camera from "../scan/camera.js";
 import { setText } from "./screen.js";
 
 const words = { ...inLanguage(companion), ...inLanguage(languages) };
@@ -34,7 +35,6 @@ export function scan() {
 		setText(failure, "");
 		setText(status, words.aim);
 		try {
-			const camera = await import("../scan/camera.js");
 			for await (const text of camera.scan(video, signal)) {
 				if (isOurs(text)) return location.replace(offerFragment(text));
 				setText(status, words.otherCode);
