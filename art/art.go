@@ -1,4 +1,4 @@
-// Package art draws what a pin shows: a background for each sport, the medals, and text. Each picture is described in a
+// Package art draws what a pin shows: a background for each sport and collectible, the medals, and text. Each picture is described in a
 // small text file; Compile turns it into ops, and the firmware and this package draw the ops to exactly the same pixels
 // of the round display, with whole numbers only. README.md in this folder has the language.
 package art
@@ -6,6 +6,7 @@ package art
 import (
 	"embed"
 	"fmt"
+	"io/fs"
 	"slices"
 	"strings"
 	"sync"
@@ -13,7 +14,7 @@ import (
 
 //go:generate go run generate.go
 
-//go:embed *.art font.glyphs
+//go:embed *.art collectibles/*.art font.glyphs
 var files embed.FS
 
 // A Picture is a compiled description. Its name is that of its file, without the ending.
@@ -30,6 +31,9 @@ func Sports() []Picture { return slices.Clone(embedded().sports) }
 
 // Sport returns the background of a sport.
 func Sport(id string) (Picture, bool) { return find(embedded().sports, id) }
+
+// Backgrounds returns every built-in background: the sports, then the collectibles of a new event in alphabetical order.
+func Backgrounds() []Picture { return slices.Concat(embedded().sports, embedded().collectibles) }
 
 // Medal returns the picture of none, bronze, silver or gold.
 func Medal(name string) (Picture, bool) { return find(embedded().others, "medal-"+name) }
@@ -50,8 +54,8 @@ func find(pictures []Picture, name string) (Picture, bool) {
 }
 
 type gallery struct {
-	sports, others []Picture
-	font           *font
+	sports, collectibles, others []Picture
+	font                         *font
 }
 
 // embedded is the compiled content of this folder, which the tests compile too: an error would be a broken build.
@@ -66,31 +70,43 @@ var embedded = sync.OnceValue(func() *gallery {
 func textFont() *font { return embedded().font }
 
 func compileAll() (*gallery, error) {
-	entries, err := files.ReadDir(".")
-	if err != nil {
-		return nil, err
-	}
 	g := &gallery{others: make([]Picture, len(others))}
-	for _, entry := range entries {
-		source, err := files.ReadFile(entry.Name())
-		if err != nil {
-			return nil, err
+	err := fs.WalkDir(files, ".", func(file string, entry fs.DirEntry, err error) error {
+		if err != nil || entry.IsDir() {
+			return err
 		}
-		name, picture := strings.CutSuffix(entry.Name(), ".art")
-		var ops []byte
-		if picture {
-			ops, err = Compile(source)
-		} else {
-			g.font, err = compileFont(source)
+		if err := g.add(file); err != nil {
+			return fmt.Errorf("%s: %w", file, err)
 		}
-		if err != nil {
-			return nil, fmt.Errorf("%s: %w", entry.Name(), err)
-		}
-		if i := slices.Index(others, name); i >= 0 {
-			g.others[i] = Picture{Name: name, Ops: ops}
-		} else if picture {
-			g.sports = append(g.sports, Picture{Name: name, Ops: ops})
-		}
+		return nil
+	})
+	return g, err
+}
+
+// add compiles an embedded file.
+func (g *gallery) add(file string) error {
+	source, err := files.ReadFile(file)
+	if err != nil {
+		return err
 	}
-	return g, nil
+	name, isCollectible := strings.CutPrefix(file, "collectibles/")
+	name, isPicture := strings.CutSuffix(name, ".art")
+	if !isPicture {
+		g.font, err = compileFont(source)
+		return err
+	}
+	ops, err := Compile(source)
+	if err != nil {
+		return err
+	}
+	picture := Picture{Name: name, Ops: ops}
+	switch i := slices.Index(others, name); {
+	case i >= 0:
+		g.others[i] = picture
+	case isCollectible:
+		g.collectibles = append(g.collectibles, picture)
+	default:
+		g.sports = append(g.sports, picture)
+	}
+	return nil
 }

@@ -64,7 +64,7 @@ func TestSports(t *testing.T) {
 
 // TestBackgroundsCover: a background leaves no pixel of the display black by chance.
 func TestBackgroundsCover(t *testing.T) {
-	for _, sport := range Sports() {
+	for _, sport := range Backgrounds() {
 		frame := NewFrame()
 		for i := range frame.Pixels {
 			frame.Pixels[i] = 0xf81f // no picture has this colour
@@ -105,7 +105,7 @@ func golden() map[string][]call {
 		},
 	}
 	scenes["comb"] = comb()
-	for i, sport := range Sports() {
+	for i, sport := range Backgrounds() {
 		scenes[sport.Name] = []call{{kind: 's', n: append([]int{i}, everywhere...)}, {kind: 'e'}}
 	}
 	return scenes

@@ -144,13 +144,13 @@ func TestFirmwareDrawsTheSame(t *testing.T) {
 
 // FuzzFirmware: ops from anywhere, at any place, give the same pixels and no step beside any memory.
 func FuzzFirmware(f *testing.F) {
-	for _, sport := range Sports() {
+	for _, sport := range Backgrounds() {
 		f.Add(sport.Ops, int16(Middle), int16(Middle), int16(Whole))
 	}
 	f.Add([]byte{3, 0, 0, 9, 0, 0, 9, 0, 0, 0, 4}, int16(1440), int16(-480), int16(1920))
 	r := startRenderer(f)
 	f.Fuzz(func(t *testing.T, ops []byte, x, y, width int16) {
-		if len(ops) > 600 {
+		if len(ops) > 1000 {
 			return // the largest picture is smaller, and more would only be slow
 		}
 		r.compare(t, "the picture", []call{{kind: 'a', bytes: ops, n: []int{int(x), int(y), int(width)}}}, 60)

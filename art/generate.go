@@ -37,9 +37,9 @@ func main() {
 func write(name string) error {
 	const columns, step = 7, art.Size + 10
 	var frames []*art.Band
-	for _, sport := range art.Sports() {
+	for _, background := range art.Backgrounds() {
 		frame := art.NewFrame()
-		frame.Draw(sport.Ops, art.Everywhere)
+		frame.Draw(background.Ops, art.Everywhere)
 		frames = append(frames, frame)
 	}
 	medals := art.NewFrame()

@@ -33,7 +33,7 @@ func (b *Band) WritePNG(w io.Writer) error { return png.Encode(w, b.Image()) }
 // backgroundPNGs maps the id of each built-in background to a function that draws it once.
 var backgroundPNGs = sync.OnceValue(func() map[string]func() []byte {
 	pngs := map[string]func() []byte{}
-	for _, picture := range Sports() {
+	for _, picture := range Backgrounds() {
 		pngs[picture.Name] = sync.OnceValue(func() []byte {
 			frame := NewFrame()
 			frame.Draw(picture.Ops, Everywhere)

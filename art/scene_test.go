@@ -17,7 +17,7 @@ func (c *call) draw(b *Band) bool {
 	case 'a':
 		return b.Draw(c.bytes, Place{n[0], n[1], n[2]})
 	case 's':
-		return b.Draw(Sports()[n[0]].Ops, Place{n[1], n[2], n[3]})
+		return b.Draw(Backgrounds()[n[0]].Ops, Place{n[1], n[2], n[3]})
 	case 'm':
 		return b.Draw(embedded().others[n[0]].Ops, Place{n[1], n[2], n[3]})
 	case 'c':
@@ -164,7 +164,7 @@ func anyCall() *rapid.Generator[call] {
 				c.n = everywhere
 			}
 		case 's':
-			c.n = append([]int{rapid.IntRange(0, len(Sports())-1).Draw(t, "sport")}, numbers(3)...)
+			c.n = append([]int{rapid.IntRange(0, len(Backgrounds())-1).Draw(t, "sport")}, numbers(3)...)
 		case 'm':
 			c.n = append([]int{rapid.IntRange(0, 3).Draw(t, "medal")}, numbers(3)...)
 		case 'c', 'd':

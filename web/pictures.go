@@ -19,12 +19,12 @@ type sport struct {
 // pictures returns what lib/art.js draws with, as JSON.
 func pictures() []byte {
 	var all struct {
-		Sports []sport  `json:"sports"`
+		Sports []sport  `json:"sports"` // and collectibles, as in the rules
 		Medals [][]byte `json:"medals"`
 		Scrim  []byte   `json:"scrim"`
 		Glyphs [][]byte `json:"glyphs"`
 	}
-	for _, background := range art.Sports() {
+	for _, background := range art.Backgrounds() {
 		all.Sports = append(all.Sports, sport{ID: background.Name, Ops: background.Ops})
 	}
 	for _, name := range []string{"none", "bronze", "silver", "gold"} {

@@ -12,9 +12,9 @@ struct picture {
     uint16_t size;
 };
 
-#define ART_SPORTS 33u
+#define ART_SPORTS 45u
 
-/* The backgrounds, in the order of the default rules. */
+/* The backgrounds: the sports in the order of the default rules, then the collectibles of a new event. */
 extern const struct picture art_sports[ART_SPORTS];
 
 /* The medals, in the order of the log's medals: none, bronze, silver, gold. */

@@ -11,6 +11,7 @@
 
 #include <cmocka.h>
 
+#include "art.h"
 #include "crc.h"
 #include "face.h"
 #include "random.h"
@@ -337,6 +338,7 @@ static void test_sports(void **state) {
 	(void)state;
 	assert_int_equal(face_sport("aquatics"), 0);
 	assert_int_equal(face_sport("wrestling"), 32);
+	assert_string_equal(art_sports[face_sport("leaf")].name, "leaf");
 	assert_int_equal(face_sport(""), -1);
 	assert_int_equal(face_sport("Karate"), -1);
 }

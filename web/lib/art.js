@@ -8,7 +8,7 @@ import { fromBase64 } from "./bytes.js";
 /** @typedef {{ x: number, y: number }} Point */
 /** @typedef {{ mode: number, top: number, bottom: number, cover: (mask: Mask, y: number) => void }} Element of a shape, on these lines */
 /** @typedef {{ ops: Uint8Array }} Sport */
-/** @typedef {{ sports: Map<string, Sport>, medals: Uint8Array[], scrim: Uint8Array, glyphs: Uint8Array[] }} Art */
+/** @typedef {{ sports: Map<string, Sport>, medals: Uint8Array[], scrim: Uint8Array, glyphs: Uint8Array[] }} Art sports includes the collectibles */
 
 /** @type {Promise<Art> | undefined} */
 let loading;
