@@ -119,6 +119,8 @@ type Taken struct {
 	Facts    uint64 // that were added by this one
 	Cards    int
 	Notes    int
+	Designs  int
+	Badges   int // including disabled ones
 	Sessions int
 	Repaired []string // names of the files that were missing or corrupt
 
@@ -164,6 +166,7 @@ func Take(ctx context.Context, from Source, folder string) (done Taken, err erro
 	}
 	done.Manifest, done.Facts = t.next, uint64(t.next.Last-before.Last)
 	done.Cards, done.Notes, done.Invitations, done.Sessions = t.Cards, t.Notes, t.Invitations, t.Sessions
+	done.Designs, done.Badges = t.Designs, t.Badges
 	for _, damage := range before.damage {
 		from.Vault.Logger.Warn("repaired a corrupt backup file: check the disk", "file", damage.Path, "reason", damage.Reason)
 		done.Repaired = append(done.Repaired, filepath.Base(damage.Path))

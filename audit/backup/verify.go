@@ -23,7 +23,7 @@ type Verified struct {
 }
 
 // Counts are the numbers of vault records in a backup.
-type Counts struct{ Cards, Notes, Invitations, Sessions int }
+type Counts struct{ Cards, Notes, Invitations, Sessions, Designs, Badges int }
 
 func count(records []vault.Record) (c Counts) {
 	for _, r := range records {
@@ -34,6 +34,10 @@ func count(records []vault.Record) (c Counts) {
 			c.Notes++
 		case r.IsInvitation():
 			c.Invitations++
+		case r.IsDesign():
+			c.Designs++
+		case r.IsBadge():
+			c.Badges++
 		case r.IsSession():
 			c.Sessions++
 		}

@@ -111,7 +111,8 @@ func (t *tail) withdrawOne(tx kv.Tx, w vault.Withdrawal) (err error) {
 		err = t.unfriend(tx, w, by)
 	case vault.Blocked, vault.Unblocked:
 		err = t.block(tx, w, by)
-	case vault.SessionEnded, vault.CodeSpent, vault.CodeRevoked, vault.InvitationRevoked: // these are the vault's
+	case vault.SessionEnded, vault.CodeSpent, vault.CodeRevoked, vault.InvitationRevoked,
+		vault.BadgeAssigned, vault.BadgeDisabled, vault.BadgeRemoved: // these are the vault's
 	}
 	return err
 }

@@ -25,7 +25,7 @@ const (
 	restorePause = 2 * time.Second
 )
 
-// Record is a vault record as a backup stores it. Encrypted records stay encrypted. A removed invitation has no value.
+// Record is a vault record as a backup stores it. Encrypted records stay encrypted. A removed invitation or badge has no value.
 type Record struct {
 	Key   string `json:"key"`
 	Value []byte `json:"value"`
@@ -48,6 +48,19 @@ func (r Record) IsInvitation() bool {
 	return strings.HasPrefix(r.Key, invitationPrefix) && len(r.Value) > 0
 }
 
+// IsDesign reports whether it is the design of an enamel pin.
+func (r Record) IsDesign() bool { return strings.HasPrefix(r.Key, designPrefix) }
+
+// IsBadge reports whether it is a badge that has not been removed. It may be disabled.
+func (r Record) IsBadge() bool { return strings.HasPrefix(r.Key, badgePrefix) && len(r.Value) > 0 }
+
+func (r Record) isPhones() bool { return strings.HasPrefix(r.Key, phonesPrefix) }
+
+// keepsTombstone reports whether a backup records the removal of this record.
+func (r Record) keepsTombstone() bool {
+	return strings.HasPrefix(r.Key, invitationPrefix) || strings.HasPrefix(r.Key, badgePrefix)
+}
+
 // BackUp turns the keys, as TurnFrom does, and has save keep the records, with the number of the key under which the cards
 // are: what was removed before is not among them. Once they are kept, what is left of it in older backups opens for nobody, nor do the
 // cards there; where save fails they open until the next turn. With that, the cards of this one do not open either.
@@ -65,8 +78,9 @@ func (v *Vault) records() (list []Record) {
 	list = []Record{{Key: codesMarker}}
 	for key, e := range v.mem.entries {
 		r := Record{key, e.value}
-		wanted := r.IsCard() || r.IsNote() || r.IsSession() || r.IsCode() || key == invitationSecretKey || key == invitationCountsKey
-		if wanted && !e.gone || strings.HasPrefix(key, invitationPrefix) {
+		wanted := r.IsCard() || r.IsNote() || r.IsDesign() || r.isPhones() || r.IsSession() || r.IsCode() ||
+			key == invitationSecretKey || key == invitationCountsKey
+		if wanted && !e.gone || r.keepsTombstone() {
 			list = append(list, r)
 		}
 	}
@@ -86,6 +100,12 @@ type Restored struct {
 
 	Invitations     int `json:"invitations"`
 	InvitationsLost int `json:"invitations_lost"` // invitations whose key is gone; their codes still work
+
+	Designs     int `json:"designs"`
+	DesignsLost int `json:"designs_lost"` // designs whose key is gone
+
+	Badges         int `json:"badges"` // that are enabled
+	BadgesDisabled int `json:"badges_disabled"`
 
 	Codes      int `json:"codes"`       // unused one-time codes that still work
 	CodesSpent int `json:"codes_spent"` // codes spent since the backup, which work only for the key that spent them
@@ -131,7 +151,7 @@ func Restore(ctx context.Context, c Config, log eventlog.Log, records []Record, 
 			}
 		}
 		for _, one := range records {
-			if strings.HasPrefix(one.Key, invitationPrefix) && !one.IsInvitation() {
+			if one.keepsTombstone() && len(one.Value) == 0 {
 				r.ended[one.Key] = true
 			}
 		}
@@ -160,7 +180,7 @@ type restoring struct {
 	v      *Vault
 	roster *logRoster
 	since  Since
-	ended  map[string]bool // keys of ended sessions and removed invitations
+	ended  map[string]bool // keys of ended sessions and of removed invitations and badges
 	to     dayKey
 	from   map[keyID]*dayKey // that cards are under; of those that are gone, one without a secret
 	done   Restored
@@ -173,6 +193,11 @@ func (r *restoring) fill(ctx context.Context, records []Record) error {
 	if err != nil {
 		return err
 	}
+	badges, err := r.badges(records, updates)
+	if err != nil {
+		return err
+	}
+	updates = append(updates, badges...)
 	for _, one := range records {
 		value, err := r.value(one)
 		if err != nil {
@@ -216,11 +241,13 @@ func surely(ctx context.Context, do func() error) error {
 // value returns the record as it is to be, nil = it stays out.
 func (r *restoring) value(one Record) (value []byte, err error) {
 	switch {
-	case one.IsCard(), one.IsNote():
+	case one.IsCard(), one.IsNote(), one.IsDesign():
 		return r.card(one)
 	case one.IsSession():
 		return r.session(one)
-	case one.IsCode(), one.Key == codesMarker, strings.HasPrefix(one.Key, invitationPrefix): // see codes
+	case one.isPhones():
+		return r.phones(one)
+	case one.IsCode(), one.Key == codesMarker, one.keepsTombstone(): // see codes and badges
 		return nil, nil
 	case one.Key == invitationSecretKey:
 		secret, _, err := decodeCard(one.Value)
@@ -231,10 +258,10 @@ func (r *restoring) value(one Record) (value []byte, err error) {
 	case one.Key == invitationCountsKey:
 		return one.Value, nil
 	}
-	return nil, errors.New("want only cards, notes, sessions, codes and invitations")
+	return nil, errors.New("unknown kind of record: restore with the release that made the backup, or a newer one")
 }
 
-// card returns a card or a note, encrypted under the new key.
+// card returns a card, a note or a design, encrypted under the new key.
 func (r *restoring) card(one Record) ([]byte, error) {
 	at, err := slotOf(one.Key)
 	if err != nil {
@@ -248,11 +275,13 @@ func (r *restoring) card(one Record) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	card.SetHidden(!at.isNote()) // only its author reads a note
+	card.SetHidden(one.IsCard()) // only a card has fields that its owner may have withdrawn
 	value := r.reencrypt(one.Key, card)
 	restored, lost := &r.done.Cards, &r.done.Lost
 	if at.isNote() {
 		restored, lost = &r.done.Notes, &r.done.NotesLost
+	} else if at.isDesign() {
+		restored, lost = &r.done.Designs, &r.done.DesignsLost
 	}
 	if value == nil {
 		*lost++

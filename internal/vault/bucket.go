@@ -43,6 +43,8 @@ type entry struct {
 	value    []byte
 }
 
+func (e entry) exists() bool { return e.revision != 0 && !e.gone }
+
 func entryOf(revision uint64, h nats.Header, value []byte) entry {
 	if h.Get(headerOperation) != "" {
 		return entry{revision: revision, gone: true}

@@ -102,13 +102,15 @@ func (v *Vault) catchUp(ctx context.Context, key string) error {
 	return v.brought(ctx, e.revision)
 }
 
-// setting is a write of a card or a note.
+// setting is a write of a card, a note or a design.
 type setting struct {
 	v       *Vault
 	slot    slot
 	key     string
 	version uint64
 	content []byte
+
+	overwrite bool // the last write wins, whatever its version
 
 	looked   bool   // whether the record was looked at, as the caller knows of a later version than the watch
 	revision uint64 // that was written; 0 = it stood already
@@ -128,7 +130,7 @@ func (s *setting) write(ctx context.Context) error {
 		return err
 	}
 	switch next := r.GetVersion() + 1; {
-	case s.slot.isNote(): // the last write wins
+	case s.overwrite:
 		s.version = next
 	case next < s.version && !s.looked: // it was perhaps set at another gateway a moment ago
 		s.looked = true
@@ -236,7 +238,7 @@ const (
 	contentTag = "PFV1" // a card, under its own key
 	sealTag    = "PFV2" // that key, under the key of the day
 	noteTag    = "PFV4" // precedes either tag in a note
-	namedTag   = "PFV5" // precedes the record's key and either tag in an invitation or the invitations' secret
+	namedTag   = "PFV5" // precedes the record's key and either tag in a design, an invitation or the invitations' secret
 )
 
 // bound returns what a sealed text belongs to, and opens with nothing else: tag, Games, wearer, and a version or the number of a key.

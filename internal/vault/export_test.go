@@ -9,6 +9,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
+	"pinfold/internal/badge"
 	"pinfold/internal/fact"
 )
 
@@ -168,6 +169,20 @@ func InvitationRecord(v *Vault, id InvitationID) []byte { return v.held(id.key()
 func InvitationOpens(v *Vault, id InvitationID, record []byte) bool {
 	return opens(v, slot{name: id.key()}, record)
 }
+
+// DesignRecord returns a design as it is stored.
+func DesignRecord(v *Vault, w fact.WearerID) []byte { return v.held(designSlot(w).key()).value }
+
+// DesignOpens reports whether any key left in the folder decrypts the record as this wearer's design.
+func DesignOpens(v *Vault, w fact.WearerID, record []byte) bool {
+	return opens(v, designSlot(w), record)
+}
+
+// BadgeKey returns the key of a badge.
+func BadgeKey(id badge.ID) string { return badgeKey(id) }
+
+// PhonesKey returns the key of a wearer's list of phones.
+func PhonesKey(w fact.WearerID) string { return phonesKey(w) }
 
 // WithdrawalsPath returns the file of the vault's withdrawals list.
 func WithdrawalsPath(v *Vault) string { return v.Withdrawals.path }

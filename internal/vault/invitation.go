@@ -123,12 +123,10 @@ func (v *Vault) InvitationOf(wearer fact.WearerID) (Invitation, error) {
 }
 
 func (v *Vault) invitationKeyOf(wearer fact.WearerID) (string, bool) {
-	for key := range v.heldOf(wearer) {
-		if strings.HasPrefix(key, invitationPrefix) {
-			return key, true
-		}
-	}
-	return "", false
+	v.mu.RLock()
+	defer v.mu.RUnlock()
+	key, ok := v.mem.invitationOf[wearer]
+	return key, ok
 }
 
 // EachInvitation decrypts every invitation and passes it to visit, in no particular order. Call CatchUp first.
@@ -228,7 +226,8 @@ func (v *Vault) codeRevocation(i Invitation, at fact.UnixMilli) []Withdrawal {
 	return []Withdrawal{{At: at, Epoch: v.Epoch, Kind: CodeRevoked, Code: ListedCode{key: i.code, record: string(code.value)}}}
 }
 
-// RevokeInvitation permanently removes an invitation. Call CatchUp first. It fails with ErrNone or ErrRetry.
+// RevokeInvitation permanently removes an invitation. Its badges stay enabled only if the attendee has joined. Call CatchUp first.
+// It fails with ErrNone or ErrRetry.
 func (v *Vault) RevokeInvitation(ctx context.Context, id InvitationID, at fact.UnixMilli) (already bool, err error) {
 	e := v.held(id.key())
 	switch {
@@ -239,6 +238,9 @@ func (v *Vault) RevokeInvitation(ctx context.Context, id InvitationID, at fact.U
 	}
 	// The code is listed too, because a restore that loses the invitations' secret gives the same attendee another id.
 	i, _, _ := decodeInvitation(id.key(), e.value) // a corrupt record names no code, and is removed all the same
+	if err := v.handOverBadges(ctx, i, at); err != nil {
+		return false, err
+	}
 	if err := v.listCodes(append(v.codeRevocation(i, at), Withdrawal{At: at, Epoch: v.Epoch, Kind: InvitationRevoked, Invitation: id})...); err != nil {
 		return false, err
 	}

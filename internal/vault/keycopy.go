@@ -288,7 +288,7 @@ func CheckKeys(records []Record, dir string) (KeyCheck, error) {
 		}
 	}
 	for _, r := range records {
-		if !r.IsCard() && !r.IsNote() && !r.IsInvitation() {
+		if !r.IsCard() && !r.IsNote() && !r.IsDesign() && !r.IsInvitation() {
 			continue
 		}
 		if _, id, err := decodeCard(r.Value); err == nil && present[id] {

@@ -15,6 +15,9 @@ const (
 	actPrefix     = "act."
 	cardPrefix    = "card."
 	notePrefix    = "note."
+	designPrefix  = "design."
+	badgePrefix   = "badge."
+	phonesPrefix  = "phones."
 
 	invitationPrefix    = "invitation."
 	invitationSecretKey = "invitation-secret" //nolint:gosec // the name of a record
@@ -29,6 +32,7 @@ type memory struct {
 	gateways map[string]struct{}
 	cards    map[string]struct{} // but for tombstones
 	notes    map[string]struct{} // without tombstones
+	designs  map[string]struct{} // without tombstones
 	lastCard uint64              // the revision of the last record of a card, tombstones too
 	keys     keyring
 	position uint64
@@ -37,7 +41,10 @@ type memory struct {
 	answered fact.Seq         // the largest that a gateway answered with
 	unread   map[string]error // records of gateways and of the keys that cannot be read, for which need may be too small
 
-	invitations          map[string]struct{} // without tombstones
+	invitations          map[string]struct{}      // without tombstones
+	sortedInvitations    []string                 // a cache of the same keys; nil if it is out of date
+	invitationOf         map[fact.WearerID]string // the key of the invitation that the wearer claimed
+	badgesOf             map[string][]string      // the keys of badges by the key of their invitation, without tombstones
 	spentInvitationCodes int64
 }
 
@@ -45,15 +52,19 @@ func newMemory() *memory {
 	return &memory{
 		entries: map[string]entry{}, of: map[fact.WearerID]map[string]struct{}{}, acts: map[string]struct{}{},
 		gateways: map[string]struct{}{}, cards: map[string]struct{}{}, notes: map[string]struct{}{}, unread: map[string]error{},
-		invitations: map[string]struct{}{},
+		designs: map[string]struct{}{}, invitations: map[string]struct{}{}, invitationOf: map[fact.WearerID]string{}, badgesOf: map[string][]string{},
 	}
 }
 
 // set takes a record that the watch has brought.
 func (m *memory) set(key string, e entry) {
 	m.position = e.revision
-	if before := m.entries[key]; before.revision != 0 && !before.gone {
+	before := m.entries[key]
+	if before.exists() {
 		m.index(key, before.value, false)
+	}
+	if before.exists() != e.exists() && strings.HasPrefix(key, invitationPrefix) {
+		m.sortedInvitations = nil
 	}
 	m.entries[key] = e
 	if strings.HasPrefix(key, cardPrefix) {
@@ -88,7 +99,9 @@ func (m *memory) set(key string, e entry) {
 
 // index notes, or forgets, whom the record concerns.
 func (m *memory) index(key string, value []byte, there bool) {
-	for prefix, of := range map[string]map[string]struct{}{actPrefix: m.acts, cardPrefix: m.cards, notePrefix: m.notes, invitationPrefix: m.invitations} {
+	for prefix, of := range map[string]map[string]struct{}{
+		actPrefix: m.acts, cardPrefix: m.cards, notePrefix: m.notes, designPrefix: m.designs, invitationPrefix: m.invitations,
+	} {
 		if !strings.HasPrefix(key, prefix) {
 			continue
 		}
@@ -96,10 +109,16 @@ func (m *memory) index(key string, value []byte, there bool) {
 			delete(of, key)
 		}
 	}
+	m.indexBadge(key, value, there)
 	wearer, _, _ := concerns(key, value)
 	if wearer == (fact.WearerID{}) {
 		m.countInvitationCode(key, value, there)
 		return
+	}
+	if strings.HasPrefix(key, invitationPrefix) {
+		if m.invitationOf[wearer] = key; !there {
+			delete(m.invitationOf, wearer)
+		}
 	}
 	if m.of[wearer] == nil {
 		m.of[wearer] = map[string]struct{}{}
@@ -141,8 +160,12 @@ func concerns(key string, value []byte) (wearer fact.WearerID, pin fact.PinID, s
 		if a, _, err := decodeAct(key, value); err == nil {
 			return a.Wearer, pin, session
 		}
-	case cardPrefix:
-		_ = idOf(wearer[:], key, cardPrefix) // zero where it is none
+	case cardPrefix, designPrefix, phonesPrefix:
+		_ = idOf(wearer[:], key, family+".") // zero where it is none
+	case badgePrefix:
+		if b, err := decodeBadge(key, value); err == nil {
+			wearer = b.Wearer
+		}
 	case notePrefix:
 		if at, err := slotOf(key); err == nil {
 			wearer = at.wearer

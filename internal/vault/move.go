@@ -43,23 +43,51 @@ func (v *Vault) Moved(wearer fact.WearerID) (to fact.PinID, at fact.UnixMilli) {
 	return to, 0
 }
 
-// ClearCardForMove empties the wearer's card, unless a move has finished. It never clears a card that the new pin wrote: that pin has
-// no session until the move finishes, and the card's version is read before that is checked.
+// ClearCardForMove empties the wearer's card and design, unless a move has finished. It never clears what the new pin wrote: that pin has
+// no session until the move finishes, and the record's version is read before that is checked.
 func (v *Vault) ClearCardForMove(ctx context.Context, wearer fact.WearerID) error {
-	for range tries {
-		card, _, err := decodeCard(v.held(cardKey(wearer)).value)
-		if _, finished := v.Moved(wearer); err != nil || finished != 0 {
-			return err
-		}
-		if _, err := v.SetCard(ctx, wearer, card.GetVersion(), nil); !errors.As(err, new(*StaleError)) {
+	if design := designSlot(wearer); v.held(design.key()).exists() {
+		if err := v.clearForMove(ctx, design); err != nil {
 			return err
 		}
 	}
-	return fmt.Errorf("%w: clear the card: too many write conflicts", ErrRetry)
+	return v.clearForMove(ctx, slot{wearer: wearer})
+}
+
+func (v *Vault) clearForMove(ctx context.Context, at slot) error {
+	for range tries {
+		stored, _, err := decodeCard(v.held(at.key()).value)
+		if _, finished := v.Moved(at.wearer); err != nil || finished != 0 {
+			return err
+		}
+		s := setting{v: v, slot: at, key: at.key(), version: stored.GetVersion() + 1}
+		if _, err := s.run(ctx); !errors.As(err, new(*StaleError)) {
+			return err
+		}
+	}
+	return fmt.Errorf("%w: clear %s: too many write conflicts", ErrRetry, at.key())
+}
+
+// disableBadgesForMove disables the badges that the first browser may have created or claimed, unless a move has finished. As in
+// ClearCardForMove, it reads the badges before it checks that.
+func (v *Vault) disableBadgesForMove(ctx context.Context, wearer fact.WearerID, at fact.UnixMilli) error {
+	badges := v.Badges(wearer)
+	if _, finished := v.Moved(wearer); finished != 0 {
+		return nil
+	}
+	for _, b := range badges {
+		if b.Invitation != (InvitationID{}) {
+			continue
+		}
+		if err := v.DisableBadge(ctx, b.ID, wearer, at); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // FinishMove completes a move that is in the log. It is idempotent, and must succeed before the pin gets a session. It clears the card,
-// and revokes the other move codes so that the loser of a race cannot win it after a restore.
+// disables the first browser's badges, and revokes the other move codes so that the loser of a race cannot win it after a restore.
 func (v *Vault) FinishMove(ctx context.Context, wearer fact.WearerID, to fact.PinID, at fact.UnixMilli) error {
 	if _, finished := v.Moved(wearer); finished != 0 {
 		return nil
@@ -78,6 +106,9 @@ func (v *Vault) FinishMove(ctx context.Context, wearer fact.WearerID, to fact.Pi
 		return err
 	}
 	if err := v.ClearCardForMove(ctx, wearer); err != nil {
+		return err
+	}
+	if err := v.disableBadgesForMove(ctx, wearer, at); err != nil {
 		return err
 	}
 	revision, err := v.change(ctx, key, func(value []byte) ([]byte, error) {

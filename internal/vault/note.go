@@ -21,11 +21,11 @@ const MaxNotes = 512 << 10
 // ErrNotesFull means that a note would exceed MaxNotes.
 var ErrNotesFull = fmt.Errorf("a wearer's notes are limited to %d KiB in total: shorten or delete other notes", MaxNotes>>10)
 
-// slot identifies an encrypted record: a wearer's card, their note about someone, an invitation or the invitations' secret.
+// slot identifies an encrypted record: a wearer's card or design, their note about someone, an invitation or the invitations' secret.
 type slot struct {
 	wearer fact.WearerID
 	about  fact.WearerID // zero for the card
-	name   string        // the key of an invitation or the secret, which have no wearer
+	name   string        // the key of a design, an invitation or the secret; only a design has a wearer
 }
 
 func (s slot) isNote() bool { return s.about != fact.WearerID{} }
@@ -45,6 +45,10 @@ func slotOf(key string) (s slot, err error) {
 	if key == invitationSecretKey || strings.HasPrefix(key, invitationPrefix) {
 		return slot{name: key}, nil
 	}
+	if strings.HasPrefix(key, designPrefix) {
+		err = idOf(s.wearer[:], key, designPrefix)
+		return designSlot(s.wearer), err
+	}
 	ids, isNote := strings.CutPrefix(key, notePrefix)
 	if !isNote {
 		err = idOf(s.wearer[:], key, cardPrefix)
@@ -60,7 +64,7 @@ func slotOf(key string) (s slot, err error) {
 // encrypted returns the keys of all encrypted records.
 func (m *memory) encrypted() []string {
 	var keys []string
-	for _, family := range []map[string]struct{}{m.cards, m.notes, m.invitations} {
+	for _, family := range []map[string]struct{}{m.cards, m.notes, m.designs, m.invitations} {
 		keys = slices.AppendSeq(keys, maps.Keys(family))
 	}
 	if e := m.entries[invitationSecretKey]; e.revision != 0 && !e.gone {
@@ -69,11 +73,13 @@ func (m *memory) encrypted() []string {
 	return keys
 }
 
-// orphaned reports whether the slot is a note whose author's card has a tombstone.
+// orphaned reports whether the slot is a note or design whose author's card has a tombstone.
 //
 // A rotation writes that tombstone for every erased wearer before it switches keys, which stops late writes of the card. It cannot do so
-// for every possible note. Instead, nobody encrypts an orphaned note under a key, so a late write is destroyed with the old key.
-func (v *Vault) orphaned(s slot) bool { return s.isNote() && v.held(cardKey(s.wearer)).gone }
+// for every possible note. Instead, nobody encrypts an orphaned record under a key, so a late write is destroyed with the old key.
+func (v *Vault) orphaned(s slot) bool {
+	return (s.isNote() || s.isDesign()) && v.held(cardKey(s.wearer)).gone
+}
 
 // Note is a wearer's private note about a current or former friend.
 type Note struct {
@@ -131,7 +137,7 @@ func (v *Vault) SetNote(ctx context.Context, author, about fact.WearerID, text s
 	case !v.hasRoom(at, text):
 		return ErrNotesFull
 	}
-	s := setting{v: v, slot: at, key: at.key(), content: []byte(text)}
+	s := setting{v: v, slot: at, key: at.key(), content: []byte(text), overwrite: true}
 	_, err := s.run(ctx)
 	return err
 }

@@ -16,6 +16,9 @@ const (
 	NoteChanged               // Change.About is set
 	SessionUsed               // a session was opened or renewed; Change.Session is set
 	AccountChanged            // a session ended, or a code, act or invitation changed
+	DesignChanged
+	BadgeChanged      // one of the wearer's badges was created, claimed, disabled or removed
+	InvitationChanged // follows the AccountChanged for an invitation
 )
 
 // Change reports that one of a wearer's records was written or removed, at any gateway.
@@ -40,6 +43,13 @@ func (v *Vault) notify(key string, before, after entry) {
 	}
 	previous, _, _ := concerns(key, before.value) // a tombstone does not name its wearer
 	wearer, _, session := concerns(key, after.value)
+	switch {
+	case strings.HasPrefix(key, phonesPrefix):
+		return
+	case strings.HasPrefix(key, badgePrefix):
+		v.notifyWearers(Change{Kind: BadgeChanged}, v.mem.badgeOwner(key, after.value), v.mem.badgeOwner(key, before.value))
+		return
+	}
 	at, err := slotOf(key)
 	if err == nil && previous == wearer && sameContent(before, after) {
 		return
@@ -48,11 +58,21 @@ func (v *Vault) notify(key string, before, after entry) {
 	switch {
 	case strings.HasPrefix(key, cardPrefix):
 		c.Kind = CardChanged
+	case strings.HasPrefix(key, designPrefix):
+		c.Kind = DesignChanged
 	case at.isNote():
 		c.Kind, c.About = NoteChanged, at.about
 	case session != fact.SessionID{}:
 		c.Kind, c.Session = SessionUsed, session
 	}
+	v.notifyWearers(c, wearer, previous)
+	if strings.HasPrefix(key, invitationPrefix) {
+		v.notifyWearers(Change{Kind: InvitationChanged}, wearer, previous)
+	}
+}
+
+// notifyWearers reports the change for the record's current and previous wearer. Either may be zero.
+func (v *Vault) notifyWearers(c Change, wearer, previous fact.WearerID) {
 	if c.Wearer = wearer; wearer != (fact.WearerID{}) {
 		v.onChange(c)
 	}

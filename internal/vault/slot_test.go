@@ -6,7 +6,7 @@ import "testing"
 func FuzzSlotOf(f *testing.F) {
 	for _, key := range []string{
 		cardKey(person(1)), slot{wearer: person(1), about: person(2)}.key(), notePrefix + idText(person(1)), notePrefix + idText(person(1)) + "." + idText([16]byte{}),
-		idText(person(1)), "note..", keysKey,
+		idText(person(1)), "note..", keysKey, designSlot(person(1)).key(), designPrefix,
 	} {
 		f.Add(key)
 	}

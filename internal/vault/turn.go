@@ -88,6 +88,7 @@ type Turned struct {
 	Notes int    // that were re-encrypted
 
 	Invitations int // that were re-encrypted
+	Designs     int // that were re-encrypted
 }
 
 func (t *Turned) count(written []update) {
@@ -99,6 +100,8 @@ func (t *Turned) count(written []update) {
 			t.Notes++
 		case r.IsInvitation():
 			t.Invitations++
+		case r.IsDesign():
+			t.Designs++
 		}
 	}
 }
@@ -374,8 +377,8 @@ func (t *turn) sealed(from map[keyID]*dayKey, to dayKey) []update {
 			if k, err := readKey(t.v.Keys, id.number); err == nil && k.keyID == id {
 				from[id] = &k
 			} else {
-				t.v.Logger.Warn("a card or note uses a destroyed key: its write came too late and was never confirmed, "+
-					"or a release without notes rotated the keys", "key", id.number)
+				t.v.Logger.Warn("a card, note or design uses a destroyed key: its write came too late and was never confirmed, "+
+					"or an older release rotated the keys", "key", id.number)
 			}
 		}
 		if from[id].aead == nil {
@@ -416,7 +419,7 @@ func (v *Vault) Watch(ctx context.Context) error {
 	return v.watch(ctx)
 }
 
-// Clear ends all sessions, and removes all cards, notes and invitations: with the next turn of the keys nobody can open one again.
+// Clear ends all sessions, and removes all cards, notes, designs, invitations and badges: with the next turn of the keys nobody can open one again.
 func (v *Vault) Clear(ctx context.Context, at fact.UnixMilli) (sessions, cards int, err error) {
 	if _, err := v.lookBehind(ctx, keysKey); err != nil { // so that the watch has brought what there is
 		return 0, 0, err
@@ -425,7 +428,8 @@ func (v *Vault) Clear(ctx context.Context, at fact.UnixMilli) (sessions, cards i
 		return 0, 0, err
 	}
 	v.mu.RLock()
-	all := v.mem.encrypted()
+	all, removed := v.mem.badgeRemovals(at, v.Epoch) // before their invitations, or every gateway would remove them one by one
+	all = append(all, v.mem.encrypted()...)
 	cards = len(v.mem.cards)
 	var ended []Withdrawal
 	for key, e := range v.mem.entries {
@@ -435,7 +439,7 @@ func (v *Vault) Clear(ctx context.Context, at fact.UnixMilli) (sessions, cards i
 		}
 	}
 	v.mu.RUnlock()
-	if err := v.Withdrawals.Append(ended...); err != nil {
+	if err := v.Withdrawals.Append(append(removed, ended...)...); err != nil {
 		return 0, 0, err
 	}
 	for some := range slices.Chunk(all, batchOfCards) {

@@ -1,5 +1,6 @@
-// Package vault keeps what the log must not hold and all gateways share: cards, private notes, invitations, sessions, one-time
-// codes, acts that wait, and what each gateway says of itself. It is a key-value bucket of JetStream, the same in one process and in a cluster.
+// Package vault keeps what the log must not hold and all gateways share: cards, private notes, designs, invitations, badges, sessions,
+// one-time codes, acts that wait, and what each gateway says of itself.
+// It is a key-value bucket of JetStream, the same in one process and in a cluster.
 //
 // The rules by which it is written, each of which something breaks without:
 //
@@ -16,9 +17,9 @@
 //  6. A card is sealed under a key that is sealed under the key of the day. That one turns: once all gateways have the next
 //     one all is sealed anew, and it is destroyed. What is left of a card that was removed, in any file or backup, then
 //     opens for nobody.
-//  7. A note is written, rotated and restored like a card. The tombstone of its author's card also applies to it: see orphaned.
+//  7. Notes and designs are written, rotated and restored like cards. The tombstone of their author's card also applies to them: see orphaned.
 //  8. Spending a code first reserves it in the bucket, and then lists it. In the other order, the loser of a race would be listed
-//     too, and could use the code after a restore.
+//     too, and could use the code after a restore. The same applies to claiming a badge.
 package vault
 
 import (
@@ -107,6 +108,7 @@ type Vault struct {
 	left      chan struct{} // closed when the gateway reports no more
 	taking    sync.Mutex    // held by who takes or drops keys
 	spends    sync.Map      // the set of listedSpend
+	claims    sync.Map      // the set of badge ids whose claim this process has listed
 	due       chan struct{} // holds a token while a report does not wait for its second: keys have turned, or somebody looks behind it
 
 	spentInvitationCodes atomic.Int64 // a copy of the count in mem
@@ -309,22 +311,23 @@ func (v *Vault) watched(ctx context.Context, f func() bool) error {
 // an erasure or a retirement is answered.
 func (v *Vault) Sweep(ctx context.Context, wearer fact.WearerID) error {
 	var last uint64
-	var notes []string // there may be thousands, so they are removed in batches
+	var batched []string // there may be thousands of notes
 	for key, e := range v.heldOf(wearer) {
 		if !v.forbids(key, e.value) {
 			continue
 		}
 		if strings.HasPrefix(key, notePrefix) {
-			notes = append(notes, key)
+			batched = append(batched, key)
 			continue
 		}
+		batched = append(batched, v.badgeKeys(key)...) // if the record is an invitation
 		revision, err := v.bury(ctx, key)
 		if err != nil {
 			return err
 		}
 		last = max(last, revision)
 	}
-	for some := range slices.Chunk(notes, batchOfCards) {
+	for some := range slices.Chunk(batched, batchOfCards) {
 		revision, err := v.buryAll(ctx, some)
 		if err != nil {
 			return err
@@ -348,7 +351,7 @@ const maxRemovals = 200
 
 // suspect notes a record that the roster forbids, for removeSuspects. The caller holds v.mu.
 func (v *Vault) suspect(key string, e entry) {
-	if delete(v.suspects, key); !e.gone && v.forbids(key, e.value) {
+	if delete(v.suspects, key); !e.gone && (v.forbids(key, e.value) || v.mem.stranded(key)) {
 		v.suspects[key] = struct{}{}
 	}
 }

@@ -170,6 +170,9 @@ func (v *Vault) bring(mem *memory, key string, e entry) {
 	}
 	if mem == v.mem {
 		v.suspect(key, e)
+		for _, badge := range mem.badgesOf[key] { // removing an invitation strands its badges
+			v.suspect(badge, mem.entries[badge])
+		}
 		v.notify(key, before, e)
 	}
 	v.own.heed(key, e)

@@ -34,6 +34,10 @@ const (
 	CodeRevoked  WithdrawalKind = "revoked"
 
 	InvitationRevoked WithdrawalKind = "uninvited"
+
+	BadgeAssigned WithdrawalKind = "badge-assigned" // claimed, or created outside a batch
+	BadgeDisabled WithdrawalKind = "badge-disabled"
+	BadgeRemoved  WithdrawalKind = "badge-removed" // when the Games were finished
 )
 
 // Withdrawal is what must not come back, whatever backup a restore begins with: a line of JSON. Sequences are those of its
@@ -54,7 +58,9 @@ type Withdrawal struct {
 	Code ListedCode `json:"code,omitzero"` // of CodeSpent and CodeRevoked
 	Join Join       `json:"join,omitzero"`
 
-	Invitation InvitationID `json:"invitation,omitzero"` // of InvitationRevoked
+	Invitation InvitationID `json:"invitation,omitzero"` // of InvitationRevoked, and of a badge that has one
+
+	Badge ListedBadge `json:"badge,omitzero"` // a BadgeAssigned also has the Wearer, unless the invitation names the owner
 }
 
 // maxLine bounds a line of a list of withdrawals, in bytes.
@@ -250,6 +256,10 @@ var withdrawalFields = map[WithdrawalKind]struct{ must, may []string }{
 	CodeRevoked:  {must: []string{"code"}},
 
 	InvitationRevoked: {must: []string{"invitation"}},
+
+	BadgeAssigned: {must: []string{"badge"}, may: []string{"wearer", "invitation"}},
+	BadgeDisabled: {must: []string{"badge"}, may: []string{"invitation"}},
+	BadgeRemoved:  {must: []string{"badge"}},
 }
 
 // check returns an error unless the withdrawal has the fields of its kind, and no others.
@@ -264,7 +274,7 @@ func (w Withdrawal) check() error {
 	for name, has := range map[string]bool{
 		"wearer": w.Wearer != fact.WearerID{}, "other": w.Other != fact.WearerID{}, "pin": w.Pin != fact.PinID{}, "counter": w.Counter != 0,
 		"reason": w.Reason != 0, "session": w.Session != fact.SessionID{}, "after": w.After != 0,
-		"code": w.Code != ListedCode{}, "join": w.Join != Join{}, "invitation": w.Invitation != InvitationID{},
+		"code": w.Code != ListedCode{}, "join": w.Join != Join{}, "invitation": w.Invitation != InvitationID{}, "badge": w.Badge != ListedBadge{},
 	} {
 		switch must := slices.Contains(fields.must, name); {
 		case must && !has:

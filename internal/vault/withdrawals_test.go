@@ -191,7 +191,7 @@ func TestWithdrawalsRefused(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "withdrawals")
 	for line, rule := range map[string]string{
 		`x`:                                  "invalid withdrawal",
-		`{"at":1,"epoch":1,"kind":"gone"}`:   `kind "gone": want one of ["blocked"`,
+		`{"at":1,"epoch":1,"kind":"gone"}`:   `kind "gone": want one of ["badge-assigned" "badge-disabled" "badge-removed" "blocked"`,
 		`{"at":1,"epoch":1,"kind":"erased"}`: "erased: wearer: is required",
 		`{"at":1,"epoch":1,"kind":"erased","wearer":"x"}`:                                                                          `wearer "x": want 26`,
 		`{"at":1,"epoch":1,"kind":"ended","session":"01"}`:                                                                         `session "01": want 32`,
@@ -263,7 +263,7 @@ func TestWithdrawalsUnion(t *testing.T) {
 func FuzzWithdrawal(f *testing.F) {
 	f.Add([]byte(`{"at":1600000000000,"epoch":1,"kind":"erased","wearer":"aeaqaaaaaaaaaaaaaaaaaaaaaa"}`))
 	f.Add([]byte(`{"at":1,"epoch":1,"kind":"retired","pin":"0102000000000000","reason":1,"session":"01030000000000000000000000000000"}`))
-	for _, line := range goldenCodeLines {
+	for _, line := range append(goldenBadgeLines, goldenCodeLines...) {
 		f.Add([]byte(line))
 	}
 	f.Fuzz(func(t *testing.T, line []byte) {

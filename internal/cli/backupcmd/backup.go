@@ -182,7 +182,7 @@ func printBackup(s *cmdutil.Env, b backup.Taken) error {
 	if s.Output == "json" {
 		return s.PrintJSON(map[string]any{
 			"folder": b.Folder, "games": m.Games, "epoch": m.Epoch, "last_seq": m.Last, "added": b.Facts, "cards": b.Cards, "sessions": b.Sessions, "key": m.Key,
-			"notes": b.Notes, "invitations": b.Invitations, "repaired": append([]string{}, b.Repaired...),
+			"notes": b.Notes, "invitations": b.Invitations, "designs": b.Designs, "badges": b.Badges, "repaired": append([]string{}, b.Repaired...),
 		})
 	}
 	w := tabwriter.NewWriter(s.Stdout, 0, 0, 2, ' ', 0)
@@ -195,6 +195,12 @@ func printBackup(s *cmdutil.Env, b backup.Taken) error {
 	}
 	if b.Invitations > 0 {
 		fmt.Fprintf(w, "invitations\t%d, encrypted with the same key\n", b.Invitations)
+	}
+	if b.Designs > 0 {
+		fmt.Fprintf(w, "designs\t%d, encrypted with the same key\n", b.Designs)
+	}
+	if b.Badges > 0 {
+		fmt.Fprintf(w, "badges\t%d, including disabled ones\n", b.Badges)
 	}
 	for _, name := range b.Repaired {
 		fmt.Fprintf(w, "repaired\t%s\n", name)

@@ -215,6 +215,12 @@ func (c *RestoreCommand) print(s *cmdutil.Env, done backup.Result, took time.Dur
 	} else if v.Invitations > 0 {
 		fmt.Fprintf(w, "invitations\t%d restored\n", v.Invitations)
 	}
+	if v := done.Vault; v.Designs+v.DesignsLost > 0 {
+		fmt.Fprintf(w, "designs\t%d restored; %d lost because their key is missing\n", v.Designs, v.DesignsLost)
+	}
+	if v := done.Vault; v.Badges+v.BadgesDisabled > 0 {
+		fmt.Fprintf(w, "badges\t%d enabled and %d disabled; to restore newer badges, repeat pinfold admin badges with the same --out\n", v.Badges, v.BadgesDisabled)
+	}
 	fmt.Fprintf(w, "sessions\t%d\n", done.Vault.Sessions)
 	if v := done.Vault; v.CodesNotStored {
 		fmt.Fprintln(w, "codes\tnone: the release that made this backup stored no one-time codes, so issue unused join codes again")

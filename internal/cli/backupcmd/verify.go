@@ -57,7 +57,7 @@ func printVerifiedBackup(s *cmdutil.Env, v backup.Verified) error {
 		return s.PrintJSON(map[string]any{
 			"folder": v.Folder, "games": v.Games, "epoch": v.Epoch, "time_ms": v.Time, "files": len(v.Files), "last_seq": v.Last, "verdict": v.Report.Verdict,
 			"cards": v.Cards, "notes": v.Notes, "sessions": v.Sessions, "key": v.Key, "keys": append([]vault.KeyCheck{}, v.Keys...),
-			"invitations": v.Invitations,
+			"invitations": v.Invitations, "designs": v.Designs, "badges": v.Badges,
 		})
 	}
 	w := tabwriter.NewWriter(s.Stdout, 0, 0, 2, ' ', 0)
@@ -72,6 +72,13 @@ func printVerifiedBackup(s *cmdutil.Env, v backup.Verified) error {
 	if v.Invitations > 0 {
 		fmt.Fprintf(w, "invitations\t%d\n", v.Invitations)
 		encrypted = "cards, notes and invitations"
+	}
+	if v.Designs > 0 {
+		fmt.Fprintf(w, "designs\t%d\n", v.Designs)
+		encrypted = "designs, " + encrypted
+	}
+	if v.Badges > 0 {
+		fmt.Fprintf(w, "badges\t%d, including disabled ones\n", v.Badges)
 	}
 	if len(v.Keys) == 0 {
 		fmt.Fprintf(w, "key %d\tnot checked: give --data, --secrets or --key-copy\n", v.Key)

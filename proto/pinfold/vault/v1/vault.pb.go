@@ -828,6 +828,193 @@ func (b0 InvitationCounts_builder) Build() *InvitationCounts {
 	return m0
 }
 
+// Badge is the record badge.<id>. It is blank if it has neither an invitation nor a wearer.
+type Badge struct {
+	state                 protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Invitation []byte                 `protobuf:"bytes,1,opt,name=invitation,proto3"`
+	xxx_hidden_Wearer     []byte                 `protobuf:"bytes,2,opt,name=wearer,proto3"`
+	xxx_hidden_Made       int64                  `protobuf:"varint,3,opt,name=made,proto3"`
+	xxx_hidden_Secret     []byte                 `protobuf:"bytes,4,opt,name=secret,proto3"`
+	xxx_hidden_Disabled   bool                   `protobuf:"varint,5,opt,name=disabled,proto3"`
+	unknownFields         protoimpl.UnknownFields
+	sizeCache             protoimpl.SizeCache
+}
+
+func (x *Badge) Reset() {
+	*x = Badge{}
+	mi := &file_pinfold_vault_v1_vault_proto_msgTypes[6]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Badge) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Badge) ProtoMessage() {}
+
+func (x *Badge) ProtoReflect() protoreflect.Message {
+	mi := &file_pinfold_vault_v1_vault_proto_msgTypes[6]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *Badge) GetInvitation() []byte {
+	if x != nil {
+		return x.xxx_hidden_Invitation
+	}
+	return nil
+}
+
+func (x *Badge) GetWearer() []byte {
+	if x != nil {
+		return x.xxx_hidden_Wearer
+	}
+	return nil
+}
+
+func (x *Badge) GetMade() int64 {
+	if x != nil {
+		return x.xxx_hidden_Made
+	}
+	return 0
+}
+
+func (x *Badge) GetSecret() []byte {
+	if x != nil {
+		return x.xxx_hidden_Secret
+	}
+	return nil
+}
+
+func (x *Badge) GetDisabled() bool {
+	if x != nil {
+		return x.xxx_hidden_Disabled
+	}
+	return false
+}
+
+func (x *Badge) SetInvitation(v []byte) {
+	if v == nil {
+		v = []byte{}
+	}
+	x.xxx_hidden_Invitation = v
+}
+
+func (x *Badge) SetWearer(v []byte) {
+	if v == nil {
+		v = []byte{}
+	}
+	x.xxx_hidden_Wearer = v
+}
+
+func (x *Badge) SetMade(v int64) {
+	x.xxx_hidden_Made = v
+}
+
+func (x *Badge) SetSecret(v []byte) {
+	if v == nil {
+		v = []byte{}
+	}
+	x.xxx_hidden_Secret = v
+}
+
+func (x *Badge) SetDisabled(v bool) {
+	x.xxx_hidden_Disabled = v
+}
+
+type Badge_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// The id of the invitation for which the badge was printed, 16 bytes.
+	Invitation []byte
+	// The owner, 16 bytes. If it is empty, the owner is the invitation's wearer.
+	Wearer []byte
+	// When the badge was created or claimed.
+	Made int64
+	// The key from which the nonces of badge requests are derived, 16 bytes.
+	Secret []byte
+	// The record of a disabled badge is kept, because it counts towards the owner's limit.
+	Disabled bool
+}
+
+func (b0 Badge_builder) Build() *Badge {
+	m0 := &Badge{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Invitation = b.Invitation
+	x.xxx_hidden_Wearer = b.Wearer
+	x.xxx_hidden_Made = b.Made
+	x.xxx_hidden_Secret = b.Secret
+	x.xxx_hidden_Disabled = b.Disabled
+	return m0
+}
+
+// Phones is the record phones.<wearer>.
+type Phones struct {
+	state           protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Pins [][]byte               `protobuf:"bytes,1,rep,name=pins,proto3"`
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
+}
+
+func (x *Phones) Reset() {
+	*x = Phones{}
+	mi := &file_pinfold_vault_v1_vault_proto_msgTypes[7]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Phones) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Phones) ProtoMessage() {}
+
+func (x *Phones) ProtoReflect() protoreflect.Message {
+	mi := &file_pinfold_vault_v1_vault_proto_msgTypes[7]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *Phones) GetPins() [][]byte {
+	if x != nil {
+		return x.xxx_hidden_Pins
+	}
+	return nil
+}
+
+func (x *Phones) SetPins(v [][]byte) {
+	x.xxx_hidden_Pins = v
+}
+
+type Phones_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// The wearer's phone pins that accept badge requests, most recently used first. 8 bytes each.
+	Pins [][]byte
+}
+
+func (b0 Phones_builder) Build() *Phones {
+	m0 := &Phones{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Pins = b.Pins
+	return m0
+}
+
 // Turn is the record turn, which each turn of the keys writes before anything else.
 type Turn struct {
 	state          protoimpl.MessageState `protogen:"opaque.v1"`
@@ -838,7 +1025,7 @@ type Turn struct {
 
 func (x *Turn) Reset() {
 	*x = Turn{}
-	mi := &file_pinfold_vault_v1_vault_proto_msgTypes[6]
+	mi := &file_pinfold_vault_v1_vault_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -850,7 +1037,7 @@ func (x *Turn) String() string {
 func (*Turn) ProtoMessage() {}
 
 func (x *Turn) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_vault_v1_vault_proto_msgTypes[6]
+	mi := &file_pinfold_vault_v1_vault_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -905,7 +1092,7 @@ type Session struct {
 
 func (x *Session) Reset() {
 	*x = Session{}
-	mi := &file_pinfold_vault_v1_vault_proto_msgTypes[7]
+	mi := &file_pinfold_vault_v1_vault_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -917,7 +1104,7 @@ func (x *Session) String() string {
 func (*Session) ProtoMessage() {}
 
 func (x *Session) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_vault_v1_vault_proto_msgTypes[7]
+	mi := &file_pinfold_vault_v1_vault_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1045,7 +1232,7 @@ type Renewal struct {
 
 func (x *Renewal) Reset() {
 	*x = Renewal{}
-	mi := &file_pinfold_vault_v1_vault_proto_msgTypes[8]
+	mi := &file_pinfold_vault_v1_vault_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1057,7 +1244,7 @@ func (x *Renewal) String() string {
 func (*Renewal) ProtoMessage() {}
 
 func (x *Renewal) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_vault_v1_vault_proto_msgTypes[8]
+	mi := &file_pinfold_vault_v1_vault_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1135,7 +1322,7 @@ type Code struct {
 
 func (x *Code) Reset() {
 	*x = Code{}
-	mi := &file_pinfold_vault_v1_vault_proto_msgTypes[9]
+	mi := &file_pinfold_vault_v1_vault_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1147,7 +1334,7 @@ func (x *Code) String() string {
 func (*Code) ProtoMessage() {}
 
 func (x *Code) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_vault_v1_vault_proto_msgTypes[9]
+	mi := &file_pinfold_vault_v1_vault_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1438,7 +1625,7 @@ type Move struct {
 
 func (x *Move) Reset() {
 	*x = Move{}
-	mi := &file_pinfold_vault_v1_vault_proto_msgTypes[10]
+	mi := &file_pinfold_vault_v1_vault_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1450,7 +1637,7 @@ func (x *Move) String() string {
 func (*Move) ProtoMessage() {}
 
 func (x *Move) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_vault_v1_vault_proto_msgTypes[10]
+	mi := &file_pinfold_vault_v1_vault_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1516,7 +1703,7 @@ type Act struct {
 
 func (x *Act) Reset() {
 	*x = Act{}
-	mi := &file_pinfold_vault_v1_vault_proto_msgTypes[11]
+	mi := &file_pinfold_vault_v1_vault_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1528,7 +1715,7 @@ func (x *Act) String() string {
 func (*Act) ProtoMessage() {}
 
 func (x *Act) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_vault_v1_vault_proto_msgTypes[11]
+	mi := &file_pinfold_vault_v1_vault_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1677,7 +1864,17 @@ const file_pinfold_vault_v1_vault_proto_rawDesc = "" +
 	"\aclaimed\x18\x04 \x01(\x03R\aclaimed\"D\n" +
 	"\x10InvitationCounts\x12\x18\n" +
 	"\ainvited\x18\x01 \x01(\rR\ainvited\x12\x16\n" +
-	"\x06joined\x18\x02 \x01(\rR\x06joined\"\x18\n" +
+	"\x06joined\x18\x02 \x01(\rR\x06joined\"\x87\x01\n" +
+	"\x05Badge\x12\x1e\n" +
+	"\n" +
+	"invitation\x18\x01 \x01(\fR\n" +
+	"invitation\x12\x16\n" +
+	"\x06wearer\x18\x02 \x01(\fR\x06wearer\x12\x12\n" +
+	"\x04made\x18\x03 \x01(\x03R\x04made\x12\x16\n" +
+	"\x06secret\x18\x04 \x01(\fR\x06secret\x12\x1a\n" +
+	"\bdisabled\x18\x05 \x01(\bR\bdisabled\"\x1c\n" +
+	"\x06Phones\x12\x12\n" +
+	"\x04pins\x18\x01 \x03(\fR\x04pins\"\x18\n" +
 	"\x04Turn\x12\x10\n" +
 	"\x03run\x18\x01 \x01(\fR\x03run\"\xb2\x01\n" +
 	"\aSession\x12\x16\n" +
@@ -1749,7 +1946,7 @@ const file_pinfold_vault_v1_vault_proto_rawDesc = "" +
 	"\x0eACT_STATE_DONE\x10\x04B(Z&pinfold/proto/pinfold/vault/v1;vaultv1b\x06proto3"
 
 var file_pinfold_vault_v1_vault_proto_enumTypes = make([]protoimpl.EnumInfo, 3)
-var file_pinfold_vault_v1_vault_proto_msgTypes = make([]protoimpl.MessageInfo, 12)
+var file_pinfold_vault_v1_vault_proto_msgTypes = make([]protoimpl.MessageInfo, 14)
 var file_pinfold_vault_v1_vault_proto_goTypes = []any{
 	(CodeKind)(0),            // 0: pinfold.vault.v1.CodeKind
 	(ActKind)(0),             // 1: pinfold.vault.v1.ActKind
@@ -1760,20 +1957,22 @@ var file_pinfold_vault_v1_vault_proto_goTypes = []any{
 	(*Card)(nil),             // 6: pinfold.vault.v1.Card
 	(*Invitation)(nil),       // 7: pinfold.vault.v1.Invitation
 	(*InvitationCounts)(nil), // 8: pinfold.vault.v1.InvitationCounts
-	(*Turn)(nil),             // 9: pinfold.vault.v1.Turn
-	(*Session)(nil),          // 10: pinfold.vault.v1.Session
-	(*Renewal)(nil),          // 11: pinfold.vault.v1.Renewal
-	(*Code)(nil),             // 12: pinfold.vault.v1.Code
-	(*Move)(nil),             // 13: pinfold.vault.v1.Move
-	(*Act)(nil),              // 14: pinfold.vault.v1.Act
+	(*Badge)(nil),            // 9: pinfold.vault.v1.Badge
+	(*Phones)(nil),           // 10: pinfold.vault.v1.Phones
+	(*Turn)(nil),             // 11: pinfold.vault.v1.Turn
+	(*Session)(nil),          // 12: pinfold.vault.v1.Session
+	(*Renewal)(nil),          // 13: pinfold.vault.v1.Renewal
+	(*Code)(nil),             // 14: pinfold.vault.v1.Code
+	(*Move)(nil),             // 15: pinfold.vault.v1.Move
+	(*Act)(nil),              // 16: pinfold.vault.v1.Act
 }
 var file_pinfold_vault_v1_vault_proto_depIdxs = []int32{
 	5,  // 0: pinfold.vault.v1.Keys.living:type_name -> pinfold.vault.v1.Key
 	5,  // 1: pinfold.vault.v1.Card.key:type_name -> pinfold.vault.v1.Key
 	7,  // 2: pinfold.vault.v1.Card.invitation:type_name -> pinfold.vault.v1.Invitation
-	11, // 3: pinfold.vault.v1.Session.renewals:type_name -> pinfold.vault.v1.Renewal
+	13, // 3: pinfold.vault.v1.Session.renewals:type_name -> pinfold.vault.v1.Renewal
 	0,  // 4: pinfold.vault.v1.Code.kind:type_name -> pinfold.vault.v1.CodeKind
-	13, // 5: pinfold.vault.v1.Code.move:type_name -> pinfold.vault.v1.Move
+	15, // 5: pinfold.vault.v1.Code.move:type_name -> pinfold.vault.v1.Move
 	1,  // 6: pinfold.vault.v1.Act.kind:type_name -> pinfold.vault.v1.ActKind
 	2,  // 7: pinfold.vault.v1.Act.state:type_name -> pinfold.vault.v1.ActState
 	8,  // [8:8] is the sub-list for method output_type
@@ -1794,7 +1993,7 @@ func file_pinfold_vault_v1_vault_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_pinfold_vault_v1_vault_proto_rawDesc), len(file_pinfold_vault_v1_vault_proto_rawDesc)),
 			NumEnums:      3,
-			NumMessages:   12,
+			NumMessages:   14,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -1,0 +1,65 @@
+package vault_test
+
+import (
+	"bytes"
+	"fmt"
+	"testing"
+
+	"pinfold/internal/vault"
+)
+
+func setDesign(t *testing.T, g *gateway, n byte, design string) error {
+	t.Helper()
+	return insist(t, func() error { return g.SetDesign(t.Context(), wearer(n), []byte(design)) })
+}
+
+func awaitDesign(t *testing.T, g *gateway, n byte, design string) {
+	t.Helper()
+	until(t, fmt.Sprintf("wearer %d has the design %q", n, design), func() bool {
+		got, err := g.Design(wearer(n))
+		return err == nil && string(got) == design
+	})
+}
+
+// TestDesignLifecycle checks that a rotation keeps current designs, and destroys those that were replaced, erased or cleared.
+func TestDesignLifecycle(t *testing.T) {
+	t.Parallel()
+	nc := embedded(t)
+	a, b := start(t, nc), start(t, nc)
+	const kept, erased, moved = 1, 2, 3
+	old := map[byte][]byte{kept: nil, erased: nil, moved: nil}
+	for n := range old {
+		want(t, "set", setDesign(t, a, n, "old design"), nil)
+		old[n] = vault.DesignRecord(a.Vault, wearer(n))
+		if bytes.Contains(old[n], []byte("old design")) || !vault.DesignOpens(a.Vault, wearer(n), old[n]) {
+			t.Fatal("want a record that is encrypted and can be decrypted")
+		}
+		if vault.Opens(a.Vault, wearer(n), old[n]) || vault.DesignOpens(a.Vault, wearer(9), old[n]) {
+			t.Error("the record also decrypts as a card or as another wearer's design")
+		}
+	}
+	want(t, "set at another gateway", setDesign(t, b, kept, "new"), nil)
+	mustSet(t, b, kept, 0, "card")
+	want(t, "move", insist(t, func() error { return a.ClearCardForMove(t.Context(), wearer(moved)) }), nil)
+	a.roster.fold(func(r *roster) { r.erased[wearer(erased)] = true }) // nobody sweeps, and b never learns of it
+	if done := rotate(t, a); done.Designs != 2 {
+		t.Errorf("got %+v, want 2 designs", done)
+	}
+	for n, record := range old {
+		if vault.DesignOpens(a.Vault, wearer(n), record) {
+			t.Errorf("the old design of wearer %d can still be decrypted", n)
+		}
+	}
+	awaitDesign(t, b, kept, "new")
+	awaitDesign(t, b, moved, "")
+	awaitDesign(t, b, erased, "")
+	want(t, "a design by an erased wearer", setDesign(t, b, erased, "late"), vault.ErrEnded)
+
+	record := vault.DesignRecord(a.Vault, wearer(kept))
+	_, _, err := a.Clear(t.Context(), now)
+	want(t, "clear", err, nil)
+	if done := rotate(t, a); done.Designs != 0 || vault.DesignOpens(a.Vault, wearer(kept), record) {
+		t.Errorf("a design survived Clear: %+v", done)
+	}
+	awaitDesign(t, b, kept, "")
+}
