@@ -15,7 +15,7 @@ func (s *Session) SetNote(ctx context.Context, friend WearerID, text string) (st
 	return r.GetText(), callError(err)
 }
 
-// FriendsWithDetails is like [Session.Friends], and adds the meeting time and the private note to each friend. A time that is
+// FriendsWithDetails is like [Session.Friends], and adds the meeting time, private note, design and team to each friend. A time that is
 // unavailable is 0. If the gateway cannot read notes at the moment, it yields a transient error instead of friends without their notes.
 func (s *Session) FriendsWithDetails(ctx context.Context, minSeq uint64) iter.Seq2[*tapv1.Friend, error] {
 	return s.friends(ctx, minSeq, true)

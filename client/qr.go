@@ -130,7 +130,8 @@ func (s *Session) PreviewTap(ctx context.Context, o Offer, minSeq uint64) (*gate
 
 // TapRequests yields the requests to the session's pin, newest first, until the first error. Call it for the first face
 // of [Session.Watch], after a watch error and whenever tap_request_seq grows, with the larger of the face's seq and
-// tap_request_seq as minSeq. Anyone can invent a request: show only those whose peer_nonce passes [Pin.Issued].
+// tap_request_seq as minSeq. Anyone can invent a request: show only those whose peer_nonce passes [Pin.Issued], and
+// badge requests if the app supports [Pin.AcceptBadge].
 func (s *Session) TapRequests(ctx context.Context, minSeq uint64) iter.Seq2[*gatewayv1.TapRequest, error] {
 	return func(yield func(*gatewayv1.TapRequest, error) bool) {
 		b := gatewayv1.ListTapRequestsRequest_builder{MinSeq: minSeq, PageSize: 500}

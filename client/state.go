@@ -24,6 +24,7 @@ const (
 	TopicFriends  Topic = "friends"
 	TopicRequests Topic = "requests"
 	TopicCard     Topic = "card"
+	TopicDesign   Topic = "design"
 	TopicAccount  Topic = "account"
 	TopicGames    Topic = "games"
 	TopicBrand    Topic = "brand"
@@ -36,11 +37,13 @@ type State struct {
 	Awards  *rewardsv1.GetAwardsResponse
 	Days    *stepsv1.ListDaysResponse
 	Card    *gatewayv1.MyCard
+	Design  *gatewayv1.MyDesign
 	Account *gatewayv1.AccountState
 	Games   *gatewayv1.GetGamesResponse
 	// Friends is keyed by wearer id.
 	Friends map[string]*tapv1.Friend
-	// Requests is keyed by the author's wearer id. Anyone can invent a request: show only those whose peer_nonce passes [Pin.Issued].
+	// Requests is keyed by the author's wearer id. Anyone can invent a request: show only badge requests, and those whose
+	// peer_nonce passes [Pin.Issued].
 	Requests map[string]*gatewayv1.TapRequest
 
 	// Changed is the difference from the previous snapshot. It is empty after a reconnect that missed nothing.
@@ -64,7 +67,8 @@ func (s State) with(u *gatewayv1.Update) State {
 	next := State{
 		Face: cmp.Or(u.GetFace(), s.Face), Awards: cmp.Or(u.GetAwards(), s.Awards), Days: cmp.Or(u.GetDays(), s.Days),
 		Card: cmp.Or(u.GetCard(), s.Card), Account: cmp.Or(u.GetAccount(), s.Account), Games: cmp.Or(u.GetGames(), s.Games),
-		Friends: s.Friends, Requests: s.Requests, Versions: map[string]string{}, Seq: u.GetSeq(), Epoch: u.GetEpoch(),
+		Design: cmp.Or(u.GetDesign(), s.Design), Friends: s.Friends, Requests: s.Requests,
+		Versions: map[string]string{}, Seq: u.GetSeq(), Epoch: u.GetEpoch(),
 	}
 	maps.Copy(next.Versions, s.Versions)
 	maps.Copy(next.Versions, u.GetVersions())
@@ -76,6 +80,8 @@ func (s State) with(u *gatewayv1.Update) State {
 			stored := s.Friends[f.GetWearer()]
 			f.SetCard(stored.GetCard())
 			f.SetPrivateNote(stored.GetPrivateNote())
+			f.SetDesign(stored.GetDesign())
+			f.SetTeam(stored.GetTeam())
 		}
 	}
 	if u.HasFriends() {

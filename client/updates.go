@@ -18,12 +18,27 @@ import (
 // An error comes with the latest state. If the error [Passes] and the caller continues, Updates reconnects after a backoff of up to
 // 1 s and catches up. Any other error, such as SESSION_ENDED, ends the sequence. An expired token is renewed without an error.
 func (s *Session) Updates(ctx context.Context, from State, topics ...Topic) iter.Seq2[State, error] {
+	return s.updates(ctx, from, subscription{topics: topics})
+}
+
+// UpdatesWithBadges is like [Session.Updates], for an app that shows badge requests and answers them with [Pin.AcceptBadge]. If the
+// session's pin is a phone pin, people who scan the wearer's badges are directed to it from now on, even while the app is closed.
+func (s *Session) UpdatesWithBadges(ctx context.Context, from State, topics ...Topic) iter.Seq2[State, error] {
+	return s.updates(ctx, from, subscription{topics: topics, badgeRequests: true})
+}
+
+type subscription struct {
+	topics        []Topic
+	badgeRequests bool
+}
+
+func (s *Session) updates(ctx context.Context, from State, to subscription) iter.Seq2[State, error] {
 	return func(yield func(State, error) bool) {
 		state := from
 		var renewed time.Time
 		for failures, again := 0, false; ; again = true {
 			began := time.Now()
-			err := s.streamUpdates(ctx, &state, topics, again, yield)
+			err := s.streamUpdates(ctx, &state, to, again, yield)
 			if noToken(err) && time.Since(renewed) > callTimeout { // a second refusal so soon is not an expiry
 				renewed = time.Now()
 				continue
@@ -41,11 +56,11 @@ func (s *Session) Updates(ctx context.Context, from State, topics ...Topic) iter
 }
 
 // streamUpdates applies one stream's updates to the state. It returns nil if the caller stops.
-func (s *Session) streamUpdates(ctx context.Context, state *State, topics []Topic, await bool, yield func(State, error) bool) error {
+func (s *Session) streamUpdates(ctx context.Context, state *State, to subscription, await bool, yield func(State, error) bool) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	request := gatewayv1.WatchUpdatesRequest_builder{Versions: state.Versions, MinSeq: state.Seq, Epoch: state.Epoch}
-	for _, topic := range topics {
+	request := gatewayv1.WatchUpdatesRequest_builder{Versions: state.Versions, MinSeq: state.Seq, Epoch: state.Epoch, BadgeRequests: to.badgeRequests}
+	for _, topic := range to.topics {
 		request.Topics = append(request.Topics, string(topic))
 	}
 	stream, err := gatewayv1.NewUpdateServiceClient(s).WatchUpdates(ctx, request.Build(), grpc.WaitForReady(await))

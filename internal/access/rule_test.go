@@ -100,6 +100,22 @@ var callable = map[string]string{
 	"gateway.v1.BrandService/GetLook":                "ANYONE",
 	"gateway.v1.UpdateService/WatchUpdates":          "SESSION",
 	"gateway.v1.NoteService/SetNote":                 "SESSION",
+
+	"gateway.v1.CollectionService/GetDesign":   "SESSION",
+	"gateway.v1.CollectionService/SetDesign":   "SESSION",
+	"gateway.v1.CollectionService/GetAlbum":    "SESSION",
+	"gateway.v1.CollectionService/DrawPin":     "SESSION",
+	"gateway.v1.CollectionService/ListParts":   "ANYONE",
+	"gateway.v1.BadgeService/ResolveBadge":     "SESSION",
+	"gateway.v1.BadgeService/ClaimBadge":       "SESSION",
+	"gateway.v1.BadgeService/CreateMyBadge":    "SESSION",
+	"gateway.v1.BadgeService/DisableMyBadge":   "SESSION",
+	"gateway.v1.BadgeService/ListMyBadges":     "SESSION",
+	"gateway.v1.BadgeService/CreateBadges":     "REGISTER",
+	"gateway.v1.BadgeService/ListBadgeHolders": "SUPPORT",
+	"gateway.v1.BadgeService/FindBadges":       "SUPPORT",
+	"gateway.v1.BadgeService/IssueBadge":       "SUPPORT",
+	"gateway.v1.BadgeService/DisableBadge":     "SUPPORT",
 }
 
 // TestEveryMethodHasARule walks all services that this program knows, those of a server's own among them.

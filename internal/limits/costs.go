@@ -13,6 +13,7 @@ const (
 	dear               // reads facts out of the log, signs: takes its turn
 	watch              // lasts for hours
 	look               // at the wall, as long: anybody may
+	scan               // reveals the owner of a badge
 	export             // reads the whole log
 	costs
 )
@@ -47,6 +48,8 @@ var classes = [costs]class{
 	watch: {name: "watch", every: time.Second, burst: 100, atOnce: 16, all: 25_000},
 	// A hall has some screens, and who stands there may have the wall on a phone. All: with a hundred taps a second, a tenth of a core.
 	look: {name: "look", every: time.Second, burst: 50, atOnce: 8, all: 1000},
+	// A person scans a badge every few seconds, and a page retries a few dozen waiting badges once a minute.
+	scan: {name: "scan", every: time.Second, burst: 200, atOnce: 50},
 	// An auditor needs one, and begins again where the network breaks, of which the gateway may not know yet. It sends as fast as
 	// the other end takes what comes.
 	export: {name: "export", every: time.Second, burst: 20, atOnce: 2, all: 4},
@@ -69,6 +72,8 @@ const (
 	accounts = "/pinfold.gateway.v1.AccountService/"
 	notes    = "/pinfold.gateway.v1.NoteService/"
 	invites  = "/pinfold.gateway.v1.InvitationService/"
+	badges   = "/pinfold.gateway.v1.BadgeService/"
+	designs  = "/pinfold.gateway.v1.CollectionService/"
 )
 
 // methods says what each call costs. One that is missing is dear.
@@ -158,6 +163,23 @@ var methods = map[string]cost{
 	invites + "ReissueInvitation": act,
 	invites + "RevokeInvitation":  act,
 	invites + "GetMyInvitation":   read,
+
+	designs + "GetDesign": read,
+	designs + "ListParts": read,
+	designs + "DrawPin":   read,
+	designs + "SetDesign": act,
+	designs + "GetAlbum":  act, // decrypts every friend's card
+
+	badges + "ResolveBadge":     scan,
+	badges + "ListMyBadges":     read,
+	badges + "ClaimBadge":       act,
+	badges + "CreateMyBadge":    act,
+	badges + "DisableMyBadge":   act,
+	badges + "CreateBadges":     write,
+	badges + "ListBadgeHolders": read,
+	badges + "FindBadges":       read,
+	badges + "IssueBadge":       act,
+	badges + "DisableBadge":     act,
 
 	wall + "ListConsents": read,
 

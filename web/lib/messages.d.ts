@@ -939,6 +939,7 @@ export interface MoveAccountResponse {
 
 export interface MyBadges {
 	badges: Badge[];
+	created: string;
 }
 
 export interface MyCard {
@@ -1056,7 +1057,11 @@ export type Reason =
 	| "REASON_TOO_MANY_PINS"
 	| "REASON_ACT_REFUSED"
 	| "REASON_QR_TAPS_OFF"
-	| "REASON_TOO_MANY_DEVICES";
+	| "REASON_TOO_MANY_DEVICES"
+	| "REASON_NOT_EARNED"
+	| "REASON_UNKNOWN_BADGE"
+	| "REASON_BADGE_TAKEN"
+	| "REASON_TOO_MANY_BADGES";
 
 export interface RedeemRequest {
 	code: string;

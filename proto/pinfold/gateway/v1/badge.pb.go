@@ -237,10 +237,11 @@ func (b0 Badge_builder) Build() *Badge {
 
 // MyBadges lists a wearer's enabled badges.
 type MyBadges struct {
-	state             protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Badges *[]*Badge              `protobuf:"bytes,1,rep,name=badges,proto3"`
-	unknownFields     protoimpl.UnknownFields
-	sizeCache         protoimpl.SizeCache
+	state              protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Badges  *[]*Badge              `protobuf:"bytes,1,rep,name=badges,proto3"`
+	xxx_hidden_Created string                 `protobuf:"bytes,2,opt,name=created,proto3"`
+	unknownFields      protoimpl.UnknownFields
+	sizeCache          protoimpl.SizeCache
 }
 
 func (x *MyBadges) Reset() {
@@ -277,8 +278,19 @@ func (x *MyBadges) GetBadges() []*Badge {
 	return nil
 }
 
+func (x *MyBadges) GetCreated() string {
+	if x != nil {
+		return x.xxx_hidden_Created
+	}
+	return ""
+}
+
 func (x *MyBadges) SetBadges(v []*Badge) {
 	x.xxx_hidden_Badges = &v
+}
+
+func (x *MyBadges) SetCreated(v string) {
+	x.xxx_hidden_Created = v
 }
 
 type MyBadges_builder struct {
@@ -286,6 +298,8 @@ type MyBadges_builder struct {
 
 	// The badges, oldest first.
 	Badges []*Badge
+	// The id of the new badge. Only `CreateMyBadge` sets this field.
+	Created string
 }
 
 func (b0 MyBadges_builder) Build() *MyBadges {
@@ -293,6 +307,7 @@ func (b0 MyBadges_builder) Build() *MyBadges {
 	b, x := &b0, m0
 	_, _ = b, x
 	x.xxx_hidden_Badges = &b.Badges
+	x.xxx_hidden_Created = b.Created
 	return m0
 }
 
@@ -484,11 +499,13 @@ type ResolveBadgeResponse_builder struct {
 	Nonce []byte
 	// The owner's id, once the owner has joined.
 	Wearer string
-	// The relationship between the owner and the caller, once the owner has joined.
+	// The relationship between the owner and the caller, once the owner has joined. Check it before signing: the state
+	// is also `BADGE_STATE_READY` for the caller's own badge.
 	Relation Relation
-	// The name that the badge prints, or that the owner's card shows to the caller.
+	// The name that the owner's card shows to the caller, or else the name that the badge prints. It is empty in ghost
+	// mode.
 	Name string
-	// The organisation that the badge prints, or that the owner's card shows to the caller.
+	// The organisation from the same source as the name.
 	Organisation string
 }
 
@@ -1516,9 +1533,10 @@ const file_pinfold_gateway_v1_badge_proto_rawDesc = "" +
 	"invitation\x12\x16\n" +
 	"\x06wearer\x18\x03 \x01(\tR\x06wearer\x12\x1d\n" +
 	"\n" +
-	"created_ms\x18\x04 \x01(\x03R\tcreatedMs\"=\n" +
+	"created_ms\x18\x04 \x01(\x03R\tcreatedMs\"W\n" +
 	"\bMyBadges\x121\n" +
-	"\x06badges\x18\x01 \x03(\v2\x19.pinfold.gateway.v1.BadgeR\x06badges\"%\n" +
+	"\x06badges\x18\x01 \x03(\v2\x19.pinfold.gateway.v1.BadgeR\x06badges\x12\x18\n" +
+	"\acreated\x18\x02 \x01(\tR\acreated\"%\n" +
 	"\x13ResolveBadgeRequest\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\"\xfe\x01\n" +
 	"\x14ResolveBadgeResponse\x124\n" +

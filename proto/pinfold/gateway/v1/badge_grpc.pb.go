@@ -48,8 +48,8 @@ type BadgeServiceClient interface {
 	// CreateMyBadge gives the caller a new badge, for example to write to an NFC tag. The call fails with
 	// `TOO_MANY_BADGES` at the caller's limit.
 	CreateMyBadge(ctx context.Context, in *CreateMyBadgeRequest, opts ...grpc.CallOption) (*MyBadges, error)
-	// DisableMyBadge permanently disables one of the caller's badges, and withdraws its pending requests. The call is
-	// idempotent.
+	// DisableMyBadge permanently disables one of the caller's badges, so its pending requests are no longer marked
+	// `badge`. The call is idempotent. It fails with `UNKNOWN_BADGE`, or with `BADGE_TAKEN` if the badge is not the caller's.
 	DisableMyBadge(ctx context.Context, in *DisableMyBadgeRequest, opts ...grpc.CallOption) (*MyBadges, error)
 	// ListMyBadges returns the caller's enabled badges.
 	ListMyBadges(ctx context.Context, in *ListMyBadgesRequest, opts ...grpc.CallOption) (*MyBadges, error)
@@ -191,8 +191,8 @@ type BadgeServiceServer interface {
 	// CreateMyBadge gives the caller a new badge, for example to write to an NFC tag. The call fails with
 	// `TOO_MANY_BADGES` at the caller's limit.
 	CreateMyBadge(context.Context, *CreateMyBadgeRequest) (*MyBadges, error)
-	// DisableMyBadge permanently disables one of the caller's badges, and withdraws its pending requests. The call is
-	// idempotent.
+	// DisableMyBadge permanently disables one of the caller's badges, so its pending requests are no longer marked
+	// `badge`. The call is idempotent. It fails with `UNKNOWN_BADGE`, or with `BADGE_TAKEN` if the badge is not the caller's.
 	DisableMyBadge(context.Context, *DisableMyBadgeRequest) (*MyBadges, error)
 	// ListMyBadges returns the caller's enabled badges.
 	ListMyBadges(context.Context, *ListMyBadgesRequest) (*MyBadges, error)

@@ -134,6 +134,14 @@ const (
 	Reason_REASON_QR_TAPS_OFF Reason = 40
 	// The wearer has the maximum number of active pins. Report a pin lost before adding another.
 	Reason_REASON_TOO_MANY_DEVICES Reason = 41
+	// The design uses a background or a medal that the wearer does not have.
+	Reason_REASON_NOT_EARNED Reason = 42
+	// The badge is unknown or disabled, or its owner was erased.
+	Reason_REASON_UNKNOWN_BADGE Reason = 43
+	// The badge already has another owner.
+	Reason_REASON_BADGE_TAKEN Reason = 44
+	// The owner has the maximum number of badges.
+	Reason_REASON_TOO_MANY_BADGES Reason = 45
 )
 
 // Enum value maps for Reason.
@@ -178,6 +186,10 @@ var (
 		39: "REASON_ACT_REFUSED",
 		40: "REASON_QR_TAPS_OFF",
 		41: "REASON_TOO_MANY_DEVICES",
+		42: "REASON_NOT_EARNED",
+		43: "REASON_UNKNOWN_BADGE",
+		44: "REASON_BADGE_TAKEN",
+		45: "REASON_TOO_MANY_BADGES",
 	}
 	Reason_value = map[string]int32{
 		"REASON_UNSPECIFIED":       0,
@@ -219,6 +231,10 @@ var (
 		"REASON_ACT_REFUSED":       39,
 		"REASON_QR_TAPS_OFF":       40,
 		"REASON_TOO_MANY_DEVICES":  41,
+		"REASON_NOT_EARNED":        42,
+		"REASON_UNKNOWN_BADGE":     43,
+		"REASON_BADGE_TAKEN":       44,
+		"REASON_TOO_MANY_BADGES":   45,
 	}
 )
 
@@ -5164,7 +5180,7 @@ const file_pinfold_gateway_v1_gateway_proto_rawDesc = "" +
 	"background\x12\x17\n" +
 	"\amin_seq\x18\x03 \x01(\x04R\x06minSeq\",\n" +
 	"\x18ChooseBackgroundResponse\x12\x10\n" +
-	"\x03seq\x18\x01 \x01(\x04R\x03seq*\xd6\a\n" +
+	"\x03seq\x18\x01 \x01(\x04R\x03seq*\xbb\b\n" +
 	"\x06Reason\x12\x16\n" +
 	"\x12REASON_UNSPECIFIED\x10\x00\x12\x1b\n" +
 	"\x17REASON_UPLOAD_TOO_LARGE\x10\x01\x12\x18\n" +
@@ -5205,7 +5221,11 @@ const file_pinfold_gateway_v1_gateway_proto_rawDesc = "" +
 	"\x14REASON_TOO_MANY_PINS\x10&\x12\x16\n" +
 	"\x12REASON_ACT_REFUSED\x10'\x12\x16\n" +
 	"\x12REASON_QR_TAPS_OFF\x10(\x12\x1b\n" +
-	"\x17REASON_TOO_MANY_DEVICES\x10)*\x85\x02\n" +
+	"\x17REASON_TOO_MANY_DEVICES\x10)\x12\x15\n" +
+	"\x11REASON_NOT_EARNED\x10*\x12\x18\n" +
+	"\x14REASON_UNKNOWN_BADGE\x10+\x12\x16\n" +
+	"\x12REASON_BADGE_TAKEN\x10,\x12\x1a\n" +
+	"\x16REASON_TOO_MANY_BADGES\x10-*\x85\x02\n" +
 	"\aActKind\x12\x18\n" +
 	"\x14ACT_KIND_UNSPECIFIED\x10\x00\x12\x11\n" +
 	"\rACT_KIND_PAIR\x10\x01\x12\x13\n" +

@@ -628,7 +628,8 @@ type FriendChanges_builder struct {
 	Removed []string
 	// The changes continue in the next update. Apply them together.
 	More bool
-	// The gateway cannot read cards and notes now, so `changed` has none. Keep the stored ones. They follow later.
+	// The gateway cannot read cards, notes, designs and teams now, so `changed` has none. Keep the stored ones. They
+	// follow later.
 	WithoutCards bool
 }
 

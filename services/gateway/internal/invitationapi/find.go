@@ -48,7 +48,7 @@ func (h *Handler) FindInvitations(ctx context.Context, req *gatewayv1.FindInvita
 	err = h.Barrier.Check(ctx, func(r kv.Reader) error {
 		b.Invitations = nil
 		for _, m := range matches[:min(len(matches), maxMatches)] {
-			found := gatewayv1.Invitation_builder{Id: m.ID.String(), Attendee: attendeeOf(m.Invitation), CreatedMs: int64(m.Made)}
+			found := gatewayv1.Invitation_builder{Id: m.ID.String(), Attendee: AttendeeOf(m.Invitation), CreatedMs: int64(m.Made)}
 			if hasJoined(r, m.Invitation) {
 				found.Wearer = m.Wearer.String()
 			}
@@ -98,7 +98,7 @@ func only(i vault.Invitation, err error) ([]match, error) {
 func (h *Handler) search(text string) (matches []match, err error) {
 	q := parseQuery(text)
 	err = h.Vault.EachInvitation(func(i vault.Invitation) {
-		a := attendeeOf(i)
+		a := AttendeeOf(i)
 		if r := q.rank(a); r != noMatch {
 			matches = append(matches, match{Invitation: i, rank: r, name: strings.Join(terms(a.GetName()), " ")})
 		}

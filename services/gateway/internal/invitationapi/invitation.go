@@ -62,7 +62,7 @@ func Attendee(ctx context.Context, v *vault.Vault, id vault.InvitationID) (*gate
 	if errors.Is(err, vault.ErrRetry) {
 		return nil, rpcerr.FromVault(err)
 	}
-	return attendeeOf(i), nil
+	return AttendeeOf(i), nil
 }
 
 // GetMyInvitation implements InvitationService.
@@ -76,11 +76,11 @@ func (h *Handler) GetMyInvitation(ctx context.Context, _ *gatewayv1.GetMyInvitat
 	if errors.Is(err, vault.ErrRetry) {
 		return nil, rpcerr.FromVault(err)
 	}
-	return gatewayv1.GetMyInvitationResponse_builder{Attendee: attendeeOf(i)}.Build(), nil
+	return gatewayv1.GetMyInvitationResponse_builder{Attendee: AttendeeOf(i)}.Build(), nil
 }
 
-// attendeeOf returns nil if the invitation is anonymous or its details are unreadable.
-func attendeeOf(i vault.Invitation) *gatewayv1.Attendee {
+// AttendeeOf returns nil if the invitation is anonymous or its details are unreadable.
+func AttendeeOf(i vault.Invitation) *gatewayv1.Attendee {
 	a := &gatewayv1.Attendee{}
 	if len(i.Details) == 0 || proto.Unmarshal(i.Details, a) != nil {
 		return nil

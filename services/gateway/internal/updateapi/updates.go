@@ -45,7 +45,7 @@ const (
 
 var topicsByName = map[string]watch.Topics{
 	"face": watch.Face, "awards": watch.Awards, "days": watch.Days, "friends": watch.Friends, "requests": watch.Requests,
-	"card": watch.Card, "account": watch.Account, "games": watch.Games, "brand": watch.Brand,
+	"card": watch.Card, "design": watch.Design, "account": watch.Account, "games": watch.Games, "brand": watch.Brand,
 }
 
 // Options holds the dependencies of a Handler.

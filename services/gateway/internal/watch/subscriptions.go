@@ -22,6 +22,7 @@ const (
 	Account
 	Games
 	Brand
+	Design
 	Session
 
 	// heldRequests is for changes that cannot add a request. It counts as Requests unless the stream's list is empty.

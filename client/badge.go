@@ -1,0 +1,89 @@
+package client
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"pinfold/internal/badge"
+	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+)
+
+// BadgeID identifies a printed badge or an NFC tag: 12 random bytes, written as 24 hex digits. It is public. Its method Link returns
+// the URL to print. docs/reference/badges.md describes the whole exchange.
+type BadgeID = badge.ID
+
+// NewBadgeID returns a random id for [Operator.CreateBadges].
+func NewBadgeID() BadgeID { return badge.NewID() }
+
+// ParseBadge reads a bare badge id, or the first badge link in the text. It does not check the link's host.
+func ParseBadge(text string) (BadgeID, error) { return badge.ParseID(text) }
+
+// ErrBadgeWaiting means that a badge's owner cannot receive requests yet. Resolve the badge again later.
+var ErrBadgeWaiting = errors.New("the badge's owner cannot receive requests yet: resolve the badge again later")
+
+// ResolveBadge describes a scanned badge, for display before [Pin.ConnectBadge]. It fails with UNKNOWN_BADGE if the badge is unknown
+// or disabled, or if its owner was erased.
+func (s *Session) ResolveBadge(ctx context.Context, id BadgeID) (*gatewayv1.ResolveBadgeResponse, error) {
+	r, err := gatewayv1.NewBadgeServiceClient(s).ResolveBadge(ctx, gatewayv1.ResolveBadgeRequest_builder{Id: id.String()}.Build())
+	return r, callError(err)
+}
+
+// ConnectBadge is like [Pin.Connect], for a badge that this pin's wearer has resolved. It fails with [ErrBadgeWaiting] if the owner
+// has not joined yet. If the badge later resolves to another pin before the owner has accepted, connect again.
+func (p *Pin) ConnectBadge(r *gatewayv1.ResolveBadgeResponse, at UnixMilli) (Signed, error) {
+	switch {
+	case r.GetRelation() == gatewayv1.Relation_RELATION_SELF:
+		return Signed{}, errors.New("connect: this is the wearer's own badge: scan the other person's badge")
+	case r.GetState() == gatewayv1.BadgeState_BADGE_STATE_BLANK:
+		return Signed{}, errors.New("connect: the badge has no owner: claim it, or scan another badge")
+	case r.GetState() == gatewayv1.BadgeState_BADGE_STATE_WAITING:
+		return Signed{}, ErrBadgeWaiting
+	}
+	peer, err := ParsePinID(r.GetPin())
+	if err != nil || len(r.GetNonce()) != len(Nonce{}) {
+		return Signed{}, errors.New("connect: the response has no pin and nonce: resolve the badge again")
+	}
+	return p.Connect(Offer{Pin: peer, Nonce: Nonce(r.GetNonce())}, at)
+}
+
+// AcceptBadge is like [Pin.Accept], for a request that the gateway has marked as a badge request. A badge can be photographed
+// unnoticed, so call it only if the wearer agrees or has also asked the sender to connect.
+func (p *Pin) AcceptBadge(r *gatewayv1.TapRequest, at UnixMilli) (Signed, error) {
+	peer, err := ParsePinID(r.GetPin())
+	if err != nil {
+		return Signed{}, fmt.Errorf("accept badge request %d: %w", r.GetSeq(), err)
+	}
+	if !r.GetBadge() || peer == p.id || len(r.GetNonce()) != len(Nonce{}) || len(r.GetPeerNonce()) != len(Nonce{}) {
+		return Signed{}, fmt.Errorf("accept badge request %d: it does not come from an enabled badge: ignore it", r.GetSeq())
+	}
+	p.counter++
+	return p.signQR(peer, Nonce(r.GetPeerNonce()), Nonce(r.GetNonce()), at), nil
+}
+
+// Badges returns the wearer's enabled badges, oldest first.
+func (s *Session) Badges(ctx context.Context) ([]*gatewayv1.Badge, error) {
+	r, err := gatewayv1.NewBadgeServiceClient(s).ListMyBadges(ctx, &gatewayv1.ListMyBadgesRequest{})
+	return r.GetBadges(), callError(err)
+}
+
+// ClaimBadge makes a blank badge the wearer's. It is idempotent. It fails with BADGE_TAKEN, UNKNOWN_BADGE or TOO_MANY_BADGES.
+func (s *Session) ClaimBadge(ctx context.Context, id BadgeID) error {
+	_, err := gatewayv1.NewBadgeServiceClient(s).ClaimBadge(ctx, gatewayv1.ClaimBadgeRequest_builder{Id: id.String()}.Build())
+	return callError(err)
+}
+
+// CreateBadge gives the wearer a new badge, for example to write to an NFC tag. It fails with TOO_MANY_BADGES.
+func (s *Session) CreateBadge(ctx context.Context) (BadgeID, error) {
+	r, err := gatewayv1.NewBadgeServiceClient(s).CreateMyBadge(ctx, &gatewayv1.CreateMyBadgeRequest{})
+	if err != nil {
+		return BadgeID{}, callError(err)
+	}
+	return ParseBadge(r.GetCreated())
+}
+
+// DisableBadge permanently disables one of the wearer's badges. It is idempotent.
+func (s *Session) DisableBadge(ctx context.Context, id BadgeID) error {
+	_, err := gatewayv1.NewBadgeServiceClient(s).DisableMyBadge(ctx, gatewayv1.DisableMyBadgeRequest_builder{Id: id.String()}.Build())
+	return callError(err)
+}

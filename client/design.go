@@ -1,0 +1,48 @@
+package client
+
+import (
+	"context"
+
+	cardv1 "pinfold/proto/pinfold/card/v1"
+	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+)
+
+// Parts returns the ids from which a design can be made.
+func (g *Gateway) Parts(ctx context.Context) (*gatewayv1.ListPartsResponse, error) {
+	parts, err := gatewayv1.NewCollectionServiceClient(g.conn).ListParts(ctx, &gatewayv1.ListPartsRequest{})
+	return parts, callError(err)
+}
+
+// Design returns the design of the wearer's enamel pin. [Session.FriendsWithDetails] returns the friends' designs and teams.
+func (s *Session) Design(ctx context.Context) (*gatewayv1.MyDesign, error) {
+	own, err := gatewayv1.NewCollectionServiceClient(s).GetDesign(ctx, &gatewayv1.GetDesignRequest{})
+	return own, callError(err)
+}
+
+// SetDesign replaces the wearer's design, and returns it as stored. Empty parts come from the wearer's default design. It fails with
+// MALFORMED if a part is unknown, and with NOT_EARNED if the wearer lacks the background or the ribbon's medal.
+func (s *Session) SetDesign(ctx context.Context, design *cardv1.Design) (*gatewayv1.MyDesign, error) {
+	own, err := gatewayv1.NewCollectionServiceClient(s).SetDesign(ctx, gatewayv1.SetDesignRequest_builder{Design: design}.Build())
+	return own, callError(err)
+}
+
+// Album returns the event's teams, each with the number of the wearer's friends in it. It is empty if the event has no teams.
+func (s *Session) Album(ctx context.Context, minSeq uint64) ([]*gatewayv1.AlbumTeam, error) {
+	r, err := gatewayv1.NewCollectionServiceClient(s).GetAlbum(ctx, gatewayv1.GetAlbumRequest_builder{MinSeq: minSeq}.Build())
+	return r.GetTeams(), callError(err)
+}
+
+// DrawPin renders a wearer's design as SVG. If design is nil, it renders the wearer's default design.
+func (s *Session) DrawPin(ctx context.Context, wearer WearerID, design *cardv1.Design) (svg string, err error) {
+	return s.draw(ctx, gatewayv1.DrawPinRequest_builder{Wearer: wearer.String(), Design: design})
+}
+
+// DrawTeamPin renders the pin of a team from [Session.Album] as SVG.
+func (s *Session) DrawTeamPin(ctx context.Context, team string) (svg string, err error) {
+	return s.draw(ctx, gatewayv1.DrawPinRequest_builder{Team: team})
+}
+
+func (s *Session) draw(ctx context.Context, b gatewayv1.DrawPinRequest_builder) (string, error) {
+	r, err := gatewayv1.NewCollectionServiceClient(s).DrawPin(ctx, b.Build())
+	return r.GetSvg(), callError(err)
+}
