@@ -15,7 +15,7 @@ import (
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
-const topicCount = 9
+const topicCount = 10
 
 // updatedApp follows a session's updates, and records the messages that carried them.
 type updatedApp struct {

@@ -68,7 +68,7 @@ func startGateway(t testing.TB, log eventlog.Log, change ...func(*Config)) *test
 	if p.vault != nil {
 		gatewaytest.Go(t, p.vault.Run)
 	}
-	return &testGateway{p, api.gateway, newOperatorAPI(p, api.gateway.progressHandler, nil, nil), api.accounts, api.invitations, api.moves}
+	return &testGateway{p, api.gateway, newOperatorAPI(p, api, nil, nil), api.accounts, api.invitations, api.moves}
 }
 
 // withVault starts a NATS server and creates secrets. All gateways that use the returned option share one vault.

@@ -6,7 +6,9 @@ import (
 	"pinfold/services/gateway/internal/actionapi"
 	"pinfold/services/gateway/internal/auditapi"
 	"pinfold/services/gateway/internal/auth"
+	"pinfold/services/gateway/internal/badgeapi"
 	"pinfold/services/gateway/internal/cardapi"
+	"pinfold/services/gateway/internal/collectionapi"
 	"pinfold/services/gateway/internal/deliveryapi"
 	"pinfold/services/gateway/internal/exportapi"
 	"pinfold/services/gateway/internal/friendapi"
@@ -54,6 +56,8 @@ type wearerAPI struct {
 
 	invitations *invitationapi.Handler
 	moves       *moveapi.Handler
+	collection  *collectionapi.Handler
+	badges      *badgeapi.Handler
 }
 
 func newWearerAPI(p *components, registration pinorigin.RegistrationFunc, delivered moveapi.DeliveredFunc) wearerAPI {
@@ -74,6 +78,7 @@ func newWearerAPI(p *components, registration pinorigin.RegistrationFunc, delive
 		}),
 		friendHandler: friendapi.New(friendapi.Options{
 			Logger: c.Logger, Log: p.log, Committer: p.committer, Tap: p.services.Tap, Vault: p.vault, Auth: p.auth, Withdrawals: p.withdrawals,
+			Brand: p.brand,
 		}),
 		progressHandler: progressapi.New(progressapi.Options{
 			Games: c.Games, Epoch: p.epoch, PublicURL: string(c.PublicURL), Now: c.Now, Log: p.log, Runner: p.runner, Committer: p.committer,
@@ -85,19 +90,21 @@ func newWearerAPI(p *components, registration pinorigin.RegistrationFunc, delive
 		}),
 	}
 	invitations := invitationapi.New(invitationapi.Options{Now: c.Now, Logger: c.Logger, Barrier: p.barrier, Vault: p.vault})
+	qr := qrapi.New(qrapi.Options{Runner: p.runner, Barrier: p.barrier, Hub: p.hub, Requests: p.services.Requests, Vault: p.vault})
+	collection := collectionapi.New(collectionapi.Options{Log: p.log, Tap: p.services.Tap, Vault: p.vault, Brand: p.brand, Awards: g.GetAwards})
+	badges := badgeapi.New(badgeapi.Options{Now: c.Now, Logger: c.Logger, Barrier: p.barrier, Vault: p.vault, Origins: origins, QR: qr})
 	g.exportHandler = exportapi.New(exportapi.Options{
 		Games: c.Games, Epoch: p.epoch, Now: c.Now, Barrier: p.barrier, Tap: p.services.Tap, Vault: p.vault, Auth: p.auth,
 		Actions: g.actionHandler, Cards: g.cardHandler, Friends: g.friendHandler, Progress: g.progressHandler, Sessions: g.sessionHandler,
-		Invitations: invitations,
+		Invitations: invitations, Collection: collection, Badges: badges,
 	})
 	return wearerAPI{
-		gateway: g, invitations: invitations, moves: moves,
+		gateway: g, invitations: invitations, moves: moves, qr: qr, collection: collection, badges: badges,
 		accounts: accountapi.New(accountapi.Options{
 			Games: c.Games, Now: c.Now, GuestPins: c.Sessions.GuestPins, Barrier: p.barrier, Roster: p.roster, Callers: p.callers,
 			Vault: p.vault, Auth: p.auth, Codes: codes, Withdrawals: p.withdrawals, Origins: origins, Moves: moves,
 		}),
 		notes: friendapi.NewNoteHandler(p.log, p.vault, g.friendHandler),
-		qr:    qrapi.New(qrapi.Options{Runner: p.runner, Barrier: p.barrier, Hub: p.hub, Requests: p.services.Requests, Vault: p.vault}),
 	}
 }
 
@@ -106,14 +113,14 @@ func newUpdateAPI(p *components, api wearerAPI) *updateapi.Handler {
 	return updateapi.New(updateapi.Options{
 		Epoch: p.epoch, Now: p.config.Now, Logger: p.config.Logger, Runner: p.runner, Hub: p.hub, Vault: p.vault, Auth: p.auth, Brand: p.brand,
 		Accounts: api.accounts, Actions: g.actionHandler, Cards: g.cardHandler, Friends: g.friendHandler, Invitations: api.invitations,
-		Progress: g.progressHandler, QR: api.qr,
+		Progress: g.progressHandler, QR: api.qr, Collection: api.collection, Badges: api.badges,
 	})
 }
 
-func newOperatorAPI(p *components, progress *progressapi.Handler, index *auditapi.Index, problems func() []string) *operatorapi.Handler {
+func newOperatorAPI(p *components, api wearerAPI, index *auditapi.Index, problems func() []string) *operatorapi.Handler {
 	return operatorapi.New(operatorapi.Options{
 		Now: p.config.Now, Logger: p.config.Logger, Log: p.log, Runner: p.runner, Barrier: p.barrier, Roster: p.roster, Clock: p.clock,
 		Committer: p.committer, Services: p.services, Hub: p.hub, Vault: p.vault, Auth: p.auth, Withdrawals: p.withdrawals,
-		Index: index, Taps: &p.taps, Awards: progress.GetAwards, Problems: problems,
+		Index: index, Taps: &p.taps, Awards: api.gateway.GetAwards, DropRevoked: api.collection.DropRevoked, Problems: problems,
 	})
 }

@@ -86,7 +86,7 @@ func runUntilDamaged(ctx context.Context, c Config) error {
 		index := auditapi.NewIndex(witness, log)
 		api := newWearerAPI(p, index.Registration, index.Delivered)
 		updates := newUpdateAPI(p, api)
-		operator := newOperatorAPI(p, api.gateway.progressHandler, index, func() []string {
+		operator := newOperatorAPI(p, api, index, func() []string {
 			return slices.Concat(p.health.Reasons(), p.timekeeper.Reasons(), authenticator.Reasons(), witness.Reasons(), p.brand.Reasons(), cosigner.Reasons())
 		})
 		audit := auditapi.New(auditapi.Options{Games: c.Games, Log: log, Notary: witness, Cosigner: cosigner, Awards: api.gateway.GetAwards})
@@ -114,6 +114,8 @@ func runUntilDamaged(ctx context.Context, c Config) error {
 				gatewayv1.RegisterNoteServiceServer(s, api.notes)
 				gatewayv1.RegisterReportServiceServer(s, report)
 				gatewayv1.RegisterInvitationServiceServer(s, api.invitations)
+				gatewayv1.RegisterCollectionServiceServer(s, api.collection)
+				gatewayv1.RegisterBadgeServiceServer(s, api.badges)
 			},
 			Ready: func() error {
 				if err := p.brand.Refresh(); err != nil {

@@ -112,8 +112,18 @@ func (h *Handler) GetCard(ctx context.Context, req *gatewayv1.GetCardRequest) (*
 // Shown returns the part of the wearer's card that the filter to lets others see, or nil if there is none. The vault must be
 // ready.
 func Shown(v *vault.Vault, w fact.WearerID, to func(*cardv1.Card) *cardv1.Shown) (*cardv1.Shown, error) {
+	own, err := Stored(v, w)
+	if own == nil {
+		return nil, err
+	}
+	return to(own), nil
+}
+
+// Stored returns the wearer's whole card, or nil if there is none. A card that came back from a backup is in ghost mode. The vault
+// must be ready.
+func Stored(v *vault.Vault, w fact.WearerID) (*cardv1.Card, error) {
 	kept, err := v.Card(w)
-	if errors.Is(err, vault.ErrEnded) || err == nil && kept.Content == nil {
+	if errors.Is(err, vault.ErrEnded) || err == nil && kept.Content == nil && !kept.Hidden {
 		return nil, nil
 	}
 	own := &cardv1.Card{}
@@ -123,8 +133,8 @@ func Shown(v *vault.Vault, w fact.WearerID, to func(*cardv1.Card) *cardv1.Shown)
 	if err != nil {
 		return nil, err
 	}
-	if kept.Hidden { // it came back from a backup
+	if kept.Hidden {
 		own.SetGhost(true)
 	}
-	return to(own), nil
+	return own, nil
 }

@@ -20,7 +20,9 @@ import (
 	tapv1 "pinfold/proto/pinfold/tap/v1"
 	"pinfold/services/gateway/internal/actionapi"
 	"pinfold/services/gateway/internal/auth"
+	"pinfold/services/gateway/internal/badgeapi"
 	"pinfold/services/gateway/internal/cardapi"
+	"pinfold/services/gateway/internal/collectionapi"
 	"pinfold/services/gateway/internal/commit"
 	"pinfold/services/gateway/internal/friendapi"
 	"pinfold/services/gateway/internal/invitationapi"
@@ -47,6 +49,8 @@ type Options struct {
 	Sessions *sessionapi.Handler
 
 	Invitations *invitationapi.Handler
+	Collection  *collectionapi.Handler
+	Badges      *badgeapi.Handler
 }
 
 // Handler implements the ExportMe call of GatewayService.
@@ -72,6 +76,9 @@ type export struct {
 	Days    []json.RawMessage `json:"days"`
 
 	Invitation json.RawMessage `json:"invitation"`
+	Design     json.RawMessage `json:"design"`
+	Badges     json.RawMessage `json:"badges"`
+	BadgePin   fact.PinID      `json:"badge_pin,omitzero"` // receives badge requests
 }
 
 type exportedPin struct {
@@ -108,6 +115,7 @@ func (h *Handler) ExportMe(ctx context.Context, req *gatewayv1.ExportMeRequest) 
 	if err := h.exportLists(ctx, &e); err != nil {
 		return nil, err
 	}
+	e.BadgePin, _ = h.Vault.BadgePhone(t.Wearer)
 	notes, err := h.Vault.Notes(t.Wearer)
 	if err != nil {
 		return nil, rpcerr.FromVault(err)
@@ -129,6 +137,8 @@ func (h *Handler) exportAnswers(ctx context.Context, e *export) error {
 		{&e.Session, func() (proto.Message, error) { return h.Sessions.ListSessions(ctx, nil) }},
 		{&e.Acts, func() (proto.Message, error) { return h.Actions.ListActs(ctx, nil) }},
 		{&e.Invitation, func() (proto.Message, error) { return h.Invitations.GetMyInvitation(ctx, nil) }},
+		{&e.Design, func() (proto.Message, error) { return h.Collection.GetDesign(ctx, nil) }},
+		{&e.Badges, func() (proto.Message, error) { return h.Badges.ListMyBadges(ctx, nil) }},
 		{&e.Awards, func() (proto.Message, error) {
 			return h.Progress.GetAwards(ctx, rewardsv1.GetAwardsRequest_builder{Wearer: e.Wearer.String()}.Build())
 		}},

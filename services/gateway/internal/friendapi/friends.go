@@ -11,6 +11,7 @@ import (
 	"google.golang.org/grpc/codes"
 
 	"pinfold/internal/access/gate"
+	"pinfold/internal/brand"
 	"pinfold/internal/card"
 	"pinfold/internal/eventlog"
 	"pinfold/internal/fact"
@@ -20,6 +21,7 @@ import (
 	tapv1 "pinfold/proto/pinfold/tap/v1"
 	"pinfold/services/gateway/internal/auth"
 	"pinfold/services/gateway/internal/cardapi"
+	"pinfold/services/gateway/internal/collectionapi"
 	"pinfold/services/gateway/internal/commit"
 	"pinfold/services/gateway/internal/rpcerr"
 	"pinfold/services/gateway/internal/withdrawal"
@@ -34,6 +36,7 @@ type Options struct {
 	Vault       *vault.Vault
 	Auth        *auth.Authenticator
 	Withdrawals *withdrawal.Writer
+	Brand       *brand.Source
 }
 
 // Handler implements the friendship calls of GatewayService.
@@ -90,6 +93,10 @@ func (h *Handler) ListFriends(ctx context.Context, req *tapv1.ListFriendsRequest
 	if err != nil {
 		return nil, err
 	}
+	var event *brand.Event // set if the caller gets designs and teams
+	if req.GetWithDetails() && gate.CallerOf(ctx).Token != nil {
+		event = h.Brand.Event()
+	}
 	for _, f := range list.GetFriends() {
 		if !may {
 			break
@@ -98,10 +105,14 @@ func (h *Handler) ListFriends(ctx context.Context, req *tapv1.ListFriendsRequest
 		if err != nil {
 			return nil, err
 		}
-		s, err := cardapi.Shown(h.Vault, w, card.ForFriends)
-		if may = err == nil; s != nil {
-			f.SetCard(s)
+		var profile collectionapi.Profile
+		if event != nil {
+			profile, err = collectionapi.ProfileOf(h.Vault, event, w)
+		} else {
+			profile.Card, err = cardapi.Shown(h.Vault, w, card.ForFriends)
 		}
+		may = err == nil
+		profile.AddTo(f)
 	}
 	list.SetWithoutCards(!may)
 	if req.GetWithDetails() {

@@ -79,7 +79,7 @@ func (h *Handler) GetMyInvitation(ctx context.Context, _ *gatewayv1.GetMyInvitat
 	return gatewayv1.GetMyInvitationResponse_builder{Attendee: AttendeeOf(i)}.Build(), nil
 }
 
-// AttendeeOf returns nil if the invitation is anonymous or its details are unreadable.
+// AttendeeOf returns an invitation's details, or nil if it is anonymous or its details are unreadable.
 func AttendeeOf(i vault.Invitation) *gatewayv1.Attendee {
 	a := &gatewayv1.Attendee{}
 	if len(i.Details) == 0 || proto.Unmarshal(i.Details, a) != nil {

@@ -192,7 +192,7 @@ func (h *Handler) RevokeAward(ctx context.Context, req *gatewayv1.RevokeAwardReq
 	case !given:
 		return nil, auditapi.NotAwarded(what)
 	case name == nil:
-		return gatewayv1.ActResponse_builder{Seq: awards.GetSeq(), Already: true}.Build(), nil
+		return gatewayv1.ActResponse_builder{Seq: awards.GetSeq(), Already: true}.Build(), h.DropRevoked(ctx, wearer, awards)
 	}
 	seq, err := h.Committer.Write(ctx, fact.AwardRevoked{Cause: fact.Seq(name.GetCause()), Index: name.GetIndex(), Reason: reason, Order: orderOf(ctx)})
 	if err != nil {
@@ -202,7 +202,7 @@ func (h *Handler) RevokeAward(ctx context.Context, req *gatewayv1.RevokeAwardReq
 	if awards, err = h.Services.Rewards.GetAwards(ctx, ask); err != nil {
 		return nil, err
 	}
-	return gatewayv1.ActResponse_builder{Seq: awards.GetSeq()}.Build(), nil
+	return gatewayv1.ActResponse_builder{Seq: awards.GetSeq()}.Build(), h.DropRevoked(ctx, wearer, awards)
 }
 
 // nameOfAward returns by what name the log knows an award of a wearer who was not erased, nil if it was revoked, and whether it

@@ -47,6 +47,8 @@ type Options struct {
 	Index       *auditapi.Index
 	Taps        *TapCounter
 	Awards      func(context.Context, *rewardsv1.GetAwardsRequest) (*rewardsv1.GetAwardsResponse, error)
+	// DropRevoked removes what is no longer among the awards from the wearer's design.
+	DropRevoked func(context.Context, fact.WearerID, *rewardsv1.GetAwardsResponse) error
 	Problems    func() []string // what GetState reports as wrong with this gateway
 }
 

@@ -3,6 +3,8 @@ package qrapi
 
 import (
 	"context"
+	"crypto/subtle"
+	"slices"
 
 	"pinfold/internal/access/gate"
 	"pinfold/internal/card"
@@ -57,6 +59,19 @@ func (h *Handler) PreviewTap(ctx context.Context, req *gatewayv1.PreviewTapReque
 	}); err != nil {
 		return nil, rpcerr.FromRefusal(err)
 	}
+	return h.preview(ctx, other, minSeq, cards)
+}
+
+// Preview describes another wearer to the caller, as PreviewTap does.
+func (h *Handler) Preview(ctx context.Context, other fact.WearerID) (*gatewayv1.PreviewTapResponse, error) {
+	minSeq, cards, err := h.catchUp(ctx, uint64(h.Hub.Position()))
+	if err != nil {
+		return nil, err
+	}
+	return h.preview(ctx, other, minSeq, cards)
+}
+
+func (h *Handler) preview(ctx context.Context, other fact.WearerID, minSeq uint64, cards bool) (*gatewayv1.PreviewTapResponse, error) {
 	caller := gate.CallerOf(ctx).Token.Wearer
 	relation, err := h.Requests.GetRelation(ctx, tapv1.GetRelationRequest_builder{
 		Wearer: caller.String(), Other: other.String(), MinSeq: minSeq,
@@ -92,7 +107,7 @@ func (h *Handler) ListTapRequests(ctx context.Context, req *gatewayv1.ListTapReq
 	return h.list(ctx, req, minSeq, cards)
 }
 
-// ListWithoutNames is like ListTapRequests, but does not use the vault.
+// ListWithoutNames is like ListTapRequests, but does not use the vault, so it marks no badge requests.
 func (h *Handler) ListWithoutNames(ctx context.Context, req *gatewayv1.ListTapRequestsRequest) (*gatewayv1.ListTapRequestsResponse, error) {
 	if err := serve.WaitSeq(ctx, h.Runner, req.GetMinSeq()); err != nil {
 		return nil, err
@@ -119,6 +134,10 @@ func (h *Handler) list(ctx context.Context, req *gatewayv1.ListTapRequestsReques
 		return nil, err
 	}
 	b.Seq, b.NextPageToken = list.GetSeq(), list.GetNextPageToken()
+	var badges []vault.Badge
+	if cards && len(list.GetRequests()) > 0 {
+		badges = h.Vault.Badges(gate.CallerOf(ctx).Token.Wearer)
+	}
 	for _, r := range list.GetRequests() {
 		author, err := fact.ParseWearerID(r.GetWearer())
 		if err != nil {
@@ -126,6 +145,7 @@ func (h *Handler) list(ctx context.Context, req *gatewayv1.ListTapRequestsReques
 		}
 		one := gatewayv1.TapRequest_builder{
 			Seq: r.GetSeq(), Pin: r.GetPin(), Wearer: r.GetWearer(), Nonce: r.GetNonce(), PeerNonce: r.GetPeerNonce(), FormerFriend: r.GetFormerFriend(),
+			Badge: FromBadge(badges, author, r.GetPeerNonce()),
 		}
 		if cards {
 			one.Name, one.Organisation = h.name(author, card.ForFriends)
@@ -133,6 +153,14 @@ func (h *Handler) list(ctx context.Context, req *gatewayv1.ListTapRequestsReques
 		b.Requests = append(b.Requests, one.Build())
 	}
 	return b.Build(), nil
+}
+
+// FromBadge reports whether the author of a request got its peer nonce by resolving one of the badges.
+func FromBadge(badges []vault.Badge, author fact.WearerID, peerNonce []byte) bool {
+	return slices.ContainsFunc(badges, func(b vault.Badge) bool {
+		want := b.Nonce(author)
+		return subtle.ConstantTimeCompare(want[:], peerNonce) == 1
+	})
 }
 
 // catchUp waits until this gateway has folded minSeq and every withdrawal that any gateway has confirmed, and returns

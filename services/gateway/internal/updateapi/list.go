@@ -18,7 +18,7 @@ type entry struct {
 	wearer fact.WearerID
 	id     uint64 // the sequence of the friendship or request
 	sent   digest // zero if the item was sent without its card
-	stale  bool   // the card or note must be read again
+	stale  bool   // its data from the vault must be read again
 }
 
 type item interface {
@@ -39,10 +39,10 @@ type candidate[M item] struct {
 	added bool
 }
 
-// invalidate marks the entries of these wearers as stale.
-func (l *list) invalidate(people map[fact.WearerID]struct{}) {
+// invalidate marks the entries of the changed wearers as stale.
+func (l *list) invalidate(changed func(fact.WearerID) bool) {
 	for i := range l.entries {
-		if _, changed := people[l.entries[i].wearer]; changed {
+		if changed(l.entries[i].wearer) {
 			l.entries[i].stale = true
 		}
 	}

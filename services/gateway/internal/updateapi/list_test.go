@@ -51,7 +51,7 @@ func TestListConverges(t *testing.T) {
 			truth[id] = tapv1.Friend_builder{Wearer: id, Friendship: step + 1, PrivateNote: "0"}.Build()
 		default:
 			truth[id].SetPrivateNote(strconv.Itoa(random.IntN(2)))
-			l.invalidate(map[fact.WearerID]struct{}{w: {}})
+			l.invalidate(func(other fact.WearerID) bool { return other == w })
 		}
 		pending++
 		withCards, before := random.IntN(3) > 0, l.digest()

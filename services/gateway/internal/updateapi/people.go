@@ -5,20 +5,20 @@ import (
 	"context"
 	"errors"
 
-	"pinfold/internal/card"
+	"pinfold/internal/fact"
 	"pinfold/internal/vault"
-	cardv1 "pinfold/proto/pinfold/card/v1"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	tapv1 "pinfold/proto/pinfold/tap/v1"
-	"pinfold/services/gateway/internal/cardapi"
+	"pinfold/services/gateway/internal/collectionapi"
+	"pinfold/services/gateway/internal/qrapi"
 	"pinfold/services/gateway/internal/watch"
 )
 
 // people reads the requests and then the friends, so that an accepted request does not disappear before the friend appears.
 func (r *reading) people(ctx context.Context) error {
 	changed := r.changes.TakePeople()
-	r.friends.invalidate(changed)
-	r.requests.invalidate(changed)
+	r.friends.invalidate(changed.Has)
+	r.requests.invalidate(changed.Has)
 	// As in the read calls, cards need a ready vault and lists that reflect every confirmed withdrawal.
 	ready := r.Vault.Ready() == nil
 	if ready {
@@ -47,6 +47,10 @@ func (r *reading) readRequests(ctx context.Context, ready bool) error {
 	if err != nil {
 		return err
 	}
+	var badges []vault.Badge
+	if len(all) > 0 {
+		badges = r.readBadges()
+	}
 	replace := !r.requests.loaded
 	candidates, removed, err := reconcile(&r.requests, r.changes, all, (*gatewayv1.TapRequest).GetSeq)
 	if err != nil {
@@ -59,14 +63,30 @@ func (r *reading) readRequests(ctx context.Context, ready bool) error {
 	}
 	contacts, err := readContacts(r, candidates, ready)
 	for i, c := range contacts {
-		candidates[i].item.SetName(c.card.GetName())
-		candidates[i].item.SetOrganisation(c.card.GetOrganisation())
+		request := candidates[i].item
+		request.SetName(c.Card.GetName())
+		request.SetOrganisation(c.Card.GetOrganisation())
+		request.SetBadge(qrapi.FromBadge(badges, candidates[i].wearer, request.GetPeerNonce()))
 	}
 	changed := settle(candidates, err == nil)
 	if r.differs("requests", r.requests.digest()) {
 		r.update.SetRequests(gatewayv1.RequestChanges_builder{Replace: replace, Changed: changed, Removed: removed}.Build())
 	}
 	return err
+}
+
+// readBadges returns the subscriber's enabled badges. If they have changed, every request must be verified again.
+func (r *reading) readBadges() []vault.Badge {
+	badges := r.Vault.Badges(r.token.Wearer)
+	var ids []byte
+	for _, b := range badges {
+		ids = append(ids, b.ID[:]...)
+	}
+	if current := digestOf(ids); current != r.badges {
+		r.badges = current
+		r.requests.invalidate(func(fact.WearerID) bool { return true })
+	}
+	return badges
 }
 
 func (r *reading) readFriends(ctx context.Context, ready bool) error {
@@ -85,7 +105,7 @@ func (r *reading) readFriends(ctx context.Context, ready bool) error {
 	}
 	contacts, err := readContacts(r, candidates, ready)
 	for i, c := range contacts {
-		candidates[i].item.SetCard(c.card)
+		c.AddTo(candidates[i].item)
 		candidates[i].item.SetPrivateNote(c.note)
 	}
 	friends := make([]*tapv1.Friend, len(candidates))
@@ -107,7 +127,7 @@ func (r *reading) readFriends(ctx context.Context, ready bool) error {
 
 // contact is what the vault holds for the subscriber about another wearer.
 type contact struct {
-	card *cardv1.Shown
+	collectionapi.Profile
 	note string
 }
 
@@ -117,14 +137,14 @@ func readContacts[M item](r *reading, candidates []candidate[M], ready bool) ([]
 	if len(candidates) > 0 && (!ready || r.Vault.Fresh(0) != nil) {
 		return nil, errNoVault
 	}
-	contacts := make([]contact, len(candidates))
+	contacts, event := make([]contact, len(candidates)), r.Brand.Event()
 	for i, c := range candidates {
-		shown, cardErr := cardapi.Shown(r.Vault, c.wearer, card.ForFriends)
+		profile, profileErr := collectionapi.ProfileOf(r.Vault, event, c.wearer)
 		note, noteErr := r.Vault.Note(r.token.Wearer, c.wearer)
-		if errors.Is(errors.Join(cardErr, noteErr), vault.ErrRetry) {
+		if errors.Is(errors.Join(profileErr, noteErr), vault.ErrRetry) {
 			return nil, errNoVault
 		}
-		contacts[i] = contact{shown, note}
+		contacts[i] = contact{profile, note}
 	}
 	return contacts, nil
 }

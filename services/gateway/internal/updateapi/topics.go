@@ -32,6 +32,8 @@ var readers = [...]struct {
 	{watch.Awards, (*reading).awards},
 	{watch.Days, (*reading).days},
 	{watch.Card, (*reading).card},
+	{watch.Design, (*reading).design},
+	{watch.BadgePhone, (*reading).badgePhone},
 	{watch.Account, (*reading).account},
 	{watch.Games, (*reading).games},
 	{watch.Brand, (*reading).brand},
@@ -45,6 +47,7 @@ type subscriber struct {
 	changes *watch.Subscription
 
 	friends, requests list          // owned by the people reader
+	badges            digest        // owned by the people reader; of the badges with which the requests were verified
 	zone              *stepsv1.Zone // owned by the games reader
 }
 
@@ -128,6 +131,25 @@ func (r *reading) card(ctx context.Context) error {
 	return err
 }
 
+func (r *reading) design(ctx context.Context) error {
+	if r.Vault.Fresh(0) != nil {
+		return errNoVault
+	}
+	design, err := r.Collection.GetDesign(ctx, nil)
+	if err == nil && r.differs("design", messageDigest(design)) {
+		r.update.SetDesign(design)
+	}
+	return err
+}
+
+// badgePhone is a write, but runs as a reader so that it is retried in the same way.
+func (r *reading) badgePhone(ctx context.Context) error {
+	if r.Vault.Fresh(0) != nil {
+		return errNoVault
+	}
+	return r.Badges.UsePhone(ctx)
+}
+
 func (r *reading) games(ctx context.Context) error {
 	if err := serve.WaitSeq(ctx, r.Runner, r.seq); err != nil {
 		return err
@@ -179,10 +201,15 @@ func (r *reading) account(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	badges, err := r.Badges.ListMyBadges(ctx, nil)
+	if err != nil {
+		return err
+	}
 	sessions := r.Auth.ListSessions(r.token.Wearer, r.token.Session)
 	state := gatewayv1.AccountState_builder{
 		Pins: account.GetPins(), RecoveryCodeMs: account.GetRecoveryCodeMs(), Sessions: sessions, Acts: acts.GetActs(),
 		Blocked: blocked, Attendee: invitation.GetAttendee(), YoungUntilMs: int64(r.Auth.YoungUntil(r.token.Session)),
+		Badges: badges.GetBadges(),
 	}.Build()
 	if r.differs("account", accountDigest(state)) {
 		r.update.SetAccount(state)

@@ -26,7 +26,9 @@ import (
 	"pinfold/services/gateway/internal/accountapi"
 	"pinfold/services/gateway/internal/actionapi"
 	"pinfold/services/gateway/internal/auth"
+	"pinfold/services/gateway/internal/badgeapi"
 	"pinfold/services/gateway/internal/cardapi"
+	"pinfold/services/gateway/internal/collectionapi"
 	"pinfold/services/gateway/internal/friendapi"
 	"pinfold/services/gateway/internal/invitationapi"
 	"pinfold/services/gateway/internal/progressapi"
@@ -61,7 +63,9 @@ type Options struct {
 
 	Accounts    *accountapi.Handler
 	Actions     *actionapi.Handler
+	Badges      *badgeapi.Handler
 	Cards       *cardapi.Handler
+	Collection  *collectionapi.Handler
 	Friends     *friendapi.Handler
 	Invitations *invitationapi.Handler
 	Progress    *progressapi.Handler
@@ -87,9 +91,12 @@ func New(o Options) *Handler {
 
 // Run wakes streams when the branding changes or the vault recovers, until the context ends.
 func (h *Handler) Run(ctx context.Context) error {
-	var last *brand.Event
+	last := &brand.Event{}
 	for sleep.For(ctx, checkInterval) {
 		if event := h.Brand.Event(); event != last {
+			if !event.SameMembers(last) {
+				h.Hub.Updates.TeamsChanged()
+			}
 			last = event
 			h.Hub.Updates.MarkAll(watch.Brand, 0)
 		}
@@ -115,6 +122,9 @@ func (h *Handler) open(req *gatewayv1.WatchUpdatesRequest, out grpc.ServerStream
 	topics, err := parseTopics(req.GetTopics())
 	if err != nil {
 		return nil, err
+	}
+	if req.GetBadgeRequests() {
+		topics |= watch.BadgePhone
 	}
 	fast := req.GetFastHeartbeatSeconds()
 	if fast > maxFastHeartbeatSeconds {

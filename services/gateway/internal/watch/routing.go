@@ -41,13 +41,17 @@ func (u *Subscriptions) factRead(e fact.Entry, wearers []fact.WearerID) {
 
 // withdrew marks the lists that may contain a wearer who was erased or whose pin was retired.
 func (u *Subscriptions) withdrew(w fact.WearerID, seq fact.Seq) {
-	for _, s := range u.followers[w] {
-		s.markPerson(w, seq)
-	}
+	u.markFollowers(w, seq)
 	for s := range u.all {
 		if s.requests == ReadingRequests {
 			s.mark(Requests, seq)
 		}
+	}
+}
+
+func (u *Subscriptions) markFollowers(w fact.WearerID, seq fact.Seq) {
+	for _, s := range u.followers[w] {
+		s.markPerson(w, seq)
 	}
 }
 
@@ -65,9 +69,15 @@ func (u *Subscriptions) VaultChanged(c vault.Change) {
 	switch c.Kind {
 	case vault.CardChanged:
 		u.byWearer.mark(c.Wearer, Card, 0)
-		for _, s := range u.followers[c.Wearer] {
-			s.markPerson(c.Wearer, 0)
-		}
+		u.markFollowers(c.Wearer, 0)
+	case vault.DesignChanged:
+		u.byWearer.mark(c.Wearer, Design, 0)
+		u.markFollowers(c.Wearer, 0)
+	case vault.BadgeChanged:
+		u.byWearer.mark(c.Wearer, Account|heldRequests, 0)
+	case vault.InvitationChanged: // it has badges, and decides the team
+		u.byWearer.mark(c.Wearer, Account|heldRequests, 0)
+		u.markFollowers(c.Wearer, 0)
 	case vault.NoteChanged:
 		for _, s := range u.byWearer[c.Wearer] {
 			s.markPerson(c.About, 0)

@@ -24,6 +24,8 @@ const (
 	Brand
 	Design
 	Session
+	// BadgePhone carries no data. It is due until the session's pin is recorded as the one that receives badge requests.
+	BadgePhone
 
 	// heldRequests is for changes that cannot add a request. It counts as Requests unless the stream's list is empty.
 	heldRequests
@@ -76,6 +78,18 @@ func newSubscriptions() *Subscriptions {
 	}
 }
 
+// People is a set of wearers whose entries in a stream's lists must be read again.
+type People struct {
+	all  bool
+	some map[fact.WearerID]struct{}
+}
+
+// Has reports whether the wearer is in the set.
+func (p People) Has(w fact.WearerID) bool {
+	_, listed := p.some[w]
+	return listed || p.all
+}
+
 // Subscription collects the changes for one stream. Changes that arrive before Take are merged.
 type Subscription struct {
 	owner  *Subscriptions
@@ -86,7 +100,7 @@ type Subscription struct {
 	// owner.mu guards the remaining fields.
 	changed  Topics
 	seq      fact.Seq
-	people   map[fact.WearerID]struct{}
+	people   People
 	requests RequestState
 }
 
@@ -118,6 +132,16 @@ func (u *Subscriptions) MarkAll(topics Topics, seq fact.Seq) {
 func (u *Subscriptions) markAll(topics Topics, seq fact.Seq) {
 	for s := range u.all {
 		s.mark(topics, seq)
+	}
+}
+
+// TeamsChanged marks every friend in every stream.
+func (u *Subscriptions) TeamsChanged() {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	for s := range u.all {
+		s.people.all = true
+		s.mark(Friends, 0)
 	}
 }
 
@@ -154,12 +178,12 @@ func (s *Subscription) Take(busy Topics) (changed Topics, seq fact.Seq) {
 	return changed, s.seq
 }
 
-// TakePeople returns and clears the wearers whose card changed, or about whom the subscriber's note changed.
-func (s *Subscription) TakePeople() map[fact.WearerID]struct{} {
+// TakePeople returns and clears the wearers whose card, design or team changed, or about whom the subscriber's note changed.
+func (s *Subscription) TakePeople() People {
 	s.owner.mu.Lock()
 	defer s.owner.mu.Unlock()
 	people := s.people
-	s.people = nil
+	s.people = People{}
 	return people
 }
 
@@ -213,9 +237,9 @@ func (s *Subscription) mark(topics Topics, seq fact.Seq) {
 }
 
 func (s *Subscription) markPerson(w fact.WearerID, seq fact.Seq) {
-	if s.people == nil {
-		s.people = map[fact.WearerID]struct{}{}
+	if s.people.some == nil {
+		s.people.some = map[fact.WearerID]struct{}{}
 	}
-	s.people[w] = struct{}{}
+	s.people.some[w] = struct{}{}
 	s.mark(Friends|heldRequests, seq)
 }

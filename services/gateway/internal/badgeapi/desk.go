@@ -1,0 +1,129 @@
+package badgeapi
+
+import (
+	"context"
+	"errors"
+
+	"google.golang.org/grpc/codes"
+
+	"pinfold/internal/access/gate"
+	"pinfold/internal/fact"
+	"pinfold/internal/kv"
+	"pinfold/internal/serve"
+	"pinfold/internal/vault"
+	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+	"pinfold/services/gateway"
+	"pinfold/services/gateway/internal/rpcerr"
+)
+
+// FindBadges implements BadgeService.
+func (h *Handler) FindBadges(ctx context.Context, req *gatewayv1.FindBadgesRequest) (*gatewayv1.FindBadgesResponse, error) {
+	if (req.GetId() == "") == (req.GetInvitation() == "" && req.GetWearer() == "") {
+		return nil, serve.Malformed("id", errors.New("want exactly one of invitation, wearer and id"))
+	}
+	if err := h.Vault.CatchUp(ctx); err != nil {
+		return nil, rpcerr.FromVault(err)
+	}
+	found, err := h.find(ctx, req)
+	if err != nil {
+		return nil, err
+	}
+	var r gatewayv1.FindBadgesResponse_builder
+	for _, b := range found {
+		one, err := h.describe(ctx, b)
+		if err != nil {
+			return nil, err
+		}
+		r.Badges = append(r.Badges, one)
+	}
+	return r.Build(), nil
+}
+
+func (h *Handler) find(ctx context.Context, req *gatewayv1.FindBadgesRequest) ([]vault.Badge, error) {
+	if req.GetId() == "" {
+		invitation, wearer, err := parseOwner(req.GetInvitation(), req.GetWearer())
+		if err != nil {
+			return nil, err
+		}
+		if req.GetWearer() != "" {
+			return h.Vault.Badges(wearer), nil
+		}
+		enabled, _ := h.Vault.InvitationBadges(invitation)
+		return enabled, nil
+	}
+	id, err := parseID("id", req.GetId())
+	if err != nil {
+		return nil, err
+	}
+	b, err := h.Vault.FindBadge(ctx, id)
+	if errors.Is(err, vault.ErrNone) || errors.Is(err, vault.ErrEnded) {
+		return nil, nil
+	}
+	return []vault.Badge{b}, rpcerr.FromVault(err)
+}
+
+// describe omits an owner whose join has not reached the log.
+func (h *Handler) describe(ctx context.Context, b vault.Badge) (*gatewayv1.Badge, error) {
+	joined, err := h.hasJoined(ctx, b.Wearer)
+	if !joined && b.Invitation != (vault.InvitationID{}) {
+		b.Wearer = fact.WearerID{}
+	}
+	return toProto(b), err
+}
+
+// IssueBadge implements BadgeService.
+func (h *Handler) IssueBadge(ctx context.Context, req *gatewayv1.IssueBadgeRequest) (*gatewayv1.Badge, error) {
+	invitation, wearer, err := parseOwner(req.GetInvitation(), req.GetWearer())
+	if err != nil {
+		return nil, err
+	}
+	if err := h.checkOpen(ctx); err != nil {
+		return nil, err
+	}
+	if req.GetWearer() != "" {
+		if err := h.Barrier.Check(ctx, func(r kv.Reader) error { return gateway.Known(r, wearer) }); err != nil {
+			return nil, rpcerr.FromRefusal(err)
+		}
+	}
+	if err := h.Vault.CatchUp(ctx); err != nil {
+		return nil, rpcerr.FromVault(err)
+	}
+	issued, err := h.Vault.IssueBadge(ctx, invitation, wearer, h.Now())
+	switch {
+	case errors.Is(err, vault.ErrNone):
+		return nil, serve.Malformed("invitation", errors.New("no such invitation: search for the attendee again"))
+	case errors.Is(err, vault.ErrEnded):
+		return nil, serve.Errorf(codes.FailedPrecondition, gatewayv1.Reason_REASON_CODE_SPENT,
+			"badge: its owner was erased or the invitation was revoked: create a walk-in invitation, or issue a blank badge")
+	case err != nil:
+		return nil, fromVault(err)
+	}
+	h.Logger.Info("an operator issued a badge", "operator", gate.CallerOf(ctx).Operator.Name, "blank", issued.Blank())
+	return h.describe(ctx, issued)
+}
+
+// DisableBadge implements BadgeService.
+func (h *Handler) DisableBadge(ctx context.Context, req *gatewayv1.DisableBadgeRequest) (*gatewayv1.DisableBadgeResponse, error) {
+	id, err := parseID("id", req.GetId())
+	if err != nil {
+		return nil, err
+	}
+	if err := h.Vault.DisableBadge(ctx, id, fact.WearerID{}, h.Now()); err != nil {
+		return nil, fromVault(err)
+	}
+	h.Logger.Info("an operator disabled a badge", "operator", gate.CallerOf(ctx).Operator.Name)
+	return &gatewayv1.DisableBadgeResponse{}, nil
+}
+
+// parseOwner accepts an invitation, a wearer or neither.
+func parseOwner(invitationText, wearerText string) (invitation vault.InvitationID, wearer fact.WearerID, err error) {
+	switch {
+	case wearerText == "":
+		invitation, err = parseInvitation("invitation", invitationText)
+	case invitationText == "":
+		wearer, err = serve.Wearer("wearer", wearerText)
+	default:
+		err = serve.Malformed("wearer", errors.New("want an invitation or a wearer, but not both"))
+	}
+	return invitation, wearer, err
+}

@@ -1,0 +1,121 @@
+package badgeapi
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"google.golang.org/grpc/codes"
+
+	"pinfold/internal/access/gate"
+	"pinfold/internal/badge"
+	"pinfold/internal/serve"
+	"pinfold/internal/vault"
+	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+	"pinfold/services/gateway/internal/invitationapi"
+	"pinfold/services/gateway/internal/rpcerr"
+)
+
+var outcomes = map[vault.BadgeOutcome]gatewayv1.BadgeOutcome{
+	vault.BadgeCreated:      gatewayv1.BadgeOutcome_BADGE_OUTCOME_CREATED,
+	vault.BadgeUnchanged:    gatewayv1.BadgeOutcome_BADGE_OUTCOME_UNCHANGED,
+	vault.BadgeTaken:        gatewayv1.BadgeOutcome_BADGE_OUTCOME_TAKEN,
+	vault.BadgeDead:         gatewayv1.BadgeOutcome_BADGE_OUTCOME_DISABLED,
+	vault.BadgeNoInvitation: gatewayv1.BadgeOutcome_BADGE_OUTCOME_NO_INVITATION,
+}
+
+// CreateBadges implements BadgeService.
+func (h *Handler) CreateBadges(ctx context.Context, req *gatewayv1.CreateBadgesRequest) (*gatewayv1.CreateBadgesResponse, error) {
+	batch, err := parseBatch(req.GetBadges())
+	if err != nil {
+		return nil, err
+	}
+	if err := h.checkOpen(ctx); err != nil {
+		return nil, err
+	}
+	results, err := h.Vault.CreateBadges(ctx, batch, h.Now())
+	if errors.Is(err, vault.ErrEnded) {
+		return nil, serve.Errorf(codes.FailedPrecondition, gatewayv1.Reason_REASON_CLOSED, "badge: the event is finished: start a new event")
+	} else if err != nil {
+		return nil, fromVault(err)
+	}
+	var r gatewayv1.CreateBadgesResponse_builder
+	created := 0
+	for _, result := range results {
+		r.Outcomes = append(r.Outcomes, outcomes[result])
+		if result == vault.BadgeCreated {
+			created++
+		}
+	}
+	if created > 0 {
+		h.Logger.Info("an operator created badges", "operator", gate.CallerOf(ctx).Operator.Name, "count", created)
+	}
+	return r.Build(), nil
+}
+
+func parseBatch(given []*gatewayv1.NewBadge) (batch []vault.NewBadge, err error) {
+	if len(given) > vault.MaxNewBadges {
+		return nil, serve.Errorf(codes.InvalidArgument, gatewayv1.Reason_REASON_UPLOAD_TOO_LARGE,
+			"badges: %d: exceeds the limit of %d per request", len(given), vault.MaxNewBadges)
+	}
+	seen := map[badge.ID]bool{{}: true}
+	for n, g := range given {
+		var one vault.NewBadge
+		field := fmt.Sprintf("badges[%d]", n)
+		if one.ID, err = parseID(field+".id", g.GetId()); err != nil {
+			return nil, err
+		}
+		if seen[one.ID] {
+			return nil, serve.Malformed(field+".id", fmt.Errorf("%v: zero or repeated: generate each id from 12 random bytes", one.ID))
+		}
+		if one.Invitation, err = parseInvitation(field+".invitation", g.GetInvitation()); err != nil {
+			return nil, err
+		}
+		batch, seen[one.ID] = append(batch, one), true
+	}
+	return batch, nil
+}
+
+// parseInvitation returns the zero id for empty text.
+func parseInvitation(field, text string) (id vault.InvitationID, err error) {
+	if text == "" {
+		return id, nil
+	}
+	if err := id.UnmarshalText([]byte(text)); err != nil {
+		return id, serve.Malformed(field, err)
+	}
+	return id, nil
+}
+
+// ListBadgeHolders implements BadgeService.
+func (h *Handler) ListBadgeHolders(ctx context.Context, req *gatewayv1.ListBadgeHoldersRequest) (*gatewayv1.ListBadgeHoldersResponse, error) {
+	size, err := serve.PageSize(req.GetPageSize())
+	if err != nil {
+		return nil, err
+	}
+	after, err := parseInvitation("page_token", req.GetPageToken())
+	if err != nil {
+		return nil, err
+	}
+	if err := h.Vault.CatchUp(ctx); err != nil {
+		return nil, rpcerr.FromVault(err)
+	}
+	page, more, total, err := h.Vault.Holders(after, size)
+	if err != nil {
+		return nil, rpcerr.FromVault(err)
+	}
+	r := gatewayv1.ListBadgeHoldersResponse_builder{Total: uint32(total)}
+	for _, holder := range page {
+		attendee := invitationapi.AttendeeOf(holder.Invitation)
+		one := gatewayv1.BadgeHolder_builder{
+			Invitation: holder.ID.String(), Name: attendee.GetName(), Organisation: attendee.GetOrganisation(), Disabled: holder.Disabled,
+		}
+		if n := len(holder.Badges); n > 0 {
+			one.Badge = holder.Badges[n-1].ID.String()
+		}
+		if r.Holders = append(r.Holders, one.Build()); more {
+			r.NextPageToken = one.Invitation
+		}
+	}
+	return r.Build(), nil
+}

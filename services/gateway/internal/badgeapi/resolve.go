@@ -1,0 +1,99 @@
+package badgeapi
+
+import (
+	"context"
+	"errors"
+
+	"pinfold/internal/access/gate"
+	"pinfold/internal/kv"
+	"pinfold/internal/roster"
+	"pinfold/internal/vault"
+	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+	"pinfold/services/gateway"
+	"pinfold/services/gateway/internal/cardapi"
+	"pinfold/services/gateway/internal/invitationapi"
+	"pinfold/services/gateway/internal/rpcerr"
+)
+
+// ResolveBadge implements BadgeService.
+func (h *Handler) ResolveBadge(ctx context.Context, req *gatewayv1.ResolveBadgeRequest) (*gatewayv1.ResolveBadgeResponse, error) {
+	id, err := parseID("id", req.GetId())
+	if err != nil {
+		return nil, err
+	}
+	if err := h.Barrier.Check(ctx, gateway.CheckQRTaps); err != nil {
+		return nil, rpcerr.FromRefusal(err)
+	}
+	if err := h.Vault.CatchUp(ctx); err != nil { // another gateway may have just disabled the badge
+		return nil, rpcerr.FromVault(err)
+	}
+	b, err := h.Vault.FindBadge(ctx, id)
+	if err != nil {
+		return nil, fromVault(err)
+	}
+	if b.Blank() {
+		return gatewayv1.ResolveBadgeResponse_builder{State: gatewayv1.BadgeState_BADGE_STATE_BLANK}.Build(), nil
+	}
+	r := gatewayv1.ResolveBadgeResponse_builder{State: gatewayv1.BadgeState_BADGE_STATE_WAITING}
+	joined, err := h.hasJoined(ctx, b.Wearer)
+	if err != nil {
+		return nil, err
+	}
+	if joined {
+		owner, err := h.QR.Preview(ctx, b.Wearer)
+		if err != nil {
+			return nil, err
+		}
+		r.Wearer, r.Relation, r.Name, r.Organisation = owner.GetWearer(), owner.GetRelation(), owner.GetName(), owner.GetOrganisation()
+		if pin, ok := h.Vault.BadgePhone(b.Wearer); ok {
+			nonce := b.Nonce(gate.CallerOf(ctx).Token.Wearer)
+			r.State, r.Pin, r.Nonce = gatewayv1.BadgeState_BADGE_STATE_READY, pin.String(), nonce[:]
+		}
+	}
+	if r.Name == "" {
+		printed, err := h.printed(b)
+		if err != nil {
+			return nil, rpcerr.FromVault(err)
+		}
+		if printed != nil {
+			r.Name, r.Organisation = printed.GetName(), printed.GetOrganisation()
+		}
+	}
+	return r.Build(), nil
+}
+
+// printed returns the details of the invitation for which the badge was printed. It returns nil if there are none, or if the owner
+// is or may be in ghost mode.
+func (h *Handler) printed(b vault.Badge) (*gatewayv1.Attendee, error) {
+	if b.Invitation == (vault.InvitationID{}) {
+		return nil, nil
+	}
+	invitation, invitationErr := h.Vault.Invitation(b.Invitation)
+	own, cardErr := cardapi.Stored(h.Vault, b.Wearer)
+	switch err := errors.Join(invitationErr, cardErr); {
+	case errors.Is(err, vault.ErrRetry):
+		return nil, err
+	case err == nil && !own.GetGhost():
+		return invitationapi.AttendeeOf(invitation), nil
+	}
+	return nil, nil
+}
+
+// UsePhone directs those who scan the caller's badges to the session's pin, if it is a phone pin.
+func (h *Handler) UsePhone(ctx context.Context) error {
+	t := gate.CallerOf(ctx).Token
+	if current, ok := h.Vault.BadgePhone(t.Wearer); ok && current == t.Pin {
+		return nil
+	}
+	pin := gateway.FoundPin{ID: t.Pin}
+	if err := h.Barrier.Check(ctx, func(r kv.Reader) error {
+		pin.Pin, _ = roster.PinByID(r, t.Pin)
+		return gateway.Known(r, pin.Wearer) // a refusal makes the barrier catch up with a pairing at another gateway
+	}); err != nil {
+		return rpcerr.FromRefusal(err)
+	}
+	if origin, err := h.Origins.Find(ctx, pin); err != nil || !origin.Phone() || pin.Retired != 0 {
+		return err
+	}
+	return rpcerr.FromVault(h.Vault.UseBadgePhone(ctx, t.Wearer, t.Pin))
+}

@@ -1,0 +1,60 @@
+package collectionapi
+
+import (
+	"errors"
+
+	"pinfold/internal/brand"
+	"pinfold/internal/card"
+	"pinfold/internal/fact"
+	"pinfold/internal/vault"
+	cardv1 "pinfold/proto/pinfold/card/v1"
+	tapv1 "pinfold/proto/pinfold/tap/v1"
+	"pinfold/services/gateway/internal/cardapi"
+	"pinfold/services/gateway/internal/invitationapi"
+)
+
+// Profile is what a wearer's friends see of them. It is empty in ghost mode.
+type Profile struct {
+	Card   *cardv1.Shown
+	Design *cardv1.Design // nil unless the wearer has chosen one
+	Team   string
+}
+
+// ProfileOf returns a wearer's Profile. The vault must be ready.
+func ProfileOf(v *vault.Vault, event *brand.Event, w fact.WearerID) (p Profile, err error) {
+	own, err := cardapi.Stored(v, w)
+	if err != nil || own.GetGhost() {
+		return p, err
+	}
+	p.Card = card.ForFriends(own)
+	if p.Design, err = storedDesign(v, w); err != nil {
+		return Profile{}, err
+	}
+	if p.Team, err = teamOf(v, event, w, p.Card); err != nil {
+		return Profile{}, err
+	}
+	return p, nil
+}
+
+// AddTo copies the profile to an entry of a friends list.
+func (p Profile) AddTo(f *tapv1.Friend) {
+	f.SetCard(p.Card)
+	f.SetDesign(p.Design)
+	f.SetTeam(p.Team)
+}
+
+// teamOf returns the team that both the shared organisation and the wearer's invitation name, or "".
+func teamOf(v *vault.Vault, event *brand.Event, w fact.WearerID, shared *cardv1.Shown) (string, error) {
+	team := event.TeamOf(shared.GetOrganisation())
+	if team == "" {
+		return "", nil
+	}
+	invitation, err := v.InvitationOf(w)
+	if errors.Is(err, vault.ErrRetry) {
+		return "", err
+	}
+	if invited := invitationapi.AttendeeOf(invitation).GetOrganisation(); invited != shared.GetOrganisation() && event.TeamOf(invited) != team {
+		return "", nil
+	}
+	return team, nil
+}
