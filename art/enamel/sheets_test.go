@@ -136,7 +136,7 @@ func TestSheets(t *testing.T) {
 			if err := chromedp.Do(ctx, chromedp.Navigate("file://"+page)); err != nil {
 				t.Fatal(err)
 			}
-			shot, err := chromedp.Run(ctx, chromedp.Screenshot("main"))
+			shot, err := chromedp.Run(ctx, chromedp.Screenshot(chromedp.CSS("main")))
 			if err != nil {
 				t.Fatal(err)
 			}
