@@ -48,6 +48,17 @@ func TestRouting(t *testing.T) {
 	check("a request", 0, 0, Requests)
 	u.VaultChanged(vault.Change{Kind: vault.CardChanged, Wearer: author})
 	check("a card", Friends|Requests, 0, 0)
+	u.VaultChanged(vault.Change{Kind: vault.DesignChanged, Wearer: third})
+	u.VaultChanged(vault.Change{Kind: vault.DesignChanged, Wearer: author})
+	check("two designs", Friends|Requests, 0, Design)
+	u.VaultChanged(vault.Change{Kind: vault.BadgeChanged, Wearer: first})
+	u.VaultChanged(vault.Change{Kind: vault.BadgeChanged, Wearer: third})
+	check("two badges", Account|Requests, 0, Account)
+	u.TeamsChanged()
+	check("the teams", Friends, Friends, Friends)
+	if !streams[2].TakePeople().Has(author) || streams[2].TakePeople().Has(author) {
+		t.Error("a change of teams must mark every friend once")
+	}
 	u.VaultChanged(vault.Change{Kind: vault.SessionUsed, Wearer: first, Session: fact.SessionID{1}})
 	check("the stream's own renewal", 0, 0, 0)
 
