@@ -254,14 +254,17 @@ func TestDeskBadges(t *testing.T) {
 	_, err = e.desk.IssueBadge(ctx, client.BadgeOwner{Wearer: client.WearerID{1}})
 	wantReason(t, "an unknown wearer", err, "UNPAIRED_PIN")
 
+	spare, err := e.desk.IssueBadge(ctx, client.BadgeOwner{Invitation: invitation})
+	noError(t, err)
 	badgesByName := map[string]string{}
 	for holder, err := range e.desk.BadgeHolders(ctx) {
 		noError(t, err)
 		badgesByName[holder.GetName()] = holder.GetBadge()
 	}
 	if len(badgesByName) != 2 || badgesByName["Ana"] != printed.String() || badgesByName["Ben"] != "" {
-		t.Errorf("got the holders %v, want Ana with her badge and Ben without one", badgesByName)
+		t.Errorf("got the holders %v, want Ana with her first badge and Ben without one", badgesByName)
 	}
+	noError(t, e.desk.DisableBadge(ctx, spare))
 	page := gatewayv1.ListBadgeHoldersRequest_builder{PageSize: 1}
 	for _, more := range []bool{true, false} {
 		r, err := gatewayv1.NewBadgeServiceClient(e.desk).ListBadgeHolders(ctx, page.Build())

@@ -10,6 +10,7 @@ import (
 
 	"pinfold/internal/harness"
 	cardv1 "pinfold/proto/pinfold/card/v1"
+	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	logv1 "pinfold/proto/pinfold/log/v1"
 	tapv1 "pinfold/proto/pinfold/tap/v1"
 )
@@ -96,9 +97,9 @@ func TestDesigns(t *testing.T) {
 	b.await("the design again", func() bool { return proto.Equal(b.Friends[ana.id()].GetDesign(), chosen) })
 
 	// Revoked awards leave the design.
-	_, err = e.director.RevokeMedal(ctx, ana.Wearer(), logv1.Medal_MEDAL_BRONZE, logv1.Revocation_REVOCATION_MISTAKE)
+	_, err = e.director.RevokeMedal(ctx, ana.Wearer(), logv1.Medal_MEDAL_BRONZE, logv1.Revocation_REVOCATION_ERROR)
 	noError(t, err)
-	_, err = e.director.RevokeBackground(ctx, ana.Wearer(), background, logv1.Revocation_REVOCATION_MISTAKE)
+	_, err = e.director.RevokeBackground(ctx, ana.Wearer(), background, logv1.Revocation_REVOCATION_ERROR)
 	noError(t, err)
 	b.await("the design without awards", func() bool {
 		d := b.Friends[ana.id()].GetDesign()
@@ -126,7 +127,7 @@ func TestTeams(t *testing.T) {
 	}
 	const shared = cardv1.Audience_AUDIENCE_FRIENDS
 	member, alias := friend("Member", "Atlantis", "Atlantis", shared), friend("Alias", "ATL", "atlantis", shared)
-	typist := friend("Typist", "Freelance", "Atlantis", shared)
+	friend("Typist", "Freelance", "Atlantis", shared)
 	friend("Defector", "Lemuria", "Atlantis", shared)
 	private := friend("Private", "Lemuria", "Lemuria", cardv1.Audience_AUDIENCE_UNSPECIFIED)
 	if album, err := ana.Album(ctx, 0); err != nil || len(album) != 0 {
@@ -168,11 +169,11 @@ func TestTeams(t *testing.T) {
 	private.changeCard(func(c *cardv1.Card) { c.SetOrganisation(field("Lemuria", shared)) })
 	member.changeCard(func(c *cardv1.Card) { c.SetGhost(true) })
 	expect("the changed cards", map[string]string{"Alias": "atlantis", "Private": "lemuria"})
-	e.invite("Typist", "Atlantis")
-	expect("the corrected invitation", map[string]string{"Alias": "atlantis", "Private": "lemuria", "Typist": "atlantis"})
-	for _, app := range []qrApp{alias, typist} {
-		_, err = ana.Unfriend(ctx, a.Friends[app.id()].GetFriendship(), ana.pin.Counter())
-		noError(t, err)
-	}
-	expect("the ended friendships", map[string]string{"Private": "lemuria"})
+	invitation, _ := e.invite("Private", "Lemuria")
+	_, err = gatewayv1.NewInvitationServiceClient(e.desk).RevokeInvitation(ctx, gatewayv1.RevokeInvitationRequest_builder{Id: invitation}.Build())
+	noError(t, err)
+	expect("the revoked invitation", map[string]string{"Alias": "atlantis"})
+	_, err = ana.Unfriend(ctx, a.Friends[alias.id()].GetFriendship(), ana.pin.Counter())
+	noError(t, err)
+	expect("the ended friendship", nil)
 }

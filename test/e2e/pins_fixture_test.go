@@ -24,7 +24,7 @@ type pinEvent struct {
 func startPinEvent(t *testing.T) *pinEvent {
 	t.Helper()
 	e := &pinEvent{t: t, nats: harness.StartNATS(t, t.TempDir()).URL(), branding: t.TempDir()}
-	flags := append(harness.StartServices(t, e.nats), "--guest-pins", "30", "--branding", e.branding)
+	flags := append(harness.StartServices(t, e.nats), "--guest-pins", "2000", "--branding", e.branding)
 	for _, first := range []string{"--begin", "--join"} {
 		e.at = append(e.at, harness.StartGateway(t, e.nats, t.TempDir(), append(flags, first)...))
 	}
@@ -46,7 +46,7 @@ func (e *pinEvent) setQRTaps(on bool, closes client.UnixMilli) {
 	}
 }
 
-// invite creates an invitation, or updates the details of the one with this name.
+// invite creates an invitation, or finds the one with this name.
 func (e *pinEvent) invite(name, organisation string) (id, code string) {
 	e.t.Helper()
 	code = client.NewCode()

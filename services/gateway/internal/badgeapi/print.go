@@ -110,8 +110,8 @@ func (h *Handler) ListBadgeHolders(ctx context.Context, req *gatewayv1.ListBadge
 		one := gatewayv1.BadgeHolder_builder{
 			Invitation: holder.ID.String(), Name: attendee.GetName(), Organisation: attendee.GetOrganisation(), Disabled: holder.Disabled,
 		}
-		if n := len(holder.Badges); n > 0 {
-			one.Badge = holder.Badges[n-1].ID.String()
+		if len(holder.Badges) > 0 {
+			one.Badge = holder.Badges[0].ID.String()
 		}
 		if r.Holders = append(r.Holders, one.Build()); more {
 			r.NextPageToken = one.Invitation

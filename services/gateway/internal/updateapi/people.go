@@ -134,7 +134,10 @@ type contact struct {
 // readContacts returns one contact for each candidate, or errNoVault. A corrupt record counts as empty, so that it does not hold
 // back changes to other cards.
 func readContacts[M item](r *reading, candidates []candidate[M], ready bool) ([]contact, error) {
-	if len(candidates) > 0 && (!ready || r.Vault.Fresh(0) != nil) {
+	if len(candidates) == 0 {
+		return nil, nil
+	}
+	if !ready || r.Vault.Fresh(0) != nil {
 		return nil, errNoVault
 	}
 	contacts, event := make([]contact, len(candidates)), r.Brand.Event()
