@@ -1181,7 +1181,7 @@ type BadgeHolder_builder struct {
 	Name string
 	// The attendee's organisation.
 	Organisation string
-	// The id of the invitation's newest enabled badge, if any.
+	// The id of the invitation's oldest enabled badge, if any.
 	Badge string
 	// Whether the invitation has had badges, and all of them are disabled.
 	Disabled bool
