@@ -6,6 +6,9 @@ import (
 	"bytes"
 	"context"
 	"fmt"
+	"image"
+	"image/color"
+	"image/png"
 	"net/url"
 	"os"
 	"os/exec"
@@ -58,4 +61,23 @@ func Rasterise(t testing.TB, pdf []byte, n int) [][]byte {
 		}
 	}
 	return pages
+}
+
+// InkedSize returns the width and height of everything that is printed on a page from [Rasterise], in millimetres.
+func InkedSize(t testing.TB, page []byte) (width, height float64) {
+	t.Helper()
+	img, err := png.Decode(bytes.NewReader(page))
+	if err != nil {
+		t.Fatal(err)
+	}
+	var ink image.Rectangle
+	for y := range img.Bounds().Dy() {
+		for x := range img.Bounds().Dx() {
+			if grey, _ := color.GrayModel.Convert(img.At(x, y)).(color.Gray); grey.Y < 235 {
+				ink = ink.Union(image.Rect(x, y, x+1, y+1))
+			}
+		}
+	}
+	const pixel = 25.4 / 150
+	return float64(ink.Dx()) * pixel, float64(ink.Dy()) * pixel
 }

@@ -11,7 +11,7 @@ import (
 
 // layout is the data of slips.html.
 type layout struct {
-	qrEncoder
+	QREncoder
 
 	Event, Accent string
 	Logo          template.URL

@@ -11,13 +11,13 @@ import (
 // quietZone is the blank border that scanners need, in modules.
 const quietZone = 4
 
-// qrEncoder draws QR codes. It reuses the module layout, which costs more to compute than a code does.
-type qrEncoder struct {
+// QREncoder draws QR codes. It reuses the module layout, which costs more to compute than a code does. The zero value is usable.
+type QREncoder struct {
 	plans [coding.MaxVersion + 1]*coding.Plan
 	svg   []byte
 }
 
-func (e *qrEncoder) encode(link string) (*coding.Code, error) {
+func (e *QREncoder) encode(link string) (*coding.Code, error) {
 	text := coding.String(link)
 	for v := coding.Version(coding.MinVersion); v <= coding.MaxVersion; v++ {
 		if text.Bits(v) > 8*v.DataBytes(coding.M) {
@@ -36,7 +36,7 @@ func (e *qrEncoder) encode(link string) (*coding.Code, error) {
 }
 
 // QR returns the link's QR code as an SVG element, in which each run of dark modules is a line.
-func (e *qrEncoder) QR(link string) (template.HTML, error) {
+func (e *QREncoder) QR(link string) (template.HTML, error) {
 	code, err := e.encode(link)
 	if err != nil {
 		return "", err
