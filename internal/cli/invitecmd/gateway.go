@@ -35,22 +35,23 @@ func CallError(err error) error {
 	return err
 }
 
-// event is what an import needs to know about the event.
-type event struct {
-	id, url string
-	// origin is the hash of the log's first fact, which includes its time. It survives a restore, and differs between events with one id.
-	origin string
-	look   brand.Look
+// Event is what invitations and badges need to know about the event.
+type Event struct {
+	ID, URL string
+	// Origin is the hash of the log's first fact, which includes its time. It survives a restore, and differs between events with one id.
+	Origin string
+	Look   brand.Look
+	QRTaps bool
 }
 
-// event describes the event, and checks that the operator may invite people to it. It does not retry, so a wrong address fails at once.
-func (g Gateway) event(s *cmdutil.Env) (e event, err error) {
+// Event describes the event, and checks that the operator may invite people to it. It does not retry, so a wrong address fails at once.
+func (g Gateway) Event(s *cmdutil.Env) (e Event, err error) {
 	err = g.Call(s, func(ctx context.Context, o *client.Operator) error {
 		games, err := gatewayv1.NewGatewayServiceClient(o).GetGames(ctx, &gatewayv1.GetGamesRequest{})
 		if err != nil {
 			return CallError(err)
 		}
-		e.id, e.url = games.GetGames(), games.GetPublicUrl()
+		e.ID, e.URL, e.QRTaps = games.GetGames(), games.GetPublicUrl(), games.GetQrTaps()
 		return CallError(client.Persist(ctx, func(ctx context.Context) error {
 			probe := gatewayv1.CreateInvitationsRequest_builder{DryRun: true}.Build()
 			if _, err := gatewayv1.NewInvitationServiceClient(o).CreateInvitations(ctx, probe); err != nil {
@@ -61,7 +62,7 @@ func (g Gateway) event(s *cmdutil.Env) (e event, err error) {
 				return err
 			}
 			look, err := gatewayv1.NewBrandServiceClient(o).GetLook(ctx, &gatewayv1.GetLookRequest{})
-			e.origin, e.look = hex.EncodeToString(first.GetLeafHash()), brand.LookFromProto(look)
+			e.Origin, e.Look = hex.EncodeToString(first.GetLeafHash()), brand.LookFromProto(look)
 			return err
 		}, g.Retrying))
 	})

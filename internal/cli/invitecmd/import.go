@@ -71,20 +71,21 @@ func (f *Flags) read() (*attendees.List, error) {
 	return attendees.Read(f.File, attendees.Options{Columns: columns, Sheet: f.Sheet})
 }
 
-var errNoURL = errors.New("the gateway has no public URL, so links and QR codes cannot be made: " +
+// ErrNoURL reports an [Event] without a URL.
+var ErrNoURL = errors.New("the gateway has no public URL, so links and QR codes cannot be made: " +
 	"restart it with --public-url, set to the address that attendees will open")
 
 // preview is a dry run. Without a gateway it still reports on the list, so that a list can be checked before the event is set up.
 func (f *Flags) preview(s *cmdutil.Env, g Gateway, list *attendees.List, r *report) error {
-	e, err := g.event(s)
+	e, err := g.Event(s)
 	if err != nil {
 		r.Warnings = append(r.Warnings, fmt.Sprintf("The list was not compared with the event's invitations: %v", err))
 		return s.Ctx.Err()
 	}
-	if e.url == "" {
-		r.Warnings = append(r.Warnings, fmt.Sprintf("The import would fail: %v", errNoURL))
+	if e.URL == "" {
+		r.Warnings = append(r.Warnings, fmt.Sprintf("The import would fail: %v", ErrNoURL))
 	}
-	r.warnIfLocal(e.url)
+	r.Warnings = append(r.Warnings, e.LinkWarnings()...)
 	l := &ledger{}
 	if f.Out != "" {
 		if l, err = loadLedger(f.Out, e); err != nil {
@@ -103,15 +104,15 @@ func (f *Flags) preview(s *cmdutil.Env, g Gateway, list *attendees.List, r *repo
 }
 
 func (f *Flags) apply(s *cmdutil.Env, g Gateway, list *attendees.List, r *report) error {
-	e, err := g.event(s)
+	e, err := g.Event(s)
 	if err != nil {
 		return err
 	}
-	if e.url == "" {
-		return errNoURL
+	if e.URL == "" {
+		return ErrNoURL
 	}
-	r.warnIfLocal(e.url)
-	lock, err := lockDirectory(s, f.Out)
+	r.Warnings = append(r.Warnings, e.LinkWarnings()...)
+	lock, err := layout.Lock(s, f.Out)
 	if err != nil {
 		return err
 	}

@@ -1,7 +1,6 @@
 package invitecmd
 
 import (
-	"bufio"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -11,7 +10,7 @@ import (
 	"path/filepath"
 
 	"pinfold/internal/attendees"
-	"pinfold/internal/file"
+	"pinfold/internal/cli/outdir"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
@@ -29,7 +28,7 @@ type ledger struct {
 type ledgerHeader struct {
 	Format   int    `json:"format"`
 	Event    string `json:"event"`
-	Origin   string `json:"origin"` // see event.origin
+	Origin   string `json:"origin"` // see Event.Origin
 	Language string `json:"language"`
 	Imports  int    `json:"imports"` // finished imports that had newcomers
 	Entries  int    `json:"entries"` // reveals a truncated file
@@ -57,11 +56,11 @@ type entry struct {
 }
 
 // loadLedger reads the ledger of a directory, or starts one.
-func loadLedger(dir string, e event) (*ledger, error) {
+func loadLedger(dir string, e Event) (*ledger, error) {
 	path := filepath.Join(dir, ledgerName)
 	f, err := os.Open(path)
 	if errors.Is(err, fs.ErrNotExist) {
-		return &ledger{ledgerHeader: ledgerHeader{Format: ledgerFormat, Event: e.id, Origin: e.origin}}, checkNoOutputs(dir)
+		return &ledger{ledgerHeader: ledgerHeader{Format: ledgerFormat, Event: e.ID, Origin: e.Origin}}, layout.CheckNoOutputs(dir)
 	} else if err != nil {
 		return nil, err
 	}
@@ -70,8 +69,8 @@ func loadLedger(dir string, e event) (*ledger, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read %s: %w: restore the file from a copy, or use a new directory, which will have only the newcomers' links", path, err)
 	}
-	if l.Origin != e.origin {
-		return nil, fmt.Errorf("%s has the invitations of another event (%.80q, and this one is %.80q with a different log): use a new directory", dir, l.Event, e.id)
+	if l.Origin != e.Origin {
+		return nil, fmt.Errorf("%s has the invitations of another event (%.80q, and this one is %.80q with a different log): use a new directory", dir, l.Event, e.ID)
 	}
 	return l, nil
 }
@@ -104,19 +103,7 @@ func decodeLedger(r io.Reader) (*ledger, error) {
 // save replaces the file atomically and durably.
 func (l *ledger) save(dir string) error {
 	l.Entries = len(l.entries)
-	return file.Replace(filepath.Join(dir, ledgerName), 0o600, func(w io.Writer) error {
-		out := bufio.NewWriter(w)
-		lines := json.NewEncoder(out)
-		if err := lines.Encode(l.ledgerHeader); err != nil {
-			return err
-		}
-		for _, e := range l.entries {
-			if err := lines.Encode(e); err != nil {
-				return err
-			}
-		}
-		return out.Flush()
-	})
+	return outdir.SaveLedger(filepath.Join(dir, ledgerName), l.ledgerHeader, l.entries)
 }
 
 // isNew reports whether the entry belongs to the current import, which may have begun in an interrupted run.
@@ -127,7 +114,7 @@ func (l *ledger) finishImport(dir string) string {
 	for _, e := range l.entries {
 		if l.isNew(e) {
 			l.Imports++
-			return importDirectory(dir, l.Imports)
+			return layout.RunDirectory(dir, l.Imports)
 		}
 	}
 	return ""

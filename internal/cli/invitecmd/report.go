@@ -58,12 +58,13 @@ func newReport(list *attendees.List, dryRun bool) *report {
 	return r
 }
 
-// warnIfLocal warns of links that work only on the server's own machine.
-func (r *report) warnIfLocal(publicURL string) {
-	if u, err := url.Parse(publicURL); err == nil && (u.Hostname() == "localhost" || net.ParseIP(u.Hostname()).IsLoopback()) {
-		r.Warnings = append(r.Warnings, fmt.Sprintf("The links point to %s, which phones cannot open. Before you mail or print them, "+
-			"set the real address (PINFOLD_DOMAIN in pinfold-event.env, or --public-url), restart the server and run this command again.", publicURL))
+// LinkWarnings warns of links that work only on the server's own machine.
+func (e Event) LinkWarnings() []string {
+	if u, err := url.Parse(e.URL); err == nil && (u.Hostname() == "localhost" || net.ParseIP(u.Hostname()).IsLoopback()) {
+		return []string{fmt.Sprintf("The links point to %s, which phones cannot open. Before you mail or print them, "+
+			"set the real address (PINFOLD_DOMAIN in pinfold-event.env, or --public-url), restart the server and run this command again.", e.URL)}
 	}
+	return nil
 }
 
 // add records the outcomes of the upload.
