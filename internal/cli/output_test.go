@@ -94,6 +94,8 @@ func TestOneObject(t *testing.T) {
 		{"admin erase", nobody + " --yes" + desk, cmdutil.ExitFailed, "error"},
 		{"admin revoke friendship", "1 --reason fraud --yes" + desk, cmdutil.ExitFailed, "error"},
 		{"admin invite", "--count 1 --dry-run" + desk, cmdutil.ExitOK, "attendees"},
+		{"admin badges", "--out " + dir + "/badges" + desk, cmdutil.ExitFailed, "error"},
+		{"admin revoke badge", "nothing --yes" + desk, cmdutil.ExitUsage, "error"},
 		{"admin reissue", "nobody" + desk, cmdutil.ExitFailed, "error"},
 		{"admin revoke invitation", "nobody --yes" + desk, cmdutil.ExitFailed, "error"},
 		{"admin revoke award", known + " gold --reason fraud --yes" + desk, cmdutil.ExitFailed, "error"},

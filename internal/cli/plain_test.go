@@ -136,7 +136,7 @@ func TestNonsense(t *testing.T) {
 	// What makes sense though it looks strange.
 	fine := map[string]bool{
 		"--seed=0": true, "--speed=0": true, "--pace=0": true, "--loss=0": true, "--workers=0": true, "--tolerance=0": true, "--tolerance=0s": true,
-		"--log-bytes=0": true, "--guest-pins=0": true, "--for=0": true, "--for=0s": true,
+		"--log-bytes=0": true, "--guest-pins=0": true, "--for=0": true, "--for=0s": true, "admin badges --count=0": true,
 	}
 	var root cli.CLI
 	exited := 0
@@ -151,7 +151,7 @@ func TestNonsense(t *testing.T) {
 			for _, flag := range f {
 				for _, value := range nonsense(flag) {
 					arg := "--" + flag.Name + "=" + value
-					if fine[arg] {
+					if fine[arg] || fine[strings.Join(path, " ")+" "+arg] {
 						continue
 					}
 					tried++

@@ -10,6 +10,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"syscall"
 	"testing"
 	"time"
@@ -18,30 +19,61 @@ import (
 	"pinfold/internal/harness"
 )
 
-var inviteRows = flag.Int("invite-rows", 20_000, "rows of the attendee list in TestInvite")
+var inviteRows = flag.Int("invite-rows", 20_000, "rows of the attendee list in TestInvite and TestBadges")
 
 // TestInvite prints the time and peak memory of "pinfold admin invite", for a first import and for the same list again.
 func TestInvite(t *testing.T) {
-	binary, dir := harness.BuildBinary(t), t.TempDir()
-	list := filepath.Join(dir, "attendees.csv")
-	writeAttendees(t, list, *inviteRows)
+	e := startWithAttendees(t)
+	defer e.server.Stop(t)
+	e.measureTwice(t, "first import", "same list again", "invite", e.list, "--out", t.TempDir())
+}
+
+// TestBadges prints the time and peak memory of "pinfold admin badges", for a first run and for a second one.
+func TestBadges(t *testing.T) {
+	e := startWithAttendees(t)
+	defer e.server.Stop(t)
+	if out, err := e.admin(t, "invite", e.list, "--out", t.TempDir()).CombinedOutput(); err != nil {
+		t.Fatalf("%v: %.1000s", err, out)
+	}
+	e.measureTwice(t, "first run", "second run", "badges", "--out", t.TempDir())
+}
+
+// listedEvent is a running server and an attendee list.
+type listedEvent struct {
+	binary, list string
+	server       *harness.Process
+	at           servecmd.Addresses
+}
+
+func startWithAttendees(t *testing.T) *listedEvent {
+	t.Helper()
+	dir := t.TempDir()
+	e := &listedEvent{binary: harness.BuildBinary(t), list: filepath.Join(dir, "attendees.csv")}
+	writeAttendees(t, e.list, *inviteRows)
 
 	// A child's peak memory starts at its parent's, so the server must be a process of its own.
-	address, data := harness.FreeAddress(t), filepath.Join(dir, "data")
-	server := harness.NewProcess(t, binary, "up", "--data", data, "--listen", address, "--http=", "--admin=", "--public-url", "https://pins.example.org",
-		"--tap-listen", "127.0.0.1:0", "--rewards-listen", "127.0.0.1:0", "--steps-listen", "127.0.0.1:0", "--output", "json")
-	var at servecmd.Addresses
-	if err := json.NewDecoder(server.Start(t)).Decode(&at); err != nil {
+	e.server = harness.NewProcess(t, e.binary, "up", "--data", filepath.Join(dir, "data"), "--listen", harness.FreeAddress(t), "--http=", "--admin=",
+		"--public-url", "https://pins.example.org", "--tap-listen", "127.0.0.1:0", "--rewards-listen", "127.0.0.1:0", "--steps-listen", "127.0.0.1:0",
+		"--output", "json")
+	if err := json.NewDecoder(e.server.Start(t)).Decode(&e.at); err != nil {
 		t.Fatal(err)
 	}
-	defer server.Stop(t)
+	return e
+}
 
+func (e *listedEvent) admin(t *testing.T, args ...string) *exec.Cmd {
+	t.Helper()
+	return exec.CommandContext(t.Context(), e.binary, slices.Concat([]string{"admin"}, args, []string{"--gateway", e.at.Gateway, "--token", e.at.Token, "--output", "json"})...)
+}
+
+// measureTwice runs a command for which every attendee is new, and then runs it again.
+func (e *listedEvent) measureTwice(t *testing.T, first, second string, args ...string) {
+	t.Helper()
 	for _, run := range []struct {
 		name    string
 		wantNew int
-	}{{"first import", *inviteRows}, {"same list again", 0}} {
-		command := exec.CommandContext(t.Context(), binary, "admin", "invite", list, "--out", filepath.Join(dir, "invitations"),
-			"--gateway", address, "--token", at.Token, "--output", "json")
+	}{{first, *inviteRows}, {second, 0}} {
+		command := e.admin(t, args...)
 		began := time.Now()
 		out, err := command.Output()
 		took := time.Since(began)
@@ -54,7 +86,7 @@ func TestInvite(t *testing.T) {
 			t.Fatal("the system reports no resource usage")
 		}
 		t.Logf("%d rows, %s: %.1f s, %.1f s of CPU, peak memory %d MiB; the server's peak is %.0f MiB", *inviteRows, run.name, took.Seconds(),
-			(command.ProcessState.UserTime() + command.ProcessState.SystemTime()).Seconds(), usage.Maxrss>>10, harness.ProcessMemory(t, server, "VmHWM")/(1<<20))
+			(command.ProcessState.UserTime() + command.ProcessState.SystemTime()).Seconds(), usage.Maxrss>>10, harness.ProcessMemory(t, e.server, "VmHWM")/(1<<20))
 	}
 }
 

@@ -12,6 +12,7 @@ type Command struct {
 	DeskLink adminDeskLinkCommand `cmd:"" group:"Secrets and operator tokens:" help:"Create a link that signs a help desk in to the board, with the roles 'support' and 'register'."`
 	Deny     adminDenyCommand     `cmd:"" group:"Secrets and operator tokens:" help:"Revoke an operator token."`
 	Invite   adminInviteCommand   `cmd:"" group:"Pins and wearers:" help:"Invite the attendees of a list, and write their links and printable slips to a directory. Importing again adds only newcomers. Requires the 'register' role."`
+	Badges   adminBadgesCommand   `cmd:"" group:"Pins and wearers:" help:"Write printable name badges and buttons for everyone who is invited, and badges.csv for NFC tags. Running it again keeps every link. Requires the 'register' and 'support' roles."`
 	Reissue  adminReissueCommand  `cmd:"" group:"Pins and wearers:" help:"Print a new link for an invitation. If the attendee has already joined, the link recovers their account. Requires the 'support' role."`
 	Register adminRegisterCommand `cmd:"" group:"Pins and wearers:" help:"Register the pins listed in a file. Pins that are already registered are skipped. Requires the 'register' role."`
 	Code     adminCodeCommand     `cmd:"" group:"Pins and wearers:" help:"Issue a one-time code that lets an attendee join with a phone or recover an account. A code for joining requires the 'register' role. A code for recovery requires the 'support' role."`
@@ -20,7 +21,7 @@ type Command struct {
 	Replace     adminReplaceCommand     `cmd:"" group:"Pins and wearers:" help:"Permanently disable a wearer's pin, and issue a one-time code for pairing a new pin. Requires the 'support' role."`
 	EndSessions adminEndSessionsCommand `cmd:"" group:"Pins and wearers:" help:"Sign a wearer out of every app. Requires the 'support' role."`
 	Erase       adminEraseCommand       `cmd:"" group:"Pins and wearers:" help:"Erase a wearer's account at their request. Use this command if the wearer cannot erase the account in an app. Requires the 'direct' role."`
-	Revoke      adminRevokeCommand      `cmd:"" group:"Pins and wearers:" help:"Permanently revoke a friendship, an award or an invitation. Invitations require the 'support' role, and the others the 'direct' role."`
+	Revoke      adminRevokeCommand      `cmd:"" group:"Pins and wearers:" help:"Permanently revoke a friendship, an award, an invitation or a badge. Invitations and badges require the 'support' role, and the others the 'direct' role."`
 	Rules       adminRulesCommand       `cmd:"" group:"Rules and schedule:" help:"Show or replace the current rules. Showing them requires the 'support', 'audit' or 'direct' role. Replacing them requires the 'direct' role."`
 	CorrectTime adminCorrectTimeCommand `cmd:"" group:"Rules and schedule:" help:"Correct the current time that the log records. Use this command if a server's clock was wrong and the gateway wrote that time to the log. Requires the 'direct' role."`
 	WindDown    adminWindDownCommand    `cmd:"" group:"Rules and schedule:" help:"Close the Games now. Later, run this command with --finish to end all sessions and destroy all contact cards and invitations. Requires the 'direct' role."`

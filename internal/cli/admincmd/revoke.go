@@ -16,6 +16,7 @@ type adminRevokeCommand struct {
 	Friendship adminRevokeFriendshipCommand `cmd:"" group:"Commands:" help:"End a friendship and prevent the two wearers from becoming friends again."`
 	Award      adminRevokeAwardCommand      `cmd:"" group:"Commands:" help:"Revoke a wearer's medal or background. The wearer cannot earn that award again."`
 	Invitation adminRevokeInvitationCommand `cmd:"" group:"Commands:" help:"Revoke an invitation's link and erase its details. An attendee who has already joined keeps their account."`
+	Badge      adminRevokeBadgeCommand      `cmd:"" group:"Commands:" help:"Permanently disable a printed badge or NFC tag. Its owner keeps their account and friends."`
 }
 
 // revocationFlag says why something is revoked.
