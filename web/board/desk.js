@@ -5,6 +5,7 @@ import { button, make } from "../lib/dom.js";
 import { inLanguage, lang } from "../lib/words.js";
 import * as languages from "../words/board.js";
 import { describeError } from "./desk/action.js";
+import { linkedBadge } from "./desk/badges.js";
 import { formatID, isWholeID, parseID, verbatim } from "./desk/format.js";
 import { matchRow } from "./desk/invitation.js";
 import { personPage } from "./desk/person.js";
@@ -48,9 +49,16 @@ export function desk(call, may) {
 		return result;
 	}
 
-	/** Tries the text as an id, then as invitation details, then as part of an id that was shown before. @param {string} text @param {boolean} submitted @returns {Promise<Result>} */
+	/** @param {string} id a badge's @returns {Promise<Result>} */
+	async function findOwner(id) {
+		const { badges: [badge] = [] } = await call("BadgeService/FindBadges", { id }), owner = badge?.wearer || badge?.invitation;
+		return owner ? { person: await person.load(owner) } : { error: badge ? words.badges.blank : words.badges.unknown };
+	}
+
+	/** Tries the text as a badge's link, as an id, then as invitation details, then as part of an id that was shown before. @param {string} text @param {boolean} submitted @returns {Promise<Result>} */
 	async function find(text, submitted) {
 		if (!text) return {};
+		if (byName && linkedBadge(text)) return findOwner(linkedBadge(text));
 		const id = parseID(text), whole = isWholeID(id);
 		try {
 			if (whole) return { person: await person.load(id) };

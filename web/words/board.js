@@ -102,7 +102,8 @@ export const en = {
 
 	/**
 	 * For each action: its name, its effect, and what to do with its code.
-	 * @type {Record<"retire" | "replace" | "recover" | "endSessions" | "friendship" | "award" | "erase" | "walkIn" | "reissue" | "revoke" | "removeDetails", [S, S, S?]>}
+	 * @type {Record<"retire" | "replace" | "recover" | "endSessions" | "friendship" | "award" | "erase" | "walkIn" | "reissue" | "revoke" | "removeDetails"
+	 *   | "replaceBadge" | "disableBadge", [S, S, S?]>}
 	 */
 	acts: {
 		retire: ["Retire", "This pin stops working permanently. If it is the wearer’s only pin, they will need “Recover account” to get back in."],
@@ -120,6 +121,8 @@ export const en = {
 			"Scan this with your phone’s camera and press “Join”. Your old slip no longer works."],
 		revoke: ["Revoke invitation", "The slip or link stops working, and these details are erased. This cannot be undone, even by importing the list again."],
 		removeDetails: ["Remove invitation details", "These details are erased permanently. The account stays, but the desk can then find it only by its support ID."],
+		replaceBadge: ["Replace badge", "This badge stops working permanently, as do buttons and NFC tags with the same link. You then print a new one. The account and its friends stay."],
+		disableBadge: ["Disable badge", "This badge stops working permanently, as do buttons and NFC tags with the same link. The account and its friends stay."],
 	},
 	recoverHint: "For a lost phone or a cleared browser. Check the person’s identity first.",
 	checkByInvitation: "Compare the person’s ID or ticket with this invitation. Knowing a name or a support ID is not proof.",
@@ -139,6 +142,14 @@ export const en = {
 	copyLink: "Copy link", codeQR: "QR code of the link", codeUntil: (/** @type {S} */ time) => `Works once, until ${time}. It is not shown again.`,
 	codeUntilClose: "Works once, until the event closes. It is not shown again.",
 	localLink: "Phones cannot open this link, because the server has no public URL (--public-url).",
+
+	badges: {
+		title: "Badges", none: "This person has no badge.", named: (/** @type {S} */ end, /** @type {S} */ time) => `Badge …${end}, created ${time}`,
+		print: "Print a badge", printNow: "Print", preview: "Preview of the badge", format: "Format",
+		formats: { small: "Name badge, 90 × 60 mm", large: "Name badge, 4 × 3 in", button: "Round button, 58 mm" },
+		howToPrint: "Print at 100% scale, and cut at the marks. This code is public and never opens an account.",
+		blank: "This badge is blank. An attendee who has joined can scan it to make it theirs.", unknown: "This badge was disabled, or belongs to another event.",
+	},
 };
 
 /** @type {typeof en} */
@@ -253,6 +264,8 @@ export const ja = {
 			"スマートフォンのカメラで読み取り、「参加する」を押してください。以前の招待状はもう使えません。"],
 		revoke: ["招待を取り消す", "招待状やリンクは使えなくなり、この情報は消去されます。名簿を読み込み直しても元に戻せません。"],
 		removeDetails: ["招待の情報を消去", "この情報を完全に消去します。アカウントは残りますが、以後はサポートIDでしか検索できません。"],
+		replaceBadge: ["バッジを再発行", "このバッジと、同じリンクの缶バッジやNFCタグは今後使えなくなります。続けて新しいバッジを印刷します。アカウントと友だちはそのまま残ります。"],
+		disableBadge: ["バッジを無効化", "このバッジと、同じリンクの缶バッジやNFCタグは今後使えなくなります。アカウントと友だちはそのまま残ります。"],
 	},
 	recoverHint: "スマートフォンの紛失やブラウザーのデータ消去のときに使います。先に本人確認をしてください。",
 	checkByInvitation: "身分証かチケットを、この招待の内容と照合してください。名前やサポートIDを知っているだけでは証明になりません。",
@@ -272,6 +285,14 @@ export const ja = {
 	copyLink: "リンクをコピー", codeQR: "リンクのQRコード", codeUntil: time => `${time}まで1回だけ使えます。再表示はできません。`,
 	codeUntilClose: "イベント終了まで1回だけ使えます。再表示はできません。",
 	localLink: "サーバーに公開URL（--public-url）がないため、スマートフォンではこのリンクを開けません。",
+
+	badges: {
+		title: "バッジ", none: "この人にはバッジがありません。", named: (end, time) => `バッジ …${end}（${time} 作成）`,
+		print: "バッジを印刷", printNow: "印刷", preview: "バッジのプレビュー", format: "形式",
+		formats: { small: "名札 90 × 60 mm", large: "名札 4 × 3 インチ", button: "缶バッジ 58 mm" },
+		howToPrint: "倍率100%で印刷し、印に合わせて切ってください。このコードは公開用で、アカウントを開くことはできません。",
+		blank: "このバッジには持ち主がいません。参加済みの人が読み取ると、自分のバッジにできます。", unknown: "このバッジは無効になっているか、別のイベントのものです。",
+	},
 };
 
 /** @type {typeof en} */
@@ -386,6 +407,8 @@ export const fr = {
 			"Scannez ce code avec votre téléphone, puis appuyez sur « Participer ». Votre ancien coupon ne fonctionne plus."],
 		revoke: ["Révoquer l’invitation", "Le coupon ou le lien cessera de fonctionner, et ces informations seront effacées. C’est irréversible, même en important de nouveau la liste."],
 		removeDetails: ["Effacer les informations de l’invitation", "Ces informations seront effacées définitivement. Le compte est conservé, mais seul son identifiant d’assistance permettra de le retrouver."],
+		replaceBadge: ["Remplacer le badge", "Ce badge cessera définitivement de fonctionner, comme les badges ronds et les tags NFC qui portent le même lien. Vous en imprimerez ensuite un nouveau. Le compte et ses amis sont conservés."],
+		disableBadge: ["Désactiver le badge", "Ce badge cessera définitivement de fonctionner, comme les badges ronds et les tags NFC qui portent le même lien. Le compte et ses amis sont conservés."],
 	},
 	recoverHint: "Pour un téléphone perdu ou un navigateur vidé. Vérifiez d’abord l’identité de la personne.",
 	checkByInvitation: "Comparez la pièce d’identité ou le billet de la personne avec cette invitation. Connaître un nom ou un identifiant d’assistance n’est pas une preuve.",
@@ -405,4 +428,12 @@ export const fr = {
 	copyLink: "Copier le lien", codeQR: "Code QR du lien", codeUntil: time => `Utilisable une fois, jusqu’au ${time}. Il ne sera plus affiché.`,
 	codeUntilClose: "Utilisable une fois, jusqu’à la clôture de l’événement. Il ne sera plus affiché.",
 	localLink: "Les téléphones ne peuvent pas ouvrir ce lien, car le serveur n’a pas d’URL publique (--public-url).",
+
+	badges: {
+		title: "Badges", none: "Cette personne n’a pas de badge.", named: (end, time) => `Badge …${end}, créé le ${time}`,
+		print: "Imprimer un badge", printNow: "Imprimer", preview: "Aperçu du badge", format: "Format",
+		formats: { small: "Badge nominatif, 90 × 60 mm", large: "Badge nominatif, 4 × 3 po", button: "Badge rond, 58 mm" },
+		howToPrint: "Imprimez à 100 %, puis découpez selon les repères. Ce code est public et n’ouvre jamais de compte.",
+		blank: "Ce badge est vierge. Une personne inscrite peut le scanner pour qu’il devienne le sien.", unknown: "Ce badge a été désactivé, ou appartient à un autre événement.",
+	},
 };

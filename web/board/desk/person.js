@@ -5,6 +5,7 @@ import { inLanguage, lang } from "../../lib/words.js";
 import * as languages from "../../words/board.js";
 import { drawAccount, drawInvited } from "./account.js";
 import { actionButton, reasons, showCode } from "./action.js";
+import { drawBadges, loadBadges } from "./badges.js";
 import { byID, formatID, isWholeID } from "./format.js";
 import { historyView } from "./history.js";
 import { nameOf } from "./invitation.js";
@@ -13,19 +14,19 @@ import { nameOf } from "./invitation.js";
  * @typedef {import("../../lib/api.js").Message} Message
  *
  * id is a pin id or a wearer id, or an invitation's id until the person joins. A revoked invitation has only its id.
- * @typedef {{ id: string, invitation?: Message, found?: Message, page?: Message }} Person
+ * @typedef {{ id: string, invitation?: Message, found?: Message, page?: Message, badges?: import("./badges.js").Badges }} Person
  */
 
 const words = inLanguage(languages);
 
 /** @param {import("../board.js").Call} call @param {import("../board.js").May} may @param {(wearer: string) => unknown} open shows another wearer */
 export function personPage(call, may, open) {
-	const head = make("div"), done = make("p", { role: "status", className: "status" }), known = make("datalist", { id: "known" });
+	const head = make("div"), badges = make("div", { id: "badges" }), done = make("p", { role: "status", className: "status" }), known = make("datalist", { id: "known" });
 	const act = (/** @type {import("./action.js").Action} */ action) => actionButton(action, finished), tools = { call, may, act, loadCollectibles };
 	const history = historyView(call, open, friendship => may("direct") && act({
 		name: "friendship", id: friendship, style: "danger", fields: () => [reasons("REVOCATION", "fraud", "error")], run: reason => call("RevokeFriendship", { friendship, reason }),
 	}));
-	const element = make("section", { id: "desk", hidden: true }, head, done, history.element, known);
+	const element = make("section", { id: "desk", hidden: true }, head, badges, done, history.element, known);
 	/** The pin ids and wearer ids that were shown. @type {Set<string>} */
 	const seen = new Set();
 	/** @type {Record<string, string>} */
@@ -48,10 +49,12 @@ export function personPage(call, may, open) {
 	async function load(id) {
 		if (!isWholeID(id)) {
 			const invitation = await findInvitation({ query: id });
-			return invitation?.wearer ? load(invitation.wearer) : { id, invitation };
+			return invitation?.wearer ? load(invitation.wearer) : { id, invitation, badges: invitation && await loadBadges(call, { invitation: invitation.id }) };
 		}
 		const [found, page] = await Promise.all([call("FindWearer", byID(id)), call("GetTimeline", byID(id)), id === current?.id || loadCollectibles()]);
-		return { id, found, page, invitation: may("support") && found.wearer && !found.erased ? await findInvitation({ wearer: found.wearer }) : undefined };
+		if (!may("support") || !found.wearer || found.erased) return { id, found, page };
+		const [invitation, badges] = await Promise.all([findInvitation({ wearer: found.wearer }), loadBadges(call, { wearer: found.wearer })]);
+		return { id, found, page, invitation, badges };
 	}
 
 	/** Shows a person, or hides the page. @param {Person} [person] */
@@ -63,6 +66,7 @@ export function personPage(call, may, open) {
 		const { id, invitation, found, page } = person;
 		fill(head, [{ ...found, seq: 0 }, invitation], () =>
 			found ? drawAccount(tools, found, invitation) : invitation ? drawInvited(tools, invitation) : [make("h2", {}, words.revoked)]);
+		fill(badges, [id, invitation, person.badges], () => person.badges ? drawBadges(tools, person, reload) : []);
 		history.element.hidden = !page;
 		if (!found || !page) return;
 		history.show(id, page, collectibles);

@@ -1,5 +1,5 @@
-// Package invitationfiles converts files for the board: an attendee list to JSON, and invitations to CSV and slips. These are HTTP
-// routes because the files exceed the size limit of an RPC. They store nothing.
+// Package invitationfiles converts files for the board: an attendee list to JSON, invitations to CSV and slips, and a badge to an image.
+// These are HTTP routes because the files exceed the size limit of an RPC. They store nothing.
 package invitationfiles
 
 import (
@@ -30,7 +30,7 @@ type routes struct {
 	turn chan struct{} // admits one request at a time, which bounds memory
 }
 
-// Add adds the routes. They have the access rule and the rate limit of CreateInvitations.
+// Add adds the routes. They have the access rule and the rate limit of CreateInvitations, or of FindBadges for a badge.
 func Add(mux *http.ServeMux, gate serve.Gate, look func() brand.Look) {
 	s := &routes{look: look, turn: make(chan struct{}, 1)}
 	add := func(path string, limit int64, handle func(http.ResponseWriter, *http.Request) error) {
@@ -40,6 +40,7 @@ func Add(mux *http.ServeMux, gate serve.Gate, look func() brand.Look) {
 	add("read", maxListBytes, readList)
 	add("csv", maxInvitationsBytes, writeCSV)
 	add("slips", maxInvitationsBytes, s.writeSlips)
+	mux.Handle("POST /invitations/badge", serve.Route(gate, gatewayv1.BadgeService_FindBadges_FullMethodName, s.writeBadge))
 }
 
 // inTurn handles a request after the others, with a limited body.

@@ -193,3 +193,22 @@ func FuzzRoutes(f *testing.F) {
 		}
 	})
 }
+
+func TestBadgeImage(t *testing.T) {
+	const link = `"link":"https://pins.example.org/#badge=0123456789abcdef01234567"`
+	s := newServer()
+	post := func(body string) *httptest.ResponseRecorder {
+		return s.postAs("support", "badge", strings.NewReader(body))
+	}
+	wantResponse(t, post(`{"name":"Ana","organisation":"Acme",`+link+`}`), http.StatusOK, "Ana", "Acme", "Harbour Days", "104mm")
+	wantResponse(t, post(`{"kind":"buttons",`+link+`}`), http.StatusOK, "textPath")
+	wantResponse(t, s.post("badge", `{`+link+`}`), http.StatusForbidden, "support")
+	for body, message := range map[string]string{
+		`{"link":"https://pins.example.org/#pin=abcdefghijklmnop"}`:          "want a badge's link",
+		`{"kind":"hats",` + link + `}`:                                       "use badges or buttons",
+		`{"email":"ana@example.org",` + link + `}`:                           "unknown field",
+		`{"name":"` + strings.Repeat("x", maxBadgeBytes) + `",` + link + `}`: "too large",
+	} {
+		wantResponse(t, post(body), http.StatusBadRequest, message)
+	}
+}
