@@ -31,7 +31,7 @@ func TestRunningAgain(t *testing.T) {
 	e.wantKept(first)
 
 	t.Log("A replacement takes the place of a disabled badge, but an extra badge changes no link")
-	extra := e.issue(e.find(first["Zoë Martin"]).GetInvitation())
+	e.issue(e.find(first["Zoë Martin"]).GetInvitation())
 	replacement := e.issue(e.find(first["Ana Díaz"]).GetInvitation())
 	e.fails(e.admin("revoke", "badge", cleo.String()), "--yes")
 	harness.MustRun(t, e.admin("revoke", "badge", first["Ana Díaz"].Link(publicURL), "--yes")...)
@@ -49,7 +49,6 @@ func TestRunningAgain(t *testing.T) {
 	}
 
 	t.Log("A new directory has the same links, and sets the newcomers apart")
-	harness.MustRun(t, e.admin("revoke", "badge", extra.String(), "--yes")...)
 	e.out = t.TempDir()
 	e.invite("Dai Ito")
 	e.wantTable(e.run(counts{New: 1, Existing: 3}).Newcomers, "Dai Ito")
