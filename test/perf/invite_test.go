@@ -58,6 +58,8 @@ func startWithAttendees(t *testing.T) *listedEvent {
 	if err := json.NewDecoder(e.server.Start(t)).Decode(&e.at); err != nil {
 		t.Fatal(err)
 	}
+	token := harness.MustRun(t, "admin", "token", "--role", "register,support", "--name", "organiser", "--data", filepath.Join(dir, "data"))
+	e.at.Token = harness.WriteFile(t, filepath.Join(dir, "token"), token)
 	return e
 }
 
