@@ -112,10 +112,12 @@ func (v visitor) keys(keys string) {
 	}
 }
 
-// stops marks what the tabulator is to reach, in the order of the document, within a dialog if one is open, and returns how many there are.
+// stops marks what the tabulator is to reach, in the order of the document, within the top dialog if one is open, and returns how many there
+// are. Of a radio group, it reaches only the checked button.
 const stops = `(() => {
-	const within = document.querySelector("dialog[open]") ?? document;
-	window.stops = [...within.querySelectorAll("a[href], button, input, select, textarea, summary")].filter(e => e.tabIndex >= 0 && e.checkVisibility());
+	const within = document.querySelector("dialog[open]:last-of-type") ?? document;
+	window.controls = [...within.querySelectorAll("a[href], button, input:enabled, select, textarea, summary")].filter(e => e.tabIndex >= 0 && e.checkVisibility());
+	window.stops = controls.filter(e => e.type !== "radio" || e.checked);
 	return stops.length;
 })()`
 
@@ -132,7 +134,7 @@ const faults = `(() => {
 		return 0.2126 * r + 0.7152 * g + 0.0722 * b + 0.05;
 	};
 	const behind = e => e ? [...behind(e.parentElement), getComputedStyle(e).backgroundColor] : [matchMedia("(prefers-color-scheme: dark)").matches ? "#000" : "#fff"];
-	const faults = [], within = document.querySelector("dialog[open]") ?? document.body, walk = document.createTreeWalker(within, NodeFilter.SHOW_TEXT);
+	const faults = [], within = document.querySelector("dialog[open]:last-of-type") ?? document.body, walk = document.createTreeWalker(within, NodeFilter.SHOW_TEXT);
 	const judge = (e, { color, fontSize, fontWeight }, text) => {
 		const ground = behind(e), [a, b] = [luminance(ground), luminance([...ground, color])], ratio = Math.max(a, b) / Math.min(a, b);
 		const large = parseFloat(fontSize) >= 24 || parseFloat(fontSize) >= 18.66 && fontWeight >= 700;
@@ -143,7 +145,7 @@ const faults = `(() => {
 		if (text && e.checkVisibility({ visibilityProperty: true })) judge(e, getComputedStyle(e), text);
 	}
 	for (const e of within.querySelectorAll("[placeholder]")) judge(e, getComputedStyle(e, "::placeholder"), e.placeholder);
-	for (const e of stops) {
+	for (const e of controls) {
 		const { width, height } = (e.matches("[type=checkbox], [type=file]") ? e.closest("label") : e).getBoundingClientRect();
 		if (innerWidth < 500 && Math.min(width, height) < 43.9) faults.push(width.toFixed() + " x " + height.toFixed() + " pixels: " + (e.innerText || e.ariaLabel || e.outerHTML));
 	}
@@ -152,7 +154,7 @@ const faults = `(() => {
 })()`
 
 // acts are the roles of what people act on.
-var acts = []string{"button", "link", "textbox", "searchbox", "combobox", "checkbox", "switch", "DisclosureTriangle", "DisclosureTriangleGrouped"}
+var acts = []string{"button", "link", "textbox", "searchbox", "combobox", "checkbox", "radio", "switch", "DisclosureTriangle", "DisclosureTriangleGrouped"}
 
 // checkView: what the page shows is told to a screen reader in the order in which the tabulator goes through it, each thing as what it is
 // and under a name of its own, and is seen well by day and by night.
@@ -188,8 +190,8 @@ func (v visitor) checkView(name string) {
 			v.Errorf("%s: %d things are a %s", name, times, called)
 		}
 	}
-	if sum != n {
-		v.Errorf("%s: a screen reader is told of %d things to act on, the tabulator stops at %d: %v", name, sum, n, told)
+	if controls := evaluate[int](v.window, `controls.length`); sum != controls {
+		v.Errorf("%s: a screen reader is told of %d things to act on, the keyboard reaches %d: %v", name, sum, controls, told)
 	}
 	evaluate[bool](v.window, `stops[0].focus() ?? true`)
 	for i := 1; i < n; i++ {
@@ -228,7 +230,7 @@ func TestAccessible(t *testing.T) {
 	v.sees("This browser has no camera")
 	v.checkView("scan without a camera")
 	for _, view := range []struct{ name, sees, opens string }{
-		{"Friends", "6 friends", "Mei"}, {"Awards", "Around you", ""}, {"Steps", "steps today", ""}, {"Me", "This page", ""},
+		{"Friends", "6 friends", ""}, {"List", "Met ", "Mei"}, {"Awards", "Around you", ""}, {"Steps", "steps today", ""}, {"Me", "This page", ""},
 	} {
 		v.press(view.name)
 		v.sees(view.sees)
@@ -365,6 +367,8 @@ func TestKeyboard(t *testing.T) {
 	v.tabTo("Bob")
 	v.keys(" ")
 	v.sees("Hello!")
+	v.keys("\u001b")
+	v.until(`!document.querySelector("dialog") && document.activeElement.innerText.trim() === "Bob"`)
 	v.tabTo("Awards")
 	v.keys("\r")
 	v.sees("Around you")

@@ -116,7 +116,8 @@ func TestCompanionCelebrates(t *testing.T) {
 	v.failCalls()
 	v.sees("✓ In use")
 	v.press("Pin")
-	v.until(`document.querySelector("pinfold-face").face?.background === "archery"`)
+	v.showsPin(".my-pin", `{ background: "archery" }`)
+	v.until(stored(`part.backgroundName && part.background === "archery"`)) // the face
 	v.picture("celebration")
 
 	v.until(`import("/web/lib/store.js").then(store => store.change(c => c.list(["memory"]))).then(all => all.some(stored => stored.certificate))`)
@@ -157,10 +158,7 @@ func TestCompanionCelebrates(t *testing.T) {
 	v.press("Awards")
 	v.celebrates("Baseball/Softball")
 	for motion, want := range map[string]string{"reduce": "none", "no-preference": "celebration-pop"} {
-		media := emulation.SetEmulatedMediaParams{Features: []*emulation.MediaFeature{{Name: "prefers-reduced-motion", Value: motion}}}
-		if _, err := chromedp.Call(v.ctx, emulation.SetEmulatedMedia, media); err != nil {
-			t.Fatal(err)
-		}
+		v.setMotion(motion)
 		v.until(fmt.Sprintf(`getComputedStyle(document.querySelector(".celebration pinfold-background")).animationName === %q`, want))
 	}
 	v.click(usable(".celebration button", `e.ariaLabel === "Close: New awards"`))

@@ -23,7 +23,7 @@ func TestAway(t *testing.T) {
 	w := harness.StartUp(t, data, serve)
 	star := star(t, w, 10)
 	v := wear(startBrowser(ctx, t), t, at, star)
-	v.until(`document.querySelector("pinfold-face").face?.friends === 10`) // the views must not cache an earlier state
+	guest{visitor: v}.hasFriends(10) // the views must not cache an earlier state
 	for _, view := range [][2]string{{"Friends", "10 friends"}, {"Awards", "Around you"}, {"Steps", "steps today"}, {"Me", "This page"}} {
 		v.press(view[0])
 		v.sees(view[1])
@@ -55,7 +55,8 @@ func TestAway(t *testing.T) {
 	harness.StartUp(t, data, serve)
 	v.sees("Saved.")
 	v.press("Pin")
-	v.until(`document.querySelector("pinfold-face").face.background === "archery"`)
+	v.showsPin(".my-pin", `{ background: "archery" }`)
+	v.until(stored(`part.chosen === "archery"`) + `.then(chosen => chosen && ` + stored(`part.chosen && part.design?.background === "archery"`) + `)`)
 	const kept = `import("/web/lib/store.js").then(s => s.change(c => c.list(["memory"]))).then(list => list.length)`
 	if got := evaluate[int](v.window, kept); got < 5 {
 		t.Errorf("the page keeps %d things, want at least what five calls answered", got)

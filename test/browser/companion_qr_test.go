@@ -35,7 +35,7 @@ func (v guest) hasRequests(names ...string) {
 // partFrom unfriends or blocks a friend.
 func (v guest) partFrom(name, action string) {
 	v.Helper()
-	v.press("views.friends")
+	v.showLayout("list")
 	row := usable(".friends details", fmt.Sprintf(`e.innerText.includes(%q)`, name))
 	v.until(`(row => row && (row.open = true))(` + row + `)`)
 	v.confirm(action)
@@ -94,7 +94,7 @@ func TestCompanionQR(t *testing.T) {
 	ben.hasFriends(1)
 	ben.picture("qr-friends")
 	ben.reload()
-	ben.press("views.friends")
+	ben.showLayout("list")
 	ben.until(`document.querySelector(".friends a[href='mailto:ana@example.org']")`)
 
 	t.Log("Links that cannot make a friend say why")

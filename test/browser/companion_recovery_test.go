@@ -65,7 +65,7 @@ func (v guest) isAna() {
 	v.Helper()
 	v.atHome()
 	v.hasFriends(1)
-	v.press("views.friends")
+	v.showLayout("list")
 	v.click(usable(".friends summary", `e.innerText.includes("Ben")`))
 	v.until(`document.querySelector(".friends textarea")?.value === "Wants the slides"`)
 }
@@ -92,7 +92,7 @@ func TestCompanionRecovery(t *testing.T) {
 	ben := v.attendee("en", "Ben", "")
 	ben.connectTo(ana.scan())
 	ana.sees("remindLink")
-	ana.press("views.friends")
+	ana.showLayout("list")
 	ana.click(usable(".friends summary", "true"))
 	ana.paste(usable(".friends textarea", "true"), "Wants the slides")
 	evaluate[bool](ana.window, `document.querySelector(".friends textarea").dispatchEvent(new Event("change"))`)

@@ -45,7 +45,6 @@ func TestCompanionRestore(t *testing.T) {
 	w.Stop()
 	for _, v := range []guest{ana, ben} {
 		v.sees("offline")
-		evaluate[bool](v.window, `!!(window.faceBefore = document.querySelector(".tap pinfold-face").face)`)
 	}
 	if err := os.RemoveAll(filepath.Join(data, "log")); err != nil {
 		t.Fatal(err)
@@ -57,7 +56,8 @@ func TestCompanionRestore(t *testing.T) {
 	w.Enrol(t, harness.NewPerson(1)) // reading the outcomes needs a session
 	(&venue{Fixture: w, t: t, browser: ctx}).awaitOutcomes(2, 1, 0)
 	for _, v := range []guest{ana, ben} {
-		v.until(`(face => face !== window.faceBefore && face?.friends === 1)(document.querySelector(".tap pinfold-face")?.face)`)
+		v.until(stored(`part.epoch > 1`)) // the stream has resumed on the restored log
+		v.hasFriends(1)
 		v.atHome()
 	}
 }

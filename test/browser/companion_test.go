@@ -217,7 +217,7 @@ func (v guest) open(fragment string) {
 func (v guest) text(words string) string {
 	v.Helper()
 	var files []string
-	for _, name := range []string{"awards", "friends", "meeting", "browsers", "companion"} {
+	for _, name := range []string{"awards", "friends", "meeting", "browsers", "design", "badge", "companion"} {
 		source := strings.ReplaceAll(harness.ReadText(v.TB, "../../web/words/"+name+".js"), "\nexport ", "\n")
 		files = append(files, fmt.Sprintf("(() => { %s; return %s; })()", source, cmp.Or(v.lang, "en")))
 	}
@@ -363,7 +363,7 @@ func goOn(alice, bob guest, link string) {
 	alice.visitor.press(background)
 	alice.sees(fmt.Sprintf(`chosen(%q)`, background))
 	alice.press("views.tap") // a view is drawn when it is seen
-	alice.await(fmt.Sprintf(`document.querySelector("pinfold-face").shadowRoot.querySelector("canvas").ariaLabel.includes(%q)`, background))
+	alice.showsPin(".my-pin", `{ background: document.querySelector(".gallery button").value }`)
 
 	saved := func() {
 		bob.sees("saved")
@@ -400,7 +400,7 @@ func goOn(alice, bob guest, link string) {
 	alice.sees(`waits("|").split("|")[1]`)
 
 	alice.press("views.friends")
-	alice.click(usable(".friends summary", "true"))
+	alice.click(usable(".pinboard button", "true"))
 	alice.confirm("unfriend")
 	alice.sees("noFriends")
 	bob.press("views.friends")

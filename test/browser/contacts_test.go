@@ -141,7 +141,7 @@ func TestCompanionContacts(t *testing.T) {
 	if _, err := chromedp.CallBrowser(p.ctx, browser.SetDownloadBehavior, browser.SetDownloadBehaviorParams{Behavior: "deny"}); err != nil {
 		t.Fatal(err)
 	}
-	p.click(usable(`nav a[href="#friends"]`, "true"))
+	p.showLayout("list")
 	p.sees("52 friends")
 	p.checkRows()
 
@@ -225,7 +225,7 @@ func (p contactsPage) checkCatchUp(w *harness.Fixture, me *harness.Person) {
 	}
 }
 
-// checkRows checks links, copy buttons, avatars, text direction and paging.
+// checkRows checks links, copy buttons, pins, text direction and paging.
 func (p contactsPage) checkRows() {
 	p.Helper()
 	p.openFriend(joseName)
@@ -241,10 +241,7 @@ func (p contactsPage) checkRows() {
 	evaluate[bool](p.window, `!!(navigator.clipboard.writeText = async text => { window.copied = text; })`)
 	p.click(usable(".friends [open] dd button", "true"))
 	p.until(`window.copied === "jose"`)
-	if got, want := evaluate[[]string](p.window, `[...document.querySelectorAll(".badge")].slice(0, 4).map(e => e.dataset.letter)`),
-		[]string{"J", "ل", "🇯🇵", "山"}; !slices.Equal(got, want) {
-		p.Errorf("got avatars %q, want %q", got, want)
-	}
+	p.until(`new Set([...document.querySelectorAll(".friends summary .enamel")].map(e => e.pin.wearer)).size === 50 && document.querySelector(".friends canvas")`)
 	p.openFriend(arabicName)
 	p.until(`[...document.querySelectorAll(".friends [open] :is(strong bdi, .note)")].filter(e => e.matches(":dir(rtl)")).length === 2`)
 	p.until(friendNames + `.length === 50`)

@@ -176,7 +176,7 @@ func (p *faultyPhone) edit(rng *rand.Rand) {
 	}
 	friend := friends[rng.IntN(len(friends))]
 	p.Logf("%s: adds %s to the note about %s", p.name, word, friend)
-	p.showView("friends")
+	p.showLayout("list")
 	row := usable(".friends details", fmt.Sprintf(`e.querySelector("strong").textContent === %q && (e.open = true)`, friend))
 	p.notes[friend] = p.appendTo(row+`?.querySelector("textarea")`, p.notes[friend], word, `field.dispatchEvent(new Event("change"))`)
 }

@@ -10,7 +10,8 @@ import (
 )
 
 // layoutFaults lists what is cut off at the side of the screen, and fields and labels that are too narrow to use.
-const layoutFaults = `[...document.querySelectorAll("main *, dialog *, #met a > *")].filter(e => e.checkVisibility() && !e.closest(".unseen, option")).flatMap(e => {
+// The editor's rows scroll sideways.
+const layoutFaults = `[...document.querySelectorAll("main *, dialog *, #met a > *")].filter(e => e.checkVisibility() && !e.closest(".unseen, option, .strip label")).flatMap(e => {
 	const { left, right, width } = e.getBoundingClientRect(), name = e.outerHTML.slice(0, 120);
 	if (left < -1 || right > innerWidth + 1) return ["cut off: " + name];
 	return e.matches("input:not([type=checkbox]), textarea, .rows li > span") && width < 150 ? [Math.round(width) + " px wide: " + name] : [];
@@ -63,8 +64,18 @@ func TestCompanionLargeText(t *testing.T) {
 		evaluate[bool](h.window, `(document.querySelectorAll(".celebration > button, #met a").forEach(e => e.click()), true)`)
 		h.checkLayout("meeting")
 		h.press("views.friends")
+		h.until(usable(".pinboard button", "true"))
+		h.checkLayout("board")
+		h.click(usable(".pinboard button", "true"))
+		h.checkLayout("sheet")
+		h.click(usable(".sheet .close", "true"))
+		h.showLayout("list")
 		h.click(usable(".friends summary", "true"))
 		h.checkLayout("friends")
+		h.showView("tap")
+		h.press("editPin")
+		h.sees("shuffle")
+		h.checkLayout("editor")
 		h.press("views.me")
 		h.sees("card")
 		h.checkLayout("me")

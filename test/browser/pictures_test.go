@@ -90,13 +90,13 @@ func keep(ctx context.Context, t *testing.T, name string, width int, shots ...[]
 	t.Logf("%s: %d x %d pixels, %d bytes", name, size[0], size[1], len(taken.Data))
 }
 
-// TestReadmePictures takes the pictures in docs/pictures, of somebody who has met many of the demo's crowd, and with -shots those of every view.
+// TestReadmePictures takes the pictures of the check page and the wall in docs/pictures.
 func TestReadmePictures(t *testing.T) {
 	if *pictures == "" && *shots == "" {
 		t.Skip("nobody wants pictures: make pictures")
 	}
 	at := harness.FreeAddress(t)
-	w := harness.StartUp(t, t.TempDir(), func(c *servecmd.UpCommand) { c.HTTP, c.GuestPins = at, 1 })
+	w := harness.StartUp(t, t.TempDir(), func(c *servecmd.UpCommand) { c.HTTP = at })
 	people := crowd.Config{Gateway: w.GRPC, Operator: client.TokenFile(w.At.Token), Contacts: crowd.Synthetic(100, 1, 1), Seed: 1, Cards: true}
 	if _, err := crowd.New(people).Play(t.Context()); err != nil {
 		t.Fatal(err)
@@ -106,42 +106,6 @@ func TestReadmePictures(t *testing.T) {
 	defer cancel()
 	ctx = startBrowser(ctx, t)
 	v := wear(ctx, t, at, star)
-	taken := map[string][]byte{}
-	take := func(name, scheme string) {
-		if *pictures != "" {
-			taken[name] = v.phone(scheme)
-		}
-		v.picture(name)
-	}
-	v.press("Awards")
-	v.until(`document.querySelector(".gallery button")`)
-	v.press("Archery")
-	v.sees("Your pin shows Archery")
-	take("awards", "light")
-	v.press("Pin")
-	v.press("Show my name with my code")
-	v.press("Continue")
-	v.sees("Aiko Tanaka")
-	v.until(`document.querySelector("pinfold-face").face.background === "archery"`)
-	take("tap", "dark")
-	scanner := look{"en", 390, "light"}.visit(ctx, t, at, pinLink(ctx, w, t))
-	scanner.join("Ben Okafor", "ben@example.org")
-	scanner.follow(v.scan())
-	scanner.visitor.sees("Aiko Tanaka")
-	taken["connect"] = scanner.phone("light")
-	scanner.press("connect")
-	v.until(usable(".meeting", `e.innerText.includes("ben@example.org")`))
-	take("meeting", "dark")
-	v.press("Steps")
-	v.sees("steps today")
-	take("steps", "dark")
-	v.press("Me")
-	v.sees("This page")
-	take("me", "light")
-	v.press("Friends")
-	v.sees("58 friends")
-	v.click(`document.querySelector(".friends summary")`)
-	take("friends", "light")
 
 	certificate, key := certificate(t, w, star, gatewayv1.GetCertificateRequest_builder{Medal: logv1.Medal_MEDAL_BRONZE.Enum()}.Build())
 	if err := chromedp.Do(v.ctx, chromedp.Navigate("http://"+at+"/check?lang=en")); err != nil {
@@ -150,10 +114,9 @@ func TestReadmePictures(t *testing.T) {
 	v.write("Or paste it", certificate)
 	v.write("The organisers", key)
 	v.sees("This certificate is valid")
-	take("check", "light")
+	v.picture("check")
 	if *pictures != "" {
-		keep(ctx, t, "companion", 300, taken["tap"], taken["connect"], taken["meeting"], taken["awards"])
-		keep(ctx, t, "check", 300, taken["check"])
+		keep(ctx, t, "check", 300, v.phone("light"))
 		keep(ctx, t, "wall", 1000, wallOf(ctx, t, at))
 	}
 }

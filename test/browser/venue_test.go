@@ -99,10 +99,10 @@ func (v visitor) reload() {
 	}
 }
 
-// hasFriends waits until the face shows that number of friends.
+// hasFriends waits until the home screen counts that many pins.
 func (v guest) hasFriends(n int) {
 	v.Helper()
-	v.until(fmt.Sprintf(`document.querySelector(".tap pinfold-face")?.face?.friends === %d`, n))
+	v.until(fmt.Sprintf(`document.querySelector(".shelf data")?.value === "%d"`, n))
 }
 
 // condition is what a network does with requests.

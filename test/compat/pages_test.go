@@ -46,6 +46,7 @@ func TestBrowserStorageOfPages(t *testing.T) {
 		b.setOffline(true)
 		b.open("/?lang=en#friends")
 		b.contains("ben 山田", "cho 山田")
+		b.click(first(".switcher [value=list]"))
 		b.click(withText(".friends summary", "ben 山田"))
 		b.contains("ben@example.org", queuedNote)
 		b.click(withText(".friends summary", "cho 山田"))

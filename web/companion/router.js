@@ -8,6 +8,7 @@ import { hasCode, hasOffer } from "./model/address.js";
 import { awards } from "./view/awards.js";
 import { celebrations } from "./view/celebrate.js";
 import { connect } from "./view/connect.js";
+import { design } from "./view/design.js";
 import { friends } from "./view/friends.js";
 import { me } from "./view/me.js";
 import { notifications } from "./view/notify.js";
@@ -15,9 +16,10 @@ import { scan } from "./view/scan.js";
 import { clearProblems, find } from "./view/screen.js";
 import { countsSteps, steps } from "./view/steps.js";
 import { tap } from "./view/tap.js";
+import "./view/trio.js";
 
 const words = inLanguage(languages);
-const screens = { tap, friends, awards, steps, me, connect, scan };
+const screens = { tap, friends, awards, steps, me, connect, scan, design };
 const tabs = /** @type {const} */ (["tap", "friends", "awards", "steps", "me"]);
 /** How often the open view is rendered without a change, for the parts that depend on the time. */
 const tickMs = 5_000;

@@ -3,7 +3,7 @@
 /** @typedef {string} S */
 
 export const en = {
-	views: { tap: "Pin", friends: "Friends", awards: "Awards", steps: "Steps", me: "Me", connect: "Connect", scan: "Scan" },
+	views: { tap: "Pin", friends: "Friends", awards: "Awards", steps: "Steps", me: "Me", connect: "Connect", scan: "Scan", design: "My pin" },
 	close: "Close", no: "Cancel", proceed: "Continue", done: "Done", retry: "Try again", more: "Show more",
 	offline: "No connection. You can still scan codes and be scanned; it all syncs later.",
 	interrupted: "Live updates have stopped. Reconnecting…",
@@ -34,7 +34,7 @@ export const en = {
 	checking: "Checking your code…", signingIn: "Signing in…", codeNotUsed: "This code cannot be used here", openAccount: "Open my account",
 	ownCode: "You are already signed in to this account. The code is unused: keep it for another device.",
 	redeem: {
-		CODE_KIND_JOIN: { title: "You’re invited", about: "Scan each other’s QR codes to become friends, swap contact details and win medals.", action: "Join" },
+		CODE_KIND_JOIN: { title: "You’re invited", about: "You get an enamel pin of your own. Scan each other’s QR codes to swap pins and contact details.", action: "Join" },
 		CODE_KIND_DEVICE: { title: "Add this device", about: "Your friends, card and awards will be here too. Continue only if you made this code yourself.", action: "Add this device" },
 		CODE_KIND_RECOVERY: { title: "Welcome back", about: "Your friends, card and awards will come back. Continue only if this is your own recovery link.", action: "Recover my account" },
 		CODE_KIND_DESK: { title: "Welcome back", about: "Your friends, card and awards will come back. Your previous phones will be removed from your account.", action: "Recover my account" },
@@ -58,7 +58,7 @@ export const en = {
 	replaceLost: "Use this code to continue with your account on this phone.",
 
 	next: (/** @type {S} */ n, /** @type {S} */ what, /** @type {boolean} */ one) => `${n} more ${one ? "friend" : "friends"} for ${what}`,
-	myQR: "My QR code", scanMe: "Let someone scan this with their camera.", shareLink: "Share my link", shareTitle: "Connect with me on Pinfold",
+	myQR: "My QR code", scanMe: "Let someone scan this to swap pins.", shareLink: "Share my link", shareTitle: "Connect with me on Pinfold",
 	pasteLink: "Paste a link", link: "Your friend’s link", showMyQR: "Show my QR code",
 	closed: "The event has ended", opens: (/** @type {S} */ date) => `You can make friends from ${date}.`,
 	showName: "Show my name with my code", showNameMeans: "Anyone who sees your QR code or gets your link can then read your name.",
@@ -106,7 +106,7 @@ export const en = {
 
 /** @type {typeof en} */
 export const ja = {
-	views: { tap: "ピン", friends: "友だち", awards: "メダル", steps: "歩数", me: "自分", connect: "つながる", scan: "読み取る" },
+	views: { tap: "ピン", friends: "友だち", awards: "メダル", steps: "歩数", me: "自分", connect: "つながる", scan: "読み取る", design: "自分のピン" },
 	close: "閉じる", no: "キャンセル", proceed: "続ける", done: "完了", retry: "再試行", more: "もっと見る",
 	offline: "オフラインです。QRコードはこのまま使え、あとで同期されます。",
 	interrupted: "自動更新が止まっています。再接続しています…",
@@ -137,7 +137,7 @@ export const ja = {
 	checking: "コードを確認しています…", signingIn: "サインインしています…", codeNotUsed: "このコードはここでは使えません", openAccount: "自分のアカウントを開く",
 	ownCode: "このアカウントにはすでにサインインしています。コードは未使用のままなので、別の端末で使えます。",
 	redeem: {
-		CODE_KIND_JOIN: { title: "招待が届いています", about: "QRコードを読み取って友だちになり、連絡先を交換して、メダルを集めましょう。", action: "参加する" },
+		CODE_KIND_JOIN: { title: "招待が届いています", about: "あなただけのピンが届きます。QRコードを読み取って、ピンと連絡先を交換しましょう。", action: "参加する" },
 		CODE_KIND_DEVICE: { title: "この端末を追加", about: "友だち、カード、メダルをこの端末でも使えます。自分で作成したコードの場合のみ続けてください。", action: "この端末を追加" },
 		CODE_KIND_RECOVERY: { title: "おかえりなさい", about: "友だち、カード、メダルが戻ります。自分の復元リンクの場合のみ続けてください。", action: "アカウントを復元" },
 		CODE_KIND_DESK: { title: "おかえりなさい", about: "友だち、カード、メダルが戻ります。以前のスマートフォンはアカウントから削除されます。", action: "アカウントを復元" },
@@ -161,7 +161,7 @@ export const ja = {
 	replaceLost: "このコードで、このスマートフォンから今のアカウントを使い続けられます。",
 
 	next: (n, what) => `あと${n}人で${what}`,
-	myQR: "自分のQRコード", scanMe: "相手のカメラで読み取ってもらいましょう。", shareLink: "リンクを共有", shareTitle: "Pinfoldで友だちになりましょう",
+	myQR: "自分のQRコード", scanMe: "読み取ってもらうとピンを交換できます。", shareLink: "リンクを共有", shareTitle: "Pinfoldで友だちになりましょう",
 	pasteLink: "リンクを貼り付け", link: "友だちのリンク", showMyQR: "自分のQRコードを表示",
 	closed: "イベントは終了しました", opens: date => `${date}から友だちを作れます。`,
 	showName: "コードに名前を表示する", showNameMeans: "QRコードを見た人やリンクを受け取った人に、名前が表示されます。",
@@ -209,7 +209,7 @@ export const ja = {
 
 /** @type {typeof en} */
 export const fr = {
-	views: { tap: "Badge", friends: "Amis", awards: "Médailles", steps: "Pas", me: "Moi", connect: "Devenir amis", scan: "Scanner" },
+	views: { tap: "Pin’s", friends: "Amis", awards: "Médailles", steps: "Pas", me: "Moi", connect: "Devenir amis", scan: "Scanner", design: "Mon pin’s" },
 	close: "Fermer", no: "Annuler", proceed: "Continuer", done: "Terminé", retry: "Réessayer", more: "Afficher plus",
 	offline: "Pas de connexion. Les codes QR fonctionnent ; tout sera synchronisé plus tard.",
 	interrupted: "Mises à jour interrompues. Reconnexion…",
@@ -240,7 +240,7 @@ export const fr = {
 	checking: "Vérification du code…", signingIn: "Connexion…", codeNotUsed: "Ce code n’est pas utilisable ici", openAccount: "Ouvrir mon compte",
 	ownCode: "Ce compte est déjà ouvert ici. Le code n’a pas servi : gardez-le pour un autre appareil.",
 	redeem: {
-		CODE_KIND_JOIN: { title: "Votre invitation", about: "Scannez vos codes QR pour devenir amis, échanger vos coordonnées et gagner des médailles.", action: "Participer" },
+		CODE_KIND_JOIN: { title: "Votre invitation", about: "Vous recevez votre propre pin’s. Scannez vos codes QR pour échanger pin’s et coordonnées.", action: "Participer" },
 		CODE_KIND_DEVICE: { title: "Ajouter cet appareil", about: "Vos amis, votre carte et vos médailles seront aussi ici. Continuez seulement si vous avez créé ce code vous-même.", action: "Ajouter cet appareil" },
 		CODE_KIND_RECOVERY: { title: "Bon retour", about: "Vous retrouverez vos amis, votre carte et vos médailles. Continuez seulement si ce lien de récupération est le vôtre.", action: "Récupérer mon compte" },
 		CODE_KIND_DESK: { title: "Bon retour", about: "Vous retrouverez vos amis, votre carte et vos médailles. Vos anciens téléphones seront retirés du compte.", action: "Récupérer mon compte" },
@@ -264,7 +264,7 @@ export const fr = {
 	replaceLost: "Utilisez ce code pour continuer avec votre compte sur ce téléphone.",
 
 	next: (n, what, one) => `Encore ${n} ${one ? "ami" : "amis"} : ${what}`,
-	myQR: "Mon code QR", scanMe: "Faites scanner ce code avec un appareil photo.", shareLink: "Partager mon lien", shareTitle: "Devenons amis sur Pinfold",
+	myQR: "Mon code QR", scanMe: "Faites scanner ce code pour échanger vos pin’s.", shareLink: "Partager mon lien", shareTitle: "Devenons amis sur Pinfold",
 	pasteLink: "Coller un lien", link: "Lien de votre ami", showMyQR: "Afficher mon code QR",
 	closed: "L’événement est terminé", opens: date => `Vous pourrez vous faire des amis à partir du ${date}.`,
 	showName: "Afficher mon nom avec mon code", showNameMeans: "Toute personne qui voit votre code QR ou reçoit votre lien peut alors lire votre nom.",

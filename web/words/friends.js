@@ -1,11 +1,14 @@
-/** Text of the friends list and the card editor. */
+/** Text of the pin board, the album, the friends list and the card editor. */
 
 /** @typedef {string} S */
 
 export const en = {
-	friends: "Friends", search: "Search names, contacts and notes", found: (/** @type {number} */ n) => `${n.toLocaleString("en")} found`,
+	myPins: "My pins", layout: "Show as", layouts: { people: "People", teams: "Teams", list: "List" }, searchTeams: "Search teams", missing: "To find",
+	teamPins: (/** @type {number} */ n, /** @type {number} */ all) => `${n} of ${all} team pins`, teamsFound: (/** @type {number} */ n) => `${n} found`,
+	metInTeam: (/** @type {number} */ n) => `You met ${n} ${n === 1 ? "person" : "people"} from this team.`, howToCollect: "Meet someone from this team to collect its pin.",
+	search: "Search names, contacts and notes", found: (/** @type {number} */ n) => `${n.toLocaleString("en")} found`,
 	count: (/** @type {number} */ n) => `${n.toLocaleString("en")} ${n === 1 ? "friend" : "friends"}`,
-	noFriends: "No friends yet. Let someone scan your QR code, or scan theirs.", showCode: "Show my QR code",
+	noFriends: "Everyone you meet gives you their pin. Let someone scan your QR code, or scan theirs.", showCode: "Show my QR code",
 	unnamed: "No name shared", more: "Show more", met: (/** @type {S} */ date) => `Met ${date}`,
 	privateNote: "Private note", notePlaceholder: "Only you can see this", copy: "Copy",
 	saveContact: "Save contact", exportVCard: "Save all contacts", exportCSV: "Download spreadsheet", no: "Cancel",
@@ -41,9 +44,12 @@ export const en = {
 
 /** @type {typeof en} */
 export const ja = {
-	friends: "友だち", search: "名前・連絡先・メモを検索", found: n => `${n.toLocaleString("ja")}人見つかりました`,
+	myPins: "ピンボード", layout: "表示方法", layouts: { people: "友だち", teams: "チーム", list: "リスト" }, searchTeams: "チームを検索", missing: "未獲得",
+	teamPins: (n, all) => `チームピン ${all}個中${n}個`, teamsFound: n => `${n}チーム見つかりました`,
+	metInTeam: n => `このチームの${n}人と出会いました。`, howToCollect: "このチームの人と出会うと、ピンを獲得できます。",
+	search: "名前・連絡先・メモを検索", found: n => `${n.toLocaleString("ja")}人見つかりました`,
 	count: n => `友だち${n.toLocaleString("ja")}人`,
-	noFriends: "まだ友だちがいません。QRコードを見せるか、相手のコードを読み取りましょう。", showCode: "自分のQRコードを表示",
+	noFriends: "出会った人のピンがここに並びます。QRコードを見せるか、相手のコードを読み取りましょう。", showCode: "自分のQRコードを表示",
 	unnamed: "名前は非公開", more: "もっと見る", met: date => `出会った日時：${date}`,
 	privateNote: "自分用メモ", notePlaceholder: "あなただけに表示されます", copy: "コピー",
 	saveContact: "連絡先に保存", exportVCard: "すべて連絡先に保存", exportCSV: "表をダウンロード", no: "キャンセル",
@@ -79,9 +85,12 @@ export const ja = {
 
 /** @type {typeof en} */
 export const fr = {
-	friends: "Amis", search: "Rechercher un nom, un contact, une note", found: n => `${n.toLocaleString("fr")} ${n < 2 ? "résultat" : "résultats"}`,
+	myPins: "Ma collection", layout: "Affichage", layouts: { people: "Personnes", teams: "Équipes", list: "Liste" }, searchTeams: "Rechercher une équipe", missing: "À trouver",
+	teamPins: (n, all) => `${n} pin’s d’équipe sur ${all}`, teamsFound: n => `${n} ${n < 2 ? "résultat" : "résultats"}`,
+	metInTeam: n => `Vous avez rencontré ${n} ${n < 2 ? "personne" : "personnes"} de cette équipe.`, howToCollect: "Rencontrez une personne de cette équipe pour obtenir son pin’s.",
+	search: "Rechercher un nom, une note…", found: n => `${n.toLocaleString("fr")} ${n < 2 ? "résultat" : "résultats"}`,
 	count: n => `${n.toLocaleString("fr")} ${n < 2 ? "ami" : "amis"}`,
-	noFriends: "Pas encore d’amis. Faites scanner votre code QR, ou scannez celui de quelqu’un.", showCode: "Afficher mon code QR",
+	noFriends: "Chaque personne rencontrée vous offre son pin’s. Faites scanner votre code QR, ou scannez celui de quelqu’un.", showCode: "Afficher mon code QR",
 	unnamed: "Nom non partagé", more: "Afficher plus", met: date => `Rencontre le ${date}`,
 	privateNote: "Note privée", notePlaceholder: "Visible uniquement par vous", copy: "Copier",
 	saveContact: "Enregistrer le contact", exportVCard: "Enregistrer tous les contacts", exportCSV: "Télécharger le tableau", no: "Annuler",

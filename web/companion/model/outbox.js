@@ -1,4 +1,4 @@
-/** Edits that the gateway has not confirmed: the card, notes and the background. They are stored first, and any tab can send them. */
+/** Edits that the gateway has not confirmed: the card, notes, the design and the background. They are stored first, and any tab can send them. */
 
 import { Refused, sleep } from "../../lib/api.js";
 import { change, get } from "../../lib/store.js";
@@ -6,10 +6,13 @@ import { serialize } from "./serialize.js";
 import { isLater } from "./store.js";
 
 /**
- * @import { Card, Handle, SetNoteRequest } from "../../lib/messages.js"
+ * @import { Card, Design, Handle, SetNoteRequest } from "../../lib/messages.js"
  *
  * @typedef {Partial<Omit<Card, "handles">> & { handles: (Omit<Handle, "kind" | "link"> & Partial<Handle>)[] }} Draft a card as the wearer entered it
- * @typedef {{ SetCard: { replaces: string, card: Draft }, "NoteService/SetNote": SetNoteRequest, ChooseBackground: { background: string } }} Requests
+ * @typedef {{
+ *   SetCard: { replaces: string, card: Draft }, "NoteService/SetNote": SetNoteRequest,
+ *   "CollectionService/SetDesign": { design: Partial<Design> }, ChooseBackground: { background: string },
+ * }} Requests
  * @typedef {{ reason: string, metadata: Record<string, string> }} Refusal
  * @typedef {{ [M in keyof Requests]: EditOf<M> }[keyof Requests]} Edit
  */
@@ -26,7 +29,7 @@ import { isLater } from "./store.js";
  * @property {Requests[M][]} [earlier] the unconfirmed cards that this one replaced. The gateway may have stored one of them.
  */
 
-export const setNote = "NoteService/SetNote";
+export const setNote = "NoteService/SetNote", setDesign = "CollectionService/SetDesign";
 const callTimeoutMs = 15_000;
 /** How long typing must pause before a note is sent. */
 const typingPauseMs = 1000;
@@ -110,9 +113,9 @@ export class Outbox extends EventTarget {
 		return this.get("SetCard")?.refused;
 	}
 
-	/** Drops a card that the gateway refused. */
-	async discardCard() {
-		const edit = this.get("SetCard");
+	/** Drops an edit that the gateway refused. @param {"SetCard" | typeof setDesign} method */
+	async discard(method) {
+		const edit = /** @type {Edit | undefined} */ (this.get(method));
 		if (edit) await this.#replace(edit, undefined);
 	}
 
@@ -195,6 +198,9 @@ export class Outbox extends EventTarget {
 				if (!now || now.privateNote === text || now.privateNote !== was?.privateNote) return;
 				store.setFriends(store.friends.map(friend => friend === now ? { ...friend, privateNote: text } : friend));
 			});
+		} else if (method === setDesign) {
+			const design = await this.#app.call(method, request, options);
+			await store.update(state => { if (same(state.design, before.design)) store.set({ design }); });
 		} else {
 			await this.#app.call(method, request, options);
 			await store.update(({ awards }) => {

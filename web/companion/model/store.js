@@ -13,11 +13,13 @@ import { serialize } from "./serialize.js";
  * @property {{ friends: api.Friend[], withoutCards?: boolean }} friends newest first
  * @property {{ requests: api.TapRequest[] }} requests oldest first
  * @property {api.MyCard} card
+ * @property {api.MyDesign} design
  * @property {api.AccountState} account
  * @property {api.GetGamesResponse} games
  * @property {{ seq: string, epoch: number }} position of the last update
  * @property {{ wearers: string[], atMs: number }} met the new friends that the home screen shows, newest first
  * @property {{ count: number }} reviewed how many of the account's pins the wearer has seen under Me
+ * @property {{ name: "people" | "teams" | "list" }} layout the last choice on the Friends screen
  * @property {api.Methods["GetStanding"]["response"]} standing
  * @property {api.Methods["GetStepsStanding"]["response"]} stepsStanding
  * @property {{ certificate: string }} MEDAL_BRONZE the medal's short certificate
@@ -34,7 +36,7 @@ import { serialize } from "./serialize.js";
 const keys = {
 	face: ["WatchFace"], awards: ["GetAwards"], days: ["ListDays"], friends: ["ListFriends"], requests: ["requests"], card: ["GetMyCard"],
 	account: ["account"], games: ["GetGames"], position: ["position"], met: ["met"], reviewed: ["reviewed pins"],
-	standing: ["GetStanding"], stepsStanding: ["GetStepsStanding"],
+	design: ["GetDesign"], layout: ["friends layout"], standing: ["GetStanding"], stepsStanding: ["GetStepsStanding"],
 	MEDAL_BRONZE: ["GetCertificate", "MEDAL_BRONZE"], MEDAL_SILVER: ["GetCertificate", "MEDAL_SILVER"], MEDAL_GOLD: ["GetCertificate", "MEDAL_GOLD"],
 };
 const names = /** @type {(keyof Parts)[]} */ (Object.keys(keys));

@@ -1,5 +1,6 @@
 /** Applies the gateway's update stream to the store. See docs/reference/updates.md. */
 
+import { Refused } from "../../lib/api.js";
 import { refreshBrand } from "../../lib/brand.js";
 
 /**
@@ -9,7 +10,7 @@ import { refreshBrand } from "../../lib/brand.js";
  */
 
 /** The topics that an update contains in full. */
-const wholeTopics = /** @type {const} */ (["face", "awards", "days", "card", "account", "games"]);
+const wholeTopics = /** @type {const} */ (["face", "awards", "days", "card", "design", "account", "games"]);
 export const allTopics = /** @type {const} */ ([...wholeTopics, "friends", "requests", "brand"]);
 
 /** For how long a new stream sends a heartbeat every 4 seconds. */
@@ -63,6 +64,8 @@ export class Sync {
 	#topics;
 	#attempts = 0;
 	#fastUntilMs = Infinity;
+	/** During a rolling upgrade, an older gateway refuses designs and badges. The next attempt, and only that one, leaves them out. */
+	#fallback = { next: false, now: false };
 	/** Not stored, because a new page may start with the service worker's older copy of the branding. */
 	#brandVersion = "";
 	/** List changes that wait for their last chunk. @type {{ friends: FriendChanges[], requests: RequestChanges[] }} */
@@ -80,6 +83,18 @@ export class Sync {
 	 * @param {AbortSignal} signal @param {(update: Update, first: boolean) => void} applied first is true after each reconnect
 	 */
 	async run(signal, applied) {
+		for (;;) {
+			try {
+				return await this.#follow(signal, applied);
+			} catch (error) {
+				if (this.#fallback.now || !(error instanceof Refused && error.code === "invalid_argument")) throw error;
+				this.#fallback.next = true;
+			}
+		}
+	}
+
+	/** @param {AbortSignal} signal @param {(update: Update, first: boolean) => void} applied */
+	async #follow(signal, applied) {
 		const options = { signal, stallMs: () => Date.now() + stallMs.fast < this.#fastUntilMs ? stallMs.fast : stallMs.slow };
 		for await (const update of this.#app.watch("UpdateService/WatchUpdates", () => this.#begin(), options)) {
 			if (!update.epoch) continue; // a heartbeat
@@ -104,10 +119,15 @@ export class Sync {
 	/** Returns the request for a new stream. */
 	#begin() {
 		const { state } = this.#store, position = this.#attempts++ < attemptsWithMinSeq ? state.position : undefined;
-		const versions = this.#topics.map(topic => [topic, topic === "brand" ? this.#brandVersion : state[topic]?.topicVersion]).filter(([, version]) => version);
+		const older = this.#fallback.next, topics = this.#topics.filter(topic => !older || topic !== "design");
+		this.#fallback = { next: false, now: older };
+		const versions = topics.map(topic => [topic, topic === "brand" ? this.#brandVersion : state[topic]?.topicVersion]).filter(([, version]) => version);
 		this.#chunks = { friends: [], requests: [] };
 		this.#fastUntilMs = Date.now() + 1000 * fastHeartbeatSeconds;
-		return { topics: [...this.#topics], versions: Object.fromEntries(versions), minSeq: position?.seq, epoch: position?.epoch, fastHeartbeatSeconds };
+		return {
+			topics, versions: Object.fromEntries(versions), minSeq: position?.seq, epoch: position?.epoch, fastHeartbeatSeconds,
+			...!older && topics.includes("requests") && { badgeRequests: true },
+		};
 	}
 
 	/** @param {Update} update */

@@ -4,13 +4,15 @@ import { codeLink, grouped } from "../../lib/code.js";
 import { ask, button, confirmDanger, copy, fill, make, save } from "../../lib/dom.js";
 import { qrCode } from "../../lib/qr.js";
 import { inLanguage } from "../../lib/words.js";
+import * as browserLanguages from "../../words/browsers.js";
 import * as languages from "../../words/companion.js";
+import { handoverFlag } from "./browsers.js";
 import { untilClosingMs } from "./schedule.js";
 import { dateTime, describe, setText } from "./screen.js";
 
 /** @import { Visit } from "../model/visit.js" */
 
-const words = inLanguage(languages);
+const words = { ...inLanguage(languages), ...inLanguage(browserLanguages) };
 
 /** The sessionStorage key that makes Me scroll to the account, which is below the card. */
 export const revealFlag = "pinfold reveal account";
@@ -91,4 +93,14 @@ export function accountReminder(visit) {
 		fill(element, text, () => text ? [make("a", { href: "#me", onclick }, text)] : []);
 	}
 	return { element, render };
+}
+
+/** Offers Add a device if the wearer has just opened their used invitation here again. @param {Visit} visit */
+export function handoverNotice(visit) {
+	if (!sessionStorage.getItem(handoverFlag)) return undefined;
+	sessionStorage.removeItem(handoverFlag);
+	/** @type {HTMLElement} */
+	const element = make("div", { className: "notice handover" }, make("p", {}, visit.mustWait ? words.handoverAtDesk : words.handover),
+		make("menu", {}, !visit.mustWait && button(words.addDevice, () => addDevice(visit)), button(words.close, () => element.remove())));
+	return element;
 }

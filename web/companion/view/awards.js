@@ -13,6 +13,7 @@ import * as companion from "../../words/companion.js";
 import { download } from "./download.js";
 import { board } from "./leaderboard.js";
 import { setText } from "./screen.js";
+import { wear, wearStatus, wornDesign } from "./wearing.js";
 
 /**
  * @import { GetAwardsResponse } from "../../lib/messages.js"
@@ -48,9 +49,9 @@ export function shareMedal({ actions, store }, medal) {
 
 /** @param {import("../model/visit.js").Visit} visit @returns {import("./screen.js").View} */
 export function awards(visit) {
-	const { app, actions, outbox, store } = visit;
-	const medals = make("ul", { className: "medals" });
-	const gallery = make("ul", { className: "gallery" });
+	const { app, actions, store } = visit;
+	const medals = make("ul", { className: "medals panel" });
+	const gallery = make("ul", { className: "gallery felt" });
 	const collected = make("small");
 	const ranks = make("div", { className: "ranking" });
 	const status = make("p", { role: "status", className: "status" });
@@ -81,7 +82,7 @@ export function awards(visit) {
 	}
 
 	/** @param {GetAwardsResponse} awards */
-	function drawGallery({ backgrounds, chosen }) {
+	function drawGallery({ backgrounds }) {
 		const held = new Set(backgrounds.filter(b => !b.revoked).map(b => b.background));
 		const ids = brand.name ? brand.collectibles.map(c => c.id) : [...held];
 		arrange(gallery, ids.map(sport => {
@@ -89,16 +90,16 @@ export function awards(visit) {
 			return [`${sport} ${open} ${name}`, () => {
 				const parts = [picture("pinfold-background", open ? { sport } : { sport, locked: "" }), make("span", { ariaHidden: "true" }, name)];
 				if (!open) return make("li", {}, ...parts);
-				const choose = button("", () => outbox.put({ method: "ChooseBackground", request: { background: sport } }), { value: sport });
+				const choose = button("", () => wear(visit, { background: sport }), { value: sport });
 				choose.append(...parts);
 				return make("li", {}, choose);
 			}];
 		}));
 		setText(collected, `${ids.filter(id => held.has(id)).length} / ${ids.length}`);
-		const pending = outbox.get("ChooseBackground")?.request.background;
-		for (const button of gallery.querySelectorAll("button")) button.ariaPressed = String(button.value === (pending ?? chosen));
-		choosing ||= !!pending;
-		if (choosing) setText(status, outbox.status("ChooseBackground") === "waiting" ? words.waiting : pending || !chosen ? "" : words.chosen(collectibleName(chosen)));
+		const worn = wornDesign(visit)?.background, state = wearStatus(visit);
+		for (const button of gallery.querySelectorAll("button")) button.ariaPressed = String(button.value === worn);
+		choosing ||= state === "saving" || state === "waiting";
+		if (choosing) setText(status, state === "waiting" ? words.waiting : state === "saved" && worn ? words.chosen(collectibleName(worn)) : "");
 	}
 
 	const all = make("div", { hidden: true }, medals, status, make("h2", {}, words.backgrounds, " ", collected), gallery, make("h2", {}, words.ranking), ranks);

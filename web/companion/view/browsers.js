@@ -7,7 +7,6 @@ import { SoftwarePin } from "../../lib/pin.js";
 import { inLanguage } from "../../lib/words.js";
 import * as languages from "../../words/browsers.js";
 import * as companion from "../../words/companion.js";
-import { addDevice } from "./account.js";
 import { pinForm } from "./pins.js";
 import { screen } from "./screen.js";
 
@@ -58,13 +57,3 @@ export const joinedElsewhere = (code, movable, offer) => new Promise(resolve => 
 	screen(make("h1", {}, words.elsewhere), inAppWarning(linkWithOffer(code, offer)), make("p", {}, words.moveMeans),
 		button(words.move, move, { className: "act" }), button(words.useBoth, explain), status);
 });
-
-/** Offers Add a device if the wearer has just opened their used invitation here again. @param {import("../model/visit.js").Visit} visit */
-export function handoverNotice(visit) {
-	if (!sessionStorage.getItem(handoverFlag)) return undefined;
-	sessionStorage.removeItem(handoverFlag);
-	/** @type {HTMLElement} */
-	const element = make("div", { className: "notice handover" }, make("p", {}, visit.mustWait ? words.handoverAtDesk : words.handover),
-		make("menu", {}, !visit.mustWait && button(words.addDevice, () => addDevice(visit)), button(words.close, () => element.remove())));
-	return element;
-}

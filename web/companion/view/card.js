@@ -96,7 +96,7 @@ export function cardEditor({ store, outbox }) {
 	const status = make("p", { role: "status", className: "status" }), rows = make("div", { className: "fields" });
 	const discard = button(words.discard, () => {
 		[changed, submitted, drawn] = [false, false, ""];
-		return outbox.discardCard();
+		return outbox.discard("SetCard");
 	});
 	const element = make("form", { className: "card", hidden: true }, make("h2", {}, words.card), rows, make("button", { className: "act" }, words.save), status, discard);
 	let fields = cardFields({}), version = "0", drawn = "", reported = "", changed = false, submitted = false;

@@ -10,6 +10,7 @@ import * as languages from "../../words/awards.js";
 import { serialize } from "../model/serialize.js";
 import { shareMedal } from "./awards.js";
 import { setText } from "./screen.js";
+import { wear, wearStatus, wornDesign } from "./wearing.js";
 
 const words = inLanguage(languages);
 // Screen readers announce changes only in a live region that already exists.
@@ -42,7 +43,7 @@ async function screenFree() {
  * @param {import("../model/visit.js").Visit} visit
  */
 export function celebrations(visit) {
-	const { app, outbox, signal, store } = visit;
+	const { app, signal, store } = visit;
 	const list = make("ul");
 	const banner = make("aside", { className: "celebration", ariaLabel: words.newAwards }, list, button("×", close, { ariaLabel: `${words.close}: ${words.newAwards}` }));
 	/** The IDs in the banner. @type {string[]} */
@@ -68,13 +69,12 @@ export function celebrations(visit) {
 	/** @param {string} background @param {string} name */
 	const useButton = (background, name) => button(words.use, () => {
 		choice = background;
-		outbox.put({ method: "ChooseBackground", request: { background } });
+		wear(visit, { background });
 	}, { className: "act", value: background, ariaLabel: `${words.use}: ${name}` });
 
 	/** Marks the background that was chosen in the banner, once it is in use or waits for a connection. */
 	function renderChoice() {
-		const pending = outbox.get("ChooseBackground")?.request.background, waits = outbox.status("ChooseBackground") === "waiting";
-		const settled = pending ? waits && pending : store.state.awards?.chosen;
+		const state = wearStatus(visit), waits = state === "waiting", settled = (waits || state === "saved") && wornDesign(visit)?.background;
 		for (const use of list.querySelectorAll("[value]")) {
 			const marked = choice === settled && choice === use.getAttribute("value"), label = marked ? `✓ ${waits ? words.saved : words.inUse}` : words.use;
 			if (marked && use.textContent !== label) announcer.textContent = waits ? words.waiting : words.chosen(collectibleName(choice));

@@ -16,7 +16,6 @@ import { setText } from "./screen.js";
  */
 
 const words = inLanguage(languages);
-const graphemes = new Intl.Segmenter();
 const fullTime = new Intl.DateTimeFormat(lang, { dateStyle: "medium", timeStyle: "short" });
 
 export const nameOf = (/** @type {Friend} */ { card }) => card?.name || words.unnamed;
@@ -26,14 +25,6 @@ export const met = ({ metMs }, format) => Number(metMs) ? words.met(format.forma
 
 /** The translated name of a contact kind. @param {string} label */
 export const kindName = label => words.kinds[/** @type {"Email"} */ (label)] ?? label;
-
-/** The first character of a name, in a colour that depends on the wearer. @param {string} wearer @param {string} [name] */
-export function avatar(wearer, name) {
-	const made = make("i", { className: "badge", ariaHidden: "true" });
-	made.dataset.letter = graphemes.segment(name || "?").containing(0)?.segment;
-	made.style.setProperty("--hue", String(parseInt(wearer.slice(0, 4), 36) % 360));
-	return made;
-}
 
 /** A contact as a link, or as text with a copy button. @param {ShownHandle} handle */
 function contact(handle) {

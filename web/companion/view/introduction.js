@@ -7,9 +7,9 @@ import { inLanguage } from "../../lib/words.js";
 import * as companion from "../../words/companion.js";
 import * as languages from "../../words/friends.js";
 import { codePanel } from "./account.js";
-import { avatar } from "./contact.js";
 import { box, clearProblem, everyone, friends, onlyMe, showAtField, showMessage, verbatim } from "./form.js";
 import { screen } from "./screen.js";
+import { ownPin } from "./wearing.js";
 
 /** @import { Visit } from "../model/visit.js" */
 
@@ -25,13 +25,13 @@ function hasCard({ store, outbox }) {
 
 /** Asks for a name and one contact, shows what friends will get, and calls done once that is saved or skipped. @param {Visit} visit @param {() => void} done */
 function introduction(visit, done) {
-	const { app, outbox, store, taps } = visit, invited = store.state.account?.attendee;
+	const { outbox, store, taps } = visit, mine = ownPin(visit), invited = store.state.account?.attendee;
 	const name = make("input", { name: "name", autocomplete: "name", dir: "auto", value: invited?.name ?? "" });
 	const organisation = make("input", { name: "organisation", dir: "auto", value: invited?.organisation ?? "" });
 	const contact = make("input", { ...verbatim, name: "contact", autocomplete: "email", placeholder: words.contactPlaceholder, value: invited?.email ?? "" });
 	const isPublic = box(words.publicName), preview = make("div", { className: "person" });
 
-	const drawPreview = () => preview.replaceChildren(avatar(app.wearer ?? "", name.value.trim()), make("div", {},
+	const drawPreview = () => preview.replaceChildren(mine.element, make("div", {},
 		make("strong", {}, make("bdi", {}, name.value.trim() || words.unnamed)), " ", make("small", {}, make("bdi", {}, organisation.value)),
 		make("p", {}, make("bdi", {}, contact.value.trim() || words.noContactYet))));
 
@@ -51,10 +51,11 @@ function introduction(visit, done) {
 		} } });
 		const refused = await outbox.cardSettled();
 		if (!refused || !showAtField(refused, { "card.name.text": name, "card.organisation.text": organisation, "card.handles[0].text": contact, "card.handles[0].label": contact })) return done();
-		await outbox.discardCard(); // the form still has the text
+		await outbox.discard("SetCard"); // the form still has the text
 		await taps?.setNamed(undefined);
 	}
 
+	mine.render();
 	drawPreview();
 	return make("form", { className: "introduction", oninput: drawPreview, onsubmit: event => event.preventDefault() }, make("h1", {}, words.introduce),
 		make("label", {}, words.name, name), !!invited?.organisation && make("label", {}, words.organisation, organisation), make("label", {}, words.contact, contact),

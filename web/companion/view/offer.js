@@ -1,29 +1,48 @@
-/** The wearer's own QR code, with the Scan button and the switch for group mode. */
+/** The wearer's own pin, name and QR code, with the Scan button and the switch for group mode. */
 
 import { ask, button, fill, make, share } from "../../lib/dom.js";
 import { offerLink } from "../../lib/offer.js";
 import { qrCode } from "../../lib/qr.js";
 import { inLanguage } from "../../lib/words.js";
 import * as companion from "../../words/companion.js";
+import * as designLanguages from "../../words/design.js";
 import * as languages from "../../words/meeting.js";
+import { setDesign } from "../model/outbox.js";
 import { rotateEveryMs } from "../model/taps.js";
 import { keepAwake, markUsed, recentlyUsed } from "./awake.js";
 import { pasteLink } from "./scan.js";
 import { closingNotice, whyNoTaps } from "./schedule.js";
 import { problem, setText } from "./screen.js";
+import { ownPin } from "./wearing.js";
 
-const words = { ...inLanguage(companion), ...inLanguage(languages) };
+const words = { ...inLanguage(companion), ...inLanguage(languages), ...inLanguage(designLanguages) };
+
+/** The wearer's pin, as a link to the editor. @param {import("../model/visit.js").Visit} visit */
+export function pinLink(visit) {
+	const pin = ownPin(visit), label = make("span"), element = make("a", { href: "#design", className: "my-pin" }, pin.element, label);
+	return {
+		element, pin: pin.element,
+		render() {
+			const refused = !!visit.outbox.get(setDesign)?.refused, text = refused ? words.notSaved : words.editPin;
+			pin.render();
+			setText(label, text);
+			label.className = refused ? "danger" : "";
+			element.ariaLabel = `${text}: ${words.myPin}`;
+		},
+	};
+}
 
 /**
  * Shows a QR code that changes every 30 seconds and, outside group mode, after each scan.
  * @param {import("../model/visit.js").Visit} visit @param {import("../model/taps.js").Taps} taps
  * @param {HTMLElement} requestCount takes the place of the hint while requests wait, so that nothing moves
+ * @param {HTMLElement} pin the link from pinLink
  */
-export function offerPanel(visit, taps, requestCount) {
+export function offerPanel(visit, taps, requestCount, pin) {
 	const owner = make("p", { className: "owner" }), frame = make("div", { className: "frame" }), hint = make("p", { className: "hint", role: "status" });
 	const group = button(words.groupMode, () => taps.setGroup(!taps.group), { role: "switch" });
 	const notice = make("p", { className: "notice", role: "status", hidden: true });
-	const panel = make("div", { className: "offer" }, owner, frame, hint, requestCount,
+	const panel = make("div", { className: "offer" }, make("div", { className: "pass" }, owner, pin, frame), hint, requestCount,
 		make("menu", {}, make("a", { href: "#scan", className: "act" }, words.scan), group));
 	const closing = closingNotice(visit), element = make("div", { className: "offers" }, notice, closing.element, panel);
 	const shareLink = button(words.shareLink, () => share(words.shareTitle, offerLink(offers[1], name()), shareLink));
@@ -47,6 +66,8 @@ export function offerPanel(visit, taps, requestCount) {
 	function render() {
 		const reason = whyNoTaps(visit), mode = taps.group, scanned = lastUsed !== taps.state.used.at(-1);
 		if (reason && !panel.hidden && offers[0]) element.style.minHeight = `${element.offsetHeight}px`; // so that the buttons below do not move
+		if (reason && pin.parentNode !== element) element.prepend(pin); // it can be redesigned before the event opens
+		if (!reason && pin.parentNode === element) frame.before(pin);
 		setText(notice, reason);
 		closing.render(!!reason);
 		[notice.hidden, panel.hidden, links.hidden] = [!reason, !!reason, !!reason];

@@ -28,7 +28,7 @@ export const dateTime = ms => new Date(Number(ms)).toLocaleString(lang, { dateSt
 /** Replaces the whole page, including the navigation. @param {...(Node | string | false | undefined)} content */
 export function screen(...content) {
 	find("header").hidden = true;
-	find("main").replaceChildren(make("section", { className: "welcome" }, make("img", { src: "/web/icon-192.png", alt: "" }), ...content));
+	find("main").replaceChildren(make("section", { className: "welcome" }, document.createElement("pinfold-trio"), ...content));
 	setTitle("");
 }
 

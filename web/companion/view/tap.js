@@ -1,17 +1,19 @@
-/** The home screen: the QR code, the person just met, requests, the pin's face and the next awards. */
+/** The home screen: the wearer's pin and QR code, the person just met, the newest pins, the next awards and requests. */
 
 import { collectibleName } from "../../lib/brand.js";
 import { bar, button, fill, make } from "../../lib/dom.js";
+import { enamelPin } from "../../lib/enamel.js";
 import { picture } from "../../lib/face.js";
 import { SoftwarePin } from "../../lib/pin.js";
 import { MEDALS } from "../../lib/scene.js";
 import { inLanguage, lang } from "../../lib/words.js";
 import * as awardLanguages from "../../words/awards.js";
 import * as languages from "../../words/companion.js";
-import { accountReminder } from "./account.js";
-import { handoverNotice } from "./browsers.js";
+import * as meetingLanguages from "../../words/meeting.js";
+import { albumOf } from "../model/album.js";
+import { accountReminder, handoverNotice } from "./account.js";
 import { meeting } from "./meeting.js";
-import { offerPanel } from "./offer.js";
+import { offerPanel, pinLink } from "./offer.js";
 import { device } from "./pins.js";
 import { requests } from "./requests.js";
 import { closingNotice, untilClosingMs, whyNoTaps } from "./schedule.js";
@@ -19,7 +21,9 @@ import { closingNotice, untilClosingMs, whyNoTaps } from "./schedule.js";
 /** @import { Visit } from "../model/visit.js" */
 /** @typedef {HTMLElement & { face: import("../../lib/scene.js").Face, show: (scene?: string, digits?: string) => void }} Display */
 
-const words = inLanguage(languages);
+const words = { ...inLanguage(languages), ...inLanguage(meetingLanguages) };
+/** How many of the newest pins the home screen shows. */
+const shelfLength = 5;
 
 /** How far it is to an award. @param {HTMLElement} shown @param {string} what @param {number} more friends @param {number} of so many in all */
 const way = (shown, what, more, of) => make("li", {}, shown, words.next(more.toLocaleString(lang), what, more === 1), bar(Math.max(of - more, 0) / of));
@@ -34,6 +38,17 @@ function ways({ friends = 0, nextBackground: next, nextMedal, thresholds }) {
 	].filter(part => !!part);
 }
 
+/** The number of pins and the newest ones, with empty places for the first few. @param {number} count @param {import("../../lib/messages.js").Friend[]} friends */
+function shelf(count, friends) {
+	const { teams, collected } = albumOf(friends), newest = friends.slice(0, shelfLength).map(({ design, wearer }) => ({ design, wearer }));
+	const teamCount = teams.length > 0 ? words.teamCount(collected, teams.length) : "";
+	return {
+		key: [count, teamCount, newest],
+		draw: () => [make("data", { value: String(count) }, words.pins(count)), make("small", {}, teamCount),
+			make("span", { className: "slots" }, ...Array.from({ length: shelfLength }, (_, i) => newest[i] ? enamelPin(newest[i]) : make("i")))],
+	};
+}
+
 /** Gives the wearer of a hardware pin a phone pin, too. @param {Visit} visit */
 export function addPhonePin(visit) {
 	return make("div", {}, make("p", {}, words.phonePinMeans), button(words.phonePin, async () => {
@@ -44,21 +59,24 @@ export function addPhonePin(visit) {
 
 /** @param {Visit} visit @returns {import("./screen.js").View} */
 export function tap(visit) {
-	const { pin, store, taps } = visit, display = /** @type {Display} */ (document.createElement("pinfold-face")), next = make("ul", { className: "ways" });
-	const pending = taps && requests(taps), offer = taps && pending && offerPanel(visit, taps, pending.count);
-	const met = meeting(visit), closing = closingNotice(visit), reminder = accountReminder(visit);
+	const { pin, store, taps } = visit, mine = pinLink(visit), next = make("ul", { className: "ways" }), newest = make("a", { href: "#friends", className: "shelf" });
+	/** A copy of a hardware pin's display. */
+	const display = pin instanceof SoftwarePin ? undefined : /** @type {Display} */ (document.createElement("pinfold-face"));
+	const pending = taps && requests(taps), offer = taps && pending && offerPanel(visit, taps, pending.count, mine.element);
+	const met = meeting(visit, mine.pin), closing = closingNotice(visit), reminder = accountReminder(visit);
 	return {
-		element: make("section", { className: "tap" }, make("h1", { className: "unseen" }, words.views.tap), handoverNotice(visit), offer?.element,
-			make("div", { className: "news" }, met.element, closing.element, make("div", { className: "progress" }, display, next),
+		element: make("section", { className: "tap" }, make("h1", { className: "unseen" }, words.views.tap), handoverNotice(visit), offer?.element ?? mine.element,
+			make("div", { className: "news" }, met.element, closing.element, make("div", { className: "progress felt" }, newest, next), display,
 				!(pin instanceof SoftwarePin) && device(pin), offer?.links ?? addPhonePin(visit), pending?.element, reminder.element)),
 		open: offer?.open,
 		render() {
-			const { face } = store.state;
-			for (const part of [pending, offer, met, reminder]) part?.render();
+			const { face } = store.state, { key, draw } = shelf(face?.friends ?? store.friends.length, store.friends);
+			for (const part of [mine, pending, offer, met, reminder]) part?.render();
 			closing.render(!offer || !whyNoTaps(visit)); // otherwise it takes the place of the code
 			next.hidden = untilClosingMs(visit) <= 0;
+			fill(newest, key, draw);
 			if (!face) return;
-			if (face !== display.face) display.face = face;
+			if (display && face !== display.face) display.face = face;
 			fill(next, [face.friends, face.nextBackground, face.nextMedal, collectibleName(face.nextBackground?.background)], () => ways(face));
 		},
 	};

@@ -1,0 +1,42 @@
+/** The wearer's own enamel pin: what it looks like now, and changing it. */
+
+import { fill, make } from "../../lib/dom.js";
+import { enamelPin } from "../../lib/enamel.js";
+import { setDesign } from "../model/outbox.js";
+
+/**
+ * @import { Design } from "../../lib/messages.js"
+ * @import { Visit } from "../model/visit.js"
+ */
+
+/** The wearer's design, including an edit that is not confirmed yet. @param {Visit} visit @returns {Partial<Design> | undefined} */
+export function wornDesign({ outbox, store }) {
+	const edit = outbox.get(setDesign);
+	return edit && !edit.refused ? edit.request.design : store.state.design?.design;
+}
+
+/** Changes parts of the design. A background is also chosen for the wall and for a hardware pin. @param {Visit} visit @param {Partial<Design>} parts */
+export function wear(visit, parts) {
+	const { outbox, store } = visit, { background } = parts;
+	const chosen = outbox.get("ChooseBackground")?.request.background ?? store.state.awards?.chosen;
+	if (background && background !== chosen) outbox.put({ method: "ChooseBackground", request: { background } });
+	outbox.put({ method: setDesign, request: { design: { ...wornDesign(visit), ...parts } } });
+}
+
+/** The state of the last call of wear, as in Outbox.status. @param {Visit} visit */
+export const wearStatus = ({ outbox }) => outbox.get(setDesign) ? outbox.status(setDesign) : outbox.status("ChooseBackground");
+
+/** The name of a medal's ribbon in a design. @param {string} medal such as MEDAL_GOLD */
+export const ribbonOf = medal => medal.replace("MEDAL_", "").toLowerCase();
+
+/** An element that shows the wearer's pin. @param {Visit} visit */
+export function ownPin(visit) {
+	const element = make("span", { className: "own-pin" });
+	return {
+		element,
+		render() {
+			const pin = { design: wornDesign(visit), wearer: visit.app.wearer ?? "" };
+			fill(element, pin, () => [enamelPin(pin)]);
+		},
+	};
+}
