@@ -38,16 +38,21 @@ var (
 	delegations = strings.Split(nowhere, ", ")
 )
 
-// cardOf returns the card of a person who has nothing to hide. 1,400 in a row have names of their own.
-func cardOf(person int) *cardv1.Card {
+// Name returns a synthetic name for a person's number, which must not be negative. Any 1,400 consecutive numbers have different names.
+func Name(person int) string {
 	first, last, _ := strings.Cut(languages[person%len(languages)], " | ")
 	firsts, lasts := strings.Split(first, ", "), strings.Split(last, ", ")
 	n := person / len(languages)
+	return firsts[n%len(firsts)] + " " + lasts[(n+n/len(firsts))%len(lasts)]
+}
+
+// cardOf returns the card of a person who has nothing to hide.
+func cardOf(person int) *cardv1.Card {
 	toEveryone := func(text string) *cardv1.Field {
 		return cardv1.Field_builder{Text: text, Audience: cardv1.Audience_AUDIENCE_EVERYONE}.Build()
 	}
 	return cardv1.Card_builder{
-		Name:         toEveryone(firsts[n%len(firsts)] + " " + lasts[(n+n/len(firsts))%len(lasts)]),
+		Name:         toEveryone(Name(person)),
 		Organisation: toEveryone(delegations[person%len(delegations)]), OnWall: true,
 	}.Build()
 }

@@ -36,8 +36,8 @@ func TestDemoLinks(t *testing.T) {
 		return strings.Contains(output.String(), "Ctrl-C")
 	})
 	links := regexp.MustCompile(`https?://\S+`).FindAllString(output.String(), -1)
-	if len(links) != 5 {
-		t.Fatalf("got links %q, want two attendees, the wall, the board, and the board behind the proxy", links)
+	if len(links) != 7 {
+		t.Fatalf("got links %q, want two attendees, the wall, the board, the board behind the proxy, the sample attendee and a badge", links)
 	}
 	wall, err := url.Parse(links[2])
 	if err != nil {

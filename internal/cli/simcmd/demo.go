@@ -2,11 +2,15 @@
 package simcmd
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"os"
+	"sync"
 	"time"
+
+	"golang.org/x/sync/errgroup"
 
 	"pinfold/crowd"
 	"pinfold/internal/cli/cmdutil"
@@ -49,6 +53,11 @@ func (c *DemoCommand) Run(s *cmdutil.Env) error {
 		}
 		defer os.RemoveAll(up.Data)
 	}
+	if up.Branding == "" && !c.Exit {
+		if up.Branding, err = writeDemoBranding(up.Data); err != nil {
+			return err
+		}
+	}
 	log := &heldLog{to: s.Stderr}
 	defer log.release()
 	err = up.Serve(s.Ctx, cmdutil.WarningLogger(log), func(ctx context.Context, at servecmd.Addresses) error {
@@ -68,13 +77,44 @@ func (c *DemoCommand) Run(s *cmdutil.Env) error {
 		if c.Exit {
 			return errDone
 		}
-		fmt.Fprintf(s.Stderr, whatNext, at.Gateway, at.Token)
-		return nil
+		return c.stay(ctx, s, at)
 	})
 	if errors.Is(err, errDone) {
 		return nil
 	}
 	return err
+}
+
+// stay prints what to try next, and plays the showcase's other attendees until the context ends. The showcase follows the crowd, so
+// the summary counts only the crowd.
+func (c *DemoCommand) stay(ctx context.Context, s *cmdutil.Env, at servecmd.Addresses) error {
+	g, err := cmdutil.CAFlag{}.Dial(at.Gateway)
+	if err != nil {
+		return err
+	}
+	defer g.Close()
+	report := func(err error) {
+		if err != nil && ctx.Err() == nil { // custom rules may forbid taps, but the rest of the demo works
+			fmt.Fprintf(s.Stderr, "\nThe sample attendees are unavailable: %v\n", err)
+		}
+	}
+	var sample *showcase
+	if at.HTTP != "" {
+		sample, err = newShowcase(ctx, g, g.Operator(sync.OnceValues(func() (string, error) { return c.boardToken(at) })))
+		report(err)
+	}
+	if sample != nil {
+		origin := cmp.Or(at.URL, "http://"+at.HTTP)
+		fmt.Fprintf(s.Stderr, showcaseLinks, origin, sample.code, sample.greeterBadge.Link(origin), sample.host.name, showcaseFriends, sample.greeter.name)
+	}
+	fmt.Fprintf(s.Stderr, whatNext, at.Gateway, at.Token)
+	if sample != nil {
+		var others errgroup.Group
+		others.Go(func() error { return sample.ask(ctx) })
+		others.Go(func() error { return sample.greet(ctx) })
+		report(others.Wait())
+	}
+	return nil
 }
 
 // whatNext tells a newcomer what to try once the crowd has gone home.

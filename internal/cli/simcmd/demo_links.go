@@ -17,11 +17,19 @@ const demoLinks = `Two attendees. Open the links in two different browsers or br
   %[1]s/#pin=%[2]s
   %[1]s/#pin=%[3]s
 Then share one attendee's link, open it as the other attendee, press Connect, and accept the request.
+A link to an attendee with a board full of pins follows after the simulation.
 
 Who meets whom: %[1]s/wall
 The operators' board, signed in (keep this link private):
   %[1]s/board#token=%[4]s
 
+`
+
+const showcaseLinks = `
+Start here. Be %[4]s, who has collected %[5]d pins and is about to meet someone:
+  %[1]s/#pin=%[2]s
+Then, in the same browser, open the link on %[6]s's badge:
+  %[3]s
 `
 
 // printLinks prints links for two attendees, the wall and the board. It prints nothing if the gateway serves no pages.
@@ -40,14 +48,7 @@ func (c *DemoCommand) printLinks(ctx context.Context, s *cmdutil.Env, at servecm
 			return err
 		}
 	}
-	key, err := access.ReadOperatorKey(filepath.Join(filepath.Dir(at.Token), access.OperatorKeyFile))
-	if err != nil {
-		return err
-	}
-	now := time.Now()
-	token, err := key.Sign(access.Operator{
-		ID: access.NewTokenID(), Name: "demo", Roles: []access.Role{access.Register, access.Support, access.Direct}, Ends: now.Add(access.MaxOperatorLife).Truncate(time.Second),
-	}, c.Games, now)
+	token, err := c.boardToken(at)
 	if err != nil {
 		return err
 	}
@@ -62,4 +63,16 @@ func (c *DemoCommand) printLinks(ctx context.Context, s *cmdutil.Env, at servecm
 		}
 	}
 	return nil
+}
+
+// boardToken signs an operator token with the roles that the board uses.
+func (c *DemoCommand) boardToken(at servecmd.Addresses) (string, error) {
+	key, err := access.ReadOperatorKey(filepath.Join(filepath.Dir(at.Token), access.OperatorKeyFile))
+	if err != nil {
+		return "", err
+	}
+	now := time.Now()
+	return key.Sign(access.Operator{
+		ID: access.NewTokenID(), Name: "demo", Roles: []access.Role{access.Register, access.Support, access.Direct}, Ends: now.Add(access.MaxOperatorLife).Truncate(time.Second),
+	}, c.Games, now)
 }

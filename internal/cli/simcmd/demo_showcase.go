@@ -1,0 +1,198 @@
+package simcmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"pinfold/client"
+	"pinfold/crowd"
+	"pinfold/internal/sleep"
+	cardv1 "pinfold/proto/pinfold/card/v1"
+	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+)
+
+// demoTeams is the team list of a demo without --branding. None of them exists.
+const demoTeams = `Atlantis
+Lilliput
+Oz
+Utopia
+El Dorado
+Avalon
+Laputa
+Ruritania
+Shangri-La
+Erewhon
+Moonbeam TV
+Teapot Air
+`
+
+// showcaseFriends is one short of the next background under the Tokyo 2020 rules, and enough for the bronze medal.
+const showcaseFriends = 59
+
+// writeDemoBranding creates a branding directory with the demo's teams, and returns its path.
+func writeDemoBranding(data string) (string, error) {
+	dir := filepath.Join(data, "demo-branding")
+	if err := os.MkdirAll(dir, 0o700); err != nil {
+		return "", err
+	}
+	return dir, os.WriteFile(filepath.Join(dir, "teams.csv"), []byte(demoTeams), 0o600)
+}
+
+// attendee is a simulated person with a phone pin.
+type attendee struct {
+	*client.Session
+	name string
+	pin  *client.Pin
+}
+
+// showcase is an account with a board full of pins for the visitor to take over, and two people whom it has not met.
+type showcase struct {
+	host, asker, greeter    attendee
+	hostBadge, greeterBadge client.BadgeID
+	// code is a desk code for the host's account.
+	code string
+}
+
+// newShowcase creates the accounts and friendships through the public API.
+func newShowcase(ctx context.Context, g *client.Gateway, desk *client.Operator) (*showcase, error) {
+	var s showcase
+	var err error
+	if s.host, err = join(ctx, g, desk, 0, "Pinfold"); err != nil {
+		return nil, err
+	}
+	teams, err := s.host.Album(ctx, 0)
+	if err != nil {
+		return nil, err
+	}
+	// The friends belong to the first two thirds of the teams, so the two strangers each bring a new team pin.
+	organisation := func(team int) string {
+		if team < 0 || team >= len(teams) {
+			return ""
+		}
+		return teams[team].GetName()
+	}
+	friends := make([]attendee, showcaseFriends)
+	group, joining := errgroup.WithContext(ctx)
+	group.SetLimit(8)
+	for i := range friends {
+		group.Go(func() (err error) {
+			friends[i], err = join(joining, g, desk, 3+i, organisation(i%max(1, 2*len(teams)/3)))
+			return err
+		})
+	}
+	if err := group.Wait(); err != nil {
+		return nil, err
+	}
+	if err := s.host.tap(ctx, friends); err != nil {
+		return nil, err
+	}
+	if s.asker, err = join(ctx, g, desk, 1, organisation(len(teams)-1)); err != nil {
+		return nil, err
+	}
+	if s.greeter, err = join(ctx, g, desk, 2, organisation(len(teams)-2)); err != nil {
+		return nil, err
+	}
+	if s.hostBadge, err = s.host.CreateBadge(ctx); err != nil {
+		return nil, err
+	}
+	if s.greeterBadge, err = s.greeter.CreateBadge(ctx); err != nil {
+		return nil, err
+	}
+	if s.code, err = desk.PairingCode(ctx, s.host.Wearer(), 24*time.Hour); err != nil {
+		return nil, err
+	}
+	return &s, nil
+}
+
+// join invites a synthetic person, joins with the invitation and shares a card.
+func join(ctx context.Context, g *client.Gateway, desk *client.Operator, person int, organisation string) (attendee, error) {
+	a, app, code := attendee{name: crowd.Name(person), pin: client.NewPin()}, client.NewApp(), client.NewCode()
+	invitation := gatewayv1.NewInvitation_builder{
+		Identity: code, Code: code, Attendee: gatewayv1.Attendee_builder{Name: a.name, Organisation: organisation}.Build(),
+	}.Build()
+	if _, err := gatewayv1.NewInvitationServiceClient(desk).CreateInvitations(ctx, gatewayv1.CreateInvitationsRequest_builder{
+		Invitations: []*gatewayv1.NewInvitation{invitation},
+	}.Build()); err != nil {
+		return a, fmt.Errorf("invite %s: %w", a.name, err)
+	}
+	public := func(text string) *cardv1.Field {
+		return cardv1.Field_builder{Text: text, Audience: cardv1.Audience_AUDIENCE_EVERYONE}.Build()
+	}
+	email := cardv1.Handle_builder{Text: fmt.Sprintf("attendee%d@example.org", person), Audience: cardv1.Audience_AUDIENCE_FRIENDS}.Build()
+	return a, client.Persist(ctx, func(ctx context.Context) (err error) {
+		if a.Session, err = g.Redeem(ctx, app, client.Redemption{
+			Code: code, Key: a.pin.Key(), Prove: func(c client.Challenge) client.Signed { return a.pin.Prove(c, client.Now()) },
+		}); err != nil {
+			return err
+		}
+		_, err = a.SetCard(ctx, cardv1.Card_builder{Name: public(a.name), Organisation: public(organisation), Handles: []*cardv1.Handle{email}}.Build(), 0)
+		return err
+	}, nil)
+}
+
+// tap makes the attendee a friend of each of the others.
+func (a attendee) tap(ctx context.Context, others []attendee) error {
+	var halves []client.Signed
+	for _, other := range others {
+		mine, theirs, err := client.Tap(a.pin.Approach(), other.pin.Approach(), client.Now(), client.Now())
+		if err != nil {
+			return err
+		}
+		halves = append(halves, mine, theirs)
+	}
+	return a.deliver(ctx, halves...)
+}
+
+func (a attendee) deliver(ctx context.Context, halves ...client.Signed) error {
+	response, err := a.Deliver(ctx, halves...)
+	for _, answer := range response.GetAnswers() {
+		err = errors.Join(err, client.Refusal(answer))
+	}
+	return err
+}
+
+// greet accepts everyone who scans the greeter's badge, until the context ends.
+func (s *showcase) greet(ctx context.Context) error {
+	for state, err := range s.greeter.UpdatesWithBadges(ctx, client.State{}, client.TopicRequests) {
+		if err != nil && !client.Passes(err) {
+			return err
+		}
+		for _, wearer := range state.Changed.Requests {
+			if half, err := s.greeter.pin.AcceptBadge(state.Requests[wearer], client.Now()); err == nil { // the others are not badge requests
+				if err := s.greeter.deliver(ctx, half); err != nil {
+					return err
+				}
+			}
+		}
+	}
+	return nil
+}
+
+// ask scans the host's badge once the visitor has taken over the account, so that a request is waiting for them.
+func (s *showcase) ask(ctx context.Context) error {
+	for _, err := range s.host.Updates(ctx, client.State{}, client.TopicAccount) {
+		if err != nil && !client.Passes(err) { // redeeming the desk code ends this session
+			break
+		}
+	}
+	for sleep.For(ctx, time.Second) {
+		badge, err := s.asker.ResolveBadge(ctx, s.hostBadge)
+		if client.Passes(err) || badge.GetState() == gatewayv1.BadgeState_BADGE_STATE_WAITING {
+			continue
+		} else if err != nil {
+			return err
+		}
+		half, err := s.asker.pin.ConnectBadge(badge, client.Now())
+		if err != nil {
+			return err
+		}
+		return s.asker.deliver(ctx, half)
+	}
+	return nil
+}
