@@ -97,7 +97,7 @@ servers-test: ## Test behind nginx and Caddy, ACME against Pebble, and cosigning
 	$(RUN) 'TestProxy|TestACME|TestWitness' -tags servers,browser -timeout 10m -p 1 ./test/browser ./test/e2e
 
 # These packages start no goroutines.
-SEQUENTIAL := . ./art ./crowd/cells ./firmware/test/% ./internal/card ./internal/evidence ./internal/fact ./internal/kv ./internal/merkle \
+SEQUENTIAL := . ./art ./art/enamel ./internal/badge% ./crowd/cells ./firmware/test/% ./internal/card ./internal/evidence ./internal/fact ./internal/kv ./internal/merkle \
 	./internal/ranking ./internal/roster ./internal/rules ./internal/statement ./proto/% ./services/gateway ./services/rewards ./services/steps ./services/tap \
 	./internal/attendees ./internal/report ./internal/rulesfile ./internal/slips ./internal/table ./internal/text ./internal/typed
 # These are programs and whole-system tests, which race-all covers.
@@ -118,8 +118,8 @@ firefox-test: ## Test the browser drivers, and the main journey between Chromium
 companion-test-long: ## Inject random faults into the companion (PHONE_SEEDS), and count its requests in an idle minute
 	$(RUN) 'TestCompanionFaults|TestIdleMinute' -tags browser,long -timeout 60m ./test/browser -fault-seeds $(PHONE_SEEDS)
 
-organiser-test: ## Print slips in many scripts, kill imports, read the largest attendee list, and report from a cluster
-	go test -tags browser -count 1 ./internal/slips
+organiser-test: ## Print slips and badges in many scripts, kill imports, read the largest attendee list, and report from a cluster
+	go test -tags browser -count 1 ./internal/slips ./internal/badge/sheets
 	$(RUN) 'TestKilledWhileWriting|TestLargestExport|TestReportInCluster' -tags long -timeout 20m ./internal/cli/invitecmd ./internal/table ./test/e2e
 
 servers-test-long: ## Hold an idle stream through nginx for longer than its read timeout
@@ -201,6 +201,9 @@ bench-connect: ## Measure the time from pressing Connect to the friendship on bo
 bench-first-visit: ## Measure the first visit to an invitation link on a slow network
 	$(RUN) TestFirstVisitTime -tags browser,long ./test/browser
 
+bench-board: ## Measure opening and scrolling a board of 1,000 pins
+	$(RUN) TestPinBoardSpeed -tags browser,long ./test/browser
+
 capacity: ## Measure the throughput and resources of each service (PEOPLE, WATCHES)
 	$(RUN) TestCapacity -tags long -timeout 60m ./test/perf -people $(PEOPLE) -watches $(WATCHES)
 
@@ -209,6 +212,9 @@ opening: ## Measure registering and pairing pins over TLS (PINS)
 
 invite: ## Measure the import of an attendee list (ROWS)
 	$(RUN) 'TestInvite$$' -tags long -timeout 30m ./test/perf -invite-rows $(ROWS)
+
+badges: ## Measure the printing of badges (ROWS)
+	$(RUN) 'TestBadges$$' -tags long -timeout 30m ./test/perf -invite-rows $(ROWS)
 
 cards: ## Measure a page of friends under load, and a key rotation (CARDS)
 	$(RUN) TestCards -tags long -timeout 30m ./test/perf -cards $(CARDS)

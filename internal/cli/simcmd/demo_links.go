@@ -26,7 +26,8 @@ The operators' board, signed in (keep this link private):
 `
 
 const showcaseLinks = `
-Start here. Be %[4]s, who has collected %[5]d pins and is about to meet someone:
+Start here. %[4]s has collected %[5]d pins and is about to meet someone.
+To be that attendee, open this link and press "Recover my account":
   %[1]s/#pin=%[2]s
 Then, in the same browser, open the link on %[6]s's badge:
   %[3]s
