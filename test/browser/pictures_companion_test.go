@@ -21,7 +21,7 @@ const harbourRules = `{
 		{"id": "sailing", "english": "Sailing"}, {"id": "surfing", "english": "Surfing"}, {"id": "rowing", "english": "Rowing"},
 		{"id": "archery", "english": "Archery"}, {"id": "judo", "english": "Judo"}, {"id": "tennis", "english": "Tennis"}
 	],
-	"friends_per_background": 5, "medals": {"bronze": 10, "silver": 25, "gold": 50}, "qr_taps": true,
+	"friends_per_background": 5, "starter_backgrounds": 0, "medals": {"bronze": 10, "silver": 25, "gold": 50}, "qr_taps": true,
 	"time_zone": "Europe/Lisbon", "step_goal": 8000, "pending_for": "48h", "upload_grace": "24h"
 }`
 
@@ -114,7 +114,7 @@ func TestReadmePicturesCompanion(t *testing.T) {
 	aiko.choose("Bronze medal")
 	aiko.press("wear")
 	aiko.sees("worn")
-	evaluate[bool](aiko.window, `scrollTo(0, 0) ?? true`)
+	evaluate[bool](aiko.window, `(scrollTo(0, 0), true)`)
 	editor := aiko.screens("07-editor", width, height)
 	aiko.showView("tap")
 	aiko.dismissToast()
