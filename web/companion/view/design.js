@@ -83,13 +83,13 @@ export function design(visit) {
 	let draft = {};
 	let submitted = false;
 	const preview = make("div", { className: "showcase", role: "img" }), status = make("p", { role: "status" });
-	const keys = /** @type {const} */ (["shape", "metal", "palette", "pattern"]), plain = keys.map(key => choiceRow(key, choose));
+	const keys = /** @type {const} */ (["palette", "shape", "pattern", "metal"]), plain = keys.map(key => choiceRow(key, choose));
 	const motifs = choiceRow("motif", choose), ribbon = choiceRow("ribbon", choose);
 	const discard = button(words.keepPin, () => {
 		[draft, submitted] = [{}, false];
 		return outbox.discard(setDesign);
 	}, { hidden: true });
-	const choices = make("div", { className: "choices", hidden: true }, ...[...plain, motifs, ribbon].map(row => row.element),
+	const choices = make("div", { className: "choices", hidden: true }, ...[motifs, ...plain, ribbon].map(row => row.element),
 		make("menu", {}, button(words.shuffle, shuffle), button(words.wear, submit, { className: "act" }), discard));
 
 	/** The worn design, or a refused one, with the draft's choices. */
@@ -110,11 +110,10 @@ export function design(visit) {
 		[draft, submitted] = [{}, true];
 	}
 
-	/** @param {Partial<Design>} shown */
-	function statusText(shown) {
+	function statusText() {
 		const refused = outbox.get(setDesign)?.refused, state = wearStatus(visit);
 		if (refused) return refused.reason === "NOT_EARNED" ? words.notEarned : words.refusedPin;
-		if (catalogue && !has(completeDesign(catalogue, wornDesign(visit), app.wearer ?? ""), Object.fromEntries(Object.entries(shown).filter(([key]) => key in draft)))) return words.notWorn;
+		if (catalogue && !has(completeDesign(catalogue, wornDesign(visit), app.wearer), draft)) return words.notWorn;
 		if (state === "waiting") return words.wornOffline;
 		return submitted && state === "saved" ? words.worn : words.everyoneGetsOne;
 	}
@@ -123,8 +122,9 @@ export function design(visit) {
 		const wearer = app.wearer ?? "", { awards } = store.state, parts = catalogue;
 		const shown = parts ? completeDesign(parts, edited(), wearer) : edited(), { nextBackground, nextMedal } = awards ?? {};
 		fill(preview, shown, () => [enamelPin({ design: shown, wearer })]);
-		setText(status, statusText(shown));
-		status.classList.toggle("error", !(discard.hidden = !outbox.get(setDesign)?.refused));
+		setText(status, statusText());
+		discard.hidden = !outbox.get(setDesign)?.refused;
+		status.classList.toggle("error", !discard.hidden);
 		choices.hidden = !parts;
 		if (!parts) return;
 		for (const [i, key] of keys.entries()) plain[i].render(parts[`${key}s`].map(part => ({ name: part[lang], parts: { [key]: part.id } })), shown, wearer);
