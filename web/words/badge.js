@@ -5,6 +5,7 @@
 export const en = { badge: {
 	joinFirst: "You scanned a badge. A badge is not an invitation, even if it is yours. Open your invitation link or enter your code, and the badge opens again once you have joined.",
 	notACode: "This is a badge’s link, which cannot open an account. Use your invitation link or code.",
+	checking: "Checking the badge…", open: "Open",
 	damaged: "This badge link is incomplete or damaged. Scan the badge again.",
 	unknown: "This badge does not work", unknownMeans: "It was disabled, or it is from another event. Scan the code on their phone instead. If the badge is yours, ask the help desk for a new one.",
 	own: "This is your badge", ownMeans: "People can scan it while your phone is in your pocket. You accept their requests later.",
@@ -15,7 +16,10 @@ export const en = { badge: {
 	unchecked: "The badge cannot be checked now. Connect saves your request, and this page sends it later.",
 	limited: "You have scanned many badges in a short time. Connect saves your request, and this page sends it shortly.",
 	scannedAt: (/** @type {S} */ date) => `You scanned their badge: ${date}`, notSent: "Not sent yet", scannedYours: "Scanned your badge",
-	failed: { unknown: "Not sent: this badge does not work", blank: "Not sent: this badge has no owner", expired: "Not sent within 48 hours. Scan them again." },
+	failed: {
+		unknown: "This badge no longer works. Scan the code on their phone instead.", blank: "Not sent: this badge has no owner.",
+		former: "Former friend. Open the badge to ask again.", expired: "Not sent within 48 hours. Open the badge to ask again.",
+	},
 
 	title: "My badge", none: "People can scan a badge or an NFC tag while your phone is in your pocket. Scan a blank badge to make it yours, or create a link for your own tag.",
 	create: "Create a badge link", another: "Add another badge", name: (/** @type {S} */ id) => `Badge ${id}`, since: (/** @type {S} */ date) => `Yours since ${date}`,
@@ -37,8 +41,9 @@ export const en = { badge: {
 export const ja = { badge: {
 	joinFirst: "名札を読み取りました。名札は、自分のものでも招待状の代わりにはなりません。招待リンクを開くか、コードを入力してください。参加すると、この名札がもう一度開きます。",
 	notACode: "これは名札のリンクで、アカウントは開けません。招待リンクかコードを使ってください。",
+	checking: "名札を確認しています…", open: "開く",
 	damaged: "名札のリンクが不完全か、壊れています。もう一度読み取ってください。",
-	unknown: "この名札は使えません", unknownMeans: "無効にされたか、別のイベントの名札です。相手のスマートフォンのコードを読み取ってください。自分の名札の場合は、受付で再発行できます。",
+	unknown: "この名札は使えません", unknownMeans: "無効にされたか、別のイベントの名札です。相手のスマートフォンのコードを読み取ってください。自分の名札の場合は、ヘルプデスクで再発行できます。",
 	own: "あなたの名札です", ownMeans: "スマートフォンをしまったままでも読み取ってもらえます。リクエストはあとで承認できます。",
 	blank: "この名札にはまだ持ち主がいません", blankMeans: "自分の名札にして身につけると、読み取った人から友だちリクエストが届きます。",
 	claim: "自分の名札にする", taken: "この名札は、たった今ほかの人のものになりました。別の名札を使ってください。",
@@ -47,13 +52,16 @@ export const ja = { badge: {
 	unchecked: "今は名札を確認できません。「つながる」を押すとリクエストを保存し、あとでこのページから送信します。",
 	limited: "短時間に多くの名札を読み取りました。「つながる」を押すとリクエストを保存し、まもなく送信します。",
 	scannedAt: date => `名札を読み取った日時：${date}`, notSent: "未送信", scannedYours: "あなたの名札から",
-	failed: { unknown: "送信できません：この名札は使えません", blank: "送信できません：この名札には持ち主がいません", expired: "48時間以内に送信できませんでした。もう一度読み取ってください。" },
+	failed: {
+		unknown: "この名札は使えません。相手のスマートフォンのコードを読み取ってください。", blank: "未送信：この名札には持ち主がいません。",
+		former: "以前の友だちです。名札を開くと、もう一度リクエストできます。", expired: "48時間以内に送信できませんでした。名札を開くと、もう一度リクエストできます。",
+	},
 
 	title: "自分の名札", none: "名札やNFCタグがあれば、スマートフォンをしまったままでも読み取ってもらえます。持ち主のいない名札を読み取るか、自分のタグ用のリンクを作成してください。",
 	create: "名札のリンクを作成", another: "名札を追加", name: id => `名札 ${id}`, since: date => `登録日時：${date}`,
 	show: "表示", qr: "名札のQRコード", isPublic: "イベントの参加者は誰でも、このリンクから友だちリクエストを送れます。アカウントは開けません。",
 	disable: "無効にする", disableAsk: "この名札を無効にしますか？", disableMeans: "QRコードとNFCタグは二度と使えなくなり、未承認のリクエストは消えます。友だちはそのまま残ります。",
-	replace: "作り直す", replaceAsk: "この名札を作り直しますか？", replaceMeans: "新しいリンクが作成されます。新しい名札は受付で印刷できます。",
+	replace: "作り直す", replaceAsk: "この名札を作り直しますか？", replaceMeans: "新しいリンクが作成されます。新しい名札はヘルプデスクで印刷できます。",
 	write: "NFCタグに書き込む", hold: "タグをスマートフォンの背面に当ててください。タグの内容は上書きされます。", written: "書き込みました。別のスマートフォンにかざして確認できます。",
 	noNFC: "NFCタグに書き込むには、リンクをコピーして、NFC書き込みアプリにURLとして貼り付けてください。",
 	nfc: {
@@ -69,6 +77,7 @@ export const ja = { badge: {
 export const fr = { badge: {
 	joinFirst: "Vous avez scanné un badge. Un badge n’est pas une invitation, même si c’est le vôtre. Ouvrez votre lien d’invitation ou saisissez votre code\u00a0: le badge se rouvrira après votre inscription.",
 	notACode: "C’est le lien d’un badge, qui n’ouvre aucun compte. Utilisez votre lien ou votre code d’invitation.",
+	checking: "Vérification du badge…", open: "Ouvrir",
 	damaged: "Ce lien de badge est incomplet ou abîmé. Scannez de nouveau le badge.",
 	unknown: "Ce badge ne fonctionne pas", unknownMeans: "Il a été désactivé ou vient d’un autre événement. Scannez plutôt le code sur son téléphone. Si c’est le vôtre, demandez-en un autre à l’accueil.",
 	own: "C’est votre badge", ownMeans: "On peut le scanner même si votre téléphone est dans votre poche. Vous acceptez les demandes plus tard.",
@@ -79,7 +88,10 @@ export const fr = { badge: {
 	unchecked: "Impossible de vérifier ce badge pour le moment. Votre demande sera enregistrée, et cette page l’enverra plus tard.",
 	limited: "Vous avez scanné beaucoup de badges en peu de temps. Votre demande sera enregistrée, et cette page l’enverra bientôt.",
 	scannedAt: date => `Badge scanné\u00a0: ${date}`, notSent: "Pas encore envoyée", scannedYours: "A scanné votre badge",
-	failed: { unknown: "Non envoyée\u00a0: ce badge ne fonctionne pas", blank: "Non envoyée\u00a0: ce badge n’appartient à personne", expired: "Non envoyée dans les 48\u00a0heures. Scannez de nouveau cette personne." },
+	failed: {
+		unknown: "Ce badge ne fonctionne plus. Scannez plutôt le code sur son téléphone.", blank: "Non envoyée\u00a0: ce badge n’appartient à personne.",
+		former: "Ancien ami. Ouvrez le badge pour redemander.", expired: "Non envoyée dans les 48\u00a0heures. Ouvrez le badge pour redemander.",
+	},
 
 	title: "Mon badge", none: "On peut scanner un badge ou une puce NFC même si votre téléphone est dans votre poche. Scannez un badge vierge pour le prendre, ou créez un lien pour votre propre puce.",
 	create: "Créer un lien de badge", another: "Ajouter un badge", name: id => `Badge ${id}`, since: date => `À vous depuis le ${date}`,

@@ -1,5 +1,6 @@
-/** The codes and offers that arrive in the page's address. */
+/** The codes and offers that arrive in the page's address. A badge is handled like an offer. */
 
+import { parseBadge } from "../../lib/badge.js";
 import { encodeName, formatOffer, nameInLink, parseOffer } from "../../lib/offer.js";
 import { change, get } from "../../lib/store.js";
 
@@ -7,11 +8,17 @@ import { change, get } from "../../lib/store.js";
 const lastOffer = "pinfold offer";
 
 export const hasCode = () => /^#pin(=|%3d)/i.test(location.hash);
-export const hasOffer = () => /^#tap(=|%3d)/i.test(location.hash);
+/** Reports whether a fragment is a badge's, even with a damaged id. @param {string} fragment */
+export const isBadge = fragment => /^#badge(=|%3d)/i.test(fragment);
+export const hasOffer = () => /^#tap(=|%3d)/i.test(location.hash) || isBadge(location.hash);
+/** Reports whether text contains a valid offer or badge. @param {string} text */
+export const canConnect = text => !!(parseOffer(text) ?? parseBadge(text));
 export const clearHash = () => history.replaceState(null, "", location.pathname + location.search);
 
-/** Returns the fragment of a link's offer without the name, which this tab remembers. @param {string} link with a valid offer */
+/** Returns the fragment of a link's offer without the name, which this tab remembers. @param {string} link with a valid offer or badge */
 export function offerFragment(link) {
+	const badge = parseBadge(link);
+	if (badge || isBadge(link)) return `#badge=${badge ?? ""}`;
 	const offer = parseOffer(link), name = nameInLink(link), fragment = `#tap=${offer ? formatOffer(offer) : ""}`;
 	if (name) sessionStorage.setItem(lastOffer, `${fragment}&n=${encodeName(name)}`);
 	return fragment;
@@ -19,7 +26,7 @@ export function offerFragment(link) {
 
 /** Returns the offer in the address as a fragment with its name, or "". It removes the name from the address. */
 export function takeOffer() {
-	if (!hasOffer() && !parseOffer(location.hash)) return "";
+	if (!hasOffer() && !canConnect(location.hash)) return "";
 	const fragment = offerFragment(location.hash), whole = sessionStorage.getItem(lastOffer);
 	if (hasOffer()) history.replaceState(null, "", fragment);
 	return whole?.startsWith(`${fragment}&`) ? whole : fragment;

@@ -3,14 +3,16 @@
 import { fromBase64, toHex } from "../../lib/bytes.js";
 import { issueNonce, newNonceKey, verifyNonce } from "../../lib/offer.js";
 import { change, get } from "../../lib/store.js";
+import { Scans, consentMs } from "./scans.js";
 import { serialize } from "./serialize.js";
 
 /**
  * @import { Offer } from "../../lib/offer.js"
  * @import { Change } from "../../lib/store.js"
+ * @import { Scan } from "./scans.js"
  *
- * Another person's half that names this pin. Its peerNonce is the nonce of this pin's offer.
- * @typedef {{ pin: string, nonce: string, peerNonce: string, wearer: string, name: string, organisation: string, formerFriend: boolean }} Received
+ * Another person's half that names this pin. Its peerNonce is the nonce of this pin's offer, or the gateway's for a badge.
+ * @typedef {{ pin: string, nonce: string, peerNonce: string, wearer: string, name: string, organisation: string, formerFriend: boolean, badge?: boolean }} Received
  *
  * An offer that this pin has signed a half for. The name may come from the link, so it is untrusted. The wearer is unknown after an offline scan.
  * @typedef {Offer & { name: string, sentMs: number, wearer?: string }} Sent
@@ -30,8 +32,6 @@ export const rotateEveryMs = 30_000;
 /** Outside group mode, a request is accepted automatically only if its offer is younger than this. */
 const autoAcceptMs = 120_000;
 const groupMs = 15 * 60_000;
-/** How long a sent request stays listed, and counts as consent to that person's own request. */
-const consentMs = 48 * 3_600_000;
 /** The length limit of State.used and State.answered. */
 const historyLength = 2000;
 
@@ -41,6 +41,9 @@ export const requestID = ({ pin, nonce, peerNonce }) => pin + nonce + peerNonce;
 /** @param {string[]} list @param {string[]} items */
 const remember = (list, items) => Array.from(new Set([...list, ...items])).slice(-historyLength);
 
+/** The requests that answer one of this pin's offers. @param {Received[]} requests */
+const byCode = requests => requests.filter(request => !request.badge);
+
 /** @returns {State} */
 const newState = () => ({ secret: newNonceKey(), used: [], answered: [], received: [], sent: [] });
 
@@ -48,7 +51,7 @@ const newState = () => ({ secret: newNonceKey(), used: [], answered: [], receive
 function close(state, requests) {
 	const ids = requests.map(requestID), answered = new Set(state.answered), closing = new Set(ids);
 	state.answered = remember(state.answered, ids);
-	state.used = remember(state.used, requests.map(request => request.peerNonce));
+	state.used = remember(state.used, byCode(requests).map(request => request.peerNonce));
 	state.received = state.received.filter(request => !closing.has(requestID(request)));
 	return ids.map(id => !answered.has(id));
 }
@@ -72,6 +75,8 @@ export class Taps {
 		this.#pin = pin;
 		this.#store = store;
 		this.#place = ["taps", pin.id];
+		/** The requests that were sent by scanning a badge. */
+		this.scans = new Scans(app, pin, store, this);
 		app.addEventListener("ended", serialize(() => change(async c => { // names do not outlast the session
 			if (await c.get(this.#place)) await this.#edit(c, state => Object.assign(state, { received: [], sent: [], group: undefined }));
 		})));
@@ -95,6 +100,7 @@ export class Taps {
 
 	/** Reads the stored state. Call it before anything else. */
 	async load() {
+		await this.scans.load();
 		this.state = await get(this.#place) ?? await change(c => this.#edit(c, state => state));
 		this.#store.notify();
 	}
@@ -125,7 +131,7 @@ export class Taps {
 	async accept(requests) {
 		const halves = requests.map(request => ({ peer: request.pin, nonce: request.peerNonce, peerNonce: request.nonce }));
 		await this.#pin.signTaps(halves, c => this.#edit(c, state => {
-			if (state.group) state.group.accepted = remember(state.group.accepted, requests.map(request => request.wearer));
+			if (state.group) state.group.accepted = remember(state.group.accepted, byCode(requests).map(request => request.wearer));
 			return close(state, requests);
 		}));
 		await this.load();
@@ -141,12 +147,12 @@ export class Taps {
 		return this.#update(state => { state.sent = state.sent.filter(sent => !requests.some(({ nonce }) => nonce === sent.nonce)); });
 	}
 
-	/** Blocks the other person of a request, which needs the network. @param {Received | Sent} request */
+	/** Blocks the other person of a request, which needs the network. @param {Received | Sent | Scan} request a scan must have a wearer */
 	async block(request) {
-		const wearer = request.wearer ?? (await this.preview(request.pin)).wearer;
+		const wearer = request.wearer ?? (await this.preview(/** @type {Sent} */ (request).pin)).wearer;
 		const { lastBlock } = await this.#app.call("GetPair", { wearer });
 		await this.#app.call("Block", { wearer, after: lastBlock, counter: await this.#pin.counter() });
-		await ("sentMs" in request ? this.dismiss(request) : this.ignore(request));
+		await ("signed" in request ? this.scans.dismiss(request) : "sentMs" in request ? this.dismiss(request) : this.ignore(request));
 	}
 
 	/** @param {boolean} on */
@@ -168,6 +174,7 @@ export class Taps {
 		const settled = new Set([...this.#store.friends, ...account?.blocked ?? []].map(({ wearer }) => wearer)), current = this.sent;
 		const finished = this.state.sent.filter(sent => settled.has(sent.wearer ?? "") || !current.includes(sent));
 		if (finished.length > 0) await this.dismiss(...finished);
+		await this.scans.prune(settled);
 		if (requests) await this.#receive(requests.requests);
 		this.#previewSent();
 	});
@@ -175,35 +182,36 @@ export class Taps {
 	/** @param {import("../../lib/messages.js").TapRequest[]} requests oldest first */
 	async #receive(requests) {
 		const used = new Set(this.state.used), answered = new Set(this.state.answered);
-		const open = requests.map(({ pin, nonce, peerNonce, wearer, name, organisation, formerFriend }) =>
-			({ pin, nonce: toHex(fromBase64(nonce)), peerNonce: toHex(fromBase64(peerNonce)), wearer, name, organisation, formerFriend }))
+		const open = requests.map(({ pin, nonce, peerNonce, wearer, name, organisation, formerFriend, badge }) =>
+			({ pin, nonce: toHex(fromBase64(nonce)), peerNonce: toHex(fromBase64(peerNonce)), wearer, name, organisation, formerFriend, ...badge && { badge } }))
 			.filter(request => !answered.has(requestID(request)));
 		const offers = await Promise.all(open.map(request => verifyNonce(this.state.secret, request.peerNonce)));
 		const agreed = /** @type {Received[]} */ ([]), waiting = /** @type {Received[]} */ ([]);
 		for (const [i, request] of open.entries()) {
 			const offer = offers[i];
-			if (!offer) continue;
-			(this.#hasConsent(request, offer, !used.has(request.peerNonce)) ? agreed : waiting).push(request);
+			if (!offer && !request.badge) continue;
+			(this.#hasConsent(request, request.badge ? undefined : offer, !used.has(request.peerNonce)) ? agreed : waiting).push(request);
 			used.add(request.peerNonce);
 		}
 		if (agreed.length > 0) await this.accept(agreed);
 		if (document.hidden) return; // it has no stream, so the visible tab's list is newer
 		if (!this.#app.wearer || JSON.stringify(waiting) === JSON.stringify(this.state.received)) return;
 		await this.#update(state => {
-			state.used = remember(state.used, waiting.map(request => request.peerNonce));
+			state.used = remember(state.used, byCode(waiting).map(request => request.peerNonce));
 			state.received = waiting.filter(request => !state.answered.includes(requestID(request)));
 		});
 	}
 
 	/**
 	 * Reports whether the wearer has already agreed to a request.
-	 * @param {Received} request @param {{ ageMs: number, shared: boolean }} offer that it answers @param {boolean} first whether no earlier request used the offer
+	 * @param {Received} request @param {{ ageMs: number, shared: boolean } | undefined} offer that it answers, unless it is from a badge
+	 * @param {boolean} first whether no earlier request used the offer
 	 */
-	#hasConsent({ pin, wearer, formerFriend }, { ageMs, shared }, first) {
+	#hasConsent({ pin, wearer, formerFriend }, offer, first) {
 		if (formerFriend) return false;
-		if (this.sent.some(sent => sent.pin === pin || sent.wearer === wearer)) return true;
-		if (shared || ageMs < 0) return false;
-		const { group } = this;
+		if (this.sent.some(sent => sent.pin === pin || sent.wearer === wearer) || this.scans.hasAsked(wearer)) return true;
+		if (!offer || offer.shared || offer.ageMs < 0) return false; // a badge can be photographed unnoticed
+		const { group } = this, { ageMs } = offer;
 		if (group && ageMs <= Date.now() - group.sinceMs + 2 * rotateEveryMs) return true; // including the code that was on screen at the start
 		return first && ageMs < autoAcceptMs && this.isShowing();
 	}

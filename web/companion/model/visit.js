@@ -95,6 +95,7 @@ export class Visit {
 		for (const sync of new Set([this.#sync, this.requestSync])) this.store.addEventListener("versions", () => sync.reconnect(), { signal });
 		for (const type of ["online", "offline"]) app.addEventListener(type, () => this.store.notify(), { signal });
 		this.outbox.flush();
+		this.taps?.scans.run(signal);
 		carry(app, pin, signal).catch(report);
 		if (phone && phone !== pin) this.#runPhonePin(phone, report).catch(report);
 		return this.#sync.run(signal, (update, first) => this.#applied(update, first));

@@ -1,79 +1,141 @@
-/** The screen that a scanned QR code opens. Nothing is signed before the person presses Connect. */
+/** The screen that a scanned QR code or badge opens. Nothing is signed before the person presses Connect. */
 
-import { sleep } from "../../lib/api.js";
+import { persist, sleep } from "../../lib/api.js";
+import { parseBadge } from "../../lib/badge.js";
 import { button, fill, make } from "../../lib/dom.js";
 import { nameInLink, parseOffer } from "../../lib/offer.js";
 import { inLanguage } from "../../lib/words.js";
+import * as badgeLanguages from "../../words/badge.js";
 import * as companion from "../../words/companion.js";
 import * as languages from "../../words/meeting.js";
-import { takeOffer } from "../model/address.js";
+import { isBadge, takeOffer } from "../model/address.js";
+import { claimBadge, ownBadges } from "../model/badges.js";
+import { badgePicture } from "./badges.js";
 import { whyNoTaps } from "./schedule.js";
 import { setText, toast } from "./screen.js";
 import { addPhonePin } from "./tap.js";
 
-const words = { ...inLanguage(companion), ...inLanguage(languages) };
+/**
+ * @import { ResolveBadgeResponse } from "../../lib/messages.js"
+ * @typedef {[title: string, rest: () => Node[], picture?: Parameters<typeof badgePicture>[0]]} Obstacle why Connect cannot work, and what to offer instead
+ */
+
+const words = { ...inLanguage(companion), ...inLanguage(languages), ...inLanguage(badgeLanguages) };
 const answerWaitMs = 700;
+/** How long the screen waits to learn whether a badge is blank, before it offers Connect anyway. */
+const resolveWaitMs = 2_000;
 
 /** @param {string} [href] @param {string} [text] */
-const back = (href = "#tap", text = words.showMyQR) => make("a", { href, className: "back" }, make("bdi", {}, text));
+const back = (href = "#tap", text = words.showMyQR) => [make("a", { href, className: "back" }, make("bdi", {}, text))];
+/** @param {string} text */
+const paragraph = text => make("p", {}, text);
 
 /** @param {import("../model/visit.js").Visit} visit @returns {import("./screen.js").View} */
 export function connect(visit) {
-	const { app, store, taps } = visit, element = make("section", { className: "connect" });
-	const name = make("strong", { dir: "auto" }), organisation = make("span", { dir: "auto" }), shares = make("p");
+	const { app, store, taps } = visit, element = make("section", { className: "connect", ariaLive: "polite" });
+	const name = make("strong", { dir: "auto" }), organisation = make("span", { dir: "auto" }), shares = make("p"), delay = make("p", { className: "status" });
 	let link = "";
-	/** The gateway's description of the person. After an error, the relation is its reason. @type {{ relation?: string, wearer?: string, name?: string, organisation?: string }} */
+	/** The gateway's description of the person. @type {Partial<ResolveBadgeResponse>} */
 	let preview = {};
+	/** Why there is no description: the reason of an error, "" without a connection, or undefined during the call. @type {string | undefined} */
+	let refusal;
 
 	/**
 	 * Sends the request, and opens the home screen once the friend has arrived, or if that takes long.
-	 * Leaving at once would delay the tap, because drawing the pin's face blocks the page.
+	 * Leaving at once would delay the tap, because drawing the home screen blocks the page.
 	 */
 	async function send() {
-		const offer = parseOffer(link), { hash } = location, before = store.state.met, done = new AbortController();
-		if (!offer || !taps) return;
+		const offer = parseOffer(link), badge = parseBadge(link), { hash } = location, before = store.state.met, done = new AbortController();
+		if (!taps) return;
 		store.addEventListener("change", () => { if (store.state.met !== before) done.abort(); }, { signal: done.signal });
-		await taps.connect(offer, name.textContent, preview.wearer);
+		if (offer) await taps.connect(offer, name.textContent, preview.wearer);
+		if (badge) await taps.scans.connect(badge, preview.state && /** @type {ResolveBadgeResponse} */ (preview));
 		if (app.online) await sleep(answerWaitMs, done.signal);
 		if (!done.signal.aborted) toast("#tap", words.requestSent);
 		done.abort();
 		if (location.hash === hash) location.replace("#tap");
 	}
 
-	/** Why Connect cannot work, and what to offer instead. @returns {[string, () => Node] | undefined} */
+	/** @param {string} badge */
+	async function claim(badge) {
+		const scanned = link;
+		const outcome = await claimBadge(visit, badge).then(() => undefined, error => {
+			if (!["BADGE_TAKEN", "TOO_MANY_BADGES", "UNKNOWN_BADGE"].includes(error.reason)) throw error;
+			return error.reason;
+		});
+		if (link !== scanned) return;
+		[preview, refusal] = [outcome ? {} : { relation: "RELATION_SELF" }, outcome];
+		render();
+		element.querySelector("h1")?.focus();
+	}
+
+	/** @param {string | undefined} badge @returns {Obstacle | undefined} */
+	function badgeObstacle(badge) {
+		const text = words.badge, manage = () => back("#me", text.title);
+		if (!badge) return [text.damaged, back, "void"];
+		if (refusal === "UNKNOWN_BADGE") return [text.unknown, () => [paragraph(text.unknownMeans), ...back()], "void"];
+		if (preview.relation === "RELATION_SELF" || ownBadges(visit).some(({ id }) => id === badge)) return [text.own, () => [paragraph(text.ownMeans), ...manage(), ...back()], ""];
+		if (refusal === "BADGE_TAKEN") return [text.taken, back, "void"];
+		if (refusal === "TOO_MANY_BADGES") return [text.tooMany, manage, "blank"];
+		if (preview.state === "BADGE_STATE_BLANK") {
+			return [text.blank, () => [paragraph(text.blankMeans), button(text.claim, () => claim(badge), { className: "act" }), ...back("#tap", words.notNow)], "blank"];
+		}
+		return taps && !preview.state && refusal === undefined ? [text.checking, () => back("#tap", words.notNow), ""] : undefined;
+	}
+
+	/** @returns {Obstacle | undefined} */
 	function obstacle() {
-		const offer = parseOffer(link), { relation } = preview, noTaps = whyNoTaps(visit);
-		if (!offer) return [words.damagedOffer, back];
-		if (!taps) return [words.connectTitle, () => addPhonePin(visit)];
-		if (offer.pin === taps.pin || relation === "RELATION_SELF") return [words.ownOffer, back];
+		const offer = parseOffer(link), { relation } = preview, noTaps = whyNoTaps(visit) || { QR_TAPS_OFF: words.problems.QR_TAPS_OFF, CLOSED: words.closed }[refusal ?? ""];
+		const found = isBadge(link) ? badgeObstacle(parseBadge(link)) : offer ? undefined : /** @type {Obstacle} */ ([words.damagedOffer, back]);
+		if (found) return found;
+		if (!taps) return [words.connectTitle, () => [addPhonePin(visit)]];
+		if (offer?.pin === taps.pin || relation === "RELATION_SELF") return [words.ownOffer, back];
 		if (noTaps) return [noTaps, back];
 		if (relation === "RELATION_FRIEND") return [words.alreadyFriends, () => back("#friends", preview.name || words.views.friends)];
 		if (relation === "RELATION_BLOCKED") return [words.youBlocked, () => back("#me", words.views.me)];
-		return relation === "UNKNOWN_PEER" ? [words.problems.UNKNOWN_PEER, back] : undefined;
+		return refusal === "UNKNOWN_PEER" ? [words.problems.UNKNOWN_PEER, back] : undefined;
+	}
+
+	/** Why a badge's request cannot be sent at once, or "". */
+	function whyLater() {
+		if (!isBadge(link) || preview.state === "BADGE_STATE_READY") return "";
+		return preview.state ? words.badge.notJoined : refusal === "RATE_LIMITED" ? words.badge.limited : words.badge.unchecked;
 	}
 
 	function render() {
 		const found = obstacle(), mine = visit.sharedCard, named = preview.name || nameInLink(link);
 		const shared = [mine.name, mine.organisation, ...mine.handles.map(handle => handle.text), mine.note && "…"].filter(Boolean);
 		setText(name, named);
-		setText(organisation, preview.organisation || (named ? "" : words.scannedPerson));
+		setText(organisation, preview.organisation || (named ? "" : isBadge(link) ? words.badge.owner : words.scannedPerson));
 		setText(shares, shared.length > 0 ? words.youShare(shared.map(text => `\u2068${text}\u2069`).join(" · ")) : store.state.card ? words.youShareNoContact : "");
-		fill(element, [link, found?.[0]], () => found ? [make("h1", {}, found[0]), found[1]()] : [
+		setText(delay, whyLater());
+		fill(element, [link, found?.[0]], () => found ? [...found[2] === undefined ? [] : [badgePicture(found[2])], make("h1", { tabIndex: -1 }, found[0]), ...found[1]()] : [
 			make("h1", {}, words.connectTitle), make("p", { className: "who", role: "status" }, name, organisation), shares,
-			button(words.connect, send, { className: "act" }), make("small", {}, words.connectMeans), back("#tap", words.notNow),
+			button(words.connect, send, { className: "act" }), delay, make("small", {}, words.connectMeans), ...back("#tap", words.notNow),
 		]);
+	}
+
+	/** Asks the gateway who was scanned. Connect also works without an answer. @param {AbortSignal} signal */
+	function lookUp(signal) {
+		const offer = parseOffer(link), badge = parseBadge(link);
+		/** @param {typeof preview} described @param {string} [reason] */
+		function show(described, reason) {
+			if (signal.aborted) return;
+			[preview, refusal] = [described, reason];
+			render();
+		}
+		const failed = (/** @type {{ reason?: string }} */ error) => show({}, error.reason ?? "");
+		if (taps && offer) void taps.preview(offer.pin, signal).then(show, failed);
+		if (!taps || !badge) return;
+		const slow = setTimeout(() => { if (refusal === undefined) failed({}); }, resolveWaitMs);
+		void persist(() => taps.scans.resolve(badge, signal), { signal, failed }).then(show, failed).finally(() => clearTimeout(slow));
 	}
 
 	return {
 		element, render,
 		open(signal) {
-			[link, preview] = [takeOffer(), {}];
-			const offer = parseOffer(link);
-			if (offer) void taps?.preview(offer.pin, signal).catch(error => ({ relation: error.reason })).then(result => { // Connect also works offline
-				if (signal.aborted) return;
-				preview = result;
-				render();
-			});
+			[link, preview, refusal] = [takeOffer(), {}, undefined];
+			lookUp(signal);
 		},
 	};
 }

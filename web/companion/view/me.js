@@ -6,6 +6,7 @@ import { button, confirmDanger, fill, make } from "../../lib/dom.js";
 import { inLanguage } from "../../lib/words.js";
 import * as languages from "../../words/companion.js";
 import { account, revealFlag } from "./account.js";
+import { myBadges } from "./badges.js";
 import { cardEditor } from "./card.js";
 import { download } from "./download.js";
 import { box } from "./form.js";
@@ -36,7 +37,7 @@ export function rights({ actions }) {
 
 /** @param {Visit} visit @returns {import("./screen.js").View} */
 export function me(visit) {
-	const { actions, store, taps } = visit, card = cardEditor(visit), access = account(visit);
+	const { actions, store, taps } = visit, card = cardEditor(visit), access = account(visit), badges = myBadges(visit);
 	const sessions = make("ul", { className: "rows" }), acts = make("ul", { className: "rows" }), blocked = make("ul", { className: "rows" });
 	const asked = make("section", { hidden: true }, make("h2", {}, words.asked), acts), shut = make("section", { hidden: true }, make("h2", {}, words.blocked), blocked);
 	const deskNotice = make("p", { hidden: true }, words.deskFinds), named = box(words.showName);
@@ -57,7 +58,7 @@ export function me(visit) {
 	/** @param {Pair} pair */
 	const blockedRow = pair => make("li", {}, make("span", {}, words.blockedPerson(pair.wearer.slice(0, 4).toUpperCase())), button(words.unblock, () => actions.unblock(pair)));
 
-	const others = make("div", { hidden: true }, taps && named.row, taps && make("small", {}, words.showNameMeans), asked, access.element, make("h2", {}, words.sessions), sessions, shut,
+	const others = make("div", { hidden: true }, taps && named.row, taps && make("small", {}, words.showNameMeans), asked, access.element, badges.element, make("h2", {}, words.sessions), sessions, shut,
 		make("details", {}, make("summary", {}, words.another), make("p", {}, words.anotherMeans), pinForm(next => visit.end(next))),
 		make("h2", {}, words.data), deskNotice, rights(visit));
 	return {
@@ -66,6 +67,7 @@ export function me(visit) {
 			const { account: state, position } = store.state;
 			card.render();
 			access.render();
+			badges.render();
 			named.input.checked = !!taps?.state.named;
 			others.hidden = !position && visit.app.online; // shown together with the card, so that nothing moves
 			if (!state) return;

@@ -1,24 +1,23 @@
-/** The screen that reads a friend's QR code with the camera. It works offline. */
+/** The screen that reads a friend's QR code or badge with the camera. It works offline. */
 
 import { ask, button, make } from "../../lib/dom.js";
-import { parseOffer } from "../../lib/offer.js";
 import { publicURL } from "../../lib/site.js";
 import { inLanguage } from "../../lib/words.js";
 import * as companion from "../../words/companion.js";
 import * as languages from "../../words/meeting.js";
-import { offerFragment } from "../model/address.js";
+import { canConnect, offerFragment } from "../model/address.js";
 import * as camera from "../scan/camera.js";
 import { setText } from "./screen.js";
 
 const words = { ...inLanguage(companion), ...inLanguage(languages) };
 
-/** Reports whether scanned text is an offer's link at this event's address. @param {string} text */
-const isOurs = text => URL.canParse(text) && [location.origin, new URL(publicURL).origin].includes(new URL(text).origin) && !!parseOffer(text);
+/** Reports whether scanned text is an offer's or a badge's link at this event's address. @param {string} text */
+const isOurs = text => URL.canParse(text) && [location.origin, new URL(publicURL).origin].includes(new URL(text).origin) && canConnect(text);
 
 /** Asks for a friend's link. An installed app needs this, because the phone opens links in the browser. */
 export async function pasteLink() {
 	const input = make("input", { required: true, autocomplete: "off", autocapitalize: "none", spellcheck: false });
-	input.addEventListener("input", () => input.setCustomValidity(parseOffer(input.value) ? "" : words.damagedOffer));
+	input.addEventListener("input", () => input.setCustomValidity(canConnect(input.value) ? "" : words.damagedOffer));
 	if (await ask(words.pasteLink, [], { open: words.proceed }, words.no, make("label", {}, words.link, input))) location.hash = offerFragment(input.value);
 }
 

@@ -1,0 +1,76 @@
+/** The part of Me that lists the wearer's badges and NFC tags. */
+
+import { badgeLink } from "../../lib/badge.js";
+import { arrange, ask, button, confirmDanger, copy, make } from "../../lib/dom.js";
+import { qrCode } from "../../lib/qr.js";
+import { inLanguage } from "../../lib/words.js";
+import * as languages from "../../words/badge.js";
+import * as companion from "../../words/companion.js";
+import { createBadge, disableBadge, ownBadges } from "../model/badges.js";
+import { tagWriter } from "./nfc.js";
+import { untilClosingMs } from "./schedule.js";
+import { dateTime, setText } from "./screen.js";
+
+/** @import { Badge } from "../../lib/messages.js" */
+
+const words = { ...inLanguage(companion), ...inLanguage(languages) };
+
+/** A short name that tells badges apart. @param {string} id */
+export const badgeName = id => words.badge.name(id.slice(0, 4).toUpperCase());
+
+/** A drawing of a name badge on its lanyard. @param {"" | "blank" | "void"} [kind] */
+export const badgePicture = (kind = "") => make("i", { className: `lanyard ${kind}`, ariaHidden: "true" });
+
+/** Shows a badge's QR code and link until the dialog is closed. @param {string} id */
+async function showBadge(id) {
+	const link = badgeLink(id), closed = new AbortController(), copier = button(words.copyLink, () => copy(link, copier));
+	await ask(badgeName(id), [words.badge.isPublic], {}, words.done,
+		make("div", { className: "badge-link" }, qrCode(link, words.badge.qr), make("code", {}, link), copier, tagWriter(link, closed.signal)));
+	closed.abort();
+}
+
+/** @param {import("../model/visit.js").Visit} visit */
+export function myBadges(visit) {
+	const list = make("ul", { className: "rows" }), intro = make("p", {}, words.badge.none), failure = make("p", { className: "error", role: "alert" });
+	const add = button("", create);
+
+	async function create() {
+		setText(failure, "");
+		try {
+			void showBadge(await createBadge(visit));
+		} catch (error) {
+			if (/** @type {{ reason?: string }} */ (error).reason !== "TOO_MANY_BADGES") throw error;
+			setText(failure, words.badge.tooMany);
+		}
+	}
+
+	/** @param {Badge} badge */
+	function row(badge) {
+		const name = badgeName(badge.id), { show, replace, replaceAsk, replaceMeans, disable, disableAsk, disableMeans } = words.badge;
+		/** @param {string} text @param {() => unknown} work */
+		const action = (text, work, className = "") => button(text, work, { className, ariaLabel: `${text}: ${name}` });
+		return make("li", {}, badgePicture(), make("span", {}, make("strong", {}, name), make("br"), make("small", {}, words.badge.since(dateTime(badge.createdMs)))),
+			make("menu", {}, action(show, () => showBadge(badge.id)),
+				action(replace, async () => {
+					if (!await confirmDanger(replaceAsk, [disableMeans, replaceMeans], replace, words.no)) return;
+					await disableBadge(visit, badge.id);
+					add.click(); // this row is gone, so that button reports a failure
+				}),
+				action(disable, async () => {
+					if (!await confirmDanger(disableAsk, [disableMeans], disable, words.no)) return;
+					await disableBadge(visit, badge.id);
+					setText(failure, "");
+				}, "danger")));
+	}
+
+	const element = make("section", { className: "my-badges" }, make("h2", {}, words.badge.title), intro, list, make("menu", {}, add), failure);
+	return {
+		element,
+		render() {
+			const badges = ownBadges(visit), usable = !!visit.taps && visit.store.state.games?.qrTaps !== false && untilClosingMs(visit) > 0;
+			[element.hidden, add.hidden, intro.hidden] = [!usable && !badges.length, !usable, badges.length > 0];
+			setText(add, badges.length > 0 ? words.badge.another : words.badge.create);
+			arrange(list, badges.map(badge => [badge.id, () => row(badge)]));
+		},
+	};
+}
