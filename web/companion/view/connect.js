@@ -14,6 +14,7 @@ import { badgePicture } from "./badges.js";
 import { whyNoTaps } from "./schedule.js";
 import { setText, toast } from "./screen.js";
 import { addPhonePin } from "./tap.js";
+import { ownPin } from "./wearing.js";
 
 /**
  * @import { ResolveBadgeResponse } from "../../lib/messages.js"
@@ -34,6 +35,7 @@ const paragraph = text => make("p", {}, text);
 export function connect(visit) {
 	const { app, store, taps } = visit, element = make("section", { className: "connect", ariaLive: "polite" });
 	const name = make("strong", { dir: "auto" }), organisation = make("span", { dir: "auto" }), shares = make("p"), delay = make("p", { className: "status" });
+	const worn = ownPin(visit);
 	let link = "";
 	/** The gateway's description of the person. @type {Partial<ResolveBadgeResponse>} */
 	let preview = {};
@@ -109,8 +111,9 @@ export function connect(visit) {
 		setText(organisation, preview.organisation || (named ? "" : isBadge(link) ? words.badge.owner : words.scannedPerson));
 		setText(shares, shared.length > 0 ? words.youShare(shared.map(text => `\u2068${text}\u2069`).join(" · ")) : store.state.card ? words.youShareNoContact : "");
 		setText(delay, whyLater());
+		worn.render();
 		fill(element, [link, found?.[0]], () => found ? [...found[2] === undefined ? [] : [badgePicture(found[2])], make("h1", { tabIndex: -1 }, found[0]), ...found[1]()] : [
-			make("h1", {}, words.connectTitle), make("p", { className: "who", role: "status" }, name, organisation), shares,
+			make("div", { className: "trade" }, worn.element, make("i")), make("h1", {}, words.connectTitle), make("p", { className: "who", role: "status" }, name, organisation), shares,
 			button(words.connect, send, { className: "act" }), delay, make("small", {}, words.connectMeans), ...back("#tap", words.notNow),
 		]);
 	}
