@@ -4,30 +4,37 @@ package browser
 
 import (
 	"fmt"
+	"path/filepath"
 	"strings"
 	"testing"
 
+	"github.com/chromedp/chromedp"
+
 	"pinfold/client"
+	"pinfold/internal/browsertest"
+	"pinfold/internal/harness"
+	"pinfold/internal/qrtest"
 )
 
-// badgeOf returns the fragment of a new badge for the only invitation with this name, or of a blank badge.
-func (v *venue) badgeOf(name string) string {
+// printedBadge runs the badge command, prints its sheet to PDF, and returns the fragment of the link in the only QR code.
+func (v *venue) printedBadge() string {
 	v.t.Helper()
-	desk := v.OperatorWith(v.t, "support")
-	var owner client.BadgeOwner
-	for holder, err := range desk.BadgeHolders(v.browser) {
-		if err != nil {
-			v.t.Fatal(err)
-		}
-		if name != "" && holder.GetName() == name {
-			owner.Invitation = holder.GetInvitation()
-		}
+	out, token := filepath.Join(v.t.TempDir(), "badges"), harness.WriteFile(v.t, filepath.Join(v.t.TempDir(), "token"), v.OperatorToken(v.t, "register", "support"))
+	harness.MustRun(v.t, "admin", "badges", "--out", out, "--gateway", v.At.Gateway, "--token", token)
+	ctx, cancel := chromedp.NewContext(v.browser)
+	defer cancel()
+	if err := chromedp.Do(ctx, chromedp.Navigate("file://"+filepath.Join(out, "badges-a4.html"))); err != nil {
+		v.t.Fatal(err)
 	}
-	id, err := desk.IssueBadge(v.browser, owner)
+	pdf, err := chromedp.Run(ctx, chromedp.PrintToPDF(chromedp.PDFPreferCSSPageSize(), chromedp.PDFStream()))
 	if err != nil {
 		v.t.Fatal(err)
 	}
-	return "#badge=" + id.String()
+	links, err := qrtest.DecodeAll(browsertest.Rasterise(v.t, pdf, 1)[0])
+	if err != nil || len(links) != 1 {
+		v.t.Fatalf("the sheet has the links %q, want one: %v", links, err)
+	}
+	return fragmentOf(links[0])
 }
 
 // connectToBadge opens a badge, waits for some text, and presses Connect.
@@ -56,7 +63,7 @@ func TestCompanionBadge(t *testing.T) {
 	t.Parallel()
 	v := startVenue(t)
 	invitation := v.invite("Ana Silva", "ana@example.org")
-	badge := v.badgeOf("Ana Silva")
+	badge := v.printedBadge()
 
 	t.Log("Ben scans the badge before either of them has joined")
 	ben := v.smallPhone("en")
@@ -173,8 +180,15 @@ func (v guest) writeTag(link string) {
 func TestCompanionBlankBadge(t *testing.T) {
 	t.Parallel()
 	v := startVenue(t)
-	blank := v.badgeOf("")
+	id, err := v.OperatorWith(t, "support").IssueBadge(v.browser, client.BadgeOwner{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	blank := fragmentOf(id.Link(""))
 	ana, ben := v.invited("en", "Ana Silva", "ana@example.org"), v.invited("ja", "Ben Okafor", "ben@example.org")
+	label := func(link string) string {
+		return ben.text(fmt.Sprintf("badge.name(%q)", strings.ToUpper(link[len(link)-24:][:4])))
+	}
 
 	t.Log("Both open one blank badge, and Ana is first")
 	for _, h := range []handset{ana, ben} {
@@ -188,7 +202,7 @@ func TestCompanionBlankBadge(t *testing.T) {
 	ben.sees("badge.taken")
 
 	t.Log("Ben's request disappears when Ana replaces the badge")
-	ben.connectToBadge(blank, "Ana Silva")
+	ben.connectToBadge(blank, ben.text("badge.owner")) // no name is printed on it, and hers is not public
 	ana.press("showMyQR")
 	ana.hasRequests("Ben Okafor")
 	ana.press("views.me")
@@ -203,7 +217,7 @@ func TestCompanionBlankBadge(t *testing.T) {
 	ana.press("views.tap")
 	ana.hasRequests()
 	ben.comeBack()
-	ben.hasSent("Ana Silva", ben.text("badge.failed.unknown"))
+	ben.hasSent(label(blank), ben.text("badge.failed.unknown"))
 	ben.press("sent")
 	ben.capture("badge-sent")
 
@@ -212,13 +226,13 @@ func TestCompanionBlankBadge(t *testing.T) {
 	ben.press("badge.create")
 	ben.sees("badge.noNFC")
 	bens := ben.scan()
-	ben.connectToBadge(fragmentOf(anas), "Ana Silva")
-	ben.hasSent("Ana Silva", "")
+	ben.connectToBadge(fragmentOf(anas), ben.text("badge.owner"))
+	ben.hasSent(label(anas), "")
 	ana.hasRequests("Ben Okafor")
 	ana.press("pasteLink")
 	ana.paste(usable("dialog input", "true"), "Mine: <"+bens+">.")
 	ana.press("proceed")
-	ana.visitor.sees("Ben Okafor")
+	ana.sees("badge.owner")
 	ana.press("connect")
 	for _, h := range []handset{ana, ben} {
 		h.hasFriends(1)
