@@ -35,11 +35,11 @@ func (v guest) hasRequests(names ...string) {
 // partFrom unfriends or blocks a friend.
 func (v guest) partFrom(name, action string) {
 	v.Helper()
-	v.showLayout("list")
-	row := usable(".friends details", fmt.Sprintf(`e.innerText.includes(%q)`, name))
-	v.until(`(row => row && (row.open = true))(` + row + `)`)
+	v.showLayout("people")
+	pin := usable(".pinboard button", fmt.Sprintf(`e.innerText.includes(%q)`, name))
+	v.click(pin)
 	v.confirm(action)
-	v.until("!" + row)
+	v.until("!" + pin + ` && !document.querySelector("dialog")`)
 	v.press("views.tap")
 }
 

@@ -86,8 +86,9 @@ func TestReadmePicturesCompanion(t *testing.T) {
 	ben.screens("05-empty-board", width, height)
 	ben.showView("tap")
 	ben.press("editPin")
-	ben.choose("Shield")
-	ben.choose("Fox")
+	for _, part := range []string{"Fox", "Sapphire", "Shield", "Rays", "Gold"} {
+		ben.choose(part)
+	}
 	ben.press("wear")
 	ben.sees("worn")
 
@@ -110,8 +111,9 @@ func TestReadmePicturesCompanion(t *testing.T) {
 	aiko.click(usable(".celebration > button", "true"))
 	aiko.click(usable(".meeting .close", "true"))
 	aiko.press("editPin")
-	aiko.choose("Sailing boat")
-	aiko.choose("Bronze medal")
+	for _, part := range []string{"Sailing boat", "Lagoon", "Circle", "Waves", "Gold", "Bronze medal"} {
+		aiko.choose(part)
+	}
 	aiko.press("wear")
 	aiko.sees("worn")
 	evaluate[bool](aiko.window, `(scrollTo(0, 0), true)`)
