@@ -1,11 +1,13 @@
 /** The form for entering a code or choosing a hardware pin, and the status of a hardware pin. */
 
 import { call } from "../../lib/api.js";
+import { parseBadge } from "../../lib/badge.js";
 import { BluetoothPin } from "../../lib/bluetooth.js";
 import { parseCode } from "../../lib/code.js";
 import { button, make } from "../../lib/dom.js";
 import { SoftwarePin } from "../../lib/pin.js";
 import { inLanguage } from "../../lib/words.js";
+import * as badgeLanguages from "../../words/badge.js";
 import * as languages from "../../words/companion.js";
 import { describe } from "./screen.js";
 
@@ -27,7 +29,7 @@ export function pinForm(chosen) {
 
 	async function submit() {
 		const code = parseCode(input.value);
-		if (!code) return setError(words.notACode);
+		if (!code) return setError(parseBadge(input.value) ? inLanguage(badgeLanguages).badge.notACode : words.notACode);
 		try {
 			if (!await SoftwarePin.find(code)) await call("AccountService/InspectCode", { code }).catch(refusal => {
 				if (!refusal.metadata?.joined || code === parseCode(location.hash)) throw refusal; // a used invitation has its own screen

@@ -67,7 +67,7 @@ export function tap(visit) {
 	return {
 		element: make("section", { className: "tap" }, make("h1", { className: "unseen" }, words.views.tap), handoverNotice(visit), offer?.element ?? mine.element,
 			make("div", { className: "news" }, met.element, closing.element, make("div", { className: "progress felt" }, newest, next), display,
-				!(pin instanceof SoftwarePin) && device(pin), offer?.links ?? addPhonePin(visit), pending?.element, reminder.element)),
+				!(pin instanceof SoftwarePin) && device(pin), offer?.links ?? addPhonePin(visit), reminder.element, pending?.element)),
 		open: offer?.open,
 		render() {
 			const { face } = store.state, { key, draw } = shelf(face?.friends ?? store.friends.length, store.friends);
