@@ -59,7 +59,9 @@ func star(t *testing.T, w *harness.Fixture, friends int) *harness.Person {
 	for i := range friends {
 		people = append(people, harness.NewPerson(1+i))
 	}
-	w.Enrol(t, people...)
+	for batch := range slices.Chunk(people, 500) {
+		w.Enrol(t, batch...)
+	}
 	for i, p := range people {
 		name := first[i%len(first)] + " " + last[i%len(last)]
 		w.SetCard(t, p, cardv1.Card_builder{
