@@ -20,7 +20,9 @@ import (
 func (v *venue) printedBadge() string {
 	v.t.Helper()
 	out, token := filepath.Join(v.t.TempDir(), "badges"), harness.WriteFile(v.t, filepath.Join(v.t.TempDir(), "token"), v.OperatorToken(v.t, "register", "support"))
-	harness.MustRun(v.t, "admin", "badges", "--out", out, "--gateway", v.At.Gateway, "--token", token)
+	public := harness.StartGateway(v.t, v.nats, v.t.TempDir(), append(harness.StartServices(v.t, v.nats), "--join", "--public-url", "http://"+v.host)...)
+	defer public.Stop() // the venue's own gateways have no public URL
+	harness.MustRun(v.t, "admin", "badges", "--out", out, "--gateway", public.At.Gateway, "--token", token)
 	ctx, cancel := chromedp.NewContext(v.browser)
 	defer cancel()
 	if err := chromedp.Do(ctx, chromedp.Navigate("file://"+filepath.Join(out, "badges-a4.html"))); err != nil {
@@ -89,7 +91,9 @@ func TestCompanionBadge(t *testing.T) {
 	ana.press("shareAndContinue")
 	ana.sees("badge.own")
 	ana.capture("badge-own")
-	ana.press("showMyQR")
+	ana.press("badge.title")
+	ana.showsUnscrolled(".my-badges h2", "")
+	ana.press("views.tap")
 	ana.press("groupMode")
 	ana.until(`document.querySelector("[role=switch]").ariaChecked === "true"`)
 	ben.comeBack()

@@ -73,7 +73,8 @@ export function connect(visit) {
 
 	/** @param {string | undefined} badge @returns {Obstacle | undefined} */
 	function badgeObstacle(badge) {
-		const text = words.badge, manage = () => back("#me", text.title);
+		const text = words.badge, reveal = () => document.querySelector(".my-badges")?.scrollIntoView({ block: "center" });
+		const manage = () => [make("a", { href: "#me", className: "back", onclick: () => addEventListener("hashchange", reveal, { once: true }) }, text.title)];
 		if (!badge) return [text.damaged, back, "void"];
 		if (refusal === "UNKNOWN_BADGE") return [text.unknown, () => [paragraph(text.unknownMeans), ...back()], "void"];
 		if (preview.relation === "RELATION_SELF" || ownBadges(visit).some(({ id }) => id === badge)) return [text.own, () => [paragraph(text.ownMeans), ...manage(), ...back()], ""];
