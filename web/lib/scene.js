@@ -1,5 +1,6 @@
 /** All that a pin's display shows, as firmware/core/face.c draws it. Lengths are in quarters of a pin's pixel, as in art.js. */
 import { TURN, ink } from "./art.js";
+import { MEDALS } from "./medals.js";
 import { drawGround, drawTitle } from "./title.js";
 
 /** @typedef {import("./art.js").Frame} Frame */
@@ -24,7 +25,7 @@ const [WHITE, SOFT, BLACK, NIGHT] = [0xFFFFFF, 0xD0D8E0, 0, 0x101C30].map(rgb =>
 const [ACCENT, GOOD, WARNING] = [0xFFC840, 0x48D890, 0xFF7050].map(rgb => ink(rgb));
 const [BLUE, GREEN, RED] = [0x16304E, 0x0C4030, 0x4A1418].map(rgb => ink(rgb));
 const TRACK = ink(0xFFFFFF, 70);
-export const MEDALS = ["MEDAL_UNSPECIFIED", "MEDAL_BRONZE", "MEDAL_SILVER", "MEDAL_GOLD"];
+export { MEDALS };
 
 /** As the pin writes it, in any language. @param {number} n */
 const number = (n = 0) => n.toLocaleString("en");

@@ -3,6 +3,7 @@
 import { make } from "../../lib/dom.js";
 import { inLanguage } from "../../lib/words.js";
 import * as languages from "../../words/companion.js";
+import * as recapWords from "../../words/recap.js";
 import { saveButton } from "./contact.js";
 import { dateTime, setText } from "./screen.js";
 
@@ -30,9 +31,10 @@ export function whenDeleted({ app, store: { state: { games } } }) {
 	return !ms ? words.deletedAfterEvent : ms > app.nowMs ? words.deletedFrom(dateTime(ms)) : words.deletedAnyTime;
 }
 
-/** Offers Save all contacts on the event's last day and afterwards. @param {Visit} visit */
+/** Offers Save all contacts and the recap on the event's last day and afterwards. @param {Visit} visit */
 export function closingNotice(visit) {
-	const when = make("p"), element = make("div", { className: "notice closing", hidden: true }, make("strong", {}, words.keepContacts), when, saveButton(visit));
+	const when = make("p"), recap = make("a", { href: "#recap", className: "button" }, inLanguage(recapWords).offer);
+	const element = make("div", { className: "notice closing", hidden: true }, make("strong", {}, words.keepContacts), when, make("menu", {}, saveButton(visit), recap));
 	return {
 		element,
 		render(wanted = true) {

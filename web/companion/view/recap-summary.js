@@ -1,0 +1,67 @@
+/** Selects what the recap shows. The summary contains nothing from a friend's card. */
+
+import { brand } from "../../lib/brand.js";
+import { MEDALS } from "../../lib/medals.js";
+import { inLanguage, lang } from "../../lib/words.js";
+import * as awardWords from "../../words/awards.js";
+import * as languages from "../../words/recap.js";
+import { albumOf } from "../model/album.js";
+import { wornDesign } from "./wearing.js";
+
+/**
+ * @import { Pin } from "../../lib/enamel.js"
+ *
+ * A count with its label, or a medal's index in MEDALS with its name.
+ * @typedef {{ label: string, value?: string, total?: string, medal?: number }} Figure
+ *
+ * @typedef {object} Summary
+ * @property {Pick<typeof brand, "name" | "logo" | "colours">} event
+ * @property {string} name "" if it is left out
+ * @property {string} caption "" once the wearer has collected a pin
+ * @property {Pin} own
+ * @property {Pin[]} pins the newest friends' pins
+ * @property {string} more how many other pins there are, such as "+850", or ""
+ * @property {Pin[]} teams
+ * @property {string[]} collectibles ids
+ * @property {Figure[]} figures
+ */
+
+const words = inLanguage(languages);
+/** More pins would be too small to recognise. */
+const maxPins = 150;
+const number = (/** @type {number} */ n) => n.toLocaleString(lang);
+
+/** @param {import("../model/visit.js").Visit} visit @param {boolean} named @returns {Summary} */
+export function summarise(visit, named) {
+	const { friends, state: { awards, days } } = visit.store, album = albumOf(friends);
+	const collectibles = awards?.backgrounds.filter(b => !b.revoked).map(b => b.background) ?? [];
+	const medal = Math.max(0, ...awards?.medals.map(m => MEDALS.indexOf(m.medal)) ?? []);
+	const steps = days?.days.reduce((sum, day) => sum + day.steps, 0) ?? 0;
+	/** @type {Figure[]} */
+	const figures = [];
+	if (friends.length) figures.push({ value: number(friends.length), label: words.pins(friends.length) });
+	if (album.collected) figures.push({ value: number(album.collected), total: number(album.teams.length), label: words.teams });
+	if (medal) figures.push({ medal, label: inLanguage(awardWords).medals[medal] });
+	if (collectibles.length) {
+		figures.push({ value: number(collectibles.length), total: number(Math.max(brand.collectibles.length, collectibles.length)), label: words.collectibles });
+	}
+	// The phone stores only the first page of days.
+	if (steps) figures.push({ value: number(steps), label: days?.nextPageToken ? words.recentSteps(number(days.days.length)) : words.steps(steps) });
+	return {
+		event: { name: brand.name || visit.store.state.games?.name || "Pinfold", logo: brand.logo, colours: brand.colours },
+		name: named ? visit.sharedCard.name : "",
+		caption: friends.length ? "" : words.noPins,
+		own: { design: wornDesign(visit), wearer: visit.app.wearer ?? "" },
+		pins: friends.slice(0, maxPins).map(({ design, wearer }) => ({ design, wearer })),
+		more: friends.length > maxPins ? `+${number(friends.length - maxPins)}` : "",
+		teams: album.teams.filter(({ members }) => members.length > 0).map(({ team }) => ({ team })),
+		collectibles,
+		figures,
+	};
+}
+
+/** Returns the picture's alternative text. @param {Summary} summary */
+export function altText({ event, name, caption, figures }) {
+	const facts = figures.map(({ label, value, total }) => value ? words.figure(total ? words.outOf(value, total) : value, label) : label);
+	return words.alt(event.name, name, caption ? [words.figure(number(0), words.pins(0)), ...facts] : facts);
+}
