@@ -36,10 +36,13 @@ func initials(name string) []string {
 	if len(words) == 0 {
 		return []string{"★"}
 	}
-	first := letter.FindAllString(words[0], 2)
+	first := letter.FindAllString(words[0], 4)
 	short := acronym.FindString(words[0])
 	switch {
 	case eastAsian.MatchString(words[0]):
+		if len(first) > 3 {
+			return first[:2]
+		}
 		return first
 	case short != "" && !cased.MatchString(words[0][len(short):]):
 		return strings.Split(short, "")

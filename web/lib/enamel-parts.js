@@ -2,7 +2,7 @@
 
 /**
  * @typedef {{ shape: string, metal: string, palette: string, pattern: string, motif: string, background?: string, ribbon?: string }} Design
- * @typedef {{ id: string, name: string, picture?: string }} Team
+ * @typedef {import("./brand.js").Team} Team
  * @typedef {{ design?: Partial<Design>, wearer?: string, team?: Team }} Pin a wearer's pin, or a team's
  * @typedef {{ d?: string, use?: string, layers?: Layer[], picture?: boolean, text?: boolean, at?: string, clip?: string, fill?: string,
  *     stroke?: string, width?: number }} Layer
@@ -71,7 +71,7 @@ export function initials(name) {
 	const capitalised = all.filter(word => !/^\p{Ll}/u.test(word)), words = capitalised.length ? capitalised : all;
 	const letters = (/** @type {string} */ word) => word.match(/[\p{L}\p{N}]\p{M}*/gu) ?? [];
 	const cased = /^[\p{Lu}\p{Ll}\p{N}]/u, [first] = words, acronym = first.match(/^[\p{Lu}\p{N}]{2,4}/u)?.[0];
-	if (/^[\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}\p{sc=Hangul}]/u.test(first)) return letters(first).slice(0, 2);
+	if (/^[\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}\p{sc=Hangul}]/u.test(first)) return letters(first).slice(0, letters(first).length > 3 ? 2 : 3);
 	if (acronym && !cased.test(first.slice(acronym.length))) return [...acronym];
 	if (!cased.test(first)) return letters(first).slice(0, 1);
 	return words.slice(0, 3).flatMap(word => letters(word).slice(0, 1)).map(letter => letter.toUpperCase());

@@ -117,7 +117,7 @@ addEventListener("resize", refresh); // zooming changes devicePixelRatio
 addEventListener("brand", () => {
 	for (const element of /** @type {NodeListOf<EnamelPin>} */ (document.querySelectorAll("pinfold-enamel"))) {
 		const { design, team } = element.pin;
-		if (team) element.pin = { team: /** @type {{ teams?: Team[] }} */ (brand).teams?.find(({ id }) => id === team.id) ?? team };
+		if (team) element.pin = { team: brand.teams?.find(({ id }) => id === team.id) ?? team };
 		if (team || design?.background) element.pixels = 0;
 	}
 	refresh();
