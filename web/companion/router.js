@@ -12,6 +12,7 @@ import { design } from "./view/design.js";
 import { friends } from "./view/friends.js";
 import { me } from "./view/me.js";
 import { notifications } from "./view/notify.js";
+import { recap } from "./view/recap.js";
 import { scan } from "./view/scan.js";
 import { clearProblems, find } from "./view/screen.js";
 import { countsSteps, steps } from "./view/steps.js";
@@ -19,7 +20,7 @@ import { tap } from "./view/tap.js";
 import "./view/trio.js";
 
 const words = inLanguage(languages);
-const screens = { tap, friends, awards, steps, me, connect, scan, design };
+const screens = { tap, friends, awards, steps, me, connect, scan, design, recap };
 const tabs = /** @type {const} */ (["tap", "friends", "awards", "steps", "me"]);
 /** How often the open view is rendered without a change, for the parts that depend on the time. */
 const tickMs = 5_000;

@@ -57,7 +57,10 @@ export const randomDesign = parts => completeDesign(parts, Object.fromEntries(ki
 	return [kind, list[Math.floor(Math.random() * list.length)].id];
 })));
 
-/** Returns the parts of a pin, in the order in which they are combined. @param {Parts} parts @param {Pin} pin @param {boolean} hasPicture */
+/**
+ * Returns the parts of a pin, in the order in which they are combined.
+ * @param {Parts} parts @param {Pin} pin @param {boolean} hasPicture @returns {Definitions[]}
+ */
 export function stackOf(parts, { design, wearer, team }, hasPicture) {
 	if (team) return [parts.base, pick(parts, "palette", team.id), pick(parts, "field", team.id), parts.team, hasPicture ? parts.teamPicture : {}];
 	const ids = completeDesign(parts, design, wearer);

@@ -3,7 +3,7 @@
 /** @typedef {string} S */
 
 export const en = {
-	views: { tap: "Pin", friends: "Friends", awards: "Awards", steps: "Steps", me: "Me", connect: "Connect", scan: "Scan", design: "My pin" },
+	views: { tap: "Pin", friends: "Friends", awards: "Awards", steps: "Steps", me: "Me", connect: "Connect", scan: "Scan", design: "My pin", recap: "My recap" },
 	close: "Close", no: "Cancel", proceed: "Continue", done: "Done", retry: "Try again", more: "Show more",
 	offline: "No connection. You can still scan codes and be scanned; it all syncs later.",
 	interrupted: "Live updates have stopped. Reconnecting…",
@@ -106,7 +106,7 @@ export const en = {
 
 /** @type {typeof en} */
 export const ja = {
-	views: { tap: "ピン", friends: "友だち", awards: "メダル", steps: "歩数", me: "自分", connect: "つながる", scan: "読み取る", design: "自分のピン" },
+	views: { tap: "ピン", friends: "友だち", awards: "メダル", steps: "歩数", me: "自分", connect: "つながる", scan: "読み取る", design: "自分のピン", recap: "思い出" },
 	close: "閉じる", no: "キャンセル", proceed: "続ける", done: "完了", retry: "再試行", more: "もっと見る",
 	offline: "オフラインです。QRコードはこのまま使え、あとで同期されます。",
 	interrupted: "自動更新が止まっています。再接続しています…",
@@ -209,7 +209,7 @@ export const ja = {
 
 /** @type {typeof en} */
 export const fr = {
-	views: { tap: "Pin’s", friends: "Amis", awards: "Médailles", steps: "Pas", me: "Moi", connect: "Devenir amis", scan: "Scanner", design: "Mon pin’s" },
+	views: { tap: "Pin’s", friends: "Amis", awards: "Médailles", steps: "Pas", me: "Moi", connect: "Devenir amis", scan: "Scanner", design: "Mon pin’s", recap: "Mon récap" },
 	close: "Fermer", no: "Annuler", proceed: "Continuer", done: "Terminé", retry: "Réessayer", more: "Afficher plus",
 	offline: "Pas de connexion. Les codes QR fonctionnent ; tout sera synchronisé plus tard.",
 	interrupted: "Mises à jour interrompues. Reconnexion…",

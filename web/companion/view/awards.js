@@ -12,6 +12,7 @@ import * as languages from "../../words/awards.js";
 import * as companion from "../../words/companion.js";
 import { download } from "./download.js";
 import { board } from "./leaderboard.js";
+import { recapLink } from "./schedule.js";
 import { setText } from "./screen.js";
 import { wear, wearStatus, wornDesign } from "./wearing.js";
 
@@ -102,7 +103,8 @@ export function awards(visit) {
 		if (choosing) setText(status, state === "waiting" ? words.waiting : state === "saved" && worn ? words.chosen(collectibleName(worn)) : "");
 	}
 
-	const all = make("div", { hidden: true }, medals, status, make("h2", {}, words.backgrounds, " ", collected), gallery, make("h2", {}, words.ranking), ranks);
+	const all = make("div", { hidden: true }, medals, status, make("h2", {}, words.backgrounds, " ", collected), gallery,
+		make("menu", { className: "exports" }, recapLink()), make("h2", {}, words.ranking), ranks);
 	return {
 		element: make("section", { className: "awards" }, make("h1", {}, inLanguage(companion).views.awards), all),
 		render() {

@@ -12,7 +12,7 @@ import { download } from "./download.js";
 import { earlierContacts } from "./earlier.js";
 import { friendRow } from "./friend.js";
 import { pinBoard, teamAlbum } from "./pinboard.js";
-import { closingNotice, whenDeleted } from "./schedule.js";
+import { closingNotice, recapLink, whenDeleted } from "./schedule.js";
 import { setText } from "./screen.js";
 import { ownPin } from "./wearing.js";
 
@@ -44,7 +44,7 @@ export function friends(visit) {
 	}, { className: "more" });
 	/** @type {HTMLElement} */
 	const exports = make("menu", { className: "exports" }, saveButton(visit),
-		button(words.exportCSV, async () => download(exports, "friends.csv", "text/csv", toText(await actions.exportFriends()))));
+		button(words.exportCSV, async () => download(exports, "friends.csv", "text/csv", toText(await actions.exportFriends()))), recapLink());
 	const element = make("section", { className: "collection" });
 	const parts = [make("div", { className: "title" }, make("h1", {}, words.myPins), status), closing.element, switcher, find, progress, empty,
 		people.element, album.element, list, more, exports, keep];

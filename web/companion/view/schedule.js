@@ -31,10 +31,13 @@ export function whenDeleted({ app, store: { state: { games } } }) {
 	return !ms ? words.deletedAfterEvent : ms > app.nowMs ? words.deletedFrom(dateTime(ms)) : words.deletedAnyTime;
 }
 
+/** Returns a link to the recap that looks like a button. */
+export const recapLink = () => make("a", { href: "#recap", className: "button" }, inLanguage(recapWords).offer);
+
 /** Offers Save all contacts and the recap on the event's last day and afterwards. @param {Visit} visit */
 export function closingNotice(visit) {
-	const when = make("p"), recap = make("a", { href: "#recap", className: "button" }, inLanguage(recapWords).offer);
-	const element = make("div", { className: "notice closing", hidden: true }, make("strong", {}, words.keepContacts), when, make("menu", {}, saveButton(visit), recap));
+	const when = make("p");
+	const element = make("div", { className: "notice closing", hidden: true }, make("strong", {}, words.keepContacts), when, make("menu", {}, saveButton(visit), recapLink()));
 	return {
 		element,
 		render(wanted = true) {
