@@ -1,6 +1,8 @@
 /** Loads the picture in an enamel pin: a team's picture, or the collectible that replaces the motif. */
 
+import { Frame, loadArt } from "./art.js";
 import { collectible, loadBrand } from "./brand.js";
+import { drawBackground } from "./scene.js";
 
 /** @typedef {import("./enamel-paint.js").Picture} Picture */
 
@@ -29,7 +31,6 @@ const image = src => cached(src, () => new Promise((resolve, reject) => {
 
 /** @param {string} id @param {string | undefined} name @param {number} size */
 const artwork = (id, name, size) => cached(JSON.stringify([id, name, size]), async () => {
-	const [{ Frame, loadArt }, { drawBackground }] = await Promise.all([import("./art.js"), import("./scene.js")]);
 	const frame = new Frame(await loadArt(), size), canvas = Object.assign(document.createElement("canvas"), { width: size, height: size });
 	drawBackground(frame, id, name);
 	canvas.getContext("2d")?.putImageData(frame.image(), 0, 0);
