@@ -1,7 +1,7 @@
 package art
 
 import (
-	"os"
+	"io/fs"
 	"strings"
 	"testing"
 )
@@ -119,16 +119,15 @@ func TestFontErrors(t *testing.T) {
 
 // FuzzCompile: no text breaks the compiler, and what it compiles is well formed.
 func FuzzCompile(f *testing.F) {
-	names, err := files.ReadDir(".")
-	if err != nil {
-		f.Fatal(err)
-	}
-	for _, name := range names {
-		source, err := os.ReadFile(name.Name())
-		if err != nil {
-			f.Fatal(err)
+	if err := fs.WalkDir(files, ".", func(path string, entry fs.DirEntry, err error) error {
+		if err != nil || entry.IsDir() {
+			return err
 		}
+		source, err := files.ReadFile(path)
 		f.Add(source)
+		return err
+	}); err != nil {
+		f.Fatal(err)
 	}
 	f.Fuzz(func(t *testing.T, source []byte) {
 		if ops, err := Compile(source); err == nil {

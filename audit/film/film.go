@@ -68,7 +68,7 @@ func (f Film) Make(ctx context.Context, to io.Writer, messages iter.Seq2[eventlo
 		}
 		// The gateway warns about unused files. A film of earlier rules may rightly leave some unused.
 		source := brand.NewSource(f.Branding, func() (fact.Rules, error) { return m.rules, nil }, slog.New(slog.DiscardHandler))
-		err := source.Refresh()
+		err := source.Load()
 		return source.Event(), err
 	})
 	return m.Made, err

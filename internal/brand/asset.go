@@ -42,7 +42,7 @@ func convert(r role, e entry) ([]byte, error) {
 		limit, converter = maxAccentSize, makeAccent
 	case r == teamsRole:
 		limit, converter = maxTeamsSize, checkTeams
-	case strings.HasPrefix(string(r), string(teamPictureRole)):
+	case r.isForTeams():
 		converter = makeTeamPicture
 	}
 	data, err := file.Read(e.path, limit)

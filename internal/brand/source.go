@@ -120,6 +120,16 @@ func (s *Source) Refresh() error {
 	return errors.Join(errs...)
 }
 
+// Load is Refresh for a program's start. It ignores errors in team files, because earlier releases ignored files with those names.
+// Reasons still reports them.
+func (s *Source) Load() error {
+	err := s.Refresh()
+	if joined, ok := err.(interface{ Unwrap() []error }); ok { //nolint:errorlint // Refresh joins the errors of the files
+		return errors.Join(slices.DeleteFunc(joined.Unwrap(), func(err error) bool { return errors.As(err, new(teamFileError)) })...)
+	}
+	return err
+}
+
 func (s *Source) readFiles(collectibles []fact.Sport) (errs []error) {
 	if s.dir == "" || len(collectibles) == 0 { // A gateway has no rules until it has read the start of its log.
 		return nil
@@ -132,7 +142,9 @@ func (s *Source) readFiles(collectibles []fact.Sport) (errs []error) {
 	update := func(files map[role]entry) {
 		for _, r := range slices.Sorted(maps.Keys(files)) {
 			assets[r] = s.assets[r].updated(r, files[r])
-			if err := assets[r].err; err != nil {
+			if err := assets[r].err; err != nil && r.isForTeams() {
+				errs = append(errs, teamFileError{err})
+			} else if err != nil {
 				errs = append(errs, err)
 			}
 		}
@@ -140,7 +152,7 @@ func (s *Source) readFiles(collectibles []fact.Sport) (errs []error) {
 	update(files)
 	files, more, err := assignTeamPictures(s.dir, teamsIn(assets))
 	if err != nil {
-		return append(errs, err)
+		return append(errs, teamFileError{err})
 	}
 	update(files)
 	warnings = append(warnings, more...)

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"path/filepath"
 	"slices"
+	"strings"
 )
 
 // teamsName is the name of the team list without its extension, and of the directory with the teams' pictures.
@@ -13,6 +14,13 @@ const (
 	teamsRole       role = "the teams"
 	teamPictureRole role = "the picture of the team " // followed by its id
 )
+
+func (r role) isForTeams() bool {
+	return r == teamsRole || strings.HasPrefix(string(r), string(teamPictureRole))
+}
+
+// teamFileError marks an error in the team list or in a team's picture.
+type teamFileError struct{ error }
 
 // tableExtensions lists the formats of a team list. The last three are unsupported, and get an error with the remedy.
 var tableExtensions = []string{".csv", ".tsv", ".txt", ".xlsx", ".xls", ".ods", ".numbers"}

@@ -92,6 +92,17 @@ func TestBadTeamFilesKeepTheLastGoodOnes(t *testing.T) {
 	}
 }
 
+func TestBadTeamFileDoesNotPreventAStart(t *testing.T) {
+	f := newFixture(t, map[string][]byte{"teams.txt": []byte("Ana\nAna\n")})
+	if err := f.Load(); err != nil || len(f.Reasons()) != 1 {
+		t.Errorf("Load = %v with the problems %q, want only one problem", err, f.Reasons())
+	}
+	f.write("logo.png", []byte("<svg/>"))
+	if err := f.Load(); err == nil || !strings.Contains(err.Error(), "logo.png") {
+		t.Errorf("Load = %v, want the logo's error", err)
+	}
+}
+
 func TestTeamPicturesAreNotCropped(t *testing.T) {
 	flag := paint(paint(plain(300, 150, color.White), image.Rect(0, 0, 30, 150), red), image.Rect(270, 0, 300, 150), blue)
 	logo := paint(paint(plain(900, 900, green), image.Rect(300, 430, 340, 470), red), image.Rect(560, 430, 600, 470), blue)

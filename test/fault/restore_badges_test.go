@@ -161,6 +161,12 @@ func TestRestoreBadges(t *testing.T) {
 	if got, err := early.Session.Design(ctx); err != nil || !got.GetChosen() || got.GetDesign().GetMotif() != design.GetMotif() {
 		t.Errorf("got the design %v, %v, want %v", got, err, design)
 	}
+	t.Log("The backup has no card of Later, who may have chosen ghost mode")
+	for name, want := range map[string]string{"Later": "", "Unused": "Unused"} {
+		if got, err := early.Session.ResolveBadge(ctx, e.badges[name]); err != nil || got.GetName() != want {
+			t.Errorf("%s: got %v, %v, want the name %q", name, got, err, want)
+		}
+	}
 	e.wantOwner(join("Unused"), "Unused")
 	e.Stop()
 

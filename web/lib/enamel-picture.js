@@ -6,7 +6,7 @@ import { drawBackground } from "./scene.js";
 
 /** @typedef {import("./enamel-paint.js").Picture} Picture */
 
-const maxCached = 64;
+const maxCached = 64, timeoutMs = 10_000;
 /** The most recently used is last. @type {Map<string, Promise<Picture>>} */
 const cache = new Map();
 
@@ -26,7 +26,8 @@ function cached(key, load) {
 const image = src => cached(src, () => new Promise((resolve, reject) => {
 	const made = Object.assign(new Image(), { crossOrigin: "anonymous", src });
 	made.onload = () => resolve(made);
-	made.onerror = () => reject(new Error(`load the picture ${src}`));
+	const fail = made.onerror = () => reject(new Error(`load the picture ${src}`));
+	setTimeout(fail, timeoutMs); // no effect once it has loaded
 }));
 
 /** @param {string} id @param {string | undefined} name @param {number} size */

@@ -118,7 +118,7 @@ func runUntilDamaged(ctx context.Context, c Config) error {
 				gatewayv1.RegisterBadgeServiceServer(s, api.badges)
 			},
 			Ready: func() error {
-				if err := p.brand.Refresh(); err != nil {
+				if err := p.brand.Load(); err != nil {
 					return err
 				}
 				authenticator.AwaitVault()

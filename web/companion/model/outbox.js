@@ -127,7 +127,9 @@ export class Outbox extends EventTarget {
 		await this.#read();
 		/** @type {unknown} */
 		let failure;
-		for (const id of Array.from(this.#stored.keys())) {
+		// The design goes last, because an older gateway does not know its service and would hold up the other edits.
+		const isDesign = (/** @type {string} */ id) => Number(this.#stored.get(id)?.method === setDesign);
+		for (const id of Array.from(this.#stored.keys()).sort((a, b) => isDesign(a) - isDesign(b))) {
 			const edit = this.#stored.get(id);
 			if (edit && !edit.refused) await this.#send(edit).catch(error => { failure = error; });
 			if (failure && !this.#app.online) break;

@@ -15,8 +15,8 @@ import { dateTime, setText } from "./screen.js";
 
 const words = { ...inLanguage(companion), ...inLanguage(languages) };
 
-/** A short name that tells badges apart. @param {string} id */
-export const badgeName = id => words.badge.name(id.slice(0, 4).toUpperCase());
+/** A short name that tells badges apart. The help desk shows the same digits. @param {string} id */
+export const badgeName = id => words.badge.name(`…${id.slice(-6)}`);
 
 /** A drawing of a name badge on its lanyard. @param {"" | "blank" | "void"} [kind] */
 export const badgePicture = (kind = "") => make("i", { className: `lanyard ${kind}`, ariaHidden: "true" });

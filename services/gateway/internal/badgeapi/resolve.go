@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"pinfold/internal/access/gate"
+	"pinfold/internal/fact"
 	"pinfold/internal/kv"
 	"pinfold/internal/roster"
 	"pinfold/internal/vault"
@@ -73,7 +74,7 @@ func (h *Handler) printed(b vault.Badge) (*gatewayv1.Attendee, error) {
 	switch err := errors.Join(invitationErr, cardErr); {
 	case errors.Is(err, vault.ErrRetry):
 		return nil, err
-	case err == nil && !own.GetGhost():
+	case err == nil && (b.Wearer == fact.WearerID{} || !cardapi.MayBeGhost(h.Vault, own)):
 		return invitationapi.AttendeeOf(invitation), nil
 	}
 	return nil, nil

@@ -138,3 +138,8 @@ func Stored(v *vault.Vault, w fact.WearerID) (*cardv1.Card, error) {
 	}
 	return own, nil
 }
+
+// MayBeGhost reports whether the wearer of a card from Stored is in ghost mode, or may have been before a restore lost the card.
+func MayBeGhost(v *vault.Vault, own *cardv1.Card) bool {
+	return own.GetGhost() || own == nil && v.Epoch > 1
+}

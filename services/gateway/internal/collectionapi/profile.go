@@ -23,7 +23,7 @@ type Profile struct {
 // ProfileOf returns a wearer's Profile. The vault must be ready.
 func ProfileOf(v *vault.Vault, event *brand.Event, w fact.WearerID) (p Profile, err error) {
 	own, err := cardapi.Stored(v, w)
-	if err != nil || own.GetGhost() {
+	if err != nil || cardapi.MayBeGhost(v, own) {
 		return p, err
 	}
 	p.Card = card.ForFriends(own)
