@@ -168,7 +168,7 @@ func TestCompanionCelebrates(t *testing.T) {
 	v.failCalls("GetCertificate")
 	v.browse("about:blank", v.address+"#awards")
 	evaluate[bool](v.window, `!!(navigator.share = undefined, navigator.clipboard.writeText = async text => { globalThis.copied = text; })`)
-	v.press("Share")
+	v.click(usable(".medals button", `e.innerText === "Share"`))
 	v.until(`document.querySelector(".medals .copied") && globalThis.copied.startsWith(location.origin + "/check#")`)
 
 	// The full certificate is a download.

@@ -42,9 +42,10 @@ export function friends(visit) {
 		limit += pageSize;
 		render();
 	}, { className: "more" });
+	const recap = recapLink();
 	/** @type {HTMLElement} */
 	const exports = make("menu", { className: "exports" }, saveButton(visit),
-		button(words.exportCSV, async () => download(exports, "friends.csv", "text/csv", toText(await actions.exportFriends()))), recapLink());
+		button(words.exportCSV, async () => download(exports, "friends.csv", "text/csv", toText(await actions.exportFriends()))), recap);
 	const element = make("section", { className: "collection" });
 	const parts = [make("div", { className: "title" }, make("h1", {}, words.myPins), status), closing.element, switcher, find, progress, empty,
 		people.element, album.element, list, more, exports, keep];
@@ -92,6 +93,7 @@ export function friends(visit) {
 		setText(keep, store.state.friends.withoutCards ? words.cardsLater : whenDeleted(visit));
 		more.hidden = layout !== "list" || found.length <= limit;
 		exports.hidden = keep.hidden = !all.length || inAlbum;
+		recap.hidden = layout !== "people";
 		switcher.hidden = !all.length && !teams.length;
 		empty.hidden = all.length > 0 || inAlbum;
 		if (!empty.hidden) mine.render();
