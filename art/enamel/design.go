@@ -29,7 +29,7 @@ func (d *Design) choices() []choice {
 	}
 }
 
-// Default returns the design of a wearer who has not chosen one. The seed is the wearer id in lower-case hex, or any text. The result
+// Default returns the design of a wearer who has not chosen one. The seed is the wearer id as text, or any other text. The result
 // does not change when parts are added.
 func Default(seed string) Design { return Design{}.Complete(seed) }
 

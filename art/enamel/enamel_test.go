@@ -79,7 +79,7 @@ func TestDefaultsArePermanent(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, seed := range []string{strings.Repeat("0", 32), "0123456789abcdef0123456789abcdef", strings.Repeat("f", 32)} {
+	for _, seed := range []string{"aaaaaaaaaaaaaaaaaaaaaaaaaa", "abcdefghijklmnopqrstuvwxyq", "qc67lofb77czgn6tlludtovveu"} {
 		d := enamel.Default(seed)
 		if row := fmt.Sprintf("| `%s` | %s | %s | %s | %s | %s |", seed, d.Shape, d.Metal, d.Palette, d.Pattern, d.Motif); !bytes.Contains(page, []byte(row)) {
 			t.Errorf("the reference lacks %s", row)
