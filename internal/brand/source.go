@@ -124,7 +124,7 @@ func (s *Source) Refresh() error {
 // Reasons still reports them.
 func (s *Source) Load() error {
 	err := s.Refresh()
-	if joined, ok := err.(interface{ Unwrap() []error }); ok { //nolint:errorlint // Refresh joins the errors of the files
+	if joined, ok := err.(interface{ Unwrap() []error }); ok { // Refresh joins the errors of the files
 		return errors.Join(slices.DeleteFunc(joined.Unwrap(), func(err error) bool { return errors.As(err, new(teamFileError)) })...)
 	}
 	return err
