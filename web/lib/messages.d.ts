@@ -53,6 +53,9 @@ export interface Methods {
 	"GetStanding": { request: DeepPartial<RewardsGetStandingRequest>, response: RewardsGetStandingResponse };
 	"GetStepsStanding": { request: DeepPartial<StepsGetStandingRequest>, response: StepsGetStandingResponse };
 	"GetTotals": { request: DeepPartial<GetTotalsRequest>, response: RewardsGetTotalsResponse };
+	"ImportService/CheckInvitations": { request: DeepPartial<CheckInvitationsRequest>, response: CheckInvitationsResponse };
+	"ImportService/MatchInvitations": { request: DeepPartial<MatchInvitationsRequest>, response: MatchInvitationsResponse };
+	"ImportService/UpdateInvitations": { request: DeepPartial<UpdateInvitationsRequest>, response: UpdateInvitationsResponse };
 	"InvitationService/CreateInvitations": { request: DeepPartial<CreateInvitationsRequest>, response: CreateInvitationsResponse };
 	"InvitationService/FindInvitations": { request: DeepPartial<FindInvitationsRequest>, response: FindInvitationsResponse };
 	"InvitationService/GetMyInvitation": { request: DeepPartial<GetMyInvitationRequest>, response: GetMyInvitationResponse };
@@ -65,6 +68,12 @@ export interface Methods {
 	"ListLeaderboard": { request: DeepPartial<RewardsListLeaderboardRequest>, response: RewardsListLeaderboardResponse };
 	"ListSessions": { request: DeepPartial<ListSessionsRequest>, response: ListSessionsResponse };
 	"ListStepsLeaderboard": { request: DeepPartial<StepsListLeaderboardRequest>, response: StepsListLeaderboardResponse };
+	"ModerationService/CloseComplaint": { request: DeepPartial<CloseComplaintRequest>, response: CloseComplaintResponse };
+	"ModerationService/FileComplaint": { request: DeepPartial<FileComplaintRequest>, response: FileComplaintResponse };
+	"ModerationService/FindAccounts": { request: DeepPartial<FindAccountsRequest>, response: FindAccountsResponse };
+	"ModerationService/GetModeration": { request: DeepPartial<GetModerationRequest>, response: Moderation };
+	"ModerationService/ListComplaints": { request: DeepPartial<ListComplaintsRequest>, response: ListComplaintsResponse };
+	"ModerationService/RestrictAccount": { request: DeepPartial<RestrictAccountRequest>, response: Moderation };
 	"MoveService/MoveAccount": { request: DeepPartial<MoveAccountRequest>, response: MoveAccountResponse };
 	"NoteService/SetNote": { request: DeepPartial<SetNoteRequest>, response: SetNoteResponse };
 	"OpenSession": { request: DeepPartial<ProveRequest>, response: Session };
@@ -186,6 +195,7 @@ export interface AccountState {
 	attendee?: Attendee;
 	youngUntilMs: string;
 	badges: Badge[];
+	restriction: Restriction;
 }
 
 export interface Act {
@@ -325,6 +335,27 @@ export interface BuildReportResponse {
 	totals?: ReportTotals;
 }
 
+export type ChangeOutcome =
+	| "CHANGE_OUTCOME_UNSPECIFIED"
+	| "CHANGE_OUTCOME_APPLIED"
+	| "CHANGE_OUTCOME_JOINED"
+	| "CHANGE_OUTCOME_OTHER_CODE"
+	| "CHANGE_OUTCOME_REMOVED"
+	| "CHANGE_OUTCOME_UNKNOWN";
+
+export interface CheckInvitationsRequest {
+	codes: string[];
+}
+
+export interface CheckInvitationsResponse {
+	results: CheckedInvitation[];
+}
+
+export interface CheckedInvitation {
+	invitation?: KnownInvitation;
+	replaced: boolean;
+}
+
 export interface CheckpointKey {
 	name: string;
 	publicKey: string;
@@ -346,12 +377,38 @@ export interface ClaimBadgeRequest {
 	id: string;
 }
 
+export interface CloseComplaintRequest {
+	id: string;
+}
+
+export interface CloseComplaintResponse {
+}
+
 export type CodeKind =
 	| "CODE_KIND_UNSPECIFIED"
 	| "CODE_KIND_JOIN"
 	| "CODE_KIND_DEVICE"
 	| "CODE_KIND_RECOVERY"
 	| "CODE_KIND_DESK";
+
+export interface Complaint {
+	id: string;
+	reporter: string;
+	account?: Moderation;
+	kind: ComplaintKind;
+	comment: string;
+	card?: Shown;
+	cardVerified: boolean;
+	filedMs: string;
+}
+
+export type ComplaintKind =
+	| "COMPLAINT_KIND_UNSPECIFIED"
+	| "COMPLAINT_KIND_OFFENSIVE"
+	| "COMPLAINT_KIND_HARASSMENT"
+	| "COMPLAINT_KIND_IMPERSONATION"
+	| "COMPLAINT_KIND_SPAM"
+	| "COMPLAINT_KIND_OTHER";
 
 export interface Consent {
 	wearer: string;
@@ -583,6 +640,27 @@ export interface Face {
 	tapRequestSeq: string;
 }
 
+export interface FileComplaintRequest {
+	wearer: string;
+	pin: string;
+	kind: ComplaintKind;
+	comment: string;
+	card?: Shown;
+}
+
+export interface FileComplaintResponse {
+}
+
+export interface FindAccountsRequest {
+	query: string;
+	restricted: boolean;
+}
+
+export interface FindAccountsResponse {
+	accounts: Moderation[];
+	total: number;
+}
+
 export interface FindBadgesRequest {
 	invitation: string;
 	wearer: string;
@@ -727,6 +805,10 @@ export interface GetLookResponse {
 	logo: string;
 }
 
+export interface GetModerationRequest {
+	wearer: string;
+}
+
 export interface GetMyCardRequest {
 }
 
@@ -796,6 +878,24 @@ export interface Invitation {
 	attendee?: Attendee;
 	wearer: string;
 	createdMs: string;
+	cancelled: boolean;
+}
+
+export interface InvitationChange {
+	id: string;
+	attendee?: Attendee;
+	identity: string;
+	state: InvitationState;
+	code: string;
+	newCode: string;
+	movable: boolean;
+}
+
+export interface InvitationMatch {
+	invitation?: KnownInvitation;
+	byIdentity: number[];
+	byAlias: number[];
+	similar: number[];
 }
 
 export type InvitationOutcome =
@@ -810,9 +910,22 @@ export interface InvitationResult {
 	outcome: InvitationOutcome;
 }
 
+export type InvitationState =
+	| "INVITATION_STATE_UNSPECIFIED"
+	| "INVITATION_STATE_UNUSED"
+	| "INVITATION_STATE_JOINED"
+	| "INVITATION_STATE_CANCELLED"
+	| "INVITATION_STATE_REMOVED";
+
 export interface IssueBadgeRequest {
 	invitation: string;
 	wearer: string;
+}
+
+export interface KnownInvitation {
+	id: string;
+	state: InvitationState;
+	attendee?: Attendee;
 }
 
 export interface ListActsRequest {
@@ -862,6 +975,15 @@ export interface ListCheckpointsResponse {
 	nextPageToken: string;
 }
 
+export interface ListComplaintsRequest {
+	countOnly: boolean;
+}
+
+export interface ListComplaintsResponse {
+	complaints: Complaint[];
+	total: number;
+}
+
 export interface ListConsentsRequest {
 	pageSize: number;
 	pageToken: string;
@@ -884,6 +1006,12 @@ export interface ListPartsResponse {
 	palettes: string[];
 	patterns: string[];
 	motifs: string[];
+}
+
+export interface ListRow {
+	identity: string;
+	alias: string;
+	attendee?: Attendee;
 }
 
 export interface ListSessionsRequest {
@@ -924,9 +1052,25 @@ export interface MakePinCodeResponse {
 	expiresMs: string;
 }
 
+export interface MatchInvitationsRequest {
+	rows: ListRow[];
+}
+
+export interface MatchInvitationsResponse {
+	matches: InvitationMatch[];
+}
+
 export interface Minute {
 	beganMs: string;
 	halves: number;
+}
+
+export interface Moderation {
+	wearer: string;
+	name: string;
+	organisation: string;
+	restriction: Restriction;
+	history: RestrictionChange[];
 }
 
 export interface MoveAccountRequest {
@@ -1061,7 +1205,9 @@ export type Reason =
 	| "REASON_NOT_EARNED"
 	| "REASON_UNKNOWN_BADGE"
 	| "REASON_BADGE_TAKEN"
-	| "REASON_TOO_MANY_BADGES";
+	| "REASON_TOO_MANY_BADGES"
+	| "REASON_SUSPENDED"
+	| "REASON_INVITATION_CANCELLED";
 
 export interface RedeemRequest {
 	code: string;
@@ -1188,6 +1334,23 @@ export interface ResolveBadgeResponse {
 	relation: Relation;
 	name: string;
 	organisation: string;
+}
+
+export interface RestrictAccountRequest {
+	wearer: string;
+	restriction: Restriction;
+}
+
+export type Restriction =
+	| "RESTRICTION_UNSPECIFIED"
+	| "RESTRICTION_NONE"
+	| "RESTRICTION_HIDDEN"
+	| "RESTRICTION_SUSPENDED";
+
+export interface RestrictionChange {
+	restriction: Restriction;
+	operator: string;
+	timeMs: string;
 }
 
 export interface RetirePinRequest {
@@ -1319,6 +1482,14 @@ export interface Update {
 	games?: GetGamesResponse;
 	brand?: BrandChange;
 	design?: MyDesign;
+}
+
+export interface UpdateInvitationsRequest {
+	changes: InvitationChange[];
+}
+
+export interface UpdateInvitationsResponse {
+	outcomes: ChangeOutcome[];
 }
 
 export interface WallFriendship {

@@ -142,6 +142,10 @@ const (
 	Reason_REASON_BADGE_TAKEN Reason = 44
 	// The owner has the maximum number of badges.
 	Reason_REASON_TOO_MANY_BADGES Reason = 45
+	// The help desk has suspended the caller's account.
+	Reason_REASON_SUSPENDED Reason = 46
+	// The invitation is cancelled. It works again if the organiser or the help desk reinstates it.
+	Reason_REASON_INVITATION_CANCELLED Reason = 47
 )
 
 // Enum value maps for Reason.
@@ -190,51 +194,55 @@ var (
 		43: "REASON_UNKNOWN_BADGE",
 		44: "REASON_BADGE_TAKEN",
 		45: "REASON_TOO_MANY_BADGES",
+		46: "REASON_SUSPENDED",
+		47: "REASON_INVITATION_CANCELLED",
 	}
 	Reason_value = map[string]int32{
-		"REASON_UNSPECIFIED":       0,
-		"REASON_UPLOAD_TOO_LARGE":  1,
-		"REASON_UNKNOWN_MAGIC":     2,
-		"REASON_MALFORMED":         3,
-		"REASON_RESERVED_NOT_ZERO": 4,
-		"REASON_SELF_TAP":          5,
-		"REASON_UNKNOWN_PIN":       6,
-		"REASON_RETIRED_PIN":       7,
-		"REASON_UNPAIRED_PIN":      8,
-		"REASON_CLOSED":            16,
-		"REASON_BAD_SIGNATURE":     9,
-		"REASON_UNKNOWN_PEER":      10,
-		"REASON_FROM_FUTURE":       11,
-		"REASON_IMPLAUSIBLE_STEPS": 12,
-		"REASON_RATE_LIMITED":      13,
-		"REASON_LOG_UNAVAILABLE":   14,
-		"REASON_LOG_FULL":          15,
-		"REASON_KEY_MISMATCH":      20,
-		"REASON_SEQ_NOT_REACHED":   21,
-		"REASON_NOT_UNLOCKED":      22,
-		"REASON_NOT_FRIENDS":       23,
-		"REASON_PAIRED_ELSEWHERE":  24,
-		"REASON_CHALLENGE_EXPIRED": 25,
-		"REASON_SLOW_READER":       26,
-		"REASON_NOT_AWARDED":       27,
-		"REASON_STALE":             28,
-		"REASON_CLOCK_WRONG":       29,
-		"REASON_AUDIT_PAUSED":      30,
-		"REASON_NO_TOKEN":          31,
-		"REASON_TOKEN_EXPIRED":     32,
-		"REASON_SESSION_ENDED":     33,
-		"REASON_NOT_ALLOWED":       34,
-		"REASON_EPOCH_CHANGED":     35,
-		"REASON_CODE_SPENT":        36,
-		"REASON_YOUNG_SESSION":     37,
-		"REASON_TOO_MANY_PINS":     38,
-		"REASON_ACT_REFUSED":       39,
-		"REASON_QR_TAPS_OFF":       40,
-		"REASON_TOO_MANY_DEVICES":  41,
-		"REASON_NOT_EARNED":        42,
-		"REASON_UNKNOWN_BADGE":     43,
-		"REASON_BADGE_TAKEN":       44,
-		"REASON_TOO_MANY_BADGES":   45,
+		"REASON_UNSPECIFIED":          0,
+		"REASON_UPLOAD_TOO_LARGE":     1,
+		"REASON_UNKNOWN_MAGIC":        2,
+		"REASON_MALFORMED":            3,
+		"REASON_RESERVED_NOT_ZERO":    4,
+		"REASON_SELF_TAP":             5,
+		"REASON_UNKNOWN_PIN":          6,
+		"REASON_RETIRED_PIN":          7,
+		"REASON_UNPAIRED_PIN":         8,
+		"REASON_CLOSED":               16,
+		"REASON_BAD_SIGNATURE":        9,
+		"REASON_UNKNOWN_PEER":         10,
+		"REASON_FROM_FUTURE":          11,
+		"REASON_IMPLAUSIBLE_STEPS":    12,
+		"REASON_RATE_LIMITED":         13,
+		"REASON_LOG_UNAVAILABLE":      14,
+		"REASON_LOG_FULL":             15,
+		"REASON_KEY_MISMATCH":         20,
+		"REASON_SEQ_NOT_REACHED":      21,
+		"REASON_NOT_UNLOCKED":         22,
+		"REASON_NOT_FRIENDS":          23,
+		"REASON_PAIRED_ELSEWHERE":     24,
+		"REASON_CHALLENGE_EXPIRED":    25,
+		"REASON_SLOW_READER":          26,
+		"REASON_NOT_AWARDED":          27,
+		"REASON_STALE":                28,
+		"REASON_CLOCK_WRONG":          29,
+		"REASON_AUDIT_PAUSED":         30,
+		"REASON_NO_TOKEN":             31,
+		"REASON_TOKEN_EXPIRED":        32,
+		"REASON_SESSION_ENDED":        33,
+		"REASON_NOT_ALLOWED":          34,
+		"REASON_EPOCH_CHANGED":        35,
+		"REASON_CODE_SPENT":           36,
+		"REASON_YOUNG_SESSION":        37,
+		"REASON_TOO_MANY_PINS":        38,
+		"REASON_ACT_REFUSED":          39,
+		"REASON_QR_TAPS_OFF":          40,
+		"REASON_TOO_MANY_DEVICES":     41,
+		"REASON_NOT_EARNED":           42,
+		"REASON_UNKNOWN_BADGE":        43,
+		"REASON_BADGE_TAKEN":          44,
+		"REASON_TOO_MANY_BADGES":      45,
+		"REASON_SUSPENDED":            46,
+		"REASON_INVITATION_CANCELLED": 47,
 	}
 )
 
@@ -5180,7 +5188,7 @@ const file_pinfold_gateway_v1_gateway_proto_rawDesc = "" +
 	"background\x12\x17\n" +
 	"\amin_seq\x18\x03 \x01(\x04R\x06minSeq\",\n" +
 	"\x18ChooseBackgroundResponse\x12\x10\n" +
-	"\x03seq\x18\x01 \x01(\x04R\x03seq*\xbb\b\n" +
+	"\x03seq\x18\x01 \x01(\x04R\x03seq*\xf2\b\n" +
 	"\x06Reason\x12\x16\n" +
 	"\x12REASON_UNSPECIFIED\x10\x00\x12\x1b\n" +
 	"\x17REASON_UPLOAD_TOO_LARGE\x10\x01\x12\x18\n" +
@@ -5225,7 +5233,9 @@ const file_pinfold_gateway_v1_gateway_proto_rawDesc = "" +
 	"\x11REASON_NOT_EARNED\x10*\x12\x18\n" +
 	"\x14REASON_UNKNOWN_BADGE\x10+\x12\x16\n" +
 	"\x12REASON_BADGE_TAKEN\x10,\x12\x1a\n" +
-	"\x16REASON_TOO_MANY_BADGES\x10-*\x85\x02\n" +
+	"\x16REASON_TOO_MANY_BADGES\x10-\x12\x14\n" +
+	"\x10REASON_SUSPENDED\x10.\x12\x1f\n" +
+	"\x1bREASON_INVITATION_CANCELLED\x10/*\x85\x02\n" +
 	"\aActKind\x12\x18\n" +
 	"\x14ACT_KIND_UNSPECIFIED\x10\x00\x12\x11\n" +
 	"\rACT_KIND_PAIR\x10\x01\x12\x13\n" +

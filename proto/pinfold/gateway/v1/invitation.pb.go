@@ -514,6 +514,7 @@ type Invitation struct {
 	xxx_hidden_Attendee  *Attendee              `protobuf:"bytes,2,opt,name=attendee,proto3"`
 	xxx_hidden_Wearer    string                 `protobuf:"bytes,3,opt,name=wearer,proto3"`
 	xxx_hidden_CreatedMs int64                  `protobuf:"varint,4,opt,name=created_ms,json=createdMs,proto3"`
+	xxx_hidden_Cancelled bool                   `protobuf:"varint,5,opt,name=cancelled,proto3"`
 	unknownFields        protoimpl.UnknownFields
 	sizeCache            protoimpl.SizeCache
 }
@@ -571,6 +572,13 @@ func (x *Invitation) GetCreatedMs() int64 {
 	return 0
 }
 
+func (x *Invitation) GetCancelled() bool {
+	if x != nil {
+		return x.xxx_hidden_Cancelled
+	}
+	return false
+}
+
 func (x *Invitation) SetId(v string) {
 	x.xxx_hidden_Id = v
 }
@@ -585,6 +593,10 @@ func (x *Invitation) SetWearer(v string) {
 
 func (x *Invitation) SetCreatedMs(v int64) {
 	x.xxx_hidden_CreatedMs = v
+}
+
+func (x *Invitation) SetCancelled(v bool) {
+	x.xxx_hidden_Cancelled = v
 }
 
 func (x *Invitation) HasAttendee() bool {
@@ -609,6 +621,8 @@ type Invitation_builder struct {
 	Wearer string
 	// When the invitation was created, in milliseconds since the Unix epoch.
 	CreatedMs int64
+	// Whether an import has cancelled the invitation. `ReissueInvitation` reinstates it.
+	Cancelled bool
 }
 
 func (b0 Invitation_builder) Build() *Invitation {
@@ -619,6 +633,7 @@ func (b0 Invitation_builder) Build() *Invitation {
 	x.xxx_hidden_Attendee = b.Attendee
 	x.xxx_hidden_Wearer = b.Wearer
 	x.xxx_hidden_CreatedMs = b.CreatedMs
+	x.xxx_hidden_Cancelled = b.Cancelled
 	return m0
 }
 
@@ -1167,14 +1182,15 @@ const file_pinfold_gateway_v1_invitation_proto_rawDesc = "" +
 	"\aresults\x18\x01 \x03(\v2$.pinfold.gateway.v1.InvitationResultR\aresults\"c\n" +
 	"\x10InvitationResult\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12?\n" +
-	"\aoutcome\x18\x02 \x01(\x0e2%.pinfold.gateway.v1.InvitationOutcomeR\aoutcome\"\x8d\x01\n" +
+	"\aoutcome\x18\x02 \x01(\x0e2%.pinfold.gateway.v1.InvitationOutcomeR\aoutcome\"\xab\x01\n" +
 	"\n" +
 	"Invitation\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x128\n" +
 	"\battendee\x18\x02 \x01(\v2\x1c.pinfold.gateway.v1.AttendeeR\battendee\x12\x16\n" +
 	"\x06wearer\x18\x03 \x01(\tR\x06wearer\x12\x1d\n" +
 	"\n" +
-	"created_ms\x18\x04 \x01(\x03R\tcreatedMs\"F\n" +
+	"created_ms\x18\x04 \x01(\x03R\tcreatedMs\x12\x1c\n" +
+	"\tcancelled\x18\x05 \x01(\bR\tcancelled\"F\n" +
 	"\x16FindInvitationsRequest\x12\x14\n" +
 	"\x05query\x18\x01 \x01(\tR\x05query\x12\x16\n" +
 	"\x06wearer\x18\x02 \x01(\tR\x06wearer\"q\n" +
