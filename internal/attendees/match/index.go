@@ -1,0 +1,70 @@
+package match
+
+// index finds the free invitations that share a key with a row, and whose ticket reference is related to the row's.
+type index struct {
+	m      *matcher
+	key    func(person) string // "" matches nothing
+	queues map[string][]int
+}
+
+// index indexes the free invitations that include accepts. A nil include accepts all.
+func (m *matcher) index(key func(person) string, include func(*invitation) bool) index {
+	x := index{m, key, map[string][]int{}}
+	add := func(name string, k int) { x.queues[name] = append(x.queues[name], k) }
+	for k, one := range m.known {
+		if one.taken || one.State == StateRemoved || include != nil && !include(one) || key(one.person) == "" {
+			continue
+		}
+		add(key(one.person)+"\x00="+one.ticket, k)
+		for _, prefix := range prefixes(one.ticket) {
+			add(key(one.person)+"\x00<"+prefix, k)
+		}
+	}
+	return x
+}
+
+// queuesOf names the queues that have the row's candidates, the closest ticket references first. No invitation is in two of them.
+func (x index) queuesOf(r *row) []string {
+	key := x.key(r.person)
+	if key == "" || len(x.queues) == 0 {
+		return nil
+	}
+	names := []string{key + "\x00=" + r.ticket, key + "\x00<" + r.ticket}
+	for _, prefix := range prefixes(r.ticket) {
+		names = append(names, key+"\x00="+prefix)
+	}
+	return names
+}
+
+// first returns the row's first candidate, or -1.
+func (x index) first(r *row) int {
+	for _, name := range x.queuesOf(r) {
+		if k := x.m.firstFree(x.queues, name); k >= 0 {
+			return k
+		}
+	}
+	return -1
+}
+
+func (x index) pairFirst(r *row) {
+	if k := x.first(r); k >= 0 {
+		x.m.pair(r, k)
+	}
+}
+
+// count returns the number of the row's candidates, including those that were taken since the index was built.
+func (x index) count(r *row) (n int) {
+	for _, name := range x.queuesOf(r) {
+		n += len(x.queues[name])
+	}
+	return n
+}
+
+// candidates returns at most limit of the candidates that count counts.
+func (x index) candidates(r *row, limit int) (found []int) {
+	for _, name := range x.queuesOf(r) {
+		queue := x.queues[name]
+		found = append(found, queue[:min(len(queue), limit-len(found))]...)
+	}
+	return found
+}

@@ -1,0 +1,257 @@
+package match
+
+import (
+	"slices"
+
+	"pinfold/internal/attendees"
+)
+
+// maxCandidates is the number of invitations that the average row is compared with. It keeps the time linear if thousands share an address.
+const maxCandidates = 32
+
+func byEmail(p person) string { return p.email }
+func byName(p person) string  { return p.name }
+
+// pairSimilar looks for corrections of rows whose identity is unknown, which happens if the list has no ticket ids.
+func (m *matcher) pairSimilar() {
+	for r := range m.openRows { // an id says more than any likeness
+		for _, k := range m.byIdentity[r.Identity] {
+			if one := m.known[k]; r.Alias != "" && !one.taken && one.State != StateRemoved && related(r.ticket, one.ticket) {
+				r.kind, r.others = NewHolder, []int{k}
+			}
+		}
+	}
+	// In a list of only newcomers, "Maria Rossi" is more likely a relative of "Mario Rossi" than a correction.
+	typo := perhaps
+	if m.repeatsEarlierList() {
+		typo = same
+	}
+	ifNamed := func(p person) string {
+		if p.name == "" {
+			return ""
+		}
+		return p.email
+	}
+	m.pairUnique(m.index(ifNamed, nil), func(r *row, k *invitation) likeness { return compareNames(r.Name, k.Name).ifSimilar(typo) })
+	m.pairNameless()
+	m.pairUnique(m.index(byName, nil), func(r *row, k *invitation) likeness {
+		switch {
+		case r.ticket != "" && k.ticket != "":
+			return same
+		case r.email == "" || k.email == "" || similarAddresses(r.email, k.email):
+			return typo
+		}
+		return perhaps
+	})
+	m.pairRemoved()
+	m.pairWithoutAddresses(typo)
+	m.findReplacements()
+	m.findBuyers()
+}
+
+// repeatsEarlierList reports whether the list has someone from an earlier import, or leaves nobody out.
+func (m *matcher) repeatsEarlierList() bool {
+	if m.pairs > 0 {
+		return true
+	}
+	emails, names, tickets := map[string]bool{}, map[string]bool{}, map[string]bool{}
+	for _, r := range m.rows {
+		emails[r.email], names[r.name], tickets[r.ticket] = r.email != "", r.name != "", r.ticket != ""
+	}
+	live := 0
+	for _, k := range m.known {
+		if k.State > StateJoined || k.Details == (attendees.Details{}) {
+			continue
+		}
+		if live++; live > len(m.rows) || !emails[k.email] && !names[k.name] && !tickets[k.ticket] {
+			return false
+		}
+	}
+	return true
+}
+
+// pairUnique pairs a row and an invitation if they are the same, and neither is as much like any other. Other rows with a likeness become
+// ambiguous.
+func (m *matcher) pairUnique(x index, compare func(*row, *invitation) likeness) {
+	work, limit := 0, len(m.known)
+	for r := range m.openRows {
+		work += x.count(r)
+	}
+	if work > maxCandidates*(len(m.rows)+len(m.known)) {
+		limit = maxCandidates
+	}
+	type claim struct {
+		known int
+		likeness
+	}
+	for _, cancelled := range []bool{false, true} { // a cancelled row does not compete with one that is coming
+		best, claims := map[*row][]int{}, map[claim]int{}
+		likenesses := map[*row]likeness{}
+		for r := range m.openRows {
+			if r.cancelled != cancelled {
+				continue
+			}
+			tooMany := x.count(r) > limit
+			for _, k := range x.candidates(r, limit) {
+				if m.known[k].taken {
+					continue
+				}
+				l := perhaps // the right one may be among those that are not compared
+				if !tooMany {
+					l = compare(r, m.known[k])
+				}
+				claims[claim{k, l}]++
+				if l > likenesses[r] {
+					best[r], likenesses[r] = nil, l
+				}
+				if l == likenesses[r] && l != different && len(best[r]) < maxCandidates {
+					best[r] = append(best[r], k)
+				}
+			}
+		}
+		for r := range m.openRows {
+			if found := best[r]; len(found) == 1 && likenesses[r] == same && claims[claim{found[0], same}] == 1 {
+				m.pair(r, found[0])
+			}
+		}
+		for r := range m.openRows {
+			// A cancelled invitation cannot become anyone's second one.
+			if r.others = slices.DeleteFunc(best[r], func(k int) bool { return m.known[k].taken || m.known[k].State == StateCancelled }); len(r.others) > 0 {
+				r.kind = Ambiguous
+			}
+		}
+	}
+}
+
+// pairNameless pairs the rows and invitations of one address if either lacks the name. Unused invitations without a name are interchangeable.
+func (m *matcher) pairNameless() {
+	joined := m.index(byEmail, func(k *invitation) bool { return k.name == "" && k.State == StateJoined })
+	nameless, all := m.index(byEmail, func(k *invitation) bool { return k.name == "" }), m.index(byEmail, nil)
+	for r := range m.openRows {
+		if !m.hasNames {
+			all.pairFirst(r)
+		} else if joined.count(r) == 0 {
+			nameless.pairFirst(r)
+		}
+	}
+	m.pairUnique(m.index(byEmail, func(k *invitation) bool { return k.name == "" }), func(*row, *invitation) likeness { return same })
+	for r := range m.openRows {
+		if r.name == "" {
+			all.pairFirst(r)
+		}
+	}
+}
+
+// pairRemoved finds the corrections that arrive after their person was erased.
+func (m *matcher) pairRemoved() {
+	removed, rows, shared := map[string][]int{}, map[string]int{}, map[string]bool{}
+	for k, one := range m.known {
+		shared[one.email] = true
+		for _, trace := range one.Traces {
+			if one.State == StateRemoved && !one.taken {
+				removed[trace] = append(removed[trace], k)
+			}
+		}
+	}
+	if len(removed) == 0 {
+		return
+	}
+	traces := func(r *row) []string {
+		if r.cancelled || r.ticket == "" && shared[r.email] { // an address that others use identifies nobody
+			return nil
+		}
+		return r.traces()
+	}
+	for r := range m.openRows {
+		for _, trace := range traces(r) {
+			rows[trace]++
+		}
+	}
+	for r := range m.openRows {
+		for _, trace := range traces(r) {
+			k := m.firstFree(removed, trace)
+			if k < 0 || !r.open() {
+				continue
+			}
+			if rows[trace] > len(removed[trace]) {
+				r.kind, r.others = Ambiguous, []int{k}
+			} else {
+				m.pair(r, k)
+				rows[trace]--
+			}
+		}
+	}
+}
+
+// pairWithoutAddresses finds corrected names in a list that has no addresses. Without an order either, a similar name is only a doubt.
+func (m *matcher) pairWithoutAddresses(typo likeness) {
+	byOrder := func(p person) string {
+		if p.email != "" || p.name == "" {
+			return ""
+		}
+		return orderOf(p)
+	}
+	m.pairUnique(m.index(byOrder, nil), func(r *row, k *invitation) likeness { return compareNames(r.Name, k.Name).ifSimilar(typo) })
+
+	if typo != same {
+		return
+	}
+	gone := 0
+	for _, k := range m.known {
+		if !k.taken && k.email == "" && k.ticket == "" && k.name != "" {
+			gone++
+		}
+	}
+	bare := func(p person) string {
+		if p.email != "" || p.ticket != "" || p.name == "" {
+			return ""
+		}
+		return "name"
+	}
+	if gone <= maxCandidates {
+		m.pairUnique(m.index(bare, nil), func(r *row, k *invitation) likeness {
+			if compareNames(r.Name, k.Name) >= similar {
+				return perhaps
+			}
+			return different
+		})
+	}
+}
+
+// findReplacements doubts an address that has lost one name and gained another, in a list that repeats an earlier one. The new name may be a
+// nickname, or a relative's.
+func (m *matcher) findReplacements() {
+	if m.pairs == 0 {
+		return
+	}
+	x, rows := m.index(byEmail, func(k *invitation) bool { return k.State != StateCancelled }), map[int]int{}
+	for r := range m.openRows {
+		rows[x.first(r)]++
+	}
+	for r := range m.openRows {
+		if k := x.first(r); k >= 0 && rows[k] == 1 && x.count(r) == 1 {
+			r.kind, r.others = Ambiguous, []int{k}
+		}
+	}
+}
+
+// findBuyers handles invitations without a name whose order now has rows with other addresses. Their links went to the buyer.
+func (m *matcher) findBuyers() {
+	joined := m.index(orderOf, func(k *invitation) bool { return k.name == "" && k.State == StateJoined })
+	unused := m.index(orderOf, func(k *invitation) bool { return k.name == "" && k.State == StateUnused })
+	var replaced []int
+	for r := range m.openRows {
+		switch k := unused.first(r); {
+		case !r.cancelled && joined.count(r) > 0:
+			r.kind, r.others = Ambiguous, slices.Concat(joined.candidates(r, maxCandidates), unused.candidates(r, maxCandidates))
+		case k < 0:
+		case r.cancelled:
+			m.pair(r, k)
+		default:
+			r.kind, r.others, m.known[k].taken, replaced = NewHolder, []int{k}, true, append(replaced, k)
+		}
+	}
+	for _, k := range replaced {
+		m.known[k].taken = false
+	}
+}
