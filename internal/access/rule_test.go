@@ -96,6 +96,10 @@ var callable = map[string]string{
 	"gateway.v1.InvitationService/ReissueInvitation": "SUPPORT",
 	"gateway.v1.InvitationService/RevokeInvitation":  "SUPPORT",
 	"gateway.v1.InvitationService/GetMyInvitation":   "SESSION",
+
+	"gateway.v1.ImportService/MatchInvitations":  "REGISTER",
+	"gateway.v1.ImportService/CheckInvitations":  "REGISTER",
+	"gateway.v1.ImportService/UpdateInvitations": "REGISTER",
 	"gateway.v1.ReportService/BuildReport":           "AUDIT DIRECT",
 	"gateway.v1.BrandService/GetLook":                "ANYONE",
 	"gateway.v1.UpdateService/WatchUpdates":          "SESSION",

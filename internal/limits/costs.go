@@ -72,6 +72,7 @@ const (
 	accounts = "/pinfold.gateway.v1.AccountService/"
 	notes    = "/pinfold.gateway.v1.NoteService/"
 	invites  = "/pinfold.gateway.v1.InvitationService/"
+	imports  = "/pinfold.gateway.v1.ImportService/"
 	badges   = "/pinfold.gateway.v1.BadgeService/"
 	designs  = "/pinfold.gateway.v1.CollectionService/"
 )
@@ -163,6 +164,10 @@ var methods = map[string]cost{
 	invites + "ReissueInvitation": act,
 	invites + "RevokeInvitation":  act,
 	invites + "GetMyInvitation":   read,
+
+	imports + "MatchInvitations":  write,
+	imports + "CheckInvitations":  write,
+	imports + "UpdateInvitations": write,
 
 	designs + "GetDesign": read,
 	designs + "ListParts": read,

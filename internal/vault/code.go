@@ -54,6 +54,7 @@ type Code struct {
 	Invitation InvitationID  // that invitation; zero if a restore has lost it
 	Joined     fact.WearerID // the wearer that an invitation's code created
 	latest     [16]byte      // the hash of the lost invitation's last known code
+	Cancelled  bool          // an import has cancelled the invitation
 
 	Movable bool // an invitation's code that can move its new account
 	Move    Move // zero except in a move code
@@ -293,6 +294,8 @@ func (v *Vault) UseCode(ctx context.Context, text string, kind CodeKind, by Spen
 			return nil, ErrEnded
 		case c.Kind != kind, c.Use != use && c.Use != Use{}, c.Invited && by.Wearer == fact.WearerID{}:
 			return nil, ErrOther
+		case c.Cancelled:
+			return nil, ErrCancelled
 		case c.Use == use:
 			return nil, nil
 		case c.Ends <= at: // which is final, so a write must show that it was not used meanwhile
@@ -373,6 +376,7 @@ func decodeCode(value []byte) (Code, *vaultv1.Code, error) {
 		Revoked: r.GetRevoked(), Invited: r.GetInvited() && !r.HasMove(), Movable: r.GetMovable(),
 		Move: Move{Epoch: r.GetMove().GetEpoch(), Finished: fact.UnixMilli(r.GetMove().GetFinished())},
 	}
+	c.Cancelled = r.GetCancelled() && len(r.GetUse()) == 0
 	err := errors.Join(
 		sizedOrNone(c.Wearer[:], r.GetWearer(), "wearer"), sizedOrNone(c.Use[:], r.GetUse(), "use"),
 		sizedOrNone(c.Issuer[:], r.GetIssuer(), "issuer"), sizedOrNone(c.Session[:], r.GetSession(), "session"),

@@ -20,6 +20,8 @@ type restoredCode struct {
 	lost    bool // its redemption is missing from the backup's log
 	void    bool
 	revoked bool // a withdrawals list revokes it
+
+	replacement string // the key of the code with which an import replaced it
 }
 
 // codes returns the code and invitation records of the new vault. A void code is stored as revoked, so that it stays void after a second restore
@@ -104,8 +106,13 @@ func (r *restoring) applyListedCodes(all map[string]*restoredCode, retired map[f
 			c = &restoredCode{Code: listed, message: message}
 			all[w.Code.key] = c
 		}
+		addRecognition(c.message, message.GetRecognition())
 		if w.Kind == CodeRevoked {
 			c.void, c.revoked = true, true
+			if hash := message.GetReplacement(); len(hash) == len(c.latest) {
+				c.replacement = codePrefix + idText([16]byte(hash))
+			}
+			c.message.SetReplacement(nil)
 			continue
 		}
 		if c.Use == (Use{}) {

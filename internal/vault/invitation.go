@@ -46,6 +46,8 @@ type Invitation struct {
 	// know the wearer.
 	Wearer  fact.WearerID
 	Claimed fact.UnixMilli
+	// Cancelled is stored in the current join code, so a new code reinstates the invitation.
+	Cancelled bool
 
 	code     string // the key of the current join code
 	revision uint64 // of the record
@@ -98,6 +100,9 @@ func (v *Vault) invitation(key string) (Invitation, error) {
 	}
 	i, _, err := decodeInvitation(key, e.value)
 	i.Details, i.revision = details.Content, e.revision
+	v.mu.RLock()
+	defer v.mu.RUnlock()
+	_, i.Cancelled = v.mem.cancelledCodes[i.code]
 	return i, err
 }
 
@@ -198,8 +203,8 @@ func (v *Vault) claimInvitation(ctx context.Context, codeKey string, c Code, at 
 	})
 }
 
-// ReissueInvitation gives the invitation a new join code, voids the old one and drops any claim. It fails with ErrRetry if the
-// invitation has changed since it was read.
+// ReissueInvitation gives the invitation a new join code, voids the old one and drops any claim or cancellation. It fails with ErrRetry if
+// the invitation has changed since it was read.
 func (v *Vault) ReissueInvitation(ctx context.Context, was Invitation, operator string, at fact.UnixMilli) (text string, err error) {
 	if err := v.listCodes(v.codeRevocation(was, at)...); err != nil {
 		return "", err
@@ -255,7 +260,8 @@ func (v *Vault) RevokeInvitation(ctx context.Context, id InvitationID, at fact.U
 // lock, so it is safe to call while reading the roster's view.
 func (v *Vault) SpentInvitationCodes() int { return int(v.spentInvitationCodes.Load()) }
 
-// InvitationCounts returns how many invitations exist and how many of them are claimed. After Clear it returns the last counts.
+// InvitationCounts returns how many invitations exist without being cancelled, and how many of them are claimed. After Clear it returns
+// the last counts.
 func (v *Vault) InvitationCounts() (invited, joined int, err error) {
 	if err := v.Ready(); err != nil {
 		return 0, 0, err
@@ -272,8 +278,12 @@ func (v *Vault) invitationCounts() (*vaultv1.InvitationCounts, error) {
 		return counts, proto.Unmarshal(e.value, counts)
 	}
 	for key := range v.mem.invitations {
+		i, _, _ := decodeInvitation(key, v.mem.entries[key].value) // a corrupt record counts as unused
+		if _, cancelled := v.mem.cancelledCodes[i.code]; cancelled {
+			continue
+		}
 		counts.SetInvited(counts.GetInvited() + 1)
-		if wearer, _, _ := concerns(key, v.mem.entries[key].value); wearer != (fact.WearerID{}) {
+		if i.Wearer != (fact.WearerID{}) {
 			counts.SetJoined(counts.GetJoined() + 1)
 		}
 	}

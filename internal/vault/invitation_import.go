@@ -2,9 +2,7 @@ package vault
 
 import (
 	"context"
-	"crypto/hmac"
 	"crypto/rand"
-	"crypto/sha256"
 	"errors"
 	"fmt"
 	"time"
@@ -12,6 +10,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"pinfold/internal/fact"
+	vaultv1 "pinfold/proto/pinfold/vault/v1"
 )
 
 // MaxInvitations is the largest batch for Invite. With their codes, so many fit in one write.
@@ -24,8 +23,9 @@ const invitationCodeLife = 3650 * 24 * time.Hour
 type NewInvitation struct {
 	Identity string // the same attendee has the same identity in every import
 	Details  []byte
-	Code     string // may be empty in a dry run
-	Movable  bool   // the slip says that the code can move the new account
+	Traits   []string // see Recogniser.ByTrait
+	Code     string   // may be empty in a dry run
+	Movable  bool     // the slip says that the code can move the new account
 }
 
 // InviteOutcome says what Invite did with an invitation.
@@ -71,11 +71,10 @@ func (v *Vault) Invite(ctx context.Context, batch []NewInvitation, o InviteOptio
 	}
 	results := make([]InviteResult, len(batch))
 	for range tries {
-		plan := invitePlan{v: v, InviteOptions: o}
+		plan := invitePlan{Recogniser: Recogniser{v, secret}, InviteOptions: o}
 		for n, one := range batch {
-			mac := hmac.New(sha256.New, secret)
-			mac.Write([]byte(one.Identity))
-			result, err := plan.add(InvitationID(mac.Sum(nil)), one)
+			id, _ := plan.ByIdentity(one.Identity)
+			result, err := plan.add(id, one)
 			if err != nil {
 				return nil, fmt.Errorf("vault: invitation %d: %w", n, err)
 			}
@@ -117,14 +116,15 @@ func (v *Vault) invitationSecret(ctx context.Context, dryRun bool) ([]byte, erro
 // invitePlan collects the writes of one round.
 type invitePlan struct {
 	InviteOptions
-	v       *Vault
+	Recogniser
 	updates []update
 }
 
 // storedCode is a join code and its record, if it has one.
 type storedCode struct {
 	Code
-	key string
+	key    string
+	record *vaultv1.Code
 	entry
 }
 
@@ -163,7 +163,7 @@ func (p *invitePlan) add(id InvitationID, one NewInvitation) (InviteResult, erro
 	if err := p.store(i, one.Details); err != nil {
 		return result, err
 	}
-	return result, p.attach(code, id, movable)
+	return result, p.attach(code, id, movable, one.Traits)
 }
 
 // codes returns the key of the given code, and the code that its invitation should have. They differ only if the given code was
@@ -175,33 +175,33 @@ func (p *invitePlan) codes(text string) (given string, code storedCode, err erro
 	if given, err = codeKey(text); err != nil {
 		return "", code, err
 	}
-	if code, err = p.code(given); err == nil && code.latest != [16]byte{} {
-		code, err = p.code(codePrefix + idText(code.latest))
+	if code, err = p.v.storedCode(given); err == nil && code.latest != [16]byte{} {
+		code, err = p.v.storedCode(codePrefix + idText(code.latest))
 	}
 	return given, code, err
 }
 
-func (p *invitePlan) code(key string) (c storedCode, err error) {
-	if c = (storedCode{key: key, entry: p.v.held(key)}); c.revision == 0 {
+// storedCode fails with ErrOther if the code exists and is no invitation's.
+func (v *Vault) storedCode(key string) (c storedCode, err error) {
+	if c = (storedCode{key: key, entry: v.held(key)}); c.revision == 0 {
 		return c, nil
 	}
-	if c.Code, _, err = decodeCode(c.value); err != nil || !c.Invited {
+	if c.Code, c.record, err = decodeCode(c.value); err != nil || !c.Invited {
 		err = fmt.Errorf("code: %w", ErrOther)
 	}
 	return c, err
 }
 
 // attach plans a new code for the invitation, or updates a stored one, which a restore may have detached.
-func (p *invitePlan) attach(code storedCode, id InvitationID, movable bool) (err error) {
+func (p *invitePlan) attach(code storedCode, id InvitationID, movable bool, traits []string) error {
 	r := invitationCode(id, p.Operator, p.At).message()
 	if code.revision != 0 {
-		if _, r, err = decodeCode(code.value); err != nil {
-			return err
-		}
+		r = code.record
 		r.SetInvitation(id[:])
 		r.SetLatest(nil)
 	}
 	r.SetMovable(movable)
+	addRecognition(r, p.traitHashes(traits))
 	value, err := proto.Marshal(r)
 	p.updates = append(p.updates, update{key: code.key, value: value, revision: code.revision})
 	return err

@@ -23,6 +23,7 @@ func (r *restoring) invitations(records []Record, codes map[string]*restoredCode
 	if err != nil {
 		return nil, err
 	}
+	r.applyListedReplacements(all, codes)
 	r.applyListedJoins(all, codes)
 	r.updateInvitationCodes(all, codes)
 	var updates []update
@@ -102,6 +103,28 @@ func (r *restoring) backedUpInvitations(records []Record) (map[InvitationID]*res
 		all[i.ID] = &restoredInvitation{Invitation: i, record: record}
 	}
 	return all, nil
+}
+
+// applyListedReplacements gives invitations the codes with which imports have replaced theirs since the backup, because those links may
+// have been sent. It drops the details, which may be a previous ticket holder's. The next import stores them again.
+func (r *restoring) applyListedReplacements(all map[InvitationID]*restoredInvitation, codes map[string]*restoredCode) {
+	for id, i := range all {
+		for old := codes[i.code]; old != nil && old.replacement != "" && old.Use == (Use{}); old = codes[i.code] {
+			next := old.replacement
+			if codes[next] == nil {
+				c := &restoredCode{Code: old.Code, message: proto.CloneOf(old.message)}
+				c.Revoked = false
+				c.message.SetCancelled(false)
+				c.message.SetMovable(false)
+				c.message.SetReplaces(codeHash(i.code))
+				codes[next] = c
+			}
+			i.code, old.replacement = next, ""
+			if i.record != nil {
+				r.v.sealCard(slot{name: id.key()}, i.record, i.record.GetVersion()+1, nil, r.to)
+			}
+		}
+	}
 }
 
 // applyListedJoins links invitations to the wearers who joined since the backup, and removes those of erased wearers.

@@ -45,6 +45,8 @@ type memory struct {
 	sortedInvitations    []string                 // a cache of the same keys; nil if it is out of date
 	invitationOf         map[fact.WearerID]string // the key of the invitation that the wearer claimed
 	badgesOf             map[string][]string      // the keys of badges by the key of their invitation, without tombstones
+	cancelledCodes       map[string]struct{}
+	recognised           map[uint64][]InvitationID // by the recognition hashes of their codes, once for each code
 	spentInvitationCodes int64
 }
 
@@ -53,6 +55,7 @@ func newMemory() *memory {
 		entries: map[string]entry{}, of: map[fact.WearerID]map[string]struct{}{}, acts: map[string]struct{}{},
 		gateways: map[string]struct{}{}, cards: map[string]struct{}{}, notes: map[string]struct{}{}, unread: map[string]error{},
 		designs: map[string]struct{}{}, invitations: map[string]struct{}{}, invitationOf: map[fact.WearerID]string{}, badgesOf: map[string][]string{},
+		cancelledCodes: map[string]struct{}{}, recognised: map[uint64][]InvitationID{},
 	}
 }
 
@@ -112,7 +115,7 @@ func (m *memory) index(key string, value []byte, there bool) {
 	m.indexBadge(key, value, there)
 	wearer, _, _ := concerns(key, value)
 	if wearer == (fact.WearerID{}) {
-		m.countInvitationCode(key, value, there)
+		m.indexInvitationCode(key, value, there)
 		return
 	}
 	if strings.HasPrefix(key, invitationPrefix) {
@@ -131,11 +134,19 @@ func (m *memory) index(key string, value []byte, there bool) {
 	}
 }
 
-func (m *memory) countInvitationCode(key string, value []byte, there bool) {
+func (m *memory) indexInvitationCode(key string, value []byte, there bool) {
 	if !strings.HasPrefix(key, codePrefix) {
 		return
 	}
-	if c, _, err := decodeCode(value); err != nil || c.Joined == (fact.WearerID{}) {
+	c, r, err := decodeCode(value)
+	if err != nil {
+		return
+	}
+	if delete(m.cancelledCodes, key); there && c.Cancelled {
+		m.cancelledCodes[key] = struct{}{}
+	}
+	m.indexRecognition(c.Invitation, r.GetRecognition(), there)
+	if c.Joined == (fact.WearerID{}) {
 		return
 	}
 	if there {

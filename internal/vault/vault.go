@@ -61,6 +61,8 @@ var (
 	ErrRefused  = errors.New("already refused")
 	ErrTooLate  = errors.New("already started")
 	ErrNoCode   = errors.New("invalid code: want 16 characters from a-z and 2-7")
+
+	ErrCancelled = errors.New("the invitation is cancelled")
 )
 
 // Roster is what a gateway has folded of the log.

@@ -18,6 +18,7 @@ import (
 	"pinfold/services/gateway/internal/auth"
 	"pinfold/services/gateway/internal/backend"
 	"pinfold/services/gateway/internal/gatewaytest"
+	"pinfold/services/gateway/internal/importapi"
 	"pinfold/services/gateway/internal/invitationapi"
 	"pinfold/services/gateway/internal/moveapi"
 	"pinfold/services/gateway/internal/operatorapi"
@@ -30,6 +31,7 @@ type testGateway struct {
 	*operatorapi.Handler
 	accounts    *accountapi.Handler
 	invitations *invitationapi.Handler
+	imports     *importapi.Handler
 	moves       *moveapi.Handler
 }
 
@@ -68,7 +70,7 @@ func startGateway(t testing.TB, log eventlog.Log, change ...func(*Config)) *test
 	if p.vault != nil {
 		gatewaytest.Go(t, p.vault.Run)
 	}
-	return &testGateway{p, api.gateway, newOperatorAPI(p, api, nil, nil), api.accounts, api.invitations, api.moves}
+	return &testGateway{p, api.gateway, newOperatorAPI(p, api, nil, nil), api.accounts, api.invitations, api.imports, api.moves}
 }
 
 // withVault starts a NATS server and creates secrets. All gateways that use the returned option share one vault.

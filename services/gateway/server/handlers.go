@@ -12,6 +12,7 @@ import (
 	"pinfold/services/gateway/internal/deliveryapi"
 	"pinfold/services/gateway/internal/exportapi"
 	"pinfold/services/gateway/internal/friendapi"
+	"pinfold/services/gateway/internal/importapi"
 	"pinfold/services/gateway/internal/invitationapi"
 	"pinfold/services/gateway/internal/moveapi"
 	"pinfold/services/gateway/internal/operatorapi"
@@ -55,6 +56,7 @@ type wearerAPI struct {
 	qr       *qrapi.Handler
 
 	invitations *invitationapi.Handler
+	imports     *importapi.Handler
 	moves       *moveapi.Handler
 	collection  *collectionapi.Handler
 	badges      *badgeapi.Handler
@@ -104,7 +106,8 @@ func newWearerAPI(p *components, registration pinorigin.RegistrationFunc, delive
 			Games: c.Games, Now: c.Now, GuestPins: c.Sessions.GuestPins, Barrier: p.barrier, Roster: p.roster, Callers: p.callers,
 			Vault: p.vault, Auth: p.auth, Codes: codes, Withdrawals: p.withdrawals, Origins: origins, Moves: moves,
 		}),
-		notes: friendapi.NewNoteHandler(p.log, p.vault, g.friendHandler),
+		imports: importapi.New(importapi.Options{Now: c.Now, Logger: c.Logger, Vault: p.vault}),
+		notes:   friendapi.NewNoteHandler(p.log, p.vault, g.friendHandler),
 	}
 }
 

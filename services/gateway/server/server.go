@@ -114,6 +114,7 @@ func runUntilDamaged(ctx context.Context, c Config) error {
 				gatewayv1.RegisterNoteServiceServer(s, api.notes)
 				gatewayv1.RegisterReportServiceServer(s, report)
 				gatewayv1.RegisterInvitationServiceServer(s, api.invitations)
+				gatewayv1.RegisterImportServiceServer(s, api.imports)
 				gatewayv1.RegisterCollectionServiceServer(s, api.collection)
 				gatewayv1.RegisterBadgeServiceServer(s, api.badges)
 			},

@@ -29,7 +29,7 @@ const (
 	InvitationState_INVITATION_STATE_UNSPECIFIED InvitationState = 0
 	// Nobody has joined yet.
 	InvitationState_INVITATION_STATE_UNUSED InvitationState = 1
-	// The attendee has joined.
+	// The attendee has joined, or has begun to.
 	InvitationState_INVITATION_STATE_JOINED InvitationState = 2
 	// The invitation is cancelled. Its code works again if it is reinstated.
 	InvitationState_INVITATION_STATE_CANCELLED InvitationState = 3
@@ -82,7 +82,7 @@ type ChangeOutcome int32
 
 const (
 	ChangeOutcome_CHANGE_OUTCOME_UNSPECIFIED ChangeOutcome = 0
-	// The invitation is now as requested.
+	// The invitation is now as requested. The attendee may have joined since.
 	ChangeOutcome_CHANGE_OUTCOME_APPLIED ChangeOutcome = 1
 	// The attendee has joined, so nothing was changed.
 	ChangeOutcome_CHANGE_OUTCOME_JOINED ChangeOutcome = 2
@@ -556,8 +556,9 @@ type InvitationMatch_builder struct {
 	ByIdentity []uint32
 	// The rows whose `alias` the invitation has or has had as an identity.
 	ByAlias []uint32
-	// The rows that may be a correction of the invitation's details. They have its email address, or its name and ticket
-	// reference.
+	// The rows that may be a correction of the invitation's details. They have its email address or its name. If more than
+	// 50 invitations share that value, a second detail must match too. A removed invitation is similar only to rows with
+	// its ticket reference and also its address or name.
 	Similar []uint32
 }
 
@@ -907,9 +908,10 @@ type InvitationChange_builder struct {
 
 	// The invitation's id.
 	Id string
-	// The new details.
+	// The new details. Another name or address turns moving off for the current code (see `NewInvitation`).
 	Attendee *Attendee
-	// Another identity by which later imports recognise the invitation, even after it is removed.
+	// Another identity by which later imports recognise the invitation, even after it is removed. It is also recorded if
+	// the attendee has joined, and for a removed invitation if `code` is set.
 	Identity string
 	// `INVITATION_STATE_CANCELLED` cancels the invitation, and `INVITATION_STATE_UNUSED` reinstates it.
 	State InvitationState

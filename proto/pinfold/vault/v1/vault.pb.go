@@ -1299,25 +1299,29 @@ func (b0 Renewal_builder) Build() *Renewal {
 
 // Code is the record code.<hash> of a one-time code.
 type Code struct {
-	state                 protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Kind       CodeKind               `protobuf:"varint,1,opt,name=kind,proto3,enum=pinfold.vault.v1.CodeKind"`
-	xxx_hidden_Wearer     []byte                 `protobuf:"bytes,2,opt,name=wearer,proto3"`
-	xxx_hidden_Operator   string                 `protobuf:"bytes,3,opt,name=operator,proto3"`
-	xxx_hidden_Made       int64                  `protobuf:"varint,4,opt,name=made,proto3"`
-	xxx_hidden_Ends       int64                  `protobuf:"varint,5,opt,name=ends,proto3"`
-	xxx_hidden_Use        []byte                 `protobuf:"bytes,6,opt,name=use,proto3"`
-	xxx_hidden_Issuer     []byte                 `protobuf:"bytes,7,opt,name=issuer,proto3"`
-	xxx_hidden_Session    []byte                 `protobuf:"bytes,8,opt,name=session,proto3"`
-	xxx_hidden_Revoked    bool                   `protobuf:"varint,9,opt,name=revoked,proto3"`
-	xxx_hidden_Invited    bool                   `protobuf:"varint,10,opt,name=invited,proto3"`
-	xxx_hidden_Invitation []byte                 `protobuf:"bytes,11,opt,name=invitation,proto3"`
-	xxx_hidden_Joined     []byte                 `protobuf:"bytes,12,opt,name=joined,proto3"`
-	xxx_hidden_Latest     []byte                 `protobuf:"bytes,13,opt,name=latest,proto3"`
-	xxx_hidden_Spender    []byte                 `protobuf:"bytes,14,opt,name=spender,proto3"`
-	xxx_hidden_Movable    bool                   `protobuf:"varint,15,opt,name=movable,proto3"`
-	xxx_hidden_Move       *Move                  `protobuf:"bytes,16,opt,name=move,proto3"`
-	unknownFields         protoimpl.UnknownFields
-	sizeCache             protoimpl.SizeCache
+	state                  protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Kind        CodeKind               `protobuf:"varint,1,opt,name=kind,proto3,enum=pinfold.vault.v1.CodeKind"`
+	xxx_hidden_Wearer      []byte                 `protobuf:"bytes,2,opt,name=wearer,proto3"`
+	xxx_hidden_Operator    string                 `protobuf:"bytes,3,opt,name=operator,proto3"`
+	xxx_hidden_Made        int64                  `protobuf:"varint,4,opt,name=made,proto3"`
+	xxx_hidden_Ends        int64                  `protobuf:"varint,5,opt,name=ends,proto3"`
+	xxx_hidden_Use         []byte                 `protobuf:"bytes,6,opt,name=use,proto3"`
+	xxx_hidden_Issuer      []byte                 `protobuf:"bytes,7,opt,name=issuer,proto3"`
+	xxx_hidden_Session     []byte                 `protobuf:"bytes,8,opt,name=session,proto3"`
+	xxx_hidden_Revoked     bool                   `protobuf:"varint,9,opt,name=revoked,proto3"`
+	xxx_hidden_Invited     bool                   `protobuf:"varint,10,opt,name=invited,proto3"`
+	xxx_hidden_Invitation  []byte                 `protobuf:"bytes,11,opt,name=invitation,proto3"`
+	xxx_hidden_Joined      []byte                 `protobuf:"bytes,12,opt,name=joined,proto3"`
+	xxx_hidden_Latest      []byte                 `protobuf:"bytes,13,opt,name=latest,proto3"`
+	xxx_hidden_Spender     []byte                 `protobuf:"bytes,14,opt,name=spender,proto3"`
+	xxx_hidden_Movable     bool                   `protobuf:"varint,15,opt,name=movable,proto3"`
+	xxx_hidden_Move        *Move                  `protobuf:"bytes,16,opt,name=move,proto3"`
+	xxx_hidden_Cancelled   bool                   `protobuf:"varint,20,opt,name=cancelled,proto3"`
+	xxx_hidden_Recognition []uint64               `protobuf:"fixed64,21,rep,packed,name=recognition,proto3"`
+	xxx_hidden_Replaces    []byte                 `protobuf:"bytes,22,opt,name=replaces,proto3"`
+	xxx_hidden_Replacement []byte                 `protobuf:"bytes,23,opt,name=replacement,proto3"`
+	unknownFields          protoimpl.UnknownFields
+	sizeCache              protoimpl.SizeCache
 }
 
 func (x *Code) Reset() {
@@ -1457,6 +1461,34 @@ func (x *Code) GetMove() *Move {
 	return nil
 }
 
+func (x *Code) GetCancelled() bool {
+	if x != nil {
+		return x.xxx_hidden_Cancelled
+	}
+	return false
+}
+
+func (x *Code) GetRecognition() []uint64 {
+	if x != nil {
+		return x.xxx_hidden_Recognition
+	}
+	return nil
+}
+
+func (x *Code) GetReplaces() []byte {
+	if x != nil {
+		return x.xxx_hidden_Replaces
+	}
+	return nil
+}
+
+func (x *Code) GetReplacement() []byte {
+	if x != nil {
+		return x.xxx_hidden_Replacement
+	}
+	return nil
+}
+
 func (x *Code) SetKind(v CodeKind) {
 	x.xxx_hidden_Kind = v
 }
@@ -1545,6 +1577,28 @@ func (x *Code) SetMove(v *Move) {
 	x.xxx_hidden_Move = v
 }
 
+func (x *Code) SetCancelled(v bool) {
+	x.xxx_hidden_Cancelled = v
+}
+
+func (x *Code) SetRecognition(v []uint64) {
+	x.xxx_hidden_Recognition = v
+}
+
+func (x *Code) SetReplaces(v []byte) {
+	if v == nil {
+		v = []byte{}
+	}
+	x.xxx_hidden_Replaces = v
+}
+
+func (x *Code) SetReplacement(v []byte) {
+	if v == nil {
+		v = []byte{}
+	}
+	x.xxx_hidden_Replacement = v
+}
+
 func (x *Code) HasMove() bool {
 	if x == nil {
 		return false
@@ -1589,6 +1643,14 @@ type Code_builder struct {
 	// Set only in a move code, whose kind is CODE_KIND_PAIR. A move code also has `invited` set. Earlier releases can then read and
 	// back up the record, but refuse to spend it as a desk code.
 	Move *Move
+	// An import has cancelled the invitation, so its code cannot be spent. The field has no effect once `use` is set.
+	Cancelled bool
+	// Keyed hashes by which an import recognises the code's invitation, even after that is removed. The oldest comes first.
+	Recognition []uint64
+	// The hash of the code that an import replaced with this one, 16 bytes.
+	Replaces []byte
+	// Set only in the withdrawals list: the hash of the code with which an import replaces this one, 16 bytes.
+	Replacement []byte
 }
 
 func (b0 Code_builder) Build() *Code {
@@ -1611,6 +1673,10 @@ func (b0 Code_builder) Build() *Code {
 	x.xxx_hidden_Spender = b.Spender
 	x.xxx_hidden_Movable = b.Movable
 	x.xxx_hidden_Move = b.Move
+	x.xxx_hidden_Cancelled = b.Cancelled
+	x.xxx_hidden_Recognition = b.Recognition
+	x.xxx_hidden_Replaces = b.Replaces
+	x.xxx_hidden_Replacement = b.Replacement
 	return m0
 }
 
@@ -1888,7 +1954,7 @@ const file_pinfold_vault_v1_vault_proto_rawDesc = "" +
 	"\brenewals\x18\x06 \x03(\v2\x19.pinfold.vault.v1.RenewalR\brenewals\"5\n" +
 	"\aRenewal\x12\x16\n" +
 	"\x06random\x18\x01 \x01(\fR\x06random\x12\x12\n" +
-	"\x04time\x18\x02 \x01(\x03R\x04time\"\xba\x03\n" +
+	"\x04time\x18\x02 \x01(\x03R\x04time\"\xb8\x04\n" +
 	"\x04Code\x12.\n" +
 	"\x04kind\x18\x01 \x01(\x0e2\x1a.pinfold.vault.v1.CodeKindR\x04kind\x12\x16\n" +
 	"\x06wearer\x18\x02 \x01(\fR\x06wearer\x12\x1a\n" +
@@ -1908,7 +1974,11 @@ const file_pinfold_vault_v1_vault_proto_rawDesc = "" +
 	"\x06latest\x18\r \x01(\fR\x06latest\x12\x18\n" +
 	"\aspender\x18\x0e \x01(\fR\aspender\x12\x18\n" +
 	"\amovable\x18\x0f \x01(\bR\amovable\x12*\n" +
-	"\x04move\x18\x10 \x01(\v2\x16.pinfold.vault.v1.MoveR\x04move\"8\n" +
+	"\x04move\x18\x10 \x01(\v2\x16.pinfold.vault.v1.MoveR\x04move\x12\x1c\n" +
+	"\tcancelled\x18\x14 \x01(\bR\tcancelled\x12 \n" +
+	"\vrecognition\x18\x15 \x03(\x06R\vrecognition\x12\x1a\n" +
+	"\breplaces\x18\x16 \x01(\fR\breplaces\x12 \n" +
+	"\vreplacement\x18\x17 \x01(\fR\vreplacement\"8\n" +
 	"\x04Move\x12\x14\n" +
 	"\x05epoch\x18\x01 \x01(\rR\x05epoch\x12\x1a\n" +
 	"\bfinished\x18\x02 \x01(\x03R\bfinished\"\xc2\x01\n" +

@@ -61,6 +61,8 @@ func (c *Codes) FindUsable(ctx context.Context, typed string, use vault.Use) (st
 	case err != nil:
 	case spent && code.Use != use:
 		err = rpcerr.FromCode(vault.ErrOther)
+	case code.Cancelled:
+		err = rpcerr.FromCode(vault.ErrCancelled)
 	case !spent && code.Ends <= c.now():
 		err = rpcerr.FromCode(vault.ErrExpired)
 	}

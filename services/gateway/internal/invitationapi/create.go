@@ -6,18 +6,18 @@ import (
 	"fmt"
 
 	"google.golang.org/grpc/codes"
-	"google.golang.org/protobuf/proto"
 
 	"pinfold/internal/access"
 	"pinfold/internal/access/gate"
+	"pinfold/internal/attendees"
 	"pinfold/internal/kv"
 	"pinfold/internal/serve"
 	"pinfold/internal/vault"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
-// Size limits, in bytes.
-const maxIdentity, maxField = 1024, 256
+// MaxIdentity is the longest identity, in bytes.
+const MaxIdentity = 1024
 
 var outcomes = map[vault.InviteOutcome]gatewayv1.InvitationOutcome{
 	vault.InviteCreated:   gatewayv1.InvitationOutcome_INVITATION_OUTCOME_CREATED,
@@ -56,11 +56,19 @@ func (h *Handler) CreateInvitations(ctx context.Context, req *gatewayv1.CreateIn
 	return b.Build(), nil
 }
 
+// CheckBatchSize refuses a request with too many items in the field.
+func CheckBatchSize(field string, items int) error {
+	if items > vault.MaxInvitations {
+		return serve.Errorf(codes.InvalidArgument, gatewayv1.Reason_REASON_UPLOAD_TOO_LARGE,
+			"%s: %d: exceeds the limit of %d per request", field, items, vault.MaxInvitations)
+	}
+	return nil
+}
+
 func parseBatch(req *gatewayv1.CreateInvitationsRequest) ([]vault.NewInvitation, error) {
 	given := req.GetInvitations()
-	if len(given) > vault.MaxInvitations {
-		return nil, serve.Errorf(codes.InvalidArgument, gatewayv1.Reason_REASON_UPLOAD_TOO_LARGE,
-			"invitations: %d: exceeds the limit of %d per request", len(given), vault.MaxInvitations)
+	if err := CheckBatchSize("invitations", len(given)); err != nil {
+		return nil, err
 	}
 	batch := make([]vault.NewInvitation, len(given))
 	identities, codesSeen := map[string]bool{}, map[string]bool{}
@@ -78,8 +86,8 @@ func parseBatch(req *gatewayv1.CreateInvitationsRequest) ([]vault.NewInvitation,
 }
 
 func parseInvitation(given *gatewayv1.NewInvitation, dryRun bool) (one vault.NewInvitation, err error) {
-	if one.Identity = given.GetIdentity(); one.Identity == "" || len(one.Identity) > maxIdentity {
-		return one, fmt.Errorf("identity: %d bytes: want 1 to %d", len(one.Identity), maxIdentity)
+	if one.Identity = given.GetIdentity(); one.Identity == "" || len(one.Identity) > MaxIdentity {
+		return one, fmt.Errorf("identity: %d bytes: want 1 to %d", len(one.Identity), MaxIdentity)
 	}
 	if given.GetCode() != "" || !dryRun {
 		if one.Code, err = access.ParseCode(given.GetCode()); err != nil {
@@ -87,14 +95,7 @@ func parseInvitation(given *gatewayv1.NewInvitation, dryRun bool) (one vault.New
 		}
 	}
 	one.Movable = given.GetMovable()
-	a := given.GetAttendee()
-	for name, text := range map[string]string{"name": a.GetName(), "organisation": a.GetOrganisation(), "email": a.GetEmail(), "ticket": a.GetTicket()} {
-		if len(text) > maxField {
-			return one, fmt.Errorf("%s: %d bytes: want at most %d", name, len(text), maxField)
-		}
-	}
-	// Rebuilding the message drops unknown fields, which have no size limit.
-	known := gatewayv1.Attendee_builder{Name: a.GetName(), Organisation: a.GetOrganisation(), Email: a.GetEmail(), Ticket: a.GetTicket()}
-	one.Details, err = proto.Marshal(known.Build())
+	one.Traits = StoredTraits(attendees.DetailsOf(given.GetAttendee()))
+	one.Details, err = EncodeDetails(given.GetAttendee())
 	return one, err
 }

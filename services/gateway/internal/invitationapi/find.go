@@ -48,7 +48,7 @@ func (h *Handler) FindInvitations(ctx context.Context, req *gatewayv1.FindInvita
 	err = h.Barrier.Check(ctx, func(r kv.Reader) error {
 		b.Invitations = nil
 		for _, m := range matches[:min(len(matches), maxMatches)] {
-			found := gatewayv1.Invitation_builder{Id: m.ID.String(), Attendee: AttendeeOf(m.Invitation), CreatedMs: int64(m.Made)}
+			found := gatewayv1.Invitation_builder{Id: m.ID.String(), Attendee: AttendeeOf(m.Invitation), CreatedMs: int64(m.Made), Cancelled: m.Cancelled}
 			if hasJoined(r, m.Invitation) {
 				found.Wearer = m.Wearer.String()
 			}

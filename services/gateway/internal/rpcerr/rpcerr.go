@@ -61,6 +61,10 @@ func FromVault(err error) error {
 
 // FromCode converts an error from a vault operation on a one-time code.
 func FromCode(err error) error {
+	if errors.Is(err, vault.ErrCancelled) {
+		return serve.Errorf(codes.FailedPrecondition, gatewayv1.Reason_REASON_INVITATION_CANCELLED,
+			"code: this invitation is cancelled: if the ticket is valid, ask the organiser or the help desk")
+	}
 	for _, spent := range []error{vault.ErrEnded, vault.ErrOther, vault.ErrExpired, vault.ErrNoCode, vault.ErrNone, vault.ErrNotThere} {
 		if errors.Is(err, spent) {
 			return serve.Errorf(codes.FailedPrecondition, gatewayv1.Reason_REASON_CODE_SPENT,

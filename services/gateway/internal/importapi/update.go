@@ -1,0 +1,104 @@
+package importapi
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"pinfold/internal/access"
+	"pinfold/internal/access/gate"
+	"pinfold/internal/attendees"
+	"pinfold/internal/attendees/match"
+	"pinfold/internal/serve"
+	"pinfold/internal/vault"
+	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+	"pinfold/services/gateway/internal/invitationapi"
+)
+
+var outcomes = map[vault.UpdateOutcome]gatewayv1.ChangeOutcome{
+	vault.UpdateApplied:   gatewayv1.ChangeOutcome_CHANGE_OUTCOME_APPLIED,
+	vault.UpdateJoined:    gatewayv1.ChangeOutcome_CHANGE_OUTCOME_JOINED,
+	vault.UpdateOtherCode: gatewayv1.ChangeOutcome_CHANGE_OUTCOME_OTHER_CODE,
+	vault.UpdateRemoved:   gatewayv1.ChangeOutcome_CHANGE_OUTCOME_REMOVED,
+	vault.UpdateUnknown:   gatewayv1.ChangeOutcome_CHANGE_OUTCOME_UNKNOWN,
+}
+
+// UpdateInvitations implements ImportService.
+func (h *Handler) UpdateInvitations(ctx context.Context, req *gatewayv1.UpdateInvitationsRequest) (*gatewayv1.UpdateInvitationsResponse, error) {
+	batch, err := parseChanges(req.GetChanges())
+	if err != nil {
+		return nil, err
+	}
+	for n, change := range req.GetChanges() {
+		i, _ := h.Vault.Invitation(batch[n].ID) // if this fails, moving stops and the update reports the error
+		was, want := attendees.DetailsOf(invitationapi.AttendeeOf(i)), attendees.DetailsOf(change.GetAttendee())
+		batch[n].StopMoving = change.HasAttendee() && change.GetNewCode() == "" && !match.SamePerson(was, want)
+	}
+	options := vault.InviteOptions{Operator: gate.CallerOf(ctx).Operator.Name, At: h.Now()}
+	results, err := h.Vault.UpdateInvitations(ctx, batch, options)
+	if errors.Is(err, vault.ErrOther) {
+		return nil, serve.Malformed("changes", errors.New("a new code is already in use: generate each code from 80 random bits"))
+	} else if err != nil {
+		return nil, fromVault(err)
+	}
+	var b gatewayv1.UpdateInvitationsResponse_builder
+	for _, outcome := range results {
+		b.Outcomes = append(b.Outcomes, outcomes[outcome])
+	}
+	h.Logger.Info("an operator updated invitations", "operator", options.Operator, "changes", len(batch))
+	return b.Build(), nil
+}
+
+func parseChanges(changes []*gatewayv1.InvitationChange) ([]vault.InvitationUpdate, error) {
+	if err := invitationapi.CheckBatchSize("changes", len(changes)); err != nil {
+		return nil, err
+	}
+	batch := make([]vault.InvitationUpdate, len(changes))
+	ids, newCodes := map[vault.InvitationID]bool{}, map[string]bool{}
+	for n, change := range changes {
+		one, err := parseChange(change)
+		if err == nil && (ids[one.ID] || one.NewCode != "" && newCodes[one.NewCode]) {
+			err = errors.New("repeats an earlier id or new code: want each only once")
+		}
+		if err != nil {
+			return nil, serve.Malformed(fmt.Sprintf("changes[%d]", n), err)
+		}
+		batch[n], ids[one.ID], newCodes[one.NewCode] = one, true, true
+	}
+	return batch, nil
+}
+
+func parseChange(c *gatewayv1.InvitationChange) (one vault.InvitationUpdate, err error) {
+	one = vault.InvitationUpdate{
+		Identity: c.GetIdentity(), Movable: c.GetMovable(),
+		SetDetails: c.HasAttendee(), Traits: invitationapi.StoredTraits(attendees.DetailsOf(c.GetAttendee())),
+		Cancel:    c.GetState() == gatewayv1.InvitationState_INVITATION_STATE_CANCELLED,
+		Reinstate: c.GetState() == gatewayv1.InvitationState_INVITATION_STATE_UNUSED,
+	}
+	if err := one.ID.UnmarshalText([]byte(c.GetId())); err != nil {
+		return one, fmt.Errorf("id: %w", err)
+	}
+	if one.Code, err = optionalCode(c.GetCode()); err != nil {
+		return one, fmt.Errorf("code: %w", err)
+	}
+	if one.NewCode, err = optionalCode(c.GetNewCode()); err != nil {
+		return one, fmt.Errorf("new_code: %w", err)
+	}
+	switch {
+	case len(one.Identity) > invitationapi.MaxIdentity:
+		return one, fmt.Errorf("identity: %d bytes: want at most %d", len(one.Identity), invitationapi.MaxIdentity)
+	case c.GetState() != gatewayv1.InvitationState_INVITATION_STATE_UNSPECIFIED && !one.Cancel && !one.Reinstate:
+		return one, fmt.Errorf("state: %v: want INVITATION_STATE_CANCELLED, INVITATION_STATE_UNUSED or none", c.GetState())
+	case one.Code == "" && (one.Cancel || one.NewCode != ""):
+		return one, errors.New("code: required to cancel an invitation or replace its code")
+	}
+	one.Details, err = invitationapi.EncodeDetails(c.GetAttendee())
+	return one, err
+}
+
+func optionalCode(typed string) (string, error) {
+	if typed == "" {
+		return "", nil
+	}
+	return access.ParseCode(typed)
+}

@@ -1,0 +1,34 @@
+package invitationapi
+
+import (
+	"fmt"
+
+	"google.golang.org/protobuf/proto"
+
+	"pinfold/internal/attendees"
+	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+)
+
+// EncodeDetails checks an attendee's details, and returns them as the vault stores them.
+func EncodeDetails(a *gatewayv1.Attendee) ([]byte, error) {
+	for name, text := range map[string]string{"name": a.GetName(), "organisation": a.GetOrganisation(), "email": a.GetEmail(), "ticket": a.GetTicket()} {
+		if len(text) > attendees.MaxDetail {
+			return nil, fmt.Errorf("%s: %d bytes: want at most %d", name, len(text), attendees.MaxDetail)
+		}
+	}
+	// Rebuilding the message drops unknown fields, which have no size limit.
+	return proto.Marshal(attendees.DetailsOf(a).Proto())
+}
+
+// StoredTraits returns the combinations of details by which an import recognises a removed invitation: the ticket reference with the
+// address, and with the name. The vault stores keyed hashes of them.
+func StoredTraits(d attendees.Details) (traits []string) {
+	ticket := attendees.Fold(d.Ticket)
+	if d.Email != "" {
+		traits = append(traits, "ticket and email\n"+ticket+"\n"+attendees.Fold(d.Email))
+	}
+	if d.Name != "" && ticket != "" {
+		traits = append(traits, "ticket and name\n"+ticket+"\n"+attendees.Fold(d.Name))
+	}
+	return traits
+}
