@@ -157,6 +157,19 @@ func TestNewIdentityIsFree(t *testing.T) {
 	}
 }
 
+// The directories of earlier releases have only the identity of an erased person, from a name that the reader may have cut short.
+func TestErasedWithoutTraces(t *testing.T) {
+	var known []match.Known
+	apply(&known, match.List(parse(t, withOrders+"01,Ana,a@x.org,\n2,,b@x.org,\n"), nil))
+	for k := range known {
+		known[k].State, known[k].Details = match.StateRemoved, attendees.Details{}
+	}
+	list := parse(t, withOrders+"01,Ana Silva,a@x.org,\n2,Ben Okafor,b@x.org,\n2,Cy,c@x.org,\n")
+	if got, want := describe(match.List(list, known)), "removed=0 removed=1 added"; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
+
 // BenchmarkOneAddress compares two lists of 20,000 rows that share an address and have no row in common.
 func BenchmarkOneAddress(b *testing.B) {
 	for _, tt := range []struct{ name, header, first, second string }{

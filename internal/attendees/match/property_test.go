@@ -62,7 +62,7 @@ func (s *simulation) change(hasIDs bool) {
 		a.cancelled = !a.cancelled
 	case action == 3 && k >= 0 && s.known[k].State == match.StateUnused:
 		s.known[k].State = match.StateJoined
-	case action == 4 && k >= 0 && s.known[k].State == match.StateJoined:
+	case action == 4 && k >= 0 && !a.edited && s.known[k].State == match.StateJoined:
 		remove(&s.known[k])
 		a.holder.erased = true
 	case a.edited: // a row without an id cannot be recognised if everything changes at once
@@ -100,7 +100,7 @@ func (s *simulation) export(hasIDs bool) (text string, lines map[int]*ticket) {
 
 // history describes the invitations of a ticket and of its holder.
 func (s *simulation) history(t *ticket) (text string) {
-	for k, one := range s.known {
+	for k, one := range s.known[:len(s.owners)] {
 		if s.owners[k] == t.holder || strings.HasSuffix(one.Ticket, fmt.Sprint("-", t.id)) {
 			text += fmt.Sprintln(k, s.owners[k] == t.holder, one.State, one.Details)
 		}
@@ -118,7 +118,7 @@ func (s *simulation) importList(t *testing.T, hasIDs bool) {
 		switch r.Kind {
 		case match.Added, match.NewHolder:
 			if slices.Contains(s.owners, one.holder) {
-				t.Fatalf("%+v is invited twice, after\n%s", r, s.history(one))
+				t.Fatalf("%+v is invited twice, after\n%s", r, s.history(one)+text)
 			}
 			s.owners, one.edited = append(s.owners, one.holder), false
 		case match.Unchanged, match.Changed, match.Reinstated:

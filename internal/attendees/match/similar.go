@@ -23,7 +23,7 @@ func (m *matcher) pairSimilar() {
 	}
 	// In a list of only newcomers, "Maria Rossi" is more likely a relative of "Mario Rossi" than a correction.
 	typo := perhaps
-	if m.repeatsEarlierList() {
+	if m.isFullList() {
 		typo = same
 	}
 	ifNamed := func(p person) string {
@@ -49,25 +49,22 @@ func (m *matcher) pairSimilar() {
 	m.findBuyers()
 }
 
-// repeatsEarlierList reports whether the list has someone from an earlier import, or leaves nobody out.
-func (m *matcher) repeatsEarlierList() bool {
-	if m.pairs > 0 {
-		return true
-	}
+// isFullList reports whether the list leaves out few of the invited people. Inviting the list's newcomers does not change the answer.
+func (m *matcher) isFullList() bool {
 	emails, names, tickets := map[string]bool{}, map[string]bool{}, map[string]bool{}
 	for _, r := range m.rows {
 		emails[r.email], names[r.name], tickets[r.ticket] = r.email != "", r.name != "", r.ticket != ""
 	}
-	live := 0
+	invited, leftOut := 0, 0
 	for _, k := range m.known {
-		if k.State > StateJoined || k.Details == (attendees.Details{}) {
+		if k.Details == (attendees.Details{}) {
 			continue
 		}
-		if live++; live > len(m.rows) || !emails[k.email] && !names[k.name] && !tickets[k.ticket] {
-			return false
+		if invited++; !k.taken && !emails[k.email] && !names[k.name] && !tickets[k.ticket] {
+			leftOut++
 		}
 	}
-	return true
+	return 2*max(leftOut, invited-len(m.rows)) < len(m.rows)
 }
 
 // pairUnique pairs a row and an invitation if they are the same, and neither is as much like any other. Other rows with a likeness become
@@ -115,8 +112,7 @@ func (m *matcher) pairUnique(x index, compare func(*row, *invitation) likeness) 
 			}
 		}
 		for r := range m.openRows {
-			// A cancelled invitation cannot become anyone's second one.
-			if r.others = slices.DeleteFunc(best[r], func(k int) bool { return m.known[k].taken || m.known[k].State == StateCancelled }); len(r.others) > 0 {
+			if r.others = slices.DeleteFunc(best[r], func(k int) bool { return m.known[k].taken }); len(r.others) > 0 {
 				r.kind = Ambiguous
 			}
 		}
@@ -146,11 +142,15 @@ func (m *matcher) pairNameless() {
 func (m *matcher) pairRemoved() {
 	removed, rows, shared := map[string][]int{}, map[string]int{}, map[string]bool{}
 	for k, one := range m.known {
-		shared[one.email] = true
-		for _, trace := range one.Traces {
-			if one.State == StateRemoved && !one.taken {
-				removed[trace] = append(removed[trace], k)
-			}
+		if shared[one.email] = true; one.State != StateRemoved || one.taken {
+			continue
+		}
+		traces := one.Traces
+		if len(traces) == 0 { // an earlier release removed it
+			traces = one.Identities
+		}
+		for _, trace := range traces {
+			removed[trace] = append(removed[trace], k)
 		}
 	}
 	if len(removed) == 0 {
@@ -160,7 +160,7 @@ func (m *matcher) pairRemoved() {
 		if r.cancelled || r.ticket == "" && shared[r.email] { // an address that others use identifies nobody
 			return nil
 		}
-		return r.traces()
+		return append(r.traces(), attendees.ShorterIdentities(r.Details)...)
 	}
 	for r := range m.openRows {
 		for _, trace := range traces(r) {
@@ -193,7 +193,7 @@ func (m *matcher) pairWithoutAddresses(typo likeness) {
 	}
 	m.pairUnique(m.index(byOrder, nil), func(r *row, k *invitation) likeness { return compareNames(r.Name, k.Name).ifSimilar(typo) })
 
-	if typo != same {
+	if m.pairs == 0 {
 		return
 	}
 	gone := 0
