@@ -120,6 +120,13 @@ var callable = map[string]string{
 	"gateway.v1.BadgeService/FindBadges":       "SUPPORT",
 	"gateway.v1.BadgeService/IssueBadge":       "SUPPORT",
 	"gateway.v1.BadgeService/DisableBadge":     "SUPPORT",
+
+	"gateway.v1.ModerationService/FindAccounts":    "SUPPORT",
+	"gateway.v1.ModerationService/GetModeration":   "SUPPORT",
+	"gateway.v1.ModerationService/RestrictAccount": "SUPPORT",
+	"gateway.v1.ModerationService/FileComplaint":   "SESSION",
+	"gateway.v1.ModerationService/ListComplaints":  "SUPPORT",
+	"gateway.v1.ModerationService/CloseComplaint":  "SUPPORT",
 }
 
 // TestEveryMethodHasARule walks all services that this program knows, those of a server's own among them.

@@ -75,6 +75,7 @@ const (
 	imports  = "/pinfold.gateway.v1.ImportService/"
 	badges   = "/pinfold.gateway.v1.BadgeService/"
 	designs  = "/pinfold.gateway.v1.CollectionService/"
+	moderate = "/pinfold.gateway.v1.ModerationService/"
 )
 
 // methods says what each call costs. One that is missing is dear.
@@ -185,6 +186,13 @@ var methods = map[string]cost{
 	badges + "FindBadges":       read,
 	badges + "IssueBadge":       act,
 	badges + "DisableBadge":     act,
+
+	moderate + "FindAccounts":    act, // decrypts every card
+	moderate + "GetModeration":   read,
+	moderate + "RestrictAccount": act,
+	moderate + "FileComplaint":   act,
+	moderate + "ListComplaints":  act, // decrypts every complaint
+	moderate + "CloseComplaint":  act,
 
 	wall + "ListConsents": read,
 

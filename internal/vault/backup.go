@@ -56,6 +56,10 @@ func (r Record) IsBadge() bool { return strings.HasPrefix(r.Key, badgePrefix) &&
 
 func (r Record) isPhones() bool { return strings.HasPrefix(r.Key, phonesPrefix) }
 
+func (r Record) isRestriction() bool { return strings.HasPrefix(r.Key, restrictionPrefix) }
+
+func (r Record) isComplaint() bool { return strings.HasPrefix(r.Key, complaintPrefix) }
+
 // keepsTombstone reports whether a backup records the removal of this record.
 func (r Record) keepsTombstone() bool {
 	return strings.HasPrefix(r.Key, invitationPrefix) || strings.HasPrefix(r.Key, badgePrefix)
@@ -78,7 +82,7 @@ func (v *Vault) records() (list []Record) {
 	list = []Record{{Key: codesMarker}}
 	for key, e := range v.mem.entries {
 		r := Record{key, e.value}
-		wanted := r.IsCard() || r.IsNote() || r.IsDesign() || r.isPhones() || r.IsSession() || r.IsCode() ||
+		wanted := r.IsCard() || r.IsNote() || r.IsDesign() || r.isPhones() || r.IsSession() || r.IsCode() || r.isRestriction() || r.isComplaint() ||
 			key == invitationSecretKey || key == invitationCountsKey
 		if wanted && !e.gone || r.keepsTombstone() {
 			list = append(list, r)
@@ -106,6 +110,10 @@ type Restored struct {
 
 	Badges         int `json:"badges"` // that are enabled
 	BadgesDisabled int `json:"badges_disabled"`
+
+	Restrictions   int `json:"restrictions"` // hidden or suspended accounts
+	Complaints     int `json:"complaints"`
+	ComplaintsLost int `json:"complaints_lost"` // complaints whose key is gone
 
 	Codes      int `json:"codes"`       // unused one-time codes that still work
 	CodesSpent int `json:"codes_spent"` // codes spent since the backup, which work only for the key that spent them
@@ -146,6 +154,9 @@ func Restore(ctx context.Context, c Config, log eventlog.Log, records []Record, 
 			if w.Kind == SessionEnded {
 				r.ended[sessionKey(w.Session)] = true
 			}
+			if w.Kind == ComplaintClosed {
+				r.ended[w.Complaint.key()] = true
+			}
 			if w.Kind == InvitationRevoked {
 				r.ended[w.Invitation.key()] = true
 			}
@@ -180,7 +191,7 @@ type restoring struct {
 	v      *Vault
 	roster *logRoster
 	since  Since
-	ended  map[string]bool // keys of ended sessions and of removed invitations and badges
+	ended  map[string]bool // keys of ended sessions, closed complaints and removed invitations and badges
 	to     dayKey
 	from   map[keyID]*dayKey // that cards are under; of those that are gone, one without a secret
 	done   Restored
@@ -197,7 +208,11 @@ func (r *restoring) fill(ctx context.Context, records []Record) error {
 	if err != nil {
 		return err
 	}
-	updates = append(updates, badges...)
+	restrictions, err := r.restrictions(records)
+	if err != nil {
+		return err
+	}
+	updates = slices.Concat(updates, badges, restrictions)
 	for _, one := range records {
 		value, err := r.value(one)
 		if err != nil {
@@ -247,7 +262,9 @@ func (r *restoring) value(one Record) (value []byte, err error) {
 		return r.session(one)
 	case one.isPhones():
 		return r.phones(one)
-	case one.IsCode(), one.Key == codesMarker, one.keepsTombstone(): // see codes and badges
+	case one.isComplaint():
+		return r.complaint(one)
+	case one.IsCode(), one.Key == codesMarker, one.keepsTombstone(), one.isRestriction(): // see codes, badges and restrictions
 		return nil, nil
 	case one.Key == invitationSecretKey:
 		secret, _, err := decodeCard(one.Value)

@@ -102,7 +102,7 @@ func (v *Vault) catchUp(ctx context.Context, key string) error {
 	return v.brought(ctx, e.revision)
 }
 
-// setting is a write of a card, a note or a design.
+// setting is a write of a card, a note, a design or a complaint.
 type setting struct {
 	v       *Vault
 	slot    slot
@@ -110,7 +110,8 @@ type setting struct {
 	version uint64
 	content []byte
 
-	overwrite bool // the last write wins, whatever its version
+	overwrite bool               // the last write wins, whatever its version
+	complaint *vaultv1.Complaint // the unencrypted part, if it is a complaint
 
 	looked   bool   // whether the record was looked at, as the caller knows of a later version than the watch
 	revision uint64 // that was written; 0 = it stood already
@@ -160,7 +161,10 @@ func (s *setting) stale(r *vaultv1.Card, under keyID) error {
 }
 
 func (s *setting) put(ctx context.Context, r *vaultv1.Card, day dayKey, revision uint64) error {
-	if s.v.orphaned(s.slot) { // checked after the key was chosen
+	if s.complaint != nil {
+		r.SetComplaint(s.complaint)
+	}
+	if s.v.orphaned(s.slot) || s.v.orphanedComplaint(r) { // checked after the key was chosen
 		return fmt.Errorf("vault: %s: %w", s.key, ErrEnded)
 	}
 	s.v.sealCard(s.slot, r, s.version, s.content, day)
@@ -238,7 +242,7 @@ const (
 	contentTag = "PFV1" // a card, under its own key
 	sealTag    = "PFV2" // that key, under the key of the day
 	noteTag    = "PFV4" // precedes either tag in a note
-	namedTag   = "PFV5" // precedes the record's key and either tag in a design, an invitation or the invitations' secret
+	namedTag   = "PFV5" // precedes the record's key and either tag in a design, a complaint, an invitation or the invitations' secret
 )
 
 // bound returns what a sealed text belongs to, and opens with nothing else: tag, Games, wearer, and a version or the number of a key.
@@ -331,7 +335,7 @@ func (v *Vault) HasCard(w fact.WearerID) bool {
 }
 
 // Cards returns who has a card, each with its revision, which another card does not have, and the revision of the last record of any: if that
-// is the one seen, no card has changed since, and there are none in the answer.
+// is the one seen, no card has changed since, and there are none in the answer. A change of a restriction counts as one of the card.
 func (v *Vault) Cards(seen uint64) (revisions map[fact.WearerID]uint64, last uint64) {
 	v.mu.RLock()
 	defer v.mu.RUnlock()
@@ -342,7 +346,7 @@ func (v *Vault) Cards(seen uint64) (revisions map[fact.WearerID]uint64, last uin
 	for key := range v.mem.cards {
 		var w fact.WearerID
 		if idOf(w[:], key, cardPrefix) == nil {
-			revisions[w] = v.mem.entries[key].revision
+			revisions[w] = max(v.mem.entries[key].revision, v.mem.entries[restrictionKey(w)].revision)
 		}
 	}
 	return revisions, v.mem.lastCard

@@ -19,6 +19,9 @@ const (
 	badgePrefix   = "badge."
 	phonesPrefix  = "phones."
 
+	restrictionPrefix = "restriction."
+	complaintPrefix   = "complaint."
+
 	invitationPrefix    = "invitation."
 	invitationSecretKey = "invitation-secret" //nolint:gosec // the name of a record
 	invitationCountsKey = "invitation-counts"
@@ -33,7 +36,7 @@ type memory struct {
 	cards    map[string]struct{} // but for tombstones
 	notes    map[string]struct{} // without tombstones
 	designs  map[string]struct{} // without tombstones
-	lastCard uint64              // the revision of the last record of a card, tombstones too
+	lastCard uint64              // the revision of the last record of a card or a restriction, tombstones too
 	keys     keyring
 	position uint64
 	exact    uint64           // the position at which the watch last had nothing more to bring; 0 = never
@@ -48,6 +51,9 @@ type memory struct {
 	cancelledCodes       map[string]struct{}
 	recognised           map[uint64][]InvitationID // by the recognition hashes of their codes, once for each code
 	spentInvitationCodes int64
+
+	restrictions map[fact.WearerID]Restriction // of hidden and suspended wearers
+	complaints   map[string]struct{}           // without tombstones
 }
 
 func newMemory() *memory {
@@ -56,6 +62,7 @@ func newMemory() *memory {
 		gateways: map[string]struct{}{}, cards: map[string]struct{}{}, notes: map[string]struct{}{}, unread: map[string]error{},
 		designs: map[string]struct{}{}, invitations: map[string]struct{}{}, invitationOf: map[fact.WearerID]string{}, badgesOf: map[string][]string{},
 		cancelledCodes: map[string]struct{}{}, recognised: map[uint64][]InvitationID{},
+		restrictions: map[fact.WearerID]Restriction{}, complaints: map[string]struct{}{},
 	}
 }
 
@@ -70,7 +77,7 @@ func (m *memory) set(key string, e entry) {
 		m.sortedInvitations = nil
 	}
 	m.entries[key] = e
-	if strings.HasPrefix(key, cardPrefix) {
+	if strings.HasPrefix(key, cardPrefix) || strings.HasPrefix(key, restrictionPrefix) {
 		m.lastCard = e.revision
 	}
 	delete(m.unread, key)
@@ -104,6 +111,7 @@ func (m *memory) set(key string, e entry) {
 func (m *memory) index(key string, value []byte, there bool) {
 	for prefix, of := range map[string]map[string]struct{}{
 		actPrefix: m.acts, cardPrefix: m.cards, notePrefix: m.notes, designPrefix: m.designs, invitationPrefix: m.invitations,
+		complaintPrefix: m.complaints,
 	} {
 		if !strings.HasPrefix(key, prefix) {
 			continue
@@ -123,6 +131,14 @@ func (m *memory) index(key string, value []byte, there bool) {
 			delete(m.invitationOf, wearer)
 		}
 	}
+	m.indexRestriction(key, wearer, value, there)
+	m.indexWearer(wearer, key, there)
+	if subject := complaintSubject(key, value); subject != (fact.WearerID{}) {
+		m.indexWearer(subject, key, there)
+	}
+}
+
+func (m *memory) indexWearer(wearer fact.WearerID, key string, there bool) {
 	if m.of[wearer] == nil {
 		m.of[wearer] = map[string]struct{}{}
 	}
@@ -171,12 +187,15 @@ func concerns(key string, value []byte) (wearer fact.WearerID, pin fact.PinID, s
 		if a, _, err := decodeAct(key, value); err == nil {
 			return a.Wearer, pin, session
 		}
-	case cardPrefix, designPrefix, phonesPrefix:
+	case cardPrefix, designPrefix, phonesPrefix, restrictionPrefix:
 		_ = idOf(wearer[:], key, family+".") // zero where it is none
 	case badgePrefix:
 		if b, err := decodeBadge(key, value); err == nil {
 			wearer = b.Wearer
 		}
+	case complaintPrefix:
+		r, _, _ := decodeCard(value)
+		wearer, _ = partiesOf(r)
 	case notePrefix:
 		if at, err := slotOf(key); err == nil {
 			wearer = at.wearer
@@ -196,7 +215,7 @@ func (v *Vault) forbids(key string, value []byte) bool {
 	if wearer == (fact.WearerID{}) {
 		return false
 	}
-	if v.Roster.Erased(wearer) {
+	if subject := complaintSubject(key, value); v.Roster.Erased(wearer) || subject != (fact.WearerID{}) && v.Roster.Erased(subject) {
 		return true
 	}
 	if session == (fact.SessionID{}) {

@@ -21,11 +21,11 @@ const MaxNotes = 512 << 10
 // ErrNotesFull means that a note would exceed MaxNotes.
 var ErrNotesFull = fmt.Errorf("a wearer's notes are limited to %d KiB in total: shorten or delete other notes", MaxNotes>>10)
 
-// slot identifies an encrypted record: a wearer's card or design, their note about someone, an invitation or the invitations' secret.
+// slot identifies an encrypted record: a wearer's card or design, their note about someone, a complaint, an invitation or the invitations' secret.
 type slot struct {
 	wearer fact.WearerID
 	about  fact.WearerID // zero for the card
-	name   string        // the key of a design, an invitation or the secret; only a design has a wearer
+	name   string        // the key of a design, a complaint, an invitation or the secret; only a design has a wearer
 }
 
 func (s slot) isNote() bool { return s.about != fact.WearerID{} }
@@ -42,7 +42,7 @@ func (s slot) key() string {
 
 // slotOf parses the key of an encrypted record.
 func slotOf(key string) (s slot, err error) {
-	if key == invitationSecretKey || strings.HasPrefix(key, invitationPrefix) {
+	if key == invitationSecretKey || strings.HasPrefix(key, invitationPrefix) || strings.HasPrefix(key, complaintPrefix) {
 		return slot{name: key}, nil
 	}
 	if strings.HasPrefix(key, designPrefix) {
@@ -64,7 +64,7 @@ func slotOf(key string) (s slot, err error) {
 // encrypted returns the keys of all encrypted records.
 func (m *memory) encrypted() []string {
 	var keys []string
-	for _, family := range []map[string]struct{}{m.cards, m.notes, m.designs, m.invitations} {
+	for _, family := range []map[string]struct{}{m.cards, m.notes, m.designs, m.invitations, m.complaints} {
 		keys = slices.AppendSeq(keys, maps.Keys(family))
 	}
 	if e := m.entries[invitationSecretKey]; e.revision != 0 && !e.gone {

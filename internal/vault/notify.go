@@ -19,6 +19,8 @@ const (
 	DesignChanged
 	BadgeChanged      // one of the wearer's badges was created, claimed, disabled or removed
 	InvitationChanged // follows the AccountChanged for an invitation
+	RestrictionChanged
+	SuspensionLifted // follows the RestrictionChanged
 )
 
 // Change reports that one of a wearer's records was written or removed, at any gateway.
@@ -44,7 +46,13 @@ func (v *Vault) notify(key string, before, after entry) {
 	previous, _, _ := concerns(key, before.value) // a tombstone does not name its wearer
 	wearer, _, session := concerns(key, after.value)
 	switch {
-	case strings.HasPrefix(key, phonesPrefix):
+	case strings.HasPrefix(key, phonesPrefix), strings.HasPrefix(key, complaintPrefix):
+		return
+	case strings.HasPrefix(key, restrictionPrefix):
+		v.notifyWearers(Change{Kind: RestrictionChanged}, wearer, wearer)
+		if !after.gone && restrictionIn(before.value) == Suspended && restrictionIn(after.value) != Suspended {
+			v.notifyWearers(Change{Kind: SuspensionLifted}, wearer, wearer)
+		}
 		return
 	case strings.HasPrefix(key, badgePrefix):
 		v.notifyWearers(Change{Kind: BadgeChanged}, v.mem.badgeOwner(key, after.value), v.mem.badgeOwner(key, before.value))

@@ -395,7 +395,7 @@ func (t *turn) sealed(from map[keyID]*dayKey, to dayKey) []update {
 // is orphaned.
 func (v *Vault) reseal(key string, r *vaultv1.Card, from, to dayKey) []byte {
 	at, err := slotOf(key)
-	if err != nil || v.orphaned(at) {
+	if err != nil || v.orphaned(at) || v.orphanedComplaint(r) {
 		return nil
 	}
 	own, err := v.openKey(at, r, from)
@@ -419,7 +419,8 @@ func (v *Vault) Watch(ctx context.Context) error {
 	return v.watch(ctx)
 }
 
-// Clear ends all sessions, and removes all cards, notes, designs, invitations and badges: with the next turn of the keys nobody can open one again.
+// Clear ends all sessions, and removes all cards, notes, designs, invitations, badges, restrictions and complaints: with the next turn of
+// the keys nobody can open one again.
 func (v *Vault) Clear(ctx context.Context, at fact.UnixMilli) (sessions, cards int, err error) {
 	if _, err := v.lookBehind(ctx, keysKey); err != nil { // so that the watch has brought what there is
 		return 0, 0, err
@@ -435,6 +436,8 @@ func (v *Vault) Clear(ctx context.Context, at fact.UnixMilli) (sessions, cards i
 	for key, e := range v.mem.entries {
 		if s, _, err := decodeSession(key, e.value); err == nil && !e.gone {
 			ended = append(ended, Withdrawal{At: at, Epoch: v.Epoch, Kind: SessionEnded, Session: s.ID})
+			all = append(all, key)
+		} else if strings.HasPrefix(key, restrictionPrefix) && !e.gone {
 			all = append(all, key)
 		}
 	}

@@ -1,5 +1,5 @@
 // Package vault keeps what the log must not hold and all gateways share: cards, private notes, designs, invitations, badges, sessions,
-// one-time codes, acts that wait, and what each gateway says of itself.
+// restrictions, complaints, one-time codes, acts that wait, and what each gateway says of itself.
 // It is a key-value bucket of JetStream, the same in one process and in a cluster.
 //
 // The rules by which it is written, each of which something breaks without:
@@ -114,6 +114,8 @@ type Vault struct {
 	due       chan struct{} // holds a token while a report does not wait for its second: keys have turned, or somebody looks behind it
 
 	spentInvitationCodes atomic.Int64 // a copy of the count in mem
+
+	restrictions atomic.Pointer[map[fact.WearerID]Restriction] // a copy of those in mem, which is replaced and never modified
 
 	mu       sync.RWMutex
 	own      instance

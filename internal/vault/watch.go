@@ -173,6 +173,9 @@ func (v *Vault) bring(mem *memory, key string, e entry) {
 		for _, badge := range mem.badgesOf[key] { // removing an invitation strands its badges
 			v.suspect(badge, mem.entries[badge])
 		}
+		if strings.HasPrefix(key, restrictionPrefix) {
+			v.publishRestrictions(mem)
+		}
 		v.notify(key, before, e)
 	}
 	v.own.heed(key, e)
@@ -191,6 +194,7 @@ func (v *Vault) reach(mem *memory) {
 		if age, _ := v.own.age(v.now()); mem.exact < v.mem.exact && (age < freshFor || v.alone) {
 			return
 		}
+		v.publishRestrictions(mem)
 		v.notifyAll(v.mem, mem)
 		v.mem = mem
 		for key, e := range mem.entries { // what was folded while they were brought

@@ -38,6 +38,9 @@ const (
 	BadgeAssigned WithdrawalKind = "badge-assigned" // claimed, or created outside a batch
 	BadgeDisabled WithdrawalKind = "badge-disabled"
 	BadgeRemoved  WithdrawalKind = "badge-removed" // when the Games were finished
+
+	RestrictionSet  WithdrawalKind = "restricted" // also when a restriction is lifted
+	ComplaintClosed WithdrawalKind = "complaint-closed"
 )
 
 // Withdrawal is what must not come back, whatever backup a restore begins with: a line of JSON. Sequences are those of its
@@ -61,6 +64,9 @@ type Withdrawal struct {
 	Invitation InvitationID `json:"invitation,omitzero"` // of InvitationRevoked, and of a badge that has one
 
 	Badge ListedBadge `json:"badge,omitzero"` // a BadgeAssigned also has the Wearer, unless the invitation names the owner
+
+	Restriction ListedRestriction `json:"restriction,omitzero"` // of RestrictionSet, with the Wearer
+	Complaint   ComplaintID       `json:"complaint,omitzero"`   // of ComplaintClosed
 }
 
 // maxLine bounds a line of a list of withdrawals, in bytes.
@@ -260,6 +266,9 @@ var withdrawalFields = map[WithdrawalKind]struct{ must, may []string }{
 	BadgeAssigned: {must: []string{"badge"}, may: []string{"wearer", "invitation"}},
 	BadgeDisabled: {must: []string{"badge"}, may: []string{"invitation"}},
 	BadgeRemoved:  {must: []string{"badge"}},
+
+	RestrictionSet:  {must: []string{"wearer", "restriction"}},
+	ComplaintClosed: {must: []string{"complaint"}},
 }
 
 // check returns an error unless the withdrawal has the fields of its kind, and no others.
@@ -275,6 +284,7 @@ func (w Withdrawal) check() error {
 		"wearer": w.Wearer != fact.WearerID{}, "other": w.Other != fact.WearerID{}, "pin": w.Pin != fact.PinID{}, "counter": w.Counter != 0,
 		"reason": w.Reason != 0, "session": w.Session != fact.SessionID{}, "after": w.After != 0,
 		"code": w.Code != ListedCode{}, "join": w.Join != Join{}, "invitation": w.Invitation != InvitationID{}, "badge": w.Badge != ListedBadge{},
+		"restriction": w.Restriction.To != "", "complaint": w.Complaint != ComplaintID{},
 	} {
 		switch must := slices.Contains(fields.must, name); {
 		case must && !has:

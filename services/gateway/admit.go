@@ -19,6 +19,8 @@ type Admission struct {
 	Now       fact.UnixMilli // the gateway's clock
 	Tolerance time.Duration  // how far ahead of it a pin's clock may be
 	Caller    Caller         // who delivers; nil = nobody who is to be held to anything
+
+	Suspended func(fact.WearerID) bool // nil = nobody is
 }
 
 // Caller is who brings what pins signed. To find that a signature is bad costs as much as a good one, and anybody can make
@@ -99,7 +101,10 @@ func (a Admission) admitHalf(r kv.Reader, f fact.HalfReported, raw []byte) (fact
 		return nil, err
 	}
 	if _, known := roster.PinByID(r, f.Half.Peer); !known {
-		return nil, refuse(UnknownPeer, "peer %v: not registered", f.Half.Peer)
+		return nil, unknownPeer(f.Half.Peer)
+	}
+	if err := a.checkSuspensions(r, f); err != nil {
+		return nil, err
 	}
 	if f.Half.Link == fact.LinkQR {
 		if err := CheckQRTaps(r); err != nil {
@@ -107,6 +112,36 @@ func (a Admission) admitHalf(r kv.Reader, f fact.HalfReported, raw []byte) (fact
 		}
 	}
 	return f, nil
+}
+
+// checkSuspensions refuses a half that a suspended wearer signed or that names one. Only that wearer's own sessions learn why. Anyone
+// else gets the refusal for a pin that is not registered.
+func (a Admission) checkSuspensions(r kv.Reader, f fact.HalfReported) error {
+	if a.Suspended == nil {
+		return nil
+	}
+	author, _ := roster.PinByID(r, f.Half.Pin)
+	peer, _ := roster.PinByID(r, f.Half.Peer)
+	signed, named := a.Suspended(author.Wearer), a.Suspended(peer.Wearer)
+	if !signed && !named {
+		return nil
+	}
+	switch carrier, _ := roster.PinByID(r, f.Carrier); {
+	case signed && carrier.Wearer == author.Wearer, named && carrier.Wearer == peer.Wearer:
+		return refuse(Suspended, "account: suspended, so it cannot make new friends: ask the help desk")
+	case signed:
+		return unknownPin(f.Half.Pin)
+	}
+	return unknownPeer(f.Half.Peer)
+}
+
+func unknownPin(id fact.PinID) error { return refuse(UnknownPin, "pin %v: not registered", id) }
+
+func unknownPeer(id fact.PinID) error { return refuse(UnknownPeer, "peer %v: not registered", id) }
+
+// NotOffering returns the refusal for a QR offer whose pin cannot make friends.
+func NotOffering(id fact.PinID) error {
+	return refuse(UnknownPeer, "pin %v: not in use at this event: ask for a new code", id)
 }
 
 // OfferingWearer returns the wearer of the pin in a QR offer, or a *Refusal. Unknown, unpaired and retired pins and erased
@@ -117,7 +152,7 @@ func OfferingWearer(r kv.Reader, id fact.PinID) (fact.WearerID, error) {
 	}
 	pin, _ := roster.PinByID(r, id)
 	if pin.Paired == 0 || pin.Retired != 0 || roster.Erased(r, pin.Wearer) {
-		return fact.WearerID{}, refuse(UnknownPeer, "pin %v: not in use at this event: ask for a new code", id)
+		return fact.WearerID{}, NotOffering(id)
 	}
 	return pin.Wearer, nil
 }
@@ -153,7 +188,7 @@ func (a Admission) checkAuthor(r kv.Reader, id fact.PinID, raw []byte, sig fact.
 	pin, known := roster.PinByID(r, id)
 	switch {
 	case !known:
-		return refuse(UnknownPin, "pin %v: not registered", id)
+		return unknownPin(id)
 	case pin.Retired != 0:
 		return refuse(RetiredPin, "pin %v: retired", id)
 	case pin.Paired == 0:

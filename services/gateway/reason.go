@@ -31,6 +31,7 @@ const (
 	ChallengeExpired Reason = 25
 	Stale            Reason = 28
 	QRTapsOff        Reason = 40
+	Suspended        Reason = 46
 )
 
 // Refusal is an error that tells what was refused, and why.

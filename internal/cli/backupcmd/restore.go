@@ -215,6 +215,12 @@ func (c *RestoreCommand) print(s *cmdutil.Env, done backup.Result, took time.Dur
 	} else if v.Invitations > 0 {
 		fmt.Fprintf(w, "invitations\t%d restored\n", v.Invitations)
 	}
+	if n := done.Vault.Restrictions; n > 0 {
+		fmt.Fprintf(w, "restrictions\t%d hidden or suspended\n", n)
+	}
+	if v := done.Vault; v.Complaints+v.ComplaintsLost > 0 {
+		fmt.Fprintf(w, "complaints\t%d open; %d lost because their key is missing\n", v.Complaints, v.ComplaintsLost)
+	}
 	if v := done.Vault; v.Designs+v.DesignsLost > 0 {
 		fmt.Fprintf(w, "designs\t%d restored; %d lost because their key is missing\n", v.Designs, v.DesignsLost)
 	}

@@ -14,6 +14,7 @@ import (
 	"pinfold/services/gateway/internal/friendapi"
 	"pinfold/services/gateway/internal/importapi"
 	"pinfold/services/gateway/internal/invitationapi"
+	"pinfold/services/gateway/internal/moderationapi"
 	"pinfold/services/gateway/internal/moveapi"
 	"pinfold/services/gateway/internal/operatorapi"
 	"pinfold/services/gateway/internal/pinorigin"
@@ -60,6 +61,7 @@ type wearerAPI struct {
 	moves       *moveapi.Handler
 	collection  *collectionapi.Handler
 	badges      *badgeapi.Handler
+	moderation  *moderationapi.Handler
 }
 
 func newWearerAPI(p *components, registration pinorigin.RegistrationFunc, delivered moveapi.DeliveredFunc) wearerAPI {
@@ -75,7 +77,7 @@ func newWearerAPI(p *components, registration pinorigin.RegistrationFunc, delive
 		}),
 		cardHandler: cardapi.New(cardapi.Options{Vault: p.vault, Auth: p.auth}),
 		deliveryHandler: deliveryapi.New(deliveryapi.Options{
-			Epoch: p.epoch, Now: c.Now, Runner: p.runner, Barrier: p.barrier, Committer: p.committer, Callers: p.callers,
+			Epoch: p.epoch, Now: c.Now, Runner: p.runner, Barrier: p.barrier, Committer: p.committer, Callers: p.callers, Vault: p.vault,
 			Tolerance: c.Limits.Tolerance, Rate: c.Limits.Rate, Burst: c.Limits.Burst,
 		}),
 		friendHandler: friendapi.New(friendapi.Options{
@@ -95,13 +97,14 @@ func newWearerAPI(p *components, registration pinorigin.RegistrationFunc, delive
 	qr := qrapi.New(qrapi.Options{Runner: p.runner, Barrier: p.barrier, Hub: p.hub, Requests: p.services.Requests, Vault: p.vault})
 	collection := collectionapi.New(collectionapi.Options{Log: p.log, Tap: p.services.Tap, Vault: p.vault, Brand: p.brand, Awards: g.GetAwards})
 	badges := badgeapi.New(badgeapi.Options{Now: c.Now, Logger: c.Logger, Barrier: p.barrier, Vault: p.vault, Origins: origins, QR: qr})
+	moderation := moderationapi.New(moderationapi.Options{Now: c.Now, Logger: c.Logger, Barrier: p.barrier, Vault: p.vault})
 	g.exportHandler = exportapi.New(exportapi.Options{
 		Games: c.Games, Epoch: p.epoch, Now: c.Now, Barrier: p.barrier, Tap: p.services.Tap, Vault: p.vault, Auth: p.auth,
 		Actions: g.actionHandler, Cards: g.cardHandler, Friends: g.friendHandler, Progress: g.progressHandler, Sessions: g.sessionHandler,
-		Invitations: invitations, Collection: collection, Badges: badges,
+		Invitations: invitations, Collection: collection, Badges: badges, Moderation: moderation,
 	})
 	return wearerAPI{
-		gateway: g, invitations: invitations, moves: moves, qr: qr, collection: collection, badges: badges,
+		gateway: g, invitations: invitations, moves: moves, qr: qr, collection: collection, badges: badges, moderation: moderation,
 		accounts: accountapi.New(accountapi.Options{
 			Games: c.Games, Now: c.Now, GuestPins: c.Sessions.GuestPins, Barrier: p.barrier, Roster: p.roster, Callers: p.callers,
 			Vault: p.vault, Auth: p.auth, Codes: codes, Withdrawals: p.withdrawals, Origins: origins, Moves: moves,

@@ -117,6 +117,7 @@ func runUntilDamaged(ctx context.Context, c Config) error {
 				gatewayv1.RegisterImportServiceServer(s, api.imports)
 				gatewayv1.RegisterCollectionServiceServer(s, api.collection)
 				gatewayv1.RegisterBadgeServiceServer(s, api.badges)
+				gatewayv1.RegisterModerationServiceServer(s, api.moderation)
 			},
 			Ready: func() error {
 				if err := p.brand.Load(); err != nil {

@@ -476,7 +476,7 @@ func (x *FindAccountsResponse) SetTotal(v uint32) {
 type FindAccountsResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// Up to 50 matches, ordered by name.
+	// Up to 50 matches, ordered by name. Those whose whole name or organisation is the query come first.
 	Accounts []*Moderation
 	// The number of matches, including those that were not returned.
 	Total uint32
@@ -947,7 +947,7 @@ func (x *Complaint) ClearCard() {
 type Complaint_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// The complaint's id.
+	// The complaint's id. It changes when the reporter replaces the complaint.
 	Id string
 	// The wearer id of the attendee who filed it.
 	Reporter string
@@ -957,10 +957,10 @@ type Complaint_builder struct {
 	Kind ComplaintKind
 	// The reporter's words.
 	Comment string
-	// The card that the reporter sent.
+	// The card that the reporter sent, without links.
 	Card *v1.Shown
-	// Whether `card` matched the stored card when the complaint was filed. If not, the card had changed, or the reporter's
-	// app altered it.
+	// Whether `card` has text, and all of it was on the stored card when the complaint was filed. If not, the card had
+	// changed, the name came from a link or an invitation, or the reporter's app altered it.
 	CardVerified bool
 	// When the complaint was filed, in milliseconds since the Unix epoch.
 	FiledMs int64

@@ -42,11 +42,12 @@ type ModerationServiceClient interface {
 	// idempotent.
 	RestrictAccount(ctx context.Context, in *RestrictAccountRequest, opts ...grpc.CallOption) (*Moderation, error)
 	// FileComplaint reports a person to the help desk. That person is not told. A further complaint about the same person
-	// replaces the caller's earlier one.
+	// replaces the caller's open one. The call fails with `RATE_LIMITED` if the caller has 20 open complaints.
 	FileComplaint(ctx context.Context, in *FileComplaintRequest, opts ...grpc.CallOption) (*FileComplaintResponse, error)
 	// ListComplaints returns the open complaints, oldest first.
 	ListComplaints(ctx context.Context, in *ListComplaintsRequest, opts ...grpc.CallOption) (*ListComplaintsResponse, error)
-	// CloseComplaint removes a complaint from the queue, and erases its card and comment. The call is idempotent.
+	// CloseComplaint removes a complaint from the queue, and erases its card and comment. The call is idempotent. It fails
+	// with `STALE` if the reporter has replaced the complaint since it was listed.
 	CloseComplaint(ctx context.Context, in *CloseComplaintRequest, opts ...grpc.CallOption) (*CloseComplaintResponse, error)
 }
 
@@ -133,11 +134,12 @@ type ModerationServiceServer interface {
 	// idempotent.
 	RestrictAccount(context.Context, *RestrictAccountRequest) (*Moderation, error)
 	// FileComplaint reports a person to the help desk. That person is not told. A further complaint about the same person
-	// replaces the caller's earlier one.
+	// replaces the caller's open one. The call fails with `RATE_LIMITED` if the caller has 20 open complaints.
 	FileComplaint(context.Context, *FileComplaintRequest) (*FileComplaintResponse, error)
 	// ListComplaints returns the open complaints, oldest first.
 	ListComplaints(context.Context, *ListComplaintsRequest) (*ListComplaintsResponse, error)
-	// CloseComplaint removes a complaint from the queue, and erases its card and comment. The call is idempotent.
+	// CloseComplaint removes a complaint from the queue, and erases its card and comment. The call is idempotent. It fails
+	// with `STALE` if the reporter has replaced the complaint since it was listed.
 	CloseComplaint(context.Context, *CloseComplaintRequest) (*CloseComplaintResponse, error)
 	mustEmbedUnimplementedModerationServiceServer()
 }

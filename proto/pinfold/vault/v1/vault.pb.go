@@ -495,6 +495,7 @@ type Card struct {
 	xxx_hidden_Content    []byte                 `protobuf:"bytes,4,opt,name=content,proto3"`
 	xxx_hidden_Hidden     bool                   `protobuf:"varint,5,opt,name=hidden,proto3"`
 	xxx_hidden_Invitation *Invitation            `protobuf:"bytes,6,opt,name=invitation,proto3"`
+	xxx_hidden_Complaint  *Complaint             `protobuf:"bytes,7,opt,name=complaint,proto3"`
 	unknownFields         protoimpl.UnknownFields
 	sizeCache             protoimpl.SizeCache
 }
@@ -566,6 +567,13 @@ func (x *Card) GetInvitation() *Invitation {
 	return nil
 }
 
+func (x *Card) GetComplaint() *Complaint {
+	if x != nil {
+		return x.xxx_hidden_Complaint
+	}
+	return nil
+}
+
 func (x *Card) SetVersion(v uint64) {
 	x.xxx_hidden_Version = v
 }
@@ -596,6 +604,10 @@ func (x *Card) SetInvitation(v *Invitation) {
 	x.xxx_hidden_Invitation = v
 }
 
+func (x *Card) SetComplaint(v *Complaint) {
+	x.xxx_hidden_Complaint = v
+}
+
 func (x *Card) HasKey() bool {
 	if x == nil {
 		return false
@@ -610,12 +622,23 @@ func (x *Card) HasInvitation() bool {
 	return x.xxx_hidden_Invitation != nil
 }
 
+func (x *Card) HasComplaint() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Complaint != nil
+}
+
 func (x *Card) ClearKey() {
 	x.xxx_hidden_Key = nil
 }
 
 func (x *Card) ClearInvitation() {
 	x.xxx_hidden_Invitation = nil
+}
+
+func (x *Card) ClearComplaint() {
+	x.xxx_hidden_Complaint = nil
 }
 
 type Card_builder struct {
@@ -632,6 +655,8 @@ type Card_builder struct {
 	Hidden bool
 	// Set only in the record invitation.<id>, whose content is a pinfold.gateway.v1.Attendee.
 	Invitation *Invitation
+	// Set only in the record complaint.<id>, whose content is a pinfold.gateway.v1.Complaint.
+	Complaint *Complaint
 }
 
 func (b0 Card_builder) Build() *Card {
@@ -644,6 +669,7 @@ func (b0 Card_builder) Build() *Card {
 	x.xxx_hidden_Content = b.Content
 	x.xxx_hidden_Hidden = b.Hidden
 	x.xxx_hidden_Invitation = b.Invitation
+	x.xxx_hidden_Complaint = b.Complaint
 	return m0
 }
 
@@ -1898,7 +1924,7 @@ var File_pinfold_vault_v1_vault_proto protoreflect.FileDescriptor
 
 const file_pinfold_vault_v1_vault_proto_rawDesc = "" +
 	"\n" +
-	"\x1cpinfold/vault/v1/vault.proto\x12\x10pinfold.vault.v1\"\x7f\n" +
+	"\x1cpinfold/vault/v1/vault.proto\x12\x10pinfold.vault.v1\x1a!pinfold/vault/v1/moderation.proto\"\x7f\n" +
 	"\aGateway\x12\x12\n" +
 	"\x04sent\x18\x01 \x01(\x04R\x04sent\x12\x10\n" +
 	"\x03log\x18\x02 \x01(\x04R\x03log\x12\x18\n" +
@@ -1911,7 +1937,7 @@ const file_pinfold_vault_v1_vault_proto_rawDesc = "" +
 	"\x03log\x18\x03 \x01(\x04R\x03log\"1\n" +
 	"\x03Key\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\rR\x06number\x12\x12\n" +
-	"\x04hash\x18\x02 \x01(\fR\x04hash\"\xd8\x01\n" +
+	"\x04hash\x18\x02 \x01(\fR\x04hash\"\x93\x02\n" +
 	"\x04Card\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\x04R\aversion\x12'\n" +
 	"\x03key\x18\x02 \x01(\v2\x15.pinfold.vault.v1.KeyR\x03key\x12\x1d\n" +
@@ -1921,7 +1947,8 @@ const file_pinfold_vault_v1_vault_proto_rawDesc = "" +
 	"\x06hidden\x18\x05 \x01(\bR\x06hidden\x12<\n" +
 	"\n" +
 	"invitation\x18\x06 \x01(\v2\x1c.pinfold.vault.v1.InvitationR\n" +
-	"invitation\"f\n" +
+	"invitation\x129\n" +
+	"\tcomplaint\x18\a \x01(\v2\x1b.pinfold.vault.v1.ComplaintR\tcomplaint\"f\n" +
 	"\n" +
 	"Invitation\x12\x12\n" +
 	"\x04code\x18\x01 \x01(\fR\x04code\x12\x16\n" +
@@ -2035,21 +2062,23 @@ var file_pinfold_vault_v1_vault_proto_goTypes = []any{
 	(*Code)(nil),             // 14: pinfold.vault.v1.Code
 	(*Move)(nil),             // 15: pinfold.vault.v1.Move
 	(*Act)(nil),              // 16: pinfold.vault.v1.Act
+	(*Complaint)(nil),        // 17: pinfold.vault.v1.Complaint
 }
 var file_pinfold_vault_v1_vault_proto_depIdxs = []int32{
 	5,  // 0: pinfold.vault.v1.Keys.living:type_name -> pinfold.vault.v1.Key
 	5,  // 1: pinfold.vault.v1.Card.key:type_name -> pinfold.vault.v1.Key
 	7,  // 2: pinfold.vault.v1.Card.invitation:type_name -> pinfold.vault.v1.Invitation
-	13, // 3: pinfold.vault.v1.Session.renewals:type_name -> pinfold.vault.v1.Renewal
-	0,  // 4: pinfold.vault.v1.Code.kind:type_name -> pinfold.vault.v1.CodeKind
-	15, // 5: pinfold.vault.v1.Code.move:type_name -> pinfold.vault.v1.Move
-	1,  // 6: pinfold.vault.v1.Act.kind:type_name -> pinfold.vault.v1.ActKind
-	2,  // 7: pinfold.vault.v1.Act.state:type_name -> pinfold.vault.v1.ActState
-	8,  // [8:8] is the sub-list for method output_type
-	8,  // [8:8] is the sub-list for method input_type
-	8,  // [8:8] is the sub-list for extension type_name
-	8,  // [8:8] is the sub-list for extension extendee
-	0,  // [0:8] is the sub-list for field type_name
+	17, // 3: pinfold.vault.v1.Card.complaint:type_name -> pinfold.vault.v1.Complaint
+	13, // 4: pinfold.vault.v1.Session.renewals:type_name -> pinfold.vault.v1.Renewal
+	0,  // 5: pinfold.vault.v1.Code.kind:type_name -> pinfold.vault.v1.CodeKind
+	15, // 6: pinfold.vault.v1.Code.move:type_name -> pinfold.vault.v1.Move
+	1,  // 7: pinfold.vault.v1.Act.kind:type_name -> pinfold.vault.v1.ActKind
+	2,  // 8: pinfold.vault.v1.Act.state:type_name -> pinfold.vault.v1.ActState
+	9,  // [9:9] is the sub-list for method output_type
+	9,  // [9:9] is the sub-list for method input_type
+	9,  // [9:9] is the sub-list for extension type_name
+	9,  // [9:9] is the sub-list for extension extendee
+	0,  // [0:9] is the sub-list for field type_name
 }
 
 func init() { file_pinfold_vault_v1_vault_proto_init() }
@@ -2057,6 +2086,7 @@ func file_pinfold_vault_v1_vault_proto_init() {
 	if File_pinfold_vault_v1_vault_proto != nil {
 		return
 	}
+	file_pinfold_vault_v1_moderation_proto_init()
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{

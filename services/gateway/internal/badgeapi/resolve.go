@@ -32,6 +32,9 @@ func (h *Handler) ResolveBadge(ctx context.Context, req *gatewayv1.ResolveBadgeR
 	if err != nil {
 		return nil, fromVault(err)
 	}
+	if b.Wearer != gate.CallerOf(ctx).Token.Wearer && h.Vault.Restriction(b.Wearer) == vault.Suspended {
+		return nil, fromVault(vault.ErrEnded)
+	}
 	if b.Blank() {
 		return gatewayv1.ResolveBadgeResponse_builder{State: gatewayv1.BadgeState_BADGE_STATE_BLANK}.Build(), nil
 	}
@@ -64,9 +67,9 @@ func (h *Handler) ResolveBadge(ctx context.Context, req *gatewayv1.ResolveBadgeR
 }
 
 // printed returns the details of the invitation for which the badge was printed. It returns nil if there are none, or if the owner
-// is or may be in ghost mode.
+// is restricted, or is or may be in ghost mode.
 func (h *Handler) printed(b vault.Badge) (*gatewayv1.Attendee, error) {
-	if b.Invitation == (vault.InvitationID{}) {
+	if b.Invitation == (vault.InvitationID{}) || h.Vault.Restriction(b.Wearer) != vault.Unrestricted {
 		return nil, nil
 	}
 	invitation, invitationErr := h.Vault.Invitation(b.Invitation)

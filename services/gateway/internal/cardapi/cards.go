@@ -119,9 +119,32 @@ func Shown(v *vault.Vault, w fact.WearerID, to func(*cardv1.Card) *cardv1.Shown)
 	return to(own), nil
 }
 
-// Stored returns the wearer's whole card, or nil if there is none. A card that came back from a backup is in ghost mode. The vault
-// must be ready.
+// Stored returns the wearer's whole card with their restriction applied, or nil if there is neither. Everything that shows a card to
+// other wearers or the public reads it here. The vault must be ready.
 func Stored(v *vault.Vault, w fact.WearerID) (*cardv1.Card, error) {
+	own, err := Unmoderated(v, w)
+	restriction := v.Restriction(w)
+	if err != nil || restriction == vault.Unrestricted {
+		return own, err
+	}
+	ghost := restriction == vault.Suspended || MayBeGhost(v, own)
+	if own == nil {
+		own = &cardv1.Card{}
+	}
+	own.SetGhost(ghost)
+	own.SetUnlisted(true)
+	own.SetOnWall(false)
+	for _, f := range []*cardv1.Field{own.GetName(), own.GetOrganisation()} {
+		if f.GetAudience() == cardv1.Audience_AUDIENCE_EVERYONE {
+			f.SetAudience(cardv1.Audience_AUDIENCE_FRIENDS)
+		}
+	}
+	return own, nil
+}
+
+// Unmoderated is like Stored, but ignores the restriction. It is for the help desk. A card that came back from a backup is in ghost
+// mode.
+func Unmoderated(v *vault.Vault, w fact.WearerID) (*cardv1.Card, error) {
 	kept, err := v.Card(w)
 	if errors.Is(err, vault.ErrEnded) || err == nil && kept.Content == nil && !kept.Hidden {
 		return nil, nil

@@ -22,6 +22,7 @@ import (
 	"pinfold/internal/roster"
 	"pinfold/internal/serve"
 	"pinfold/internal/trace"
+	"pinfold/internal/vault"
 	"pinfold/internal/view"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/services/gateway"
@@ -41,6 +42,7 @@ type Options struct {
 	Barrier   *commit.Barrier
 	Committer *commit.Committer
 	Callers   *ratelimit.Callers
+	Vault     *vault.Vault // nil in a simulation; Deliver never waits for it
 
 	Tolerance time.Duration // how far a pin's clock may be ahead of the gateway's
 	Rate      float64       // sustained statements per second for each pin
@@ -74,6 +76,9 @@ func (h *Handler) Deliver(ctx context.Context, req *gatewayv1.DeliverRequest) (*
 		admission: gateway.Admission{Now: h.Now(), Tolerance: h.Tolerance, Caller: h.Callers.Tries(ctx)},
 		carrier:   carrier, statements: statements, ahead: make([]fact.Fact, len(statements)),
 		trace: trace.Of(ctx), pending: make([]*commit.Pending, len(statements)), refusals: make([]*gatewayv1.Answer, len(statements)),
+	}
+	if h.Vault != nil {
+		d.admission.Suspended = h.Vault.SuspensionCheck()
 	}
 	h.admitAhead(d)
 	if err := h.admit(ctx, d); err != nil {

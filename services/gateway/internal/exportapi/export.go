@@ -26,6 +26,7 @@ import (
 	"pinfold/services/gateway/internal/commit"
 	"pinfold/services/gateway/internal/friendapi"
 	"pinfold/services/gateway/internal/invitationapi"
+	"pinfold/services/gateway/internal/moderationapi"
 	"pinfold/services/gateway/internal/progressapi"
 	"pinfold/services/gateway/internal/rpcerr"
 	"pinfold/services/gateway/internal/sessionapi"
@@ -51,6 +52,7 @@ type Options struct {
 	Invitations *invitationapi.Handler
 	Collection  *collectionapi.Handler
 	Badges      *badgeapi.Handler
+	Moderation  *moderationapi.Handler
 }
 
 // Handler implements the ExportMe call of GatewayService.
@@ -79,6 +81,9 @@ type export struct {
 	Design     json.RawMessage `json:"design"`
 	Badges     json.RawMessage `json:"badges"`
 	BadgePin   fact.PinID      `json:"badge_pin,omitzero"` // receives badge requests
+
+	Moderation json.RawMessage   `json:"moderation"`
+	Complaints []json.RawMessage `json:"complaints"` // that the wearer filed
 }
 
 type exportedPin struct {
@@ -139,6 +144,7 @@ func (h *Handler) exportAnswers(ctx context.Context, e *export) error {
 		{&e.Invitation, func() (proto.Message, error) { return h.Invitations.GetMyInvitation(ctx, nil) }},
 		{&e.Design, func() (proto.Message, error) { return h.Collection.GetDesign(ctx, nil) }},
 		{&e.Badges, func() (proto.Message, error) { return h.Badges.ListMyBadges(ctx, nil) }},
+		{&e.Moderation, func() (proto.Message, error) { return h.Moderation.OwnRestriction(e.Wearer), nil }},
 		{&e.Awards, func() (proto.Message, error) {
 			return h.Progress.GetAwards(ctx, rewardsv1.GetAwardsRequest_builder{Wearer: e.Wearer.String()}.Build())
 		}},
@@ -166,6 +172,12 @@ func (h *Handler) exportLists(ctx context.Context, e *export) (err error) {
 	if e.Blocked, err = allOf(func(token string) ([]*gatewayv1.Pair, string, error) {
 		list, err := h.Friends.ListBlocked(ctx, gatewayv1.ListBlockedRequest_builder{PageSize: 500, PageToken: token}.Build())
 		return list.GetBlocked(), list.GetNextPageToken(), err
+	}); err != nil {
+		return err
+	}
+	if e.Complaints, err = allOf(func(string) ([]*gatewayv1.Complaint, string, error) {
+		list, err := h.Moderation.OwnComplaints(ctx, e.Wearer)
+		return list, "", err
 	}); err != nil {
 		return err
 	}

@@ -6,6 +6,7 @@ import (
 	"pinfold/internal/access/gate"
 	"pinfold/internal/card"
 	"pinfold/internal/fact"
+	"pinfold/internal/vault"
 	cardv1 "pinfold/proto/pinfold/card/v1"
 	rewardsv1 "pinfold/proto/pinfold/rewards/v1"
 	stepsv1 "pinfold/proto/pinfold/steps/v1"
@@ -83,7 +84,7 @@ func nameAll[P place](ctx context.Context, h *Handler, places []P, clearNumber f
 // listed returns what the wearer shows to everyone, and whether leaderboards may name them.
 func (h *Handler) listed(w fact.WearerID, ready bool) (s *cardv1.Shown, listed bool) {
 	if !ready {
-		return nil, !h.Vault.HasCard(w)
+		return nil, !h.Vault.HasCard(w) && h.Vault.Restriction(w) == vault.Unrestricted
 	}
 	listed = true
 	s, err := cardapi.Shown(h.Vault, w, func(c *cardv1.Card) *cardv1.Shown {

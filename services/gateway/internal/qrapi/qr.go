@@ -59,6 +59,9 @@ func (h *Handler) PreviewTap(ctx context.Context, req *gatewayv1.PreviewTapReque
 	}); err != nil {
 		return nil, rpcerr.FromRefusal(err)
 	}
+	if other != gate.CallerOf(ctx).Token.Wearer && h.restriction(other) == vault.Suspended {
+		return nil, rpcerr.FromRefusal(gateway.NotOffering(pin))
+	}
 	return h.preview(ctx, other, minSeq, cards)
 }
 
@@ -107,7 +110,7 @@ func (h *Handler) ListTapRequests(ctx context.Context, req *gatewayv1.ListTapReq
 	return h.list(ctx, req, minSeq, cards)
 }
 
-// ListWithoutNames is like ListTapRequests, but does not use the vault, so it marks no badge requests.
+// ListWithoutNames is like ListTapRequests, but does not need a ready vault, so it marks no badge requests.
 func (h *Handler) ListWithoutNames(ctx context.Context, req *gatewayv1.ListTapRequestsRequest) (*gatewayv1.ListTapRequestsResponse, error) {
 	if err := serve.WaitSeq(ctx, h.Runner, req.GetMinSeq()); err != nil {
 		return nil, err
@@ -124,7 +127,8 @@ func (h *Handler) list(ctx context.Context, req *gatewayv1.ListTapRequestsReques
 	}); err != nil {
 		return nil, err
 	}
-	if !enabled { // during an upgrade the tap service may not have RequestService yet
+	// During an upgrade the tap service may not have RequestService yet. A suspended wearer cannot accept requests.
+	if !enabled || h.restriction(gate.CallerOf(ctx).Token.Wearer) == vault.Suspended {
 		return b.Build(), nil
 	}
 	list, err := h.Requests.ListRequests(ctx, tapv1.ListRequestsRequest_builder{
@@ -143,16 +147,31 @@ func (h *Handler) list(ctx context.Context, req *gatewayv1.ListTapRequestsReques
 		if err != nil {
 			return nil, err
 		}
+		if h.restriction(author) == vault.Suspended {
+			continue
+		}
 		one := gatewayv1.TapRequest_builder{
 			Seq: r.GetSeq(), Pin: r.GetPin(), Wearer: r.GetWearer(), Nonce: r.GetNonce(), PeerNonce: r.GetPeerNonce(), FormerFriend: r.GetFormerFriend(),
 			Badge: FromBadge(badges, author, r.GetPeerNonce()),
 		}
-		if cards {
+		if cards && h.NamesRequestsOf(author) {
 			one.Name, one.Organisation = h.name(author, card.ForFriends)
 		}
 		b.Requests = append(b.Requests, one.Build())
 	}
 	return b.Build(), nil
+}
+
+// NamesRequestsOf reports whether a wearer's requests show their name. Requests go to strangers, so those of a hidden wearer do not.
+func (h *Handler) NamesRequestsOf(author fact.WearerID) bool {
+	return h.restriction(author) == vault.Unrestricted
+}
+
+func (h *Handler) restriction(w fact.WearerID) vault.Restriction {
+	if h.Vault == nil {
+		return vault.Unrestricted
+	}
+	return h.Vault.Restriction(w)
 }
 
 // FromBadge reports whether the author of a request got its peer nonce by resolving one of the badges.

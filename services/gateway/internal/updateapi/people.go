@@ -64,8 +64,10 @@ func (r *reading) readRequests(ctx context.Context, ready bool) error {
 	contacts, err := readContacts(r, candidates, ready)
 	for i, c := range contacts {
 		request := candidates[i].item
-		request.SetName(c.Card.GetName())
-		request.SetOrganisation(c.Card.GetOrganisation())
+		if r.QR.NamesRequestsOf(candidates[i].wearer) {
+			request.SetName(c.Card.GetName())
+			request.SetOrganisation(c.Card.GetOrganisation())
+		}
 		request.SetBadge(qrapi.FromBadge(badges, candidates[i].wearer, request.GetPeerNonce()))
 	}
 	changed := settle(candidates, err == nil)

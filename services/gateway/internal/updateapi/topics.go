@@ -8,8 +8,10 @@ import (
 
 	"pinfold/internal/access"
 	"pinfold/internal/serve"
+	"pinfold/internal/vault"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	stepsv1 "pinfold/proto/pinfold/steps/v1"
+	"pinfold/services/gateway/internal/moderationapi"
 	"pinfold/services/gateway/internal/watch"
 )
 
@@ -211,6 +213,9 @@ func (r *reading) account(ctx context.Context) error {
 		Blocked: blocked, Attendee: invitation.GetAttendee(), YoungUntilMs: int64(r.Auth.YoungUntil(r.token.Session)),
 		Badges: badges.GetBadges(),
 	}.Build()
+	if restriction := r.Vault.Restriction(r.token.Wearer); restriction != vault.Unrestricted {
+		state.SetRestriction(moderationapi.RestrictionOf(restriction))
+	}
 	if r.differs("account", accountDigest(state)) {
 		r.update.SetAccount(state)
 	}

@@ -39,7 +39,7 @@ func (u *Subscriptions) factRead(e fact.Entry, wearers []fact.WearerID) {
 	}
 }
 
-// withdrew marks the lists that may contain a wearer who was erased or whose pin was retired.
+// withdrew marks the lists that may contain a wearer who was erased or restricted, or whose pin was retired.
 func (u *Subscriptions) withdrew(w fact.WearerID, seq fact.Seq) {
 	u.markFollowers(w, seq)
 	for s := range u.all {
@@ -78,6 +78,11 @@ func (u *Subscriptions) VaultChanged(c vault.Change) {
 	case vault.InvitationChanged: // it has badges, and decides the team
 		u.byWearer.mark(c.Wearer, Account|heldRequests, 0)
 		u.markFollowers(c.Wearer, 0)
+	case vault.RestrictionChanged:
+		u.byWearer.mark(c.Wearer, Account|heldRequests, 0)
+		u.withdrew(c.Wearer, 0)
+	case vault.SuspensionLifted: // no stream follows the author of a hidden request
+		u.markAll(Requests, 0)
 	case vault.NoteChanged:
 		for _, s := range u.byWearer[c.Wearer] {
 			s.markPerson(c.About, 0)

@@ -1,0 +1,206 @@
+package moderationapi
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"unicode/utf8"
+
+	"google.golang.org/grpc/codes"
+	"google.golang.org/protobuf/proto"
+
+	"pinfold/internal/access/gate"
+	"pinfold/internal/card"
+	"pinfold/internal/fact"
+	"pinfold/internal/kv"
+	"pinfold/internal/roster"
+	"pinfold/internal/serve"
+	"pinfold/internal/vault"
+	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+	"pinfold/services/gateway"
+	"pinfold/services/gateway/internal/cardapi"
+	"pinfold/services/gateway/internal/rpcerr"
+)
+
+const maxComment = 500 // characters
+
+// FileComplaint implements ModerationService.
+func (h *Handler) FileComplaint(ctx context.Context, req *gatewayv1.FileComplaintRequest) (*gatewayv1.FileComplaintResponse, error) {
+	complaint, err := parseComplaint(req)
+	if err != nil {
+		return nil, err
+	}
+	reporter := gate.CallerOf(ctx).Token.Wearer
+	subject, err := h.subjectOf(ctx, req)
+	if err != nil {
+		return nil, err
+	}
+	if subject == reporter {
+		return nil, serve.Malformed("wearer", errors.New("the caller's own account: want another person"))
+	}
+	if err := h.Vault.CatchUp(ctx); err != nil {
+		return nil, rpcerr.FromVault(err)
+	}
+	stored, err := cardapi.Unmoderated(h.Vault, subject)
+	if errors.Is(err, vault.ErrRetry) {
+		return nil, rpcerr.FromVault(err)
+	}
+	complaint.SetCardVerified(isPartOf(complaint.GetCard(), stored))
+	complaint.SetFiledMs(int64(h.Now()))
+	err = h.Vault.FileComplaint(ctx, reporter, subject, func(old []byte) []byte { return encode(complaint, old) })
+	if errors.Is(err, vault.ErrTooManyComplaints) {
+		return nil, serve.Errorf(codes.ResourceExhausted, gatewayv1.Reason_REASON_RATE_LIMITED, "%v", err)
+	}
+	if err != nil {
+		return nil, fromVault(err)
+	}
+	return &gatewayv1.FileComplaintResponse{}, nil
+}
+
+// parseComplaint returns the part of a complaint that the reporter supplies.
+func parseComplaint(req *gatewayv1.FileComplaintRequest) (*gatewayv1.Complaint, error) {
+	if _, known := gatewayv1.ComplaintKind_name[int32(req.GetKind())]; !known || req.GetKind() == gatewayv1.ComplaintKind_COMPLAINT_KIND_UNSPECIFIED {
+		return nil, serve.Malformed("kind", fmt.Errorf("%v: want a ComplaintKind, such as COMPLAINT_KIND_OTHER", req.GetKind()))
+	}
+	comment := strings.TrimSpace(req.GetComment())
+	if n := utf8.RuneCountInString(comment); n > maxComment {
+		return nil, serve.Malformed("comment", fmt.Errorf("%d characters: want at most %d", n, maxComment))
+	}
+	seen, err := copyOfCard(req.GetCard())
+	if err != nil {
+		return nil, serve.Malformed("card", err)
+	}
+	return gatewayv1.Complaint_builder{Kind: req.GetKind(), Comment: card.TidyText(comment), Card: seen}.Build(), nil
+}
+
+// encode returns the content to store. A complaint that replaces another keeps its place in the queue. It also keeps the earlier
+// card if it has none, because the reported person may have hidden theirs since.
+func encode(complaint *gatewayv1.Complaint, old []byte) []byte {
+	complaint = proto.CloneOf(complaint)
+	if earlier := (&gatewayv1.Complaint{}); len(old) > 0 && proto.Unmarshal(old, earlier) == nil {
+		complaint.SetFiledMs(earlier.GetFiledMs())
+		if !complaint.HasCard() {
+			complaint.SetCard(earlier.GetCard())
+			complaint.SetCardVerified(earlier.GetCardVerified())
+		}
+	}
+	content, _ := proto.Marshal(complaint) // its text was decoded from a request, so it is valid UTF-8
+	return content
+}
+
+// subjectOf returns the reported wearer. A retired pin still names its wearer.
+func (h *Handler) subjectOf(ctx context.Context, req *gatewayv1.FileComplaintRequest) (w fact.WearerID, err error) {
+	var id fact.PinID
+	switch {
+	case (req.GetWearer() == "") == (req.GetPin() == ""):
+		return w, serve.Malformed("wearer", errors.New("want either a wearer or a pin"))
+	case req.GetPin() == "":
+		if w, err = serve.Wearer("wearer", req.GetWearer()); err != nil {
+			return w, err
+		}
+	default:
+		if id, err = fact.ParsePinID(req.GetPin()); err != nil {
+			return w, serve.Malformed("pin", err)
+		}
+	}
+	err = h.Barrier.Check(ctx, func(r kv.Reader) error {
+		if req.GetPin() == "" {
+			return gateway.Known(r, w)
+		}
+		pin, _ := roster.PinByID(r, id)
+		if w = pin.Wearer; pin.Paired == 0 || roster.Erased(r, w) {
+			return gateway.NotOffering(id)
+		}
+		return nil
+	})
+	return w, rpcerr.FromRefusal(err)
+}
+
+// ListComplaints implements ModerationService.
+func (h *Handler) ListComplaints(ctx context.Context, req *gatewayv1.ListComplaintsRequest) (*gatewayv1.ListComplaintsResponse, error) {
+	if err := h.Vault.CatchUp(ctx); err != nil {
+		return nil, rpcerr.FromVault(err)
+	}
+	stored, err := h.Vault.Complaints()
+	if err != nil {
+		return nil, rpcerr.FromVault(err)
+	}
+	b := gatewayv1.ListComplaintsResponse_builder{Total: uint32(len(stored))}
+	if req.GetCountOnly() {
+		return b.Build(), nil
+	}
+	for _, c := range oldestFirst(stored)[:min(len(stored), maxListed)] {
+		account, err := h.account(c.subject)
+		if err != nil {
+			return nil, err
+		}
+		c.SetAccount(account)
+		b.Complaints = append(b.Complaints, c.Complaint)
+	}
+	return b.Build(), nil
+}
+
+// OwnComplaints returns the open complaints that a wearer filed, for their export. It reveals nothing that they did not send: not the
+// reported account's restriction, and not whether the card was verified, which would confirm guesses about it.
+func (h *Handler) OwnComplaints(ctx context.Context, w fact.WearerID) (own []*gatewayv1.Complaint, err error) {
+	if err := h.Vault.CatchUp(ctx); err != nil {
+		return nil, rpcerr.FromVault(err)
+	}
+	stored, err := h.Vault.ComplaintsBy(w)
+	for _, c := range oldestFirst(stored) {
+		c.SetCardVerified(false)
+		c.SetAccount(gatewayv1.Moderation_builder{Wearer: c.subject.String()}.Build())
+		own = append(own, c.Complaint)
+	}
+	return own, rpcerr.FromVault(err)
+}
+
+type decoded struct {
+	*gatewayv1.Complaint
+	subject fact.WearerID
+}
+
+// oldestFirst decodes and sorts complaints. The id that it gives each one includes the version, so that the desk cannot close a
+// replacement that it has not read.
+func oldestFirst(stored []vault.Complaint) []decoded {
+	all := make([]decoded, len(stored))
+	for i, s := range stored {
+		c := &gatewayv1.Complaint{}
+		_ = proto.Unmarshal(s.Content, c) // the desk can still close a corrupt complaint
+		c.SetId(fmt.Sprintf("%v-%d", s.ID, s.Version))
+		c.SetReporter(s.Reporter.String())
+		all[i] = decoded{c, s.Subject}
+	}
+	slices.SortFunc(all, func(a, b decoded) int {
+		return cmp.Or(cmp.Compare(a.GetFiledMs(), b.GetFiledMs()), strings.Compare(a.GetId(), b.GetId()))
+	})
+	return all
+}
+
+// CloseComplaint implements ModerationService.
+func (h *Handler) CloseComplaint(ctx context.Context, req *gatewayv1.CloseComplaintRequest) (*gatewayv1.CloseComplaintResponse, error) {
+	var id vault.ComplaintID
+	idText, versionText, _ := strings.Cut(strings.TrimSpace(req.GetId()), "-")
+	version, err := strconv.ParseUint(versionText, 10, 64)
+	if err != nil || id.UnmarshalText([]byte(idText)) != nil {
+		return nil, serve.Malformed("id", fmt.Errorf("%.80q: want a whole id from the list of complaints", req.GetId()))
+	}
+	if err := h.Vault.CatchUp(ctx); err != nil {
+		return nil, rpcerr.FromVault(err)
+	}
+	switch err := h.Vault.CloseComplaint(ctx, id, version, h.Now()); {
+	case errors.Is(err, vault.ErrNone):
+		return nil, serve.Errorf(codes.NotFound, gatewayv1.Reason_REASON_STALE, "complaint %v: not found: list the complaints again", id)
+	case errors.As(err, new(*vault.StaleError)):
+		return nil, serve.Errorf(codes.FailedPrecondition, gatewayv1.Reason_REASON_STALE,
+			"complaint %v: the reporter has changed it: list the complaints again", id)
+	case err != nil:
+		return nil, rpcerr.FromVault(err)
+	}
+	h.Logger.Info("closed a complaint", "operator", gate.CallerOf(ctx).Operator.Name)
+	return &gatewayv1.CloseComplaintResponse{}, nil
+}
