@@ -1207,7 +1207,8 @@ export type Reason =
 	| "REASON_BADGE_TAKEN"
 	| "REASON_TOO_MANY_BADGES"
 	| "REASON_SUSPENDED"
-	| "REASON_INVITATION_CANCELLED";
+	| "REASON_INVITATION_CANCELLED"
+	| "REASON_TOO_MANY_COMPLAINTS";
 
 export interface RedeemRequest {
 	code: string;

@@ -42,7 +42,7 @@ func isWearerOrPin(text string) bool {
 }
 
 type adminFindCommand struct {
-	Who []string `arg:"" help:"Pin ID, wearer ID or support ID. With the 'support' role, also words from the name, email address or ticket reference on an invitation."`
+	Who []string `arg:"" help:"Pin ID, wearer ID or support ID. With the 'support' role, also words from a public name or organisation, or from the name, email address or ticket reference on an invitation."`
 	operatorFlags
 }
 
@@ -58,6 +58,7 @@ type foundReport struct {
 	Sessions []foundSession `json:"sessions"`
 
 	Invitation *foundInvitation `json:"invitation,omitempty"` // only for the 'support' role
+	Moderation *foundAccount    `json:"moderation,omitempty"` // likewise
 }
 
 // foundPin names the sequences of a pin's facts; 0 = there is none.
@@ -87,7 +88,7 @@ type foundSession struct {
 	Used    int64  `json:"used_ms"`
 }
 
-// Run prints the wearer that an id names, or else the invitations that match the words.
+// Run prints the wearer that an id names, or else the accounts and invitations that match the words.
 func (c *adminFindCommand) Run(s *cmdutil.Env) error {
 	who := strings.Join(c.Who, " ")
 	var idErr error
@@ -98,7 +99,7 @@ func (c *adminFindCommand) Run(s *cmdutil.Env) error {
 			return idErr
 		}
 	}
-	found, err := c.search(s, c.Who)
+	found, err := c.searchPeople(s, c.Who)
 	switch {
 	case err != nil:
 		return cmp.Or(idErr, err)
@@ -127,7 +128,7 @@ func (c *adminFindCommand) showWearer(s *cmdutil.Env, who string) error {
 			r.Sessions = append(r.Sessions, foundSession{one.GetId(), one.GetPin(), one.GetMadeMs(), one.GetUsedMs()})
 		}
 		if r.Wearer != "" && !r.Erased {
-			r.Invitation = invitationOf(ctx, s, o, r.Wearer)
+			r.Invitation, r.Moderation = invitationOf(ctx, s, o, r.Wearer), moderationOf(ctx, s, o, r.Wearer)
 		}
 		return err
 	}); err != nil {
@@ -163,6 +164,9 @@ func printFound(s *cmdutil.Env, r foundReport) error {
 	}
 	if r.Invitation != nil {
 		fmt.Fprintf(s.Stdout, "Joined with invitation %s.\n\n", r.Invitation)
+	}
+	if r.Moderation != nil {
+		r.Moderation.printDetails(s.Stdout)
 	}
 	w := tabwriter.NewWriter(s.Stdout, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(w, "pin\tkind\tstate")

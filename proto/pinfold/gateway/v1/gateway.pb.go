@@ -69,7 +69,7 @@ const (
 	Reason_REASON_CLOSED Reason = 16
 	// The signature of a pin or an app is invalid, or the request's `ticket` was not issued by a gateway of these Games.
 	Reason_REASON_BAD_SIGNATURE Reason = 9
-	// The other pin of the tap is not registered.
+	// The other pin of the tap is not registered, or cannot make friends.
 	Reason_REASON_UNKNOWN_PEER Reason = 10
 	// The step report covers a quarter hour that starts further in the future than the tolerance for clock errors allows.
 	Reason_REASON_FROM_FUTURE Reason = 11
@@ -146,6 +146,8 @@ const (
 	Reason_REASON_SUSPENDED Reason = 46
 	// The invitation is cancelled. It works again if the organiser or the help desk reinstates it.
 	Reason_REASON_INVITATION_CANCELLED Reason = 47
+	// The caller has the maximum number of open complaints. The help desk must close one first.
+	Reason_REASON_TOO_MANY_COMPLAINTS Reason = 48
 )
 
 // Enum value maps for Reason.
@@ -196,6 +198,7 @@ var (
 		45: "REASON_TOO_MANY_BADGES",
 		46: "REASON_SUSPENDED",
 		47: "REASON_INVITATION_CANCELLED",
+		48: "REASON_TOO_MANY_COMPLAINTS",
 	}
 	Reason_value = map[string]int32{
 		"REASON_UNSPECIFIED":          0,
@@ -243,6 +246,7 @@ var (
 		"REASON_TOO_MANY_BADGES":      45,
 		"REASON_SUSPENDED":            46,
 		"REASON_INVITATION_CANCELLED": 47,
+		"REASON_TOO_MANY_COMPLAINTS":  48,
 	}
 )
 
@@ -5188,7 +5192,7 @@ const file_pinfold_gateway_v1_gateway_proto_rawDesc = "" +
 	"background\x12\x17\n" +
 	"\amin_seq\x18\x03 \x01(\x04R\x06minSeq\",\n" +
 	"\x18ChooseBackgroundResponse\x12\x10\n" +
-	"\x03seq\x18\x01 \x01(\x04R\x03seq*\xf2\b\n" +
+	"\x03seq\x18\x01 \x01(\x04R\x03seq*\x92\t\n" +
 	"\x06Reason\x12\x16\n" +
 	"\x12REASON_UNSPECIFIED\x10\x00\x12\x1b\n" +
 	"\x17REASON_UPLOAD_TOO_LARGE\x10\x01\x12\x18\n" +
@@ -5235,7 +5239,8 @@ const file_pinfold_gateway_v1_gateway_proto_rawDesc = "" +
 	"\x12REASON_BADGE_TAKEN\x10,\x12\x1a\n" +
 	"\x16REASON_TOO_MANY_BADGES\x10-\x12\x14\n" +
 	"\x10REASON_SUSPENDED\x10.\x12\x1f\n" +
-	"\x1bREASON_INVITATION_CANCELLED\x10/*\x85\x02\n" +
+	"\x1bREASON_INVITATION_CANCELLED\x10/\x12\x1e\n" +
+	"\x1aREASON_TOO_MANY_COMPLAINTS\x100*\x85\x02\n" +
 	"\aActKind\x12\x18\n" +
 	"\x14ACT_KIND_UNSPECIFIED\x10\x00\x12\x11\n" +
 	"\rACT_KIND_PAIR\x10\x01\x12\x13\n" +

@@ -53,7 +53,7 @@ func (h *Handler) FileComplaint(ctx context.Context, req *gatewayv1.FileComplain
 	complaint.SetFiledMs(int64(h.Now()))
 	err = h.Vault.FileComplaint(ctx, reporter, subject, func(old []byte) []byte { return encode(complaint, old) })
 	if errors.Is(err, vault.ErrTooManyComplaints) {
-		return nil, serve.Errorf(codes.ResourceExhausted, gatewayv1.Reason_REASON_RATE_LIMITED, "%v", err)
+		return nil, serve.Errorf(codes.FailedPrecondition, gatewayv1.Reason_REASON_TOO_MANY_COMPLAINTS, "%v", err)
 	}
 	if err != nil {
 		return nil, fromVault(err)
