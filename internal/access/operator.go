@@ -66,6 +66,8 @@ type Operator struct {
 	Name  string // of the desk, never of a person: fact.CheckOperator
 	Roles []Role // at least one, none twice
 	Ends  time.Time
+
+	Issued time.Time // Sign ignores it
 }
 
 // Meets reports whether a role of the operator is among the rules of an RPC.
@@ -127,8 +129,11 @@ func (k OperatorKey) Sign(o Operator, games string, now time.Time) (string, erro
 // OperatorKeys verify operators' tokens: public keys, and the tokens that were denied. They are changed by no method.
 type OperatorKeys struct {
 	public verifiers
-	denied map[TokenID]bool
+	denied Denials
 }
+
+// Denials returns the deny list, which the caller must not change.
+func (k OperatorKeys) Denials() Denials { return k.denied }
 
 // Verify returns what an operator's token says. It is an *Error unless one of the keys has signed it for these Games and an
 // operator, its time is not over, it was made for at most MaxOperatorLife, and it is not denied.
@@ -144,11 +149,12 @@ func (k OperatorKeys) Verify(text, games string, now time.Time) (Operator, error
 	if o.Ends.Sub(made) > MaxOperatorLife {
 		c.refuse(Malformed, "exp", clock(o.Ends), fmt.Sprintf("at most %v after iat, %s", MaxOperatorLife, clock(made)))
 	}
-	if o.ID = parsed(c, "jti", "32 lower-case hex digits", ParseTokenID); k.denied[o.ID] {
-		c.refuse(Denied, "jti", o.ID.String(), "a token that has not been revoked")
-	}
+	o.ID, o.Issued = parsed(c, "jti", "32 lower-case hex digits", ParseTokenID), made
 	if o.Name = c.text("name"); fact.CheckOperator(o.Name) != nil {
 		c.refuse(Malformed, "name", quoted(o.Name), "1 to 32 of a-z, 0-9 and -")
+	}
+	if denied, _ := k.denied.Check(Issuer{Name: o.Name, Token: o.ID, At: made}); denied {
+		c.refuse(Denied, "jti", o.ID.String(), "a token that has not been revoked")
 	}
 	var roles []string
 	c.read("roles", wantRoles, &roles)

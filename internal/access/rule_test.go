@@ -105,11 +105,13 @@ var callable = map[string]string{
 	"gateway.v1.UpdateService/WatchUpdates":          "SESSION",
 	"gateway.v1.NoteService/SetNote":                 "SESSION",
 
-	"gateway.v1.CollectionService/GetDesign":   "SESSION",
-	"gateway.v1.CollectionService/SetDesign":   "SESSION",
-	"gateway.v1.CollectionService/GetAlbum":    "SESSION",
-	"gateway.v1.CollectionService/DrawPin":     "SESSION",
-	"gateway.v1.CollectionService/ListParts":   "ANYONE",
+	"gateway.v1.CollectionService/GetDesign":  "SESSION",
+	"gateway.v1.CollectionService/SetDesign":  "SESSION",
+	"gateway.v1.CollectionService/GetAlbum":   "SESSION",
+	"gateway.v1.CollectionService/DrawPin":    "SESSION",
+	"gateway.v1.CollectionService/ListParts":  "ANYONE",
+	"gateway.v1.DeskService/ListRevokedCodes": "SUPPORT",
+
 	"gateway.v1.BadgeService/ResolveBadge":     "SESSION",
 	"gateway.v1.BadgeService/ClaimBadge":       "SESSION",
 	"gateway.v1.BadgeService/CreateMyBadge":    "SESSION",

@@ -28,7 +28,7 @@ func TestSavedFolder(t *testing.T) {
 		}
 		var secrets []access.Secrets
 		for _, dir := range []string{clean, saved} {
-			if err := access.Deny(dir, access.TokenID{7}); err != nil {
+			if err := access.Deny(dir, access.Denial{Token: access.TokenID{7}}); err != nil {
 				t.Fatalf("%s: %v", name, err)
 			}
 			f, err := access.OpenFolder(dir)

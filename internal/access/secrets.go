@@ -17,7 +17,7 @@ import (
 	"pinfold/internal/file"
 )
 
-// The files in a folder of secrets: keys, but for the last, which holds an id of a token a line. Each is read as a file with
+// The files in a folder of secrets: keys, but for the last, the deny list. Each is read as a file with
 // a secret, also what is none: who could write it could let himself in.
 const (
 	ticketFile   = "ticket.key"
@@ -123,28 +123,10 @@ func (f *Folder) parse(texts [4]string) (s Secrets, err error) {
 		}
 		s.Operators.public[public.thumbprint.String()] = ed25519.PublicKey(k.bytes[:])
 	}
-	if s.Operators.denied, err = parseDenied(texts[3]); err != nil {
+	if s.Operators.denied, err = parseDenials(texts[3]); err != nil {
 		return s, named(deniedFile, err)
 	}
 	return s, nil
-}
-
-// parseDenied reads the ids of denied tokens, one a line. A line that begins with # says something to people.
-func parseDenied(text string) (map[TokenID]bool, error) {
-	denied, n := map[TokenID]bool{}, 0
-	for line := range strings.Lines(tidy(text)) {
-		n++
-		id := strings.ToLower(strings.TrimSpace(line))
-		if id == "" || strings.HasPrefix(id, "#") {
-			continue
-		}
-		token, err := ParseTokenID(id)
-		if err != nil {
-			return nil, fmt.Errorf("line %d: %w", n, err)
-		}
-		denied[token] = true
-	}
-	return denied, nil
 }
 
 // MakeFolder makes what a folder of secrets lacks, for a machine that is gateway and operator in one. What is there stays.
@@ -281,37 +263,4 @@ func RenewOperatorToken(folder, games, name string, now time.Time) error {
 		_, err := io.WriteString(w, token+"\n")
 		return err
 	})
-}
-
-// Deny adds an operator's token to those that are not taken any more, in the folder of secrets. Gateways heed it within seconds.
-func Deny(folder string, id TokenID) error {
-	path := filepath.Join(folder, deniedFile)
-	text, err := file.ReadPrivate(path, maxSecret)
-	if err != nil {
-		return err
-	}
-	denied, err := parseDenied(string(text))
-	if err != nil {
-		return fmt.Errorf("%s: %w", path, err)
-	}
-	if denied[id] {
-		return nil
-	}
-	if normal := tidy(string(text)); normal != string(text) { // an editor has saved it in another form
-		return file.Replace(path, 0o600, func(w io.Writer) error { _, err := io.WriteString(w, normal+id.String()+"\n"); return err })
-	}
-	return file.Append(path, int64(len(text)), int64(len(text)), []byte(id.String()+"\n"))
-}
-
-// IDOf returns the id of an operator's token, whoever has signed it and whether it is good or not: to deny it.
-func IDOf(token string) (TokenID, error) {
-	_, rest, _ := strings.Cut(strings.TrimSpace(token), ".")
-	payload, _, _ := strings.Cut(rest, ".")
-	raw, err := decode(payload)
-	if err != nil {
-		return TokenID{}, errors.New("token: want a JWT")
-	}
-	c := readClaims("operator token", "payload", raw)
-	id := parsed(c, "jti", "32 lower-case hex digits", ParseTokenID)
-	return id, c.err
 }

@@ -229,6 +229,7 @@ func TestOperator(t *testing.T) {
 	keys := secrets(t).Operators
 	want := access.Operator{
 		ID: access.NewTokenID(), Name: "desk-3", Roles: []access.Role{access.Support, access.Audit}, Ends: now.Add(access.MaxOperatorLife),
+		Issued: now,
 	}
 	text, err := key.Sign(want, games, now)
 	if err != nil {

@@ -228,7 +228,8 @@ func (r *eventResolver) checkID() error {
 func (r *eventResolver) checkServer() error {
 	ownToken := r.flag("token") == nil || r.origins["token"] != ""
 	waits := r.command.Command() == "bridge" // like a phone
-	if r.event == nil || !ownToken || waits || r.given("gateway") || r.value("gateway") == "" || r.value("archive") != "" {
+	worksOffline := strings.HasPrefix(r.command.Command(), "admin deny")
+	if r.event == nil || !ownToken || waits || worksOffline || r.given("gateway") || r.value("gateway") == "" || r.value("archive") != "" {
 		return nil
 	}
 	return r.event.CheckRunning()

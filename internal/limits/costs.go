@@ -147,6 +147,8 @@ var methods = map[string]cost{
 	audit + "GetCertificate": dear,
 	audit + "GetCheckpoint":  dear, // signs one that nobody has asked for yet
 
+	"/pinfold.gateway.v1.DeskService/ListRevokedCodes": act, // decodes every code
+
 	qr + "PreviewTap":      read,
 	qr + "ListTapRequests": read,
 

@@ -88,6 +88,7 @@ func (v *Vault) records() (list []Record) {
 			list = append(list, r)
 		}
 	}
+	v.revokeDeniedIn(list)
 	slices.SortFunc(list, func(a, b Record) int { return strings.Compare(a.Key, b.Key) })
 	return list
 }

@@ -110,7 +110,7 @@ func TestBadgeFollowsInvitation(t *testing.T) {
 	printed := wantOwner(t, b, id, nobody)
 
 	want(t, "an abandoned join", join(t, a, code, 1), nil)
-	code, err := a.ReissueInvitation(t.Context(), readInvitation(t, a, invitation), "desk", now)
+	code, err := a.ReissueInvitation(t.Context(), readInvitation(t, a, invitation), "desk", vault.DeskToken{}, now)
 	want(t, "reissue", err, nil)
 	want(t, "join", join(t, a, code, 2), nil)
 	wantOwner(t, b, id, wearer(2))

@@ -12,6 +12,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"pinfold/internal/access"
 	"pinfold/internal/fact"
 	vaultv1 "pinfold/proto/pinfold/vault/v1"
 )
@@ -43,6 +44,7 @@ type Code struct {
 	Kind       CodeKind
 	Wearer     fact.WearerID // zero for CodeGuest
 	Operator   string        // the desk that gave it out
+	Token      DeskToken
 	Made, Ends fact.UnixMilli
 	Use        Use            // what used it up, zero = nothing
 	Spender    fact.PinID     // the pin that spent it; zero if an earlier release recorded the use
@@ -52,6 +54,7 @@ type Code struct {
 
 	Invited    bool          // a CodeGuest that was issued with an invitation
 	Invitation InvitationID  // that invitation; zero if a restore has lost it
+	Single     bool          // it was reissued or is a walk-in's, and not imported from a list
 	Joined     fact.WearerID // the wearer that an invitation's code created
 	latest     [16]byte      // the hash of the lost invitation's last known code
 	Cancelled  bool          // an import has cancelled the invitation
@@ -178,6 +181,11 @@ func (v *Vault) revokeCodes(ctx context.Context, wearer fact.WearerID, at fact.U
 			revoked = append(revoked, Withdrawal{At: at, Epoch: v.Epoch, Kind: CodeRevoked, Code: ListedCode{key: key, record: string(e.value)}})
 		}
 	}
+	return v.revokeListed(ctx, revoked)
+}
+
+// revokeListed appends the entries to the withdrawals list, and then revokes their codes.
+func (v *Vault) revokeListed(ctx context.Context, revoked []Withdrawal) error {
 	if len(revoked) == 0 {
 		return nil
 	}
@@ -253,14 +261,14 @@ func (v *Vault) FindCode(ctx context.Context, text string) (Code, error) {
 	return c, err
 }
 
-// Void reports whether the code was revoked, its wearer erased or its issuing pin retired.
+// Void reports whether the code was revoked, its wearer erased, its issuing pin retired or its issuing token denied.
 func (v *Vault) Void(c Code) bool {
 	if c.Kind.ByWearer() {
 		if _, retired := v.Roster.Retired(c.Issuer); retired {
 			return true
 		}
 	}
-	return c.Revoked || c.Wearer != fact.WearerID{} && v.Roster.Erased(c.Wearer)
+	return c.Revoked || v.Denied(c) || c.Wearer != fact.WearerID{} && v.Roster.Erased(c.Wearer)
 }
 
 // UseCode uses the code up for one use, which may be done then, and returns it. The order of the bucket decides between
@@ -346,7 +354,10 @@ func (c Code) check() error {
 func (c Code) message() *vaultv1.Code {
 	b := vaultv1.Code_builder{
 		Kind: vaultv1.CodeKind(c.Kind), Operator: c.Operator, Made: int64(c.Made), Ends: int64(c.Ends), Invited: c.Invited,
-		Movable: c.Movable,
+		Movable: c.Movable, Single: c.Single,
+	}
+	if c.Token.ID != (access.TokenID{}) {
+		b.Token, b.TokenIssued = c.Token.ID[:], int64(c.Token.Issued)
 	}
 	if c.IsMove() { // Invited stops an earlier release from spending it as a desk code
 		b.Move, b.Invited = vaultv1.Move_builder{Epoch: c.Move.Epoch}.Build(), true
@@ -374,6 +385,7 @@ func decodeCode(value []byte) (Code, *vaultv1.Code, error) {
 	c := Code{
 		Kind: CodeKind(r.GetKind()), Operator: strings.Clone(r.GetOperator()), Made: fact.UnixMilli(r.GetMade()), Ends: fact.UnixMilli(r.GetEnds()),
 		Revoked: r.GetRevoked(), Invited: r.GetInvited() && !r.HasMove(), Movable: r.GetMovable(),
+		Single: r.GetSingle(), Token: DeskToken{Issued: fact.UnixMilli(r.GetTokenIssued())},
 		Move: Move{Epoch: r.GetMove().GetEpoch(), Finished: fact.UnixMilli(r.GetMove().GetFinished())},
 	}
 	c.Cancelled = r.GetCancelled() && len(r.GetUse()) == 0
@@ -382,6 +394,7 @@ func decodeCode(value []byte) (Code, *vaultv1.Code, error) {
 		sizedOrNone(c.Issuer[:], r.GetIssuer(), "issuer"), sizedOrNone(c.Session[:], r.GetSession(), "session"),
 		sizedOrNone(c.Invitation[:], r.GetInvitation(), "invitation"), sizedOrNone(c.Joined[:], r.GetJoined(), "joined"),
 		sizedOrNone(c.latest[:], r.GetLatest(), "latest"), sizedOrNone(c.Spender[:], r.GetSpender(), "spender"),
+		sizedOrNone(c.Token.ID[:], r.GetToken(), "token"),
 	)
 	if err == nil {
 		if err = c.check(); err != nil {

@@ -205,11 +205,13 @@ func (v *Vault) claimInvitation(ctx context.Context, codeKey string, c Code, at 
 
 // ReissueInvitation gives the invitation a new join code, voids the old one and drops any claim or cancellation. It fails with ErrRetry if
 // the invitation has changed since it was read.
-func (v *Vault) ReissueInvitation(ctx context.Context, was Invitation, operator string, at fact.UnixMilli) (text string, err error) {
+func (v *Vault) ReissueInvitation(ctx context.Context, was Invitation, operator string, token DeskToken, at fact.UnixMilli) (text string, err error) {
 	if err := v.listCodes(v.codeRevocation(was, at)...); err != nil {
 		return "", err
 	}
-	if text, err = v.MakeCode(ctx, invitationCode(was.ID, operator, at)); err != nil {
+	code := invitationCode(was.ID, operator, token, at)
+	code.Single = true
+	if text, err = v.MakeCode(ctx, code); err != nil {
 		return "", err
 	}
 	return text, v.changeInvitation(ctx, was.ID, func(i *Invitation) (err error) {

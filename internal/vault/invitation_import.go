@@ -5,6 +5,7 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"google.golang.org/protobuf/proto"
@@ -48,12 +49,13 @@ type InviteResult struct {
 // InviteOptions applies to a whole batch.
 type InviteOptions struct {
 	Operator string
+	Token    DeskToken
 	At       fact.UnixMilli
 	DryRun   bool
 }
 
-func invitationCode(id InvitationID, operator string, at fact.UnixMilli) Code {
-	return Code{Kind: CodeGuest, Operator: operator, Made: at, Ends: at.Add(invitationCodeLife), Invited: true, Invitation: id}
+func invitationCode(id InvitationID, operator string, token DeskToken, at fact.UnixMilli) Code {
+	return Code{Kind: CodeGuest, Operator: operator, Token: token, Made: at, Ends: at.Add(invitationCodeLife), Invited: true, Invitation: id}
 }
 
 // Invite stores the invitations that do not exist yet. Their identities and codes must be distinct. It is idempotent. It fails with
@@ -149,7 +151,7 @@ func (p *invitePlan) add(id InvitationID, one NewInvitation) (InviteResult, erro
 	case i.code != code.key:
 		return InviteResult{ID: id, Outcome: InviteOtherCode}, nil
 	}
-	if given != code.key || code.Revoked && code.Use == (Use{}) {
+	if given != code.key || (code.Revoked || p.v.Denied(code.Code)) && code.Use == (Use{}) {
 		result.Outcome = InviteOtherCode
 	}
 	// A caller that has the code and omits Movable may print a slip without the warning. The reverse never makes a stored code movable.
@@ -163,7 +165,7 @@ func (p *invitePlan) add(id InvitationID, one NewInvitation) (InviteResult, erro
 	if err := p.store(i, one.Details); err != nil {
 		return result, err
 	}
-	return result, p.attach(code, id, movable, one.Traits)
+	return result, p.attach(code, id, movable, one)
 }
 
 // codes returns the key of the given code, and the code that its invitation should have. They differ only if the given code was
@@ -193,15 +195,16 @@ func (v *Vault) storedCode(key string) (c storedCode, err error) {
 }
 
 // attach plans a new code for the invitation, or updates a stored one, which a restore may have detached.
-func (p *invitePlan) attach(code storedCode, id InvitationID, movable bool, traits []string) error {
-	r := invitationCode(id, p.Operator, p.At).message()
+func (p *invitePlan) attach(code storedCode, id InvitationID, movable bool, one NewInvitation) error {
+	r := invitationCode(id, p.Operator, p.Token, p.At).message()
+	r.SetSingle(strings.HasPrefix(one.Identity, walkInPrefix))
 	if code.revision != 0 {
 		r = code.record
 		r.SetInvitation(id[:])
 		r.SetLatest(nil)
 	}
 	r.SetMovable(movable)
-	addRecognition(r, p.traitHashes(traits))
+	addRecognition(r, p.traitHashes(one.Traits))
 	value, err := proto.Marshal(r)
 	p.updates = append(p.updates, update{key: code.key, value: value, revision: code.revision})
 	return err

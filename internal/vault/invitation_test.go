@@ -121,7 +121,7 @@ func TestReissueMeetsJoin(t *testing.T) {
 
 	was := readInvitation(t, a, invite(t, a, ana).ID)
 	hook.set(2, func(error) error { return join(t, b, ana.Code, 1) }, nil)
-	code, err := a.ReissueInvitation(t.Context(), was, "desk", now)
+	code, err := a.ReissueInvitation(t.Context(), was, "desk", vault.DeskToken{}, now)
 	want(t, "a reissue that the join overtook", err, vault.ErrRetry)
 	want(t, "its code", join(t, b, code, 2), vault.ErrEnded)
 	if got := readInvitation(t, b, was.ID).Wearer; got != wearer(1) {
@@ -129,7 +129,7 @@ func TestReissueMeetsJoin(t *testing.T) {
 	}
 
 	was = readInvitation(t, b, invite(t, a, ben).ID)
-	hook.set(2, func(error) (err error) { code, err = b.ReissueInvitation(t.Context(), was, "desk", now); return err }, nil)
+	hook.set(2, func(error) (err error) { code, err = b.ReissueInvitation(t.Context(), was, "desk", vault.DeskToken{}, now); return err }, nil)
 	want(t, "a join that the reissue overtook", join(t, a, ben.Code, 3), vault.ErrEnded)
 	want(t, "the new code", join(t, a, code, 4), nil)
 	if got := readInvitation(t, b, was.ID).Wearer; got != wearer(4) {
@@ -192,7 +192,7 @@ func TestAbandonedJoins(t *testing.T) {
 		one := newInvitation(fmt.Sprint(n))
 		id := invite(t, g, one).ID
 		want(t, "the first join", join(t, g, one.Code, n), nil)
-		code, err := g.ReissueInvitation(t.Context(), readInvitation(t, g, id), "desk", now)
+		code, err := g.ReissueInvitation(t.Context(), readInvitation(t, g, id), "desk", vault.DeskToken{}, now)
 		if want(t, "reissue", err, nil); replaced {
 			want(t, "the second join", join(t, g, code, n+1), nil)
 		}

@@ -139,7 +139,8 @@ func (p *updatePlan) add(one InvitationUpdate, begun bool) (UpdateOutcome, error
 		return UpdateApplied, err
 	}
 	if replace {
-		fresh := invitationCode(i.ID, p.Operator, p.At).message()
+		fresh := invitationCode(i.ID, p.Operator, p.Token, p.At).message()
+		fresh.SetSingle(code.Single) // a desk must not turn a reissued code into one that survives its denial
 		fresh.SetMovable(one.Movable)
 		fresh.SetCancelled(cancelled)
 		addRecognition(fresh, hashes)

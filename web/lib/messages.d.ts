@@ -37,6 +37,7 @@ export interface Methods {
 	"CollectionService/ListParts": { request: DeepPartial<ListPartsRequest>, response: ListPartsResponse };
 	"CollectionService/SetDesign": { request: DeepPartial<SetDesignRequest>, response: MyDesign };
 	"Deliver": { request: DeepPartial<DeliverRequest>, response: DeliverResponse };
+	"DeskService/ListRevokedCodes": { request: DeepPartial<ListRevokedCodesRequest>, response: ListRevokedCodesResponse };
 	"EndSession": { request: DeepPartial<EndSessionRequest>, response: EndSessionResponse };
 	"EraseMe": { request: DeepPartial<EraseMeRequest>, response: EraseMeResponse };
 	"ExportFriends": { request: DeepPartial<ExportFriendsRequest>, response: ExportFriendsResponse };
@@ -922,6 +923,24 @@ export interface IssueBadgeRequest {
 	wearer: string;
 }
 
+export interface IssuedCode {
+	kind: IssuedKind;
+	desk: string;
+	issuedMs: string;
+	usedMs: string;
+	wearer: string;
+	pin: string;
+	pinActive: boolean;
+	invitation: string;
+	name: string;
+}
+
+export type IssuedKind =
+	| "ISSUED_KIND_UNSPECIFIED"
+	| "ISSUED_KIND_RECOVERY"
+	| "ISSUED_KIND_INVITATION"
+	| "ISSUED_KIND_JOIN";
+
 export interface KnownInvitation {
 	id: string;
 	state: InvitationState;
@@ -1006,6 +1025,23 @@ export interface ListPartsResponse {
 	palettes: string[];
 	patterns: string[];
 	motifs: string[];
+}
+
+export interface ListRevokedCodesRequest {
+	token: string;
+	desk: string;
+}
+
+export interface ListRevokedCodesResponse {
+	revoked: boolean;
+	used: IssuedCode[];
+	usedTotal: number;
+	voided: IssuedCode[];
+	voidedTotal: number;
+	importsKept: number;
+	importsVoided: number;
+	importsUsed: number;
+	desks: string[];
 }
 
 export interface ListRow {
@@ -1717,6 +1753,10 @@ export interface RewardsPlace {
 	name: string;
 	organisation: string;
 	hidden: boolean;
+	invitationName: string;
+	unlisted: boolean;
+	restricted: boolean;
+	unreadable: boolean;
 }
 
 export interface Thresholds {
@@ -1803,6 +1843,10 @@ export interface StepsPlace {
 	name: string;
 	organisation: string;
 	hidden: boolean;
+	invitationName: string;
+	unlisted: boolean;
+	restricted: boolean;
+	unreadable: boolean;
 }
 
 export interface Zone {

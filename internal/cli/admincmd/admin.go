@@ -10,7 +10,7 @@ type Command struct {
 	Secrets  adminSecretsCommand  `cmd:"" group:"Secrets and operator tokens:" help:"Create the secrets directory that all gateways share, or rotate the keys in that directory."`
 	Token    adminTokenCommand    `cmd:"" group:"Secrets and operator tokens:" help:"Create an operator token. Requires the private key that signs operator tokens (--key)."`
 	DeskLink adminDeskLinkCommand `cmd:"" group:"Secrets and operator tokens:" help:"Create a link that signs a help desk in to the board, with the roles 'support' and 'register'."`
-	Deny     adminDenyCommand     `cmd:"" group:"Secrets and operator tokens:" help:"Revoke an operator token."`
+	Deny     adminDenyCommand     `cmd:"" group:"Secrets and operator tokens:" help:"Revoke a help desk or an operator token, and void the unused codes that it issued. If the server is running, also list the codes that were used."`
 	Invite   adminInviteCommand   `cmd:"" group:"Pins and wearers:" help:"Invite the attendees of a list, and write their links and printable slips to a directory. Importing again adds only newcomers. Requires the 'register' role."`
 	Badges   adminBadgesCommand   `cmd:"" group:"Pins and wearers:" help:"Write printable name badges and buttons for everyone who is invited, and badges.csv for NFC tags. Running it again keeps every link. Requires the 'register' and 'support' roles."`
 	Reissue  adminReissueCommand  `cmd:"" group:"Pins and wearers:" help:"Print a new link for an invitation. If the attendee has already joined, the link recovers their account. Requires the 'support' role."`

@@ -7,14 +7,12 @@ import (
 	"strings"
 	"time"
 
-	"pinfold/client"
 	"pinfold/internal/access"
 	"pinfold/internal/cli/cmdutil"
 	"pinfold/internal/cli/servecmd"
 	"pinfold/internal/eventlog"
 	"pinfold/internal/fact"
 	"pinfold/internal/serve"
-	"pinfold/internal/typed"
 )
 
 // role is one of an operator.
@@ -64,7 +62,7 @@ type issuedToken struct {
 	Token string    `json:"token"`
 }
 
-func (f signingFlags) issue(name string, roles []access.Role, life tokenLife) (issuedToken, error) {
+func (f signingFlags) issue(s *cmdutil.Env, name string, roles []access.Role, life tokenLife) (issuedToken, error) {
 	key, err := access.ReadSuppliedOperatorKey(f.Key)
 	if errors.Is(err, fs.ErrNotExist) {
 		err = fmt.Errorf("%w: pinfold up creates the key at its first start; to use another event or key, pass --data DIR or --key FILE", err)
@@ -73,10 +71,13 @@ func (f signingFlags) issue(name string, roles []access.Role, life tokenLife) (i
 		return issuedToken{}, err
 	}
 	now := time.Now()
-	o := access.Operator{ID: access.NewTokenID(), Name: name, Roles: roles, Ends: now.Add(time.Duration(life)).Truncate(time.Second)}
+	o := access.Operator{ID: access.NewTokenID(), Name: name, Roles: roles, Issued: now, Ends: now.Add(time.Duration(life)).Truncate(time.Second)}
 	issued := issuedToken{ID: o.ID.String(), Ends: o.Ends.UTC()}
 	if issued.Token, err = key.Sign(o, f.Games, now); err != nil {
 		return issuedToken{}, err
+	}
+	if err := access.RecordIssued(f.Key, o); err != nil {
+		s.Logger.Warn("the token works, but recording its name for pinfold admin deny failed", "error", err)
 	}
 	if f.PublicURL != "" {
 		issued.Link = string(f.PublicURL) + "/board#token=" + issued.Token
@@ -105,7 +106,7 @@ func (c *adminTokenCommand) Run(s *cmdutil.Env) error {
 	for _, r := range c.Role {
 		roles = append(roles, access.Role(r))
 	}
-	issued, err := c.issue(c.Name, roles, c.For)
+	issued, err := c.issue(s, c.Name, roles, c.For)
 	if err != nil {
 		return err
 	}
@@ -119,34 +120,5 @@ func (c *adminTokenCommand) Run(s *cmdutil.Env) error {
 	}
 	issued.printExpiry(s)
 	_, err = fmt.Fprintln(s.Stdout, issued.Token)
-	return err
-}
-
-type adminDenyCommand struct {
-	Token   string `arg:"" help:"Token to revoke: its ID, the token itself, or a file containing it."`
-	Secrets string `help:"Secrets directory that the gateways share." default:"pinfold-data/keys" type:"path" placeholder:"DIR"`
-}
-
-func (c *adminDenyCommand) Run(s *cmdutil.Env) error {
-	id, err := access.ParseTokenID(typed.ID(c.Token))
-	if whole, wrong := access.IDOf(c.Token); wrong == nil { // before it is taken for a file, whose name an error would say
-		id, err = whole, nil
-	}
-	if err != nil {
-		token, readErr := client.TokenFile(c.Token)()
-		if readErr != nil {
-			return fmt.Errorf("%w; reading it as a token file also failed: %w", err, readErr)
-		}
-		if id, err = access.IDOf(token); err != nil {
-			return fmt.Errorf("%s: %w", c.Token, err)
-		}
-	}
-	if err := access.Deny(c.Secrets, id); err != nil {
-		return err
-	}
-	if s.Output == "json" {
-		return s.PrintJSON(map[string]string{"denied": id.String()})
-	}
-	_, err = fmt.Fprintln(s.Stdout, id)
 	return err
 }

@@ -10,6 +10,7 @@ import (
 	"pinfold/services/gateway/internal/cardapi"
 	"pinfold/services/gateway/internal/collectionapi"
 	"pinfold/services/gateway/internal/deliveryapi"
+	"pinfold/services/gateway/internal/deskapi"
 	"pinfold/services/gateway/internal/exportapi"
 	"pinfold/services/gateway/internal/friendapi"
 	"pinfold/services/gateway/internal/importapi"
@@ -129,4 +130,8 @@ func newOperatorAPI(p *components, api wearerAPI, index *auditapi.Index, problem
 		Committer: p.committer, Services: p.services, Hub: p.hub, Vault: p.vault, Auth: p.auth, Withdrawals: p.withdrawals,
 		Index: index, Taps: &p.taps, Awards: api.gateway.GetAwards, DropRevoked: api.collection.DropRevoked, Problems: problems,
 	})
+}
+
+func newDeskAPI(p *components, api wearerAPI) *deskapi.Handler {
+	return deskapi.New(deskapi.Options{Now: p.config.Now, Barrier: p.barrier, Vault: p.vault, Origins: api.accounts.Origins, Denials: p.auth.ReloadDenials})
 }

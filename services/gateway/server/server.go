@@ -104,6 +104,7 @@ func runUntilDamaged(ctx context.Context, c Config) error {
 			Register: func(s grpc.ServiceRegistrar) {
 				gatewayv1.RegisterGatewayServiceServer(s, api.gateway)
 				gatewayv1.RegisterOperatorServiceServer(s, operator)
+				gatewayv1.RegisterDeskServiceServer(s, newDeskAPI(p, api))
 				gatewayv1.RegisterAuditServiceServer(s, audit)
 				gatewayv1.RegisterWallServiceServer(s, wall)
 				gatewayv1.RegisterBrandServiceServer(s, brandapi.Handler{Source: p.brand})
@@ -128,7 +129,7 @@ func runUntilDamaged(ctx context.Context, c Config) error {
 			},
 			Tasks: append(
 				p.tasks(), witness.Run, keys.Watch, p.vault.Run, authenticator.RefreshSecrets, authenticator.RotateKeys, actions.Run, wall.Run,
-				p.brand.Run, cosigner.Run, updates.Run,
+				p.brand.Run, authenticator.RevokeDenied, cosigner.Run, updates.Run,
 			),
 			Numbers: func() map[string]uint64 {
 				tree := witness.Numbers()

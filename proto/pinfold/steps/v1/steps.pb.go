@@ -1013,15 +1013,19 @@ func (b0 ListLeaderboardResponse_builder) Build() *ListLeaderboardResponse {
 // Place is one wearer's place on a day's leaderboard by steps. Tied wearers share a rank (1, 2, 2, 4) and are ordered
 // by wearer id.
 type Place struct {
-	state                   protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Rank         uint32                 `protobuf:"varint,1,opt,name=rank,proto3"`
-	xxx_hidden_Wearer       string                 `protobuf:"bytes,2,opt,name=wearer,proto3"`
-	xxx_hidden_Steps        uint32                 `protobuf:"varint,3,opt,name=steps,proto3"`
-	xxx_hidden_Name         string                 `protobuf:"bytes,4,opt,name=name,proto3"`
-	xxx_hidden_Organisation string                 `protobuf:"bytes,5,opt,name=organisation,proto3"`
-	xxx_hidden_Hidden       bool                   `protobuf:"varint,6,opt,name=hidden,proto3"`
-	unknownFields           protoimpl.UnknownFields
-	sizeCache               protoimpl.SizeCache
+	state                     protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Rank           uint32                 `protobuf:"varint,1,opt,name=rank,proto3"`
+	xxx_hidden_Wearer         string                 `protobuf:"bytes,2,opt,name=wearer,proto3"`
+	xxx_hidden_Steps          uint32                 `protobuf:"varint,3,opt,name=steps,proto3"`
+	xxx_hidden_Name           string                 `protobuf:"bytes,4,opt,name=name,proto3"`
+	xxx_hidden_Organisation   string                 `protobuf:"bytes,5,opt,name=organisation,proto3"`
+	xxx_hidden_Hidden         bool                   `protobuf:"varint,6,opt,name=hidden,proto3"`
+	xxx_hidden_InvitationName string                 `protobuf:"bytes,7,opt,name=invitation_name,json=invitationName,proto3"`
+	xxx_hidden_Unlisted       bool                   `protobuf:"varint,8,opt,name=unlisted,proto3"`
+	xxx_hidden_Restricted     bool                   `protobuf:"varint,9,opt,name=restricted,proto3"`
+	xxx_hidden_Unreadable     bool                   `protobuf:"varint,10,opt,name=unreadable,proto3"`
+	unknownFields             protoimpl.UnknownFields
+	sizeCache                 protoimpl.SizeCache
 }
 
 func (x *Place) Reset() {
@@ -1091,6 +1095,34 @@ func (x *Place) GetHidden() bool {
 	return false
 }
 
+func (x *Place) GetInvitationName() string {
+	if x != nil {
+		return x.xxx_hidden_InvitationName
+	}
+	return ""
+}
+
+func (x *Place) GetUnlisted() bool {
+	if x != nil {
+		return x.xxx_hidden_Unlisted
+	}
+	return false
+}
+
+func (x *Place) GetRestricted() bool {
+	if x != nil {
+		return x.xxx_hidden_Restricted
+	}
+	return false
+}
+
+func (x *Place) GetUnreadable() bool {
+	if x != nil {
+		return x.xxx_hidden_Unreadable
+	}
+	return false
+}
+
 func (x *Place) SetRank(v uint32) {
 	x.xxx_hidden_Rank = v
 }
@@ -1115,6 +1147,22 @@ func (x *Place) SetHidden(v bool) {
 	x.xxx_hidden_Hidden = v
 }
 
+func (x *Place) SetInvitationName(v string) {
+	x.xxx_hidden_InvitationName = v
+}
+
+func (x *Place) SetUnlisted(v bool) {
+	x.xxx_hidden_Unlisted = v
+}
+
+func (x *Place) SetRestricted(v bool) {
+	x.xxx_hidden_Restricted = v
+}
+
+func (x *Place) SetUnreadable(v bool) {
+	x.xxx_hidden_Unreadable = v
+}
+
 type Place_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
@@ -1131,6 +1179,14 @@ type Place_builder struct {
 	// Whether the wearer's card has `unlisted` or `ghost` set. A hidden place gives only the rank. Only the gateway sets
 	// this field.
 	Hidden bool
+	// The name on the wearer's invitation. The gateway sets this field and the following ones only for the role `support`.
+	InvitationName string
+	// Whether the wearer has asked not to be listed, with `unlisted` or `ghost`. Do not announce them.
+	Unlisted bool
+	// Whether the help desk has hidden or suspended the wearer. Do not announce them.
+	Restricted bool
+	// Whether the wearer's card cannot be read at the moment, so that `unlisted` is unknown. Ask before announcing them.
+	Unreadable bool
 }
 
 func (b0 Place_builder) Build() *Place {
@@ -1143,6 +1199,10 @@ func (b0 Place_builder) Build() *Place {
 	x.xxx_hidden_Name = b.Name
 	x.xxx_hidden_Organisation = b.Organisation
 	x.xxx_hidden_Hidden = b.Hidden
+	x.xxx_hidden_InvitationName = b.InvitationName
+	x.xxx_hidden_Unlisted = b.Unlisted
+	x.xxx_hidden_Restricted = b.Restricted
+	x.xxx_hidden_Unreadable = b.Unreadable
 	return m0
 }
 
@@ -1420,14 +1480,23 @@ const file_pinfold_steps_v1_steps_proto_rawDesc = "" +
 	"\x03seq\x18\x01 \x01(\x04R\x03seq\x12\x10\n" +
 	"\x03day\x18\x02 \x01(\tR\x03day\x12/\n" +
 	"\x06places\x18\x03 \x03(\v2\x17.pinfold.steps.v1.PlaceR\x06places\x12&\n" +
-	"\x0fnext_page_token\x18\x04 \x01(\tR\rnextPageToken\"\x99\x01\n" +
+	"\x0fnext_page_token\x18\x04 \x01(\tR\rnextPageToken\"\x9e\x02\n" +
 	"\x05Place\x12\x12\n" +
 	"\x04rank\x18\x01 \x01(\rR\x04rank\x12\x16\n" +
 	"\x06wearer\x18\x02 \x01(\tR\x06wearer\x12\x14\n" +
 	"\x05steps\x18\x03 \x01(\rR\x05steps\x12\x12\n" +
 	"\x04name\x18\x04 \x01(\tR\x04name\x12\"\n" +
 	"\forganisation\x18\x05 \x01(\tR\forganisation\x12\x16\n" +
-	"\x06hidden\x18\x06 \x01(\bR\x06hidden\"w\n" +
+	"\x06hidden\x18\x06 \x01(\bR\x06hidden\x12'\n" +
+	"\x0finvitation_name\x18\a \x01(\tR\x0einvitationName\x12\x1a\n" +
+	"\bunlisted\x18\b \x01(\bR\bunlisted\x12\x1e\n" +
+	"\n" +
+	"restricted\x18\t \x01(\bR\n" +
+	"restricted\x12\x1e\n" +
+	"\n" +
+	"unreadable\x18\n" +
+	" \x01(\bR\n" +
+	"unreadable\"w\n" +
 	"\x12GetStandingRequest\x12\x16\n" +
 	"\x06wearer\x18\x01 \x01(\tR\x06wearer\x12\x10\n" +
 	"\x03day\x18\x02 \x01(\tR\x03day\x12\x17\n" +

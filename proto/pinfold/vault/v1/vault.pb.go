@@ -1342,6 +1342,9 @@ type Code struct {
 	xxx_hidden_Spender     []byte                 `protobuf:"bytes,14,opt,name=spender,proto3"`
 	xxx_hidden_Movable     bool                   `protobuf:"varint,15,opt,name=movable,proto3"`
 	xxx_hidden_Move        *Move                  `protobuf:"bytes,16,opt,name=move,proto3"`
+	xxx_hidden_Token       []byte                 `protobuf:"bytes,17,opt,name=token,proto3"`
+	xxx_hidden_TokenIssued int64                  `protobuf:"varint,18,opt,name=token_issued,json=tokenIssued,proto3"`
+	xxx_hidden_Single      bool                   `protobuf:"varint,19,opt,name=single,proto3"`
 	xxx_hidden_Cancelled   bool                   `protobuf:"varint,20,opt,name=cancelled,proto3"`
 	xxx_hidden_Recognition []uint64               `protobuf:"fixed64,21,rep,packed,name=recognition,proto3"`
 	xxx_hidden_Replaces    []byte                 `protobuf:"bytes,22,opt,name=replaces,proto3"`
@@ -1487,6 +1490,27 @@ func (x *Code) GetMove() *Move {
 	return nil
 }
 
+func (x *Code) GetToken() []byte {
+	if x != nil {
+		return x.xxx_hidden_Token
+	}
+	return nil
+}
+
+func (x *Code) GetTokenIssued() int64 {
+	if x != nil {
+		return x.xxx_hidden_TokenIssued
+	}
+	return 0
+}
+
+func (x *Code) GetSingle() bool {
+	if x != nil {
+		return x.xxx_hidden_Single
+	}
+	return false
+}
+
 func (x *Code) GetCancelled() bool {
 	if x != nil {
 		return x.xxx_hidden_Cancelled
@@ -1603,6 +1627,21 @@ func (x *Code) SetMove(v *Move) {
 	x.xxx_hidden_Move = v
 }
 
+func (x *Code) SetToken(v []byte) {
+	if v == nil {
+		v = []byte{}
+	}
+	x.xxx_hidden_Token = v
+}
+
+func (x *Code) SetTokenIssued(v int64) {
+	x.xxx_hidden_TokenIssued = v
+}
+
+func (x *Code) SetSingle(v bool) {
+	x.xxx_hidden_Single = v
+}
+
 func (x *Code) SetCancelled(v bool) {
 	x.xxx_hidden_Cancelled = v
 }
@@ -1669,6 +1708,12 @@ type Code_builder struct {
 	// Set only in a move code, whose kind is CODE_KIND_PAIR. A move code also has `invited` set. Earlier releases can then read and
 	// back up the record, but refuse to spend it as a desk code.
 	Move *Move
+	// The id of the operator token that issued the code, 16 bytes. Earlier releases did not record it.
+	Token []byte
+	// When that token was issued.
+	TokenIssued int64
+	// The invitation's code was issued for one person at the desk, and not by importing a list.
+	Single bool
 	// An import has cancelled the invitation, so its code cannot be spent. The field has no effect once `use` is set.
 	Cancelled bool
 	// Keyed hashes by which an import recognises the code's invitation, even after that is removed. The oldest comes first.
@@ -1699,6 +1744,9 @@ func (b0 Code_builder) Build() *Code {
 	x.xxx_hidden_Spender = b.Spender
 	x.xxx_hidden_Movable = b.Movable
 	x.xxx_hidden_Move = b.Move
+	x.xxx_hidden_Token = b.Token
+	x.xxx_hidden_TokenIssued = b.TokenIssued
+	x.xxx_hidden_Single = b.Single
 	x.xxx_hidden_Cancelled = b.Cancelled
 	x.xxx_hidden_Recognition = b.Recognition
 	x.xxx_hidden_Replaces = b.Replaces
@@ -1981,7 +2029,7 @@ const file_pinfold_vault_v1_vault_proto_rawDesc = "" +
 	"\brenewals\x18\x06 \x03(\v2\x19.pinfold.vault.v1.RenewalR\brenewals\"5\n" +
 	"\aRenewal\x12\x16\n" +
 	"\x06random\x18\x01 \x01(\fR\x06random\x12\x12\n" +
-	"\x04time\x18\x02 \x01(\x03R\x04time\"\xb8\x04\n" +
+	"\x04time\x18\x02 \x01(\x03R\x04time\"\x89\x05\n" +
 	"\x04Code\x12.\n" +
 	"\x04kind\x18\x01 \x01(\x0e2\x1a.pinfold.vault.v1.CodeKindR\x04kind\x12\x16\n" +
 	"\x06wearer\x18\x02 \x01(\fR\x06wearer\x12\x1a\n" +
@@ -2001,7 +2049,10 @@ const file_pinfold_vault_v1_vault_proto_rawDesc = "" +
 	"\x06latest\x18\r \x01(\fR\x06latest\x12\x18\n" +
 	"\aspender\x18\x0e \x01(\fR\aspender\x12\x18\n" +
 	"\amovable\x18\x0f \x01(\bR\amovable\x12*\n" +
-	"\x04move\x18\x10 \x01(\v2\x16.pinfold.vault.v1.MoveR\x04move\x12\x1c\n" +
+	"\x04move\x18\x10 \x01(\v2\x16.pinfold.vault.v1.MoveR\x04move\x12\x14\n" +
+	"\x05token\x18\x11 \x01(\fR\x05token\x12!\n" +
+	"\ftoken_issued\x18\x12 \x01(\x03R\vtokenIssued\x12\x16\n" +
+	"\x06single\x18\x13 \x01(\bR\x06single\x12\x1c\n" +
 	"\tcancelled\x18\x14 \x01(\bR\tcancelled\x12 \n" +
 	"\vrecognition\x18\x15 \x03(\x06R\vrecognition\x12\x1a\n" +
 	"\breplaces\x18\x16 \x01(\fR\breplaces\x12 \n" +

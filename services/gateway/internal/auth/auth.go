@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"log/slog"
 	"strconv"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -57,6 +58,8 @@ type Authenticator struct {
 	logger   *slog.Logger
 	callers  *ratelimit.Callers
 	opened   atomic.Pointer[tokens]
+
+	reloading sync.Mutex // keeps an older reading of the secrets from replacing a newer one
 }
 
 // tokens are those that were found good under the secrets of now, by their SHA-256: to verify one takes a tenth of a
@@ -84,6 +87,7 @@ func Open(ctx context.Context, o Options) (*Authenticator, error) {
 		return nil, err
 	}
 	config := vault.Config{NATS: o.NATS, Games: o.Games, Epoch: o.Epoch, Roster: sight{s}, Keys: o.Secrets, Withdrawals: withdrawals, Logger: o.Logger}
+	config.Denials = s.denials
 	return s, serve.Reach(ctx, o.Logger, func() (err error) {
 		if s.vault, err = vault.Open(ctx, config); errors.Is(err, vault.ErrNoVault) && o.Epoch == 1 {
 			if err = vault.Create(ctx, config.NATS, o.Games, o.Epoch, o.Replicas, 0); err == nil {
@@ -117,11 +121,7 @@ func (s *Authenticator) RefreshSecrets(ctx context.Context) error {
 		case <-ctx.Done():
 			return nil
 		}
-		changed, err := s.secrets.Refresh()
-		if changed {
-			s.forget()
-			s.logger.Info("the secrets have changed")
-		}
+		err := s.reloadSecrets()
 		now := ""
 		if err != nil {
 			now = err.Error()
@@ -131,6 +131,17 @@ func (s *Authenticator) RefreshSecrets(ctx context.Context) error {
 		}
 		said = now
 	}
+}
+
+func (s *Authenticator) reloadSecrets() error {
+	s.reloading.Lock()
+	defer s.reloading.Unlock()
+	changed, err := s.secrets.Refresh()
+	if changed {
+		s.forget()
+		s.logger.Info("the secrets have changed")
+	}
+	return err
 }
 
 // PublicKeys returns the keys that verify access tokens, as a JWK Set.

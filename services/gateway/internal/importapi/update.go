@@ -34,7 +34,7 @@ func (h *Handler) UpdateInvitations(ctx context.Context, req *gatewayv1.UpdateIn
 		was, want := attendees.DetailsOf(invitationapi.AttendeeOf(i)), attendees.DetailsOf(change.GetAttendee())
 		batch[n].StopMoving = change.HasAttendee() && change.GetNewCode() == "" && !match.SamePerson(was, want)
 	}
-	options := vault.InviteOptions{Operator: gate.CallerOf(ctx).Operator.Name, At: h.Now()}
+	options := vault.InviteOptions{Operator: gate.CallerOf(ctx).Operator.Name, Token: vault.TokenOf(gate.CallerOf(ctx).Operator), At: h.Now()}
 	results, err := h.Vault.UpdateInvitations(ctx, batch, options)
 	if errors.Is(err, vault.ErrOther) {
 		return nil, serve.Malformed("changes", errors.New("a new code is already in use: generate each code from 80 random bits"))

@@ -33,6 +33,7 @@ func (h *Handler) CreateInvitations(ctx context.Context, req *gatewayv1.CreateIn
 		return nil, err
 	}
 	options := vault.InviteOptions{Operator: gate.CallerOf(ctx).Operator.Name, At: h.Now(), DryRun: req.GetDryRun()}
+	options.Token = vault.TokenOf(gate.CallerOf(ctx).Operator)
 	if err := h.Barrier.Check(ctx, func(r kv.Reader) error { return CheckOpen(r, options.At) }); err != nil {
 		return nil, err
 	}

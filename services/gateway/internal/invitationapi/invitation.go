@@ -98,7 +98,7 @@ func (h *Handler) ReissueInvitation(ctx context.Context, req *gatewayv1.ReissueI
 	if err != nil {
 		return nil, fromVault(err)
 	}
-	operator, now := gate.CallerOf(ctx).Operator.Name, h.Now()
+	operator, token, now := gate.CallerOf(ctx).Operator.Name, vault.TokenOf(gate.CallerOf(ctx).Operator), h.Now()
 	var joined bool
 	if err := h.Barrier.Check(ctx, func(r kv.Reader) error {
 		if joined = hasJoined(r, i); joined {
@@ -111,14 +111,14 @@ func (h *Handler) ReissueInvitation(ctx context.Context, req *gatewayv1.ReissueI
 	b := gatewayv1.ReissueInvitationResponse_builder{Kind: gatewayv1.CodeKind_CODE_KIND_JOIN}
 	switch {
 	case joined:
-		desk := vault.Code{Kind: vault.CodePair, Wearer: i.Wearer, Operator: operator, Made: now, Ends: now.Add(auth.DeskCodeLife)}
+		desk := vault.Code{Kind: vault.CodePair, Wearer: i.Wearer, Operator: operator, Token: token, Made: now, Ends: now.Add(auth.DeskCodeLife)}
 		b.Kind, b.ExpiresMs = gatewayv1.CodeKind_CODE_KIND_DESK, int64(desk.Ends)
 		b.Code, err = h.Vault.MakeCode(ctx, desk)
 	case now < i.Claimed.Add(joinTime):
 		return nil, serve.Errorf(codes.FailedPrecondition, gatewayv1.Reason_REASON_STALE,
 			"invitation: someone is joining with it right now: try again in a minute")
 	default:
-		b.Code, err = h.Vault.ReissueInvitation(ctx, i, operator, now)
+		b.Code, err = h.Vault.ReissueInvitation(ctx, i, operator, token, now)
 	}
 	if err != nil {
 		return nil, fromVault(err)

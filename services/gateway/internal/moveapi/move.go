@@ -85,7 +85,7 @@ func (h *Handler) MoveAccount(ctx context.Context, req *gatewayv1.MoveAccountReq
 	}
 	err = h.Vault.StoreCode(ctx, text, vault.Code{
 		Kind: vault.CodePair, Wearer: invitation.Joined, Operator: invitation.Operator, Made: now, Ends: state.movableUntil,
-		Move: vault.Move{Epoch: h.Vault.Epoch},
+		Move: vault.Move{Epoch: h.Vault.Epoch}, Token: invitation.Token, Single: invitation.Single,
 	}, vault.Use{})
 	if errors.Is(err, vault.ErrOther) || errors.Is(err, vault.ErrEnded) {
 		return nil, serve.Malformed("new_code", errors.New("already used: generate a new one from 80 random bits"))

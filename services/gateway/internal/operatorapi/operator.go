@@ -131,7 +131,8 @@ func (h *Handler) makeCode(ctx context.Context, c vault.Code, seconds int64, usu
 	if lasts == 0 {
 		lasts = usual
 	}
-	c.Operator, c.Made = gate.CallerOf(ctx).Operator.Name, h.Now()
+	operator := gate.CallerOf(ctx).Operator
+	c.Operator, c.Token, c.Made = operator.Name, vault.TokenOf(operator), h.Now()
 	c.Ends = c.Made.Add(lasts)
 	if text, err = h.Vault.MakeCode(ctx, c); err != nil {
 		return "", 0, rpcerr.FromVault(err)

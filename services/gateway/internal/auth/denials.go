@@ -1,0 +1,44 @@
+package auth
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"pinfold/internal/access"
+	"pinfold/internal/sleep"
+)
+
+// revokeAgain is how soon RevokeDenied looks at the codes again while the deny list is unchanged. Another gateway may store a code
+// before it has read the list.
+const revokeAgain = time.Minute
+
+func (s *Authenticator) denials() access.Denials { return s.secrets.Secrets().Operators.Denials() }
+
+// ReloadDenials rereads the secrets directory, and returns its deny list. If that fails, it returns the previous list.
+func (s *Authenticator) ReloadDenials() access.Denials {
+	_ = s.reloadSecrets() // RefreshSecrets logs the error
+	return s.denials()
+}
+
+// RevokeDenied revokes the codes of denied operator tokens until the context ends. This gateway refuses those codes in any case.
+func (s *Authenticator) RevokeDenied(ctx context.Context) error {
+	var applied access.Denials
+	var appliedAt time.Time
+	for pause := secretsEvery; sleep.For(ctx, pause); {
+		list := s.denials()
+		if slices.Equal(list, applied) && time.Since(appliedAt) < revokeAgain || s.vault.ReadyNow() != nil {
+			continue
+		}
+		revoked, err := s.vault.RevokeDenied(ctx, s.now())
+		if err != nil {
+			s.logger.Warn("revoking the codes of a revoked operator token failed; they are refused, and revoking will be retried", "error", err)
+			pause = min(2*pause, revokeAgain)
+			continue
+		}
+		if applied, appliedAt, pause = list, time.Now(), secretsEvery; revoked > 0 {
+			s.logger.Info("revoked the codes of revoked operator tokens", "codes", revoked)
+		}
+	}
+	return nil
+}

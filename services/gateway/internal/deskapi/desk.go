@@ -1,0 +1,161 @@
+// Package deskapi lists the one-time codes that a revoked help desk has issued.
+package deskapi
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"maps"
+	"slices"
+
+	"pinfold/internal/access"
+	"pinfold/internal/fact"
+	"pinfold/internal/kv"
+	"pinfold/internal/roster"
+	"pinfold/internal/serve"
+	"pinfold/internal/vault"
+	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+	"pinfold/services/gateway"
+	"pinfold/services/gateway/internal/commit"
+	"pinfold/services/gateway/internal/invitationapi"
+	"pinfold/services/gateway/internal/pinorigin"
+	"pinfold/services/gateway/internal/rpcerr"
+)
+
+// maxListed limits each list in a response.
+const maxListed = 500
+
+// Options holds the dependencies of a Handler.
+type Options struct {
+	Now     func() fact.UnixMilli
+	Barrier *commit.Barrier
+	Vault   *vault.Vault
+	Origins *pinorigin.Finder
+	Denials func() access.Denials // rereads the deny list
+}
+
+// Handler implements DeskService.
+type Handler struct {
+	gatewayv1.UnsafeDeskServiceServer
+	Options
+}
+
+// New returns a Handler.
+func New(o Options) *Handler { return &Handler{Options: o} }
+
+// ListRevokedCodes implements DeskService.
+func (h *Handler) ListRevokedCodes(ctx context.Context, req *gatewayv1.ListRevokedCodesRequest) (*gatewayv1.ListRevokedCodesResponse, error) {
+	denials, err := h.denialsOf(req)
+	if err != nil {
+		return nil, err
+	}
+	if err := h.Barrier.CatchUp(ctx); err != nil {
+		return nil, rpcerr.Unavailable(err)
+	}
+	if err := h.Vault.CatchUp(ctx); err != nil {
+		return nil, rpcerr.FromVault(err)
+	}
+	r := gatewayv1.ListRevokedCodesResponse_builder{Revoked: len(denials) > 0}
+	var used, voided []vault.Code
+	desks, now := map[string]bool{}, h.Now()
+	h.Vault.EachDeskCode(func(c vault.DeskCode) {
+		desks[c.Operator] = true
+		denied, _ := denials.Check(c.IssuedBy())
+		switch spent := c.Use != (vault.Use{}); {
+		case !denied, !spent && (c.Obsolete || c.Ends <= now):
+		case spent && c.Imported:
+			r.ImportsUsed++
+		case spent:
+			used = append(used, c.Code)
+		case !c.Imported:
+			voided = append(voided, c.Code)
+		case h.Vault.Void(c.Code):
+			r.ImportsVoided++
+		default:
+			r.ImportsKept++
+		}
+	})
+	r.Desks, r.UsedTotal, r.VoidedTotal = slices.Sorted(maps.Keys(desks)), uint32(len(used)), uint32(len(voided))
+	if r.Used, err = h.describeAll(ctx, used); err != nil {
+		return nil, err
+	}
+	if r.Voided, err = h.describeAll(ctx, voided); err != nil {
+		return nil, err
+	}
+	return r.Build(), nil
+}
+
+// denialsOf returns the entries of the deny list that revoke the request's token or desk.
+func (h *Handler) denialsOf(req *gatewayv1.ListRevokedCodesRequest) (found access.Denials, err error) {
+	var token access.TokenID
+	switch {
+	case (req.GetToken() == "") == (req.GetDesk() == ""):
+		return nil, serve.Malformed("token", errors.New("want either a token id or a desk"))
+	case req.GetDesk() == "":
+		if token, err = access.ParseTokenID(req.GetToken()); err != nil {
+			return nil, serve.Malformed("token", err)
+		}
+	}
+	for _, d := range h.Denials() {
+		if d.Token == token && (req.GetDesk() == "" || d.Name == req.GetDesk()) {
+			found = append(found, d)
+		}
+	}
+	return found, nil
+}
+
+func kindOf(c vault.Code) gatewayv1.IssuedKind {
+	switch {
+	case c.Kind == vault.CodePair:
+		return gatewayv1.IssuedKind_ISSUED_KIND_RECOVERY
+	case c.Invited:
+		return gatewayv1.IssuedKind_ISSUED_KIND_INVITATION
+	}
+	return gatewayv1.IssuedKind_ISSUED_KIND_JOIN
+}
+
+// describeAll sorts by kind first, so that a flood of join codes cannot push a recovery off the list.
+func (h *Handler) describeAll(ctx context.Context, codes []vault.Code) (list []*gatewayv1.IssuedCode, err error) {
+	slices.SortFunc(codes, func(a, b vault.Code) int {
+		return cmp.Or(cmp.Compare(kindOf(a), kindOf(b)), cmp.Compare(b.Made, a.Made))
+	})
+	for _, c := range codes[:min(len(codes), maxListed)] {
+		one, err := h.describe(ctx, c)
+		if err != nil {
+			return nil, err
+		}
+		list = append(list, one)
+	}
+	return list, nil
+}
+
+func (h *Handler) describe(ctx context.Context, c vault.Code) (*gatewayv1.IssuedCode, error) {
+	b := gatewayv1.IssuedCode_builder{Kind: kindOf(c), Desk: c.Operator, IssuedMs: int64(c.Made)}
+	pin := gateway.FoundPin{ID: c.Spender}
+	if err := h.Barrier.Check(ctx, func(r kv.Reader) error { pin.Pin, _ = roster.PinByID(r, pin.ID); return nil }); err != nil {
+		return nil, err
+	}
+	wearer := cmp.Or(c.Wearer, pin.Wearer)
+	if c.Spender != (fact.PinID{}) {
+		b.Pin = c.Spender.String()
+	}
+	if pin.Paired != 0 && pin.Wearer == wearer {
+		origin, err := h.Origins.Find(ctx, pin)
+		if err != nil {
+			return nil, err
+		}
+		b.UsedMs, b.PinActive = int64(origin.PairedAt), pin.Retired == 0
+	}
+	invitation, err := h.Vault.Invitation(c.Invitation)
+	if wearer != (fact.WearerID{}) {
+		b.Wearer = wearer.String()
+		invitation, err = h.Vault.InvitationOf(wearer)
+	}
+	switch {
+	case errors.Is(err, vault.ErrRetry):
+		return nil, rpcerr.FromVault(err)
+	case err == nil:
+		b.Invitation, b.Name = invitation.ID.String(), invitationapi.AttendeeOf(invitation).GetName()
+	}
+	return b.Build(), nil
+}
