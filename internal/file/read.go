@@ -3,6 +3,7 @@
 package file
 
 import (
+	"bytes"
 	"fmt"
 	"io"
 	"os"
@@ -34,10 +35,16 @@ func Read(path string, most int64) ([]byte, error) {
 }
 
 func readAll(f *os.File, most int64) ([]byte, error) {
-	if info, err := f.Stat(); err == nil && info.Mode().IsRegular() && info.Size() > most {
+	info, err := f.Stat()
+	if err != nil || !info.Mode().IsRegular() {
+		return io.ReadAll(Limit(f, f.Name(), most))
+	}
+	if info.Size() > most {
 		return nil, &TooLargeError{Name: f.Name(), Size: info.Size(), Max: most}
 	}
-	return io.ReadAll(Limit(f, f.Name(), most))
+	content := bytes.NewBuffer(make([]byte, 0, info.Size()+bytes.MinRead)) // a growing buffer needs twice the memory
+	_, err = content.ReadFrom(Limit(f, f.Name(), most))
+	return content.Bytes(), err
 }
 
 // Limit returns a reader of r that ends with a *TooLargeError where r goes on behind so many bytes.

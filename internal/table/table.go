@@ -72,6 +72,8 @@ type Options struct {
 	Header func(Row) int
 	// Sheet names the sheet of a workbook. The default is the visible sheet with the best header, or else the first one with data.
 	Sheet string
+	// RateSheet rates a sheet by its name. Among the sheets that have a header, it counts before the header's rating. It may be nil.
+	RateSheet func(name string) int
 	// Comments skips the rows that start with #.
 	Comments bool
 	// MaxBytes and MaxRows replace the default limits, unless they are 0.
@@ -83,6 +85,8 @@ type Table struct {
 	Header Row    // its Line is 0 if no header was found
 	Above  []Row  // the rows above the header, usually a title
 	Sheet  string // the name of the chosen sheet, or "" for a text file
+	// Others are the other visible sheets of a workbook, unless Options.Sheet chose one.
+	Others []*Table
 
 	source  source
 	maxRows int
@@ -92,15 +96,21 @@ type Table struct {
 type source struct {
 	sheet    string
 	comments bool
+	tooLong  bool // the sheet is known to exceed the row limit
 	rows     func(yield func(Row) bool) error
 }
 
 // Open opens the table in a file. Its errors name the file. The errors of Rows do not.
 func Open(path string, opts Options) (*Table, error) {
-	if info, err := os.Stat(path); err == nil && info.Mode()&os.ModeDevice != 0 && path != os.DevNull { // it may never end
+	maxBytes, maxRows := int64(cmp.Or(opts.MaxBytes, MaxBytes)), cmp.Or(opts.MaxRows, MaxRows)
+	switch info, err := os.Stat(path); {
+	case err != nil: // reading reports it
+	case info.Mode()&os.ModeDevice != 0 && path != os.DevNull: // it may never end
 		return nil, fmt.Errorf("%s is a device: give a file or a pipe", path)
+	case info.Mode().IsRegular() && info.Size() <= maxBytes && fileExceeds(path, maxRows, opts.Comments):
+		return nil, fmt.Errorf("%s: %w", path, tooManyRows(maxRows))
 	}
-	data, err := file.Read(path, int64(cmp.Or(opts.MaxBytes, MaxBytes)))
+	data, err := file.Read(path, maxBytes)
 	if err != nil {
 		return nil, err
 	}
@@ -115,13 +125,16 @@ func Open(path string, opts Options) (*Table, error) {
 func Parse(data []byte, opts Options) (*Table, error) {
 	var sources []source
 	var err error
+	maxRows := cmp.Or(opts.MaxRows, MaxRows)
 	switch limit := cmp.Or(opts.MaxBytes, MaxBytes); {
 	case len(data) > limit:
 		err = fmt.Errorf("the file is larger than %d MiB: split it", limit>>20)
 	case bytes.HasPrefix(data, []byte(zipMark)):
-		sources, err = sheets(data, opts.Sheet)
+		sources, err = sheets(data, opts.Sheet, maxRows)
 	case bytes.HasPrefix(data, []byte(oldOfficeMark)):
 		err = errors.New("this is an old .xls workbook or has a password: save it as CSV or xlsx, without a password")
+	case textExceeds(bytes.NewReader(data), maxRows, opts.Comments):
+		err = tooManyRows(maxRows)
 	default:
 		sources, err = separated(data, opts.Comments)
 	}
@@ -130,13 +143,19 @@ func Parse(data []byte, opts Options) (*Table, error) {
 	}
 	var best *Table
 	var bestRank []int
+	var all []*Table
 	for _, s := range sources {
 		s.comments = opts.Comments
-		if t, rank := sample(s, opts.Header); slices.Compare(rank, bestRank) > 0 {
+		t, rank := sample(s, opts)
+		t.maxRows, all = maxRows, append(all, t)
+		if slices.Compare(rank, bestRank) > 0 {
 			best, bestRank = t, rank
 		}
 	}
-	best.maxRows = cmp.Or(opts.MaxRows, MaxRows)
+	if best.source.tooLong {
+		return nil, tooManyRows(maxRows)
+	}
+	best.Others = slices.DeleteFunc(all, func(t *Table) bool { return t.Sheet == best.Sheet })
 	// A problem above the header would otherwise be reported as a missing header.
 	if best.Header.Line == 0 {
 		if _, err := best.source.first(); err != nil {
@@ -162,7 +181,7 @@ func (t *Table) Rows() iter.Seq2[Row, error] {
 			return more
 		})
 		if count > t.maxRows {
-			err = fmt.Errorf("more than %d rows: split the file", t.maxRows)
+			err = tooManyRows(t.maxRows)
 		}
 		if err != nil && more {
 			yield(Row{}, err)
@@ -191,19 +210,23 @@ func (s source) first() ([]Row, error) {
 }
 
 // sample looks for the header in a source, and ranks the source. Ranks are compared element by element.
-func sample(s source, rate func(Row) int) (*Table, []int) {
+func sample(s source, opts Options) (*Table, []int) {
 	rows, err := s.first()
 	t, rating := &Table{Sheet: s.sheet, source: s}, 0
-	for i := 0; rate != nil && i < len(rows); i++ {
-		if r := rate(rows[i]); r > rating {
+	for i := 0; opts.Header != nil && i < len(rows); i++ {
+		if r := opts.Header(rows[i]); r > rating {
 			t.Header, t.Above, rating = rows[i], rows[:i], r
 		}
 	}
 	switch {
+	case s.sheet != "" && rating > 0 && opts.RateSheet != nil:
+		return t, []int{1, opts.RateSheet(s.sheet), rating}
+	case s.sheet != "" && rating > 0:
+		return t, []int{1, 0, rating}
 	case s.sheet != "" && err != nil:
-		return t, []int{rating, 1}
+		return t, []int{0, 1}
 	case s.sheet != "":
-		return t, []int{rating, min(len(rows), 1)}
+		return t, []int{0, min(len(rows), 1)}
 	case len(t.Header.Cells) == 1:
 		return t, []int{rating, 0} // in a list with one column, "Silva, Maria" is one value
 	}

@@ -3,14 +3,13 @@ package table
 import (
 	"archive/zip"
 	"bytes"
-	"encoding/xml"
 	"errors"
 	"fmt"
 	"io"
-	"path"
 	"slices"
 	"strings"
 
+	"github.com/klauspost/compress/flate"
 	"github.com/xuri/excelize/v2"
 )
 
@@ -26,9 +25,10 @@ const (
 	maxExpansion   = 100     // uncompressed size per byte of the file, for parts above maxIndexBytes
 )
 
+// The usual names of the parts. A workbook's relationships may give others.
 const (
 	workbookPart = "xl/workbook.xml"
-	linksPart    = "xl/_rels/workbook.xml.rels"
+	stringsPart  = "xl/sharedstrings.xml"
 	stylesPart   = "xl/styles.xml"
 )
 
@@ -45,7 +45,7 @@ type workbook struct {
 }
 
 // sheets returns a source for the named sheet, or for each visible sheet if name is "".
-func sheets(data []byte, name string) ([]source, error) {
+func sheets(data []byte, name string, maxRows int) ([]source, error) {
 	// Each part has one such record. Counting them first keeps archive/zip from allocating millions of entries.
 	if bytes.Count(data, []byte("PK\x01\x02")) > maxParts {
 		return nil, tooLarge("parts", maxParts, "")
@@ -54,29 +54,27 @@ func sheets(data []byte, name string) ([]source, error) {
 	if err != nil {
 		return nil, corrupt(err)
 	}
+	archive.RegisterDecompressor(zip.Deflate, flate.NewReader) // faster than the standard library's
 	w := &workbook{parts: map[string]*zip.File{}, size: uint64(len(data))}
 	for _, part := range archive.File {
 		w.parts[strings.ToLower(strings.ReplaceAll(part.Name, `\`, "/"))] = part
 	}
-	if w.parts[workbookPart] == nil || w.parts[linksPart] == nil {
-		return nil, errFormat
+	found, err := w.locate()
+	if err != nil {
+		return nil, err
 	}
-	index, err := w.index()
+	index, err := w.index(found)
 	if err != nil {
 		return nil, err
 	}
 	defer index.Close()
-	targets, stringsPart, err := w.links()
-	if err != nil {
-		return nil, err
-	}
 	var sources []source
 	var names []string
 	var chosen []*zip.File
 	for _, sheet := range index.WorkBook.Sheets.Sheet {
 		names = append(names, sheet.Name)
 		visible := sheet.State == "" || sheet.State == "visible"
-		if part := targets[sheet.ID]; part != nil && (name == "" && visible || strings.EqualFold(name, sheet.Name)) {
+		if part := found.sheets[sheet.ID]; part != nil && (name == "" && visible || strings.EqualFold(name, sheet.Name)) {
 			chosen = append(chosen, part)
 			sources = append(sources, source{sheet: sheet.Name, rows: func(yield func(Row) bool) error { return w.rows(part, yield) }})
 		}
@@ -92,11 +90,18 @@ func sheets(data []byte, name string) ([]source, error) {
 	if err := w.fits("sheets", maxSheetBytes, chosen...); err != nil {
 		return nil, err
 	}
-	if stringsPart != nil {
-		if err := w.fits("text", maxStringBytes, stringsPart); err != nil {
+	for i, part := range chosen {
+		sources[i].tooLong = sheetExceeds(part, min(maxRows+1, excelize.TotalRows)) // one row is the header
+		// Reading the shared strings is slow. It is needed only to choose between sheets that a spreadsheet could have saved.
+		if sources[i].tooLong && (len(chosen) == 1 || maxRows >= excelize.TotalRows) {
+			return nil, tooManyRows(min(maxRows, excelize.TotalRows))
+		}
+	}
+	if found.strings != nil {
+		if err := w.fits("text", maxStringBytes, found.strings); err != nil {
 			return nil, err
 		}
-		if err := w.strings.read(stringsPart); err != nil {
+		if err := w.strings.read(found.strings); err != nil {
 			return nil, err
 		}
 	}
@@ -118,20 +123,31 @@ func (w *workbook) fits(what string, limit uint64, parts ...*zip.File) error {
 	return nil
 }
 
+// usualLinks tells excelize where the copy has its workbook.
+const usualLinks = `<Relationships xmlns="http://schemas.openxmlformats.org/package/2006/relationships">` +
+	`<Relationship Id="w" Type="` + excelize.SourceRelationshipOfficeDocument + `" Target="` + workbookPart + `"/></Relationships>`
+
 // index opens a copy of the workbook that has no cells, and reads the number formats from it.
-func (w *workbook) index() (*excelize.File, error) {
+func (w *workbook) index(found *contents) (*excelize.File, error) {
 	var small bytes.Buffer
 	out := zip.NewWriter(&small)
-	for _, name := range []string{"_rels/.rels", workbookPart, linksPart, stylesPart} {
-		part := w.parts[name]
+	links, err := out.Create("_rels/.rels")
+	if err == nil {
+		_, err = io.WriteString(links, usualLinks)
+	}
+	if err != nil {
+		return nil, err
+	}
+	for name, part := range map[string]*zip.File{workbookPart: found.workbook, stylesPart: found.styles} {
 		if part == nil {
 			continue
 		}
 		if err := w.fits("styles and names", maxIndexBytes, part); err != nil {
 			return nil, err
 		}
-		part.Name = name
-		if err := out.Copy(part); err != nil {
+		renamed := *part
+		renamed.Name = name
+		if err := out.Copy(&renamed); err != nil {
 			return nil, corrupt(err)
 		}
 	}
@@ -149,41 +165,6 @@ func (w *workbook) index() (*excelize.File, error) {
 	w.date1904 = properties.Date1904 != nil && *properties.Date1904
 	w.formats = numberFormats(index)
 	return index, nil
-}
-
-// links returns the worksheets by relationship id, and the shared strings if there are any.
-func (w *workbook) links() (worksheets map[string]*zip.File, shared *zip.File, err error) {
-	in, err := w.parts[linksPart].Open()
-	if err != nil {
-		return nil, nil, corrupt(err)
-	}
-	defer in.Close()
-	var links struct {
-		Relationship []struct {
-			ID     string `xml:"Id,attr"`
-			Type   string `xml:",attr"`
-			Target string `xml:",attr"`
-		}
-	}
-	if err := xml.NewDecoder(in).Decode(&links); err != nil {
-		return nil, nil, corrupt(err)
-	}
-	worksheets, shared = map[string]*zip.File{}, w.parts["xl/sharedstrings.xml"]
-	for _, link := range links.Relationship {
-		name, absolute := strings.CutPrefix(link.Target, "/")
-		if !absolute {
-			name = path.Join("xl", name)
-		}
-		switch part := w.parts[strings.ToLower(name)]; path.Base(link.Type) {
-		case "worksheet":
-			if worksheets[link.ID] = part; part == nil {
-				return nil, nil, corrupt(fmt.Errorf("%.80q is missing", name))
-			}
-		case "sharedStrings":
-			shared = part
-		}
-	}
-	return worksheets, shared, nil
 }
 
 func tooLarge(what string, limit uint64, unit string) error {

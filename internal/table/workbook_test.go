@@ -93,6 +93,34 @@ func TestWorkbookCellForms(t *testing.T) {
 	}
 }
 
+func TestWorkbookPartsAnywhere(t *testing.T) {
+	const kinds = "http://schemas.openxmlformats.org/officeDocument/2006/relationships"
+	link := func(kind, target string) string {
+		return fmt.Sprintf(`<Relationship Id="%s" Type="%s/%s" Target="%s"/>`, kind, kinds, kind, target)
+	}
+	for _, dir := range []string{"", "Book/Parts/"} {
+		const main = `xmlns="http://schemas.openxmlformats.org/spreadsheetml/2006/main"`
+		data := zipped(t, map[string]string{
+			"_rels/.rels":    "<Relationships>" + link("officeDocument", "/"+dir+"Main.xml") + "</Relationships>",
+			dir + "Main.xml": `<workbook ` + main + ` xmlns:r="` + kinds + `"><sheets><sheet name="A" sheetId="1" r:id="worksheet"/></sheets></workbook>`,
+			dir + "_rels/Main.xml.rels": "<Relationships>" + link("worksheet", "a.xml") + link("sharedStrings", "text/b.xml") +
+				link("styles", "/c.xml") + "</Relationships>",
+			dir + "a.xml":      `<worksheet><sheetData><row><c t="s"><v>0</v></c><c s="0"><v>46381</v></c></row></sheetData></worksheet>`,
+			dir + "text/b.xml": "<sst><si><t>Ana</t></si></sst>",
+			"c.xml":            `<styleSheet ` + main + `><cellXfs><xf numFmtId="14"/></cellXfs></styleSheet>`,
+		})
+		if got, err := read(data, ""); got != "0: 1:Ana|2026-12-25" {
+			t.Errorf("in %q: got %q, %v", dir, got, err)
+		}
+	}
+	document := zipped(t, map[string]string{
+		"_rels/.rels": "<Relationships>" + link("officeDocument", "word/document.xml") + "</Relationships>", "word/document.xml": "<document/>",
+	})
+	if _, err := read(document, ""); err == nil || !strings.Contains(err.Error(), "format is not supported") {
+		t.Errorf("a text document: got %v", err)
+	}
+}
+
 func TestRefusedWorkbooks(t *testing.T) {
 	const row = `<row><c><v>1</v></c></row>`
 	for _, tt := range []struct{ rows, shared, want string }{

@@ -80,8 +80,10 @@ func isLetter(data []byte, i int) bool {
 
 // looksWestern reports whether data is plausible as Windows-1252. Cyrillic, Greek, Chinese and Korean encodings give whole words of accented
 // letters. Mac Roman and DOS code pages give undefined bytes, or symbols and capitals such as Ž after a small letter.
+// Central European and Baltic code pages give symbols inside words, as in "Micha³" for "Michał".
 func looksWestern(data []byte) bool {
 	const undefined, neverAfterSmall = "\x81\x8d\x8f\x90\x9d", "\x82\x83\x84\x87\x88\x89\x8a\x8c\x8e\x9f"
+	const neverInWords = "\xa3\xa5\xaf\xb3\xb9\xbc\xbe"
 	run := 0
 	for i, b := range data {
 		if b < 0x80 {
@@ -93,6 +95,9 @@ func looksWestern(data []byte) bool {
 		}
 		afterSmall := isLetter(data, i-1) && data[i-1] >= 'a'
 		if run > 3 || strings.IndexByte(undefined, b) >= 0 || afterSmall && strings.IndexByte(neverAfterSmall, b) >= 0 {
+			return false
+		}
+		if strings.IndexByte(neverInWords, b) >= 0 && (isLetter(data, i+1) && data[i+1] >= 'a' || afterSmall && b == 0xb3 && isLetter(data, i-3)) {
 			return false
 		}
 	}

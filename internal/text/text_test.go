@@ -30,7 +30,7 @@ func encode(t *testing.T, e encoding.Encoding, s string) []byte {
 }
 
 func TestEncodingsAndLineEndings(t *testing.T) {
-	western := []string{"José Díaz", "Müller", "Renée", "O’Brien", "“Hélène”", "éléments d’Aéro", "Ångström – Šárka", "Conceição", "5 €", "Œuvre", "Jääskeläinen"}
+	western := []string{"José Díaz", "Müller", "Renée", "O’Brien", "“Hélène”", "éléments d’Aéro", "Ångström – Šárka", "Conceição", "5 €", "£5", "20 m³", "¿qué?", "Œuvre", "Jääskeläinen"}
 	eastern := []string{"山田 太郎", "林", "さくら,ｻｸﾗ", "ABC株式会社", "髙橋,渡邉", "ソニー"}
 	all := append(append([]string{"😀"}, western...), eastern...)
 	for e, names := range map[encoding.Encoding][]string{
@@ -55,6 +55,8 @@ func TestUnclearEncodingsAreRefused(t *testing.T) {
 		"Chinese":   encode(t, simplifiedchinese.GBK, "name\n王小明\n"),
 		"Korean":    encode(t, korean.EUCKR, "name\n김민준\n"),
 		"Mac Roman": encode(t, charmap.Macintosh, "name\nJosé,Müller\n"),
+		"Polish":    encode(t, charmap.Windows1250, "name\nMichał Nowak\n"),
+		"Slovak":    encode(t, charmap.Windows1250, "name\nĽubica\n"),
 		"mixed":     []byte("Díaz\rJos\xe9\r"),
 	} {
 		if got, err := text.Decode(data); err == nil || !strings.Contains(err.Error(), "line 2: unknown or mixed text encoding") {
