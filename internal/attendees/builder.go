@@ -17,15 +17,12 @@ type builder struct {
 	coming, cancelled []Attendee
 	skipped           []Skipped
 
-	severalTickets, badEmails tally
-}
-
-// tally counts the rows that have some problem.
-type tally struct{ rows, firstLine int }
-
-func (t *tally) add(line int) {
-	t.rows++
-	t.firstLine = cmp.Or(t.firstLine, line)
+	statuses statusReader
+	doubts   *doubts
+	// product is the column that says what was bought, if there is one. extras has the lines on which that is no admission.
+	product *Column
+	extras  map[int]bool
+	orders  map[string]bool // collected only if there are other sheets to compare
 }
 
 func (b *builder) skip(line int, reason string) { b.skipped = append(b.skipped, Skipped{line, reason}) }
@@ -38,9 +35,13 @@ func isWritten(r rune) bool { return unicode.In(r, unicode.Letter, unicode.Numbe
 // add reads one row.
 func (b *builder) add(line int, cells []string) error {
 	r := row{b.layout, cells}
-	name, email := r.name(), r.email()
+	who := r.person()
+	name, email := who.name, who.email
 	order, orderErr := reference(r.value(Ticket))
 	id, idErr := reference(cmp.Or(r.value(position), r.value(ID)))
+	if number := r.value(Ticket, attendee); b.orders != nil && number != "" {
+		b.orders[number] = true
+	}
 	switch {
 	case email == "" && slices.ContainsFunc([]string{name, order, id, clean(cells[0])}, totalRow.MatchString):
 		b.skip(line, "a row of totals")
@@ -57,32 +58,73 @@ func (b *builder) add(line int, cells []string) error {
 
 	a := Attendee{
 		Line: line, Alias: identity("person", referenceKey(order), Fold(name), Fold(email)),
-		Details: Details{Name: shorten(name), Organisation: shorten(r.value(Organisation)), Email: email, Ticket: shorten(cmp.Or(order, id))},
+		Details: Details{Name: shorten(name), Organisation: shorten(r.value(Organisation)), Email: email, Ticket: b.ticketLabel(r, order, id)},
 	}
 	if id != "" {
 		a.Identity = identity("ticket", referenceKey(order), referenceKey(id))
-		if order != "" {
-			a.Ticket = shorten(order + "-" + id)
-		}
 	}
-	if reason := r.cancellation(); reason != "" {
+	if reason := b.statuses.cancellation(line, r); reason != "" {
 		b.skip(line, reason)
 		b.cancelled = append(b.cancelled, a)
 		return nil
 	}
-	if n, _ := strconv.Atoi(r.value(quantity)); n > 1 {
-		b.severalTickets.add(line)
-	}
-	if email == "" && r.value(Email) != "" {
-		b.badEmails.add(line)
+	b.doubts.check(line, r, who)
+	if b.product != nil && (name != "" || email != "") && isExtra(r.cell(*b.product)) {
+		b.extras[line] = true
 	}
 	b.coming = append(b.coming, a)
 	return nil
 }
 
+// ticketLabel returns the reference by which the desk finds a ticket.
+func (b *builder) ticketLabel(r row, order, id string) string {
+	isHidden := func(c Column) bool { return c.hidden }
+	if slices.ContainsFunc(b.layout[Ticket], isHidden) {
+		order = ""
+	}
+	if slices.ContainsFunc(b.layout[ID], isHidden) {
+		id = ""
+	}
+	if order != "" && id != "" {
+		return shorten(order + "-" + id)
+	}
+	return shorten(cmp.Or(order, id, r.value(booking)))
+}
+
+var (
+	extraProduct = regexp.MustCompile(`(?i)shirt|hoodie|merch|swag|sticker|workshop|tutorial|dinner|lunch|meal|party|parking|shuttle|hotel|` +
+		`child.?care|donation|add.?on|spende|abendessen|mittagessen|parkplatz|atelier|repas|d[iî]ner|déjeuner|\bdon\b|シャツ|懇親会|弁当|寄付`)
+	admission = regexp.MustCompile(`(?i)ticket|pass\b|admission|conference|billet|チケット|\+|\b(with|without|incl|mit|avec)\b`)
+)
+
+func isExtra(product string) bool {
+	return extraProduct.MatchString(product) && !admission.MatchString(product)
+}
+
+// dropExtras skips the T-shirts and workshops of people who have a ticket in the same order.
+func (b *builder) dropExtras() {
+	if len(b.extras) == 0 {
+		return
+	}
+	tickets := map[string]int{}
+	for _, a := range b.coming {
+		if !b.extras[a.Line] {
+			tickets[a.Alias] = cmp.Or(tickets[a.Alias], a.Line)
+		}
+	}
+	b.coming = slices.DeleteFunc(b.coming, func(a Attendee) bool {
+		drop := b.extras[a.Line] && tickets[a.Alias] != 0
+		if drop {
+			b.skip(a.Line, fmt.Sprintf("an add-on to the ticket on line %d", tickets[a.Alias]))
+		}
+		return drop
+	})
+}
+
 // finish gives every ticket its identity. Rows that look the same are numbered, the cancelled ones last, so that neither the order of the
 // rows nor a cancellation makes a newcomer.
 func (b *builder) finish() (*List, error) {
+	b.dropExtras()
 	list := &List{Columns: b.layout.columns(), Attendees: b.coming[:0]}
 	type ticket struct {
 		line   int
@@ -107,7 +149,7 @@ func (b *builder) finish() (*List, error) {
 		case earlier.person == a.Alias:
 			b.skip(a.Line, fmt.Sprintf("the same ticket as line %d", earlier.line))
 		default:
-			return nil, fmt.Errorf("line %d: ticket %.80q belongs to someone else on line %d: correct the list, or ignore the ticket ids with the column override id=",
+			return nil, fmt.Errorf("line %d: ticket %.80q belongs to someone else on line %d: correct the list, or ignore the ticket ids with --column id=",
 				a.Line, a.Ticket, earlier.line)
 		}
 	}
@@ -118,17 +160,5 @@ func (b *builder) finish() (*List, error) {
 	}
 	list.Skipped = b.skipped
 	slices.SortFunc(list.Skipped, func(x, y Skipped) int { return x.Line - y.Line })
-	list.Warnings = b.warnings()
 	return list, nil
-}
-
-func (b *builder) warnings() (warnings []string) {
-	if t := b.severalTickets; t.rows > 0 {
-		warnings = append(warnings, fmt.Sprintf("Rows for more than one ticket: %d, the first on line %d. Each row gets one invitation. "+
-			"To invite every ticket holder, export one row per attendee.", t.rows, t.firstLine))
-	}
-	if t := b.badEmails; t.rows > 0 {
-		warnings = append(warnings, fmt.Sprintf("Rows with an invalid email address: %d, the first on line %d. They are invited without one.", t.rows, t.firstLine))
-	}
-	return warnings
 }

@@ -30,6 +30,10 @@ const (
 	cancelled Field = "cancelled"
 	addOn     Field = "add-on"
 	quantity  Field = "quantity"
+	validity  Field = "validity"      // "no" gives a warning
+	particle  Field = "name-particle" // goes between the first and the last name
+	booking   Field = "booking"       // an order reference that is shown, but is no part of the identity
+	product   Field = "product"
 )
 
 // Fields returns the fields that Overrides can choose.
@@ -61,7 +65,9 @@ type Column struct {
 	Header string `json:"header"` // empty if the list has no header row
 	Number int    `json:"number"` // from 1
 
-	owner owner
+	owner  owner
+	spare  bool // the buyer's detail, for a row that has nothing about the attendee
+	hidden bool // its values are barcodes
 }
 
 // layout has the columns of each field. A row's value comes from the first column that has one.
@@ -69,6 +75,27 @@ type layout map[Field][]Column
 
 func (l layout) has(fields ...Field) bool {
 	return slices.ContainsFunc(fields, func(f Field) bool { return len(l[f]) > 0 })
+}
+
+// hasOwn reports whether one of the fields has a column of this owner.
+func (l layout) hasOwn(o owner, fields ...Field) bool {
+	return l.hasColumn(fields, func(c Column) bool { return c.owner == o })
+}
+
+// uses reports whether one of the fields is read from the column with this number.
+func (l layout) uses(number int, fields ...Field) bool {
+	return l.hasColumn(fields, func(c Column) bool { return c.Number == number })
+}
+
+func (l layout) hasColumn(fields []Field, test func(Column) bool) bool {
+	return slices.ContainsFunc(fields, func(f Field) bool { return slices.ContainsFunc(l[f], test) })
+}
+
+// sort puts the preferred columns of each field first.
+func (l layout) sort() {
+	for _, columns := range l {
+		slices.SortStableFunc(columns, func(a, b Column) int { return int(a.owner - b.owner) })
+	}
 }
 
 // namesPeople reports whether the layout is that of an attendee list.
@@ -87,41 +114,30 @@ func (l layout) columns() []Column {
 // detect returns the columns that have known headers.
 func detect(header []string) layout {
 	found := layout{}
-	var guesses []Column
 	for i, text := range header {
-		column := Column{Header: clean(text), Number: i + 1}
 		if known, ok := lookUpHeader(text); ok {
-			column.Field, column.owner = known.field, known.owner
-			found[known.field] = append(found[known.field], column)
-		} else if mentionsEmail(text) {
-			column.Field = Email
-			guesses = append(guesses, column)
+			found[known.field] = append(found[known.field], Column{Field: known.field, Header: clean(text), Number: i + 1, owner: known.owner})
 		}
-	}
-	if !found.has(Email) && len(guesses) == 1 && found.namesPeople() {
-		found[Email] = guesses
 	}
 	// Outside a pretix export, "Position" is a job title.
 	if !slices.ContainsFunc(found[Ticket], func(c Column) bool { return isPretixOrder(c.Header) }) ||
 		!slices.ContainsFunc(found[Name], func(c Column) bool { return c.owner == attendee }) {
 		found[position] = slices.DeleteFunc(found[position], func(c Column) bool { return headerKey(c.Header) == "position" })
 	}
-	for _, columns := range found {
-		slices.SortStableFunc(columns, func(a, b Column) int { return int(a.owner - b.owner) })
-	}
+	found.sort()
 	return found
 }
 
 // replaces lists the detected fields that an override makes irrelevant, besides its own.
 var replaces = map[Field][]Field{
-	Name: {FirstName, LastName}, FirstName: {Name}, LastName: {Name}, ID: {position}, Status: {approval, cancelled},
+	Name: {FirstName, LastName, particle}, Ticket: {booking}, ID: {position}, Status: {approval, cancelled, validity},
 }
 
 // override applies the overrides to the layout of a header row.
 func (l layout) override(header []string, overrides Overrides) error {
 	for field, wanted := range overrides {
 		delete(l, field)
-		if wanted != "" || field == ID || field == Status {
+		if wanted != "" || field != Name {
 			for _, other := range replaces[field] {
 				delete(l, other)
 			}
@@ -136,12 +152,36 @@ func (l layout) override(header []string, overrides Overrides) error {
 		if i < 0 {
 			return fmt.Errorf("no column %.80q for %s", wanted, field)
 		}
-		if isSecret(header[i]) {
+		if isSecret(header[i]) || isBarcode(header[i]) && field != ID && field != Ticket {
 			return fmt.Errorf("column %.80q admits its holder to the event, so it is never read: choose another column for %s", header[i], field)
 		}
-		l[field] = []Column{{Field: field, Header: clean(header[i]), Number: i + 1}}
+		if r := interpret(header[i]); field == Status && r.field == cancelled { // "yes" means the opposite there
+			field = cancelled
+		}
+		l[field] = []Column{{Field: field, Header: clean(header[i]), Number: i + 1, hidden: isBarcode(header[i])}}
 	}
+	l.pairHalf(overrides, FirstName, LastName)
+	l.pairHalf(overrides, LastName, FirstName)
 	return nil
+}
+
+// pairHalf joins an overridden half of the name with the best column for the other half, which may have the header "Name".
+func (l layout) pairHalf(overrides Overrides, half, other Field) {
+	if overrides[half] == "" {
+		return
+	}
+	isChosen := func(c Column) bool { return c.Number == l[half][0].Number }
+	l[other] = slices.DeleteFunc(l[other], isChosen)
+	if _, overridden := overrides[other]; overrides[Name] == "" {
+		if names := slices.DeleteFunc(l[Name], isChosen); len(l[other]) == 0 && !overridden {
+			other, l[Name] = Name, names
+		} else {
+			delete(l, Name)
+		}
+	}
+	if len(l[other]) > 0 && l[other][0].owner < buyer {
+		l[other][0].owner = l[half][0].owner
+	}
 }
 
 // findColumn returns the index of the column with this header or number, or -1.

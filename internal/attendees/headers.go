@@ -13,6 +13,7 @@ const (
 	unspecified
 	doubtful // next to "Name", a column "Guest" may be about a companion
 	buyer
+	stranger // for example a manager or an emergency contact
 )
 
 type meaning struct {
@@ -21,7 +22,8 @@ type meaning struct {
 }
 
 // knownHeaders are the headers of pretix, Eventbrite and Luma, and those that people type in English, German, French and Japanese.
-// headerKey decides which differences matter. A header that is not here is never read, unless an override names it.
+// headerKey decides which differences matter. Other headers are left to inference.
+// Identities depend on the ticket and id columns, so another header for those makes running events invite people twice.
 var knownHeaders = indexHeaders(map[meaning]string{
 	{Name, attendee}: "Attendee name|Attendee full name|Participant name|Ticket holder|" +
 		"Name Teilnehmer*in|Name Teilnehmer|Name des Teilnehmers|Teilnehmername|Nom du participant|参加者名|参加者氏名",
@@ -88,17 +90,17 @@ func lookUpHeader(text string) (meaning, bool) {
 	return m, ok
 }
 
-func mentionsEmail(header string) bool {
-	key := headerKey(header)
-	return !isEmail(header) && (strings.Contains(key, "email") || strings.Contains(key, "courriel") || strings.Contains(key, headerKey("メール")))
-}
-
 func isPretixOrder(header string) bool {
 	key := headerKey(header)
 	return key == "ordercode" || key == "bestellnummer"
 }
 
 // secretHeader matches the keys of columns whose values admit a person to the event.
-var secretHeader = regexp.MustCompile(`^(ticket)?(secret|geheimnis)$|qrcode|^(position)?orderlink$`)
+var secretHeader = regexp.MustCompile(`^(ticket)?(secret|geheimnis)$|qrcode|^(position)?orderlink$|^unique(ticket|order)url$`)
 
 func isSecret(header string) bool { return secretHeader.MatchString(headerKey(header)) }
+
+var barcodeHeader = regexp.MustCompile(`barcode|codebarre|codeabarre|strichcode|` + headerKey("バーコード"))
+
+// isBarcode reports whether a column has barcodes. An override can make them tell tickets apart, but they are never stored or shown.
+func isBarcode(header string) bool { return barcodeHeader.MatchString(headerKey(header)) }

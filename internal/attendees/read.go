@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
-	"strings"
 
 	"pinfold/internal/table"
 )
@@ -15,10 +14,12 @@ type Options struct {
 	Columns Overrides
 	Sheet   string // the sheet of a workbook
 	MaxRows int    // if above 0, reading stops with ErrTooManyRows after this many rows
+	// Statuses decide about the status values that they name.
+	Statuses Statuses
 }
 
-// ErrTooManyRows reports a list that exceeds Options.MaxRows.
-var ErrTooManyRows = errors.New("the list has too many rows")
+// ErrTooManyRows reports a list that exceeds Options.MaxRows or table.MaxRows. Test for it with errors.Is.
+var ErrTooManyRows = table.ErrTooManyRows
 
 // Read reads the list in a CSV, TSV or xlsx file.
 func Read(path string, opts Options) (*List, error) {
@@ -42,7 +43,14 @@ func Parse(data []byte, opts Options) (*List, error) {
 	return read(t, opts)
 }
 
-func (o Options) table() table.Options { return table.Options{Header: o.rateHeader, Sheet: o.Sheet} }
+func (o Options) table() table.Options {
+	opts := table.Options{Header: o.rateHeader, Sheet: o.Sheet, RateSheet: rateSheet}
+	if o.MaxRows > 0 {
+		const titles = 100 // the table's quick count includes the rows above the header
+		opts.MaxRows = min(o.MaxRows+titles, table.MaxRows)
+	}
+	return opts
+}
 
 // rateHeader prefers the row, and so the sheet, that says most about attendees. In a pretix workbook that is "Order positions".
 func (o Options) rateHeader(r table.Row) int {
@@ -51,26 +59,58 @@ func (o Options) rateHeader(r table.Row) int {
 	}
 	rating, found := 0, detect(r.Cells)
 	for _, wanted := range o.Columns {
-		if _, err := strconv.Atoi(wanted); err != nil && wanted != "" && findColumn(r.Cells, wanted) >= 0 {
+		if isHeaderName(wanted) && findColumn(r.Cells, wanted) >= 0 {
 			rating += 100
 		}
 	}
-	if rating == 0 && !found.namesPeople() {
-		return 0
-	}
-	for _, column := range found.columns() {
+	people, known := rating > 0 || found.namesPeople(), found.columns()
+	for _, column := range known {
 		rating += int(buyer-column.owner) + 1
 	}
+	if people && len(known) > 1 { // known headers count far more than interpreted ones
+		rating *= 16
+	}
+	for _, cell := range r.Cells {
+		if _, ok := lookUpHeader(cell); ok {
+			continue
+		}
+		switch guess := interpret(cell); {
+		case guess.field != Email && !slices.Contains(nameFields, guess.field):
+		case guess.sure:
+			people, rating = true, rating+2
+		case len(r.Cells) > 1: // a title has one cell
+			people, rating = true, rating+1
+		}
+	}
+	if !people {
+		return 0
+	}
 	return rating
+}
+
+// isHeaderName reports whether an override names its column by header.
+func isHeaderName(wanted string) bool {
+	_, err := strconv.Atoi(wanted)
+	return err != nil && wanted != ""
 }
 
 var errEmpty = errors.New("the list has no attendees")
 
 func read(t *table.Table, opts Options) (*List, error) {
-	b, overrides := &builder{}, opts.Columns
-	if t.Header.Line != 0 {
-		if err := b.useHeader(t, overrides); err != nil {
-			return nil, err
+	p, err := newPlan(t, opts.Columns)
+	if err != nil {
+		return nil, err
+	}
+	b := &builder{
+		layout: p.layout, statuses: statusReader{opts.Statuses, map[int]*unknownStatuses{}}, doubts: newDoubts(p.survey, p.layout, opts.Columns),
+		product: p.product(), extras: map[int]bool{},
+	}
+	if len(t.Others) > 0 {
+		b.orders = map[string]bool{}
+	}
+	for _, r := range t.Above {
+		if slices.ContainsFunc(r.Cells, isEmail) {
+			b.skip(r.Line, "above the header")
 		}
 	}
 	for r, err := range t.Rows() {
@@ -84,16 +124,9 @@ func read(t *table.Table, opts Options) (*List, error) {
 			return nil, fmt.Errorf("line %d: %d values, but the header has %d: put quotes around a value that contains the separator, "+
 				"or give every column a header", r.Line, len(r.Cells), n)
 		}
-		if b.layout == nil {
-			if b.layout, err = guessLayout(r, overrides); err != nil {
-				return nil, err
-			}
-			if b.layout.has(Email) && !slices.ContainsFunc(r.Cells, isEmail) {
-				b.skip(r.Line, "taken for the header, because it has no email address")
-				continue
-			}
-		}
-		if err := b.add(r.Line, r.Cells); err != nil {
+		if len(b.coming) == 0 && len(b.skipped) < p.headings {
+			b.skip(r.Line, "taken for the header, because it has no email address")
+		} else if err := b.add(r.Line, r.Cells); err != nil {
 			return nil, err
 		}
 	}
@@ -105,46 +138,10 @@ func read(t *table.Table, opts Options) (*List, error) {
 		return nil, err
 	}
 	list.Sheet = t.Sheet
+	if len(list.Attendees) == 0 {
+		list.Warnings = []string{nobodyInvited(list.Skipped, len(list.Cancelled))}
+	}
+	list.Warnings = slices.Concat(list.Warnings, b.doubts.addressWarnings(b.layout, list.Attendees), p.warnings, otherSheets(t, list, b.orders),
+		b.statuses.warnings(b.layout), b.doubts.otherWarnings())
 	return list, nil
-}
-
-// useHeader takes the layout from the header row.
-func (b *builder) useHeader(t *table.Table, overrides Overrides) error {
-	header := t.Header
-	if findColumn(header.Cells, "link") >= 0 && findColumn(header.Cells, idHeader) >= 0 {
-		return errors.New("this file has invitations, not attendees: import the attendee list that it was made from")
-	}
-	b.layout = detect(header.Cells)
-	err := b.layout.override(header.Cells, overrides)
-	if err == nil && !b.layout.namesPeople() {
-		err = errors.New("no column has names or email addresses")
-	}
-	if err != nil {
-		return fmt.Errorf("line %d: %w; the columns are %.600q", header.Line, err, strings.Join(header.Cells, ", "))
-	}
-	for _, r := range t.Above {
-		if slices.ContainsFunc(r.Cells, isEmail) {
-			b.skip(r.Line, "above the header")
-		}
-	}
-	return nil
-}
-
-// guessLayout finds the columns of a list without a known header, from its first row. Only addresses, alone or with one other column
-// for names, are unambiguous. The error does not quote the row, which may contain a ticket's secret.
-func guessLayout(first table.Row, overrides Overrides) (layout, error) {
-	found := layout{}
-	if i := slices.IndexFunc(first.Cells, isEmail); i >= 0 && len(first.Cells) <= 2 {
-		found[Email] = []Column{{Field: Email, Number: i + 1}}
-		if len(first.Cells) == 2 && !isEmail(first.Cells[1-i]) {
-			found[Name] = []Column{{Field: Name, Number: 2 - i}}
-		}
-	}
-	if err := found.override(make([]string, table.MaxColumns), overrides); err != nil {
-		return nil, fmt.Errorf("line %d: %w", first.Line, err)
-	}
-	if !found.namesPeople() {
-		return nil, fmt.Errorf(`line %d: no header names a column "Name" or "Email": add a header row, or choose the columns with overrides such as name=1 and email=2`, first.Line)
-	}
-	return found, nil
 }

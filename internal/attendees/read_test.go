@@ -140,8 +140,31 @@ func TestRead(t *testing.T) {
 			want: []string{"Ana|ana@example.org||"},
 		},
 		"overrides by number": {
-			text: "Nº,Nombre,Correo\n1,Ana,ana@example.org\n", overrides: []string{"name=2", "email=3"},
+			text: "Nº,Kto,Dokąd\n1,Ana,ana@example.org\n", overrides: []string{"name=2", "email=3"},
 			want: []string{"Ana|ana@example.org||", "1: taken for the header, because it has no email address"},
+		},
+		"one half chosen": {
+			text: "First name,Sippe\nAna,Silva\n", overrides: []string{"last-name=Sippe"}, want: []string{"Ana Silva|||"},
+		},
+		"one half chosen next to Name": {
+			text: "Name,Sippe\nAna,Silva\n", overrides: []string{"last-name=2"}, want: []string{"Ana Silva|||"},
+		},
+		"a chosen column of cancellations": {
+			text: "Name,Cancelled?\nAna,no\nCy,yes\n", overrides: []string{"status=2"}, want: []string{"Ana|||", `3: Cancelled? is "yes"`},
+		},
+		"barcodes as ids": {
+			text: "Order ID,Name,Barcode\n7,Ana,s3cr3t1\n7,Ana,s3cr3t2\n", overrides: []string{"id=Barcode"}, want: []string{"Ana|||7", "Ana|||7"},
+		},
+		"names and surnames": {
+			text: "Name,Surname\nAna Silva,Silva\nYang,Yang\nMary Ann,de Wit\n太郎,山田\n山田花子,山田\n",
+			want: []string{"Ana Silva|||", "Yang Yang|||", "Mary Ann de Wit|||", "山田 太郎|||", "山田花子|||"},
+		},
+		"a Dutch name": {text: "Voornaam;Tussenvoegsel;Achternaam\nJan;van der;Berg\n", want: []string{"Jan van der Berg|||"}},
+		"no buyer's name for another address": {
+			text: "Attendee name,Attendee email,Buyer name,Buyer email\n,ana@example.org,Bea,bea@example.org\n", want: []string{"|ana@example.org||"},
+		},
+		"only a workshop": {
+			text: "Name,Product\nAna,T-shirt\nAna,Regular\nBen,Workshop\n", want: []string{"Ana|||", "Ben|||", "2: an add-on to the ticket on line 3"},
 		},
 		"ignored status": {text: "Name,approval_status\nAna,invited\n", overrides: []string{"status="}, want: []string{"Ana|||"}},
 		"a long name":    {text: "Name\n" + strings.Repeat("山", 100), want: []string{strings.Repeat("山", 85) + "|||"}},
@@ -175,6 +198,8 @@ func TestReadRefuses(t *testing.T) {
 		{"Name\nAna\n", attendees.Overrides{attendees.Email: "Correo"}, `no column "Correo" for email; the columns are "Name"`},
 		{pretixCheckIn, attendees.Overrides{attendees.Ticket: "secret"}, "never read"},
 		{luma, attendees.Overrides{attendees.Name: "7"}, "never read"},
+		{"Name,Barcode\nAna,s3cr3t\n", attendees.Overrides{attendees.Status: "2"}, "never read"},
+		{"Seat,Manager's email,Your email?\nA1,,\n", attendees.Overrides{attendees.Email: ""}, "no column clearly has"},
 		{"Ticket ID,Name\nT1,Ana\nT1,Ben\n", nil, "line 3: ticket \"T1\" belongs to someone else on line 2"},
 		{"Order #,Name\n1.23457E+12,Ana\n", nil, "line 2: a spreadsheet has rounded"},
 		{written.String(), nil, "invitations, not attendees"},
@@ -294,11 +319,21 @@ func FuzzParse(f *testing.F) {
 		f.Add([]byte(text), "ticket=1")
 		f.Add([]byte(text), "")
 	}
+	for _, text := range cleanLists {
+		f.Add([]byte(text), "last-name=2")
+	}
+	for _, tt := range doubtfulLists {
+		f.Add([]byte(tt.text), "")
+		f.Add([]byte(tt.text), "email=9")
+	}
 	f.Fuzz(func(t *testing.T, data []byte, override string) {
 		columns, _ := attendees.ParseOverrides([]string{override})
 		list, err := attendees.Parse(data, attendees.Options{Columns: columns})
 		if err != nil {
 			return
+		}
+		if len(list.Attendees) == 0 && len(list.Warnings) == 0 {
+			t.Error("nobody is invited, without a warning")
 		}
 		all := slices.Concat(list.Attendees, list.Cancelled)
 		if len(slices.Compact(identities(all))) != len(all) {

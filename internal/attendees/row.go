@@ -16,14 +16,18 @@ type row struct {
 // placeholder matches what stands for a missing value. Eventbrite writes "Info Requested" until the attendee has entered their details.
 var placeholder = regexp.MustCompile(`(?i)^(-+|–|—|\?+|#?n/a|info requested)$`)
 
+func cellValue(cell string) string {
+	if value := clean(cell); !placeholder.MatchString(value) {
+		return value
+	}
+	return ""
+}
+
 func (r row) cell(c Column) string {
 	if c.Number > len(r.cells) {
 		return ""
 	}
-	if value := clean(r.cells[c.Number-1]); !placeholder.MatchString(value) {
-		return value
-	}
-	return ""
+	return cellValue(r.cells[c.Number-1])
 }
 
 // value returns the first value of a field, from the columns of the given owners or, if none are given, of any.
@@ -39,31 +43,86 @@ func (r row) value(field Field, owners ...owner) string {
 	return ""
 }
 
-// name returns the attendee's name if the row has it, and otherwise the buyer's.
-func (r row) name() string {
-	for _, o := range []owner{attendee, unspecified, doubtful, buyer} {
-		full, first, last := r.value(Name, o), r.value(FirstName, o), r.value(LastName, o)
-		// Next to "Vorname" or "Prénom" alone, "Name" or "Nom" is usually the family name.
-		if !r.layout.has(LastName) && first != "" && !hasWords(full, first) {
-			full, last = "", full
-		}
-		if name := cmp.Or(full, joinName(first, last)); name != "" {
-			return name
+// person is whom a row invites, and where that was found.
+type person struct {
+	name, email string
+	nameOwner   owner
+	emailColumn Column
+}
+
+// person returns the attendee's name and address if the row has them, and otherwise the buyer's.
+func (r row) person() (who person) {
+	for ; who.nameOwner < buyer; who.nameOwner++ {
+		if who.name = r.name(who.nameOwner); who.name != "" {
+			break
 		}
 	}
-	return ""
+	for _, column := range r.layout[Email] {
+		if address := emailIn(r.cell(column)); address != "" && len(address) <= MaxDetail && (!column.spare || who.name == "") {
+			who.email, who.emailColumn = address, column
+			break
+		}
+	}
+	// The buyer's name does not go with somebody else's address.
+	if order := r.orderAddress(); who.name == "" && (order == "" || who.email == "" || Fold(order) == Fold(who.email)) {
+		spare := r.layout.hasColumn(nameFields, func(c Column) bool { return c.spare })
+		if !spare || who.email == "" || who.emailColumn.owner == buyer {
+			who.name = r.name(buyer)
+		}
+	}
+	return who
+}
+
+// name returns the name in the columns of one owner.
+func (r row) name(o owner) string {
+	full, first, last := r.value(Name, o), r.value(FirstName, o), r.value(LastName, o)
+	if p := r.value(particle, o); p != "" && last != "" && !hasWords(last, p) {
+		last = p + " " + last
+	}
+	switch {
+	case first != "" && !r.layout.hasOwn(o, LastName) && !hasWords(full, first):
+		// Next to "Vorname" or "Prénom" alone, "Name" or "Nom" is usually the family name.
+		return joinName(first, full)
+	case last != "" && !r.layout.hasOwn(o, FirstName) && (full == last || !sharesWord(full, last)):
+		// Next to "Surname" alone, it is usually the given name.
+		return joinName(full, last)
+	}
+	return cmp.Or(full, joinName(first, last))
 }
 
 func hasWords(text, words string) bool {
 	return strings.Contains(strings.ToLower(" "+text+" "), strings.ToLower(" "+words+" "))
 }
 
-// email returns the attendee's address if the row has it, and otherwise the buyer's.
-func (r row) email() string {
-	for _, column := range r.layout[Email] {
-		if address := emailIn(r.cell(column)); address != "" && len(address) <= MaxDetail {
-			return address
-		}
+// orderAddress returns the buyer's address, or "". In a list that says which columns are the attendee's, a plain "Email" is the order's.
+func (r row) orderAddress() string {
+	if r.layout.hasOwn(buyer, Email) {
+		return emailIn(r.value(Email, buyer))
+	}
+	if r.layout.hasOwn(attendee, Name, FirstName, LastName, Email) {
+		return emailIn(r.value(Email, unspecified))
 	}
 	return ""
+}
+
+// hasBuyersAddress reports whether the invitation would go to a buyer who does not seem to be the attendee.
+func (r row) hasBuyersAddress(who person) bool {
+	if who.email == "" || Fold(who.email) != Fold(r.orderAddress()) {
+		return false
+	}
+	fallback := who.emailColumn.owner == buyer
+	if who.nameOwner == buyer { // the ticket is not assigned, unless the list has only buyers
+		return fallback && r.layout.hasColumn([]Field{Name, FirstName, LastName, Email}, func(c Column) bool { return c.owner < buyer })
+	}
+	buyersName := r.name(buyer)
+	if buyersName == "" && who.nameOwner == attendee {
+		buyersName = r.name(unspecified)
+	}
+	ownAddress := placeIn(who.email, who.name) >= 0
+	if buyersName == "" {
+		return fallback && !ownAddress
+	}
+	sameName := slices.Equal(slices.Sorted(slices.Values(words(who.name))), slices.Sorted(slices.Values(words(buyersName)))) ||
+		Fold(who.name) == Fold(buyersName)
+	return !sameName && (!ownAddress || placeIn(who.email, buyersName) >= 0)
 }

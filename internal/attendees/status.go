@@ -1,37 +1,187 @@
 package attendees
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
+	"slices"
+	"strings"
 )
 
-// These match the headerKey of a value. An unknown status gets an invitation, because a spare slip does less harm than a missing one.
-// So does an order whose payment is pending.
-var (
-	notComing = regexp.MustCompile(`^(order|ticket|fully)?(` +
-		`cancell?ed|refunded|declined|rejected|denied|expired|deleted|void|transferred|withdrawn|abandoned|not(attending|going|coming)|` +
-		`waitlist|waitinglist|pendingapproval|approvalpending|` +
-		`storniert|(zuruck)?erstattet|ruckerstattet|abgelaufen|abgelehnt|abgesagt|geloscht|nimmtnichtteil|warteliste|freigabeausstehend|` +
-		`annul|rembourse(e|s|es)?$|refus|decline|expire|desiste|neparticipepas|listedattente|` +
-		headerKey("キャンセル") + `|取消|取り消|返金済|払い戻し済|辞退|欠席|不参加|補欠|期限切れ|` +
-		`(cancel|cancellation|refund|storno|absage|no|nein|non|false|いいえ)$)`)
-	approved    = regexp.MustCompile(`^(approved|going|session|checkedin|yes|true)$`)
-	affirmative = regexp.MustCompile(`^(yes|y|x|true|1|ja|wahr|oui|vrai|はい)$`)
+// Statuses say whether rows with a status value are invited, in place of what the reader would decide. Use ParseStatuses to make them.
+type Statuses map[string]bool
+
+// ParseStatuses parses values of the form VALUE=skip and VALUE=invite.
+func ParseStatuses(values []string) (Statuses, error) {
+	statuses := Statuses{}
+	for _, value := range values {
+		i := strings.LastIndex(value, "=")
+		action := headerKey(value[i+1:])
+		if i < 0 || action != "skip" && action != "invite" {
+			return nil, fmt.Errorf("status %.80q: want VALUE=skip or VALUE=invite", value)
+		}
+		statuses[statusKey(clean(value[:i]))] = action == "invite"
+	}
+	return statuses, nil
+}
+
+// statusKey is the headerKey of a value, or the value itself if it is a symbol.
+func statusKey(value string) string { return cmp.Or(headerKey(value), value) }
+
+// verdict is what a value says about a ticket.
+type verdict int
+
+const (
+	unclear verdict = iota // the row gets an invitation and a warning, because a spare slip does less harm than a missing one
+	coming
+	notComing
 )
+
+// These match the statusKey of a value. An order whose payment is pending counts as coming.
+var (
+	notComingStatus = regexp.MustCompile(`^(order|ticket|fully|registration|booking|commande|billet)?(` +
+		`cancell?ed|refunded|declined|rejected|denied|expired|deleted|void|transferred|withdrawn|abandoned|not(attending|going|coming|approved)|` +
+		`(on)?(waitlist|waitinglist)|pendingapproval|approvalpending|awaitingapproval|revoked|removed|invalid|chargeback|regrets|` +
+		`(no|sorry)?i?(cant|cannot|wont|willnot|unableto)(make|attend|come|be)|` +
+		`storniert|(zuruck)?erstattet|ruckerstattet|abgelaufen|abgelehnt|abgesagt|abgemeldet|geloscht|nimmtnichtteil|warteliste|freigabeausstehend|` +
+		`annul|rembourse(e|s|es)?$|refus|decline|expire|desiste|neparticipepas|listedattente|` +
+		`cancelad|anulad|reembolsad|rechazad|listadeespera|rimborsat|geannuleerd|afgemeld|wachtlijst|anulowan|` +
+		`(参加|申込|申し込み|注文)?` + headerKey("キャンセル") + `|取消|取り消|返金済|払い戻し済|辞退|欠席|不参加|参加しない|参加しません|補欠|落選|期限切れ|已取消|已退款|` +
+		`(cancel|cancellation|refund|storno|absage|no|nein|non|false|いいえ)$)`)
+	comingStatus = regexp.MustCompile(`^(order|ticket|fully|registration|booking|payment|commande|billet)?(` +
+		`paid|unpaid|free|comp|complimentary|completed?|confirmed|registered|attending|attended|going|coming|accepted|approved|active|valid|ok|` +
+		`issued|assigned|unassigned|booked|reserved|placed|purchased|sold|success(ful)?|succeeded|processing|pending(payment)?|awaitingpayment|` +
+		`invoiced|notpaid|(not)?checked(in|out)|(guest|attendee)?attending|part(ial)?(ly)?(refunded|refund|paid)|notrefunded|` +
+		`bezahlt|unbezahlt|offen|ausstehend|bestatigt|angemeldet|zugesagt|zusage|nimmtteil|gultig|eingecheckt|abgeschlossen|kostenlos|` +
+		`(paye|valide|confirme|inscrit|accepte|termine|present)e?|gratuit|participe|enattente(depaiement)?|` +
+		`(pagad|confirmad|aprobad|pagat|confermat)[oa]|pago|betaald|bevestigd|` +
+		`(参加|出席|確定|当選|有効|未払い|(参加|申込|申し込み|受付|購入|支払|支払い|入金|決済)(済|済み|完了|確定|待ち|予定|します|する))|已付款|已确认)$|` +
+		`^(yes|oui)|^(ill|iwill)(be|attend|come)`)
+	approved    = regexp.MustCompile(`^(approved|going|session|checkedin|yes|true)$`)
+	affirmative = regexp.MustCompile(`^(yes|y|x|true|1|ja|wahr|oui|vrai|はい|[✓✔✅☑]\x{fe0f}?)$`)
+	negative    = regexp.MustCompile(`^(no|n|false|0+|none|nein|falsch|non|faux|いいえ|なし)$`)
+	startsNo    = regexp.MustCompile(`^(?i:no|nein|non|sorry|いいえ)\s*[,、]`)
+	date        = regexp.MustCompile(`^\d{1,4}[-/.年] ?\d{1,2}[-/.月] ?\d{1,4}|\pL{3}.* 20\d\d\b`)
+)
+
+func statusMeaning(key string) verdict {
+	switch {
+	case notComingStatus.MatchString(key):
+		return notComing
+	case comingStatus.MatchString(key) || affirmative.MatchString(key) && key != "x": // a cross may mean either
+		return coming
+	}
+	return unclear
+}
+
+// judge returns the meaning of a value in a column of one of the statusFields.
+func judge(c Column, value string) verdict {
+	key := statusKey(value)
+	switch c.Field {
+	case approval:
+		if approved.MatchString(key) {
+			return coming
+		}
+		return notComing
+	case validity:
+		if negative.MatchString(key) || statusMeaning(key) == notComing { // "Confirmed: no" may only mean "not yet"
+			return unclear
+		}
+		return coming
+	case cancelled:
+		switch {
+		case negative.MatchString(key) || strings.HasPrefix(key, "not") && !notComingStatus.MatchString(key) || strings.HasPrefix(key, "0000"):
+			return coming
+		case affirmative.MatchString(key) || key == headerKey(c.Header):
+			return notComing
+		case date.MatchString(value) && topicsOf(c.Header).any(aboutCancelling): // a refund with a date may be a partial one
+			return notComing
+		}
+	}
+	if c.Field == Status && startsNo.MatchString(value) {
+		return notComing
+	}
+	return statusMeaning(key)
+}
+
+var statusFields = []Field{Status, approval, cancelled, validity}
+
+// statusReader decides who is coming, and remembers the values that it does not understand.
+type statusReader struct {
+	chosen Statuses
+	// By column number.
+	unknown map[int]*unknownStatuses
+}
+
+type unknownStatuses struct {
+	tally
+	values []string // the first few
+}
 
 // cancellation returns why the holder of the row's ticket is not coming, or "".
-func (r row) cancellation() string {
-	for _, field := range []Field{Status, approval, cancelled} {
+func (s *statusReader) cancellation(line int, r row) string {
+	var doubts []Column
+	for _, field := range statusFields {
 		for _, column := range r.layout[field] {
 			value := r.cell(column)
-			key := headerKey(value)
-			if key == "" {
+			if value == "" {
 				continue
 			}
-			if field == Status && notComing.MatchString(key) || field == approval && !approved.MatchString(key) ||
-				field == cancelled && (affirmative.MatchString(key) || key == headerKey(column.Header)) {
-				return fmt.Sprintf("%s is %.40q", column.Header, value)
+			v := judge(column, value)
+			if invite, ok := s.chosen[statusKey(value)]; ok && invite {
+				v = coming
+			} else if ok {
+				v = notComing
 			}
+			if v == notComing {
+				return fmt.Sprintf("%s is %.40q", cmp.Or(column.Header, column.label()), value)
+			} else if v == unclear {
+				doubts = append(doubts, column)
+			}
+		}
+	}
+	for _, column := range doubts {
+		if s.unknown[column.Number] == nil {
+			s.unknown[column.Number] = &unknownStatuses{}
+		}
+		u, value := s.unknown[column.Number], r.cell(column)
+		if u.add(line); len(u.values) < 5 && !slices.Contains(u.values, value) {
+			u.values = append(u.values, value)
+		}
+	}
+	return ""
+}
+
+func (s *statusReader) warnings(l layout) (warnings []string) {
+	for _, column := range l.columns() {
+		if u := s.unknown[column.Number]; u != nil && slices.Contains(statusFields, column.Field) {
+			warnings = append(warnings, fmt.Sprintf("Rows with an unclear status in %s: %v. They are invited. The values include %.40q. "+
+				"Decide each with --status %.50q or --status %.50q, or ignore all statuses with --column status=.",
+				column.label(), u.tally, u.values, u.values[0]+"=skip", u.values[0]+"=invite"))
+		}
+	}
+	return warnings
+}
+
+// cancellationWords suggest a cancellation in any column.
+var cancellationWords = []string{
+	"cancelled", "canceled", "cancelad", "refunded", "voided", "declined", "withdrawn", "withdrew", "waitlist", "wait list", "waiting list",
+	"not attending", "not coming", "storniert", "abgesagt", "warteliste", "annulé", "annullat", "remboursé", "geannuleerd", "キャンセル済", "キャンセル待ち",
+}
+
+var negation = regexp.MustCompile(`\b(not|non|partially|partly|nicht|un)[ -]?$`)
+
+// cancellationIn returns the word in a short cell that suggests a cancellation, or "".
+func cancellationIn(cell string) string {
+	if len(cell) < len("void") || len(cell) > 80 {
+		return ""
+	}
+	if cell = strings.ToLower(cell); cell == "void" || cell == "キャンセル" {
+		return cell
+	}
+	for _, word := range cancellationWords {
+		if before, _, found := strings.Cut(cell, word); found && !negation.MatchString(before) {
+			return word
 		}
 	}
 	return ""

@@ -43,6 +43,9 @@ var lookalikes = strings.NewReplacer("ı", "i", "i\u0307", "i", "’", "'", " ",
 // Fold removes the differences that saving a value again can introduce: case, spacing, width and Unicode normalisation.
 // Identities depend on it, so a change here makes running events invite people twice.
 func Fold(text string) string {
+	if !strings.ContainsFunc(text, func(r rune) bool { return r >= utf8.RuneSelf }) {
+		return strings.ReplaceAll(strings.ToLower(text), " ", "")
+	}
 	return lookalikes.Replace(norm.NFKD.String(cases.Fold().String(norm.NFKD.String(text))))
 }
 
@@ -58,16 +61,25 @@ func headerKey(text string) string {
 
 var emailAddress = regexp.MustCompile(`[^\s<>@:,;"]+@[^\s<>@:,;"]+`)
 
-func isEmail(text string) bool { return emailAddress.MatchString(norm.NFKC.String(text)) }
+func isEmail(text string) bool { return emailIn(text) != "" }
 
 // emailIn returns the first address in a cell such as "Ana <ana@example.org>" or "mailto:ana@example.org", or "" if it has none.
-func emailIn(text string) string { return emailAddress.FindString(norm.NFKC.String(text)) }
+func emailIn(text string) string {
+	if text = norm.NFKC.String(text); !strings.Contains(text, "@") {
+		return ""
+	}
+	return emailAddress.FindString(text)
+}
+
+func isEastAsian(r rune) bool {
+	return r >= utf8.RuneSelf && unicode.In(r, unicode.Han, unicode.Hiragana, unicode.Katakana, unicode.Hangul)
+}
 
 // joinName puts the family name first for Chinese, Japanese and Korean names.
 func joinName(first, last string) string {
 	eastAsian := func(name string) bool {
 		r, _ := utf8.DecodeRuneInString(name)
-		return unicode.In(r, unicode.Han, unicode.Hiragana, unicode.Katakana, unicode.Hangul)
+		return isEastAsian(r)
 	}
 	if eastAsian(first) && eastAsian(last) {
 		first, last = last, first

@@ -17,11 +17,12 @@ import (
 
 // Flags are the arguments and flags of an import, apart from those that reach the gateway.
 type Flags struct {
-	File     string   `arg:"" optional:"" help:"Attendee list in CSV or xlsx: an export from pretix, Eventbrite or Luma, or your own list with names or email addresses." type:"path" placeholder:"FILE"`
+	File     string   `arg:"" optional:"" help:"Attendee list in CSV or xlsx: an export from a ticketing service or form tool, or your own list with names or email addresses." type:"path" placeholder:"FILE"`
 	Out      string   `help:"Directory for the links and slips. Use the same directory for every import. Its files let anyone join as any attendee." type:"path" placeholder:"DIR" env:"-"`
 	Count    int      `help:"Create anonymous invitations until the directory has N of them." placeholder:"N" env:"-"`
 	Column   []string `help:"Choose a column, by header or number, instead of detecting it. FIELD is name, first-name, last-name, email, organisation, ticket, id or status. An empty HEADER ignores the field. Repeatable." sep:"none" placeholder:"FIELD=HEADER" env:"-"`
-	Sheet    string   `help:"Sheet of the workbook to read. The default is the sheet with the most attendee columns." placeholder:"NAME" env:"-"`
+	Sheet    string   `help:"Sheet of the workbook to read. By default it is chosen by its name and its columns." placeholder:"NAME" env:"-"`
+	Status   []string `help:"Skip or invite the rows with a status value, for example Maybe=skip or Waitlist=invite. Repeatable." sep:"none" placeholder:"VALUE=ACTION" env:"-"`
 	Language string   `help:"Language of the slips: en, fr or ja. The default is the directory's previous language, or en." placeholder:"CODE" env:"-"`
 	DryRun   bool     `help:"Report what the import would do, without storing or writing anything." env:"-"`
 }
@@ -38,8 +39,14 @@ func (f *Flags) Validate() error {
 	case f.Language != "" && !slices.Contains(slips.Languages(), f.Language):
 		return fmt.Errorf("--language=%.80q: want one of %s", f.Language, strings.Join(slips.Languages(), ", "))
 	}
-	_, err := attendees.ParseOverrides(f.Column)
+	_, err := f.options()
 	return err
+}
+
+func (f *Flags) options() (attendees.Options, error) {
+	columns, columnErr := attendees.ParseOverrides(f.Column)
+	statuses, statusErr := attendees.ParseStatuses(f.Status)
+	return attendees.Options{Columns: columns, Sheet: f.Sheet, Statuses: statuses}, cmp.Or(columnErr, statusErr)
 }
 
 // Import invites the attendees, brings the output directory up to date, and prints a report.
@@ -64,11 +71,11 @@ func (f *Flags) read() (*attendees.List, error) {
 	if f.File == "" {
 		return &attendees.List{}, nil
 	}
-	columns, err := attendees.ParseOverrides(f.Column)
+	opts, err := f.options()
 	if err != nil {
 		return nil, err
 	}
-	return attendees.Read(f.File, attendees.Options{Columns: columns, Sheet: f.Sheet})
+	return attendees.Read(f.File, opts)
 }
 
 // ErrNoURL reports an [Event] without a URL.

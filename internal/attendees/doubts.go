@@ -1,0 +1,222 @@
+package attendees
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// tally counts the rows that have some problem.
+type tally struct{ rows, firstLine int }
+
+func (t *tally) add(line int) {
+	t.rows++
+	t.firstLine = cmp.Or(t.firstLine, line)
+}
+
+func (t tally) String() string { return fmt.Sprintf("%d, the first on line %d", t.rows, t.firstLine) }
+
+// doubts collects the reasons to believe that a list was misread. It looks only at the rows that get an invitation.
+type doubts struct {
+	// Columns that may hold the attendee's address, and columns that may record cancellations although they are not read as a status.
+	addressColumns, noteColumns []*suspect
+
+	buyersAddress, severalAddresses, severalTickets, badEmails tally
+}
+
+// A suspect is a column, with the rows in which it contradicts the reading.
+type suspect struct {
+	*profile
+	tally
+	word string
+}
+
+// newDoubts chooses the columns to watch. An override settles its field.
+func newDoubts(s survey, l layout, overrides Overrides) *doubts {
+	d := &doubts{}
+	_, emailChosen := overrides[Email]
+	status, statusChosen := overrides[Status]
+	for _, p := range s {
+		// Next to "Attendee email", "Email" is the order's.
+		buyers := p.owner == buyer && l.uses(p.number, Email) || p.known && p.owner == unspecified && l.hasOwn(attendee, Email)
+		if !emailChosen && !buyers && (p.field == Email || p.hasAddresses()) {
+			d.addressColumns = append(d.addressColumns, &suspect{profile: p})
+		}
+		replaced := status != "" && p.sure && slices.Contains(statusFields, p.field)
+		if (!statusChosen || replaced) && !l.uses(p.number, statusFields...) && !p.hasAddresses() && !isSecret(p.header) && !isBarcode(p.header) {
+			d.noteColumns = append(d.noteColumns, &suspect{profile: p})
+		}
+	}
+	return d
+}
+
+// check looks at one row.
+func (d *doubts) check(line int, r row, who person) {
+	if r.hasBuyersAddress(who) {
+		d.buyersAddress.add(line)
+	}
+	if n, _ := strconv.Atoi(r.value(quantity)); n > 1 {
+		d.severalTickets.add(line)
+	}
+	if who.email == "" {
+		if r.value(Email) != "" {
+			d.badEmails.add(line)
+		}
+	} else if cell := r.cell(who.emailColumn); strings.Count(cell, "@") > 1 &&
+		slices.ContainsFunc(emailAddress.FindAllString(cell, -1), func(other string) bool { return !strings.EqualFold(other, who.email) }) {
+		d.severalAddresses.add(line)
+	}
+	for _, s := range d.addressColumns {
+		if s.number == who.emailColumn.Number {
+			// A row that has only "Guest email", in a list that also has "Email", may have a companion's address.
+			if who.emailColumn.owner == doubtful && r.layout[Email][0].owner < doubtful {
+				d.buyersAddress.add(line)
+			}
+		} else if other := emailIn(r.cell(Column{Number: s.number})); other != "" && Fold(other) != Fold(who.email) {
+			s.add(line)
+		}
+	}
+	for _, s := range d.noteColumns {
+		if s.number <= len(r.cells) {
+			if word := cancellationIn(r.cells[s.number-1]); word != "" {
+				s.add(line)
+				s.word = cmp.Or(s.word, word)
+			}
+		}
+	}
+}
+
+// addressWarnings returns the reasons why a link may reach the wrong person.
+func (d *doubts) addressWarnings(l layout, list []Attendee) (warnings []string) {
+	used := 0
+	if l.has(Email) {
+		used = l[Email][0].Number
+	}
+	if d.buyersAddress.rows > 0 {
+		advice := "use --column email= to invite everyone without an address"
+		if l[Email][0].owner < buyer && len(l[Email]) > 1 {
+			advice = fmt.Sprintf("use --column email=%d to invite these rows without an address", used)
+		}
+		warnings = append(warnings, fmt.Sprintf("Rows whose address may be the buyer's or another person's: %v. Whoever gets the mail can join as "+
+			"the attendee. Add the attendees' own addresses to the list, or %s.", d.buyersAddress, advice))
+	}
+	shared, repeated := sharedAddresses(list)
+	if shared.rows > 0 {
+		warnings = append(warnings, fmt.Sprintf("Rows with the address of an earlier row, but another name: %v. Whoever gets the mail can join as "+
+			"each of these people. Add their own addresses to the list, or choose another column with --column email=HEADER.", shared))
+	}
+	for _, s := range d.addressColumns {
+		switch {
+		case s.rows == 0:
+		case used == 0:
+			warnings = append(warnings, fmt.Sprintf("Nobody gets an address, because it is unclear whose addresses are in %v. "+
+				"If they are the attendees', use --column email=%d. Otherwise confirm with --column email=.", s.profile, s.number))
+		default:
+			warnings = append(warnings, fmt.Sprintf("Rows with another address in %v, which is not used: %v. The invitations are addressed to %s. "+
+				"Confirm with --column email=%d, or change it with --column email=%d.", s.profile, s.tally, l[Email][0].label(), used, s.number))
+		}
+	}
+	if d.severalAddresses.rows > 0 {
+		warnings = append(warnings, fmt.Sprintf("Rows with several addresses in one cell: %v. Each gets one invitation, to the first address. "+
+			"Give every attendee a row with their own address.", d.severalAddresses))
+	}
+	if repeated.rows > 0 {
+		warnings = append(warnings, fmt.Sprintf("Rows that repeat an earlier row's person: %v. Each gets another invitation. "+
+			"If they are add-ons or duplicates, and not tickets for other people, remove them from the list.", repeated))
+	}
+	return warnings
+}
+
+// sharedAddresses counts the rows that have the address of an earlier row: with another name, and with the same name.
+func sharedAddresses(list []Attendee) (shared, repeated tally) {
+	names := map[string]string{}
+	for _, a := range list {
+		key, name := Fold(a.Email), Fold(a.Name)
+		if key == "" && a.Ticket != "" {
+			key = name + "\x00" + a.Ticket
+		}
+		if earlier, seen := names[key]; key == "" || !seen {
+			names[key] = name
+		} else if earlier == name {
+			repeated.add(a.Line)
+		} else {
+			shared.add(a.Line)
+		}
+	}
+	return shared, repeated
+}
+
+func (d *doubts) otherWarnings() (warnings []string) {
+	for _, s := range d.noteColumns {
+		if s.rows > 0 {
+			warnings = append(warnings, fmt.Sprintf("Rows that are invited although %v has a word such as %q: %v. "+
+				"If it is their status, use --column status=%d. Otherwise name the right column, or use --column status= if there is none.",
+				s.profile, s.word, s.tally, s.number))
+		}
+	}
+	if d.severalTickets.rows > 0 {
+		warnings = append(warnings, fmt.Sprintf("Rows for more than one ticket: %v. Each row gets one invitation. "+
+			"To invite every ticket holder, export one row per attendee.", d.severalTickets))
+	}
+	if d.badEmails.rows > 0 {
+		warnings = append(warnings, fmt.Sprintf("Rows with an invalid email address: %v. They are invited without one.", d.badEmails))
+	}
+	return warnings
+}
+
+// unusedNames warns of the first column that seems to have the attendees' names, or a part of them that the layout misses.
+func unusedNames(s survey, l layout, rows [][]string) []string {
+	read := &profile{values: make([]string, len(rows))}
+	best := stranger
+	for i, cells := range rows {
+		if who := (row{l, cells}).person(); who.name != "" {
+			read.values[i], best = who.name, min(best, who.nameOwner)
+			read.filled++
+		}
+	}
+	missing, halves := best >= buyer, read.mostValues(isOneWord)
+	for _, p := range s.where((*profile).mayBeNames) {
+		other, distinct := 0, map[string]bool{}
+		for i, value := range p.values {
+			if distinct[value] = true; value != "" && (read.values[i] == "" || !sharesWord(read.values[i], value)) {
+				other++
+			}
+		}
+		spelled := l.has(Email) && s[min(l[Email][0].Number, len(s))-1].spells(p)
+		varied := 3*len(distinct) > 2*p.filled
+		switch {
+		case !p.mostly(other):
+		case halves && !missing && (p.field != "" || spelled):
+			return []string{fmt.Sprintf("The names have only one word, and %v may have the rest. Choose the columns with "+
+				"--column first-name=HEADER --column last-name=HEADER, or confirm with --column name=HEADER.", p)}
+		case missing && (p.field != "" || spelled || varied && (!p.mostValues(isOneWord) || p.header == "")),
+			p.field == Name && p.sure && p.owner <= best && !p.topics.any(aboutAlias):
+			return []string{fmt.Sprintf("The attendees' names may be in %v, which is not used. "+
+				"If so, use --column name=%d. Otherwise name the right column, or use --column name= if there is none.", p, p.number)}
+		}
+	}
+	return nil
+}
+
+// nobodyInvited explains a list whose rows were all skipped.
+func nobodyInvited(skipped []Skipped, cancellations int) string {
+	counts := map[string]int{}
+	var reasons []string
+	for _, s := range skipped {
+		if counts[s.Reason]++; counts[s.Reason] == 1 {
+			reasons = append(reasons, s.Reason)
+		}
+	}
+	slices.SortStableFunc(reasons, func(a, b string) int { return counts[b] - counts[a] })
+	reasons = reasons[:min(len(reasons), 3)]
+	for i, reason := range reasons {
+		reasons[i] = fmt.Sprintf("%s (%d of %d)", reason, counts[reason], len(skipped))
+	}
+	advice := "Check the export, or choose the columns with --column name=HEADER and --column email=HEADER."
+	if cancellations > 0 {
+		advice = "Check the export's filter. To invite these people anyway, use --status VALUE=invite, or ignore all statuses with --column status=."
+	}
+	return fmt.Sprintf("Nobody in this list gets an invitation, because every row was skipped: %s. %s", strings.Join(reasons, "; "), advice)
+}
