@@ -174,9 +174,6 @@ func printCodes(w io.Writer, codes []revokedCode, total uint32, header []string,
 	}
 }
 
-// oneLine keeps a name from breaking a table's rows or columns.
-func oneLine(text string) string { return strings.Join(strings.Fields(text), " ") }
-
 func formatTime(t time.Time) string {
 	if t.IsZero() {
 		return ""
