@@ -189,11 +189,11 @@ var methods = map[string]cost{
 	badges + "IssueBadge":       act,
 	badges + "DisableBadge":     act,
 
-	moderate + "FindAccounts":    act, // decrypts every card
+	moderate + "FindAccounts":    scan, // decrypts every card; searching must not use up the allowance for restricting
 	moderate + "GetModeration":   read,
 	moderate + "RestrictAccount": act,
 	moderate + "FileComplaint":   act,
-	moderate + "ListComplaints":  act, // decrypts every complaint
+	moderate + "ListComplaints":  read, // the board polls it
 	moderate + "CloseComplaint":  act,
 
 	wall + "ListConsents": read,

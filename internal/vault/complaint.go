@@ -72,10 +72,23 @@ func (v *Vault) orphanedComplaint(r *vaultv1.Card) bool {
 
 // Complaints returns all open complaints, in no order. Call CatchUp first. It may fail with ErrRetry.
 func (v *Vault) Complaints() ([]Complaint, error) {
+	return v.complaints(v.complaintKeys(), func(Complaint) bool { return true })
+}
+
+// CountComplaints returns the number of open complaints without decrypting them. Call Ready first.
+func (v *Vault) CountComplaints() (n int) {
+	for _, key := range v.complaintKeys() {
+		if r, under, err := decodeCard(v.held(key).value); err == nil && r.HasComplaint() && !v.dead(under) && !v.orphanedComplaint(r) {
+			n++
+		}
+	}
+	return n
+}
+
+func (v *Vault) complaintKeys() []string {
 	v.mu.RLock()
-	keys := slices.Collect(maps.Keys(v.mem.complaints))
-	v.mu.RUnlock()
-	return v.complaints(keys, func(Complaint) bool { return true })
+	defer v.mu.RUnlock()
+	return slices.Collect(maps.Keys(v.mem.complaints))
 }
 
 // ComplaintsBy returns the open complaints that a wearer filed, ordered by id. Call CatchUp first. It may fail with ErrRetry.

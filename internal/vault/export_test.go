@@ -186,3 +186,9 @@ func PhonesKey(w fact.WearerID) string { return phonesKey(w) }
 
 // WithdrawalsPath returns the file of the vault's withdrawals list.
 func WithdrawalsPath(v *Vault) string { return v.Withdrawals.path }
+
+// ComplaintOpener returns a function that reports whether any key left in the folder decrypts the complaint as it is stored now.
+func ComplaintOpener(v *Vault, id ComplaintID) (record []byte, decrypts func() bool) {
+	record = v.held(id.key()).value
+	return record, func() bool { return opens(v, slot{name: id.key()}, record) }
+}

@@ -129,7 +129,10 @@ func TestReissueMeetsJoin(t *testing.T) {
 	}
 
 	was = readInvitation(t, b, invite(t, a, ben).ID)
-	hook.set(2, func(error) (err error) { code, err = b.ReissueInvitation(t.Context(), was, "desk", vault.DeskToken{}, now); return err }, nil)
+	hook.set(2, func(error) (err error) {
+		code, err = b.ReissueInvitation(t.Context(), was, "desk", vault.DeskToken{}, now)
+		return err
+	}, nil)
 	want(t, "a join that the reissue overtook", join(t, a, ben.Code, 3), vault.ErrEnded)
 	want(t, "the new code", join(t, a, code, 4), nil)
 	if got := readInvitation(t, b, was.ID).Wearer; got != wearer(4) {

@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"syscall"
@@ -263,7 +264,7 @@ func TestWithdrawalsUnion(t *testing.T) {
 func FuzzWithdrawal(f *testing.F) {
 	f.Add([]byte(`{"at":1600000000000,"epoch":1,"kind":"erased","wearer":"aeaqaaaaaaaaaaaaaaaaaaaaaa"}`))
 	f.Add([]byte(`{"at":1,"epoch":1,"kind":"retired","pin":"0102000000000000","reason":1,"session":"01030000000000000000000000000000"}`))
-	for _, line := range append(goldenBadgeLines, goldenCodeLines...) {
+	for _, line := range slices.Concat(goldenBadgeLines, goldenCodeLines, goldenModerationLines) {
 		f.Add([]byte(line))
 	}
 	f.Fuzz(func(t *testing.T, line []byte) {

@@ -44,6 +44,7 @@ var reasons = map[string]gateway.Reason{
 	"CHALLENGE_EXPIRED": gateway.ChallengeExpired,
 	"STALE":             gateway.Stale,
 	"QR_TAPS_OFF":       gateway.QRTapsOff,
+	"SUSPENDED":         gateway.Suspended,
 }
 
 // nameOf returns the name of a reason of the core in the API.

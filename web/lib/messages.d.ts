@@ -1170,6 +1170,7 @@ export interface PreviewTapResponse {
 	relation: Relation;
 	name: string;
 	organisation: string;
+	nameless: boolean;
 }
 
 export interface ProveConsistencyRequest {

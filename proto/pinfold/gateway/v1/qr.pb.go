@@ -160,6 +160,7 @@ type PreviewTapResponse struct {
 	xxx_hidden_Relation     Relation               `protobuf:"varint,3,opt,name=relation,proto3,enum=pinfold.gateway.v1.Relation"`
 	xxx_hidden_Name         string                 `protobuf:"bytes,4,opt,name=name,proto3"`
 	xxx_hidden_Organisation string                 `protobuf:"bytes,5,opt,name=organisation,proto3"`
+	xxx_hidden_Nameless     bool                   `protobuf:"varint,6,opt,name=nameless,proto3"`
 	unknownFields           protoimpl.UnknownFields
 	sizeCache               protoimpl.SizeCache
 }
@@ -224,6 +225,13 @@ func (x *PreviewTapResponse) GetOrganisation() string {
 	return ""
 }
 
+func (x *PreviewTapResponse) GetNameless() bool {
+	if x != nil {
+		return x.xxx_hidden_Nameless
+	}
+	return false
+}
+
 func (x *PreviewTapResponse) SetSeq(v uint64) {
 	x.xxx_hidden_Seq = v
 }
@@ -244,6 +252,10 @@ func (x *PreviewTapResponse) SetOrganisation(v string) {
 	x.xxx_hidden_Organisation = v
 }
 
+func (x *PreviewTapResponse) SetNameless(v bool) {
+	x.xxx_hidden_Nameless = v
+}
+
 type PreviewTapResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
@@ -259,6 +271,9 @@ type PreviewTapResponse_builder struct {
 	// The wearer's organisation. This field is set if the wearer's card shows the organisation to everyone, or if the
 	// card shows the organisation to friends and the caller is a friend.
 	Organisation string
+	// The app must not show a name that came with the offer's link: the wearer uses ghost mode, or the help desk has
+	// hidden them. It is set only if `name` is empty.
+	Nameless bool
 }
 
 func (b0 PreviewTapResponse_builder) Build() *PreviewTapResponse {
@@ -270,6 +285,7 @@ func (b0 PreviewTapResponse_builder) Build() *PreviewTapResponse {
 	x.xxx_hidden_Relation = b.Relation
 	x.xxx_hidden_Name = b.Name
 	x.xxx_hidden_Organisation = b.Organisation
+	x.xxx_hidden_Nameless = b.Nameless
 	return m0
 }
 
@@ -649,13 +665,14 @@ const file_pinfold_gateway_v1_qr_proto_rawDesc = "" +
 	"\x1bpinfold/gateway/v1/qr.proto\x12\x12pinfold.gateway.v1\x1a\x1epinfold/access/v1/access.proto\">\n" +
 	"\x11PreviewTapRequest\x12\x10\n" +
 	"\x03pin\x18\x01 \x01(\tR\x03pin\x12\x17\n" +
-	"\amin_seq\x18\x02 \x01(\x04R\x06minSeq\"\xb0\x01\n" +
+	"\amin_seq\x18\x02 \x01(\x04R\x06minSeq\"\xcc\x01\n" +
 	"\x12PreviewTapResponse\x12\x10\n" +
 	"\x03seq\x18\x01 \x01(\x04R\x03seq\x12\x16\n" +
 	"\x06wearer\x18\x02 \x01(\tR\x06wearer\x128\n" +
 	"\brelation\x18\x03 \x01(\x0e2\x1c.pinfold.gateway.v1.RelationR\brelation\x12\x12\n" +
 	"\x04name\x18\x04 \x01(\tR\x04name\x12\"\n" +
-	"\forganisation\x18\x05 \x01(\tR\forganisation\"m\n" +
+	"\forganisation\x18\x05 \x01(\tR\forganisation\x12\x1a\n" +
+	"\bnameless\x18\x06 \x01(\bR\bnameless\"m\n" +
 	"\x16ListTapRequestsRequest\x12\x17\n" +
 	"\amin_seq\x18\x01 \x01(\x04R\x06minSeq\x12\x1b\n" +
 	"\tpage_size\x18\x02 \x01(\x05R\bpageSize\x12\x1d\n" +

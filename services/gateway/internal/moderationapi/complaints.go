@@ -122,6 +122,12 @@ func (h *Handler) subjectOf(ctx context.Context, req *gatewayv1.FileComplaintReq
 
 // ListComplaints implements ModerationService.
 func (h *Handler) ListComplaints(ctx context.Context, req *gatewayv1.ListComplaintsRequest) (*gatewayv1.ListComplaintsResponse, error) {
+	if req.GetCountOnly() {
+		if err := h.Vault.Ready(); err != nil {
+			return nil, rpcerr.FromVault(err)
+		}
+		return gatewayv1.ListComplaintsResponse_builder{Total: uint32(h.Vault.CountComplaints())}.Build(), nil
+	}
 	if err := h.Vault.CatchUp(ctx); err != nil {
 		return nil, rpcerr.FromVault(err)
 	}
@@ -130,9 +136,6 @@ func (h *Handler) ListComplaints(ctx context.Context, req *gatewayv1.ListComplai
 		return nil, rpcerr.FromVault(err)
 	}
 	b := gatewayv1.ListComplaintsResponse_builder{Total: uint32(len(stored))}
-	if req.GetCountOnly() {
-		return b.Build(), nil
-	}
 	for _, c := range oldestFirst(stored)[:min(len(stored), maxListed)] {
 		account, err := h.account(c.subject)
 		if err != nil {

@@ -97,6 +97,7 @@ func (h *Handler) preview(ctx context.Context, other fact.WearerID, minSeq uint6
 	if cards {
 		b.Name, b.Organisation = h.name(other, audience)
 	}
+	b.Nameless = b.Name == "" && (h.restriction(other) != vault.Unrestricted || cards && h.isGhost(other))
 	return b.Build(), nil
 }
 
@@ -165,6 +166,11 @@ func (h *Handler) list(ctx context.Context, req *gatewayv1.ListTapRequestsReques
 // NamesRequestsOf reports whether a wearer's requests show their name. Requests go to strangers, so those of a hidden wearer do not.
 func (h *Handler) NamesRequestsOf(author fact.WearerID) bool {
 	return h.restriction(author) == vault.Unrestricted
+}
+
+func (h *Handler) isGhost(w fact.WearerID) bool {
+	own, _ := cardapi.Stored(h.Vault, w) // an unreadable card counts as empty
+	return own.GetGhost()
 }
 
 func (h *Handler) restriction(w fact.WearerID) vault.Restriction {

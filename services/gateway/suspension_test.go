@@ -1,0 +1,58 @@
+package gateway_test
+
+import (
+	"errors"
+	"reflect"
+	"testing"
+
+	"pinfold/internal/fact"
+	"pinfold/internal/rules"
+	"pinfold/internal/statement"
+	"pinfold/internal/view"
+	"pinfold/services/gateway"
+)
+
+func admitHalf(t testing.TB, a gateway.Admission, store *view.Memory, carrier, author, peer pin) (refusal *gateway.Refusal) {
+	t.Helper()
+	raw := statement.AppendHalf(nil, fact.Half{Pin: author.id, Peer: peer.id, Nonce: fact.Nonce{1}, PeerNonce: fact.Nonce{2}, Counter: 1, Link: fact.LinkNFC})
+	if err := store.View(func(r view.Reader) error {
+		_, err := a.Admit(r, carrier.id, raw, author.sign(raw))
+		return err
+	}); err != nil && !errors.As(err, &refusal) {
+		t.Fatal(err)
+	}
+	return refusal
+}
+
+// TestSuspension checks that only Bob's own sessions learn of his suspension. Everyone else gets what they would get if his pins were
+// not registered.
+func TestSuspension(t *testing.T) {
+	tablet := newPin("bob's tablet")
+	others := []fact.Fact{
+		fact.RulesAdopted{Rules: rules.Tokyo2020()}, fact.TimePassed{Time: slot.Start()}, registered(alice), paired(alice), registered(dora), paired(dora),
+	}
+	withoutBob := fold(t, others...)
+	withBob := fold(t, append(others, registered(bob), paired(bob), registered(tablet), pairedWith(tablet, "bob"))...)
+	suspending := admission
+	suspending.Suspended = func(w fact.WearerID) bool { return w == wearerOf("bob") }
+	for _, half := range [][2]pin{{alice, bob}, {bob, alice}, {alice, tablet}, {tablet, dora}} {
+		author, peer := half[0], half[1]
+		if got := admitHalf(t, admission, withBob, alice, author, peer); got != nil {
+			t.Fatalf("%s and %s without a suspension: got %v", author.name, peer.name, got)
+		}
+		for _, carrier := range []pin{alice, dora} {
+			got, want := admitHalf(t, suspending, withBob, carrier, author, peer), admitHalf(t, admission, withoutBob, carrier, author, peer)
+			if got == nil || !reflect.DeepEqual(got, want) {
+				t.Errorf("%s and %s, carried by %s: got %+v, want %+v", author.name, peer.name, carrier.name, got, want)
+			}
+		}
+		for _, carrier := range []pin{bob, tablet} {
+			if got := admitHalf(t, suspending, withBob, carrier, author, peer); got == nil || got.Reason != gateway.Suspended || got.Retry() {
+				t.Errorf("%s and %s, carried by %s: got %+v, want a final SUSPENDED", author.name, peer.name, carrier.name, got)
+			}
+		}
+	}
+	if got := admitHalf(t, suspending, withBob, bob, alice, dora); got != nil {
+		t.Errorf("a half of two others, carried by Bob: got %v", got)
+	}
+}
