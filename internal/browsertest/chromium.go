@@ -58,6 +58,16 @@ func (c chromium) screenshot(ctx context.Context) ([]byte, error) {
 	return run(ctx, c, chromedp.CaptureScreenshot())
 }
 
+// Resize sets the size of the page in CSS pixels. It needs Chromium.
+func (b *Browser) Resize(width, height int64) {
+	b.t.Helper()
+	c, ok := b.driver.(chromium)
+	if !ok {
+		b.t.Fatalf("%s cannot resize its page", b.engine)
+	}
+	b.do("resize", func(ctx context.Context) error { return c.do(ctx, chromedp.EmulateViewport(width, height)) })
+}
+
 // WithChromium is like chromedp.WithAllocatorOptions, but turns off the parts of the browser's own interface that are web pages.
 // They take a second of CPU time for each profile.
 func WithChromium(options ...chromedp.ExecAllocatorOption) chromedp.ContextOption {

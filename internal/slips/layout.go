@@ -50,7 +50,7 @@ func columns(text string) int {
 }
 
 // Address returns the part of a link that a person types. It omits https:// unless a port makes browsers try plain HTTP.
-func (*layout) Address(link string) string {
+func Address(link string) string {
 	address, _, _ := strings.Cut(link, "#")
 	address = strings.TrimSuffix(address, "/")
 	if host, ok := strings.CutPrefix(address, "https://"); ok && !strings.Contains(host, ":") {
@@ -60,7 +60,7 @@ func (*layout) Address(link string) string {
 }
 
 // Grouped formats a code as ABCD-EFGH-IJKL-MNOP.
-func (*layout) Grouped(code string) string {
+func Grouped(code string) string {
 	var b strings.Builder
 	for i, r := range code {
 		if i > 0 && i%4 == 0 {

@@ -5,6 +5,7 @@ import (
 	"html/template"
 	"strconv"
 
+	"rsc.io/qr"
 	"rsc.io/qr/coding"
 )
 
@@ -58,4 +59,14 @@ func (e *QREncoder) QR(link string) (template.HTML, error) {
 	}
 	e.svg = append(svg, `"/></svg>`...)
 	return template.HTML(e.svg), nil //nolint:gosec // only numbers and fixed text
+}
+
+// PNG returns the link's QR code as an image with a quiet zone.
+func (e *QREncoder) PNG(link string) ([]byte, error) {
+	const pixelsPerModule = 8
+	code, err := e.encode(link)
+	if err != nil {
+		return nil, err
+	}
+	return (&qr.Code{Bitmap: code.Bitmap, Size: code.Size, Stride: code.Stride, Scale: pixelsPerModule}).PNG(), nil
 }

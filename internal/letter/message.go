@@ -1,0 +1,164 @@
+package letter
+
+import (
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"golang.org/x/text/unicode/norm"
+)
+
+// Message is the organiser's part of a letter: a subject, and paragraphs with placeholders.
+type Message struct {
+	subject line
+	// The attendee's link, QR code and warning go between these.
+	before, after []paragraph
+}
+
+type (
+	paragraph []line
+	line      []span
+)
+
+// span is a placeholder, a web address or plain text.
+type span struct {
+	placeholder string
+	Text        string
+	IsURL       bool
+	IsValue     bool // Text has replaced a placeholder
+}
+
+var placeholders = []string{"name", "event", "organisation", "ticket", "link"}
+
+const placeholderHelp = "use {name}, {event}, {organisation}, {ticket} or {link}"
+
+var (
+	subjectLine = regexp.MustCompile(`(?i)^[\s\pZ]*(?:subject|objet|件名)[\s\pZ]*[:：][\s\pZ]*(.+)$`)
+	// special matches a placeholder, a stray brace or a web address. An address does not end in punctuation.
+	special = regexp.MustCompile(`[{｛]+([^{}｛｝]*)[}｝]+|[{}｛｝]|https?://[^\s\pZ{}｛｝<>"、。（）「」]*[\pL\pN/=_#-]`)
+	// foreignPlaceholder matches the placeholders of other mail merge programs.
+	foreignPlaceholder = regexp.MustCompile(`(?i)(?:[\[<«%$]+|\*\|)(?:f|l|first[ _]?|last[ _]?)?(?:name|event|organi[sz]ation|ticket|link)(?:[\]>»%]+|\|\*)|\$(?:name|event|link)\b`)
+)
+
+// ParseMessage parses a "Subject:" line, followed by paragraphs that blank lines separate. Errors name the line.
+func ParseMessage(text string) (*Message, error) {
+	var subject line
+	paragraphs := []paragraph{nil}
+	for i, raw := range strings.Split(text, "\n") {
+		var err error
+		switch last := len(paragraphs) - 1; {
+		case strings.TrimSpace(raw) == "":
+			paragraphs = append(paragraphs, nil)
+		case subject == nil:
+			subject, err = parseSubject(strings.TrimSpace(raw))
+		default:
+			var l line
+			l, err = parseLine(strings.TrimSpace(raw))
+			paragraphs[last] = append(paragraphs[last], l)
+		}
+		if err != nil {
+			return nil, fmt.Errorf("line %d: %w", i+1, err)
+		}
+	}
+	paragraphs = slices.DeleteFunc(paragraphs, func(p paragraph) bool { return p == nil })
+	if len(paragraphs) == 0 {
+		return nil, errors.New("the message has no text: write some below the subject, or delete the file to get the default message")
+	}
+	m := &Message{subject: subject, before: paragraphs}
+	if i := slices.IndexFunc(paragraphs, paragraph.hasLink); i >= 0 {
+		m.before, m.after = paragraphs[:i+1], paragraphs[i+1:]
+		if p := paragraphs[i]; len(p) == 1 && len(p[0]) == 1 { // nothing but {link}
+			m.before = paragraphs[:i]
+		}
+	}
+	return m, nil
+}
+
+func parseSubject(raw string) (line, error) {
+	match := subjectLine.FindStringSubmatch(raw)
+	if match == nil {
+		return nil, fmt.Errorf(`%.60q is not a subject: start the file with a line such as "Subject: Your invitation to {event}"`, raw)
+	}
+	subject, err := parseLine(match[1])
+	if subject.has("link") {
+		return nil, errors.New("the subject cannot contain {link}, because the link is private: move it to the text")
+	}
+	return subject, err
+}
+
+func parseLine(raw string) (l line, err error) {
+	if found := foreignPlaceholder.FindString(raw); found != "" {
+		return nil, fmt.Errorf("%q is not a placeholder: %s", found, placeholderHelp)
+	}
+	if strings.Contains(raw, "#pin=") {
+		return nil, errors.New("everyone would get this invitation link: replace it with {link}")
+	}
+	end := 0
+	for _, at := range special.FindAllStringSubmatchIndex(raw, -1) {
+		if at[0] > end {
+			l = append(l, span{Text: raw[end:at[0]]})
+		}
+		end = at[1]
+		switch found := raw[at[0]:end]; {
+		case strings.HasPrefix(found, "http"):
+			l = append(l, span{Text: found, IsURL: true})
+		case at[2] < 0:
+			return nil, fmt.Errorf("%.60q has an unmatched %s: %s", raw, found, placeholderHelp)
+		default:
+			name := strings.ToLower(strings.TrimSpace(norm.NFKC.String(raw[at[2]:at[3]])))
+			name = strings.Replace(name, "organization", "organisation", 1)
+			if !slices.Contains(placeholders, name) {
+				return nil, fmt.Errorf("unknown placeholder %.60s: %s", found, placeholderHelp)
+			}
+			l = append(l, span{placeholder: name})
+		}
+	}
+	if end < len(raw) {
+		l = append(l, span{Text: raw[end:]})
+	}
+	return l, nil
+}
+
+func (l line) has(placeholder string) bool {
+	return slices.ContainsFunc(l, func(s span) bool { return s.placeholder == placeholder })
+}
+
+func (p paragraph) hasLink() bool {
+	return slices.ContainsFunc(p, func(l line) bool { return l.has("link") })
+}
+
+// fill replaces the placeholders. An empty value also removes the space before it, so that "Bonjour {name}," becomes "Bonjour,".
+func (l line) fill(values map[string]string) line {
+	filled := slices.Clone(l)
+	for i, s := range l {
+		if s.placeholder == "" {
+			continue
+		}
+		filled[i] = span{Text: values[s.placeholder], IsURL: s.placeholder == "link", IsValue: true}
+		if filled[i].Text == "" && i > 0 {
+			filled[i-1].Text = strings.TrimSuffix(filled[i-1].Text, " ")
+		}
+	}
+	return filled
+}
+
+func fill(paragraphs []paragraph, values map[string]string) []paragraph {
+	filled := make([]paragraph, len(paragraphs))
+	for i, p := range paragraphs {
+		for _, l := range p {
+			filled[i] = append(filled[i], l.fill(values))
+		}
+	}
+	return filled
+}
+
+// String returns the text of a line whose placeholders are filled.
+func (l line) String() string {
+	var b strings.Builder
+	for _, s := range l {
+		b.WriteString(s.Text)
+	}
+	return b.String()
+}

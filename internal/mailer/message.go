@@ -1,0 +1,95 @@
+package mailer
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"net/mail"
+	"strings"
+	"unicode"
+
+	gomail "github.com/wneessen/go-mail"
+	"golang.org/x/net/idna"
+)
+
+// Content is what an email says.
+type Content struct {
+	Subject, Text, HTML string
+	Images              []Image
+}
+
+// Image is a picture that the HTML refers to as "cid:" followed by the name.
+type Image struct {
+	Name string
+	PNG  []byte
+}
+
+// Message is an email to one recipient.
+type Message struct {
+	Content
+
+	From, To *mail.Address
+	ReplyTo  *mail.Address // may be nil
+	// ID is the part of the Message-ID before the "@". Mail programs may hide a second message with the same ID.
+	ID string
+}
+
+// ParseAddress parses "ana@example.org" or "Ana Silva <ana@example.org>". Unlike in a header, the name needs no quotes.
+func ParseAddress(text string) (*mail.Address, error) {
+	name, address := "", strings.TrimSpace(text)
+	if i := strings.LastIndex(address, "<"); i >= 0 && strings.HasSuffix(address, ">") {
+		name, address = strings.Trim(address[:i], ` "`), address[i+1:len(address)-1]
+	}
+	a, err := NewAddress(name, address)
+	if err != nil {
+		return nil, fmt.Errorf(`%.80q: %w: write it as team@example.org or "Event team <team@example.org>"`, text, err)
+	}
+	return a, nil
+}
+
+var errAddress = errors.New("not a valid email address")
+
+// NewAddress checks an address, and returns it in a form that is safe in a header and an SMTP command.
+func NewAddress(name, address string) (*mail.Address, error) {
+	local, domain, _ := strings.Cut(address, "@")
+	domain, err := idna.Lookup.ToASCII(strings.TrimSuffix(domain, "."))
+	unsafe := func(r rune) bool { return !unicode.IsGraphic(r) || unicode.IsSpace(r) || strings.ContainsRune(`<>()[],;:"\`, r) }
+	if err != nil || local == "" || strings.ContainsFunc(local+domain, unsafe) || strings.Contains("."+domain+".", "..") {
+		return nil, errAddress
+	}
+	// net/mail does not escape a backslash in a name that it encodes.
+	words := strings.FieldsFunc(name, func(r rune) bool { return r == ' ' || r == '\\' || unicode.IsControl(r) })
+	return &mail.Address{Name: strings.Join(words, " "), Address: local + "@" + domain}, nil
+}
+
+// Encode returns the message in MIME format, as in an .eml file.
+func (m *Message) Encode() ([]byte, error) {
+	msg := gomail.NewMsg(gomail.WithNoDefaultUserAgent())
+	msg.FromMailAddress(m.From)
+	msg.ToMailAddress(m.To)
+	msg.ReplyToMailAddress(m.ReplyTo)
+	msg.Subject(m.Subject)
+	msg.SetMessageIDWithValue(m.ID + "@" + Domain(m.From))
+	msg.SetGenHeader("Auto-Submitted", "auto-generated") // an automatic reply could quote the private link
+	msg.SetBodyString(gomail.TypeTextPlain, m.Text)
+	msg.AddAlternativeString(gomail.TypeTextHTML, m.HTML)
+	for _, i := range m.Images {
+		msg.EmbedReadSeeker(i.Name, bytes.NewReader(i.PNG), gomail.WithFileContentType("image/png"))
+	}
+	var out bytes.Buffer
+	if _, err := msg.WriteTo(&out); err != nil {
+		return nil, fmt.Errorf("encode the email: %w", err)
+	}
+	return out.Bytes(), nil
+}
+
+// Domain returns the part of an address after the "@".
+func Domain(a *mail.Address) string { return a.Address[strings.LastIndex(a.Address, "@")+1:] }
+
+// path returns an address as the argument of MAIL or RCPT.
+func path(a *mail.Address) string { return (&mail.Address{Address: a.Address}).String() }
+
+// needsUTF8 reports whether the message can only be sent with the SMTPUTF8 extension.
+func (m *Message) needsUTF8() bool {
+	return strings.ContainsFunc(m.From.Address+m.To.Address, func(r rune) bool { return r > unicode.MaxASCII })
+}
