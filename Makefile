@@ -99,7 +99,7 @@ servers-test: ## Test behind nginx and Caddy, ACME against Pebble, and cosigning
 # These packages start no goroutines.
 SEQUENTIAL := . ./art ./art/enamel ./internal/badge% ./crowd/cells ./firmware/test/% ./internal/card ./internal/evidence ./internal/fact ./internal/kv ./internal/merkle \
 	./internal/ranking ./internal/roster ./internal/rules ./internal/statement ./proto/% ./services/gateway ./services/rewards ./services/steps ./services/tap \
-	./internal/attendees ./internal/report ./internal/rulesfile ./internal/slips ./internal/table ./internal/text ./internal/typed
+	./internal/attendees ./internal/letter ./internal/report ./internal/rulesfile ./internal/slips ./internal/table ./internal/text ./internal/typed
 # These are programs and whole-system tests, which race-all covers.
 SYSTEM := ./cmd/% ./internal/cli% ./internal/harness ./crowd/world ./deploy% ./docs ./examples/% ./test/%
 
@@ -118,8 +118,8 @@ firefox-test: ## Test the browser drivers, and the main journey between Chromium
 companion-test-long: ## Inject random faults into the companion (PHONE_SEEDS), and count its requests in an idle minute
 	$(RUN) 'TestCompanionFaults|TestIdleMinute' -tags browser,long -timeout 60m ./test/browser -fault-seeds $(PHONE_SEEDS)
 
-organiser-test: ## Print slips and badges in many scripts, kill imports, read the largest attendee list, and report from a cluster
-	go test -tags browser -count 1 ./internal/slips ./internal/badge/sheets
+organiser-test: ## Render slips, badges and emails in many scripts, kill imports, read the largest attendee list, and report from a cluster
+	go test -tags browser -count 1 ./internal/slips ./internal/badge/sheets ./internal/letter
 	$(RUN) 'TestKilledWhileWriting|TestLargestExport|TestReportInCluster' -tags long -timeout 20m ./internal/cli/invitecmd ./internal/table ./test/e2e
 
 servers-test-long: ## Hold an idle stream through nginx for longer than its read timeout
@@ -212,6 +212,9 @@ opening: ## Measure registering and pairing pins over TLS (PINS)
 
 invite: ## Measure the import of an attendee list (ROWS)
 	$(RUN) 'TestInvite$$' -tags long -timeout 30m ./test/perf -invite-rows $(ROWS)
+
+send: ## Measure the mailing of invitations to a local SMTP server (ROWS)
+	$(RUN) 'TestSend$$' -tags long -timeout 30m ./test/perf -invite-rows $(ROWS)
 
 badges: ## Measure the printing of badges (ROWS)
 	$(RUN) 'TestBadges$$' -tags long -timeout 30m ./test/perf -invite-rows $(ROWS)

@@ -94,6 +94,7 @@ func TestOneObject(t *testing.T) {
 		{"admin erase", nobody + " --yes" + desk, cmdutil.ExitFailed, "error"},
 		{"admin revoke friendship", "1 --reason fraud --yes" + desk, cmdutil.ExitFailed, "error"},
 		{"admin invite", "--count 1 --dry-run" + desk, cmdutil.ExitOK, "attendees"},
+		{"admin send", dir + "/invitations --preview" + desk, cmdutil.ExitFailed, "error"},
 		{"admin badges", "--out " + dir + "/badges" + desk, cmdutil.ExitFailed, "error"},
 		{"admin revoke badge", "nothing --yes" + desk, cmdutil.ExitUsage, "error"},
 		{"admin reissue", "nobody" + desk, cmdutil.ExitFailed, "error"},

@@ -10,6 +10,7 @@ import (
 	"github.com/alecthomas/kong"
 
 	"pinfold/internal/cli/eventdir"
+	"pinfold/internal/cli/sendcmd"
 )
 
 const variablePrefix = "PINFOLD_"
@@ -24,7 +25,7 @@ func unknownVariables(program *kong.Node, environment []string, event *eventdir.
 	known := variablesOf(program)
 	for _, pair := range slices.Sorted(slices.Values(environment)) {
 		name, _, _ := strings.Cut(pair, "=")
-		if strings.HasPrefix(name, variablePrefix) && !known.read[name] && !foreignVariable.MatchString(pair) {
+		if strings.HasPrefix(name, variablePrefix) && !known.read[name] && name != sendcmd.PasswordVariable && !foreignVariable.MatchString(pair) {
 			warnings = append(warnings, fmt.Sprintf("ignoring the environment variable %.80s: %s", name, known.advice(name)))
 		}
 	}
@@ -34,6 +35,8 @@ func unknownVariables(program *kong.Node, environment []string, event *eventdir.
 	for _, name := range slices.Sorted(maps.Keys(event.Settings)) {
 		if name == "PINFOLD_DATA" {
 			warnings = append(warnings, fmt.Sprintf("ignoring %s in %s: the file's own directory is the data directory", name, event.SettingsPath()))
+		} else if name == sendcmd.PasswordVariable {
+			warnings = append(warnings, fmt.Sprintf("ignoring %s in %s: move the password to a private file, and set %[1]s_FILE", name, event.SettingsPath()))
 		} else if !known.read[name] {
 			warnings = append(warnings, fmt.Sprintf("ignoring %.80s in %s: %s", name, event.SettingsPath(), known.advice(name)))
 		}

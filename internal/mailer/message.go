@@ -53,7 +53,9 @@ var errAddress = errors.New("not a valid email address")
 func NewAddress(name, address string) (*mail.Address, error) {
 	local, domain, _ := strings.Cut(address, "@")
 	domain, err := idna.Lookup.ToASCII(strings.TrimSuffix(domain, "."))
-	unsafe := func(r rune) bool { return !unicode.IsGraphic(r) || unicode.IsSpace(r) || strings.ContainsRune(`<>()[],;:"\`, r) }
+	unsafe := func(r rune) bool {
+		return !unicode.IsGraphic(r) || unicode.IsSpace(r) || strings.ContainsRune(`<>()[],;:"\`, r)
+	}
 	if err != nil || local == "" || strings.ContainsFunc(local+domain, unsafe) || strings.Contains("."+domain+".", "..") {
 		return nil, errAddress
 	}

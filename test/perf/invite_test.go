@@ -19,7 +19,7 @@ import (
 	"pinfold/internal/harness"
 )
 
-var inviteRows = flag.Int("invite-rows", 20_000, "rows of the attendee list in TestInvite and TestBadges")
+var inviteRows = flag.Int("invite-rows", 20_000, "rows of the attendee list in TestInvite, TestSend and TestBadges")
 
 // TestInvite prints the time and peak memory of "pinfold admin invite", for a first import and for the same list again.
 func TestInvite(t *testing.T) {
