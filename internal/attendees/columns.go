@@ -30,7 +30,7 @@ const (
 	cancelled Field = "cancelled"
 	addOn     Field = "add-on"
 	quantity  Field = "quantity"
-	validity  Field = "validity"      // "no" gives a warning
+	validity  Field = "validity"      // may be a status, so it gives warnings but skips no row
 	particle  Field = "name-particle" // goes between the first and the last name
 	booking   Field = "booking"       // an order reference that is shown, but is no part of the identity
 	product   Field = "product"
@@ -65,9 +65,10 @@ type Column struct {
 	Header string `json:"header"` // empty if the list has no header row
 	Number int    `json:"number"` // from 1
 
-	owner  owner
-	spare  bool // the buyer's detail, for a row that has nothing about the attendee
-	hidden bool // its values are barcodes
+	owner    owner
+	spare    bool // the buyer's detail, for a row that has nothing about the attendee
+	isStatus bool // its header has the word "status"
+	hidden   bool // its values are barcodes
 }
 
 // layout has the columns of each field. A row's value comes from the first column that has one.

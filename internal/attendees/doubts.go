@@ -200,6 +200,17 @@ func unusedNames(s survey, l layout, rows [][]string) []string {
 	return nil
 }
 
+// companions warns of the first column that names further people.
+func companions(s survey, l layout) []string {
+	for _, p := range s {
+		isGuest := p.topics.only(aboutGuest|aboutName) && p.topics.any(aboutGuest) && (!l.uses(p.number, Name) || l[Name][0].Number != p.number)
+		if (isGuest || p.topics.any(aboutCompanion) && p.field != Organisation) && p.mostly(p.names) && !p.mostValues(isOneWord) {
+			return []string{fmt.Sprintf("The people in %v get no invitation of their own. Give each a row, or confirm with --column name=HEADER.", p)}
+		}
+	}
+	return nil
+}
+
 // nobodyInvited explains a list whose rows were all skipped.
 func nobodyInvited(skipped []Skipped, cancellations int) string {
 	counts := map[string]int{}

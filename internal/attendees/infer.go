@@ -117,7 +117,7 @@ func (in *inference) addresses() {
 		for _, p := range in.survey {
 			switch {
 			case p.known || !p.sure || p.field != Email || p.owner != o || p.filled > 0 && p.addresses == 0:
-			case o < best:
+			case o < best && (o < buyer || !in.layout.has(Email)):
 				if in.use(p, Email, o); p.addresses > 0 {
 					best = o
 				}
@@ -134,25 +134,14 @@ func (in *inference) addresses() {
 	personal := unclear[:min(len(unclear), most)].where(in.spellsNames)
 	switch {
 	case len(personal) == 1:
-		in.useAddresses(personal[0])
+		in.use(personal[0], Email, unspecified)
 	case len(unclear) == 1 && best > buyer:
 		p := unclear[0]
-		if in.useAddresses(p); len(in.survey) > 1 && !p.known {
+		if in.use(p, Email, unspecified); len(in.survey) > 1 && !p.known {
 			in.doubts[Email] = fmt.Sprintf("Check whose addresses are in %v: the invitations are addressed to them. "+
 				"If they are the attendees', confirm with --column email=%d. Otherwise use --column email= to leave them out.", p, p.number)
 		}
 	}
-}
-
-// useAddresses uses a column whose header does not clearly mean an address. The header may even be "Name".
-func (in *inference) useAddresses(p *profile) {
-	if slices.Contains(nameFields, p.field) {
-		if !p.mostValues(func(value string) bool { return emailIn(value) == value }) {
-			return
-		}
-		in.layout[p.field] = slices.DeleteFunc(in.layout[p.field], func(c Column) bool { return c.Number == p.number })
-	}
-	in.use(p, Email, min(p.owner, unspecified))
 }
 
 // spellsNames reports whether a column's addresses are made from the attendees' names.
@@ -176,6 +165,11 @@ func (in *inference) namesByValue() {
 	}
 	addresses := in.survey[in.layout[Email][0].Number-1]
 	found := in.survey.where(func(p *profile) bool { return p.mayBeNames() && addresses.spells(p) })
+	if len(found) == 1 && found[0].topics.any(aboutFirst|aboutLast) { // the other half has the same header, but for one word
+		found = in.survey.where(func(p *profile) bool {
+			return p == found[0] || p.mayBeNames() && p.topics == found[0].topics^(aboutFirst|aboutLast)
+		})
+	}
 	whole := found.where(func(p *profile) bool { return p.field != FirstName && p.field != LastName && !p.mostValues(isOneWord) })
 	flags := ""
 	switch {
@@ -221,8 +215,11 @@ func (in *inference) others() {
 				}
 			case Status:
 				// "State" and "Attending" may hold provinces and workshops.
-				if p.topics.any(aboutStatus) || p.mostValues(func(value string) bool { return statusMeaning(headerKey(value)) != unclear }) {
-					in.use(p, p.field, o)
+				understood := func(value string) bool { return judge(p.column(Status, o), value) != unclear }
+				if p.topics.any(aboutStatus) || p.topics.any(aboutState) && p.topics.any(aboutOwner) || p.mostValues(understood) {
+					in.use(p, Status, o)
+				} else if p.topics.any(aboutAttending) {
+					in.use(p, validity, o)
 				}
 			case booking:
 				if !slices.ContainsFunc(in.layout[Ticket], func(c Column) bool { return c.owner == attendee }) {

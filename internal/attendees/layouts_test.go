@@ -89,13 +89,18 @@ var cleanLists = map[string]string{
 		"x{n},{first},{last},{email},New York,2026-11-01,abc"),
 	"Jotform": rows("Submission Date,Full Name - First Name,Full Name - Last Name,E-mail,Confirm e-mail,Emergency contact name",
 		"2026-11-01,{first},{last},{email},{email},Pat Parent"),
-	"Tally":            rows("Submission ID,Respondent ID,Submitted at,Name as it should appear on your badge,Work email,State", "a{n},b{n},2026-11-01,{first} {last},{email},Ohio"),
-	"camel case":       rows("attendeeFirstName,attendeeLastName,attendeeEmail,isCancelled,username", "{first},{last},{email},false,u{n}", "Cy,Gone,cy@example.org,true,u3"),
-	"Spanish":          rows("Nombre;Apellidos;Correo electrónico;Estado", "{first};{last};{email};Confirmado", "Cy;Gone;cy@example.org;Cancelado"),
-	"German":           rows("Teilnehmer*in Vorname;Teilnehmer*in Nachname;Teilnehmer*in E-Mail;Firmenname;Anmeldestatus", "{first};{last};{email};Werk;angemeldet"),
-	"unknown question": rows("Timestamp,Where can we reach you?,\"Name, as in your passport\"", "2026-11-01,{email},{first} {last}"),
-	"check-in":         rows("Name,Email,Check-in status,Attending the dinner?,Cancellation policy,Notes", "{first} {last},{email},No,No,Yes,not cancelled"),
-	"email opt-in":     rows("Name,Contact,Email opt-in", "{first} {last},{email},yes"),
+	"Tally": rows("Submission ID,Respondent ID,Submitted at,Name as it should appear on your badge,Work email,State", "a{n},b{n},2026-11-01,{first} {last},{email},Ohio"),
+	"WooCommerce": rows("Order Status,First Name (Billing),Last Name (Billing),Email (Billing),Attendee,Attendee's e-mail",
+		"wc-completed,Bea,Buyer,bea@example.org,{first} {last},{email}", "wc-refunded,Cy,Gone,cy@example.org,Cy Gone,cy@example.org"),
+	"a calendar":                rows("Name\tAttendance\tResponse", "{first} {last} <{email}>\tRequired Attendee\tAccepted", "Cy <cy@example.org>\t\tDeclined"),
+	"a mail program":            "Ana Silva <ana@example.org>\nBen Okafor <ben@example.org>\n",
+	"halves with unknown words": rows("Slot 1 first name,Slot 1 last name,Email,Marital status", "{first},{last},{email},Single"),
+	"camel case":                rows("attendeeFirstName,attendeeLastName,attendeeEmail,isCancelled,username", "{first},{last},{email},false,u{n}", "Cy,Gone,cy@example.org,true,u3"),
+	"Spanish":                   rows("Nombre;Apellidos;Correo electrónico;Estado", "{first};{last};{email};Confirmado", "Cy;Gone;cy@example.org;Cancelado"),
+	"German":                    rows("Teilnehmer*in Vorname;Teilnehmer*in Nachname;Teilnehmer*in E-Mail;Firmenname;Anmeldestatus", "{first};{last};{email};Werk;angemeldet"),
+	"unknown question":          rows("Timestamp,Where can we reach you?,\"Name, as in your passport\"", "2026-11-01,{email},{first} {last}"),
+	"check-in":                  rows("Name,Email,Check-in status,Attending the dinner?,Cancellation policy,Notes", "{first} {last},{email},No,No,Yes,not cancelled"),
+	"email opt-in":              rows("Name,Contact,Email opt-in", "{first} {last},{email},yes"),
 }
 
 func TestCleanLists(t *testing.T) {
@@ -172,7 +177,11 @@ var doubtfulLists = map[string]struct{ text, want, warning, flag string }{
 	"an unknown language": {
 		"Λίστα\nΕπώνυμο,Όνομα,Κωδικός,Διεύθυνση\nSilva,Ana,s3cr3t,ana.silva@example.org\n", "Ana Silva <ana.silva@example.org>", "--column first-name=2 --column last-name=1", "",
 	},
-	"everyone cancelled": {"Name,Status\nAna,refunded\nBen,refunded\n", "", `every row was skipped: Status is "refunded" (2 of 2)`, "--column status="},
+	"companions":                      {"Name,Plus one\nAna Silva,Rui Costa\nBen Okafor,\n", "Ana Silva <>, Ben Okafor <>", `people in column 2 ("Plus one")`, ""},
+	"a question about attendance":     {"Name,Joining us in Lisbon?\nAna,Y\nBen,N\n", "Ana <>, Ben <>", "unclear status", `--status "N=skip"`},
+	"a state of payment":              {"Nome,Estado de pagamento\nAna,Em disputa\n", "Ana <>", "unclear status", "--column status="},
+	"a status in an unknown language": {"Namn;Anmälningsstatus\nAna;Avbokad\n", "Ana <>", "unclear status", `--status "Avbokad=skip"`},
+	"everyone cancelled":              {"Name,Status\nAna,refunded\nBen,refunded\n", "", `every row was skipped: Status is "refunded" (2 of 2)`, "--column status="},
 	"everyone invited in Luma": {
 		"name,approval_status\nAna,invited\n", "", `approval_status is "invited" (1 of 1)`, "--column status=",
 	},

@@ -41,7 +41,7 @@ func newPlan(t *table.Table, overrides Overrides) (*plan, error) {
 		if p.doubts[Name] != "" {
 			p.warnings = append(p.warnings, p.doubts[Name])
 		}
-		p.warnings = append(p.warnings, unusedNames(p.survey, p.layout, rows[p.headings:])...)
+		p.warnings = slices.Concat(p.warnings, unusedNames(p.survey, p.layout, rows[p.headings:]), companions(p.survey, p.layout))
 	}
 	return p, nil
 }
@@ -61,7 +61,7 @@ func (p *plan) withHeader(header table.Row, rows [][]string, overrides Overrides
 	// A workbook may have values in columns without a header.
 	cells := append(slices.Clone(header.Cells), make([]string, len(p.survey)-len(header.Cells))...)
 	err := p.layout.override(cells, overrides)
-	if err == nil && !p.layout.namesPeople() {
+	if err == nil && !p.layout.namesPeople() && len(rows) > 0 {
 		err = errors.New("no column clearly has the attendees' names or addresses: choose them with --column name=HEADER and --column email=HEADER")
 	}
 	if err != nil {
@@ -79,6 +79,8 @@ func (p *plan) withoutHeader(first table.Row, rows [][]string, overrides Overrid
 		p.layout[Email] = []Column{{Field: Email, Number: address + 1, owner: unspecified}}
 		if len(first.Cells) == 2 && !isEmail(first.Cells[1-address]) {
 			p.layout[Name] = []Column{{Field: Name, Number: 2 - address, owner: unspecified}}
+		} else if len(first.Cells) == 1 && strings.Index(first.Cell(0), "<") > 0 { // pasted from a mail program
+			p.layout[Name] = []Column{{Field: Name, Number: 1, owner: unspecified}}
 		}
 	}
 	if !p.layout.namesPeople() && !overrides.namePeople() {

@@ -63,6 +63,9 @@ func (r row) person() (who person) {
 			break
 		}
 	}
+	if r.layout.uses(who.emailColumn.Number, Name) { // "Ana Silva <ana@example.org>"
+		who.name = strings.Trim(strings.Replace(who.name, who.email, "", 1), ` "<>(),;`)
+	}
 	// The buyer's name does not go with somebody else's address.
 	if order := r.orderAddress(); who.name == "" && (order == "" || who.email == "" || Fold(order) == Fold(who.email)) {
 		spare := r.layout.hasColumn(nameFields, func(c Column) bool { return c.spare })

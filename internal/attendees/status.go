@@ -39,27 +39,27 @@ const (
 
 // These match the statusKey of a value. An order whose payment is pending counts as coming.
 var (
-	notComingStatus = regexp.MustCompile(`^(order|ticket|fully|registration|booking|commande|billet)?(` +
+	notComingStatus = regexp.MustCompile(`^(order|ticket|fully|wc|registration|booking|commande|billet)?(` +
 		`cancell?ed|refunded|declined|rejected|denied|expired|deleted|void|transferred|withdrawn|abandoned|not(attending|going|coming|approved)|` +
 		`(on)?(waitlist|waitinglist)|pendingapproval|approvalpending|awaitingapproval|revoked|removed|invalid|chargeback|regrets|` +
 		`(no|sorry)?i?(cant|cannot|wont|willnot|unableto)(make|attend|come|be)|` +
 		`storniert|(zuruck)?erstattet|ruckerstattet|abgelaufen|abgelehnt|abgesagt|abgemeldet|geloscht|nimmtnichtteil|warteliste|freigabeausstehend|` +
 		`annul|rembourse(e|s|es)?$|refus|decline|expire|desiste|neparticipepas|listedattente|` +
-		`cancelad|anulad|reembolsad|rechazad|listadeespera|rimborsat|geannuleerd|afgemeld|wachtlijst|anulowan|` +
-		`(参加|申込|申し込み|注文)?` + headerKey("キャンセル") + `|取消|取り消|返金済|払い戻し済|辞退|欠席|不参加|参加しない|参加しません|補欠|落選|期限切れ|已取消|已退款|` +
+		`cancelad|anulad|reembolsad|rechazad|estornad|listadeespera|rimborsat|geannuleerd|afgemeld|wachtlijst|anulowan|` +
+		`(参加|申込|申し込み|注文)?` + headerKey("キャンセル") + `|取消|取り消|返金済|払い戻し済|辞退|欠席|不参加|参加しない|参加しません|補欠|落選|期限切れ|已取消|已退款|` + headerKey("불참") + `|` +
 		`(cancel|cancellation|refund|storno|absage|no|nein|non|false|いいえ)$)`)
-	comingStatus = regexp.MustCompile(`^(order|ticket|fully|registration|booking|payment|commande|billet)?(` +
+	comingStatus = regexp.MustCompile(`^(order|ticket|fully|wc|registration|booking|payment|commande|billet)?(` +
 		`paid|unpaid|free|comp|complimentary|completed?|confirmed|registered|attending|attended|going|coming|accepted|approved|active|valid|ok|` +
 		`issued|assigned|unassigned|booked|reserved|placed|purchased|sold|success(ful)?|succeeded|processing|pending(payment)?|awaitingpayment|` +
 		`invoiced|notpaid|(not)?checked(in|out)|(guest|attendee)?attending|part(ial)?(ly)?(refunded|refund|paid)|notrefunded|` +
 		`bezahlt|unbezahlt|offen|ausstehend|bestatigt|angemeldet|zugesagt|zusage|nimmtteil|gultig|eingecheckt|abgeschlossen|kostenlos|` +
 		`(paye|valide|confirme|inscrit|accepte|termine|present)e?|gratuit|participe|enattente(depaiement)?|` +
-		`(pagad|confirmad|aprobad|pagat|confermat)[oa]|pago|betaald|bevestigd|` +
+		`(pagad|confirmad|aprobad|aprovad|pagat|confermat)[oa]|pago|betaald|bevestigd|` +
 		`(参加|出席|確定|当選|有効|未払い|(参加|申込|申し込み|受付|購入|支払|支払い|入金|決済)(済|済み|完了|確定|待ち|予定|します|する))|已付款|已确认)$|` +
 		`^(yes|oui)|^(ill|iwill)(be|attend|come)`)
 	approved    = regexp.MustCompile(`^(approved|going|session|checkedin|yes|true)$`)
-	affirmative = regexp.MustCompile(`^(yes|y|x|true|1|ja|wahr|oui|vrai|はい|[✓✔✅☑]\x{fe0f}?)$`)
-	negative    = regexp.MustCompile(`^(no|n|false|0+|none|nein|falsch|non|faux|いいえ|なし)$`)
+	affirmative = regexp.MustCompile(`^(yes|y|x|true|1|ja|wahr|oui|vrai|si|sim|tak|да|はい|是|` + headerKey("참석") + `|[✓✔✅☑]\x{fe0f}?)$`)
+	negative    = regexp.MustCompile(`^(no|n|false|0+|none|nein|falsch|non|faux|nao|nie|nee|nej|nei|ne|нет|否|いいえ|なし)$`)
 	startsNo    = regexp.MustCompile(`^(?i:no|nein|non|sorry|いいえ)\s*[,、]`)
 	date        = regexp.MustCompile(`^\d{1,4}[-/.年] ?\d{1,2}[-/.月] ?\d{1,4}|\pL{3}.* 20\d\d\b`)
 )
@@ -84,7 +84,8 @@ func judge(c Column, value string) verdict {
 		}
 		return notComing
 	case validity:
-		if negative.MatchString(key) || statusMeaning(key) == notComing { // "Confirmed: no" may only mean "not yet"
+		// "Confirmed: no" may only mean "not yet".
+		if v := statusMeaning(key); v == notComing || negative.MatchString(key) || startsNo.MatchString(value) || v == unclear && c.isStatus {
 			return unclear
 		}
 		return coming

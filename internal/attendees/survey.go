@@ -113,7 +113,7 @@ func isOneWord(value string) bool {
 }
 
 func (p *profile) column(field Field, o owner) Column {
-	return Column{Field: field, Header: p.header, Number: p.number, owner: o}
+	return Column{Field: field, Header: p.header, Number: p.number, owner: o, isStatus: p.topics.any(aboutStatus)}
 }
 
 // String names the column in a message.

@@ -36,7 +36,8 @@ const (
 	aboutGuest
 	aboutBuyer
 	aboutOrder
-	aboutStranger // a person who neither attends nor bought the ticket
+	aboutStranger  // a person who neither attends nor bought the ticket
+	aboutCompanion // a person who comes with the attendee
 	aboutThing
 
 	filler
@@ -50,22 +51,24 @@ func (t topics) only(of topics) bool { return t&^(of|filler) == 0 }
 
 // vocabulary has the words of headers. Words may be run together, as in "AttendeeEmail", "Firmenname" and "購入者氏名".
 var vocabulary = indexWords(map[topics]string{
-	aboutName:              "name nom nombre nome naam navn namn nimi jméno meno név nama имя 名 氏名 名前 姓名 이름 성명",
+	aboutName:              "name nom nombre nome naam navn namn nimi jméno meno név nama имя 名 氏名 名前 姓名 이름 성명 성함",
 	aboutName | aboutFirst: "firstname fname forename vorname prénom prénoms voornaam förnamn fornavn etunimi imię keresztnév",
 	aboutName | aboutLast: "lastname lname surname surnames nachname familienname apellido apellidos cognome sobrenome apelido achternaam " +
 		"efternamn efternavn etternavn sukunimi nazwisko příjmení priezvisko vezetéknév soyad soyadı фамилия 姓 名字 苗字",
 	aboutFirst:             "first given vor primeiro",
 	aboutLast:              "last family famille",
-	aboutFull:              "full complete complet completo vollständiger voller volledige",
+	aboutFull:              "full complete complet completo vollständiger voller volledige フルネーム",
 	aboutParticle:          "tussenvoegsel tussenvoegsels",
 	aboutAlias:             "preferred display badge contact kontakt 表示 連絡先",
 	aboutAlias | aboutName: "nickname ニックネーム",
 	aboutEmail:             "email mail courriel mél correo epost sähköposti sähköpostiosoite eposta почта メール eメール メアド 邮箱 郵箱 电子邮件 電子郵件 이메일",
 	aboutOrganisation: "company organisation organization employer affiliation institution university firma firmen unternehmen société " +
 		"entreprise organisme empresa organización azienda bedrijf organisatie företag 会社 所属 組織 団体 企業 勤務先 貴社 公司 회사 소속",
-	aboutStatus:     "status statut rsvp ステータス 状態 状況 状态",
-	aboutState:      "state validity état estado stato response answer réponse antwort",
-	aboutAttending:  "attend attending coming going teilnahme zusage présence 参加",
+	aboutStatus: "status statut rsvp ステータス 状態 状況 状态",
+	aboutState:  "state validity état estado stato response answer réponse antwort",
+	aboutAttending: "attend attending coming come going join joining participate participating participation teilnahme teilnehmen " +
+		"zusage kommst kommen dabei présence présent participer participerez venez asistir asistirás asistencia presença presenza " +
+		"parteciperai aanwezig udział deltar 参加 出席 참석",
 	aboutCancelling: "cancelled canceled cancellation cancel void voided deleted storniert storno stornierung annulé annulation supprimé キャンセル 取消",
 	aboutRefund:     "refunded refund erstattet remboursé 返金",
 	aboutValidity:   "valid active approved confirmed accepted gültig bestätigt valide confirmé",
@@ -81,24 +84,26 @@ var vocabulary = indexWords(map[topics]string{
 	aboutGuest:  "guest gast invité",
 	aboutBuyer: "buyer purchaser payer booker customer billing invoice cardholder placed purchased ordered booked bought käufer käufers besteller kunde kunden rechnung rechnungs " +
 		"acheteur payeur client facturation comprador acquirente koper 購入者 注文者 申込者 代表者 請求先",
-	aboutOrder: "order booking purchase registration payment bestell bestellung buchung buchungs anmelde anmeldung zahlungs commande réservation " +
-		"inscription paiement pedido 注文 申込 申し込み 予約 支払 支払い 決済",
-	aboutStranger: "manager supervisor boss approver emergency kin parent guardian mother father spouse partner companion plus friend colleague " +
+	aboutOrder: "order booking purchase registration payment transaction bestell bestellung buchung buchungs anmelde anmeldung zahlungs commande réservation " +
+		"inscription paiement pedido pago pagamento inscripción inscrição 注文 申込 申し込み 予約 支払 支払い 決済",
+	aboutStranger: "manager supervisor boss approver emergency kin parent guardian mother father " +
 		"assistant secretary teacher advisor cc bcc referrer referred referral invited inviter host sponsor organiser organizer owner admin " +
-		"agent staff added created registered submitted notfall notfallkontakt vorgesetzter vorgesetzten eltern begleitung begleitperson urgence responsable " +
-		"accompagnant tuteur emergencia 緊急 上司 上長 保護者 同伴者 同行者 紹介者 担当者",
-	aboutThing: "event session workshop talk team group project venue hotel room table seat street city country school course job user file " +
+		"agent staff added created registered submitted notfall notfallkontakt vorgesetzter vorgesetzten eltern urgence responsable " +
+		"tuteur emergencia 緊急 上司 上長 保護者 紹介者 担当者",
+	aboutStranger | aboutCompanion: "spouse partner companion accompanying plus friend colleague teammate additional begleitung begleitperson " +
+		"accompagnant acompañante 同伴者 同行者",
+	aboutThing: "check checkin checked attendance marital visa employment membership delivery 出欠 懇親会 event dinner lunch party session workshop talk team group project venue hotel room table seat street city country school course job user file " +
 		"form campaign discount promo code coupon card bank account domain middle maiden kana phonetic pronunciation twitter github " +
 		"discord slack url link veranstaltung veranstaltungs benutzer événement utilisateur usuario イベント ユーザー 枠 カナ かな フリガナ ふりがな " +
 		"ローマ字 部署 役職",
 
 	filler: "what whats which is are your you my our the a an of on in at to for as and or it s e do will be we us should can use please enter " +
 		"provide tell give type write here would like want printed appear appears shown best work business personal primary main " +
-		"by current legal real address adress required optional able " +
+		"by data info details employee member current legal real address adress required optional able " +
 		"ihr ihre dein deine wie ist lautet bitte des der die und adresse pflichtfeld " +
 		"quel quelle est votre vos ton de du d la le l et électronique obligatoire facultatif professionnel professionnelle " +
 		"cuál es tu su y del dirección electrónico o seu qual eletrônico endereço indirizzo di il tuo adres je uw van i " +
-		"アドレス お ご の を 入力 記入 教えて して ください 必須 任意 漢字 您的 地址 电子 電子 주소",
+		"アドレス お ご の を 入力 記入 教えて して ください 必須 任意 漢字 您的 地址 电子 電子 주소 여부",
 })
 
 func indexWords(lists map[topics]string) map[string]topics {
@@ -155,6 +160,8 @@ func topicsOfWord(word string) (all topics) {
 			all |= vocabulary[rest[:n]]
 		} else if r, size := utf8.DecodeRuneInString(rest); isEastAsian(r) || r == 'ー' {
 			all, n = all|unknownWord, size
+		} else if strings.HasSuffix(word, "status") { // a compound in a language that the vocabulary lacks
+			return unknownWord | aboutStatus
 		} else {
 			return unknownWord
 		}
@@ -193,6 +200,9 @@ func interpret(header string) reading {
 		r.field, r.sure = cancelled, t.only(aboutCancelling|aboutRefund|aboutStatus|aboutDate|aboutOwner)
 	case t.any(aboutStatus | aboutState | aboutAttending):
 		r.field, r.sure = Status, t.only(aboutStatus|aboutState|aboutAttending|aboutOwner) || t.only(aboutAttending|aboutThing) && endsWithEvent(header)
+		if !r.sure && t.any(aboutAttending|aboutStatus) && !t.any(aboutThing|aboutDate|aboutStranger) { // "Joining us in Lisbon?"
+			r.field, r.sure = validity, true
+		}
 	case t.any(aboutValidity):
 		r.field, r.sure = validity, t.only(aboutValidity|aboutOwner)
 	case t.any(aboutQuantity):
