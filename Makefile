@@ -120,7 +120,7 @@ companion-test-long: ## Inject random faults into the companion (PHONE_SEEDS), a
 
 organiser-test: ## Render slips, badges and emails in many scripts, kill imports, read the largest attendee list, and report from a cluster
 	go test -tags browser -count 1 ./internal/slips ./internal/badge/sheets ./internal/letter
-	$(RUN) 'TestKilledWhileWriting|TestLargestExport|TestReportInCluster' -tags long -timeout 20m ./internal/cli/invitecmd ./internal/table ./test/e2e
+	$(RUN) 'TestKilledWhileWriting|TestLargestExport|TestRefusalIsCheap|TestReportInCluster' -tags long -timeout 20m ./internal/cli/invitecmd ./internal/table ./test/e2e
 
 servers-test-long: ## Hold an idle stream through nginx for longer than its read timeout
 	$(RUN) TestIdleStreamThroughNginx -tags servers,browser,long -timeout 10m ./test/browser

@@ -156,7 +156,7 @@ func (l layout) override(header []string, overrides Overrides) error {
 		if isSecret(header[i]) || isBarcode(header[i]) && field != ID && field != Ticket {
 			return fmt.Errorf("column %.80q admits its holder to the event, so it is never read: choose another column for %s", header[i], field)
 		}
-		if r := interpret(header[i]); field == Status && r.field == cancelled { // "yes" means the opposite there
+		if field == Status && interpret(header[i]).field == cancelled { // "yes" means the opposite there
 			field = cancelled
 		}
 		l[field] = []Column{{Field: field, Header: clean(header[i]), Number: i + 1, hidden: isBarcode(header[i])}}

@@ -20,6 +20,7 @@ func (t tally) String() string { return fmt.Sprintf("%d, the first on line %d", 
 
 // doubts collects the reasons to believe that a list was misread. It looks only at the rows that get an invitation.
 type doubts struct {
+	survey survey
 	// Columns that may hold the attendee's address, and columns that may record cancellations although they are not read as a status.
 	addressColumns, noteColumns []*suspect
 
@@ -35,7 +36,7 @@ type suspect struct {
 
 // newDoubts chooses the columns to watch. An override settles its field.
 func newDoubts(s survey, l layout, overrides Overrides) *doubts {
-	d := &doubts{}
+	d := &doubts{survey: s}
 	_, emailChosen := overrides[Email]
 	status, statusChosen := overrides[Status]
 	for _, p := range s {
@@ -90,14 +91,11 @@ func (d *doubts) check(line int, r row, who person) {
 
 // addressWarnings returns the reasons why a link may reach the wrong person.
 func (d *doubts) addressWarnings(l layout, list []Attendee) (warnings []string) {
-	used := 0
-	if l.has(Email) {
-		used = l[Email][0].Number
-	}
+	confirm := d.survey.confirm(l, Email)
 	if d.buyersAddress.rows > 0 {
 		advice := "use --column email= to invite everyone without an address"
 		if l[Email][0].owner < buyer && len(l[Email]) > 1 {
-			advice = fmt.Sprintf("use --column email=%d to invite these rows without an address", used)
+			advice = "use " + confirm + " to invite these rows without an address"
 		}
 		warnings = append(warnings, fmt.Sprintf("Rows whose address may be the buyer's or another person's: %v. Whoever gets the mail can join as "+
 			"the attendee. Add the attendees' own addresses to the list, or %s.", d.buyersAddress, advice))
@@ -110,12 +108,12 @@ func (d *doubts) addressWarnings(l layout, list []Attendee) (warnings []string) 
 	for _, s := range d.addressColumns {
 		switch {
 		case s.rows == 0:
-		case used == 0:
+		case !l.has(Email):
 			warnings = append(warnings, fmt.Sprintf("Nobody gets an address, because it is unclear whose addresses are in %v. "+
-				"If they are the attendees', use --column email=%d. Otherwise confirm with --column email=.", s.profile, s.number))
+				"If they are the attendees', use %s. Otherwise confirm with %s.", s.profile, s.flag(Email), confirm))
 		default:
 			warnings = append(warnings, fmt.Sprintf("Rows with another address in %v, which is not used: %v. The invitations are addressed to %s. "+
-				"Confirm with --column email=%d, or change it with --column email=%d.", s.profile, s.tally, l[Email][0].label(), used, s.number))
+				"Confirm with %s, or change it with %s.", s.profile, s.tally, l[Email][0].label(), confirm, s.flag(Email)))
 		}
 	}
 	if d.severalAddresses.rows > 0 {
@@ -148,12 +146,12 @@ func sharedAddresses(list []Attendee) (shared, repeated tally) {
 	return shared, repeated
 }
 
-func (d *doubts) otherWarnings() (warnings []string) {
+func (d *doubts) otherWarnings(l layout) (warnings []string) {
 	for _, s := range d.noteColumns {
 		if s.rows > 0 {
 			warnings = append(warnings, fmt.Sprintf("Rows that are invited although %v has a word such as %q: %v. "+
-				"If it is their status, use --column status=%d. Otherwise name the right column, or use --column status= if there is none.",
-				s.profile, s.word, s.tally, s.number))
+				"If it is their status, use %s. If not, remove the word, or confirm with %s.",
+				s.profile, s.word, s.tally, s.flag(Status), d.confirmStatus(l)))
 		}
 	}
 	if d.severalTickets.rows > 0 {
@@ -164,6 +162,15 @@ func (d *doubts) otherWarnings() (warnings []string) {
 		warnings = append(warnings, fmt.Sprintf("Rows with an invalid email address: %v. They are invited without one.", d.badEmails))
 	}
 	return warnings
+}
+
+func (d *doubts) confirmStatus(l layout) string {
+	for _, field := range statusFields {
+		if l.has(field) && l[field][0].Number <= len(d.survey) {
+			return d.survey[l[field][0].Number-1].flag(Status)
+		}
+	}
+	return "--column status="
 }
 
 // unusedNames warns of the first column that seems to have the attendees' names, or a part of them that the layout misses.
@@ -190,11 +197,11 @@ func unusedNames(s survey, l layout, rows [][]string) []string {
 		case !p.mostly(other):
 		case halves && !missing && (p.field != "" || spelled):
 			return []string{fmt.Sprintf("The names have only one word, and %v may have the rest. Choose the columns with "+
-				"--column first-name=HEADER --column last-name=HEADER, or confirm with --column name=HEADER.", p)}
+				"--column first-name=HEADER --column last-name=HEADER, or confirm with %s.", p, s.confirmNames(l))}
 		case missing && (p.field != "" || spelled || varied && (!p.mostValues(isOneWord) || p.header == "")),
 			p.field == Name && p.sure && p.owner <= best && !p.topics.any(aboutAlias):
 			return []string{fmt.Sprintf("The attendees' names may be in %v, which is not used. "+
-				"If so, use --column name=%d. Otherwise name the right column, or use --column name= if there is none.", p, p.number)}
+				"If so, use %s. Otherwise confirm with %s.", p, p.flag(Name), s.confirmNames(l))}
 		}
 	}
 	return nil
@@ -205,7 +212,7 @@ func companions(s survey, l layout) []string {
 	for _, p := range s {
 		isGuest := p.topics.only(aboutGuest|aboutName) && p.topics.any(aboutGuest) && (!l.uses(p.number, Name) || l[Name][0].Number != p.number)
 		if (isGuest || p.topics.any(aboutCompanion) && p.field != Organisation) && p.mostly(p.names) && !p.mostValues(isOneWord) {
-			return []string{fmt.Sprintf("The people in %v get no invitation of their own. Give each a row, or confirm with --column name=HEADER.", p)}
+			return []string{fmt.Sprintf("The people in %v get no invitation of their own. Give each a row, or confirm with %s.", p, s.confirmNames(l))}
 		}
 	}
 	return nil

@@ -139,7 +139,7 @@ func (in *inference) addresses() {
 		p := unclear[0]
 		if in.use(p, Email, unspecified); len(in.survey) > 1 && !p.known {
 			in.doubts[Email] = fmt.Sprintf("Check whose addresses are in %v: the invitations are addressed to them. "+
-				"If they are the attendees', confirm with --column email=%d. Otherwise use --column email= to leave them out.", p, p.number)
+				"If they are the attendees', confirm with %s. Otherwise use --column email= to leave them out.", p, p.flag(Email))
 		}
 	}
 }
@@ -176,14 +176,14 @@ func (in *inference) namesByValue() {
 	case len(whole) == 1 || len(found) == 1:
 		found = append(whole, found...)[:1]
 		in.use(found[0], Name, unspecified)
-		flags = fmt.Sprintf("--column name=%d", found[0].number)
+		flags = found[0].flag(Name)
 	case len(found) == 2:
 		if found[0].field == LastName || found[0].field == "" && addresses.putsFirst(found[1], found[0]) {
 			slices.Reverse(found)
 		}
 		in.use(found[0], FirstName, unspecified)
 		in.use(found[1], LastName, unspecified)
-		flags = fmt.Sprintf("--column first-name=%d --column last-name=%d", found[0].number, found[1].number)
+		flags = found[0].flag(FirstName) + " " + found[1].flag(LastName)
 	default:
 		return
 	}

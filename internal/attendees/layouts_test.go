@@ -172,15 +172,15 @@ var doubtfulLists = map[string]struct{ text, want, warning, flag string }{
 		rows("Who?,Email", "{first} {last},x{n}@example.org"), " <x1@example.org>,  <x2@example.org>", `names may be in column 1 ("Who?")`, "--column name=1",
 	},
 	"a surname under an unknown header": {
-		"Name,Sippe,Email\nAna,Silva,a.silva@example.org\n", "Ana <a.silva@example.org>", "only one word", "",
+		"Name,Sippe,Email\nAna,Silva,a.silva@example.org\n", "Ana <a.silva@example.org>", "only one word", "--column name=1",
 	},
 	"an unknown language": {
 		"Λίστα\nΕπώνυμο,Όνομα,Κωδικός,Διεύθυνση\nSilva,Ana,s3cr3t,ana.silva@example.org\n", "Ana Silva <ana.silva@example.org>", "--column first-name=2 --column last-name=1", "",
 	},
-	"companions":                      {"Name,Plus one\nAna Silva,Rui Costa\nBen Okafor,\n", "Ana Silva <>, Ben Okafor <>", `people in column 2 ("Plus one")`, ""},
+	"companions":                      {"Name,Plus one\nAna Silva,Rui Costa\nBen Okafor,\n", "Ana Silva <>, Ben Okafor <>", `people in column 2 ("Plus one")`, "--column name=1"},
 	"a question about attendance":     {"Name,Joining us in Lisbon?\nAna,Y\nBen,N\n", "Ana <>, Ben <>", "unclear status", `--status "N=skip"`},
 	"a state of payment":              {"Nome,Estado de pagamento\nAna,Em disputa\n", "Ana <>", "unclear status", "--column status="},
-	"a status in an unknown language": {"Namn;Anmälningsstatus\nAna;Avbokad\n", "Ana <>", "unclear status", `--status "Avbokad=skip"`},
+	"a status in an unknown language": {"Namn;Anmälningsstatus\nAna;Avbokad\nBen;\n", "Ana <>, Ben <>", "unclear status", `--status "Avbokad=skip"`},
 	"everyone cancelled":              {"Name,Status\nAna,refunded\nBen,refunded\n", "", `every row was skipped: Status is "refunded" (2 of 2)`, "--column status="},
 	"everyone invited in Luma": {
 		"name,approval_status\nAna,invited\n", "", `approval_status is "invited" (1 of 1)`, "--column status=",
@@ -213,6 +213,24 @@ func TestDoubtfulLists(t *testing.T) {
 				t.Errorf("with %s: got %v, %v", tt.flag, list, err)
 			}
 		})
+	}
+}
+
+func TestFollowingAdviceKeepsIdentities(t *testing.T) {
+	text := rows("Order #,Ticket ID,Student name,Student email,Parent email", "7,{n},{first} {last},{email},p{n}@example.org")
+	before := parse(t, text)
+	if len(before.Warnings) != 1 || !strings.Contains(before.Warnings[0], `Confirm with --column "email=Student email"`) {
+		t.Fatalf("got the warnings %q", before.Warnings)
+	}
+	if after := parse(t, text, "email=Student email"); !slices.Equal(before.Attendees, after.Attendees) || len(after.Warnings) > 0 {
+		t.Errorf("before: %v, after: %v", before, after)
+	}
+}
+
+func TestLabelsOmitCodes(t *testing.T) {
+	got := attendees.Labels([]byte("Ana Silva,ana1990@example.org,1122334455,s3cr3t1\n"), attendees.Options{})
+	if !slices.Equal(got, []string{"Ana Silva", "ana1990@example.org", "", ""}) {
+		t.Errorf("got %q", got)
 	}
 }
 

@@ -51,11 +51,16 @@ func (p *plan) withHeader(header table.Row, rows [][]string, overrides Overrides
 		return errors.New("this file has invitations, not attendees: import the attendee list that it was made from")
 	}
 	p.survey, p.layout = newSurvey(header.Cells, rows), detect(header.Cells)
-	if !p.layout.namesPeople() && overrides.namePeople() && !slices.ContainsFunc(slices.Collect(maps.Values(overrides)), isHeaderName) {
-		// Release 5f59c00 found no header in such a list, so its identities have no order or id.
-		delete(p.layout, Ticket)
-		delete(p.layout, ID)
-		delete(p.layout, position)
+	if !p.layout.namesPeople() && p.layout.has(Ticket, ID, position) {
+		for _, c := range p.survey {
+			c.byHeader = true
+		}
+		// With columns chosen by number, release 5f59c00 found no header in such a list, so its identities have no order or id.
+		if overrides.namePeople() && !slices.ContainsFunc(slices.Collect(maps.Values(overrides)), isHeaderName) {
+			delete(p.layout, Ticket)
+			delete(p.layout, ID)
+			delete(p.layout, position)
+		}
 	}
 	p.infer()
 	// A workbook may have values in columns without a header.

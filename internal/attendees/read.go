@@ -142,6 +142,6 @@ func read(t *table.Table, opts Options) (*List, error) {
 		list.Warnings = []string{nobodyInvited(list.Skipped, len(list.Cancelled))}
 	}
 	list.Warnings = slices.Concat(list.Warnings, b.doubts.addressWarnings(b.layout, list.Attendees), p.warnings, otherSheets(t, list, b.orders),
-		b.statuses.warnings(b.layout), b.doubts.otherWarnings())
+		b.statuses.warnings(b.layout), b.doubts.otherWarnings(b.layout))
 	return list, nil
 }

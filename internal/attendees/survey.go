@@ -23,6 +23,8 @@ type profile struct {
 	number int
 	known  bool     // the header is among the knownHeaders
 	values []string // by row
+	// byHeader makes advice name the column by its header, because its number would change the identities.
+	byHeader bool
 
 	// The numbers of values that are not empty, that have an address, that are other text, and that could be a person's name.
 	filled, addresses, texts, names int
@@ -114,6 +116,36 @@ func isOneWord(value string) bool {
 
 func (p *profile) column(field Field, o owner) Column {
 	return Column{Field: field, Header: p.header, Number: p.number, owner: o, isStatus: p.topics.any(aboutStatus)}
+}
+
+// flag returns the flag that chooses the column for a field.
+func (p *profile) flag(field Field) string {
+	if p.byHeader && isHeaderName(p.header) && len(p.header) <= MaxDetail {
+		return fmt.Sprintf("--column %q", string(field)+"="+p.header)
+	}
+	return fmt.Sprintf("--column %s=%d", field, p.number)
+}
+
+// confirm returns the flags that choose the columns which are already preferred for some fields.
+func (s survey) confirm(l layout, fields ...Field) string {
+	var flags []string
+	for _, field := range fields {
+		if l.has(field) && l[field][0].Number <= len(s) && (l[field][0].owner < buyer || len(flags) == 0) {
+			flags = append(flags, s[l[field][0].Number-1].flag(field))
+		}
+	}
+	if len(flags) == 0 {
+		return fmt.Sprintf("--column %s=", fields[0])
+	}
+	return strings.Join(flags, " ")
+}
+
+// confirmNames is confirm for the name, whether it is in one column or in two.
+func (s survey) confirmNames(l layout) string {
+	if l.has(FirstName, LastName) && (!l.has(Name) || l[Name][0].owner == buyer) {
+		return s.confirm(l, FirstName, LastName)
+	}
+	return s.confirm(l, nameFields...)
 }
 
 // String names the column in a message.
