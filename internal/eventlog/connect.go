@@ -79,6 +79,10 @@ func (t *trouble) over(what string, nc *nats.Conn) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.said = nil
+	if nc.Opts.InProcessServer != nil { // the library would report its default URL, which is not in use
+		t.logger.Debug(what)
+		return
+	}
 	t.logger.Info(what, "server", nc.ConnectedServerName(), "url", nc.ConnectedUrlRedacted())
 }
 

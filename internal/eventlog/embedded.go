@@ -8,7 +8,9 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/gofrs/flock"
@@ -26,9 +28,11 @@ import (
 // Staging in memory would be faster, but a power cut could then leave half a batch in the log.
 type Embedded struct {
 	server *server.Server
-	lock   *flock.Flock
+	unlock func() // called by Stop
 	logger *slog.Logger
 	dir    string
+
+	writeError atomic.Pointer[string] // the first that the server logged
 
 	mu       sync.Mutex
 	tails    map[string]*tail // by the name of the stream
@@ -42,10 +46,35 @@ const startTimeout = 30 * time.Second
 // StartEmbedded starts a server that keeps its streams in dir. With listen empty it has no listener, and is reached
 // through Connect only; otherwise it listens on that loopback port, for tests of several processes (-1 = any free one).
 func StartEmbedded(dir string, listen int, logger *slog.Logger) (*Embedded, error) {
-	lock, err := lockDir(dir)
+	store, err := LockStore(dir)
 	if err != nil {
 		return nil, err
 	}
+	e, err := store.start(listen, logger)
+	if err != nil {
+		store.Unlock()
+		return nil, err
+	}
+	e.unlock = store.Unlock
+	return e, nil
+}
+
+// Store is the locked directory of an embedded server. The lock lasts while servers stop and start on it.
+type Store struct {
+	dir  string
+	lock *flock.Flock
+}
+
+// Start starts a server without a listener. The previous one must have stopped.
+func (st *Store) Start(logger *slog.Logger) (*Embedded, error) { return st.start(0, logger) }
+
+// Unlock releases the directory.
+func (st *Store) Unlock() { _ = st.lock.Unlock() }
+
+// maxStore replaces the server's default limit, which is derived from the free space at startup and ignores space that is freed later.
+const maxStore = 1 << 60
+
+func (st *Store) start(listen int, logger *slog.Logger) (*Embedded, error) {
 	s, err := server.NewServer(&server.Options{
 		ServerName: "pinfold",
 		Host:       "127.0.0.1",
@@ -53,18 +82,19 @@ func StartEmbedded(dir string, listen int, logger *slog.Logger) (*Embedded, erro
 		DontListen: listen == 0,
 		NoSigs:     true,
 		JetStream:  true,
-		StoreDir:   dir,
+		StoreDir:   st.dir,
 		SyncAlways: true,
+
+		JetStreamMaxStore: maxStore,
 	})
 	if err != nil {
-		_ = lock.Unlock()
 		return nil, fmt.Errorf("embedded NATS: %w", err)
 	}
 	e := &Embedded{
-		server: s, lock: lock, logger: logger.With("component", "nats"), dir: dir,
+		server: s, unlock: func() {}, logger: logger.With("component", "nats"), dir: st.dir,
 		tails: map[string]*tail{}, joiners: map[string]*joiner{},
 	}
-	s.SetLoggerV2(serverLog{e.logger}, false, false, false)
+	s.SetLoggerV2(serverLog{e}, false, false, false)
 	s.Start()
 	if !s.ReadyForConnections(startTimeout) {
 		e.Stop()
@@ -80,9 +110,9 @@ func StartEmbedded(dir string, listen int, logger *slog.Logger) (*Embedded, erro
 // ErrInUse is wrapped by the error of StartEmbedded if another server has locked the directory.
 var ErrInUse = errors.New("in use by another process, such as pinfold up: stop it first")
 
-// lockDir keeps a second server from the folder: the server itself does not, and two would damage the log. The lock ends
+// LockStore keeps a second server from the folder: the server itself does not, and two would damage the log. The lock ends
 // with the process, however it ends.
-func lockDir(dir string) (*flock.Flock, error) {
+func LockStore(dir string) (*Store, error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, fmt.Errorf("embedded NATS: %w", err)
 	}
@@ -94,7 +124,7 @@ func lockDir(dir string) (*flock.Flock, error) {
 	if !locked {
 		return nil, fmt.Errorf("%s is %w", dir, ErrInUse)
 	}
-	return lock, nil
+	return &Store{dir: dir, lock: lock}, nil
 }
 
 // Connect returns a new connection within the process. It is not pinged: there is no other server to go to, and this one
@@ -163,14 +193,33 @@ func (e *Embedded) Stop() {
 	e.mu.Unlock()
 	e.server.Shutdown()
 	e.server.WaitForShutdown()
-	_ = e.lock.Unlock()
+	e.unlock()
+}
+
+// WriteError returns an error once the server has failed to write a stream. That stream then refuses writes until the server restarts.
+func (e *Embedded) WriteError() error {
+	if text := e.writeError.Load(); text != nil {
+		return errors.New(*text)
+	}
+	if !e.server.JetStreamEnabled() {
+		return errors.New("NATS has disabled JetStream")
+	}
+	return nil
 }
 
 // serverLog passes on what an operator should know; the server's notices are about itself only.
-type serverLog struct{ logger *slog.Logger }
+type serverLog struct{ *Embedded }
+
+// Errorf also records write errors. The server's health check misses those of background writes.
+func (l serverLog) Errorf(format string, v ...any) {
+	text := fmt.Sprintf(format, v...)
+	if strings.Contains(strings.ToLower(text), "critical write error") {
+		l.writeError.CompareAndSwap(nil, &text)
+	}
+	l.logger.Error(text)
+}
 
 func (l serverLog) Warnf(format string, v ...any)  { l.logger.Warn(fmt.Sprintf(format, v...)) }
-func (l serverLog) Errorf(format string, v ...any) { l.logger.Error(fmt.Sprintf(format, v...)) }
 func (l serverLog) Fatalf(format string, v ...any) { l.logger.Error(fmt.Sprintf(format, v...)) }
 func (l serverLog) Noticef(string, ...any)         {}
 func (l serverLog) Debugf(string, ...any)          {}

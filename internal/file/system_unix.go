@@ -11,6 +11,9 @@ import (
 // noFollow has the last name of a path not be a symbolic link.
 const noFollow = syscall.O_NOFOLLOW
 
+// noSpace lists the errors of a full disk or quota.
+var noSpace = []error{syscall.ENOSPC, syscall.EDQUOT}
+
 // ErrLocked says that another process has locked the file.
 const ErrLocked = syscall.EWOULDBLOCK
 

@@ -10,6 +10,9 @@ import (
 // noFollow does nothing: who may not make files in a folder may make no links there either.
 const noFollow = 0
 
+// noSpace lists the errors of a full disk or quota.
+var noSpace = []error{windows.ERROR_DISK_FULL, windows.ERROR_HANDLE_DISK_FULL, windows.ERROR_DISK_QUOTA_EXCEEDED}
+
 // ErrLocked says that another process has locked the file.
 const ErrLocked = windows.ERROR_LOCK_VIOLATION
 

@@ -2,10 +2,13 @@ package limits
 
 import (
 	"errors"
+	"log/slog"
 	"net"
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"golang.org/x/time/rate"
 )
 
 const (
@@ -41,20 +44,27 @@ type Connections struct {
 	venues    Venues
 	all, each int
 	began     time.Time // instants are counted from it
+	files     uint64    // the open-file limit
+	logger    *slog.Logger
+	warnings  rate.Sometimes // any client can cause one
 
 	mu              sync.Mutex
 	silent, greeted *shares[*conn]
 }
 
 // NewConnections returns the bounds for a process, by how many files it may have open. Phones at the venues share addresses.
-func NewConnections(venues Venues) *Connections {
-	return newConnections(venues, connectionsFor(openFiles()))
+func NewConnections(venues Venues, logger *slog.Logger) *Connections {
+	files := openFiles()
+	c := newConnections(venues, connectionsFor(files))
+	c.files, c.logger = files, logger
+	return c
 }
 
 func newConnections(venues Venues, all int) *Connections {
 	return &Connections{
 		venues: venues, all: all, each: min(maxOfAddress, max(1, all/8)), began: time.Now(),
 		silent: newShares[*conn](), greeted: newShares[*conn](),
+		logger: slog.New(slog.DiscardHandler), warnings: rate.Sometimes{Interval: time.Minute},
 	}
 }
 
@@ -166,7 +176,18 @@ func (c *conn) release() {
 func (c *conn) cut() {
 	if c != nil {
 		_ = c.Conn.Close() // its server has closed it just now
+		c.of.warnings.Do(c.of.warn)
 	}
+}
+
+// warn logs that a connection was closed to stay within the limits, and how to raise them.
+func (c *Connections) warn() {
+	remedy := "if many phones share one address, list it in --venue"
+	if c.all < maxConnections {
+		remedy = "raise the open-file limit to 65536 (ulimit -n, or LimitNOFILE in systemd); " + remedy
+	}
+	c.logger.Warn("closed a connection to stay within the connection limits (logged at most once a minute)",
+		"connections", c.all, "per_address", c.each, "open_file_limit", c.files, "remedy", remedy)
 }
 
 // reset notes that a call was given up before its request was there. Too many end the connection.

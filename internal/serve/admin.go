@@ -48,6 +48,7 @@ type Admin struct {
 	shown   map[string]*shown
 	ended   map[string]string // why services have ended for good
 	process []func() []string // see AddReasons
+	storage func() []string   // see ShowStorage
 }
 
 // shown is a running service.
@@ -58,6 +59,7 @@ type shown struct {
 	view    string // path of the view's file
 	numbers func() map[string]uint64
 	reasons func() []string
+	stalled func() bool
 	rebuild rebuild
 }
 
@@ -136,6 +138,16 @@ func (a *Admin) AddReasons(reasons func() []string) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.process = append(a.process, reasons)
+}
+
+// ShowStorage makes the process not ready while problems returns any. They explain why its disk accepts no writes.
+func (a *Admin) ShowStorage(problems func() []string) {
+	if a == nil {
+		return
+	}
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.storage = problems
 }
 
 // show shows a running service until leave is called, which returns once nobody looks at the service any more.
@@ -239,7 +251,7 @@ func (a *Admin) serve(ctx context.Context, name string, l net.Listener, handler 
 
 // handler is that of the admin listener, which only who works on this machine may ask.
 func (a *Admin) handler() http.Handler {
-	mux := a.probes()
+	mux := a.probes(func(reason string) string { return reason })
 	mux.HandleFunc("GET /healthz", alive)
 	mux.HandleFunc("GET /status", a.status)
 	mux.Handle("GET /digest", alone(http.HandlerFunc(a.digest)))
@@ -255,16 +267,16 @@ func (a *Admin) handler() http.Handler {
 }
 
 // publicHandler is that of the listener for other hosts.
-func (a *Admin) publicHandler() http.Handler { return notFromPages(a.probes()) }
+func (a *Admin) publicHandler() http.Handler { return notFromPages(a.probes(WithoutPaths)) }
 
-// probes answers what machines ask again and again.
-func (a *Admin) probes() *http.ServeMux {
+// probes answers what machines ask again and again. show returns a reason as the listener's callers may see it.
+func (a *Admin) probes(show func(reason string) string) *http.ServeMux {
 	mux := http.NewServeMux()
 	mux.Handle("GET /metrics", promhttp.HandlerFor(a.registry, promhttp.HandlerOpts{
 		ErrorHandling: promhttp.ContinueOnError, ErrorLog: slog.NewLogLogger(a.logger.Handler(), slog.LevelWarn), MaxRequestsInFlight: maxScrapes,
 	}))
 	mux.HandleFunc("GET /livez", alive)
-	mux.HandleFunc("GET /readyz", a.readyz)
+	mux.HandleFunc("GET /readyz", func(w http.ResponseWriter, _ *http.Request) { a.readyz(w, show) })
 	return mux
 }
 
@@ -326,8 +338,8 @@ func brief(next http.Handler) http.Handler {
 	})
 }
 
-// readyz answers 503 while no service of the process serves, and else 200, with all that is said against it.
-func (a *Admin) readyz(w http.ResponseWriter, _ *http.Request) {
+// readyz answers 503 while no service of the process serves or its writes have stopped, and otherwise 200. Both list all problems.
+func (a *Admin) readyz(w http.ResponseWriter, show func(reason string) string) {
 	status := a.Status()
 	serving, reasons := 0, status.Reasons
 	for _, s := range status.Services {
@@ -340,9 +352,12 @@ func (a *Admin) readyz(w http.ResponseWriter, _ *http.Request) {
 			reasons = append(reasons, s.Name+": "+r)
 		}
 	}
+	for i, reason := range reasons {
+		reasons[i] = show(reason)
+	}
 	text := strings.Join(reasons, "; ")
 	switch {
-	case serving == 0:
+	case serving == 0, status.WritesStopped:
 		http.Error(w, "not ready: "+text, http.StatusServiceUnavailable)
 	case text != "":
 		fmt.Fprintln(w, "ready, but: "+text)

@@ -17,10 +17,12 @@ import (
 type calls struct {
 	total   *prometheus.CounterVec
 	seconds *prometheus.HistogramVec
+	errors  *outbound
 }
 
-func newCalls() *calls {
+func newCalls(errors *outbound) *calls {
 	return &calls{
+		errors: errors,
 		total: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "pinfold_grpc_calls_total", Help: "Completed gRPC calls, including streams, by method and status code.",
 		}, []string{"method", "code"}),
@@ -46,7 +48,7 @@ func (c *calls) unary(ctx context.Context, req any, info *grpc.UnaryServerInfo, 
 	began := time.Now()
 	ctx, end := traced(ctx, info.FullMethod)
 	resp, err := handler(ctx, req)
-	err = short(err)
+	err = c.errors.public(info.FullMethod, err)
 	c.ended(info.FullMethod, began, err)
 	end(status.Code(err).String())
 	return resp, err

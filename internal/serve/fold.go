@@ -62,6 +62,8 @@ type API struct {
 	// Reasons, if not nil, returns what is to be said against the service though it serves, one short text for each,
 	// without ids of wearers and pins: /readyz, /status and `pinfold status` show it. It is called often and must not wait.
 	Reasons func() []string
+	// Stalled, if not nil, reports whether writes have failed for so long that the process is not ready. It must not wait.
+	Stalled func() bool
 	// Metrics are the service's own. No label may hold a wearer or a pin.
 	Metrics []prometheus.Collector
 }
@@ -77,7 +79,7 @@ func Run(ctx context.Context, c Config, log eventlog.Log, core fold.Core, api fu
 // bound sees to it that connections are bounded.
 func (c *Config) bound() {
 	if c.Connections == nil {
-		c.Connections = limits.NewConnections(nil)
+		c.Connections = limits.NewConnections(nil, c.Logger)
 	}
 }
 
@@ -103,7 +105,7 @@ func run(ctx context.Context, c Config, log eventlog.Log, core fold.Core, api fu
 	server := New(c.Logger, a.Gate, append(bounds, a.Options...)...)
 	server.health.folded = func() fact.Seq { return runner.Progress().Seq }
 	a.Register(server)
-	page := &shown{log: log, runner: runner, server: server, view: c.View, numbers: a.Numbers, reasons: a.Reasons}
+	page := &shown{log: log, runner: runner, server: server, view: c.View, numbers: a.Numbers, reasons: a.Reasons, stalled: a.Stalled}
 	leave, err := c.Admin.show(core.Name(), page, slices.Concat(server.calls.collectors(), appended.collectors()), a.Metrics)
 	if err != nil {
 		return err

@@ -41,11 +41,11 @@ func Rebuilding(ctx context.Context, c Config, run func(context.Context, Config)
 		began := time.Now()
 		round := c
 		var err error
-		if round.Listener, err = sameSocket(c.Listener); err != nil {
+		if round.Listener, err = SameSocket(c.Listener); err != nil {
 			return IgnoreEnd(ctx, err)
 		}
 		if c.Web != nil {
-			if round.Web, err = sameSocket(c.Web); err != nil {
+			if round.Web, err = SameSocket(c.Web); err != nil {
 				_ = round.Listener.Close()
 				return IgnoreEnd(ctx, err)
 			}
@@ -84,13 +84,13 @@ func Rebuilding(ctx context.Context, c Config, run func(context.Context, Config)
 // rebuildBackoff delays the rebuild of a cache that keeps getting corrupted.
 var rebuildBackoff = retry.Backoff{First: 10 * time.Millisecond, Max: time.Minute}
 
-// sameSocket returns a second listener of the same socket, so that closing it closes nothing to callers: they wait.
-func sameSocket(l net.Listener) (net.Listener, error) {
+// SameSocket returns a second listener of the same socket, so that closing it closes nothing to callers: they wait.
+func SameSocket(l net.Listener) (net.Listener, error) {
 	if within, ok := l.(*InProcess); ok {
 		return within, nil
 	}
 	if s, ok := l.(*secured); ok {
-		same, err := sameSocket(s.Listener)
+		same, err := SameSocket(s.Listener)
 		return &secured{same, s.config}, err
 	}
 	tcp, ok := l.(*net.TCPListener)

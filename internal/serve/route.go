@@ -30,7 +30,7 @@ func Route(gate Gate, method string, handle func(http.ResponseWriter, *http.Requ
 			panic(http.ErrAbortHandler)
 		}
 		if err != nil {
-			_ = errorWriter.Write(w, r, toConnect(short(err))) // fails only if the client has gone
+			_ = errorWriter.Write(w, r, toConnect(outboundOf(r.Context()).public(r.Pattern, err))) // fails only if the client has gone
 		}
 	})
 }

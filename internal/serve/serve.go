@@ -77,6 +77,8 @@ type Server struct {
 	health  *healthServer
 	ready   atomic.Bool
 	calls   *calls
+
+	notServing error // the answer to calls while it is not ready
 }
 
 // New returns a server that says it is not serving yet, with options beside those that all have; their interceptors come first.
@@ -86,8 +88,9 @@ func New(logger *slog.Logger, gate Gate, options ...grpc.ServerOption) *Server {
 		gate = closed{}
 	}
 	s := &Server{
-		logger: logger, health: &healthServer{Server: health.NewServer()}, calls: newCalls(),
-		methods: map[string]func(context.Context, func(any) error) (any, error){},
+		logger: logger, health: &healthServer{Server: health.NewServer()}, calls: newCalls(newOutbound(logger)),
+		methods:    map[string]func(context.Context, func(any) error) (any, error){},
+		notServing: status.Error(codes.Unavailable, "starting: the service is still replaying the log"),
 	}
 	unary := []grpc.UnaryServerInterceptor{s.calls.unary, recoverPanic(logger), s.whenServing, bound, throughGate(gate)}
 	streams := s.streams(gate)
@@ -163,7 +166,7 @@ func (s *Server) streams(gate Gate) grpc.StreamServerInterceptor {
 		began := time.Now()
 		defer func() {
 			panicked(stream.Context(), s.logger, info.FullMethod, recover(), &err)
-			err = short(whileRebuilt(err))
+			err = s.calls.errors.public(info.FullMethod, whileRebuilt(err))
 			s.calls.ended(info.FullMethod, began, err)
 		}()
 		if err := s.serves(info.FullMethod); err != nil {
@@ -191,7 +194,7 @@ func (s *Server) serves(method string) error {
 	if s.ready.Load() || strings.HasPrefix(method, "/grpc.health.v1.") || strings.HasPrefix(method, "/grpc.reflection.") {
 		return nil
 	}
-	return status.Error(codes.Unavailable, "starting: the service is still replaying the log")
+	return s.notServing
 }
 
 // recoverPanic answers INTERNAL to a call that panicked, and logs where.

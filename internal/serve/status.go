@@ -11,6 +11,7 @@ import (
 
 	"pinfold/internal/eventlog"
 	"pinfold/internal/fact"
+	"pinfold/internal/file"
 	"pinfold/internal/fold"
 	"pinfold/internal/view"
 )
@@ -22,6 +23,8 @@ type Status struct {
 	LogError string `json:"log_error,omitempty"`
 	// Reasons are what is said against the process as a whole. That the log does not answer is one.
 	Reasons []string `json:"reasons,omitempty"`
+	// WritesStopped makes the process not ready, even if it answers reads. The reasons give the cause.
+	WritesStopped bool `json:"writes_stopped,omitempty"`
 }
 
 // ServiceStatus is where one service stands. Sequences are those of the log, 0 = none yet.
@@ -46,6 +49,10 @@ func (a *Admin) Status() Status {
 	a.mu.RLock()
 	defer a.mu.RUnlock()
 	var s Status
+	if a.storage != nil {
+		s.Reasons = a.storage()
+		s.WritesStopped = len(s.Reasons) > 0
+	}
 	if err != nil {
 		s.LogError = err.Error()
 		s.Reasons = append(s.Reasons, "the log is not responding: "+s.LogError)
@@ -55,6 +62,9 @@ func (a *Admin) Status() Status {
 	}
 	for _, name := range a.expected {
 		s.Services = append(s.Services, a.statusOf(name, head))
+		if shown := a.shown[name]; shown != nil && shown.stalled != nil && shown.stalled() {
+			s.WritesStopped = true
+		}
 	}
 	return s
 }
@@ -222,10 +232,11 @@ func (m foldMetrics) Collect(to chan<- prometheus.Metric) {
 	}
 	m.admin.mu.RLock()
 	defer m.admin.mu.RUnlock()
+	restarts := m.admin.storage != nil && len(m.admin.storage()) > 0
 	for _, name := range m.admin.expected {
 		at := m.admin.statusOf(name, head)
 		to <- gauge(descServing, one(at.Serving), name)
-		if why, ok := m.admin.ended[name]; ok {
+		if why, ok := m.admin.ended[name]; ok && !restarts {
 			to <- gauge(descStopped, 1, name, why)
 		}
 		s := m.admin.shown[name]
@@ -275,7 +286,7 @@ func collectDisk(to chan<- prometheus.Metric, service, view string) {
 	if info, err := os.Stat(view); err == nil {
 		to <- gauge(descView, uint64(info.Size()), service)
 	}
-	if free, size, known := diskOf(view); known {
+	if free, size, known := file.Space(view); known {
 		to <- gauge(descFree, free, service)
 		to <- gauge(descDisk, size, service)
 	}

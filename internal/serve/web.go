@@ -52,19 +52,26 @@ func (s *Server) RunWeb(ctx context.Context, l net.Listener, w Web) error {
 	if err != nil {
 		return err
 	}
-	server := newHTTP(handler, s.logger)
-	server.Protocols = new(http.Protocols)
-	server.Protocols.SetHTTP1(true)
-	server.Protocols.SetHTTP2(true)
-	server.Protocols.SetUnencryptedHTTP2(true)
-	server.HTTP2 = &http.HTTP2Config{MaxConcurrentStreams: maxStreams, SendPingTimeout: silence, WriteByteTimeout: pieceTime}
+	server := newWebServer(handler, s.logger)
 	server.ConnContext = func(ctx context.Context, c net.Conn) context.Context {
+		ctx = context.WithValue(ctx, outboundKey{}, s.calls.errors)
 		return peer.NewContext(ctx, &peer.Peer{Addr: c.RemoteAddr(), LocalAddr: c.LocalAddr()})
 	}
 	if err := runHTTP(ctx, server, l); err != nil {
 		return fmt.Errorf("web: %w", err)
 	}
 	return nil
+}
+
+// newWebServer returns a server for HTTP/1.1 and HTTP/2.
+func newWebServer(handler http.Handler, logger *slog.Logger) *http.Server {
+	server := newHTTP(handler, logger)
+	server.Protocols = new(http.Protocols)
+	server.Protocols.SetHTTP1(true)
+	server.Protocols.SetHTTP2(true)
+	server.Protocols.SetUnencryptedHTTP2(true)
+	server.HTTP2 = &http.HTTP2Config{MaxConcurrentStreams: maxStreams, SendPingTimeout: silence, WriteByteTimeout: pieceTime}
+	return server
 }
 
 // web returns the handler of a listener at that address.
@@ -119,8 +126,7 @@ type door struct {
 	warnings rate.Sometimes // any client can cause one
 }
 
-// ServeHTTP implements http.Handler.
-func (d *door) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+func setSecurityHeaders(w http.ResponseWriter, r *http.Request) {
 	h := w.Header()
 	h.Set("X-Content-Type-Options", "nosniff")
 	h.Set("Content-Security-Policy", "default-src 'none'; frame-ancestors 'none'")
@@ -131,6 +137,12 @@ func (d *door) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if r.TLS != nil {
 		h.Set("Strict-Transport-Security", "max-age=31536000") // a year
 	}
+}
+
+// ServeHTTP implements http.Handler.
+func (d *door) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	setSecurityHeaders(w, r)
+	h := w.Header()
 	if !d.servesHost(r) {
 		d.refuse(w, fmt.Sprintf("Host %.80q: this gateway does not serve that name", r.Host))
 		return

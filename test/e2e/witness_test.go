@@ -70,6 +70,20 @@ func wantCheck(t *testing.T, code int, text, certificate, data string, flags ...
 	}
 }
 
+// wantWarning requests a certificate again by command, and checks whether the command warns that it has no cosignatures.
+func wantWarning(t *testing.T, w *harness.Fixture, certificate string, want bool) {
+	t.Helper()
+	c, err := evidence.Parse([]byte(harness.ReadText(t, certificate)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	code, _, stderr := harness.Run(t, "audit", "certificate", "--data", w.Data, "--wearer", c.Wearer.String(), "--medal", "bronze",
+		"--out", filepath.Join(t.TempDir(), "again.json"))
+	if code != cmdutil.ExitOK || strings.Contains(stderr, "has no cosignatures") != want {
+		t.Errorf("audit certificate: exit code %d: %q: want a warning: %t", code, stderr, want)
+	}
+}
+
 // saveCheckpoint appends the gateway's checkpoints to a file.
 func saveCheckpoint(t *testing.T, w *harness.Fixture, kept string, keys ...string) {
 	t.Helper()
@@ -310,7 +324,9 @@ func TestWitnessFork(t *testing.T) {
 	harness.CopyAll(t, data, fork)
 	w = harness.StartUp(t, data, witness.use(t))
 	earnMedal(t, w, 3)
-	wantCheck(t, cmdutil.ExitOK, "1 of the 1", earnMedal(t, w, 5), data, required...)
+	cosigned := earnMedal(t, w, 5)
+	wantCheck(t, cmdutil.ExitOK, "1 of the 1", cosigned, data, required...)
+	wantWarning(t, w, cosigned, false)
 	w.Stop()
 
 	var logged harness.Buffer
@@ -320,6 +336,8 @@ func TestWitnessFork(t *testing.T) {
 	forked.Enrol(t, harness.People(20, 40)...) // now the fork is the longer log
 	certificate := earnMedal(t, forked, 13)
 	wantCheck(t, cmdutil.ExitOK, "holds", certificate, fork)
+	wantCheck(t, cmdutil.ExitOK, "has no cosignatures", certificate, fork)
+	wantWarning(t, forked, certificate, true)
 	wantCheck(t, cmdutil.ExitBroken, "from 0 of the 1", certificate, fork, required...)
 	awaitFailing(t, forked, witness, "inconsistent")
 	if text := logged.String(); !strings.Contains(text, "HTTP 422") || !strings.Contains(text, "forked") {

@@ -64,9 +64,9 @@ async function serve({ token, name, roles, ends }) {
 				if (status.textContent !== (wrong || words.well)) status.textContent = wrong || words.well;
 				status.className = wrong ? "bad" : "";
 				if (n % rounds === 0) await help.refresh();
-			} catch {
+			} catch (error) {
 				silent ||= Date.now();
-				status.textContent = words.silent(clock.format(silent));
+				status.textContent = error instanceof Refused && error.reason === "LOG_FULL" ? words.diskFull : words.silent(clock.format(silent));
 				status.className = "bad";
 			}
 			find("main").className = silent ? "old" : "";

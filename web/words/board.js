@@ -12,6 +12,7 @@ export const en = {
 	ended: (/** @type {S} */ name) => `The token for ${name} has expired. Sign in with a new one.`,
 	denied: (/** @type {S} */ name) => `The gateway rejected the token for ${name}. Sign in with another one.`,
 	until: (/** @type {S} */ time) => `until ${time}`, forget: "Sign out", close: "Close", no: "Cancel",
+	diskFull: "The server’s disk is full. Free some space on it, and the server will resume automatically.",
 	well: "All is well", silent: (/** @type {S} */ time) => `The gateway has not answered since ${time}. Trying again. This page may be out of date.`,
 	unavailable: "The gateway cannot be reached or is busy. Try again shortly.",
 
@@ -162,6 +163,7 @@ export const ja = {
 	ended: name => `${name}のトークンは期限が切れました。新しいものを使ってください。`,
 	denied: name => `ゲートウェイは${name}のトークンを受け付けません。別のものを使ってください。`,
 	until: time => `${time}まで`, forget: "サインアウト", close: "閉じる", no: "キャンセル",
+	diskFull: "サーバーのディスクがいっぱいです。空き容量を確保すると、自動的に再開します。",
 	well: "すべて正常です", silent: time => `${time}からゲートウェイの応答がありません。再試行しています。表示は以前のものです。`,
 	unavailable: "ゲートウェイに接続できないか、混み合っています。少し待ってからもう一度お試しください。",
 
@@ -305,6 +307,7 @@ export const fr = {
 	ended: name => `Le jeton de ${name} a expiré. Utilisez-en un nouveau.`,
 	denied: name => `La passerelle a refusé le jeton de ${name}. Utilisez-en un autre.`,
 	until: time => `jusqu’à ${time}`, forget: "Quitter", close: "Fermer", no: "Annuler",
+	diskFull: "Le disque du serveur est plein. Libérez de l’espace et le serveur reprendra automatiquement.",
 	well: "Tout va bien", silent: time => `La passerelle ne répond pas depuis ${time}. Nouvel essai en cours. Cette page n’est peut-être plus à jour.`,
 	unavailable: "La passerelle est injoignable ou surchargée. Réessayez dans un instant.",
 

@@ -44,7 +44,7 @@ type processStatus struct {
 	serve.Status
 }
 
-// Run fails when no admin listener answers, and when no service serves, or not the one that was asked for.
+// Run fails when no admin listener answers, when writes have stopped, and when no service serves, or not the one that was asked for.
 func (c *StatusCommand) Run(s *cmdutil.Env) error {
 	ctx, cancel := context.WithTimeout(s.Ctx, c.Timeout)
 	defer cancel()
@@ -61,6 +61,8 @@ func (c *StatusCommand) Run(s *cmdutil.Env) error {
 	if c.Ready != "" {
 		if !report.serves(c.Ready) {
 			err = fmt.Errorf("%s is not serving", c.Ready)
+		} else if !report.ready(c.Ready) {
+			err = fmt.Errorf("%s is not ready, because its writes have stopped: pinfold status prints the cause", c.Ready)
 		}
 		return printReady(s, c.Ready, err)
 	}
@@ -71,6 +73,9 @@ func (c *StatusCommand) Run(s *cmdutil.Env) error {
 	}
 	if err == nil && !report.serves("") {
 		return errors.New("no service is serving")
+	}
+	if err == nil && slices.ContainsFunc(report.Processes, func(p processStatus) bool { return p.WritesStopped }) {
+		return errors.New("writes have stopped")
 	}
 	return err
 }
@@ -97,6 +102,12 @@ func (r statusReport) serves(name string) bool {
 		}
 	}
 	return false
+}
+
+// ready is like serves, but ignores processes whose writes have stopped.
+func (r statusReport) ready(name string) bool {
+	r.Processes = slices.DeleteFunc(slices.Clone(r.Processes), func(p processStatus) bool { return p.WritesStopped })
+	return r.serves(name)
 }
 
 // printReady says whether a service serves. The error is why it does not, and is returned.

@@ -99,6 +99,7 @@ type fetched struct {
 
 // printCheckpoint prints the checkpoint, whatever became of it: two that are signed for two logs are of use together.
 func printCheckpoint(s *cmdutil.Env, text, public string, keepErr error) error {
+	warnIfUnwitnessed(s, "the checkpoint", text)
 	if s.Output == "json" {
 		f := fetched{Checkpoint: text, PublicKey: public}
 		if errors.Is(keepErr, cmdutil.ErrBroken) {

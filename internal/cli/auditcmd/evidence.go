@@ -139,6 +139,9 @@ func (c *auditCertificateCommand) Run(s *cmdutil.Env) error {
 	if err := c.Create(func(w io.Writer) error { _, err := w.Write(certificate); return err }); err != nil {
 		return err
 	}
+	if parsed, err := evidence.Parse(certificate); err == nil {
+		warnIfUnwitnessed(s, "the certificate", parsed.Checkpoint)
+	}
 	if s.Output == "json" {
 		return s.PrintJSON(map[string]any{"file": c.Out, "bytes": len(certificate)})
 	}
@@ -241,6 +244,7 @@ func (c *auditCheckCommand) Run(s *cmdutil.Env) error {
 	if err != nil {
 		return &unprovenError{file: c.File, err: err}
 	}
+	warnIfUnwitnessed(s, "the certificate", certificate.Checkpoint)
 	if s.Output == "json" {
 		return s.PrintJSON(result)
 	}

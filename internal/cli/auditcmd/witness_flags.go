@@ -6,6 +6,7 @@ import (
 	"os"
 	"strings"
 
+	"pinfold/internal/cli/cmdutil"
 	"pinfold/internal/fact"
 	"pinfold/internal/merkle"
 	"pinfold/internal/text"
@@ -100,6 +101,16 @@ func requireWitnesses(p *witness.Policy, checkpoint string, c *checked) error {
 		len(names), p.Trusted, c.Size, origin, strings.Join(names, ", ")))
 	c.NotProven = append(c.NotProven, "that this is the only log of these Games that the witnesses cosign: compare its origin with the published one")
 	return nil
+}
+
+// warnIfUnwitnessed warns if a checkpoint comes from a gateway that uses witnesses, as its longer origin shows, but none has cosigned it.
+func warnIfUnwitnessed(s *cmdutil.Env, what, checkpoint string) {
+	origin, _, _ := strings.Cut(checkpoint, "\n")
+	own := strings.Count(checkpoint, "\n— "+merkle.Origin("")) // the gateway may sign under both origins
+	if strings.Count(origin, "/") > 1 && countSignatures(checkpoint) == own {
+		fmt.Fprintf(s.Stderr, "Warning: %s has no cosignatures, although the gateway uses witnesses. They are unavailable, or they reject "+
+			"this log as a fork. On the server, pinfold status prints the reason.\n", what)
+	}
 }
 
 // countSignatures returns the number of signature lines in a checkpoint, without verifying them.

@@ -33,7 +33,12 @@ func Announce(ctx context.Context, dir string, server Server) (io.Closer, error)
 	previous.readServer()
 	server.Rules = cmp.Or(server.Rules, previous.Server.Rules) // only the first start needs --rules
 	path := filepath.Join(dir, serverFile)
-	if err := file.Replace(path, 0o600, func(w io.Writer) error { return json.NewEncoder(w).Encode(server) }); err != nil {
+	write := func(w io.Writer) error { return json.NewEncoder(w).Encode(server) }
+	err := file.Replace(path, 0o600, write)
+	if file.IsNoSpace(err) { // "pinfold status" needs the record to report the full disk
+		err = overwrite(path, write)
+	}
+	if err != nil {
 		return nil, err
 	}
 	record, err := os.Open(path)
@@ -44,6 +49,15 @@ func Announce(ctx context.Context, dir string, server Server) (io.Closer, error)
 		return nil, errors.Join(err, record.Close())
 	}
 	return record, nil
+}
+
+// overwrite reuses the space of the previous record. Readers ignore what remains of it after the first JSON value.
+func overwrite(path string, write func(io.Writer) error) error {
+	record, err := os.OpenFile(path, os.O_WRONLY, 0)
+	if err != nil {
+		return err
+	}
+	return errors.Join(write(record), record.Close())
 }
 
 // readServer fills in Server and Running. A missing or corrupt record is not an error, because the next start rewrites it.

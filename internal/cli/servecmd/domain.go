@@ -66,13 +66,13 @@ type website struct {
 	manager     *acmecert.Manager
 	redirect    net.Listener // nil if it is disabled or could not be opened
 	url         serve.Origin
-	connections *limits.Connections // the gateway's limits; set by configure
+	connections *limits.Connections // the gateway's limits
 	logger      *slog.Logger
 }
 
 // openWebsite opens the listeners for browsers. The caller closes the result.
 func (c *UpCommand) openWebsite(identity *certs.Identity, logger *slog.Logger) (w *website, err error) {
-	w = &website{url: c.PublicURL, logger: logger}
+	w = &website{url: c.PublicURL, connections: c.connections(logger), logger: logger}
 	if c.Domain == "" {
 		w.listener, err = c.listenWeb(identity)
 		return w, err
@@ -127,13 +127,17 @@ func (w *website) address() string {
 	return w.listener.Addr().String()
 }
 
-// configure gives the listener to the gateway.
-func (w *website) configure(config *gateway.Config, trustedProxies venues) {
-	config.Web, w.connections = w.listener, config.Connections
+// configure gives the gateway a listener of its own on the same socket, which the gateway closes.
+func (w *website) configure(config *gateway.Config, trustedProxies venues) (err error) {
+	config.Connections = w.connections
 	if w.manager != nil {
 		// TLS ends here, so a local port forwarder cannot set X-Forwarded-For. Trusting loopback would let clients forge it.
 		config.Proxies = limits.Venues(trustedProxies)
 	}
+	if w.listener != nil {
+		config.Web, err = serve.SameSocket(w.listener)
+	}
+	return err
 }
 
 // report publishes the state of the process's certificates.

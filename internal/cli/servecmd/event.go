@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"log/slog"
 	"net"
 	"path/filepath"
@@ -19,8 +20,8 @@ import (
 	"pinfold/internal/serve"
 )
 
-// announce records the server's addresses in the data directory until the returned function is called.
-func (c *UpCommand) announce(ctx context.Context, at Addresses, logger *slog.Logger) (withdraw func()) {
+// announce records the server's addresses in the data directory until the result is closed. It returns nil if that fails.
+func (c *UpCommand) announce(ctx context.Context, at Addresses, logger *slog.Logger) io.Closer {
 	url := at.URL
 	if url == "" && at.HTTP != "" {
 		url = c.scheme() + eventdir.Reachable(at.HTTP)
@@ -30,9 +31,9 @@ func (c *UpCommand) announce(ctx context.Context, at Addresses, logger *slog.Log
 	})
 	if err != nil {
 		logger.Warn("could not record the server's addresses: other commands need --gateway and --token", "error", err)
-		return func() {}
+		return nil
 	}
-	return func() { _ = record.Close() } // it was only locked
+	return record
 }
 
 func (c *UpCommand) scheme() string {

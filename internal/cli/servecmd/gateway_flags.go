@@ -3,6 +3,7 @@ package servecmd
 import (
 	"errors"
 	"fmt"
+	"log/slog"
 	"net/netip"
 	"path/filepath"
 	"slices"
@@ -150,6 +151,11 @@ func (f GatewayFlags) proxies() limits.Venues {
 	return append(limits.Venues{netip.MustParsePrefix("127.0.0.0/8"), netip.MustParsePrefix("::1/128")}, f.TrustedProxy...)
 }
 
+// connections returns the connection limits of a gateway.
+func (f GatewayFlags) connections(logger *slog.Logger) *limits.Connections {
+	return limits.NewConnections(slices.Concat(limits.Venues(f.Venue), limits.Venues(f.TrustedProxy)), logger)
+}
+
 // config fills in what the flags say. Where the other services are is left to the caller.
 func (f GatewayFlags) config(base serve.Config, store StoreFlags, secrets string) (gateway.Config, error) {
 	var inForce *fact.Rules
@@ -161,7 +167,7 @@ func (f GatewayFlags) config(base serve.Config, store StoreFlags, secrets string
 		inForce = &r
 	}
 	base.PublicURL, base.Origins = f.PublicURL, f.WebOrigin
-	base.Connections = limits.NewConnections(slices.Concat(limits.Venues(f.Venue), limits.Venues(f.TrustedProxy)))
+	base.Connections = f.connections(base.Logger)
 	return gateway.Config{
 		Config: base, Replicas: 1, Rules: inForce, AnyQRTaps: inForce != nil && cmdutil.IsDefaultRules(string(f.Rules), *inForce),
 		Limits: gateway.Limits{

@@ -204,6 +204,9 @@ type GatewayCommand struct {
 
 func (c *GatewayCommand) Run(s *cmdutil.Env) error {
 	c.public = c.publicFlags
+	if err := c.checkSecrets(); err != nil {
+		return err
+	}
 	return c.serve(s, "gateway", c.Listen, c.Admin, func(ctx context.Context, base serve.Config) error {
 		web, err := c.listenWeb(base.Identity)
 		if err != nil {

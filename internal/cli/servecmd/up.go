@@ -6,7 +6,6 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
-	"net"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -15,19 +14,13 @@ import (
 	"sync"
 
 	"golang.org/x/sync/errgroup"
-	"google.golang.org/grpc"
 
 	"pinfold/internal/access"
-	"pinfold/internal/access/gate"
 	"pinfold/internal/certs"
 	"pinfold/internal/cli/cmdutil"
 	"pinfold/internal/eventlog"
 	"pinfold/internal/serve"
 	"pinfold/internal/trace"
-	gateway "pinfold/services/gateway/server"
-	rewards "pinfold/services/rewards/server"
-	steps "pinfold/services/steps/server"
-	tap "pinfold/services/tap/server"
 )
 
 // UpCommand is "pinfold up".
@@ -103,10 +96,13 @@ var spareProcessors = sync.OnceFunc(func() {
 	}
 })
 
-// Serve runs all services on an embedded log until the context is cancelled or a service fails. It calls ready once all are serving, with a
-// context that is cancelled if one fails.
+// Serve runs all services on an embedded log until the context is cancelled or a service fails. After a full disk, it restarts them.
+// It calls ready once, when all are first serving, with a context that is cancelled if one fails.
 func (c *UpCommand) Serve(ctx context.Context, logger *slog.Logger, ready func(context.Context, Addresses) error) (err error) {
 	at := Addresses{Gateway: c.Listen, URL: string(c.PublicURL), Tap: c.TapListen, Rewards: c.RewardsListen, Steps: c.StepsListen, Token: filepath.Join(c.keys(), access.OperatorTokenFile)}
+	if err := c.checkSecrets(); err != nil {
+		return err
+	}
 	if err := c.checkFirstBranding(); err != nil {
 		return err
 	}
@@ -124,110 +120,37 @@ func (c *UpCommand) Serve(ctx context.Context, logger *slog.Logger, ready func(c
 		c.PublicURL = c.localURL(at.HTTP)
 		at.URL = string(c.PublicURL)
 	}
-	backups := c.backups(c.StoreFlags, logger)
-	var secret string
-	var keepRules bool                              // the log has rules, which an edit of the event's rules file does not change
-	within := map[string]grpc.ClientConnInterface{} // the services without a listener, by their names
-	services := []*service{
-		{name: "gateway", address: &at.Gateway, run: func(ctx context.Context, base serve.Config) error {
-			config, err := c.config(base, c.StoreFlags, c.keys())
-			if err != nil {
-				return err
-			}
-			config.Tap, config.Rewards, config.Steps = orName(at.Tap, "tap"), orName(at.Rewards, "rewards"), orName(at.Steps, "steps")
-			config.Reach, config.Within = []grpc.DialOption{cmdutil.WithSecret(secret)}, within
-			config.Notary.Begin, config.Notary.Join = true, c.Join
-			web.configure(&config, c.TrustedProxy)
-			config.DefaultQRTaps = true
-			if keepRules {
-				config.Rules = nil
-			}
-			backups.configure(&config)
-			return gateway.Run(ctx, config)
-		}},
-		{name: "tap", address: &at.Tap, run: tap.Run},
-		{name: "rewards", address: &at.Rewards, run: rewards.Run},
-		{name: "steps", address: &at.Steps, run: steps.Run},
-	}
-	services[0].shows = identity
-	for _, s := range services {
-		if *s.address == "" {
-			alone := &serve.InProcess{}
-			s.listener, within[s.name] = alone, alone
-			continue
-		}
-		if s.listener, err = serve.ListenTLS(*s.address, s.shows.Public()); err != nil {
-			return err
-		}
-		defer s.listener.Close()
-		*s.address = s.listener.Addr().String()
-	}
-	admin, err := serve.OpenAdminAndMetrics(c.Admin, c.Metrics, logger, "gateway", "tap", "rewards", "steps")
+	u := &upServer{UpCommand: c, at: at, web: web, backups: c.backups(c.StoreFlags, logger), disk: newStorage(c.Data, logger), logger: logger}
+	closeListeners, err := u.listen(identity)
+	defer closeListeners()
 	if err != nil {
 		return err
 	}
-	defer admin.Close()
-	if err := web.report(admin, identity); err != nil {
+	if u.admin, err = serve.OpenAdminAndMetrics(c.Admin, c.Metrics, logger, "gateway", "tap", "rewards", "steps"); err != nil {
 		return err
 	}
-	if err := backups.check(); err != nil {
+	defer u.admin.Close()
+	u.admin.ShowStorage(u.disk.Problems)
+	u.at.Admin, u.at.Metrics = u.admin.Address(), u.admin.MetricsAddress()
+	if err := web.report(u.admin, identity); err != nil {
 		return err
 	}
-	at.Admin, at.Metrics = admin.Address(), admin.MetricsAddress()
-	embedded, err := eventlog.StartEmbedded(filepath.Join(c.Data, "log"), 0, logger)
-	if err != nil {
+	if err := u.backups.check(); err != nil {
 		return err
 	}
-	defer embedded.Stop()
-	if unshare, err := embedded.Share(); err != nil {
-		logger.Warn("pinfold backup and pinfold audit cannot use --data until this server stops", "error", err)
-	} else {
-		defer unshare()
-	}
-	if err := c.rightGames(ctx, embedded); err != nil {
+	if u.store, err = eventlog.LockStore(filepath.Join(c.Data, "log")); err != nil {
 		return err
 	}
-	if c.ownRules {
-		if keepRules, err = c.hasBegun(ctx, embedded); err != nil {
-			return err
-		}
-	}
+	defer u.store.Unlock()
+	defer u.withdraw()
 
-	if secret, err = c.makeSecrets(); err != nil {
-		return err
-	}
-	defer c.announce(ctx, at, logger)()
 	group, ctx := errgroup.WithContext(ctx)
-	for _, s := range services {
-		group.Go(func() error {
-			nc, err := embedded.Connect()
-			if err != nil {
-				return fmt.Errorf("%s: %w", s.name, err)
-			}
-			defer nc.Close()
-			running, ctx := errgroup.WithContext(ctx)
-			running.Go(func() error { return eventlog.UntilClosed(ctx, nc) })
-			running.Go(func() error {
-				return s.run(ctx, serve.Config{
-					NATS: nc, Games: c.Games, View: c.view(s.name), Listener: s.listener, Logger: logger.With("service", s.name),
-					Admin: admin, Gate: gate.GatewaysOnly(secret, serve.CalledWithin),
-				})
-			})
-			return running.Wait()
-		})
-	}
-	group.Go(func() error { return admin.Run(ctx) })
-	group.Go(func() error { return c.keepSecrets(ctx, logger) })
-	group.Go(func() error {
-		for _, s := range services {
-			if err := s.awaitServing(ctx, within); err != nil {
-				return serve.IgnoreEnd(ctx, err)
-			}
-		}
-		group.Go(func() error { return backups.run(ctx, embedded) })
+	u.serving = sync.OnceFunc(func() {
 		group.Go(func() error { return web.run(ctx) })
-		return ready(ctx, at)
+		group.Go(func() error { return ready(ctx, u.at) })
 	})
+	group.Go(func() error { return u.admin.Run(ctx) })
+	group.Go(func() error { return u.disk.keepRunning(ctx, u.run, u.standIn) })
 	return group.Wait()
 }
 
@@ -246,28 +169,4 @@ func (c *UpCommand) rightGames(ctx context.Context, embedded *eventlog.Embedded)
 		return fmt.Errorf("--games %s: the directory %s contains the log of %s: use that ID, or another --data", c.Games, c.Data, strings.Join(there, ", "))
 	}
 	return nil
-}
-
-// service is one service of `up`.
-type service struct {
-	name     string
-	address  *string         // where it is to listen, and then where it does
-	shows    *certs.Identity // to who connects; nil = it speaks plain text
-	listener net.Listener
-	run      func(context.Context, serve.Config) error
-}
-
-// orName returns the address of a service, or its name if it has none.
-func orName(address, name string) string {
-	if address == "" {
-		return name
-	}
-	return address
-}
-
-func (s *service) awaitServing(ctx context.Context, within map[string]grpc.ClientConnInterface) error {
-	if conn, ok := within[s.name]; ok {
-		return cmdutil.AwaitServingConn(ctx, conn)
-	}
-	return cmdutil.AwaitServing(ctx, *s.address, grpc.WithTransportCredentials(s.shows.ToSelf()))
 }

@@ -20,6 +20,8 @@ import (
 // Config is what a gateway is started with.
 type Config struct {
 	serve.Config
+	// Storage, if not nil, returns why the process's disk accepts no writes.
+	Storage  func() []string
 	Replicas int                                 // of the stream, if this gateway makes it
 	MaxBytes int64                               // of the stream at each server, if this gateway makes it; 0 = no bound of its own
 	Rules    *fact.Rules                         // of a new log; an existing log must have adopted them at some time; nil = any, or the default

@@ -87,7 +87,7 @@ func runUntilDamaged(ctx context.Context, c Config) error {
 		api := newWearerAPI(p, index.Registration, index.Delivered)
 		updates := newUpdateAPI(p, api)
 		operator := newOperatorAPI(p, api, index, func() []string {
-			return slices.Concat(p.health.Reasons(), p.timekeeper.Reasons(), authenticator.Reasons(), witness.Reasons(), p.brand.Reasons(), cosigner.Reasons())
+			return c.boardProblems(p.health.Reasons(), p.timekeeper.Reasons(), authenticator.Reasons(), witness.Reasons(), p.brand.Reasons(), cosigner.Reasons())
 		})
 		audit := auditapi.New(auditapi.Options{Games: c.Games, Log: log, Notary: witness, Cosigner: cosigner, Awards: api.gateway.GetAwards})
 		wall := wallapi.New(wallapi.Options{Now: c.Now, Logger: c.Logger, Log: p.log, Hub: p.hub, Vault: p.vault, Steps: services.Steps})
@@ -141,6 +141,7 @@ func runUntilDamaged(ctx context.Context, c Config) error {
 			Reasons: func() []string {
 				return slices.Concat(p.health.Reasons(), p.timekeeper.Reasons(), services.Reasons(), authenticator.Reasons(), witness.Reasons(), cosigner.Reasons())
 			},
+			Stalled: p.health.Stalled,
 			Metrics: slices.Concat(p.metrics(), deliveries.Metrics(), authenticator.Metrics(), index.Metrics(), wall.Metrics(), cosigner.Metrics()),
 		}
 	})

@@ -78,7 +78,7 @@ func (x *Index) Delivered(ctx context.Context, pin fact.PinID) (delivered bool, 
 }
 
 // folders are the folders of the files that a reason names: of no use to callers, who may be anybody.
-var folders = regexp.MustCompile(`/(?:[^\s:/]+/)+`)
+var folders = regexp.MustCompile(`/[^:]*/`)
 
 // auditError returns the error of a call for one of the notary's.
 func auditError(err error) error {

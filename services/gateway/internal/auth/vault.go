@@ -49,6 +49,9 @@ func (s *Authenticator) Reasons() (reasons []string) {
 	if err := s.vault.ReadyNow(); err != nil {
 		reasons = append(reasons, err.Error())
 	}
+	if err := vault.CheckKeyAccess(s.vault.Keys); err != nil {
+		reasons = append(reasons, "the vault key cannot be used: "+err.Error())
+	}
 	if failure := destination.BackupJob.Status(s.vault.Keys).Error; failure != "" {
 		reasons = append(reasons, "the last backup failed: "+failure)
 	}

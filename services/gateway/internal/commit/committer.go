@@ -427,6 +427,6 @@ func (t *Pending) Wait(ctx context.Context) (*gatewayv1.Answer, error) {
 // Refused returns the answer for a refused statement. retry tells the client whether another attempt can succeed.
 func Refused(reason gatewayv1.Reason, retry bool, detail string) *gatewayv1.Answer {
 	return gatewayv1.Answer_builder{
-		Status: gatewayv1.Status_STATUS_REFUSED, Reason: reason, Retry: retry, Detail: detail,
+		Status: gatewayv1.Status_STATUS_REFUSED, Reason: reason, Retry: retry, Detail: serve.WithoutPaths(detail),
 	}.Build()
 }

@@ -14,6 +14,8 @@ import (
 const (
 	// staleAfter is for how long a write may wait before writes have stopped (docs/architecture.md#reads).
 	staleAfter = 5 * time.Second
+	// stalledAfter is how long writes may stop before the gateway is not ready. A NATS failover takes less than half as long.
+	stalledAfter = 30 * time.Second
 	// maxToCome bounds the stored writes that are remembered until they come by.
 	maxToCome = 1024
 )
@@ -131,6 +133,12 @@ func (w *MonitoredLog) stopped() (time.Duration, error) {
 		return d, w.failed.err
 	}
 	return 0, nil
+}
+
+// Stalled reports whether writes have stopped for longer than a failover explains.
+func (w *MonitoredLog) Stalled() bool {
+	d, _ := w.stopped()
+	return d > stalledAfter
 }
 
 // Reasons reports stalled writes, for /readyz.

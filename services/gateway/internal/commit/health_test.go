@@ -101,3 +101,27 @@ func TestWrites(t *testing.T) {
 		})
 	}
 }
+
+// TestStalled: a failover leaves the gateway ready, a longer outage does not, and one successful write ends it.
+func TestStalled(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		log := &answers{err: eventlog.ErrNotStored, after: time.Second}
+		w := NewMonitoredLog(log, func() fact.Seq { return log.last }, time.Minute)
+		for seconds := 1; seconds <= 90; seconds++ {
+			_, _ = w.Append(t.Context(), eventlog.Batch{})
+			if want := seconds > 30; w.Stalled() != want {
+				t.Fatalf("after %d s: got %t, want %t", seconds, !want, want)
+			}
+		}
+		log.err = nil
+		if _, err := w.Append(t.Context(), eventlog.Batch{}); err != nil || w.Stalled() {
+			t.Errorf("after a successful write: %v, stalled %t", err, w.Stalled())
+		}
+	})
+}
+
+func TestRefusedHidesServerPaths(t *testing.T) {
+	if detail := Refused(0, true, "log: write /srv/log/1.blk: no space left on device").GetDetail(); strings.Contains(detail, "/srv") {
+		t.Errorf("got %q", detail)
+	}
+}

@@ -3,6 +3,7 @@ package progressapi
 import (
 	"bytes"
 	"context"
+	"log/slog"
 	"net"
 	"runtime"
 	"strings"
@@ -114,7 +115,7 @@ func BenchmarkWatch(b *testing.B) {
 	if err != nil {
 		b.Fatal(err)
 	}
-	gatewaytest.Go(b, func(ctx context.Context) error { return server.Run(ctx, serve.Bounded(l, limits.NewConnections(nil))) })
+	gatewaytest.Go(b, func(ctx context.Context) error { return server.Run(ctx, serve.Bounded(l, limits.NewConnections(nil, slog.New(slog.DiscardHandler)))) })
 	defer h.Stop()
 	says := phoneBytes(b)
 	memory := func() (m runtime.MemStats) {
