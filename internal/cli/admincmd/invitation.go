@@ -89,9 +89,10 @@ type adminReissueCommand struct {
 // reissuedCode is the result of "admin reissue".
 type reissuedCode struct {
 	issuedCode
-	ID       string `json:"id"`
-	Recovery bool   `json:"recovery"`
-	Expires  int64  `json:"expires_ms,omitempty"`
+	ID         string `json:"id"`
+	Recovery   bool   `json:"recovery"`
+	Reinstated bool   `json:"reinstated"` // the invitation was cancelled
+	Expires    int64  `json:"expires_ms,omitempty"`
 }
 
 func (c *adminReissueCommand) Run(s *cmdutil.Env) error {
@@ -99,7 +100,7 @@ func (c *adminReissueCommand) Run(s *cmdutil.Env) error {
 	if err != nil {
 		return err
 	}
-	r := reissuedCode{ID: i.ID}
+	r := reissuedCode{ID: i.ID, Reinstated: i.Cancelled}
 	if err := c.call(s, func(ctx context.Context, o *client.Operator) error {
 		issued, err := gatewayv1.NewInvitationServiceClient(o).ReissueInvitation(ctx, gatewayv1.ReissueInvitationRequest_builder{Id: i.ID}.Build())
 		if err != nil {
@@ -114,9 +115,12 @@ func (c *adminReissueCommand) Run(s *cmdutil.Env) error {
 	if s.Output == "json" {
 		return s.PrintJSON(r)
 	}
-	if r.Recovery {
+	switch {
+	case r.Recovery:
 		fmt.Fprintf(s.Stderr, "Invitation %s has been used to join. This recovers the account on a new phone, and is valid until %s.\n", i, deskTime(r.Expires))
-	} else {
+	case r.Reinstated:
+		fmt.Fprintf(s.Stderr, "Invitation %s was cancelled, and is now reinstated with a new code. Its earlier link and slip do not work.\n", i)
+	default:
 		fmt.Fprintf(s.Stderr, "Invitation %s has a new code. Its earlier link and slip no longer work.\n", i)
 	}
 	_, err = fmt.Fprintln(s.Stdout, cmp.Or(r.Link, r.Code))

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"text/tabwriter"
 
@@ -20,9 +21,10 @@ import (
 type foundInvitation struct {
 	ID string `json:"id"`
 	attendees.Details
-	Joined  bool   `json:"joined"`
-	Wearer  string `json:"wearer,omitempty"`
-	Created int64  `json:"created_ms"`
+	Joined    bool   `json:"joined"`
+	Wearer    string `json:"wearer,omitempty"`
+	Created   int64  `json:"created_ms"`
+	Cancelled bool   `json:"cancelled"`
 }
 
 func (i foundInvitation) String() string {
@@ -45,6 +47,7 @@ func findInvitations(ctx context.Context, o *client.Operator, request gatewayv1.
 	for _, i := range response.GetInvitations() {
 		found.Invitations = append(found.Invitations, foundInvitation{
 			ID: i.GetId(), Details: attendees.DetailsOf(i.GetAttendee()), Joined: i.GetWearer() != "", Wearer: i.GetWearer(), Created: i.GetCreatedMs(),
+			Cancelled: i.GetCancelled(),
 		})
 	}
 	return found, err
@@ -70,10 +73,16 @@ func (f foundInvitations) print(to io.Writer) error {
 	fmt.Fprintln(w, "invitation\tjoined\twearer\tticket\temail\torganisation\tname")
 	for _, i := range f.Invitations {
 		cells := []string{i.ID, cmdutil.YesNo(i.Joined), i.Wearer, i.Ticket, i.Email, i.Organisation, i.Name}
+		if i.Cancelled {
+			cells[1] = "cancelled"
+		}
 		for n, cell := range cells {
 			cells[n] = cmp.Or(strings.Join(strings.Fields(cell), " "), "-")
 		}
 		fmt.Fprintln(w, strings.Join(cells, "\t"))
+	}
+	if slices.ContainsFunc(f.Invitations, func(i foundInvitation) bool { return i.Cancelled }) {
+		fmt.Fprintln(w, "An import has cancelled the invitations marked so, and their links do not work. 'pinfold admin reissue' reinstates one with a new link.")
 	}
 	if more := f.Total - len(f.Invitations); more > 0 {
 		fmt.Fprintf(w, "%d more match: add a word to narrow the search.\n", more)

@@ -55,17 +55,22 @@ func (e *event) inviteArgs(list string, flags ...string) []string {
 }
 
 type person struct {
-	Line     int
-	ID, Name string
+	Line             int
+	ID, Name, Reason string
+	Was              struct{ Name string }
 }
 
 type report struct {
-	Attendees, New, Existing, Restored int
-	Compared                           bool
-	OtherCode                          []person `json:"other_code"`
-	Changed, Cancelled, Unlisted       []person
-	Removed                            []int
-	Newcomers                          string
+	Attendees, New, Existing, Restored                int
+	Compared                                          bool
+	OtherCode                                         []person `json:"other_code"`
+	Changed, Cancelled, Unlisted                      []person
+	Added, Reinstated, Deactivated, Joined, Ambiguous []person
+	NewLink                                           []person `json:"new_link"`
+	NewAddress                                        []person `json:"new_address"`
+	Warnings                                          []string
+	Removed                                           []int
+	Newcomers                                         string
 }
 
 func (e *event) invite(list string, flags ...string) (r report) {

@@ -6,16 +6,13 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"sync"
 
-	"golang.org/x/sync/errgroup"
 	"google.golang.org/grpc/status"
 
 	"pinfold/client"
-	"pinfold/internal/attendees"
+	"pinfold/internal/attendees/match"
 	"pinfold/internal/brand"
 	"pinfold/internal/cli/cmdutil"
-	"pinfold/internal/limits"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
@@ -42,6 +39,7 @@ type Event struct {
 	Origin string
 	Look   brand.Look
 	QRTaps bool
+	Epoch  uint32 // increases with each restore
 }
 
 // Event describes the event, and checks that the operator may invite people to it. It does not retry, so a wrong address fails at once.
@@ -51,7 +49,7 @@ func (g Gateway) Event(s *cmdutil.Env) (e Event, err error) {
 		if err != nil {
 			return CallError(err)
 		}
-		e.ID, e.URL, e.QRTaps = games.GetGames(), games.GetPublicUrl(), games.GetQrTaps()
+		e.ID, e.URL, e.QRTaps, e.Epoch = games.GetGames(), games.GetPublicUrl(), games.GetQrTaps(), games.GetEpoch()
 		return CallError(client.Persist(ctx, func(ctx context.Context) error {
 			probe := gatewayv1.CreateInvitationsRequest_builder{DryRun: true}.Build()
 			if _, err := gatewayv1.NewInvitationServiceClient(o).CreateInvitations(ctx, probe); err != nil {
@@ -69,19 +67,19 @@ func (g Gateway) Event(s *cmdutil.Env) (e Event, err error) {
 	return e, err
 }
 
-// dropUnwanted removes the entries that an interrupted run saved but never uploaded, unless this run asks for them too. It also finds the
-// cancelled rows that were invited without this directory.
+// dropUnwanted removes the entries that an interrupted run saved but never uploaded, unless this run asks for them too. It also asks an
+// outdated gateway for the cancelled rows that were invited without this directory.
 func (g Gateway) dropUnwanted(s *cmdutil.Env, l *ledger, p *plan) error {
 	var probes []*entry
 	for _, e := range l.entries {
-		if e.Import == 0 && !e.Removed && !e.Elsewhere && !p.wanted[e] {
+		if e.Import == 0 && e.Code != "" && !e.stored.found && !p.wanted[e] {
 			probes = append(probes, e)
 		}
 	}
 	unknown := map[int]*entry{}
-	for i, m := range p.cancelled {
-		if m.entry == nil {
-			unknown[i] = &entry{Identity: m.Identity}
+	for i, r := range p.Rows {
+		if p.outdated && r.Kind == match.Ignored && r.Known < 0 {
+			unknown[i] = &entry{Identity: r.Identity}
 			probes = append(probes, unknown[i])
 		}
 	}
@@ -89,9 +87,10 @@ func (g Gateway) dropUnwanted(s *cmdutil.Env, l *ledger, p *plan) error {
 		return err
 	}
 	l.entries = slices.DeleteFunc(l.entries, func(e *entry) bool { return e.outcome == created })
-	for i, m := range p.cancelled {
-		if m.entry == nil && unknown[i].outcome == otherCode {
-			p.invitedElsewhere = append(p.invitedElsewhere, m.Attendee)
+	p.steps = slices.DeleteFunc(p.steps, func(st *step) bool { return st.outcome == created })
+	for i, r := range p.Rows {
+		if e := unknown[i]; e != nil && e.outcome == otherCode {
+			p.invitedElsewhere = append(p.invitedElsewhere, r.Attendee)
 		}
 	}
 	return nil
@@ -107,27 +106,34 @@ const (
 // upload sends every invitation of the ledger, not only the new ones. That restores what a backup lacked, and reveals what was revoked,
 // reissued or erased since the last run.
 func (g Gateway) upload(s *cmdutil.Env, l *ledger, dryRun bool) error {
-	entries := slices.DeleteFunc(slices.Clone(l.entries), func(e *entry) bool { return e.Removed || e.Elsewhere })
-	elsewhere := slices.DeleteFunc(slices.Clone(l.entries), func(e *entry) bool { return e.Removed || !e.Elsewhere })
+	var own, elsewhere []*entry
+	for _, e := range l.entries {
+		switch {
+		case e.Removed:
+		case !e.Elsewhere:
+			own = append(own, e)
+		case e.stored.found:
+			e.outcome = otherCode
+		default:
+			elsewhere = append(elsewhere, e)
+		}
+	}
 	if err := g.send(s, elsewhere, true, nil); err != nil {
 		return err
 	}
-	if err := g.send(s, entries, dryRun, s.ProgressBar("invitations")); err != nil {
+	if err := g.send(s, own, dryRun, s.ProgressBar("invitations")); err != nil {
 		return err
 	}
-	for _, e := range slices.Concat(entries, elsewhere) {
+	for _, e := range slices.Concat(own, elsewhere) {
 		if e.Elsewhere && e.outcome == created {
 			e.outcome = otherCode
 		}
 		switch e.outcome {
 		case created, unchanged:
-			if e.Import == 0 {
-				e.Import = l.Imports + 1
-			}
 		case otherCode:
-			e.Elsewhere, e.Code, e.Import = true, "", 0
+			e.moveElsewhere()
 		case removed:
-			e.Removed, e.Code, e.ID, e.Import, e.Details = true, "", "", 0, attendees.Details{}
+			e.remove()
 		default:
 			return fmt.Errorf("the gateway reported the unknown outcome %v: upgrade this program", e.outcome)
 		}
@@ -137,42 +143,12 @@ func (g Gateway) upload(s *cmdutil.Env, l *ledger, dryRun bool) error {
 
 // send calls CreateInvitations in batches, and sets each entry's outcome and id. progress may be nil.
 func (g Gateway) send(s *cmdutil.Env, entries []*entry, dryRun bool, progress func(done, total int)) error {
-	const concurrentCalls = 4
-	return g.Call(s, func(ctx context.Context, o *client.Operator) error {
-		calls, ctx := errgroup.WithContext(ctx)
-		calls.SetLimit(concurrentCalls)
-		var mu sync.Mutex
-		done := 0
-		for _, batch := range batches(entries) {
-			calls.Go(func() error {
-				err := client.Persist(ctx, func(ctx context.Context) error { return sendBatch(ctx, o, batch, dryRun) }, g.Retrying)
-				mu.Lock()
-				defer mu.Unlock()
-				if done += len(batch); err == nil && progress != nil {
-					progress(done, len(entries))
-				}
-				return CallError(err)
-			})
-		}
-		return calls.Wait()
+	return g.each(s, batches(entries, (*entry).size), progress, func(ctx context.Context, o *client.Operator, b span) error {
+		return sendBatch(ctx, o, entries[b.from:b.to], dryRun)
 	})
 }
 
-// batches splits the entries into the largest requests that a gateway accepts.
-func batches(entries []*entry) (all [][]*entry) {
-	const maxCount, framing = 200, 32 // framing exceeds the tags and lengths of one invitation, in bytes
-	start, size := 0, 0
-	for i, e := range entries {
-		n := framing + len(e.Identity) + len(e.Code) + len(e.Name) + len(e.Organisation) + len(e.Email) + len(e.Ticket)
-		if size += n; i-start == maxCount || size > limits.MaxRequest && i > start {
-			all, start, size = append(all, entries[start:i]), i, n
-		}
-	}
-	if start < len(entries) {
-		all = append(all, entries[start:])
-	}
-	return all
-}
+func (e *entry) size() int { return len(e.Identity) + len(e.Code) + sizeOf(e.Details) }
 
 func requestFor(batch []*entry, dryRun bool) *gatewayv1.CreateInvitationsRequest {
 	request := gatewayv1.CreateInvitationsRequest_builder{DryRun: dryRun}

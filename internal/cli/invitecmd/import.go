@@ -1,5 +1,6 @@
 // Package invitecmd implements "pinfold admin invite". A gateway stores only hashes of join codes, so the output directory has the only
-// copy of them. An import therefore saves the codes first, uploads them second, and last derives the files to mail and print.
+// copy of them. An import therefore saves new codes first, uploads them and its other changes second, and last derives the files to
+// mail and print.
 package invitecmd
 
 import (
@@ -24,6 +25,8 @@ type Flags struct {
 	Sheet    string   `help:"Sheet of the workbook to read. By default it is chosen by its name and its columns." placeholder:"NAME" env:"-"`
 	Status   []string `help:"Skip or invite the rows with a status value, for example Maybe=skip or Waitlist=invite. Repeatable." sep:"none" placeholder:"VALUE=ACTION" env:"-"`
 	Language string   `help:"Language of the slips: en, fr or ja. The default is the directory's previous language, or en." placeholder:"CODE" env:"-"`
+	Sync     bool     `help:"Also cancel the directory's unused invitations whose tickets are cancelled or not in the list, and replace the links of changed addresses. Importing a ticket again reinstates its link." env:"-"`
+	Yes      bool     `help:"With --sync, do not ask for confirmation." env:"-"`
 	DryRun   bool     `help:"Report what the import would do, without storing or writing anything." env:"-"`
 }
 
@@ -34,7 +37,9 @@ func (f *Flags) Validate() error {
 		return fmt.Errorf("--count=%d: want 1 to %d", f.Count, table.MaxRows)
 	case f.File == "" && f.Count == 0:
 		return errors.New("give an attendee list, or --count N for anonymous invitations")
-	case f.Out == "" && !f.DryRun:
+	case f.Sync && f.File == "":
+		return errors.New("--sync needs the attendee list to compare the directory with")
+	case f.Out == "" && (f.Sync || !f.DryRun):
 		return errors.New("give --out DIR, the directory for the links and slips")
 	case f.Language != "" && !slices.Contains(slips.Languages(), f.Language):
 		return fmt.Errorf("--language=%.80q: want one of %s", f.Language, strings.Join(slips.Languages(), ", "))
@@ -55,7 +60,10 @@ func (f *Flags) Import(s *cmdutil.Env, g Gateway) error {
 	if err != nil {
 		return err
 	}
-	r := newReport(list, f.DryRun)
+	r := newReport(list, f.DryRun, f.Sync)
+	if f.File != "" && len(list.Attendees) == 0 {
+		return cmp.Or(r.print(s), errNobody(f.File, list))
+	}
 	if f.DryRun {
 		err = f.preview(s, g, list, r)
 	} else {
@@ -65,6 +73,15 @@ func (f *Flags) Import(s *cmdutil.Env, g Gateway) error {
 		return cmdutil.Interrupted(err)
 	}
 	return r.print(s)
+}
+
+// errNobody explains a list without attendees. It is more likely misread than right, so it changes nothing.
+func errNobody(path string, list *attendees.List) error {
+	cause := "it has no rows"
+	if len(list.Skipped) > 0 {
+		cause = fmt.Sprintf("every row is skipped (line %d: %s)", list.Skipped[0].Line, list.Skipped[0].Reason)
+	}
+	return fmt.Errorf("%s has nobody to invite, so nothing was changed: %s: check the export, or choose the columns with --column", path, cause)
 }
 
 func (f *Flags) read() (*attendees.List, error) {
@@ -99,13 +116,45 @@ func (f *Flags) preview(s *cmdutil.Env, g Gateway, list *attendees.List, r *repo
 			return err
 		}
 	}
-	p := l.merge(list, f.Count)
+	p, err := f.plan(s, g, e, l, list, r)
+	if err != nil {
+		return err
+	}
+	p.prepare()
+	return g.carryOut(s, l, p, r)
+}
+
+// plan decides what to do. It changes the ledger only in memory.
+func (f *Flags) plan(s *cmdutil.Env, g Gateway, e Event, l *ledger, list *attendees.List, r *report) (*plan, error) {
+	v, err := g.survey(s, l, list, e.Epoch)
+	if err != nil {
+		return nil, err
+	}
+	if v.outdated && f.Sync {
+		return nil, fmt.Errorf("--sync: %w", errOutdated)
+	}
+	if f.File == "" {
+		v.Missing = nil
+	}
+	p := newPlan(l, v, f.Count, f.Sync, e.Epoch)
 	if err := g.dropUnwanted(s, l, p); err != nil {
+		return nil, err
+	}
+	if warning := p.withdrawals().filterWarning(); warning != "" {
+		r.Warnings = append(r.Warnings, warning)
+	}
+	return p, nil
+}
+
+// carryOut brings the gateway and the ledger in memory up to date, and fills in the report.
+func (g Gateway) carryOut(s *cmdutil.Env, l *ledger, p *plan, r *report) error {
+	if err := g.upload(s, l, r.DryRun); err != nil {
 		return err
 	}
-	if err := g.upload(s, l, true); err != nil {
+	if err := g.update(s, p, r.DryRun); err != nil {
 		return err
 	}
+	l.number()
 	r.add(l, p)
 	return nil
 }
@@ -129,19 +178,23 @@ func (f *Flags) apply(s *cmdutil.Env, g Gateway, list *attendees.List, r *report
 		return err
 	}
 	l.Language = cmp.Or(f.Language, l.Language, "en")
-	p := l.merge(list, f.Count)
-	if err := g.dropUnwanted(s, l, p); err != nil {
+	p, err := f.plan(s, g, e, l, list, r)
+	if err != nil {
 		return err
 	}
+	if err := p.withdrawals().confirm(s, len(list.Attendees), f.Yes); err != nil {
+		return err
+	}
+	p.prepare()
+	l.Unfinished = true
 	if err := l.save(f.Out); err != nil {
 		return err
 	}
-	err = g.upload(s, l, false)
+	err = g.carryOut(s, l, p, r)
 	if err == nil {
 		err = l.save(f.Out)
 	}
 	if err == nil {
-		r.add(l, p)
 		err = writeOutputs(s, f.Out, l, e)
 	}
 	if err == nil {

@@ -41,8 +41,8 @@ func TestImportAgain(t *testing.T) {
 	if r.New != 2 || r.Existing != 2 || len(r.Cancelled) != 1 || r.Cancelled[0].Line != 3 || len(r.Changed) != 1 || len(r.Unlisted) != 0 {
 		t.Errorf("second import: %+v", r)
 	}
-	second := e.wantWorking(4)
-	if second["Ana Díaz"] != first["Ana Díaz"] || second["Ben Okri"] != first["Ben Okri"] {
+	second := e.wantWorking(3) // Ben's link leaves the files, but works until --sync
+	if second["Ana Díaz"] != first["Ana Díaz"] || !e.works(first["Ben Okri"]) {
 		t.Errorf("the links changed from %v to %v", first, second)
 	}
 
@@ -71,7 +71,7 @@ func TestImportAgain(t *testing.T) {
 			t.Errorf("a ticket with a new holder: %+v", r)
 		}
 	}
-	if links := e.wantWorking(5); links["Eve New"] == second["Cleo Park"] {
+	if links := e.wantWorking(3); links["Eve New"] == second["Cleo Park"] || links["Cleo Park"] != "" {
 		t.Error("the new holder got the link of the earlier one")
 	}
 	e.everything()

@@ -25,6 +25,12 @@ import (
 // intercept returns the arguments with the address of a proxy, which lets upload decide about each call that stores invitations.
 func (e *event) intercept(args []string, upload func(forward func() error) error) []string {
 	e.t.Helper()
+	return e.interceptMethod(args, "/CreateInvitations", upload)
+}
+
+// interceptMethod is intercept for the methods whose full name contains some text. Dry runs pass.
+func (e *event) interceptMethod(args []string, name string, upload func(forward func() error) error) []string {
+	e.t.Helper()
 	proxy := grpc.NewServer(grpc.UnknownServiceHandler(func(_ any, call grpc.ServerStream) error {
 		var request, response emptypb.Empty // they keep the fields that they do not know
 		if err := call.RecvMsg(&request); err != nil {
@@ -36,7 +42,8 @@ func (e *event) intercept(args []string, upload func(forward func() error) error
 			return e.GRPC.Invoke(metadata.NewOutgoingContext(context.WithoutCancel(call.Context()), headers), method, &request, &response)
 		}
 		run, create := forward, &gatewayv1.CreateInvitationsRequest{}
-		if strings.HasSuffix(method, "/CreateInvitations") && proto.Unmarshal(request.ProtoReflect().GetUnknown(), create) == nil && !create.GetDryRun() {
+		dryRun := strings.HasSuffix(method, "/CreateInvitations") && proto.Unmarshal(request.ProtoReflect().GetUnknown(), create) == nil && create.GetDryRun()
+		if strings.Contains(method, name) && !dryRun {
 			run = func() error { return upload(forward) }
 		}
 		if err := run(); err != nil {

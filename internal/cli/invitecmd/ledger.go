@@ -8,10 +8,9 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 
-	"pinfold/internal/attendees"
 	"pinfold/internal/cli/outdir"
-	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
 const (
@@ -32,27 +31,8 @@ type ledgerHeader struct {
 	Language string `json:"language"`
 	Imports  int    `json:"imports"` // finished imports that had newcomers
 	Entries  int    `json:"entries"` // reveals a truncated file
-}
-
-// entry is one invitation.
-type entry struct {
-	Identity  string `json:"identity"`
-	Alias     string `json:"alias,omitempty"` // the identity in another kind of export
-	Anonymous bool   `json:"anonymous,omitempty"`
-	Code      string `json:"code,omitempty"`
-	ID        string `json:"id,omitempty"`
-	// Import numbers the import in which the gateway first confirmed Code. While it is 0, the code appears in no output.
-	Import int `json:"import,omitempty"`
-	// Removed entries have no details or code. They stay so that no restore and no other kind of export invites the person again.
-	Removed bool `json:"removed,omitempty"`
-	// Elsewhere entries have no code, because the person got their link from the board or a reissue. They are never uploaded: if a restore
-	// has lost the invitation, that could give the person a second account.
-	Elsewhere bool `json:"elsewhere,omitempty"`
-	// Movable is set when the code is generated. Entries of earlier releases lack it, because their slips do not warn of a move.
-	Movable bool `json:"movable,omitempty"`
-	attendees.Details
-
-	outcome gatewayv1.InvitationOutcome // of this run
+	// Unfinished is set while the outputs may differ from the ledger.
+	Unfinished bool `json:"unfinished,omitempty"`
 }
 
 // loadLedger reads the ledger of a directory, or starts one.
@@ -109,13 +89,23 @@ func (l *ledger) save(dir string) error {
 // isNew reports whether the entry belongs to the current import, which may have begun in an interrupted run.
 func (l *ledger) isNew(e *entry) bool { return e.Import > l.Imports }
 
-// finishImport ends the current import, and returns the directory that has just its newcomers, or "" if it has none.
-func (l *ledger) finishImport(dir string) string {
+// number puts the codes that the gateway has just confirmed into the current import.
+func (l *ledger) number() {
 	for _, e := range l.entries {
-		if l.isNew(e) {
-			l.Imports++
-			return layout.RunDirectory(dir, l.Imports)
+		if e.Import == 0 && e.Code != "" {
+			e.Import = l.Imports + 1
 		}
 	}
-	return ""
+}
+
+// finishImport ends the current import, and returns the directory that has just its newcomers, or "" if it has none.
+func (l *ledger) finishImport(dir string) string {
+	l.Unfinished = false
+	if !slices.ContainsFunc(l.entries, l.isNew) {
+		return ""
+	}
+	if l.Imports++; !slices.ContainsFunc(l.entries, func(e *entry) bool { return e.Import == l.Imports && e.listed() }) {
+		return ""
+	}
+	return layout.RunDirectory(dir, l.Imports)
 }

@@ -19,7 +19,10 @@ func TestBatchesFitRequests(t *testing.T) {
 		for i := range entries {
 			entries[i] = &entry{Identity: strings.Repeat("0", 32), Code: client.NewCode(), Details: attendees.Details{Name: text, Organisation: text, Email: text, Ticket: text}}
 		}
-		all := batches(entries)
+		var all [][]*entry
+		for _, b := range batches(entries, (*entry).size) {
+			all = append(all, entries[b.from:b.to])
+		}
 		if !slices.Equal(slices.Concat(all...), entries) {
 			t.Errorf("details of %d bytes: the batches do not add up", length)
 		}

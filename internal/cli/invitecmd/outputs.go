@@ -18,9 +18,10 @@ var layout = outdir.Layout{Ledger: ledgerName, Run: "import", Outputs: regexp.Mu
 func writeOutputs(s *cmdutil.Env, dir string, l *ledger, e Event) error {
 	groups := map[string][]*entry{dir: nil}
 	for _, one := range l.entries {
-		if one.Import > 0 {
-			groups[dir] = append(groups[dir], one)
+		if !one.listed() {
+			continue
 		}
+		groups[dir] = append(groups[dir], one)
 		if one.Import > 1 {
 			sub := layout.RunDirectory(dir, one.Import)
 			groups[sub] = append(groups[sub], one)

@@ -29,13 +29,16 @@ func OpenDirectory(s *cmdutil.Env, dir string, e Event) (*Directory, error) {
 		return nil, err
 	}
 	l, err := loadLedger(dir, e)
+	if err == nil && l.Unfinished {
+		err = fmt.Errorf(`the last import into %s was interrupted: run "pinfold admin invite" again to finish it`, dir)
+	}
 	if err != nil {
 		_ = lock.Close()
 		return nil, err
 	}
 	d := &Directory{Closer: lock, Language: l.Language}
 	for _, one := range l.entries {
-		if one.Import > 0 {
+		if one.listed() {
 			d.Invitations = append(d.Invitations, attendees.Invitation{
 				Details: one.Details, ID: one.ID, Code: one.Code, Link: e.URL + "/#pin=" + one.Code, Movable: one.Movable,
 			})

@@ -1,22 +1,20 @@
 package invitecmd
 
 import (
-	"bufio"
 	"cmp"
 	"fmt"
-	"io"
 	"net"
 	"net/url"
 	"slices"
-	"strings"
 
 	"pinfold/internal/attendees"
-	"pinfold/internal/cli/cmdutil"
+	"pinfold/internal/attendees/match"
 )
 
 // report is the result of an import. In a dry run it says what would happen.
 type report struct {
 	DryRun    bool                `json:"dry_run"`
+	Sync      bool                `json:"sync"`
 	Sheet     string              `json:"sheet,omitempty"`
 	Columns   []attendees.Column  `json:"columns"`
 	Attendees int                 `json:"attendees"` // rows that were not skipped
@@ -29,33 +27,59 @@ type report struct {
 	Existing int  `json:"existing"`
 	Restored int  `json:"restored"` // existing invitations that the gateway had lost
 
-	OtherCode []person `json:"other_code"` // invited, but the valid link is not in the directory
-	Removed   []int    `json:"removed"`    // lines of people who were revoked or erased
-	Changed   []person `json:"changed"`
-	Cancelled []person `json:"cancelled"` // still invited
-	Unlisted  []person `json:"unlisted"`  // still invited
+	Inactive int `json:"inactive"` // the directory's cancelled invitations, after this run
+
+	Added       []person `json:"added"` // the newcomers, except anonymous ones
+	Changed     []person `json:"changed"`
+	Reinstated  []person `json:"reinstated"`
+	Cancelled   []person `json:"cancelled"`   // marked as cancelled, and invited until this run
+	Unlisted    []person `json:"unlisted"`    // not in the list, and invited until this run
+	Deactivated []person `json:"deactivated"` // cancelled in the gateway by this run
+	NewLink     []person `json:"new_link"`
+	NewAddress  []person `json:"new_address"` // the earlier address has a link that still works
+	Joined      []person `json:"joined"`      // for the help desk to decide
+	Ambiguous   []person `json:"ambiguous"`   // not invited
+	OtherCode   []person `json:"other_code"`  // invited, but the valid link is not in the directory
+	Removed     []int    `json:"removed"`     // lines of people who were revoked or erased
 
 	Directory string `json:"directory,omitempty"`
-	Newcomers string `json:"newcomers,omitempty"` // the directory with only the new invitations
+	Newcomers string `json:"newcomers,omitempty"` // the directory with only the new links
+
+	links int // in the outputs
 }
 
 type person struct {
 	Line int    `json:"line,omitempty"`
 	ID   string `json:"id,omitempty"`
 	attendees.Details
+	Was    *attendees.Details `json:"was,omitempty"`
+	Reason string             `json:"reason,omitempty"`
+	// Others are the invitations that an ambiguous row may describe.
+	Others []person `json:"others,omitempty"`
+
+	settled bool // another section of the text report has the person
 }
 
-func newReport(list *attendees.List, dryRun bool) *report {
+func newReport(list *attendees.List, dryRun, sync bool) *report {
 	const sampleSize = 3
 	r := &report{
-		DryRun: dryRun, Sheet: list.Sheet, Attendees: len(list.Attendees), Columns: append([]attendees.Column{}, list.Columns...),
+		DryRun: dryRun, Sync: sync, Sheet: list.Sheet, Attendees: len(list.Attendees), Columns: append([]attendees.Column{}, list.Columns...),
 		Skipped: append([]attendees.Skipped{}, list.Skipped...), Warnings: append([]string{}, list.Warnings...),
-		OtherCode: []person{}, Removed: []int{}, Changed: []person{}, Cancelled: []person{}, Unlisted: []person{},
+		Removed: []int{},
+	}
+	for _, people := range r.sections() {
+		*people = []person{}
 	}
 	for i := 0; dryRun && i < min(sampleSize, len(list.Attendees)); i++ {
 		r.Sample = append(r.Sample, list.Attendees[i].Details)
 	}
 	return r
+}
+
+func (r *report) sections() []*[]person {
+	return []*[]person{
+		&r.Added, &r.Changed, &r.Reinstated, &r.Cancelled, &r.Unlisted, &r.Deactivated, &r.NewLink, &r.NewAddress, &r.Joined, &r.Ambiguous, &r.OtherCode,
+	}
 }
 
 // LinkWarnings warns of links that work only on the server's own machine.
@@ -67,174 +91,137 @@ func (e Event) LinkWarnings() []string {
 	return nil
 }
 
-// add records the outcomes of the upload.
+// add records what the run has done.
 func (r *report) add(l *ledger, p *plan) {
 	r.Compared = true
-	lines := map[*entry]int{}
-	for _, m := range p.coming {
-		lines[m.entry] = m.Line
-		if m.entry.Removed {
-			r.Removed = append(r.Removed, m.Line)
-		} else if m.changed && !l.isNew(m.entry) {
-			r.Changed = append(r.Changed, person{m.Line, m.entry.ID, m.Details})
-		}
+	for _, e := range l.entries {
+		r.count(l, e)
 	}
-	for _, m := range p.cancelled {
-		if e := m.entry; e != nil && !e.Removed && (e.Import > 0 || e.outcome == otherCode) {
-			lines[e] = m.Line
-			r.Cancelled = append(r.Cancelled, person{m.Line, e.ID, m.Details})
-		}
+	for _, st := range p.steps {
+		r.addStep(l, st)
 	}
 	for _, a := range p.invitedElsewhere {
-		r.Cancelled = append(r.Cancelled, person{Line: a.Line, Details: a.Details})
+		r.Cancelled = append(r.Cancelled, person{Line: a.Line, Details: a.Details, Reason: reasonCancelled})
 	}
-	for _, e := range l.entries {
-		switch {
-		case e.Removed:
+	for _, row := range p.Rows {
+		if row.Kind != match.Ambiguous {
 			continue
-		case e.outcome == otherCode:
-			r.OtherCode = append(r.OtherCode, person{lines[e], e.ID, e.Details})
-		case l.isNew(e):
-			r.New++
-		case e.outcome == created:
-			r.Restored++
-			fallthrough
-		default:
-			r.Existing++
 		}
-		if lines[e] == 0 && !e.Anonymous && len(r.Columns) > 0 {
-			r.Unlisted = append(r.Unlisted, person{ID: e.ID, Details: e.Details})
+		const some = 3
+		one := person{Line: row.Line, Details: row.Details}
+		for _, k := range row.Others[:min(some, len(row.Others))] {
+			one.Others = append(one.Others, person{ID: p.entries[k].ID, Details: p.entries[k].knownAs()})
 		}
+		r.Ambiguous = append(r.Ambiguous, one)
 	}
-	r.warnOfRepeats(l, lines)
+	slices.Sort(r.Removed)
+	for _, people := range r.sections() {
+		slices.SortStableFunc(*people, func(a, b person) int { return cmp.Compare(a.Line, b.Line) })
+	}
+	r.warnOfRepeats(p)
+	if p.outdated && len(r.Changed)+len(r.Cancelled) > 0 {
+		r.Warnings = append(r.Warnings, "The gateway is too old to store corrections, so the greeting and the help desk keep the earlier details. "+
+			"Upgrade every gateway, then run this command again.")
+	}
 }
 
-// warnOfRepeats warns of newcomers who look like someone from an earlier list. That happens with exports from two ticketing systems.
-func (r *report) warnOfRepeats(l *ledger, lines map[*entry]int) {
+func (r *report) count(l *ledger, e *entry) {
+	if e.listed() {
+		r.links++
+	}
+	switch {
+	case e.Code == "":
+	case e.state() == match.StateCancelled:
+		r.Inactive++
+	case l.isNew(e) && len(e.Replaced) == 0:
+		r.New++
+	case e.outcome == created:
+		r.Restored++
+		fallthrough
+	default:
+		r.Existing++
+	}
+}
+
+func (r *report) addStep(l *ledger, st *step) {
+	one := person{ID: st.ID, Details: st.Details}
+	if st.row != nil {
+		one.Line, one.Details = st.row.Line, st.row.Want
+	}
+	if st.Removed {
+		if st.coming() {
+			r.Removed = append(r.Removed, one.Line)
+		}
+		return
+	}
+	if st.outcome == otherCode && !st.foreign {
+		r.OtherCode = append(r.OtherCode, one)
+	}
+	// The gateway's details differ from the ledger's after a restore, and after corrections by an earlier release.
+	for _, was := range []attendees.Details{st.was, cmp.Or(st.stored.Details, st.was)} {
+		if was.Name != one.Name || was.Email != one.Email || was.Organisation != one.Organisation {
+			one.Was = &was
+		}
+	}
+	if st.forDesk != "" {
+		desk := one
+		desk.Reason = st.forDesk
+		r.Joined = append(r.Joined, desk)
+	}
+	if !st.coming() {
+		r.addUnwanted(st, one)
+		return
+	}
+	switch isNew := l.isNew(st.entry); {
+	case isNew && len(st.Replaced) == 0:
+		r.Added = append(r.Added, person{Line: one.Line, ID: one.ID, Details: one.Details})
+		return
+	case st.state() == match.StateJoined:
+		return
+	case isNew:
+		r.NewLink = append(r.NewLink, one)
+	case st.NewAddress:
+		r.NewAddress = append(r.NewAddress, one)
+	}
+	if st.back {
+		r.Reinstated = append(r.Reinstated, one)
+	} else if one.Was != nil {
+		r.Changed = append(r.Changed, one)
+	}
+}
+
+func (r *report) addUnwanted(st *step, one person) {
+	done := (st.cancel || st.recancel) && st.Code != ""
+	if one.Reason, one.settled = st.reason, done || st.forDesk != ""; done {
+		r.Deactivated = append(r.Deactivated, one)
+	}
+	switch {
+	case st.reason == "" || st.state() == match.StateCancelled && !done:
+	case st.reason == reasonCancelled:
+		r.Cancelled = append(r.Cancelled, one)
+	default:
+		r.Unlisted = append(r.Unlisted, one)
+	}
+}
+
+// warnOfRepeats warns of newcomers who look like someone from an earlier list. That happens with exports from two ticketing systems, and
+// if someone has ordered again.
+func (r *report) warnOfRepeats(p *plan) {
 	key := func(d attendees.Details) [2]string { return [2]string{attendees.Fold(d.Name), attendees.Fold(d.Email)} }
 	earlier := map[[2]string]bool{}
-	for _, p := range r.Unlisted {
-		earlier[key(p.Details)] = p.Email != ""
+	for _, e := range p.entries {
+		if !p.wanted[e] && e.Email != "" && e.state() != match.StateCancelled && e.outcome != created {
+			earlier[key(e.knownAs())] = true
+		}
 	}
 	var repeats []int
-	for _, e := range l.entries {
-		if e.outcome == created && lines[e] != 0 && earlier[key(e.Details)] {
-			repeats = append(repeats, lines[e])
+	for _, st := range p.steps {
+		if st.added && st.outcome == created && earlier[key(st.Details)] {
+			repeats = append(repeats, st.row.Line)
 		}
 	}
 	if len(repeats) > 0 {
 		r.Warnings = append(r.Warnings, fmt.Sprintf("Newcomers with the name and email address of an earlier invitation, but another ticket: %d, "+
 			"the first on line %d. Each has two invitations. Revoke one of them if it is the same person.", len(repeats), slices.Min(repeats)))
 	}
-}
-
-func (r *report) print(s *cmdutil.Env) error {
-	if s.Output == "json" {
-		return s.PrintJSON(r)
-	}
-	w := bufio.NewWriter(s.Stdout)
-	r.printList(w)
-	r.printPeople(w)
-	for _, warning := range r.Warnings {
-		fmt.Fprintf(w, "%s\n\n", warning)
-	}
-	r.printSummary(w)
-	return w.Flush()
-}
-
-// printList says how the list was read.
-func (r *report) printList(w io.Writer) {
-	if len(r.Columns) == 0 {
-		return
-	}
-	if r.Sheet != "" {
-		fmt.Fprintf(w, "Sheet: %s\n", r.Sheet)
-	}
-	fmt.Fprintln(w, "Columns:")
-	for _, c := range r.Columns {
-		fmt.Fprintf(w, "  %-12s  %s\n", c.Field, cmp.Or(c.Header, fmt.Sprint("column ", c.Number)))
-	}
-	fmt.Fprintf(w, "\nAttendees: %d\n", r.Attendees)
-	for _, d := range r.Sample {
-		fmt.Fprintf(w, "  %s\n", Describe(d))
-	}
-	if len(r.Sample) > 0 && len(r.Sample) < r.Attendees {
-		fmt.Fprintln(w, "  ...")
-	}
-	fmt.Fprintf(w, "Skipped rows: %d\n", len(r.Skipped))
-	for _, skipped := range r.Skipped {
-		fmt.Fprintf(w, "  line %d: %s\n", skipped.Line, skipped.Reason)
-	}
-	fmt.Fprintln(w)
-}
-
-// printPeople lists the invitations that may need the organiser's attention.
-func (r *report) printPeople(w io.Writer) {
-	const some = 10
-	section := func(title, advice string, people []person, most int) {
-		if len(people) == 0 {
-			return
-		}
-		fmt.Fprintf(w, "%s: %d\n", title, len(people))
-		for _, p := range people[:min(most, len(people))] {
-			fmt.Fprintf(w, "  %s\n", p)
-		}
-		if len(people) > most {
-			fmt.Fprintf(w, "  and %d more, which --output json lists\n", len(people)-most)
-		}
-		fmt.Fprintf(w, "%s\n\n", advice)
-	}
-	const revoke = "Their links work until you run: pinfold admin revoke invitation ID|NAME"
-	section("Invited earlier, and now cancelled", revoke, r.Cancelled, len(r.Cancelled))
-	section("Invited earlier, and not in this list", revoke, r.Unlisted, some)
-	section("Name or email address changed", "The files have the new details and the same links. The help desk still finds the earlier details.", r.Changed, some)
-	section("Reissued, or invited from the board or another directory",
-		"Their links are not in this directory. To get the files of an earlier import, pass its directory as --out.\n"+
-			"To replace one person's link, which stops their old slip from working, run: pinfold admin reissue ID|NAME", r.OtherCode, some)
-	if len(r.Removed) > 0 {
-		fmt.Fprintf(w, "Revoked or erased, and not invited again: %d\n", len(r.Removed))
-		for _, line := range r.Removed {
-			fmt.Fprintf(w, "  line %d\n", line)
-		}
-		fmt.Fprintln(w)
-	}
-}
-
-func (r *report) printSummary(w io.Writer) {
-	if r.Compared {
-		fmt.Fprintf(w, "Invitations: %d new, %d from earlier imports.\n", r.New, r.Existing)
-	}
-	if r.Restored > 0 {
-		fmt.Fprintf(w, "Missing from the gateway, and stored again with the same links: %d.\n", r.Restored)
-	}
-	if r.DryRun {
-		fmt.Fprintln(w, "This was a dry run: nothing was stored or written.")
-		return
-	}
-	if r.New+r.Existing+r.Restored == 0 {
-		fmt.Fprintf(w, "%s has no links to mail or print.\n", r.Directory)
-		return
-	}
-	fmt.Fprintf(w, "To mail or print for everyone: %s and the slips in %s\n", attendees.FileName, r.Directory)
-	if r.Newcomers != "" && r.Newcomers != r.Directory {
-		fmt.Fprintf(w, "For only the newcomers: the files in %s\n", r.Newcomers)
-	}
-	fmt.Fprintln(w, "These files let anyone join as any attendee. Keep them private, and delete them after the event.")
-}
-
-func (p person) String() string {
-	text := Describe(p.Details)
-	if p.Line > 0 {
-		text = fmt.Sprintf("line %d: %s", p.Line, text)
-	}
-	if p.ID != "" {
-		text += " (ID " + p.ID + ")"
-	}
-	return text
-}
-
-// Describe returns an invitation's details on one line.
-func Describe(d attendees.Details) string {
-	parts := slices.DeleteFunc([]string{d.Name, d.Organisation, d.Email, d.Ticket}, func(part string) bool { return part == "" })
-	return cmp.Or(strings.Join(parts, ", "), "anonymous")
 }

@@ -1,0 +1,241 @@
+package invitecmd
+
+import (
+	"crypto/rand"
+	"slices"
+
+	"pinfold/client"
+	"pinfold/internal/attendees"
+	"pinfold/internal/attendees/match"
+	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+)
+
+// Why an invitation is no longer wanted, or needs the help desk. The report's JSON has these values.
+const (
+	reasonCancelled   = "cancelled"
+	reasonTransferred = "transferred"
+	reasonMissing     = "missing"
+	reasonChanged     = "changed"
+	reasonNewAddress  = "new_address"
+)
+
+// step is what a run does about one invitation.
+type step struct {
+	*entry
+	row    *match.Row        // nil if the list does not have the invitation
+	was    attendees.Details // before the run
+	reason string            // set if the list does not want the invitation
+	added  bool
+
+	cancel, reinstate, replace bool
+	recancel                   bool // a restore has undone the cancellation
+	back                       bool // the ticket was cancelled, and is wanted again
+	// forDesk is the reason for a change that cannot be made, because the attendee has joined.
+	forDesk string
+}
+
+func (st *step) coming() bool { return st.row != nil && st.reason == "" }
+
+// plan is what a run does about a list.
+type plan struct {
+	*survey
+	sync  bool
+	epoch uint32
+	steps []*step
+	// invitedElsewhere has the cancelled rows that only an outdated gateway knows. dropUnwanted sets it.
+	invitedElsewhere []attendees.Attendee
+	wanted           map[*entry]bool // the entries that this run asks for
+}
+
+// newPlan adds an entry with a new code for each newcomer, and anonymous entries until there are as many as asked for.
+func newPlan(l *ledger, v *survey, anonymous int, sync bool, epoch uint32) *plan {
+	p := &plan{survey: v, sync: sync, epoch: epoch, wanted: map[*entry]bool{}}
+	steps := make([]*step, len(v.entries))
+	for k, e := range v.entries {
+		steps[k] = &step{entry: e, was: e.knownAs()}
+	}
+	for _, k := range v.Missing {
+		steps[k].reason = reasonMissing
+	}
+	for _, k := range v.Transferred {
+		steps[k].reason = reasonTransferred
+	}
+	for i := range v.Rows {
+		r := &v.Rows[i]
+		if r.Kind == match.Ambiguous && sync && p.canCancel(r.Others) { // the row gets a new link, whoever it is
+			for _, k := range r.Others {
+				steps[k].reason = reasonMissing
+			}
+			r.Kind = match.Added
+		}
+		switch {
+		case r.Kind == match.Added || r.Kind == match.NewHolder:
+			e := &entry{Identity: r.NewIdentity, Code: client.NewCode(), Movable: true, Details: r.Want}
+			if e.Identity == r.Identity {
+				e.Alias = r.Alias
+			}
+			l.entries, steps = append(l.entries, e), append(steps, &step{entry: e, row: r, was: r.Want, added: true})
+		case r.Kind == match.Cancelled:
+			steps[r.Known].row, steps[r.Known].reason = r, reasonCancelled
+		case r.Known >= 0 && r.Kind != match.Ignored:
+			steps[r.Known].row = r
+		}
+	}
+	for _, st := range steps {
+		if st.foreign && st.coming() && (!st.Removed || len(st.hits) > 0) {
+			st.Identity, st.foreign = st.row.Identity, false
+			l.entries = append(l.entries, st.entry)
+		}
+		if st.row != nil || !st.foreign || st.reason == reasonTransferred {
+			p.decide(st)
+			p.steps, p.wanted[st.entry] = append(p.steps, st), st.coming()
+		}
+	}
+	p.addAnonymous(l, anonymous)
+	return p
+}
+
+// canCancel reports whether all these invitations are the directory's own, and unused.
+func (p *plan) canCancel(known []int) bool {
+	return !slices.ContainsFunc(known, func(k int) bool { return p.entries[k].Code == "" || p.entries[k].state() == match.StateJoined })
+}
+
+func (p *plan) decide(st *step) {
+	switch {
+	case st.Removed:
+	case st.state() == match.StateJoined:
+		p.decideJoined(st)
+	case st.coming():
+		st.reinstate = st.state() == match.StateCancelled
+		st.back = st.reinstate || st.Withheld
+		st.replace = st.Next != "" || p.sync && st.reachesOtherAddress(st.row.Want)
+	case st.state() == match.StateCancelled:
+		st.Withheld, st.recancel = true, st.stored.state != match.StateCancelled
+		st.replace = st.Next != ""
+	default:
+		st.Withheld = st.Withheld || st.reason == reasonCancelled || st.reason == reasonTransferred
+		st.cancel = p.sync && st.reason != "" && st.Code != ""
+		st.replace = st.Next != ""
+	}
+}
+
+func (p *plan) decideJoined(st *step) {
+	switch {
+	case st.reason == reasonMissing && !p.sync:
+	case st.reason != "":
+		st.forDesk = st.reason
+	case st.row != nil && st.row.Kind == match.Joined:
+		st.forDesk = reasonChanged
+	case st.NewAddress && p.sync:
+		st.forDesk, st.NewAddress = reasonNewAddress, false
+	}
+	// An earlier release listed a used link under new details.
+	st.Withheld = !st.coming() && (st.Withheld || st.forDesk != "") || !match.SamePerson(st.Details, st.knownAs())
+	st.Next, st.CancelledIn = "", 0
+}
+
+func (p *plan) addAnonymous(l *ledger, n int) {
+	for _, e := range l.entries {
+		if e.Anonymous && n > 0 {
+			p.wanted[e] = true
+			n--
+		}
+	}
+	for range n {
+		e := &entry{Identity: rand.Text(), Anonymous: true, Code: client.NewCode(), Movable: true}
+		l.entries, p.wanted[e] = append(l.entries, e), true
+	}
+}
+
+// prepare makes the changes that must be saved before anything is uploaded.
+func (p *plan) prepare() {
+	for _, st := range p.steps {
+		if st.replace && st.Next == "" {
+			st.Next = client.NewCode()
+		}
+		if p.outdated || st.added {
+			p.record(st)
+		}
+	}
+}
+
+// change returns what the gateway must change after the upload, or nil.
+func (st *step) change() *gatewayv1.InvitationChange {
+	if st.Removed || st.added || st.ID == "" {
+		return nil
+	}
+	var b gatewayv1.InvitationChange_builder
+	want, has := st.Details, st.stored.Details
+	if st.outcome == created {
+		has = st.Details
+	}
+	if st.coming() {
+		want = st.row.Want
+		if want != has || !slices.Contains(st.identities(), st.row.Identity) {
+			b.Identity = st.row.Identity
+		}
+	}
+	switch emptied := st.Code != "" && has == (attendees.Details{}); { // a restore drops the details of a replaced link
+	case st.state() == match.StateJoined && emptied:
+		b.Attendee = st.Proto()
+	case st.state() == match.StateJoined:
+	case want != has && (st.coming() || emptied || st.replace):
+		b.Attendee = want.Proto()
+	}
+	if st.replace && st.Next != "" {
+		b.NewCode, b.Movable = st.Next, true
+	}
+	if st.reinstate {
+		b.State = gatewayv1.InvitationState_INVITATION_STATE_UNUSED
+	} else if (st.cancel || st.recancel) && st.Code != "" {
+		b.State = gatewayv1.InvitationState_INVITATION_STATE_CANCELLED
+	}
+	if b.Identity == "" && b.Attendee == nil && b.NewCode == "" && b.State == 0 {
+		return nil
+	}
+	b.Id, b.Code = st.ID, st.Code
+	return b.Build()
+}
+
+// record updates the entry once the gateway has made the step's change, or needs none.
+func (p *plan) record(st *step) {
+	if st.Removed {
+		return
+	}
+	if st.coming() {
+		st.recognise(st.row.Attendee)
+	}
+	switch {
+	case st.state() == match.StateJoined:
+		return
+	case st.coming():
+		st.correct(st.row.Want)
+		st.Withheld, st.CancelledIn, st.stored.state = false, 0, match.StateUnused
+	case st.Code != "" && (st.cancel || st.state() == match.StateCancelled):
+		st.Withheld, st.CancelledIn = true, p.epoch
+	}
+	if st.replace && st.Next != "" {
+		st.replaceCode()
+	}
+}
+
+// refuse updates the step if the invitation has changed since the survey.
+func (p *plan) refuse(st *step, outcome gatewayv1.ChangeOutcome) {
+	forDesk := st.reason
+	if st.coming() {
+		forDesk = reasonChanged
+	}
+	st.cancel, st.recancel, st.reinstate, st.replace, st.back = false, false, false, false, false
+	switch outcome {
+	case gatewayv1.ChangeOutcome_CHANGE_OUTCOME_JOINED:
+		if st.state() != match.StateJoined {
+			st.stored.state, st.forDesk, st.Next, st.CancelledIn = match.StateJoined, forDesk, "", 0
+		}
+		p.record(st)
+	case gatewayv1.ChangeOutcome_CHANGE_OUTCOME_REMOVED:
+		st.remove()
+	default:
+		st.moveElsewhere()
+		st.outcome = otherCode
+	}
+}
