@@ -64,7 +64,7 @@ func (v *Vault) Restriction(w fact.WearerID) Restriction {
 func (v *Vault) Restricted() []fact.WearerID { return slices.Collect(maps.Keys(v.lastRestrictions())) }
 
 // SuspensionCheck returns a function that reports whether a wearer is suspended, by the last known state. It returns nil if nobody
-// is. The function takes no lock, so it may be called during a query of the roster.
+// is restricted. The function takes no lock, so it may be called during a query of the roster.
 func (v *Vault) SuspensionCheck() func(fact.WearerID) bool {
 	all := v.lastRestrictions()
 	if len(all) == 0 {

@@ -12,9 +12,30 @@ import (
 	"pinfold/services/gateway"
 )
 
-func admitHalf(t testing.TB, a gateway.Admission, store *view.Memory, carrier, author, peer pin) (refusal *gateway.Refusal) {
+func halfOf(author, peer pin) []byte {
+	return statement.AppendHalf(nil, fact.Half{Pin: author.id, Peer: peer.id, Nonce: fact.Nonce{1}, PeerNonce: fact.Nonce{2}, Counter: 1, Link: fact.LinkNFC})
+}
+
+// BenchmarkSuspensionCheck measures the admission of a half with and without the check.
+func BenchmarkSuspensionCheck(b *testing.B) {
+	store, raw, checking := people(b), halfOf(alice, bob), admission
+	signature, suspended := alice.sign(raw), map[fact.WearerID]bool{wearerOf("carol"): true}
+	checking.Suspended = func(w fact.WearerID) bool { return suspended[w] }
+	for name, a := range map[string]gateway.Admission{"without": admission, "with": checking} {
+		b.Run(name, func(b *testing.B) {
+			b.ReportAllocs()
+			for b.Loop() {
+				if err := store.View(func(r view.Reader) error { _, err := a.Admit(r, alice.id, raw, signature); return err }); err != nil {
+					b.Fatal(err)
+				}
+			}
+		})
+	}
+}
+
+func admitHalf(t *testing.T, a gateway.Admission, store *view.Memory, carrier, author, peer pin) (refusal *gateway.Refusal) {
 	t.Helper()
-	raw := statement.AppendHalf(nil, fact.Half{Pin: author.id, Peer: peer.id, Nonce: fact.Nonce{1}, PeerNonce: fact.Nonce{2}, Counter: 1, Link: fact.LinkNFC})
+	raw := halfOf(author, peer)
 	if err := store.View(func(r view.Reader) error {
 		_, err := a.Admit(r, carrier.id, raw, author.sign(raw))
 		return err

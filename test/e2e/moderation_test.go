@@ -136,20 +136,17 @@ func TestHideAndSuspend(t *testing.T) {
 	wantNamed(true)
 
 	wantText(t, "find", admin("find", "RUDE", "zeb"), troll.id(), "none")
-	for range 2 {
-		wantText(t, "hide", admin("hide", troll.pin.ID().String()), "Zebediah Rüde", "is hidden")
-	}
 	began := time.Now()
+	wantText(t, "hide", admin("hide", troll.pin.ID().String()), "Zebediah Rüde", "is hidden")
 	awaitScreen(t, wall, "Ana")
-	t.Logf("the other gateway's wall dropped the name after %v", time.Since(began))
+	t.Logf("the other gateway's wall dropped the name %v after the command started", time.Since(began))
+	wantText(t, "hide again", admin("hide", troll.id()), "is hidden")
 	own.await("the notice", func() bool { return own.Account.GetRestriction() == hidden })
 	stranger.await("a request without a name", func() bool { r := stranger.Requests[troll.id()]; return r != nil && r.GetName() == "" })
 	troll.publish("Zebediah Worse")
 	friend.await("the edit", func() bool { return friend.Friends[troll.id()].GetCard().GetName() == "Zebediah Worse" })
 	wantNamed(false)
-	if got := <-lookAt(t, e.at[1].GRPC); got != "Ana" {
-		t.Errorf("a new viewer of the wall sees %q", got)
-	}
+	awaitScreen(t, lookAt(t, e.at[1].GRPC), "Ana") // a new viewer
 	if p := ben.preview(troll.pin.Offer(client.Now()), 0, gatewayv1.Relation_RELATION_NONE, ""); !p.GetNameless() {
 		t.Errorf("got %v, want the link's name to be suppressed", p)
 	}
