@@ -15,6 +15,7 @@ import (
 	"pinfold/internal/evidence"
 	"pinfold/internal/fact"
 	"pinfold/internal/kv"
+	"pinfold/internal/retry"
 	"pinfold/internal/roster"
 	"pinfold/internal/serve"
 	"pinfold/internal/view"
@@ -192,7 +193,8 @@ func (h *Handler) RevokeAward(ctx context.Context, req *gatewayv1.RevokeAwardReq
 	case !given:
 		return nil, auditapi.NotAwarded(what)
 	case name == nil:
-		return gatewayv1.ActResponse_builder{Seq: awards.GetSeq(), Already: true}.Build(), h.DropRevoked(ctx, wearer, awards)
+		h.dropRevoked(ctx, wearer, awards)
+		return gatewayv1.ActResponse_builder{Seq: awards.GetSeq(), Already: true}.Build(), nil
 	}
 	seq, err := h.Committer.Write(ctx, fact.AwardRevoked{Cause: fact.Seq(name.GetCause()), Index: name.GetIndex(), Reason: reason, Order: orderOf(ctx)})
 	if err != nil {
@@ -202,7 +204,29 @@ func (h *Handler) RevokeAward(ctx context.Context, req *gatewayv1.RevokeAwardReq
 	if awards, err = h.Services.Rewards.GetAwards(ctx, ask); err != nil {
 		return nil, err
 	}
-	return gatewayv1.ActResponse_builder{Seq: awards.GetSeq()}.Build(), h.DropRevoked(ctx, wearer, awards)
+	h.dropRevoked(ctx, wearer, awards)
+	return gatewayv1.ActResponse_builder{Seq: awards.GetSeq()}.Build(), nil
+}
+
+// dropRevoked removes a revoked award from the wearer's design. The revocation is already in the log, so a failure does not fail the
+// call. The gateway retries in the background instead, for up to an hour.
+func (h *Handler) dropRevoked(ctx context.Context, wearer fact.WearerID, awards *rewardsv1.GetAwardsResponse) {
+	err := h.DropRevoked(ctx, wearer, awards)
+	if err == nil {
+		return
+	}
+	h.Logger.Warn("a revoked award may still appear on an enamel pin; retrying. If this gateway stops first, revoke the award again", "error", err)
+	request := rewardsv1.GetAwardsRequest_builder{Wearer: wearer.String(), MinSeq: awards.GetSeq()}.Build()
+	go func() { //nolint:contextcheck // it outlives the call
+		ctx, cancel := context.WithTimeout(h.Hub.Context(), time.Hour)
+		defer cancel()
+		for failures := 0; (retry.Backoff{First: time.Second, Max: time.Minute}).Wait(ctx, failures); failures++ {
+			// The wearer may have earned and chosen another award since.
+			if current, err := h.Services.Rewards.GetAwards(ctx, request); err == nil && h.DropRevoked(ctx, wearer, current) == nil {
+				return
+			}
+		}
+	}()
 }
 
 // nameOfAward returns by what name the log knows an award of a wearer who was not erased, nil if it was revoked, and whether it
