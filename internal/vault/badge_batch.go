@@ -30,6 +30,7 @@ const (
 	BadgeTaken // it has another owner
 	BadgeDead  // it was disabled, its invitation was revoked or its owner was erased
 	BadgeNoInvitation
+	BadgeMissing // only from CheckBadges
 )
 
 // CreateBadges stores the badges that do not exist yet. Their ids must be distinct and nonzero. It is idempotent, and may fail with
@@ -67,6 +68,24 @@ func (v *Vault) CreateBadges(ctx context.Context, batch []NewBadge, at fact.Unix
 		}
 	}
 	return nil, fmt.Errorf("%w: badges: too many write conflicts", ErrRetry)
+}
+
+// CheckBadges is like CreateBadges, but stores nothing. It reports BadgeMissing instead of BadgeCreated.
+func (v *Vault) CheckBadges(ctx context.Context, batch []NewBadge, at fact.UnixMilli) ([]BadgeOutcome, error) {
+	if err := v.CatchUp(ctx); err != nil {
+		return nil, err
+	}
+	outcomes := make([]BadgeOutcome, len(batch))
+	for n, one := range batch {
+		outcome, _, err := v.planBadge(one, v.held(badgeKey(one.ID)), at)
+		if err != nil {
+			return nil, fmt.Errorf("vault: badge %d: %w", n, err)
+		}
+		if outcomes[n] = outcome; outcome == BadgeCreated {
+			outcomes[n] = BadgeMissing
+		}
+	}
+	return outcomes, nil
 }
 
 // planBadge compares a requested badge with its record e. It returns the value to write, or nil.

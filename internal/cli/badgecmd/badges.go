@@ -35,6 +35,7 @@ func (f *Flags) Validate() error {
 
 // Print gives each invitation a badge, brings the output directory up to date, and prints a report.
 func (f *Flags) Print(s *cmdutil.Env, g invitecmd.Gateway) error {
+	g.AllowClosed = true // the files must still lose the names of those who are erased afterwards
 	r, err := f.run(s, gateway{g})
 	if err != nil {
 		return cmdutil.Interrupted(err)

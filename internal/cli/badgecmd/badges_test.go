@@ -5,7 +5,9 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
+	"pinfold/client"
 	"pinfold/internal/harness"
 )
 
@@ -53,6 +55,36 @@ func TestRunningAgain(t *testing.T) {
 	e.invite("Dai Ito")
 	e.wantTable(e.run(counts{New: 1, Existing: 3}).Newcomers, "Dai Ito")
 	e.wantKept(first)
+}
+
+func TestAfterTheEvent(t *testing.T) {
+	t.Parallel()
+	e := start(t)
+	e.invite("Ana Díaz", "Ben Okri")
+	e.run(counts{New: 2})
+	e.invite("Cleo Park")
+	closeAt := func(at client.UnixMilli) {
+		director := e.OperatorWith(t, "direct")
+		current, err := director.Rules(t.Context())
+		if err == nil {
+			current.GetRules().SetClosesMs(int64(at))
+			_, err = director.AdoptRules(t.Context(), current.GetRules(), current.GetSeq())
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	closeAt(client.Now().Add(-90 * 24 * time.Hour))
+	harness.MustRun(t, e.admin("revoke", "invitation", "okri", "--yes")...)
+	for range 2 {
+		if r := e.run(counts{Existing: 1, Disabled: 1, Closed: 1}); len(r.WithoutBadge) != 0 {
+			t.Errorf("reported as disabled: %v", r.WithoutBadge)
+		}
+		e.wantTable(e.out, "Ana Díaz")
+	}
+	closeAt(0)
+	e.run(counts{New: 1, Existing: 1, Disabled: 1})
+	e.wantTable(e.out, "Ana Díaz", "Cleo Park")
 }
 
 func TestBlanks(t *testing.T) {

@@ -23,6 +23,7 @@ const (
 	taken        = gatewayv1.BadgeOutcome_BADGE_OUTCOME_TAKEN
 	disabled     = gatewayv1.BadgeOutcome_BADGE_OUTCOME_DISABLED
 	noInvitation = gatewayv1.BadgeOutcome_BADGE_OUTCOME_NO_INVITATION
+	closed       = gatewayv1.BadgeOutcome_BADGE_OUTCOME_CLOSED
 )
 
 type gateway struct{ invitecmd.Gateway }
@@ -96,7 +97,7 @@ func uploadBatch(ctx context.Context, o *client.Operator, batch []*entry) error 
 		return fmt.Errorf("%d outcomes for %d badges", len(response.GetOutcomes()), len(batch))
 	}
 	for i, outcome := range response.GetOutcomes() {
-		if !slices.Contains([]gatewayv1.BadgeOutcome{created, unchanged, taken, disabled, noInvitation}, outcome) {
+		if !slices.Contains([]gatewayv1.BadgeOutcome{created, unchanged, taken, disabled, noInvitation, closed}, outcome) {
 			return fmt.Errorf("the gateway reported the unknown outcome %v: upgrade this program", outcome)
 		}
 		if batch[i].outcome = outcome; outcome == disabled {

@@ -36,7 +36,7 @@ func (l *ledger) plan(holders []*gatewayv1.BadgeHolder, blanks int) *plan {
 		byID[e.ID], hadBadge[e.Invitation] = e, true
 		if e.Invitation == "" {
 			p.blanks = append(p.blanks, item{entry: e})
-		} else if e.isStored() && current[e.Invitation] == nil {
+		} else if (e.isStored() || e.outcome == closed) && current[e.Invitation] == nil {
 			current[e.Invitation] = e // a link that was printed stays, even if its owner has a newer badge too
 		}
 	}

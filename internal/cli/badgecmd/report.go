@@ -26,6 +26,7 @@ type report struct {
 	Disabled          int      `json:"disabled"`           // badges of the directory that no longer work
 	WithoutBadge      []person `json:"without_badge"`      // people whose badges are all disabled
 	MissingInvitation int      `json:"missing_invitation"` // badges whose invitation a restore has lost
+	Closed            int      `json:"closed"`             // badges that were not created, because the event is over
 	Warnings          []string `json:"warnings"`
 
 	Directory string `json:"directory"`
@@ -57,6 +58,8 @@ func newReport(dir string, e invitecmd.Event, l *ledger, p *plan, items []item) 
 			r.Disabled++
 		case one.outcome == noInvitation:
 			r.MissingInvitation++
+		case one.outcome == closed:
+			r.Closed++
 		case one.outcome == created && !l.isNew(one):
 			r.Restored++
 		}
@@ -68,6 +71,10 @@ func newReport(dir string, e invitecmd.Event, l *ledger, p *plan, items []item) 
 	if r.MissingInvitation > 0 {
 		r.Warnings = append(r.Warnings, fmt.Sprintf("Badges that do not work, because the gateway lacks their invitations: %d. "+
 			"After a restore, run 'pinfold admin invite' again, and then this command. Namesakes in one organisation may get new badges.", r.MissingInvitation))
+	}
+	if r.Closed > 0 {
+		r.Warnings = append(r.Warnings, fmt.Sprintf("Badges that were not created, because the event no longer accepts taps: %d. "+
+			`To extend it, change "closes" in the rules file, and run: pinfold admin rules FILE`, r.Closed))
 	}
 	for _, id := range p.revived {
 		r.Warnings = append(r.Warnings, fmt.Sprintf("A disabled badge works again after a restore. To disable it, run: pinfold admin revoke badge %s", id))

@@ -18,6 +18,8 @@ import (
 
 // Gateway is how an import reaches the gateway.
 type Gateway struct {
+	// AllowClosed lets Event describe an event that nobody can join any more.
+	AllowClosed bool
 	// Call connects and makes calls as the operator.
 	Call func(*cmdutil.Env, func(context.Context, *client.Operator) error) error
 	// Retrying is told of each transient error.
@@ -52,7 +54,8 @@ func (g Gateway) Event(s *cmdutil.Env) (e Event, err error) {
 		e.ID, e.URL, e.QRTaps, e.Epoch = games.GetGames(), games.GetPublicUrl(), games.GetQrTaps(), games.GetEpoch()
 		return CallError(client.Persist(ctx, func(ctx context.Context) error {
 			probe := gatewayv1.CreateInvitationsRequest_builder{DryRun: true}.Build()
-			if _, err := gatewayv1.NewInvitationServiceClient(o).CreateInvitations(ctx, probe); err != nil {
+			_, err := gatewayv1.NewInvitationServiceClient(o).CreateInvitations(ctx, probe)
+			if closed := client.ReasonOf(err) == gatewayv1.Reason_REASON_CLOSED; err != nil && (!closed || !g.AllowClosed) {
 				return err
 			}
 			first, err := gatewayv1.NewAuditServiceClient(o).ProveInclusion(ctx, gatewayv1.ProveInclusionRequest_builder{Seq: 1, Size: 1}.Build())

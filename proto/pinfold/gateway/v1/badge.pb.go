@@ -87,6 +87,8 @@ const (
 	BadgeOutcome_BADGE_OUTCOME_DISABLED BadgeOutcome = 4
 	// The gateway does not know the invitation. After a restore, import the invitations again first.
 	BadgeOutcome_BADGE_OUTCOME_NO_INVITATION BadgeOutcome = 5
+	// The badge was not created, because the event no longer accepts taps.
+	BadgeOutcome_BADGE_OUTCOME_CLOSED BadgeOutcome = 6
 )
 
 // Enum value maps for BadgeOutcome.
@@ -98,6 +100,7 @@ var (
 		3: "BADGE_OUTCOME_TAKEN",
 		4: "BADGE_OUTCOME_DISABLED",
 		5: "BADGE_OUTCOME_NO_INVITATION",
+		6: "BADGE_OUTCOME_CLOSED",
 	}
 	BadgeOutcome_value = map[string]int32{
 		"BADGE_OUTCOME_UNSPECIFIED":   0,
@@ -106,6 +109,7 @@ var (
 		"BADGE_OUTCOME_TAKEN":         3,
 		"BADGE_OUTCOME_DISABLED":      4,
 		"BADGE_OUTCOME_NO_INVITATION": 5,
+		"BADGE_OUTCOME_CLOSED":        6,
 	}
 )
 
@@ -1599,14 +1603,15 @@ const file_pinfold_gateway_v1_badge_proto_rawDesc = "" +
 	"\x17BADGE_STATE_UNSPECIFIED\x10\x00\x12\x15\n" +
 	"\x11BADGE_STATE_BLANK\x10\x01\x12\x17\n" +
 	"\x13BADGE_STATE_WAITING\x10\x02\x12\x15\n" +
-	"\x11BADGE_STATE_READY\x10\x03*\xbb\x01\n" +
+	"\x11BADGE_STATE_READY\x10\x03*\xd5\x01\n" +
 	"\fBadgeOutcome\x12\x1d\n" +
 	"\x19BADGE_OUTCOME_UNSPECIFIED\x10\x00\x12\x19\n" +
 	"\x15BADGE_OUTCOME_CREATED\x10\x01\x12\x1b\n" +
 	"\x17BADGE_OUTCOME_UNCHANGED\x10\x02\x12\x17\n" +
 	"\x13BADGE_OUTCOME_TAKEN\x10\x03\x12\x1a\n" +
 	"\x16BADGE_OUTCOME_DISABLED\x10\x04\x12\x1f\n" +
-	"\x1bBADGE_OUTCOME_NO_INVITATION\x10\x052\xf7\a\n" +
+	"\x1bBADGE_OUTCOME_NO_INVITATION\x10\x05\x12\x18\n" +
+	"\x14BADGE_OUTCOME_CLOSED\x10\x062\xf7\a\n" +
 	"\fBadgeService\x12h\n" +
 	"\fResolveBadge\x12'.pinfold.gateway.v1.ResolveBadgeRequest\x1a(.pinfold.gateway.v1.ResolveBadgeResponse\"\x05\xa2\x94%\x01\x02\x12X\n" +
 	"\n" +

@@ -22,6 +22,7 @@ var outcomes = map[vault.BadgeOutcome]gatewayv1.BadgeOutcome{
 	vault.BadgeTaken:        gatewayv1.BadgeOutcome_BADGE_OUTCOME_TAKEN,
 	vault.BadgeDead:         gatewayv1.BadgeOutcome_BADGE_OUTCOME_DISABLED,
 	vault.BadgeNoInvitation: gatewayv1.BadgeOutcome_BADGE_OUTCOME_NO_INVITATION,
+	vault.BadgeMissing:      gatewayv1.BadgeOutcome_BADGE_OUTCOME_CLOSED,
 }
 
 // CreateBadges implements BadgeService.
@@ -30,10 +31,13 @@ func (h *Handler) CreateBadges(ctx context.Context, req *gatewayv1.CreateBadgesR
 	if err != nil {
 		return nil, err
 	}
-	if err := h.checkOpen(ctx); err != nil {
+	apply := h.Vault.CreateBadges
+	if err := h.checkOpen(ctx); serve.Reason(err) == "CLOSED" { // the organiser can still remove erased people from the printed files
+		apply = h.Vault.CheckBadges
+	} else if err != nil {
 		return nil, err
 	}
-	results, err := h.Vault.CreateBadges(ctx, batch, h.Now())
+	results, err := apply(ctx, batch, h.Now())
 	if errors.Is(err, vault.ErrEnded) {
 		return nil, serve.Errorf(codes.FailedPrecondition, gatewayv1.Reason_REASON_CLOSED, "badge: the event is finished: start a new event")
 	} else if err != nil {
