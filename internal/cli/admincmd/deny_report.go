@@ -12,6 +12,9 @@ import (
 	"text/tabwriter"
 	"time"
 
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
 	"pinfold/client"
 	"pinfold/internal/access"
 	"pinfold/internal/cli/cmdutil"
@@ -82,8 +85,11 @@ func (c *adminDenyCommand) listCodes(s *cmdutil.Env, d access.Denial) (*revokedC
 	if err := f.call(s, func(ctx context.Context, o *client.Operator) (err error) {
 		ctx, cancel := context.WithTimeout(ctx, listTimeout)
 		defer cancel()
-		if r, err = gatewayv1.NewDeskServiceClient(o).ListRevokedCodes(ctx, request.Build()); err == nil && !r.GetRevoked() {
-			err = fmt.Errorf("it has NOT applied the denial: check that it reads its secrets from %s", c.Secrets)
+		switch r, err = gatewayv1.NewDeskServiceClient(o).ListRevokedCodes(ctx, request.Build()); {
+		case status.Code(err) == codes.Unimplemented:
+			return errors.New("this version does NOT void a desk's codes, and may not refuse a name: upgrade every gateway")
+		case err == nil && !r.GetRevoked():
+			return fmt.Errorf("it has NOT applied the denial: check that it reads its secrets from %s", c.Secrets)
 		}
 		return err
 	}); err != nil {
@@ -95,9 +101,9 @@ func (c *adminDenyCommand) listCodes(s *cmdutil.Env, d access.Denial) (*revokedC
 	}, nil
 }
 
-func revokedCodesOf(codes []*gatewayv1.IssuedCode) []revokedCode {
+func revokedCodesOf(issued []*gatewayv1.IssuedCode) []revokedCode {
 	list := []revokedCode{}
-	for _, c := range codes {
+	for _, c := range issued {
 		one := revokedCode{
 			Kind: strings.ToLower(strings.TrimPrefix(c.GetKind().String(), "ISSUED_KIND_")), Desk: c.GetDesk(), Issued: time.UnixMilli(c.GetIssuedMs()).UTC(),
 			Wearer: c.GetWearer(), Pin: c.GetPin(), PinActive: c.GetPinActive(), Invitation: c.GetInvitation(), Name: c.GetName(),
@@ -155,13 +161,13 @@ func (r *revokedCodes) print(w io.Writer, denied string) {
 	}
 }
 
-func printCodes(w io.Writer, codes []revokedCode, total uint32, header []string, row func(revokedCode) []string) {
-	if len(codes) == 0 {
+func printCodes(w io.Writer, list []revokedCode, total uint32, header []string, row func(revokedCode) []string) {
+	if len(list) == 0 {
 		return
 	}
 	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(table, "  "+strings.Join(header, "\t"))
-	for _, c := range codes {
+	for _, c := range list {
 		cells := row(c)
 		for i, cell := range cells {
 			cells[i] = cmp.Or(oneLine(cell), "-")
@@ -169,7 +175,7 @@ func printCodes(w io.Writer, codes []revokedCode, total uint32, header []string,
 		fmt.Fprintln(table, "  "+strings.Join(cells, "\t"))
 	}
 	_ = table.Flush() // like the other messages on standard error
-	if more := int(total) - len(codes); more > 0 {
+	if more := int(total) - len(list); more > 0 {
 		fmt.Fprintf(w, "  and %d more\n", more)
 	}
 }

@@ -3,6 +3,7 @@ package admincmd
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"text/tabwriter"
 	"time"
@@ -78,12 +79,48 @@ func (d *day) UnmarshalText(text []byte) error {
 	return err
 }
 
-// leader is a line of a leaderboard, as operators see it: without what is on cards.
+// leader is a line of a leaderboard, as operators see it. Only the role support gets the details.
 type leader struct {
 	Rank    uint32 `json:"rank"`
 	Wearer  string `json:"wearer"`
 	Friends uint32 `json:"friends,omitempty"`
 	Steps   uint32 `json:"steps,omitempty"` // of the day
+	leaderDetails
+}
+
+type leaderDetails struct {
+	Name           string `json:"name,omitempty"`
+	Organisation   string `json:"organisation,omitempty"`
+	InvitationName string `json:"invitation_name,omitempty"`
+	Unlisted       bool   `json:"unlisted,omitempty"`
+	Restricted     bool   `json:"restricted,omitempty"`
+	Unreadable     bool   `json:"unreadable,omitempty"`
+}
+
+// place is a line of either leaderboard in the API.
+type place interface {
+	GetName() string
+	GetOrganisation() string
+	GetInvitationName() string
+	GetUnlisted() bool
+	GetRestricted() bool
+	GetUnreadable() bool
+}
+
+func detailsOf(p place) leaderDetails {
+	return leaderDetails{p.GetName(), p.GetOrganisation(), p.GetInvitationName(), p.GetUnlisted(), p.GetRestricted(), p.GetUnreadable()}
+}
+
+func (d leaderDetails) note() string {
+	switch {
+	case d.Restricted:
+		return "do not announce: hidden or suspended"
+	case d.Unlisted:
+		return "do not announce: asked not to be listed"
+	case d.Unreadable:
+		return "ask before announcing: privacy settings unavailable"
+	}
+	return ""
 }
 
 // boardPage is the most places that a gateway gives at once.
@@ -116,7 +153,7 @@ func (c *adminLeaderboardCommand) Run(s *cmdutil.Env) error {
 func byFriends(ctx context.Context, g gatewayv1.GatewayServiceClient, _, token string) (list []leader, next string, err error) {
 	r, err := g.ListLeaderboard(ctx, rewardsv1.ListLeaderboardRequest_builder{PageSize: boardPage, PageToken: token}.Build())
 	for _, p := range r.GetPlaces() {
-		list = append(list, leader{Rank: p.GetRank(), Wearer: p.GetWearer(), Friends: p.GetFriends()})
+		list = append(list, leader{Rank: p.GetRank(), Wearer: p.GetWearer(), Friends: p.GetFriends(), leaderDetails: detailsOf(p)})
 	}
 	return list, r.GetNextPageToken(), err
 }
@@ -124,7 +161,7 @@ func byFriends(ctx context.Context, g gatewayv1.GatewayServiceClient, _, token s
 func bySteps(ctx context.Context, g gatewayv1.GatewayServiceClient, day, token string) (list []leader, next string, err error) {
 	r, err := g.ListStepsLeaderboard(ctx, stepsv1.ListLeaderboardRequest_builder{Day: day, PageSize: boardPage, PageToken: token}.Build())
 	for _, p := range r.GetPlaces() {
-		list = append(list, leader{Rank: p.GetRank(), Wearer: p.GetWearer(), Steps: p.GetSteps()})
+		list = append(list, leader{Rank: p.GetRank(), Wearer: p.GetWearer(), Steps: p.GetSteps(), leaderDetails: detailsOf(p)})
 	}
 	return list, r.GetNextPageToken(), err
 }
@@ -135,8 +172,16 @@ func (c *adminLeaderboardCommand) print(s *cmdutil.Env, list []leader) error {
 		counted = "steps"
 	}
 	rows := [][]string{{"rank", counted, "wearer"}}
+	named := slices.ContainsFunc(list, func(l leader) bool { return l.leaderDetails != leaderDetails{} })
+	if named {
+		rows[0] = append(rows[0], "name", "organisation", "invited as", "note")
+	}
 	for _, l := range list {
-		rows = append(rows, []string{fmt.Sprint(l.Rank), fmt.Sprint(l.Friends + l.Steps), l.Wearer})
+		row := []string{fmt.Sprint(l.Rank), fmt.Sprint(l.Friends + l.Steps), l.Wearer}
+		if named {
+			row = append(row, oneLine(l.Name), oneLine(l.Organisation), oneLine(l.InvitationName), l.note())
+		}
+		rows = append(rows, row)
 	}
 	if !c.CSV {
 		w := tabwriter.NewWriter(s.Stdout, 0, 0, 2, ' ', 0)

@@ -2,7 +2,9 @@ package progressapi
 
 import (
 	"context"
+	"slices"
 
+	"pinfold/internal/access"
 	"pinfold/internal/access/gate"
 	"pinfold/internal/card"
 	"pinfold/internal/fact"
@@ -54,12 +56,19 @@ type place interface {
 	SetName(v string)
 	SetOrganisation(v string)
 	SetHidden(v bool)
+	SetInvitationName(v string)
+	SetUnlisted(v bool)
+	SetRestricted(v bool)
+	SetUnreadable(v bool)
 }
 
 // nameAll writes into the lines of a leaderboard what their wearers show to everyone, and takes out of it who does not want to be listed,
 // and who may not want it, where that cannot be read for now. One's own line stays, and operators see who it is.
 func nameAll[P place](ctx context.Context, h *Handler, places []P, clearNumber func(P)) {
 	caller := gate.CallerOf(ctx)
+	if caller.Operator != nil && slices.Contains(caller.Operator.Roles, access.Support) {
+		nameForDesk(h.Vault, places)
+	}
 	if caller.Token == nil {
 		return
 	}

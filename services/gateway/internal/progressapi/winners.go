@@ -1,0 +1,43 @@
+package progressapi
+
+import (
+	"errors"
+
+	"pinfold/internal/card"
+	"pinfold/internal/fact"
+	"pinfold/internal/vault"
+	"pinfold/services/gateway/internal/cardapi"
+	"pinfold/services/gateway/internal/invitationapi"
+)
+
+// nameForDesk adds to each place what the role support may see, and the reasons not to announce the wearer. It leaves out the public
+// name of a restricted wearer, which may be offensive.
+func nameForDesk[P place](v *vault.Vault, places []P) {
+	ready := v.Ready() == nil
+	for _, p := range places {
+		w, err := fact.ParseWearerID(p.GetWearer())
+		if err != nil {
+			continue
+		}
+		restricted := v.Restriction(w) != vault.Unrestricted
+		p.SetRestricted(restricted)
+		if p.SetUnreadable(true); !ready {
+			continue
+		}
+		if invitation, err := v.InvitationOf(w); err == nil {
+			p.SetInvitationName(invitationapi.AttendeeOf(invitation).GetName())
+		}
+		stored, storedErr := v.Card(w)
+		own, err := cardapi.Unmoderated(v, w)
+		// A restore may have undone the wearer's choice, until their app stores the card again.
+		if errors.Join(storedErr, err) != nil || stored.Hidden || own == nil && cardapi.MayBeGhost(v, own) {
+			continue
+		}
+		p.SetUnreadable(false)
+		p.SetUnlisted(own.GetUnlisted() || own.GetGhost())
+		if shown := card.ForEveryone(own); !restricted {
+			p.SetName(shown.GetName())
+			p.SetOrganisation(shown.GetOrganisation())
+		}
+	}
+}
