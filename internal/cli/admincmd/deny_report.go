@@ -55,12 +55,12 @@ type revokedCode struct {
 func (c *adminDenyCommand) server(s *cmdutil.Env) (operatorFlags, error) {
 	given := func(flag string) bool { return s.Source(flag) != "default" && s.Origins[flag] != "event directory" }
 	f := c.operatorFlags
-	if given("gateway") {
-		return f, nil
-	}
 	key := filepath.Join(c.Secrets, access.OperatorKeyFile)
 	event, err := eventdir.Open(eventdir.OfOperatorKey(key))
-	if eventdir.OfOperatorKey(key) == "" || err != nil {
+	switch found := eventdir.OfOperatorKey(key) != "" && err == nil; {
+	case given("gateway") && (!found || f.Gateway != event.Server.Gateway): // no other server may get a token with every role
+		return f, nil
+	case !found:
 		return f, errors.New("no server is known for these secrets: pass --gateway, and a --token with the role support")
 	}
 	if f.Gateway = event.Server.Gateway; !given("token") {
@@ -124,7 +124,7 @@ func (c *adminDenyCommand) printUnlisted(w io.Writer, denied string, cause error
 	} else {
 		fmt.Fprintln(w, "Invitations that it imported from a list keep working, unless they are voided with --imports void.")
 	}
-	fmt.Fprintf(w, "Its codes were not listed: %v\nRepeat the command when the server is reachable, to see which codes were already used.\n", cause)
+	fmt.Fprintf(w, "Its codes were not listed: %v\nFix that and repeat the command, to see which codes were already used.\n", cause)
 }
 
 func (r *revokedCodes) print(w io.Writer, denied string) {
