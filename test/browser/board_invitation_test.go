@@ -165,7 +165,7 @@ func TestBoardInvitations(t *testing.T) {
 	desk.clicks("Remove invitation details")
 	desk.click(usable("dialog .act", "true"))
 	desk.reads("Remove invitation details: done.", "Friends: 1")
-	desk.wantTexts("#desk dd")
+	desk.wantTexts("#desk > :not(#restriction) dd")
 
 	t.Log("After the event has closed, a reopened page offers no QR code, and an unused invitation says why it does not work")
 	unused := e.invite(gatewayv1.Attendee_builder{Name: "Lena Late"})[0]
@@ -232,12 +232,12 @@ func TestBoardSearch(t *testing.T) {
 	desk.click(usable("dialog .act", "true"))
 	desk.reads("This invitation was revoked.")
 	desk.search("山田")
-	desk.reads("No invitation matches")
+	desk.reads("No invitation or public name matches")
 	_, err := e.Redeem(t.Context(), client.NewApp(), client.Redemption{Code: link, Key: client.NewPin().Key()})
 	harness.WantRefused(t, "a revoked invitation", err, codes.FailedPrecondition, "CODE_SPENT")
 
 	t.Log("Signing out removes the token, and an auditor sees no details and is not remembered")
-	desk.wantTexts("#tabs button", "Help desk", "Invitations")
+	desk.wantTexts("#tabs button", "Help desk", "Moderation", "Invitations")
 	desk.clicks("Sign out")
 	desk.reads("Open the sign-in link")
 	desk.reload()

@@ -216,8 +216,14 @@ func (v guest) open(fragment string) {
 // text returns words of the page, in its language, by their names in web/words. It reads the source files, because the page may be offline.
 func (v guest) text(words string) string {
 	v.Helper()
+	return v.textIn(words, "awards", "friends", "meeting", "browsers", "design", "badge", "companion")
+}
+
+// textIn is like text for the given words files. Later files override earlier ones.
+func (v guest) textIn(words string, names ...string) string {
+	v.Helper()
 	var files []string
-	for _, name := range []string{"awards", "friends", "meeting", "browsers", "design", "badge", "companion"} {
+	for _, name := range names {
 		source := strings.ReplaceAll(harness.ReadText(v.TB, "../../web/words/"+name+".js"), "\nexport ", "\n")
 		files = append(files, fmt.Sprintf("(() => { %s; return %s; })()", source, cmp.Or(v.lang, "en")))
 	}

@@ -22,6 +22,8 @@ const clock = new Intl.DateTimeFormat(lang, { timeStyle: "short" });
 const every = 2_000, patience = 5_000;
 /** Each so many times, the person who is looked at is looked up anew. */
 const rounds = 5;
+/** Every so many times, the open reports are counted, and the panel on screen is reloaded. */
+const countRounds = 3, panelRounds = 6;
 
 /** @param {string} text "" = there is none any more */
 function problem(text) {
@@ -43,11 +45,12 @@ async function serve({ token, name, roles, ends }) {
 	};
 	addEventListener("hashchange", () => linkedToken() === null || end.abort(""), { signal }); // signIn reads the new token
 	const may = (/** @type {string[]} */ ...some) => some.some(role => roles.includes(role));
-	const help = desk(ask, may), state = games(), { bar, pages } = tabs(make("div", { className: "columns" }, help.element, state.element), { token, may });
+	const help = desk(ask, may), state = games();
+	const panels = tabs(make("div", { className: "columns" }, help.element, state.element), { token, may, call: ask, openPerson: help.open });
 	const status = make("p", { id: "state", role: "status" }), until = make("span");
 	find("header").replaceChildren(make("div", {}, make("h1", {}, words.title), make("p", { id: "operator" }, make("strong", {}, name), ` ${roles.join(", ")}, `, until)),
-		button(words.forget, () => end.abort("")), status, bar);
-	find("main").replaceChildren(...pages);
+		button(words.forget, () => end.abort("")), status, panels.bar);
+	find("main").replaceChildren(...panels.pages);
 	if (!matchMedia("(pointer: coarse)").matches) help.element.querySelector("input")?.focus(); // an on-screen keyboard would cover the page
 	state.element.hidden = !may("support", "audit", "direct");
 
@@ -64,6 +67,7 @@ async function serve({ token, name, roles, ends }) {
 				if (status.textContent !== (wrong || words.well)) status.textContent = wrong || words.well;
 				status.className = wrong ? "bad" : "";
 				if (n % rounds === 0) await help.refresh();
+				if (n % countRounds === 1) await panels.refresh(n % panelRounds === 1, patience);
 			} catch (error) {
 				silent ||= Date.now();
 				status.textContent = error instanceof Refused && error.reason === "LOG_FULL" ? words.diskFull : words.silent(clock.format(silent));

@@ -7,13 +7,12 @@ import * as languages from "../words/board.js";
 import { describeError } from "./desk/action.js";
 import { linkedBadge } from "./desk/badges.js";
 import { formatID, isWholeID, parseID, verbatim } from "./desk/format.js";
-import { matchRow } from "./desk/invitation.js";
+import { drawMatch, findMatches } from "./desk/matches.js";
 import { personPage } from "./desk/person.js";
 import { walkIn } from "./desk/walkin.js";
 
 /**
- * @typedef {import("../lib/api.js").Message} Message
- * @typedef {{ person?: import("./desk/person.js").Person, matches?: Message, error?: string }} Result
+ * @typedef {{ person?: import("./desk/person.js").Person, matches?: import("./desk/matches.js").Matches, error?: string }} Result
  */
 
 const words = inLanguage(languages);
@@ -32,10 +31,11 @@ export function desk(call, may) {
 
 	/** @param {Result} result */
 	function show({ person: chosen, matches, error = "" }) {
-		const { invitations = [], total = 0 } = matches ?? {}, count = (/** @type {number} */ n) => n.toLocaleString(lang);
+		const { people, total } = matches ?? { people: [], total: 0 }, count = (/** @type {number} */ n) => n.toLocaleString(lang);
 		person.show(chosen);
-		list.replaceChildren(...invitations.map((/** @type {Message} */ invitation) => matchRow(invitation, () => openMatch(invitation))));
-		status.textContent = total > invitations.length ? words.moreMatches(count(invitations.length), count(total)) : total ? words.matches(count(total)) : "";
+		list.replaceChildren(...people.map(match => drawMatch(match, () => openMatch(match.id))));
+		status.textContent = total === undefined ? words.someMatches(count(people.length))
+			: total > people.length ? words.moreMatches(count(people.length), count(total)) : total ? words.matches(count(total)) : "";
 		[notFound.textContent, field.ariaInvalid, back.hidden] = [error, String(error !== ""), true];
 		if (chosen || matches) element.dispatchEvent(new CustomEvent("problem", { bubbles: true })); // clears an earlier error
 	}
@@ -55,7 +55,7 @@ export function desk(call, may) {
 		return owner ? { person: await person.load(owner) } : { error: badge ? words.badges.blank : words.badges.unknown };
 	}
 
-	/** Tries the text as a badge's link, as an id, then as invitation details, then as part of an id that was shown before. @param {string} text @param {boolean} submitted @returns {Promise<Result>} */
+	/** Tries the text as a badge's link, as an id, then as invitation details or a public name, then as part of an id that was shown before. @param {string} text @param {boolean} submitted @returns {Promise<Result>} */
 	async function find(text, submitted) {
 		if (!text) return {};
 		if (byName && linkedBadge(text)) return findOwner(linkedBadge(text));
@@ -65,12 +65,12 @@ export function desk(call, may) {
 		} catch (error) {
 			if (!isUnknownID(error)) throw error;
 		}
-		const matches = byName ? await call("InvitationService/FindInvitations", { query: text }) : undefined;
-		if (matches?.total) return { matches };
+		const matches = byName ? await findMatches(call, text) : undefined;
+		if (matches?.people.length) return { matches, error: matches.warning };
 		const partial = submitted && id.length >= 4 ? Array.from(person.seen).filter(seen => seen.includes(id)) : [];
 		if (partial.length === 1) return { person: await person.load(partial[0]) };
 		if (whole && (!byName || /\d/.test(text))) return { error: words.notFound };
-		return { error: byName ? words.noMatch : submitted ? words.wanted : "" };
+		return { error: byName ? matches?.warning || words.noMatch : submitted ? words.wanted : "" };
 	}
 
 	/** @param {boolean} submitted whether the operator has finished typing @param {boolean} [openSingle] whether to open an only match */
@@ -79,8 +79,8 @@ export function desk(call, may) {
 		if (found) {
 			field.value = formatID(found.id);
 			field.select(); // the next search is typed over it
-		} else if (openSingle && matches?.total === 1) {
-			await open(matches.invitations[0].id);
+		} else if (openSingle && matches?.total === 1 && !matches.warning) {
+			await open(matches.people[0].id);
 		} else if (submitted) {
 			list.querySelector("button")?.focus();
 		}
@@ -93,9 +93,9 @@ export function desk(call, may) {
 		return !!result.person;
 	}
 
-	/** @param {Message} invitation */
-	async function openMatch({ id, wearer }) {
-		if (await open(wearer || id)) back.hidden = false;
+	/** @param {string} id */
+	async function openMatch(id) {
+		if (await open(id)) back.hidden = false;
 	}
 
 	/** Shows someone whom the search field does not name. @param {string} id */
@@ -131,6 +131,7 @@ export function desk(call, may) {
 	});
 	return {
 		element,
+		open: openOther,
 		/** Reloads the person who is shown, unless a dialog is open. */
 		async refresh() {
 			if (document.querySelector("dialog")) return;

@@ -7,12 +7,14 @@ import * as languages from "../words/companion.js";
 import { hasCode, hasOffer } from "./model/address.js";
 import { awards } from "./view/awards.js";
 import { celebrations } from "./view/celebrate.js";
+import { complaintNews } from "./view/complaint.js";
 import { connect } from "./view/connect.js";
 import { design } from "./view/design.js";
 import { friends } from "./view/friends.js";
 import { me } from "./view/me.js";
 import { notifications } from "./view/notify.js";
 import { recap } from "./view/recap.js";
+import { restrictionNews } from "./view/restriction.js";
 import { scan } from "./view/scan.js";
 import { clearProblems, find } from "./view/screen.js";
 import { countsSteps, steps } from "./view/steps.js";
@@ -28,6 +30,7 @@ const tickMs = 5_000;
 /** @param {import("./model/visit.js").Visit} visit */
 function route(visit) {
 	const name = location.hash.slice(1);
+	if (name === "scan" && visit.store.restriction === "suspended") return "tap";
 	if (name === "steps" && visit.store.state.account && !countsSteps(visit)) return "tap";
 	return hasOffer() ? "connect" : name !== "connect" && Object.hasOwn(screens, name) ? /** @type {keyof typeof screens} */ (name) : "tap";
 }
@@ -37,12 +40,12 @@ export function startRouter(visit) {
 	const { store, signal } = visit;
 	const views = Object.fromEntries(Object.entries(screens).map(([name, create]) => [name, create(visit)]));
 	const links = Object.fromEntries(tabs.map(name => [name, make("a", { href: `#${name}` }, words.views[name])]));
-	const overlays = [notifications(visit), celebrations(visit)];
+	const overlays = [notifications(visit), celebrations(visit), restrictionNews(visit), complaintNews(visit)];
 	let current = route(visit), opened = new AbortController();
 
 	function render() {
 		if (document.hidden) return;
-		if (current === "steps" && route(visit) === "tap") return show(); // the account has no step counter
+		if (["steps", "scan"].includes(current) && route(visit) === "tap") return show(); // the account has no step counter, or is suspended
 		links.steps.hidden = !countsSteps(visit);
 		links.tap.toggleAttribute("data-badge", !!visit.taps?.state.received.length);
 		views[current].render();

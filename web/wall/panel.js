@@ -100,6 +100,8 @@ export class Panel {
 	#youngest = 0;
 	#unsaid = 0;
 	#said = -Infinity;
+	/** The two people in the last announcement, which is removed if either name is withdrawn. @type {{ number: number, name: string }[]} */
+	#announced = [];
 
 	/** @param {() => void} pick is called when somebody chose another person, or nobody */
 	constructor(pick) {
@@ -159,10 +161,10 @@ export class Panel {
 		this.#latest.forEach(({ row, names: [one, other] }, i) => {
 			const at = ties - 1 - i;
 			row.className = at < 0 ? "free" : "";
-			if (at < 0) return;
 			one.write(graph, numberOf(a[at]), this.picked);
 			other.write(graph, numberOf(b[at]), this.picked);
 		});
+		if (this.#announced.some(({ number, name }) => (people[graph.slotOf(number) ?? -1]?.name || words.somebody) !== name)) write(find("#news"), "");
 		let fresh = 0;
 		while (fresh < ties && since[ties - 1 - fresh] > this.#youngest) fresh++;
 		const begins = this.#youngest === 0;
@@ -176,6 +178,7 @@ export class Panel {
 		this.#said = performance.now();
 		const { names: [one, other] } = this.#latest[0];
 		write(find("#news"), `${words.news(count(this.#unsaid), this.#unsaid === 1)} ${words.met(one.name, other.name)}`);
+		this.#announced = [one, other].map(({ number, name }) => ({ number, name }));
 		this.#unsaid = 0;
 		find("canvas").ariaLabel = words.picture(count(graph.count), count(ties));
 	}

@@ -5,7 +5,7 @@
 
 export const en = {
 	title: "Operators’ board",
-	tabs: { desk: "Help desk", invite: "Invitations", report: "Report" },
+	tabs: { desk: "Help desk", moderation: "Moderation", invite: "Invitations", report: "Report" },
 	needsToken: "Open the sign-in link from your organiser. You can also paste the link or a token from pinfold admin token, or drop the token’s file on this page.",
 	paste: "Link or token", file: "Or choose the token file", noToken: "This is not an operator token.",
 	forgets: "A help desk stays signed in to this tab until the token expires. Sign out before you leave a shared device.",
@@ -27,7 +27,8 @@ export const en = {
 	who: "Name, email, ticket or support ID", whoByID: "Support ID or wearer ID",
 	matches: (/** @type {S} */ n) => `Matches: ${n}`, back: "Back to the matches",
 	moreMatches: (/** @type {S} */ n, /** @type {S} */ total) => `Showing ${n} of ${total} matches. Type more of the name, or add the organisation.`,
-	noMatch: "No invitation matches. Try part of the name, the email address or the ticket reference. Someone who is not on the list is a walk-in.",
+	someMatches: (/** @type {S} */ n) => `Showing ${n} matches, and there are more. Type more of the name, or add the organisation.`,
+	noMatch: "No invitation or public name matches. Try part of the name, the email address or the ticket reference. Someone who is not on the list is a walk-in.",
 	lostPhone: "Lost phone", findFirst: "Search for the person, open their page and press “Recover account”.",
 	details: { name: "Name", organisation: "Organisation", email: "Email", ticket: "Ticket" },
 	joined: "Joined", notJoined: "Not joined", unnamed: "No name", revoked: "This invitation was revoked.",
@@ -104,7 +105,7 @@ export const en = {
 	/**
 	 * For each action: its name, its effect, and what to do with its code.
 	 * @type {Record<"retire" | "replace" | "recover" | "endSessions" | "friendship" | "award" | "erase" | "walkIn" | "reissue" | "revoke" | "removeDetails"
-	 *   | "replaceBadge" | "disableBadge", [S, S, S?]>}
+	 *   | "replaceBadge" | "disableBadge" | "hide" | "suspend" | "unhide" | "unsuspend" | "keepHidden" | "closeComplaint", [S, S, S?]>}
 	 */
 	acts: {
 		retire: ["Retire", "This pin stops working permanently. If it is the wearer’s only pin, they will need “Recover account” to get back in."],
@@ -124,6 +125,12 @@ export const en = {
 		removeDetails: ["Remove invitation details", "These details are erased permanently. The account stays, but the desk can then find it only by its support ID."],
 		replaceBadge: ["Replace badge", "This badge stops working permanently, as do buttons and NFC tags with the same link. You then print a new one. The account and its friends stay."],
 		disableBadge: ["Disable badge", "This badge stops working permanently, as do buttons and NFC tags with the same link. The account and its friends stay."],
+		hide: ["Hide", "Within seconds, this person’s name, organisation and pin design leave the wall, the rankings, QR codes and requests. They can still make friends, who see their card. They are told. You can undo this."],
+		suspend: ["Suspend", "This person is hidden, their friends no longer see their card, and they cannot make new friends. They are told, and can still download or erase their data. You can undo this."],
+		unhide: ["Stop hiding", "This person appears in public again, as their card now allows. Check the public name first."],
+		unsuspend: ["Lift suspension", "This person can make friends again. Their friends see their card, and they appear in public as the card now allows. Check the public name first."],
+		keepHidden: ["Lift, but keep hidden", "This person can make friends again, and their friends see their card. They still appear in no public place."],
+		closeComplaint: ["Close report", "The report leaves the queue, and its comment and card are erased permanently. Any restriction stays. Nobody is told."],
 	},
 	recoverHint: "For a lost phone or a cleared browser. Check the person’s identity first.",
 	checkByInvitation: "Compare the person’s ID or ticket with this invitation. Knowing a name or a support ID is not proof.",
@@ -156,7 +163,7 @@ export const en = {
 /** @type {typeof en} */
 export const ja = {
 	title: "運営ボード",
-	tabs: { desk: "ヘルプデスク", invite: "招待", report: "レポート" },
+	tabs: { desk: "ヘルプデスク", moderation: "通報・制限", invite: "招待", report: "レポート" },
 	needsToken: "主催者から受け取ったサインイン用のリンクを開いてください。リンクやトークン（pinfold admin token で作ります）を貼り付けるか、トークンのファイルをドロップすることもできます。",
 	paste: "リンクまたはトークン", file: "またはファイルを選ぶ", noToken: "運営者のトークンではありません。",
 	forgets: "ヘルプデスクは、トークンの期限までこのタブでサインインしたままになります。共用の端末を離れる前にサインアウトしてください。",
@@ -178,7 +185,8 @@ export const ja = {
 	who: "名前、メール、チケット、サポートID", whoByID: "サポートIDまたは参加者ID",
 	matches: n => `該当：${n}件`, back: "検索結果に戻る",
 	moreMatches: (n, total) => `${total}件のうち${n}件を表示しています。名前の続きか所属を入力してください。`,
-	noMatch: "該当する招待がありません。名前の一部、メールアドレス、チケット番号で試してください。名簿にない人は当日受付になります。",
+	someMatches: n => `${n}件を表示しています。ほかにも該当者がいます。名前を続けて入力するか、所属を加えてください。`,
+	noMatch: "該当する招待や公開名がありません。名前の一部、メールアドレス、チケット番号で試してください。名簿にない人は当日受付になります。",
 	lostPhone: "端末の紛失", findFirst: "本人を検索してページを開き、「アカウントを復元」を押してください。",
 	details: { name: "名前", organisation: "所属", email: "メール", ticket: "チケット" },
 	joined: "参加済み", notJoined: "未参加", unnamed: "名前なし", revoked: "この招待は取り消されました。",
@@ -268,6 +276,12 @@ export const ja = {
 		removeDetails: ["招待の情報を消去", "この情報を完全に消去します。アカウントは残りますが、以後はサポートIDでしか検索できません。"],
 		replaceBadge: ["バッジを再発行", "このバッジと、同じリンクの缶バッジやNFCタグは今後使えなくなります。続けて新しいバッジを印刷します。アカウントと友だちはそのまま残ります。"],
 		disableBadge: ["バッジを無効化", "このバッジと、同じリンクの缶バッジやNFCタグは今後使えなくなります。アカウントと友だちはそのまま残ります。"],
+		hide: ["非表示にする", "この人の名前、所属、ピンのデザインが、数秒でウォール、ランキング、QRコード、リクエストから消えます。友だちは引き続き作れ、友だちにはカードが見えます。本人に通知されます。あとで解除できます。"],
+		suspend: ["停止する", "この人は非表示になり、友だちにもカードが見えなくなり、新しい友だちを作れなくなります。本人に通知されます。データのダウンロードと消去は引き続きできます。あとで解除できます。"],
+		unhide: ["非表示を解除", "この人は、現在のカードの設定に従って再び公開されます。先に公開名を確認してください。"],
+		unsuspend: ["停止を解除", "この人は再び友だちを作れます。友だちにカードが見え、現在のカードの設定に従って公開されます。先に公開名を確認してください。"],
+		keepHidden: ["非表示のまま停止を解除", "この人は再び友だちを作れ、友だちにカードが見えます。公開の場には引き続き表示されません。"],
+		closeComplaint: ["対応を終了", "通報は一覧から消え、コメントとカードは完全に消去されます。制限はそのまま残ります。だれにも通知されません。"],
 	},
 	recoverHint: "スマートフォンの紛失やブラウザーのデータ消去のときに使います。先に本人確認をしてください。",
 	checkByInvitation: "身分証かチケットを、この招待の内容と照合してください。名前やサポートIDを知っているだけでは証明になりません。",
@@ -300,7 +314,7 @@ export const ja = {
 /** @type {typeof en} */
 export const fr = {
 	title: "Tableau des opérateurs",
-	tabs: { desk: "Accueil", invite: "Invitations", report: "Rapport" },
+	tabs: { desk: "Accueil", moderation: "Modération", invite: "Invitations", report: "Rapport" },
 	needsToken: "Ouvrez le lien de connexion fourni par l’organisateur. Vous pouvez aussi coller ce lien ou un jeton créé par pinfold admin token, ou déposer son fichier sur cette page.",
 	paste: "Lien ou jeton", file: "Ou choisissez son fichier", noToken: "Ce n’est pas un jeton d’opérateur.",
 	forgets: "L’accueil reste connecté dans cet onglet jusqu’à l’expiration du jeton. Déconnectez-vous avant de quitter un appareil partagé.",
@@ -322,7 +336,8 @@ export const fr = {
 	who: "Nom, e-mail, billet ou identifiant", whoByID: "Identifiant d’assistance ou de compte",
 	matches: n => `Résultats : ${n}`, back: "Retour aux résultats",
 	moreMatches: (n, total) => `${n} résultats affichés sur ${total}. Complétez le nom ou ajoutez l’organisation.`,
-	noMatch: "Aucune invitation ne correspond. Essayez une partie du nom, l’adresse e-mail ou la référence du billet. Une personne absente de la liste s’inscrit sur place.",
+	someMatches: n => `${n} résultats affichés, et il y en a d’autres. Complétez le nom, ou ajoutez l’organisation.`,
+	noMatch: "Aucune invitation ni aucun nom public ne correspond. Essayez une partie du nom, l’adresse e-mail ou la référence du billet. Une personne absente de la liste s’inscrit sur place.",
 	lostPhone: "Téléphone perdu", findFirst: "Cherchez la personne, ouvrez sa page et appuyez sur « Récupérer le compte ».",
 	details: { name: "Nom", organisation: "Organisation", email: "E-mail", ticket: "Billet" },
 	joined: "A rejoint", notJoined: "N’a pas rejoint", unnamed: "Sans nom", revoked: "Cette invitation a été révoquée.",
@@ -412,6 +427,12 @@ export const fr = {
 		removeDetails: ["Effacer les informations de l’invitation", "Ces informations seront effacées définitivement. Le compte est conservé, mais seul son identifiant d’assistance permettra de le retrouver."],
 		replaceBadge: ["Remplacer le badge", "Ce badge cessera définitivement de fonctionner, comme les badges ronds et les tags NFC qui portent le même lien. Vous en imprimerez ensuite un nouveau. Le compte et ses amis sont conservés."],
 		disableBadge: ["Désactiver le badge", "Ce badge cessera définitivement de fonctionner, comme les badges ronds et les tags NFC qui portent le même lien. Le compte et ses amis sont conservés."],
+		hide: ["Masquer", "En quelques secondes, le nom, l’organisation et le pin’s de cette personne quittent le mur, les classements, les codes QR et les demandes. Elle peut toujours ajouter des amis, qui voient sa carte. Elle en est informée. C’est réversible."],
+		suspend: ["Suspendre", "Cette personne est masquée, ses amis ne voient plus sa carte et elle ne peut plus en ajouter. Elle en est informée, et peut toujours télécharger ou effacer ses données. C’est réversible."],
+		unhide: ["Ne plus masquer", "Cette personne réapparaît en public, selon sa carte actuelle. Vérifiez d’abord son nom public."],
+		unsuspend: ["Lever la suspension", "Cette personne peut à nouveau ajouter des amis. Ses amis voient sa carte, et elle réapparaît en public selon sa carte actuelle. Vérifiez d’abord son nom public."],
+		keepHidden: ["Lever, mais laisser masqué", "Cette personne peut à nouveau ajouter des amis, et ses amis voient sa carte. Elle n’apparaît toujours pas en public."],
+		closeComplaint: ["Clôturer", "Le signalement quitte la liste, et son commentaire et sa carte sont définitivement effacés. Toute restriction est maintenue. Personne n’en est informé."],
 	},
 	recoverHint: "Pour un téléphone perdu ou un navigateur vidé. Vérifiez d’abord l’identité de la personne.",
 	checkByInvitation: "Comparez la pièce d’identité ou le billet de la personne avec cette invitation. Connaître un nom ou un identifiant d’assistance n’est pas une preuve.",

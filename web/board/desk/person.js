@@ -4,17 +4,18 @@ import { fill, make } from "../../lib/dom.js";
 import { inLanguage, lang } from "../../lib/words.js";
 import * as languages from "../../words/board.js";
 import { drawAccount, drawInvited } from "./account.js";
-import { actionButton, reasons, showCode } from "./action.js";
+import { actionButton, describeError, reasons, showCode } from "./action.js";
 import { drawBadges, loadBadges } from "./badges.js";
 import { byID, formatID, isWholeID } from "./format.js";
 import { historyView } from "./history.js";
 import { nameOf } from "./invitation.js";
+import { drawRestriction, restrictionTag } from "./restriction.js";
 
 /**
  * @typedef {import("../../lib/api.js").Message} Message
  *
  * id is a pin id or a wearer id, or an invitation's id until the person joins. A revoked invitation has only its id.
- * @typedef {{ id: string, invitation?: Message, found?: Message, page?: Message, badges?: import("./badges.js").Badges }} Person
+ * @typedef {{ id: string, invitation?: Message, found?: Message, page?: Message, moderation?: Message, badges?: import("./badges.js").Badges }} Person
  */
 
 const words = inLanguage(languages);
@@ -22,11 +23,12 @@ const words = inLanguage(languages);
 /** @param {import("../board.js").Call} call @param {import("../board.js").May} may @param {(wearer: string) => unknown} open shows another wearer */
 export function personPage(call, may, open) {
 	const head = make("div"), badges = make("div", { id: "badges" }), done = make("p", { role: "status", className: "status" }), known = make("datalist", { id: "known" });
+	const restriction = make("div", { id: "restriction" }), mark = make("span");
 	const act = (/** @type {import("./action.js").Action} */ action) => actionButton(action, finished), tools = { call, may, act, loadCollectibles };
 	const history = historyView(call, open, friendship => may("direct") && act({
 		name: "friendship", id: friendship, style: "danger", fields: () => [reasons("REVOCATION", "fraud", "error")], run: reason => call("RevokeFriendship", { friendship, reason }),
 	}));
-	const element = make("section", { id: "desk", hidden: true }, head, badges, done, history.element, known);
+	const element = make("section", { id: "desk", hidden: true }, head, badges, restriction, done, history.element, known);
 	/** The pin ids and wearer ids that were shown. @type {Set<string>} */
 	const seen = new Set();
 	/** @type {Record<string, string>} */
@@ -53,8 +55,10 @@ export function personPage(call, may, open) {
 		}
 		const [found, page] = await Promise.all([call("FindWearer", byID(id)), call("GetTimeline", byID(id)), id === current?.id || loadCollectibles()]);
 		if (!may("support") || !found.wearer || found.erased) return { id, found, page };
-		const [invitation, badges] = await Promise.all([findInvitation({ wearer: found.wearer }), loadBadges(call, { wearer: found.wearer })]);
-		return { id, found, page, invitation, badges };
+		const { wearer } = found;
+		const [invitation, badges, moderation] = await Promise.all([findInvitation({ wearer }), loadBadges(call, { wearer }),
+			call("ModerationService/GetModeration", { wearer }).catch(error => ({ error: describeError(error) }))]); // the other actions work without it
+		return { id, found, page, invitation, badges, moderation };
 	}
 
 	/** Shows a person, or hides the page. @param {Person} [person] */
@@ -63,10 +67,14 @@ export function personPage(call, may, open) {
 		current = person;
 		element.hidden = !person;
 		if (!person) return;
-		const { id, invitation, found, page } = person;
+		const { id, invitation, found, page, moderation } = person;
 		fill(head, [{ ...found, seq: 0 }, invitation], () =>
 			found ? drawAccount(tools, found, invitation) : invitation ? drawInvited(tools, invitation) : [make("h2", {}, words.revoked)]);
+		const tag = moderation && restrictionTag(moderation); // on a phone, the restriction's own part is below the fold
+		head.querySelector("h2")?.append(mark);
+		mark.replaceChildren(...tag ? [" ", tag] : []);
 		fill(badges, [id, invitation, person.badges], () => person.badges ? drawBadges(tools, person, reload) : []);
+		fill(restriction, [id, moderation], () => moderation ? drawRestriction(tools, moderation) : []);
 		history.element.hidden = !page;
 		if (!found || !page) return;
 		history.show(id, page, collectibles);

@@ -40,7 +40,7 @@ const idOf = (/** @type {Edit} */ { method, key = "" }) => method + key;
 /** @param {unknown} a @param {unknown} b */
 const same = (a, b) => JSON.stringify(a) === JSON.stringify(b);
 /** Whether the gateway refused the edit itself. @param {unknown} error @returns {error is Refused} */
-const isFinal = error => error instanceof Refused && !error.passes && !["unauthenticated", "internal", "unknown", "canceled"].includes(error.code);
+export const isFinal = error => error instanceof Refused && !error.passes && !["unauthenticated", "internal", "unknown", "canceled"].includes(error.code);
 
 /** Event: "card", with the MyCard as its detail, when this tab has saved the card. */
 export class Outbox extends EventTarget {

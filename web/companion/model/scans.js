@@ -106,9 +106,9 @@ export class Scans {
 		return this.#update(scans => { scans.splice(0, Infinity, ...scans.filter(scan => !find(ended, scan))); });
 	}
 
-	/** Removes the requests that have expired or are settled. @param {Set<string>} settled friends and blocked people */
-	async prune(settled) {
-		const { listed } = this, ended = this.#scans.filter(scan => settled.has(scan.wearer ?? "") || !find(listed, scan));
+	/** Removes the requests that have expired or are settled. @param {Set<string>} settled friends and blocked people @param {boolean} signedToo */
+	async prune(settled, signedToo) {
+		const { listed } = this, ended = this.#scans.filter(scan => settled.has(scan.wearer ?? "") || !find(listed, scan) || signedToo && scan.signed.length > 0);
 		if (ended.length > 0) await this.dismiss(...ended);
 	}
 
@@ -145,6 +145,7 @@ export class Scans {
 	/** The requests to check now, longest unchecked first. A hidden page only finishes a press that has just happened. */
 	#due() {
 		const { games } = this.#store.state, open = this.#scans.filter(isOpen);
+		if (this.#store.restriction === "suspended") return [];
 		if (games && (!games.qrTaps || this.#app.nowMs >= (Number(games.closesMs) || Infinity))) return [];
 		return open.filter(scan => {
 			if (!scan.checkedMs) return !document.hidden || ageMs(scan) < pressMs;

@@ -70,6 +70,12 @@ export class Store extends EventTarget {
 		return this.state.friends?.friends ?? [];
 	}
 
+	/** The help desk's restriction of the account, or "". */
+	get restriction() {
+		const { restriction } = this.state.account ?? {};
+		return restriction === "RESTRICTION_SUSPENDED" ? "suspended" : restriction === "RESTRICTION_HIDDEN" ? "hidden" : "";
+	}
+
 	/** Reads what any tab has stored, but keeps this tab's newer changes. */
 	async load() {
 		const saved = this.#saved, values = await change(c => Promise.all(names.map(name => c.get(this.#place(name)))));

@@ -152,7 +152,12 @@ export class Taps {
 		const wearer = request.wearer ?? (await this.preview(/** @type {Sent} */ (request).pin)).wearer;
 		const { lastBlock } = await this.#app.call("GetPair", { wearer });
 		await this.#app.call("Block", { wearer, after: lastBlock, counter: await this.#pin.counter() });
-		await ("signed" in request ? this.scans.dismiss(request) : "sentMs" in request ? this.dismiss(request) : this.ignore(request));
+		await this.remove(request);
+	}
+
+	/** Removes a request of any kind from its list. @param {Received | Sent | Scan} request */
+	remove(request) {
+		return "signed" in request ? this.scans.dismiss(request) : "sentMs" in request ? this.dismiss(request) : this.ignore(request);
 	}
 
 	/** @param {boolean} on */
@@ -172,10 +177,11 @@ export class Taps {
 		await this.load();
 		const { requests, account } = this.#store.state;
 		const settled = new Set([...this.#store.friends, ...account?.blocked ?? []].map(({ wearer }) => wearer)), current = this.sent;
-		const finished = this.state.sent.filter(sent => settled.has(sent.wearer ?? "") || !current.includes(sent));
+		const suspended = this.#store.restriction === "suspended"; // the gateway may have refused a sent half, so it must be possible to sign again
+		const finished = this.state.sent.filter(sent => suspended || settled.has(sent.wearer ?? "") || !current.includes(sent));
 		if (finished.length > 0) await this.dismiss(...finished);
-		await this.scans.prune(settled);
-		if (requests) await this.#receive(requests.requests);
+		await this.scans.prune(settled, suspended);
+		if (requests) await this.#receive(suspended ? [] : requests.requests);
 		this.#previewSent();
 	});
 
@@ -220,12 +226,12 @@ export class Taps {
 	#previewSent = serialize(async () => {
 		for (const sent of this.sent) {
 			if (this.#previewed.has(sent.nonce) || !this.#app.online || !this.#app.wearer) continue;
-			const { relation, wearer = sent.wearer, name = "" } = await this.preview(sent.pin).catch(error => {
+			const { relation, wearer = sent.wearer, name = "", nameless } = await this.preview(sent.pin).catch(error => {
 				if (error.passes) throw error;
-				return { relation: error.reason, wearer: undefined, name: undefined };
+				return { relation: error.reason, wearer: undefined, name: undefined, nameless: false };
 			});
 			if (["RELATION_FRIEND", "RELATION_BLOCKED", "RELATION_SELF", "UNKNOWN_PEER"].includes(relation)) await this.dismiss(sent);
-			else await this.#update(state => Object.assign(state.sent.find(other => other.nonce === sent.nonce) ?? {}, { wearer, name: name || sent.name }));
+			else await this.#update(state => Object.assign(state.sent.find(other => other.nonce === sent.nonce) ?? {}, { wearer, name: name || (nameless ? "" : sent.name) }));
 			this.#previewed.add(sent.nonce);
 			this.review();
 		}

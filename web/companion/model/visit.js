@@ -6,6 +6,7 @@ import { carry } from "../../lib/courier.js";
 import { SoftwarePin } from "../../lib/pin.js";
 import { setPublicURL } from "../../lib/site.js";
 import { Actions } from "./actions.js";
+import { Complaints } from "./complaints.js";
 import { Outbox, setNote } from "./outbox.js";
 import { serialize } from "./serialize.js";
 import { Store } from "./store.js";
@@ -46,6 +47,7 @@ export class Visit {
 		this.store = new Store(app, pin);
 		this.outbox = new Outbox(app, pin, this.store, this.signal);
 		this.actions = new Actions(app, pin, this.store);
+		this.complaints = new Complaints(app, pin, this.store, this.signal);
 		/** Absent if the wearer has no phone pin in this browser. */
 		this.taps = phone && new Taps(phoneApp, phone, this.store);
 		this.#sync = new Sync(app, this.store, allTopics.filter(topic => topic !== "requests" || phone === pin));
@@ -95,6 +97,7 @@ export class Visit {
 		for (const sync of new Set([this.#sync, this.requestSync])) this.store.addEventListener("versions", () => sync.reconnect(), { signal });
 		for (const type of ["online", "offline"]) app.addEventListener(type, () => this.store.notify(), { signal });
 		this.outbox.flush();
+		this.complaints.run();
 		this.taps?.scans.run(signal);
 		carry(app, pin, signal).catch(report);
 		if (phone && phone !== pin) this.#runPhonePin(phone, report).catch(report);

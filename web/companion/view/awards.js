@@ -50,7 +50,7 @@ export function shareMedal({ actions, store }, medal) {
 
 /** @param {import("../model/visit.js").Visit} visit @returns {import("./screen.js").View} */
 export function awards(visit) {
-	const { app, actions, store } = visit;
+	const { actions, store } = visit;
 	const medals = make("ul", { className: "medals panel" });
 	const gallery = make("ul", { className: "gallery felt" });
 	const collected = make("small");
@@ -113,7 +113,7 @@ export function awards(visit) {
 			drawMedals(awards);
 			drawGallery(awards);
 			all.hidden = false;
-			if (standing) fill(ranks, standing.places, () => [board(standing.places, app.wearer, "friends")]);
+			if (standing) fill(ranks, standing.places, () => [board(visit, standing.places, "friends")]);
 			actions.refreshLeaderboard("standing", awards.friends);
 		},
 	};

@@ -11,19 +11,20 @@ import * as languages from "../../words/meeting.js";
 import { isBadge, takeOffer } from "../model/address.js";
 import { claimBadge, ownBadges } from "../model/badges.js";
 import { badgePicture } from "./badges.js";
+import { reportButton } from "./complaint.js";
 import { whyNoTaps } from "./schedule.js";
 import { setText, toast } from "./screen.js";
 import { addPhonePin } from "./tap.js";
 import { ownPin } from "./wearing.js";
 
 /**
- * @import { ResolveBadgeResponse } from "../../lib/messages.js"
+ * @import { PreviewTapResponse, ResolveBadgeResponse } from "../../lib/messages.js"
  * @typedef {[title: string, rest: () => Node[], picture?: Parameters<typeof badgePicture>[0]]} Obstacle why Connect cannot work, and what to offer instead
  */
 
 const words = { ...inLanguage(companion), ...inLanguage(languages), ...inLanguage(badgeLanguages) };
 const answerWaitMs = 700;
-/** How long the screen waits to learn whether a badge is blank, before it offers Connect anyway. */
+/** How long the screen waits for the gateway, before it offers Connect for a badge that may be blank, or shows the name in a link. */
 const resolveWaitMs = 2_000;
 
 /** @param {string} [href] @param {string} [text] */
@@ -37,10 +38,15 @@ export function connect(visit) {
 	const name = make("strong", { dir: "auto" }), organisation = make("span", { dir: "auto" }), shares = make("p"), delay = make("p", { className: "status" });
 	const worn = ownPin(visit);
 	let link = "";
-	/** The gateway's description of the person. @type {Partial<ResolveBadgeResponse>} */
+	/** The gateway's description of the person. @type {Partial<ResolveBadgeResponse & PreviewTapResponse>} */
 	let preview = {};
 	/** Why there is no description: the reason of an error, "" without a connection, or undefined during the call. @type {string | undefined} */
 	let refusal;
+	const complain = reportButton(visit, () => ({ wearer: preview.wearer || undefined, pin: parseOffer(link)?.pin, card: { name: name.textContent, organisation: preview.organisation } }),
+		() => location.replace("#tap"));
+
+	/** The gateway decides which name is shown. Without its answer, or if it knows no public name, the link's is. */
+	const shownName = () => preview.name || (preview.nameless ? "" : nameInLink(link));
 
 	/**
 	 * Sends the request, and opens the home screen once the friend has arrived, or if that takes long.
@@ -50,7 +56,7 @@ export function connect(visit) {
 		const offer = parseOffer(link), badge = parseBadge(link), { hash } = location, before = store.state.met, done = new AbortController();
 		if (!taps) return;
 		store.addEventListener("change", () => { if (store.state.met !== before) done.abort(); }, { signal: done.signal });
-		if (offer) await taps.connect(offer, name.textContent, preview.wearer);
+		if (offer) await taps.connect(offer, shownName(), preview.wearer);
 		if (badge) await taps.scans.connect(badge, preview.state && /** @type {ResolveBadgeResponse} */ (preview));
 		if (app.online) await sleep(answerWaitMs, done.signal);
 		if (!done.signal.aborted) toast("#tap", words.requestSent);
@@ -106,16 +112,17 @@ export function connect(visit) {
 	}
 
 	function render() {
-		const found = obstacle(), mine = visit.sharedCard, named = preview.name || nameInLink(link);
+		const found = obstacle(), mine = visit.sharedCard, pending = app.online && !preview.relation && refusal === undefined, named = pending ? "" : shownName();
 		const shared = [mine.name, mine.organisation, ...mine.handles.map(handle => handle.text), mine.note && "…"].filter(Boolean);
 		setText(name, named);
-		setText(organisation, preview.organisation || (named ? "" : isBadge(link) ? words.badge.owner : words.scannedPerson));
+		setText(organisation, preview.organisation || (named || pending ? "" : isBadge(link) ? words.badge.owner : words.scannedPerson));
 		setText(shares, shared.length > 0 ? words.youShare(shared.map(text => `\u2068${text}\u2069`).join(" · ")) : store.state.card ? words.youShareNoContact : "");
 		setText(delay, whyLater());
 		worn.render();
+		complain.hidden = isBadge(link) && !preview.wearer;
 		fill(element, [link, found?.[0]], () => found ? [...found[2] === undefined ? [] : [badgePicture(found[2])], make("h1", { tabIndex: -1 }, found[0]), ...found[1]()] : [
 			make("div", { className: "trade" }, worn.element, make("i")), make("h1", {}, words.connectTitle), make("p", { className: "who", role: "status" }, name, organisation), shares,
-			button(words.connect, send, { className: "act" }), delay, make("small", {}, words.connectMeans), ...back("#tap", words.notNow),
+			button(words.connect, send, { className: "act" }), delay, make("small", {}, words.connectMeans), ...back("#tap", words.notNow), complain,
 		]);
 	}
 
@@ -129,10 +136,11 @@ export function connect(visit) {
 			render();
 		}
 		const failed = (/** @type {{ reason?: string }} */ error) => show({}, error.reason ?? "");
-		if (taps && offer) void taps.preview(offer.pin, signal).then(show, failed);
-		if (!taps || !badge) return;
+		if (!taps || !offer && !badge) return;
 		const slow = setTimeout(() => { if (refusal === undefined) failed({}); }, resolveWaitMs);
-		void persist(() => taps.scans.resolve(badge, signal), { signal, failed }).then(show, failed).finally(() => clearTimeout(slow));
+		/** @type {Promise<typeof preview>} */
+		const described = badge ? persist(() => taps.scans.resolve(badge, signal), { signal, failed }) : taps.preview(offer?.pin ?? "", signal);
+		void described.then(show, failed).finally(() => clearTimeout(slow));
 	}
 
 	return {

@@ -5,6 +5,7 @@ import { enamelPin } from "../../lib/enamel.js";
 import { inLanguage, lang } from "../../lib/words.js";
 import * as languages from "../../words/friends.js";
 import { teamOf } from "../model/album.js";
+import { reportButton } from "./complaint.js";
 import { contacts, met, nameOf, noteField, saveButton } from "./contact.js";
 import { openSheet } from "./sheet.js";
 
@@ -36,7 +37,8 @@ function friendParts(visit, friend, head) {
 				}, { className: "danger" }),
 				button(words.block, async () => {
 					if (await confirmDanger(words.blockAsk(inSentence(friend)), [words.blockMeans], words.block, words.no)) await actions.block(friend);
-				}, { className: "danger" }))],
+				}, { className: "danger" }),
+				reportButton(visit, () => ({ wearer, card: friend.card ?? {} })))],
 		/** @param {Friend} latest */
 		update(latest) {
 			const { card, design } = friend = latest, when = met(friend, shortTime), { withoutCards } = store.state.friends ?? {};

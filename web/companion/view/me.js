@@ -8,10 +8,12 @@ import * as languages from "../../words/companion.js";
 import { account, revealFlag } from "./account.js";
 import { myBadges } from "./badges.js";
 import { cardEditor } from "./card.js";
+import { unsentComplaints } from "./complaint.js";
 import { download } from "./download.js";
 import { box } from "./form.js";
 import { erasedFlag } from "./join.js";
 import { pinForm } from "./pins.js";
+import { restrictionNotice } from "./restriction.js";
 import { dateTime, problem } from "./screen.js";
 
 /**
@@ -41,6 +43,7 @@ export function me(visit) {
 	const sessions = make("ul", { className: "rows" }), acts = make("ul", { className: "rows" }), blocked = make("ul", { className: "rows" });
 	const asked = make("section", { hidden: true }, make("h2", {}, words.asked), acts), shut = make("section", { hidden: true }, make("h2", {}, words.blocked), blocked);
 	const deskNotice = make("p", { hidden: true }, words.deskFinds), named = box(words.showName);
+	const restricted = restrictionNotice(visit), unsent = unsentComplaints(visit);
 	named.input.addEventListener("change", () => taps?.setNamed(named.input.checked).catch(problem));
 
 	/** @param {SessionInfo} session */
@@ -58,16 +61,18 @@ export function me(visit) {
 	/** @param {Pair} pair */
 	const blockedRow = pair => make("li", {}, make("span", {}, words.blockedPerson(pair.wearer.slice(0, 4).toUpperCase())), button(words.unblock, () => actions.unblock(pair)));
 
-	const others = make("div", { hidden: true }, taps && named.row, taps && make("small", {}, words.showNameMeans), asked, access.element, badges.element, make("h2", {}, words.sessions), sessions, shut,
+	const others = make("div", { hidden: true }, taps && named.row, taps && make("small", {}, words.showNameMeans), asked, unsent.element, access.element, badges.element, make("h2", {}, words.sessions), sessions, shut,
 		make("details", {}, make("summary", {}, words.another), make("p", {}, words.anotherMeans), pinForm(next => visit.end(next))),
 		make("h2", {}, words.data), deskNotice, rights(visit));
 	return {
-		element: make("section", { className: "me" }, make("h1", {}, words.views.me), card.element, others),
+		element: make("section", { className: "me" }, make("h1", {}, words.views.me), restricted.element, card.element, others),
 		render() {
 			const { account: state, position } = store.state;
 			card.render();
 			access.render();
 			badges.render();
+			restricted.render();
+			unsent.render();
 			named.input.checked = !!taps?.state.named;
 			others.hidden = !position && visit.app.online; // shown together with the card, so that nothing moves
 			if (!state) return;

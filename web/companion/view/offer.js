@@ -10,6 +10,7 @@ import * as languages from "../../words/meeting.js";
 import { setDesign } from "../model/outbox.js";
 import { rotateEveryMs } from "../model/taps.js";
 import { keepAwake, markUsed, recentlyUsed } from "./awake.js";
+import { restrictionButton, restrictionNotice } from "./restriction.js";
 import { pasteLink } from "./scan.js";
 import { closingNotice, whyNoTaps } from "./schedule.js";
 import { problem, setText } from "./screen.js";
@@ -44,13 +45,14 @@ export function offerPanel(visit, taps, requestCount, pin) {
 	const notice = make("p", { className: "notice", role: "status", hidden: true });
 	const panel = make("div", { className: "offer" }, make("div", { className: "pass" }, owner, pin, frame), hint, requestCount,
 		make("menu", {}, make("a", { href: "#scan", className: "act" }, words.scan), group));
-	const closing = closingNotice(visit), element = make("div", { className: "offers" }, notice, closing.element, panel);
+	const closing = closingNotice(visit), suspension = restrictionNotice(visit);
+	const element = make("div", { className: "offers" }, notice, suspension.element, closing.element, panel);
 	const shareLink = button(words.shareLink, () => share(words.shareTitle, offerLink(offers[1], name()), shareLink));
 	const links = make("menu", { className: "links" }, shareLink, button(words.pasteLink, pasteLink));
 	/** For the screen and for sharing. Browsers allow sharing only directly after a press, so that offer must be ready. @type {import("../../lib/offer.js").Offer[]} */
 	let offers = [];
 	let rotatedMs = 0, lastUsed = taps.state.used.at(-1);
-	const name = () => taps.state.named ? visit.sharedCard.name : "";
+	const name = () => taps.state.named && !visit.store.restriction ? visit.sharedCard.name : "";
 	taps.isShowing = () => !document.hidden && frame.getClientRects().length > 0;
 
 	async function rotate() {
@@ -64,20 +66,22 @@ export function offerPanel(visit, taps, requestCount, pin) {
 	}
 
 	function render() {
+		const { restriction } = visit.store, suspended = restriction === "suspended";
 		const reason = whyNoTaps(visit), mode = taps.group, scanned = lastUsed !== taps.state.used.at(-1);
 		if (reason && !panel.hidden && offers[0]) element.style.minHeight = `${element.offsetHeight}px`; // so that the buttons below do not move
 		if (reason && pin.parentNode !== element) element.prepend(pin); // it can be redesigned before the event opens
 		if (!reason && pin.parentNode === element) frame.before(pin);
 		setText(notice, reason);
 		closing.render(!!reason);
-		[notice.hidden, panel.hidden, links.hidden] = [!reason, !!reason, !!reason];
+		suspension.render(!!reason);
+		[notice.hidden, panel.hidden, links.hidden] = [!reason || suspended, !!reason, !!reason];
 		lastUsed = taps.state.used.at(-1);
 		if (scanned) markUsed();
 		if (scanned && !mode || Math.abs(Date.now() - rotatedMs) > rotateEveryMs - 1000) rotate().catch(problem);
 
 		const link = offers[0] && offerLink(offers[0], name()), undecided = taps.state.named === undefined && !!visit.sharedCard.name;
 		if (link) fill(frame, link, () => [qrCode(link, words.myQR)]);
-		fill(owner, [name(), undecided], () => [undecided ? button(words.showName, askToName) : make("bdi", {}, name() || words.myQR)]);
+		fill(owner, [name(), undecided, restriction], () => [restriction ? restrictionButton(restriction) : undecided ? button(words.showName, askToName) : make("bdi", {}, name() || words.myQR)]);
 		group.ariaChecked = String(!!mode);
 		setText(hint, mode ? words.groupCount(mode.accepted.length, Math.ceil(mode.leftMs / 60_000)) : words.scanMe);
 		hint.hidden = !requestCount.hidden;

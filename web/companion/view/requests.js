@@ -7,6 +7,7 @@ import * as companion from "../../words/companion.js";
 import * as languages from "../../words/meeting.js";
 import { requestID } from "../model/taps.js";
 import { badgeName } from "./badges.js";
+import { report, reportLabel } from "./complaint.js";
 import { dateTime, setText } from "./screen.js";
 
 /** @typedef {import("../model/taps.js").Received} Received @typedef {import("../model/taps.js").Sent} Sent @typedef {import("../model/scans.js").Scan} Scan */
@@ -14,8 +15,8 @@ import { dateTime, setText } from "./screen.js";
 const words = { ...inLanguage(companion), ...inLanguage(languages), ...inLanguage(badgeLanguages) };
 const pageSize = 20;
 
-/** @param {import("../model/taps.js").Taps} taps */
-export function requests(taps) {
+/** @param {import("../model/visit.js").Visit} visit @param {import("../model/taps.js").Taps} taps */
+export function requests(visit, taps) {
 	const received = make("ul", { className: "rows received" }), sent = make("ul", { className: "rows sent" });
 	const receivedTitle = make("h2", { hidden: true }, words.received), sentTitle = make("summary"), outbox = make("details", { hidden: true }, sentTitle, sent);
 	let shown = pageSize;
@@ -24,7 +25,9 @@ export function requests(taps) {
 	/** @param {Received | Sent | Scan} request @param {string} name @param {string} detail @param {[string, () => unknown, string?][]} actions */
 	function row(request, name, detail, actions) {
 		const block = async () => { if (await confirmDanger(words.blockAsk, [words.blockMeans], words.block, words.no)) await taps.block(request); };
-		if ("pin" in request || request.wearer) actions.push([words.block, block, "danger"]);
+		const card = { name: request.name, organisation: "organisation" in request ? request.organisation : "" };
+		const complain = () => report(visit, { wearer: request.wearer, pin: "pin" in request ? request.pin : undefined, card }, () => taps.remove(request));
+		if ("pin" in request || request.wearer) actions.push([words.block, block, "danger"], [reportLabel, complain, "danger"]);
 		return make("li", {}, make("span", {}, make("strong", {}, make("bdi", {}, name)), make("br"), make("small", {}, make("bdi", {}, detail))),
 			make("menu", {}, ...actions.map(([text, work, className = ""]) => button(text, work, { className, ariaLabel: `${text}: ${name}` }))));
 	}

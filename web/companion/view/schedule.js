@@ -16,9 +16,10 @@ const warnMs = 24 * 3_600_000;
 /** The time until the event closes: negative afterwards, and Infinity if it has no closing time. @param {Visit} visit */
 export const untilClosingMs = ({ app, store }) => (Number(store.state.games?.closesMs) || Infinity) - app.nowMs;
 
-/** Why QR taps are not possible now, or "" if they are or the rules are not known yet. @param {Visit} visit */
+/** Why the wearer cannot make QR taps now, or "" if they can or the rules are not known yet. @param {Visit} visit */
 export function whyNoTaps(visit) {
 	const { games } = visit.store.state;
+	if (visit.store.restriction === "suspended") return words.problems.SUSPENDED;
 	if (!games) return "";
 	if (untilClosingMs(visit) <= 0) return words.closed;
 	if (visit.app.nowMs < Number(games.opensMs)) return words.opens(dateTime(games.opensMs));

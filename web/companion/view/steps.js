@@ -15,7 +15,8 @@ export const countsSteps = ({ pin, store: { state: { account, days } } }) =>
 	!(pin instanceof SoftwarePin) || !!days?.days.length || !!account?.pins.some(other => other.hardware && !other.retired);
 
 /** @param {import("../model/visit.js").Visit} visit @returns {import("./screen.js").View} */
-export function steps({ app, actions, store }) {
+export function steps(visit) {
+	const { actions, store } = visit;
 	const today = make("p", { className: "today" });
 	const chart = make("ol", { className: "days" });
 	const ranks = make("div", { className: "ranking" });
@@ -36,7 +37,7 @@ export function steps({ app, actions, store }) {
 			const count = face.today?.steps ?? 0;
 			fill(today, [count, face.stepGoal], () => [make("strong", {}, count.toLocaleString(lang)), new Text(words.today(face.stepGoal.toLocaleString(lang)))]);
 			drawDays(days?.days ?? [], face.stepGoal);
-			if (stepsStanding) fill(ranks, stepsStanding.places, () => [board(stepsStanding.places, app.wearer, "steps")]);
+			if (stepsStanding) fill(ranks, stepsStanding.places, () => [board(visit, stepsStanding.places, "steps")]);
 			actions.refreshLeaderboard("stepsStanding", count);
 		},
 	};

@@ -16,6 +16,7 @@ import { meeting } from "./meeting.js";
 import { offerPanel, pinLink } from "./offer.js";
 import { device } from "./pins.js";
 import { requests } from "./requests.js";
+import { restrictionNotice } from "./restriction.js";
 import { closingNotice, untilClosingMs, whyNoTaps } from "./schedule.js";
 
 /** @import { Visit } from "../model/visit.js" */
@@ -62,16 +63,17 @@ export function tap(visit) {
 	const { pin, store, taps } = visit, mine = pinLink(visit), next = make("ul", { className: "ways" }), newest = make("a", { href: "#friends", className: "shelf" });
 	/** A copy of a hardware pin's display. */
 	const display = pin instanceof SoftwarePin ? undefined : /** @type {Display} */ (document.createElement("pinfold-face"));
-	const pending = taps && requests(taps), offer = taps && pending && offerPanel(visit, taps, pending.count, mine.element);
+	const pending = taps && requests(visit, taps), offer = taps && pending && offerPanel(visit, taps, pending.count, mine.element);
 	const met = meeting(visit, mine.pin), closing = closingNotice(visit), reminder = accountReminder(visit);
+	const restricted = offer ? undefined : restrictionNotice(visit); // the offer has its own
 	return {
 		element: make("section", { className: "tap" }, make("h1", { className: "unseen" }, words.views.tap), handoverNotice(visit), offer?.element ?? mine.element,
-			make("div", { className: "news" }, met.element, closing.element, make("div", { className: "progress felt" }, newest, next), display,
+			make("div", { className: "news" }, restricted?.element, met.element, closing.element, make("div", { className: "progress felt" }, newest, next), display,
 				!(pin instanceof SoftwarePin) && device(pin), offer?.links ?? addPhonePin(visit), reminder.element, pending?.element)),
 		open: offer?.open,
 		render() {
 			const { face } = store.state, { key, draw } = shelf(face?.friends ?? store.friends.length, store.friends);
-			for (const part of [mine, pending, offer, met, reminder]) part?.render();
+			for (const part of [mine, pending, offer, met, reminder, restricted]) part?.render();
 			closing.render(!offer || !whyNoTaps(visit)); // otherwise it takes the place of the code
 			next.hidden = untilClosingMs(visit) <= 0;
 			fill(newest, key, draw);

@@ -1,0 +1,95 @@
+/** The board's panel with the attendees' open reports, which the API calls complaints, and the restricted accounts. */
+
+import { arrange, button, make } from "../lib/dom.js";
+import { inLanguage, lang } from "../lib/words.js";
+import * as boardLanguages from "../words/board.js";
+import * as languages from "../words/moderation.js";
+import { actionButton, describeError } from "./desk/action.js";
+import { formatTime } from "./desk/format.js";
+import { accountRow } from "./desk/matches.js";
+import { describeChange, publicName, restrictionButtons, restrictionTag } from "./desk/restriction.js";
+
+/** @typedef {import("../lib/api.js").Message} Message */
+
+const words = inLanguage(languages), boardWords = inLanguage(boardLanguages);
+const count = (/** @type {number} */ n) => n.toLocaleString(lang);
+const shortID = (/** @type {string} */ id) => `${id.slice(0, 8)}…`;
+
+/** The card that a reporter sent. It has no links, because a reported card may lead to anything. @param {Message} complaint */
+function reportedCard({ card, cardVerified }) {
+	const { name, organisation, note, handles = [] } = card ?? {};
+	const rows = [[boardWords.details.name, name], [boardWords.details.organisation, organisation], [words.note, note],
+		...handles.map((/** @type {Message} */ { label, text }) => [label || words.contact, text])].filter(([, text]) => text);
+	if (!rows.length) return make("p", { className: "status" }, words.noCard);
+	return make("figure", {}, make("figcaption", {}, words.cardSeen),
+		make("dl", { className: "details" }, ...rows.flatMap(([label, text]) => [make("dt", {}, make("bdi", {}, label)), make("dd", { dir: "auto" }, text)])),
+		make("small", { className: cardVerified ? "verified" : "bad" }, cardVerified ? words.verified : words.unverified));
+}
+
+/** Adds what a button applies to to its name, for screen readers. @param {HTMLElement} control @param {string} subject */
+const about = (control, subject) => Object.assign(control, { ariaLabel: `${control.textContent}: ${subject}` });
+
+/** @param {import("./tabs.js").Operator} operator @param {(total: number) => void} counted gets the number of open reports @returns {import("./tabs.js").Panel} */
+export function moderationPanel({ call, openPerson }, counted) {
+	const queue = make("ul", { id: "complaints" }), restricted = make("ul", { id: "restricted" }), queueStatus = make("p", { className: "status" }), restrictedStatus = make("p", { className: "status" });
+	const done = make("p", { role: "status", className: "status done" }), failure = make("p", { role: "alert", className: "error" });
+	const act = (/** @type {import("./desk/action.js").Action} */ action) => actionButton(action, async (name, response) => {
+		await refresh();
+		done.textContent = response.notice ?? boardWords.done(boardWords.acts[name][0]);
+		done.classList.toggle("bad", !!response.notice);
+		if (response.notice) done.scrollIntoView({ block: "nearest" });
+	});
+	let turn = 0;
+
+	/** @param {Message} complaint @param {string} subject */
+	function drawComplaint(complaint, subject) {
+		const { id, kind, comment, reporter, filedMs } = complaint, title = words.kinds[/** @type {keyof typeof words.kinds} */ (kind)] ?? words.kinds.COMPLAINT_KIND_OTHER;
+		const close = act({ name: "closeComplaint", run: () => call("ModerationService/CloseComplaint", { id }).catch(error => {
+			if (error.reason !== "STALE") throw error;
+			return { notice: words.complaintChanged };
+		}) });
+		return make("li", {}, make("h4", {}, title, " ", make("small", {}, formatTime(filedMs))), comment && make("blockquote", { dir: "auto" }, comment), reportedCard(complaint),
+			make("menu", {}, about(button(words.reporter(shortID(reporter)), () => openPerson(reporter)), subject), about(close, `${subject}, ${words.reporter(shortID(reporter))}`)));
+	}
+
+	/** All reports about one account. @param {Message[]} complaints */
+	function drawCase(complaints) {
+		const { account } = complaints[0], name = publicName(account) || complaints.find(({ card }) => card?.name)?.card.name || words.noPublicName;
+		const subject = `${name} (${shortID(account.wearer)})`;
+		return make("li", { className: "panel" },
+			make("h3", {}, make("bdi", {}, publicName(account) || words.noPublicName), " ", make("code", {}, shortID(account.wearer)), " ", restrictionTag(account)),
+			make("menu", {}, ...[button(words.openAccount, () => openPerson(account.wearer)), ...restrictionButtons({ call, act }, account)].map(control => about(control, subject))),
+			make("ol", {}, ...complaints.map(complaint => drawComplaint(complaint, subject))));
+	}
+
+	/** Shows the open reports, grouped by account. @param {Message} response */
+	function showQueue({ complaints, total }) {
+		/** @type {Map<string, Message[]>} */
+		const cases = new Map();
+		for (const complaint of complaints) cases.set(complaint.account.wearer, [...cases.get(complaint.account.wearer) ?? [], complaint]);
+		arrange(queue, Array.from(cases.values(), group => [JSON.stringify(group), () => drawCase(group)]));
+		queueStatus.textContent = !total ? words.noComplaints : total > complaints.length ? words.moreComplaints(count(complaints.length), count(total)) : words.confidential;
+		counted(total);
+	}
+
+	/** @param {Message} response */
+	function showRestricted({ accounts, total }) {
+		arrange(restricted, accounts.map((/** @type {Message} */ account) => [JSON.stringify(account),
+			() => accountRow(account, account.history.length ? describeChange(account.history.at(-1)) : "", () => openPerson(account.wearer))]));
+		restrictedStatus.textContent = !total ? words.noRestricted : total > accounts.length ? words.moreRestricted(count(accounts.length), count(total)) : "";
+	}
+
+	async function refresh() {
+		const mine = ++turn;
+		const results = await Promise.allSettled([call("ModerationService/ListComplaints"), call("ModerationService/FindAccounts", { restricted: true })]);
+		if (mine !== turn || document.querySelector("dialog[open]")) return; // a dialog's button must stay, to get its result
+		if (results[0].status === "fulfilled") showQueue(results[0].value);
+		if (results[1].status === "fulfilled") showRestricted(results[1].value);
+		failure.textContent = describeError(results.find(result => result.status === "rejected")?.reason);
+	}
+
+	return {
+		element: make("section", { id: "moderation" }, make("h2", {}, words.complaints), failure, queueStatus, done, queue, make("h2", {}, words.restricted), restrictedStatus, restricted),
+		refresh,
+	};
+}

@@ -1,0 +1,80 @@
+/** Reporting a person to the help desk: the buttons, the form, and the reports that are not sent yet. */
+
+import { ask, button, fill, make } from "../../lib/dom.js";
+import { inLanguage } from "../../lib/words.js";
+import * as languages from "../../words/complaint.js";
+import { box } from "./form.js";
+import { toast } from "./screen.js";
+
+/**
+ * @import { Complaint, Subject } from "../model/complaints.js"
+ * @import { Visit } from "../model/visit.js"
+ */
+
+const words = inLanguage(languages);
+export const reportLabel = words.report;
+
+/** What has become of a complaint. @param {Complaint | undefined} unsent */
+const outcome = unsent => words.outcomes[!unsent ? "sent" : unsent.filed ? unsent.refused ? "blockRefused" : "blockWaiting" : unsent.refused ? "refused" : "waiting"];
+
+/** The card as the help desk will get it. @param {Subject["card"]} card */
+function sharedCard({ name, organisation, note, handles = [] }) {
+	const lines = [organisation, note, ...handles.map(({ label, text }) => label ? `${label}: ${text}` : text)].filter(Boolean);
+	return make("div", { className: "preview" }, make("strong", {}, make("bdi", {}, name || words.unnamed)), ...lines.map(line => make("small", { dir: "auto" }, line)));
+}
+
+/**
+ * Shows the form, and files the complaint.
+ * @param {Visit} visit @param {Subject} subject @param {() => unknown} [blocked] is called if the wearer has also chosen to block the person
+ */
+export async function report({ complaints }, subject, blocked) {
+	const kind = make("select", { required: true }, make("option", { value: "" }), ...Object.entries(words.kinds).map(([value, text]) => make("option", { value }, text)));
+	const comment = make("textarea", { rows: 3, maxLength: 500, dir: "auto" }), block = box(words.blockToo);
+	const form = make("div", { className: "complaint" }, sharedCard(subject.card), make("label", {}, words.kind, kind), make("label", {}, words.comment, comment),
+		block.row, make("small", {}, words.urgent));
+	if (!await ask(words.title, [words.shares], { send: words.send }, words.cancel, form)) return;
+	const filing = complaints.file({ ...subject, kind: /** @type {Complaint["kind"]} */ (kind.value), comment: comment.value, block: block.input.checked });
+	if (block.input.checked) await blocked?.();
+	const [title, text] = outcome(await filing);
+	await ask(title, [text], {}, words.close);
+}
+
+/** @param {Visit} visit @param {() => Subject} subject returns what the screen shows at the press @param {() => unknown} [blocked] as in report */
+export const reportButton = (visit, subject, blocked) => button(words.report, () => report(visit, subject(), blocked), { className: "danger report" });
+
+/** A button with only an icon, for a row of a table. @param {Visit} visit @param {Subject} subject @param {string} name */
+export const flagButton = (visit, subject, name) =>
+	button("", () => report(visit, subject), { className: "flag", title: words.report, ariaLabel: `${words.report}: ${name}` });
+
+/** Lists the complaints that wait or were refused. It is not on the home screen, which other people see. @param {Visit} visit */
+export function unsentComplaints({ complaints }) {
+	const list = make("ul", { className: "rows" }), element = make("section", { className: "unsent", hidden: true }, make("h2", {}, words.unsent), list);
+
+	/** @param {Complaint} complaint */
+	function row(complaint) {
+		const name = complaint.card.name || words.unnamed;
+		return make("li", {}, make("span", {}, make("strong", {}, make("bdi", {}, name)), make("br"), make("small", {}, outcome(complaint)[1]),
+			!!complaint.refused && !complaint.filed && make("p", { className: "note" }, complaint.comment)),
+		button(words.discard, () => complaints.discard(complaint), { ariaLabel: `${words.discard}: ${name}` }));
+	}
+
+	return {
+		element,
+		render() {
+			element.hidden = !complaints.unsent.length;
+			fill(list, complaints.unsent, () => complaints.unsent.map(row));
+		},
+	};
+}
+
+/** Returns a function to call after each render, which announces a refusal once per page. @param {Visit} visit */
+export function complaintNews({ complaints }) {
+	const announced = new Set();
+	return () => {
+		for (const complaint of complaints.unsent) {
+			if (!complaint.refused || announced.has(complaint.id)) continue;
+			announced.add(complaint.id);
+			toast("#me", outcome(complaint)[0]);
+		}
+	};
+}
