@@ -73,9 +73,6 @@ func (r *report) print(s *cmdutil.Env) error {
 	printPeople(w, "Rejected in an earlier run", "Correct the list and import it again, or pass --retry-rejected.", r.RejectedEarlier, somePeople)
 	printPeople(w, "Not accepted yet", "", r.Deferred, somePeople)
 	printPeople(w, "Rejected", "", r.Rejected, len(r.Rejected))
-	for _, warning := range r.Warnings {
-		fmt.Fprintf(w, "%s\n\n", warning)
-	}
 	r.printSummary(w)
 	return w.Flush()
 }

@@ -10,7 +10,6 @@ import (
 	"io/fs"
 	"path/filepath"
 	"slices"
-	"strings"
 
 	"pinfold/internal/cli/cmdutil"
 	"pinfold/internal/cli/invitecmd"
@@ -103,15 +102,25 @@ func (m *mailing) configure() (err error) {
 	if m.event.URL == "" {
 		return invitecmd.ErrNoURL
 	}
-	warnings := m.event.LinkWarnings()
-	if len(warnings) > 0 && !m.Preview && m.test == nil && !m.smtp.Server.Loopback {
-		return errors.New("nothing was sent. " + strings.Join(warnings, " "))
+	if err := m.checkLinks(); err != nil {
+		return err
 	}
-	m.report.Warnings = append(m.report.Warnings, warnings...)
 	if m.from != nil && m.from.Name == "" {
 		m.from, err = mailer.NewAddress(m.event.Look.Name, m.from.Address)
 	}
 	return err
+}
+
+// checkLinks refuses to mail links that phones cannot open. A server on loopback may be a trial's mail catcher, so that gets a warning.
+func (m *mailing) checkLinks() error {
+	for _, warning := range m.event.LinkWarnings() {
+		if !m.Preview && m.test == nil && !m.smtp.Server.Loopback {
+			return errors.New("nothing was sent. " + warning)
+		}
+		m.report.Warnings = append(m.report.Warnings, warning)
+		fmt.Fprintln(m.env.Stderr, warning) // the report may be hours away
+	}
+	return nil
 }
 
 // loadMessage creates the message files if necessary, and reads the one for this mailing.

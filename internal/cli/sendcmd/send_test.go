@@ -4,6 +4,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -66,7 +67,7 @@ D4,5,Dora Díaz,dora@example.org,Attending
 		t.Errorf("the second run sent %d messages, and reports %+v", len(received), r)
 	}
 
-	e.invite(list+"F6,7,Finn New,finn@example.org,Attending\nE5,6,Eve New,eve@example.org,Attending\n", "--language", "ja")
+	e.invite(strings.Replace(list, "Offline,,", "Offline,carl@example.org,", 1)+"E5,6,Eve New,eve@example.org,Attending\n", "--language", "ja")
 	r, received = e.send(ok, "--remind", "--limit", "1")
 	e.wantNames(received, "山田 花子")
 	if m := received[0]; r.NotInvited != 2 || r.Remaining != 1 || !strings.Contains(m.Subject, "再送") || linkIn(m) != linkIn(hanako) || m.Header.Get("Message-Id") == hanako.Header.Get("Message-Id") {
@@ -78,7 +79,7 @@ D4,5,Dora Díaz,dora@example.org,Attending
 		t.Errorf("the same reminder again: %s", stdout)
 	}
 	_, received = e.send(ok)
-	e.wantNames(received, "Finn New", "Eve New")
+	e.wantNames(received, "Carl Offline", "Eve New")
 	if !strings.HasPrefix(received[1].Text, "Olá Eve New!") {
 		t.Errorf("the import has replaced the message: %s", received[1].Text)
 	}
@@ -118,6 +119,28 @@ func TestOnlyUsableLinksAreMailed(t *testing.T) {
 	e.wantNames(received, "Guest 4", "Guest 5", "Guest 6")
 	if r.Joined != 1 || r.Withdrawn != 3 {
 		t.Errorf("got %+v", r)
+	}
+
+	// The copy of the directory still lists a ticket that is then cancelled, and a link that is then replaced.
+	before := filepath.Join(t.TempDir(), "before")
+	harness.CopyAll(t, e.dir, before)
+	e.invite(strings.NewReplacer(address(4)+",Attending", address(4)+",Not Attending", address(5), "new@example.org").Replace(guests(7)), "--sync", "--yes")
+	_, corrected := e.send(ok)
+	e.wantNames(corrected, "Guest 5")
+	if corrected[0].Recipient != "new@example.org" || linkIn(corrected[0]) == linkIn(received[1]) {
+		t.Errorf("got %+v", corrected[0])
+	}
+	latest := e.dir
+	e.dir = before
+	_, received = e.send(ok, "--remind")
+	e.wantNames(received, "Guest 6")
+
+	// The gateway then has an address that the copy does not know.
+	e.dir = latest
+	e.invite(strings.Replace(guests(7), address(6), "six@example.org", 1))
+	e.dir = before
+	if r, received = e.send(ok, "--remind", "--round", "2"); slices.ContainsFunc(received, func(m smtptest.Message) bool { return m.To.Name == "Guest 6" }) || len(r.Outdated) != 1 {
+		t.Errorf("got %d messages and %+v", len(received), r)
 	}
 }
 
