@@ -237,7 +237,7 @@ func TestBoardSearch(t *testing.T) {
 	harness.WantRefused(t, "a revoked invitation", err, codes.FailedPrecondition, "CODE_SPENT")
 
 	t.Log("Signing out removes the token, and an auditor sees no details and is not remembered")
-	desk.wantTexts("#tabs button", "Help desk", "Moderation", "Invitations")
+	desk.wantTexts("#tabs button", "Help desk", "Moderation", "Invitations", "Winners")
 	desk.clicks("Sign out")
 	desk.reads("Open the sign-in link")
 	desk.reload()
@@ -248,7 +248,7 @@ func TestBoardSearch(t *testing.T) {
 	desk.fills("#who", wearer.Wearer.String())
 	desk.reads("Friends: 0")
 	desk.wantTexts("#desk h2", "Wearer "+wearer.Wearer.String())
-	desk.wantTexts("#tabs button", "Help desk", "Report")
+	desk.wantTexts("#tabs button", "Help desk", "Winners", "Report")
 	desk.clicks("Report")
 	desk.until(usable("#report", "true") + ` && !document.querySelector("#help").checkVisibility()`)
 	desk.reload()

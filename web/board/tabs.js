@@ -16,6 +16,7 @@ const words = inLanguage(languages);
 const panels = [
 	{ name: "moderation", roles: ["support"], load: async (operator, counted) => (await import("./moderation.js")).moderationPanel(operator, counted) },
 	{ name: "invite", roles: ["register"], load: async operator => ({ element: (await import("./invite.js")).invitePanel(operator) }) },
+	{ name: "winners", roles: ["support", "audit"], load: async operator => (await import("./winners.js")).winnersPanel(operator) },
 	{ name: "report", roles: ["audit", "direct"], load: async operator => ({ element: (await import("./report.js")).reportPanel(operator) }) },
 ];
 

@@ -1,6 +1,7 @@
 package admincmd
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -15,6 +16,7 @@ import (
 	"pinfold/internal/cli/cmdutil"
 	"pinfold/internal/fact"
 	"pinfold/internal/file"
+	"pinfold/internal/sleep"
 	"pinfold/internal/typed"
 )
 
@@ -37,7 +39,7 @@ func (c *adminDenyCommand) Run(s *cmdutil.Env) error {
 		return err
 	}
 	issued := access.ReadIssued(c.Secrets)
-	if err := c.deny(d, issued); err != nil {
+	if err := c.deny(s.Ctx, d, issued); err != nil {
 		return err
 	}
 	result := denyResult{Denied: d.Name}
@@ -64,7 +66,7 @@ func (c *adminDenyCommand) Run(s *cmdutil.Env) error {
 }
 
 // deny adds the denial to the deny list, with what the record of issued tokens knows about it.
-func (c *adminDenyCommand) deny(d access.Denial, issued access.Denials) error {
+func (c *adminDenyCommand) deny(ctx context.Context, d access.Denial, issued access.Denials) error {
 	// Tokens record whole seconds. The denial includes the current second, and the command outlasts it, so that the next link works.
 	now := time.Now()
 	until := now.Truncate(time.Second).Add(time.Second).UTC()
@@ -80,7 +82,7 @@ func (c *adminDenyCommand) deny(d access.Denial, issued access.Denials) error {
 	}
 	if d.Imports = access.Imports(c.Imports); byName {
 		d.Until = until
-		defer func() { time.Sleep(time.Until(until)) }()
+		defer func() { sleep.For(ctx, time.Until(until)) }()
 	}
 	return access.Deny(c.Secrets, append(tokens, d)...)
 }
