@@ -108,7 +108,7 @@ func TestMistakes(t *testing.T) {
 		"Subject:\n\nA":                 "line 1",
 		"Subject: {link}\n\nA":          "line 1: the subject cannot contain {link}",
 		"Subject: {evnt}\n\nA":          "line 1: unknown placeholder {evnt}: use {name}",
-		"Subject: A\n\nDear {nmae},":    "line 3: unknown placeholder {nmae}",
+		"Subject: A\n\nDear {nane},":    "line 3: unknown placeholder {nane}",
 		"Subject: A\n\nDear {name,":     "line 3: \"Dear {name,\" has an unmatched {",
 		"Subject: A\n\nDear (name},":    "unmatched }",
 		"Subject: A\n\nDear [Name],":    `"[Name]" is not a placeholder`,

@@ -118,8 +118,8 @@ Au plaisir de vous accueillir.
 
 		MovableWarning: "Elle donne accès au compte jusqu’à 1\u00a0h après l’inscription. Ne la transférez pas et ne la montrez pas, même en photo.",
 
-		SampleName: "Camille Exemple", SampleOrganisation: "Exemple SARL",
-		Test: "[Test]", TestNote: "Ceci est un exemple. Son lien et son code QR ne fonctionnent pas. Chaque personne reçoit les siens.",
+		SampleName: "Camille Modèle", SampleOrganisation: "Modèle SARL",
+		Test: "[Test]", TestNote: "Ceci est un aperçu. Son lien et son code QR ne fonctionnent pas. Chaque personne reçoit les siens.",
 	},
 }
 
