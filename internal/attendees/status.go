@@ -38,6 +38,8 @@ const (
 )
 
 // These match the statusKey of a value. An order whose payment is pending counts as coming.
+//
+//nolint:misspell // the values are in many languages
 var (
 	notComingStatus = regexp.MustCompile(`^(order|ticket|fully|wc|registration|booking|commande|billet)?(` +
 		`cancell?ed|refunded|declined|rejected|denied|expired|deleted|void|transferred|withdrawn|abandoned|not(attending|going|coming|approved)|` +
@@ -134,9 +136,10 @@ func (s *statusReader) cancellation(line int, r row) string {
 			} else if ok {
 				v = notComing
 			}
-			if v == notComing {
+			switch v {
+			case notComing:
 				return fmt.Sprintf("%s is %.40q", cmp.Or(column.Header, column.label()), value)
-			} else if v == unclear {
+			case unclear:
 				doubts = append(doubts, column)
 			}
 		}

@@ -50,6 +50,8 @@ func (t topics) any(of topics) bool { return t&of != 0 }
 func (t topics) only(of topics) bool { return t&^(of|filler) == 0 }
 
 // vocabulary has the words of headers. Words may be run together, as in "AttendeeEmail", "Firmenname" and "購入者氏名".
+//
+//nolint:misspell // the words are in many languages
 var vocabulary = indexWords(map[topics]string{
 	aboutName:              "name nom nombre nome naam navn namn nimi jméno meno név nama имя 名 氏名 名前 姓名 이름 성명 성함",
 	aboutName | aboutFirst: "firstname fname forename vorname prénom prénoms voornaam förnamn fornavn etunimi imię keresztnév",
