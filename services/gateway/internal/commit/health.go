@@ -135,10 +135,16 @@ func (w *MonitoredLog) stopped() (time.Duration, error) {
 	return 0, nil
 }
 
-// Stalled reports whether writes have stopped for longer than a failover explains.
+// Stalled reports whether writes have failed for longer than a failover explains, and still do. Old failures alone do not count: a
+// gateway that is not ready gets no requests whose writes could show that the log is back.
 func (w *MonitoredLog) Stalled() bool {
-	d, _ := w.stopped()
-	return d > stalledAfter
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.comeBy()
+	if f := w.failed; f.err != nil && f.last.Sub(f.first) > stalledAfter && time.Since(f.last) < stalledAfter/2 {
+		return true
+	}
+	return len(w.unread) > 0 && time.Since(w.unread[0].began) > stalledAfter // the log stores writes, but this gateway cannot read them
 }
 
 // Reasons reports stalled writes, for /readyz.

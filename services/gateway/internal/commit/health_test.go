@@ -120,6 +120,22 @@ func TestStalled(t *testing.T) {
 	})
 }
 
+// TestNotStalledWithoutNewFailures: on a quiet gateway, no write may follow an outage for a minute.
+func TestNotStalledWithoutNewFailures(t *testing.T) {
+	for _, outage := range []int{1, 40} { // in seconds
+		synctest.Test(t, func(t *testing.T) {
+			w := NewMonitoredLog(&answers{err: eventlog.ErrNotStored, after: time.Second}, func() fact.Seq { return 0 }, time.Minute)
+			for range outage {
+				_, _ = w.Append(t.Context(), eventlog.Batch{})
+			}
+			<-time.After(35 * time.Second)
+			if w.Stalled() {
+				t.Errorf("stalled long after an outage of %d s", outage)
+			}
+		})
+	}
+}
+
 func TestRefusedHidesServerPaths(t *testing.T) {
 	if detail := Refused(0, true, "log: write /srv/log/1.blk: no space left on device").GetDetail(); strings.Contains(detail, "/srv") {
 		t.Errorf("got %q", detail)
