@@ -76,7 +76,7 @@ func (v *Vault) keepReporting(ctx context.Context) error {
 	failures := 0
 	for ctx.Err() == nil {
 		// The keys come first: this may be the first thing that happens behind a sleep.
-		if err := errors.Join(v.takeKeys(), v.Report(ctx, 0), v.removeSuspects(ctx)); err == nil {
+		if err := errors.Join(v.takeKeys(), v.noteReport(v.Report(ctx, 0)), v.removeSuspects(ctx)); err == nil {
 			failures = 0
 		} else if failures++; ctx.Err() == nil && eventlog.Noteworthy(failures-1) {
 			v.Logger.Warn("writing to the vault failed, retrying", "error", err)
@@ -88,6 +88,24 @@ func (v *Vault) keepReporting(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+// noteReport records the result of a periodic report for FailingFor, and returns it.
+func (v *Vault) noteReport(err error) error {
+	if err == nil {
+		v.failingSince.Store(nil)
+	} else {
+		v.failingSince.CompareAndSwap(nil, new(time.Now()))
+	}
+	return err
+}
+
+// FailingFor returns for how long writes to the vault have failed, or 0. The periodic reports keep it current on an idle gateway.
+func (v *Vault) FailingFor() time.Duration {
+	if since := v.failingSince.Load(); since != nil {
+		return time.Since(*since)
+	}
+	return 0
 }
 
 // hurry has the next report sent at once: one for all who ask before it is.

@@ -115,6 +115,8 @@ type Vault struct {
 	claims    sync.Map      // the set of badge ids whose claim this process has listed
 	due       chan struct{} // holds a token while a report does not wait for its second: keys have turned, or somebody looks behind it
 
+	failingSince atomic.Pointer[time.Time] // nil while the periodic reports succeed
+
 	spentInvitationCodes atomic.Int64 // a copy of the count in mem
 
 	restrictions atomic.Pointer[map[fact.WearerID]Restriction] // a copy of those in mem, which is replaced and never modified

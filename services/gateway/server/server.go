@@ -22,6 +22,7 @@ import (
 	"pinfold/services/gateway/internal/backend"
 	"pinfold/services/gateway/internal/bootstrap"
 	"pinfold/services/gateway/internal/brandapi"
+	"pinfold/services/gateway/internal/commit"
 	"pinfold/services/gateway/internal/invitationfiles"
 	"pinfold/services/gateway/internal/reportapi"
 	"pinfold/services/gateway/internal/wallapi"
@@ -141,7 +142,7 @@ func runUntilDamaged(ctx context.Context, c Config) error {
 			Reasons: func() []string {
 				return slices.Concat(p.health.Reasons(), p.timekeeper.Reasons(), services.Reasons(), authenticator.Reasons(), witness.Reasons(), cosigner.Reasons())
 			},
-			Stalled: p.health.Stalled,
+			Stalled: func() bool { return p.health.Stalled() || p.vault.FailingFor() > commit.StalledAfter },
 			Metrics: slices.Concat(p.metrics(), deliveries.Metrics(), authenticator.Metrics(), index.Metrics(), wall.Metrics(), cosigner.Metrics()),
 		}
 	})

@@ -14,8 +14,8 @@ import (
 const (
 	// staleAfter is for how long a write may wait before writes have stopped (docs/architecture.md#reads).
 	staleAfter = 5 * time.Second
-	// stalledAfter is how long writes may stop before the gateway is not ready. A NATS failover takes less than half as long.
-	stalledAfter = 30 * time.Second
+	// StalledAfter is how long writes may stop before the gateway is not ready. A NATS failover takes less than half as long.
+	StalledAfter = 30 * time.Second
 	// maxToCome bounds the stored writes that are remembered until they come by.
 	maxToCome = 1024
 )
@@ -141,10 +141,10 @@ func (w *MonitoredLog) Stalled() bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.comeBy()
-	if f := w.failed; f.err != nil && f.last.Sub(f.first) > stalledAfter && time.Since(f.last) < stalledAfter/2 {
+	if f := w.failed; f.err != nil && f.last.Sub(f.first) > StalledAfter && time.Since(f.last) < StalledAfter/2 {
 		return true
 	}
-	return len(w.unread) > 0 && time.Since(w.unread[0].began) > stalledAfter // the log stores writes, but this gateway cannot read them
+	return len(w.unread) > 0 && time.Since(w.unread[0].began) > StalledAfter // the log stores writes, but this gateway cannot read them
 }
 
 // Reasons reports stalled writes, for /readyz.

@@ -115,7 +115,9 @@ func BenchmarkWatch(b *testing.B) {
 	if err != nil {
 		b.Fatal(err)
 	}
-	gatewaytest.Go(b, func(ctx context.Context) error { return server.Run(ctx, serve.Bounded(l, limits.NewConnections(nil, slog.New(slog.DiscardHandler)))) })
+	gatewaytest.Go(b, func(ctx context.Context) error {
+		return server.Run(ctx, serve.Bounded(l, limits.NewConnections(nil, slog.New(slog.DiscardHandler))))
+	})
 	defer h.Stop()
 	says := phoneBytes(b)
 	memory := func() (m runtime.MemStats) {
