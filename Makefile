@@ -211,7 +211,7 @@ opening: ## Measure registering and pairing pins over TLS (PINS)
 	$(RUN) TestOpening -tags long -timeout 30m ./test/perf -pins $(PINS)
 
 invite: ## Measure the import of an attendee list (ROWS)
-	$(RUN) 'TestInvite$$' -tags long -timeout 30m ./test/perf -invite-rows $(ROWS)
+	$(RUN) 'TestInvite$$|TestUpdateInvitations' -tags long -timeout 30m ./test/perf -invite-rows $(ROWS)
 
 send: ## Measure the mailing of invitations to a local SMTP server (ROWS)
 	$(RUN) 'TestSend$$' -tags long -timeout 30m ./test/perf -invite-rows $(ROWS)

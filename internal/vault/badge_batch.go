@@ -163,20 +163,23 @@ type Holder struct {
 	Disabled bool
 }
 
-// Holders returns up to limit invitations whose ids follow after, in order, and the total number of invitations. Call CatchUp first. It
-// may fail with ErrRetry.
+// Holders returns up to limit invitations whose ids follow after, in order, and the total number of invitations. Both leave out
+// cancelled ones. Call CatchUp first. It may fail with ErrRetry.
 func (v *Vault) Holders(after InvitationID, limit int) (page []Holder, more bool, total int, err error) {
 	keys := v.sortedInvitations()
+	v.mu.RLock()
+	total = v.mem.invited()
+	v.mu.RUnlock()
 	first, found := slices.BinarySearch(keys, after.key())
 	if found {
 		first++
 	}
 	for _, key := range keys[first:] {
 		if len(page) >= limit {
-			return page, true, len(keys), nil
+			return page, true, total, nil
 		}
 		switch i, err := v.invitation(key); {
-		case err == nil:
+		case err == nil && !i.Cancelled:
 			h := Holder{Invitation: i}
 			h.Badges, h.Disabled = v.InvitationBadges(i.ID)
 			page = append(page, h)
@@ -184,7 +187,7 @@ func (v *Vault) Holders(after InvitationID, limit int) (page []Holder, more bool
 			return nil, false, 0, err
 		}
 	}
-	return page, false, len(keys), nil
+	return page, false, total, nil
 }
 
 // sortedInvitations returns the keys of all invitations. The caller must not modify them.

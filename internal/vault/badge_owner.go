@@ -100,7 +100,7 @@ func (v *Vault) CreateOwnBadge(ctx context.Context, w fact.WearerID, at fact.Uni
 }
 
 // IssueBadge creates a badge for an invitation or a wearer, or a blank badge if both are zero. It fails with ErrTooManyBadges, with
-// ErrNone if the invitation is unknown, with ErrEnded if it was removed or the wearer was erased, or with ErrRetry.
+// ErrNone if the invitation is unknown, with ErrEnded if it was removed or the wearer was erased, with ErrCancelled, or with ErrRetry.
 func (v *Vault) IssueBadge(ctx context.Context, invitation InvitationID, w fact.WearerID, at fact.UnixMilli) (Badge, error) {
 	if invitation != (InvitationID{}) && w != (fact.WearerID{}) {
 		return Badge{}, errors.New("vault: badge: want an invitation or a wearer, not both")
@@ -113,6 +113,9 @@ func (v *Vault) IssueBadge(ctx context.Context, invitation InvitationID, w fact.
 		var err error
 		if owner, err = v.invitationWearer(invitation); err != nil {
 			return Badge{}, err
+		}
+		if i, _ := v.Invitation(invitation); i.Cancelled {
+			return Badge{}, fmt.Errorf("vault: badge: %w", ErrCancelled)
 		}
 	}
 	if owner != (fact.WearerID{}) {

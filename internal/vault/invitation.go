@@ -224,6 +224,17 @@ func (v *Vault) ReissueInvitation(ctx context.Context, was Invitation, operator 
 	})
 }
 
+// DropClaim forgets the wearer of a join that was abandoned. It fails with ErrRetry if the join has resumed since the invitation was read.
+func (v *Vault) DropClaim(ctx context.Context, was Invitation) error {
+	return v.changeInvitation(ctx, was.ID, func(i *Invitation) error {
+		if i.Claimed != was.Claimed {
+			return fmt.Errorf("%w: the invitation has just been used or reissued", ErrRetry)
+		}
+		i.Wearer, i.Claimed = fact.WearerID{}, 0
+		return nil
+	})
+}
+
 // codeRevocation returns the withdrawal of the invitation's current code, or none if that code was never stored.
 func (v *Vault) codeRevocation(i Invitation, at fact.UnixMilli) []Withdrawal {
 	code := v.held(i.code)
@@ -279,17 +290,24 @@ func (v *Vault) invitationCounts() (*vaultv1.InvitationCounts, error) {
 	if e := v.mem.entries[invitationCountsKey]; e.revision != 0 {
 		return counts, proto.Unmarshal(e.value, counts)
 	}
+	counts.SetInvited(uint32(v.mem.invited()))
 	for key := range v.mem.invitations {
-		i, _, _ := decodeInvitation(key, v.mem.entries[key].value) // a corrupt record counts as unused
-		if _, cancelled := v.mem.cancelledCodes[i.code]; cancelled {
-			continue
-		}
-		counts.SetInvited(counts.GetInvited() + 1)
-		if i.Wearer != (fact.WearerID{}) {
+		if wearer, _, _ := concerns(key, v.mem.entries[key].value); wearer != (fact.WearerID{}) {
 			counts.SetJoined(counts.GetJoined() + 1)
 		}
 	}
 	return counts, nil
+}
+
+// invited returns the number of invitations that are neither removed nor cancelled.
+func (m *memory) invited() int {
+	n := len(m.invitations)
+	for code, id := range m.cancelledCodes {
+		if i, _, err := decodeInvitation(id.key(), m.entries[id.key()].value); err == nil && i.code == code {
+			n--
+		}
+	}
+	return n
 }
 
 // saveInvitationCounts stores the counts before the invitations are removed. If that is repeated, the first counts stay.

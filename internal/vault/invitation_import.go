@@ -24,7 +24,7 @@ const invitationCodeLife = 3650 * 24 * time.Hour
 type NewInvitation struct {
 	Identity string // the same attendee has the same identity in every import
 	Details  []byte
-	Traits   []string // see Recogniser.ByTrait
+	Traces   []string // see Recogniser.RemovedByTrace
 	Code     string   // may be empty in a dry run
 	Movable  bool     // the slip says that the code can move the new account
 }
@@ -204,7 +204,7 @@ func (p *invitePlan) attach(code storedCode, id InvitationID, movable bool, one 
 		r.SetLatest(nil)
 	}
 	r.SetMovable(movable)
-	addRecognition(r, p.traitHashes(one.Traits))
+	addRecognition(r, p.traceHashes(one.Traces))
 	value, err := proto.Marshal(r)
 	p.updates = append(p.updates, update{key: code.key, value: value, revision: code.revision})
 	return err

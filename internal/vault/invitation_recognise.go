@@ -12,7 +12,7 @@ import (
 	vaultv1 "pinfold/proto/pinfold/vault/v1"
 )
 
-// An invitation's id is the keyed hash of its first identity. The hashes of later identities and of traits are stored in its join codes.
+// An invitation's id is the keyed hash of its first identity. The hashes of later identities and of traces are stored in its join codes.
 // Those records outlive the invitation, and are copied to the withdrawals list when they are spent or revoked. An import therefore still
 // recognises an erased attendee under a corrected spelling, even after a restore.
 
@@ -45,8 +45,14 @@ func (r Recogniser) ByIdentity(identity string) (id InvitationID, found bool) {
 	return id, false
 }
 
-// ByTrait returns the invitations that have or have had the trait. A trait is a combination of details, which several invitations may share.
-func (r Recogniser) ByTrait(trait string) []InvitationID { return r.find(r.traitHash(trait)) }
+// RemovedByTrace returns the removed invitations that had the trace. A trace stands for a combination of details, which several
+// invitations may share.
+func (r Recogniser) RemovedByTrace(trace string) []InvitationID {
+	return slices.DeleteFunc(r.find(r.traceHash(trace)), func(id InvitationID) bool {
+		_, err := r.v.invitationWearer(id)
+		return !errors.Is(err, ErrEnded)
+	})
+}
 
 func (r Recogniser) find(hash uint64) []InvitationID {
 	r.v.mu.RLock()
@@ -64,12 +70,12 @@ func (r Recogniser) hash(text string) InvitationID {
 
 func shortHash(id InvitationID) uint64 { return binary.BigEndian.Uint64(id[:]) }
 
-// traitHash starts with a byte that no identity has, because identities are valid UTF-8.
-func (r Recogniser) traitHash(trait string) uint64 { return shortHash(r.hash("\xff" + trait)) }
+// traceHash starts with a byte that no identity has, because identities are valid UTF-8.
+func (r Recogniser) traceHash(trace string) uint64 { return shortHash(r.hash("\xff" + trace)) }
 
-func (r Recogniser) traitHashes(traits []string) (hashes []uint64) {
-	for _, trait := range traits {
-		hashes = append(hashes, r.traitHash(trait))
+func (r Recogniser) traceHashes(traces []string) (hashes []uint64) {
+	for _, trace := range traces {
+		hashes = append(hashes, r.traceHash(trace))
 	}
 	return hashes
 }

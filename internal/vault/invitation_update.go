@@ -24,7 +24,7 @@ type InvitationUpdate struct {
 	ID         InvitationID
 	SetDetails bool
 	Details    []byte
-	Traits     []string // of Details
+	Traces     []string // of Details
 	StopMoving bool     // the current code may have reached someone else, so it must not move the account
 	Identity   string   // another identity for the invitation
 
@@ -131,7 +131,7 @@ func (p *updatePlan) add(one InvitationUpdate, begun bool) (UpdateOutcome, error
 	}
 
 	cancelled := one.Cancel || code.Cancelled && !one.Reinstate
-	hashes := append(p.traitHashes(one.Traits), p.identityHashes(one)...)
+	hashes := append(p.traceHashes(one.Traces), p.identityHashes(one)...)
 	if one.StopMoving && code.Movable {
 		code.record.SetMovable(false)
 	}

@@ -140,7 +140,7 @@ func TestManyCorrections(t *testing.T) {
 	ana := newInvitation("ana")
 	id := invite(t, g, ana).ID
 	for n := range 20 {
-		updateInvitation(t, g, vault.InvitationUpdate{ID: id, Identity: fmt.Sprint(n), Traits: []string{fmt.Sprint(n), "stays"}})
+		updateInvitation(t, g, vault.InvitationUpdate{ID: id, Identity: fmt.Sprint(n), Traces: []string{fmt.Sprint(n), "stays"}})
 	}
 	want(t, "join", join(t, g, ana.Code, 1), nil)
 	list, err := vault.ReadWithdrawals(vault.WithdrawalsPath(g.Vault))
@@ -153,5 +153,22 @@ func TestManyCorrections(t *testing.T) {
 		if got := invite(t, g, newInvitation(identity)); got.ID != id {
 			t.Errorf("%s: got a second invitation", identity)
 		}
+	}
+}
+
+func TestCancelledGetsNoBadge(t *testing.T) {
+	t.Parallel()
+	g := start(t, embedded(t))
+	code, id, printed := invitedBadge(t, g, "rita")
+	updateInvitation(t, g, vault.InvitationUpdate{ID: id, Cancel: true, Code: code})
+	if page, _, total, err := g.Holders(vault.InvitationID{}, 10); len(page) != 0 || total != 0 || err != nil {
+		t.Errorf("got %d of %d holders, %v, want none", len(page), total, err)
+	}
+	_, err := g.IssueBadge(t.Context(), id, nobody, now)
+	want(t, "issue a badge", err, vault.ErrCancelled)
+	_, err = g.ReissueInvitation(t.Context(), readInvitation(t, g, id), "desk", vault.DeskToken{}, now)
+	want(t, "reissue", err, nil)
+	if page, _, total, err := g.Holders(vault.InvitationID{}, 10); total != 1 || err != nil || page[0].Badges[0].ID != printed {
+		t.Errorf("after the reinstatement, got %+v of %d holders, %v, want the same badge", page, total, err)
 	}
 }

@@ -44,11 +44,11 @@ type memory struct {
 	answered fact.Seq         // the largest that a gateway answered with
 	unread   map[string]error // records of gateways and of the keys that cannot be read, for which need may be too small
 
-	invitations          map[string]struct{}      // without tombstones
-	sortedInvitations    []string                 // a cache of the same keys; nil if it is out of date
-	invitationOf         map[fact.WearerID]string // the key of the invitation that the wearer claimed
-	badgesOf             map[string][]string      // the keys of badges by the key of their invitation, without tombstones
-	cancelledCodes       map[string]struct{}
+	invitations          map[string]struct{}       // without tombstones
+	sortedInvitations    []string                  // a cache of the same keys; nil if it is out of date
+	invitationOf         map[fact.WearerID]string  // the key of the invitation that the wearer claimed
+	badgesOf             map[string][]string       // the keys of badges by the key of their invitation, without tombstones
+	cancelledCodes       map[string]InvitationID   // by the key of the code, which may have been replaced
 	recognised           map[uint64][]InvitationID // by the recognition hashes of their codes, once for each code
 	spentInvitationCodes int64
 
@@ -61,7 +61,7 @@ func newMemory() *memory {
 		entries: map[string]entry{}, of: map[fact.WearerID]map[string]struct{}{}, acts: map[string]struct{}{},
 		gateways: map[string]struct{}{}, cards: map[string]struct{}{}, notes: map[string]struct{}{}, unread: map[string]error{},
 		designs: map[string]struct{}{}, invitations: map[string]struct{}{}, invitationOf: map[fact.WearerID]string{}, badgesOf: map[string][]string{},
-		cancelledCodes: map[string]struct{}{}, recognised: map[uint64][]InvitationID{},
+		cancelledCodes: map[string]InvitationID{}, recognised: map[uint64][]InvitationID{},
 		restrictions: map[fact.WearerID]Restriction{}, complaints: map[string]struct{}{},
 	}
 }
@@ -159,7 +159,7 @@ func (m *memory) indexInvitationCode(key string, value []byte, there bool) {
 		return
 	}
 	if delete(m.cancelledCodes, key); there && c.Cancelled {
-		m.cancelledCodes[key] = struct{}{}
+		m.cancelledCodes[key] = c.Invitation
 	}
 	m.indexRecognition(c.Invitation, r.GetRecognition(), there)
 	if c.Joined == (fact.WearerID{}) {

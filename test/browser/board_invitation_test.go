@@ -27,12 +27,12 @@ type invitedEvent struct {
 	url     string
 }
 
-func startInvitedEvent(t *testing.T) invitedEvent {
+func startInvitedEvent(t *testing.T, change ...func(*servecmd.UpCommand)) invitedEvent {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 4*harness.Timeout)
 	t.Cleanup(cancel)
 	at, rules := harness.FreeAddress(t), cmdutil.RulesFile(qrRules(t, ""))
-	w := harness.StartUp(t, t.TempDir(), func(c *servecmd.UpCommand) { c.HTTP, c.Rules = at, rules })
+	w := harness.StartUp(t, t.TempDir(), append(change, func(c *servecmd.UpCommand) { c.HTTP, c.Rules = at, rules })...)
 	return invitedEvent{w, t, startBrowser(ctx, t), "http://" + at}
 }
 

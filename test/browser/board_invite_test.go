@@ -56,7 +56,7 @@ func (i inviter) chooseColumn(field string, number int) {
 	i.until(fmt.Sprintf(`(select => select && Object.assign(select, { value: %d }).dispatchEvent(new Event("change")))(%s)`, number, usable("#column-"+field+":enabled", "true")))
 }
 
-// counts waits for the numbers of new, invited and skipped rows.
+// counts waits for the numbers in the preview's tiles.
 func (i inviter) counts(want string) {
 	i.Helper()
 	i.until(fmt.Sprintf(`[...document.querySelectorAll("#invite fieldset:enabled .tiles strong")].map(e => e.textContent).join(" ") === %q`, want))
@@ -139,8 +139,9 @@ func TestBoardInvites(t *testing.T) {
 
 	later := strings.Replace(guests(410, ""), "Attending", "Not Attending", 1) + "2000,,,,,Attending\r\n"
 	i.upload(later)
-	i.counts("407 2 2")
+	i.counts("407 1 2 2")
 	i.chooseColumn("organisation", 5)
+	i.counts("407 2 1 0 2")
 	for _, text := range []string{"Harbour Trust", `Attendee Status is "Not Attending"`, "no name or email address", "Cancelled, but invited earlier"} {
 		i.sees(text)
 	}
@@ -199,7 +200,7 @@ func TestBoardInvites(t *testing.T) {
 		dataTransfer.items.add(new File([%q], "dropped.csv"));
 		return document.querySelector(".drop").dispatchEvent(new DragEvent("drop", { dataTransfer, bubbles: true }));
 	})(new DataTransfer())`, later))
-	i.counts("0 409 2")
+	i.counts("0 1 409 2")
 	i.press("Choose another file")
 
 	i.write("How many", "5")

@@ -1,6 +1,7 @@
 package fault
 
 import (
+	"cmp"
 	"encoding/json"
 	"maps"
 	"path/filepath"
@@ -184,4 +185,70 @@ func TestRestoreBeforeImport(t *testing.T) {
 	}
 	waiting := e.RedeemOnNewPhone(e.reissue("Waiting"))
 	e.wantWearers(map[string]string{"Reissued": reissued.Wearer.String(), "Waiting": waiting.Wearer.String(), "Recovered": recovered.Wearer.String()})
+}
+
+// update changes the invitation of a first code, and checks that the change applies.
+func (e *invitedEvent) update(name string, change gatewayv1.InvitationChange_builder) {
+	e.T.Helper()
+	imports := gatewayv1.NewImportServiceClient(e.OperatorWith(e.T, "register"))
+	checked, err := imports.CheckInvitations(e.T.Context(), gatewayv1.CheckInvitationsRequest_builder{Codes: []string{e.slips[name]}}.Build())
+	e.Must(err)
+	change.Id, change.Code = checked.GetResults()[0].GetInvitation().GetId(), cmp.Or(change.Code, e.slips[name])
+	r, err := imports.UpdateInvitations(e.T.Context(), gatewayv1.UpdateInvitationsRequest_builder{Changes: []*gatewayv1.InvitationChange{change.Build()}}.Build())
+	if e.Must(err); r.GetOutcomes()[0] != gatewayv1.ChangeOutcome_CHANGE_OUTCOME_APPLIED {
+		e.T.Errorf("%s: got %v", name, r.GetOutcomes())
+	}
+}
+
+// TestRestoreUpdates corrects, cancels and transfers invitations before and after a backup.
+func TestRestoreUpdates(t *testing.T) {
+	t.Parallel()
+	type change = gatewayv1.InvitationChange_builder
+	cancel := change{State: gatewayv1.InvitationState_INVITATION_STATE_CANCELLED}
+	rename := func(name, code, newCode string) change {
+		return change{Identity: name, Attendee: gatewayv1.Attendee_builder{Name: name, Email: "office@example.org"}.Build(), Code: code, NewCode: newCode}
+	}
+	lost, backups := t.TempDir(), filepath.Join(t.TempDir(), "backups")
+	e := &invitedEvent{CodeEvent: harness.CodeEvent{T: t}, slips: map[string]string{}}
+	e.Start(lost)
+	e.invite(created, "Jhon", "Refunded", "Returned", "Late refund", "Ana", "Carl", "Seller")
+	e.update("Jhon", rename("John", "", ""))
+	e.update("Refunded", cancel)
+	e.update("Returned", cancel)
+	harness.MustRun(t, "backup", "--data", lost, "--out", backups)
+
+	e.update("Late refund", cancel)
+	e.update("Returned", change{State: gatewayv1.InvitationState_INVITATION_STATE_UNUSED})
+	returned := e.RedeemOnNewPhone(e.slips["Returned"])
+	e.update("Ana", rename("Anna", "", ""))
+	e.Must(e.RedeemOnNewPhone(e.slips["Ana"]).Session.EraseMe(t.Context()))
+	dora, eve, buyer := client.NewCode(), client.NewCode(), client.NewCode()
+	e.update("Carl", rename("Dora", "", dora))
+	e.update("Carl", rename("Eve", dora, eve))
+	e.update("Seller", rename("Buyer", "", buyer))
+	bought := e.RedeemOnNewPhone(buyer)
+	e.Stop()
+
+	data, _ := e.Restore(backups, lost, "--withdrawals", filepath.Join(lost, "withdrawals"))
+	e.Start(data)
+	e.invite(otherCode, "John")
+	e.invite(removed, "Anna")
+	e.Refuses("Refunded", client.NewPin(), e.slips["Refunded"], gatewayv1.Reason_REASON_INVITATION_CANCELLED)
+	for name, code := range map[string]string{"Carl": e.slips["Carl"], "Dora": dora, "Seller": e.slips["Seller"]} {
+		e.Refuses(name, client.NewPin(), code, gatewayv1.Reason_REASON_CODE_SPENT)
+	}
+	e.Returns("Buyer", bought)
+	t.Log("The desk cannot give a new holder's account to the previous holder")
+	want := map[string]string{"John": "", "Refunded": "", "Returned": returned.Wearer.String(), "Late refund": ""}
+	e.wantWearers(want)
+	if e.find("returned")[0].GetCancelled() {
+		t.Error("someone who has joined is shown as cancelled")
+	}
+
+	t.Log("Importing again repeats the later changes")
+	e.update("Late refund", cancel)
+	e.Refuses("Late refund", client.NewPin(), e.slips["Late refund"], gatewayv1.Reason_REASON_INVITATION_CANCELLED)
+	e.update("Carl", rename("Eve", eve, ""))
+	want["Eve"] = e.RedeemOnNewPhone(eve).Wearer.String()
+	e.wantWearers(want)
 }

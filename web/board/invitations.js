@@ -1,4 +1,4 @@
-/** Creates invitations from the board. The gateway stores only hashes of the codes, so this browser saves them before it uploads any. */
+/** Creates and updates invitations from the board. The gateway stores only hashes of the codes, so this browser saves them before it uploads any. */
 
 import { call, persist, post, refusal } from "../lib/api.js";
 import { fromText } from "../lib/bytes.js";
@@ -8,11 +8,15 @@ import { change } from "../lib/store.js";
 
 /**
  * @typedef {{ name?: string, organisation?: string, email?: string, ticket?: string }} Attendee
- * @typedef {{ line: number, identity: string, alias?: string, attendee: Attendee }} Ticket
+ * @typedef {{ id: string, identity: string, attendee?: Attendee, state?: string }} Change
+ * @typedef {{ kind: string, earlier?: { state: "unused" | "joined" | "cancelled" | "removed", attendee: Attendee }[], newIdentity?: string,
+ *   newAddress?: boolean, change?: Change, correction?: Change }} Comparison see docs/reference/invitation-routes.md
+ * @typedef {{ line: number, attendee: Attendee, comparison: Comparison }} Ticket
  * @typedef {{ identity: string, attendee?: Attendee, code?: string, movable?: boolean, id?: string }} Invitation the id is set once the code is valid
  * @typedef {{ sheet?: string, labels?: string[], columns?: { field: string, number: number }[], attendees?: Ticket[], cancelled?: Ticket[],
  *   skipped?: { line: number, reason: string }[], warnings?: string[] }} List
- * @typedef {{ sheet: string, columns: Record<string, string> }} Overrides column numbers by field; "" ignores the field
+ * @typedef {{ sheet: string, columns: Record<string, string>, skip?: string }} Overrides columns has numbers by field, and "" ignores the
+ *   field; skip lists status values, separated by commas
  * @typedef {{ place: import("../lib/store.js").Place, invitations: Invitation[], uploaded: boolean, createdMs?: number }} Batch
  * @typedef {import("../lib/event.js").Identity} Identity
  * @typedef {(part: number) => void} Progress
@@ -20,21 +24,21 @@ import { change } from "../lib/store.js";
 
 /** The limits of services/gateway/internal/invitationfiles. */
 export const maxListMiB = 16, maxInvitations = 25_000;
-/** The limits of one CreateInvitations call. The bytes leave room for the codes. */
+/** The limits of one call that creates or updates invitations. */
 const maxBatch = { count: 200, bytes: 100_000 };
 
-/** @param {Invitation[]} invitations @returns {Invitation[][]} */
-function inBatches(invitations) {
-	/** @type {Invitation[][]} */
+/** @template T @param {T[]} items @returns {T[][]} */
+function inBatches(items) {
+	/** @type {T[][]} */
 	const batches = [];
 	let [count, bytes] = [Infinity, 0];
-	for (const invitation of invitations) {
-		const size = fromText(JSON.stringify(invitation)).length;
+	for (const item of items) {
+		const size = fromText(JSON.stringify(item)).length;
 		if (count >= maxBatch.count || bytes + size > maxBatch.bytes) {
 			batches.push([]);
 			[count, bytes] = [0, 0];
 		}
-		batches[batches.length - 1].push(invitation);
+		batches[batches.length - 1].push(item);
 		[count, bytes] = [count + 1, bytes + size];
 	}
 	return batches;
@@ -74,9 +78,10 @@ export class Gateway {
 		return { games: games.games, createdMs: Number(games.createdMs ?? 0) };
 	}
 
-	/** @param {Blob} file @param {Overrides} overrides @returns {Promise<List>} */
-	async read(file, { sheet, columns }) {
-		const query = new URLSearchParams([["sheet", sheet], ...Object.entries(columns).map(([field, number]) => ["column", `${field}=${number}`])]);
+	/** Reads a list, and compares it with the invitations that exist. @param {Blob} file @param {Overrides} overrides @returns {Promise<List>} */
+	async read(file, { sheet, columns, skip = "" }) {
+		const query = new URLSearchParams([["compare", "true"], ["sheet", sheet], ...Object.entries(columns).map(([field, number]) => ["column", `${field}=${number}`])]);
+		for (const status of skip.split(/[,、]/)) if (status.trim()) query.append("status", `${status.trim()}=skip`);
 		return JSON.parse(await (await this.#convert(`read?${query}`, file)).content.text());
 	}
 
@@ -86,31 +91,21 @@ export class Gateway {
 			`${JSON.stringify({ ...attendee, id, code, movable, link: codeLink(code) })}\n`)));
 	}
 
-	/** @param {Invitation[]} invitations @param {boolean} dryRun @returns {Promise<{ id: string, outcome: string }[]>} */
-	async create(invitations, dryRun) {
-		return (await this.#call("InvitationService/CreateInvitations", { invitations, dryRun })).results;
+	/** @param {Invitation[]} invitations @returns {Promise<{ id: string, outcome: string }[]>} */
+	async create(invitations) {
+		return (await this.#call("InvitationService/CreateInvitations", { invitations })).results;
 	}
 
-	/**
-	 * Compares a list with the invitations that exist. A ticket also counts as invited if an export without ticket ids had it.
-	 * @param {List} list @param {Progress} progress
-	 */
-	async compare({ attendees = [], cancelled = [] }, progress) {
-		const identities = new Set([...attendees, ...cancelled].flatMap(({ identity, alias }) => alias ? [identity, alias] : [identity]));
-		/** The outcomes of the identities that exist. @type {Map<string | undefined, string>} */
-		const known = new Map();
-		const batches = inBatches(Array.from(identities, identity => ({ identity })));
-		for (const [n, batch] of batches.entries()) {
-			for (const [i, { outcome }] of (await this.create(batch, true)).entries()) {
-				if (outcome !== "INVITATION_OUTCOME_CREATED") known.set(batch[i].identity, outcome === "INVITATION_OUTCOME_REMOVED" ? "removed" : "invited");
-			}
-			progress((n + 1) / batches.length);
+	/** Applies the tickets' changes, and returns the tickets whose change was refused. @param {Ticket[]} tickets @param {Progress} progress */
+	async update(tickets, progress) {
+		const changed = tickets.filter(({ comparison }) => comparison.change);
+		/** @type {string[]} */
+		const outcomes = [];
+		for (const changes of inBatches(changed.map(({ comparison }) => comparison.change))) {
+			outcomes.push(...(await this.#call("ImportService/UpdateInvitations", { changes })).outcomes);
+			progress(outcomes.length / changed.length);
 		}
-		const are = (/** @type {string} */ state) => (/** @type {Ticket} */ t) => (known.get(t.identity) ?? known.get(t.alias) ?? "new") === state;
-		return {
-			newcomers: attendees.filter(are("new")), invited: attendees.filter(are("invited")), removed: attendees.filter(are("removed")),
-			stillValid: cancelled.filter(are("invited")),
-		};
+		return changed.filter((_, i) => outcomes[i] !== "CHANGE_OUTCOME_APPLIED");
 	}
 }
 
@@ -158,7 +153,7 @@ export class Import {
 	async upload(gateway, progress) {
 		for (const [n, batch] of this.#batches.entries()) {
 			if (batch.uploaded) continue;
-			for (const [i, { id, outcome }] of (await gateway.create(batch.invitations, false)).entries()) {
+			for (const [i, { id, outcome }] of (await gateway.create(batch.invitations)).entries()) {
 				if (["INVITATION_OUTCOME_CREATED", "INVITATION_OUTCOME_UNCHANGED"].includes(outcome)) batch.invitations[i].id = id;
 			}
 			batch.uploaded = true;

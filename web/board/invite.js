@@ -7,7 +7,8 @@ import { Gateway, Import, maxInvitations, maxListMiB } from "./invitations.js";
 import { publicURL } from "../lib/site.js";
 import { inLanguage, lang } from "../lib/words.js";
 import * as languages from "../words/invite.js";
-import { columnChoices, comparison } from "./invite/preview.js";
+import { columnChoices } from "./invite/columns.js";
+import { isNewcomer, isUpdate, preview, updateResult } from "./invite/preview.js";
 
 const words = inLanguage(languages);
 const number = (/** @type {number} */ n) => n.toLocaleString(lang);
@@ -87,9 +88,16 @@ export function invitePanel({ token, may }) {
 		const choices = (/** @type {import("./invitations.js").List} */ list) =>
 			columnChoices(list, overrides, changed => busy(words.reading, () => showList(file, changed)));
 		try {
-			const list = await gateway.read(file, overrides), found = await gateway.compare(list, progress), { newcomers } = found;
-			const confirm = newcomers.length > 0 && button(words.create(number(newcomers.length)), () => create(newcomers), { id: "create", className: "act" });
-			show(heading, addressWarning(), choices(list), comparison(list, found), make("menu", { className: "decision" }, confirm, cancel));
+			const list = await gateway.read(file, overrides);
+			const { element, decided } = preview(list), confirm = button("", () => apply(decided()), { id: "create", className: "act" });
+			const label = () => {
+				const added = decided().filter(isNewcomer).length, updates = decided().filter(isUpdate).length;
+				confirm.textContent = !updates ? words.create(number(added)) : !added ? words.update(number(updates)) : words.createAndUpdate(number(added), number(updates));
+				confirm.hidden = !added && !updates;
+			};
+			element.addEventListener("change", label);
+			label();
+			show(heading, addressWarning(), choices(list), element, make("menu", { className: "decision" }, confirm, cancel));
 		} catch (error) {
 			// The previous comparison must go in any case, because it is for other columns.
 			const unreadable = error instanceof Refused && error.code === "invalid_argument";
@@ -103,19 +111,30 @@ export function invitePanel({ token, may }) {
 	/** @param {Parameters<typeof Import.start>[1]} people */
 	const create = people => busy(words.creating, async () => upload(await Import.start(event, people)));
 
-	/** @param {Import} job */
-	async function upload(job) {
+	/**
+	 * Updates come first: if they are interrupted, uploading the list again repeats them.
+	 * @param {import("./invitations.js").Ticket[]} tickets
+	 */
+	const apply = tickets => busy(words.applying, async () => {
+		const result = updateResult(tickets, await gateway.update(tickets, progress));
+		const newcomers = tickets.filter(isNewcomer).map(({ attendee, comparison }) => ({ identity: comparison.newIdentity ?? "", attendee }));
+		if (newcomers.length) await upload(await Import.start(event, newcomers), result);
+		else show(result, make("menu", {}, button(words.finish, begin, { id: "finish" })));
+	});
+
+	/** @param {Import} job @param {Node | false} [updated] the result of the list's updates */
+	async function upload(job, updated) {
 		show(paragraph(words.safeToReload));
 		try {
 			await job.upload(gateway, progress);
 			if (!job.valid.length) await job.erase();
 		} finally {
-			showImport(job);
+			showImport(job, updated);
 		}
 	}
 
-	/** @param {Import} job */
-	function showImport(job) {
+	/** @param {Import} job @param {Node | false} [updated] */
+	function showImport(job, updated) {
 		const { valid, total, complete } = job;
 		const language = make("select", { id: "slip-language" },
 			...Object.entries({ en: "English", ja: "日本語", fr: "Français" }).map(([value, name]) => make("option", { value, lang: value, selected: value === lang }, name)));
@@ -139,9 +158,9 @@ export function invitePanel({ token, may }) {
 			await begin();
 		}, { id: "finish" });
 
-		show(make("h3", {}, complete ? words.created(number(valid.length)) : words.interrupted(number(valid.length), number(total))),
+		show(updated, make("h3", {}, complete ? words.created(number(valid.length)) : words.interrupted(number(valid.length), number(total))),
 			complete && valid.length < total && paragraph(words.takenMeanwhile(number(total - valid.length))),
-			!complete && make("menu", {}, button(words.resume, () => busy(words.creating, () => upload(job)), { id: "resume", className: "act" })),
+			!complete && make("menu", {}, button(words.resume, () => busy(words.creating, () => upload(job, updated)), { id: "resume", className: "act" })),
 			...valid.length ? [paragraph(complete ? words.aboutFiles : words.partialFiles), addressWarning(), make("label", {}, words.slipLanguage, language), make("menu", {},
 				download("get-csv", words.csv, () => "csv"),
 				download("get-a4", words.slips("A4"), () => `slips?paper=a4&language=${language.value}`),

@@ -19,7 +19,7 @@ import { announce, describe, problem, screen } from "./view/screen.js";
 
 const words = inLanguage(languages);
 /** The reasons for which a pin cannot open an account. */
-const unusable = ["CODE_SPENT", "TOO_MANY_PINS", "TOO_MANY_DEVICES", "RETIRED_PIN", "UNKNOWN_PIN"];
+const unusable = ["CODE_SPENT", "INVITATION_CANCELLED", "TOO_MANY_PINS", "TOO_MANY_DEVICES", "RETIRED_PIN", "UNKNOWN_PIN"];
 
 /** @type {Pin | undefined} */
 export let pinInUse;
@@ -87,7 +87,7 @@ async function abandon(pin, error) {
 	const redeeming = hasCode(), retired = error.reason === "RETIRED_PIN";
 	if (redeeming) clearHash();
 	if (retired) await pin.show(); // a hardware pin then displays that it is retired
-	if (!(pin instanceof SoftwarePin) || retired || error.reason === "CODE_SPENT" && (await pin.record()).code) await pin.forget();
+	if (!(pin instanceof SoftwarePin) || retired || ["CODE_SPENT", "INVITATION_CANCELLED"].includes(error.reason) && (await pin.record()).code) await pin.forget();
 	const previous = await storedPin();
 	if (!previous || previous.id === pin.id) return undefined;
 	if (redeeming) await announce(words.codeNotUsed, describe(error), words.openAccount);

@@ -31,7 +31,7 @@ export const en = {
 	noMatch: "No invitation or public name matches. Try part of the name, the email address or the ticket reference. Someone who is not on the list is a walk-in.",
 	lostPhone: "Lost phone", findFirst: "Search for the person, open their page and press “Recover account”.",
 	details: { name: "Name", organisation: "Organisation", email: "Email", ticket: "Ticket" },
-	joined: "Joined", notJoined: "Not joined", unnamed: "No name", revoked: "This invitation was revoked.",
+	joined: "Joined", notJoined: "Not joined", cancelled: "Cancelled", unnamed: "No name", revoked: "This invitation was revoked.",
 	wanted: "Enter a support ID such as 0123-4567-89AB-CDEF, or a wearer ID of 26 characters. Attendees find their support ID under Me.",
 	notFound: "Nobody at this event has this ID. Check it for typing mistakes.",
 	mayNotFind: "To search for people, sign in with the role support or audit.",
@@ -105,7 +105,7 @@ export const en = {
 	/**
 	 * For each action: its name, its effect, and what to do with its code.
 	 * @type {Record<"retire" | "replace" | "recover" | "endSessions" | "friendship" | "award" | "erase" | "walkIn" | "reissue" | "revoke" | "removeDetails"
-	 *   | "replaceBadge" | "disableBadge" | "hide" | "suspend" | "unhide" | "unsuspend" | "keepHidden" | "closeComplaint", [S, S, S?]>}
+	 *   | "reinstate" | "replaceBadge" | "disableBadge" | "hide" | "suspend" | "unhide" | "unsuspend" | "keepHidden" | "closeComplaint", [S, S, S?]>}
 	 */
 	acts: {
 		retire: ["Retire", "This pin stops working permanently. If it is the wearer’s only pin, they will need “Recover account” to get back in."],
@@ -121,6 +121,8 @@ export const en = {
 			"Scan this with your phone’s camera and press “Join”. Keep the code private: it can move the account for up to an hour after joining."],
 		reissue: ["Show a new invitation", "You get a new QR code for this person. Their old slip or link stops working. Check their ID or ticket first.",
 			"Scan this with your phone’s camera and press “Join”. Your old slip no longer works."],
+		reinstate: ["Reinstate with a new invitation", "This ticket was cancelled or missing in an attendee list. Check that it is valid first. You get a new QR code, and the old slip or link stays unusable.",
+			"Scan this with your phone’s camera and press “Join”. Your old slip no longer works."],
 		revoke: ["Revoke invitation", "The slip or link stops working, and these details are erased. This cannot be undone, even by importing the list again."],
 		removeDetails: ["Remove invitation details", "These details are erased permanently. The account stays, but the desk can then find it only by its support ID."],
 		replaceBadge: ["Replace badge", "This badge stops working permanently, as do buttons and NFC tags with the same link. You then print a new one. The account and its friends stay."],
@@ -135,6 +137,7 @@ export const en = {
 	recoverHint: "For a lost phone or a cleared browser. Check the person’s identity first.",
 	checkByInvitation: "Compare the person’s ID or ticket with this invitation. Knowing a name or a support ID is not proof.",
 	checkByTimeline: "This account has no invitation details. Ask when they joined and met people, and compare the answers with the timeline. A support ID is not proof.",
+	reinstateHint: "The ticket was cancelled or missing in an attendee list, so its link does not work.",
 	reissueHint: "For a lost or unreadable slip. The old slip stops working.", showInvitation: "Show the invitation",
 	joinedMeanwhile: "This person has just joined, so they need no new invitation. If they cannot open their account, use “Recover account”.",
 	changedElsewhere: "Another desk has changed this invitation. Search for the person, or try again to create a new one.",
@@ -189,7 +192,7 @@ export const ja = {
 	noMatch: "該当する招待や公開名がありません。名前の一部、メールアドレス、チケット番号で試してください。名簿にない人は当日受付になります。",
 	lostPhone: "端末の紛失", findFirst: "本人を検索してページを開き、「アカウントを復元」を押してください。",
 	details: { name: "名前", organisation: "所属", email: "メール", ticket: "チケット" },
-	joined: "参加済み", notJoined: "未参加", unnamed: "名前なし", revoked: "この招待は取り消されました。",
+	joined: "参加済み", notJoined: "未参加", cancelled: "キャンセル済み", unnamed: "名前なし", revoked: "この招待は取り消されました。",
 	wanted: "0123-4567-89AB-CDEF のようなサポートIDか、26文字の参加者IDを入力してください。サポートIDは参加者の「自分」画面にあります。",
 	notFound: "このIDの参加者は見つかりません。入力に誤りがないか確認してください。",
 	mayNotFind: "人を探すには、support または audit の役割を持つトークンが必要です。",
@@ -272,6 +275,8 @@ export const ja = {
 			"スマートフォンのカメラで読み取り、「参加する」を押してください。参加後も最長1時間はこのコードでアカウントを移せるため、他の人には見せないでください。"],
 		reissue: ["新しい招待を表示", "この人の新しいQRコードを発行します。以前の招待状やリンクは使えなくなります。先に身分証かチケットを確認してください。",
 			"スマートフォンのカメラで読み取り、「参加する」を押してください。以前の招待状はもう使えません。"],
+		reinstate: ["新しい招待で再有効化", "このチケットは参加者リストでキャンセルされたか、見つかりませんでした。先に有効なチケットか確認してください。新しいQRコードを発行します。以前の招待状やリンクは使えないままです。",
+			"スマートフォンのカメラで読み取り、「参加する」を押してください。以前の招待状はもう使えません。"],
 		revoke: ["招待を取り消す", "招待状やリンクは使えなくなり、この情報は消去されます。名簿を読み込み直しても元に戻せません。"],
 		removeDetails: ["招待の情報を消去", "この情報を完全に消去します。アカウントは残りますが、以後はサポートIDでしか検索できません。"],
 		replaceBadge: ["バッジを再発行", "このバッジと、同じリンクの缶バッジやNFCタグは今後使えなくなります。続けて新しいバッジを印刷します。アカウントと友だちはそのまま残ります。"],
@@ -286,6 +291,7 @@ export const ja = {
 	recoverHint: "スマートフォンの紛失やブラウザーのデータ消去のときに使います。先に本人確認をしてください。",
 	checkByInvitation: "身分証かチケットを、この招待の内容と照合してください。名前やサポートIDを知っているだけでは証明になりません。",
 	checkByTimeline: "このアカウントには招待の情報がありません。参加した時刻や人と会った時刻を尋ね、履歴と照合してください。サポートIDは証明になりません。",
+	reinstateHint: "参加者リストでチケットがキャンセルされたか見つからなかったため、リンクは使えません。",
 	reissueHint: "招待状をなくしたときや読み取れないときに使います。以前の招待状は使えなくなります。", showInvitation: "招待を表示",
 	joinedMeanwhile: "この人は参加したばかりのため、新しい招待は不要です。アカウントを開けない場合は「アカウントを復元」を使ってください。",
 	changedElsewhere: "別のデスクがこの招待を変更しました。本人を検索するか、もう一度実行して新しい招待を作ってください。",
@@ -340,7 +346,7 @@ export const fr = {
 	noMatch: "Aucune invitation ni aucun nom public ne correspond. Essayez une partie du nom, l’adresse e-mail ou la référence du billet. Une personne absente de la liste s’inscrit sur place.",
 	lostPhone: "Téléphone perdu", findFirst: "Cherchez la personne, ouvrez sa page et appuyez sur « Récupérer le compte ».",
 	details: { name: "Nom", organisation: "Organisation", email: "E-mail", ticket: "Billet" },
-	joined: "A rejoint", notJoined: "N’a pas rejoint", unnamed: "Sans nom", revoked: "Cette invitation a été révoquée.",
+	joined: "A rejoint", notJoined: "N’a pas rejoint", cancelled: "Annulée", unnamed: "Sans nom", revoked: "Cette invitation a été révoquée.",
 	wanted: "Saisissez un identifiant d’assistance comme 0123-4567-89AB-CDEF, ou un identifiant de compte de 26 caractères. Le premier figure dans l’onglet Moi.",
 	notFound: "Personne n’a cet identifiant dans cet événement. Vérifiez la saisie.",
 	mayNotFind: "Pour chercher quelqu’un, il faut un jeton avec le rôle support ou audit.",
@@ -423,6 +429,8 @@ export const fr = {
 			"Scannez ce code avec votre téléphone, puis appuyez sur « Participer ». Ce code est personnel\u00a0: il permet de transférer le compte jusqu’à une heure après l’inscription."],
 		reissue: ["Afficher une nouvelle invitation", "Vous recevrez un nouveau code QR pour cette personne. Son ancien coupon ou lien cessera de fonctionner. Vérifiez d’abord sa pièce d’identité ou son billet.",
 			"Scannez ce code avec votre téléphone, puis appuyez sur « Participer ». Votre ancien coupon ne fonctionne plus."],
+		reinstate: ["Rétablir avec une nouvelle invitation", "Ce billet était annulé ou absent d’une liste de participants. Vérifiez d’abord qu’il est valable. Vous recevrez un nouveau code QR, et l’ancien coupon ou lien restera inutilisable.",
+			"Scannez ce code avec votre téléphone, puis appuyez sur « Participer ». Votre ancien coupon ne fonctionne plus."],
 		revoke: ["Révoquer l’invitation", "Le coupon ou le lien cessera de fonctionner, et ces informations seront effacées. C’est irréversible, même en important de nouveau la liste."],
 		removeDetails: ["Effacer les informations de l’invitation", "Ces informations seront effacées définitivement. Le compte est conservé, mais seul son identifiant d’assistance permettra de le retrouver."],
 		replaceBadge: ["Remplacer le badge", "Ce badge cessera définitivement de fonctionner, comme les badges ronds et les tags NFC qui portent le même lien. Vous en imprimerez ensuite un nouveau. Le compte et ses amis sont conservés."],
@@ -437,6 +445,7 @@ export const fr = {
 	recoverHint: "Pour un téléphone perdu ou un navigateur vidé. Vérifiez d’abord l’identité de la personne.",
 	checkByInvitation: "Comparez la pièce d’identité ou le billet de la personne avec cette invitation. Connaître un nom ou un identifiant d’assistance n’est pas une preuve.",
 	checkByTimeline: "Ce compte n’a pas d’informations d’invitation. Demandez quand la personne s’est inscrite et a fait ses rencontres, puis comparez avec l’historique. L’identifiant d’assistance n’est pas une preuve.",
+	reinstateHint: "Le billet était annulé ou absent d’une liste de participants, donc son lien ne fonctionne pas.",
 	reissueHint: "Pour un coupon perdu ou illisible. L’ancien coupon cessera de fonctionner.", showInvitation: "Afficher l’invitation",
 	joinedMeanwhile: "Cette personne vient de rejoindre l’événement et n’a plus besoin d’invitation. Si elle ne peut pas ouvrir son compte, utilisez « Récupérer le compte ».",
 	changedElsewhere: "Un autre poste a modifié cette invitation. Cherchez la personne, ou réessayez pour en créer une nouvelle.",

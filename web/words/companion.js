@@ -13,6 +13,7 @@ export const en = {
 	waits: (/** @type {S} */ date) => `This device is new, so your earlier device can refuse this until ${date}. Removing and erasing then happen automatically; for anything else, try again then.`,
 	problems: {
 		CODE_SPENT: "This code was used, replaced, cancelled or mistyped, or it has expired. Check it, or ask the help desk for a new invitation or to recover your account.",
+		INVITATION_CANCELLED: "This invitation is cancelled, because the organiser’s list no longer has its ticket. If your ticket is valid, ask the organiser or the help desk.",
 		CLOSED: "The event has ended, so invitations no longer work.",
 		TOO_MANY_PINS: "The event has no places left. Please ask the help desk.",
 		TOO_MANY_DEVICES: "Your account has too many devices. Remove one under Me, or ask the help desk.",
@@ -117,6 +118,7 @@ export const ja = {
 	waits: date => `新しい端末のため、${date}までは以前の端末からこの操作を拒否できます。端末の削除とアカウントの消去はその後自動で実行されます。それ以外は、その後もう一度お試しください。`,
 	problems: {
 		CODE_SPENT: "このコードは使用済み、再発行済み、取り消し済み、期限切れ、または入力ミスです。確認するか、ヘルプデスクで新しい招待かアカウントの復元を依頼してください。",
+		INVITATION_CANCELLED: "主催者のリストにチケットがないため、この招待はキャンセルされました。チケットが有効な場合は、主催者かヘルプデスクにお問い合わせください。",
 		CLOSED: "イベントが終了したため、招待は使えません。",
 		TOO_MANY_PINS: "定員に達しました。ヘルプデスクにご相談ください。",
 		TOO_MANY_DEVICES: "登録できる端末数の上限です。「自分」で端末を削除するか、ヘルプデスクにご相談ください。",
@@ -221,6 +223,7 @@ export const fr = {
 	waits: date => `Cet appareil est nouveau : votre ancien appareil peut refuser jusqu’au ${date}. Un retrait ou un effacement se fera alors automatiquement ; pour le reste, réessayez à ce moment-là.`,
 	problems: {
 		CODE_SPENT: "Ce code a déjà servi, a été remplacé ou annulé, a expiré ou est mal saisi. Vérifiez-le, ou demandez à l’accueil une nouvelle invitation ou la récupération de votre compte.",
+		INVITATION_CANCELLED: "Cette invitation est annulée, car son billet ne figure plus sur la liste de l’organisateur. Si votre billet est valable, contactez l’organisateur ou l’accueil.",
 		CLOSED: "L’événement est terminé : les invitations ne fonctionnent plus.",
 		TOO_MANY_PINS: "L’événement est complet. Adressez-vous à l’accueil.",
 		TOO_MANY_DEVICES: "Votre compte a trop d’appareils. Retirez-en un dans Moi, ou adressez-vous à l’accueil.",

@@ -1,12 +1,15 @@
 package server
 
 import (
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
 	"time"
 
 	"pinfold/client"
+	"pinfold/internal/fact"
+	"pinfold/internal/vault"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/services/gateway/internal/gatewaytest"
 	"pinfold/services/gateway/internal/invitationapi"
@@ -177,5 +180,27 @@ func TestInvitationBatchLimits(t *testing.T) {
 	}
 	if first := f.search(gatewayv1.FindInvitationsRequest_builder{Query: "guest 9"}).GetInvitations()[0]; first.GetAttendee().GetName() != "Guest 9" {
 		t.Errorf("got %v first, want the exact match", first)
+	}
+}
+
+// TestRevokeAfterAbandonedJoin checks that only someone who has really joined keeps their badge.
+func TestRevokeAfterAbandonedJoin(t *testing.T) {
+	f := startAccounts(t, 0)
+	ana, ben, v := newInvitation("Ana"), newInvitation("Ben"), f.gateways[0].vault
+	f.wantOutcomes("CREATED CREATED", false, ana, ben)
+	f.interrupt(newDevice(), ana.GetCode())
+	f.redeem(ben.GetCode())
+	f.advance(time.Minute)
+	for name, want := range map[string]error{"Ana": vault.ErrEnded, "Ben": nil} {
+		var id vault.InvitationID
+		f.must(id.UnmarshalText([]byte(f.findOne(name).GetId())))
+		printed, err := v.IssueBadge(t.Context(), id, fact.WearerID{}, gatewaytest.Now())
+		f.must(err)
+		_, err = f.desk().RevokeInvitation(gatewaytest.AsOperator(t.Context()), gatewayv1.RevokeInvitationRequest_builder{Id: id.String()}.Build())
+		f.must(err)
+		f.settle()
+		if _, err := v.FindBadge(t.Context(), printed.ID); !errors.Is(err, want) {
+			t.Errorf("%s's badge: got %v, want %v", name, err, want)
+		}
 	}
 }

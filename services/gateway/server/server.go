@@ -98,7 +98,7 @@ func runUntilDamaged(ctx context.Context, c Config) error {
 		return serve.API{
 			Pages: func(mux *http.ServeMux) {
 				web.AddBranded(mux, p.brand.Event)
-				invitationfiles.Add(mux, admit, p.brand.Look)
+				invitationfiles.Add(mux, admit, p.brand.Look, api.imports.Compare)
 				mux.Handle("GET /.well-known/jwks.json", serve.Document("application/json", authenticator.PublicKeys))
 			},
 			Gate: admit,

@@ -27,13 +27,14 @@ const mainAction = (button, hint) => make("p", { className: "main-action" }, but
 
 /** Someone who has not joined yet. @param {Tools} tools @param {Message} invitation */
 export function drawInvited({ call, act }, invitation) {
-	const { id } = invitation, fields = () => [detailList(invitation)];
+	const { id, cancelled } = invitation, fields = () => [detailList(invitation)];
 	async function reissue() {
 		const issued = await call("InvitationService/ReissueInvitation", { id });
 		// A recovery code must not be shown without the identity check.
 		return issued.kind === "CODE_KIND_JOIN" ? issued : { notice: words.joinedMeanwhile };
 	}
-	return [...identity(invitation), mainAction(act({ name: "reissue", style: "primary", fields, run: reissue }), words.reissueHint),
+	return [...identity(invitation),
+		mainAction(act({ name: cancelled ? "reinstate" : "reissue", style: "primary", fields, run: reissue }), cancelled ? words.reinstateHint : words.reissueHint),
 		make("menu", {}, act({ name: "revoke", style: "danger", fields, run: () => call("InvitationService/RevokeInvitation", { id }) }))];
 }
 

@@ -84,7 +84,7 @@ export function drawBadges({ call, act }, { invitation, found, badges: { badges 
 		return make("li", {}, make("span", {}, name), make("menu", {}, ...actions));
 	}
 
-	const none = make("li", {}, make("span", {}, words.badges.none), make("menu", {}, button(words.badges.print, () => issue().then(reload))));
+	const none = make("li", {}, make("span", {}, words.badges.none), !invitation?.cancelled && make("menu", {}, button(words.badges.print, () => issue().then(reload))));
 	return [make("h3", {}, words.badges.title),
 		error ? make("p", { className: "error" }, error) : make("ul", { className: "rows" }, ...badges.length ? badges.map(drawBadge) : [none])];
 }

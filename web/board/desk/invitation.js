@@ -17,7 +17,10 @@ export const detailList = ({ attendee }, fields = ["name", "organisation", "emai
 	...fields.filter(field => attendee?.[field]).flatMap(field => [make("dt", {}, words.details[field]), make("dd", {}, isolated(attendee[field]))]));
 
 /** @param {Message} invitation */
-export const joinState = ({ wearer }) => make("span", { className: wearer ? "tag joined" : "tag" }, wearer ? words.joined : words.notJoined);
+export const joinState = ({ wearer, cancelled }) => {
+	const state = wearer ? "joined" : cancelled ? "cancelled" : "notJoined";
+	return make("span", { className: `tag ${state}` }, words[state]);
+};
 
 /** A search match, with everything that tells namesakes apart. @param {Message} invitation @param {() => unknown} open */
 export function matchRow(invitation, open) {

@@ -56,7 +56,8 @@ type BadgeServiceClient interface {
 	// CreateBadges stores up to 200 badges. The caller generates the ids and should save them first. The call is
 	// idempotent. It never changes a badge's owner, and never enables a disabled badge.
 	CreateBadges(ctx context.Context, in *CreateBadgesRequest, opts ...grpc.CallOption) (*CreateBadgesResponse, error)
-	// ListBadgeHolders returns the invitations with what their badges print, ordered by invitation id.
+	// ListBadgeHolders returns the invitations with what their badges print, ordered by invitation id. It leaves out
+	// cancelled invitations.
 	ListBadgeHolders(ctx context.Context, in *ListBadgeHoldersRequest, opts ...grpc.CallOption) (*ListBadgeHoldersResponse, error)
 	// FindBadges returns the enabled badges of an invitation or a wearer, or the badge with an id.
 	FindBadges(ctx context.Context, in *FindBadgesRequest, opts ...grpc.CallOption) (*FindBadgesResponse, error)
@@ -199,7 +200,8 @@ type BadgeServiceServer interface {
 	// CreateBadges stores up to 200 badges. The caller generates the ids and should save them first. The call is
 	// idempotent. It never changes a badge's owner, and never enables a disabled badge.
 	CreateBadges(context.Context, *CreateBadgesRequest) (*CreateBadgesResponse, error)
-	// ListBadgeHolders returns the invitations with what their badges print, ordered by invitation id.
+	// ListBadgeHolders returns the invitations with what their badges print, ordered by invitation id. It leaves out
+	// cancelled invitations.
 	ListBadgeHolders(context.Context, *ListBadgeHoldersRequest) (*ListBadgeHoldersResponse, error)
 	// FindBadges returns the enabled badges of an invitation or a wearer, or the badge with an id.
 	FindBadges(context.Context, *FindBadgesRequest) (*FindBadgesResponse, error)

@@ -92,6 +92,9 @@ func (h *Handler) IssueBadge(ctx context.Context, req *gatewayv1.IssueBadgeReque
 	switch {
 	case errors.Is(err, vault.ErrNone):
 		return nil, serve.Malformed("invitation", errors.New("no such invitation: search for the attendee again"))
+	case errors.Is(err, vault.ErrCancelled):
+		return nil, serve.Errorf(codes.FailedPrecondition, gatewayv1.Reason_REASON_INVITATION_CANCELLED,
+			"badge: the invitation is cancelled: if the ticket is valid, reissue the invitation first")
 	case errors.Is(err, vault.ErrEnded):
 		return nil, serve.Errorf(codes.FailedPrecondition, gatewayv1.Reason_REASON_CODE_SPENT,
 			"badge: its owner was erased or the invitation was revoked: create a walk-in invitation, or issue a blank badge")

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"pinfold/internal/attendees"
+	"pinfold/internal/attendees/match"
 	"pinfold/internal/serve"
 	"pinfold/internal/vault"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
@@ -33,52 +34,83 @@ func (h *Handler) MatchInvitations(ctx context.Context, req *gatewayv1.MatchInvi
 		}
 		rows[n] = attendees.Attendee{Identity: row.GetIdentity(), Alias: row.GetAlias(), Details: attendees.DetailsOf(row.GetAttendee())}
 	}
-	matches, err := h.Match(ctx, rows)
-	return gatewayv1.MatchInvitationsResponse_builder{Matches: matches}.Build(), err
-}
-
-// Match is MatchInvitations for any number of rows. The matches are in the order of their ids.
-func (h *Handler) Match(ctx context.Context, rows []attendees.Attendee) ([]*gatewayv1.InvitationMatch, error) {
 	recogniser, err := h.Vault.Recogniser(ctx)
 	if err != nil {
 		return nil, fromVault(err)
 	}
 	found := matches{}
-	for n, row := range rows {
-		if id, ok := recogniser.ByIdentity(row.Identity); ok {
-			found.of(id).ByIdentity = append(found.of(id).ByIdentity, uint32(n))
-		}
-		if id, ok := recogniser.ByIdentity(row.Alias); ok {
-			found.of(id).ByAlias = append(found.of(id).ByAlias, uint32(n))
-		}
-	}
-	if err := h.addSimilar(found, rows, recogniser); err != nil {
+	recognise(recogniser, rows, func(id vault.InvitationID, row int, by evidence, _ string) { found.add(id, row, by) })
+	if err := h.addSimilar(found, rows); err != nil {
 		return nil, fromVault(err)
 	}
-	var all []*gatewayv1.InvitationMatch
-	for _, id := range slices.SortedFunc(maps.Keys(found), func(a, b vault.InvitationID) int { return slices.Compare(a[:], b[:]) }) {
+	var b gatewayv1.MatchInvitationsResponse_builder
+	for _, id := range slices.SortedFunc(maps.Keys(found), compareIDs) {
 		i, err := h.Vault.Invitation(id)
 		i.ID = id
-		if found[id].Invitation, err = known(i, err); err != nil {
+		invitation, err := known(i, err)
+		if err != nil {
 			return nil, err
 		}
-		all = append(all, found[id].Build())
+		rows := found[id]
+		b.Matches = append(b.Matches, gatewayv1.InvitationMatch_builder{
+			Invitation: invitation, ByIdentity: rows[byIdentity], ByAlias: rows[byAlias], Similar: rows[bySimilarity],
+		}.Build())
 	}
-	return all, nil
+	return b.Build(), nil
 }
 
-type matches map[vault.InvitationID]*gatewayv1.InvitationMatch_builder
+func compareIDs(a, b vault.InvitationID) int { return slices.Compare(a[:], b[:]) }
 
-func (m matches) of(id vault.InvitationID) *gatewayv1.InvitationMatch_builder {
-	if m[id] == nil {
-		m[id] = &gatewayv1.InvitationMatch_builder{}
+// evidence is how a row matches an invitation.
+type evidence int
+
+const (
+	byIdentity evidence = iota
+	byAlias
+	bySimilarity
+)
+
+// recognise reports each invitation that has a row's identity or alias, and each removed one that has one of the row's traces. key is
+// that identity, alias or trace.
+func recognise(r vault.Recogniser, rows []attendees.Attendee, found func(id vault.InvitationID, row int, by evidence, key string)) {
+	removed := map[string][]vault.InvitationID{}
+	for n, row := range rows {
+		if id, ok := r.ByIdentity(row.Identity); ok {
+			found(id, n, byIdentity, row.Identity)
+		}
+		if id, ok := r.ByIdentity(row.Alias); ok {
+			found(id, n, byAlias, row.Alias)
+		}
+		for _, trace := range match.Traces(row.Details) {
+			if _, seen := removed[trace]; !seen {
+				removed[trace] = r.RemovedByTrace(trace)
+			}
+			for _, id := range unlessCommon(removed[trace]) {
+				found(id, n, bySimilarity, trace)
+			}
+		}
 	}
-	return m[id]
 }
 
-// addSimilar compares the rows with the current details of invitations, and with the stored traits of removed ones.
-func (h *Handler) addSimilar(found matches, rows []attendees.Attendee, recogniser vault.Recogniser) error {
-	revisions := h.Vault.InvitationRevisions()
+func unlessCommon(sharing []vault.InvitationID) []vault.InvitationID {
+	if len(sharing) > maxSharing {
+		return nil
+	}
+	return sharing
+}
+
+// matches has the rows that match each invitation, by evidence.
+type matches map[vault.InvitationID][bySimilarity + 1][]uint32
+
+func (m matches) add(id vault.InvitationID, row int, by evidence) {
+	if rows := m[id]; !slices.Contains(rows[by], uint32(row)) {
+		rows[by] = append(rows[by], uint32(row))
+		m[id] = rows
+	}
+}
+
+// addSimilar compares the rows with the current details of the invitations.
+func (h *Handler) addSimilar(found matches, rows []attendees.Attendee) error {
 	traits, sharing := make([][]trait, len(rows)), map[trait][]vault.InvitationID{}
 	for n, row := range rows {
 		traits[n] = traitsOf(row.Details)
@@ -86,32 +118,15 @@ func (h *Handler) addSimilar(found matches, rows []attendees.Attendee, recognise
 			sharing[t] = nil
 		}
 	}
-	if err := h.traits.fill(sharing, h.Vault, revisions); err != nil {
+	if err := h.traits.fill(sharing, h.Vault); err != nil {
 		return err
 	}
-	removed := map[string][]vault.InvitationID{}
-	for n, row := range rows {
+	for n := range rows {
 		for _, t := range traits[n] {
-			found.addSimilar(sharing[t], uint32(n))
-		}
-		for _, t := range invitationapi.StoredTraits(row.Details) {
-			if _, seen := removed[t]; !seen {
-				removed[t] = slices.DeleteFunc(recogniser.ByTrait(t), func(id vault.InvitationID) bool { return revisions[id] != 0 })
+			for _, id := range unlessCommon(sharing[t]) {
+				found.add(id, n, bySimilarity)
 			}
-			found.addSimilar(removed[t], uint32(n))
 		}
 	}
 	return nil
-}
-
-// addSimilar must be called in the order of the rows.
-func (m matches) addSimilar(ids []vault.InvitationID, row uint32) {
-	if len(ids) > maxSharing {
-		return
-	}
-	for _, id := range ids {
-		if b := m.of(id); len(b.Similar) == 0 || b.Similar[len(b.Similar)-1] != row {
-			b.Similar = append(b.Similar, row)
-		}
-	}
 }

@@ -51,9 +51,10 @@ type cachedTraits struct {
 }
 
 // fill adds to each entry of sharing the invitations that have its trait.
-func (c *traitCache) fill(sharing map[trait][]vault.InvitationID, v *vault.Vault, revisions map[vault.InvitationID]uint64) error {
+func (c *traitCache) fill(sharing map[trait][]vault.InvitationID, v *vault.Vault) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	revisions := v.InvitationRevisions()
 	if c.of == nil {
 		c.of = map[vault.InvitationID]cachedTraits{}
 	}

@@ -71,7 +71,7 @@ func parseChanges(changes []*gatewayv1.InvitationChange) ([]vault.InvitationUpda
 func parseChange(c *gatewayv1.InvitationChange) (one vault.InvitationUpdate, err error) {
 	one = vault.InvitationUpdate{
 		Identity: c.GetIdentity(), Movable: c.GetMovable(),
-		SetDetails: c.HasAttendee(), Traits: invitationapi.StoredTraits(attendees.DetailsOf(c.GetAttendee())),
+		SetDetails: c.HasAttendee(), Traces: match.Traces(attendees.DetailsOf(c.GetAttendee())),
 		Cancel:    c.GetState() == gatewayv1.InvitationState_INVITATION_STATE_CANCELLED,
 		Reinstate: c.GetState() == gatewayv1.InvitationState_INVITATION_STATE_UNUSED,
 	}

@@ -10,6 +10,7 @@ import (
 	"pinfold/internal/access"
 	"pinfold/internal/access/gate"
 	"pinfold/internal/attendees"
+	"pinfold/internal/attendees/match"
 	"pinfold/internal/kv"
 	"pinfold/internal/serve"
 	"pinfold/internal/vault"
@@ -96,7 +97,7 @@ func parseInvitation(given *gatewayv1.NewInvitation, dryRun bool) (one vault.New
 		}
 	}
 	one.Movable = given.GetMovable()
-	one.Traits = StoredTraits(attendees.DetailsOf(given.GetAttendee()))
+	one.Traces = match.Traces(attendees.DetailsOf(given.GetAttendee()))
 	one.Details, err = EncodeDetails(given.GetAttendee())
 	return one, err
 }

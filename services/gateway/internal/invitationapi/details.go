@@ -19,16 +19,3 @@ func EncodeDetails(a *gatewayv1.Attendee) ([]byte, error) {
 	// Rebuilding the message drops unknown fields, which have no size limit.
 	return proto.Marshal(attendees.DetailsOf(a).Proto())
 }
-
-// StoredTraits returns the combinations of details by which an import recognises a removed invitation: the ticket reference with the
-// address, and with the name. The vault stores keyed hashes of them.
-func StoredTraits(d attendees.Details) (traits []string) {
-	ticket := attendees.Fold(d.Ticket)
-	if d.Email != "" {
-		traits = append(traits, "ticket and email\n"+ticket+"\n"+attendees.Fold(d.Email))
-	}
-	if d.Name != "" && ticket != "" {
-		traits = append(traits, "ticket and name\n"+ticket+"\n"+attendees.Fold(d.Name))
-	}
-	return traits
-}

@@ -21,8 +21,8 @@ const (
 	maxQuery   = 1024 // bytes
 )
 
-// match is an invitation that a search has found.
-type match struct {
+// hit is an invitation that a search has found.
+type hit struct {
 	vault.Invitation
 	rank rank
 	name string // in the form that is compared
@@ -59,7 +59,7 @@ func (h *Handler) FindInvitations(ctx context.Context, req *gatewayv1.FindInvita
 	return b.Build(), err
 }
 
-func (h *Handler) find(ctx context.Context, query, wearerText string) ([]match, error) {
+func (h *Handler) find(ctx context.Context, query, wearerText string) ([]hit, error) {
 	if wearerText != "" {
 		wearer, err := serve.Wearer("wearer", wearerText)
 		if err != nil {
@@ -84,26 +84,26 @@ func (h *Handler) find(ctx context.Context, query, wearerText string) ([]match, 
 }
 
 // only returns the result of a lookup as a list of at most one match.
-func only(i vault.Invitation, err error) ([]match, error) {
+func only(i vault.Invitation, err error) ([]hit, error) {
 	switch {
 	case errors.Is(err, vault.ErrNone), errors.Is(err, vault.ErrEnded):
 		return nil, nil
 	case err != nil:
 		return nil, err
 	}
-	return []match{{Invitation: i}}, nil
+	return []hit{{Invitation: i}}, nil
 }
 
 // search decrypts every invitation. There is no index, because one would hold the details in plain text after their erasure.
-func (h *Handler) search(text string) (matches []match, err error) {
+func (h *Handler) search(text string) (matches []hit, err error) {
 	q := parseQuery(text)
 	err = h.Vault.EachInvitation(func(i vault.Invitation) {
 		a := AttendeeOf(i)
 		if r := q.rank(a); r != noMatch {
-			matches = append(matches, match{Invitation: i, rank: r, name: strings.Join(terms(a.GetName()), " ")})
+			matches = append(matches, hit{Invitation: i, rank: r, name: strings.Join(terms(a.GetName()), " ")})
 		}
 	})
-	slices.SortFunc(matches, func(a, b match) int {
+	slices.SortFunc(matches, func(a, b hit) int {
 		return cmp.Or(cmp.Compare(a.rank, b.rank), strings.Compare(a.name, b.name), slices.Compare(a.ID[:], b.ID[:]))
 	})
 	return matches, err

@@ -133,12 +133,31 @@ func (h *Handler) RevokeInvitation(ctx context.Context, req *gatewayv1.RevokeInv
 	if err != nil {
 		return nil, err
 	}
+	if err := h.dropAbandonedClaim(ctx, id); err != nil {
+		return nil, err
+	}
 	already, err := h.Vault.RevokeInvitation(ctx, id, h.Now())
 	if err != nil {
 		return nil, fromVault(err)
 	}
 	h.Logger.Info("an operator revoked an invitation", "operator", gate.CallerOf(ctx).Operator.Name)
 	return gatewayv1.RevokeInvitationResponse_builder{Already: already}.Build(), nil
+}
+
+// dropAbandonedClaim keeps a revocation from handing the invitation's badges to a wearer who will never exist.
+func (h *Handler) dropAbandonedClaim(ctx context.Context, id vault.InvitationID) error {
+	i, _ := h.Vault.Invitation(id) // the revocation reports any error
+	if i.Wearer == (fact.WearerID{}) || h.Now() < i.Claimed.Add(joinTime) {
+		return nil
+	}
+	var joined bool
+	if err := h.Barrier.Check(ctx, func(r kv.Reader) error { joined = hasJoined(r, i); return nil }); err != nil || joined {
+		return err
+	}
+	if err := h.Vault.DropClaim(ctx, i); !errors.Is(err, vault.ErrEnded) {
+		return rpcerr.FromVault(err)
+	}
+	return nil
 }
 
 // catchUpFor parses an invitation's id, and catches up with the other gateways.

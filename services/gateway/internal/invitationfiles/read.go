@@ -29,20 +29,26 @@ type ticket struct {
 	Identity string            `json:"identity"`
 	Alias    string            `json:"alias,omitempty"`
 	Attendee attendees.Details `json:"attendee"`
+
+	Comparison *comparison `json:"comparison,omitempty"`
 }
 
 func tickets(rows []attendees.Attendee) []ticket {
 	converted := make([]ticket, len(rows))
 	for i, a := range rows {
-		converted[i] = ticket{a.Line, a.Identity, a.Alias, a.Details}
+		converted[i] = ticket{Line: a.Line, Identity: a.Identity, Alias: a.Alias, Attendee: a.Details}
 	}
 	return converted
 }
 
-// readList parses the attendee list in the body.
-func readList(w http.ResponseWriter, r *http.Request) error {
+// readList parses the attendee list in the body. If the query asks for it, it also compares the list with the invitations.
+func (s *routes) readList(w http.ResponseWriter, r *http.Request) error {
 	query := r.URL.Query()
 	overrides, err := attendees.ParseOverrides(query["column"])
+	if err != nil {
+		return serve.Malformed("query", err)
+	}
+	statuses, err := attendees.ParseStatuses(query["status"])
 	if err != nil {
 		return serve.Malformed("query", err)
 	}
@@ -50,20 +56,28 @@ func readList(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return badBody(err)
 	}
-	options := attendees.Options{Columns: overrides, Sheet: query.Get("sheet"), MaxRows: maxInvitations}
-	labels := attendees.Labels(data, options)
+	options := attendees.Options{Columns: overrides, Statuses: statuses, Sheet: query.Get("sheet"), MaxRows: maxInvitations}
 	read, err := attendees.Parse(data, options)
 	if errors.Is(err, attendees.ErrTooManyRows) {
 		return tooLarge(maxInvitations, "rows")
 	}
+	labels := attendees.Labels(data, options)
 	if err != nil {
 		// With the labels, the operator can choose the columns that were not detected.
 		encoded, _ := json.Marshal(labels) // strings always marshal
 		return serve.ErrorTelling(map[string]string{"labels": string(encoded)}, codes.InvalidArgument, gatewayv1.Reason_REASON_MALFORMED, "%v", err)
 	}
-	w.Header().Set("Content-Type", "application/json")
-	return started(json.NewEncoder(w).Encode(list{
+	response := list{
 		Sheet: read.Sheet, Labels: labels, Columns: read.Columns, Attendees: tickets(read.Attendees), Cancelled: tickets(read.Cancelled),
 		Skipped: read.Skipped, Warnings: read.Warnings,
-	}))
+	}
+	if query.Get("compare") == "true" {
+		compared, err := s.compare(r.Context(), read)
+		if err != nil {
+			return err
+		}
+		response.addComparison(compared)
+	}
+	w.Header().Set("Content-Type", "application/json")
+	return started(json.NewEncoder(w).Encode(response))
 }

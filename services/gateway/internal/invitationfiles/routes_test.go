@@ -38,7 +38,7 @@ func newServer() server {
 			}
 		}
 		return gate.Caller{}, nil
-	}, nil, nil), func() brand.Look { return brand.Look{Name: "Harbour Days"} })
+	}, nil, nil), func() brand.Look { return brand.Look{Name: "Harbour Days"} }, nil)
 	return server{mux}
 }
 

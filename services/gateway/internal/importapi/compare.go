@@ -1,0 +1,63 @@
+package importapi
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+
+	"pinfold/internal/attendees"
+	"pinfold/internal/attendees/match"
+	"pinfold/internal/fact"
+	"pinfold/internal/vault"
+	"pinfold/services/gateway/internal/invitationapi"
+)
+
+// Comparison is a whole list compared with all invitations.
+type Comparison struct {
+	*match.Result
+	// Known and IDs describe the invitations that the indexes in Result name.
+	Known []match.Known
+	IDs   []vault.InvitationID
+}
+
+// Compare compares a list with the invitations. It stores nothing.
+func (h *Handler) Compare(ctx context.Context, list *attendees.List) (Comparison, error) {
+	recogniser, err := h.Vault.Recogniser(ctx)
+	if err != nil {
+		return Comparison{}, fromVault(err)
+	}
+	all, made := map[vault.InvitationID]*match.Known{}, map[vault.InvitationID]fact.UnixMilli{}
+	if err := h.Vault.EachInvitation(func(i vault.Invitation) {
+		all[i.ID], made[i.ID] = &match.Known{State: stateOf(i), Details: attendees.DetailsOf(invitationapi.AttendeeOf(i))}, i.Made
+	}); err != nil {
+		return Comparison{}, fromVault(err)
+	}
+	recognise(recogniser, slices.Concat(list.Attendees, list.Cancelled), func(id vault.InvitationID, _ int, by evidence, key string) {
+		if all[id] == nil { // or it has just been created, and then the row must not get a second one either
+			all[id] = &match.Known{State: match.StateRemoved}
+		}
+		if k := all[id]; by != bySimilarity {
+			k.Identities = append(k.Identities, key)
+		} else if !slices.Contains(k.Traces, key) {
+			k.Traces = append(k.Traces, key)
+		}
+	})
+	var c Comparison
+	c.IDs = slices.SortedFunc(maps.Keys(all), func(a, b vault.InvitationID) int { return cmp.Or(cmp.Compare(made[a], made[b]), compareIDs(a, b)) })
+	for _, id := range c.IDs {
+		c.Known = append(c.Known, *all[id])
+	}
+	c.Result = match.List(list, c.Known)
+	return c, nil
+}
+
+func stateOf(i vault.Invitation) match.State {
+	switch {
+	case i.Wearer != fact.WearerID{}:
+		return match.StateJoined
+	case i.Cancelled:
+		return match.StateCancelled
+	}
+	return match.StateUnused
+}
