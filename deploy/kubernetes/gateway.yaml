@@ -70,7 +70,8 @@ spec:
           ports: [{name: grpc, containerPort: 7400}, {name: https, containerPort: 7480}, {name: metrics, containerPort: 9090}]
           # Not /readyz: a pod that waits for NATS, replays the log or reports a divergence must not be restarted.
           startupProbe: {httpGet: {path: /livez, port: metrics}, periodSeconds: 2, timeoutSeconds: 5, failureThreshold: 150}
-          readinessProbe: {httpGet: {path: /readyz, port: metrics}, periodSeconds: 5, timeoutSeconds: 5}
+          # Plain /readyz fails while NATS is down or full, which would also take the pages and reads offline.
+          readinessProbe: {httpGet: {path: "/readyz?for=reads", port: metrics}, periodSeconds: 5, timeoutSeconds: 5}
           livenessProbe: {httpGet: {path: /livez, port: metrics}, timeoutSeconds: 5, failureThreshold: 6}
           # All phones may come to one of them, while the other one is away: each watch takes 43 kB.
           resources: {requests: {cpu: 250m, memory: 1Gi}, limits: {memory: 2Gi}}

@@ -276,7 +276,7 @@ func (a *Admin) probes(show func(reason string) string) *http.ServeMux {
 		ErrorHandling: promhttp.ContinueOnError, ErrorLog: slog.NewLogLogger(a.logger.Handler(), slog.LevelWarn), MaxRequestsInFlight: maxScrapes,
 	}))
 	mux.HandleFunc("GET /livez", alive)
-	mux.HandleFunc("GET /readyz", func(w http.ResponseWriter, _ *http.Request) { a.readyz(w, show) })
+	mux.HandleFunc("GET /readyz", func(w http.ResponseWriter, r *http.Request) { a.readyz(w, r, show) })
 	return mux
 }
 
@@ -339,7 +339,13 @@ func brief(next http.Handler) http.Handler {
 }
 
 // readyz answers 503 while no service of the process serves or its writes have stopped, and otherwise 200. Both list all problems.
-func (a *Admin) readyz(w http.ResponseWriter, show func(reason string) string) {
+// With "?for=reads", stopped writes are only listed, so that a load balancer keeps the gateways during an outage of the log.
+func (a *Admin) readyz(w http.ResponseWriter, r *http.Request, show func(reason string) string) {
+	purpose := r.URL.Query().Get("for")
+	if purpose != "" && purpose != "reads" {
+		http.Error(w, fmt.Sprintf("for %.80q: want reads", purpose), http.StatusBadRequest)
+		return
+	}
 	status := a.Status()
 	serving, reasons := 0, status.Reasons
 	for _, s := range status.Services {
@@ -357,7 +363,7 @@ func (a *Admin) readyz(w http.ResponseWriter, show func(reason string) string) {
 	}
 	text := strings.Join(reasons, "; ")
 	switch {
-	case serving == 0, status.WritesStopped:
+	case serving == 0, status.WritesStopped && purpose != "reads":
 		http.Error(w, "not ready: "+text, http.StatusServiceUnavailable)
 	case text != "":
 		fmt.Fprintln(w, "ready, but: "+text)

@@ -435,12 +435,22 @@ func TestReadyz(t *testing.T) {
 	defer stopAdmin()
 	a.AddReasons(func() []string { return []string{"the roof leaks"} })
 	wantAnswer(t, a, "/readyz", http.StatusServiceUnavailable, "not ready: the roof leaks; idle is not serving\n")
+	wantAnswer(t, a, "/readyz?for=reads", http.StatusServiceUnavailable, "idle is not serving")
 	ready, catching := make(chan struct{}), make(chan struct{}, 1)
 	close(ready)
 	address, stop := idleService(t, a, log, ready, catching)
 	defer stop()
 	awaitHealth(t, address)
 	wantAnswer(t, a, "/readyz", http.StatusOK, "ready, but: the roof leaks; idle: marbles are lost\n")
+	a.mu.Lock()
+	a.shown["idle"].stalled = func() bool { return true }
+	a.mu.Unlock()
+	wantAnswer(t, a, "/readyz", http.StatusServiceUnavailable, "not ready: the roof leaks")
+	wantAnswer(t, a, "/readyz?for=reads", http.StatusOK, "ready, but: the roof leaks")
+	wantAnswer(t, a, "/readyz?for=read", http.StatusBadRequest, "want reads")
+	a.mu.Lock()
+	a.shown["idle"].stalled = nil
+	a.mu.Unlock()
 	away.Store(true)
 	a.head.mu.Lock()
 	a.head.asked = time.Time{} // as if it were long ago
