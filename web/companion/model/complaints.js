@@ -52,7 +52,8 @@ export class Complaints {
 
 	/**
 	 * Stores and sends a complaint, which replaces an unsent one about the same person but keeps its block.
-	 * @param {Omit<Complaint, keyof Progress>} draft @returns {Promise<Complaint | undefined>} what is still unsent after five seconds, or at once if offline
+	 * It waits until the gateway has answered or is unreachable, for at most five seconds.
+	 * @param {Omit<Complaint, keyof Progress>} draft @returns {Promise<() => Complaint | undefined>} a function that returns what is still unsent
 	 */
 	async file(draft) {
 		const block = draft.block || this.unsent.some(other => other.block && (other.wearer || other.pin) === (draft.wearer || draft.pin));
@@ -66,7 +67,7 @@ export class Complaints {
 		this.#flush();
 		await sleep(5_000, settled.signal);
 		settled.abort();
-		return remaining();
+		return remaining;
 	}
 
 	/** @param {Complaint} complaint */

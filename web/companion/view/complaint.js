@@ -4,7 +4,7 @@ import { ask, button, fill, make } from "../../lib/dom.js";
 import { inLanguage } from "../../lib/words.js";
 import * as languages from "../../words/complaint.js";
 import { box } from "./form.js";
-import { toast } from "./screen.js";
+import { setText, toast } from "./screen.js";
 
 /**
  * @import { Complaint, Subject } from "../model/complaints.js"
@@ -23,11 +23,21 @@ function sharedCard({ name, organisation, note, handles = [] }) {
 	return make("div", { className: "preview" }, make("strong", {}, make("bdi", {}, name || words.unnamed)), ...lines.map(line => make("small", { dir: "auto" }, line)));
 }
 
+/** Shows what has become of a complaint, and follows it while the dialog is open. @param {Visit["store"]} store @param {() => Complaint | undefined} unsent */
+async function showOutcome(store, unsent) {
+	const [title, line] = outcome(unsent()), text = make("p", { role: "status" }, line), closed = ask(title, [], {}, words.close, text);
+	const parts = [/** @type {Element} */ (text.previousElementSibling), text];
+	const render = () => outcome(unsent()).forEach((now, i) => setText(parts[i], now));
+	store.addEventListener("change", render);
+	await closed;
+	store.removeEventListener("change", render);
+}
+
 /**
  * Shows the form, and files the complaint.
  * @param {Visit} visit @param {Subject} subject @param {() => unknown} [blocked] is called if the wearer has also chosen to block the person
  */
-export async function report({ complaints }, subject, blocked) {
+export async function report({ complaints, store }, subject, blocked) {
 	const kind = make("select", { required: true }, make("option", { value: "" }), ...Object.entries(words.kinds).map(([value, text]) => make("option", { value }, text)));
 	const comment = make("textarea", { rows: 3, maxLength: 500, dir: "auto" }), block = box(words.blockToo);
 	const form = make("div", { className: "complaint" }, sharedCard(subject.card), make("label", {}, words.kind, kind), make("label", {}, words.comment, comment),
@@ -35,8 +45,7 @@ export async function report({ complaints }, subject, blocked) {
 	if (!await ask(words.title, [words.shares], { send: words.send }, words.cancel, form)) return;
 	const filing = complaints.file({ ...subject, kind: /** @type {Complaint["kind"]} */ (kind.value), comment: comment.value, block: block.input.checked });
 	if (block.input.checked) await blocked?.();
-	const [title, text] = outcome(await filing);
-	await ask(title, [text], {}, words.close);
+	await showOutcome(store, await filing);
 }
 
 /** @param {Visit} visit @param {() => Subject} subject returns what the screen shows at the press @param {() => unknown} [blocked] as in report */
