@@ -104,7 +104,7 @@ func (f *Flags) finish(s *cmdutil.Env, g gateway, e invitecmd.Event, l *ledger, 
 		return nil, err
 	}
 	r := newReport(f.Out, e, l, p, items)
-	if r.New > 0 {
+	if r.New+len(r.Changed) > 0 {
 		l.Runs++
 		r.Newcomers = layout.RunDirectory(f.Out, l.Runs)
 	}

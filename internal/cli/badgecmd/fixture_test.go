@@ -64,8 +64,8 @@ func (e *event) args(flags ...string) []string {
 }
 
 type counts struct {
-	New, Existing, Restored, Blank, Claimed, Unnamed, Disabled, Closed int
-	MissingInvitation                                                  int `json:"missing_invitation"`
+	New, Existing, Restored, Blank, Claimed, Unnamed, Disabled, Closed, Cancelled int
+	MissingInvitation                                                             int `json:"missing_invitation"`
 }
 
 type report struct {

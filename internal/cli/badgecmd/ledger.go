@@ -28,7 +28,7 @@ type ledgerHeader struct {
 	Event    string `json:"event"`
 	Origin   string `json:"origin"` // see invitecmd.Event
 	Language string `json:"language"`
-	Runs     int    `json:"runs"`    // finished runs that added badges
+	Runs     int    `json:"runs"`    // finished runs that added or corrected badges
 	Entries  int    `json:"entries"` // reveals a truncated file
 }
 
@@ -39,6 +39,8 @@ type entry struct {
 	Holder     string `json:"holder,omitempty"`     // see fingerprint
 	// Run numbers the run that created the badge. A badge from the help desk or another directory counts as part of the first.
 	Run int `json:"run"`
+	// Reprint numbers the last run that found another name or organisation. That run's directory has the badge too.
+	Reprint int `json:"reprint,omitempty"`
 	// Disabled entries are never uploaded again, so that they stay unusable even if a restore has lost the record of that.
 	Disabled bool `json:"disabled,omitempty"`
 

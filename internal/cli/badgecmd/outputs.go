@@ -22,7 +22,7 @@ var layout = outdir.Layout{Ledger: "badges.jsonl", Run: "run", Outputs: regexp.M
 // contents is what one directory lists and prints.
 type contents struct{ listed, printed []sheets.Badge }
 
-// writeOutputs writes the files for everyone, and for the additions of each later run. A claimed blank badge stays in the table, but is not
+// writeOutputs writes the files for everyone, and for the additions and corrections of each later run. A claimed blank badge stays in the table, but is not
 // printed again, because its copy could be given to someone else.
 func writeOutputs(s *cmdutil.Env, dir string, e invitecmd.Event, language string, items []item) error {
 	runs := map[int]*contents{1: {}}
@@ -32,7 +32,7 @@ func writeOutputs(s *cmdutil.Env, dir string, e invitecmd.Event, language string
 			return err
 		}
 		b := sheets.Badge{Name: i.name, Organisation: i.organisation, Link: id.Link(e.URL)}
-		for _, run := range slices.Compact([]int{1, i.Run}) {
+		for _, run := range slices.Compact([]int{1, i.Run, max(i.Run, i.Reprint)}) {
 			if runs[run] == nil {
 				runs[run] = &contents{}
 			}

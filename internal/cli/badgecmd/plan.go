@@ -25,6 +25,7 @@ type plan struct {
 	added         []*entry                 // still to be uploaded
 	without       []*gatewayv1.BadgeHolder // people whose badges are all disabled
 	unnamed       int                      // invitations that get a blank badge
+	cancelled     int                      // badges that are left out because their invitation is cancelled
 	revived       []string                 // ids that were disabled, and that the gateway has enabled after a restore
 }
 
@@ -58,10 +59,15 @@ func (l *ledger) plan(holders []*gatewayv1.BadgeHolder, blanks int) *plan {
 		default:
 			missing = append(missing, h)
 		}
+		delete(current, h.GetInvitation())
 		if e != nil && hasName(h) {
+			if e.Holder != "" && e.Holder != fingerprint(h) && !l.isNew(e) {
+				e.Reprint = l.Runs + 1
+			}
 			p.assign(e, h)
 		}
 	}
+	p.cancelled = len(current) // the gateway does not list cancelled invitations
 	add := func(invitation string) *entry {
 		e := &entry{ID: badge.NewID().String(), Invitation: invitation, Run: l.Runs + 1}
 		l.entries, p.added = append(l.entries, e), append(p.added, e)

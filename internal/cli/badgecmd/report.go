@@ -23,6 +23,8 @@ type report struct {
 	Claimed  int `json:"claimed"`  // existing badges that were blank
 	Unnamed  int `json:"unnamed"`  // invitations without a name, which get blank badges
 
+	Changed           []person `json:"changed"`            // people whose badge must be printed again
+	Cancelled         int      `json:"cancelled"`          // badges that are left out because their invitation is cancelled
 	Disabled          int      `json:"disabled"`           // badges of the directory that no longer work
 	WithoutBadge      []person `json:"without_badge"`      // people whose badges are all disabled
 	MissingInvitation int      `json:"missing_invitation"` // badges whose invitation a restore has lost
@@ -30,7 +32,7 @@ type report struct {
 	Warnings          []string `json:"warnings"`
 
 	Directory string `json:"directory"`
-	Newcomers string `json:"newcomers,omitempty"` // the directory with only the new badges
+	Newcomers string `json:"newcomers,omitempty"` // the directory with only the new and corrected badges
 }
 
 type person struct {
@@ -39,12 +41,15 @@ type person struct {
 }
 
 func newReport(dir string, e invitecmd.Event, l *ledger, p *plan, items []item) *report {
-	r := &report{Directory: dir, Unnamed: p.unnamed, WithoutBadge: []person{}, Warnings: append([]string{}, eventWarnings(e)...)}
+	r := &report{Directory: dir, Unnamed: p.unnamed, Cancelled: p.cancelled, Changed: []person{}, WithoutBadge: []person{}, Warnings: append([]string{}, eventWarnings(e)...)}
 	for _, i := range items {
 		if l.isNew(i.entry) {
 			r.New++
 		} else {
 			r.Existing++
+		}
+		if i.Reprint > l.Runs {
+			r.Changed = append(r.Changed, person{i.Invitation, attendees.Details{Name: i.name, Organisation: i.organisation}})
 		}
 		if i.outcome == taken {
 			r.Claimed++
@@ -104,7 +109,8 @@ func (r *report) print(s *cmdutil.Env) error {
 		return s.PrintJSON(r)
 	}
 	w := bufio.NewWriter(s.Stdout)
-	r.printPeople(w)
+	printPeople(w, "Badges with another name or organisation", "Their links are the same. Print them again, and destroy the earlier prints.", r.Changed)
+	printPeople(w, "People whose badge was disabled and not replaced", "The help desk can print a new badge for each of them.", r.WithoutBadge)
 	for _, warning := range r.Warnings {
 		fmt.Fprintf(w, "%s\n\n", warning)
 	}
@@ -116,6 +122,7 @@ func (r *report) print(s *cmdutil.Env) error {
 		{"Blank, for anyone to claim: %d.\n", r.Blank},
 		{"Invitations without a name, whose holders claim a blank badge: %d.\n", r.Unnamed},
 		{"Blank badges that were claimed, and are not printed again: %d.\n", r.Claimed},
+		{"Left out of the files, because the invitation is cancelled: %d.\n", r.Cancelled},
 		{"Disabled, and left out of the files: %d.\n", r.Disabled},
 		{"Missing from the gateway, and stored again with the same links: %d.\n", r.Restored},
 	} {
@@ -130,22 +137,22 @@ func (r *report) print(s *cmdutil.Env) error {
 	fmt.Fprintf(w, "To print for everyone: open a badges or buttons file in %s with a browser, and print at 100%% scale.\n", r.Directory)
 	fmt.Fprintf(w, "To order NFC tags: %s in the same directory.\n", tableName)
 	if r.Newcomers != "" && r.Newcomers != r.Directory {
-		fmt.Fprintf(w, "For only the new badges: the files in %s\n", r.Newcomers)
+		fmt.Fprintf(w, "For only the new and corrected badges: the files in %s\n", r.Newcomers)
 	}
 	return w.Flush()
 }
 
-func (r *report) printPeople(w io.Writer) {
+func printPeople(w io.Writer, title, advice string, people []person) {
 	const most = 10
-	if len(r.WithoutBadge) == 0 {
+	if len(people) == 0 {
 		return
 	}
-	fmt.Fprintf(w, "People whose badge was disabled and not replaced: %d\n", len(r.WithoutBadge))
-	for _, p := range r.WithoutBadge[:min(most, len(r.WithoutBadge))] {
+	fmt.Fprintf(w, "%s: %d\n", title, len(people))
+	for _, p := range people[:min(most, len(people))] {
 		fmt.Fprintf(w, "  %s (ID %s)\n", invitecmd.Describe(p.Details), p.ID)
 	}
-	if len(r.WithoutBadge) > most {
-		fmt.Fprintf(w, "  and %d more, which --output json lists\n", len(r.WithoutBadge)-most)
+	if len(people) > most {
+		fmt.Fprintf(w, "  and %d more, which --output json lists\n", len(people)-most)
 	}
-	fmt.Fprint(w, "The help desk can print a new badge for each of them.\n\n")
+	fmt.Fprintf(w, "%s\n\n", advice)
 }
