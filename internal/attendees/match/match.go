@@ -30,6 +30,8 @@ type Known struct {
 	Identities []string
 	// Traces are the Traces of the details that a removed invitation had.
 	Traces []string
+	// Foreign is set if the invitation is from a list whose other invitations may not be given.
+	Foreign bool
 }
 
 // Kind says what a row means for the event.

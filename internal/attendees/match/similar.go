@@ -22,9 +22,12 @@ func (m *matcher) pairSimilar() {
 		}
 	}
 	// In a list of only newcomers, "Maria Rossi" is more likely a relative of "Mario Rossi" than a correction.
-	typo := perhaps
-	if m.isFullList() {
-		typo = same
+	full, repeatsForeign := m.isFullList(), slices.ContainsFunc(m.known, func(k *invitation) bool { return k.Foreign && k.taken })
+	typo := func(k *invitation) likeness {
+		if full && (!k.Foreign || repeatsForeign) {
+			return same
+		}
+		return perhaps
 	}
 	ifNamed := func(p person) string {
 		if p.name == "" {
@@ -32,14 +35,14 @@ func (m *matcher) pairSimilar() {
 		}
 		return p.email
 	}
-	m.pairUnique(m.index(ifNamed, nil), func(r *row, k *invitation) likeness { return compareNames(r.Name, k.Name).ifSimilar(typo) })
+	m.pairUnique(m.index(ifNamed, nil), func(r *row, k *invitation) likeness { return compareNames(r.Name, k.Name).ifSimilar(typo(k)) })
 	m.pairNameless()
 	m.pairUnique(m.index(byName, nil), func(r *row, k *invitation) likeness {
 		switch {
 		case r.ticket != "" && k.ticket != "":
 			return same
 		case r.email == "" || k.email == "" || similarAddresses(r.email, k.email):
-			return typo
+			return typo(k)
 		}
 		return perhaps
 	})
@@ -184,14 +187,14 @@ func (m *matcher) pairRemoved() {
 }
 
 // pairWithoutAddresses finds corrected names in a list that has no addresses. Without an order either, a similar name is only a doubt.
-func (m *matcher) pairWithoutAddresses(typo likeness) {
+func (m *matcher) pairWithoutAddresses(typo func(*invitation) likeness) {
 	byOrder := func(p person) string {
 		if p.email != "" || p.name == "" {
 			return ""
 		}
 		return orderOf(p)
 	}
-	m.pairUnique(m.index(byOrder, nil), func(r *row, k *invitation) likeness { return compareNames(r.Name, k.Name).ifSimilar(typo) })
+	m.pairUnique(m.index(byOrder, nil), func(r *row, k *invitation) likeness { return compareNames(r.Name, k.Name).ifSimilar(typo(k)) })
 
 	if m.pairs == 0 {
 		return

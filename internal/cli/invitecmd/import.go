@@ -81,7 +81,7 @@ func errNobody(path string, list *attendees.List) error {
 	if len(list.Skipped) > 0 {
 		cause = fmt.Sprintf("every row is skipped (line %d: %s)", list.Skipped[0].Line, list.Skipped[0].Reason)
 	}
-	return fmt.Errorf("%s has nobody to invite, so nothing was changed: %s: check the export, or choose the columns with --column", path, cause)
+	return fmt.Errorf("%s has nobody to invite, so nothing was changed: %s: check the export, or use --status or --column", path, cause)
 }
 
 func (f *Flags) read() (*attendees.List, error) {

@@ -116,7 +116,7 @@ func (r *report) add(l *ledger, p *plan) {
 	}
 	slices.Sort(r.Removed)
 	for _, people := range r.sections() {
-		slices.SortStableFunc(*people, func(a, b person) int { return cmp.Compare(a.Line, b.Line) })
+		slices.SortStableFunc(*people, func(a, b person) int { return cmp.Or(cmp.Compare(a.Line, b.Line), cmp.Compare(a.Name, b.Name)) })
 	}
 	r.warnOfRepeats(p)
 	if p.outdated && len(r.Changed)+len(r.Cancelled) > 0 {

@@ -168,7 +168,9 @@ func (v *survey) compare(list *attendees.List) {
 	for i, e := range v.entries {
 		slices.Sort(e.Traces)
 		e.Traces = slices.Compact(e.Traces)
-		known[i] = match.Known{State: e.state(), Details: e.knownAs(), Identities: append(e.identities(), e.hits...), Traces: e.Traces}
+		known[i] = match.Known{
+			State: e.state(), Details: e.knownAs(), Identities: append(e.identities(), e.hits...), Traces: e.Traces, Foreign: e.Elsewhere,
+		}
 	}
 	v.Result = match.List(list, known)
 }

@@ -114,6 +114,7 @@ func TestCorrectionsWithoutTicketIDs(t *testing.T) {
 	// A directory that does not have the invitations corrects them too.
 	own := e.out
 	e.out = filepath.Join(t.TempDir(), "another")
+	e.wantChanges("ambiguous Hanna Silva", "Name,Email\nHanna Silva,ana@example.org\n", "--sync") // perhaps a sister
 	e.wantChanges("changed Ben Okafore", strings.Replace(list, "Okafor", "Okafore", 1), "--sync")
 	e.wantGreeting(links["Ben Okafor"], "Ben Okafore")
 	e.wantChanges("added Zoe, unlisted Anna Silva, unlisted Ben Okafore", "Name\nZoe\n", "--sync")
@@ -147,6 +148,23 @@ func TestNamesArriveLater(t *testing.T) {
 	e.wantChanges("added Ben Okafor, unlisted Ben Okafor, deactivated Ben Okafor", list, "--sync")
 	if e.wantWorking(2); e.works(links[ids[1].ID]) {
 		t.Error("Ben has two links")
+	}
+}
+
+// TestLinksThatWentToTheBuyer starts from what 5f59c00 read in a Tito export.
+func TestLinksThatWentToTheBuyer(t *testing.T) {
+	t.Parallel()
+	e := start(t)
+	e.invite("Ticket Reference,Email\nAB3C-1,buyer@example.org\nAB3C-2,buyer@example.org\nAB3C-3,buyer@example.org\n")
+	buyers := e.wantWorking(3)
+	for _, flag := range []string{"--yes", "--sync"} {
+		e.invite(sample(t, "tito.csv"), flag, "--yes")
+		links := e.wantWorking(2)
+		for _, link := range buyers {
+			if links["Ana Silva"] == link || links["Ben Okafor"] == link || e.works(link) == (flag == "--sync") {
+				t.Errorf("%s: got the links %v, and the buyer's works: %v", flag, links, e.works(link))
+			}
+		}
 	}
 }
 
