@@ -90,19 +90,19 @@ func TestAfterTheEvent(t *testing.T) {
 func TestNewExport(t *testing.T) {
 	t.Parallel()
 	e := start(t)
-	e.invite("Ana Silva,ana@example.org", "Ben Okri,ben@example.org", "Cleo Park,cleo@example.org")
-	e.run(counts{New: 3})
-	first := e.wantTable(e.out, "Ana Silva", "Ben Okri", "Cleo Park")
+	e.invite("Ana Silva,ana@example.org", "Ben Okri,ben@example.org", "Cleo Park,cleo@example.org", "Dai Ito,")
+	e.run(counts{New: 4})
+	first := e.wantTable(e.out, "Ana Silva", "Ben Okri", "Cleo Park", "Dai Ito")
 
-	list := harness.WriteFile(t, filepath.Join(t.TempDir(), "attendees.csv"), "Name,Email\nAnna Silva,ana@example.org\nBen Okri,ben@example.org\n")
+	list := harness.WriteFile(t, filepath.Join(t.TempDir(), "attendees.csv"), "Name,Email\nAnna Silva,ana@example.org\nBen Okri,ben@example.org\nDai Ito,\n")
 	harness.MustRun(t, e.admin("invite", list, "--out", e.invitations, "--sync", "--yes")...)
-	if corrected := e.wantTable(e.run(counts{Existing: 2, Cancelled: 1}).Newcomers, "Anna Silva"); corrected["Anna Silva"] != first["Ana Silva"] {
+	if corrected := e.wantTable(e.run(counts{Existing: 3, Cancelled: 1}).Newcomers, "Anna Silva"); corrected["Anna Silva"] != first["Ana Silva"] {
 		t.Error("the corrected badge has another link")
 	}
-	e.wantTable(e.out, "Anna Silva", "Ben Okri")
+	e.wantTable(e.out, "Anna Silva", "Ben Okri", "Dai Ito")
 
 	e.invite("Cleo Park,cleo@example.org")
-	if r := e.run(counts{Existing: 3}); r.Newcomers != "" || e.wantTable(e.out, "Anna Silva", "Ben Okri", "Cleo Park")["Cleo Park"] != first["Cleo Park"] {
+	if r := e.run(counts{Existing: 4}); r.Newcomers != "" || e.wantTable(e.out, "Anna Silva", "Ben Okri", "Cleo Park", "Dai Ito")["Cleo Park"] != first["Cleo Park"] {
 		t.Errorf("got %+v: want nothing to print, and Cleo's earlier link", r)
 	}
 }
