@@ -26,8 +26,16 @@ func (r report) changes() string {
 		name   string
 		people []person
 	}{
-		{"added", r.Added}, {"changed", r.Changed}, {"reinstated", r.Reinstated}, {"cancelled", r.Cancelled}, {"unlisted", r.Unlisted},
-		{"deactivated", r.Deactivated}, {"new link", r.NewLink}, {"new address", r.NewAddress}, {"joined", r.Joined}, {"ambiguous", r.Ambiguous},
+		{"added", r.Added},
+		{"changed", r.Changed},
+		{"reinstated", r.Reinstated},
+		{"cancelled", r.Cancelled},
+		{"unlisted", r.Unlisted},
+		{"deactivated", r.Deactivated},
+		{"new link", r.NewLink},
+		{"new address", r.NewAddress},
+		{"joined", r.Joined},
+		{"ambiguous", r.Ambiguous},
 	} {
 		for _, p := range section.people {
 			parts = append(parts, section.name+" "+p.Name)
