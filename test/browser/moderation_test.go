@@ -64,7 +64,9 @@ func TestCompanionModeration(t *testing.T) {
 	t.Cleanup(proxy.CloseClientConnections)
 	offender := look{"ja", 390, "light"}.visit(e.browser, t, host, "#"+parseLink(t, links[0]).Fragment)
 	reporter := handset{look{"en", 390, "light"}.visit(e.browser, t, proxy.Listener.Addr().String(), "#"+parseLink(t, links[1]).Fragment), network}
-	scan := func(link string) { evaluate[string](reporter.window, fmt.Sprintf(`location.hash = %q`, link[strings.Index(link, "#"):])) }
+	scan := func(link string) {
+		evaluate[string](reporter.window, fmt.Sprintf(`location.hash = %q`, link[strings.Index(link, "#"):]))
+	}
 	offender.join(rude, "https://scam.example/win")
 	reporter.join("Ana Silva", "")
 	offender.press("views.me")
