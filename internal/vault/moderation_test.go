@@ -4,8 +4,13 @@ import (
 	"bytes"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
+
+	"github.com/nats-io/nats.go"
+	"github.com/nats-io/nats.go/jetstream"
 
 	"pinfold/internal/fact"
 	"pinfold/internal/vault"
@@ -81,6 +86,39 @@ func TestRestrictionLifecycle(t *testing.T) {
 	if all, history := a.Restricted(), a.RestrictionHistory(wearer(kept)); len(all)+len(history) > 0 {
 		t.Errorf("got %v and %v after Clear, want nothing", all, history)
 	}
+}
+
+func TestFailedLiftIsNotListed(t *testing.T) {
+	t.Parallel()
+	var failing atomic.Bool
+	g := start(t, embedded(t), func(v *vault.Vault) {
+		vault.Intercept(v, func(next func() (*jetstream.PubAck, error), m *nats.Msg) (*jetstream.PubAck, error) {
+			if failing.Load() && strings.Contains(m.Subject, ".restriction.") {
+				return nil, nats.ErrTimeout
+			}
+			return next()
+		})
+	})
+	wantListed := func(all ...vault.Restriction) {
+		t.Helper()
+		list, err := vault.ReadWithdrawals(g.list)
+		var got []vault.Restriction
+		for _, w := range list {
+			got = append(got, w.Restriction.To)
+		}
+		if err != nil || !slices.Equal(got, all) {
+			t.Errorf("the list has %v, %v, want %v", got, err, all)
+		}
+	}
+	want(t, "suspend", restrict(t, g, 1, vault.Suspended), nil)
+	failing.Store(true)
+	for _, to := range []vault.Restriction{vault.Unrestricted, vault.Hidden} {
+		want(t, "loosen", g.Restrict(t.Context(), wearer(1), vault.RestrictionChange{Restriction: to, Operator: "desk", At: now}), vault.ErrRetry)
+	}
+	wantListed(vault.Suspended)
+	failing.Store(false)
+	want(t, "lift", restrict(t, g, 1, vault.Unrestricted), nil)
+	wantListed(vault.Suspended, vault.Unrestricted)
 }
 
 func complain(t *testing.T, g *gateway, reporter, subject byte, text string) error {

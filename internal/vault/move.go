@@ -27,7 +27,11 @@ func (v *Vault) MovableSince(wearer fact.WearerID) fact.UnixMilli {
 	if err != nil {
 		return 0
 	}
-	if c, _, err := decodeCode(v.held(i.code).value); err != nil || !c.Movable || c.Revoked {
+	c, _, err := decodeCode(v.held(i.code).value)
+	if err != nil || !c.Movable || c.Revoked {
+		return 0
+	}
+	if denied, _ := v.denials().Check(c.IssuedBy()); denied { // a lost device may still have the links that it imported
 		return 0
 	}
 	return i.Claimed

@@ -133,7 +133,8 @@ func (v *Vault) RestrictionHistory(w fact.WearerID) (history []RestrictionChange
 // Restrict sets the wearer's restriction, and returns once this gateway applies it. It fails with ErrEnded if the wearer was erased or
 // the vault was cleared, or with ErrRetry.
 //
-// A request that changes nothing is listed too, so that after a restore it outranks an earlier request whose write failed.
+// A request that loosens the restriction is listed after its write, so that a restore cannot apply one that failed. Any other is listed
+// before. A request that changes nothing is listed too, so that after a restore it outranks an earlier request whose write failed.
 func (v *Vault) Restrict(ctx context.Context, w fact.WearerID, c RestrictionChange) error {
 	key := restrictionKey(w)
 	for try := range tries {
@@ -155,21 +156,38 @@ func (v *Vault) Restrict(ctx context.Context, w fact.WearerID, c RestrictionChan
 			At: c.At, Epoch: v.Epoch, Kind: RestrictionSet, Wearer: w,
 			Restriction: ListedRestriction{To: c.Restriction, By: c.Operator, Number: r.GetNumber() + 1},
 		}
-		if err := v.Withdrawals.Append(request); err != nil {
-			return fmt.Errorf("%w: %w", ErrRetry, err)
-		}
-		applyRestriction(r, request)
-		value, err := proto.Marshal(r)
-		if err != nil {
-			return err
-		}
-		if revision, err := v.put(ctx, key, value, e.revision); err == nil {
-			return v.brought(ctx, revision)
-		} else if !errors.Is(err, errConflict) {
+		if err := v.writeRestriction(ctx, r, e.revision, request); !errors.Is(err, errConflict) {
 			return err
 		}
 	}
 	return fmt.Errorf("%w: %s: too many write conflicts", ErrRetry, key)
+}
+
+// writeRestriction lists a request and applies it to the record that was read at the revision.
+func (v *Vault) writeRestriction(ctx context.Context, r *vaultv1.Restrictions, revision uint64, request Withdrawal) error {
+	list := func() error {
+		if err := v.Withdrawals.Append(request); err != nil {
+			return fmt.Errorf("%w: %w", ErrRetry, err)
+		}
+		return nil
+	}
+	from, to := inForce(r), request.Restriction.To
+	loosens := to != from && (to == Unrestricted || from == Suspended)
+	applyRestriction(r, request)
+	value, err := proto.Marshal(r)
+	if err == nil && !loosens {
+		err = list()
+	}
+	if err == nil {
+		revision, err = v.put(ctx, restrictionKey(request.Wearer), value, revision)
+	}
+	if err == nil && loosens {
+		err = list()
+	}
+	if err != nil {
+		return err
+	}
+	return v.brought(ctx, revision)
 }
 
 func applyRestriction(r *vaultv1.Restrictions, request Withdrawal) {

@@ -50,7 +50,7 @@ func (d helpDesk) invite(identity, name string) (id, code string) {
 	code = client.NewCode()
 	r, err := gatewayv1.NewInvitationServiceClient(d.operator()).CreateInvitations(d.e.T.Context(), gatewayv1.CreateInvitationsRequest_builder{
 		Invitations: []*gatewayv1.NewInvitation{
-			gatewayv1.NewInvitation_builder{Identity: identity, Code: code, Attendee: gatewayv1.Attendee_builder{Name: name}.Build()}.Build(),
+			gatewayv1.NewInvitation_builder{Identity: identity, Code: code, Movable: true, Attendee: gatewayv1.Attendee_builder{Name: name}.Build()}.Build(),
 		},
 	}.Build())
 	d.e.Must(err)
@@ -182,6 +182,22 @@ func TestDenyVoidsWhatADeskIssued(t *testing.T) {
 		wantCodes(e, true, valid)
 		e.Stop()
 	}
+}
+
+func TestDeniedDeskCannotMoveAccounts(t *testing.T) {
+	t.Parallel()
+	e := &harness.CodeEvent{T: t}
+	e.Start(t.TempDir())
+	desk := openDesk(e, "north")
+	_, slip := desk.invite("ines", "Ines")
+	e.RedeemOnNewPhone(slip)
+	move := func() error {
+		_, err := gatewayv1.NewMoveServiceClient(e.GRPC).MoveAccount(t.Context(), gatewayv1.MoveAccountRequest_builder{Code: slip, NewCode: client.NewCode()}.Build())
+		return err
+	}
+	e.Must(move())
+	deny(t, []string{desk.id, "--data", e.Data})
+	harness.WantRefused(t, "a move", move(), codes.FailedPrecondition, "CODE_SPENT")
 }
 
 // TestDenyOutlivesTheDenyList restores a backup from before the denial, without the secrets directory.

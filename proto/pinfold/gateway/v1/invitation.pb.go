@@ -275,7 +275,8 @@ type NewInvitation_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
 	// Identifies the attendee across imports, in 1 to 1,024 bytes. Two invitations with the same identity are the same
-	// invitation. The gateway stores only a keyed hash. Use a random value for an anonymous invitation or a walk-in.
+	// invitation. The gateway stores only a keyed hash. Use a random value for an anonymous invitation or a walk-in. Begin
+	// a walk-in's with "walk-in ", so that revoking the token voids its code by default.
 	Identity string
 	// The attendee's details. Omit them for an anonymous invitation.
 	Attendee *Attendee
