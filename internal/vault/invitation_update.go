@@ -122,6 +122,8 @@ func (p *updatePlan) add(one InvitationUpdate, begun bool) (UpdateOutcome, error
 	switch joined := i.Wearer != (fact.WearerID{}) || code.Use != (Use{}); {
 	case joined && !rewrite && !one.Cancel && (begun || next != ""): // the join came after the change
 		return UpdateApplied, p.recordIdentity(one, i.code)
+	case joined && rewrite && !replace && !one.Cancel && given == i.code && len(i.Details) == 0 && len(code.record.GetReplaces()) > 0:
+		return UpdateApplied, p.rewrite(i, one) // a restore has dropped the details; see applyListedReplacements
 	case joined:
 		return UpdateJoined, p.recordIdentity(one, i.code)
 	case (given != "" || replace || one.Cancel) && i.code != given && i.code != next:

@@ -250,5 +250,7 @@ func TestRestoreUpdates(t *testing.T) {
 	e.Refuses("Late refund", client.NewPin(), e.slips["Late refund"], gatewayv1.Reason_REASON_INVITATION_CANCELLED)
 	e.update("Carl", rename("Eve", eve, ""))
 	want["Eve"] = e.RedeemOnNewPhone(eve).Wearer.String()
+	e.update("Seller", rename("Buyer", buyer, ""))
+	want["Buyer"] = bought.Wearer.String()
 	e.wantWearers(want)
 }

@@ -35,7 +35,8 @@ type ImportServiceClient interface {
 	// CheckInvitations returns the invitations of up to 200 join codes. It stores nothing.
 	CheckInvitations(ctx context.Context, in *CheckInvitationsRequest, opts ...grpc.CallOption) (*CheckInvitationsResponse, error)
 	// UpdateInvitations changes up to 200 invitations. Each change is atomic, and applies only if nobody has joined with
-	// the invitation. The call is idempotent.
+	// the invitation. The one exception is storing again the details of a replaced link, which a restore may have dropped.
+	// The call is idempotent.
 	UpdateInvitations(ctx context.Context, in *UpdateInvitationsRequest, opts ...grpc.CallOption) (*UpdateInvitationsResponse, error)
 }
 
@@ -88,7 +89,8 @@ type ImportServiceServer interface {
 	// CheckInvitations returns the invitations of up to 200 join codes. It stores nothing.
 	CheckInvitations(context.Context, *CheckInvitationsRequest) (*CheckInvitationsResponse, error)
 	// UpdateInvitations changes up to 200 invitations. Each change is atomic, and applies only if nobody has joined with
-	// the invitation. The call is idempotent.
+	// the invitation. The one exception is storing again the details of a replaced link, which a restore may have dropped.
+	// The call is idempotent.
 	UpdateInvitations(context.Context, *UpdateInvitationsRequest) (*UpdateInvitationsResponse, error)
 	mustEmbedUnimplementedImportServiceServer()
 }
