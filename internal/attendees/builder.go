@@ -22,7 +22,17 @@ type builder struct {
 	// product is the column that says what was bought, if there is one. extras has the lines on which that is no admission.
 	product *Column
 	extras  map[int]bool
+	// bought has the product of each row in coming. givenUp has the tickets in cancelled.
+	bought  []string
+	givenUp map[purchase]bool
 	orders  map[string]bool // collected only if there are other sheets to compare
+}
+
+// A purchase is the same for two rows unless the list shows that they are different people, orders or tickets.
+type purchase struct{ person, id, label, product string }
+
+func purchaseOf(a Attendee, product string) purchase {
+	return purchase{a.Alias, a.Identity, a.Ticket, product}
 }
 
 func (b *builder) skip(line int, reason string) { b.skipped = append(b.skipped, Skipped{line, reason}) }
@@ -63,16 +73,21 @@ func (b *builder) add(line int, cells []string) error {
 	if id != "" {
 		a.Identity = identity("ticket", referenceKey(order), referenceKey(id))
 	}
+	bought := ""
+	if b.product != nil {
+		bought = r.cell(*b.product)
+	}
 	if reason := b.statuses.cancellation(line, r); reason != "" {
 		b.skip(line, reason)
 		b.cancelled = append(b.cancelled, a)
+		b.givenUp[purchaseOf(a, bought)] = true
 		return nil
 	}
 	b.doubts.check(line, r, who)
-	if b.product != nil && (name != "" || email != "") && isExtra(r.cell(*b.product)) {
+	if b.product != nil && (name != "" || email != "") && isExtra(bought) {
 		b.extras[line] = true
 	}
-	b.coming = append(b.coming, a)
+	b.coming, b.bought = append(b.coming, a), append(b.bought, bought)
 	return nil
 }
 
@@ -124,6 +139,11 @@ func (b *builder) dropExtras() {
 // finish gives every ticket its identity. Rows that look the same are numbered, the cancelled ones last, so that neither the order of the
 // rows nor a cancellation makes a newcomer.
 func (b *builder) finish() (*List, error) {
+	for i, a := range b.coming {
+		if !b.extras[a.Line] && b.givenUp[purchaseOf(a, b.bought[i])] {
+			b.doubts.alsoCancelled.add(a.Line)
+		}
+	}
 	b.dropExtras()
 	list := &List{Columns: b.layout.columns(), Attendees: b.coming[:0]}
 	type ticket struct {

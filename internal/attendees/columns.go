@@ -31,6 +31,7 @@ const (
 	addOn     Field = "add-on"
 	quantity  Field = "quantity"
 	validity  Field = "validity"      // may be a status, so it gives warnings but skips no row
+	refund    Field = "refund"        // an amount, which may be a part of the price, so it skips no row either
 	particle  Field = "name-particle" // goes between the first and the last name
 	booking   Field = "booking"       // an order reference that is shown, but is no part of the identity
 	product   Field = "product"
@@ -131,7 +132,7 @@ func detect(header []string) layout {
 
 // replaces lists the detected fields that an override makes irrelevant, besides its own.
 var replaces = map[Field][]Field{
-	Name: {FirstName, LastName, particle}, Ticket: {booking}, ID: {position}, Status: {approval, cancelled, validity},
+	Name: {FirstName, LastName, particle}, Ticket: {booking}, ID: {position}, Status: {approval, cancelled, validity, refund},
 }
 
 // override applies the overrides to the layout of a header row.

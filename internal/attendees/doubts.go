@@ -23,15 +23,20 @@ type doubts struct {
 	survey survey
 	// Columns that may hold the attendee's address, and columns that may record cancellations although they are not read as a status.
 	addressColumns, noteColumns []*suspect
+	// The first column that supplied an address, and whether another did too.
+	firstSupplier    Column
+	severalSuppliers bool
 
-	buyersAddress, severalAddresses, severalTickets, badEmails tally
+	buyersAddress, severalAddresses, severalTickets, badEmails, alsoCancelled, hidden tally
 }
 
 // A suspect is a column, with the rows in which it contradicts the reading.
 type suspect struct {
 	*profile
 	tally
-	word string
+	word    string
+	absence bool   // its header makes "yes" a cancellation
+	instead Column // where the first of these rows got its address
 }
 
 // newDoubts chooses the columns to watch. An override settles its field.
@@ -47,7 +52,7 @@ func newDoubts(s survey, l layout, overrides Overrides) *doubts {
 		}
 		replaced := status != "" && p.sure && slices.Contains(statusFields, p.field)
 		if (!statusChosen || replaced) && !l.uses(p.number, statusFields...) && !p.hasAddresses() && !isSecret(p.header) && !isBarcode(p.header) {
-			d.noteColumns = append(d.noteColumns, &suspect{profile: p})
+			d.noteColumns = append(d.noteColumns, &suspect{profile: p, absence: isAbsence(p.header)})
 		}
 	}
 	return d
@@ -57,6 +62,10 @@ func newDoubts(s survey, l layout, overrides Overrides) *doubts {
 func (d *doubts) check(line int, r row, who person) {
 	if r.hasBuyersAddress(who) {
 		d.buyersAddress.add(line)
+	}
+	if who.email != "" {
+		d.firstSupplier = cmp.Or(d.firstSupplier, who.emailColumn)
+		d.severalSuppliers = d.severalSuppliers || d.firstSupplier.Number != who.emailColumn.Number
 	}
 	if n, _ := strconv.Atoi(r.value(quantity)); n > 1 {
 		d.severalTickets.add(line)
@@ -77,11 +86,17 @@ func (d *doubts) check(line int, r row, who person) {
 			}
 		} else if other := emailIn(r.cell(Column{Number: s.number})); other != "" && Fold(other) != Fold(who.email) {
 			s.add(line)
+			s.instead = cmp.Or(s.instead, who.emailColumn)
 		}
 	}
 	for _, s := range d.noteColumns {
 		if s.number <= len(r.cells) {
-			if word := cancellationIn(r.cells[s.number-1]); word != "" {
+			cell := r.cells[s.number-1]
+			word := cancellationIn(cell)
+			if s.absence && affirmative.MatchString(statusKey(clean(cell))) {
+				word = clean(cell)
+			}
+			if word != "" {
 				s.add(line)
 				s.word = cmp.Or(s.word, word)
 			}
@@ -112,8 +127,7 @@ func (d *doubts) addressWarnings(l layout, list []Attendee) (warnings []string) 
 			warnings = append(warnings, fmt.Sprintf("Nobody gets an address, because it is unclear whose addresses are in %v. "+
 				"If they are the attendees', use %s. Otherwise confirm with %s.", s.profile, s.flag(Email), confirm))
 		default:
-			warnings = append(warnings, fmt.Sprintf("Rows with another address in %v, which is not used: %v. The invitations are addressed to %s. "+
-				"Confirm with %s, or change it with %s.", s.profile, s.tally, l[Email][0].label(), confirm, s.flag(Email)))
+			warnings = append(warnings, d.otherAddress(l, s))
 		}
 	}
 	if d.severalAddresses.rows > 0 {
@@ -125,6 +139,17 @@ func (d *doubts) addressWarnings(l layout, list []Attendee) (warnings []string) 
 			"If they are add-ons or duplicates, and not tickets for other people, remove them from the list.", repeated))
 	}
 	return warnings
+}
+
+// otherAddress warns of a column of addresses, and names the column that supplied the addresses in its place.
+func (d *doubts) otherAddress(l layout, s *suspect) string {
+	used := d.survey[cmp.Or(s.instead, d.firstSupplier, l[Email][0]).Number-1]
+	warning := fmt.Sprintf("Rows with another address in %v, which is not used: %v. The invitations are addressed to %v. "+
+		"Confirm with %s, or change it with %s.", s.profile, s.tally, used, used.flag(Email), s.flag(Email))
+	if d.severalSuppliers {
+		warning += " Some rows get their address from another column, which either flag ignores: copy those addresses over first."
+	}
+	return warning
 }
 
 // sharedAddresses counts the rows that have the address of an earlier row: with another name, and with the same name.
@@ -153,6 +178,14 @@ func (d *doubts) otherWarnings(l layout) (warnings []string) {
 				"If it is their status, use %s. If not, remove the word, or confirm with %s.",
 				s.profile, s.word, s.tally, s.flag(Status), d.confirmStatus(l)))
 		}
+	}
+	if d.alsoCancelled.rows > 0 {
+		warnings = append(warnings, fmt.Sprintf("Rows whose person is not coming according to another row: %v. They are invited. "+
+			"Remove the row that is out of date.", d.alsoCancelled))
+	}
+	if d.hidden.rows > 0 {
+		warnings = append(warnings, fmt.Sprintf("Rows that are hidden in the sheet, for example by a filter: %v. They are invited. "+
+			"Delete them to leave them out, or show them to confirm.", d.hidden))
 	}
 	if d.severalTickets.rows > 0 {
 		warnings = append(warnings, fmt.Sprintf("Rows for more than one ticket: %v. Each row gets one invitation. "+
@@ -184,17 +217,21 @@ func unusedNames(s survey, l layout, rows [][]string) []string {
 		}
 	}
 	missing, halves := best >= buyer, read.mostValues(isOneWord)
-	for _, p := range s.where((*profile).mayBeNames) {
+	// If nobody has a name, even a column such as "Card name" is worth mentioning.
+	lastResort := func(p *profile) bool {
+		return read.filled == 0 && p.field == "" && p.owner < stranger && p.mostly(p.names) && !p.topics.any(aboutProduct|aboutKind)
+	}
+	for _, p := range s.where(func(p *profile) bool { return p.mayBeNames() || lastResort(p) }) {
 		other, distinct := 0, map[string]bool{}
 		for i, value := range p.values {
 			if distinct[value] = true; value != "" && (read.values[i] == "" || !sharesWord(read.values[i], value)) {
 				other++
 			}
 		}
-		spelled := l.has(Email) && s[min(l[Email][0].Number, len(s))-1].spells(p)
+		spelled := l.has(Email) && s[min(s.preferred(l, Email).Number, len(s))-1].spells(p)
 		varied := 3*len(distinct) > 2*p.filled
 		switch {
-		case !p.mostly(other):
+		case !p.mostly(other), !p.mayBeNames() && !spelled && (!p.topics.any(aboutName) || p.filled == 1):
 		case halves && !missing && (p.field != "" || spelled):
 			return []string{fmt.Sprintf("The names have only one word, and %v may have the rest. Choose the columns with "+
 				"--column first-name=HEADER --column last-name=HEADER, or confirm with %s.", p, s.confirmNames(l))}

@@ -2,6 +2,7 @@ package attendees
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 )
 
@@ -230,4 +231,16 @@ func (in *inference) others() {
 			}
 		}
 	}
+	for _, p := range in.survey.where((*profile).hasRefunds) {
+		in.use(p, refund, unspecified)
+	}
+}
+
+// refundTerms matches the headers that are about the conditions of a refund.
+var refundTerms = regexp.MustCompile(`(?i)protect|insur|polic|guarantee|deadline|days`)
+
+// hasRefunds reports whether a column such as "Amount refunded" has amounts. They may all be below the surveyed rows.
+func (p *profile) hasRefunds() bool {
+	return p.field == cancelled && !p.sure && p.topics.any(aboutRefund) && !p.topics.any(aboutThing|aboutNumber) &&
+		!refundTerms.MatchString(p.header) && (p.filled == 0 || p.mostValues(amount.MatchString))
 }

@@ -92,15 +92,23 @@ var cleanLists = map[string]string{
 	"Tally": rows("Submission ID,Respondent ID,Submitted at,Name as it should appear on your badge,Work email,State", "a{n},b{n},2026-11-01,{first} {last},{email},Ohio"),
 	"WooCommerce": rows("Order Status,First Name (Billing),Last Name (Billing),Email (Billing),Attendee,Attendee's e-mail",
 		"wc-completed,Bea,Buyer,bea@example.org,{first} {last},{email}", "wc-refunded,Cy,Gone,cy@example.org,Cy Gone,cy@example.org"),
-	"a calendar":                rows("Name\tAttendance\tResponse", "{first} {last} <{email}>\tRequired Attendee\tAccepted", "Cy <cy@example.org>\t\tDeclined"),
-	"a mail program":            "Ana Silva <ana@example.org>\nBen Okafor <ben@example.org>\n",
-	"halves with unknown words": rows("Slot 1 first name,Slot 1 last name,Email,Marital status", "{first},{last},{email},Single"),
-	"camel case":                rows("attendeeFirstName,attendeeLastName,attendeeEmail,isCancelled,username", "{first},{last},{email},false,u{n}", "Cy,Gone,cy@example.org,true,u3"),
-	"Spanish":                   rows("Nombre;Apellidos;Correo electrónico;Estado", "{first};{last};{email};Confirmado", "Cy;Gone;cy@example.org;Cancelado"),
-	"German":                    rows("Teilnehmer*in Vorname;Teilnehmer*in Nachname;Teilnehmer*in E-Mail;Firmenname;Anmeldestatus", "{first};{last};{email};Werk;angemeldet"),
-	"unknown question":          rows("Timestamp,Where can we reach you?,\"Name, as in your passport\"", "2026-11-01,{email},{first} {last}"),
-	"check-in":                  rows("Name,Email,Check-in status,Attending the dinner?,Cancellation policy,Notes", "{first} {last},{email},No,No,Yes,not cancelled"),
-	"email opt-in":              rows("Name,Contact,Email opt-in", "{first} {last},{email},yes"),
+	"a calendar":                 rows("Name\tAttendance\tResponse", "{first} {last} <{email}>\tRequired Attendee\tAccepted", "Cy <cy@example.org>\t\tDeclined"),
+	"a mail program":             "Ana Silva <ana@example.org>\nBen Okafor <ben@example.org>\n",
+	"halves with unknown words":  rows("Slot 1 first name,Slot 1 last name,Email,Marital status", "{first},{last},{email},Single"),
+	"camel case":                 rows("attendeeFirstName,attendeeLastName,attendeeEmail,isCancelled,username", "{first},{last},{email},false,u{n}", "Cy,Gone,cy@example.org,true,u3"),
+	"Spanish":                    rows("Nombre;Apellidos;Correo electrónico;Estado", "{first};{last};{email};Confirmado", "Cy;Gone;cy@example.org;Cancelado"),
+	"German":                     rows("Teilnehmer*in Vorname;Teilnehmer*in Nachname;Teilnehmer*in E-Mail;Firmenname;Anmeldestatus", "{first};{last};{email};Werk;angemeldet"),
+	"unknown question":           rows("Timestamp,Where can we reach you?,\"Name, as in your passport\"", "2026-11-01,{email},{first} {last}"),
+	"check-in":                   rows("Name,Email,Check-in status,Attending the dinner?,Cancellation policy,Notes", "{first} {last},{email},No,No,Yes,not cancelled"),
+	"a buyer and own addresses":  rows("Name,Buyer name,Email", "{first} {last},Bea {last},{email}"),
+	"a buyer's longer name":      rows("Name,Buyer name,Email", "{first} {last},{first} Maria {last},{email}"),
+	"no refunds":                 rows("Name,Email,Amount Refunded,Refund protection,Refund account", "{first} {last},{email},€0.00,4.50,1234567{n}"),
+	"Dutch":                      rows("No.;Voornaam;Achternaam;E-mail;Geannuleerd;Afgemeld", "{n};{first};{last};{email};nee;", "3;Cy;Gone;cy@example.org;ja;"),
+	"a refund and a new order":   rows("Order ID,Name,Email,Status", "{n},{first} {last},{email},paid", "3,Ana Silva,ana@example.org,refunded"),
+	"a refund and a new booking": rows("Booking ID,Name,Email,Status", "{n},{first} {last},{email},paid", "3,Ana Silva,ana@example.org,refunded"),
+	"a refund and a new ticket":  rows("Ticket ID,Name,Email,Status", "{n},{first} {last},{email},paid", "3,Ana Silva,ana@example.org,refunded"),
+	"a refunded product":         rows("Product,Name,Email,Status", "Regular,{first} {last},{email},paid", "Student,Ana Silva,ana@example.org,refunded"),
+	"email opt-in":               rows("Name,Contact,Email opt-in", "{first} {last},{email},yes"),
 }
 
 func TestCleanLists(t *testing.T) {
@@ -112,6 +120,7 @@ func TestCleanLists(t *testing.T) {
 	}
 	for _, text := range []string{
 		luma, "Name\nAna\nAna\n", "ana@example.org\n", "Ana,ana@example.org\n", rows("Email,Workshop", "{email},Web Design"),
+		rows("Email,Event name,Ticket name", "{email},Gopher Days,Early Bird"),
 		rows("Name,Email,Team", "{first},{email},Blue"), rows("Buyer name,Buyer email", "{first} {last},{email}"),
 		rows("Order code,Email,Attendee name,Attendee email", "A{n},{email},{first} {last},"),
 	} {
@@ -151,6 +160,29 @@ var doubtfulLists = map[string]struct{ text, want, warning, flag string }{
 	},
 	"the order's address in pretix": {
 		"Email,Attendee name,Invoice address name\nbea@example.org,Ana Silva,Bea Buyer\n", "Ana Silva <bea@example.org>", "may be the buyer's", "--column email=",
+	},
+	"the buyer's address under a plain header": {
+		"Name,Order ID,Buyer name,Email address\nAna Silva,4001,Bea Buyer,bea.buyer@example.org\nBen Okafor,4002,Ben Okafor,ben@example.org\n",
+		"Ana Silva <bea.buyer@example.org>, Ben Okafor <ben@example.org>", "another person's: 1, the first on line 2", "--column email=",
+	},
+	"a relative's address under a plain header": {
+		"Name,Customer name,Email\nAna Silva,Rui Silva,rui.silva@example.org\n", "Ana Silva <rui.silva@example.org>", "may be the buyer's", "--column email=",
+	},
+	"a refund of a paid order": {
+		rows("Name,Email,Amount Refunded,Status", "{first} {last},{email},0.00,Paid", "Cy,,90.00,Paid"), anaAndBen + ", Cy <>",
+		`column 3 ("Amount Refunded"): 1, the first on line 4`, `--status "90.00=skip"`,
+	},
+	"names only on the cards": {
+		rows("Customer Email,Card Name", "{email},{first} {last}"), " <ana@example.org>,  <ben@example.org>", `names may be in column 2 ("Card Name")`, "--column name=2",
+	},
+	"a status as a header": {"Name,Withdrawn?\nAna,no\nBen,yes\n", "Ana <>, Ben <>", `column 2 ("Withdrawn?") has a word such as "yes": 1`, "--column status=2"},
+	"a changed answer": {
+		rows("Name,Email,Will you attend?", "{first} {last},{email},Yes", "Ben Okafor,Ben@example.org,No"), anaAndBen,
+		"not coming according to another row: 1, the first on line 3", "",
+	},
+	"addresses from two columns": {
+		"Name,Email,Email address,Manager's email\nAna Silva,ana@example.org,,\nBen Okafor,,ben@example.org,boss@example.org\n",
+		anaAndBen, "Confirm with --column email=3, or change it with --column email=4. Some rows get their address from another column", "",
 	},
 	"a shared address": {
 		rows("Name,Email", "{first} {last},office@example.org"), "Ana Silva <office@example.org>, Ben Okafor <office@example.org>", "but another name: 1, the first on line 3", "",
@@ -224,6 +256,47 @@ func TestFollowingAdviceKeepsIdentities(t *testing.T) {
 	}
 	if after := parse(t, text, "email=Student email"); !slices.Equal(before.Attendees, after.Attendees) || len(after.Warnings) > 0 {
 		t.Errorf("before: %v, after: %v", before, after)
+	}
+}
+
+func TestAdviceNamesTheColumnsWithValues(t *testing.T) {
+	text := rows("Email,Name,Name2,Your work email,Your line manager's email,Plus one", "anonymous,,{first} {last},{email},boss@example.org,Rui Costa")
+	before := parse(t, text)
+	for _, want := range []string{`addressed to column 4 ("Your work email"). Confirm with --column email=4,`, "confirm with --column name=3."} {
+		if !strings.Contains(strings.Join(before.Warnings, "\n"), want) {
+			t.Errorf("%q is not in the warnings %q", want, before.Warnings)
+		}
+	}
+	if after := parse(t, text, "email=4", "name=3"); people(after) != anaAndBen || !slices.Equal(before.Attendees, after.Attendees) || len(after.Warnings) > 0 {
+		t.Errorf("before: %v, after: %v", before, after)
+	}
+}
+
+func TestHiddenRows(t *testing.T) {
+	book, err := excelize.OpenReader(strings.NewReader(workbook(t, rows("Name,Email,Status", "{first} {last},{email},paid", "Cy,,cancelled"))))
+	if err != nil {
+		t.Fatal(err)
+	}
+	err = errors.Join(book.SetRowVisible("Sheet1", 3, false), book.SetRowVisible("Sheet1", 4, false))
+	saved, saveErr := book.WriteToBuffer()
+	if err != nil || saveErr != nil {
+		t.Fatal(err, saveErr)
+	}
+	list := parse(t, saved.String())
+	if people(list) != anaAndBen || len(list.Warnings) != 1 || !strings.Contains(list.Warnings[0], "by a filter: 1, the first on line 3") {
+		t.Errorf("got %s with the warnings %q", people(list), list.Warnings)
+	}
+}
+
+func TestTwoHeaderRows(t *testing.T) {
+	for text, want := range map[string]string{
+		"Respondent ID,Email Address,First Name,Last Name,About you,\n,,,,Name,Email\n1,,,,Ana Silva,ana@example.org\n": "two rows, lines 1 and 2",
+		"Respondent ID,About you,,Comments\n,Name,Email,\n1,Ana Silva,ana@example.org,None\n":                           "two rows, lines 1 and 2",
+		"Name,Email\nSilva, Ana,ana@example.org\n":                                                                      "put quotes",
+	} {
+		if _, err := attendees.Parse([]byte(text), attendees.Options{}); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%q: got %v", text, err)
+		}
 	}
 }
 

@@ -103,7 +103,7 @@ func read(t *table.Table, opts Options) (*List, error) {
 	}
 	b := &builder{
 		layout: p.layout, statuses: statusReader{opts.Statuses, map[int]*unknownStatuses{}}, doubts: newDoubts(p.survey, p.layout, opts.Columns),
-		product: p.product(), extras: map[int]bool{},
+		product: p.product(), extras: map[int]bool{}, givenUp: map[purchase]bool{},
 	}
 	if len(t.Others) > 0 {
 		b.orders = map[string]bool{}
@@ -121,13 +121,15 @@ func read(t *table.Table, opts Options) (*List, error) {
 			return nil, ErrTooManyRows
 		}
 		if n := len(t.Header.Cells); t.Sheet == "" && n > 0 && len(r.Cells) > n { // its values may have moved into the wrong columns
-			return nil, fmt.Errorf("line %d: %d values, but the header has %d: put quotes around a value that contains the separator, "+
-				"or give every column a header", r.Line, len(r.Cells), n)
+			return nil, tooManyValues(t, r)
 		}
 		if len(b.coming) == 0 && len(b.skipped) < p.headings {
 			b.skip(r.Line, "taken for the header, because it has no email address")
 		} else if err := b.add(r.Line, r.Cells); err != nil {
 			return nil, err
+		}
+		if n := len(b.coming); r.Hidden && n > 0 && b.coming[n-1].Line == r.Line {
+			b.doubts.hidden.add(r.Line)
 		}
 	}
 	if len(b.coming)+len(b.skipped) == 0 {
@@ -144,4 +146,18 @@ func read(t *table.Table, opts Options) (*List, error) {
 	list.Warnings = slices.Concat(list.Warnings, b.doubts.addressWarnings(b.layout, list.Attendees), p.warnings, otherSheets(t, list, b.orders),
 		b.statuses.warnings(b.layout), b.doubts.otherWarnings(b.layout))
 	return list, nil
+}
+
+// tooManyValues explains a row that is longer than the header. Survey tools write the questions in one row and their parts in the next,
+// which is empty below the first columns.
+func tooManyValues(t *table.Table, r table.Row) error {
+	advice := "put quotes around a value that contains the separator, or give every column a header"
+	upper, lower := t.Header, r
+	if n := len(t.Above); n > 0 && t.Header.Cell(0) == "" {
+		upper, lower = t.Above[n-1], t.Header
+	}
+	if lower.Line == upper.Line+1 && len(upper.Cells) > 1 && upper.Cell(0) != "" && lower.Cell(0) == "" && !slices.ContainsFunc(lower.Cells, isEmail) {
+		advice = fmt.Sprintf("the header seems to take two rows, lines %d and %d: combine them into one row with a header for every column", upper.Line, lower.Line)
+	}
+	return fmt.Errorf("line %d: %d values, but the header has %d: %s", r.Line, len(r.Cells), len(t.Header.Cells), advice)
 }

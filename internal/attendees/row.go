@@ -110,8 +110,11 @@ func (r row) orderAddress() string {
 
 // hasBuyersAddress reports whether the invitation would go to a buyer who does not seem to be the attendee.
 func (r row) hasBuyersAddress(who person) bool {
-	if who.email == "" || Fold(who.email) != Fold(r.orderAddress()) {
+	if who.email == "" {
 		return false
+	}
+	if Fold(who.email) != Fold(r.orderAddress()) { // a plain "Email" may still be the buyer's
+		return who.emailColumn.owner != attendee && spellsOnly(who.email, r.name(buyer), who.name)
 	}
 	fallback := who.emailColumn.owner == buyer
 	if who.nameOwner == buyer { // the ticket is not assigned, unless the list has only buyers
@@ -128,4 +131,17 @@ func (r row) hasBuyersAddress(who person) bool {
 	sameName := slices.Equal(slices.Sorted(slices.Values(words(who.name))), slices.Sorted(slices.Values(words(buyersName)))) ||
 		Fold(who.name) == Fold(buyersName)
 	return !sameName && (!ownAddress || placeIn(who.email, buyersName) >= 0)
+}
+
+// spellsOnly reports whether an address is made from one name and not from another. Words that both have, such as a family name, do not count.
+func spellsOnly(address, name, other string) bool {
+	if name == "" || name == other {
+		return false
+	}
+	without := func(a, b string) string {
+		inB := words(b)
+		return strings.Join(slices.DeleteFunc(words(a), func(word string) bool { return slices.Contains(inB, word) }), " ")
+	}
+	rest := without(other, name)
+	return rest != "" && placeIn(address, rest) < 0 && placeIn(address, without(name, other)) >= 0
 }

@@ -63,6 +63,7 @@ var (
 	affirmative = regexp.MustCompile(`^(yes|y|x|true|1|ja|wahr|oui|vrai|si|sim|tak|да|はい|是|` + headerKey("참석") + `|[✓✔✅☑]\x{fe0f}?)$`)
 	negative    = regexp.MustCompile(`^(no|n|false|0+|none|nein|falsch|non|faux|nao|nie|nee|nej|nei|ne|нет|否|いいえ|なし)$`)
 	startsNo    = regexp.MustCompile(`^(?i:no|nein|non|sorry|いいえ)\s*[,、]`)
+	amount      = regexp.MustCompile(`^\D{0,5}\d[\d.,' ]{0,11}\D{0,5}$`)
 	date        = regexp.MustCompile(`^\d{1,4}[-/.年] ?\d{1,2}[-/.月] ?\d{1,4}|\pL{3}.* 20\d\d\b`)
 )
 
@@ -74,6 +75,13 @@ func statusMeaning(key string) verdict {
 		return coming
 	}
 	return unclear
+}
+
+// isAbsence reports whether a header is itself a status of people who are not coming, such as "Withdrawn". "Ticket no." is a number.
+func isAbsence(header string) bool {
+	key := strings.TrimPrefix(headerKey(header), "is")
+	found := notComingStatus.FindString(key)
+	return found != "" && !negative.MatchString(key) && !strings.HasSuffix(key, "no") && (found == key || len(words(header)) == 1)
 }
 
 // judge returns the meaning of a value in a column of one of the statusFields.
@@ -88,6 +96,11 @@ func judge(c Column, value string) verdict {
 	case validity:
 		// "Confirmed: no" may only mean "not yet".
 		if v := statusMeaning(key); v == notComing || negative.MatchString(key) || startsNo.MatchString(value) || v == unclear && c.isStatus {
+			return unclear
+		}
+		return coming
+	case refund:
+		if amount.MatchString(value) && strings.ContainsAny(value, "123456789") || cancellationIn(value) != "" {
 			return unclear
 		}
 		return coming
@@ -107,7 +120,7 @@ func judge(c Column, value string) verdict {
 	return statusMeaning(key)
 }
 
-var statusFields = []Field{Status, approval, cancelled, validity}
+var statusFields = []Field{Status, approval, cancelled, validity, refund}
 
 // statusReader decides who is coming, and remembers the values that it does not understand.
 type statusReader struct {

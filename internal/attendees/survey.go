@@ -126,12 +126,25 @@ func (p *profile) flag(field Field) string {
 	return fmt.Sprintf("--column %s=%d", field, p.number)
 }
 
+// preferred returns the column that supplies a field of the layout. It passes over columns without usable values, such as the "Name" and
+// "Email" of an anonymous form, but not in favour of the buyer's.
+func (s survey) preferred(l layout, field Field) Column {
+	for _, c := range l[field] {
+		if c.owner < buyer && c.Number <= len(s) {
+			if p := s[c.Number-1]; field == Email && p.addresses > 0 || field != Email && p.texts > 0 {
+				return c
+			}
+		}
+	}
+	return l[field][0]
+}
+
 // confirm returns the flags that choose the columns which are already preferred for some fields.
 func (s survey) confirm(l layout, fields ...Field) string {
 	var flags []string
 	for _, field := range fields {
 		if l.has(field) && l[field][0].Number <= len(s) && (l[field][0].owner < buyer || len(flags) == 0) {
-			flags = append(flags, s[l[field][0].Number-1].flag(field))
+			flags = append(flags, s[s.preferred(l, field).Number-1].flag(field))
 		}
 	}
 	if len(flags) == 0 {

@@ -71,14 +71,15 @@ var vocabulary = indexWords(map[topics]string{
 	aboutAttending: "attend attending coming come going join joining participate participating participation teilnahme teilnehmen " +
 		"zusage kommst kommen dabei présence présent participer participerez venez asistir asistirás asistencia presença presenza " +
 		"parteciperai aanwezig udział deltar 参加 出席 참석",
-	aboutCancelling: "cancelled canceled cancellation cancel void voided deleted storniert storno stornierung annulé annulation supprimé キャンセル 取消",
-	aboutRefund:     "refunded refund erstattet remboursé 返金",
-	aboutValidity:   "valid active approved confirmed accepted gültig bestätigt valide confirmé",
-	aboutDate:       "date time datum 日 日時",
-	aboutNumber:     "id no nr number ref reference référence nummer numéro 番号",
-	aboutQuantity:   "qty quantity tickets seats places billets",
-	aboutProduct:    "product produkt item artikel produit tarif",
-	aboutKind:       "type class tier category typ art catégorie 種別 種類",
+	aboutCancelling: "cancelled canceled cancellation cancel void voided deleted storniert storno stornierung annulé annulation supprimé キャンセル 取消 " +
+		"abgesagt abgemeldet geannuleerd afgemeld cancelado cancelada anulado anulada annullato annullata anulowano anulowany",
+	aboutRefund:   "refunded refund erstattet remboursé 返金",
+	aboutValidity: "valid active approved confirmed accepted gültig bestätigt valide confirmé",
+	aboutDate:     "date time datum 日 日時",
+	aboutNumber:   "id no nr number ref reference référence nummer numéro 番号",
+	aboutQuantity: "qty quantity tickets seats places billets",
+	aboutProduct:  "product produkt item artikel produit tarif",
+	aboutKind:     "type class tier category typ art catégorie 種別 種類",
 
 	aboutAttendee: "attendee participant participante partecipante registrant invitee delegate holder teilnehmer teilnehmerin teilnehmers " +
 		"asistente deelnemer titulaire 参加者",
@@ -200,6 +201,8 @@ func interpret(header string) reading {
 		r.field, r.sure = nameField(t), t.only(names|aboutOwner)
 	case t.any(aboutCancelling | aboutRefund):
 		r.field, r.sure = cancelled, t.only(aboutCancelling|aboutRefund|aboutStatus|aboutDate|aboutOwner)
+	case isAbsence(header): // not sure, because "Transferred" may be about the payment
+		r.field = cancelled
 	case t.any(aboutStatus | aboutState | aboutAttending):
 		r.field, r.sure = Status, t.only(aboutStatus|aboutState|aboutAttending|aboutOwner) || t.only(aboutAttending|aboutThing) && endsWithEvent(header)
 		if !r.sure && t.any(aboutAttending|aboutStatus) && !t.any(aboutThing|aboutDate|aboutStranger) { // "Joining us in Lisbon?"

@@ -54,7 +54,7 @@ func (p splitter) rows(yield func(Row) bool) error {
 		if err != nil {
 			return fmt.Errorf("line %d: %w", p.line, err)
 		}
-		if width = len(cells); !yield(Row{line, cells}) {
+		if width = len(cells); !yield(Row{Line: line, Cells: cells}) {
 			break
 		}
 	}

@@ -30,7 +30,8 @@ func (w *workbook) rows(part *zip.File, yield func(Row) bool) error {
 			return false, excelize.ErrMaxRows
 		}
 		cells, err := w.cells(d)
-		return err == nil && yield(Row{line, cells}), err
+		hidden := attribute(start, "hidden")
+		return err == nil && yield(Row{Line: line, Cells: cells, Hidden: hidden == "1" || hidden == "true"}), err
 	})
 	if errors.Is(err, errColumns) {
 		return fmt.Errorf("line %d: %w", line, err)

@@ -42,6 +42,8 @@ var (
 type Row struct {
 	Line  int      // the line on which the row starts, or its row number in a workbook, counted from 1
 	Cells []string // the values, without empty cells at the end
+	// Hidden is true if the workbook does not show the row, for example because of a filter.
+	Hidden bool
 }
 
 // Cell returns the value in column i without surrounding spaces. It returns "" if the row has no such column or i is negative.
