@@ -3,6 +3,9 @@ package serve
 import (
 	"strings"
 	"testing"
+
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
 )
 
 func TestWithoutPaths(t *testing.T) {
@@ -16,6 +19,9 @@ func TestWithoutPaths(t *testing.T) {
 		`vault: open \\nas\ev: denied`:                                          "vault: " + hint,
 		`name "a \" /b": read /srv/x: failed`:                                   `name "a \" /b": ` + hint,
 		`an unclosed " quote: read /srv/x`:                                      `an unclosed " quote: ` + hint,
+		`log: error opening msg block file ["/srv/ev/log/2.blk"]: denied`:       "log: " + hint,
+		`log: storage directory "C:\\ev\\log" is not writable`:                  "log: " + hint,
+		`log: storage directory "\\\\nas\\ev" is not writable`:                  "log: " + hint,
 
 		// These stay as they are.
 		`link "see /my/page": want a URL`:                      "",
@@ -28,6 +34,16 @@ func TestWithoutPaths(t *testing.T) {
 		}
 		if got := WithoutPaths(message); got != want {
 			t.Errorf("%s: got %q, want %q", message, got, want)
+		}
+	}
+}
+
+func TestQuotedPathsOnlyForInvalidArguments(t *testing.T) {
+	const message = `link "/my/page": want a URL`
+	for code, kept := range map[codes.Code]bool{codes.InvalidArgument: true, codes.Unavailable: false} {
+		got := status.Convert((*outbound)(nil).public("", status.Error(code, message))).Message()
+		if strings.Contains(got, "/my/page") != kept {
+			t.Errorf("%v: got %q", code, got)
 		}
 	}
 }
