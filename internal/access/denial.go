@@ -222,14 +222,18 @@ func RecordIssued(keyPath string, o Operator) error {
 	return errors.Join(err, f.Close())
 }
 
-// ReadIssued returns the denials that would revoke the recorded tokens. The record is only an aid, so it skips what it cannot read.
-func ReadIssued(folder string) (issued Denials) {
+// ReadIssued returns the denials that would revoke the recorded tokens. The record is only an aid, so it may be missing, and
+// invalid lines are skipped.
+func ReadIssued(folder string) (issued Denials, err error) {
 	const maxIssued = 64 << 20
-	text, _ := file.ReadPrivate(filepath.Join(folder, issuedFile), maxIssued)
+	text, err := file.ReadPrivate(filepath.Join(folder, issuedFile), maxIssued)
+	if err != nil && !errors.Is(err, os.ErrNotExist) {
+		return nil, err
+	}
 	for line := range strings.Lines(string(text)) {
 		if one, err := parseDenials(line); err == nil {
 			issued = append(issued, one...)
 		}
 	}
-	return issued
+	return issued, nil
 }

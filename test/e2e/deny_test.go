@@ -2,6 +2,7 @@ package e2e
 
 import (
 	"encoding/json"
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -171,6 +172,9 @@ func TestDenyVoidsWhatADeskIssued(t *testing.T) {
 	data, backups := e.Data, t.TempDir()
 	deny(t, []string{stolen.id, "--imports", "keep", "--data", data}, "is not running")
 	deny(t, []string{"west", "--secrets", filepath.Join(data, "keys")}, "not listed", "desk-link west")
+	e.Must(os.Chmod(filepath.Join(data, "keys", "operator.issued"), 0o644))
+	deny(t, []string{"west", "--secrets", filepath.Join(data, "keys")}, "could not read the record of issued tokens", "operator.issued: mode 0644")
+	e.Must(os.Chmod(filepath.Join(data, "keys", "operator.issued"), 0o600))
 	deny(t, []string{"wset", "--secrets", filepath.Join(data, "keys")}, "Warning")
 	harness.MustRun(t, "backup", "--data", data, "--out", backups)
 

@@ -22,7 +22,9 @@ import (
 func TestUnpackedEvent(t *testing.T) {
 	t.Parallel()
 	data := filepath.Join(t.TempDir(), "Ana's event [2]")
-	harness.StartUp(t, data).Stop()
+	first := harness.StartUp(t, data)
+	harness.MustRun(t, "admin", "desk-link", "desk-1", "--data", data, "--public-url", "https://pins.example.org")
+	first.Stop()
 	if err := filepath.WalkDir(data, func(path string, entry fs.DirEntry, err error) error {
 		if err != nil || entry.IsDir() {
 			return os.Chmod(path, 0o775)
@@ -32,7 +34,7 @@ func TestUnpackedEvent(t *testing.T) {
 		t.Fatal(err)
 	}
 	code, _, stderr := harness.Run(t, "up", "--data", data, "--listen", "127.0.0.1:0", "--http", "", "--admin", "")
-	for _, name := range []string{"checkpoint.key", "operator.denied", "operator.key", "operator.pub", "services.secret", "ticket.key", "token.key", "vault-000001.key"} {
+	for _, name := range []string{"checkpoint.key", "operator.denied", "operator.issued", "operator.key", "operator.pub", "services.secret", "ticket.key", "token.key", "vault-000001.key"} {
 		if code != cmdutil.ExitFailed || !strings.Contains(stderr, name+": mode 0644") {
 			t.Fatalf("exit code %d: %s: want a refusal that names %s", code, stderr, name)
 		}

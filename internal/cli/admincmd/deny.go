@@ -38,9 +38,13 @@ func (c *adminDenyCommand) Run(s *cmdutil.Env) error {
 	if err != nil {
 		return err
 	}
-	issued := access.ReadIssued(c.Secrets)
+	issued, unread := access.ReadIssued(c.Secrets)
 	if err := c.deny(s.Ctx, d, issued); err != nil {
 		return err
+	}
+	if unread != nil {
+		fmt.Fprintf(s.Stderr, "Warning: could not read the record of issued tokens: %v\n"+
+			"Gateways and codes of earlier releases may not be covered. Fix the file, and repeat this command.\n", unread)
 	}
 	result := denyResult{Denied: d.Name}
 	if d.Token != (access.TokenID{}) {

@@ -16,7 +16,7 @@ func gatewaySecrets(keys, secrets string) []string {
 
 // checkSecrets refuses all secret files with wrong permissions at once, including those that are read only after startup.
 func (c *UpCommand) checkSecrets() error {
-	paths := slices.Concat(gatewaySecrets(c.keys(), c.keys()), matching(c.keys(), "operator.key", "services.secret"))
+	paths := slices.Concat(gatewaySecrets(c.keys(), c.keys()), matching(c.keys(), "operator.issued", "operator.key", "services.secret"))
 	if c.Domain != "" {
 		paths = append(paths, matching(filepath.Join(c.Data, "acme"), "*/account.key", "*/"+string(c.Domain)+".pem", "*/last-attempt")...)
 	}
