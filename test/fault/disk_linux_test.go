@@ -109,9 +109,21 @@ func TestFullDisk(t *testing.T) {
 	data := t.TempDir()
 	e := &diskEvent{main: mountDisk(t, data), views: mountDisk(t, filepath.Join(data, "views")), receipts: harness.NewReceipts()}
 	web, metrics := harness.FreeAddress(t), harness.FreeAddress(t)
-	e.Fixture = harness.StartUp(t, data, func(c *servecmd.UpCommand) { c.HTTP, c.Metrics = web, metrics })
+	var logged harness.Buffer
+	rules, branding, backups := filepath.Join(t.TempDir(), "rules.json"), t.TempDir(), t.TempDir()
+	harness.WriteFile(t, rules, harness.ReadText(t, "../../internal/rules/tokyo2020.json"))
+	e.Fixture = harness.StartUpLogging(t, data, slog.New(slog.NewTextHandler(&logged, nil)), func(c *servecmd.UpCommand) {
+		c.HTTP, c.Metrics, c.Rules, c.Branding = web, metrics, cmdutil.RulesFile(rules), branding
+		c.Backup, c.BackupEvery = backups, servecmd.BackupInterval(time.Hour)
+	})
+	harness.Await(t, "the first backup", func() bool { return strings.Contains(logged.String(), "backed up") })
 	support := e.OperatorWith(t, "support")
 	e.writeEverything(t)
+
+	// A running server tolerates these files, so its restarts must too.
+	harness.WriteFile(t, rules, "")
+	harness.WriteFile(t, filepath.Join(branding, "logo.png"), "not a picture")
+	repairSecrets := exposeFiles(t, filepath.Join(data, "keys"), "checkpoint.key", "operator.denied", "services.secret")
 
 	// The log and the vault fail. The gateway keeps answering reads.
 	e.main.fill(t)
@@ -128,7 +140,8 @@ func TestFullDisk(t *testing.T) {
 	e.awaitReady(t)
 	e.writeEverything(t)
 
-	// A view fails, which stops all services.
+	// A view fails, which stops all services. A backup hangs meanwhile.
+	release := hangBackup(t, backups)
 	e.views.fill(t)
 	operator := e.OperatorWith(t, "register")
 	harness.Await(t, "LOG_FULL", func() bool {
@@ -146,6 +159,11 @@ func TestFullDisk(t *testing.T) {
 	e.views.free(t)
 	e.awaitReady(t)
 	e.writeEverything(t)
+	if text := logged.String(); strings.Count(text, "backed up") != 1 || !strings.Contains(text, "the backup does not respond") {
+		t.Errorf("want only the backup at startup, and a warning of the one that hangs: %s", text)
+	}
+	release()
+	repairSecrets()
 
 	// The server starts on a full disk.
 	e.Stop()
@@ -167,6 +185,38 @@ func TestFullDisk(t *testing.T) {
 	}
 	harness.VerifyJSON(t, cmdutil.ExitOK, "--data", data)
 	harness.VerifyStopped(t, data, e.receipts)
+}
+
+// exposeFiles makes secret files unusable, by letting others read them.
+func exposeFiles(t *testing.T, dir string, names ...string) (repair func()) {
+	t.Helper()
+	chmod := func(mode os.FileMode) {
+		for _, name := range names {
+			if err := os.Chmod(filepath.Join(dir, name), mode); err != nil {
+				t.Fatal(err)
+			}
+		}
+	}
+	chmod(0o644)
+	return func() { chmod(0o600) }
+}
+
+// hangBackup blocks the server in a read from the backup directory, as a hanging mount does.
+func hangBackup(t *testing.T, dir string) (release func()) {
+	t.Helper()
+	path := filepath.Join(dir, "pinfold.id")
+	if err := errors.Join(syscall.Mkfifo(path+".pipe", 0o600), os.Link(path, path+".saved"), os.Rename(path+".pipe", path)); err != nil {
+		t.Fatal(err)
+	}
+	var pipe *os.File
+	harness.Await(t, "the server to read the backup directory", func() bool {
+		pipe, _ = os.OpenFile(path, os.O_WRONLY|syscall.O_NONBLOCK, 0) // fails until there is a reader
+		return pipe != nil
+	})
+	if err := os.Rename(path+".saved", path); err != nil {
+		t.Fatal(err)
+	}
+	return func() { _ = pipe.Close() }
 }
 
 func (e *diskEvent) reconnect(t *testing.T) {

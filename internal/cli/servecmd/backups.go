@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"path/filepath"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/nats-io/nats.go"
@@ -50,18 +51,30 @@ const (
 	backupPoll = 2 * time.Second
 	// firstBackupGrace is how long an overdue rotation waits for the backup at startup, which normally does the rotation itself.
 	firstBackupGrace = 10 * time.Minute
+	// backupStopWait is how long a stop or restart waits for a cancelled backup, which a hanging mount can block.
+	backupStopWait = 5 * time.Second
 )
 
-// backups runs the backups of "pinfold up", and maintains its key copy.
+// backups runs the backups of "pinfold up", and maintains its key copy. It outlives a restart of the services.
 type backups struct {
 	BackupFlags
 	store  StoreFlags
 	keys   string // the key directory
 	logger *slog.Logger
+
+	schedule   chan backupAttempt // holds the last attempt while no backup loop runs, so that there is never a second loop
+	newKeyCopy string             // --key-copy, until it has been adopted
+	graceEnd   time.Time          // of firstBackupGrace; set by the first run
+	attempted  atomic.Bool        // the backup at startup has ended
 }
 
 func (f BackupFlags) backups(store StoreFlags, logger *slog.Logger) *backups {
-	return &backups{BackupFlags: f, store: store, keys: filepath.Join(store.Data, "keys"), logger: logger.With("component", "backup")}
+	b := &backups{
+		BackupFlags: f, store: store, keys: filepath.Join(store.Data, "keys"), logger: logger.With("component", "backup"),
+		schedule: make(chan backupAttempt, 1), newKeyCopy: f.KeyCopy,
+	}
+	b.schedule <- backupAttempt{}
+	return b
 }
 
 // rotates reports whether the daily rotation must be coordinated with a backup or a key copy. Otherwise the gateway does it.
@@ -94,11 +107,17 @@ func (b *backups) run(ctx context.Context, from *eventlog.Embedded) error {
 			b.logger.Warn("could not clear the status of the key copy", "error", err)
 		}
 	}
-	copyErr := vault.UseKeyCopy(ctx, b.keys, b.KeyCopy, b.logger) // before the first rotation
+	copyErr := vault.UseKeyCopy(ctx, b.keys, b.newKeyCopy, b.logger) // before the first rotation
 	b.logKeyCopy()
 	tasks.Go(func() { b.maintainKeyCopy(ctx, copyErr) })
-	graceCtx, endGrace := context.WithTimeout(ctx, firstBackupGrace)
+	if b.graceEnd.IsZero() {
+		b.graceEnd = time.Now().Add(firstBackupGrace)
+	}
+	graceCtx, endGrace := context.WithDeadline(ctx, b.graceEnd)
 	defer endGrace()
+	if b.attempted.Load() {
+		endGrace()
+	}
 	if b.rotates() {
 		tasks.Go(func() {
 			<-graceCtx.Done()
@@ -108,14 +127,36 @@ func (b *backups) run(ctx context.Context, from *eventlog.Embedded) error {
 	if b.Backup == "" {
 		return nil // the deferred calls end the grace period and wait for the tasks
 	}
+	stopped := make(chan struct{})
+	go func() { defer close(stopped); b.loop(ctx, nc, endGrace) }()
+	<-ctx.Done()
+	select {
+	case <-stopped:
+	case <-time.After(backupStopWait):
+		b.logger.Warn("the backup does not respond, and no other can start until it does: check its disk", "dir", b.Backup)
+	}
+	return nil
+}
+
+// loop makes the backups until the context ends. It first waits for the loop of the previous run, and continues its schedule.
+func (b *backups) loop(ctx context.Context, nc *nats.Conn, endGrace func()) {
 	var last backupAttempt
+	select {
+	case last = <-b.schedule:
+		defer func() { b.schedule <- last }()
+	case <-ctx.Done():
+		return
+	}
 	for {
 		if start, rotate := b.due(last); start {
 			last = b.attempt(ctx, nc, last, rotate)
+			if ctx.Err() == nil {
+				b.attempted.Store(true)
+			}
 			endGrace()
 		}
 		if !sleep.For(ctx, backupPoll) {
-			return nil
+			return
 		}
 	}
 }
@@ -207,7 +248,7 @@ func (b *backups) logKeyCopy() {
 
 // maintainKeyCopy notices a missing key copy, and brings it up to date when it returns. It starts with the result of the first attempt.
 func (b *backups) maintainKeyCopy(ctx context.Context, err error) {
-	wanted, logged := b.KeyCopy, ""
+	logged := ""
 	for {
 		switch {
 		case ctx.Err() != nil:
@@ -216,13 +257,13 @@ func (b *backups) maintainKeyCopy(ctx context.Context, err error) {
 			if logged != "" {
 				b.logger.Info("the key copy is up to date again")
 			}
-			wanted, logged = "", "" // from now on follow the record, which "pinfold vault key-copy" can change
+			b.newKeyCopy, logged = "", "" // from now on follow the record, which "pinfold vault key-copy" can change
 		case err.Error() != logged:
 			logged = err.Error()
 			b.logger.Error("the key copy is out of date, retrying", "error", err)
 		}
 		if sleep.For(ctx, backupPoll) {
-			err = vault.UseKeyCopy(ctx, b.keys, wanted, b.logger)
+			err = vault.UseKeyCopy(ctx, b.keys, b.newKeyCopy, b.logger)
 		}
 	}
 }

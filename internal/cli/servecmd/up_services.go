@@ -37,9 +37,9 @@ type upServer struct {
 	within   map[string]grpc.ClientConnInterface // the services without a listener, by name
 	record   io.Closer                           // of the addresses; nil = not written yet
 
-	// Set by each start.
-	secret    string
-	keepRules bool // the log has rules, which an edit of the event's rules file does not change
+	restart   gateway.Restart
+	secret    string // set by the first start
+	keepRules bool   // the log has rules, which an edit of the event's rules file does not change
 }
 
 // listen opens the services' listeners. The caller must call closeAll, also after an error.
@@ -92,8 +92,10 @@ func (u *upServer) run(ctx context.Context) error {
 			return err
 		}
 	}
-	if u.secret, err = u.makeSecrets(); err != nil {
-		return err
+	if u.secret == "" {
+		if u.secret, err = u.makeSecrets(); err != nil {
+			return err
+		}
 	}
 	u.announceOnce(ctx)
 
@@ -140,14 +142,18 @@ func (u *upServer) runService(ctx context.Context, s *service, embedded *eventlo
 }
 
 func (u *upServer) runGateway(ctx context.Context, base serve.Config) error {
-	config, err := u.config(base, u.StoreFlags, u.keys())
+	flags := u.GatewayFlags
+	if u.restart.HasServed() {
+		flags.Rules = "" // the log has its rules, and the file may be in the middle of an edit
+	}
+	config, err := flags.config(base, u.StoreFlags, u.keys())
 	if err != nil {
 		return err
 	}
 	config.Tap, config.Rewards, config.Steps = orName(u.at.Tap, "tap"), orName(u.at.Rewards, "rewards"), orName(u.at.Steps, "steps")
 	config.Reach, config.Within = []grpc.DialOption{cmdutil.WithSecret(u.secret)}, u.within
 	config.Notary.Begin, config.Notary.Join = true, u.Join
-	config.DefaultQRTaps, config.Storage = true, u.disk.Problems
+	config.DefaultQRTaps, config.Storage, config.Restart = true, u.disk.Problems, &u.restart
 	if u.keepRules {
 		config.Rules = nil
 	}

@@ -45,6 +45,8 @@ type Config struct {
 	AnyQRTaps bool
 	// Witnesses cosign the checkpoints.
 	Witnesses witness.List
+	// Restart, if not nil, is shared by successive calls of Run.
+	Restart *Restart
 }
 
 // Sessions says where the gateway has what it lets callers in by.

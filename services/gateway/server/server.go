@@ -34,6 +34,9 @@ func Run(ctx context.Context, c Config) error {
 	if c.Now == nil {
 		c.Now = func() fact.UnixMilli { return fact.UnixMilli(time.Now().UnixMilli()) }
 	}
+	if c.Restart == nil {
+		c.Restart = &Restart{}
+	}
 	err := serve.Rebuilding(ctx, c.Config, func(ctx context.Context, base serve.Config) error {
 		c := c
 		c.Config = base
@@ -45,7 +48,7 @@ func Run(ctx context.Context, c Config) error {
 
 // runUntilDamaged runs a gateway until the context ends, or one of its files turns out to be damaged.
 func runUntilDamaged(ctx context.Context, c Config) error {
-	keys, err := bootstrap.OpenKeys(c.Notary.Keys, c.Games)
+	keys, err := c.openKeys()
 	if err != nil {
 		return err
 	}
@@ -78,7 +81,9 @@ func runUntilDamaged(ctx context.Context, c Config) error {
 	if err != nil {
 		return err
 	}
-	authenticator, err := auth.Open(ctx, c.authOptions(end.Epoch))
+	options := c.authOptions(end.Epoch)
+	options.Loaded = c.Restart.secrets
+	authenticator, err := auth.Open(ctx, options)
 	if err != nil {
 		return serve.IgnoreEnd(ctx, err)
 	}
@@ -122,11 +127,15 @@ func runUntilDamaged(ctx context.Context, c Config) error {
 				gatewayv1.RegisterModerationServiceServer(s, api.moderation)
 			},
 			Ready: func() error {
-				if err := p.brand.Load(); err != nil {
+				if err := p.brand.Load(); err != nil && !c.Restart.HasServed() { // otherwise p.brand.Run logs it
 					return err
 				}
 				authenticator.AwaitVault()
-				return bootstrap.CheckRules(ctx, c.bootstrapOptions(), runner, witness, last.Stored)
+				if err := bootstrap.CheckRules(ctx, c.bootstrapOptions(), runner, witness, last.Stored); err != nil {
+					return err
+				}
+				*c.Restart = Restart{keys: keys, secrets: authenticator.SecretsFolder()}
+				return nil
 			},
 			Tasks: append(
 				p.tasks(), witness.Run, keys.Watch, p.vault.Run, authenticator.RefreshSecrets, authenticator.RotateKeys, actions.Run, wall.Run,

@@ -42,6 +42,9 @@ type Options struct {
 	Secrets     string        // directory of secrets that all gateways share
 	Withdrawals string        // file of the withdrawals list
 	RotateKeys  time.Duration // age at which this gateway rotates the vault's keys; 0 = it does not
+
+	// Loaded, if not nil, is Secrets as an earlier run read it. It stays in use if the directory has become unusable.
+	Loaded *access.Folder
 }
 
 // Authenticator verifies and issues the credentials of callers: access tokens, challenges and consents. It stores sessions in the
@@ -79,7 +82,9 @@ func Open(ctx context.Context, o Options) (*Authenticator, error) {
 	s := &Authenticator{games: o.Games, epoch: o.Epoch, now: o.Now, logger: o.Logger, turnKeys: o.RotateKeys}
 	s.forget()
 	var err error
-	if s.secrets, err = access.OpenFolder(o.Secrets); err != nil {
+	if s.secrets = o.Loaded; s.secrets != nil {
+		_, _ = s.secrets.Refresh() // RefreshSecrets logs errors
+	} else if s.secrets, err = access.OpenFolder(o.Secrets); err != nil {
 		return nil, fmt.Errorf("secrets: %w", err)
 	}
 	withdrawals, err := vault.OpenWithdrawals(o.Withdrawals, o.Logger)
@@ -282,3 +287,6 @@ func (s *Authenticator) Owns(ctx context.Context, w fact.WearerID, id fact.Sessi
 	}
 	return one.Wearer == w, err
 }
+
+// SecretsFolder returns the value for Options.Loaded.
+func (s *Authenticator) SecretsFolder() *access.Folder { return s.secrets }

@@ -26,6 +26,12 @@ func OpenKeys(dir, games string) (k *Keys, err error) {
 	return k, err
 }
 
+// Reopen is OpenKeys after Close, without reading the private key again.
+func (k *Keys) Reopen() (*Keys, error) {
+	hasSigned, err := notary.HasSigned(k.path)
+	return &Keys{path: k.path, games: k.games, key: k.key, hasSigned: hasSigned}, err
+}
+
 // openSigned opens the file of signed checkpoints for the given epoch. It returns the value for notary.Config.Before.
 func (k *Keys) openSigned(epoch uint32) (before func(merkle.Lineage) ([]merkle.Checkpoint, error), err error) {
 	if k.signed, err = notary.OpenSigned(k.path, k.games, k.key, epoch); err != nil || epoch == 1 {
