@@ -51,6 +51,8 @@ type List struct {
 	Skipped   []Skipped
 	// Cancelled has the tickets that were skipped because of their status. An earlier import may have invited them.
 	Cancelled []Attendee
+	// Ignored has the fields that the options say not to read.
+	Ignored []Field
 	// Warnings are sentences about the whole list.
 	Warnings []string
 }

@@ -140,6 +140,7 @@ func read(t *table.Table, opts Options) (*List, error) {
 		return nil, err
 	}
 	list.Sheet = t.Sheet
+	list.Ignored = slices.DeleteFunc(slices.Clone(Fields()), func(f Field) bool { header, chosen := opts.Columns[f]; return !chosen || header != "" })
 	if len(list.Attendees) == 0 {
 		list.Warnings = []string{nobodyInvited(list.Skipped, len(list.Cancelled))}
 	}

@@ -32,10 +32,11 @@ type matcher struct {
 	pairs      int
 
 	hasNames, hasEmails, hasOrganisations bool
+	ignored                               []attendees.Field
 }
 
 func newMatcher(list *attendees.List, known []Known) *matcher {
-	m := &matcher{byIdentity: map[string][]int{}}
+	m := &matcher{byIdentity: map[string][]int{}, ignored: list.Ignored}
 	for i, a := range slices.Concat(list.Attendees, list.Cancelled) {
 		m.rows = append(m.rows, &row{Attendee: a, person: fold(a.Details), cancelled: i >= len(list.Attendees), known: -1})
 		m.hasNames, m.hasEmails = m.hasNames || a.Name != "", m.hasEmails || a.Email != ""

@@ -59,8 +59,10 @@ type Row struct {
 	Known int
 	// Others are the earlier holder's invitation for NewHolder, and some of the possible invitations for Ambiguous.
 	Others []int
-	// Want are the details that the invitation should have. A field that the whole list lacks keeps its value.
+	// Want are the details that the invitation should have. A field that the whole list lacks keeps its value, unless it is Ignored.
 	Want attendees.Details
+	// Corrected is what Want would be if an Ambiguous row corrected the first of its Others.
+	Corrected attendees.Details
 	// NewIdentity is the identity for the new invitation of an Added, NewHolder or Ambiguous row. No known invitation has it.
 	NewIdentity string
 }
@@ -97,9 +99,9 @@ func (p person) traces() (traces []string) {
 	return traces
 }
 
-// NewAddress reports whether a link that was sent to the earlier details is in another mailbox than the wanted details name.
+// NewAddress reports whether a link that was sent to the earlier details is in a mailbox that the wanted details do not name.
 func NewAddress(earlier, want attendees.Details) bool {
-	return earlier.Email != "" && want.Email != "" && !sameText(earlier.Email, want.Email)
+	return earlier.Email != "" && !sameText(earlier.Email, want.Email)
 }
 
 // SamePerson reports whether the names and the addresses differ at most in case and spacing.
@@ -129,6 +131,9 @@ func (m *matcher) classify() *Result {
 			out.Kind, out.Others = Ignored, nil
 		default:
 			out.Kind, out.NewIdentity = max(out.Kind, Added), m.newIdentity(r)
+		}
+		if out.Kind == Ambiguous {
+			out.Corrected = m.wanted(r, m.known[out.Others[0]])
 		}
 		for _, k := range out.Others {
 			doubtful[k], transferred[k] = doubtful[k] || out.Kind == Ambiguous, transferred[k] || out.Kind == NewHolder
@@ -170,13 +175,16 @@ func kindOf(r *row, k Known, want attendees.Details) Kind {
 // wanted returns the row's details, completed with what a poorer kind of export lacks.
 func (m *matcher) wanted(r *row, k *invitation) attendees.Details {
 	d := r.Details
-	if !m.hasNames {
+	keeps := func(fields ...attendees.Field) bool {
+		return k.State == StateJoined || !slices.ContainsFunc(fields, func(f attendees.Field) bool { return slices.Contains(m.ignored, f) })
+	}
+	if !m.hasNames && keeps(attendees.Name, attendees.FirstName, attendees.LastName) {
 		d.Name = k.Name
 	}
-	if !m.hasEmails {
+	if !m.hasEmails && keeps(attendees.Email) {
 		d.Email = k.Email
 	}
-	if !m.hasOrganisations {
+	if !m.hasOrganisations && keeps(attendees.Organisation) {
 		d.Organisation = k.Organisation
 	}
 	if slices.Contains(prefixes(k.ticket), r.ticket) {

@@ -146,6 +146,47 @@ func TestList(t *testing.T) {
 	}
 }
 
+func TestIgnoredField(t *testing.T) {
+	const all = "Order,Name,Company,Email\n1,Ana,Acme,a@x.org\n"
+	for _, tt := range []struct {
+		list, column string
+		state        match.State
+		want         string
+	}{
+		{all, "email=", match.StateUnused, "Ana,Acme,"},
+		{all, "name=", match.StateUnused, ",Acme,a@x.org"},
+		{all, "organisation=", match.StateCancelled, "Ana,,a@x.org"},
+		{all, "email=", match.StateJoined, "Ana,Acme,a@x.org"},
+		{"Order,Name\n1,Ana\n", "status=", match.StateUnused, "Ana,Acme,a@x.org"},
+	} {
+		var known []match.Known
+		apply(&known, match.List(parse(t, all), nil))
+		known[0].State = tt.state
+		columns, err := attendees.ParseOverrides([]string{tt.column})
+		if err != nil {
+			t.Fatal(err)
+		}
+		list, err := attendees.Parse([]byte(tt.list), attendees.Options{Columns: columns})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if r := match.List(list, known).Rows[0]; r.Known != 0 || r.Want.Name+","+r.Want.Organisation+","+r.Want.Email != tt.want {
+			t.Errorf("%+v: got %+v", tt, r)
+		}
+	}
+}
+
+func TestNewAddress(t *testing.T) {
+	for _, tt := range []struct {
+		from, to string
+		want     bool
+	}{{"a@x.org", "b@x.org", true}, {"a@x.org", "", true}, {"", "a@x.org", false}, {"a@x.org", "A@x.org", false}} {
+		if got := match.NewAddress(attendees.Details{Email: tt.from}, attendees.Details{Email: tt.to}); got != tt.want {
+			t.Errorf("%+v: got %v", tt, got)
+		}
+	}
+}
+
 // A correction leaves its earlier identity with the invitation, so a newcomer with the earlier spelling needs another.
 func TestNewIdentityIsFree(t *testing.T) {
 	var known []match.Known

@@ -1,7 +1,6 @@
 package invitationfiles
 
 import (
-	"cmp"
 	"context"
 	"slices"
 
@@ -72,10 +71,7 @@ func compareRow(c importapi.Comparison, row match.Row) *comparison {
 		out.Earlier = append(out.Earlier, earlier{stateNames[c.Known[k].State], c.Known[k].Details})
 	}
 	if row.Kind == match.Ambiguous && len(row.Others) == 1 && c.Known[row.Others[0]].State == match.StateUnused {
-		was, want := c.Known[row.Others[0]].Details, row.Details
-		want.Organisation, want.Ticket = cmp.Or(want.Organisation, was.Organisation), cmp.Or(want.Ticket, was.Ticket)
-		want.Name, want.Email = cmp.Or(want.Name, was.Name), cmp.Or(want.Email, was.Email)
-		out.Correction = &change{ID: c.IDs[row.Others[0]].String(), Identity: row.Identity, Attendee: &want}
+		out.Correction = &change{ID: c.IDs[row.Others[0]].String(), Identity: row.Identity, Attendee: &row.Corrected}
 	}
 	if row.Known < 0 || row.Kind == match.Cancelled || c.Known[row.Known].State == match.StateRemoved {
 		return out
