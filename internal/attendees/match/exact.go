@@ -146,7 +146,7 @@ func (m *matcher) pairTickets() {
 // isCorrection tells a correction from a new holder of the same ticket.
 func (m *matcher) isCorrection(r *row, k *invitation) bool {
 	switch {
-	case r.email == k.email || !m.hasEmails: // the link reaches nobody new
+	case r.email == k.email: // the link reaches nobody new
 		return true
 	case r.name == k.name && r.name != "", k.name == "" && k.email == "":
 		return true

@@ -129,6 +129,8 @@ func TestList(t *testing.T) {
 		{"a name corrected after erasure", withOrders + "1,Ana Silva,a@x.org,\n", "r", withOrders + "1,Anna Silva,a@x.org,\n", "removed=0"},
 		{"an address corrected after erasure", withOrders + "1,Ana Silva,a@x.org,\n", "r", withOrders + "1,Ana Silva,b@x.org,\n", "removed=0"},
 		{"a relative of an erased person", own + "Ana Silva,f@x.org\n", "r", own + "Ben Silva,f@x.org\nAna Silva,f@x.org\n", "added removed=0"},
+		{"a new holder in a list without addresses", withIDs + ana, "", "Order #,Attendee #,Name\n1,11,Dora New\n", "holder[0] transferred[0]"},
+		{"a correction in a list without addresses", withIDs + ana, "", "Order #,Attendee #,Name\n1,11,Anna Silva\n", "changed=0"},
 		{"the buyer's links", "Order #,Email\n1,buyer@x.org\n1,buyer@x.org\n", "", withOrders + "1,Ana,a@x.org,\n1,Cy,c@x.org,void\n", "holder[0] cancelled=1 transferred[0]"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
