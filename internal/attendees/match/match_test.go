@@ -131,6 +131,14 @@ func TestList(t *testing.T) {
 		{"a relative of an erased person", own + "Ana Silva,f@x.org\n", "r", own + "Ben Silva,f@x.org\nAna Silva,f@x.org\n", "added removed=0"},
 		{"a new holder in a list without addresses", withIDs + ana, "", "Order #,Attendee #,Name\n1,11,Dora New\n", "holder[0] transferred[0]"},
 		{"a correction in a list without addresses", withIDs + ana, "", "Order #,Attendee #,Name\n1,11,Anna Silva\n", "changed=0"},
+		{"another name column", own + "Acme,f@x.org\nGlobex,g@x.org\n", "", own + "Fay Wong,f@x.org\nGus Hall,g@x.org\n", "changed=0 changed=1"},
+		{"another script", own + "ヤマダ タロウ,t@x.org\nスズキ ハナコ,h@x.org\n", "j", own + "山田 太郎,t@x.org\n鈴木 花子,h@x.org\n", "joined=0 changed=1"},
+		{
+			"another name column and a shared address", own + "P,a@x.org\nQ,b@x.org\nR,c@x.org\nS,d@x.org\nS,d@x.org\n", "",
+			own + "Ana,a@x.org\nBen,b@x.org\nCy,c@x.org\nDi,d@x.org\nEd,d@x.org\n", "changed=0 changed=1 changed=2 ambiguous[3 4] ambiguous[3 4]",
+		},
+		{"only relatives", own + zoe + "Ana Silva,f@x.org\n", "", own + "Tom Lang,zoe@x.org\nBen Silva,f@x.org\n", "added added missing[0 1]"},
+		{"a few partners", own + zoe + "Ana,a@x.org\nBen,b@x.org\nCy,c@x.org\n", "", own + "Tom,a@x.org\nUma,b@x.org\n", "added added missing[0 1 2 3]"},
 		{"the buyer's links", "Order #,Email\n1,buyer@x.org\n1,buyer@x.org\n", "", withOrders + "1,Ana,a@x.org,\n1,Cy,c@x.org,void\n", "holder[0] cancelled=1 transferred[0]"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {

@@ -48,6 +48,7 @@ func (m *matcher) pairSimilar() {
 	})
 	m.pairRemoved()
 	m.pairWithoutAddresses(typo)
+	m.pairRenamed(typo)
 	m.findReplacements()
 	m.findBuyers()
 }
@@ -218,6 +219,35 @@ func (m *matcher) pairWithoutAddresses(typo func(*invitation) likeness) {
 			}
 			return different
 		})
+	}
+}
+
+// pairRenamed handles a full list in which most addresses have an unrelated name, because the names come from another column or are in
+// another script. Names with a word in common are more likely those of relatives.
+func (m *matcher) pairRenamed(typo func(*invitation) likeness) {
+	x, rows := m.index(byEmail, func(k *invitation) bool { return k.State != StateCancelled }), map[int]int{}
+	for r := range m.openRows {
+		rows[x.first(r)]++
+	}
+	renamed := map[*row]int{}
+	for r := range m.openRows {
+		k := x.first(r)
+		if k < 0 || rows[k] > 1 || x.count(r) > 1 || typo(m.known[k]) != same {
+			continue
+		}
+		if earlier := words(m.known[k].Name); !slices.ContainsFunc(words(r.Name), func(word string) bool { return slices.Contains(earlier, word) }) {
+			renamed[r] = k
+		}
+	}
+	if len(renamed) < 2 || 2*len(renamed) <= len(m.rows) {
+		return
+	}
+	for r := range m.openRows {
+		if k, ok := renamed[r]; ok {
+			m.pair(r, k)
+		} else if x.count(r) > 0 {
+			r.kind, r.others = Ambiguous, x.candidates(r, maxCandidates)
+		}
 	}
 }
 
