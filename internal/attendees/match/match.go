@@ -93,7 +93,7 @@ func (p person) traces() (traces []string) {
 	if p.email != "" {
 		traces = append(traces, hash("address", p.ticket, p.email))
 	}
-	if p.name != "" && p.ticket != "" {
+	if p.name != "" {
 		traces = append(traces, hash("name", p.ticket, p.name))
 	}
 	return traces

@@ -139,6 +139,9 @@ func TestList(t *testing.T) {
 		},
 		{"only relatives", own + zoe + "Ana Silva,f@x.org\n", "", own + "Tom Lang,zoe@x.org\nBen Silva,f@x.org\n", "added added missing[0 1]"},
 		{"a few partners", own + zoe + "Ana,a@x.org\nBen,b@x.org\nCy,c@x.org\n", "", own + "Tom,a@x.org\nUma,b@x.org\n", "added added missing[0 1 2 3]"},
+		{"an erased name at another address", own + "Ida Lund,ida@exmaple.org\n", "r", own + "Ida Lund,ida@example.org\n", "ambiguous[0]"},
+		{"a namesake of an erased person", own + zoe, "r", own + "Zoe Lang,z@y.org\n" + zoe, "added removed=0"},
+		{"an erased person at a shared address", own + "Kim Noor,f@x.org\nLea Noor,f@x.org\n", "r", own + "Kimberly Noor,f@x.org\nLea Noor,f@x.org\n", "ambiguous[0] unchanged=1"},
 		{"the buyer's links", "Order #,Email\n1,buyer@x.org\n1,buyer@x.org\n", "", withOrders + "1,Ana,a@x.org,\n1,Cy,c@x.org,void\n", "holder[0] cancelled=1 transferred[0]"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {

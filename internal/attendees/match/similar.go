@@ -164,7 +164,11 @@ func (m *matcher) pairRemoved() {
 		if r.cancelled || r.ticket == "" && shared[r.email] { // an address that others use identifies nobody
 			return nil
 		}
-		return append(r.traces(), attendees.ShorterIdentities(r.Details)...)
+		strong := r.person
+		if r.ticket == "" { // nor does a name alone
+			strong.name = ""
+		}
+		return append(strong.traces(), attendees.ShorterIdentities(r.Details)...)
 	}
 	for r := range m.openRows {
 		for _, trace := range traces(r) {
@@ -182,6 +186,22 @@ func (m *matcher) pairRemoved() {
 			} else {
 				m.pair(r, k)
 				rows[trace]--
+			}
+		}
+	}
+	m.doubtRemoved(removed)
+}
+
+// doubtRemoved doubts the rows without a ticket reference that have the name or the address of an erased person whose own row is gone.
+func (m *matcher) doubtRemoved(byTrace map[string][]int) {
+	for _, r := range m.rows {
+		if r.known >= 0 || r.ticket != "" {
+			continue
+		}
+		for _, trace := range r.traces() {
+			if k := m.firstFree(byTrace, trace); k >= 0 && !slices.Contains(r.others, k) {
+				r.kind, r.others = Ambiguous, append(r.others, k)
+				break
 			}
 		}
 	}

@@ -157,7 +157,11 @@ func (v *survey) addMatches(matches []found) {
 		e.hits = append(e.hits, hits...)
 		for _, i := range m.GetSimilar() {
 			if isRemoved && e.foreign {
-				e.Traces = append(e.Traces, match.Traces(m.rows[i].Details)...)
+				d := m.rows[i].Details
+				if d.Ticket == "" && d.Name != "" { // the gateway does not say which trace matched, so assume the weaker one
+					d.Email = ""
+				}
+				e.Traces = append(e.Traces, match.Traces(d)...)
 			}
 		}
 	}
