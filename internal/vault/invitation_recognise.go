@@ -54,6 +54,19 @@ func (r Recogniser) RemovedByTrace(trace string) []InvitationID {
 	})
 }
 
+// Traced returns the invitations that have traces or later identities. Those of release 5f59c00 have none.
+func (r Recogniser) Traced() map[InvitationID]bool {
+	r.v.mu.RLock()
+	defer r.v.mu.RUnlock()
+	traced := map[InvitationID]bool{}
+	for _, ids := range r.v.mem.recognised {
+		for _, id := range ids {
+			traced[id] = true
+		}
+	}
+	return traced
+}
+
 func (r Recogniser) find(hash uint64) []InvitationID {
 	r.v.mu.RLock()
 	defer r.v.mu.RUnlock()

@@ -139,8 +139,21 @@ func (m *matcher) pairTickets() {
 	m.pairByIdentity(identityOf, func(r *row, k *invitation) bool { // a swap after joining leaves the earlier reference in the details
 		return k.State == StateJoined && compareNames(r.Name, k.Name) >= similar
 	})
-	m.pairByIdentity(identityOf, removed)
+	m.pairByIdentity(identityOf, func(r *row, k *invitation) bool { return removed(r, k) && !isStranger(r, k) })
+	for r := range m.openRows { // a new holder, or the erased person with another name and address
+		for _, k := range m.byIdentity[r.Identity] {
+			if !m.known[k].taken && removed(r, m.known[k]) {
+				r.kind, r.others = Ambiguous, []int{k}
+			}
+		}
+	}
 	m.pairByIdentity(identityOf, func(r *row, k *invitation) bool { return r.cancelled && current(r, k) })
+}
+
+// isStranger reports whether a row with the ticket id of a removed invitation is known to have neither its name nor its address.
+func isStranger(r *row, k *invitation) bool {
+	return r.Alias != "" && !r.cancelled && (k.Traced || len(k.Traces) > 0) &&
+		!slices.ContainsFunc(r.traces(), func(trace string) bool { return slices.Contains(k.Traces, trace) })
 }
 
 // isCorrection tells a correction from a new holder of the same ticket.

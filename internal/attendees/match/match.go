@@ -30,6 +30,8 @@ type Known struct {
 	Identities []string
 	// Traces are the Traces of the details that a removed invitation had.
 	Traces []string
+	// Traced is set if it has traces that no row has, and that Traces leaves out.
+	Traced bool
 	// Foreign is set if the invitation is from a list whose other invitations may not be given.
 	Foreign bool
 }

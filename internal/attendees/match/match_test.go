@@ -102,7 +102,9 @@ func TestList(t *testing.T) {
 		{"a second order", withIDs + ana, "", withIDs + "7,17,Ana Silva,ana@x.org,\n", "added missing[0]"},
 		{"ids disappear", withIDs + ana + ben, "", withOrders + "1,Anna Silva,ana@x.org,\n2,Ben Okafor,ben@x.org,\n", "changed=0 unchanged=1"},
 		{"ids and orders appear", own + "Ana Silva,ana@x.org\n", "", withIDs + ana, "unchanged=0"},
-		{"an erased ticket", withIDs + ana, "r", withIDs + "1,11,Anna Silva,a@y.org,\n", "removed=0"},
+		{"an erased ticket", withIDs + ana, "r", withIDs + "1,11,Anna Silva,ana@x.org,\n", "removed=0"},
+		{"an erased ticket with a new address", withIDs + ana, "r", withIDs + "1,11,Ana Silva,a@y.org,\n", "removed=0"},
+		{"an erased ticket with a new holder", withIDs + ana, "r", withIDs + "1,11,Vic Ivy,vic@x.org,\n", "ambiguous[0]"},
 
 		{"a corrected name", withOrders + "1,Jhon Smtih,js@x.org,\n", "", withOrders + "1,John Smith,js@x.org,\n", "changed=0"},
 		{"a corrected address", withOrders + "1,Ana Silva,ana@x.org,\n", "", withOrders + "1,Ana Silva,silva@y.org,\n", "changed=0"},

@@ -126,7 +126,7 @@ func (s *simulation) importList(t *testing.T, hasIDs bool) {
 				t.Fatalf("%+v gets the link of %+v", r, s.owners[k])
 			}
 		case match.Ambiguous:
-			if hasIDs {
+			if hasIDs && !s.owners[r.Others[0]].erased { // the details that would tell a new holder from a correction are gone
 				t.Fatalf("%+v is ambiguous despite its id", r)
 			}
 		default:

@@ -154,7 +154,7 @@ func (p person) String() string {
 	}
 	for _, other := range p.Others {
 		if other.Details == (attendees.Details{}) {
-			text += "\n    may be someone who was revoked or erased"
+			text += "\n    may be someone who was revoked or erased; if it is a new ticket holder or a namesake, add a walk-in"
 		} else {
 			text += "\n    may be: " + other.String()
 		}

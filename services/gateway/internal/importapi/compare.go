@@ -33,9 +33,10 @@ func (h *Handler) Compare(ctx context.Context, list *attendees.List) (Comparison
 	}); err != nil {
 		return Comparison{}, fromVault(err)
 	}
+	traced := recogniser.Traced()
 	recognise(recogniser, slices.Concat(list.Attendees, list.Cancelled), func(id vault.InvitationID, _ int, by evidence, key string) {
 		if all[id] == nil { // or it has just been created, and then the row must not get a second one either
-			all[id] = &match.Known{State: match.StateRemoved}
+			all[id] = &match.Known{State: match.StateRemoved, Traced: traced[id]}
 		}
 		if k := all[id]; by != bySimilarity {
 			k.Identities = append(k.Identities, key)
