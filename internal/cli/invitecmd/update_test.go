@@ -149,7 +149,9 @@ func TestNamesArriveLater(t *testing.T) {
 	e.wantChanges("changed Ana Silva, changed Ben Okafor", list, "--column", "name=3")
 	e.wantGreeting(links[ids[0].ID], "Ana Silva")
 	e.wantGreeting(links[ids[1].ID], "Ben Okafor")
-	e.wantChanges("", list, "--column", "name=")
+	e.wantChanges("changed , changed ", list, "--column", "name=")
+	e.wantGreeting(links[ids[0].ID], "")
+	e.wantChanges("changed Ana Silva, changed Ben Okafor", list, "--column", "name=3")
 	list = "Name,Email\nAna Silva,ana@example.org\nBen Okafor,okafor@example.com\n"
 	e.wantChanges("ambiguous Ben Okafor", list)
 	e.wantWorking(2)
