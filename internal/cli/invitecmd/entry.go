@@ -29,6 +29,8 @@ type entry struct {
 	Movable bool `json:"movable,omitempty"`
 	// Withheld entries appear in no output, although their link may work.
 	Withheld bool `json:"withheld,omitempty"`
+	// Doubtful entries appear in no output either, because an ambiguous row may have corrected their address.
+	Doubtful bool `json:"doubtful,omitempty"`
 	// CancelledIn is the log's epoch when the invitation was last seen cancelled. It tells a restore from a reinstatement by someone else.
 	CancelledIn uint32 `json:"cancelled_in,omitempty"`
 	// NewAddress is set while Code is one that was listed under another address.
@@ -47,7 +49,7 @@ type entry struct {
 }
 
 // listed reports whether the entry belongs in the files to mail and print.
-func (e *entry) listed() bool { return e.Import > 0 && !e.Withheld }
+func (e *entry) listed() bool { return e.Import > 0 && !e.Withheld && !e.Doubtful }
 
 func (e *entry) identities() []string { return append([]string{e.Identity, e.Alias}, e.Also...) }
 

@@ -75,6 +75,11 @@ func newPlan(l *ledger, v *survey, anonymous int, sync bool, epoch uint32) *plan
 				e.Alias = r.Alias
 			}
 			l.entries, steps = append(l.entries, e), append(steps, &step{entry: e, row: r, was: r.Want, added: true})
+		case r.Kind == match.Ambiguous:
+			for _, k := range r.Others {
+				e := v.entries[k]
+				e.Doubtful = e.Doubtful || e.state() == match.StateUnused && r.Email != "" && match.NewAddress(e.Details, r.Details)
+			}
 		case r.Kind == match.Cancelled:
 			steps[r.Known].row, steps[r.Known].reason = r, reasonCancelled
 		case r.Known >= 0 && r.Kind != match.Ignored:
@@ -82,6 +87,9 @@ func newPlan(l *ledger, v *survey, anonymous int, sync bool, epoch uint32) *plan
 		}
 	}
 	for _, st := range steps {
+		if st.row != nil {
+			st.Doubtful = false
+		}
 		if st.foreign && st.coming() && (!st.Removed || len(st.hits) > 0) {
 			st.Identity, st.foreign = st.row.Identity, false
 			l.entries = append(l.entries, st.entry)
@@ -126,8 +134,8 @@ func (p *plan) decideJoined(st *step) {
 		st.forDesk = st.reason
 	case st.row != nil && st.row.Kind == match.Joined:
 		st.forDesk = reasonChanged
-	case st.NewAddress && p.sync:
-		st.forDesk, st.NewAddress = reasonNewAddress, false
+	case st.NewAddress:
+		st.forDesk = reasonNewAddress
 	}
 	// An earlier release listed a used link under new details.
 	st.Withheld = !st.coming() && (st.Withheld || st.forDesk != "") || !match.SamePerson(st.Details, st.knownAs())

@@ -86,10 +86,12 @@ func (r *report) printPeople(w io.Writer) {
 	section("New address, and the same link", "The earlier address may have the link too. To replace it, add --sync.", r.NewAddress, some)
 	section("Invited earlier, and now cancelled", "They are left out of the files, but their links still work.\n"+cancel, open(r.Cancelled), all)
 	section("Invited earlier, and not in this list", "Their links still work.\n"+cancel, open(r.Unlisted), some)
-	section("Already joined, for the help desk to decide", "Their accounts and invitations are unchanged. A correction needs no action.\n"+
-		"Add a new ticket holder as a walk-in. Do not reissue the invitation, which would give them the earlier holder's account.", r.Joined, all)
+	section("Already joined, for the help desk to decide", "Their accounts and invitations are unchanged. A corrected name needs no action.\n"+
+		"If two addresses had the link, check who joined. Add a new ticket holder as a walk-in, unless an import has added them.\n"+
+		"Do not reissue the invitation for a new holder, which would give them the earlier holder's account.", r.Joined, all)
 	section("Not invited, because they may have an invitation already",
-		"If this list has only some attendees, import one with everyone. If it has everyone, --sync cancels the earlier link and creates a new one.\n"+
+		"An earlier link for another address is left out of the files and emails until this is settled.\n"+
+			"If this list has only some attendees, import one with everyone. If it has everyone, --sync cancels the earlier link and creates a new one.\n"+
 			"If the earlier invitation is used or is not from this directory, the help desk decides, and can add a walk-in.", r.Ambiguous, all)
 	section("Reissued, or invited from the board or another directory",
 		"Their links are not in this directory. To get the files of an earlier import, pass its directory as --out.\n"+

@@ -302,3 +302,35 @@ func TestOutdatedGateway(t *testing.T) {
 	e.wantChanges("changed Anna Díaz, joined Cleo Park", list)
 	e.wantGreeting(e.wantWorking(2)["Anna Díaz"], "Anna Díaz")
 }
+
+func TestDoubtfulAddressIsNotListed(t *testing.T) {
+	t.Parallel()
+	e := start(t)
+	const others = "Bill Roe,bill@example.org\nCal Soe,cal@example.org\n"
+	first, corrected := "Name,Email\nAnn Poe,stranger@example.net\n"+others, "Name,Email\nAnn Poe,ann@example.org\n"+others
+	e.invite(first)
+	link := e.links(e.out)["Ann Poe"]
+	e.wantChanges("ambiguous Ann Poe", corrected)
+	if e.links(e.out)["Ann Poe"] != "" {
+		t.Error("the link is still listed for the earlier address")
+	}
+	if e.wantChanges("", first); e.links(e.out)["Ann Poe"] != link {
+		t.Error("the link is not listed again once the doubt is gone")
+	}
+	e.invite(corrected)
+	e.invite(corrected, "--sync", "--yes")
+	if replacement := e.links(e.out)["Ann Poe"]; e.works(link) || !e.works(replacement) {
+		t.Errorf("want only the new link to work, got %q", replacement)
+	}
+}
+
+func TestJoinWithLinkOfTwoAddresses(t *testing.T) {
+	t.Parallel()
+	e := start(t)
+	const corrected = "Order,Ticket ID,Name,Email\nH1,1,Eva Uno,eva@example.org\n"
+	e.invite(strings.Replace(corrected, "eva@", "wrong@", 1))
+	e.wantChanges("changed Eva Uno, new address Eva Uno", corrected)
+	e.join(e.links(e.out)["Eva Uno"])
+	e.wantChanges("joined Eva Uno", corrected)
+	e.wantChanges("joined Eva Uno", corrected, "--sync")
+}
