@@ -29,7 +29,8 @@ func ReplaceDir(t *testing.T, folder, with string) {
 	if err := os.CopyFS(folder, os.DirFS(with)); err != nil {
 		t.Fatal(err)
 	}
-	for _, name := range []string{access.OperatorKeyFile, access.OperatorTokenFile, "ticket.key", "token.key", "operator.pub", "operator.denied", "services.secret"} {
+	secrets := []string{access.OperatorKeyFile, access.OperatorTokenFile, "ticket.key", "token.key", "operator.pub", "operator.denied", "services.secret"}
+	for _, name := range append(secrets, strings.Fields(VaultKeys(t, folder))...) {
 		if err := os.Chmod(filepath.Join(folder, name), 0o600); err != nil && !errors.Is(err, os.ErrNotExist) { // a copy is everybody's to read
 			t.Fatal(err)
 		}

@@ -56,11 +56,16 @@ func (m *memory) imported(c Code) bool {
 	return err != nil || c.Made <= i.Made
 }
 
+// DenyList returns the current deny list.
+type DenyList interface {
+	Denials() access.Denials
+}
+
 func (v *Vault) denials() access.Denials {
-	if v.Denials == nil {
+	if v.DenyList == nil {
 		return nil
 	}
-	return v.Denials()
+	return v.DenyList.Denials()
 }
 
 // Denied reports whether the code is void because its issuer is on the deny list.

@@ -56,8 +56,8 @@ func TestRestrictionLifecycle(t *testing.T) {
 	nc := embedded(t)
 	a, b := start(t, nc), start(t, nc)
 	const kept, erased = 1, 2
-	if a.SuspensionCheck() != nil {
-		t.Error("got a check although nobody is restricted")
+	if a.HasRestrictions() {
+		t.Error("got restrictions in an empty vault")
 	}
 	var desks sync.WaitGroup
 	for _, g := range []*gateway{a, b, a, b} {
@@ -72,7 +72,7 @@ func TestRestrictionLifecycle(t *testing.T) {
 	if history := late.RestrictionHistory(wearer(kept)); len(history) != 1 || history[0] != (vault.RestrictionChange{Restriction: vault.Hidden, Operator: "desk", At: now}) {
 		t.Errorf("got the history %v, want one change", history)
 	}
-	if suspended := late.SuspensionCheck(); suspended(wearer(kept)) || !suspended(wearer(erased)) {
+	if !late.HasRestrictions() || late.Suspended(wearer(kept)) || !late.Suspended(wearer(erased)) {
 		t.Error("want only the suspended wearer to be reported")
 	}
 

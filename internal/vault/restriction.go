@@ -63,15 +63,12 @@ func (v *Vault) Restriction(w fact.WearerID) Restriction {
 // Restricted returns the wearers who are hidden or suspended.
 func (v *Vault) Restricted() []fact.WearerID { return slices.Collect(maps.Keys(v.lastRestrictions())) }
 
-// SuspensionCheck returns a function that reports whether a wearer is suspended, by the last known state. It returns nil if nobody
-// is restricted. The function takes no lock, so it may be called during a query of the roster.
-func (v *Vault) SuspensionCheck() func(fact.WearerID) bool {
-	all := v.lastRestrictions()
-	if len(all) == 0 {
-		return nil
-	}
-	return func(w fact.WearerID) bool { return all[w] == Suspended }
-}
+// HasRestrictions reports whether any wearer is hidden or suspended, by the last known state.
+func (v *Vault) HasRestrictions() bool { return len(v.lastRestrictions()) > 0 }
+
+// Suspended reports whether the wearer is suspended, by the last known state. It takes no lock, so it may be called during a query of
+// the roster.
+func (v *Vault) Suspended(w fact.WearerID) bool { return v.Restriction(w) == Suspended }
 
 func (v *Vault) lastRestrictions() map[fact.WearerID]Restriction {
 	if all := v.restrictions.Load(); all != nil {

@@ -40,7 +40,6 @@ import (
 	"github.com/synadia-io/orbit.go/jetstreamext"
 	"golang.org/x/sync/errgroup"
 
-	"pinfold/internal/access"
 	"pinfold/internal/fact"
 )
 
@@ -89,7 +88,7 @@ type Config struct {
 	Roster      Roster // its methods do not call the vault, which may ask it at any time
 	Keys        string // folder of the keys of the day, which all gateways share
 	Withdrawals *Withdrawals
-	Denials     func() access.Denials // returns the current deny list; may be nil
+	DenyList    DenyList // may be nil
 	Logger      *slog.Logger
 }
 

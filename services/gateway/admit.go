@@ -20,7 +20,7 @@ type Admission struct {
 	Tolerance time.Duration  // how far ahead of it a pin's clock may be
 	Caller    Caller         // who delivers; nil = nobody who is to be held to anything
 
-	Suspended func(fact.WearerID) bool // nil = nobody is
+	Suspensions Suspensions // nil if nobody is suspended
 }
 
 // Caller is who brings what pins signed. To find that a signature is bad costs as much as a good one, and anybody can make
@@ -114,15 +114,20 @@ func (a Admission) admitHalf(r kv.Reader, f fact.HalfReported, raw []byte) (fact
 	return f, nil
 }
 
+// Suspensions reports which wearers the help desk has suspended.
+type Suspensions interface {
+	Suspended(fact.WearerID) bool
+}
+
 // checkSuspensions refuses a half that a suspended wearer signed or that names one. Only that wearer's own sessions learn why. Anyone
 // else gets the refusal for a pin that is not registered.
 func (a Admission) checkSuspensions(r kv.Reader, f fact.HalfReported) error {
-	if a.Suspended == nil {
+	if a.Suspensions == nil {
 		return nil
 	}
 	author, _ := roster.PinByID(r, f.Half.Pin)
 	peer, _ := roster.PinByID(r, f.Half.Peer)
-	signed, named := a.Suspended(author.Wearer), a.Suspended(peer.Wearer)
+	signed, named := a.Suspensions.Suspended(author.Wearer), a.Suspensions.Suspended(peer.Wearer)
 	if !signed && !named {
 		return nil
 	}

@@ -16,11 +16,15 @@ func halfOf(author, peer pin) []byte {
 	return statement.AppendHalf(nil, fact.Half{Pin: author.id, Peer: peer.id, Nonce: fact.Nonce{1}, PeerNonce: fact.Nonce{2}, Counter: 1, Link: fact.LinkNFC})
 }
 
+type suspensions map[fact.WearerID]bool
+
+func (s suspensions) Suspended(w fact.WearerID) bool { return s[w] }
+
 // BenchmarkSuspensionCheck measures the admission of a half with and without the check.
 func BenchmarkSuspensionCheck(b *testing.B) {
 	store, raw, checking := people(b), halfOf(alice, bob), admission
 	signature, suspended := alice.sign(raw), map[fact.WearerID]bool{wearerOf("carol"): true}
-	checking.Suspended = func(w fact.WearerID) bool { return suspended[w] }
+	checking.Suspensions = suspensions(suspended)
 	for name, a := range map[string]gateway.Admission{"without": admission, "with": checking} {
 		b.Run(name, func(b *testing.B) {
 			b.ReportAllocs()
@@ -55,7 +59,7 @@ func TestSuspension(t *testing.T) {
 	withoutBob := fold(t, others...)
 	withBob := fold(t, append(others, registered(bob), paired(bob), registered(tablet), pairedWith(tablet, "bob"))...)
 	suspending := admission
-	suspending.Suspended = func(w fact.WearerID) bool { return w == wearerOf("bob") }
+	suspending.Suspensions = suspensions{wearerOf("bob"): true}
 	for _, half := range [][2]pin{{alice, bob}, {bob, alice}, {alice, tablet}, {tablet, dora}} {
 		author, peer := half[0], half[1]
 		if got := admitHalf(t, admission, withBob, alice, author, peer); got != nil {

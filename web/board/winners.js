@@ -46,8 +46,8 @@ function leaderboard(score, open, load, ...controls) {
 export function winnersPanel({ call, may, openPerson }) {
 	const dayField = make("input", { type: "date", id: "steps-day", ariaLabel: words.day });
 	let day = ""; // empty for today in the event's time zone
-	const friends = leaderboard("friends", openPerson, () => call("GatewayService/ListLeaderboard", { pageSize }));
-	const steps = leaderboard("steps", openPerson, () => call("GatewayService/ListStepsLeaderboard", { pageSize, day }), dayField);
+	const friends = leaderboard("friends", openPerson, () => call("GatewayService/ListLeaderboard", { pageSize, withNames: true }));
+	const steps = leaderboard("steps", openPerson, () => call("GatewayService/ListStepsLeaderboard", { pageSize, day, withNames: true }), dayField);
 
 	async function refreshSteps() {
 		const response = await steps.refresh();

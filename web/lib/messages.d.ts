@@ -1724,6 +1724,7 @@ export interface RewardsListLeaderboardRequest {
 	minSeq: string;
 	pageSize: number;
 	pageToken: string;
+	withNames: boolean;
 }
 
 export interface RewardsListLeaderboardResponse {
@@ -1829,6 +1830,7 @@ export interface StepsListLeaderboardRequest {
 	minSeq: string;
 	pageSize: number;
 	pageToken: string;
+	withNames: boolean;
 }
 
 export interface StepsListLeaderboardResponse {

@@ -151,7 +151,7 @@ func (c *adminLeaderboardCommand) Run(s *cmdutil.Env) error {
 }
 
 func byFriends(ctx context.Context, g gatewayv1.GatewayServiceClient, _, token string) (list []leader, next string, err error) {
-	r, err := g.ListLeaderboard(ctx, rewardsv1.ListLeaderboardRequest_builder{PageSize: boardPage, PageToken: token}.Build())
+	r, err := g.ListLeaderboard(ctx, rewardsv1.ListLeaderboardRequest_builder{PageSize: boardPage, PageToken: token, WithNames: true}.Build())
 	for _, p := range r.GetPlaces() {
 		list = append(list, leader{Rank: p.GetRank(), Wearer: p.GetWearer(), Friends: p.GetFriends(), leaderDetails: detailsOf(p)})
 	}
@@ -159,7 +159,7 @@ func byFriends(ctx context.Context, g gatewayv1.GatewayServiceClient, _, token s
 }
 
 func bySteps(ctx context.Context, g gatewayv1.GatewayServiceClient, day, token string) (list []leader, next string, err error) {
-	r, err := g.ListStepsLeaderboard(ctx, stepsv1.ListLeaderboardRequest_builder{Day: day, PageSize: boardPage, PageToken: token}.Build())
+	r, err := g.ListStepsLeaderboard(ctx, stepsv1.ListLeaderboardRequest_builder{Day: day, PageSize: boardPage, PageToken: token, WithNames: true}.Build())
 	for _, p := range r.GetPlaces() {
 		list = append(list, leader{Rank: p.GetRank(), Wearer: p.GetWearer(), Steps: p.GetSteps(), leaderDetails: detailsOf(p)})
 	}

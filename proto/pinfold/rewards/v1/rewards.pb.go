@@ -1052,6 +1052,7 @@ type ListLeaderboardRequest struct {
 	xxx_hidden_MinSeq    uint64                 `protobuf:"varint,1,opt,name=min_seq,json=minSeq,proto3"`
 	xxx_hidden_PageSize  int32                  `protobuf:"varint,2,opt,name=page_size,json=pageSize,proto3"`
 	xxx_hidden_PageToken string                 `protobuf:"bytes,3,opt,name=page_token,json=pageToken,proto3"`
+	xxx_hidden_WithNames bool                   `protobuf:"varint,4,opt,name=with_names,json=withNames,proto3"`
 	unknownFields        protoimpl.UnknownFields
 	sizeCache            protoimpl.SizeCache
 }
@@ -1102,6 +1103,13 @@ func (x *ListLeaderboardRequest) GetPageToken() string {
 	return ""
 }
 
+func (x *ListLeaderboardRequest) GetWithNames() bool {
+	if x != nil {
+		return x.xxx_hidden_WithNames
+	}
+	return false
+}
+
 func (x *ListLeaderboardRequest) SetMinSeq(v uint64) {
 	x.xxx_hidden_MinSeq = v
 }
@@ -1114,6 +1122,10 @@ func (x *ListLeaderboardRequest) SetPageToken(v string) {
 	x.xxx_hidden_PageToken = v
 }
 
+func (x *ListLeaderboardRequest) SetWithNames(v bool) {
+	x.xxx_hidden_WithNames = v
+}
+
 type ListLeaderboardRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
@@ -1123,6 +1135,8 @@ type ListLeaderboardRequest_builder struct {
 	PageSize int32
 	// The `next_page_token` of the previous page. Leave it empty for the first page.
 	PageToken string
+	// Name the wearers for an operator with the role `support`, including those who must not be announced.
+	WithNames bool
 }
 
 func (b0 ListLeaderboardRequest_builder) Build() *ListLeaderboardRequest {
@@ -1132,6 +1146,7 @@ func (b0 ListLeaderboardRequest_builder) Build() *ListLeaderboardRequest {
 	x.xxx_hidden_MinSeq = b.MinSeq
 	x.xxx_hidden_PageSize = b.PageSize
 	x.xxx_hidden_PageToken = b.PageToken
+	x.xxx_hidden_WithNames = b.WithNames
 	return m0
 }
 
@@ -1394,7 +1409,7 @@ type Place_builder struct {
 	// Whether the wearer's card has `unlisted` or `ghost` set. A hidden place gives only the rank. Only the gateway sets
 	// this field.
 	Hidden bool
-	// The name on the wearer's invitation. The gateway sets this field and the following ones only for the role `support`.
+	// The name on the wearer's invitation. The gateway sets this field and the following ones only for `with_names`.
 	InvitationName string
 	// Whether the wearer has asked not to be listed, with `unlisted` or `ghost`. Do not announce them.
 	Unlisted bool
@@ -1673,12 +1688,14 @@ const file_pinfold_rewards_v1_rewards_proto_rawDesc = "" +
 	"\x04gold\x18\x04 \x01(\x04R\x04gold\x12 \n" +
 	"\vbackgrounds\x18\x05 \x01(\x04R\vbackgrounds\x121\n" +
 	"\x14complete_collections\x18\x06 \x01(\x04R\x13completeCollections\x12\x16\n" +
-	"\x06sports\x18\a \x01(\rR\x06sports\"m\n" +
+	"\x06sports\x18\a \x01(\rR\x06sports\"\x8c\x01\n" +
 	"\x16ListLeaderboardRequest\x12\x17\n" +
 	"\amin_seq\x18\x01 \x01(\x04R\x06minSeq\x12\x1b\n" +
 	"\tpage_size\x18\x02 \x01(\x05R\bpageSize\x12\x1d\n" +
 	"\n" +
-	"page_token\x18\x03 \x01(\tR\tpageToken\"\x86\x01\n" +
+	"page_token\x18\x03 \x01(\tR\tpageToken\x12\x1d\n" +
+	"\n" +
+	"with_names\x18\x04 \x01(\bR\twithNames\"\x86\x01\n" +
 	"\x17ListLeaderboardResponse\x12\x10\n" +
 	"\x03seq\x18\x01 \x01(\x04R\x03seq\x121\n" +
 	"\x06places\x18\x02 \x03(\v2\x19.pinfold.rewards.v1.PlaceR\x06places\x12&\n" +

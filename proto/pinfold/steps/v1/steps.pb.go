@@ -808,6 +808,7 @@ type ListLeaderboardRequest struct {
 	xxx_hidden_MinSeq    uint64                 `protobuf:"varint,2,opt,name=min_seq,json=minSeq,proto3"`
 	xxx_hidden_PageSize  int32                  `protobuf:"varint,3,opt,name=page_size,json=pageSize,proto3"`
 	xxx_hidden_PageToken string                 `protobuf:"bytes,4,opt,name=page_token,json=pageToken,proto3"`
+	xxx_hidden_WithNames bool                   `protobuf:"varint,5,opt,name=with_names,json=withNames,proto3"`
 	unknownFields        protoimpl.UnknownFields
 	sizeCache            protoimpl.SizeCache
 }
@@ -865,6 +866,13 @@ func (x *ListLeaderboardRequest) GetPageToken() string {
 	return ""
 }
 
+func (x *ListLeaderboardRequest) GetWithNames() bool {
+	if x != nil {
+		return x.xxx_hidden_WithNames
+	}
+	return false
+}
+
 func (x *ListLeaderboardRequest) SetDay(v string) {
 	x.xxx_hidden_Day = v
 }
@@ -881,6 +889,10 @@ func (x *ListLeaderboardRequest) SetPageToken(v string) {
 	x.xxx_hidden_PageToken = v
 }
 
+func (x *ListLeaderboardRequest) SetWithNames(v bool) {
+	x.xxx_hidden_WithNames = v
+}
+
 type ListLeaderboardRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
@@ -892,6 +904,8 @@ type ListLeaderboardRequest_builder struct {
 	PageSize int32
 	// The `next_page_token` of the previous page. Leave it empty for the first page.
 	PageToken string
+	// Name the wearers for an operator with the role `support`, including those who must not be announced.
+	WithNames bool
 }
 
 func (b0 ListLeaderboardRequest_builder) Build() *ListLeaderboardRequest {
@@ -902,6 +916,7 @@ func (b0 ListLeaderboardRequest_builder) Build() *ListLeaderboardRequest {
 	x.xxx_hidden_MinSeq = b.MinSeq
 	x.xxx_hidden_PageSize = b.PageSize
 	x.xxx_hidden_PageToken = b.PageToken
+	x.xxx_hidden_WithNames = b.WithNames
 	return m0
 }
 
@@ -1179,7 +1194,7 @@ type Place_builder struct {
 	// Whether the wearer's card has `unlisted` or `ghost` set. A hidden place gives only the rank. Only the gateway sets
 	// this field.
 	Hidden bool
-	// The name on the wearer's invitation. The gateway sets this field and the following ones only for the role `support`.
+	// The name on the wearer's invitation. The gateway sets this field and the following ones only for `with_names`.
 	InvitationName string
 	// Whether the wearer has asked not to be listed, with `unlisted` or `ghost`. Do not announce them.
 	Unlisted bool
@@ -1469,13 +1484,15 @@ const file_pinfold_steps_v1_steps_proto_rawDesc = "" +
 	"\acounted\x18\x03 \x01(\x04R\acounted\x12\x14\n" +
 	"\x05steps\x18\x04 \x01(\x04R\x05steps\x12\x12\n" +
 	"\x04days\x18\x05 \x01(\x04R\x04days\x12\x14\n" +
-	"\x05goals\x18\x06 \x01(\x04R\x05goals\"\x7f\n" +
+	"\x05goals\x18\x06 \x01(\x04R\x05goals\"\x9e\x01\n" +
 	"\x16ListLeaderboardRequest\x12\x10\n" +
 	"\x03day\x18\x01 \x01(\tR\x03day\x12\x17\n" +
 	"\amin_seq\x18\x02 \x01(\x04R\x06minSeq\x12\x1b\n" +
 	"\tpage_size\x18\x03 \x01(\x05R\bpageSize\x12\x1d\n" +
 	"\n" +
-	"page_token\x18\x04 \x01(\tR\tpageToken\"\x96\x01\n" +
+	"page_token\x18\x04 \x01(\tR\tpageToken\x12\x1d\n" +
+	"\n" +
+	"with_names\x18\x05 \x01(\bR\twithNames\"\x96\x01\n" +
 	"\x17ListLeaderboardResponse\x12\x10\n" +
 	"\x03seq\x18\x01 \x01(\x04R\x03seq\x12\x10\n" +
 	"\x03day\x18\x02 \x01(\tR\x03day\x12/\n" +

@@ -92,7 +92,7 @@ func Open(ctx context.Context, o Options) (*Authenticator, error) {
 		return nil, err
 	}
 	config := vault.Config{NATS: o.NATS, Games: o.Games, Epoch: o.Epoch, Roster: sight{s}, Keys: o.Secrets, Withdrawals: withdrawals, Logger: o.Logger}
-	config.Denials = s.denials
+	config.DenyList = s
 	return s, serve.Reach(ctx, o.Logger, func() (err error) {
 		if s.vault, err = vault.Open(ctx, config); errors.Is(err, vault.ErrNoVault) && o.Epoch == 1 {
 			if err = vault.Create(ctx, config.NATS, o.Games, o.Epoch, o.Replicas, 0); err == nil {

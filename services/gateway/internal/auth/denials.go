@@ -13,12 +13,13 @@ import (
 // before it has read the list.
 const revokeAgain = time.Minute
 
-func (s *Authenticator) denials() access.Denials { return s.secrets.Secrets().Operators.Denials() }
+// Denials returns the deny list as it was last read.
+func (s *Authenticator) Denials() access.Denials { return s.secrets.Secrets().Operators.Denials() }
 
 // ReloadDenials rereads the secrets directory, and returns its deny list. If that fails, it returns the previous list.
 func (s *Authenticator) ReloadDenials() access.Denials {
 	_ = s.reloadSecrets() // RefreshSecrets logs the error
-	return s.denials()
+	return s.Denials()
 }
 
 // RevokeDenied revokes the codes of denied operator tokens until the context ends. This gateway refuses those codes in any case.
@@ -26,7 +27,7 @@ func (s *Authenticator) RevokeDenied(ctx context.Context) error {
 	var applied access.Denials
 	var appliedAt time.Time
 	for pause := secretsEvery; sleep.For(ctx, pause); {
-		list := s.denials()
+		list := s.Denials()
 		if slices.Equal(list, applied) && time.Since(appliedAt) < revokeAgain || s.vault.ReadyNow() != nil {
 			continue
 		}

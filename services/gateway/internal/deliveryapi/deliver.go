@@ -77,8 +77,8 @@ func (h *Handler) Deliver(ctx context.Context, req *gatewayv1.DeliverRequest) (*
 		carrier:   carrier, statements: statements, ahead: make([]fact.Fact, len(statements)),
 		trace: trace.Of(ctx), pending: make([]*commit.Pending, len(statements)), refusals: make([]*gatewayv1.Answer, len(statements)),
 	}
-	if h.Vault != nil {
-		d.admission.Suspended = h.Vault.SuspensionCheck()
+	if h.Vault != nil && h.Vault.HasRestrictions() {
+		d.admission.Suspensions = h.Vault
 	}
 	h.admitAhead(d)
 	if err := h.admit(ctx, d); err != nil {

@@ -1,8 +1,12 @@
 package progressapi
 
 import (
+	"context"
 	"errors"
+	"slices"
 
+	"pinfold/internal/access"
+	"pinfold/internal/access/gate"
 	"pinfold/internal/card"
 	"pinfold/internal/fact"
 	"pinfold/internal/vault"
@@ -11,8 +15,11 @@ import (
 )
 
 // nameForDesk adds to each place what the role support may see, and the reasons not to announce the wearer. It leaves out the public
-// name of a restricted wearer, which may be offensive.
-func nameForDesk[P place](v *vault.Vault, places []P) {
+// name of a restricted wearer, which may be offensive. It does nothing for other callers.
+func nameForDesk[P place](ctx context.Context, v *vault.Vault, places []P) {
+	if o := gate.CallerOf(ctx).Operator; o == nil || !slices.Contains(o.Roles, access.Support) {
+		return
+	}
 	ready := v.Ready() == nil
 	for _, p := range places {
 		w, err := fact.ParseWearerID(p.GetWearer())
