@@ -173,18 +173,6 @@ func (v *Vault) findBadge(ctx context.Context, id badge.ID) (storedBadge, error)
 	return v.heldBadge(key)
 }
 
-// CatchUpBadge waits until this gateway has seen the latest state of a badge, and of its invitation while nobody has joined with that.
-// Unlike CatchUp, it writes nothing. It may fail with ErrRetry.
-func (v *Vault) CatchUpBadge(ctx context.Context, id badge.ID) error {
-	if err := v.catchUp(ctx, badgeKey(id)); err != nil {
-		return err
-	}
-	if b, err := v.heldBadge(badgeKey(id)); err == nil && !b.Blank() && b.Wearer == (fact.WearerID{}) {
-		return v.catchUp(ctx, b.Invitation.key())
-	}
-	return nil
-}
-
 // FindBadge returns an enabled badge. It fails with ErrNone if the id is unknown, with ErrEnded if the badge was disabled or removed, or
 // with ErrRetry.
 func (v *Vault) FindBadge(ctx context.Context, id badge.ID) (Badge, error) {

@@ -25,7 +25,7 @@ func (h *Handler) ResolveBadge(ctx context.Context, req *gatewayv1.ResolveBadgeR
 	if err := h.Barrier.Check(ctx, gateway.CheckQRTaps); err != nil {
 		return nil, rpcerr.FromRefusal(err)
 	}
-	if err := h.Vault.CatchUpBadge(ctx, id); err != nil { // another gateway may have just disabled the badge
+	if err := h.Vault.CatchUp(ctx); err != nil { // another gateway may have just disabled the badge
 		return nil, rpcerr.FromVault(err)
 	}
 	b, err := h.Vault.FindBadge(ctx, id)
