@@ -92,7 +92,7 @@ func (r *report) printPeople(w io.Writer) {
 	section("Not invited, because they may have an invitation already",
 		"An earlier link for another address is left out of the files and emails until this is settled.\n"+
 			"If this list has only some attendees, import one with everyone. If it has everyone, --sync cancels the earlier link and creates a new one.\n"+
-			"If the earlier invitation is used or is not from this directory, the help desk decides, and can add a walk-in.", r.Ambiguous, all)
+			"If the earlier invitation is used, revoked, erased or not from this directory, the help desk decides, and can add a walk-in.", r.Ambiguous, all)
 	section("Reissued, or invited from the board or another directory",
 		"Their links are not in this directory. To get the files of an earlier import, pass its directory as --out.\n"+
 			"To replace one person's link, which stops their old slip from working, run: pinfold admin reissue ID|NAME", r.OtherCode, some)

@@ -182,9 +182,15 @@ func TestUpdateInvitationsRefusesBadInput(t *testing.T) {
 	f.wantOutcomes("CREATED CREATED", false, ana, ben)
 	good, id := change{Id: f.findOne("ana").GetId(), State: stateCancelled, Code: ana.GetCode()}, f.findOne("ben").GetId()
 	for _, bad := range []change{
-		good, {Id: "ben"}, {Id: id, State: stateCancelled}, {Id: id, NewCode: client.NewCode()}, {Id: id, Code: "?"},
-		{Id: id, State: gatewayv1.InvitationState_INVITATION_STATE_REMOVED}, {Id: id, Attendee: officeRow(strings.Repeat("x", 257)).Proto()},
-		{Id: id, Code: ben.GetCode(), NewCode: ana.GetCode()}, {Id: id, Code: ben.GetCode(), NewCode: f.joinCode()},
+		good,
+		{Id: "ben"},
+		{Id: id, State: stateCancelled},
+		{Id: id, NewCode: client.NewCode()},
+		{Id: id, Code: "?"},
+		{Id: id, State: gatewayv1.InvitationState_INVITATION_STATE_REMOVED},
+		{Id: id, Attendee: officeRow(strings.Repeat("x", 257)).Proto()},
+		{Id: id, Code: ben.GetCode(), NewCode: ana.GetCode()},
+		{Id: id, Code: ben.GetCode(), NewCode: f.joinCode()},
 	} {
 		_, err := f.update(good, bad)
 		f.fails(err, gatewayv1.Reason_REASON_MALFORMED)

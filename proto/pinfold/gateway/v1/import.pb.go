@@ -558,7 +558,7 @@ type InvitationMatch_builder struct {
 	ByAlias []uint32
 	// The rows that may be a correction of the invitation's details. They have its email address or its name. If more than
 	// 50 invitations share that value, a second detail must match too. A removed invitation is similar only to rows with
-	// its ticket reference and also its address or name.
+	// its ticket reference and also its address or name. If it had no reference, the address or name is enough.
 	Similar []uint32
 }
 
