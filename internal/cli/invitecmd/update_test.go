@@ -154,7 +154,9 @@ func TestNamesArriveLater(t *testing.T) {
 	e.wantChanges("changed Ana Silva, changed Ben Okafor", list, "--column", "name=3")
 	list = "Name,Email\nAna Silva,ana@example.org\nBen Okafor,okafor@example.com\n"
 	e.wantChanges("ambiguous Ben Okafor", list)
-	e.wantWorking(2)
+	if e.wantWorking(1); !e.works(links[ids[1].ID]) {
+		t.Error("want Ben's link to be held back, and still to work")
+	}
 	e.wantChanges("added Ben Okafor, unlisted Ben Okafor, deactivated Ben Okafor", list, "--sync")
 	if e.wantWorking(2); e.works(links[ids[1].ID]) {
 		t.Error("Ben has two links")
