@@ -13,7 +13,7 @@ const words = inLanguage(languages);
 const number = (/** @type {number} */ n) => n.toLocaleString(lang);
 const automatic = "auto";
 /** Fields that are only detected, and the field whose override replaces each. @type {Record<string, string>} */
-const shownAs = { position: "id", approval: "status", cancelled: "status" };
+const shownAs = { position: "id", booking: "ticket", approval: "status", cancelled: "status", validity: "status", refund: "status" };
 
 /** The column of each field. @param {List} list @param {Overrides} overrides @param {(overrides: Overrides) => void} changed */
 export function columnChoices({ labels = [], columns = [], sheet = "" }, overrides, changed) {
