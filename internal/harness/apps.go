@@ -144,11 +144,19 @@ func (p Retrying) Invoke(ctx context.Context, method string, args, reply any, op
 	}
 }
 
+type noRetryKey struct{}
+
+// WithoutRetries returns a context whose calls return LOG_UNAVAILABLE immediately, so that a test can observe an outage.
+func WithoutRetries(ctx context.Context) context.Context {
+	return context.WithValue(ctx, noRetryKey{}, true)
+}
+
 // insist calls again where the log or the vault has not answered a gateway in time: a disk that others use is that slow now and then.
 func insist(ctx context.Context, method string, args, reply any, conn *grpc.ClientConn, invoke grpc.UnaryInvoker, options ...grpc.CallOption) error {
 	for end := time.Now().Add(Timeout); ; {
 		err := invoke(ctx, method, args, reply, conn, options...)
-		if client.ReasonOf(err) != gatewayv1.Reason_REASON_LOG_UNAVAILABLE || ctx.Err() != nil || time.Now().After(end) {
+		if client.ReasonOf(err) != gatewayv1.Reason_REASON_LOG_UNAVAILABLE || ctx.Err() != nil || time.Now().After(end) ||
+			ctx.Value(noRetryKey{}) != nil {
 			return err
 		}
 		<-time.After(10 * time.Millisecond)

@@ -189,7 +189,7 @@ func TestOwnBadges(t *testing.T) {
 	defer nc.Close()
 	const record = "$KV.PINFOLD_VAULT_tokyo2020_1.gw.corrupt"
 	noError(t, nc.Publish(record, []byte{0xff}))
-	harness.Await(t, "the vault to be unavailable", func() bool { _, err := carol.ResolveBadge(ctx, blank); return client.Passes(err) })
+	carol.awaitVaultOutage(blank)
 	carol.send(carol.pin.ConnectBadge(offer, client.Now()))
 	a.await("Carol's request", func() bool { return a.Requests[carol.id()] != nil })
 	for _, err := range carol.UpdatesWithBadges(ctx, client.State{}, client.TopicFace) {

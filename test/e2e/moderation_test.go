@@ -195,7 +195,7 @@ func TestHideAndSuspend(t *testing.T) {
 	const record = "$KV.PINFOLD_VAULT_tokyo2020_1.gw.corrupt"
 	noError(t, nc.Publish(record, []byte{0xff}))
 	for _, a := range []qrApp{troll, ben} {
-		harness.Await(t, "the vault to be unavailable", func() bool { _, err := a.ResolveBadge(ctx, badge); return client.Passes(err) })
+		a.awaitVaultOutage(badge)
 	}
 	wantRefusals()
 	ben.scan(ana.pin.Offer(client.Now()))

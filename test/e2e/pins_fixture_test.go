@@ -116,6 +116,15 @@ func (a qrApp) resolve(id client.BadgeID, what string, holds func(*gatewayv1.Res
 	return r
 }
 
+// awaitVaultOutage waits until the app's gateway cannot resolve the badge because its vault is unavailable.
+func (a qrApp) awaitVaultOutage(id client.BadgeID) {
+	a.t.Helper()
+	harness.Await(a.t, "the vault to be unavailable", func() bool {
+		_, err := a.ResolveBadge(harness.WithoutRetries(a.t.Context()), id)
+		return client.ReasonOf(err) == gatewayv1.Reason_REASON_LOG_UNAVAILABLE
+	})
+}
+
 // offerOf resolves a badge until it leads to the owner's phone.
 func (a qrApp) offerOf(id client.BadgeID, owner qrApp) *gatewayv1.ResolveBadgeResponse {
 	a.t.Helper()
