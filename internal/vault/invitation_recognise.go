@@ -118,6 +118,13 @@ func (m *memory) indexRecognition(id InvitationID, hashes []uint64, there bool) 
 	}
 }
 
+// InvitationsVersion returns a number that changes when any invitation does. It is 0 before the first import.
+func (v *Vault) InvitationsVersion() uint64 {
+	v.mu.RLock()
+	defer v.mu.RUnlock()
+	return v.mem.lastInvitation
+}
+
 // InvitationRevisions returns the ids of the invitations that are not removed, each with a number that changes with its record.
 func (v *Vault) InvitationRevisions() map[InvitationID]uint64 {
 	v.mu.RLock()

@@ -45,6 +45,7 @@ type memory struct {
 	unread   map[string]error // records of gateways and of the keys that cannot be read, for which need may be too small
 
 	invitations          map[string]struct{}       // without tombstones
+	lastInvitation       uint64                    // the revision of the last invitation record or tombstone
 	sortedInvitations    []string                  // a cache of the same keys; nil if it is out of date
 	invitationOf         map[fact.WearerID]string  // the key of the invitation that the wearer claimed
 	badgesOf             map[string][]string       // the keys of badges by the key of their invitation, without tombstones
@@ -72,6 +73,9 @@ func (m *memory) set(key string, e entry) {
 	before := m.entries[key]
 	if before.exists() {
 		m.index(key, before.value, false)
+	}
+	if strings.HasPrefix(key, invitationPrefix) {
+		m.lastInvitation = e.revision
 	}
 	if before.exists() != e.exists() && strings.HasPrefix(key, invitationPrefix) {
 		m.sortedInvitations = nil

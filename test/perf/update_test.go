@@ -20,6 +20,9 @@ import (
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
+// boardUploadLimit is the size of the largest list that the board accepts.
+const boardUploadLimit = 16 << 20
+
 // TestUpdateInvitations prints how long the gateway takes to compare a list with as many invitations, and to change them all.
 func TestUpdateInvitations(t *testing.T) {
 	path, at := filepath.Join(t.TempDir(), "attendees.csv"), harness.FreeAddress(t)
@@ -84,23 +87,25 @@ func TestUpdateInvitations(t *testing.T) {
 		a.Name += "x"
 		c.Attendee, c.Identity = a.Proto(), a.Alias
 	})
-	measure("compare for the board", *inviteRows, func([]attendees.Attendee) error {
-		r, err := http.NewRequestWithContext(t.Context(), http.MethodPost, "http://"+at+"/invitations/read?compare=true", bytes.NewReader(file))
-		if err != nil {
+	if len(file) <= boardUploadLimit {
+		measure("compare for the board", *inviteRows, func([]attendees.Attendee) error {
+			r, err := http.NewRequestWithContext(t.Context(), http.MethodPost, "http://"+at+"/invitations/read?compare=true", bytes.NewReader(file))
+			if err != nil {
+				return err
+			}
+			r.Header.Set("Authorization", "Bearer "+w.OperatorToken(t, "register"))
+			response, err := http.DefaultClient.Do(r)
+			if err != nil {
+				return err
+			}
+			defer response.Body.Close()
+			body, err := io.ReadAll(response.Body)
+			if n := bytes.Count(body, []byte(`"kind":"changed"`)); n != *inviteRows {
+				t.Fatalf("got %d changed rows in %.300s", n, body)
+			}
 			return err
-		}
-		r.Header.Set("Authorization", "Bearer "+w.OperatorToken(t, "register"))
-		response, err := http.DefaultClient.Do(r)
-		if err != nil {
-			return err
-		}
-		defer response.Body.Close()
-		body, err := io.ReadAll(response.Body)
-		if n := bytes.Count(body, []byte(`"kind":"changed"`)); n != *inviteRows {
-			t.Fatalf("got %d changed rows in %.300s", n, body)
-		}
-		return err
-	})
+		})
+	}
 	update("cancel", func(_ attendees.Attendee, c *gatewayv1.InvitationChange_builder) {
 		c.State = gatewayv1.InvitationState_INVITATION_STATE_CANCELLED
 	})

@@ -162,6 +162,19 @@ func TestMatchInvitations(t *testing.T) {
 	f.wantMatches([]attendees.Attendee{anna, annie, otherOrder}, "REMOVED [0] [] [0 1]")
 }
 
+func TestMatchFollowsCorrections(t *testing.T) {
+	f := startAccounts(t, 0)
+	rows := []attendees.Attendee{{Identity: "1", Details: attendees.Details{Name: "Ana"}}, {Identity: "2", Details: attendees.Details{Name: "Anna"}}}
+	f.wantOutcomes("CREATED", false, newInvitation("Ana"))
+	for range f.gateways {
+		f.wantMatches(rows, "UNUSED Ana [] [] [0]")
+	}
+	f.wantUpdate("APPLIED", change{Id: f.findOne("ana").GetId(), Attendee: officeRow("Anna").Proto()})
+	for range f.gateways {
+		f.wantMatches(rows, "UNUSED Anna [] [] [1]")
+	}
+}
+
 func TestMatchSharedAddress(t *testing.T) {
 	f := startAccounts(t, 0)
 	var staff []*gatewayv1.NewInvitation

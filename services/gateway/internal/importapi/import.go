@@ -29,7 +29,7 @@ type Options struct {
 type Handler struct {
 	gatewayv1.UnimplementedImportServiceServer
 	Options
-	traits traitCache
+	traits traitIndex
 }
 
 // New returns a Handler.

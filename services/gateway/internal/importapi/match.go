@@ -40,7 +40,7 @@ func (h *Handler) MatchInvitations(ctx context.Context, req *gatewayv1.MatchInvi
 	}
 	found := matches{}
 	recognise(recogniser, rows, func(id vault.InvitationID, row int, by evidence, _ string) { found.add(id, row, by) })
-	if err := h.addSimilar(found, rows); err != nil {
+	if err := h.traits.similar(h.Vault, rows, func(id vault.InvitationID, row int) { found.add(id, row, bySimilarity) }); err != nil {
 		return nil, fromVault(err)
 	}
 	var b gatewayv1.MatchInvitationsResponse_builder
@@ -107,26 +107,4 @@ func (m matches) add(id vault.InvitationID, row int, by evidence) {
 		rows[by] = append(rows[by], uint32(row))
 		m[id] = rows
 	}
-}
-
-// addSimilar compares the rows with the current details of the invitations.
-func (h *Handler) addSimilar(found matches, rows []attendees.Attendee) error {
-	traits, sharing := make([][]trait, len(rows)), map[trait][]vault.InvitationID{}
-	for n, row := range rows {
-		traits[n] = traitsOf(row.Details)
-		for _, t := range traits[n] {
-			sharing[t] = nil
-		}
-	}
-	if err := h.traits.fill(sharing, h.Vault); err != nil {
-		return err
-	}
-	for n := range rows {
-		for _, t := range traits[n] {
-			for _, id := range unlessCommon(sharing[t]) {
-				found.add(id, n, bySimilarity)
-			}
-		}
-	}
-	return nil
 }

@@ -3,7 +3,7 @@ package importapi
 import (
 	"errors"
 	"hash/maphash"
-	"maps"
+	"slices"
 	"sync"
 
 	"pinfold/internal/attendees"
@@ -39,41 +39,79 @@ func traitsOf(d attendees.Details) (traits []trait) {
 	return traits
 }
 
-// traitCache holds the traits of all invitations, so that the hundred calls for a long list do not each decrypt them all.
-type traitCache struct {
-	mu sync.Mutex
-	of map[vault.InvitationID]cachedTraits
+// traitIndex finds invitations by trait, so that the many calls for a long list do not each read all invitations.
+type traitIndex struct {
+	mu      sync.Mutex
+	version uint64 // the vault's InvitationsVersion at the last refresh
+	of      map[vault.InvitationID]indexedTraits
+	sharing map[trait][]vault.InvitationID
 }
 
-type cachedTraits struct {
+type indexedTraits struct {
 	revision uint64
 	traits   []trait
 }
 
-// fill adds to each entry of sharing the invitations that have its trait.
-func (c *traitCache) fill(sharing map[trait][]vault.InvitationID, v *vault.Vault) error {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	revisions := v.InvitationRevisions()
-	if c.of == nil {
-		c.of = map[vault.InvitationID]cachedTraits{}
+// similar reports each invitation that shares an uncommon trait with a row.
+func (x *traitIndex) similar(v *vault.Vault, rows []attendees.Attendee, found func(id vault.InvitationID, row int)) error {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	if err := x.refresh(v); err != nil {
+		return err
 	}
-	maps.DeleteFunc(c.of, func(id vault.InvitationID, cached cachedTraits) bool { return revisions[id] != cached.revision })
-	for id, revision := range revisions {
-		cached, ok := c.of[id]
-		if !ok {
-			i, err := v.Invitation(id)
-			if errors.Is(err, vault.ErrRetry) {
-				return err
-			}
-			cached = cachedTraits{revision, traitsOf(attendees.DetailsOf(invitationapi.AttendeeOf(i)))}
-			c.of[id] = cached
-		}
-		for _, t := range cached.traits {
-			if ids, wanted := sharing[t]; wanted {
-				sharing[t] = append(ids, id)
+	for n, row := range rows {
+		for _, t := range traitsOf(row.Details) {
+			for _, id := range unlessCommon(x.sharing[t]) {
+				found(id, n)
 			}
 		}
 	}
 	return nil
+}
+
+// refresh decrypts and indexes the invitations that changed since the last call.
+func (x *traitIndex) refresh(v *vault.Vault) error {
+	version := v.InvitationsVersion()
+	if version == x.version {
+		return nil
+	}
+	if x.of == nil {
+		x.of, x.sharing = map[vault.InvitationID]indexedTraits{}, map[trait][]vault.InvitationID{}
+	}
+	revisions := v.InvitationRevisions()
+	x.dropOutdated(revisions)
+	for id, revision := range revisions {
+		if _, ok := x.of[id]; ok {
+			continue
+		}
+		i, err := v.Invitation(id)
+		if errors.Is(err, vault.ErrRetry) {
+			return err
+		}
+		x.of[id] = indexedTraits{revision, traitsOf(attendees.DetailsOf(invitationapi.AttendeeOf(i)))}
+		for _, t := range x.of[id].traits {
+			x.sharing[t] = append(x.sharing[t], id)
+		}
+	}
+	x.version = version
+	return nil
+}
+
+// dropOutdated removes the invitations whose revision is no longer current.
+func (x *traitIndex) dropOutdated(revisions map[vault.InvitationID]uint64) {
+	affected := map[trait]bool{}
+	for id, indexed := range x.of {
+		if revisions[id] != indexed.revision {
+			delete(x.of, id)
+			for _, t := range indexed.traits {
+				affected[t] = true
+			}
+		}
+	}
+	for t := range affected {
+		x.sharing[t] = slices.DeleteFunc(x.sharing[t], func(id vault.InvitationID) bool { return x.of[id].revision == 0 })
+		if len(x.sharing[t]) == 0 {
+			delete(x.sharing, t)
+		}
+	}
 }
