@@ -66,7 +66,7 @@ func (v guest) isAna() {
 	v.atHome()
 	v.hasFriends(1)
 	v.showLayout("list")
-	v.click(usable(".friends summary", `e.innerText.includes("Ben")`))
+	v.mouseClick(usable(".friends summary", `e.innerText.includes("Ben")`))
 	v.until(`document.querySelector(".friends textarea")?.value === "Wants the slides"`)
 }
 
@@ -93,7 +93,7 @@ func TestCompanionRecovery(t *testing.T) {
 	ben.connectTo(ana.scan())
 	ana.sees("remindLink")
 	ana.showLayout("list")
-	ana.click(usable(".friends summary", "true"))
+	ana.mouseClick(usable(".friends summary", "true"))
 	ana.paste(usable(".friends textarea", "true"), "Wants the slides")
 	evaluate[bool](ana.window, `document.querySelector(".friends textarea").dispatchEvent(new Event("change"))`)
 	ana.sees("saved")

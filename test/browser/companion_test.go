@@ -242,7 +242,12 @@ func (v guest) press(words string) {
 	if strings.HasPrefix(words, "views.") { // a friend may be called alike
 		among = "nav a"
 	}
-	found := usable(among, fmt.Sprintf(`e.innerText.trim().startsWith(%q)`, name))
+	v.mouseClick(usable(among, fmt.Sprintf(`e.innerText.trim().startsWith(%q)`, name)))
+}
+
+// mouseClick waits for the element and clicks it with the mouse. Unlike click, it counts as user input, so the layout may shift after it.
+func (v guest) mouseClick(found string) {
+	v.Helper()
 	at := poll[[]float64](v.visitor, fmt.Sprintf(`(found => {
 		if (!found) return false;
 		found.scrollIntoView({ block: "center" });

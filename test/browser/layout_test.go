@@ -70,7 +70,7 @@ func TestCompanionLargeText(t *testing.T) {
 		h.checkLayout("sheet")
 		h.click(usable(".sheet .close", "true"))
 		h.showLayout("list")
-		h.click(usable(".friends summary", "true"))
+		h.mouseClick(usable(".friends summary", "true"))
 		h.checkLayout("friends")
 		h.showView("tap")
 		h.press("editPin")
