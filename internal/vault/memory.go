@@ -45,8 +45,8 @@ type memory struct {
 	unread   map[string]error // records of gateways and of the keys that cannot be read, for which need may be too small
 
 	invitations          map[string]struct{}       // without tombstones
-	lastInvitation       uint64                    // the revision of the last invitation record or tombstone
 	sortedInvitations    []string                  // a cache of the same keys; nil if it is out of date
+	lastInvitation       uint64                    // the revision of the last invitation record or tombstone
 	invitationOf         map[fact.WearerID]string  // the key of the invitation that the wearer claimed
 	badgesOf             map[string][]string       // the keys of badges by the key of their invitation, without tombstones
 	cancelledCodes       map[string]InvitationID   // by the key of the code, which may have been replaced
