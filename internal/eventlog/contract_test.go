@@ -47,16 +47,18 @@ func TestLog(t *testing.T) {
 			t.Run(c.name, func(t *testing.T) { c.test(t, eventlog.NewMemory(now, eventlog.Faults{})) })
 		}
 	})
-	t.Run("JetStream", func(t *testing.T) {
-		_, nc := startEmbedded(t, t.TempDir())
-		for i, c := range contract {
-			t.Run(c.name, func(t *testing.T) {
-				log := create(t, nc, fmt.Sprintf("contract-%d", i))
-				eventlog.ConfirmShorterAfter(log, 10*time.Millisecond)
-				c.test(t, log)
-			})
-		}
-	})
+	for _, format := range []eventlog.Format{eventlog.Unpacked, eventlog.Packed} {
+		t.Run(fmt.Sprint("JetStream, format ", format), func(t *testing.T) {
+			_, nc := startEmbedded(t, t.TempDir())
+			for i, c := range contract {
+				t.Run(c.name, func(t *testing.T) {
+					log := create(t, nc, fmt.Sprintf("contract-%d", i), format)
+					eventlog.ConfirmShorterAfter(log, 10*time.Millisecond)
+					c.test(t, log)
+				})
+			}
+		})
+	}
 	t.Run("JetStream by TCP", func(t *testing.T) {
 		server, err := eventlog.StartEmbedded(t.TempDir(), -1, slog.New(slog.DiscardHandler))
 		if err != nil {
@@ -68,7 +70,8 @@ func TestLog(t *testing.T) {
 			t.Fatal(err)
 		}
 		t.Cleanup(nc.Close)
-		testOrder(t, create(t, nc, "tcp"))
+		testOrder(t, create(t, nc, "tcp-2", eventlog.Unpacked))
+		testOrder(t, create(t, nc, "tcp-3", eventlog.Packed))
 	})
 }
 
@@ -103,9 +106,9 @@ func connect(t testing.TB, server *eventlog.Embedded) *nats.Conn {
 	return nc
 }
 
-func create(t testing.TB, nc *nats.Conn, games string) *eventlog.JetStream {
+func create(t testing.TB, nc *nats.Conn, games string, options ...eventlog.Option) *eventlog.JetStream {
 	t.Helper()
-	log, err := eventlog.Create(t.Context(), nc, games, 1)
+	log, err := eventlog.Create(t.Context(), nc, games, 1, options...)
 	if err != nil {
 		t.Fatal(err)
 	}

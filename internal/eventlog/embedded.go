@@ -142,7 +142,7 @@ func (e *Embedded) tail(stream string) *tail {
 	defer e.mu.Unlock()
 	t := e.tails[stream]
 	if t == nil {
-		t = &tail{kept: prefetch}
+		t = newTail()
 		e.tails[stream] = t
 	}
 	return t

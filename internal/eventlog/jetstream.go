@@ -4,19 +4,15 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"net/http"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
-	"github.com/synadia-io/orbit.go/jetstreamext"
 
 	"pinfold/internal/fact"
-	"pinfold/internal/trace"
 )
 
 // JetStream is a Log in a JetStream stream.
@@ -25,9 +21,11 @@ type JetStream struct {
 	stream jetstream.Stream
 	games  string
 	epoch  uint32
-	kept   fact.Seq
-	tail   *tail   // lets readers share one consumer
-	join   *joiner // lets the writers of an embedded log share batches; nil for other logs
+	layout
+	tail *tail   // lets readers share one consumer
+	join *joiner // lets the writers of an unpacked embedded log share batches; nil for other logs
+
+	ignoreHints bool // see Recount
 
 	confirm time.Duration // confirmShorter
 	deserts *deserter     // by what became of batches
@@ -40,12 +38,16 @@ func Open(ctx context.Context, nc *nats.Conn, games string) (*JetStream, error) 
 	if err != nil {
 		return nil, err
 	}
-	if last := fact.Seq(l.stream.CachedInfo().State.LastSeq); l.kept > 0 && last <= l.kept {
+	if l.kept == 0 {
+		return l, nil
+	}
+	last, err := l.lastAtOpen(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if last <= l.kept {
 		return nil, fmt.Errorf("%w: %s is being restored and has %d of %d facts. If `pinfold restore` is not running, run it again",
 			ErrUnreachable, l.Name(), last, l.kept)
-	}
-	if err := l.checkFormat(); err != nil {
-		return nil, err
 	}
 	return l, nil
 }
@@ -79,14 +81,18 @@ func open(ctx context.Context, nc *nats.Conn, games string) (*JetStream, error) 
 	if err := checkStream(games, stream.CachedInfo().Config); err != nil {
 		return nil, err
 	}
-	kept, err := keptOf(epoch, stream.CachedInfo().Config.Metadata)
+	y, err := parseLayout(epoch, stream.CachedInfo().Config.Metadata)
 	if err != nil {
 		return nil, fmt.Errorf("log: stream %s: %w", name, err)
 	}
-	l := &JetStream{js: js, stream: stream, games: games, epoch: epoch, kept: kept, confirm: confirmShorter, deserts: &deserter{nc: nc}}
-	l.tail = &tail{kept: prefetch}
-	if within, ok := nc.Opts.InProcessServer.(*Embedded); ok {
-		l.tail = within.tail(name)
+	l := &JetStream{js: js, stream: stream, games: games, epoch: epoch, layout: y, confirm: confirmShorter, deserts: &deserter{nc: nc}}
+	within, embedded := nc.Opts.InProcessServer.(*Embedded)
+	if !embedded {
+		l.tail = newTail()
+		return l, nil
+	}
+	l.tail = within.tail(name)
+	if l.format == Unpacked {
 		if l.join, err = within.joiner(name); err != nil {
 			return nil, err
 		}
@@ -130,14 +136,6 @@ func whatElse(ctx context.Context, js jetstream.JetStream) string {
 // maxNamed is how many Games an error names.
 const maxNamed = 10
 
-// checkFormat refuses a log of a later version, whose facts the folds might misread.
-func (l *JetStream) checkFormat() error {
-	if of := l.stream.CachedInfo().Config.Metadata[metadataFormat]; of != format && of != "" {
-		return fmt.Errorf("log: stream %s: %s %.20q: this version supports only format %s and the original format", l.Name(), metadataFormat, of, format)
-	}
-	return nil
-}
-
 // createTimeout bounds the making of the stream, for which a cluster agrees on its places.
 const createTimeout = 5 * time.Second
 
@@ -149,23 +147,23 @@ type MaxBytes int64
 // Create makes the stream of the first epoch, kept by that many servers, unless the Games have a log, and opens it.
 // The settings are those of docs/reference/formats/log.md: nothing is ever deleted or dropped. While there are not so many servers,
 // or they have no room for the bound, the error is ErrUnreachable.
-func Create(ctx context.Context, nc *nats.Conn, games string, replicas int, bound ...MaxBytes) (*JetStream, error) {
+func Create(ctx context.Context, nc *nats.Conn, games string, replicas int, options ...Option) (*JetStream, error) {
 	log, err := Open(ctx, nc, games)
 	if !errors.Is(err, ErrNoLog) {
 		return log, err
 	}
-	var most MaxBytes
-	for _, b := range bound {
-		most = max(most, b)
+	o, err := resolve(nc, options)
+	if err != nil {
+		return nil, err
 	}
-	if err := makeStream(ctx, nc, games, 1, replicas, most, nil); err != nil {
+	if err := makeStream(ctx, nc, games, 1, replicas, o.maxBytes, layout{format: o.format}); err != nil {
 		return nil, err
 	}
 	return Open(ctx, nc, games)
 }
 
-// makeStream makes the stream of the epoch, with that metadata beside its format, unless there is one of that name.
-func makeStream(ctx context.Context, nc *nats.Conn, games string, epoch uint32, replicas int, most MaxBytes, metadata map[string]string) error {
+// makeStream makes the stream of the epoch, with that layout, unless there is one of that name.
+func makeStream(ctx context.Context, nc *nats.Conn, games string, epoch uint32, replicas int, most MaxBytes, y layout) error {
 	js, err := jetstream.New(nc)
 	if err != nil {
 		return fmt.Errorf("log: %w", err)
@@ -173,9 +171,6 @@ func makeStream(ctx context.Context, nc *nats.Conn, games string, epoch uint32, 
 	if most <= 0 {
 		most = -1
 	}
-	said := map[string]string{metadataFormat: format}
-	maps.Copy(said, metadata)
-	maps.DeleteFunc(said, func(_, value string) bool { return value == "" }) // An empty value removes the default.
 	making, cancel := context.WithTimeout(ctx, createTimeout)
 	defer cancel()
 	_, err = js.CreateStream(making, jetstream.StreamConfig{
@@ -190,7 +185,7 @@ func makeStream(ctx context.Context, nc *nats.Conn, games string, epoch uint32, 
 		DenyDelete:         true,
 		DenyPurge:          true,
 		AllowAtomicPublish: true,
-		Metadata:           said,
+		Metadata:           y.metadata(),
 	})
 	if err != nil && !errors.Is(err, jetstream.ErrStreamNameAlreadyInUse) {
 		return createError(nc, games, err)
@@ -211,25 +206,29 @@ func createError(nc *nats.Conn, games string, err error) error {
 // Name returns the name of the stream.
 func (l *JetStream) Name() string { return streamName(l.games, l.epoch) }
 
+// Format returns how the stream stores facts.
+func (l *JetStream) Format() Format { return l.format }
+
 // Replicas returns how many servers were to keep the log when it was opened.
 func (l *JetStream) Replicas() int { return max(1, l.stream.CachedInfo().Config.Replicas) }
 
 // Head implements Log.
 func (l *JetStream) Head(ctx context.Context) (Head, error) {
-	ctx, cancel := context.WithTimeout(ctx, timeoutOf(l.js.Conn()))
-	defer cancel()
-	info, err := l.stream.Info(ctx)
-	if errors.Is(err, jetstream.ErrStreamNotFound) {
-		return Head{}, fmt.Errorf("%w: %s no longer exists", ErrReplaced, streamName(l.games, l.epoch))
-	}
+	info, err := l.info(ctx)
 	if err != nil {
-		return Head{}, unreachable(l.js.Conn(), err, "get the last sequence")
+		return Head{}, err
 	}
-	// A member of a group without a leader answers too, with what it has itself.
-	if info.Cluster != nil && info.Cluster.Leader == "" {
-		return Head{}, fmt.Errorf("%w: get the last sequence: the stream has no leader", ErrUnreachable)
+	end, err := l.search().end(ctx, info.State)
+	if err != nil {
+		return Head{}, err
 	}
-	return Head{Epoch: l.epoch, Last: fact.Seq(info.State.LastSeq), Kept: l.kept, LegacySteps: info.Config.Metadata[metadataFormat] == ""}, nil
+	return Head{Epoch: l.epoch, Last: end.last, Kept: l.kept, LegacySteps: l.legacySteps}, nil
+}
+
+// lastAtOpen returns the sequence of the last fact when the log was opened.
+func (l *JetStream) lastAtOpen(ctx context.Context) (fact.Seq, error) {
+	end, err := l.search().end(ctx, l.stream.CachedInfo().State)
+	return end.last, err
 }
 
 // Keeping is how the servers keep the log.
@@ -256,142 +255,4 @@ func (l *JetStream) Keeping() Keeping {
 		}
 	}
 	return k
-}
-
-// Append implements Log.
-func (l *JetStream) Append(ctx context.Context, b Batch) (fact.Seq, error) {
-	msgs, err := l.messages(b)
-	if err != nil {
-		return 0, err
-	}
-	if err := ctx.Err(); err != nil {
-		return 0, fmt.Errorf("%w: %w", ErrUnanswered, err)
-	}
-	ctx, cancel := context.WithTimeout(ctx, timeoutOf(l.js.Conn()))
-	defer cancel()
-	before, began := l.js.Conn().LastError(), time.Now()
-	last, err := l.publish(ctx, msgs)
-	if err != nil {
-		if forbidden := l.forbidden(b, before); forbidden != nil {
-			return 0, forbidden
-		}
-		if silent(err) {
-			l.deserts.note(began, false)
-		}
-		return 0, appendError(l.js.Conn(), err)
-	}
-	l.deserts.note(began, true)
-	return last, nil
-}
-
-// publish sends what is to be stored whole. One fact alone always is: it is sent as no batch to a server that keeps the log by itself, which
-// would write it twice.
-func (l *JetStream) publish(ctx context.Context, msgs []*nats.Msg) (fact.Seq, error) {
-	switch {
-	case l.js.Conn().IsClosed(): // others of this process may still append
-		return 0, nats.ErrConnectionClosed
-	case l.join != nil:
-		return l.join.append(ctx, msgs)
-	case len(msgs) == 1 && l.Replicas() == 1:
-		return publishAlone(ctx, l.js, msgs[0])
-	}
-	return publishBatch(ctx, l.js, msgs)
-}
-
-func publishAlone(ctx context.Context, js jetstream.JetStream, m *nats.Msg) (fact.Seq, error) {
-	ack, err := js.PublishMsg(ctx, m, jetstream.WithRetryAttempts(0))
-	if err != nil {
-		return 0, err
-	}
-	return fact.Seq(ack.Sequence), nil
-}
-
-func publishBatch(ctx context.Context, js jetstream.JetStream, msgs []*nats.Msg) (fact.Seq, error) {
-	// Without an answer to the first message, for which the library would wait whatever the context says.
-	ack, err := jetstreamext.PublishMsgBatch(ctx, js, msgs, jetstreamext.BatchFlowControl{AckFirst: false})
-	if err != nil {
-		return 0, err
-	}
-	return fact.Seq(ack.Sequence), nil
-}
-
-func (l *JetStream) messages(b Batch) ([]*nats.Msg, error) {
-	if err := b.check(); err != nil {
-		return nil, err
-	}
-	fenced := make(map[fact.Family]bool, len(b.Fences))
-	msgs := make([]*nats.Msg, len(b.Records))
-	for i, r := range b.Records {
-		payload, err := Encode(r)
-		if err != nil {
-			return nil, fmt.Errorf("log: record %d of the batch: %w", i, err)
-		}
-		family := r.Fact.Family()
-		m := nats.NewMsg(subject(l.games, family))
-		m.Data = payload
-		if i == 0 { // a batch is refused whole; and each header is stored, and parsed by each reader
-			m.Header.Set(jetstream.ExpectedStreamHeader, l.Name())
-		}
-		// The server takes an expectation only before the batch's own first message on that subject.
-		if want, ok := b.Fences[family]; ok && !fenced[family] {
-			m.Header.Set(jetstream.ExpectedLastSubjSeqHeader, want.String())
-			fenced[family] = true
-		}
-		if b.Traces != nil && b.Traces[i] != "" {
-			m.Header.Set(trace.Header, b.Traces[i])
-		}
-		msgs[i] = m
-	}
-	return msgs, nil
-}
-
-// LastOf implements Log. It asks the stream's leader, not any replica.
-func (l *JetStream) LastOf(ctx context.Context, f fact.Family) (Message, bool, error) {
-	ctx, cancel := context.WithTimeout(ctx, timeoutOf(l.js.Conn()))
-	defer cancel()
-	raw, err := l.stream.GetLastMsgForSubject(ctx, subject(l.games, f))
-	if errors.Is(err, jetstream.ErrMsgNotFound) {
-		return Message{}, false, nil
-	}
-	if err != nil {
-		return Message{}, false, unreachable(l.js.Conn(), err, "get the last fact of family %s", f)
-	}
-	m, err := message(l.games, l.kept, raw.Subject, fact.Seq(raw.Sequence), raw.Time, raw.Header, raw.Data)
-	return m, err == nil, err
-}
-
-// At implements Log. It asks the stream's leader, not any replica.
-func (l *JetStream) At(ctx context.Context, seq fact.Seq) (Message, bool, error) {
-	if seq == 0 {
-		return Message{}, false, nil // the server would take it for a question about the last one
-	}
-	ctx, cancel := context.WithTimeout(ctx, timeoutOf(l.js.Conn()))
-	defer cancel()
-	raw, err := l.stream.GetMsg(ctx, uint64(seq))
-	if errors.Is(err, jetstream.ErrMsgNotFound) {
-		return Message{}, false, nil
-	}
-	if err != nil {
-		return Message{}, false, unreachable(l.js.Conn(), err, "get the fact at sequence %d", seq)
-	}
-	m, err := message(l.games, l.kept, raw.Subject, fact.Seq(raw.Sequence), raw.Time, raw.Header, raw.Data)
-	return m, err == nil, err
-}
-
-// message reads one message of the stream. Only up to kept was it a restore that wrote the header: behind it anybody who
-// may append could make up a stored time.
-func message(games string, kept fact.Seq, subj string, seq fact.Seq, stored time.Time, h nats.Header, data []byte) (Message, error) {
-	family, err := familyOf(games, subj)
-	if err != nil {
-		return Message{}, &DecodeError{Seq: seq, Err: err}
-	}
-	at := fact.UnixMilli(stored.UnixMilli())
-	if first := h.Get(headerStored); first != "" && seq <= kept {
-		ms, err := strconv.ParseInt(first, 10, 64)
-		if err != nil {
-			return Message{}, &DecodeError{Seq: seq, Family: family, Err: fmt.Errorf("header %s: %w", headerStored, err)}
-		}
-		at = fact.UnixMilli(ms)
-	}
-	return Message{Seq: seq, Stored: at, Family: family, Payload: data, Trace: h.Get(trace.Header)}, nil
 }

@@ -15,7 +15,7 @@ import (
 // facts only: where they are, that a fence was wrong, or that it was late.
 func TestJoin(t *testing.T) {
 	_, nc := startEmbedded(t, t.TempDir())
-	log := create(t, nc, games)
+	log := create(t, nc, games, eventlog.Unpacked)
 	mustAppend(t, log, goals(1, 1)...)
 	const writers, rounds = 12, 30
 	var (

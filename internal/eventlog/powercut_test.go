@@ -67,7 +67,7 @@ func TestReleasedStagingLink(t *testing.T) {
 func wantAfterRestart(t *testing.T, dir string, batch logtest.Batch, n int) {
 	t.Helper()
 	server, nc := startEmbedded(t, dir)
-	log := create(t, nc, games)
+	log := create(t, nc, games, eventlog.Unpacked)
 	end := batch[0].Seq - 1 + fact.Seq(n)
 	wantHead(t, log, end)
 	if last, err := log.Append(t.Context(), eventlog.Batch{Records: times(9, 2)}); err != nil || last != end+2 {
@@ -84,7 +84,7 @@ func wantAfterRestart(t *testing.T, dir string, batch logtest.Batch, n int) {
 func fencedBatch(t *testing.T, dir string) logtest.Batch {
 	t.Helper()
 	server, nc := startEmbedded(t, dir)
-	log := create(t, nc, games)
+	log := create(t, nc, games, eventlog.Unpacked)
 	mustAppend(t, log, times(1, 1)...)
 	if _, err := log.Append(t.Context(), eventlog.Batch{
 		Records: append([]fact.Record{{Fact: fact.WearerErased{Wearer: fact.WearerID{1}}}}, times(2, 2)...),
@@ -102,7 +102,7 @@ func joinedBatch(t *testing.T, dir string) logtest.Batch {
 	t.Helper()
 	for {
 		server, nc := startEmbedded(t, dir)
-		log := create(t, nc, games)
+		log := create(t, nc, games, eventlog.Unpacked)
 		var appenders sync.WaitGroup
 		errs := make([]error, 3)
 		for i := range errs {

@@ -3,9 +3,7 @@ package eventlog
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
-	"strconv"
 	"sync"
 	"time"
 
@@ -24,8 +22,9 @@ const (
 	// (docs/architecture.md#the-fold-runner: a leader that was just elected may not have caught up).
 	confirmShorter = 10 * time.Second
 
-	// prefetch is how many messages at most are on their way to a reader or wait in it.
-	prefetch = 4096
+	// A reader requests up to prefetch messages and prefetchBytes at a time, whenever it has buffered fewer facts and bytes than that.
+	prefetch      = 4096
+	prefetchBytes = 1 << 20
 	// A request for messages ends after pullExpiry; until then the server says every heartbeat that it holds it. A reader
 	// that hears nothing for maxSilence has lost its place. (A stall of in-process connections was seen: the server held
 	// no request, and the client believed that it did.)
@@ -58,11 +57,23 @@ func (l *JetStream) read(ctx context.Context, after Position) (*jetstreamReader,
 	if err := after.otherEpoch(l.epoch); err != nil {
 		return nil, err
 	}
-	r, pending, err := l.consume(ctx, max(after.Seq, 1))
+	from := max(after.Seq, 1)
+	start := placed{mark: mark{identity: identity{msg: uint64(from)}}, first: from}
+	if l.format == Packed && after.Seq > 0 {
+		var err error
+		if start, err = l.search().find(ctx, from); err != nil {
+			return nil, err
+		}
+		start.msg, start.first = max(start.msg, 1), max(start.first, 1) // the log may be empty
+	}
+	r, pending, err := l.consume(ctx, start, from)
 	if err != nil {
 		return nil, err
 	}
 	if after.Seq > 0 {
+		if l.format == Packed && !start.holds(from) {
+			pending = 0
+		}
 		if err := l.compare(ctx, r, after, pending); err != nil {
 			r.Close()
 			return nil, err
@@ -71,27 +82,25 @@ func (l *JetStream) read(ctx context.Context, after Position) (*jetstreamReader,
 	return r, nil
 }
 
-// consume makes a consumer from the sequence on, and returns how many facts it then had to give.
-func (l *JetStream) consume(ctx context.Context, from fact.Seq) (r *jetstreamReader, pending uint64, err error) {
+// consume creates a consumer that begins with a message, and a reader of its facts from a sequence on. It also returns how many messages
+// the consumer has to deliver.
+func (l *JetStream) consume(ctx context.Context, start placed, from fact.Seq) (r *jetstreamReader, pending uint64, err error) {
 	ctx, cancel := context.WithTimeout(ctx, timeoutOf(l.js.Conn()))
 	defer cancel()
 	// An ephemeral consumer in the memory of one server: it goes with that server, and the reader begins again.
 	consumer, err := l.js.CreateConsumer(ctx, streamName(l.games, l.epoch), jetstream.ConsumerConfig{
 		DeliverPolicy:     jetstream.DeliverByStartSequencePolicy,
-		OptStartSeq:       uint64(from),
+		OptStartSeq:       start.msg,
 		AckPolicy:         jetstream.AckNonePolicy,
 		InactiveThreshold: consumerIdle,
 		MemoryStorage:     true,
 		Replicas:          1,
 	})
-	if errors.Is(err, jetstream.ErrStreamNotFound) {
-		return nil, 0, fmt.Errorf("%w: %s no longer exists", ErrReplaced, streamName(l.games, l.epoch))
-	}
 	if err != nil {
-		return nil, 0, unreachable(l.js.Conn(), err, "read from sequence %d", from)
+		return nil, 0, l.readError(err, "read from sequence %d", from)
 	}
 	info := consumer.CachedInfo()
-	r, err = newReader(l, info.Name, from, info.NumPending)
+	r, err = newReader(l, info.Name, start, from, info.NumPending)
 	if err != nil {
 		return nil, 0, unreachable(l.js.Conn(), err, "read from sequence %d", from)
 	}
@@ -130,8 +139,8 @@ func (l *JetStream) compare(ctx context.Context, r *jetstreamReader, after Posit
 // jetstreamReader is a pull consumer of one reader. What arrives is put into ready; the connection's own goroutine does
 // that, and never waits.
 type jetstreamReader struct {
-	games string
-	kept  fact.Seq
+	log   *JetStream
+	from  fact.Seq // earlier facts are skipped
 	nc    *nats.Conn
 	inbox string
 	next  string // subject on which the consumer is asked for messages
@@ -142,19 +151,28 @@ type jetstreamReader struct {
 
 	mu        sync.Mutex
 	ready     []Message
-	want      fact.Seq // the next one to arrive
+	buffered  int      // payload bytes in ready
+	start     identity // of the first message, if it was found by a search and has not arrived
+	wantMsg   uint64   // stream sequence of the next message
+	want      fact.Seq // its first fact
 	delivered uint64   // by the consumer, as it counts
 	pending   uint64   // messages after the last delivered one, when the server sent it
-	asked     int      // messages that were asked for and have not arrived
+	asked     int      // messages that the open request still allows; 0 = there is none
+	budget    int      // bytes that it still allows
+	maxBytes  int      // of each request
 	err       error    // why nothing more arrives
 	arrived   chan struct{}
 }
 
-func newReader(l *JetStream, consumer string, from fact.Seq, pending uint64) (*jetstreamReader, error) {
+func newReader(l *JetStream, consumer string, start placed, from fact.Seq, pending uint64) (*jetstreamReader, error) {
 	nc := l.js.Conn()
 	r := &jetstreamReader{
-		games: l.games, kept: l.kept, nc: nc, inbox: nc.NewInbox(), want: from, pending: pending, arrived: make(chan struct{}, 1),
+		log: l, from: from, nc: nc, inbox: nc.NewInbox(), arrived: make(chan struct{}, 1),
+		wantMsg: start.msg, want: start.first, pending: pending, maxBytes: prefetchBytes,
 		next: "$JS.API.CONSUMER.MSG.NEXT." + streamName(l.games, l.epoch) + "." + consumer,
+	}
+	if start.raw != nil {
+		r.start = start.identity
 	}
 	r.made = nc.Stats().Reconnects
 	var err error
@@ -177,17 +195,17 @@ func newReader(l *JetStream, consumer string, from fact.Seq, pending uint64) (*j
 	return r, nil
 }
 
-// ask asks for as many messages as there is room for, once that is worth it. The caller holds r.mu.
+// ask requests more messages, unless a request is open or the buffer is full. The caller holds r.mu.
 func (r *jetstreamReader) ask() {
-	room := prefetch - len(r.ready) - r.asked
-	if r.err != nil || room < prefetch/2 {
+	if r.err != nil || r.asked > 0 || len(r.ready) >= prefetch || r.buffered >= prefetchBytes {
 		return
 	}
 	request, err := json.Marshal(struct {
 		Batch     int           `json:"batch"`
+		MaxBytes  int           `json:"max_bytes"`
 		Expires   time.Duration `json:"expires"`
 		Heartbeat time.Duration `json:"idle_heartbeat"`
-	}{room, pullExpiry, heartbeat})
+	}{prefetch, r.maxBytes, pullExpiry, heartbeat})
 	if err == nil {
 		err = r.nc.PublishRequest(r.next, r.inbox, request)
 	}
@@ -195,7 +213,7 @@ func (r *jetstreamReader) ask() {
 		r.end(fmt.Errorf("%w: request more messages: %w", ErrUnreachable, err))
 		return
 	}
-	r.asked += room
+	r.asked, r.budget = prefetch, r.maxBytes
 	r.quiet.Reset(maxSilence)
 }
 
@@ -212,6 +230,7 @@ func (r *jetstreamReader) take(msg *nats.Msg) {
 	} else {
 		r.put(msg)
 	}
+	r.ask()
 	switch {
 	case r.err != nil:
 	case r.asked > 0:
@@ -221,49 +240,84 @@ func (r *jetstreamReader) take(msg *nats.Msg) {
 	}
 }
 
-// put makes a fact ready. The caller holds r.mu.
+// put makes the facts of a message ready. The caller holds r.mu.
 func (r *jetstreamReader) put(msg *nats.Msg) {
 	meta, err := msg.Metadata()
 	if err != nil {
 		r.end(fmt.Errorf("%w: received a message without position metadata: %w", ErrUnreachable, err))
 		return
 	}
-	seq := fact.Seq(meta.Sequence.Stream)
 	r.delivered++
 	if meta.Sequence.Consumer != r.delivered {
 		r.end(fmt.Errorf("%w: delivery %d follows %d", ErrUnreachable, meta.Sequence.Consumer, r.delivered-1))
 		return
 	}
-	if seq != r.want {
-		r.end(fmt.Errorf("%w: found sequence %d, want %d", ErrGap, seq, r.want))
-		return
-	}
-	m, err := message(r.games, r.kept, msg.Subject, seq, meta.Timestamp, msg.Header, msg.Data)
-	if err != nil {
+	raw := &jetstream.RawStreamMsg{Subject: msg.Subject, Sequence: meta.Sequence.Stream, Header: msg.Header, Data: msg.Data, Time: meta.Timestamp}
+	if err := r.add(raw); err != nil {
 		r.end(err)
 		return
 	}
-	r.want++
 	r.pending = meta.NumPending
-	r.asked--
-	r.ready = append(r.ready, m)
+	if r.asked, r.budget = r.asked-1, r.budget-msg.Size(); r.budget <= 0 { // the server ends the request without a status
+		r.asked = 0
+	}
 	r.wake()
+}
+
+// add numbers and buffers the facts of the next message. The caller holds r.mu.
+func (r *jetstreamReader) add(raw *jetstream.RawStreamMsg) error {
+	switch {
+	case raw.Sequence != r.wantMsg && r.log.format == Packed:
+		return fmt.Errorf("%w: found message %d, want message %d with sequence %d", ErrGap, raw.Sequence, r.wantMsg, r.want)
+	case raw.Sequence != r.wantMsg:
+		return fmt.Errorf("%w: found sequence %d, want %d", ErrGap, raw.Sequence, r.want)
+	case r.start != identity{} && r.start != identify(raw):
+		return fmt.Errorf("%w: message %d changed after it was found", ErrUnreachable, raw.Sequence)
+	}
+	before := len(r.ready)
+	var err error
+	if r.ready, err = r.log.appendFacts(r.ready, raw, r.want); err != nil {
+		return err
+	}
+	r.start, r.wantMsg, r.want = identity{}, r.wantMsg+1, r.want+fact.Seq(len(r.ready)-before)
+	if r.log.format == Packed {
+		r.log.tail.index.add(mark{identify(raw), r.want - 1})
+	}
+	r.buffered += payloadBytes(r.ready[before:])
+	if len(r.ready) > 0 && r.ready[0].Seq < r.from {
+		r.shift(min(int(r.from-r.ready[0].Seq), len(r.ready)))
+	}
+	return nil
+}
+
+// shift removes and returns the first n buffered facts. The caller holds r.mu.
+func (r *jetstreamReader) shift(n int) []Message {
+	first := r.ready[:n:n]
+	r.ready, r.buffered = r.ready[n:], r.buffered-payloadBytes(first)
+	return first
+}
+
+func payloadBytes(facts []Message) (n int) {
+	for i := range facts {
+		n += len(facts[i].Payload)
+	}
+	return n
 }
 
 // heed does what the server says of a request. The caller holds r.mu.
 func (r *jetstreamReader) heed(status string, h nats.Header) {
-	switch status {
-	case "100": // it holds the request
-	case "408": // the request has ended
-		rest, err := strconv.Atoi(h.Get("Nats-Pending-Messages"))
-		if err != nil {
-			r.end(fmt.Errorf("%w: the pull request ended without a pending count: %w", ErrUnreachable, err))
-			return
+	switch description := h.Get("Description"); {
+	case status == "100": // it holds the request
+	case status == "409" && description == "Batch Completed": // put has counted that already
+	case status == "408": // the request has expired
+		r.asked = 0
+	case status == "409" && description == "Message Size Exceeds MaxBytes":
+		if r.asked == prefetch { // the next message alone is larger than a request
+			r.maxBytes *= 2
 		}
-		r.asked -= rest
-		r.ask()
+		r.asked = 0
 	default:
-		r.end(fmt.Errorf("%w: consumer status: %s %s", ErrUnreachable, status, h.Get("Description")))
+		r.end(fmt.Errorf("%w: consumer status: %s %s", ErrUnreachable, status, description))
 	}
 }
 
@@ -323,9 +377,7 @@ func (r *jetstreamReader) got(max int) ([]Message, error) {
 	if len(r.ready) == 0 {
 		return nil, r.err
 	}
-	n := min(max, len(r.ready))
-	got := r.ready[:n:n]
-	r.ready = r.ready[n:]
+	got := r.shift(min(max, len(r.ready)))
 	r.ask()
 	return got, nil
 }

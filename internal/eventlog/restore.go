@@ -21,35 +21,44 @@ type Restoring struct {
 	log  *JetStream
 	kept fact.Seq
 	last fact.Seq // that was taken over
+	sent uint64   // messages up to there
 }
 
 // Restore makes the stream of that epoch, which takes over so many facts and is kept by that many servers. The Games must
 // have no log. ErrUnreachable is as in Create.
-func Restore(ctx context.Context, nc *nats.Conn, games string, epoch uint32, kept fact.Seq, replicas int, bound MaxBytes) (*Restoring, error) {
-	return restore(ctx, nc, games, epoch, kept, replicas, bound, format)
+func Restore(ctx context.Context, nc *nats.Conn, games string, epoch uint32, kept fact.Seq, replicas int, options ...Option) (*Restoring, error) {
+	return restore(ctx, nc, games, epoch, layout{kept: kept}, replicas, options)
 }
 
-// RestoreLegacy is Restore for a log with Head.LegacySteps. The new stream has no format marker either, so its facts fold the same way.
-func RestoreLegacy(ctx context.Context, nc *nats.Conn, games string, epoch uint32, kept fact.Seq, replicas int, bound MaxBytes) (*Restoring, error) {
-	return restore(ctx, nc, games, epoch, kept, replicas, bound, "")
+// RestoreLegacy is Restore for a log with Head.LegacySteps. The new log has them too, so its facts fold the same way.
+func RestoreLegacy(ctx context.Context, nc *nats.Conn, games string, epoch uint32, kept fact.Seq, replicas int, options ...Option) (*Restoring, error) {
+	return restore(ctx, nc, games, epoch, layout{kept: kept, legacySteps: true}, replicas, options)
 }
 
-func restore(ctx context.Context, nc *nats.Conn, games string, epoch uint32, kept fact.Seq, replicas int, bound MaxBytes, marker string) (*Restoring, error) {
-	said := map[string]string{metadataKept: kept.String(), metadataFormat: marker}
-	if _, err := keptOf(epoch, said); err != nil {
-		return nil, fmt.Errorf("log: restore: %w", err)
+func restore(ctx context.Context, nc *nats.Conn, games string, epoch uint32, y layout, replicas int, options []Option) (*Restoring, error) {
+	o, err := resolve(nc, options)
+	if err != nil {
+		return nil, err
 	}
-	if err := makeStream(ctx, nc, games, epoch, replicas, bound, said); err != nil {
+	y.format = o.format
+	if epoch < 2 || y.kept == 0 {
+		return nil, fmt.Errorf("log: restore: %d facts as epoch %d: want at least one fact, and epoch 2 or later", y.kept, epoch)
+	}
+	if err := makeStream(ctx, nc, games, epoch, replicas, o.maxBytes, y); err != nil {
 		return nil, err
 	}
 	l, err := open(ctx, nc, games)
 	if err != nil {
 		return nil, err
 	}
-	if last := l.stream.CachedInfo().State.LastSeq; l.epoch != epoch || l.kept != kept || last > 0 {
+	last, err := l.lastAtOpen(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if l.epoch != epoch || l.layout != y || last > 0 {
 		return nil, fmt.Errorf("log: restore: %s already exists with %d facts", l.Name(), last)
 	}
-	return &Restoring{log: l, kept: kept}, nil
+	return &Restoring{log: l, kept: y.kept}, nil
 }
 
 // maxBatchBytes bounds what is on its way to the server in one batch.
@@ -84,6 +93,8 @@ func (r *Restoring) take(ctx context.Context, messages []Message) error {
 	if messages[0].Seq != r.last+1 || end > r.kept {
 		return fmt.Errorf("log: restore: sequences %d to %d: want sequences after %d, up to %d", messages[0].Seq, end, r.last, r.kept)
 	}
+	runs := r.log.runs(messages)
+	sent := r.sent + uint64(len(runs))
 	var err error
 	for try := range takeTries {
 		if try > 0 {
@@ -91,8 +102,8 @@ func (r *Restoring) take(ctx context.Context, messages []Message) error {
 				return ctx.Err()
 			}
 		}
-		if err = r.send(ctx, messages); err == nil {
-			r.last = end
+		if err = r.send(ctx, runs); err == nil {
+			r.last, r.sent = end, sent
 			return nil
 		}
 		head, unknown := r.log.Head(ctx)
@@ -101,7 +112,7 @@ func (r *Restoring) take(ctx context.Context, messages []Message) error {
 			return ctx.Err()
 		case unknown != nil: // try again: what is stored already is not stored twice
 		case head.Last == end:
-			r.last = end
+			r.last, r.sent = end, sent
 			return nil
 		case head.Last != r.last:
 			return fmt.Errorf("log: restore: %s ends at %d, but the restore stored %d facts: another process is writing to it", r.log.Name(), head.Last, r.last)
@@ -112,16 +123,18 @@ func (r *Restoring) take(ctx context.Context, messages []Message) error {
 	return err
 }
 
-func (r *Restoring) send(ctx context.Context, messages []Message) error {
-	batch := make([]*nats.Msg, len(messages))
-	for i, m := range messages {
-		msg := nats.NewMsg(subject(r.log.games, m.Family))
-		msg.Data = m.Payload
-		msg.Header.Set(jetstream.ExpectedStreamHeader, r.log.Name())
-		msg.Header.Set(headerStored, strconv.FormatInt(int64(m.Stored), 10))
+func (r *Restoring) send(ctx context.Context, runs []run) error {
+	batch := make([]*nats.Msg, len(runs))
+	for i, facts := range runs {
+		msg := r.log.message(facts)
+		msg.Header.Set(headerStored, strconv.FormatInt(int64(facts[0].Stored), 10))
+		if r.log.format == Packed {
+			msg.Header.Set(headerLast, facts[len(facts)-1].Seq.String())
+		}
 		batch[i] = msg
 	}
-	batch[0].Header.Set(jetstream.ExpectedLastSeqHeader, r.last.String())
+	batch[0].Header.Set(jetstream.ExpectedStreamHeader, r.log.Name())
+	batch[0].Header.Set(jetstream.ExpectedLastSeqHeader, strconv.FormatUint(r.sent, 10))
 	ctx, cancel := context.WithTimeout(ctx, embeddedTimeout) // nobody waits for the answer but who restores
 	defer cancel()
 	_, err := jetstreamext.PublishMsgBatch(ctx, r.log.js, batch, jetstreamext.BatchFlowControl{AckFirst: false})
@@ -155,7 +168,11 @@ func Find(ctx context.Context, nc *nats.Conn, games string) (Found, error) {
 	if err != nil {
 		return Found{}, err
 	}
-	return Found{Epoch: l.epoch, Last: fact.Seq(l.stream.CachedInfo().State.LastSeq), Kept: l.kept}, nil
+	last, err := l.lastAtOpen(ctx)
+	if err != nil {
+		return Found{}, err
+	}
+	return Found{Epoch: l.epoch, Last: last, Kept: l.kept}, nil
 }
 
 // Remove removes the log of that epoch with all that is in it.

@@ -22,10 +22,10 @@ func TestRestore(t *testing.T) {
 	if found, err := eventlog.Find(t.Context(), nc, games); err != nil || found != (eventlog.Found{}) {
 		t.Errorf("nothing is there: got %+v, %v", found, err)
 	}
-	if _, err := eventlog.Restore(t.Context(), nc, games, 1, 1400, 1, 0); err == nil {
+	if _, err := eventlog.Restore(t.Context(), nc, games, 1, 1400, 1); err == nil {
 		t.Error("as the first epoch: got no error")
 	}
-	r, err := eventlog.Restore(t.Context(), nc, games, 2, 1400, 1, 0)
+	r, err := eventlog.Restore(t.Context(), nc, games, 2, 1400, 1)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -42,7 +42,7 @@ func TestRestore(t *testing.T) {
 	if _, err := r.Log(); err == nil {
 		t.Error("a log that lacks facts: got no error")
 	}
-	if _, err := eventlog.Restore(t.Context(), nc, games, 2, 1400, 1, 0); err == nil || !strings.Contains(err.Error(), "PINFOLD_tokyo2020_2 already exists") {
+	if _, err := eventlog.Restore(t.Context(), nc, games, 2, 1400, 1); err == nil || !strings.Contains(err.Error(), "PINFOLD_tokyo2020_2 already exists") {
 		t.Errorf("a second restore: got %v", err)
 	}
 	take(1000, 1400)
@@ -83,7 +83,7 @@ func TestRestoreAmong(t *testing.T) {
 	before := create(t, nc, "before")
 	mustAppend(t, before, times(1, 4)...)
 	messages := readN(t, reader(t, before, 1), 1, 4)
-	r, err := eventlog.Restore(t.Context(), nc, games, 2, 4, 1, 0)
+	r, err := eventlog.Restore(t.Context(), nc, games, 2, 4, 1)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -104,7 +104,7 @@ func TestRestoreOutage(t *testing.T) {
 	before := create(t, s.Connect(), "before")
 	mustAppend(t, before, times(1, 4)...)
 	messages := readN(t, reader(t, before, 1), 1, 4)
-	r, err := eventlog.Restore(t.Context(), s.Connect(), games, 2, 4, 1, 0)
+	r, err := eventlog.Restore(t.Context(), s.Connect(), games, 2, 4, 1)
 	if err != nil {
 		t.Fatal(err)
 	}

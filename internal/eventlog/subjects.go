@@ -24,8 +24,14 @@ const (
 	metadataKept = "pinfold-kept"
 	// metadataFormat is the stream's note of the format of its log. A log of the first version has none.
 	metadataFormat = "pinfold-format"
-	// format is that of the logs that this version makes. Formats differ in what the folds make of the same facts.
-	format = "2"
+	// metadataKeptFacts replaces metadataKept in a packed log.
+	metadataKeptFacts = "pinfold-kept-facts"
+	// metadataLegacySteps is "true" in a packed log that was restored from a log of format 1.
+	metadataLegacySteps = "pinfold-legacy-steps"
+	// headerHint holds the mark of an earlier packed message.
+	headerHint = "Pinfold-Hint"
+	// headerLast holds the sequence of a restored packed message's last fact. It is a hint too.
+	headerLast = "Pinfold-Last"
 )
 
 var gamesPattern = regexp.MustCompile(`^[a-z0-9-]{1,32}$`)
@@ -81,19 +87,6 @@ func gamesOf(stream string) (games string, ok bool) {
 	}
 	_, err := epochOf(name[:i], stream)
 	return name[:i], err == nil
-}
-
-// keptOf returns the last sequence that a restore took over into the stream of this epoch; 0 = it is no restored one.
-func keptOf(epoch uint32, metadata map[string]string) (fact.Seq, error) {
-	text, ok := metadata[metadataKept]
-	if !ok {
-		return 0, nil
-	}
-	kept, err := strconv.ParseUint(text, 10, 64)
-	if err != nil || kept == 0 || epoch == 1 {
-		return 0, fmt.Errorf("%s: %.80q in epoch %d: want a sequence number, and epoch 2 or later", metadataKept, text, epoch)
-	}
-	return fact.Seq(kept), nil
 }
 
 // familyCodes are the families as archives and the leaves of the Merkle tree name them: the code is the index. Codes are

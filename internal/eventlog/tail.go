@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"sync"
+	"time"
 
 	"pinfold/internal/fact"
 )
@@ -13,10 +14,38 @@ import (
 // that has come to the end reads on for all; others join it once they come by, and one that falls behind what is kept reads
 // alone until it has caught up.
 type tail struct {
-	kept int // messages that are kept at least for those who are behind
+	kept  int    // messages that are kept at least for those who are behind
+	index *index // marks from all readers and searches of a packed log
 
 	mu  sync.Mutex
 	end *ending // that of now; nil = nobody has come to the end
+}
+
+func newTail() *tail { return &tail{kept: prefetch, index: newIndex()} }
+
+// await returns the mark of a packed message once the shared reader has read it. It gives up after the timeout, or if there is no shared
+// reader.
+func (t *tail) await(ctx context.Context, msg uint64, timeout time.Duration) (mark, bool) {
+	timer := time.NewTimer(timeout)
+	defer timer.Stop()
+	for {
+		var grown <-chan struct{}
+		t.mu.Lock()
+		if t.isLive() {
+			grown = t.end.grown
+		}
+		t.mu.Unlock()
+		if m, ok := t.index.at(msg); ok || grown == nil {
+			return m, ok
+		}
+		select {
+		case <-grown:
+		case <-timer.C:
+			return mark{}, false
+		case <-ctx.Done():
+			return mark{}, false
+		}
+	}
 }
 
 // isLive reports whether a shared reader is still following the log. After a lost connection its messages may come from a log that

@@ -1385,7 +1385,11 @@ func TestRefusedLog(t *testing.T) {
 // TestTailLost: a replica that runs ends with a MisfitError when the log comes back from an older copy and others write.
 func TestTailLost(t *testing.T) {
 	t.Parallel()
-	err := logtest.LoseTail(t, func(log *eventlog.JetStream) logtest.Follower {
+	logtest.BothFormats(t, testTailLost)
+}
+
+func testTailLost(t *testing.T, format eventlog.Format) {
+	err := logtest.LoseTail(t, format, func(log *eventlog.JetStream) logtest.Follower {
 		r := mustOpen(t, fold.Config{Core: counting{}, Log: log, View: view.NewMemory(), Logger: slog.New(slog.DiscardHandler)})
 		return logtest.Follower{Run: r.Run, Reached: func(ctx context.Context, seq fact.Seq) error {
 			_, err := r.Settle(ctx, seq)

@@ -444,10 +444,14 @@ func TestSignedFails(t *testing.T) {
 // and signs nothing of that log.
 func TestTailLost(t *testing.T) {
 	t.Parallel()
+	logtest.BothFormats(t, testTailLost)
+}
+
+func testTailLost(t *testing.T, format eventlog.Format) {
 	w := newWorld(t)
 	w.config.Every = 1000
 	var n *notary.Notary
-	err := logtest.LoseTail(t, func(log *eventlog.JetStream) logtest.Follower {
+	err := logtest.LoseTail(t, format, func(log *eventlog.JetStream) logtest.Follower {
 		w.config.Log = log
 		n = w.open()
 		return logtest.Follower{Run: n.Run, Reached: n.Wait}

@@ -18,18 +18,18 @@ import (
 func TestAwakeMaking(t *testing.T) {
 	c := startCluster(t, 3, 2, "max_file_store: 20MB")
 	harness.Await(t, "a connection", func() bool { return c.js.Conn().IsConnected() })
-	_, err := eventlog.Create(t.Context(), c.js.Conn(), "tokyo2020", 3, 2_000_000)
+	_, err := eventlog.Create(t.Context(), c.js.Conn(), "tokyo2020", 3, eventlog.MaxBytes(2_000_000))
 	if !errors.Is(err, eventlog.ErrUnreachable) {
 		t.Errorf("with two servers of three: got %v, want ErrUnreachable", err)
 	}
 	c.nodes[2].Start(t)
 	harness.Await(t, "three nodes", func() bool { return c.ready(t) })
-	if _, err := eventlog.Create(t.Context(), c.js.Conn(), "tokyo2020", 5, 2_000_000); !errors.Is(err, eventlog.ErrUnreachable) {
+	if _, err := eventlog.Create(t.Context(), c.js.Conn(), "tokyo2020", 5, eventlog.MaxBytes(2_000_000)); !errors.Is(err, eventlog.ErrUnreachable) {
 		t.Errorf("on five servers, of which there are three: got %v, want ErrUnreachable", err)
 	}
 	var log *eventlog.JetStream
 	harness.Await(t, "the log", func() bool {
-		log, err = eventlog.Create(t.Context(), c.js.Conn(), "tokyo2020", 3, 2_000_000)
+		log, err = eventlog.Create(t.Context(), c.js.Conn(), "tokyo2020", 3, eventlog.MaxBytes(2_000_000))
 		return err == nil
 	})
 	if log.Replicas() != 3 {

@@ -3,6 +3,7 @@ package logtest
 import (
 	"context"
 	"errors"
+	"fmt"
 	"testing"
 	"time"
 
@@ -18,18 +19,29 @@ type Follower struct {
 	Reached func(context.Context, fact.Seq) error // returns once it has followed that far
 }
 
+// BothFormats runs a test in parallel for each log format.
+func BothFormats(t *testing.T, test func(*testing.T, eventlog.Format)) {
+	t.Helper()
+	for _, format := range []eventlog.Format{eventlog.Unpacked, eventlog.Packed} {
+		t.Run(fmt.Sprint("format ", format), func(t *testing.T) {
+			t.Parallel()
+			test(t, format)
+		})
+	}
+}
+
 // Games are those of the log of LoseTail.
 const Games = "tokyo2020"
 
 // LoseTail has somebody follow a log, which then loses its end and grows anew beyond what it was: a server comes back from
 // a copy of 60 facts, others are written, and the follower goes on. It returns the error with which Run ends.
-func LoseTail(t testing.TB, follow func(log *eventlog.JetStream) Follower) error {
+func LoseTail(t testing.TB, format eventlog.Format, follow func(log *eventlog.JetStream) Follower) error {
 	t.Helper()
 	const kept, more = 60, 60
 	ctx, cancel := context.WithTimeout(t.Context(), 2*startTimeout)
 	t.Cleanup(cancel)
 	s := Start(t)
-	log, err := eventlog.Create(ctx, s.Connect(), Games, 1)
+	log, err := eventlog.Create(ctx, s.Connect(), Games, 1, format)
 	if err != nil {
 		t.Fatal(err)
 	}

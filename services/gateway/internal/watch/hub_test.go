@@ -298,7 +298,11 @@ func derivedIfNeedBe(f fact.Fact) fact.Record {
 // TestHubTailLost: a hub that runs ends with a RewrittenError when the log comes back from an older copy and others write.
 func TestHubTailLost(t *testing.T) {
 	t.Parallel()
-	err := logtest.LoseTail(t, func(log *eventlog.JetStream) logtest.Follower {
+	logtest.BothFormats(t, testHubTailLost)
+}
+
+func testHubTailLost(t *testing.T, format eventlog.Format) {
+	err := logtest.LoseTail(t, format, func(log *eventlog.JetStream) logtest.Follower {
 		runner, err := fold.Open(t.Context(), fold.Config{Core: gateway.Core{}, Log: log, View: view.NewMemory(), Logger: gatewaytest.Logger})
 		if err != nil {
 			t.Fatal(err)
