@@ -49,6 +49,8 @@ type Config struct {
 	// Backoff returns how long to wait before an append or a read that failed so many times is tried again. Nil means
 	// exponential backoff with jitter, from 1 ms up to 1 s.
 	Backoff func(failures int) time.Duration
+	// Pace is the minimum time between turns that derive facts, under load (see eventlog.Pacer). 0 disables pacing.
+	Pace time.Duration
 }
 
 // Runner folds one log into one view. Any number of replicas may run over the same log, each with a view of its own;
@@ -77,6 +79,8 @@ type Runner struct {
 	pos    eventlog.Position
 	stored fact.UnixMilli // when the log stored the fact at pos; 0 = none was folded since Open
 	queue  []fact.Record  // derived, in the view, and not come by in the log yet
+	behind bool           // the last read was full
+	pacer  eventlog.Pacer
 
 	mu       sync.Mutex
 	progress Progress
@@ -153,6 +157,7 @@ func Open(ctx context.Context, c Config) (*Runner, error) {
 		c.Backoff = retry.Backoff{First: time.Millisecond, Max: time.Second}.Delay
 	}
 	r := &Runner{Config: c, acts: map[fact.Family]bool{}, own: c.Core.Derives(), waiting: map[*waiter]struct{}{}}
+	r.pacer.Interval = c.Pace
 	for _, f := range c.Core.ActsOn() {
 		r.acts[f] = true
 	}
@@ -234,7 +239,7 @@ func (r *Runner) turn(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		r.held = msgs
+		r.held, r.behind = msgs, len(msgs) == maxTurn
 	}
 	if n := r.stepOver(); n > 0 {
 		// Nothing to write: the position in memory answers reads, and a restart steps over these facts again.
@@ -243,7 +248,7 @@ func (r *Runner) turn(ctx context.Context) error {
 		r.publish()
 		return nil
 	}
-	t := turn{runner: r}
+	t, began := turn{runner: r}, time.Now()
 	err := r.View.Update(func(tx kv.Tx) error {
 		if err := t.fold(tx, r.held); err != nil {
 			return err
@@ -270,7 +275,20 @@ func (r *Runner) turn(ctx context.Context) error {
 	r.advance(r.held[t.folded-1])
 	r.held = r.held[t.folded:]
 	r.publish()
+	r.pace(ctx, began, len(t.derived))
 	return nil
+}
+
+// pace waits after a turn that derived facts under load, unless the fold has a backlog. Replicas count the facts that they derive, not
+// those that they append: otherwise a waiting replica would leave all appends to the other.
+func (r *Runner) pace(ctx context.Context, began time.Time, derived int) {
+	if derived == 0 {
+		return
+	}
+	r.pacer.Record(began, derived)
+	if wait := time.Until(r.pacer.Due()); wait > 0 && len(r.held) == 0 && !r.behind {
+		sleep.For(ctx, wait)
+	}
 }
 
 // stepOver returns how many of the facts held come before the first one that this fold looks at.

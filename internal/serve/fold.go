@@ -83,6 +83,9 @@ func (c *Config) bound() {
 	}
 }
 
+// foldPace is the minimum time between a fold's appends under load.
+const foldPace = 20 * time.Millisecond
+
 func run(ctx context.Context, c Config, log eventlog.Log, core fold.Core, api func(*fold.Runner) API, bounds []grpc.ServerOption) error {
 	file, err := OpenView(c.View, c.Logger)
 	if err != nil {
@@ -93,7 +96,7 @@ func run(ctx context.Context, c Config, log eventlog.Log, core fold.Core, api fu
 	var runner *fold.Runner
 	appended := newAppends(log)
 	if err := Reach(ctx, c.Logger, func() (err error) {
-		runner, err = fold.Open(ctx, fold.Config{Core: core, Log: appended, View: store, Logger: c.Logger})
+		runner, err = fold.Open(ctx, fold.Config{Core: core, Log: appended, View: store, Logger: c.Logger, Pace: foldPace})
 		return err
 	}); err != nil {
 		return IgnoreEnd(ctx, err)

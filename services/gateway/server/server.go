@@ -89,6 +89,7 @@ func runUntilDamaged(ctx context.Context, c Config) error {
 	}
 	return serve.Run(ctx, c.Config, log, gateway.Core{}, func(runner *fold.Runner) serve.API {
 		p := newComponents(c, runner.Log, end, runner, services, authenticator)
+		p.committer.Packed = log.Format() == eventlog.Packed
 		index := auditapi.NewIndex(witness, log)
 		api := newWearerAPI(p, index.Registration, index.Delivered)
 		updates := newUpdateAPI(p, api)

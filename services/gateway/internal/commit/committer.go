@@ -40,6 +40,8 @@ const (
 	// first of them. What a silent node has swallowed then holds up nothing behind it. JetStream takes 50 for a stream (error 10210),
 	// of all gateways and folds.
 	maxOnWay = 8
+	// batchInterval is the minimum time between batches under load, unless they are full.
+	batchInterval = 3 * time.Millisecond
 )
 
 // Committer batches facts from all callers into the log (group commit). One batch fills while another is being stored, so one
@@ -50,6 +52,9 @@ const (
 type Committer struct {
 	// OnLost, if set, is called for each fact that is not known to be stored. Set it before the first Enqueue.
 	OnLost func(fact.Fact)
+	// Packed says that the log has format 3. Each family of a batch is then appended separately, because a single message is much cheaper
+	// than an atomic batch. Set it before Run.
+	Packed bool
 
 	log    eventlog.Log
 	logger *slog.Logger
@@ -69,6 +74,7 @@ type Committer struct {
 	largest  int           // batch that is sent: MaxBatch, or what the server takes
 	failures int           // in a row, those that were on their way at once counted as one
 	resume   time.Time     // no batch is sent before it
+	pacer    eventlog.Pacer
 }
 
 // passage is one statement on its way into the log. The fields below done are set before done is closed.
@@ -101,6 +107,7 @@ func NewCommitter(log eventlog.Log, logger *slog.Logger) *Committer {
 		log: log, logger: logger, wake: make(chan struct{}, 1), batches: newBatches(),
 		outage:   &outage{logger: logger, what: "the write of statements was not confirmed", over: "writes of statements have recovered"},
 		inFlight: make(map[[32]byte]*passage), memory: newMemory(), largest: eventlog.MaxBatch,
+		pacer: eventlog.Pacer{Interval: batchInterval},
 	}
 }
 
@@ -199,7 +206,7 @@ func (c *Committer) Run(ctx context.Context) error {
 		s, again := c.next(time.Now())
 		if s != nil {
 			shipments.Go(func() {
-				c.commit(onWay, s)
+				c.commitFamilies(onWay, s)
 				c.arrived()
 			})
 			continue
@@ -247,6 +254,9 @@ func (c *Committer) next(now time.Time) (s *shipment, again time.Duration) {
 	if whole := len(c.waiting) >= c.largest && c.failures == 0 && c.pace < overdue; c.onWay > 0 && !whole {
 		due = later(due, c.sent.Add(max(overdue, 2*c.pace)))
 	}
+	if len(c.waiting) < c.largest {
+		due = later(due, c.pacer.Due())
+	}
 	if due.After(now) {
 		return nil, due.Sub(now)
 	}
@@ -255,6 +265,7 @@ func (c *Committer) next(now time.Time) (s *shipment, again time.Duration) {
 	c.waiting = c.waiting[n:]
 	c.onWay++
 	c.sent = now
+	c.pacer.Record(now, n)
 	return s, 0
 }
 
@@ -288,6 +299,27 @@ func fateBy(err error) fate {
 // enoughRefused is how many statements are refused one by one before those behind them are not tried: it is neither the
 // size of a batch then, nor that of one statement.
 const enoughRefused = 4
+
+// commitFamilies commits the shipment. In a packed log, its families are committed concurrently.
+func (c *Committer) commitFamilies(ctx context.Context, s *shipment) {
+	var others sync.WaitGroup
+	defer others.Wait()
+	if first := s.passages[0].fact.Family(); c.Packed {
+		same, rest := *s, *s
+		same.passages, rest.passages = make([]*passage, 0, len(s.passages)), nil
+		for _, p := range s.passages {
+			if p.fact.Family() == first {
+				same.passages = append(same.passages, p)
+			} else {
+				rest.passages = append(rest.passages, p)
+			}
+		}
+		if s = &same; len(rest.passages) > 0 {
+			others.Go(func() { c.commitFamilies(ctx, &rest) })
+		}
+	}
+	c.commit(ctx, s)
+}
 
 // commit appends the shipment and answers its passages. One that the server refuses for good goes in two parts.
 func (c *Committer) commit(ctx context.Context, s *shipment) fate {
