@@ -49,6 +49,9 @@ type Target struct {
 	Now     func() fact.UnixMilli
 	// Step, if not nil, is told what is done next.
 	Step func(string)
+	// LogFormat is the format of the new log, 2 or 3, whichever format was backed up. The default, 0, is 3 on an embedded server and
+	// otherwise 2.
+	LogFormat eventlog.Format
 }
 
 // Rest is for how long a gateway that was cut off may have the keys of the vault in its memory, and a second more.
@@ -65,6 +68,8 @@ type Result struct {
 	Lost      fact.Seq       `json:"lost"`         // facts of the epoch before that are lost for certain; there may be more
 	Report    audit.Report   `json:"audit"`
 	Vault     vault.Restored `json:"vault"`
+
+	LogFormat eventlog.Format `json:"log_format"` // of the new log
 }
 
 // BrokenError says that a backup holds a log that is broken: nothing was changed.
@@ -329,7 +334,7 @@ func (r *restoring) writeLog(ctx context.Context) error {
 	if r.LegacySteps {
 		restore = eventlog.RestoreLegacy
 	}
-	writing, err := restore(ctx, r.NATS, r.Games, r.result.Epoch, r.Last, r.Replicas, r.MaxBytes)
+	writing, err := restore(ctx, r.NATS, r.Games, r.result.Epoch, r.Last, r.Replicas, r.MaxBytes, r.LogFormat)
 	if err != nil {
 		return err
 	}
@@ -341,8 +346,11 @@ func (r *restoring) writeLog(ctx context.Context) error {
 			return err
 		}
 	}
-	r.log, err = writing.Log()
-	return err
+	if r.log, err = writing.Log(); err != nil {
+		return err
+	}
+	r.result.LogFormat = r.log.Format()
+	return nil
 }
 
 // compare reads what was written, which must be what was audited.

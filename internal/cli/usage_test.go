@@ -43,6 +43,8 @@ func TestUsage(t *testing.T) {
 		"broken contacts file":  {[]string{"demo", "--exit", "--contacts", broken}, cmdutil.ExitFailed, "broken.dat:2: j: \"x\""},
 		"too few people":        {[]string{"demo", "--people", "1"}, cmdutil.ExitUsage, "--people=1"},
 		"no bound":              {[]string{"gateway", "--nats", "nats://127.0.0.1:1", "--log-bytes=-1"}, cmdutil.ExitUsage, "--log-bytes: -1"},
+		"unknown log format":    {[]string{"up", "--log-format", "json"}, cmdutil.ExitUsage, `--log-format: "json": want 2 or 3`},
+		"restore to format 1":   {[]string{"restore", t.TempDir(), "--log-format", "1"}, cmdutil.ExitUsage, `--log-format: "1": want 2 or 3`},
 		"no servers":            {[]string{"gateway", "--nats", "nats://127.0.0.1:1", "--replicas", "0"}, cmdutil.ExitUsage, "--replicas: 0"},
 		"too many servers":      {[]string{"gateway", "--nats", "nats://127.0.0.1:1", "--replicas", "6"}, cmdutil.ExitUsage, "--replicas: 6"},
 		"no checkpoints":        {[]string{"up", "--checkpoint-every", "0"}, cmdutil.ExitUsage, "--checkpoint-every: 0"},
@@ -63,6 +65,7 @@ func TestEnvironment(t *testing.T) {
 		{"demo", "PINFOLD_PEOPLE", "1", "--people=1"},
 		{"up", "PINFOLD_TOLERANCE", "48h", "--tolerance"},
 		{"up", "PINFOLD_PIN_RATE", "0", "--pin-rate"},
+		{"demo", "PINFOLD_LOG_FORMAT", "4", "--log-format"},
 		{"up", "PINFOLD_METRICS", "9090", "--metrics"},
 		{"up", "PINFOLD_RULES", "no-such-file", "--rules"},
 	} {

@@ -39,6 +39,7 @@ type RestoreCommand struct {
 	Key                auditcmd.KeyFlag     `name:"checkpoint-key" sep:"none" help:"Public key for verifying the checkpoints in --checkpoint. Give the key itself or a file of keys. Repeatable." env:"-" placeholder:"KEY"`
 	Replicas           cmdutil.ReplicaCount `help:"With --nats, the number of NATS servers that store a copy of the restored log." default:"1"`
 	LogBytes           cmdutil.ByteCount    `help:"Maximum size of the restored log, in bytes. Each NATS server reserves this much space. 0 means no limit." default:"0"`
+	LogFormat          cmdutil.LogFormat    `help:"Storage format of the restored log: 2 or 3. Any backup can be restored in either format. Format 3 is faster, but older versions of Pinfold cannot read it. The default is 3, or 2 with --nats." placeholder:"2|3"`
 }
 
 // laterEpoch is one that a restore makes; 0 = whichever comes next.
@@ -83,7 +84,7 @@ func (c *RestoreCommand) Run(s *cmdutil.Env) error {
 	began := time.Now()
 	return c.withVault(s, nc, func(ctx context.Context, own *nats.Conn) error {
 		t := backup.Target{
-			NATS: nc, Vault: own, Keys: c.keys(), Replicas: int(c.Replicas), MaxBytes: eventlog.MaxBytes(c.LogBytes),
+			NATS: nc, Vault: own, Keys: c.keys(), Replicas: int(c.Replicas), MaxBytes: eventlog.MaxBytes(c.LogBytes), LogFormat: c.LogFormat.Format(),
 			Withdrawals: c.lists(), Without: c.WithoutWithdrawals, Checkpoints: append(known, signed...),
 			Operator: c.Operator, Epoch: uint32(c.Epoch), Scratch: c.Scratch, Logger: s.Logger, Now: clock,
 			Step: func(what string) { fmt.Fprintf(s.Stderr, "%5.1f s  %s\n", time.Since(began).Seconds(), what) },
@@ -204,6 +205,7 @@ func (c *RestoreCommand) print(s *cmdutil.Env, done backup.Result, took time.Dur
 	w := tabwriter.NewWriter(s.Stdout, 0, 0, 2, ' ', 0)
 	fmt.Fprintf(w, "games\t%s, epoch %d\n", done.Games, done.Epoch)
 	fmt.Fprintf(w, "facts\t%d restored\n", done.Kept)
+	fmt.Fprintf(w, "format\t%d\n", done.LogFormat)
 	fmt.Fprintf(w, "withdrawn\t%d facts reapply the withdrawals made since the backup\n", done.Withdrawn)
 	fmt.Fprintf(w, "cards\t%d, hidden until their owners save them again; %d lost because their key is missing\n", done.Vault.Cards, done.Vault.Lost)
 	if v := done.Vault; v.Notes+v.NotesLost > 0 {

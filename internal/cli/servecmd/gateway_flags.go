@@ -30,6 +30,8 @@ type GatewayFlags struct {
 	PinRate   Rate              `help:"Number of signed statements per second that each pin may send on average." default:"${pin_rate}"`
 	PinBurst  Burst             `help:"Number of signed statements that each pin may send in one burst." default:"${pin_burst}"`
 
+	LogFormat cmdutil.LogFormat `help:"Storage format of a new event log: 2 or 3. Format 3 is faster, but older versions of Pinfold cannot read it. The default is 3, or 2 for 'pinfold gateway'. This flag never changes an existing log. See docs/operations/upgrade.md." placeholder:"2|3"`
+
 	Branding string `help:"Directory with the event's logo, accent colour and a picture for each collectible. Changes take effect without a restart. See docs/guides/branding.md." placeholder:"DIR"`
 
 	Venue venues `help:"Raise the rate limits for addresses that many phones share, such as a venue's Wi-Fi. Each address gets 100 times the normal limits. Separate addresses or networks with commas, as in 192.0.2.7,198.51.100.0/24." placeholder:"CIDR,..."`
@@ -169,7 +171,8 @@ func (f GatewayFlags) config(base serve.Config, store StoreFlags, secrets string
 	base.PublicURL, base.Origins = f.PublicURL, f.WebOrigin
 	base.Connections = f.connections(base.Logger)
 	return gateway.Config{
-		Config: base, Replicas: 1, Rules: inForce, AnyQRTaps: inForce != nil && cmdutil.IsDefaultRules(string(f.Rules), *inForce),
+		Config: base, Replicas: 1, LogFormat: f.LogFormat.Format(),
+		Rules: inForce, AnyQRTaps: inForce != nil && cmdutil.IsDefaultRules(string(f.Rules), *inForce),
 		Limits: gateway.Limits{
 			Tolerance: time.Duration(f.Tolerance), Rate: float64(f.PinRate), Burst: int(f.PinBurst),
 		},

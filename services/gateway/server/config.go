@@ -7,6 +7,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"google.golang.org/grpc"
 
+	"pinfold/internal/eventlog"
 	"pinfold/internal/fact"
 	"pinfold/internal/limits"
 	"pinfold/internal/serve"
@@ -47,6 +48,8 @@ type Config struct {
 	Witnesses witness.List
 	// Restart, if not nil, is shared by successive calls of Run.
 	Restart *Restart
+	// LogFormat is the format of the log if this gateway creates it: 2 or 3. The default, 0, is 3 on an embedded server and otherwise 2.
+	LogFormat eventlog.Format
 }
 
 // Sessions says where the gateway has what it lets callers in by.
@@ -92,7 +95,7 @@ const MaxUpload = deliveryapi.MaxUpload
 
 func (c Config) bootstrapOptions() bootstrap.Options {
 	return bootstrap.Options{
-		Games: c.Games, Now: c.Now, Logger: c.Logger, NATS: c.NATS, Replicas: c.Replicas, MaxBytes: c.MaxBytes,
+		Games: c.Games, Now: c.Now, Logger: c.Logger, NATS: c.NATS, Replicas: c.Replicas, MaxBytes: c.MaxBytes, Format: c.LogFormat,
 		Rules: c.Rules, DefaultQRTaps: c.DefaultQRTaps, AnyQRTaps: c.AnyQRTaps,
 		Begin: c.Notary.Begin, Join: c.Notary.Join, Tree: c.Notary.Tree, Every: c.Notary.Every,
 		UniqueOrigin: len(c.Witnesses) > 0,

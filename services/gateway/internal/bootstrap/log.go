@@ -26,8 +26,9 @@ type Options struct {
 	Now      func() fact.UnixMilli
 	Logger   *slog.Logger
 	NATS     *nats.Conn
-	Replicas int   // replica count for a new stream, and the minimum for an existing one
-	MaxBytes int64 // size limit for a new stream; 0 = none
+	Replicas int             // replica count for a new stream, and the minimum for an existing one
+	MaxBytes int64           // size limit for a new stream; 0 = none
+	Format   eventlog.Format // of a new stream; 0 = the default
 
 	Rules         *fact.Rules // for a new log; an existing log must have adopted them at some time; nil = any, or the default
 	DefaultQRTaps bool        // enable QR taps in a new log that uses the default rules
@@ -116,6 +117,7 @@ func OpenLog(ctx context.Context, c Options, keys *Keys) (log *eventlog.JetStrea
 			}
 			switch next {
 			case goOn:
+				noteOtherFormat(c, log)
 				return nil
 			case makeKey:
 				err = keys.makeKey()
@@ -128,6 +130,15 @@ func OpenLog(ctx context.Context, c Options, keys *Keys) (log *eventlog.JetStrea
 		return err
 	})
 	return log, err
+}
+
+// noteOtherFormat logs how to convert a log whose format is not the requested one. That is no error, because the supplied deployment
+// files request format 3 and must also work with an older log.
+func noteOtherFormat(c Options, log *eventlog.JetStream) {
+	if c.Format != 0 && c.Format != log.Format() {
+		c.Logger.Info("the existing log keeps its format: to convert it, back it up and run pinfold restore with --log-format",
+			"format", int(log.Format()), "requested", int(c.Format))
+	}
 }
 
 // survey returns what there is.
@@ -193,7 +204,7 @@ func signedByOthers(ctx context.Context, c Options) (string, error) {
 
 // makeTheLog makes the log and its first batch.
 func makeTheLog(ctx context.Context, c Options) error {
-	log, err := eventlog.Create(ctx, c.NATS, c.Games, c.Replicas, eventlog.MaxBytes(c.MaxBytes))
+	log, err := eventlog.Create(ctx, c.NATS, c.Games, c.Replicas, eventlog.MaxBytes(c.MaxBytes), c.Format)
 	if err != nil {
 		return err
 	}
