@@ -42,6 +42,7 @@ func TestTable(t *testing.T) {
 	for i, values := range [][2]float64{{100, 40}, {300, 200}, {90, 30}} { // 2.5, 1.5 and 3 times
 		r.rounds[i][pinfold.singly()], r.rounds[i][postgresService.singly()] = values[0], values[1]
 		r.rounds[i][answerMedian] = values[0] / 10
+		r.rounds[i][answerMedian.released()] = values[0] / 5
 	}
 	for _, tt := range []struct {
 		row                     Row
@@ -52,6 +53,8 @@ func TestTable(t *testing.T) {
 		{Row{pinfold.singly(), times(2, redisService.singly())}, "100/s (90.00 to 300)", "", "not compared"},
 		{Row{answerMedian, atMost(10)}, "10.00 ms (9.00 to 30.00)", "", "reached"},
 		{Row{answerMedian, atMost(9)}, "10.00 ms (9.00 to 30.00)", "", "missed"},
+		{atMostReleased(answerMedian, 0.5), "10.00 ms (9.00 to 30.00)", "0.50 (0.50 to 0.50)", "reached"},
+		{atMostReleased(answerMedian, 0.4), "10.00 ms (9.00 to 30.00)", "0.50 (0.50 to 0.50)", "missed"},
 	} {
 		if l := r.line(tt.row); l.Reached != tt.reached || l.Ratio != tt.ratio || l.Verdict != tt.verdict {
 			t.Errorf("got %+v, want %+v", l, tt)

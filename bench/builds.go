@@ -47,11 +47,7 @@ func (b build) run(ctx context.Context, m measurement, round int, to *results) e
 	}
 	if b.released {
 		m.name += " of the released build"
-		renamed := figures{}
-		for f, value := range found {
-			renamed[f.released()] = value
-		}
-		found = renamed
+		found = found.renamed(figure.released)
 	}
 	to.add(round, m, found, err)
 	fmt.Fprintf(os.Stderr, "round %d of %d: %s, %.0f s\n", round+1, len(to.rounds), m.name, time.Since(began).Seconds())

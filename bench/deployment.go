@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -40,9 +41,10 @@ func gatewayHost(i int) string { return loopback(natsNodes + i) }
 func gatewayName(i int) string { return fmt.Sprint("gateway", i+1) }
 
 // deployment is a Pinfold cluster configured as in deploy/, with TLS on every connection: three NATS servers, one process of each
-// service, and one or more gateways.
+// service, and one or more gateways. Alternatively, it is one `pinfold up`, which has the name of the first gateway.
 type deployment struct {
 	dir, certs string
+	gateways   int
 
 	mu        sync.Mutex
 	processes map[string]*process // by names such as "nats1", "tap" and "gateway1"
@@ -64,17 +66,52 @@ func (b *bench) makeCerts(ctx context.Context, dir string, gateways int) (string
 	return certs, nil
 }
 
+// newDeployment creates the directory and the certificates of a deployment.
+func (b *bench) newDeployment(ctx context.Context, gateways int) (d *deployment, err error) {
+	d = &deployment{gateways: gateways, processes: map[string]*process{}}
+	if d.dir, err = b.folder(); err != nil {
+		return nil, err
+	}
+	d.certs, err = b.makeCerts(ctx, d.dir, gateways)
+	return d, err
+}
+
+// deployUp starts one `pinfold up` with TLS and the given flags.
+func (b *bench) deployUp(ctx context.Context, flags ...string) (*deployment, error) {
+	d, err := b.newDeployment(ctx, 1)
+	if err != nil {
+		return nil, err
+	}
+	d.processes[gatewayName(0)], err = b.startUp(ctx, filepath.Join(d.dir, "data"), append(flags,
+		"--listen", net.JoinHostPort(gatewayHost(0), gatewayPort), "--http", net.JoinHostPort(gatewayHost(0), pagePort),
+		"--tls-cert", filepath.Join(d.certs, "gateway", "tls.crt"), "--tls-key", filepath.Join(d.certs, "gateway", "tls.key"))...)
+	return d, err
+}
+
+// packsLog reports whether the build supports log format 3.
+func (b *bench) packsLog(ctx context.Context) (bool, error) {
+	help, err := exec.CommandContext(ctx, b.pinfold, "gateway", "--help").Output()
+	if err != nil {
+		return false, fmt.Errorf("pinfold gateway --help: %w", err)
+	}
+	return strings.Contains(string(help), "--log-format"), nil
+}
+
 // deploy starts a cluster, and returns when all of its processes are serving. The flags are passed to the gateways.
 func (b *bench) deploy(ctx context.Context, gateways int, flags ...string) (*deployment, error) {
 	self, err := os.Executable()
 	if err != nil {
 		return nil, err
 	}
-	d := &deployment{processes: map[string]*process{}}
-	if d.dir, err = b.folder(); err != nil {
+	packs, err := b.packsLog(ctx)
+	if err != nil {
 		return nil, err
 	}
-	if d.certs, err = b.makeCerts(ctx, d.dir, gateways); err != nil {
+	if packs {
+		flags = append(flags, "--log-format", "3")
+	}
+	d, err := b.newDeployment(ctx, gateways)
+	if err != nil {
 		return nil, err
 	}
 	if err := access.MakeFolder(d.secrets(), time.Now()); err != nil {
@@ -146,7 +183,7 @@ func (d *deployment) command(program, service, name, listen string) []string {
 // open connects phones to the first gateway, and pairs the people's pins.
 func (d *deployment) open(ctx context.Context, people *crew) (*service, error) {
 	s := &service{process: d.processes[gatewayName(0)]}
-	s.at.Token = filepath.Join(d.secrets(), access.OperatorTokenFile)
+	s.at.Token = cmp.Or(s.at.Token, filepath.Join(d.secrets(), access.OperatorTokenFile)) // only `pinfold up` prints it
 	var err error
 	if s.phones, err = dialTLS(s.at.Gateway, d.ca()); err != nil {
 		return nil, err

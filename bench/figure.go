@@ -40,10 +40,20 @@ const (
 // figures are what a measurement came to in one round.
 type figures map[figure]float64
 
+// renamed returns the same values under other figures.
+func (all figures) renamed(rename func(figure) figure) figures {
+	renamed := figures{}
+	for f, value := range all {
+		renamed[rename(f)] = value
+	}
+	return renamed
+}
+
 // The names of the measurements, by which they are asked for, and of what is measured.
 const (
 	limits   = "limits"
 	path     = "path"
+	auditing = "audit"
 	postgres = "PostgreSQL"
 	redis    = "Redis"
 	steady   = "steady"
@@ -83,15 +93,15 @@ var (
 
 	matched      = figure{"Tap fold, halves", "matcher alone, halves from the log", matcher, perSecond, synced}
 	rebuilt      = figure{"View rebuild, facts", "rebuild of a view, facts", matcher, perSecond, cache}
-	audited      = figure{"Audit, signatures", "audit verify, signatures", path, perSecond, nothing}
+	audited      = figure{"Audit, signatures", "audit verify, signatures", auditing, perSecond, nothing}
 	answerMedian = figure{"Response time, median", "answer to a phone at 2,000 halves/s, median", steady, millis, synced}
 	answerLast   = figure{"Response time, p99", "answer to a phone at 2,000 halves/s, p99", steady, millis, synced}
 	facesMedian  = figure{"Display update, median", "second half delivered to both faces updated, median", steady, millis, synced}
 	facesLast    = figure{"Display update, p99", "second half delivered to both faces updated, p99", steady, millis, synced}
 	readLast     = figure{"Read time, p99", "10,000 reads/s under that load, p99", steady, millis, nothing}
 	readRate     = figure{"Reads with p99 under 50 ms", "highest read rate with p99 under 50 ms", reads, perSecond, nothing}
-	idleWork     = figure{"Idle CPU, of one core", "idle: of a core", path, percent, nothing}
-	idleMemory   = figure{"Idle memory", "idle: anonymous memory", path, mebibytes, nothing}
+	idleWork     = figure{"Idle CPU, of one core", "idle: of a core", auditing, percent, nothing}
+	idleMemory   = figure{"Idle memory", "idle: anonymous memory", auditing, mebibytes, nothing}
 
 	matchedLarge  = figure{"Large log: tap fold, halves", "large log: matcher alone, halves from the log", large, perSecond, synced}
 	putsLarge     = figure{"bbolt put, large", "bbolt: the same, above as many keys as a large log has friendships", large, perSecond, synced}

@@ -20,7 +20,13 @@ import (
 	"pinfold/internal/sleep"
 )
 
-const gamesName = "games"
+const (
+	gamesName   = "games"
+	gamesUpName = "games-up"
+)
+
+// afterWindow is how long the load continues unchanged after the steady window, so that its last taps complete like the others.
+const afterWindow = tapLead + 2*time.Second
 
 // gamesScale is the size of a Games day.
 type gamesScale struct {
@@ -63,23 +69,41 @@ var (
 // gamesCPU is the CPU use of a group of processes in the steady window. Two busy cores are 200%.
 func gamesCPU(group string) figure { return gamesFigure("CPU, "+group, percent, nothing) }
 
-// gamesDay is a cluster with two gateways under the load of a venue.
+// onOneServer returns the same Games day figure as measured on one `pinfold up`.
+func (f figure) onOneServer() figure {
+	rename := strings.NewReplacer("Games day:", "Games day, one server:", "games:", "games-up:", " of the larger gateway", "", "gateways", "server").Replace
+	f.label, f.key, f.by = rename(f.label), rename(f.key), gamesUpName
+	return f
+}
+
+// gamesDay is a deployment under the load of a venue.
 type gamesDay struct {
+	name string // of the measurement
 	gamesScale
 	*deployment
 	*venue
 	found figures
 }
 
-// games measures a busy period of a Games day, and then the loss of a gateway under the same load. It fails if a tap is lost.
-// Each build gets the requests of its own page.
+// games measures a Games day on a cluster with two gateways, and then the loss of a gateway under the same load.
 func (b *bench) games(ctx context.Context) (figures, error) {
-	g := &gamesDay{gamesScale: b.scale.games, found: figures{}}
+	return b.gamesOn(ctx, gamesName, func(ctx context.Context, flags ...string) (*deployment, error) { return b.deploy(ctx, 2, flags...) })
+}
+
+// gamesUp measures a Games day on one `pinfold up`.
+func (b *bench) gamesUp(ctx context.Context) (figures, error) {
+	found, err := b.gamesOn(ctx, gamesUpName, b.deployUp)
+	return found.renamed(figure.onOneServer), err
+}
+
+// gamesOn measures a busy period of a Games day. It fails if a tap is lost. Each build gets the requests of its own page.
+func (b *bench) gamesOn(ctx context.Context, name string, deploy func(context.Context, ...string) (*deployment, error)) (figures, error) {
+	g := &gamesDay{name: name, gamesScale: b.scale.games, found: figures{}}
 	flags, err := b.enableQRTaps(ctx)
 	if err != nil {
 		return nil, err
 	}
-	if g.deployment, err = b.deploy(ctx, 2, append(flags, "--venue", "127.0.0.0/8")...); err != nil {
+	if g.deployment, err = deploy(ctx, append(flags, "--venue", "127.0.0.0/8")...); err != nil {
 		return nil, err
 	}
 	defer g.close()
@@ -96,7 +120,11 @@ func (b *bench) games(ctx context.Context) (figures, error) {
 	if err != nil {
 		return nil, err
 	}
-	meetings, err := g.plan(g.tapsIn(g.warm+g.steady+longestWait), true, func() bool { return false })
+	lasts := g.warm + g.steady + 2*afterWindow
+	if g.failsOver() {
+		lasts += longestWait
+	}
+	meetings, err := g.plan(g.tapsIn(lasts), true, func() bool { return false })
 	if err != nil {
 		return nil, err
 	}
@@ -146,7 +174,10 @@ func (b *bench) enableQRTaps(ctx context.Context) ([]string, error) {
 
 func (g *gamesDay) tapsIn(d time.Duration) int { return int(d.Seconds() * float64(g.taps)) }
 
-// run applies the load through the steady window and the failover. It returns the taps that took place, once all faces show them.
+// failsOver reports whether the measurement ends with the loss of a gateway.
+func (g *gamesDay) failsOver() bool { return g.gateways > 1 }
+
+// run applies the load through the steady window and any failover. It returns the taps that took place, once all faces show them.
 func (g *gamesDay) run(ctx context.Context, meetings []meeting, to profiles) ([]meeting, error) {
 	// Real phones do not pause together, so the generator collects garbage during the run only if it reaches 4 GiB.
 	runtime.GC()
@@ -160,8 +191,10 @@ func (g *gamesDay) run(ctx context.Context, meetings []meeting, to profiles) ([]
 	sleep.For(ctx, g.warm)
 	err := g.measureSteady(ctx, to)
 	if err == nil {
-		sleep.For(ctx, tapLead+2*time.Second) // so that the kill does not delay the window's last taps
+		sleep.For(ctx, afterWindow)
 		g.countErrors("after the steady window")
+	}
+	if err == nil && g.failsOver() {
 		err = g.measureFailover(ctx, to)
 	}
 	close(stop)
@@ -171,6 +204,10 @@ func (g *gamesDay) run(ctx context.Context, meetings []meeting, to profiles) ([]
 	}
 	if _, err := lastOf(ctx, meetings, g.shown); err != nil {
 		return nil, fmt.Errorf("a tap did not reach both faces: %w; failed requests: %v", err, g.tally.take().examples)
+	}
+	if !g.failsOver() {
+		g.countErrors("at the end")
+		return meetings, nil
 	}
 	g.found[failoverErrors] = float64(g.tally.take().errors)
 	g.found[failoverMemory], err = g.processes[gatewayName(0)].memory()
@@ -194,8 +231,8 @@ func (g *gamesDay) measureSteady(ctx context.Context, to profiles) error {
 	if err != nil {
 		return err
 	}
-	began, profiled := time.Now(), g.profileFor(ctx, to, gamesName, g.steady)
-	if err := to.ofSelf(gamesName+"-generator", func() error { sleep.For(ctx, g.steady); return ctx.Err() }); err != nil {
+	began, profiled := time.Now(), g.profileFor(ctx, to, g.name, g.steady)
+	if err := to.ofSelf(g.name+"-generator", func() error { sleep.For(ctx, g.steady); return ctx.Err() }); err != nil {
 		return err
 	}
 	after, err := g.worked()
@@ -207,7 +244,7 @@ func (g *gamesDay) measureSteady(ctx context.Context, to profiles) error {
 		g.found[gamesCPU(group)] = 100 * (after[group] - before[group]).Seconds() / elapsed
 	}
 	g.found[gamesRequests] = float64(g.countErrors("in the steady window").requests) / elapsed
-	for i := range 2 {
+	for i := range g.gateways {
 		memory, err := g.processes[gatewayName(i)].memory()
 		if err != nil {
 			return err
@@ -236,7 +273,7 @@ func (g *gamesDay) measureFailover(ctx context.Context, to profiles) error {
 	return profiled()
 }
 
-// latencies records how long the taps of the steady window took, and the slowest tap after it.
+// latencies records how long the taps of the steady window took, and the slowest tap of a failover.
 func (g *gamesDay) latencies(meetings []meeting) {
 	first, end := g.tapsIn(g.warm), g.tapsIn(g.warm+g.steady)
 	var all, qr spread
@@ -248,6 +285,9 @@ func (g *gamesDay) latencies(meetings []meeting) {
 	}
 	g.found[gamesMedian], g.found[gamesP99] = all.at(0.5), all.at(0.99)
 	g.found[gamesQRMedian], g.found[gamesQRP99] = qr.at(0.5), qr.at(0.99)
+	if !g.failsOver() {
+		return
+	}
 	for _, m := range meetings[end:] {
 		g.found[failoverSlowest] = max(g.found[failoverSlowest], g.shown(m).Sub(m.due).Seconds())
 	}

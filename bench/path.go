@@ -64,7 +64,12 @@ func halvesPerSecond(ctx context.Context, s taker, taps []tap, phones, each int)
 
 // bring has phones deliver all halves of the taps, so many in a call, and returns once all that follows can be read.
 func bring(ctx context.Context, s taker, taps []tap, phones, each int) error {
-	calls := slices.Collect(slices.Chunk(delivered(taps), each))
+	return bringInOrder(ctx, s, delivered(taps), phones, each)
+}
+
+// bringInOrder is bring for a given order of halves.
+func bringInOrder(ctx context.Context, s taker, halves []half, phones, each int) error {
+	calls := slices.Collect(slices.Chunk(halves, each))
 	var next atomic.Int64
 	group, calling := errgroup.WithContext(ctx)
 	for phone := range phones {
@@ -83,24 +88,30 @@ func bring(ctx context.Context, s taker, taps []tap, phones, each int) error {
 	return s.settle(ctx)
 }
 
-// path measures Pinfold: the whole path, then the audit of the log that this left, and what a `pinfold up` on it takes when nobody calls.
+// path measures the whole path through `pinfold up`.
 func (b *bench) path(ctx context.Context) (figures, error) {
-	data, err := b.folder()
-	if err != nil {
-		return nil, err
-	}
-	s, err := b.openPinfold(ctx, data, b.crew)
+	s, err := b.openWithFriends(ctx, b.crew, 0)
 	if err != nil {
 		return nil, err
 	}
 	found, err := b.wholePath(ctx, s, pinfold, s.at.Admin)
-	if err := errors.Join(err, s.close()); err != nil {
+	return found, errors.Join(err, s.close())
+}
+
+// auditAndIdle uploads all taps. It then measures the audit of that log, and an idle `pinfold up` on it.
+func (b *bench) auditAndIdle(ctx context.Context) (figures, error) {
+	s, err := b.openWithFriends(ctx, b.crew, len(b.crew.taps))
+	if err != nil {
 		return nil, err
 	}
-	if found[audited], err = b.audit(ctx, data); err != nil {
+	if err := s.close(); err != nil {
 		return nil, err
 	}
-	return found, b.idle(ctx, data, found)
+	found := figures{}
+	if found[audited], err = b.audit(ctx, s.data); err != nil {
+		return nil, err
+	}
+	return found, b.idle(ctx, s.data, found)
 }
 
 // audit returns how many signatures a second `pinfold audit verify` verifies, with all else that it does.

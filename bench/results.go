@@ -108,15 +108,18 @@ func (r *results) line(row Row) line {
 	l := line{What: reached.label, Reached: reached.unit.text(r.values(reached, nil)...), Class: reached.class, Command: again(reached)}
 	compared := r.values(reached, other)
 	if other == nil {
-		l.Goal = "at most " + reached.unit.text(row.goal.value)
+		l.Goal = reached.unit.text(row.goal.value)
 	} else {
 		l.Goal = fmt.Sprintf("%.4g × %s", row.goal.value, other.label)
 		l.Beside, l.Ratio, l.Command = other.unit.text(r.values(*other, nil)...), share.text(compared...), again(reached, *other)
 	}
+	if row.goal.upper {
+		l.Goal = "at most " + l.Goal
+	}
 	switch {
 	case len(compared) == 0:
 		l.Verdict = "not compared"
-	case (other == nil) == (median(compared) <= row.goal.value): // at most a number, or at least a share
+	case row.goal.upper == (median(compared) <= row.goal.value):
 		l.Verdict = "reached"
 	default:
 		l.Verdict = "missed"

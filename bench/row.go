@@ -8,19 +8,39 @@ type Row struct {
 
 // goal is what a figure is held against.
 type goal struct {
-	value float64 // at most, in the unit of the figure; or at least, as a share of another one
-	other *figure // that one, of a peer or a limit of the machine, in the same round; nil = none
+	value float64 // in the unit of the figure, or as a multiple of other
+	other *figure // a figure of the same round; nil = none
+	upper bool    // value is a maximum, not a minimum
 }
 
-func atMost(value float64) goal              { return goal{value: value} }
+func atMost(value float64) goal              { return goal{value: value, upper: true} }
 func times(value float64, other figure) goal { return goal{value: value, other: &other} }
 
+// atMostReleased returns a row that limits a figure to a multiple of the released build's.
+func atMostReleased(f figure, multiple float64) Row {
+	released := f.released()
+	return Row{f, goal{value: multiple, other: &released, upper: true}}
+}
+
 var table = []Row{
-	{pinfoldReplicated.singly(), times(1, postgresReplicated.singly())},
+	{pinfold.singly(), times(1, postgresService.singly())},
+	{pinfold.singly(), times(1, redisService.singly())},
+	{pinfold.inUploads(), times(0.7, postgresService.inUploads())},
+	{pinfoldReplicated.singly(), times(0.8, postgresReplicated.singly())},
+	{pinfoldReplicated.inUploads(), times(0.6, postgresReplicated.inUploads())},
+	atMostReleased(gamesMedian.onOneServer(), 0.5),
+	atMostReleased(gamesP99.onOneServer(), 0.25),
+	{gamesErrors.onOneServer(), atMost(0)},
+	{gamesMemory.onOneServer(), atMost(1024)},
+	atMostReleased(gamesMedian, 0.5),
 	{gamesP99, atMost(100)},
 	{gamesErrors, atMost(0)},
 	{failoverSeconds, atMost(30)},
-	{pinfold.singly(), times(0.8, postgresService.singly())},
+	atMostReleased(idleTap, 1.1),
+	{mixedCalls, times(0.9, mixedCalls.released())},
+	atMostReleased(coldList, 1.1),
+	atMostReleased(restartTime, 1.1),
+	atMostReleased(rebuildTime, 1.1),
 	{readRate, times(1.5, readRate.released())},
 	{audited, times(0.6, verifications)},
 	{tapRebuilt, times(1, tapRebuilt.released())},

@@ -57,6 +57,7 @@ const phones = 32
 // service is one behind the gateway's API: Pinfold, or what a team would build on a database.
 type service struct {
 	*process
+	data     string // the directory of `pinfold up`; "" for other systems
 	phones   []*grpc.ClientConn
 	sessions []*client.Session // of the people; nil = it asks for none
 	wearers  []string          // of the people
@@ -82,7 +83,7 @@ func (b *bench) openPinfold(ctx context.Context, data string, people *crew) (*se
 	if err != nil {
 		return nil, err
 	}
-	s := &service{process: p}
+	s := &service{process: p, data: data}
 	if s.phones, err = p.phones(phones); err != nil {
 		return nil, err
 	}

@@ -90,12 +90,14 @@ func newVenue(ctx context.Context, d *deployment, s *service, people *crew, apps
 		if err != nil {
 			return nil, err
 		}
-		first := rng.IntN(2)
+		first := rng.IntN(d.gateways)
 		app := &companion{
 			session: s.sessions[i], pin: people.pins[i], authorization: "Bearer " + token, phonePin: i%2 == 0,
 			online: make(chan struct{}), accepted: map[string]time.Time{},
 		}
-		app.gateways = []string{net.JoinHostPort(gatewayHost(first), pagePort), net.JoinHostPort(gatewayHost(1-first), pagePort)}
+		for n := range d.gateways {
+			app.gateways = append(app.gateways, net.JoinHostPort(gatewayHost((first+n)%d.gateways), pagePort))
+		}
 		app.tls, app.tally, app.page = config, &v.tally, newPage(app)
 		if !app.phonePin {
 			app.tab = tab(rng.IntN(int(stepsTab) + 1))
