@@ -49,7 +49,7 @@ type Config struct {
 	// Backoff returns how long to wait before an append or a read that failed so many times is tried again. Nil means
 	// exponential backoff with jitter, from 1 ms up to 1 s.
 	Backoff func(failures int) time.Duration
-	// Pace is the minimum time between turns that derive facts, under load (see eventlog.Pacer). 0 disables pacing.
+	// Pace is the minimum time between turns that append facts, under load (see eventlog.Pacer). 0 disables pacing.
 	Pace time.Duration
 }
 
@@ -248,12 +248,12 @@ func (r *Runner) turn(ctx context.Context) error {
 		r.publish()
 		return nil
 	}
-	t, began := turn{runner: r}, time.Now()
+	t, began, appended := turn{runner: r}, time.Now(), 0
 	err := r.View.Update(func(tx kv.Tx) error {
 		if err := t.fold(tx, r.held); err != nil {
 			return err
 		}
-		r.emit.traces = &t.traces
+		r.emit.traces, appended = &t.traces, len(r.emit.missing(t.derived))
 		if err := r.emit.append(ctx, t.derived); err != nil {
 			return err
 		}
@@ -275,17 +275,16 @@ func (r *Runner) turn(ctx context.Context) error {
 	r.advance(r.held[t.folded-1])
 	r.held = r.held[t.folded:]
 	r.publish()
-	r.pace(ctx, began, len(t.derived))
+	r.pace(ctx, began, appended)
 	return nil
 }
 
-// pace waits after a turn that derived facts under load, unless the fold has a backlog. Replicas count the facts that they derive, not
-// those that they append: otherwise a waiting replica would leave all appends to the other.
-func (r *Runner) pace(ctx context.Context, began time.Time, derived int) {
-	if derived == 0 {
+// pace waits after a turn that appended facts under load, unless the fold has a backlog.
+func (r *Runner) pace(ctx context.Context, began time.Time, appended int) {
+	if appended == 0 {
 		return
 	}
-	r.pacer.Record(began, derived)
+	r.pacer.Record(began, appended)
 	if wait := time.Until(r.pacer.Due()); wait > 0 && len(r.held) == 0 && !r.behind {
 		sleep.For(ctx, wait)
 	}
