@@ -334,7 +334,83 @@ func (x Medal) Number() protoreflect.EnumNumber {
 	return protoreflect.EnumNumber(x)
 }
 
-// Fact is one message of the log. Its subject names its family.
+// Pack is the payload of every message in a stream whose metadata has pinfold-format 3. It holds consecutive facts of the
+// family that the message's subject names. A fact's sequence is the number of facts in the stream up to and including it.
+type Pack struct {
+	state             protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Facts  [][]byte               `protobuf:"bytes,1,rep,name=facts,proto3"`
+	xxx_hidden_Traces []string               `protobuf:"bytes,2,rep,name=traces,proto3"`
+	unknownFields     protoimpl.UnknownFields
+	sizeCache         protoimpl.SizeCache
+}
+
+func (x *Pack) Reset() {
+	*x = Pack{}
+	mi := &file_pinfold_log_v1_log_proto_msgTypes[0]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Pack) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Pack) ProtoMessage() {}
+
+func (x *Pack) ProtoReflect() protoreflect.Message {
+	mi := &file_pinfold_log_v1_log_proto_msgTypes[0]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *Pack) GetFacts() [][]byte {
+	if x != nil {
+		return x.xxx_hidden_Facts
+	}
+	return nil
+}
+
+func (x *Pack) GetTraces() []string {
+	if x != nil {
+		return x.xxx_hidden_Traces
+	}
+	return nil
+}
+
+func (x *Pack) SetFacts(v [][]byte) {
+	x.xxx_hidden_Facts = v
+}
+
+func (x *Pack) SetTraces(v []string) {
+	x.xxx_hidden_Traces = v
+}
+
+type Pack_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// 1 to 1,000 encoded Facts, in log order. They are bytes because hashes cover their exact encoding.
+	Facts [][]byte
+	// Either empty, or one W3C traceparent for each fact; "" = that fact has no trace. No hash covers them.
+	Traces []string
+}
+
+func (b0 Pack_builder) Build() *Pack {
+	m0 := &Pack{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Facts = b.Facts
+	x.xxx_hidden_Traces = b.Traces
+	return m0
+}
+
+// Fact is one entry of the log. In formats 1 and 2 it is the payload of a message, and in format 3 an element of a Pack.
+// The message's subject names its family.
 type Fact struct {
 	state            protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Cause uint64                 `protobuf:"varint,1,opt,name=cause,proto3"`
@@ -347,7 +423,7 @@ type Fact struct {
 
 func (x *Fact) Reset() {
 	*x = Fact{}
-	mi := &file_pinfold_log_v1_log_proto_msgTypes[0]
+	mi := &file_pinfold_log_v1_log_proto_msgTypes[1]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -359,7 +435,7 @@ func (x *Fact) String() string {
 func (*Fact) ProtoMessage() {}
 
 func (x *Fact) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_log_v1_log_proto_msgTypes[0]
+	mi := &file_pinfold_log_v1_log_proto_msgTypes[1]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1296,7 +1372,7 @@ func (b0 Fact_builder) Build() *Fact {
 type case_Fact_Fact protoreflect.FieldNumber
 
 func (x case_Fact_Fact) String() string {
-	md := file_pinfold_log_v1_log_proto_msgTypes[0].Descriptor()
+	md := file_pinfold_log_v1_log_proto_msgTypes[1].Descriptor()
 	if x == 0 {
 		return "not set"
 	}
@@ -1460,7 +1536,7 @@ type PinRegistered struct {
 
 func (x *PinRegistered) Reset() {
 	*x = PinRegistered{}
-	mi := &file_pinfold_log_v1_log_proto_msgTypes[1]
+	mi := &file_pinfold_log_v1_log_proto_msgTypes[2]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1472,7 +1548,7 @@ func (x *PinRegistered) String() string {
 func (*PinRegistered) ProtoMessage() {}
 
 func (x *PinRegistered) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_log_v1_log_proto_msgTypes[1]
+	mi := &file_pinfold_log_v1_log_proto_msgTypes[2]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1572,7 +1648,7 @@ type PinPaired struct {
 
 func (x *PinPaired) Reset() {
 	*x = PinPaired{}
-	mi := &file_pinfold_log_v1_log_proto_msgTypes[2]
+	mi := &file_pinfold_log_v1_log_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1584,7 +1660,7 @@ func (x *PinPaired) String() string {
 func (*PinPaired) ProtoMessage() {}
 
 func (x *PinPaired) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_log_v1_log_proto_msgTypes[2]
+	mi := &file_pinfold_log_v1_log_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1736,7 +1812,7 @@ type PinRetired struct {
 
 func (x *PinRetired) Reset() {
 	*x = PinRetired{}
-	mi := &file_pinfold_log_v1_log_proto_msgTypes[3]
+	mi := &file_pinfold_log_v1_log_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1748,7 +1824,7 @@ func (x *PinRetired) String() string {
 func (*PinRetired) ProtoMessage() {}
 
 func (x *PinRetired) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_log_v1_log_proto_msgTypes[3]
+	mi := &file_pinfold_log_v1_log_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1844,7 +1920,7 @@ type WearerErased struct {
 
 func (x *WearerErased) Reset() {
 	*x = WearerErased{}
-	mi := &file_pinfold_log_v1_log_proto_msgTypes[4]
+	mi := &file_pinfold_log_v1_log_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1856,7 +1932,7 @@ func (x *WearerErased) String() string {
 func (*WearerErased) ProtoMessage() {}
 
 func (x *WearerErased) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_log_v1_log_proto_msgTypes[4]
+	mi := &file_pinfold_log_v1_log_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1953,7 +2029,7 @@ type RulesAdopted struct {
 
 func (x *RulesAdopted) Reset() {
 	*x = RulesAdopted{}
-	mi := &file_pinfold_log_v1_log_proto_msgTypes[5]
+	mi := &file_pinfold_log_v1_log_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1965,7 +2041,7 @@ func (x *RulesAdopted) String() string {
 func (*RulesAdopted) ProtoMessage() {}
 
 func (x *RulesAdopted) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_log_v1_log_proto_msgTypes[5]
+	mi := &file_pinfold_log_v1_log_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2236,7 +2312,7 @@ type Sport struct {
 
 func (x *Sport) Reset() {
 	*x = Sport{}
-	mi := &file_pinfold_log_v1_log_proto_msgTypes[6]
+	mi := &file_pinfold_log_v1_log_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2248,7 +2324,7 @@ func (x *Sport) String() string {
 func (*Sport) ProtoMessage() {}
 
 func (x *Sport) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_log_v1_log_proto_msgTypes[6]
+	mi := &file_pinfold_log_v1_log_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2338,7 +2414,7 @@ type ZoneOffset struct {
 
 func (x *ZoneOffset) Reset() {
 	*x = ZoneOffset{}
-	mi := &file_pinfold_log_v1_log_proto_msgTypes[7]
+	mi := &file_pinfold_log_v1_log_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2350,7 +2426,7 @@ func (x *ZoneOffset) String() string {
 func (*ZoneOffset) ProtoMessage() {}
 
 func (x *ZoneOffset) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_log_v1_log_proto_msgTypes[7]
+	mi := &file_pinfold_log_v1_log_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2411,7 +2487,7 @@ type TimePassed struct {
 
 func (x *TimePassed) Reset() {
 	*x = TimePassed{}
-	mi := &file_pinfold_log_v1_log_proto_msgTypes[8]
+	mi := &file_pinfold_log_v1_log_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2423,7 +2499,7 @@ func (x *TimePassed) String() string {
 func (*TimePassed) ProtoMessage() {}
 
 func (x *TimePassed) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_log_v1_log_proto_msgTypes[8]
+	mi := &file_pinfold_log_v1_log_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2472,7 +2548,7 @@ type TimeCorrected struct {
 
 func (x *TimeCorrected) Reset() {
 	*x = TimeCorrected{}
-	mi := &file_pinfold_log_v1_log_proto_msgTypes[9]
+	mi := &file_pinfold_log_v1_log_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2484,7 +2560,7 @@ func (x *TimeCorrected) String() string {
 func (*TimeCorrected) ProtoMessage() {}
 
 func (x *TimeCorrected) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_log_v1_log_proto_msgTypes[9]
+	mi := &file_pinfold_log_v1_log_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2566,7 +2642,7 @@ type Restored struct {
 
 func (x *Restored) Reset() {
 	*x = Restored{}
-	mi := &file_pinfold_log_v1_log_proto_msgTypes[10]
+	mi := &file_pinfold_log_v1_log_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2578,7 +2654,7 @@ func (x *Restored) String() string {
 func (*Restored) ProtoMessage() {}
 
 func (x *Restored) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_log_v1_log_proto_msgTypes[10]
+	mi := &file_pinfold_log_v1_log_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2686,7 +2762,7 @@ type HalfReported struct {
 
 func (x *HalfReported) Reset() {
 	*x = HalfReported{}
-	mi := &file_pinfold_log_v1_log_proto_msgTypes[11]
+	mi := &file_pinfold_log_v1_log_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2698,7 +2774,7 @@ func (x *HalfReported) String() string {
 func (*HalfReported) ProtoMessage() {}
 
 func (x *HalfReported) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_log_v1_log_proto_msgTypes[11]
+	mi := &file_pinfold_log_v1_log_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2784,7 +2860,7 @@ type StepsReported struct {
 
 func (x *StepsReported) Reset() {
 	*x = StepsReported{}
-	mi := &file_pinfold_log_v1_log_proto_msgTypes[12]
+	mi := &file_pinfold_log_v1_log_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2796,7 +2872,7 @@ func (x *StepsReported) String() string {
 func (*StepsReported) ProtoMessage() {}
 
 func (x *StepsReported) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_log_v1_log_proto_msgTypes[12]
+	mi := &file_pinfold_log_v1_log_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2885,7 +2961,7 @@ type Unfriended struct {
 
 func (x *Unfriended) Reset() {
 	*x = Unfriended{}
-	mi := &file_pinfold_log_v1_log_proto_msgTypes[13]
+	mi := &file_pinfold_log_v1_log_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2897,7 +2973,7 @@ func (x *Unfriended) String() string {
 func (*Unfriended) ProtoMessage() {}
 
 func (x *Unfriended) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_log_v1_log_proto_msgTypes[13]
+	mi := &file_pinfold_log_v1_log_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3029,7 +3105,7 @@ type Blocked struct {
 
 func (x *Blocked) Reset() {
 	*x = Blocked{}
-	mi := &file_pinfold_log_v1_log_proto_msgTypes[14]
+	mi := &file_pinfold_log_v1_log_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3041,7 +3117,7 @@ func (x *Blocked) String() string {
 func (*Blocked) ProtoMessage() {}
 
 func (x *Blocked) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_log_v1_log_proto_msgTypes[14]
+	mi := &file_pinfold_log_v1_log_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3188,7 +3264,7 @@ type Unblocked struct {
 
 func (x *Unblocked) Reset() {
 	*x = Unblocked{}
-	mi := &file_pinfold_log_v1_log_proto_msgTypes[15]
+	mi := &file_pinfold_log_v1_log_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3200,7 +3276,7 @@ func (x *Unblocked) String() string {
 func (*Unblocked) ProtoMessage() {}
 
 func (x *Unblocked) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_log_v1_log_proto_msgTypes[15]
+	mi := &file_pinfold_log_v1_log_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3315,7 +3391,7 @@ type FriendshipRevoked struct {
 
 func (x *FriendshipRevoked) Reset() {
 	*x = FriendshipRevoked{}
-	mi := &file_pinfold_log_v1_log_proto_msgTypes[16]
+	mi := &file_pinfold_log_v1_log_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3327,7 +3403,7 @@ func (x *FriendshipRevoked) String() string {
 func (*FriendshipRevoked) ProtoMessage() {}
 
 func (x *FriendshipRevoked) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_log_v1_log_proto_msgTypes[16]
+	mi := &file_pinfold_log_v1_log_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3421,7 +3497,7 @@ type BackgroundChosen struct {
 
 func (x *BackgroundChosen) Reset() {
 	*x = BackgroundChosen{}
-	mi := &file_pinfold_log_v1_log_proto_msgTypes[17]
+	mi := &file_pinfold_log_v1_log_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3433,7 +3509,7 @@ func (x *BackgroundChosen) String() string {
 func (*BackgroundChosen) ProtoMessage() {}
 
 func (x *BackgroundChosen) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_log_v1_log_proto_msgTypes[17]
+	mi := &file_pinfold_log_v1_log_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3532,7 +3608,7 @@ type AwardRevoked struct {
 
 func (x *AwardRevoked) Reset() {
 	*x = AwardRevoked{}
-	mi := &file_pinfold_log_v1_log_proto_msgTypes[18]
+	mi := &file_pinfold_log_v1_log_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3544,7 +3620,7 @@ func (x *AwardRevoked) String() string {
 func (*AwardRevoked) ProtoMessage() {}
 
 func (x *AwardRevoked) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_log_v1_log_proto_msgTypes[18]
+	mi := &file_pinfold_log_v1_log_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3652,7 +3728,7 @@ type FriendshipFormed struct {
 
 func (x *FriendshipFormed) Reset() {
 	*x = FriendshipFormed{}
-	mi := &file_pinfold_log_v1_log_proto_msgTypes[19]
+	mi := &file_pinfold_log_v1_log_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3664,7 +3740,7 @@ func (x *FriendshipFormed) String() string {
 func (*FriendshipFormed) ProtoMessage() {}
 
 func (x *FriendshipFormed) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_log_v1_log_proto_msgTypes[19]
+	mi := &file_pinfold_log_v1_log_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3765,7 +3841,7 @@ type FriendshipEnded struct {
 
 func (x *FriendshipEnded) Reset() {
 	*x = FriendshipEnded{}
-	mi := &file_pinfold_log_v1_log_proto_msgTypes[20]
+	mi := &file_pinfold_log_v1_log_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3777,7 +3853,7 @@ func (x *FriendshipEnded) String() string {
 func (*FriendshipEnded) ProtoMessage() {}
 
 func (x *FriendshipEnded) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_log_v1_log_proto_msgTypes[20]
+	mi := &file_pinfold_log_v1_log_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3872,7 +3948,7 @@ type HalfRefused struct {
 
 func (x *HalfRefused) Reset() {
 	*x = HalfRefused{}
-	mi := &file_pinfold_log_v1_log_proto_msgTypes[21]
+	mi := &file_pinfold_log_v1_log_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3884,7 +3960,7 @@ func (x *HalfRefused) String() string {
 func (*HalfRefused) ProtoMessage() {}
 
 func (x *HalfRefused) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_log_v1_log_proto_msgTypes[21]
+	mi := &file_pinfold_log_v1_log_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3946,7 +4022,7 @@ type BackgroundUnlocked struct {
 
 func (x *BackgroundUnlocked) Reset() {
 	*x = BackgroundUnlocked{}
-	mi := &file_pinfold_log_v1_log_proto_msgTypes[22]
+	mi := &file_pinfold_log_v1_log_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3958,7 +4034,7 @@ func (x *BackgroundUnlocked) String() string {
 func (*BackgroundUnlocked) ProtoMessage() {}
 
 func (x *BackgroundUnlocked) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_log_v1_log_proto_msgTypes[22]
+	mi := &file_pinfold_log_v1_log_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4038,7 +4114,7 @@ type MedalAwarded struct {
 
 func (x *MedalAwarded) Reset() {
 	*x = MedalAwarded{}
-	mi := &file_pinfold_log_v1_log_proto_msgTypes[23]
+	mi := &file_pinfold_log_v1_log_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4050,7 +4126,7 @@ func (x *MedalAwarded) String() string {
 func (*MedalAwarded) ProtoMessage() {}
 
 func (x *MedalAwarded) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_log_v1_log_proto_msgTypes[23]
+	mi := &file_pinfold_log_v1_log_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4129,7 +4205,7 @@ type StepGoalReached struct {
 
 func (x *StepGoalReached) Reset() {
 	*x = StepGoalReached{}
-	mi := &file_pinfold_log_v1_log_proto_msgTypes[24]
+	mi := &file_pinfold_log_v1_log_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4141,7 +4217,7 @@ func (x *StepGoalReached) String() string {
 func (*StepGoalReached) ProtoMessage() {}
 
 func (x *StepGoalReached) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_log_v1_log_proto_msgTypes[24]
+	mi := &file_pinfold_log_v1_log_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4213,7 +4289,10 @@ var File_pinfold_log_v1_log_proto protoreflect.FileDescriptor
 
 const file_pinfold_log_v1_log_proto_rawDesc = "" +
 	"\n" +
-	"\x18pinfold/log/v1/log.proto\x12\x0epinfold.log.v1\"\xcd\f\n" +
+	"\x18pinfold/log/v1/log.proto\x12\x0epinfold.log.v1\"4\n" +
+	"\x04Pack\x12\x14\n" +
+	"\x05facts\x18\x01 \x03(\fR\x05facts\x12\x16\n" +
+	"\x06traces\x18\x02 \x03(\tR\x06traces\"\xcd\f\n" +
 	"\x04Fact\x12\x14\n" +
 	"\x05cause\x18\x01 \x01(\x04R\x05cause\x12\x14\n" +
 	"\x05index\x18\x02 \x01(\rR\x05index\x12\x14\n" +
@@ -4433,7 +4512,7 @@ const file_pinfold_log_v1_log_proto_rawDesc = "" +
 	"MEDAL_GOLD\x10\x03B$Z\"pinfold/proto/pinfold/log/v1;logv1b\x06proto3"
 
 var file_pinfold_log_v1_log_proto_enumTypes = make([]protoimpl.EnumInfo, 6)
-var file_pinfold_log_v1_log_proto_msgTypes = make([]protoimpl.MessageInfo, 25)
+var file_pinfold_log_v1_log_proto_msgTypes = make([]protoimpl.MessageInfo, 26)
 var file_pinfold_log_v1_log_proto_goTypes = []any{
 	(PinKind)(0),               // 0: pinfold.log.v1.PinKind
 	(Retirement)(0),            // 1: pinfold.log.v1.Retirement
@@ -4441,59 +4520,60 @@ var file_pinfold_log_v1_log_proto_goTypes = []any{
 	(Ending)(0),                // 3: pinfold.log.v1.Ending
 	(Refusal)(0),               // 4: pinfold.log.v1.Refusal
 	(Medal)(0),                 // 5: pinfold.log.v1.Medal
-	(*Fact)(nil),               // 6: pinfold.log.v1.Fact
-	(*PinRegistered)(nil),      // 7: pinfold.log.v1.PinRegistered
-	(*PinPaired)(nil),          // 8: pinfold.log.v1.PinPaired
-	(*PinRetired)(nil),         // 9: pinfold.log.v1.PinRetired
-	(*WearerErased)(nil),       // 10: pinfold.log.v1.WearerErased
-	(*RulesAdopted)(nil),       // 11: pinfold.log.v1.RulesAdopted
-	(*Sport)(nil),              // 12: pinfold.log.v1.Sport
-	(*ZoneOffset)(nil),         // 13: pinfold.log.v1.ZoneOffset
-	(*TimePassed)(nil),         // 14: pinfold.log.v1.TimePassed
-	(*TimeCorrected)(nil),      // 15: pinfold.log.v1.TimeCorrected
-	(*Restored)(nil),           // 16: pinfold.log.v1.Restored
-	(*HalfReported)(nil),       // 17: pinfold.log.v1.HalfReported
-	(*StepsReported)(nil),      // 18: pinfold.log.v1.StepsReported
-	(*Unfriended)(nil),         // 19: pinfold.log.v1.Unfriended
-	(*Blocked)(nil),            // 20: pinfold.log.v1.Blocked
-	(*Unblocked)(nil),          // 21: pinfold.log.v1.Unblocked
-	(*FriendshipRevoked)(nil),  // 22: pinfold.log.v1.FriendshipRevoked
-	(*BackgroundChosen)(nil),   // 23: pinfold.log.v1.BackgroundChosen
-	(*AwardRevoked)(nil),       // 24: pinfold.log.v1.AwardRevoked
-	(*FriendshipFormed)(nil),   // 25: pinfold.log.v1.FriendshipFormed
-	(*FriendshipEnded)(nil),    // 26: pinfold.log.v1.FriendshipEnded
-	(*HalfRefused)(nil),        // 27: pinfold.log.v1.HalfRefused
-	(*BackgroundUnlocked)(nil), // 28: pinfold.log.v1.BackgroundUnlocked
-	(*MedalAwarded)(nil),       // 29: pinfold.log.v1.MedalAwarded
-	(*StepGoalReached)(nil),    // 30: pinfold.log.v1.StepGoalReached
+	(*Pack)(nil),               // 6: pinfold.log.v1.Pack
+	(*Fact)(nil),               // 7: pinfold.log.v1.Fact
+	(*PinRegistered)(nil),      // 8: pinfold.log.v1.PinRegistered
+	(*PinPaired)(nil),          // 9: pinfold.log.v1.PinPaired
+	(*PinRetired)(nil),         // 10: pinfold.log.v1.PinRetired
+	(*WearerErased)(nil),       // 11: pinfold.log.v1.WearerErased
+	(*RulesAdopted)(nil),       // 12: pinfold.log.v1.RulesAdopted
+	(*Sport)(nil),              // 13: pinfold.log.v1.Sport
+	(*ZoneOffset)(nil),         // 14: pinfold.log.v1.ZoneOffset
+	(*TimePassed)(nil),         // 15: pinfold.log.v1.TimePassed
+	(*TimeCorrected)(nil),      // 16: pinfold.log.v1.TimeCorrected
+	(*Restored)(nil),           // 17: pinfold.log.v1.Restored
+	(*HalfReported)(nil),       // 18: pinfold.log.v1.HalfReported
+	(*StepsReported)(nil),      // 19: pinfold.log.v1.StepsReported
+	(*Unfriended)(nil),         // 20: pinfold.log.v1.Unfriended
+	(*Blocked)(nil),            // 21: pinfold.log.v1.Blocked
+	(*Unblocked)(nil),          // 22: pinfold.log.v1.Unblocked
+	(*FriendshipRevoked)(nil),  // 23: pinfold.log.v1.FriendshipRevoked
+	(*BackgroundChosen)(nil),   // 24: pinfold.log.v1.BackgroundChosen
+	(*AwardRevoked)(nil),       // 25: pinfold.log.v1.AwardRevoked
+	(*FriendshipFormed)(nil),   // 26: pinfold.log.v1.FriendshipFormed
+	(*FriendshipEnded)(nil),    // 27: pinfold.log.v1.FriendshipEnded
+	(*HalfRefused)(nil),        // 28: pinfold.log.v1.HalfRefused
+	(*BackgroundUnlocked)(nil), // 29: pinfold.log.v1.BackgroundUnlocked
+	(*MedalAwarded)(nil),       // 30: pinfold.log.v1.MedalAwarded
+	(*StepGoalReached)(nil),    // 31: pinfold.log.v1.StepGoalReached
 }
 var file_pinfold_log_v1_log_proto_depIdxs = []int32{
-	7,  // 0: pinfold.log.v1.Fact.pin_registered:type_name -> pinfold.log.v1.PinRegistered
-	8,  // 1: pinfold.log.v1.Fact.pin_paired:type_name -> pinfold.log.v1.PinPaired
-	9,  // 2: pinfold.log.v1.Fact.pin_retired:type_name -> pinfold.log.v1.PinRetired
-	10, // 3: pinfold.log.v1.Fact.wearer_erased:type_name -> pinfold.log.v1.WearerErased
-	11, // 4: pinfold.log.v1.Fact.rules_adopted:type_name -> pinfold.log.v1.RulesAdopted
-	14, // 5: pinfold.log.v1.Fact.time_passed:type_name -> pinfold.log.v1.TimePassed
-	15, // 6: pinfold.log.v1.Fact.time_corrected:type_name -> pinfold.log.v1.TimeCorrected
-	16, // 7: pinfold.log.v1.Fact.restored:type_name -> pinfold.log.v1.Restored
-	17, // 8: pinfold.log.v1.Fact.half_reported:type_name -> pinfold.log.v1.HalfReported
-	19, // 9: pinfold.log.v1.Fact.unfriended:type_name -> pinfold.log.v1.Unfriended
-	20, // 10: pinfold.log.v1.Fact.blocked:type_name -> pinfold.log.v1.Blocked
-	21, // 11: pinfold.log.v1.Fact.unblocked:type_name -> pinfold.log.v1.Unblocked
-	22, // 12: pinfold.log.v1.Fact.friendship_revoked:type_name -> pinfold.log.v1.FriendshipRevoked
-	18, // 13: pinfold.log.v1.Fact.steps_reported:type_name -> pinfold.log.v1.StepsReported
-	23, // 14: pinfold.log.v1.Fact.background_chosen:type_name -> pinfold.log.v1.BackgroundChosen
-	24, // 15: pinfold.log.v1.Fact.award_revoked:type_name -> pinfold.log.v1.AwardRevoked
-	25, // 16: pinfold.log.v1.Fact.friendship_formed:type_name -> pinfold.log.v1.FriendshipFormed
-	26, // 17: pinfold.log.v1.Fact.friendship_ended:type_name -> pinfold.log.v1.FriendshipEnded
-	27, // 18: pinfold.log.v1.Fact.half_refused:type_name -> pinfold.log.v1.HalfRefused
-	28, // 19: pinfold.log.v1.Fact.background_unlocked:type_name -> pinfold.log.v1.BackgroundUnlocked
-	29, // 20: pinfold.log.v1.Fact.medal_awarded:type_name -> pinfold.log.v1.MedalAwarded
-	30, // 21: pinfold.log.v1.Fact.step_goal_reached:type_name -> pinfold.log.v1.StepGoalReached
+	8,  // 0: pinfold.log.v1.Fact.pin_registered:type_name -> pinfold.log.v1.PinRegistered
+	9,  // 1: pinfold.log.v1.Fact.pin_paired:type_name -> pinfold.log.v1.PinPaired
+	10, // 2: pinfold.log.v1.Fact.pin_retired:type_name -> pinfold.log.v1.PinRetired
+	11, // 3: pinfold.log.v1.Fact.wearer_erased:type_name -> pinfold.log.v1.WearerErased
+	12, // 4: pinfold.log.v1.Fact.rules_adopted:type_name -> pinfold.log.v1.RulesAdopted
+	15, // 5: pinfold.log.v1.Fact.time_passed:type_name -> pinfold.log.v1.TimePassed
+	16, // 6: pinfold.log.v1.Fact.time_corrected:type_name -> pinfold.log.v1.TimeCorrected
+	17, // 7: pinfold.log.v1.Fact.restored:type_name -> pinfold.log.v1.Restored
+	18, // 8: pinfold.log.v1.Fact.half_reported:type_name -> pinfold.log.v1.HalfReported
+	20, // 9: pinfold.log.v1.Fact.unfriended:type_name -> pinfold.log.v1.Unfriended
+	21, // 10: pinfold.log.v1.Fact.blocked:type_name -> pinfold.log.v1.Blocked
+	22, // 11: pinfold.log.v1.Fact.unblocked:type_name -> pinfold.log.v1.Unblocked
+	23, // 12: pinfold.log.v1.Fact.friendship_revoked:type_name -> pinfold.log.v1.FriendshipRevoked
+	19, // 13: pinfold.log.v1.Fact.steps_reported:type_name -> pinfold.log.v1.StepsReported
+	24, // 14: pinfold.log.v1.Fact.background_chosen:type_name -> pinfold.log.v1.BackgroundChosen
+	25, // 15: pinfold.log.v1.Fact.award_revoked:type_name -> pinfold.log.v1.AwardRevoked
+	26, // 16: pinfold.log.v1.Fact.friendship_formed:type_name -> pinfold.log.v1.FriendshipFormed
+	27, // 17: pinfold.log.v1.Fact.friendship_ended:type_name -> pinfold.log.v1.FriendshipEnded
+	28, // 18: pinfold.log.v1.Fact.half_refused:type_name -> pinfold.log.v1.HalfRefused
+	29, // 19: pinfold.log.v1.Fact.background_unlocked:type_name -> pinfold.log.v1.BackgroundUnlocked
+	30, // 20: pinfold.log.v1.Fact.medal_awarded:type_name -> pinfold.log.v1.MedalAwarded
+	31, // 21: pinfold.log.v1.Fact.step_goal_reached:type_name -> pinfold.log.v1.StepGoalReached
 	0,  // 22: pinfold.log.v1.PinRegistered.kind:type_name -> pinfold.log.v1.PinKind
 	1,  // 23: pinfold.log.v1.PinRetired.reason:type_name -> pinfold.log.v1.Retirement
-	12, // 24: pinfold.log.v1.RulesAdopted.sports:type_name -> pinfold.log.v1.Sport
-	13, // 25: pinfold.log.v1.RulesAdopted.zone:type_name -> pinfold.log.v1.ZoneOffset
+	13, // 24: pinfold.log.v1.RulesAdopted.sports:type_name -> pinfold.log.v1.Sport
+	14, // 25: pinfold.log.v1.RulesAdopted.zone:type_name -> pinfold.log.v1.ZoneOffset
 	2,  // 26: pinfold.log.v1.FriendshipRevoked.reason:type_name -> pinfold.log.v1.Revocation
 	2,  // 27: pinfold.log.v1.AwardRevoked.reason:type_name -> pinfold.log.v1.Revocation
 	3,  // 28: pinfold.log.v1.FriendshipEnded.ending:type_name -> pinfold.log.v1.Ending
@@ -4511,7 +4591,7 @@ func file_pinfold_log_v1_log_proto_init() {
 	if File_pinfold_log_v1_log_proto != nil {
 		return
 	}
-	file_pinfold_log_v1_log_proto_msgTypes[0].OneofWrappers = []any{
+	file_pinfold_log_v1_log_proto_msgTypes[1].OneofWrappers = []any{
 		(*fact_PinRegistered)(nil),
 		(*fact_PinPaired)(nil),
 		(*fact_PinRetired)(nil),
@@ -4541,7 +4621,7 @@ func file_pinfold_log_v1_log_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_pinfold_log_v1_log_proto_rawDesc), len(file_pinfold_log_v1_log_proto_rawDesc)),
 			NumEnums:      6,
-			NumMessages:   25,
+			NumMessages:   26,
 			NumExtensions: 0,
 			NumServices:   0,
 		},
