@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"math"
 	"reflect"
 	"strings"
 	"sync"
@@ -535,6 +536,7 @@ func testRewritten(t *testing.T, log eventlog.Log) {
 		{"another epoch", eventlog.Position{Epoch: 2, Seq: 3, Hash: positionBefore(t, log, 4).Hash}, "previously read epoch 2, but the log is now epoch 1"},
 		{"another epoch from the beginning", eventlog.Position{Epoch: 2}, "previously read epoch 2, but the log is now epoch 1"},
 		{"past the end", eventlog.Position{Epoch: 1, Seq: 6, Hash: other.Hash()}, "read up to sequence 6, but the log now ends at 5"},
+		{"at the highest sequence", eventlog.Position{Epoch: 1, Seq: math.MaxUint64, Hash: other.Hash()}, "but the log now ends at 5"},
 		{"far past the end", eventlog.Position{Epoch: 1, Seq: 1 << 40, Hash: other.Hash()}, "but the log now ends at 5"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {

@@ -84,3 +84,52 @@ func DecodePlain(payload []byte) (r fact.Record, ok bool) {
 	f, d, ok := decodeFormed(payload)
 	return fact.Record{Fact: f, Derivation: d}, ok
 }
+
+// The limits of a reader's buffer.
+const (
+	Prefetch      = prefetch
+	PrefetchBytes = prefetchBytes
+)
+
+// Buffer is the state of a reader's prefetching.
+type Buffer struct {
+	Facts, Bytes int
+	Asking       bool // a request is open
+	Budget       int  // bytes that the latest request still allows
+	MaxBytes     int  // of each request
+}
+
+// BufferOf returns the state of the reader's prefetching.
+func BufferOf(r Reader) Buffer {
+	source := sourceOf(r)
+	source.mu.Lock()
+	defer source.mu.Unlock()
+	return Buffer{len(source.ready), payloadBytes(source.ready), source.asked > 0, source.budget, source.maxBytes}
+}
+
+// Share lets a reader that has returned all facts become or join the shared reader, and reports whether it did.
+func Share(r Reader) bool {
+	f := r.(*follower)
+	_, _, _ = f.take(1)
+	return f.with != nil
+}
+
+// LimitIndex sets how many marks the log's index holds.
+func LimitIndex(l *JetStream, n int) {
+	l.tail.index.mu.Lock()
+	defer l.tail.index.mu.Unlock()
+	l.tail.index.limit = n
+}
+
+// Marks returns the number of marks in the log's index.
+func Marks(l *JetStream) int {
+	l.tail.index.mu.Lock()
+	defer l.tail.index.mu.Unlock()
+	return l.tail.index.marks.Len()
+}
+
+// ParseHint parses a value of Pinfold-Hint. It also returns the value that a writer would send for the same mark.
+func ParseHint(text string) (msg uint64, last fact.Seq, canonical string, ok bool) {
+	m, ok := parseHint(text)
+	return m.msg, m.last, m.hint(), ok
+}

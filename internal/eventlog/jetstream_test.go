@@ -16,6 +16,7 @@ import (
 	"go.uber.org/goleak"
 
 	"pinfold/internal/eventlog"
+	"pinfold/internal/eventlog/logtest"
 	"pinfold/internal/fact"
 	"pinfold/internal/rules"
 )
@@ -58,6 +59,23 @@ func encodedRecord(t testing.TB, r fact.Record) []byte {
 	return b
 }
 
+// payloadOf returns the payload of a message that holds one encoded fact.
+func payloadOf(format eventlog.Format, encoded []byte) []byte {
+	if format == eventlog.Packed {
+		return eventlog.Pack(encoded)
+	}
+	return encoded
+}
+
+// alternating returns n facts that need a message each in both formats.
+func alternating(first, n int) []fact.Record {
+	records := times(first, n)
+	for i := 1; i < n; i += 2 {
+		records[i] = goals(first+i, 1)[0]
+	}
+	return records
+}
+
 func TestOpenWithoutStream(t *testing.T) {
 	_, nc := startEmbedded(t, t.TempDir())
 	if log, err := eventlog.Open(t.Context(), nc, games); !errors.Is(err, eventlog.ErrNoLog) {
@@ -79,7 +97,9 @@ func TestOpenWithoutStream(t *testing.T) {
 	}
 }
 
-func TestCreateTwice(t *testing.T) {
+func TestCreateTwice(t *testing.T) { logtest.BothFormats(t, testCreateTwice) }
+
+func testCreateTwice(t *testing.T, format eventlog.Format) {
 	_, nc := startEmbedded(t, t.TempDir())
 	const gateways = 4
 	logs := make([]*eventlog.JetStream, gateways)
@@ -87,7 +107,7 @@ func TestCreateTwice(t *testing.T) {
 	for i := range logs {
 		wg.Go(func() {
 			var err error
-			if logs[i], err = eventlog.Create(t.Context(), nc, games, 1); err != nil {
+			if logs[i], err = eventlog.Create(t.Context(), nc, games, 1, format); err != nil {
 				t.Errorf("create: %v", err)
 			}
 		})
@@ -109,14 +129,16 @@ func TestCreateTwice(t *testing.T) {
 }
 
 // TestReopen stops the server and starts another one on the same files.
-func TestReopen(t *testing.T) {
+func TestReopen(t *testing.T) { logtest.BothFormats(t, testReopen) }
+
+func testReopen(t *testing.T, format eventlog.Format) {
 	dir := t.TempDir()
 	server, err := eventlog.StartEmbedded(dir, 0, slog.New(slog.DiscardHandler))
 	if err != nil {
 		t.Fatal(err)
 	}
 	nc := connect(t, server)
-	log := create(t, nc, games)
+	log := create(t, nc, games, format)
 	mustAppend(t, log, append(times(1, 3), goals(1, 5)...)...)
 	nc.Close()
 	server.Stop()
@@ -148,14 +170,16 @@ func TestEmbeddedLeavesNothing(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	log := create(t, nc, games)
-	mustAppend(t, log, times(1, 3)...)
-	r, err := log.Read(t.Context(), eventlog.Position{})
-	if err != nil {
-		t.Fatal(err)
+	for _, format := range []eventlog.Format{eventlog.Unpacked, eventlog.Packed} {
+		log := create(t, nc, fmt.Sprint("format-", format), format)
+		mustAppend(t, log, times(1, 3)...)
+		r, err := log.Read(t.Context(), eventlog.Position{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		readN(t, r, 1, 3)
+		r.Close()
 	}
-	readN(t, r, 1, 3)
-	r.Close()
 	nc.Close()
 	server.Stop()
 	goleak.VerifyNone(t, had)
@@ -171,9 +195,11 @@ func TestEmbeddedSyncs(t *testing.T) {
 }
 
 // TestStreamConfig checks the promises of the stream: what is stored stays, and a batch is atomic.
-func TestStreamConfig(t *testing.T) {
+func TestStreamConfig(t *testing.T) { logtest.BothFormats(t, testStreamConfig) }
+
+func testStreamConfig(t *testing.T, format eventlog.Format) {
 	_, nc := startEmbedded(t, t.TempDir())
-	mustAppend(t, create(t, nc, games), times(1, 3)...)
+	mustAppend(t, create(t, nc, games, format), alternating(1, 3)...)
 	js := raw(t, nc)
 	stream, err := js.Stream(t.Context(), streamName)
 	if err != nil {
@@ -232,7 +258,7 @@ func TestStreamConfig(t *testing.T) {
 }
 
 // restoreStream makes the stream of epoch 2, as a restore does, and opens it. An empty kept says nothing of it.
-func restoreStream(t *testing.T, nc *nats.Conn, games, kept string) (*eventlog.JetStream, error) {
+func restoreStream(t *testing.T, nc *nats.Conn, format eventlog.Format, games, kept string) (*eventlog.JetStream, error) {
 	t.Helper()
 	js, err := jetstream.New(nc)
 	if err != nil {
@@ -243,8 +269,13 @@ func restoreStream(t *testing.T, nc *nats.Conn, games, kept string) (*eventlog.J
 		Storage: jetstream.FileStorage, Discard: jetstream.DiscardNew,
 		DenyDelete: true, DenyPurge: true, AllowAtomicPublish: true,
 	}
+	key := "pinfold-kept"
+	c.Metadata = map[string]string{}
+	if format == eventlog.Packed {
+		key, c.Metadata = "pinfold-kept-facts", map[string]string{"pinfold-format": "3", "pinfold-legacy-steps": "true"}
+	}
 	if kept != "" {
-		c.Metadata = map[string]string{"pinfold-kept": kept}
+		c.Metadata[key] = kept
 	}
 	if _, err := js.CreateStream(t.Context(), c); err != nil {
 		t.Fatal(err)
@@ -253,14 +284,16 @@ func restoreStream(t *testing.T, nc *nats.Conn, games, kept string) (*eventlog.J
 }
 
 // TestKeptIsChecked opens restored streams that say of themselves what cannot be.
-func TestKeptIsChecked(t *testing.T) {
+func TestKeptIsChecked(t *testing.T) { logtest.BothFormats(t, testKeptIsChecked) }
+
+func testKeptIsChecked(t *testing.T, format eventlog.Format) {
 	_, nc := startEmbedded(t, t.TempDir())
 	for i, kept := range []string{"0", "-1", "two", "18446744073709551616"} {
-		if _, err := restoreStream(t, nc, fmt.Sprintf("kept-%d", i), kept); err == nil || !strings.Contains(err.Error(), "pinfold-kept") {
+		if _, err := restoreStream(t, nc, format, fmt.Sprintf("kept-%d", i), kept); err == nil || !strings.Contains(err.Error(), "pinfold-kept") {
 			t.Errorf("kept %q: got %v, want an error that names it", kept, err)
 		}
 	}
-	log, err := restoreStream(t, nc, "none", "")
+	log, err := restoreStream(t, nc, format, "none", "")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -288,7 +321,8 @@ func TestFirstVersion(t *testing.T) {
 		"opens":  {nil, &opens, ""},
 		"closes": {nil, &closes, ""},
 		"ours":   {map[string]string{"pinfold-format": "2"}, &opens, ""},
-		"later":  {map[string]string{"pinfold-format": "3"}, nil, "this version supports only format 2"},
+		"packed": {map[string]string{"pinfold-format": "3"}, nil, ""},
+		"later":  {map[string]string{"pinfold-format": "4"}, nil, "this version supports only formats 1 to 3"},
 	} {
 		if _, err := js.CreateStream(t.Context(), jetstream.StreamConfig{
 			Name: "PINFOLD_" + name + "_1", Subjects: []string{"pinfold." + name + ".*"}, Storage: jetstream.FileStorage,
@@ -316,11 +350,13 @@ func TestFirstVersion(t *testing.T) {
 
 // TestStoredHeader reads messages as a restore writes them, with the time at which each was stored first. The header
 // counts up to the last that the restore kept, and nowhere else: not behind it, and not in a log that was never restored.
-func TestStoredHeader(t *testing.T) {
+func TestStoredHeader(t *testing.T) { logtest.BothFormats(t, testStoredHeader) }
+
+func testStoredHeader(t *testing.T, format eventlog.Format) {
 	_, nc := startEmbedded(t, t.TempDir())
-	payload := encodedRecord(t, times(1, 1)[0])
+	payload := payloadOf(format, encodedRecord(t, times(1, 1)[0]))
 	long := nats.Header{"Pinfold-Stored": {"1626998400123"}}
-	_, err := restoreStream(t, nc, games, "2")
+	_, err := restoreStream(t, nc, format, games, "2")
 	for have, h := range []nats.Header{long, nil, long} { // before there is a fact of its own, nobody may come between
 		if want := fmt.Sprintf("and has %d of 2 facts", have); !errors.Is(err, eventlog.ErrUnreachable) || !strings.Contains(err.Error(), want) {
 			t.Errorf("with %d facts: got %v, want that it is being restored: %s", have, err, want)
@@ -344,7 +380,7 @@ func TestStoredHeader(t *testing.T) {
 		t.Errorf("at 1: got %+v, %v, %v, want it stored at %v", m, ok, err, msgs[0].Stored)
 	}
 
-	log := create(t, nc, "first")
+	log := create(t, nc, "first", format)
 	publish(t, nc, "pinfold.first.time", long, payload)
 	wantStoredNow(t, "in a log of the first epoch", readN(t, reader(t, log, 1), 1, 1)[0].Stored)
 
@@ -370,9 +406,11 @@ func wantStoredNow(t *testing.T, where string, got fact.UnixMilli) {
 
 // TestUnreadable puts messages into the stream that no build understands. A reader hands out what stands before, and
 // then an error by which a fold stops and says where.
-func TestUnreadable(t *testing.T) {
+func TestUnreadable(t *testing.T) { logtest.BothFormats(t, testUnreadable) }
+
+func testUnreadable(t *testing.T, format eventlog.Format) {
 	_, nc := startEmbedded(t, t.TempDir())
-	payload := encodedRecord(t, times(1, 1)[0])
+	payload := payloadOf(format, encodedRecord(t, times(1, 1)[0]))
 	for _, tt := range []struct {
 		name    string
 		subject string
@@ -387,15 +425,15 @@ func TestUnreadable(t *testing.T) {
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			games := "g" + strings.ToLower(strings.ReplaceAll(tt.name, " ", "-"))
-			if _, err := restoreStream(t, nc, games, "3"); !errors.Is(err, eventlog.ErrUnreachable) {
+			if _, err := restoreStream(t, nc, format, games, "3"); !errors.Is(err, eventlog.ErrUnreachable) {
 				t.Fatalf("a log that is being restored: got %v", err)
 			}
 			for _, r := range times(1, 2) {
-				publish(t, nc, "pinfold."+games+".time", nil, encodedRecord(t, r))
+				publish(t, nc, "pinfold."+games+".time", nil, payloadOf(format, encodedRecord(t, r)))
 			}
 			publish(t, nc, "pinfold."+games+"."+tt.subject, tt.header, payload)
 			for _, r := range goals(1, 2) {
-				publish(t, nc, "pinfold."+games+".goal", nil, encodedRecord(t, r))
+				publish(t, nc, "pinfold."+games+".goal", nil, payloadOf(format, encodedRecord(t, r)))
 			}
 			log, err := eventlog.Open(t.Context(), nc, games)
 			if err != nil {
@@ -434,12 +472,14 @@ func wantDecodeError(t *testing.T, msgs []eventlog.Message, err error, seq fact.
 
 // TestHeaderOfServer: a message of the log with a header as the server's own words have is no word of the server, whoever
 // managed to append it. It is read, and found to be no fact.
-func TestHeaderOfServer(t *testing.T) {
+func TestHeaderOfServer(t *testing.T) { logtest.BothFormats(t, testHeaderOfServer) }
+
+func testHeaderOfServer(t *testing.T, format eventlog.Format) {
 	_, nc := startEmbedded(t, t.TempDir())
-	log := create(t, nc, games)
+	log := create(t, nc, games, format)
 	mustAppend(t, log, times(1, 1)...)
 	for _, status := range []string{"100", "408", "409"} {
-		publish(t, nc, timeFamily, nats.Header{"Status": {status}}, nil)
+		publish(t, nc, timeFamily, nats.Header{"Status": {status}}, payloadOf(format, nil))
 	}
 	mustAppend(t, log, times(5, 1)...)
 	for _, m := range readN(t, reader(t, log, 1), 1, 5)[1:4] {
@@ -450,19 +490,23 @@ func TestHeaderOfServer(t *testing.T) {
 }
 
 // TestUndecodable does the same with a payload: the reader hands it out, since not every reader needs to understand it.
-func TestUndecodable(t *testing.T) {
+func TestUndecodable(t *testing.T) { logtest.BothFormats(t, testUndecodable) }
+
+func testUndecodable(t *testing.T, format eventlog.Format) {
 	_, nc := startEmbedded(t, t.TempDir())
-	log := create(t, nc, games)
-	publish(t, nc, timeFamily, nil, []byte{0xff})
+	log := create(t, nc, games, format)
+	publish(t, nc, timeFamily, nil, payloadOf(format, []byte{0xff}))
 	m := readN(t, reader(t, log, 1), 1, 1)[0]
 	_, err := m.Decode()
 	wantDecodeError(t, nil, err, 1, []string{"sequence 1", "family time"})
 }
 
 // TestCutConnection closes the connection while batches are on their way: no Append may then say that it stored one.
-func TestCutConnection(t *testing.T) {
+func TestCutConnection(t *testing.T) { logtest.BothFormats(t, testCutConnection) }
+
+func testCutConnection(t *testing.T, format eventlog.Format) {
 	server, healthy := startEmbedded(t, t.TempDir())
-	create(t, healthy, games)
+	create(t, healthy, games, format)
 	nc := connect(t, server)
 	log, err := eventlog.Open(t.Context(), nc, games)
 	if err != nil {
@@ -517,10 +561,12 @@ func TestCutConnection(t *testing.T) {
 }
 
 // TestLostDelivery: what got lost on the way to the reader is asked for again, and no gap of the log.
-func TestLostDelivery(t *testing.T) {
+func TestLostDelivery(t *testing.T) { logtest.BothFormats(t, testLostDelivery) }
+
+func testLostDelivery(t *testing.T, format eventlog.Format) {
 	_, nc := startEmbedded(t, t.TempDir())
-	log := create(t, nc, games)
-	mustAppend(t, log, times(1, 3)...)
+	log := create(t, nc, games, format)
+	mustAppend(t, log, alternating(1, 3)...)
 	for name, c := range map[string]struct {
 		delivery int // as the server counts: three went before
 		final    bool
@@ -532,7 +578,7 @@ func TestLostDelivery(t *testing.T) {
 			r := reader(t, log, 1)
 			readN(t, r, 1, 3)
 			eventlog.Deliver(r, &nats.Msg{
-				Subject: timeFamily, Data: encodedRecord(t, times(5, 1)[0]),
+				Subject: timeFamily, Data: payloadOf(format, encodedRecord(t, times(5, 1)[0])),
 				Reply: fmt.Sprintf("$JS.ACK.%s.reader.1.5.%d.1600000000000000000.0", streamName, c.delivery),
 			})
 			msgs, err := r.Next(patience(t), 1)
@@ -544,9 +590,11 @@ func TestLostDelivery(t *testing.T) {
 }
 
 // TestUnanswered takes the stream away behind the log's back, and the server, and lets the caller's time run out.
-func TestUnanswered(t *testing.T) {
+func TestUnanswered(t *testing.T) { logtest.BothFormats(t, testUnanswered) }
+
+func testUnanswered(t *testing.T, format eventlog.Format) {
 	server, nc := startEmbedded(t, t.TempDir())
-	log := create(t, nc, games)
+	log := create(t, nc, games, format)
 	ended, cancel := context.WithCancel(t.Context())
 	cancel()
 	for _, n := range []int{1, 3} {
@@ -570,10 +618,12 @@ func TestUnanswered(t *testing.T) {
 const notTheLast = "others"
 
 // TestReplaced restores the log into a second epoch while someone still works with the first.
-func TestReplaced(t *testing.T) {
+func TestReplaced(t *testing.T) { logtest.BothFormats(t, testReplaced) }
+
+func testReplaced(t *testing.T, format eventlog.Format) {
 	_, nc := startEmbedded(t, t.TempDir())
 	create(t, nc, notTheLast)
-	old := create(t, nc, games)
+	old := create(t, nc, games, format)
 	mustAppend(t, old, times(1, 3)...)
 	r := reader(t, old, 1)
 	readN(t, r, 1, 3)
@@ -643,18 +693,20 @@ func TestForeignStream(t *testing.T) {
 }
 
 // TestFull gives the stream a bound that it does not have otherwise: a batch that does not fit is refused whole.
-func TestFull(t *testing.T) {
+func TestFull(t *testing.T) { logtest.BothFormats(t, testFull) }
+
+func testFull(t *testing.T, format eventlog.Format) {
 	_, nc := startEmbedded(t, t.TempDir())
 	for _, tt := range []struct {
 		name  string
 		bound func(c *jetstream.StreamConfig)
 	}{
 		{"messages", func(c *jetstream.StreamConfig) { c.MaxMsgs = 4 }},
-		{"bytes", func(c *jetstream.StreamConfig) { c.MaxBytes = 800 }},
+		{"bytes", func(c *jetstream.StreamConfig) { c.MaxBytes = 1000 }},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			log := create(t, nc, "full-"+tt.name)
-			mustAppend(t, log, times(1, 3)...)
+			log := create(t, nc, "full-"+tt.name, format)
+			mustAppend(t, log, alternating(1, 3)...)
 			js := raw(t, nc)
 			stream, err := js.Stream(t.Context(), "PINFOLD_full-"+tt.name+"_1")
 			if err != nil {
@@ -665,9 +717,14 @@ func TestFull(t *testing.T) {
 			if _, err := js.UpdateStream(t.Context(), c); err != nil {
 				t.Fatal(err)
 			}
-			seq, err := log.Append(t.Context(), eventlog.Batch{Records: times(4, 20)})
-			if !errors.Is(err, eventlog.ErrFull) {
-				t.Errorf("got %d, %v, want ErrFull", seq, err)
+			batches := [][]fact.Record{alternating(4, 20)}
+			if format == eventlog.Unpacked || tt.name == "bytes" { // a packed log has room for one more message
+				batches = append(batches, times(4, 200))
+			}
+			for _, records := range batches {
+				if seq, err := log.Append(t.Context(), eventlog.Batch{Records: records}); !errors.Is(err, eventlog.ErrFull) {
+					t.Errorf("%d facts: got %d, %v, want ErrFull", len(records), seq, err)
+				}
 			}
 			wantHead(t, log, 3)
 		})

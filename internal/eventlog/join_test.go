@@ -8,14 +8,17 @@ import (
 	"testing"
 
 	"pinfold/internal/eventlog"
+	"pinfold/internal/eventlog/logtest"
 	"pinfold/internal/fact"
 )
 
 // TestJoin lets many append at the same time, to a server within the process, what it may store in one batch. Each hears of its own
 // facts only: where they are, that a fence was wrong, or that it was late.
-func TestJoin(t *testing.T) {
+func TestJoin(t *testing.T) { logtest.BothFormats(t, testJoin) }
+
+func testJoin(t *testing.T, format eventlog.Format) {
 	_, nc := startEmbedded(t, t.TempDir())
-	log := create(t, nc, games, eventlog.Unpacked)
+	log := create(t, nc, games, format)
 	mustAppend(t, log, goals(1, 1)...)
 	const writers, rounds = 12, 30
 	var (

@@ -61,6 +61,10 @@ func (s *said) holds(text string) bool {
 // and are gone.
 func TestOlderCopy(t *testing.T) {
 	t.Parallel()
+	logtest.BothFormats(t, testOlderCopy)
+}
+
+func testOlderCopy(t *testing.T, format eventlog.Format) {
 	for name, tt := range map[string]struct {
 		before, behind int // facts that are written anew before the reading begins again, and while it does
 		want           string
@@ -75,7 +79,7 @@ func TestOlderCopy(t *testing.T) {
 			t.Parallel()
 			s := logtest.Start(t)
 			nc := s.Connect()
-			log := create(t, nc, games)
+			log := create(t, nc, games, format)
 			mustAppend(t, log, times(1, 60)...)
 			s.Stop()
 			kept := s.Keep()
@@ -134,9 +138,13 @@ func TestOlderCopy(t *testing.T) {
 // TestOutage appends while the server is away: each try fails at once, and none of them is stored later.
 func TestOutage(t *testing.T) {
 	t.Parallel()
+	logtest.BothFormats(t, testOutage)
+}
+
+func testOutage(t *testing.T, format eventlog.Format) {
 	s := logtest.Start(t)
 	nc := s.Connect()
-	log := create(t, nc, games)
+	log := create(t, nc, games, format)
 	mustAppend(t, log, times(1, 3)...)
 	r := reader(t, log, 1)
 	readN(t, r, 1, 3)
@@ -152,13 +160,17 @@ func TestOutage(t *testing.T) {
 	if msgs, err := r.Next(patience(t), 1); !errors.Is(err, eventlog.ErrUnreachable) {
 		t.Errorf("next: got %v, %v, want ErrUnreachable", msgs, err)
 	}
+	at := "get message 2"
+	if format == eventlog.Packed {
+		at = "get message 1"
+	}
 	for what, ask := range map[string]func() error{
-		"get the last sequence":        func() error { _, err := log.Head(t.Context()); return err },
-		"the last fact of family time": func() error { _, _, err := log.LastOf(t.Context(), fact.Clock); return err },
-		"the fact at sequence 2":       func() error { _, _, err := log.At(t.Context(), 2); return err },
-		"read from sequence 1":         func() error { _, err := log.Read(t.Context(), eventlog.Position{}); return err },
-		"find the stream":              func() error { _, err := eventlog.Open(t.Context(), nc, games); return err },
-		"find the stream for new":      func() error { _, err := eventlog.Create(t.Context(), nc, "new", 1); return err },
+		"get the last sequence":             func() error { _, err := log.Head(t.Context()); return err },
+		"the last message on " + timeFamily: func() error { _, _, err := log.LastOf(t.Context(), fact.Clock); return err },
+		at:                                  func() error { _, _, err := log.At(t.Context(), 2); return err },
+		"read from sequence 1":              func() error { _, err := log.Read(t.Context(), eventlog.Position{}); return err },
+		"find the stream":                   func() error { _, err := eventlog.Open(t.Context(), nc, games); return err },
+		"find the stream for new":           func() error { _, err := eventlog.Create(t.Context(), nc, "new", 1); return err },
 	} {
 		if err := ask(); !errors.Is(err, eventlog.ErrUnreachable) || !strings.Contains(err.Error(), what) {
 			t.Errorf("got %v, want ErrUnreachable and what was asked: %s", err, what)
@@ -175,6 +187,10 @@ func TestOutage(t *testing.T) {
 // TestSilentServer gives each call a server that takes the connection and answers nothing more.
 func TestSilentServer(t *testing.T) {
 	t.Parallel()
+	logtest.BothFormats(t, testSilentServer)
+}
+
+func testSilentServer(t *testing.T, format eventlog.Format) {
 	s := logtest.Start(t)
 	frozen := newProxy(t, s.URL())
 	nc, err := eventlog.Connect(frozen.url(), "test", false, slog.New(slog.DiscardHandler))
@@ -182,7 +198,7 @@ func TestSilentServer(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer nc.Close()
-	log := create(t, nc, games)
+	log := create(t, nc, games, format)
 	mustAppend(t, log, times(1, 3)...)
 	r := reader(t, log, 1)
 	readN(t, r, 1, 3)
@@ -376,6 +392,10 @@ func TestUntilClosed(t *testing.T) {
 // TestRefused has servers that will never take a batch. The error names the limit.
 func TestRefused(t *testing.T) {
 	t.Parallel()
+	logtest.BothFormats(t, testRefused)
+}
+
+func testRefused(t *testing.T, format eventlog.Format) {
 	for name, tt := range map[string]struct {
 		limit func(*server.Options)
 		batch []fact.Record
@@ -384,7 +404,7 @@ func TestRefused(t *testing.T) {
 	}{
 		"max_batch_size": {
 			func(o *server.Options) { o.JetStreamLimits.MaxBatchSize = 100 },
-			times(1, 101),
+			alternating(1, 101),
 			[]string{"max_batch_size", "100"},
 			true,
 		},
@@ -413,7 +433,7 @@ func TestRefused(t *testing.T) {
 			t.Parallel()
 			s := logtest.Start(t)
 			nc := s.Connect()
-			log := create(t, nc, games)
+			log := create(t, nc, games, format)
 			s.Stop()
 			s.Start(tt.limit)
 			back(t, log)
@@ -446,9 +466,11 @@ func denied(subject string) func(*server.Options) {
 }
 
 // TestDeletedConsumer takes the consumer away from a reader that waits.
-func TestDeletedConsumer(t *testing.T) {
+func TestDeletedConsumer(t *testing.T) { logtest.BothFormats(t, testDeletedConsumer) }
+
+func testDeletedConsumer(t *testing.T, format eventlog.Format) {
 	_, nc := startEmbedded(t, t.TempDir())
-	log := create(t, nc, games)
+	log := create(t, nc, games, format)
 	mustAppend(t, log, times(1, 3)...)
 	r := reader(t, log, 1)
 	readN(t, r, 1, 3)
@@ -476,8 +498,12 @@ func deleteConsumers(t *testing.T, nc *nats.Conn) {
 // TestLeastPermissions: what docs/operations/nats.md says that a service's user needs is enough.
 func TestLeastPermissions(t *testing.T) {
 	t.Parallel()
+	logtest.BothFormats(t, testLeastPermissions)
+}
+
+func testLeastPermissions(t *testing.T, format eventlog.Format) {
 	s := logtest.Start(t)
-	create(t, s.Connect(), games)
+	create(t, s.Connect(), games, format)
 	s.Stop()
 	s.Start(func(o *server.Options) {
 		o.Users = []*server.User{{Username: "pinfold", Permissions: &server.Permissions{

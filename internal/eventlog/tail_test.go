@@ -7,14 +7,17 @@ import (
 	"testing"
 
 	"pinfold/internal/eventlog"
+	"pinfold/internal/eventlog/logtest"
 	"pinfold/internal/fact"
 )
 
 // TestReadTogether has readers from several places, and by several connections, follow a log that grows. Each gets all of it, and at its
 // end they are one for the server.
-func TestReadTogether(t *testing.T) {
+func TestReadTogether(t *testing.T) { logtest.BothFormats(t, testReadTogether) }
+
+func testReadTogether(t *testing.T, format eventlog.Format) {
 	server, nc := startEmbedded(t, t.TempDir())
-	log := create(t, nc, games)
+	log := create(t, nc, games, format)
 	all := times(1, 2000)
 	mustAppend(t, log, all[:1000]...)
 	readers := make([]eventlog.Reader, 6)
@@ -61,9 +64,11 @@ func TestReadTogether(t *testing.T) {
 }
 
 // TestReadBehind lets one of two readers rest until what it has not read is not kept any more.
-func TestReadBehind(t *testing.T) {
+func TestReadBehind(t *testing.T) { logtest.BothFormats(t, testReadBehind) }
+
+func testReadBehind(t *testing.T, format eventlog.Format) {
 	_, nc := startEmbedded(t, t.TempDir())
-	log := create(t, nc, games)
+	log := create(t, nc, games, format)
 	eventlog.KeepForReaders(log, 10)
 	all := times(1, 500)
 	mustAppend(t, log, all[0])
@@ -87,9 +92,11 @@ func TestReadBehind(t *testing.T) {
 }
 
 // TestLostTogether takes their consumer away from readers that wait: each hears of it, and can begin again.
-func TestLostTogether(t *testing.T) {
+func TestLostTogether(t *testing.T) { logtest.BothFormats(t, testLostTogether) }
+
+func testLostTogether(t *testing.T, format eventlog.Format) {
 	_, nc := startEmbedded(t, t.TempDir())
-	log := create(t, nc, games)
+	log := create(t, nc, games, format)
 	mustAppend(t, log, times(1, 1)...)
 	readers := []eventlog.Reader{reader(t, log, 1), reader(t, log, 1), reader(t, log, 1)}
 	var next []<-chan result
@@ -111,17 +118,21 @@ func TestLostTogether(t *testing.T) {
 }
 
 // TestStarvedReaderIsNotShared checks that a reader with an empty buffer does not lead the others while it is behind the log.
-func TestStarvedReaderIsNotShared(t *testing.T) {
+func TestStarvedReaderIsNotShared(t *testing.T) { logtest.BothFormats(t, testStarvedReaderIsNotShared) }
+
+func testStarvedReaderIsNotShared(t *testing.T, format eventlog.Format) {
 	_, nc := startEmbedded(t, t.TempDir())
-	if eventlog.Starve(reader(t, create(t, nc, games), 1)) {
+	if eventlog.Starve(reader(t, create(t, nc, games, format), 1)) {
 		t.Error("a reader that is behind became the shared reader")
 	}
 }
 
 // TestLostReaderDoesNotJoin checks that a reader which lost its consumer reports that, so that its position is compared again.
-func TestLostReaderDoesNotJoin(t *testing.T) {
+func TestLostReaderDoesNotJoin(t *testing.T) { logtest.BothFormats(t, testLostReaderDoesNotJoin) }
+
+func testLostReaderDoesNotJoin(t *testing.T, format eventlog.Format) {
 	_, nc := startEmbedded(t, t.TempDir())
-	log := create(t, nc, games)
+	log := create(t, nc, games, format)
 	a, b, lost := reader(t, log, 1), reader(t, log, 1), reader(t, log, 1)
 	eventlog.Lose(lost)
 	next := []<-chan result{nextInBackground(patience(t), a), nextInBackground(patience(t), b)}
