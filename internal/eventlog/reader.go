@@ -285,7 +285,7 @@ func (r *jetstreamReader) add(raw *jetstream.RawStreamMsg) error {
 	}
 	r.buffered += payloadBytes(r.ready[before:])
 	if len(r.ready) > 0 && r.ready[0].Seq < r.from {
-		r.shift(min(int(r.from-r.ready[0].Seq), len(r.ready)))
+		r.shift(int(min(r.from-r.ready[0].Seq, fact.Seq(len(r.ready)))))
 	}
 	return nil
 }
