@@ -93,13 +93,14 @@ func (l *JetStream) messages(ctx context.Context, facts []Message, fences map[fa
 
 // fence returns the stream sequence of the message that ends with a fact. If there is none, the fact is not the last of its family.
 //
-// A stale mark is harmless here. If the writer knows the fact from the current log, reading it has replaced any stale mark. If not, the
-// fence is as outdated as it would be in an unpacked log.
+// A stale mark would let the fence pass if a message with other facts has taken the place of a lost one. So only a mark of the live shared
+// reader is used without a search.
 func (l *JetStream) fence(ctx context.Context, seq fact.Seq) (uint64, error) {
 	if l.format == Unpacked || seq == 0 {
 		return uint64(seq), nil
 	}
-	if _, m := l.tail.index.around(seq); m.last == seq {
+	first, next := l.tail.followed()
+	if _, m := l.tail.index.around(seq); m.last == seq && first <= m.msg && m.msg < next {
 		return m.msg, nil
 	}
 	p, err := l.search().find(ctx, seq)

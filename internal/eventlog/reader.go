@@ -389,6 +389,13 @@ func (r *jetstreamReader) isAtEnd() bool {
 	return r.pending == 0
 }
 
+// received returns the stream sequences that have arrived, from first to just before next.
+func (r *jetstreamReader) received() (first, next uint64) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.wantMsg - r.delivered, r.wantMsg
+}
+
 // first returns the first message, if one comes within the wait.
 func (r *jetstreamReader) first(ctx context.Context, wait time.Duration) (Message, bool, error) {
 	limited, cancel := context.WithTimeout(ctx, wait)

@@ -48,6 +48,16 @@ func (t *tail) await(ctx context.Context, msg uint64, timeout time.Duration) (ma
 	}
 }
 
+// followed returns the stream sequences that the live shared reader has read, from first to just before next. Their marks are not stale.
+func (t *tail) followed() (first, next uint64) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if !t.isLive() {
+		return 0, 0
+	}
+	return t.end.source.received()
+}
+
 // isLive reports whether a shared reader is still following the log. After a lost connection its messages may come from a log that
 // has since been rewritten, so nobody joins it. The caller holds t.mu.
 func (t *tail) isLive() bool { return t.end != nil && t.end.err == nil && t.end.source.Err() == nil }
