@@ -36,7 +36,13 @@ func until(t *testing.T, what string, f func() bool) {
 // back returns once the log answers again.
 func back(t *testing.T, log *eventlog.JetStream) {
 	t.Helper()
-	until(t, "the log answers again", func() bool { _, err := log.Head(t.Context()); return err == nil })
+	until(t, "the log answers again", func() bool {
+		// A request that was sent to the stopped server would take its whole timeout.
+		ctx, cancel := context.WithTimeout(t.Context(), 250*time.Millisecond)
+		defer cancel()
+		_, err := log.Head(ctx)
+		return err == nil
+	})
 }
 
 // said collects what is logged. It is searched in lower case.

@@ -127,6 +127,25 @@ func TestForgedHint(t *testing.T) {
 	}
 }
 
+// TestAppendCost checks that a writer which follows the log needs no lookup, either for its fence or for its result.
+func TestAppendCost(t *testing.T) {
+	t.Parallel()
+	log := create(t, logtest.Start(t).Connect(), games, eventlog.Packed)
+	follow(t, log, 0)
+	fewest, fence := math.MaxInt, mustAppend(t, log, times(1, 3)...)
+	for range 20 { // on a busy machine, some appends give up waiting for the reader
+		fewest = min(fewest, requests(log, func() {
+			var err error
+			if fence, err = appendFenced(t, log, fence, times(1, 3)); err != nil {
+				t.Fatal(err)
+			}
+		}))
+	}
+	if fewest != 1 {
+		t.Errorf("an append took at least %d requests, want 1", fewest)
+	}
+}
+
 // requests returns how many requests f sends on the log's connection.
 func requests(log eventlog.Log, f func()) int {
 	before := sentBy(log)
