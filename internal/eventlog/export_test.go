@@ -133,3 +133,6 @@ func ParseHint(text string) (msg uint64, last fact.Seq, canonical string, ok boo
 	m, ok := parseHint(text)
 	return m.msg, m.last, m.hint(), ok
 }
+
+// ParseGetResponse is parseGetResponse.
+var ParseGetResponse = parseGetResponse

@@ -1,10 +1,17 @@
 package eventlog
 
 import (
+	"bytes"
 	"context"
+	"encoding/base64"
+	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
+	"sync"
+	"time"
 
+	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 )
 
@@ -22,18 +29,94 @@ func (r getRequest) String() string {
 }
 
 // get returns a message from the stream's leader, or nil if there is no such message.
-func (l *JetStream) get(ctx context.Context, r getRequest) (raw *jetstream.RawStreamMsg, err error) {
+func (l *JetStream) get(ctx context.Context, r getRequest) (*jetstream.RawStreamMsg, error) {
 	ctx, cancel := context.WithTimeout(ctx, timeoutOf(l.js.Conn()))
 	defer cancel()
-	if r.LastOf != "" {
-		raw, err = l.stream.GetLastMsgForSubject(ctx, r.LastOf)
-	} else {
-		raw, err = l.stream.GetMsg(ctx, r.Seq)
+	request, _ := json.Marshal(r) //nolint:errchkjson // a number and a string always encode
+	response, err := l.js.Conn().RequestWithContext(ctx, "$JS.API.STREAM.MSG.GET."+l.Name(), request)
+	var raw *jetstream.RawStreamMsg
+	if err == nil {
+		raw, err = parseGetResponse(response.Data)
 	}
 	if err != nil && !errors.Is(err, jetstream.ErrMsgNotFound) {
 		return nil, l.readError(err, "get %s", r)
 	}
 	return raw, nil
+}
+
+// parseGetResponse reads the server's response to a getRequest. The client library would pass the payload through encoding/json, which
+// takes most of a lookup's time if the message is large.
+func parseGetResponse(response []byte) (*jetstream.RawStreamMsg, error) {
+	var payload []byte
+	if head, rest, found := bytes.Cut(response, []byte(`"data":"`)); found { // inside a string, the quotes would be escaped
+		var tail []byte
+		payload, tail, _ = bytes.Cut(rest, []byte(`"`))
+		response = slices.Concat(head, []byte(`"data":""`), tail)
+	}
+	var r struct {
+		Error   *jetstream.APIError `json:"error"`
+		Message *struct {
+			Subject string    `json:"subject"`
+			Seq     uint64    `json:"seq"`
+			Header  []byte    `json:"hdrs"`
+			Time    time.Time `json:"time"`
+		} `json:"message"`
+	}
+	switch err := json.Unmarshal(response, &r); {
+	case err != nil:
+		return nil, err
+	case r.Error != nil:
+		return nil, r.Error
+	case r.Message == nil || r.Message.Seq == 0:
+		return nil, jetstream.ErrInvalidJetStreamResponse
+	}
+	data, err := base64.StdEncoding.AppendDecode(nil, payload)
+	if err != nil {
+		return nil, fmt.Errorf("payload of message %d: %w", r.Message.Seq, err)
+	}
+	raw := &jetstream.RawStreamMsg{Subject: r.Message.Subject, Sequence: r.Message.Seq, Data: data, Time: r.Message.Time}
+	if len(r.Message.Header) > 0 {
+		raw.Header, _ = nats.DecodeHeadersMsg(r.Message.Header) // a subscription drops malformed headers too
+	}
+	return raw, nil
+}
+
+// maxFetched limits the messages in one fetched.
+const maxFetched = 64
+
+// fetched holds the messages that one search has fetched, or all searches of one ShareLookups context.
+type fetched struct {
+	mu       sync.Mutex
+	messages map[uint64]func() (*jetstream.RawStreamMsg, error)
+}
+
+type fetchedKey struct{}
+
+// ShareLookups returns a context whose calls of At share the messages that they fetch. Facts that are close together in a packed log then
+// cost one request. Use it for one log and one short operation, because a shared message may since have been lost.
+func ShareLookups(ctx context.Context) context.Context {
+	return context.WithValue(ctx, fetchedKey{}, &fetched{})
+}
+
+// get returns the message with that stream sequence, or nil if there is none. Concurrent calls for one message share a request.
+func (f *fetched) get(ctx context.Context, l *JetStream, msg uint64) (*jetstream.RawStreamMsg, error) {
+	f.mu.Lock()
+	get := f.messages[msg]
+	if get == nil {
+		if f.messages == nil || len(f.messages) == maxFetched {
+			f.messages = map[uint64]func() (*jetstream.RawStreamMsg, error){}
+		}
+		get = sync.OnceValues(func() (*jetstream.RawStreamMsg, error) { return l.get(ctx, getRequest{Seq: msg}) })
+		f.messages[msg] = get
+	}
+	f.mu.Unlock()
+	raw, err := get()
+	if raw == nil {
+		f.mu.Lock()
+		defer f.mu.Unlock()
+		delete(f.messages, msg)
+	}
+	return raw, err
 }
 
 // info returns the stream's state from its leader.

@@ -3,6 +3,7 @@ package eventlog
 import (
 	"errors"
 	"fmt"
+	"slices"
 
 	"google.golang.org/protobuf/encoding/protowire"
 )
@@ -38,21 +39,25 @@ func framed(n int) int { return 1 + protowire.SizeBytes(n) }
 // Unpack returns the encoded facts of a packed message, which share the payload's memory. traces is either nil or has one entry for
 // each fact.
 func Unpack(payload []byte) (facts [][]byte, traces []string, err error) {
-	n, err := scanPack(payload, func(tag byte, value []byte) {
-		if tag == factTag {
-			facts = append(facts, value)
-		} else {
-			traces = append(traces, string(value))
-		}
-	})
+	n, err := countFacts(payload)
 	if err != nil {
 		return nil, nil, err
 	}
-	return facts[:n:n], traces, nil
+	facts = make([][]byte, 0, n)
+	for len(payload) > 0 {
+		value, size := protowire.ConsumeBytes(payload[1:])
+		if payload[0] == factTag {
+			facts = append(facts, slices.Clip(value))
+		} else {
+			traces = append(traces, string(value))
+		}
+		payload = payload[1+size:]
+	}
+	return facts, traces, nil
 }
 
-// scanPack validates a packed message and returns its number of facts. It calls visit for each field until it finds an error.
-func scanPack(payload []byte, visit func(tag byte, value []byte)) (facts int, err error) {
+// countFacts validates a packed message and returns its number of facts.
+func countFacts(payload []byte) (facts int, err error) {
 	traces := 0
 	for rest := payload; len(rest) > 0; {
 		tag, offset := rest[0], len(payload)-len(rest)
@@ -64,14 +69,13 @@ func scanPack(payload []byte, visit func(tag byte, value []byte)) (facts int, er
 		default:
 			return 0, fmt.Errorf("byte %d: unknown tag %#02x: written by a newer version, or not a packed message", offset, tag)
 		}
-		value, n := protowire.ConsumeBytes(rest[1:])
+		_, n := protowire.ConsumeBytes(rest[1:])
 		if n < 0 {
 			return 0, fmt.Errorf("byte %d: the field is truncated", offset)
 		}
 		if max(facts, traces) > MaxBatch {
 			return 0, fmt.Errorf("more than %d facts or traces", MaxBatch)
 		}
-		visit(tag, value[:len(value):len(value)])
 		rest = rest[1+n:]
 	}
 	switch {

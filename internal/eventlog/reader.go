@@ -275,8 +275,7 @@ func (r *jetstreamReader) add(raw *jetstream.RawStreamMsg) error {
 		return fmt.Errorf("%w: message %d changed after it was found", ErrUnreachable, raw.Sequence)
 	}
 	before := len(r.ready)
-	var err error
-	if r.ready, err = r.log.appendFacts(r.ready, raw, r.want); err != nil {
+	if err := r.log.eachFact(raw, r.want, func(m Message) { r.ready = append(r.ready, m) }); err != nil {
 		return err
 	}
 	r.start, r.wantMsg, r.want = identity{}, r.wantMsg+1, r.want+fact.Seq(len(r.ready)-before)

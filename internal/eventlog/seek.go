@@ -24,34 +24,20 @@ type placed struct {
 
 func (p placed) holds(seq fact.Seq) bool { return p.raw != nil && p.first <= seq && seq <= p.last }
 
-const (
-	// maxFetched limits the messages that one search keeps.
-	maxFetched = 32
-	// maxWalked limits the marks and hints that one walk keeps.
-	maxWalked = 4096
-)
+// maxWalked limits the marks and hints that one walk keeps.
+const maxWalked = 4096
 
 // search is one lookup in the stream. It asks the stream's leader, not any replica.
 type search struct {
 	*JetStream
-	fetched map[uint64]*jetstream.RawStreamMsg
+	fetched *fetched
 }
 
-func (l *JetStream) search() *search { return &search{JetStream: l} }
+func (l *JetStream) search() *search { return &search{l, &fetched{}} }
 
 // fetch returns the message with that stream sequence, or nil if there is none.
 func (s *search) fetch(ctx context.Context, msg uint64) (*jetstream.RawStreamMsg, error) {
-	if raw := s.fetched[msg]; raw != nil {
-		return raw, nil
-	}
-	raw, err := s.get(ctx, getRequest{Seq: msg})
-	if raw != nil && s.format == Packed {
-		if s.fetched == nil || len(s.fetched) == maxFetched {
-			s.fetched = map[uint64]*jetstream.RawStreamMsg{}
-		}
-		s.fetched[msg] = raw
-	}
-	return raw, err
+	return s.fetched.get(ctx, s.JetStream, msg)
 }
 
 // message returns a message that the stream must have, and its place.
@@ -210,11 +196,15 @@ func interpolate(before, after mark, seq fact.Seq) uint64 {
 
 // fact returns the fact at a sequence, which the message must hold.
 func (l *JetStream) fact(p placed, seq fact.Seq) (Message, bool, error) {
-	facts, err := l.appendFacts(nil, p.raw, p.first)
-	if err != nil {
+	var found Message
+	if err := l.eachFact(p.raw, p.first, func(m Message) {
+		if m.Seq == seq {
+			found = m
+		}
+	}); err != nil {
 		return Message{}, false, err
 	}
-	return facts[seq-p.first], true, nil
+	return found, true, nil
 }
 
 // LastOf implements Log.
@@ -235,7 +225,11 @@ func (l *JetStream) At(ctx context.Context, seq fact.Seq) (Message, bool, error)
 	if seq == 0 {
 		return Message{}, false, nil
 	}
-	p, err := l.search().find(ctx, seq)
+	s := l.search()
+	if shared, ok := ctx.Value(fetchedKey{}).(*fetched); ok {
+		s.fetched = shared
+	}
+	p, err := s.find(ctx, seq)
 	if err != nil || !p.holds(seq) {
 		return Message{}, false, err
 	}

@@ -2,7 +2,6 @@ package eventlog
 
 import (
 	"fmt"
-	"slices"
 	"strconv"
 
 	"github.com/nats-io/nats.go"
@@ -75,40 +74,41 @@ func (l *JetStream) message(r run) *nats.Msg {
 // factCount returns how many sequences a packed message occupies. A malformed one occupies one, so that its error has a position
 // and the facts after it can still be found.
 func factCount(msg *jetstream.RawStreamMsg) fact.Seq {
-	n, _ := scanPack(msg.Data, func(byte, []byte) {})
+	n, _ := countFacts(msg.Data)
 	return fact.Seq(max(n, 1))
 }
 
-// appendFacts appends the facts of a message to a slice, numbered from first. The error is a *DecodeError.
-func (l *JetStream) appendFacts(to []Message, msg *jetstream.RawStreamMsg, first fact.Seq) ([]Message, error) {
+// eachFact calls visit for the facts of a message, numbered from first. If the message is malformed, it visits none and returns a
+// *DecodeError.
+func (l *JetStream) eachFact(msg *jetstream.RawStreamMsg, first fact.Seq, visit func(Message)) error {
 	family, err := familyOf(l.games, msg.Subject)
 	if err != nil {
-		return to, &DecodeError{Seq: first, Err: err}
+		return &DecodeError{Seq: first, Err: err}
 	}
 	m := Message{Seq: first, Stored: fact.UnixMilli(msg.Time.UnixMilli()), Family: family}
 	// Only the restore could write up to kept. After that, any writer could forge the header.
 	if text := msg.Header.Get(headerStored); text != "" && first <= l.kept {
 		ms, err := strconv.ParseInt(text, 10, 64)
 		if err != nil {
-			return to, &DecodeError{Seq: first, Family: family, Err: fmt.Errorf("header %s: %w", headerStored, err)}
+			return &DecodeError{Seq: first, Family: family, Err: fmt.Errorf("header %s: %w", headerStored, err)}
 		}
 		m.Stored = fact.UnixMilli(ms)
 	}
 	if l.format == Unpacked {
 		m.Payload, m.Trace = msg.Data, msg.Header.Get(trace.Header)
-		return append(to, m), nil
+		visit(m)
+		return nil
 	}
 	payloads, traces, err := Unpack(msg.Data)
 	if err != nil {
-		return to, &DecodeError{Seq: first, Family: family, Err: fmt.Errorf("message %d of stream %s is malformed: %w", msg.Sequence, l.Name(), err)}
+		return &DecodeError{Seq: first, Family: family, Err: fmt.Errorf("message %d of stream %s is malformed: %w", msg.Sequence, l.Name(), err)}
 	}
-	to = slices.Grow(to, len(payloads))
 	for i, payload := range payloads {
 		m.Seq, m.Payload = first+fact.Seq(i), payload
 		if traces != nil {
 			m.Trace = traces[i]
 		}
-		to = append(to, m)
+		visit(m)
 	}
-	return to, nil
+	return nil
 }

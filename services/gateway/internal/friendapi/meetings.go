@@ -44,7 +44,7 @@ func (h *Handler) AddMeetingTimes(ctx context.Context, friends []*tapv1.Friend) 
 
 // fill sets met_ms for each friend. After the first failed lookup it only uses the cache.
 func (m *meetings) fill(ctx context.Context, taps tapv1.TapServiceClient, friends []*tapv1.Friend) error {
-	ctx, cancel := context.WithTimeout(ctx, meetingsTimeout)
+	ctx, cancel := context.WithTimeout(eventlog.ShareLookups(ctx), meetingsTimeout)
 	defer cancel()
 	group, ctx := errgroup.WithContext(ctx)
 	for _, f := range friends {
