@@ -24,13 +24,14 @@ func snapshot(t *testing.T, nc *nats.Conn) (rollBack func()) {
 		Subject string          `json:"deliver_subject,omitempty"`
 		Error   json.RawMessage `json:"error,omitempty"`
 	}
+	// The caller handles an error in the response to an empty request.
 	request := func(subject string, data []byte) (r response) {
 		t.Helper()
 		m, err := nc.RequestWithContext(patience(t), subject, data)
 		if err == nil && len(m.Data) > 0 {
 			err = json.Unmarshal(m.Data, &r)
 		}
-		if err != nil || r.Error != nil {
+		if err != nil || r.Error != nil && data != nil {
 			t.Fatalf("%s: %v %s", subject, err, r.Error)
 		}
 		return r
@@ -53,12 +54,19 @@ func snapshot(t *testing.T, nc *nats.Conn) (rollBack func()) {
 	}
 	return func() {
 		t.Helper()
-		request("$JS.API.STREAM.DELETE."+streamName, nil)
-		to := request("$JS.API.STREAM.RESTORE."+streamName, fmt.Appendf(nil, `{"config":%s,"state":%s}`, copied.Config, copied.State))
-		for chunk := range slices.Chunk(data, int(nc.MaxPayload())) {
-			request(to.Subject, chunk)
-		}
-		request(to.Subject, nil)
+		// On a busy machine the server sometimes rejects a restore right after the deletion ("expected sequence does not match").
+		until(t, "the snapshot is restored", func() bool {
+			request("$JS.API.STREAM.DELETE."+streamName, nil)
+			to := request("$JS.API.STREAM.RESTORE."+streamName, fmt.Appendf(nil, `{"config":%s,"state":%s}`, copied.Config, copied.State))
+			for chunk := range slices.Chunk(data, int(nc.MaxPayload())) {
+				request(to.Subject, chunk)
+			}
+			failure := request(to.Subject, nil).Error
+			if failure != nil {
+				t.Logf("restore the snapshot: %s", failure)
+			}
+			return failure == nil
+		})
 	}
 }
 
