@@ -41,7 +41,7 @@ const (
 	// of all gateways and folds.
 	maxOnWay = 8
 	// batchInterval is the minimum time between batches under load, unless they are full.
-	batchInterval = 3 * time.Millisecond
+	batchInterval = 2 * time.Millisecond
 )
 
 // Committer batches facts from all callers into the log (group commit). One batch fills while another is being stored, so one
