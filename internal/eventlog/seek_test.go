@@ -127,6 +127,26 @@ func TestForgedHint(t *testing.T) {
 	}
 }
 
+// TestMisnumberedSharedReader starts the shared reader from a forged hint. A reader that counts from the start must not join it.
+func TestMisnumberedSharedReader(t *testing.T) {
+	t.Parallel()
+	nc := logtest.Start(t).Connect()
+	writer, all := create(t, nc, games, eventlog.Packed), times(1, 30)
+	mustAppend(t, writer, all[:5]...)
+	publish(t, nc, timeFamily, nats.Header{"Pinfold-Hint": {hintFor(rawMessage(t, writer, 1), 8)}}, packOf(t, all[5:10]))
+	log := openLog(t, nc, games)
+	wantHead(t, log, 13)
+	misled := reader(t, log, 14)
+	until(t, "the reader is shared", func() bool { return eventlog.Share(misled) })
+	mustAppend(t, writer, all[10:]...)
+	readN(t, misled, 14, 20)
+
+	counting := reader(t, log, 1)
+	for i := range all {
+		wantRecords(t, readN(t, counting, fact.Seq(i+1), 1), all[i:i+1])
+	}
+}
+
 // TestAppendCost checks that a writer which follows the log needs no lookup, either for its fence or for its result.
 func TestAppendCost(t *testing.T) {
 	t.Parallel()

@@ -67,14 +67,23 @@ type ending struct {
 	source   *jetstreamReader
 	readers  int      // who have joined
 	first    fact.Seq // of the messages that are kept, or the next one if there are none
+	before   Position // of the fact before first
 	messages []Message
 	err      error // why there are no more
 	grown    chan struct{}
 }
 
-// continues reports whether the message at seq is buffered, or is the next to arrive.
-func (e *ending) continues(seq fact.Seq) bool {
-	return e.first <= seq && seq <= e.first+fact.Seq(len(e.messages))
+// continues reports whether the follower's next message is buffered, or is the next to arrive. It compares the follower's last fact too,
+// because a false hint could have made the shared reader number its facts differently.
+func (e *ending) continues(f *follower) bool {
+	seq := f.next()
+	switch {
+	case seq < e.first || seq > e.first+fact.Seq(len(e.messages)):
+		return false
+	case seq == e.first:
+		return f.position() == e.before
+	}
+	return f.position().rewritten(e.messages[seq-e.first-1]) == nil
 }
 
 // follower is a Reader that reads alone or with others.
@@ -132,7 +141,7 @@ func (f *follower) take(max int) (got []Message, more <-chan struct{}, err error
 	if f.alone == nil && f.with == nil {
 		return nil, nil, errClosed
 	}
-	if f.alone != nil && t.isLive() && t.end.continues(f.next()) && f.alone.Err() == nil {
+	if f.alone != nil && t.isLive() && t.end.continues(f) && f.alone.Err() == nil {
 		f.alone.Close()
 		f.join(t.end)
 	}
@@ -144,7 +153,7 @@ func (f *follower) take(max int) (got []Message, more <-chan struct{}, err error
 		if t.isLive() || !f.alone.isAtEnd() { // an empty buffer may only mean that the network is slower than the reader
 			return nil, f.alone.arrived, nil
 		}
-		t.end = &ending{source: f.alone, first: f.next(), grown: make(chan struct{})}
+		t.end = &ending{source: f.alone, first: f.next(), before: f.position(), grown: make(chan struct{})}
 		f.join(t.end)
 		go t.read(t.end)
 	}
@@ -161,6 +170,14 @@ func (f *follower) take(max int) (got []Message, more <-chan struct{}, err error
 // next returns the sequence of the message that comes next. The caller holds the tail's mu.
 func (f *follower) next() fact.Seq { return max(f.after.Seq, f.last.Seq) + 1 }
 
+// position returns the position of the last message that the follower has read.
+func (f *follower) position() Position {
+	if f.last.Seq == 0 {
+		return f.after
+	}
+	return f.last.Position(f.after.Epoch)
+}
+
 // join lets the follower read with the others. The caller holds the tail's mu.
 func (f *follower) join(e *ending) {
 	f.alone, f.with = nil, e
@@ -169,11 +186,7 @@ func (f *follower) join(e *ending) {
 
 // leave lets the follower read alone again, from where it is.
 func (f *follower) leave(ctx context.Context) error {
-	at := f.after
-	if f.last.Seq > 0 {
-		at = f.last.Position(at.Epoch)
-	}
-	alone, err := f.log.read(ctx, at)
+	alone, err := f.log.read(ctx, f.position())
 	if err != nil {
 		return err
 	}
@@ -253,6 +266,7 @@ func (e *ending) add(messages []Message, kept int) {
 		e.messages = append(e.messages, m)
 	}
 	if n := len(e.messages) - kept; n > kept {
+		e.before = e.messages[n-1].Position(e.before.Epoch)
 		e.messages = slices.Clone(e.messages[n:])
 		e.first += fact.Seq(n)
 	}
