@@ -25,6 +25,8 @@ type Status struct {
 	Reasons []string `json:"reasons,omitempty"`
 	// WritesStopped makes the process not ready, even if it answers reads. The reasons give the cause.
 	WritesStopped bool `json:"writes_stopped,omitempty"`
+	// LogFormat is the storage format of the log, or 0 while no service has opened it.
+	LogFormat eventlog.Format `json:"log_format,omitempty"`
 }
 
 // ServiceStatus is where one service stands. Sequences are those of the log, 0 = none yet.
@@ -45,10 +47,13 @@ type ServiceStatus struct {
 // Status returns where the services stand, in the order in which OpenAdmin was given them. A service that does not run, or
 // still waits for the log, has a name only.
 func (a *Admin) Status() Status {
+	var s Status
+	if log, stored := a.anyLog().(interface{ Format() eventlog.Format }); stored {
+		s.LogFormat = log.Format()
+	}
 	head, err := a.logEnd()
 	a.mu.RLock()
 	defer a.mu.RUnlock()
-	var s Status
 	if a.storage != nil {
 		s.Reasons = a.storage()
 		s.WritesStopped = len(s.Reasons) > 0

@@ -185,6 +185,9 @@ func printStatus(s *cmdutil.Env, r statusReport) error {
 		}
 		printReasons(s, p)
 	}
+	if i := slices.IndexFunc(r.Processes, func(p processStatus) bool { return p.LogFormat != 0 }); i >= 0 {
+		fmt.Fprintf(s.Stdout, "log: format %d\n", r.Processes[i].LogFormat)
+	}
 	if len(r.Silent) > 0 {
 		fmt.Fprintf(s.Stderr, "No response from %s.\n", strings.Join(r.Silent, ", "))
 	}

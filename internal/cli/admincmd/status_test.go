@@ -2,6 +2,7 @@ package admincmd_test
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/hex"
 	"encoding/json"
@@ -46,6 +47,9 @@ func TestStatus(t *testing.T) {
 	}
 	if len(report.Processes) != 1 || !slices.Equal(report.Silent, []string{nobody}) {
 		t.Fatalf("got %+v, want one process, and no answer at %s", report, nobody)
+	}
+	if got, want := report.Processes[0].LogFormat, cmp.Or(harness.LogFormat(t).Format(), eventlog.Packed); got != want {
+		t.Errorf("got log format %d, want %d", got, want)
 	}
 	var names []string
 	for _, at := range report.Processes[0].Services {
@@ -135,6 +139,10 @@ func TestStatusOfOneService(t *testing.T) {
 		t.Errorf("readyz: got %d %q, want 200", code, body)
 	}
 	code, stdout, _ := harness.Run(t, "status", "--admin", admin)
+	stdout, found := strings.CutSuffix(stdout, fmt.Sprintf("log: format %s\n", cmp.Or(harness.LogFormat(t), "2")))
+	if !found {
+		t.Errorf("got %q, want a cluster's default log format in the last line", stdout)
+	}
 	lines := strings.Split(strings.TrimSpace(stdout), "\n")
 	if code != cmdutil.ExitOK || len(lines) < 3 || !strings.HasPrefix(lines[1], "gateway ") || !strings.Contains(lines[2], "watchers 0") {
 		t.Errorf("exit code %d and %q, want a head, the gateway and its numbers", code, stdout)
