@@ -10,6 +10,7 @@
 #   GO_IMAGE  image that compiles the programs
 #   NATS      base of the NATS image: nats-server, our own build, or an official image
 #   PINFOLD_GUEST_PINS, PINFOLD_PUBLIC_URL    passed on to the gateways
+#   PINFOLD_LOG_FORMAT    format of a new log; an existing log keeps its format
 
 x-build-args: &build-args
   BINARIES: ${BINARIES:-source}
@@ -71,6 +72,7 @@ x-gateway: &gateway
     PINFOLD_HTTP: 0.0.0.0:7480
     PINFOLD_VAULT_KEY: /certs/vault.nk
     PINFOLD_REPLICAS: "3"
+    PINFOLD_LOG_FORMAT: ${PINFOLD_LOG_FORMAT:-3} # a variable, because an older image would refuse the flag
     PINFOLD_GUEST_PINS:
     PINFOLD_PUBLIC_URL:
     PINFOLD_TAP: tap-1:7401,tap-2:7401

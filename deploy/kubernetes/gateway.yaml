@@ -64,6 +64,8 @@ spec:
             - {name: PINFOLD_PUBLIC_KEY, value: /public/tls.key}
             - {name: PINFOLD_VAULT_KEY, value: /certs/vault.nk}
             - {name: PINFOLD_REPLICAS, value: "3"}
+            # Applies only to a new log. It is a variable because an older image would refuse the flag.
+            - {name: PINFOLD_LOG_FORMAT, value: "3"}
             - {name: PINFOLD_TAP, value: "tap-0.tap:7401,tap-1.tap:7401"}
             - {name: PINFOLD_REWARDS, value: "rewards-0.rewards:7402,rewards-1.rewards:7402"}
             - {name: PINFOLD_STEPS, value: "steps-0.steps:7403,steps-1.steps:7403"}

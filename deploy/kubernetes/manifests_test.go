@@ -282,6 +282,11 @@ func TestCommands(t *testing.T) {
 				continue
 			}
 			maps.DeleteFunc(twin.Environment, func(_, value string) bool { return value == "" }) // passed on from the shell
+			for variable, value := range twin.Environment {
+				if fallback, ok := strings.CutPrefix(value, "${"+variable+":-"); ok {
+					twin.Environment[variable] = strings.TrimSuffix(fallback, "}")
+				}
+			}
 			want := config(t, program, twin.Command, twin.Environment, nil)
 			// One command line makes the log and joins it; what is behind a load balancer is no venue; and a CronJob says when.
 			// Only Kubernetes has a public name.
