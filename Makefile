@@ -8,6 +8,11 @@ SEED ?= 1
 export PINFOLD_TEST_SEED = $(SEED)
 export RAPID_SEED = $(SEED)
 
+# LOG_FORMAT=2 or 3 selects the format of the logs that system tests create. Without it, each command uses its default.
+ifdef LOG_FORMAT
+export PINFOLD_LOG_FORMAT = $(LOG_FORMAT)
+endif
+
 SEEDS ?= 2000
 PHONE_SEEDS ?= 20
 SCHEDULES ?= 20000
@@ -62,7 +67,7 @@ demo: ## Run all services and a small crowd in one process
 	go run ./cmd/pinfold demo
 
 help: ## List the targets
-	@echo 'Usage: make TARGET [VARIABLE=value]. SEED=n changes the seed of randomised tests.'
+	@echo 'Usage: make TARGET [VARIABLE=value]. SEED=n changes the seed of randomised tests, and LOG_FORMAT=2 or 3 the log format.'
 	@awk -F ':.*## ' '/^##@/ { print "\n" substr($$0, 5) } /^[a-z0-9-]+:.*## / { printf "  %-16s %s\n", $$1, $$2 }' Makefile
 
 generate: ## Lint the .proto files, and generate their Go code, their JavaScript types and the API and CLI references

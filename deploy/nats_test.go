@@ -106,14 +106,21 @@ func day() []fact.Record {
 
 // TestServices lets all services work, each as its own user: nothing that they ask for is refused.
 func TestServices(t *testing.T) {
-	s := start(t, 1)
-	s.work(1)
+	eachFormat(t, func(t *testing.T, format eventlog.Format) { start(t, 1).work(1, format) })
+}
+
+// eachFormat runs a test on both log formats, which need the same permissions. It is not parallel, because start changes the directory.
+func eachFormat(t *testing.T, test func(*testing.T, eventlog.Format)) {
+	t.Helper()
+	for _, format := range []eventlog.Format{eventlog.Unpacked, eventlog.Packed} {
+		t.Run(fmt.Sprint("format ", format), func(t *testing.T) { test(t, format) })
+	}
 }
 
 // TestThreeServers does it over three servers, which keep the log and the vault together, and goes on with two of them.
 func TestThreeServers(t *testing.T) {
 	s := start(t, 3)
-	log, auditor := s.work(3)
+	log, auditor := s.work(3, eventlog.Packed)
 	s.inSync(log, 3)
 	s.Servers[0].Shutdown()
 	walk := fact.StepsReported{Report: fact.StepReport{Pin: key(1).PinID(), Counter: 9, FirstSlot: 1_800_000, Steps: []uint16{4000, 4000, 4000}}}
@@ -138,11 +145,11 @@ func (s *servers) inSync(log *eventlog.JetStream, want int) {
 }
 
 // work returns the log as a gateway has it, and an auditor's connection.
-func (s *servers) work(replicas int) (log *eventlog.JetStream, auditor *nats.Conn) {
+func (s *servers) work(replicas int, format eventlog.Format) (log *eventlog.JetStream, auditor *nats.Conn) {
 	t := s.t
 	gateway := s.connect("gateway", "nats.nk")
 	until(t, "there is a log", func() (err error) {
-		log, err = eventlog.Create(t.Context(), gateway, games, replicas)
+		log, err = eventlog.Create(t.Context(), gateway, games, replicas, format)
 		return err
 	})
 	for name, run := range map[string]func(context.Context, serve.Config) error{"tap": tap.Run, "rewards": rewards.Run, "steps": steps.Run} {
@@ -390,9 +397,11 @@ func refused(t *testing.T, nc *nats.Conn, user, subject string, try func() error
 
 // TestForged tries to write an award as who may not: by appending it, and by having an answer of JetStream sent into the log,
 // for which no permission is asked.
-func TestForged(t *testing.T) {
+func TestForged(t *testing.T) { eachFormat(t, testForged) }
+
+func testForged(t *testing.T, format eventlog.Format) {
 	s := start(t, 1)
-	made, err := eventlog.Create(t.Context(), s.connect("gateway", "nats.nk"), games, 1)
+	made, err := eventlog.Create(t.Context(), s.connect("gateway", "nats.nk"), games, 1, format)
 	if err != nil {
 		t.Fatal(err)
 	}

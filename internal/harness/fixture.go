@@ -73,7 +73,7 @@ func StartUpLogging(t testing.TB, data string, logger *slog.Logger, change ...fu
 		StoreFlags: servecmd.StoreFlags{Data: data, Games: "tokyo2020"},
 		GatewayFlags: servecmd.GatewayFlags{
 			Listen: "127.0.0.1:0", Tolerance: servecmd.Tolerance(limits.Tolerance), PinRate: servecmd.Rate(limits.Rate), PinBurst: servecmd.Burst(limits.Burst),
-			CheckpointEvery: 1000,
+			CheckpointEvery: 1000, LogFormat: LogFormat(t),
 		},
 		Admin: "127.0.0.1:0",
 	}

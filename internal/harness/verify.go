@@ -79,8 +79,11 @@ type awarded struct {
 }
 
 // VerifyLog audits the log, and checks it against the receipts, the views and the signed checkpoints.
-func VerifyLog(t testing.TB, log eventlog.Log, r *Receipts, at StoredState) awarded {
+func VerifyLog(t testing.TB, log *eventlog.JetStream, r *Receipts, at StoredState) awarded {
 	t.Helper()
+	if want := LogFormat(t).Format(); want != 0 && log.Format() != want {
+		t.Errorf("the test ran on log format %d, want %d", log.Format(), want)
+	}
 	_, messages, err := audit.FromLog(t.Context(), log)
 	if err != nil {
 		t.Fatal(err)
@@ -169,7 +172,7 @@ func Entries(t testing.TB, log eventlog.Log) func(yield func(fact.Entry) bool) {
 }
 
 // OpenLog opens the log in a data directory that no process is using.
-func OpenLog(t testing.TB, data string) (log eventlog.Log, closeLog func()) {
+func OpenLog(t testing.TB, data string) (log *eventlog.JetStream, closeLog func()) {
 	t.Helper()
 	embedded, err := eventlog.StartEmbedded(filepath.Join(data, "log"), 0, slog.New(slog.DiscardHandler))
 	if err != nil {
@@ -183,7 +186,7 @@ func OpenLog(t testing.TB, data string) (log eventlog.Log, closeLog func()) {
 }
 
 // OpenGames opens the log of the test Games on a NATS server.
-func OpenGames(t testing.TB, nc *nats.Conn) eventlog.Log {
+func OpenGames(t testing.TB, nc *nats.Conn) *eventlog.JetStream {
 	t.Helper()
 	log, err := eventlog.Open(context.Background(), nc, "tokyo2020")
 	if err != nil {

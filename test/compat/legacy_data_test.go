@@ -1,6 +1,7 @@
 package compat
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"testing"
@@ -28,28 +29,51 @@ func verifyLegacy(t *testing.T, dir string) {
 	compare(t, "audit verify", report, object{"verdict": "clean", "legacy_steps": true, "views_equal": 4})
 }
 
-// TestLegacyClosedEvent opens a finished event of the first version, and then a restored backup of it.
+// TestLegacyClosedEvent opens a finished event of the first version, and converts it to log format 3 and back. Its facts and its
+// step rule must not change.
 func TestLegacyClosedEvent(t *testing.T) {
 	t.Parallel()
 	dir, want := unpackLegacy(t, "closes")
 	serveLegacy(t, dir, want).stop()
 	verifyLegacy(t, dir)
 
-	run(t, dir, "backup --data data --out backup")
-	run(t, dir, "backup --data data --out backup --verify")
-	restore(t, dir, "data")
-	serveLegacy(t, dir, want).stop()
-	verifyLegacy(t, dir)
+	for _, format := range []int{3, 2} {
+		run(t, dir, "backup --data data --out backup")
+		run(t, dir, "backup --data data --out backup --verify")
+		before := decode[object](t, run(t, dir, "audit export --data data --out before.pinfold --force --output json"))
+		check(t, os.RemoveAll(filepath.Join(dir, "data", "log")))
+		restored := run(t, dir, fmt.Sprintf("restore backup --data data --log-format %d --output json", format))
+		compare(t, "restore", decode[any](t, restored), object{"log_format": format})
+		serveLegacy(t, dir, want).stop()
+		verifyLegacy(t, dir)
 
-	run(t, dir, "audit export --data data --out restored.pinfold")
-	fails(t, dir, "audit verify restored.pinfold", 4, "again with --legacy-steps")
-	run(t, dir, "audit verify restored.pinfold --legacy-steps")
+		run(t, dir, "audit export --data data --out restored.pinfold --force")
+		compared := run(t, dir, "audit compare before.pinfold restored.pinfold --output json")
+		compare(t, "audit compare", decode[any](t, compared), object{"agree": before["facts"]})
+		fails(t, dir, "audit verify restored.pinfold", 4, "again with --legacy-steps")
+		run(t, dir, "audit verify restored.pinfold --legacy-steps")
+	}
 }
 
 // TestLegacyOpenEvent continues an event of the first version. Steps from before the opening count until new rules are adopted.
 func TestLegacyOpenEvent(t *testing.T) {
 	t.Parallel()
-	dir, want := unpackLegacy(t, "opens")
+	t.Run("in place", func(t *testing.T) {
+		t.Parallel()
+		dir, want := unpackLegacy(t, "opens")
+		continueLegacy(t, dir, want)
+	})
+	t.Run("in log format 3", func(t *testing.T) {
+		t.Parallel()
+		dir, want := unpackLegacy(t, "opens")
+		serveLegacy(t, dir, want).stop() // creates the vault, which a backup needs
+		run(t, dir, "backup --data data --out backup")
+		restore(t, dir, "data", "--log-format", "3")
+		continueLegacy(t, dir, want)
+	})
+}
+
+func continueLegacy(t *testing.T, dir string, want legacyResults) {
 	s := serveLegacy(t, dir, want)
 	pin := seededPin(byte(len(want.Reads) + 1))
 	check(t, s.operator.Register(t.Context(), pin.Key()))

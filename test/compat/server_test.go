@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"pinfold/client"
@@ -58,10 +59,12 @@ func TestServer(t *testing.T) {
 			check(t, os.RemoveAll(filepath.Join(dir, "data", "views")))
 			serve(t, dir, want.Reads, want.Writes)
 		})
-		subtest("backup", func(t *testing.T, dir string) {
-			restore(t, dir, "data")
-			serve(t, dir, want.Restored, nil)
-		})
+		for _, format := range []string{"2", "3"} {
+			subtest("backup in log format "+format, func(t *testing.T, dir string) {
+				restore(t, dir, "data", "--log-format", format)
+				serve(t, dir, want.Restored, nil)
+			})
+		}
 		subtest("restored by the release", func(t *testing.T, dir string) { serve(t, filepath.Join(dir, "restored"), want.Restored, nil) })
 		subtest("audit files", func(t *testing.T, dir string) {
 			for args, output := range want.Commands {
@@ -72,9 +75,9 @@ func TestServer(t *testing.T) {
 }
 
 // restore replaces the log of dir/data with that of dir/backup. The keys and the withdrawals remain.
-func restore(t *testing.T, dir, data string) {
+func restore(t *testing.T, dir, data string, flags ...string) {
 	check(t, os.RemoveAll(filepath.Join(dir, data, "log")))
-	run(t, dir, "restore backup --data "+data)
+	run(t, dir, "restore backup --data "+data+" "+strings.Join(flags, " "))
 }
 
 // asker resumes the sessions and returns a function that makes the request of an exchange.

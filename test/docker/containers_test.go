@@ -4,6 +4,7 @@ package docker
 
 import (
 	"bytes"
+	"cmp"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -13,6 +14,7 @@ import (
 
 	"pinfold/client"
 	"pinfold/internal/cli/cmdutil"
+	"pinfold/internal/harness"
 	"pinfold/internal/serve/porttest"
 )
 
@@ -41,6 +43,10 @@ func startContainers(t *testing.T, name string, environment ...string) *containe
 	t.Cleanup(func() { c.script(t, "down") })
 	c.script(t, "down") // what a run left that was killed
 	c.script(t, "up")
+	want := "log: format " + string(cmp.Or(harness.LogFormat(t), "3"))
+	if status := docker(t, "exec", c.container(t, "gateway-1"), "pinfold", "status"); !strings.Contains(status, want) {
+		t.Fatalf("got the status %s, want %q", status, want)
+	}
 	return c
 }
 

@@ -16,20 +16,21 @@ import (
 // TestAwakeMaking: the log is made once as many servers are there as are to keep it; bounded, three that keep it say that
 // it is full, and go on once the bound is raised.
 func TestAwakeMaking(t *testing.T) {
+	options := []eventlog.Option{eventlog.MaxBytes(2_000_000), harness.LogFormat(t).Format()}
 	c := startCluster(t, 3, 2, "max_file_store: 20MB")
 	harness.Await(t, "a connection", func() bool { return c.js.Conn().IsConnected() })
-	_, err := eventlog.Create(t.Context(), c.js.Conn(), "tokyo2020", 3, eventlog.MaxBytes(2_000_000))
+	_, err := eventlog.Create(t.Context(), c.js.Conn(), "tokyo2020", 3, options...)
 	if !errors.Is(err, eventlog.ErrUnreachable) {
 		t.Errorf("with two servers of three: got %v, want ErrUnreachable", err)
 	}
 	c.nodes[2].Start(t)
 	harness.Await(t, "three nodes", func() bool { return c.ready(t) })
-	if _, err := eventlog.Create(t.Context(), c.js.Conn(), "tokyo2020", 5, eventlog.MaxBytes(2_000_000)); !errors.Is(err, eventlog.ErrUnreachable) {
+	if _, err := eventlog.Create(t.Context(), c.js.Conn(), "tokyo2020", 5, options...); !errors.Is(err, eventlog.ErrUnreachable) {
 		t.Errorf("on five servers, of which there are three: got %v, want ErrUnreachable", err)
 	}
 	var log *eventlog.JetStream
 	harness.Await(t, "the log", func() bool {
-		log, err = eventlog.Create(t.Context(), c.js.Conn(), "tokyo2020", 3, eventlog.MaxBytes(2_000_000))
+		log, err = eventlog.Create(t.Context(), c.js.Conn(), "tokyo2020", 3, options...)
 		return err == nil
 	})
 	if log.Replicas() != 3 {

@@ -49,7 +49,7 @@ func TestPowerCuts(t *testing.T) {
 			// A fold batches its output only if it reads several facts at once, which depends on scheduling.
 			var r *cutRecording
 			harness.Await(t, fmt.Sprintf("a recording with %v in batches", tt.facts), func() bool {
-				r = recordRequest(t, tt.prepare)
+				r = recordRequest(t, harness.LogFormat(t), tt.prepare)
 				batched := factNames(t, slices.Concat(r.batches...))
 				return !slices.ContainsFunc(tt.facts, func(want string) bool { return !slices.Contains(batched, want) })
 			})
@@ -77,12 +77,15 @@ func TestPowerCuts(t *testing.T) {
 }
 
 // cutEverywhere also tries each cut as an earlier release left it, with a dangling link instead of the staged batch. Half a batch then
-// stays in the log, which must still open.
+// stays in the log, which must still open. Those releases never wrote a packed log.
 func (r *cutRecording) cutEverywhere(t *testing.T, half halfBatch) {
 	t.Helper()
 	eachCut(t, r.batches, func(t *testing.T, batch logtest.Batch, cut logtest.Cut) {
 		t.Helper()
 		t.Run("staged", func(t *testing.T) { r.cutAndRetry(t, batch, cut) })
+		if r.packed(t) {
+			return
+		}
 		t.Run("released link", func(t *testing.T) {
 			data := r.cut(t, batch, cut)
 			logtest.LinkStaging(t, filepath.Join(data, "log"), filepath.Join(t.TempDir(), "gone"))
@@ -94,6 +97,11 @@ func (r *cutRecording) cutEverywhere(t *testing.T, half halfBatch) {
 			}
 		})
 	})
+}
+
+func (r *cutRecording) packed(t *testing.T) bool {
+	t.Helper()
+	return logtest.Format(t, filepath.Join(r.after, "log")) == eventlog.Packed
 }
 
 func eachCut(t *testing.T, batches []logtest.Batch, try func(*testing.T, logtest.Batch, logtest.Cut)) {
@@ -108,11 +116,13 @@ func eachCut(t *testing.T, batches []logtest.Batch, try func(*testing.T, logtest
 func factNames(t *testing.T, batch logtest.Batch) (names []string) {
 	t.Helper()
 	for _, r := range batch {
-		record, err := eventlog.Decode(fact.Family(strings.Split(r.Msg.Subject, ".")[2]), r.Msg.Data)
-		if err != nil {
-			t.Fatal(err)
+		for _, payload := range r.Facts {
+			record, err := eventlog.Decode(fact.Family(strings.Split(r.Msg.Subject, ".")[2]), payload)
+			if err != nil {
+				t.Fatal(err)
+			}
+			names = append(names, strings.TrimPrefix(fmt.Sprintf("%T", record.Fact), "fact."))
 		}
-		names = append(names, strings.TrimPrefix(fmt.Sprintf("%T", record.Fact), "fact."))
 	}
 	return names
 }
@@ -141,10 +151,13 @@ func cutRestore(t *testing.T) {
 	}
 	eachCut(t, r.batches, func(t *testing.T, batch logtest.Batch, cut logtest.Cut) {
 		t.Helper()
-		staged, linked := r.cut(t, batch, cut), r.cut(t, batch, cut)
-		batch.Stage(t, filepath.Join(staged, "log"))
-		logtest.LinkStaging(t, filepath.Join(linked, "log"), filepath.Join(t.TempDir(), "gone"))
-		for _, data := range []string{staged, linked} {
+		dirs := []string{r.cut(t, batch, cut)}
+		batch.Stage(t, filepath.Join(dirs[0], "log"))
+		if !r.packed(t) {
+			dirs = append(dirs, r.cut(t, batch, cut))
+			logtest.LinkStaging(t, filepath.Join(dirs[1], "log"), filepath.Join(t.TempDir(), "gone"))
+		}
+		for _, data := range dirs {
 			var again harness.RestoreResult
 			harness.RunJSON(t, &again, "restore", backups, "--data", data)
 			if again.Withdrawn != 1 || again.Vault.Sessions != 1 {

@@ -15,11 +15,19 @@ import (
 )
 
 // TestPowerCutInRecovery cuts the power after a desk recovery has paired the new phone and before it has retired the lost ones. A retry
-// cannot repair that state, because it only opens a session for a paired pin. The log has to complete the batch.
+// cannot repair that state, because it only opens a session for a paired pin. The log has to complete the batch, or drop the
+// torn packed message.
 func TestPowerCutInRecovery(t *testing.T) {
 	t.Parallel()
-	r := recordRequest(t, cutDeskRecovery)
-	r.cutAndRetry(t, r.batches[0], logtest.Cut{Whole: 2, Torn: 10})
+	t.Run("format 2", func(t *testing.T) {
+		r := recordRequest(t, "2", cutDeskRecovery)
+		r.cutAndRetry(t, r.batches[0], logtest.Cut{Whole: 2, Torn: 10})
+	})
+	t.Run("format 3", func(t *testing.T) {
+		r := recordRequest(t, "3", cutDeskRecovery)
+		cuts := r.batches[0].Cuts()
+		r.cutAndRetry(t, r.batches[0], cuts[len(cuts)-3]) // after the message's first fact
+	})
 }
 
 // cutRequest is a client's idempotent request, with the checks of its result.
@@ -34,10 +42,10 @@ type cutRecording struct {
 }
 
 // recordRequest runs prepare on a new server, and then the request that it returns.
-func recordRequest(t *testing.T, prepare func(*testing.T, *harness.Fixture) cutRequest) *cutRecording {
+func recordRequest(t *testing.T, format cmdutil.LogFormat, prepare func(*testing.T, *harness.Fixture) cutRequest) *cutRecording {
 	t.Helper()
 	r := &cutRecording{before: t.TempDir(), after: t.TempDir(), flags: powerCutFlags(t)}
-	w := harness.StartUp(t, r.after, r.flags)
+	w := harness.StartUp(t, r.after, r.flags, harness.WithLogFormat(format))
 	r.request = prepare(t, w)
 	w.Stop()
 	harness.CopyAll(t, r.after, r.before)
@@ -89,7 +97,7 @@ func (r *cutRecording) cutAndRetry(t *testing.T, batch logtest.Batch, cut logtes
 	r.request(t, w)
 	w.Stop()
 	if n := batch.StoredIn(t, filepath.Join(data, "log")); n != len(batch)*min(cut.Whole, 1) {
-		t.Errorf("the log has %d of the batch's %d facts", n, len(batch))
+		t.Errorf("the log has %d of the batch's %d messages", n, len(batch))
 	}
 	wantCleanAudit(t, data)
 }

@@ -3,6 +3,7 @@
 package fault
 
 import (
+	"cmp"
 	"context"
 	"io"
 	"log/slog"
@@ -14,11 +15,13 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"pinfold/audit"
+	"pinfold/audit/backup"
 	"pinfold/client"
 	"pinfold/internal/access"
 	"pinfold/internal/certs/certstest"
 	"pinfold/internal/cli"
 	"pinfold/internal/cli/cmdutil"
+	"pinfold/internal/eventlog"
 	"pinfold/internal/harness"
 )
 
@@ -100,8 +103,11 @@ func TestRestoreCluster(t *testing.T) {
 		}
 	}
 	began := time.Now()
-	var r harness.RestoreResult
+	var r backup.Result
 	harness.RunJSON(t, &r, as("restore", "restore", "restore", backups, "--withdrawals", list)...)
+	if want := cmp.Or(harness.LogFormat(t).Format(), eventlog.Unpacked); r.LogFormat != want {
+		t.Errorf("restored in format %d, want %d", r.LogFormat, want)
+	}
 	if r.Epoch != 2 || r.Vault.Cards != 2 || r.Vault.Sessions != 2 || r.Report.Verdict != audit.Clean {
 		t.Errorf("got %+v", r)
 	}

@@ -2,7 +2,9 @@ package logtest
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/binary"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -14,6 +16,7 @@ import (
 	"testing"
 
 	"github.com/nats-io/nats.go"
+	"github.com/nats-io/nats.go/jetstream"
 	"github.com/synadia-io/orbit.go/jetstreamext"
 
 	"pinfold/internal/eventlog"
@@ -26,18 +29,21 @@ import (
 const (
 	streamsDir = "jetstream/$G/streams"
 	stagingDir = "batches"
+
+	checksumSize = 8 // at the end of a record
 )
 
 // Record is a message in a stream's block file.
 type Record struct {
-	Seq fact.Seq
-	Msg *nats.Msg
+	Seq   fact.Seq // of the message, which is the fact's only in an unpacked log
+	Msg   *nats.Msg
+	Facts [][]byte // encoded; set by Batches
 
 	stored       uint64 // Unix nanoseconds
 	offset, size int
 }
 
-// Batch is an atomic batch of at least two records.
+// Batch is an atomic write of at least two facts: an atomic batch of several records, or a single packed record.
 type Batch []Record
 
 // Cut is the point at which a power cut interrupts the writing of a batch.
@@ -56,22 +62,51 @@ func Batches(t testing.TB, dir string) (batches []Batch) {
 		return nil
 	}
 	_, _, records := readBlock(t, filepath.Join(dir, stream))
+	packed := Format(t, dir) == eventlog.Packed
 	for _, r := range records {
+		r.Facts = [][]byte{r.Msg.Data}
+		if packed {
+			var err error
+			r.Facts, _, err = eventlog.Unpack(r.Msg.Data)
+			check(t, err)
+		}
 		switch r.Msg.Header.Get(jetstreamext.BatchSeqHeader) {
-		case "":
-		case "1":
+		case "", "1":
 			batches = append(batches, Batch{r})
 		default:
 			batches[len(batches)-1] = append(batches[len(batches)-1], r)
 		}
 	}
-	return slices.DeleteFunc(batches, func(b Batch) bool { return len(b) < 2 && b[0].Msg.Header.Get(jetstreamext.BatchCommitHeader) != "" })
+	return slices.DeleteFunc(batches, func(b Batch) bool {
+		header := b[0].Msg.Header
+		unfinished := header.Get(jetstreamext.BatchIDHeader) != "" && header.Get(jetstreamext.BatchCommitHeader) == ""
+		return len(b) == 1 && len(b[0].Facts) == 1 && !unfinished
+	})
 }
 
-// Cuts returns a cut before each record, in the middle of each record, and after the last one.
+// Format returns the format of the log of the stopped server in dir.
+func Format(t testing.TB, dir string) eventlog.Format {
+	t.Helper()
+	stream, _ := logStream(t, dir)
+	text, err := os.ReadFile(filepath.Join(dir, stream, "meta.inf"))
+	check(t, err)
+	var config jetstream.StreamConfig
+	check(t, json.Unmarshal(text, &config))
+	if config.Metadata["pinfold-format"] == "3" {
+		return eventlog.Packed
+	}
+	return eventlog.Unpacked
+}
+
+// Cuts returns a cut before each record, in the middle of each record, and after the last one. A record of several facts is also cut
+// right after its first fact and its last, where the remaining payload is well-formed.
 func (b Batch) Cuts() (cuts []Cut) {
 	for i, r := range b {
 		cuts = append(cuts, Cut{Whole: i}, Cut{Whole: i, Torn: r.size / 2})
+		if len(r.Facts) > 1 {
+			end := r.size - checksumSize
+			cuts = append(cuts, Cut{Whole: i, Torn: end - len(r.Msg.Data) + len(eventlog.Pack(r.Facts[0]))}, Cut{Whole: i, Torn: end})
+		}
 	}
 	return append(cuts, Cut{Whole: len(b)})
 }
@@ -79,7 +114,10 @@ func (b Batch) Cuts() (cuts []Cut) {
 // StoredIn returns how many records of the batch the stopped server in dir has, unchanged and at their original sequences.
 func (b Batch) StoredIn(t testing.TB, dir string) (n int) {
 	t.Helper()
-	id := func(r Record) string { return r.Msg.Header.Get(jetstreamext.BatchIDHeader) }
+	// Recovery stores a batch's records again with new times. A single record has no batch id, and only its time tells it from a retry.
+	id := func(r Record) string {
+		return cmp.Or(r.Msg.Header.Get(jetstreamext.BatchIDHeader), fmt.Sprint(r.stored))
+	}
 	for _, r := range slices.Concat(Batches(t, dir)...) {
 		if n < len(b) && r.Seq == b[n].Seq && id(r) == id(b[n]) && bytes.Equal(r.Msg.Data, b[n].Msg.Data) {
 			n++
@@ -120,8 +158,12 @@ func (b Batch) CutPower(t testing.TB, from, dir string, cut Cut) {
 
 // Stage adds to the log in dir the files in which an embedded server stages the batch. A server deletes them at the commit, so Stage
 // sends the batch to a scratch server and hard-links them first. It fails if that server stages outside its own directory.
+// A single record is never staged.
 func (b Batch) Stage(t testing.TB, dir string) {
 	t.Helper()
+	if len(b) == 1 {
+		return
+	}
 	scratch := t.TempDir()
 	server, err := eventlog.StartEmbedded(scratch, 0, slog.New(slog.DiscardHandler))
 	check(t, err)
@@ -193,7 +235,7 @@ func logStream(t testing.TB, dir string) (stream string, found bool) {
 //	size(4) sequence(8) time(8) subject_size(2) subject [header_size(4) header] data checksum(8)
 func readBlock(t testing.TB, stream string) (name string, block []byte, records []Record) {
 	t.Helper()
-	const hasHeader, tombstone, subjectAt, checksumSize = 1 << 31, 1 << 62, 22, 8
+	const hasHeader, tombstone, subjectAt = 1 << 31, 1 << 62, 22
 	names, err := fs.Glob(os.DirFS(stream), "msgs/*.blk")
 	if err != nil || len(names) != 1 {
 		t.Fatalf("%s: got the blocks %v, %v, want one", stream, names, err)
