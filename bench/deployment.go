@@ -20,6 +20,7 @@ import (
 
 	"pinfold/client"
 	"pinfold/internal/access"
+	"pinfold/internal/eventlog"
 )
 
 const (
@@ -88,13 +89,16 @@ func (b *bench) deployUp(ctx context.Context, flags ...string) (*deployment, err
 	return d, err
 }
 
-// packsLog reports whether the build supports log format 3.
-func (b *bench) packsLog(ctx context.Context) (bool, error) {
+// logFormat returns the newest log format that the build supports.
+func (b *bench) logFormat(ctx context.Context) (eventlog.Format, error) {
 	help, err := exec.CommandContext(ctx, b.pinfold, "gateway", "--help").Output()
 	if err != nil {
-		return false, fmt.Errorf("pinfold gateway --help: %w", err)
+		return 0, fmt.Errorf("pinfold gateway --help: %w", err)
 	}
-	return strings.Contains(string(help), "--log-format"), nil
+	if strings.Contains(string(help), "--log-format") {
+		return eventlog.Packed, nil
+	}
+	return eventlog.Unpacked, nil
 }
 
 // deploy starts a cluster, and returns when all of its processes are serving. The flags are passed to the gateways.
@@ -103,11 +107,11 @@ func (b *bench) deploy(ctx context.Context, gateways int, flags ...string) (*dep
 	if err != nil {
 		return nil, err
 	}
-	packs, err := b.packsLog(ctx)
+	format, err := b.logFormat(ctx)
 	if err != nil {
 		return nil, err
 	}
-	if packs {
+	if format == eventlog.Packed {
 		flags = append(flags, "--log-format", "3")
 	}
 	d, err := b.newDeployment(ctx, gateways)

@@ -37,7 +37,7 @@ type filled struct {
 }
 
 // newFilled makes a log in data, as `pinfold up` keeps it, in which the rules stand, a time, and wearers, each with a pin.
-func newFilled(ctx context.Context, data string, wearers int, at fact.UnixMilli) (f *filled, err error) {
+func newFilled(ctx context.Context, data string, wearers int, at fact.UnixMilli, options ...eventlog.Option) (f *filled, err error) {
 	f = &filled{wearers: wearers}
 	if f.server, err = eventlog.StartEmbedded(filepath.Join(data, "log"), 0, slog.New(slog.DiscardHandler)); err != nil {
 		return nil, err
@@ -50,7 +50,7 @@ func newFilled(ctx context.Context, data string, wearers int, at fact.UnixMilli)
 	if f.nc, err = f.server.Connect(); err != nil {
 		return nil, err
 	}
-	if f.log, err = eventlog.Create(ctx, f.nc, games, 1); err != nil {
+	if f.log, err = eventlog.Create(ctx, f.nc, games, 1, options...); err != nil {
 		return nil, err
 	}
 	if err := f.append(ctx, fact.RulesAdopted{Rules: rules.Tokyo2020()}, fact.TimePassed{Time: at}); err != nil {

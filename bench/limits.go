@@ -164,7 +164,7 @@ func (b *bench) put(ctx context.Context, held int) (float64, error) {
 	return rate(ctx, b.scale.lasts, 1, write)
 }
 
-// consume reads a log by the ordered consumer of NATS, and decodes each fact.
+// consume reads a packed log by the ordered consumer of NATS, and decodes each fact.
 func consume(ctx context.Context, nc *nats.Conn, log *eventlog.JetStream, last fact.Seq) (perSecond float64, err error) {
 	js, err := jetstream.New(nc)
 	if err != nil {
@@ -180,14 +180,22 @@ func consume(ctx context.Context, nc *nats.Conn, log *eventlog.JetStream, last f
 		return 0, err
 	}
 	defer messages.Stop()
-	for range last {
+	for read := fact.Seq(0); read < last; {
 		m, err := messages.Next(jetstream.NextContext(ctx))
 		if err != nil {
 			return 0, err
 		}
-		if _, err := eventlog.Decode(fact.Family(m.Subject()[strings.LastIndexByte(m.Subject(), '.')+1:]), m.Data()); err != nil {
+		facts, _, err := eventlog.Unpack(m.Data())
+		if err != nil {
 			return 0, err
 		}
+		family := fact.Family(m.Subject()[strings.LastIndexByte(m.Subject(), '.')+1:])
+		for _, payload := range facts {
+			if _, err := eventlog.Decode(family, payload); err != nil {
+				return 0, err
+			}
+		}
+		read += fact.Seq(len(facts))
 	}
 	return float64(last) / time.Since(began).Seconds(), nil
 }

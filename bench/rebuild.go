@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strconv"
 	"syscall"
 	"time"
 
@@ -18,7 +19,7 @@ import (
 
 const (
 	rebuilding = "rebuild" // the measurement's name
-	// sharedLog is the directory in bench.dir that holds the large log. It is kept for all rounds and builds of a run.
+	// sharedLog is the directory in bench.dir that holds the large log of each format. It is kept for all rounds of a run.
 	sharedLog = "shared-log"
 	// memorySample is the interval between memory samples.
 	memorySample = 20 * time.Millisecond
@@ -58,9 +59,14 @@ func (b *bench) rebuildTap(ctx context.Context) (figures, error) {
 	return figures{tapRebuilt: float64(facts) / took.Seconds(), tapRebuildMemory: peak}, nil
 }
 
-// largeLog returns a data directory with the log that the measurement "large" rebuilds from. The first call builds it.
+// largeLog returns a data directory with the log that the measurement "large" rebuilds from, in the newest format that the
+// build supports. The first call for a format builds it.
 func (b *bench) largeLog(ctx context.Context) (string, error) {
-	shared := filepath.Join(b.dir, sharedLog)
+	format, err := b.logFormat(ctx)
+	if err != nil {
+		return "", err
+	}
+	shared := filepath.Join(b.dir, sharedLog, strconv.Itoa(int(format)))
 	if _, err := os.Stat(shared); err == nil {
 		return shared, nil
 	}
@@ -68,13 +74,16 @@ func (b *bench) largeLog(ctx context.Context) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	f, err := newFilled(ctx, data, b.scale.grownW, fact.UnixMilli(time.Now().UnixMilli()))
+	f, err := newFilled(ctx, data, b.scale.grownW, fact.UnixMilli(time.Now().UnixMilli()), format)
 	if err != nil {
 		return "", err
 	}
 	err = f.meet(ctx, b.scale.grown-b.scale.logged, formed)
 	f.close()
 	if err != nil {
+		return "", err
+	}
+	if err := os.MkdirAll(filepath.Dir(shared), 0o700); err != nil {
 		return "", err
 	}
 	return shared, os.Rename(data, shared)
