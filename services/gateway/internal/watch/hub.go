@@ -42,7 +42,7 @@ type Hub struct {
 	pos      eventlog.Position // every fact up to it has woken its watchers
 	watchers map[fact.WearerID][]*Watcher
 	byPin    map[fact.PinID][]*Watcher // the watchers that also wait for tap requests
-	timed    fact.Seq                  // of the last fact of time that came by
+	timed    fact.Seq                  // of the last clock fact, or where the hub started
 	ticked   chan struct{}             // holds one token while it is to be seen whether that brought another day or local time
 }
 
@@ -64,10 +64,12 @@ func NewHub(
 	log eventlog.Log, end eventlog.Position, runner *fold.Runner, today func(context.Context, fact.Seq) (backend.LocalTime, error), logger *slog.Logger,
 ) *Hub {
 	runs, stop := context.WithCancel(context.Background())
-	return &Hub{
-		log: log, runner: runner, today: today, logger: logger, runs: runs, end: stop, pos: end, Updates: newSubscriptions(),
+	h := &Hub{
+		log: log, runner: runner, today: today, logger: logger, runs: runs, end: stop, pos: end, timed: end.Seq, Updates: newSubscriptions(),
 		watchers: map[fact.WearerID][]*Watcher{}, byPin: map[fact.PinID][]*Watcher{}, ticked: make(chan struct{}, 1),
 	}
+	h.Updates.onFirst = h.tick
+	return h
 }
 
 // Context returns a context that ends when the hub stops. Handlers use it to end long-running work at shutdown.
@@ -82,6 +84,9 @@ func (h *Hub) Watch(wearer fact.WearerID, pin fact.PinID) (*Watcher, fact.Seq) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	w := &Watcher{wearer: wearer, pin: pin, wake: make(chan struct{}, 1)}
+	if len(h.watchers) == 0 {
+		h.tick()
+	}
 	h.watchers[wearer] = append(h.watchers[wearer], w)
 	if pin != (fact.PinID{}) {
 		h.byPin[pin] = append(h.byPin[pin], w)
@@ -297,6 +302,9 @@ func (h *Hub) tick() {
 
 // RunDayChanges wakes every watcher when a clock fact changes the local date or time zone, until the context ends. It gets both
 // from the steps service, which keeps the zone that applied when the first steps were counted.
+//
+// It skips clock facts while nobody watches, and catches up when the first watcher arrives. If it waited for the next clock fact,
+// it would then wake every app that had connected in that minute.
 func (h *Hub) RunDayChanges(ctx context.Context) error {
 	var known backend.LocalTime // the first that it hears is another one
 	for {

@@ -11,6 +11,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"pinfold/internal/access"
 	"pinfold/internal/eventlog"
 	"pinfold/internal/eventlog/logtest"
 	"pinfold/internal/fact"
@@ -48,6 +49,12 @@ func startHub(t *testing.T, clock fact.UnixMilli, today func(eventlog.Log) func(
 	var at fact.Seq
 	if w.watcher, at = w.hub.Watch(fact.WearerID{1}, fact.PinID{}); at != head {
 		t.Errorf("watching from %d, want %d", at, head)
+	}
+	synctest.Wait()
+	select { // the first watcher makes the hub read the day, which is new to it
+	case <-w.watcher.wake:
+	default:
+		t.Error("the first watcher was not woken")
 	}
 	return w
 }
@@ -108,12 +115,13 @@ func stepsToday(t *testing.T) func(eventlog.Log) func(context.Context, fact.Seq)
 // evening is two minutes before midnight in Tokyo.
 var evening = fact.UnixMilli(time.Date(2021, 7, 23, 23, 58, 0, 0, time.FixedZone("JST", 9*3600)).UnixMilli())
 
-// TestHubNewDay begins a hub late in the evening in Tokyo: the first TimePassed of all and the first behind midnight wake
-// every watcher, with their own sequences.
+// TestHubNewDay begins a hub late in the evening in Tokyo: only the first TimePassed after midnight wakes every watcher, with its
+// own sequence.
 func TestHubNewDay(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := startHub(t, evening, stepsToday(t), fact.RulesAdopted{Rules: rules.Tokyo2020()}, fact.TimePassed{Time: evening})
-		w.wantWake(t, w.passed(t, evening.Add(time.Minute)), "the first time that came by")
+		w.passed(t, evening.Add(time.Minute))
+		w.wantWake(t, 0, "the same day")
 		w.clock = evening.Add(time.Minute + 30*time.Second)
 		w.write(t, fact.TimePassed{Time: w.clock.Add(time.Hour)})
 		w.wantWake(t, 0, "a clock that is ahead")
@@ -135,7 +143,8 @@ func TestHubMidnightIsThatOfSteps(t *testing.T) {
 			fact.PinRegistered{Key: key}, fact.PinPaired{Wearer: fact.WearerID{1}, Proof: fact.Proof{Pin: key.PinID()}},
 			fact.StepsReported{Report: fact.StepReport{Pin: key.PinID(), FirstSlot: 1_807_000, Steps: []uint16{100}}})
 		w.wantWake(t, w.write(t, fact.RulesAdopted{Rules: utc}), "other rules")
-		w.wantWake(t, w.passed(t, evening.Add(time.Minute)), "the first time that came by")
+		w.passed(t, evening.Add(time.Minute))
+		w.wantWake(t, 0, "the same day")
 		w.wantWake(t, w.passed(t, evening.Add(2*time.Minute)), "midnight in Tokyo")
 		w.passed(t, evening.Add(9*time.Hour+time.Minute))
 		w.wantWake(t, 0, "one minute before midnight UTC")
@@ -154,7 +163,8 @@ func TestHubZoneChanges(t *testing.T) {
 		r.Zone = []fact.ZoneOffset{{Quarters: 36}, {From: first, Quarters: 35}, {From: first + 4, Quarters: 34}}
 		begin := first.Start().Add(-2 * time.Minute)
 		w := startHub(t, begin, stepsToday(t), fact.RulesAdopted{Rules: r}, fact.TimePassed{Time: begin})
-		w.wantWake(t, w.passed(t, begin.Add(time.Minute)), "the first time that came by")
+		w.passed(t, begin.Add(time.Minute))
+		w.wantWake(t, 0, "the same day")
 		w.wantWake(t, w.passed(t, first.Start()), "the first change")
 		w.passed(t, (first+4).Start()-1)
 		w.wantWake(t, 0, "just before the second")
@@ -169,7 +179,8 @@ func TestHubZoneChanges(t *testing.T) {
 func TestHubTimeCorrected(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := startHub(t, evening, stepsToday(t), fact.RulesAdopted{Rules: rules.Tokyo2020()}, fact.TimePassed{Time: evening})
-		w.wantWake(t, w.passed(t, evening), "the first time that came by")
+		w.passed(t, evening)
+		w.wantWake(t, 0, "the same day")
 		w.wantWake(t, w.passed(t, evening.Add(15*365*24*time.Hour)), "a clock in 2036, of gateway and log")
 		w.clock = evening.Add(time.Minute)
 		w.wantWake(t, w.write(t, fact.TimeCorrected{Time: w.clock}), "set right")
@@ -199,7 +210,8 @@ func TestHubDays(t *testing.T) {
 			}
 		}
 		w := startHub(t, evening, today, fact.RulesAdopted{Rules: rules.Tokyo2020()}, fact.TimePassed{Time: evening})
-		w.wantWake(t, w.passed(t, evening), "the first")
+		w.passed(t, evening)
+		w.wantWake(t, 0, "the same day")
 		say("2021-07-23")
 		w.wantWake(t, w.passed(t, evening), "the day before")
 		say("")
@@ -219,6 +231,14 @@ func TestHubDays(t *testing.T) {
 		if asked != before {
 			t.Error("asked for the day though nobody watches")
 		}
+
+		// A day that began while nobody watched wakes the first stream at once, and not those that follow it.
+		say("2021-07-25")
+		w.hub.Updates.Add(&access.Token{}, Face)
+		synctest.Wait()
+		w.watcher, _ = w.hub.Watch(fact.WearerID{1}, fact.PinID{})
+		w.passed(t, evening)
+		w.wantWake(t, 0, "a day that began before the watch")
 	})
 }
 
@@ -236,11 +256,6 @@ func TestHubWakes(t *testing.T) {
 		watchers := map[string]*Watcher{"ann": w.watcher}
 		for name, wearer := range map[string]fact.WearerID{"bob": bob, "eve": eve} {
 			watchers[name], _ = w.hub.Watch(wearer, fact.PinID{})
-		}
-		w.passed(t, evening)
-		synctest.Wait()
-		for _, one := range watchers {
-			<-one.wake // the first time
 		}
 		for _, tt := range []struct {
 			fact fact.Fact

@@ -43,6 +43,8 @@ const (
 
 // Subscriptions records which topics each update stream must read again. It stores none of their data.
 type Subscriptions struct {
+	onFirst func() // called when a subscription becomes the only one; it must not block
+
 	mu        sync.Mutex
 	all       map[*Subscription]struct{}
 	byWearer  index[fact.WearerID]
@@ -73,7 +75,8 @@ func (x index[K]) mark(key K, topics Topics, seq fact.Seq) {
 
 func newSubscriptions() *Subscriptions {
 	return &Subscriptions{
-		all: map[*Subscription]struct{}{}, byWearer: index[fact.WearerID]{}, byPin: index[fact.PinID]{},
+		onFirst: func() {},
+		all:     map[*Subscription]struct{}{}, byWearer: index[fact.WearerID]{}, byPin: index[fact.PinID]{},
 		followers: index[fact.WearerID]{}, postponed: map[*Subscription]Topics{},
 	}
 }
@@ -109,7 +112,9 @@ func (u *Subscriptions) Add(token *access.Token, topics Topics) *Subscription {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	s := &Subscription{owner: u, token: token, topics: topics | Session, wake: make(chan struct{}, 1), changed: topics}
-	u.all[s] = struct{}{}
+	if u.all[s] = struct{}{}; len(u.all) == 1 {
+		u.onFirst()
+	}
 	u.byWearer.add(token.Wearer, s)
 	u.byPin.add(token.Pin, s)
 	return s
