@@ -1,11 +1,13 @@
 package updateapi
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"maps"
 	"runtime/debug"
+	"sync"
 	"time"
 
 	"google.golang.org/grpc"
@@ -36,6 +38,7 @@ type stream struct {
 	versions  map[string]string // of the app's copy; readers share the map, so it is replaced and never modified
 	seq       uint64            // every read must reflect it
 	fastUntil time.Time
+	cancel    context.CancelFunc // ends run
 
 	results  chan *reading
 	running  watch.Topics // of the readers that have not finished
@@ -44,12 +47,18 @@ type stream struct {
 	failures [len(readers)]int // consecutive
 	retries  [len(readers)]*time.Timer
 
-	flushDue, heartbeatDue <-chan time.Time // nil if not scheduled
+	flushDue <-chan time.Time // nil if not scheduled
+
+	sending   sync.Mutex  // guards the remaining fields, and is held during a send
+	heartbeat *time.Timer // nil before the first message
+	ended     error       // why nothing more can be sent
 }
 
 func (s *stream) run() (err error) {
-	ctx, cancel := context.WithCancel(s.out.Context())
-	defer cancel()
+	var ctx context.Context
+	ctx, s.cancel = context.WithCancel(s.out.Context())
+	defer s.cancel()
+	defer func() { err = s.endSending(err) }()
 	s.flushDue = time.After(firstLinger)
 	for err == nil {
 		if err := s.startReads(ctx); err != nil {
@@ -61,8 +70,6 @@ func (s *stream) run() (err error) {
 			err = s.collect(r)
 		case <-s.flushDue:
 			err = serve.Aside(s.flush)
-		case <-s.heartbeatDue:
-			err = send(s, &emptypb.Empty{}) // in JSON, an empty Update would list its zero fields
 		case <-s.Hub.Context().Done():
 			return watch.ErrStopping
 		case <-ctx.Done():
@@ -170,6 +177,8 @@ func (s *stream) flush() error {
 	s.versions = maps.Clone(s.versions)
 	maps.Copy(s.versions, versions)
 	s.finished, s.unsent, s.flushDue = nil, 0, nil
+	s.sending.Lock() // no fast heartbeat comes between the parts of an update
+	defer s.sending.Unlock()
 	for update != nil {
 		if err := s.checkSession(s.token); err != nil {
 			return err
@@ -187,10 +196,43 @@ func (s *stream) flush() error {
 	return nil
 }
 
-// send sends a message and schedules the next fast heartbeat.
+// send sends a message and schedules the next fast heartbeat. The caller holds s.sending.
 func send[M any](s *stream, message *M) error {
-	if s.heartbeatDue = nil; time.Now().Before(s.fastUntil) {
-		s.heartbeatDue = time.After(fastHeartbeat)
+	if s.ended != nil {
+		return s.ended
 	}
-	return watch.Send(&grpc.GenericServerStream[gatewayv1.WatchUpdatesRequest, M]{ServerStream: s.out}, message, watch.SendTimeout)
+	if s.heartbeat != nil {
+		s.heartbeat.Stop()
+	}
+	s.ended = watch.Send(&grpc.GenericServerStream[gatewayv1.WatchUpdatesRequest, M]{ServerStream: s.out}, message, watch.SendTimeout)
+	if s.ended != nil || !time.Now().Before(s.fastUntil) {
+		return s.ended
+	}
+	if s.heartbeat == nil {
+		s.heartbeat = time.AfterFunc(fastHeartbeat, s.beat)
+	} else {
+		s.heartbeat.Reset(fastHeartbeat)
+	}
+	return nil
+}
+
+// beat sends a fast heartbeat. It must not run on the stream's goroutine. During a collection, each goroutine that allocates must scan
+// at least 64 KiB, and returns its unused credit only when it exits. Thousands of waiting streams would leave none for the taps.
+func (s *stream) beat() {
+	s.sending.Lock()
+	defer s.sending.Unlock()
+	if send(s, &emptypb.Empty{}) != nil { // in JSON, an empty Update would list its zero fields
+		s.cancel()
+	}
+}
+
+// endSending waits for a heartbeat in progress and prevents further ones. It returns the error of a failed send, or else err.
+func (s *stream) endSending(err error) error {
+	s.sending.Lock()
+	defer s.sending.Unlock()
+	if s.heartbeat != nil {
+		s.heartbeat.Stop()
+	}
+	s.ended = cmp.Or(s.ended, err, context.Canceled) // err is nil during a panic
+	return s.ended
 }
