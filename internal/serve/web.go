@@ -57,7 +57,7 @@ func (s *Server) RunWeb(ctx context.Context, l net.Listener, w Web) error {
 		ctx = context.WithValue(ctx, outboundKey{}, s.calls.errors)
 		return peer.NewContext(ctx, &peer.Peer{Addr: c.RemoteAddr(), LocalAddr: c.LocalAddr()})
 	}
-	if err := runHTTP(ctx, server, l); err != nil {
+	if err := runHTTP(ctx, server, withHandshakes(ctx, l, s.logger)); err != nil {
 		return fmt.Errorf("web: %w", err)
 	}
 	return nil
@@ -70,7 +70,10 @@ func newWebServer(handler http.Handler, logger *slog.Logger) *http.Server {
 	server.Protocols.SetHTTP1(true)
 	server.Protocols.SetHTTP2(true)
 	server.Protocols.SetUnencryptedHTTP2(true)
-	server.HTTP2 = &http.HTTP2Config{MaxConcurrentStreams: maxStreams, SendPingTimeout: silence, WriteByteTimeout: pieceTime}
+	server.HTTP2 = &http.HTTP2Config{
+		MaxConcurrentStreams: maxStreams, SendPingTimeout: silence, WriteByteTimeout: pieceTime,
+		MaxEncoderHeaderTableSize: 1, // no HPACK table for responses, which would take 3 KiB per connection; 0 means the default
+	}
 	return server
 }
 
