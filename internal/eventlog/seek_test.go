@@ -31,12 +31,11 @@ func wantAt(t *testing.T, log eventlog.Log, seq fact.Seq, want fact.Record) {
 }
 
 // follow reads a log of n facts, and returns once the reader is the log's shared reader.
-func follow(t *testing.T, log eventlog.Log, n int) eventlog.Reader {
+func follow(t *testing.T, log eventlog.Log, n int) {
 	t.Helper()
 	r := reader(t, log, 1)
 	readN(t, r, 1, n)
 	until(t, "the reader is shared", func() bool { return eventlog.Share(r) })
-	return r
 }
 
 // TestFenceInsideMessage checks that only the last fact of a family's last message is a valid fence.

@@ -37,7 +37,9 @@ func TestFamilies(t *testing.T) {
 				c := NewCommitter(log, gatewaytest.Logger)
 				c.Packed = tt.packed
 				var halves, choices []*Pending
-				choice := func(i int) fact.Fact { return fact.BackgroundChosen{Wearer: fact.WearerID{byte(i + 1)}, Background: "judo"} }
+				choice := func(i int) fact.Fact {
+					return fact.BackgroundChosen{Wearer: fact.WearerID{byte(i + 1)}, Background: "judo"}
+				}
 				for i := range 5 {
 					key, half := gatewaytest.UnsignedHalf(uint32(i))
 					halves = append(halves, c.Enqueue(key, half, ""))
