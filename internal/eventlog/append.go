@@ -103,7 +103,11 @@ func (l *JetStream) fence(ctx context.Context, seq fact.Seq) (uint64, error) {
 	if _, m := l.tail.index.around(seq); m.last == seq && first <= m.msg && m.msg < next {
 		return m.msg, nil
 	}
+	began := time.Now()
 	p, err := l.search().find(ctx, seq)
+	if silent(err) {
+		l.deserts.note(began, false)
+	}
 	switch {
 	case errors.Is(err, ErrReplaced):
 		return 0, err

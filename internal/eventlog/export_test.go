@@ -1,6 +1,7 @@
 package eventlog
 
 import (
+	"context"
 	"time"
 
 	"github.com/nats-io/nats.go"
@@ -136,3 +137,9 @@ func ParseHint(text string) (msg uint64, last fact.Seq, canonical string, ok boo
 
 // ParseGetResponse is parseGetResponse.
 var ParseGetResponse = parseGetResponse
+
+// Await reports whether the shared reader numbers a message within the timeout.
+func Await(ctx context.Context, l *JetStream, msg uint64, timeout time.Duration) bool {
+	_, ok := l.tail.await(ctx, msg, timeout)
+	return ok
+}

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
@@ -162,6 +163,27 @@ func TestAppendCost(t *testing.T) {
 	}
 	if fewest != 1 {
 		t.Errorf("an append took at least %d requests, want 1", fewest)
+	}
+}
+
+// TestLaggingSharedReader checks that writers wait for a lagging reader only once, and use it again when it has caught up.
+func TestLaggingSharedReader(t *testing.T) {
+	t.Parallel()
+	nc := logtest.Start(t).Connect()
+	log, other := create(t, nc, games, eventlog.Packed), openLog(t, nc, games)
+	r := reader(t, log, 1)
+	until(t, "the reader is shared", func() bool { return eventlog.Share(r) })
+	ctx := patience(t)
+	if eventlog.Await(ctx, log, 1, time.Millisecond) || eventlog.Await(ctx, log, 2, time.Hour) || ctx.Err() != nil {
+		t.Fatalf("want two calls that give up before the context ends (%v)", ctx.Err())
+	}
+	mustAppend(t, other, times(1, 1)...)
+	readN(t, r, 1, 1)
+	numbered := make(chan bool)
+	go func() { numbered <- eventlog.Await(ctx, log, 2, time.Hour) }()
+	mustAppend(t, other, times(2, 1)...)
+	if !<-numbered {
+		t.Error("the writer did not wait for a reader that had caught up")
 	}
 }
 

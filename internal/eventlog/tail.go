@@ -23,16 +23,19 @@ type tail struct {
 
 func newTail() *tail { return &tail{kept: prefetch, index: newIndex()} }
 
-// await returns the mark of a packed message once the shared reader has read it. It gives up after the timeout, or if there is no shared
-// reader.
+// await returns the mark of a packed message once the shared reader has read it. It gives up after the timeout. It does not wait if there
+// is no shared reader, or if that reader still lacks a message for which an earlier call timed out.
 func (t *tail) await(ctx context.Context, msg uint64, timeout time.Duration) (mark, bool) {
 	timer := time.NewTimer(timeout)
 	defer timer.Stop()
 	for {
 		var grown <-chan struct{}
 		t.mu.Lock()
+		e := t.end
 		if t.isLive() {
-			grown = t.end.grown
+			if _, next := e.source.received(); next > e.overdue {
+				grown = e.grown
+			}
 		}
 		t.mu.Unlock()
 		if m, ok := t.index.at(msg); ok || grown == nil {
@@ -41,6 +44,9 @@ func (t *tail) await(ctx context.Context, msg uint64, timeout time.Duration) (ma
 		select {
 		case <-grown:
 		case <-timer.C:
+			t.mu.Lock()
+			e.overdue = max(e.overdue, msg)
+			t.mu.Unlock()
 			return mark{}, false
 		case <-ctx.Done():
 			return mark{}, false
@@ -71,6 +77,7 @@ type ending struct {
 	messages []Message
 	err      error // why there are no more
 	grown    chan struct{}
+	overdue  uint64 // stream sequence of the last message for which await timed out
 }
 
 // continues reports whether the follower's next message is buffered, or is the next to arrive. It compares the follower's last fact too,
