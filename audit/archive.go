@@ -560,8 +560,7 @@ const readBatch = 1000
 
 // FromLog returns where the log ends now, and all of its facts up to there. What goes wrong while reading is yielded as
 // the last thing, with a zero message: the error of the log, that of the context, or a gap in the sequences.
-// It counts the facts itself, and never trusts the seek hints that writers store in a format 3 log. That changes the log's
-// state, so no other goroutine may use the same handle during the call.
+// It counts the facts itself, and never trusts the seek hints that writers store in a format 3 log.
 func FromLog(ctx context.Context, log eventlog.Log) (eventlog.Head, iter.Seq2[eventlog.Message, error], error) {
 	return FromLogBehind(ctx, log, eventlog.Position{})
 }
@@ -570,8 +569,9 @@ func FromLog(ctx context.Context, log eventlog.Log) (eventlog.Head, iter.Seq2[ev
 // another epoch, the error that is yielded is a *eventlog.RewrittenError. It uses hints only to find a position other than the start,
 // where that comparison exposes a false hint.
 func FromLogBehind(ctx context.Context, log eventlog.Log, after eventlog.Position) (eventlog.Head, iter.Seq2[eventlog.Message, error], error) {
-	if hinted, ok := log.(interface{ Recount(context.Context) error }); ok && after.Seq == 0 {
-		if err := hinted.Recount(ctx); err != nil {
+	if stored, ok := log.(*eventlog.JetStream); ok && after.Seq == 0 {
+		var err error
+		if log, err = stored.Recount(ctx); err != nil {
 			return eventlog.Head{}, nil, err
 		}
 	}

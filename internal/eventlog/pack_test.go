@@ -220,7 +220,8 @@ func TestMalformedMessage(t *testing.T) {
 			_, _, err = openLog(t, nc, games).LastOf(t.Context(), fact.Clock)
 			wantDecodeError(t, nil, err, 6, want)
 			audited := openLog(t, nc, games)
-			if err := audited.Recount(patience(t)); err != nil {
+			audited, err := audited.Recount(patience(t))
+			if err != nil {
 				t.Fatal(err)
 			}
 			wantHead(t, audited, 9)

@@ -236,21 +236,22 @@ func (l *JetStream) At(ctx context.Context, seq fact.Seq) (Message, bool, error)
 	return l.fact(p, seq)
 }
 
-// Recount reads a packed log from its start to number its facts, and makes l ignore hints from then on. Any writer can forge a hint, so
-// an audit calls Recount before it uses l in any other way.
-func (l *JetStream) Recount(ctx context.Context) error {
+// Recount returns a handle of the same log that ignores hints, which any writer could forge. It reads a packed log from its start to
+// number the facts.
+func (l *JetStream) Recount(ctx context.Context) (*JetStream, error) {
 	if l.format == Unpacked {
-		return nil
+		return l, nil
 	}
-	l.tail, l.ignoreHints = newTail(), true
+	counted := *l
+	counted.tail, counted.ignoreHints = newTail(), true
 	for at := (Position{}); ; {
 		before := at.Seq
-		err := l.readToEnd(ctx, &at)
-		if _, unreadable := errors.AsType[*DecodeError](err); unreadable {
-			return nil // the audit reports it when it gets there
+		err := counted.readToEnd(ctx, &at)
+		if _, unreadable := errors.AsType[*DecodeError](err); err == nil || unreadable { // its readers will report that error
+			return &counted, nil
 		}
 		if !errors.Is(err, ErrUnreachable) || at.Seq == before {
-			return err
+			return nil, err
 		}
 	}
 }

@@ -113,7 +113,8 @@ func TestForgedHint(t *testing.T) {
 	}
 
 	follow(t, following, len(all))
-	if err := audited.Recount(patience(t)); err != nil {
+	audited, err := audited.Recount(patience(t))
+	if err != nil {
 		t.Fatal(err)
 	}
 	eventlog.LimitIndex(audited, 8) // so that it has to count between marks
