@@ -27,8 +27,8 @@ import (
 const (
 	// maxWaiting bounds the statements that wait for the log: beyond it, phones are told to come again.
 	maxWaiting = limits.WaitingStatements
-	// appendTimeout is how long a batch may go unanswered before its writers are told so, whatever the log. That of a
-	// cluster says so itself after 2 s (docs/architecture.md#failover).
+	// appendTimeout is how long a batch may go unanswered before its writers are told so, whatever the log. In a
+	// cluster, each request times out sooner, after 2 s (docs/architecture.md#failover).
 	appendTimeout = 10 * time.Second
 	// stopTimeout is how long a stop waits for what is on its way, within the grace that a process has.
 	stopTimeout = 2 * time.Second
@@ -266,6 +266,7 @@ func (c *Committer) next(now time.Time) (s *shipment, again time.Duration) {
 	c.onWay++
 	c.sent = now
 	c.pacer.Record(now, n)
+	c.batches.Observe(float64(n))
 	return s, 0
 }
 
@@ -347,7 +348,6 @@ func (c *Committer) commit(ctx context.Context, s *shipment) fate {
 }
 
 func (c *Committer) append(ctx context.Context, s *shipment) (fact.Seq, error) {
-	c.batches.Observe(float64(len(s.passages)))
 	facts := make([]fact.Fact, len(s.passages))
 	var traces []string
 	for i, p := range s.passages {
