@@ -216,8 +216,8 @@ func send[M any](s *stream, message *M) error {
 	return nil
 }
 
-// beat sends a fast heartbeat. It must not run on the stream's goroutine. During a collection, each goroutine that allocates must scan
-// at least 64 KiB, and returns its unused credit only when it exits. Thousands of waiting streams would leave none for the taps.
+// beat sends a fast heartbeat. It runs on the timer's short-lived goroutine. A goroutine that allocates during garbage collection takes
+// 64 KiB of assist credit and returns the rest only when it exits, so thousands of idle streams would leave none for the taps.
 func (s *stream) beat() {
 	s.sending.Lock()
 	defer s.sending.Unlock()
