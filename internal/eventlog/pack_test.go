@@ -219,8 +219,7 @@ func TestMalformedMessage(t *testing.T) {
 			wantDecodeError(t, nil, err, 6, want)
 			_, _, err = openLog(t, nc, games).LastOf(t.Context(), fact.Clock)
 			wantDecodeError(t, nil, err, 6, want)
-			audited := openLog(t, nc, games)
-			audited, err := audited.Recount(patience(t))
+			audited, err := openLog(t, nc, games).Recount(patience(t))
 			if err != nil {
 				t.Fatal(err)
 			}
