@@ -81,21 +81,46 @@ func parseGetResponse(response []byte) (*jetstream.RawStreamMsg, error) {
 	return raw, nil
 }
 
-// maxFetched limits the messages in one fetched.
-const maxFetched = 64
+const (
+	// maxFetchedBytes limits the memory of one fetched.
+	maxFetchedBytes = 32 << 20
+	// fetchedOverhead is roughly what a message needs besides its payload.
+	fetchedOverhead = 1 << 10
+	// shareFor is how long a LookupCache keeps messages.
+	shareFor = 10 * time.Second
+)
 
-// fetched holds the messages that one search has fetched, or all searches of one ShareLookups context.
+// fetched holds the messages that one search has fetched, or all searches that share a LookupCache.
 type fetched struct {
+	shared bool
+
 	mu       sync.Mutex
 	messages map[uint64]func() (*jetstream.RawStreamMsg, error)
+	bytes    int
+}
+
+// LookupCache lets calls of At on one log share the messages that they fetch, for a few seconds. Facts that are close together in a packed
+// log then cost one request. A cached message may since have been lost, so do not use it to check a position. The zero value is ready to use.
+type LookupCache struct {
+	mu      sync.Mutex
+	current *fetched // nil once it has expired
 }
 
 type fetchedKey struct{}
 
-// ShareLookups returns a context whose calls of At share the messages that they fetch. Facts that are close together in a packed log then
-// cost one request. Use it for one log and one short operation, because a shared message may since have been lost.
-func ShareLookups(ctx context.Context) context.Context {
-	return context.WithValue(ctx, fetchedKey{}, &fetched{})
+// Context returns a context whose calls of At use the cache.
+func (c *LookupCache) Context(ctx context.Context) context.Context {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.current == nil {
+		c.current = &fetched{shared: true}
+		time.AfterFunc(shareFor, func() {
+			c.mu.Lock()
+			defer c.mu.Unlock()
+			c.current = nil
+		})
+	}
+	return context.WithValue(ctx, fetchedKey{}, c.current)
 }
 
 // get returns the message with that stream sequence, or nil if there is none. Concurrent calls for one message share a request.
@@ -103,18 +128,28 @@ func (f *fetched) get(ctx context.Context, l *JetStream, msg uint64) (*jetstream
 	f.mu.Lock()
 	get := f.messages[msg]
 	if get == nil {
-		if f.messages == nil || len(f.messages) == maxFetched {
-			f.messages = map[uint64]func() (*jetstream.RawStreamMsg, error){}
+		if f.messages == nil || f.bytes > maxFetchedBytes {
+			f.messages, f.bytes = map[uint64]func() (*jetstream.RawStreamMsg, error){}, 0
 		}
-		get = sync.OnceValues(func() (*jetstream.RawStreamMsg, error) { return l.get(ctx, getRequest{Seq: msg}) })
+		get = sync.OnceValues(func() (*jetstream.RawStreamMsg, error) { return f.load(ctx, l, msg) })
 		f.messages[msg] = get
 	}
 	f.mu.Unlock()
-	raw, err := get()
+	return get()
+}
+
+// load fetches a message for get. Only a message that was found stays cached.
+func (f *fetched) load(ctx context.Context, l *JetStream, msg uint64) (*jetstream.RawStreamMsg, error) {
+	if f.shared { // other callers may be waiting for it
+		ctx = context.WithoutCancel(ctx)
+	}
+	raw, err := l.get(ctx, getRequest{Seq: msg})
+	f.mu.Lock()
+	defer f.mu.Unlock()
 	if raw == nil {
-		f.mu.Lock()
-		defer f.mu.Unlock()
 		delete(f.messages, msg)
+	} else {
+		f.bytes += len(raw.Data) + fetchedOverhead
 	}
 	return raw, err
 }

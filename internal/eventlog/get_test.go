@@ -15,15 +15,15 @@ import (
 	"pinfold/internal/fact"
 )
 
-// TestShareLookups looks up every fact of three messages concurrently, which takes one request for each message.
-func TestShareLookups(t *testing.T) {
+// TestLookupCache looks up every fact of three messages concurrently, which takes one request for each message.
+func TestLookupCache(t *testing.T) {
 	t.Parallel()
 	log := create(t, logtest.Start(t).Connect(), games, eventlog.Packed)
 	all := times(1, 60)
 	for i := range 3 {
 		mustAppend(t, log, all[20*i:20*i+20]...)
 	}
-	ctx := eventlog.ShareLookups(t.Context())
+	ctx := new(eventlog.LookupCache).Context(t.Context())
 	got := make([]eventlog.Message, len(all))
 	if n := requests(log, func() {
 		var lookups sync.WaitGroup

@@ -29,6 +29,8 @@ type meetings struct {
 	log   eventlog.Log
 	times *recent.Cache[uint64, fact.UnixMilli] // by friendship
 	slots chan struct{}                         // holds one token per running lookup
+
+	messages eventlog.LookupCache // the halves of many wearers' friends can be in one message
 }
 
 func newMeetings(log eventlog.Log) *meetings {
@@ -44,7 +46,7 @@ func (h *Handler) AddMeetingTimes(ctx context.Context, friends []*tapv1.Friend) 
 
 // fill sets met_ms for each friend. After the first failed lookup it only uses the cache.
 func (m *meetings) fill(ctx context.Context, taps tapv1.TapServiceClient, friends []*tapv1.Friend) error {
-	ctx, cancel := context.WithTimeout(eventlog.ShareLookups(ctx), meetingsTimeout)
+	ctx, cancel := context.WithTimeout(m.messages.Context(ctx), meetingsTimeout)
 	defer cancel()
 	group, ctx := errgroup.WithContext(ctx)
 	for _, f := range friends {
