@@ -58,7 +58,7 @@ RUN := tools/run-tests
 # Many tests wait for I/O, so more run at once than there are cores. The longest packages start first.
 # The processes are small and short-lived, so less garbage collection saves time.
 test: ## Run the quick tests
-	GOGC=400 go test -count 1 -p $$(($(CORES) + 1)) -parallel $$(($(CORES) * 2)) -timeout 10m -skip '^TestDocuments$$' ./test/e2e ./test/fault ./...
+	GOGC=400 go test -count 1 -p $$(($(CORES) + 1)) -parallel $$(($(CORES) * 2)) -timeout 10m -skip '^TestDocuments$$' ./cmd/test/e2e ./cmd/test/fault ./...
 
 docs-test: ## Run the commands in the docs and compare their output
 	GOGC=400 $(RUN) TestDocuments -parallel $$(($(CORES) * 2)) -timeout 10m ./docs
@@ -73,7 +73,7 @@ help: ## List the targets
 generate: ## Lint the .proto files, and generate their Go code, their JavaScript types and the API and CLI references
 	$(TOOLS) buf lint
 	$(TOOLS) buf generate
-	PINFOLD_UPDATE_DOCS=1 $(RUN) TestReference ./internal/cli
+	PINFOLD_UPDATE_DOCS=1 $(RUN) TestReference ./cmd/internal/cli
 
 lint: ## Lint every Go module, tests included (LINT_TAGS)
 	set -e; linter=$$($(TOOLS) -n golangci-lint); for module in . bench deploy/kubernetes tools; do \
@@ -95,18 +95,18 @@ compat: ## Check the protobuf and Go APIs against every release
 
 browser-test: ## Test the pages in Chromium, and the main journey with WebKit
 	go test -tags browser -timeout 10m -count 1 ./web
-	$(RUN) 'TestBrowser|TestCompanion|TestAccessible|TestKeyboard|TestAway|TestBoard|TestOwnEvent|TestEventsAtOneAddress' -tags browser -timeout 10m ./test/browser
-	$(RUN) TestBrowserStorage -tags browser ./test/compat
+	$(RUN) 'TestBrowser|TestCompanion|TestAccessible|TestKeyboard|TestAway|TestBoard|TestOwnEvent|TestEventsAtOneAddress' -tags browser -timeout 10m ./cmd/test/browser
+	$(RUN) TestBrowserStorage -tags browser ./cmd/test/compat
 
 servers-test: ## Test behind nginx and Caddy, ACME against Pebble, and cosigning against litewitness
-	$(RUN) 'TestProxy|TestACME|TestWitness' -tags servers,browser -timeout 10m -p 1 ./test/browser ./test/e2e
+	$(RUN) 'TestProxy|TestACME|TestWitness' -tags servers,browser -timeout 10m -p 1 ./cmd/test/browser ./cmd/test/e2e
 
 # These packages start no goroutines.
 SEQUENTIAL := . ./art ./art/enamel ./internal/badge% ./crowd/cells ./firmware/test/% ./internal/card ./internal/evidence ./internal/fact ./internal/kv ./internal/merkle \
 	./internal/ranking ./internal/roster ./internal/rules ./internal/statement ./proto/% ./services/gateway ./services/rewards ./services/steps ./services/tap \
 	./internal/attendees ./internal/letter ./internal/report ./internal/rulesfile ./internal/slips ./internal/table ./internal/text ./internal/typed
 # These are programs and whole-system tests, which race-all covers.
-SYSTEM := ./cmd/% ./internal/cli% ./internal/harness ./crowd/world ./deploy% ./docs ./examples/% ./test/%
+SYSTEM := ./cmd/% ./crowd/world ./deploy% ./docs ./examples/%
 
 race: ## Test the concurrent library packages with the race detector
 	go test -race -count 1 -timeout 30m $(filter-out $(SYSTEM) $(SEQUENTIAL),$(patsubst pinfold%,.%,$(shell go list ./...)))
@@ -118,17 +118,17 @@ release: ## Run CI and then every long check, seeded by the date; takes hours
 
 firefox-test: ## Test the browser drivers, and the main journey between Chromium and Firefox
 	go test -tags browser -count 1 ./internal/browsertest
-	$(RUN) TestCompanionEngines -tags browser ./test/browser -engine firefox
+	$(RUN) TestCompanionEngines -tags browser ./cmd/test/browser -engine firefox
 
 companion-test-long: ## Inject random faults into the companion (PHONE_SEEDS), and count its requests in an idle minute
-	$(RUN) 'TestCompanionFaults|TestIdleMinute' -tags browser,long -timeout 60m ./test/browser -fault-seeds $(PHONE_SEEDS)
+	$(RUN) 'TestCompanionFaults|TestIdleMinute' -tags browser,long -timeout 60m ./cmd/test/browser -fault-seeds $(PHONE_SEEDS)
 
 organiser-test: ## Render slips, badges and emails in many scripts, kill imports, read the largest attendee list, and report from a cluster
 	go test -tags browser -count 1 ./internal/slips ./internal/badge/sheets ./internal/letter
-	$(RUN) 'TestKilledWhileWriting|TestLargestExport|TestRefusalIsCheap|TestReportInCluster' -tags long -timeout 20m ./internal/cli/invitecmd ./internal/table ./test/e2e
+	$(RUN) 'TestKilledWhileWriting|TestLargestExport|TestRefusalIsCheap|TestReportInCluster' -tags long -timeout 20m ./cmd/internal/cli/invitecmd ./internal/table ./cmd/test/e2e
 
 servers-test-long: ## Hold an idle stream through nginx for longer than its read timeout
-	$(RUN) TestIdleStreamThroughNginx -tags servers,browser,long -timeout 10m ./test/browser
+	$(RUN) TestIdleStreamThroughNginx -tags servers,browser,long -timeout 10m ./cmd/test/browser
 
 race-all: ## Run all quick tests with the race detector
 	go test -race -count 1 -timeout 60m ./...
@@ -149,34 +149,34 @@ simulate: ## Simulate faults in the fold runner (SCHEDULES), the whole system an
 	$(RUN) 'TestCells|TestMutations' -timeout 30m ./crowd/cells -seeds $(SEEDS)
 
 crash: ## Kill (KILLS) and freeze real processes during the conference, then audit the log
-	$(RUN) TestCrash -tags long -timeout 30m ./test/fault -kills $(KILLS)
+	$(RUN) TestCrash -tags long -timeout 30m ./cmd/test/fault -kills $(KILLS)
 
 flips: ## Corrupt each data file (FLIPS times) and start the server on it
-	$(RUN) TestFlips -tags long -timeout 120m ./test/fault -flips $(FLIPS)
+	$(RUN) TestFlips -tags long -timeout 120m ./cmd/test/fault -flips $(FLIPS)
 
 awake: ## Fail the nodes of a NATS cluster in turn and print how long writes stall (ROUNDS, LOSSES)
-	$(RUN) TestAwake -tags long -timeout 120m ./test/fault -rounds $(ROUNDS) -losses "$(LOSSES)"
+	$(RUN) TestAwake -tags long -timeout 120m ./cmd/test/fault -rounds $(ROUNDS) -losses "$(LOSSES)"
 
 power-cuts: ## Cut each kind of batch at every position on a real store, then restart and audit
-	$(RUN) TestPowerCuts -tags long -timeout 15m ./test/fault
+	$(RUN) TestPowerCuts -tags long -timeout 15m ./cmd/test/fault
 
 restore: ## Back up with missing disks, and restore a lost log and a lost cluster
-	$(RUN) 'TestBackup|TestRestore' -tags long -timeout 15m ./test/fault
+	$(RUN) 'TestBackup|TestRestore' -tags long -timeout 15m ./cmd/test/fault
 
 upgrade: ## Do a rolling upgrade under load to a build with a new fact type
-	$(RUN) TestUpgrade -tags long -timeout 10m ./test/fault
+	$(RUN) TestUpgrade -tags long -timeout 10m ./cmd/test/fault
 
 attack: ## Run each known attack on a local gateway (ATTACK) while two people tap
-	$(RUN) TestAttack -tags long -timeout 30m ./test/fault -attack $(ATTACK)
+	$(RUN) TestAttack -tags long -timeout 30m ./cmd/test/fault -attack $(ATTACK)
 
 examples: ## Run the Go, Python, curl and browser examples
-	$(RUN) TestDay -tags long -timeout 10m ./test/e2e
+	$(RUN) TestDay -tags long -timeout 10m ./cmd/test/e2e
 
 replay: ## Replay the conference, restart, replay it again and rebuild the views
-	$(RUN) TestConferenceTwice -tags long -timeout 10m ./test/e2e
+	$(RUN) TestConferenceTwice -tags long -timeout 10m ./cmd/test/e2e
 
 conference: ## Replay the conference with late, repeated and reordered deliveries, for four seeds
-	$(RUN) TestRealConference -tags long -timeout 30m ./test/fault
+	$(RUN) TestRealConference -tags long -timeout 30m ./cmd/test/fault
 
 audit-large: ## Verify an archive far larger than the audit's memory (FACTS)
 	$(RUN) TestLargeLog -tags long -timeout 60m ./audit -facts $(FACTS)
@@ -201,41 +201,41 @@ bench-quick: ## Test the benchmarks and run each briefly, without the large logs
 	$(BENCH) -quick
 
 bench-connect: ## Measure the time from pressing Connect to the friendship on both screens
-	$(RUN) TestConnectTime -tags browser,long ./test/browser
+	$(RUN) TestConnectTime -tags browser,long ./cmd/test/browser
 
 bench-first-visit: ## Measure the first visit to an invitation link on a slow network
-	$(RUN) TestFirstVisitTime -tags browser,long ./test/browser
+	$(RUN) TestFirstVisitTime -tags browser,long ./cmd/test/browser
 
 bench-board: ## Measure opening and scrolling a board of 1,000 pins
-	$(RUN) TestPinBoardSpeed -tags browser,long ./test/browser
+	$(RUN) TestPinBoardSpeed -tags browser,long ./cmd/test/browser
 
 capacity: ## Measure the throughput and resources of each service (PEOPLE, WATCHES)
-	$(RUN) TestCapacity -tags long -timeout 60m ./test/perf -people $(PEOPLE) -watches $(WATCHES)
+	$(RUN) TestCapacity -tags long -timeout 60m ./cmd/test/perf -people $(PEOPLE) -watches $(WATCHES)
 
 opening: ## Measure registering and pairing pins over TLS (PINS)
-	$(RUN) TestOpening -tags long -timeout 30m ./test/perf -pins $(PINS)
+	$(RUN) TestOpening -tags long -timeout 30m ./cmd/test/perf -pins $(PINS)
 
 invite: ## Measure the import of an attendee list (ROWS)
-	$(RUN) 'TestInvite$$|TestUpdateInvitations' -tags long -timeout 30m ./test/perf -invite-rows $(ROWS)
+	$(RUN) 'TestInvite$$|TestUpdateInvitations' -tags long -timeout 30m ./cmd/test/perf -invite-rows $(ROWS)
 
 send: ## Measure the mailing of invitations to a local SMTP server (ROWS)
-	$(RUN) 'TestSend$$' -tags long -timeout 30m ./test/perf -invite-rows $(ROWS)
+	$(RUN) 'TestSend$$' -tags long -timeout 30m ./cmd/test/perf -invite-rows $(ROWS)
 
 badges: ## Measure the printing of badges (ROWS)
-	$(RUN) 'TestBadges$$' -tags long -timeout 30m ./test/perf -invite-rows $(ROWS)
+	$(RUN) 'TestBadges$$' -tags long -timeout 30m ./cmd/test/perf -invite-rows $(ROWS)
 
 cards: ## Measure a page of friends under load, and a key rotation (CARDS)
-	$(RUN) TestCards -tags long -timeout 30m ./test/perf -cards $(CARDS)
+	$(RUN) TestCards -tags long -timeout 30m ./cmd/test/perf -cards $(CARDS)
 
 watchers: ## Measure the memory and latency of watches against a bare relay (VIEWERS, TAPS per second)
-	$(RUN) 'Test(Update)?Watchers$$' -tags long -timeout 60m ./test/perf -viewers $(VIEWERS) -taps $(TAPS)
+	$(RUN) 'Test(Update)?Watchers$$' -tags long -timeout 60m ./cmd/test/perf -viewers $(VIEWERS) -taps $(TAPS)
 
 hour: ## Watch the demo on three screen sizes, print memory use, save pictures in build/hour (HOUR_TIMES, HOUR_PAGES)
 	mkdir -p build/hour
-	$(RUN) TestHour -tags browser -timeout 90m ./test/browser -hour $(CURDIR)/build/hour -hour-times $(HOUR_TIMES) -hour-pages $(HOUR_PAGES)
+	$(RUN) TestHour -tags browser -timeout 90m ./cmd/test/browser -hour $(CURDIR)/build/hour -hour-times $(HOUR_TIMES) -hour-pages $(HOUR_PAGES)
 
 pictures: ## Retake the screenshots in docs/pictures
-	$(RUN) TestReadmePictures -tags browser -timeout 15m ./test/browser -pictures $(CURDIR)/docs/pictures
+	$(RUN) TestReadmePictures -tags browser -timeout 15m ./cmd/test/browser -pictures $(CURDIR)/docs/pictures
 
 ##@ Packages
 
@@ -266,10 +266,10 @@ cluster-down: ## Remove that cluster and its data
 	deploy/cluster down
 
 cluster-smoke: image ## Play a small crowd through a temporary cluster and audit the log
-	$(RUN) TestClusterSmoke -tags docker -timeout 10m ./test/docker
+	$(RUN) TestClusterSmoke -tags docker -timeout 10m ./cmd/test/docker
 
 cluster-test: image ## Replay the conference through a temporary cluster, then restart each container under load
-	$(RUN) 'TestCluster$$' -tags docker -timeout 15m ./test/docker
+	$(RUN) 'TestCluster$$' -tags docker -timeout 15m ./cmd/test/docker
 
 compose-test: ## Run Compose alone on a fresh copy of the sources, with a local stand-in for the Go image (COMPOSE)
 	$(RUN) TestComposeUp -tags docker -timeout 30m ./deploy
@@ -281,7 +281,7 @@ chaos: ## Inject faults into a temporary cluster under load and print each outag
 	tools/clocks
 	$(MAKE) image TAG=chaos OVERLAY=build/clocks/overlay.json
 	$(MAKE) binaries # with the right clock
-	TAG=chaos $(RUN) TestChaos -tags docker -timeout 90m ./test/docker -faults $(FAULTS)
+	TAG=chaos $(RUN) TestChaos -tags docker -timeout 90m ./cmd/test/docker -faults $(FAULTS)
 
 ##@ Firmware
 
@@ -298,7 +298,7 @@ firmware-fuzz: ## Fuzz C against Go (FUZZTIME)
 
 firmware-smoke: firmware ## Tap two pins under QEMU, and boot the flash of a released pin
 	$(RUN) 'TestTap$$/qemu' -tags firmware ./firmware/e2e
-	$(RUN) TestPin -tags firmware ./test/compat
+	$(RUN) TestPin -tags firmware ./cmd/test/compat
 
 firmware-e2e: firmware ## Test both boards end to end, with hostile input (HOSTILE) and killed bridges (RUNS)
 	go test -tags firmware -timeout 40m -count 1 ./firmware/e2e -hostile $(HOSTILE) -runs $(RUNS)

@@ -18,12 +18,12 @@ import (
 
 // floors says on which floor each room stands. A package belongs to the room with the longest name that holds it.
 var floors = map[string]int{
-	"cmd/pinfold":      5,
-	"internal/harness": 5,
+	"cmd/pinfold":          5,
+	"cmd/internal/harness": 5,
 
-	"bench":        4,
-	"examples":     4,
-	"internal/cli": 4,
+	"bench":            4,
+	"examples":         4,
+	"cmd/internal/cli": 4,
 
 	"audit":    3,
 	"crowd":    3,
@@ -182,11 +182,11 @@ func forbidden(dir, imp string) string {
 	}
 	name, shell := strings.CutSuffix(imported, "/server")
 	switch room, _ := roomOf(dir); {
-	case room == "internal/cli" && shell:
+	case room == "cmd/internal/cli" && shell:
 		return ""
 	case slices.Contains(replays, room) && !shell:
 		return ""
-	case room == "internal/harness" && shell:
+	case room == "cmd/internal/harness" && shell:
 		return ""
 	case strings.HasPrefix(dir, room+"/") && strings.HasPrefix(own+"/", room+"/"), isCore && name == core:
 		return "" // a service's server and internal packages import its core and each other
@@ -265,8 +265,8 @@ func TestForbidden(t *testing.T) {
 		{"audit", "pinfold/services/tap/server", true},
 		{"crowd", "pinfold/services/tap", true},
 		{"crowd/play", "pinfold/services/tap", true},
-		{"internal/cli/servecmd", "pinfold/services/tap/server", false},
-		{"internal/cli/servecmd", "pinfold/services/tap", true},
+		{"cmd/internal/cli/servecmd", "pinfold/services/tap/server", false},
+		{"cmd/internal/cli/servecmd", "pinfold/services/tap", true},
 		{"cmd/pinfold", "pinfold/services/tap/server", true},
 		{"services/gateway/server", "pinfold/services/gateway/internal/commit", false},
 		{"services/gateway/internal/commit", "pinfold/services/gateway", false},
@@ -280,10 +280,10 @@ func TestForbidden(t *testing.T) {
 		{"examples/tap", "google.golang.org/grpc", false},
 		{"examples/tap", "pinfold/internal/fact", true},
 		{"examples/tap", "pinfold/crowd", true},
-		{"internal/cli", "pinfold/examples/tap", true},
+		{"cmd/internal/cli", "pinfold/examples/tap", true},
 		// Floors: down.
-		{"cmd/pinfold", "pinfold/internal/cli", false},
-		{"internal/cli/auditcmd", "pinfold/audit", false},
+		{"cmd/pinfold", "pinfold/cmd/internal/cli", false},
+		{"cmd/internal/cli/auditcmd", "pinfold/audit", false},
 		{"crowd", "pinfold/client/link", false},
 		{"firmware/host", "pinfold/client/link", false},
 		{"services/gateway/server", "pinfold/internal/notary", false},
@@ -302,9 +302,9 @@ func TestForbidden(t *testing.T) {
 		{"internal/notary", "pinfold/audit", true},
 		{"client/link", "pinfold/crowd", true},
 		{"services/tap/server", "pinfold/audit", true},
-		{"audit", "pinfold/internal/cli/cmdutil", true},
-		{"internal/cli", "pinfold/internal/harness", true},
-		{"cmd/pinfold", "pinfold/internal/harness", true},
+		{"audit", "pinfold/cmd/internal/cli/cmdutil", true},
+		{"cmd/internal/cli", "pinfold/cmd/internal/harness", true},
+		{"cmd/pinfold", "pinfold/cmd/internal/harness", true},
 		{"art", "pinfold/internal/fact", true},
 		{"proto/pinfold/log/v1", "pinfold/internal/fact", true},
 		// A room that is not in the plan.

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"pinfold/internal/cli/cmdutil"
-	"pinfold/internal/harness"
+	"pinfold/cmd/internal/cli/cmdutil"
+	"pinfold/cmd/internal/harness"
 )
 
 // TestVersion is in package main because Go records module versions only in the test binary of a main package.

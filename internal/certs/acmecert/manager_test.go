@@ -22,7 +22,7 @@ import (
 	"golang.org/x/crypto/acme"
 )
 
-// These tests run in virtual time and replace the exchange with the CA. TestACME... in test/e2e run it against Pebble.
+// These tests run in virtual time and replace the exchange with the CA. TestACME... in cmd/test/e2e run it against Pebble.
 
 const day = 24 * time.Hour
 

@@ -133,7 +133,7 @@ func TestDeskUndoesMove(t *testing.T) {
 	}
 }
 
-// TestMoveConditions ends each condition between MoveAccount and the redemption. TestRestoreMoves in test/fault covers taps.
+// TestMoveConditions ends each condition between MoveAccount and the redemption. TestRestoreMoves in cmd/test/fault covers taps.
 func TestMoveConditions(t *testing.T) {
 	f := startAccounts(t, 0)
 	ctx := t.Context()

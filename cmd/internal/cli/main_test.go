@@ -1,0 +1,9 @@
+package cli_test
+
+import (
+	"testing"
+
+	"pinfold/cmd/internal/harness"
+)
+
+func TestMain(m *testing.M) { harness.Main(m) }

@@ -1,0 +1,201 @@
+// Package sendcmd implements "pinfold admin send", which mails the invitations of an import directory.
+package sendcmd
+
+import (
+	"cmp"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"path/filepath"
+	"slices"
+
+	"pinfold/cmd/internal/cli/cmdutil"
+	"pinfold/cmd/internal/cli/invitecmd"
+	"pinfold/internal/file"
+	"pinfold/internal/letter"
+	"pinfold/internal/mailer"
+	"pinfold/internal/slips"
+	"pinfold/internal/text"
+)
+
+// The files that this command adds to the directory, besides the journal.
+const (
+	messageName  = "message.txt"
+	reminderName = "reminder.txt"
+	previewName  = "preview.html"
+)
+
+// mailing is one run of the command.
+type mailing struct {
+	*Flags
+	addresses
+
+	env      *cmdutil.Env
+	gateway  invitecmd.Gateway
+	event    invitecmd.Event
+	smtp     mailer.Client
+	composer *letter.Composer
+	journal  *journal
+	report   *report
+}
+
+// Send previews, tests or sends the mailing, and prints a report.
+func (f *Flags) Send(s *cmdutil.Env, g invitecmd.Gateway) error {
+	m := &mailing{Flags: f, env: s, gateway: g, report: newReport(f)}
+	defer m.smtp.Close()
+	return cmdutil.Interrupted(m.run())
+}
+
+func (m *mailing) run() (err error) {
+	if err := m.configure(); err != nil {
+		return err
+	}
+	dir, err := invitecmd.OpenDirectory(m.env, m.Dir, m.event)
+	if err != nil {
+		return err
+	}
+	defer dir.Close()
+	if err := m.loadMessage(cmp.Or(dir.Language, "en")); err != nil {
+		return err
+	}
+	if m.test != nil {
+		return m.sendTest()
+	}
+	if m.journal, err = openJournal(filepath.Join(m.Dir, journalName)); err != nil {
+		return err
+	}
+	defer m.journal.Close()
+	queue, err := m.choose(dir.Invitations)
+	if err != nil {
+		return err
+	}
+	if m.Preview {
+		return m.preview(queue)
+	}
+	err = cmdutil.Interrupted(m.deliver(queue))
+	if m.report.Remaining > 0 && err != nil {
+		err = fmt.Errorf("%w; %d not sent yet: run the same command again to continue", err, m.report.Remaining)
+	} else if n := len(m.report.Rejected); n > 0 && err == nil {
+		err = fmt.Errorf("%d of the messages could not be sent: correct the addresses and import the list again, or hand out slips", n)
+	}
+	if err != nil {
+		m.report.Error = err.Error()
+	}
+	return cmp.Or(err, m.report.print(m.env))
+}
+
+// configure reads the flags and describes the event.
+func (m *mailing) configure() (err error) {
+	if m.addresses, err = m.Flags.addresses(); err != nil {
+		return err
+	}
+	if !m.Preview {
+		if m.smtp.Server, err = m.server(); err != nil {
+			return err
+		}
+	}
+	if m.event, err = m.gateway.Event(m.env); err != nil {
+		return err
+	}
+	if m.event.URL == "" {
+		return invitecmd.ErrNoURL
+	}
+	if err := m.checkLinks(); err != nil {
+		return err
+	}
+	if m.from != nil && m.from.Name == "" {
+		m.from, err = mailer.NewAddress(m.event.Look.Name, m.from.Address)
+	}
+	return err
+}
+
+// checkLinks refuses to mail links that phones cannot open. A server on loopback may be a trial's mail catcher, so that gets a warning.
+func (m *mailing) checkLinks() error {
+	for _, warning := range m.event.LinkWarnings() {
+		if !m.Preview && m.test == nil && !m.smtp.Server.Loopback {
+			return errors.New("nothing was sent. " + warning)
+		}
+		m.report.Warnings = append(m.report.Warnings, warning)
+		fmt.Fprintln(m.env.Stderr, warning) // the report may be hours away
+	}
+	return nil
+}
+
+// loadMessage creates the message files if necessary, and reads the one for this mailing.
+func (m *mailing) loadMessage(language string) error {
+	invitation, reminder := filepath.Join(m.Dir, messageName), filepath.Join(m.Dir, reminderName)
+	if err := cmp.Or(writeDefault(invitation, language, false), writeDefault(reminder, language, true)); err != nil {
+		return err
+	}
+	path := invitation
+	if m.Remind {
+		path = reminder
+	}
+	m.report.MessageFile = path
+	content, err := text.ReadFile(path, maxMessage)
+	if err != nil {
+		return err
+	}
+	message, err := letter.ParseMessage(content)
+	if err != nil {
+		return fmt.Errorf("%s: %w", path, err)
+	}
+	m.composer, err = letter.NewComposer(m.event.Look, language, message)
+	return err
+}
+
+const maxMessage = 64 << 10
+
+// writeDefault writes the default message, unless the organiser has edited the file. An unedited file follows the directory's language.
+func writeDefault(path, language string, reminder bool) error {
+	content, err := file.Read(path, maxMessage)
+	inOtherLanguage := slices.ContainsFunc(slips.Languages(), func(other string) bool {
+		return other != language && string(content) == letter.DefaultMessage(other, reminder)
+	})
+	if !errors.Is(err, fs.ErrNotExist) && !inOtherLanguage {
+		return nil
+	}
+	return writeFile(path, letter.DefaultMessage(language, reminder))
+}
+
+func writeFile(path, content string) error {
+	return file.Replace(path, 0o600, func(w io.Writer) error {
+		_, err := io.WriteString(w, content)
+		return err
+	})
+}
+
+func (m *mailing) preview(queue []*recipient) error {
+	sample, err := m.composer.Sample(m.event.URL)
+	if err != nil {
+		return err
+	}
+	p := &preview{File: filepath.Join(m.Dir, previewName), Subject: sample.Subject, Text: sample.Text, Recipients: []person{}}
+	for _, r := range queue {
+		p.Recipients = append(p.Recipients, r.person(""))
+	}
+	if err := writeFile(p.File, letter.Standalone(sample)); err != nil {
+		return err
+	}
+	m.report.Preview = p
+	return m.report.print(m.env)
+}
+
+func (m *mailing) sendTest() error {
+	sample, err := m.composer.Sample(m.event.URL)
+	if err != nil {
+		return err
+	}
+	message := &mailer.Message{Content: sample, From: m.from, ReplyTo: m.replyTo, To: m.test, ID: rand.Text()}
+	if failure := m.smtp.Send(m.env.Ctx, message); failure != nil {
+		return cmp.Or(m.env.Ctx.Err(), m.serverError(failure))
+	}
+	m.report.Test = m.test.Address
+	return m.report.print(m.env)
+}
+
+func (m *mailing) serverError(err error) error {
+	return fmt.Errorf("SMTP server %s: %w", m.smtp.Server, err)
+}

@@ -1,0 +1,172 @@
+// Package servecmd implements the commands that run services: "pinfold up" for all in one process, and one command for each service of a
+// cluster.
+package servecmd
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"strings"
+	"sync"
+
+	"golang.org/x/sync/errgroup"
+
+	"pinfold/cmd/internal/cli/cmdutil"
+	"pinfold/internal/access"
+	"pinfold/internal/certs"
+	"pinfold/internal/eventlog"
+	"pinfold/internal/serve"
+	"pinfold/internal/trace"
+)
+
+// UpCommand is "pinfold up".
+type UpCommand struct {
+	StoreFlags
+	GatewayFlags
+	joinFlag
+	domainFlags
+	certFlags
+	metricsFlag
+	BackupFlags
+	TapListen     string `help:"Serve the tap service's gRPC API on this loopback address. Callers must present the secret from the file 'keys/services.secret' in the data directory. Disabled by default." placeholder:"HOST:PORT"`
+	RewardsListen string `help:"Serve the rewards service's gRPC API on this loopback address. Callers need the same secret as for --tap-listen. Disabled by default." placeholder:"HOST:PORT"`
+	StepsListen   string `help:"Serve the steps service's gRPC API on this loopback address. Callers need the same secret as for --tap-listen. Disabled by default." placeholder:"HOST:PORT"`
+	Admin         string `help:"Serve metrics, status, readiness checks and Go profiles over HTTP on this loopback address. An empty value disables these endpoints." default:"127.0.0.1:7490"`
+
+	initialised bool // the data directory has settings from "pinfold init"
+	ownRules    bool // --rules comes from those settings
+}
+
+func (c *UpCommand) Run(s *cmdutil.Env) error {
+	spareProcessors()
+	stopTraces, err := trace.Start(s.Ctx, "up", s.Logger)
+	if err != nil {
+		return err
+	}
+	defer stopTraces()
+	c.initialised = s.Event != nil && s.Event.Settings != nil
+	c.ownRules = s.Origins["rules"] != ""
+	return c.Serve(s.Ctx, s.Logger, func(ctx context.Context, at Addresses) error {
+		if err := printAddresses(s, at); err != nil {
+			return err
+		}
+		if c.ownRules {
+			c.warnOfOtherRules(ctx, s)
+		}
+		return nil
+	})
+}
+
+// Addresses are the listen addresses of a running "pinfold up".
+type Addresses struct {
+	Gateway string `json:"gateway"`
+	HTTP    string `json:"http,omitempty"`
+	URL     string `json:"url,omitempty"` // --public-url
+	Tap     string `json:"tap,omitempty"` // "" = none, as of those below
+	Rewards string `json:"rewards,omitempty"`
+	Steps   string `json:"steps,omitempty"`
+	Admin   string `json:"admin,omitempty"`
+	Metrics string `json:"metrics,omitempty"`
+	Token   string `json:"token"` // file of an operator's token that registers pins
+}
+
+func printAddresses(s *cmdutil.Env, at Addresses) error {
+	if s.Output == "json" {
+		return s.PrintJSON(at)
+	}
+	for _, line := range [][2]string{
+		{"gateway", at.Gateway}, {"http", at.HTTP}, {"url", at.URL}, {"tap", at.Tap}, {"rewards", at.Rewards}, {"steps", at.Steps}, {"admin", at.Admin}, {"metrics", at.Metrics}, {"token", at.Token},
+	} {
+		if line[1] != "" {
+			fmt.Fprintf(s.Stdout, "%-8s %s\n", line[0], line[1])
+		}
+	}
+	return nil
+}
+
+// spareProcessors lets calls be answered while services write to their disks: such a write holds one of the places in which Go runs code for
+// up to 10 ms, and there are five writers. Who has set GOMAXPROCS knows better. `make cards` shows what it is good for.
+var spareProcessors = sync.OnceFunc(func() {
+	if os.Getenv("GOMAXPROCS") == "" {
+		runtime.GOMAXPROCS(2 * runtime.GOMAXPROCS(0))
+	}
+})
+
+// Serve runs all services on an embedded log until the context is cancelled or a service fails. After a full disk, it restarts them.
+// It calls ready once, when all are first serving, with a context that is cancelled if one fails.
+func (c *UpCommand) Serve(ctx context.Context, logger *slog.Logger, ready func(context.Context, Addresses) error) (err error) {
+	at := Addresses{Gateway: c.Listen, URL: string(c.PublicURL), Tap: c.TapListen, Rewards: c.RewardsListen, Steps: c.StepsListen, Token: filepath.Join(c.keys(), access.OperatorTokenFile)}
+	if err := c.checkSecrets(); err != nil {
+		return err
+	}
+	if err := c.checkFirstBranding(); err != nil {
+		return err
+	}
+	identity, err := c.identity(certs.Files{}, logger)
+	if err != nil {
+		return err
+	}
+	web, err := c.openWebsite(identity, logger)
+	if err != nil {
+		return err
+	}
+	defer web.close()
+	at.HTTP = web.address()
+	if c.initialised && c.PublicURL == "" {
+		c.PublicURL = c.localURL(at.HTTP)
+		at.URL = string(c.PublicURL)
+	}
+	u := &upServer{UpCommand: c, at: at, web: web, backups: c.backups(c.StoreFlags, logger), disk: newStorage(c.Data, logger), logger: logger}
+	closeListeners, err := u.listen(identity)
+	defer closeListeners()
+	if err != nil {
+		return err
+	}
+	if u.admin, err = serve.OpenAdminAndMetrics(c.Admin, c.Metrics, logger, "gateway", "tap", "rewards", "steps"); err != nil {
+		return err
+	}
+	defer u.admin.Close()
+	u.admin.ShowStorage(u.disk.Problems)
+	u.at.Admin, u.at.Metrics = u.admin.Address(), u.admin.MetricsAddress()
+	if err := web.report(u.admin, identity); err != nil {
+		return err
+	}
+	if err := u.backups.check(); err != nil {
+		return err
+	}
+	if u.store, err = eventlog.LockStore(filepath.Join(c.Data, "log")); err != nil {
+		return err
+	}
+	defer u.store.Unlock()
+	defer u.withdraw()
+
+	group, ctx := errgroup.WithContext(ctx)
+	u.serving = sync.OnceFunc(func() {
+		group.Go(func() error { return web.run(ctx) })
+		group.Go(func() error { return ready(ctx, u.at) })
+	})
+	group.Go(func() error { return u.admin.Run(ctx) })
+	group.Go(func() error { return u.disk.keepRunning(ctx, u.run, u.standIn) })
+	return group.Wait()
+}
+
+// rightGames refuses to begin a second Games in a folder: an id that was mistyped would.
+func (c *UpCommand) rightGames(ctx context.Context, embedded *eventlog.Embedded) error {
+	nc, err := embedded.Connect()
+	if err != nil {
+		return err
+	}
+	defer nc.Close()
+	there, err := eventlog.Games(ctx, nc)
+	if err != nil {
+		return err
+	}
+	if len(there) > 0 && !slices.Contains(there, c.Games) {
+		return fmt.Errorf("--games %s: the directory %s contains the log of %s: use that ID, or another --data", c.Games, c.Data, strings.Join(there, ", "))
+	}
+	return nil
+}

@@ -1,0 +1,156 @@
+// Package simcmd implements the commands that simulate wearers, pins and phones: demo, try, crowd, pin and bridge.
+package simcmd
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"sync"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"pinfold/cmd/internal/cli/cmdutil"
+	"pinfold/cmd/internal/cli/servecmd"
+	"pinfold/crowd"
+	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+)
+
+// DemoCommand is "pinfold demo".
+type DemoCommand struct {
+	Data  string `help:"Data directory. The default is a temporary directory that is removed on exit." type:"path" placeholder:"DIR"`
+	Games string `help:"ID of the Games, such as tokyo2020. Use 1 to 32 lowercase letters, digits or hyphens." default:"tokyo2020"`
+	Exit  bool   `help:"Exit when the simulation has finished."`
+	Admin string `help:"Serve metrics, status, readiness checks and Go profiles over HTTP on this address. Disabled by default."`
+
+	servecmd.GatewayFlags
+	crowdFlags
+}
+
+// demoGuests is how many software pins a demo takes.
+const demoGuests = 100
+
+// errDone ends up when the demo is over.
+var errDone = errors.New("the demo is over")
+
+func (c *DemoCommand) Run(s *cmdutil.Env) error {
+	contacts, err := c.contacts()
+	if err != nil {
+		return err
+	}
+	up := servecmd.UpCommand{
+		StoreFlags: servecmd.StoreFlags{Data: c.Data, Games: c.Games}, GatewayFlags: c.GatewayFlags,
+		Admin: c.Admin,
+	}
+	if up.GuestPins == 0 {
+		up.GuestPins = demoGuests
+	}
+	if up.Data == "" {
+		if up.Data, err = os.MkdirTemp("", "pinfold-demo-"); err != nil {
+			return err
+		}
+		defer os.RemoveAll(up.Data)
+	}
+	if up.Branding == "" && !c.Exit {
+		if up.Branding, err = writeDemoBranding(up.Data); err != nil {
+			return err
+		}
+	}
+	log := &heldLog{to: s.Stderr}
+	defer log.release()
+	err = up.Serve(s.Ctx, cmdutil.WarningLogger(log), func(ctx context.Context, at servecmd.Addresses) error {
+		if !c.Exit {
+			if err := c.printLinks(ctx, s, at); err != nil {
+				return err
+			}
+		}
+		summary, err := c.show(ctx, s, at, contacts)
+		log.release()
+		if err != nil {
+			return err
+		}
+		if err := printSummary(s, summary); err != nil {
+			return err
+		}
+		if c.Exit {
+			return errDone
+		}
+		return c.stay(ctx, s, at)
+	})
+	if errors.Is(err, errDone) {
+		return nil
+	}
+	return err
+}
+
+// stay prints what to try next, and plays the showcase's other attendees until the context ends. The showcase follows the crowd, so
+// the summary counts only the crowd.
+func (c *DemoCommand) stay(ctx context.Context, s *cmdutil.Env, at servecmd.Addresses) error {
+	g, err := cmdutil.CAFlag{}.Dial(at.Gateway)
+	if err != nil {
+		return err
+	}
+	defer g.Close()
+	report := func(err error) {
+		if err != nil && ctx.Err() == nil { // custom rules may forbid taps, but the rest of the demo works
+			fmt.Fprintf(s.Stderr, "\nThe sample attendees are unavailable: %v\n", err)
+		}
+	}
+	var sample *showcase
+	if at.HTTP != "" {
+		sample, err = newShowcase(ctx, g, g.Operator(sync.OnceValues(func() (string, error) { return c.boardToken(at) })))
+		report(err)
+	}
+	if sample != nil {
+		origin := cmp.Or(at.URL, "http://"+at.HTTP)
+		fmt.Fprintf(s.Stderr, showcaseLinks, origin, sample.code, sample.greeterBadge.Link(origin), sample.host.name, showcaseFriends, sample.greeter.name)
+	}
+	fmt.Fprintf(s.Stderr, whatNext, at.Gateway, at.Token)
+	if sample != nil {
+		var others errgroup.Group
+		others.Go(func() error { return sample.ask(ctx) })
+		others.Go(func() error { return sample.greet(ctx) })
+		report(others.Wait())
+	}
+	return nil
+}
+
+// whatNext tells a newcomer what to try once the crowd has gone home.
+const whatNext = `
+The gateway is listening at %[1]s until you press Ctrl-C. In another terminal, try:
+
+  export PINFOLD_TOKEN=%[2]s
+  pinfold try --gateway %[1]s                  tap two new pins and show the results
+  pinfold crowd --gateway %[1]s --phones real  simulate a crowd with unreliable phones
+  grpcurl -plaintext %[1]s list                list the API services (see docs/guides/apps.md)
+
+If pinfold is not installed, use go run ./cmd/pinfold instead.
+`
+
+// show lets the crowd meet and shows how.
+func (c *DemoCommand) show(ctx context.Context, s *cmdutil.Env, at servecmd.Addresses, contacts crowd.Contacts) (crowd.Summary, error) {
+	conn, err := cmdutil.DialLocal(at.Gateway)
+	if err != nil {
+		return crowd.Summary{}, err
+	}
+	defer conn.Close()
+	fmt.Fprintf(s.Stderr, "All services are running. Simulating %d people with pins.\n\n", contacts.People)
+	picture := &show{gateway: gatewayv1.NewGatewayServiceClient(conn), w: s.Stderr, began: time.Now()}
+	picture.people.Store(int64(contacts.People))
+	if s.IsTerminal() && s.Output == "table" && os.Getenv("TERM") != "dumb" {
+		picture.size, picture.w = s.TerminalSize, s.Screen
+	}
+	showing, cancel := context.WithCancel(ctx)
+	ended := make(chan struct{})
+	go func() { defer close(ended); picture.run(showing) }()
+	summary, err := play(ctx, s, at.Gateway, cmdutil.CAFlag{}, at.Token, contacts, c.crowdFlags, picture, nil)
+	cancel()
+	<-ended
+	if err == nil {
+		picture.end(ctx)
+		fmt.Fprintln(s.Stderr)
+	}
+	return summary, err
+}

@@ -1,0 +1,155 @@
+// Package harness starts Pinfold for tests, in this process or as child processes. It also provides simulated people and checks of the log.
+// Most tests begin with [StartUp] or [Run].
+package harness
+
+import (
+	"context"
+	"log/slog"
+	"net"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"google.golang.org/grpc"
+
+	"pinfold/client"
+	"pinfold/cmd/internal/cli/cmdutil"
+	"pinfold/cmd/internal/cli/servecmd"
+	"pinfold/crowd"
+	"pinfold/internal/serve/porttest"
+	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+	tapv1 "pinfold/proto/pinfold/tap/v1"
+	gateway "pinfold/services/gateway/server"
+)
+
+// LogEnd returns the last sequence that the tap service has folded, and the number of halves up to it.
+func (w *Fixture) LogEnd(t testing.TB) (seq, halves uint64) {
+	t.Helper()
+	o, err := w.API.GetOutcomes(t.Context(), tapv1.GetOutcomesRequest_builder{MinSeq: w.Seq}.Build())
+	if err != nil {
+		t.Fatal(err)
+	}
+	return o.GetSeq(), o.GetHalves()
+}
+
+// Restartable returns a function that starts a server on the same data directory and address each time.
+func Restartable(t *testing.T) (address string, start func(...func(*servecmd.UpCommand)) *Fixture) {
+	t.Helper()
+	data := t.TempDir()
+	address = FreeAddress(t)
+	return address, func(change ...func(*servecmd.UpCommand)) *Fixture {
+		return StartUp(t, data, append(change, func(c *servecmd.UpCommand) { c.Listen = address })...)
+	}
+}
+
+// Fixture is a running "pinfold up" with a client.
+type Fixture struct {
+	At   servecmd.Addresses
+	Data string
+	GRPC *grpc.ClientConn
+	*Apps
+	API  gatewayv1.GatewayServiceClient // of the apps
+	Seq  uint64                         // of the last fact of the roster that the test wrote
+	Stop func()                         // waits until it has ended
+}
+
+// FreeAddress returns an unused loopback address.
+func FreeAddress(t testing.TB) string {
+	t.Helper()
+	return net.JoinHostPort("127.0.0.1", porttest.Free(t))
+}
+
+// StartUp runs "pinfold up" in this process on the data directory, with changes to its flags. It returns once the server is ready.
+func StartUp(t testing.TB, data string, change ...func(*servecmd.UpCommand)) *Fixture {
+	t.Helper()
+	return StartUpLogging(t, data, slog.New(slog.DiscardHandler), change...)
+}
+
+// StartUpLogging is like StartUp, with a logger.
+func StartUpLogging(t testing.TB, data string, logger *slog.Logger, change ...func(*servecmd.UpCommand)) *Fixture {
+	t.Helper()
+	limits := gateway.DefaultLimits()
+	up := servecmd.UpCommand{
+		StoreFlags: servecmd.StoreFlags{Data: data, Games: "tokyo2020"},
+		GatewayFlags: servecmd.GatewayFlags{
+			Listen: "127.0.0.1:0", Tolerance: servecmd.Tolerance(limits.Tolerance), PinRate: servecmd.Rate(limits.Rate), PinBurst: servecmd.Burst(limits.Burst),
+			CheckpointEvery: 1000, LogFormat: LogFormat(t),
+		},
+		Admin: "127.0.0.1:0",
+	}
+	for _, f := range change {
+		f(&up)
+	}
+	ctx, cancel := context.WithCancel(context.Background())
+	ready := make(chan servecmd.Addresses, 1)
+	ended := make(chan error, 1)
+	go func() {
+		ended <- up.Serve(ctx, logger, func(_ context.Context, at servecmd.Addresses) error {
+			ready <- at
+			return nil
+		})
+	}()
+	w := &Fixture{Data: data}
+	select {
+	case w.At = <-ready:
+	case err := <-ended:
+		t.Fatalf("up ended: %v", err)
+	}
+	var err error
+	if w.GRPC, err = cmdutil.DialLocal(w.At.Gateway, grpc.WithUnaryInterceptor(insist)); err != nil {
+		t.Fatal(err)
+	}
+	w.Apps = NewApps(w.GRPC, w.At.Token)
+	w.API = gatewayv1.NewGatewayServiceClient(w.Apps)
+	stopped := false
+	w.Stop = func() {
+		if stopped {
+			return
+		}
+		stopped = true
+		_ = w.GRPC.Close()
+		cancel()
+		if err := <-ended; err != nil {
+			t.Errorf("up ended: %v", err)
+		}
+	}
+	t.Cleanup(w.Stop)
+	return w
+}
+
+// Play plays a crowd through the fixture's gateway.
+func (w *Fixture) Play(t testing.TB, c crowd.Contacts) crowd.Summary {
+	t.Helper()
+	people := crowd.New(crowd.Config{Gateway: w.GRPC, Operator: client.TokenFile(w.At.Token), Contacts: c, Seed: 1})
+	s, err := people.Play(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	w.AddCrowd(people, c.People)
+	return s
+}
+
+// RemoveViews deletes the views of a stopped `pinfold up`.
+func RemoveViews(t testing.TB, data string) {
+	t.Helper()
+	for _, service := range ServiceNames {
+		if err := os.Remove(filepath.Join(data, "views", service+".db")); err != nil {
+			t.Fatal(err)
+		}
+	}
+}
+
+// ServiceNames lists all services.
+var ServiceNames = []string{"gateway", "tap", "rewards", "steps"}
+
+// Enrol registers and pairs the people's pins.
+func (w *Fixture) Enrol(t testing.TB, people ...*Person) {
+	t.Helper()
+	w.Register(t, people...)
+	for _, p := range people {
+		if err := w.Pair(t.Context(), p); err != nil {
+			t.Fatal(err)
+		}
+		w.Seq = max(w.Seq, p.Session.Seq())
+	}
+}

@@ -1,0 +1,131 @@
+//go:build browser
+
+package browser
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/chromedp/chromedp"
+	"google.golang.org/grpc/codes"
+
+	"pinfold/cmd/internal/cli/servecmd"
+	"pinfold/cmd/internal/harness"
+)
+
+// officer is somebody at a desk, with the operators' board open.
+type officer struct{ visitor }
+
+// reads waits until the page says all of it.
+func (o officer) reads(texts ...string) {
+	o.Helper()
+	for _, text := range texts {
+		o.sees(text)
+	}
+}
+
+// fills fills in a field, as who pastes does.
+func (o officer) fills(field, text string) {
+	o.Helper()
+	o.paste(usable(field, "true"), text)
+}
+
+// clicks clicks the last button with exactly that name.
+func (o officer) clicks(name string) {
+	o.Helper()
+	o.click(usable("button", fmt.Sprintf(`e.innerText.trim() === %q`, name)))
+}
+
+// groupedID formats a pin id or a code as the pages show it.
+func groupedID(id string) string {
+	return strings.ToUpper(id[:4] + "-" + id[4:8] + "-" + id[8:12] + "-" + id[12:])
+}
+
+// TestBoard: a desk finds out why two people did not become friends, and retires a pin. What takes another role is not offered, nor done.
+func TestBoard(t *testing.T) {
+	t.Parallel()
+	ctx, cancel := context.WithTimeout(t.Context(), 4*harness.Timeout)
+	defer cancel()
+	at := harness.FreeAddress(t)
+	w := harness.StartUp(t, t.TempDir(), func(c *servecmd.UpCommand) { c.HTTP = at })
+	alice, bob, carol := harness.NewPerson(1), harness.NewPerson(2), harness.NewPerson(3)
+	w.Enrol(t, alice, bob, carol)
+	w.Befriend(t, alice, bob)
+	half, _ := harness.TapPins(t, alice, carol)
+	if _, err := w.Deliver(ctx, alice.Pin, half); err != nil {
+		t.Fatal(err)
+	}
+
+	ctx = startBrowser(ctx, t)
+	o := officer{visitor{&window{TB: t, ctx: ctx}}}
+	console := chromedp.Console(ctx)
+	if err := chromedp.Do(ctx, chromedp.Navigate("http://"+at+"/board?lang=en")); err != nil {
+		t.Fatal(err)
+	}
+	o.picture("board-token")
+	o.fills("#token", "eyJ.e30.x")
+	o.reads("This is not an operator token.")
+	support := w.OperatorToken(t, "support")
+	o.fills("#token", support)
+	o.reads("desk-1", "All is well", "1 ever formed", "Waiting for the other person")
+	o.picture("board-games")
+
+	pin := alice.Pin.ID().String()
+	o.fills("#who", " "+strings.ReplaceAll(groupedID(pin), "-", " – "))
+	o.reads("Friends: 1", "They became friends.", "Not friends yet: the other pin has not synced")
+	o.picture("board-person")
+	o.fills("#desk header input", groupedID(carol.Pin.ID().String()))
+	if got := evaluate[string](o.window, `document.querySelector(".timeline").innerText`); !strings.Contains(got, "Not friends yet") || strings.Contains(got, "became friends") {
+		t.Errorf("with one of the two, this has happened: %s", got)
+	}
+	o.fills("#desk header input", "")
+	o.clicks("Retire")
+	o.reads("To confirm, type " + strings.ToUpper(pin[12:]))
+	o.fills("dialog input", pin[12:])
+	o.fills("dialog select", "RETIREMENT_FAULTY")
+	o.picture("board-retire")
+	o.clicks("Retire")
+	o.reads("Retire: done.", "The pin was permanently retired. It is faulty.", "By desk-1")
+
+	const direct = `[...document.querySelectorAll("#desk button")].map(one => one.textContent).filter(name => /Erase|Revoke/.test(name)).join()`
+	if got := evaluate[string](o.window, direct); got != "" {
+		t.Errorf("a desk with the role support is offered %s, which take the role direct", got)
+	}
+	_, err := w.Operator(func() (string, error) { return support, nil }).Erase(ctx, bob.Wearer)
+	harness.WantRefused(t, "an erasure that is ordered all the same", err, codes.PermissionDenied, "NOT_ALLOWED")
+	o.clicks("Sign out")
+	o.fills("#token", support)
+	o.reads("All is well")
+	evaluate[string](o.window, fmt.Sprintf(`location.hash = "token=%s"`, w.OperatorToken(t, "support", "direct"))) // a link replaces the token in use
+	o.reads("support, direct")
+	o.fills("#who", bob.Wearer.String())
+	o.reads("Friends: 1")
+	if got := evaluate[string](o.window, direct); got != "Revoke award,Erase,Revoke friendship" {
+		t.Errorf("a token that also has the role direct is offered %s", got)
+	}
+	o.picture("board-direct")
+
+	evaluate[bool](o.window, `console.log("the end") ?? true`)
+	for message, err := range console {
+		if err != nil {
+			t.Fatal(err)
+		}
+		if message.Text == "the end" {
+			break
+		}
+		t.Errorf("console: %v", message)
+	}
+
+	o.fills("#who", strings.Repeat("0", 16))
+	o.reads("Nobody at this event has this ID")
+	o.picture("board-not-found")
+	o.fills("#who", strings.ToLower(groupedID(pin)))
+	o.reads("Friends: 1")
+	if got := evaluate[string](o.window, `document.querySelector("#not-found").textContent`); got != "" {
+		t.Errorf("after a successful search, the field still reports %q", got)
+	}
+	w.Stop()
+	o.reads("The gateway has not answered since")
+}

@@ -1,0 +1,51 @@
+//go:build browser
+
+package browser
+
+import (
+	"strings"
+	"testing"
+
+	"pinfold/cmd/internal/harness"
+	cardv1 "pinfold/proto/pinfold/card/v1"
+	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+)
+
+func TestBoardWinners(t *testing.T) {
+	t.Parallel()
+	e := startInvitedEvent(t)
+	phones := &harness.CodeEvent{Fixture: e.Fixture, T: t}
+	join := func(invitedAs, name string, audience cardv1.Audience, unlisted bool) *harness.Person {
+		_, code, _ := strings.Cut(e.invite(gatewayv1.Attendee_builder{Name: invitedAs})[0], "#pin=")
+		p := &phones.RedeemOnNewPhone(code).Person
+		e.AddSession(p, p.Session)
+		e.SetCard(t, p, cardv1.Card_builder{Name: cardv1.Field_builder{Text: name, Audience: audience}.Build(), Unlisted: unlisted})
+		return p
+	}
+	const everyone, friends = cardv1.Audience_AUDIENCE_EVERYONE, cardv1.Audience_AUDIENCE_FRIENDS
+	ana, ben := join("Ana Silva", "Ana <b>", everyone, false), join("Ben Okafor", "Only for friends", friends, false)
+	cleo, dan := join("Cleo Park", "Cleo", everyone, true), join("Dan Roe", "Rude word", everyone, false)
+	for _, friend := range []*harness.Person{ben, cleo, dan} {
+		e.Befriend(t, ana, friend)
+	}
+	_, err := e.Deliver(t.Context(), ben.Pin, ben.Pin.Count(harness.SlotOfToday(), []uint16{1400}))
+	phones.Must(err)
+	harness.MustRun(t, "admin", "hide", dan.Wearer.String(), "--data", e.Data)
+
+	desk := e.desk(1100, "support", "register")
+	desk.clicks("Winners")
+	desk.reads("Ana <b>", "Invited as Ana Silva", "Ben Okafor", "1,400", "Dan Roe", "asked not to be listed", "hidden or suspended")
+	desk.lacks("Only for friends")
+	desk.lacks("Rude word")
+	guest{visitor: desk.visitor}.capture("winners")
+	evaluate[bool](desk.window, `Object.assign(document.querySelector("#steps-day"), { value: "2021-07-23" }).dispatchEvent(new Event("change"))`)
+	desk.reads("Nobody yet.")
+	desk.click(usable("#most-friends button", `e.innerText.includes("Cleo")`))
+	desk.until(usable("#desk", `e.innerText.includes("Cleo Park")`))
+
+	auditor := e.desk(360, "audit")
+	auditor.clicks("Winners")
+	auditor.reads(ana.Wearer.String(), "sign in with the role support")
+	auditor.lacks("Ana")
+	guest{visitor: auditor.visitor}.capture("winners-audit")
+}

@@ -1,0 +1,56 @@
+//go:build browser
+
+package browser
+
+import (
+	"context"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"pinfold/cmd/internal/cli"
+	"pinfold/cmd/internal/harness"
+)
+
+// TestCompanionDemo follows the two links that the demo prints under "Start here".
+func TestCompanionDemo(t *testing.T) {
+	t.Parallel()
+	ctx, stop := context.WithTimeout(t.Context(), 6*harness.Timeout)
+	at, exited := harness.FreeAddress(t), make(chan struct{})
+	var output harness.Buffer
+	go func() {
+		defer close(exited)
+		cli.Run(ctx, []string{"demo", "--people", "2", "--days", "1", "--listen", "127.0.0.1:0", "--http", at}, &output, &output)
+	}()
+	t.Cleanup(func() { stop(); <-exited })
+	browser := startBrowser(ctx, t, noCamera)
+	harness.Await(t, "the demo's last message", func() bool { return strings.Contains(output.String(), "Ctrl-C") })
+	_, start, _ := strings.Cut(output.String(), "Start here")
+	links := regexp.MustCompile(`#\w+=\w+`).FindAllString(start, -1)
+	if len(links) != 2 {
+		t.Fatalf("want an attendee and a badge:\n%s", output.String())
+	}
+
+	began := time.Now()
+	v := look{"en", 390, "light"}.visit(browser, t, at, links[0])
+	v.press("redeem.CODE_KIND_DESK.action")
+	v.hasFriends(59)
+	v.until(usable(".request-count .act", "true"))
+	t.Logf("a request is waiting %v after opening the link", time.Since(began).Round(100*time.Millisecond))
+	v.checkView("demo home")
+	v.click(usable(".request-count .act", "true"))
+	v.sees("pinNumber(60)")
+	v.sees("newTeamPin(9, 12)")
+
+	v.open(links[1])
+	v.press("connect")
+	v.sees("pinNumber(61)")
+	v.sees("newTeamPin(10, 12)")
+	v.showLayout("people")
+	v.until(`document.querySelectorAll(".pinboard li").length === 61`)
+	v.checkView("demo board")
+	if strings.Contains(output.String(), "unavailable") {
+		t.Error(output.String())
+	}
+}

@@ -1,0 +1,275 @@
+//go:build browser
+
+package browser
+
+import (
+	"bytes"
+	"context"
+	"encoding/base64"
+	"fmt"
+	"image"
+	"image/color"
+	"image/jpeg"
+	"io"
+	stdlog "log"
+	"net/http"
+	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/chromedp/cdproto/page"
+	"github.com/chromedp/chromedp"
+
+	"pinfold/cmd/internal/cli/cmdutil"
+	"pinfold/cmd/internal/cli/servecmd"
+	"pinfold/cmd/internal/harness"
+	"pinfold/internal/brand"
+	cardv1 "pinfold/proto/pinfold/card/v1"
+	"pinfold/web"
+)
+
+// recapSpy records the text that is drawn on the latest recap, with its bounds, and the last file that was saved or shared.
+// window.shareError makes the share sheet fail.
+const recapSpy = `{
+	const { fillText } = CanvasRenderingContext2D.prototype, { createObjectURL } = URL;
+	let latest;
+	CanvasRenderingContext2D.prototype.fillText = function (text, x, y, width) {
+		if (this.canvas.height === 1350) {
+			if (latest !== this) [latest, window.drawn] = [this, []];
+			const m = this.measureText(text);
+			drawn.push({ text, direction: this.direction, left: x - m.width / 2, right: x + m.width / 2, top: y - m.actualBoundingBoxAscent, bottom: y + m.actualBoundingBoxDescent });
+		}
+		fillText.call(this, text, x, y, width);
+	};
+	URL.createObjectURL = blob => (window.sent = { how: "saved", file: blob }, createObjectURL(blob));
+	document.addEventListener("click", () => window.sent = undefined, { capture: true });
+	navigator.canShare = () => true;
+	navigator.share = async ({ files: [file] }) => {
+		if (window.shareError) throw new DOMException("", shareError);
+		window.sent = { how: "shared " + file.name, file, text: drawn.map(line => line.text) };
+	};
+}`
+
+func decodeRecap(t testing.TB, encoded string) (image.Image, []byte) {
+	t.Helper()
+	file, err := base64.StdEncoding.DecodeString(encoded)
+	if err != nil {
+		t.Fatal(err)
+	}
+	picture, err := jpeg.Decode(bytes.NewReader(file))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if size := picture.Bounds().Size(); size != image.Pt(1080, 1350) {
+		t.Errorf("got a picture of %v, want 1080 x 1350", size)
+	}
+	return picture, file
+}
+
+// hasColour reports whether a row of a JPEG has a pixel close to a colour.
+func hasColour(picture image.Image, y int, want color.RGBA) bool {
+	near := func(got uint32, want uint8) bool { return max(int(got>>8)-int(want), int(want)-int(got>>8)) < 12 }
+	for x := range picture.Bounds().Dx() {
+		if r, g, b, _ := picture.At(x, y).RGBA(); near(r, want.R) && near(g, want.G) && near(b, want.B) {
+			return true
+		}
+	}
+	return false
+}
+
+// showsRecap waits for a picture with this alternative text, and checks all the text in it.
+func (v visitor) showsRecap(alt string, text ...string) {
+	v.Helper()
+	v.until(fmt.Sprintf(`(img => img?.checkVisibility() && img.naturalWidth && img.alt === %q)(document.querySelector(".recap img"))`, alt))
+	if got := evaluate[[]string](v.window, `drawn.map(line => line.text)`); !slices.Equal(got, text) {
+		v.Errorf("the recap says %q, want %q", got, text)
+	}
+}
+
+// sentRecap waits until a picture has been saved or shared.
+func (v visitor) sentRecap(how string) image.Image {
+	v.Helper()
+	encoded := poll[string](v, fmt.Sprintf(`window.sent?.how === %q && sent.file.bytes().then(bytes => bytes.toBase64())`, how))
+	picture, _ := decodeRecap(v.TB, encoded)
+	return picture
+}
+
+// TestCompanionRecap opens the recap from the closing notice, shares and saves it, and opens it offline after the wind-down.
+func TestCompanionRecap(t *testing.T) {
+	t.Parallel()
+	ctx, cancel := context.WithTimeout(t.Context(), 4*harness.Timeout)
+	defer cancel()
+	dir, at := t.TempDir(), harness.FreeAddress(t)
+	accent, logo := color.RGBA{R: 0xff, G: 0xcc, A: 0xff}, color.RGBA{G: 0x80, B: 0xff, A: 0xff}
+	writeFiles(t, dir, map[string]string{
+		"rules.json": strings.Replace(lisbonRules, "{", fmt.Sprintf(`{"closes": %q,`, time.Now().Add(5*time.Hour).UTC().Format(time.RFC3339)), 1),
+		"accent.txt": "fc0", "logo.png": plainPNG(logo),
+	})
+	w := harness.StartUp(t, t.TempDir(), func(c *servecmd.UpCommand) {
+		c.HTTP, c.Rules, c.Branding = at, cmdutil.RulesFile(filepath.Join(dir, "rules.json")), dir
+	})
+	ana, ben := harness.NewPerson(0), harness.NewPerson(1)
+	w.Enrol(t, ana, ben)
+	name := func(text string) *cardv1.Field {
+		return cardv1.Field_builder{Text: text, Audience: cardv1.Audience_AUDIENCE_EVERYONE}.Build()
+	}
+	w.SetCard(t, ana, cardv1.Card_builder{Name: name("Ana Sousa")})
+	w.SetCard(t, ben, cardv1.Card_builder{Name: name("Ben Okafor"), Organisation: name("Northwind")})
+	w.Befriend(t, ana, ben)
+
+	var offline atomic.Bool
+	gateway := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: at})
+	gateway.ErrorLog = stdlog.New(io.Discard, "", 0)
+	proxy := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if offline.Load() {
+			panic(http.ErrAbortHandler)
+		}
+		gateway.ServeHTTP(w, r)
+	}))
+	t.Cleanup(proxy.Close)
+	t.Cleanup(proxy.CloseClientConnections)
+	v := wear(startBrowser(ctx, t), t, proxy.Listener.Addr().String(), ana)
+	v.until(`navigator.serviceWorker.controller?.state === "activated"`)
+	if _, err := chromedp.Call(v.ctx, page.AddScriptToEvaluateOnNewDocument, page.AddScriptToEvaluateOnNewDocumentParams{Source: recapSpy}); err != nil {
+		t.Fatal(err)
+	}
+	v.browse(v.address)
+	v.click(usable(`.closing a[href="#recap"]`, "true"))
+
+	const facts = " pin collection at GopherConf Lisbon: 1 pin, 2 of 3 collectibles."
+	anonymous := []string{"GopherConf Lisbon", "pin", "1", "collectibles", "2", "/3"}
+	v.showsRecap("Ana Sousa’s"+facts, slices.Insert(slices.Clone(anonymous), 1, "Ana Sousa")...)
+	v.checkView("recap")
+	v.picture("recap")
+	v.press("Save picture")
+	if saved := v.sentRecap("saved"); !hasColour(saved, 2, accent) || !hasColour(saved, 88, logo) {
+		t.Error("the saved picture lacks the event's colour or logo")
+	}
+
+	// Share is pressed before the picture without the name is ready.
+	evaluate[bool](v.window, `[".recap input", ".recap .act"].every(selector => document.querySelector(selector).click() ?? true)`)
+	v.sentRecap("shared gopherconf-lisbon-recap.jpg")
+	if got := evaluate[[]string](v.window, `sent.text`); !slices.Equal(got, anonymous) {
+		t.Errorf("the shared picture says %q, want %q", got, anonymous)
+	}
+	evaluate[string](v.window, `window.shareError = "NotAllowedError"`)
+	v.click(usable(".recap .act", "true"))
+	v.sentRecap("saved")
+
+	w.SetCard(t, ana, cardv1.Card_builder{Name: name("Ana Sousa"), Ghost: true})
+	v.until(`!document.querySelector(".recap label").checkVisibility()`)
+	writeFiles(t, dir, map[string]string{"token": w.OperatorToken(t, "direct")})
+	harness.MustRun(t, "admin", "wind-down", "--yes", "--gateway", w.At.Gateway, "--token", filepath.Join(dir, "token"))
+	v.browse(v.address)
+	guest{visitor: v}.sees("closed")
+	offline.Store(true)
+	v.browse(v.address + "#recap")
+	v.showsRecap("My"+facts, anonymous...)
+	encoded, ok := strings.CutPrefix(evaluate[string](v.window, `document.querySelector(".recap img").src`), "data:image/jpeg;base64,")
+	if !ok {
+		t.Fatal("in-app browsers cannot save the picture with a long press, because it has no data URL")
+	}
+	if shown, _ := decodeRecap(t, encoded); !hasColour(shown, 88, logo) {
+		t.Error("the offline picture lacks the logo")
+	}
+}
+
+// drawRecap is a function that draws the recap of a synthetic wearer.
+const drawRecap = `async ({ friends, name, event, colours, teams = 0, medals = 0, collectibles = 0, steps = [], moreDays }) => {
+	const [{ brand }, { summarise, altText }, { drawRecap }] = await Promise.all([
+		import("/web/lib/brand.js").then(async module => (await module.loadBrand(), module)),
+		import("/web/companion/view/recap-summary.js"), import("/web/companion/view/recap-picture.js")]);
+	const ids = ["spark", "leaf", "wave", "compass", "lantern", "bridge", "rainbow", "summit", "moon", "comet", "sun", "galaxy"];
+	Object.assign(brand, {
+		name: event, colours, logo: colours && "/web/icon-192.png", collectibles: ids.map(id => ({ id, en: id })),
+		teams: Array.from({ length: teams && 24 }, (_, i) => ({ id: "t" + i, name: "NKAFBRTMLCOVSPDEGHIJQUWZ"[i] + "TL"[i % 2] })),
+	});
+	const list = Array.from({ length: friends }, (_, i) => ({ wearer: "w" + i, team: i < teams ? "t" + i : "", card: { name: "Friend" }, privateNote: "Friend" }));
+	const awards = {
+		backgrounds: [...ids.slice(0, collectibles).map(background => ({ background })), { background: "galaxy", revoked: true }],
+		medals: ["BRONZE", "SILVER", "GOLD"].slice(0, medals).map(medal => ({ medal: "MEDAL_" + medal })),
+	};
+	const state = { awards, days: { days: steps.map(steps => ({ steps })), nextPageToken: moreDays } };
+	const summary = summarise({ app: { wearer: name }, outbox: new Map(), sharedCard: { name }, store: { friends: list, state } }, true);
+	const canvas = await drawRecap(summary, new AbortController().signal);
+	const overlap = (a, b) => a !== b && a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom;
+	return {
+		alt: altText(summary), jpeg: canvas.toDataURL("image/jpeg", 0.93).split(",")[1], leaks: JSON.stringify(summary).includes("Friend"),
+		misplaced: drawn.filter(a => a.left < 24 || a.right > 1056 || a.top < 0 || a.bottom > 1350 || drawn.some(b => overlap(a, b))).map(a => a.text),
+		rightToLeft: drawn.filter(a => a.direction === "rtl").map(a => a.text).join(" "),
+	};
+}`
+
+// misplacedPins lists the counts at which a pin is missing, leaves the box, or covers another.
+const misplacedPins = `import("/web/companion/view/recap-layout.js").then(({ arrangePins }) => [716, 1024].flatMap(height =>
+	Array.from({ length: 151 }, (_, count) => count).filter(count => count < 40 || count % 10 === 0).filter(count => {
+		const width = 1032, { own, others } = arrangePins(count, width, height), all = [own, ...others];
+		return others.length !== count || all.some(a => a.size < 40 || Math.abs(a.x) + a.size / 2 > width / 2 + 1 || Math.abs(a.y) + a.size / 2 > height / 2 + 1 ||
+			all.some(b => a !== b && Math.hypot(a.x - b.x, a.y - b.y) < 0.95 * (a.size + b.size) / 2));
+	})))`
+
+// TestRecapPictures draws collections of every size, in every language, with long and right-to-left names.
+func TestRecapPictures(t *testing.T) {
+	t.Parallel()
+	ctx, cancel := context.WithTimeout(t.Context(), 4*harness.Timeout)
+	defer cancel()
+	mux := http.NewServeMux()
+	web.Add(mux)
+	server := httptest.NewServer(mux)
+	t.Cleanup(server.Close)
+	v := visit(startBrowser(ctx, t), t, server.Listener.Addr().String(), "")
+	colours := func(accent string) string {
+		look := brand.Look{Accent: accent}
+		return fmt.Sprintf(`colours: { "--fill": %q, "--on-fill": %q }`, look.Fill(), look.TextOnFill())
+	}
+	const arabic = "عبد الرحمن بن محمد بن خلدون الحضرمي (ابن خلدون) التونسي الإشبيلي"
+	for _, tt := range []struct{ sample, lang, wearer, alt, rightToLeft string }{
+		{"0", "en", `friends: 0, name: "Mei", event: "Harbour Meetup", collectibles: 1`, "Mei’s pin collection at Harbour Meetup: 0 pins, 1 of 12 collectibles.", ""},
+		{"1", "en", `friends: 1, name: "", event: "DevDays", ` + colours("#0a8f7a"), "My pin collection at DevDays: 1 pin.", ""},
+		{
+			"7", "ja", `friends: 7, name: "山田 太郎", event: "東京デザイン会議", teams: 2, collectibles: 3, ` + colours("#d6204b"),
+			"東京デザイン会議で山田 太郎さんが集めたピン：ピン 7、チーム 24個中2個、コレクション 12個中3個。", "",
+		},
+		{
+			"24", "en", `friends: 24, name: "Ben Okafor", event: "Lisbon Summit", teams: 7, medals: 2, collectibles: 8`,
+			"Ben Okafor’s pin collection at Lisbon Summit: 24 pins, 7 of 24 teams, Silver medal, 8 of 12 collectibles.", "",
+		},
+		{
+			"60", "en", `friends: 60, name: "` + arabic + `", event: "GopherConf", medals: 3, collectibles: 12, steps: [9000, 3500], ` + colours("#ffcc00"),
+			arabic + "’s pin collection at GopherConf: 60 pins, Gold medal, 12 of 12 collectibles, 12,500 steps.", arabic,
+		},
+		{
+			"1000", "fr", `friends: 1000, name: "Marie-Charlotte de La Rochefoucauld-Montmorency d’Estaing", teams: 24, medals: 3, collectibles: 12,
+				event: "Rencontres internationales des métiers du numérique et de la création", steps: Array(14).fill(20000), moreDays: "next", ` + colours("#6a2fd0"),
+			"Rencontres internationales des métiers du numérique et de la création, les pin’s de Marie-Charlotte de La Rochefoucauld-Montmorency d’Estaing\u00a0: " +
+				"1\u202f000 pin’s, 24 sur 24 équipes, Médaille d’or, 12 sur 12 objets de collection, 280\u202f000 pas en 14 jours.", "",
+		},
+	} {
+		if address := server.URL + "/check?lang=" + tt.lang; address != v.address {
+			v.address = address
+			v.browse(address)
+			evaluate[bool](v.window, recapSpy+"; true")
+		}
+		got := evaluate[struct {
+			Alt, JPEG, RightToLeft string
+			Leaks                  bool
+			Misplaced              []string
+		}](v.window, fmt.Sprintf(`(%s)({ %s })`, drawRecap, tt.wearer))
+		_, file := decodeRecap(t, got.JPEG)
+		if got.JPEG = ""; got.Alt != tt.alt || got.RightToLeft != tt.rightToLeft || got.Leaks || len(got.Misplaced) > 0 {
+			t.Errorf("%s friends: got %+v, want the alternative text %q", tt.sample, got, tt.alt)
+		}
+		if *shots != "" {
+			writeFiles(t, *shots, map[string]string{"recap-" + tt.sample + ".jpg": string(file)})
+		}
+	}
+	if counts := evaluate[[]int](v.window, misplacedPins); len(counts) > 0 {
+		t.Errorf("pins are misplaced for these counts: %v", counts)
+	}
+}

@@ -1,0 +1,187 @@
+package compat
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"io/fs"
+	"log"
+	"net/http"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"pinfold/client"
+)
+
+// timeout only ends tests that hang.
+const timeout = 2 * time.Minute
+
+var binary string
+
+func TestMain(m *testing.M) {
+	dir, err := os.MkdirTemp("", "compat")
+	if err != nil {
+		log.Fatal(err)
+	}
+	defer os.RemoveAll(dir)
+	binary = filepath.Join(dir, "pinfold")
+	m.Run()
+}
+
+var build = sync.OnceValue(func() error {
+	if out, err := exec.Command("go", "build", "-ldflags=-s -w", "-o", binary, "pinfold/cmd/pinfold").CombinedOutput(); err != nil {
+		return fmt.Errorf("go build: %w\n%s", err, out)
+	}
+	// The test cache does not track what a subprocess reads. Listing the source tree makes any edit invalidate the cached result.
+	return fs.WalkDir(os.DirFS("../../.."), ".", func(path string, d fs.DirEntry, _ error) error {
+		if path == ".git" && d.IsDir() {
+			return fs.SkipDir
+		}
+		return nil
+	})
+})
+
+// command prepares a pinfold command. The arguments are separated by spaces.
+func command(t *testing.T, dir, args string) *exec.Cmd {
+	check(t, build())
+	ctx, cancel := context.WithTimeout(context.Background(), 2*timeout)
+	t.Cleanup(cancel)
+	cmd := exec.CommandContext(ctx, binary, strings.Fields(args)...)
+	cmd.Dir, cmd.Stderr = dir, new(bytes.Buffer)
+	cmd.Env = slices.DeleteFunc(cmd.Environ(), func(v string) bool { return strings.HasPrefix(v, "PINFOLD_") || strings.HasPrefix(v, "OTEL_") })
+	return cmd
+}
+
+// run returns the output of a pinfold command that must succeed.
+func run(t *testing.T, dir, args string) []byte {
+	t.Helper()
+	cmd := command(t, dir, args)
+	out, err := cmd.Output()
+	if err != nil {
+		t.Fatalf("pinfold %s: %v\n%s%s", args, err, out, cmd.Stderr)
+	}
+	return out
+}
+
+// server is a running `pinfold up`.
+type server struct {
+	*client.Gateway
+	address, url string
+	token        string // operator token with all roles
+	operator     *client.Operator
+	stop         func()
+}
+
+// up serves the data directory dir/data and waits until all views have caught up.
+func up(t *testing.T, dir string, flags ...string) *server {
+	t.Helper()
+	cmd := command(t, dir, "up --data data --listen 127.0.0.1:0 --http 127.0.0.1:0 --admin= --guest-pins 9 --output json "+strings.Join(flags, " "))
+	stdout := must(cmd.StdoutPipe())(t)
+	check(t, cmd.Start())
+	s := &server{}
+	s.stop = sync.OnceFunc(func() {
+		if s.Gateway != nil {
+			_ = s.Close()
+		}
+		_ = cmd.Process.Signal(os.Interrupt) // Wait reports an early exit.
+		if err := cmd.Wait(); err != nil || t.Failed() {
+			t.Errorf("pinfold up: %v\n%s", cmd.ProcessState, cmd.Stderr)
+		}
+	})
+	t.Cleanup(s.stop)
+	var at struct{ Gateway, HTTP string }
+	check(t, json.NewDecoder(stdout).Decode(&at))
+	s.Gateway, s.address, s.url = must(client.Dial(at.Gateway))(t), at.Gateway, "http://"+at.HTTP
+	s.token = strings.TrimSpace(string(run(t, dir, "admin token --data data --key data/keys/operator.key --name desk --role register,support,audit,direct")))
+	s.operator = s.Operator(func() (string, error) { return s.token, nil })
+	s.settle(t)
+	return s
+}
+
+// settle waits until every service has folded the whole log, including derived facts.
+func (s *server) settle(t *testing.T) {
+	var end any
+	eventually(t, "the views to catch up", func() bool {
+		before := end
+		end = s.call(t, s.token, "OperatorService/GetState", object{})["seq"]
+		for _, method := range []string{"GetOutcomes", "GetTotals", "ListStepsLeaderboard"} {
+			s.do(t, s.token, method, object{"minSeq": end})
+		}
+		return end == before
+	})
+}
+
+// call makes a request to the JSON API and retries transient errors. It returns the response or the error object.
+func (s *server) call(t *testing.T, token, method string, request object) (response object) {
+	t.Helper()
+	if !strings.Contains(method, "/") {
+		method = "GatewayService/" + method
+	}
+	eventually(t, method, func() bool {
+		req := must(http.NewRequestWithContext(t.Context(), http.MethodPost, s.url+"/pinfold.gateway.v1."+method, bytes.NewReader(encode(t, request))))(t)
+		req.Header.Set("Content-Type", "application/json")
+		req.Header.Set("Authorization", "Bearer "+token)
+		resp, err := http.DefaultClient.Do(req)
+		check(t, err)
+		defer resp.Body.Close()
+		response = decode[object](t, must(io.ReadAll(resp.Body))(t))
+		return !slices.Contains([]int{http.StatusServiceUnavailable, http.StatusGatewayTimeout, http.StatusTooManyRequests}, resp.StatusCode)
+	})
+	return response
+}
+
+// do makes a call that must succeed.
+func (s *server) do(t *testing.T, token, method string, request object) {
+	t.Helper()
+	if response := s.call(t, token, method, request); response["code"] != nil {
+		t.Fatalf("%s: %v", method, response)
+	}
+}
+
+func eventually(t *testing.T, what string, done func() bool) {
+	t.Helper()
+	for poll, deadline := time.Tick(10*time.Millisecond), time.After(timeout); !done(); {
+		select {
+		case <-poll:
+		case <-deadline:
+			t.Fatalf("timed out waiting for %s", what)
+		}
+	}
+}
+
+// seededPin returns a software pin whose key and nonces derive from the seed.
+func seededPin(seed byte) *client.Pin { return client.RestorePin([32]byte{seed}, 0) }
+
+// seededApp returns an app whose key derives from the name.
+func seededApp(name string) *client.App {
+	var secret [32]byte
+	copy(secret[:], name)
+	return client.RestoreApp(secret)
+}
+
+// enter opens a session of the named app. The pin must be registered.
+func (s *server) enter(t *testing.T, name string, pin *client.Pin) *client.Session {
+	prove := func(c client.Challenge) client.Signed { return pin.Prove(c, client.Now()) }
+	return must(s.Enter(t.Context(), seededApp(name), pin.ID(), prove, nil))(t)
+}
+
+// redeem opens a session of the named app with a one-time code.
+func (s *server) redeem(t *testing.T, name string, pin *client.Pin, code string) (*client.Session, error) {
+	prove := func(c client.Challenge) client.Signed { return pin.Prove(c, client.Now()) }
+	return s.Redeem(t.Context(), seededApp(name), client.Redemption{Code: code, Key: pin.Key(), Prove: prove})
+}
+
+// tap returns both halves of a tap.
+func tap(t *testing.T, a, b *client.Pin, at client.UnixMilli) []client.Signed {
+	first, second, err := client.Tap(a.Approach(), b.Approach(), at, at)
+	check(t, err)
+	return []client.Signed{first, second}
+}

@@ -1,0 +1,284 @@
+package e2e
+
+import (
+	"bytes"
+	"context"
+	"encoding/csv"
+	"encoding/json"
+	"io/fs"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"google.golang.org/grpc/codes"
+	"google.golang.org/protobuf/encoding/prototext"
+
+	"pinfold/client"
+	"pinfold/cmd/internal/harness"
+	"pinfold/internal/access"
+	cardv1 "pinfold/proto/pinfold/card/v1"
+	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+	tapv1 "pinfold/proto/pinfold/tap/v1"
+)
+
+// retried repeats a call while it fails with a transient error.
+func retried(t *testing.T, call func(context.Context) error) {
+	t.Helper()
+	if err := client.Persist(t.Context(), call, nil); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func writeNote(t *testing.T, s *client.Session, about *harness.Person, text string) (stored string) {
+	t.Helper()
+	retried(t, func(ctx context.Context) (err error) { stored, err = s.SetNote(ctx, about.Wearer, text); return err })
+	return stored
+}
+
+// friendDetails returns the session's friends by wearer id.
+func friendDetails(t *testing.T, s *client.Session, minSeq uint64) map[string]*tapv1.Friend {
+	t.Helper()
+	all := map[string]*tapv1.Friend{}
+	retried(t, func(ctx context.Context) error {
+		for f, err := range s.FriendsWithDetails(ctx, minSeq) {
+			if err != nil {
+				return err
+			}
+			all[f.GetWearer()] = f
+		}
+		return nil
+	})
+	return all
+}
+
+func noteAbout(t *testing.T, s *client.Session, friend *harness.Person) string {
+	t.Helper()
+	return friendDetails(t, s, 0)[friend.Wearer.String()].GetPrivateNote()
+}
+
+// exportedDetails returns the notes and the meeting times in ExportMe, by wearer id.
+func exportedDetails(t *testing.T, s *client.Session) (notes, met map[string]string) {
+	t.Helper()
+	var file struct {
+		Notes   []struct{ Wearer, Text string }
+		Friends []struct{ Wearer, MetMs string }
+	}
+	retried(t, func(ctx context.Context) error {
+		text, err := s.ExportMe(ctx)
+		if err != nil {
+			return err
+		}
+		return json.Unmarshal(text, &file)
+	})
+	notes, met = map[string]string{}, map[string]string{}
+	for _, n := range file.Notes {
+		notes[n.Wearer] = n.Text
+	}
+	for _, f := range file.Friends {
+		met[f.Wearer] = f.MetMs
+	}
+	return notes, met
+}
+
+// TestNoteLife follows a note across two gateways: who can read it, and what an unfriending, a block and an erasure do to it.
+func TestNoteLife(t *testing.T) {
+	t.Parallel()
+	l := startLives(t)
+	ctx, alice, bob := t.Context(), l.alice.Session, l.bob.Wearer
+	noteIs := func(want string) func(int) bool {
+		return func(gateway int) bool { return noteAbout(t, l.sessions[l.alice][gateway], l.bob) == want }
+	}
+	for name, stranger := range map[string]client.WearerID{"a stranger": bob, "herself": l.alice.Wearer, "nobody": {}} {
+		for _, text := range []string{"text", ""} {
+			_, err := alice.SetNote(ctx, stranger, text)
+			harness.WantRefused(t, "a note about "+name, err, codes.NotFound, "NOT_FRIENDS")
+		}
+	}
+	friendship := l.met(l.alice, l.bob)
+	writeNote(t, l.sessions[l.alice][1], l.bob, "a draft") // without waiting for the friendship
+	const note = "Café at noon\nsecret words"
+	if got := writeNote(t, alice, l.bob, " \u202aCafe\u0301 at noon\u202c\r\nsecret words\n"); got != note {
+		t.Errorf("stored %q, want %q", got, note)
+	}
+	l.everywhere("the author reads it", noteIs(note))
+	for _, size := range []int{501, 20_000} {
+		_, err := alice.SetNote(ctx, bob, strings.Repeat("x", size))
+		harness.WantRefused(t, "a long note", err, codes.InvalidArgument, "MALFORMED")
+		if strings.Contains(err.Error(), "card") {
+			t.Errorf("the error names a card: %v", err)
+		}
+	}
+	for f, err := range alice.Friends(ctx, 0) {
+		if err != nil || f.GetPrivateNote() != "" || f.GetMetMs() != 0 {
+			t.Errorf("without details: got %v, %v", f, err)
+		}
+	}
+	checkNotePrivacy(t, l, "secret words")
+
+	if _, err := alice.Unfriend(ctx, friendship, l.alice.Pin.Counter()); err != nil {
+		t.Fatal(err)
+	}
+	if notes, _ := exportedDetails(t, alice); notes[bob.String()] != note {
+		t.Errorf("after unfriending: exported %q, want the note", notes)
+	}
+	_, err := alice.SetNote(ctx, bob, "more")
+	harness.WantRefused(t, "a note about a former friend", err, codes.NotFound, "NOT_FRIENDS")
+	if got := friendDetails(t, alice, l.met(l.alice, l.bob))[bob.String()].GetPrivateNote(); got != note {
+		t.Errorf("friends again: got %q, want the note", got)
+	}
+	if _, err := l.bob.Session.Block(ctx, l.alice.Wearer, 0, l.bob.Pin.Counter()); err != nil {
+		t.Fatal(err)
+	}
+	writeNote(t, alice, l.bob, "")
+	if notes, _ := exportedDetails(t, alice); len(notes) != 0 {
+		t.Errorf("deleted after a block: exported %q", notes)
+	}
+
+	l.met(l.alice, l.carol)
+	writeNote(t, alice, l.carol, note)
+	retried(t, l.carol.Session.EraseMe)
+	if got := noteAbout(t, alice, l.carol); got != note {
+		t.Errorf("after the friend's erasure: got %q, want the note", got)
+	}
+}
+
+// checkNotePrivacy checks that neither Bob nor an operator can read the words in Alice's note about Bob.
+func checkNotePrivacy(t *testing.T, l *lives, words string) {
+	t.Helper()
+	request := tapv1.ListFriendsRequest_builder{Wearer: l.alice.Wearer.String(), WithDetails: true}.Build()
+	_, err := gatewayv1.NewGatewayServiceClient(l.bob.Session).ListFriends(t.Context(), request)
+	harness.WantRefused(t, "the friend lists the author's friends", err, codes.PermissionDenied, "NOT_ALLOWED")
+	if notes, _ := exportedDetails(t, l.bob.Session); len(notes) != 0 || noteAbout(t, l.bob.Session, l.alice) != "" {
+		t.Errorf("the friend has a note: %q", notes)
+	}
+	token := harness.MustRun(t, "admin", "token", "--role", "register,support,audit,direct", "--name", "desk-1", "--key", filepath.Join(harness.SecretsOf(t), access.OperatorKeyFile))
+	operator := l.at[0].Operator(func() (string, error) { return strings.TrimSpace(token), nil })
+	_, err = gatewayv1.NewGatewayServiceClient(operator).ListFriends(t.Context(), request)
+	harness.WantRefused(t, "an operator lists the author's friends", err, codes.PermissionDenied, "NOT_ALLOWED")
+	timeline, err := gatewayv1.NewOperatorServiceClient(operator).GetTimeline(t.Context(),
+		gatewayv1.GetTimelineRequest_builder{Wearer: l.alice.Wearer.String()}.Build())
+	if err != nil || strings.Contains(prototext.Format(timeline), words) {
+		t.Errorf("the timeline: got %v, %v", timeline, err)
+	}
+}
+
+// TestNoteExports checks the meeting time of an offline tap and the note in every format, and on a second phone.
+func TestNoteExports(t *testing.T) {
+	t.Parallel()
+	w := harness.StartUp(t, t.TempDir())
+	alice, bob, phone := harness.NewPerson(1), harness.NewPerson(2), harness.NewPerson(3)
+	w.Enrol(t, alice, bob)
+	met := time.Now().Add(-3 * time.Hour)
+	one, other, err := client.Tap(alice.Pin.Approach(), bob.Pin.Approach(), client.UnixMilli(met.UnixMilli()), client.UnixMilli(met.UnixMilli()))
+	if err == nil {
+		_, err = alice.Session.Deliver(t.Context(), one, other)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	const note = "x;=1+1;"
+	id := bob.Wearer.String()
+	writeNote(t, alice.Session, bob, note)
+	w.SetCard(t, bob, cardv1.Card_builder{Name: field("Bob", cardv1.Audience_AUDIENCE_FRIENDS)})
+
+	export := func(format gatewayv1.ExportFormat) string {
+		var file bytes.Buffer
+		retried(t, func(ctx context.Context) error { return alice.Session.ExportFriends(ctx, &file, format) })
+		return strings.TrimPrefix(file.String(), "\ufeff")
+	}
+	if plain := export(gatewayv1.ExportFormat_EXPORT_FORMAT_CSV); !strings.HasPrefix(plain, "wearer,name,organisation,note,handles\n") {
+		t.Errorf("the plain CSV lacks its released columns:\n%s", plain)
+	}
+	rows, err := csv.NewReader(strings.NewReader(export(gatewayv1.ExportFormat_EXPORT_FORMAT_CSV_WITH_NOTES))).ReadAll()
+	want := [][]string{
+		{"wearer", "name", "organisation", "note", "handles", "met", "private_note"},
+		{id, "Bob", "", "", "", met.UTC().Format(time.RFC3339), "x;'=1+1;"},
+	}
+	if err != nil || !slices.EqualFunc(rows, want, slices.Equal) {
+		t.Errorf("CSV: got %q, %v, want %q", rows, err, want)
+	}
+	for format, version := range map[gatewayv1.ExportFormat]string{
+		gatewayv1.ExportFormat_EXPORT_FORMAT_UNSPECIFIED: "4.0", gatewayv1.ExportFormat_EXPORT_FORMAT_VCARD3: "3.0",
+	} {
+		if got := export(format); !strings.Contains(got, "VERSION:"+version) || !strings.Contains(got, "FN:Bob") || strings.Contains(got, "1+1") {
+			t.Errorf("got %q, want vCard %s without the private note", got, version)
+		}
+	}
+	notes, times := exportedDetails(t, alice.Session)
+	if !maps.Equal(notes, map[string]string{id: note}) || times[id] != strconv.FormatInt(met.UnixMilli(), 10) {
+		t.Errorf("ExportMe: got the notes %q and the times %q", notes, times)
+	}
+
+	w.Register(t, phone)
+	pairing, err := alice.Session.BeginAnother(t.Context(), phone.Pin.ID())
+	if err == nil {
+		phone.Session, err = alice.Session.Open(t.Context(), pairing, phone.Pin.Prove(pairing.Challenge, client.Now()))
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	if f := friendDetails(t, phone.Session, 0)[id]; f.GetPrivateNote() != note || f.GetMetMs() != met.UnixMilli() {
+		t.Errorf("on the second phone: got %v", f)
+	}
+}
+
+// TestNoteBackup restores a backup that is older than the erasure of one author.
+func TestNoteBackup(t *testing.T) {
+	t.Parallel()
+	data, backups := t.TempDir(), filepath.Join(t.TempDir(), "backups")
+	w := harness.StartUp(t, data)
+	alice, bob := harness.NewPerson(1), harness.NewPerson(2)
+	w.Enrol(t, alice, bob)
+	w.Befriend(t, alice, bob)
+	const note = "builds wooden boats"
+	writeNote(t, alice.Session, bob, note)
+	writeNote(t, bob.Session, alice, note)
+	met := friendDetails(t, alice.Session, 0)[bob.Wearer.String()].GetMetMs()
+	w.Stop()
+	var saved struct{ Cards, Notes, Sessions int }
+	harness.RunJSON(t, &saved, "backup", "--data", data, "--out", backups)
+	if saved.Cards != 0 || saved.Notes != 2 || saved.Sessions != 2 {
+		t.Errorf("the backup has %+v, want 2 notes and 2 sessions", saved)
+	}
+
+	w = harness.StartUp(t, data)
+	retried(t, func(ctx context.Context) error {
+		_, err := w.OperatorWith(t, "direct").Erase(ctx, bob.Wearer)
+		return err
+	})
+	w.Stop()
+	wantNoText(t, note, data, backups)
+	if err := os.RemoveAll(filepath.Join(data, "log")); err != nil {
+		t.Fatal(err)
+	}
+	var r harness.RestoreResult
+	harness.RunJSON(t, &r, "restore", backups, "--data", data)
+	if r.Vault.Notes != 1 || r.Vault.NotesLost != 0 || r.Vault.Cards != 0 {
+		t.Errorf("restored %+v, want only the note of the remaining author", r.Vault)
+	}
+	w = harness.StartUp(t, data)
+	f := friendDetails(t, alice.Session.Over(w.Gateway), 0)[bob.Wearer.String()]
+	if f.GetPrivateNote() != note || f.GetMetMs() != met || met == 0 {
+		t.Errorf("after the restore: got %v, want the note and the time %d", f, met)
+	}
+}
+
+// wantNoText checks that no file in the directories contains the text.
+func wantNoText(t *testing.T, text string, dirs ...string) {
+	t.Helper()
+	for _, dir := range dirs {
+		if err := filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
+			if err == nil && d.Type().IsRegular() && strings.Contains(harness.ReadText(t, path), text) {
+				t.Errorf("%s contains %q", path, text)
+			}
+			return err
+		}); err != nil {
+			t.Fatal(err)
+		}
+	}
+}

@@ -1,0 +1,291 @@
+package e2e
+
+import (
+	"bytes"
+	"compress/gzip"
+	"context"
+	"encoding/base64"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/nats-io/nats.go"
+	"github.com/nats-io/nats.go/jetstream"
+	"google.golang.org/grpc"
+	"google.golang.org/protobuf/encoding/protodelim"
+
+	"pinfold/client"
+	"pinfold/cmd/internal/harness"
+	"pinfold/internal/eventlog"
+	cardv1 "pinfold/proto/pinfold/card/v1"
+	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+)
+
+// screen is a wall as who looks at it sees it.
+type screen struct {
+	people  map[uint32]string
+	friends map[[2]uint32]bool
+}
+
+func (s *screen) take(m *gatewayv1.WatchWallResponse) {
+	if m.GetAnew() {
+		s.people, s.friends = map[uint32]string{}, map[[2]uint32]bool{}
+	}
+	for _, p := range m.GetPeople() {
+		s.people[p.GetNumber()] = p.GetName()
+	}
+	for _, number := range m.GetGone() {
+		delete(s.people, number)
+	}
+	for _, f := range m.GetFriendships() {
+		s.friends[[2]uint32{f.GetA(), f.GetB()}] = true
+	}
+	for _, f := range m.GetEnded() {
+		delete(s.friends, [2]uint32{f.GetA(), f.GetB()})
+		delete(s.friends, [2]uint32{f.GetB(), f.GetA()})
+	}
+}
+
+// String returns the names of the people, and of friends both, in order.
+func (s *screen) String() string {
+	var all []string
+	for _, name := range s.people {
+		all = append(all, name)
+	}
+	for f := range s.friends {
+		if a, here := s.people[f[0]]; here {
+			if b, here := s.people[f[1]]; here {
+				all = append(all, min(a, b)+"-"+max(a, b))
+			}
+		}
+	}
+	slices.Sort(all)
+	return strings.Join(all, " ")
+}
+
+// lookAt watches the wall without a token, and hands on what is seen whenever that is something else.
+func lookAt(t *testing.T, conn grpc.ClientConnInterface) <-chan string {
+	t.Helper()
+	ctx, cancel := context.WithCancel(t.Context())
+	seen, ended := make(chan string, 1000), make(chan struct{})
+	t.Cleanup(func() { cancel(); <-ended })
+	go func() {
+		defer close(ended)
+		stream, err := gatewayv1.NewWallServiceClient(conn).WatchWall(ctx, &gatewayv1.WatchWallRequest{})
+		for s, last := (&screen{}), "nothing"; err == nil; {
+			var m *gatewayv1.WatchWallResponse
+			if m, err = stream.Recv(); err != nil {
+				break
+			}
+			if s.take(m); s.String() != last {
+				last = s.String()
+				seen <- last
+			}
+		}
+		if ctx.Err() == nil {
+			t.Errorf("the watch ended: %v", err)
+		}
+	}()
+	return seen
+}
+
+// TestWallWalkers: of those who walked most, the wall shows who stands on it, for as long as they do.
+func TestWallWalkers(t *testing.T) {
+	t.Parallel()
+	ctx, cancel := context.WithTimeout(t.Context(), harness.Timeout)
+	defer cancel()
+	w, shy, shown := harness.StartUp(t, t.TempDir()), harness.NewPerson(0), harness.NewPerson(1)
+	w.Enrol(t, shy, shown)
+	for i, p := range []*harness.Person{shy, shown} { // in two slots, of which one is today whenever midnight is
+		steps := uint16(200 - i)
+		if _, err := w.Deliver(ctx, p.Pin, p.Pin.Count(client.SlotAt(client.Now())-1, []uint16{steps, steps})); err != nil {
+			t.Fatal(err)
+		}
+	}
+	stream, err := gatewayv1.NewWallServiceClient(w.GRPC).WatchWall(ctx, &gatewayv1.WatchWallRequest{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	walkers := func(onWall bool, version uint64) []*gatewayv1.WallWalker {
+		_, err := shown.Session.SetCard(ctx, cardv1.Card_builder{OnWall: onWall}.Build(), version)
+		var m *gatewayv1.WatchWallResponse
+		for err == nil && !m.HasWalkers() {
+			m, err = stream.Recv()
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		return m.GetWalkers().GetPlaces()
+	}
+	if got := walkers(true, 0); len(got) != 1 || got[0].GetRank() != 2 || got[0].GetNumber() == 0 || got[0].GetSteps() < 199 {
+		t.Errorf("got %v, want the second alone", got)
+	}
+	if got := walkers(false, 1); len(got) != 0 {
+		t.Errorf("got %v, want nobody once that was taken back", got)
+	}
+}
+
+// TestWall: whoever looks at any gateway sees those who allow it, and their friends among each other, until they allow it no more. However
+// many look, a gateway reads the log once for them.
+func TestWall(t *testing.T) {
+	t.Parallel()
+	l := startLives(t)
+	nc, err := nats.Connect(l.nats)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer nc.Close()
+	js, err := jetstream.New(nc)
+	if err != nil {
+		t.Fatal(err)
+	}
+	log, err := eventlog.Open(t.Context(), nc, "tokyo2020")
+	if err != nil {
+		t.Fatal(err)
+	}
+	// Each process has one consumer once its readers have caught up. The server keeps abandoned ones for a while, without a request.
+	awaitOneConsumerEach := func() {
+		const services = 3
+		harness.Await(t, "one active consumer per process", func() bool {
+			stream, err := js.Stream(t.Context(), log.Name())
+			if err != nil {
+				t.Fatal(err)
+			}
+			active := 0
+			for c := range stream.ListConsumers(t.Context()).Info() {
+				active += min(c.NumWaiting, 1)
+			}
+			return active == services+len(l.at)
+		})
+	}
+	awaitOneConsumerEach()
+	var screens []<-chan string
+	for range 5 {
+		for _, g := range l.at {
+			screens = append(screens, lookAt(t, g.GRPC))
+		}
+	}
+	everybody := func(what, want string) {
+		t.Helper()
+		end := time.After(harness.Timeout)
+		for i, seen := range screens {
+			for got := ""; got != want; {
+				select {
+				case got = <-seen:
+				case <-end:
+					t.Fatalf("%s: screen %d shows %q, want %q", what, i, got, want)
+				}
+				if strings.Contains(got, "Carol") {
+					t.Fatalf("%s: screen %d shows %q", what, i, got)
+				}
+			}
+		}
+	}
+	everyone := cardv1.Audience_AUDIENCE_EVERYONE
+	for p, card := range map[*harness.Person]*cardv1.Card{
+		l.bob:   cardv1.Card_builder{Name: field("Bob", everyone), OnWall: true}.Build(),
+		l.carol: cardv1.Card_builder{Name: field("Carol", everyone)}.Build(),
+	} {
+		if _, err := p.Session.SetCard(t.Context(), card, 0); err != nil {
+			t.Fatal(err)
+		}
+	}
+	l.met(l.alice, l.carol)
+	friendship := l.met(l.alice, l.bob)
+	l.change(func(c *cardv1.Card) { c.SetName(field("Alice", everyone)); c.SetOnWall(true) })
+	everybody("both allow it", "Alice Alice-Bob Bob")
+	awaitOneConsumerEach()
+	screens = append(screens, lookAt(t, l.at[1].GRPC))
+	if _, err := l.alice.Session.Unfriend(t.Context(), friendship, l.alice.Pin.Counter()); err != nil {
+		t.Fatal(err)
+	}
+	everybody("they are friends no more", "Alice Bob")
+	for what, change := range map[string]func(c *cardv1.Card, on bool){
+		"a ghost":               (*cardv1.Card).SetGhost,
+		"one who is unlisted":   (*cardv1.Card).SetUnlisted,
+		"one who takes it back": func(c *cardv1.Card, on bool) { c.SetOnWall(!on) },
+	} {
+		l.change(func(c *cardv1.Card) { change(c, true) })
+		everybody(what, "Bob")
+		l.change(func(c *cardv1.Card) { change(c, false) })
+		everybody(what+" no more", "Alice Bob")
+	}
+	if err := l.alice.Session.EraseMe(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	everybody("one who was erased", "Bob")
+	l.server.Stop()
+	everybody("who knows whether Bob still allows it", "")
+}
+
+// TestFilm: a film shows those who allow it when it is made, and without their consents nobody.
+func TestFilm(t *testing.T) {
+	t.Parallel()
+	w, dir := harness.StartUp(t, t.TempDir()), t.TempDir()
+	alice, bob, carol := harness.NewPerson(1), harness.NewPerson(2), harness.NewPerson(3)
+	w.Enrol(t, alice, bob, carol)
+	for _, other := range []*harness.Person{bob, carol} {
+		one, half := harness.TapPins(t, alice, other)
+		if _, err := w.Deliver(t.Context(), alice.Pin, one, half); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for p, name := range map[*harness.Person]string{alice: "Alice</script><script>alert(1)</script>", bob: "Bob"} {
+		card := cardv1.Card_builder{Name: field(name, cardv1.Audience_AUDIENCE_EVERYONE), OnWall: true}.Build()
+		if _, err := p.Session.SetCard(t.Context(), card, 0); err != nil {
+			t.Fatal(err)
+		}
+	}
+	token, consents := filepath.Join(dir, "token"), filepath.Join(dir, "consents.json")
+	if err := os.WriteFile(token, []byte(w.OperatorToken(t, "audit")), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	harness.MustRun(t, "admin", "consents", "--out", consents, "--token", token, "--gateway", w.At.Gateway)
+	w.Stop()
+	for want, flags := range map[string][]string{
+		"Alice</script><script>alert(1)</script> Alice</script><script>alert(1)</script>-Bob Bob": {"--consents", consents},
+		"": nil,
+	} {
+		film := filepath.Join(dir, "film.html")
+		harness.MustRun(t, append([]string{"wall", "film", "--data", w.Data, "--out", film, "--force"}, flags...)...)
+		page, err := os.ReadFile(film)
+		if err != nil {
+			t.Fatal(err)
+		}
+		messages, err := filmIn(page)
+		if err != nil || bytes.Contains(page, []byte("alert(1)")) {
+			t.Errorf("%v, or the page has a script of a name", err)
+		}
+		var s screen
+		var sparks uint32
+		for _, m := range messages {
+			s.take(m)
+			sparks += m.GetSparks()
+		}
+		if got := s.String(); got != want || sparks != 2-min(1, uint32(len(flags))) {
+			t.Errorf("%q: it shows %q and %d sparks, want %q", flags, got, sparks, want)
+		}
+	}
+}
+
+// filmIn returns all messages of a film.
+func filmIn(page []byte) (all []*gatewayv1.WatchWallResponse, err error) {
+	_, text, _ := bytes.Cut(page, []byte(` id="film"`))
+	_, text, _ = bytes.Cut(text, []byte(">"))
+	text, _, _ = bytes.Cut(text, []byte("<"))
+	film, err := gzip.NewReader(base64.NewDecoder(base64.StdEncoding, bytes.NewReader(text)))
+	if err != nil {
+		return nil, err
+	}
+	whole, err := io.ReadAll(film)
+	for from := bytes.NewReader(whole); err == nil && from.Len() > 0; {
+		m := &gatewayv1.WatchWallResponse{}
+		err = protodelim.UnmarshalFrom(from, m)
+		all = append(all, m)
+	}
+	return all, err
+}

@@ -1,0 +1,9 @@
+package perf
+
+import (
+	"testing"
+
+	"pinfold/cmd/internal/harness"
+)
+
+func TestMain(m *testing.M) { harness.Main(m) }

@@ -1,9 +1,0 @@
-package cli_test
-
-import (
-	"testing"
-
-	"pinfold/internal/harness"
-)
-
-func TestMain(m *testing.M) { harness.Main(m) }
