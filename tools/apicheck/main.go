@@ -1,19 +1,18 @@
 // Command apicheck reports incompatible changes to the public Go API between two checkouts of a module.
 //
 // It differs from `apidiff -m` in two ways: it exits with code 1 on an incompatible change, and it also
-// compares the internal types that public packages expose through aliases, fields and signatures.
+// compares the internal types that public packages expose through aliases, fields and signatures. An internal
+// package may move to another directory, because no program can import it by its path.
 package main
 
 import (
 	"fmt"
-	"go/types"
 	"os"
 	"regexp"
 	"slices"
 	"strings"
 
 	"golang.org/x/exp/apidiff"
-	"golang.org/x/tools/go/packages"
 )
 
 func main() {
@@ -38,11 +37,11 @@ var subject = regexp.MustCompile(`\w+`)
 
 // incompatible returns a sorted line for each change that can break a program written against the released module.
 func incompatible(releasedDir, currentDir string) ([]string, error) {
-	released, err := load(releasedDir)
+	current, err := load(currentDir, nil)
 	if err != nil {
 		return nil, err
 	}
-	current, err := load(currentDir)
+	released, err := load(releasedDir, current)
 	if err != nil {
 		return nil, err
 	}
@@ -64,27 +63,6 @@ func incompatible(releasedDir, currentDir string) ([]string, error) {
 	}
 	slices.Sort(lines)
 	return lines, nil
-}
-
-// load returns the library packages of the module in dir, by import path.
-func load(dir string) (map[string]*types.Package, error) {
-	list, err := packages.Load(&packages.Config{Dir: dir, Mode: packages.NeedName | packages.NeedFiles | packages.NeedTypes}, "./...")
-	if err != nil {
-		return nil, fmt.Errorf("load %s: %w", dir, err)
-	}
-	byPath := map[string]*types.Package{}
-	for _, p := range list {
-		if len(p.Errors) > 0 {
-			return nil, fmt.Errorf("load %s: %w", dir, p.Errors[0])
-		}
-		if p.Name != "main" && len(p.GoFiles) > 0 {
-			byPath[p.PkgPath] = p.Types
-		}
-	}
-	if len(byPath) == 0 {
-		return nil, fmt.Errorf("load %s: no library packages; name the root directory of a module", dir)
-	}
-	return byPath, nil
 }
 
 func internal(path string) bool {

@@ -50,6 +50,14 @@ func TestIncompatible(t *testing.T) {
 			}
 		})
 	}
+	const from, to = "internal/core", "internal/domain/core"
+	if lines, err := incompatible(released, module(t, from, to)); err != nil || len(lines) > 0 {
+		t.Errorf("moved internal package: got %q, %v; want no changes", lines, err)
+	}
+	const want = "m/internal/domain/core: Pin.Serial: removed"
+	if lines, err := incompatible(released, module(t, from, to, "Serial", "Number")); err != nil || strings.Join(lines, "\n") != want {
+		t.Errorf("field of a moved package: got %q, %v; want %q", lines, err, want)
+	}
 	if _, err := incompatible(released, module(t, "port int", "port unknown")); err == nil {
 		t.Error("a module that does not compile was accepted")
 	}
