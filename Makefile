@@ -102,9 +102,9 @@ servers-test: ## Test behind nginx and Caddy, ACME against Pebble, and cosigning
 	$(RUN) 'TestProxy|TestACME|TestWitness' -tags servers,browser -timeout 10m -p 1 ./cmd/test/browser ./cmd/test/e2e
 
 # These packages start no goroutines.
-SEQUENTIAL := . ./art ./art/enamel ./internal/badge% ./crowd/cells ./firmware/test/% ./internal/card ./internal/evidence ./internal/fact ./internal/kv ./internal/merkle \
-	./internal/ranking ./internal/roster ./internal/rules ./internal/statement ./proto/% ./services/gateway ./services/rewards ./services/steps ./services/tap \
-	./internal/attendees ./internal/letter ./internal/report ./internal/rulesfile ./internal/slips ./internal/table ./internal/text ./internal/typed
+SEQUENTIAL := . ./art ./art/enamel ./internal/social/badge ./internal/organiser/sheets ./crowd/cells ./firmware/test/% ./internal/social/card ./internal/proof/evidence ./internal/domain/fact ./internal/domain/kv ./internal/proof/merkle \
+	./internal/domain/ranking ./internal/domain/roster ./internal/domain/rules ./internal/domain/statement ./proto/% ./services/gateway ./services/rewards ./services/steps ./services/tap \
+	./internal/organiser/attendees ./internal/organiser/letter ./internal/organiser/report ./internal/organiser/rulesfile ./internal/organiser/slips ./internal/input/table ./internal/input/text ./internal/input/typed
 # These are programs and whole-system tests, which race-all covers.
 SYSTEM := ./cmd/% ./crowd/world ./deploy% ./docs ./examples/%
 
@@ -117,15 +117,15 @@ release: ## Run CI and then every long check, seeded by the date; takes hours
 	.ci/release $(if $(filter-out file,$(origin SEED)),$(SEED))
 
 firefox-test: ## Test the browser drivers, and the main journey between Chromium and Firefox
-	go test -tags browser -count 1 ./internal/browsertest
+	go test -tags browser -count 1 ./internal/testkit/browsertest
 	$(RUN) TestCompanionEngines -tags browser ./cmd/test/browser -engine firefox
 
 companion-test-long: ## Inject random faults into the companion (PHONE_SEEDS), and count its requests in an idle minute
 	$(RUN) 'TestCompanionFaults|TestIdleMinute' -tags browser,long -timeout 60m ./cmd/test/browser -fault-seeds $(PHONE_SEEDS)
 
 organiser-test: ## Render slips, badges and emails in many scripts, kill imports, read the largest attendee list, and report from a cluster
-	go test -tags browser -count 1 ./internal/slips ./internal/badge/sheets ./internal/letter
-	$(RUN) 'TestKilledWhileWriting|TestLargestExport|TestRefusalIsCheap|TestReportInCluster' -tags long -timeout 20m ./cmd/internal/cli/invitecmd ./internal/table ./cmd/test/e2e
+	go test -tags browser -count 1 ./internal/organiser/slips ./internal/organiser/sheets ./internal/organiser/letter
+	$(RUN) 'TestKilledWhileWriting|TestLargestExport|TestRefusalIsCheap|TestReportInCluster' -tags long -timeout 20m ./cmd/internal/cli/invitecmd ./internal/input/table ./cmd/test/e2e
 
 servers-test-long: ## Hold an idle stream through nginx for longer than its read timeout
 	$(RUN) TestIdleStreamThroughNginx -tags servers,browser,long -timeout 10m ./cmd/test/browser
@@ -144,7 +144,7 @@ fuzz: ## Run each Go fuzz target (FUZZTIME, PACKAGES)
 	done
 
 simulate: ## Simulate faults in the fold runner (SCHEDULES), the whole system and sharded logs (SEEDS)
-	$(RUN) 'TestSchedules|TestMutations' -timeout 30m ./internal/fold -schedules $(SCHEDULES)
+	$(RUN) 'TestSchedules|TestMutations' -timeout 30m ./internal/storage/fold -schedules $(SCHEDULES)
 	$(RUN) 'TestSame|TestMutations|TestWorlds' -timeout 60m ./crowd/world -seeds $(SEEDS)
 	$(RUN) 'TestCells|TestMutations' -timeout 30m ./crowd/cells -seeds $(SEEDS)
 

@@ -35,47 +35,49 @@ var floors = map[string]int{
 	"services/steps":   2,
 	"client":           2,
 
-	"internal/access":      1,
-	"internal/attendees":   1,
-	"internal/badge":       1,
-	"internal/brand":       1,
-	"internal/browsertest": 1,
-	"internal/card":        1,
-	"internal/certs":       1,
-	"internal/destination": 1,
-	"internal/doctest":     1,
-	"internal/eventlog":    1,
-	"internal/evidence":    1,
-	"internal/fact":        1,
-	"internal/file":        1,
-	"internal/fold":        1,
-	"internal/kv":          1,
-	"internal/letter":      1,
-	"internal/limits":      1,
-	"internal/mailer":      1,
-	"internal/merkle":      1,
-	"internal/notary":      1,
-	"internal/qrtest":      1,
-	"internal/ranking":     1,
-	"internal/report":      1,
-	"internal/roster":      1,
-	"internal/rules":       1,
-	"internal/rulesfile":   1,
-	"internal/serve":       1,
-	"internal/sleep":       1,
-	"internal/slips":       1,
-	"internal/retry":       1,
-	"internal/statement":   1,
-	"internal/table":       1,
-	"internal/testseed":    1,
-	"internal/text":        1,
-	"internal/trace":       1,
-	"internal/typed":       1,
-	"internal/vault":       1,
-	"internal/view":        1,
-	"internal/wall":        1,
-	"internal/witness":     1,
-	"web":                  1,
+	"internal/security/access":      1,
+	"internal/organiser/attendees":  1,
+	"internal/social/badge":         1,
+	"internal/organiser/brand":      1,
+	"internal/testkit/browsertest":  1,
+	"internal/social/card":          1,
+	"internal/security/certs":       1,
+	"internal/platform/destination": 1,
+	"internal/testkit/doctest":      1,
+	"internal/storage/eventlog":     1,
+	"internal/proof/evidence":       1,
+	"internal/domain/fact":          1,
+	"internal/platform/file":        1,
+	"internal/storage/fold":         1,
+	"internal/domain/kv":            1,
+	"internal/organiser/letter":     1,
+	"internal/security/limits":      1,
+	"internal/organiser/mailer":     1,
+	"internal/proof/merkle":         1,
+	"internal/proof/notary":         1,
+	"internal/testkit/qrtest":       1,
+	"internal/domain/ranking":       1,
+	"internal/organiser/report":     1,
+	"internal/domain/roster":        1,
+	"internal/domain/rules":         1,
+	"internal/organiser/rulesfile":  1,
+	"internal/serve":                1,
+	"internal/platform/sleep":       1,
+	"internal/organiser/slips":      1,
+	"internal/organiser/sheets":     1,
+	"internal/testkit/porttest":     1,
+	"internal/platform/retry":       1,
+	"internal/domain/statement":     1,
+	"internal/input/table":          1,
+	"internal/testkit/testseed":     1,
+	"internal/input/text":           1,
+	"internal/platform/trace":       1,
+	"internal/input/typed":          1,
+	"internal/vault":                1,
+	"internal/storage/view":         1,
+	"internal/social/wall":          1,
+	"internal/proof/witness":        1,
+	"web":                           1,
 
 	// Beside the floors: every floor may import them, and they import none.
 	"proto":  0,
@@ -84,7 +86,7 @@ var floors = map[string]int{
 }
 
 // leaves are the packages that a core may import.
-var leaves = []string{"internal/fact", "internal/statement", "internal/rules", "internal/kv", "internal/ranking", "internal/roster"}
+var leaves = []string{"internal/domain/fact", "internal/domain/statement", "internal/domain/rules", "internal/domain/kv", "internal/domain/ranking", "internal/domain/roster"}
 
 // replays are the rooms that may import every core: they run the folds by themselves.
 var replays = []string{"audit", "bench", "crowd/world"}
@@ -156,11 +158,11 @@ func forbidden(dir, imp string) string {
 		return "a core imports the pure leaves only"
 	case isCore && !ours && !standard:
 		return "a core imports no dependency"
-	case (isCore || slices.Contains(leaves, dir) && dir != "internal/rules") && slices.Contains(impure, imp):
+	case (isCore || slices.Contains(leaves, dir) && dir != "internal/domain/rules") && slices.Contains(impure, imp):
 		return "it is not pure"
 	case slices.Contains(leaves, dir) && !standard && !slices.Contains(leaves, own):
 		return "a pure leaf imports the standard library and other leaves only"
-	case dir == "internal/fact" && !standard:
+	case dir == "internal/domain/fact" && !standard:
 		return "fact imports the standard library only"
 	case strings.HasPrefix(dir, "examples/") && ours && !strings.HasPrefix(own+"/", "client/") && !strings.HasPrefix(own, "proto/"):
 		return "an example imports what a stranger's program can"
@@ -248,13 +250,13 @@ func TestForbidden(t *testing.T) {
 	}{
 		// Cores and leaves.
 		{"services/tap", "time", false},
-		{"services/tap", "pinfold/internal/kv", false},
+		{"services/tap", "pinfold/internal/domain/kv", false},
 		{"services/tap", "context", true},
-		{"services/tap", "pinfold/internal/view", true},
+		{"services/tap", "pinfold/internal/storage/view", true},
 		{"services/tap", "google.golang.org/protobuf/proto", true},
-		{"internal/fact", "pinfold/internal/kv", true},
-		{"internal/fact", "encoding/hex", false},
-		{"internal/kv", "github.com/tidwall/btree", true},
+		{"internal/domain/fact", "pinfold/internal/domain/kv", true},
+		{"internal/domain/fact", "encoding/hex", false},
+		{"internal/domain/kv", "github.com/tidwall/btree", true},
 		// Services.
 		{"services/tap", "pinfold/services/rewards", true},
 		{"services/tap/server", "pinfold/services/tap", false},
@@ -278,7 +280,7 @@ func TestForbidden(t *testing.T) {
 		{"examples/tap", "pinfold/client/link", false},
 		{"examples/tap", "pinfold/proto/pinfold/gateway/v1", false},
 		{"examples/tap", "google.golang.org/grpc", false},
-		{"examples/tap", "pinfold/internal/fact", true},
+		{"examples/tap", "pinfold/internal/domain/fact", true},
 		{"examples/tap", "pinfold/crowd", true},
 		{"cmd/internal/cli", "pinfold/examples/tap", true},
 		// Floors: down.
@@ -286,30 +288,30 @@ func TestForbidden(t *testing.T) {
 		{"cmd/internal/cli/auditcmd", "pinfold/audit", false},
 		{"crowd", "pinfold/client/link", false},
 		{"firmware/host", "pinfold/client/link", false},
-		{"services/gateway/server", "pinfold/internal/notary", false},
-		{"internal/notary", "pinfold/proto/pinfold/log/v1", false},
+		{"services/gateway/server", "pinfold/internal/proof/notary", false},
+		{"internal/proof/notary", "pinfold/proto/pinfold/log/v1", false},
 		// Across: within a room, and between the rooms of the first floor.
 		{"firmware/host", "pinfold/firmware/host/cpin", false},
-		{"internal/notary", "pinfold/internal/evidence", false},
+		{"internal/proof/notary", "pinfold/internal/proof/evidence", false},
 		{"audit", "pinfold/crowd", true},
 		{"firmware/host", "pinfold/crowd", true},
 		{"client/link", "pinfold/services/tap/server", true},
 		{"services/gateway/server", "pinfold/client/link", true},
 		// Up.
 		{"internal/serve", "pinfold/cmd/pinfold", true},
-		{"internal/fold", "pinfold/services/tap", true},
+		{"internal/storage/fold", "pinfold/services/tap", true},
 		{"internal/serve", "pinfold/client/link", true},
-		{"internal/notary", "pinfold/audit", true},
+		{"internal/proof/notary", "pinfold/audit", true},
 		{"client/link", "pinfold/crowd", true},
 		{"services/tap/server", "pinfold/audit", true},
 		{"audit", "pinfold/cmd/internal/cli/cmdutil", true},
 		{"cmd/internal/cli", "pinfold/cmd/internal/harness", true},
 		{"cmd/pinfold", "pinfold/cmd/internal/harness", true},
-		{"art", "pinfold/internal/fact", true},
-		{"proto/pinfold/log/v1", "pinfold/internal/fact", true},
+		{"art", "pinfold/internal/domain/fact", true},
+		{"proto/pinfold/log/v1", "pinfold/internal/domain/fact", true},
 		// A room that is not in the plan.
-		{"internal/stray", "pinfold/internal/fact", true},
-		{"internal/fold", "pinfold/internal/stray", true},
+		{"internal/stray", "pinfold/internal/domain/fact", true},
+		{"internal/storage/fold", "pinfold/internal/stray", true},
 	} {
 		if got := forbidden(tt.dir, tt.imp) != ""; got != tt.want {
 			t.Errorf("%s imports %s: forbidden %t, want %t", tt.dir, tt.imp, got, tt.want)

@@ -21,7 +21,7 @@ var update = flag.Bool("update", false, "write the golden frames and the firmwar
 
 // TestSports: one background for each sport of the default rules, in their order, and all of it small enough.
 func TestSports(t *testing.T) {
-	data, err := os.ReadFile("../internal/rules/tokyo2020.json")
+	data, err := os.ReadFile("../internal/domain/rules/tokyo2020.json")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -11,8 +11,8 @@ import (
 	"sort"
 	"sync"
 
-	"pinfold/internal/eventlog"
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/storage/eventlog"
 )
 
 // cachedChunks is how many chunks an Archive keeps decoded: who looks for the two halves of a tap looks at both ends of

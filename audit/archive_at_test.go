@@ -11,8 +11,8 @@ import (
 
 	"pgregory.net/rapid"
 
-	"pinfold/internal/eventlog"
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/storage/eventlog"
 )
 
 func openArchive(b []byte) (*Archive, error) { return OpenArchive(bytes.NewReader(b), int64(len(b))) }

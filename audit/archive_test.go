@@ -22,8 +22,8 @@ import (
 
 	"pgregory.net/rapid"
 
-	"pinfold/internal/eventlog"
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/storage/eventlog"
 )
 
 var updateArchive = flag.Bool("update-archive", false, "make "+goldenArchive+" and what it holds, where they are missing")

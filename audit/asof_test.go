@@ -12,8 +12,8 @@ import (
 
 	"pinfold/audit"
 	"pinfold/client"
-	"pinfold/internal/eventlog"
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/storage/eventlog"
 )
 
 // past is a dumb model of what was known at a sequence: it reads the recorded facts, all of them, and takes those that

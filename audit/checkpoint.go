@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"slices"
 
-	"pinfold/internal/fact"
-	"pinfold/internal/merkle"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/proof/merkle"
 )
 
 // kept holds the checkpoints that an auditor kept against the tree of the log, as it grows.

@@ -9,9 +9,9 @@ import (
 	"testing"
 
 	"pinfold/audit"
-	"pinfold/internal/eventlog"
-	"pinfold/internal/fact"
-	"pinfold/internal/merkle"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/proof/merkle"
+	"pinfold/internal/storage/eventlog"
 )
 
 // rootOf returns the root of the tree of messages, by the definition in RFC 6962, section 2.1.

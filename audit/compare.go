@@ -7,8 +7,8 @@ import (
 	"iter"
 	"slices"
 
-	"pinfold/internal/eventlog"
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/storage/eventlog"
 )
 
 // Comparison says how two archives of the same Games, A and B, relate.

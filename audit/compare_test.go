@@ -11,8 +11,8 @@ import (
 	"pgregory.net/rapid"
 
 	"pinfold/audit"
-	"pinfold/internal/eventlog"
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/storage/eventlog"
 )
 
 // archiveOf writes the messages, which are numbered anew, to an archive.

@@ -6,9 +6,9 @@ import (
 	"testing"
 
 	"pinfold/audit"
-	"pinfold/internal/eventlog"
-	"pinfold/internal/fact"
-	"pinfold/internal/view"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/storage/eventlog"
+	"pinfold/internal/storage/view"
 	"pinfold/services/tap"
 )
 

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"slices"
 
-	"pinfold/internal/fact"
-	"pinfold/internal/merkle"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/proof/merkle"
 )
 
 // Witnessed describes the largest cosigned checkpoint that matches the log.

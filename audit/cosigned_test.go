@@ -4,8 +4,8 @@ import (
 	"testing"
 
 	"pinfold/audit"
-	"pinfold/internal/fact"
-	"pinfold/internal/merkle"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/proof/merkle"
 )
 
 func TestVerifyCosigned(t *testing.T) {

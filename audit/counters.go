@@ -11,7 +11,7 @@ import (
 	"os"
 	"slices"
 
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
 )
 
 const (

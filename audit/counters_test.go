@@ -10,7 +10,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
 )
 
 // TestCounters compares the external sort with a map of all statements, at sizes at which nothing, or nearly everything,

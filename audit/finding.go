@@ -8,7 +8,7 @@ import (
 	"sync"
 	"unicode"
 
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
 )
 
 // Kind says what does not hold.

@@ -3,7 +3,7 @@ package audit
 import (
 	"testing"
 
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
 )
 
 // TestFindingsNotHidden: more findings than are reported, of what any owner of a pin can do, leave room for one that breaks

@@ -11,8 +11,8 @@ import (
 	"testing"
 
 	"pinfold/audit"
-	"pinfold/internal/eventlog"
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/storage/eventlog"
 )
 
 // The golden logs: archives of every kind of fact that there was, and the report of each. None is ever made again: what a

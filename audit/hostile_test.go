@@ -11,9 +11,9 @@ import (
 	"unicode"
 
 	"pinfold/audit"
-	"pinfold/internal/eventlog"
-	"pinfold/internal/fact"
-	"pinfold/internal/rules"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/rules"
+	"pinfold/internal/storage/eventlog"
 )
 
 // TestVerifyOtherRules: rules that make medals cheap for as long as one friendship takes derive what they say, so only who

@@ -7,8 +7,8 @@ import (
 
 	"pgregory.net/rapid"
 
-	"pinfold/internal/fact"
-	"pinfold/internal/merkle"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/proof/merkle"
 )
 
 // TestKept keeps checkpoints of a log while it grows, and of another one that forks off it anywhere, and holds all of them

@@ -14,8 +14,8 @@ import (
 	"time"
 
 	"pinfold/audit"
-	"pinfold/internal/fact"
-	"pinfold/internal/testseed"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/testkit/testseed"
 )
 
 var (

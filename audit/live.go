@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"slices"
 
-	"pinfold/internal/fact"
-	"pinfold/internal/fold"
-	"pinfold/internal/view"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/storage/fold"
+	"pinfold/internal/storage/view"
 	"pinfold/services/gateway"
 	"pinfold/services/rewards"
 	"pinfold/services/steps"

@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"pinfold/audit"
-	"pinfold/internal/fact"
-	"pinfold/internal/merkle"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/proof/merkle"
 )
 
 // TestLostByRestore holds checkpoints of three epochs against a log that was restored twice: each holds up to what the next restore

@@ -11,10 +11,10 @@ import (
 	"strings"
 	"time"
 
-	"pinfold/internal/fact"
-	"pinfold/internal/rules"
-	"pinfold/internal/rulesfile"
-	"pinfold/internal/typed"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/rules"
+	"pinfold/internal/input/typed"
+	"pinfold/internal/organiser/rulesfile"
 )
 
 // ChangeRules returns the rules with some fields changed. A setting is KEY=VALUE, where the key is that of a rules file,

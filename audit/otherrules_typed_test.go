@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"pinfold/audit"
-	"pinfold/internal/rules"
+	"pinfold/internal/domain/rules"
 )
 
 func TestChangeRulesAcceptsTypedValues(t *testing.T) {

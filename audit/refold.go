@@ -8,10 +8,10 @@ import (
 	"maps"
 	"slices"
 
-	"pinfold/internal/fact"
-	"pinfold/internal/fold"
-	"pinfold/internal/kv"
-	"pinfold/internal/view"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/kv"
+	"pinfold/internal/storage/fold"
+	"pinfold/internal/storage/view"
 )
 
 // refold runs one core again over the recorded facts of its input families, and compares what it derives with what is

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
 	"pinfold/services/rewards"
 	"pinfold/services/tap"
 )

@@ -6,11 +6,11 @@ import (
 	"iter"
 	"slices"
 
-	"pinfold/internal/eventlog"
-	"pinfold/internal/fact"
-	"pinfold/internal/fold"
-	"pinfold/internal/kv"
-	"pinfold/internal/view"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/kv"
+	"pinfold/internal/storage/eventlog"
+	"pinfold/internal/storage/fold"
+	"pinfold/internal/storage/view"
 )
 
 // replay gives each message to take, in log order, with a write transaction of each store, until take wants no more or

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"pinfold/audit"
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
 )
 
 // restoredWorld is a log of epoch 3, which was restored from one of epoch 2, which was restored from the first. It

@@ -6,7 +6,7 @@ import (
 	"hash"
 	"io"
 
-	"pinfold/internal/eventlog"
+	"pinfold/internal/storage/eventlog"
 )
 
 // Torn is the beginning of an archive, whose writing was cut off.

@@ -7,7 +7,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
 )
 
 // TestResume cuts an archive off in many places, or breaks a byte there: what goes on with it makes the same archive.

@@ -4,10 +4,10 @@ import (
 	"crypto/sha256"
 	"fmt"
 
-	"pinfold/internal/eventlog"
-	"pinfold/internal/fact"
-	"pinfold/internal/merkle"
-	"pinfold/internal/statement"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/statement"
+	"pinfold/internal/proof/merkle"
+	"pinfold/internal/storage/eventlog"
 )
 
 // What goes through the stages together, the work of one worker at a time, is at most so many messages, and not many more

@@ -4,9 +4,9 @@ import (
 	"errors"
 	"fmt"
 
-	"pinfold/internal/eventlog"
-	"pinfold/internal/fact"
-	"pinfold/internal/kv"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/kv"
+	"pinfold/internal/storage/eventlog"
 	"pinfold/services/steps"
 )
 

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"pinfold/audit"
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
 	"pinfold/services/steps"
 )
 

@@ -10,9 +10,9 @@ import (
 
 	"pinfold/audit"
 	"pinfold/client"
-	"pinfold/internal/eventlog"
-	"pinfold/internal/fact"
-	"pinfold/internal/statement"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/statement"
+	"pinfold/internal/storage/eventlog"
 )
 
 func TestVerifyClean(t *testing.T) {

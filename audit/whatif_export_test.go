@@ -1,6 +1,6 @@
 package audit
 
-import "pinfold/internal/view"
+import "pinfold/internal/storage/view"
 
 // Digests returns the digests of all views: tap, rewards, steps of before, and those of after.
 func (r *WhatIfResult) Digests() (all []view.Digest) {

@@ -11,9 +11,9 @@ import (
 
 	"pinfold/audit"
 	"pinfold/client"
-	"pinfold/internal/eventlog"
-	"pinfold/internal/fact"
-	"pinfold/internal/rules"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/rules"
+	"pinfold/internal/storage/eventlog"
 )
 
 // settings makes the change of `--set`.

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"pinfold/internal/statement"
+	"pinfold/internal/domain/statement"
 )
 
 // TestCrew: nobody meets anybody twice, and what the pins signed is theirs.

@@ -14,7 +14,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"pinfold/client"
-	"pinfold/internal/sleep"
+	"pinfold/internal/platform/sleep"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 

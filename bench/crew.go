@@ -9,7 +9,7 @@ import (
 	"pinfold/bench/peer"
 	"pinfold/client"
 	"pinfold/crowd"
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
 )
 
 // crew are people whose pins have signed beforehand all that they will tap: pins have processors of their own. The same people with

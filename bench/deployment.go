@@ -19,8 +19,8 @@ import (
 	"google.golang.org/grpc"
 
 	"pinfold/client"
-	"pinfold/internal/access"
-	"pinfold/internal/eventlog"
+	"pinfold/internal/security/access"
+	"pinfold/internal/storage/eventlog"
 )
 
 const (

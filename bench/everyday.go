@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"pinfold/client"
-	"pinfold/internal/sleep"
+	"pinfold/internal/platform/sleep"
 )
 
 const (

@@ -17,7 +17,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"pinfold/internal/sleep"
+	"pinfold/internal/platform/sleep"
 )
 
 const (

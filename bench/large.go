@@ -8,8 +8,8 @@ import (
 
 	"go.etcd.io/bbolt"
 
-	"pinfold/internal/fact"
-	"pinfold/internal/rules"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/rules"
 )
 
 // large measures Games that have gone on for long: what the matcher does above many friendships, what its view takes on the disk, and

@@ -18,9 +18,9 @@ import (
 	"go.etcd.io/bbolt"
 	"golang.org/x/sync/errgroup"
 
-	"pinfold/internal/eventlog"
-	"pinfold/internal/fact"
-	"pinfold/internal/statement"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/statement"
+	"pinfold/internal/storage/eventlog"
 )
 
 // limits measures what the machine can, by the libraries on which Pinfold stands and nothing else.

@@ -16,7 +16,7 @@ import (
 	"time"
 
 	"pinfold/bench/peer"
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
 )
 
 func main() {

@@ -19,7 +19,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"pinfold/bench/peer"
-	"pinfold/internal/sleep"
+	"pinfold/internal/platform/sleep"
 )
 
 const (

@@ -17,7 +17,7 @@ import (
 	"google.golang.org/grpc"
 
 	"pinfold/client"
-	"pinfold/internal/sleep"
+	"pinfold/internal/platform/sleep"
 )
 
 // process is a program with a gateway that runs beside this one.

@@ -13,8 +13,8 @@ import (
 	"syscall"
 	"time"
 
-	"pinfold/internal/eventlog"
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/storage/eventlog"
 )
 
 const (

@@ -4,8 +4,8 @@ import (
 	"testing"
 	"time"
 
-	"pinfold/internal/fact"
-	gatelimits "pinfold/internal/limits"
+	"pinfold/internal/domain/fact"
+	gatelimits "pinfold/internal/security/limits"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 

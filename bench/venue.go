@@ -18,7 +18,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"pinfold/client"
-	"pinfold/internal/sleep"
+	"pinfold/internal/platform/sleep"
 	cardv1 "pinfold/proto/pinfold/card/v1"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )

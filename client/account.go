@@ -7,7 +7,7 @@ import (
 
 	"google.golang.org/grpc"
 
-	"pinfold/internal/access"
+	"pinfold/internal/security/access"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"fmt"
 
-	"pinfold/internal/badge"
+	"pinfold/internal/social/badge"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 

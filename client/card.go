@@ -6,7 +6,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"pinfold/internal/access"
+	"pinfold/internal/security/access"
 	cardv1 "pinfold/proto/pinfold/card/v1"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )

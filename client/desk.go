@@ -4,7 +4,7 @@ import (
 	"context"
 	"iter"
 
-	"pinfold/internal/typed"
+	"pinfold/internal/input/typed"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 

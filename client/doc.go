@@ -9,8 +9,8 @@ package client
 import (
 	"time"
 
-	"pinfold/internal/fact"
-	"pinfold/internal/statement"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/statement"
 )
 
 // What ids and quantities are to the whole project. Each id has a String method that gives its text form.

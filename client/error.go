@@ -12,7 +12,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
-	"pinfold/internal/retry"
+	"pinfold/internal/platform/retry"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 

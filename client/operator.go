@@ -8,8 +8,8 @@ import (
 
 	"google.golang.org/grpc"
 
-	"pinfold/internal/file"
-	"pinfold/internal/text"
+	"pinfold/internal/input/text"
+	"pinfold/internal/platform/file"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 

@@ -8,8 +8,8 @@ import (
 	"errors"
 	"fmt"
 
-	"pinfold/internal/fact"
-	"pinfold/internal/statement"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/statement"
 )
 
 // Pin is a pin in software: it taps, counts steps and proves that it is there as a real one does. Its methods may not be

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"pinfold/internal/fact"
-	"pinfold/internal/statement"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/statement"
 )
 
 // testTime is an instant of the Games.

@@ -12,8 +12,8 @@ import (
 	"slices"
 	"strings"
 
-	"pinfold/internal/fact"
-	"pinfold/internal/statement"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/statement"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 

@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	"pinfold/client"
-	"pinfold/internal/fact"
-	"pinfold/internal/statement"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/statement"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 

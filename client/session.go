@@ -13,8 +13,8 @@ import (
 	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/status"
 
-	"pinfold/internal/access"
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/security/access"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 

@@ -21,7 +21,7 @@ import (
 
 	"pinfold/client"
 	"pinfold/client/clienttest"
-	"pinfold/internal/access"
+	"pinfold/internal/security/access"
 	"pinfold/internal/serve"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )

@@ -12,7 +12,7 @@ import (
 
 	"google.golang.org/grpc/health/grpc_health_v1"
 
-	"pinfold/internal/certs"
+	"pinfold/internal/security/certs"
 	"pinfold/internal/serve"
 	"pinfold/internal/serve/servetest"
 )

@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"pinfold/internal/table"
+	"pinfold/internal/input/table"
 )
 
 // columnsOf splits a line of contact data at tabs, semicolons or commas, or else at white space.

@@ -13,7 +13,7 @@ import (
 	"strings"
 	"time"
 
-	"pinfold/internal/table"
+	"pinfold/internal/input/table"
 )
 
 // SlotLength is the resolution of contact data: a line t says that two badges faced each other during [t-20 s, t].

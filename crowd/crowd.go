@@ -15,7 +15,7 @@ import (
 	"google.golang.org/grpc"
 
 	"pinfold/client"
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 

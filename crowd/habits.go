@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
 )
 
 // Phones says how the phones of a crowd behave.

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"pinfold/client"
-	"pinfold/internal/retry"
+	"pinfold/internal/platform/retry"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 

@@ -11,9 +11,9 @@ import (
 	"golang.org/x/sync/semaphore"
 
 	"pinfold/client"
-	"pinfold/internal/fact"
-	"pinfold/internal/sleep"
-	"pinfold/internal/statement"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/statement"
+	"pinfold/internal/platform/sleep"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 

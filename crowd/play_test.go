@@ -16,9 +16,9 @@ import (
 	"google.golang.org/grpc/status"
 
 	"pinfold/client/clienttest"
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/statement"
 	"pinfold/internal/serve"
-	"pinfold/internal/statement"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	rewardsv1 "pinfold/proto/pinfold/rewards/v1"
 )

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
 )
 
 // The shape of a made up crowd is that of the SFHH conference of 2009 (Génois and Barrat, EPJ Data Science 7:11, 2018):

@@ -14,7 +14,7 @@ import (
 	"strings"
 	"testing"
 
-	"pinfold/internal/serve/porttest"
+	"pinfold/internal/testkit/porttest"
 )
 
 // TestComposeUp follows docs/operations/deploy.md in a fresh copy of the sources, with nothing but Compose. GO_IMAGE names a local Go

@@ -30,9 +30,9 @@ import (
 	"google.golang.org/protobuf/reflect/protoregistry"
 	"google.golang.org/protobuf/types/dynamicpb"
 
-	"pinfold/internal/doctest"
-	"pinfold/internal/eventlog/logtest"
-	"pinfold/internal/serve/porttest"
+	"pinfold/internal/storage/eventlog/logtest"
+	"pinfold/internal/testkit/doctest"
+	"pinfold/internal/testkit/porttest"
 	_ "pinfold/proto/pinfold/gateway/v1" // its calls
 )
 

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"pinfold/internal/doctest"
-	"pinfold/internal/rules"
+	"pinfold/internal/domain/rules"
+	"pinfold/internal/testkit/doctest"
 )
 
 // layout parses the table under a heading of the statements page. It returns each field's offset and the total fixed size.

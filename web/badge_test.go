@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"pinfold/client"
-	"pinfold/internal/testseed"
+	"pinfold/internal/testkit/testseed"
 )
 
 // TestParseBadge checks links as apps and people change them, and compares random text with the Go parser.

@@ -10,7 +10,7 @@ import (
 	"path"
 	"sync"
 
-	"pinfold/internal/brand"
+	"pinfold/internal/organiser/brand"
 )
 
 const (

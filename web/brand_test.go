@@ -11,8 +11,8 @@ import (
 	"strings"
 	"testing"
 
-	"pinfold/internal/brand"
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/organiser/brand"
 	"pinfold/web"
 )
 

@@ -11,7 +11,7 @@ import (
 
 	"github.com/chromedp/chromedp"
 
-	"pinfold/internal/browsertest"
+	"pinfold/internal/testkit/browsertest"
 	"pinfold/web"
 )
 

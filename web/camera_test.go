@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"testing"
 
-	"pinfold/internal/browsertest"
+	"pinfold/internal/testkit/browsertest"
 )
 
 // cameraPage records the tracks and workers that scans use. Its function first returns a scan's first text, its problem, or "aborted".

@@ -20,15 +20,15 @@ import (
 	"golang.org/x/mod/sumdb/note"
 	"google.golang.org/protobuf/encoding/protowire"
 
-	"pinfold/internal/eventlog"
-	"pinfold/internal/evidence"
-	"pinfold/internal/fact"
-	"pinfold/internal/kv"
-	"pinfold/internal/merkle"
-	"pinfold/internal/view"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/kv"
+	"pinfold/internal/proof/evidence"
+	"pinfold/internal/proof/merkle"
+	"pinfold/internal/storage/eventlog"
+	"pinfold/internal/storage/view"
 )
 
-const evidenceData = "../internal/evidence/testdata"
+const evidenceData = "../internal/proof/evidence/testdata"
 
 func readData(t *testing.T, name string) string {
 	t.Helper()

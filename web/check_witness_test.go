@@ -14,7 +14,7 @@ import (
 	"github.com/chromedp/chromedp"
 	"golang.org/x/mod/sumdb/note"
 
-	"pinfold/internal/merkle"
+	"pinfold/internal/proof/merkle"
 )
 
 func witnessSigner(t *testing.T, name string, seed byte) *torchwood.CosignatureSigner {

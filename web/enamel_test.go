@@ -23,7 +23,7 @@ import (
 
 	"pinfold/art"
 	"pinfold/art/enamel"
-	"pinfold/internal/browsertest"
+	"pinfold/internal/testkit/browsertest"
 	"pinfold/web"
 )
 

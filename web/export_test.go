@@ -5,7 +5,7 @@ import (
 	"net/http"
 	"sync"
 
-	"pinfold/internal/brand"
+	"pinfold/internal/organiser/brand"
 )
 
 // FilmOf makes a film with other files than those of this package.

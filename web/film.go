@@ -10,8 +10,8 @@ import (
 	"path"
 	"strconv"
 
-	"pinfold/internal/brand"
-	"pinfold/internal/rules"
+	"pinfold/internal/domain/rules"
+	"pinfold/internal/organiser/brand"
 )
 
 // Film writes the page of the wall as one that opens from a disk, without a gateway. It shows what data writes, messages of WatchWall, each

@@ -13,7 +13,7 @@ import (
 	"google.golang.org/protobuf/encoding/protodelim"
 	"google.golang.org/protobuf/encoding/protojson"
 
-	"pinfold/internal/brand"
+	"pinfold/internal/organiser/brand"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/web"
 )

@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"pinfold/client"
-	"pinfold/internal/testseed"
+	"pinfold/internal/testkit/testseed"
 )
 
 // namedLinks returns each name's link, and the name as read directly, from a chat message, after a mail program's rewriting and

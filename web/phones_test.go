@@ -16,7 +16,7 @@ import (
 	"google.golang.org/genproto/googleapis/rpc/errdetails"
 	"google.golang.org/protobuf/proto"
 
-	"pinfold/internal/browsertest"
+	"pinfold/internal/testkit/browsertest"
 )
 
 // TestPhones checks the modules under the conditions of real phones. Each case has its own origin, and so its own storage.

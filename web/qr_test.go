@@ -13,8 +13,8 @@ import (
 	"github.com/makiuchi-d/gozxing/qrcode/decoder"
 	"github.com/makiuchi-d/gozxing/qrcode/encoder"
 
-	"pinfold/internal/qrtest"
-	"pinfold/internal/testseed"
+	"pinfold/internal/testkit/qrtest"
+	"pinfold/internal/testkit/testseed"
 )
 
 const maxQRBytes = 213

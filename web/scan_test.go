@@ -20,8 +20,8 @@ import (
 	"rsc.io/qr/coding"
 	"rsc.io/qr/gf256"
 
-	"pinfold/internal/browsertest"
-	"pinfold/internal/testseed"
+	"pinfold/internal/testkit/browsertest"
+	"pinfold/internal/testkit/testseed"
 )
 
 var (

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"pinfold/internal/browsertest"
+	"pinfold/internal/testkit/browsertest"
 )
 
 // TestLeaveWhileCreatingStore leaves a page while it creates the database, which freezes it in the back/forward cache.

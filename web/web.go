@@ -18,8 +18,8 @@ import (
 	"sync"
 	"time"
 
-	"pinfold/internal/brand"
-	"pinfold/internal/rules"
+	"pinfold/internal/domain/rules"
+	"pinfold/internal/organiser/brand"
 )
 
 // lib holds what needs no page: bytes that pins sign, sessions, certificates, pictures.

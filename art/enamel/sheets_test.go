@@ -19,7 +19,7 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"pinfold/art/enamel"
-	"pinfold/internal/browsertest"
+	"pinfold/internal/testkit/browsertest"
 )
 
 var sheetsDir = flag.String("sheets", "", "write contact sheets of the pins to this directory")

@@ -14,11 +14,11 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"pinfold/audit"
-	"pinfold/internal/eventlog"
-	"pinfold/internal/fact"
-	"pinfold/internal/merkle"
-	"pinfold/internal/notary"
-	"pinfold/internal/rules"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/rules"
+	"pinfold/internal/proof/merkle"
+	"pinfold/internal/proof/notary"
+	"pinfold/internal/storage/eventlog"
 	"pinfold/internal/vault"
 )
 

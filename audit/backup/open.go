@@ -18,10 +18,10 @@ import (
 	"strings"
 
 	"pinfold/audit"
-	"pinfold/internal/eventlog"
-	"pinfold/internal/fact"
-	"pinfold/internal/file"
-	"pinfold/internal/notary"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/platform/file"
+	"pinfold/internal/proof/notary"
+	"pinfold/internal/storage/eventlog"
 	"pinfold/internal/vault"
 )
 

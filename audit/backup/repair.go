@@ -10,8 +10,8 @@ import (
 	"path/filepath"
 	"slices"
 
-	"pinfold/internal/eventlog"
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/storage/eventlog"
 )
 
 // previous is the state in which a backup finds its directory.

@@ -9,8 +9,8 @@ import (
 	"sync"
 	"testing"
 
-	"pinfold/internal/eventlog"
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/storage/eventlog"
 )
 
 var damages = map[string]func(path string, text []byte) error{

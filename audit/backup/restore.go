@@ -12,13 +12,13 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"pinfold/audit"
-	"pinfold/internal/eventlog"
-	"pinfold/internal/fact"
-	"pinfold/internal/kv"
-	"pinfold/internal/merkle"
-	"pinfold/internal/sleep"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/kv"
+	"pinfold/internal/platform/sleep"
+	"pinfold/internal/proof/merkle"
+	"pinfold/internal/storage/eventlog"
+	"pinfold/internal/storage/view"
 	"pinfold/internal/vault"
-	"pinfold/internal/view"
 	"pinfold/services/tap"
 )
 

@@ -9,8 +9,8 @@ import (
 	"path/filepath"
 
 	"pinfold/audit"
-	"pinfold/internal/file"
-	"pinfold/internal/merkle"
+	"pinfold/internal/platform/file"
+	"pinfold/internal/proof/merkle"
 	"pinfold/internal/vault"
 )
 

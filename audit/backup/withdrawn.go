@@ -4,12 +4,12 @@ import (
 	"log/slog"
 	"slices"
 
-	"pinfold/internal/eventlog"
-	"pinfold/internal/fact"
-	"pinfold/internal/kv"
-	"pinfold/internal/roster"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/kv"
+	"pinfold/internal/domain/roster"
+	"pinfold/internal/storage/eventlog"
+	"pinfold/internal/storage/view"
 	"pinfold/internal/vault"
-	"pinfold/internal/view"
 	"pinfold/services/tap"
 )
 

@@ -6,12 +6,12 @@ import (
 	"strings"
 	"testing"
 
-	"pinfold/internal/fact"
-	"pinfold/internal/kv"
-	"pinfold/internal/roster"
-	"pinfold/internal/rules"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/kv"
+	"pinfold/internal/domain/roster"
+	"pinfold/internal/domain/rules"
+	"pinfold/internal/storage/view"
 	"pinfold/internal/vault"
-	"pinfold/internal/view"
 	"pinfold/services/tap"
 )
 

@@ -7,9 +7,9 @@ import (
 	"fmt"
 	"time"
 
-	"pinfold/internal/card"
-	"pinfold/internal/eventlog"
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/social/card"
+	"pinfold/internal/storage/eventlog"
 	cardv1 "pinfold/proto/pinfold/card/v1"
 )
 

@@ -13,10 +13,10 @@ import (
 
 	"google.golang.org/protobuf/encoding/protodelim"
 
-	"pinfold/internal/brand"
-	"pinfold/internal/eventlog"
-	"pinfold/internal/fact"
-	"pinfold/internal/wall"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/organiser/brand"
+	"pinfold/internal/social/wall"
+	"pinfold/internal/storage/eventlog"
 	"pinfold/web"
 )
 

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"pinfold/audit/film"
-	"pinfold/internal/eventlog"
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/storage/eventlog"
 )
 
 const begin = fact.UnixMilli(1_626_998_400_000) // 23 July 2021, midnight UTC

@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"slices"
 
-	"pinfold/internal/fact"
-	"pinfold/internal/rules"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/rules"
 )
 
 // Awards are numbers in the databases: 1 to 33 are backgrounds in the order in which they are unlocked, and medals follow this one.

@@ -5,7 +5,7 @@ package peer
 import (
 	"context"
 
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
 )
 
 // Person is one wearer with one pin.

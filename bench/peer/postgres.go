@@ -17,7 +17,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 	"golang.org/x/sys/unix"
 
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
 )
 
 //go:embed postgres.sql

@@ -12,7 +12,7 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
 )
 
 //go:embed redis.lua

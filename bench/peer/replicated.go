@@ -7,7 +7,7 @@ import (
 	"path/filepath"
 	"time"
 
-	"pinfold/internal/sleep"
+	"pinfold/internal/platform/sleep"
 )
 
 // Endpoint is the loopback address at which a primary accepts TLS connections, and the PEM files for that address.

@@ -10,9 +10,9 @@ import (
 	"sync"
 	"testing"
 
-	"pinfold/internal/fact"
-	"pinfold/internal/statement"
-	"pinfold/internal/testseed"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/statement"
+	"pinfold/internal/testkit/testseed"
 )
 
 var seed = flag.Uint64("seed", testseed.Default(), "of what is drawn")

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"slices"
 
-	"pinfold/internal/fact"
-	"pinfold/internal/statement"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/statement"
 )
 
 // numbers are the small numbers by which the databases know people: from 1, in the order in which they were registered.

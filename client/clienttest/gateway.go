@@ -19,11 +19,11 @@ import (
 	"google.golang.org/grpc/test/bufconn"
 
 	"pinfold/client/link/linktest"
-	"pinfold/internal/access"
-	"pinfold/internal/access/gate"
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/statement"
+	"pinfold/internal/security/access"
 	"pinfold/internal/serve"
-	"pinfold/internal/statement"
+	"pinfold/internal/serve/gate"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 

@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	"pinfold/internal/access"
+	"pinfold/internal/security/access"
 )
 
 // keys are the secrets that gateways share, and the key of their operators.

@@ -13,7 +13,7 @@ import (
 
 	"pinfold/client"
 	"pinfold/client/link/linktest"
-	"pinfold/internal/testseed"
+	"pinfold/internal/testkit/testseed"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	pinv1 "pinfold/proto/pinfold/pin/v1"
 )

@@ -16,9 +16,9 @@ import (
 	bbolterrors "go.etcd.io/bbolt/errors"
 
 	"pinfold/client"
-	"pinfold/internal/file"
-	"pinfold/internal/kv"
-	"pinfold/internal/view"
+	"pinfold/internal/domain/kv"
+	"pinfold/internal/platform/file"
+	"pinfold/internal/storage/view"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	stepsv1 "pinfold/proto/pinfold/steps/v1"
 )

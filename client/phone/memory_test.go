@@ -18,8 +18,8 @@ import (
 
 	"pinfold/client"
 	"pinfold/client/link/linktest"
-	"pinfold/internal/kv"
-	"pinfold/internal/view"
+	"pinfold/internal/domain/kv"
+	"pinfold/internal/storage/view"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	stepsv1 "pinfold/proto/pinfold/steps/v1"
 )

@@ -8,7 +8,7 @@ import (
 
 	"pinfold/client"
 	"pinfold/client/link"
-	"pinfold/internal/retry"
+	"pinfold/internal/platform/retry"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	pinv1 "pinfold/proto/pinfold/pin/v1"
 )

@@ -8,8 +8,8 @@ import (
 
 	"pinfold/client"
 	"pinfold/client/link"
-	"pinfold/internal/sleep"
-	"pinfold/internal/statement"
+	"pinfold/internal/domain/statement"
+	"pinfold/internal/platform/sleep"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	pinv1 "pinfold/proto/pinfold/pin/v1"
 )

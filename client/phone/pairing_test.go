@@ -13,7 +13,7 @@ import (
 	"pinfold/client"
 	"pinfold/client/link"
 	"pinfold/client/link/linktest"
-	"pinfold/internal/access"
+	"pinfold/internal/security/access"
 	"pinfold/internal/serve"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	pinv1 "pinfold/proto/pinfold/pin/v1"

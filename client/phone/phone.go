@@ -18,7 +18,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"pinfold/client"
-	"pinfold/internal/retry"
+	"pinfold/internal/platform/retry"
 )
 
 // Config is a phone.

@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"pinfold/internal/testseed"
+	"pinfold/internal/testkit/testseed"
 )
 
 var (

@@ -7,11 +7,11 @@ import (
 	"math"
 	"slices"
 
-	"pinfold/internal/fact"
-	"pinfold/internal/fold"
-	"pinfold/internal/kv"
-	"pinfold/internal/statement"
-	"pinfold/internal/view"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/kv"
+	"pinfold/internal/domain/statement"
+	"pinfold/internal/storage/fold"
+	"pinfold/internal/storage/view"
 	"pinfold/services/rewards"
 	"pinfold/services/tap"
 )

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
 )
 
 // written is how much of one kind of fact was written.

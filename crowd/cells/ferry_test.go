@@ -3,10 +3,10 @@ package cells
 import (
 	"encoding/binary"
 
-	"pinfold/internal/eventlog"
-	"pinfold/internal/fact"
-	"pinfold/internal/kv"
-	"pinfold/internal/view"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/kv"
+	"pinfold/internal/storage/eventlog"
+	"pinfold/internal/storage/view"
 	"pinfold/services/rewards"
 )
 

@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"slices"
 
-	"pinfold/internal/eventlog"
-	"pinfold/internal/fact"
-	"pinfold/internal/view"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/storage/eventlog"
+	"pinfold/internal/storage/view"
 	"pinfold/services/tap"
 )
 

@@ -8,9 +8,9 @@ import (
 	"slices"
 	"sync"
 
-	"pinfold/internal/eventlog"
-	"pinfold/internal/fact"
-	"pinfold/internal/rules"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/rules"
+	"pinfold/internal/storage/eventlog"
 	"pinfold/services/tap"
 )
 

@@ -4,7 +4,7 @@
 //
 // Real are: two gateways, with admission, committer, clerks, timekeeper, hub and the routing of reads; two replicas each of
 // tap, rewards and steps, with their folds, their runner and their APIs; and what pins sign. The log is the twin of
-// JetStream (internal/eventlog), a view is in memory, and calls go from process to process without gRPC's transport.
+// JetStream (internal/storage/eventlog), a view is in memory, and calls go from process to process without gRPC's transport.
 // Phones are courses of action of this package: they keep what they hold until they hear what became of it, bring it out
 // of order and again, carry others' halves, and deliver anew what an older epoch of the log had taken. They also scan
 // QR codes, find the resulting requests through a gateway, and accept them.

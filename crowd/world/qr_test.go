@@ -4,8 +4,8 @@ import (
 	"context"
 	"fmt"
 
-	"pinfold/internal/fact"
-	"pinfold/internal/statement"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/statement"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	gatewayserver "pinfold/services/gateway/server"
 )

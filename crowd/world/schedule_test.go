@@ -14,8 +14,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"pinfold/internal/eventlog"
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/storage/eventlog"
 )
 
 // world is the whole system in one bubble of virtual time. Its goroutines run until each of them waits; then the schedule,

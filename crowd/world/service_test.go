@@ -14,9 +14,9 @@ import (
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/proto"
 
-	"pinfold/internal/eventlog"
-	"pinfold/internal/fold"
 	"pinfold/internal/serve"
+	"pinfold/internal/storage/eventlog"
+	"pinfold/internal/storage/fold"
 	"pinfold/services/gateway"
 	gatewayserver "pinfold/services/gateway/server"
 	"pinfold/services/rewards"

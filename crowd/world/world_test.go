@@ -11,8 +11,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"pinfold/internal/fold/foldtest"
-	"pinfold/internal/testseed"
+	"pinfold/internal/storage/fold/foldtest"
+	"pinfold/internal/testkit/testseed"
 )
 
 var (

@@ -10,7 +10,7 @@
 #include "prompt.h"
 #include "tap.h"
 
-/* A sport's id and its name have at most so many bytes, as in pin.options and in the rules of a Games (internal/rules). */
+/* A sport's id and its name have at most so many bytes, as in pin.options and in the rules of a Games (internal/domain/rules). */
 #define FACE_SPORT_MAX 32u
 
 enum face_medal { FACE_NO_MEDAL, FACE_BRONZE, FACE_SILVER, FACE_GOLD };

@@ -1,5 +1,5 @@
 /* What pins sign, in the fixed layouts of docs/reference/formats/statements.md: the half of a tap, the step report and the proof of
- * possession; also the id of a tap and of a pin, and the digits of a challenge. The twin of Go's internal/statement, and held to it by the vectors in
+ * possession; also the id of a tap and of a pin, and the digits of a challenge. The twin of Go's internal/domain/statement, and held to it by the vectors in
  * proto/testdata/statements.json.
  *
  * Each statement has exactly one form in bytes. A parse function accepts that form alone; a build function writes

@@ -20,7 +20,7 @@ import (
 
 	"pinfold/client"
 	"pinfold/firmware/host"
-	"pinfold/internal/qrtest"
+	"pinfold/internal/testkit/qrtest"
 )
 
 // radio is what a page takes for Bluetooth: it speaks to the socket of a pin's phone link.

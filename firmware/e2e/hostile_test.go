@@ -21,9 +21,9 @@ import (
 	"pinfold/client"
 	"pinfold/client/link"
 	"pinfold/firmware/host"
-	"pinfold/internal/fact"
-	"pinfold/internal/statement"
-	"pinfold/internal/testseed"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/statement"
+	"pinfold/internal/testkit/testseed"
 	pinv1 "pinfold/proto/pinfold/pin/v1"
 )
 

@@ -11,7 +11,7 @@ import (
 
 	"pinfold/client/link"
 	"pinfold/firmware/host"
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
 	pinv1 "pinfold/proto/pinfold/pin/v1"
 )
 

@@ -12,8 +12,8 @@ import (
 	"pinfold/client"
 	"pinfold/client/link"
 	"pinfold/firmware/host"
-	"pinfold/internal/fact"
-	"pinfold/internal/statement"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/statement"
 )
 
 // TestTap: two pins tap, both phones are online. The friendship appears, and both faces change.

@@ -23,7 +23,7 @@ import (
 	"time"
 
 	"pinfold/client/link"
-	"pinfold/internal/file"
+	"pinfold/internal/platform/file"
 )
 
 // Board is what a pin's firmware was built for.

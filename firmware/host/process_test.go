@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"pinfold/internal/file"
+	"pinfold/internal/platform/file"
 )
 
 // pinIn makes a folder of a pin with an erased flash.

@@ -7,7 +7,7 @@ import (
 	"os"
 	"time"
 
-	"pinfold/internal/file"
+	"pinfold/internal/platform/file"
 )
 
 // Where the board's flash and seed are, firmware/hal/mps2/mps2.h.

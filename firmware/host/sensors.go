@@ -14,7 +14,7 @@ import (
 	"strings"
 	"time"
 
-	"pinfold/internal/table"
+	"pinfold/internal/input/table"
 )
 
 // Command is one command to a pin's sensors, firmware/hal/inject.h.

@@ -9,7 +9,7 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/status"
 
-	"pinfold/internal/trace"
+	"pinfold/internal/platform/trace"
 )
 
 // calls counts the gRPC calls of one server, streams at their end. Methods that the server does not have reach no

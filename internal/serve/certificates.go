@@ -7,7 +7,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/prometheus/client_golang/prometheus"
 
-	"pinfold/internal/certs"
+	"pinfold/internal/security/certs"
 )
 
 // ShowIdentity shows when the certificates of the process end, and what is to be said against them.

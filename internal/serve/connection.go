@@ -7,7 +7,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/prometheus/client_golang/prometheus"
 
-	"pinfold/internal/eventlog"
+	"pinfold/internal/storage/eventlog"
 )
 
 // ShowConnection shows the process's connection to NATS: a metric whether there is one, another how often it was made

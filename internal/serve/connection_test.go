@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"pinfold/internal/eventlog"
-	"pinfold/internal/eventlog/logtest"
+	"pinfold/internal/storage/eventlog"
+	"pinfold/internal/storage/eventlog/logtest"
 )
 
 // TestShowConnection takes NATS away: it is told, and the service, which still answers, stays ready.

@@ -12,9 +12,9 @@ import (
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/types/known/durationpb"
 
-	"pinfold/internal/fact"
-	"pinfold/internal/fold"
-	"pinfold/internal/limits"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/security/limits"
+	"pinfold/internal/storage/fold"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 

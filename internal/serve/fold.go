@@ -15,13 +15,13 @@ import (
 	"golang.org/x/sync/errgroup"
 	"google.golang.org/grpc"
 
-	"pinfold/internal/certs"
-	"pinfold/internal/eventlog"
-	"pinfold/internal/fact"
-	"pinfold/internal/fold"
-	"pinfold/internal/limits"
-	"pinfold/internal/sleep"
-	"pinfold/internal/view"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/platform/sleep"
+	"pinfold/internal/security/certs"
+	"pinfold/internal/security/limits"
+	"pinfold/internal/storage/eventlog"
+	"pinfold/internal/storage/fold"
+	"pinfold/internal/storage/view"
 )
 
 // Config is what every service is started with.

@@ -10,7 +10,7 @@ import (
 	"google.golang.org/grpc/health/grpc_health_v1"
 	"google.golang.org/grpc/metadata"
 
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
 )
 
 // seqHeader is the header of a health answer that holds the sequence up to which the service has folded the log: who has

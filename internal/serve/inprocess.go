@@ -12,7 +12,7 @@ import (
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/proto"
 
-	"pinfold/internal/trace"
+	"pinfold/internal/platform/trace"
 )
 
 // InProcess is a service that nobody reaches but its own process. It is what the service has for a listener, where nobody ever comes,

@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"strings"
 
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
 )
 
 const (

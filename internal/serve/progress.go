@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
 )
 
 // rebuild is how far a service has come that folds what was in the log when it started.

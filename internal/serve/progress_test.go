@@ -10,7 +10,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
 )
 
 // TestRebuildProgress: how far, how fast and for how long yet, as of what was to be folded when the service started.

@@ -9,9 +9,9 @@ import (
 	"os"
 	"time"
 
-	"pinfold/internal/fold"
-	"pinfold/internal/retry"
-	"pinfold/internal/view"
+	"pinfold/internal/platform/retry"
+	"pinfold/internal/storage/fold"
+	"pinfold/internal/storage/view"
 )
 
 // OpenView opens a cache of the log, and says so where it is to be rebuilt.

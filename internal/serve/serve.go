@@ -24,8 +24,8 @@ import (
 	"google.golang.org/grpc/reflection"
 	"google.golang.org/grpc/status"
 
-	"pinfold/internal/limits"
-	"pinfold/internal/view"
+	"pinfold/internal/security/limits"
+	"pinfold/internal/storage/view"
 )
 
 const (

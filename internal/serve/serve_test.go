@@ -23,7 +23,7 @@ import (
 	"google.golang.org/protobuf/types/known/emptypb"
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
-	"pinfold/internal/limits"
+	"pinfold/internal/security/limits"
 	"pinfold/internal/serve"
 	"pinfold/internal/serve/servetest"
 )

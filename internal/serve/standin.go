@@ -11,7 +11,7 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/status"
 
-	"pinfold/internal/limits"
+	"pinfold/internal/security/limits"
 )
 
 // StandIn answers every request on a stopped service's listeners with a gRPC error, until the context ends. Callers would otherwise hang

@@ -10,7 +10,7 @@ import (
 	"google.golang.org/grpc/credentials"
 	"google.golang.org/grpc/mem"
 
-	"pinfold/internal/limits"
+	"pinfold/internal/security/limits"
 )
 
 // ListenTLS opens a TCP listener on any address, given as host:port, for gRPC and HTTP alike. Whoever connects has to speak TLS

@@ -18,7 +18,7 @@ import (
 	"google.golang.org/grpc/peer"
 	"google.golang.org/protobuf/encoding/protojson"
 
-	"pinfold/internal/limits"
+	"pinfold/internal/security/limits"
 )
 
 // Web is what a server's HTTP listener serves beside its calls, and to whom.

@@ -34,7 +34,7 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 	"google.golang.org/protobuf/types/descriptorpb"
 
-	"pinfold/internal/limits"
+	"pinfold/internal/security/limits"
 	"pinfold/internal/serve"
 	"pinfold/internal/serve/servetest"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"

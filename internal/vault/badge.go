@@ -14,8 +14,8 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"pinfold/internal/badge"
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/social/badge"
 	vaultv1 "pinfold/proto/pinfold/vault/v1"
 )
 

@@ -7,8 +7,8 @@ import (
 	"maps"
 	"slices"
 
-	"pinfold/internal/badge"
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/social/badge"
 )
 
 // MaxNewBadges is the largest batch for CreateBadges.

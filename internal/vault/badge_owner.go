@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"strings"
 
-	"pinfold/internal/badge"
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/social/badge"
 )
 
 // The limits on one owner's badges. Concurrent calls can each pass the check, so an owner may exceed a limit by a few badges.

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"slices"
 
-	"pinfold/internal/badge"
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/social/badge"
 )
 
 // badges returns the badge records of the new vault, and adds the keys of the removed ones to r.ended. restored is the result of r.codes.

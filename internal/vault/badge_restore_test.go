@@ -4,8 +4,8 @@ import (
 	"slices"
 	"testing"
 
-	"pinfold/internal/badge"
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/social/badge"
 )
 
 // TestRestoreListedBadges applies withdrawals in both orders, because the gateways' clocks may differ. The backup has the badge as a

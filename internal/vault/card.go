@@ -12,7 +12,7 @@ import (
 	"golang.org/x/crypto/chacha20poly1305"
 	"google.golang.org/protobuf/proto"
 
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
 	vaultv1 "pinfold/proto/pinfold/vault/v1"
 )
 

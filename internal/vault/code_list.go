@@ -7,9 +7,9 @@ import (
 	"slices"
 	"strings"
 
-	"pinfold/internal/access"
-	"pinfold/internal/fact"
-	"pinfold/internal/statement"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/statement"
+	"pinfold/internal/security/access"
 )
 
 // ListedCode is a code in the withdrawals list. It holds the hash of the code and its vault record, so that a restore can recreate

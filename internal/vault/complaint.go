@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
 	vaultv1 "pinfold/proto/pinfold/vault/v1"
 )
 

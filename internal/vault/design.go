@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"strings"
 
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
 )
 
 // The design of a wearer's enamel pin is the record design.<wearer>. It has a card's format and follows a card's write and rotation

@@ -10,7 +10,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
 	vaultv1 "pinfold/proto/pinfold/vault/v1"
 )
 

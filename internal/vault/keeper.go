@@ -10,12 +10,12 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"pinfold/internal/eventlog"
-	"pinfold/internal/fact"
-	"pinfold/internal/kv"
-	"pinfold/internal/roster"
-	"pinfold/internal/sleep"
-	"pinfold/internal/view"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/kv"
+	"pinfold/internal/domain/roster"
+	"pinfold/internal/platform/sleep"
+	"pinfold/internal/storage/eventlog"
+	"pinfold/internal/storage/view"
 )
 
 // TurnFrom turns the keys of the vault where no gateway runs in this process: who was erased it reads from the log. The config's roster is

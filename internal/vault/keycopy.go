@@ -13,8 +13,8 @@ import (
 
 	"golang.org/x/crypto/chacha20poly1305"
 
-	"pinfold/internal/destination"
-	"pinfold/internal/file"
+	"pinfold/internal/platform/destination"
+	"pinfold/internal/platform/file"
 )
 
 // The key copy is an optional second directory that holds the same vault keys as the key directory. Its location is recorded in the key

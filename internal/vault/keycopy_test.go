@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"pinfold/internal/destination"
+	"pinfold/internal/platform/destination"
 	"pinfold/internal/vault"
 )
 

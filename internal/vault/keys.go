@@ -16,7 +16,7 @@ import (
 
 	"golang.org/x/crypto/chacha20poly1305"
 
-	"pinfold/internal/file"
+	"pinfold/internal/platform/file"
 	vaultv1 "pinfold/proto/pinfold/vault/v1"
 )
 

@@ -3,7 +3,7 @@ package vault
 import (
 	"strings"
 
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
 	vaultv1 "pinfold/proto/pinfold/vault/v1"
 )
 

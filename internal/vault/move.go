@@ -8,7 +8,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
 )
 
 // Move is the state of a move code: a CodePair with which an invitation moves a new account to another browser.

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
 )
 
 // A private note is the record note.<author>.<friend>. It has a card's format and follows a card's write and rotation protocol.

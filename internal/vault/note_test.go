@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
 	"pinfold/internal/vault"
 )
 

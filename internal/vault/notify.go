@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"strings"
 
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
 )
 
 // ChangeKind identifies the kind of record that changed.

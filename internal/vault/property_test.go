@@ -8,9 +8,9 @@ import (
 
 	"pgregory.net/rapid"
 
-	"pinfold/internal/access"
-	"pinfold/internal/eventlog/logtest"
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/security/access"
+	"pinfold/internal/storage/eventlog/logtest"
 	"pinfold/internal/vault"
 )
 

@@ -14,8 +14,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"pinfold/internal/fact"
-	"pinfold/internal/testseed"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/testkit/testseed"
 )
 
 var (

@@ -10,8 +10,8 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"pinfold/internal/access"
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/security/access"
 	vaultv1 "pinfold/proto/pinfold/vault/v1"
 )
 

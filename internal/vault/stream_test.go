@@ -10,7 +10,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
-	"pinfold/internal/eventlog"
+	"pinfold/internal/storage/eventlog"
 	"pinfold/internal/vault"
 )
 

@@ -40,7 +40,7 @@ import (
 	"github.com/synadia-io/orbit.go/jetstreamext"
 	"golang.org/x/sync/errgroup"
 
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
 )
 
 // The errors that callers tell apart. ErrRetry passes, and ErrNotThere is one of these. ErrReplaced ends a gateway, and the

@@ -17,10 +17,10 @@ import (
 	"go.uber.org/goleak"
 	"google.golang.org/protobuf/proto"
 
-	"pinfold/internal/access"
-	"pinfold/internal/eventlog"
-	"pinfold/internal/eventlog/logtest"
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/security/access"
+	"pinfold/internal/storage/eventlog"
+	"pinfold/internal/storage/eventlog/logtest"
 	"pinfold/internal/vault"
 	vaultv1 "pinfold/proto/pinfold/vault/v1"
 )

@@ -12,8 +12,8 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
-	"pinfold/internal/eventlog"
-	"pinfold/internal/sleep"
+	"pinfold/internal/platform/sleep"
+	"pinfold/internal/storage/eventlog"
 )
 
 const (

@@ -15,8 +15,8 @@ import (
 	"slices"
 	"sync"
 
-	"pinfold/internal/fact"
-	"pinfold/internal/file"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/platform/file"
 )
 
 // WithdrawalKind is what was withdrawn.

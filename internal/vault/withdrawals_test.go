@@ -14,7 +14,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
 	"pinfold/internal/vault"
 )
 

@@ -4,11 +4,11 @@ import (
 	"errors"
 	"time"
 
-	"pinfold/internal/fact"
-	"pinfold/internal/kv"
-	"pinfold/internal/roster"
-	"pinfold/internal/rules"
-	"pinfold/internal/statement"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/kv"
+	"pinfold/internal/domain/roster"
+	"pinfold/internal/domain/rules"
+	"pinfold/internal/domain/statement"
 )
 
 // MaxStepsPerSlot is the largest plausible number of steps in a quarter hour: five a second, which is a sprint.

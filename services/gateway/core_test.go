@@ -8,11 +8,11 @@ import (
 
 	"pgregory.net/rapid"
 
-	"pinfold/internal/fact"
-	"pinfold/internal/kv"
-	"pinfold/internal/roster"
-	"pinfold/internal/rules"
-	"pinfold/internal/view"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/kv"
+	"pinfold/internal/domain/roster"
+	"pinfold/internal/domain/rules"
+	"pinfold/internal/storage/view"
 	"pinfold/services/gateway"
 )
 

@@ -1,9 +1,9 @@
 package gateway
 
 import (
-	"pinfold/internal/fact"
-	"pinfold/internal/kv"
-	"pinfold/internal/roster"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/kv"
+	"pinfold/internal/domain/roster"
 )
 
 // Found is what the roster has of a wearer, or of a pin that is paired with nobody.

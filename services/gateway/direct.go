@@ -3,10 +3,10 @@ package gateway
 import (
 	"time"
 
-	"pinfold/internal/fact"
-	"pinfold/internal/kv"
-	"pinfold/internal/roster"
-	"pinfold/internal/rules"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/kv"
+	"pinfold/internal/domain/roster"
+	"pinfold/internal/domain/rules"
 )
 
 // Retire returns the fact, which retires a pin, nothing if the pin is retired already, or a *Refusal.

@@ -4,9 +4,9 @@ import (
 	"reflect"
 	"testing"
 
-	"pinfold/internal/fact"
-	"pinfold/internal/kv"
-	"pinfold/internal/rules"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/kv"
+	"pinfold/internal/domain/rules"
 	"pinfold/services/gateway"
 )
 

@@ -3,10 +3,10 @@ package gateway
 import (
 	"slices"
 
-	"pinfold/internal/fact"
-	"pinfold/internal/kv"
-	"pinfold/internal/roster"
-	"pinfold/internal/statement"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/kv"
+	"pinfold/internal/domain/roster"
+	"pinfold/internal/domain/statement"
 )
 
 // Register returns the facts that admit those of the pins that are not registered yet, or a *Refusal. Each is as the first one

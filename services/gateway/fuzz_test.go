@@ -9,11 +9,11 @@ import (
 	"os"
 	"testing"
 
-	"pinfold/internal/fact"
-	"pinfold/internal/kv"
-	"pinfold/internal/rules"
-	"pinfold/internal/statement"
-	"pinfold/internal/view"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/kv"
+	"pinfold/internal/domain/rules"
+	"pinfold/internal/domain/statement"
+	"pinfold/internal/storage/view"
 	"pinfold/services/gateway"
 )
 

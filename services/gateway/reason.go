@@ -5,7 +5,7 @@ import (
 	"math"
 	"time"
 
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
 )
 
 // Reason says why admission refused something. The numbers are those of pinfold.gateway.v1.Reason.

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/services/gateway"
 )

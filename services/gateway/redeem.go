@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"slices"
 
-	"pinfold/internal/fact"
-	"pinfold/internal/kv"
-	"pinfold/internal/roster"
-	"pinfold/internal/statement"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/kv"
+	"pinfold/internal/domain/roster"
+	"pinfold/internal/domain/statement"
 )
 
 // Redeemable returns a *Refusal unless the key can become a wearer's new pin: it is unknown, or registered but not yet paired.

@@ -5,10 +5,10 @@ import (
 	"reflect"
 	"testing"
 
-	"pinfold/internal/fact"
-	"pinfold/internal/rules"
-	"pinfold/internal/statement"
-	"pinfold/internal/view"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/rules"
+	"pinfold/internal/domain/statement"
+	"pinfold/internal/storage/view"
 	"pinfold/services/gateway"
 )
 

@@ -6,10 +6,10 @@ import (
 	"errors"
 	"testing"
 
-	"pinfold/internal/fact"
-	"pinfold/internal/kv"
-	"pinfold/internal/statement"
-	"pinfold/internal/view"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/kv"
+	"pinfold/internal/domain/statement"
+	"pinfold/internal/storage/view"
 	"pinfold/services/gateway"
 )
 

@@ -8,9 +8,9 @@ import (
 	"slices"
 	"testing"
 
-	"pinfold/internal/fact"
-	"pinfold/internal/kv"
-	"pinfold/internal/view"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/kv"
+	"pinfold/internal/storage/view"
 )
 
 // crowd is a view on bbolt with n wearers, most with few friends and some with many, as if they had met.

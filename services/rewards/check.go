@@ -5,10 +5,10 @@ import (
 	"errors"
 	"fmt"
 
-	"pinfold/internal/fact"
-	"pinfold/internal/kv"
-	"pinfold/internal/ranking"
-	"pinfold/internal/roster"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/kv"
+	"pinfold/internal/domain/ranking"
+	"pinfold/internal/domain/roster"
 )
 
 // maxFindings bounds what Check reports of a view that is broken all over.

@@ -1,10 +1,10 @@
 package rewards
 
 import (
-	"pinfold/internal/fact"
-	"pinfold/internal/kv"
-	"pinfold/internal/ranking"
-	"pinfold/internal/roster"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/kv"
+	"pinfold/internal/domain/ranking"
+	"pinfold/internal/domain/roster"
 )
 
 // board is the ranking of the wearers who have a friend and are not erased. The score is the friend count.

@@ -6,8 +6,8 @@ import (
 	"math"
 	"slices"
 
-	"pinfold/internal/fact"
-	"pinfold/internal/kv"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/kv"
 )
 
 // The buckets, beside those of package roster. All integers are big-endian. A wearer takes two keys, whatever the number

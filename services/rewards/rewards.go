@@ -5,10 +5,10 @@ package rewards
 import (
 	"math"
 
-	"pinfold/internal/fact"
-	"pinfold/internal/kv"
-	"pinfold/internal/roster"
-	"pinfold/internal/rules"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/kv"
+	"pinfold/internal/domain/roster"
+	"pinfold/internal/domain/rules"
 )
 
 // Core is the fold of the rewards service. All its state is in the transaction.

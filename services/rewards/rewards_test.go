@@ -9,10 +9,10 @@ import (
 	"strings"
 	"testing"
 
-	"pinfold/internal/fact"
-	"pinfold/internal/kv"
-	"pinfold/internal/rules"
-	"pinfold/internal/view"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/kv"
+	"pinfold/internal/domain/rules"
+	"pinfold/internal/storage/view"
 )
 
 // manySports returns as many sports as rules can have.

@@ -4,9 +4,9 @@ import (
 	"encoding/binary"
 	"iter"
 
-	"pinfold/internal/fact"
-	"pinfold/internal/kv"
-	"pinfold/internal/rules"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/kv"
+	"pinfold/internal/domain/rules"
 )
 
 // ruling is what the rules in force say about awards, small enough to be read in every step: five u32, friends per

@@ -3,8 +3,8 @@ package rewards
 import (
 	"encoding/binary"
 
-	"pinfold/internal/fact"
-	"pinfold/internal/kv"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/kv"
 )
 
 // Tally is the sum over all wearers, erased ones too.

@@ -9,9 +9,9 @@ import (
 	"strings"
 	"testing"
 
-	"pinfold/internal/fact"
-	"pinfold/internal/kv"
-	"pinfold/internal/rules"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/kv"
+	"pinfold/internal/domain/rules"
 )
 
 var rewrite = flag.Bool("rewrite", false, "write what the commands print into testdata/*.txt")

@@ -3,10 +3,10 @@ package rewards
 import (
 	"strings"
 
-	"pinfold/internal/fact"
-	"pinfold/internal/kv"
-	"pinfold/internal/rules"
-	"pinfold/internal/view"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/kv"
+	"pinfold/internal/domain/rules"
+	"pinfold/internal/storage/view"
 )
 
 // world is a log, folded as it is written.

@@ -6,9 +6,9 @@ import (
 	"fmt"
 	"math"
 
-	"pinfold/internal/fact"
-	"pinfold/internal/kv"
-	"pinfold/internal/ranking"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/kv"
+	"pinfold/internal/domain/ranking"
 )
 
 // maxFindings bounds what Check reports of a view that is broken all over.

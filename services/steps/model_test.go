@@ -5,8 +5,8 @@ import (
 	"math"
 	"slices"
 
-	"pinfold/internal/fact"
-	"pinfold/internal/rules"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/rules"
 )
 
 // dumb follows the rules above Core in plain maps, the slow way. It keeps slots only, and adds up days when asked.

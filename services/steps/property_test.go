@@ -10,10 +10,10 @@ import (
 
 	"pgregory.net/rapid"
 
-	"pinfold/internal/fact"
-	"pinfold/internal/kv"
-	"pinfold/internal/rules"
-	"pinfold/internal/view"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/kv"
+	"pinfold/internal/domain/rules"
+	"pinfold/internal/storage/view"
 )
 
 // The small world: few wearers, few slots around some midnights, and zones whose clocks change among them.

@@ -3,10 +3,10 @@ package steps
 import (
 	"math"
 
-	"pinfold/internal/fact"
-	"pinfold/internal/kv"
-	"pinfold/internal/ranking"
-	"pinfold/internal/roster"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/kv"
+	"pinfold/internal/domain/ranking"
+	"pinfold/internal/domain/roster"
 )
 
 // Day is one day of a wearer.

@@ -5,8 +5,8 @@ import (
 	"math"
 	"slices"
 
-	"pinfold/internal/fact"
-	"pinfold/internal/kv"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/kv"
 )
 
 // The buckets, beside those of package roster. All integers are big-endian. A day is written as i32 with all bits but

@@ -4,9 +4,9 @@ import (
 	"encoding/binary"
 	"sort"
 
-	"pinfold/internal/fact"
-	"pinfold/internal/kv"
-	"pinfold/internal/rules"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/kv"
+	"pinfold/internal/domain/rules"
 )
 
 // ruling is what the rules in force say about steps: the goal u32, the window as package rules

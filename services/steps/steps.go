@@ -8,10 +8,10 @@ import (
 	"math"
 	"slices"
 
-	"pinfold/internal/fact"
-	"pinfold/internal/kv"
-	"pinfold/internal/roster"
-	"pinfold/internal/rules"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/kv"
+	"pinfold/internal/domain/roster"
+	"pinfold/internal/domain/rules"
 )
 
 // Core is the fold of the steps service. All its state is in the transaction.

@@ -7,10 +7,10 @@ import (
 	"slices"
 	"testing"
 
-	"pinfold/internal/fact"
-	"pinfold/internal/rules"
-	"pinfold/internal/statement"
-	"pinfold/internal/view"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/rules"
+	"pinfold/internal/domain/statement"
+	"pinfold/internal/storage/view"
 )
 
 func TestIdentity(t *testing.T) {

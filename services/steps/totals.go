@@ -3,7 +3,7 @@ package steps
 import (
 	"encoding/binary"
 
-	"pinfold/internal/kv"
+	"pinfold/internal/domain/kv"
 )
 
 // Tally is what became of all reports, and the sums over all wearers, erased ones too.

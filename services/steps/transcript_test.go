@@ -11,10 +11,10 @@ import (
 	"testing"
 	"time"
 
-	"pinfold/internal/fact"
-	"pinfold/internal/kv"
-	"pinfold/internal/rules"
-	"pinfold/internal/view"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/kv"
+	"pinfold/internal/domain/rules"
+	"pinfold/internal/storage/view"
 )
 
 var rewrite = flag.Bool("rewrite", false, "rewrite testdata/*.txt with what the core does now")

@@ -9,10 +9,10 @@ import (
 	"testing"
 	"time"
 
-	"pinfold/internal/fact"
-	"pinfold/internal/kv"
-	"pinfold/internal/rules"
-	"pinfold/internal/view"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/kv"
+	"pinfold/internal/domain/rules"
+	"pinfold/internal/storage/view"
 )
 
 func TestMain(m *testing.M) {

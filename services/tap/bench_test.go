@@ -6,9 +6,9 @@ import (
 	"testing"
 	"time"
 
-	"pinfold/internal/fact"
-	"pinfold/internal/kv"
-	"pinfold/internal/view"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/kv"
+	"pinfold/internal/storage/view"
 )
 
 // BenchmarkStep folds halves, both of each tap, in batches of a transaction each, as the runner does under load. Every

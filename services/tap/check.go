@@ -8,10 +8,10 @@ import (
 	"math"
 	"slices"
 
-	"pinfold/internal/fact"
-	"pinfold/internal/kv"
-	"pinfold/internal/roster"
-	"pinfold/internal/statement"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/kv"
+	"pinfold/internal/domain/roster"
+	"pinfold/internal/domain/statement"
 )
 
 // maxFindings bounds what Check reports of a view that is broken all over.

@@ -5,10 +5,10 @@ import (
 	"cmp"
 	"encoding/binary"
 
-	"pinfold/internal/fact"
-	"pinfold/internal/kv"
-	"pinfold/internal/roster"
-	"pinfold/internal/rules"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/kv"
+	"pinfold/internal/domain/roster"
+	"pinfold/internal/domain/rules"
 )
 
 // Core is the fold of the tap service. It has no state: all state is in the transaction. Its rules:

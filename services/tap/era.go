@@ -4,8 +4,8 @@ import (
 	"math"
 	"slices"
 
-	"pinfold/internal/fact"
-	"pinfold/internal/kv"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/kv"
 )
 
 // A time that is corrected takes sense from the deadlines that were given by the wrong one, and no record can be rewritten:

@@ -7,8 +7,8 @@ import (
 
 	"pgregory.net/rapid"
 
-	"pinfold/internal/fact"
-	"pinfold/internal/view"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/storage/view"
 )
 
 // TestEraCorrect: what was overdue before a correction is so for good, and of the rest no deadline counts as later than the

@@ -5,8 +5,8 @@ import (
 	"iter"
 	"slices"
 
-	"pinfold/internal/fact"
-	"pinfold/internal/kv"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/kv"
 )
 
 // A wearer's list of friends is kept in runs, newest first, since a key takes more of the file than a friend does. The newest

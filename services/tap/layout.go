@@ -5,9 +5,9 @@ import (
 	"encoding/binary"
 	"time"
 
-	"pinfold/internal/fact"
-	"pinfold/internal/kv"
-	"pinfold/internal/rules"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/kv"
+	"pinfold/internal/domain/rules"
 )
 
 // The buckets of the view beside those of package roster, with the size of each field in bytes. Integers are

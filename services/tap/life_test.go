@@ -8,7 +8,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
 )
 
 // op is something that happens in the random life of a small world. It becomes facts only when its turn comes, since

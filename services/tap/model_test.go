@@ -7,8 +7,8 @@ import (
 	"slices"
 	"time"
 
-	"pinfold/internal/fact"
-	"pinfold/internal/statement"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/statement"
 )
 
 // model is the fold again, as dumb as can be: it remembers everything, in slices, and looks through all of it each

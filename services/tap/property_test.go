@@ -9,9 +9,9 @@ import (
 
 	"pgregory.net/rapid"
 
-	"pinfold/internal/fact"
-	"pinfold/internal/kv"
-	"pinfold/internal/view"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/kv"
+	"pinfold/internal/storage/view"
 )
 
 // TestModel lives random lives by the core and by the dumb model, which must agree on everything: lives of all kinds, and

@@ -4,8 +4,8 @@ import (
 	"bytes"
 	"encoding/binary"
 
-	"pinfold/internal/fact"
-	"pinfold/internal/kv"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/kv"
 )
 
 // Friend is one line of a wearer's list of friends.

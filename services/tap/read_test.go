@@ -3,8 +3,8 @@ package tap
 import (
 	"testing"
 
-	"pinfold/internal/fact"
-	"pinfold/internal/view"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/storage/view"
 )
 
 // TestFriendshipOf asks for the friendship of a pair through all that can become of it.

@@ -4,9 +4,9 @@ import (
 	"encoding/binary"
 	"slices"
 
-	"pinfold/internal/fact"
-	"pinfold/internal/kv"
-	"pinfold/internal/roster"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/kv"
+	"pinfold/internal/domain/roster"
 )
 
 // A pending QR half is a request to the pin that it names. The index holds one request per peer pin and author wearer,

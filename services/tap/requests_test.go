@@ -7,9 +7,9 @@ import (
 	"testing"
 	"time"
 
-	"pinfold/internal/fact"
-	"pinfold/internal/kv"
-	"pinfold/internal/view"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/kv"
+	"pinfold/internal/storage/view"
 )
 
 // scanned returns the author's QR half of a tap.

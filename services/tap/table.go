@@ -1,11 +1,11 @@
 package tap
 
 import (
-	"pinfold/internal/fact"
-	"pinfold/internal/kv"
-	"pinfold/internal/roster"
-	"pinfold/internal/rules"
-	"pinfold/internal/statement"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/kv"
+	"pinfold/internal/domain/roster"
+	"pinfold/internal/domain/rules"
+	"pinfold/internal/domain/statement"
 )
 
 // report gives a half its outcome, or leaves it pending: rows 0 to 5 of the table of docs/architecture.md#the-tap-fold.

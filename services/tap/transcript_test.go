@@ -12,9 +12,9 @@ import (
 	"testing"
 	"time"
 
-	"pinfold/internal/fact"
-	"pinfold/internal/statement"
-	"pinfold/internal/view"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/statement"
+	"pinfold/internal/storage/view"
 )
 
 var rewrite = flag.Bool("rewrite", false, "rewrite testdata/*.txt with what the core does now")

@@ -8,9 +8,9 @@ import (
 	"testing"
 	"time"
 
-	"pinfold/internal/fact"
-	"pinfold/internal/kv"
-	"pinfold/internal/view"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/kv"
+	"pinfold/internal/storage/view"
 )
 
 func TestMain(m *testing.M) {

@@ -1,4 +1,4 @@
-/** Certificates: docs/reference/formats/certificate.md says what one holds, and what is checked. The verdicts are those of internal/evidence. */
+/** Certificates: docs/reference/formats/certificate.md says what one holds, and what is checked. The verdicts are those of internal/proof/evidence. */
 
 import { fromBase64, toBase64, toText } from "./bytes.js";
 import { leafOf, openCheckpoint, placesFor, treeOf } from "./merkle.js";

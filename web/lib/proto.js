@@ -141,7 +141,7 @@ export function readFact(family, payload) {
 	return { kind: name, plain: size(derivation, from) + width(BigInt(kind) << 3n) + withLength(size(fields, fact)) === payload.length, ...from, ...fact };
 }
 
-/** Fails unless every service can live by the rules, as internal/rules has it. @param {any} r */
+/** Fails unless every service can live by the rules, as internal/domain/rules has it. @param {any} r */
 function checkRules(r) {
 	const name = /** @param {string} s */ s => s !== "" && fromText(s).length <= 64 && !/[\p{Cc}\ufffd]/u.test(s);
 	const within = /** @param {bigint} n @param {bigint} least @param {bigint} most */ (n, least, most) => n >= least && n <= most;

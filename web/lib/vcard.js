@@ -1,4 +1,4 @@
-/** Writes vCard 3.0 (RFC 2426) in the page, so that saving a contact works offline. internal/card/vcard.go does the same for the API. */
+/** Writes vCard 3.0 (RFC 2426) in the page, so that saving a contact works offline. internal/social/card/vcard.go does the same for the API. */
 
 import { linkOf } from "./contact.js";
 

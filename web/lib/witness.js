@@ -1,4 +1,4 @@
-/** Witnesses' keys and cosignatures (c2sp.org/tlog-cosignature). The results match those of internal/witness. */
+/** Witnesses' keys and cosignatures (c2sp.org/tlog-cosignature). The results match those of internal/proof/witness. */
 
 import { fromBase64, fromText, join, sha256, toHex } from "./bytes.js";
 import { readNote } from "./merkle.js";

@@ -50,7 +50,7 @@ func TestSettings(t *testing.T) {
 	for _, line := range lines {
 		value := line[3]
 		if line[2] == "RULES" {
-			value = "../../../internal/rules/tokyo2020.json" // it has to be there
+			value = "../../../internal/domain/rules/tokyo2020.json" // it has to be there
 		}
 		if line[2] == "DOMAIN" { // an alternative to the certificate files, which come later
 			t.Run(line[2], func(t *testing.T) {

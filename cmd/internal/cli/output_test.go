@@ -16,7 +16,7 @@ import (
 	"pinfold/cmd/internal/cli/cmdutil"
 	"pinfold/cmd/internal/harness"
 	"pinfold/crowd"
-	"pinfold/internal/eventlog"
+	"pinfold/internal/storage/eventlog"
 )
 
 // leaves returns the names of all commands below the node.
@@ -135,7 +135,7 @@ func TestOneObject(t *testing.T) {
 		{"checkpoint-keys witness", "--data " + w.Data, cmdutil.ExitOK, "origin"},
 		{"checkpoint-keys remove", "--data " + w.Data + " 00000000", cmdutil.ExitFailed, "error"},
 		{"rules show", "", cmdutil.ExitOK, "medals"},
-		{"rules check", "../../../internal/rules/tokyo2020.json", cmdutil.ExitOK, "good"},
+		{"rules check", "../../../internal/domain/rules/tokyo2020.json", cmdutil.ExitOK, "good"},
 		{"rules check", key, cmdutil.ExitFailed, "problems"},
 		{"version", "", cmdutil.ExitOK, "go"},
 		{"completion", "bash", cmdutil.ExitOK, "script"},

@@ -14,7 +14,7 @@ import (
 
 	"pinfold/cmd/internal/cli/cmdutil"
 	"pinfold/cmd/internal/cli/eventdir"
-	"pinfold/internal/access"
+	"pinfold/internal/security/access"
 )
 
 // withoutEvent lists the commands whose --data is not an event directory. The demo in particular must never write to a real event.

@@ -8,8 +8,8 @@ import (
 
 	"golang.org/x/mod/sumdb/note"
 
-	"pinfold/internal/fact"
-	"pinfold/internal/merkle"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/proof/merkle"
 )
 
 // PublicKey returns the checkpoint public key of a data directory, and its file.

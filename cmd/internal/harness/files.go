@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"pinfold/internal/access"
+	"pinfold/internal/security/access"
 )
 
 // WriteFile writes the text to a file and returns its path.

@@ -16,7 +16,7 @@ import (
 	"pinfold/cmd/internal/cli/cmdutil"
 	"pinfold/cmd/internal/cli/servecmd"
 	"pinfold/crowd"
-	"pinfold/internal/serve/porttest"
+	"pinfold/internal/testkit/porttest"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	tapv1 "pinfold/proto/pinfold/tap/v1"
 	gateway "pinfold/services/gateway/server"

@@ -17,8 +17,8 @@ import (
 	"pinfold/cmd/internal/cli"
 	"pinfold/cmd/internal/cli/cmdutil"
 	"pinfold/cmd/internal/cli/servecmd"
-	"pinfold/internal/access"
-	"pinfold/internal/eventlog"
+	"pinfold/internal/security/access"
+	"pinfold/internal/storage/eventlog"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"pinfold/client"
 	"pinfold/crowd"
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
 	cardv1 "pinfold/proto/pinfold/card/v1"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
 )
 
 // AdminGet fetches a path from an admin listener.

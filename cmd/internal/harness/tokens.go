@@ -14,7 +14,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"pinfold/client"
-	"pinfold/internal/access"
+	"pinfold/internal/security/access"
 	"pinfold/internal/serve"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )

@@ -17,12 +17,12 @@ import (
 	"pinfold/audit"
 	"pinfold/cmd/internal/cli/auditcmd"
 	"pinfold/cmd/internal/cli/cmdutil"
-	"pinfold/internal/eventlog"
-	"pinfold/internal/fact"
-	"pinfold/internal/merkle"
-	"pinfold/internal/notary"
-	"pinfold/internal/statement"
-	"pinfold/internal/view"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/statement"
+	"pinfold/internal/proof/merkle"
+	"pinfold/internal/proof/notary"
+	"pinfold/internal/storage/eventlog"
+	"pinfold/internal/storage/view"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 

@@ -10,7 +10,7 @@ import (
 
 	"pinfold/client"
 	"pinfold/crowd"
-	"pinfold/internal/testseed"
+	"pinfold/internal/testkit/testseed"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 

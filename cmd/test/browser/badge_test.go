@@ -12,8 +12,8 @@ import (
 
 	"pinfold/client"
 	"pinfold/cmd/internal/harness"
-	"pinfold/internal/browsertest"
-	"pinfold/internal/qrtest"
+	"pinfold/internal/testkit/browsertest"
+	"pinfold/internal/testkit/qrtest"
 )
 
 // printedBadge runs the badge command, prints its sheet to PDF, and returns the fragment of the link in the only QR code.

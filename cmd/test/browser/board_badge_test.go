@@ -11,8 +11,8 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"pinfold/client"
-	"pinfold/internal/browsertest"
-	"pinfold/internal/qrtest"
+	"pinfold/internal/testkit/browsertest"
+	"pinfold/internal/testkit/qrtest"
 )
 
 // printsBadge prints the page to PDF with the open dialog's badge in a format, closes the dialog, and returns the link in the printed

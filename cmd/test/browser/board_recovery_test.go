@@ -17,8 +17,8 @@ import (
 	"pinfold/client"
 	"pinfold/cmd/internal/cli/servecmd"
 	"pinfold/cmd/internal/harness"
-	"pinfold/internal/browsertest"
-	"pinfold/internal/qrtest"
+	"pinfold/internal/testkit/browsertest"
+	"pinfold/internal/testkit/qrtest"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	logv1 "pinfold/proto/pinfold/log/v1"
 )

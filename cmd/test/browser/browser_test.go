@@ -15,7 +15,7 @@ import (
 
 	"pinfold/cmd/internal/cli/servecmd"
 	"pinfold/cmd/internal/harness"
-	"pinfold/internal/browsertest"
+	"pinfold/internal/testkit/browsertest"
 	tapv1 "pinfold/proto/pinfold/tap/v1"
 )
 

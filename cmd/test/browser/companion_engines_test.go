@@ -14,8 +14,8 @@ import (
 	"pinfold/cmd/internal/cli/cmdutil"
 	"pinfold/cmd/internal/cli/servecmd"
 	"pinfold/cmd/internal/harness"
-	"pinfold/internal/browsertest"
-	"pinfold/internal/qrtest"
+	"pinfold/internal/testkit/browsertest"
+	"pinfold/internal/testkit/qrtest"
 )
 
 var otherEngine = flag.String("engine", "webkit", "the browser engine that meets Chromium in TestCompanionEngines: webkit or firefox")

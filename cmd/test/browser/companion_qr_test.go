@@ -193,7 +193,7 @@ func TestCompanionNoTaps(t *testing.T) {
 	ctx = startBrowser(ctx, t)
 	for reason, file := range map[string]string{
 		"closed":               qrRules(t, fmt.Sprintf(`, "closes": %q`, time.Now().Add(-time.Minute).UTC().Format(time.RFC3339))),
-		"problems.QR_TAPS_OFF": "../../../internal/rules/tokyo2020.json",
+		"problems.QR_TAPS_OFF": "../../../internal/domain/rules/tokyo2020.json",
 	} {
 		at := harness.FreeAddress(t)
 		w := harness.StartUp(t, t.TempDir(), func(c *servecmd.UpCommand) { c.HTTP, c.GuestPins, c.Rules = at, 1, cmdutil.RulesFile(file) })

@@ -12,7 +12,7 @@ import (
 
 	"github.com/chromedp/chromedp"
 
-	"pinfold/internal/testseed"
+	"pinfold/internal/testkit/testseed"
 	tapv1 "pinfold/proto/pinfold/tap/v1"
 )
 

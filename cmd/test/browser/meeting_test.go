@@ -14,8 +14,8 @@ import (
 
 	"pinfold/client"
 	"pinfold/cmd/internal/harness"
-	"pinfold/internal/browsertest"
-	"pinfold/internal/qrtest"
+	"pinfold/internal/testkit/browsertest"
+	"pinfold/internal/testkit/qrtest"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 

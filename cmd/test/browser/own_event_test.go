@@ -13,10 +13,10 @@ import (
 	"testing"
 
 	"pinfold/cmd/internal/harness"
-	"pinfold/internal/browsertest"
-	"pinfold/internal/doctest"
-	"pinfold/internal/qrtest"
-	"pinfold/internal/serve/porttest"
+	"pinfold/internal/testkit/browsertest"
+	"pinfold/internal/testkit/doctest"
+	"pinfold/internal/testkit/porttest"
+	"pinfold/internal/testkit/qrtest"
 )
 
 // organiser follows the guide "Run your own event" with an installed binary, outside the checkout.

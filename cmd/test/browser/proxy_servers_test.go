@@ -25,7 +25,7 @@ import (
 	"pinfold/cmd/internal/cli/servecmd"
 	"pinfold/cmd/internal/harness"
 	"pinfold/internal/serve"
-	"pinfold/internal/serve/porttest"
+	"pinfold/internal/testkit/porttest"
 )
 
 // proxyName is the public host name. It is in a reserved domain, and the tests' clients map it to loopback themselves.

@@ -21,9 +21,9 @@ import (
 	"pinfold/client"
 	"pinfold/cmd/internal/cli/admincmd"
 	"pinfold/cmd/internal/harness"
-	"pinfold/internal/browsertest"
-	"pinfold/internal/limits"
+	"pinfold/internal/security/limits"
 	"pinfold/internal/serve"
+	"pinfold/internal/testkit/browsertest"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 

@@ -29,7 +29,7 @@ import (
 	"pinfold/cmd/internal/cli/cmdutil"
 	"pinfold/cmd/internal/cli/servecmd"
 	"pinfold/cmd/internal/harness"
-	"pinfold/internal/brand"
+	"pinfold/internal/organiser/brand"
 	cardv1 "pinfold/proto/pinfold/card/v1"
 	"pinfold/web"
 )

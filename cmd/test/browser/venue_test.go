@@ -23,8 +23,8 @@ import (
 
 	"pinfold/cmd/internal/cli/cmdutil"
 	"pinfold/cmd/internal/harness"
-	"pinfold/internal/qrtest"
-	"pinfold/internal/rules"
+	"pinfold/internal/domain/rules"
+	"pinfold/internal/testkit/qrtest"
 )
 
 // qrRules writes the default rules with QR taps on, a background for every friend, and extra JSON members.

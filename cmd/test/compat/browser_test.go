@@ -13,7 +13,7 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"pinfold/client"
-	"pinfold/internal/browsertest"
+	"pinfold/internal/testkit/browsertest"
 )
 
 //go:embed browser.js

@@ -23,7 +23,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"pinfold/client"
-	"pinfold/internal/eventlog"
+	"pinfold/internal/storage/eventlog"
 	vaultv1 "pinfold/proto/pinfold/vault/v1"
 )
 

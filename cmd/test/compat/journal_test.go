@@ -7,8 +7,8 @@ import (
 	"path/filepath"
 	"testing"
 
-	"pinfold/internal/kv"
-	"pinfold/internal/view"
+	"pinfold/internal/domain/kv"
+	"pinfold/internal/storage/view"
 )
 
 type journalResults struct {

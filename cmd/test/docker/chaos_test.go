@@ -15,9 +15,9 @@ import (
 
 	"pinfold/audit"
 	"pinfold/cmd/internal/harness"
-	"pinfold/internal/eventlog"
-	"pinfold/internal/fact"
-	"pinfold/internal/testseed"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/storage/eventlog"
+	"pinfold/internal/testkit/testseed"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 

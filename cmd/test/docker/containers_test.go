@@ -15,7 +15,7 @@ import (
 	"pinfold/client"
 	"pinfold/cmd/internal/cli/cmdutil"
 	"pinfold/cmd/internal/harness"
-	"pinfold/internal/serve/porttest"
+	"pinfold/internal/testkit/porttest"
 )
 
 // containers are the cluster of docker-compose.yml, under a name and at ports of its own: it can run beside another.

@@ -31,7 +31,7 @@ import (
 	"pinfold/cmd/internal/cli/servecmd"
 	"pinfold/cmd/internal/cli/simcmd"
 	"pinfold/cmd/internal/harness"
-	"pinfold/internal/serve/porttest"
+	"pinfold/internal/testkit/porttest"
 )
 
 const (

@@ -12,7 +12,7 @@ import (
 	"pinfold/client/link/linktest"
 	"pinfold/cmd/internal/cli/cmdutil"
 	"pinfold/cmd/internal/harness"
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	pinv1 "pinfold/proto/pinfold/pin/v1"
 )

@@ -22,8 +22,8 @@ import (
 	"pinfold/client"
 	"pinfold/cmd/internal/cli/simcmd"
 	"pinfold/cmd/internal/harness"
-	"pinfold/internal/access"
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/security/access"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 

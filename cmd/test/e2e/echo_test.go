@@ -18,8 +18,8 @@ import (
 	"pinfold/cmd/internal/cli/cmdutil"
 	"pinfold/cmd/internal/cli/servecmd"
 	"pinfold/cmd/internal/harness"
-	"pinfold/internal/access"
-	"pinfold/internal/limits"
+	"pinfold/internal/security/access"
+	"pinfold/internal/security/limits"
 )
 
 const (

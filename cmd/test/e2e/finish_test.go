@@ -11,7 +11,7 @@ import (
 	"pinfold/cmd/internal/cli/cmdutil"
 	"pinfold/cmd/internal/cli/servecmd"
 	"pinfold/cmd/internal/harness"
-	"pinfold/internal/rules"
+	"pinfold/internal/domain/rules"
 	cardv1 "pinfold/proto/pinfold/card/v1"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	rewardsv1 "pinfold/proto/pinfold/rewards/v1"

@@ -21,8 +21,8 @@ import (
 
 	"pinfold/cmd/internal/cli/cmdutil"
 	"pinfold/cmd/internal/harness"
-	"pinfold/internal/certs"
-	"pinfold/internal/serve/porttest"
+	"pinfold/internal/security/certs"
+	"pinfold/internal/testkit/porttest"
 )
 
 // pebbleProgram builds Pebble, Let's Encrypt's test CA.

@@ -16,8 +16,8 @@ import (
 	"pinfold/cmd/internal/cli"
 	"pinfold/cmd/internal/cli/cmdutil"
 	"pinfold/cmd/internal/harness"
-	"pinfold/internal/access"
-	"pinfold/internal/certs/certstest"
+	"pinfold/internal/security/access"
+	"pinfold/internal/security/certs/certstest"
 )
 
 // TestSecuredCluster runs every service as `pinfold certs` has it: they listen beyond loopback, know each other by nothing but

@@ -16,7 +16,7 @@ import (
 
 	"pinfold/cmd/internal/cli/simcmd"
 	"pinfold/cmd/internal/harness"
-	"pinfold/internal/trace"
+	"pinfold/internal/platform/trace"
 )
 
 // collector receives spans as a collector of OpenTelemetry does.

@@ -21,7 +21,7 @@ import (
 	"pinfold/client"
 	"pinfold/cmd/internal/cli/servecmd"
 	"pinfold/cmd/internal/harness"
-	"pinfold/internal/eventlog"
+	"pinfold/internal/storage/eventlog"
 	cardv1 "pinfold/proto/pinfold/card/v1"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )

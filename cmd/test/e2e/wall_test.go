@@ -20,7 +20,7 @@ import (
 
 	"pinfold/client"
 	"pinfold/cmd/internal/harness"
-	"pinfold/internal/eventlog"
+	"pinfold/internal/storage/eventlog"
 	cardv1 "pinfold/proto/pinfold/card/v1"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"pinfold/cmd/internal/harness"
-	"pinfold/internal/view"
+	"pinfold/internal/storage/view"
 )
 
 // restingRewards returns the digest of the view of a stopped rewards service.

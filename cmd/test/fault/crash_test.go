@@ -21,9 +21,9 @@ import (
 	"pinfold/cmd/internal/cli/servecmd"
 	"pinfold/cmd/internal/harness"
 	"pinfold/crowd"
-	"pinfold/internal/access"
-	"pinfold/internal/eventlog"
-	"pinfold/internal/testseed"
+	"pinfold/internal/security/access"
+	"pinfold/internal/storage/eventlog"
+	"pinfold/internal/testkit/testseed"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 

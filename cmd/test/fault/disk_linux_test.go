@@ -21,8 +21,8 @@ import (
 	"pinfold/cmd/internal/cli/cmdutil"
 	"pinfold/cmd/internal/cli/servecmd"
 	"pinfold/cmd/internal/harness"
-	"pinfold/internal/eventlog"
-	"pinfold/internal/file"
+	"pinfold/internal/platform/file"
+	"pinfold/internal/storage/eventlog"
 	cardv1 "pinfold/proto/pinfold/card/v1"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	logv1 "pinfold/proto/pinfold/log/v1"
@@ -111,7 +111,7 @@ func TestFullDisk(t *testing.T) {
 	web, metrics := harness.FreeAddress(t), harness.FreeAddress(t)
 	var logged harness.Buffer
 	rules, branding, backups := filepath.Join(t.TempDir(), "rules.json"), t.TempDir(), t.TempDir()
-	harness.WriteFile(t, rules, harness.ReadText(t, "../../../internal/rules/tokyo2020.json"))
+	harness.WriteFile(t, rules, harness.ReadText(t, "../../../internal/domain/rules/tokyo2020.json"))
 	e.Fixture = harness.StartUpLogging(t, data, slog.New(slog.NewTextHandler(&logged, nil)), func(c *servecmd.UpCommand) {
 		c.HTTP, c.Metrics, c.Rules, c.Branding = web, metrics, cmdutil.RulesFile(rules), branding
 		c.Backup, c.BackupEvery = backups, servecmd.BackupInterval(time.Hour)

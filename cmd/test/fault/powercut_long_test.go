@@ -12,9 +12,9 @@ import (
 
 	"pinfold/client"
 	"pinfold/cmd/internal/harness"
-	"pinfold/internal/eventlog"
-	"pinfold/internal/eventlog/logtest"
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/storage/eventlog"
+	"pinfold/internal/storage/eventlog/logtest"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 

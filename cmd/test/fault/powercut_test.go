@@ -11,7 +11,7 @@ import (
 	"pinfold/cmd/internal/cli/cmdutil"
 	"pinfold/cmd/internal/cli/servecmd"
 	"pinfold/cmd/internal/harness"
-	"pinfold/internal/eventlog/logtest"
+	"pinfold/internal/storage/eventlog/logtest"
 )
 
 // TestPowerCutInRecovery cuts the power after a desk recovery has paired the new phone and before it has retired the lost ones. A retry

@@ -20,9 +20,9 @@ import (
 	"pinfold/cmd/internal/cli"
 	"pinfold/cmd/internal/cli/cmdutil"
 	"pinfold/cmd/internal/harness"
-	"pinfold/internal/access"
-	"pinfold/internal/certs/certstest"
-	"pinfold/internal/eventlog"
+	"pinfold/internal/security/access"
+	"pinfold/internal/security/certs/certstest"
+	"pinfold/internal/storage/eventlog"
 )
 
 // TestRestoreCluster: a cluster is lost with all that its NATS servers hold. It is restored as docs/operations/backup.md says, each step by the user who

@@ -13,9 +13,9 @@ import (
 	"pinfold/cmd/internal/cli/cmdutil"
 	"pinfold/cmd/internal/harness"
 	"pinfold/crowd"
-	"pinfold/internal/eventlog"
-	"pinfold/internal/fact"
-	"pinfold/internal/merkle"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/proof/merkle"
+	"pinfold/internal/storage/eventlog"
 )
 
 // TestRestoreConvertsFormat converts a log from format 2 to 3 and back, and writes to it in each format. A conversion must change

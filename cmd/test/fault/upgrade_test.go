@@ -18,8 +18,8 @@ import (
 	"pinfold/cmd/internal/cli/cmdutil"
 	"pinfold/cmd/internal/harness"
 	"pinfold/crowd"
-	"pinfold/internal/eventlog"
-	"pinfold/internal/merkle"
+	"pinfold/internal/proof/merkle"
+	"pinfold/internal/storage/eventlog"
 )
 
 // olderCodec has the build that it is laid over not know one fact: to it, TimeCorrected is what it was to a version that was made
@@ -33,7 +33,7 @@ const olderCodec = `	if m.HasTimeCorrected() {
 // buildOlder builds pinfold as it was before it knew of TimeCorrected.
 func buildOlder(t *testing.T) string {
 	t.Helper()
-	codec, err := filepath.Abs("../../../internal/eventlog/codec.go")
+	codec, err := filepath.Abs("../../../internal/storage/eventlog/codec.go")
 	if err != nil {
 		t.Fatal(err)
 	}

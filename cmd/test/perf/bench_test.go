@@ -9,12 +9,12 @@ import (
 	"pinfold/client"
 	"pinfold/cmd/internal/harness"
 	"pinfold/crowd"
-	"pinfold/internal/eventlog"
-	"pinfold/internal/fact"
-	"pinfold/internal/fold"
-	"pinfold/internal/rules"
-	"pinfold/internal/statement"
-	"pinfold/internal/view"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/rules"
+	"pinfold/internal/domain/statement"
+	"pinfold/internal/storage/eventlog"
+	"pinfold/internal/storage/fold"
+	"pinfold/internal/storage/view"
 	"pinfold/services/tap"
 )
 

@@ -19,7 +19,7 @@ import (
 	"pinfold/cmd/internal/cli/cmdutil"
 	"pinfold/cmd/internal/harness"
 	"pinfold/crowd"
-	"pinfold/internal/access"
+	"pinfold/internal/security/access"
 	cardv1 "pinfold/proto/pinfold/card/v1"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	tapv1 "pinfold/proto/pinfold/tap/v1"

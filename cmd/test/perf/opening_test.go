@@ -15,7 +15,7 @@ import (
 	"pinfold/cmd/internal/cli/cmdutil"
 	"pinfold/cmd/internal/harness"
 	"pinfold/crowd"
-	"pinfold/internal/access"
+	"pinfold/internal/security/access"
 )
 
 var openingPins = flag.Int("pins", 20_000, "how many pins are registered and paired")

@@ -26,9 +26,9 @@ import (
 
 	"pinfold/cmd/internal/cli/cmdutil"
 	"pinfold/cmd/internal/harness"
-	"pinfold/internal/fact"
-	"pinfold/internal/limits"
-	"pinfold/internal/statement"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/statement"
+	"pinfold/internal/security/limits"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 

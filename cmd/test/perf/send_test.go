@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"pinfold/internal/mailer/smtptest"
+	"pinfold/internal/organiser/mailer/smtptest"
 )
 
 // TestSend prints the time and peak memory of "pinfold admin send" without pacing, for the invitations, a second run and the reminders.

@@ -16,7 +16,7 @@ import (
 	"pinfold/client"
 	"pinfold/cmd/internal/cli/servecmd"
 	"pinfold/cmd/internal/harness"
-	"pinfold/internal/attendees"
+	"pinfold/internal/organiser/attendees"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 

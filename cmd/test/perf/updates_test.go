@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"pinfold/cmd/internal/harness"
-	"pinfold/internal/access"
+	"pinfold/internal/security/access"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 

@@ -20,8 +20,8 @@ import (
 	"crypto/ed25519"
 	"unsafe"
 
-	"pinfold/internal/fact"
-	"pinfold/internal/statement"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/statement"
 )
 
 // Rule is an enum statement_rule: 0 for none broken, and otherwise as in package statement.

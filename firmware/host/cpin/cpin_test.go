@@ -14,8 +14,8 @@ import (
 	"testing"
 
 	"pinfold/firmware/host/cpin"
-	"pinfold/internal/fact"
-	"pinfold/internal/statement"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/statement"
 )
 
 const vectorsPath = "../../../proto/testdata/statements.json"

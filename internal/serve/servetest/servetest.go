@@ -15,9 +15,9 @@ import (
 	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/status"
 
-	"pinfold/internal/eventlog"
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
 	"pinfold/internal/serve"
+	"pinfold/internal/storage/eventlog"
 )
 
 // Service is a service that runs until the test ends.

@@ -16,9 +16,9 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"pinfold/client"
-	"pinfold/internal/access/gate"
-	"pinfold/internal/eventlog"
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/serve/gate"
+	"pinfold/internal/storage/eventlog"
 	"pinfold/internal/vault"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/services/gateway/internal/gatewaytest"

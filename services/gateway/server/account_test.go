@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"pinfold/client"
-	"pinfold/internal/access"
-	"pinfold/internal/fact"
-	"pinfold/internal/limits"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/security/access"
+	"pinfold/internal/security/limits"
 	"pinfold/internal/vault"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/services/gateway/internal/accountapi"

@@ -11,11 +11,11 @@ import (
 
 	"google.golang.org/grpc/codes"
 
-	"pinfold/internal/access"
-	"pinfold/internal/access/gate"
-	"pinfold/internal/eventlog"
-	"pinfold/internal/fact"
-	"pinfold/internal/rules"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/rules"
+	"pinfold/internal/security/access"
+	"pinfold/internal/serve/gate"
+	"pinfold/internal/storage/eventlog"
 	"pinfold/internal/vault"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/services/gateway/internal/auth"

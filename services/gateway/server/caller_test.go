@@ -12,11 +12,11 @@ import (
 
 	"google.golang.org/grpc/peer"
 
-	"pinfold/internal/access"
-	"pinfold/internal/eventlog"
-	"pinfold/internal/fact"
-	"pinfold/internal/limits"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/security/access"
+	"pinfold/internal/security/limits"
 	"pinfold/internal/serve"
+	"pinfold/internal/storage/eventlog"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/services/gateway/internal/gatewaytest"
 )

@@ -6,11 +6,11 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"pinfold/internal/brand"
-	"pinfold/internal/eventlog"
-	"pinfold/internal/fact"
-	"pinfold/internal/fold"
-	"pinfold/internal/limits"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/organiser/brand"
+	"pinfold/internal/security/limits"
+	"pinfold/internal/storage/eventlog"
+	"pinfold/internal/storage/fold"
 	"pinfold/internal/vault"
 	"pinfold/services/gateway/internal/auth"
 	"pinfold/services/gateway/internal/backend"

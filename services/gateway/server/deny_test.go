@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"pinfold/internal/access"
+	"pinfold/internal/security/access"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 

@@ -8,10 +8,10 @@ import (
 	"testing"
 	"time"
 
-	"pinfold/internal/access"
-	"pinfold/internal/eventlog"
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/security/access"
 	"pinfold/internal/serve"
+	"pinfold/internal/storage/eventlog"
 	"pinfold/internal/vault"
 	"pinfold/services/gateway"
 	"pinfold/services/gateway/internal/accountapi"

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"pinfold/client"
-	"pinfold/internal/attendees"
+	"pinfold/internal/organiser/attendees"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/services/gateway/internal/gatewaytest"
 	"pinfold/services/gateway/internal/importapi"

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"pinfold/client"
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
 	"pinfold/internal/vault"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/services/gateway/internal/gatewaytest"

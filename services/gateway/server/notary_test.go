@@ -15,9 +15,9 @@ import (
 	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/status"
 
-	"pinfold/internal/access"
-	"pinfold/internal/eventlog"
+	"pinfold/internal/security/access"
 	"pinfold/internal/serve"
+	"pinfold/internal/storage/eventlog"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/services/gateway/internal/gatewaytest"
 )

@@ -4,8 +4,8 @@ import (
 	"testing"
 
 	"pinfold/client"
-	"pinfold/internal/eventlog"
-	"pinfold/internal/rules"
+	"pinfold/internal/domain/rules"
+	"pinfold/internal/storage/eventlog"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/services/gateway/internal/auth"
 	"pinfold/services/gateway/internal/gatewaytest"

@@ -1,7 +1,7 @@
 package server
 
 import (
-	"pinfold/internal/access"
+	"pinfold/internal/security/access"
 	"pinfold/services/gateway/internal/bootstrap"
 )
 

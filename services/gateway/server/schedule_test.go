@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"pinfold/client"
-	"pinfold/internal/eventlog"
-	"pinfold/internal/rules"
+	"pinfold/internal/domain/rules"
+	"pinfold/internal/storage/eventlog"
 	"pinfold/services/gateway/internal/gatewaytest"
 )
 

@@ -10,11 +10,11 @@ import (
 
 	"google.golang.org/grpc"
 
-	"pinfold/internal/access/gate"
-	"pinfold/internal/eventlog"
-	"pinfold/internal/fact"
-	"pinfold/internal/fold"
+	"pinfold/internal/domain/fact"
 	"pinfold/internal/serve"
+	"pinfold/internal/serve/gate"
+	"pinfold/internal/storage/eventlog"
+	"pinfold/internal/storage/fold"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/services/gateway"
 	"pinfold/services/gateway/internal/auditapi"

@@ -6,10 +6,10 @@ import (
 
 	"google.golang.org/grpc"
 
-	"pinfold/internal/fact"
-	"pinfold/internal/fold"
+	"pinfold/internal/domain/fact"
 	"pinfold/internal/serve"
-	"pinfold/internal/view"
+	"pinfold/internal/storage/fold"
+	"pinfold/internal/storage/view"
 	logv1 "pinfold/proto/pinfold/log/v1"
 	rewardsv1 "pinfold/proto/pinfold/rewards/v1"
 	"pinfold/services/rewards"

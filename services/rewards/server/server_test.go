@@ -11,8 +11,8 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/protobuf/proto"
 
-	"pinfold/internal/fact"
-	"pinfold/internal/rules"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/rules"
 	"pinfold/internal/serve/servetest"
 	logv1 "pinfold/proto/pinfold/log/v1"
 	rewardsv1 "pinfold/proto/pinfold/rewards/v1"

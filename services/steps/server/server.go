@@ -9,12 +9,12 @@ import (
 
 	"google.golang.org/grpc"
 
-	"pinfold/internal/eventlog"
-	"pinfold/internal/fact"
-	"pinfold/internal/fold"
-	"pinfold/internal/kv"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/kv"
 	"pinfold/internal/serve"
-	"pinfold/internal/view"
+	"pinfold/internal/storage/eventlog"
+	"pinfold/internal/storage/fold"
+	"pinfold/internal/storage/view"
 	stepsv1 "pinfold/proto/pinfold/steps/v1"
 	"pinfold/services/steps"
 )

@@ -3,8 +3,8 @@ package server
 import (
 	"testing"
 
-	"pinfold/internal/fact"
-	"pinfold/internal/rules"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/rules"
 	logv1 "pinfold/proto/pinfold/log/v1"
 	tapv1 "pinfold/proto/pinfold/tap/v1"
 )

@@ -3,10 +3,10 @@ package server
 import (
 	"context"
 
-	"pinfold/internal/fact"
-	"pinfold/internal/fold"
+	"pinfold/internal/domain/fact"
 	"pinfold/internal/serve"
-	"pinfold/internal/view"
+	"pinfold/internal/storage/fold"
+	"pinfold/internal/storage/view"
 	tapv1 "pinfold/proto/pinfold/tap/v1"
 	"pinfold/services/tap"
 )

@@ -9,10 +9,10 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 
-	"pinfold/internal/fact"
-	"pinfold/internal/fold"
+	"pinfold/internal/domain/fact"
 	"pinfold/internal/serve"
-	"pinfold/internal/view"
+	"pinfold/internal/storage/fold"
+	"pinfold/internal/storage/view"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	logv1 "pinfold/proto/pinfold/log/v1"
 	tapv1 "pinfold/proto/pinfold/tap/v1"

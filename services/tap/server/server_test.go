@@ -10,10 +10,10 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/protobuf/proto"
 
-	"pinfold/internal/fact"
-	"pinfold/internal/rules"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/rules"
+	"pinfold/internal/domain/statement"
 	"pinfold/internal/serve/servetest"
-	"pinfold/internal/statement"
 	tapv1 "pinfold/proto/pinfold/tap/v1"
 )
 

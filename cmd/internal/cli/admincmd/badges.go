@@ -8,7 +8,7 @@ import (
 	"pinfold/cmd/internal/cli/badgecmd"
 	"pinfold/cmd/internal/cli/cmdutil"
 	"pinfold/cmd/internal/cli/invitecmd"
-	"pinfold/internal/badge"
+	"pinfold/internal/social/badge"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 

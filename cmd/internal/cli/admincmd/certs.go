@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"pinfold/cmd/internal/cli/cmdutil"
-	"pinfold/internal/certs"
+	"pinfold/internal/security/certs"
 )
 
 // CertsCommand is "pinfold certs".

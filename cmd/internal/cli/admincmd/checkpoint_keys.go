@@ -8,8 +8,8 @@ import (
 	"golang.org/x/mod/sumdb/note"
 
 	"pinfold/cmd/internal/cli/cmdutil"
-	"pinfold/internal/merkle"
-	"pinfold/internal/notary"
+	"pinfold/internal/proof/merkle"
+	"pinfold/internal/proof/notary"
 )
 
 // CheckpointKeysCommand is "pinfold checkpoint-keys".

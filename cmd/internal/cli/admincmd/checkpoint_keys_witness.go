@@ -6,9 +6,9 @@ import (
 	"text/tabwriter"
 
 	"pinfold/cmd/internal/cli/cmdutil"
-	"pinfold/internal/eventlog"
-	"pinfold/internal/merkle"
-	"pinfold/internal/notary"
+	"pinfold/internal/proof/merkle"
+	"pinfold/internal/proof/notary"
+	"pinfold/internal/storage/eventlog"
 )
 
 type checkpointKeysWitnessCommand struct{ cmdutil.LogFlags }

@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"pinfold/cmd/internal/cli/cmdutil"
-	"pinfold/internal/access"
-	"pinfold/internal/file"
+	"pinfold/internal/platform/file"
+	"pinfold/internal/security/access"
 	"pinfold/internal/vault"
 )
 

@@ -9,7 +9,7 @@ import (
 	"pinfold/audit/film"
 	"pinfold/client"
 	"pinfold/cmd/internal/cli/cmdutil"
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 

@@ -13,11 +13,11 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"pinfold/cmd/internal/cli/cmdutil"
-	"pinfold/internal/access"
-	"pinfold/internal/fact"
-	"pinfold/internal/file"
-	"pinfold/internal/sleep"
-	"pinfold/internal/typed"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/input/typed"
+	"pinfold/internal/platform/file"
+	"pinfold/internal/platform/sleep"
+	"pinfold/internal/security/access"
 )
 
 type adminDenyCommand struct {

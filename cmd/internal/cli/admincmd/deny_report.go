@@ -18,7 +18,7 @@ import (
 	"pinfold/client"
 	"pinfold/cmd/internal/cli/cmdutil"
 	"pinfold/cmd/internal/cli/eventdir"
-	"pinfold/internal/access"
+	"pinfold/internal/security/access"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 

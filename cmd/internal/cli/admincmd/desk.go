@@ -16,7 +16,7 @@ import (
 	"pinfold/client"
 	"pinfold/cmd/internal/cli/cmdutil"
 	"pinfold/cmd/internal/cli/invitecmd"
-	"pinfold/internal/typed"
+	"pinfold/internal/input/typed"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	logv1 "pinfold/proto/pinfold/log/v1"
 )

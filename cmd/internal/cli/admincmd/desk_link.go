@@ -5,8 +5,8 @@ import (
 	"fmt"
 
 	"pinfold/cmd/internal/cli/cmdutil"
-	"pinfold/internal/access"
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/security/access"
 )
 
 type adminDeskLinkCommand struct {

@@ -14,8 +14,8 @@ import (
 	"pinfold/cmd/internal/cli/cmdutil"
 	"pinfold/cmd/internal/harness"
 	"pinfold/crowd"
-	"pinfold/internal/eventlog"
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/storage/eventlog"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	logv1 "pinfold/proto/pinfold/log/v1"
 )

@@ -16,10 +16,10 @@ import (
 
 	"pinfold/client"
 	"pinfold/cmd/internal/cli/cmdutil"
-	"pinfold/internal/eventlog"
-	"pinfold/internal/fact"
-	"pinfold/internal/rules"
-	"pinfold/internal/typed"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/rules"
+	"pinfold/internal/input/typed"
+	"pinfold/internal/storage/eventlog"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 

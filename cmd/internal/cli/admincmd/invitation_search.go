@@ -13,7 +13,7 @@ import (
 	"pinfold/client"
 	"pinfold/cmd/internal/cli/cmdutil"
 	"pinfold/cmd/internal/cli/invitecmd"
-	"pinfold/internal/attendees"
+	"pinfold/internal/organiser/attendees"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 

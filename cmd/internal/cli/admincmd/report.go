@@ -12,7 +12,7 @@ import (
 
 	"pinfold/client"
 	"pinfold/cmd/internal/cli/cmdutil"
-	"pinfold/internal/report"
+	"pinfold/internal/organiser/report"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 

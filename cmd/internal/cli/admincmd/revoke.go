@@ -7,7 +7,7 @@ import (
 
 	"pinfold/client"
 	"pinfold/cmd/internal/cli/cmdutil"
-	"pinfold/internal/evidence"
+	"pinfold/internal/proof/evidence"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	logv1 "pinfold/proto/pinfold/log/v1"
 )

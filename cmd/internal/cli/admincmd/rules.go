@@ -15,9 +15,9 @@ import (
 
 	"pinfold/cmd/internal/cli/cmdutil"
 	"pinfold/cmd/internal/cli/eventdir"
-	"pinfold/internal/fact"
-	"pinfold/internal/rules"
-	"pinfold/internal/rulesfile"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/rules"
+	"pinfold/internal/organiser/rulesfile"
 )
 
 // RulesCommand is "pinfold rules".

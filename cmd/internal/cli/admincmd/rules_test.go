@@ -10,7 +10,7 @@ import (
 	"pinfold/cmd/internal/cli/admincmd"
 	"pinfold/cmd/internal/cli/cmdutil"
 	"pinfold/cmd/internal/harness"
-	"pinfold/internal/rules"
+	"pinfold/internal/domain/rules"
 )
 
 // TestRulesCommands: what rules show prints is a file that rules check takes; all that is wrong with a file is told.

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"pinfold/cmd/internal/cli/cmdutil"
-	"pinfold/internal/access"
+	"pinfold/internal/security/access"
 	"pinfold/internal/vault"
 )
 

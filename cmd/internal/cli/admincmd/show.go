@@ -10,8 +10,8 @@ import (
 
 	"pinfold/client"
 	"pinfold/cmd/internal/cli/cmdutil"
-	"pinfold/internal/table"
-	"pinfold/internal/typed"
+	"pinfold/internal/input/table"
+	"pinfold/internal/input/typed"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	rewardsv1 "pinfold/proto/pinfold/rewards/v1"
 	stepsv1 "pinfold/proto/pinfold/steps/v1"

@@ -9,10 +9,10 @@ import (
 
 	"pinfold/cmd/internal/cli/cmdutil"
 	"pinfold/cmd/internal/cli/servecmd"
-	"pinfold/internal/access"
-	"pinfold/internal/eventlog"
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/security/access"
 	"pinfold/internal/serve"
+	"pinfold/internal/storage/eventlog"
 )
 
 // role is one of an operator.

@@ -9,7 +9,7 @@ import (
 
 	"pinfold/cmd/internal/cli/backupcmd"
 	"pinfold/cmd/internal/cli/cmdutil"
-	"pinfold/internal/eventlog"
+	"pinfold/internal/storage/eventlog"
 	"pinfold/internal/vault"
 )
 

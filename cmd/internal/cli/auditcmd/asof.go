@@ -9,7 +9,7 @@ import (
 
 	"pinfold/audit"
 	"pinfold/cmd/internal/cli/cmdutil"
-	"pinfold/internal/typed"
+	"pinfold/internal/input/typed"
 )
 
 // momentFlag says up to where the log is folded.

@@ -13,9 +13,9 @@ import (
 
 	"pinfold/audit"
 	"pinfold/cmd/internal/cli/cmdutil"
-	"pinfold/internal/eventlog"
-	"pinfold/internal/fact"
-	"pinfold/internal/file"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/platform/file"
+	"pinfold/internal/storage/eventlog"
 )
 
 // Command is "pinfold audit".

@@ -18,7 +18,7 @@ import (
 	"pinfold/cmd/internal/cli/cmdutil"
 	"pinfold/cmd/internal/harness"
 	"pinfold/crowd"
-	"pinfold/internal/eventlog"
+	"pinfold/internal/storage/eventlog"
 )
 
 // compareArchive compares each message of an archive with the log and returns their number.
@@ -172,7 +172,7 @@ func TestAuditVerify(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	published, err := os.ReadFile("../../../../internal/rules/tokyo2020.json")
+	published, err := os.ReadFile("../../../../internal/domain/rules/tokyo2020.json")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -196,7 +196,7 @@ func TestAuditVerify(t *testing.T) {
 		"pins never made":    {[]string{archive, "--roster", write("made.csv", line(alice)+line(bob))}, cmdutil.ExitBroken, "INVENTED_PIN"},
 		"other rules":        {[]string{archive, "--rules", write("rules.json", strings.Replace(string(published), `"step_goal": 10000`, `"step_goal": 9999`, 1))}, cmdutil.ExitBroken, `OTHER_RULES","verdict":"broken","expected":"the published rules","found":"different rules: step_goal 10000"`},
 		"published rules":    {[]string{archive, "--rules", write("published.json", string(published))}, cmdutil.ExitOK, `"rules_adopted":1`},
-		"default rules":      {[]string{archive, "--rules", "../../../../internal/rules/tokyo2020.json"}, cmdutil.ExitOK, `"rules_adopted":1`},
+		"default rules":      {[]string{archive, "--rules", "../../../../internal/domain/rules/tokyo2020.json"}, cmdutil.ExitOK, `"rules_adopted":1`},
 		"without QR taps":    {[]string{archive, "--rules", write("off.json", strings.Replace(string(published), "true", "false", 1))}, cmdutil.ExitBroken, `"found":"different rules: qr_taps true"`},
 		"a broken list":      {[]string{archive, "--roster", write("bad.csv", "# pins\n"+line(alice)+"x,y\n")}, cmdutil.ExitFailed, "bad.csv: line 3"},
 		"not an archive":     {[]string{write("other", "hello")}, cmdutil.ExitFailed, "other"},

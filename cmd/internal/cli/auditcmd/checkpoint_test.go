@@ -13,8 +13,8 @@ import (
 	"pinfold/cmd/internal/cli/cmdutil"
 	"pinfold/cmd/internal/cli/servecmd"
 	"pinfold/cmd/internal/harness"
-	"pinfold/internal/fact"
-	"pinfold/internal/merkle"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/proof/merkle"
 )
 
 // signEvery lets the gateway sign a checkpoint unasked each so many facts.

@@ -8,9 +8,9 @@ import (
 
 	"pinfold/audit/film"
 	"pinfold/cmd/internal/cli/cmdutil"
-	"pinfold/internal/fact"
-	"pinfold/internal/text"
-	"pinfold/internal/typed"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/input/text"
+	"pinfold/internal/input/typed"
 )
 
 // WallCommand is "pinfold wall".

@@ -13,9 +13,9 @@ import (
 	"pinfold/audit"
 	"pinfold/client"
 	"pinfold/cmd/internal/cli/cmdutil"
-	"pinfold/internal/eventlog"
-	"pinfold/internal/fact"
-	"pinfold/internal/file"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/platform/file"
+	"pinfold/internal/storage/eventlog"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 

@@ -17,7 +17,7 @@ import (
 	"pinfold/audit"
 	"pinfold/client"
 	"pinfold/cmd/internal/cli/cmdutil"
-	"pinfold/internal/file"
+	"pinfold/internal/platform/file"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 

@@ -11,10 +11,10 @@ import (
 
 	"golang.org/x/mod/sumdb/note"
 
-	"pinfold/internal/file"
-	"pinfold/internal/merkle"
-	"pinfold/internal/text"
-	"pinfold/internal/witness"
+	"pinfold/internal/input/text"
+	"pinfold/internal/platform/file"
+	"pinfold/internal/proof/merkle"
+	"pinfold/internal/proof/witness"
 )
 
 // keptFile is a file of checkpoints that were kept. One that is torn, where the disk was full or the power failed while it

@@ -11,8 +11,8 @@ import (
 	"google.golang.org/grpc"
 
 	"pinfold/cmd/internal/cli/cmdutil"
-	"pinfold/internal/fact"
-	"pinfold/internal/merkle"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/proof/merkle"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 

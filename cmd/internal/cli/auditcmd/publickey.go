@@ -11,8 +11,8 @@ import (
 
 	"golang.org/x/mod/sumdb/note"
 
-	"pinfold/internal/merkle"
-	"pinfold/internal/text"
+	"pinfold/internal/input/text"
+	"pinfold/internal/proof/merkle"
 )
 
 // KeyFlag holds the public keys that verify checkpoints. Each gateway has its own key, so the flag is repeatable, and a file may hold

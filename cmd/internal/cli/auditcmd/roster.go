@@ -8,9 +8,9 @@ import (
 	"slices"
 	"strings"
 
-	"pinfold/internal/fact"
-	"pinfold/internal/table"
-	"pinfold/internal/typed"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/input/table"
+	"pinfold/internal/input/typed"
 )
 
 // The limits of a roster.

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"pinfold/internal/fact"
-	"pinfold/internal/table"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/input/table"
 )
 
 // rosterOf reads a roster in which $a and $b stand for two pin ids, and $A and $B for their keys.

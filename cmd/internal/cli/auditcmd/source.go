@@ -9,8 +9,8 @@ import (
 
 	"pinfold/audit"
 	"pinfold/cmd/internal/cli/cmdutil"
-	"pinfold/internal/eventlog"
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/storage/eventlog"
 )
 
 // sourceFlags say which log a command reads: an archive, or the log itself.

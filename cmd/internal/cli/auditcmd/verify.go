@@ -10,7 +10,7 @@ import (
 
 	"pinfold/audit"
 	"pinfold/cmd/internal/cli/cmdutil"
-	"pinfold/internal/merkle"
+	"pinfold/internal/proof/merkle"
 )
 
 type auditVerifyCommand struct {

@@ -20,11 +20,11 @@ import (
 	"pinfold/cmd/internal/cli/cmdutil"
 	"pinfold/cmd/internal/harness"
 	"pinfold/crowd"
-	"pinfold/internal/fact"
-	"pinfold/internal/kv"
-	"pinfold/internal/merkle"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/kv"
+	"pinfold/internal/proof/merkle"
 	"pinfold/internal/serve"
-	"pinfold/internal/view"
+	"pinfold/internal/storage/view"
 )
 
 func wantKind(t *testing.T, v auditcmd.TimedReport, kind audit.Kind) {

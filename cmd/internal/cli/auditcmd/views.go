@@ -11,9 +11,9 @@ import (
 
 	"pinfold/audit"
 	"pinfold/cmd/internal/cli/cmdutil"
-	"pinfold/internal/fold"
 	"pinfold/internal/serve"
-	"pinfold/internal/view"
+	"pinfold/internal/storage/fold"
+	"pinfold/internal/storage/view"
 )
 
 // digestTimeout is how long an admin listener may take to read the views of its process.

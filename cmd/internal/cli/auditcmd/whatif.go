@@ -9,7 +9,7 @@ import (
 
 	"pinfold/audit"
 	"pinfold/cmd/internal/cli/cmdutil"
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
 )
 
 type auditWhatIfCommand struct {

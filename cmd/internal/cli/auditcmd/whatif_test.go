@@ -47,7 +47,7 @@ func TestAuditWhatIf(t *testing.T) {
 		t.Fatalf("%d have 20 friends, %d have 30: this crowd tests nothing", atLeast(20), atLeast(30))
 	}
 	other := filepath.Join(t.TempDir(), "other.json")
-	rulesText := harness.ReadText(t, "../../../../internal/rules/tokyo2020.json")
+	rulesText := harness.ReadText(t, "../../../../internal/domain/rules/tokyo2020.json")
 	rulesText = strings.Replace(rulesText, `"bronze": 50, "silver": 100`, `"bronze": 20, "silver": 30`, 1)
 	if err := os.WriteFile(other, []byte(rulesText), 0o600); err != nil {
 		t.Fatal(err)
@@ -91,7 +91,7 @@ func TestAuditWhatIf(t *testing.T) {
 	}
 
 	// The rules of a gateway in the environment are not the other rules.
-	t.Setenv("PINFOLD_RULES", "../../../../internal/rules/tokyo2020.json")
+	t.Setenv("PINFOLD_RULES", "../../../../internal/domain/rules/tokyo2020.json")
 	var got auditcmd.WhatIfAnswer
 	harness.RunJSON(t, &got, "audit", "whatif", archive, "--set", "medals.bronze=20")
 	if got.After.Bronze != atLeast(20) {
@@ -102,7 +102,7 @@ func TestAuditWhatIf(t *testing.T) {
 func TestAuditWhatIfRefuses(t *testing.T) {
 	_, archive := playedLog(t, crowd.Synthetic(4, 1, 1))
 	zone := filepath.Join(t.TempDir(), "zone.json")
-	rulesText := strings.Replace(harness.ReadText(t, "../../../../internal/rules/tokyo2020.json"), "Asia/Tokyo", "Europe/Paris", 1)
+	rulesText := strings.Replace(harness.ReadText(t, "../../../../internal/domain/rules/tokyo2020.json"), "Asia/Tokyo", "Europe/Paris", 1)
 	if err := os.WriteFile(zone, []byte(rulesText), 0o600); err != nil {
 		t.Fatal(err)
 	}

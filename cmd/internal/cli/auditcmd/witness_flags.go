@@ -7,10 +7,10 @@ import (
 	"strings"
 
 	"pinfold/cmd/internal/cli/cmdutil"
-	"pinfold/internal/fact"
-	"pinfold/internal/merkle"
-	"pinfold/internal/text"
-	"pinfold/internal/witness"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/input/text"
+	"pinfold/internal/proof/merkle"
+	"pinfold/internal/proof/witness"
 )
 
 // witnessFlags require cosignatures from witnesses that the checker trusts.

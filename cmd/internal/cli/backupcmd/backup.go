@@ -17,10 +17,10 @@ import (
 	"pinfold/cmd/internal/cli/auditcmd"
 	"pinfold/cmd/internal/cli/cmdutil"
 	"pinfold/cmd/internal/cli/eventdir"
-	"pinfold/internal/destination"
-	"pinfold/internal/eventlog"
-	"pinfold/internal/fact"
-	"pinfold/internal/notary"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/platform/destination"
+	"pinfold/internal/proof/notary"
+	"pinfold/internal/storage/eventlog"
 	"pinfold/internal/vault"
 )
 

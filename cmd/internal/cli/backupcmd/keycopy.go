@@ -7,7 +7,7 @@ import (
 	"path/filepath"
 
 	"pinfold/cmd/internal/cli/cmdutil"
-	"pinfold/internal/destination"
+	"pinfold/internal/platform/destination"
 	"pinfold/internal/vault"
 )
 

@@ -11,8 +11,8 @@ import (
 
 	"pinfold/cmd/internal/cli/cmdutil"
 	"pinfold/cmd/internal/cli/invitecmd"
-	"pinfold/internal/slips"
-	"pinfold/internal/table"
+	"pinfold/internal/input/table"
+	"pinfold/internal/organiser/slips"
 )
 
 // Flags are the command's flags, apart from those that reach the gateway.

@@ -13,8 +13,8 @@ import (
 	"pinfold/cmd/internal/cli/cmdutil"
 	"pinfold/cmd/internal/cli/servecmd"
 	"pinfold/cmd/internal/harness"
-	"pinfold/internal/badge"
 	"pinfold/internal/serve"
+	"pinfold/internal/social/badge"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 

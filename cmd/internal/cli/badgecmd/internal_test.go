@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"pinfold/cmd/internal/cli/invitecmd"
-	"pinfold/internal/badge"
+	"pinfold/internal/social/badge"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 

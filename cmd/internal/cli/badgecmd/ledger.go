@@ -11,7 +11,7 @@ import (
 
 	"pinfold/cmd/internal/cli/invitecmd"
 	"pinfold/cmd/internal/cli/outdir"
-	"pinfold/internal/badge"
+	"pinfold/internal/social/badge"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 

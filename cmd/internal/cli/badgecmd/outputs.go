@@ -9,10 +9,10 @@ import (
 	"pinfold/cmd/internal/cli/cmdutil"
 	"pinfold/cmd/internal/cli/invitecmd"
 	"pinfold/cmd/internal/cli/outdir"
-	"pinfold/internal/badge"
-	"pinfold/internal/badge/sheets"
-	"pinfold/internal/slips"
-	"pinfold/internal/table"
+	"pinfold/internal/input/table"
+	"pinfold/internal/organiser/sheets"
+	"pinfold/internal/organiser/slips"
+	"pinfold/internal/social/badge"
 )
 
 const tableName = "badges.csv"

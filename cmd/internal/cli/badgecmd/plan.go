@@ -9,7 +9,7 @@ import (
 	"golang.org/x/text/collate"
 	"golang.org/x/text/language"
 
-	"pinfold/internal/badge"
+	"pinfold/internal/social/badge"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 

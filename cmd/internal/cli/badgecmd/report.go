@@ -10,8 +10,8 @@ import (
 
 	"pinfold/cmd/internal/cli/cmdutil"
 	"pinfold/cmd/internal/cli/invitecmd"
-	"pinfold/internal/attendees"
-	"pinfold/internal/badge"
+	"pinfold/internal/organiser/attendees"
+	"pinfold/internal/social/badge"
 )
 
 // report is the result of a run.

@@ -11,8 +11,8 @@ import (
 	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/health/grpc_health_v1"
 
-	"pinfold/internal/file"
-	"pinfold/internal/sleep"
+	"pinfold/internal/platform/file"
+	"pinfold/internal/platform/sleep"
 )
 
 // WithSecret sends the services' shared secret with every call.

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"pinfold/cmd/internal/cli/eventdir"
-	"pinfold/internal/eventlog"
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/storage/eventlog"
 )
 
 // RulesInForce asks the running server of an event directory for its current rules.

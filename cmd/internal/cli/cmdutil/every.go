@@ -5,8 +5,8 @@ import (
 	"io"
 	"time"
 
-	"pinfold/internal/sleep"
-	"pinfold/internal/typed"
+	"pinfold/internal/input/typed"
+	"pinfold/internal/platform/sleep"
 )
 
 // EveryFlag is the --every flag, which repeats a daily command on machines without cron, such as a container.

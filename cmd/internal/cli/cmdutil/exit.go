@@ -4,10 +4,10 @@ import (
 	"context"
 	"errors"
 
-	"pinfold/internal/eventlog"
-	"pinfold/internal/fold"
-	"pinfold/internal/notary"
-	"pinfold/internal/view"
+	"pinfold/internal/proof/notary"
+	"pinfold/internal/storage/eventlog"
+	"pinfold/internal/storage/fold"
+	"pinfold/internal/storage/view"
 )
 
 // Exit codes.

@@ -5,7 +5,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"pinfold/client"
-	"pinfold/internal/eventlog"
+	"pinfold/internal/storage/eventlog"
 )
 
 // GamesAt returns the value of --games if anything set it, and otherwise the id that the gateway reports.

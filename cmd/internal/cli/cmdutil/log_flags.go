@@ -9,8 +9,8 @@ import (
 
 	"github.com/nats-io/nats.go"
 
-	"pinfold/internal/eventlog"
-	"pinfold/internal/notary"
+	"pinfold/internal/proof/notary"
+	"pinfold/internal/storage/eventlog"
 )
 
 // LogFlags select the log that a command reads.

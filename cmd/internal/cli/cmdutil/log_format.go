@@ -3,7 +3,7 @@ package cmdutil
 import (
 	"fmt"
 
-	"pinfold/internal/eventlog"
+	"pinfold/internal/storage/eventlog"
 )
 
 // LogFormat is the value of --log-format. It is empty if the flag is not set.

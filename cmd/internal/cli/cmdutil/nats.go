@@ -8,7 +8,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"golang.org/x/sync/errgroup"
 
-	"pinfold/internal/eventlog"
+	"pinfold/internal/storage/eventlog"
 )
 
 // NATSFlags select a NATS cluster and the login to it.

@@ -7,7 +7,7 @@ import (
 	"io/fs"
 	"os"
 
-	"pinfold/internal/file"
+	"pinfold/internal/platform/file"
 )
 
 // NewFile is the output file of a command, with its --out and --force flags.

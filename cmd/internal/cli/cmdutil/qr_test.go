@@ -12,7 +12,7 @@ import (
 	"github.com/creack/pty"
 
 	"pinfold/cmd/internal/cli/cmdutil"
-	"pinfold/internal/qrtest"
+	"pinfold/internal/testkit/qrtest"
 )
 
 // TestShowQR decodes what an 80-column terminal shows for a link as long as a desk's.

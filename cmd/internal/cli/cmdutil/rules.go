@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"math"
 
-	"pinfold/internal/fact"
-	"pinfold/internal/rules"
-	"pinfold/internal/rulesfile"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/rules"
+	"pinfold/internal/organiser/rulesfile"
 )
 
 // RulesFile is the path of a rules file. It is validated before the command creates anything.

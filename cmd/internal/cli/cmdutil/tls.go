@@ -12,7 +12,7 @@ import (
 	"google.golang.org/grpc"
 
 	"pinfold/client"
-	"pinfold/internal/file"
+	"pinfold/internal/platform/file"
 )
 
 // CAFlag is the --ca flag of commands that call a gateway.

@@ -6,7 +6,7 @@ import (
 
 	"pinfold/client"
 	"pinfold/cmd/internal/cli/eventdir"
-	"pinfold/internal/access"
+	"pinfold/internal/security/access"
 )
 
 // TokenFlag is the --token flag of commands that call a gateway as an operator.

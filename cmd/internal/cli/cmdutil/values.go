@@ -6,8 +6,8 @@ import (
 
 	"github.com/alecthomas/kong"
 
-	"pinfold/internal/fact"
-	"pinfold/internal/typed"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/input/typed"
 )
 
 // TypedValues makes every integer flag decimal, so that 0600 is 600, and lets every time.Duration flag accept days.

@@ -11,8 +11,8 @@ import (
 	"regexp"
 	"slices"
 
-	"pinfold/internal/file"
-	"pinfold/internal/text"
+	"pinfold/internal/input/text"
+	"pinfold/internal/platform/file"
 )
 
 // SetupArchive is the file in a backup directory that holds the settings, rules and branding.

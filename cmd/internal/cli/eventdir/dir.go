@@ -9,9 +9,9 @@ import (
 	"os"
 	"path/filepath"
 
-	"pinfold/internal/access"
-	"pinfold/internal/eventlog"
-	"pinfold/internal/file"
+	"pinfold/internal/platform/file"
+	"pinfold/internal/security/access"
+	"pinfold/internal/storage/eventlog"
 )
 
 // Dir is the data directory of one event.

@@ -11,8 +11,8 @@ import (
 	"os"
 	"path/filepath"
 
-	"pinfold/internal/eventlog"
-	"pinfold/internal/file"
+	"pinfold/internal/platform/file"
+	"pinfold/internal/storage/eventlog"
 )
 
 const serverFile = "pinfold-server.json"

@@ -8,7 +8,7 @@ import (
 
 	"github.com/joho/godotenv"
 
-	"pinfold/internal/text"
+	"pinfold/internal/input/text"
 )
 
 // SettingsFile is the name of an event's configuration file. It differs from the package's /etc/pinfold/pinfold.env, so that /etc/pinfold

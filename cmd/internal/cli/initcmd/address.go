@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"pinfold/internal/certs/acmecert"
+	"pinfold/internal/security/certs/acmecert"
 	"pinfold/internal/serve"
 )
 

@@ -13,7 +13,7 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
-	"pinfold/internal/typed"
+	"pinfold/internal/input/typed"
 )
 
 // fold lowers the case of an answer, narrows full-width characters, and removes accents, invisible characters and surrounding quotes.

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"pinfold/cmd/internal/cli/eventdir"
-	"pinfold/internal/eventlog"
-	"pinfold/internal/rulesfile"
+	"pinfold/internal/organiser/rulesfile"
+	"pinfold/internal/storage/eventlog"
 )
 
 var march10 = time.Date(2027, 3, 10, 0, 0, 0, 0, time.UTC)

@@ -16,9 +16,9 @@ import (
 	"pinfold/cmd/internal/cli/backupcmd"
 	"pinfold/cmd/internal/cli/cmdutil"
 	"pinfold/cmd/internal/cli/eventdir"
-	"pinfold/internal/brand"
-	"pinfold/internal/eventlog"
-	"pinfold/internal/rulesfile"
+	"pinfold/internal/organiser/brand"
+	"pinfold/internal/organiser/rulesfile"
+	"pinfold/internal/storage/eventlog"
 )
 
 // Command is "pinfold init".

@@ -9,8 +9,8 @@ import (
 
 	"pinfold/client"
 	"pinfold/cmd/internal/cli/cmdutil"
-	"pinfold/internal/attendees"
-	"pinfold/internal/limits"
+	"pinfold/internal/organiser/attendees"
+	"pinfold/internal/security/limits"
 )
 
 // span is the part of a slice that goes into one request.

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"pinfold/cmd/internal/cli/cmdutil"
-	"pinfold/internal/attendees/match"
+	"pinfold/internal/organiser/attendees/match"
 )
 
 // withdrawals counts the links that --sync stops.

@@ -11,8 +11,8 @@ import (
 
 	"pinfold/client"
 	"pinfold/cmd/internal/cli/cmdutil"
-	"pinfold/internal/attendees/match"
-	"pinfold/internal/brand"
+	"pinfold/internal/organiser/attendees/match"
+	"pinfold/internal/organiser/brand"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 

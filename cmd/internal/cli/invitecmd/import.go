@@ -11,9 +11,9 @@ import (
 	"strings"
 
 	"pinfold/cmd/internal/cli/cmdutil"
-	"pinfold/internal/attendees"
-	"pinfold/internal/slips"
-	"pinfold/internal/table"
+	"pinfold/internal/input/table"
+	"pinfold/internal/organiser/attendees"
+	"pinfold/internal/organiser/slips"
 )
 
 // Flags are the arguments and flags of an import, apart from those that reach the gateway.

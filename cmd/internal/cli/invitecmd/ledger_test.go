@@ -9,8 +9,8 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"pinfold/client"
-	"pinfold/internal/attendees"
-	"pinfold/internal/limits"
+	"pinfold/internal/organiser/attendees"
+	"pinfold/internal/security/limits"
 )
 
 func TestBatchesFitRequests(t *testing.T) {

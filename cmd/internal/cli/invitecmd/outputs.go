@@ -8,8 +8,8 @@ import (
 
 	"pinfold/cmd/internal/cli/cmdutil"
 	"pinfold/cmd/internal/cli/outdir"
-	"pinfold/internal/attendees"
-	"pinfold/internal/slips"
+	"pinfold/internal/organiser/attendees"
+	"pinfold/internal/organiser/slips"
 )
 
 var layout = outdir.Layout{Ledger: ledgerName, Run: "import", Outputs: regexp.MustCompile(`^(invitations\.csv|slips-(a4|letter)(-\d+)?\.html)$`)}

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"pinfold/client"
-	"pinfold/internal/attendees"
-	"pinfold/internal/attendees/match"
+	"pinfold/internal/organiser/attendees"
+	"pinfold/internal/organiser/attendees/match"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 

@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"pinfold/cmd/internal/cli/cmdutil"
-	"pinfold/internal/attendees"
+	"pinfold/internal/organiser/attendees"
 )
 
 func (r *report) print(s *cmdutil.Env) error {

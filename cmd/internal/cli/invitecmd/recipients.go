@@ -7,7 +7,7 @@ import (
 	"path/filepath"
 
 	"pinfold/cmd/internal/cli/cmdutil"
-	"pinfold/internal/attendees"
+	"pinfold/internal/organiser/attendees"
 )
 
 // Directory is an import directory that is open for sending its invitations. No import changes it until it is closed.

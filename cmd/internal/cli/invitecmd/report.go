@@ -7,8 +7,8 @@ import (
 	"net/url"
 	"slices"
 
-	"pinfold/internal/attendees"
-	"pinfold/internal/attendees/match"
+	"pinfold/internal/organiser/attendees"
+	"pinfold/internal/organiser/attendees/match"
 )
 
 // report is the result of an import. In a dry run it says what would happen.

@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"pinfold/cmd/internal/cli/cmdutil"
-	"pinfold/internal/attendees"
-	"pinfold/internal/attendees/match"
+	"pinfold/internal/organiser/attendees"
+	"pinfold/internal/organiser/attendees/match"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 

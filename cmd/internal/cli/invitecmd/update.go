@@ -11,7 +11,7 @@ import (
 
 	"pinfold/client"
 	"pinfold/cmd/internal/cli/cmdutil"
-	"pinfold/internal/attendees"
+	"pinfold/internal/organiser/attendees"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 

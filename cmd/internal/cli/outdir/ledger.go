@@ -5,7 +5,7 @@ import (
 	"encoding/json"
 	"io"
 
-	"pinfold/internal/file"
+	"pinfold/internal/platform/file"
 )
 
 // SaveLedger replaces a ledger atomically and durably. The file has the header as JSON on the first line, and one entry on each further line.

@@ -12,7 +12,7 @@ import (
 	"regexp"
 
 	"pinfold/cmd/internal/cli/cmdutil"
-	"pinfold/internal/file"
+	"pinfold/internal/platform/file"
 )
 
 // Layout names what a command writes.

@@ -11,7 +11,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"pinfold/cmd/internal/cli/cmdutil"
-	"pinfold/internal/file"
+	"pinfold/internal/platform/file"
 )
 
 // Output is a file to write.

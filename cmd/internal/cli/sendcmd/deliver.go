@@ -7,9 +7,9 @@ import (
 
 	"golang.org/x/time/rate"
 
-	"pinfold/internal/mailer"
-	"pinfold/internal/retry"
-	"pinfold/internal/sleep"
+	"pinfold/internal/organiser/mailer"
+	"pinfold/internal/platform/retry"
+	"pinfold/internal/platform/sleep"
 )
 
 const (

@@ -8,7 +8,7 @@ import (
 
 	"pinfold/cmd/internal/cli/cmdutil"
 	"pinfold/cmd/internal/harness"
-	"pinfold/internal/mailer/smtptest"
+	"pinfold/internal/organiser/mailer/smtptest"
 )
 
 // replies makes the server give each address its replies at a step, one for each attempt. After that it accepts the address.

@@ -12,7 +12,7 @@ import (
 	"pinfold/client"
 	"pinfold/cmd/internal/cli/servecmd"
 	"pinfold/cmd/internal/harness"
-	"pinfold/internal/mailer/smtptest"
+	"pinfold/internal/organiser/mailer/smtptest"
 )
 
 func TestMain(m *testing.M) { harness.Main(m) }

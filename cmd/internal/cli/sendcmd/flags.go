@@ -9,9 +9,9 @@ import (
 	"strings"
 	"time"
 
-	"pinfold/internal/file"
-	"pinfold/internal/mailer"
-	"pinfold/internal/text"
+	"pinfold/internal/input/text"
+	"pinfold/internal/organiser/mailer"
+	"pinfold/internal/platform/file"
 )
 
 // PasswordVariable can hold the SMTP password. It has no flag, because other users can read a command line.

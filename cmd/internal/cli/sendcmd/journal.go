@@ -14,8 +14,8 @@ import (
 	"strings"
 
 	"pinfold/cmd/internal/cli/cmdutil"
-	"pinfold/internal/file"
-	"pinfold/internal/text"
+	"pinfold/internal/input/text"
+	"pinfold/internal/platform/file"
 )
 
 const journalName = "sent.jsonl"

@@ -10,8 +10,8 @@ import (
 
 	"pinfold/client"
 	"pinfold/cmd/internal/cli/invitecmd"
-	"pinfold/internal/attendees"
-	"pinfold/internal/mailer"
+	"pinfold/internal/organiser/attendees"
+	"pinfold/internal/organiser/mailer"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 

@@ -7,7 +7,7 @@ import (
 
 	"pinfold/cmd/internal/cli/cmdutil"
 	"pinfold/cmd/internal/cli/invitecmd"
-	"pinfold/internal/attendees"
+	"pinfold/internal/organiser/attendees"
 )
 
 // report is the result of a run. It never contains an attendee's link.

@@ -13,11 +13,11 @@ import (
 
 	"pinfold/cmd/internal/cli/cmdutil"
 	"pinfold/cmd/internal/cli/invitecmd"
-	"pinfold/internal/file"
-	"pinfold/internal/letter"
-	"pinfold/internal/mailer"
-	"pinfold/internal/slips"
-	"pinfold/internal/text"
+	"pinfold/internal/input/text"
+	"pinfold/internal/organiser/letter"
+	"pinfold/internal/organiser/mailer"
+	"pinfold/internal/organiser/slips"
+	"pinfold/internal/platform/file"
 )
 
 // The files that this command adds to the directory, besides the journal.

@@ -12,8 +12,8 @@ import (
 
 	"pinfold/cmd/internal/cli/cmdutil"
 	"pinfold/cmd/internal/harness"
-	"pinfold/internal/mailer/smtptest"
-	"pinfold/internal/qrtest"
+	"pinfold/internal/organiser/mailer/smtptest"
+	"pinfold/internal/testkit/qrtest"
 )
 
 const (

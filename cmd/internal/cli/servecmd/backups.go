@@ -13,10 +13,10 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"pinfold/cmd/internal/cli/backupcmd"
-	"pinfold/internal/destination"
-	"pinfold/internal/eventlog"
-	"pinfold/internal/sleep"
-	"pinfold/internal/typed"
+	"pinfold/internal/input/typed"
+	"pinfold/internal/platform/destination"
+	"pinfold/internal/platform/sleep"
+	"pinfold/internal/storage/eventlog"
 	"pinfold/internal/vault"
 	gateway "pinfold/services/gateway/server"
 )

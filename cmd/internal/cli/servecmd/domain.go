@@ -15,9 +15,9 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"pinfold/cmd/internal/cli/cmdutil"
-	"pinfold/internal/certs"
-	"pinfold/internal/certs/acmecert"
-	"pinfold/internal/limits"
+	"pinfold/internal/security/certs"
+	"pinfold/internal/security/certs/acmecert"
+	"pinfold/internal/security/limits"
 	"pinfold/internal/serve"
 	gateway "pinfold/services/gateway/server"
 )

@@ -13,11 +13,11 @@ import (
 
 	"pinfold/cmd/internal/cli/cmdutil"
 	"pinfold/cmd/internal/cli/eventdir"
-	"pinfold/internal/brand"
-	"pinfold/internal/eventlog"
-	"pinfold/internal/fact"
-	"pinfold/internal/rules"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/rules"
+	"pinfold/internal/organiser/brand"
 	"pinfold/internal/serve"
+	"pinfold/internal/storage/eventlog"
 )
 
 // announce records the server's addresses in the data directory until the result is closed. It returns nil if that fails.

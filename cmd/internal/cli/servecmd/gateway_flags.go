@@ -11,11 +11,11 @@ import (
 	"time"
 
 	"pinfold/cmd/internal/cli/cmdutil"
-	"pinfold/internal/fact"
-	"pinfold/internal/limits"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/input/typed"
+	"pinfold/internal/proof/witness"
+	"pinfold/internal/security/limits"
 	"pinfold/internal/serve"
-	"pinfold/internal/typed"
-	"pinfold/internal/witness"
 	gateway "pinfold/services/gateway/server"
 )
 

@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"pinfold/internal/file"
+	"pinfold/internal/platform/file"
 )
 
 // gatewaySecrets lists the secret files that every gateway reads, from its key directory and its secrets directory.

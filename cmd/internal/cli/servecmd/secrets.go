@@ -6,7 +6,7 @@ import (
 	"log/slog"
 	"time"
 
-	"pinfold/internal/access"
+	"pinfold/internal/security/access"
 )
 
 const (

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"pinfold/internal/access"
+	"pinfold/internal/security/access"
 )
 
 // TestOldKeysTurn: the keys turn by their age, however often the process is started again.

@@ -12,11 +12,11 @@ import (
 
 	"google.golang.org/grpc/codes"
 
-	"pinfold/internal/eventlog"
-	"pinfold/internal/file"
-	"pinfold/internal/retry"
+	"pinfold/internal/platform/file"
+	"pinfold/internal/platform/retry"
+	"pinfold/internal/platform/sleep"
 	"pinfold/internal/serve"
-	"pinfold/internal/sleep"
+	"pinfold/internal/storage/eventlog"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 

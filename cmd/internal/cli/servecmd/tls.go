@@ -6,7 +6,7 @@ import (
 	"log/slog"
 	"net"
 
-	"pinfold/internal/certs"
+	"pinfold/internal/security/certs"
 	"pinfold/internal/serve"
 )
 

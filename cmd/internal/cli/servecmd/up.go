@@ -16,11 +16,11 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"pinfold/cmd/internal/cli/cmdutil"
-	"pinfold/internal/access"
-	"pinfold/internal/certs"
-	"pinfold/internal/eventlog"
+	"pinfold/internal/platform/trace"
+	"pinfold/internal/security/access"
+	"pinfold/internal/security/certs"
 	"pinfold/internal/serve"
-	"pinfold/internal/trace"
+	"pinfold/internal/storage/eventlog"
 )
 
 // UpCommand is "pinfold up".

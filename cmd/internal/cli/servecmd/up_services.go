@@ -11,10 +11,10 @@ import (
 	"google.golang.org/grpc"
 
 	"pinfold/cmd/internal/cli/cmdutil"
-	"pinfold/internal/access/gate"
-	"pinfold/internal/certs"
-	"pinfold/internal/eventlog"
+	"pinfold/internal/security/certs"
 	"pinfold/internal/serve"
+	"pinfold/internal/serve/gate"
+	"pinfold/internal/storage/eventlog"
 	gateway "pinfold/services/gateway/server"
 	rewards "pinfold/services/rewards/server"
 	steps "pinfold/services/steps/server"

@@ -12,8 +12,8 @@ import (
 
 	"pinfold/cmd/internal/cli/cmdutil"
 	"pinfold/crowd"
-	"pinfold/internal/fact"
-	"pinfold/internal/rules"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/rules"
 )
 
 // crowdFlags say who meets whom.

@@ -10,7 +10,7 @@ import (
 	"pinfold/client"
 	"pinfold/cmd/internal/cli/cmdutil"
 	"pinfold/cmd/internal/cli/servecmd"
-	"pinfold/internal/access"
+	"pinfold/internal/security/access"
 )
 
 const demoLinks = `Two attendees. Open the links in two different browsers or browser profiles, and press Join in each:

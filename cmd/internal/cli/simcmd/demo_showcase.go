@@ -12,7 +12,7 @@ import (
 
 	"pinfold/client"
 	"pinfold/crowd"
-	"pinfold/internal/sleep"
+	"pinfold/internal/platform/sleep"
 	cardv1 "pinfold/proto/pinfold/card/v1"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )

@@ -11,7 +11,7 @@ import (
 
 	"pinfold/cmd/internal/cli/cmdutil"
 	"pinfold/firmware/host"
-	"pinfold/internal/file"
+	"pinfold/internal/platform/file"
 )
 
 // PinCommand is "pinfold pin". It runs the firmware on this machine and simulates taps, steps and button presses.

@@ -8,10 +8,10 @@ import (
 
 	"google.golang.org/grpc/codes"
 
-	"pinfold/internal/access"
-	"pinfold/internal/fact"
-	"pinfold/internal/kv"
-	"pinfold/internal/roster"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/kv"
+	"pinfold/internal/domain/roster"
+	"pinfold/internal/security/access"
 	"pinfold/internal/serve"
 	"pinfold/internal/vault"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"

@@ -3,10 +3,10 @@ package auth
 import (
 	"context"
 
-	"pinfold/internal/access"
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/statement"
+	"pinfold/internal/security/access"
 	"pinfold/internal/serve"
-	"pinfold/internal/statement"
 	"pinfold/internal/vault"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/services/gateway"

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"pinfold/internal/access"
-	"pinfold/internal/sleep"
+	"pinfold/internal/platform/sleep"
+	"pinfold/internal/security/access"
 )
 
 // revokeAgain is how soon RevokeDenied looks at the codes again while the deny list is unchanged. Another gateway may store a code

@@ -7,13 +7,13 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"pinfold/internal/destination"
-	"pinfold/internal/fact"
-	"pinfold/internal/kv"
-	"pinfold/internal/roster"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/kv"
+	"pinfold/internal/domain/roster"
+	"pinfold/internal/platform/destination"
 	"pinfold/internal/serve"
+	"pinfold/internal/storage/view"
 	"pinfold/internal/vault"
-	"pinfold/internal/view"
 	"pinfold/services/gateway"
 	"pinfold/services/gateway/internal/backoff"
 )

@@ -15,9 +15,9 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
-	"pinfold/internal/retry"
+	"pinfold/internal/platform/retry"
+	"pinfold/internal/platform/sleep"
 	"pinfold/internal/serve"
-	"pinfold/internal/sleep"
 	"pinfold/services/gateway/internal/backoff"
 )
 

@@ -15,10 +15,10 @@ import (
 	"google.golang.org/grpc/backoff"
 	"google.golang.org/grpc/keepalive"
 
-	"pinfold/internal/certs"
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/platform/trace"
+	"pinfold/internal/security/certs"
 	"pinfold/internal/serve"
-	"pinfold/internal/trace"
 	rewardsv1 "pinfold/proto/pinfold/rewards/v1"
 	stepsv1 "pinfold/proto/pinfold/steps/v1"
 	tapv1 "pinfold/proto/pinfold/tap/v1"

@@ -4,7 +4,7 @@ package backoff
 import (
 	"time"
 
-	"pinfold/internal/retry"
+	"pinfold/internal/platform/retry"
 )
 
 const (

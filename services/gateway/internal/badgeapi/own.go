@@ -4,8 +4,8 @@ import (
 	"context"
 	"errors"
 
-	"pinfold/internal/access/gate"
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/serve/gate"
 	"pinfold/internal/vault"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/services/gateway/internal/rpcerr"

@@ -7,9 +7,9 @@ import (
 
 	"google.golang.org/grpc/codes"
 
-	"pinfold/internal/access/gate"
-	"pinfold/internal/badge"
 	"pinfold/internal/serve"
+	"pinfold/internal/serve/gate"
+	"pinfold/internal/social/badge"
 	"pinfold/internal/vault"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/services/gateway/internal/invitationapi"

@@ -3,9 +3,9 @@ package bootstrap
 import (
 	"context"
 
-	"pinfold/internal/merkle"
-	"pinfold/internal/notary"
-	"pinfold/internal/view"
+	"pinfold/internal/proof/merkle"
+	"pinfold/internal/proof/notary"
+	"pinfold/internal/storage/view"
 )
 
 // Keys is the directory that holds this gateway's checkpoint key and the checkpoints signed with it.

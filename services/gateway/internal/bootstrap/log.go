@@ -10,12 +10,12 @@ import (
 
 	"github.com/nats-io/nats.go"
 
-	"pinfold/internal/eventlog"
-	"pinfold/internal/fact"
-	"pinfold/internal/notary"
-	"pinfold/internal/rules"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/rules"
+	"pinfold/internal/platform/sleep"
+	"pinfold/internal/proof/notary"
 	"pinfold/internal/serve"
-	"pinfold/internal/sleep"
+	"pinfold/internal/storage/eventlog"
 	"pinfold/services/gateway/internal/backoff"
 	"pinfold/services/gateway/internal/commit"
 )

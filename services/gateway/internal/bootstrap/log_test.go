@@ -12,10 +12,10 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"pinfold/internal/eventlog"
-	"pinfold/internal/fact"
-	"pinfold/internal/notary"
-	"pinfold/internal/rules"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/rules"
+	"pinfold/internal/proof/notary"
+	"pinfold/internal/storage/eventlog"
 	"pinfold/services/gateway"
 	"pinfold/services/gateway/internal/gatewaytest"
 )

@@ -6,10 +6,10 @@ import (
 	"os"
 	"time"
 
-	"pinfold/internal/eventlog"
-	"pinfold/internal/notary"
+	"pinfold/internal/proof/notary"
 	"pinfold/internal/serve"
-	"pinfold/internal/view"
+	"pinfold/internal/storage/eventlog"
+	"pinfold/internal/storage/view"
 )
 
 // confirmShorter is how far apart a log of several servers must have said twice that it ends before what was signed: a

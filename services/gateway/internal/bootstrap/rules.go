@@ -6,14 +6,14 @@ import (
 	"slices"
 	"strings"
 
-	"pinfold/internal/eventlog"
-	"pinfold/internal/evidence"
-	"pinfold/internal/fact"
-	"pinfold/internal/fold"
-	"pinfold/internal/kv"
-	"pinfold/internal/rules"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/kv"
+	"pinfold/internal/domain/rules"
+	"pinfold/internal/proof/evidence"
 	"pinfold/internal/serve"
-	"pinfold/internal/view"
+	"pinfold/internal/storage/eventlog"
+	"pinfold/internal/storage/fold"
+	"pinfold/internal/storage/view"
 	"pinfold/services/gateway"
 )
 

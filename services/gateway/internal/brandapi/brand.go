@@ -6,10 +6,10 @@ import (
 	"log/slog"
 	"sync"
 
-	"pinfold/internal/brand"
-	"pinfold/internal/fact"
-	"pinfold/internal/fold"
-	"pinfold/internal/view"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/organiser/brand"
+	"pinfold/internal/storage/fold"
+	"pinfold/internal/storage/view"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/services/gateway"
 )

@@ -3,7 +3,7 @@ package clock
 import (
 	"time"
 
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
 )
 
 const (

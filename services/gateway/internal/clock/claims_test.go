@@ -6,7 +6,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
 )
 
 // somewhen is a time of the folds.

@@ -10,11 +10,11 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"pinfold/internal/fact"
-	"pinfold/internal/fold"
-	"pinfold/internal/kv"
-	"pinfold/internal/roster"
-	"pinfold/internal/view"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/kv"
+	"pinfold/internal/domain/roster"
+	"pinfold/internal/storage/fold"
+	"pinfold/internal/storage/view"
 	"pinfold/services/gateway"
 	"pinfold/services/gateway/internal/commit"
 )

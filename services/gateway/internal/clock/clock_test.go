@@ -10,9 +10,9 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"pinfold/internal/eventlog"
-	"pinfold/internal/fact"
-	"pinfold/internal/rules"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/rules"
+	"pinfold/internal/storage/eventlog"
 	"pinfold/services/gateway"
 	"pinfold/services/gateway/internal/backoff"
 	"pinfold/services/gateway/internal/commit"

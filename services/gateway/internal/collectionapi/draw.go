@@ -7,7 +7,7 @@ import (
 
 	"pinfold/art"
 	"pinfold/art/enamel"
-	"pinfold/internal/brand"
+	"pinfold/internal/organiser/brand"
 	"pinfold/internal/serve"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )

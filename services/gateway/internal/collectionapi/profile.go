@@ -3,9 +3,9 @@ package collectionapi
 import (
 	"errors"
 
-	"pinfold/internal/brand"
-	"pinfold/internal/card"
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/organiser/brand"
+	"pinfold/internal/social/card"
 	"pinfold/internal/vault"
 	cardv1 "pinfold/proto/pinfold/card/v1"
 	tapv1 "pinfold/proto/pinfold/tap/v1"

@@ -3,8 +3,8 @@ package commit
 import (
 	"crypto/sha256"
 
-	"pinfold/internal/eventlog"
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/storage/eventlog"
 	"pinfold/services/gateway/internal/recent"
 )
 

@@ -12,8 +12,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"pinfold/internal/eventlog"
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/storage/eventlog"
 	"pinfold/services/gateway/internal/backoff"
 	"pinfold/services/gateway/internal/gatewaytest"
 )

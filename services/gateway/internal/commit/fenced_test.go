@@ -13,12 +13,12 @@ import (
 
 	"google.golang.org/grpc/codes"
 
-	"pinfold/internal/eventlog"
-	"pinfold/internal/fact"
-	"pinfold/internal/fold"
-	"pinfold/internal/kv"
-	"pinfold/internal/limits"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/kv"
+	"pinfold/internal/security/limits"
 	"pinfold/internal/serve"
+	"pinfold/internal/storage/eventlog"
+	"pinfold/internal/storage/fold"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/services/gateway"
 	"pinfold/services/gateway/internal/commit"

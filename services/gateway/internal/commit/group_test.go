@@ -13,10 +13,10 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
-	"pinfold/internal/eventlog"
-	"pinfold/internal/fact"
-	"pinfold/internal/kv"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/kv"
 	"pinfold/internal/serve"
+	"pinfold/internal/storage/eventlog"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/services/gateway"
 	"pinfold/services/gateway/internal/gatewaytest"

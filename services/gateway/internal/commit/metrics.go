@@ -3,8 +3,8 @@ package commit
 import (
 	"github.com/prometheus/client_golang/prometheus"
 
-	"pinfold/internal/eventlog"
 	"pinfold/internal/serve"
+	"pinfold/internal/storage/eventlog"
 )
 
 func newBatches() prometheus.Histogram {

@@ -5,8 +5,8 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"pinfold/internal/eventlog"
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/storage/eventlog"
 	"pinfold/services/gateway/internal/gatewaytest"
 )
 

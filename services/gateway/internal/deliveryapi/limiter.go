@@ -5,7 +5,7 @@ import (
 
 	"golang.org/x/time/rate"
 
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
 	"pinfold/services/gateway/internal/recent"
 )
 

@@ -9,8 +9,8 @@ import (
 	"golang.org/x/time/rate"
 
 	"pinfold/client"
-	"pinfold/internal/eventlog"
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/storage/eventlog"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/services/gateway/internal/gatewaytest"
 	"pinfold/services/gateway/internal/recent"

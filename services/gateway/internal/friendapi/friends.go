@@ -10,12 +10,12 @@ import (
 
 	"google.golang.org/grpc/codes"
 
-	"pinfold/internal/access/gate"
-	"pinfold/internal/brand"
-	"pinfold/internal/card"
-	"pinfold/internal/eventlog"
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/organiser/brand"
 	"pinfold/internal/serve"
+	"pinfold/internal/serve/gate"
+	"pinfold/internal/social/card"
+	"pinfold/internal/storage/eventlog"
 	"pinfold/internal/vault"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	tapv1 "pinfold/proto/pinfold/tap/v1"

@@ -7,8 +7,8 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"pinfold/internal/eventlog"
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/storage/eventlog"
 	tapv1 "pinfold/proto/pinfold/tap/v1"
 	"pinfold/services/gateway/internal/recent"
 )

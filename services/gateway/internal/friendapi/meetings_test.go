@@ -9,8 +9,8 @@ import (
 
 	"google.golang.org/grpc"
 
-	"pinfold/internal/eventlog"
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/storage/eventlog"
 	tapv1 "pinfold/proto/pinfold/tap/v1"
 )
 

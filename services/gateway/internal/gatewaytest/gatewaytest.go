@@ -17,9 +17,9 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
 	"pinfold/internal/serve"
-	"pinfold/internal/testseed"
+	"pinfold/internal/testkit/testseed"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 

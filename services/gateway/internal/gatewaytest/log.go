@@ -8,14 +8,14 @@ import (
 	"testing"
 	"time"
 
-	"pinfold/internal/eventlog"
-	"pinfold/internal/fact"
-	"pinfold/internal/fold"
-	"pinfold/internal/roster"
-	"pinfold/internal/rules"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/roster"
+	"pinfold/internal/domain/rules"
+	"pinfold/internal/domain/statement"
 	"pinfold/internal/serve/servetest"
-	"pinfold/internal/statement"
-	"pinfold/internal/view"
+	"pinfold/internal/storage/eventlog"
+	"pinfold/internal/storage/fold"
+	"pinfold/internal/storage/view"
 )
 
 // NewLog returns an in-memory log that holds the default rules and the time. The faults apply only to later calls.

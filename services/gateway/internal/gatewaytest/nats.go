@@ -9,7 +9,7 @@ import (
 
 	"github.com/nats-io/nats.go"
 
-	"pinfold/internal/eventlog"
+	"pinfold/internal/storage/eventlog"
 )
 
 // NATS is an embedded NATS server. A test can restart it on the same port with another directory.

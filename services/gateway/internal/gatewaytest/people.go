@@ -10,10 +10,10 @@ import (
 	"time"
 
 	"pinfold/client"
-	"pinfold/internal/access"
-	"pinfold/internal/access/gate"
-	"pinfold/internal/fact"
-	"pinfold/internal/statement"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/statement"
+	"pinfold/internal/security/access"
+	"pinfold/internal/serve/gate"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/services/gateway"
 )

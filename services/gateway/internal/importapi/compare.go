@@ -6,9 +6,9 @@ import (
 	"maps"
 	"slices"
 
-	"pinfold/internal/attendees"
-	"pinfold/internal/attendees/match"
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/organiser/attendees"
+	"pinfold/internal/organiser/attendees/match"
 	"pinfold/internal/vault"
 	"pinfold/services/gateway/internal/invitationapi"
 )

@@ -6,8 +6,8 @@ import (
 	"maps"
 	"slices"
 
-	"pinfold/internal/attendees"
-	"pinfold/internal/attendees/match"
+	"pinfold/internal/organiser/attendees"
+	"pinfold/internal/organiser/attendees/match"
 	"pinfold/internal/serve"
 	"pinfold/internal/vault"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"sync"
 
-	"pinfold/internal/attendees"
+	"pinfold/internal/organiser/attendees"
 	"pinfold/internal/vault"
 	"pinfold/services/gateway/internal/invitationapi"
 )

@@ -7,12 +7,12 @@ import (
 
 	"google.golang.org/grpc/codes"
 
-	"pinfold/internal/access"
-	"pinfold/internal/access/gate"
-	"pinfold/internal/attendees"
-	"pinfold/internal/attendees/match"
-	"pinfold/internal/kv"
+	"pinfold/internal/domain/kv"
+	"pinfold/internal/organiser/attendees"
+	"pinfold/internal/organiser/attendees/match"
+	"pinfold/internal/security/access"
 	"pinfold/internal/serve"
+	"pinfold/internal/serve/gate"
 	"pinfold/internal/vault"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )

@@ -5,7 +5,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"pinfold/internal/attendees"
+	"pinfold/internal/organiser/attendees"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 

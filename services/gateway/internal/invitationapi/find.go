@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strings"
 
-	"pinfold/internal/access"
-	"pinfold/internal/kv"
+	"pinfold/internal/domain/kv"
+	"pinfold/internal/security/access"
 	"pinfold/internal/serve"
 	"pinfold/internal/vault"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"

@@ -6,11 +6,11 @@ import (
 	"net/http"
 	"strings"
 
-	"pinfold/internal/attendees"
-	"pinfold/internal/badge"
-	"pinfold/internal/badge/sheets"
+	"pinfold/internal/organiser/attendees"
+	"pinfold/internal/organiser/sheets"
+	"pinfold/internal/organiser/slips"
 	"pinfold/internal/serve"
-	"pinfold/internal/slips"
+	"pinfold/internal/social/badge"
 )
 
 // maxBadgeBytes is enough for the longest details and link, with every character escaped.

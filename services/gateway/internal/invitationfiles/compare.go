@@ -4,8 +4,8 @@ import (
 	"context"
 	"slices"
 
-	"pinfold/internal/attendees"
-	"pinfold/internal/attendees/match"
+	"pinfold/internal/organiser/attendees"
+	"pinfold/internal/organiser/attendees/match"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/services/gateway/internal/importapi"
 )

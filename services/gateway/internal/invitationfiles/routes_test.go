@@ -17,11 +17,11 @@ import (
 
 	"github.com/xuri/excelize/v2"
 
-	"pinfold/internal/access"
-	"pinfold/internal/access/gate"
-	"pinfold/internal/attendees"
-	"pinfold/internal/brand"
-	"pinfold/internal/slips"
+	"pinfold/internal/organiser/attendees"
+	"pinfold/internal/organiser/brand"
+	"pinfold/internal/organiser/slips"
+	"pinfold/internal/security/access"
+	"pinfold/internal/serve/gate"
 )
 
 const invitation = `{"name":"=Ana","email":"ana@example.org","id":"01","code":"abcdefghijklmnop","link":"https://pins.example.org/#pin=abcdefghijklmnop"}` + "\n"

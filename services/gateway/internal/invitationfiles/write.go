@@ -11,10 +11,10 @@ import (
 	"slices"
 	"time"
 
-	"pinfold/internal/access"
-	"pinfold/internal/attendees"
+	"pinfold/internal/organiser/attendees"
+	"pinfold/internal/organiser/slips"
+	"pinfold/internal/security/access"
 	"pinfold/internal/serve"
-	"pinfold/internal/slips"
 )
 
 // maxLink limits a link, in bytes. It fits any host name.

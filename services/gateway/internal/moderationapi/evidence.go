@@ -6,7 +6,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"pinfold/internal/card"
+	"pinfold/internal/social/card"
 	cardv1 "pinfold/proto/pinfold/card/v1"
 )
 

@@ -9,9 +9,9 @@ import (
 	"slices"
 	"strings"
 
-	"pinfold/internal/card"
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
 	"pinfold/internal/serve"
+	"pinfold/internal/social/card"
 	"pinfold/internal/vault"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/services/gateway/internal/cardapi"

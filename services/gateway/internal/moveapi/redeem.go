@@ -6,9 +6,9 @@ import (
 
 	"google.golang.org/grpc/codes"
 
-	"pinfold/internal/fact"
-	"pinfold/internal/kv"
-	"pinfold/internal/roster"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/kv"
+	"pinfold/internal/domain/roster"
 	"pinfold/internal/serve"
 	"pinfold/internal/vault"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"

@@ -6,8 +6,8 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"pinfold/internal/evidence"
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/proof/evidence"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	stepsv1 "pinfold/proto/pinfold/steps/v1"
 	tapv1 "pinfold/proto/pinfold/tap/v1"

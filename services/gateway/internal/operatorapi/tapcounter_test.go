@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"pinfold/internal/eventlog"
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/storage/eventlog"
 )
 
 // TestPace: halves are counted by the minute in which the log stored them, for an hour; a restored log brings old ones.

@@ -3,9 +3,9 @@ package pinorigin
 import (
 	"context"
 
-	"pinfold/internal/fact"
-	"pinfold/internal/kv"
-	"pinfold/internal/roster"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/kv"
+	"pinfold/internal/domain/roster"
 	"pinfold/services/gateway"
 )
 

@@ -15,10 +15,10 @@ import (
 	"google.golang.org/grpc/status"
 	"google.golang.org/grpc/test/bufconn"
 
-	"pinfold/internal/eventlog"
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
 	"pinfold/internal/serve"
 	"pinfold/internal/serve/servetest"
+	"pinfold/internal/storage/eventlog"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	rewardsv1 "pinfold/proto/pinfold/rewards/v1"
 	stepsv1 "pinfold/proto/pinfold/steps/v1"

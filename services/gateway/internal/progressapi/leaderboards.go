@@ -3,9 +3,9 @@ package progressapi
 import (
 	"context"
 
-	"pinfold/internal/access/gate"
-	"pinfold/internal/card"
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/serve/gate"
+	"pinfold/internal/social/card"
 	"pinfold/internal/vault"
 	cardv1 "pinfold/proto/pinfold/card/v1"
 	rewardsv1 "pinfold/proto/pinfold/rewards/v1"

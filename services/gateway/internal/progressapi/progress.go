@@ -9,13 +9,13 @@ import (
 
 	"google.golang.org/grpc/codes"
 
-	"pinfold/internal/access/gate"
-	"pinfold/internal/eventlog"
-	"pinfold/internal/fact"
-	"pinfold/internal/fold"
+	"pinfold/internal/domain/fact"
 	"pinfold/internal/serve"
+	"pinfold/internal/serve/gate"
+	"pinfold/internal/storage/eventlog"
+	"pinfold/internal/storage/fold"
+	"pinfold/internal/storage/view"
 	"pinfold/internal/vault"
-	"pinfold/internal/view"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	logv1 "pinfold/proto/pinfold/log/v1"
 	rewardsv1 "pinfold/proto/pinfold/rewards/v1"

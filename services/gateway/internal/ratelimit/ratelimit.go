@@ -8,10 +8,10 @@ import (
 	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/peer"
 
-	"pinfold/internal/access/gate"
-	"pinfold/internal/fact"
-	"pinfold/internal/limits"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/security/limits"
 	"pinfold/internal/serve"
+	"pinfold/internal/serve/gate"
 )
 
 // Callers rate-limits each caller. It identifies a caller by token if there is one, and otherwise by network address.

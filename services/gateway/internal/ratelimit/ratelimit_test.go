@@ -8,7 +8,7 @@ import (
 	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/peer"
 
-	"pinfold/internal/limits"
+	"pinfold/internal/security/limits"
 )
 
 // TestAddress: who calls is where the connection comes from, and behind a trusted proxy where that says.

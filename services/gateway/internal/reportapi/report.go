@@ -8,12 +8,12 @@ import (
 
 	"google.golang.org/grpc"
 
-	"pinfold/internal/brand"
-	"pinfold/internal/card"
-	"pinfold/internal/eventlog"
-	"pinfold/internal/fact"
-	"pinfold/internal/report"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/organiser/brand"
+	"pinfold/internal/organiser/report"
 	"pinfold/internal/serve"
+	"pinfold/internal/social/card"
+	"pinfold/internal/storage/eventlog"
 	"pinfold/internal/vault"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	stepsv1 "pinfold/proto/pinfold/steps/v1"

@@ -8,8 +8,8 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"pinfold/internal/fact"
-	"pinfold/internal/report"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/organiser/report"
 	stepsv1 "pinfold/proto/pinfold/steps/v1"
 )
 

@@ -8,11 +8,11 @@ import (
 
 	"google.golang.org/grpc/codes"
 
-	"pinfold/internal/access"
-	"pinfold/internal/access/gate"
-	"pinfold/internal/fact"
-	"pinfold/internal/kv"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/kv"
+	"pinfold/internal/security/access"
 	"pinfold/internal/serve"
+	"pinfold/internal/serve/gate"
 	"pinfold/internal/vault"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/services/gateway"

@@ -5,7 +5,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
 )
 
 // list summarises the app's copy of the friends or the requests, in 40 bytes per item. It holds no cards.

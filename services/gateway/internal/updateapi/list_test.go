@@ -9,8 +9,8 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"pinfold/internal/fact"
-	"pinfold/internal/testseed"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/testkit/testseed"
 	tapv1 "pinfold/proto/pinfold/tap/v1"
 )
 

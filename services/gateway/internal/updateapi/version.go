@@ -8,7 +8,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"pinfold/internal/brand"
+	"pinfold/internal/organiser/brand"
 )
 
 // digest identifies content. It depends on nothing else, so all gateways compute the same versions.

@@ -10,13 +10,13 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"pinfold/internal/eventlog"
-	"pinfold/internal/fact"
-	"pinfold/internal/fold"
-	"pinfold/internal/roster"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/roster"
+	"pinfold/internal/platform/sleep"
 	"pinfold/internal/serve"
-	"pinfold/internal/sleep"
-	"pinfold/internal/view"
+	"pinfold/internal/storage/eventlog"
+	"pinfold/internal/storage/fold"
+	"pinfold/internal/storage/view"
 	"pinfold/services/gateway/internal/backend"
 	"pinfold/services/gateway/internal/backoff"
 )

@@ -1,7 +1,7 @@
 package watch
 
 import (
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
 	"pinfold/internal/vault"
 )
 

@@ -3,8 +3,8 @@ package watch
 import (
 	"testing"
 
-	"pinfold/internal/access"
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/security/access"
 	"pinfold/internal/vault"
 )
 

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"sync"
 
-	"pinfold/internal/access"
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/security/access"
 )
 
 // Topics is a set of the parts of a wearer's data that an update stream carries.

@@ -6,9 +6,9 @@ import (
 	"context"
 	"errors"
 
-	"pinfold/internal/fact"
-	"pinfold/internal/kv"
-	"pinfold/internal/roster"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/kv"
+	"pinfold/internal/domain/roster"
 	"pinfold/internal/vault"
 	"pinfold/services/gateway"
 	"pinfold/services/gateway/internal/commit"

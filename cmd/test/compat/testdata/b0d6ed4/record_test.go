@@ -17,7 +17,7 @@ import (
 	"google.golang.org/protobuf/encoding/protojson"
 
 	"pinfold/internal/crowd"
-	"pinfold/internal/fact"
+	"pinfold/internal/domain/fact"
 	stepsv1 "pinfold/proto/pinfold/steps/v1"
 )
 

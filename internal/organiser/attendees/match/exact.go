@@ -1,0 +1,184 @@
+package match
+
+import (
+	"slices"
+
+	"pinfold/internal/organiser/attendees"
+)
+
+type row struct {
+	attendees.Attendee
+	person
+	cancelled bool
+
+	known  int
+	kind   Kind // NewHolder or Ambiguous, if a pass has settled the row without an invitation
+	others []int
+}
+
+func (r *row) open() bool { return r.known < 0 && r.kind == 0 }
+
+type invitation struct {
+	Known
+	person
+	taken bool
+}
+
+// matcher pairs in passes, from the strongest evidence to the weakest. Each pass sees only what the earlier ones left.
+type matcher struct {
+	rows       []*row
+	known      []*invitation
+	byIdentity map[string][]int
+	pairs      int
+
+	hasNames, hasEmails, hasOrganisations bool
+	ignored                               []attendees.Field
+}
+
+func newMatcher(list *attendees.List, known []Known) *matcher {
+	m := &matcher{byIdentity: map[string][]int{}, ignored: list.Ignored}
+	for i, a := range slices.Concat(list.Attendees, list.Cancelled) {
+		m.rows = append(m.rows, &row{Attendee: a, person: fold(a.Details), cancelled: i >= len(list.Attendees), known: -1})
+		m.hasNames, m.hasEmails = m.hasNames || a.Name != "", m.hasEmails || a.Email != ""
+		m.hasOrganisations = m.hasOrganisations || a.Organisation != ""
+	}
+	for k, one := range known {
+		m.known = append(m.known, &invitation{Known: one, person: fold(one.Details)})
+		for _, id := range one.Identities {
+			if id != "" {
+				m.byIdentity[id] = append(m.byIdentity[id], k)
+			}
+		}
+	}
+	return m
+}
+
+func (m *matcher) pair(r *row, k int) {
+	r.known, m.known[k].taken = k, true
+	m.pairs++
+}
+
+// openRows yields the rows that no pass has settled. Cancelled rows come last.
+func (m *matcher) openRows(yield func(*row) bool) {
+	for _, r := range m.rows {
+		if r.open() && !yield(r) {
+			return
+		}
+	}
+}
+
+// pairByIdentity gives each open row the first free invitation that has the row's identity or alias, and that fits.
+func (m *matcher) pairByIdentity(id func(*row) string, fits func(*row, *invitation) bool) {
+	for r := range m.openRows {
+		for _, k := range m.byIdentity[id(r)] {
+			if !m.known[k].taken && fits(r, m.known[k]) {
+				m.pair(r, k)
+				break
+			}
+		}
+	}
+}
+
+func identityOf(r *row) string { return r.Identity }
+func aliasOf(r *row) string    { return r.Alias }
+
+// pairExact pairs the people whose name and address are unchanged. An invitation follows its person, not its ticket.
+func (m *matcher) pairExact() {
+	same := func(r *row, k *invitation) bool {
+		return k.State != StateRemoved && r.name == k.name && r.email == k.email
+	}
+	m.pairByIdentity(identityOf, func(r *row, k *invitation) bool { return same(r, k) && r.ticket == k.ticket })
+	m.pairByIdentity(identityOf, same)
+	m.pairByIdentity(aliasOf, same)
+
+	both := func(p person) string {
+		if p.name == "" && p.email == "" {
+			return ""
+		}
+		return p.name + "\x00" + p.email
+	}
+	people := m.index(both, nil)
+	for r := range m.openRows {
+		people.pairFirst(r)
+	}
+
+	// A different order is a different ticket, but people who have swapped tickets keep their links.
+	free, displaced := map[string][]int{}, map[string][]int{}
+	for k, one := range m.known {
+		if !one.taken && one.name != "" {
+			free[both(one.person)] = append(free[both(one.person)], k)
+		}
+	}
+	for _, r := range m.rows {
+		for _, k := range m.byIdentity[r.Identity] {
+			if one := m.known[k]; !one.taken && one.name != "" && r.Alias != "" {
+				displaced[both(one.person)] = append(displaced[both(one.person)], k)
+			}
+		}
+	}
+	for r := range m.openRows {
+		queues := displaced
+		if r.Alias != "" && len(m.byIdentity[r.Identity]) > 0 {
+			queues = free
+		}
+		if k := m.firstFree(queues, both(r.person)); k >= 0 {
+			m.pair(r, k)
+		}
+	}
+}
+
+// pairTickets pairs the tickets whose identity is known, but whose details have changed or were erased.
+func (m *matcher) pairTickets() {
+	removed := func(_ *row, k *invitation) bool { return k.State == StateRemoved }
+	m.pairByIdentity(aliasOf, removed)
+	current := func(r *row, k *invitation) bool { return k.State != StateRemoved && related(r.ticket, k.ticket) }
+	corrected := func(r *row, k *invitation) bool { return current(r, k) && m.isCorrection(r, k) }
+	m.pairByIdentity(identityOf, func(r *row, k *invitation) bool { return corrected(r, k) && k.State != StateCancelled })
+	m.pairByIdentity(identityOf, corrected)
+	m.pairByIdentity(aliasOf, corrected)
+	m.pairByIdentity(identityOf, func(r *row, k *invitation) bool { // a swap after joining leaves the earlier reference in the details
+		return k.State == StateJoined && compareNames(r.Name, k.Name) >= similar
+	})
+	m.pairByIdentity(identityOf, func(r *row, k *invitation) bool { return removed(r, k) && !isStranger(r, k) })
+	for r := range m.openRows { // a new holder, or the erased person with another name and address
+		for _, k := range m.byIdentity[r.Identity] {
+			if !m.known[k].taken && removed(r, m.known[k]) {
+				r.kind, r.others = Ambiguous, []int{k}
+			}
+		}
+	}
+	m.pairByIdentity(identityOf, func(r *row, k *invitation) bool { return r.cancelled && current(r, k) })
+}
+
+// isStranger reports whether a row with the ticket id of a removed invitation is known to have neither its name nor its address.
+func isStranger(r *row, k *invitation) bool {
+	return r.Alias != "" && !r.cancelled && (k.Traced || len(k.Traces) > 0) &&
+		!slices.ContainsFunc(r.traces(), func(trace string) bool { return slices.Contains(k.Traces, trace) })
+}
+
+// isCorrection tells a correction from a new holder of the same ticket.
+func (m *matcher) isCorrection(r *row, k *invitation) bool {
+	switch {
+	case r.email == k.email: // the link reaches nobody new
+		return true
+	case r.name == k.name && r.name != "", k.name == "" && k.email == "":
+		return true
+	case r.name == "" || k.name == "":
+		return r.email == "" || k.email == "" || similarAddresses(r.email, k.email)
+	case k.State == StateJoined: // nothing is changed, and a second invitation could become a second account
+		return compareNames(r.Name, k.Name) != different
+	}
+	return compareNames(r.Name, k.Name) >= similar && (r.email == "" || k.email == "" || similarAddresses(r.email, k.email))
+}
+
+// firstFree returns the first invitation of a queue that is not taken, or -1. It drops the taken ones, so that each is seen once.
+func (m *matcher) firstFree(queues map[string][]int, key string) int {
+	for queue := queues[key]; len(queue) > 0; queue = queue[1:] {
+		if !m.known[queue[0]].taken {
+			queues[key] = queue
+			return queue[0]
+		}
+	}
+	delete(queues, key)
+	return -1
+}

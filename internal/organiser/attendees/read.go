@@ -1,0 +1,164 @@
+package attendees
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+
+	"pinfold/internal/input/table"
+)
+
+// Options replace what the reader would detect.
+type Options struct {
+	Columns Overrides
+	Sheet   string // the sheet of a workbook
+	MaxRows int    // if above 0, reading stops with ErrTooManyRows after this many rows
+	// Statuses decide about the status values that they name.
+	Statuses Statuses
+}
+
+// ErrTooManyRows reports a list that exceeds Options.MaxRows or table.MaxRows. Test for it with errors.Is.
+var ErrTooManyRows = table.ErrTooManyRows
+
+// Read reads the list in a CSV, TSV or xlsx file.
+func Read(path string, opts Options) (*List, error) {
+	t, err := table.Open(path, opts.table())
+	if err != nil {
+		return nil, err
+	}
+	list, err := read(t, opts)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", path, err)
+	}
+	return list, nil
+}
+
+// Parse is like Read, for the content of a file.
+func Parse(data []byte, opts Options) (*List, error) {
+	t, err := table.Parse(data, opts.table())
+	if err != nil {
+		return nil, err
+	}
+	return read(t, opts)
+}
+
+func (o Options) table() table.Options {
+	opts := table.Options{Header: o.rateHeader, Sheet: o.Sheet, RateSheet: rateSheet}
+	if o.MaxRows > 0 {
+		const titles = 100 // the table's quick count includes the rows above the header
+		opts.MaxRows = min(o.MaxRows+titles, table.MaxRows)
+	}
+	return opts
+}
+
+// rateHeader prefers the row, and so the sheet, that says most about attendees. In a pretix workbook that is "Order positions".
+func (o Options) rateHeader(r table.Row) int {
+	if slices.ContainsFunc(r.Cells, func(cell string) bool { return emailIn(cell) == clean(cell) && isEmail(cell) }) {
+		return 0
+	}
+	rating, found := 0, detect(r.Cells)
+	for _, wanted := range o.Columns {
+		if isHeaderName(wanted) && findColumn(r.Cells, wanted) >= 0 {
+			rating += 100
+		}
+	}
+	people, known := rating > 0 || found.namesPeople(), found.columns()
+	for _, column := range known {
+		rating += int(buyer-column.owner) + 1
+	}
+	if people && len(known) > 1 { // known headers count far more than interpreted ones
+		rating *= 16
+	}
+	for _, cell := range r.Cells {
+		if _, ok := lookUpHeader(cell); ok {
+			continue
+		}
+		switch guess := interpret(cell); {
+		case guess.field != Email && !slices.Contains(nameFields, guess.field):
+		case guess.sure:
+			people, rating = true, rating+2
+		case len(r.Cells) > 1: // a title has one cell
+			people, rating = true, rating+1
+		}
+	}
+	if !people {
+		return 0
+	}
+	return rating
+}
+
+// isHeaderName reports whether an override names its column by header.
+func isHeaderName(wanted string) bool {
+	_, err := strconv.Atoi(wanted)
+	return err != nil && wanted != ""
+}
+
+var errEmpty = errors.New("the list has no attendees")
+
+func read(t *table.Table, opts Options) (*List, error) {
+	p, err := newPlan(t, opts.Columns)
+	if err != nil {
+		return nil, err
+	}
+	b := &builder{
+		layout: p.layout, statuses: statusReader{opts.Statuses, map[int]*unknownStatuses{}}, doubts: newDoubts(p.survey, p.layout, opts.Columns),
+		product: p.product(), extras: map[int]bool{}, givenUp: map[purchase]bool{},
+	}
+	if len(t.Others) > 0 {
+		b.orders = map[string]bool{}
+	}
+	for _, r := range t.Above {
+		if slices.ContainsFunc(r.Cells, isEmail) {
+			b.skip(r.Line, "above the header")
+		}
+	}
+	for r, err := range t.Rows() {
+		if err != nil {
+			return nil, err
+		}
+		if opts.MaxRows > 0 && len(b.coming)+len(b.skipped) >= opts.MaxRows {
+			return nil, ErrTooManyRows
+		}
+		if n := len(t.Header.Cells); t.Sheet == "" && n > 0 && len(r.Cells) > n { // its values may have moved into the wrong columns
+			return nil, tooManyValues(t, r)
+		}
+		if len(b.coming) == 0 && len(b.skipped) < p.headings {
+			b.skip(r.Line, "taken for the header, because it has no email address")
+		} else if err := b.add(r.Line, r.Cells); err != nil {
+			return nil, err
+		}
+		if n := len(b.coming); r.Hidden && n > 0 && b.coming[n-1].Line == r.Line {
+			b.doubts.hidden.add(r.Line)
+		}
+	}
+	if len(b.coming)+len(b.skipped) == 0 {
+		return nil, errEmpty
+	}
+	list, err := b.finish()
+	if err != nil {
+		return nil, err
+	}
+	list.Sheet = t.Sheet
+	list.Ignored = slices.DeleteFunc(slices.Clone(Fields()), func(f Field) bool { header, chosen := opts.Columns[f]; return !chosen || header != "" })
+	if len(list.Attendees) == 0 {
+		list.Warnings = []string{nobodyInvited(list.Skipped, len(list.Cancelled))}
+	}
+	list.Warnings = slices.Concat(list.Warnings, b.doubts.addressWarnings(b.layout, list.Attendees), p.warnings, otherSheets(t, list, b.orders),
+		b.statuses.warnings(b.layout), b.doubts.otherWarnings(b.layout))
+	return list, nil
+}
+
+// tooManyValues explains a row that is longer than the header. Survey tools write the questions in one row and their parts in the next,
+// which is empty below the first columns.
+func tooManyValues(t *table.Table, r table.Row) error {
+	advice := "put quotes around a value that contains the separator, or give every column a header"
+	upper, lower := t.Header, r
+	if n := len(t.Above); n > 0 && t.Header.Cell(0) == "" {
+		upper, lower = t.Above[n-1], t.Header
+	}
+	if lower.Line == upper.Line+1 && len(upper.Cells) > 1 && upper.Cell(0) != "" && lower.Cell(0) == "" && !slices.ContainsFunc(lower.Cells, isEmail) {
+		advice = fmt.Sprintf("the header seems to take two rows, lines %d and %d: combine them into one row with a header for every column", upper.Line, lower.Line)
+	}
+	return fmt.Errorf("line %d: %d values, but the header has %d: %s", r.Line, len(r.Cells), len(t.Header.Cells), advice)
+}

@@ -1,0 +1,68 @@
+package brand
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+
+	"pinfold/internal/input/text"
+	"pinfold/internal/platform/file"
+)
+
+const maxAccentSize, maxTeamsSize = 1024, 1 << 20
+
+// asset is the converted content of the file for one role.
+type asset struct {
+	from    entry
+	content []byte // if err is set, the last valid content
+	err     error
+}
+
+// updated converts the file, unless it is the one that the asset was made from.
+func (a asset) updated(r role, e entry) asset {
+	if a.from.path == e.path && a.from.Size() == e.Size() && a.from.ModTime().Equal(e.ModTime()) && a.from.Mode() == e.Mode() {
+		return a
+	}
+	content, err := convert(r, e)
+	if err != nil {
+		return asset{from: e, content: a.content, err: err}
+	}
+	return asset{from: e, content: content}
+}
+
+func convert(r role, e entry) ([]byte, error) {
+	if !e.Mode().IsRegular() {
+		return nil, fmt.Errorf("%s: not a regular file, or a broken link: replace it with a copy of the file", e.path)
+	}
+	limit, converter := int64(maxFileSize), makePicture
+	switch {
+	case r == logoRole:
+		converter = makeLogo
+	case r == accentRole:
+		limit, converter = maxAccentSize, makeAccent
+	case r == teamsRole:
+		limit, converter = maxTeamsSize, checkTeams
+	case r.isForTeams():
+		converter = makeTeamPicture
+	}
+	data, err := file.Read(e.path, limit)
+	if _, tooLarge := errors.AsType[*file.TooLargeError](err); tooLarge {
+		return nil, fmt.Errorf("%w: save a smaller file", err)
+	} else if err != nil {
+		return nil, err
+	}
+	if data, err = converter(data); err != nil {
+		return nil, fmt.Errorf("%s: %w", e.path, err)
+	}
+	return data, nil
+}
+
+// makeAccent converts a text file to "#rrggbb". An empty file sets no colour.
+func makeAccent(data []byte) ([]byte, error) {
+	value, err := text.Decode(data)
+	if value = strings.Trim(strings.TrimSpace(value), `"'; `); err != nil || value == "" {
+		return nil, err
+	}
+	c, err := parseColour(value)
+	return []byte(c.String()), err
+}

@@ -1,0 +1,166 @@
+package brand
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"log/slog"
+	"maps"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/platform/sleep"
+)
+
+// pollInterval is how often a running gateway looks for changed files.
+const pollInterval = 2 * time.Second
+
+// Event is everything that the pages show of an event. It is immutable.
+type Event struct {
+	Look
+	Collectibles []fact.Sport      // in the order of the rules
+	Pictures     map[string][]byte // square JPEGs by collectible id, for those that have one
+	Teams        []Team            // in the organiser's order
+
+	teams teamIndex
+}
+
+// FromRules returns the Event of rules without a branding directory.
+func FromRules(r fact.Rules) *Event { return &Event{Look: Look{Name: r.Name}, Collectibles: r.Sports} }
+
+func (e *Event) follows(r fact.Rules) bool {
+	return e.Name == r.Name && slices.Equal(e.Collectibles, r.Sports)
+}
+
+// Source follows the rules in force and a branding directory. It is safe for concurrent use.
+type Source struct {
+	dir    string
+	rules  func() (fact.Rules, error)
+	logger *slog.Logger
+
+	current  atomic.Pointer[Event]
+	problems atomic.Pointer[[]string]
+
+	mu       sync.Mutex // serialises refreshes
+	assets   map[role]asset
+	warnings []string
+}
+
+// NewSource returns a Source for a directory, which may be "" for none. It reads nothing yet.
+func NewSource(dir string, rules func() (fact.Rules, error), logger *slog.Logger) *Source {
+	s := &Source{dir: dir, rules: rules, logger: logger}
+	s.current.Store(&Event{})
+	s.problems.Store(new([]string))
+	return s
+}
+
+// Look returns the current look.
+func (s *Source) Look() Look { return s.Event().Look }
+
+// Event returns the current Event. It returns the same pointer until the rules or the files change.
+func (s *Source) Event() *Event {
+	if r, err := s.rules(); err == nil && !s.current.Load().follows(r) {
+		_ = s.Refresh() // Run and Reasons report the errors.
+	}
+	return s.current.Load()
+}
+
+// Reasons returns one line for each file that cannot be used.
+func (s *Source) Reasons() []string { return *s.problems.Load() }
+
+// Run refreshes the Source and logs each new error once, until the context ends.
+func (s *Source) Run(ctx context.Context) error {
+	var logged []string
+	for s.dir != "" && sleep.For(ctx, pollInterval) {
+		_ = s.Refresh()
+		problems := s.Reasons()
+		for _, problem := range problems {
+			if !slices.Contains(logged, problem) {
+				s.logger.Error("a branding file cannot be used; fix it before the next restart", "error", problem)
+			}
+		}
+		logged = problems
+	}
+	return nil
+}
+
+// Refresh reads the rules and the files that changed, and logs new warnings. It returns the errors of all files that cannot be used.
+// Such a file keeps its last valid content, and the other files still take effect.
+func (s *Source) Refresh() error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	r, err := s.rules()
+	if err != nil {
+		return err
+	}
+	errs := s.readFiles(r.Sports)
+	var problems []string
+	for _, err := range errs {
+		problems = append(problems, err.Error())
+	}
+	s.problems.Store(&problems)
+
+	e := FromRules(r)
+	e.Accent, e.Logo, e.Pictures = string(s.assets[accentRole].content), s.assets[logoRole].content, map[string][]byte{}
+	for _, c := range r.Sports {
+		if picture := s.assets[role(c.ID)].content; picture != nil {
+			e.Pictures[c.ID] = picture
+		}
+	}
+	e.Teams = teamsIn(s.assets)
+	old := s.current.Load()
+	if !old.follows(r) || old.Accent != e.Accent || !bytes.Equal(old.Logo, e.Logo) || !maps.EqualFunc(old.Pictures, e.Pictures, bytes.Equal) ||
+		!slices.EqualFunc(old.Teams, e.Teams, Team.equal) {
+		e.teams = indexTeams(e.Teams)
+		s.current.Store(e)
+	}
+	return errors.Join(errs...)
+}
+
+// Load is Refresh for a program's start. It ignores errors in team files, because earlier releases ignored files with those names.
+// Reasons still reports them.
+func (s *Source) Load() error {
+	err := s.Refresh()
+	if joined, ok := err.(interface{ Unwrap() []error }); ok { // Refresh joins the errors of the files
+		return errors.Join(slices.DeleteFunc(joined.Unwrap(), func(err error) bool { return errors.As(err, new(teamFileError)) })...)
+	}
+	return err
+}
+
+func (s *Source) readFiles(collectibles []fact.Sport) (errs []error) {
+	if s.dir == "" || len(collectibles) == 0 { // A gateway has no rules until it has read the start of its log.
+		return nil
+	}
+	files, warnings, err := assign(s.dir, collectibles)
+	if err != nil {
+		return []error{err}
+	}
+	assets := make(map[role]asset, len(files))
+	update := func(files map[role]entry) {
+		for _, r := range slices.Sorted(maps.Keys(files)) {
+			assets[r] = s.assets[r].updated(r, files[r])
+			if err := assets[r].err; err != nil && r.isForTeams() {
+				errs = append(errs, teamFileError{err})
+			} else if err != nil {
+				errs = append(errs, err)
+			}
+		}
+	}
+	update(files)
+	files, more, err := assignTeamPictures(s.dir, teamsIn(assets))
+	if err != nil {
+		return append(errs, teamFileError{err})
+	}
+	update(files)
+	warnings = append(warnings, more...)
+	for _, warning := range warnings {
+		if !slices.Contains(s.warnings, warning) {
+			s.logger.Warn(warning)
+		}
+	}
+	s.assets, s.warnings = assets, warnings
+	return errs
+}

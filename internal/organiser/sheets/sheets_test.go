@@ -1,0 +1,175 @@
+package sheets_test
+
+import (
+	"bytes"
+	"encoding/xml"
+	"errors"
+	"fmt"
+	"image"
+	"image/color"
+	"image/png"
+	"io"
+	"slices"
+	"strings"
+	"testing"
+
+	"pinfold/internal/organiser/brand"
+	"pinfold/internal/organiser/sheets"
+	"pinfold/internal/organiser/slips"
+	"pinfold/internal/social/badge"
+)
+
+// people covers many scripts, wide letters, markup, a blank badge and the longest details that the gateway accepts.
+var people = []sheets.Badge{
+	{Name: "José Díaz", Organisation: "Acme Robotics"},
+	{Name: "山田 太郎", Organisation: "株式会社サンプル研究所"},
+	{Name: "فاطمة عبد الرحمن (د.)", Organisation: "Example Labs, Inc."},
+	{Name: "Maria da Conceição Albuquerque de Vasconcelos e Sá", Organisation: "Federal Institute for Applied Materials Research and Testing, Northern Campus"},
+	{},
+	{Name: "Ben Okafor"},
+	{Name: "נועה בן־דוד", Organisation: "מכון המחקר (צפון)"},
+	{Name: "Anne-Sophie Montgomery-Hammersmith", Organisation: "WORLDWIDE WOMEN MAKERS"},
+	{Name: "ณัฐฐิญา ศรีสุวรรณ์", Organisation: "มหาวิทยาลัยตัวอย่าง"},
+	{Name: "श्रीमती प्रियंका त्रिपाठी", Organisation: "उदाहरण संस्थान"},
+	{Name: "Zoë 🦊 👩‍💻 김민준", Organisation: `<script>alert("&")</script>`},
+	{Name: strings.Repeat("Wolfeschlegel", 19), Organisation: strings.Repeat("Very long name ", 17)},
+	{Name: strings.Repeat("寿限無", 12), Organisation: strings.Repeat("国際", 20)},
+	{Name: "Nguyễn Thị Phương Thảo Hường", Organisation: "Đại học Ví dụ"},
+	{Name: "MOHAMMED OMONDI", Organisation: "MMM WWW"},
+	{Name: "Людмила Щербакова", Organisation: "Παράδειγμα Α.Ε."},
+	{Name: "சுப்பிரமணியன் கிருஷ்ணமூர்த்தி", Organisation: "ഉദാഹരണ സർവ്വകലാശാല"},
+	{Name: "Li", Organisation: "X"},
+}
+
+func badges(address string, n int) []sheets.Badge {
+	list := make([]sheets.Badge, n)
+	for i := range list {
+		list[i] = people[i%len(people)]
+		list[i].Link = badge.ID{byte(i), byte(i >> 8), 0xa7, 0x31, 0x5c, byte(37 * i)}.Link(address)
+	}
+	return list
+}
+
+func lookWithLogo(t testing.TB, name, accent string) brand.Look {
+	t.Helper()
+	logo := image.NewRGBA(image.Rect(0, 0, 256, 128))
+	for i := range 256 * 128 {
+		x, y := i%256, i/256
+		logo.Set(x, y, color.White)
+		if (x%128-64)*(x%128-64)+(y-64)*(y-64) < 50*50 {
+			logo.Set(x, y, color.RGBA{uint8(x), 40, 140, 255})
+		}
+	}
+	var b bytes.Buffer
+	if err := png.Encode(&b, logo); err != nil {
+		t.Fatal(err)
+	}
+	return brand.Look{Name: name, Accent: accent, Logo: b.Bytes()}
+}
+
+func write(t *testing.T, o sheets.Options, list []sheets.Badge) string {
+	t.Helper()
+	var b strings.Builder
+	if err := sheets.Write(&b, o, list); err != nil {
+		t.Fatal(err)
+	}
+	return b.String()
+}
+
+// imageText returns the text of a badge's image without spaces. It fails unless the image is well-formed and has only drawing elements.
+func imageText(t *testing.T, o sheets.Options, b sheets.Badge) string {
+	t.Helper()
+	var svg bytes.Buffer
+	if err := sheets.WriteSVG(&svg, o, b); err != nil {
+		t.Fatal(err)
+	}
+	var text strings.Builder
+	for decoder := xml.NewDecoder(&svg); ; {
+		token, err := decoder.Token()
+		if errors.Is(err, io.EOF) {
+			return withoutSpaces(text.String())
+		} else if err != nil {
+			t.Fatal(err)
+		}
+		switch token := token.(type) {
+		case xml.CharData:
+			text.Write(token)
+		case xml.StartElement:
+			if !slices.Contains(strings.Fields("svg style defs g use image clipPath rect circle path text textPath"), token.Name.Local) {
+				t.Errorf("unexpected element %s", token.Name.Local)
+			}
+		}
+	}
+}
+
+func withoutSpaces(text string) string { return strings.Join(strings.Fields(text), "") }
+
+func TestNamesAreCompleteOrVisiblyShortened(t *testing.T) {
+	look := lookWithLogo(t, "R&D </title><img src=x>", "#c2185b")
+	for _, kind := range []sheets.Kind{sheets.NameBadges, sheets.Buttons} {
+		for i, b := range badges("https://pins.example.org", len(people)) {
+			got := imageText(t, sheets.Options{Look: look, Kind: kind, Paper: slips.A4, Language: slips.Languages()[i%3]}, b)
+			want := []string{look.Name, b.Name}
+			if len(b.Name) > 200 {
+				want = []string{b.Name[:40], "…"}
+			} else if kind == sheets.NameBadges {
+				want = append(want, b.Organisation)
+			}
+			for _, text := range want {
+				if !strings.Contains(got, withoutSpaces(text)) {
+					t.Errorf("%s: %q is missing from %s", kind, text, got)
+				}
+			}
+		}
+	}
+}
+
+func FuzzImageIsWellFormed(f *testing.F) {
+	f.Add("Ana\x00\x1b\ufffe\xff ]]>", "\u202e\u0301")
+	f.Add(" ", strings.Repeat("-", 300))
+	f.Fuzz(func(t *testing.T, name, organisation string) {
+		for _, kind := range []sheets.Kind{sheets.NameBadges, sheets.Buttons} {
+			o := sheets.Options{Look: brand.Look{Name: organisation}, Kind: kind, Paper: slips.A4, Language: "en"}
+			imageText(t, o, sheets.Badge{Name: name, Organisation: organisation, Link: "https://pins.example.org"})
+		}
+	})
+}
+
+func TestArtworkIsDefinedOnce(t *testing.T) {
+	o := sheets.Options{Look: lookWithLogo(t, "Harbour Days", ""), Kind: sheets.NameBadges, Paper: slips.Letter, Language: "en"}
+	one, many := write(t, o, badges("https://pins.example.org", 1)), write(t, o, badges("https://pins.example.org", 101))
+	if a, b := strings.Count(one, ";base64,"), strings.Count(many, ";base64,"); a == 0 || a != b {
+		t.Errorf("one badge has %d embedded images, and many have %d", a, b)
+	}
+	if each := (len(many) - len(one)) / 100; each > 4000 {
+		t.Errorf("each badge adds %d bytes, want at most 4000", each)
+	}
+}
+
+func TestWriteErrors(t *testing.T) {
+	list, valid := badges("https://pins.example.org", 1), sheets.Options{Kind: sheets.Buttons, Paper: slips.A4, Language: "en"}
+	r, closed := io.Pipe()
+	_ = r.Close()
+	for want, err := range map[string]error{
+		"use a4 or letter":         sheets.Write(io.Discard, sheets.Options{Kind: sheets.Buttons, Paper: "a5", Language: "en"}, list),
+		"use badges or buttons":    sheets.Write(io.Discard, sheets.Options{Kind: "hats", Paper: slips.A4, Language: "en"}, list),
+		"use one of en, ja, fr":    sheets.WriteSVG(io.Discard, sheets.Options{Kind: sheets.Buttons, Paper: slips.A4, Language: "de"}, list[0]),
+		"use a shorter public URL": sheets.Write(io.Discard, valid, badges(strings.Repeat("x", 3000), 1)),
+		"closed pipe":              sheets.Write(closed, valid, list),
+	} {
+		if !strings.Contains(fmt.Sprint(err), want) {
+			t.Errorf("got %v, want %q", err, want)
+		}
+	}
+}
+
+func BenchmarkWriteFile(b *testing.B) {
+	o := sheets.Options{Look: lookWithLogo(b, "Harbour Days", ""), Kind: sheets.NameBadges, Paper: slips.A4, Language: "en"}
+	list := badges("https://pins.example.org", sheets.PerFile)
+	b.ReportAllocs()
+	for b.Loop() {
+		if err := sheets.Write(io.Discard, o, list); err != nil {
+			b.Fatal(err)
+		}
+	}
+}

@@ -1,0 +1,62 @@
+//go:build browser
+
+package slips_test
+
+import (
+	"flag"
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+
+	"pinfold/internal/organiser/brand"
+	"pinfold/internal/organiser/slips"
+	"pinfold/internal/testkit/browsertest"
+	"pinfold/internal/testkit/qrtest"
+)
+
+var keep = flag.String("keep", "", "directory in which to keep the printed slips")
+
+// overflowing lists the parts of slips that are cut off or reach outside their slip.
+const overflowing = `[...document.querySelectorAll("article, .person, header")]
+	.filter(e => e.scrollHeight > e.clientHeight + 1 || e.scrollWidth > e.clientWidth + 1).map(e => e.innerText)`
+
+func TestPrintedSlipsScan(t *testing.T) {
+	b := browsertest.Start(t, browsertest.Chromium)
+	dir := *keep
+	if dir == "" {
+		dir = t.TempDir()
+	}
+	for _, c := range []struct {
+		paper             slips.Paper
+		language, address string
+		look              brand.Look
+	}{
+		{slips.Letter, "en", "https://pins.example.org", lookWithLogo(t, "Harbour Days 2027")},
+		{slips.A4, "ja", "https://pins.example.org", lookWithLogo(t, "Harbour Days 2027")},
+		{slips.Letter, "fr", "https://pins.annual-meeting.conferences.example.org:8443", lookWithLogo(t, "The 41st International Conference on Harbours, Rivers and Inland Waterways")},
+	} {
+		list, path := invite(c.address, len(people)), filepath.Join(dir, c.language+"-"+string(c.paper))
+		if err := os.WriteFile(path+".html", []byte(write(t, c.look, c.paper, c.language, list)), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		pdf := b.PrintFile(path + ".html")
+		if err := os.WriteFile(path+".pdf", pdf, 0o600); err != nil {
+			t.Fatal(err)
+		}
+		var cut []string
+		if b.Eval(overflowing, &cut); len(cut) > 0 {
+			t.Errorf("%s: these do not fit: %q", c.paper, cut)
+		}
+		pages, want := browsertest.Rasterise(t, pdf, 3), slices.Collect(slices.Chunk(list, slips.PerPage))
+		if len(pages) != len(want) {
+			t.Fatalf("%s: got %d pages, want %d", c.paper, len(pages), len(want))
+		}
+		for i, page := range pages {
+			got, err := qrtest.DecodeAll(page)
+			if err != nil || !slices.EqualFunc(got, want[i], func(link string, s slips.Slip) bool { return link == s.Link }) {
+				t.Errorf("%s, page %d: got %q, %v, want the links of %v", c.paper, i+1, got, err, want[i])
+			}
+		}
+	}
+}

@@ -1,0 +1,115 @@
+// Package foldtest breaks the rules of the fold runner one by one, from the side of its log: a simulation that passes over
+// one of them proves nothing.
+package foldtest
+
+import (
+	"context"
+	"errors"
+
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/storage/eventlog"
+)
+
+// Mutation is a runner that breaks one rule.
+type Mutation struct {
+	Name string
+	// Log is what the runner has for a log.
+	Log func(eventlog.Log) eventlog.Log
+	// Lossy says that it shows only where the log loses its end.
+	Lossy bool
+}
+
+// Hopeful is the name of the mutation that breaks whoever appends, and not only the runner.
+const Hopeful = "a timeout taken as stored"
+
+// Mutations lists them.
+func Mutations() []Mutation {
+	return []Mutation{
+		{Name: "without the expectation", Log: func(l eventlog.Log) eventlog.Log { return unfenced{l} }},
+		{Name: "with a split cause", Log: func(l eventlog.Log) eventlog.Log { return split{l} }},
+		{Name: Hopeful, Log: func(l eventlog.Log) eventlog.Log { return hopeful{l} }},
+		{Name: "no compare at a new reading", Log: func(l eventlog.Log) eventlog.Log { return trusting{l} }, Lossy: true},
+		{Name: "a lost place not heeded", Log: func(l eventlog.Log) eventlog.Log { return heedless{l} }, Lossy: true},
+	}
+}
+
+// unfenced appends without the expected last sequence of the family.
+type unfenced struct{ eventlog.Log }
+
+func (l unfenced) Append(ctx context.Context, b eventlog.Batch) (fact.Seq, error) {
+	b.Fences = nil
+	return l.Log.Append(ctx, b)
+}
+
+// split appends the facts of one cause in two batches, and resumes after a cause, not after a fact of it.
+type split struct{ eventlog.Log }
+
+func (l split) Append(ctx context.Context, b eventlog.Batch) (fact.Seq, error) {
+	if len(b.Records) < 2 {
+		return l.Log.Append(ctx, b)
+	}
+	first := eventlog.Batch{Records: b.Records[:1], Fences: b.Fences}
+	seq, err := l.Log.Append(ctx, first)
+	if err != nil {
+		return 0, err
+	}
+	rest := eventlog.Batch{Records: b.Records[1:], Fences: map[fact.Family]fact.Seq{b.Records[0].Fact.Family(): seq}}
+	return l.Log.Append(ctx, rest)
+}
+
+func (l split) LastOf(ctx context.Context, f fact.Family) (eventlog.Message, bool, error) {
+	m, ok, err := l.Log.LastOf(ctx, f)
+	if err != nil || !ok {
+		return m, ok, err
+	}
+	e, err := m.Decode()
+	if err != nil {
+		return m, ok, err
+	}
+	e.Derivation.Index = e.Derivation.Count - 1
+	m.Payload, err = eventlog.Encode(e.Record)
+	return m, ok, err
+}
+
+// trusting does not compare what it goes on behind with the log, nor the epochs.
+type trusting struct{ eventlog.Log }
+
+func (l trusting) Read(ctx context.Context, after eventlog.Position) (eventlog.Reader, error) {
+	m, found, err := l.At(ctx, after.Seq)
+	if err != nil {
+		return nil, err
+	}
+	if found {
+		after.Epoch, after.Hash = 0, m.Hash()
+	} else if after.Seq > 0 { // it waits for the log to be longer
+		if _, _, err := l.LastOf(ctx, fact.Goal); err != nil { // and lets others go on meanwhile
+			return nil, err
+		}
+		return nil, eventlog.ErrUnreachable
+	}
+	return l.Log.Read(ctx, after)
+}
+
+// heedless appends what follows from facts that were read before the reader lost its place.
+type heedless struct{ eventlog.Log }
+
+func (l heedless) Read(ctx context.Context, after eventlog.Position) (eventlog.Reader, error) {
+	r, err := l.Log.Read(ctx, after)
+	return heedlessReader{r}, err
+}
+
+type heedlessReader struct{ eventlog.Reader }
+
+func (heedlessReader) Err() error { return nil }
+
+// hopeful takes an append without an answer as stored.
+type hopeful struct{ eventlog.Log }
+
+func (l hopeful) Append(ctx context.Context, b eventlog.Batch) (fact.Seq, error) {
+	seq, err := l.Log.Append(ctx, b)
+	if errors.Is(err, eventlog.ErrUnanswered) && ctx.Err() == nil {
+		m, _, err := l.LastOf(ctx, b.Records[0].Fact.Family())
+		return m.Seq, err
+	}
+	return seq, err
+}
