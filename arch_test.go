@@ -62,7 +62,6 @@ var floors = map[string]int{
 	"internal/domain/rules":         1,
 	"internal/organiser/rulesfile":  1,
 	"internal/serve":                1,
-	"internal/platform/sleep":       1,
 	"internal/organiser/slips":      1,
 	"internal/organiser/sheets":     1,
 	"internal/testkit/porttest":     1,

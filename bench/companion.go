@@ -14,7 +14,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"pinfold/client"
-	"pinfold/internal/platform/sleep"
+	"pinfold/internal/platform/retry"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
@@ -113,7 +113,7 @@ func (c *companion) get(ctx context.Context, method, format string, args ...any)
 // retry repeats a call after transient errors, and reports whether it succeeded. The tally has the errors.
 func retry(ctx context.Context, call func() error) bool {
 	for delays := (backoff{}); ; {
-		if err := call(); !isTransient(err) || !sleep.For(ctx, delays.next(err)) {
+		if err := call(); !isTransient(err) || !retry.Sleep(ctx, delays.next(err)) {
 			return err == nil
 		}
 	}
@@ -176,7 +176,7 @@ func (c *companion) watch(ctx context.Context) {
 			c.page.stalled()
 		}
 		if !errors.Is(err, errReconnect) {
-			sleep.For(ctx, delays.next(err))
+			retry.Sleep(ctx, delays.next(err))
 		}
 	}
 }

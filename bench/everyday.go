@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"pinfold/client"
-	"pinfold/internal/platform/sleep"
+	"pinfold/internal/platform/retry"
 )
 
 const (
@@ -117,7 +117,7 @@ func (s *service) tapWhileIdle(ctx context.Context, before, taps []tap) (float64
 	due := make([]time.Time, len(taps))
 	for i := range taps {
 		for side := range 2 {
-			sleep.For(ctx, idleGap)
+			retry.Sleep(ctx, idleGap)
 			due[i] = time.Now()
 			if err := s.deliver(ctx, side, []half{{&taps[i], side}}); err != nil {
 				return 0, errors.Join(err, leave())

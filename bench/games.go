@@ -17,7 +17,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"pinfold/internal/platform/sleep"
+	"pinfold/internal/platform/retry"
 )
 
 const (
@@ -188,10 +188,10 @@ func (g *gamesDay) run(ctx context.Context, meetings []meeting, to profiles) ([]
 	var playing sync.WaitGroup
 	playing.Go(func() { meetings = g.play(ctx, meetings, began, g.taps, stop) })
 	go g.poll(ctx)
-	sleep.For(ctx, g.warm)
+	retry.Sleep(ctx, g.warm)
 	err := g.measureSteady(ctx, to)
 	if err == nil {
-		sleep.For(ctx, afterWindow)
+		retry.Sleep(ctx, afterWindow)
 		g.countErrors("after the steady window")
 	}
 	if err == nil && g.failsOver() {
@@ -232,7 +232,7 @@ func (g *gamesDay) measureSteady(ctx context.Context, to profiles) error {
 		return err
 	}
 	began, profiled := time.Now(), g.profileFor(ctx, to, g.name, g.steady)
-	if err := to.ofSelf(g.name+"-generator", func() error { sleep.For(ctx, g.steady); return ctx.Err() }); err != nil {
+	if err := to.ofSelf(g.name+"-generator", func() error { retry.Sleep(ctx, g.steady); return ctx.Err() }); err != nil {
 		return err
 	}
 	after, err := g.worked()
@@ -264,7 +264,7 @@ func (g *gamesDay) measureFailover(ctx context.Context, to profiles) error {
 	killed := time.Now()
 	g.kill(gatewayName(1))
 	profiled := g.profileFor(ctx, to, "failover", g.after)
-	sleep.For(ctx, g.after)
+	retry.Sleep(ctx, g.after)
 	last, err := lastOf(ctx, g.venue.apps, (*companion).live)
 	if err != nil {
 		return fmt.Errorf("an app is not live after the kill: %w; failed requests: %v", err, g.tally.take().examples)

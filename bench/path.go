@@ -19,7 +19,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"pinfold/bench/peer"
-	"pinfold/internal/platform/sleep"
+	"pinfold/internal/platform/retry"
 )
 
 const (
@@ -148,7 +148,7 @@ func (b *bench) idle(ctx context.Context, data string, found figures) error {
 		if err != nil {
 			return err
 		}
-		if !sleep.For(ctx, b.scale.idle/2) {
+		if !retry.Sleep(ctx, b.scale.idle/2) {
 			return ctx.Err()
 		}
 		after, err := p.worked()

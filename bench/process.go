@@ -17,7 +17,7 @@ import (
 	"google.golang.org/grpc"
 
 	"pinfold/client"
-	"pinfold/internal/platform/sleep"
+	"pinfold/internal/platform/retry"
 )
 
 // process is a program with a gateway that runs beside this one.
@@ -60,7 +60,7 @@ func (b *bench) catchUp(ctx context.Context, data string) error {
 	}
 	folded, err := p.metric(ctx, "pinfold_fold_seq")
 	for inTree := 0.0; err == nil && inTree < folded; {
-		sleep.For(ctx, 100*time.Millisecond)
+		retry.Sleep(ctx, 100*time.Millisecond)
 		inTree, err = p.metric(ctx, "pinfold_notary_seq")
 	}
 	return errors.Join(err, p.stop())

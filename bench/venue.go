@@ -18,7 +18,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"pinfold/client"
-	"pinfold/internal/platform/sleep"
+	"pinfold/internal/platform/retry"
 	cardv1 "pinfold/proto/pinfold/card/v1"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
@@ -196,7 +196,7 @@ func lastOf[T any](ctx context.Context, items []T, timeOf func(T) time.Time) (la
 	for i, item := range items {
 		at := timeOf(item)
 		for ; at.IsZero(); at = timeOf(item) {
-			if !sleep.For(ctx, 20*time.Millisecond) {
+			if !retry.Sleep(ctx, 20*time.Millisecond) {
 				return last, fmt.Errorf("wait for number %d of %d: %w", i+1, len(items), ctx.Err())
 			}
 		}
@@ -210,7 +210,7 @@ func lastOf[T any](ctx context.Context, items []T, timeOf func(T) time.Time) (la
 // poll fires the timers of all apps, spread evenly over time, until the context ends.
 func (v *venue) poll(ctx context.Context) {
 	began, order := time.Now(), rand.New(rand.NewPCG(3, 3)).Perm(len(v.apps))
-	for n := 0; sleep.For(ctx, time.Until(began.Add(time.Duration(n)*refreshEvery/time.Duration(len(order))))); n++ {
+	for n := 0; retry.Sleep(ctx, time.Until(began.Add(time.Duration(n)*refreshEvery/time.Duration(len(order))))); n++ {
 		place, round := n%len(order), n/len(order)
 		go v.apps[order[place]].page.tick(ctx, place+round)
 	}
@@ -263,7 +263,7 @@ func (v *venue) settle(ctx context.Context, taps []tap) error {
 	ctx, cancel := context.WithTimeout(ctx, longestWait)
 	defer cancel()
 	for {
-		if err := v.check(taps); err == nil || !sleep.For(ctx, time.Second) {
+		if err := v.check(taps); err == nil || !retry.Sleep(ctx, time.Second) {
 			return err
 		}
 	}

@@ -13,7 +13,7 @@ import (
 	"pinfold/client"
 	"pinfold/internal/domain/fact"
 	"pinfold/internal/domain/statement"
-	"pinfold/internal/platform/sleep"
+	"pinfold/internal/platform/retry"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
@@ -225,6 +225,6 @@ func (p pace) wait(ctx context.Context, at time.Duration) error {
 	if p.speed == 0 {
 		return nil
 	}
-	sleep.For(ctx, time.Until(p.began.Add(time.Duration(float64(at-p.first)/p.speed))))
+	retry.Sleep(ctx, time.Until(p.began.Add(time.Duration(float64(at-p.first)/p.speed))))
 	return ctx.Err()
 }

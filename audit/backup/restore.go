@@ -14,7 +14,7 @@ import (
 	"pinfold/audit"
 	"pinfold/internal/domain/fact"
 	"pinfold/internal/domain/kv"
-	"pinfold/internal/platform/sleep"
+	"pinfold/internal/platform/retry"
 	"pinfold/internal/proof/merkle"
 	"pinfold/internal/storage/eventlog"
 	"pinfold/internal/storage/view"
@@ -402,7 +402,7 @@ func (r *restoring) fillVault(ctx context.Context) error {
 	r.result.Vault, err = vault.Restore(ctx, config, r.log, records, since, func(ctx context.Context) error {
 		rest := r.Rest - time.Since(r.begun)
 		r.Step("waiting for the old gateways to drop the vault key, then opening the vault")
-		sleep.For(ctx, max(rest, 0))
+		retry.Sleep(ctx, max(rest, 0))
 		return ctx.Err()
 	})
 	return err

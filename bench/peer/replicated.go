@@ -7,7 +7,7 @@ import (
 	"path/filepath"
 	"time"
 
-	"pinfold/internal/platform/sleep"
+	"pinfold/internal/platform/retry"
 )
 
 // Endpoint is the loopback address at which a primary accepts TLS connections, and the PEM files for that address.
@@ -81,7 +81,7 @@ func (r *replicated) await(ctx context.Context, query string) error {
 		if err := r.pool.QueryRow(ctx, query).Scan(&done); err != nil || done {
 			return err
 		}
-		sleep.For(ctx, 20*time.Millisecond)
+		retry.Sleep(ctx, 20*time.Millisecond)
 	}
 }
 

@@ -9,7 +9,7 @@ import (
 	"pinfold/client"
 	"pinfold/client/link"
 	"pinfold/internal/domain/statement"
-	"pinfold/internal/platform/sleep"
+	"pinfold/internal/platform/retry"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	pinv1 "pinfold/proto/pinfold/pin/v1"
 )
@@ -138,7 +138,7 @@ func (p *contact) prove(ctx context.Context, challenge client.Challenge) (client
 		return client.Signed{}, errAgain
 	case link.IsFault(err, pinv1.Fault_FAULT_REPLACED):
 		p.Logger.Warn("another phone requested a button press: waiting for it to finish", "pin", p.pin)
-		if !sleep.For(ctx, replacedPause) {
+		if !retry.Sleep(ctx, replacedPause) {
 			return client.Signed{}, ctx.Err()
 		}
 		return client.Signed{}, errAgain

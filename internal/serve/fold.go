@@ -16,7 +16,7 @@ import (
 	"google.golang.org/grpc"
 
 	"pinfold/internal/domain/fact"
-	"pinfold/internal/platform/sleep"
+	"pinfold/internal/platform/retry"
 	"pinfold/internal/security/certs"
 	"pinfold/internal/security/limits"
 	"pinfold/internal/storage/eventlog"
@@ -204,7 +204,7 @@ func Reach(ctx context.Context, logger *slog.Logger, f func() error) error {
 		if eventlog.Noteworthy(failures) {
 			logger.Info("waiting for the log", "tries", failures+1, "why", err)
 		}
-		if !sleep.For(ctx, pollLog) {
+		if !retry.Sleep(ctx, pollLog) {
 			return ctx.Err()
 		}
 	}

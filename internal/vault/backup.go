@@ -14,7 +14,7 @@ import (
 	"pinfold/internal/domain/fact"
 	"pinfold/internal/domain/kv"
 	"pinfold/internal/domain/roster"
-	"pinfold/internal/platform/sleep"
+	"pinfold/internal/platform/retry"
 	"pinfold/internal/storage/eventlog"
 	vaultv1 "pinfold/proto/pinfold/vault/v1"
 )
@@ -248,7 +248,7 @@ func surely(ctx context.Context, do func() error) error {
 		if !errors.Is(err, ErrRetry) || try == restoreTries {
 			return err
 		}
-		if !sleep.For(ctx, restorePause) {
+		if !retry.Sleep(ctx, restorePause) {
 			return err
 		}
 	}

@@ -13,7 +13,7 @@ import (
 	"pinfold/internal/domain/fact"
 	"pinfold/internal/domain/kv"
 	"pinfold/internal/domain/roster"
-	"pinfold/internal/platform/sleep"
+	"pinfold/internal/platform/retry"
 	"pinfold/internal/storage/eventlog"
 	"pinfold/internal/storage/view"
 )
@@ -80,7 +80,7 @@ func (r *logRoster) follow(ctx context.Context, log eventlog.Log) error {
 		if eventlog.Final(err) {
 			return err
 		}
-		sleep.For(ctx, watchAgain)
+		retry.Sleep(ctx, watchAgain)
 	}
 	return nil
 }

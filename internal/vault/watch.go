@@ -12,7 +12,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
-	"pinfold/internal/platform/sleep"
+	"pinfold/internal/platform/retry"
 	"pinfold/internal/storage/eventlog"
 )
 
@@ -46,7 +46,7 @@ func (v *Vault) watch(ctx context.Context) error {
 		if eventlog.Noteworthy(failures) {
 			v.Logger.Warn("the vault watch was interrupted, restarting it", "error", err)
 		}
-		if !sleep.For(ctx, watchAgain) {
+		if !retry.Sleep(ctx, watchAgain) {
 			return nil
 		}
 	}

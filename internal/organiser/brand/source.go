@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"pinfold/internal/domain/fact"
-	"pinfold/internal/platform/sleep"
+	"pinfold/internal/platform/retry"
 )
 
 // pollInterval is how often a running gateway looks for changed files.
@@ -74,7 +74,7 @@ func (s *Source) Reasons() []string { return *s.problems.Load() }
 // Run refreshes the Source and logs each new error once, until the context ends.
 func (s *Source) Run(ctx context.Context) error {
 	var logged []string
-	for s.dir != "" && sleep.For(ctx, pollInterval) {
+	for s.dir != "" && retry.Sleep(ctx, pollInterval) {
 		_ = s.Refresh()
 		problems := s.Reasons()
 		for _, problem := range problems {

@@ -6,7 +6,7 @@ import (
 	"os"
 	"time"
 
-	"pinfold/internal/platform/sleep"
+	"pinfold/internal/platform/retry"
 )
 
 const lockPoll = 50 * time.Millisecond
@@ -33,7 +33,7 @@ func awaitUnlocked(ctx context.Context, waiting func(), lock func() error) error
 		if first && waiting != nil {
 			waiting()
 		}
-		if !sleep.For(ctx, lockPoll) {
+		if !retry.Sleep(ctx, lockPoll) {
 			return ctx.Err()
 		}
 	}

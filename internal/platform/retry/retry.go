@@ -1,4 +1,4 @@
-// Package retry computes the delays between retries.
+// Package retry provides exponential backoff, and a sleep that a context can cancel.
 package retry
 
 import (
@@ -7,8 +7,6 @@ import (
 	"time"
 
 	"github.com/cenkalti/backoff/v5"
-
-	"pinfold/internal/platform/sleep"
 )
 
 // Backoff is exponential backoff with jitter. The upper bound of the delay starts at First and doubles with each failure, up to Max.
@@ -16,6 +14,9 @@ import (
 type Backoff struct {
 	First, Max time.Duration
 }
+
+// Default is the backoff between the gateway's calls to the log and to the other services.
+var Default = Backoff{First: 10 * time.Millisecond, Max: time.Second}
 
 // maxDoublings is enough to reach any Max from any First.
 const maxDoublings = 63
@@ -38,5 +39,16 @@ func jitter() float64 {
 
 // Wait sleeps for Delay(failures). It returns false if the context has ended.
 func (b Backoff) Wait(ctx context.Context, failures int) bool {
-	return sleep.For(ctx, b.Delay(failures))
+	return Sleep(ctx, b.Delay(failures))
+}
+
+// Sleep waits for d, or until the context ends. It returns false if the context has ended.
+func Sleep(ctx context.Context, d time.Duration) bool {
+	timer := time.NewTimer(d)
+	defer timer.Stop()
+	select {
+	case <-timer.C:
+	case <-ctx.Done():
+	}
+	return ctx.Err() == nil
 }

@@ -12,7 +12,7 @@ import (
 
 	"pinfold/internal/domain/fact"
 	"pinfold/internal/domain/kv"
-	"pinfold/internal/platform/sleep"
+	"pinfold/internal/platform/retry"
 	"pinfold/internal/proof/merkle"
 	"pinfold/internal/storage/fold"
 	"pinfold/internal/storage/view"
@@ -61,7 +61,7 @@ func (n *Notary) remember(ctx context.Context) error {
 		if said {
 			return misfit("a checkpoint of %d facts was signed, but the log ends at sequence %d", newest.Size, head.Last)
 		}
-		if !sleep.For(ctx, n.Confirm) {
+		if !retry.Sleep(ctx, n.Confirm) {
 			return ctx.Err()
 		}
 	}

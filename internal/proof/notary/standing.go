@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"pinfold/internal/domain/fact"
-	"pinfold/internal/platform/sleep"
+	"pinfold/internal/platform/retry"
 	"pinfold/internal/proof/merkle"
 )
 
@@ -47,7 +47,7 @@ func (n *Notary) keepStanding(ctx context.Context) error {
 		if now, _ := n.now(); failing || !now.signs && now.rank == undisputed || own.entry.Newest == "" {
 			wait = lookAgain
 		}
-		if !sleep.For(ctx, wait) {
+		if !retry.Sleep(ctx, wait) {
 			return nil
 		}
 	}

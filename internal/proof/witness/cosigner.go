@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"pinfold/internal/domain/fact"
-	"pinfold/internal/platform/sleep"
+	"pinfold/internal/platform/retry"
 	"pinfold/internal/proof/merkle"
 	"pinfold/internal/proof/notary"
 )
@@ -142,7 +142,7 @@ func (c *Cosigner) Run(ctx context.Context) error {
 		c.round(ctx, &submissions)
 		close(done)
 		// The jitter keeps gateways from colliding at the witnesses in every round.
-		if !sleep.For(ctx, c.timing.gap+rand.N(c.timing.gap/2)) { //nolint:gosec // not a secret
+		if !retry.Sleep(ctx, c.timing.gap+rand.N(c.timing.gap/2)) { //nolint:gosec // not a secret
 			return nil
 		}
 		select {

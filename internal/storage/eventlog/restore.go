@@ -12,7 +12,7 @@ import (
 	"github.com/synadia-io/orbit.go/jetstreamext"
 
 	"pinfold/internal/domain/fact"
-	"pinfold/internal/platform/sleep"
+	"pinfold/internal/platform/retry"
 )
 
 // Restoring is the log of a new epoch while it takes over the facts of the one before. Nobody else can open it until there
@@ -98,7 +98,7 @@ func (r *Restoring) take(ctx context.Context, messages []Message) error {
 	var err error
 	for try := range takeTries {
 		if try > 0 {
-			if !sleep.For(ctx, takePause) {
+			if !retry.Sleep(ctx, takePause) {
 				return ctx.Err()
 			}
 		}

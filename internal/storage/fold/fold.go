@@ -16,7 +16,6 @@ import (
 	"pinfold/internal/domain/fact"
 	"pinfold/internal/domain/kv"
 	"pinfold/internal/platform/retry"
-	"pinfold/internal/platform/sleep"
 	"pinfold/internal/storage/eventlog"
 	"pinfold/internal/storage/view"
 )
@@ -286,7 +285,7 @@ func (r *Runner) pace(ctx context.Context, began time.Time, appended int) {
 	}
 	r.pacer.Record(began, appended)
 	if wait := time.Until(r.pacer.Due()); wait > 0 && len(r.held) == 0 && !r.behind {
-		sleep.For(ctx, wait)
+		retry.Sleep(ctx, wait)
 	}
 }
 
@@ -355,7 +354,7 @@ func (r *Runner) closeReader() {
 }
 
 func (r *Runner) wait(ctx context.Context, failures int) error {
-	sleep.For(ctx, r.Backoff(failures))
+	retry.Sleep(ctx, r.Backoff(failures))
 	return ctx.Err()
 }
 

@@ -16,7 +16,7 @@ import (
 	"pinfold/internal/domain/fact"
 	"pinfold/internal/input/typed"
 	"pinfold/internal/platform/file"
-	"pinfold/internal/platform/sleep"
+	"pinfold/internal/platform/retry"
 	"pinfold/internal/security/access"
 )
 
@@ -86,7 +86,7 @@ func (c *adminDenyCommand) deny(ctx context.Context, d access.Denial, issued acc
 	}
 	if d.Imports = access.Imports(c.Imports); byName {
 		d.Until = until
-		defer func() { sleep.For(ctx, time.Until(until)) }()
+		defer func() { retry.Sleep(ctx, time.Until(until)) }()
 	}
 	return access.Deny(c.Secrets, append(tokens, d)...)
 }

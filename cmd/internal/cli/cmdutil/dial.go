@@ -12,7 +12,7 @@ import (
 	"google.golang.org/grpc/health/grpc_health_v1"
 
 	"pinfold/internal/platform/file"
-	"pinfold/internal/platform/sleep"
+	"pinfold/internal/platform/retry"
 )
 
 // WithSecret sends the services' shared secret with every call.
@@ -78,7 +78,7 @@ func AwaitServingConn(ctx context.Context, conn grpc.ClientConnInterface) error 
 		if err == nil && answer.GetStatus() == grpc_health_v1.HealthCheckResponse_SERVING {
 			return nil
 		}
-		if !sleep.For(ctx, healthPoll) {
+		if !retry.Sleep(ctx, healthPoll) {
 			return ctx.Err()
 		}
 	}

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"pinfold/internal/input/typed"
-	"pinfold/internal/platform/sleep"
+	"pinfold/internal/platform/retry"
 )
 
 // EveryFlag is the --every flag, which repeats a daily command on machines without cron, such as a container.
@@ -47,7 +47,7 @@ func (f EveryFlag) Repeat(s *Env, do func() error) error {
 		if s.PrintedJSON {
 			s.Stdout = io.Discard
 		}
-		if !sleep.For(s.Ctx, wait) {
+		if !retry.Sleep(s.Ctx, wait) {
 			return nil
 		}
 	}

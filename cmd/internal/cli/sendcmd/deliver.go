@@ -9,7 +9,6 @@ import (
 
 	"pinfold/internal/organiser/mailer"
 	"pinfold/internal/platform/retry"
-	"pinfold/internal/platform/sleep"
 )
 
 const (
@@ -159,7 +158,7 @@ func (d *delivery) wait(failures int, reason string) error {
 	}
 	delay := min(backoff.Delay(failures), left)
 	d.progress.note(fmt.Sprintf("%s. Waiting %v.", reason, delay.Round(time.Second)))
-	sleep.For(d.env.Ctx, delay)
+	retry.Sleep(d.env.Ctx, delay)
 	return d.env.Ctx.Err()
 }
 

@@ -15,7 +15,7 @@ import (
 	"pinfold/cmd/internal/cli/backupcmd"
 	"pinfold/internal/input/typed"
 	"pinfold/internal/platform/destination"
-	"pinfold/internal/platform/sleep"
+	"pinfold/internal/platform/retry"
 	"pinfold/internal/storage/eventlog"
 	"pinfold/internal/vault"
 	gateway "pinfold/services/gateway/server"
@@ -155,7 +155,7 @@ func (b *backups) loop(ctx context.Context, nc *nats.Conn, endGrace func()) {
 			}
 			endGrace()
 		}
-		if !sleep.For(ctx, backupPoll) {
+		if !retry.Sleep(ctx, backupPoll) {
 			return
 		}
 	}
@@ -210,7 +210,7 @@ func (b *backups) attempt(ctx context.Context, nc *nats.Conn, last backupAttempt
 // enforceKeyLife rotates the key at the erasure deadline if no backup has done so. It runs separately from the backups, which a hanging
 // mount can block.
 func (b *backups) enforceKeyLife(ctx context.Context, nc *nats.Conn) {
-	for delay := time.Duration(0); sleep.For(ctx, delay); {
+	for delay := time.Duration(0); retry.Sleep(ctx, delay); {
 		delay = backupPoll
 		if !vault.RotationOverdue(b.keys) {
 			continue
@@ -262,7 +262,7 @@ func (b *backups) maintainKeyCopy(ctx context.Context, err error) {
 			logged = err.Error()
 			b.logger.Error("the key copy is out of date, retrying", "error", err)
 		}
-		if sleep.For(ctx, backupPoll) {
+		if retry.Sleep(ctx, backupPoll) {
 			err = vault.UseKeyCopy(ctx, b.keys, b.newKeyCopy, b.logger)
 		}
 	}

@@ -14,7 +14,6 @@ import (
 
 	"pinfold/internal/platform/file"
 	"pinfold/internal/platform/retry"
-	"pinfold/internal/platform/sleep"
 	"pinfold/internal/serve"
 	"pinfold/internal/storage/eventlog"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
@@ -118,7 +117,7 @@ func (s *storage) awaitRoom(ctx context.Context) bool {
 			failures++
 		}
 		s.fail(err)
-		if !sleep.For(ctx, delay) {
+		if !retry.Sleep(ctx, delay) {
 			return false
 		}
 	}
@@ -193,7 +192,7 @@ func (s *storage) pause(ctx context.Context, restarts int, standIn func(context.
 	defer resume()
 	ended := make(chan error, 1)
 	go func() { defer resume(); ended <- standIn(ctx) }()
-	if sleep.For(ctx, restartBackoff.Delay(max(0, restarts-1))) {
+	if retry.Sleep(ctx, restartBackoff.Delay(max(0, restarts-1))) {
 		s.awaitRoom(ctx)
 	}
 	resume()

@@ -12,7 +12,7 @@ import (
 
 	"pinfold/client"
 	"pinfold/crowd"
-	"pinfold/internal/platform/sleep"
+	"pinfold/internal/platform/retry"
 	cardv1 "pinfold/proto/pinfold/card/v1"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
@@ -181,7 +181,7 @@ func (s *showcase) ask(ctx context.Context) error {
 			break
 		}
 	}
-	for sleep.For(ctx, time.Second) {
+	for retry.Sleep(ctx, time.Second) {
 		badge, err := s.asker.ResolveBadge(ctx, s.hostBadge)
 		if client.Passes(err) || badge.GetState() == gatewayv1.BadgeState_BADGE_STATE_WAITING {
 			continue

@@ -16,7 +16,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"pinfold/internal/platform/sleep"
+	"pinfold/internal/platform/retry"
 )
 
 const (
@@ -75,12 +75,12 @@ func New(c Config) (*Manager, error) {
 func (m *Manager) Run(ctx context.Context) {
 	if wait := min(restartDelay-time.Since(m.store.lastAttempt()), restartDelay); wait > 0 && m.untilRenewal() <= 0 {
 		m.config.Logger.Warn("the last certificate order did not succeed; waiting before the next one", "wait", wait.Round(time.Second))
-		sleep.For(ctx, wait)
+		retry.Sleep(ctx, wait)
 	}
 	var retries schedule
 	for ctx.Err() == nil {
 		if wait := m.untilRenewal(); wait > 0 {
-			sleep.For(ctx, min(wait, clockCheck))
+			retry.Sleep(ctx, min(wait, clockCheck))
 			continue
 		}
 		err := m.renew(ctx)
@@ -91,7 +91,7 @@ func (m *Manager) Run(ctx context.Context) {
 		wait := retries.next(err)
 		m.fail(fmt.Sprintf("cannot obtain a certificate for %s: %v; %s; next attempt at %s, or after a restart",
 			m.config.Domain, err, m.remedy(err), timestamp(time.Now().Add(wait))))
-		sleep.For(ctx, wait)
+		retry.Sleep(ctx, wait)
 	}
 }
 

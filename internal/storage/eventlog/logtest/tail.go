@@ -9,7 +9,7 @@ import (
 
 	"pinfold/internal/domain/fact"
 	"pinfold/internal/domain/rules"
-	"pinfold/internal/platform/sleep"
+	"pinfold/internal/platform/retry"
 	"pinfold/internal/storage/eventlog"
 )
 
@@ -68,7 +68,7 @@ func LoseTail(t testing.TB, format eventlog.Format, follow func(log *eventlog.Je
 			if !errors.Is(err, eventlog.ErrNotStored) && !errors.Is(err, eventlog.ErrUnanswered) && !errors.Is(err, eventlog.ErrUnreachable) { // the server still comes back
 				t.Fatal(err)
 			}
-			sleep.For(ctx, 10*time.Millisecond)
+			retry.Sleep(ctx, 10*time.Millisecond)
 		}
 	}
 	write(0, kept)

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"pinfold/internal/platform/sleep"
+	"pinfold/internal/platform/retry"
 	"pinfold/internal/security/access"
 )
 
@@ -26,7 +26,7 @@ func (s *Authenticator) ReloadDenials() access.Denials {
 func (s *Authenticator) RevokeDenied(ctx context.Context) error {
 	var applied access.Denials
 	var appliedAt time.Time
-	for pause := secretsEvery; sleep.For(ctx, pause); {
+	for pause := secretsEvery; retry.Sleep(ctx, pause); {
 		list := s.Denials()
 		if slices.Equal(list, applied) && time.Since(appliedAt) < revokeAgain || s.vault.ReadyNow() != nil {
 			continue

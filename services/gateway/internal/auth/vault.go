@@ -11,11 +11,11 @@ import (
 	"pinfold/internal/domain/kv"
 	"pinfold/internal/domain/roster"
 	"pinfold/internal/platform/destination"
+	"pinfold/internal/platform/retry"
 	"pinfold/internal/serve"
 	"pinfold/internal/storage/view"
 	"pinfold/internal/vault"
 	"pinfold/services/gateway"
-	"pinfold/services/gateway/internal/backoff"
 )
 
 // Vault returns the vault that Open opened. The caller must run it.
@@ -29,7 +29,7 @@ func (s *Authenticator) AwaitVault() {
 	end := time.After(awaitVault)
 	for s.vault.Ready() != nil {
 		select {
-		case <-time.After(backoff.First):
+		case <-time.After(retry.Default.First):
 		case <-end:
 			return
 		}

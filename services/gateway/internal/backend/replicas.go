@@ -16,9 +16,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"pinfold/internal/platform/retry"
-	"pinfold/internal/platform/sleep"
 	"pinfold/internal/serve"
-	"pinfold/services/gateway/internal/backoff"
 )
 
 // The numbers of docs/architecture.md#reads.
@@ -201,11 +199,11 @@ func (r *replicas) Invoke(ctx context.Context, method string, args, reply any, o
 				return r.gaveUp(told)
 			}
 		}
-		pause := retry.Backoff{First: backoff.First, Max: maxReadPause}.Delay(failures)
+		pause := retry.Backoff{First: retry.Default.First, Max: maxReadPause}.Delay(failures)
 		if left(ctx) < pause+leastShare {
 			return r.gaveUp(told)
 		}
-		if !sleep.For(ctx, pause) {
+		if !retry.Sleep(ctx, pause) {
 			return r.gaveUp(told)
 		}
 	}

@@ -18,10 +18,10 @@ import (
 	"google.golang.org/grpc/status"
 
 	"pinfold/internal/domain/fact"
+	"pinfold/internal/platform/retry"
 	"pinfold/internal/serve"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	tapv1 "pinfold/proto/pinfold/tap/v1"
-	"pinfold/services/gateway/internal/backoff"
 	"pinfold/services/gateway/internal/gatewaytest"
 )
 
@@ -191,7 +191,7 @@ func TestFrozenReplica(t *testing.T) {
 				t.Errorf("got %q, want %q", got, want)
 			}
 			list[0].set(func() { list[0].read = failOnce() })
-			if took, err := readOnce(r, within); err != nil || took > backoff.First {
+			if took, err := readOnce(r, within); err != nil || took > retry.Default.First {
 				t.Errorf("where the other failed once: got %v after %v", err, took)
 			}
 			list[1].thaw()

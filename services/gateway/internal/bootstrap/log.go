@@ -12,11 +12,10 @@ import (
 
 	"pinfold/internal/domain/fact"
 	"pinfold/internal/domain/rules"
-	"pinfold/internal/platform/sleep"
+	"pinfold/internal/platform/retry"
 	"pinfold/internal/proof/notary"
 	"pinfold/internal/serve"
 	"pinfold/internal/storage/eventlog"
-	"pinfold/services/gateway/internal/backoff"
 	"pinfold/services/gateway/internal/commit"
 )
 
@@ -237,7 +236,7 @@ func genesis(ctx context.Context, c Options, log eventlog.Log) error {
 		if eventlog.Noteworthy(failures) {
 			c.Logger.Warn("initialising the log failed, retrying", "failures", failures+1, "error", err)
 		}
-		if !sleep.For(ctx, backoff.Delay(failures)) { // another gateway was first, or nobody knows yet: look again
+		if !retry.Default.Wait(ctx, failures) { // another gateway was first, or nobody knows yet: look again
 			return ctx.Err()
 		}
 	}

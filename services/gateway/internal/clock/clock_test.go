@@ -12,9 +12,9 @@ import (
 
 	"pinfold/internal/domain/fact"
 	"pinfold/internal/domain/rules"
+	"pinfold/internal/platform/retry"
 	"pinfold/internal/storage/eventlog"
 	"pinfold/services/gateway"
-	"pinfold/services/gateway/internal/backoff"
 	"pinfold/services/gateway/internal/commit"
 	"pinfold/services/gateway/internal/gatewaytest"
 )
@@ -132,8 +132,8 @@ func TestKeepTimeAtOnce(t *testing.T) {
 		gatewaytest.Advance(time.Hour)
 		a := startNode(t, log)
 		gatewaytest.Go(t, a.Run)
-		gatewaytest.Advance(backoff.First) // its first write may come before it has folded what is there, and is refused then
-		if late := gatewaytest.Now() - gatewaytest.FoldTime(t, a.Runner); late > fact.UnixMilli(backoff.First.Milliseconds()) {
+		gatewaytest.Advance(retry.Default.First) // its first write may come before it has folded what is there, and is refused then
+		if late := gatewaytest.Now() - gatewaytest.FoldTime(t, a.Runner); late > fact.UnixMilli(retry.Default.First.Milliseconds()) {
 			t.Errorf("the folds are %d ms late", late)
 		}
 	})

@@ -16,12 +16,12 @@ import (
 	"google.golang.org/grpc/status"
 
 	"pinfold/internal/domain/fact"
+	"pinfold/internal/platform/retry"
 	"pinfold/internal/platform/trace"
 	"pinfold/internal/security/limits"
 	"pinfold/internal/serve"
 	"pinfold/internal/storage/eventlog"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
-	"pinfold/services/gateway/internal/backoff"
 )
 
 const (
@@ -395,7 +395,7 @@ func (c *Committer) answer(s *shipment, last fact.Seq, err error) {
 			c.forgot(last)
 		}
 	case s.failures == c.failures: // it was not on its way with another one that failed
-		c.resume = time.Now().Add(backoff.Delay(c.failures))
+		c.resume = time.Now().Add(retry.Default.Delay(c.failures))
 		c.failures++
 	}
 	c.finish(s.passages, last, err)

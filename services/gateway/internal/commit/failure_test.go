@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"pinfold/internal/domain/fact"
+	"pinfold/internal/platform/retry"
 	"pinfold/internal/storage/eventlog"
-	"pinfold/services/gateway/internal/backoff"
 	"pinfold/services/gateway/internal/gatewaytest"
 )
 
@@ -107,8 +107,8 @@ func TestCommitterRests(t *testing.T) {
 		broken.Store(false)
 		back := time.Now()
 		wantAnswers(t, log, submit(c, 0, 1), 0, accepted, noReason)
-		if took := time.Since(back); took > backoff.Max {
-			t.Errorf("the first statement took %v after the log was back, want %v at most", took, backoff.Max)
+		if took := time.Since(back); took > retry.Default.Max {
+			t.Errorf("the first statement took %v after the log was back, want %v at most", took, retry.Default.Max)
 		}
 		for range 5 { // and then there is no pause any more
 			before := time.Now()

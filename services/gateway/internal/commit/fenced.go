@@ -15,14 +15,13 @@ import (
 
 	"pinfold/internal/domain/fact"
 	"pinfold/internal/domain/kv"
-	"pinfold/internal/platform/sleep"
+	"pinfold/internal/platform/retry"
 	"pinfold/internal/serve"
 	"pinfold/internal/storage/eventlog"
 	"pinfold/internal/storage/fold"
 	"pinfold/internal/storage/view"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/services/gateway"
-	"pinfold/services/gateway/internal/backoff"
 	"pinfold/services/gateway/internal/rpcerr"
 )
 
@@ -153,7 +152,7 @@ func (c *FencedWriter) finish(entries []*entry, err error) {
 
 // lead decides what waits on one state of the roster, and appends it as one batch.
 func (c *FencedWriter) lead(ctx context.Context) {
-	if rest := time.Until(c.resume); rest > 0 && !sleep.For(ctx, rest) {
+	if rest := time.Until(c.resume); rest > 0 && !retry.Sleep(ctx, rest) {
 		return
 	}
 	g, err := c.gather(c.unfinished())
@@ -328,7 +327,7 @@ func (c *FencedWriter) afterFailure(ctx context.Context, g *group, err error) {
 			return
 		}
 	}
-	c.resume = time.Now().Add(backoff.Delay(c.failures))
+	c.resume = time.Now().Add(retry.Default.Delay(c.failures))
 	c.failures++
 }
 

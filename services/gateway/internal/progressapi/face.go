@@ -11,6 +11,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"pinfold/internal/domain/fact"
+	"pinfold/internal/platform/retry"
 	"pinfold/internal/serve"
 	"pinfold/internal/serve/gate"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
@@ -18,7 +19,6 @@ import (
 	rewardsv1 "pinfold/proto/pinfold/rewards/v1"
 	stepsv1 "pinfold/proto/pinfold/steps/v1"
 	"pinfold/services/gateway/internal/auth"
-	"pinfold/services/gateway/internal/backoff"
 	"pinfold/services/gateway/internal/watch"
 )
 
@@ -171,7 +171,7 @@ func (h *Handler) readFace(ctx context.Context, wearer string, least *gatewayv1.
 			return nil, err
 		}
 		select {
-		case <-time.After(backoff.First):
+		case <-time.After(retry.Default.First):
 		case <-h.Hub.Context().Done():
 			return nil, watch.ErrStopping
 		case <-ctx.Done():

@@ -16,7 +16,7 @@ import (
 
 	"pinfold/internal/domain/fact"
 	"pinfold/internal/organiser/brand"
-	"pinfold/internal/platform/sleep"
+	"pinfold/internal/platform/retry"
 	"pinfold/internal/security/access"
 	"pinfold/internal/serve"
 	"pinfold/internal/serve/gate"
@@ -92,7 +92,7 @@ func New(o Options) *Handler {
 // Run wakes streams when the branding changes or the vault recovers, until the context ends.
 func (h *Handler) Run(ctx context.Context) error {
 	last := &brand.Event{}
-	for sleep.For(ctx, checkInterval) {
+	for retry.Sleep(ctx, checkInterval) {
 		if event := h.Brand.Event(); event != last {
 			if !event.SameMembers(last) {
 				h.Hub.Updates.TeamsChanged()

@@ -20,7 +20,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"pinfold/internal/domain/fact"
-	"pinfold/internal/platform/sleep"
+	"pinfold/internal/platform/retry"
 	"pinfold/internal/serve"
 	"pinfold/internal/social/card"
 	"pinfold/internal/social/wall"
@@ -28,7 +28,6 @@ import (
 	"pinfold/internal/vault"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	stepsv1 "pinfold/proto/pinfold/steps/v1"
-	"pinfold/services/gateway/internal/backoff"
 	"pinfold/services/gateway/internal/cardapi"
 	"pinfold/services/gateway/internal/rpcerr"
 	"pinfold/services/gateway/internal/watch"
@@ -213,7 +212,7 @@ func (h *Handler) Run(ctx context.Context) error {
 			h.Logger.Warn("updating the wall failed, restarting it", "error", err)
 		}
 		h.ask() // for those who wait for it
-		sleep.For(ctx, backoff.Delay(failures))
+		retry.Default.Wait(ctx, failures)
 	}
 }
 
@@ -273,7 +272,7 @@ func (s *showing) read(ctx context.Context) error {
 		if eventlog.Noteworthy(failures) {
 			s.Logger.Warn("reading the log for the wall failed, retrying", "failures", failures+1, "error", err)
 		}
-		if !sleep.For(ctx, backoff.Delay(failures)) {
+		if !retry.Default.Wait(ctx, failures) {
 			return ctx.Err()
 		}
 	}
@@ -322,7 +321,7 @@ func (s *showing) fold(entries []fact.Entry, to eventlog.Position) {
 
 // walk tells the wall who has walked most today, until the context ends. While no steps service answers, nobody has.
 func (s *showing) walk(ctx context.Context) error {
-	for more := true; more; more = sleep.For(ctx, walkEvery) {
+	for more := true; more; more = retry.Sleep(ctx, walkEvery) {
 		list, _ := s.Steps.ListLeaderboard(ctx, stepsv1.ListLeaderboardRequest_builder{PageSize: walkAmong}.Build()) // /readyz says why
 		var places []wall.Walked
 		for _, p := range list.GetPlaces() {

@@ -12,13 +12,12 @@ import (
 
 	"pinfold/internal/domain/fact"
 	"pinfold/internal/domain/roster"
-	"pinfold/internal/platform/sleep"
+	"pinfold/internal/platform/retry"
 	"pinfold/internal/serve"
 	"pinfold/internal/storage/eventlog"
 	"pinfold/internal/storage/fold"
 	"pinfold/internal/storage/view"
 	"pinfold/services/gateway/internal/backend"
-	"pinfold/services/gateway/internal/backoff"
 )
 
 // Hub tracks who watches which wearer's face, and wakes them when a fact may have changed it. It reads the log independently of
@@ -148,7 +147,7 @@ func (h *Hub) Run(ctx context.Context) error {
 		if eventlog.Noteworthy(failures) {
 			h.logger.Warn("reading the log for watchers failed, retrying", "failures", failures+1, "error", err)
 		}
-		if !sleep.For(ctx, backoff.Delay(failures)) {
+		if !retry.Default.Wait(ctx, failures) {
 			return ctx.Err()
 		}
 	}
@@ -327,7 +326,7 @@ func (h *Hub) RunDayChanges(ctx context.Context) error {
 		}
 		if err != nil {
 			h.logger.Warn("reading the current day from the steps service failed, retrying", "error", err)
-			sleep.For(ctx, backoff.Max)
+			retry.Sleep(ctx, retry.Default.Max)
 			h.tick()
 			continue
 		}

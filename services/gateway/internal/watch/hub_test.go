@@ -13,6 +13,7 @@ import (
 
 	"pinfold/internal/domain/fact"
 	"pinfold/internal/domain/rules"
+	"pinfold/internal/platform/retry"
 	"pinfold/internal/security/access"
 	"pinfold/internal/storage/eventlog"
 	"pinfold/internal/storage/eventlog/logtest"
@@ -20,7 +21,6 @@ import (
 	"pinfold/internal/storage/view"
 	"pinfold/services/gateway"
 	"pinfold/services/gateway/internal/backend"
-	"pinfold/services/gateway/internal/backoff"
 	"pinfold/services/gateway/internal/gatewaytest"
 	"pinfold/services/steps"
 )
@@ -219,7 +219,7 @@ func TestHubDays(t *testing.T) {
 		w.wantWake(t, 0, "nobody knows")
 		w.wantWake(t, w.write(t, fact.BackgroundChosen{Wearer: fact.WearerID{1}, Background: "judo"}), "a choice meanwhile")
 		say("2021-07-24")
-		gatewaytest.Advance(backoff.Max)
+		gatewaytest.Advance(retry.Default.Max)
 		w.wantWake(t, w.hub.LastChange(w.watcher), "the day is known again")
 		if got := w.hub.LastChange(w.watcher); got <= tick {
 			t.Errorf("the last change is %d, want the choice behind %d: a change does not go back", got, tick)

@@ -1,15 +1,13 @@
-package sleep_test
+package retry
 
 import (
 	"context"
 	"testing"
 	"testing/synctest"
 	"time"
-
-	"pinfold/internal/platform/sleep"
 )
 
-func TestFor(t *testing.T) {
+func TestSleep(t *testing.T) {
 	for name, tt := range map[string]struct {
 		d, limit, took time.Duration
 		want           bool
@@ -25,7 +23,7 @@ func TestFor(t *testing.T) {
 				ctx, cancel := context.WithTimeout(t.Context(), tt.limit)
 				defer cancel()
 				began := time.Now()
-				if got := sleep.For(ctx, tt.d); got != tt.want || time.Since(began) != tt.took {
+				if got := Sleep(ctx, tt.d); got != tt.want || time.Since(began) != tt.took {
 					t.Errorf("got %t after %v, want %t after %v", got, time.Since(began), tt.want, tt.took)
 				}
 			})
