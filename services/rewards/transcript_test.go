@@ -1,10 +1,7 @@
 package rewards
 
 import (
-	"flag"
 	"fmt"
-	"os"
-	"path/filepath"
 	"strconv"
 	"strings"
 	"testing"
@@ -12,13 +9,10 @@ import (
 	"pinfold/internal/domain/fact"
 	"pinfold/internal/domain/kv"
 	"pinfold/internal/domain/rules"
+	"pinfold/internal/testkit/transcript"
 )
 
-var rewrite = flag.Bool("rewrite", false, "write what the commands print into testdata/*.txt")
-
-// TestTranscripts replays testdata/*.txt. A transcript is prose, in lines that start with #, and commands; what follows
-// a line of dashes up to the next empty line is what the commands above it print. After a change of the rules above
-// Core, run go test -rewrite and read the difference; commit it only if you can say why each line of it changed.
+// TestTranscripts replays testdata/*.txt. After a change to the rules listed at Core, review every line that -rewrite changes.
 //
 //	rules [per=5] [starter=0] [medals=50/100/151] [sports=a,b,c]    adopts the default rules with these changes
 //	register PIN, pair PIN WEARER, retire PIN, erase WEARER
@@ -30,72 +24,22 @@ var rewrite = flag.Bool("rewrite", false, "write what the commands print into te
 //
 // Derived facts are printed as CAUSE/INDEX, what they give, and at how many friends; those about the crowd are counted.
 func TestTranscripts(t *testing.T) {
-	files, err := filepath.Glob("testdata/*.txt")
-	if err != nil || len(files) == 0 {
-		t.Fatalf("no transcripts: %v", err)
-	}
-	for _, file := range files {
-		t.Run(strings.TrimSuffix(filepath.Base(file), ".txt"), func(t *testing.T) {
-			text, err := os.ReadFile(file)
-			if err != nil {
-				t.Fatal(err)
-			}
-			got := replay(t, string(text))
-			if *rewrite {
-				if err := os.WriteFile(file, []byte(got), 0o644); err != nil {
-					t.Fatal(err)
-				}
-			} else if got != string(text) {
-				t.Errorf("%s:\n%s\nrun go test -rewrite to see the difference in full", file, firstDifference(got, string(text)))
-			}
-		})
-	}
-}
-
-// replay returns the transcript with what the commands print now.
-func replay(t *testing.T, text string) string {
-	p := &player{world: newWorld(t)}
-	var now strings.Builder
-	old := false // in the lines that were printed before
-	for line := range strings.Lines(text) {
-		switch line = strings.TrimSuffix(line, "\n"); {
-		case old && line != "":
-			continue
-		case line == "----":
-			old = true
-			line += "\n" + strings.TrimSuffix(p.out.String(), "\n")
-			p.out.Reset()
-		case line == "":
-			old = false
-		case line[0] != '#':
-			p.play(line)
-		}
-		now.WriteString(line + "\n")
-	}
-	if p.out.Len() > 0 {
-		t.Fatal("there is no line of dashes after the last commands")
-	}
-	return now.String()
-}
-
-func firstDifference(got, want string) string {
-	g, w := strings.Split(got, "\n"), strings.Split(want, "\n")
-	for i := range min(len(g), len(w)) {
-		if g[i] != w[i] {
-			return fmt.Sprintf("line %d: got  %s\nline %d: want %s", i+1, g[i], i+1, w[i])
-		}
-	}
-	return fmt.Sprintf("got %d lines, want %d", len(g), len(w))
+	transcript.Run(t, "testdata/*.txt", func(t *testing.T) transcript.Interpreter {
+		p := &player{world: newWorld(t)}
+		return p.play
+	})
 }
 
 // player carries out the commands of one transcript.
 type player struct {
 	world *world
-	out   strings.Builder // what the commands since the last dashes have printed
+	out   strings.Builder // output of the current command
 	crowd int             // how many of the crowd are friends with somebody
 }
 
-func (p *player) play(line string) {
+// play runs one command, checks the view and returns the output.
+func (p *player) play(line string) string {
+	p.out.Reset()
 	words := strings.Fields(line)
 	command, args := words[0], append(words[1:], "", "")
 	a, b := args[0], args[1]
@@ -123,6 +67,7 @@ func (p *player) play(line string) {
 		p.world.read(func(r kv.Reader) { p.ask(r, command, a, b) })
 	}
 	p.world.check()
+	return p.out.String()
 }
 
 func (p *player) ask(r kv.Reader, command, a, b string) {

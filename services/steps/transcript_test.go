@@ -1,10 +1,7 @@
 package steps
 
 import (
-	"flag"
 	"fmt"
-	"os"
-	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -15,68 +12,16 @@ import (
 	"pinfold/internal/domain/kv"
 	"pinfold/internal/domain/rules"
 	"pinfold/internal/storage/view"
+	"pinfold/internal/testkit/transcript"
 )
 
-var rewrite = flag.Bool("rewrite", false, "rewrite testdata/*.txt with what the core does now")
-
-// TestTranscripts replays testdata/*.txt. A line that begins with a letter is a command, described at its method of
-// script; the indented lines below it are what came of it; all else is prose. With -rewrite the indented lines are
-// written anew: commit them only if you understand why they changed, and remember that a released fold never does.
+// TestTranscripts replays testdata/*.txt. Each command is documented at its method of script. The output of a released fold must not
+// change, so review every line that -rewrite changes.
 func TestTranscripts(t *testing.T) {
-	paths, err := filepath.Glob("testdata/*.txt")
-	if err != nil || len(paths) == 0 {
-		t.Fatalf("no transcripts: %v", err)
-	}
-	for _, path := range paths {
-		t.Run(strings.TrimSuffix(filepath.Base(path), ".txt"), func(t *testing.T) {
-			want, err := os.ReadFile(path)
-			if err != nil {
-				t.Fatal(err)
-			}
-			got := replay(t, string(want))
-			if *rewrite {
-				if err := os.WriteFile(path, []byte(got), 0o644); err != nil {
-					t.Fatal(err)
-				}
-				return
-			}
-			compareLines(t, got, string(want))
-		})
-	}
-}
-
-func compareLines(t *testing.T, got, want string) {
-	t.Helper()
-	g, w := strings.Split(got, "\n"), strings.Split(want, "\n")
-	for i := range max(len(g), len(w)) {
-		switch {
-		case i >= len(g):
-			t.Fatalf("line %d: want %q, got the end", i+1, w[i])
-		case i >= len(w):
-			t.Fatalf("line %d: got %q, want the end", i+1, g[i])
-		case g[i] != w[i]:
-			t.Fatalf("line %d: got\n%s\nwant\n%s", i+1, g[i], w[i])
-		}
-	}
-}
-
-// replay runs the commands of a transcript and returns it with what came of them.
-func replay(t *testing.T, text string) string {
-	s := &script{world: newWorld(t), t: t}
-	var out strings.Builder
-	for line := range strings.Lines(text) {
-		if line[0] == ' ' {
-			continue
-		}
-		out.WriteString(line)
-		if line[0] < 'a' || line[0] > 'z' {
-			continue
-		}
-		for answer := range strings.Lines(s.run(strings.TrimSpace(line))) {
-			out.WriteString("    " + strings.TrimSuffix(answer, "\n") + "\n")
-		}
-	}
-	return out.String()
+	transcript.Run(t, "testdata/*.txt", func(t *testing.T) transcript.Interpreter {
+		s := &script{world: newWorld(t), t: t}
+		return s.run
+	})
 }
 
 // script is a world that takes commands. A day is written as a date, an instant as 2021-07-24T00:00+09:00.

@@ -1,10 +1,8 @@
 package wall_test
 
 import (
-	"flag"
 	"fmt"
 	"math/rand/v2"
-	"os"
 	"strconv"
 	"strings"
 	"testing"
@@ -12,51 +10,31 @@ import (
 
 	"pinfold/internal/domain/fact"
 	"pinfold/internal/social/wall"
+	"pinfold/internal/testkit/transcript"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
-var rewrite = flag.Bool("rewrite", false, "write what the wall shows into testdata/wall.txt")
-
-// TestTranscript replays testdata/wall.txt: commands, and behind a line of dashes what the wall then told who looks at it. Lines that
-// start with # are prose. After a change of the rules of the wall, run go test -rewrite, and read the difference.
+// TestTranscript replays testdata/wall.txt. After a change to the wall's rules, review every line that -rewrite changes.
 //
 //	pair WEARER...                 gives each a pin
 //	allow WEARER [ORGANISATION]    and withdraw WEARER, erase WEARER
 //	friends A B, end A B           medal WEARER bronze|silver|gold, background WEARER SPORT, choose WEARER SPORT
 //	revoke                         the last award
 //	wait SECONDS
+//	look                           prints the updates that a viewer receives since the previous look
 func TestTranscript(t *testing.T) {
-	const file = "testdata/wall.txt"
-	text, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	p := newPlayer()
-	var now strings.Builder
-	old := false // in the lines that were printed before
-	for line := range strings.Lines(string(text)) {
-		switch line = strings.TrimSuffix(line, "\n"); {
-		case old && line != "":
-			continue
-		case line == "----":
-			old = true
-			line += "\n" + p.look()
-		case line == "":
-			old = false
-		case line[0] != '#':
-			if err := p.play(strings.Fields(line)); err != nil {
-				t.Fatalf("%s: %v", line, err)
+	transcript.Run(t, "testdata/wall.txt", func(t *testing.T) transcript.Interpreter {
+		p := newPlayer()
+		return func(command string) string {
+			if command == "look" {
+				return p.look()
 			}
+			if err := p.play(strings.Fields(command)); err != nil {
+				t.Fatalf("%s: %v", command, err)
+			}
+			return ""
 		}
-		now.WriteString(line + "\n")
-	}
-	if *rewrite {
-		if err := os.WriteFile(file, []byte(now.String()), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	} else if now.String() != string(text) {
-		t.Errorf("%s is not what the wall shows, which is:\n%s", file, now.String())
-	}
+	})
 }
 
 // player carries out the commands.
