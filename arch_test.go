@@ -1,10 +1,13 @@
 package pinfold
 
 import (
+	"cmp"
 	"go/parser"
 	"go/token"
 	"io/fs"
+	"maps"
 	"os"
+	"path"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -13,11 +16,10 @@ import (
 	"testing"
 )
 
-// The import rules of the floor plan: every room stands on a floor, and imports point down only, cores are pure, services
-// meet only through the log and gRPC. Test files are free.
+// These tests enforce the import rules described in docs/layout.md. The rules do not apply to _test.go files.
 
-// floors says on which floor each room stands. A package belongs to the room with the longest name that holds it.
-var floors = map[string]int{
+// layers assigns a layer to each directory and its subdirectories. A package may import its own directory and the lower layers.
+var layers = map[string]int{
 	"cmd/pinfold":          5,
 	"cmd/internal/harness": 5,
 
@@ -35,191 +37,178 @@ var floors = map[string]int{
 	"services/steps":   2,
 	"client":           2,
 
-	"internal/security/access":      1,
-	"internal/organiser/attendees":  1,
-	"internal/social/badge":         1,
-	"internal/organiser/brand":      1,
-	"internal/testkit/browsertest":  1,
-	"internal/social/card":          1,
-	"internal/security/certs":       1,
-	"internal/platform/destination": 1,
-	"internal/testkit/doctest":      1,
-	"internal/storage/eventlog":     1,
-	"internal/proof/evidence":       1,
-	"internal/domain/fact":          1,
-	"internal/platform/file":        1,
-	"internal/storage/fold":         1,
-	"internal/domain/kv":            1,
-	"internal/organiser/letter":     1,
-	"internal/security/limits":      1,
-	"internal/organiser/mailer":     1,
-	"internal/proof/merkle":         1,
-	"internal/proof/notary":         1,
-	"internal/testkit/qrtest":       1,
-	"internal/domain/ranking":       1,
-	"internal/organiser/report":     1,
-	"internal/domain/roster":        1,
-	"internal/domain/rules":         1,
-	"internal/organiser/rulesfile":  1,
-	"internal/serve":                1,
-	"internal/organiser/slips":      1,
-	"internal/organiser/sheets":     1,
-	"internal/testkit/porttest":     1,
-	"internal/platform/retry":       1,
-	"internal/domain/statement":     1,
-	"internal/input/table":          1,
-	"internal/testkit/testseed":     1,
-	"internal/input/text":           1,
-	"internal/platform/trace":       1,
-	"internal/input/typed":          1,
-	"internal/vault":                1,
-	"internal/storage/view":         1,
-	"internal/social/wall":          1,
-	"internal/proof/witness":        1,
-	"web":                           1,
+	// Layer 1 is listed in libraries.
 
-	// Beside the floors: every floor may import them, and they import none.
 	"proto":  0,
 	"art":    0,
 	"deploy": 0,
 }
 
-// leaves are the packages that a core may import.
-var leaves = []string{"internal/domain/fact", "internal/domain/statement", "internal/domain/rules", "internal/domain/kv", "internal/domain/ranking", "internal/domain/roster"}
+const libraryLayer = 1
 
-// replays are the rooms that may import every core: they run the folds by themselves.
-var replays = []string{"audit", "bench", "crowd/world"}
+// libraries lists the directories of layer 1: the groups of internal/, then web. Each may also import those listed before it.
+var libraries = []string{
+	domain,
+	"internal/platform",
+	testkit,
+	"internal/input",
+	"internal/storage",
+	"internal/social",
+	"internal/proof",
+	"internal/security",
+	"internal/serve",
+	"internal/vault",
+	"internal/organiser",
+	"web",
+}
 
-// impure are packages of the standard library that no core and no fact, statement, kv or roster may import: state is the
-// fold of the log, and no clock, randomness, network or scheduling reaches it.
-var impure = []string{"context", "crypto/rand", "io", "log", "log/slog", "math/rand", "math/rand/v2", "net", "os", "sync", "sync/atomic", "time/tzdata", "unsafe"}
+const (
+	domain  = "internal/domain"
+	testkit = "internal/testkit"
+	harness = "cmd/internal/harness"
+)
 
-// banned are names of packages that say nothing.
-var banned = []string{"util", "utils", "common", "helpers", "types", "models", "misc", "shared"}
+// coreImporters may import every service's core, because they run the folds themselves.
+var coreImporters = []string{"audit", "bench"}
+
+// serverImporters may import every service's server, because they start the services.
+var serverImporters = []string{"cmd/internal/cli", harness}
+
+// impure lists the standard packages that cores and domain packages, except rules, must not import. A fold's state must depend only on
+// the log, and never on a clock, randomness, the network or scheduling.
+var impure = []string{
+	"context", "crypto/rand", "io", "log", "log/slog", "math/rand", "math/rand/v2", "net", "os",
+	"sync", "sync/atomic", "time/tzdata", "unsafe",
+}
+
+// vagueNames are not allowed as package names.
+var vagueNames = []string{"util", "utils", "common", "helpers", "types", "models", "misc", "shared"}
 
 func TestImports(t *testing.T) {
 	used := map[string]bool{}
-	for dir, imports := range packages(t) {
-		room, ok := roomOf(dir)
-		if !ok && dir != "." {
-			t.Errorf("%s stands on no floor: the floor plan has no such room", dir)
+	for pkg, imports := range packages(t) {
+		dir, _ := locate(pkg)
+		if dir == "" && pkg != "." {
+			t.Errorf("%s is in no layer: move it, or add its directory to layers or libraries and to docs/layout.md", pkg)
 		}
-		used[room] = true
+		used[dir] = true
 		for imp := range imports {
-			if why := forbidden(dir, imp); why != "" {
-				t.Errorf("%s imports %s: %s", dir, imp, why)
+			if why := forbidden(pkg, imp); why != "" {
+				t.Errorf("%s imports %s: %s", pkg, imp, why)
 			}
 		}
-		if slices.Contains(banned, filepath.Base(dir)) {
-			t.Errorf("%s: the name says nothing", dir)
+		if slices.Contains(vagueNames, path.Base(pkg)) {
+			t.Errorf("%s has a vague name: name it after its purpose", pkg)
 		}
 	}
-	for room := range floors {
-		if !used[room] {
-			t.Errorf("the floor plan has a room %s, and nothing is in it", room)
+	for _, dir := range slices.AppendSeq(slices.Clone(libraries), maps.Keys(layers)) {
+		if !used[dir] {
+			t.Errorf("%s contains no packages: remove it from layers or libraries", dir)
 		}
 	}
 }
 
-// roomOf returns the room that the folder belongs to.
-func roomOf(dir string) (string, bool) {
-	for room := dir; room != "."; room = filepath.ToSlash(filepath.Dir(room)) {
-		if _, ok := floors[room]; ok {
-			return room, true
+// locate returns the closest directory in layers or libraries that contains pkg, and its layer. It returns "" if there is none.
+func locate(pkg string) (dir string, layer int) {
+	for dir = pkg; dir != "."; dir = path.Dir(dir) {
+		if layer, ok := layers[dir]; ok {
+			return dir, layer
+		}
+		if slices.Contains(libraries, dir) {
+			return dir, libraryLayer
 		}
 	}
-	return "", false
+	return "", 0
 }
 
-// climbs returns why the package in dir stands too low to import that of ours in own, or "". Of its own floor it imports
-// its own room, and on the first floor the others too: they are what all stand on, and Go keeps them from going round.
-func climbs(dir, own string) string {
-	from, known := roomOf(dir)
-	to, there := roomOf(own)
+// within reports whether pkg is dir or is below it.
+func within(pkg, dir string) bool { return strings.HasPrefix(pkg+"/", dir+"/") }
+
+// isCore reports whether pkg is the core of a service.
+func isCore(pkg string) bool { return path.Dir(pkg) == "services" }
+
+// isTestHelper reports whether pkg exists only for tests. Outside testkit and the harness, such packages have names like logtest.
+func isTestHelper(pkg string) bool {
+	return within(pkg, testkit) || within(pkg, harness) || strings.HasSuffix(pkg, "test")
+}
+
+// forbidden returns the reason why pkg must not import imp, or "". pkg is relative to the module root, and imp is a full import path.
+func forbidden(pkg, imp string) string {
+	target, ours := strings.CutPrefix(imp, "pinfold/")
+	standard := !ours && !strings.Contains(imp, ".")
+	pure := isCore(pkg) || within(pkg, domain)
 	switch {
-	case !known || !there:
-		return "one of the two stands on no floor"
-	case floors[to] > floors[from]:
-		return "imports point down"
-	case floors[to] == floors[from] && to != from && floors[from] != 1:
-		return "rooms of one floor do not import each other"
+	case pure && !standard && (!ours || !within(target, domain)):
+		return "cores and domain packages import only the standard library and internal/domain"
+	case pure && pkg != "internal/domain/rules" && slices.Contains(impure, imp):
+		return "cores and domain packages must be pure"
+	case pkg == "internal/domain/fact" && !standard:
+		return "fact imports only the standard library"
+	case !ours:
+		return ""
+	case within(pkg, "examples") && !within(target, "client") && !strings.HasPrefix(target, "proto/"):
+		return "examples import only the public API: client and the generated protobuf packages"
+	case strings.HasPrefix(pkg, "proto/") && !strings.HasPrefix(target, "proto/"):
+		return "generated protobuf packages import only each other"
+	case isTestHelper(target) && !isTestHelper(pkg):
+		return "only tests and test helpers may import a test helper"
+	case pkg == "services/gateway/internal/gatewaytest" && target == "client":
+		return "" // test fixtures sign statements with software pins
+	}
+	return cmp.Or(forbiddenByLayer(pkg, target), forbiddenByService(pkg, target))
+}
+
+// forbiddenByLayer checks an import against layers and libraries.
+func forbiddenByLayer(pkg, target string) string {
+	from, fromLayer := locate(pkg)
+	to, toLayer := locate(target)
+	switch {
+	case from == "" || to == "":
+		return "one of the two packages is in no layer"
+	case from == to || toLayer < fromLayer:
+		return ""
+	case toLayer > fromLayer:
+		return "a package must not import a higher layer"
+	case fromLayer != libraryLayer:
+		return "directories in the same layer must not import each other"
+	case slices.Index(libraries, to) > slices.Index(libraries, from):
+		return to + " comes after " + from + " in libraries"
 	}
 	return ""
 }
 
-// forbidden returns why the package in dir must not import imp, or "".
-func forbidden(dir, imp string) string {
-	own, ours := strings.CutPrefix(imp, "pinfold/")
-	standard := !ours && !strings.Contains(imp, ".")
-	core, isCore := coreOf(dir)
-	switch {
-	case isCore && ours && !slices.Contains(leaves, own):
-		return "a core imports the pure leaves only"
-	case isCore && !ours && !standard:
-		return "a core imports no dependency"
-	case (isCore || slices.Contains(leaves, dir) && dir != "internal/domain/rules") && slices.Contains(impure, imp):
-		return "it is not pure"
-	case slices.Contains(leaves, dir) && !standard && !slices.Contains(leaves, own):
-		return "a pure leaf imports the standard library and other leaves only"
-	case dir == "internal/domain/fact" && !standard:
-		return "fact imports the standard library only"
-	case strings.HasPrefix(dir, "examples/") && ours && !strings.HasPrefix(own+"/", "client/") && !strings.HasPrefix(own, "proto/"):
-		return "an example imports what a stranger's program can"
-	case strings.HasPrefix(dir, "proto/") && ours && !strings.HasPrefix(own, "proto/"):
-		return "proto holds the .proto files and what is generated from them"
+// forbiddenByService checks an import of a package under services/.
+func forbiddenByService(pkg, target string) string {
+	from, _ := locate(pkg)
+	importers := coreImporters
+	if path.Base(target) == "server" {
+		importers = serverImporters
 	}
-	if !ours {
+	if !within(target, "services") || within(target, from) || slices.Contains(importers, from) {
 		return ""
 	}
-	if dir == "services/gateway/internal/gatewaytest" && own == "client" {
-		return "" // test fixtures sign statements with software pins
-	}
-	if why := climbs(dir, own); why != "" {
-		return why
-	}
-	imported, isService := strings.CutPrefix(own, "services/")
-	if !isService {
-		return ""
-	}
-	name, shell := strings.CutSuffix(imported, "/server")
-	switch room, _ := roomOf(dir); {
-	case room == "cmd/internal/cli" && shell:
-		return ""
-	case slices.Contains(replays, room) && !shell:
-		return ""
-	case room == "cmd/internal/harness" && shell:
-		return ""
-	case strings.HasPrefix(dir, room+"/") && strings.HasPrefix(own+"/", room+"/"), isCore && name == core:
-		return "" // a service's server and internal packages import its core and each other
-	}
-	return "services meet only through the log and gRPC"
+	return "services communicate only through the log and gRPC"
 }
 
-// coreOf returns the service whose core the folder is.
-func coreOf(dir string) (string, bool) {
-	name, ok := strings.CutPrefix(dir, "services/")
-	return name, ok && !strings.Contains(name, "/")
-}
-
-// packages returns the imports of each folder of the module, without those of its test files.
+// packages returns the imports of each package in the module, ignoring test files.
 func packages(t *testing.T) map[string]map[string]bool {
 	t.Helper()
 	found := map[string]map[string]bool{}
-	err := filepath.WalkDir(".", func(path string, d fs.DirEntry, err error) error {
+	err := filepath.WalkDir(".", func(name string, d fs.DirEntry, err error) error {
 		if err != nil {
 			return err
 		}
-		if d.IsDir() && path != "." && (strings.HasPrefix(d.Name(), ".") || d.Name() == "tools") {
+		if d.IsDir() && name != "." && (strings.HasPrefix(d.Name(), ".") || d.Name() == "tools") {
 			return filepath.SkipDir
 		}
-		if d.IsDir() || !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go") {
+		if d.IsDir() || !strings.HasSuffix(name, ".go") || strings.HasSuffix(name, "_test.go") {
 			return nil
 		}
-		file, err := parser.ParseFile(token.NewFileSet(), path, nil, parser.ImportsOnly)
+		file, err := parser.ParseFile(token.NewFileSet(), name, nil, parser.ImportsOnly)
 		if err != nil {
 			return err
 		}
-		dir := filepath.ToSlash(filepath.Dir(path))
+		dir := filepath.ToSlash(filepath.Dir(name))
 		if found[dir] == nil {
 			found[dir] = map[string]bool{}
 		}
@@ -241,13 +230,13 @@ func packages(t *testing.T) map[string]map[string]bool {
 	return found
 }
 
-// TestForbidden shows that the rules bite.
+// TestForbidden checks the rules against imports that they must allow and reject.
 func TestForbidden(t *testing.T) {
 	for _, tt := range []struct {
-		dir, imp string
+		pkg, imp string
 		want     bool
 	}{
-		// Cores and leaves.
+		// Cores and domain packages.
 		{"services/tap", "time", false},
 		{"services/tap", "pinfold/internal/domain/kv", false},
 		{"services/tap", "context", true},
@@ -256,6 +245,12 @@ func TestForbidden(t *testing.T) {
 		{"internal/domain/fact", "pinfold/internal/domain/kv", true},
 		{"internal/domain/fact", "encoding/hex", false},
 		{"internal/domain/kv", "github.com/tidwall/btree", true},
+		{"internal/domain/kv", "os", true},
+		{"internal/domain/rules", "io", false},
+		{"internal/domain/rules", "pinfold/internal/platform/file", true},
+		{"internal/domain/roster", "pinfold/internal/domain/kv", false},
+		{"internal/domain/roster", "pinfold/proto/pinfold/log/v1", true},
+		{"internal/domain/added", "sync", true},
 		// Services.
 		{"services/tap", "pinfold/services/rewards", true},
 		{"services/tap/server", "pinfold/services/tap", false},
@@ -282,21 +277,21 @@ func TestForbidden(t *testing.T) {
 		{"examples/tap", "pinfold/internal/domain/fact", true},
 		{"examples/tap", "pinfold/crowd", true},
 		{"cmd/internal/cli", "pinfold/examples/tap", true},
-		// Floors: down.
+		// Imports of a lower layer.
 		{"cmd/pinfold", "pinfold/cmd/internal/cli", false},
 		{"cmd/internal/cli/auditcmd", "pinfold/audit", false},
 		{"crowd", "pinfold/client/link", false},
 		{"firmware/host", "pinfold/client/link", false},
 		{"services/gateway/server", "pinfold/internal/proof/notary", false},
 		{"internal/proof/notary", "pinfold/proto/pinfold/log/v1", false},
-		// Across: within a room, and between the rooms of the first floor.
+		// Imports within a layer.
 		{"firmware/host", "pinfold/firmware/host/cpin", false},
 		{"internal/proof/notary", "pinfold/internal/proof/evidence", false},
 		{"audit", "pinfold/crowd", true},
 		{"firmware/host", "pinfold/crowd", true},
 		{"client/link", "pinfold/services/tap/server", true},
 		{"services/gateway/server", "pinfold/client/link", true},
-		// Up.
+		// Imports of a higher layer.
 		{"internal/serve", "pinfold/cmd/pinfold", true},
 		{"internal/storage/fold", "pinfold/services/tap", true},
 		{"internal/serve", "pinfold/client/link", true},
@@ -308,12 +303,36 @@ func TestForbidden(t *testing.T) {
 		{"cmd/pinfold", "pinfold/cmd/internal/harness", true},
 		{"art", "pinfold/internal/domain/fact", true},
 		{"proto/pinfold/log/v1", "pinfold/internal/domain/fact", true},
-		// A room that is not in the plan.
+		{"internal/organiser/report", "pinfold/crowd", true},
+		{"internal/vault/cards", "pinfold/firmware/host", true},
+		// The order of the libraries.
+		{"internal/storage/eventlog", "pinfold/internal/input/text", false},
+		{"internal/input/text", "pinfold/internal/storage/eventlog", true},
+		{"internal/vault", "pinfold/internal/security/access", false},
+		{"internal/security/access", "pinfold/internal/vault/store", true},
+		{"internal/vault", "pinfold/internal/vault/cards", false},
+		{"internal/vault/cards", "pinfold/internal/vault/store", false},
+		{"internal/serve/gate", "pinfold/internal/serve", false},
+		{"web", "pinfold/internal/organiser/brand", false},
+		{"internal/organiser/brand", "pinfold/web", true},
+		// Test helpers.
+		{"cmd/internal/harness", "pinfold/internal/testkit/porttest", false},
+		{"internal/storage/eventlog/logtest", "pinfold/internal/testkit/porttest", false},
+		{"internal/testkit/transcript", "pinfold/internal/testkit/testseed", false},
+		{"services/gateway/internal/gatewaytest", "pinfold/internal/testkit/testseed", false},
+		{"services/gateway/internal/gatewaytest", "pinfold/client", false},
+		{"services/gateway/internal/gatewaytest", "pinfold/client/link", true},
+		{"internal/storage/eventlog", "pinfold/internal/testkit/porttest", true},
+		{"cmd/internal/cli", "pinfold/internal/testkit/transcript", true},
+		{"services/tap/server", "pinfold/internal/storage/eventlog/logtest", true},
+		// Directories that are in no layer.
+		{"internal/storage/fold", "pinfold/internal/domainx", true},
+		{"services/stray/server", "pinfold/internal/serve", true},
 		{"internal/stray", "pinfold/internal/domain/fact", true},
 		{"internal/storage/fold", "pinfold/internal/stray", true},
 	} {
-		if got := forbidden(tt.dir, tt.imp) != ""; got != tt.want {
-			t.Errorf("%s imports %s: forbidden %t, want %t", tt.dir, tt.imp, got, tt.want)
+		if got := forbidden(tt.pkg, tt.imp) != ""; got != tt.want {
+			t.Errorf("%s imports %s: forbidden %t, want %t", tt.pkg, tt.imp, got, tt.want)
 		}
 	}
 }
