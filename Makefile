@@ -102,9 +102,12 @@ servers-test: ## Test behind nginx and Caddy, ACME against Pebble, and cosigning
 	$(RUN) 'TestProxy|TestACME|TestWitness' -tags servers,browser -timeout 10m -p 1 ./cmd/test/browser ./cmd/test/e2e
 
 # These packages start no goroutines.
-SEQUENTIAL := . ./art ./art/enamel ./internal/social/badge ./internal/organiser/sheets ./crowd/cells ./firmware/test/% ./internal/social/card ./internal/proof/evidence ./internal/domain/fact ./internal/domain/kv ./internal/proof/merkle \
-	./internal/domain/ranking ./internal/domain/roster ./internal/domain/rules ./internal/domain/statement ./proto/% ./services/gateway ./services/rewards ./services/steps ./services/tap \
-	./internal/organiser/attendees ./internal/organiser/letter ./internal/organiser/report ./internal/organiser/rulesfile ./internal/organiser/slips ./internal/input/table ./internal/input/text ./internal/input/typed
+SEQUENTIAL := . ./art ./art/enamel ./crowd/cells ./firmware/test/% ./internal/domain/fact ./internal/domain/kv \
+	./internal/domain/ranking ./internal/domain/roster ./internal/domain/rules ./internal/domain/statement ./internal/input/table \
+	./internal/input/text ./internal/input/typed ./internal/organiser/attendees ./internal/organiser/letter \
+	./internal/organiser/report ./internal/organiser/rulesfile ./internal/organiser/sheets ./internal/organiser/slips \
+	./internal/proof/evidence ./internal/proof/merkle ./internal/social/badge ./internal/social/card ./proto/% ./services/gateway \
+	./services/rewards ./services/steps ./services/tap
 # These are programs and whole-system tests, which race-all covers.
 SYSTEM := ./cmd/% ./crowd/world ./deploy% ./docs ./examples/%
 
