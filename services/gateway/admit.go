@@ -14,21 +14,22 @@ import (
 // MaxStepsPerSlot is the largest plausible number of steps in a quarter hour: five a second, which is a sprint.
 const MaxStepsPerSlot = 4500
 
-// Admission is what admission goes by beside the roster.
+// Admission checks statements before they enter the log. Its fields are the inputs that the checks need besides the gateway's view.
 type Admission struct {
-	Now       fact.UnixMilli // the gateway's clock
-	Tolerance time.Duration  // how far ahead of it a pin's clock may be
-	Caller    Caller         // who delivers; nil = nobody who is to be held to anything
+	Now       fact.UnixMilli // current time on the gateway's clock
+	Tolerance time.Duration  // how far a pin's clock may be ahead of Now
+	Caller    Caller         // limits the delivering client's invalid signatures; nil means no limit
 
-	Suspensions Suspensions // nil if nobody is suspended
+	Suspensions Suspensions // reports which wearers are suspended; if nil, no wearer is suspended
 }
 
-// Caller is who brings what pins signed. To find that a signature is bad costs as much as a good one, and anybody can make
-// one up in the name of any pin: it is counted against who brings it, not against the pin (docs/reference/errors.md#rate-limits).
+// Caller limits how many invalid signatures one client may submit. An invalid signature is as expensive to check as a valid one, and anyone
+// can submit one in the name of any pin. Failures therefore count against the client and not against the pin. See
+// docs/reference/errors.md#rate-limits.
 type Caller interface {
-	// Allowed reports whether one more signature may be checked for the caller.
+	// Allowed reports whether the client's rate limit permits another signature check.
 	Allowed() bool
-	// Failed notes that one was bad.
+	// Failed records that the client submitted an invalid signature.
 	Failed()
 }
 
@@ -46,8 +47,8 @@ func checkSignature(c Caller, id fact.PinID, key fact.PublicKey, raw []byte, sig
 	return refuse(BadSignature, "signature: not a valid signature of these bytes by pin %v", id)
 }
 
-// ClockAhead returns by how much the clock of a half's pin was ahead of now when it signed, if that is more than the
-// tolerance, and otherwise 0. No fold goes by a half's time, so it is taken all the same.
+// ClockAhead returns how far the timestamp of the encoded half in raw is ahead of a.Now. It returns 0 if the timestamp is at most
+// a.Tolerance ahead, or if raw is not a valid half. Admission accepts a half from the future, because no fold uses a half's timestamp.
 func (a Admission) ClockAhead(raw []byte) time.Duration {
 	half, err := statement.ParseHalf(raw)
 	if err != nil || half.Time <= a.latest() {
@@ -59,8 +60,13 @@ func (a Admission) ClockAhead(raw []byte) time.Duration {
 // latest is the latest time that a pin may tell.
 func (a Admission) latest() fact.UnixMilli { return a.Now.Add(a.Tolerance) }
 
-// Admit checks a statement that a phone delivers and returns the fact that it becomes, or a *Refusal. The checks come in
-// the order of the reasons, but for RATE_LIMITED, which here is the caller's and comes before the signature. What it lets in may still be refused by a fold: the roster that it reads may lag.
+// Admit checks a signed half or step report and returns the fact to append for it. raw is the encoded statement, and carrier is the pin of
+// the session that delivered it.
+//
+// Admit returns a [*Refusal] for the first check that fails, in the order given in docs/architecture.md#admission. The one exception is
+// [RateLimited]: Admit checks a.Caller's limit of invalid signatures just before it verifies the signature.
+//
+// A fold may still refuse an accepted statement, because the view in r may lag behind the log.
 func (a Admission) Admit(r kv.Reader, carrier fact.PinID, raw, signature []byte) (fact.Fact, error) {
 	kind, err := statement.KindOf(raw)
 	if err != nil {
@@ -87,7 +93,7 @@ func (a Admission) Admit(r kv.Reader, carrier fact.PinID, raw, signature []byte)
 	return nil, refuse(Malformed, "statement: %v cannot be delivered: want a half or a step report", kind)
 }
 
-// ParseSignature reads an Ed25519 signature, or returns a *Refusal.
+// ParseSignature converts b to an Ed25519 signature. It returns a [*Refusal] if b is not 64 bytes long.
 func ParseSignature(b []byte) (fact.Signature, error) {
 	var sig fact.Signature
 	if len(b) != len(sig) {
@@ -116,6 +122,7 @@ func (a Admission) admitHalf(r kv.Reader, f fact.HalfReported, raw []byte) (fact
 
 // Suspensions reports which wearers the help desk has suspended.
 type Suspensions interface {
+	// Suspended reports whether the wearer's account is currently suspended.
 	Suspended(fact.WearerID) bool
 }
 
@@ -144,13 +151,13 @@ func unknownPin(id fact.PinID) error { return refuse(UnknownPin, "pin %v: not re
 
 func unknownPeer(id fact.PinID) error { return refuse(UnknownPeer, "peer %v: not registered", id) }
 
-// NotOffering returns the refusal for a QR offer whose pin cannot make friends.
+// NotOffering returns the [*Refusal] for a scanned QR code whose pin cannot make friends. The reason is always [UnknownPeer].
 func NotOffering(id fact.PinID) error {
 	return refuse(UnknownPeer, "pin %v: not in use at this event: ask for a new code", id)
 }
 
-// OfferingWearer returns the wearer of the pin in a QR offer, or a *Refusal. Unknown, unpaired and retired pins and erased
-// wearers all get the same refusal.
+// OfferingWearer returns the wearer of the pin that a scanned QR code names. It returns a [*Refusal] if QR taps are off or the pin cannot
+// make friends. Unknown, unpaired and retired pins, and pins of erased wearers, all get the same refusal, from [NotOffering].
 func OfferingWearer(r kv.Reader, id fact.PinID) (fact.WearerID, error) {
 	if err := CheckQRTaps(r); err != nil {
 		return fact.WearerID{}, err

@@ -6,20 +6,21 @@ import (
 	"pinfold/internal/domain/roster"
 )
 
-// Found is what the roster has of a wearer, or of a pin that is paired with nobody.
+// Found is the result of a help desk lookup in the roster. It describes either a wearer and their pins, or a single unpaired pin.
 type Found struct {
-	Wearer fact.WearerID // zero = nobody
-	Erased bool
-	Pins   []FoundPin
+	Wearer fact.WearerID // the wearer who was found, or zero for an unpaired pin
+	Erased bool          // whether the wearer's account has been erased
+	Pins   []FoundPin    // every pin ever paired with the wearer, or only the unpaired pin
 }
 
-// FoundPin is a pin that is or was worn, or that was asked for.
+// FoundPin is a pin that a roster lookup found: the pin's ID together with its roster entry.
 type FoundPin struct {
 	ID fact.PinID
 	roster.Pin
 }
 
-// Find returns what there is of a wearer, erased or not, or a *Refusal.
+// Find looks up a wearer and all of their pins in the roster, even if the wearer has been erased. It returns a [*Refusal] if no pin was
+// ever paired with the wearer.
 func Find(r kv.Reader, w fact.WearerID) (Found, error) {
 	f := Found{Wearer: w, Erased: roster.Erased(r, w)}
 	for id, pin := range roster.PinsOf(r, w) {
@@ -31,7 +32,8 @@ func Find(r kv.Reader, w fact.WearerID) (Found, error) {
 	return f, nil
 }
 
-// FindByPin returns what there is of a pin's wearer, or of the pin alone, or a *Refusal.
+// FindByPin is like [Find], but looks up the wearer by one of their pins. If the pin is unpaired, the result contains only that pin.
+// FindByPin returns a [*Refusal] if the pin is not registered.
 func FindByPin(r kv.Reader, id fact.PinID) (Found, error) {
 	pin, known := roster.PinByID(r, id)
 	switch {

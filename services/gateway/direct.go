@@ -9,7 +9,8 @@ import (
 	"pinfold/internal/domain/rules"
 )
 
-// Retire returns the fact, which retires a pin, nothing if the pin is retired already, or a *Refusal.
+// Retire returns the facts to append to retire the pin f.Pin: f itself, or none if the pin is already retired. It returns a [*Refusal] if
+// the pin is not registered.
 func Retire(r kv.Reader, f fact.PinRetired) ([]fact.Fact, error) {
 	pin, known := roster.PinByID(r, f.Pin)
 	switch {
@@ -21,16 +22,19 @@ func Retire(r kv.Reader, f fact.PinRetired) ([]fact.Fact, error) {
 	return []fact.Fact{f}, nil
 }
 
-// Adoption is of rules that an operator wants in force.
+// Adoption is an operator's request to replace the rules in force.
 type Adoption struct {
 	fact.RulesAdopted
-	After fact.Seq // where those were adopted that the operator saw in force
-	// Steps is when the log stored the last step report; 0 = there is none. Up to there the local time is fixed: steps are added
-	// up by its days.
+	// After is the sequence of the RulesAdopted fact that the operator believes to be the latest. It prevents the request from overwriting
+	// a concurrent change.
+	After fact.Seq
+	// Steps is the time when the log stored its latest step report, or 0 if it has none. The new rules must not change the time zone up to
+	// that time, because those steps have already been summed by local day.
 	Steps fact.UnixMilli
 }
 
-// Facts returns the fact of the adoption, nothing if the same rules are in force already, or a *Refusal.
+// Facts returns the RulesAdopted fact to append, or no facts if the same rules are already in force. It returns a [*Refusal] if a.After is
+// not the sequence of the latest adoption, or if the new rules change the time zone at or before a.Steps.
 func (a Adoption) Facts(r kv.Reader) ([]fact.Fact, error) {
 	inForce, _ := RulesInForce(r)
 	if _, differ := rules.DifferFrom(inForce, a.Rules); !differ {
@@ -49,7 +53,8 @@ func (a Adoption) Facts(r kv.Reader) ([]fact.Fact, error) {
 // clocksAgree is how far the time of the log may be from a gateway's clock for the Games to be finished: it is written once a minute.
 const clocksAgree = 10 * time.Minute
 
-// EarliestFinish returns the time after which MayFinish allows the cards to be destroyed, or 0 if the Games have no closing time.
+// EarliestFinish returns the closing time of the Games plus the upload grace period, or 0 if the Games have no closing time. [MayFinish]
+// allows the cards to be destroyed only after that time.
 func EarliestFinish(r kv.Reader) fact.UnixMilli {
 	in, _ := windowInForce(r)
 	if in.Closes == 0 {
@@ -58,8 +63,9 @@ func EarliestFinish(r kv.Reader) fact.UnixMilli {
 	return in.Closes.Add(in.UploadGrace)
 }
 
-// MayFinish returns a *Refusal unless the Games have closed, and the time for late deliveries is over, by the time of the log and by the
-// gateway's clock.
+// MayFinish checks whether an operator may finish the Games, which destroys the cards. It returns a [*Refusal] unless the Games have closed
+// and the upload grace period is over. Both the log's time and the gateway's clock, passed as now, must show this. MayFinish also refuses
+// if those two times differ by more than 10 minutes.
 func MayFinish(r kv.Reader, now fact.UnixMilli) error {
 	in, _ := windowInForce(r)
 	switch folds := roster.Now(r); {

@@ -9,8 +9,11 @@ import (
 	"pinfold/internal/domain/statement"
 )
 
-// Register returns the facts that admit those of the pins that are not registered yet, or a *Refusal. Each is as the first one
-// is to be, but for its key.
+// Register returns a PinRegistered fact for each key that is not registered yet, and ignores repeated keys. The argument "as" is the
+// template for these facts, which differ only in their Key. ids[i] must be the pin ID of keys[i].
+//
+// Register returns a [*Refusal] and no facts if an ID does not match its key or is registered with a different key. It also refuses an
+// Ed25519 key of small order, because signatures for such a key can be forged.
 func Register(r kv.Reader, as fact.PinRegistered, ids []fact.PinID, keys []fact.PublicKey) ([]fact.Fact, error) {
 	var facts []fact.Fact
 	asked := make(map[fact.PinID]bool, len(ids))
@@ -35,20 +38,23 @@ func Register(r kv.Reader, as fact.PinRegistered, ids []fact.PinID, keys []fact.
 	return facts, nil
 }
 
-// Pairing is a proof that a wearer has a pin.
+// Pairing is a request to pair a pin with a wearer. It contains the pin's signed proof that the wearer holds the pin. Verify the proof with
+// [Pairing.Check], then call [Pairing.Facts] for the fact to append.
 type Pairing struct {
-	Games     string
-	Wearer    fact.WearerID // for whom the challenge was made
-	Random    [16]byte      // what it was made with
-	Proof     fact.Proof
-	Signature fact.Signature
-	AskedBy   fact.PinID     // as in the fact
-	Asker     fact.SessionID // the session of that pin that asked
-	Order     fact.Order
+	Games     string         // ID of the Games that the challenge was issued for
+	Wearer    fact.WearerID  // wearer that the challenge was issued for
+	Random    [16]byte       // random bytes from which, with Games and Wearer, the challenge was derived
+	Proof     fact.Proof     // the pin's response to the challenge
+	Signature fact.Signature // the pin's signature over Proof
+	AskedBy   fact.PinID     // the wearer's existing pin whose session requested the pairing; zero if no session did
+	Asker     fact.SessionID // session that requested the pairing; zero if no session did
+	Order     fact.Order     // who ordered the pairing, as recorded in the PinPaired fact
 }
 
-// Check checks the proof for who brings it, and returns a *Refusal if the pin is not to be paired so. A pin's key is for
-// ever, and so is what Check found of the signature.
+// Check verifies the proof's challenge and signature, and checks that the pin can be paired with the wearer. It returns a [*Refusal] if any
+// check fails. If c is not nil, an invalid signature counts against c's limit.
+//
+// A pin's key never changes, so the signature need not be verified again when the roster changes.
 func (p Pairing) Check(r kv.Reader, c Caller) error {
 	if p.Proof.Challenge != statement.Challenge(p.Games, p.Wearer, p.Random) {
 		return refuse(ChallengeExpired, "challenge: does not match the challenge issued for wearer %v", p.Wearer)
@@ -64,8 +70,9 @@ func (p Pairing) Check(r kv.Reader, c Caller) error {
 	return err
 }
 
-// Facts returns the fact of a pairing that was checked, nothing if the pin is paired with that wearer already, or a
-// *Refusal.
+// Facts returns the PinPaired fact to append, or no facts if the pin is already paired with the wearer. It does not verify the proof, so
+// call [Pairing.Check] first. Facts returns a [*Refusal] if the pin is not [Pairable], or if the requesting session has ended because its
+// own pin was retired.
 func (p Pairing) Facts(r kv.Reader) ([]fact.Fact, error) {
 	pin, err := Pairable(r, p.Proof.Pin, p.Wearer)
 	if err != nil || pin.Paired != 0 {
@@ -81,7 +88,8 @@ func (p Pairing) fact() fact.PinPaired {
 	return fact.PinPaired{Wearer: p.Wearer, Proof: p.Proof, Signature: p.Signature, Random: p.Random, AskedBy: p.AskedBy, Order: p.Order}
 }
 
-// Pairable returns the pin if it can be paired with the wearer, or is so already, and else a *Refusal.
+// Pairable returns the roster entry of a pin that can be, or already is, paired with wearer w. It returns a [*Refusal] if the pin is
+// unregistered, retired or paired with another wearer, or if w has been erased.
 func Pairable(r kv.Reader, id fact.PinID, w fact.WearerID) (roster.Pin, error) {
 	pin, err := inService(r, id, w)
 	if err == nil && pin.Paired != 0 && pin.Wearer != w {
@@ -104,7 +112,8 @@ func inService(r kv.Reader, id fact.PinID, w fact.WearerID) (roster.Pin, error) 
 	return pin, nil
 }
 
-// Worn returns the pin if it is paired and in service, and so can open a session for its wearer, and else a *Refusal.
+// Worn returns the roster entry of a pin that can open a session for its wearer. It returns a [*Refusal] if the pin is unregistered,
+// retired or unpaired, or if its wearer has been erased.
 func Worn(r kv.Reader, id fact.PinID) (roster.Pin, error) {
 	known, _ := roster.PinByID(r, id)
 	pin, err := inService(r, id, known.Wearer)
@@ -114,7 +123,9 @@ func Worn(r kv.Reader, id fact.PinID) (roster.Pin, error) {
 	return pin, err
 }
 
-// CheckProof checks for who brings it that the pin has signed the proof, and returns a *Refusal if not, or if the pin is not worn.
+// CheckProof verifies that the pin named in p signed p, and returns the pin's roster entry. It returns a [*Refusal] if [Worn] refuses the
+// pin, if c has exceeded its limit of invalid signatures, or if the signature is invalid. c may be nil. CheckProof does not check the
+// proof's challenge.
 func CheckProof(r kv.Reader, c Caller, p fact.Proof, sig fact.Signature) (roster.Pin, error) {
 	pin, err := Worn(r, p.Pin)
 	if err != nil {
@@ -123,8 +134,9 @@ func CheckProof(r kv.Reader, c Caller, p fact.Proof, sig fact.Signature) (roster
 	return pin, checkSignature(c, p.Pin, pin.Key, statement.AppendProof(nil, p), sig)
 }
 
-// ReportLost returns the facts that retire a pin whose wearer has lost it, and those that are to go with it, nothing if they are
-// retired already, or a *Refusal: a pin of somebody else is answered as one that does not exist.
+// ReportLost returns the facts that retire the given pins of wearer w as lost, skipping pins that are already retired. Callers pass the
+// lost pin and any pins to retire along with it; see [PairedBy]. ReportLost returns a [*Refusal] if a pin is not paired with w. Another
+// wearer's pin gets the same refusal as a pin that does not exist.
 func ReportLost(r kv.Reader, pins []fact.PinID, w fact.WearerID, by fact.Order) ([]fact.Fact, error) {
 	var facts []fact.Fact
 	for _, id := range pins {
@@ -140,9 +152,13 @@ func ReportLost(r kv.Reader, pins []fact.PinID, w fact.WearerID, by fact.Order) 
 	return facts, nil
 }
 
-// PairedBy returns the pin, and those of the wearer that its sessions have had paired, and the sessions of these, and so on: whoever found
-// a pin may have done that. It leaves out the one pin that is not to go, and what only that one led to; and what was paired once the
-// asking pin was retired: only the session that had reported it lost could do that.
+// PairedBy returns the pins to retire when a wearer reports a pin lost. The result starts with the lost pin. It continues with every pin
+// that was paired at the request of the lost pin's sessions, directly or through a chain of such pins. A stranger who found the lost pin
+// could have paired any of them.
+//
+// The search skips two kinds of pin, and the pins that are reachable only through them:
+//   - The pin in the argument "but", which the wearer wants to keep.
+//   - Any pin that was paired after the requesting pin was retired. Only the session that reported the loss could have paired it.
 func PairedBy(r kv.Reader, lost, but fact.PinID) []fact.PinID {
 	all := []fact.PinID{lost}
 	for i := 0; i < len(all); i++ {
@@ -158,7 +174,8 @@ func PairedBy(r kv.Reader, lost, but fact.PinID) []fact.PinID {
 	return all
 }
 
-// Erase returns the fact that erases the wearer, nothing if it was done, or a *Refusal.
+// Erase returns the WearerErased fact to append, or no facts if the wearer is already erased. It returns a [*Refusal] if no pin was ever
+// paired with the wearer.
 func Erase(r kv.Reader, w fact.WearerID, by fact.Order) ([]fact.Fact, error) {
 	if roster.Erased(r, w) {
 		return nil, nil
@@ -169,7 +186,7 @@ func Erase(r kv.Reader, w fact.WearerID, by fact.Order) ([]fact.Fact, error) {
 	return []fact.Fact{fact.WearerErased{Wearer: w, Order: by}}, nil
 }
 
-// Known returns a *Refusal unless the wearer has or had a pin, and was not erased.
+// Known checks that a wearer exists. It returns a [*Refusal] if the wearer has been erased or was never paired with a pin.
 func Known(r kv.Reader, w fact.WearerID) error {
 	if roster.Erased(r, w) {
 		return refuse(RetiredPin, "wearer %v: erased", w)

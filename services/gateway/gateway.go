@@ -1,5 +1,12 @@
-// Package gateway is the core of the gateway: what it knows of the roster, and admission, the check of what may enter
-// the log. Admission is the only place of Pinfold that refuses with an error.
+// Package gateway is the functional core of the gateway service. It contains the gateway's fold and the checks that decide which facts may
+// enter the log.
+//
+// [Core] folds the roster, the rules and the log's time into a view. Most functions in this package read that view through a [kv.Reader],
+// and only Core changes it. Start with [Admission.Admit], which checks a statement that a phone delivers. [Register], [Pairing], [Retire],
+// [Erase] and [Adoption] check changes to the roster and the rules, and return the facts for the caller to append.
+//
+// A failed check returns a [*Refusal]. This is the only core that rejects input with an error. The folds of the other services accept every
+// fact.
 package gateway
 
 import (
@@ -30,30 +37,29 @@ var (
 	softwareKey         = []byte("software")
 )
 
-// Core is the fold of the gateway. Its rules:
+// Core is the fold of the gateway. It derives no facts, and it follows these rules:
 //
-//  1. Roster and time are folded as in roster.Apply: the first in the log wins.
-//  2. The rules in force are those adopted last.
-//  3. The last sequence of each of the two families is kept: the fence of the gateway's next write. So is that of the last
-//     TimeCorrected, and of the last RulesAdopted.
-//  4. Of the sessions of a retired pin, the one that its PinRetired names lives on.
-//  5. Software pins are counted. While the rules enable QR taps, those that a session registered for an existing wearer are not. A
-//     release without that rule counts them all, and stops at the rule, so both versions agree on every log that it can fold.
-//  6. Of each pin, those are kept that its sessions had paired.
-//
-// It derives nothing.
+//  1. [roster.Apply] updates the roster and the log's time. If two facts conflict, the first one in the log wins.
+//  2. The rules in force are those of the latest RulesAdopted fact.
+//  3. The view stores the sequence of the latest fact of the roster family and of the time family. The gateway uses these sequences for its
+//     next fenced append. The view also stores the sequences of the latest TimeCorrected and RulesAdopted facts.
+//  4. Retiring a pin ends all of its sessions, except the session that the PinRetired fact names. See [LivesOn].
+//  5. The view counts software pins. While the rules enable QR taps, it does not count pins that a session registered for an existing
+//     wearer. A release without QR taps counts all software pins, but it stops at rules that enable QR taps. Both releases therefore agree
+//     on every log that the older one can fold.
+//  6. For each pin, the view records the other pins that were paired at the request of its sessions. See [PairedBy].
 type Core struct{}
 
-// Name names the service.
+// Name returns the name of the service, "gateway".
 func (Core) Name() string { return "gateway" }
 
-// ActsOn returns the families that the gateway fences its writes by.
+// ActsOn returns the fact families that the fold processes: roster and time. The gateway writes to both with fenced appends.
 func (Core) ActsOn() []fact.Family { return []fact.Family{fact.Roster, fact.Clock} }
 
-// Derives returns no family.
+// Derives returns the empty family, because the gateway's fold derives no facts.
 func (Core) Derives() fact.Family { return "" }
 
-// Step folds one fact. It returns nothing.
+// Step applies one fact to the view in tx. It always returns nil, because the gateway's fold derives no facts.
 func (Core) Step(tx kv.Tx, e fact.Entry) []fact.Fact {
 	tookEffect := roster.Apply(tx, e)
 	switch f := e.Fact.(type) {
@@ -94,13 +100,14 @@ func (Core) Step(tx kv.Tx, e fact.Entry) []fact.Fact {
 	return nil
 }
 
-// LastOf returns the last sequence of the roster or time family, 0 if it has no fact yet.
+// LastOf returns the sequence of the latest fact of family f, which must be the roster or time family. It returns 0 if the view has
+// processed no fact of that family.
 func LastOf(r kv.Reader, f fact.Family) fact.Seq { return lastOf(r, []byte(f)) }
 
-// LastCorrection returns the sequence of the last TimeCorrected, 0 if there was none.
+// LastCorrection returns the sequence of the latest TimeCorrected fact, or 0 if the log's time was never corrected.
 func LastCorrection(r kv.Reader) fact.Seq { return lastOf(r, correctedKey) }
 
-// LastAdoption returns the sequence at which the rules in force were adopted, 0 if none were.
+// LastAdoption returns the sequence of the latest RulesAdopted fact, or 0 if no rules have been adopted.
 func LastAdoption(r kv.Reader) fact.Seq { return lastOf(r, adoptedKey) }
 
 func lastOf(r kv.Reader, key []byte) fact.Seq {
@@ -111,13 +118,15 @@ func lastOf(r kv.Reader, key []byte) fact.Seq {
 	return fact.Seq(binary.BigEndian.Uint64(v))
 }
 
-// LivesOn returns the session of a retired pin that its retirement did not end, zero = none.
+// LivesOn returns the one session of a retired pin that remains valid, namely the session that requested the retirement. It returns the
+// zero ID if the pin is not retired or no session requested the retirement.
 func LivesOn(r kv.Reader, pin fact.PinID) (s fact.SessionID) {
 	copy(s[:], r.Get(bucketLives, pin[:]))
 	return s
 }
 
-// SoftwarePins returns how many software pins count towards --guest-pins: see rule 5 of [Core].
+// SoftwarePins returns the number of registered software pins that count towards the --guest-pins limit. Rule 5 of [Core] says which pins
+// count.
 func SoftwarePins(r kv.Reader) uint64 {
 	v := r.Get(bucketKinds, softwareKey)
 	if v == nil {
@@ -126,7 +135,7 @@ func SoftwarePins(r kv.Reader) uint64 {
 	return binary.BigEndian.Uint64(v)
 }
 
-// RulesInForce returns the rules adopted last, and whether any were.
+// RulesInForce returns the most recently adopted rules. It returns false if no rules have been adopted.
 func RulesInForce(r kv.Reader) (fact.Rules, bool) {
 	v := r.Get(bucketRules, rulesKey)
 	if v == nil {
@@ -139,7 +148,7 @@ func RulesInForce(r kv.Reader) (fact.Rules, bool) {
 	return inForce, true
 }
 
-// Schedule returns the opening and closing times of the rules in force; 0 = not set.
+// Schedule returns the opening and closing times of the Games under the rules in force. A time is 0 if the rules do not set it.
 func Schedule(r kv.Reader) (opens, closes fact.UnixMilli) {
 	window, _ := windowInForce(r)
 	return window.Opens, window.Closes

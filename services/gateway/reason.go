@@ -8,42 +8,46 @@ import (
 	"pinfold/internal/domain/fact"
 )
 
-// Reason says why admission refused something. The numbers are those of pinfold.gateway.v1.Reason.
+// Reason identifies the check that a refused request failed. Its values equal those of the protobuf enum pinfold.gateway.v1.Reason.
 type Reason uint8
 
-// The reasons that a core can give, in the order in which admission checks.
+// These are the reasons that this package can report. The reasons from UnknownMagic to RateLimited are listed in the order in which
+// admission checks them. See docs/reference/errors.md for details.
 const (
-	UnknownMagic     Reason = 2
-	Malformed        Reason = 3
-	ReservedNotZero  Reason = 4
-	SelfTap          Reason = 5
-	UnknownPin       Reason = 6
-	RetiredPin       Reason = 7
-	UnpairedPin      Reason = 8
-	Closed           Reason = 16
-	BadSignature     Reason = 9
-	UnknownPeer      Reason = 10
-	FromFuture       Reason = 11
-	ImplausibleSteps Reason = 12
-	RateLimited      Reason = 13
-	KeyMismatch      Reason = 20
-	PairedElsewhere  Reason = 24
-	ChallengeExpired Reason = 25
-	Stale            Reason = 28
-	QRTapsOff        Reason = 40
-	Suspended        Reason = 46
+	UnknownMagic     Reason = 2  // the statement does not start with a known type prefix
+	Malformed        Reason = 3  // a field has an invalid length or value
+	ReservedNotZero  Reason = 4  // a reserved byte of the statement is not zero
+	SelfTap          Reason = 5  // the half names its own pin as the peer
+	UnknownPin       Reason = 6  // the pin is not registered
+	RetiredPin       Reason = 7  // the pin is retired, or the wearer has been erased
+	UnpairedPin      Reason = 8  // the pin has no wearer, or the wearer never had a pin
+	Closed           Reason = 16 // the Games are not open, or cannot be finished yet
+	BadSignature     Reason = 9  // the signature does not verify
+	UnknownPeer      Reason = 10 // the other pin of the tap is not registered or cannot make friends
+	FromFuture       Reason = 11 // the step report covers a quarter hour that has not started
+	ImplausibleSteps Reason = 12 // a quarter hour has more than MaxStepsPerSlot steps
+	RateLimited      Reason = 13 // the client has exceeded a rate limit
+	KeyMismatch      Reason = 20 // the public key does not match the pin's ID or registered key
+	PairedElsewhere  Reason = 24 // the pin is already paired with a wearer
+	ChallengeExpired Reason = 25 // the proof's challenge is wrong or no longer valid
+	Stale            Reason = 28 // the rules have changed since the operator read them
+	QRTapsOff        Reason = 40 // the rules in force do not enable QR taps
+	Suspended        Reason = 46 // the help desk has suspended the caller's account
 )
 
-// Refusal is an error that tells what was refused, and why.
+// Refusal is the error that a failed check returns. It says why the request was refused and whether a retry may succeed.
 type Refusal struct {
-	Reason   Reason
-	Detail   string        // the field, the value and the rule
-	RetryFor time.Duration // for how long the same thing may yet be taken: what the log knows and what time it is do change; 0 = no end is known, see Retry
+	Reason Reason // the check that failed
+	Detail string // message that names the field, its value and the rule that it violates
+	// RetryFor is how long the client should keep retrying the same request, which may succeed once the log or the time has advanced. It is
+	// 0 if a retry cannot help or no time limit is known. [Refusal.Retry] distinguishes those two cases.
+	RetryFor time.Duration
 }
 
+// Error returns r.Detail.
 func (r *Refusal) Error() string { return r.Detail }
 
-// Retry reports whether the same thing may yet be taken: within RetryFor, or at no known time.
+// Retry reports whether the same request may succeed later. That is the case if r.RetryFor is positive or the reason is [RateLimited].
 func (r *Refusal) Retry() bool { return r.RetryFor > 0 || r.Reason == RateLimited }
 
 // retryDay is how long it can take until an operator has registered a pin, a wearer has paired it, or the log's time was

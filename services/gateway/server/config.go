@@ -18,79 +18,109 @@ import (
 	"pinfold/services/gateway/internal/deliveryapi"
 )
 
-// Config is what a gateway is started with.
+// Config configures a gateway. The embedded [serve.Config] holds the settings that all services share.
 type Config struct {
 	serve.Config
-	// Storage, if not nil, returns why the process's disk accepts no writes.
-	Storage  func() []string
-	Replicas int                                 // of the stream, if this gateway makes it
-	MaxBytes int64                               // of the stream at each server, if this gateway makes it; 0 = no bound of its own
-	Rules    *fact.Rules                         // of a new log; an existing log must have adopted them at some time; nil = any, or the default
-	Tap      string                              // addresses of the tap service, host:port, separated by commas
-	Rewards  string                              // addresses of the rewards service
-	Steps    string                              // addresses of the steps service
-	Reach    []grpc.DialOption                   // how they are reached, beside what every connection to them has
-	Within   map[string]grpc.ClientConnInterface // those of this process, by what stands for their addresses
-	Limits   Limits
-	Venues   limits.Venues // networks behind one address of which many phones are
-	Proxies  limits.Venues // networks of proxies, which say in X-Forwarded-For for whom they call
-	Notary   Notary
+	// Storage, if not nil, returns the reasons why the process cannot write to its disk. The gateway reports them to operators.
+	Storage func() []string
+	// Replicas is the replica count of the log's NATS stream if this gateway creates it. Startup fails if an existing stream has fewer
+	// replicas.
+	Replicas int
+	// MaxBytes limits the size of the log's stream on each NATS server if this gateway creates the stream. Zero sets no limit.
+	MaxBytes int64
+	// Rules are the initial rules if this gateway creates the log. An existing log must have adopted them at some time. If Rules is nil, a
+	// new log gets the default rules, and an existing log may have any rules.
+	Rules *fact.Rules
+	// Tap lists the replicas of the tap service as comma-separated host:port addresses.
+	Tap string
+	// Rewards lists the replicas of the rewards service as comma-separated host:port addresses.
+	Rewards string
+	// Steps lists the replicas of the steps service as comma-separated host:port addresses.
+	Steps string
+	// Reach holds additional gRPC dial options for the connections to the tap, rewards and steps services.
+	Reach []grpc.DialOption
+	// Within maps addresses to in-process connections, for services that run in the gateway's own process. The gateway does not dial an
+	// address in Tap, Rewards or Steps that is a key of this map.
+	Within map[string]grpc.ClientConnInterface
+	// Limits sets the clock tolerance and the per-pin rate limit for admission.
+	Limits Limits
+	// Venues lists the networks in which many phones share one IP address. Such addresses get higher per-address call limits.
+	Venues limits.Venues
+	// Proxies lists the networks of trusted reverse proxies. For their requests, the gateway takes the client's address from the
+	// X-Forwarded-For header.
+	Proxies limits.Venues
+	// Notary configures the Merkle tree and the signing of checkpoints.
+	Notary Notary
+	// Sessions configures authentication and the vault.
 	Sessions Sessions
-	Now      func() fact.UnixMilli // the clock; nil = this machine's
+	// Now returns the current time. If it is nil, [Run] uses the system clock.
+	Now func() fact.UnixMilli
 
-	// Branding is the directory with the event's logo, colour and pictures; "" = none.
+	// Branding is the directory that contains the event's logo, colour and pictures. If it is empty, the event has no custom branding.
 	Branding string
 	// DefaultQRTaps enables QR taps if this gateway creates the log with the default rules. It never changes an existing log.
 	DefaultQRTaps bool
-	// AnyQRTaps lets Rules match an existing log whether or not it enables QR taps.
+	// AnyQRTaps makes the gateway ignore the QR taps setting when it compares Rules with the rules of an existing log.
 	AnyQRTaps bool
-	// Witnesses cosign the checkpoints.
+	// Witnesses lists the witnesses that the gateway asks to cosign its checkpoints.
 	Witnesses witness.List
-	// Restart, if not nil, is shared by successive calls of Run.
+	// Restart, if not nil, carries state from one call of [Run] to the next in the same process.
 	Restart *Restart
-	// LogFormat is the format of the log if this gateway creates it: 2 or 3. The default, 0, is 3 on an embedded server and otherwise 2.
+	// LogFormat is the format of the log if this gateway creates it: 2 or 3. Zero selects format 3 on an embedded NATS server, and format 2
+	// otherwise.
 	LogFormat eventlog.Format
 }
 
-// Sessions says where the gateway has what it lets callers in by.
+// Sessions configures how the gateway authenticates clients and accesses the vault.
 type Sessions struct {
-	Vault       *nats.Conn // of the vault's account; nil = that of the log
-	Secrets     string     // folder that all gateways of the Games share: see access.OpenFolder
-	Withdrawals string     // file of the list of withdrawals
-	GuestPins   int        // software pins that may be registered; 0 = none
-	// TurnKeys is how old a key of the vault may become before this gateway turns them; 0 = somebody else does.
+	// Vault is the NATS connection for the account that holds the vault. If it is nil, the gateway uses the log's connection.
+	Vault *nats.Conn
+	// Secrets is the directory of the authentication secrets that all gateways of the Games share. See [access.OpenFolder].
+	Secrets string
+	// Withdrawals is the path of the file that stores this gateway's withdrawals list.
+	Withdrawals string
+	// GuestPins is the maximum number of software pins that attendees may register. Zero disables their registration.
+	GuestPins int
+	// TurnKeys is the age at which this gateway rotates the vault key. If it is zero, this gateway leaves rotation to another process.
 	TurnKeys time.Duration
 }
 
-// Limits are what admission goes by beside the roster.
+// Limits holds the clock tolerance and the per-pin rate limit that the gateway applies to delivered statements.
 type Limits struct {
-	Tolerance time.Duration // how far ahead of the gateway's a pin's clock may be
-	Rate      float64       // statements a second of one pin, in the long run
-	Burst     int           // statements of one pin at once
+	Tolerance time.Duration // how far a pin's clock may be ahead of the gateway's clock
+	Rate      float64       // sustained rate limit for each pin, in statements per second
+	Burst     int           // number of statements that one pin may deliver in a burst
 }
 
-// DefaultLimits allow for the clocks of cheap watches, and for a pin that was offline through the whole Games.
+// DefaultLimits returns a clock tolerance of 10 minutes and a rate limit of 20 statements per second, with a burst of 2,000. These values
+// allow for the drift of a cheap clock, and for the backlog of a pin that was offline for the whole Games.
 func DefaultLimits() Limits {
 	return Limits{Tolerance: 10 * time.Minute, Rate: 20, Burst: 2000}
 }
 
-// Notary says where the gateway keeps the Merkle tree of the log and the checkpoints that it signs of it.
+// Notary configures where the gateway stores the log's Merkle tree and how it signs checkpoints.
 type Notary struct {
-	Tree  string   // path of the view's file
-	Keys  string   // folder of the key, and of the file of what was signed
-	Every fact.Seq // facts from one checkpoint that is signed unasked to the next
-	Begin bool     // make the log, and before it a key, where nothing was signed
-	Join  bool     // make a key for a log that has begun
+	// Tree is the path of the file that stores the Merkle tree.
+	Tree string
+	// Keys is the directory that stores the checkpoint key and the checkpoints that the gateway has signed.
+	Keys string
+	// Every is the number of facts between automatically signed checkpoints. It must be at least 1.
+	Every fact.Seq
+	// Begin allows the gateway to create a checkpoint key and then the log, if the log does not exist. Startup fails instead if checkpoints
+	// have already been signed for these Games, because the log was then lost.
+	Begin bool
+	// Join allows the gateway to create a checkpoint key for a log that already exists.
+	Join bool
 }
 
-// DefaultEvery is how many facts lie between two checkpoints that are signed unasked. An auditor who keeps them can
-// locate a change of the log to within so many facts; each takes some 200 bytes.
+// DefaultEvery is the default number of facts between automatically signed checkpoints. An auditor who stores these checkpoints can locate
+// a change to the log to within that many facts. Each checkpoint takes about 200 bytes.
 const DefaultEvery = 1000
 
-// TimeInterval is how often a gateway says that time has passed (docs/reference/formats/log.md: about once a minute).
+// TimeInterval is how often a gateway advances the log's time by appending a TimePassed fact. See docs/reference/formats/log.md.
 const TimeInterval = clock.Interval
 
-// MaxUpload is the largest number of statements in one Deliver.
+// MaxUpload is the maximum number of statements in one Deliver request.
 const MaxUpload = deliveryapi.MaxUpload
 
 func (c Config) bootstrapOptions() bootstrap.Options {

@@ -15,26 +15,30 @@ import (
 	"pinfold/services/gateway/internal/backend"
 )
 
-// Gateway is what of a gateway needs a log and the services, and nothing else: admission, the committer, the clerks, the
-// time, the hub, and reads. It has no listener, and no sessions: who calls it says by the context who it is. A simulation
-// runs it; Run puts the rest around the same parts.
+// Gateway is a reduced gateway for simulations. It needs only a log and connections to the other services. It admits and appends
+// statements, changes the roster, advances the log's time, notifies watchers and serves reads, with the same components that [Run] uses.
+//
+// A Gateway has no listener and does not authenticate sessions. Call its gRPC methods directly, and put the caller's identity in the
+// context.
 type Gateway struct {
 	gatewayv1.GatewayServiceServer
-	QR         gatewayv1.QRServiceServer
+	QR         gatewayv1.QRServiceServer // serves the calls for QR taps
 	components *components
 }
 
-// Replicas are the connections to the replicas of each service.
+// Replicas holds one gRPC connection for each replica of the tap, rewards and steps services.
 type Replicas struct{ Tap, Rewards, Steps []grpc.ClientConnInterface }
 
-// New returns a gateway for the log, which ended there, and for the runner of its fold.
+// New returns a [Gateway] that appends to log and sends reads to the given service replicas. end is the log's last position at startup, and
+// runner runs the gateway's fold. The caller must run both the runner and [Gateway.Run].
 func New(c Config, log eventlog.Log, end eventlog.Position, runner *fold.Runner, to Replicas) *Gateway {
 	p := newComponents(c, log, end, runner, backend.New(to.Tap, to.Rewards, to.Steps), nil)
 	api := newWearerAPI(p, nil, nil)
 	return &Gateway{GatewayServiceServer: api.gateway, QR: api.qr, components: p}
 }
 
-// Run does what goes on beside the fold, until the context ends, which is no error.
+// Run runs the gateway's background tasks, except for the fold, until ctx is done or a task fails. It returns nil if it stopped because ctx
+// was done.
 func (g *Gateway) Run(ctx context.Context) error {
 	group, ctx := errgroup.WithContext(ctx)
 	for _, task := range g.components.tasks() {
@@ -43,8 +47,8 @@ func (g *Gateway) Run(ctx context.Context) error {
 	return group.Wait()
 }
 
-// Enrol writes the facts of the roster that decide returns for the state that it is given, and returns once this gateway
-// has folded them.
+// Enrol changes the roster. It calls decide with the gateway's view and writes the facts that decide returns with a fenced append. After a
+// conflict or a timeout, it calls decide again with newer state. Enrol returns once this gateway's fold has processed the facts.
 func (g *Gateway) Enrol(ctx context.Context, decide func(kv.Reader) ([]fact.Fact, error)) error {
 	_, _, err := g.components.roster.Write(ctx, decide)
 	return err

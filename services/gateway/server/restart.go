@@ -5,9 +5,9 @@ import (
 	"pinfold/services/gateway/internal/bootstrap"
 )
 
-// Restart carries state from one run of a gateway to the next in the same process. A running gateway tolerates secrets and branding
-// files that become unusable, so a restart that nobody asked for must tolerate them too. The zero value is ready for the first run.
-// Runs must not overlap.
+// Restart carries state from one call of [Run] to the next in the same process. A running gateway keeps working if its secrets or branding
+// files become unusable. Restart lets the gateway tolerate the same problems after an automatic restart. The zero value is ready for the
+// first run. Runs that share a Restart must not overlap.
 type Restart struct {
 	keys    *bootstrap.Keys // nil until a run has served
 	secrets *access.Folder

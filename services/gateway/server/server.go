@@ -1,5 +1,8 @@
-// Package server runs the gateway. The gateway creates the log, writes what phones, apps and operators report, keeps the time, and
-// routes reads to the other services. This package only configures and connects the components in services/gateway/internal.
+// Package server runs the gateway. The gateway creates the log, appends the facts that phones, apps and operators report, advances the
+// log's time, and routes reads to the other services.
+//
+// [Run] starts a complete gateway from a [Config]. [New] creates a [Gateway] without listeners or authentication, for simulations. This
+// package only configures and connects the components in services/gateway/internal.
 package server
 
 import (
@@ -29,7 +32,8 @@ import (
 	"pinfold/web"
 )
 
-// Run runs a gateway until the context ends, which is no error.
+// Run runs a gateway until ctx is done or the gateway fails. It returns nil if it stopped because ctx was done. If the gateway's view or
+// Merkle tree turns out to be corrupt, Run restarts the gateway and rebuilds that file.
 func Run(ctx context.Context, c Config) error {
 	if c.Now == nil {
 		c.Now = func() fact.UnixMilli { return fact.UnixMilli(time.Now().UnixMilli()) }
