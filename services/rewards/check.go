@@ -14,14 +14,14 @@ import (
 // maxFindings bounds what Check reports of a view that is broken all over.
 const maxFindings = 100
 
-// Check reads the whole view and returns an error that lists what does not fit together, or nil:
+// Check reads the whole view and verifies its invariants. It returns nil, or an error that lists the violations. The invariants are:
 //
-//  1. The sports are numbered from 1 without a gap, each id once. The rules in force list known sports, each once.
-//  2. The head of each record fits its awards. The awards are of known sports, none twice, in the order of their ids; the
-//     chosen background is one that is held.
-//  3. There is an award key for each award of each record, naming that wearer, and no other.
-//  4. The index and the histogram hold those who have a friend and are not erased, and no others.
-//  5. The totals are the sums over the records.
+//  1. Sports are numbered consecutively from 1, and their IDs are unique. The rules in force list only known sports, each once.
+//  2. The summary fields in each wearer's record match the record's list of awards. The awards are unique and ordered by [AwardID], and
+//     each background is for a known sport. The wearer holds their chosen background.
+//  3. The award index maps every award to its wearer and has no other entries.
+//  4. The leaderboard's index and histogram contain exactly the wearers who have a friend and are not erased.
+//  5. The totals equal the sums over all wearers' records.
 func Check(r kv.Reader) error {
 	c := checker{r: r, ranking: ranking.NewChecker(r, ranks, counts)}
 	c.checkSports()

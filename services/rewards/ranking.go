@@ -10,14 +10,15 @@ import (
 // board is the ranking of the wearers who have a friend and are not erased. The score is the friend count.
 var board = ranking.Board{Index: ranks, Counts: counts}
 
-// Place is one wearer's place in the ranking.
+// Place is one wearer's entry on the leaderboard. Its Score is the wearer's friend count.
 type Place = ranking.Place
 
-// Leaderboard returns at most limit places, those that follow after: Score and Wearer of the last place of the page
-// before, whether or not that wearer is still there. The zero Place stands before the first.
+// Leaderboard returns a page of at most limit leaderboard entries, highest friend count first. Pass the zero [Place] as after for the first
+// page. For the next page, pass the last entry of the previous page. Only its Score and Wearer are used, so paging works even if that
+// wearer has since moved.
 func Leaderboard(r kv.Reader, after Place, limit int) []Place { return board.Page(r, after, limit) }
 
-// Rank returns a wearer's place; false if the wearer is not ranked.
+// Rank returns the wearer's entry on the leaderboard. It returns false if the wearer has no friends or has been erased.
 func Rank(r kv.Reader, w fact.WearerID) (Place, bool) {
 	friends := recordOf(r, w).friends
 	if friends == 0 || roster.Erased(r, w) {
@@ -26,8 +27,8 @@ func Rank(r kv.Reader, w fact.WearerID) (Place, bool) {
 	return Place{Rank: board.Rank(r, friends), Score: friends, Wearer: w}, true
 }
 
-// Neighbours returns the wearer's place with at most n places before it and at most n after it, in the order of the
-// ranking; none if the wearer is not ranked.
+// Neighbours returns the wearer's leaderboard entry with up to n entries on each side, in leaderboard order. It returns nil if the wearer
+// has no friends or has been erased.
 func Neighbours(r kv.Reader, w fact.WearerID, n int) []Place {
 	own, ok := Rank(r, w)
 	if !ok {

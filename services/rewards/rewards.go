@@ -1,5 +1,8 @@
-// Package rewards is the core of the rewards service: it counts each wearer's friends, gives the awards that the count
-// leads to, and ranks the wearers by it.
+// Package rewards is the functional core of the rewards service. Its fold counts each wearer's friends, grants medals and backgrounds as
+// the count grows, and ranks the wearers by friend count.
+//
+// [Core] is the fold, and its comment lists the rules. [AwardsOf], [Leaderboard], [Rank] and [Totals] query the fold's view through a
+// [kv.Reader]. [Check] verifies the view's invariants.
 package rewards
 
 import (
@@ -11,39 +14,39 @@ import (
 	"pinfold/internal/domain/rules"
 )
 
-// Core is the fold of the rewards service. All its state is in the transaction.
+// Core is the fold of the rewards service. The zero value is ready to use, and all state is in the view. The fold follows these rules:
 //
-//  1. FriendshipFormed raises the friend count of both wearers by one, FriendshipEnded lowers it by one, never below 0.
-//     HalfRefused has no effect.
-//  2. A wearer's awards are checked after each change of the friend count, and when a PinPaired takes effect, which
-//     package roster decides. Where a fact changes two counts, Lo comes first, then Hi.
-//  3. A check gives backgrounds until as many were given as are due under the rules in force: each time the first sport,
-//     in the order of the rules, that was not yet given to this wearer. Then it gives each medal in ascending order that
-//     is due and was not yet given. Before any RulesAdopted, nothing is due.
-//  4. Awards are kept: a lower count takes nothing back, and what was given once is not given again.
-//  5. AwardRevoked names an award by its fact's (cause, index). The award is no longer held, but counts as given. It has
-//     no effect when there is no such award, or it is revoked already.
-//  6. BackgroundChosen has effect only when the wearer holds that background and is not erased. A chosen background that
-//     is revoked is no longer chosen, and none takes its place.
-//  7. WearerErased: the wearer gets no further awards and is not ranked. The friend count goes on, and what the wearer
-//     holds stays in the totals. To other wearers nothing changes.
-//  8. RulesAdopted replaces the rules and derives nothing: awards are checked under them when rule 2 next says so. A
-//     sport is known by its id: what was given under earlier rules is kept, and counts as given under the new ones.
-//  9. A collection is complete when, after the wearer's last check or revocation, the wearer held the background of
-//     every sport of the rules then in force.
+//  1. FriendshipFormed increments the friend counts of both wearers. FriendshipEnded decrements them, but never below 0. HalfRefused has no
+//     effect.
+//  2. The fold checks a wearer's awards after each change to their friend count, and when [roster.Apply] accepts a PinPaired fact for them.
+//     If a fact changes two counts, the fold handles its Lo wearer before its Hi wearer.
+//  3. A check first grants backgrounds, until the wearer has been granted as many as the rules in force require. Each background is for the
+//     first sport, in the order of the rules, that the wearer has not been granted yet. The check then grants, in ascending order, each
+//     medal that is due and has not been granted yet. Nothing is due before the first RulesAdopted fact.
+//  4. A lower friend count removes no award, and no award is granted twice.
+//  5. AwardRevoked identifies an award by its cause and index (see [AwardID]). The wearer no longer holds the award, but it still counts as
+//     granted. The fact has no effect if the award does not exist or is already revoked.
+//  6. BackgroundChosen takes effect only if the wearer holds that background and is not erased. If the chosen background is revoked, the
+//     wearer is left without a chosen background.
+//  7. After WearerErased, the wearer gets no more awards and is not ranked. The fold keeps updating their friend count, and their awards
+//     stay in the totals. Other wearers' friend counts and awards do not change.
+//  8. RulesAdopted replaces the rules and derives no facts. The new rules apply at each wearer's next check (rule 2). Sports are identified
+//     by ID, so a background that was granted under earlier rules is kept and counts as granted under the new rules.
+//  9. A wearer's collection is complete if, after their last check or revocation, they held the background of every sport in the rules then
+//     in force.
 type Core struct{}
 
-// Name returns the name of the service.
+// Name returns the name of the service, "rewards".
 func (Core) Name() string { return "rewards" }
 
-// ActsOn returns the families whose facts have an effect here.
+// ActsOn returns the fact families that the fold processes: friendship, wearer and roster.
 func (Core) ActsOn() []fact.Family { return []fact.Family{fact.Friendship, fact.Wearer, fact.Roster} }
 
-// Derives returns the family of the derived facts.
+// Derives returns the family of the facts that the fold derives, [fact.Award].
 func (Core) Derives() fact.Family { return fact.Award }
 
-// Step folds one fact into the transaction and returns the awards that follow from it. They are at most 256: two wearers
-// get at most a background for each sport of the rules and three medals each, and package rules bounds the sports.
+// Step applies one fact to the view in tx and returns a derived fact for each award that it grants. It returns at most 256 facts: each of
+// two wearers can get three medals and one background per sport, and package rules limits the number of sports.
 func (Core) Step(tx kv.Tx, e fact.Entry) []fact.Fact {
 	s := step{tx: tx, cause: e.Seq, rules: inForce(tx)}
 	switch f := e.Fact.(type) {

@@ -7,15 +7,15 @@ import (
 	"pinfold/internal/domain/kv"
 )
 
-// Tally is the sum over all wearers, erased ones too.
+// Tally holds the totals of the rewards service over all wearers, including erased wearers.
 type Tally struct {
-	Friendships uint64 // half the sum of all friend counts
+	Friendships uint64 // number of current friendships, computed as half the sum of all friend counts
 	Befriended  uint64 // wearers with at least one friend
-	Bronze      uint64 // wearers who hold the medal
-	Silver      uint64
-	Gold        uint64
-	Backgrounds uint64 // held
-	Complete    uint64 // complete collections, see rule 9
+	Bronze      uint64 // wearers who hold a bronze medal
+	Silver      uint64 // wearers who hold a silver medal
+	Gold        uint64 // wearers who hold a gold medal
+	Backgrounds uint64 // backgrounds that were granted and have not been revoked
+	Complete    uint64 // wearers who hold the background of every sport; see rule 9 of Core
 }
 
 // totals are the numbers of a Tally in the order of its fields, but for the first, which is the sum of the friend counts.
@@ -23,7 +23,7 @@ type totals [7]uint64
 
 var all = []byte("all")
 
-// Totals returns the running totals.
+// Totals returns the view's counts of friendships and awards. It reads a single key.
 func Totals(r kv.Reader) Tally {
 	t := totalsOf(r)
 	return Tally{
@@ -79,5 +79,6 @@ func moveTotals(tx kv.Tx, old, new head) {
 	tx.Put(sums, all, v)
 }
 
-// Sports returns how many backgrounds a wearer can hold under the rules in force.
+// Sports returns the number of sports in the rules in force, which is the number of backgrounds in a complete collection. It returns 0 if
+// no rules have been adopted.
 func Sports(r kv.Reader) int { return len(inForce(r).Sports) }

@@ -14,13 +14,14 @@ import (
 // maxFindings bounds what Check reports of a view that is broken all over.
 const maxFindings = 100
 
-// Check reads the whole view and returns an error that lists what does not fit together, or nil:
+// Check reads the whole view and verifies its invariants. It returns nil, or an error that lists the violations. The invariants are:
 //
-//  1. Every key and value is in its one form.
-//  2. The slots of each record begin in its day by the zone in force, and add up to its steps.
-//  3. The rankings of the days hold each wearer who has a record of that day, with its steps, and nobody else.
-//  4. Each report counted or has one reason why not. Days, goals and steps are the sums over the records; without a
-//     report that counted there are none.
+//  1. Every key and value is in its canonical encoding.
+//  2. In each record of a wearer's day, all slots (quarter hours) start on that day in the time zone in force. The slots add up to the
+//     day's steps.
+//  3. Each day's leaderboard contains exactly the wearers who have a record for that day, with the steps from that record.
+//  4. Each report has exactly one outcome in [Tally]. The totals of days, goals and steps equal the sums over all records. There are no
+//     records unless a report has counted.
 func Check(r kv.Reader) error {
 	c := &checker{r: r, boards: ranking.NewChecker(r, ranks, counts)}
 	c.checkSmall(rulings, now, func(v []byte) bool { return len(v) > rulingHead && (len(v)-rulingHead)%offsetSize == 0 })

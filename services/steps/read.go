@@ -9,19 +9,18 @@ import (
 	"pinfold/internal/domain/roster"
 )
 
-// Day is one day of a wearer.
+// Day is one wearer's step total for one local day.
 type Day struct {
-	Day         fact.Day
-	Steps       uint32
-	GoalReached bool // it was, once, by the goal then in force
+	Day         fact.Day // the date, in the time zone of the Games
+	Steps       uint32   // total steps on that day
+	GoalReached bool     // whether the wearer reached the step goal; stays true if the goal is raised later
 }
 
-// Latest is later than any day with steps.
+// Latest is later than any day that can have steps. Pass it to [Days] to get the first page.
 const Latest fact.Day = math.MaxInt32
 
-// Days returns at most limit days of a wearer on which there were steps, newest first: those before the last one that
-// the caller has seen, or from the start where that is Latest. It reads as many keys as it returns days. Those of an
-// erased wearer are there as they were.
+// Days returns a page of at most limit days on which the wearer has steps, newest first. Pass [Latest] as before for the first page. For
+// the next page, pass the Day field of the last entry. Days reads one key per returned day. It also returns the days of an erased wearer.
 func Days(r kv.Reader, w fact.WearerID, before fact.Day, limit int) []Day {
 	var list []Day
 	for k, v := range r.Scan(days, w[:], append(dayKey(w, before), 0)) {
@@ -34,23 +33,23 @@ func Days(r kv.Reader, w fact.WearerID, before fact.Day, limit int) []Day {
 	return list
 }
 
-// DayOf returns one day of a wearer; a day without steps if there are none.
+// DayOf returns the wearer's step total for one day. If the wearer has no steps on that day, only the Day field of the result is set.
 func DayOf(r kv.Reader, w fact.WearerID, day fact.Day) Day { return recordOf(r, w, day).of(day) }
 
 func (rec record) of(day fact.Day) Day {
 	return Day{Day: day, Steps: rec.steps, GoalReached: rec.reached}
 }
 
-// Place is one wearer's place in the ranking of a day. The score is the steps of that day.
+// Place is one wearer's entry on a day's leaderboard. Its Score is the wearer's steps on that day.
 type Place = ranking.Place
 
-// Leaderboard returns at most limit places of a day's ranking, those that follow after: Score and Wearer of the last
-// place of the page before. The zero Place stands before the first.
+// Leaderboard returns a page of at most limit entries of a day's leaderboard, most steps first. Pass the zero [Place] as after for the
+// first page. For the next page, pass the last entry of the previous page. Only its Score and Wearer are used.
 func Leaderboard(r kv.Reader, day fact.Day, after Place, limit int) []Place {
 	return boardOf(day).Page(r, after, limit)
 }
 
-// Rank returns a wearer's place in the ranking of a day; false if the wearer is not ranked.
+// Rank returns the wearer's entry on a day's leaderboard. It returns false if the wearer has no steps on that day or has been erased.
 func Rank(r kv.Reader, day fact.Day, w fact.WearerID) (Place, bool) {
 	steps := recordOf(r, w, day).steps
 	if steps == 0 || roster.Erased(r, w) {
@@ -59,8 +58,8 @@ func Rank(r kv.Reader, day fact.Day, w fact.WearerID) (Place, bool) {
 	return Place{Rank: boardOf(day).Rank(r, steps), Score: steps, Wearer: w}, true
 }
 
-// Neighbours returns the wearer's place in the ranking of a day with at most n places before it and at most n after it,
-// in the order of the ranking; none if the wearer is not ranked.
+// Neighbours returns the wearer's entry on a day's leaderboard with up to n entries on each side, in leaderboard order. It returns nil if
+// the wearer has no steps on that day or has been erased.
 func Neighbours(r kv.Reader, day fact.Day, w fact.WearerID, n int) []Place {
 	steps := recordOf(r, w, day).steps
 	if steps == 0 || roster.Erased(r, w) {
@@ -74,10 +73,10 @@ func boardOf(day fact.Day) ranking.Board {
 	return ranking.Board{Index: ranks, Counts: counts, Prefix: dayBytes(day), Hidden: roster.Erased}
 }
 
-// Goal returns the step goal of the rules in force; 0 before any were adopted.
+// Goal returns the daily step goal of the rules in force, or 0 if no rules have been adopted.
 func Goal(r kv.Reader) uint32 { return inForce(r).goal }
 
-// Today returns the local day of the fold's time; false before any rules or any time.
+// Today returns the local day that contains the log's current time. It returns false if the log has no rules or no time yet.
 func Today(r kv.Reader) (fact.Day, bool) {
 	in, slot, ok := present(r)
 	if !ok {
@@ -86,14 +85,15 @@ func Today(r kv.Reader) (fact.Day, bool) {
 	return in.dayOf(slot), true
 }
 
-// Zone is the local time of a moment, in quarter hours ahead of UTC, and its next change.
+// Zone describes the UTC offset of the Games at one moment, and the next scheduled change of that offset.
 type Zone struct {
-	Quarters     int8
-	NextFrom     fact.Slot // from which it is NextQuarters; 0 = no change is known
-	NextQuarters int8
+	Quarters     int8      // offset in quarter hours ahead of UTC
+	NextFrom     fact.Slot // quarter hour from which NextQuarters applies, or 0 if no change is scheduled
+	NextQuarters int8      // offset after the next change, in quarter hours ahead of UTC
 }
 
-// ZoneNow returns the local time at the fold's time, by which it is today; false before any rules or any time.
+// ZoneNow returns the UTC offset at the log's current time, which is the offset that [Today] uses. It returns false if the log has no rules
+// or no time yet.
 func ZoneNow(r kv.Reader) (Zone, bool) {
 	in, slot, ok := present(r)
 	if !ok {

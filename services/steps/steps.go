@@ -1,5 +1,8 @@
-// Package steps is the core of the steps service: it adds up the steps of each wearer by local days, notes the days whose
-// goal is reached, and ranks the wearers of each day.
+// Package steps is the functional core of the steps service. Its fold sums each wearer's steps by local day, records the days on which a
+// wearer reaches the step goal, and ranks the wearers for each day.
+//
+// [Core] is the fold, and its comment lists the rules. [DayOf], [Days], [Leaderboard] and [Totals] query the fold's view through a
+// [kv.Reader]. [Check] verifies the view's invariants.
 package steps
 
 import (
@@ -14,53 +17,55 @@ import (
 	"pinfold/internal/domain/rules"
 )
 
-// Core is the fold of the steps service. All its state is in the transaction.
+// Core is the fold of the steps service. The zero value is ready to use, and all state is in the view. A step report contains one step
+// count per slot, which is a quarter hour. The fold follows these rules:
 //
-//  1. A StepsReported counts for its pin's wearer if, by the facts before it, the pin is registered, paired and in
-//     service, the wearer is not erased, and the time is from the opening to the closing and its grace. Otherwise, and
-//     before any rules, it counts for nobody: it is entered in the totals, under the first of Tally's reasons that holds,
-//     and has no other effect. No fact is derived from that.
-//  2. Of a report that counts, each slot counts by itself, by the rules in force: one that begins at the opening or later,
-//     and before the closing. What has counted stays, whatever rules come; a report that is repeated under wider ones may
-//     count more.
-//  3. Of all the values that counted for a wearer and a slot, from whichever of the wearer's pins, the largest is the
-//     slot's. So a report may be repeated, come late, or come in any order; a smaller value takes nothing back; and two
-//     pins worn at once are not added up. A slot that was reported with 0 is as one that was not reported.
-//  4. The values of a report are taken as they are. Whether they are plausible, signed, and not from the future is for
-//     admission to say. Values past the largest slot number, or past the 32nd,
-//     are ignored.
-//  5. The day of a slot is the local day in which it begins, by the zone in force. The steps of a day are the sum of its
-//     slots, however many quarter hours it has.
-//  6. RulesAdopted replaces the step goal, the opening and closing, and the zone, and derives nothing. Once there is a day
-//     with steps, the zone stays as it is, and later rules replace the others only. Rules that package rules refuses change nothing.
-//  7. When the steps of a day change, and are now at least the goal in force, the day's goal is reached: once for each
-//     wearer and day, for ever, whatever the goal is later. A report touches three days at most; the goals that it
-//     reaches are derived in ascending order of the days.
-//  8. The ranking of a day holds the wearers who have steps in it: more steps first, then the smaller wearer id. Equal
-//     steps share a rank: 1, 2, 2, 4.
-//  9. WearerErased: nothing counts for the wearer any more, who is no longer listed in any ranking, nor has a rank there.
-//     To others nothing changes: the erased wearer's days stay in the totals, and in the ranks of others, which go on
-//     counting those who had more steps. So an erasure takes one write, however many days there are.
-//  10. The time says what day it is, and whether reports are taken. It has no effect on steps that have counted.
+//  1. A StepsReported fact counts for its pin's wearer if, according to the preceding facts, all of these conditions hold: rules have been
+//     adopted; the pin is registered, paired and not retired; the wearer is not erased; and the log's time is between the opening of the
+//     Games and the end of the upload grace period. Otherwise the report only increments the first applicable reason in [Tally], and
+//     derives no fact.
+//  2. The fold considers each slot of a counted report separately. A slot counts if it starts at or after the opening and before the
+//     closing, under the rules in force. Later rules never remove counted steps. A report that is repeated after the dates were extended
+//     may count more slots.
+//  3. A wearer's value for a slot is the largest value that counted for it, from any of their pins. Reports may therefore be repeated, late
+//     or out of order. A smaller value removes no steps, and two pins worn at the same time are not added together. A slot reported as 0 is
+//     the same as an unreported slot.
+//  4. The fold trusts the values in a report. Admission checks that they are plausible, signed and not from the future. The fold ignores
+//     values after the 32nd, and values beyond the largest slot number.
+//  5. A slot belongs to the local day on which it starts, in the time zone in force. A day's steps are the sum of its slots, however many
+//     quarter hours the day has.
+//  6. RulesAdopted replaces the step goal, the opening and closing times, and the time zone. It derives no facts. Once any day has steps,
+//     the time zone is fixed, and later rules replace only the other settings. Rules that fail [rules.Check] change nothing.
+//  7. If a day's steps change and are then at least the goal in force, the fold derives StepGoalReached. It does so once per wearer and
+//     day, and later changes to the goal do not undo it. A report affects at most three days, and their facts are derived in ascending
+//     order of day.
+//  8. A day's leaderboard contains the wearers who have steps on that day, ordered by descending steps and then by ascending wearer ID.
+//     Wearers with equal steps share a rank, as in 1, 2, 2, 4.
+//  9. After WearerErased, no more steps count for the wearer, and the wearer is neither listed nor ranked on any leaderboard. Their days
+//     stay in the totals and still count towards other wearers' ranks. An erasure therefore needs only one write, however many days the
+//     wearer has.
+//  10. The log's time determines the current day and whether reports are accepted. It has no effect on steps that have already counted.
 type Core struct {
-	// Legacy folds a log of the first version, which counted steps at any time: the opening and closing of the log's first fact are
-	// ignored. That version could not change rules, so the times of later rules apply as usual.
+	// Legacy must be set for a log created by the first version of Pinfold, which counted steps at any time. The fold then ignores the
+	// opening and closing times in the log's first fact. That version could not change the rules, so the times in later rules apply as
+	// usual.
 	Legacy bool
 }
 
 // maxSlots is how many slots a report may have, docs/reference/formats/statements.md.
 const maxSlots = 32
 
-// Name returns the name of the service.
+// Name returns the name of the service, "steps".
 func (Core) Name() string { return "steps" }
 
-// ActsOn returns the families whose facts have an effect here.
+// ActsOn returns the fact families that the fold processes: step, roster and time.
 func (Core) ActsOn() []fact.Family { return []fact.Family{fact.Step, fact.Roster, fact.Clock} }
 
-// Derives returns the family of the derived facts.
+// Derives returns the family of the facts that the fold derives, [fact.Goal].
 func (Core) Derives() fact.Family { return fact.Goal }
 
-// Step folds one fact into the transaction and returns the goals that it reaches, at most three. It is total.
+// Step applies one fact to the view in tx. It returns a StepGoalReached fact for each day whose goal is newly reached, at most three. It
+// handles every fact without failing.
 func (c Core) Step(tx kv.Tx, e fact.Entry) []fact.Fact {
 	switch f := e.Fact.(type) {
 	case fact.StepsReported:

@@ -6,26 +6,26 @@ import (
 	"pinfold/internal/domain/kv"
 )
 
-// Tally is what became of all reports, and the sums over all wearers, erased ones too.
+// Tally holds the totals of the steps service: the number of step reports by outcome, and sums over all wearers, including erased wearers.
 type Tally struct {
-	Reports uint64 // in the log
+	Reports uint64 // number of step reports in the log
 
-	// What became of them. Each report is in one of these; the reasons why one counts for nobody are in the order in
-	// which they are looked for.
-	Counted      uint64
-	NoRules      uint64 // before any rules were adopted
-	UnknownPin   uint64 // not registered
-	UnpairedPin  uint64
-	RetiredPin   uint64
-	ErasedWearer uint64
-	Closed       uint64 // before the opening, or past the closing and its grace
+	// Each report is counted in exactly one of the outcome fields from Counted to Closed. The fold checks the reasons for ignoring a report
+	// in the order of these fields.
+	Counted      uint64 // reports that counted for a wearer
+	NoRules      uint64 // reports ignored because no rules had been adopted
+	UnknownPin   uint64 // reports ignored because the pin was not registered
+	UnpairedPin  uint64 // reports ignored because the pin was not paired
+	RetiredPin   uint64 // reports ignored because the pin was retired
+	ErasedWearer uint64 // reports ignored because the wearer was erased
+	Closed       uint64 // reports ignored because they arrived before the opening or after the upload grace period
 
-	Days  uint64 // of wearers with steps: each day of each wearer is one
-	Goals uint64 // days whose goal was reached
-	Steps uint64
+	Days  uint64 // number of (wearer, day) pairs that have steps
+	Goals uint64 // number of (wearer, day) pairs that reached the step goal
+	Steps uint64 // total steps of all wearers on all days
 }
 
-// Outcomes returns the number of reports of which it is known what became of them. It equals Reports.
+// Outcomes returns the sum of all outcome counts. In a consistent view it equals t.Reports, because every report has exactly one outcome.
 func (t Tally) Outcomes() uint64 {
 	return t.Counted + t.NoRules + t.UnknownPin + t.UnpairedPin + t.RetiredPin + t.ErasedWearer + t.Closed
 }
@@ -45,7 +45,7 @@ const (
 
 var all = []byte("all")
 
-// Totals returns the running totals, by a single read.
+// Totals returns the view's counts of reports, days, goals and steps. It reads a single key.
 func Totals(r kv.Reader) Tally {
 	var t Tally
 	if v := r.Get(totals, all); v != nil {

@@ -17,18 +17,20 @@ import (
 // maxFindings bounds what Check reports of a view that is broken all over.
 const maxFindings = 100
 
-// Check verifies everything that holds of a view between two steps, and returns all that does not hold:
+// Check reads the whole view and verifies the invariants that hold between any two calls of [Core.Step]. It returns nil, or an error that
+// joins up to 100 violations. The invariants use the terms defined at [Core]:
 //
-//  1. Every key and value has the length of its layout.
-//  2. Records and due index name each other, each in the era of its record and behind its front; only the last era lasts. A pending record names
-//     its pin's wearer. No tap has two records that are pending and live: they would have met.
-//  3. A pair is friends exactly when the friendship that it names is current; a pair of friends is not blocked; a
-//     revoked pair's friendship was revoked. Who has blocked whom stands in an index too. Marks are of pins that were paired with their side's wearer by its last
-//     command, each once.
-//  4. The lists of friends hold every current friendship twice, once with each of the two, newest first, and nothing else; each
-//     wearer's count is the length of the list.
-//  5. The outcomes add up to the reported halves (invariant 4), and the totals to what the view holds.
-//  6. Each request names a pending QR half for that peer, and the request and requester indexes name each other.
+//  1. Every key and value has the length that its layout requires.
+//  2. Each record of a half has exactly one entry in the deadline index, and each entry has a record. The entry is in the record's era,
+//     after the last entry that expired there. Only the last era is open. A pending record names the wearer of its pin. No tap has two
+//     pending, live records, because they would have matched.
+//  3. Two wearers are stored as friends exactly if their latest friendship is current, and as revoked exactly if it was revoked. Friends
+//     have not blocked each other. The block index matches the blocks stored with the pairs. Each counter watermark belongs to a different
+//     pin, which was paired with the wearer before that wearer's last command.
+//  4. Each current friendship appears in the friend lists of both wearers, and the lists contain nothing else. Each list is ordered newest
+//     first, and its length equals the wearer's friend count.
+//  5. The outcomes add up to the number of reported halves (invariant 4 in docs/architecture.md), and the totals match the view's contents.
+//  6. Each tap request refers to a pending QR half for its recipient. The indexes of requests by recipient and by sender match each other.
 func Check(r kv.Reader) error {
 	return CheckInParts(r, func(parts []func(kv.Reader)) {
 		for _, part := range parts {
@@ -37,8 +39,9 @@ func Check(r kv.Reader) error {
 	})
 }
 
-// CheckInParts is Check for a caller with several cores. runAll must call every part once, with a reader of the same state as r.
-// It may call them in any order or concurrently, and the result is the same.
+// CheckInParts is like [Check], but splits the work into parts so that the caller can use several CPUs. runAll must call every part once,
+// with a reader of the same state as r, and return when all parts have finished. It may call the parts in any order or concurrently without
+// changing the result.
 func CheckInParts(r kv.Reader, runAll func(parts []func(kv.Reader))) error {
 	c := checker{r: r, eras: eras{{limit: noLimit}}}
 	c.checkLayouts()

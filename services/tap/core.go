@@ -1,4 +1,7 @@
-// Package tap is the core of the tap service: the fold that makes friendships of reported halves.
+// Package tap is the functional core of the tap service. Its fold matches the two halves of each tap and turns them into friendships.
+//
+// [Core] is the fold, and its comment lists the rules. [Friends], [FriendshipOf], [Blocks], [Requests] and [Totals] query the fold's view
+// through a [kv.Reader]. [Check] verifies the view's invariants.
 package tap
 
 import (
@@ -11,47 +14,47 @@ import (
 	"pinfold/internal/domain/rules"
 )
 
-// Core is the fold of the tap service. It has no state: all state is in the transaction. Its rules:
+// Core is the fold of the tap service. The zero value is ready to use, and all state is in the view. The fold follows these rules, in which
+// "now" is the log's time as [roster.Now] reports it:
 //
-//  1. Every fact takes three steps in this order: its change of the roster or of the time, the due expiries, its own
-//     effect. What is not defined here has no effect. Now is the fold's time, as in package roster: it goes back, or on,
-//     where it is corrected.
-//  2. A record is kept of a half, by (tap id, author), from now until its deadline: now + pending_for of the rules then
-//     in force. It is pending while its mate is awaited, and done once it has met it. It is live while now < deadline,
-//     and overdue from the deadline on, whether that was noted yet or not.
-//  3. Each TimeCorrected sets a limit to all deadlines that were given before it, those of done records too: the time at
-//     which it was stored + pending_for of the rules in force. None of them counts as later than that. What is overdue
-//     when the time is corrected stays so for good, whatever the time is afterwards. A deadline given after it is
-//     untouched by it.
-//  4. Each fact lets at most 240 overdue records be dropped, those of the earliest era first, then in the order of
-//     (deadline, sequence); an era is what lies between two corrections. A pending one is refused as EXPIRED thereby; a
-//     done one goes without a fact, having had its outcome.
-//  5. A reported half gets the outcome of the first row that holds, 0 to 12 of the table in docs/architecture.md#the-tap-fold (file table.go). Its
-//     mate is the record of the same tap by the peer. Only a pending and live mate meets it: then both get the outcome,
-//     and derived refusals name the older half first.
-//  6. Rules count from their adoption on: a deadline once given stays. Until rules are adopted that keep halves at all,
-//     every half is refused as CLOSED. (No real log is without rules: it begins with them.)
-//  7. A pin identifies its wearer from its pairing on, for ever, also once it is retired or the wearer erased. That
-//     holds for a half met by its mate after its author was retired, and for the commands. Erasure ends no friendship.
-//  8. Unfriended takes effect if it names the current friendship of a pair, its wearer is one of the two, and its pin is
-//     that wearer's. It ends the friendship.
-//  9. Blocked and Unblocked take effect only if they follow (After) the last Blocked or Unblocked of the same wearer
-//     against the same other that took effect, 0 if there is none: so one that was ordered in ignorance of a later one
-//     changes nothing. Blocked needs a pin of its wearer, and another wearer who ever had a pin. It ends the friendship, if
-//     there is one; where the other is blocked already it renews the marks. Unblocked needs that what it follows is a
-//     Blocked. Each of the two may block the other; one block is enough.
-//  10. Unfriended, Blocked and Unblocked, where they take effect, leave marks on their wearer's side of the pair, one for
-//     each pin that was paired with the wearer so far, a retired one too: the largest of the pin's mark so far on this
-//     side, the counter that the command gives, if it names that pin, and the highest counter of any half of it in the
-//     log before, whatever became of it. A half counts as higher if its counter is above its pin's mark, or if its pin was
-//     paired after the last of these commands of its side, or if its side has none. A pair forms only by halves that are
-//     both higher. Marks never go.
-//  11. FriendshipRevoked takes effect if it names the current friendship of a pair. It ends it, and the pair never forms
-//     one again. It can still be blocked, which then is the reason given.
-//  12. A friendship is named by its cause, the half that came second. It is in the lists of both, newest first.
-//  13. A pending QR half is also indexed as a request to its peer pin (file requests.go). The index affects no outcome.
+//  1. The fold processes each fact in three steps. It updates the roster or the time, expires overdue records, and then applies the fact's
+//     own effect. A fact that these rules do not mention has no effect of its own. A TimeCorrected fact can move the time backwards or
+//     forwards.
+//  2. The fold stores a record of each half, keyed by the tap's ID and the half's author, which is the pin that signed it. The record's
+//     deadline is now plus pending_for of the rules then in force. The record is pending until its mate arrives, and done afterwards. It is
+//     live while now < deadline. From the deadline on it is overdue, even if the fold has not deleted it yet.
+//  3. A TimeCorrected fact caps the deadlines of all earlier records, pending or done. The cap is the time when the log stored the
+//     correction plus pending_for of the rules in force. A record that is overdue at the correction stays overdue, whatever the time is
+//     afterwards. The correction does not affect later records.
+//  4. Each fact deletes at most 240 overdue records, ordered by era, then deadline, then sequence. An era is the part of the log between
+//     two time corrections. Deleting a pending record refuses its half as EXPIRED. Deleting a done record derives no fact, because its half
+//     already has an outcome.
+//  5. A reported half gets the outcome of the first matching row, 0 to 12, of the table in docs/architecture.md#the-tap-fold (see
+//     table.go). Its mate is the record of the same tap whose author is the peer. Only a pending, live mate can match. Both halves then get
+//     the same outcome, and if they are refused, the older half's HalfRefused fact comes first.
+//  6. Rules apply from their adoption on, and do not change existing deadlines. Until rules with a positive pending_for are adopted, every
+//     half is refused as CLOSED. (A real log always starts with rules.)
+//  7. A paired pin identifies its wearer permanently, even after the pin is retired or the wearer is erased. This applies to commands, and
+//     to a half whose mate arrives after the half's author was retired. Erasing a wearer ends no friendship.
+//  8. An Unfriended command ends the friendship that it names. It takes effect only if that friendship is current, the command's wearer is
+//     one of the two friends, and the command's pin belongs to that wearer.
+//  9. A Blocked or Unblocked command takes effect only if its After field is the sequence of the last effective Blocked or Unblocked
+//     command by the same wearer about the same other wearer, or 0 if there is none. A command based on stale state therefore changes
+//     nothing. Blocked also requires a pin of its wearer, and a different wearer who has ever had a pin. It ends their friendship, if any.
+//     If the other wearer is already blocked, it renews the watermarks of rule 10. Unblocked requires that the command it follows is a
+//     Blocked. Either wearer may block the other, and one block is enough to prevent a friendship.
+//  10. An effective Unfriended, Blocked or Unblocked command stores counter watermarks on its wearer's side of the pair, one for each pin
+//     ever paired with that wearer, including retired pins. A pin's watermark is the largest of three values: its previous watermark on
+//     that side, the command's counter if the command names that pin, and the highest counter of any earlier half of that pin, whatever its
+//     outcome. A half is new enough if its counter is above its pin's watermark, if its pin was paired after its wearer's last such
+//     command, or if there was no such command. A friendship forms only if both halves are new enough. Watermarks are never deleted.
+//  11. A FriendshipRevoked command ends the friendship that it names, if that friendship is current. The two wearers can never become
+//     friends again. They can still block each other, and their halves are then refused as BLOCKED instead of REVOKED.
+//  12. A friendship is identified by its cause, which is the sequence of the half that arrived second. It appears in the friend lists of
+//     both wearers, which are ordered newest first.
+//  13. A pending QR half is also indexed as a tap request to its peer pin (see requests.go). The index affects no outcome.
 //
-// Session and operator of a command are not read, and Restored changes nothing.
+// The fold ignores the session and operator of a command, and a Restored fact has no effect of its own.
 type Core struct {
 	expiries int // per fact; 0 = expiriesPerFact. Tests lower it: faults in the order of expiries hide behind a large one.
 }
@@ -60,16 +63,16 @@ type Core struct {
 // a step may return.
 const expiriesPerFact = 240
 
-// Name returns the name of the service.
+// Name returns the name of the service, "tap".
 func (Core) Name() string { return "tap" }
 
-// ActsOn returns the families that change the view.
+// ActsOn returns the fact families that the fold processes: tap, roster and time.
 func (Core) ActsOn() []fact.Family { return []fact.Family{fact.Tap, fact.Roster, fact.Clock} }
 
-// Derives returns the family of the derived facts.
+// Derives returns the family of the facts that the fold derives, [fact.Friendship].
 func (Core) Derives() fact.Family { return fact.Friendship }
 
-// Step folds one fact into the view and returns what follows from it, at most 256 facts. It is total.
+// Step applies one fact to the view in tx and returns the facts derived from it, at most 256. It handles every fact without failing.
 func (c Core) Step(tx kv.Tx, e fact.Entry) []fact.Fact {
 	before := Totals(tx)
 	s := step{tx: tx, seq: e.Seq, eras: getEras(tx), tally: before}

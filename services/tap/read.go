@@ -8,14 +8,14 @@ import (
 	"pinfold/internal/domain/kv"
 )
 
-// Friend is one line of a wearer's list of friends.
+// Friend is one entry in a wearer's friend list.
 type Friend struct {
-	Wearer     fact.WearerID
-	Friendship fact.Seq // the friendship's cause
+	Wearer     fact.WearerID // the friend's ID
+	Friendship fact.Seq      // the friendship's ID, which is the sequence of the half that formed it
 }
 
-// Friends returns at most limit friends of the wearer, newest first: those whose friendship is older than after, the
-// last one that the caller has seen, or from the start where after is 0. It reads no more runs than it needs.
+// Friends returns a page of at most limit of the wearer's friends, newest friendship first. Pass 0 as after for the first page. For the
+// next page, pass the Friendship field of the last entry. Friends reads only the part of the list that the page needs.
 func Friends(r kv.Reader, wearer fact.WearerID, after fact.Seq, limit int) []Friend {
 	from := after - 1 // 0-1 wraps to the newest friendship that there could be
 	var list []Friend
@@ -38,25 +38,27 @@ func Friends(r kv.Reader, wearer fact.WearerID, after fact.Seq, limit int) []Fri
 	return list
 }
 
-// FriendCount returns how many friends the wearer has, by a single read.
+// FriendCount returns the wearer's current number of friends. It reads a single key.
 func FriendCount(r kv.Reader, wearer fact.WearerID) uint32 {
 	count, _ := newestFriends(r, wearer)
 	return count
 }
 
-// Friendship is one friendship, current or ended, and its evidence: the two halves of the tap that formed it.
+// Friendship describes a current or ended friendship, and identifies the two halves that formed it.
 type Friendship struct {
-	Cause  fact.Seq      // the half that came second
-	Mate   fact.Seq      // the half that came first
-	Lo, Hi fact.WearerID // the pair in ascending order
-	Tap    fact.TapID
-	Ended  fact.Seq    // the command that ended it; 0 = it is current
-	Ending fact.Ending // how it ended; 0 = it is current. It is not for everybody's eyes, see EndingFor
-	by     byte        // who ended it, as in sideOf
+	Cause  fact.Seq      // sequence of the half that arrived second; serves as the friendship's ID
+	Mate   fact.Seq      // sequence of the half that arrived first
+	Lo, Hi fact.WearerID // the two wearers, in ascending order of ID
+	Tap    fact.TapID    // ID of the tap that formed the friendship
+	Ended  fact.Seq      // sequence of the command that ended the friendship, or 0 if it is current
+	// Ending is how the friendship ended, or 0 if it is current. It can reveal a block, so use [Friendship.EndingFor] for any value that a
+	// wearer will see.
+	Ending fact.Ending
+	by     byte // who ended it, as in sideOf
 }
 
-// EndingFor returns how the friendship ended as it may be told to the wearer: only who blocked is told of the block. All
-// others see a friendship that was ended.
+// EndingFor returns how the friendship ended, as it may be shown to wearer w. If a block ended it, only the wearer who blocked gets
+// [fact.EndedBlocked]. Everyone else gets [fact.EndedUnfriended].
 func (f Friendship) EndingFor(w fact.WearerID) fact.Ending {
 	if f.Ending == fact.EndedBlocked && f.sideOf(w) != f.by {
 		return fact.EndedUnfriended
@@ -64,21 +66,23 @@ func (f Friendship) EndingFor(w fact.WearerID) fact.Ending {
 	return f.Ending
 }
 
-// LastBlock returns the last Blocked or Unblocked of the wearer against the other that took effect, and whether the
-// other is blocked by it; 0 if there is none. It is what the next one has to follow.
+// LastBlock returns the sequence of the wearer's last Blocked or Unblocked command about the other wearer that took effect, or 0 if there
+// is none. It also reports whether the wearer currently blocks the other. The next such command takes effect only if its After field equals
+// the returned sequence.
 func LastBlock(r kv.Reader, wearer, other fact.WearerID) (last fact.Seq, blocked bool) {
 	p := getPair(r, wearer, other)
 	by := p.of(wearer)
 	return by.block, by.blocked
 }
 
-// Block is somebody whom a wearer has blocked, and by which command.
+// Block is one entry in the list of people whom a wearer has blocked.
 type Block struct {
-	Other   fact.WearerID
-	Blocked fact.Seq
+	Other   fact.WearerID // the blocked wearer
+	Blocked fact.Seq      // sequence of the latest Blocked command that took effect
 }
 
-// Blocks returns at most limit of those whom the wearer has blocked, in the order of their ids: those behind after, zero = all.
+// Blocks returns a page of at most limit of the wearer's current blocks, ordered by the blocked wearer's ID. Pass the zero ID as after for
+// the first page. For the next page, pass the Other field of the last entry.
 func Blocks(r kv.Reader, wearer, after fact.WearerID, limit int) []Block {
 	var list []Block
 	for k, v := range r.Scan(bucketBlocked, wearer[:], pairKey(wearer, after)) {
@@ -94,10 +98,11 @@ func Blocks(r kv.Reader, wearer, after fact.WearerID, limit int) []Block {
 	return list
 }
 
-// Current reports whether the two are friends by this friendship.
+// Current reports whether the friendship has not ended.
 func (f Friendship) Current() bool { return f.Ended == 0 }
 
-// FriendshipByCause returns the friendship whose FriendshipFormed has this cause, and whether there is one.
+// FriendshipByCause returns the current or ended friendship that was formed by the half at sequence cause. It returns false if that fact
+// formed no friendship.
 func FriendshipByCause(r kv.Reader, cause fact.Seq) (Friendship, bool) {
 	k := friendshipKey(cause)
 	v := r.Get(bucketFriendship, k)
@@ -107,7 +112,7 @@ func FriendshipByCause(r kv.Reader, cause fact.Seq) (Friendship, bool) {
 	return decodeFriendship(k, v), true
 }
 
-// FriendshipOf returns the current friendship of two wearers, in either order, and whether they have one.
+// FriendshipOf returns the current friendship between two wearers, given in either order. It returns false if they are not friends.
 func FriendshipOf(r kv.Reader, a, b fact.WearerID) (Friendship, bool) {
 	p := getPair(r, a, b)
 	if p.standing != friends {
@@ -116,23 +121,23 @@ func FriendshipOf(r kv.Reader, a, b fact.WearerID) (Friendship, bool) {
 	return FriendshipByCause(r, p.cause)
 }
 
-// Tally counts the outcomes of all reported halves, and friendships.
+// Tally holds the totals of the tap service: the number of halves by outcome, and the number of friendships.
 type Tally struct {
-	Halves uint64 // reported
+	Halves uint64 // number of halves in the log
 
-	// What became of them. Each half is in one of these.
-	Matched        uint64
-	AlreadyFriends uint64
-	Duplicate      uint64
-	Expired        uint64
-	Pending        uint64
-	Refused        [fact.RefusedExpired]uint64 // by refusal; EXPIRED, the last one, is an outcome of its own
+	// Each half is counted in exactly one of the six outcome fields from Matched to Refused.
+	Matched        uint64                      // halves that formed a friendship
+	AlreadyFriends uint64                      // halves whose wearers were already friends
+	Duplicate      uint64                      // halves that repeated an earlier half
+	Expired        uint64                      // halves whose mate did not arrive before the deadline
+	Pending        uint64                      // halves that are waiting for their mate
+	Refused        [fact.RefusedExpired]uint64 // refused halves, indexed by fact.Refusal; excludes expired halves
 
-	Friendships       uint64 // current
-	FriendshipsFormed uint64 // ever
+	Friendships       uint64 // number of current friendships
+	FriendshipsFormed uint64 // number of friendships ever formed, including those that have ended
 }
 
-// Outcomes returns the number of halves that have an outcome. It equals Halves (invariant 4).
+// Outcomes returns the sum of all outcome counts. In a consistent view it equals t.Halves, because every half has exactly one outcome.
 func (t Tally) Outcomes() uint64 {
 	sum := t.Matched + t.AlreadyFriends + t.Duplicate + t.Expired + t.Pending
 	for _, n := range t.Refused {
@@ -141,7 +146,7 @@ func (t Tally) Outcomes() uint64 {
 	return sum
 }
 
-// Totals returns the counts of the whole view, by a single read.
+// Totals returns the view's counts of halves and friendships. It reads a single key.
 func Totals(r kv.Reader) Tally {
 	v := r.Get(bucketTotal, tallyKey)
 	if v == nil {
@@ -150,15 +155,20 @@ func Totals(r kv.Reader) Tally {
 	return decodeTally(v)
 }
 
-// Waiting is a place in the order in which halves fall due, and the pending half that stands there. The zero one is the beginning.
+// Waiting is a cursor for [NextPending], which scans the records of halves in order of expiry. The zero value is the start of the scan.
 type Waiting struct {
-	key   []byte
-	Since fact.UnixMilli // when the half was folded, by the folds' time and the rules of now; 0 = none was found so far
+	key []byte
+	// Since is the log's time when the fold processed the pending half at the cursor, or 0 if the scan has found no pending half. It is
+	// computed as the half's deadline minus the pending_for setting of the rules in force, so it is inexact if that setting has changed.
+	Since fact.UnixMilli
 }
 
-// NextPending returns the first pending half at or behind the place, after it has looked at so many records at most: those that met
-// their mate are among them. While it has found none and more is true, there are further records. What falls due later was folded
-// later, unless the rules have changed how long halves wait; so who asks again goes on from where he was.
+// NextPending finds the first pending half at or after the given cursor, in order of expiry. The argument "most" limits how many records it
+// examines, including records of halves that are no longer pending. If NextPending finds a pending half, at.Since is nonzero. If it reaches
+// the limit first, more is true, and the caller should call again with the returned cursor.
+//
+// Newer halves expire later, unless the pending_for setting in the rules has changed. A caller that polls for the oldest pending half can
+// therefore resume from its previous cursor.
 func NextPending(r kv.Reader, from Waiting, most int) (at Waiting, more bool) {
 	at = Waiting{key: from.key}
 	for k, v := range r.Scan(bucketDue, nil, from.key) {

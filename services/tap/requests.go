@@ -15,20 +15,22 @@ import (
 // maxRequestScan limits the index entries that one call of Requests examines. It exceeds the largest page.
 const maxRequestScan = 1000
 
-// Request is a pending QR half that its peer can answer.
+// Request is a tap request: a pending half that one wearer signed after scanning another wearer's QR code. The recipient accepts the
+// request by signing its mate.
 type Request struct {
-	Seq       fact.Seq
-	Pin       fact.PinID    // the author
-	Wearer    fact.WearerID // of that pin
-	Nonce     fact.Nonce    // the author's
-	PeerNonce fact.Nonce    // from the offer that the author scanned
-	// FormerFriend is set if the two were friends, or the recipient once blocked the author. The author's own past blocks
-	// do not count: the recipient must not learn of them.
+	Seq       fact.Seq      // sequence of the pending half
+	Pin       fact.PinID    // the sender's pin, which signed the half
+	Wearer    fact.WearerID // the sender, who scanned the QR code
+	Nonce     fact.Nonce    // the nonce that the sender chose
+	PeerNonce fact.Nonce    // the recipient's nonce, from the scanned QR code
+	// FormerFriend reports whether the two wearers were once friends, or the recipient once blocked the sender. Past blocks by the sender
+	// do not count, because the recipient must not learn of them.
 	FormerFriend bool
 }
 
-// Requests returns at most limit requests to the pin, newest first, starting below the sequence after (0 = from the
-// newest). If next is not 0, pass it as after to continue; the list may then be shorter than limit, or empty.
+// Requests returns a page of at most limit tap requests that the pin's wearer can still accept, newest first. Pass 0 as after for the first
+// page. If next is not 0, pass it as after to continue. Each call examines at most 1,000 index entries, so a page may be short or empty
+// even if next is not 0.
 func Requests(r kv.Reader, pin fact.PinID, after fact.Seq, limit int) (list []Request, next fact.Seq) {
 	now, eras := roster.Now(r), getEras(r)
 	recipient, active := activeWearer(r, pin)
@@ -65,14 +67,15 @@ func activeWearer(r kv.Reader, id fact.PinID) (fact.WearerID, bool) {
 	return pin.Wearer, pin.Paired != 0 && pin.Retired == 0 && !roster.Erased(r, pin.Wearer)
 }
 
-// Relation is what a wearer may know about their history with another.
+// Relation describes one wearer's relationship with another, limited to what the first wearer is allowed to know.
 type Relation struct {
-	Friends     bool // now
-	EverFriends bool // now or before
-	Blocked     bool // the wearer has blocked the other
+	Friends     bool // whether the two wearers are friends now
+	EverFriends bool // whether the two wearers are, or ever were, friends
+	Blocked     bool // whether the first wearer currently blocks the other
 }
 
-// RelationOf returns the wearer's relation to the other. A block by the other looks like an unfriending, or like nothing.
+// RelationOf returns a wearer's relationship with another wearer. It never reveals that the other wearer has blocked the first. Such a
+// block looks like an unfriending if they were friends, and is invisible otherwise.
 func RelationOf(r kv.Reader, wearer, other fact.WearerID) Relation {
 	p := getPair(r, wearer, other)
 	return Relation{Friends: p.standing == friends, EverFriends: p.cause != 0, Blocked: p.of(wearer).blocked}

@@ -1,4 +1,6 @@
-// Package server is the shell of the rewards service: it runs the fold and serves its view.
+// Package server runs the rewards service. It executes the fold [rewards.Core] and serves the fold's view over gRPC.
+//
+// [Run] starts the complete service. [Register] adds only the gRPC handlers to a server, for callers that run the fold themselves.
 package server
 
 import (
@@ -15,12 +17,12 @@ import (
 	"pinfold/services/rewards"
 )
 
-// Run runs a rewards service until the context ends, which is no error.
+// Run runs the rewards service until ctx is done or the service fails. It returns nil if it stopped because ctx was done.
 func Run(ctx context.Context, c serve.Config) error {
 	return serve.RunFold(ctx, c, rewards.Core{}, Register)
 }
 
-// Register puts the service on a server. It answers from the view of the runner.
+// Register registers RewardsService with s. The handlers read the view of r, which must run [rewards.Core].
 func Register(s grpc.ServiceRegistrar, r *fold.Runner) {
 	rewardsv1.RegisterRewardsServiceServer(s, &api{runner: r})
 }

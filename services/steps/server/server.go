@@ -1,4 +1,6 @@
-// Package server is the shell of the steps service: it runs the fold and serves its view.
+// Package server runs the steps service. It executes the fold [steps.Core] and serves the fold's view over gRPC.
+//
+// [Run] starts the complete service. [Register] adds only the gRPC handlers to a server, for callers that run the fold themselves.
 package server
 
 import (
@@ -19,12 +21,12 @@ import (
 	"pinfold/services/steps"
 )
 
-// Run runs a steps service until the context ends, which is no error.
+// Run runs the steps service until ctx is done or the service fails. It returns nil if it stopped because ctx was done.
 func Run(ctx context.Context, c serve.Config) error {
 	return serve.RunFoldFor(ctx, c, func(h eventlog.Head) fold.Core { return steps.Core{Legacy: h.LegacySteps} }, Register)
 }
 
-// Register puts the service on a server. It answers from the view of the runner.
+// Register registers StepsService with s. The handlers read the view of r, which must run [steps.Core].
 func Register(s grpc.ServiceRegistrar, r *fold.Runner) {
 	stepsv1.RegisterStepsServiceServer(s, &api{runner: r})
 }

@@ -1,4 +1,6 @@
-// Package server is the shell of the tap service: it runs the fold and serves its view.
+// Package server runs the tap service. It executes the fold [tap.Core] and serves the fold's view over gRPC.
+//
+// [Run] starts the complete service. [Register] adds only the gRPC handlers to a server, for callers that run the fold themselves.
 package server
 
 import (
@@ -19,7 +21,7 @@ import (
 	"pinfold/services/tap"
 )
 
-// Run runs a tap service until the context ends, which is no error.
+// Run runs the tap service until ctx is done or the service fails. It returns nil if it stopped because ctx was done.
 func Run(ctx context.Context, c serve.Config) error {
 	return serve.RunAfterLog(ctx, c, tap.Core{}, func(r *fold.Runner) serve.API {
 		a := &api{runner: r, oldest: oldest{runner: r}}
@@ -32,7 +34,8 @@ func Run(ctx context.Context, c serve.Config) error {
 	})
 }
 
-// Register puts the service on a server. It answers from the view of the runner, and does not know how old the oldest pending half is.
+// Register registers TapService and RequestService with s. The handlers read the view of r, which must run [tap.Core]. Unlike [Run],
+// Register does not track the age of the oldest pending half, so GetOutcomes reports that age as 0.
 func Register(s grpc.ServiceRegistrar, r *fold.Runner) {
 	register(s, &api{runner: r})
 }
