@@ -1,5 +1,5 @@
-// Command bench measures Pinfold beside what a good team would build instead of it, and beside what the machine can do, all in one
-// run: `make bench` and `make bench-quick` start it, and docs/performance.md says what it measures. It runs on Linux.
+// Command bench benchmarks Pinfold. In the same run, it measures baselines built on conventional databases, and the raw limits of the
+// machine. Run it with `make bench` or `make bench-quick`. docs/performance.md describes the measurements. The command runs only on Linux.
 package main
 
 import (

@@ -16,49 +16,51 @@ import (
 	"pinfold/internal/input/table"
 )
 
-// SlotLength is the resolution of contact data: a line t says that two badges faced each other during [t-20 s, t].
+// SlotLength is the time resolution of contact data. A line with time t means that two people faced each other during the 20 seconds that
+// end at t.
 const SlotLength = 20 * time.Second
 
-// Encounter is one meeting of two people: a maximal run of consecutive slots of one pair. People are numbered from 0.
+// Encounter is one uninterrupted meeting of two people. In contact data, it is a maximal run of consecutive [SlotLength] intervals in which
+// the two were in contact.
 type Encounter struct {
-	Begin time.Duration // of its first slot, since the midnight before the first day
-	A, B  int           // A < B
+	Begin time.Duration // start of the meeting, measured from the midnight that starts the first day
+	A, B  int           // the two people's numbers, counting from 0, with A < B
 }
 
-// Walk is what one person's pin counts in consecutive quarter hours.
+// Walk holds the steps that one person's pin counts in consecutive quarter hours.
 type Walk struct {
-	Begin  time.Duration // of its first quarter hour, since the midnight before the first day
-	Person int
-	Steps  []uint16
+	Begin  time.Duration // start of the first quarter hour, measured from the midnight that starts the first day
+	Person int           // the person's number, counting from 0
+	Steps  []uint16      // step count for each quarter hour
 }
 
-// Contacts is who met whom, and who walked.
+// Contacts is the script for a [Crowd]: who meets whom and when, and how many steps each person walks.
 type Contacts struct {
-	People     int
-	Encounters []Encounter // ascending by Begin, then A, then B
-	Walks      []Walk      // ascending by Begin; none in data of contacts
+	People     int         // number of people, who are numbered from 0
+	Encounters []Encounter // all meetings, sorted by Begin, then A, then B
+	Walks      []Walk      // all step counts, sorted by Begin; ReadContacts leaves it empty
 
-	SelfContacts int // lines that were skipped, since a badge met itself in them
+	SelfContacts int // number of lines that ReadContacts skipped because they named the same person twice
 }
 
-// The largest contact data. The largest that were published have some hundred thousand lines.
+// These constants limit the input of [ReadContacts]. The largest published data sets have a few hundred thousand lines.
 const (
-	MaxContactLines = 10_000_000
-	MaxContactLine  = 1 << 12 // bytes
-	MaxBadges       = 100_000
-	MaxEncounters   = 2_000_000
+	MaxContactLines = 10_000_000 // maximum number of lines
+	MaxContactLine  = 1 << 12    // limit on the length of a line, in bytes
+	MaxBadges       = 100_000    // maximum number of people, each identified by a sensor badge
+	MaxEncounters   = 2_000_000  // maximum number of encounters
 )
 
-// ReadContacts reads a file of face-to-face contacts as SocioPatterns and others publish them: plain text, gzip or xlsx. Each line has the
-// columns "t i j", in that order unless a header names another. Columns are separated by white space, commas or semicolons. Other
-// columns, empty rows, lines that begin with # and a title above the header are skipped.
+// ReadContacts reads a file of face-to-face contacts in the format that SocioPatterns and others publish. The file may be plain text, gzip
+// or xlsx. Each line has the columns "t i j", in that order unless a header gives another. Columns are separated by white space, commas or
+// semicolons. Other columns, empty rows, lines that begin with # and a title above the header are skipped.
 //
-// t is in seconds, since the midnight before the first day, or since the Unix epoch, which then says what day it was in
-// Tokyo. i and j are the numbers of two badges, or their names where the first line has a name. A line in which a badge
-// meets itself is skipped and counted.
+// Column t is a time in seconds, either since the midnight that starts the first day or since the Unix epoch. Unix times are assigned to
+// days in Tokyo time. Columns i and j identify two people by the numbers of their sensor badges, or by name if the first data line contains
+// a name. A line with equal i and j is skipped and counted in [Contacts.SelfContacts].
 //
-// It takes memory for the encounters, whatever the size of the file. An error in a line names the file and the line, as does one that says that a
-// bound is passed.
+// Memory use depends on the number of encounters and not on the size of the file. The error for an invalid line or an exceeded limit gives
+// the file name and line number.
 func ReadContacts(path string) (Contacts, error) {
 	f, err := os.Open(path)
 	if err != nil {

@@ -1,5 +1,8 @@
-// Package crowd simulates people with pins and phones. They speak the real protocol: pins sign with real keys and check
-// each other, phones deliver to a gateway over gRPC.
+// Package crowd simulates a crowd of people with pins and phones. The simulation uses the real protocol: pins sign with real keys and
+// verify each other's signatures, and phones deliver statements to a gateway over gRPC.
+//
+// [Contacts] describes who meets whom. Generate it with [Synthetic], or load recorded data with [ReadContacts]. Then create a [Crowd] with
+// [New] and run it with [Crowd.Play], which returns a [Summary].
 package crowd
 
 import (
@@ -19,33 +22,42 @@ import (
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
-// Midnight is the midnight before the first day of a crowd without Config.Start: 23 July 2021 in Tokyo. It is fixed, so that a crowd
-// that plays again signs the very same statements.
+// Midnight is the default for [Config.Start]: the start of 23 July 2021 in Tokyo. It is a fixed time so that a crowd signs identical
+// statements on every run.
 var Midnight = fact.UnixMilli(time.Date(2021, 7, 23, 0, 0, 0, 0, time.FixedZone("JST", 9*3600)).UnixMilli())
 
-// Config says who meets whom, and through which gateway it is reported.
+// Config describes a simulated crowd and the gateway that it delivers to.
 type Config struct {
-	Gateway  grpc.ClientConnInterface
-	Operator func() (string, error) // the token of one who may register pins; see client.TokenFile
+	// Gateway is the gRPC connection to the gateway.
+	Gateway grpc.ClientConnInterface
+	// Operator returns an operator token that is allowed to register pins. See [client.TokenFile].
+	Operator func() (string, error)
+	// Contacts lists the people's encounters and walks.
 	Contacts Contacts
-	Phones   Phones  // "" = perfect ones
-	Seed     uint64  // of keys, nonces and habits; see New
-	Times    int     // how often each upload is delivered; 0 = once
-	Speed    float64 // how many times as fast as real time the days go by; 0 = as fast as they can
-	Cards    bool    // everybody shows a made up name to everyone, and stands on the wall
-	// Start is the midnight before the first day; 0 = Midnight. A crowd with another Start has other pins and wearers.
+	// Phones selects how the phones behave. The empty value behaves like [PerfectPhones].
+	Phones Phones
+	// Seed determines the pins' keys and nonces and each phone's random behaviour. See [New].
+	Seed uint64
+	// Times is how many times a phone delivers each upload. Zero means once.
+	Times int
+	// Speed is the ratio of simulated time to real time. Zero runs the simulation as fast as possible.
+	Speed float64
+	// Cards gives every person a card with a synthetic name that is visible to everyone and appears on the wall.
+	Cards bool
+	// Start is the midnight at the start of the first simulated day. Zero means [Midnight]. Changing Start also changes all pins and
+	// wearers.
 	Start fact.UnixMilli
-	// Enrolled, if not nil, is called as people pair their pins, by several goroutines.
+	// Enrolled, if not nil, is called after each person has paired their pin. It may be called concurrently.
 	Enrolled func(enrolled, total int)
-	// Progress, if not nil, is called as statements get their final answer.
+	// Progress, if not nil, is called each time a statement gets its final response from the gateway. It may be called concurrently.
 	Progress func(answered, total int)
-	// Failed, if not nil, is told of each error after which a call to the gateway is made again, by several goroutines.
+	// Failed, if not nil, is called with each error that causes a call to the gateway to be retried. It may be called concurrently.
 	Failed func(error)
-	// Answered, if not nil, is called with the final answer to each statement, by several goroutines.
+	// Answered, if not nil, is called with each encoded statement and the gateway's final response to it. It may be called concurrently.
 	Answered func(raw []byte, a *gatewayv1.Answer)
 }
 
-// Crowd is a number of people, each with a pin and a phone.
+// Crowd is a group of simulated people, each with a pin and a phone. Create one with [New].
 type Crowd struct {
 	config     Config
 	gateway    *client.Gateway
@@ -55,9 +67,9 @@ type Crowd struct {
 	statements int  // that will come to the gateway, each counted once for each phone that carries it
 }
 
-// New makes a crowd. With the same seed, contacts and phones it is the same one, and signs the same statements again. Where
-// one of them differs, so do all pins and wearers: a pin that told another story with the counters that it has used would
-// be taken for a copy.
+// New returns a crowd for c without contacting the gateway. Crowds with the same Seed, Contacts, Phones and Start have the same pins and
+// sign the same statements. If any of those fields differs, all pins and wearers differ too. Otherwise a pin would reuse its counters for
+// different statements and would look like a cloned pin.
 func New(c Config) *Crowd {
 	crowd := &Crowd{config: c, gateway: client.New(c.Gateway)}
 	crowd.operator = crowd.gateway.Operator(c.Operator)
@@ -105,7 +117,7 @@ func (c *Config) at(begin time.Duration) fact.UnixMilli { return cmp.Or(c.Start,
 // appOf returns the secret of the app on a phone, which follows from that of its pin.
 func appOf(secret [32]byte) [32]byte { return sha256.Sum256(append([]byte("app of "), secret[:]...)) }
 
-// Pins returns the public keys of the pins of all.
+// Pins returns the public key of each person's pin, indexed by person number.
 func (c *Crowd) Pins() []client.PublicKey {
 	keys := make([]client.PublicKey, len(c.phones))
 	for i, p := range c.phones {
@@ -114,10 +126,11 @@ func (c *Crowd) Pins() []client.PublicKey {
 	return keys
 }
 
-// Session returns the session of the wearer with the given number, once the crowd has been let in.
+// Session returns the session of person i, counting from 0. It returns nil until [Crowd.LetIn] has signed that person in.
 func (c *Crowd) Session(i int) *client.Session { return c.phones[i].session }
 
-// SessionOf returns the session of the wearer, or nil if none of the crowd is that one.
+// SessionOf returns the session of the wearer with the given ID, or nil if that wearer is not in the crowd. Call it only after
+// [Crowd.LetIn] has succeeded.
 func (c *Crowd) SessionOf(wearer string) *client.Session {
 	for _, p := range c.phones {
 		if p.session.Wearer().String() == wearer {
@@ -131,8 +144,8 @@ func (c *Crowd) SessionOf(wearer string) *client.Session {
 // up to 1,000 facts.
 const enrolAtOnce = 1024
 
-// LetIn registers the pins, and lets those that are registered be paired, and open their sessions, meanwhile. Play does it where
-// nobody has.
+// LetIn registers every pin, pairs it with a wearer and opens a session for it. Pins are registered in batches, while those of earlier
+// batches are paired concurrently. [Crowd.Play] calls LetIn if it has not succeeded yet.
 func (c *Crowd) LetIn(ctx context.Context) error {
 	group, ctx := errgroup.WithContext(ctx)
 	group.SetLimit(enrolAtOnce)

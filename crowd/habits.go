@@ -8,14 +8,14 @@ import (
 	"pinfold/internal/domain/fact"
 )
 
-// Phones says how the phones of a crowd behave.
+// Phones selects how reliable the simulated phones of a crowd are.
 type Phones string
 
 const (
-	// PerfectPhones are always online and deliver their own pin's statements once.
+	// PerfectPhones are always online. Each phone delivers only its own pin's statements, and delivers them once.
 	PerfectPhones Phones = "perfect"
-	// RealPhones are offline for a while, upload in batches and out of order, deliver again when the answer is lost, and
-	// carry both halves of a tap, since some phones are never online. Their pins' clocks are wrong or were never set.
+	// RealPhones go offline for a while, upload in batches and out of order, and deliver again if a response is lost. Some are never
+	// online, so each of the others delivers both halves of a tap. Their pins' clocks are wrong or were never set.
 	RealPhones Phones = "real"
 )
 

@@ -16,28 +16,29 @@ import (
 	tapv1 "pinfold/proto/pinfold/tap/v1"
 )
 
-// Summary is what came of a crowd, as the services tell it.
+// Summary holds the results of a simulation. The counts of friendships, awards and halves come from the services. They cover the whole log,
+// not only this crowd.
 type Summary struct {
-	People              int     `json:"people"`
-	Taps                int     `json:"taps"`
-	Friendships         uint64  `json:"friendships"`
-	Medals              Medals  `json:"medals"`
-	Backgrounds         uint64  `json:"backgrounds"`
-	CompleteCollections uint64  `json:"complete_collections"`
-	Halves              uint64  `json:"halves"`            // HalfReported in the log
-	Duplicates          uint64  `json:"duplicates"`        // of these, halves that the log had before
-	Refused             uint64  `json:"refused"`           // HalfRefused, expiry apart
-	NotAdmitted         int     `json:"not_admitted"`      // statements that the gateway refused for good
-	SelfContacts        int     `json:"self_contacts"`     // lines of the file of contacts that were skipped: a badge met itself
-	Seconds             float64 `json:"seconds"`           // from the first tap until all awards that followed were known
-	HalvesPerSecond     float64 `json:"halves_per_second"` // this crowd's halves that went into the log in that time
-	Answer              Waited  `json:"answer_ms"`         // to an upload, with all tries that it took
+	People              int     `json:"people"`               // number of people in the crowd
+	Taps                int     `json:"taps"`                 // number of simulated taps, one per encounter
+	Friendships         uint64  `json:"friendships"`          // number of current friendships
+	Medals              Medals  `json:"medals"`               // number of wearers who hold each medal
+	Backgrounds         uint64  `json:"backgrounds"`          // number of backgrounds that all wearers hold in total
+	CompleteCollections uint64  `json:"complete_collections"` // number of wearers who hold every background
+	Halves              uint64  `json:"halves"`               // number of halves in the log
+	Duplicates          uint64  `json:"duplicates"`           // number of halves that repeat an earlier half in the log
+	Refused             uint64  `json:"refused"`              // number of halves that the tap fold refused, excluding expiries
+	NotAdmitted         int     `json:"not_admitted"`         // number of statements that the gateway refused permanently
+	SelfContacts        int     `json:"self_contacts"`        // lines of contact data skipped for naming the same person twice
+	Seconds             float64 `json:"seconds"`              // time from the first tap until all resulting awards were readable
+	HalvesPerSecond     float64 `json:"halves_per_second"`    // this crowd's distinct accepted halves, divided by Seconds
+	Answer              Waited  `json:"answer_ms"`            // latency of uploads, including retries
 }
 
-// Waited is for how long phones waited, in ms: half of the times at most the median, and 99 of 100 at most P99.
+// Waited holds the median and the 99th percentile of the time that phones waited for the response to an upload, in milliseconds.
 type Waited struct {
-	Median float64 `json:"p50"`
-	P99    float64 `json:"p99"`
+	Median float64 `json:"p50"` // median latency, in milliseconds
+	P99    float64 `json:"p99"` // 99th percentile of the latency, in milliseconds
 }
 
 func waited(times []time.Duration) Waited {
@@ -49,15 +50,16 @@ func waited(times []time.Duration) Waited {
 	return Waited{Median: at(50), P99: at(99)}
 }
 
-// Medals are the wearers who hold each medal.
+// Medals holds the number of wearers who have each medal.
 type Medals struct {
 	Bronze uint64 `json:"bronze"`
 	Silver uint64 `json:"silver"`
 	Gold   uint64 `json:"gold"`
 }
 
-// Play registers and pairs the pins, lets all encounters happen, one tap each, and returns what came of it, once
-// everything that followed is known. A phone tries again what did not get through.
+// Play runs the simulation, with one tap for each encounter and one step report for each walk. It first calls [Crowd.LetIn] if necessary.
+// Phones retry after transient errors. Play returns the results once the services have processed all statements and the facts derived from
+// them.
 func (c *Crowd) Play(ctx context.Context) (Summary, error) {
 	if len(c.phones) == 0 {
 		return Summary{SelfContacts: c.config.Contacts.SelfContacts}, nil // and nobody could ask what came of it
@@ -87,8 +89,9 @@ func (c *Crowd) Play(ctx context.Context) (Summary, error) {
 	return s, nil
 }
 
-// Summarize asks the gateway for the sums over all wearers once everything that followed from the facts up to minSeq is
-// known, and stands in the log: friendships, awards, and goals of steps, of which there is no sum.
+// Summarize requests the totals of friendships, awards and halves from the gateway. It waits until all friendships, awards and step goals
+// that result from the facts up to sequence minSeq are in the log, and retries after transient errors. The fields that describe a
+// particular run, such as People and Seconds, are left zero.
 func Summarize(ctx context.Context, gateway gatewayv1.GatewayServiceClient, minSeq uint64) (Summary, error) {
 	var outcomes *tapv1.GetOutcomesResponse
 	var totals *rewardsv1.GetTotalsResponse

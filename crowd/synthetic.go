@@ -29,8 +29,9 @@ const (
 // hourly is how many of the encounters of a day fall into each hour from 8 to 21, per mille.
 var hourly = [...]int{3, 31, 33, 287, 102, 84, 122, 77, 121, 76, 46, 15, 2, 1}
 
-// Synthetic makes up a crowd of some days, the same for the same seed. Friends per person, encounters per pair and
-// meetings per minute are distributed like those of the SFHH conference, and everybody walks.
+// Synthetic generates encounters and walks for the given number of people and days. The same arguments always give the same result. Friends
+// per person, encounters per pair and meetings per minute follow the distributions measured at the SFHH conference of 2009. Every person
+// also walks on every day.
 func Synthetic(people, days int, seed uint64) Contacts {
 	rng := rand.New(rand.NewPCG(seed, 0))
 	c := Contacts{People: people}
@@ -54,8 +55,8 @@ func Synthetic(people, days int, seed uint64) Contacts {
 	return c
 }
 
-// RecentStart returns the latest Config.Start, a midnight at now's UTC offset, with which a synthetic crowd signs nothing later than now.
-// It allows for pins whose clocks are ahead.
+// RecentStart returns the latest [Config.Start] for which a [Synthetic] crowd of the given number of days signs no timestamp after now. The
+// result is a midnight in now's location. It allows for simulated pins whose clocks run ahead.
 func RecentStart(now time.Time, days int) fact.UnixMilli {
 	const dayEnds = firstWalkedHour*time.Hour + walkedSlots*fact.SlotLength + clockWrong
 	year, month, lastDay := now.Add(-dayEnds).Date()

@@ -1,5 +1,8 @@
-// Package peer holds what a good team would build instead of Pinfold with a database that it knows: the same work on PostgreSQL
-// and on Redis. It is there to be measured against, and so it is made to be fast.
+// Package peer implements the baselines that the benchmarks compare Pinfold with. Each baseline does the work of the tap and rewards
+// services in a conventional database, PostgreSQL or Redis. The baselines are tuned for speed so that the comparison is fair.
+//
+// [OpenPostgres], [OpenReplicatedPostgres] and [OpenRedis] start a database and return a [Store]. [Serve] puts a gRPC API in front of a
+// Store.
 package peer
 
 import (
@@ -8,32 +11,32 @@ import (
 	"pinfold/internal/domain/fact"
 )
 
-// Person is one wearer with one pin.
+// Person is a benchmark participant: one wearer with one pin.
 type Person struct {
-	Key    fact.PublicKey // of the pin, whose id follows from it
-	Wearer fact.WearerID
+	Key    fact.PublicKey // the pin's public key, from which the pin's ID is derived
+	Wearer fact.WearerID  // ID of the wearer who is paired with the pin
 }
 
-// Store does the work of Pinfold's tap and rewards services in a database: a tap counts once, by the nonces of its two pins, two
-// halves match, a friendship is there from both sides, awards follow the number of friends, and the leaderboard is in order.
-// Its methods may be called from many goroutines.
+// Store does the work of Pinfold's tap and rewards services in a database. It deduplicates taps by the nonces of their two pins, matches
+// halves, records each friendship for both wearers, grants awards by friend count, and maintains the leaderboard. A Store is safe for
+// concurrent use.
 type Store interface {
-	// Add takes halves whose signatures are good, of people that the store was opened with. All of one call are one transaction,
-	// or one pipeline. When it returns without an error they are durable, and what follows from them can be read. Halves that
-	// it has had before change nothing. After an error nobody knows which were taken: add them again.
+	// Add stores halves in one transaction or pipeline. The caller must have verified their signatures, and their pins must belong to the
+	// people that the store was opened with. If Add returns nil, the halves are durable and their effects are readable. After an error, any
+	// of the halves may have been stored. Add is idempotent, so the caller should then retry with all of them.
 	Add(ctx context.Context, halves []fact.Half) error
-	// Face returns what the wearer's pin shows.
+	// Face returns the wearer's friend count and awards, as their pin displays them.
 	Face(ctx context.Context, wearer fact.WearerID) (Face, error)
-	// Check returns an error unless all is as it must be after so many friendships: friends from both sides, counters, awards, and
-	// the order of the leaderboard.
+	// Check verifies that the store contains exactly the given number of friendships and is consistent. Friendships must be mutual, friend
+	// counts and awards must match them, and the leaderboard must be sorted.
 	Check(ctx context.Context, friendships int) error
-	// Close ends the server that the store was opened with. Its files stay.
+	// Close stops the database server that was started for the store. It does not delete the database's files.
 	Close() error
 }
 
-// Face is what a pin shows of friends. The rank is not part of it, as it is none of GetFace's.
+// Face holds the friend count and awards that a pin displays. It omits the wearer's rank, as Pinfold's GetFace call does.
 type Face struct {
-	Friends     uint32
-	Backgrounds uint32     // held
-	Medal       fact.Medal // the highest one held; 0 = none
+	Friends     uint32     // number of friends
+	Backgrounds uint32     // number of backgrounds that the wearer holds
+	Medal       fact.Medal // highest medal that the wearer holds, or 0 if they hold none
 }

@@ -44,7 +44,8 @@ type postgres struct {
 	pool   *pgxpool.Pool
 }
 
-// OpenPostgres starts PostgreSQL with its files in dir, which is empty or not there, and registers the people.
+// OpenPostgres starts a PostgreSQL server and returns a [Store] for the given people. The server stores its files in dir, which must be
+// empty or not exist. PostgreSQL must be installed under /usr/lib/postgresql.
 func OpenPostgres(ctx context.Context, dir string, people []Person) (Store, error) {
 	server, err := startPostgres(ctx, dir)
 	if err != nil {

@@ -26,8 +26,8 @@ type redisStore struct {
 	client *redis.Client
 }
 
-// OpenRedis starts Redis with its files in dir, which is empty or not there, and registers the people. It answers once what
-// it was told is on the disk (appendfsync always).
+// OpenRedis starts a Redis server and returns a [Store] for the given people. The server stores its files in dir, which must be empty or
+// not exist. Redis syncs each write to disk before it responds (appendfsync always). The program redis-server must be in PATH.
 func OpenRedis(ctx context.Context, dir string, people []Person) (Store, error) {
 	program, err := exec.LookPath("redis-server")
 	if err != nil {

@@ -10,7 +10,8 @@ import (
 	"pinfold/internal/platform/retry"
 )
 
-// Endpoint is the loopback address at which a primary accepts TLS connections, and the PEM files for that address.
+// Endpoint configures TLS for the primary of [OpenReplicatedPostgres]. Host is the loopback address that the primary listens on. Cert, Key
+// and CA are the paths of the PEM files with its certificate, its private key and the CA's certificate.
 type Endpoint struct{ Host, Cert, Key, CA string }
 
 var standbyNames = []string{"standby1", "standby2"}
@@ -21,8 +22,9 @@ type replicated struct {
 	standbys []*server
 }
 
-// OpenReplicatedPostgres is like [OpenPostgres], with two streaming standbys and quorum commit: a commit returns once the primary and
-// one standby have synced it. The store and the standbys connect to the primary by TLS. It fails unless commits do wait for a standby.
+// OpenReplicatedPostgres is like [OpenPostgres], but adds two streaming standbys with quorum commit. A commit returns once the primary and
+// one standby have synced it. The store and the standbys connect to the primary over TLS. OpenReplicatedPostgres verifies that commits
+// really wait for a standby, and returns an error if they do not.
 func OpenReplicatedPostgres(ctx context.Context, dir string, people []Person, at Endpoint) (Store, error) {
 	primary, err := startPostgres(ctx, dir, "listen_addresses="+at.Host, "port=5432", "ssl=on", "ssl_cert_file="+at.Cert, "ssl_key_file="+at.Key,
 		"synchronous_commit=on", fmt.Sprintf("synchronous_standby_names=ANY 1 (%s, %s)", standbyNames[0], standbyNames[1]))

@@ -17,9 +17,11 @@ import (
 	logv1 "pinfold/proto/pinfold/log/v1"
 )
 
-// Serve returns a server of the store that has Deliver and GetFace of pinfold.gateway.v1.GatewayService, with the same checks of
-// statements and signatures. It asks for no session and takes halves only. What Deliver has answered GetFace shows: there are no
-// sequences, and all are 0.
+// Serve returns a gRPC server that implements the Deliver and GetFace calls of pinfold.gateway.v1.GatewayService on top of store. The
+// caller must start the server on a listener.
+//
+// Deliver accepts only halves, and checks their format and signatures as Pinfold's gateway does. Neither call requires a session. GetFace
+// reflects a half as soon as Deliver has accepted it, so clients need no sequences, and every sequence in a response is 0.
 func Serve(store Store, people []Person) *grpc.Server {
 	s := &service{store: store, added: &adder{add: store.Add}, keys: make(map[fact.PinID]fact.PublicKey, len(people))}
 	for _, p := range people {

@@ -1,13 +1,17 @@
-// Package cells runs Games that have outgrown one log, as docs/sharding.md describes them: cells of pairs, which match halves, and
-// cells of wearers, which count friends and give awards, with the real cores, the real runner of folds and logs in memory. All
-// of it is in the tests.
+// Package cells simulates the sharding proposal in docs/sharding.md, for Games that are too large for one log. The code calls a shard a
+// "cell". Pair shards match halves, and home shards count friends and grant awards. A forwarder ("ferry" in the code) copies friendships
+// from the pair shards to a home shard. The simulation uses the production cores and fold runner with in-memory logs. All of its code is in
+// test files, so the package exports nothing.
 //
-// One thing happens after another, chosen by a seed: people meet, fall out, lose their pins and are erased; phones deliver late,
-// again and in any order; a service folds until it has caught up, or is killed at one of its calls; a ferry, which carries
-// friendships from the cells of pairs to a cell of wearers, takes its next step or is killed before it. Logs store what nobody
-// hears of, hear of it late, and lose what they have acknowledged to nobody; cells are away for long, and move to another
-// place while people meet.
+// The simulation runs one action at a time, chosen by a seeded random generator:
+//   - People meet, end friendships, lose their pins and are erased.
+//   - Phones deliver statements late, repeatedly and in any order.
+//   - A service runs its fold until it has caught up, or crashes during one of its calls.
+//   - A forwarder takes its next step, or crashes before that step.
+//   - A log stores an append but its acknowledgement is lost or delayed, or a log loses unacknowledged appends.
+//   - A shard is unavailable for a long time, or migrates while people keep meeting.
 //
-// At the end all that the cells were told is told to one log. Each pair must be what it is there, and each wearer have what it
-// gives; or, where friendships ended, what the same changes give in the order in which they came home.
+// At the end, the simulation replays all reported facts into a single log and compares the results. Each pair of wearers must have the same
+// state in both systems, and each wearer must have the same awards. If friendships ended, awards can depend on order. The awards must then
+// match the same changes applied in the order in which they reached the wearer's home shard.
 package cells

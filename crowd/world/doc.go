@@ -1,25 +1,40 @@
-// Package world runs the whole system in one process and in virtual time, under faults that a seed chooses: the same seed
-// gives the same run, step by step, and so a failure can be had again and told as a story. All of it is in the tests, since
-// only they have such a time (testing/synctest).
+// Package world is a deterministic simulation of the whole system. It runs in one process, in virtual time, and injects faults that a seed
+// selects. The same seed gives exactly the same run, so every failure can be reproduced and traced step by step. All of its code is in test
+// files, because virtual time (testing/synctest) is available only in tests.
 //
-// Real are: two gateways, with admission, committer, clerks, timekeeper, hub and the routing of reads; two replicas each of
-// tap, rewards and steps, with their folds, their runner and their APIs; and what pins sign. The log is the twin of
-// JetStream (internal/storage/eventlog), a view is in memory, and calls go from process to process without gRPC's transport.
-// Phones are courses of action of this package: they keep what they hold until they hear what became of it, bring it out
-// of order and again, carry others' halves, and deliver anew what an older epoch of the log had taken. They also scan
-// QR codes, find the resulting requests through a gateway, and accept them.
+// # Components
 //
-// Left out are listeners, TLS, sessions and the vault (internal/vault has a simulation of its own), checkpoints, and files.
+// The simulation uses production code for the pins' statements, for two gateways, and for two replicas each of the tap, rewards and steps
+// services. The gateways include admission, batched and fenced appends, timekeeping, change notifications and the routing of reads. The
+// other services include their folds, fold runners and APIs.
 //
-// Every call to a disk or to the log waits until the schedule picks it. There it may be slow, be lost before it arrives or
-// its answer behind it, arrive late, or see the process killed. Beside that, processes are frozen, cut off from the log and
-// started on the view of their last commit, clocks jump, readers lose their places, people change their minds, and the log
-// is restored from a copy that lacks its end.
+// The log is the in-memory substitute for JetStream from internal/storage/eventlog. Views are in memory too, and calls between processes
+// bypass gRPC's transport. Listeners, TLS, sessions, checkpoints, files and the vault are not simulated. Package internal/vault has its own
+// simulation.
 //
-// What must hold is that of docs/architecture.md#invariants. As it runs: what a phone is told to be stored stands in the log
-// where the answer says; views of one core at one sequence are equal; no process stops by itself, but where the log is
-// another one. At the end, and before each restore: the log holds what a plain fold over it derives, each once and in
-// order; every half has one outcome; all views and all answers that anybody got were the state at their sequence; and what
-// phones were told to be stored is there. At the end, no QR request is left unanswered, and no QR tap has formed two
-// friendships.
+// This package implements the phones. A phone stores each statement until it receives a response. It delivers statements out of order and
+// repeatedly, carries other wearers' halves, and redelivers statements that an earlier epoch of the log accepted. Phones also scan QR
+// codes, read the resulting tap requests from a gateway, and accept them.
+//
+// # Faults
+//
+// Every call to a disk or to the log blocks until the scheduler selects it. The scheduler can slow the call, lose its request or response,
+// deliver it late, or crash the caller. The scheduler also freezes processes, partitions them from the log, and restarts them from their
+// last committed view. Clocks jump, log readers lose their positions, people change their relationships, and the log is restored from a
+// truncated copy.
+//
+// # Checks
+//
+// The simulation checks the invariants in docs/architecture.md#invariants. During a run, it checks that:
+//   - Each acknowledged statement is in the log at the sequence given in the response.
+//   - All views of one core are equal at the same sequence.
+//   - No process stops on its own, unless its log has been replaced.
+//
+// Before each restore and at the end of a run, it checks that:
+//   - The log contains exactly the facts that a plain replay derives, each once and in order.
+//   - Every half has exactly one outcome.
+//   - Every view and every response matched the state at its sequence.
+//   - Every acknowledged statement is in the log.
+//
+// At the end of a run, it also checks that every QR tap request has been answered and that no QR tap has formed two friendships.
 package world
