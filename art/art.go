@@ -1,6 +1,11 @@
-// Package art draws what a pin shows: a background for each sport and collectible, the medals, and text. Each picture is described in a
-// small text file; Compile turns it into ops, and the firmware and this package draw the ops to exactly the same pixels
-// of the round display, with whole numbers only. README.md in this folder has the language.
+// Package art draws the pictures that a pin displays: a background for each sport and collectible, the medals, and text.
+//
+// Each picture is described in a small text file, in the language that README.md in this directory defines. [Compile] turns a description
+// into ops, a compact bytecode of drawing operations. This package and the firmware render ops with integer arithmetic only, and produce
+// exactly the same pixels.
+//
+// To draw, create a [Band] with [NewFrame] and pass the ops of a [Picture] to [Band.Draw]. [Backgrounds] and [Medal] return the built-in
+// pictures. Coordinates and lengths are in units of a quarter pixel, with the origin at the top left.
 package art
 
 import (
@@ -17,28 +22,29 @@ import (
 //go:embed *.art collectibles/*.art font.glyphs
 var files embed.FS
 
-// A Picture is a compiled description. Its name is that of its file, without the ending.
+// A Picture is a compiled drawing that [Band.Draw] can render.
 type Picture struct {
-	Name string
-	Ops  []byte
+	Name string // name of the source file, without its directory and the .art extension
+	Ops  []byte // drawing bytecode, as returned by Compile
 }
 
 // others are the pictures that are no sport's background. The medals stand in the order of the medals of the log.
 var others = []string{"medal-none", "medal-bronze", "medal-silver", "medal-gold", "scrim"}
 
-// Sports returns the backgrounds, in the order of the default rules.
+// Sports returns the built-in backgrounds of the sports, in the order in which the default rules list the sports.
 func Sports() []Picture { return slices.Clone(embedded().sports) }
 
-// Sport returns the background of a sport.
+// Sport returns the built-in background of the sport with the given ID. It returns false if there is no such sport.
 func Sport(id string) (Picture, bool) { return find(embedded().sports, id) }
 
-// Backgrounds returns every built-in background: the sports, then the collectibles of a new event in alphabetical order.
+// Backgrounds returns every built-in background. The sports come first, followed in alphabetical order by the collectibles that a newly
+// created event uses.
 func Backgrounds() []Picture { return slices.Concat(embedded().sports, embedded().collectibles) }
 
-// Medal returns the picture of none, bronze, silver or gold.
+// Medal returns the picture of the medal with the given name: "none", "bronze", "silver" or "gold". It returns false for any other name.
 func Medal(name string) (Picture, bool) { return find(embedded().others, "medal-"+name) }
 
-// Scrim returns the shade that goes between a background and the numbers on it.
+// Scrim returns the translucent shade that is drawn over a background to keep the numbers on top of it legible.
 func Scrim() Picture {
 	scrim, _ := find(embedded().others, "scrim")
 	return scrim

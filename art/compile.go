@@ -8,7 +8,9 @@ import (
 // maxOps is how long a compiled picture may be, in bytes.
 const maxOps = 4096
 
-// Compile turns a description into the ops that both renderers draw. Errors name the line, the statement and the rule.
+// Compile translates the text description of a picture into the bytecode (ops) that [Band.Draw] and the firmware render. README.md in this
+// directory defines the language. The bytecode is limited to 4,096 bytes. The error for an invalid statement gives its line number, its
+// keyword and the rule that it violates.
 func Compile(source []byte) ([]byte, error) {
 	statements, err := parse(source)
 	if err != nil {

@@ -1,6 +1,7 @@
 //go:build ignore
 
-// Generate writes the compiled pictures as C for the firmware, and with -sheet all pictures side by side as a PNG.
+// Generate writes the compiled pictures as C source files for the firmware. With -sheet, it also writes a PNG that shows all pictures side
+// by side.
 package main
 
 import (

@@ -1,9 +1,10 @@
 package art
 
-// A Place is where a picture goes: the square that its description fills, by its centre and its width in units.
+// A Place is the square of the display into which a picture is scaled. X and Y are the centre of the square, and Width is its side length,
+// all in quarter pixels.
 type Place struct{ X, Y, Width int }
 
-// Everywhere is the place of a background.
+// Everywhere is the [Place] that covers the whole display. Backgrounds are drawn there.
 var Everywhere = Place{X: Middle, Y: Middle, Width: Whole}
 
 const (
@@ -13,8 +14,9 @@ const (
 	maxPoints = 64 // of an element
 )
 
-// Draw draws a compiled picture. It reports false if the place is not near the display or the ops are malformed; the
-// shapes before the malformed one are drawn.
+// Draw renders a compiled picture at the given place, and reports whether it succeeded. It draws nothing unless at.X and at.Y are between
+// -480 and 1440 and at.Width is between 1 and 1920, in quarter pixels. If ops is malformed, Draw returns false after drawing the shapes
+// that precede the malformed one.
 func (b *Band) Draw(ops []byte, at Place) bool {
 	if min(at.X, at.Y) < minCentre || max(at.X, at.Y) > maxCentre || at.Width < 1 || at.Width > maxWidth {
 		return false

@@ -10,7 +10,7 @@ import (
 	"sync"
 )
 
-// Image returns the pixels of a frame as a picture that is transparent outside the round display.
+// Image returns a copy of the band's pixels as an image. Pixels outside the round display are transparent.
 func (b *Band) Image() image.Image {
 	img := image.NewNRGBA(image.Rect(0, 0, Size, b.Rows))
 	for row := range b.Rows {
@@ -27,7 +27,7 @@ func colour(pixel uint16) color.NRGBA {
 	return color.NRGBA{R: uint8(r<<3 | r>>2), G: uint8(g<<2 | g>>4), B: uint8(b<<3 | b>>2), A: 255}
 }
 
-// WritePNG writes the pixels of a frame as a PNG.
+// WritePNG writes the band's pixels to w as a PNG. Pixels outside the round display are transparent.
 func (b *Band) WritePNG(w io.Writer) error { return png.Encode(w, b.Image()) }
 
 // backgroundPNGs maps the id of each built-in background to a function that draws it once.
@@ -47,8 +47,9 @@ var backgroundPNGs = sync.OnceValue(func() map[string]func() []byte {
 	return pngs
 })
 
-// BackgroundPNG returns the built-in background of a sport or collectible as a PNG of Size x Size pixels, transparent outside the circle.
-// Each picture is drawn only once. It is safe for concurrent use.
+// BackgroundPNG returns the built-in background of a sport or collectible as a PNG of [Size] by [Size] pixels, transparent outside the
+// round display. It returns false if id is unknown. Each picture is rendered once and then cached. BackgroundPNG is safe for concurrent
+// use.
 func BackgroundPNG(id string) (picture []byte, ok bool) {
 	draw, ok := backgroundPNGs()[id]
 	if !ok {

@@ -24,20 +24,22 @@ const (
 	maxHeight  = 480
 )
 
-// A Style is how text looks: the height of its capitals and the width of its lines, in units, and its ink. Capitals are
-// half a line's width higher on each side than their height says.
+// A Style sets the size and colour of text. Strokes are centred on a letter's outline, so capitals extend half of Weight beyond Height at
+// both the top and the bottom.
 type Style struct {
-	Height, Weight int
-	Ink            Ink
+	Height, Weight int // Height of capital letters and Weight (width) of strokes, in quarter pixels
+	Ink            Ink // colour and opacity of the text
 }
 
-// TextWidth returns how wide Text will draw the text, in units.
+// TextWidth returns the width of text when [Band.Text] draws it with capitals of the given height. Both the height and the result are in
+// quarter pixels.
 func TextWidth(text string, height int) int {
 	return textFont().advance(text) * height / capital
 }
 
-// Text draws printable ASCII centred on x, with the middle of the capitals at y. Other characters are drawn as "?"; what
-// is beyond 32 characters is left out. Digits are all equally wide.
+// Text draws one line of text, centred horizontally on x, with the vertical middle of the capitals at y. Coordinates are in quarter pixels.
+// Only the first 32 bytes are drawn, and each byte that is not printable ASCII is drawn as "?". All digits have the same width. Text draws
+// nothing unless style.Height is between 1 and 480.
 func (b *Band) Text(text string, x, y int, style Style) {
 	if !placed(x, y) || !measured(style.Weight) || style.Height < 1 || style.Height > maxHeight {
 		return
@@ -91,7 +93,7 @@ func (f *font) glyph(c byte) []byte {
 	return f.glyphs[f.starts[i]:f.starts[i+1]]
 }
 
-// Glyphs returns the compiled glyph of each character from ' ' to '~'.
+// Glyphs returns the built-in font in compiled form, with one glyph for each ASCII character from ' ' to '~'.
 func Glyphs() [][]byte {
 	f := textFont()
 	glyphs := make([][]byte, 0, len(f.starts)-1)

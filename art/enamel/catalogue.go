@@ -1,5 +1,7 @@
-// Package enamel draws the enamel pins that wearers design and collect. catalogue.json defines every part, and web/lib/enamel.js draws
-// the same pictures from it. See docs/reference/designs.md.
+// Package enamel draws the enamel pins that wearers design and collect, as SVG images.
+//
+// A [Design] selects the parts of a wearer's pin, and [Design.SVG] draws it. [TeamSVG] draws a team's pin. The embedded file catalogue.json
+// defines every part, and web/lib/enamel.js draws the same pictures from that file. See docs/reference/designs.md.
 package enamel
 
 import (
@@ -13,7 +15,7 @@ import (
 //go:embed catalogue.json
 var catalogueJSON []byte
 
-// Catalogue returns the JSON that defines all parts, with their names in English, Japanese and French.
+// Catalogue returns the JSON document that defines every part of an enamel pin, including the parts' names in English, Japanese and French.
 func Catalogue() []byte {
 	var b bytes.Buffer
 	_ = json.Compact(&b, catalogueJSON) // a test parses the embedded file
@@ -63,19 +65,19 @@ var parts = sync.OnceValue(func() *catalogue {
 	return &c
 })
 
-// Shapes returns the ids of the outlines.
+// Shapes returns the IDs of the available pin outlines, which are the valid values of [Design.Shape].
 func Shapes() []string { return ids(parts().Shapes) }
 
-// Metals returns the ids of the metals.
+// Metals returns the IDs of the available metal finishes, which are the valid values of [Design.Metal].
 func Metals() []string { return ids(parts().Metals) }
 
-// Palettes returns the ids of the enamel colour schemes.
+// Palettes returns the IDs of the available enamel colour schemes, which are the valid values of [Design.Palette].
 func Palettes() []string { return ids(parts().Palettes) }
 
-// Patterns returns the ids of the patterns behind the motif.
+// Patterns returns the IDs of the patterns that can appear behind the motif, which are the valid values of [Design.Pattern].
 func Patterns() []string { return ids(parts().Patterns) }
 
-// Motifs returns the ids of the pictures in the middle.
+// Motifs returns the IDs of the pictures that can appear in the centre of a pin, which are the valid values of [Design.Motif].
 func Motifs() []string { return ids(parts().Motifs) }
 
 func ids(list []part) []string {

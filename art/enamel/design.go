@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// Design describes a personal pin by the ids of its parts. Background is the id of a collectible, and Ribbon is bronze, silver or gold.
-// Both are optional.
+// Design describes a wearer's enamel pin by the IDs of its parts. Background and Ribbon are optional. Background is the ID of a collectible
+// whose picture replaces the motif, and Ribbon is "bronze", "silver" or "gold".
 type Design struct{ Shape, Metal, Palette, Pattern, Motif, Background, Ribbon string }
 
 // A choice is a field of a Design, with the parts that it can name.
@@ -29,11 +29,12 @@ func (d *Design) choices() []choice {
 	}
 }
 
-// Default returns the design of a wearer who has not chosen one. The seed is the wearer id as text, or any other text. The result
-// does not change when parts are added.
+// Default returns the design for a wearer who has not chosen one. The design is derived from seed, which is normally the wearer's ID as
+// text. The result for a seed does not change when parts are added to the catalogue.
 func Default(seed string) Design { return Design{}.Complete(seed) }
 
-// Complete replaces empty and unknown parts with those of Default(seed), and removes an unknown ribbon.
+// Complete returns a copy of d in which each empty or unknown shape, metal, palette, pattern and motif is replaced with the one from
+// Default(seed). It also clears an unknown ribbon.
 func (d Design) Complete(seed string) Design {
 	for _, c := range d.choices() {
 		if find(c.list, *c.id).ID == "" {
@@ -44,7 +45,8 @@ func (d Design) Complete(seed string) Design {
 	return d
 }
 
-// Validate reports the first unknown part. Empty parts are valid. It does not check Background, which depends on the event.
+// Validate returns an error for the first part of d that is not in the catalogue. Empty parts are valid. Validate does not check
+// Background, because its valid values depend on the event.
 func (d Design) Validate() error {
 	for _, c := range append(d.choices(), choice{"ribbon", &d.Ribbon, parts().Ribbons}) {
 		if *c.id != "" && find(c.list, *c.id).ID == "" {
@@ -64,8 +66,9 @@ func pick(kind string, list []part, seed string) part {
 	return list[int64(h^h>>16)%int64(parts().Defaults[kind])]
 }
 
-// SVG returns the pin as a square, self-contained image. A PNG or JPEG picture replaces the motif as a round inset; other data is
-// ignored. The caller supplies the picture of d.Background. Missing parts come from Default(""), so call Complete first for a wearer.
+// SVG draws the pin as a square, self-contained SVG image. The caller passes the image of d.Background as picture. If picture is a PNG or
+// JPEG, it replaces the motif as a round inset; any other data is ignored. Missing parts come from Default(""), so call [Design.Complete]
+// first to get a wearer's own defaults.
 func (d Design) SVG(picture []byte) []byte {
 	d = d.Complete("")
 	c, image := parts(), dataURL(picture)

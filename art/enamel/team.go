@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// TeamSVG returns a team's pin as a square, self-contained image. The id selects its colours. Without a PNG or JPEG picture, the pin
-// shows the initials of the name.
+// TeamSVG draws a team's pin as a square, self-contained SVG image. The team's id determines the colours. The pin shows picture if it is a
+// PNG or JPEG, and the initials of name otherwise.
 func TeamSVG(id, name string, picture []byte) []byte {
 	c, image := parts(), dataURL(picture)
 	stack := []part{c.Base, pick("palette", c.Palettes, id), pick("field", c.Fields, id), c.Team}

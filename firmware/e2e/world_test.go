@@ -1,7 +1,8 @@
 //go:build firmware
 
-// Package e2e runs the pin's firmware, natively and under QEMU, with the real program around it: `pinfold up` behind, and a
-// `pinfold bridge` for each phone. Without the firmware built, its tests fail and name what builds it.
+// Package e2e contains end-to-end tests of the pin firmware, run both natively and under QEMU. The tests use the real pinfold program:
+// `pinfold up` as the server, and one `pinfold bridge` for each phone. If the firmware has not been built, the tests fail and print the
+// command that builds it.
 package e2e
 
 import (

@@ -9,15 +9,17 @@ import (
 	"pinfold/client/link"
 )
 
-// AirConfig says what the air does to each datagram. The zero value is perfect air.
+// AirConfig sets the faults that an [Air] applies to each datagram. The zero value delivers every datagram once, in order and without
+// delay.
 type AirConfig struct {
-	Loss      float64       // chance that it is lost, 0 to 1
-	Duplicate float64       // chance that it comes twice
-	MaxDelay  time.Duration // it comes after 0 to this, so the order can change
-	Seed      uint64        // of chance, for each sender in its own order
+	Loss      float64       // probability that a datagram is lost, from 0 to 1
+	Duplicate float64       // probability that a datagram is delivered twice, from 0 to 1
+	MaxDelay  time.Duration // upper bound of each datagram's random delay, which can reorder datagrams
+	Seed      uint64        // seed for the faults; each sender gets its own random sequence
 }
 
-// Air carries datagrams between the peer links of pins that are near each other.
+// Air simulates the radio between emulated pins. It forwards each datagram that a pin sends to all pins that are near it. Air is safe for
+// concurrent use.
 type Air struct {
 	config AirConfig
 
@@ -28,7 +30,7 @@ type Air struct {
 	pending  sync.WaitGroup
 }
 
-// Station is one pin's peer link.
+// Station is one pin's connection to an [Air]. [Air.Join] creates it.
 type Station struct {
 	air  *Air
 	conn net.Conn
@@ -42,12 +44,13 @@ type Station struct {
 // airPatience is how long the air waits for a pin that does not listen before it drops a datagram.
 const airPatience = time.Second
 
-// NewAir returns air without pins.
+// NewAir returns a simulated radio with the faults in c. Add pins to it with [Air.Join].
 func NewAir(c AirConfig) *Air {
 	return &Air{config: c, near: map[[2]*Station]bool{}}
 }
 
-// Join takes over the connection to a pin's peer link. The pin is near nobody yet.
+// Join adds a pin to the simulated radio and takes ownership of conn, a connection from [Folder.Peer]. The pin is out of range of all other
+// pins until [Air.Near] is called.
 func (a *Air) Join(conn net.Conn) *Station {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -58,15 +61,16 @@ func (a *Air) Join(conn net.Conn) *Station {
 	return s
 }
 
-// Near lets two pins hear each other from now on, or no more. Whether their antennas feel it is told to each by the
-// command of that name.
+// Near sets whether two stations are in range and receive each other's datagrams. It does not trigger the pins' proximity sensors. To do
+// that, send each pin the [Near] command.
 func (a *Air) Near(s, t *Station, near bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.near[[2]*Station{s, t}], a.near[[2]*Station{t, s}] = near, near
 }
 
-// Close ends all links, once each pin has taken what was sent to it, and waits until nothing is on its way.
+// Close disconnects all stations, after giving each pin up to a second to read the datagrams that were already sent to it. Close returns
+// once no datagram is in flight.
 func (a *Air) Close() {
 	a.mu.Lock()
 	a.closed = true
@@ -86,14 +90,15 @@ func (s *Station) hangUp() {
 	}
 }
 
-// Heard lets f see each datagram that the station is sent through the air, after it was.
+// Heard registers f to be called with each datagram from another pin, after the datagram has been written to this station's pin.
 func (s *Station) Heard(f func(datagram []byte)) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.heard = append(s.heard, f)
 }
 
-// Send gives the pin bytes that are no datagram of another, to be as hostile as one likes.
+// Send writes raw bytes directly to the pin's radio link, without framing or simulated faults. Tests use it to inject malformed input. Send
+// fails if the write blocks for more than a second.
 func (s *Station) Send(raw []byte) error {
 	s.writing.Lock()
 	defer s.writing.Unlock()

@@ -13,8 +13,8 @@ import (
 // DisplaySize is the diameter of the round display, in pixels.
 const DisplaySize = 240
 
-// Display is what a pin's mirror (firmware/hal/mirror.h) has shown so far: RGB565 pixels of a square, of which the
-// round part can be seen.
+// Display is an image of a pin's screen, assembled from the pixel stream that firmware/hal/mirror.h defines. It stores a square of RGB565
+// pixels, of which only the inscribed circle is visible.
 type Display struct {
 	pixels [DisplaySize][DisplaySize]uint16
 	drawn  [DisplaySize]int // of each line, how many pixels from the left came without a gap since the last begin of line 0
@@ -52,7 +52,8 @@ func (d *Display) draw(frame []byte) error {
 // whole reports whether all lines have come since the last begin of line 0, which is so at the end of a redrawing.
 func (d *Display) whole() bool { return slices.Min(d.drawn[:]) == DisplaySize }
 
-// ReadDisplay reads a mirror until a picture is complete, which needs a Redraw.
+// ReadDisplay reads a pin's pixel stream from r until it has received a complete image. The caller must send the pin a [Redraw] command so
+// that it transmits its whole screen. [Folder.Screenshot] does both.
 func ReadDisplay(r io.Reader) (*Display, error) {
 	d, in := &Display{}, link.NewReader(r, link.MaxDatagram)
 	for !d.whole() {
@@ -67,7 +68,7 @@ func ReadDisplay(r io.Reader) (*Display, error) {
 	return d, nil
 }
 
-// Image returns the picture; what is outside the round part is transparent.
+// Image returns a copy of the screen's pixels. Pixels outside the round display are transparent.
 func (d *Display) Image() *image.NRGBA {
 	picture := image.NewNRGBA(image.Rect(0, 0, DisplaySize, DisplaySize))
 	for y := range DisplaySize {

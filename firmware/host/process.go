@@ -26,13 +26,13 @@ import (
 	"pinfold/internal/platform/file"
 )
 
-// Board is what a pin's firmware was built for.
+// Board identifies the platform that a pin's firmware was built for.
 type Board string
 
-// The boards that can be run on this machine.
+// These are the boards that [Start] can run.
 const (
-	Native Board = "native" // a process
-	QEMU   Board = "qemu"   // QEMU's mps2-an386, a Cortex-M4
+	Native Board = "native" // an ordinary process on the host
+	QEMU   Board = "qemu"   // QEMU's emulation of the mps2-an386 board, a Cortex-M4
 )
 
 // builds says where each board's firmware is, in the repository, and what makes it.
@@ -41,18 +41,21 @@ var builds = map[Board]struct{ path, target string }{
 	QEMU:   {"firmware/build/m4/pin.elf", "make -C firmware m4"},
 }
 
-// Config says which pin is started.
+// Config configures the emulated pin that [Start] launches.
 type Config struct {
+	// Board selects whether the firmware runs natively or under QEMU.
 	Board Board
-	// Firmware is the file to run; "" = firmware/build/native/pin or firmware/build/m4/pin.elf of the repository, in this
-	// folder or above, beside the program, or where the program was built.
+	// Firmware is the path of the firmware to run. If it is empty, Start looks for firmware/build/native/pin or firmware/build/m4/pin.elf,
+	// depending on Board. It searches the working directory and its parents, the executable's directory, and the source tree that the
+	// executable was built from.
 	Firmware string
-	// Folder is where the pin's sockets and its flash are; it is made. The paths of sockets must be short: MaxSocketPath.
+	// Folder is the directory for the pin's sockets and flash file. Start creates it if necessary. Its absolute path must be short enough
+	// that no socket path exceeds [MaxSocketPath].
 	Folder string
-	// Seed makes the pin's key and nonces follow from it, for tests; 0 = truly random. A pin that is started again with
-	// the same seed repeats its nonces.
+	// Seed, if not zero, makes the pin's key and nonces deterministic. Use it only in tests, because a pin that restarts with the same seed
+	// repeats its nonces. If Seed is zero, they are random.
 	Seed uint64
-	// Log takes what the firmware says; nil = nobody.
+	// Log receives the firmware's log output. If it is nil, the output is discarded.
 	Log io.Writer
 }
 
@@ -67,13 +70,14 @@ const (
 	seedFile      = "seed"
 )
 
-// MaxSocketPath is the most bytes that the path of a unix socket has, unix(7).
+// MaxSocketPath is the maximum length of the path of a Unix domain socket, in bytes. See unix(7).
 const MaxSocketPath = 107
 
 // flashSize is that of firmware/hal/hal.h, in bytes.
 const flashSize = 32 * 4096
 
-// Folder is the folder of a pin that runs, in this process or another.
+// Folder is the directory that contains a running pin's sockets. Its methods control the pin through those sockets, even if another process
+// started the pin. Each socket serves one connection at a time, and further connections wait.
 type Folder string
 
 const (
@@ -91,10 +95,10 @@ func (f Folder) dial(ctx context.Context, socket string) (*net.UnixConn, error) 
 	return conn.(*net.UnixConn), nil
 }
 
-// PhoneSocket returns the path of the phone link.
+// PhoneSocket returns the path of the Unix socket on which the pin accepts a connection from a phone.
 func (f Folder) PhoneSocket() string { return filepath.Join(string(f), phoneSocket) }
 
-// Phone connects to the phone link.
+// Phone connects to the pin as a phone would, and returns a client for the phone link protocol. The caller must close the client.
 func (f Folder) Phone(ctx context.Context) (*link.Phone, error) {
 	conn, err := f.dial(ctx, phoneSocket)
 	if err != nil {
@@ -103,10 +107,10 @@ func (f Folder) Phone(ctx context.Context) (*link.Phone, error) {
 	return link.NewPhone(conn), nil
 }
 
-// Peer connects to the peer link, for an Air.
+// Peer connects to the link that the pin uses to communicate with other pins. Pass the connection to [Air.Join].
 func (f Folder) Peer(ctx context.Context) (net.Conn, error) { return f.dial(ctx, peerSocket) }
 
-// Do sends commands to the sensors and returns when the pin has read all of them.
+// Do sends commands to the pin's simulated sensors, and returns once the pin has read all of them.
 func (f Folder) Do(ctx context.Context, commands ...Command) error {
 	conn, err := f.dial(ctx, sensorSocket)
 	if err != nil {
@@ -150,7 +154,7 @@ func (f Folder) keepRedrawing(ctx context.Context) {
 	}
 }
 
-// Screenshot returns what the pin shows.
+// Screenshot makes the pin redraw its display and returns the resulting image. It times out after one minute.
 func (f Folder) Screenshot(ctx context.Context) (*image.NRGBA, error) {
 	ctx, cancel := context.WithTimeout(ctx, pictureTimeout)
 	defer cancel()
@@ -172,7 +176,7 @@ func (f Folder) Screenshot(ctx context.Context) (*image.NRGBA, error) {
 	return d.Image(), nil
 }
 
-// Pin is a pin that runs.
+// Pin is a running firmware process that [Start] launched. Control the pin through the methods of the embedded [Folder].
 type Pin struct {
 	Folder
 
@@ -248,8 +252,9 @@ func folders() (all []string) {
 	return all
 }
 
-// Start starts a pin and returns when its sockets can be connected to. The pin lives until Stop, or until the context
-// ends, in which case what QEMU's flash holds since the start is lost. The caller stops it in any case.
+// Start launches a pin and returns once its sockets accept connections. The pin runs until [Pin.Stop] is called or ctx is done. If ctx is
+// done first, the process is killed, and a QEMU pin loses everything that it wrote to flash since it started. The caller must call Stop in
+// either case.
 func Start(ctx context.Context, c Config) (*Pin, error) {
 	firmware, err := c.firmware()
 	if err != nil {
@@ -387,14 +392,14 @@ func (p *Pin) await(ctx context.Context, sockets []string) error {
 	return nil
 }
 
-// Ended is closed when the pin's process has ended.
+// Ended returns a channel that is closed when the pin's process has exited.
 func (p *Pin) Ended() <-chan struct{} { return p.ended }
 
 // stopTimeout is how long a pin may take to stop.
 const stopTimeout = 10 * time.Second
 
-// Stop ends the pin and keeps its flash. It fails if the process had ended with an error of its own, such as one that a
-// sanitizer found.
+// Stop shuts the pin down and preserves its flash contents for the next start. It returns an error if the process had already exited or
+// does not exit cleanly, for example because a sanitizer found a bug. Further calls return the same result.
 func (p *Pin) Stop() error {
 	p.stop.Do(func() { p.saved = p.end() })
 	return p.saved

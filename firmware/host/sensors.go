@@ -17,13 +17,14 @@ import (
 	"pinfold/internal/input/table"
 )
 
-// Command is one command to a pin's sensors, firmware/hal/inject.h.
+// Command is an encoded input for an emulated pin, such as a button press or sensor readings. Send it with [Folder.Do].
+// firmware/hal/inject.h defines the encoding.
 type Command []byte
 
-// Press is a press of the button.
+// Press returns a command that presses the pin's button once.
 func Press() Command { return Command{'B'} }
 
-// Near brings another pin near, or takes it away.
+// Near returns a command that tells the pin's proximity sensor whether another pin is near.
 func Near(near bool) Command {
 	if near {
 		return Command{'N', 1}
@@ -31,28 +32,29 @@ func Near(near bool) Command {
 	return Command{'N', 0}
 }
 
-// Redraw lets the pin draw its whole display again.
+// Redraw returns a command that makes the pin redraw its whole display.
 func Redraw() Command { return Command{'R'} }
 
-// Skip lets the pin's time since boot, and with it its clock, run ahead by whole milliseconds.
+// Skip returns a command that advances the pin's uptime, and therefore its clock, by d. The duration is truncated to whole milliseconds.
 func Skip(d time.Duration) Command {
 	return binary.BigEndian.AppendUint32(Command{'T'}, uint32(d.Milliseconds()))
 }
 
-// Identify makes the phone link behave like a radio link to the phone with this identity, until the next Identify or a restart.
-// The pin then requires a bond (docs/reference/phone-link.md#bonding). Send it while no phone is connected.
+// Identify returns a command that makes the pin treat its phone link as a radio link to the phone with the given identity. The pin then
+// requires the phone to bond with it (docs/reference/phone-link.md#bonding). The setting lasts until the next Identify command or a
+// restart. Send the command while no phone is connected.
 func Identify(phone [16]byte) Command { return append(Command{'P'}, phone[:]...) }
 
-// Sample is one of the accelerometer: milliseconds since any moment, and thousandths of g.
+// Sample is one accelerometer reading.
 type Sample struct {
-	Time    uint32
-	X, Y, Z int16
+	Time    uint32 // milliseconds since an arbitrary starting point
+	X, Y, Z int16  // acceleration along each axis, in thousandths of g
 }
 
 // maxSamples is the most in one command.
 const maxSamples = 24
 
-// Accelerometer makes the commands that feed samples to the pin.
+// Accelerometer returns the commands that feed samples to the pin's accelerometer, in order.
 func Accelerometer(samples []Sample) []Command {
 	var list []Command
 	for len(samples) > 0 {
@@ -69,10 +71,10 @@ func Accelerometer(samples []Sample) []Command {
 	return list
 }
 
-// The largest accelerometer file: 11 hours at 100 Hz.
+// MaxSamples limits the size of the files that [ReadSamples] accepts.
 const (
-	MaxSamples = 4_000_000
-	maxRecord  = 1 << 20 // bytes from one sample to the next, with comments between
+	MaxSamples = 4_000_000 // maximum number of samples in a file, about 11 hours at 100 Hz
+	maxRecord  = 1 << 20   // bytes from one sample to the next, with comments between
 )
 
 const (
@@ -80,10 +82,13 @@ const (
 	oxfordColumns   = 7
 )
 
-// ReadSamples reads an accelerometer file: plain text, gzip or xlsx. Its header names the columns t_ms, x_mg, y_mg and z_mg; or it
-// is one of the Oxford step counter set: nanoseconds, three columns of m/s², and three of step counts that are left out.
-// Times begin with 0, and a sample older than the one before it is left out. There are at most MaxSamples. Errors name the
-// line.
+// ReadSamples reads accelerometer samples from a plain text, gzip or xlsx file. It accepts two layouts:
+//   - A table whose header names the columns t_ms, x_mg, y_mg and z_mg.
+//   - A file from the Oxford step counter data set. Its columns are a time in nanoseconds, three accelerations in m/s², and three step
+//     counts, which are ignored.
+//
+// Times are shifted so that the first sample is at 0. A sample that is older than the previous one is skipped. A file with more than
+// [MaxSamples] samples is an error. Parse errors give the line number.
 func ReadSamples(r io.Reader) ([]Sample, error) {
 	text, err := table.Lines(r)
 	if err != nil {

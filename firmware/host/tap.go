@@ -10,17 +10,20 @@ import (
 	"pinfold/client/link"
 )
 
-// Seen is what a person sees of a pin that taps, firmware/hal/inject.h.
+// Seen is a snapshot of a pin's tap status, as returned by [Folder.Look]. It corresponds to struct inject_seen in firmware/hal/inject.h.
 type Seen struct {
-	Tap   TapState
-	Apart bool   // whoever comes near now begins a new approach
-	Taps  uint32 // that ended in "friends!" since the pin was started or wiped: it holds both halves of each, durably
+	// Tap is the tap status that the pin's display shows.
+	Tap TapState
+	// Apart reports whether the pin considers all other pins out of range, so that the next pin to come near starts a new tap.
+	Apart bool
+	// Taps is the number of successful taps since the pin was started or wiped. A tap counts once the pin has durably stored both halves.
+	Taps uint32
 }
 
-// TapState is what a pin's face says of a tap, firmware/core/tap.h.
+// TapState is the progress of a tap as shown on a pin's display. Its values are those of enum tap_state in firmware/core/tap.h.
 type TapState uint8
 
-// String returns what the face says.
+// String returns a short description of the state, such as "searching" or "friends!".
 func (s TapState) String() string {
 	names := [...]string{"nothing", "searching", "waiting for your friend's pin", "friends!", "failed", "full"}
 	if int(s) >= len(names) {
@@ -32,7 +35,7 @@ func (s TapState) String() string {
 // lookSize is that of the answer to a look, in bytes.
 const lookSize = 7
 
-// Look returns what is seen of the pin, once it has read every command that was sent to its sensors before.
+// Look returns the pin's current tap status. The pin responds only after it has read all commands that were sent to it earlier.
 func (f Folder) Look(ctx context.Context) (Seen, error) {
 	conn, err := f.dial(ctx, sensorSocket)
 	if err != nil {
@@ -61,7 +64,8 @@ func parseSeen(b []byte) (Seen, error) {
 // lookPause is that between two looks.
 const lookPause = 20 * time.Millisecond
 
-// Await looks at the pin until what it sees is so. When its time is over, its error says what was seen last.
+// Await polls the pin's tap status until it satisfies the given predicate, and returns that status. If ctx is done first, Await returns the
+// last status and an error that describes it.
 func (f Folder) Await(ctx context.Context, so func(Seen) bool) (Seen, error) {
 	seen, err := f.Look(ctx)
 	for err == nil && !so(seen) {
@@ -79,15 +83,14 @@ func (f Folder) Await(ctx context.Context, so func(Seen) bool) (Seen, error) {
 	return seen, err
 }
 
-// Guest is a pin in an air.
+// Guest identifies a pin that has joined an [Air], for use with [Air.Tap].
 type Guest struct {
-	Pin     Folder
-	Station *Station
+	Pin     Folder   // directory of the running pin
+	Station *Station // the pin's connection, as returned by Air.Join
 }
 
-// Tap brings two pins near each other until both say "friends!", so that each holds both halves, and apart again, also
-// where they did not. When it returns, whoever comes near one of them begins a new approach. The context bounds the tap
-// itself.
+// Tap brings two pins into range and waits until each has stored both halves of a new tap. It then separates the pins, even if the tap
+// failed, so that they are ready for the next tap. ctx limits only the tap itself. Separating the pins can take up to 10 more seconds.
 func (a *Air) Tap(ctx context.Context, first, second Guest) error {
 	guests := [...]Guest{first, second}
 	var before [len(guests)]Seen

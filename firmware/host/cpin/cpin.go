@@ -1,10 +1,10 @@
 //go:build firmware && cgo
 
-// Package cpin is the firmware's C code for statements, signatures, frames and checksums, callable from Go, so that tests can
-// hold it to the Go code that does the same. It takes the place of nothing: no program imports it.
+// Package cpin exposes the firmware's C code for statements, signatures, frames and checksums to Go. Tests use it to compare the C code
+// with the equivalent Go code. No program imports it. It builds only with cgo and the "firmware" build tag.
 //
-// Go's build cache does not see a change of the C files in firmware/core, which are included from here: `make -C firmware
-// cpin-test` tells it.
+// Go's build cache does not detect changes to the included C files in firmware/core. Run the tests with `make -C firmware cpin-test`, which
+// rebuilds the package when those files change.
 package cpin
 
 /*
@@ -24,15 +24,16 @@ import (
 	"pinfold/internal/domain/statement"
 )
 
-// Rule is an enum statement_rule: 0 for none broken, and otherwise as in package statement.
+// Rule identifies the format rule that a statement violates, or is 0 if the statement is valid. The C enum statement_rule has the same
+// values as [statement.Rule].
 type Rule = statement.Rule
 
-// KindOf is statement_kind_of: 0 for an unknown magic.
+// KindOf calls statement_kind_of to identify a statement's kind by its first four bytes. It returns 0 if the kind is unknown.
 func KindOf(b []byte) statement.Kind {
 	return statement.Kind(C.statement_kind_of(pointer(b), C.size_t(len(b))))
 }
 
-// ParseHalf is statement_parse_half.
+// ParseHalf calls statement_parse_half to decode a half. The returned [Rule] is 0 on success, and otherwise the first rule that b violates.
 func ParseHalf(b []byte) (fact.Half, Rule) {
 	var c C.struct_half
 	if rule := Rule(C.statement_parse_half(&c, pointer(b), C.size_t(len(b)))); rule != 0 {
@@ -51,7 +52,7 @@ func ParseHalf(b []byte) (fact.Half, Rule) {
 	return h, 0
 }
 
-// BuildHalf is statement_build_half.
+// BuildHalf calls statement_build_half to encode a half. The bytes are valid only if the returned [Rule] is 0.
 func BuildHalf(h fact.Half) ([]byte, Rule) {
 	c := half(h)
 	b := make([]byte, statement.HalfSize)
@@ -59,7 +60,7 @@ func BuildHalf(h fact.Half) ([]byte, Rule) {
 	return b, rule
 }
 
-// TapID is statement_tap_id.
+// TapID calls statement_tap_id to derive the ID of the tap that h belongs to. Both halves of a tap give the same ID.
 func TapID(h fact.Half) (id fact.TapID) {
 	c := half(h)
 	C.statement_tap_id(pointer(id[:]), &c)
@@ -80,7 +81,8 @@ func half(h fact.Half) C.struct_half {
 	return c
 }
 
-// ParseStepReport is statement_parse_steps.
+// ParseStepReport calls statement_parse_steps to decode a step report. The returned [Rule] is 0 on success, and otherwise the first rule
+// that b violates.
 func ParseStepReport(b []byte) (fact.StepReport, Rule) {
 	var c C.struct_step_report
 	if rule := Rule(C.statement_parse_steps(&c, pointer(b), C.size_t(len(b)))); rule != 0 {
@@ -94,7 +96,8 @@ func ParseStepReport(b []byte) (fact.StepReport, Rule) {
 	return r, 0
 }
 
-// BuildStepReport is statement_build_steps. Of more than 255 steps only 255 reach C, which are too many as well.
+// BuildStepReport calls statement_build_steps to encode a step report. The bytes are valid only if the returned [Rule] is 0. The C struct
+// stores len(r.Steps) in one byte, so a larger length is passed as 255, which the C code also rejects as too long.
 func BuildStepReport(r fact.StepReport) ([]byte, Rule) {
 	c := C.struct_step_report{
 		counter:    C.uint32_t(r.Counter),
@@ -111,7 +114,8 @@ func BuildStepReport(r fact.StepReport) ([]byte, Rule) {
 	return b[:size], rule
 }
 
-// ParseProof is statement_parse_proof.
+// ParseProof calls statement_parse_proof to decode a proof that someone holds a pin. The returned [Rule] is 0 on success, and otherwise the
+// first rule that b violates.
 func ParseProof(b []byte) (fact.Proof, Rule) {
 	var c C.struct_proof
 	if rule := Rule(C.statement_parse_proof(&c, pointer(b), C.size_t(len(b)))); rule != 0 {
@@ -123,7 +127,7 @@ func ParseProof(b []byte) (fact.Proof, Rule) {
 	return p, 0
 }
 
-// BuildProof is statement_build_proof.
+// BuildProof calls statement_build_proof to encode a proof that someone holds a pin. The bytes are valid only if the returned [Rule] is 0.
 func BuildProof(p fact.Proof) ([]byte, Rule) {
 	c := C.struct_proof{time_ms: C.int64_t(p.Time)}
 	in(&c.pin[0], p.Pin[:])
@@ -133,20 +137,21 @@ func BuildProof(p fact.Proof) ([]byte, Rule) {
 	return b, rule
 }
 
-// Digits is statement_digits.
+// Digits calls statement_digits to derive a six-digit code from a challenge. A wearer compares this code on the pin and in the app to
+// confirm that both have the same challenge.
 func Digits(challenge fact.Challenge) string {
 	var digits [C.STATEMENT_DIGITS + 1]C.char
 	C.statement_digits(&digits[0], pointer(challenge[:]))
 	return C.GoString(&digits[0])
 }
 
-// PinID is statement_pin_id.
+// PinID calls statement_pin_id to derive a pin's ID, which is the first 8 bytes of the SHA-256 hash of its public key.
 func PinID(key fact.PublicKey) (id fact.PinID) {
 	C.statement_pin_id(pointer(id[:]), pointer(key[:]))
 	return id
 }
 
-// KeyPair is pin_keypair.
+// KeyPair calls pin_keypair to derive an Ed25519 key pair from seed.
 func KeyPair(seed [ed25519.SeedSize]byte) (fact.PublicKey, ed25519.PrivateKey) {
 	var public fact.PublicKey
 	private := make(ed25519.PrivateKey, ed25519.PrivateKeySize)
@@ -154,18 +159,18 @@ func KeyPair(seed [ed25519.SeedSize]byte) (fact.PublicKey, ed25519.PrivateKey) {
 	return public, private
 }
 
-// Sign is pin_sign. The key must be [ed25519.PrivateKeySize] bytes long.
+// Sign calls pin_sign to create an Ed25519 signature of b. The key must be [ed25519.PrivateKeySize] bytes long.
 func Sign(key ed25519.PrivateKey, b []byte) (sig fact.Signature) {
 	C.pin_sign(pointer(sig[:]), pointer(b), C.size_t(len(b)), pointer(key))
 	return sig
 }
 
-// Verify is pin_verify.
+// Verify calls pin_verify and reports whether sig is a valid Ed25519 signature of b by key.
 func Verify(key fact.PublicKey, b []byte, sig fact.Signature) bool {
 	return bool(C.pin_verify(pointer(sig[:]), pointer(b), C.size_t(len(b)), pointer(key[:])))
 }
 
-// CRC32 is crc32.
+// CRC32 calls the firmware's crc32 function and returns the IEEE CRC-32 checksum of b.
 func CRC32(b []byte) uint32 {
 	return uint32(C.crc32(unsafe.Pointer(unsafe.SliceData(b)), C.size_t(len(b))))
 }

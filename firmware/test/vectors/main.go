@@ -1,4 +1,5 @@
-// Command vectors writes the vectors of proto/testdata/statements.json, read from its standard input, as C tables.
+// Command vectors converts the test vectors in proto/testdata/statements.json to C, for the firmware's tests. It reads the JSON from
+// standard input and writes one macro call per vector to standard output.
 package main
 
 import (
