@@ -1,9 +1,10 @@
-// Package deploy holds what a cluster is set up with. What `pinfold certs` fills in is embedded in the binary.
+// Package deploy embeds the NATS configuration templates that `pinfold certs` fills in for a cluster. The rest of this directory contains
+// deployment files that are not part of the binary.
 package deploy
 
 import "embed"
 
-// NATS holds the templates of the configuration of a NATS server, accounts.conf and nats.conf.
+// NATS contains the text/template sources for a NATS server's configuration files, nats/accounts.conf and nats/nats.conf.
 //
 //go:embed nats/*.conf
 var NATS embed.FS

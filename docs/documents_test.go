@@ -1,5 +1,5 @@
-// Package docs_test runs the documents: each command block, in a fresh folder, in the order given, and holds what they say
-// is printed against what is.
+// Package docs_test tests the examples in the documentation. It runs each document's command blocks in order, in a fresh directory, and
+// compares their output with the output that the document shows.
 package docs_test
 
 import (

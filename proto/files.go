@@ -1,9 +1,10 @@
-// Package proto holds the .proto files of the packages below it, as they were written, for those who generate clients.
+// Package proto embeds the .proto source files of Pinfold's APIs and data formats, for generating clients in other languages. The generated
+// Go code is in the packages under proto/pinfold.
 package proto
 
 import "embed"
 
-// Files holds them under the names by which they import each other.
+// Files contains the .proto source files under their import paths, such as "pinfold/gateway/v1/gateway.proto".
 //
 //go:embed pinfold/*/v1/*.proto
 var Files embed.FS

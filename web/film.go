@@ -14,13 +14,16 @@ import (
 	"pinfold/internal/organiser/brand"
 )
 
-// Film writes the page of the wall as one that opens from a disk, without a gateway. It shows what data writes, messages of WatchWall, each
-// behind its length as package protodelim has them, so many times as fast as they came.
+// Film writes a replay of the wall as one HTML page that works without a gateway. The page is branded for the event of the default rules.
+//
+// Film calls data once to obtain the content. data must write the messages of a WatchWall stream, each prefixed with its length as in
+// package protodelim. pace is the playback speed, as a multiple of real time.
 func Film(to io.Writer, pace float64, data func(io.Writer) error) error {
 	return BrandedFilm(to, pace, func(w io.Writer) (*brand.Event, error) { return brand.FromRules(rules.Tokyo2020()), data(w) })
 }
 
-// BrandedFilm is like [Film], for the event that data returns once it has read the log.
+// BrandedFilm is like [Film], but brands the page for the event that data returns. data returns the event after writing the messages, so it
+// can take the event from the log as it reads it.
 func BrandedFilm(to io.Writer, pace float64, data func(io.Writer) (*brand.Event, error)) error {
 	return filmOf(files, to, pace, data)
 }

@@ -1,5 +1,8 @@
-// Package web is what people see of Pinfold in a browser. Its pages call the gateway that serves them as any app does, by the public
-// API. They ask no other host for anything. The first request for a page bundles the embedded sources, so there is no build step.
+// Package web serves Pinfold's browser pages: the companion, the operators' board, the wall and the certificate checker. The pages use the
+// public API of the gateway that serves them, like any other app, and contact no other host. Their sources are embedded and are bundled on
+// the first request, so there is no build step.
+//
+// [Add] and [AddBranded] register the pages with an HTTP mux. [Film] and [BrandedFilm] write a replay of the wall as one HTML file.
 package web
 
 import (
@@ -69,14 +72,16 @@ func acceptsGzip(r *http.Request) bool {
 	return false
 }
 
-// Add adds the pages to what a gateway serves: index.html at /, any other NAME.html at /NAME, and all that they load at its own path below
-// /web/. worker.js is at /worker.js, since a browser lets it serve what stands below it. The pages show the event of the default rules.
+// Add registers the web pages with mux, branded for the event of the default rules. It serves the companion at /, the other pages at
+// /board, /check and /wall, and their assets under /web/. It serves the service worker at /worker.js, because a service worker can only
+// control URLs under its own directory.
 func Add(mux *http.ServeMux) {
 	event := brand.FromRules(rules.Tokyo2020())
 	AddBranded(mux, func() *brand.Event { return event })
 }
 
-// AddBranded is like [Add], for the event that current returns. It must return the same pointer while the event is unchanged.
+// AddBranded is like [Add], but brands the pages for the event that current returns. current is called concurrently, for each request of a
+// branded file. It must return the same pointer as long as the event is unchanged, because a new pointer rebuilds those files.
 func AddBranded(mux *http.ServeMux, current func() *brand.Event) {
 	addSite(mux, current, embeddedSite)
 }

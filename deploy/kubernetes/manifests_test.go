@@ -1,5 +1,5 @@
-// Package kubernetes_test holds the manifests against the types of Kubernetes, the program's own command line, and what the cluster of
-// docker-compose.yml is told.
+// Package kubernetes_test tests the Kubernetes manifests. It checks them against the Kubernetes API types, pinfold's command line and the
+// cluster configuration in docker-compose.yml.
 package kubernetes_test
 
 import (

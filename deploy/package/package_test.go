@@ -1,6 +1,7 @@
 //go:build packages
 
-// Package package_test installs the packages on a system of its own, and looks at what tools/dist makes.
+// Package package_test tests the release files that tools/dist builds. It checks that the build is reproducible, and installs and runs the
+// Linux package in an isolated system.
 package package_test
 
 import (

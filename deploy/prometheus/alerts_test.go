@@ -1,4 +1,5 @@
-// Package prometheus_test holds what watches a cluster against the runbook, and against promtool.
+// Package prometheus_test tests the Prometheus alerts and the Grafana dashboard. It checks that the alerts match the runbook's entries, and
+// validates the configuration and queries with promtool.
 package prometheus_test
 
 import (
