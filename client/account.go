@@ -15,14 +15,15 @@ import (
 // Gateways do the same, so methods that take a code also accept the original text.
 func ParseCode(text string) (string, error) { return access.ParseCode(text) }
 
-// ParseSupportID parses a pin id in any case, grouped by hyphens, spaces or colons.
+// ParseSupportID parses a pin id as a person might type it at the help desk. Unlike [ParsePinID], it accepts upper-case hex digits and
+// groups that are separated by hyphens, spaces or colons.
 func ParseSupportID(text string) (PinID, error) { return access.ParseSupportID(text) }
 
-// NewRecoveryCode generates the replacement for a recovery code. See [Redemption.NextCode].
+// NewRecoveryCode generates a random recovery code for [Redemption.NextCode], to replace the recovery code that is being redeemed.
 func NewRecoveryCode() string { return NewCode() }
 
-// InspectCode returns the kind of a code without spending it. It fails with CODE_SPENT if the code is unknown, used, expired or
-// revoked.
+// InspectCode returns the kind of a one-time code without using the code up. It fails with reason CODE_SPENT if the code is unknown, used,
+// expired or revoked.
 func (g *Gateway) InspectCode(ctx context.Context, code string) (gatewayv1.CodeKind, error) {
 	r, err := inspectCode(ctx, g.conn, code)
 	return r.GetKind(), err
@@ -39,8 +40,8 @@ func inspectCode(ctx context.Context, conn grpc.ClientConnInterface, code string
 	return r, callError(err)
 }
 
-// Redemption describes a new phone pin and the code that admits it. Store the pin's key and NextCode before calling
-// [Gateway.Redeem], so that an interrupted call can be repeated.
+// Redemption holds the arguments of [Gateway.Redeem]: a new phone pin and the one-time code that pairs it with a wearer. Store the pin's
+// key and NextCode before the call, so that an interrupted call can be repeated.
 type Redemption struct {
 	// Code is a join, device, recovery or desk code.
 	Code string
@@ -48,12 +49,13 @@ type Redemption struct {
 	Key PublicKey
 	// Prove signs a challenge with the pin's private key.
 	Prove func(Challenge) Signed
-	// NextCode is optional. It becomes the wearer's recovery code if Code is one. Generate it with [NewRecoveryCode].
+	// NextCode is optional. If Code is a recovery code, NextCode replaces it as the wearer's recovery code. Generate NextCode with
+	// [NewRecoveryCode].
 	NextCode string
 }
 
-// Redeem spends a code on a new phone pin and opens its session. If the pin is already paired, it only opens a session and
-// leaves the code unspent. It is idempotent: use [Persist] to retry transient errors.
+// Redeem uses a one-time code to register and pair a new phone pin, and opens a session for that pin. If the pin is already paired, Redeem
+// only opens a session and leaves the code unused. Redeem is idempotent: use [Persist] to retry after transient errors.
 func (g *Gateway) Redeem(ctx context.Context, app *App, r Redemption) (*Session, error) {
 	s, err := g.redeem(ctx, app, r)
 	if ReasonOf(err) == gatewayv1.Reason_REASON_PAIRED_ELSEWHERE {
@@ -88,8 +90,8 @@ func (g *Gateway) reopen(ctx context.Context, app *App, r Redemption) (*Session,
 	return g.Open(ctx, app, begun, r.Prove(begun.Challenge))
 }
 
-// DeviceCode creates a code that adds a phone pin to the wearer's account, and returns when it expires. A session less than a
-// day old gets YOUNG_SESSION while an older one exists.
+// DeviceCode creates a one-time code that adds another phone pin to the wearer's account. It returns the code and its expiry time. In a
+// young session, it fails with reason YOUNG_SESSION: call again at the time that [WaitOf] returns.
 func (s *Session) DeviceCode(ctx context.Context) (code string, expires time.Time, err error) {
 	r, err := s.createCode(ctx, gatewayv1.CodeKind_CODE_KIND_DEVICE, "device")
 	if err != nil {
@@ -98,8 +100,8 @@ func (s *Session) DeviceCode(ctx context.Context) (code string, expires time.Tim
 	return r.GetCode(), time.UnixMilli(r.GetExpiresMs()), nil
 }
 
-// RecoveryCode creates a code for the wearer to save, and revokes the previous one. It lasts for the whole event, unless the
-// session's pin is retired. Young sessions wait as for [Session.DeviceCode].
+// RecoveryCode creates a recovery code for the wearer to save, and revokes the previous one. The code is valid for the whole event, unless
+// the session's pin is retired. In a young session, the call fails with reason YOUNG_SESSION: call again at the time that [WaitOf] returns.
 func (s *Session) RecoveryCode(ctx context.Context) (string, error) {
 	r, err := s.createCode(ctx, gatewayv1.CodeKind_CODE_KIND_RECOVERY, "recovery")
 	return r.GetCode(), err

@@ -9,28 +9,30 @@ import (
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
-// BadgeID identifies a printed badge or an NFC tag: 12 random bytes, written as 24 hex digits. It is public. Its method Link returns
-// the URL to print. docs/reference/badges.md describes the whole exchange.
+// BadgeID identifies a printed badge or an NFC tag. The id is public and consists of 12 random bytes, written as 24 hex digits. Its Link
+// method returns the URL to print on the badge. docs/reference/badges.md describes how badges are used.
 type BadgeID = badge.ID
 
 // NewBadgeID returns a random id for [Operator.CreateBadges].
 func NewBadgeID() BadgeID { return badge.NewID() }
 
-// ParseBadge reads a bare badge id, or the first badge link in the text. It does not check the link's host.
+// ParseBadge parses a badge id, given either on its own or as the first badge link in the text. It does not check the link's host.
 func ParseBadge(text string) (BadgeID, error) { return badge.ParseID(text) }
 
-// ErrBadgeWaiting means that a badge's owner cannot receive requests yet. Resolve the badge again later.
+// ErrBadgeWaiting is returned by [Pin.ConnectBadge] if the badge's owner cannot receive friend requests yet. Call [Session.ResolveBadge]
+// again later.
 var ErrBadgeWaiting = errors.New("the badge's owner cannot receive requests yet: resolve the badge again later")
 
-// ResolveBadge describes a scanned badge, for display before [Pin.ConnectBadge]. It fails with UNKNOWN_BADGE if the badge is unknown
-// or disabled, or if its owner was erased.
+// ResolveBadge looks up a scanned badge, so that the app can show its owner before calling [Pin.ConnectBadge]. It fails with reason
+// UNKNOWN_BADGE if the badge is unknown or disabled, or if its owner was erased.
 func (s *Session) ResolveBadge(ctx context.Context, id BadgeID) (*gatewayv1.ResolveBadgeResponse, error) {
 	r, err := gatewayv1.NewBadgeServiceClient(s).ResolveBadge(ctx, gatewayv1.ResolveBadgeRequest_builder{Id: id.String()}.Build())
 	return r, callError(err)
 }
 
-// ConnectBadge is like [Pin.Connect], for a badge that this pin's wearer has resolved. It fails with [ErrBadgeWaiting] if the owner
-// has not joined yet. If the badge later resolves to another pin before the owner has accepted, connect again.
+// ConnectBadge signs the half that sends a friend request to a badge's owner. It is like [Pin.Connect], but takes the response that
+// [Session.ResolveBadge] gave this pin's wearer. It returns [ErrBadgeWaiting] if the owner has not joined yet. If the badge resolves to a
+// different pin before the owner has accepted, call ConnectBadge again.
 func (p *Pin) ConnectBadge(r *gatewayv1.ResolveBadgeResponse, at UnixMilli) (Signed, error) {
 	switch {
 	case r.GetRelation() == gatewayv1.Relation_RELATION_SELF:
@@ -47,8 +49,9 @@ func (p *Pin) ConnectBadge(r *gatewayv1.ResolveBadgeResponse, at UnixMilli) (Sig
 	return p.Connect(Offer{Pin: peer, Nonce: Nonce(r.GetNonce())}, at)
 }
 
-// AcceptBadge is like [Pin.Accept], for a request that the gateway has marked as a badge request. A badge can be photographed
-// unnoticed, so call it only if the wearer agrees or has also asked the sender to connect.
+// AcceptBadge signs the half that accepts a friend request from someone who scanned the wearer's badge. It is like [Pin.Accept], but fails
+// unless the gateway has marked r as a badge request. A badge can be photographed unnoticed, so call AcceptBadge only if the wearer agrees
+// or has also sent that person a request.
 func (p *Pin) AcceptBadge(r *gatewayv1.TapRequest, at UnixMilli) (Signed, error) {
 	peer, err := ParsePinID(r.GetPin())
 	if err != nil {
@@ -67,13 +70,15 @@ func (s *Session) Badges(ctx context.Context) ([]*gatewayv1.Badge, error) {
 	return r.GetBadges(), callError(err)
 }
 
-// ClaimBadge makes a blank badge the wearer's. It is idempotent. It fails with BADGE_TAKEN, UNKNOWN_BADGE or TOO_MANY_BADGES.
+// ClaimBadge assigns a badge that has no owner to the wearer. It is idempotent. It can fail with reason BADGE_TAKEN, UNKNOWN_BADGE or
+// TOO_MANY_BADGES.
 func (s *Session) ClaimBadge(ctx context.Context, id BadgeID) error {
 	_, err := gatewayv1.NewBadgeServiceClient(s).ClaimBadge(ctx, gatewayv1.ClaimBadgeRequest_builder{Id: id.String()}.Build())
 	return callError(err)
 }
 
-// CreateBadge gives the wearer a new badge, for example to write to an NFC tag. It fails with TOO_MANY_BADGES.
+// CreateBadge creates a new badge for the wearer, for example to write to an NFC tag. It fails with reason TOO_MANY_BADGES if the wearer
+// already has the maximum number of badges.
 func (s *Session) CreateBadge(ctx context.Context) (BadgeID, error) {
 	r, err := gatewayv1.NewBadgeServiceClient(s).CreateMyBadge(ctx, &gatewayv1.CreateMyBadgeRequest{})
 	if err != nil {

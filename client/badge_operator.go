@@ -8,11 +8,11 @@ import (
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
-// MaxCreateBadges is the most badges that a gateway accepts in one [Operator.CreateBadges].
+// MaxCreateBadges is the maximum number of badges in one call to [Operator.CreateBadges].
 const MaxCreateBadges = 200
 
-// CreateBadges stores up to [MaxCreateBadges] badges, and returns one outcome for each. It is idempotent, so save the ids first and
-// retry with [Persist]. It requires the register role.
+// CreateBadges stores up to [MaxCreateBadges] badges and returns one result for each. The caller chooses the ids with [NewBadgeID]. The
+// call is idempotent, so save the ids first and retry with [Persist]. It requires the register role.
 func (o *Operator) CreateBadges(ctx context.Context, badges ...*gatewayv1.NewBadge) ([]gatewayv1.BadgeOutcome, error) {
 	r, err := gatewayv1.NewBadgeServiceClient(o).CreateBadges(ctx, gatewayv1.CreateBadgesRequest_builder{Badges: badges}.Build())
 	if err == nil && len(r.GetOutcomes()) != len(badges) {
@@ -21,7 +21,8 @@ func (o *Operator) CreateBadges(ctx context.Context, badges ...*gatewayv1.NewBad
 	return r.GetOutcomes(), callError(err)
 }
 
-// BadgeHolders yields every invitation with what its badge prints, until the first error. It requires the support role.
+// BadgeHolders yields one entry per invitation, with the details to print on that attendee's badge. An error ends the iteration. It
+// requires the support role.
 func (o *Operator) BadgeHolders(ctx context.Context) iter.Seq2[*gatewayv1.BadgeHolder, error] {
 	return func(yield func(*gatewayv1.BadgeHolder, error) bool) {
 		b := gatewayv1.ListBadgeHoldersRequest_builder{PageSize: 500}
@@ -43,10 +44,10 @@ func (o *Operator) BadgeHolders(ctx context.Context) iter.Seq2[*gatewayv1.BadgeH
 	}
 }
 
-// BadgeOwner names the owner of a badge by one id. The zero BadgeOwner means a blank badge.
+// BadgeOwner identifies the owner of a badge. Set at most one field. The zero value stands for a blank badge, which has no owner.
 type BadgeOwner struct {
-	Invitation string
-	Wearer     WearerID
+	Invitation string   // id of the owner's invitation
+	Wearer     WearerID // owner's wearer id
 }
 
 func (b BadgeOwner) wearerText() string {
@@ -56,7 +57,8 @@ func (b BadgeOwner) wearerText() string {
 	return b.Wearer.String()
 }
 
-// IssueBadge creates one badge. It requires the support role.
+// IssueBadge creates one badge for owner and returns the badge's id. The zero owner gives a blank badge that a wearer can claim. It
+// requires the support role.
 func (o *Operator) IssueBadge(ctx context.Context, owner BadgeOwner) (BadgeID, error) {
 	request := gatewayv1.IssueBadgeRequest_builder{Invitation: owner.Invitation, Wearer: owner.wearerText()}
 	issued, err := gatewayv1.NewBadgeServiceClient(o).IssueBadge(ctx, request.Build())
@@ -82,7 +84,7 @@ func (o *Operator) FindBadge(ctx context.Context, id BadgeID) (*gatewayv1.Badge,
 	return r.GetBadges()[0], nil
 }
 
-// DisableBadge permanently disables any badge. It is idempotent. It requires the support role.
+// DisableBadge permanently disables a badge, whoever owns it. It is idempotent and requires the support role.
 func (o *Operator) DisableBadge(ctx context.Context, id BadgeID) error {
 	_, err := gatewayv1.NewBadgeServiceClient(o).DisableBadge(ctx, gatewayv1.DisableBadgeRequest_builder{Id: id.String()}.Build())
 	return callError(err)

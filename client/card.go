@@ -13,14 +13,17 @@ import (
 
 // What wearers tell of themselves, and how they take it with them, or back.
 
-// MyCard returns the wearer's own card, with whom each field is shown to. Without one it is empty, of version 0.
+// MyCard returns the wearer's own card, including who may see each field. If the wearer has no card, the result is empty and has version 0.
 func (s *Session) MyCard(ctx context.Context) (*gatewayv1.MyCard, error) {
 	card, err := s.calls.GetMyCard(ctx, &gatewayv1.GetMyCardRequest{})
 	return card, callError(err)
 }
 
-// SetCard replaces the wearer's card of that version, 0 = there is none yet, as a whole, and returns it as it is kept. MALFORMED names
-// the field and its rule. STALE says that another app was first: see [Session.ChangeCard].
+// SetCard replaces the wearer's whole card and returns the card as stored. The replaces argument is the current card's version, or 0 if the
+// wearer has no card yet.
+//
+// SetCard fails with reason MALFORMED if a field is invalid; the error names the field and the rule. It fails with reason STALE if another
+// app changed the card first. [Session.ChangeCard] retries in that case.
 func (s *Session) SetCard(ctx context.Context, card *cardv1.Card, replaces uint64) (*gatewayv1.MyCard, error) {
 	kept, err := s.calls.SetCard(ctx, gatewayv1.SetCardRequest_builder{Card: card, Replaces: replaces}.Build())
 	return kept, callError(err)
@@ -29,8 +32,9 @@ func (s *Session) SetCard(ctx context.Context, card *cardv1.Card, replaces uint6
 // changeTimes is how often a card is changed at most: another app of the wearer that is always first does not let it be.
 const changeTimes = 5
 
-// ChangeCard changes the wearer's card, and returns it as it is kept. Where another app is first, change is called again, with what
-// that one has left.
+// ChangeCard reads the wearer's card, passes it to change for editing, and stores the result. It returns the card as stored. If another app
+// changes the card concurrently, ChangeCard starts again with the newer card, so change may be called more than once. After five conflicts,
+// ChangeCard fails with reason STALE.
 func (s *Session) ChangeCard(ctx context.Context, change func(*cardv1.Card)) (*gatewayv1.MyCard, error) {
 	for times := 1; ; times++ {
 		own, err := s.MyCard(ctx)
@@ -47,14 +51,16 @@ func (s *Session) ChangeCard(ctx context.Context, change func(*cardv1.Card)) (*g
 	}
 }
 
-// Card returns what a friend shows of their card now, nil = nothing. NOT_FRIENDS says that they are no friend, or no longer, or nobody.
-// With the seq of a tap as minSeq it waits for the friendship.
+// Card returns the card fields that a friend currently shares with the wearer, or nil if the friend shares nothing. It fails with reason
+// NOT_FRIENDS if that person is a stranger, is a former friend or does not exist. To wait for a new friendship to form, pass the log
+// sequence of the tap as minSeq.
 func (s *Session) Card(ctx context.Context, friend WearerID, minSeq uint64) (*cardv1.Shown, error) {
 	r, err := s.calls.GetCard(ctx, gatewayv1.GetCardRequest_builder{Wearer: friend.String(), MinSeq: minSeq}.Build())
 	return r.GetCard(), callError(err)
 }
 
-// VCard returns the same for an address book, as vCard 4 (RFC 6350).
+// VCard returns the card fields that a friend shares as a vCard 4.0 (RFC 6350), for import into an address book. It fails with reason
+// NOT_FRIENDS if that person is not a friend of the wearer.
 func (s *Session) VCard(ctx context.Context, friend WearerID) (string, error) {
 	r, err := s.calls.GetCard(ctx, gatewayv1.GetCardRequest_builder{Wearer: friend.String(), Vcard: true}.Build())
 	return r.GetVcard(), callError(err)
@@ -66,7 +72,8 @@ func (s *Session) VCard3(ctx context.Context, friend WearerID) (string, error) {
 	return r.GetVcard(), callError(err)
 }
 
-// ExportFriends writes what all friends show now, as one file for address books or spreadsheets.
+// ExportFriends writes the card fields that all of the wearer's friends currently share, as one file for an address book or a spreadsheet.
+// After an error, the output may be incomplete.
 func (s *Session) ExportFriends(ctx context.Context, to io.Writer, format gatewayv1.ExportFormat) error {
 	b := gatewayv1.ExportFriendsRequest_builder{Format: format}
 	for {
@@ -83,8 +90,8 @@ func (s *Session) ExportFriends(ctx context.Context, to io.Writer, format gatewa
 	}
 }
 
-// ExportMe returns what the Games know of the wearer, as JSON: docs/security/erasure.md says what stands in it. A young session has to ask again
-// when its time has come: see [WaitOf].
+// ExportMe returns the data that Pinfold stores about the wearer, as a JSON file. docs/security/erasure.md lists the contents. In a young
+// session, ExportMe fails with reason YOUNG_SESSION: call again at the time that [WaitOf] returns.
 func (s *Session) ExportMe(ctx context.Context) (file []byte, err error) {
 	err = s.consent(access.ExportMe, s.kept.Wearer.String(), func(consent string) error {
 		r, err := s.calls.ExportMe(ctx, gatewayv1.ExportMeRequest_builder{Consent: consent}.Build())
@@ -94,9 +101,11 @@ func (s *Session) ExportMe(ctx context.Context) (file []byte, err error) {
 	return file, err
 }
 
-// EraseMe ends the wearer's part in the Games, for ever: their card and sessions, this one too, and the service of their pins. Tried
-// again after it was done it fails with SESSION_ENDED. What a young session asks for is done by itself when its time has come: see
-// [WaitOf].
+// EraseMe permanently erases the wearer. It deletes the wearer's card and ends all of the wearer's sessions, including this one. The
+// wearer's pins stop working. Repeating the call after it has succeeded fails with reason SESSION_ENDED.
+//
+// In a young session, EraseMe fails with reason YOUNG_SESSION and schedules the erasure for the time that [WaitOf] returns. The erasure
+// then runs automatically, unless an older session cancels it.
 func (s *Session) EraseMe(ctx context.Context) error {
 	return s.consent(access.EraseMe, s.kept.Wearer.String(), func(consent string) error {
 		_, err := s.calls.EraseMe(ctx, gatewayv1.EraseMeRequest_builder{Consent: consent}.Build())

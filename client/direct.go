@@ -13,73 +13,79 @@ import (
 // What operators do to the Games, and to what wearers have. Each act can be asked for again without harm: the answer says whether it
 // was so before.
 
-// Retire ends a pin's service, for ever, and the sessions that were opened with it. It takes the role support.
+// Retire permanently takes a pin out of service and ends the sessions that were opened with that pin. It is idempotent and requires the
+// support role.
 func (o *Operator) Retire(ctx context.Context, pin PinID, reason logv1.Retirement) (*gatewayv1.ActResponse, error) {
 	r, err := o.calls.RetirePin(ctx, gatewayv1.RetirePinRequest_builder{Pin: pin.String(), Reason: reason}.Build())
 	return r, callError(err)
 }
 
-// EndSessions ends all sessions of a wearer, and returns how many there were. It takes the role support.
+// EndSessions ends all sessions of a wearer and returns how many it ended. It requires the support role.
 func (o *Operator) EndSessions(ctx context.Context, wearer WearerID) (ended int, err error) {
 	r, err := o.calls.EndSessions(ctx, gatewayv1.EndSessionsRequest_builder{Wearer: wearer.String()}.Build())
 	return int(r.GetEnded()), callError(err)
 }
 
-// RevokeFriendship ends a friendship, which is named by the sequence of its cause, and keeps the two from another one, for ever. It
-// takes the role direct.
+// RevokeFriendship ends a friendship and permanently prevents the two wearers from becoming friends again. A friendship's id is the log
+// sequence of the half that completed its tap. The call is idempotent, but fails with reason STALE if one of the wearers has already ended
+// the friendship. It requires the direct role.
 func (o *Operator) RevokeFriendship(ctx context.Context, friendship uint64, reason logv1.Revocation) (*gatewayv1.ActResponse, error) {
 	r, err := o.calls.RevokeFriendship(ctx, gatewayv1.RevokeFriendshipRequest_builder{Friendship: friendship, Reason: reason}.Build())
 	return r, callError(err)
 }
 
-// RevokeMedal takes a medal of a wearer, for ever. It takes the role direct.
+// RevokeMedal permanently removes a medal from a wearer, who cannot earn it again. It is idempotent and requires the direct role.
 func (o *Operator) RevokeMedal(ctx context.Context, wearer WearerID, medal logv1.Medal, reason logv1.Revocation) (*gatewayv1.ActResponse, error) {
 	r, err := o.calls.RevokeAward(ctx, gatewayv1.RevokeAwardRequest_builder{Wearer: wearer.String(), Medal: &medal, Reason: reason}.Build())
 	return r, callError(err)
 }
 
-// RevokeBackground takes a wearer's background, which is named by its sport's id, for ever. It takes the role direct.
+// RevokeBackground permanently removes a background from a wearer, who cannot earn it again. The background is identified by the id of its
+// sport. The call is idempotent and requires the direct role.
 func (o *Operator) RevokeBackground(ctx context.Context, wearer WearerID, sport string, reason logv1.Revocation) (*gatewayv1.ActResponse, error) {
 	r, err := o.calls.RevokeAward(ctx, gatewayv1.RevokeAwardRequest_builder{Wearer: wearer.String(), Background: &sport, Reason: reason}.Build())
 	return r, callError(err)
 }
 
-// Erase erases a wearer who asks for it and has no app. It takes the role direct.
+// Erase permanently erases a wearer, as [Session.EraseMe] does. Use it for a wearer who requests erasure and has no app. It requires the
+// direct role.
 func (o *Operator) Erase(ctx context.Context, wearer WearerID) (*gatewayv1.ActResponse, error) {
 	r, err := o.calls.EraseWearer(ctx, gatewayv1.EraseWearerRequest_builder{Wearer: wearer.String()}.Build())
 	return r, callError(err)
 }
 
-// Rules returns the rules in force, where they were adopted, and what time it is for the log and the gateway. It takes the role
-// direct, support or audit.
+// Rules returns the current rules and the log sequence at which they were adopted. The response also contains the current time by the log's
+// clock and by the gateway's clock. It requires the direct, support or audit role.
 func (o *Operator) Rules(ctx context.Context) (*gatewayv1.GetRulesResponse, error) {
 	r, err := o.calls.GetRules(ctx, &gatewayv1.GetRulesRequest{})
 	return r, callError(err)
 }
 
-// AdoptRules puts rules into force. After is the sequence of those that the caller saw in force: the reason STALE says that there are
-// others since. It takes the role direct.
+// AdoptRules replaces the rules of the Games. The after argument is the log sequence of the rules being replaced, as returned by
+// [Operator.Rules]. The call fails with reason STALE if the rules have changed since then. It requires the direct role.
 func (o *Operator) AdoptRules(ctx context.Context, rules *logv1.RulesAdopted, after uint64) (*gatewayv1.ActResponse, error) {
 	r, err := o.calls.AdoptRules(ctx, gatewayv1.AdoptRulesRequest_builder{Rules: rules, After: after}.Build())
 	return r, callError(err)
 }
 
-// CorrectTime sets the time by which the log goes, and returns what it was and what it is. It cannot be set ahead of the clock of the
-// log's servers. It takes the role direct.
+// CorrectTime sets the log's clock, which the services use as the current time. It returns the clock's previous and new values. The new
+// time cannot be ahead of the clock of the servers that store the log. It requires the direct role.
 func (o *Operator) CorrectTime(ctx context.Context, to UnixMilli) (before, now UnixMilli, err error) {
 	r, err := o.calls.CorrectTime(ctx, gatewayv1.CorrectTimeRequest_builder{TimeMs: int64(to)}.Build())
 	return UnixMilli(r.GetBeforeMs()), UnixMilli(r.GetNowMs()), callError(err)
 }
 
-// Finish ends all sessions and destroys all cards and the keys to them, once the Games and the time for late deliveries are over. It
-// returns how many there were. It takes the role direct.
+// Finish ends all sessions and destroys all cards, notes and invitations together with their encryption keys. It is allowed only after the
+// Games have closed and the grace period for uploads is over. It returns the number of sessions ended and the number of cards destroyed. It
+// requires the direct role.
 func (o *Operator) Finish(ctx context.Context) (sessions, cards int, err error) {
 	r, err := o.calls.FinishGames(ctx, &gatewayv1.FinishGamesRequest{})
 	return int(r.GetSessions()), int(r.GetCards()), callError(err)
 }
 
-// Export yields the log as it is stored, from a sequence up to where it ends now, in pieces. An error is the last thing that it
-// yields: who goes on, does so behind the last fact that came. It takes the role audit.
+// Export yields the log's facts in batches. It starts at the given sequence and stops at the end of the log at the time of the call. An
+// error ends the iteration. To resume, call Export again with one more than the sequence of the last fact received. It requires the audit
+// role.
 func (o *Operator) Export(ctx context.Context, from uint64) iter.Seq2[*gatewayv1.ExportResponse, error] {
 	return func(yield func(*gatewayv1.ExportResponse, error) bool) {
 		ctx, cancel := context.WithCancel(ctx)

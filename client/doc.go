@@ -1,9 +1,29 @@
-// Package client is for who writes an app for the wearers of pins: it makes and checks what pins sign, and speaks to a
-// gateway, which brings it into the log and serves what came of it. The program in examples/tap uses nearly all of it.
+// Package client is the Go client for a Pinfold gateway. Use it to write apps for wearers and tools for operators. It also creates and
+// verifies the statements that pins sign.
 //
-// What it returns of the gateway's answers are the messages of pinfold/proto/pinfold/gateway/v1 and of the packages
-// beside it, which docs/reference/api.md explains call by call. Package client/link is the link to a pin that is a device,
-// and client/phone all that a phone does for one.
+// Start with [Dial], which returns a [Gateway]. The main types are:
+//
+//   - [Gateway] makes the calls that need no authentication. It opens sessions with [Gateway.Redeem], [Gateway.Enter], or [Gateway.Begin]
+//     followed by [Gateway.Open].
+//   - [Session] makes calls on behalf of one wearer, such as delivering statements and reading friends and cards.
+//   - [Operator] makes calls on behalf of event staff.
+//   - [Pin] is a software pin, which signs halves, step reports and proofs.
+//
+// The program in examples/tap shows the basic flow. [pinfold/client/link] communicates with a hardware pin, and [pinfold/client/phone]
+// implements everything that a phone does for such a pin.
+//
+// # Responses and errors
+//
+// Methods return the protobuf messages of pinfold/proto/pinfold/gateway/v1 and its sibling packages. docs/reference/api.md describes each
+// call.
+//
+// A failed call returns an [*Error]. An upper-case name in this documentation, such as STALE, is the error's reason code, which [ReasonOf]
+// returns. [Passes] reports whether an error is transient, and [Persist] retries a call after such errors.
+//
+// # Reading your own writes
+//
+// Reads are eventually consistent. A method with a minSeq parameter waits until its response reflects the log up to that sequence,
+// including the facts derived from that part of the log. Pass the seq of an earlier response, or 0 to read without waiting.
 package client
 
 import (
@@ -13,42 +33,44 @@ import (
 	"pinfold/internal/domain/statement"
 )
 
-// What ids and quantities are to the whole project. Each id has a String method that gives its text form.
+// These aliases expose the id and quantity types that all Pinfold packages share. Each id has a String method that returns its text form.
 type (
-	// WearerID names a wearer: 16 random bytes. Its text is 26 lower-case base32 characters.
+	// WearerID identifies a wearer. It consists of 16 random bytes, and its text form is 26 lower-case base32 characters.
 	WearerID = fact.WearerID
-	// PinID names a pin: the first 8 bytes of the SHA-256 of its public key. Its text is 16 lower-case hex digits.
+	// PinID identifies a pin. It is the first 8 bytes of the SHA-256 of the pin's public key, and its text form is 16 lower-case hex
+	// digits.
 	PinID = fact.PinID
-	// SessionID names a session: 16 bytes that tell nothing of its wearer. Its text is 32 lower-case hex digits.
+	// SessionID identifies a session. Its 16 bytes reveal nothing about the wearer, and its text form is 32 lower-case hex digits.
 	SessionID = fact.SessionID
-	// PublicKey is a pin's Ed25519 public key (RFC 8032), 32 bytes. Its method PinID returns the id of the pin that holds it.
+	// PublicKey is a pin's 32-byte Ed25519 public key (RFC 8032). Its PinID method returns the pin's id.
 	PublicKey = fact.PublicKey
-	// Signature is an Ed25519 signature over the bytes of a statement, 64 bytes.
+	// Signature is a 64-byte Ed25519 signature over the bytes of a statement.
 	Signature = fact.Signature
-	// Nonce is the value that a pin makes anew for each tap, 16 bytes.
+	// Nonce is a 16-byte value that a pin generates for each tap.
 	Nonce = fact.Nonce
-	// Challenge is what a pin signs to be paired, 32 bytes; it comes from a gateway.
+	// Challenge is a 32-byte value from a gateway. A pin signs it to pair with a wearer or to open a session.
 	Challenge = fact.Challenge
-	// Counter is a pin's own count of the halves and step reports that it has signed.
+	// Counter is the number that a pin puts in each half and step report. The pin increments it for each of these statements.
 	Counter = fact.Counter
-	// UnixMilli is an instant in milliseconds since the Unix epoch, UTC. 0 in a statement = the pin's clock was never set.
+	// UnixMilli is a time in milliseconds since the Unix epoch. In a statement, 0 means that the pin's clock was never set.
 	UnixMilli = fact.UnixMilli
-	// Slot is a quarter hour, counted in whole quarter hours since the Unix epoch, UTC.
+	// Slot identifies a quarter hour by the number of whole quarter hours since the Unix epoch.
 	Slot = fact.Slot
 )
 
-// ParseWearerID reads the text form of a wearer. Only the one text that its String prints is accepted.
+// ParseWearerID parses the text form of a wearer id. It accepts only the canonical form, which the id's String method returns.
 func ParseWearerID(text string) (WearerID, error) { return fact.ParseWearerID(text) }
 
-// ParsePinID reads the text form of a pin. Upper-case digits are refused, so that a pin has one text.
+// ParsePinID parses a pin id from 16 lower-case hex digits. It rejects upper-case digits, so that each id has exactly one text form.
 func ParsePinID(text string) (PinID, error) { return fact.ParsePinID(text) }
 
-// Digits returns the six digits of a challenge. A pin shows those of the challenge that it was given, an app those of the one
-// that it asked for, and the person presses the button only if they are the same: so nobody else can slip in a challenge.
+// Digits returns the six-digit confirmation code of a challenge. The pin displays the code of the challenge that it received, and the app
+// displays the code of the challenge that it requested. The person must press the pin's button only if the codes match. This check stops an
+// attacker from substituting another challenge.
 func Digits(c Challenge) string { return statement.Digits(c) }
 
-// Now returns the present instant by the clock of this machine.
+// Now returns the current time by the local clock.
 func Now() UnixMilli { return UnixMilli(time.Now().UnixMilli()) }
 
-// SlotAt returns the quarter hour in which the instant lies; it must not be before the Unix epoch.
+// SlotAt returns the quarter hour that contains the given time. The time must not be before the Unix epoch.
 func SlotAt(at UnixMilli) Slot { return Slot(int64(at) / fact.SlotLength.Milliseconds()) }

@@ -16,23 +16,23 @@ import (
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
-// Error is why a gateway did not do a call, or did not take a statement. Every method of [Gateway], [Session]
-// and [Operator] that fails at the gateway or on the way there fails with one.
+// Error describes a failed gateway call or a refused statement. Methods of [Gateway], [Session] and [Operator] return an *Error if the
+// gateway rejects the call or cannot be reached.
 type Error struct {
-	// Reason is REASON_UNSPECIFIED where none was given, as when the gateway cannot be reached.
+	// Reason is the gateway's reason code. It is REASON_UNSPECIFIED if there is none, for example if the gateway is unreachable.
 	Reason gatewayv1.Reason
-	// Detail names the field, the value and the rule, for a developer to read.
+	// Detail is a message for developers. For invalid input, it names the field, the value and the rule that was broken.
 	Detail string
-	// Passes says that the same may succeed later. Everything can be repeated without harm.
+	// Passes reports whether the error is transient, so that the same call or statement may succeed later. Retrying is always safe.
 	Passes bool
-	// For is how long from now that can help, of a statement; 0 = no end is known.
+	// For is the remaining time during which delivering a refused statement again may succeed. It is 0 if no limit is known.
 	For time.Duration
 
 	status  error             // of the call; nil = it is of a statement
 	telling map[string]string // what a program needs to do better, such as the gateway's time
 }
 
-// Error returns reason and detail.
+// Error returns the reason code, if there is one, followed by the detail.
 func (e *Error) Error() string {
 	if e.Reason == gatewayv1.Reason_REASON_UNSPECIFIED {
 		return e.Detail
@@ -40,13 +40,15 @@ func (e *Error) Error() string {
 	return reasonName(e.Reason) + ": " + e.Detail
 }
 
-// Unwrap returns the error of gRPC if a call failed.
+// Unwrap returns the underlying gRPC error of a failed call. It returns nil if there is none, as for a refused statement.
 func (e *Error) Unwrap() error { return e.status }
 
-// ReasonOf returns the reason of an error of this package or of a gateway's generated client, or REASON_UNSPECIFIED.
+// ReasonOf returns the reason code of an error from this package or from a generated gateway client. It returns REASON_UNSPECIFIED if err
+// is nil or has no reason code.
 func ReasonOf(err error) gatewayv1.Reason { return asError(err).Reason }
 
-// Passes reports whether what failed with an error of this package or of a gateway's generated client may succeed later.
+// Passes reports whether err is transient, so that a retry may succeed. It accepts errors from this package and from generated gateway
+// clients. It returns false for nil.
 func Passes(err error) bool { return asError(err).Passes }
 
 func asError(err error) *Error {
@@ -55,7 +57,8 @@ func asError(err error) *Error {
 	return e
 }
 
-// Refusal returns why the gateway refused a statement, as an *[Error], or nil if the log holds it.
+// Refusal converts the gateway's result for one delivered statement into an error. It returns nil if the statement is in the log. Otherwise
+// it returns an [*Error] that explains the refusal.
 func Refusal(a *gatewayv1.Answer) error {
 	switch a.GetStatus() {
 	case gatewayv1.Status_STATUS_ACCEPTED, gatewayv1.Status_STATUS_ALREADY_ACCEPTED:
@@ -106,9 +109,9 @@ const callTimeout = 20 * time.Second
 // callBackoff spaces the retries of calls and watches.
 var callBackoff = retry.Backoff{First: 10 * time.Millisecond, Max: time.Second}
 
-// Persist makes a call again and again, with jittered backoff of up to 1 s, until it succeeds, its error is none that
-// passes, or the context ends. Each try is given 20 s. If failed is not nil, it is told of each error after which the call
-// is made again.
+// Persist retries call until it succeeds, it returns an error that is not transient (see [Passes]), or ctx is done. In the last case,
+// Persist returns ctx.Err(). Each attempt has a 20 s timeout, and attempts are separated by a jittered backoff of up to 1 s. If failed is
+// not nil, Persist calls it with each error that leads to a retry.
 func Persist(ctx context.Context, call func(context.Context) error, failed func(error)) error {
 	for failures := 0; ; failures++ {
 		limited, cancel := context.WithTimeout(ctx, callTimeout)

@@ -8,7 +8,8 @@ import (
 	"pinfold/client"
 )
 
-// Two pins tap: each signs its half, which the other checks. Whoever has the keys can check them again.
+// This example taps two software pins. Each pin signs its own half and verifies the other's. Anyone who has the public keys can verify the
+// halves again.
 func ExampleTap() {
 	alice, bob := client.NewPin(), client.NewPin()
 	alices, bobs, err := client.Tap(alice.Approach(), bob.Approach(), client.Now(), client.Now())
@@ -22,7 +23,8 @@ func ExampleTap() {
 	// 72 <nil>
 }
 
-// A pin that is kept between two runs of a program goes on counting where it was.
+// This example saves a pin's secret and counter, and restores the pin as a restarted program would. The counter continues from its saved
+// value.
 func ExampleRestorePin() {
 	pin := client.NewPin()
 	pin.Count(client.SlotAt(client.Now()), []uint16{120})
@@ -39,8 +41,8 @@ func ExampleParseWearerID() {
 	// Output: ceirceirceirceirceirceirce <nil>
 }
 
-// A person presses the button of the pin, if it shows the same six digits as the app. With the pin's proof the app may speak for
-// the wearer, and go on with that when it is started again.
+// This example opens a session in two steps. The person presses the pin's button if the pin and the app show the same six digits. The pin's
+// proof then authenticates the app, which saves the session so that it can resume after a restart.
 func ExampleGateway_Begin() {
 	gateway, err := client.Dial("127.0.0.1:7400")
 	if err != nil {
@@ -65,7 +67,8 @@ func ExampleGateway_Begin() {
 	fmt.Println("It is the pin of", session.Wearer())
 }
 
-// A pin in software needs no press, and a gateway that is away is waited for.
+// This example opens a session for a software pin, which needs no button press, and then watches the wearer's face. Enter retries while the
+// gateway is unavailable.
 func ExampleGateway_Enter() {
 	gateway, err := client.Dial("127.0.0.1:7400")
 	if err != nil {
@@ -88,7 +91,8 @@ func ExampleGateway_Enter() {
 	}
 }
 
-// Each statement has its own answer: the log holds it, or it was refused, for good or for now.
+// This example delivers statements and checks the result for each. A statement is either accepted, refused permanently or refused
+// temporarily.
 func ExampleSession_Deliver() {
 	var session *client.Session // of the wearer of this phone
 	var outbox []client.Signed  // what it holds
@@ -105,7 +109,7 @@ func ExampleSession_Deliver() {
 	}
 }
 
-// Who runs the Games registers the pins, before anybody can put one on.
+// This example registers two pins. An operator must register a pin before it can be paired with a wearer.
 func ExampleOperator_Register() {
 	gateway, err := client.Dial("127.0.0.1:7400")
 	if err != nil {

@@ -13,9 +13,9 @@ import (
 )
 
 const (
-	// MaxUpload is the most statements that a gateway takes in one Deliver.
+	// MaxUpload is the maximum number of statements in one call to [Session.Deliver].
 	MaxUpload = 500
-	// MaxRegister is the most pins that a gateway takes in one Register.
+	// MaxRegister is the maximum number of pins in one call to [Operator.Register].
 	MaxRegister = 1000
 
 	// window is how much of answers may be on its way, in bytes: enough for 10 MB a second from 100 ms away. Without one of its own, gRPC
@@ -27,22 +27,23 @@ const (
 	keepaliveAfter, keepaliveTimeout = 70 * time.Second, 20 * time.Second
 )
 
-// Gateway makes the calls for which nobody has to be known, and those that let an app in: see [Session] for all others. Its
-// methods may be called at the same time.
+// Gateway is a client for a Pinfold gateway. Its methods make the calls that need no authentication, including the calls that open a
+// session. Authenticated calls are methods of [Session] and [Operator]. A Gateway is safe for concurrent use.
 type Gateway struct {
 	conn    grpc.ClientConnInterface
 	gateway gatewayv1.GatewayServiceClient
 	close   func() error
 }
 
-// Dial returns the gateway at host:port, which is reached when it is first called, and again whenever it was away. It speaks
-// TLS, and plain text only to localhost or a loopback address; see [TrustCA]. The options go to [grpc.NewClient].
+// Dial returns a client for the gateway at address, which has the form host:port. The client connects on the first call and reconnects
+// automatically. It uses TLS, except that it uses plain text for localhost and loopback addresses. See [TrustCA] for a private certificate
+// authority. The options are passed to [grpc.NewClient].
 //
-// Several gateways of the same Games, with commas between, are as one: sessions are spread over them, calls without one go round, and
-// a call that one gateway does not answer goes to another within its deadline. They are spoken to in plain text only if all are on
-// this machine.
+// The address may be a comma-separated list of gateways of the same Games. Sessions are then distributed over the gateways, and calls
+// without a session use them in turn. If a gateway does not respond to a unary call, the call is retried on another gateway within its
+// deadline. Plain text is used only if all addresses are local.
 //
-// A connection that dies silently, as when a phone changes networks, is detected within 90 s and replaced.
+// A connection that dies silently, for example when a phone changes networks, is detected within 90 s and replaced.
 func Dial(address string, options ...grpc.DialOption) (*Gateway, error) {
 	addresses := strings.Split(address, ",")
 	for i := range addresses {
@@ -74,18 +75,18 @@ func Dial(address string, options ...grpc.DialOption) (*Gateway, error) {
 	return g, nil
 }
 
-// New returns the gateway at the other end of a connection that the caller made, and closes.
+// New returns a Gateway that uses an existing connection. The caller remains responsible for closing conn.
 func New(conn grpc.ClientConnInterface) *Gateway {
 	return &Gateway{conn: conn, gateway: gatewayv1.NewGatewayServiceClient(conn), close: func() error { return nil }}
 }
 
-// Conn returns the connection, for the calls that have no method here.
+// Conn returns the underlying connection. Pass it to a generated gRPC client to make calls that this package does not wrap.
 func (g *Gateway) Conn() grpc.ClientConnInterface { return g.conn }
 
-// Close ends what Dial began.
+// Close closes the connection that [Dial] created. It does nothing for a Gateway from [New].
 func (g *Gateway) Close() error { return g.close() }
 
-// Games returns which Games these are, what time it is there, and the local time.
+// Games returns the id and schedule of the Games, the log's epoch, the gateway's current time and the event's time zone.
 func (g *Gateway) Games(ctx context.Context) (*gatewayv1.GetGamesResponse, error) {
 	games, err := g.gateway.GetGames(ctx, &gatewayv1.GetGamesRequest{})
 	return games, callError(err)

@@ -6,7 +6,8 @@ import (
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
-// FileComplaint reports a person to the help desk, who sees the card and the comment in the request. That person is not told.
+// FileComplaint reports a person to the help desk. The help desk sees the card and the comment that req contains. The reported person is
+// not notified.
 func (s *Session) FileComplaint(ctx context.Context, req *gatewayv1.FileComplaintRequest) error {
 	_, err := gatewayv1.NewModerationServiceClient(s).FileComplaint(ctx, req)
 	return callError(err)
@@ -26,21 +27,22 @@ func (o *Operator) Moderation(ctx context.Context, w WearerID) (*gatewayv1.Moder
 	return m, callError(err)
 }
 
-// Restrict hides or suspends an account. RESTRICTION_NONE lifts its restriction. It is idempotent, and requires the support role.
+// Restrict hides or suspends an account, and returns the account's moderation state. Pass RESTRICTION_NONE to lift a restriction. It is
+// idempotent and requires the support role.
 func (o *Operator) Restrict(ctx context.Context, w WearerID, to gatewayv1.Restriction) (*gatewayv1.Moderation, error) {
 	req := gatewayv1.RestrictAccountRequest_builder{Wearer: w.String(), Restriction: to}.Build()
 	m, err := gatewayv1.NewModerationServiceClient(o).RestrictAccount(ctx, req)
 	return m, callError(err)
 }
 
-// Complaints returns the 50 oldest open complaints, and the number of all. It requires the support role.
+// Complaints returns the 50 oldest open complaints and the total number of open complaints. It requires the support role.
 func (o *Operator) Complaints(ctx context.Context) (*gatewayv1.ListComplaintsResponse, error) {
 	list, err := gatewayv1.NewModerationServiceClient(o).ListComplaints(ctx, &gatewayv1.ListComplaintsRequest{})
 	return list, callError(err)
 }
 
-// CloseComplaint permanently removes a complaint. It fails with STALE if the reporter has replaced it since it was listed. It is
-// idempotent, and requires the support role.
+// CloseComplaint permanently removes a complaint. It fails with reason STALE if the reporter has replaced the complaint since
+// [Operator.Complaints] listed it. It is idempotent and requires the support role.
 func (o *Operator) CloseComplaint(ctx context.Context, id string) error {
 	_, err := gatewayv1.NewModerationServiceClient(o).CloseComplaint(ctx, gatewayv1.CloseComplaintRequest_builder{Id: id}.Build())
 	return callError(err)

@@ -13,15 +13,18 @@ import (
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
-// Operator makes the calls of those who run the Games. It is a connection too, as [Session] is.
+// Operator makes gateway calls on behalf of event staff, authenticated by an operator token. Create one with [Gateway.Operator]. Most
+// methods require the token to carry one of the roles named "register", "support", "audit" and "direct".
+//
+// Operator implements [grpc.ClientConnInterface], so generated gRPC clients can use it to make authenticated calls.
 type Operator struct {
 	conn  grpc.ClientConnInterface
 	token func() (string, error)
 	calls gatewayv1.OperatorServiceClient
 }
 
-// Operator returns what makes the calls of the operator whose token that is. It is asked for it at each call, since tokens end:
-// see [TokenFile].
+// Operator returns a client for the operator API. The client calls token before every request, so that an expired token can be replaced.
+// See [TokenFile].
 func (g *Gateway) Operator(token func() (string, error)) *Operator {
 	o := &Operator{conn: g.conn, token: token}
 	o.calls = gatewayv1.NewOperatorServiceClient(o)
@@ -31,8 +34,8 @@ func (g *Gateway) Operator(token func() (string, error)) *Operator {
 // maxTokenFile limits the size of a token file, in bytes.
 const maxTokenFile = 64 << 10
 
-// TokenFile returns the token in a file, as it is at each call. The token may be wrapped over several lines.
-// `pinfold up` keeps one in DIR/keys/operator.token.
+// TokenFile returns a token source for [Gateway.Operator] that reads the file at path on every call. The token may be wrapped over several
+// lines. `pinfold up` writes a token to keys/operator.token in its data directory.
 func TokenFile(path string) func() (string, error) {
 	return func() (string, error) {
 		saved, err := file.Read(path, maxTokenFile)
@@ -47,7 +50,7 @@ func TokenFile(path string) func() (string, error) {
 	}
 }
 
-// Invoke implements [grpc.ClientConnInterface].
+// Invoke implements [grpc.ClientConnInterface]. It adds the operator token to a unary call.
 func (o *Operator) Invoke(ctx context.Context, method string, args, reply any, options ...grpc.CallOption) error {
 	token, err := o.token()
 	if err != nil {
@@ -56,7 +59,7 @@ func (o *Operator) Invoke(ctx context.Context, method string, args, reply any, o
 	return o.conn.Invoke(withToken(ctx, token), method, args, reply, options...)
 }
 
-// NewStream implements [grpc.ClientConnInterface].
+// NewStream implements [grpc.ClientConnInterface]. It adds the operator token to a streaming call.
 func (o *Operator) NewStream(ctx context.Context, desc *grpc.StreamDesc, method string, options ...grpc.CallOption) (grpc.ClientStream, error) {
 	token, err := o.token()
 	if err != nil {
@@ -65,8 +68,8 @@ func (o *Operator) NewStream(ctx context.Context, desc *grpc.StreamDesc, method 
 	return o.conn.NewStream(withToken(ctx, token), desc, method, options...)
 }
 
-// Register admits the pins with these keys to the Games, all of them or none, at most [MaxRegister]. Pins that are registered
-// already are no error. It takes the role register.
+// Register atomically adds the pins with the given public keys to the roster. It accepts at most [MaxRegister] keys. A pin that is already
+// registered is not an error. It requires the register role.
 func (o *Operator) Register(ctx context.Context, keys ...PublicKey) error {
 	_, err := o.register(ctx, keys)
 	return err
@@ -81,8 +84,9 @@ func (o *Operator) register(ctx context.Context, keys []PublicKey) (registered i
 	return int(r.GetRegistered()), callError(err)
 }
 
-// RegisterAll admits any number of pins, and returns how many were not there before. While the gateway is away it tries again, and
-// tells failed, if that is not nil; done, if not nil, is told how many it has come to. What was cut off is begun again without harm.
+// RegisterAll registers any number of pins, in batches of [MaxRegister], and returns how many were newly registered. It retries after
+// transient errors and passes each of them to failed. After each batch, it calls done with the number of keys processed so far. Either
+// callback may be nil. An interrupted call can safely be repeated. It requires the register role.
 func (o *Operator) RegisterAll(ctx context.Context, keys []PublicKey, done func(n int), failed func(error)) (registered int, err error) {
 	n := 0
 	for some := range slices.Chunk(keys, MaxRegister) {
@@ -100,20 +104,21 @@ func (o *Operator) RegisterAll(ctx context.Context, keys []PublicKey, done func(
 	return registered, nil
 }
 
-// State returns how the Games are doing, as one gateway sees it. It takes the role support, audit or direct.
+// State returns activity totals and the health of each component, as seen by one gateway. It requires the support, audit or direct role.
 func (o *Operator) State(ctx context.Context) (*gatewayv1.GetStateResponse, error) {
 	r, err := o.calls.GetState(ctx, &gatewayv1.GetStateRequest{})
 	return r, callError(err)
 }
 
-// PinCode gives out a one-time code for a software pin, which is good for so long, 0 = a day. It takes the role register.
+// PinCode creates a one-time code with which an app can call [Gateway.RegisterSoftwarePin]. The lasts argument is the code's lifetime, and
+// 0 means one day. It requires the register role.
 func (o *Operator) PinCode(ctx context.Context, lasts time.Duration) (code string, err error) {
 	r, err := o.calls.MakePinCode(ctx, gatewayv1.MakePinCodeRequest_builder{LastsS: int64(lasts / time.Second)}.Build())
 	return r.GetCode(), callError(err)
 }
 
-// PairingCode gives out a one-time code with which a new pin is paired with a wearer who has lost every pin and every app, good for
-// so long, 0 = an hour. It takes the role support.
+// PairingCode creates a one-time code that pairs a new pin with an existing wearer, who has lost every pin and every app. See
+// [Gateway.BeginWithCode]. The lasts argument is the code's lifetime, and 0 means one hour. It requires the support role.
 func (o *Operator) PairingCode(ctx context.Context, wearer WearerID, lasts time.Duration) (code string, err error) {
 	r, err := o.calls.MakePairingCode(ctx, gatewayv1.MakePairingCodeRequest_builder{Wearer: wearer.String(), LastsS: int64(lasts / time.Second)}.Build())
 	return r.GetCode(), callError(err)

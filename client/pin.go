@@ -12,8 +12,8 @@ import (
 	"pinfold/internal/domain/statement"
 )
 
-// Pin is a pin in software: it taps, counts steps and proves that it is there as a real one does. Its methods may not be
-// called at the same time; those of its sides may.
+// Pin is a software pin. Like a hardware pin, it signs halves, step reports and proofs of possession. A Pin is not safe for concurrent use,
+// but the [Side] values from [Pin.Approach] are.
 type Pin struct {
 	private ed25519.PrivateKey
 	public  PublicKey
@@ -22,15 +22,15 @@ type Pin struct {
 	counter Counter
 }
 
-// NewPin makes a new pin.
+// NewPin returns a software pin with a new random key and a counter of 0.
 func NewPin() *Pin {
 	var secret [32]byte
 	_, _ = rand.Read(secret[:]) // never fails
 	return RestorePin(secret, 0)
 }
 
-// RestorePin makes a pin whose key and nonces follow from the secret and which has counted so far: the pin that had this
-// [Pin.Secret] and this [Pin.Counter]. Who restores one with a lower counter than it had clones it, and an audit says so.
+// RestorePin recreates a pin from the values that [Pin.Secret] and [Pin.Counter] returned. The pin's key and nonces are derived from the
+// secret. Always pass the latest counter. With an older one, the pin reuses counter values, and an audit reports it as cloned.
 func RestorePin(secret [32]byte, counter Counter) *Pin {
 	private := ed25519.NewKeyFromSeed(derive(secret, "key", 0))
 	public := PublicKey(private.Public().(ed25519.PublicKey))
@@ -43,37 +43,41 @@ func (p *Pin) ID() PinID { return p.id }
 // Key returns the pin's public key.
 func (p *Pin) Key() PublicKey { return p.public }
 
-// Secret returns all that makes the pin this pin: keep it where nobody else reads it.
+// Secret returns the seed from which the pin's private key and nonces are derived, for use with [RestorePin]. Anyone who has the seed can
+// impersonate the pin, so store it securely.
 func (p *Pin) Secret() [32]byte { return p.secret }
 
-// Counter returns how many halves and step reports the pin has begun. Keep it before what it signed leaves the pin.
+// Counter returns the pin's current counter, which is the number of taps and step reports that it has started. Store the counter durably
+// before sending a new statement, so that a restored pin never reuses a counter value.
 func (p *Pin) Counter() Counter { return p.counter }
 
-// Prove signs a challenge, as after a press of the button. The time must not be negative.
+// Prove signs a proof of possession for a challenge, as a hardware pin does after a button press. The timestamp must not be negative.
 func (p *Pin) Prove(c Challenge, at UnixMilli) Signed {
 	return p.SignRaw(statement.AppendProof(nil, fact.Proof{Pin: p.id, Challenge: c, Time: at}))
 }
 
-// Count signs a report of the steps in consecutive quarter hours, the first of which is given; there must be 1 to 32 of
-// them. It takes the next counter.
+// Count signs a step report and increments the pin's counter. The steps slice must hold 1 to 32 step counts for consecutive quarter hours.
+// The argument named first is the quarter hour of steps[0].
 func (p *Pin) Count(first Slot, steps []uint16) Signed {
 	p.counter++
 	return p.SignRaw(statement.AppendStepReport(nil, fact.StepReport{Pin: p.id, Counter: p.counter, FirstSlot: first, Steps: steps}))
 }
 
-// SignRaw signs any bytes, as a pin with a bug or in wrong hands would.
+// SignRaw signs arbitrary bytes without checking that they are a valid statement. Use it to simulate a faulty or compromised pin.
 func (p *Pin) SignRaw(raw []byte) Signed {
 	return Signed{Statement: raw, Signature: statement.Sign(p.private, raw)}
 }
 
-// Signed is what a pin signed: a half of a tap (72 bytes), a step report (26 to 88) or a proof of possession (52), and its
-// signature.
+// Signed is a statement together with the pin's signature.
 type Signed struct {
+	// Statement is an encoded half (72 bytes), step report (26 to 88 bytes) or proof of possession (52 bytes).
 	Statement []byte
+	// Signature is the pin's signature over Statement.
 	Signature Signature
 }
 
-// Verify returns an error if the statement is none, names another pin than that of the key, or is not signed with it.
+// Verify checks the statement against a pin's public key. It returns an error if the statement is malformed, names a different pin as its
+// author, or has an invalid signature.
 func (s Signed) Verify(key PublicKey) error {
 	author, err := s.Author()
 	switch {
@@ -87,7 +91,8 @@ func (s Signed) Verify(key PublicKey) error {
 	return nil
 }
 
-// Author returns the pin that the statement says it is of, or an error if it is no statement.
+// Author returns the id of the pin that the statement names as its author. It does not verify the signature. It returns an error if the
+// statement is malformed.
 func (s Signed) Author() (PinID, error) {
 	kind, err := statement.KindOf(s.Statement)
 	if err != nil {
@@ -106,31 +111,33 @@ func (s Signed) Author() (PinID, error) {
 	}
 }
 
-// Hello is what a pin says first in a tap.
+// Hello is the first message that each pin sends in a tap.
 type Hello struct {
-	Pin   PinID
-	Nonce Nonce
-	Key   PublicKey
+	Pin   PinID     // sender's id
+	Nonce Nonce     // sender's nonce for this tap
+	Key   PublicKey // sender's public key
 }
 
-// Side is one pin's side of one tap.
+// Side holds one pin's state during one tap. Create it with [Pin.Approach].
 type Side struct {
 	pin     *Pin
 	counter Counter
 	hello   Hello
 }
 
-// Approach begins a tap on this pin's side. It takes the next counter; all that follows changes nothing in the pin.
+// Approach starts a tap and returns this pin's side of it. Approach increments the pin's counter. The remaining steps of the tap do not
+// modify the pin.
 func (p *Pin) Approach() *Side {
 	p.counter++
 	nonce := Nonce(derive(p.secret, "nonce", uint64(p.counter))[:len(Nonce{})])
 	return &Side{pin: p, counter: p.counter, hello: Hello{Pin: p.id, Nonce: nonce, Key: p.public}}
 }
 
-// Hello returns what the pin sends first.
+// Hello returns the message that this pin sends to the other pin at the start of the tap.
 func (s *Side) Hello() Hello { return s.hello }
 
-// Sign returns the pin's half, once the other's hello is there. The time must not be negative.
+// Sign returns this pin's signed half, given the other pin's [Hello] message. It fails if that message carries this pin's own id, or an id
+// that does not match the message's key. The timestamp must not be negative.
 func (s *Side) Sign(peer Hello, at UnixMilli) (Signed, error) {
 	if peer.Pin == s.hello.Pin {
 		return Signed{}, errors.New("tap: the peer's hello has this pin's own id")
@@ -144,7 +151,8 @@ func (s *Side) Sign(peer Hello, at UnixMilli) (Signed, error) {
 	})), nil
 }
 
-// Check verifies the other pin's half of this tap.
+// Check verifies the other pin's half. It returns an error unless the half belongs to this tap and is signed with the key in peer, the
+// other pin's [Hello] message.
 func (s *Side) Check(peer Hello, half Signed) error {
 	h, err := statement.ParseHalf(half.Statement)
 	if err != nil {
@@ -159,8 +167,8 @@ func (s *Side) Check(peer Hello, half Signed) error {
 	return nil
 }
 
-// Tap lets two pins that have approached each other say hello and sign their halves, each by its own clock, and check
-// each other's. Both phones may deliver both halves.
+// Tap performs a complete tap between two sides from [Pin.Approach]. The pins exchange hellos, sign their own halves and verify each
+// other's. The times atA and atB are the two pins' clock readings. Either wearer's phone may deliver both halves.
 func Tap(a, b *Side, atA, atB UnixMilli) (halfA, halfB Signed, err error) {
 	if halfA, err = a.Sign(b.Hello(), atA); err != nil {
 		return Signed{}, Signed{}, err

@@ -26,11 +26,11 @@ const (
 // Offer invites another pin to a QR tap. One phone shows it as a QR code or shares it as a link, and the other answers
 // with [Pin.Connect]. docs/reference/qr-taps.md describes the whole exchange.
 type Offer struct {
-	Pin   PinID
-	Nonce Nonce
+	Pin   PinID // pin that created the offer
+	Nonce Nonce // that pin's nonce for the tap
 }
 
-// String returns the offer's 34 characters: its version, pin and nonce in unpadded base64url.
+// String encodes the offer's format version, pin id and nonce as 34 characters of unpadded base64url.
 func (o Offer) String() string {
 	return base64.RawURLEncoding.EncodeToString(slices.Concat([]byte{offerVersion}, o.Pin[:], o.Nonce[:]))
 }
@@ -40,7 +40,8 @@ func (o Offer) Link(origin string) string {
 	return strings.TrimRight(origin, "/") + "/" + offerFragment + o.String()
 }
 
-// ParseOffer reads a bare offer, or the first offer link in the text. It does not check the link's host.
+// ParseOffer parses an offer, given either in the form that [Offer.String] returns or as the first offer link in the text. It does not
+// check the link's host.
 func ParseOffer(text string) (Offer, error) {
 	code := strings.TrimSpace(text)
 	if _, rest, isLink := strings.Cut(code, offerFragment); isLink {
@@ -63,7 +64,8 @@ func notBase64URL(c rune) bool {
 	return (c < 'A' || c > 'Z') && (c < 'a' || c > 'z') && (c < '0' || c > '9') && c != '-' && c != '_'
 }
 
-// Offer returns an offer dated at. It needs no network and does not change the pin, so there is nothing to store.
+// Offer creates an offer for a QR tap, stamped with the given time. It needs no network and does not modify the pin, so there is nothing to
+// store.
 func (p *Pin) Offer(at UnixMilli) Offer { return Offer{Pin: p.id, Nonce: p.qrNonce(at)} }
 
 // qrNonce returns 48 bits of the time, the low 16 bits of the counter, and a 64-bit MAC of both.
@@ -78,8 +80,8 @@ func (p *Pin) stampNonce(stamp uint64) Nonce {
 	return Nonce(mac.Sum(b))
 }
 
-// Issued reports whether this pin created the nonce with [Pin.Offer] or [Pin.Connect], and at what time. It also works
-// after [RestorePin]. Nonces do not expire, because a phone may deliver a scan hours later.
+// Issued reports whether this pin created the nonce with [Pin.Offer] or [Pin.Connect], and at what time. It also works after [RestorePin].
+// Nonces do not expire, because a phone that scanned an offer may deliver its half hours later.
 func (p *Pin) Issued(nonce []byte) (at UnixMilli, ok bool) {
 	if len(nonce) != len(Nonce{}) {
 		return 0, false
@@ -91,8 +93,8 @@ func (p *Pin) Issued(nonce []byte) (at UnixMilli, ok bool) {
 	return UnixMilli(stamp >> 16), true
 }
 
-// Connect signs this pin's half for a scanned offer. Call it only after the wearer agrees, then pass the half to
-// [Session.Deliver]. It takes the next counter. The time must not be negative.
+// Connect signs this pin's half for a scanned offer and increments the pin's counter. Call it only after the wearer agrees, then pass the
+// half to [Session.Deliver]. It fails if the offer is the pin's own. The timestamp must not be negative.
 func (p *Pin) Connect(o Offer, at UnixMilli) (Signed, error) {
 	if o.Pin == p.id {
 		return Signed{}, errors.New("connect: this is the pin's own offer: scan the other person's code")
@@ -101,8 +103,8 @@ func (p *Pin) Connect(o Offer, at UnixMilli) (Signed, error) {
 	return p.signQR(o.Pin, p.qrNonce(at), o.Nonce, at), nil
 }
 
-// Accept signs the half that answers a request from [Session.TapRequests]. Delivering it forms the friendship. It fails
-// if this pin did not issue the request's nonce. It takes the next counter. The time must not be negative.
+// Accept signs the half that accepts a request from [Session.TapRequests], and increments the pin's counter. Delivering the half forms the
+// friendship. Accept fails if the request does not respond to one of this pin's offers. The timestamp must not be negative.
 func (p *Pin) Accept(r *gatewayv1.TapRequest, at UnixMilli) (Signed, error) {
 	peer, err := ParsePinID(r.GetPin())
 	if err != nil {
@@ -121,17 +123,21 @@ func (p *Pin) signQR(peer PinID, nonce, peerNonce Nonce, at UnixMilli) Signed {
 	}))
 }
 
-// PreviewTap describes the wearer who made the offer, for display before [Pin.Connect]. UNKNOWN_PEER means that the
-// offer's pin is not in use at this event, and QR_TAPS_OFF that the rules do not enable QR taps.
+// PreviewTap describes the wearer who created an offer, so that the app can show that wearer before calling [Pin.Connect]. It fails with
+// reason UNKNOWN_PEER if the offer's pin is not in use at this event, and with reason QR_TAPS_OFF if the rules disable QR taps. A non-zero
+// minSeq makes the call wait until the result reflects the log up to that sequence.
 func (s *Session) PreviewTap(ctx context.Context, o Offer, minSeq uint64) (*gatewayv1.PreviewTapResponse, error) {
 	r, err := gatewayv1.NewQRServiceClient(s).PreviewTap(ctx, gatewayv1.PreviewTapRequest_builder{Pin: o.Pin.String(), MinSeq: minSeq}.Build())
 	return r, callError(err)
 }
 
-// TapRequests yields the requests to the session's pin, newest first, until the first error. Call it for the first face
-// of [Session.Watch], after a watch error and whenever tap_request_seq grows, with the larger of the face's seq and
-// tap_request_seq as minSeq. Anyone can invent a request: show only those whose peer_nonce passes [Pin.Issued], and
-// badge requests if the app supports [Pin.AcceptBadge].
+// TapRequests yields the pending QR tap requests addressed to the session's pin, newest first. An error ends the iteration.
+//
+// Call it when [Session.Watch] yields its first face, after a watch error, and whenever the face's tap_request_seq grows. Pass the larger
+// of the face's seq and tap_request_seq as minSeq.
+//
+// Anyone can forge a request. Show only the requests whose peer_nonce [Pin.Issued] recognises, and badge requests if the app supports
+// [Pin.AcceptBadge].
 func (s *Session) TapRequests(ctx context.Context, minSeq uint64) iter.Seq2[*gatewayv1.TapRequest, error] {
 	return func(yield func(*gatewayv1.TapRequest, error) bool) {
 		b := gatewayv1.ListTapRequestsRequest_builder{MinSeq: minSeq, PageSize: 500}

@@ -9,8 +9,8 @@ import (
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
-// Report has the gateway build the event report, and yields its progress, the chunks of its files and finally its totals. An error
-// ends the sequence. It requires the audit or direct role.
+// Report asks the gateway to build the event report. It yields progress updates, chunks of the report's files and finally the totals. An
+// error ends the iteration. It requires the audit or direct role.
 func (o *Operator) Report(ctx context.Context, req *gatewayv1.BuildReportRequest) iter.Seq2[*gatewayv1.BuildReportResponse, error] {
 	return func(yield func(*gatewayv1.BuildReportResponse, error) bool) {
 		ctx, cancel := context.WithCancel(ctx)

@@ -18,44 +18,47 @@ import (
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
-// App is a program that speaks for a wearer. It has a key of its own, without which nobody can use what was meant for it.
+// App is the identity of a program that acts for a wearer. Each app has its own signing key. Challenges and sessions are bound to that key,
+// so no other program can open or renew the app's sessions.
 type App struct {
 	secret [32]byte
 	signer access.Signer
 }
 
-// NewApp makes a new one.
+// NewApp returns an App with a new random key.
 func NewApp() *App {
 	var secret [32]byte
 	_, _ = rand.Read(secret[:]) // never fails
 	return RestoreApp(secret)
 }
 
-// RestoreApp returns the app that had this [App.Secret].
+// RestoreApp recreates an App from the value that [App.Secret] returned.
 func RestoreApp(secret [32]byte) *App { return &App{secret, access.NewSigner(secret)} }
 
-// Secret returns all that makes the app this app: keep it where nobody else reads it.
+// Secret returns the seed of the app's private key, for use with [RestoreApp]. Anyone who has the seed can impersonate the app, so store it
+// securely.
 func (a *App) Secret() [32]byte { return a.secret }
 
-// String returns nothing secret, wherever an app comes to be printed.
+// String returns a fixed placeholder, so that printing an *App does not reveal its secret.
 func (a *App) String() string { return "an app" }
 
-// Begun is the opening of a session that waits for the pin's proof. It can be kept, and used by a program that was started again.
+// Begun is a sign-in that is waiting for the pin's proof. [Gateway.Begin] returns it, and [Gateway.Open] completes it. A program can store
+// a Begun and complete the sign-in after a restart.
 type Begun struct {
-	// Challenge is what the pin is to sign. Its [Digits] are to be the same on both screens.
+	// Challenge is the value that the pin must sign. The app and the pin must display the same [Digits] for it.
 	Challenge Challenge
-	// Lasts is for how long from now gateways take it.
+	// Lasts is how long the challenge remains valid, measured from the gateway's response.
 	Lasts time.Duration
-	// Ticket is for the gateways alone.
+	// Ticket is an encrypted copy of the challenge, which only gateways can read. [Gateway.Open] sends it back.
 	Ticket []byte
-	// Games names the Games.
+	// Games is the id of the Games that the gateway serves.
 	Games string
-	// Pairs says that the pin is new, and is paired with its wearer so.
+	// Pairs reports whether completing the sign-in also pairs the pin with a wearer. It is false if the pin is already paired.
 	Pairs bool
 }
 
-// Begin asks for a challenge for the pin to sign, so that a session of its wearer can be opened. A pin that is new is paired so
-// with a new wearer.
+// Begin starts a sign-in by requesting a challenge for the pin to sign. Pass the result and the pin's proof to [Gateway.Open]. If the pin
+// is not paired yet, Open pairs it with a new wearer.
 func (g *Gateway) Begin(ctx context.Context, app *App, pin PinID) (Begun, error) {
 	begun, err := g.gateway.BeginPairing(ctx, gatewayv1.BeginPairingRequest_builder{Pin: pin.String(), AppKey: app.signer.JWK()}.Build())
 	if ReasonOf(err) != gatewayv1.Reason_REASON_PAIRED_ELSEWHERE {
@@ -65,8 +68,8 @@ func (g *Gateway) Begin(ctx context.Context, app *App, pin PinID) (Begun, error)
 	return begunOf(begun, false, err)
 }
 
-// BeginWithCode asks for a challenge for a new pin to sign, so that it is paired with the wearer for whom an operator gave out the
-// one-time code.
+// BeginWithCode is like [Gateway.Begin], but pairs a new pin with an existing wearer. The code comes from [Operator.PairingCode] and
+// identifies that wearer.
 func (g *Gateway) BeginWithCode(ctx context.Context, app *App, pin PinID, code string) (Begun, error) {
 	begun, err := g.gateway.BeginPairing(ctx, gatewayv1.BeginPairingRequest_builder{Pin: pin.String(), AppKey: app.signer.JWK(), Code: code}.Build())
 	return begunOf(begun, true, err)
@@ -84,7 +87,8 @@ func begunOf(r *gatewayv1.Begun, pairs bool, err error) (Begun, error) {
 	}, nil
 }
 
-// Open opens the session for which the pin has signed the challenge. Again is no error. With CHALLENGE_EXPIRED, begin again.
+// Open completes a sign-in and returns the new session. The proof is the pin's signed statement for begun.Challenge. Open is idempotent. If
+// it fails with reason CHALLENGE_EXPIRED, start again with [Gateway.Begin].
 func (g *Gateway) Open(ctx context.Context, app *App, begun Begun, proof Signed) (*Session, error) {
 	call := g.gateway.OpenSession
 	if begun.Pairs {
@@ -115,7 +119,8 @@ func (g *Gateway) open(app *App, begun Begun, proof Signed, call func(*gatewayv1
 	return s, nil
 }
 
-// RegisterSoftwarePin admits a pin whose key the app holds, for a one-time code of an operator.
+// RegisterSoftwarePin adds a software pin to the roster, using a one-time code from [Operator.PinCode]. It is idempotent. Afterwards, pair
+// the pin with [Gateway.Enter].
 func (g *Gateway) RegisterSoftwarePin(ctx context.Context, key PublicKey, code string) error {
 	_, err := g.gateway.RegisterSoftwarePin(ctx, gatewayv1.RegisterSoftwarePinRequest_builder{PublicKey: key[:], Code: code}.Build())
 	return callError(err)
@@ -124,8 +129,9 @@ func (g *Gateway) RegisterSoftwarePin(ctx context.Context, key PublicKey, code s
 // between is the time from one instant to another, both as a gateway tells them.
 func between(from, to int64) time.Duration { return time.UnixMilli(to).Sub(time.UnixMilli(from)) }
 
-// Enter opens a session for a pin that signs at once, as one in software does: prove signs the challenge. It begins again while
-// the gateway is away, and where a challenge has expired, and tells failed of that, if it is not nil.
+// Enter opens a session for a pin that can sign without a button press, such as a software pin. It calls [Gateway.Begin], prove and
+// [Gateway.Open] in turn. After a transient error or an expired challenge, Enter starts again until ctx is done. If failed is not nil,
+// Enter calls it with each error that leads to a retry.
 func (g *Gateway) Enter(ctx context.Context, app *App, pin PinID, prove func(Challenge) Signed, failed func(error)) (s *Session, err error) {
 	err = Persist(ctx, func(ctx context.Context) error {
 		begun, err := g.Begin(ctx, app, pin)
@@ -141,8 +147,9 @@ func (g *Gateway) Enter(ctx context.Context, app *App, pin PinID, prove func(Cha
 	return s, err
 }
 
-// Session is an app's right to speak for a wearer. It renews its access token by itself. Its methods may be called at the same
-// time. It is a connection too, over which each call brings the token, for the generated clients of pinfold/proto.
+// Session makes gateway calls on behalf of one wearer. It renews its access token automatically and is safe for concurrent use.
+//
+// Session implements [grpc.ClientConnInterface], so the generated gRPC clients in pinfold/proto can use it to make authenticated calls.
 type Session struct {
 	kept    Kept
 	seq     uint64
@@ -158,13 +165,14 @@ type Session struct {
 	epoch uint32        // of the log
 }
 
-// Kept is what an app keeps of a session to go on with it when it is started again, beside its own [App.Secret]. It is no secret.
+// Kept is the session state that an app stores in order to call [Gateway.Resume] after a restart. It contains no secrets. The app must also
+// store its [App.Secret].
 type Kept struct {
-	Session SessionID `json:"session"`
-	Wearer  WearerID  `json:"wearer"`
-	Pin     PinID     `json:"pin"`
-	Games   string    `json:"games"`
-	Epoch   uint32    `json:"epoch"`
+	Session SessionID `json:"session"` // session's id
+	Wearer  WearerID  `json:"wearer"`  // wearer that the session acts for
+	Pin     PinID     `json:"pin"`     // pin that opened the session
+	Games   string    `json:"games"`   // id of the Games
+	Epoch   uint32    `json:"epoch"`   // latest known epoch of the log
 }
 
 func keptOf(s *gatewayv1.Session) (k Kept, err error) {
@@ -179,17 +187,19 @@ func keptOf(s *gatewayv1.Session) (k Kept, err error) {
 	return k, nil
 }
 
-// Resume goes on with a session that the app has opened before.
+// Resume recreates a session that app opened earlier, from the state that [Session.Kept] returned. Resume does not contact the gateway. The
+// session requests an access token on its first call.
 func (g *Gateway) Resume(app *App, kept Kept) *Session {
 	s := &Session{kept: kept, gateway: g, app: app, turn: make(chan struct{}, 1), epoch: kept.Epoch}
 	s.calls = gatewayv1.NewGatewayServiceClient(s)
 	return s
 }
 
-// Over returns the same session, over the connection to another gateway.
+// Over returns a copy of the session that makes its calls through g.
 func (s *Session) Over(g *Gateway) *Session { return g.Resume(s.app, s.Kept()) }
 
-// Kept returns what to keep of the session. Where the log was restored its epoch is another one than before.
+// Kept returns the state to store for [Gateway.Resume]. Its Epoch field changes once the session learns that the log was restored from a
+// backup.
 func (s *Session) Kept() Kept {
 	kept := s.kept
 	s.mu.Lock()
@@ -198,16 +208,17 @@ func (s *Session) Kept() Kept {
 	return kept
 }
 
-// String returns which session it is, and nothing secret.
+// String returns a description with the session's id. It contains no secrets.
 func (s *Session) String() string { return "session " + s.kept.Session.String() }
 
-// Wearer returns for whom the session speaks.
+// Wearer returns the id of the wearer that the session acts for.
 func (s *Session) Wearer() WearerID { return s.kept.Wearer }
 
-// Pin returns the pin with which it was opened.
+// Pin returns the id of the pin that opened the session.
 func (s *Session) Pin() PinID { return s.kept.Pin }
 
-// Seq returns where the log holds the pairing, if opening the session was one, else 0: for a minSeq.
+// Seq returns the log sequence of the pairing, if opening the session also paired the pin. Pass it as minSeq to a read that must reflect
+// the pairing. Seq returns 0 if the pin was already paired or the session was resumed.
 func (s *Session) Seq() uint64 { return s.seq }
 
 // take takes up a new access token. It is renewed when a third of its time is left. One that ends at once, by what is said of it,
@@ -230,8 +241,8 @@ func (s *Session) current() (token string, due bool) {
 	return s.token, s.token == "" || !time.Now().Before(s.due)
 }
 
-// AccessToken returns an access token that is good for some minutes, for calls that are made by other means: it goes into the header
-// `authorization: Bearer TOKEN`.
+// AccessToken returns the session's short-lived access token, and renews it first if it is close to expiry. Use it for requests that do not
+// go through this package, in the header "authorization: Bearer TOKEN".
 func (s *Session) AccessToken(ctx context.Context) (string, error) { return s.fresh(ctx) }
 
 // fresh returns an access token. One of those who find it due renews it, and whoever asks meanwhile goes on with the one that
@@ -347,7 +358,8 @@ func withToken(ctx context.Context, token string) context.Context {
 	return metadata.AppendToOutgoingContext(ctx, "authorization", "Bearer "+token)
 }
 
-// Invoke implements [grpc.ClientConnInterface]. A call whose token the gateway does not take is made once more, with another one.
+// Invoke implements [grpc.ClientConnInterface]. It adds the session's access token to a unary call. If the gateway rejects the token,
+// Invoke renews it and retries the call once.
 func (s *Session) Invoke(ctx context.Context, method string, args, reply any, options ...grpc.CallOption) error {
 	for again := false; ; again = true {
 		token, err := s.fresh(ctx)
@@ -364,8 +376,8 @@ func (s *Session) Invoke(ctx context.Context, method string, args, reply any, op
 	}
 }
 
-// NewStream implements [grpc.ClientConnInterface]. No stream outlives the token with which it began: it ends with TOKEN_EXPIRED,
-// and the next one begins with another token.
+// NewStream implements [grpc.ClientConnInterface]. It adds the session's access token to a streaming call. When that token expires, the
+// stream fails with reason TOKEN_EXPIRED. The caller can then open a new stream, which uses a renewed token.
 func (s *Session) NewStream(ctx context.Context, desc *grpc.StreamDesc, method string, options ...grpc.CallOption) (grpc.ClientStream, error) {
 	token, err := s.fresh(ctx)
 	if err != nil {
@@ -394,8 +406,9 @@ func (t tokenStream) RecvMsg(m any) error {
 	return err
 }
 
-// BeginAnother asks for a challenge for another pin to sign, so that it is paired with the wearer too. The session that
-// [Gateway.Open] then opens is that pin's.
+// BeginAnother starts pairing an additional pin with the wearer, by requesting a challenge for that pin to sign. Pass the result and the
+// pin's proof to [Session.Open], which returns a separate session for the new pin. In a young session, BeginAnother fails with reason
+// YOUNG_SESSION: see [WaitOf].
 func (s *Session) BeginAnother(ctx context.Context, pin PinID) (Begun, error) {
 	var begun *gatewayv1.Begun
 	err := s.consent(access.PairAnother, pin.String(), func(consent string) (err error) {
@@ -407,18 +420,19 @@ func (s *Session) BeginAnother(ctx context.Context, pin PinID) (Begun, error) {
 	return begunOf(begun, true, err)
 }
 
-// Open opens the session of another pin that [Session.BeginAnother] has begun.
+// Open completes a pairing that [Session.BeginAnother] started, and returns a new session for the added pin.
 func (s *Session) Open(ctx context.Context, begun Begun, proof Signed) (*Session, error) {
 	return s.gateway.Open(ctx, s.app, begun, proof)
 }
 
-// End ends the session, for ever.
+// End permanently ends this session, which signs the app out.
 func (s *Session) End(ctx context.Context) error {
 	_, err := s.calls.EndSession(ctx, &gatewayv1.EndSessionRequest{})
 	return callError(err)
 }
 
-// EndOther ends another session of the wearer.
+// EndOther permanently ends another session of the same wearer. If the calling session is young, the call fails with reason YOUNG_SESSION
+// and the act is delayed: see [WaitOf].
 func (s *Session) EndOther(ctx context.Context, other SessionID) error {
 	return s.consent(access.EndSession, other.String(), func(consent string) error {
 		_, err := s.calls.EndSession(ctx, gatewayv1.EndSessionRequest_builder{Session: other.String(), Consent: consent}.Build())
@@ -426,8 +440,11 @@ func (s *Session) EndOther(ctx context.Context, other SessionID) error {
 	})
 }
 
-// ReportLost retires a pin of the wearer, and ends its sessions, and so with the pins that those have paired. If it is the session's own,
-// the session can pair another pin, export and erase, and nothing else.
+// ReportLost retires one of the wearer's pins and ends that pin's sessions. It does the same for the pins that those sessions added to the
+// account. If the lost pin opened the calling session, that session stays open, but it can only pair another pin, export the wearer's data
+// or erase the wearer.
+//
+// If the calling session is young, the call fails with reason YOUNG_SESSION and the act is delayed: see [WaitOf].
 func (s *Session) ReportLost(ctx context.Context, pin PinID) error {
 	return s.consent(access.ReportLost, pin.String(), func(consent string) error {
 		_, err := s.calls.ReportLost(ctx, gatewayv1.ReportLostRequest_builder{Pin: pin.String(), Consent: consent}.Build())

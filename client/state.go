@@ -13,10 +13,11 @@ import (
 	tapv1 "pinfold/proto/pinfold/tap/v1"
 )
 
-// Topic names a part of a [State].
+// Topic names a part of a [State], such as the friend list, to which [Session.Updates] can subscribe.
 type Topic string
 
-// The topics. TopicBrand has no data: it reports that the event's branding must be loaded again.
+// These are the topics to which [Session.Updates] can subscribe. Each corresponds to the [State] field of the same name, except TopicBrand.
+// TopicBrand carries no data: it signals that the app must reload the event's branding with [Gateway.Look].
 const (
 	TopicFace     Topic = "face"
 	TopicAwards   Topic = "awards"
@@ -30,35 +31,37 @@ const (
 	TopicBrand    Topic = "brand"
 )
 
-// State is a snapshot of a wearer's data from [Session.Updates]. A topic is nil until it has arrived. Snapshots share their
-// unchanged parts, so do not modify them.
+// State is a snapshot of a wearer's data from [Session.Updates]. A topic's field is nil until the topic has first been received. Snapshots
+// share their unchanged parts, so do not modify them.
 type State struct {
-	Face    *gatewayv1.Face
-	Awards  *rewardsv1.GetAwardsResponse
-	Days    *stepsv1.ListDaysResponse
-	Card    *gatewayv1.MyCard
-	Design  *gatewayv1.MyDesign
-	Account *gatewayv1.AccountState
-	Games   *gatewayv1.GetGamesResponse
-	// Friends is keyed by wearer id.
+	Face    *gatewayv1.Face              // data that the pin displays
+	Awards  *rewardsv1.GetAwardsResponse // medals and backgrounds earned
+	Days    *stepsv1.ListDaysResponse    // daily step totals
+	Card    *gatewayv1.MyCard            // wearer's own card
+	Design  *gatewayv1.MyDesign          // design of the wearer's enamel pin
+	Account *gatewayv1.AccountState      // state of the wearer's account
+	Games   *gatewayv1.GetGamesResponse  // id and schedule of the Games
+	// Friends holds the wearer's friends, keyed by wearer id.
 	Friends map[string]*tapv1.Friend
-	// Requests is keyed by the author's wearer id. Anyone can invent a request: show only badge requests, and those whose
-	// peer_nonce passes [Pin.Issued].
+	// Requests holds the pending tap requests, keyed by the sender's wearer id. Anyone can forge a request, so show only badge requests and
+	// the requests whose peer_nonce [Pin.Issued] recognises.
 	Requests map[string]*gatewayv1.TapRequest
 
 	// Changed is the difference from the previous snapshot. It is empty after a reconnect that missed nothing.
 	Changed Changes
 
-	// Versions, Seq and Epoch let a new stream continue from this snapshot.
+	// Versions, Seq and Epoch record each topic's version and the snapshot's position in the log. [Session.Updates] uses them to resume
+	// from this snapshot.
 	Versions map[string]string
 	Seq      uint64
 	Epoch    uint32
 }
 
-// Changes lists what differs between two states, in sorted order.
+// Changes lists the differences between two consecutive [State] snapshots. Each list is sorted.
 type Changes struct {
+	// Topics holds the topics that changed.
 	Topics []Topic
-	// Friends and Requests hold the keys that were added, changed or removed.
+	// Friends and Requests hold the wearer ids whose entries in State.Friends and State.Requests were added, changed or removed.
 	Friends, Requests []string
 }
 

@@ -10,8 +10,8 @@ import (
 	"google.golang.org/grpc/credentials/insecure"
 )
 
-// TrustCA returns the option of [Dial] for a gateway whose certificate is signed by an authority of the organisers' own, and
-// by none that this machine knows: one of those in the file, in PEM. With it, a gateway on loopback is spoken to by TLS too.
+// TrustCA returns a [Dial] option that trusts the CA certificates in the PEM file at path instead of the system's roots. Use it if the
+// organisers' own certificate authority signed the gateway's certificate. The option also enables TLS for loopback addresses.
 func TrustCA(path string) (grpc.DialOption, error) {
 	trusted, err := credentials.NewClientTLSFromFile(path, "")
 	if err != nil {

@@ -11,18 +11,20 @@ import (
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
-// Updates yields the wearer's current state, and the new state after each change, until the caller stops or the context ends. It
-// starts from an earlier state of this session, or from the zero State, and transfers only the topics that differ. Without topics,
-// it watches all of them.
+// Updates yields the wearer's current state, and then the new state after each change, until the caller stops or ctx is done. The from
+// argument is an earlier state of this session, or the zero State. The gateway sends only the topics that differ from that state. If no
+// topics are given, Updates subscribes to all of them.
 //
-// An error comes with the latest state. If the error [Passes] and the caller continues, Updates reconnects after a backoff of up to
-// 1 s and catches up. Any other error, such as SESSION_ENDED, ends the sequence. An expired token is renewed without an error.
+// An error is yielded together with the latest state. If the error is transient (see [Passes]) and the caller continues, Updates reconnects
+// after a backoff of up to 1 s and catches up. Any other error, such as SESSION_ENDED, ends the iteration. An expired access token is
+// renewed without an error.
 func (s *Session) Updates(ctx context.Context, from State, topics ...Topic) iter.Seq2[State, error] {
 	return s.updates(ctx, from, subscription{topics: topics})
 }
 
-// UpdatesWithBadges is like [Session.Updates], for an app that shows badge requests and answers them with [Pin.AcceptBadge]. If the
-// session's pin is a phone pin, people who scan the wearer's badges are directed to it from now on, even while the app is closed.
+// UpdatesWithBadges is like [Session.Updates], for an app that shows badge requests and accepts them with [Pin.AcceptBadge]. If the
+// session's pin is a phone pin, the call also makes that pin the recipient of requests from people who scan the wearer's badges. The pin
+// remains the recipient while the app is closed.
 func (s *Session) UpdatesWithBadges(ctx context.Context, from State, topics ...Topic) iter.Seq2[State, error] {
 	return s.updates(ctx, from, subscription{topics: topics, badgeRequests: true})
 }

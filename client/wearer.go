@@ -23,8 +23,8 @@ import (
 // one. A gateway waits 10 s each time.
 const restoredAfter = 3
 
-// Deliver hands in what pins signed, at most [MaxUpload] halves and step reports of any pins. There is one answer for each
-// statement, in their order; see [Refusal].
+// Deliver uploads at most [MaxUpload] halves and step reports to the gateway. The statements may come from any pins. The response has one
+// result per statement, in the same order. A nil error does not mean that every statement was accepted: check each result with [Refusal].
 func (s *Session) Deliver(ctx context.Context, statements ...Signed) (*gatewayv1.DeliverResponse, error) {
 	var b gatewayv1.DeliverRequest_builder
 	for _, one := range statements {
@@ -40,17 +40,22 @@ func (s *Session) Deliver(ctx context.Context, statements ...Signed) (*gatewayv1
 	return r, nil
 }
 
-// Face returns all that the wearer's pin shows: friends, medal, backgrounds, what comes next, and the steps of today.
+// Face returns everything that the wearer's pin displays: the friend count, medal, backgrounds, next unlocks and today's steps. A non-zero
+// minSeq makes the call wait until the result reflects the log up to that sequence.
 func (s *Session) Face(ctx context.Context, minSeq uint64) (*gatewayv1.Face, error) {
 	face, err := s.calls.GetFace(ctx, gatewayv1.GetFaceRequest_builder{MinSeq: minSeq}.Build())
 	return face, callError(err)
 }
 
-// Watch yields the wearer's face as it is, and again each time it has changed, until the caller has enough or the context ends.
-// An error says that the watch was interrupted: if the caller goes on, it is begun again after a backoff of up to 1 s, as soon
-// as the gateway is there. That an access token has ended is none: the watch goes on with the next one. What it yields does not
-// go back, unless the log was restored: where the gateway says three times in a row that the log does not reach what was seen,
-// it begins with what there is.
+// Watch yields the wearer's current face, and then the new face after each change, until the caller stops or ctx is done. The first face
+// reflects the log at least up to the sequence minSeq.
+//
+// An error means that the stream was interrupted. If the caller continues, Watch reconnects after a backoff of up to 1 s, as soon as the
+// gateway is available. It does so after any error, so the caller should stop on a permanent one such as SESSION_ENDED. An expired access
+// token is renewed without an error.
+//
+// Watch never yields a face older than the previous one, unless the log was restored from a backup. Watch assumes a restore if the gateway
+// reports SEQ_NOT_REACHED three times with no face in between. It then continues from the gateway's current state.
 func (s *Session) Watch(ctx context.Context, minSeq uint64) iter.Seq2[*gatewayv1.Face, error] {
 	return func(yield func(*gatewayv1.Face, error) bool) {
 		failures, unreached := 0, 0
@@ -105,7 +110,8 @@ func (s *Session) watch(ctx context.Context, from *gatewayv1.GetFaceRequest, awa
 	return callError(err)
 }
 
-// Friends yields the wearer's friends, the newest first, until the first error.
+// Friends yields the wearer's friends, newest first. An error ends the iteration. A non-zero minSeq makes the call wait until the list
+// reflects the log up to that sequence.
 func (s *Session) Friends(ctx context.Context, minSeq uint64) iter.Seq2[*tapv1.Friend, error] {
 	return s.friends(ctx, minSeq, false)
 }
@@ -135,7 +141,8 @@ func (s *Session) friends(ctx context.Context, minSeq uint64, details bool) iter
 	}
 }
 
-// Awards returns what the wearer has earned, medals and backgrounds, and what comes next.
+// Awards returns the medals and backgrounds that the wearer has earned, and the next ones to unlock. A non-zero minSeq makes the call wait
+// until the result reflects the log up to that sequence.
 func (s *Session) Awards(ctx context.Context, minSeq uint64) (*rewardsv1.GetAwardsResponse, error) {
 	awards, err := s.calls.GetAwards(ctx, rewardsv1.GetAwardsRequest_builder{MinSeq: minSeq}.Build())
 	return awards, callError(err)

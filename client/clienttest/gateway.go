@@ -1,4 +1,7 @@
-// Package clienttest has a gateway that lets apps in, for tests of what speaks to one.
+// Package clienttest provides an in-memory fake gateway for testing code that calls a Pinfold gateway.
+//
+// [New] creates a [Gateway] that implements pairing, sessions and pin registration. A test embeds it in its own type to implement further
+// calls. [Serve] then runs that type in the test's process and returns a connection for [pinfold/client.New].
 package clienttest
 
 import (
@@ -27,24 +30,27 @@ import (
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
-// Games are those of every Gateway.
+// Games is the id of the Games that every fake [Gateway] serves.
 const Games = "test"
 
-// Gateway lets apps in as a real one does, behind the same gate, with tickets and tokens that the same code makes and checks. It
-// keeps what it knows in memory. A test's own gateway embeds it, and answers the other calls. Each call has its turn, but for
-// streams, so that it may use the fields; the test does within Look and Change.
+// Gateway is a fake gateway that stores its state in memory. It authenticates apps with the same access checks, tickets and tokens as a
+// real gateway. To implement further calls, embed a *Gateway in another type. Create one with [New].
+//
+// Unary handlers run one at a time under the lock of the embedded [linktest.Seen], so they may access the fields directly. Stream handlers
+// and the test itself must access the fields inside Look or Change.
 type Gateway struct {
 	linktest.Seen
 	gatewayv1.UnimplementedGatewayServiceServer
 	gatewayv1.UnimplementedOperatorServiceServer
 
-	Epoch   uint32                        // of its log
-	Ahead   time.Duration                 // by how much its clock is ahead of this process's
-	Keys    map[fact.PinID]fact.PublicKey // of registered pins; what others sign is taken unseen
-	Wearers map[fact.PinID]fact.WearerID  // of pins that are paired
-	Calls   map[string]int                // how often each method was called
-	// Fault, if not nil, returns the error of a call: it is asked before the call has any effect, and once more after it, when
-	// the answer can still be lost.
+	Epoch   uint32                        // epoch of the simulated log
+	Ahead   time.Duration                 // how far the gateway's clock is ahead of the local clock
+	Keys    map[fact.PinID]fact.PublicKey // keys of registered pins; other pins' signatures are accepted unverified
+	Wearers map[fact.PinID]fact.WearerID  // wearer of each paired pin
+	Calls   map[string]int                // number of calls, by method name
+	// Fault, if not nil, injects errors into calls. It is called twice per call. Before the handler runs (after is false), an error fails
+	// the call without any effect. Once the handler has succeeded (after is true), an error simulates a lost response. For a stream, Fault
+	// is called both times before the handler runs.
 	Fault func(method string, after bool) error
 
 	sessions map[fact.SessionID]*session
@@ -57,7 +63,7 @@ type session struct {
 	renewals     map[[16]byte]bool // that were granted
 }
 
-// New returns a gateway that knows no pin yet.
+// New returns a fake gateway in epoch 1, with no pins and no sessions.
 func New() *Gateway {
 	return &Gateway{
 		Epoch: 1, Keys: map[fact.PinID]fact.PublicKey{}, Wearers: map[fact.PinID]fact.WearerID{}, Calls: map[string]int{},
@@ -65,7 +71,7 @@ func New() *Gateway {
 	}
 }
 
-// Server is a test's own gateway, which embeds a *Gateway.
+// Server is a fake gateway that [Serve] and [Listen] can run. It is implemented by [*Gateway] and by any type that embeds one.
 type Server interface {
 	gatewayv1.GatewayServiceServer
 	gatewayv1.OperatorServiceServer
@@ -74,7 +80,8 @@ type Server interface {
 
 func (g *Gateway) gateway() *Gateway { return g }
 
-// Serve serves a gateway within this process until the test ends, and returns a connection to it.
+// Serve runs s in the current process and returns an in-memory client connection to it. The server and the connection are closed when the
+// test ends.
 func Serve(t testing.TB, s Server) *grpc.ClientConn {
 	t.Helper()
 	l := Listen(t, s)
@@ -91,7 +98,7 @@ func Serve(t testing.TB, s Server) *grpc.ClientConn {
 	return conn
 }
 
-// Listen serves a gateway within this process until the test ends, and returns where it is dialled.
+// Listen runs s in the current process until the test ends, and returns the in-memory listener to dial.
 func Listen(t testing.TB, s Server) *bufconn.Listener {
 	t.Helper()
 	g := s.gateway()
@@ -188,14 +195,15 @@ func ended(code codes.Code) error {
 	return serve.Errorf(code, gatewayv1.Reason_REASON_SESSION_ENDED, "session: ended")
 }
 
-// EndAll ends all sessions, at once, as those of a retired pin. It is called within Change.
+// EndAll immediately ends all sessions, as if their pins had been retired. Call it inside Change, which holds the gateway's lock.
 func (g *Gateway) EndAll() {
 	for _, s := range g.sessions {
 		s.ended = true
 	}
 }
 
-// Operator returns the token of an operator who registers pins. It is for client.Gateway.Operator.
+// Operator returns an operator token with the register role, valid for one hour. Pass the method itself to
+// [pinfold/client.Gateway.Operator] as the token source.
 func (g *Gateway) Operator() (token string, err error) {
 	g.Look(func() {
 		now := g.now()
@@ -206,7 +214,7 @@ func (g *Gateway) Operator() (token string, err error) {
 	return token, err
 }
 
-// RegisterPins implements OperatorService.
+// RegisterPins implements OperatorService. It adds the pins' public keys to g.Keys.
 func (g *Gateway) RegisterPins(_ context.Context, req *gatewayv1.RegisterPinsRequest) (*gatewayv1.RegisterPinsResponse, error) {
 	keys := map[fact.PinID]fact.PublicKey{}
 	for _, p := range req.GetPins() {
@@ -220,12 +228,12 @@ func (g *Gateway) RegisterPins(_ context.Context, req *gatewayv1.RegisterPinsReq
 	return &gatewayv1.RegisterPinsResponse{}, nil
 }
 
-// GetGames implements GatewayService.
+// GetGames implements GatewayService. It returns only the id of the Games, the epoch and the gateway's time.
 func (g *Gateway) GetGames(context.Context, *gatewayv1.GetGamesRequest) (*gatewayv1.GetGamesResponse, error) {
 	return gatewayv1.GetGamesResponse_builder{Games: Games, Epoch: g.Epoch, TimeMs: g.now().UnixMilli()}.Build(), nil
 }
 
-// BeginPairing implements GatewayService. It knows no codes.
+// BeginPairing implements GatewayService. It returns a challenge for an unpaired pin, and ignores any one-time code in the request.
 func (g *Gateway) BeginPairing(ctx context.Context, req *gatewayv1.BeginPairingRequest) (*gatewayv1.Begun, error) {
 	pin, err := fact.ParsePinID(req.GetPin())
 	if err != nil {
@@ -245,7 +253,7 @@ func (g *Gateway) BeginPairing(ctx context.Context, req *gatewayv1.BeginPairingR
 	return g.ticket(access.Pairing, pin, wearer, req.GetAppKey())
 }
 
-// BeginSession implements GatewayService.
+// BeginSession implements GatewayService. It returns a challenge for a paired pin.
 func (g *Gateway) BeginSession(_ context.Context, req *gatewayv1.BeginSessionRequest) (*gatewayv1.Begun, error) {
 	pin, err := fact.ParsePinID(req.GetPin())
 	if err != nil {
@@ -274,7 +282,7 @@ func (g *Gateway) ticket(p access.Purpose, pin fact.PinID, w fact.WearerID, appK
 	}.Build(), nil
 }
 
-// PairPin implements GatewayService.
+// PairPin implements GatewayService. It checks the pin's proof, records the pairing in g.Wearers and opens a session.
 func (g *Gateway) PairPin(_ context.Context, req *gatewayv1.ProveRequest) (*gatewayv1.Session, error) {
 	t, err := g.proven(req, access.Pairing)
 	if err != nil {
@@ -291,7 +299,7 @@ func (g *Gateway) PairPin(_ context.Context, req *gatewayv1.ProveRequest) (*gate
 	return s, err
 }
 
-// OpenSession implements GatewayService.
+// OpenSession implements GatewayService. It checks the proof of a paired pin and opens a session.
 func (g *Gateway) OpenSession(_ context.Context, req *gatewayv1.ProveRequest) (*gatewayv1.Session, error) {
 	t, err := g.proven(req, access.Opening)
 	if err != nil {
@@ -350,7 +358,7 @@ func (g *Gateway) token(s *session) (*gatewayv1.Session, error) {
 	}.Build(), err
 }
 
-// RenewSession implements GatewayService.
+// RenewSession implements GatewayService. It issues a new access token, and rejects a replayed request with reason STALE.
 func (g *Gateway) RenewSession(_ context.Context, req *gatewayv1.RenewSessionRequest) (*gatewayv1.Session, error) {
 	r, err := access.ReadRenewal(req.GetRenewal(), Games, g.Epoch, g.now(), func(id fact.SessionID) (app access.Thumbprint, _ error) {
 		if s := g.sessions[id]; s != nil {
@@ -369,7 +377,7 @@ func (g *Gateway) RenewSession(_ context.Context, req *gatewayv1.RenewSessionReq
 	return g.token(s)
 }
 
-// EndSession implements GatewayService.
+// EndSession implements GatewayService. It ends the session named in the request, or the caller's session if none is named.
 func (g *Gateway) EndSession(ctx context.Context, req *gatewayv1.EndSessionRequest) (*gatewayv1.EndSessionResponse, error) {
 	id := gate.CallerOf(ctx).Token.Session
 	if other := req.GetSession(); other != "" {
@@ -384,7 +392,7 @@ func (g *Gateway) EndSession(ctx context.Context, req *gatewayv1.EndSessionReque
 	return &gatewayv1.EndSessionResponse{}, nil
 }
 
-// ReportLost implements GatewayService. It ends the sessions of the pin, and leaves it at that.
+// ReportLost implements GatewayService. It ends the pin's sessions other than the caller's, but does not retire the pin.
 func (g *Gateway) ReportLost(ctx context.Context, req *gatewayv1.ReportLostRequest) (*gatewayv1.ReportLostResponse, error) {
 	if err := g.consent(ctx, access.ReportLost, req.GetPin(), req.GetConsent()); err != nil {
 		return nil, err
@@ -397,7 +405,7 @@ func (g *Gateway) ReportLost(ctx context.Context, req *gatewayv1.ReportLostReque
 	return &gatewayv1.ReportLostResponse{}, nil
 }
 
-// ExportMe implements GatewayService. The file says who it is.
+// ExportMe implements GatewayService. The exported JSON file contains only the wearer's id.
 func (g *Gateway) ExportMe(ctx context.Context, req *gatewayv1.ExportMeRequest) (*gatewayv1.ExportMeResponse, error) {
 	wearer := gate.CallerOf(ctx).Token.Wearer.String()
 	if err := g.consent(ctx, access.ExportMe, wearer, req.GetConsent()); err != nil {
@@ -406,7 +414,7 @@ func (g *Gateway) ExportMe(ctx context.Context, req *gatewayv1.ExportMeRequest) 
 	return gatewayv1.ExportMeResponse_builder{File: []byte(`{"wearer": "` + wearer + `"}`)}.Build(), nil
 }
 
-// EraseMe implements GatewayService. It ends the sessions of the wearer, and leaves it at that.
+// EraseMe implements GatewayService. It ends the wearer's sessions, but erases nothing else.
 func (g *Gateway) EraseMe(ctx context.Context, req *gatewayv1.EraseMeRequest) (*gatewayv1.EraseMeResponse, error) {
 	wearer := gate.CallerOf(ctx).Token.Wearer
 	if err := g.consent(ctx, access.EraseMe, wearer.String(), req.GetConsent()); err != nil {

@@ -7,9 +7,12 @@ import (
 	"io"
 )
 
-// Largest payloads in bytes, of the phone link and of the others (docs/reference/formats/statements.md#the-tap-protocol; firmware/core/phone.h).
+// These constants are the maximum payload sizes of a frame, in bytes.
 const (
-	MaxMessage  = 512
+	// MaxMessage is the payload limit, in bytes, on the link between a pin and its phone (firmware/core/phone.h).
+	MaxMessage = 512
+	// MaxDatagram is the payload limit, in bytes, on the pin's other links, such as the link between two pins during a tap
+	// (docs/reference/formats/statements.md#the-tap-protocol).
 	MaxDatagram = 244
 )
 
@@ -20,8 +23,9 @@ const (
 	crcSize = 4
 )
 
-// AppendFrame appends the frame of a payload to dst: flag, payload and CRC-32 (IEEE, big-endian) with 0x7E and 0x7D
-// escaped, flag. An empty payload has no frame, and nothing is appended.
+// AppendFrame appends a frame that contains payload to dst, and returns the extended slice. A frame consists of the flag byte 0x7E, the
+// payload, its big-endian CRC-32 (IEEE) and another flag byte. The bytes 0x7E and 0x7D are escaped in the payload and the CRC. If payload
+// is empty, nothing is appended.
 func AppendFrame(dst, payload []byte) []byte {
 	if len(payload) == 0 {
 		return dst
@@ -45,7 +49,8 @@ func appendEscaped(dst, bytes []byte) []byte {
 	return dst
 }
 
-// Decoder finds the frames in a stream of bytes, whatever else is in it. It is the twin of firmware/core/frame.c.
+// Decoder extracts frames from a byte stream, one byte at a time. It skips noise and corrupt frames. It behaves like the firmware's decoder
+// in firmware/core/frame.c.
 type Decoder struct {
 	max     int
 	buffer  []byte
@@ -54,16 +59,17 @@ type Decoder struct {
 	bad     int
 }
 
-// NewDecoder returns a decoder that stands as after a flag and takes payloads of up to max bytes.
+// NewDecoder returns a Decoder that accepts payloads of up to max bytes. The first frame does not need an opening flag byte.
 func NewDecoder(max int) *Decoder {
 	return &Decoder{max: max, buffer: make([]byte, 0, max+crcSize)}
 }
 
-// Bad returns how many frames were dropped: too short, too long, of a wrong CRC, or ended in an escape.
+// Bad returns the number of frames dropped so far. A frame is dropped if it is too short, is too long, has a wrong CRC or ends with an
+// escape byte.
 func (d *Decoder) Bad() int { return d.bad }
 
-// Decode takes one byte and returns the payload of the frame that it ends, or nil. The payload is good until the next
-// call.
+// Decode consumes one byte. If that byte completes a valid frame, Decode returns the frame's payload. Otherwise it returns nil. The payload
+// is valid only until the next call.
 func (d *Decoder) Decode(b byte) []byte {
 	switch {
 	case b == flag:
@@ -98,18 +104,18 @@ func (d *Decoder) close() (payload []byte) {
 	return payload
 }
 
-// Reader reads the frames of a stream.
+// Reader reads frames from an [io.Reader] and skips invalid ones. It is not safe for concurrent use.
 type Reader struct {
 	in      *bufio.Reader
 	decoder *Decoder
 }
 
-// NewReader returns a Reader of frames with payloads of up to max bytes.
+// NewReader returns a Reader that reads frames from r and accepts payloads of up to max bytes.
 func NewReader(r io.Reader, max int) *Reader {
 	return &Reader{in: bufio.NewReader(r), decoder: NewDecoder(max)}
 }
 
-// Next returns the next good frame's payload, good until the next call, or the stream's error.
+// Next returns the payload of the next valid frame, or the error from the underlying reader. The payload is valid only until the next call.
 func (f *Reader) Next() ([]byte, error) {
 	for {
 		b, err := f.in.ReadByte()

@@ -21,20 +21,21 @@ const (
 	answerTimeout = 5 * time.Second
 	// pressTimeout is longer than a pin waits for its button (firmware/core/phone.h).
 	pressTimeout = 70 * time.Second
-	// MaxFetch is the most records that one Fetch returns, and one Acknowledge takes.
+	// MaxFetch is the maximum number of records (statements stored on a pin) in one call to [Phone.Fetch], [Phone.Acknowledge] or
+	// [Phone.MayDrop].
 	MaxFetch = 32
 )
 
-// ErrClosed says that the link to the pin has ended.
+// ErrClosed means that the connection to the pin is closed.
 var ErrClosed = errors.New("the connection to the pin is closed")
 
-// ErrTooLarge says that a request has more bytes than the pin takes. The link goes on.
+// ErrTooLarge means that a request was not sent because it exceeds [MaxMessage] bytes. The connection remains usable.
 var ErrTooLarge = errors.New("pin: the message is too large")
 
-// FaultError is what a pin answered in place of what was asked for.
+// FaultError is an error response from a pin. Its Fault field holds the pin's error code.
 type FaultError struct{ Fault pinv1.Fault }
 
-// Error names the fault.
+// Error returns a description of the pin's error code.
 func (e *FaultError) Error() string {
 	if e.Fault == pinv1.Fault_FAULT_NOT_PRESSED {
 		return "pin: the button was not pressed within a minute"
@@ -42,15 +43,16 @@ func (e *FaultError) Error() string {
 	return "pin: " + e.Fault.String()
 }
 
-// IsFault reports whether the error is that the pin answered with this fault.
+// IsFault reports whether err is or wraps a [*FaultError] with the given error code.
 func IsFault(err error, fault pinv1.Fault) bool {
 	f, ok := errors.AsType[*FaultError](err)
 	return ok && f.Fault == fault
 }
 
-// Phone is a phone at its end of the link. Its methods may be called at the same time, but for two fetches. Each fails with
-// a *FaultError if the pin says so, with ErrClosed once the link has ended, and with context.DeadlineExceeded if the pin
-// is silent.
+// Phone is the phone's end of a connection to a pin. It is safe for concurrent use, except that only one [Phone.Fetch] may run at a time.
+//
+// A request fails with a [*FaultError] if the pin rejects it. The error wraps [ErrClosed] if the connection is closed, and
+// [context.DeadlineExceeded] if the pin does not respond within 5 s. A wait for a button press has a longer timeout.
 type Phone struct {
 	conn      net.Conn
 	announced chan *pinv1.Info
@@ -62,8 +64,8 @@ type Phone struct {
 	waiting map[uint32]chan *pinv1.FromPin
 }
 
-// NewPhone takes over the connection. It begins to number its requests anywhere: what the pin still has to say to a phone that
-// was there before is for a request of that one.
+// NewPhone returns a Phone that takes ownership of conn and starts reading from it. Call [Phone.Close] to release it. Request numbers start
+// at a random value, so that late responses to a previously connected phone are not mistaken for responses to this one.
 func NewPhone(conn net.Conn) *Phone {
 	p := &Phone{
 		conn: conn, announced: make(chan *pinv1.Info, 1), ended: make(chan struct{}), last: rand.Uint32(),
@@ -73,18 +75,18 @@ func NewPhone(conn net.Conn) *Phone {
 	return p
 }
 
-// Close ends the link.
+// Close closes the connection and waits for the goroutine that reads from it to exit.
 func (p *Phone) Close() error {
 	err := p.conn.Close()
 	<-p.ended
 	return err
 }
 
-// Ended is closed when the link has ended.
+// Ended returns a channel that is closed when the connection to the pin has ended.
 func (p *Phone) Ended() <-chan struct{} { return p.ended }
 
-// Announced gives what the pin says by itself: when it has started, and when it holds something new. Of several that
-// nobody took, the last stays.
+// Announced returns a channel that receives the pin's unsolicited status messages. The pin sends one when it starts, stores a new statement
+// or approves a phone. The channel buffers only the latest message.
 func (p *Phone) Announced() <-chan *pinv1.Info { return p.announced }
 
 func (p *Phone) read() {
@@ -241,23 +243,26 @@ func unexpected(m *pinv1.FromPin, want string) error {
 	return fmt.Errorf("pin: unexpected response %v, want %s", m.WhichMessage(), want)
 }
 
-// Hello returns the state of the pin.
+// Hello requests the pin's status, which includes its id, its public key and the number of statements that it stores.
 func (p *Phone) Hello(ctx context.Context) (*pinv1.Info, error) {
 	return p.info(ctx, pinv1.ToPin_builder{Hello: &pinv1.Hello{}})
 }
 
-// SetTime sets the pin's clock, and its zone.
+// SetTime sets the pin's clock and time zone, and returns the pin's status.
 func (p *Phone) SetTime(ctx context.Context, t *pinv1.SetTime) (*pinv1.Info, error) {
 	return p.info(ctx, pinv1.ToPin_builder{SetTime: t})
 }
 
-// TimeOf returns a moment, and the offset of its time zone, of which no change is known.
+// TimeOf converts t into a request for [Phone.SetTime]. The request carries the current UTC offset of t's time zone, but no upcoming change
+// of that offset.
 func TimeOf(t time.Time) *pinv1.SetTime {
 	_, seconds := t.Zone()
 	return pinv1.SetTime_builder{TimeMs: t.UnixMilli(), OffsetQuarters: int32(seconds / (15 * 60))}.Build()
 }
 
-// Fetch returns up to max statements, at most MaxFetch, with record numbers above after, oldest first. None is no error.
+// Fetch returns statements that are stored on the pin, oldest first. It starts after the given record number, or at the oldest statement if
+// that number is 0. It returns at most max statements, and never more than [MaxFetch]. The pin treats a max of 0 as 1. An empty result is
+// not an error.
 func (p *Phone) Fetch(ctx context.Context, max, after uint32) ([]*pinv1.Statement, error) {
 	c, err := p.ask(ctx, pinv1.ToPin_builder{Fetch: pinv1.Fetch_builder{Max: max, After: after}.Build()})
 	if err != nil {
@@ -284,13 +289,14 @@ func (p *Phone) Fetch(ctx context.Context, max, after uint32) ([]*pinv1.Statemen
 	}
 }
 
-// Acknowledge makes the pin forget records, at most MaxFetch, that the gateway stored or refused for good. It asks nobody:
-// what no gateway has stored is then lost.
+// Acknowledge deletes at most [MaxFetch] statements from the pin, by record number, and returns the pin's status. Acknowledge only
+// statements that a gateway has stored or permanently refused. The pin cannot check this, so any other statement is lost.
 func (p *Phone) Acknowledge(ctx context.Context, records ...uint32) (*pinv1.Info, error) {
 	return p.info(ctx, pinv1.ToPin_builder{Acknowledge: pinv1.Acknowledge_builder{Records: records}.Build()})
 }
 
-// MayDrop lets the pin drop records, at most MaxFetch, once it needs room: the gateway refused them, but may take them yet.
+// MayDrop marks at most [MaxFetch] statements, by record number, as the first to delete if the pin's storage fills up. Use it for
+// statements that the gateway has refused but may still accept on a retry. It returns the pin's status.
 func (p *Phone) MayDrop(ctx context.Context, records ...uint32) (*pinv1.Info, error) {
 	return p.info(ctx, pinv1.ToPin_builder{MayDrop: pinv1.MayDrop_builder{Records: records}.Build()})
 }
@@ -321,9 +327,10 @@ func (p *Phone) pressed(ctx context.Context, b pinv1.ToPin_builder, waiting func
 	return c.next(ctx, pressTimeout)
 }
 
-// Prove returns the proof of possession of a challenge, after a press of the button. The pin waits for it when waiting,
-// which may be nil, is called; its error is returned, and the pin waits on. Of the challenge for which the button was pressed
-// last, the same proof comes at once.
+// Prove asks the pin to sign a challenge, waits for the wearer to press the button, and returns the proof of possession.
+//
+// The optional waiting callback runs once the pin prompts for the press. If the callback returns an error, Prove returns that error, and
+// the pin's prompt stays active. If the most recent button press was for the same challenge, the pin returns the same proof immediately.
 func (p *Phone) Prove(ctx context.Context, challenge fact.Challenge, waiting func(*pinv1.PressButton) error) (*pinv1.Proof, error) {
 	m, err := p.pressed(ctx, pinv1.ToPin_builder{Prove: pinv1.Prove_builder{Challenge: challenge[:]}.Build()}, waiting)
 	if err != nil {
@@ -335,7 +342,8 @@ func (p *Phone) Prove(ctx context.Context, challenge fact.Challenge, waiting fun
 	return m.GetProof(), nil
 }
 
-// Wipe makes the pin a new one, after a press of the button as in Prove, and returns the state of the new one.
+// Wipe resets the pin after the wearer presses its button. The pin erases its key and data, and generates a new key and id. Wipe returns
+// the pin's new status. The optional waiting callback runs once the pin prompts for the press.
 func (p *Phone) Wipe(ctx context.Context, waiting func()) (*pinv1.Info, error) {
 	m, err := p.pressed(ctx, pinv1.ToPin_builder{Wipe: &pinv1.Wipe{}}, func(*pinv1.PressButton) error {
 		if waiting != nil {
@@ -352,17 +360,19 @@ func (p *Phone) Wipe(ctx context.Context, waiting func()) (*pinv1.Info, error) {
 	return m.GetInfo(), nil
 }
 
-// SetFace tells the pin what to show.
+// SetFace sends the pin the face to display, and returns the pin's status.
 func (p *Phone) SetFace(ctx context.Context, face *pinv1.SetFace) (*pinv1.Info, error) {
 	return p.info(ctx, pinv1.ToPin_builder{SetFace: face})
 }
 
-// Retire tells the pin that it was retired, or its wearer erased. It says so until the next SetFace.
+// Retire notifies the pin that it was retired or that its wearer was erased, and returns the pin's status. The pin displays that it is
+// retired until the next [Phone.SetFace].
 func (p *Phone) Retire(ctx context.Context) (*pinv1.Info, error) {
 	return p.info(ctx, pinv1.ToPin_builder{Retire: &pinv1.Retire{}})
 }
 
-// ChooseBackground sets what the pin displays and returns what it then does: a sport's id, "" = none.
+// ChooseBackground sets the background that the pin displays, and returns the background now in effect. A background is identified by the
+// id of its sport. The empty string means no background.
 func (p *Phone) ChooseBackground(ctx context.Context, sport string) (string, error) {
 	c, err := p.ask(ctx, pinv1.ToPin_builder{ChooseBackground: pinv1.ChooseBackground_builder{Background: sport}.Build()})
 	if err != nil {

@@ -1,9 +1,11 @@
-// Package phone is what a phone does for a pin: it opens a session for the pin's wearer, with whom it pairs a new pin, carries
-// what the pin signed to a gateway, and tells the pin the time, the zone and the face. `pinfold bridge` is a command over it.
-// docs/reference/phone-link.md says step by step what it does on the link, for who writes it anew.
+// Package phone implements everything that a phone does for a hardware pin. It pairs a new pin, opens a session for the wearer and delivers
+// the pin's statements to a gateway. It also sends the pin the time, the time zone and the face.
 //
-// A phone is a courier. All that must not be lost stays in the pin until a gateway has answered for it; what the phone itself
-// must not forget it keeps in a file for each pin.
+// Fill in a [Config] and call [Run]. The command `pinfold bridge` is a wrapper around this package. To write another implementation, follow
+// the steps in docs/reference/phone-link.md.
+//
+// The phone only relays statements. Each statement stays on the pin until a gateway has stored it or permanently refused it. The phone
+// stores its own state, such as the session, in one file per pin.
 package phone
 
 import (
@@ -21,27 +23,33 @@ import (
 	"pinfold/internal/platform/retry"
 )
 
-// Config is a phone.
+// Config configures the phone that [Run] runs. Gateway, Connect and Memory are required.
 type Config struct {
-	// Gateway is believed in what it says it has stored, and the pin then forgets that. TLS shows that it is the gateway which
-	// answers: where there is none, tell the person so, as `pinfold bridge` does.
+	// Gateway receives the pin's statements. The phone trusts its responses: once the gateway reports a statement as stored, the pin
+	// deletes that statement. Only TLS authenticates the gateway, so warn the user about a plain-text connection, as `pinfold bridge` does.
 	Gateway *client.Gateway
-	// Connect makes the link to the pin, again whenever it has ended.
+	// Connect opens a connection to the pin. [Run] calls it again whenever the connection ends.
 	Connect func(context.Context) (net.Conn, error)
-	// Memory is the folder in which the phone keeps a file for each pin; it makes it if it is not there. Nobody else may be able to
-	// write it.
+	// Memory is the directory in which the phone stores one state file per pin. It is created if it does not exist. Other users must not
+	// have write access to it.
 	Memory string
-	// Operator, if not nil, also does the operators' part and registers the pin: for tests and demonstrations.
+	// Operator, if not nil, is used to register the pin before pairing. Event staff normally do that, so set this field only in tests and
+	// demonstrations.
 	Operator *client.Operator
-	// Entered, if not nil, is told whose pin it is, once there is a session.
+	// Entered, if not nil, is called with the wearer's id each time the phone has opened or resumed a session for the pin.
 	Entered func(client.WearerID)
-	// Press asks the wearer to press the pin's button, if the pin shows the same six digits. It may be nil.
-	Press  func(pin client.PinID, digits string)
-	Logger *slog.Logger // nil = none
+	// Press, if not nil, is called when the pin is waiting for a button press. It should display the six digits and ask the wearer to press
+	// the button only if the pin shows the same digits.
+	Press func(pin client.PinID, digits string)
+	// Logger receives the phone's log messages. If it is nil, they are discarded.
+	Logger *slog.Logger
 
-	Poll      time.Duration    // how often the pin is looked into that has said nothing; 0 = 30 s
-	TimeEvery time.Duration    // how often the pin is told the time; 0 = 10 minutes: its clock may drift by some seconds in a day
-	Now       func() time.Time // the phone's clock; nil = that of this machine
+	// Poll is the interval at which the phone checks the pin for statements, in case a notification from the pin was lost. Zero means 30 s.
+	Poll time.Duration
+	// TimeEvery is the interval at which the phone sets the pin's clock, which can drift by a few seconds a day. Zero means 10 minutes.
+	TimeEvery time.Duration
+	// Now returns the time by the phone's clock. If it is nil, [time.Now] is used.
+	Now func() time.Time
 
 	up func() time.Duration // how long it runs, from any beginning, whatever its clock is set to; nil = as Now says
 }
@@ -49,7 +57,9 @@ type Config struct {
 const (
 	defaultPoll      = 30 * time.Second
 	defaultTimeEvery = 10 * time.Minute
-	// FirstPause is the longest delay before the first retry. The limit doubles with each failure, up to lastPause.
+	// FirstPause is the maximum backoff before the first retry of a connection, a pairing or a refused statement. The maximum doubles with
+	// each failure, up to 5 s. If the gateway sets a time limit for retrying a statement, that statement's backoff can grow to
+	// [Config.Poll] instead.
 	FirstPause = 50 * time.Millisecond
 	lastPause  = 5 * time.Second
 )
@@ -57,7 +67,7 @@ const (
 // linkBackoff spaces the attempts to connect to a pin and to pair it.
 var linkBackoff = retry.Backoff{First: FirstPause, Max: lastPause}
 
-// ErrNoUse marks an error that trying again does not help.
+// ErrNoUse marks a permanent failure, which a retry cannot fix. [Run] stops and returns an error that wraps ErrNoUse.
 var ErrNoUse = errors.New("permanent failure")
 
 // noUse marks an error so.
@@ -77,8 +87,8 @@ func stays(err error) error {
 	return err
 }
 
-// Run serves the pin, connecting again whenever the link ends, until the context ends, which is no error, or an error wraps
-// [ErrNoUse].
+// Run acts as the phone for a pin, and reconnects with backoff whenever the connection to the pin ends. It returns nil when ctx is done. It
+// returns early only after a permanent failure, with an error that wraps [ErrNoUse].
 func Run(ctx context.Context, c Config) error {
 	c.Logger = orElse(c.Logger, slog.New(slog.DiscardHandler))
 	began := time.Now()

@@ -1,4 +1,7 @@
-// Package linktest has a pin in software at its end of the phone link, for tests of what speaks to one.
+// Package linktest provides a fake hardware pin for testing code that uses the phone link.
+//
+// [NewPin] starts a [Pin], and [Pin.Dial] connects to it. [Seen] and [Said] let a test wait for state or output that other goroutines
+// produce.
 package linktest
 
 import (
@@ -17,34 +20,39 @@ import (
 	pinv1 "pinfold/proto/pinfold/pin/v1"
 )
 
-// Pin is a pin in software, which answers as proto/pinfold/pin/v1/pin.proto says, but that it can neither be wiped nor choose a
-// background. It serves one connection at a time, as a real one does. Its fields may be used within Look and Change, and so may
-// the methods that say so.
+// Pin is a fake pin that serves the protocol in proto/pinfold/pin/v1/pin.proto, except for the Wipe and ChooseBackground requests. Like a
+// real pin, it serves one connection at a time.
+//
+// The embedded [Seen] guards the fields, so access them only inside [Seen.Look] or [Seen.Change]. Some methods must also be called inside
+// Change, as their comments state. The Bend and Passes hooks already run inside Change.
 type Pin struct {
 	Seen
-	Path string // of its socket
+	Path string // path of the Unix socket on which the pin listens
 
-	Key     *client.Pin
-	Held    []*pinv1.Statement
-	Clock   bool // it was set since the pin was started
-	Presses int  // the button is pressed so many times as soon as the pin asks for it; -1 = each time
-	Old     bool // its firmware names no digits, knows neither MayDrop nor Retire, and begins anew with each Prove
-	Bend    Bend
-	// Passes is asked of each message, either way. False ends the link in its place: what the phone asked is not done, and
-	// what the pin answers does not arrive.
+	Key     *client.Pin        // software pin that supplies the id and signs proofs
+	Held    []*pinv1.Statement // stored statements that no phone has acknowledged yet
+	Clock   bool               // whether a phone has set the clock since the pin last started
+	Presses int                // number of upcoming button prompts to confirm automatically; -1 confirms all
+	// Old simulates older firmware, which sends no confirmation digits, rejects MayDrop and Retire, and shows a new button prompt for every
+	// Prove request.
+	Old bool
+	// Bend, if not nil, can override the pin's response to each request.
+	Bend Bend
+	// Passes, if not nil, is called for each message in either direction. If it returns false, the pin discards the message and closes the
+	// connection. A discarded request has no effect, and a discarded response never reaches the phone.
 	Passes func(proto.Message) bool
 
-	Waits   client.Challenge // that the pin shows, and waits with for its button; none = it does not
-	MayDrop []uint32         // of the records held, those that a phone said may be dropped
-	Retired bool             // a phone said so, and has brought no face since
+	Waits   client.Challenge // challenge that is waiting for a button press; zero if there is none
+	MayDrop []uint32         // record numbers of the stored statements that a phone marked as droppable
+	Retired bool             // whether the pin has received Retire, and no SetFace since then
 
-	Links   int // connections that there were
-	Hellos  int
-	Asked   int // prompts that the pin has shown
-	Fetches []*pinv1.Fetch
-	Acked   []uint32
-	Times   []*pinv1.SetTime
-	Faces   []*pinv1.SetFace
+	Links   int              // number of connections accepted
+	Hellos  int              // number of Hello requests received
+	Asked   int              // number of button prompts shown
+	Fetches []*pinv1.Fetch   // Fetch requests received, in order
+	Acked   []uint32         // record numbers from all Acknowledge requests received
+	Times   []*pinv1.SetTime // SetTime requests received, in order
+	Faces   []*pinv1.SetFace // SetFace requests received, in order
 
 	memory *bufconn.Listener // replaces the socket if not nil
 
@@ -55,10 +63,12 @@ type Pin struct {
 	proof   *pinv1.Proof // of that challenge
 }
 
-// Bend answers in place of the pin, unless it returns false.
+// Bend is a hook that overrides how a fake [Pin] responds to a request. It returns true if it has handled the request, or false to let the
+// pin respond normally. It runs inside [Seen.Change].
 type Bend func(*Pin, *pinv1.ToPin) bool
 
-// NewPin returns a running pin with that key, whose button is pressed whenever it asks for it. It ends with the test.
+// NewPin starts a fake pin that signs with key and listens on a Unix socket until the test ends. By default, the pin confirms every button
+// prompt automatically. The prepare functions, such as [InMemory] and [Holding], configure the pin before it starts.
 func NewPin(t testing.TB, key *client.Pin, prepare ...func(*Pin)) *Pin {
 	t.Helper()
 	dir, err := os.MkdirTemp("", "pin") // the path of a socket must be short
@@ -97,7 +107,8 @@ func NewPin(t testing.TB, key *client.Pin, prepare ...func(*Pin)) *Pin {
 	return pin
 }
 
-// InMemory prepares a pin that has no socket, so that it can run under testing/synctest. Use [Pin.Dial] to connect.
+// InMemory is a [NewPin] option that replaces the Unix socket with an in-memory listener, so that the pin can run under testing/synctest.
+// Use [Pin.Dial] to connect.
 func InMemory(p *Pin) { p.memory = bufconn.Listen(1 << 16) }
 
 // Dial connects to the pin.
@@ -108,23 +119,23 @@ func (p *Pin) Dial(ctx context.Context) (net.Conn, error) {
 	return (&net.Dialer{}).DialContext(ctx, "unix", p.Path)
 }
 
-// NeverPressed prepares a pin whose button nobody presses but the test.
+// NeverPressed is a [NewPin] option that turns off automatic button presses. The test must call [Pin.Press] itself.
 func NeverPressed(p *Pin) { p.Presses = 0 }
 
-// Holding prepares a pin that holds statements.
+// Holding returns a [NewPin] option that stores the statements on the pin before it starts.
 func Holding(statements ...client.Signed) func(*Pin) {
 	return func(p *Pin) { p.Hold(statements...) }
 }
 
-// Bent prepares a pin that does not answer as a pin does.
+// Bent returns a [NewPin] option that installs b as the hook that overrides the pin's responses.
 func Bent(b Bend) func(*Pin) {
 	return func(p *Pin) { p.Bend = b }
 }
 
-// HangUp ends the link.
+// HangUp closes the current connection to the phone, if there is one. Call it outside [Seen.Change]; inside, use [Pin.Cut].
 func (p *Pin) HangUp() { p.Change(p.Cut) }
 
-// Cut ends the link, within Change.
+// Cut closes the current connection to the phone, if there is one. Call it inside [Seen.Change]; outside, use [Pin.HangUp].
 func (p *Pin) Cut() {
 	if p.conn != nil {
 		_ = p.conn.Close()
@@ -148,7 +159,7 @@ func (p *Pin) serve(conn net.Conn) {
 	}
 }
 
-// Say sends a message. It is called within Change, as is all that follows down to Hold.
+// Say sends a message to the connected phone, if there is one. Call it inside [Seen.Change].
 func (p *Pin) Say(b pinv1.FromPin_builder) {
 	m := b.Build()
 	if p.conn != nil && p.Passes != nil && !p.Passes(m) {
@@ -161,14 +172,14 @@ func (p *Pin) Say(b pinv1.FromPin_builder) {
 	p.SayBytes(link.AppendFrame(nil, raw))
 }
 
-// SayBytes sends any bytes.
+// SayBytes sends raw bytes to the connected phone, if there is one, without framing them. Call it inside [Seen.Change].
 func (p *Pin) SayBytes(raw []byte) {
 	if p.conn != nil {
 		_, _ = p.conn.Write(raw) // a phone that is gone says so when it is read from
 	}
 }
 
-// Info returns the state of the pin.
+// Info returns the pin's current status message. Call it inside [Seen.Look] or [Seen.Change].
 func (p *Pin) Info() *pinv1.Info {
 	id, key := p.Key.ID(), p.Key.Key()
 	return pinv1.Info_builder{
@@ -176,10 +187,10 @@ func (p *Pin) Info() *pinv1.Info {
 	}.Build()
 }
 
-// Announce says the state of the pin unasked.
+// Announce sends the pin's status to the phone as an unsolicited message. Call it inside [Seen.Change].
 func (p *Pin) Announce() { p.Say(pinv1.FromPin_builder{Info: p.Info()}) }
 
-// Fault answers a request with a fault.
+// Fault sends the error code f in response to the request with the given number. Call it inside [Seen.Change].
 func (p *Pin) Fault(request uint32, f pinv1.Fault) {
 	p.Say(pinv1.FromPin_builder{Request: request, Error: pinv1.Error_builder{Fault: f}.Build()})
 }
@@ -289,7 +300,8 @@ func (p *Pin) ask(request uint32, raw []byte) {
 	}
 }
 
-// Press presses the button, and gives the proof that the pin waits with. A pin that shows no prompt takes no notice.
+// Press simulates a button press: the pin signs the pending challenge and sends the proof. Press does nothing if no challenge is pending.
+// Call it inside [Seen.Change].
 func (p *Pin) Press() {
 	if p.Waits == (client.Challenge{}) {
 		return
@@ -300,36 +312,42 @@ func (p *Pin) Press() {
 	p.Say(pinv1.FromPin_builder{Request: p.request, Proof: p.proof})
 }
 
-// NotPressed ends the prompt that the pin shows, as a minute without a press does.
+// NotPressed simulates a button prompt that times out: the pending Prove request fails with FAULT_NOT_PRESSED. Call it inside
+// [Seen.Change].
 func (p *Pin) NotPressed() {
 	p.Waits = client.Challenge{}
 	p.Fault(p.request, pinv1.Fault_FAULT_NOT_PRESSED)
 }
 
-// Replace lets another phone's challenge take the place of the one that the pin waits with.
+// Replace simulates another phone that replaces the pending challenge with its own. The pending Prove request fails with FAULT_REPLACED.
+// Call it inside [Seen.Change].
 func (p *Pin) Replace(challenge client.Challenge) {
 	p.Waits = challenge
 	p.Fault(p.request, pinv1.Fault_FAULT_REPLACED)
 }
 
-// Restart starts the pin again behind a link that stays. It forgets all but its key and what it holds.
+// Restart simulates a reboot during which the connection stays open. The pin keeps its key and stored statements, but forgets its clock,
+// its MayDrop marks, any pending challenge and its last proof. It then announces its status. Call it inside [Seen.Change].
 func (p *Pin) Restart() {
 	p.Clock, p.MayDrop, p.Waits, p.proved = false, nil, client.Challenge{}, client.Challenge{}
 	p.Announce()
 }
 
-// Exchange puts another pin in the place of this one. It holds nothing, and says nothing of it.
+// Exchange simulates swapping the pin for a different one, which signs with key and has no stored statements. The phone is not notified.
+// Call it inside [Seen.Change].
 func (p *Pin) Exchange(key *client.Pin) {
 	p.Key, p.Held, p.last, p.MayDrop, p.Waits, p.proved = key, nil, 0, nil, client.Challenge{}, client.Challenge{}
 }
 
-// Prove answers a Prove at once, with any bytes.
+// Prove immediately responds to the Prove request m with a button prompt and a proof. The proof contains the given statement and signature,
+// which need not be valid. Call it inside [Seen.Change], typically from a [Bend] hook.
 func (p *Pin) Prove(m *pinv1.ToPin, statement, signature []byte) {
 	p.Say(pinv1.FromPin_builder{Request: m.GetRequest(), PressButton: &pinv1.PressButton{}})
 	p.Say(pinv1.FromPin_builder{Request: m.GetRequest(), Proof: pinv1.Proof_builder{Statement: statement, Signature: signature}.Build()})
 }
 
-// Hold keeps statements until they are acknowledged, and says nothing of them.
+// Hold stores statements on the pin until a phone acknowledges them. Unlike [Pin.Take], it does not notify the phone. Call it inside
+// [Seen.Change].
 func (p *Pin) Hold(statements ...client.Signed) {
 	for _, s := range statements {
 		p.last++
@@ -337,7 +355,7 @@ func (p *Pin) Hold(statements ...client.Signed) {
 	}
 }
 
-// Take does so and says it. It is called outside Change, as is what follows.
+// Take stores statements on the pin and notifies the phone with an unsolicited status message. Call it outside [Seen.Change].
 func (p *Pin) Take(statements ...client.Signed) {
 	p.Change(func() {
 		p.Hold(statements...)
@@ -345,7 +363,8 @@ func (p *Pin) Take(statements ...client.Signed) {
 	})
 }
 
-// Check checks how many prompts the pin has shown, and the number of links.
+// Check reports a test error unless the pin's Asked (button prompts shown) and Links (connections accepted) counters have the given values.
+// Call it outside [Seen.Change].
 func (p *Pin) Check(t testing.TB, asked, links int) {
 	t.Helper()
 	p.Look(func() {
@@ -355,7 +374,8 @@ func (p *Pin) Check(t testing.TB, asked, links int) {
 	})
 }
 
-// AwaitEmpty waits until every record was acknowledged.
+// AwaitEmpty waits until a phone has acknowledged every statement stored on the pin. It fails the test after the timeout [Patience]. Call
+// it outside [Seen.Change].
 func (p *Pin) AwaitEmpty(t testing.TB) {
 	t.Helper()
 	p.Await(t, "every record is acknowledged", func() bool { return len(p.Held) == 0 })
