@@ -49,25 +49,30 @@ const (
 // chunkSize is the uncompressed length, in bytes, that a Writer does not let a chunk of several facts exceed.
 const chunkSize = 1 << 20
 
-// What can be wrong with an archive; each comes within an *ArchiveError.
+// These errors describe an invalid archive. They are returned wrapped in an [*ArchiveError], so test for them with [errors.Is].
 var (
-	// ErrTruncated: the archive ends before its end record does.
+	// ErrTruncated means that the archive is incomplete: the input ends before the archive's end record is complete.
 	ErrTruncated = errors.New("truncated")
-	// ErrChecksum: the bytes are not those that were written.
+	// ErrChecksum means that the archive is corrupt: its contents do not match their checksum or cannot be decompressed.
 	ErrChecksum = errors.New("checksum does not match")
-	// ErrFormat: this is no archive, or not one that a Writer of this version writes.
+	// ErrFormat means that the input violates the archive format that this version of the package writes.
 	ErrFormat = errors.New("invalid archive format")
-	// ErrNoArchive: it does not begin as an archive of this version does. It wraps ErrFormat.
+	// ErrNoArchive means that the input does not start with the magic string and version of a supported archive. It wraps [ErrFormat].
 	ErrNoArchive = fmt.Errorf("%w", ErrFormat)
 )
 
-// ArchiveError says where an archive is wrong, and in what.
+// ArchiveError records an error in reading an archive, and the position at which it occurred.
 type ArchiveError struct {
-	Chunk int      // the chunk, or end record, that could not be read; the first is 1, and 0 is the header
-	Seq   fact.Seq // of the fact that was to come next
-	Err   error    // wraps ErrTruncated, ErrChecksum or ErrFormat, or is that of the underlying reader
+	// Chunk is the number of the block of facts that could not be read, starting at 1. The end record counts as a chunk, and 0 means the
+	// header.
+	Chunk int
+	// Seq is the sequence of the first fact that could not be read. It is 0 for an error in the header.
+	Seq fact.Seq
+	// Err is the cause. It wraps [ErrTruncated], [ErrChecksum] or [ErrFormat], or is the underlying reader's error.
+	Err error
 }
 
+// Error returns the position in the archive, followed by the cause.
 func (e *ArchiveError) Error() string {
 	if e.Chunk == 0 {
 		return "archive: header: " + e.Err.Error()
@@ -75,15 +80,16 @@ func (e *ArchiveError) Error() string {
 	return fmt.Sprintf("archive: chunk %d, sequence %d: %v", e.Chunk, e.Seq, e.Err)
 }
 
+// Unwrap returns e.Err.
 func (e *ArchiveError) Unwrap() error { return e.Err }
 
-// Header says of which log an archive is.
+// Header is the metadata at the start of an archive. It identifies the log that the archive was exported from.
 type Header struct {
-	Games     string   `json:"games"`
-	Epoch     uint32   `json:"epoch"`
-	First     fact.Seq `json:"first"`          // sequence of the first fact
-	Kept      fact.Seq `json:"kept,omitempty"` // of a restored log, the last one that stood in the epoch before; 0 = it is none
-	CreatedBy string   `json:"created_by"`     // program and version, for people only
+	Games     string   `json:"games"`          // id of the Games
+	Epoch     uint32   `json:"epoch"`          // log's epoch, 1 or more
+	First     fact.Seq `json:"first"`          // sequence of the archive's first fact, 1 or more
+	Kept      fact.Seq `json:"kept,omitempty"` // number of facts that the last restore carried over; 0 if the log was never restored
+	CreatedBy string   `json:"created_by"`     // name and version of the program that wrote the archive; informational only
 }
 
 func (h Header) check() error {
@@ -107,7 +113,7 @@ type place struct {
 	digest hash.Hash // of the header and the heads of all chunks: what the end record commits to
 }
 
-// Writer writes an archive as a stream. It is used by one goroutine.
+// Writer writes an archive as a stream. It buffers facts and writes them in compressed chunks. It is not safe for concurrent use.
 type Writer struct {
 	out     io.Writer
 	encoder *zstd.Encoder
@@ -121,7 +127,8 @@ type Writer struct {
 	maxFacts, maxBytes int // of a chunk
 }
 
-// NewWriter writes the header and returns what writes the facts. Each chunk is one Write on w.
+// NewWriter writes the archive header h to w and returns a Writer for the facts. The Writer calls w.Write once per chunk of facts. The
+// caller must call [Writer.Close] to complete the archive.
 func NewWriter(w io.Writer, h Header) (*Writer, error) {
 	head, err := encodeHeader(h)
 	if err != nil {
@@ -168,8 +175,9 @@ func encodeHeader(h Header) ([]byte, error) {
 	return append(b, sum[:]...), nil
 }
 
-// Write adds the next fact. Its sequence must follow the one before; a message that has no place in an archive is an
-// error. After an error, every Write and Close returns it, so that a torn archive never gets its end record.
+// Write appends a fact to the archive. Sequences must be consecutive, starting at the header's First. Write fails if the sequence is wrong,
+// the family is unknown or the payload exceeds 1 MiB. After an error, every call to Write or Close returns that error, so an incomplete
+// archive never gets an end record.
 func (w *Writer) Write(m eventlog.Message) error {
 	if w.err == nil {
 		w.err = w.write(m)
@@ -220,8 +228,8 @@ func (w *Writer) flush() error {
 	return nil
 }
 
-// Close writes the facts that wait and the end record. An archive that is not closed is a truncated one. The
-// underlying writer stays open.
+// Close flushes the buffered facts and writes the archive's end record. Without that record, readers report the archive as truncated. Close
+// does not close the underlying writer.
 func (w *Writer) Close() error {
 	if w.err != nil {
 		return w.err
@@ -238,7 +246,8 @@ func (w *Writer) Close() error {
 	return nil
 }
 
-// WriteAll writes a whole archive of the messages.
+// WriteAll writes a complete archive with the header h and all of the messages. It stops at the first error, which leaves the archive
+// truncated.
 func WriteAll(to io.Writer, h Header, messages iter.Seq2[eventlog.Message, error]) error {
 	w, err := NewWriter(to, h)
 	if err != nil {
@@ -307,7 +316,7 @@ func (h chunkHead) check(next fact.Seq) error {
 	return nil
 }
 
-// Reader reads an archive as a stream, in constant memory whatever the input holds. It is used by one goroutine.
+// Reader reads an archive sequentially. Its memory use is bounded, even for malicious input. It is not safe for concurrent use.
 type Reader struct {
 	in     *bufio.Reader
 	frames *frames
@@ -321,7 +330,7 @@ type Reader struct {
 	messages []eventlog.Message // reused
 }
 
-// NewReader reads the header. The errors are *ArchiveError.
+// NewReader reads and validates the archive header from r, and returns a Reader for the facts. Any error is an [*ArchiveError].
 func NewReader(r io.Reader) (*Reader, error) {
 	frames, err := newFrames()
 	if err != nil {
@@ -335,7 +344,7 @@ func NewReader(r io.Reader) (*Reader, error) {
 	return a, nil
 }
 
-// Header returns of which log the archive is.
+// Header returns the archive's header, which identifies the log.
 func (r *Reader) Header() Header { return r.header }
 
 func (r *Reader) readHeader() error {
@@ -400,9 +409,12 @@ func truncated(err error) error {
 	return err
 }
 
-// Messages goes through the facts in log order, once: a second call goes on where the first one stopped. A chunk is
-// checked before its first fact is yielded, the whole behind the last one. What is wrong is yielded as the last thing,
-// an *ArchiveError with a zero message. The payloads may be kept; each keeps the memory of its chunk.
+// Messages yields the archive's facts in log order. The archive is read only once, so a second iteration continues where the first one
+// stopped. Each chunk of facts is verified before any of them is yielded. The checksum of the whole archive is verified after the last
+// fact.
+//
+// An error is yielded as an [*ArchiveError] with a zero message, and ends the iteration. The caller may retain payloads, but each payload
+// keeps its whole chunk in memory.
 func (r *Reader) Messages() iter.Seq2[eventlog.Message, error] {
 	return func(yield func(eventlog.Message, error) bool) {
 		for {
@@ -558,16 +570,20 @@ func (r *Reader) readEnd() error {
 // readBatch is how many facts are asked of a log at once.
 const readBatch = 1000
 
-// FromLog returns where the log ends now, and all of its facts up to there. What goes wrong while reading is yielded as
-// the last thing, with a zero message: the error of the log, that of the context, or a gap in the sequences.
-// It counts the facts itself, and never trusts the seek hints that writers store in a format 3 log.
+// FromLog returns the current head of a live log, and an iterator over all facts up to that head. If the iterator meets a read error, a
+// context error or a gap in the sequences, it yields the error with a zero message and stops.
+//
+// FromLog numbers the facts by counting from the start. It ignores the seek hints that writers store in a format 3 log
+// (docs/reference/formats/log.md), because a writer could forge them.
 func FromLog(ctx context.Context, log eventlog.Log) (eventlog.Head, iter.Seq2[eventlog.Message, error], error) {
 	return FromLogBehind(ctx, log, eventlog.Position{})
 }
 
-// FromLogBehind is FromLog for the facts behind the position. Where another fact stands there than was read, or the log is of
-// another epoch, the error that is yielded is a *eventlog.RewrittenError. It uses hints only to find a position other than the start,
-// where that comparison exposes a false hint.
+// FromLogBehind is like [FromLog], but yields only the facts that follow the given position. The iterator yields an
+// [*eventlog.RewrittenError] if the log has a different fact at that position or belongs to a different epoch.
+//
+// To find a position other than the start, FromLogBehind uses the seek hints that writers store in a format 3 log. A forged hint is
+// detected, because it leads to a fact that does not match the position.
 func FromLogBehind(ctx context.Context, log eventlog.Log, after eventlog.Position) (eventlog.Head, iter.Seq2[eventlog.Message, error], error) {
 	if stored, ok := log.(*eventlog.JetStream); ok && after.Seq == 0 {
 		var err error

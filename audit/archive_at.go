@@ -19,7 +19,7 @@ import (
 // what lies between. Each takes at most 2 MiB and some 50 bytes for a fact.
 const cachedChunks = 8
 
-// Archive answers for one sequence of an archive at a time. Any number of goroutines may use it; one at a time reads.
+// Archive provides random access to the facts of an archive, by sequence. It is safe for concurrent use, but reads are serialised.
 type Archive struct {
 	in     io.ReaderAt
 	header Header
@@ -42,8 +42,8 @@ type decodedChunk struct {
 	messages []eventlog.Message
 }
 
-// OpenArchive reads the header, the heads of all chunks and the end record of an archive of so many bytes, but not the
-// chunks. What is wrong with these is an *ArchiveError, as a Reader's.
+// OpenArchive opens an archive of size bytes for random access. It validates the header, all chunk headers and the end record. The facts
+// themselves are read and verified on demand. Any error is an [*ArchiveError].
 func OpenArchive(in io.ReaderAt, size int64) (*Archive, error) {
 	section := io.NewSectionReader(in, 0, size)
 	r, err := NewReader(section)
@@ -123,15 +123,15 @@ func (a *Archive) readAt(b []byte, offset int64) error {
 	return err
 }
 
-// Header returns of which log the archive is.
+// Header returns the archive's header, which identifies the log.
 func (a *Archive) Header() Header { return a.header }
 
-// Last returns the sequence of the last fact; one less than the header's first if there is none.
+// Last returns the sequence of the archive's last fact. For an empty archive, it returns Header().First - 1.
 func (a *Archive) Last() fact.Seq { return a.last }
 
-// At returns the fact at the sequence, and whether the archive holds it. The chunk that it stands in is read, checked
-// and kept for a while. What is wrong with it is an *ArchiveError that names the chunk's first sequence. The payload may
-// be kept; it keeps the memory of its chunk.
+// At returns the fact with sequence seq, and reports whether the archive contains that sequence. It reads, verifies and caches the whole
+// chunk that contains the fact. If that fails, the error is an [*ArchiveError] with the chunk's first sequence. The caller may retain the
+// payload, but the payload keeps its whole chunk in memory.
 func (a *Archive) At(ctx context.Context, seq fact.Seq) (eventlog.Message, bool, error) {
 	if err := ctx.Err(); err != nil {
 		return eventlog.Message{}, false, err
@@ -178,8 +178,8 @@ func (a *Archive) decode(c chunkPlace) ([]eventlog.Message, error) {
 	return a.frames.open(c.chunkHead, frame)
 }
 
-// Messages returns all facts in order, as a Reader does, but each chunk is read when it is needed. The first error is the
-// last element.
+// Messages yields all facts in log order, reading each chunk on demand. Unlike [Reader.Messages], every iteration starts at the first fact.
+// An error ends the iteration.
 func (a *Archive) Messages(ctx context.Context) iter.Seq2[eventlog.Message, error] {
 	return func(yield func(eventlog.Message, error) bool) {
 		for seq := a.header.First; seq <= a.last; seq++ {

@@ -20,16 +20,18 @@ import (
 	"pinfold/services/tap"
 )
 
-// Moment says up to where a log is folded: up to a sequence, or up to the last fact that was stored by an instant. Where the
-// log's clock was wrong for a while, stored times go back, and facts before that one may bear a later time: only the order of
-// the log says what was known when. The zero Moment is the end of the log.
+// Moment is a point in the log at which a replay stops. It is either a sequence or a time. The zero Moment means the end of the log. Create
+// other values with [ParseMoment].
+//
+// A time selects the last fact that was stored at or before that time. If the log's clock was wrong for a while, earlier facts may have
+// later timestamps. The replay still includes them, because only the order of the log shows what was known at that point.
 type Moment struct {
 	seq     fact.Seq
 	instant fact.UnixMilli
 	text    string
 }
 
-// ParseMoment reads a sequence, from 1, or an instant in RFC 3339.
+// ParseMoment parses a log sequence (1 or more) or an RFC 3339 time after the Unix epoch.
 func ParseMoment(text string) (Moment, error) {
 	if seq, err := strconv.ParseUint(text, 10, 64); err == nil && seq > 0 {
 		return Moment{seq: fact.Seq(seq), text: text}, nil
@@ -65,10 +67,10 @@ func (m Moment) in(ctx context.Context, messages iter.Seq2[eventlog.Message, err
 
 func (m Moment) before(next eventlog.Message) bool { return m.seq > 0 && next.Seq > m.seq }
 
-// Place is where a state stands in the log: the last fact that was folded.
+// Place is the log position of a replayed state. It identifies the last fact that the replay included.
 type Place struct {
-	Seq    fact.Seq `json:"seq"`
-	Stored string   `json:"stored"` // when, in RFC 3339
+	Seq    fact.Seq `json:"seq"`    // sequence of the last included fact
+	Stored string   `json:"stored"` // time at which that fact was stored, in RFC 3339
 }
 
 // recorded folds recorded facts up to a moment. What a core derives is not folded, but as the log has it.
@@ -140,24 +142,26 @@ func (r *recorded) take(txs []kv.Tx, m eventlog.Message) (bool, error) {
 	return true, nil
 }
 
-// Leaderboard is the ranking as rewards had it at a moment.
+// Leaderboard is the ranking of wearers by friend count, as the rewards service had it at one point in the log.
 type Leaderboard struct {
-	At     Place         `json:"at"`
-	Places []LeaderPlace `json:"places"` // never null
+	At     Place         `json:"at"`     // log position of the ranking
+	Places []LeaderPlace `json:"places"` // entries in rank order; never nil
 }
 
-// LeaderPlace is one wearer's place.
+// LeaderPlace is one wearer's entry in a [Leaderboard].
 type LeaderPlace struct {
-	Rank        uint32 `json:"rank"` // equal counts share one: 1, 2, 2, 4
-	Wearer      string `json:"wearer"`
-	Friends     uint32 `json:"friends"`
-	Medal       string `json:"medal,omitempty"` // the highest held
-	Backgrounds int    `json:"backgrounds"`     // held
+	Rank        uint32 `json:"rank"`            // wearers with equal friend counts share a rank: 1, 2, 2, 4
+	Wearer      string `json:"wearer"`          // wearer's id
+	Friends     uint32 `json:"friends"`         // number of friends
+	Medal       string `json:"medal,omitempty"` // highest medal held; empty if there is none
+	Backgrounds int    `json:"backgrounds"`     // number of backgrounds held
 }
 
-// LeaderboardAt returns the first places, at most limit, of the ranking at a moment, by folding the recorded facts up to
-// there. The messages are gone through from the first one, and where the moment is an instant a second time. The errors are
-// theirs, an *eventlog.DecodeError, the context's, and that of a moment outside the log.
+// LeaderboardAt replays the log up to the given moment, and returns at most limit entries from the top of the leaderboard. The messages
+// must start at sequence 1. If the moment is a time, they are iterated twice, so the iterator must be restartable.
+//
+// LeaderboardAt returns any error from messages or ctx, and an [*eventlog.DecodeError] for a fact that it cannot decode. It also fails if
+// the moment lies outside the log.
 func LeaderboardAt(ctx context.Context, messages iter.Seq2[eventlog.Message, error], until Moment, limit int) (Leaderboard, error) {
 	r := newRecorded(until, []fold.Core{rewards.Core{}})
 	if err := r.run(ctx, messages); err != nil {
@@ -177,49 +181,52 @@ func LeaderboardAt(ctx context.Context, messages iter.Seq2[eventlog.Message, err
 	return board, err
 }
 
-// WearerState is what the services knew of a wearer at a moment.
+// WearerState is a wearer's friends, awards and steps at one point in the log. Its slices are never nil.
 type WearerState struct {
-	At          Place       `json:"at"`
-	Wearer      string      `json:"wearer"`
-	Erased      bool        `json:"erased,omitempty"`
-	Friends     uint32      `json:"friends"`        // as tap has it
-	Rank        uint32      `json:"rank,omitempty"` // as rewards has it, which follows tap; 0 = not ranked
-	FriendList  []Since     `json:"friend_list"`    // newest first; never null, as the other lists
-	Medals      []Given     `json:"medals"`         // held, in the order given
-	Backgrounds []Given     `json:"backgrounds"`    // held, in the order given
-	Chosen      string      `json:"chosen,omitempty"`
-	Days        []StepsDone `json:"days"` // with steps, newest first
+	At          Place       `json:"at"`               // log position of the state
+	Wearer      string      `json:"wearer"`           // wearer's id
+	Erased      bool        `json:"erased,omitempty"` // whether the wearer had been erased
+	Friends     uint32      `json:"friends"`          // friend count in the tap service
+	Rank        uint32      `json:"rank,omitempty"`   // rank in the rewards service, which can lag behind Friends; 0 if unranked
+	FriendList  []Since     `json:"friend_list"`      // friends, newest first
+	Medals      []Given     `json:"medals"`           // medals held, in the order awarded
+	Backgrounds []Given     `json:"backgrounds"`      // backgrounds held, in the order awarded
+	Chosen      string      `json:"chosen,omitempty"` // sport id of the background that the wearer chose, if any
+	Days        []StepsDone `json:"days"`             // days with steps, newest first
 }
 
-// Since is a friend of a wearer.
+// Since describes one friend in a [WearerState], and when the friendship formed.
 type Since struct {
-	Wearer     string   `json:"wearer"`
-	Friendship fact.Seq `json:"friendship"` // its cause, the half that came second
-	Formed     string   `json:"formed"`     // when that was stored, in RFC 3339
+	Wearer     string   `json:"wearer"`     // friend's wearer id
+	Friendship fact.Seq `json:"friendship"` // friendship's id: the sequence of the tap's second half
+	Formed     string   `json:"formed"`     // time at which the second half was stored, in RFC 3339
 }
 
-// Given is an award of a wearer.
+// Given describes one award in a [WearerState].
 type Given struct {
-	Award   string   `json:"award"`           // medal or sport id
-	Friends uint32   `json:"friends"`         // the count that led to it
-	Seq     fact.Seq `json:"seq,omitempty"`   // of its fact; 0 = it was not recorded yet
-	Given   string   `json:"given,omitempty"` // when that was stored, in RFC 3339
+	Award   string   `json:"award"`           // medal name, or the sport id of a background
+	Friends uint32   `json:"friends"`         // friend count that earned the award
+	Seq     fact.Seq `json:"seq,omitempty"`   // sequence of the fact that records the award; 0 if it was not in the log yet
+	Given   string   `json:"given,omitempty"` // time at which that fact was stored, in RFC 3339; empty if Seq is 0
 }
 
-// StepsDone is a day of a wearer.
+// StepsDone is a wearer's step total for one day.
 type StepsDone struct {
-	Day         string `json:"day"`
-	Steps       uint32 `json:"steps"`
-	GoalReached bool   `json:"goal_reached"`
+	Day         string `json:"day"`          // date in the time zone of the Games, as YYYY-MM-DD
+	Steps       uint32 `json:"steps"`        // number of steps on that day
+	GoalReached bool   `json:"goal_reached"` // whether the wearer reached the daily step goal
 }
 
-// WearerAt returns what there was of a wearer at a moment, by folding the recorded facts up to there. Messages and errors are
-// as LeaderboardAt has them, ErrLegacySteps, and that of a wearer who was not paired with a pin by then.
+// WearerAt replays the log up to the given moment, and returns the state of wearer w at that point. The messages must start at sequence 1.
+// If the moment is a time, they are iterated twice, so the iterator must be restartable.
+//
+// WearerAt returns the same errors as [LeaderboardAt], or an error that wraps [ErrLegacySteps]. It also fails if the wearer had not been
+// paired with a pin by that moment.
 func WearerAt(ctx context.Context, messages iter.Seq2[eventlog.Message, error], until Moment, w fact.WearerID) (WearerState, error) {
 	return Replay{}.WearerAt(ctx, messages, until, w)
 }
 
-// WearerAt is the function WearerAt with options.
+// WearerAt is like the package-level function [WearerAt], but uses the options in o.
 func (o Replay) WearerAt(ctx context.Context, messages iter.Seq2[eventlog.Message, error], until Moment, w fact.WearerID) (WearerState, error) {
 	r := newRecorded(until, []fold.Core{tap.Core{}, rewards.Core{}, steps.Core{Legacy: o.LegacySteps}}, fact.Award)
 	rule := stepRule{legacy: o.LegacySteps}

@@ -11,57 +11,64 @@ import (
 	"pinfold/internal/storage/eventlog"
 )
 
-// Comparison says how two archives of the same Games, A and B, relate.
+// Comparison is the result of [Compare] for two archives, A and B, of the same Games.
 type Comparison struct {
-	Verdict    string      `json:"verdict"` // Same, ALonger, BLonger or Different
-	Games      string      `json:"games"`
-	EpochA     uint32      `json:"epoch_a"`
-	EpochB     uint32      `json:"epoch_b"`
-	Agree      uint64      `json:"agree"`                // facts from the first on that are the same in both
-	MoreA      uint64      `json:"more_a,omitempty"`     // facts behind them, where B ends there
-	MoreB      uint64      `json:"more_b,omitempty"`     // facts behind them, where A ends there
-	Difference *Difference `json:"difference,omitempty"` // nil = one is the other, as far as it goes
+	Verdict    string      `json:"verdict"`              // Same, ALonger, BLonger or Different
+	Games      string      `json:"games"`                // id of the Games
+	EpochA     uint32      `json:"epoch_a"`              // epoch in A's header
+	EpochB     uint32      `json:"epoch_b"`              // epoch in B's header
+	Agree      uint64      `json:"agree"`                // number of leading facts that are identical in both archives
+	MoreA      uint64      `json:"more_a,omitempty"`     // number of additional facts in A, if B is a prefix of A
+	MoreB      uint64      `json:"more_b,omitempty"`     // number of additional facts in B, if A is a prefix of B
+	Difference *Difference `json:"difference,omitempty"` // first difference; nil unless Verdict is Different
 }
 
-// The verdicts of a comparison.
+// These are the values of [Comparison.Verdict].
 const (
-	Same      = "same"
-	ALonger   = "a_longer" // A begins with all of B
-	BLonger   = "b_longer" // B begins with all of A
-	Different = "different"
+	Same      = "same"      // both archives contain the same facts
+	ALonger   = "a_longer"  // archive B is a proper prefix of archive A
+	BLonger   = "b_longer"  // archive A is a proper prefix of archive B
+	Different = "different" // the archives disagree at some sequence
 )
 
-// Difference is the first place where two archives disagree, and what that looks like. What else differs behind it is
-// not told.
+// Difference describes the first point at which two archives, A and B, disagree. Later differences are not reported.
 type Difference struct {
-	Seq   fact.Seq `json:"seq"`
-	A     string   `json:"a"` // the fact there, in words for people
-	B     string   `json:"b"`
-	Kind  Parting  `json:"kind"`
-	Among string   `json:"among"`  // the facts that were compared: "reported", those of a derived family, or "all"
-	OnlyA int      `json:"only_a"` // how many of them stand there in A, and not in B; of StoredTime, Reordered and Parted, 0
-	OnlyB int      `json:"only_b"`
+	// Seq is the first sequence at which the archives differ.
+	Seq fact.Seq `json:"seq"`
+	// A is a human-readable description of archive A's fact at Seq.
+	A string `json:"a"`
+	// B is a human-readable description of archive B's fact at Seq.
+	B string `json:"b"`
+	// Kind classifies the difference.
+	Kind Parting `json:"kind"`
+	// Among names the facts that were compared to determine Kind: "reported", the name of a derived family, or "all".
+	Among string `json:"among"`
+	// OnlyA is the number of compared facts that only archive A has before the archives agree again. It is 0 if Kind is StoredTime,
+	// Reordered or Parted.
+	OnlyA int `json:"only_a"`
+	// OnlyB is the number of compared facts that only archive B has before the archives agree again. It is 0 in the same cases as OnlyA.
+	OnlyB int `json:"only_b"`
 }
 
-// Parting is what a difference looks like. Who holds the two archives cannot tell which of them is the honest one.
+// Parting classifies the first difference between two archives. A comparison cannot show which of the two archives is authentic.
 type Parting string
 
-// The kinds of partings. Facts are the same here when they differ in nothing but their own sequences and those that they
-// name, which move with every fact that is put in or taken out before them.
+// These are the values of [Difference.Kind]. The classification ignores each fact's own sequence and the sequences that it refers to,
+// because inserting or removing an earlier fact shifts them.
 const (
-	// StoredTime: the same fact, stored at another time.
+	// StoredTime means that both archives contain the same fact, but with different storage times.
 	StoredTime Parting = "STORED_TIME"
-	// Rewritten: as many facts say something else; right behind them the two are the same again.
+	// Rewritten means that a run of facts was replaced by the same number of different facts. The archives agree again after that run.
 	Rewritten Parting = "REWRITTEN"
-	// OnlyInA: facts were put into A or taken out of B; B goes on where A is so many facts ahead.
+	// OnlyInA means that archive A has a run of facts that archive B lacks. They were inserted into A or removed from B.
 	OnlyInA Parting = "ONLY_IN_A"
-	// OnlyInB: the other way round.
+	// OnlyInB means that archive B has a run of facts that archive A lacks. They were inserted into B or removed from A.
 	OnlyInB Parting = "ONLY_IN_B"
-	// Replaced: more facts stand in one than in the other, before they go on the same.
+	// Replaced means that a run of facts was replaced by a run of a different length. The archives agree again after those runs.
 	Replaced Parting = "REPLACED"
-	// Reordered: the same facts, in another order.
+	// Reordered means that the archives contain the same facts in a different order.
 	Reordered Parting = "REORDERED"
-	// Parted: the two do not come together again in the next facts, as many as a window holds.
+	// Parted means that the archives do not agree again within 4,096 facts of the first difference.
 	Parted Parting = "PARTED"
 )
 
@@ -71,9 +78,11 @@ const compareWindow = 4096
 // sameAgain is how many facts in a row must be the same, if there are as many, to say that two archives are together again.
 const sameAgain = 16
 
-// Compare reads two archives in lockstep, up to the first place where they disagree, or to the ends of both. Its memory
-// does not depend on their lengths. The errors are the context's, those of reading, which say whether it was A or B, and
-// that of two archives that cannot be compared: of other Games, or that begin at different sequences.
+// Compare reads two archives in lockstep and reports their first difference, or whether one is a prefix of the other. Its memory use does
+// not depend on the archives' lengths.
+//
+// Compare fails if the archives belong to different Games or start at different sequences, or if ctx is done. A read error is prefixed with
+// "A" or "B" to identify the archive.
 func Compare(ctx context.Context, a, b *Reader) (Comparison, error) {
 	ha, hb := a.Header(), b.Header()
 	switch {

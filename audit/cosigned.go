@@ -9,10 +9,10 @@ import (
 	"pinfold/internal/proof/merkle"
 )
 
-// Witnessed describes the largest cosigned checkpoint that matches the log.
+// Witnessed describes the largest checkpoint that witnesses cosigned and that matches the audited log.
 type Witnessed struct {
-	Size   fact.Seq `json:"size"` // later facts are not witnessed
-	Origin string   `json:"origin"`
+	Size   fact.Seq `json:"size"`   // number of facts that the checkpoint covers; later facts are not witnessed
+	Origin string   `json:"origin"` // checkpoint's origin line, by which witnesses identify the log
 }
 
 // cosigned finds the largest cosigned checkpoint that matches the log.

@@ -11,73 +11,81 @@ import (
 	"pinfold/internal/domain/fact"
 )
 
-// Kind says what does not hold.
+// Kind classifies a [Finding] by the check that failed.
 type Kind string
 
-// The kinds of findings. Where nothing else is said, a finding's sequence is that of the fact that it is about.
+// These are the kinds of [Finding]. Unless stated otherwise, a finding's Seq is the sequence of the offending fact.
 const (
-	// Sequence: the sequences do not go up by one; found at the first one that is not there, or at the one that comes
-	// again or too late. What comes again or too late is left out of all other checks.
+	// Sequence means that the log's sequences are not consecutive. The finding's Seq is the first missing sequence, or the sequence that is
+	// repeated or out of order. A repeated or out-of-order fact is excluded from all other checks.
 	Sequence Kind = "SEQUENCE"
-	// Beginning: the log does not begin with RulesAdopted and TimePassed.
+	// Beginning means that the log's first two facts are not RulesAdopted and TimePassed.
 	Beginning Kind = "BEGINNING"
-	// Unreadable: nothing can be read from here on, and nothing from here on was checked.
+	// Unreadable means that reading the log failed at the finding's sequence. Nothing from there on was checked.
 	Unreadable Kind = "UNREADABLE"
-	// Undecodable: the message is no fact that is known.
+	// Undecodable means that a message in the log cannot be decoded as a known fact.
 	Undecodable Kind = "UNDECODABLE"
-	// FoldStopped: a fold acts on a fact that cannot be decoded, so what it derived from here on was not checked.
+	// FoldStopped means that a fold's input contains a fact that cannot be decoded. The fold's derived facts were not checked from that
+	// sequence on.
 	FoldStopped Kind = "FOLD_STOPPED"
-	// BadSignature: the statement is not signed with the key of its pin.
+	// BadSignature means that a statement's signature does not verify with its pin's registered key.
 	BadSignature Kind = "BAD_SIGNATURE"
-	// BadProof: a pairing without a proof, by that pin, that was made for that wearer of these Games.
+	// BadProof means that a pairing lacks a valid proof. The proof must be signed by the paired pin, over a challenge for that wearer and
+	// these Games.
 	BadProof Kind = "BAD_PROOF"
-	// Surplus: the message holds bytes that its fact does not take. They mean nothing, and anything may be hidden there.
+	// Surplus means that a message contains extra bytes besides its encoded fact. The folds ignore such bytes, so they could hide arbitrary
+	// data.
 	Surplus Kind = "SURPLUS"
-	// RestoredDiffers: a Restored that is not of the facts before it, or of this epoch, or where there is to be none; or
-	// none where what was kept ends.
+	// RestoredDiffers means that the Restored fact, which marks a restore from a backup, is missing, misplaced or wrong. That fact must
+	// directly follow the facts that the restore carried over, and must contain their Merkle root and the new epoch.
 	RestoredDiffers Kind = "RESTORED_DIFFERS"
-	// OtherRules: rules were adopted that are not among those that were published.
+	// OtherRules means that the log adopted rules that are not among the published rules in [Options.Rules].
 	OtherRules Kind = "OTHER_RULES"
-	// Unverifiable: no key is known of the pin that a half or a pairing names, and the half was not refused.
+	// Unverifiable means that a half or a pairing names a pin with no registered key, so its signature cannot be checked. A half is
+	// reported only if the log does not record its refusal.
 	Unverifiable Kind = "UNVERIFIABLE"
-	// WeakKey: a pin was registered with a key for which anybody can make up signatures.
+	// WeakKey means that a pin was registered with a small-order key, for which anyone can forge signatures.
 	WeakKey Kind = "WEAK_KEY"
-	// InventedPin: a pin was registered that is not in the list of the factory.
+	// InventedPin means that a registered pin is not on the factory's list in [Options.Factory].
 	InventedPin Kind = "INVENTED_PIN"
-	// ClonedKey: a pin signed two different statements with one counter.
+	// ClonedKey means that a pin signed two different statements with the same counter, which suggests that its key was copied.
 	ClonedKey Kind = "CLONED_KEY"
-	// Missing: a derived fact is not in the log. The sequence is that of its cause.
+	// Missing means that the replay derived a fact that is not in the log. The finding's Seq is that of the input fact that caused it.
 	Missing Kind = "MISSING"
-	// Extra: a derived fact does not follow from the log, or stands there a second time.
+	// Extra means that the log contains a derived fact that the replay did not derive, or contains a derived fact twice.
 	Extra Kind = "EXTRA"
-	// Changed: a derived fact says something else than what follows from its cause.
+	// Changed means that a derived fact in the log differs from the fact that the replay derived from the same input fact.
 	Changed Kind = "CHANGED"
-	// Moved: a derived fact stands behind others that follow it.
+	// Moved means that a derived fact is out of order: it appears after derived facts that should follow it.
 	Moved Kind = "MOVED"
-	// Shifted: from here on the derived facts of the family name causes a fixed number of sequences off: facts before
-	// this one were taken out or put in, and the others numbered anew. Said once for each such place; the facts are then
-	// compared as if they named the right causes.
+	// Shifted means that a family's derived facts refer to their input facts by sequences that are off by a constant. This happens if
+	// earlier facts were inserted or removed and the log was renumbered. Each shift is reported once, where it starts, and later facts are
+	// compared with the offset removed.
 	Shifted Kind = "SHIFTED"
-	// RewrittenSince: a kept checkpoint does not hold. The sequence is the first of those of which one was rewritten, inserted,
-	// dropped or moved since the checkpoint was signed: one more than the size of the last kept checkpoint that holds. Said
-	// once, of the first that does not.
+	// RewrittenSince means that the log does not match a checkpoint in [Options.Checkpoints]. A fact was rewritten, inserted, removed or
+	// moved after the checkpoint was signed. Only the smallest such checkpoint is reported. The finding's Seq is the first sequence that
+	// may be affected, which is one more than the size of the last matching checkpoint before it.
 	RewrittenSince Kind = "REWRITTEN"
-	// Cut: the log ends before the size of a kept checkpoint. The sequence is the first that is not there.
+	// Cut means that the log has fewer facts than a checkpoint in [Options.Checkpoints] covers. The finding's Seq is the first missing
+	// sequence.
 	Cut Kind = "CUT"
-	// Equivocation: two kept checkpoints were signed for two different logs, whatever this one is. The sequence is the last
-	// of those that the first of the two covers.
+	// Equivocation means that two checkpoints in [Options.Checkpoints] contradict each other, so they were signed for two different logs.
+	// The finding's Seq is the size of the smaller checkpoint.
 	Equivocation Kind = "EQUIVOCATION"
-	// LostByRestore: a kept checkpoint covers more facts than a later restore took over. It holds up to there, and nobody can
-	// tell for what it was signed behind that. The sequence is that of the Restored. Said once for each, of the largest.
-	// A separate finding covers the mismatched checkpoints of each epoch that a restore abandoned. It names the first sequence that
-	// may differ, which can be long before the Restored.
+	// LostByRestore means that a checkpoint in [Options.Checkpoints] covers facts that a later restore from a backup lost. Those facts can
+	// no longer be verified. The finding's Seq is that of the Restored fact. Each restore is reported once, with the largest affected
+	// checkpoint.
+	//
+	// If a restore abandoned a whole epoch by using an older backup, a separate finding covers that epoch's mismatched checkpoints. Its
+	// text names the first sequence that may differ, which can be long before the Restored fact.
 	LostByRestore Kind = "LOST_BY_RESTORE"
-	// Unwitnessed: cosignatures were required, and the largest saved checkpoint that matches the log lacks them.
+	// Unwitnessed means that [Options.RequireCosigned] is set, but witnesses did not cosign the largest saved checkpoint that matches the
+	// log. The finding's Seq is the first sequence that no cosigned checkpoint covers.
 	Unwitnessed Kind = "UNWITNESSED"
-	// ViewDiffers: a service's view is not the fold of the log up to its sequence, or is ahead of a log that should have
-	// been read behind it.
+	// ViewDiffers means that a view digest in [Options.Views] does not match the result of replaying the log up to the view's sequence. It
+	// is also reported if that sequence lies beyond the end of the log.
 	ViewDiffers Kind = "VIEW_DIFFERS"
-	// Inconsistent: the state that a fold ended with does not hold together. The sequence is the last of the log.
+	// Inconsistent means that a fold's final state fails its internal consistency checks. The finding's Seq is the log's last sequence.
 	Inconsistent Kind = "INCONSISTENT"
 )
 
@@ -89,7 +97,8 @@ const (
 // a list or rules that were published and given to compare with.
 var allowed = []Kind{ClonedKey, LostByRestore}
 
-// Verdict returns what a finding of the kind makes of the log: Suspect or Broken.
+// Verdict returns the verdict that a finding of kind k implies for the log. It is [Suspect] for [ClonedKey] and [LostByRestore], which can
+// occur even if gateways and services work correctly. It is [Broken] for all other kinds.
 func (k Kind) Verdict() string {
 	if slices.Contains(allowed, k) {
 		return Suspect
@@ -97,21 +106,22 @@ func (k Kind) Verdict() string {
 	return Broken
 }
 
-// Finding is one thing that does not hold, in words for people. It names wearers and pins by the pseudonyms of the log.
+// Finding is one problem that [Verify] found in the log. Its texts identify wearers and pins only by their pseudonymous ids.
 type Finding struct {
-	Seq      fact.Seq `json:"seq"` // in the log; see the kinds
-	Kind     Kind     `json:"kind"`
-	Verdict  string   `json:"verdict"` // of the kind
-	Expected string   `json:"expected"`
-	Found    string   `json:"found"`
+	Seq      fact.Seq `json:"seq"`      // log sequence of the problem; see the Kind constants
+	Kind     Kind     `json:"kind"`     // check that failed
+	Verdict  string   `json:"verdict"`  // Suspect or Broken, as returned by Kind.Verdict
+	Expected string   `json:"expected"` // human-readable description of what a valid log would contain
+	Found    string   `json:"found"`    // human-readable description of what the log contains instead
 }
 
+// String formats the finding as one line with its sequence, its kind, and what was expected and found.
 func (f Finding) String() string {
 	return fmt.Sprintf("sequence %d: %s: expected %s, found %s", f.Seq, f.Kind, f.Expected, f.Found)
 }
 
-// MaxFindings is the largest number of findings that are reported: the first ones by sequence, and none that leave the log
-// suspect before all that break it. Who can make any number of the former cannot hide one of the latter.
+// MaxFindings is the maximum number of findings in a [Report]. Findings with the verdict [Broken] take priority over [Suspect] ones, and
+// lower sequences come first within each verdict. An attacker therefore cannot hide a Broken finding behind many Suspect ones.
 const MaxFindings = 10_000
 
 // findings collects findings from all stages, and keeps the first ones by sequence. It has any number of users.

@@ -14,11 +14,11 @@ import (
 	"pinfold/services/tap"
 )
 
-// ViewDigest is what a service's view was at one sequence of the log.
+// ViewDigest is the digest of a service's view at one sequence of the log. [Verify] compares it with the digest from its own replay.
 type ViewDigest struct {
-	Service string   // tap, rewards, steps or gateway
-	Seq     fact.Seq // every fact up to it was folded, and no other
-	Digest  view.Digest
+	Service string      // "tap", "rewards", "steps" or "gateway"
+	Seq     fact.Seq    // the view reflects exactly the facts up to this sequence
+	Digest  view.Digest // hash of the view's contents
 }
 
 // checkServices returns the error of a digest of a service that is none.

@@ -17,10 +17,11 @@ import (
 	"pinfold/internal/organiser/rulesfile"
 )
 
-// ChangeRules returns the rules with some fields changed. A setting is KEY=VALUE, where the key is that of a rules file,
-// with a dot between an object and a key within it, and the value is as a rules file has it; quotes around a text may be
-// left out. An empty value of opens or closes is "always". The time zone cannot be set. The error names the setting, or
-// the field, its value and the rule of package rules.
+// ChangeRules returns a copy of r with the given settings applied. Each setting has the form KEY=VALUE, with the keys and values of a rules
+// file. Nested keys are joined with a dot, as in "medals.gold=50". Quotes around a string are optional. An empty value for "opens" or
+// "closes" removes that time limit. The time zone cannot be changed.
+//
+// An error names the malformed setting, or the invalid field with its value and the constraint that it violates.
 func ChangeRules(r fact.Rules, settings []string) (fact.Rules, error) {
 	file := rulesFile(r)
 	for _, s := range settings {
@@ -151,7 +152,8 @@ func strictValue(key, value string, zone []fact.ZoneOffset) string {
 	return strict
 }
 
-// CheckSettings returns the error of what can be no setting of ChangeRules, whatever the rules are.
+// CheckSettings checks the syntax and keys of settings for [ChangeRules], without needing the rules to which they will be applied.
+// ChangeRules may still reject the resulting values.
 func CheckSettings(settings []string) error {
 	for _, s := range settings {
 		if err := set(rulesFile(rules.Tokyo2020()), s, nil); err != nil {

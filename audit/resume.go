@@ -9,17 +9,19 @@ import (
 	"pinfold/internal/storage/eventlog"
 )
 
-// Torn is the beginning of an archive, whose writing was cut off.
+// Torn is the reusable prefix of an archive whose writing was interrupted. Create it with [ReadTorn], and continue writing with
+// [Torn.Resume].
 type Torn struct {
-	Header Header
-	Last   eventlog.Message // of what is kept; the zero one = no fact is
+	Header Header           // archive's header
+	Last   eventlog.Message // last fact of the reusable prefix; zero if the prefix has no facts
 
 	place
 	size int64 // of what is kept, in bytes
 }
 
-// ReadTorn reads what is there of an archive. Of its whole chunks the last one is not kept: it may have been the end of the log
-// then, and have more facts now. The error is an *ArchiveError where not even the header is whole.
+// ReadTorn reads an archive whose writing was interrupted, and determines the prefix that can be reused. The prefix excludes the last
+// complete chunk of facts. That chunk may be only partly filled because the log ended there, and must be rewritten if the log has grown
+// since. ReadTorn returns an [*ArchiveError] if the archive's header is incomplete or invalid.
 func ReadTorn(from io.Reader) (*Torn, error) {
 	r, err := NewReader(from)
 	if err != nil {
@@ -63,8 +65,8 @@ type tornFile interface {
 	Truncate(size int64) error
 }
 
-// Resume cuts off what is not kept of the archive, which was read from that file, and returns what writes the facts behind Last: the
-// bytes become those that they had become at once.
+// Resume truncates f to the reusable prefix, and returns a Writer for the facts after t.Last. The file f must be the one that [ReadTorn]
+// read. The finished archive has the same bytes as one written without interruption.
 func (t *Torn) Resume(f tornFile) (*Writer, error) {
 	if err := f.Truncate(t.size); err != nil {
 		return nil, fmt.Errorf("archive: %w", err)

@@ -10,13 +10,14 @@ import (
 	"pinfold/services/steps"
 )
 
-// ErrLegacySteps means that a log records a step goal that only steps outside the opening and closing times can explain.
-// Either the log needs LegacySteps, or the goal is forged.
+// ErrLegacySteps means that the log records a reached step goal, but the steps counted while the Games were open are too few for it. Either
+// the log must be replayed with [Replay.LegacySteps], which also counts steps outside that period, or the fact is forged.
 var ErrLegacySteps = errors.New("the log records a step goal that the steps between the opening and closing times do not explain")
 
-// Replay holds the options of WhatIf and WearerAt. The package's functions of those names use the zero value.
+// Replay holds the options for [Replay.WhatIf] and [Replay.WearerAt]. The package-level functions [WhatIf] and [WearerAt] use the zero
+// value.
 type Replay struct {
-	// LegacySteps is as in Options.
+	// LegacySteps also counts steps taken before the Games open or after they close. See [Options.LegacySteps].
 	LegacySteps bool
 }
 

@@ -25,114 +25,121 @@ import (
 	"pinfold/services/tap"
 )
 
-// The verdicts.
+// These are the values of [Report.Verdict].
 const (
-	// Clean: nothing was found.
+	// Clean means that the audit found no problems.
 	Clean = "clean"
-	// Suspect: all that was found is what owners of pins can bring about within the rules of the log.
+	// Suspect means that the audit found only problems that can occur even if gateways and services work correctly: a cloned pin key, or
+	// facts lost in a restore.
 	Suspect = "suspect"
-	// Broken: something was found that a correct gateway and correct services can never have written, or a checkpoint that
-	// does not hold.
+	// Broken means that the log contains something that correct gateways and services never write. A log is also broken if it contradicts a
+	// checkpoint or other reference data in [Options].
 	Broken = "broken"
 )
 
-// Report is what Verify found. The numbers count what stands in the log. It is the same for the same log and options.
+// Report is the result of [Verify]. The counts refer to the facts recorded in the log. The same log and options always produce the same
+// report.
 type Report struct {
-	Verdict     string `json:"verdict"` // Clean, Suspect or Broken
-	Facts       uint64 `json:"facts"`
-	Halves      uint64 `json:"halves"`      // HalfReported
-	Friendships uint64 `json:"friendships"` // FriendshipFormed
-	Medals      uint64 `json:"medals"`      // MedalAwarded
-	Backgrounds uint64 `json:"backgrounds"` // BackgroundUnlocked
-	// RulesAdopted is how many times rules were adopted: once, where they never changed.
+	Verdict     string `json:"verdict"`     // Clean, Suspect or Broken
+	Facts       uint64 `json:"facts"`       // number of facts read
+	Halves      uint64 `json:"halves"`      // number of HalfReported facts
+	Friendships uint64 `json:"friendships"` // number of FriendshipFormed facts
+	Medals      uint64 `json:"medals"`      // number of MedalAwarded facts
+	Backgrounds uint64 `json:"backgrounds"` // number of BackgroundUnlocked facts
+	// RulesAdopted is the number of times that rules were adopted. It is 1 if the rules never changed.
 	RulesAdopted uint64 `json:"rules_adopted"`
-	// Size and Root are what a checkpoint of this log says: how many facts were read, as they stand, and the root of their
-	// tree, in JSON as base64; see package merkle.
+	// Size and Root are the values that a checkpoint of this log would contain: the number of facts read and the root of their Merkle tree.
+	// Root is encoded as base64 in JSON.
 	Size fact.Seq    `json:"size"`
 	Root merkle.Hash `json:"root"`
-	// Checkpoints is how many of the kept checkpoints hold, Views how many views of services are what the log folds to.
-	Checkpoints uint64    `json:"checkpoints_hold,omitempty"`
-	Views       uint64    `json:"views_equal,omitempty"`
-	Findings    []Finding `json:"findings"` // those that break the log first, each by sequence; at most MaxFindings; never null
-	// LeftOut is how many findings there were beyond these.
+	// Checkpoints is the number of checkpoints in Options.Checkpoints that match the log. Duplicates count once.
+	Checkpoints uint64 `json:"checkpoints_hold,omitempty"`
+	// Views is the number of view digests in Options.Views that match the replay.
+	Views uint64 `json:"views_equal,omitempty"`
+	// Findings lists at most MaxFindings problems, and is never nil. Broken findings come before Suspect ones, and each group is ordered by
+	// sequence.
+	Findings []Finding `json:"findings"`
+	// LeftOut is the number of findings omitted from Findings because of the MaxFindings limit.
 	LeftOut uint64 `json:"findings_left_out,omitempty"`
-	// Outstanding is how many derived facts an unfinished log lacks at its end; see Options.
+	// Outstanding is the number of derived facts that the services had yet to append at the end of the log. See Options.Unfinished.
 	Outstanding uint64 `json:"outstanding,omitempty"`
-	// LegacySteps reports that Options.LegacySteps was set and that the log's first rules open or close.
+	// LegacySteps reports whether Options.LegacySteps was set and applied to this log. The option applies only if the log's first rules
+	// have an opening or closing time.
 	LegacySteps bool `json:"legacy_steps,omitempty"`
-	// StepRuleInDoubt reports that the step goals do not match in a log whose first rules open or close. The wrong value of
-	// Options.LegacySteps has that effect, and so does forgery.
+	// StepRuleInDoubt reports that the recorded step goals do not match the replay, and that the log's first rules have an opening or
+	// closing time. The cause is either a wrong value of Options.LegacySteps or forgery.
 	StepRuleInDoubt bool `json:"step_rule_in_doubt,omitempty"`
-	// Witnessed is the largest of Options.Cosigned that matches the log, or nil.
+	// Witnessed describes the largest checkpoint in Options.Cosigned that matches the log. It is nil if none matches.
 	Witnessed *Witnessed `json:"witnessed,omitempty"`
 }
 
-// Options change what Verify does. The zero value is good.
+// Options configures [Verify]. The zero value is valid, and checks the log without any outside reference data.
 type Options struct {
-	// Workers is how many signatures are verified at a time; 0 = as many as there are processors.
+	// Workers is the number of goroutines that decode messages and verify signatures. Zero means GOMAXPROCS.
 	Workers int
-	// Factory holds the key of every pin that was made. With it, any other pin that is registered is a finding. Without
-	// it, nobody can tell whether an operator registered pins that were never made.
+	// Factory holds the public key of every pin that was manufactured. If it is not nil, registering any other pin is a finding. Without
+	// it, the audit cannot detect pins that an operator invented.
 	Factory map[fact.PinID]fact.PublicKey
-	// Rules are those that were published. With them, any others that the log adopts are a finding. Without them, an operator
-	// can adopt others for as long as it takes to give an award.
+	// Rules lists the published rules. If it is not empty, adopting any other rules is a finding. Without it, an operator could change the
+	// rules briefly to grant an award, and the audit would still pass.
 	Rules []fact.Rules
-	// Unfinished says that the log was, or may have been, read while services still had facts to derive. Those that are
-	// missing at its end are then counted and are no finding. A log that was cut there looks the same.
+	// Unfinished indicates that the services may still have had derived facts to append when the log was read. Derived facts that are
+	// missing at the end of the log are then counted in Report.Outstanding instead of being reported as findings. A log that was truncated
+	// at that point looks the same.
 	Unfinished bool
-	// LegacySteps counts steps outside the opening and closing times of the log's first rules, as the first version of Pinfold did.
-	// An archive does not record whether its log needs this.
+	// LegacySteps also counts steps taken outside the opening and closing times of the log's first rules. Set it for a log written by the
+	// first version of Pinfold, which counted such steps. An archive does not record whether its log needs this option.
 	LegacySteps bool
-	// Epoch and Kept are what the archive, or the stream, says of the log: see Header. Without an epoch, the facts Restored
-	// are held to the log alone.
+	// Epoch and Kept are the log's epoch and the number of facts that its last restore carried over, from the archive's [Header] or the
+	// live log's head. Verify compares the log's Restored facts with them. If both are 0, it checks those facts only against the log
+	// itself.
 	Epoch uint32
 	Kept  fact.Seq
-	// Checkpoints are those that the auditor kept, in any order. They must be of these Games.
+	// Checkpoints lists the checkpoints that the auditor saved earlier, in any order. They must belong to the audited Games.
 	Checkpoints []merkle.Checkpoint
-	// Cosigned are the Checkpoints that enough trusted witnesses cosigned. With RequireCosigned, they must include the
-	// largest of Checkpoints that matches the log.
-	Cosigned        []merkle.Checkpoint
+	// Cosigned is the subset of Checkpoints that enough trusted witnesses have cosigned.
+	Cosigned []merkle.Checkpoint
+	// RequireCosigned requires Cosigned to include the largest saved checkpoint that matches the log. Otherwise, Verify reports an
+	// [Unwitnessed] finding.
 	RequireCosigned bool
-	// Views are what views of services were, any number of each, at sequences of this log.
+	// Views lists digests of the services' views to compare with the replay. It may contain any number of digests per service, each taken
+	// at a sequence of this log.
 	Views []ViewDigest
-	// Scratch is the folder of temporary files; "" = that of os.TempDir. It should be on a disk: where it is in memory, so
-	// are they.
+	// Scratch is the directory for temporary files. If it is empty, [os.TempDir] is used. Choose a directory on disk, because files in a
+	// memory-backed file system add to memory use.
 	Scratch string
-	// Progress is called now and then, by one goroutine, with the number of facts that were checked so far.
+	// Progress, if not nil, is called periodically from a single goroutine with the number of facts checked so far.
 	Progress func(facts uint64)
 }
 
-// Verify replays the log of the Games and reports everything that does not hold. It trusts neither the operators nor the
-// services, only the keys of the pins and the rules of Options, or else those that the log adopts:
+// Verify audits the log of the given Games, and reports every problem that it finds. It trusts neither the operators nor the
+// services. It trusts only the pins' keys and the rules: those in o.Rules if given, and otherwise those that the log adopts. Verify checks
+// that:
 //
-//  1. The sequences go up by one from 1, every message can be decoded and holds nothing but its fact, and the first two are
+//  1. Sequences are consecutive from 1. Every message can be decoded and contains nothing besides its fact. The first two facts are
 //     RulesAdopted and TimePassed.
-//  2. Every half, every step report and every proof of a pairing is signed with the key that was registered before it
-//     for its pin. The challenge of the proof was made for that wearer of these Games. A half of a pin that was never
-//     registered cannot be verified and must have been refused. A step report of such a pin has no effect, and none is
-//     asked for.
-//  3. No pin used one counter for two different statements.
-//  4. Each of the three folds, run over the recorded facts of its input families in log order, derives the recorded
-//     facts of its family, one for one and in that order. That holds the roster, the rules and the time to account.
-//  5. The states that the folds end with hold together, and every half has one outcome.
-//  6. The log begins with what each of the checkpoints was signed for, and is no shorter. These were signed for one log. One
-//     of an earlier epoch may be larger than what a restore took over: that is said, and is no fault of the log.
-//  7. A restored log says so in one fact, behind what it kept, with the root of the tree over that; so did each log that
-//     it was restored from.
-//  8. The views of services were what the log folds to, up to their sequences.
+//  2. Every half, step report and pairing proof is signed with the key previously registered for its pin. A proof's challenge was created
+//     for that wearer and these Games. A half from an unregistered pin cannot be verified and must have been refused. A step report from
+//     such a pin has no effect and needs no refusal.
+//  3. No pin used the same counter for two different statements.
+//  4. Replaying the tap, rewards and steps folds over their recorded input facts produces exactly the recorded derived facts, in the same
+//     order. This also checks that the services applied the roster, the rules and the log's time correctly.
+//  5. The folds' final states are consistent, and every half has exactly one outcome.
+//  6. Every checkpoint matches a prefix of the log, and all checkpoints were signed for the same log. A checkpoint from an earlier epoch
+//     may cover facts that a restore lost. That case is reported, but does not make the log [Broken].
+//  7. Every restore is recorded by one Restored fact, which directly follows the facts carried over and contains their Merkle root.
+//  8. Each view digest matches the replay at the view's sequence.
 //
-// It goes over the messages once. Signatures are verified, and messages decoded, by as many workers as Options says; each
-// fold has a goroutine of its own.
+// Verify iterates over messages once. It decodes messages and verifies signatures on o.Workers goroutines, and runs each fold on a
+// goroutine of its own.
 //
-// The memory it takes does not grow with the log: about 230 MiB, and 10 MiB for each worker. It grows by some hundred
-// bytes for each pin, for each time that rules were adopted which were not published, and for each fact that services were
-// still to derive at the worst point of the log; and by the findings, which are bounded. The states of the folds and the
-// counters of the statements are in temporary files, some hundred bytes for each fact.
+// Memory use does not grow with the length of the log: it is about 230 MiB, plus 10 MiB per worker. Verify needs a few hundred more bytes
+// for each pin, each adoption of unpublished rules, and each derived fact in the services' largest backlog. The number of findings is
+// bounded. The folds' states and the statements' counters go to temporary files, which take a few hundred bytes per fact.
 //
-// Where the messages end with an error, the report covers what came before, with a finding of kind Unreadable. It is
-// returned as an error too unless it lies in what was read: a *eventlog.DecodeError, or an archive that is cut or
-// damaged. With the other errors, which are those of the context, of options and games that cannot be, and of temporary
-// files, there is no report, only the zero one, without a verdict.
+// If messages yields an error, the report covers the facts before it and has an [Unreadable] finding. Verify also returns that error,
+// unless the log itself is at fault (see [InLog]). If ctx is done, the arguments are invalid or a temporary file fails, Verify returns an
+// error and the zero Report, which has no verdict.
 func Verify(ctx context.Context, games string, messages iter.Seq2[eventlog.Message, error], o Options) (Report, error) {
 	v, err := newVerifier(games, o)
 	if err != nil {
@@ -153,8 +160,9 @@ func Verify(ctx context.Context, games string, messages iter.Seq2[eventlog.Messa
 	return report, readErr
 }
 
-// InLog reports whether the error says that the log or archive that was read is at fault, and not the reading. A file that
-// is no archive is not at fault.
+// InLog reports whether err is caused by the contents of a log or archive, rather than by a failure to read it. It returns true for an
+// [*eventlog.DecodeError] and for a truncated, corrupt or malformed archive. It returns false for [ErrNoArchive], because that input is not
+// an archive at all.
 func InLog(err error) bool {
 	_, decode := errors.AsType[*eventlog.DecodeError](err)
 	return decode || !errors.Is(err, ErrNoArchive) && (errors.Is(err, ErrTruncated) || errors.Is(err, ErrChecksum) || errors.Is(err, ErrFormat))

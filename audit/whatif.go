@@ -16,62 +16,60 @@ import (
 	"pinfold/services/tap"
 )
 
-// Outcome is what a log comes to. Medals and backgrounds are those held at its end.
+// Outcome holds the totals at the end of a log that [WhatIf] replayed under one set of rules.
 type Outcome struct {
-	Friendships       uint64 `json:"friendships"` // current
-	FriendshipsFormed uint64 `json:"friendships_formed"`
-	Bronze            uint64 `json:"bronze"`
-	Silver            uint64 `json:"silver"`
-	Gold              uint64 `json:"gold"`
-	Backgrounds       uint64 `json:"backgrounds"`
-	StepGoals         uint64 `json:"step_goals"` // days whose goal was reached
+	Friendships       uint64 `json:"friendships"`        // friendships that still exist
+	FriendshipsFormed uint64 `json:"friendships_formed"` // friendships ever formed, including ended ones
+	Bronze            uint64 `json:"bronze"`             // bronze medals held
+	Silver            uint64 `json:"silver"`             // silver medals held
+	Gold              uint64 `json:"gold"`               // gold medals held
+	Backgrounds       uint64 `json:"backgrounds"`        // backgrounds held
+	StepGoals         uint64 `json:"step_goals"`         // daily step goals reached, summed over all wearers
 }
 
-// Change is what one wearer would gain and lose.
+// Change describes what one wearer would gain and lose under the alternative rules of [WhatIf].
 type Change struct {
-	Wearer            string   `json:"wearer"`
-	FriendsBefore     uint32   `json:"friends_before"`
-	FriendsAfter      uint32   `json:"friends_after"`
-	MedalsGained      []string `json:"medals_gained,omitempty"` // ascending
-	MedalsLost        []string `json:"medals_lost,omitempty"`
-	BackgroundsGained []string `json:"backgrounds_gained,omitempty"` // sport ids, in the order given
-	BackgroundsLost   []string `json:"backgrounds_lost,omitempty"`
-	GoalsGained       int      `json:"goals_gained,omitempty"` // days whose goal would be reached, and was not
-	GoalsLost         int      `json:"goals_lost,omitempty"`   // and the other way round
+	Wearer            string   `json:"wearer"`                       // wearer's id
+	FriendsBefore     uint32   `json:"friends_before"`               // friend count under the log's own rules
+	FriendsAfter      uint32   `json:"friends_after"`                // friend count under the alternative rules
+	MedalsGained      []string `json:"medals_gained,omitempty"`      // medals held only under the alternative rules, lowest first
+	MedalsLost        []string `json:"medals_lost,omitempty"`        // medals held only under the log's own rules, lowest first
+	BackgroundsGained []string `json:"backgrounds_gained,omitempty"` // sport ids of the backgrounds gained, in the order awarded
+	BackgroundsLost   []string `json:"backgrounds_lost,omitempty"`   // sport ids of the backgrounds lost, in the order awarded
+	GoalsGained       int      `json:"goals_gained,omitempty"`       // days whose step goal is reached only under the alternative rules
+	GoalsLost         int      `json:"goals_lost,omitempty"`         // days whose step goal is reached only under the log's own rules
 }
 
-// WhatIfResult compares a log under its own rules, before, with the same log under others, after.
+// WhatIfResult is the result of [WhatIf]. It compares a log under its own rules with the same log under alternative rules.
 type WhatIfResult struct {
-	Facts  uint64  // in the log
-	Before Outcome // once all that follows from the log is derived, also where it was not recorded yet
-	After  Outcome
+	Facts  uint64  // number of facts in the log
+	Before Outcome // totals under the log's own rules, including derived facts that the services had yet to append
+	After  Outcome // totals under the alternative rules
 
 	wearers []fact.WearerID // all who were paired with a pin, ascending
 	stores  []view.Store
 }
 
-// WhatIf folds the log twice side by side, under the rules that it adopts and under others: change returns, for the rules
-// of each RulesAdopted, those in their place. They must pass rules.Check, and their zone must be that of the log up to its
-// last fact.
+// WhatIf replays the log under its own rules and under alternative rules, and compares the results. It calls change with the rules of each
+// RulesAdopted fact to get their replacement. The replacement must be valid, and its time zone must match the log's up to the last fact.
 //
-// Other rules derive other facts, so the recorded derived facts are not folded: on each side, tap and steps fold the
-// reported facts, and rewards folds what that tap derives. Only the place of the recorded friendship facts is used: rewards
-// gets a derived one where it, or a later one, was recorded. So the side with the log's own rules comes to exactly the
-// recorded facts where services had derived all, and goes on to what is outstanding where they had not.
+// Different rules produce different derived facts, so WhatIf does not replay the recorded derived facts. In both replays, the tap and steps
+// folds process the reported facts, and the rewards fold processes the tap fold's output. The recorded friendship facts determine only the
+// timing: the rewards fold receives a derived fact at the position where that fact, or a later one, was recorded. The replay under the
+// log's own rules therefore reproduces the recorded facts, and adds any that the services had yet to append.
 //
-// Commands name friendships and awards by sequences, which under other rules may name others or none. What was ended or
-// revoked under the log's own rules is ended or revoked on the other side too, by whichever tap that pair became
-// friends there, and for whichever friend that award was given. A command that had no effect has none there. Where the
-// pair are not friends at that point, or the award was not given yet, nothing is ended or revoked either; it may still
-// come later.
+// Commands refer to friendships and awards by sequence, and these sequences can differ under the alternative rules. WhatIf therefore
+// translates each command. A command that ended a friendship applies to the friendship of the same two wearers, whichever tap formed it. A
+// command that revoked an award applies to the same medal or background of the same wearer. The translated command has no effect if the
+// original had none, or if the friendship or award does not exist at that point. The friendship or award can then still arise later.
 //
-// In memory are the states of both sides. The errors are those of the messages and of change, an *eventlog.DecodeError,
-// ErrLegacySteps and the context's.
+// WhatIf holds the state of both replays in memory. It returns any error from messages, change or ctx. It can also fail with an
+// [*eventlog.DecodeError] or an error that wraps [ErrLegacySteps].
 func WhatIf(ctx context.Context, messages iter.Seq2[eventlog.Message, error], change func(fact.Rules) (fact.Rules, error)) (*WhatIfResult, error) {
 	return Replay{}.WhatIf(ctx, messages, change)
 }
 
-// WhatIf is the function WhatIf with options. Both sides use the same step rule.
+// WhatIf is like the package-level function [WhatIf], but uses the options in o. The options apply to both replays.
 func (o Replay) WhatIf(ctx context.Context, messages iter.Seq2[eventlog.Message, error], change func(fact.Rules) (fact.Rules, error)) (*WhatIfResult, error) {
 	w := &whatIf{change: change, before: &chain{made: madeUp}, after: &chain{made: madeUp}, stepRule: stepRule{legacy: o.LegacySteps}}
 	var stores []view.Store
@@ -97,7 +95,8 @@ func (o Replay) WhatIf(ctx context.Context, messages iter.Seq2[eventlog.Message,
 	return result, err
 }
 
-// Changes goes through the wearers who would gain or lose something, in ascending order.
+// Changes yields a [Change] for each wearer who would gain or lose something under the alternative rules, ordered by the bytes of the
+// wearer's id.
 func (r *WhatIfResult) Changes() iter.Seq[Change] {
 	return func(yield func(Change) bool) {
 		_ = viewAll(r.stores, nil, func(views []view.Reader) { // the views of memory do not fail

@@ -1,5 +1,10 @@
-// Package backup copies a log and its vault into a folder while they are in use, and makes a log and a vault of a new epoch of such a
-// folder.
+// Package backup backs up a live log and its vault to a directory, and restores them as a new epoch.
+//
+// [Take] creates or extends a backup, and [Verify] checks one without restoring it. To restore a backup, call [Open] and then
+// [Backup.Restore].
+//
+// A backup directory has one subdirectory per epoch, named epoch-N. Each subdirectory contains a [Manifest], archives of the log, the
+// vault's records, the latest checkpoints and a withdrawals list. A backup does not contain the vault key.
 package backup
 
 import (
@@ -55,29 +60,30 @@ const (
 	maxCheckpoints = 1 << 20
 )
 
-// Manifest says what is in a backup.
+// Manifest describes the contents of a backup. It is stored in the file backup.json.
 type Manifest struct {
-	Format    int            `json:"format"`
-	Games     string         `json:"games"`
-	Epoch     uint32         `json:"epoch"`
-	Kept      fact.Seq       `json:"kept,omitempty"` // as in audit.Header
-	Last      fact.Seq       `json:"last"`           // sequence of the last fact
-	Time      fact.UnixMilli `json:"time"`           // when it was made, by the clock of who made it
-	Run       int            `json:"run"`            // how many times one was made into this folder
-	Key       uint32         `json:"key"`            // number of the vault's key that its cards open with
-	CreatedBy string         `json:"created_by"`     // program and version, for people only
-	Files     []File         `json:"files"`
-	// LegacySteps is as in audit.Options. The archives do not record it.
+	Format    int            `json:"format"`         // version of the backup format
+	Games     string         `json:"games"`          // id of the Games
+	Epoch     uint32         `json:"epoch"`          // epoch of the backed-up log
+	Kept      fact.Seq       `json:"kept,omitempty"` // number of facts that the log's last restore carried over; 0 if there was none
+	Last      fact.Seq       `json:"last"`           // sequence of the last fact in the backup
+	Time      fact.UnixMilli `json:"time"`           // when the backup finished, by the clock of the machine that ran it
+	Run       int            `json:"run"`            // number of backups taken into this directory so far
+	Key       uint32         `json:"key"`            // number of the oldest vault key that the backup's cards need
+	CreatedBy string         `json:"created_by"`     // name and version of the program that took the backup; informational only
+	Files     []File         `json:"files"`          // data files of the backup
+	// LegacySteps reports whether the log must be audited with [audit.Options.LegacySteps]. The archives do not record this setting.
 	LegacySteps bool `json:"legacy_steps,omitempty"`
-	// LastStored is when the log stored the last fact. It identifies the log if no archive is readable. Older manifests lack it.
+	// LastStored is the time at which the log stored the backup's last fact. It identifies the log if no archive is readable. It is 0 in
+	// older manifests.
 	LastStored fact.UnixMilli `json:"last_stored,omitempty"`
 }
 
-// File is one of a backup's.
+// File describes one file that a [Manifest] lists.
 type File struct {
-	Name   string `json:"name"`
-	Bytes  int64  `json:"bytes"`
-	SHA256 string `json:"sha256"` // in hex
+	Name   string `json:"name"`   // file name, without a directory
+	Bytes  int64  `json:"bytes"`  // file size
+	SHA256 string `json:"sha256"` // SHA-256 of the contents, in hex
 }
 
 func (f File) kind() string { kind, _, _ := strings.Cut(f.Name, "-"); return kind }
@@ -91,44 +97,54 @@ func (m Manifest) of(kind string) (files []File) {
 	return files
 }
 
-// DamagedError says that a backup is not whole, or not what it was.
+// DamagedError reports that a backup is incomplete or corrupt.
 type DamagedError struct {
-	Path   string
-	Reason string
+	Path   string // affected file or directory
+	Reason string // human-readable description of the problem
 }
 
+// Error returns the affected path and the reason.
 func (e *DamagedError) Error() string { return "backup: " + e.Path + ": " + e.Reason }
 
-// Source is what is backed up.
+// Source specifies the log and vault that [Take] backs up.
 type Source struct {
-	Games string
-	Log   eventlog.Log
-	Keys  notary.List // the checkpoint keys
-	// Vault says where the vault is. Its keys are turned first, and none of them is copied.
-	Vault       vault.Config
-	Withdrawals []string // lists of withdrawals, those of as many gateways as can be reached
-	CreatedBy   string   // program and version
-	Now         func() fact.UnixMilli
-	KeepKey     bool // do not rotate the vault key
+	Games string       // id of the Games
+	Log   eventlog.Log // live log to back up
+	Keys  notary.List  // gateways' public checkpoint keys and newest checkpoints
+	// Vault specifies how to reach the vault. Its Logger must not be nil. Take rotates the vault key before it copies the vault, unless
+	// KeepKey is set. Vault keys are never copied into the backup.
+	Vault vault.Config
+	// Withdrawals holds the paths of the gateways' withdrawals lists. Include the list of every gateway that can be reached.
+	Withdrawals []string
+	// CreatedBy is the name and version of the calling program, for the manifest.
+	CreatedBy string
+	// Now returns the current time. It must not be nil.
+	Now func() fact.UnixMilli
+	// KeepKey skips the rotation of the vault key.
+	KeepKey bool
 }
 
-// Taken says what a backup holds.
+// Taken summarises the backup that [Take] wrote.
 type Taken struct {
-	Folder   string // of this epoch
-	Manifest Manifest
-	Facts    uint64 // that were added by this one
-	Cards    int
-	Notes    int
-	Designs  int
-	Badges   int // including disabled ones
-	Sessions int
-	Repaired []string // names of the files that were missing or corrupt
+	Folder   string   // subdirectory for the log's current epoch
+	Manifest Manifest // new manifest
+	Facts    uint64   // number of facts added since the previous backup
+	Cards    int      // number of cards in the backup
+	Notes    int      // number of notes in the backup
+	Designs  int      // number of designs in the backup
+	Badges   int      // number of badges in the backup, including disabled ones
+	Sessions int      // number of sessions in the backup
+	Repaired []string // names of the files that were missing or corrupt, and were replaced
 
-	Invitations int
+	Invitations int // number of invitations in the backup
 }
 
-// Take makes a backup in the folder, or adds to the one that is there what is new since. It is a *eventlog.RewrittenError where
-// that is of another log. It checks every existing file and rewrites damaged ones from the log. It waits for a concurrent backup.
+// Take backs up a live log and its vault into the given directory. If the directory already has a backup of the same epoch, Take adds the
+// new facts and replaces the copy of the vault. It verifies every existing file and rewrites corrupt ones from the log. If another backup
+// is running in the directory, Take waits for it.
+//
+// An interrupted call leaves the previous backup intact. The error wraps an [*eventlog.RewrittenError] if the existing backup belongs to a
+// different log.
 func Take(ctx context.Context, from Source, folder string) (done Taken, err error) {
 	head, err := from.Log.Head(ctx)
 	if err != nil {

@@ -25,14 +25,14 @@ import (
 	"pinfold/internal/vault"
 )
 
-// Backup is one that is whole.
+// Backup is a backup on disk whose files [Open] has verified against the manifest.
 type Backup struct {
-	Folder string
+	Folder string // directory that contains the manifest and the data files
 	Manifest
 }
 
-// Open opens the backup in the folder, of the latest epoch where there are several, and reads every file of it once. One that
-// was damaged since, or never was whole, is a *DamagedError.
+// Open opens the backup in the given directory, and verifies the size and checksum of every file. If the directory has backups of several
+// epochs, Open selects the latest. The error wraps a [*DamagedError] if the backup is incomplete or corrupt.
 func Open(ctx context.Context, folder string) (*Backup, error) {
 	folder, err := latest(folder)
 	if err != nil {
@@ -120,7 +120,7 @@ func (u untilEnd) Read(p []byte) (int, error) {
 
 func (b *Backup) path(kind string) string { return filepath.Join(b.Folder, b.of(kind)[0].Name) }
 
-// Messages returns all facts in log order. What is wrong is yielded as the last thing, with a zero message.
+// Messages yields all facts of the backup in log order. An error is yielded with a zero message and ends the iteration.
 func (b *Backup) Messages() iter.Seq2[eventlog.Message, error] {
 	return func(yield func(eventlog.Message, error) bool) {
 		next := fact.Seq(1)
@@ -185,7 +185,7 @@ func (b *Backup) records() (list []vault.Record, err error) {
 	}
 }
 
-// Listed returns the checkpoint keys, with the newest checkpoint of each.
+// Listed returns the gateways' public checkpoint keys that the backup contains, each with its newest checkpoint.
 func (b *Backup) Listed() (list []notary.Listed, err error) {
 	text, err := file.Read(b.path(checkpointsKind), maxCheckpoints)
 	if err == nil {

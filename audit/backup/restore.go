@@ -22,69 +22,83 @@ import (
 	"pinfold/services/tap"
 )
 
-// Target says where a backup is to live on, and what is known beside it.
+// Target specifies where and how [Backup.Restore] restores a backup.
 type Target struct {
-	NATS  *nats.Conn // of the log's account, where these Games have no log
-	Vault *nats.Conn // of the vault's
-	// Keys is the folder of the vault's keys. Cards come back whose key is there.
-	Keys     string
-	Replicas int // servers that keep the log and the vault
+	NATS  *nats.Conn // connection to the log's NATS account, which must not have a live log for these Games
+	Vault *nats.Conn // connection to the vault's NATS account
+	// Keys is the directory with the vault keys. A card is restored only if the key that encrypts it is in this directory.
+	Keys string
+	// Replicas is the number of NATS servers that store the new log and vault.
+	Replicas int
+	// MaxBytes limits the size of the new log on each server. Zero means no limit.
 	MaxBytes eventlog.MaxBytes
 
-	// Withdrawals are lists of withdrawals beside that of the backup: of what was withdrawn since it was made. Without one,
-	// Without must say that this was decided, and the log will say so for ever. Without also voids every code that opens an
-	// existing account, even if some lists are given.
+	// Withdrawals holds the paths of the gateways' withdrawals lists, which include the withdrawals made since the backup. Restore applies
+	// them in addition to the backup's own list. At least one path is required unless Without is set.
 	Withdrawals []string
-	Without     bool
-	// Checkpoints are those that are known to be signed. One of more facts than the backup has tells what is lost for certain.
+	// Without confirms that some or all withdrawals lists are unavailable, so the restore may undo withdrawals. Setting it voids every
+	// one-time code that opens an existing account, even if some lists are given. If no list is given, the new log permanently records that
+	// it was restored without one.
+	Without bool
+	// Checkpoints lists verified checkpoints besides those in the backup. A checkpoint that covers more facts than the backup proves that
+	// facts were lost: see [Result.Lost].
 	Checkpoints []merkle.Checkpoint
 
-	Operator string // the desk that restores, as in fact.Order
-	Epoch    uint32 // of the new log; 0 = one more than any that is known
-	// Rest is how long, from the removal of the log before on, the vault stays closed: for as long a gateway of the epoch before may
-	// have its keys in memory. 0 = there is none such.
-	Rest    time.Duration
-	Scratch string // folder of temporary files; "" = that of os.TempDir
-	Logger  *slog.Logger
-	Now     func() fact.UnixMilli
-	// Step, if not nil, is told what is done next.
+	// Operator is the name of the desk that performs the restore. It is recorded in the log.
+	Operator string
+	// Epoch is the epoch of the new log, and must be greater than every known epoch. Zero selects the next unused epoch.
+	Epoch uint32
+	// Rest is how long the new vault stays closed after any old log and vault have been removed. During that time, a gateway of the
+	// previous epoch may still have the vault key in memory. Use the constant [Rest], or 0 if no such gateway can be running.
+	Rest time.Duration
+	// Scratch is the directory for temporary files. If it is empty, os.TempDir is used.
+	Scratch string
+	// Logger receives the restore's log messages. It must not be nil.
+	Logger *slog.Logger
+	// Now returns the current time. It must not be nil.
+	Now func() fact.UnixMilli
+	// Step, if not nil, is called with a description of each stage of the restore before that stage starts.
 	Step func(string)
-	// LogFormat is the format of the new log, 2 or 3, whichever format was backed up. The default, 0, is 3 on an embedded server and
-	// otherwise 2.
+	// LogFormat is the storage format of the new log, 2 or 3. It need not match the format of the backed-up log. Zero selects 3 on an
+	// embedded NATS server and 2 otherwise.
 	LogFormat eventlog.Format
 }
 
-// Rest is for how long a gateway that was cut off may have the keys of the vault in its memory, and a second more.
+// Rest is a safe value for [Target.Rest]. It is one second longer than a partitioned gateway can keep the vault key in memory.
 const Rest = vault.KeepKeys + time.Second
 
-// Result says what a restore did.
+// Result summarises a restore.
 type Result struct {
-	Games     string         `json:"games"`
-	Epoch     uint32         `json:"epoch"`
-	Kept      fact.Seq       `json:"kept"`         // facts that were taken over
-	Rejoined  int            `json:"rejoined"`     // wearers who joined by code after the backup, and were added again
-	Withdrawn int            `json:"withdrawn"`    // facts by which the log withdraws again what had come back
-	Unknown   int            `json:"unknown_pins"` // pins that were retired, and that the log does not know
-	Lost      fact.Seq       `json:"lost"`         // facts of the epoch before that are lost for certain; there may be more
-	Report    audit.Report   `json:"audit"`
-	Vault     vault.Restored `json:"vault"`
+	Games     string         `json:"games"`        // id of the Games
+	Epoch     uint32         `json:"epoch"`        // epoch of the new log
+	Kept      fact.Seq       `json:"kept"`         // number of facts carried over from the backup
+	Rejoined  int            `json:"rejoined"`     // number of wearers who joined by code after the backup and were added again
+	Withdrawn int            `json:"withdrawn"`    // number of facts appended to reapply withdrawals
+	Unknown   int            `json:"unknown_pins"` // number of retired pins in the withdrawals lists that the log does not know
+	Lost      fact.Seq       `json:"lost"`         // number of facts that checkpoints prove were lost; the real loss may be larger
+	Report    audit.Report   `json:"audit"`        // audit of the new log, performed before it was written
+	Vault     vault.Restored `json:"vault"`        // numbers of vault records restored and lost
 
-	LogFormat eventlog.Format `json:"log_format"` // of the new log
+	LogFormat eventlog.Format `json:"log_format"` // storage format of the new log
 }
 
-// BrokenError says that a backup holds a log that is broken: nothing was changed.
+// BrokenError reports that the log in a backup failed its audit with the verdict [audit.Broken]. Its Report field holds the findings. A
+// restore that fails with this error has changed nothing.
 type BrokenError struct{ Report audit.Report }
 
+// Error returns the number of findings and the first finding.
 func (e *BrokenError) Error() string {
 	return fmt.Sprintf("backup: not restored because its log failed the audit: findings: %d; the first: %v", uint64(len(e.Report.Findings))+e.Report.LeftOut, e.Report.Findings[0])
 }
 
-// ErrNoWithdrawals says that a restore was given no list of withdrawals, and not told to go on without.
+// ErrNoWithdrawals is returned by [Backup.Restore] if [Target.Withdrawals] is empty and [Target.Without] is not set.
 var ErrNoWithdrawals = errors.New("backup: no withdrawals list other than the backup's own: the restore would undo withdrawals made since the backup")
 
-// Restore makes a log and a vault of a new epoch of the backup. What was withdrawn stays withdrawn. Nobody is served before all of
-// it is done: a restore that was cut off is begun again, and removes what the one before has left. The error is a *BrokenError where
-// the log does not hold.
+// Restore creates a new log and vault from the backup, with a new epoch. It audits the backup's log first, and returns a [*BrokenError] if
+// the verdict is [audit.Broken]. It reapplies the listed withdrawals, so that the restore does not undo them.
+//
+// Gateways serve no clients until the restore is complete. If a restore is interrupted, call Restore again: it removes the partial data of
+// the earlier attempt. Restore refuses to replace a log or vault that has been in use.
 func (b *Backup) Restore(ctx context.Context, t Target) (Result, error) {
 	if len(t.Withdrawals) == 0 && !t.Without {
 		return Result{}, ErrNoWithdrawals

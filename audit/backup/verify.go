@@ -14,15 +14,15 @@ import (
 	"pinfold/internal/vault"
 )
 
-// Verified describes an intact backup.
+// Verified is the result of [Verify] for an intact backup.
 type Verified struct {
 	Backup
-	Report audit.Report
+	Report audit.Report // audit of the backup's log
 	Counts
-	Keys []vault.KeyCheck // one for each key directory that Verify was given
+	Keys []vault.KeyCheck // for each key directory passed to Verify, how many records its keys can decrypt
 }
 
-// Counts are the numbers of vault records in a backup.
+// Counts holds the number of vault records of each kind in a backup.
 type Counts struct{ Cards, Notes, Invitations, Sessions, Designs, Badges int }
 
 func count(records []vault.Record) (c Counts) {
@@ -45,10 +45,11 @@ func count(records []vault.Record) (c Counts) {
 	return c
 }
 
-// Verify checks every file of the latest backup in the folder and audits its log, as a restore would. It needs no live log and changes
-// nothing. It also reports how many cards and notes each of the key directories can decrypt. Temporary files go to scratch.
+// Verify checks every file of the latest backup in the given directory and audits its log, as a restore would. It needs no live log and
+// changes nothing. For each directory of vault keys in keyDirs, it also reports how many cards and notes those keys can decrypt. Temporary
+// files go to the scratch directory.
 //
-// The error is a *DamagedError if a file is missing or corrupt, and a *BrokenError if the log fails the audit.
+// The error wraps a [*DamagedError] if a file is missing or corrupt. It is a [*BrokenError] if the log fails the audit.
 func Verify(ctx context.Context, folder, scratch string, keyDirs []string) (v Verified, err error) {
 	if folder, err = latest(folder); err != nil {
 		return v, err

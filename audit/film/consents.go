@@ -14,27 +14,30 @@ import (
 )
 
 const (
-	// MaxConsents is how large a file of consents may be, in bytes: 100,000 people with long names.
+	// MaxConsents is the size limit, in bytes, that callers should apply when they read a consents file. It allows for 100,000 people with
+	// long names.
 	MaxConsents = 64 << 20
 	// good is for how long consents are. A film goes by those that hold when it is made, and afterwards nobody can take theirs back.
 	good = 24 * time.Hour
 )
 
-// Consents say who allows to be shown, and with what. They name the people of a log: whoever has both knows who met whom.
+// Consents lists the wearers who agreed to appear in a film, with the details to show for each. The list links names to the log's
+// pseudonyms, so anyone who has both the list and the log can see who met whom.
 type Consents struct {
-	Games  string         `json:"games"`
-	Made   fact.UnixMilli `json:"made_ms"` // when they were asked for, since the Unix epoch
-	People []Consent      `json:"people"`
+	Games  string         `json:"games"`   // id of the Games
+	Made   fact.UnixMilli `json:"made_ms"` // time at which the consents were fetched
+	People []Consent      `json:"people"`  // wearers who agreed to appear
 }
 
-// Consent is that of a wearer.
+// Consent records that one wearer agreed to appear in a film.
 type Consent struct {
-	Wearer       fact.WearerID `json:"wearer"`
-	Name         string        `json:"name,omitempty"`
-	Organisation string        `json:"organisation,omitempty"`
+	Wearer       fact.WearerID `json:"wearer"`                 // wearer's id in the log
+	Name         string        `json:"name,omitempty"`         // name to show, if any
+	Organisation string        `json:"organisation,omitempty"` // organisation to show, if any
 }
 
-// ReadConsents reads the text of a file of consents. An error names the field, the value and the rule.
+// ReadConsents parses a JSON consents file, as written by `pinfold admin consents`. Names and organisations must be valid card fields. A
+// validation error names the field, the value and the rule that was broken.
 func ReadConsents(text []byte) (c Consents, err error) {
 	d := json.NewDecoder(bytes.NewReader(text))
 	d.DisallowUnknownFields()
@@ -64,7 +67,8 @@ func (c Consent) check() error {
 	return err
 }
 
-// Check returns an error unless a film of these Games may go by the consents now.
+// Check returns an error unless the consents belong to the given Games and are dated within 24 hours of now. Consents must be recent
+// because nobody can withdraw from a film after it is made.
 func (c Consents) Check(games string, now time.Time) error {
 	switch age := now.Sub(time.UnixMilli(int64(c.Made))); {
 	case c.Games != games:

@@ -1,5 +1,7 @@
-// Package film makes a film of a log: the wall, as it was shown then to a hall, in one page that opens from a disk. It is the same fold that
-// draws the wall live, and the same page that shows it.
+// Package film renders a log as a film: a replay of the wall in one self-contained HTML file, which opens without a server. A film uses the
+// same fold and the same web page as the live wall.
+//
+// Load the wearers' consents with [ReadConsents] and validate them with [Consents.Check]. Then fill in a [Film] and call [Film.Make].
 package film
 
 import (
@@ -29,27 +31,30 @@ const (
 	usual = time.Minute
 )
 
-// Film says what a film shows.
+// Film holds the settings for rendering a film. See [Film.Make].
 type Film struct {
-	// From and To are the first instant and the one behind the last, by when the log stored what happened; 0 = its beginning, and its end.
+	// From and To select the facts that were stored at or after From and before To. A zero From means the start of the log, and a zero To
+	// means its end.
 	From, To fact.UnixMilli
-	// Pace is how many times as fast as it was the film goes by; 0 = so that it lasts a minute.
+	// Pace is the playback speed, as a multiple of real time. Zero selects the speed at which the film lasts about one minute, but never
+	// less than real time.
 	Pace float64
-	// Consents are of those who are shown; all others are sparks.
+	// Consents lists the wearers to show. Everyone else's taps appear anonymously.
 	Consents Consents
-	// Branding is the directory with the event's logo, colour and pictures; "" = none.
+	// Branding is the directory with the event's logo, colour and pictures. If it is empty, the film has no custom branding.
 	Branding string
 }
 
-// Made says what became of a film.
+// Made summarises a film that [Film.Make] rendered.
 type Made struct {
-	From, To fact.UnixMilli // what is to be seen in it
-	Pace     float64
-	Changes  int
-	People   int // who are shown
+	From, To fact.UnixMilli // times of the first and last frames
+	Pace     float64        // playback speed, as a multiple of real time
+	Changes  int            // number of frames, each of which updates the wall
+	People   int            // number of wearers shown
 }
 
-// Make writes the page. The messages are those of a log from its first one on, and are gone through twice where no pace is given.
+// Make renders the film and writes it as one HTML page. The messages must start at the log's first fact. If f.Pace is 0, they are iterated
+// twice, so the iterator must be restartable. Make does not validate f.Consents: call [Consents.Check] first.
 func (f Film) Make(ctx context.Context, to io.Writer, messages iter.Seq2[eventlog.Message, error]) (Made, error) {
 	if f.Pace == 0 {
 		var err error
