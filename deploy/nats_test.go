@@ -26,6 +26,7 @@ import (
 	"pinfold/internal/serve/servetest"
 	"pinfold/internal/storage/eventlog"
 	"pinfold/internal/vault"
+	"pinfold/internal/vault/kinds"
 	rewards "pinfold/services/rewards/server"
 	steps "pinfold/services/steps/server"
 	tap "pinfold/services/tap/server"
@@ -276,7 +277,7 @@ func (s *servers) keepVault(replicas int) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		v, err := vault.Open(t.Context(), vault.Config{NATS: nc, Games: games, Epoch: 1, Roster: roster{}, Keys: keys, Withdrawals: list, Logger: logger})
+		v, err := vault.Open(t.Context(), vault.Config{NATS: nc, Games: games, Epoch: 1, Roster: roster{}, Keys: keys, Withdrawals: list, Logger: logger}, kinds.All)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -27,6 +27,7 @@ import (
 	"pinfold/internal/proof/notary"
 	"pinfold/internal/storage/eventlog"
 	"pinfold/internal/vault"
+	"pinfold/internal/vault/kinds"
 )
 
 // A backup is a folder for each epoch of the log, epoch-N. The file backup.json in it names all others, with size and
@@ -314,7 +315,7 @@ func (t *taking) vault(ctx context.Context) error {
 	if t.KeepKey {
 		backUp = vault.Snapshot
 	}
-	return backUp(ctx, t.Vault, t.Log, func(records []vault.Record, key uint32) error {
+	return backUp(ctx, t.Vault, kinds.All, t.Log, func(records []vault.Record, key uint32) error {
 		t.next.Key, t.Counts = key, count(records)
 		if err := t.write(fmt.Sprintf("%s-%d.jsonl", vaultKind, t.next.Run), func(w io.Writer) error { return writeLines(w, records) }); err != nil {
 			return err

@@ -19,6 +19,7 @@ import (
 	"pinfold/internal/storage/eventlog"
 	"pinfold/internal/storage/view"
 	"pinfold/internal/vault"
+	"pinfold/internal/vault/kinds"
 	"pinfold/services/tap"
 )
 
@@ -413,7 +414,7 @@ func (r *restoring) fillVault(ctx context.Context) error {
 	}
 	since := vault.Since{Kept: r.Last, Withdrawals: r.list, Incomplete: r.Without, Now: r.Now()}
 	config := vault.Config{NATS: r.Vault, Games: r.Games, Keys: r.Keys, Logger: r.Logger}
-	r.result.Vault, err = vault.Restore(ctx, config, r.log, records, since, func(ctx context.Context) error {
+	r.result.Vault, err = vault.Restore(ctx, config, kinds.All, r.log, records, since, func(ctx context.Context) error {
 		rest := r.Rest - time.Since(r.begun)
 		r.Step("waiting for the old gateways to drop the vault key, then opening the vault")
 		retry.Sleep(ctx, max(rest, 0))

@@ -12,6 +12,13 @@ import (
 	"pinfold/internal/platform/file"
 	"pinfold/internal/proof/merkle"
 	"pinfold/internal/vault"
+	"pinfold/internal/vault/badgestore"
+	"pinfold/internal/vault/cardstore"
+	"pinfold/internal/vault/designstore"
+	"pinfold/internal/vault/invitationstore"
+	"pinfold/internal/vault/kinds"
+	"pinfold/internal/vault/notestore"
+	"pinfold/internal/vault/sessionstore"
 )
 
 // Verified is the result of [Verify] for an intact backup.
@@ -28,17 +35,17 @@ type Counts struct{ Cards, Notes, Invitations, Sessions, Designs, Badges int }
 func count(records []vault.Record) (c Counts) {
 	for _, r := range records {
 		switch {
-		case r.IsCard():
+		case cardstore.Kind.Has(r):
 			c.Cards++
-		case r.IsNote():
+		case notestore.Kind.Has(r):
 			c.Notes++
-		case r.IsInvitation():
+		case invitationstore.Kind.Has(r):
 			c.Invitations++
-		case r.IsDesign():
+		case designstore.Kind.Has(r):
 			c.Designs++
-		case r.IsBadge():
+		case badgestore.Kind.Has(r):
 			c.Badges++
-		case r.IsSession():
+		case sessionstore.Kind.Has(r):
 			c.Sessions++
 		}
 	}
@@ -74,7 +81,7 @@ func Verify(ctx context.Context, folder, scratch string, keyDirs []string) (v Ve
 	}
 	v.Counts = count(records)
 	for _, dir := range keyDirs {
-		check, err := vault.CheckKeys(records, dir)
+		check, err := vault.CheckKeys(kinds.All, records, dir)
 		if err != nil {
 			return v, err
 		}

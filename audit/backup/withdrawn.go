@@ -10,6 +10,7 @@ import (
 	"pinfold/internal/storage/eventlog"
 	"pinfold/internal/storage/view"
 	"pinfold/internal/vault"
+	"pinfold/internal/vault/invitationstore"
 	"pinfold/services/tap"
 )
 
@@ -51,7 +52,7 @@ func (t *tail) add(tx kv.Tx, f fact.Fact) (fact.Seq, error) {
 func (t *tail) rejoin(games string, list []vault.Withdrawal, logger *slog.Logger) (rejoined int, err error) {
 	t.awaited = map[fact.WearerID]bool{}
 	err = t.state.Update(func(tx kv.Tx) error {
-		for _, w := range vault.WithoutAbandonedJoins(list) {
+		for _, w := range invitationstore.WithoutAbandonedJoins(list) {
 			pin, _ := roster.PinByID(tx, w.Pin)
 			if w.Kind != vault.CodeSpent || pin.Paired != 0 || pin.Retired != 0 || roster.Erased(tx, w.Wearer) {
 				continue

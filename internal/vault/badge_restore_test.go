@@ -1,78 +1,60 @@
-package vault
+package vault_test
 
 import (
-	"slices"
+	"bytes"
 	"testing"
+
+	"google.golang.org/protobuf/proto"
 
 	"pinfold/internal/domain/fact"
 	"pinfold/internal/social/badge"
+	"pinfold/internal/vault"
+	"pinfold/internal/vault/badgestore"
+	vaultv1 "pinfold/proto/pinfold/vault/v1"
 )
 
 // TestRestoreListedBadges applies withdrawals in both orders, because the gateways' clocks may differ. The backup has the badge as a
 // blank, or lacks it.
 func TestRestoreListedBadges(t *testing.T) {
-	blank := newBadge(badge.NewID(), InvitationID{}, fact.WearerID{}, 1)
-	key := badgeKey(blank.ID)
-	value, err := blank.encode()
+	id, secret := badge.NewID(), bytes.Repeat([]byte{7}, 16)
+	key := badgestore.Key(id)
+	blank, err := proto.Marshal(vaultv1.Badge_builder{Made: 1, Secret: secret}.Build())
 	if err != nil {
 		t.Fatal(err)
 	}
-	line := func(kind WithdrawalKind, w fact.WearerID) Withdrawal {
-		return Withdrawal{At: 2, Epoch: 1, Kind: kind, Badge: ListedBadge(blank.ID), Wearer: w}
+	line := func(kind vault.WithdrawalKind, w fact.WearerID) vault.Withdrawal {
+		return vault.Withdrawal{At: 2, Epoch: 1, Kind: kind, Badge: vault.ListedBadge(id), Wearer: w}
 	}
 	var none fact.WearerID
-	claim := line(BadgeAssigned, person(1))
+	owner := wearer(1)
+	claim := line(vault.BadgeAssigned, owner)
 	for name, tt := range map[string]struct {
-		other Withdrawal
+		other vault.Withdrawal
 		want  string
 	}{
-		"issued as a blank": {line(BadgeAssigned, none), "claimed"},
+		"issued as a blank": {line(vault.BadgeAssigned, none), "claimed"},
 		"claimed again":     {claim, "claimed"},
-		"claimed by two":    {line(BadgeAssigned, person(2)), "disabled"},
-		"disabled":          {line(BadgeDisabled, none), "disabled"},
-		"Games finished":    {line(BadgeRemoved, none), "removed"},
+		"claimed by two":    {line(vault.BadgeAssigned, wearer(2)), "disabled"},
+		"disabled":          {line(vault.BadgeDisabled, none), "disabled"},
+		"Games finished":    {line(vault.BadgeRemoved, none), "removed"},
 	} {
-		for _, list := range [][]Withdrawal{{claim, tt.other}, {tt.other, claim}} {
-			for _, backup := range [][]Record{nil, {{key, value}}} {
-				r := restoring{roster: newLogRoster(), since: Since{Withdrawals: list}, ended: map[string]bool{}}
-				updates, err := r.badges(backup, nil)
-				if err != nil || r.ended[key] != (tt.want == "removed") || r.ended[key] != (len(updates) == 0) {
-					t.Fatalf("%s: got %d records, %v, want the badge %s", name, len(updates), err, tt.want)
+		for _, list := range [][]vault.Withdrawal{{claim, tt.other}, {tt.other, claim}} {
+			for _, backup := range [][]vault.Record{nil, {{Key: key, Value: blank}}} {
+				values, removed, err := vault.PlanRestore(backup, vault.Since{Withdrawals: list})
+				if err != nil || removed[key] != (tt.want == "removed") || removed[key] != (len(values) == 0) {
+					t.Fatalf("%s: got %d records, %v, want the badge %s", name, len(values), err, tt.want)
 				}
-				for _, u := range updates {
-					b, err := decodeBadge(u.key, u.value)
-					if err != nil || b.disabled != (tt.want == "disabled") || !b.disabled && b.Wearer != person(1) {
-						t.Errorf("%s: got %+v, %v, want it %s", name, b, err, tt.want)
+				for _, value := range values {
+					b := &vaultv1.Badge{}
+					err := proto.Unmarshal(value, b)
+					if err != nil || b.GetDisabled() != (tt.want == "disabled") || !b.GetDisabled() && !bytes.Equal(b.GetWearer(), owner[:]) {
+						t.Errorf("%s: got %v, %v, want it %s", name, b, err, tt.want)
 					}
-					if backup != nil && b.Nonce(person(3)) != blank.Nonce(person(3)) {
-						t.Errorf("%s: the nonce changed", name)
+					if backup != nil && !bytes.Equal(b.GetSecret(), secret) {
+						t.Errorf("%s: the secret of the nonces changed", name)
 					}
 				}
 			}
 		}
 	}
-}
-
-// FuzzBadgeRecords checks that what can be read as a badge or a list of phones survives being written again.
-func FuzzBadgeRecords(f *testing.F) {
-	b := newBadge(badge.ID{1}, InvitationID{2}, person(3), 4)
-	value, err := b.encode()
-	if err != nil {
-		f.Fatal(err)
-	}
-	f.Add(badgeKey(b.ID), value)
-	f.Add(phonesKey(person(1)), []byte("\n\x0812345678\n\x011"))
-	f.Fuzz(func(t *testing.T, key string, value []byte) {
-		if b, err := decodeBadge(key, value); err == nil {
-			written, _ := b.encode()
-			if again, err := decodeBadge(badgeKey(b.ID), written); err != nil || again.Badge != b.Badge || again.disabled != b.disabled {
-				t.Errorf("got %+v, %v, want %+v", again, err, b)
-			}
-		}
-		pins, r := decodePhones(value)
-		written, err := encodePhones(pins, r)
-		if again, _ := decodePhones(written); err != nil || !slices.Equal(again, pins[:min(len(pins), maxPhones)]) {
-			t.Errorf("got %v, %v, want %v", again, err, pins)
-		}
-	})
 }

@@ -15,16 +15,21 @@ import (
 	"pinfold/internal/domain/fact"
 	"pinfold/internal/social/badge"
 	"pinfold/internal/vault"
+	"pinfold/internal/vault/badgestore"
+	"pinfold/internal/vault/codestore"
+	"pinfold/internal/vault/designstore"
+	"pinfold/internal/vault/invitationstore"
+	"pinfold/internal/vault/phonestore"
 )
 
 var nobody fact.WearerID
 
 // createBadge stores one badge, and checks the outcome.
-func createBadge(t *testing.T, g *gateway, id badge.ID, invitation vault.InvitationID, outcome vault.BadgeOutcome) badge.ID {
+func createBadge(t *testing.T, g *gateway, id badge.ID, invitation vault.InvitationID, outcome badgestore.BadgeOutcome) badge.ID {
 	t.Helper()
-	var got []vault.BadgeOutcome
+	var got []badgestore.BadgeOutcome
 	err := insist(t, func() (err error) {
-		got, err = g.CreateBadges(t.Context(), []vault.NewBadge{{ID: id, Invitation: invitation}}, now)
+		got, err = badgestore.Create(t.Context(), g.Vault, []badgestore.NewBadge{{ID: id, Invitation: invitation}}, now)
 		return err
 	})
 	if err != nil || got[0] != outcome {
@@ -35,7 +40,7 @@ func createBadge(t *testing.T, g *gateway, id badge.ID, invitation vault.Invitat
 
 func blankBadge(t *testing.T, g *gateway) badge.ID {
 	t.Helper()
-	return createBadge(t, g, badge.NewID(), vault.InvitationID{}, vault.BadgeCreated)
+	return createBadge(t, g, badge.NewID(), vault.InvitationID{}, badgestore.BadgeCreated)
 }
 
 // invitedBadge invites an attendee, and creates their badge.
@@ -43,24 +48,24 @@ func invitedBadge(t *testing.T, g *gateway, name string) (code string, invitatio
 	t.Helper()
 	one := newInvitation(name)
 	invitation = invite(t, g, one).ID
-	return one.Code, invitation, createBadge(t, g, badge.NewID(), invitation, vault.BadgeCreated)
+	return one.Code, invitation, createBadge(t, g, badge.NewID(), invitation, badgestore.BadgeCreated)
 }
 
-func findBadge(t *testing.T, g *gateway, id badge.ID) (b vault.Badge, err error) {
+func findBadge(t *testing.T, g *gateway, id badge.ID) (b badgestore.Badge, err error) {
 	t.Helper()
 	err = insist(t, func() (err error) {
 		if err = g.CatchUp(t.Context()); err == nil {
-			b, err = g.FindBadge(t.Context(), id)
+			b, err = badgestore.Find(t.Context(), g.Vault, id)
 		}
 		return err
 	})
 	return b, err
 }
 
-func wantOwner(t *testing.T, g *gateway, id badge.ID, owner fact.WearerID) vault.Badge {
+func wantOwner(t *testing.T, g *gateway, id badge.ID, owner fact.WearerID) badgestore.Badge {
 	t.Helper()
 	b, err := findBadge(t, g, id)
-	if err != nil || b.Wearer != owner || owner != nobody && !slices.Contains(g.Badges(owner), b) {
+	if err != nil || b.Wearer != owner || owner != nobody && !slices.Contains(badgestore.Of(g.Vault, owner), b) {
 		t.Errorf("got %+v, %v, want an enabled badge that is listed for %v", b, err, owner)
 	}
 	return b
@@ -73,17 +78,17 @@ func wantDead(t *testing.T, g *gateway, id badge.ID) {
 	want(t, "find", err, vault.ErrEnded)
 	want(t, "claim", claim(t, g, id, 99), vault.ErrEnded)
 	want(t, "disable", disable(t, g, id, nobody), nil)
-	createBadge(t, g, id, vault.InvitationID{}, vault.BadgeDead)
+	createBadge(t, g, id, vault.InvitationID{}, badgestore.BadgeDead)
 }
 
 func claim(t *testing.T, g *gateway, id badge.ID, n byte) error {
 	t.Helper()
-	return insist(t, func() error { return g.ClaimBadge(t.Context(), id, wearer(n), now) })
+	return insist(t, func() error { return badgestore.Claim(t.Context(), g.Vault, id, wearer(n), now) })
 }
 
 func disable(t *testing.T, g *gateway, id badge.ID, owner fact.WearerID) error {
 	t.Helper()
-	return insist(t, func() error { return g.DisableBadge(t.Context(), id, owner, now) })
+	return insist(t, func() error { return badgestore.Disable(t.Context(), g.Vault, id, owner, now) })
 }
 
 func listed(t *testing.T, kind vault.WithdrawalKind, gateways ...*gateway) (list []vault.Withdrawal) {
@@ -102,33 +107,33 @@ func TestBadgeFollowsInvitation(t *testing.T) {
 	a, b := start(t, nc), start(t, nc)
 	code, invitation, id := invitedBadge(t, a, "ana")
 	_, unused, unusedBadge := invitedBadge(t, a, "ben")
-	createBadge(t, b, id, invitation, vault.BadgeUnchanged)
-	createBadge(t, b, id, unused, vault.BadgeTaken)
-	createBadge(t, b, id, vault.InvitationID{}, vault.BadgeTaken)
-	createBadge(t, b, badge.NewID(), vault.InvitationID{1}, vault.BadgeNoInvitation)
+	createBadge(t, b, id, invitation, badgestore.BadgeUnchanged)
+	createBadge(t, b, id, unused, badgestore.BadgeTaken)
+	createBadge(t, b, id, vault.InvitationID{}, badgestore.BadgeTaken)
+	createBadge(t, b, badge.NewID(), vault.InvitationID{1}, badgestore.BadgeNoInvitation)
 	want(t, "claim before the owner joins", claim(t, b, id, 9), vault.ErrOther)
 	printed := wantOwner(t, b, id, nobody)
 
 	want(t, "an abandoned join", join(t, a, code, 1), nil)
-	code, err := a.ReissueInvitation(t.Context(), readInvitation(t, a, invitation), "desk", vault.DeskToken{}, now)
+	code, err := invitationstore.Reissue(t.Context(), a.Vault, readInvitation(t, a, invitation), "desk", codestore.DeskToken{}, now)
 	want(t, "reissue", err, nil)
 	want(t, "join", join(t, a, code, 2), nil)
 	wantOwner(t, b, id, wearer(2))
-	if _, err := b.InvitationOf(wearer(1)); !errors.Is(err, vault.ErrNone) || len(b.Badges(wearer(1))) > 0 {
+	if _, err := invitationstore.Of(b.Vault, wearer(1)); !errors.Is(err, vault.ErrNone) || len(badgestore.Of(b.Vault, wearer(1))) > 0 {
 		t.Errorf("the abandoned join still has the invitation or its badge: %v", err)
 	}
 	want(t, "claim by the owner", claim(t, b, id, 2), nil)
 
 	for _, revoked := range []vault.InvitationID{invitation, unused} {
-		_, err := a.RevokeInvitation(t.Context(), revoked, now)
+		_, err := invitationstore.Revoke(t.Context(), a.Vault, revoked, now, badgestore.HandOver)
 		want(t, "revoke", err, nil)
 	}
 	wantDead(t, b, unusedBadge)
-	wantDead(t, b, createBadge(t, b, badge.NewID(), unused, vault.BadgeDead))
-	until(t, "the stranded badge is removed", func() bool { return vault.Gone(a.Vault, vault.BadgeKey(unusedBadge)) })
+	wantDead(t, b, createBadge(t, b, badge.NewID(), unused, badgestore.BadgeDead))
+	until(t, "the stranded badge is removed", func() bool { return a.Get(badgestore.Key(unusedBadge)).Gone })
 	rotate(t, a)
 	kept := wantOwner(t, a, id, wearer(2))
-	if n := kept.Nonce(wearer(5)); n != printed.Nonce(wearer(5)) || n == kept.Nonce(wearer(6)) || n == (vault.Badge{ID: id}).Nonce(wearer(5)) {
+	if n := kept.Nonce(wearer(5)); n != printed.Nonce(wearer(5)) || n == kept.Nonce(wearer(6)) || n == (badgestore.Badge{ID: id}).Nonce(wearer(5)) {
 		t.Error("want a nonce that is stable, differs between scanners and does not follow from the public id")
 	}
 }
@@ -169,11 +174,11 @@ func TestBadgeWriteInterrupted(t *testing.T) {
 	for n, fault := range [][2]func(error) error{{lose, nil}, {nil, lose}} {
 		id := blankBadge(t, g)
 		hook.set(1, fault[0], fault[1])
-		want(t, "the first claim", g.ClaimBadge(t.Context(), id, wearer(1), now), vault.ErrRetry)
+		want(t, "the first claim", badgestore.Claim(t.Context(), g.Vault, id, wearer(1), now), vault.ErrRetry)
 		want(t, "its retry", claim(t, g, id, 1), nil)
 		want(t, "disabling by someone else", disable(t, g, id, wearer(2)), vault.ErrOther)
 		hook.set(1, fault[0], fault[1])
-		want(t, "the first disabling", g.DisableBadge(t.Context(), id, wearer(1), now), vault.ErrRetry)
+		want(t, "the first disabling", badgestore.Disable(t.Context(), g.Vault, id, wearer(1), now), vault.ErrRetry)
 		if claims, disablings := len(listed(t, vault.BadgeAssigned, g)), len(listed(t, vault.BadgeDisabled, g)); claims != n+1 || disablings != n+1 {
 			t.Errorf("listed %d claims and %d disablings, want %d of each", claims, disablings, n+1)
 		}
@@ -188,29 +193,29 @@ func TestBadgeLimits(t *testing.T) {
 	code, invitation, printed := invitedBadge(t, g, "ana")
 	want(t, "join", join(t, g, code, 1), nil)
 	own := func() error {
-		return insist(t, func() error { _, err := g.CreateOwnBadge(t.Context(), wearer(1), now); return err })
+		return insist(t, func() error { _, err := badgestore.CreateOwn(t.Context(), g.Vault, wearer(1), now); return err })
 	}
 	issue := func() error {
-		return insist(t, func() error { _, err := g.IssueBadge(t.Context(), invitation, nobody, now); return err })
+		return insist(t, func() error { _, err := badgestore.Issue(t.Context(), g.Vault, invitation, nobody, now); return err })
 	}
-	for range vault.MaxBadges - 1 {
+	for range badgestore.MaxBadges - 1 {
 		want(t, "create", own(), nil)
 	}
 	blank := blankBadge(t, g)
-	want(t, "one more", own(), vault.ErrTooManyBadges)
-	want(t, "one more from the desk", issue(), vault.ErrTooManyBadges)
-	want(t, "one more claim", claim(t, g, blank, 1), vault.ErrTooManyBadges)
+	want(t, "one more", own(), badgestore.ErrTooManyBadges)
+	want(t, "one more from the desk", issue(), badgestore.ErrTooManyBadges)
+	want(t, "one more claim", claim(t, g, blank, 1), badgestore.ErrTooManyBadges)
 	wantOwner(t, g, blank, nobody)
 
 	want(t, "disable", disable(t, g, printed, wearer(1)), nil)
-	if enabled, disabled := g.InvitationBadges(invitation); len(enabled) > 0 || !disabled {
+	if enabled, disabled := badgestore.OfInvitation(g.Vault, invitation); len(enabled) > 0 || !disabled {
 		t.Errorf("got %v, %t, want only disabled badges", enabled, disabled)
 	}
-	for range vault.MaxBadgesEver - vault.MaxBadges {
+	for range badgestore.MaxBadgesEver - badgestore.MaxBadges {
 		want(t, "create", own(), nil)
-		want(t, "disable", disable(t, g, g.Badges(wearer(1))[0].ID, wearer(1)), nil)
+		want(t, "disable", disable(t, g, badgestore.Of(g.Vault, wearer(1))[0].ID, wearer(1)), nil)
 	}
-	want(t, "beyond the total", own(), vault.ErrTooManyBadges)
+	want(t, "beyond the total", own(), badgestore.ErrTooManyBadges)
 	want(t, "beyond the total, from the desk", issue(), nil)
 }
 
@@ -225,12 +230,12 @@ func TestBadgeErasureAndClear(t *testing.T) {
 			join(t, g, code, n), claim(t, g, claimed, n), claim(t, g, disabled, n), disable(t, g, disabled, wearer(n)), usePhone(t, g, n, n),
 		), nil)
 		ids[n] = []badge.ID{printed, claimed, disabled}
-		keys[n] = []string{vault.BadgeKey(printed), vault.BadgeKey(claimed), vault.BadgeKey(disabled), vault.PhonesKey(wearer(n))}
+		keys[n] = []string{badgestore.Key(printed), badgestore.Key(claimed), badgestore.Key(disabled), phonestore.Key(wearer(n))}
 	}
 	wantRemoved := func(n byte) {
 		t.Helper()
 		for _, key := range keys[n] {
-			until(t, key+" is removed", func() bool { return vault.Gone(g.Vault, key) })
+			until(t, key+" is removed", func() bool { return g.Get(key).Gone })
 		}
 		for _, id := range ids[n] {
 			wantDead(t, g, id)
@@ -245,7 +250,7 @@ func TestBadgeErasureAndClear(t *testing.T) {
 	wantOwner(t, g, ids[2][0], wearer(2))
 
 	for range 2 { // finishing can be repeated
-		_, _, err := g.Clear(t.Context(), now)
+		_, err := g.Clear(t.Context(), now)
 		want(t, "clear", err, nil)
 	}
 	wantRemoved(2)
@@ -256,7 +261,7 @@ func TestBadgeErasureAndClear(t *testing.T) {
 
 func usePhone(t *testing.T, g *gateway, w, p byte) error {
 	t.Helper()
-	return insist(t, func() error { return g.UseBadgePhone(t.Context(), wearer(w), pin(p)) })
+	return insist(t, func() error { return phonestore.Use(t.Context(), g.Vault, wearer(w), pin(p)) })
 }
 
 func TestBadgePhone(t *testing.T) {
@@ -264,7 +269,7 @@ func TestBadgePhone(t *testing.T) {
 	var writes atomic.Int32
 	count := func(v *vault.Vault) {
 		vault.Intercept(v, func(next func() (*jetstream.PubAck, error), m *nats.Msg) (*jetstream.PubAck, error) {
-			if strings.HasSuffix(m.Subject, vault.PhonesKey(wearer(1))) {
+			if strings.HasSuffix(m.Subject, phonestore.Key(wearer(1))) {
 				writes.Add(1)
 			}
 			return next()
@@ -278,12 +283,12 @@ func TestBadgePhone(t *testing.T) {
 		t.Error("reconnecting with the same pin wrote the record")
 	}
 	for _, p := range []byte{1, 3, 2} {
-		if got, ok := a.BadgePhone(wearer(1)); !ok || got != pin(p) {
+		if got, ok := phonestore.Get(a.Vault, wearer(1)); !ok || got != pin(p) {
 			t.Errorf("got %v, %t, want %v", got, ok, pin(p))
 		}
 		a.roster.fold(func(r *roster) { r.retired[pin(p)] = fact.SessionID{} })
 	}
-	if got, ok := a.BadgePhone(wearer(1)); ok {
+	if got, ok := phonestore.Get(a.Vault, wearer(1)); ok {
 		t.Errorf("got %v, but every pin is retired", got)
 	}
 }
@@ -306,58 +311,58 @@ func TestBadgeAndDesignChanges(t *testing.T) {
 		changes = nil
 	}
 	code, invitation, printed := invitedBadge(t, g, "ana")
-	reports("join", join(t, g, code, 1), vault.AccountChanged, vault.InvitationChanged)
-	reports("design", setDesign(t, g, 1, "design"), vault.DesignChanged)
-	reports("claim", claim(t, g, blankBadge(t, g), 1), vault.BadgeChanged)
-	reports("disable", disable(t, g, printed, nobody), vault.BadgeChanged)
+	reports("join", join(t, g, code, 1), vault.AccountChanged, invitationstore.Changed)
+	reports("design", setDesign(t, g, 1, "design"), designstore.Changed)
+	reports("claim", claim(t, g, blankBadge(t, g), 1), badgestore.Changed)
+	reports("disable", disable(t, g, printed, nobody), badgestore.Changed)
 	rotate(t, g)
 	reports("rotation and phone", usePhone(t, g, 1, 1))
-	_, err := g.RevokeInvitation(t.Context(), invitation, now)
-	reports("revoke", err, vault.AccountChanged, vault.InvitationChanged)
+	_, err := invitationstore.Revoke(t.Context(), g.Vault, invitation, now, badgestore.HandOver)
+	reports("revoke", err, vault.AccountChanged, invitationstore.Changed)
 }
 
 // inviteMany imports n invitations, and returns a badge to create for each.
-func inviteMany(t testing.TB, g *gateway, n int) (badges []vault.NewBadge) {
+func inviteMany(t testing.TB, g *gateway, n int) (badges []badgestore.NewBadge) {
 	t.Helper()
-	all := make([]vault.NewInvitation, n)
+	all := make([]invitationstore.NewInvitation, n)
 	for i := range all {
 		all[i] = newInvitation(badge.NewID().String())
 	}
-	for batch := range slices.Chunk(all, vault.MaxInvitations) {
-		var results []vault.InviteResult
+	for batch := range slices.Chunk(all, invitationstore.MaxInvitations) {
+		var results []invitationstore.InviteResult
 		if err := insist(t, func() (err error) {
-			results, err = g.Invite(t.Context(), batch, vault.InviteOptions{Operator: "desk", At: now})
+			results, err = invitationstore.Invite(t.Context(), g.Vault, batch, invitationstore.InviteOptions{Operator: "desk", At: now})
 			return err
 		}); err != nil {
 			t.Fatal(err)
 		}
 		for _, r := range results {
-			badges = append(badges, vault.NewBadge{ID: badge.NewID(), Invitation: r.ID})
+			badges = append(badges, badgestore.NewBadge{ID: badge.NewID(), Invitation: r.ID})
 		}
 	}
 	return badges
 }
 
 // createAndList creates the badges, and checks that the pages of holders list exactly these, in order.
-func createAndList(t testing.TB, g *gateway, badges []vault.NewBadge, pageSize int) {
+func createAndList(t testing.TB, g *gateway, badges []badgestore.NewBadge, pageSize int) {
 	t.Helper()
-	for batch := range slices.Chunk(badges, vault.MaxNewBadges) {
-		if err := insist(t, func() error { _, err := g.CreateBadges(t.Context(), batch, now); return err }); err != nil {
+	for batch := range slices.Chunk(badges, badgestore.MaxNewBadges) {
+		if err := insist(t, func() error { _, err := badgestore.Create(t.Context(), g.Vault, batch, now); return err }); err != nil {
 			t.Fatal(err)
 		}
 	}
-	var got []vault.NewBadge
+	var got []badgestore.NewBadge
 	for after, more := (vault.InvitationID{}), true; more; {
-		page, next, total, err := g.Holders(after, pageSize)
+		page, next, total, err := badgestore.Holders(g.Vault, after, pageSize)
 		if err != nil || total != len(badges) || len(page) == 0 || len(page) > pageSize {
 			t.Fatalf("got %d holders of %d, %v, want 1 to %d of %d", len(page), total, err, pageSize, len(badges))
 		}
 		for _, h := range page {
-			got = append(got, vault.NewBadge{ID: h.Badges[0].ID, Invitation: h.ID})
+			got = append(got, badgestore.NewBadge{ID: h.Badges[0].ID, Invitation: h.ID})
 		}
 		after, more = page[len(page)-1].ID, next
 	}
-	slices.SortFunc(badges, func(a, b vault.NewBadge) int { return slices.Compare(a.Invitation[:], b.Invitation[:]) })
+	slices.SortFunc(badges, func(a, b badgestore.NewBadge) int { return slices.Compare(a.Invitation[:], b.Invitation[:]) })
 	if !slices.Equal(got, badges) {
 		t.Errorf("the pages list %d badges, want the %d created ones in the order of their invitations", len(got), len(badges))
 	}
@@ -368,7 +373,7 @@ func TestHolders(t *testing.T) {
 	g := start(t, embedded(t))
 	badges := inviteMany(t, g, 6)
 	createAndList(t, g, badges, 3)
-	_, err := g.RevokeInvitation(t.Context(), badges[0].Invitation, now)
+	_, err := invitationstore.Revoke(t.Context(), g.Vault, badges[0].Invitation, now, badgestore.HandOver)
 	want(t, "revoke", err, nil)
 	createAndList(t, g, badges[1:], 2)
 	createAndList(t, g, append(badges[1:], inviteMany(t, g, 2)...), 4)

@@ -19,11 +19,11 @@ const (
 	// createTimeout bounds the making of the stream, for which a cluster agrees on its places.
 	createTimeout = 5 * time.Second
 	// tries is how often what went wrong is tried before the caller is told to.
-	tries = 5
+	Tries = 5
 )
 
-// conflictBackoff spaces the retries of a writer that lost a race. A cluster refuses updates until the winner's write is stored.
-var conflictBackoff = retry.Backoff{First: 10 * time.Millisecond, Max: 40 * time.Millisecond}
+// ConflictBackoff spaces the retries of a writer that lost a race. A cluster refuses updates until the winner's write is stored.
+var ConflictBackoff = retry.Backoff{First: 10 * time.Millisecond, Max: 40 * time.Millisecond}
 
 // The server's error codes that writes tell apart (nats-server 2.15, server/errors.json).
 const (
@@ -33,28 +33,28 @@ const (
 	codeSealed          = 10109
 )
 
-// errConflict says that the record has another revision than the writer named; nothing is stored.
-var errConflict = errors.New("write conflict")
+// ErrConflict says that the record has another revision than the writer named; nothing is stored.
+var ErrConflict = errors.New("write conflict")
 
-// entry is a record as it stands at a revision.
-type entry struct {
-	revision uint64 // 0 = there is none
-	gone     bool   // a tombstone, for ever
-	value    []byte
+// Entry is a record as it stands at a revision.
+type Entry struct {
+	Revision uint64 // 0 = there is none
+	Gone     bool   // a tombstone, for ever
+	Value    []byte
 }
 
-func (e entry) exists() bool { return e.revision != 0 && !e.gone }
+func (e Entry) Exists() bool { return e.Revision != 0 && !e.Gone }
 
-func entryOf(revision uint64, h nats.Header, value []byte) entry {
+func entryOf(revision uint64, h nats.Header, value []byte) Entry {
 	if h.Get(headerOperation) != "" {
-		return entry{revision: revision, gone: true}
+		return Entry{Revision: revision, Gone: true}
 	}
-	return entry{revision: revision, value: value}
+	return Entry{Revision: revision, Value: value}
 }
 
-// put writes the record if it has the revision, 0 = if there never was one, and returns its new revision. errConflict: it
+// Put writes the record if it has the revision, 0 = if there never was one, and returns its new revision. errConflict: it
 // has another. ErrRetry: nobody knows whether it was written, or will be.
-func (v *Vault) put(ctx context.Context, key string, value []byte, revision uint64) (uint64, error) {
+func (v *Vault) Put(ctx context.Context, key string, value []byte, revision uint64) (uint64, error) {
 	if len(value) > maxRecord {
 		return 0, fmt.Errorf("vault: %s: %d bytes: want at most %d", key, len(value), maxRecord)
 	}
@@ -64,15 +64,10 @@ func (v *Vault) put(ctx context.Context, key string, value []byte, revision uint
 	return v.publish(ctx, key, m)
 }
 
-// remove leaves a tombstone for ever. It names no revision, and so may be tried until it is answered.
-func (v *Vault) remove(ctx context.Context, key string) error {
-	_, err := v.bury(ctx, key)
-	return err
-}
-
-// bury is remove, and returns the revision of the tombstone.
-func (v *Vault) bury(ctx context.Context, key string) (revision uint64, err error) {
-	for range tries {
+// Remove permanently replaces a record with a tombstone, and returns the tombstone's revision. The write has no condition, so Remove
+// retries it. It may still fail with ErrRetry.
+func (v *Vault) Remove(ctx context.Context, key string) (revision uint64, err error) {
+	for range Tries {
 		m := nats.NewMsg(v.subjects + key)
 		m.Header.Set(headerOperation, removed)
 		if revision, err = v.publish(ctx, key, m); !errors.Is(err, ErrRetry) {
@@ -82,8 +77,8 @@ func (v *Vault) bury(ctx context.Context, key string) (revision uint64, err erro
 	return revision, err
 }
 
-// buryAll is bury for as many records as go to the server at once.
-func (v *Vault) buryAll(ctx context.Context, keys []string) (revision uint64, err error) {
+// removeAll is Remove for as many records as go to the server at once.
+func (v *Vault) removeAll(ctx context.Context, keys []string) (revision uint64, err error) {
 	messages := make([]*nats.Msg, len(keys))
 	for i, key := range keys {
 		messages[i] = nats.NewMsg(v.subjects + key)
@@ -96,7 +91,7 @@ func (v *Vault) buryAll(ctx context.Context, keys []string) (revision uint64, er
 		return revision, nil
 	}
 	for _, key := range keys { // one by one shows what is wrong, if anything is
-		if revision, err = v.bury(ctx, key); err != nil {
+		if revision, err = v.Remove(ctx, key); err != nil {
 			return 0, err
 		}
 	}
@@ -105,7 +100,7 @@ func (v *Vault) buryAll(ctx context.Context, keys []string) (revision uint64, er
 
 // write writes the record whatever it was, and returns its revision.
 func (v *Vault) write(ctx context.Context, key string, value []byte) (revision uint64, err error) {
-	for range tries {
+	for range Tries {
 		m := nats.NewMsg(v.subjects + key)
 		m.Data = value
 		if revision, err = v.publish(ctx, key, m); !errors.Is(err, ErrRetry) {
@@ -115,26 +110,26 @@ func (v *Vault) write(ctx context.Context, key string, value []byte) (revision u
 	return revision, err
 }
 
-// update is a record that is to be written over the one of that revision.
-type update struct {
-	key      string
-	value    []byte
-	revision uint64
+// Write is a record that is to be written over the one of that revision.
+type Write struct {
+	Key      string
+	Value    []byte
+	Revision uint64
 }
 
-// batchOfCards is how many updates go to the server at once: it writes them to its disk together, which one by one takes twenty times
+// batchSize is how many updates go to the server at once: it writes them to its disk together, which one by one takes twenty times
 // as long.
-const batchOfCards = 500
+const batchSize = 500
 
-// putAll writes updates of different records, and returns a revision behind which all of them are: but for those records that somebody
+// PutAll writes updates of different records, and returns a revision behind which all of them are: but for those records that somebody
 // else has written since, which it leaves alone.
-func (v *Vault) putAll(ctx context.Context, updates []update) (revision uint64, err error) {
+func (v *Vault) PutAll(ctx context.Context, updates []Write) (revision uint64, err error) {
 	messages := make([]*nats.Msg, len(updates))
 	for i, u := range updates {
-		messages[i] = nats.NewMsg(v.subjects + u.key)
-		messages[i].Data = u.value
+		messages[i] = nats.NewMsg(v.subjects + u.Key)
+		messages[i].Data = u.Value
 		messages[i].Header.Set(jetstream.ExpectedStreamHeader, streamPrefix+v.bucket)
-		messages[i].Header.Set(jetstream.ExpectedLastSubjSeqHeader, strconv.FormatUint(u.revision, 10))
+		messages[i].Header.Set(jetstream.ExpectedLastSubjSeqHeader, strconv.FormatUint(u.Revision, 10))
 	}
 	batch, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
@@ -143,11 +138,11 @@ func (v *Vault) putAll(ctx context.Context, updates []update) (revision uint64, 
 	}
 	// One that was overwritten, or an answer that did not come: one by one it shows what stands.
 	for _, u := range updates {
-		one, err := v.put(ctx, u.key, u.value, u.revision)
-		if errors.Is(err, errConflict) {
-			var e entry
-			e, err = v.look(ctx, u.key)
-			one = e.revision
+		one, err := v.Put(ctx, u.Key, u.Value, u.Revision)
+		if errors.Is(err, ErrConflict) {
+			var e Entry
+			e, err = v.Fetch(ctx, u.Key)
+			one = e.Revision
 		}
 		if err != nil {
 			return 0, err
@@ -168,7 +163,7 @@ func (v *Vault) publish(ctx context.Context, key string, m *nats.Msg) (uint64, e
 	if api, answered := errors.AsType[*jetstream.APIError](err); answered {
 		switch api.ErrorCode {
 		case jetstream.JSErrCodeStreamWrongLastSequence, jetstream.JSErrCodeStreamWrongLastSequenceConstant:
-			return 0, fmt.Errorf("vault: %s: %w", key, errConflict)
+			return 0, fmt.Errorf("vault: %s: %w", key, ErrConflict)
 		case codeStreamNotMatch:
 			return 0, fmt.Errorf("%w: %s: %w", ErrReplaced, key, err)
 		case codeMessageTooLarge, codeHeaderTooLarge, codeSealed:
@@ -178,46 +173,46 @@ func (v *Vault) publish(ctx context.Context, key string, m *nats.Msg) (uint64, e
 	return 0, fmt.Errorf("%w: %s: the write may or may not be stored: %w", ErrRetry, key, err)
 }
 
-// look asks the leader for the record. Its answer may be one revision old, where it leads nobody any more: only a write
+// Fetch asks the leader for the record. Its answer may be one revision old, where it leads nobody any more: only a write
 // that names the revision decides. A tombstone is final whoever shows it.
-func (v *Vault) look(ctx context.Context, key string) (entry, error) {
+func (v *Vault) Fetch(ctx context.Context, key string) (Entry, error) {
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
 	raw, err := v.last(ctx, v.subjects+key)
 	if errors.Is(err, jetstream.ErrMsgNotFound) {
-		return entry{}, nil
+		return Entry{}, nil
 	}
 	if err != nil {
-		return entry{}, fmt.Errorf("%w: read %s: %w", ErrRetry, key, err)
+		return Entry{}, fmt.Errorf("%w: read %s: %w", ErrRetry, key, err)
 	}
 	return entryOf(raw.Sequence, raw.Header, raw.Data), nil
 }
 
-// change updates the record by what f makes of it, naming the revision that f saw; f may see it several times. Where f
+// Update updates the record by what f makes of it, naming the revision that f saw; f may see it several times. Where f
 // returns nil there is nothing to change. The errors are those of f; ErrEnded where the record is a tombstone; ErrRetry
 // where it is not there, which is never final, or where nobody knows whether it was written.
-func (v *Vault) change(ctx context.Context, key string, f func(value []byte) ([]byte, error)) (revision uint64, err error) {
-	for try := range tries {
-		if ctx.Err() != nil || try > 0 && !conflictBackoff.Wait(ctx, try-1) {
+func (v *Vault) Update(ctx context.Context, key string, f func(value []byte) ([]byte, error)) (revision uint64, err error) {
+	for try := range Tries {
+		if ctx.Err() != nil || try > 0 && !ConflictBackoff.Wait(ctx, try-1) {
 			return 0, fmt.Errorf("%w: %s: %w", ErrRetry, key, ctx.Err())
 		}
-		e, err := v.look(ctx, key)
+		e, err := v.Fetch(ctx, key)
 		switch {
 		case err != nil:
 			return 0, err
-		case e.gone:
+		case e.Gone:
 			return 0, fmt.Errorf("vault: %s: %w", key, ErrEnded)
-		case e.revision == 0:
+		case e.Revision == 0:
 			return 0, fmt.Errorf("%w: %s", ErrNotThere, key)
 		}
-		value, err := f(e.value)
+		value, err := f(e.Value)
 		if err != nil {
 			return 0, fmt.Errorf("vault: %s: %w", key, err)
 		}
 		if value == nil {
-			return e.revision, nil
+			return e.Revision, nil
 		}
-		if revision, err = v.put(ctx, key, value, e.revision); !errors.Is(err, errConflict) {
+		if revision, err = v.Put(ctx, key, value, e.Revision); !errors.Is(err, ErrConflict) {
 			return revision, err
 		}
 	}

@@ -12,13 +12,14 @@ import (
 	"time"
 
 	"pinfold/internal/vault"
+	"pinfold/internal/vault/cardstore"
 )
 
 func mustSet(t testing.TB, g *gateway, n byte, replaces uint64, text string) uint64 {
 	t.Helper()
 	var version uint64
 	if err := insist(t, func() (err error) {
-		version, err = g.SetCard(t.Context(), wearer(n), replaces, []byte(text))
+		version, err = cardstore.Set(t.Context(), g.Vault, wearer(n), replaces, []byte(text))
 		return err
 	}); err != nil {
 		t.Fatal(err)
@@ -30,7 +31,7 @@ func mustSet(t testing.TB, g *gateway, n byte, replaces uint64, text string) uin
 func shows(t testing.TB, g *gateway, n byte, text string) {
 	t.Helper()
 	until(t, fmt.Sprintf("the card of %d says %q", n, text), func() bool {
-		c, err := g.Card(wearer(n))
+		c, err := cardstore.Get(g.Vault, wearer(n))
 		return err == nil && string(c.Content) == text
 	})
 }
@@ -41,7 +42,7 @@ func TestCard(t *testing.T) {
 	nc := embedded(t)
 	f := &faults{}
 	a, b := start(t, nc, f.in), start(t, nc)
-	if c, err := a.Card(wearer(1)); err != nil || c.Version != 0 || c.Content != nil {
+	if c, err := cardstore.Get(a.Vault, wearer(1)); err != nil || c.Version != 0 || c.Content != nil {
 		t.Errorf("before it was set: got %v, %v", c, err)
 	}
 	if v := mustSet(t, a, 1, 0, "one"); v != 1 {
@@ -55,7 +56,7 @@ func TestCard(t *testing.T) {
 	shows(t, a, 1, "two")
 	mustSet(t, a, 1, 1, "two") // as one does who lost the answer
 	for _, replaces := range []uint64{0, 1, 3} {
-		_, err := a.SetCard(t.Context(), wearer(1), replaces, []byte("late"))
+		_, err := cardstore.Set(t.Context(), a.Vault, wearer(1), replaces, []byte("late"))
 		stale, ok := errors.AsType[*vault.StaleError](err)
 		if !ok || stale.Version != 2 {
 			t.Errorf("replaces %d: got %v, want version 2", replaces, err)
@@ -64,21 +65,21 @@ func TestCard(t *testing.T) {
 	for i, stored := range []bool{true, false} {
 		n := byte(10 + i)
 		f.next(1, stored)
-		_, err := a.SetCard(t.Context(), wearer(n), 0, []byte("lost"))
+		_, err := cardstore.Set(t.Context(), a.Vault, wearer(n), 0, []byte("lost"))
 		want(t, "an answer that was lost", err, vault.ErrRetry)
 		mustSet(t, a, n, 0, "lost")
 		shows(t, b, n, "lost")
 		b.roster.fold(func(r *roster) { r.erased[wearer(n)] = true })
 		want(t, "sweep", insist(t, func() error { return b.Sweep(t.Context(), wearer(n)) }), nil)
 		until(t, "it is gone at both", func() bool {
-			_, atA := a.Card(wearer(n))
-			_, atB := b.Card(wearer(n))
+			_, atA := cardstore.Get(a.Vault, wearer(n))
+			_, atB := cardstore.Get(b.Vault, wearer(n))
 			return errors.Is(atA, vault.ErrEnded) && errors.Is(atB, vault.ErrEnded)
 		})
-		err = insist(t, func() error { _, err := a.SetCard(t.Context(), wearer(n), 0, []byte("again")); return err })
+		err = insist(t, func() error { _, err := cardstore.Set(t.Context(), a.Vault, wearer(n), 0, []byte("again")); return err })
 		want(t, "of an erased wearer", err, vault.ErrEnded)
 	}
-	if _, err := a.SetCard(t.Context(), wearer(3), 0, make([]byte, vault.MaxCard+1)); err == nil {
+	if _, err := cardstore.Set(t.Context(), a.Vault, wearer(3), 0, make([]byte, vault.MaxContent+1)); err == nil {
 		t.Error("a card was taken that is too large")
 	}
 }
@@ -91,7 +92,7 @@ func TestTurn(t *testing.T) {
 	for n := range byte(20) {
 		mustSet(t, a, n+1, 0, fmt.Sprint("card ", n+1))
 	}
-	old := vault.CardRecord(a.Vault, wearer(1))
+	old := cardRecord(a.Vault, wearer(1))
 	first, err := os.ReadFile(filepath.Join(a.Keys, "vault-000001.key"))
 	if err != nil {
 		t.Fatal(err)
@@ -99,15 +100,15 @@ func TestTurn(t *testing.T) {
 	a.roster.fold(func(r *roster) { r.erased[wearer(1)] = true })
 	b.roster.fold(func(r *roster) { r.erased[wearer(1)] = true })
 	want(t, "sweep", a.Sweep(t.Context(), wearer(1)), nil)
-	if !vault.Opens(a.Vault, wearer(1), old) {
+	if !cardOpens(a.Vault, wearer(1), old) {
 		t.Fatal("what was removed does not open before the turn, so nothing is shown")
 	}
 	for turn := range uint32(3) {
-		done, err := a.Turn(t.Context())
-		if err != nil || done.Cards != 19 || done.Key != turn+2 {
+		done, err := a.Rotate(t.Context())
+		if err != nil || done.Reencrypted[cardstore.Prefix] != 19 || done.Key != turn+2 {
 			t.Fatalf("got %+v, %v, want 19 cards under key %d", done, err, turn+2)
 		}
-		if vault.Opens(a.Vault, wearer(1), old) {
+		if cardOpens(a.Vault, wearer(1), old) {
 			t.Error("what was removed opens behind the turn")
 		}
 		for n := byte(2); n <= 20; n++ {
@@ -148,8 +149,8 @@ func TestTurnWithoutGateway(t *testing.T) {
 	})
 	ctx, stop = context.WithCancel(t.Context())
 	go func() { ended <- keeper.Watch(ctx) }()
-	done, err := keeper.Turn(ctx)
-	if err != nil || done.Cards != 1 {
+	done, err := keeper.Rotate(ctx)
+	if err != nil || done.Reencrypted[cardstore.Prefix] != 1 {
 		t.Errorf("got %+v, %v, want one card", done, err)
 	}
 	stop()
@@ -162,7 +163,7 @@ func BenchmarkCard(b *testing.B) {
 	g := start(b, embedded(b))
 	mustSet(b, g, 1, 0, string(bytes.Repeat([]byte("x"), 300)))
 	for b.Loop() {
-		if _, err := g.Card(wearer(1)); err != nil {
+		if _, err := cardstore.Get(g.Vault, wearer(1)); err != nil {
 			b.Fatal(err)
 		}
 	}

@@ -7,9 +7,10 @@ import (
 	"testing"
 
 	"pinfold/internal/vault"
+	"pinfold/internal/vault/codestore"
 )
 
-func spender(n byte) vault.Spender { return vault.Spender{Use: vault.Use{n}, Pin: pin(n)} }
+func spender(n byte) codestore.Spender { return codestore.Spender{Use: codestore.Use{n}, Pin: pin(n)} }
 
 func readList(t *testing.T, g *gateway) []vault.Withdrawal {
 	t.Helper()
@@ -25,18 +26,21 @@ func readList(t *testing.T, g *gateway) []vault.Withdrawal {
 func TestCodesListed(t *testing.T) {
 	t.Parallel()
 	g, ctx := start(t, embedded(t)), t.Context()
-	recovery := vault.Code{Kind: vault.CodeRecovery, Wearer: wearer(1), Issuer: pin(9), Made: now, Ends: now + minute}
-	link, err := g.MakeCode(ctx, recovery)
+	recovery := codestore.Code{Kind: codestore.CodeRecovery, Wearer: wearer(1), Issuer: pin(9), Made: now, Ends: now + minute}
+	link, err := codestore.Create(ctx, g.Vault, recovery)
 	want(t, "make a recovery code", err, nil)
-	desk, err := g.MakeCode(ctx, code())
+	desk, err := codestore.Create(ctx, g.Vault, code())
 	want(t, "make a desk code", err, nil)
-	use := func(n byte) error { _, err := g.UseCode(ctx, desk, vault.CodePair, spender(n), now); return err }
+	use := func(n byte) error {
+		_, err := codestore.Spend(ctx, g.Vault, desk, codestore.CodePair, spender(n), now)
+		return err
+	}
 
 	want(t, "take the list away", os.Rename(g.list, g.list+".away"), nil)
 	want(t, "put a directory in its place", os.Mkdir(g.list, 0o700), nil)
 	want(t, "spend without a list", use(1), vault.ErrRetry)
-	want(t, "revoke without a list", g.RevokeCodes(ctx, wearer(1), spender(1), now), vault.ErrRetry)
-	_, err = g.FindCode(ctx, link)
+	want(t, "revoke without a list", codestore.RevokeAll(ctx, g.Vault, wearer(1), spender(1), now), vault.ErrRetry)
+	_, err = codestore.Find(ctx, g.Vault, link)
 	want(t, "a code whose revocation was not listed", err, nil)
 	want(t, "remove the directory", os.Remove(g.list), nil)
 	want(t, "put the list back", os.Rename(g.list+".away", g.list), nil)
@@ -44,7 +48,7 @@ func TestCodesListed(t *testing.T) {
 	want(t, "another spender", use(2), vault.ErrOther)
 	for range 3 {
 		want(t, "spend", use(1), nil)
-		want(t, "revoke", g.RevokeCodes(ctx, wearer(1), spender(1), now+1), nil)
+		want(t, "revoke", codestore.RevokeAll(ctx, g.Vault, wearer(1), spender(1), now+1), nil)
 	}
 	if list := readList(t, g); len(list) != 2 || list[0].Kind != vault.CodeSpent || list[0].Pin != pin(1) || list[1].Kind != vault.CodeRevoked {
 		t.Errorf("got %+v, want one spend by pin 1 and one revocation", list)

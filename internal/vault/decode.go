@@ -6,33 +6,35 @@ import (
 	"strings"
 )
 
-// Errors of records name the field and the rule, and not what stands there.
+// Unreadable wraps the reason why a record is corrupt. The reason should name the field and the rule, but never the stored value.
+func Unreadable(err error) error { return fmt.Errorf("the record cannot be read: %w", err) }
 
-func unreadable(err error) error { return fmt.Errorf("the record cannot be read: %w", err) }
-
-// sized copies a field of that many bytes.
-func sized(to, from []byte, field string) error {
+// CopyField copies a record's field into a fixed-size value. It fails, naming the field, if the lengths differ.
+func CopyField(to, from []byte, field string) error {
 	if len(from) != len(to) {
-		return fmt.Errorf("the record cannot be read: %s: %d bytes: want %d", field, len(from), len(to))
+		return Unreadable(fmt.Errorf("%s: %d bytes: want %d", field, len(from), len(to)))
 	}
 	copy(to, from)
 	return nil
 }
 
-// sizedOrNone is sized for a field that may be empty.
-func sizedOrNone(to, from []byte, field string) error {
+// CopyOptionalField is [CopyField] for a field that may be empty.
+func CopyOptionalField(to, from []byte, field string) error {
 	if len(from) == 0 {
 		return nil
 	}
-	return sized(to, from, field)
+	return CopyField(to, from, field)
 }
 
-// idOf copies the id that follows the prefix in a key.
-func idOf(to []byte, key, prefix string) error {
-	id, err := hex.DecodeString(strings.TrimPrefix(key, prefix))
-	if err != nil || len(id) != len(to) || key != prefix+hex.EncodeToString(id) {
-		return fmt.Errorf("the record cannot be read: key %.80q: want %s and %d lower-case hex digits", key, prefix, 2*len(to))
+// ParseKey decodes the id in a key. It fails unless the key is the prefix followed by exactly len(id) bytes in lower-case hex.
+func ParseKey(id []byte, key, prefix string) error {
+	decoded, err := hex.DecodeString(strings.TrimPrefix(key, prefix))
+	if err != nil || len(decoded) != len(id) || key != prefix+hex.EncodeToString(decoded) {
+		return Unreadable(fmt.Errorf("key %.80q: want %s and %d lower-case hex digits", key, prefix, 2*len(id)))
 	}
-	copy(to, id)
+	copy(id, decoded)
 	return nil
 }
+
+// Hex returns an id as it appears in keys.
+func Hex[T ~[16]byte](id T) string { return hex.EncodeToString(id[:]) }

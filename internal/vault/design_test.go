@@ -6,17 +6,19 @@ import (
 	"testing"
 
 	"pinfold/internal/vault"
+	"pinfold/internal/vault/accountmove"
+	"pinfold/internal/vault/designstore"
 )
 
 func setDesign(t *testing.T, g *gateway, n byte, design string) error {
 	t.Helper()
-	return insist(t, func() error { return g.SetDesign(t.Context(), wearer(n), []byte(design)) })
+	return insist(t, func() error { return designstore.Set(t.Context(), g.Vault, wearer(n), []byte(design)) })
 }
 
 func awaitDesign(t *testing.T, g *gateway, n byte, design string) {
 	t.Helper()
 	until(t, fmt.Sprintf("wearer %d has the design %q", n, design), func() bool {
-		got, err := g.Design(wearer(n))
+		got, err := designstore.Get(g.Vault, wearer(n))
 		return err == nil && string(got) == design
 	})
 }
@@ -30,23 +32,23 @@ func TestDesignLifecycle(t *testing.T) {
 	old := map[byte][]byte{kept: nil, erased: nil, moved: nil}
 	for n := range old {
 		want(t, "set", setDesign(t, a, n, "old design"), nil)
-		old[n] = vault.DesignRecord(a.Vault, wearer(n))
-		if bytes.Contains(old[n], []byte("old design")) || !vault.DesignOpens(a.Vault, wearer(n), old[n]) {
+		old[n] = designRecord(a.Vault, wearer(n))
+		if bytes.Contains(old[n], []byte("old design")) || !designOpens(a.Vault, wearer(n), old[n]) {
 			t.Fatal("want a record that is encrypted and can be decrypted")
 		}
-		if vault.Opens(a.Vault, wearer(n), old[n]) || vault.DesignOpens(a.Vault, wearer(9), old[n]) {
+		if cardOpens(a.Vault, wearer(n), old[n]) || designOpens(a.Vault, wearer(9), old[n]) {
 			t.Error("the record also decrypts as a card or as another wearer's design")
 		}
 	}
 	want(t, "set at another gateway", setDesign(t, b, kept, "new"), nil)
 	mustSet(t, b, kept, 0, "card")
-	want(t, "move", insist(t, func() error { return a.ClearCardForMove(t.Context(), wearer(moved)) }), nil)
+	want(t, "move", insist(t, func() error { return accountmove.ClearCard(t.Context(), a.Vault, wearer(moved)) }), nil)
 	a.roster.fold(func(r *roster) { r.erased[wearer(erased)] = true }) // nobody sweeps, and b never learns of it
-	if done := rotate(t, a); done.Designs != 2 {
+	if done := rotate(t, a); done.Reencrypted[designstore.Prefix] != 2 {
 		t.Errorf("got %+v, want 2 designs", done)
 	}
 	for n, record := range old {
-		if vault.DesignOpens(a.Vault, wearer(n), record) {
+		if designOpens(a.Vault, wearer(n), record) {
 			t.Errorf("the old design of wearer %d can still be decrypted", n)
 		}
 	}
@@ -55,10 +57,10 @@ func TestDesignLifecycle(t *testing.T) {
 	awaitDesign(t, b, erased, "")
 	want(t, "a design by an erased wearer", setDesign(t, b, erased, "late"), vault.ErrEnded)
 
-	record := vault.DesignRecord(a.Vault, wearer(kept))
-	_, _, err := a.Clear(t.Context(), now)
+	record := designRecord(a.Vault, wearer(kept))
+	_, err := a.Clear(t.Context(), now)
 	want(t, "clear", err, nil)
-	if done := rotate(t, a); done.Designs != 0 || vault.DesignOpens(a.Vault, wearer(kept), record) {
+	if done := rotate(t, a); done.Reencrypted[designstore.Prefix] != 0 || designOpens(a.Vault, wearer(kept), record) {
 		t.Errorf("a design survived Clear: %+v", done)
 	}
 	awaitDesign(t, b, kept, "")

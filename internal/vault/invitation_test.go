@@ -13,21 +13,25 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"pinfold/internal/vault"
+	"pinfold/internal/vault/badgestore"
+	"pinfold/internal/vault/cardstore"
+	"pinfold/internal/vault/codestore"
+	"pinfold/internal/vault/invitationstore"
 )
 
-func newInvitation(name string) vault.NewInvitation {
-	return vault.NewInvitation{Identity: name, Details: []byte(name), Code: strings.ToLower(rand.Text()[:16])}
+func newInvitation(name string) invitationstore.NewInvitation {
+	return invitationstore.NewInvitation{Identity: name, Details: []byte(name), Code: strings.ToLower(rand.Text()[:16])}
 }
 
-func invite(t *testing.T, g *gateway, one vault.NewInvitation) vault.InviteResult {
+func invite(t *testing.T, g *gateway, one invitationstore.NewInvitation) invitationstore.InviteResult {
 	t.Helper()
-	var results []vault.InviteResult
+	var results []invitationstore.InviteResult
 	if err := insist(t, func() (err error) {
-		results, err = g.Invite(t.Context(), []vault.NewInvitation{one}, vault.InviteOptions{Operator: "desk", At: now})
+		results, err = invitationstore.Invite(t.Context(), g.Vault, []invitationstore.NewInvitation{one}, invitationstore.InviteOptions{Operator: "desk", At: now})
 		return err
 	}); err != nil {
 		t.Error(err)
-		return vault.InviteResult{}
+		return invitationstore.InviteResult{}
 	}
 	return results[0]
 }
@@ -35,19 +39,19 @@ func invite(t *testing.T, g *gateway, one vault.NewInvitation) vault.InviteResul
 func join(t *testing.T, g *gateway, code string, n byte) error {
 	t.Helper()
 	return insist(t, func() error {
-		if _, err := g.FindCode(t.Context(), code); errors.Is(err, vault.ErrNone) { // UseCode would ask for a retry
+		if _, err := codestore.Find(t.Context(), g.Vault, code); errors.Is(err, vault.ErrNone) { // UseCode would ask for a retry
 			return err
 		}
-		_, err := g.UseCode(t.Context(), code, vault.CodeGuest, vault.Spender{Use: vault.Use{n}, Pin: pin(n), Wearer: wearer(n)}, now)
+		_, err := codestore.Spend(t.Context(), g.Vault, code, codestore.CodeGuest, codestore.Spender{Use: codestore.Use{n}, Pin: pin(n), Wearer: wearer(n)}, now)
 		return err
 	})
 }
 
-func readInvitation(t *testing.T, g *gateway, id vault.InvitationID) (i vault.Invitation) {
+func readInvitation(t *testing.T, g *gateway, id vault.InvitationID) (i invitationstore.Invitation) {
 	t.Helper()
 	if err := insist(t, func() (err error) {
 		if err = g.CatchUp(t.Context()); err == nil {
-			i, err = g.Invitation(id)
+			i, err = invitationstore.Get(g.Vault, id)
 		}
 		return err
 	}); err != nil {
@@ -69,13 +73,13 @@ func TestInviteInterrupted(t *testing.T) {
 			one := newInvitation(fmt.Sprint(name, n))
 			hook.set(n, fault[0], fault[1])
 			got := invite(t, a, one)
-			if got.Outcome != vault.InviteCreated && got.Outcome != vault.InviteUnchanged {
+			if got.Outcome != invitationstore.InviteCreated && got.Outcome != invitationstore.InviteUnchanged {
 				t.Fatalf("%s: got outcome %d", one.Identity, got.Outcome)
 			}
 			if i := readInvitation(t, b, got.ID); string(i.Details) != one.Identity {
 				t.Errorf("%s: got the details %q", one.Identity, i.Details)
 			}
-			if c, err := b.FindCode(t.Context(), one.Code); err != nil || c.Invitation != got.ID {
+			if c, err := codestore.Find(t.Context(), b.Vault, one.Code); err != nil || c.Invitation != got.ID {
 				t.Errorf("%s: got the code %+v, %v", one.Identity, c, err)
 			}
 		}
@@ -88,8 +92,8 @@ func TestConcurrentImports(t *testing.T) {
 	nc := embedded(t)
 	both := []*gateway{start(t, nc), start(t, nc)}
 	for round := range 5 {
-		var imports [2]vault.NewInvitation
-		var results [2]vault.InviteResult
+		var imports [2]invitationstore.NewInvitation
+		var results [2]invitationstore.InviteResult
 		var group sync.WaitGroup
 		for n, g := range both {
 			imports[n] = newInvitation(fmt.Sprint(round))
@@ -99,7 +103,7 @@ func TestConcurrentImports(t *testing.T) {
 		valid := 0
 		for n, r := range results {
 			err := join(t, both[n], imports[n].Code, byte(1+2*round+n))
-			if (err == nil) != (r.Outcome != vault.InviteOtherCode) {
+			if (err == nil) != (r.Outcome != invitationstore.InviteOtherCode) {
 				t.Errorf("round %d: outcome %d, but joining gives %v", round, r.Outcome, err)
 			}
 			if err == nil {
@@ -121,7 +125,7 @@ func TestReissueMeetsJoin(t *testing.T) {
 
 	was := readInvitation(t, a, invite(t, a, ana).ID)
 	hook.set(2, func(error) error { return join(t, b, ana.Code, 1) }, nil)
-	code, err := a.ReissueInvitation(t.Context(), was, "desk", vault.DeskToken{}, now)
+	code, err := invitationstore.Reissue(t.Context(), a.Vault, was, "desk", codestore.DeskToken{}, now)
 	want(t, "a reissue that the join overtook", err, vault.ErrRetry)
 	want(t, "its code", join(t, b, code, 2), vault.ErrEnded)
 	if got := readInvitation(t, b, was.ID).Wearer; got != wearer(1) {
@@ -130,7 +134,7 @@ func TestReissueMeetsJoin(t *testing.T) {
 
 	was = readInvitation(t, b, invite(t, a, ben).ID)
 	hook.set(2, func(error) (err error) {
-		code, err = b.ReissueInvitation(t.Context(), was, "desk", vault.DeskToken{}, now)
+		code, err = invitationstore.Reissue(t.Context(), b.Vault, was, "desk", codestore.DeskToken{}, now)
 		return err
 	}, nil)
 	want(t, "a join that the reissue overtook", join(t, a, ben.Code, 3), vault.ErrEnded)
@@ -149,22 +153,22 @@ func TestInvitationErasure(t *testing.T) {
 		one := newInvitation(name)
 		ids[name] = invite(t, g, one).ID
 		want(t, name, join(t, g, one.Code, byte(n+1)), nil)
-		records[name] = vault.InvitationRecord(g.Vault, ids[name])
-		if bytes.Contains(records[name], one.Details) || !vault.InvitationOpens(g.Vault, ids[name], records[name]) {
+		records[name] = invitationRecord(g.Vault, ids[name])
+		if bytes.Contains(records[name], one.Details) || !invitationOpens(g.Vault, ids[name], records[name]) {
 			t.Fatalf("%s: want a record that is encrypted and can be decrypted", name)
 		}
 	}
-	if vault.InvitationOpens(g.Vault, ids["stays"], records["was erased"]) {
+	if invitationOpens(g.Vault, ids["stays"], records["was erased"]) {
 		t.Error("a record also decrypts as another invitation")
 	}
 	g.roster.fold(func(r *roster) { r.erased[wearer(2)] = true })
-	_, err := g.RevokeInvitation(t.Context(), ids["was revoked"], now)
+	_, err := invitationstore.Revoke(t.Context(), g.Vault, ids["was revoked"], now, badgestore.HandOver)
 	want(t, "revoke", err, nil)
-	if done := rotate(t, g); done.Invitations != 1 || done.Cards != 0 {
+	if done := rotate(t, g); done.Reencrypted[invitationstore.Prefix] != 1 || done.Reencrypted[cardstore.Prefix] != 0 {
 		t.Errorf("got %+v, want only one invitation re-encrypted", done)
 	}
 	for _, name := range []string{"was erased", "was revoked"} {
-		if vault.InvitationOpens(g.Vault, ids[name], records[name]) || invite(t, g, newInvitation(name)).Outcome != vault.InviteRemoved {
+		if invitationOpens(g.Vault, ids[name], records[name]) || invite(t, g, newInvitation(name)).Outcome != invitationstore.InviteRemoved {
 			t.Errorf("%s: want the details destroyed, and no new invitation", name)
 		}
 	}
@@ -173,16 +177,16 @@ func TestInvitationErasure(t *testing.T) {
 	}
 
 	invite(t, g, newInvitation("never came"))
-	record := vault.InvitationRecord(g.Vault, ids["stays"])
+	record := invitationRecord(g.Vault, ids["stays"])
 	for range 2 { // finishing can be repeated
-		_, _, err := g.Clear(t.Context(), now)
+		_, err := g.Clear(t.Context(), now)
 		want(t, "clear", err, nil)
-		if invited, joined, err := g.InvitationCounts(); invited != 2 || joined != 1 || err != nil {
+		if invited, joined, err := invitationstore.Counts(g.Vault); invited != 2 || joined != 1 || err != nil {
 			t.Errorf("after Clear, got %d invited, %d joined, %v, want 2 and 1", invited, joined, err)
 		}
 	}
 	rotate(t, g)
-	if _, err := g.Invitation(ids["stays"]); !errors.Is(err, vault.ErrEnded) || vault.InvitationOpens(g.Vault, ids["stays"], record) {
+	if _, err := invitationstore.Get(g.Vault, ids["stays"]); !errors.Is(err, vault.ErrEnded) || invitationOpens(g.Vault, ids["stays"], record) {
 		t.Errorf("an invitation survived Clear: %v", err)
 	}
 }
@@ -195,7 +199,7 @@ func TestAbandonedJoins(t *testing.T) {
 		one := newInvitation(fmt.Sprint(n))
 		id := invite(t, g, one).ID
 		want(t, "the first join", join(t, g, one.Code, n), nil)
-		code, err := g.ReissueInvitation(t.Context(), readInvitation(t, g, id), "desk", vault.DeskToken{}, now)
+		code, err := invitationstore.Reissue(t.Context(), g.Vault, readInvitation(t, g, id), "desk", codestore.DeskToken{}, now)
 		if want(t, "reissue", err, nil); replaced {
 			want(t, "the second join", join(t, g, code, n+1), nil)
 		}
@@ -203,7 +207,7 @@ func TestAbandonedJoins(t *testing.T) {
 	list, err := vault.ReadWithdrawals(vault.WithdrawalsPath(g.Vault))
 	want(t, "read", err, nil)
 	var joined []byte
-	for _, w := range vault.WithoutAbandonedJoins(list) {
+	for _, w := range invitationstore.WithoutAbandonedJoins(list) {
 		if w.Kind == vault.CodeSpent {
 			joined = append(joined, w.Wearer[0])
 		}

@@ -7,12 +7,15 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"pinfold/internal/vault"
+	"pinfold/internal/vault/badgestore"
+	"pinfold/internal/vault/codestore"
+	"pinfold/internal/vault/invitationstore"
 )
 
-func updateInvitation(t *testing.T, g *gateway, one vault.InvitationUpdate) (outcome vault.UpdateOutcome) {
+func updateInvitation(t *testing.T, g *gateway, one invitationstore.InvitationUpdate) (outcome invitationstore.UpdateOutcome) {
 	t.Helper()
 	want(t, "update", insist(t, func() error {
-		outcomes, err := g.UpdateInvitations(t.Context(), []vault.InvitationUpdate{one}, vault.InviteOptions{Operator: "desk", At: now})
+		outcomes, err := invitationstore.Update(t.Context(), g.Vault, []invitationstore.InvitationUpdate{one}, invitationstore.InviteOptions{Operator: "desk", At: now})
 		if err == nil {
 			outcome = outcomes[0]
 		}
@@ -22,8 +25,8 @@ func updateInvitation(t *testing.T, g *gateway, one vault.InvitationUpdate) (out
 }
 
 // transfer gives an invitation to a new holder.
-func transfer(id vault.InvitationID, from, to vault.NewInvitation) vault.InvitationUpdate {
-	return vault.InvitationUpdate{ID: id, SetDetails: true, Details: to.Details, Identity: to.Identity, Code: from.Code, NewCode: to.Code}
+func transfer(id vault.InvitationID, from, to invitationstore.NewInvitation) invitationstore.InvitationUpdate {
+	return invitationstore.InvitationUpdate{ID: id, SetDetails: true, Details: to.Details, Identity: to.Identity, Code: from.Code, NewCode: to.Code}
 }
 
 // TestUpdateInterrupted loses the request or the response of each write, or rotates the key just before it.
@@ -38,15 +41,15 @@ func TestUpdateInterrupted(t *testing.T) {
 			carl, dora := newInvitation(fmt.Sprint("carl ", name, n)), newInvitation(fmt.Sprint("dora ", name, n))
 			id := invite(t, a, carl).ID
 			hook.set(n, fault[0], fault[1])
-			if got := updateInvitation(t, a, transfer(id, carl, dora)); got != vault.UpdateApplied {
+			if got := updateInvitation(t, a, transfer(id, carl, dora)); got != invitationstore.UpdateApplied {
 				t.Fatalf("%s: got outcome %d", dora.Identity, got)
 			}
 			if i := readInvitation(t, b, id); string(i.Details) != dora.Identity {
 				t.Errorf("%s: got the details %q", dora.Identity, i.Details)
 			}
-			_, err := b.FindCode(t.Context(), carl.Code)
+			_, err := codestore.Find(t.Context(), b.Vault, carl.Code)
 			want(t, carl.Identity, err, vault.ErrEnded)
-			if got := invite(t, b, dora); got != (vault.InviteResult{ID: id, Outcome: vault.InviteUnchanged}) {
+			if got := invite(t, b, dora); got != (invitationstore.InviteResult{ID: id, Outcome: invitationstore.InviteUnchanged}) {
 				t.Errorf("%s: importing again gives %+v", dora.Identity, got)
 			}
 		}
@@ -70,10 +73,10 @@ func TestUpdateMeetsJoin(t *testing.T) {
 		{name: "join before the new code is written", write: 2},
 		{name: "join before the invitation is written", write: 3},
 		{name: "join before the cancellation", cancel: true, write: 1},
-		{name: "join after the cancellation", cancel: true, write: 2, joinError: vault.ErrCancelled},
+		{name: "join after the cancellation", cancel: true, write: 2, joinError: codestore.ErrCancelled},
 		{name: "transfer before the spend", joinFirst: true, write: 1, joinError: vault.ErrEnded},
 		{name: "transfer before the claim", joinFirst: true, write: 2},
-		{name: "cancellation before the spend", cancel: true, joinFirst: true, write: 1, joinError: vault.ErrCancelled},
+		{name: "cancellation before the spend", cancel: true, joinFirst: true, write: 1, joinError: codestore.ErrCancelled},
 		{name: "cancellation before the claim", cancel: true, joinFirst: true, write: 2},
 	} {
 		person++
@@ -82,7 +85,7 @@ func TestUpdateMeetsJoin(t *testing.T) {
 		if change.Cancel = c.cancel; c.cancel {
 			change.NewCode = ""
 		}
-		var outcome vault.UpdateOutcome
+		var outcome invitationstore.UpdateOutcome
 		var err error
 		if c.joinFirst {
 			hook.set(c.write, func(error) error { outcome = updateInvitation(t, b, change); return nil }, nil)
@@ -94,19 +97,19 @@ func TestUpdateMeetsJoin(t *testing.T) {
 		want(t, c.name, err, c.joinError)
 		i := readInvitation(t, b, change.ID)
 		if c.joinError == nil {
-			if outcome != vault.UpdateJoined || string(i.Details) != carl.Identity || i.Wearer != wearer(person) || i.Cancelled {
+			if outcome != invitationstore.UpdateJoined || string(i.Details) != carl.Identity || i.Wearer != wearer(person) || i.Cancelled {
 				t.Errorf("%s: got outcome %d and %+v, want Carl's invitation unchanged", c.name, outcome, i)
 			}
-			if _, err := b.FindCode(t.Context(), dora.Code); err == nil {
+			if _, err := codestore.Find(t.Context(), b.Vault, dora.Code); err == nil {
 				t.Errorf("%s: Dora's code works too", c.name)
 			}
 			continue
 		}
-		if outcome != vault.UpdateApplied || string(i.Details) != dora.Identity || i.Cancelled != c.cancel {
+		if outcome != invitationstore.UpdateApplied || string(i.Details) != dora.Identity || i.Cancelled != c.cancel {
 			t.Errorf("%s: got outcome %d and %+v, want the change applied", c.name, outcome, i)
 		}
 		if c.cancel {
-			updateInvitation(t, b, vault.InvitationUpdate{ID: change.ID, Reinstate: true})
+			updateInvitation(t, b, invitationstore.InvitationUpdate{ID: change.ID, Reinstate: true})
 			want(t, c.name+": another phone joins after the reinstatement", join(t, b, carl.Code, 100+person), nil)
 		}
 	}
@@ -118,18 +121,18 @@ func TestCancelledIsNotCounted(t *testing.T) {
 	g := start(t, embedded(t))
 	rita := newInvitation("rita")
 	invite(t, g, newInvitation("ana"))
-	cancel := vault.InvitationUpdate{ID: invite(t, g, rita).ID, Cancel: true, Code: rita.Code}
+	cancel := invitationstore.InvitationUpdate{ID: invite(t, g, rita).ID, Cancel: true, Code: rita.Code}
 	updateInvitation(t, g, cancel)
 	rotate(t, g)
-	want(t, "join", join(t, g, rita.Code, 1), vault.ErrCancelled)
+	want(t, "join", join(t, g, rita.Code, 1), codestore.ErrCancelled)
 	for range 2 {
-		if invited, _, err := g.InvitationCounts(); invited != 1 || err != nil {
+		if invited, _, err := invitationstore.Counts(g.Vault); invited != 1 || err != nil {
 			t.Errorf("got %d invited, %v, want 1", invited, err)
 		}
-		_, _, err := g.Clear(t.Context(), now)
+		_, err := g.Clear(t.Context(), now)
 		want(t, "clear", err, nil)
 	}
-	_, err := g.UpdateInvitations(t.Context(), []vault.InvitationUpdate{cancel}, vault.InviteOptions{Operator: "desk", At: now})
+	_, err := invitationstore.Update(t.Context(), g.Vault, []invitationstore.InvitationUpdate{cancel}, invitationstore.InviteOptions{Operator: "desk", At: now})
 	want(t, "update after Clear", err, vault.ErrEnded)
 }
 
@@ -140,7 +143,7 @@ func TestManyCorrections(t *testing.T) {
 	ana := newInvitation("ana")
 	id := invite(t, g, ana).ID
 	for n := range 20 {
-		updateInvitation(t, g, vault.InvitationUpdate{ID: id, Identity: fmt.Sprint(n), Traces: []string{fmt.Sprint(n), "stays"}})
+		updateInvitation(t, g, invitationstore.InvitationUpdate{ID: id, Identity: fmt.Sprint(n), Traces: []string{fmt.Sprint(n), "stays"}})
 	}
 	want(t, "join", join(t, g, ana.Code, 1), nil)
 	list, err := vault.ReadWithdrawals(vault.WithdrawalsPath(g.Vault))
@@ -160,15 +163,15 @@ func TestCancelledGetsNoBadge(t *testing.T) {
 	t.Parallel()
 	g := start(t, embedded(t))
 	code, id, printed := invitedBadge(t, g, "rita")
-	updateInvitation(t, g, vault.InvitationUpdate{ID: id, Cancel: true, Code: code})
-	if page, _, total, err := g.Holders(vault.InvitationID{}, 10); len(page) != 0 || total != 0 || err != nil {
+	updateInvitation(t, g, invitationstore.InvitationUpdate{ID: id, Cancel: true, Code: code})
+	if page, _, total, err := badgestore.Holders(g.Vault, vault.InvitationID{}, 10); len(page) != 0 || total != 0 || err != nil {
 		t.Errorf("got %d of %d holders, %v, want none", len(page), total, err)
 	}
-	_, err := g.IssueBadge(t.Context(), id, nobody, now)
-	want(t, "issue a badge", err, vault.ErrCancelled)
-	_, err = g.ReissueInvitation(t.Context(), readInvitation(t, g, id), "desk", vault.DeskToken{}, now)
+	_, err := badgestore.Issue(t.Context(), g.Vault, id, nobody, now)
+	want(t, "issue a badge", err, codestore.ErrCancelled)
+	_, err = invitationstore.Reissue(t.Context(), g.Vault, readInvitation(t, g, id), "desk", codestore.DeskToken{}, now)
 	want(t, "reissue", err, nil)
-	if page, _, total, err := g.Holders(vault.InvitationID{}, 10); total != 1 || err != nil || page[0].Badges[0].ID != printed {
+	if page, _, total, err := badgestore.Holders(g.Vault, vault.InvitationID{}, 10); total != 1 || err != nil || page[0].Badges[0].ID != printed {
 		t.Errorf("after the reinstatement, got %+v of %d holders, %v, want the same badge", page, total, err)
 	}
 }

@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"pinfold/internal/platform/destination"
-	"pinfold/internal/vault"
+	"pinfold/internal/vault/keydir"
 )
 
 func wantKeyFiles(t *testing.T, dir string, names ...string) {
@@ -33,9 +33,9 @@ func TestKeyCopyFollowsRotation(t *testing.T) {
 	first, second := filepath.Join(t.TempDir(), "keys [1]"), t.TempDir()
 	rotate := func() {
 		t.Helper()
-		want(t, "rotate", insist(t, func() error { _, err := g.Turn(t.Context()); return err }), nil)
+		want(t, "rotate", insist(t, func() error { _, err := g.Rotate(t.Context()); return err }), nil)
 	}
-	want(t, "use", vault.UseKeyCopy(t.Context(), g.Keys, first, logger), nil)
+	want(t, "use", keydir.UseCopy(t.Context(), g.Keys, first, logger), nil)
 	want(t, "leave a temporary file", os.WriteFile(filepath.Join(first, ".vault-000001.key.123"), make([]byte, 32), 0o600), nil)
 	rotate()
 	wantKeyFiles(t, first, "vault-000002.key")
@@ -47,16 +47,16 @@ func TestKeyCopyFollowsRotation(t *testing.T) {
 	if s := destination.KeyCopyJob.Status(g.Keys); !strings.Contains(s.Error, first+" is missing") {
 		t.Errorf("status: %+v", s)
 	}
-	want(t, "mount", errors.Join(os.Rename(first+".away", first), vault.SyncKeyCopy(t.Context(), g.Keys)), nil)
+	want(t, "mount", errors.Join(os.Rename(first+".away", first), keydir.SyncCopy(t.Context(), g.Keys)), nil)
 	wantKeyFiles(t, first, "vault-000003.key")
 	if s := destination.KeyCopyJob.Status(g.Keys); s.Error != "" {
 		t.Errorf("status: %+v", s)
 	}
 
-	want(t, "move", vault.AdoptKeyCopy(t.Context(), g.Keys, second, logger), nil)
+	want(t, "move", keydir.AdoptCopy(t.Context(), g.Keys, second, logger), nil)
 	wantKeyFiles(t, first)
 	wantKeyFiles(t, second, "vault-000003.key")
-	want(t, "drop", vault.DropKeyCopy(t.Context(), g.Keys, logger), nil)
+	want(t, "drop", keydir.DropCopy(t.Context(), g.Keys, logger), nil)
 	rotate()
 	wantKeyFiles(t, second)
 }
@@ -65,20 +65,20 @@ func TestKeyCopyFollowsRotation(t *testing.T) {
 func TestKeyCopyOfAnotherVault(t *testing.T) {
 	t.Parallel()
 	lost, reinstalled, restored, dir, logger := t.TempDir(), t.TempDir(), t.TempDir(), t.TempDir(), slog.New(slog.DiscardHandler)
-	want(t, "set up", errors.Join(vault.MakeKey(lost), vault.MakeKey(reinstalled), vault.UseKeyCopy(t.Context(), lost, dir, logger)), nil)
-	if err := vault.UseKeyCopy(t.Context(), reinstalled, dir, logger); err == nil || !strings.Contains(err.Error(), "is not a key of this vault") {
+	want(t, "set up", errors.Join(keydir.Init(lost), keydir.Init(reinstalled), keydir.UseCopy(t.Context(), lost, dir, logger)), nil)
+	if err := keydir.UseCopy(t.Context(), reinstalled, dir, logger); err == nil || !strings.Contains(err.Error(), "is not a key of this vault") {
 		t.Errorf("use: got %v", err)
 	}
-	if _, err := vault.ImportKeys(dir, reinstalled); err == nil || !strings.Contains(err.Error(), "differs from") {
+	if _, err := keydir.Import(dir, reinstalled); err == nil || !strings.Contains(err.Error(), "differs from") {
 		t.Errorf("import over another key: got %v", err)
 	}
-	undo, err := vault.ImportKeys(dir, restored)
+	undo, err := keydir.Import(dir, restored)
 	if err != nil {
 		t.Fatal(err)
 	}
-	want(t, "use after a restore", vault.UseKeyCopy(t.Context(), restored, dir, logger), nil)
+	want(t, "use after a restore", keydir.UseCopy(t.Context(), restored, dir, logger), nil)
 	want(t, "undo", undo(), nil)
 	wantKeyFiles(t, restored)
-	_, err = vault.ImportKeys(dir, lost)
+	_, err = keydir.Import(dir, lost)
 	want(t, "the copy is unchanged", err, nil)
 }

@@ -14,6 +14,8 @@ import (
 
 	"pinfold/internal/domain/fact"
 	"pinfold/internal/vault"
+	"pinfold/internal/vault/complaintstore"
+	"pinfold/internal/vault/restrictionstore"
 )
 
 var goldenModerationLines = []string{
@@ -42,13 +44,13 @@ func TestModerationWithdrawalsGolden(t *testing.T) {
 func restrict(t *testing.T, g *gateway, n byte, to vault.Restriction) error {
 	t.Helper()
 	return insist(t, func() error {
-		return g.Restrict(t.Context(), wearer(n), vault.RestrictionChange{Restriction: to, Operator: "desk", At: now})
+		return restrictionstore.Set(t.Context(), g.Vault, wearer(n), restrictionstore.Change{Restriction: to, Operator: "desk", At: now})
 	})
 }
 
 func awaitRestriction(t *testing.T, g *gateway, n byte, r vault.Restriction) {
 	t.Helper()
-	until(t, fmt.Sprintf("wearer %d is %s", n, r), func() bool { return g.Restriction(wearer(n)) == r })
+	until(t, fmt.Sprintf("wearer %d is %s", n, r), func() bool { return restrictionstore.Get(g.Vault, wearer(n)) == r })
 }
 
 func TestRestrictionLifecycle(t *testing.T) {
@@ -56,7 +58,7 @@ func TestRestrictionLifecycle(t *testing.T) {
 	nc := embedded(t)
 	a, b := start(t, nc), start(t, nc)
 	const kept, erased = 1, 2
-	if a.HasRestrictions() {
+	if restrictionstore.Any(a.Vault) {
 		t.Error("got restrictions in an empty vault")
 	}
 	var desks sync.WaitGroup
@@ -69,10 +71,10 @@ func TestRestrictionLifecycle(t *testing.T) {
 	rotate(t, a)
 	late := start(t, nc)
 	awaitRestriction(t, late, erased, vault.Suspended)
-	if history := late.RestrictionHistory(wearer(kept)); len(history) != 1 || history[0] != (vault.RestrictionChange{Restriction: vault.Hidden, Operator: "desk", At: now}) {
+	if history := restrictionstore.History(late.Vault, wearer(kept)); len(history) != 1 || history[0] != (restrictionstore.Change{Restriction: vault.Hidden, Operator: "desk", At: now}) {
 		t.Errorf("got the history %v, want one change", history)
 	}
-	if !late.HasRestrictions() || late.Suspended(wearer(kept)) || !late.Suspended(wearer(erased)) {
+	if !restrictionstore.Any(late.Vault) || restrictionstore.IsSuspended(late.Vault, wearer(kept)) || !restrictionstore.IsSuspended(late.Vault, wearer(erased)) {
 		t.Error("want only the suspended wearer to be reported")
 	}
 
@@ -81,9 +83,9 @@ func TestRestrictionLifecycle(t *testing.T) {
 	awaitRestriction(t, b, erased, vault.Unrestricted)
 	want(t, "restrict an erased wearer", restrict(t, b, erased, vault.Hidden), vault.ErrEnded)
 
-	_, _, err := a.Clear(t.Context(), now)
+	_, err := a.Clear(t.Context(), now)
 	want(t, "clear", err, nil)
-	if all, history := a.Restricted(), a.RestrictionHistory(wearer(kept)); len(all)+len(history) > 0 {
+	if all, history := restrictionstore.Restricted(a.Vault), restrictionstore.History(a.Vault, wearer(kept)); len(all)+len(history) > 0 {
 		t.Errorf("got %v and %v after Clear, want nothing", all, history)
 	}
 }
@@ -113,7 +115,7 @@ func TestFailedLiftIsNotListed(t *testing.T) {
 	want(t, "suspend", restrict(t, g, 1, vault.Suspended), nil)
 	failing.Store(true)
 	for _, to := range []vault.Restriction{vault.Unrestricted, vault.Hidden} {
-		want(t, "loosen", g.Restrict(t.Context(), wearer(1), vault.RestrictionChange{Restriction: to, Operator: "desk", At: now}), vault.ErrRetry)
+		want(t, "loosen", restrictionstore.Set(t.Context(), g.Vault, wearer(1), restrictionstore.Change{Restriction: to, Operator: "desk", At: now}), vault.ErrRetry)
 	}
 	wantListed(vault.Suspended)
 	failing.Store(false)
@@ -127,26 +129,26 @@ func complain(t *testing.T, g *gateway, reporter, subject byte, text string) err
 		if err := g.CatchUp(t.Context()); err != nil {
 			return err
 		}
-		return g.FileComplaint(t.Context(), wearer(reporter), wearer(subject), func([]byte) []byte { return []byte(text) })
+		return complaintstore.File(t.Context(), g.Vault, wearer(reporter), wearer(subject), func([]byte) []byte { return []byte(text) })
 	})
 }
 
 // complaints returns the open complaints by their content, which must be the given texts.
-func complaints(t *testing.T, g *gateway, texts ...string) map[string]vault.Complaint {
+func complaints(t *testing.T, g *gateway, texts ...string) map[string]complaintstore.Complaint {
 	t.Helper()
-	var all []vault.Complaint
+	var all []complaintstore.Complaint
 	want(t, "list", insist(t, func() (err error) {
 		if err = g.CatchUp(t.Context()); err == nil {
-			all, err = g.Complaints()
+			all, err = complaintstore.All(g.Vault)
 		}
 		return err
 	}), nil)
-	found := map[string]vault.Complaint{}
+	found := map[string]complaintstore.Complaint{}
 	for _, c := range all {
 		found[string(c.Content)] = c
 	}
-	if len(all) != len(texts) || g.CountComplaints() != len(texts) || slices.ContainsFunc(texts, func(text string) bool { return found[text].Version == 0 }) {
-		t.Fatalf("got %v and the count %d, want %q", found, g.CountComplaints(), texts)
+	if len(all) != len(texts) || complaintstore.Count(g.Vault) != len(texts) || slices.ContainsFunc(texts, func(text string) bool { return found[text].Version == 0 }) {
+		t.Fatalf("got %v and the count %d, want %q", found, complaintstore.Count(g.Vault), texts)
 	}
 	return found
 }
@@ -168,19 +170,21 @@ func TestComplaintLifecycle(t *testing.T) {
 	old, decrypts := complaints(t, b, texts...), map[string]func() bool{}
 	for text, c := range old {
 		var record []byte
-		if record, decrypts[text] = vault.ComplaintOpener(b.Vault, c.ID); bytes.Contains(record, []byte(text)) || !decrypts[text]() {
+		if record, decrypts[text] = complaintOpener(b.Vault, c.ID); bytes.Contains(record, []byte(text)) || !decrypts[text]() {
 			t.Fatal("want a record that is encrypted and can be decrypted")
 		}
 	}
 	want(t, "replace at another gateway", complain(t, b, 1, 2, "new"), nil)
-	closeOld := func(text string) error { return b.CloseComplaint(t.Context(), old[text].ID, old[text].Version, now) }
+	closeOld := func(text string) error {
+		return complaintstore.Close(t.Context(), b.Vault, old[text].ID, old[text].Version, now)
+	}
 	if closeOld("replaced") == nil {
 		t.Error("closed a replacement that nobody has read")
 	}
 	for range 2 {
 		want(t, "close", closeOld("closed"), nil)
 	}
-	want(t, "close an unknown one", b.CloseComplaint(t.Context(), vault.ComplaintID{1}, 1, now), vault.ErrNone)
+	want(t, "close an unknown one", complaintstore.Close(t.Context(), b.Vault, vault.ComplaintID{1}, 1, now), vault.ErrNone)
 	a.roster.fold(func(r *roster) { r.erased[wearer(swept)] = true })
 	want(t, "sweep", a.Sweep(t.Context(), wearer(swept)), nil)
 	complaints(t, b, "new", "by erased", "about erased")
@@ -192,17 +196,17 @@ func TestComplaintLifecycle(t *testing.T) {
 			t.Errorf("the old complaint %q can still be decrypted", text)
 		}
 	}
-	_, newDecrypts := vault.ComplaintOpener(b.Vault, complaints(t, b, "new")["new"].ID)
+	_, newDecrypts := complaintOpener(b.Vault, complaints(t, b, "new")["new"].ID)
 	want(t, "a late complaint about an erased wearer", complain(t, b, 1, erased, "late"), vault.ErrEnded)
 
-	for n := range byte(vault.MaxComplaints - 1) {
+	for n := range byte(complaintstore.MaxComplaints - 1) {
 		want(t, "fill the quota", complain(t, a, 1, 100+n, "more"), nil)
 	}
-	want(t, "one too many", complain(t, b, 1, 3, "more"), vault.ErrTooManyComplaints)
+	want(t, "one too many", complain(t, b, 1, 3, "more"), complaintstore.ErrTooManyComplaints)
 	want(t, "a replacement needs no room", complain(t, b, 1, 100, "again"), nil)
 	want(t, "another reporter", complain(t, b, 2, 1, "other"), nil)
 
-	_, _, err := a.Clear(t.Context(), now)
+	_, err := a.Clear(t.Context(), now)
 	want(t, "clear", err, nil)
 	rotate(t, a)
 	if complaints(t, b); newDecrypts() {

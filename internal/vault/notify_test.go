@@ -4,6 +4,8 @@ import (
 	"testing"
 
 	"pinfold/internal/vault"
+	"pinfold/internal/vault/cardstore"
+	"pinfold/internal/vault/notestore"
 )
 
 // TestOnChange checks records that a watch finds when it starts, records written later, and a rotation.
@@ -21,13 +23,13 @@ func TestOnChange(t *testing.T) {
 			t.Fatalf("got %+v, want %+v", got, want)
 		}
 	}
-	next(vault.Change{Kind: vault.CardChanged, Wearer: wearer(1)})
+	next(vault.Change{Kind: cardstore.Changed, Wearer: wearer(1)})
 	mustNote(t, writer, 1, 2, "note")
-	next(vault.Change{Kind: vault.NoteChanged, Wearer: wearer(1), About: wearer(2)})
+	next(vault.Change{Kind: notestore.Changed, Wearer: wearer(1), About: wearer(2)})
 	rotate(t, writer)
 	mustSet(t, writer, 3, 0, "card")
-	next(vault.Change{Kind: vault.CardChanged, Wearer: wearer(3)})
+	next(vault.Change{Kind: cardstore.Changed, Wearer: wearer(3)})
 	writer.roster.fold(func(r *roster) { r.erased[wearer(3)] = true })
 	want(t, "sweep", insist(t, func() error { return writer.Sweep(t.Context(), wearer(3)) }), nil)
-	next(vault.Change{Kind: vault.CardChanged, Wearer: wearer(3)})
+	next(vault.Change{Kind: cardstore.Changed, Wearer: wearer(3)})
 }

@@ -12,6 +12,8 @@ import (
 	"pinfold/internal/security/access"
 	"pinfold/internal/storage/eventlog/logtest"
 	"pinfold/internal/vault"
+	"pinfold/internal/vault/actstore"
+	"pinfold/internal/vault/sessionstore"
 )
 
 // dumb is what the sessions and acts must be, without any of what makes it hard. There are three of each; the act n is
@@ -32,14 +34,14 @@ func (d *dumb) sid(n int) (id fact.SessionID) {
 	return id
 }
 
-func (d *dumb) session(n int) vault.Session {
-	s := vault.Session{ID: d.sid(n), Wearer: wearer(1), Pin: pin(1), Thumbprint: access.Thumbprint{1}, Made: d.at}
+func (d *dumb) session(n int) sessionstore.Session {
+	s := sessionstore.Session{ID: d.sid(n), Wearer: wearer(1), Pin: pin(1), Thumbprint: access.Thumbprint{1}, Made: d.at}
 	binary.BigEndian.PutUint32(s.Wearer[2:], d.base)
 	return s
 }
 
-func (d *dumb) act(n int) vault.Act {
-	return vault.Act{ID: vault.ActID(d.sid(n)), Wearer: d.session(n).Wearer, Session: d.sid(n), Kind: vault.ActErase, Due: now + 5*minute}
+func (d *dumb) act(n int) actstore.Act {
+	return actstore.Act{ID: actstore.ActID(d.sid(n)), Wearer: d.session(n).Wearer, Session: d.sid(n), Kind: actstore.ActErase, Due: now + 5*minute}
 }
 
 // call is one call: what it must answer, what its first write meets, and what it does.
@@ -52,7 +54,7 @@ type call struct {
 }
 
 func (d *dumb) open(n int) call {
-	c := call{name: "OpenSession", do: func(g *gateway) error { _, err := g.OpenSession(bg, d.session(n)); return err }, write: "conflict"}
+	c := call{name: "OpenSession", do: func(g *gateway) error { _, err := sessionstore.Open(bg, g.Vault, d.session(n)); return err }, write: "conflict"}
 	switch d.opens[n] {
 	case "":
 		c.write = "stored"
@@ -66,7 +68,10 @@ func (d *dumb) open(n int) call {
 }
 
 func (d *dumb) renew(n int, random byte) call {
-	c := call{name: "Renew", do: func(g *gateway) error { _, err := g.Renew(bg, d.sid(n), [16]byte{random}, d.at); return err }}
+	c := call{name: "Renew", do: func(g *gateway) error {
+		_, err := sessionstore.Renew(bg, g.Vault, d.sid(n), [16]byte{random}, d.at)
+		return err
+	}}
 	granted, known := d.rand[n][random]
 	switch {
 	case d.opens[n] == "":
@@ -74,7 +79,7 @@ func (d *dumb) renew(n int, random byte) call {
 	case d.opens[n] == "ended":
 		c.answer = vault.ErrEnded
 	case known && d.at < granted+15*minute:
-		c.answer = vault.ErrReplayed
+		c.answer = sessionstore.ErrReplayed
 	default:
 		c.write, c.effect = "stored", func() { d.rand[n][random], d.used[n] = d.at, d.at }
 	}
@@ -82,7 +87,7 @@ func (d *dumb) renew(n int, random byte) call {
 }
 
 func (d *dumb) end(n int) call {
-	c := call{name: "EndSession", do: func(g *gateway) error { return g.EndSession(bg, d.sid(n), d.at) }}
+	c := call{name: "EndSession", do: func(g *gateway) error { return sessionstore.End(bg, g.Vault, d.sid(n), d.at) }}
 	switch d.opens[n] {
 	case "":
 		c.answer = vault.ErrNotThere
@@ -93,7 +98,7 @@ func (d *dumb) end(n int) call {
 }
 
 func (d *dumb) ask(n int) call {
-	c := call{name: "Ask", do: func(g *gateway) error { _, err := g.Ask(bg, d.act(n)); return err }, write: "conflict"}
+	c := call{name: "Ask", do: func(g *gateway) error { _, err := actstore.Ask(bg, g.Vault, d.act(n)); return err }, write: "conflict"}
 	switch d.acts[n] {
 	case "":
 		c.write, c.effect = "stored", func() { d.acts[n] = "waiting" }
@@ -104,14 +109,14 @@ func (d *dumb) ask(n int) call {
 }
 
 func (d *dumb) refuse(n int) call {
-	c := call{name: "Refuse", do: func(g *gateway) error { return g.Refuse(bg, vault.ActID(d.sid(n))) }}
+	c := call{name: "Refuse", do: func(g *gateway) error { return actstore.Refuse(bg, g.Vault, actstore.ActID(d.sid(n))) }}
 	switch d.acts[n] {
 	case "":
 		c.answer = vault.ErrNotThere
 	case "waiting":
 		c.write, c.effect = "stored", func() { d.acts[n] = "refused" }
 	case "doing":
-		c.answer = vault.ErrTooLate
+		c.answer = actstore.ErrTooLate
 	case "over":
 		c.answer = vault.ErrEnded
 	}
@@ -119,19 +124,22 @@ func (d *dumb) refuse(n int) call {
 }
 
 func (d *dumb) start(n int) call {
-	c := call{name: "Start", do: func(g *gateway) error { _, err := g.Start(bg, vault.ActID(d.sid(n)), d.at); return err }}
+	c := call{name: "Start", do: func(g *gateway) error {
+		_, err := actstore.Start(bg, g.Vault, actstore.ActID(d.sid(n)), d.at)
+		return err
+	}}
 	switch {
 	case d.acts[n] == "":
 		c.answer = vault.ErrNotThere
 		return c
 	case d.acts[n] == "refused":
-		c.answer = vault.ErrRefused
+		c.answer = actstore.ErrRefused
 		return c
 	case d.acts[n] == "over":
 		c.answer = vault.ErrEnded
 		return c
 	case d.acts[n] == "waiting" && d.at < now+5*minute:
-		c.answer = vault.ErrNotDue
+		c.answer = actstore.ErrNotDue
 		return c
 	case d.acts[n] == "waiting":
 		c.write = "stored"
@@ -149,8 +157,8 @@ func (d *dumb) start(n int) call {
 // do makes the call at the gateway, with an answer to its first write that is lost or not, and holds it against the model.
 func (d *dumb) do(t *rapid.T, g *gateway, f *faults, n int, c call, fault string) {
 	until(t, "the gateway has seen how the session stands", func() bool {
-		_, lives := g.Session(d.sid(n))
-		return lives == (d.opens[n] == "lives") && vault.Gone(g.Vault, vault.SessionKey(d.sid(n))) == (d.opens[n] == "ended")
+		_, lives := sessionstore.Get(g.Vault, d.sid(n))
+		return lives == (d.opens[n] == "lives") && g.Get(sessionstore.Key(d.sid(n))).Gone == (d.opens[n] == "ended")
 	})
 	f.next(map[bool]int{true: 1}[fault != ""], fault == "stored")
 	err := c.do(g)
@@ -176,11 +184,11 @@ func (d *dumb) do(t *rapid.T, g *gateway, f *faults, n int, c call, fault string
 func (d *dumb) stands(t *rapid.T, g *gateway) {
 	for n, state := range d.opens {
 		until(t, fmt.Sprintf("session %d is as it must be", n), func() bool {
-			s, lives := g.Session(d.sid(n))
+			s, lives := sessionstore.Get(g.Vault, d.sid(n))
 			return lives == (state == "lives") && (!lives || s.Used == d.used[n] && s.Made == d.made[n])
 		})
 	}
-	states := map[vault.ActState]string{vault.ActWaiting: "waiting", vault.ActRefused: "refused", vault.ActDoing: "doing"}
+	states := map[actstore.ActState]string{actstore.ActWaiting: "waiting", actstore.ActRefused: "refused", actstore.ActDoing: "doing"}
 	until(t, "the acts are as they must be", func() bool {
 		got := d.acts
 		for n := range got {
@@ -188,7 +196,7 @@ func (d *dumb) stands(t *rapid.T, g *gateway) {
 				got[n] = ""
 			}
 		}
-		for _, a := range g.Acts(d.session(0).Wearer) {
+		for _, a := range actstore.Of(g.Vault, d.session(0).Wearer) {
 			got[a.ID[15]-1] = states[a.State]
 		}
 		return got == d.acts

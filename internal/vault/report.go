@@ -15,7 +15,9 @@ import (
 )
 
 const (
-	reportEvery = time.Second
+	// gatewayPrefix starts the key of a gateway's status report.
+	gatewayPrefix = "gw."
+	reportEvery   = time.Second
 	// freshFor is for how long a report proves that the gateway that sent it was not cut off.
 	freshFor = 5 * time.Second
 	// maxDrift is how far the wall's clock may move against the monotonic one within the life of an instance: its reports
@@ -42,7 +44,7 @@ type instance struct {
 func (i *instance) begin(now moment) {
 	var id [16]byte
 	rand.Read(id[:])
-	*i = instance{key: gatewayPrefix + idText(id), start: now, answered: i.answered}
+	*i = instance{key: gatewayPrefix + Hex(id), start: now, answered: i.answered}
 }
 
 // age returns how long ago the last report was sent that came back, and whether one did.
@@ -51,12 +53,12 @@ func (i *instance) age(now moment) (age time.Duration, proven bool) {
 }
 
 // heed takes a record that the watch has brought, if it is its own.
-func (i *instance) heed(key string, e entry) {
-	if key != i.key || e.gone {
+func (i *instance) heed(key string, e Entry) {
+	if key != i.key || e.Gone {
 		return
 	}
 	if r, err := decodeGateway(key, e); err == nil {
-		i.seen, i.seenAt = e.revision, i.start.add(time.Duration(r.GetSent()))
+		i.seen, i.seenAt = e.Revision, i.start.add(time.Duration(r.GetSent()))
 	}
 }
 
@@ -140,19 +142,19 @@ func (v *Vault) leave(ctx context.Context) {
 	if err != nil {
 		return
 	}
-	if _, err := v.put(ctx, was.key, value, was.revision); !was.unsure || !errors.Is(err, errConflict) {
+	if _, err := v.Put(ctx, was.key, value, was.revision); !was.unsure || !errors.Is(err, ErrConflict) {
 		return
 	}
 	// An interrupted report was stored after all. Unless it is replaced, the next key rotation waits for this gateway.
-	if e, err := v.look(ctx, was.key); err == nil && !e.gone {
+	if e, err := v.Fetch(ctx, was.key); err == nil && !e.Gone {
 		if r, err := decodeGateway(was.key, e); err == nil && !r.GetStopped() {
-			_, _ = v.put(ctx, was.key, value, e.revision)
+			_, _ = v.Put(ctx, was.key, value, e.Revision)
 		}
 	}
 }
 
 // giveUp marks the record of a gateway as that of one which holds no keys, unless it was written since.
-func (v *Vault) giveUp(ctx context.Context, key string, e entry) error {
+func (v *Vault) giveUp(ctx context.Context, key string, e Entry) error {
 	r, err := decodeGateway(key, e)
 	if err != nil {
 		return err
@@ -160,7 +162,7 @@ func (v *Vault) giveUp(ctx context.Context, key string, e entry) error {
 	r.SetStopped(true)
 	value, err := proto.Marshal(r)
 	if err == nil {
-		_, err = v.put(ctx, key, value, e.revision)
+		_, err = v.Put(ctx, key, value, e.Revision)
 	}
 	return err
 }
@@ -180,11 +182,11 @@ func (v *Vault) Report(ctx context.Context, answered fact.Seq) error {
 	v.own.answered = max(v.own.answered, answered)
 	v.mu.Unlock()
 	var err error
-	for range tries {
+	for range Tries {
 		if err = v.settle(ctx); err != nil {
 			continue
 		}
-		if err = v.report(ctx); err == nil || !errors.Is(err, errConflict) && !errors.Is(err, ErrRetry) {
+		if err = v.report(ctx); err == nil || !errors.Is(err, ErrConflict) && !errors.Is(err, ErrRetry) {
 			return err
 		}
 	}
@@ -199,7 +201,7 @@ func (v *Vault) settle(ctx context.Context) error {
 	if !unsure {
 		return nil
 	}
-	e, err := v.look(ctx, key)
+	e, err := v.Fetch(ctx, key)
 	if err != nil {
 		return err
 	}
@@ -209,20 +211,20 @@ func (v *Vault) settle(ctx context.Context) error {
 	}
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	if e.gone || r.GetStopped() {
+	if e.Gone || r.GetStopped() {
 		v.Logger.Warn("this gateway's record in the vault was marked as stopped: registering as a new instance", "record", key)
 		v.own.begin(v.now())
 		v.keys = held{}
 		return nil
 	}
-	v.own.revision, v.own.unsure = e.revision, false
+	v.own.revision, v.own.unsure = e.Revision, false
 	return nil
 }
 
-func decodeGateway(key string, e entry) (*vaultv1.Gateway, error) {
+func decodeGateway(key string, e Entry) (*vaultv1.Gateway, error) {
 	r := &vaultv1.Gateway{}
-	if err := proto.Unmarshal(e.value, r); err != nil {
-		return r, fmt.Errorf("vault: %s, revision %d, cannot be read: %w", key, e.revision, err)
+	if err := proto.Unmarshal(e.Value, r); err != nil {
+		return r, fmt.Errorf("vault: %s, revision %d, cannot be read: %w", key, e.Revision, err)
 	}
 	return r, nil
 }
@@ -246,7 +248,7 @@ func (v *Vault) report(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("vault: %s: %w", key, err)
 	}
-	if revision, err = v.put(ctx, key, value, revision); err != nil {
+	if revision, err = v.Put(ctx, key, value, revision); err != nil {
 		return err
 	}
 	v.mu.Lock()

@@ -8,25 +8,26 @@ import (
 	"math/rand/v2"
 	"os"
 	"strings"
-	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
+	"google.golang.org/protobuf/proto"
 
 	"pinfold/internal/domain/fact"
 	"pinfold/internal/domain/kv"
 	"pinfold/internal/domain/roster"
-	"pinfold/internal/security/access"
+	"pinfold/internal/vault/keydir"
+	vaultv1 "pinfold/proto/pinfold/vault/v1"
 )
 
 func newTwin() *twin { return &twin{random: &dice{r: rand.New(rand.NewPCG(1, 2))}} }
 
 // vaultAt returns a vault at the twin that does not run yet.
 func vaultAt(bucket *twin, keys string) *Vault {
-	v := newVault(Config{Games: "tokyo2020", Epoch: 1, Roster: newLogRoster(), Keys: keys, Logger: slog.New(slog.DiscardHandler)})
+	v := newVault(Config{Games: "tokyo2020", Epoch: 1, Roster: newLogRoster(), Keys: keys, Logger: slog.New(slog.DiscardHandler)}, Kinds)
 	(&link{twin: bucket}).connect(v)
 	return v
 }
@@ -64,28 +65,6 @@ func (t *twin) reports() (all []version) {
 	return all
 }
 
-// TestFindTogether: whoever looks for sessions that are not there waits for a report, and all for the same one.
-func TestFindTogether(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		bucket := newTwin()
-		v, stop := startAt(t, bucket, t.TempDir())
-		defer stop()
-		before := len(bucket.reports())
-		var all sync.WaitGroup
-		for i := range 200 {
-			all.Go(func() {
-				if _, err := v.Find(t.Context(), fact.SessionID{byte(i), 1}); !errors.Is(err, ErrNone) {
-					t.Errorf("got %v, want ErrNone", err)
-				}
-			})
-		}
-		all.Wait()
-		if more := len(bucket.reports()) - before; more > 5 {
-			t.Errorf("they made for %d reports", more)
-		}
-	})
-}
-
 // TestTurnSlowWatch: a keeper's turn waits until the watch has brought the bucket for the first time, for as long as that takes.
 func TestTurnSlowWatch(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
@@ -105,12 +84,12 @@ func TestTurnSlowWatch(t *testing.T) {
 }
 
 // turnAlone turns the keys as a keeper does, for two minutes at most.
-func turnAlone(t *testing.T, keeper *Vault) (Turned, error) {
+func turnAlone(t *testing.T, keeper *Vault) (Rotated, error) {
 	t.Helper()
 	ctx, stop := context.WithTimeout(t.Context(), 2*time.Minute)
 	ended := make(chan error, 1)
 	go func() { ended <- keeper.Watch(ctx) }()
-	done, err := keeper.Turn(ctx)
+	done, err := keeper.Rotate(ctx)
 	stop()
 	if err := <-ended; err != nil {
 		t.Error(err)
@@ -124,9 +103,9 @@ func TestTurnNames(t *testing.T) {
 		bucket, apart := newTwin(), t.TempDir()
 		a, stopA := startAt(t, bucket, t.TempDir())
 		defer stopA()
-		first, err := os.ReadFile(keyPath(a.Keys, 1))
+		first, err := os.ReadFile(keydir.Path(a.Keys, 1))
 		if err == nil {
-			err = os.WriteFile(keyPath(apart, 1), first, 0o600)
+			err = os.WriteFile(keydir.Path(apart, 1), first, 0o600)
 		}
 		if err != nil {
 			t.Fatal(err)
@@ -156,7 +135,7 @@ func TestLeave(t *testing.T) {
 		stop()
 		all := bucket.reports()
 		last := all[len(all)-1]
-		r, err := decodeGateway(last.subject, entry{value: last.data})
+		r, err := decodeGateway(last.subject, Entry{Value: last.data})
 		if err != nil || !r.GetStopped() || r.GetAnswered() != 9 || r.GetLog() != 9 {
 			t.Errorf("its last record is %v, %v, want it stopped, with 9", r, err)
 		}
@@ -203,7 +182,7 @@ func TestLeaveDuringReport(t *testing.T) {
 			}
 			all := bucket.reports()
 			last := all[len(all)-1]
-			if r, err := decodeGateway(last.subject, entry{value: last.data}); err != nil || !r.GetStopped() {
+			if r, err := decodeGateway(last.subject, Entry{Value: last.data}); err != nil || !r.GetStopped() {
 				t.Errorf("report %d was interrupted: the last record is %v, %v, want it stopped", interrupted+1, r, err)
 			}
 		})
@@ -226,12 +205,12 @@ func TestRestoreOutage(t *testing.T) {
 		}
 		var records []Record
 		for i := range byte(3) {
-			s := Session{ID: fact.SessionID{i, 1}, Wearer: wearer, Pin: key.PinID(), Thumbprint: access.Thumbprint{1}, Made: 1}
-			value, err := encodeSession(s)
+			id, pin := fact.SessionID{i, 1}, key.PinID()
+			value, err := proto.Marshal(vaultv1.Session_builder{Wearer: wearer[:], Pin: pin[:], Thumbprint: make([]byte, 32), Made: 1}.Build())
 			if err != nil {
 				t.Fatal(err)
 			}
-			records = append(records, Record{sessionKey(s.ID), value})
+			records = append(records, Record{"session." + Hex(id), value})
 		}
 		send := v.send
 		v.send = func(ctx context.Context, m *nats.Msg) (*jetstream.PubAck, error) { // the first is stored, and then the server is away
@@ -251,8 +230,11 @@ func TestRestoreOutage(t *testing.T) {
 			return sendAll(ctx, all)
 		}
 		v.Roster = people
-		r := restoring{v: v, roster: people}
-		if err := r.fill(t.Context(), records); err != nil || len(at.written) != len(records) {
+		r, err := v.planRestore(people, keydir.Key{}, records, Since{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := r.write(t.Context()); err != nil || len(at.written) != len(records) {
 			t.Errorf("got %v and %d records, want %d", err, len(at.written), len(records))
 		}
 	})

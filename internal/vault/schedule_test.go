@@ -16,6 +16,7 @@ import (
 
 	"pinfold/internal/domain/fact"
 	"pinfold/internal/testkit/testseed"
+	"pinfold/internal/vault/keydir"
 )
 
 var (
@@ -127,7 +128,7 @@ func (n *node) fold(ctx context.Context) {
 		n.folded += len(more)
 		n.mu.Unlock()
 		for _, erased := range more {
-			n.vault.Look(erased)
+			n.vault.Recheck(erased)
 		}
 		rest(n.world.random.upTo(n.slow))
 	}
@@ -138,7 +139,7 @@ func (w *world) start() {
 	if w.random.n(4) == 0 {
 		n.slow = 15 * time.Second
 	}
-	n.vault = newVault(Config{Games: "tokyo2020", Epoch: 1, Roster: n, Keys: w.folder, Logger: slog.New(slog.DiscardHandler)})
+	n.vault = newVault(Config{Games: "tokyo2020", Epoch: 1, Roster: n, Keys: w.folder, Logger: slog.New(slog.DiscardHandler)}, Kinds)
 	n.link.connect(n.vault)
 	for n.vault.begin(w.Context()) != nil {
 		rest(time.Second)
@@ -160,16 +161,17 @@ func (w *world) any() *node {
 
 func person(i int) fact.WearerID { return fact.WearerID{byte(i + 1)} }
 
-func (w *world) slot(i int) slot { return slot{wearer: person(i), about: w.about} }
+// key returns the key of the wearer's card or note.
+func (w *world) key(i int) string {
+	if w.about == (fact.WearerID{}) {
+		return ErasureMarker(person(i))
+	}
+	return "note." + Hex(person(i)) + "." + Hex(w.about)
+}
 
 // write sets the wearer's card or note.
 func (w *world) write(v *Vault, i int, replaces uint64, text string) (version uint64, err error) {
-	at := w.slot(i)
-	if !at.isNote() {
-		return v.SetCard(w.Context(), person(i), replaces, []byte(text))
-	}
-	s := setting{v: v, slot: at, key: at.key(), content: []byte(text)} // SetNote does not return the version
-	return s.run(w.Context())
+	return v.PutEncrypted(w.Context(), EncryptedWrite{Key: w.key(i), Content: []byte(text), Replaces: replaces})
 }
 
 // setCard is an app that sets a card.
@@ -201,7 +203,7 @@ func (w *world) getCard(i int) {
 	w.mu.Lock()
 	of := w.lives[i]
 	w.mu.Unlock()
-	c, err := n.vault.decrypt(w.slot(i))
+	c, err := n.vault.Decrypt(w.key(i))
 	if err != nil {
 		return
 	}
@@ -242,7 +244,7 @@ func (w *world) turn() {
 	began := time.Now()
 	ctx, cancel := context.WithTimeout(w.Context(), w.random.upTo(2*time.Minute))
 	defer cancel()
-	if _, err := w.any().vault.Turn(ctx); err == nil {
+	if _, err := w.any().vault.Rotate(ctx); err == nil {
 		w.checkErased(began)
 	}
 }
@@ -270,13 +272,13 @@ func (w *world) cutOff() {
 func (w *world) checkErased(before time.Time) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	var keys []dayKey
-	numbers, err := keyNumbers(w.folder)
+	var keys []keydir.Key
+	numbers, err := keydir.Numbers(w.folder)
 	if err != nil {
 		w.Error(err)
 	}
 	for _, n := range numbers {
-		if k, err := readKey(w.folder, n); err == nil {
+		if k, err := keydir.Read(w.folder, n); err == nil {
 			keys = append(keys, k)
 		}
 	}
@@ -294,14 +296,15 @@ func (w *world) checkErased(before time.Time) {
 			continue
 		}
 		for n, m := range w.twin.written {
-			if !strings.HasSuffix(m.subject, w.slot(i).key()) || len(m.data) == 0 {
+			if !strings.HasSuffix(m.subject, w.key(i)) || len(m.data) == 0 {
 				continue
 			}
-			r, id, _ := decodeCard(m.data)
+			r, id, _ := decodeEncrypted(m.data)
 			for _, k := range keys {
-				if k.keyID == id {
-					text, _ := w.nodes[0].vault.openCard(w.slot(i), r, k)
-					w.Errorf("revision %d of the erased card of %d opens with key %d: %q", n+1, i, id.number, text)
+				if k.ID == id {
+					e, _ := w.nodes[0].vault.envelope(w.key(i))
+					text, _ := e.decrypt(r, k)
+					w.Errorf("revision %d of the erased card of %d opens with key %d: %q", n+1, i, id.Number, text)
 				}
 			}
 		}
@@ -350,7 +353,7 @@ func runSchedule(t *testing.T, seed uint64, about fact.WearerID) {
 func (w *world) settle() {
 	for began := time.Now(); ; began = time.Now() {
 		rest(5 * time.Second)
-		_, err := w.nodes[0].vault.Turn(w.Context())
+		_, err := w.nodes[0].vault.Rotate(w.Context())
 		if err == nil {
 			w.checkErased(began)
 			break
@@ -364,7 +367,7 @@ func (w *world) settle() {
 			if n.Erased(person(i)) {
 				continue
 			}
-			c, err := n.vault.decrypt(w.slot(i))
+			c, err := n.vault.Decrypt(w.key(i))
 			if err != nil {
 				w.Errorf("the card of %d: %v", i, err)
 			}

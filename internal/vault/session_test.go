@@ -5,6 +5,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/nats-io/nats.go"
@@ -15,6 +16,9 @@ import (
 	"pinfold/internal/domain/fact"
 	"pinfold/internal/security/access"
 	"pinfold/internal/vault"
+	"pinfold/internal/vault/actstore"
+	"pinfold/internal/vault/codestore"
+	"pinfold/internal/vault/sessionstore"
 	vaultv1 "pinfold/proto/pinfold/vault/v1"
 )
 
@@ -60,8 +64,8 @@ func (f *faults) left() int {
 	return f.n
 }
 
-func code() vault.Code {
-	return vault.Code{Kind: vault.CodePair, Wearer: wearer(1), Operator: "desk-3", Made: now, Ends: now + minute}
+func code() codestore.Code {
+	return codestore.Code{Kind: codestore.CodePair, Wearer: wearer(1), Operator: "desk-3", Made: now, Ends: now + minute}
 }
 
 // TestActEndsWithSession: a session that was ended before an act began is known to have been, also where the watch was cut
@@ -79,18 +83,18 @@ func TestActEndsWithSession(t *testing.T) {
 		})
 	})
 	mustOpen(t, b, session(1))
-	_, err := b.Ask(t.Context(), act(1))
+	_, err := actstore.Ask(t.Context(), b.Vault, act(1))
 	want(t, "ask", err, nil)
 	cut = func() {
 		deleteConsumers(t, nc)
-		want(t, "end its session", insist(t, func() error { return a.EndSession(t.Context(), sid(1), now) }), nil)
+		want(t, "end its session", insist(t, func() error { return sessionstore.End(t.Context(), a.Vault, sid(1), now) }), nil)
 	}
-	_, err = b.Start(t.Context(), vault.ActID{1}, now+minute)
+	_, err = actstore.Start(t.Context(), b.Vault, actstore.ActID{1}, now+minute)
 	want(t, "start", err, vault.ErrEnded)
 }
 
-func act(n byte) vault.Act {
-	return vault.Act{ID: vault.ActID{n}, Wearer: wearer(n), Session: sid(n), Kind: vault.ActErase, Due: now + minute}
+func act(n byte) actstore.Act {
+	return actstore.Act{ID: actstore.ActID{n}, Wearer: wearer(n), Session: sid(n), Kind: actstore.ActErase, Due: now + minute}
 }
 
 // TestSession walks through the life of a session.
@@ -99,81 +103,81 @@ func TestSession(t *testing.T) {
 	nc := embedded(t)
 	a, b := start(t, nc), start(t, nc)
 	ctx := t.Context()
-	_, err := a.Renew(ctx, sid(1), [16]byte{1}, now)
+	_, err := sessionstore.Renew(ctx, a.Vault, sid(1), [16]byte{1}, now)
 	want(t, "renew before it is there", err, vault.ErrNotThere)
-	want(t, "end before it is there", a.EndSession(ctx, sid(1), now), vault.ErrNotThere)
+	want(t, "end before it is there", sessionstore.End(ctx, a.Vault, sid(1), now), vault.ErrNotThere)
 
-	err = insist(t, func() error { _, err := a.Find(ctx, sid(1)); return err })
+	err = insist(t, func() error { _, err := sessionstore.Find(ctx, a.Vault, sid(1)); return err })
 	want(t, "find before it is there", err, vault.ErrNone)
 
 	opened := session(1)
 	mustOpen(t, a, opened)
-	var found vault.Session
-	err = insist(t, func() (err error) { found, err = b.Find(ctx, sid(1)); return err }) // at once, elsewhere
+	var found sessionstore.Session
+	err = insist(t, func() (err error) { found, err = sessionstore.Find(ctx, b.Vault, sid(1)); return err }) // at once, elsewhere
 	want(t, "find", err, nil)
 	if found.Wearer != opened.Wearer {
 		t.Errorf("found %+v, want %+v", found, opened)
 	}
 	again := opened
 	again.Made += minute
-	got, err := b.OpenSession(ctx, again)
+	got, err := sessionstore.Open(ctx, b.Vault, again)
 	want(t, "the same app again, elsewhere", err, nil)
 	opened.Used = again.Made
 	if got != opened {
 		t.Errorf("got %+v, want %+v", got, opened)
 	}
-	for name, change := range map[string]func(s *vault.Session){
-		"another app":    func(s *vault.Session) { s.Thumbprint[5]++ },
-		"another pin":    func(s *vault.Session) { s.Pin[5]++ },
-		"another wearer": func(s *vault.Session) { s.Wearer[5]++ },
+	for name, change := range map[string]func(s *sessionstore.Session){
+		"another app":    func(s *sessionstore.Session) { s.Thumbprint[5]++ },
+		"another pin":    func(s *sessionstore.Session) { s.Pin[5]++ },
+		"another wearer": func(s *sessionstore.Session) { s.Wearer[5]++ },
 	} {
 		other := session(1)
 		change(&other)
-		_, err := b.OpenSession(ctx, other)
+		_, err := sessionstore.Open(ctx, b.Vault, other)
 		want(t, name, err, vault.ErrOther)
 	}
-	for name, change := range map[string]func(s *vault.Session){
-		"no id":         func(s *vault.Session) { s.ID = fact.SessionID{} },
-		"no wearer":     func(s *vault.Session) { s.Wearer = fact.WearerID{} },
-		"no pin":        func(s *vault.Session) { s.Pin = fact.PinID{} },
-		"no thumbprint": func(s *vault.Session) { s.Thumbprint = access.Thumbprint{} },
-		"no time":       func(s *vault.Session) { s.Made = 0 },
+	for name, change := range map[string]func(s *sessionstore.Session){
+		"no id":         func(s *sessionstore.Session) { s.ID = fact.SessionID{} },
+		"no wearer":     func(s *sessionstore.Session) { s.Wearer = fact.WearerID{} },
+		"no pin":        func(s *sessionstore.Session) { s.Pin = fact.PinID{} },
+		"no thumbprint": func(s *sessionstore.Session) { s.Thumbprint = access.Thumbprint{} },
+		"no time":       func(s *sessionstore.Session) { s.Made = 0 },
 	} {
 		bad := session(1)
 		change(&bad)
-		if _, err := a.OpenSession(ctx, bad); err == nil || errors.Is(err, vault.ErrRetry) {
+		if _, err := sessionstore.Open(ctx, a.Vault, bad); err == nil || errors.Is(err, vault.ErrRetry) {
 			t.Errorf("%s: got %v, want an error", name, err)
 		}
 	}
 
-	got, err = b.Renew(ctx, sid(1), [16]byte{1}, now+2*minute)
+	got, err = sessionstore.Renew(ctx, b.Vault, sid(1), [16]byte{1}, now+2*minute)
 	want(t, "renew", err, nil)
 	if got.Used != now+2*minute || got.Made != now {
 		t.Errorf("renewed: %+v", got)
 	}
-	_, err = a.Renew(ctx, sid(1), [16]byte{1}, now+2*minute)
-	want(t, "the same renewal elsewhere", err, vault.ErrReplayed)
-	_, err = a.Renew(ctx, sid(1), [16]byte{1}, now+17*minute-1)
-	want(t, "almost 15 minutes later", err, vault.ErrReplayed)
-	_, err = a.Renew(ctx, sid(1), [16]byte{1}, now+17*minute)
+	_, err = sessionstore.Renew(ctx, a.Vault, sid(1), [16]byte{1}, now+2*minute)
+	want(t, "the same renewal elsewhere", err, sessionstore.ErrReplayed)
+	_, err = sessionstore.Renew(ctx, a.Vault, sid(1), [16]byte{1}, now+17*minute-1)
+	want(t, "almost 15 minutes later", err, sessionstore.ErrReplayed)
+	_, err = sessionstore.Renew(ctx, a.Vault, sid(1), [16]byte{1}, now+17*minute)
 	want(t, "15 minutes later, when its own time is over", err, nil)
 
 	young := session(1)
 	young.ID, young.Made = sid(2), now+3*minute
 	mustOpen(t, a, young)
-	until(t, "both are there", func() bool { return len(a.Sessions(wearer(1))) == 2 })
-	if all := a.Sessions(wearer(1)); all[0].ID != sid(1) || all[1].ID != sid(2) {
+	until(t, "both are there", func() bool { return len(sessionstore.Of(a.Vault, wearer(1))) == 2 })
+	if all := sessionstore.Of(a.Vault, wearer(1)); all[0].ID != sid(1) || all[1].ID != sid(2) {
 		t.Errorf("got %+v, want the older one first", all)
 	}
 
 	for range 2 {
-		want(t, "end", insist(t, func() error { return b.EndSession(ctx, sid(1), now+20*minute) }), nil)
+		want(t, "end", insist(t, func() error { return sessionstore.End(ctx, b.Vault, sid(1), now+20*minute) }), nil)
 	}
-	_, err = a.Renew(ctx, sid(1), [16]byte{2}, now+20*minute)
+	_, err = sessionstore.Renew(ctx, a.Vault, sid(1), [16]byte{2}, now+20*minute)
 	want(t, "renew what has ended", err, vault.ErrEnded)
-	_, err = a.OpenSession(ctx, session(1))
+	_, err = sessionstore.Open(ctx, a.Vault, session(1))
 	want(t, "open what has ended", err, vault.ErrEnded)
-	until(t, "it is gone", func() bool { _, lives := a.Session(sid(1)); return !lives })
+	until(t, "it is gone", func() bool { _, lives := sessionstore.Get(a.Vault, sid(1)); return !lives })
 	list, err := vault.ReadWithdrawals(a.list, b.list)
 	if err != nil || len(list) != 1 || list[0] != (vault.Withdrawal{At: now + 20*minute, Epoch: 1, Kind: vault.SessionEnded, Session: sid(1)}) {
 		t.Errorf("the list: %+v, %v", list, err)
@@ -183,14 +187,14 @@ func TestSession(t *testing.T) {
 func TestRenewalsBounded(t *testing.T) {
 	g := start(t, embedded(t))
 	mustOpen(t, g, session(1))
-	for i := range vault.MaxRenewals {
-		if _, err := g.Renew(t.Context(), sid(1), [16]byte{byte(i), 1}, now); err != nil {
+	for i := range sessionstore.MaxRenewals {
+		if _, err := sessionstore.Renew(t.Context(), g.Vault, sid(1), [16]byte{byte(i), 1}, now); err != nil {
 			t.Fatal(err)
 		}
 	}
-	_, err := g.Renew(t.Context(), sid(1), [16]byte{0, 2}, now)
-	want(t, "one more", err, vault.ErrTooOften)
-	_, err = g.Renew(t.Context(), sid(1), [16]byte{0, 2}, now+15*minute)
+	_, err := sessionstore.Renew(t.Context(), g.Vault, sid(1), [16]byte{0, 2}, now)
+	want(t, "one more", err, sessionstore.ErrTooOften)
+	_, err = sessionstore.Renew(t.Context(), g.Vault, sid(1), [16]byte{0, 2}, now+15*minute)
 	want(t, "one more, later", err, nil)
 }
 
@@ -210,17 +214,23 @@ func TestUnanswered(t *testing.T) {
 			call func() error
 			err  error // of the second try
 		}{
-			{"OpenSession", func() error { _, err := g.OpenSession(ctx, session(n)); return err }, nil},
-			{"Renew", func() error { _, err := g.Renew(ctx, sid(n), [16]byte{1}, now); return err }, map[bool]error{true: vault.ErrReplayed}[stored]},
-			{"MakeCode", func() (err error) { text, err = g.MakeCode(ctx, code()); return err }, nil},
-			{"UseCode", func() error { _, err := g.UseCode(ctx, text, vault.CodePair, spender(1), now); return err }, nil},
-			{"UseCode for another", func() error { _, err := g.UseCode(ctx, text, vault.CodePair, spender(2), now); return err }, vault.ErrOther},
-			{"Ask", func() error { _, err := g.Ask(ctx, act(n)); return err }, nil},
-			{"Start", func() error { _, err := g.Start(ctx, vault.ActID{n}, now+minute); return err }, nil},
-			{"Refuse what was started", func() error { return g.Refuse(ctx, vault.ActID{n}) }, vault.ErrTooLate},
-			{"Ask another", func() error { a := act(n); a.ID[1] = 1; _, err := g.Ask(ctx, a); return err }, nil},
-			{"Refuse", func() error { return g.Refuse(ctx, vault.ActID{n, 1}) }, nil},
-			{"Start what was refused", func() error { _, err := g.Start(ctx, vault.ActID{n, 1}, now+minute); return err }, vault.ErrRefused},
+			{"OpenSession", func() error { _, err := sessionstore.Open(ctx, g.Vault, session(n)); return err }, nil},
+			{"Renew", func() error { _, err := sessionstore.Renew(ctx, g.Vault, sid(n), [16]byte{1}, now); return err }, map[bool]error{true: sessionstore.ErrReplayed}[stored]},
+			{"MakeCode", func() (err error) { text, err = codestore.Create(ctx, g.Vault, code()); return err }, nil},
+			{"UseCode", func() error {
+				_, err := codestore.Spend(ctx, g.Vault, text, codestore.CodePair, spender(1), now)
+				return err
+			}, nil},
+			{"UseCode for another", func() error {
+				_, err := codestore.Spend(ctx, g.Vault, text, codestore.CodePair, spender(2), now)
+				return err
+			}, vault.ErrOther},
+			{"Ask", func() error { _, err := actstore.Ask(ctx, g.Vault, act(n)); return err }, nil},
+			{"Start", func() error { _, err := actstore.Start(ctx, g.Vault, actstore.ActID{n}, now+minute); return err }, nil},
+			{"Refuse what was started", func() error { return actstore.Refuse(ctx, g.Vault, actstore.ActID{n}) }, actstore.ErrTooLate},
+			{"Ask another", func() error { a := act(n); a.ID[1] = 1; _, err := actstore.Ask(ctx, g.Vault, a); return err }, nil},
+			{"Refuse", func() error { return actstore.Refuse(ctx, g.Vault, actstore.ActID{n, 1}) }, nil},
+			{"Start what was refused", func() error { _, err := actstore.Start(ctx, g.Vault, actstore.ActID{n, 1}, now+minute); return err }, actstore.ErrRefused},
 		} {
 			f.next(1, stored)
 			err := call.call()
@@ -233,13 +243,13 @@ func TestUnanswered(t *testing.T) {
 		}
 		// A removal names no revision, and so is tried again by itself.
 		f.next(3, stored)
-		want(t, "EndSession", insist(t, func() error { return g.EndSession(ctx, sid(n), now) }), nil)
-		_, err := g.OpenSession(ctx, session(n))
+		want(t, "EndSession", insist(t, func() error { return sessionstore.End(ctx, g.Vault, sid(n), now) }), nil)
+		_, err := sessionstore.Open(ctx, g.Vault, session(n))
 		want(t, "OpenSession of what has ended", err, vault.ErrEnded)
 	}
 	mustOpen(t, g, session(9))
 	f.next(100, false)
-	want(t, "EndSession without any answer", g.EndSession(ctx, sid(9), now), vault.ErrRetry)
+	want(t, "EndSession without any answer", sessionstore.End(ctx, g.Vault, sid(9), now), vault.ErrRetry)
 }
 
 // TestRaces has two gateways do at once what only one may.
@@ -274,7 +284,7 @@ func TestRaces(t *testing.T) {
 		t.Errorf("%s: got %v, want one of %v", what, lost, losing)
 	}
 	for n := byte(1); n <= 20; n++ {
-		for i, err := range race(func(g *gateway) error { _, err := g.OpenSession(ctx, session(n)); return err }) {
+		for i, err := range race(func(g *gateway) error { _, err := sessionstore.Open(ctx, g.Vault, session(n)); return err }) {
 			if err != nil {
 				t.Errorf("the same app opens, try %d: %v", i, err)
 			}
@@ -284,31 +294,49 @@ func TestRaces(t *testing.T) {
 		mine := session(n)
 		mine.ID = other.ID
 		one("two apps open one session", race(
-			func(g *gateway) error { _, err := g.OpenSession(ctx, mine); return err },
-			func(g *gateway) error { _, err := g.OpenSession(ctx, other); return err },
+			func(g *gateway) error { _, err := sessionstore.Open(ctx, g.Vault, mine); return err },
+			func(g *gateway) error { _, err := sessionstore.Open(ctx, g.Vault, other); return err },
 		), vault.ErrOther)
-		one("one renewal", race(func(g *gateway) error { _, err := g.Renew(ctx, sid(n), [16]byte{7}, now); return err }), vault.ErrReplayed)
-		text, err := a.MakeCode(ctx, code())
+		one("one renewal", race(func(g *gateway) error {
+			_, err := sessionstore.Renew(ctx, g.Vault, sid(n), [16]byte{7}, now)
+			return err
+		}), sessionstore.ErrReplayed)
+		text, err := codestore.Create(ctx, a.Vault, code())
 		if err != nil {
 			t.Fatal(err)
 		}
 		one("one code", race(
-			func(g *gateway) error { _, err := g.UseCode(ctx, text, vault.CodePair, spender(1), now); return err },
-			func(g *gateway) error { _, err := g.UseCode(ctx, text, vault.CodePair, spender(2), now); return err },
+			func(g *gateway) error {
+				_, err := codestore.Spend(ctx, g.Vault, text, codestore.CodePair, spender(1), now)
+				return err
+			},
+			func(g *gateway) error {
+				_, err := codestore.Spend(ctx, g.Vault, text, codestore.CodePair, spender(2), now)
+				return err
+			},
 		), vault.ErrOther)
-		if _, err := a.Ask(ctx, act(n)); err != nil {
+		if _, err := actstore.Ask(ctx, a.Vault, act(n)); err != nil {
 			t.Fatal(err)
 		}
 		one("refuse and start", race(
-			func(g *gateway) error { return g.Refuse(ctx, vault.ActID{n}) },
-			func(g *gateway) error { _, err := g.Start(ctx, vault.ActID{n}, now+minute); return err },
-		), vault.ErrTooLate, vault.ErrRefused)
+			func(g *gateway) error { return actstore.Refuse(ctx, g.Vault, actstore.ActID{n}) },
+			func(g *gateway) error {
+				_, err := actstore.Start(ctx, g.Vault, actstore.ActID{n}, now+minute)
+				return err
+			},
+		), actstore.ErrTooLate, actstore.ErrRefused)
 		// What ends a session wins over what renews it, whichever was first.
 		race(
-			func(g *gateway) error { return g.EndSession(ctx, sid(n), now) },
-			func(g *gateway) error { _, err := g.Renew(ctx, sid(n), [16]byte{8}, now); return err },
+			func(g *gateway) error { return sessionstore.End(ctx, g.Vault, sid(n), now) },
+			func(g *gateway) error {
+				_, err := sessionstore.Renew(ctx, g.Vault, sid(n), [16]byte{8}, now)
+				return err
+			},
 		)
-		for i, err := range race(func(g *gateway) error { _, err := g.Renew(ctx, sid(n), [16]byte{byte(9)}, now); return err }) {
+		for i, err := range race(func(g *gateway) error {
+			_, err := sessionstore.Renew(ctx, g.Vault, sid(n), [16]byte{byte(9)}, now)
+			return err
+		}) {
 			want(t, []string{"renew at a", "renew at b"}[i], err, vault.ErrEnded)
 		}
 	}
@@ -319,50 +347,50 @@ func TestCode(t *testing.T) {
 	nc := embedded(t)
 	g := start(t, nc)
 	ctx := t.Context()
-	text, err := g.MakeCode(ctx, code())
+	text, err := codestore.Create(ctx, g.Vault, code())
 	if err != nil {
 		t.Fatal(err)
 	}
-	use := func(text string, kind vault.CodeKind, u vault.Use, at fact.UnixMilli) error {
-		_, err := g.UseCode(ctx, text, kind, vault.Spender{Use: u, Pin: pin(1)}, at)
+	use := func(text string, kind codestore.CodeKind, u codestore.Use, at fact.UnixMilli) error {
+		_, err := codestore.Spend(ctx, g.Vault, text, kind, codestore.Spender{Use: u, Pin: pin(1)}, at)
 		if err != nil && strings.Contains(err.Error(), text) {
 			t.Errorf("the error tells the code: %v", err)
 		}
 		return err
 	}
-	want(t, "for another kind", use(text, vault.CodeGuest, vault.Use{1}, now), vault.ErrOther)
-	want(t, "when its time is over", use(text, vault.CodePair, vault.Use{1}, now+minute), vault.ErrExpired)
-	want(t, "that nobody made", use("aaaaaaaaaaaaaaaa", vault.CodePair, vault.Use{1}, now), vault.ErrNotThere)
-	want(t, "used", use(text, vault.CodePair, vault.Use{1}, now), nil)
-	want(t, "used again for the same, late", use(text, vault.CodePair, vault.Use{1}, now+minute), nil)
-	want(t, "used for something else", use(text, vault.CodePair, vault.Use{2}, now), vault.ErrOther)
+	want(t, "for another kind", use(text, codestore.CodeGuest, codestore.Use{1}, now), vault.ErrOther)
+	want(t, "when its time is over", use(text, codestore.CodePair, codestore.Use{1}, now+minute), codestore.ErrExpired)
+	want(t, "that nobody made", use("aaaaaaaaaaaaaaaa", codestore.CodePair, codestore.Use{1}, now), vault.ErrNotThere)
+	want(t, "used", use(text, codestore.CodePair, codestore.Use{1}, now), nil)
+	want(t, "used again for the same, late", use(text, codestore.CodePair, codestore.Use{1}, now+minute), nil)
+	want(t, "used for something else", use(text, codestore.CodePair, codestore.Use{2}, now), vault.ErrOther)
 	for _, bad := range []string{"AAAAAAAAAAAAAAAA", "aaaaaaaaaaaaaaa", "aaaaaaaaaaaaaaa1", "aaaaaaaaaaaaaaaa.>"} {
-		if err := use(bad, vault.CodePair, vault.Use{1}, now); err == nil || errors.Is(err, vault.ErrRetry) {
+		if err := use(bad, codestore.CodePair, codestore.Use{1}, now); err == nil || errors.Is(err, vault.ErrRetry) {
 			t.Errorf("%q: got %v, want an error", bad, err)
 		}
 	}
-	if err := use(text, vault.CodePair, vault.Use{}, now); err == nil || errors.Is(err, vault.ErrRetry) {
+	if err := use(text, codestore.CodePair, codestore.Use{}, now); err == nil || errors.Is(err, vault.ErrRetry) {
 		t.Errorf("no use: got %v, want an error", err)
 	}
-	for name, change := range map[string]func(c *vault.Code){
-		"no wearer":          func(c *vault.Code) { c.Wearer = fact.WearerID{} },
-		"a guest's wearer":   func(c *vault.Code) { c.Kind = vault.CodeGuest },
-		"a kind from beyond": func(c *vault.Code) { c.Kind = 257 },
-		"no operator":        func(c *vault.Code) { c.Operator = "" },
-		"a long operator":    func(c *vault.Code) { c.Operator = strings.Repeat("a", 33) },
-		"no time":            func(c *vault.Code) { c.Ends = c.Made },
+	for name, change := range map[string]func(c *codestore.Code){
+		"no wearer":          func(c *codestore.Code) { c.Wearer = fact.WearerID{} },
+		"a guest's wearer":   func(c *codestore.Code) { c.Kind = codestore.CodeGuest },
+		"a kind from beyond": func(c *codestore.Code) { c.Kind = 257 },
+		"no operator":        func(c *codestore.Code) { c.Operator = "" },
+		"a long operator":    func(c *codestore.Code) { c.Operator = strings.Repeat("a", 33) },
+		"no time":            func(c *codestore.Code) { c.Ends = c.Made },
 	} {
 		bad := code()
 		change(&bad)
-		if _, err := g.MakeCode(ctx, bad); err == nil || errors.Is(err, vault.ErrRetry) {
+		if _, err := codestore.Create(ctx, g.Vault, bad); err == nil || errors.Is(err, vault.ErrRetry) {
 			t.Errorf("%s: got %v, want an error", name, err)
 		}
 	}
-	guest := vault.Code{Kind: vault.CodeGuest, Operator: "desk-3", Made: now, Ends: now + minute}
-	if text, err = g.MakeCode(ctx, guest); err != nil {
+	guest := codestore.Code{Kind: codestore.CodeGuest, Operator: "desk-3", Made: now, Ends: now + minute}
+	if text, err = codestore.Create(ctx, g.Vault, guest); err != nil {
 		t.Fatal(err)
 	}
-	want(t, "a guest's", use(text, vault.CodeGuest, vault.Use{1}, now), nil)
+	want(t, "a guest's", use(text, codestore.CodeGuest, codestore.Use{1}, now), nil)
 	_, keys, _ := vault.Held(g.Vault)
 	for key := range keys {
 		if strings.Contains(key, text) {
@@ -375,71 +403,85 @@ func TestAct(t *testing.T) {
 	nc := embedded(t)
 	g := start(t, nc)
 	ctx := t.Context()
-	start := func(id vault.ActID, at fact.UnixMilli) error { _, err := g.Start(ctx, id, at); return err }
+	start := func(id actstore.ActID, at fact.UnixMilli) error {
+		_, err := actstore.Start(ctx, g.Vault, id, at)
+		return err
+	}
 	for n := byte(1); n <= 4; n++ {
 		mustOpen(t, g, session(n))
 	}
-	asked, err := g.Ask(ctx, act(1))
+	asked, err := actstore.Ask(ctx, g.Vault, act(1))
 	want(t, "ask", err, nil)
-	again, err := g.Ask(ctx, act(1))
+	again, err := actstore.Ask(ctx, g.Vault, act(1))
 	want(t, "ask again", err, nil)
-	if asked.State != vault.ActWaiting || again.ID != asked.ID || again.State != vault.ActWaiting {
+	if asked.State != actstore.ActWaiting || again.ID != asked.ID || again.State != actstore.ActWaiting {
 		t.Errorf("asked %+v, again %+v", asked, again)
 	}
 	other := act(1)
-	other.Kind = vault.ActExport
-	_, err = g.Ask(ctx, other)
+	other.Kind = actstore.ActExport
+	_, err = actstore.Ask(ctx, g.Vault, other)
 	want(t, "ask for something else", err, vault.ErrOther)
-	for name, change := range map[string]func(a *vault.Act){
-		"no id":         func(a *vault.Act) { a.ID = vault.ActID{} },
-		"no kind":       func(a *vault.Act) { a.Kind = 0 },
-		"a new kind":    func(a *vault.Act) { a.Kind = vault.ActCreateCode + 1 },
-		"a long target": func(a *vault.Act) { a.Target = make([]byte, 17) },
-		"never due":     func(a *vault.Act) { a.Due = 0 },
+	for name, change := range map[string]func(a *actstore.Act){
+		"no id":         func(a *actstore.Act) { a.ID = actstore.ActID{} },
+		"no kind":       func(a *actstore.Act) { a.Kind = 0 },
+		"a new kind":    func(a *actstore.Act) { a.Kind = actstore.ActCreateCode + 1 },
+		"a long target": func(a *actstore.Act) { a.Target = make([]byte, 17) },
+		"never due":     func(a *actstore.Act) { a.Due = 0 },
 	} {
 		bad := act(7)
 		change(&bad)
-		if _, err := g.Ask(ctx, bad); err == nil || errors.Is(err, vault.ErrRetry) {
+		if _, err := actstore.Ask(ctx, g.Vault, bad); err == nil || errors.Is(err, vault.ErrRetry) {
 			t.Errorf("%s: got %v, want an error", name, err)
 		}
 	}
-	want(t, "start too early", start(asked.ID, now+minute-1), vault.ErrNotDue)
-	until(t, "it is brought", func() bool { return len(g.Due(now+minute)) == 1 })
-	if due := g.Due(now + minute - 1); len(due) != 0 {
+	want(t, "start too early", start(asked.ID, now+minute-1), actstore.ErrNotDue)
+	until(t, "it is brought", func() bool { return len(actstore.Due(g.Vault, now+minute)) == 1 })
+	if due := actstore.Due(g.Vault, now+minute-1); len(due) != 0 {
 		t.Errorf("due too early: %+v", due)
 	}
 	want(t, "start", start(asked.ID, now+minute), nil)
 	want(t, "go on, whatever the clock", start(asked.ID, now), nil)
-	until(t, "it is still to be done", func() bool { due := g.Due(now); return len(due) == 1 && due[0].State == vault.ActDoing })
-	want(t, "refuse", g.Refuse(ctx, asked.ID), vault.ErrTooLate)
-	want(t, "finish", g.Finish(ctx, asked.ID), nil)
+	until(t, "it is still to be done", func() bool {
+		due := actstore.Due(g.Vault, now)
+		return len(due) == 1 && due[0].State == actstore.ActDoing
+	})
+	want(t, "refuse", actstore.Refuse(ctx, g.Vault, asked.ID), actstore.ErrTooLate)
+	want(t, "finish", actstore.Finish(ctx, g.Vault, asked.ID), nil)
 	want(t, "start what is over", start(asked.ID, now+minute), vault.ErrEnded)
-	want(t, "refuse what is over", g.Refuse(ctx, asked.ID), vault.ErrEnded)
-	_, err = g.Ask(ctx, act(1))
+	want(t, "refuse what is over", actstore.Refuse(ctx, g.Vault, asked.ID), vault.ErrEnded)
+	_, err = actstore.Ask(ctx, g.Vault, act(1))
 	want(t, "ask what is over", err, vault.ErrEnded)
 
-	_, err = g.Ask(ctx, act(2))
+	_, err = actstore.Ask(ctx, g.Vault, act(2))
 	want(t, "ask", err, nil)
 	for range 2 {
-		want(t, "refuse", g.Refuse(ctx, vault.ActID{2}), nil)
+		want(t, "refuse", actstore.Refuse(ctx, g.Vault, actstore.ActID{2}), nil)
 	}
-	want(t, "start what was refused", start(vault.ActID{2}, now+minute), vault.ErrRefused)
-	until(t, "it is shown as refused", func() bool { acts := g.Acts(wearer(2)); return len(acts) == 1 && acts[0].State == vault.ActRefused })
-	if past := g.Past(now + 2*minute); len(past) != 0 {
+	want(t, "start what was refused", start(actstore.ActID{2}, now+minute), actstore.ErrRefused)
+	until(t, "it is shown as refused", func() bool {
+		acts := actstore.Of(g.Vault, wearer(2))
+		return len(acts) == 1 && acts[0].State == actstore.ActRefused
+	})
+	if past := actstore.Past(g.Vault, now+2*minute); len(past) != 0 {
 		t.Errorf("its session lives, and would be let: got %+v to forget, want none", past)
 	}
-	want(t, "end its session", insist(t, func() error { return g.EndSession(ctx, sid(2), now) }), nil)
-	until(t, "the refusal is of no more use", func() bool { past := g.Past(now + 2*minute); return len(past) == 1 && past[0].ID == vault.ActID{2} })
+	want(t, "end its session", insist(t, func() error { return sessionstore.End(ctx, g.Vault, sid(2), now) }), nil)
+	until(t, "the refusal is of no more use", func() bool {
+		past := actstore.Past(g.Vault, now+2*minute)
+		return len(past) == 1 && past[0].ID == actstore.ActID{2}
+	})
 
 	// An act ends with the session that asked.
-	_, err = g.Ask(ctx, act(3))
+	_, err = actstore.Ask(ctx, g.Vault, act(3))
 	want(t, "ask", err, nil)
-	want(t, "end its session", insist(t, func() error { return g.EndSession(ctx, sid(3), now) }), nil)
-	want(t, "start without its session", start(vault.ActID{3}, now+minute), vault.ErrEnded)
-	until(t, "only what was refused is left", func() bool { return len(g.Due(now+minute)) == 0 && len(g.Acts(wearer(3))) == 0 })
+	want(t, "end its session", insist(t, func() error { return sessionstore.End(ctx, g.Vault, sid(3), now) }), nil)
+	want(t, "start without its session", start(actstore.ActID{3}, now+minute), vault.ErrEnded)
+	until(t, "only what was refused is left", func() bool {
+		return len(actstore.Due(g.Vault, now+minute)) == 0 && len(actstore.Of(g.Vault, wearer(3))) == 0
+	})
 
 	never := act(8)
-	_, err = g.Ask(ctx, never)
+	_, err = actstore.Ask(ctx, g.Vault, never)
 	want(t, "ask", err, nil)
 	want(t, "start without a session that anybody knows", start(never.ID, now+minute), vault.ErrNotThere)
 }
@@ -452,53 +494,53 @@ func TestSweep(t *testing.T) {
 	ctx := t.Context()
 	second := session(1)
 	second.ID = sid(11)
-	for _, s := range []vault.Session{session(1), second, session(2)} {
+	for _, s := range []sessionstore.Session{session(1), second, session(2)} {
 		mustOpen(t, a, s)
 	}
-	text, err := a.MakeCode(ctx, code())
+	text, err := codestore.Create(ctx, a.Vault, code())
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := a.Ask(ctx, act(1)); err != nil {
+	if _, err := actstore.Ask(ctx, a.Vault, act(1)); err != nil {
 		t.Fatal(err)
 	}
-	until(t, "all is brought", func() bool { return len(vault.Indexed(a.Vault, wearer(1))) == 4 })
+	until(t, "all is brought", func() bool { return len(a.Of(wearer(1), "")) == 4 })
 
 	a.roster.fold(func(r *roster) { r.retired[pin(1)] = sid(11) })
 	want(t, "sweep", a.Sweep(ctx, wearer(1)), nil)
-	_, err = a.OpenSession(ctx, session(1))
+	_, err = sessionstore.Open(ctx, a.Vault, session(1))
 	want(t, "a session of a retired pin", err, vault.ErrEnded)
-	_, err = a.Renew(ctx, sid(1), [16]byte{1}, now)
+	_, err = sessionstore.Renew(ctx, a.Vault, sid(1), [16]byte{1}, now)
 	want(t, "renew it", err, vault.ErrEnded)
-	_, err = a.Renew(ctx, sid(11), [16]byte{1}, now)
+	_, err = sessionstore.Renew(ctx, a.Vault, sid(11), [16]byte{1}, now)
 	want(t, "renew the one that lives on", err, nil)
-	until(t, "it goes everywhere", func() bool { _, lives := b.Session(sid(1)); return !lives })
+	until(t, "it goes everywhere", func() bool { _, lives := sessionstore.Get(b.Vault, sid(1)); return !lives })
 
 	a.roster.fold(func(r *roster) { r.erased[wearer(1)] = true })
-	_, err = a.Renew(ctx, sid(11), [16]byte{2}, now)
+	_, err = sessionstore.Renew(ctx, a.Vault, sid(11), [16]byte{2}, now)
 	want(t, "renew after the erasure", err, vault.ErrEnded)
-	_, err = a.UseCode(ctx, text, vault.CodePair, spender(1), now)
+	_, err = codestore.Spend(ctx, a.Vault, text, codestore.CodePair, spender(1), now)
 	want(t, "use a code after it", err, vault.ErrEnded)
-	want(t, "start an act after it", func() error { _, err := a.Start(ctx, vault.ActID{1}, now+minute); return err }(), vault.ErrEnded)
+	want(t, "start an act after it", func() error { _, err := actstore.Start(ctx, a.Vault, actstore.ActID{1}, now+minute); return err }(), vault.ErrEnded)
 	want(t, "sweep", a.Sweep(ctx, wearer(1)), nil)
-	until(t, "all of it goes", func() bool { return len(vault.Indexed(b.Vault, wearer(1))) == 0 })
-	if _, lives := b.Session(sid(2)); !lives {
+	until(t, "all of it goes", func() bool { return len(b.Of(wearer(1), "")) == 0 })
+	if _, lives := sessionstore.Get(b.Vault, sid(2)); !lives {
 		t.Error("another's session went too")
 	}
 
 	// A gateway whose roster lags makes one anew.
 	third := session(1)
 	third.ID, third.Pin = sid(12), pin(9)
-	if _, err := b.OpenSession(ctx, third); err != nil {
+	if _, err := sessionstore.Open(ctx, b.Vault, third); err != nil {
 		t.Fatal(err)
 	}
-	until(t, "it is removed", func() bool { return vault.Gone(b.Vault, vault.SessionKey(third.ID)) })
+	until(t, "it is removed", func() bool { return b.Get(sessionstore.Key(third.ID)).Gone })
 
 	// One that starts later finds what others left.
 	c := open(t, nc)
 	c.roster.fold(func(r *roster) { r.erased[wearer(2)] = true })
 	run(t, c)
-	until(t, "it is removed", func() bool { return vault.Gone(b.Vault, vault.SessionKey(sid(2))) })
+	until(t, "it is removed", func() bool { return b.Get(sessionstore.Key(sid(2))).Gone })
 }
 
 // TestNewerFields: an update keeps what a newer gateway wrote.
@@ -514,14 +556,14 @@ func TestNewerFields(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	key := vault.SessionKey(sid(1))
+	key := sessionstore.Key(sid(1))
 	e, err := kv.Get(t.Context(), key)
 	if err != nil {
 		t.Fatal(err)
 	}
 	newer := protowire.AppendString(protowire.AppendTag(nil, 99, protowire.BytesType), "from tomorrow")
 	raw(t, nc, key, nil, append(e.Value(), newer...))
-	if _, err := g.Renew(t.Context(), sid(1), [16]byte{1}, now); err != nil {
+	if _, err := sessionstore.Renew(t.Context(), g.Vault, sid(1), [16]byte{1}, now); err != nil {
 		t.Fatal(err)
 	}
 	if e, err = kv.Get(t.Context(), key); err != nil || !strings.Contains(string(e.Value()), "from tomorrow") {
@@ -541,21 +583,21 @@ func TestUnreadable(t *testing.T) {
 		"short wearer":   {protowire.AppendString(protowire.AppendTag(nil, 1, protowire.BytesType), "hidden"), "wearer: 6 bytes: want 16"},
 		"nothing inside": {nil, "thumbprint: 0 bytes: want 32"},
 	} {
-		key := vault.SessionKey(sid(1))
-		if err := vault.Brought(t.Context(), g.Vault, raw(t, nc, key, nil, tt.value)); err != nil {
+		key := sessionstore.Key(sid(1))
+		if err := g.Await(t.Context(), raw(t, nc, key, nil, tt.value)); err != nil {
 			t.Fatal(err)
 		}
-		_, err := g.Renew(t.Context(), sid(1), [16]byte{1}, now)
+		_, err := sessionstore.Renew(t.Context(), g.Vault, sid(1), [16]byte{1}, now)
 		if err == nil || errors.Is(err, vault.ErrRetry) || !strings.Contains(err.Error(), tt.rule) || !strings.Contains(err.Error(), key) || strings.Contains(err.Error(), "hidden") {
 			t.Errorf("%s: got %v, want an error that names %s and %q", name, err, key, tt.rule)
 		}
-		if _, lives := g.Session(sid(1)); lives {
+		if _, lives := sessionstore.Get(g.Vault, sid(1)); lives {
 			t.Errorf("%s: it is a session", name)
 		}
 	}
 	// What is no key of this family is not taken for one.
 	raw(t, nc, "session.ABC", nil, nil)
-	if _, err := vault.Put(t.Context(), g.Vault, "card.1", make([]byte, vault.MaxRecord+1), 0); err == nil || !strings.Contains(err.Error(), "want at most") {
+	if _, err := g.Put(t.Context(), "card.1", make([]byte, vault.MaxRecord+1), 0); err == nil || !strings.Contains(err.Error(), "want at most") {
 		t.Errorf("too large a record: %v", err)
 	}
 }
@@ -593,19 +635,19 @@ func TestMeanwhile(t *testing.T) {
 	}
 	c := code()
 	c.Wearer = wearer(3)
-	text, err := g.MakeCode(ctx, c)
+	text, err := codestore.Create(ctx, g.Vault, c)
 	if err != nil {
 		t.Fatal(err)
 	}
 	erase := func(n byte) { set(func() { g.roster.fold(func(r *roster) { r.erased[wearer(n)] = true }) }) }
 	erase(1)
-	_, err = g.Renew(ctx, sid(1), [16]byte{1}, now)
+	_, err = sessionstore.Renew(ctx, g.Vault, sid(1), [16]byte{1}, now)
 	want(t, "renew while the wearer is erased", err, vault.ErrEnded)
 	erase(2)
-	_, err = g.OpenSession(ctx, session(2))
+	_, err = sessionstore.Open(ctx, g.Vault, session(2))
 	want(t, "open while the wearer is erased", err, vault.ErrEnded)
 	erase(3)
-	_, err = g.UseCode(ctx, text, vault.CodePair, spender(1), now)
+	_, err = codestore.Spend(ctx, g.Vault, text, codestore.CodePair, spender(1), now)
 	want(t, "use a code while the wearer is erased", err, vault.ErrEnded)
 	set(func() {})
 	mustOpen(t, g, session(4))
@@ -614,7 +656,7 @@ func TestMeanwhile(t *testing.T) {
 		defer mu.Unlock()
 		offset += 2 * time.Minute
 	})
-	if _, err = g.Renew(ctx, sid(4), [16]byte{1}, now); !errors.Is(err, vault.ErrRetry) || !strings.Contains(err.Error(), "the renewal took") {
+	if _, err = sessionstore.Renew(ctx, g.Vault, sid(4), [16]byte{1}, now); !errors.Is(err, vault.ErrRetry) || !strings.Contains(err.Error(), "the renewal took") {
 		t.Errorf("a renewal of two minutes: got %v", err)
 	}
 }
@@ -634,26 +676,47 @@ func FuzzRecord(f *testing.F) {
 		if err != nil {
 			f.Fatal(err)
 		}
-		if record, _ := vault.Decode(key, value); record == nil {
+		if record, _ := decode(key, value); record == nil {
 			f.Fatalf("%s cannot be read", key)
 		}
 		f.Add(key, value)
 		f.Add(key+"0", value)
 	}
 	f.Fuzz(func(t *testing.T, key string, value []byte) {
-		switch record, concerned := vault.Decode(key, value); r := record.(type) {
-		case vault.Session:
-			if key != vault.SessionKey(r.ID) || concerned != r.Wearer {
+		switch record, concerned := decode(key, value); r := record.(type) {
+		case sessionstore.Session:
+			if key != sessionstore.Key(r.ID) || concerned != r.Wearer {
 				t.Errorf("%q: %+v", key, r)
 			}
-		case vault.Code:
-			if (r.Wearer == fact.WearerID{}) != (r.Kind == vault.CodeGuest) || r.Ends <= r.Made || concerned != r.Wearer {
+		case codestore.Code:
+			if (r.Wearer == fact.WearerID{}) != (r.Kind == codestore.CodeGuest) || r.Ends <= r.Made || concerned != r.Wearer {
 				t.Errorf("%+v", r)
 			}
-		case vault.Act:
-			if key != vault.ActKey(r.ID) || len(r.Target) > 16 || r.State < vault.ActWaiting || r.State > vault.ActDoing || concerned != r.Wearer {
+		case actstore.Act:
+			if key != actstore.Key(r.ID) || len(r.Target) > 16 || r.State < actstore.ActWaiting || r.State > actstore.ActDoing || concerned != r.Wearer {
 				t.Errorf("%q: %+v", key, r)
 			}
+		}
+	})
+}
+
+// TestFindTogether: whoever looks for sessions that are not there waits for a report, and all for the same one.
+func TestFindTogether(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		v, reports, stop := vault.StartSimulated(t)
+		defer stop()
+		before := reports()
+		var all sync.WaitGroup
+		for i := range 200 {
+			all.Go(func() {
+				if _, err := sessionstore.Find(t.Context(), v, fact.SessionID{byte(i), 1}); !errors.Is(err, vault.ErrNone) {
+					t.Errorf("got %v, want ErrNone", err)
+				}
+			})
+		}
+		all.Wait()
+		if more := reports() - before; more > 5 {
+			t.Errorf("they made for %d reports", more)
 		}
 	})
 }

@@ -12,6 +12,7 @@ import (
 
 	"pinfold/internal/storage/eventlog"
 	"pinfold/internal/vault"
+	"pinfold/internal/vault/sessionstore"
 )
 
 // TestStream: the bucket is one as all tools know it, and nothing in it can be taken back.
@@ -141,6 +142,6 @@ func TestOutOfReach(t *testing.T) {
 	defer nc.Close()
 	g := start(t, nc)
 	e.Stop()
-	_, err = g.OpenSession(t.Context(), session(1))
+	_, err = sessionstore.Open(t.Context(), g.Vault, session(1))
 	want(t, "OpenSession", err, vault.ErrRetry)
 }

@@ -137,7 +137,7 @@ func (l *link) lastOf(ctx context.Context, subject string) (*jetstream.RawStream
 
 // bring is a watch. Its server may be cut off for a while: it stays where it is, and says that there is no more.
 func (l *link) bring(ctx context.Context, v *Vault) error {
-	mem, position := newMemory(), uint64(0)
+	mem, position := newMemory(v.kinds), uint64(0)
 	var cutOff time.Time
 	for ctx.Err() == nil {
 		l.mu.Lock()

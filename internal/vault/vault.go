@@ -1,36 +1,10 @@
-// Package vault keeps what the log must not hold and all gateways share: cards, private notes, designs, invitations, badges, sessions,
-// restrictions, complaints, one-time codes, acts that wait, and what each gateway says of itself.
-// It is a key-value bucket of JetStream, the same in one process and in a cluster.
-//
-// The rules by which it is written, each of which something breaks without:
-//
-//  1. A server without a quorum answers on, and knows of it 10 s later: only a write that names what it expects decides.
-//     A create expects that there never was such a record, an update names the revision that it read, a removal names none,
-//     and is final.
-//  2. An unanswered write is unknown: look, or say "retry". "Not there" is never a final answer; a tombstone is.
-//  3. What the watch shows counts once it is exact: at the end of the bucket as its server has it. With one revision of each
-//     record, a watch at a position is not the state at that position, as what was overwritten since is passed over. It
-//     "has brought" a revision when it is exact there or behind it.
-//  4. A gateway is fresh while a report that it sent less than 5 s ago was brought by its own watch, and speaks only while it
-//     is fresh and has folded as much as any gateway has answered with.
-//  5. What must not come back after a restore stands in the list of withdrawals, durably, before it has any other effect.
-//  6. A card is sealed under a key that is sealed under the key of the day. That one turns: once all gateways have the next
-//     one all is sealed anew, and it is destroyed. What is left of a card that was removed, in any file or backup, then
-//     opens for nobody.
-//  7. Notes and designs are written, rotated and restored like cards. The tombstone of their author's card also applies to them: see orphaned.
-//  8. Spending a code first reserves it in the bucket, and then lists it. In the other order, the loser of a race would be listed
-//     too, and could use the code after a restore. The same applies to claiming a badge.
 package vault
 
 import (
 	"context"
-	"encoding/hex"
 	"errors"
 	"fmt"
 	"log/slog"
-	"maps"
-	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -41,97 +15,108 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"pinfold/internal/domain/fact"
+	"pinfold/internal/security/access"
 )
 
-// The errors that callers tell apart. ErrRetry passes, and ErrNotThere is one of these. ErrReplaced ends a gateway, and the
-// others are final for what was asked.
 var (
-	ErrRetry    = errors.New("vault: temporarily unavailable, try again")
+	// ErrRetry marks a transient failure. A write that fails with it may still have been stored.
+	ErrRetry = errors.New("vault: temporarily unavailable, try again")
+	// ErrNotThere means that a record was not found but may still appear. It wraps ErrRetry.
 	ErrNotThere = fmt.Errorf("%w: record not found yet", ErrRetry)
-	ErrNoVault  = errors.New("vault: no bucket for these Games and this epoch")
+	// ErrNoVault means that the epoch's bucket does not exist.
+	ErrNoVault = errors.New("vault: no bucket for these Games and this epoch")
+	// ErrReplaced means that a restore has replaced the bucket. The gateway must exit.
 	ErrReplaced = errors.New("vault: the bucket was replaced by another epoch")
 
-	ErrEnded    = errors.New("permanently ended")
-	ErrNone     = errors.New("not found")
-	ErrOther    = errors.New("already in use by another owner")
-	ErrExpired  = errors.New("expired")
-	ErrReplayed = errors.New("this renewal was already granted")
-	ErrTooOften = fmt.Errorf("more than %d renewals in %v", maxRenewals, renewalMemory)
-	ErrNotDue   = errors.New("not due yet")
-	ErrRefused  = errors.New("already refused")
-	ErrTooLate  = errors.New("already started")
-	ErrNoCode   = errors.New("invalid code: want 16 characters from a-z and 2-7")
-
-	ErrCancelled = errors.New("the invitation is cancelled")
+	// ErrEnded means that a record was permanently removed or revoked, or that its wearer was erased.
+	ErrEnded = errors.New("permanently ended")
+	// ErrNone means that a record did not exist when the call began.
+	ErrNone = errors.New("not found")
+	// ErrOther means that a record exists, but for another owner or purpose.
+	ErrOther = errors.New("already in use by another owner")
 )
 
-// Roster is what a gateway has folded of the log.
+// Roster gives the vault a gateway's view of the erasures and retirements in the log.
 type Roster interface {
-	// Folded returns the sequence up to which it has folded.
+	// Folded returns the sequence up to which the roster has applied the log.
 	Folded() fact.Seq
 	// Erased reports whether the wearer was erased.
 	Erased(fact.WearerID) bool
-	// Retired reports whether the pin was retired, and the session of it that lives on, zero = none.
+	// Retired reports whether the pin was retired. If the retirement spared one of the pin's sessions, lives is that session.
 	Retired(fact.PinID) (lives fact.SessionID, retired bool)
-	// AllErased returns all wearers who were erased.
+	// AllErased returns all erased wearers.
 	AllErased() []fact.WearerID
-	// Wait returns once it has folded up to the sequence.
+	// Wait blocks until the roster has applied the log up to the sequence.
 	Wait(context.Context, fact.Seq) error
 }
 
-// Config is what a vault is opened with.
-type Config struct {
-	// NATS is a connection of the vault's own account. It is eventlog.LeaveCutOff that leaves a server that is cut off.
-	NATS        *nats.Conn
-	Games       string
-	Epoch       uint32 // of the log
-	Roster      Roster // its methods do not call the vault, which may ask it at any time
-	Keys        string // folder of the keys of the day, which all gateways share
-	Withdrawals *Withdrawals
-	DenyList    DenyList // may be nil
-	Logger      *slog.Logger
+// DenyList provides the list of revoked operator tokens.
+type DenyList interface {
+	// Denials returns the current list.
+	Denials() access.Denials
 }
 
-// Vault is one gateway's sight of the bucket. All methods may be called by any number of goroutines, while Run runs.
+// Config holds the settings and dependencies of a vault.
+type Config struct {
+	// NATS is a connection in the vault's own NATS account. Use eventlog.LeaveCutOff to move it away from a partitioned server.
+	NATS *nats.Conn
+	// Games is the id of the event.
+	Games string
+	// Epoch is the log's epoch. Each epoch has its own bucket.
+	Epoch uint32
+	// Roster tells the vault which records to remove. The vault may call it with its lock held, so it must not call the vault.
+	Roster Roster
+	// Keys is the directory of the daily key-encryption keys, which all gateways share.
+	Keys string
+	// Withdrawals is this gateway's list of changes that a restore must not undo.
+	Withdrawals *Withdrawals
+	// DenyList voids the one-time codes that revoked operators have issued. It may be nil.
+	DenyList DenyList
+	// Logger receives warnings and rotation events. It is required.
+	Logger *slog.Logger
+}
+
+// Vault is one process's connection to the bucket, with a copy of the bucket in memory. Its methods are safe for concurrent use while
+// [Vault.Run] or [Vault.Watch] is running.
 type Vault struct {
 	Config
+	kinds    registry
 	bucket   string
-	subjects string // of the records, before their keys
+	subjects string // the prefix that turns a key into a subject
 	js       jetstream.JetStream
 	now      func() moment
 	onChange func(Change) // may be nil
 
-	// What its servers do.
+	// The calls to NATS, which tests replace.
 	send    func(context.Context, *nats.Msg) (*jetstream.PubAck, error)
-	sendAll func(context.Context, []*nats.Msg) (revision uint64, err error) // all or none of them are written
+	sendAll func(context.Context, []*nats.Msg) (revision uint64, err error) // atomic
 	last    func(ctx context.Context, subject string) (*jetstream.RawStreamMsg, error)
-	follow  func(context.Context) error // brings the records, until something is wrong
+	follow  func(context.Context) error // receives records until it fails
 
-	reporting chan struct{} // holds a token while the gateway's own record is written
-	left      chan struct{} // closed when the gateway reports no more
-	taking    sync.Mutex    // held by who takes or drops keys
-	spends    sync.Map      // the set of listedSpend
-	claims    sync.Map      // the set of badge ids whose claim this process has listed
-	due       chan struct{} // holds a token while a report does not wait for its second: keys have turned, or somebody looks behind it
+	reporting chan struct{} // holds a token while this gateway's status report is written
+	left      chan struct{} // closed when the gateway has stopped reporting
+	due       chan struct{} // holds a token if the next report should be sent at once
+	taking    sync.Mutex    // held while keys are loaded or dropped
+	listed    sync.Map      // the set of ids passed to WithdrawOnce
 
 	failingSince atomic.Pointer[time.Time] // nil while the periodic reports succeed
-
-	spentInvitationCodes atomic.Int64 // a copy of the count in mem
-
-	restrictions atomic.Pointer[map[fact.WearerID]Restriction] // a copy of those in mem, which is replaced and never modified
+	summaries    map[string]*atomic.Value  // by prefix; the map itself never changes
 
 	mu       sync.RWMutex
 	own      instance
 	keys     held
 	mem      *memory
-	moved    chan struct{}       // closed when mem has become exact further on
-	alone    bool                // it watches for a turn, and no gateway is there that could be fresh
-	suspects map[string]struct{} // records that the roster forbids and that are still there
+	moved    chan struct{}       // closed when mem becomes exact again
+	alone    bool                // the process only watches, so it is never fresh
+	suspects map[string]struct{} // the keys of records that are due for removal
 }
 
-// Open opens the bucket of the epoch, which must be there: ErrNoVault. It is of use while Run runs. In the vault of the first epoch it
-// puts the keys into force that are in the folder; in later ones a restore has done so.
-func Open(ctx context.Context, c Config) (*Vault, error) {
+// Open opens the epoch's bucket, or fails with ErrNoVault if it does not exist. The caller must then call [Vault.Run] or [Vault.Watch].
+// Pass all kinds, each after those that it depends on.
+//
+// In the first epoch, Open also activates the newest key in the key directory unless a key is already active. In later epochs the
+// restore has done that.
+func Open(ctx context.Context, c Config, kinds []*Kind) (*Vault, error) {
 	if err := checkName(c.Games, c.Epoch); err != nil {
 		return nil, err
 	}
@@ -139,7 +124,7 @@ func Open(ctx context.Context, c Config) (*Vault, error) {
 	if err != nil {
 		return nil, fmt.Errorf("vault: %w", err)
 	}
-	v := newVault(c)
+	v := newVault(c, kinds)
 	v.js = js
 	opening, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
@@ -161,17 +146,23 @@ func Open(ctx context.Context, c Config) (*Vault, error) {
 	return v, v.begin(ctx)
 }
 
-// newVault returns a vault that nobody has connected to its servers yet.
-func newVault(c Config) *Vault {
+// newVault returns a vault that is not connected to NATS yet.
+func newVault(c Config, kinds []*Kind) *Vault {
 	v := &Vault{
-		Config: c, bucket: bucketName(c.Games, c.Epoch), now: now, mem: newMemory(), moved: make(chan struct{}), suspects: map[string]struct{}{},
+		Config: c, kinds: newRegistry(kinds), bucket: bucketName(c.Games, c.Epoch), now: now,
 		reporting: make(chan struct{}, 1), left: make(chan struct{}), due: make(chan struct{}, 1),
+		summaries: map[string]*atomic.Value{}, moved: make(chan struct{}), suspects: map[string]struct{}{},
 	}
 	v.subjects = subjectPrefix + v.bucket + "."
+	v.mem = newMemory(v.kinds)
+	for _, k := range kinds {
+		v.summaries[k.Prefix] = new(atomic.Value)
+		v.summarize(v.mem, k.Prefix)
+	}
 	return v
 }
 
-// begin makes it the vault of a new instance of a gateway.
+// begin starts a new gateway instance.
 func (v *Vault) begin(ctx context.Context) error {
 	v.own.begin(v.now())
 	if v.Epoch > 1 {
@@ -180,8 +171,8 @@ func (v *Vault) begin(ctx context.Context) error {
 	return v.putKeysInForce(ctx)
 }
 
-// Run watches the bucket, says each second that this gateway is there, and removes what the roster forbids, until the
-// context ends. Its only error is ErrReplaced.
+// Run operates the vault for a gateway until the context ends. It watches the bucket, writes a status report every second and removes
+// the records that the roster forbids. Its only error is ErrReplaced.
 func (v *Vault) Run(ctx context.Context) error {
 	group, ctx := errgroup.WithContext(ctx)
 	group.Go(func() error { return v.watch(ctx) })
@@ -189,191 +180,32 @@ func (v *Vault) Run(ctx context.Context) error {
 	return group.Wait()
 }
 
-// rosterWait is how long Ready waits for the roster. With several gateways, another one's status report is often a few facts ahead.
-const rosterWait = 500 * time.Millisecond
+// Watch is Run for a process that is not a gateway, such as one that rotates the keys. It only watches the bucket, so the vault never
+// becomes ready. Its only error is ErrReplaced.
+func (v *Vault) Watch(ctx context.Context) error {
+	v.mu.Lock()
+	v.alone = true
+	v.mu.Unlock()
+	return v.watch(ctx)
+}
 
-// Ready returns nil if this gateway may serve wearers' data, or else an ErrRetry with the reason. The roster must have reached what
-// was needed when Ready was called, and Ready waits briefly for that.
-func (v *Vault) Ready() error { return v.ready(rosterWait) }
+// Withdraw durably appends entries to the withdrawals list. A failure wraps ErrRetry, because another gateway may have a working disk.
+func (v *Vault) Withdraw(entries ...Withdrawal) error {
+	if err := v.Withdrawals.Append(entries...); err != nil {
+		return fmt.Errorf("%w: %w", ErrRetry, err)
+	}
+	return nil
+}
 
-// ReadyNow is Ready without the wait, for status pages and metrics.
-func (v *Vault) ReadyNow() error { return v.ready(0) }
-
-func (v *Vault) ready(wait time.Duration) error {
-	v.mu.RLock()
-	need, err := v.need(), v.fresh(0)
-	v.mu.RUnlock()
-	if err != nil || v.Roster.Folded() >= need {
+// WithdrawOnce is Withdraw, but does nothing if this process has already appended an entry with the same id. Repeated requests therefore
+// cannot fill the disk. The id must be comparable.
+func (v *Vault) WithdrawOnce(id any, entry Withdrawal) error {
+	if _, listed := v.listed.Load(id); listed {
+		return nil
+	}
+	if err := v.Withdraw(entry); err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), wait)
-	defer cancel()
-	_ = v.Roster.Wait(ctx, need) // the roster's position decides
-	if folded := v.Roster.Folded(); folded < need {
-		return fmt.Errorf("%w: the roster has applied the log up to %d, but %d is needed", ErrRetry, folded, need)
-	}
-	return v.Fresh(0)
-}
-
-// Fresh returns nil if this gateway will have heard of all that others have withdrawn 5 s before, for so long from now; and else an ErrRetry.
-// Unlike Ready it asks no roster, which may lag for a moment.
-func (v *Vault) Fresh(lasts time.Duration) error {
-	v.mu.RLock()
-	defer v.mu.RUnlock()
-	return v.fresh(lasts)
-}
-
-func (v *Vault) fresh(lasts time.Duration) error {
-	switch age, proven := v.own.age(v.now()); {
-	case len(v.mem.unread) > 0:
-		return fmt.Errorf("%w: %w", ErrRetry, errors.Join(slices.Collect(maps.Values(v.mem.unread))...))
-	case v.mem.exact > 0 && v.mem.keys.revision == 0:
-		return fmt.Errorf("%w: the vault has no keys yet: a restore writes them last", ErrRetry)
-	case !proven:
-		return fmt.Errorf("%w: no status report from this gateway has been confirmed yet", ErrRetry)
-	case age+lasts >= freshFor:
-		return fmt.Errorf("%w: this gateway's last confirmed status report was sent %v ago", ErrRetry, age.Round(time.Millisecond))
-	}
+	v.listed.Store(id, true)
 	return nil
 }
-
-// Need returns the sequence of the log that who answers for this gateway must have folded: the largest that any gateway
-// folded or answered with.
-func (v *Vault) Need() fact.Seq {
-	v.mu.RLock()
-	defer v.mu.RUnlock()
-	return v.need()
-}
-
-// Answered returns the sequence of the log that who says whom a card may be shown to must have folded: the largest with which any gateway
-// answered a command. It is rarely as far as Need, for which one would wait.
-func (v *Vault) Answered() fact.Seq {
-	v.mu.RLock()
-	defer v.mu.RUnlock()
-	return max(v.mem.answered, v.own.answered)
-}
-
-func (v *Vault) need() fact.Seq { return max(v.mem.need, v.own.answered) }
-
-// held returns the record as the watch has brought it.
-func (v *Vault) held(key string) entry {
-	v.mu.RLock()
-	defer v.mu.RUnlock()
-	return v.mem.entries[key]
-}
-
-// Records returns how many records the watch has brought. Removed ones leave a trace that counts too.
-func (v *Vault) Records() int {
-	v.mu.RLock()
-	defer v.mu.RUnlock()
-	return len(v.mem.entries)
-}
-
-// heldOf returns the records of the wearer, but for tombstones, by their keys.
-func (v *Vault) heldOf(wearer fact.WearerID) map[string]entry {
-	v.mu.RLock()
-	defer v.mu.RUnlock()
-	found := make(map[string]entry, len(v.mem.of[wearer]))
-	for key := range v.mem.of[wearer] {
-		found[key] = v.mem.entries[key]
-	}
-	return found
-}
-
-// brought waits until the watch has brought the revision, for as long as a call may.
-func (v *Vault) brought(ctx context.Context, revision uint64) error {
-	ctx, cancel := context.WithTimeout(ctx, callTimeout)
-	defer cancel()
-	return v.reached(ctx, revision)
-}
-
-// reached waits until the watch has brought the revision: until it is exact, there or behind it.
-func (v *Vault) reached(ctx context.Context, revision uint64) error {
-	if err := v.watched(ctx, func() bool { return v.mem.exact >= revision }); err != nil {
-		return fmt.Errorf("%w: the watch has not reached revision %d: %w", ErrRetry, revision, err)
-	}
-	return nil
-}
-
-// watched waits until the watch has brought what f looks for, which holds v.mu.
-func (v *Vault) watched(ctx context.Context, f func() bool) error {
-	for {
-		v.mu.RLock()
-		there, moved := f(), v.moved
-		v.mu.RUnlock()
-		if there {
-			return nil
-		}
-		select {
-		case <-moved:
-		case <-v.left:
-			return errLeft
-		case <-ctx.Done():
-			return ctx.Err()
-		}
-	}
-}
-
-// Sweep removes the records of the wearer that the roster forbids, and returns once this gateway shows none of them. It is called before
-// an erasure or a retirement is answered.
-func (v *Vault) Sweep(ctx context.Context, wearer fact.WearerID) error {
-	var last uint64
-	var batched []string // there may be thousands of notes
-	for key, e := range v.heldOf(wearer) {
-		if !v.forbids(key, e.value) {
-			continue
-		}
-		if strings.HasPrefix(key, notePrefix) {
-			batched = append(batched, key)
-			continue
-		}
-		batched = append(batched, v.badgeKeys(key)...) // if the record is an invitation
-		revision, err := v.bury(ctx, key)
-		if err != nil {
-			return err
-		}
-		last = max(last, revision)
-	}
-	for some := range slices.Chunk(batched, batchOfCards) {
-		revision, err := v.buryAll(ctx, some)
-		if err != nil {
-			return err
-		}
-		last = max(last, revision)
-	}
-	return v.brought(ctx, last)
-}
-
-// Look has the records of the wearer removed soon that the roster forbids since it has folded more.
-func (v *Vault) Look(wearer fact.WearerID) {
-	v.mu.Lock()
-	defer v.mu.Unlock()
-	for key := range v.mem.of[wearer] {
-		v.suspect(key, v.mem.entries[key])
-	}
-}
-
-// maxRemovals is how many suspects are removed in a second.
-const maxRemovals = 200
-
-// suspect notes a record that the roster forbids, for removeSuspects. The caller holds v.mu.
-func (v *Vault) suspect(key string, e entry) {
-	if delete(v.suspects, key); !e.gone && (v.forbids(key, e.value) || v.mem.stranded(key)) {
-		v.suspects[key] = struct{}{}
-	}
-}
-
-// removeSuspects removes records that the roster forbids, however they came there: so many that reports are not late.
-func (v *Vault) removeSuspects(ctx context.Context) error {
-	v.mu.RLock()
-	suspects := slices.Collect(maps.Keys(v.suspects))
-	v.mu.RUnlock()
-	for _, key := range suspects[:min(len(suspects), maxRemovals)] {
-		if err := v.remove(ctx, key); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-func idText[T ~[16]byte](id T) string { return hex.EncodeToString(id[:]) }

@@ -22,6 +22,10 @@ import (
 	"pinfold/internal/storage/eventlog"
 	"pinfold/internal/storage/eventlog/logtest"
 	"pinfold/internal/vault"
+	"pinfold/internal/vault/actstore"
+	"pinfold/internal/vault/codestore"
+	"pinfold/internal/vault/kinds"
+	"pinfold/internal/vault/sessionstore"
 	vaultv1 "pinfold/proto/pinfold/vault/v1"
 )
 
@@ -36,7 +40,10 @@ var bg = context.Background()
 
 var discard = slog.New(slog.DiscardHandler)
 
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+func TestMain(m *testing.M) {
+	vault.Kinds = kinds.All
+	goleak.VerifyTestMain(m)
+}
 
 // roster is what a gateway has folded, as a test wants it.
 type roster struct {
@@ -117,6 +124,11 @@ func start(t testing.TB, nc *nats.Conn, prepare ...func(*vault.Vault)) *gateway 
 
 func open(t testing.TB, nc *nats.Conn) *gateway {
 	t.Helper()
+	return openEpoch(t, nc, 1)
+}
+
+func openEpoch(t testing.TB, nc *nats.Conn, epoch uint32) *gateway {
+	t.Helper()
 	g := &gateway{
 		roster: &roster{erased: map[fact.WearerID]bool{}, retired: map[fact.PinID]fact.SessionID{}},
 		list:   filepath.Join(t.TempDir(), "withdrawals"), ended: make(chan error, 1),
@@ -125,12 +137,12 @@ func open(t testing.TB, nc *nats.Conn) *gateway {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := vault.Create(t.Context(), nc, games, 1, 1, 0); err != nil {
+	if err := vault.Create(t.Context(), nc, games, epoch, 1, 0); err != nil {
 		t.Fatal(err)
 	}
 	g.Vault, err = vault.Open(t.Context(), vault.Config{
-		NATS: nc, Games: games, Epoch: 1, Roster: g.roster, Keys: keysAt(t, nc), Withdrawals: list, Logger: discard,
-	})
+		NATS: nc, Games: games, Epoch: epoch, Roster: g.roster, Keys: keysAt(t, nc), Withdrawals: list, Logger: discard,
+	}, kinds.All)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -201,16 +213,16 @@ func wearer(n byte) fact.WearerID { return fact.WearerID{n, 1} }
 func pin(n byte) fact.PinID       { return fact.PinID{n, 2} }
 func sid(n byte) fact.SessionID   { return fact.SessionID{n, 3} }
 
-func session(n byte) vault.Session {
-	return vault.Session{ID: sid(n), Wearer: wearer(n), Pin: pin(n), Thumbprint: access.Thumbprint{n}, Made: now}
+func session(n byte) sessionstore.Session {
+	return sessionstore.Session{ID: sid(n), Wearer: wearer(n), Pin: pin(n), Thumbprint: access.Thumbprint{n}, Made: now}
 }
 
-func mustOpen(t testing.TB, g *gateway, s vault.Session) {
+func mustOpen(t testing.TB, g *gateway, s sessionstore.Session) {
 	t.Helper()
-	if err := insist(t, func() error { _, err := g.OpenSession(t.Context(), s); return err }); err != nil {
+	if err := insist(t, func() error { _, err := sessionstore.Open(t.Context(), g.Vault, s); return err }); err != nil {
 		t.Fatal(err)
 	}
-	until(t, "the watch brings the session", func() bool { _, lives := g.Session(s.ID); return lives })
+	until(t, "the watch brings the session", func() bool { _, lives := sessionstore.Get(g.Vault, s.ID); return lives })
 }
 
 // raw writes to the bucket what no gateway does.
@@ -326,21 +338,21 @@ func TestFresh(t *testing.T) {
 	want(t, "5 s later, with no answers", g.Ready(), vault.ErrRetry)
 	// Its watch goes on.
 	revision := raw(t, nc, "card.1", nil, nil)
-	want(t, "what its watch brings", insist(t, func() error { return vault.Brought(t.Context(), g.Vault, revision) }), nil)
+	want(t, "what its watch brings", insist(t, func() error { return g.Await(t.Context(), revision) }), nil)
 	want(t, "with a watch that goes on", g.Ready(), vault.ErrRetry)
-	_, err := g.OpenSession(t.Context(), session(1))
+	_, err := sessionstore.Open(t.Context(), g.Vault, session(1))
 	want(t, "OpenSession", err, vault.ErrRetry)
-	_, err = g.Renew(t.Context(), sid(1), [16]byte{1}, now)
+	_, err = sessionstore.Renew(t.Context(), g.Vault, sid(1), [16]byte{1}, now)
 	want(t, "Renew", err, vault.ErrRetry)
-	want(t, "EndSession", g.EndSession(t.Context(), sid(1), now), vault.ErrRetry)
-	_, err = g.MakeCode(t.Context(), code())
+	want(t, "EndSession", sessionstore.End(t.Context(), g.Vault, sid(1), now), vault.ErrRetry)
+	_, err = codestore.Create(t.Context(), g.Vault, code())
 	want(t, "MakeCode", err, vault.ErrRetry)
-	_, err = g.UseCode(t.Context(), "aaaaaaaaaaaaaaaa", vault.CodePair, spender(1), now)
+	_, err = codestore.Spend(t.Context(), g.Vault, "aaaaaaaaaaaaaaaa", codestore.CodePair, spender(1), now)
 	want(t, "UseCode", err, vault.ErrRetry)
-	_, err = g.Ask(t.Context(), act(1))
+	_, err = actstore.Ask(t.Context(), g.Vault, act(1))
 	want(t, "Ask", err, vault.ErrRetry)
-	want(t, "Refuse", g.Refuse(t.Context(), vault.ActID{1}), vault.ErrRetry)
-	_, err = g.Start(t.Context(), vault.ActID{1}, now)
+	want(t, "Refuse", actstore.Refuse(t.Context(), g.Vault, actstore.ActID{1}), vault.ErrRetry)
+	_, err = actstore.Start(t.Context(), g.Vault, actstore.ActID{1}, now)
 	want(t, "Start", err, vault.ErrRetry)
 
 	set(false, 5*time.Second)
@@ -481,12 +493,12 @@ func TestWatchCut(t *testing.T) {
 	g, other := start(t, nc), start(t, nc)
 	for i := byte(1); i <= 3; i++ {
 		deleteConsumers(t, nc)
-		want(t, "open", insist(t, func() error { _, err := other.OpenSession(t.Context(), session(i)); return err }), nil)
+		want(t, "open", insist(t, func() error { _, err := sessionstore.Open(t.Context(), other.Vault, session(i)); return err }), nil)
 		if i > 1 {
-			want(t, "end", insist(t, func() error { return other.EndSession(t.Context(), sid(i-1), now) }), nil)
+			want(t, "end", insist(t, func() error { return sessionstore.End(t.Context(), other.Vault, sid(i-1), now) }), nil)
 		}
-		until(t, "the watch comes back", func() bool { _, lives := g.Session(sid(i)); return lives })
-		if _, lives := g.Session(sid(i - 1)); lives {
+		until(t, "the watch comes back", func() bool { _, lives := sessionstore.Get(g.Vault, sid(i)); return lives })
+		if _, lives := sessionstore.Get(g.Vault, sid(i-1)); lives {
 			t.Errorf("session %d has ended, and the watch that came back shows it", i-1)
 		}
 	}
@@ -502,17 +514,17 @@ func TestRestart(t *testing.T) {
 	s.Stop()
 	kept := s.Keep()
 	s.Start()
-	until(t, "it opens a session again", func() bool { _, err := g.OpenSession(t.Context(), session(2)); return err == nil })
+	until(t, "it opens a session again", func() bool { _, err := sessionstore.Open(t.Context(), g.Vault, session(2)); return err == nil })
 	if vault.Own(g.Vault) != was {
 		t.Error("it is another instance")
 	}
-	until(t, "it brings the session", func() bool { _, lives := g.Session(sid(2)); return lives })
+	until(t, "it brings the session", func() bool { _, lives := sessionstore.Get(g.Vault, sid(2)); return lives })
 	s.Stop()
 	s.Restore(kept)
 	s.Start()
-	until(t, "what was lost is gone", func() bool { _, lives := g.Session(sid(2)); return !lives })
-	until(t, "it opens a session again", func() bool { _, err := g.OpenSession(t.Context(), session(3)); return err == nil })
-	if _, lives := g.Session(sid(1)); !lives {
+	until(t, "what was lost is gone", func() bool { _, lives := sessionstore.Get(g.Vault, sid(2)); return !lives })
+	until(t, "it opens a session again", func() bool { _, err := sessionstore.Open(t.Context(), g.Vault, session(3)); return err == nil })
+	if _, lives := sessionstore.Get(g.Vault, sid(1)); !lives {
 		t.Error("the session that was kept is lost")
 	}
 }
@@ -522,7 +534,7 @@ func TestLag(t *testing.T) {
 	g := start(t, embedded(t))
 	mustOpen(t, g, session(1))
 	vault.ReachOlder(g.Vault)
-	if _, lives := g.Session(sid(1)); !lives {
+	if _, lives := sessionstore.Get(g.Vault, sid(1)); !lives {
 		t.Error("the session is gone")
 	}
 }
@@ -545,6 +557,6 @@ func TestReplaced(t *testing.T) {
 	if err := <-g.ended; !errors.Is(err, vault.ErrReplaced) {
 		t.Errorf("got %v, want ErrReplaced", err)
 	}
-	_, err = vault.Open(t.Context(), vault.Config{NATS: nc, Games: games, Epoch: 1})
+	_, err = vault.Open(t.Context(), vault.Config{NATS: nc, Games: games, Epoch: 1}, kinds.All)
 	want(t, "open", err, vault.ErrNoVault)
 }

@@ -77,7 +77,7 @@ func (v *Vault) followStream(ctx context.Context) error {
 		return err
 	}
 	next := "$JS.API.CONSUMER.MSG.NEXT." + streamPrefix + v.bucket + "." + consumer
-	r := &reading{v: v, inbox: inbox, mem: newMemory()}
+	r := &reading{v: v, inbox: inbox, mem: newMemory(v.kinds)}
 	for {
 		if err := v.NATS.PublishRequest(next, inbox, request); err != nil {
 			return err
@@ -160,22 +160,20 @@ func (r *reading) take(m *nats.Msg) error {
 }
 
 // bring puts a record into a memory, which is the vault's own once it was exact.
-func (v *Vault) bring(mem *memory, key string, e entry) {
+func (v *Vault) bring(mem *memory, key string, e Entry) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	before := mem.entries[key]
+	before := mem.get(key)
 	mem.set(key, e)
 	if key == keysKey {
 		v.hurry()
 	}
 	if mem == v.mem {
 		v.suspect(key, e)
-		for _, badge := range mem.badgesOf[key] { // removing an invitation strands its badges
-			v.suspect(badge, mem.entries[badge])
+		for child := range mem.children[key] { // removing a parent strands its children
+			v.suspect(child, mem.get(child))
 		}
-		if strings.HasPrefix(key, restrictionPrefix) {
-			v.publishRestrictions(mem)
-		}
+		v.summarize(mem, prefixOf(key))
 		v.notify(key, before, e)
 	}
 	v.own.heed(key, e)
@@ -194,14 +192,15 @@ func (v *Vault) reach(mem *memory) {
 		if age, _ := v.own.age(v.now()); mem.exact < v.mem.exact && (age < freshFor || v.alone) {
 			return
 		}
-		v.publishRestrictions(mem)
+		for prefix := range v.summaries {
+			v.summarize(mem, prefix)
+		}
 		v.notifyAll(v.mem, mem)
 		v.mem = mem
-		for key, e := range mem.entries { // what was folded while they were brought
+		for key, e := range mem.all { // what was folded while they were brought
 			v.suspect(key, e)
 		}
 	}
-	v.spentInvitationCodes.Store(mem.spentInvitationCodes)
 	v.own.prove(mem.exact)
 	close(v.moved)
 	v.moved = make(chan struct{})

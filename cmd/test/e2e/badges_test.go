@@ -12,7 +12,7 @@ import (
 
 	"pinfold/client"
 	"pinfold/cmd/internal/harness"
-	"pinfold/internal/vault"
+	"pinfold/internal/vault/badgestore"
 	cardv1 "pinfold/proto/pinfold/card/v1"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
@@ -200,13 +200,13 @@ func TestOwnBadges(t *testing.T) {
 	}
 	a.await("the mark", func() bool { return a.Requests[carol.id()].GetBadge() })
 
-	for range vault.MaxBadges - 1 {
+	for range badgestore.MaxBadges - 1 {
 		ben.createBadge()
 	}
 	_, err = ben.CreateBadge(ctx)
 	wantReason(t, "one badge too many", err, "TOO_MANY_BADGES")
 	noError(t, ben.DisableBadge(ctx, tag))
-	if own, err := ben.Badges(ctx); err != nil || len(own) != vault.MaxBadges-1 {
+	if own, err := ben.Badges(ctx); err != nil || len(own) != badgestore.MaxBadges-1 {
 		t.Errorf("got %v, %v, want all but the disabled badge", own, err)
 	}
 	e.wantCleanAudit()

@@ -11,7 +11,7 @@ import (
 
 	"pinfold/cmd/internal/cli/cmdutil"
 	"pinfold/cmd/internal/harness"
-	"pinfold/internal/vault"
+	"pinfold/internal/vault/keydir"
 )
 
 // ageKey backdates the only vault key.
@@ -26,9 +26,9 @@ func (s *backupSite) ageKey(age time.Duration) {
 func TestBackupErasureDeadline(t *testing.T) {
 	t.Parallel()
 	s := newBackupSite(t)
-	s.ageKey(2 * vault.KeyLife)
+	s.ageKey(2 * keydir.KeyLife)
 	s.awaitBackup(func() { s.start(s.hourly()) })
-	s.awaitBackup(func() { s.ageKey(vault.KeyLife - 20*time.Minute) })
+	s.awaitBackup(func() { s.ageKey(keydir.KeyLife - 20*time.Minute) })
 	const forced = "rotated the vault key without a backup"
 	if got := harness.VaultKeys(t, s.keys); got != "vault-000003.key" || strings.Contains(s.log.String(), forced) {
 		t.Fatalf("got %s, want one rotation by each of two backups: %s", got, s.log.String())
@@ -36,7 +36,7 @@ func TestBackupErasureDeadline(t *testing.T) {
 
 	mount := s.unmount(s.backups)
 	s.awaitAdmin("/metrics", "pinfold_backup_failed 1")
-	s.ageKey(vault.KeyLife)
+	s.ageKey(keydir.KeyLife)
 	harness.Await(t, "the rotation at the deadline", func() bool { return strings.Contains(s.log.String(), forced) })
 	if s.restorable(filepath.Join(filepath.Dir(s.backups)+".away", "backups"), s.keys) {
 		t.Error("the key of the unmounted backup outlived the deadline")
@@ -61,8 +61,8 @@ func TestBackupWithoutKeyCopyDisk(t *testing.T) {
 		t.Errorf("the key changed from %s to %s, or its unmounted copy does not decrypt the backup", key, got)
 	}
 
-	s.awaitBackup(func() { s.ageKey(vault.KeyLife - 20*time.Minute) })
-	if vault.HasKey(s.keys, 1) {
+	s.awaitBackup(func() { s.ageKey(keydir.KeyLife - 20*time.Minute) })
+	if keydir.Has(s.keys, 1) {
 		t.Error("the missing key copy delayed the daily rotation")
 	}
 	mount()

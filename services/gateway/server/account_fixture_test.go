@@ -20,6 +20,7 @@ import (
 	"pinfold/internal/serve/gate"
 	"pinfold/internal/storage/eventlog"
 	"pinfold/internal/vault"
+	"pinfold/internal/vault/sessionstore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/services/gateway/internal/gatewaytest"
 )
@@ -69,7 +70,7 @@ func (f *accounts) settle() {
 			f.t.Fatal(err)
 		}
 		until(func() bool { // looking for an unknown session brings the vault up to date
-			_, err := a.vault.Find(f.t.Context(), fact.SessionID{1})
+			_, err := sessionstore.Find(f.t.Context(), a.vault, fact.SessionID{1})
 			return errors.Is(err, vault.ErrNone)
 		})
 	}

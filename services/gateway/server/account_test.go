@@ -13,6 +13,7 @@ import (
 	"pinfold/internal/security/access"
 	"pinfold/internal/security/limits"
 	"pinfold/internal/vault"
+	"pinfold/internal/vault/sessionstore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/services/gateway/internal/accountapi"
 	"pinfold/services/gateway/internal/auth"
@@ -229,7 +230,7 @@ func TestDeskRecovery(t *testing.T) {
 			t.Errorf("pin %v is not in the withdrawals list", old.Pin())
 		}
 	}
-	if sessions := f.gateways[0].vault.Sessions(phone.Wearer()); len(sessions) != 2 {
+	if sessions := sessionstore.Of(f.gateways[0].vault, phone.Wearer()); len(sessions) != 2 {
 		t.Errorf("got sessions %v, want those of the hardware pin and the new phone", sessions)
 	}
 

@@ -17,6 +17,8 @@ import (
 	"pinfold/internal/serve/gate"
 	"pinfold/internal/storage/eventlog"
 	"pinfold/internal/vault"
+	"pinfold/internal/vault/actstore"
+	"pinfold/internal/vault/sessionstore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/services/gateway/internal/auth"
 	"pinfold/services/gateway/internal/gatewaytest"
@@ -44,7 +46,7 @@ func openLobby(t *testing.T, log eventlog.Log) *lobby {
 // guest is who calls by a session.
 type guest struct {
 	lobby   *lobby
-	session vault.Session
+	session sessionstore.Session
 	app     access.Signer
 }
 
@@ -58,12 +60,12 @@ func (l *lobby) enter(p gatewaytest.Person, age time.Duration) guest {
 	}
 	made := l.config.Now().Add(-age)
 	id := access.SessionOf(fact.Challenge(append(p.Wearer[:], made.String()[:16]...)))
-	if g.session, err = l.vault.OpenSession(l.t.Context(), vault.Session{
+	if g.session, err = sessionstore.Open(l.t.Context(), l.vault, sessionstore.Session{
 		ID: id, Wearer: p.Wearer, Pin: p.Pin.ID(), Thumbprint: app.Thumbprint(), Made: made,
 	}); err != nil {
 		l.t.Fatal(err)
 	}
-	until(func() bool { _, known := l.vault.Session(id); return known })
+	until(func() bool { _, known := sessionstore.Get(l.vault, id); return known })
 	return g
 }
 
@@ -115,8 +117,8 @@ func TestActsOfOthers(t *testing.T) {
 		t.Log(what)
 		gatewaytest.WantError(t, err, codes.FailedPrecondition, gatewayv1.Reason_REASON_UNKNOWN_PIN)
 	}
-	until(func() bool { return len(l.vault.Acts(carol.Wearer)) > 0 })
-	if acts := l.vault.Acts(carol.Wearer); len(acts) != 1 {
+	until(func() bool { return len(actstore.Of(l.vault, carol.Wearer)) > 0 })
+	if acts := actstore.Of(l.vault, carol.Wearer); len(acts) != 1 {
 		t.Errorf("%d acts wait, want the one that is about carol's own", len(acts))
 	}
 }
@@ -128,33 +130,33 @@ func TestDueActOfOthers(t *testing.T) {
 	gatewaytest.Enrol(t, l.testGateway, alice, carol)
 	victim, asks, own := l.enter(alice, time.Hour), l.enter(carol, 0), l.enter(carol, time.Hour)
 	pin := alice.Pin.ID()
-	acts := []vault.Act{
-		{Kind: vault.ActEndSession, Target: victim.session.ID[:]},
-		{Kind: vault.ActEndSession, Target: bytes.Repeat([]byte{1}, 16)},
-		{Kind: vault.ActEndSession, Target: own.session.ID[:]},
-		{Kind: vault.ActReportLost, Target: pin[:]},
+	acts := []actstore.Act{
+		{Kind: actstore.ActEndSession, Target: victim.session.ID[:]},
+		{Kind: actstore.ActEndSession, Target: bytes.Repeat([]byte{1}, 16)},
+		{Kind: actstore.ActEndSession, Target: own.session.ID[:]},
+		{Kind: actstore.ActReportLost, Target: pin[:]},
 	}
 	for i, a := range acts {
-		a.ID, a.Wearer, a.Session, a.Due = vault.ActID{byte(i + 1)}, carol.Wearer, asks.session.ID, l.config.Now()
-		if _, err := l.vault.Ask(t.Context(), a); err != nil {
+		a.ID, a.Wearer, a.Session, a.Due = actstore.ActID{byte(i + 1)}, carol.Wearer, asks.session.ID, l.config.Now()
+		if _, err := actstore.Ask(t.Context(), l.vault, a); err != nil {
 			t.Fatal(err)
 		}
 	}
-	until(func() bool { return len(l.vault.Acts(carol.Wearer)) == len(acts) })
+	until(func() bool { return len(actstore.Of(l.vault, carol.Wearer)) == len(acts) })
 	if err := l.PerformDue(t.Context()); err != nil {
 		t.Error(err)
 	}
-	if _, err := l.vault.Find(t.Context(), victim.session.ID); err != nil {
+	if _, err := sessionstore.Find(t.Context(), l.vault, victim.session.ID); err != nil {
 		t.Errorf("another's session: %v", err)
 	}
-	if _, err := l.vault.Find(t.Context(), own.session.ID); !errors.Is(err, vault.ErrEnded) {
+	if _, err := sessionstore.Find(t.Context(), l.vault, own.session.ID); !errors.Is(err, vault.ErrEnded) {
 		t.Errorf("carol's own session: got %v, want that it has ended", err)
 	}
 	if n := gatewaytest.Count[fact.PinRetired](t, l.log); n != 0 {
 		t.Errorf("%d pins are retired, want none", n)
 	}
 	for i := range acts {
-		if _, err := l.vault.Start(t.Context(), vault.ActID{byte(i + 1)}, l.config.Now()); !errors.Is(err, vault.ErrEnded) {
+		if _, err := actstore.Start(t.Context(), l.vault, actstore.ActID{byte(i + 1)}, l.config.Now()); !errors.Is(err, vault.ErrEnded) {
 			t.Errorf("act %d: got %v, want that it is over", i+1, err)
 		}
 	}
@@ -167,11 +169,11 @@ func TestRefusedReport(t *testing.T) {
 	gatewaytest.Enrol(t, l.testGateway, carol)
 	old, young, v := l.enter(carol, time.Hour), l.enter(carol, 0), l.vault
 	gatewaytest.WantError(t, young.reportLost(carol.Pin.ID()), codes.FailedPrecondition, gatewayv1.Reason_REASON_YOUNG_SESSION)
-	until(func() bool { return len(v.Acts(carol.Wearer)) == 1 })
-	if _, err := l.RefuseAct(old.calls(), gatewayv1.RefuseActRequest_builder{Id: v.Acts(carol.Wearer)[0].ID.String()}.Build()); err != nil {
+	until(func() bool { return len(actstore.Of(v, carol.Wearer)) == 1 })
+	if _, err := l.RefuseAct(old.calls(), gatewayv1.RefuseActRequest_builder{Id: actstore.Of(v, carol.Wearer)[0].ID.String()}.Build()); err != nil {
 		t.Fatal(err)
 	}
-	until(func() bool { return v.Acts(carol.Wearer)[0].State == vault.ActRefused })
+	until(func() bool { return actstore.Of(v, carol.Wearer)[0].State == actstore.ActRefused })
 	_, err := l.ReportLost(young.calls(), gatewayv1.ReportLostRequest_builder{
 		Pin: carol.Pin.ID().String(), KeepPaired: true, Consent: young.consents(access.ReportLost, carol.Pin.ID().String()),
 	}.Build())
@@ -186,8 +188,8 @@ func TestQuietSession(t *testing.T) {
 	gatewaytest.Enrol(t, l.testGateway, carol)
 	old, thief, v := l.enter(carol, time.Hour), l.enter(carol, 0), l.vault
 	gatewaytest.WantError(t, thief.reportLost(carol.Pin.ID()), codes.FailedPrecondition, gatewayv1.Reason_REASON_YOUNG_SESSION)
-	until(func() bool { return len(v.Acts(carol.Wearer)) == 1 })
-	if _, err := l.RefuseAct(old.calls(), gatewayv1.RefuseActRequest_builder{Id: v.Acts(carol.Wearer)[0].ID.String()}.Build()); err != nil {
+	until(func() bool { return len(actstore.Of(v, carol.Wearer)) == 1 })
+	if _, err := l.RefuseAct(old.calls(), gatewayv1.RefuseActRequest_builder{Id: actstore.Of(v, carol.Wearer)[0].ID.String()}.Build()); err != nil {
 		t.Fatal(err)
 	}
 	l.clock.Add(auth.GracePeriod.Milliseconds())

@@ -72,7 +72,7 @@ func newComponents(
 	if authenticator != nil {
 		authenticator.Attach(runner, p.callers)
 		p.vault = authenticator.Vault()
-		p.hub.OnSessionsEnded = p.vault.Look
+		p.hub.OnSessionsEnded = p.vault.Recheck
 		p.vault.OnChange(p.hub.Updates.VaultChanged)
 	}
 	p.withdrawals = withdrawal.New(withdrawal.Options{Epoch: p.epoch, Now: c.Now, Barrier: p.barrier, Roster: p.roster, Vault: p.vault})

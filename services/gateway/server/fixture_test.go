@@ -12,7 +12,7 @@ import (
 	"pinfold/internal/security/access"
 	"pinfold/internal/serve"
 	"pinfold/internal/storage/eventlog"
-	"pinfold/internal/vault"
+	"pinfold/internal/vault/keydir"
 	"pinfold/services/gateway"
 	"pinfold/services/gateway/internal/accountapi"
 	"pinfold/services/gateway/internal/auth"
@@ -77,7 +77,7 @@ func startGateway(t testing.TB, log eventlog.Log, change ...func(*Config)) *test
 func withVault(t *testing.T) func(*Config) {
 	t.Helper()
 	nc, secrets := gatewaytest.ConnectNATS(t), filepath.Join(t.TempDir(), "secrets")
-	if err := errors.Join(access.MakeFolder(secrets, time.Now()), vault.MakeKey(secrets)); err != nil {
+	if err := errors.Join(access.MakeFolder(secrets, time.Now()), keydir.Init(secrets)); err != nil {
 		t.Fatal(err)
 	}
 	return func(c *Config) {

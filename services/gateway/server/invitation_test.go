@@ -10,6 +10,7 @@ import (
 	"pinfold/client"
 	"pinfold/internal/domain/fact"
 	"pinfold/internal/vault"
+	"pinfold/internal/vault/badgestore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/services/gateway/internal/gatewaytest"
 	"pinfold/services/gateway/internal/invitationapi"
@@ -194,12 +195,12 @@ func TestRevokeAfterAbandonedJoin(t *testing.T) {
 	for name, want := range map[string]error{"Ana": vault.ErrEnded, "Ben": nil} {
 		var id vault.InvitationID
 		f.must(id.UnmarshalText([]byte(f.findOne(name).GetId())))
-		printed, err := v.IssueBadge(t.Context(), id, fact.WearerID{}, gatewaytest.Now())
+		printed, err := badgestore.Issue(t.Context(), v, id, fact.WearerID{}, gatewaytest.Now())
 		f.must(err)
 		_, err = f.desk().RevokeInvitation(gatewaytest.AsOperator(t.Context()), gatewayv1.RevokeInvitationRequest_builder{Id: id.String()}.Build())
 		f.must(err)
 		f.settle()
-		if _, err := v.FindBadge(t.Context(), printed.ID); !errors.Is(err, want) {
+		if _, err := badgestore.Find(t.Context(), v, printed.ID); !errors.Is(err, want) {
 			t.Errorf("%s's badge: got %v, want %v", name, err, want)
 		}
 	}

@@ -11,6 +11,8 @@ import (
 	"pinfold/internal/domain/kv"
 	"pinfold/internal/domain/statement"
 	"pinfold/internal/security/access"
+	"pinfold/internal/vault/accountmove"
+	"pinfold/internal/vault/codestore"
 	cardv1 "pinfold/proto/pinfold/card/v1"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/services/gateway/internal/auth"
@@ -242,10 +244,10 @@ func TestMoveRace(t *testing.T) {
 	winner := <-winners
 	f.wantCardName(winner, "")
 	f.setCardName(winner, "Winner")
-	f.must(f.gateways[0].vault.ClearCardForMove(t.Context(), winner.Wearer())) // as a slow loser does
+	f.must(accountmove.ClearCard(t.Context(), f.gateways[0].vault, winner.Wearer())) // as a slow loser does
 	f.wantPins(winner, "JOIN retired", "JOIN")
 	f.wantCardName(winner, "Winner")
-	for _, c := range f.gateways[0].vault.Codes(winner.Wearer()) {
+	for _, c := range codestore.Of(f.gateways[0].vault, winner.Wearer()) {
 		if c.Revoked == (c.Spender == winner.Pin()) {
 			t.Errorf("got %+v, want only the losers' codes revoked", c)
 		}

@@ -14,7 +14,7 @@ import (
 	"pinfold/cmd/internal/cli/cmdutil"
 	"pinfold/internal/platform/file"
 	"pinfold/internal/security/access"
-	"pinfold/internal/vault"
+	"pinfold/internal/vault/keydir"
 )
 
 // ComposeSetupCommand is the setup service of docker-compose.yml, whose image has no shell. It runs before every start.
@@ -76,7 +76,7 @@ func absent(path string) bool {
 // makeSecrets creates the secrets, and arranges them so that each container can mount only those that it needs.
 func (c *ComposeSetupCommand) makeSecrets() error {
 	secrets, services := filepath.Join(c.Folder, "secrets"), filepath.Join(c.Folder, "services")
-	if err := errors.Join(access.MakeFolder(secrets, time.Now()), vault.MakeKey(secrets)); err != nil {
+	if err := errors.Join(access.MakeFolder(secrets, time.Now()), keydir.Init(secrets)); err != nil {
 		return err
 	}
 	if from, to := filepath.Join(secrets, access.OperatorKeyFile), filepath.Join(c.Folder, access.OperatorKeyFile); !absent(from) {

@@ -7,7 +7,7 @@ import (
 
 	"pinfold/cmd/internal/cli/cmdutil"
 	"pinfold/internal/security/access"
-	"pinfold/internal/vault"
+	"pinfold/internal/vault/keydir"
 )
 
 type adminSecretsCommand struct {
@@ -21,7 +21,7 @@ func (c *adminSecretsCommand) Run(s *cmdutil.Env) error {
 }
 
 func (c *adminSecretsCommand) make(s *cmdutil.Env) error {
-	err := errors.Join(access.MakeFolder(c.Folder, time.Now()), vault.MakeKey(c.Folder))
+	err := errors.Join(access.MakeFolder(c.Folder, time.Now()), keydir.Init(c.Folder))
 	if err == nil && c.Turn {
 		err = access.TurnFolder(c.Folder, time.Now())
 	}

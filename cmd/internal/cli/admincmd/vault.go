@@ -11,6 +11,10 @@ import (
 	"pinfold/cmd/internal/cli/cmdutil"
 	"pinfold/internal/storage/eventlog"
 	"pinfold/internal/vault"
+	"pinfold/internal/vault/cardstore"
+	"pinfold/internal/vault/keydir"
+	"pinfold/internal/vault/kinds"
+	"pinfold/internal/vault/notestore"
 )
 
 // VaultCommand is "pinfold vault".
@@ -39,17 +43,17 @@ func (c *vaultTurnCommand) Validate() error {
 }
 
 func (c *vaultTurnCommand) Run(s *cmdutil.Env) error {
-	if err := errors.Join(backupcmd.CheckKeyCopy(c.KeyCopy, c.Secrets, "", ""), vault.CheckKeyAccess(c.Secrets)); err != nil {
+	if err := errors.Join(backupcmd.CheckKeyCopy(c.KeyCopy, c.Secrets, "", ""), keydir.CheckAccess(c.Secrets)); err != nil {
 		return err
 	}
 	return c.Repeat(s, func() error {
 		// Erasure comes first, so an unavailable key copy does not prevent the rotation.
-		copyErr := vault.UseKeyCopy(s.Ctx, c.Secrets, c.KeyCopy, s.Logger)
+		copyErr := keydir.UseCopy(s.Ctx, c.Secrets, c.KeyCopy, s.Logger)
 		if err := c.turn(s); err != nil {
 			return err
 		}
 		if copyErr == nil {
-			copyErr = vault.SyncKeyCopy(s.Ctx, c.Secrets)
+			copyErr = keydir.SyncCopy(s.Ctx, c.Secrets)
 		}
 		if copyErr == nil {
 			return nil
@@ -82,22 +86,22 @@ func (c *vaultTurnCommand) turn(s *cmdutil.Env) error {
 	if err != nil {
 		return err
 	}
-	var done vault.Turned
+	var done vault.Rotated
 	if err := c.WithVault(s.Ctx, cmdutil.NATSFlags{NATS: c.NATS, LoginFlags: c.LoginFlags}, s.Logger, func(ctx context.Context, own *nats.Conn) error {
 		if own == nil {
 			own = nc
 		}
-		done, err = vault.TurnFrom(ctx, vault.Config{NATS: own, Games: c.Games, Keys: c.Secrets, Logger: s.Logger}, log)
+		done, err = vault.RotateFrom(ctx, vault.Config{NATS: own, Games: c.Games, Keys: c.Secrets, Logger: s.Logger}, kinds.All, log)
 		return err
 	}); err != nil {
 		return err
 	}
 	if s.Output == "json" {
-		return s.PrintJSON(map[string]any{"key": done.Key, "cards": done.Cards, "notes": done.Notes})
+		return s.PrintJSON(map[string]any{"key": done.Key, "cards": done.Reencrypted[cardstore.Prefix], "notes": done.Reencrypted[notestore.Prefix]})
 	}
-	_, err = fmt.Fprintf(s.Stdout, "key %d is now active, and %d cards were re-encrypted\n", done.Key, done.Cards)
-	if err == nil && done.Notes > 0 {
-		_, err = fmt.Fprintf(s.Stdout, "%d notes were re-encrypted\n", done.Notes)
+	_, err = fmt.Fprintf(s.Stdout, "key %d is now active, and %d cards were re-encrypted\n", done.Key, done.Reencrypted[cardstore.Prefix])
+	if err == nil && done.Reencrypted[notestore.Prefix] > 0 {
+		_, err = fmt.Fprintf(s.Stdout, "%d notes were re-encrypted\n", done.Reencrypted[notestore.Prefix])
 	}
 	return err
 }

@@ -22,6 +22,7 @@ import (
 	"pinfold/internal/proof/notary"
 	"pinfold/internal/storage/eventlog"
 	"pinfold/internal/vault"
+	"pinfold/internal/vault/keydir"
 )
 
 // keepFlags say where a log and its vault are, for who keeps copies of them.
@@ -107,18 +108,18 @@ func (c *BackupCommand) Run(s *cmdutil.Env) error {
 		return err
 	}
 	defer closeLog()
-	if err := vault.CheckKeyAccess(job.Keys); err != nil {
+	if err := keydir.CheckAccess(job.Keys); err != nil {
 		return err
 	}
 	return c.withVault(s, nc, func(ctx context.Context, own *nats.Conn) error {
-		copyErr := vault.UseKeyCopy(ctx, job.Keys, c.KeyCopy, s.Logger)
-		job.KeepKey = (copyErr != nil || replaced) && !vault.RotationDue(job.Keys)
+		copyErr := keydir.UseCopy(ctx, job.Keys, c.KeyCopy, s.Logger)
+		job.KeepKey = (copyErr != nil || replaced) && !keydir.RotationDue(job.Keys)
 		done, err := job.Run(ctx, nc, own)
 		if err != nil {
 			return cmdutil.Interrupted(err)
 		}
 		if copyErr == nil {
-			copyErr = vault.SyncKeyCopy(ctx, job.Keys)
+			copyErr = keydir.SyncCopy(ctx, job.Keys)
 		}
 		if copyErr != nil {
 			copyErr = fmt.Errorf("the backup is complete, but its key may have no copy: %w", copyErr)

@@ -8,7 +8,7 @@ import (
 
 	"pinfold/cmd/internal/cli/cmdutil"
 	"pinfold/internal/platform/destination"
-	"pinfold/internal/vault"
+	"pinfold/internal/vault/keydir"
 )
 
 // KeyCopyFlag is the --key-copy flag of commands that rotate the vault key.
@@ -63,18 +63,18 @@ func (c *KeyCopyCommand) Run(s *cmdutil.Env) error {
 	if keys == "" {
 		keys, data = filepath.Join(c.Data, "keys"), c.Data
 	}
-	if _, err := vault.KeyMade(keys); err != nil {
+	if _, err := keydir.NewestCreated(keys); err != nil {
 		return fmt.Errorf("no vault key in %s: give --data of pinfold up, or --secrets of a cluster (%w)", keys, err)
 	}
-	if err := vault.CheckKeyAccess(keys); err != nil {
+	if err := keydir.CheckAccess(keys); err != nil {
 		return err
 	}
 	var err error
 	message := "the vault key is copied to " + c.Dir
 	if c.Off {
-		message, err = "the vault key is no longer copied", vault.DropKeyCopy(s.Ctx, keys, s.Logger)
+		message, err = "the vault key is no longer copied", keydir.DropCopy(s.Ctx, keys, s.Logger)
 	} else if err = CheckKeyCopy(c.Dir, keys, data, ""); err == nil {
-		err = vault.AdoptKeyCopy(s.Ctx, keys, c.Dir, s.Logger)
+		err = keydir.AdoptCopy(s.Ctx, keys, c.Dir, s.Logger)
 	}
 	if err != nil {
 		return cmdutil.Interrupted(err)

@@ -24,6 +24,7 @@ import (
 	"pinfold/internal/proof/notary"
 	"pinfold/internal/storage/eventlog"
 	"pinfold/internal/vault"
+	"pinfold/internal/vault/keydir"
 )
 
 // RestoreCommand is "pinfold restore".
@@ -141,7 +142,7 @@ func (c *RestoreCommand) restore(ctx context.Context, from *backup.Backup, t bac
 	if c.KeyCopy == "" {
 		return from.Restore(ctx, t)
 	}
-	undo, err := vault.ImportKeys(c.KeyCopy, t.Keys)
+	undo, err := keydir.Import(c.KeyCopy, t.Keys)
 	if err != nil {
 		return backup.Result{}, err
 	}

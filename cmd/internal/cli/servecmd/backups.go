@@ -18,6 +18,10 @@ import (
 	"pinfold/internal/platform/retry"
 	"pinfold/internal/storage/eventlog"
 	"pinfold/internal/vault"
+	"pinfold/internal/vault/cardstore"
+	"pinfold/internal/vault/keydir"
+	"pinfold/internal/vault/kinds"
+	"pinfold/internal/vault/notestore"
 	gateway "pinfold/services/gateway/server"
 )
 
@@ -83,7 +87,7 @@ func (b *backups) rotates() bool { return b.Backup != "" || b.KeyCopy != "" }
 // configure sets up the gateway's key rotation.
 func (b *backups) configure(config *gateway.Config) {
 	if !b.rotates() {
-		config.Sessions.TurnKeys = vault.KeyLife
+		config.Sessions.TurnKeys = keydir.KeyLife
 	}
 }
 
@@ -107,7 +111,7 @@ func (b *backups) run(ctx context.Context, from *eventlog.Embedded) error {
 			b.logger.Warn("could not clear the status of the key copy", "error", err)
 		}
 	}
-	copyErr := vault.UseKeyCopy(ctx, b.keys, b.newKeyCopy, b.logger) // before the first rotation
+	copyErr := keydir.UseCopy(ctx, b.keys, b.newKeyCopy, b.logger) // before the first rotation
 	b.logKeyCopy()
 	tasks.Go(func() { b.maintainKeyCopy(ctx, copyErr) })
 	if b.graceEnd.IsZero() {
@@ -176,19 +180,19 @@ func (b *backups) due(last backupAttempt) (start, rotate bool) {
 	if last.err != nil {
 		return false, false
 	}
-	if vault.RotationDue(b.keys) || destination.CheckBackup(b.keys, b.Backup) != nil {
+	if keydir.RotationDue(b.keys) || destination.CheckBackup(b.keys, b.Backup) != nil {
 		return true, true
 	}
 	// Another process has rotated the key, so the backup's cards are undecryptable. Rotating again would do the same to its backup.
-	return !vault.HasKey(b.keys, last.key), false
+	return !keydir.Has(b.keys, last.key), false
 }
 
 func (b *backups) attempt(ctx context.Context, nc *nats.Conn, last backupAttempt, rotate bool) backupAttempt {
 	began := time.Now()
-	keyHasCopy := destination.KeyCopyJob.Status(b.keys).Error == "" && vault.SyncKeyCopy(ctx, b.keys) == nil
+	keyHasCopy := destination.KeyCopyJob.Status(b.keys).Error == "" && keydir.SyncCopy(ctx, b.keys) == nil
 	done, err := backupcmd.Job{
 		Data: b.store.Data, Games: b.store.Games, Keys: b.keys, Lists: []string{filepath.Join(b.store.Data, "withdrawals")}, Out: b.Backup, Logger: b.logger,
-		KeepKey: !rotate || !keyHasCopy && !vault.RotationDue(b.keys),
+		KeepKey: !rotate || !keyHasCopy && !keydir.RotationDue(b.keys),
 	}.Run(ctx, nc, nc)
 	switch {
 	case ctx.Err() != nil:
@@ -212,13 +216,13 @@ func (b *backups) attempt(ctx context.Context, nc *nats.Conn, last backupAttempt
 func (b *backups) enforceKeyLife(ctx context.Context, nc *nats.Conn) {
 	for delay := time.Duration(0); retry.Sleep(ctx, delay); {
 		delay = backupPoll
-		if !vault.RotationOverdue(b.keys) {
+		if !keydir.RotationOverdue(b.keys) {
 			continue
 		}
 		log, err := eventlog.Open(ctx, nc, b.store.Games)
-		var done vault.Turned
+		var done vault.Rotated
 		if err == nil {
-			done, err = vault.TurnFrom(ctx, vault.Config{NATS: nc, Games: b.store.Games, Keys: b.keys, Logger: b.logger}, log)
+			done, err = vault.RotateFrom(ctx, vault.Config{NATS: nc, Games: b.store.Games, Keys: b.keys, Logger: b.logger}, kinds.All, log)
 		}
 		switch {
 		case ctx.Err() != nil:
@@ -228,7 +232,8 @@ func (b *backups) enforceKeyLife(ctx context.Context, nc *nats.Conn) {
 		case b.Backup != "":
 			b.logger.Warn("rotated the vault key without a backup, to meet the erasure deadline: no cards can be restored until a backup succeeds", "key", done.Key)
 		default:
-			b.logger.Info("rotated the vault key", "key", done.Key, "cards", done.Cards, "notes", done.Notes)
+			n := done.Reencrypted
+			b.logger.Info("rotated the vault key", "key", done.Key, "cards", n[cardstore.Prefix], "notes", n[notestore.Prefix])
 		}
 	}
 }
@@ -263,7 +268,7 @@ func (b *backups) maintainKeyCopy(ctx context.Context, err error) {
 			b.logger.Error("the key copy is out of date, retrying", "error", err)
 		}
 		if retry.Sleep(ctx, backupPoll) {
-			err = vault.UseKeyCopy(ctx, b.keys, b.newKeyCopy, b.logger)
+			err = keydir.UseCopy(ctx, b.keys, b.newKeyCopy, b.logger)
 		}
 	}
 }

@@ -11,6 +11,8 @@ import (
 	"pinfold/internal/serve"
 	"pinfold/internal/serve/gate"
 	"pinfold/internal/vault"
+	"pinfold/internal/vault/actstore"
+	"pinfold/internal/vault/codestore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/services/gateway"
 	"pinfold/services/gateway/internal/auth"
@@ -50,7 +52,7 @@ func New(o Options) *Handler { return &Handler{Options: o} }
 
 // InspectCode implements AccountService.
 func (h *Handler) InspectCode(ctx context.Context, req *gatewayv1.InspectCodeRequest) (*gatewayv1.InspectCodeResponse, error) {
-	_, code, err := h.Codes.FindUsable(ctx, req.GetCode(), vault.Use{})
+	_, code, err := h.Codes.FindUsable(ctx, req.GetCode(), codestore.Use{})
 	if err != nil {
 		return nil, h.Moves.ExplainSpent(ctx, code, err)
 	}
@@ -71,8 +73,8 @@ func (h *Handler) InspectCode(ctx context.Context, req *gatewayv1.InspectCodeReq
 }
 
 // checkInvitationOpen refuses an unspent invitation code once the Games have closed.
-func (h *Handler) checkInvitationOpen(r kv.Reader, code vault.Code) error {
-	if code.Use != (vault.Use{}) {
+func (h *Handler) checkInvitationOpen(r kv.Reader, code codestore.Code) error {
+	if code.Use != (codestore.Use{}) {
 		return nil
 	}
 	return invitationapi.CheckOpen(r, h.Now())
@@ -81,22 +83,22 @@ func (h *Handler) checkInvitationOpen(r kv.Reader, code vault.Code) error {
 // CreateCode implements AccountService.
 func (h *Handler) CreateCode(ctx context.Context, req *gatewayv1.CreateCodeRequest) (*gatewayv1.CreateCodeResponse, error) {
 	t := gate.CallerOf(ctx).Token
-	code := vault.Code{Wearer: t.Wearer, Issuer: t.Pin, Made: h.Now()}
+	code := codestore.Code{Wearer: t.Wearer, Issuer: t.Pin, Made: h.Now()}
 	var target string
 	switch req.GetKind() {
 	case gatewayv1.CodeKind_CODE_KIND_DEVICE:
-		target, code.Kind, code.Ends, code.Session = "device", vault.CodeDevice, code.Made.Add(DeviceCodeLife), t.Session
+		target, code.Kind, code.Ends, code.Session = "device", codestore.CodeDevice, code.Made.Add(DeviceCodeLife), t.Session
 	case gatewayv1.CodeKind_CODE_KIND_RECOVERY:
-		target, code.Kind, code.Ends = "recovery", vault.CodeRecovery, code.Made.Add(recoveryCodeLife)
+		target, code.Kind, code.Ends = "recovery", codestore.CodeRecovery, code.Made.Add(recoveryCodeLife)
 	default:
 		return nil, serve.Malformed("kind", fmt.Errorf("%v: want CODE_KIND_DEVICE or CODE_KIND_RECOVERY", req.GetKind()))
 	}
-	action := auth.Action{Act: access.CreateCode, Kind: vault.ActCreateCode, Text: target, Target: []byte(target)}
+	action := auth.Action{Act: access.CreateCode, Kind: actstore.ActCreateCode, Text: target, Target: []byte(target)}
 	if err := h.Auth.Consent(ctx, action, req.GetConsent()); err != nil {
 		return nil, err
 	}
 	if err := h.Barrier.Check(ctx, func(r kv.Reader) error {
-		if code.Kind == vault.CodeDevice && len(gateway.ActivePins(r, t.Wearer)) >= MaxActivePins {
+		if code.Kind == codestore.CodeDevice && len(gateway.ActivePins(r, t.Wearer)) >= MaxActivePins {
 			return tooManyDevices()
 		}
 		return nil
@@ -106,7 +108,7 @@ func (h *Handler) CreateCode(ctx context.Context, req *gatewayv1.CreateCodeReque
 	if err := h.checkDailyCodes(t.Wearer, DailyCodes); err != nil {
 		return nil, err
 	}
-	text, err := h.Vault.MakeCode(ctx, code)
+	text, err := codestore.Create(ctx, h.Vault, code)
 	if err != nil {
 		return nil, rpcerr.FromVault(err)
 	}
@@ -139,8 +141,8 @@ func (h *Handler) GetAccount(ctx context.Context, _ *gatewayv1.GetAccountRequest
 			PairedMs: int64(o.PairedAt), AddedBy: o.AddedBy(i == 0), Moved: o.Moved(),
 		}.Build())
 	}
-	for _, c := range v.Codes(wearer) {
-		if c.Kind == vault.CodeRecovery && c.Use == (vault.Use{}) && !c.Revoked && active[c.Issuer] {
+	for _, c := range codestore.Of(v, wearer) {
+		if c.Kind == codestore.CodeRecovery && c.Use == (codestore.Use{}) && !c.Revoked && active[c.Issuer] {
 			b.RecoveryCodeMs = max(b.RecoveryCodeMs, int64(c.Made))
 		}
 	}

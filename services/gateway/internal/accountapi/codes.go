@@ -7,7 +7,7 @@ import (
 
 	"pinfold/internal/domain/fact"
 	"pinfold/internal/serve"
-	"pinfold/internal/vault"
+	"pinfold/internal/vault/codestore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
@@ -21,17 +21,17 @@ const (
 	MaxActivePins = 10
 )
 
-var codeKinds = map[vault.CodeKind]gatewayv1.CodeKind{
-	vault.CodeGuest:    gatewayv1.CodeKind_CODE_KIND_JOIN,
-	vault.CodeDevice:   gatewayv1.CodeKind_CODE_KIND_DEVICE,
-	vault.CodeRecovery: gatewayv1.CodeKind_CODE_KIND_RECOVERY,
-	vault.CodePair:     gatewayv1.CodeKind_CODE_KIND_DESK,
+var codeKinds = map[codestore.CodeKind]gatewayv1.CodeKind{
+	codestore.CodeGuest:    gatewayv1.CodeKind_CODE_KIND_JOIN,
+	codestore.CodeDevice:   gatewayv1.CodeKind_CODE_KIND_DEVICE,
+	codestore.CodeRecovery: gatewayv1.CodeKind_CODE_KIND_RECOVERY,
+	codestore.CodePair:     gatewayv1.CodeKind_CODE_KIND_DESK,
 }
 
 // checkDailyCodes returns an error if the wearer has issued limit codes in the last 24 hours.
 func (h *Handler) checkDailyCodes(wearer fact.WearerID, limit int) error {
 	issued, since := 0, h.Now().Add(-24*time.Hour)
-	for _, c := range h.Vault.Codes(wearer) {
+	for _, c := range codestore.Of(h.Vault, wearer) {
 		if c.Kind.ByWearer() && c.Made > since {
 			issued++
 		}

@@ -14,6 +14,9 @@ import (
 	"pinfold/internal/security/access"
 	"pinfold/internal/serve"
 	"pinfold/internal/vault"
+	"pinfold/internal/vault/actstore"
+	"pinfold/internal/vault/codestore"
+	"pinfold/internal/vault/sessionstore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/services/gateway"
 	"pinfold/services/gateway/internal/auth"
@@ -36,7 +39,7 @@ func (h *Handler) BeginRedemption(ctx context.Context, req *gatewayv1.BeginRedem
 	}
 	_, code, codeErr := h.codeToRedeem(ctx, req.GetCode(), key)
 	wearer := code.Wearer
-	if code.Kind == vault.CodeGuest {
+	if code.Kind == codestore.CodeGuest {
 		wearer = joinedWearer(h.Games, key)
 	}
 	if err := h.Barrier.Check(ctx, func(r kv.Reader) error {
@@ -63,12 +66,12 @@ func joinedWearer(games string, key fact.PublicKey) (w fact.WearerID) {
 
 // codeToRedeem returns a code that the key may spend. If the code is for an existing wearer, it first catches up with the roster:
 // another gateway may have just changed that wearer's pins.
-func (h *Handler) codeToRedeem(ctx context.Context, typed string, key fact.PublicKey) (string, vault.Code, error) {
+func (h *Handler) codeToRedeem(ctx context.Context, typed string, key fact.PublicKey) (string, codestore.Code, error) {
 	text, code, err := h.Codes.FindUsable(ctx, typed, auth.CodeUse(key[:]))
 	if err != nil {
 		return text, code, h.Moves.ExplainSpent(ctx, code, err)
 	}
-	if code.Kind != vault.CodeGuest {
+	if code.Kind != codestore.CodeGuest {
 		err = rpcerr.Unavailable(h.Barrier.CatchUp(ctx))
 	}
 	if err == nil && code.IsMove() {
@@ -78,9 +81,9 @@ func (h *Handler) codeToRedeem(ctx context.Context, typed string, key fact.Publi
 }
 
 // checkRedemption returns an error unless the code may add the key to the wearer in this state of the roster.
-func (h *Handler) checkRedemption(r kv.Reader, code vault.Code, key fact.PublicKey, wearer fact.WearerID) error {
+func (h *Handler) checkRedemption(r kv.Reader, code codestore.Code, key fact.PublicKey, wearer fact.WearerID) error {
 	// A ticket does not name its code. This check keeps a ticket for one account from being used with another account's code.
-	join := code.Kind == vault.CodeGuest
+	join := code.Kind == codestore.CodeGuest
 	if join && (wearer != joinedWearer(h.Games, key) || len(gateway.PinsOf(r, wearer)) > 0) || !join && wearer != code.Wearer {
 		return serve.Errorf(codes.PermissionDenied, gatewayv1.Reason_REASON_NOT_ALLOWED, "ticket: issued for another code: call BeginRedemption again")
 	}
@@ -139,7 +142,7 @@ type redemption struct {
 	h       *Handler
 	key     fact.PublicKey
 	pairing gateway.Pairing
-	code    vault.Code
+	code    codestore.Code
 }
 
 // run spends the code and pairs the pin. Every step is idempotent. The write to the log comes last, because an app whose pin is
@@ -169,7 +172,7 @@ func (d *redemption) run(ctx context.Context, typed, nextTyped string) (fact.Seq
 	if err != nil {
 		return 0, err
 	}
-	if _, err := v.UseCode(ctx, text, code.Kind, d.spender(), h.Now()); err != nil {
+	if _, err := codestore.Spend(ctx, v, text, code.Kind, d.spender(), h.Now()); err != nil {
 		return 0, rpcerr.FromCode(err)
 	}
 	if code.IsMove() {
@@ -177,8 +180,8 @@ func (d *redemption) run(ctx context.Context, typed, nextTyped string) (fact.Seq
 	}
 	if next != "" { // it becomes usable when its issuer, the new pin, is paired
 		now := h.Now()
-		replacement := vault.Code{Kind: vault.CodeRecovery, Wearer: code.Wearer, Issuer: d.key.PinID(), Made: now, Ends: now.Add(recoveryCodeLife)}
-		if err := v.StoreCode(ctx, next, replacement, use); errors.Is(err, vault.ErrOther) {
+		replacement := codestore.Code{Kind: codestore.CodeRecovery, Wearer: code.Wearer, Issuer: d.key.PinID(), Made: now, Ends: now.Add(recoveryCodeLife)}
+		if err := codestore.Store(ctx, v, next, replacement, use); errors.Is(err, vault.ErrOther) {
 			return 0, errNextCodeTaken()
 		} else if err != nil {
 			return 0, rpcerr.FromVault(err)
@@ -187,16 +190,16 @@ func (d *redemption) run(ctx context.Context, typed, nextTyped string) (fact.Seq
 	if err := d.notify(ctx); err != nil {
 		return 0, err
 	}
-	if code.Kind == vault.CodePair {
+	if code.Kind == codestore.CodePair {
 		return d.replacePhones(ctx)
 	}
 	seq, _, err := h.Roster.Write(ctx, d.facts)
 	return seq, err
 }
 
-func (d *redemption) spender() vault.Spender {
-	by := vault.Spender{Use: auth.CodeUse(d.key[:]), Pin: d.key.PinID()}
-	if p := d.pairing; d.code.Kind == vault.CodeGuest {
+func (d *redemption) spender() codestore.Spender {
+	by := codestore.Spender{Use: auth.CodeUse(d.key[:]), Pin: d.key.PinID()}
+	if p := d.pairing; d.code.Kind == codestore.CodeGuest {
 		by.Wearer, by.Join = p.Wearer, vault.Join{Key: d.key, Signature: p.Signature, Random: p.Random, Proof: p.Proof}
 	}
 	return by
@@ -218,9 +221,9 @@ func (d *redemption) registeredBy() fact.Order {
 		return d.pairing.Order
 	}
 	switch d.code.Kind {
-	case vault.CodeGuest:
+	case codestore.CodeGuest:
 		return fact.Order{Operator: d.code.Operator}
-	case vault.CodeDevice:
+	case codestore.CodeDevice:
 		return fact.Order{Session: d.code.Session}
 	default:
 		return fact.Order{Operator: d.code.Operator, Session: d.pairing.Order.Session}
@@ -229,15 +232,15 @@ func (d *redemption) registeredBy() fact.Order {
 
 // nextCode validates the replacement of a recovery code before the code is spent. It returns "" if there is none.
 func (d *redemption) nextCode(ctx context.Context, typed string) (string, error) {
-	if d.code.Kind != vault.CodeRecovery || typed == "" {
+	if d.code.Kind != codestore.CodeRecovery || typed == "" {
 		return "", nil
 	}
 	next, err := access.ParseCode(typed)
 	if err != nil {
 		return "", serve.Malformed("next_code", err)
 	}
-	if v := d.h.Vault; v.KnowsCode(next) { // an earlier attempt may have stored it
-		c, err := v.FindCode(ctx, next)
+	if v := d.h.Vault; codestore.Knows(v, next) { // an earlier attempt may have stored it
+		c, err := codestore.Find(ctx, v, next)
 		if errors.Is(err, vault.ErrRetry) {
 			return "", rpcerr.FromVault(err)
 		}
@@ -256,13 +259,13 @@ func errNextCodeTaken() error {
 
 // notify records the new pin in ListActs, for the wearer's other devices.
 func (d *redemption) notify(ctx context.Context) error {
-	if d.code.Kind == vault.CodeGuest {
+	if d.code.Kind == codestore.CodeGuest {
 		return nil
 	}
 	pin := d.key.PinID()
-	_, err := d.h.Vault.Ask(ctx, vault.Act{
+	_, err := actstore.Ask(ctx, d.h.Vault, actstore.Act{
 		ID: auth.ActionID(fact.SessionID{}, auth.Action{Act: access.PairAnother, Target: pin[:]}), Wearer: d.code.Wearer, Session: d.pairing.Order.Session,
-		Kind: vault.ActPair, Target: pin[:], Due: d.h.Now(), State: vault.ActDone,
+		Kind: actstore.ActPair, Target: pin[:], Due: d.h.Now(), State: actstore.ActDone,
 	})
 	if errors.Is(err, vault.ErrOther) || errors.Is(err, vault.ErrEnded) { // an earlier attempt recorded it
 		return nil
@@ -274,7 +277,7 @@ func (d *redemption) notify(ctx context.Context) error {
 // in one batch.
 func (d *redemption) replacePhones(ctx context.Context) (fact.Seq, error) {
 	h, wearer := d.h, d.code.Wearer
-	if err := h.Vault.RevokeCodes(ctx, wearer, d.spender(), h.Now()); err != nil {
+	if err := codestore.RevokeAll(ctx, h.Vault, wearer, d.spender(), h.Now()); err != nil {
 		return 0, rpcerr.FromVault(err)
 	}
 	for {
@@ -339,7 +342,7 @@ func (h *Handler) endSurvivingSession(ctx context.Context, pin fact.PinID) error
 	if reporter == (fact.SessionID{}) {
 		return nil
 	}
-	switch session, err := v.Find(ctx, reporter); {
+	switch session, err := sessionstore.Find(ctx, v, reporter); {
 	case errors.Is(err, vault.ErrEnded), errors.Is(err, vault.ErrNone):
 		return nil
 	case err != nil:
@@ -347,5 +350,5 @@ func (h *Handler) endSurvivingSession(ctx context.Context, pin fact.PinID) error
 	case session.Pin != pin: // another pin reported it
 		return nil
 	}
-	return rpcerr.FromVault(v.EndSession(ctx, reporter, h.Now()))
+	return rpcerr.FromVault(sessionstore.End(ctx, v, reporter, h.Now()))
 }

@@ -16,6 +16,8 @@ import (
 	"pinfold/internal/serve"
 	"pinfold/internal/serve/gate"
 	"pinfold/internal/vault"
+	"pinfold/internal/vault/actstore"
+	"pinfold/internal/vault/sessionstore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/services/gateway"
 	"pinfold/services/gateway/internal/auth"
@@ -48,7 +50,7 @@ func (h *Handler) ListActs(ctx context.Context, _ *gatewayv1.ListActsRequest) (*
 		return nil, rpcerr.FromVault(err)
 	}
 	var b gatewayv1.ListActsResponse_builder
-	for _, one := range h.Vault.Acts(gate.CallerOf(ctx).Token.Wearer) {
+	for _, one := range actstore.Of(h.Vault, gate.CallerOf(ctx).Token.Wearer) {
 		b.Acts = append(b.Acts, gatewayv1.Act_builder{
 			Id: one.ID.String(), Kind: gatewayv1.ActKind(one.Kind), State: gatewayv1.ActState(one.State), Session: one.Session.String(),
 			Target: auth.TargetText(one), DueMs: int64(one.Due),
@@ -60,19 +62,19 @@ func (h *Handler) ListActs(ctx context.Context, _ *gatewayv1.ListActsRequest) (*
 // RefuseAct implements GatewayService.
 func (h *Handler) RefuseAct(ctx context.Context, req *gatewayv1.RefuseActRequest) (*gatewayv1.RefuseActResponse, error) {
 	t, v := gate.CallerOf(ctx).Token, h.Vault
-	own, err := v.Find(ctx, t.Session)
+	own, err := sessionstore.Find(ctx, v, t.Session)
 	if err != nil {
 		return nil, rpcerr.FromVault(err)
 	}
-	for _, one := range v.Acts(t.Wearer) {
+	for _, one := range actstore.Of(v, t.Wearer) {
 		if one.ID.String() != req.GetId() {
 			continue
 		}
-		if by, known := v.Session(one.Session); known && by.Made <= own.Made {
+		if by, known := sessionstore.Get(v, one.Session); known && by.Made <= own.Made {
 			return nil, serve.Errorf(codes.PermissionDenied, gatewayv1.Reason_REASON_NOT_ALLOWED,
 				"id: the session that requested this action was created at %v: only an older session can refuse it", by.Made)
 		}
-		if err := v.Refuse(ctx, one.ID); errors.Is(err, vault.ErrTooLate) {
+		if err := actstore.Refuse(ctx, v, one.ID); errors.Is(err, actstore.ErrTooLate) {
 			return nil, serve.Errorf(codes.FailedPrecondition, gatewayv1.Reason_REASON_STALE, "id: too late to refuse: the action is in progress or complete")
 		} else if err != nil && !errors.Is(err, vault.ErrEnded) {
 			return nil, rpcerr.FromVault(err)
@@ -102,7 +104,7 @@ func (h *Handler) ReportLost(ctx context.Context, req *gatewayv1.ReportLostReque
 	if req.GetKeepPaired() { // for when it is done after a wait
 		about = append(about, keepPaired)
 	}
-	action := auth.Action{Act: access.ReportLost, Kind: vault.ActReportLost, Text: pin.String(), Target: about}
+	action := auth.Action{Act: access.ReportLost, Kind: actstore.ActReportLost, Text: pin.String(), Target: about}
 	if err := h.Auth.Consent(ctx, action, req.GetConsent()); err != nil {
 		return nil, err
 	}
@@ -158,7 +160,7 @@ func (h *Handler) RetireLost(
 // EraseMe implements GatewayService.
 func (h *Handler) EraseMe(ctx context.Context, req *gatewayv1.EraseMeRequest) (*gatewayv1.EraseMeResponse, error) {
 	t := gate.CallerOf(ctx).Token
-	action := auth.Action{Act: access.EraseMe, Kind: vault.ActErase, Text: t.Wearer.String(), Target: t.Wearer[:]}
+	action := auth.Action{Act: access.EraseMe, Kind: actstore.ActErase, Text: t.Wearer.String(), Target: t.Wearer[:]}
 	if err := h.Auth.Consent(ctx, action, req.GetConsent()); err != nil {
 		return nil, err
 	}

@@ -11,6 +11,8 @@ import (
 	"pinfold/internal/domain/fact"
 	"pinfold/internal/storage/eventlog"
 	"pinfold/internal/vault"
+	"pinfold/internal/vault/actstore"
+	"pinfold/internal/vault/sessionstore"
 )
 
 const (
@@ -50,14 +52,14 @@ func (h *Handler) Run(ctx context.Context) error {
 func (h *Handler) PerformDue(ctx context.Context) error {
 	v, now := h.Vault, h.Now()
 	var failed []error
-	for _, one := range v.Past(now.Add(-actsKept)) {
-		failed = append(failed, v.Finish(ctx, one.ID))
+	for _, one := range actstore.Past(v, now.Add(-actsKept)) {
+		failed = append(failed, actstore.Finish(ctx, v, one.ID))
 	}
-	for _, one := range v.Due(now) {
-		if one.Kind == vault.ActPair || one.Kind == vault.ActExport || one.Kind == vault.ActCreateCode { // their app asks again
+	for _, one := range actstore.Due(v, now) {
+		if one.Kind == actstore.ActPair || one.Kind == actstore.ActExport || one.Kind == actstore.ActCreateCode { // their app asks again
 			continue
 		}
-		if err := h.do(ctx, one.ID, now); err != nil && !errors.Is(err, vault.ErrEnded) && !errors.Is(err, vault.ErrRefused) {
+		if err := h.do(ctx, one.ID, now); err != nil && !errors.Is(err, vault.ErrEnded) && !errors.Is(err, actstore.ErrRefused) {
 			failed = append(failed, err)
 		}
 	}
@@ -65,22 +67,22 @@ func (h *Handler) PerformDue(ctx context.Context) error {
 }
 
 // do does an act that was waited for. Two gateways may do the same, which changes nothing.
-func (h *Handler) do(ctx context.Context, id vault.ActID, now fact.UnixMilli) error {
+func (h *Handler) do(ctx context.Context, id actstore.ActID, now fact.UnixMilli) error {
 	v := h.Vault
-	act, err := v.Start(ctx, id, now)
+	act, err := actstore.Start(ctx, v, id, now)
 	if err != nil {
 		return err
 	}
-	by, _ := v.Session(act.Session)
+	by, _ := sessionstore.Get(v, act.Session)
 	switch act.Kind {
-	case vault.ActErase:
+	case actstore.ActErase:
 		_, err = h.Withdrawals.Erase(ctx, act.Wearer, fact.Order{Session: act.Session})
-	case vault.ActReportLost:
+	case actstore.ActReportLost:
 		_, _, err = h.RetireLost(ctx, act.Wearer, act.Session, by.Pin, fact.PinID(act.Target), len(act.Target) > len(fact.PinID{}))
-	case vault.ActEndSession:
+	case actstore.ActEndSession:
 		var own bool
 		if own, err = h.Auth.Owns(ctx, act.Wearer, fact.SessionID(act.Target)); own && err == nil {
-			err = v.EndSession(ctx, fact.SessionID(act.Target), now)
+			err = sessionstore.End(ctx, v, fact.SessionID(act.Target), now)
 		}
 	}
 	if status.Code(err) == codes.FailedPrecondition { // it was refused, and would be for ever
@@ -90,5 +92,5 @@ func (h *Handler) do(ctx context.Context, id vault.ActID, now fact.UnixMilli) er
 	if err != nil {
 		return err
 	}
-	return v.Finish(ctx, id)
+	return actstore.Finish(ctx, v, id)
 }

@@ -25,6 +25,8 @@ import (
 	"pinfold/internal/storage/fold"
 	"pinfold/internal/storage/view"
 	"pinfold/internal/vault"
+	"pinfold/internal/vault/kinds"
+	"pinfold/internal/vault/sessionstore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/services/gateway"
 	"pinfold/services/gateway/internal/ratelimit"
@@ -94,9 +96,9 @@ func Open(ctx context.Context, o Options) (*Authenticator, error) {
 	config := vault.Config{NATS: o.NATS, Games: o.Games, Epoch: o.Epoch, Roster: sight{s}, Keys: o.Secrets, Withdrawals: withdrawals, Logger: o.Logger}
 	config.DenyList = s
 	return s, serve.Reach(ctx, o.Logger, func() (err error) {
-		if s.vault, err = vault.Open(ctx, config); errors.Is(err, vault.ErrNoVault) && o.Epoch == 1 {
+		if s.vault, err = vault.Open(ctx, config, kinds.All); errors.Is(err, vault.ErrNoVault) && o.Epoch == 1 {
 			if err = vault.Create(ctx, config.NATS, o.Games, o.Epoch, o.Replicas, 0); err == nil {
-				s.vault, err = vault.Open(ctx, config)
+				s.vault, err = vault.Open(ctx, config, kinds.All)
 			}
 		}
 		if errors.Is(err, vault.ErrRetry) {
@@ -218,7 +220,7 @@ func sessionEnded(why string) error {
 }
 
 // IssueToken returns the session with a new access token. at is when the session was opened or renewed.
-func (s *Authenticator) IssueToken(of vault.Session, at fact.UnixMilli) (*gatewayv1.Session, error) {
+func (s *Authenticator) IssueToken(of sessionstore.Session, at fact.UnixMilli) (*gatewayv1.Session, error) {
 	now := time.UnixMilli(int64(at)).UTC()
 	t := access.Token{Wearer: of.Wearer, Pin: of.Pin, Session: of.ID, Ends: now.Add(access.TokenLife).Truncate(time.Second)}
 	text, err := s.secrets.Secrets().Tokens.Sign(t, s.games, s.epoch, now)
@@ -267,7 +269,7 @@ func (s *Authenticator) SignedError(field string, err error) error {
 
 // ListSessions returns the wearer's sessions, and marks asking as the current one.
 func (s *Authenticator) ListSessions(of fact.WearerID, asking fact.SessionID) (list []*gatewayv1.SessionInfo) {
-	for _, one := range s.vault.Sessions(of) {
+	for _, one := range sessionstore.Of(s.vault, of) {
 		list = append(list, gatewayv1.SessionInfo_builder{
 			Id: one.ID.String(), Pin: one.Pin.String(), MadeMs: int64(one.Made), UsedMs: int64(one.Used), Current: one.ID == asking,
 		}.Build())
@@ -278,7 +280,7 @@ func (s *Authenticator) ListSessions(of fact.WearerID, asking fact.SessionID) (l
 // Owns reports whether the session belongs to the wearer. It returns true for any ended session, because ending it again has no
 // effect.
 func (s *Authenticator) Owns(ctx context.Context, w fact.WearerID, id fact.SessionID) (bool, error) {
-	one, err := s.vault.Find(ctx, id)
+	one, err := sessionstore.Find(ctx, s.vault, id)
 	switch {
 	case errors.Is(err, vault.ErrEnded):
 		return true, nil

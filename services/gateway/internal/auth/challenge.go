@@ -7,7 +7,7 @@ import (
 	"pinfold/internal/domain/statement"
 	"pinfold/internal/security/access"
 	"pinfold/internal/serve"
-	"pinfold/internal/vault"
+	"pinfold/internal/vault/sessionstore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/services/gateway"
 	"pinfold/services/gateway/internal/rpcerr"
@@ -60,7 +60,7 @@ func (s *Authenticator) ParseProof(req *gatewayv1.ProveRequest, p access.Purpose
 // OpenSession opens the session of a proven ticket. It is idempotent: the same ticket gives the same session.
 func (s *Authenticator) OpenSession(ctx context.Context, one Proven, wearer fact.WearerID) (*gatewayv1.Session, error) {
 	now := s.now()
-	session, err := s.vault.OpenSession(ctx, vault.Session{
+	session, err := sessionstore.Open(ctx, s.vault, sessionstore.Session{
 		ID: access.SessionOf(one.Challenge()), Wearer: wearer, Pin: one.Pin, Thumbprint: one.App, Made: now,
 	})
 	if err != nil {

@@ -11,6 +11,7 @@ import (
 	"pinfold/internal/security/access"
 	"pinfold/internal/serve"
 	"pinfold/internal/vault"
+	"pinfold/internal/vault/codestore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/services/gateway/internal/ratelimit"
 	"pinfold/services/gateway/internal/rpcerr"
@@ -33,44 +34,44 @@ func NewCodes(v *vault.Vault, callers *ratelimit.Callers, now func() fact.UnixMi
 
 // Find looks up a code as a person typed it, and also returns its canonical text. Only unknown codes are rate limited, so valid
 // codes keep working at an address where someone is guessing.
-func (c *Codes) Find(ctx context.Context, typed string) (string, vault.Code, error) {
+func (c *Codes) Find(ctx context.Context, typed string) (string, codestore.Code, error) {
 	text, err := access.ParseCode(typed)
 	if err != nil {
-		return "", vault.Code{}, serve.Errorf(codes.FailedPrecondition, gatewayv1.Reason_REASON_CODE_SPENT, "code: %v", err)
+		return "", codestore.Code{}, serve.Errorf(codes.FailedPrecondition, gatewayv1.Reason_REASON_CODE_SPENT, "code: %v", err)
 	}
-	if v := c.vault; !v.KnowsCode(text) && v.Ready() == nil {
+	if v := c.vault; !codestore.Knows(v, text) && v.Ready() == nil {
 		guesses := c.callers.Guesses(ctx)
 		if !guesses.Allowed() {
-			return "", vault.Code{}, serve.Errorf(codes.ResourceExhausted, gatewayv1.Reason_REASON_RATE_LIMITED,
+			return "", codestore.Code{}, serve.Errorf(codes.ResourceExhausted, gatewayv1.Reason_REASON_RATE_LIMITED,
 				"code: too many unknown codes from this caller: check the code and try again shortly")
 		}
 		guesses.Failed()
 	}
-	code, err := c.vault.FindCode(ctx, text)
+	code, err := codestore.Find(ctx, c.vault, text)
 	if err != nil {
-		return "", vault.Code{}, rpcerr.FromCode(err)
+		return "", codestore.Code{}, rpcerr.FromCode(err)
 	}
 	return text, code, nil
 }
 
 // FindUsable is like Find, but the code must be unspent and unexpired, or already spent for this use. It returns a
 // spent or expired code along with the error.
-func (c *Codes) FindUsable(ctx context.Context, typed string, use vault.Use) (string, vault.Code, error) {
+func (c *Codes) FindUsable(ctx context.Context, typed string, use codestore.Use) (string, codestore.Code, error) {
 	text, code, err := c.Find(ctx, typed)
-	switch spent := code.Use != (vault.Use{}); {
+	switch spent := code.Use != (codestore.Use{}); {
 	case err != nil:
 	case spent && code.Use != use:
 		err = rpcerr.FromCode(vault.ErrOther)
 	case code.Cancelled:
-		err = rpcerr.FromCode(vault.ErrCancelled)
+		err = rpcerr.FromCode(codestore.ErrCancelled)
 	case !spent && code.Ends <= c.now():
-		err = rpcerr.FromCode(vault.ErrExpired)
+		err = rpcerr.FromCode(codestore.ErrExpired)
 	}
 	return text, code, err
 }
 
 // Spend spends a code of the given kind. It is idempotent for the same use.
-func (c *Codes) Spend(ctx context.Context, typed string, kind vault.CodeKind, by vault.Spender) (vault.Code, error) {
+func (c *Codes) Spend(ctx context.Context, typed string, kind codestore.CodeKind, by codestore.Spender) (codestore.Code, error) {
 	text, code, err := c.Find(ctx, typed)
 	if err != nil {
 		return code, err
@@ -78,18 +79,18 @@ func (c *Codes) Spend(ctx context.Context, typed string, kind vault.CodeKind, by
 	if code.Invited || code.IsMove() {
 		return code, serve.Errorf(codes.PermissionDenied, gatewayv1.Reason_REASON_NOT_ALLOWED, "code: this is an invitation or a move code: use AccountService.Redeem")
 	}
-	if code, err = c.vault.UseCode(ctx, text, kind, by, c.now()); err != nil {
+	if code, err = codestore.Spend(ctx, c.vault, text, kind, by, c.now()); err != nil {
 		return code, rpcerr.FromCode(err)
 	}
 	return code, nil
 }
 
 // CodeUse returns an ID for what a code is spent on.
-func CodeUse(parts ...[]byte) vault.Use {
+func CodeUse(parts ...[]byte) codestore.Use {
 	h := sha256.New()
 	h.Write([]byte("PFU1"))
 	for _, p := range parts {
 		h.Write(p)
 	}
-	return vault.Use(h.Sum(nil)[:len(vault.Use{})])
+	return codestore.Use(h.Sum(nil)[:len(codestore.Use{})])
 }

@@ -7,6 +7,7 @@ import (
 
 	"pinfold/internal/platform/retry"
 	"pinfold/internal/security/access"
+	"pinfold/internal/vault/codestore"
 )
 
 // revokeAgain is how soon RevokeDenied looks at the codes again while the deny list is unchanged. Another gateway may store a code
@@ -31,7 +32,7 @@ func (s *Authenticator) RevokeDenied(ctx context.Context) error {
 		if slices.Equal(list, applied) && time.Since(appliedAt) < revokeAgain || s.vault.ReadyNow() != nil {
 			continue
 		}
-		revoked, err := s.vault.RevokeDenied(ctx, s.now())
+		revoked, err := codestore.RevokeDenied(ctx, s.vault, s.now())
 		if err != nil {
 			s.logger.Warn("revoking the codes of a revoked operator token failed; they are refused, and revoking will be retried", "error", err)
 			pause = min(2*pause, revokeAgain)

@@ -15,6 +15,7 @@ import (
 	"pinfold/internal/serve"
 	"pinfold/internal/storage/view"
 	"pinfold/internal/vault"
+	"pinfold/internal/vault/keydir"
 	"pinfold/services/gateway"
 )
 
@@ -41,7 +42,7 @@ func (s *Authenticator) RotateKeys(ctx context.Context) error {
 	if s.turnKeys == 0 {
 		return nil
 	}
-	return s.vault.KeepTurning(ctx, s.turnKeys)
+	return s.vault.KeepRotating(ctx, s.turnKeys)
 }
 
 // Reasons reports an unavailable vault and a failed backup or key copy, for /readyz.
@@ -49,7 +50,7 @@ func (s *Authenticator) Reasons() (reasons []string) {
 	if err := s.vault.ReadyNow(); err != nil {
 		reasons = append(reasons, err.Error())
 	}
-	if err := vault.CheckKeyAccess(s.vault.Keys); err != nil {
+	if err := keydir.CheckAccess(s.vault.Keys); err != nil {
 		reasons = append(reasons, "the vault key cannot be used: "+err.Error())
 	}
 	if failure := destination.BackupJob.Status(s.vault.Keys).Error; failure != "" {
@@ -91,7 +92,7 @@ func (s *Authenticator) Metrics() []prometheus.Collector {
 		}),
 		serve.Gauge("pinfold_vault_records", "Number of vault records in this gateway's memory, including tombstones of deleted records.", s.vault.Records),
 		made("day", func() time.Time {
-			at, _ := vault.KeyMade(s.vault.Keys) // an error is the age of all time, and so noticed
+			at, _ := keydir.NewestCreated(s.vault.Keys) // an error is the age of all time, and so noticed
 			return at
 		}),
 		made("token", func() time.Time { return s.secrets.Secrets().Tokens.Made() }),

@@ -13,6 +13,7 @@ import (
 	"pinfold/internal/serve"
 	"pinfold/internal/social/badge"
 	"pinfold/internal/vault"
+	"pinfold/internal/vault/badgestore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/services/gateway"
 	"pinfold/services/gateway/internal/commit"
@@ -71,7 +72,7 @@ func parseID(field, text string) (badge.ID, error) {
 	return id, nil
 }
 
-func toProto(b vault.Badge) *gatewayv1.Badge {
+func toProto(b badgestore.Badge) *gatewayv1.Badge {
 	m := gatewayv1.Badge_builder{Id: b.ID.String(), CreatedMs: int64(b.Made)}
 	if b.Invitation != (vault.InvitationID{}) {
 		m.Invitation = b.Invitation.String()
@@ -85,7 +86,7 @@ func toProto(b vault.Badge) *gatewayv1.Badge {
 // fromVault converts an error from an operation on one badge.
 func fromVault(err error) error {
 	switch {
-	case errors.Is(err, vault.ErrTooManyBadges):
+	case errors.Is(err, badgestore.ErrTooManyBadges):
 		return serve.Errorf(codes.FailedPrecondition, gatewayv1.Reason_REASON_TOO_MANY_BADGES, "%v", err)
 	case errors.Is(err, vault.ErrNone), errors.Is(err, vault.ErrEnded):
 		return serve.Errorf(codes.NotFound, gatewayv1.Reason_REASON_UNKNOWN_BADGE, "badge: not in use at this event: ask the help desk for a new badge")

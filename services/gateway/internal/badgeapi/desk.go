@@ -11,6 +11,8 @@ import (
 	"pinfold/internal/serve"
 	"pinfold/internal/serve/gate"
 	"pinfold/internal/vault"
+	"pinfold/internal/vault/badgestore"
+	"pinfold/internal/vault/codestore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/services/gateway"
 	"pinfold/services/gateway/internal/rpcerr"
@@ -39,31 +41,31 @@ func (h *Handler) FindBadges(ctx context.Context, req *gatewayv1.FindBadgesReque
 	return r.Build(), nil
 }
 
-func (h *Handler) find(ctx context.Context, req *gatewayv1.FindBadgesRequest) ([]vault.Badge, error) {
+func (h *Handler) find(ctx context.Context, req *gatewayv1.FindBadgesRequest) ([]badgestore.Badge, error) {
 	if req.GetId() == "" {
 		invitation, wearer, err := parseOwner(req.GetInvitation(), req.GetWearer())
 		if err != nil {
 			return nil, err
 		}
 		if req.GetWearer() != "" {
-			return h.Vault.Badges(wearer), nil
+			return badgestore.Of(h.Vault, wearer), nil
 		}
-		enabled, _ := h.Vault.InvitationBadges(invitation)
+		enabled, _ := badgestore.OfInvitation(h.Vault, invitation)
 		return enabled, nil
 	}
 	id, err := parseID("id", req.GetId())
 	if err != nil {
 		return nil, err
 	}
-	b, err := h.Vault.FindBadge(ctx, id)
+	b, err := badgestore.Find(ctx, h.Vault, id)
 	if errors.Is(err, vault.ErrNone) || errors.Is(err, vault.ErrEnded) {
 		return nil, nil
 	}
-	return []vault.Badge{b}, rpcerr.FromVault(err)
+	return []badgestore.Badge{b}, rpcerr.FromVault(err)
 }
 
 // describe omits an owner whose join has not reached the log.
-func (h *Handler) describe(ctx context.Context, b vault.Badge) (*gatewayv1.Badge, error) {
+func (h *Handler) describe(ctx context.Context, b badgestore.Badge) (*gatewayv1.Badge, error) {
 	joined, err := h.hasJoined(ctx, b.Wearer)
 	if !joined && b.Invitation != (vault.InvitationID{}) {
 		b.Wearer = fact.WearerID{}
@@ -88,11 +90,11 @@ func (h *Handler) IssueBadge(ctx context.Context, req *gatewayv1.IssueBadgeReque
 	if err := h.Vault.CatchUp(ctx); err != nil {
 		return nil, rpcerr.FromVault(err)
 	}
-	issued, err := h.Vault.IssueBadge(ctx, invitation, wearer, h.Now())
+	issued, err := badgestore.Issue(ctx, h.Vault, invitation, wearer, h.Now())
 	switch {
 	case errors.Is(err, vault.ErrNone):
 		return nil, serve.Malformed("invitation", errors.New("no such invitation: search for the attendee again"))
-	case errors.Is(err, vault.ErrCancelled):
+	case errors.Is(err, codestore.ErrCancelled):
 		return nil, serve.Errorf(codes.FailedPrecondition, gatewayv1.Reason_REASON_INVITATION_CANCELLED,
 			"badge: the invitation is cancelled: if the ticket is valid, reissue the invitation first")
 	case errors.Is(err, vault.ErrEnded):
@@ -111,7 +113,7 @@ func (h *Handler) DisableBadge(ctx context.Context, req *gatewayv1.DisableBadgeR
 	if err != nil {
 		return nil, err
 	}
-	if err := h.Vault.DisableBadge(ctx, id, fact.WearerID{}, h.Now()); err != nil {
+	if err := badgestore.Disable(ctx, h.Vault, id, fact.WearerID{}, h.Now()); err != nil {
 		return nil, fromVault(err)
 	}
 	h.Logger.Info("an operator disabled a badge", "operator", gate.CallerOf(ctx).Operator.Name)

@@ -7,6 +7,8 @@ import (
 	"pinfold/internal/domain/fact"
 	"pinfold/internal/serve/gate"
 	"pinfold/internal/vault"
+	"pinfold/internal/vault/badgestore"
+	"pinfold/internal/vault/sessionstore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/services/gateway/internal/rpcerr"
 )
@@ -35,7 +37,7 @@ func (h *Handler) ClaimBadge(ctx context.Context, req *gatewayv1.ClaimBadgeReque
 	if err != nil {
 		return nil, err
 	}
-	if err := h.Vault.ClaimBadge(ctx, id, w, h.Now()); err != nil {
+	if err := badgestore.Claim(ctx, h.Vault, id, w, h.Now()); err != nil {
 		return nil, fromVault(err)
 	}
 	return h.badgesOf(w), nil
@@ -50,7 +52,7 @@ func (h *Handler) CreateMyBadge(ctx context.Context, _ *gatewayv1.CreateMyBadgeR
 	if err != nil {
 		return nil, err
 	}
-	created, err := h.Vault.CreateOwnBadge(ctx, w, h.Now())
+	created, err := badgestore.CreateOwn(ctx, h.Vault, w, h.Now())
 	if errors.Is(err, vault.ErrEnded) {
 		return nil, rpcerr.FromVault(err)
 	} else if err != nil {
@@ -71,7 +73,7 @@ func (h *Handler) DisableMyBadge(ctx context.Context, req *gatewayv1.DisableMyBa
 	if err != nil {
 		return nil, err
 	}
-	if err := h.Vault.DisableBadge(ctx, id, w, h.Now()); err != nil {
+	if err := badgestore.Disable(ctx, h.Vault, id, w, h.Now()); err != nil {
 		return nil, fromVault(err)
 	}
 	return h.badgesOf(w), nil
@@ -81,13 +83,13 @@ func (h *Handler) DisableMyBadge(ctx context.Context, req *gatewayv1.DisableMyBa
 // invitation, and so its badges.
 func (h *Handler) liveWearer(ctx context.Context) (fact.WearerID, error) {
 	t := gate.CallerOf(ctx).Token
-	_, err := h.Vault.Find(ctx, t.Session)
+	_, err := sessionstore.Find(ctx, h.Vault, t.Session)
 	return t.Wearer, rpcerr.FromVault(err)
 }
 
 func (h *Handler) badgesOf(w fact.WearerID) *gatewayv1.MyBadges {
 	var own gatewayv1.MyBadges_builder
-	for _, b := range h.Vault.Badges(w) {
+	for _, b := range badgestore.Of(h.Vault, w) {
 		own.Badges = append(own.Badges, toProto(b))
 	}
 	return own.Build()

@@ -11,18 +11,19 @@ import (
 	"pinfold/internal/serve/gate"
 	"pinfold/internal/social/badge"
 	"pinfold/internal/vault"
+	"pinfold/internal/vault/badgestore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/services/gateway/internal/invitationapi"
 	"pinfold/services/gateway/internal/rpcerr"
 )
 
-var outcomes = map[vault.BadgeOutcome]gatewayv1.BadgeOutcome{
-	vault.BadgeCreated:      gatewayv1.BadgeOutcome_BADGE_OUTCOME_CREATED,
-	vault.BadgeUnchanged:    gatewayv1.BadgeOutcome_BADGE_OUTCOME_UNCHANGED,
-	vault.BadgeTaken:        gatewayv1.BadgeOutcome_BADGE_OUTCOME_TAKEN,
-	vault.BadgeDead:         gatewayv1.BadgeOutcome_BADGE_OUTCOME_DISABLED,
-	vault.BadgeNoInvitation: gatewayv1.BadgeOutcome_BADGE_OUTCOME_NO_INVITATION,
-	vault.BadgeMissing:      gatewayv1.BadgeOutcome_BADGE_OUTCOME_CLOSED,
+var outcomes = map[badgestore.BadgeOutcome]gatewayv1.BadgeOutcome{
+	badgestore.BadgeCreated:      gatewayv1.BadgeOutcome_BADGE_OUTCOME_CREATED,
+	badgestore.BadgeUnchanged:    gatewayv1.BadgeOutcome_BADGE_OUTCOME_UNCHANGED,
+	badgestore.BadgeTaken:        gatewayv1.BadgeOutcome_BADGE_OUTCOME_TAKEN,
+	badgestore.BadgeDead:         gatewayv1.BadgeOutcome_BADGE_OUTCOME_DISABLED,
+	badgestore.BadgeNoInvitation: gatewayv1.BadgeOutcome_BADGE_OUTCOME_NO_INVITATION,
+	badgestore.BadgeMissing:      gatewayv1.BadgeOutcome_BADGE_OUTCOME_CLOSED,
 }
 
 // CreateBadges implements BadgeService.
@@ -31,13 +32,13 @@ func (h *Handler) CreateBadges(ctx context.Context, req *gatewayv1.CreateBadgesR
 	if err != nil {
 		return nil, err
 	}
-	apply := h.Vault.CreateBadges
+	apply := badgestore.Create
 	if err := h.checkOpen(ctx); serve.Reason(err) == "CLOSED" { // the organiser can still remove erased people from the printed files
-		apply = h.Vault.CheckBadges
+		apply = badgestore.Check
 	} else if err != nil {
 		return nil, err
 	}
-	results, err := apply(ctx, batch, h.Now())
+	results, err := apply(ctx, h.Vault, batch, h.Now())
 	if errors.Is(err, vault.ErrEnded) {
 		return nil, serve.Errorf(codes.FailedPrecondition, gatewayv1.Reason_REASON_CLOSED, "badge: the event is finished: start a new event")
 	} else if err != nil {
@@ -47,7 +48,7 @@ func (h *Handler) CreateBadges(ctx context.Context, req *gatewayv1.CreateBadgesR
 	created := 0
 	for _, result := range results {
 		r.Outcomes = append(r.Outcomes, outcomes[result])
-		if result == vault.BadgeCreated {
+		if result == badgestore.BadgeCreated {
 			created++
 		}
 	}
@@ -57,14 +58,14 @@ func (h *Handler) CreateBadges(ctx context.Context, req *gatewayv1.CreateBadgesR
 	return r.Build(), nil
 }
 
-func parseBatch(given []*gatewayv1.NewBadge) (batch []vault.NewBadge, err error) {
-	if len(given) > vault.MaxNewBadges {
+func parseBatch(given []*gatewayv1.NewBadge) (batch []badgestore.NewBadge, err error) {
+	if len(given) > badgestore.MaxNewBadges {
 		return nil, serve.Errorf(codes.InvalidArgument, gatewayv1.Reason_REASON_UPLOAD_TOO_LARGE,
-			"badges: %d: exceeds the limit of %d per request", len(given), vault.MaxNewBadges)
+			"badges: %d: exceeds the limit of %d per request", len(given), badgestore.MaxNewBadges)
 	}
 	seen := map[badge.ID]bool{{}: true}
 	for n, g := range given {
-		var one vault.NewBadge
+		var one badgestore.NewBadge
 		field := fmt.Sprintf("badges[%d]", n)
 		if one.ID, err = parseID(field+".id", g.GetId()); err != nil {
 			return nil, err
@@ -104,7 +105,7 @@ func (h *Handler) ListBadgeHolders(ctx context.Context, req *gatewayv1.ListBadge
 	if err := h.Vault.CatchUp(ctx); err != nil {
 		return nil, rpcerr.FromVault(err)
 	}
-	page, more, total, err := h.Vault.Holders(after, size)
+	page, more, total, err := badgestore.Holders(h.Vault, after, size)
 	if err != nil {
 		return nil, rpcerr.FromVault(err)
 	}

@@ -9,6 +9,10 @@ import (
 	"pinfold/internal/domain/roster"
 	"pinfold/internal/serve/gate"
 	"pinfold/internal/vault"
+	"pinfold/internal/vault/badgestore"
+	"pinfold/internal/vault/invitationstore"
+	"pinfold/internal/vault/phonestore"
+	"pinfold/internal/vault/restrictionstore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/services/gateway"
 	"pinfold/services/gateway/internal/cardapi"
@@ -28,11 +32,11 @@ func (h *Handler) ResolveBadge(ctx context.Context, req *gatewayv1.ResolveBadgeR
 	if err := h.Vault.CatchUp(ctx); err != nil { // another gateway may have just disabled the badge
 		return nil, rpcerr.FromVault(err)
 	}
-	b, err := h.Vault.FindBadge(ctx, id)
+	b, err := badgestore.Find(ctx, h.Vault, id)
 	if err != nil {
 		return nil, fromVault(err)
 	}
-	if b.Wearer != gate.CallerOf(ctx).Token.Wearer && h.Vault.Restriction(b.Wearer) == vault.Suspended {
+	if b.Wearer != gate.CallerOf(ctx).Token.Wearer && restrictionstore.Get(h.Vault, b.Wearer) == vault.Suspended {
 		return nil, fromVault(vault.ErrEnded)
 	}
 	if b.Blank() {
@@ -49,7 +53,7 @@ func (h *Handler) ResolveBadge(ctx context.Context, req *gatewayv1.ResolveBadgeR
 			return nil, err
 		}
 		r.Wearer, r.Relation, r.Name, r.Organisation = owner.GetWearer(), owner.GetRelation(), owner.GetName(), owner.GetOrganisation()
-		if pin, ok := h.Vault.BadgePhone(b.Wearer); ok {
+		if pin, ok := phonestore.Get(h.Vault, b.Wearer); ok {
 			nonce := b.Nonce(gate.CallerOf(ctx).Token.Wearer)
 			r.State, r.Pin, r.Nonce = gatewayv1.BadgeState_BADGE_STATE_READY, pin.String(), nonce[:]
 		}
@@ -68,11 +72,11 @@ func (h *Handler) ResolveBadge(ctx context.Context, req *gatewayv1.ResolveBadgeR
 
 // printed returns the details of the invitation for which the badge was printed. It returns nil if there are none, or if the owner
 // is restricted, or is or may be in ghost mode.
-func (h *Handler) printed(b vault.Badge) (*gatewayv1.Attendee, error) {
-	if b.Invitation == (vault.InvitationID{}) || h.Vault.Restriction(b.Wearer) != vault.Unrestricted {
+func (h *Handler) printed(b badgestore.Badge) (*gatewayv1.Attendee, error) {
+	if b.Invitation == (vault.InvitationID{}) || restrictionstore.Get(h.Vault, b.Wearer) != vault.Unrestricted {
 		return nil, nil
 	}
-	invitation, invitationErr := h.Vault.Invitation(b.Invitation)
+	invitation, invitationErr := invitationstore.Get(h.Vault, b.Invitation)
 	own, cardErr := cardapi.Stored(h.Vault, b.Wearer)
 	switch err := errors.Join(invitationErr, cardErr); {
 	case errors.Is(err, vault.ErrRetry):
@@ -86,7 +90,7 @@ func (h *Handler) printed(b vault.Badge) (*gatewayv1.Attendee, error) {
 // UsePhone directs those who scan the caller's badges to the session's pin, if it is a phone pin.
 func (h *Handler) UsePhone(ctx context.Context) error {
 	t := gate.CallerOf(ctx).Token
-	if current, ok := h.Vault.BadgePhone(t.Wearer); ok && current == t.Pin {
+	if current, ok := phonestore.Get(h.Vault, t.Wearer); ok && current == t.Pin {
 		return nil
 	}
 	pin := gateway.FoundPin{ID: t.Pin}
@@ -99,5 +103,5 @@ func (h *Handler) UsePhone(ctx context.Context) error {
 	if origin, err := h.Origins.Find(ctx, pin); err != nil || !origin.Phone() || pin.Retired != 0 {
 		return err
 	}
-	return rpcerr.FromVault(h.Vault.UseBadgePhone(ctx, t.Wearer, t.Pin))
+	return rpcerr.FromVault(phonestore.Use(ctx, h.Vault, t.Wearer, t.Pin))
 }

@@ -15,6 +15,10 @@ import (
 	"pinfold/internal/serve/gate"
 	"pinfold/internal/social/card"
 	"pinfold/internal/vault"
+	"pinfold/internal/vault/actstore"
+	"pinfold/internal/vault/cardstore"
+	"pinfold/internal/vault/restrictionstore"
+	"pinfold/internal/vault/sessionstore"
 	cardv1 "pinfold/proto/pinfold/card/v1"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/services/gateway/internal/auth"
@@ -37,14 +41,14 @@ func New(o Options) *Handler { return &Handler{Options: o} }
 func (h *Handler) GetMyCard(ctx context.Context, _ *gatewayv1.GetMyCardRequest) (*gatewayv1.MyCard, error) {
 	t := gate.CallerOf(ctx).Token
 	// A move clears the card before it opens the session, so a gateway that knows the session cannot show the earlier card.
-	if _, err := h.Vault.Find(ctx, t.Session); errors.Is(err, vault.ErrRetry) {
+	if _, err := sessionstore.Find(ctx, h.Vault, t.Session); errors.Is(err, vault.ErrRetry) {
 		return nil, rpcerr.FromVault(err)
 	}
 	return h.myCard(t.Wearer)
 }
 
 func (h *Handler) myCard(w fact.WearerID) (*gatewayv1.MyCard, error) {
-	kept, err := h.Vault.Card(w)
+	kept, err := cardstore.Get(h.Vault, w)
 	if err != nil {
 		return nil, rpcerr.FromVault(err)
 	}
@@ -67,7 +71,7 @@ func (h *Handler) SetCard(ctx context.Context, req *gatewayv1.SetCardRequest) (*
 		return nil, err
 	}
 	w := gate.CallerOf(ctx).Token.Wearer
-	version, err := h.Vault.SetCard(ctx, w, req.GetReplaces(), content)
+	version, err := cardstore.Set(ctx, h.Vault, w, req.GetReplaces(), content)
 	if stale, ok := errors.AsType[*vault.StaleError](err); ok {
 		return nil, serve.ErrorTelling(map[string]string{"version": strconv.FormatUint(stale.Version, 10)},
 			codes.FailedPrecondition, gatewayv1.Reason_REASON_STALE, "replaces: %d: the card is now at version %d: read it again", req.GetReplaces(), stale.Version)
@@ -75,7 +79,7 @@ func (h *Handler) SetCard(ctx context.Context, req *gatewayv1.SetCardRequest) (*
 	if err != nil {
 		return nil, rpcerr.FromVault(err)
 	}
-	if err := h.Auth.NotifyOlder(ctx, vault.ActSetCard, nil); err != nil {
+	if err := h.Auth.NotifyOlder(ctx, actstore.ActSetCard, nil); err != nil {
 		return nil, err
 	}
 	card.Describe(clean)
@@ -123,7 +127,7 @@ func Shown(v *vault.Vault, w fact.WearerID, to func(*cardv1.Card) *cardv1.Shown)
 // other wearers or the public reads it here. The vault must be ready.
 func Stored(v *vault.Vault, w fact.WearerID) (*cardv1.Card, error) {
 	own, err := Unmoderated(v, w)
-	restriction := v.Restriction(w)
+	restriction := restrictionstore.Get(v, w)
 	if err != nil || restriction == vault.Unrestricted {
 		return own, err
 	}
@@ -145,7 +149,7 @@ func Stored(v *vault.Vault, w fact.WearerID) (*cardv1.Card, error) {
 // Unmoderated is like Stored, but ignores the restriction. It is for the help desk. A card that came back from a backup is in ghost
 // mode.
 func Unmoderated(v *vault.Vault, w fact.WearerID) (*cardv1.Card, error) {
-	kept, err := v.Card(w)
+	kept, err := cardstore.Get(v, w)
 	if errors.Is(err, vault.ErrEnded) || err == nil && kept.Content == nil && !kept.Hidden {
 		return nil, nil
 	}

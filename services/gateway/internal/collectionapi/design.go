@@ -16,6 +16,8 @@ import (
 	"pinfold/internal/serve/gate"
 	"pinfold/internal/storage/eventlog"
 	"pinfold/internal/vault"
+	"pinfold/internal/vault/designstore"
+	"pinfold/internal/vault/sessionstore"
 	cardv1 "pinfold/proto/pinfold/card/v1"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	logv1 "pinfold/proto/pinfold/log/v1"
@@ -51,7 +53,7 @@ func New(o Options) *Handler { return &Handler{Options: o} }
 func (h *Handler) GetDesign(ctx context.Context, _ *gatewayv1.GetDesignRequest) (*gatewayv1.MyDesign, error) {
 	t := gate.CallerOf(ctx).Token
 	// A move clears the design before it opens the session, so a gateway that knows the session cannot show the earlier design.
-	if _, err := h.Vault.Find(ctx, t.Session); errors.Is(err, vault.ErrRetry) {
+	if _, err := sessionstore.Find(ctx, h.Vault, t.Session); errors.Is(err, vault.ErrRetry) {
 		return nil, rpcerr.FromVault(err)
 	}
 	stored, err := storedDesign(h.Vault, t.Wearer)
@@ -132,12 +134,12 @@ func (h *Handler) store(ctx context.Context, w fact.WearerID, design *cardv1.Des
 	if err != nil {
 		return err
 	}
-	return rpcerr.FromVault(h.Vault.SetDesign(ctx, w, content))
+	return rpcerr.FromVault(designstore.Set(ctx, h.Vault, w, content))
 }
 
 // storedDesign returns nil if the wearer has chosen no design or the record is corrupt. It fails only with vault.ErrRetry.
 func storedDesign(v *vault.Vault, w fact.WearerID) (*cardv1.Design, error) {
-	content, err := v.Design(w)
+	content, err := designstore.Get(v, w)
 	if errors.Is(err, vault.ErrRetry) {
 		return nil, err
 	}

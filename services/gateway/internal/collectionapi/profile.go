@@ -7,6 +7,7 @@ import (
 	"pinfold/internal/organiser/brand"
 	"pinfold/internal/social/card"
 	"pinfold/internal/vault"
+	"pinfold/internal/vault/invitationstore"
 	cardv1 "pinfold/proto/pinfold/card/v1"
 	tapv1 "pinfold/proto/pinfold/tap/v1"
 	"pinfold/services/gateway/internal/cardapi"
@@ -49,7 +50,7 @@ func teamOf(v *vault.Vault, event *brand.Event, w fact.WearerID, shared *cardv1.
 	if team == "" {
 		return "", nil
 	}
-	invitation, err := v.InvitationOf(w)
+	invitation, err := invitationstore.Of(v, w)
 	if errors.Is(err, vault.ErrRetry) {
 		return "", err
 	}

@@ -24,6 +24,7 @@ import (
 	"pinfold/internal/storage/fold"
 	"pinfold/internal/storage/view"
 	"pinfold/internal/vault"
+	"pinfold/internal/vault/restrictionstore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/services/gateway"
 	"pinfold/services/gateway/internal/commit"
@@ -77,8 +78,8 @@ func (h *Handler) Deliver(ctx context.Context, req *gatewayv1.DeliverRequest) (*
 		carrier:   carrier, statements: statements, ahead: make([]fact.Fact, len(statements)),
 		trace: trace.Of(ctx), pending: make([]*commit.Pending, len(statements)), refusals: make([]*gatewayv1.Answer, len(statements)),
 	}
-	if h.Vault != nil && h.Vault.HasRestrictions() {
-		d.admission.Suspensions = h.Vault
+	if h.Vault != nil && restrictionstore.Any(h.Vault) {
+		d.admission.Suspensions = restrictionstore.Suspensions{Vault: h.Vault}
 	}
 	h.admitAhead(d)
 	if err := h.admit(ctx, d); err != nil {

@@ -14,6 +14,8 @@ import (
 	"pinfold/internal/security/access"
 	"pinfold/internal/serve"
 	"pinfold/internal/vault"
+	"pinfold/internal/vault/codestore"
+	"pinfold/internal/vault/invitationstore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/services/gateway"
 	"pinfold/services/gateway/internal/commit"
@@ -56,12 +58,12 @@ func (h *Handler) ListRevokedCodes(ctx context.Context, req *gatewayv1.ListRevok
 		return nil, rpcerr.FromVault(err)
 	}
 	r := gatewayv1.ListRevokedCodesResponse_builder{Revoked: len(denials) > 0}
-	var used, voided []vault.Code
+	var used, voided []codestore.Code
 	desks, now := map[string]bool{}, h.Now()
-	h.Vault.EachDeskCode(func(c vault.DeskCode) {
+	codestore.EachDeskCode(h.Vault, func(c codestore.DeskCode) {
 		desks[c.Operator] = true
 		denied, _ := denials.Check(c.IssuedBy())
-		switch spent := c.Use != (vault.Use{}); {
+		switch spent := c.Use != (codestore.Use{}); {
 		case !denied, !spent && (c.Obsolete || c.Ends <= now):
 		case spent && c.Imported:
 			r.ImportsUsed++
@@ -69,7 +71,7 @@ func (h *Handler) ListRevokedCodes(ctx context.Context, req *gatewayv1.ListRevok
 			used = append(used, c.Code)
 		case !c.Imported:
 			voided = append(voided, c.Code)
-		case h.Vault.Void(c.Code):
+		case codestore.Void(h.Vault, c.Code):
 			r.ImportsVoided++
 		default:
 			r.ImportsKept++
@@ -104,9 +106,9 @@ func (h *Handler) denialsOf(req *gatewayv1.ListRevokedCodesRequest) (found acces
 	return found, nil
 }
 
-func kindOf(c vault.Code) gatewayv1.IssuedKind {
+func kindOf(c codestore.Code) gatewayv1.IssuedKind {
 	switch {
-	case c.Kind == vault.CodePair:
+	case c.Kind == codestore.CodePair:
 		return gatewayv1.IssuedKind_ISSUED_KIND_RECOVERY
 	case c.Invited:
 		return gatewayv1.IssuedKind_ISSUED_KIND_INVITATION
@@ -115,8 +117,8 @@ func kindOf(c vault.Code) gatewayv1.IssuedKind {
 }
 
 // describeAll sorts by kind first, so that a flood of join codes cannot push a recovery off the list.
-func (h *Handler) describeAll(ctx context.Context, codes []vault.Code) (list []*gatewayv1.IssuedCode, err error) {
-	slices.SortFunc(codes, func(a, b vault.Code) int {
+func (h *Handler) describeAll(ctx context.Context, codes []codestore.Code) (list []*gatewayv1.IssuedCode, err error) {
+	slices.SortFunc(codes, func(a, b codestore.Code) int {
 		return cmp.Or(cmp.Compare(kindOf(a), kindOf(b)), cmp.Compare(b.Made, a.Made))
 	})
 	for _, c := range codes[:min(len(codes), maxListed)] {
@@ -129,7 +131,7 @@ func (h *Handler) describeAll(ctx context.Context, codes []vault.Code) (list []*
 	return list, nil
 }
 
-func (h *Handler) describe(ctx context.Context, c vault.Code) (*gatewayv1.IssuedCode, error) {
+func (h *Handler) describe(ctx context.Context, c codestore.Code) (*gatewayv1.IssuedCode, error) {
 	b := gatewayv1.IssuedCode_builder{Kind: kindOf(c), Desk: c.Operator, IssuedMs: int64(c.Made)}
 	pin := gateway.FoundPin{ID: c.Spender}
 	if err := h.Barrier.Check(ctx, func(r kv.Reader) error { pin.Pin, _ = roster.PinByID(r, pin.ID); return nil }); err != nil {
@@ -146,10 +148,10 @@ func (h *Handler) describe(ctx context.Context, c vault.Code) (*gatewayv1.Issued
 		}
 		b.UsedMs, b.PinActive = int64(origin.PairedAt), pin.Retired == 0
 	}
-	invitation, err := h.Vault.Invitation(c.Invitation)
+	invitation, err := invitationstore.Get(h.Vault, c.Invitation)
 	if wearer != (fact.WearerID{}) {
 		b.Wearer = wearer.String()
-		invitation, err = h.Vault.InvitationOf(wearer)
+		invitation, err = invitationstore.Of(h.Vault, wearer)
 	}
 	switch {
 	case errors.Is(err, vault.ErrRetry):

@@ -14,6 +14,9 @@ import (
 	"pinfold/internal/security/access"
 	"pinfold/internal/serve/gate"
 	"pinfold/internal/vault"
+	"pinfold/internal/vault/actstore"
+	"pinfold/internal/vault/notestore"
+	"pinfold/internal/vault/phonestore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	rewardsv1 "pinfold/proto/pinfold/rewards/v1"
 	stepsv1 "pinfold/proto/pinfold/steps/v1"
@@ -100,7 +103,7 @@ type exportedNote struct {
 // ExportMe implements GatewayService.
 func (h *Handler) ExportMe(ctx context.Context, req *gatewayv1.ExportMeRequest) (*gatewayv1.ExportMeResponse, error) {
 	t := gate.CallerOf(ctx).Token
-	action := auth.Action{Act: access.ExportMe, Kind: vault.ActExport, Text: t.Wearer.String(), Target: t.Wearer[:]}
+	action := auth.Action{Act: access.ExportMe, Kind: actstore.ActExport, Text: t.Wearer.String(), Target: t.Wearer[:]}
 	if err := h.Auth.Consent(ctx, action, req.GetConsent()); err != nil {
 		return nil, err
 	}
@@ -120,8 +123,8 @@ func (h *Handler) ExportMe(ctx context.Context, req *gatewayv1.ExportMeRequest) 
 	if err := h.exportLists(ctx, &e); err != nil {
 		return nil, err
 	}
-	e.BadgePin, _ = h.Vault.BadgePhone(t.Wearer)
-	notes, err := h.Vault.Notes(t.Wearer)
+	e.BadgePin, _ = phonestore.Get(h.Vault, t.Wearer)
+	notes, err := notestore.Of(h.Vault, t.Wearer)
 	if err != nil {
 		return nil, rpcerr.FromVault(err)
 	}

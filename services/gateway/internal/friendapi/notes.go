@@ -14,6 +14,7 @@ import (
 	"pinfold/internal/social/card"
 	"pinfold/internal/storage/eventlog"
 	"pinfold/internal/vault"
+	"pinfold/internal/vault/notestore"
 	cardv1 "pinfold/proto/pinfold/card/v1"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	tapv1 "pinfold/proto/pinfold/tap/v1"
@@ -44,13 +45,13 @@ func (n *NoteHandler) SetNote(ctx context.Context, req *gatewayv1.SetNoteRequest
 		return nil, err
 	}
 	author, v := gate.CallerOf(ctx).Token.Wearer, n.vault
-	if text != "" || !v.HasNote(author, friend) { // a note about a former friend can still be deleted
+	if text != "" || !notestore.Has(v, author, friend) { // a note about a former friend can still be deleted
 		if err := n.requireFriend(ctx, author, friend); err != nil {
 			return nil, err
 		}
 	}
-	switch err := v.SetNote(ctx, author, friend, text); {
-	case errors.Is(err, vault.ErrNotesFull):
+	switch err := notestore.Set(ctx, v, author, friend, text); {
+	case errors.Is(err, notestore.ErrNotesFull):
 		return nil, serve.Malformed("text", err)
 	case err != nil:
 		return nil, rpcerr.FromVault(err)
@@ -91,7 +92,7 @@ func (h *Handler) addNotes(author fact.WearerID, friends []*tapv1.Friend) error 
 		if err != nil {
 			return err
 		}
-		text, err := h.Vault.Note(author, friend)
+		text, err := notestore.Get(h.Vault, author, friend)
 		if err != nil {
 			return err
 		}

@@ -11,6 +11,7 @@ import (
 	"pinfold/internal/serve"
 	"pinfold/internal/serve/gate"
 	"pinfold/internal/vault"
+	"pinfold/internal/vault/actstore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	logv1 "pinfold/proto/pinfold/log/v1"
 	tapv1 "pinfold/proto/pinfold/tap/v1"
@@ -94,7 +95,7 @@ func (h *Handler) Unfriend(ctx context.Context, req *gatewayv1.UnfriendRequest) 
 		_, err = h.pairOf(ctx, other, uint64(seq))
 	}
 	if err == nil {
-		err = h.withdrawn(ctx, seq, vault.ActUnfriend, other)
+		err = h.withdrawn(ctx, seq, actstore.ActUnfriend, other)
 	}
 	return gatewayv1.UnfriendResponse_builder{Seq: uint64(seq)}.Build(), err
 }
@@ -132,7 +133,7 @@ func (h *Handler) Block(ctx context.Context, req *gatewayv1.BlockRequest) (*gate
 			Order: fact.Order{Session: t.Session},
 		}
 		return f, vault.Withdrawal{Kind: vault.Blocked, Wearer: t.Wearer, Other: other, Pin: t.Pin, Counter: f.Counter, After: f.After}
-	}, vault.ActBlock)
+	}, actstore.ActBlock)
 }
 
 // Unblock implements GatewayService.
@@ -144,13 +145,13 @@ func (h *Handler) Unblock(ctx context.Context, req *gatewayv1.UnblockRequest) (*
 	return h.orderPair(ctx, req.GetWearer(), req.GetAfter(), func(other fact.WearerID) (fact.Fact, vault.Withdrawal) {
 		f := fact.Unblocked{Wearer: t.Wearer, Other: other, After: fact.Seq(req.GetAfter()), Order: fact.Order{Session: t.Session}}
 		return f, vault.Withdrawal{Kind: vault.Unblocked, Wearer: t.Wearer, Other: other, After: f.After}
-	}, vault.ActUnblock)
+	}, actstore.ActUnblock)
 }
 
 // orderPair writes a Blocked or Unblocked that follows the last one of the wearer's side, and returns what the two are then. One that
 // took no effect, since there is nobody to be blocked, is answered as any other.
 func (h *Handler) orderPair(
-	ctx context.Context, other string, after uint64, order func(other fact.WearerID) (fact.Fact, vault.Withdrawal), kind vault.ActKind,
+	ctx context.Context, other string, after uint64, order func(other fact.WearerID) (fact.Fact, vault.Withdrawal), kind actstore.ActKind,
 ) (*gatewayv1.Pair, error) {
 	w, err := serve.Wearer("wearer", other)
 	if err != nil {
@@ -215,7 +216,7 @@ func (h *Handler) withdraw(ctx context.Context, f fact.Fact, w vault.Withdrawal)
 }
 
 // withdrawn has all gateways know of it before it is answered, and older sessions too.
-func (h *Handler) withdrawn(ctx context.Context, seq fact.Seq, kind vault.ActKind, other fact.WearerID) error {
+func (h *Handler) withdrawn(ctx context.Context, seq fact.Seq, kind actstore.ActKind, other fact.WearerID) error {
 	if err := h.Vault.Report(ctx, seq); err != nil {
 		return rpcerr.FromVault(err)
 	}

@@ -10,6 +10,7 @@ import (
 	"pinfold/internal/organiser/attendees"
 	"pinfold/internal/organiser/attendees/match"
 	"pinfold/internal/vault"
+	"pinfold/internal/vault/invitationstore"
 	"pinfold/services/gateway/internal/invitationapi"
 )
 
@@ -23,12 +24,12 @@ type Comparison struct {
 
 // Compare compares a list with the invitations. It stores nothing.
 func (h *Handler) Compare(ctx context.Context, list *attendees.List) (Comparison, error) {
-	recogniser, err := h.Vault.Recogniser(ctx)
+	recogniser, err := invitationstore.NewRecogniser(ctx, h.Vault)
 	if err != nil {
 		return Comparison{}, fromVault(err)
 	}
 	all, made := map[vault.InvitationID]*match.Known{}, map[vault.InvitationID]fact.UnixMilli{}
-	if err := h.Vault.EachInvitation(func(i vault.Invitation) {
+	if err := invitationstore.Each(h.Vault, func(i invitationstore.Invitation) {
 		all[i.ID], made[i.ID] = &match.Known{State: stateOf(i), Details: attendees.DetailsOf(invitationapi.AttendeeOf(i))}, i.Made
 	}); err != nil {
 		return Comparison{}, fromVault(err)
@@ -53,7 +54,7 @@ func (h *Handler) Compare(ctx context.Context, list *attendees.List) (Comparison
 	return c, nil
 }
 
-func stateOf(i vault.Invitation) match.State {
+func stateOf(i invitationstore.Invitation) match.State {
 	switch {
 	case i.Wearer != fact.WearerID{}:
 		return match.StateJoined

@@ -13,6 +13,7 @@ import (
 	"pinfold/internal/security/access"
 	"pinfold/internal/serve"
 	"pinfold/internal/vault"
+	"pinfold/internal/vault/invitationstore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/services/gateway/internal/invitationapi"
 	"pinfold/services/gateway/internal/rpcerr"
@@ -49,7 +50,7 @@ func (h *Handler) CheckInvitations(ctx context.Context, req *gatewayv1.CheckInvi
 		if err != nil {
 			return nil, serve.Malformed(fmt.Sprintf("codes[%d]", n), err)
 		}
-		i, current, err := h.Vault.InvitationOfCode(code)
+		i, current, err := invitationstore.OfCode(h.Vault, code)
 		if !current {
 			i.Details = nil
 		}
@@ -63,7 +64,7 @@ func (h *Handler) CheckInvitations(ctx context.Context, req *gatewayv1.CheckInvi
 }
 
 // known converts the result of reading an invitation. It returns nil if there is no such invitation.
-func known(i vault.Invitation, err error) (*gatewayv1.KnownInvitation, error) {
+func known(i invitationstore.Invitation, err error) (*gatewayv1.KnownInvitation, error) {
 	b := gatewayv1.KnownInvitation_builder{Id: i.ID.String(), Attendee: invitationapi.AttendeeOf(i)}
 	switch {
 	case errors.Is(err, vault.ErrNone):

@@ -10,6 +10,7 @@ import (
 	"pinfold/internal/organiser/attendees/match"
 	"pinfold/internal/serve"
 	"pinfold/internal/vault"
+	"pinfold/internal/vault/invitationstore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/services/gateway/internal/invitationapi"
 )
@@ -34,7 +35,7 @@ func (h *Handler) MatchInvitations(ctx context.Context, req *gatewayv1.MatchInvi
 		}
 		rows[n] = attendees.Attendee{Identity: row.GetIdentity(), Alias: row.GetAlias(), Details: attendees.DetailsOf(row.GetAttendee())}
 	}
-	recogniser, err := h.Vault.Recogniser(ctx)
+	recogniser, err := invitationstore.NewRecogniser(ctx, h.Vault)
 	if err != nil {
 		return nil, fromVault(err)
 	}
@@ -45,7 +46,7 @@ func (h *Handler) MatchInvitations(ctx context.Context, req *gatewayv1.MatchInvi
 	}
 	var b gatewayv1.MatchInvitationsResponse_builder
 	for _, id := range slices.SortedFunc(maps.Keys(found), compareIDs) {
-		i, err := h.Vault.Invitation(id)
+		i, err := invitationstore.Get(h.Vault, id)
 		i.ID = id
 		invitation, err := known(i, err)
 		if err != nil {
@@ -72,7 +73,7 @@ const (
 
 // recognise reports each invitation that has a row's identity or alias, and each removed one that has one of the row's traces. key is
 // that identity, alias or trace.
-func recognise(r vault.Recogniser, rows []attendees.Attendee, found func(id vault.InvitationID, row int, by evidence, key string)) {
+func recognise(r invitationstore.Recogniser, rows []attendees.Attendee, found func(id vault.InvitationID, row int, by evidence, key string)) {
 	removed := map[string][]vault.InvitationID{}
 	for n, row := range rows {
 		if id, ok := r.ByIdentity(row.Identity); ok {

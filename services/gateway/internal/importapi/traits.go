@@ -8,6 +8,7 @@ import (
 
 	"pinfold/internal/organiser/attendees"
 	"pinfold/internal/vault"
+	"pinfold/internal/vault/invitationstore"
 	"pinfold/services/gateway/internal/invitationapi"
 )
 
@@ -71,20 +72,20 @@ func (x *traitIndex) similar(v *vault.Vault, rows []attendees.Attendee, found fu
 
 // refresh decrypts and indexes the invitations that changed since the last call.
 func (x *traitIndex) refresh(v *vault.Vault) error {
-	version := v.InvitationsVersion()
+	version := invitationstore.Version(v)
 	if version == x.version {
 		return nil
 	}
 	if x.of == nil {
 		x.of, x.sharing = map[vault.InvitationID]indexedTraits{}, map[trait][]vault.InvitationID{}
 	}
-	revisions := v.InvitationRevisions()
+	revisions := invitationstore.Revisions(v)
 	x.dropOutdated(revisions)
 	for id, revision := range revisions {
 		if _, ok := x.of[id]; ok {
 			continue
 		}
-		i, err := v.Invitation(id)
+		i, err := invitationstore.Get(v, id)
 		if errors.Is(err, vault.ErrRetry) {
 			return err
 		}

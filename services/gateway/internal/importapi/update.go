@@ -11,16 +11,18 @@ import (
 	"pinfold/internal/serve"
 	"pinfold/internal/serve/gate"
 	"pinfold/internal/vault"
+	"pinfold/internal/vault/codestore"
+	"pinfold/internal/vault/invitationstore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/services/gateway/internal/invitationapi"
 )
 
-var outcomes = map[vault.UpdateOutcome]gatewayv1.ChangeOutcome{
-	vault.UpdateApplied:   gatewayv1.ChangeOutcome_CHANGE_OUTCOME_APPLIED,
-	vault.UpdateJoined:    gatewayv1.ChangeOutcome_CHANGE_OUTCOME_JOINED,
-	vault.UpdateOtherCode: gatewayv1.ChangeOutcome_CHANGE_OUTCOME_OTHER_CODE,
-	vault.UpdateRemoved:   gatewayv1.ChangeOutcome_CHANGE_OUTCOME_REMOVED,
-	vault.UpdateUnknown:   gatewayv1.ChangeOutcome_CHANGE_OUTCOME_UNKNOWN,
+var outcomes = map[invitationstore.UpdateOutcome]gatewayv1.ChangeOutcome{
+	invitationstore.UpdateApplied:   gatewayv1.ChangeOutcome_CHANGE_OUTCOME_APPLIED,
+	invitationstore.UpdateJoined:    gatewayv1.ChangeOutcome_CHANGE_OUTCOME_JOINED,
+	invitationstore.UpdateOtherCode: gatewayv1.ChangeOutcome_CHANGE_OUTCOME_OTHER_CODE,
+	invitationstore.UpdateRemoved:   gatewayv1.ChangeOutcome_CHANGE_OUTCOME_REMOVED,
+	invitationstore.UpdateUnknown:   gatewayv1.ChangeOutcome_CHANGE_OUTCOME_UNKNOWN,
 }
 
 // UpdateInvitations implements ImportService.
@@ -30,12 +32,12 @@ func (h *Handler) UpdateInvitations(ctx context.Context, req *gatewayv1.UpdateIn
 		return nil, err
 	}
 	for n, change := range req.GetChanges() {
-		i, _ := h.Vault.Invitation(batch[n].ID) // if this fails, moving stops and the update reports the error
+		i, _ := invitationstore.Get(h.Vault, batch[n].ID) // if this fails, moving stops and the update reports the error
 		was, want := attendees.DetailsOf(invitationapi.AttendeeOf(i)), attendees.DetailsOf(change.GetAttendee())
 		batch[n].StopMoving = change.HasAttendee() && change.GetNewCode() == "" && !match.SamePerson(was, want)
 	}
-	options := vault.InviteOptions{Operator: gate.CallerOf(ctx).Operator.Name, Token: vault.TokenOf(gate.CallerOf(ctx).Operator), At: h.Now()}
-	results, err := h.Vault.UpdateInvitations(ctx, batch, options)
+	options := invitationstore.InviteOptions{Operator: gate.CallerOf(ctx).Operator.Name, Token: codestore.TokenOf(gate.CallerOf(ctx).Operator), At: h.Now()}
+	results, err := invitationstore.Update(ctx, h.Vault, batch, options)
 	if errors.Is(err, vault.ErrOther) {
 		return nil, serve.Malformed("changes", errors.New("a new code is already in use: generate each code from 80 random bits"))
 	} else if err != nil {
@@ -49,11 +51,11 @@ func (h *Handler) UpdateInvitations(ctx context.Context, req *gatewayv1.UpdateIn
 	return b.Build(), nil
 }
 
-func parseChanges(changes []*gatewayv1.InvitationChange) ([]vault.InvitationUpdate, error) {
+func parseChanges(changes []*gatewayv1.InvitationChange) ([]invitationstore.InvitationUpdate, error) {
 	if err := invitationapi.CheckBatchSize("changes", len(changes)); err != nil {
 		return nil, err
 	}
-	batch := make([]vault.InvitationUpdate, len(changes))
+	batch := make([]invitationstore.InvitationUpdate, len(changes))
 	ids, newCodes := map[vault.InvitationID]bool{}, map[string]bool{}
 	for n, change := range changes {
 		one, err := parseChange(change)
@@ -68,8 +70,8 @@ func parseChanges(changes []*gatewayv1.InvitationChange) ([]vault.InvitationUpda
 	return batch, nil
 }
 
-func parseChange(c *gatewayv1.InvitationChange) (one vault.InvitationUpdate, err error) {
-	one = vault.InvitationUpdate{
+func parseChange(c *gatewayv1.InvitationChange) (one invitationstore.InvitationUpdate, err error) {
+	one = invitationstore.InvitationUpdate{
 		Identity: c.GetIdentity(), Movable: c.GetMovable(),
 		SetDetails: c.HasAttendee(), Traces: match.Traces(attendees.DetailsOf(c.GetAttendee())),
 		Cancel:    c.GetState() == gatewayv1.InvitationState_INVITATION_STATE_CANCELLED,

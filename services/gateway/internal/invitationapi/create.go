@@ -14,17 +14,19 @@ import (
 	"pinfold/internal/serve"
 	"pinfold/internal/serve/gate"
 	"pinfold/internal/vault"
+	"pinfold/internal/vault/codestore"
+	"pinfold/internal/vault/invitationstore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
 // MaxIdentity is the longest identity, in bytes.
 const MaxIdentity = 1024
 
-var outcomes = map[vault.InviteOutcome]gatewayv1.InvitationOutcome{
-	vault.InviteCreated:   gatewayv1.InvitationOutcome_INVITATION_OUTCOME_CREATED,
-	vault.InviteUnchanged: gatewayv1.InvitationOutcome_INVITATION_OUTCOME_UNCHANGED,
-	vault.InviteOtherCode: gatewayv1.InvitationOutcome_INVITATION_OUTCOME_OTHER_CODE,
-	vault.InviteRemoved:   gatewayv1.InvitationOutcome_INVITATION_OUTCOME_REMOVED,
+var outcomes = map[invitationstore.InviteOutcome]gatewayv1.InvitationOutcome{
+	invitationstore.InviteCreated:   gatewayv1.InvitationOutcome_INVITATION_OUTCOME_CREATED,
+	invitationstore.InviteUnchanged: gatewayv1.InvitationOutcome_INVITATION_OUTCOME_UNCHANGED,
+	invitationstore.InviteOtherCode: gatewayv1.InvitationOutcome_INVITATION_OUTCOME_OTHER_CODE,
+	invitationstore.InviteRemoved:   gatewayv1.InvitationOutcome_INVITATION_OUTCOME_REMOVED,
 }
 
 // CreateInvitations implements InvitationService.
@@ -33,12 +35,12 @@ func (h *Handler) CreateInvitations(ctx context.Context, req *gatewayv1.CreateIn
 	if err != nil {
 		return nil, err
 	}
-	options := vault.InviteOptions{Operator: gate.CallerOf(ctx).Operator.Name, At: h.Now(), DryRun: req.GetDryRun()}
-	options.Token = vault.TokenOf(gate.CallerOf(ctx).Operator)
+	options := invitationstore.InviteOptions{Operator: gate.CallerOf(ctx).Operator.Name, At: h.Now(), DryRun: req.GetDryRun()}
+	options.Token = codestore.TokenOf(gate.CallerOf(ctx).Operator)
 	if err := h.Barrier.Check(ctx, func(r kv.Reader) error { return CheckOpen(r, options.At) }); err != nil {
 		return nil, err
 	}
-	results, err := h.Vault.Invite(ctx, batch, options)
+	results, err := invitationstore.Invite(ctx, h.Vault, batch, options)
 	switch {
 	case errors.Is(err, vault.ErrOther):
 		return nil, serve.Malformed("invitations", errors.New("a code is already in use: generate each code from 80 random bits"))
@@ -50,7 +52,7 @@ func (h *Handler) CreateInvitations(ctx context.Context, req *gatewayv1.CreateIn
 	var b gatewayv1.CreateInvitationsResponse_builder
 	for _, r := range results {
 		result := gatewayv1.InvitationResult_builder{Outcome: outcomes[r.Outcome]}
-		if r.Outcome != vault.InviteRemoved && !options.DryRun {
+		if r.Outcome != invitationstore.InviteRemoved && !options.DryRun {
 			result.Id = r.ID.String()
 		}
 		b.Results = append(b.Results, result.Build())
@@ -60,19 +62,19 @@ func (h *Handler) CreateInvitations(ctx context.Context, req *gatewayv1.CreateIn
 
 // CheckBatchSize refuses a request with too many items in the field.
 func CheckBatchSize(field string, items int) error {
-	if items > vault.MaxInvitations {
+	if items > invitationstore.MaxInvitations {
 		return serve.Errorf(codes.InvalidArgument, gatewayv1.Reason_REASON_UPLOAD_TOO_LARGE,
-			"%s: %d: exceeds the limit of %d per request", field, items, vault.MaxInvitations)
+			"%s: %d: exceeds the limit of %d per request", field, items, invitationstore.MaxInvitations)
 	}
 	return nil
 }
 
-func parseBatch(req *gatewayv1.CreateInvitationsRequest) ([]vault.NewInvitation, error) {
+func parseBatch(req *gatewayv1.CreateInvitationsRequest) ([]invitationstore.NewInvitation, error) {
 	given := req.GetInvitations()
 	if err := CheckBatchSize("invitations", len(given)); err != nil {
 		return nil, err
 	}
-	batch := make([]vault.NewInvitation, len(given))
+	batch := make([]invitationstore.NewInvitation, len(given))
 	identities, codesSeen := map[string]bool{}, map[string]bool{}
 	for n, g := range given {
 		one, err := parseInvitation(g, req.GetDryRun())
@@ -87,7 +89,7 @@ func parseBatch(req *gatewayv1.CreateInvitationsRequest) ([]vault.NewInvitation,
 	return batch, nil
 }
 
-func parseInvitation(given *gatewayv1.NewInvitation, dryRun bool) (one vault.NewInvitation, err error) {
+func parseInvitation(given *gatewayv1.NewInvitation, dryRun bool) (one invitationstore.NewInvitation, err error) {
 	if one.Identity = given.GetIdentity(); one.Identity == "" || len(one.Identity) > MaxIdentity {
 		return one, fmt.Errorf("identity: %d bytes: want 1 to %d", len(one.Identity), MaxIdentity)
 	}

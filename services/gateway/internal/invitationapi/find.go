@@ -12,6 +12,8 @@ import (
 	"pinfold/internal/security/access"
 	"pinfold/internal/serve"
 	"pinfold/internal/vault"
+	"pinfold/internal/vault/codestore"
+	"pinfold/internal/vault/invitationstore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/services/gateway/internal/rpcerr"
 )
@@ -23,7 +25,7 @@ const (
 
 // hit is an invitation that a search has found.
 type hit struct {
-	vault.Invitation
+	invitationstore.Invitation
 	rank rank
 	name string // in the form that is compared
 }
@@ -65,26 +67,26 @@ func (h *Handler) find(ctx context.Context, query, wearerText string) ([]hit, er
 		if err != nil {
 			return nil, err
 		}
-		return only(h.Vault.InvitationOf(wearer))
+		return only(invitationstore.Of(h.Vault, wearer))
 	}
 	var id vault.InvitationID
-	if code, err := access.ParseCode(query); err == nil && h.Vault.KnowsCode(code) {
-		c, err := h.Vault.FindCode(ctx, code)
+	if code, err := access.ParseCode(query); err == nil && codestore.Knows(h.Vault, code) {
+		c, err := codestore.Find(ctx, h.Vault, code)
 		if err != nil {
-			return only(vault.Invitation{}, err)
+			return only(invitationstore.Invitation{}, err)
 		}
 		id = c.Invitation
 	} else if id.UnmarshalText([]byte(query)) != nil {
 		return h.search(query)
 	}
-	if matches, err := only(h.Vault.Invitation(id)); err != nil || len(matches) > 0 {
+	if matches, err := only(invitationstore.Get(h.Vault, id)); err != nil || len(matches) > 0 {
 		return matches, err
 	}
 	return h.search(query) // a ticket reference can look like an id
 }
 
 // only returns the result of a lookup as a list of at most one match.
-func only(i vault.Invitation, err error) ([]hit, error) {
+func only(i invitationstore.Invitation, err error) ([]hit, error) {
 	switch {
 	case errors.Is(err, vault.ErrNone), errors.Is(err, vault.ErrEnded):
 		return nil, nil
@@ -97,7 +99,7 @@ func only(i vault.Invitation, err error) ([]hit, error) {
 // search decrypts every invitation. There is no index, because one would hold the details in plain text after their erasure.
 func (h *Handler) search(text string) (matches []hit, err error) {
 	q := parseQuery(text)
-	err = h.Vault.EachInvitation(func(i vault.Invitation) {
+	err = invitationstore.Each(h.Vault, func(i invitationstore.Invitation) {
 		a := AttendeeOf(i)
 		if r := q.rank(a); r != noMatch {
 			matches = append(matches, hit{Invitation: i, rank: r, name: strings.Join(terms(a.GetName()), " ")})

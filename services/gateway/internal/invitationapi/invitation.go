@@ -15,6 +15,10 @@ import (
 	"pinfold/internal/serve"
 	"pinfold/internal/serve/gate"
 	"pinfold/internal/vault"
+	"pinfold/internal/vault/badgestore"
+	"pinfold/internal/vault/codestore"
+	"pinfold/internal/vault/invitationstore"
+	"pinfold/internal/vault/sessionstore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/services/gateway"
 	"pinfold/services/gateway/internal/auth"
@@ -53,10 +57,10 @@ func CheckOpen(r kv.Reader, now fact.UnixMilli) error {
 
 // Attendee returns the details of an invitation, or nil if it has none.
 func Attendee(ctx context.Context, v *vault.Vault, id vault.InvitationID) (*gatewayv1.Attendee, error) {
-	i, err := v.Invitation(id)
+	i, err := invitationstore.Get(v, id)
 	if errors.Is(err, vault.ErrNone) && id != (vault.InvitationID{}) { // another gateway has just stored it
 		if err = v.CatchUp(ctx); err == nil {
-			i, err = v.Invitation(id)
+			i, err = invitationstore.Get(v, id)
 		}
 	}
 	if errors.Is(err, vault.ErrRetry) {
@@ -69,10 +73,10 @@ func Attendee(ctx context.Context, v *vault.Vault, id vault.InvitationID) (*gate
 func (h *Handler) GetMyInvitation(ctx context.Context, _ *gatewayv1.GetMyInvitationRequest) (*gatewayv1.GetMyInvitationResponse, error) {
 	wearer := gate.CallerOf(ctx).Token.Wearer
 	// The claim precedes the caller's session in the vault, so a gateway that knows the session knows the claim.
-	if _, err := h.Vault.Find(ctx, gate.CallerOf(ctx).Token.Session); err != nil {
+	if _, err := sessionstore.Find(ctx, h.Vault, gate.CallerOf(ctx).Token.Session); err != nil {
 		return nil, rpcerr.FromVault(err)
 	}
-	i, err := h.Vault.InvitationOf(wearer)
+	i, err := invitationstore.Of(h.Vault, wearer)
 	if errors.Is(err, vault.ErrRetry) {
 		return nil, rpcerr.FromVault(err)
 	}
@@ -80,7 +84,7 @@ func (h *Handler) GetMyInvitation(ctx context.Context, _ *gatewayv1.GetMyInvitat
 }
 
 // AttendeeOf returns an invitation's details, or nil if it is anonymous or its details are unreadable.
-func AttendeeOf(i vault.Invitation) *gatewayv1.Attendee {
+func AttendeeOf(i invitationstore.Invitation) *gatewayv1.Attendee {
 	a := &gatewayv1.Attendee{}
 	if len(i.Details) == 0 || proto.Unmarshal(i.Details, a) != nil {
 		return nil
@@ -94,11 +98,11 @@ func (h *Handler) ReissueInvitation(ctx context.Context, req *gatewayv1.ReissueI
 	if err != nil {
 		return nil, err
 	}
-	i, err := h.Vault.Invitation(id)
+	i, err := invitationstore.Get(h.Vault, id)
 	if err != nil {
 		return nil, fromVault(err)
 	}
-	operator, token, now := gate.CallerOf(ctx).Operator.Name, vault.TokenOf(gate.CallerOf(ctx).Operator), h.Now()
+	operator, token, now := gate.CallerOf(ctx).Operator.Name, codestore.TokenOf(gate.CallerOf(ctx).Operator), h.Now()
 	var joined bool
 	if err := h.Barrier.Check(ctx, func(r kv.Reader) error {
 		if joined = hasJoined(r, i); joined {
@@ -111,14 +115,14 @@ func (h *Handler) ReissueInvitation(ctx context.Context, req *gatewayv1.ReissueI
 	b := gatewayv1.ReissueInvitationResponse_builder{Kind: gatewayv1.CodeKind_CODE_KIND_JOIN}
 	switch {
 	case joined:
-		desk := vault.Code{Kind: vault.CodePair, Wearer: i.Wearer, Operator: operator, Token: token, Made: now, Ends: now.Add(auth.DeskCodeLife)}
+		desk := codestore.Code{Kind: codestore.CodePair, Wearer: i.Wearer, Operator: operator, Token: token, Made: now, Ends: now.Add(auth.DeskCodeLife)}
 		b.Kind, b.ExpiresMs = gatewayv1.CodeKind_CODE_KIND_DESK, int64(desk.Ends)
-		b.Code, err = h.Vault.MakeCode(ctx, desk)
+		b.Code, err = codestore.Create(ctx, h.Vault, desk)
 	case now < i.Claimed.Add(joinTime):
 		return nil, serve.Errorf(codes.FailedPrecondition, gatewayv1.Reason_REASON_STALE,
 			"invitation: someone is joining with it right now: try again in a minute")
 	default:
-		b.Code, err = h.Vault.ReissueInvitation(ctx, i, operator, token, now)
+		b.Code, err = invitationstore.Reissue(ctx, h.Vault, i, operator, token, now)
 	}
 	if err != nil {
 		return nil, fromVault(err)
@@ -136,7 +140,7 @@ func (h *Handler) RevokeInvitation(ctx context.Context, req *gatewayv1.RevokeInv
 	if err := h.dropAbandonedClaim(ctx, id); err != nil {
 		return nil, err
 	}
-	already, err := h.Vault.RevokeInvitation(ctx, id, h.Now())
+	already, err := invitationstore.Revoke(ctx, h.Vault, id, h.Now(), badgestore.HandOver)
 	if err != nil {
 		return nil, fromVault(err)
 	}
@@ -146,7 +150,7 @@ func (h *Handler) RevokeInvitation(ctx context.Context, req *gatewayv1.RevokeInv
 
 // dropAbandonedClaim keeps a revocation from handing the invitation's badges to a wearer who will never exist.
 func (h *Handler) dropAbandonedClaim(ctx context.Context, id vault.InvitationID) error {
-	i, _ := h.Vault.Invitation(id) // the revocation reports any error
+	i, _ := invitationstore.Get(h.Vault, id) // the revocation reports any error
 	if i.Wearer == (fact.WearerID{}) || h.Now() < i.Claimed.Add(joinTime) {
 		return nil
 	}
@@ -154,7 +158,7 @@ func (h *Handler) dropAbandonedClaim(ctx context.Context, id vault.InvitationID)
 	if err := h.Barrier.Check(ctx, func(r kv.Reader) error { joined = hasJoined(r, i); return nil }); err != nil || joined {
 		return err
 	}
-	if err := h.Vault.DropClaim(ctx, i); !errors.Is(err, vault.ErrEnded) {
+	if err := invitationstore.DropClaim(ctx, h.Vault, i); !errors.Is(err, vault.ErrEnded) {
 		return rpcerr.FromVault(err)
 	}
 	return nil
@@ -176,7 +180,7 @@ func (h *Handler) catchUp(ctx context.Context) error {
 	return rpcerr.FromVault(h.Vault.CatchUp(ctx))
 }
 
-func hasJoined(r kv.Reader, i vault.Invitation) bool {
+func hasJoined(r kv.Reader, i invitationstore.Invitation) bool {
 	return i.Wearer != fact.WearerID{} && gateway.Known(r, i.Wearer) == nil
 }
 

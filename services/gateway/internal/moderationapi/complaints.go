@@ -20,6 +20,7 @@ import (
 	"pinfold/internal/serve/gate"
 	"pinfold/internal/social/card"
 	"pinfold/internal/vault"
+	"pinfold/internal/vault/complaintstore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/services/gateway"
 	"pinfold/services/gateway/internal/cardapi"
@@ -51,8 +52,8 @@ func (h *Handler) FileComplaint(ctx context.Context, req *gatewayv1.FileComplain
 	}
 	complaint.SetCardVerified(isPartOf(complaint.GetCard(), stored))
 	complaint.SetFiledMs(int64(h.Now()))
-	err = h.Vault.FileComplaint(ctx, reporter, subject, func(old []byte) []byte { return encode(complaint, old) })
-	if errors.Is(err, vault.ErrTooManyComplaints) {
+	err = complaintstore.File(ctx, h.Vault, reporter, subject, func(old []byte) []byte { return encode(complaint, old) })
+	if errors.Is(err, complaintstore.ErrTooManyComplaints) {
 		return nil, serve.Errorf(codes.FailedPrecondition, gatewayv1.Reason_REASON_TOO_MANY_COMPLAINTS, "%v", err)
 	}
 	if err != nil {
@@ -126,12 +127,12 @@ func (h *Handler) ListComplaints(ctx context.Context, req *gatewayv1.ListComplai
 		if err := h.Vault.Ready(); err != nil {
 			return nil, rpcerr.FromVault(err)
 		}
-		return gatewayv1.ListComplaintsResponse_builder{Total: uint32(h.Vault.CountComplaints())}.Build(), nil
+		return gatewayv1.ListComplaintsResponse_builder{Total: uint32(complaintstore.Count(h.Vault))}.Build(), nil
 	}
 	if err := h.Vault.CatchUp(ctx); err != nil {
 		return nil, rpcerr.FromVault(err)
 	}
-	stored, err := h.Vault.Complaints()
+	stored, err := complaintstore.All(h.Vault)
 	if err != nil {
 		return nil, rpcerr.FromVault(err)
 	}
@@ -153,7 +154,7 @@ func (h *Handler) OwnComplaints(ctx context.Context, w fact.WearerID) (own []*ga
 	if err := h.Vault.CatchUp(ctx); err != nil {
 		return nil, rpcerr.FromVault(err)
 	}
-	stored, err := h.Vault.ComplaintsBy(w)
+	stored, err := complaintstore.By(h.Vault, w)
 	for _, c := range oldestFirst(stored) {
 		c.SetCardVerified(false)
 		c.SetAccount(gatewayv1.Moderation_builder{Wearer: c.subject.String()}.Build())
@@ -169,7 +170,7 @@ type decoded struct {
 
 // oldestFirst decodes and sorts complaints. The id that it gives each one includes the version, so that the desk cannot close a
 // replacement that it has not read.
-func oldestFirst(stored []vault.Complaint) []decoded {
+func oldestFirst(stored []complaintstore.Complaint) []decoded {
 	all := make([]decoded, len(stored))
 	for i, s := range stored {
 		c := &gatewayv1.Complaint{}
@@ -195,7 +196,7 @@ func (h *Handler) CloseComplaint(ctx context.Context, req *gatewayv1.CloseCompla
 	if err := h.Vault.CatchUp(ctx); err != nil {
 		return nil, rpcerr.FromVault(err)
 	}
-	switch err := h.Vault.CloseComplaint(ctx, id, version, h.Now()); {
+	switch err := complaintstore.Close(ctx, h.Vault, id, version, h.Now()); {
 	case errors.Is(err, vault.ErrNone):
 		return nil, serve.Errorf(codes.NotFound, gatewayv1.Reason_REASON_STALE, "complaint %v: not found: list the complaints again", id)
 	case errors.As(err, new(*vault.StaleError)):

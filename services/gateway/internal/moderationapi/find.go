@@ -13,6 +13,8 @@ import (
 	"pinfold/internal/serve"
 	"pinfold/internal/social/card"
 	"pinfold/internal/vault"
+	"pinfold/internal/vault/cardstore"
+	"pinfold/internal/vault/restrictionstore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/services/gateway/internal/cardapi"
 	"pinfold/services/gateway/internal/invitationapi"
@@ -39,9 +41,9 @@ func (h *Handler) FindAccounts(ctx context.Context, req *gatewayv1.FindAccountsR
 	if err := h.Vault.CatchUp(ctx); err != nil {
 		return nil, rpcerr.FromVault(err)
 	}
-	candidates := h.Vault.Restricted()
+	candidates := restrictionstore.Restricted(h.Vault)
 	if !req.GetRestricted() {
-		cards, _ := h.Vault.Cards(0)
+		cards, _ := cardstore.Revisions(h.Vault, 0)
 		candidates = slices.Collect(maps.Keys(cards))
 	}
 	matches, err := h.search(candidates, query)

@@ -16,6 +16,7 @@ import (
 	"pinfold/internal/serve/gate"
 	"pinfold/internal/social/card"
 	"pinfold/internal/vault"
+	"pinfold/internal/vault/restrictionstore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/services/gateway"
 	"pinfold/services/gateway/internal/cardapi"
@@ -89,7 +90,7 @@ func (h *Handler) RestrictAccount(ctx context.Context, req *gatewayv1.RestrictAc
 		return nil, rpcerr.FromRefusal(err)
 	}
 	operator := gate.CallerOf(ctx).Operator.Name
-	err = h.Vault.Restrict(ctx, w, vault.RestrictionChange{Restriction: restriction, Operator: operator, At: h.Now()})
+	err = restrictionstore.Set(ctx, h.Vault, w, restrictionstore.Change{Restriction: restriction, Operator: operator, At: h.Now()})
 	if err != nil {
 		return nil, fromVault(err)
 	}
@@ -111,8 +112,8 @@ func (h *Handler) account(w fact.WearerID) (*gatewayv1.Moderation, error) {
 
 // OwnRestriction returns a wearer's restriction and its history, for their export.
 func (h *Handler) OwnRestriction(w fact.WearerID) *gatewayv1.Moderation {
-	b := gatewayv1.Moderation_builder{Wearer: w.String(), Restriction: RestrictionOf(h.Vault.Restriction(w))}
-	for _, c := range h.Vault.RestrictionHistory(w) {
+	b := gatewayv1.Moderation_builder{Wearer: w.String(), Restriction: RestrictionOf(restrictionstore.Get(h.Vault, w))}
+	for _, c := range restrictionstore.History(h.Vault, w) {
 		change := gatewayv1.RestrictionChange_builder{Restriction: RestrictionOf(c.Restriction), Operator: c.Operator, TimeMs: int64(c.At)}
 		b.History = append(b.History, change.Build())
 	}

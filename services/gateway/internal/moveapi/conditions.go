@@ -11,7 +11,8 @@ import (
 	"pinfold/internal/domain/roster"
 	"pinfold/internal/serve"
 	"pinfold/internal/serve/gate"
-	"pinfold/internal/vault"
+	"pinfold/internal/vault/accountmove"
+	"pinfold/internal/vault/codestore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/services/gateway"
 	"pinfold/services/gateway/internal/auth"
@@ -42,7 +43,7 @@ func (s joinState) refusal(now fact.UnixMilli) error {
 }
 
 // ExplainSpent replaces the refusal of a code with one that has the metadata joined, movable and own, if someone joined with the code.
-func (h *Handler) ExplainSpent(ctx context.Context, code vault.Code, refusal error) error {
+func (h *Handler) ExplainSpent(ctx context.Context, code codestore.Code, refusal error) error {
 	switch state, err := h.inspect(ctx, code); {
 	case err != nil:
 		return err
@@ -52,8 +53,8 @@ func (h *Handler) ExplainSpent(ctx context.Context, code vault.Code, refusal err
 	return refusal
 }
 
-func (h *Handler) inspect(ctx context.Context, code vault.Code) (s joinState, err error) {
-	if code.Kind != vault.CodeGuest || code.Use == (vault.Use{}) {
+func (h *Handler) inspect(ctx context.Context, code codestore.Code) (s joinState, err error) {
+	if code.Kind != codestore.CodeGuest || code.Use == (codestore.Use{}) {
 		return s, nil
 	}
 	if err := h.Barrier.CatchUp(ctx); err != nil {
@@ -73,7 +74,7 @@ func (h *Handler) inspect(ctx context.Context, code vault.Code) (s joinState, er
 }
 
 // hasJoined reports whether a spent join code has an account that is not erased.
-func hasJoined(r kv.Reader, code vault.Code) bool {
+func hasJoined(r kv.Reader, code codestore.Code) bool {
 	if code.Invited {
 		return gateway.Known(r, code.Joined) == nil
 	}
@@ -89,11 +90,11 @@ func (h *Handler) movableUntil(ctx context.Context, wearer fact.WearerID) (fact.
 	if err := h.Vault.CatchUp(ctx); err != nil {
 		return 0, rpcerr.FromVault(err)
 	}
-	joined, now := h.Vault.MovableSince(wearer), h.Now()
-	recovers := func(c vault.Code) bool {
-		return c.Kind == vault.CodeRecovery || c.Kind == vault.CodePair && !c.IsMove()
+	joined, now := accountmove.MovableSince(h.Vault, wearer), h.Now()
+	recovers := func(c codestore.Code) bool {
+		return c.Kind == codestore.CodeRecovery || c.Kind == codestore.CodePair && !c.IsMove()
 	}
-	if joined == 0 || now >= joined.Add(Window) || slices.ContainsFunc(h.Vault.Codes(wearer), recovers) {
+	if joined == 0 || now >= joined.Add(Window) || slices.ContainsFunc(codestore.Of(h.Vault, wearer), recovers) {
 		return 0, nil
 	}
 	var pins []gateway.FoundPin

@@ -13,6 +13,7 @@ import (
 	"pinfold/internal/security/access"
 	"pinfold/internal/serve"
 	"pinfold/internal/vault"
+	"pinfold/internal/vault/codestore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/services/gateway/internal/auth"
 	"pinfold/services/gateway/internal/commit"
@@ -65,13 +66,13 @@ func (h *Handler) MoveAccount(ctx context.Context, req *gatewayv1.MoveAccountReq
 	if err != nil {
 		return nil, err
 	}
-	known := h.Vault.KnowsCode(text)
+	known := codestore.Knows(h.Vault, text)
 	if known {
-		c, err := h.Vault.FindCode(ctx, text)
+		c, err := codestore.Find(ctx, h.Vault, text)
 		if errors.Is(err, vault.ErrRetry) {
 			return nil, rpcerr.FromVault(err)
 		}
-		if err == nil && c.IsMove() && c.Wearer == invitation.Joined && c.Use != (vault.Use{}) { // repeated after the redemption
+		if err == nil && c.IsMove() && c.Wearer == invitation.Joined && c.Use != (codestore.Use{}) { // repeated after the redemption
 			return &gatewayv1.MoveAccountResponse{}, nil
 		}
 	}
@@ -83,10 +84,10 @@ func (h *Handler) MoveAccount(ctx context.Context, req *gatewayv1.MoveAccountReq
 		return nil, serve.Errorf(codes.ResourceExhausted, gatewayv1.Reason_REASON_RATE_LIMITED,
 			"new_code: this account already has %d move codes: redeem one of them, or ask the help desk", MaxCodes)
 	}
-	err = h.Vault.StoreCode(ctx, text, vault.Code{
-		Kind: vault.CodePair, Wearer: invitation.Joined, Operator: invitation.Operator, Made: now, Ends: state.movableUntil,
-		Move: vault.Move{Epoch: h.Vault.Epoch}, Token: invitation.Token, Single: invitation.Single,
-	}, vault.Use{})
+	err = codestore.Store(ctx, h.Vault, text, codestore.Code{
+		Kind: codestore.CodePair, Wearer: invitation.Joined, Operator: invitation.Operator, Made: now, Ends: state.movableUntil,
+		Move: codestore.Move{Epoch: h.Vault.Epoch}, Token: invitation.Token, Single: invitation.Single,
+	}, codestore.Use{})
 	if errors.Is(err, vault.ErrOther) || errors.Is(err, vault.ErrEnded) {
 		return nil, serve.Malformed("new_code", errors.New("already used: generate a new one from 80 random bits"))
 	}
@@ -94,7 +95,7 @@ func (h *Handler) MoveAccount(ctx context.Context, req *gatewayv1.MoveAccountReq
 }
 
 func (h *Handler) countCodes(wearer fact.WearerID) (n int) {
-	for _, c := range h.Vault.Codes(wearer) {
+	for _, c := range codestore.Of(h.Vault, wearer) {
 		if c.IsMove() {
 			n++
 		}

@@ -11,6 +11,8 @@ import (
 	"pinfold/internal/domain/roster"
 	"pinfold/internal/serve"
 	"pinfold/internal/vault"
+	"pinfold/internal/vault/accountmove"
+	"pinfold/internal/vault/codestore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/services/gateway"
 	"pinfold/services/gateway/internal/pinorigin"
@@ -23,7 +25,7 @@ import (
 func errNotMovable() error { return joinState{joined: true}.refusal(0) }
 
 // Check returns an error unless the move code may move its account to the pin now, or has done so. The roster must be up to date.
-func (h *Handler) Check(ctx context.Context, code vault.Code, to fact.PinID) error {
+func (h *Handler) Check(ctx context.Context, code codestore.Code, to fact.PinID) error {
 	until, err := h.movableUntil(ctx, code.Wearer)
 	if err != nil {
 		return err
@@ -66,7 +68,7 @@ func errRegistered() error {
 
 // Commit clears the card, then pairs the new pin and retires the first one in one batch. enrol returns the new pin's facts, or none if
 // it is paired. The card goes first because a paired pin can make friends without a session.
-func (h *Handler) Commit(ctx context.Context, code vault.Code, by fact.SessionID, enrol func(kv.Reader) ([]fact.Fact, error)) (fact.Seq, error) {
+func (h *Handler) Commit(ctx context.Context, code codestore.Code, by fact.SessionID, enrol func(kv.Reader) ([]fact.Fact, error)) (fact.Seq, error) {
 	decide := func(r kv.Reader) ([]fact.Fact, error) {
 		facts, err := enrol(r)
 		switch pins := gateway.PinsOf(r, code.Wearer); {
@@ -85,7 +87,7 @@ func (h *Handler) Commit(ctx context.Context, code vault.Code, by fact.SessionID
 	if err := h.Barrier.Check(ctx, func(r kv.Reader) (err error) { planned, err = decide(r); return err }); err != nil {
 		return 0, err
 	}
-	if err := h.Vault.ClearCardForMove(ctx, code.Wearer); err != nil {
+	if err := accountmove.ClearCard(ctx, h.Vault, code.Wearer); err != nil {
 		return 0, rpcerr.FromCode(err)
 	}
 	for _, f := range planned {
@@ -114,7 +116,7 @@ func (h *Handler) Finish(ctx context.Context, wearer fact.WearerID, pin fact.Pin
 	if origin, err := h.Origins.Find(ctx, pins[1]); err != nil || !origin.Moved() {
 		return err
 	}
-	return rpcerr.FromVault(h.Vault.FinishMove(ctx, wearer, pin, h.Now()))
+	return rpcerr.FromVault(accountmove.Finish(ctx, h.Vault, wearer, pin, h.Now()))
 }
 
 // ExplainRetired is like rpcerr.FromRefusal, but adds the metadata moved if a move has retired the pin.

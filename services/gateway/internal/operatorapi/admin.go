@@ -19,6 +19,8 @@ import (
 	"pinfold/internal/serve/gate"
 	"pinfold/internal/storage/eventlog"
 	"pinfold/internal/storage/view"
+	"pinfold/internal/vault/cardstore"
+	"pinfold/internal/vault/sessionstore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	logv1 "pinfold/proto/pinfold/log/v1"
 	rewardsv1 "pinfold/proto/pinfold/rewards/v1"
@@ -79,11 +81,11 @@ func (h *Handler) EndSessions(ctx context.Context, req *gatewayv1.EndSessionsReq
 	ended := map[fact.SessionID]bool{}
 	for before := -1; before < len(ended); { // ending one brings those that were opened elsewhere just now
 		before = len(ended)
-		for _, s := range v.Sessions(wearer) {
+		for _, s := range sessionstore.Of(v, wearer) {
 			if ended[s.ID] {
 				continue
 			}
-			if err := v.EndSession(ctx, s.ID, h.Now()); err != nil {
+			if err := sessionstore.End(ctx, v, s.ID, h.Now()); err != nil {
 				return nil, rpcerr.FromVault(err)
 			}
 			ended[s.ID] = true
@@ -120,13 +122,14 @@ func (h *Handler) FinishGames(ctx context.Context, _ *gatewayv1.FinishGamesReque
 	defer end()
 	defer context.AfterFunc(h.Hub.Context(), end)()
 	v := h.Vault
-	sessions, cards, err := v.Clear(ctx, now)
+	removed, err := v.Clear(ctx, now)
 	if err == nil {
-		_, err = v.Turn(ctx)
+		_, err = v.Rotate(ctx)
 	}
 	if err != nil {
 		return nil, rpcerr.FromVault(err)
 	}
+	sessions, cards := removed[sessionstore.Prefix], removed[cardstore.Prefix]
 	h.Logger.Info("an operator finished the Games", "operator", orderOf(ctx).Operator, "sessions", sessions, "cards", cards)
 	return gatewayv1.FinishGamesResponse_builder{Sessions: uint32(sessions), Cards: uint32(cards)}.Build(), nil
 }

@@ -17,6 +17,7 @@ import (
 	"pinfold/internal/storage/eventlog"
 	"pinfold/internal/storage/fold"
 	"pinfold/internal/vault"
+	"pinfold/internal/vault/codestore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	rewardsv1 "pinfold/proto/pinfold/rewards/v1"
 	"pinfold/services/gateway"
@@ -99,7 +100,7 @@ const (
 
 // MakePinCode implements OperatorService.
 func (h *Handler) MakePinCode(ctx context.Context, req *gatewayv1.MakePinCodeRequest) (*gatewayv1.MakePinCodeResponse, error) {
-	text, ends, err := h.makeCode(ctx, vault.Code{Kind: vault.CodeGuest}, req.GetLastsS(), PinCodeLife, longestPinCode)
+	text, ends, err := h.makeCode(ctx, codestore.Code{Kind: codestore.CodeGuest}, req.GetLastsS(), PinCodeLife, longestPinCode)
 	if err != nil {
 		return nil, err
 	}
@@ -115,7 +116,7 @@ func (h *Handler) MakePairingCode(ctx context.Context, req *gatewayv1.MakePairin
 	if err := h.Barrier.Check(ctx, func(r kv.Reader) error { return gateway.Known(r, wearer) }); err != nil {
 		return nil, rpcerr.FromRefusal(err)
 	}
-	text, ends, err := h.makeCode(ctx, vault.Code{Kind: vault.CodePair, Wearer: wearer}, req.GetLastsS(), pairingCodeLife, longestPairingCode)
+	text, ends, err := h.makeCode(ctx, codestore.Code{Kind: codestore.CodePair, Wearer: wearer}, req.GetLastsS(), pairingCodeLife, longestPairingCode)
 	if err != nil {
 		return nil, err
 	}
@@ -123,7 +124,7 @@ func (h *Handler) MakePairingCode(ctx context.Context, req *gatewayv1.MakePairin
 }
 
 // makeCode makes a one-time code in the name of the calling operator. It lasts for so many seconds, 0 = as long as usual.
-func (h *Handler) makeCode(ctx context.Context, c vault.Code, seconds int64, usual, longest time.Duration) (text string, ends fact.UnixMilli, err error) {
+func (h *Handler) makeCode(ctx context.Context, c codestore.Code, seconds int64, usual, longest time.Duration) (text string, ends fact.UnixMilli, err error) {
 	if seconds < 0 || seconds > int64(longest/time.Second) {
 		return "", 0, serve.Malformed("lasts_s", fmt.Errorf("%d: want 0 to %d", seconds, int64(longest/time.Second)))
 	}
@@ -132,9 +133,9 @@ func (h *Handler) makeCode(ctx context.Context, c vault.Code, seconds int64, usu
 		lasts = usual
 	}
 	operator := gate.CallerOf(ctx).Operator
-	c.Operator, c.Token, c.Made = operator.Name, vault.TokenOf(operator), h.Now()
+	c.Operator, c.Token, c.Made = operator.Name, codestore.TokenOf(operator), h.Now()
 	c.Ends = c.Made.Add(lasts)
-	if text, err = h.Vault.MakeCode(ctx, c); err != nil {
+	if text, err = codestore.Create(ctx, h.Vault, c); err != nil {
 		return "", 0, rpcerr.FromVault(err)
 	}
 	return text, c.Ends, nil

@@ -7,6 +7,8 @@ import (
 	"pinfold/internal/serve/gate"
 	"pinfold/internal/social/card"
 	"pinfold/internal/vault"
+	"pinfold/internal/vault/cardstore"
+	"pinfold/internal/vault/restrictionstore"
 	cardv1 "pinfold/proto/pinfold/card/v1"
 	rewardsv1 "pinfold/proto/pinfold/rewards/v1"
 	stepsv1 "pinfold/proto/pinfold/steps/v1"
@@ -94,7 +96,7 @@ func nameAll[P place](ctx context.Context, h *Handler, places []P, clearNumber f
 // listed returns what the wearer shows to everyone, and whether leaderboards may name them.
 func (h *Handler) listed(w fact.WearerID, ready bool) (s *cardv1.Shown, listed bool) {
 	if !ready {
-		return nil, !h.Vault.HasCard(w) && h.Vault.Restriction(w) == vault.Unrestricted
+		return nil, !cardstore.Has(h.Vault, w) && restrictionstore.Get(h.Vault, w) == vault.Unrestricted
 	}
 	listed = true
 	s, err := cardapi.Shown(h.Vault, w, func(c *cardv1.Card) *cardv1.Shown {

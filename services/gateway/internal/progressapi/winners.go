@@ -10,6 +10,9 @@ import (
 	"pinfold/internal/serve/gate"
 	"pinfold/internal/social/card"
 	"pinfold/internal/vault"
+	"pinfold/internal/vault/cardstore"
+	"pinfold/internal/vault/invitationstore"
+	"pinfold/internal/vault/restrictionstore"
 	"pinfold/services/gateway/internal/cardapi"
 	"pinfold/services/gateway/internal/invitationapi"
 )
@@ -26,15 +29,15 @@ func nameForDesk[P place](ctx context.Context, v *vault.Vault, places []P) {
 		if err != nil {
 			continue
 		}
-		restricted := v.Restriction(w) != vault.Unrestricted
+		restricted := restrictionstore.Get(v, w) != vault.Unrestricted
 		p.SetRestricted(restricted)
 		if p.SetUnreadable(true); !ready {
 			continue
 		}
-		if invitation, err := v.InvitationOf(w); err == nil {
+		if invitation, err := invitationstore.Of(v, w); err == nil {
 			p.SetInvitationName(invitationapi.AttendeeOf(invitation).GetName())
 		}
-		stored, storedErr := v.Card(w)
+		stored, storedErr := cardstore.Get(v, w)
 		own, err := cardapi.Unmoderated(v, w)
 		// A restore may have undone the wearer's choice, until their app stores the card again.
 		if errors.Join(storedErr, err) != nil || stored.Hidden || own == nil && cardapi.MayBeGhost(v, own) {

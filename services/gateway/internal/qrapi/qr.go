@@ -14,6 +14,8 @@ import (
 	"pinfold/internal/storage/fold"
 	"pinfold/internal/storage/view"
 	"pinfold/internal/vault"
+	"pinfold/internal/vault/badgestore"
+	"pinfold/internal/vault/restrictionstore"
 	cardv1 "pinfold/proto/pinfold/card/v1"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	tapv1 "pinfold/proto/pinfold/tap/v1"
@@ -139,9 +141,9 @@ func (h *Handler) list(ctx context.Context, req *gatewayv1.ListTapRequestsReques
 		return nil, err
 	}
 	b.Seq, b.NextPageToken = list.GetSeq(), list.GetNextPageToken()
-	var badges []vault.Badge
+	var badges []badgestore.Badge
 	if cards && len(list.GetRequests()) > 0 {
-		badges = h.Vault.Badges(gate.CallerOf(ctx).Token.Wearer)
+		badges = badgestore.Of(h.Vault, gate.CallerOf(ctx).Token.Wearer)
 	}
 	for _, r := range list.GetRequests() {
 		author, err := fact.ParseWearerID(r.GetWearer())
@@ -177,12 +179,12 @@ func (h *Handler) restriction(w fact.WearerID) vault.Restriction {
 	if h.Vault == nil {
 		return vault.Unrestricted
 	}
-	return h.Vault.Restriction(w)
+	return restrictionstore.Get(h.Vault, w)
 }
 
 // FromBadge reports whether the author of a request got its peer nonce by resolving one of the badges.
-func FromBadge(badges []vault.Badge, author fact.WearerID, peerNonce []byte) bool {
-	return slices.ContainsFunc(badges, func(b vault.Badge) bool {
+func FromBadge(badges []badgestore.Badge, author fact.WearerID, peerNonce []byte) bool {
+	return slices.ContainsFunc(badges, func(b badgestore.Badge) bool {
 		want := b.Nonce(author)
 		return subtle.ConstantTimeCompare(want[:], peerNonce) == 1
 	})

@@ -15,6 +15,7 @@ import (
 	"pinfold/internal/social/card"
 	"pinfold/internal/storage/eventlog"
 	"pinfold/internal/vault"
+	"pinfold/internal/vault/invitationstore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	stepsv1 "pinfold/proto/pinfold/steps/v1"
 	"pinfold/services/gateway/internal/cardapi"
@@ -120,7 +121,7 @@ func (h *Handler) finish(fold *report.Fold, withoutNames bool) (*report.Report, 
 	if err := h.Vault.Ready(); err != nil {
 		return nil, err
 	}
-	invited, joined, err := h.Vault.InvitationCounts()
+	invited, joined, err := invitationstore.Counts(h.Vault)
 	if err != nil {
 		return nil, err
 	}

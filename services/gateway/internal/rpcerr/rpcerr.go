@@ -12,6 +12,8 @@ import (
 	"pinfold/internal/serve"
 	"pinfold/internal/storage/eventlog"
 	"pinfold/internal/vault"
+	"pinfold/internal/vault/codestore"
+	"pinfold/internal/vault/sessionstore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/services/gateway"
 )
@@ -49,10 +51,10 @@ func FromVault(err error) error {
 		return serve.Errorf(codes.FailedPrecondition, gatewayv1.Reason_REASON_SESSION_ENDED, "session: ended: open a new session with a pin")
 	case errors.Is(err, vault.ErrOther):
 		return serve.Errorf(codes.PermissionDenied, gatewayv1.Reason_REASON_NOT_ALLOWED, "session: already opened by another app")
-	case errors.Is(err, vault.ErrReplayed):
+	case errors.Is(err, sessionstore.ErrReplayed):
 		return serve.Errorf(codes.FailedPrecondition, gatewayv1.Reason_REASON_STALE, "renewal: already used: sign a new renewal")
-	case errors.Is(err, vault.ErrTooOften):
-		return serve.Errorf(codes.ResourceExhausted, gatewayv1.Reason_REASON_RATE_LIMITED, "renewal: %v", vault.ErrTooOften)
+	case errors.Is(err, sessionstore.ErrTooOften):
+		return serve.Errorf(codes.ResourceExhausted, gatewayv1.Reason_REASON_RATE_LIMITED, "renewal: %v", sessionstore.ErrTooOften)
 	case errors.Is(err, vault.ErrRetry):
 		return Unavailable(err)
 	}
@@ -61,11 +63,11 @@ func FromVault(err error) error {
 
 // FromCode converts an error from a vault operation on a one-time code.
 func FromCode(err error) error {
-	if errors.Is(err, vault.ErrCancelled) {
+	if errors.Is(err, codestore.ErrCancelled) {
 		return serve.Errorf(codes.FailedPrecondition, gatewayv1.Reason_REASON_INVITATION_CANCELLED,
 			"code: this invitation is cancelled: if the ticket is valid, ask the organiser or the help desk")
 	}
-	for _, spent := range []error{vault.ErrEnded, vault.ErrOther, vault.ErrExpired, vault.ErrNoCode, vault.ErrNone, vault.ErrNotThere} {
+	for _, spent := range []error{vault.ErrEnded, vault.ErrOther, codestore.ErrExpired, codestore.ErrNoCode, vault.ErrNone, vault.ErrNotThere} {
 		if errors.Is(err, spent) {
 			return serve.Errorf(codes.FailedPrecondition, gatewayv1.Reason_REASON_CODE_SPENT,
 				"code: unknown, already used or expired: ask for a new code")

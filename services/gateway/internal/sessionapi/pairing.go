@@ -14,6 +14,9 @@ import (
 	"pinfold/internal/serve"
 	"pinfold/internal/serve/gate"
 	"pinfold/internal/vault"
+	"pinfold/internal/vault/actstore"
+	"pinfold/internal/vault/codestore"
+	"pinfold/internal/vault/sessionstore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/services/gateway"
 	"pinfold/services/gateway/internal/auth"
@@ -39,7 +42,7 @@ func (h *Handler) BeginPairing(ctx context.Context, req *gatewayv1.BeginPairingR
 	case withSession && req.GetCode() != "":
 		return nil, serve.Malformed("code", errors.New("not allowed in a request that has a session"))
 	case withSession:
-		action := auth.Action{Act: access.PairAnother, Kind: vault.ActPair, Text: pin.String(), Target: pin[:]}
+		action := auth.Action{Act: access.PairAnother, Kind: actstore.ActPair, Text: pin.String(), Target: pin[:]}
 		err = h.Auth.Consent(ctx, action, req.GetConsent())
 	case req.GetCode() != "":
 		wearer, err = h.wearerOfCode(ctx, req.GetCode(), pin, app)
@@ -57,7 +60,7 @@ func (h *Handler) BeginPairing(ctx context.Context, req *gatewayv1.BeginPairingR
 // wearerOfCode uses a code up for this pin and this app, and returns whom it is for.
 func (h *Handler) wearerOfCode(ctx context.Context, code string, pin fact.PinID, app access.AppKey) (fact.WearerID, error) {
 	by := app.Thumbprint()
-	c, err := h.Codes.Spend(ctx, code, vault.CodePair, vault.Spender{Use: auth.CodeUse(pin[:], by[:]), Pin: pin})
+	c, err := h.Codes.Spend(ctx, code, codestore.CodePair, codestore.Spender{Use: auth.CodeUse(pin[:], by[:]), Pin: pin})
 	if err != nil {
 		return fact.WearerID{}, err
 	}
@@ -91,7 +94,7 @@ func (h *Handler) PairPin(ctx context.Context, req *gatewayv1.ProveRequest) (*ga
 		return nil, err
 	}
 	if one.AskedBy != (fact.PinID{}) {
-		switch _, err := h.Vault.Find(ctx, one.Asker); {
+		switch _, err := sessionstore.Find(ctx, h.Vault, one.Asker); {
 		case errors.Is(err, vault.ErrEnded), errors.Is(err, vault.ErrNone):
 			return nil, serve.Errorf(codes.FailedPrecondition, gatewayv1.Reason_REASON_CHALLENGE_EXPIRED, "ticket: the session that requested it has ended")
 		case err != nil:
@@ -133,7 +136,7 @@ func ParsePublicKey(key []byte) (fact.PublicKey, error) {
 // CheckGuestPins returns an error if the roster already has limit software pins (--guest-pins). Pins that invitations created
 // do not count.
 func CheckGuestPins(r kv.Reader, v *vault.Vault, limit int) error {
-	if limit > 0 && gateway.SoftwarePins(r) < uint64(limit+v.SpentInvitationCodes()) {
+	if limit > 0 && gateway.SoftwarePins(r) < uint64(limit+codestore.SpentInvitationCodes(v)) {
 		return nil
 	}
 	return serve.Errorf(codes.ResourceExhausted, gatewayv1.Reason_REASON_TOO_MANY_PINS,
@@ -157,7 +160,7 @@ func (h *Handler) RegisterSoftwarePin(ctx context.Context, req *gatewayv1.Regist
 	if err := h.Barrier.Check(ctx, func(r kv.Reader) error { _, err := register(r); return err }); err != nil {
 		return nil, rpcerr.FromRefusal(err)
 	}
-	code, err := h.Codes.Spend(ctx, req.GetCode(), vault.CodeGuest, vault.Spender{Use: auth.CodeUse(key[:]), Pin: key.PinID()})
+	code, err := h.Codes.Spend(ctx, req.GetCode(), codestore.CodeGuest, codestore.Spender{Use: auth.CodeUse(key[:]), Pin: key.PinID()})
 	if err != nil {
 		return nil, err
 	}

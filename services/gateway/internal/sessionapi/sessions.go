@@ -13,6 +13,8 @@ import (
 	"pinfold/internal/serve"
 	"pinfold/internal/serve/gate"
 	"pinfold/internal/vault"
+	"pinfold/internal/vault/actstore"
+	"pinfold/internal/vault/sessionstore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/services/gateway"
 	"pinfold/services/gateway/internal/auth"
@@ -91,7 +93,7 @@ func (h *Handler) RenewSession(ctx context.Context, req *gatewayv1.RenewSessionR
 	now := h.Now()
 	var failed error // to find the session
 	renewal, err := access.ReadRenewal(req.GetRenewal(), h.Games, h.Epoch, h.Auth.Time(), func(id fact.SessionID) (access.Thumbprint, error) {
-		s, err := h.Vault.Find(ctx, id)
+		s, err := sessionstore.Find(ctx, h.Vault, id)
 		failed = err
 		return s.Thumbprint, err
 	})
@@ -106,7 +108,7 @@ func (h *Handler) RenewSession(ctx context.Context, req *gatewayv1.RenewSessionR
 	if err != nil {
 		return nil, h.Auth.SignedError("renewal", err)
 	}
-	s, err := h.Vault.Renew(ctx, renewal.Session, renewal.Random, now)
+	s, err := sessionstore.Renew(ctx, h.Vault, renewal.Session, renewal.Random, now)
 	if err != nil {
 		return nil, rpcerr.FromVault(err)
 	}
@@ -137,12 +139,12 @@ func (h *Handler) EndSession(ctx context.Context, req *gatewayv1.EndSessionReque
 		case !own:
 			return nil, serve.Errorf(codes.PermissionDenied, gatewayv1.Reason_REASON_NOT_ALLOWED, "session %v: not one of the wearer's sessions", id)
 		}
-		action := auth.Action{Act: access.EndSession, Kind: vault.ActEndSession, Text: text, Target: id[:]}
+		action := auth.Action{Act: access.EndSession, Kind: actstore.ActEndSession, Text: text, Target: id[:]}
 		if err := h.Auth.Consent(ctx, action, req.GetConsent()); err != nil {
 			return nil, err
 		}
 	}
-	if err := h.Vault.EndSession(ctx, id, h.Now()); err != nil {
+	if err := sessionstore.End(ctx, h.Vault, id, h.Now()); err != nil {
 		return nil, rpcerr.FromVault(err)
 	}
 	return &gatewayv1.EndSessionResponse{}, nil

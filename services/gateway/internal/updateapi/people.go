@@ -7,6 +7,8 @@ import (
 
 	"pinfold/internal/domain/fact"
 	"pinfold/internal/vault"
+	"pinfold/internal/vault/badgestore"
+	"pinfold/internal/vault/notestore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	tapv1 "pinfold/proto/pinfold/tap/v1"
 	"pinfold/services/gateway/internal/collectionapi"
@@ -47,7 +49,7 @@ func (r *reading) readRequests(ctx context.Context, ready bool) error {
 	if err != nil {
 		return err
 	}
-	var badges []vault.Badge
+	var badges []badgestore.Badge
 	if len(all) > 0 {
 		badges = r.readBadges()
 	}
@@ -78,8 +80,8 @@ func (r *reading) readRequests(ctx context.Context, ready bool) error {
 }
 
 // readBadges returns the subscriber's enabled badges. If they have changed, every request must be verified again.
-func (r *reading) readBadges() []vault.Badge {
-	badges := r.Vault.Badges(r.token.Wearer)
+func (r *reading) readBadges() []badgestore.Badge {
+	badges := badgestore.Of(r.Vault, r.token.Wearer)
 	var ids []byte
 	for _, b := range badges {
 		ids = append(ids, b.ID[:]...)
@@ -145,7 +147,7 @@ func readContacts[M item](r *reading, candidates []candidate[M], ready bool) ([]
 	contacts, event := make([]contact, len(candidates)), r.Brand.Event()
 	for i, c := range candidates {
 		profile, profileErr := collectionapi.ProfileOf(r.Vault, event, c.wearer)
-		note, noteErr := r.Vault.Note(r.token.Wearer, c.wearer)
+		note, noteErr := notestore.Get(r.Vault, r.token.Wearer, c.wearer)
 		if errors.Is(errors.Join(profileErr, noteErr), vault.ErrRetry) {
 			return nil, errNoVault
 		}

@@ -9,6 +9,7 @@ import (
 	"pinfold/internal/security/access"
 	"pinfold/internal/serve"
 	"pinfold/internal/vault"
+	"pinfold/internal/vault/restrictionstore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	stepsv1 "pinfold/proto/pinfold/steps/v1"
 	"pinfold/services/gateway/internal/moderationapi"
@@ -213,7 +214,7 @@ func (r *reading) account(ctx context.Context) error {
 		Blocked: blocked, Attendee: invitation.GetAttendee(), YoungUntilMs: int64(r.Auth.YoungUntil(r.token.Session)),
 		Badges: badges.GetBadges(),
 	}.Build()
-	if restriction := r.Vault.Restriction(r.token.Wearer); restriction != vault.Unrestricted {
+	if restriction := restrictionstore.Get(r.Vault, r.token.Wearer); restriction != vault.Unrestricted {
 		state.SetRestriction(moderationapi.RestrictionOf(restriction))
 	}
 	if r.differs("account", accountDigest(state)) {

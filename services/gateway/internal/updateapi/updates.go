@@ -22,6 +22,7 @@ import (
 	"pinfold/internal/serve/gate"
 	"pinfold/internal/storage/fold"
 	"pinfold/internal/vault"
+	"pinfold/internal/vault/sessionstore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/services/gateway/internal/accountapi"
 	"pinfold/services/gateway/internal/actionapi"
@@ -178,7 +179,7 @@ func (h *Handler) checkSession(t *access.Token) error {
 	switch lostPin, err := auth.CheckSession(h.Runner, *t); {
 	case err != nil:
 		return err
-	case h.Vault.HasEnded(t.Session):
+	case sessionstore.HasEnded(h.Vault, t.Session):
 		return serve.Errorf(codes.Unauthenticated, gatewayv1.Reason_REASON_SESSION_ENDED, "session: ended: open a new session with a pin")
 	case lostPin:
 		return serve.Errorf(codes.PermissionDenied, gatewayv1.Reason_REASON_SESSION_ENDED,

@@ -26,6 +26,7 @@ import (
 	"pinfold/internal/social/wall"
 	"pinfold/internal/storage/eventlog"
 	"pinfold/internal/vault"
+	"pinfold/internal/vault/cardstore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	stepsv1 "pinfold/proto/pinfold/steps/v1"
 	"pinfold/services/gateway/internal/cardapi"
@@ -404,7 +405,7 @@ func (s *showing) heed() {
 		s.newest = 0
 		return
 	}
-	cards, newest := s.Vault.Cards(s.newest)
+	cards, newest := cardstore.Revisions(s.Vault, s.newest)
 	if cards == nil {
 		return
 	}
@@ -463,7 +464,7 @@ func (h *Handler) ListConsents(_ context.Context, req *gatewayv1.ListConsentsReq
 	if err := h.Vault.Ready(); err != nil {
 		return nil, rpcerr.FromVault(err)
 	}
-	cards, _ := h.Vault.Cards(0)
+	cards, _ := cardstore.Revisions(h.Vault, 0)
 	compare := func(a, b fact.WearerID) int { return bytes.Compare(a[:], b[:]) }
 	var list []*gatewayv1.Consent
 	for _, w := range slices.SortedFunc(maps.Keys(cards), compare) {

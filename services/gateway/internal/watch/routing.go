@@ -3,6 +3,13 @@ package watch
 import (
 	"pinfold/internal/domain/fact"
 	"pinfold/internal/vault"
+	"pinfold/internal/vault/badgestore"
+	"pinfold/internal/vault/cardstore"
+	"pinfold/internal/vault/designstore"
+	"pinfold/internal/vault/invitationstore"
+	"pinfold/internal/vault/notestore"
+	"pinfold/internal/vault/restrictionstore"
+	"pinfold/internal/vault/sessionstore"
 )
 
 // factRead marks the topics that a fact may change. wearers are those whose face it may change.
@@ -67,27 +74,27 @@ func (u *Subscriptions) VaultChanged(c vault.Change) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	switch c.Kind {
-	case vault.CardChanged:
+	case cardstore.Changed:
 		u.byWearer.mark(c.Wearer, Card, 0)
 		u.markFollowers(c.Wearer, 0)
-	case vault.DesignChanged:
+	case designstore.Changed:
 		u.byWearer.mark(c.Wearer, Design, 0)
 		u.markFollowers(c.Wearer, 0)
-	case vault.BadgeChanged:
+	case badgestore.Changed:
 		u.byWearer.mark(c.Wearer, Account|heldRequests, 0)
-	case vault.InvitationChanged: // it has badges, and decides the team
+	case invitationstore.Changed: // it has badges, and decides the team
 		u.byWearer.mark(c.Wearer, Account|heldRequests, 0)
 		u.markFollowers(c.Wearer, 0)
-	case vault.RestrictionChanged:
+	case restrictionstore.Changed:
 		u.byWearer.mark(c.Wearer, Account|heldRequests, 0)
 		u.withdrew(c.Wearer, 0)
-	case vault.SuspensionLifted: // no stream follows the author of a hidden request
+	case restrictionstore.SuspensionLifted: // no stream follows the author of a hidden request
 		u.markAll(Requests, 0)
-	case vault.NoteChanged:
+	case notestore.Changed:
 		for _, s := range u.byWearer[c.Wearer] {
 			s.markPerson(c.About, 0)
 		}
-	case vault.SessionUsed:
+	case sessionstore.Used:
 		for _, s := range u.byWearer[c.Wearer] {
 			if s.token.Session != c.Session {
 				s.mark(Account, 0)

@@ -6,6 +6,10 @@ import (
 	"pinfold/internal/domain/fact"
 	"pinfold/internal/security/access"
 	"pinfold/internal/vault"
+	"pinfold/internal/vault/badgestore"
+	"pinfold/internal/vault/cardstore"
+	"pinfold/internal/vault/designstore"
+	"pinfold/internal/vault/sessionstore"
 )
 
 // TestRouting checks that a change marks only the affected topics of the affected streams.
@@ -46,20 +50,20 @@ func TestRouting(t *testing.T) {
 	check("a retired author", Friends|Requests, Requests, 0)
 	u.requestRead(fact.PinID{3}, 1)
 	check("a request", 0, 0, Requests)
-	u.VaultChanged(vault.Change{Kind: vault.CardChanged, Wearer: author})
+	u.VaultChanged(vault.Change{Kind: cardstore.Changed, Wearer: author})
 	check("a card", Friends|Requests, 0, 0)
-	u.VaultChanged(vault.Change{Kind: vault.DesignChanged, Wearer: third})
-	u.VaultChanged(vault.Change{Kind: vault.DesignChanged, Wearer: author})
+	u.VaultChanged(vault.Change{Kind: designstore.Changed, Wearer: third})
+	u.VaultChanged(vault.Change{Kind: designstore.Changed, Wearer: author})
 	check("two designs", Friends|Requests, 0, Design)
-	u.VaultChanged(vault.Change{Kind: vault.BadgeChanged, Wearer: first})
-	u.VaultChanged(vault.Change{Kind: vault.BadgeChanged, Wearer: third})
+	u.VaultChanged(vault.Change{Kind: badgestore.Changed, Wearer: first})
+	u.VaultChanged(vault.Change{Kind: badgestore.Changed, Wearer: third})
 	check("two badges", Account|Requests, 0, Account)
 	u.TeamsChanged()
 	check("the teams", Friends, Friends, Friends)
 	if !streams[2].TakePeople().Has(author) || streams[2].TakePeople().Has(author) {
 		t.Error("a change of teams must mark every friend once")
 	}
-	u.VaultChanged(vault.Change{Kind: vault.SessionUsed, Wearer: first, Session: fact.SessionID{1}})
+	u.VaultChanged(vault.Change{Kind: sessionstore.Used, Wearer: first, Session: fact.SessionID{1}})
 	check("the stream's own renewal", 0, 0, 0)
 
 	streams[0].Unfollow(author)

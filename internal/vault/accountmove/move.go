@@ -1,0 +1,137 @@
+// Package accountmove does the vault's part of moving a new account to another browser with its invitation. It has no records of its own:
+// a move is a one-time code, and finishing it clears what the first browser stored.
+package accountmove
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"google.golang.org/protobuf/proto"
+
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/vault"
+	"pinfold/internal/vault/badgestore"
+	"pinfold/internal/vault/cardstore"
+	"pinfold/internal/vault/codestore"
+	"pinfold/internal/vault/designstore"
+	"pinfold/internal/vault/invitationstore"
+)
+
+// MovableSince returns when the wearer joined, or 0 unless their invitation is still movable. Call CatchUp first.
+func MovableSince(v *vault.Vault, wearer fact.WearerID) fact.UnixMilli {
+	var key string
+	v.Read(func(view vault.View) { key = invitationstore.KeyOf(view, wearer) })
+	i, _, err := codestore.DecodeClaim(key, v.Get(key).Value)
+	if err != nil {
+		return 0
+	}
+	c, _, err := codestore.Decode(v.Get(i.CodeKey).Value)
+	if err != nil || !c.Movable || c.Revoked {
+		return 0
+	}
+	if denied, _ := codestore.Denials(v).Check(c.IssuedBy()); denied { // a lost device may still have the links that it imported
+		return 0
+	}
+	return i.Claimed
+}
+
+// Moved returns the pin to which the wearer's account has moved, and when. Both are zero if no move has finished.
+func Moved(v *vault.Vault, wearer fact.WearerID) (to fact.PinID, at fact.UnixMilli) {
+	for _, c := range codestore.Of(v, wearer) {
+		if c.Move.Finished != 0 {
+			return c.Spender, c.Move.Finished
+		}
+	}
+	return to, 0
+}
+
+// ClearCard empties the wearer's card and design, unless a move has finished. It never clears what the new pin wrote: that pin has
+// no session until the move finishes, and the record's version is read before that is checked.
+func ClearCard(ctx context.Context, v *vault.Vault, wearer fact.WearerID) error {
+	if design := designstore.Key(wearer); v.Get(design).Exists() {
+		if err := clearForMove(ctx, v, wearer, design); err != nil {
+			return err
+		}
+	}
+	return clearForMove(ctx, v, wearer, cardstore.Key(wearer))
+}
+
+func clearForMove(ctx context.Context, v *vault.Vault, wearer fact.WearerID, key string) error {
+	for range vault.Tries {
+		stored, err := vault.DecodeEncrypted(v.Get(key).Value)
+		if _, finished := Moved(v, wearer); err != nil || finished != 0 {
+			return err
+		}
+		if _, err := v.PutEncrypted(ctx, vault.EncryptedWrite{Key: key, Replaces: stored.GetVersion()}); !errors.As(err, new(*vault.StaleError)) {
+			return err
+		}
+	}
+	return fmt.Errorf("%w: clear %s: too many write conflicts", vault.ErrRetry, key)
+}
+
+// disableBadgesForMove disables the badges that the first browser may have created or claimed, unless a move has finished. As in
+// ClearCardForMove, it reads the badges before it checks that.
+func disableBadgesForMove(ctx context.Context, v *vault.Vault, wearer fact.WearerID, at fact.UnixMilli) error {
+	badges := badgestore.Of(v, wearer)
+	if _, finished := Moved(v, wearer); finished != 0 {
+		return nil
+	}
+	for _, b := range badges {
+		if b.Invitation != (vault.InvitationID{}) {
+			continue
+		}
+		if err := badgestore.Disable(ctx, v, b.ID, wearer, at); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// Finish completes a move that is in the log. It is idempotent, and must succeed before the pin gets a session. It clears the card,
+// disables the first browser's badges, and revokes the other move codes so that the loser of a race cannot win it after a restore.
+func Finish(ctx context.Context, v *vault.Vault, wearer fact.WearerID, to fact.PinID, at fact.UnixMilli) error {
+	if _, finished := Moved(v, wearer); finished != 0 {
+		return nil
+	}
+	if err := v.CatchUp(ctx); err != nil {
+		return err
+	}
+	key, found := moveCodeSpentBy(v, wearer, to)
+	if !found { // a restore without the withdrawals list has lost it, so nothing shows who wrote the card
+		if cardstore.Has(v, wearer) {
+			return fmt.Errorf("vault: move code: %w", vault.ErrEnded)
+		}
+		return nil
+	}
+	if err := codestore.Revoke(ctx, v, wearer, at, func(c codestore.Code, _ uint64) bool { return c.IsMove() && c.Spender != to }); err != nil {
+		return err
+	}
+	if err := ClearCard(ctx, v, wearer); err != nil {
+		return err
+	}
+	if err := disableBadgesForMove(ctx, v, wearer, at); err != nil {
+		return err
+	}
+	revision, err := v.Update(ctx, key, func(value []byte) ([]byte, error) {
+		c, r, err := codestore.Decode(value)
+		if err != nil || c.Move.Finished != 0 {
+			return nil, err
+		}
+		r.GetMove().SetFinished(int64(at))
+		return proto.Marshal(r)
+	})
+	if err != nil {
+		return err
+	}
+	return v.Await(ctx, revision)
+}
+
+func moveCodeSpentBy(v *vault.Vault, wearer fact.WearerID, pin fact.PinID) (key string, found bool) {
+	for key, e := range v.Of(wearer, codestore.Prefix) {
+		if c, _, err := codestore.Decode(e.Value); err == nil && c.IsMove() && c.Spender == pin {
+			return key, true
+		}
+	}
+	return "", false
+}

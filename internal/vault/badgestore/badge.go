@@ -1,0 +1,215 @@
+// Package badgestore stores printed badges and NFC tags in the vault, as the records badge.<id>. The records are not encrypted, so printed
+// badges still work after a restore without the vault key.
+//
+// A badge that was printed for an invitation names only the invitation, so joining writes no badge. It gets a wearer of its own if the
+// invitation is later revoked or lost. A disabled badge keeps its record. Erasure and the end of the Games leave a tombstone.
+package badgestore
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"crypto/hmac"
+	"crypto/rand"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"slices"
+
+	"google.golang.org/protobuf/proto"
+
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/social/badge"
+	"pinfold/internal/vault"
+	"pinfold/internal/vault/codestore"
+	"pinfold/internal/vault/invitationstore"
+	vaultv1 "pinfold/proto/pinfold/vault/v1"
+)
+
+// Prefix starts the key of a badge.
+const Prefix = "badge."
+
+// Changed means that one of a wearer's badges was created, claimed, disabled or removed.
+const Changed vault.ChangeKind = "badge"
+
+// Kind registers badges with the vault. It must come after [invitationstore.Kind].
+var Kind = &vault.Kind{
+	Name:    "badges",
+	Prefix:  Prefix,
+	Owner:   ownerOf,
+	Changes: vault.Reports(Changed),
+	Backup:  vault.BackupRules{Tombstones: true},
+	Restore: vault.RestoreRules{All: restore},
+	Clear: vault.ClearRules{Withdrawal: func(key string) (vault.Withdrawal, bool) {
+		w := vault.Withdrawal{Kind: vault.BadgeRemoved}
+		err := vault.ParseKey(w.Badge[:], key, Prefix)
+		return w, err == nil
+	}},
+}
+
+// ownerOf returns the badge's own wearer, and its invitation as the parent.
+func ownerOf(key string, value []byte) (o vault.Owner) {
+	b, err := decodeBadge(key, value)
+	if err != nil {
+		return o
+	}
+	if o.Wearer = b.Wearer; b.Invitation != (vault.InvitationID{}) {
+		o.Parent = codestore.InvitationKey(b.Invitation)
+	}
+	return o
+}
+
+// Badge is an enabled badge.
+type Badge struct {
+	ID         badge.ID
+	Invitation vault.InvitationID // for which it was printed, if any
+	// Wearer is the owner, directly or through the invitation. The log may not know the wearer: see Invitation.Wearer.
+	Wearer fact.WearerID
+	Made   fact.UnixMilli // when it was created or claimed
+
+	secret [16]byte
+}
+
+// Blank reports whether the badge can be claimed.
+func (b Badge) Blank() bool {
+	return b.Invitation == vault.InvitationID{} && b.Wearer == fact.WearerID{}
+}
+
+// Nonce returns the peer nonce with which the scanner asks the badge's owner for a friendship. It changes only if a restore has to
+// recreate the badge.
+func (b Badge) Nonce(scanner fact.WearerID) fact.Nonce {
+	mac := hmac.New(sha256.New, b.secret[:])
+	mac.Write(b.ID[:])
+	mac.Write(scanner[:])
+	return fact.Nonce(mac.Sum(nil))
+}
+
+// storedBadge is a badge's record. Its Wearer is zero if the invitation names the owner.
+type storedBadge struct {
+	Badge
+	disabled bool
+	record   *vaultv1.Badge // keeps the fields of newer releases
+}
+
+func Key(id badge.ID) string { return Prefix + id.String() }
+
+func newBadge(id badge.ID, invitation vault.InvitationID, w fact.WearerID, at fact.UnixMilli) storedBadge {
+	b := storedBadge{Badge: Badge{ID: id, Invitation: invitation, Wearer: w, Made: at}, record: &vaultv1.Badge{}}
+	_, _ = rand.Read(b.secret[:]) // never fails
+	return b
+}
+
+// decodeBadge fails for a tombstone, a missing record and the key of any other record.
+func decodeBadge(key string, value []byte) (storedBadge, error) {
+	r := &vaultv1.Badge{}
+	if err := proto.Unmarshal(value, r); err != nil {
+		return storedBadge{}, vault.Unreadable(err)
+	}
+	b := storedBadge{Badge: Badge{Made: fact.UnixMilli(r.GetMade())}, disabled: r.GetDisabled(), record: r}
+	return b, errors.Join(
+		vault.ParseKey(b.ID[:], key, Prefix), vault.CopyField(b.secret[:], r.GetSecret(), "secret"),
+		vault.CopyOptionalField(b.Invitation[:], r.GetInvitation(), "invitation"), vault.CopyOptionalField(b.Wearer[:], r.GetWearer(), "wearer"),
+	)
+}
+
+func (b storedBadge) encode() ([]byte, error) {
+	b.record.SetInvitation(bytesOrNone(b.Invitation))
+	b.record.SetWearer(bytesOrNone(b.Wearer))
+	b.record.SetMade(int64(b.Made))
+	b.record.SetSecret(b.secret[:])
+	b.record.SetDisabled(b.disabled)
+	return proto.Marshal(b.record)
+}
+
+func bytesOrNone(id [16]byte) []byte {
+	if id == [16]byte{} {
+		return nil
+	}
+	return id[:]
+}
+
+// heldBadge returns a badge with its owner filled in, even if it is disabled. It fails with ErrNone, or with ErrEnded if the badge was
+// removed or is about to be.
+func heldBadge(v *vault.Vault, key string) (storedBadge, error) {
+	var e vault.Entry
+	var owner fact.WearerID
+	var stranded bool
+	v.Read(func(view vault.View) {
+		e = view.Get(key)
+		owner, stranded = view.Wearer(key, e.Value), view.Stranded(key)
+	})
+	switch {
+	case e.Revision == 0:
+		return storedBadge{}, fmt.Errorf("vault: badge: %w", vault.ErrNone)
+	case e.Gone, stranded, owner != fact.WearerID{} && v.Roster.Erased(owner):
+		return storedBadge{}, fmt.Errorf("vault: badge: %w", vault.ErrEnded)
+	}
+	b, err := decodeBadge(key, e.Value)
+	b.Wearer = owner
+	return b, err
+}
+
+// findBadge is heldBadge, but also finds a badge that another gateway has just created.
+func findBadge(ctx context.Context, v *vault.Vault, id badge.ID) (storedBadge, error) {
+	if err := v.Ready(); err != nil {
+		return storedBadge{}, err
+	}
+	key := Key(id)
+	if v.Get(key).Revision == 0 {
+		if err := v.Refresh(ctx, key); err != nil {
+			return storedBadge{}, err
+		}
+	}
+	return heldBadge(v, key)
+}
+
+// Find returns an enabled badge. It fails with ErrNone if the id is unknown, with ErrEnded if the badge was disabled or removed, or
+// with ErrRetry.
+func Find(ctx context.Context, v *vault.Vault, id badge.ID) (Badge, error) {
+	b, err := findBadge(ctx, v, id)
+	if err == nil && b.disabled {
+		return Badge{}, fmt.Errorf("vault: badge: %w", vault.ErrEnded)
+	}
+	return b.Badge, err
+}
+
+// Of returns the wearer's enabled badges, oldest first. It does no I/O. Call Ready first.
+func Of(v *vault.Vault, w fact.WearerID) []Badge { return enabledBadges(v, wearerBadgeKeys(v, w)) }
+
+// OfInvitation returns the invitation's enabled badges, oldest first. disabled reports that it has badges and none is enabled.
+func OfInvitation(v *vault.Vault, id vault.InvitationID) (enabled []Badge, disabled bool) {
+	keys := invitationBadgeKeys(v, id)
+	enabled = enabledBadges(v, keys)
+	return enabled, len(keys) > 0 && len(enabled) == 0
+}
+
+// invitationBadgeKeys returns the keys of the invitation's badges, including disabled ones.
+func invitationBadgeKeys(v *vault.Vault, id vault.InvitationID) (keys []string) {
+	v.Read(func(view vault.View) { keys = view.Children(codestore.InvitationKey(id)) })
+	return keys
+}
+
+// wearerBadgeKeys returns the keys of the wearer's badges, including disabled ones.
+func wearerBadgeKeys(v *vault.Vault, w fact.WearerID) (keys []string) {
+	v.Read(func(view vault.View) {
+		for key := range view.Of(w, Prefix) {
+			keys = append(keys, key)
+		}
+		for _, key := range view.Children(invitationstore.KeyOf(view, w)) {
+			if ownerOf(key, view.Get(key).Value).Wearer == (fact.WearerID{}) {
+				keys = append(keys, key)
+			}
+		}
+	})
+	return keys
+}
+
+func enabledBadges(v *vault.Vault, keys []string) (enabled []Badge) {
+	for _, key := range keys {
+		if b, err := heldBadge(v, key); err == nil && !b.disabled {
+			enabled = append(enabled, b.Badge)
+		}
+	}
+	slices.SortFunc(enabled, func(a, b Badge) int { return cmp.Or(cmp.Compare(a.Made, b.Made), bytes.Compare(a.ID[:], b.ID[:])) })
+	return enabled
+}

@@ -1,0 +1,162 @@
+package badgestore
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/social/badge"
+	"pinfold/internal/vault"
+	"pinfold/internal/vault/codestore"
+	"pinfold/internal/vault/invitationstore"
+)
+
+// MaxNewBadges is the largest batch for CreateBadges.
+const MaxNewBadges = 200
+
+// NewBadge is a badge to store. It is blank if the invitation is zero.
+type NewBadge struct {
+	ID         badge.ID
+	Invitation vault.InvitationID
+}
+
+// BadgeOutcome says what CreateBadges did with a badge.
+type BadgeOutcome int
+
+// The outcomes. Their numbers are those of the gateway's API.
+const (
+	BadgeCreated BadgeOutcome = iota + 1
+	BadgeUnchanged
+	BadgeTaken // it has another owner
+	BadgeDead  // it was disabled, its invitation was revoked or its owner was erased
+	BadgeNoInvitation
+	BadgeMissing // only from CheckBadges
+)
+
+// Create stores the badges that do not exist yet. Their ids must be distinct and nonzero. It is idempotent, and may fail with
+// ErrRetry. Like Invite, it writes what is missing until a round finds nothing to write.
+func Create(ctx context.Context, v *vault.Vault, batch []NewBadge, at fact.UnixMilli) ([]BadgeOutcome, error) {
+	if err := v.CatchUp(ctx); err != nil {
+		return nil, err
+	}
+	outcomes := make([]BadgeOutcome, len(batch))
+	for range vault.Tries {
+		var updates []vault.Write
+		for n, one := range batch {
+			key := Key(one.ID)
+			e := v.Get(key)
+			outcome, write, err := planBadge(v, one, e, at)
+			if err != nil {
+				return nil, fmt.Errorf("vault: badge %d: %w", n, err)
+			}
+			if outcome != BadgeUnchanged || outcomes[n] != BadgeCreated {
+				outcomes[n] = outcome
+			}
+			if write != nil {
+				updates = append(updates, vault.Write{Key: key, Value: write, Revision: e.Revision})
+			}
+		}
+		if len(updates) == 0 {
+			return outcomes, nil
+		}
+		revision, err := v.PutAll(ctx, updates)
+		if err == nil {
+			err = v.Await(ctx, revision)
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+	return nil, fmt.Errorf("%w: badges: too many write conflicts", vault.ErrRetry)
+}
+
+// Check is like CreateBadges, but stores nothing. It reports BadgeMissing instead of BadgeCreated.
+func Check(ctx context.Context, v *vault.Vault, batch []NewBadge, at fact.UnixMilli) ([]BadgeOutcome, error) {
+	if err := v.CatchUp(ctx); err != nil {
+		return nil, err
+	}
+	outcomes := make([]BadgeOutcome, len(batch))
+	for n, one := range batch {
+		outcome, _, err := planBadge(v, one, v.Get(Key(one.ID)), at)
+		if err != nil {
+			return nil, fmt.Errorf("vault: badge %d: %w", n, err)
+		}
+		if outcomes[n] = outcome; outcome == BadgeCreated {
+			outcomes[n] = BadgeMissing
+		}
+	}
+	return outcomes, nil
+}
+
+// planBadge compares a requested badge with its record e. It returns the value to write, or nil.
+func planBadge(v *vault.Vault, one NewBadge, e vault.Entry, at fact.UnixMilli) (BadgeOutcome, []byte, error) {
+	if one.ID == (badge.ID{}) {
+		return 0, nil, errors.New("the id is zero")
+	}
+	if e.Revision != 0 {
+		return planStoredBadge(v, one, e)
+	}
+	b, outcome := newBadge(one.ID, one.Invitation, fact.WearerID{}, at), BadgeCreated
+	if one.Invitation != (vault.InvitationID{}) {
+		switch _, err := invitationstore.WearerOf(v, one.Invitation); {
+		case errors.Is(err, vault.ErrNone):
+			return BadgeNoInvitation, nil, nil
+		case err != nil: // the id is stored all the same, so that it never becomes a blank badge
+			b.Invitation, b.disabled, outcome = vault.InvitationID{}, true, BadgeDead
+		}
+	}
+	value, err := b.encode()
+	return outcome, value, err
+}
+
+func planStoredBadge(v *vault.Vault, one NewBadge, e vault.Entry) (BadgeOutcome, []byte, error) {
+	key := Key(one.ID)
+	if _, err := heldBadge(v, key); errors.Is(err, vault.ErrEnded) {
+		return BadgeDead, nil, nil
+	}
+	b, err := decodeBadge(key, e.Value)
+	if err != nil {
+		return 0, nil, err
+	}
+	var value []byte
+	outcome := BadgeTaken
+	wearer, invitationErr := invitationstore.WearerOf(v, one.Invitation)
+	switch invited := one.Invitation != (vault.InvitationID{}); {
+	case invited && errors.Is(invitationErr, vault.ErrNone):
+		outcome = BadgeNoInvitation
+	case b.Invitation == one.Invitation && (invited || b.Blank()):
+		outcome = BadgeUnchanged
+	case invitationErr == nil && lostInvitation(v, b.Invitation) && (b.Wearer == wearer || b.Wearer == fact.WearerID{}):
+		b.Invitation, outcome = one.Invitation, BadgeCreated
+		value, err = b.encode()
+	}
+	if b.disabled {
+		outcome = BadgeDead
+	}
+	return outcome, value, err
+}
+
+// lostInvitation reports whether a restore has lost the invitation that a badge names. Importing the attendee again may then give the
+// invitation another id.
+func lostInvitation(v *vault.Vault, id vault.InvitationID) bool {
+	return id != vault.InvitationID{} && v.Get(codestore.InvitationKey(id)).Revision == 0
+}
+
+// Holder is an invitation with the results of InvitationBadges.
+type Holder struct {
+	invitationstore.Invitation
+	Badges   []Badge
+	Disabled bool
+}
+
+// Holders is [invitationstore.Page] with each invitation's badges.
+func Holders(v *vault.Vault, after vault.InvitationID, limit int) (page []Holder, more bool, total int, err error) {
+	invitations, more, total, err := invitationstore.Page(v, after, limit)
+	for _, i := range invitations {
+		h := Holder{Invitation: i}
+		h.Badges, h.Disabled = OfInvitation(v, i.ID)
+		page = append(page, h)
+	}
+	return page, more, total, err
+}

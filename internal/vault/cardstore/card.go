@@ -1,0 +1,85 @@
+// Package cardstore stores each wearer's contact card in the vault, as the encrypted record card.<wearer>.
+package cardstore
+
+import (
+	"context"
+	"fmt"
+
+	"google.golang.org/protobuf/proto"
+
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/vault"
+	"pinfold/internal/vault/restrictionstore"
+)
+
+// Prefix starts the key of a card.
+const Prefix = vault.MarkerPrefix
+
+// Changed means that a wearer's card was set or removed.
+const Changed vault.ChangeKind = "card"
+
+// Kind registers cards with the vault.
+var Kind = &vault.Kind{
+	Name:   "cards",
+	Prefix: Prefix,
+	Owner:  vault.WearerInKey(Prefix),
+	Bind: func(key string) (b vault.Binding, err error) {
+		err = vault.ParseKey(b.Wearer[:], key, Prefix)
+		return b, err
+	},
+	Changes: vault.Reports(Changed),
+	Restore: vault.RestoreRules{
+		KnownWearer: true,
+		Revise:      hide,
+		Counters:    func(r *vault.Restored) (restored, lost *int) { return &r.Cards, &r.Lost },
+	},
+}
+
+// hide marks a restored card as hidden, because its owner may have withdrawn fields since the backup.
+func hide(_ *vault.Restoring, one vault.Record) ([]byte, error) {
+	card, err := vault.DecodeEncrypted(one.Value)
+	if err != nil {
+		return nil, err
+	}
+	card.SetHidden(true)
+	return proto.Marshal(card)
+}
+
+// Key returns the key of the wearer's card.
+func Key(w fact.WearerID) string { return vault.ErasureMarker(w) }
+
+// Get returns the wearer's card, which is zero if they have none. It does no I/O. Call [vault.Vault.Ready] before showing the card to
+// others. It fails with ErrEnded if the wearer was erased, or with ErrRetry.
+func Get(v *vault.Vault, w fact.WearerID) (vault.Plaintext, error) { return v.Decrypt(Key(w)) }
+
+// Set replaces the given version of the wearer's card, or creates the card if replaces is 0. It returns the new version once this gateway
+// shows it. Repeating a successful call is not an error. It fails with a [*vault.StaleError] if the card has another version, with
+// ErrEnded if the wearer was erased, or with ErrRetry.
+func Set(ctx context.Context, v *vault.Vault, w fact.WearerID, replaces uint64, content []byte) (version uint64, err error) {
+	if len(content) > vault.MaxContent {
+		return 0, fmt.Errorf("vault: card: %d bytes: want at most %d", len(content), vault.MaxContent)
+	}
+	return v.PutEncrypted(ctx, vault.EncryptedWrite{Key: Key(w), Content: content, Replaces: replaces})
+}
+
+// Has reports whether this gateway has seen a card of the wearer, even if it cannot decrypt the card now.
+func Has(v *vault.Vault, w fact.WearerID) bool { return v.Get(Key(w)).Exists() }
+
+// Revisions returns a number for each wearer who has a card. The number changes whenever their card or restriction does.
+//
+// Pass the returned last as seen in the next call. If no card or restriction has changed in between, that call returns a nil map.
+func Revisions(v *vault.Vault, seen uint64) (revisions map[fact.WearerID]uint64, last uint64) {
+	v.Read(func(view vault.View) {
+		if last = max(view.LastRevision(Prefix), view.LastRevision(restrictionstore.Prefix)); last == seen {
+			return
+		}
+		revisions = make(map[fact.WearerID]uint64, view.Len(Prefix))
+		for key, e := range view.All(Prefix) {
+			var w fact.WearerID
+			if vault.ParseKey(w[:], key, Prefix) == nil {
+				revisions[w] = max(e.Revision, view.Get(restrictionstore.Key(w)).Revision)
+			}
+		}
+	})
+	return revisions, last
+}

@@ -1,0 +1,155 @@
+package codestore
+
+import (
+	"context"
+	"errors"
+	"io/fs"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/security/access"
+	"pinfold/internal/vault"
+)
+
+// A code is void while the deny list covers the operator token that issued it. Gateways check that whenever they read a code, and also
+// revoke such codes, so that the codes stay void for earlier releases and after a restore that loses the list. Imported invitations are the
+// exception: they are void only if the denial says so, and are never revoked, so that the operator can change that choice.
+
+// DeskToken identifies the operator token that issued a code. It is zero if an earlier release stored the code.
+type DeskToken struct {
+	ID     access.TokenID
+	Issued fact.UnixMilli
+}
+
+// TokenOf returns the operator's DeskToken.
+func TokenOf(o *access.Operator) DeskToken {
+	return DeskToken{ID: o.ID, Issued: fact.UnixMilli(o.Issued.UnixMilli())}
+}
+
+// IssuedBy returns the code's issuer as the deny list sees it. It is zero if a wearer issued the code.
+func (c Code) IssuedBy() access.Issuer {
+	switch {
+	case c.Kind.ByWearer():
+		return access.Issuer{}
+	case c.Token.ID == access.TokenID{}:
+		return access.Issuer{Name: c.Operator, At: time.UnixMilli(int64(c.Made))}
+	}
+	return access.Issuer{Name: c.Operator, Token: c.Token.ID, At: time.UnixMilli(int64(c.Token.Issued))}
+}
+
+// imported reports whether the code is the join code or move code of an invitation that came from a list.
+func imported(view vault.View, c Code) bool {
+	if c.Single || !c.Invited && !c.IsMove() {
+		return false
+	}
+	if c.Token.ID != (access.TokenID{}) || c.Invitation == (vault.InvitationID{}) {
+		return true
+	}
+	// Earlier releases did not set Single, but a reissued code is younger than its invitation.
+	i, err := ClaimOf(view, c.Invitation)
+	return err != nil || c.Made <= i.Made
+}
+
+// Denials returns the current deny list, which is empty if the vault has none.
+func Denials(v *vault.Vault) access.Denials {
+	if v.DenyList == nil {
+		return nil
+	}
+	return v.DenyList.Denials()
+}
+
+// Denied reports whether the code is void because its issuer is on the deny list.
+func Denied(v *vault.Vault, c Code) bool {
+	denied, imports := Denials(v).Check(c.IssuedBy())
+	if !denied || imports {
+		return denied
+	}
+	v.Read(func(view vault.View) { denied = !imported(view, c) })
+	return denied
+}
+
+// revocable reports whether a denial permanently revokes the code. A spent recovery code counts, because its holder can finish or
+// repeat the recovery at any time. A spent join code does not: a restore needs it to bring back the account.
+func revocable(view vault.View, c Code, list access.Denials) bool {
+	if denied, _ := list.Check(c.IssuedBy()); !denied || c.Revoked || imported(view, c) {
+		return false
+	}
+	return c.Use == Use{} || c.Kind == CodePair && !c.IsMove()
+}
+
+// RevokeDenied revokes the codes that the deny list permanently voids. It is idempotent, and may fail with ErrRetry.
+func RevokeDenied(ctx context.Context, v *vault.Vault, at fact.UnixMilli) (revoked int, err error) {
+	list := Denials(v)
+	if len(list) == 0 {
+		return 0, nil
+	}
+	if err := v.Ready(); err != nil {
+		return 0, err
+	}
+	var listed []vault.Withdrawal
+	eachCode(v, func(key string, value []byte, c Code) {
+		if denied, _ := list.Check(c.IssuedBy()); !denied || c.Use == (Use{}) && c.Ends <= at {
+			return
+		}
+		v.Read(func(view vault.View) {
+			if revocable(view, c, list) {
+				listed = append(listed, Revocation(v, key, value, at))
+			}
+		})
+	})
+	return len(listed), revokeListed(ctx, v, listed)
+}
+
+// revokeDeniedIn does to a backup's records what RevokeDenied does, because no gateway may have run since the denial.
+func revokeDeniedIn(v *vault.Vault, view vault.View, records []vault.Record) {
+	list, err := access.ReadDenials(v.Keys)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		v.Logger.Warn("reading the deny list failed; the backup has only the revocations that gateways have applied", "error", err)
+	}
+	if len(list) == 0 {
+		return
+	}
+	for n, one := range records {
+		if c, r, err := Decode(one.Value); err == nil && revocable(view, c, list) {
+			r.SetRevoked(true)
+			if value, err := proto.Marshal(r); err == nil {
+				records[n].Value = value
+			}
+		}
+	}
+}
+
+// DeskCode is a code that an operator issued.
+type DeskCode struct {
+	Code
+	Imported bool
+	Obsolete bool // its invitation was removed, or has another code now
+}
+
+// EachDeskCode passes every code that an operator issued to visit, in no particular order. Call CatchUp first.
+func EachDeskCode(v *vault.Vault, visit func(DeskCode)) {
+	eachCode(v, func(key string, _ []byte, c Code) {
+		if c.Kind.ByWearer() || c.IsMove() {
+			return
+		}
+		one := DeskCode{Code: c}
+		v.Read(func(view vault.View) {
+			if one.Imported = imported(view, c); c.Invitation != (vault.InvitationID{}) {
+				i, err := ClaimOf(view, c.Invitation)
+				one.Obsolete = err != nil || i.CodeKey != key
+			}
+		})
+		visit(one)
+	})
+}
+
+// eachCode visits the readable codes without holding the vault's lock.
+func eachCode(v *vault.Vault, visit func(key string, value []byte, c Code)) {
+	for key, e := range v.All(Prefix) {
+		if c, _, err := Decode(e.Value); err == nil {
+			visit(key, e.Value, c)
+		}
+	}
+}

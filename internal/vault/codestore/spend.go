@@ -1,0 +1,96 @@
+package codestore
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"google.golang.org/protobuf/proto"
+
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/vault"
+	vaultv1 "pinfold/proto/pinfold/vault/v1"
+)
+
+// Spend uses the code up for one use, which may be done then, and returns it. The order of the bucket decides between
+// two uses. When it returns nil, the use is in the withdrawals list.
+//
+// ErrOther: it was used for something else, or is of another kind. ErrExpired. ErrEnded: it is void. ErrNotThere:
+// nobody knows of it, or not yet. ErrRetry: it may have been used up, and the same use goes on.
+func Spend(ctx context.Context, v *vault.Vault, text string, kind CodeKind, by Spender, at fact.UnixMilli) (Code, error) {
+	use := by.Use
+	if use == (Use{}) || by.Pin == (fact.PinID{}) {
+		return Code{}, errors.New("vault: code: want a nonzero use and pin")
+	}
+	key, err := Key(text)
+	if err != nil {
+		return Code{}, err
+	}
+	if err := v.Ready(); err != nil {
+		return Code{}, err
+	}
+	var c Code
+	var record []byte
+	expired := false
+	_, err = v.Update(ctx, key, func(value []byte) (_ []byte, err error) {
+		record, expired = value, false
+		var r *vaultv1.Code
+		if c, r, err = Decode(value); err != nil {
+			return nil, err
+		}
+		switch {
+		case Void(v, c):
+			return nil, vault.ErrEnded
+		case c.Kind != kind, c.Use != use && c.Use != Use{}, c.Invited && by.Wearer == fact.WearerID{}:
+			return nil, vault.ErrOther
+		case c.Cancelled:
+			return nil, ErrCancelled
+		case c.Use == use:
+			return nil, nil
+		case c.Ends <= at: // which is final, so a write must show that it was not used meanwhile
+			expired = true
+			return value, nil
+		}
+		c.Use, c.Spender = use, by.Pin
+		r.SetUse(use[:])
+		r.SetSpender(by.Pin[:])
+		if c.Invited {
+			c.Joined = by.Wearer
+			r.SetJoined(by.Wearer[:])
+		}
+		record, err = proto.Marshal(r)
+		return record, err
+	})
+	switch {
+	case err != nil:
+	case expired:
+		err = fmt.Errorf("vault: %s: %w", key, ErrExpired)
+	case Void(v, c): // folded meanwhile
+		err = fmt.Errorf("vault: %s: %w", key, vault.ErrEnded)
+	default:
+		if err = claimInvitation(ctx, v, key, c, at); err == nil {
+			err = listSpend(v, key, record, by, at)
+		}
+	}
+	if err != nil {
+		return Code{}, err
+	}
+	return c, nil
+}
+
+// listedSpend identifies a CodeSpent that this process has listed. A join code can first register a pin, and later pair it.
+type listedSpend struct {
+	key    string
+	joined bool
+}
+
+func listSpend(v *vault.Vault, key string, record []byte, by Spender, at fact.UnixMilli) error {
+	return v.WithdrawOnce(listedSpend{key: key, joined: by.Join != vault.Join{}}, vault.Withdrawal{
+		At: at, Epoch: v.Epoch, Kind: vault.CodeSpent, Code: vault.ListedCode{Key: key, Record: string(record)},
+		Pin: by.Pin, Wearer: by.Wearer, Join: by.Join,
+	})
+}
+
+// SpentInvitationCodes returns how many phone pins were created by invitations, including ones that were later removed. It takes no
+// lock, so it is safe to call while reading the roster's view.
+func SpentInvitationCodes(v *vault.Vault) int { return v.Summary(Prefix).(int) }

@@ -1,0 +1,160 @@
+package vault
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"pinfold/internal/domain/fact"
+)
+
+// MarkerPrefix is the prefix of an [ErasureMarker], and therefore of cards.
+const MarkerPrefix = "card."
+
+// ErasureMarker returns the key of the wearer's card. A tombstone at that key marks the wearer as erased.
+//
+// A rotation writes the tombstone for every erased wearer before it switches keys, which stops a delayed write of the card. It cannot do
+// that for every other key that the wearer could write. Instead, the store never encrypts a record whose owner has the tombstone, so a
+// delayed write is destroyed with the old key.
+func ErasureMarker(w fact.WearerID) string { return MarkerPrefix + Hex(w) }
+
+// orphaned reports whether an erasure marker applies to an encrypted record, other than by being its tombstone.
+func (v *Vault) orphaned(key string, value []byte) bool {
+	if strings.HasPrefix(key, MarkerPrefix) {
+		return false
+	}
+	marked := func(w fact.WearerID) bool { return w != fact.WearerID{} && v.Get(ErasureMarker(w)).Gone }
+	o := v.kinds.owner(key, value)
+	return marked(o.Wearer) || marked(o.Other)
+}
+
+// Forbids reports whether the roster forbids a record, because its owner was erased or because it is a session of a retired pin. A wearer
+// or pin that the roster does not know is allowed, because the roster may lag.
+func (v *Vault) Forbids(key string, value []byte) bool { return v.forbids(v.kinds.owner(key, value)) }
+
+func (v *Vault) forbids(o Owner) bool {
+	switch {
+	case o.Wearer == fact.WearerID{}:
+		return false
+	case v.Roster.Erased(o.Wearer), o.Other != fact.WearerID{} && v.Roster.Erased(o.Other):
+		return true
+	case o.Session == fact.SessionID{}:
+		return false
+	}
+	lives, retired := v.Roster.Retired(o.Pin)
+	return retired && lives != o.Session
+}
+
+// Admit returns nil if this gateway may write the record now. It fails with ErrRetry if the gateway is not ready, and with ErrEnded if the
+// roster forbids the record. The value may be nil if the key names the owner.
+func (v *Vault) Admit(key string, value []byte) error {
+	if err := v.Ready(); err != nil {
+		return err
+	}
+	if v.Forbids(key, value) {
+		return fmt.Errorf("vault: %s: not allowed by the roster: %w", key, ErrEnded)
+	}
+	return nil
+}
+
+// fewRemovals is the most records that Sweep removes one by one. A wearer may have thousands of notes.
+const fewRemovals = 16
+
+// Sweep removes the wearer's records that the roster forbids, with their children, and returns once this gateway shows none of them. Call
+// it before responding to an erasure or a retirement. It may fail with ErrRetry.
+func (v *Vault) Sweep(ctx context.Context, wearer fact.WearerID) error {
+	var single, batched []string
+	for key, e := range v.Of(wearer, "") {
+		if !v.Forbids(key, e.Value) {
+			continue
+		}
+		if len(single) < fewRemovals || key == ErasureMarker(wearer) {
+			single = append(single, key)
+		} else {
+			batched = append(batched, key)
+		}
+		v.Read(func(view View) { batched = append(batched, view.Children(key)...) })
+	}
+	var last uint64
+	for _, key := range single {
+		revision, err := v.Remove(ctx, key)
+		if err != nil {
+			return err
+		}
+		last = max(last, revision)
+	}
+	slices.Sort(batched)
+	for some := range slices.Chunk(slices.Compact(batched), batchSize) {
+		revision, err := v.removeAll(ctx, some)
+		if err != nil {
+			return err
+		}
+		last = max(last, revision)
+	}
+	return v.Await(ctx, last)
+}
+
+// Recheck compares the wearer's records with the roster, and schedules the removal of those that it forbids. Call it after folding an
+// erasure or a retirement. It does no I/O.
+func (v *Vault) Recheck(wearer fact.WearerID) {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	for key := range v.mem.owned[wearer] {
+		v.suspect(key, v.mem.get(key))
+	}
+}
+
+// suspect schedules the removal of a forbidden or stranded record. The caller holds v.mu.
+func (v *Vault) suspect(key string, e Entry) {
+	if delete(v.suspects, key); e.Gone {
+		return
+	}
+	if o := v.kinds.owner(key, e.Value); v.forbids(o) || v.mem.stranded(o) {
+		v.suspects[key] = struct{}{}
+	}
+}
+
+// maxRemovals limits the removals between two status reports, so that the reports are not late.
+const maxRemovals = 200
+
+// removeSuspects removes records that suspect has scheduled.
+func (v *Vault) removeSuspects(ctx context.Context) error {
+	v.mu.RLock()
+	suspects := slices.Collect(maps.Keys(v.suspects))
+	v.mu.RUnlock()
+	for _, key := range suspects[:min(len(suspects), maxRemovals)] {
+		if _, err := v.Remove(ctx, key); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// markErased writes the erasure marker of every wearer whose erasure any gateway has folded, and removes their other encrypted records.
+func (v *Vault) markErased(ctx context.Context) error {
+	if err := v.Roster.Wait(ctx, v.Need()); err != nil {
+		return fmt.Errorf("%w: wait for the roster: %w", ErrRetry, err)
+	}
+	encrypted := map[string]bool{}
+	for _, w := range v.Roster.AllErased() {
+		marker := ErasureMarker(w)
+		if !v.Get(marker).Gone {
+			if _, err := v.Remove(ctx, marker); err != nil {
+				return err
+			}
+		}
+		for key := range v.Of(w, "") {
+			if key != marker && v.kinds.of(key).Bind != nil {
+				encrypted[key] = true
+			}
+		}
+	}
+	for some := range slices.Chunk(slices.Sorted(maps.Keys(encrypted)), batchSize) {
+		if _, err := v.removeAll(ctx, some); err != nil {
+			return err
+		}
+	}
+	return nil
+}

@@ -1,0 +1,147 @@
+package vault
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"pinfold/internal/domain/fact"
+)
+
+// rosterWait is how long Ready waits for the roster. With several gateways, another one's status report is often a few facts ahead.
+const rosterWait = 500 * time.Millisecond
+
+// Ready returns nil if this gateway may serve wearers' data, or else an ErrRetry with the reason. The gateway must be fresh, and its roster
+// must have reached the value that [Vault.Need] had when Ready was called. Ready waits briefly for the roster.
+func (v *Vault) Ready() error { return v.ready(rosterWait) }
+
+// ReadyNow is [Vault.Ready] without the wait, for status pages and metrics.
+func (v *Vault) ReadyNow() error { return v.ready(0) }
+
+func (v *Vault) ready(wait time.Duration) error {
+	v.mu.RLock()
+	need, err := v.need(), v.fresh(0)
+	v.mu.RUnlock()
+	if err != nil || v.Roster.Folded() >= need {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), wait)
+	defer cancel()
+	_ = v.Roster.Wait(ctx, need) // the roster's position decides
+	if folded := v.Roster.Folded(); folded < need {
+		return fmt.Errorf("%w: the roster has applied the log up to %d, but %d is needed", ErrRetry, folded, need)
+	}
+	return v.Fresh(0)
+}
+
+// Fresh returns nil if this gateway is fresh and will stay so for the given time, or else an ErrRetry with the reason. A fresh gateway has
+// seen every write that is older than 5 s. Unlike [Vault.Ready], Fresh ignores the roster, which may lag briefly.
+func (v *Vault) Fresh(lasts time.Duration) error {
+	v.mu.RLock()
+	defer v.mu.RUnlock()
+	return v.fresh(lasts)
+}
+
+func (v *Vault) fresh(lasts time.Duration) error {
+	switch age, proven := v.own.age(v.now()); {
+	case len(v.mem.unread) > 0:
+		return fmt.Errorf("%w: %w", ErrRetry, errors.Join(slices.Collect(maps.Values(v.mem.unread))...))
+	case v.mem.exact > 0 && v.mem.keys.revision == 0:
+		return fmt.Errorf("%w: the vault has no keys yet: a restore writes them last", ErrRetry)
+	case !proven:
+		return fmt.Errorf("%w: no status report from this gateway has been confirmed yet", ErrRetry)
+	case age+lasts >= freshFor:
+		return fmt.Errorf("%w: this gateway's last confirmed status report was sent %v ago", ErrRetry, age.Round(time.Millisecond))
+	}
+	return nil
+}
+
+// Need returns the largest log sequence that any gateway has folded or responded with. A fold must have reached it before this gateway
+// uses the fold's data in a response.
+func (v *Vault) Need() fact.Seq {
+	v.mu.RLock()
+	defer v.mu.RUnlock()
+	return v.need()
+}
+
+func (v *Vault) need() fact.Seq { return max(v.mem.need, v.own.answered) }
+
+// Answered returns the largest log sequence with which any gateway has responded to a command, such as an unfriending. A fold must have
+// reached it before the fold decides who may see a card. It is usually lower than [Vault.Need], so callers rarely have to wait for it.
+func (v *Vault) Answered() fact.Seq {
+	v.mu.RLock()
+	defer v.mu.RUnlock()
+	return max(v.mem.answered, v.own.answered)
+}
+
+// Await waits until the watch has reached the revision, so that this gateway's reads include that write. After 2 s it fails with ErrRetry.
+func (v *Vault) Await(ctx context.Context, revision uint64) error {
+	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+	defer cancel()
+	return v.reached(ctx, revision)
+}
+
+// reached is Await without the timeout.
+func (v *Vault) reached(ctx context.Context, revision uint64) error {
+	if err := v.watched(ctx, func() bool { return v.mem.exact >= revision }); err != nil {
+		return fmt.Errorf("%w: the watch has not reached revision %d: %w", ErrRetry, revision, err)
+	}
+	return nil
+}
+
+// watched waits until done returns true. It calls done with v.mu held, each time that the watch becomes exact.
+func (v *Vault) watched(ctx context.Context, done func() bool) error {
+	for {
+		v.mu.RLock()
+		there, moved := done(), v.moved
+		v.mu.RUnlock()
+		if there {
+			return nil
+		}
+		select {
+		case <-moved:
+		case <-v.left:
+			return errLeft
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+	}
+}
+
+// Refresh fetches the revision of one record from the NATS leader, and waits until the watch has reached it. It may fail with ErrRetry.
+func (v *Vault) Refresh(ctx context.Context, key string) error {
+	e, err := v.Fetch(ctx, key)
+	if err != nil {
+		return err
+	}
+	return v.Await(ctx, e.Revision)
+}
+
+// Sync waits until this gateway has seen every write that was confirmed before the call. Unlike [Vault.Refresh], it is also correct if
+// the NATS leader has just been replaced. It may fail with ErrRetry.
+//
+// Sync sends a status report and waits for the watch to reach it. Concurrent calls share one report, because any client can cause a call.
+func (v *Vault) Sync(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, freshFor) // after that, this gateway stops serving anyway
+	defer cancel()
+	asked := v.now()
+	v.hurry()
+	if err := v.watched(ctx, func() bool { return v.own.proven.monotonic > asked.monotonic }); err != nil {
+		return fmt.Errorf("%w: no status report has been confirmed: %w", ErrRetry, err)
+	}
+	return nil
+}
+
+// CatchUp is [Vault.Sync], and then also waits for the roster and checks that the gateway is ready. It may fail with ErrRetry.
+func (v *Vault) CatchUp(ctx context.Context) error {
+	if err := v.Sync(ctx); err != nil {
+		return err
+	}
+	if err := v.Roster.Wait(ctx, v.Need()); err != nil {
+		return fmt.Errorf("%w: wait for the roster: %w", ErrRetry, err)
+	}
+	return v.Ready()
+}

@@ -1,0 +1,175 @@
+package invitationstore
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/vault"
+	"pinfold/internal/vault/codestore"
+)
+
+// Invitation is a decrypted invitation.
+type Invitation struct {
+	codestore.Claim
+	// Details holds the attendee's details. It is empty if the invitation is anonymous.
+	Details []byte
+	// Cancelled is true if an import has cancelled the invitation. It is stored in the current join code, so a new code reinstates the
+	// invitation.
+	Cancelled bool
+
+	revision uint64 // of the record
+}
+
+// decrypt decrypts the invitation with this key, as the watch has it.
+func decrypt(v *vault.Vault, key string) (Invitation, error) {
+	e := v.Get(key)
+	if e.Revision == 0 {
+		return Invitation{}, fmt.Errorf("vault: invitation: %w", vault.ErrNone)
+	}
+	details, err := v.Decrypt(key)
+	if err != nil {
+		return Invitation{}, err
+	}
+	claim, _, err := codestore.DecodeClaim(key, e.Value)
+	i := Invitation{Claim: claim, Details: details.Content, revision: e.Revision}
+	v.Read(func(view vault.View) { _, i.Cancelled = codestore.Cancelled(view)[i.CodeKey] })
+	return i, err
+}
+
+// Get returns an invitation. Call CatchUp first. It fails with ErrNone, with ErrEnded if the invitation was removed, or with
+// ErrRetry.
+func Get(v *vault.Vault, id vault.InvitationID) (Invitation, error) {
+	return decrypt(v, codestore.InvitationKey(id))
+}
+
+// Of returns the invitation that the wearer claimed. Call CatchUp first. Its errors are those of Invitation.
+func Of(v *vault.Vault, wearer fact.WearerID) (Invitation, error) {
+	var key string
+	v.Read(func(view vault.View) { key = KeyOf(view, wearer) })
+	return decrypt(v, key)
+}
+
+// Page returns up to limit invitations whose ids follow after, in order, and the total number of invitations. Both leave out cancelled
+// invitations. Call [vault.Vault.CatchUp] first. It may fail with ErrRetry.
+func Page(v *vault.Vault, after vault.InvitationID, limit int) (page []Invitation, more bool, total int, err error) {
+	keys := v.SortedKeys(Prefix)
+	v.Read(func(view vault.View) { total = invited(view) })
+	first, found := slices.BinarySearch(keys, codestore.InvitationKey(after))
+	if found {
+		first++
+	}
+	for _, key := range keys[first:] {
+		if len(page) >= limit {
+			return page, true, total, nil
+		}
+		switch i, err := decrypt(v, key); {
+		case err == nil && !i.Cancelled:
+			page = append(page, i)
+		case errors.Is(err, vault.ErrRetry):
+			return nil, false, 0, err
+		}
+	}
+	return page, false, total, nil
+}
+
+// Each decrypts every invitation and passes it to visit, in no particular order. Call CatchUp first.
+func Each(v *vault.Vault, visit func(Invitation)) error {
+	for key := range v.All(Prefix) {
+		switch i, err := decrypt(v, key); {
+		case err == nil:
+			visit(i)
+		case errors.Is(err, vault.ErrRetry):
+			return err
+		}
+	}
+	return nil
+}
+
+// Reissue gives the invitation a new join code, voids the old one and drops any claim or cancellation. It fails with ErrRetry if
+// the invitation has changed since it was read.
+func Reissue(ctx context.Context, v *vault.Vault, was Invitation, operator string, token codestore.DeskToken, at fact.UnixMilli) (text string, err error) {
+	if err := v.Withdraw(codeRevocation(v, was.Claim, at)...); err != nil {
+		return "", err
+	}
+	code := invitationCode(was.ID, operator, token, at)
+	code.Single = true
+	if text, err = codestore.Create(ctx, v, code); err != nil {
+		return "", err
+	}
+	return text, codestore.UpdateClaim(ctx, v, was.ID, func(i *codestore.Claim) (err error) {
+		if i.CodeKey != was.CodeKey || i.Claimed != was.Claimed {
+			return fmt.Errorf("%w: the invitation has just been used or reissued", vault.ErrRetry)
+		}
+		i.Wearer, i.Claimed = fact.WearerID{}, 0
+		i.CodeKey, err = codestore.Key(text)
+		return err
+	})
+}
+
+// DropClaim forgets the wearer of a join that was abandoned. It fails with ErrRetry if the join has resumed since the invitation was read.
+func DropClaim(ctx context.Context, v *vault.Vault, was Invitation) error {
+	return codestore.UpdateClaim(ctx, v, was.ID, func(i *codestore.Claim) error {
+		if i.Claimed != was.Claimed {
+			return fmt.Errorf("%w: the invitation has just been used or reissued", vault.ErrRetry)
+		}
+		i.Wearer, i.Claimed = fact.WearerID{}, 0
+		return nil
+	})
+}
+
+// codeRevocation returns the withdrawal of the invitation's current code, or none if that code was never stored.
+func codeRevocation(v *vault.Vault, i codestore.Claim, at fact.UnixMilli) []vault.Withdrawal {
+	code := v.Get(i.CodeKey)
+	if code.Revision == 0 || code.Gone {
+		return nil
+	}
+	return []vault.Withdrawal{codestore.Revocation(v, i.CodeKey, code.Value, at)}
+}
+
+// Revoke permanently removes an invitation, and reports whether it was already removed. Call [vault.Vault.CatchUp] first. It fails with
+// ErrNone or ErrRetry.
+//
+// Revoke first calls handOver, which must be badgestore.HandOver, so that an attendee who has joined keeps their badges.
+func Revoke(
+	ctx context.Context, v *vault.Vault, id vault.InvitationID, at fact.UnixMilli,
+	handOver func(context.Context, *vault.Vault, codestore.Claim, fact.UnixMilli) error,
+) (already bool, err error) {
+	e := v.Get(codestore.InvitationKey(id))
+	switch {
+	case e.Revision == 0:
+		return false, fmt.Errorf("vault: invitation: %w", vault.ErrNone)
+	case e.Gone:
+		return true, nil
+	}
+	// The code is listed too, because a restore that loses the invitations' secret gives the same attendee another id.
+	i, _, _ := codestore.DecodeClaim(codestore.InvitationKey(id), e.Value) // a corrupt record names no code, and is removed all the same
+	if err := handOver(ctx, v, i, at); err != nil {
+		return false, err
+	}
+	revoked := vault.Withdrawal{At: at, Epoch: v.Epoch, Kind: vault.InvitationRevoked, Invitation: id}
+	if err := v.Withdraw(append(codeRevocation(v, i, at), revoked)...); err != nil {
+		return false, err
+	}
+	revision, err := v.Remove(ctx, codestore.InvitationKey(id))
+	if err != nil {
+		return false, err
+	}
+	return false, v.Await(ctx, revision)
+}
+
+// WearerOf returns who claimed the invitation, if anyone. It fails with ErrNone, or with ErrEnded if the invitation was removed or
+// its wearer erased.
+func WearerOf(v *vault.Vault, id vault.InvitationID) (fact.WearerID, error) {
+	e := v.Get(codestore.InvitationKey(id))
+	wearer := wearerIn(codestore.InvitationKey(id), e.Value)
+	switch {
+	case e.Revision == 0:
+		return wearer, fmt.Errorf("vault: invitation: %w", vault.ErrNone)
+	case e.Gone, wearer != fact.WearerID{} && v.Roster.Erased(wearer):
+		return wearer, fmt.Errorf("vault: invitation: %w", vault.ErrEnded)
+	}
+	return wearer, nil
+}

@@ -1,0 +1,130 @@
+package invitationstore
+
+import (
+	"context"
+	"crypto/hmac"
+	"crypto/sha256"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"slices"
+
+	"pinfold/internal/vault"
+	"pinfold/internal/vault/codestore"
+)
+
+// An invitation's id is the keyed hash of its first identity. The hashes of later identities and of traces are stored in its join codes.
+// Those records outlive the invitation, and are copied to the withdrawals list when they are spent or revoked. An import therefore still
+// recognises an erased attendee under a corrected spelling, even after a restore.
+
+// Recogniser finds the invitations, including removed ones, that the rows of an attendee list describe.
+type Recogniser struct {
+	v      *vault.Vault
+	secret []byte // empty before the first import
+}
+
+// NewRecogniser catches up with the other gateways and returns a Recogniser. It fails with ErrEnded after Clear, or with ErrRetry.
+func NewRecogniser(ctx context.Context, v *vault.Vault) (Recogniser, error) {
+	if err := v.CatchUp(ctx); err != nil {
+		return Recogniser{}, err
+	}
+	secret, err := invitationSecret(ctx, v, true)
+	return Recogniser{v, secret}, err
+}
+
+// ByIdentity returns the invitation that has or has had the identity. If there is none, it returns the id for a new one.
+func (r Recogniser) ByIdentity(identity string) (id vault.InvitationID, found bool) {
+	if id = r.hash(identity); r.v.Get(codestore.InvitationKey(id)).Revision != 0 {
+		return id, true
+	}
+	if corrected := r.find(shortHash(id)); len(corrected) > 0 {
+		return corrected[0], true
+	}
+	return id, false
+}
+
+// RemovedByTrace returns the removed invitations that had the trace. A trace stands for a combination of details, which several
+// invitations may share.
+func (r Recogniser) RemovedByTrace(trace string) []vault.InvitationID {
+	return slices.DeleteFunc(r.find(r.traceHash(trace)), func(id vault.InvitationID) bool {
+		_, err := WearerOf(r.v, id)
+		return !errors.Is(err, vault.ErrEnded)
+	})
+}
+
+// Traced returns the invitations that have traces or later identities. Those of release 5f59c00 have none.
+func (r Recogniser) Traced() map[vault.InvitationID]bool {
+	traced := map[vault.InvitationID]bool{}
+	r.v.Read(func(view vault.View) {
+		for _, ids := range codestore.Recognised(view) {
+			for _, id := range ids {
+				traced[id] = true
+			}
+		}
+	})
+	return traced
+}
+
+func (r Recogniser) find(hash uint64) (ids []vault.InvitationID) {
+	r.v.Read(func(view vault.View) {
+		ids = slices.DeleteFunc(slices.Clone(codestore.Recognised(view)[hash]), func(id vault.InvitationID) bool {
+			return view.Get(codestore.InvitationKey(id)).Revision == 0
+		})
+	})
+	slices.SortFunc(ids, func(a, b vault.InvitationID) int { return slices.Compare(a[:], b[:]) })
+	return slices.Compact(ids)
+}
+
+func (r Recogniser) hash(text string) vault.InvitationID {
+	mac := hmac.New(sha256.New, r.secret)
+	mac.Write([]byte(text))
+	return vault.InvitationID(mac.Sum(nil))
+}
+
+func shortHash(id vault.InvitationID) uint64 { return binary.BigEndian.Uint64(id[:]) }
+
+// traceHash starts with a byte that no identity has, because identities are valid UTF-8.
+func (r Recogniser) traceHash(trace string) uint64 { return shortHash(r.hash("\xff" + trace)) }
+
+func (r Recogniser) traceHashes(traces []string) (hashes []uint64) {
+	for _, trace := range traces {
+		hashes = append(hashes, r.traceHash(trace))
+	}
+	return hashes
+}
+
+// Version returns a number that changes when any invitation does. It is 0 before the first import.
+func Version(v *vault.Vault) (version uint64) {
+	v.Read(func(view vault.View) { version = view.LastRevision(Prefix) })
+	return version
+}
+
+// Revisions returns the ids of the invitations that are not removed, each with a number that changes with its record.
+func Revisions(v *vault.Vault) map[vault.InvitationID]uint64 {
+	all := v.All(Prefix)
+	revisions := make(map[vault.InvitationID]uint64, len(all))
+	for key, e := range all {
+		var id vault.InvitationID
+		if vault.ParseKey(id[:], key, Prefix) == nil {
+			revisions[id] = e.Revision
+		}
+	}
+	return revisions
+}
+
+// OfCode returns the invitation of a join code, and whether the code is still its valid one. Call CatchUp first. It fails with
+// ErrNone, with ErrRetry, or with ErrEnded if the invitation was removed; the result then has only the id.
+func OfCode(v *vault.Vault, text string) (i Invitation, current bool, err error) {
+	key, err := codestore.Key(text)
+	if err != nil {
+		return i, false, err
+	}
+	code, err := readCode(v, key)
+	if err != nil || code.Invitation == (vault.InvitationID{}) {
+		return i, false, fmt.Errorf("vault: invitation: %w", vault.ErrNone)
+	}
+	if i, err = Get(v, code.Invitation); errors.Is(err, vault.ErrEnded) {
+		i.ID = code.Invitation
+	}
+	return i, err == nil && i.CodeKey == key && (code.Use != codestore.Use{} || !codestore.Void(v, code.Code)), err
+}

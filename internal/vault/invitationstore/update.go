@@ -1,0 +1,225 @@
+package invitationstore
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+
+	"google.golang.org/protobuf/proto"
+
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/vault"
+	"pinfold/internal/vault/codestore"
+	vaultv1 "pinfold/proto/pinfold/vault/v1"
+)
+
+// A join first spends the code and then claims the invitation. An update races with it on the same two records:
+//
+//   - Cancelling writes the code, so either the join or the cancellation wins, and a refused code is not spent.
+//   - New details and a new code are one write of the invitation, so they apply together or not at all.
+//
+// A change that needs both cancels first and reinstates last. Nobody can then join between its writes.
+
+// InvitationUpdate describes the changes to one invitation. Zero fields change nothing.
+type InvitationUpdate struct {
+	ID         vault.InvitationID
+	SetDetails bool
+	Details    []byte
+	Traces     []string // of Details
+	StopMoving bool     // the current code may have reached someone else, so it must not move the account
+	Identity   string   // another identity for the invitation
+
+	Cancel, Reinstate bool
+	Code              string // the current join code; required for Cancel and NewCode
+	NewCode           string
+	Movable           bool // of NewCode
+}
+
+// UpdateOutcome says what UpdateInvitations did with an invitation.
+type UpdateOutcome int
+
+// The outcomes.
+const (
+	UpdateApplied UpdateOutcome = iota + 1
+	UpdateJoined
+	UpdateOtherCode
+	UpdateRemoved
+	UpdateUnknown
+)
+
+// Update changes invitations that nobody has claimed. Their ids and new codes must be distinct. It is idempotent, and
+// works in rounds like Invite. It fails with ErrOther if a new code already exists, with ErrEnded after Clear, or with ErrRetry.
+func Update(ctx context.Context, v *vault.Vault, batch []InvitationUpdate, o InviteOptions) ([]UpdateOutcome, error) {
+	recogniser, err := NewRecogniser(ctx, v)
+	if err != nil {
+		return nil, err
+	}
+	outcomes := make([]UpdateOutcome, len(batch))
+	p := updatePlan{Recogniser: recogniser, InviteOptions: o, listed: map[string]bool{}}
+	for range 2 * vault.Tries {
+		p.updates, p.revoked = nil, nil
+		for n, one := range batch {
+			if outcomes[n], err = p.add(one, outcomes[n] == UpdateApplied); err != nil {
+				return nil, fmt.Errorf("vault: invitation %d: %w", n, err)
+			}
+		}
+		if len(p.updates) == 0 {
+			return outcomes, nil
+		}
+		if err := p.write(ctx); err != nil {
+			return nil, err
+		}
+	}
+	return nil, fmt.Errorf("%w: invitations: too many write conflicts", vault.ErrRetry)
+}
+
+// updatePlan collects the writes of one round.
+type updatePlan struct {
+	Recogniser
+	InviteOptions
+	updates []vault.Write
+	revoked []vault.Withdrawal
+	listed  map[string]bool // the keys of the codes that any round has revoked
+}
+
+func (p *updatePlan) write(ctx context.Context) error {
+	if len(p.revoked) > 0 {
+		if err := p.v.Withdraw(p.revoked...); err != nil {
+			return err
+		}
+	}
+	revision, err := p.v.PutAll(ctx, p.updates)
+	if err != nil {
+		return err
+	}
+	return p.v.Await(ctx, revision)
+}
+
+func (p *updatePlan) put(key string, record proto.Message, revision uint64) error {
+	value, err := proto.Marshal(record)
+	p.updates = append(p.updates, vault.Write{Key: key, Value: value, Revision: revision})
+	return err
+}
+
+// add plans the next writes for one invitation. begun is true if an earlier round found the invitation unclaimed.
+func (p *updatePlan) add(one InvitationUpdate, begun bool) (UpdateOutcome, error) {
+	given, _ := codestore.Key(one.Code) // empty if there is no code
+	next, _ := codestore.Key(one.NewCode)
+	i, err := decrypt(p.v, codestore.InvitationKey(one.ID))
+	switch {
+	case errors.Is(err, vault.ErrNone):
+		return UpdateUnknown, nil
+	case errors.Is(err, vault.ErrEnded):
+		return UpdateRemoved, p.recordIdentity(one, given)
+	case err != nil:
+		return 0, err
+	}
+	code, err := readCode(p.v, i.CodeKey)
+	if err != nil {
+		return 0, err
+	}
+	replace := next != "" && next != i.CodeKey
+	rewrite := replace || one.SetDetails && !bytes.Equal(one.Details, i.Details)
+	switch joined := i.Wearer != (fact.WearerID{}) || code.Use != (codestore.Use{}); {
+	case joined && !rewrite && !one.Cancel && (begun || next != ""): // the join came after the change
+		return UpdateApplied, p.recordIdentity(one, i.CodeKey)
+	case joined && rewrite && !replace && !one.Cancel && given == i.CodeKey && len(i.Details) == 0 && len(code.record.GetReplaces()) > 0:
+		return UpdateApplied, p.rewrite(i, one) // a restore has dropped the details; see applyListedReplacements
+	case joined:
+		return UpdateJoined, p.recordIdentity(one, i.CodeKey)
+	case (given != "" || replace || one.Cancel) && i.CodeKey != given && i.CodeKey != next:
+		return UpdateOtherCode, nil
+	case code.Revision == 0 && one.Cancel: // an interrupted import has not stored the code
+		return UpdateUnknown, nil
+	}
+
+	cancelled := one.Cancel || code.Cancelled && !one.Reinstate
+	hashes := append(p.traceHashes(one.Traces), p.identityHashes(one)...)
+	if one.StopMoving && code.Movable {
+		code.record.SetMovable(false)
+	}
+	if err := p.updateCode(code, hashes, cancelled || code.Cancelled && rewrite); err != nil || !rewrite || cancelled && !code.Cancelled {
+		return UpdateApplied, err
+	}
+	if replace {
+		fresh := invitationCode(i.ID, p.Operator, p.Token, p.At).Message()
+		fresh.SetSingle(code.Single) // a desk must not turn a reissued code into one that survives its denial
+		fresh.SetMovable(one.Movable)
+		fresh.SetCancelled(cancelled)
+		codestore.AddRecognition(fresh, hashes)
+		if err := p.replaceCode(code, next, fresh); err != nil {
+			return 0, err
+		}
+		i.CodeKey = next
+	}
+	return UpdateApplied, p.rewrite(i, one)
+}
+
+// identityHashes returns the hash of the change's identity, unless that already identifies an invitation.
+func (p *updatePlan) identityHashes(one InvitationUpdate) []uint64 {
+	if id, found := p.ByIdentity(one.Identity); !found && one.Identity != "" {
+		return []uint64{shortHash(id)}
+	}
+	return nil
+}
+
+// recordIdentity adds only the identity to one of the invitation's codes.
+func (p *updatePlan) recordIdentity(one InvitationUpdate, key string) error {
+	code, err := readCode(p.v, key)
+	if err != nil || code.Invitation != one.ID {
+		return nil //nolint:nilerr // another code cannot hold this invitation's identity
+	}
+	return p.updateCode(code, p.identityHashes(one), code.Cancelled)
+}
+
+// updateCode plans a write if the code changes.
+func (p *updatePlan) updateCode(code storedCode, hashes []uint64, cancelled bool) error {
+	if code.Revision == 0 || !codestore.AddRecognition(code.record, hashes) && cancelled == code.Cancelled && code.record.GetMovable() == code.Movable {
+		return nil
+	}
+	code.record.SetCancelled(cancelled)
+	return p.put(code.key, code.record, code.Revision)
+}
+
+// replaceCode plans a new code, which is void until the invitation names it, and the withdrawal of the old one.
+func (p *updatePlan) replaceCode(old storedCode, key string, fresh *vaultv1.Code) error {
+	stored, err := readCode(p.v, key)
+	if err != nil {
+		return err
+	}
+	// Only an interrupted attempt at this replacement may have stored the code. Any other may be a link that was withdrawn.
+	if stored.Revision != 0 && (stored.Revoked || !bytes.Equal(stored.record.GetReplaces(), codestore.Hash(old.key))) {
+		return fmt.Errorf("code: %w", vault.ErrOther)
+	}
+	if old.Revision != 0 && !p.listed[old.key] {
+		old.record.SetReplacement(codestore.Hash(key))
+		record, err := proto.Marshal(old.record)
+		if err != nil {
+			return err
+		}
+		p.listed[old.key] = true
+		p.revoked = append(p.revoked, codestore.Revocation(p.v, old.key, record, p.At))
+	}
+	if stored.Revision != 0 {
+		return nil
+	}
+	fresh.SetReplaces(codestore.Hash(old.key))
+	return p.put(key, fresh, 0)
+}
+
+// rewrite plans the write of the invitation. It names the revision that was read, so it loses to a claim and to a key rotation.
+func (p *updatePlan) rewrite(i Invitation, one InvitationUpdate) error {
+	key := codestore.InvitationKey(i.ID)
+	r, err := vault.DecodeEncrypted(p.v.Get(key).Value)
+	if err != nil {
+		return err
+	}
+	if one.SetDetails {
+		if err := p.v.Encrypt(key, r, one.Details); err != nil {
+			return err
+		}
+	}
+	i.StoreIn(r)
+	return p.put(key, r, i.revision)
+}

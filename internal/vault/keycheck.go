@@ -1,0 +1,36 @@
+package vault
+
+import (
+	"slices"
+
+	"pinfold/internal/vault/keydir"
+)
+
+// KeyCheck is the result of [CheckKeys].
+type KeyCheck struct {
+	Dir           string `json:"dir"`           // the key directory that was checked
+	Decryptable   int    `json:"decryptable"`   // encrypted records whose daily key is in Dir
+	Undecryptable int    `json:"undecryptable"` // encrypted records whose daily key is not in Dir
+}
+
+// CheckKeys counts how many of a backup's encrypted records the keys in dir can decrypt. It counts only kinds that hold people's data,
+// such as cards and notes. It changes nothing.
+func CheckKeys(kinds []*Kind, records []Record, dir string) (KeyCheck, error) {
+	result := KeyCheck{Dir: dir}
+	present, err := keydir.IDs(dir)
+	if err != nil {
+		return result, err
+	}
+	registry := newRegistry(kinds)
+	for _, r := range records {
+		if k := registry.of(r.Key); k.Bind == nil || k.Owner == nil || !k.Has(r) {
+			continue
+		}
+		if _, id, err := decodeEncrypted(r.Value); err == nil && slices.Contains(present, id) {
+			result.Decryptable++
+		} else {
+			result.Undecryptable++
+		}
+	}
+	return result, nil
+}

@@ -1,0 +1,264 @@
+package keydir
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"log/slog"
+	"os"
+	"time"
+
+	"golang.org/x/crypto/chacha20poly1305"
+
+	"pinfold/internal/platform/destination"
+	"pinfold/internal/platform/file"
+)
+
+// The key copy is an optional second directory that holds the same vault keys as the key directory. Its location is recorded in the key
+// directory, so every rotation maintains it, whichever process runs the rotation.
+
+// copyTimeout limits work in the key copy, so that a hanging mount cannot block a rotation.
+const copyTimeout = 30 * time.Second
+
+// copying is held during work in a key copy. It keeps abandoned calls on a hanging mount from piling up.
+var copying = make(chan struct{}, 1)
+
+func withCopyTimeout(ctx context.Context, path string, work func() error) error {
+	timeout := time.After(copyTimeout)
+	done := make(chan error, 1)
+	for acquire := copying; ; {
+		select {
+		case acquire <- struct{}{}:
+			acquire = nil
+			go func() {
+				defer func() { <-copying }()
+				done <- work()
+			}()
+		case err := <-done:
+			return err
+		case <-timeout:
+			return &destination.UnavailableError{Path: path, Reason: fmt.Sprintf("did not respond within %v", copyTimeout)}
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+	}
+}
+
+// SyncCopy durably copies the keys of the key directory to the recorded key copy, destroys older keys there and records the outcome.
+// It does nothing if no key copy is recorded.
+func SyncCopy(ctx context.Context, keys string) error {
+	dir, err := destination.KeyCopy(keys)
+	if err == nil && dir.Path == "" {
+		return nil
+	}
+	if err == nil {
+		err = withCopyTimeout(ctx, dir.Path, func() error {
+			if err := dir.Check(); err != nil {
+				return err
+			}
+			return mirrorKeys(keys, dir.Path)
+		})
+	}
+	return reportKeyCopy(ctx, keys, err)
+}
+
+// reportKeyCopy records a change of the key copy's status, and returns the failure with its remedy.
+func reportKeyCopy(ctx context.Context, keys string, failure error) error {
+	if ctx.Err() != nil || failure == nil && destination.KeyCopyJob.Status(keys).Error == "" {
+		return failure
+	}
+	if _, unavailable := errors.AsType[*destination.UnavailableError](failure); unavailable {
+		failure = fmt.Errorf(`%w: mount its disk, or adopt a new directory with "pinfold vault key-copy DIR"`, failure)
+	}
+	if failure != nil {
+		failure = fmt.Errorf("copy the vault key: %w", failure)
+	}
+	return errors.Join(failure, destination.KeyCopyJob.Report(keys, failure))
+}
+
+// UseCopy is SyncKeyCopy after making path the key copy, unless path is "" or already recorded.
+func UseCopy(ctx context.Context, keys, path string, logger *slog.Logger) error {
+	if dir, err := destination.KeyCopy(keys); path == "" || err != nil || dir.Path == path {
+		return SyncCopy(ctx, keys)
+	}
+	return reportKeyCopy(ctx, keys, adoptKeyCopy(ctx, keys, path, logger))
+}
+
+// AdoptCopy makes whatever path leads to now the key copy, and destroys the keys in the previous one. A failure leaves the previous
+// one in use.
+func AdoptCopy(ctx context.Context, keys, path string, logger *slog.Logger) error {
+	if err := adoptKeyCopy(ctx, keys, path, logger); err != nil {
+		return fmt.Errorf("copy the vault key: %w", err)
+	}
+	return reportKeyCopy(ctx, keys, nil)
+}
+
+func adoptKeyCopy(ctx context.Context, keys, path string, logger *slog.Logger) error {
+	previous, err := destination.KeyCopy(keys)
+	if err != nil {
+		return err
+	}
+	var dir destination.Dir
+	if err := withCopyTimeout(ctx, path, func() (err error) {
+		if dir, err = destination.Claim(path); err != nil {
+			return err
+		}
+		if dir.ID != previous.ID {
+			if err := checkSameVault(keys, dir.Path); err != nil {
+				return err
+			}
+		}
+		return mirrorKeys(keys, dir.Path)
+	}); err != nil {
+		return err
+	}
+	if err := destination.SetKeyCopy(keys, dir); err != nil {
+		return err
+	}
+	if destination.SameFileSystem(dir.Path, keys) {
+		logger.Warn("the key copy is on the same file system as the key: check that the right disk is mounted", "dir", dir.Path)
+	}
+	if previous.Path != "" && previous.ID != dir.ID {
+		emptyKeyCopy(ctx, previous, logger)
+	}
+	return SyncCopy(ctx, keys) // a concurrent rotation may have read the previous record
+}
+
+// DropCopy stops maintaining the key copy and destroys the keys in it.
+func DropCopy(ctx context.Context, keys string, logger *slog.Logger) error {
+	dir, err := destination.KeyCopy(keys)
+	if err == nil {
+		err = destination.ForgetKeyCopy(keys)
+	}
+	if err == nil && dir.Path != "" {
+		emptyKeyCopy(ctx, dir, logger)
+	}
+	return err
+}
+
+// emptyKeyCopy destroys the keys in a former key copy. Its disk may be gone for good, so a failure is only logged.
+func emptyKeyCopy(ctx context.Context, dir destination.Dir, logger *slog.Logger) {
+	if err := withCopyTimeout(ctx, dir.Path, func() error {
+		if err := dir.Check(); err != nil {
+			return err
+		}
+		return DestroyBelow(dir.Path, ^uint32(0))
+	}); err != nil {
+		logger.Warn("the previous key copy was not destroyed: delete its vault-*.key files, which can decrypt erased cards", "error", err)
+	}
+}
+
+// checkSameVault refuses a directory that holds only unknown keys. They may be all that is left to restore a lost server with.
+func checkSameVault(keys, dir string) error {
+	numbers, err := Numbers(dir)
+	if err != nil || len(numbers) == 0 {
+		return err
+	}
+	for _, n := range numbers {
+		own, ownErr := readSecret(keys, n)
+		other, otherErr := readSecret(dir, n)
+		if ownErr == nil && otherErr == nil && bytes.Equal(own, other) {
+			return nil
+		}
+	}
+	return fmt.Errorf(`%s is not a key of this vault: use it with "pinfold restore --key-copy", or delete it if no backup needs it`,
+		Path(dir, numbers[len(numbers)-1]))
+}
+
+// mirrorKeys copies the keys in from to the directory to, and destroys older ones there.
+func mirrorKeys(from, to string) error {
+	if err := file.CheckPrivateFolder(to); err != nil {
+		return err
+	}
+	numbers, err := Numbers(from)
+	if err != nil {
+		return err
+	}
+	var failures []error
+	for _, n := range numbers {
+		if err := copyKey(from, to, n); !errors.Is(err, fs.ErrNotExist) || fileExists(Path(from, n)) {
+			failures = append(failures, err) // otherwise a concurrent rotation has destroyed the key
+		}
+	}
+	// List the keys again, so that a key that was destroyed while it was being copied does not survive in the copy.
+	if numbers, err = Numbers(from); err == nil && len(numbers) > 0 {
+		err = DestroyBelow(to, numbers[0])
+	}
+	return errors.Join(append(failures, err)...)
+}
+
+func fileExists(path string) bool {
+	_, err := os.Lstat(path)
+	return err == nil
+}
+
+// copyKey durably copies one key, unless an identical copy exists. The copy keeps the key's age, by which rotation is scheduled.
+func copyKey(from, to string, number uint32) error {
+	secret, err := readSecret(from, number)
+	if err != nil {
+		return err
+	}
+	path := Path(to, number)
+	if existing, err := file.ReadPrivate(path, chacha20poly1305.KeySize); err == nil && bytes.Equal(existing, secret) {
+		return nil
+	}
+	info, err := os.Stat(Path(from, number))
+	if err != nil {
+		return err
+	}
+	if err := file.Replace(path, 0o600, func(w io.Writer) error {
+		_, err := w.Write(secret)
+		return err
+	}); err != nil {
+		return err
+	}
+	if err := file.CheckPrivate(path); err != nil { // some file systems ignore the mode
+		return errors.Join(err, destroyFile(path))
+	}
+	return os.Chtimes(path, info.ModTime(), info.ModTime())
+}
+
+// readSecret reads a key whatever its owner and mode, which differ once a copy has been carried to another machine.
+func readSecret(dir string, number uint32) ([]byte, error) {
+	path := Path(dir, number)
+	secret, err := file.Read(path, chacha20poly1305.KeySize)
+	if err == nil && len(secret) != chacha20poly1305.KeySize {
+		err = fmt.Errorf("%s is corrupt: %d bytes: want %d", path, len(secret), chacha20poly1305.KeySize)
+	}
+	return secret, err
+}
+
+// Import adds the keys of a key copy to the key directory, for a restore. It does not change or record the copy. The returned
+// function destroys the added keys again.
+func Import(from, keys string) (undo func() error, err error) {
+	numbers, err := Numbers(from)
+	if err != nil {
+		return nil, err
+	}
+	if len(numbers) == 0 {
+		return nil, fmt.Errorf("key copy %s holds no vault-*.key: mount its disk, or check the path", from)
+	}
+	var added []uint32
+	undo = func() (err error) {
+		for _, n := range added {
+			err = errors.Join(err, destroyFile(Path(keys, n)))
+		}
+		return err
+	}
+	for _, n := range numbers {
+		secret, err := readSecret(from, n)
+		if err == nil && !fileExists(Path(keys, n)) {
+			added = append(added, n)
+			err = copyKey(from, keys, n)
+		} else if own, _ := readSecret(keys, n); err == nil && !bytes.Equal(own, secret) {
+			err = fmt.Errorf("%s differs from %s: move the wrong one away", Path(from, n), Path(keys, n))
+		}
+		if err != nil {
+			return nil, errors.Join(fmt.Errorf("read the key copy: %w", err), undo())
+		}
+	}
+	return undo, nil
+}

@@ -1,0 +1,197 @@
+// Package keydir manages the files of the vault's daily key-encryption keys: the key directory, and an optional copy on another disk.
+//
+// A daily key encrypts the keys of all encrypted records. It exists only in these directories and in the memory of fresh gateways. Once a
+// rotation has destroyed it, nobody can decrypt what it protected, from any copy of the vault.
+package keydir
+
+import (
+	"crypto/cipher"
+	"crypto/rand"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"golang.org/x/crypto/chacha20poly1305"
+
+	"pinfold/internal/platform/file"
+)
+
+const (
+	keySuffix = ".key"
+	// keyTag separates the hash of a key from every other hash in the system.
+	keyTag = "PFV3"
+)
+
+// ErrSuperseded means that a concurrent rotation has already destroyed the key that was to be created.
+var ErrSuperseded = errors.New("vault: another key rotation is further ahead")
+
+// ID names a key: there may have been two of one number.
+type ID struct {
+	Number uint32
+	Hash   [16]byte
+}
+
+// Key is a key of the day.
+type Key struct {
+	ID
+	AEAD cipher.AEAD
+}
+
+func newDayKey(number uint32, secret []byte) (Key, error) {
+	aead, err := chacha20poly1305.NewX(secret)
+	if err != nil {
+		return Key{}, fmt.Errorf("%d bytes: want %d", len(secret), chacha20poly1305.KeySize)
+	}
+	sum := sha256.Sum256(append([]byte(keyTag), secret...))
+	return Key{ID{number, [16]byte(sum[:])}, aead}, nil
+}
+
+func Path(folder string, number uint32) string {
+	return filepath.Join(folder, fmt.Sprintf("vault-%06d%s", number, keySuffix))
+}
+
+// Init makes the first key of the day in a folder of secrets, unless there is one.
+func Init(folder string) error {
+	numbers, err := Numbers(folder)
+	if err == nil && len(numbers) == 0 {
+		_, err = Create(folder, 1)
+	}
+	return err
+}
+
+// Create makes the key of that number, once: who comes second gets the same.
+func Create(folder string, number uint32) (Key, error) {
+	err := file.New(Path(folder, number), 0o600, func(w io.Writer) error {
+		_, err := io.CopyN(w, rand.Reader, chacha20poly1305.KeySize)
+		return err
+	})
+	if _, linking := errors.AsType[*os.LinkError](err); linking && errors.Is(err, fs.ErrNotExist) {
+		return Key{}, ErrSuperseded // another turn is already past this number, and has destroyed the temporary file
+	}
+	if err != nil && !errors.Is(err, fs.ErrExist) {
+		return Key{}, fmt.Errorf("vault: key %d: %w", number, err)
+	}
+	return Read(folder, number)
+}
+
+func Read(folder string, number uint32) (Key, error) {
+	path := Path(folder, number)
+	secret, err := file.ReadPrivate(path, chacha20poly1305.KeySize+1)
+	if err != nil {
+		return Key{}, fmt.Errorf("vault: key %d: %w", number, err)
+	}
+	k, err := newDayKey(number, secret)
+	if err != nil {
+		err = fmt.Errorf("vault: %s: %w", path, err)
+	}
+	return k, err
+}
+
+// Numbers returns those of all keys in the folder, ascending.
+func Numbers(folder string) ([]uint32, error) {
+	entries, err := os.ReadDir(folder)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, fmt.Errorf("vault: keys: %w", err)
+	}
+	var numbers []uint32
+	for _, e := range entries {
+		if n, ok := keyNumber(e.Name()); ok {
+			numbers = append(numbers, n)
+		}
+	}
+	slices.Sort(numbers)
+	return numbers, nil
+}
+
+// keyNumber parses the name of a key file.
+func keyNumber(name string) (n uint32, ok bool) {
+	_, err := fmt.Sscanf(name, "vault-%d"+keySuffix, &n)
+	return n, err == nil && name == Path("", n)
+}
+
+// Has reports whether the key with that number is still in the folder.
+func Has(folder string, number uint32) bool { return fileExists(Path(folder, number)) }
+
+// CheckAccess returns an error if this user may not use the keys in the folder. Files that such a user wrote there would be
+// unreadable for the gateways.
+func CheckAccess(folder string) error {
+	numbers, err := Numbers(folder)
+	if err == nil && len(numbers) > 0 {
+		err = file.CheckPrivate(Path(folder, numbers[len(numbers)-1]))
+	}
+	if errors.Is(err, fs.ErrNotExist) { // it was rotated meanwhile
+		return nil
+	}
+	return err
+}
+
+// DestroyBelow destroys all keys in the folder whose number is lower. What the disk makes of it is not for us to know, but no
+// copy of the file's name leads to the key.
+func DestroyBelow(folder string, below uint32) error {
+	entries, err := os.ReadDir(folder)
+	if err != nil {
+		return fmt.Errorf("vault: keys: %w", err)
+	}
+	for _, e := range entries {
+		name := e.Name()
+		if temporary, ok := strings.CutPrefix(name, "."); ok { // an interrupted write leaves .NAME.RANDOM, which holds the key too
+			name = strings.TrimSuffix(temporary, filepath.Ext(temporary))
+		}
+		if n, ok := keyNumber(name); ok && n < below {
+			if err := destroyFile(filepath.Join(folder, e.Name())); err != nil {
+				return fmt.Errorf("vault: destroy key %d: %w", n, err)
+			}
+		}
+	}
+	return nil
+}
+
+// destroyFile overwrites and removes a key file. It is idempotent.
+func destroyFile(path string) error {
+	if err := errors.Join(overwrite(path), os.Remove(path)); !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	return nil
+}
+
+func overwrite(path string) error {
+	f, err := os.OpenFile(path, os.O_WRONLY, 0)
+	if err != nil {
+		return err
+	}
+	_, err = f.Write(make([]byte, chacha20poly1305.KeySize))
+	return errors.Join(err, f.Sync(), f.Close())
+}
+
+// CreateNext makes a key that is newer than all in the folder.
+func CreateNext(folder string) (Key, error) {
+	numbers, err := Numbers(folder)
+	if err != nil {
+		return Key{}, err
+	}
+	return Create(folder, slices.Max(append(numbers, 0))+1)
+}
+
+// IDs returns the ids of the intact keys in the directory, whatever the files' owner and mode.
+func IDs(dir string) (ids []ID, err error) {
+	numbers, err := Numbers(dir)
+	if err != nil {
+		return nil, err
+	}
+	for _, n := range numbers {
+		secret, err := readSecret(dir, n)
+		if errors.Is(err, fs.ErrPermission) {
+			return nil, err
+		}
+		if k, err := newDayKey(n, secret); err == nil {
+			ids = append(ids, k.ID)
+		}
+	}
+	return ids, nil
+}

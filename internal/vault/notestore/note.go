@@ -1,0 +1,136 @@
+// Package notestore stores wearers' private notes about their friends in the vault, as the encrypted records note.<author>.<friend>.
+// Tombstones are permanent, so a deleted note is stored as a version with empty text.
+package notestore
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/vault"
+)
+
+// Prefix starts the key of a note.
+const Prefix = "note."
+
+// Changed means that a note was set or removed. The change's About is the friend.
+const Changed vault.ChangeKind = "note"
+
+// MaxNotes limits the stored size of one wearer's notes, in bytes. Each note takes about 140 bytes besides its text. Concurrent writes
+// can each pass the check, so the total may exceed the limit by a few notes.
+const MaxNotes = 512 << 10
+
+// ErrNotesFull means that a note would exceed MaxNotes.
+var ErrNotesFull = fmt.Errorf("a wearer's notes are limited to %d KiB in total: shorten or delete other notes", MaxNotes>>10)
+
+// bindingTag starts the label of a note's binding.
+const bindingTag = "PFV4"
+
+// Kind registers notes with the vault. A note belongs only to its author, so it outlives the friend's erasure.
+var Kind = &vault.Kind{
+	Name:   "notes",
+	Prefix: Prefix,
+	Owner: func(key string, _ []byte) vault.Owner {
+		author, _, _ := parseKey(key)
+		return vault.Owner{Wearer: author}
+	},
+	Bind: func(key string) (vault.Binding, error) {
+		author, about, err := parseKey(key)
+		return vault.Binding{Label: bindingTag + string(about[:]), Wearer: author}, err
+	},
+	Changes: func(key string, _, _ vault.Entry) []vault.Change {
+		_, about, _ := parseKey(key)
+		return []vault.Change{{Kind: Changed, About: about}}
+	},
+	Restore: vault.RestoreRules{
+		KnownWearer: true,
+		Counters:    func(r *vault.Restored) (restored, lost *int) { return &r.Notes, &r.NotesLost },
+	},
+}
+
+// Key returns the key of the author's note about a wearer.
+func Key(author, about fact.WearerID) string {
+	return Prefix + vault.Hex(author) + "." + vault.Hex(about)
+}
+
+// parseKey is the inverse of Key. With an error, both ids are zero.
+func parseKey(key string) (author, about fact.WearerID, err error) {
+	first, second, _ := strings.Cut(strings.TrimPrefix(key, Prefix), ".")
+	if vault.ParseKey(author[:], first, "") != nil || vault.ParseKey(about[:], second, "") != nil || about == (fact.WearerID{}) {
+		err = fmt.Errorf("key %.80q: want note.AUTHOR.FRIEND, each as 32 lower-case hex digits", key)
+		return fact.WearerID{}, fact.WearerID{}, vault.Unreadable(err)
+	}
+	return author, about, nil
+}
+
+// Note is a wearer's private note about a current or former friend.
+type Note struct {
+	// About is the friend.
+	About fact.WearerID
+	// Text is the note as the author wrote it.
+	Text string
+}
+
+// Get returns the author's note about a wearer, or "" if there is none. It does no I/O. Call [vault.Vault.Ready] first. It may fail with
+// ErrRetry.
+func Get(v *vault.Vault, author, about fact.WearerID) (string, error) {
+	note, err := v.Decrypt(Key(author, about))
+	if errors.Is(err, vault.ErrEnded) {
+		return "", nil
+	}
+	return string(note.Content), err
+}
+
+// Of returns all of the author's notes, ordered by the friend's id. Call [vault.Vault.Ready] first. It may fail with ErrRetry.
+func Of(v *vault.Vault, author fact.WearerID) ([]Note, error) {
+	var notes []Note
+	for _, key := range slices.Sorted(maps.Keys(v.Of(author, Prefix))) {
+		_, about, _ := parseKey(key) // only a valid key has an owner
+		text, err := Get(v, author, about)
+		if err != nil {
+			return nil, err
+		}
+		if text != "" {
+			notes = append(notes, Note{about, text})
+		}
+	}
+	return notes, nil
+}
+
+// Has reports whether the author ever stored a note about the wearer, even if it is now deleted.
+func Has(v *vault.Vault, author, about fact.WearerID) bool {
+	return v.Get(Key(author, about)).Revision != 0
+}
+
+// Set replaces the author's note about a wearer, and returns once this gateway shows it. Empty text deletes the note. The last write
+// wins. It fails with ErrNotesFull, with ErrEnded if the author was erased, or with ErrRetry.
+func Set(ctx context.Context, v *vault.Vault, author, about fact.WearerID, text string) error {
+	switch {
+	case about == fact.WearerID{}:
+		return errors.New("vault: note: the friend's id is zero")
+	case len(text) > vault.MaxContent:
+		return fmt.Errorf("vault: note: %d bytes: want at most %d", len(text), vault.MaxContent)
+	case !hasRoom(v, author, about, text):
+		return ErrNotesFull
+	}
+	_, err := v.PutEncrypted(ctx, vault.EncryptedWrite{Key: Key(author, about), Content: []byte(text), Overwrite: true})
+	return err
+}
+
+// hasRoom reports whether the text fits within MaxNotes. Shortening or deleting a note is always allowed.
+func hasRoom(v *vault.Vault, author, about fact.WearerID, text string) bool {
+	if old, err := Get(v, author, about); text == "" || err == nil && len(text) <= len(old) {
+		return true
+	}
+	size, own := len(text), Key(author, about)
+	for key, e := range v.Of(author, Prefix) {
+		if key != own {
+			size += len(e.Value)
+		}
+	}
+	return size <= MaxNotes
+}

@@ -1,0 +1,114 @@
+// Package phonestore stores which of a wearer's phone pins accept badge requests. The record phones.<wearer> lists them, most recently
+// used first.
+package phonestore
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"google.golang.org/protobuf/proto"
+
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/vault"
+	vaultv1 "pinfold/proto/pinfold/vault/v1"
+)
+
+// Prefix starts the key of a list of phones.
+const Prefix = "phones."
+
+// Kind registers the lists of phones with the vault.
+var Kind = &vault.Kind{Name: "phones", Prefix: Prefix, Owner: vault.WearerInKey(Prefix), Restore: vault.RestoreRules{Revise: revise}}
+
+// maxPhones limits the length of a list.
+const maxPhones = 8
+
+func Key(w fact.WearerID) string { return Prefix + vault.Hex(w) }
+
+// decodePhones skips what it cannot read, because each phone adds itself again when it next connects.
+func decodePhones(value []byte) (pins []fact.PinID, r *vaultv1.Phones) {
+	r = &vaultv1.Phones{}
+	if proto.Unmarshal(value, r) != nil {
+		return nil, &vaultv1.Phones{}
+	}
+	for _, raw := range r.GetPins() {
+		if len(raw) == len(fact.PinID{}) {
+			pins = append(pins, fact.PinID(raw))
+		}
+	}
+	return pins, r
+}
+
+func encodePhones(pins []fact.PinID, r *vaultv1.Phones) ([]byte, error) {
+	raw := make([][]byte, min(len(pins), maxPhones))
+	for n := range raw {
+		raw[n] = pins[n][:]
+	}
+	r.SetPins(raw)
+	return proto.Marshal(r)
+}
+
+func retired(v *vault.Vault, pin fact.PinID) bool {
+	_, retired := v.Roster.Retired(pin)
+	return retired
+}
+
+// Get returns the wearer's most recently used phone pin that accepts badge requests and is not retired. It does no I/O. Call Ready
+// first.
+func Get(v *vault.Vault, w fact.WearerID) (pin fact.PinID, ok bool) {
+	pins, _ := decodePhones(v.Get(Key(w)).Value)
+	n := slices.IndexFunc(pins, func(pin fact.PinID) bool { return !retired(v, pin) })
+	if n < 0 || v.Roster.Erased(w) {
+		return pin, false
+	}
+	return pins[n], true
+}
+
+// Use records that the wearer is using a phone pin that accepts badge requests. It does no I/O if that pin is already the most
+// recent one. It fails with ErrEnded if the wearer was erased, or with ErrRetry.
+func Use(ctx context.Context, v *vault.Vault, w fact.WearerID, pin fact.PinID) error {
+	key := Key(w)
+	for range vault.Tries {
+		e := v.Get(key)
+		pins, r := decodePhones(e.Value)
+		switch {
+		case e.Gone:
+			return fmt.Errorf("vault: %s: %w", key, vault.ErrEnded)
+		case len(pins) > 0 && pins[0] == pin, retired(v, pin):
+			return nil
+		}
+		if err := v.Admit(key, nil); err != nil {
+			return err
+		}
+		others := slices.DeleteFunc(pins, func(other fact.PinID) bool { return other == pin || retired(v, other) })
+		value, err := encodePhones(slices.Insert(others, 0, pin), r)
+		if err != nil {
+			return err
+		}
+		switch revision, err := v.Put(ctx, key, value, e.Revision); {
+		case err == nil:
+			return v.Await(ctx, revision)
+		case !errors.Is(err, vault.ErrConflict):
+			return err
+		}
+		if err := v.Refresh(ctx, key); err != nil {
+			return err
+		}
+	}
+	return fmt.Errorf("%w: %s: too many write conflicts", vault.ErrRetry, key)
+}
+
+// revise returns a list of phones without the pins that the restored log does not pair with its wearer.
+func revise(r *vault.Restoring, one vault.Record) ([]byte, error) {
+	var w fact.WearerID
+	if err := vault.ParseKey(w[:], one.Key, Prefix); err != nil {
+		return nil, err
+	}
+	pins, record := decodePhones(one.Value)
+	pins = slices.DeleteFunc(pins, func(pin fact.PinID) bool { return r.Pin(pin).Wearer != w })
+	if len(pins) == 0 {
+		return nil, nil
+	}
+	return encodePhones(pins, record)
+}

@@ -1,0 +1,197 @@
+// Package restrictionstore stores which accounts the help desk has hidden or suspended, as the vault records restriction.<wearer>.
+//
+// A restriction is separate from the card, so that setting the card cannot clear it. It is not encrypted, so that it applies while a
+// gateway has no keys and survives a restore whose key is lost.
+package restrictionstore
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+
+	"google.golang.org/protobuf/proto"
+
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/vault"
+	vaultv1 "pinfold/proto/pinfold/vault/v1"
+)
+
+// Prefix starts the key of a restriction.
+const Prefix = "restriction."
+
+const (
+	// Changed means that a wearer's restriction was set or removed.
+	Changed vault.ChangeKind = "restriction"
+	// SuspensionLifted follows Changed if the wearer is no longer suspended.
+	SuspensionLifted vault.ChangeKind = "suspension lifted"
+)
+
+// Kind registers restrictions with the vault.
+var Kind = &vault.Kind{
+	Name:     "restrictions",
+	Prefix:   Prefix,
+	Owner:    vault.WearerInKey(Prefix),
+	NewIndex: func() vault.Index { return index{} },
+	Changes: func(_ string, before, after vault.Entry) []vault.Change {
+		if !after.Gone && restrictionIn(before.Value) == vault.Suspended && restrictionIn(after.Value) != vault.Suspended {
+			return []vault.Change{{Kind: Changed}, {Kind: SuspensionLifted}}
+		}
+		return []vault.Change{{Kind: Changed}}
+	},
+	Restore: vault.RestoreRules{All: restore},
+}
+
+// maxHistory is how many changes of one wearer's restriction are stored.
+const maxHistory = 100
+
+// Change records who changed a restriction.
+type Change struct {
+	Restriction vault.Restriction
+	Operator    string
+	At          fact.UnixMilli
+}
+
+func Key(w fact.WearerID) string { return Prefix + vault.Hex(w) }
+
+// Get returns the wearer's last known restriction. It takes no lock and works while the vault is unavailable.
+func Get(v *vault.Vault, w fact.WearerID) vault.Restriction {
+	return cmp.Or(lastRestrictions(v)[w], vault.Unrestricted)
+}
+
+// Restricted returns the wearers who are hidden or suspended.
+func Restricted(v *vault.Vault) []fact.WearerID {
+	return slices.Collect(maps.Keys(lastRestrictions(v)))
+}
+
+// Any reports whether any wearer is hidden or suspended, by the last known state.
+func Any(v *vault.Vault) bool { return len(lastRestrictions(v)) > 0 }
+
+// IsSuspended reports whether the wearer is suspended, by the last known state. It takes no lock, so it may be called during a query of
+// the roster.
+func IsSuspended(v *vault.Vault, w fact.WearerID) bool { return Get(v, w) == vault.Suspended }
+
+// Suspensions adapts a vault to the interface through which the gateway's core looks up suspensions.
+type Suspensions struct{ Vault *vault.Vault }
+
+// Suspended calls [IsSuspended].
+func (s Suspensions) Suspended(w fact.WearerID) bool { return IsSuspended(s.Vault, w) }
+
+func lastRestrictions(v *vault.Vault) index { return v.Summary(Prefix).(index) }
+
+// index holds the restrictions of hidden and suspended wearers.
+type index map[fact.WearerID]vault.Restriction
+
+func (x index) Add(key string, value []byte) {
+	if w, r := wearerOf(key), restrictionIn(value); w != (fact.WearerID{}) && r != vault.Unrestricted {
+		x[w] = r
+	}
+}
+
+func (x index) Remove(key string, _ []byte) { delete(x, wearerOf(key)) }
+
+func (x index) Summary() any { return maps.Clone(x) }
+
+// wearerOf returns the wearer in a key, or zero if the key is malformed.
+func wearerOf(key string) fact.WearerID { return vault.WearerInKey(Prefix)(key, nil).Wearer }
+
+// restrictionIn returns the restriction in force in a record. One that this release cannot read hides the wearer.
+func restrictionIn(value []byte) (r vault.Restriction) {
+	record, err := decodeRestrictions(value)
+	if err != nil || r.UnmarshalText([]byte(inForce(record))) != nil {
+		return vault.Hidden
+	}
+	return r
+}
+
+func inForce(r *vaultv1.Restrictions) vault.Restriction {
+	if history := r.GetHistory(); len(history) > 0 {
+		return vault.Restriction(history[len(history)-1].GetRestriction())
+	}
+	return vault.Unrestricted
+}
+
+func decodeRestrictions(value []byte) (*vaultv1.Restrictions, error) {
+	r := &vaultv1.Restrictions{}
+	if err := proto.Unmarshal(value, r); err != nil {
+		return &vaultv1.Restrictions{}, vault.Unreadable(err)
+	}
+	return r, nil
+}
+
+// History returns the latest changes of the wearer's restriction, oldest first.
+func History(v *vault.Vault, w fact.WearerID) (history []Change) {
+	r, _ := decodeRestrictions(v.Get(Key(w)).Value) // a corrupt record has no history
+	for _, c := range r.GetHistory() {
+		history = append(history, Change{vault.Restriction(c.GetRestriction()), c.GetOperator(), fact.UnixMilli(c.GetTime())})
+	}
+	return history
+}
+
+// Set sets the wearer's restriction, and returns once this gateway applies it. It fails with ErrEnded if the wearer was erased or
+// the vault was cleared, or with ErrRetry.
+//
+// A request that loosens the restriction is listed after its write, so that a restore cannot apply one that failed. Any other is listed
+// before. A request that changes nothing is listed too, so that after a restore it outranks an earlier request whose write failed.
+func Set(ctx context.Context, v *vault.Vault, w fact.WearerID, c Change) error {
+	key := Key(w)
+	for try := range vault.Tries {
+		if try > 0 && !vault.ConflictBackoff.Wait(ctx, try-1) {
+			break
+		}
+		if err := v.Admit(key, nil); err != nil {
+			return err
+		}
+		e, err := v.Fetch(ctx, key)
+		if err != nil {
+			return err
+		}
+		if e.Gone {
+			return fmt.Errorf("vault: %s: %w", key, vault.ErrEnded)
+		}
+		r, _ := decodeRestrictions(e.Value) // a corrupt record is replaced
+		request := vault.Withdrawal{
+			At: c.At, Epoch: v.Epoch, Kind: vault.RestrictionSet, Wearer: w,
+			Restriction: vault.ListedRestriction{To: c.Restriction, By: c.Operator, Number: r.GetNumber() + 1},
+		}
+		if err := writeRestriction(ctx, v, r, e.Revision, request); !errors.Is(err, vault.ErrConflict) {
+			return err
+		}
+	}
+	return fmt.Errorf("%w: %s: too many write conflicts", vault.ErrRetry, key)
+}
+
+// writeRestriction lists a request and applies it to the record that was read at the revision.
+func writeRestriction(ctx context.Context, v *vault.Vault, r *vaultv1.Restrictions, revision uint64, request vault.Withdrawal) error {
+	from, to := inForce(r), request.Restriction.To
+	loosens := to != from && (to == vault.Unrestricted || from == vault.Suspended)
+	applyRestriction(r, request)
+	value, err := proto.Marshal(r)
+	if err == nil && !loosens {
+		err = v.Withdraw(request)
+	}
+	if err == nil {
+		revision, err = v.Put(ctx, Key(request.Wearer), value, revision)
+	}
+	if err == nil && loosens {
+		err = v.Withdraw(request)
+	}
+	if err != nil {
+		return err
+	}
+	return v.Await(ctx, revision)
+}
+
+func applyRestriction(r *vaultv1.Restrictions, request vault.Withdrawal) {
+	listed := request.Restriction
+	r.SetEpoch(request.Epoch)
+	r.SetNumber(listed.Number)
+	if listed.To == inForce(r) {
+		return
+	}
+	change := vaultv1.RestrictionChange_builder{Restriction: string(listed.To), Operator: listed.By, Time: int64(request.At)}
+	history := append(r.GetHistory(), change.Build())
+	r.SetHistory(history[max(0, len(history)-maxHistory):])
+}

@@ -1,0 +1,167 @@
+package vault_test
+
+import (
+	"context"
+
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/vault"
+	"pinfold/internal/vault/actstore"
+	"pinfold/internal/vault/badgestore"
+	"pinfold/internal/vault/cardstore"
+	"pinfold/internal/vault/codestore"
+	"pinfold/internal/vault/complaintstore"
+	"pinfold/internal/vault/designstore"
+	"pinfold/internal/vault/invitationstore"
+	"pinfold/internal/vault/notestore"
+	"pinfold/internal/vault/phonestore"
+	"pinfold/internal/vault/restrictionstore"
+	"pinfold/internal/vault/sessionstore"
+)
+
+// sample says how the contract test uses one kind, and what the kind promises. The promises repeat the kind's declaration on purpose, so
+// that a mistake in the declaration fails the test.
+type sample struct {
+	// write stores a record of wearer 1. It is nil if another kind's write, or Clear, creates the record.
+	write func(ctx context.Context, v *vault.Vault) error
+	// visible reports whether the kind's own functions return that record.
+	visible func(v *vault.Vault) bool
+
+	encrypted   bool // the stored value does not contain the plaintext, and rotation re-encrypts it
+	impersonal  bool // erasing the wearer leaves it
+	notBackedUp bool
+	outlives    bool // Clear leaves it
+	revivable   bool // restoring an older backup undoes its removal by Clear
+}
+
+// private starts the plaintext of every encrypted sample.
+const private = "private "
+
+var samplePin = fact.PublicKey{1}
+
+// samples has an entry for every kind.
+var samples = map[*vault.Kind]sample{
+	cardstore.Kind: {
+		write: func(ctx context.Context, v *vault.Vault) error {
+			_, err := cardstore.Set(ctx, v, wearer(1), 0, []byte(private+"card"))
+			return err
+		},
+		visible: func(v *vault.Vault) bool {
+			card, _ := cardstore.Get(v, wearer(1))
+			return string(card.Content) == private+"card"
+		},
+		encrypted: true,
+	},
+	notestore.Kind: {
+		write: func(ctx context.Context, v *vault.Vault) error {
+			return notestore.Set(ctx, v, wearer(1), wearer(2), private+"note")
+		},
+		visible: func(v *vault.Vault) bool {
+			text, _ := notestore.Get(v, wearer(1), wearer(2))
+			return text == private+"note"
+		},
+		encrypted: true,
+	},
+	designstore.Kind: {
+		write: func(ctx context.Context, v *vault.Vault) error {
+			return designstore.Set(ctx, v, wearer(1), []byte(private+"design"))
+		},
+		visible: func(v *vault.Vault) bool {
+			design, _ := designstore.Get(v, wearer(1))
+			return string(design) == private+"design"
+		},
+		encrypted: true,
+	},
+	complaintstore.Kind: {
+		write: func(ctx context.Context, v *vault.Vault) error {
+			return complaintstore.File(ctx, v, wearer(1), wearer(2), func([]byte) []byte { return []byte(private + "complaint") })
+		},
+		visible: func(v *vault.Vault) bool {
+			all, _ := complaintstore.All(v)
+			return len(all) == 1 && string(all[0].Content) == private+"complaint"
+		},
+		encrypted: true,
+	},
+	invitationstore.Kind: {
+		write: func(ctx context.Context, v *vault.Vault) error {
+			one := invitationstore.NewInvitation{Identity: private + "invitation", Details: []byte(private + "invitation"), Code: "abcdefghijklmnop"}
+			_, err := invitationstore.Invite(ctx, v, []invitationstore.NewInvitation{one}, invitationstore.InviteOptions{Operator: "desk", At: now})
+			if err == nil {
+				by := codestore.Spender{Use: codestore.Use{1}, Pin: samplePin.PinID(), Wearer: wearer(1)}
+				_, err = codestore.Spend(ctx, v, one.Code, codestore.CodeGuest, by, now)
+			}
+			return err
+		},
+		visible: func(v *vault.Vault) bool {
+			i, _ := invitationstore.Of(v, wearer(1))
+			return string(i.Details) == private+"invitation"
+		},
+		encrypted: true,
+	},
+	invitationstore.SecretKind: {
+		visible: func(v *vault.Vault) bool {
+			r, err := invitationstore.NewRecogniser(bg, v)
+			if err != nil {
+				return false
+			}
+			_, found := r.ByIdentity(private + "invitation")
+			return found
+		},
+		encrypted: true, impersonal: true,
+	},
+	invitationstore.CountsKind: {
+		visible: func(v *vault.Vault) bool {
+			invited, joined, _ := invitationstore.Counts(v)
+			return invited == 1 && joined == 1
+		},
+		outlives: true,
+	},
+	codestore.Kind: {
+		write: func(ctx context.Context, v *vault.Vault) error {
+			_, err := codestore.Create(ctx, v, code())
+			return err
+		},
+		visible:  func(v *vault.Vault) bool { return len(codestore.Of(v, wearer(1))) > 0 },
+		outlives: true,
+	},
+	badgestore.Kind: {
+		write: func(ctx context.Context, v *vault.Vault) error {
+			_, err := badgestore.CreateOwn(ctx, v, wearer(1), now)
+			return err
+		},
+		visible: func(v *vault.Vault) bool { return len(badgestore.Of(v, wearer(1))) > 0 },
+	},
+	phonestore.Kind: {
+		write: func(ctx context.Context, v *vault.Vault) error {
+			return phonestore.Use(ctx, v, wearer(1), samplePin.PinID())
+		},
+		visible: func(v *vault.Vault) bool {
+			_, ok := phonestore.Get(v, wearer(1))
+			return ok
+		},
+		revivable: true,
+	},
+	sessionstore.Kind: {
+		write: func(ctx context.Context, v *vault.Vault) error {
+			s := session(1)
+			s.Pin = samplePin.PinID()
+			_, err := sessionstore.Open(ctx, v, s)
+			return err
+		},
+		visible: func(v *vault.Vault) bool { return len(sessionstore.Of(v, wearer(1))) == 1 },
+	},
+	actstore.Kind: {
+		write: func(ctx context.Context, v *vault.Vault) error {
+			_, err := actstore.Ask(ctx, v, act(1))
+			return err
+		},
+		visible:     func(v *vault.Vault) bool { return len(actstore.Of(v, wearer(1))) == 1 },
+		notBackedUp: true, outlives: true,
+	},
+	restrictionstore.Kind: {
+		write: func(ctx context.Context, v *vault.Vault) error {
+			return restrictionstore.Set(ctx, v, wearer(1), restrictionstore.Change{Restriction: vault.Hidden, Operator: "desk", At: now})
+		},
+		visible:   func(v *vault.Vault) bool { return restrictionstore.Get(v, wearer(1)) == vault.Hidden },
+		revivable: true,
+	},
+}
