@@ -2,39 +2,41 @@ package fact
 
 import "fmt"
 
-// Medal is an award for a number of friends.
+// Medal is an award for reaching a number of friends. The rules set that number for each medal (see [Thresholds]). The zero value means no
+// medal.
 type Medal uint8
 
-// The medals in ascending order.
+// The medals, in ascending order of the number of friends that they require.
 const (
-	Bronze Medal = iota + 1
-	Silver
-	Gold
+	Bronze Medal = iota + 1 // the lowest medal
+	Silver                  // the middle medal
+	Gold                    // the highest medal
 )
 
-// Medals lists the medals in ascending order.
+// Medals returns all medals in ascending order: [Bronze], [Silver] and [Gold].
 func Medals() []Medal { return []Medal{Bronze, Silver, Gold} }
 
+// String returns "bronze", "silver" or "gold". It formats any other value as in "Medal(0)".
 func (m Medal) String() string {
 	return name(uint8(m), "Medal", "bronze", "silver", "gold")
 }
 
-// Refusal says why a reported half became no part of a friendship.
+// Refusal is the reason why a half in the log formed no friendship. A [HalfRefused] fact records it.
 type Refusal uint8
 
-// The refusals of the tap fold, docs/architecture.md#the-tap-fold.
+// The reasons why the tap service refuses a half. See docs/architecture.md#the-tap-fold for the order in which it checks them.
 const (
-	RefusedUnpairedPin Refusal = iota + 1 // its author was not registered, or paired with nobody
-	RefusedRetiredPin                     // its author was retired, or a wearer of the two erased
-	RefusedClosed                         // before the opening, or past the closing and its grace
-	RefusedSameWearer                     // both pins are one wearer's
-	RefusedBlocked                        // one of the two has blocked the other
-	RefusedRevoked                        // an operator revoked the pair's friendship
-	RefusedUnfriended                     // tapped before the friendship was ended
-	RefusedExpired                        // its mate did not come in time
+	RefusedUnpairedPin Refusal = iota + 1 // the pin that signed the half was not registered, or not paired with a wearer
+	RefusedRetiredPin                     // the pin that signed the half was retired, or one of the two wearers was erased
+	RefusedClosed                         // the half arrived before the Games opened, or after they closed and the grace period ended
+	RefusedSameWearer                     // both pins belong to the same wearer
+	RefusedBlocked                        // one of the two wearers has blocked the other
+	RefusedRevoked                        // an operator revoked the friendship of the two wearers
+	RefusedUnfriended                     // the tap happened before the friendship of the two wearers was ended
+	RefusedExpired                        // the other pin's half did not arrive in time
 )
 
-// Refusals lists every refusal.
+// Refusals returns all valid [Refusal] values, in ascending order.
 func Refusals() []Refusal {
 	return []Refusal{
 		RefusedUnpairedPin, RefusedRetiredPin, RefusedClosed, RefusedSameWearer,
@@ -42,62 +44,68 @@ func Refusals() []Refusal {
 	}
 }
 
+// String returns the refusal's reason code, such as "UNPAIRED_PIN". It formats an invalid value as in "Refusal(0)".
 func (r Refusal) String() string {
 	return name(uint8(r), "Refusal", "UNPAIRED_PIN", "RETIRED_PIN", "CLOSED", "SAME_WEARER",
 		"BLOCKED", "REVOKED", "UNFRIENDED", "EXPIRED")
 }
 
-// Ending says how a friendship ended.
+// Ending is the reason why a friendship ended. A [FriendshipEnded] fact records it.
 type Ending uint8
 
-// The endings, one for each command that ends a friendship.
+// The reasons why a friendship ends, one for each command that can end it.
 const (
-	EndedUnfriended Ending = iota + 1
-	EndedBlocked
-	EndedRevoked
+	EndedUnfriended Ending = iota + 1 // one wearer unfriended the other
+	EndedBlocked                      // one wearer blocked the other
+	EndedRevoked                      // an operator revoked the friendship
 )
 
+// String returns "UNFRIENDED", "BLOCKED" or "REVOKED". It formats any other value as in "Ending(0)".
 func (e Ending) String() string {
 	return name(uint8(e), "Ending", "UNFRIENDED", "BLOCKED", "REVOKED")
 }
 
-// PinKind says what a pin is. Zero is not said: a device, as all were before there were others.
+// PinKind distinguishes hardware pins from software pins. The zero value means a hardware pin that was registered before software pins
+// existed.
 type PinKind uint8
 
-// The kinds of pins.
+// The kinds of pin that can be registered.
 const (
-	HardwarePin PinKind = iota + 1 // a device
-	SoftwarePin                    // a page or a phone that holds the key itself
+	HardwarePin PinKind = iota + 1 // a physical device
+	SoftwarePin                    // a web page or phone app that holds the pin's key
 )
 
+// String returns "HARDWARE" or "SOFTWARE". It formats any other value, including zero, as in "PinKind(0)".
 func (k PinKind) String() string {
 	return name(uint8(k), "PinKind", "HARDWARE", "SOFTWARE")
 }
 
-// Retirement says why a pin was retired.
+// Retirement is the reason why a pin was permanently taken out of service. A [PinRetired] fact records it.
 type Retirement uint8
 
-// The reasons for which an operator retires a pin.
+// The reasons why an operator or a wearer retires a pin.
 const (
-	RetiredLost        Retirement = iota + 1
-	RetiredReturned               // given back by its wearer
-	RetiredFaulty                 // broken, or its counter lost
-	RetiredCompromised            // its key is in other hands
+	RetiredLost        Retirement = iota + 1 // the pin was lost
+	RetiredReturned                          // the wearer returned the pin, or moved their new account to another browser
+	RetiredFaulty                            // the pin is broken, or has lost its counter
+	RetiredCompromised                       // someone else has the pin's private key
 )
 
+// String returns "LOST", "RETURNED", "FAULTY" or "COMPROMISED". It formats any other value as in "Retirement(0)".
 func (r Retirement) String() string {
 	return name(uint8(r), "Retirement", "LOST", "RETURNED", "FAULTY", "COMPROMISED")
 }
 
-// Revocation says why an operator revoked a friendship or an award.
+// Revocation is the reason why an operator revoked a friendship or an award.
 type Revocation uint8
 
-// The reasons for which an operator revokes.
+// The reasons why an operator revokes a friendship or an award.
 const (
-	RevokedFraud Revocation = iota + 1 // not earned by meeting people
-	RevokedError                       // given by a mistake of the operators
+	RevokedFraud Revocation = iota + 1 // the friendship or award was not earned by meeting people
+	RevokedError                       // the friendship or award resulted from an operator's mistake
 )
 
+// String returns "FRAUD" or "ERROR". It formats any other value as in "Revocation(0)".
 func (r Revocation) String() string {
 	return name(uint8(r), "Revocation", "FRAUD", "ERROR")
 }

@@ -2,40 +2,53 @@ package fact
 
 import "time"
 
-// Rules are the rules of one Games as the log holds them. Package rules reads, checks and applies them.
+// Rules is the configuration of one Games, as a [RulesAdopted] fact stores it in the log. Package rules parses, validates and applies it.
 type Rules struct {
-	Name                 string        // of the Games, for people
-	Sports               []Sport       // in the order in which their backgrounds are unlocked
-	FriendsPerBackground uint32        // every so many friends unlock one background
-	StarterBackgrounds   uint32        // unlocked when a wearer's first pin is paired
-	Medals               Thresholds    // friends that each medal takes
-	Zone                 []ZoneOffset  // local time, ascending by From; the first entry also holds for all slots before it
-	StepGoal             uint32        // steps in a local day
-	PendingFor           time.Duration // how long a half waits for its mate
-	Opens                UnixMilli     // taps and steps are taken from here; 0 = always
-	Closes               UnixMilli     // to here and the grace; 0 = always
-	UploadGrace          time.Duration // after Closes, for what was tapped or walked before and is carried in late
-	// QRTaps lets gateways admit halves with LinkQR. It is omitted when false so that older rules keep their stored JSON.
+	// Name is the display name of the Games.
+	Name string
+	// Sports lists the sports in the order in which wearers unlock their backgrounds.
+	Sports []Sport
+	// FriendsPerBackground is the number of friends needed to unlock each further background.
+	FriendsPerBackground uint32
+	// StarterBackgrounds is the number of backgrounds that a wearer gets when their first pin is paired.
+	StarterBackgrounds uint32
+	// Medals gives the number of friends needed for each medal.
+	Medals Thresholds
+	// Zone is the time zone of the Games, as UTC offsets in chronological order. The first entry also applies to all earlier times.
+	Zone []ZoneOffset
+	// StepGoal is the number of steps that a wearer needs in one local day to reach the daily goal.
+	StepGoal uint32
+	// PendingFor is how long a half waits for the other pin's half before it expires.
+	PendingFor time.Duration
+	// Opens is the time from which taps and step reports are accepted. It is 0 if the Games have no opening time.
+	Opens UnixMilli
+	// Closes is the time at which the Games close. Taps and step reports are accepted until Closes plus UploadGrace. Closes is 0 if the
+	// Games never close.
+	Closes UnixMilli
+	// UploadGrace is how long uploads are still accepted after Closes, so that phones can deliver earlier taps and steps late.
+	UploadGrace time.Duration
+	// QRTaps reports whether gateways accept halves with [LinkQR]. JSON omits the field if it is false, so that the stored JSON of older
+	// rules does not change.
 	QRTaps bool `json:",omitempty"`
 }
 
-// Sport is one background's subject: a stable id and its names for people.
+// Sport is one sport of the Games. Each sport has one background that wearers can unlock.
 type Sport struct {
-	ID       string
-	English  string
-	Japanese string
-	French   string
+	ID       string // a stable id, such as "aquatics", which also identifies the sport's background
+	English  string // the display name in English
+	Japanese string // the display name in Japanese
+	French   string // the display name in French
 }
 
-// Thresholds are the numbers of friends, at least, that each medal takes.
+// Thresholds gives the minimum number of friends for each medal.
 type Thresholds struct {
-	Bronze uint32
-	Silver uint32
-	Gold   uint32
+	Bronze uint32 // friends needed for the bronze medal
+	Silver uint32 // friends needed for the silver medal
+	Gold   uint32 // friends needed for the gold medal
 }
 
-// ZoneOffset says that from slot From on, local time is ahead of UTC by so many quarter hours (negative: behind).
+// ZoneOffset is a UTC offset of the Games' time zone, and the time from which that offset applies.
 type ZoneOffset struct {
-	From     Slot
-	Quarters int8
+	From     Slot // the first 15-minute slot to which the offset applies
+	Quarters int8 // how far local time is ahead of UTC, in quarter hours; negative if it is behind
 }

@@ -1,5 +1,9 @@
-// Package fold runs a core over the log: it reads every fact in order, steps the core, appends what the core derives,
-// and keeps the view. The order in which it does so is its whole guarantee; see Runner.
+// Package fold runs a service's fold (projection) over the log. It reads every fact in order, passes the fact to the service's [Core],
+// appends the facts that the core derives, and stores the core's state in a view.
+//
+// Call [Open] to create a [Runner], and then call [Runner.Run]. Other goroutines read the view with [Runner.Query], and wait for a log
+// position with [Runner.Wait] or [Runner.Settle]. The comment on [Runner] explains the order of operations that puts each derived fact in
+// the log exactly once.
 package fold
 
 import (
@@ -20,52 +24,60 @@ import (
 	"pinfold/internal/storage/view"
 )
 
-// MaxDerived is the largest number of facts that one step may return.
+// MaxDerived is the maximum number of facts that one call to [Core.Step] may return. A [Runner] stops with an error if a core returns more.
 const MaxDerived = 256
 
 // maxTurn is the largest number of facts that one turn reads. It bounds the size of a write transaction.
 const maxTurn = 4096
 
-// Core is a fold: a pure function of its state, kept in the transaction, and the next fact.
+// Core is the fold of one service: a pure function from the current state and the next fact to new state and derived facts. All of the
+// state is in the transaction that Step receives.
 type Core interface {
-	// Name names the service.
+	// Name returns the name of the service, such as "tap". The runner stores the name in the view, and rejects a view with another name.
 	Name() string
-	// ActsOn returns the families whose facts Step is given.
+	// ActsOn returns the families of facts that the runner passes to Step.
 	ActsOn() []fact.Family
-	// Derives returns the family of the facts that Step returns, or "" if it returns none.
+	// Derives returns the family of the facts that Step returns, or "" if the core derives no facts.
 	Derives() fact.Family
-	// Step folds the fact into the state and returns the facts that follow from it, at most MaxDerived, in order. It is
-	// total, and depends on nothing but its arguments.
+	// Step applies the fact e to the state in tx. It returns the facts derived from e in the order in which to append them, at most
+	// MaxDerived. Step must handle every fact without failing, and must depend only on its arguments.
 	Step(tx kv.Tx, e fact.Entry) []fact.Fact
 }
 
-// Config says what a Runner runs, and on what.
+// Config holds the dependencies and settings of a [Runner]. Core, Log, View and Logger are required.
 type Config struct {
-	Core   Core
-	Log    eventlog.Log
-	View   view.Store
+	// Core is the fold to run.
+	Core Core
+	// Log is the log from which the runner reads facts, and to which it appends derived facts.
+	Log eventlog.Log
+	// View stores the core's state and the runner's position in the log. The runner does not close the view.
+	View view.Store
+	// Logger receives warnings about reads and appends that the runner retries.
 	Logger *slog.Logger
-	// Backoff returns how long to wait before an append or a read that failed so many times is tried again. Nil means
-	// exponential backoff with jitter, from 1 ms up to 1 s.
+	// Backoff returns how long to wait before retrying a failed read or append. Its argument is 0 before the first retry, and increases
+	// with each further failure. If Backoff is nil, the runner uses exponential backoff with jitter, from 1 ms up to 1 s.
 	Backoff func(failures int) time.Duration
-	// Pace is the minimum time between turns that append facts, under load (see eventlog.Pacer). 0 disables pacing.
+	// Pace is the minimum time between the starts of two appends under load, which makes batches larger (see [eventlog.Pacer]). The runner
+	// does not wait while it has a backlog. Zero disables pacing.
 	Pace time.Duration
 }
 
-// Runner folds one log into one view. Any number of replicas may run over the same log, each with a view of its own;
-// they need no leader, and the log refuses the second of two equal batches.
+// Runner folds one log into one view. Any number of replicas may run over the same log, each with its own view. The replicas need no
+// leader, because their appends are fenced: if two replicas append the same batch, the log rejects the second.
 //
-// Each turn goes through these stages, in this order:
+// A Runner repeats these stages, in this order:
 //
-//  1. Read the next facts of all families behind the view's position.
-//  2. In one write transaction, step the core over those it acts on; what it derives is expected to come by in the log.
-//     A fact of the core's own family must be the one expected next: if not, the replica stops as diverged.
-//  3. Append the derived facts that are not in the log yet, in one batch fenced on the last fact of the family.
-//  4. Commit the transaction with the new position and what is still expected.
+//  1. Read the next facts of all families, starting after the view's position.
+//  2. In one write transaction, call [Core.Step] for each fact that the core acts on, and queue the derived facts as expected. Each fact
+//     that is read from the core's own family must equal the next expected fact. Otherwise, the runner stops with a [*DivergedError].
+//  3. Append the derived facts that the log lacks, in a batch that is fenced on the last fact of their family.
+//  4. Commit the transaction, together with the new position and the facts that are still expected.
 //
-// The commit is the commit point: a crash before it repeats the turn to the same result. A crash after it loses nothing either, if the
-// store is a view.Lazy: it takes the view back to an earlier commit, and the turns since are repeated, whose derived facts are in the log.
-// Recovery is the normal way in: a start reads the position and goes on with stage 1.
+// After a crash before stage 4, the runner processes the same facts again and gets the same result. A crash after stage 4 loses nothing
+// either: a [view.Lazy] may roll back to an earlier commit, but the runner then replays from there and finds its derived facts already in
+// the log. There is no separate recovery procedure. Every start reads the stored position and continues with stage 1.
+//
+// Only one goroutine may call [Runner.Run]. The other methods are safe for concurrent use, also while Run is running.
 type Runner struct {
 	Config
 	acts map[fact.Family]bool
@@ -87,24 +99,28 @@ type Runner struct {
 	waiting  map[*waiter]struct{}
 }
 
-// Progress is how far a replica has come.
+// Progress describes how far a [Runner] has processed the log.
 type Progress struct {
-	// Seq is the position: every fact up to it is folded.
+	// Seq is the runner's position in the log. The runner has processed every fact up to and including Seq.
 	Seq fact.Seq
-	// Settled is how far the replica's own facts have come by: there is no fact to come with a cause up to it.
+	// Settled is the sequence up to which all consequences are in the log. The runner has read back every fact that it derived from the
+	// facts up to and including Settled. Settled is never greater than Seq.
 	Settled fact.Seq
 }
 
-// DivergedError says that a fact of the core's own family is not the one that this replica derived: the binaries, the
-// rules or the memory of two replicas differ, or one has a bug. Its text reaches logs and so holds no ids of wearers and
-// pins: it names the facts and the fields in which they differ; the log holds the fact whole.
+// DivergedError reports that a derived fact in the log differs from the fact that this replica derived. Either two replicas differ in their
+// binaries, rules or state, or one of them has a bug.
+//
+// The error message is written to server logs, so it contains no wearer or pin ids. It gives only the types of the facts, their causes and
+// the names of the fields that differ. The complete fact is in the log at Seq.
 type DivergedError struct {
-	Core string
-	Seq  fact.Seq
-	Want *fact.Record // what this replica derived next; nil = nothing
-	Got  fact.Record
+	Core string       // the name of the service
+	Seq  fact.Seq     // the sequence of the mismatching fact in the log
+	Want *fact.Record // the fact that this replica expected next, or nil if it expected no fact
+	Got  fact.Record  // the fact that the log contains at Seq
 }
 
+// Error returns a message that starts with "DIVERGED" and describes the mismatch without wearer or pin ids.
 func (e *DivergedError) Error() string {
 	if e.Want == nil {
 		return fmt.Sprintf("DIVERGED: %s: sequence %d contains %s, but this replica derived nothing", e.Core, e.Seq, describe(e.Got))
@@ -136,13 +152,15 @@ func differences(got, want fact.Fact) string {
 	return ": they differ in " + strings.Join(fields, ", ")
 }
 
-// MisfitError says that a view was not folded from this log. The view may be deleted; it is then rebuilt.
+// MisfitError reports that a view does not match the log. For example, the log was replaced, truncated or restored, or the view belongs to
+// another service. It is safe to delete the view, which is then rebuilt from the log.
 type MisfitError struct {
-	Core     string
-	Reason   string
-	Restored bool // the log was restored since: that is as it should be
+	Core     string // the name of the service that opened the view
+	Reason   string // a description of the mismatch
+	Restored bool   // whether the log was restored from a backup after the view was written, in which case a mismatch is expected
 }
 
+// Error returns a message that names the view and describes the mismatch.
 func (e *MisfitError) Error() string {
 	return fmt.Sprintf("the %s view does not match the log: %s", e.Core, e.Reason)
 }
@@ -150,7 +168,8 @@ func (e *MisfitError) Error() string {
 // errLost says that the reading must begin again before anything is appended.
 var errLost = errors.New("the reader lost its position")
 
-// Open checks that the view fits the log and returns a Runner that goes on from the view's position.
+// Open returns a [Runner] that resumes from the position stored in c.View. An empty view starts at the beginning of the log. Open returns a
+// [*MisfitError] if the view does not match the log or belongs to another core. No facts are processed until [Runner.Run] is called.
 func Open(ctx context.Context, c Config) (*Runner, error) {
 	if c.Backoff == nil {
 		c.Backoff = retry.Backoff{First: time.Millisecond, Max: time.Second}.Delay
@@ -216,8 +235,10 @@ func (r *Runner) open(ctx context.Context) error {
 	return nil
 }
 
-// Run folds until the context ends, which is no error, or until something is wrong that going on would make worse: the
-// replica diverged, a fact cannot be understood, the view cannot be written.
+// Run processes the log until ctx is done, and then returns nil. It retries reads and appends that fail with a transient error.
+//
+// Run returns an error if it cannot safely continue: the replica has diverged ([*DivergedError]), the log no longer matches the view
+// ([*MisfitError]), the log has a gap or permanently rejects an append, a fact cannot be decoded, or the view cannot be written.
 func (r *Runner) Run(ctx context.Context) error {
 	defer r.closeReader()
 	for {

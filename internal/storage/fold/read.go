@@ -9,14 +9,15 @@ import (
 	"pinfold/internal/storage/view"
 )
 
-// Progress returns how far the replica has come. It may be called at any time.
+// Progress returns how far the runner has processed the log. It is safe to call at any time, from any goroutine.
 func (r *Runner) Progress() Progress {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.progress
 }
 
-// Newest returns when the log stored the last fact that this replica has folded; 0 = it has folded none since it was opened.
+// Newest returns the time at which the log stored the last fact that the runner processed. It returns 0 if the runner has processed no fact
+// since [Open].
 func (r *Runner) Newest() fact.UnixMilli {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -46,14 +47,17 @@ func (r *Runner) publish() {
 	}
 }
 
-// Wait returns when every fact up to seq is folded, or with the context's error.
+// Wait blocks until the runner has processed every fact up to and including seq. It returns ctx.Err() if ctx is done first.
 func (r *Runner) Wait(ctx context.Context, seq fact.Seq) error {
 	_, err := r.waitFor(ctx, func(p Progress) bool { return p.Seq >= seq })
 	return err
 }
 
-// Settle returns when every fact up to seq is folded and all that was derived from them has come by in the log, with a
-// sequence that is behind all of it. Who waits for that sequence at the next service sees what followed from seq.
+// Settle blocks until the runner has processed every fact up to and including seq, and has read back from the log every fact that it
+// derived from them. It returns ctx.Err() if ctx is done first.
+//
+// The returned sequence is at or after the last of those derived facts. A caller that waits for that sequence at a downstream service
+// therefore sees the consequences of the fact at seq.
 func (r *Runner) Settle(ctx context.Context, seq fact.Seq) (fact.Seq, error) {
 	p, err := r.waitFor(ctx, func(p Progress) bool { return p.Settled >= seq })
 	return p.Seq, err
@@ -80,8 +84,8 @@ func (r *Runner) waitFor(ctx context.Context, reached func(Progress) bool) (Prog
 	}
 }
 
-// Query runs f on one state of the view, with the log sequence that this state reflects: it is the fold of exactly the
-// facts up to there.
+// Query calls f with a consistent, read-only snapshot of the view, and returns the error from f or from the view. The state in tx is the
+// result of folding exactly the facts up to and including seq. The reader tx is valid only until f returns.
 func (r *Runner) Query(f func(seq fact.Seq, tx view.Reader) error) error {
 	// The facts between the committed position and this one, if any, were stepped over and changed nothing. A commit
 	// that comes between this line and the next makes the state newer, and then the committed position is the higher.
@@ -91,15 +95,15 @@ func (r *Runner) Query(f func(seq fact.Seq, tx view.Reader) error) error {
 	})
 }
 
-// Snapshot is what a view was at one sequence of one log, in short.
+// Snapshot summarises the state of a view at one log position, so that two views can be compared. It does not contain the view's data.
 type Snapshot struct {
-	Epoch  uint32   // of the log; 0 = nothing was folded
-	Seq    fact.Seq // every fact up to it was folded, and no other
-	Digest view.Digest
+	Epoch  uint32      // the epoch of the log, or 0 if the view has no stored position yet
+	Seq    fact.Seq    // the view reflects exactly the facts up to and including this sequence
+	Digest view.Digest // the hash of the core's state, as computed by the Digest function
 }
 
-// Snapshot reads one committed state of the whole view, which takes a second for some hundred megabytes. The fold goes on
-// meanwhile.
+// Snapshot returns the position and digest of the view's latest committed state. It reads the whole view, which takes about a second for a
+// few hundred megabytes. The runner continues to process facts in the meantime.
 func (r *Runner) Snapshot() (s Snapshot, err error) {
 	err = r.Query(func(seq fact.Seq, tx view.Reader) error {
 		s, err = SnapshotOf(tx, r.Core.Name())
@@ -109,7 +113,8 @@ func (r *Runner) Snapshot() (s Snapshot, err error) {
 	return s, err
 }
 
-// SnapshotOf reads the whole view of the core of that name, at rest. It is a *MisfitError if the view is another core's.
+// SnapshotOf returns the stored position and the digest of a view, without a [Runner]. It reads the whole view. The argument core is the
+// name of the service that should own the view. SnapshotOf returns a [*MisfitError] if the view belongs to another service.
 func SnapshotOf(r view.Reader, core string) (Snapshot, error) {
 	pos, err := loadPosition(r, core)
 	if err != nil {
@@ -128,5 +133,6 @@ func positionOf(r kv.Reader) fact.Seq {
 	return fact.Seq(binary.BigEndian.Uint64(v[4:]))
 }
 
-// Digest returns the digest of a core's state: of all buckets of the view but the runner's.
+// Digest returns the hash of the core's state in a view. It covers every bucket except the one in which the runner stores its position and
+// the derived facts that it expects to read back.
 func Digest(r view.Reader) view.Digest { return view.DigestOf(r, bucket) }

@@ -18,8 +18,8 @@ import (
 	"pinfold/internal/domain/kv"
 )
 
-// Bolt is a Store in one bbolt file, which notices when the file is damaged: a transaction that meets damage is a
-// *DamagedError, and so is every later one.
+// Bolt is a [Store] in one bbolt file, with checksums that detect corruption. A transaction that encounters corruption returns a
+// [*DamagedError], and so does every later transaction.
 type Bolt struct {
 	db       *bbolt.DB
 	path     string
@@ -35,7 +35,8 @@ type Bolt struct {
 	damaged    error         // what it was
 }
 
-// Update implements Store.
+// Update implements [Store]. It calls f in a write transaction and commits the transaction if f returns nil. The commit is on disk when
+// Update returns, unless the store is from [OpenScratch].
 func (b *Bolt) Update(f func(kv.Tx) error) error { return b.update(0, f) }
 
 // update is Update. It also records the checksum of the journal that is being applied, or 0 if none is.
@@ -51,7 +52,7 @@ func (b *Bolt) update(journal uint64, f func(kv.Tx) error) error {
 	})
 }
 
-// View implements Store.
+// View implements [Store]. It calls f with a read-only snapshot of the latest commit.
 func (b *Bolt) View(f func(Reader) error) error {
 	return b.transact(false, func(r *boltReader) error { return f(r) })
 }
@@ -146,7 +147,7 @@ func (b *Bolt) checkMeta(writable bool) (err error) {
 	return err
 }
 
-// Close implements Store.
+// Close implements [Store]. It closes and unlocks the file. If the store is from [OpenScratch], its data is discarded.
 func (b *Bolt) Close() error {
 	err := b.db.Close()
 	if b.remove != "" {

@@ -67,11 +67,12 @@ func memoryLimit(readFile func(string) ([]byte, error)) int64 {
 	return limit
 }
 
-// Bulk runs catchUp in bulk mode, which is for a view that may be far behind its log. Changes are then written when they fill
-// their share of memory, and not every few seconds. In a larger batch more keys share a page, so far fewer pages are written.
+// Bulk calls catchUp with the store in bulk mode, which speeds up a view that is far behind its log. In bulk mode, the store writes its
+// changes only when they fill its share of the process's memory budget, instead of every few seconds. More keys in such a large batch share
+// a page, so far fewer pages are written. A large batch goes to a journal first, so that [OpenBolt] can complete the batch after a crash.
 //
-// If catchUp succeeds, Bulk waits until any large batch is in the file, and returns the memory to the operating system.
-// Calls must not overlap.
+// If catchUp fails, Bulk returns its error. Otherwise, Bulk waits until any large batch is in the file, or returns ctx.Err() if ctx is done
+// first. Bulk then releases the memory of the batches to the operating system. Calls to Bulk on one store must not overlap.
 func (l *Lazy) Bulk(ctx context.Context, catchUp func() error) error {
 	bulkViews.Add(1)
 	defer bulkViews.Add(-1)

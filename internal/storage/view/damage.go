@@ -5,14 +5,19 @@ import (
 	"os"
 )
 
-// DamagedError says that a file does not hold what was written to it.
+// DamagedError reports that a store's file is corrupt.
 type DamagedError struct {
-	Path   string
-	Reason string // names no key: keys hold ids of wearers and pins
-	Aside  string // the name that it got; "" = it is where it was
-	Cache  bool   // it can be set aside and made again; never true of what was opened otherwise than as a cache
+	// Path is the path at which the file was opened.
+	Path string
+	// Reason describes the corruption. It never includes a key, because keys contain wearer and pin ids.
+	Reason string
+	// Aside is the path to which the corrupt file was moved. It is empty if the file is still at Path.
+	Aside string
+	// Cache reports whether the file can be moved aside and rebuilt from the log. It is true only for a file opened with [OpenBolt].
+	Cache bool
 }
 
+// Error returns a message that names the file and describes the corruption.
 func (e *DamagedError) Error() string {
 	if e.Aside != "" {
 		return fmt.Sprintf("%s was corrupt and was moved to %s: %s", e.Path, e.Aside, e.Reason)
@@ -20,18 +25,19 @@ func (e *DamagedError) Error() string {
 	return fmt.Sprintf("%s is corrupt: %s", e.Path, e.Reason)
 }
 
-// FormatError says that another version of this program wrote the file.
+// FormatError reports that a file's format version is not [Format], because another release of Pinfold wrote the file.
 type FormatError struct {
-	Path   string
-	Format uint32
+	Path   string // the path of the file
+	Format uint32 // the format version of the file
 }
 
+// Error returns a message with the file's path, its format version and the expected version.
 func (e *FormatError) Error() string {
 	return fmt.Sprintf("%s has format %d: this version writes format %d", e.Path, e.Format, Format)
 }
 
-// SetAside renames a damaged file, so that it can be looked at, by the name that it returns. One that was set aside
-// before goes.
+// SetAside renames the corrupt file at path to path + ".damaged", so that it can be inspected later, and returns the new path. It
+// overwrites any file that was set aside earlier under that name.
 func SetAside(path string) (as string, err error) {
 	as = path + ".damaged"
 	return as, os.Rename(path, as)

@@ -25,15 +25,19 @@ const (
 	maxShared = mapping / 2
 )
 
-// Rest returns for how long changes of a cache are gathered behind a commit that took so long: from 1 to 5 s. A commit costs by the
-// pages that it changes, and under load it changes most of them, whether it comes sooner or later; so it is given a twentieth of the time.
+// Rest returns how long to collect changes before the next commit to a cache file, given the duration of the previous commit. The result is
+// 19 times that duration, but at least 1 s and at most 5 s, so commits take about a twentieth of the time.
+//
+// Waiting saves work because the cost of a commit depends on the number of pages that it changes. Under load, a commit changes most pages,
+// however soon it follows the previous one.
 func Rest(commit time.Duration) time.Duration { return min(max(lag, 19*commit), maxLag) }
 
-// Lazy is a Store on a file that lags behind it: a transaction is committed in memory, where it is read from then on, and the file gets
-// what many of them have changed with one commit of its own. So neither who writes nor who reads waits for the disk.
+// Lazy is a write-behind [Store]. It commits each transaction in memory, where readers see it immediately. A background goroutine writes
+// the changes of many transactions to the file in one commit, every 1 to 5 seconds (see [Rest]). Readers never wait for those commits. A
+// writer waits only if too many changes are still unwritten.
 //
-// A crash takes the last transactions, and never a part of one. That is for caches of the log only: a fold goes on from where its
-// view is, and comes to the same.
+// A crash loses the most recent transactions, but never part of a transaction. Use Lazy only for state that can be rebuilt from the log:
+// after a crash, a fold resumes from the position in the file and reaches the same state again.
 type Lazy struct {
 	file      *Bolt
 	rest      func(commit time.Duration) time.Duration
@@ -57,7 +61,8 @@ type Lazy struct {
 	written   *sync.Cond
 }
 
-// NewLazy returns a Store on the file, which it closes.
+// NewLazy returns a write-behind store on top of file, and starts its background writer. The store takes ownership of file: [Lazy.Close]
+// closes it.
 func NewLazy(file *Bolt) *Lazy { return newLazy(file, Rest) }
 
 func newLazy(file *Bolt, rest func(time.Duration) time.Duration) *Lazy {
@@ -71,7 +76,8 @@ func newLazy(file *Bolt, rest func(time.Duration) time.Duration) *Lazy {
 	return l
 }
 
-// Close implements Store. It writes what is left, unless the file is a scratch file.
+// Close implements [Store]. It stops the background writer, writes the remaining changes and closes the file. A store from
+// [OpenLazyScratch] discards its remaining changes. Close must be called only once.
 func (l *Lazy) Close() (err error) {
 	close(l.end)
 	<-l.done
@@ -189,7 +195,8 @@ func (l *Lazy) share() (*snapshot, error) {
 	return s, err
 }
 
-// Update implements Store, but for a crash: see Lazy. Where the file has failed, its error comes with the next transaction.
+// Update implements [Store]. It commits the transaction in memory, so a crash can lose the transaction after Update has returned nil. If a
+// background write to the file has failed, this and every later call return that error without calling f.
 func (l *Lazy) Update(f func(kv.Tx) error) error {
 	l.writing.Lock()
 	defer l.writing.Unlock()
@@ -246,7 +253,7 @@ func (l *Lazy) await() error {
 	return l.failed
 }
 
-// View implements Store.
+// View implements [Store]. It calls f with a read-only snapshot of the latest commit, including changes that are not yet in the file.
 func (l *Lazy) View(f func(Reader) error) error {
 	return l.read(func(r lazyReader) error { return f(r) })
 }

@@ -12,7 +12,8 @@ import (
 	"pinfold/internal/domain/kv"
 )
 
-// Memory is a Store in memory. Its transactions are copies on write, so that one that fails leaves no trace.
+// Memory is a [Store] that holds its data only in memory. Transactions are copy-on-write, so a failed transaction changes nothing. Create
+// one with [NewMemory].
 type Memory struct {
 	mu        sync.Mutex // guards committed; never held while a caller's function runs
 	committed buckets
@@ -20,10 +21,10 @@ type Memory struct {
 
 type buckets map[string]*btree.Map[string, []byte]
 
-// NewMemory returns an empty view.
+// NewMemory returns an empty in-memory store.
 func NewMemory() *Memory { return &Memory{committed: buckets{}} }
 
-// Update implements Store.
+// Update implements [Store]. It calls f in a write transaction and commits the transaction in memory if f returns nil.
 func (m *Memory) Update(f func(kv.Tx) error) error {
 	tx := &memoryTx{memoryReader: memoryReader{m.snapshot()}}
 	if err := f(tx); err != nil {
@@ -38,15 +39,15 @@ func (m *Memory) Update(f func(kv.Tx) error) error {
 	return nil
 }
 
-// View implements Store.
+// View implements [Store]. It calls f with a read-only snapshot of the latest commit.
 func (m *Memory) View(f func(Reader) error) error {
 	return f(memoryReader{m.snapshot()})
 }
 
-// Copy returns a view of its own that begins with what this one holds.
+// Copy returns a new store with the committed contents of m. Later writes to either store do not affect the other.
 func (m *Memory) Copy() *Memory { return &Memory{committed: m.snapshot()} }
 
-// Close implements Store. The contents stay: a closed Memory can be used again as a file can be opened again.
+// Close implements [Store]. It does nothing and returns nil. The store keeps its contents and remains usable, like a file that is reopened.
 func (m *Memory) Close() error { return nil }
 
 func (m *Memory) snapshot() buckets {

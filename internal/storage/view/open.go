@@ -24,9 +24,13 @@ const mapping = min(1<<34, math.MaxInt/2)
 // lockTimeout is how long a file that another process uses is waited for.
 const lockTimeout = time.Second
 
-// OpenBolt opens the view at path, making the file and its folder if need be. The whole file is read first. One that is
-// damaged is set aside, one of another format removed, and an empty view takes its place: Remade then says why. The file
-// is locked: a second process that opens it gets an error after a second. A journaled batch that a crash interrupted is completed.
+// OpenBolt opens the view at path for reading and writing, and creates the file and its directory if necessary. It first verifies the whole
+// file. If a crash interrupted a journaled batch (see [Lazy.Bulk]), OpenBolt completes that batch.
+//
+// OpenBolt replaces an unusable file with an empty view, and [Bolt.Remade] then returns the reason. A corrupt file is renamed with
+// [SetAside], and a file of another format version is deleted.
+//
+// The file stays locked until the store is closed. If another process has the file open, OpenBolt returns an error after one second.
 func OpenBolt(path string) (*Bolt, error) {
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		return nil, fmt.Errorf("view %s: %w", path, err)
@@ -60,7 +64,8 @@ func OpenBolt(path string) (*Bolt, error) {
 	}
 }
 
-// Remade returns why OpenBolt made the file anew where there was one: a *DamagedError, or a *FormatError. Nil = it did not.
+// Remade returns the reason why [OpenBolt] replaced an existing file with an empty view: a [*DamagedError] or a [*FormatError]. It returns
+// nil if no file was replaced.
 func (b *Bolt) Remade() error { return b.remade }
 
 // moveAway takes a file that is of no use out of the way.
@@ -72,9 +77,12 @@ func moveAway(path string, bad error) (err error) {
 	return os.Remove(path)
 }
 
-// OpenKept opens a file that is no cache, making it and its folder if need be. It refuses one that is damaged, or of a
-// later format. What one of an earlier format holds is taken over once, into a file that takes its place: takeOver must
-// check what it reads, since the first format has no checksums.
+// OpenKept opens a store for data that cannot be rebuilt from the log, and creates the file and its directory if necessary. Unlike
+// [OpenBolt], it never discards an unusable file. It returns a [*DamagedError] if the file is corrupt, and a [*FormatError] if the file has
+// a later format version.
+//
+// A file of an earlier format version is migrated once: takeOver copies the data to a new file, which then replaces the old one. The
+// takeOver function must validate what it reads, because format 1 has no checksums.
 func OpenKept(path string, takeOver func(from Reader, to kv.Tx) error) (*Bolt, error) {
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		return nil, err
@@ -113,9 +121,14 @@ func replace(path string, format uint32, takeOver func(from Reader, to kv.Tx) er
 // refuse leaves a file that is of no use where it is.
 func refuse(bad error) error { return bad }
 
-// OpenReadOnly opens the view at path, which must be there, for reading: Update returns an error. The whole file is read
-// first; one that is damaged is a *DamagedError, one of another format a *FormatError. The error wraps fs.ErrNotExist where
-// there is no such file. Nobody can write the view meanwhile; one that is being written is an error after a second.
+// OpenReadOnly opens the existing view at path for reading. Update on the returned store always fails.
+//
+// OpenReadOnly first verifies the whole file. The error wraps a [*DamagedError] if the file is corrupt, a [*FormatError] if the file has
+// another format version, and [fs.ErrNotExist] if the file does not exist. OpenReadOnly also fails if a crash left a journaled batch
+// unfinished.
+//
+// No process can write to the view while the store is open. If a writer already has the file open, OpenReadOnly returns an error after one
+// second.
 func OpenReadOnly(path string) (*Bolt, error) {
 	b, err := open(path, os.O_RDONLY, refuse)
 	if err != nil {

@@ -12,9 +12,10 @@ import (
 	"pinfold/internal/domain/kv"
 )
 
-// OpenScratch makes an empty view in a temporary file of the folder; "" is that of os.TempDir. It is for state that does
-// not fit the memory and that nobody needs once it is closed: nothing is flushed to the disk on purpose, so a crash leaves
-// nothing of use, and nothing there is checked. The file has no name from the start where the system allows it, and is removed by Close elsewhere.
+// OpenScratch creates an empty store in a temporary file in dir, or in [os.TempDir] if dir is empty. Use it for state that is too large for
+// memory and is not needed after Close. The store never syncs to disk and has no checksums, so its data does not survive a crash.
+//
+// The file is unlinked immediately if the operating system allows that. Otherwise, [Bolt.Close] deletes it.
 func OpenScratch(dir string) (*Bolt, error) {
 	file, err := os.CreateTemp(dir, "pinfold-*.db")
 	if err != nil {
@@ -37,7 +38,8 @@ func OpenScratch(dir string) (*Bolt, error) {
 	return b, nil
 }
 
-// OpenLazyScratch is OpenScratch with a memtable, for a view that gets many scattered writes. The memtable takes up to about 20 MB.
+// OpenLazyScratch is like [OpenScratch], but buffers writes in memory and writes them to the file only when the buffer is full. Use it for
+// a view that gets many scattered writes. Buffering uses up to about 20 MB.
 func OpenLazyScratch(dir string) (*Lazy, error) {
 	file, err := OpenScratch(dir)
 	if err != nil {

@@ -1,8 +1,14 @@
-// Package view keeps the state of a fold: the key-value transaction of package kv on a bbolt file, and in memory.
+// Package view stores the state of a fold, and implements the transactions of package [kv]. There are three kinds of [Store]:
 //
-// A view is a cache of the log. It can be deleted at any time and is then rebuilt by folding the log again. Its file
-// notices its own damage: it is walked whole when it is opened, and slowly while it is in use, and each value is checked
-// when it is read.
+//   - [Bolt] writes each transaction to a bbolt file. Open one with [OpenBolt].
+//   - [Lazy] wraps a Bolt. It commits transactions in memory and writes them to the file in batches.
+//   - [Memory] uses no file.
+//
+// A view is a cache of the log. It can be deleted at any time, and is then rebuilt by folding the log again. For data that cannot be
+// rebuilt, use [OpenKept].
+//
+// A Bolt detects corruption of its file in three ways. It verifies the whole file when it is opened, it verifies each value's checksum on
+// every read, and [Bolt.Watch] slowly verifies the file while it is in use.
 package view
 
 import (
@@ -18,21 +24,24 @@ import (
 	"pinfold/internal/domain/kv"
 )
 
-// Store keeps one view. Update has one caller at a time; View may be called by any number of goroutines beside it.
+// Store is a transactional key-value store that holds one view. Only one goroutine at a time may call Update. Any number of goroutines may
+// call View, also concurrently with Update.
 type Store interface {
-	// Update runs f in a write transaction and commits it, durably but for Lazy and Memory. When f or the commit returns an error,
-	// nothing of the transaction is kept, except that a commit may have been stored although it was reported as failed.
+	// Update calls f in a write transaction, and commits the transaction if f returns nil. The commit is durable, except in [Lazy],
+	// [Memory] and scratch stores. If f returns an error, Update discards the transaction and returns that error. If the commit returns an
+	// error, the transaction was stored either completely or not at all.
 	Update(f func(kv.Tx) error) error
-	// View runs f on the state of the last commit.
+	// View calls f with a read-only snapshot of the latest commit, and returns the error from f. The snapshot is valid only until f
+	// returns.
 	View(f func(Reader) error) error
-	// Close releases the store. No call may be in progress.
+	// Close releases the store's resources. No other call may be in progress.
 	Close() error
 }
 
-// Reader reads one committed state.
+// Reader reads one committed state of a [Store]. It extends [kv.Reader] with a method that lists the buckets.
 type Reader interface {
 	kv.Reader
-	// Buckets returns the names of the buckets that hold anything, in ascending order.
+	// Buckets returns the names of the non-empty buckets, in ascending order.
 	Buckets() []string
 }
 
@@ -51,15 +60,16 @@ func checkPut(bucket string, key, value []byte) error {
 	return nil
 }
 
-// Digest is the SHA-256 over the contents of a view.
+// Digest is a SHA-256 hash of the contents of a view. See [DigestOf].
 type Digest [sha256.Size]byte
 
+// String returns the digest as 64 lower-case hex digits.
 func (d Digest) String() string { return hex.EncodeToString(d[:]) }
 
-// MarshalText implements encoding.TextMarshaler: 64 hex digits.
+// MarshalText implements [encoding.TextMarshaler]. It returns the digest as 64 lower-case hex digits.
 func (d Digest) MarshalText() ([]byte, error) { return []byte(d.String()), nil }
 
-// UnmarshalText implements encoding.TextUnmarshaler.
+// UnmarshalText implements [encoding.TextUnmarshaler]. It returns an error unless text is exactly 64 hex digits.
 func (d *Digest) UnmarshalText(text []byte) error {
 	b, err := hex.DecodeString(string(text))
 	if err != nil || len(b) != len(d) {
@@ -69,8 +79,8 @@ func (d *Digest) UnmarshalText(text []byte) error {
 	return nil
 }
 
-// DigestOf returns the digest of all buckets in key order but those of the given names. Equal contents have equal
-// digests on every machine: bucket names, keys and values enter it one after the other, each after its length.
+// DigestOf hashes the contents of all buckets in r, other than the buckets named in except. Equal contents give equal digests on every
+// machine. The hash input is the bucket name, key and value of each entry, each prefixed with its length, in order of bucket and key.
 func DigestOf(r Reader, except ...string) Digest {
 	h := sha256.New()
 	var buf []byte

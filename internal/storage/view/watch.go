@@ -19,8 +19,10 @@ const (
 	leastGrowth = 32 << 20 // bytes: bbolt takes 16 MiB at a time
 )
 
-// Watch checks the file again and again, slowly, and returns once it is known to be damaged, by that or because a
-// transaction met the damage. It returns nil when the context ends.
+// Watch checks the file for corruption until ctx is done, and then returns nil. It scans the file every ten minutes, using about a tenth of
+// one CPU core. It returns a [*DamagedError] as soon as a scan or any transaction finds corruption.
+//
+// Do not call Watch on a store from [OpenScratch], which has no checksums.
 func (b *Bolt) Watch(ctx context.Context) error {
 	for b.rest(ctx, nextPass) {
 		if err := b.pass(func(d time.Duration) bool { return b.rest(ctx, d) }); err != nil {

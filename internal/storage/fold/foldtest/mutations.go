@@ -1,5 +1,7 @@
-// Package foldtest breaks the rules of the fold runner one by one, from the side of its log: a simulation that passes over
-// one of them proves nothing.
+// Package foldtest provides deliberate bugs for mutation testing of the simulations that check the fold runner.
+//
+// Each [Mutation] wraps the runner's log so that the runner breaks one of its safety rules. A simulation must fail with each of the
+// [Mutations]. If it still passes, it does not check that rule.
 package foldtest
 
 import (
@@ -10,19 +12,27 @@ import (
 	"pinfold/internal/storage/eventlog"
 )
 
-// Mutation is a runner that breaks one rule.
+// Mutation is a deliberate bug that makes a fold runner break one of its safety rules. A simulation should detect it.
 type Mutation struct {
+	// Name identifies the mutation in test output.
 	Name string
-	// Log is what the runner has for a log.
+	// Log wraps a correct log in one that introduces the bug. Give the wrapped log to the runner.
 	Log func(eventlog.Log) eventlog.Log
-	// Lossy says that it shows only where the log loses its end.
+	// Lossy reports whether the bug shows only if the log loses its most recent facts. The simulation must then inject that fault.
 	Lossy bool
 }
 
-// Hopeful is the name of the mutation that breaks whoever appends, and not only the runner.
+// Hopeful is the name of the [Mutation] that treats an append that timed out as successful. This bug affects every writer to the log, so a
+// simulation can also apply it to a gateway.
 const Hopeful = "a timeout taken as stored"
 
-// Mutations lists them.
+// Mutations returns all the deliberate bugs that a simulation of the fold runner should detect. They make the runner:
+//
+//   - append without a fence;
+//   - split the facts derived from one cause across two batches;
+//   - treat an append that timed out as successful ([Hopeful]);
+//   - resume reading without checking that the log still contains the last fact that it processed;
+//   - continue to append after its reader has lost its position in the log.
 func Mutations() []Mutation {
 	return []Mutation{
 		{Name: "without the expectation", Log: func(l eventlog.Log) eventlog.Log { return unfenced{l} }},
