@@ -1,4 +1,5 @@
-// Command pinfold is the single binary: the services, the admin and audit tools, and the simulators. See cmd/internal/cli.
+// Pinfold runs the services of a Pinfold event, and provides the admin tools, audit tools and simulators in the same binary. Run "pinfold
+// --help" for the list of commands. Package pinfold/cmd/internal/cli implements them.
 package main
 
 import (

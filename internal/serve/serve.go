@@ -1,5 +1,7 @@
-// Package serve is what the shells of all services have in common: a gRPC server with health, reflection, deadlines and
-// limits, errors with reasons, and a fold running behind it.
+// Package serve provides the server code that all services share: a gRPC [Server] with health checks, reflection, deadlines and limits,
+// errors with reason codes ([Errorf]), and the admin listener for metrics and status ([Admin]).
+//
+// Start with [Run] or [RunFold]. They run a service's fold, and serve the service's API once the fold has caught up with the log.
 package serve
 
 import (

@@ -1,5 +1,8 @@
-// Package ranking keeps wearers in the order of a score, in the view of a fold: a higher score first, then the smaller
-// wearer id. Equal scores share a rank. It is a pure leaf.
+// Package ranking stores leaderboards in the view of a fold. Wearers are ordered by descending score, then by ascending wearer id. Wearers
+// with equal scores share a rank.
+//
+// A [Board] updates and queries one leaderboard. A [Checker] verifies stored leaderboards against the expected scores. The package is pure,
+// so service cores may import it.
 package ranking
 
 import (

@@ -1,5 +1,8 @@
-// Package roster folds the roster and time families: which pins there are and whose, which wearers were erased, and
-// what time it is. Every core that asks these questions gets the same answers from here. It is a pure leaf.
+// Package roster folds the roster and time families of facts. It tracks the registered pins, the wearers that they are paired with, the
+// erased wearers and the log's current time. All service cores use this package, so they agree on that state.
+//
+// A core passes each fact to [Apply], and reads the state with functions such as [PinByID], [Erased] and [Now]. The package is pure: it
+// uses only the transaction that it is given.
 package roster
 
 import (

@@ -1,8 +1,8 @@
-// Package rules reads, checks and applies the rules of one Games, which are data: the default is Tokyo 2020, any other
-// is a file. It is a pure leaf; everything that a fold asks of it is a function of the rules and the question alone.
+// Package rules parses, validates and applies the rules of one Games ([fact.Rules]). [Tokyo2020] returns the default rules, and [Parse]
+// reads other rules from a JSON document.
 //
-// Rules come from Tokyo2020 or Parse, or from the log, whose codec calls Check. The functions that apply
-// rules take it that Check has passed.
+// The functions that apply rules, such as [BackgroundsDue], [MedalDue] and [Open], depend only on their arguments, so service cores may
+// call them. They assume that the rules have passed [Check]. Rules from Tokyo2020, from Parse and from the log always have.
 package rules
 
 import (

@@ -1,25 +1,27 @@
-// Package statement turns what pins say into the bytes that they sign, and back: the half of a tap, the step report
-// and the proof of possession, in the fixed layouts of docs/reference/formats/statements.md. It also signs and verifies those bytes, and
-// derives the id of a tap, the challenges of a pairing and of a session, and the six digits that people compare.
+// Package statement encodes and parses the statements that pins sign: halves of taps, step reports and proofs of possession. See
+// docs/reference/formats/statements.md for the fixed layouts. The package also signs and verifies statements ([Sign], [Verify]). It derives
+// tap ids ([TapID]), challenges ([Challenge], [SessionChallenge]) and the six digits that a wearer compares on the pin and in the app
+// ([Digits]).
 //
-// Each statement has exactly one form in bytes. A Parse function accepts only that form, so appending what it returned
-// gives the same bytes again; an Append function writes only what the Parse function accepts. Integers are big-endian.
+// Each statement has exactly one encoding, with big-endian integers. The Parse functions, such as [ParseHalf], accept only that encoding.
+// The Append functions, such as [AppendHalf], write only that encoding. Parsing a statement and appending the result therefore gives the
+// same bytes.
 //
-// The Parse functions take bytes from anybody and never panic. They check in this order, and every error is an *Error
-// that names the rule:
+// The Parse functions accept untrusted input and never panic. Every error is an [*Error] that names the first rule that the input breaks,
+// in this order:
 //
-//  1. [UnknownMagic]: the first 4 bytes are not those of the kind asked for, or there are fewer than 4.
-//  2. [Malformed]: the length is not that of the layout, a link is not 1 to 4, a number of slots not 1 to 32, a last
-//     slot past 32 bits, or a time before the Unix epoch.
-//  3. [ReservedNotZero]: a byte that the layout sets to zero is not.
-//  4. [SelfTap]: a half whose two pins are the same.
+//  1. [UnknownMagic]: the input is shorter than 4 bytes, or does not start with the magic bytes of the requested kind of statement.
+//  2. [Malformed]: the length is wrong, the link is not 1 to 4, the number of slots is not 1 to 32, the last slot does not fit in 32 bits,
+//     or the time is before the Unix epoch.
+//  3. [ReservedNotZero]: a reserved byte is not zero.
+//  4. [SelfTap]: a half names the same pin twice.
 //
-// No signature is checked there: see [Verify].
+// The Parse functions do not check signatures. Use [Verify] for that.
 //
-// The Append functions panic, with that same *Error, when handed a struct that the Parse function could not have
-// returned. Such a struct is a mistake of the program, and its bytes must not come to be signed or logged.
+// The Append functions panic with an [*Error] if they are given a value that a Parse function could not have returned. Such a value is a
+// programming error, and must never be signed or logged.
 //
-// The vectors in proto/testdata/statements.json hold this package together with the firmware and the browser.
+// The test vectors in proto/testdata/statements.json keep this package consistent with the firmware and the browser code.
 package statement
 
 import (

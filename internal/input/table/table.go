@@ -1,5 +1,5 @@
-// Package table reads tables as people save them, in CSV, TSV or xlsx, and writes CSV that is safe to open in a spreadsheet.
-// It never creates temporary files.
+// Package table reads tables from CSV, TSV and xlsx files, and writes CSV that is safe to open in a spreadsheet. Read a [Table] with [Open]
+// or [Parse], and write CSV with a [Writer]. The package never creates temporary files.
 package table
 
 import (

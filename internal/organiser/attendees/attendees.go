@@ -1,4 +1,5 @@
-// Package attendees reads attendee lists, as ticketing services export them and as organisers type them, and writes invitations.csv.
+// Package attendees reads attendee lists, whether exported by a ticketing service or typed by an organiser. [Read] and [Parse] return a
+// [List]. [WriteCSV] writes the resulting invitations in the format of invitations.csv.
 package attendees
 
 import gatewayv1 "pinfold/proto/pinfold/gateway/v1"

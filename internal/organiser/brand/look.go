@@ -1,5 +1,7 @@
-// Package brand is an event's own look: its name and collectibles from the rules, and a logo, an accent colour and pictures from a
-// directory. Supplied images are decoded and encoded again, so none of an organiser's bytes reach a browser.
+// Package brand loads an event's branding. The event's name and collectibles come from the rules. Its logo, accent colour and pictures come
+// from a directory that the organiser supplies. A [Source] combines both into an [Event].
+//
+// Supplied images are decoded and encoded again, so an organiser's files never reach a browser unchanged.
 package brand
 
 import (

@@ -1,5 +1,9 @@
-// Package file is how this program meets files: it reads what others give within a bound, takes secrets only from files
-// that nobody else can read or change, and writes whole files or none.
+// Package file reads and writes local files safely.
+//
+//   - [Read] and [Limit] bound the size of untrusted input.
+//   - [ReadPrivate] and [ReadSecret] read a secret only if the permissions of its file protect it from other users.
+//   - [New] and [Replace] write a file atomically and durably.
+//   - [Lock] locks a file against other processes, and [Space] reports free disk space.
 package file
 
 import (

@@ -1,6 +1,8 @@
-// Package trace follows one delivery through gateway, log and services, by OpenTelemetry. It is off, and costs nothing, until an
-// endpoint is set by the standard variables. What a span says is a name of ours and a status code: never what a call, an answer, an
-// error or a fact holds, since that has ids of wearers and pins.
+// Package trace uses OpenTelemetry to trace an upload through the gateway, the log and the services. Call [Start] once per process, and
+// [Begin] for each span. Tracing is off unless the standard OTEL_EXPORTER_OTLP environment variables set an endpoint.
+//
+// A span carries only a name that Pinfold defines and a status code. It never includes the contents of a request, response, error or fact,
+// because those contain wearer and pin ids.
 package trace
 
 import (

@@ -1,9 +1,9 @@
-// Package evidence goes back from an award to everything that proves it: the friendships that it counts, the taps that
-// made them, the two signed halves of each, the pins that signed, with whom these were paired, and the rules.
+// Package evidence traces an award back to the facts that justify it: the friendships that count towards it, the two signed halves of each
+// tap, the registrations and pairings of the signing pins, and the rules.
 //
-// The index, which Enter folds from the log, finds the facts; Collect reads them; a Story tells them to people; and a
-// certificate, which Issue writes and Check verifies, proves them to anybody who has nothing but the key of the log's
-// checkpoints.
+// [Enter] builds an index of those facts from the log, and [Collect] uses the index to gather the [Evidence] for one award. [Explain] turns
+// the evidence into a human-readable [Story]. [Issue] turns it into a certificate, which anyone can verify offline with [Certificate.Check]
+// and the public key that signs the log's checkpoints.
 package evidence
 
 import (

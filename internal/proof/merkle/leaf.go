@@ -1,9 +1,11 @@
-// Package merkle commits to the prefix of the log: a hash tree over its facts as in RFC 6962, whose root changes when any
-// fact before it does. It has the leaves, the tree, what proves a fact or an earlier tree to be in it, and checkpoints,
-// the signed notes that say how large the tree is and what its root is.
+// Package merkle implements the Merkle tree (RFC 6962) over the facts of the log. The root of the tree commits to a prefix of the log:
+// changing any fact in that prefix changes the root.
 //
-// The hashes and their order are those of golang.org/x/mod/sumdb/tlog, so the proofs are those of Certificate
-// Transparency.
+// [Leaf] hashes a fact, and [Append] adds leaves to a stored tree. [Inclusion] proves that a tree contains a fact, and [Consistency] proves
+// that a tree extends an earlier one. [CheckInclusion] and [CheckConsistency] verify those proofs. A [Checkpoint] is the size and root of a
+// tree, and is published as a signed note.
+//
+// The hashes and their order follow golang.org/x/mod/sumdb/tlog, so the proofs are compatible with Certificate Transparency.
 package merkle
 
 import (

@@ -1,5 +1,7 @@
-// Package notary keeps the Merkle tree of a log as it grows, signs checkpoints of it, and knows where the evidence of
-// each award stands in it.
+// Package notary maintains the Merkle tree of a growing log, signs checkpoints of that tree, and indexes the facts that prove each award.
+//
+// Each gateway runs one [Notary], created with [Open]. Gateways publish their public keys and newest checkpoints in a shared [List], and
+// each notary compares its own tree with those checkpoints.
 package notary
 
 import (

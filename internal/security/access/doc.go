@@ -1,6 +1,10 @@
-// Package access says who may do what: the rule of each RPC, access tokens of wearers' sessions and of operators, tickets
-// for those who pair a pin or open a session, what an app signs for it, and the folder of secrets that the gateways of one
-// Games share. See docs/reference/authentication.md.
+// Package access implements the credentials and access rules of the API. See docs/reference/authentication.md.
 //
-// Nothing here has state, reads a clock or meets the network: who calls hands in the time. What is refused is an [*Error].
+//   - [RulesOf] returns who may call an RPC.
+//   - [Token] is the access token of a wearer's session, and [Operator] describes an operator token.
+//   - [Ticket] is the encrypted challenge for pairing a pin or opening a session.
+//   - [Renewal] and [Consent] are the requests that an app signs with its [AppKey].
+//   - [Folder] reads the directory of [Secrets] that all gateways of one Games share.
+//
+// The package never uses the network, and callers pass in the current time. A rejected credential is reported as an [*Error].
 package access

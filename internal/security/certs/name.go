@@ -1,5 +1,8 @@
-// Package certs is how the machines of a cluster know each other: a private certificate authority and all that it signs for
-// one Games, the users of NATS, and what a process shows of itself and demands of others in a TLS connection.
+// Package certs lets the machines of a cluster authenticate each other.
+//
+// [Cluster.Make] creates a private certificate authority (CA) for one Games, the certificates that the CA signs, and the NATS users. At run
+// time, [Open] loads a process's [Identity]. The identity provides the TLS configurations with which the process presents its certificate
+// and verifies its peers.
 package certs
 
 import (

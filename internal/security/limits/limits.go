@@ -1,7 +1,9 @@
-// Package limits holds every bound on what callers can ask of a process, and says why it is what it is: connections, requests,
-// calls by what they cost, and what waits. docs/reference/limits.md states them; a test holds it against the code.
+// Package limits defines and enforces the limits on what clients can demand of a process: connections, request sizes, call rates by cost,
+// and queued work. The comment on each limit gives the reason for its value. docs/reference/limits.md lists the limits, and a test compares
+// that page with the code.
 //
-// One rule stands behind most of it: where all together have come to a bound, who holds the most gives way.
+// [Connections] limits connections, [Calls] limits calls, and [Server] returns the gRPC options that all servers use. Most shared limits
+// follow one policy: when the limit is reached, the client that uses the most is restricted first.
 package limits
 
 import (

@@ -1,4 +1,5 @@
-// Package gate lets calls in by the rules that their RPCs state: it is the one interceptor for all protocols.
+// Package gate authenticates and authorises calls, using the access rules that each RPC declares in its .proto file. One [Gate] intercepts
+// the calls of all protocols. A handler gets the authenticated [Caller] from [CallerOf].
 package gate
 
 import (

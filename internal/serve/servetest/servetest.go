@@ -1,5 +1,5 @@
-// Package servetest runs one service as its process does, for the tests of its shell: over a log on JetStream, with a view
-// on disk, behind gRPC.
+// Package servetest runs one service for the tests of its server package. As in production, the service has a log on JetStream, a view on
+// disk and a gRPC server. Tests begin with [Start].
 package servetest
 
 import (

@@ -1,8 +1,11 @@
-// Package card holds the rules of cards, the contact details that wearers share: what may stand on one, whom it is shown to,
-// and how it leaves for address books and spreadsheets. proto/pinfold/card/v1/card.proto says what each field is.
+// Package card validates, filters and exports cards, the contact details that wearers share. proto/pinfold/card/v1/card.proto defines the
+// fields.
 //
-// Strangers write cards, and people read them on screens, on terminals and in files: nothing on a card may hide, reorder what
-// stands around it, or break out of its place.
+// [Clean] validates and normalises a card. [ForFriends], [ForEveryone] and [ForWall] return the fields that each audience may see. [VCard]
+// and [CSVFriend] export cards to address books and spreadsheets.
+//
+// Cards are untrusted input that is displayed on screens, in terminals and in files. Text on a card must therefore not be invisible,
+// reorder the surrounding text, or escape from its field.
 package card
 
 import (

@@ -1,15 +1,18 @@
-// Package wall folds the log into what a wall shows a hall: who met whom. The gateway draws it live, and a film later: both by this fold.
+// Package wall folds the log into the state of the wall, the public display of who meets whom. The gateway's live wall and the films that
+// replay it both use this fold. Create a [Wall] with [New], pass it facts with [Wall.Step], and get the changes to display from
+// [Wall.Next].
 //
-// The rules of the wall:
+// The wall follows these rules:
 //
-//  1. On it stands who allows that, is paired with a pin, and was not erased: at most MaxPeople. Who comes then waits for a place.
-//  2. A friendship between two who stand on it is shown with both, from when both do.
-//  3. Of what others do it says nothing for 30 s. A friendship that one of them forms is a spark, at a random moment 30 to 90 s later,
-//     and bears nobody's name. What else follows from it, friends that are counted, medals and ranks, comes 90 s later: else somebody's
-//     count would tell at once what the spark does not.
-//  4. Whose consent ends, or who is erased, leaves it with the next change, and so do their friendships. A friendship that ends leaves it
-//     as soon.
-//  5. Of the leaderboard by steps it shows the first who stand on it, and nothing of the others.
+//  1. A wearer appears on the wall if they have consented, have a paired pin and are not erased. The wall shows at most [MaxPeople]
+//     wearers, and further wearers wait for a free place.
+//  2. A friendship is shown with both wearers as soon as both are on the wall.
+//  3. Activity of wearers who are not on the wall is delayed by at least 30 s. A friendship that involves such a wearer appears as an
+//     anonymous tap ("spark" in the code), at a random time 30 to 90 s later. Its effects on friend counts, medals and ranks appear after
+//     90 s. Otherwise, a changing count would immediately reveal who took part in the tap.
+//  4. A wearer who withdraws consent or is erased disappears with the next change, together with their friendships. A friendship that ends
+//     also disappears with the next change.
+//  5. The step leaderboard shows the highest-ranked wearers who are on the wall, and nothing about other wearers.
 package wall
 
 import (

@@ -1,4 +1,5 @@
-// Package porttest finds ports for tests that start what cannot choose one by itself, or that start it again.
+// Package porttest reserves free TCP ports for tests. Use [Free] for a server that cannot choose its own port, or that must restart on the
+// same port.
 package porttest
 
 import (

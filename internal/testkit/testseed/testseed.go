@@ -1,4 +1,4 @@
-// Package testseed provides the seed of randomised tests.
+// Package testseed provides the seed for randomised tests. [Default] reads the seed from the PINFOLD_TEST_SEED environment variable.
 package testseed
 
 import (

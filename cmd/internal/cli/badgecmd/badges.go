@@ -1,5 +1,7 @@
-// Package badgecmd implements "pinfold admin badges". A printed badge must outlive a restore from an older backup, so a run saves new ids in
-// the output directory first, uploads them second, and last writes the files to print.
+// Package badgecmd implements "pinfold admin badges", which creates printable badges.
+//
+// A printed badge must still work after a restore from an older backup. Each run therefore first saves the new badge ids in the output
+// directory, then uploads them to a gateway, and only then writes the files to print.
 package badgecmd
 
 import (

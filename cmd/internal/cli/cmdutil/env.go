@@ -1,4 +1,4 @@
-// Package cmdutil has what the commands share: their environment, exit codes, output and common flags.
+// Package cmdutil provides the code that all pinfold commands share: their environment, exit codes, output and common flags.
 package cmdutil
 
 import (

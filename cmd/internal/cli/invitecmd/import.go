@@ -1,6 +1,7 @@
-// Package invitecmd implements "pinfold admin invite". A gateway stores only hashes of join codes, so the output directory has the only
-// copy of them. An import therefore saves new codes first, uploads them and its other changes second, and last derives the files to
-// mail and print.
+// Package invitecmd implements "pinfold admin invite", which imports an attendee list and creates invitations.
+//
+// A gateway stores only hashes of join codes, so the output directory has the only copy of the codes. Each import therefore first saves the
+// new codes, then uploads them with its other changes, and only then writes the files to mail and print.
 package invitecmd
 
 import (

@@ -1,5 +1,5 @@
-// Package servecmd implements the commands that run services: "pinfold up" for all in one process, and one command for each service of a
-// cluster.
+// Package servecmd implements the commands that run services. "pinfold up" runs all services in one process. The commands gateway, tap,
+// rewards and steps each run one service of a cluster.
 package servecmd
 
 import (

@@ -1,5 +1,5 @@
-// Package match pairs the rows of an attendee list with the invitations of earlier imports, one to one, and says what has changed.
-// It does no I/O, and takes time in proportion to the size of its input.
+// Package match pairs the rows of an attendee list one to one with the invitations of earlier imports, and reports what has changed. Start
+// with [List]. The package does no I/O, and runs in time proportional to the size of its input.
 package match
 
 import (

@@ -1,4 +1,5 @@
-// Package certstest runs real NATS servers from the files that package certs makes, for tests of who may do what.
+// Package certstest runs real NATS servers with the certificates and configuration that package certs generates, so that tests can check
+// authentication and permissions. [Start] starts a cluster.
 package certstest
 
 import (

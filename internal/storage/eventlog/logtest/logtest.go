@@ -1,5 +1,5 @@
-// Package logtest is a NATS server for tests of outages: it can be stopped and started again at the same address, with
-// other settings, and with an older copy of what it had stored.
+// Package logtest runs a NATS server for tests of outages. [Start] returns a [Server], which a test can stop and restart at the same
+// address, optionally with different settings or with an older copy of its data.
 package logtest
 
 import (

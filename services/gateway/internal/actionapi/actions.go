@@ -1,5 +1,5 @@
-// Package actionapi handles sensitive account actions (acts), such as reporting a pin lost or erasing the account. An action from
-// a new session waits for a day, so that an older session can refuse it.
+// Package actionapi handles sensitive account actions (acts), such as reporting a pin lost or erasing the account. An action from a young
+// session waits until that session is a day old, so that an older session can refuse it.
 package actionapi
 
 import (

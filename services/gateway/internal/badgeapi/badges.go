@@ -1,4 +1,5 @@
-// Package badgeapi manages printed badges and NFC tags, and resolves a scanned badge to an offer.
+// Package badgeapi manages printed badges and NFC tags. It also resolves a scanned badge to the data that the scanner's app needs to send
+// the badge's owner a friend request.
 package badgeapi
 
 import (

@@ -1,4 +1,4 @@
-// Package brandapi implements BrandService.
+// Package brandapi implements BrandService, which returns the event's name, accent colour and logo.
 package brandapi
 
 import (

@@ -1,5 +1,7 @@
-// Package commit writes facts to the log. Committer batches statements and commands. FencedWriter writes facts that depend on the
-// current state. Barrier waits for the writes of other gateways, and MonitoredLog detects stalled writes.
+// Package commit writes a gateway's facts to the log.
+//
+// [Committer] appends statements and commands in batches. [FencedWriter] appends facts that depend on the current state. [Barrier] lets a
+// read wait for the writes of other gateways. [MonitoredLog] detects stalled writes.
 package commit
 
 import (

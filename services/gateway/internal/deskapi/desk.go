@@ -1,4 +1,4 @@
-// Package deskapi lists the one-time codes that a revoked help desk has issued.
+// Package deskapi implements DeskService, which lists the one-time codes that a desk issued before its operator token was revoked.
 package deskapi
 
 import (

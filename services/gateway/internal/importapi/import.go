@@ -1,4 +1,4 @@
-// Package importapi keeps invitations in step with a changing attendee list.
+// Package importapi implements ImportService, which updates existing invitations when the organiser imports a changed attendee list.
 package importapi
 
 import (

@@ -1,5 +1,5 @@
-// Package moveapi lets an invitation move a new account to another browser. MoveAccount creates a move code, and accountapi redeems it
-// with the steps in redeem.go.
+// Package moveapi implements MoveService, which lets an attendee use their invitation to move a new account to another browser.
+// [Handler.MoveAccount] creates a one-time move code. Package accountapi redeems that code, using the steps in this package's redeem.go.
 package moveapi
 
 import (

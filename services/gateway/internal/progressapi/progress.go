@@ -1,5 +1,5 @@
-// Package progressapi shows the progress of wearers and of the Games: faces, awards, steps, leaderboards and totals. It reads
-// these from the backend services and adds names.
+// Package progressapi serves the progress of wearers and of the Games: faces, awards, steps, leaderboards and totals. It reads these from
+// the tap, rewards and steps services, and adds display names.
 package progressapi
 
 import (

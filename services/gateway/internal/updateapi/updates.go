@@ -1,5 +1,6 @@
-// Package updateapi streams changes of a wearer's data to their app. Package watch reports which topics may have changed. A stream
-// reads those through the handlers of the read calls, and sends what differs from the digests of the app's copy.
+// Package updateapi streams changes in a wearer's data to their app. Package watch reports which topics (parts of that data) may have
+// changed. A stream reads those topics again through the ordinary read handlers, compares the results with digests of the app's copy, and
+// sends only the differences.
 package updateapi
 
 import (
