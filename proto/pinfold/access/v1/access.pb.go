@@ -128,7 +128,8 @@ var (
 	//
 	// repeated pinfold.access.v1.Rule rule = 76100;
 	E_Rule = &file_pinfold_access_v1_access_proto_extTypes[0]
-	// Also allow a session whose own pin was reported lost. Such a session can otherwise only pair another pin.
+	// Whether a session may call the RPC even after it has reported its own pin lost. Without this option, such a session
+	// can call only RPCs that are open to anyone, for example to pair another pin.
 	//
 	// optional bool with_lost_pin = 76101;
 	E_WithLostPin = &file_pinfold_access_v1_access_proto_extTypes[1]

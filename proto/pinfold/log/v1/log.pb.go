@@ -4,8 +4,9 @@
 // 	protoc        (unknown)
 // source: pinfold/log/v1/log.proto
 
-// The facts of the log. Golden bytes of every fact ever released are in proto/testdata and are read for ever:
-// changes only add. A reader that meets a field, a fact or an enum value it does not know stops.
+// The stored form of the facts (events) in the log. Every fact that a release has ever written must stay readable, so
+// changes to this file may only add to it. proto/testdata has sample bytes of each fact. A reader stops with an error
+// if it encounters an unknown field, fact type or enum value.
 
 package logv1
 
@@ -76,9 +77,13 @@ type Retirement int32
 
 const (
 	Retirement_RETIREMENT_UNSPECIFIED Retirement = 0
-	Retirement_RETIREMENT_LOST        Retirement = 1
-	Retirement_RETIREMENT_RETURNED    Retirement = 2
-	Retirement_RETIREMENT_FAULTY      Retirement = 3
+	// The pin was lost.
+	Retirement_RETIREMENT_LOST Retirement = 1
+	// The wearer returned the pin, or moved their new account to another browser.
+	Retirement_RETIREMENT_RETURNED Retirement = 2
+	// The pin is broken, or has lost its counter.
+	Retirement_RETIREMENT_FAULTY Retirement = 3
+	// Someone else has the pin's private key.
 	Retirement_RETIREMENT_COMPROMISED Retirement = 4
 )
 
@@ -127,8 +132,10 @@ type Revocation int32
 
 const (
 	Revocation_REVOCATION_UNSPECIFIED Revocation = 0
-	Revocation_REVOCATION_FRAUD       Revocation = 1
-	Revocation_REVOCATION_ERROR       Revocation = 2
+	// The friendship or award was not earned by meeting people.
+	Revocation_REVOCATION_FRAUD Revocation = 1
+	// The friendship or award resulted from an operator's mistake.
+	Revocation_REVOCATION_ERROR Revocation = 2
 )
 
 // Enum value maps for Revocation.
@@ -167,14 +174,17 @@ func (x Revocation) Number() protoreflect.EnumNumber {
 	return protoreflect.EnumNumber(x)
 }
 
-// Ending is how a friendship ended.
+// Ending is the reason why a friendship ended.
 type Ending int32
 
 const (
 	Ending_ENDING_UNSPECIFIED Ending = 0
-	Ending_ENDING_UNFRIENDED  Ending = 1
-	Ending_ENDING_BLOCKED     Ending = 2
-	Ending_ENDING_REVOKED     Ending = 3
+	// One wearer unfriended the other.
+	Ending_ENDING_UNFRIENDED Ending = 1
+	// One wearer blocked the other.
+	Ending_ENDING_BLOCKED Ending = 2
+	// An operator revoked the friendship.
+	Ending_ENDING_REVOKED Ending = 3
 )
 
 // Enum value maps for Ending.
@@ -334,8 +344,9 @@ func (x Medal) Number() protoreflect.EnumNumber {
 	return protoreflect.EnumNumber(x)
 }
 
-// Pack is the payload of every message in a stream whose metadata has pinfold-format 3. It holds consecutive facts of the
-// family that the message's subject names. A fact's sequence is the number of facts in the stream up to and including it.
+// Pack is the payload of every NATS message in a format 3 log (stream metadata `pinfold-format` is 3). It holds
+// consecutive facts of the family that the message's subject names. A fact's sequence is the number of facts in the
+// stream up to and including that fact.
 type Pack struct {
 	state             protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Facts  [][]byte               `protobuf:"bytes,1,rep,name=facts,proto3"`
@@ -394,9 +405,11 @@ func (x *Pack) SetTraces(v []string) {
 type Pack_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// 1 to 1,000 encoded Facts, in log order. They are bytes because hashes cover their exact encoding.
+	// 1 to 1,000 encoded `Fact` messages, in log order. They are stored as bytes because hashes cover their exact
+	// encoding.
 	Facts [][]byte
-	// Either empty, or one W3C traceparent for each fact; "" = that fact has no trace. No hash covers them.
+	// Either no entries, or one W3C `traceparent` value for each fact. An empty string means that the fact has no trace.
+	// No hash covers this field.
 	Traces []string
 }
 
@@ -409,8 +422,8 @@ func (b0 Pack_builder) Build() *Pack {
 	return m0
 }
 
-// Fact is one entry of the log. In formats 1 and 2 it is the payload of a message, and in format 3 an element of a Pack.
-// The message's subject names its family.
+// Fact is one entry of the log. In log formats 1 and 2 it is the payload of a NATS message, and in format 3 it is an
+// element of a `Pack`. The subject of the NATS message names the fact's family.
 type Fact struct {
 	state            protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Cause uint64                 `protobuf:"varint,1,opt,name=cause,proto3"`
@@ -1253,42 +1266,59 @@ func (x *Fact) WhichFact() case_Fact_Fact {
 type Fact_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// The sequence of the fact that a derived fact follows from; 0 in a reported fact.
+	// The log sequence of the fact from which this fact was derived. This field is 0 in a reported fact.
 	Cause uint64
-	// The place of a derived fact among the facts of its cause, from 0.
+	// The position of a derived fact among the facts with the same `cause`, starting at 0. This field is 0 in a reported
+	// fact.
 	Index uint32
-	// How many facts its cause led to; 0 in a reported fact.
+	// The number of facts that were derived from the fact at `cause`. This field is 0 in a reported fact.
 	Count uint32
+	// The event that this entry records. Exactly one of these fields is set.
+
 	// Fields of oneof xxx_hidden_Fact:
-	// Family roster.
+	// A pin was registered. This fact belongs to the `roster` family.
 	PinRegistered *PinRegistered
-	PinPaired     *PinPaired
-	PinRetired    *PinRetired
-	WearerErased  *WearerErased
-	RulesAdopted  *RulesAdopted
-	// Family time.
-	TimePassed    *TimePassed
+	// A pin was paired with a wearer. This fact belongs to the `roster` family.
+	PinPaired *PinPaired
+	// A pin was retired. This fact belongs to the `roster` family.
+	PinRetired *PinRetired
+	// A wearer was erased. This fact belongs to the `roster` family.
+	WearerErased *WearerErased
+	// The rules of the Games were set. This fact belongs to the `roster` family.
+	RulesAdopted *RulesAdopted
+	// A gateway recorded the current time. This fact belongs to the `time` family.
+	TimePassed *TimePassed
+	// An operator corrected the log's time. This fact belongs to the `time` family.
 	TimeCorrected *TimeCorrected
-	Restored      *Restored
-	// Family tap.
-	HalfReported      *HalfReported
-	Unfriended        *Unfriended
-	Blocked           *Blocked
-	Unblocked         *Unblocked
+	// The log was restored from a backup. This fact belongs to the `time` family.
+	Restored *Restored
+	// A gateway accepted a half. This fact belongs to the `tap` family.
+	HalfReported *HalfReported
+	// A wearer asked to end a friendship. This fact belongs to the `tap` family.
+	Unfriended *Unfriended
+	// A wearer blocked another wearer. This fact belongs to the `tap` family.
+	Blocked *Blocked
+	// A wearer lifted a block. This fact belongs to the `tap` family.
+	Unblocked *Unblocked
+	// An operator revoked a friendship. This fact belongs to the `tap` family.
 	FriendshipRevoked *FriendshipRevoked
-	// Family step.
+	// A gateway accepted a step report. This fact belongs to the `step` family.
 	StepsReported *StepsReported
-	// Family wearer.
+	// A wearer chose a background. This fact belongs to the `wearer` family.
 	BackgroundChosen *BackgroundChosen
-	AwardRevoked     *AwardRevoked
-	// Family friendship.
+	// An operator revoked an award. This fact belongs to the `wearer` family.
+	AwardRevoked *AwardRevoked
+	// Two wearers became friends. This fact belongs to the `friendship` family.
 	FriendshipFormed *FriendshipFormed
-	FriendshipEnded  *FriendshipEnded
-	HalfRefused      *HalfRefused
-	// Family award.
+	// A friendship ended. This fact belongs to the `friendship` family.
+	FriendshipEnded *FriendshipEnded
+	// The tap service refused a half. This fact belongs to the `friendship` family.
+	HalfRefused *HalfRefused
+	// A wearer unlocked a background. This fact belongs to the `award` family.
 	BackgroundUnlocked *BackgroundUnlocked
-	MedalAwarded       *MedalAwarded
-	// Family goal.
+	// A wearer earned a medal. This fact belongs to the `award` family.
+	MedalAwarded *MedalAwarded
+	// A wearer reached the daily step goal. This fact belongs to the `goal` family.
 	StepGoalReached *StepGoalReached
 	// -- end of xxx_hidden_Fact
 }
@@ -1384,98 +1414,112 @@ type isFact_Fact interface {
 }
 
 type fact_PinRegistered struct {
-	// Family roster.
+	// A pin was registered. This fact belongs to the `roster` family.
 	PinRegistered *PinRegistered `protobuf:"bytes,10,opt,name=pin_registered,json=pinRegistered,proto3,oneof"`
 }
 
 type fact_PinPaired struct {
+	// A pin was paired with a wearer. This fact belongs to the `roster` family.
 	PinPaired *PinPaired `protobuf:"bytes,11,opt,name=pin_paired,json=pinPaired,proto3,oneof"`
 }
 
 type fact_PinRetired struct {
+	// A pin was retired. This fact belongs to the `roster` family.
 	PinRetired *PinRetired `protobuf:"bytes,12,opt,name=pin_retired,json=pinRetired,proto3,oneof"`
 }
 
 type fact_WearerErased struct {
+	// A wearer was erased. This fact belongs to the `roster` family.
 	WearerErased *WearerErased `protobuf:"bytes,13,opt,name=wearer_erased,json=wearerErased,proto3,oneof"`
 }
 
 type fact_RulesAdopted struct {
+	// The rules of the Games were set. This fact belongs to the `roster` family.
 	RulesAdopted *RulesAdopted `protobuf:"bytes,14,opt,name=rules_adopted,json=rulesAdopted,proto3,oneof"`
 }
 
 type fact_TimePassed struct {
-	// Family time.
+	// A gateway recorded the current time. This fact belongs to the `time` family.
 	TimePassed *TimePassed `protobuf:"bytes,20,opt,name=time_passed,json=timePassed,proto3,oneof"`
 }
 
 type fact_TimeCorrected struct {
+	// An operator corrected the log's time. This fact belongs to the `time` family.
 	TimeCorrected *TimeCorrected `protobuf:"bytes,21,opt,name=time_corrected,json=timeCorrected,proto3,oneof"`
 }
 
 type fact_Restored struct {
+	// The log was restored from a backup. This fact belongs to the `time` family.
 	Restored *Restored `protobuf:"bytes,22,opt,name=restored,proto3,oneof"`
 }
 
 type fact_HalfReported struct {
-	// Family tap.
+	// A gateway accepted a half. This fact belongs to the `tap` family.
 	HalfReported *HalfReported `protobuf:"bytes,30,opt,name=half_reported,json=halfReported,proto3,oneof"`
 }
 
 type fact_Unfriended struct {
+	// A wearer asked to end a friendship. This fact belongs to the `tap` family.
 	Unfriended *Unfriended `protobuf:"bytes,31,opt,name=unfriended,proto3,oneof"`
 }
 
 type fact_Blocked struct {
+	// A wearer blocked another wearer. This fact belongs to the `tap` family.
 	Blocked *Blocked `protobuf:"bytes,32,opt,name=blocked,proto3,oneof"`
 }
 
 type fact_Unblocked struct {
+	// A wearer lifted a block. This fact belongs to the `tap` family.
 	Unblocked *Unblocked `protobuf:"bytes,33,opt,name=unblocked,proto3,oneof"`
 }
 
 type fact_FriendshipRevoked struct {
+	// An operator revoked a friendship. This fact belongs to the `tap` family.
 	FriendshipRevoked *FriendshipRevoked `protobuf:"bytes,34,opt,name=friendship_revoked,json=friendshipRevoked,proto3,oneof"`
 }
 
 type fact_StepsReported struct {
-	// Family step.
+	// A gateway accepted a step report. This fact belongs to the `step` family.
 	StepsReported *StepsReported `protobuf:"bytes,40,opt,name=steps_reported,json=stepsReported,proto3,oneof"`
 }
 
 type fact_BackgroundChosen struct {
-	// Family wearer.
+	// A wearer chose a background. This fact belongs to the `wearer` family.
 	BackgroundChosen *BackgroundChosen `protobuf:"bytes,50,opt,name=background_chosen,json=backgroundChosen,proto3,oneof"`
 }
 
 type fact_AwardRevoked struct {
+	// An operator revoked an award. This fact belongs to the `wearer` family.
 	AwardRevoked *AwardRevoked `protobuf:"bytes,51,opt,name=award_revoked,json=awardRevoked,proto3,oneof"`
 }
 
 type fact_FriendshipFormed struct {
-	// Family friendship.
+	// Two wearers became friends. This fact belongs to the `friendship` family.
 	FriendshipFormed *FriendshipFormed `protobuf:"bytes,60,opt,name=friendship_formed,json=friendshipFormed,proto3,oneof"`
 }
 
 type fact_FriendshipEnded struct {
+	// A friendship ended. This fact belongs to the `friendship` family.
 	FriendshipEnded *FriendshipEnded `protobuf:"bytes,61,opt,name=friendship_ended,json=friendshipEnded,proto3,oneof"`
 }
 
 type fact_HalfRefused struct {
+	// The tap service refused a half. This fact belongs to the `friendship` family.
 	HalfRefused *HalfRefused `protobuf:"bytes,62,opt,name=half_refused,json=halfRefused,proto3,oneof"`
 }
 
 type fact_BackgroundUnlocked struct {
-	// Family award.
+	// A wearer unlocked a background. This fact belongs to the `award` family.
 	BackgroundUnlocked *BackgroundUnlocked `protobuf:"bytes,70,opt,name=background_unlocked,json=backgroundUnlocked,proto3,oneof"`
 }
 
 type fact_MedalAwarded struct {
+	// A wearer earned a medal. This fact belongs to the `award` family.
 	MedalAwarded *MedalAwarded `protobuf:"bytes,71,opt,name=medal_awarded,json=medalAwarded,proto3,oneof"`
 }
 
 type fact_StepGoalReached struct {
-	// Family goal.
+	// A wearer reached the daily step goal. This fact belongs to the `goal` family.
 	StepGoalReached *StepGoalReached `protobuf:"bytes,80,opt,name=step_goal_reached,json=stepGoalReached,proto3,oneof"`
 }
 
@@ -1523,7 +1567,8 @@ func (*fact_MedalAwarded) isFact_Fact() {}
 
 func (*fact_StepGoalReached) isFact_Fact() {}
 
-// PinRegistered admits a pin. Its id is the first 8 bytes of the SHA-256 of its key.
+// PinRegistered adds a pin to the roster of the Games. The pin's id is the first 8 bytes of the SHA-256 hash of its
+// public key.
 type PinRegistered struct {
 	state                protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_PublicKey []byte                 `protobuf:"bytes,1,opt,name=public_key,json=publicKey,proto3"`
@@ -1612,12 +1657,14 @@ func (x *PinRegistered) SetOperator(v string) {
 type PinRegistered_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// Ed25519, 32 bytes.
+	// The pin's Ed25519 public key, 32 bytes.
 	PublicKey []byte
-	Kind      PinKind
-	// 16 bytes: the session that ordered it; none = no session.
+	// Whether the pin is hardware or software.
+	Kind PinKind
+	// The id of the session that requested this fact, 16 bytes. This field is empty if no session requested it.
 	Session []byte
-	// The name of the desk that ordered it, [a-z0-9-]{1,32}; none = no operator.
+	// The name of the operator (desk) that requested this fact. The name matches `[a-z0-9-]{1,32}`. This field is empty
+	// if no operator requested the fact.
 	Operator string
 }
 
@@ -1632,7 +1679,7 @@ func (b0 PinRegistered_builder) Build() *PinRegistered {
 	return m0
 }
 
-// PinPaired gives a pin to a wearer.
+// PinPaired permanently assigns a registered pin to a wearer.
 type PinPaired struct {
 	state                protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Wearer    []byte                 `protobuf:"bytes,1,opt,name=wearer,proto3"`
@@ -1769,19 +1816,21 @@ func (x *PinPaired) SetOperator(v string) {
 type PinPaired_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// 16 bytes.
+	// The id of the wearer to whom the pin now belongs, 16 bytes.
 	Wearer []byte
-	// The proof of possession that the pin signed: 52 bytes, beginning PFP1.
+	// The proof of possession that the pin signed: 52 bytes that start with `PFP1`. The proof contains the pin's id.
 	Statement []byte
-	// Ed25519, 64 bytes.
+	// The pin's Ed25519 signature over `statement`, 64 bytes.
 	Signature []byte
-	// 16 bytes: what, with the Games and the wearer, makes the challenge of the proof.
+	// The 16 random bytes that are hashed with the Games id and `wearer` to produce the challenge in `statement`.
 	Random []byte
-	// 8 bytes: the wearer's other pin, of whose session this was asked for; none = no session did.
+	// The id of the wearer's existing pin whose session requested the pairing, directly or by issuing a device or
+	// recovery code, 8 bytes. This field is empty if no such session was involved.
 	AskedBy []byte
-	// 16 bytes: the session that ordered it; none = no session.
+	// The id of the session that requested this fact, 16 bytes. This field is empty if no session requested it.
 	Session []byte
-	// The name of the desk that ordered it, [a-z0-9-]{1,32}; none = no operator.
+	// The name of the operator (desk) that requested this fact. The name matches `[a-z0-9-]{1,32}`. This field is empty
+	// if no operator requested the fact.
 	Operator string
 }
 
@@ -1799,7 +1848,8 @@ func (b0 PinPaired_builder) Build() *PinPaired {
 	return m0
 }
 
-// PinRetired ends a pin's service.
+// PinRetired permanently takes a pin out of service. Statements of that pin that appear later in the log have no
+// effect.
 type PinRetired struct {
 	state               protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Pin      []byte                 `protobuf:"bytes,1,opt,name=pin,proto3"`
@@ -1888,12 +1938,14 @@ func (x *PinRetired) SetOperator(v string) {
 type PinRetired_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// 8 bytes.
-	Pin    []byte
+	// The id of the retired pin, 8 bytes.
+	Pin []byte
+	// Why the pin was retired.
 	Reason Retirement
-	// 16 bytes: the session that ordered it; none = no session.
+	// The id of the session that requested this fact, 16 bytes. This field is empty if no session requested it.
 	Session []byte
-	// The name of the desk that ordered it, [a-z0-9-]{1,32}; none = no operator.
+	// The name of the operator (desk) that requested this fact. The name matches `[a-z0-9-]{1,32}`. This field is empty
+	// if no operator requested the fact.
 	Operator string
 }
 
@@ -1908,7 +1960,8 @@ func (b0 PinRetired_builder) Build() *PinRetired {
 	return m0
 }
 
-// WearerErased ends a wearer's part in the Games.
+// WearerErased permanently ends a wearer's participation in the Games. The erased wearer still counts as a friend of
+// other wearers.
 type WearerErased struct {
 	state               protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Wearer   []byte                 `protobuf:"bytes,1,opt,name=wearer,proto3"`
@@ -1985,11 +2038,12 @@ func (x *WearerErased) SetOperator(v string) {
 type WearerErased_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// 16 bytes.
+	// The id of the erased wearer, 16 bytes.
 	Wearer []byte
-	// 16 bytes: the session that ordered it; none = no session.
+	// The id of the session that requested this fact, 16 bytes. This field is empty if no session requested it.
 	Session []byte
-	// The name of the desk that ordered it, [a-z0-9-]{1,32}; none = no operator.
+	// The name of the operator (desk) that requested this fact. The name matches `[a-z0-9-]{1,32}`. This field is empty
+	// if no operator requested the fact.
 	Operator string
 }
 
@@ -2477,7 +2531,8 @@ func (b0 ZoneOffset_builder) Build() *ZoneOffset {
 	return m0
 }
 
-// TimePassed says what a gateway's clock showed.
+// TimePassed records a reading of a gateway's clock, because folds get the time only from the log. Folds advance the
+// log's time to `time_ms`, or to the time at which the log stored this fact if that is earlier.
 type TimePassed struct {
 	state             protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_TimeMs int64                  `protobuf:"varint,1,opt,name=time_ms,json=timeMs,proto3"`
@@ -2524,7 +2579,7 @@ func (x *TimePassed) SetTimeMs(v int64) {
 type TimePassed_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// Milliseconds since the Unix epoch.
+	// The time on the gateway's clock, in milliseconds since the Unix epoch.
 	TimeMs int64
 }
 
@@ -2536,7 +2591,8 @@ func (b0 TimePassed_builder) Build() *TimePassed {
 	return m0
 }
 
-// TimeCorrected is an operator's: from here on the folds' time is this, earlier or later than before.
+// TimeCorrected is an operator's command that sets the log's time, which folds use as their clock. Unlike `TimePassed`,
+// it can also move the time backwards.
 type TimeCorrected struct {
 	state               protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_TimeMs   int64                  `protobuf:"varint,1,opt,name=time_ms,json=timeMs,proto3"`
@@ -2610,11 +2666,13 @@ func (x *TimeCorrected) SetOperator(v string) {
 type TimeCorrected_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// Milliseconds since the Unix epoch.
+	// The new time, in milliseconds since the Unix epoch. Folds use the time at which the log stored this fact if that is
+	// earlier.
 	TimeMs int64
-	// 16 bytes: the session that ordered it; none = no session.
+	// The id of the session that requested this fact, 16 bytes. This field is empty if no session requested it.
 	Session []byte
-	// The name of the desk that ordered it, [a-z0-9-]{1,32}; none = no operator.
+	// The name of the operator (desk) that requested this fact. The name matches `[a-z0-9-]{1,32}`. This field is empty
+	// if no operator requested the fact.
 	Operator string
 }
 
@@ -2628,7 +2686,8 @@ func (b0 TimeCorrected_builder) Build() *TimeCorrected {
 	return m0
 }
 
-// Restored is the first fact that a restored log has of its own. All before it stood in the log of the epoch before.
+// Restored marks a restore from a backup. It is the first new fact of the restored log. All facts before it were copied
+// from the log of an earlier epoch.
 type Restored struct {
 	state                         protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Epoch              uint32                 `protobuf:"varint,1,opt,name=epoch,proto3"`
@@ -2726,15 +2785,17 @@ func (x *Restored) SetOperator(v string) {
 type Restored_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// Of this log: 2 or more.
+	// The epoch of the restored log, at least 2.
 	Epoch uint32
-	// The sequence of the last fact that was kept: this one's, less 1.
+	// The sequence of the last fact that was copied from the backup, which is this fact's sequence minus 1.
 	Kept uint64
-	// 32 bytes: the root of the tree over the facts kept.
+	// The Merkle root of the facts that were copied from the backup, 32 bytes.
 	Root []byte
-	// No list of withdrawals was given: what was withdrawn after the archive was made may have come back.
+	// Whether the restore ran without any withdrawals list. If so, the restore may have undone withdrawals that were made
+	// after the backup, such as the erasure of a wearer.
 	WithoutWithdrawals bool
-	// The name of the desk that restored, [a-z0-9-]{1,32}; none = no operator.
+	// The name of the operator who ran the restore. The name matches `[a-z0-9-]{1,32}`. This field is empty if no name
+	// was given.
 	Operator string
 }
 
@@ -2750,7 +2811,7 @@ func (b0 Restored_builder) Build() *Restored {
 	return m0
 }
 
-// HalfReported carries one half of a tap.
+// HalfReported records one signed half of a tap that a gateway accepted.
 type HalfReported struct {
 	state                protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Statement []byte                 `protobuf:"bytes,1,opt,name=statement,proto3"`
@@ -2830,11 +2891,11 @@ func (x *HalfReported) SetCarrier(v []byte) {
 type HalfReported_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// What the pin signed: 72 bytes, beginning PFH1.
+	// The half as the pin signed it: 72 bytes that start with `PFH1`.
 	Statement []byte
-	// Ed25519, 64 bytes.
+	// The pin's Ed25519 signature over `statement`, 64 bytes.
 	Signature []byte
-	// 8 bytes: the pin whose phone carried it.
+	// The id of the pin whose phone uploaded the half, 8 bytes. It may differ from the pin that signed the half.
 	Carrier []byte
 }
 
@@ -2848,7 +2909,7 @@ func (b0 HalfReported_builder) Build() *HalfReported {
 	return m0
 }
 
-// StepsReported carries a step report.
+// StepsReported records one signed step report that a gateway accepted.
 type StepsReported struct {
 	state                protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Statement []byte                 `protobuf:"bytes,1,opt,name=statement,proto3"`
@@ -2928,11 +2989,11 @@ func (x *StepsReported) SetCarrier(v []byte) {
 type StepsReported_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// What the pin signed: 26 to 88 bytes, beginning PFS1.
+	// The step report as the pin signed it: 26 to 88 bytes that start with `PFS1`.
 	Statement []byte
-	// Ed25519, 64 bytes.
+	// The pin's Ed25519 signature over `statement`, 64 bytes.
 	Signature []byte
-	// 8 bytes: the pin whose phone carried it.
+	// The id of the pin whose phone uploaded the report, 8 bytes.
 	Carrier []byte
 }
 
@@ -2946,7 +3007,8 @@ func (b0 StepsReported_builder) Build() *StepsReported {
 	return m0
 }
 
-// Unfriended ends a friendship by the wish of one of the two.
+// Unfriended is a wearer's command to end one of their friendships. It has no effect if that friendship has already
+// ended.
 type Unfriended struct {
 	state                 protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Wearer     []byte                 `protobuf:"bytes,1,opt,name=wearer,proto3"`
@@ -3062,17 +3124,19 @@ func (x *Unfriended) SetOperator(v string) {
 type Unfriended_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// 16 bytes: who ends it.
+	// The id of the wearer who ends the friendship, 16 bytes.
 	Wearer []byte
-	// 8 bytes: a pin of that wearer.
+	// The id of one of the pins that belong to `wearer`, 8 bytes.
 	Pin []byte
-	// Of that pin, at that moment.
+	// The statement counter of `pin` at the time of the command. A half from that pin can form the friendship again only
+	// if it has a higher counter.
 	Counter uint32
-	// The cause of the friendship.
+	// The friendship to end, identified by the `cause` of its `FriendshipFormed` fact.
 	Friendship uint64
-	// 16 bytes: the session that ordered it; none = no session.
+	// The id of the session that requested this fact, 16 bytes. This field is empty if no session requested it.
 	Session []byte
-	// The name of the desk that ordered it, [a-z0-9-]{1,32}; none = no operator.
+	// The name of the operator (desk) that requested this fact. The name matches `[a-z0-9-]{1,32}`. This field is empty
+	// if no operator requested the fact.
 	Operator string
 }
 
@@ -3089,7 +3153,8 @@ func (b0 Unfriended_builder) Build() *Unfriended {
 	return m0
 }
 
-// Blocked ends a friendship, if there is one, and keeps the pair apart.
+// Blocked is a wearer's command to block another wearer. It ends their friendship, if they have one. The two cannot
+// become friends until an `Unblocked` fact lifts the block.
 type Blocked struct {
 	state               protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Wearer   []byte                 `protobuf:"bytes,1,opt,name=wearer,proto3"`
@@ -3220,19 +3285,22 @@ func (x *Blocked) SetOperator(v string) {
 type Blocked_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// 16 bytes: who blocks.
+	// The id of the wearer who blocks `other`, 16 bytes.
 	Wearer []byte
-	// 8 bytes: a pin of that wearer.
+	// The id of one of the pins that belong to `wearer`, 8 bytes.
 	Pin []byte
-	// Of that pin, at that moment.
+	// The statement counter of `pin` at the time of the command. Even after the block is lifted, a half from that pin can
+	// make the two wearers friends only if it has a higher counter.
 	Counter uint32
-	// 16 bytes: who is blocked.
+	// The id of the wearer who is blocked, 16 bytes.
 	Other []byte
-	// The last Blocked or Unblocked of the same side that took effect, as its author knew it; 0 = none.
+	// The log sequence of the wearer's latest effective `Blocked` or `Unblocked` fact about `other`, as known to the
+	// sender, or 0 if there is none. The command has no effect if this value is out of date.
 	After uint64
-	// 16 bytes: the session that ordered it; none = no session.
+	// The id of the session that requested this fact, 16 bytes. This field is empty if no session requested it.
 	Session []byte
-	// The name of the desk that ordered it, [a-z0-9-]{1,32}; none = no operator.
+	// The name of the operator (desk) that requested this fact. The name matches `[a-z0-9-]{1,32}`. This field is empty
+	// if no operator requested the fact.
 	Operator string
 }
 
@@ -3250,7 +3318,8 @@ func (b0 Blocked_builder) Build() *Blocked {
 	return m0
 }
 
-// Unblocked takes a Blocked back.
+// Unblocked is a wearer's command to lift their own block of another wearer. It does not restore a friendship that the
+// block ended.
 type Unblocked struct {
 	state               protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Wearer   []byte                 `protobuf:"bytes,1,opt,name=wearer,proto3"`
@@ -3354,15 +3423,17 @@ func (x *Unblocked) SetOperator(v string) {
 type Unblocked_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// 16 bytes: who had blocked.
+	// The id of the wearer who lifts the block, 16 bytes.
 	Wearer []byte
-	// 16 bytes: who was blocked.
+	// The id of the wearer who was blocked, 16 bytes.
 	Other []byte
-	// The Blocked that it takes back.
+	// The log sequence of the `Blocked` fact to undo. The command has no effect unless that fact is the wearer's current
+	// block of `other`.
 	After uint64
-	// 16 bytes: the session that ordered it; none = no session.
+	// The id of the session that requested this fact, 16 bytes. This field is empty if no session requested it.
 	Session []byte
-	// The name of the desk that ordered it, [a-z0-9-]{1,32}; none = no operator.
+	// The name of the operator (desk) that requested this fact. The name matches `[a-z0-9-]{1,32}`. This field is empty
+	// if no operator requested the fact.
 	Operator string
 }
 
@@ -3378,7 +3449,8 @@ func (b0 Unblocked_builder) Build() *Unblocked {
 	return m0
 }
 
-// FriendshipRevoked is an operator's: the pair never forms a friendship again.
+// FriendshipRevoked is an operator's command that ends a friendship. The two wearers can never become friends again.
+// The command has no effect if that friendship has already ended.
 type FriendshipRevoked struct {
 	state                 protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Friendship uint64                 `protobuf:"varint,1,opt,name=friendship,proto3"`
@@ -3464,12 +3536,14 @@ func (x *FriendshipRevoked) SetOperator(v string) {
 type FriendshipRevoked_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// The cause of the friendship.
+	// The friendship to revoke, identified by the `cause` of its `FriendshipFormed` fact.
 	Friendship uint64
-	Reason     Revocation
-	// 16 bytes: the session that ordered it; none = no session.
+	// Why the operator revoked the friendship.
+	Reason Revocation
+	// The id of the session that requested this fact, 16 bytes. This field is empty if no session requested it.
 	Session []byte
-	// The name of the desk that ordered it, [a-z0-9-]{1,32}; none = no operator.
+	// The name of the operator (desk) that requested this fact. The name matches `[a-z0-9-]{1,32}`. This field is empty
+	// if no operator requested the fact.
 	Operator string
 }
 
@@ -3484,7 +3558,8 @@ func (b0 FriendshipRevoked_builder) Build() *FriendshipRevoked {
 	return m0
 }
 
-// BackgroundChosen sets what the wearer's pin displays.
+// BackgroundChosen is a wearer's command that selects the background for their pin's display. It has no effect if the
+// wearer has not unlocked that background, or if the background was revoked.
 type BackgroundChosen struct {
 	state                 protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Wearer     []byte                 `protobuf:"bytes,1,opt,name=wearer,proto3"`
@@ -3573,13 +3648,14 @@ func (x *BackgroundChosen) SetOperator(v string) {
 type BackgroundChosen_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// 16 bytes.
+	// The id of the wearer who chooses the background, 16 bytes.
 	Wearer []byte
-	// A sport's id.
+	// The sport id of the chosen background, such as `aquatics`.
 	Background string
-	// 16 bytes: the session that ordered it; none = no session.
+	// The id of the session that requested this fact, 16 bytes. This field is empty if no session requested it.
 	Session []byte
-	// The name of the desk that ordered it, [a-z0-9-]{1,32}; none = no operator.
+	// The name of the operator (desk) that requested this fact. The name matches `[a-z0-9-]{1,32}`. This field is empty
+	// if no operator requested the fact.
 	Operator string
 }
 
@@ -3594,7 +3670,8 @@ func (b0 BackgroundChosen_builder) Build() *BackgroundChosen {
 	return m0
 }
 
-// AwardRevoked is an operator's: the award is no longer held, and is not given again.
+// AwardRevoked is an operator's command that takes a medal or background away from a wearer. The wearer cannot earn
+// that award again.
 type AwardRevoked struct {
 	state                 protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_AwardCause uint64                 `protobuf:"varint,1,opt,name=award_cause,json=awardCause,proto3"`
@@ -3692,14 +3769,16 @@ func (x *AwardRevoked) SetOperator(v string) {
 type AwardRevoked_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// The award's.
+	// The `cause` of the `MedalAwarded` or `BackgroundUnlocked` fact that granted the award.
 	AwardCause uint64
-	// The award's.
+	// The `index` of the `MedalAwarded` or `BackgroundUnlocked` fact that granted the award.
 	AwardIndex uint32
-	Reason     Revocation
-	// 16 bytes: the session that ordered it; none = no session.
+	// Why the operator revoked the award.
+	Reason Revocation
+	// The id of the session that requested this fact, 16 bytes. This field is empty if no session requested it.
 	Session []byte
-	// The name of the desk that ordered it, [a-z0-9-]{1,32}; none = no operator.
+	// The name of the operator (desk) that requested this fact. The name matches `[a-z0-9-]{1,32}`. This field is empty
+	// if no operator requested the fact.
 	Operator string
 }
 
@@ -3715,7 +3794,8 @@ func (b0 AwardRevoked_builder) Build() *AwardRevoked {
 	return m0
 }
 
-// FriendshipFormed says that both halves of a tap are in the log. The later one is its cause.
+// FriendshipFormed records that two wearers became friends, because both halves of their tap are in the log. The
+// `cause` of this fact is the sequence of the half that arrived second, and identifies the friendship.
 type FriendshipFormed struct {
 	state           protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Lo   []byte                 `protobuf:"bytes,1,opt,name=lo,proto3"`
@@ -3807,13 +3887,13 @@ func (x *FriendshipFormed) SetMate(v uint64) {
 type FriendshipFormed_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// 16 bytes: the lower wearer of the pair.
+	// The lower of the two wearer ids in byte order, 16 bytes.
 	Lo []byte
-	// 16 bytes: the higher one.
+	// The higher of the two wearer ids in byte order, 16 bytes.
 	Hi []byte
-	// 16 bytes.
+	// The id of the tap that formed the friendship, 16 bytes.
 	Tap []byte
-	// The sequence of the half that came first.
+	// The log sequence of the half that arrived first.
 	Mate uint64
 }
 
@@ -3828,7 +3908,8 @@ func (b0 FriendshipFormed_builder) Build() *FriendshipFormed {
 	return m0
 }
 
-// FriendshipEnded says that a friendship is no more.
+// FriendshipEnded records that a friendship ended. The tap service derives it from an `Unfriended`, `Blocked` or
+// `FriendshipRevoked` fact.
 type FriendshipEnded struct {
 	state                 protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Lo         []byte                 `protobuf:"bytes,1,opt,name=lo,proto3"`
@@ -3917,13 +3998,14 @@ func (x *FriendshipEnded) SetEnding(v Ending) {
 type FriendshipEnded_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// 16 bytes: the lower wearer of the pair.
+	// The lower of the two wearer ids in byte order, 16 bytes.
 	Lo []byte
-	// 16 bytes: the higher one.
+	// The higher of the two wearer ids in byte order, 16 bytes.
 	Hi []byte
-	// The cause of the friendship.
+	// The friendship that ended, identified by the `cause` of its `FriendshipFormed` fact.
 	Friendship uint64
-	Ending     Ending
+	// Why the friendship ended.
+	Ending Ending
 }
 
 func (b0 FriendshipEnded_builder) Build() *FriendshipEnded {
@@ -3937,7 +4019,7 @@ func (b0 FriendshipEnded_builder) Build() *FriendshipEnded {
 	return m0
 }
 
-// HalfRefused gives a reported half its outcome, where that is a refusal.
+// HalfRefused records that the tap service refused a half in the log, so the half forms no friendship.
 type HalfRefused struct {
 	state              protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Half    uint64                 `protobuf:"varint,1,opt,name=half,proto3"`
@@ -3996,8 +4078,9 @@ func (x *HalfRefused) SetRefusal(v Refusal) {
 type HalfRefused_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// The sequence of the HalfReported.
-	Half    uint64
+	// The log sequence of the refused `HalfReported` fact.
+	Half uint64
+	// Why the half was refused.
 	Refusal Refusal
 }
 
@@ -4010,7 +4093,7 @@ func (b0 HalfRefused_builder) Build() *HalfRefused {
 	return m0
 }
 
-// BackgroundUnlocked gives a wearer a background.
+// BackgroundUnlocked records that the rewards service awarded a wearer a background for their pin's display.
 type BackgroundUnlocked struct {
 	state                 protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Wearer     []byte                 `protobuf:"bytes,1,opt,name=wearer,proto3"`
@@ -4084,11 +4167,11 @@ func (x *BackgroundUnlocked) SetFriends(v uint32) {
 type BackgroundUnlocked_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// 16 bytes.
+	// The id of the wearer who receives the background, 16 bytes.
 	Wearer []byte
-	// A sport's id.
+	// The sport id of the background, such as `aquatics`.
 	Background string
-	// The friend count that led to it.
+	// The wearer's friend count at the time of the award.
 	Friends uint32
 }
 
@@ -4102,7 +4185,7 @@ func (b0 BackgroundUnlocked_builder) Build() *BackgroundUnlocked {
 	return m0
 }
 
-// MedalAwarded gives a wearer a medal.
+// MedalAwarded records that the rewards service awarded a wearer a medal for their number of friends.
 type MedalAwarded struct {
 	state              protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Wearer  []byte                 `protobuf:"bytes,1,opt,name=wearer,proto3"`
@@ -4176,10 +4259,11 @@ func (x *MedalAwarded) SetFriends(v uint32) {
 type MedalAwarded_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// 16 bytes.
+	// The id of the wearer who receives the medal, 16 bytes.
 	Wearer []byte
-	Medal  Medal
-	// The friend count that led to it.
+	// The grade of the medal: bronze, silver or gold.
+	Medal Medal
+	// The wearer's friend count at the time of the award.
 	Friends uint32
 }
 
@@ -4193,7 +4277,8 @@ func (b0 MedalAwarded_builder) Build() *MedalAwarded {
 	return m0
 }
 
-// StepGoalReached says that a wearer's steps of a local day reached the goal.
+// StepGoalReached records that a wearer's step count for one local day reached the step goal in the rules. The steps
+// service derives it at most once for each wearer and day.
 type StepGoalReached struct {
 	state             protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Wearer []byte                 `protobuf:"bytes,1,opt,name=wearer,proto3"`
@@ -4267,11 +4352,11 @@ func (x *StepGoalReached) SetSteps(v uint32) {
 type StepGoalReached_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// 16 bytes.
+	// The id of the wearer who reached the goal, 16 bytes.
 	Wearer []byte
-	// Days since 1970-01-01.
+	// The calendar day in the time zone of the Games, in days since 1970-01-01.
 	Day int32
-	// Steps of that day when the goal was reached.
+	// The wearer's step count for that day when the goal was reached.
 	Steps uint32
 }
 

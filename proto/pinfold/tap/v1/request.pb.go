@@ -103,11 +103,13 @@ func (x *ListRequestsRequest) SetPageToken(v string) {
 type ListRequestsRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	Pin    string
+	// The id of the pin to which the tap requests were sent.
+	Pin string
+	// Wait until the response reflects this log sequence.
 	MinSeq uint64
-	// At most 500; 0 = 50.
+	// The number of results per page, at most 500. The default is 50.
 	PageSize int32
-	// From the previous page; empty = the first page.
+	// The `next_page_token` of the previous page. Leave it empty for the first page.
 	PageToken string
 }
 
@@ -194,9 +196,12 @@ func (x *ListRequestsResponse) SetNextPageToken(v string) {
 type ListRequestsResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	Seq      uint64
+	// The log sequence that this response reflects.
+	Seq uint64
+	// The pending tap requests, newest first.
 	Requests []*Request
-	// Empty after the last page. A page may be short or empty even if more follow.
+	// The token for the next page. This field is empty on the last page. A page may be short or empty even if more pages
+	// follow.
 	NextPageToken string
 }
 
@@ -210,7 +215,8 @@ func (b0 ListRequestsResponse_builder) Build() *ListRequestsResponse {
 	return m0
 }
 
-// Request is a pinfold.gateway.v1.TapRequest without the card fields.
+// Request is a tap request: the pending half of a QR tap. It is a `pinfold.gateway.v1.TapRequest` without the fields
+// that the gateway adds.
 type Request struct {
 	state                   protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Seq          uint64                 `protobuf:"varint,1,opt,name=seq,proto3"`
@@ -323,11 +329,17 @@ func (x *Request) SetFormerFriend(v bool) {
 type Request_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	Seq          uint64
-	Pin          string
-	Wearer       string
-	Nonce        []byte
-	PeerNonce    []byte
+	// The log sequence of the half.
+	Seq uint64
+	// The id of the pin that signed the half.
+	Pin string
+	// The id of the sender, who is the wearer of the pin that signed the half.
+	Wearer string
+	// The sender's nonce, 16 bytes.
+	Nonce []byte
+	// The nonce in the QR code that the sender scanned, 16 bytes.
+	PeerNonce []byte
+	// Whether the sender is a former friend of the recipient, or was once blocked by the recipient.
 	FormerFriend bool
 }
 
@@ -414,8 +426,11 @@ func (x *GetRelationRequest) SetMinSeq(v uint64) {
 type GetRelationRequest_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// The id of the wearer whose point of view the response takes.
 	Wearer string
-	Other  string
+	// The id of the other wearer.
+	Other string
+	// Wait until the response reflects this log sequence.
 	MinSeq uint64
 }
 
@@ -511,12 +526,13 @@ func (x *GetRelationResponse) SetBlocked(v bool) {
 type GetRelationResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// The log sequence that this response reflects.
 	Seq uint64
-	// They are friends now.
+	// Whether the two wearers are currently friends.
 	Friends bool
-	// They are or were friends.
+	// Whether the two wearers are friends or have ever been friends.
 	EverFriends bool
-	// The wearer has blocked the other.
+	// Whether `wearer` has blocked `other`.
 	Blocked bool
 }
 

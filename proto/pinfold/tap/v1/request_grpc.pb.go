@@ -27,11 +27,14 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// RequestService gives gateways the data behind their QRService. Ids, seq and min_seq are as in pinfold.gateway.v1.
+// RequestService is the internal API from which a gateway gets the data for its `QRService`. See pinfold.gateway.v1 for
+// `seq`, `min_seq` and the format of ids.
 type RequestServiceClient interface {
-	// ListRequests returns the pending QR halves that a pin can answer, newest first and at most one per author.
+	// ListRequests returns the pending halves of QR taps that wait for a half from the given pin, newest first. It
+	// returns at most one half for each sending pin.
 	ListRequests(ctx context.Context, in *ListRequestsRequest, opts ...grpc.CallOption) (*ListRequestsResponse, error)
-	// GetRelation returns what a wearer may know about their history with another. The other's blocks never affect it.
+	// GetRelation returns whether two wearers are or were friends, and whether the first has blocked the second. It never
+	// reveals the second wearer's blocks.
 	GetRelation(ctx context.Context, in *GetRelationRequest, opts ...grpc.CallOption) (*GetRelationResponse, error)
 }
 
@@ -67,11 +70,14 @@ func (c *requestServiceClient) GetRelation(ctx context.Context, in *GetRelationR
 // All implementations must embed UnimplementedRequestServiceServer
 // for forward compatibility.
 //
-// RequestService gives gateways the data behind their QRService. Ids, seq and min_seq are as in pinfold.gateway.v1.
+// RequestService is the internal API from which a gateway gets the data for its `QRService`. See pinfold.gateway.v1 for
+// `seq`, `min_seq` and the format of ids.
 type RequestServiceServer interface {
-	// ListRequests returns the pending QR halves that a pin can answer, newest first and at most one per author.
+	// ListRequests returns the pending halves of QR taps that wait for a half from the given pin, newest first. It
+	// returns at most one half for each sending pin.
 	ListRequests(context.Context, *ListRequestsRequest) (*ListRequestsResponse, error)
-	// GetRelation returns what a wearer may know about their history with another. The other's blocks never affect it.
+	// GetRelation returns whether two wearers are or were friends, and whether the first has blocked the second. It never
+	// reveals the second wearer's blocks.
 	GetRelation(context.Context, *GetRelationRequest) (*GetRelationResponse, error)
 	mustEmbedUnimplementedRequestServiceServer()
 }

@@ -20,7 +20,8 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
-// Restrictions is the record restriction.<wearer>.
+// Restrictions is the vault record `restriction.<wearer>`. It stores whether the help desk has hidden or suspended a
+// wearer's account.
 type Restrictions struct {
 	state              protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_History *[]*RestrictionChange  `protobuf:"bytes,1,rep,name=history,proto3"`
@@ -93,11 +94,12 @@ func (x *Restrictions) SetNumber(v uint64) {
 type Restrictions_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// The latest changes, oldest first. The last one is in force.
+	// The most recent changes of the restriction, oldest first. The last change gives the current restriction.
 	History []*RestrictionChange
-	// The epoch of the last request. A request that changes nothing counts too.
+	// The log's epoch at the time of the latest request to set the restriction, even if that request changed nothing.
 	Epoch uint32
-	// The number of that request. A restore orders requests by epoch and number, because the gateways' clocks may differ.
+	// The serial number of the latest request to set the restriction. A restore orders requests by `epoch` and `number`,
+	// because the gateways' clocks may differ.
 	Number uint64
 }
 
@@ -111,7 +113,7 @@ func (b0 Restrictions_builder) Build() *Restrictions {
 	return m0
 }
 
-// RestrictionChange records who changed a restriction.
+// RestrictionChange records one change of a wearer's restriction, who made it and when.
 type RestrictionChange struct {
 	state                  protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Restriction string                 `protobuf:"bytes,1,opt,name=restriction,proto3"`
@@ -182,11 +184,11 @@ func (x *RestrictionChange) SetTime(v int64) {
 type RestrictionChange_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// "none", "hidden" or "suspended", as in the withdrawals list.
+	// The new restriction: `none`, `hidden` or `suspended`. The withdrawals list uses the same values.
 	Restriction string
-	// The name of the operator's token.
+	// The name of the operator token that made the change.
 	Operator string
-	// In milliseconds since the Unix epoch.
+	// When the change was made, in milliseconds since the Unix epoch.
 	Time int64
 }
 
@@ -200,7 +202,8 @@ func (b0 RestrictionChange_builder) Build() *RestrictionChange {
 	return m0
 }
 
-// Complaint is the unencrypted part of the record complaint.<id>. Erasing either wearer removes the record.
+// Complaint is the unencrypted part of the vault record `complaint.<id>`, which stores one wearer's report about
+// another. Erasing either wearer deletes the record.
 type Complaint struct {
 	state               protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Reporter []byte                 `protobuf:"bytes,1,opt,name=reporter,proto3"`
@@ -265,9 +268,9 @@ func (x *Complaint) SetSubject(v []byte) {
 type Complaint_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// The wearer who filed it, 16 bytes.
+	// The id of the wearer who filed the complaint, 16 bytes.
 	Reporter []byte
-	// The wearer whom it is about, 16 bytes.
+	// The id of the wearer whom the complaint is about, 16 bytes.
 	Subject []byte
 }
 

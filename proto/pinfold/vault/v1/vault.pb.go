@@ -4,8 +4,9 @@
 // 	protoc        (unknown)
 // source: pinfold/vault/v1/vault.proto
 
-// The records of the vault. Changes only add. Who updates a record keeps the fields of it that it does not know: another
-// gateway, which is newer already, wrote them.
+// The records of the vault, the key-value store for data that must be erasable. Changes to this package may only add to
+// it. Code that updates a record must preserve unknown fields, because a gateway of a newer release may have written
+// them.
 
 package vaultv1
 
@@ -23,18 +24,18 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
-// CodeKind is what a one-time code is good for.
+// CodeKind is the purpose of a one-time code.
 type CodeKind int32
 
 const (
 	CodeKind_CODE_KIND_UNSPECIFIED CodeKind = 0
-	// To pair a new pin with the wearer.
+	// A desk code or move code, which pairs a new pin with an existing wearer.
 	CodeKind_CODE_KIND_PAIR CodeKind = 1
-	// To register one software pin.
+	// A join code, which registers one software pin for a new wearer.
 	CodeKind_CODE_KIND_GUEST CodeKind = 2
-	// Issued by the wearer, to add a phone pin within minutes.
+	// A device code, which a wearer issues to add a phone pin within a few minutes.
 	CodeKind_CODE_KIND_DEVICE CodeKind = 3
-	// Issued by the wearer, to add a phone pin at any later time.
+	// A recovery code, which a wearer issues to add a phone pin at any later time.
 	CodeKind_CODE_KIND_RECOVERY CodeKind = 4
 )
 
@@ -78,22 +79,31 @@ func (x CodeKind) Number() protoreflect.EnumNumber {
 	return protoreflect.EnumNumber(x)
 }
 
-// ActKind is what was asked for.
+// ActKind is the type of an account action.
 type ActKind int32
 
 const (
 	ActKind_ACT_KIND_UNSPECIFIED ActKind = 0
-	ActKind_ACT_KIND_PAIR        ActKind = 1
-	ActKind_ACT_KIND_EXPORT      ActKind = 2
-	ActKind_ACT_KIND_ERASE       ActKind = 3
+	// Pair another pin.
+	ActKind_ACT_KIND_PAIR ActKind = 1
+	// Export the wearer's data.
+	ActKind_ACT_KIND_EXPORT ActKind = 2
+	// Erase the wearer.
+	ActKind_ACT_KIND_ERASE ActKind = 3
+	// Report a pin lost.
 	ActKind_ACT_KIND_REPORT_LOST ActKind = 4
+	// End another session.
 	ActKind_ACT_KIND_END_SESSION ActKind = 5
-	// What a young session does at once, for the older one to know.
+	// End a friendship. This action never waits, and is recorded only to inform older sessions.
 	ActKind_ACT_KIND_UNFRIEND ActKind = 6
-	ActKind_ACT_KIND_BLOCK    ActKind = 7
-	ActKind_ACT_KIND_UNBLOCK  ActKind = 8
+	// Block a wearer. This action never waits, and is recorded only to inform older sessions.
+	ActKind_ACT_KIND_BLOCK ActKind = 7
+	// Unblock a wearer. This action never waits, and is recorded only to inform older sessions.
+	ActKind_ACT_KIND_UNBLOCK ActKind = 8
+	// Change the card. This action never waits, and is recorded only to inform older sessions.
 	ActKind_ACT_KIND_SET_CARD ActKind = 9
-	// Waits, like ACT_KIND_PAIR. Its target is "device" or "recovery".
+	// Create a device code or a recovery code. The action waits like `ACT_KIND_PAIR`. Its `target` is the text `device`
+	// or `recovery`.
 	ActKind_ACT_KIND_CREATE_CODE ActKind = 10
 )
 
@@ -149,15 +159,19 @@ func (x ActKind) Number() protoreflect.EnumNumber {
 	return protoreflect.EnumNumber(x)
 }
 
-// ActState is what has become of it.
+// ActState is the progress of an account action.
 type ActState int32
 
 const (
 	ActState_ACT_STATE_UNSPECIFIED ActState = 0
-	ActState_ACT_STATE_WAITING     ActState = 1
-	ActState_ACT_STATE_REFUSED     ActState = 2
-	ActState_ACT_STATE_DOING       ActState = 3
-	ActState_ACT_STATE_DONE        ActState = 4
+	// The action waits until `due`, and an older session can refuse it.
+	ActState_ACT_STATE_WAITING ActState = 1
+	// An older session of the same wearer refused the action.
+	ActState_ACT_STATE_REFUSED ActState = 2
+	// The wait is over and a gateway is performing the action.
+	ActState_ACT_STATE_DOING ActState = 3
+	// The action needed no wait and is complete. It is recorded only to inform the wearer's older sessions.
+	ActState_ACT_STATE_DONE ActState = 4
 )
 
 // Enum value maps for ActState.
@@ -200,7 +214,8 @@ func (x ActState) Number() protoreflect.EnumNumber {
 	return protoreflect.EnumNumber(x)
 }
 
-// Gateway is the record gw.<instance>: what an instance of a gateway, one start of it, says of itself each second.
+// Gateway is the vault record `gw.<instance>`, a heartbeat that each gateway instance writes once a second. Each start
+// of a gateway creates a new instance.
 type Gateway struct {
 	state               protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Sent     uint64                 `protobuf:"varint,1,opt,name=sent,proto3"`
@@ -295,15 +310,17 @@ func (x *Gateway) SetAnswered(v uint64) {
 type Gateway_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// When it was sent, in nanoseconds of the instance's own monotonic clock.
+	// When the heartbeat was sent, in nanoseconds since the instance started, by the instance's monotonic clock.
 	Sent uint64
-	// The largest sequence of the log that the instance folded or answered with.
+	// The highest log sequence that the instance has processed or returned in a response.
 	Log uint64
-	// The revision of the living keys that the instance holds exactly; 0 = of none.
+	// The revision of the `keys` record whose vault keys the instance has loaded. The instance holds no other vault keys.
+	// This field is 0 if its keys match no revision.
 	Applied uint64
-	// It was given up: it holds no keys and begins as a new instance.
+	// Whether the instance has stopped. A stopped instance holds no vault keys, so a key rotation does not wait for it.
+	// If the gateway continues, it does so as a new instance.
 	Stopped bool
-	// The largest sequence that the instance answered a command with, such as an unfriending.
+	// The highest log sequence that the instance has returned in response to a command, such as an unfriending.
 	Answered uint64
 }
 
@@ -319,7 +336,8 @@ func (b0 Gateway_builder) Build() *Gateway {
 	return m0
 }
 
-// Keys is the record keys: those of the vault's keys that live. Turns and restores alone write it.
+// Keys is the vault record `keys`, which lists the vault keys that are in use. After its creation, only key rotations
+// and restores write this record.
 type Keys struct {
 	state              protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Living  *[]*Key                `protobuf:"bytes,1,rep,name=living,proto3"`
@@ -392,11 +410,13 @@ func (x *Keys) SetLog(v uint64) {
 type Keys_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// One, or two while they turn, the older one first.
+	// The vault keys that are in use. There is normally one. During a rotation there are two, and the older key comes
+	// first.
 	Living []*Key
-	// The number of the one that seals.
+	// The `number` of the vault key that encrypts new data.
 	Sealing uint32
-	// The end of the log when a restore made the record: what every gateway must have folded.
+	// The log's last sequence at the time when a restore wrote this record. Every gateway must process the log up to this
+	// sequence before it uses the vault.
 	Log uint64
 }
 
@@ -410,7 +430,7 @@ func (b0 Keys_builder) Build() *Keys {
 	return m0
 }
 
-// Key names a key of the day. It is in a file of the secrets, and nowhere else.
+// Key identifies a vault key, the daily key-encryption key. The secret key is stored in a file, and never in the vault.
 type Key struct {
 	state             protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Number uint32                 `protobuf:"varint,1,opt,name=number,proto3"`
@@ -472,8 +492,10 @@ func (x *Key) SetHash(v []byte) {
 type Key_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// The serial number of the key. The first key has number 1, and each rotation adds 1.
 	Number uint32
-	// The first 16 bytes of its SHA-256, behind "PFV3".
+	// The first 16 bytes of the SHA-256 hash of `PFV3` followed by the secret key. The hash distinguishes keys with the
+	// same number.
 	Hash []byte
 }
 
@@ -486,7 +508,9 @@ func (b0 Key_builder) Build() *Key {
 	return m0
 }
 
-// Card is the record card.<wearer>. Where it was removed, the wearer was erased, and there never will be one again.
+// Card is the vault record `card.<wearer>`, which stores a wearer's encrypted contact card. Deleting that record means
+// that the wearer was erased, and the record can never be created again. Notes, designs, invitations and complaints are
+// also stored in this format.
 type Card struct {
 	state                 protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Version    uint64                 `protobuf:"varint,1,opt,name=version,proto3"`
@@ -644,18 +668,21 @@ func (x *Card) ClearComplaint() {
 type Card_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// One more each time that the wearer sets it.
+	// The version of the content. It increases by 1 each time that the content is set.
 	Version uint64
-	// Under which the wearer's key is sealed.
+	// The vault key that encrypts `sealed_key`.
 	Key *Key
-	// The key that the content is sealed under, sealed itself.
+	// The key that encrypts `content`. This key is itself encrypted with the vault key that the `key` field identifies.
 	SealedKey []byte
-	Content   []byte
-	// It came back from a backup, and is shown to nobody until the wearer sets it again.
+	// The card or other content, encrypted with the key in `sealed_key`.
+	Content []byte
+	// Whether the card was restored from a backup. Nobody else sees a restored card until the wearer saves it again.
 	Hidden bool
-	// Set only in the record invitation.<id>, whose content is a pinfold.gateway.v1.Attendee.
+	// The unencrypted part of an invitation. This field is set only in the record `invitation.<id>`, whose `content` is
+	// an encrypted `pinfold.gateway.v1.Attendee`.
 	Invitation *Invitation
-	// Set only in the record complaint.<id>, whose content is a pinfold.gateway.v1.Complaint.
+	// The unencrypted part of a complaint. This field is set only in the record `complaint.<id>`, whose `content` is an
+	// encrypted `pinfold.gateway.v1.Complaint`.
 	Complaint *Complaint
 }
 
@@ -673,7 +700,7 @@ func (b0 Card_builder) Build() *Card {
 	return m0
 }
 
-// Invitation is the unencrypted part of an invitation.
+// Invitation is the unencrypted part of the vault record `invitation.<id>`.
 type Invitation struct {
 	state              protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Code    []byte                 `protobuf:"bytes,1,opt,name=code,proto3"`
@@ -762,12 +789,13 @@ func (x *Invitation) SetClaimed(v int64) {
 type Invitation_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// The hash of the current join code, as in the key of that code's record. 16 bytes.
+	// The hash of the invitation's current join code, 16 bytes. The same hash names the code's record, `code.<hash>`.
 	Code []byte
-	// The wearer who claimed the invitation, 16 bytes. Empty until someone does.
+	// The id of the wearer who claimed the invitation, 16 bytes. This field is empty until someone claims it.
 	Wearer []byte
-	Made   int64
-	// When the wearer last tried to join.
+	// When the invitation was created, in milliseconds since the Unix epoch.
+	Made int64
+	// When the wearer last tried to join with the invitation, in milliseconds since the Unix epoch.
 	Claimed int64
 }
 
@@ -782,7 +810,8 @@ func (b0 Invitation_builder) Build() *Invitation {
 	return m0
 }
 
-// InvitationCounts is the record invitation-counts, which is written when the Games are finished and the invitations are removed.
+// InvitationCounts is the vault record `invitation-counts`. It preserves the totals when the Games are finished and the
+// invitations are deleted.
 type InvitationCounts struct {
 	state              protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Invited uint32                 `protobuf:"varint,1,opt,name=invited,proto3"`
@@ -841,8 +870,10 @@ func (x *InvitationCounts) SetJoined(v uint32) {
 type InvitationCounts_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// The number of invitations that were neither deleted nor cancelled when the Games were finished.
 	Invited uint32
-	Joined  uint32
+	// The number of invitations that a wearer had claimed when the Games were finished.
+	Joined uint32
 }
 
 func (b0 InvitationCounts_builder) Build() *InvitationCounts {
@@ -854,7 +885,8 @@ func (b0 InvitationCounts_builder) Build() *InvitationCounts {
 	return m0
 }
 
-// Badge is the record badge.<id>. It is blank if it has neither an invitation nor a wearer.
+// Badge is the vault record `badge.<id>`, which links a printed badge or NFC tag to its owner. A badge with neither an
+// invitation nor a wearer is blank: it has no owner yet.
 type Badge struct {
 	state                 protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Invitation []byte                 `protobuf:"bytes,1,opt,name=invitation,proto3"`
@@ -960,13 +992,15 @@ type Badge_builder struct {
 
 	// The id of the invitation for which the badge was printed, 16 bytes.
 	Invitation []byte
-	// The owner, 16 bytes. If it is empty, the owner is the invitation's wearer.
+	// The id of the wearer who owns the badge, 16 bytes. If this field is empty, the owner is the wearer who claimed
+	// `invitation`.
 	Wearer []byte
-	// When the badge was created or claimed.
+	// When the badge was created or claimed, in milliseconds since the Unix epoch.
 	Made int64
-	// The key from which the nonces of badge requests are derived, 16 bytes.
+	// The secret key from which the nonces of this badge's friend requests are derived, 16 bytes.
 	Secret []byte
-	// The record of a disabled badge is kept, because it counts towards the owner's limit.
+	// Whether the badge is disabled. The record of a disabled badge is not deleted, because it counts towards the owner's
+	// limit on badges.
 	Disabled bool
 }
 
@@ -982,7 +1016,8 @@ func (b0 Badge_builder) Build() *Badge {
 	return m0
 }
 
-// Phones is the record phones.<wearer>.
+// Phones is the vault record `phones.<wearer>`, which lists the pins that can receive friend requests from the wearer's
+// badges.
 type Phones struct {
 	state           protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Pins [][]byte               `protobuf:"bytes,1,rep,name=pins,proto3"`
@@ -1029,7 +1064,8 @@ func (x *Phones) SetPins(v [][]byte) {
 type Phones_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// The wearer's phone pins that accept badge requests, most recently used first. 8 bytes each.
+	// The ids of the wearer's phone pins that accept friend requests from badges, most recently used first. Each id has 8
+	// bytes.
 	Pins [][]byte
 }
 
@@ -1041,7 +1077,8 @@ func (b0 Phones_builder) Build() *Phones {
 	return m0
 }
 
-// Turn is the record turn, which each turn of the keys writes before anything else.
+// Turn is the vault record `turn`. Each rotation of the vault key writes this record first and waits to read it back,
+// which ensures that the rotation sees all earlier writes.
 type Turn struct {
 	state          protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Run []byte                 `protobuf:"bytes,1,opt,name=run,proto3"`
@@ -1091,7 +1128,7 @@ func (x *Turn) SetRun(v []byte) {
 type Turn_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// 16 bytes.
+	// A random id of the key rotation, 16 bytes.
 	Run []byte
 }
 
@@ -1103,7 +1140,7 @@ func (b0 Turn_builder) Build() *Turn {
 	return m0
 }
 
-// Session is the record session.<sid>.
+// Session is the vault record `session.<id>`, which stores one app's login to a wearer's account.
 type Session struct {
 	state                 protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Wearer     []byte                 `protobuf:"bytes,1,opt,name=wearer,proto3"`
@@ -1221,16 +1258,17 @@ func (x *Session) SetRenewals(v []*Renewal) {
 type Session_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// 16 bytes.
+	// The id of the wearer who is logged in, 16 bytes.
 	Wearer []byte
-	// 8 bytes. The pin of a session never changes.
+	// The id of the pin that opened the session, 8 bytes. A session's pin never changes.
 	Pin []byte
-	// The SHA-256 thumbprint of the app's key, 32 bytes.
+	// The SHA-256 thumbprint (RFC 7638) of the app's public key, 32 bytes.
 	Thumbprint []byte
-	// In milliseconds since the Unix epoch, as all times here.
+	// When the session was created, in milliseconds since the Unix epoch.
 	Made int64
+	// When the session was last opened or renewed, in milliseconds since the Unix epoch.
 	Used int64
-	// Those of the last 15 minutes.
+	// The renewals of the session's access token in the last 15 minutes. They are stored to detect replayed requests.
 	Renewals []*Renewal
 }
 
@@ -1247,7 +1285,7 @@ func (b0 Session_builder) Build() *Session {
 	return m0
 }
 
-// Renewal is a renewal that was granted.
+// Renewal records one granted request to renew a session's access token.
 type Renewal struct {
 	state             protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Random []byte                 `protobuf:"bytes,1,opt,name=random,proto3"`
@@ -1309,9 +1347,10 @@ func (x *Renewal) SetTime(v int64) {
 type Renewal_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// 16 bytes, by which it is known if it comes again.
+	// The 16 random bytes of the renewal request. A later request with the same bytes is rejected as a replay.
 	Random []byte
-	Time   int64
+	// When the renewal was granted, in milliseconds since the Unix epoch.
+	Time int64
 }
 
 func (b0 Renewal_builder) Build() *Renewal {
@@ -1323,7 +1362,8 @@ func (b0 Renewal_builder) Build() *Renewal {
 	return m0
 }
 
-// Code is the record code.<hash> of a one-time code.
+// Code is the vault record `code.<hash>`, which stores the state of a one-time code. The vault stores only a hash of
+// the code's text.
 type Code struct {
 	state                  protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Kind        CodeKind               `protobuf:"varint,1,opt,name=kind,proto3,enum=pinfold.vault.v1.CodeKind"`
@@ -1678,49 +1718,63 @@ func (x *Code) ClearMove() {
 type Code_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
+	// What the code can be used for.
 	Kind CodeKind
-	// Whom it is for, 16 bytes; empty where it is for nobody yet.
+	// The id of the wearer whose account the code opens, 16 bytes. This field is empty in a join code, whose wearer does
+	// not exist yet.
 	Wearer []byte
-	// The desk that gave it out.
+	// The name of the desk that issued the code. This field is empty if a wearer issued the code.
 	Operator string
-	Made     int64
-	Ends     int64
-	// What used it up, 16 bytes; empty = it was not used.
+	// When the code was issued, in milliseconds since the Unix epoch.
+	Made int64
+	// When the code expires, in milliseconds since the Unix epoch.
+	Ends int64
+	// An id of the request that spent the code, 16 bytes. A retry with the same id succeeds again. This field is empty if
+	// the code is unused.
 	Use []byte
-	// The pin that issued a device or recovery code, 8 bytes.
+	// The id of the pin whose session issued a device code or recovery code, 8 bytes. Retiring that pin voids the code.
 	Issuer []byte
-	// The session that issued a device code, 16 bytes.
+	// The id of the session that issued a device code, 16 bytes.
 	Session []byte
-	// The record of a revoked code is kept, because it counts towards the wearer's daily limit.
+	// Whether the code is revoked. The record of a revoked code is not deleted, because it counts towards the wearer's
+	// daily limit on codes.
 	Revoked bool
-	// The code is an invitation's join code, which --guest-pins does not limit.
+	// Whether the code is an invitation's join code. The `--guest-pins` limit does not apply to such codes.
 	Invited bool
-	// The id of that invitation, 16 bytes. Empty if a restore has lost the invitation.
+	// The id of the invitation to which the join code belongs, 16 bytes. This field is empty if a restore has lost the
+	// invitation.
 	Invitation []byte
-	// The wearer that an invitation's code created, 16 bytes.
+	// The id of the wearer who was created with this invitation's join code, 16 bytes.
 	Joined []byte
-	// Set if a restore has lost the code's invitation: the hash of that invitation's last known code, which may be this one. 16 bytes.
+	// The hash of the last known join code of this code's invitation, 16 bytes. It may be this code's own hash. This
+	// field is set only if a restore has lost the invitation.
 	Latest []byte
-	// The pin that spent the code, 8 bytes. Earlier releases did not record it.
+	// The id of the pin that spent the code, 8 bytes. This field is empty if an earlier release recorded the use.
 	Spender []byte
-	// The code is an invitation's join code that can move its new account to another browser.
+	// Whether the attendee can also use this invitation's join code to move their new account to another browser.
 	Movable bool
-	// Set only in a move code, whose kind is CODE_KIND_PAIR. A move code also has `invited` set. Earlier releases can then read and
-	// back up the record, but refuse to spend it as a desk code.
+	// The state of a move code, which moves a new account to another browser. This field is absent in other codes. A move
+	// code has the kind `CODE_KIND_PAIR`, and also has `invited` set. Earlier releases can therefore read and back up the
+	// record, but refuse to spend it as a desk code.
 	Move *Move
-	// The id of the operator token that issued the code, 16 bytes. Earlier releases did not record it.
+	// The id of the operator token that issued the code, 16 bytes. This field is empty if an earlier release stored the
+	// code.
 	Token []byte
-	// When that token was issued.
+	// When the operator token in `token` was issued, in milliseconds since the Unix epoch.
 	TokenIssued int64
-	// The invitation's code was issued for one person at the desk, and not by importing a list.
+	// Whether a desk issued this invitation's join code for one person. This field is false for a code that came from an
+	// imported attendee list.
 	Single bool
-	// An import has cancelled the invitation, so its code cannot be spent. The field has no effect once `use` is set.
+	// Whether an import has cancelled the code's invitation, so that the code cannot be spent. This field has no effect
+	// once `use` is set.
 	Cancelled bool
-	// Keyed hashes by which an import recognises the code's invitation, even after that is removed. The oldest comes first.
+	// Keyed hashes by which a later import recognises the code's invitation, even after the invitation is deleted. The
+	// oldest hash comes first.
 	Recognition []uint64
-	// The hash of the code that an import replaced with this one, 16 bytes.
+	// The hash of the earlier join code that an import replaced with this code, 16 bytes.
 	Replaces []byte
-	// Set only in the withdrawals list: the hash of the code with which an import replaces this one, 16 bytes.
+	// The hash of the new join code with which an import replaces this code, 16 bytes. This field is set only in the
+	// withdrawals list.
 	Replacement []byte
 }
 
@@ -1754,7 +1808,7 @@ func (b0 Code_builder) Build() *Code {
 	return m0
 }
 
-// Move is the state of a move code.
+// Move is the state of a move code, a one-time code that moves a new account to another browser.
 type Move struct {
 	state               protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Epoch    uint32                 `protobuf:"varint,1,opt,name=epoch,proto3"`
@@ -1813,9 +1867,10 @@ func (x *Move) SetFinished(v int64) {
 type Move_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// The epoch in which the code was created.
+	// The log's epoch at the time when the move code was created.
 	Epoch uint32
-	// When the card was cleared for the last time. The new pin gets no session until this is set.
+	// When the move was completed, including the clearing of the wearer's card, in milliseconds since the Unix epoch.
+	// This field is 0 until then, and the new pin cannot open a session while it is 0.
 	Finished int64
 }
 
@@ -1828,7 +1883,8 @@ func (b0 Move_builder) Build() *Move {
 	return m0
 }
 
-// Act is the record act.<id> of what a young session asked for.
+// Act is the vault record `act.<id>`, which stores an account action that a young session requested. A sensitive action
+// waits so that an older session can refuse it. Other actions are recorded only to inform older sessions.
 type Act struct {
 	state              protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Wearer  []byte                 `protobuf:"bytes,1,opt,name=wearer,proto3"`
@@ -1944,15 +2000,21 @@ func (x *Act) SetState(v ActState) {
 type Act_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// 16 bytes.
+	// The id of the wearer whose account the action affects, 16 bytes.
 	Wearer []byte
-	// The session that asked, 16 bytes.
+	// The id of the session that requested the action, 16 bytes.
 	Session []byte
-	Kind    ActKind
-	// What it is about: a pin or a session; may be empty.
+	// The type of the action.
+	Kind ActKind
+	// The object of the action, at most 16 bytes. Depending on `kind`, it is the id of a pin, session or wearer, the type
+	// of a code, or empty. For a lost pin, an extra byte after the id means that the pins paired by its sessions stay in
+	// service.
 	Target []byte
-	Due    int64
-	State  ActState
+	// When the action's waiting period ends, in milliseconds since the Unix epoch. For an action that needed no wait,
+	// this is when the action was performed.
+	Due int64
+	// The progress of the action.
+	State ActState
 }
 
 func (b0 Act_builder) Build() *Act {
