@@ -16,7 +16,7 @@ const (
 // Medals returns all medals in ascending order: [Bronze], [Silver] and [Gold].
 func Medals() []Medal { return []Medal{Bronze, Silver, Gold} }
 
-// String returns "bronze", "silver" or "gold". It formats any other value as in "Medal(0)".
+// String returns "bronze", "silver" or "gold". For any other value, it returns the type and number, such as "Medal(0)".
 func (m Medal) String() string {
 	return name(uint8(m), "Medal", "bronze", "silver", "gold")
 }
@@ -44,7 +44,8 @@ func Refusals() []Refusal {
 	}
 }
 
-// String returns the refusal's reason code, such as "UNPAIRED_PIN". It formats an invalid value as in "Refusal(0)".
+// String returns the refusal's reason code, such as "UNPAIRED_PIN". For an invalid value, it returns the type and number, such as
+// "Refusal(0)".
 func (r Refusal) String() string {
 	return name(uint8(r), "Refusal", "UNPAIRED_PIN", "RETIRED_PIN", "CLOSED", "SAME_WEARER",
 		"BLOCKED", "REVOKED", "UNFRIENDED", "EXPIRED")
@@ -60,7 +61,7 @@ const (
 	EndedRevoked                      // an operator revoked the friendship
 )
 
-// String returns "UNFRIENDED", "BLOCKED" or "REVOKED". It formats any other value as in "Ending(0)".
+// String returns "UNFRIENDED", "BLOCKED" or "REVOKED". For any other value, it returns the type and number, such as "Ending(0)".
 func (e Ending) String() string {
 	return name(uint8(e), "Ending", "UNFRIENDED", "BLOCKED", "REVOKED")
 }
@@ -75,7 +76,7 @@ const (
 	SoftwarePin                    // a web page or phone app that holds the pin's key
 )
 
-// String returns "HARDWARE" or "SOFTWARE". It formats any other value, including zero, as in "PinKind(0)".
+// String returns "HARDWARE" or "SOFTWARE". For any other value, it returns the type and number, such as "PinKind(0)".
 func (k PinKind) String() string {
 	return name(uint8(k), "PinKind", "HARDWARE", "SOFTWARE")
 }
@@ -91,7 +92,8 @@ const (
 	RetiredCompromised                       // someone else has the pin's private key
 )
 
-// String returns "LOST", "RETURNED", "FAULTY" or "COMPROMISED". It formats any other value as in "Retirement(0)".
+// String returns "LOST", "RETURNED", "FAULTY" or "COMPROMISED". For any other value, it returns the type and number, such as
+// "Retirement(0)".
 func (r Retirement) String() string {
 	return name(uint8(r), "Retirement", "LOST", "RETURNED", "FAULTY", "COMPROMISED")
 }
@@ -105,7 +107,7 @@ const (
 	RevokedError                       // the friendship or award resulted from an operator's mistake
 )
 
-// String returns "FRAUD" or "ERROR". It formats any other value as in "Revocation(0)".
+// String returns "FRAUD" or "ERROR". For any other value, it returns the type and number, such as "Revocation(0)".
 func (r Revocation) String() string {
 	return name(uint8(r), "Revocation", "FRAUD", "ERROR")
 }

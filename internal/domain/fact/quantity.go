@@ -56,7 +56,8 @@ const (
 	LinkQR          Link = 4 // a QR code or shared link between phone pins; proves consent, not proximity
 )
 
-// String returns the link's display name: "NFC", "Bluetooth LE", "wire" or "QR code". It formats any other value as in "Link(0)".
+// String returns the link's display name: "NFC", "Bluetooth LE", "wire" or "QR code". For any other value, it returns the type and number,
+// such as "Link(0)".
 func (l Link) String() string {
 	switch l {
 	case LinkNFC:

@@ -2,7 +2,7 @@
 // reads other rules from a JSON document.
 //
 // The functions that apply rules, such as [BackgroundsDue], [MedalDue] and [Open], depend only on their arguments, so service cores may
-// call them. They assume that the rules have passed [Check]. Rules from Tokyo2020, from Parse and from the log always have.
+// call them. They assume that the rules are valid according to [Check]. Rules that come from Tokyo2020, Parse or the log are always valid.
 package rules
 
 import (

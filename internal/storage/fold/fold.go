@@ -68,10 +68,11 @@ type Config struct {
 // A Runner repeats these stages, in this order:
 //
 //  1. Read the next facts of all families, starting after the view's position.
-//  2. In one write transaction, call [Core.Step] for each fact that the core acts on, and queue the derived facts as expected. Each fact
-//     that is read from the core's own family must equal the next expected fact. Otherwise, the runner stops with a [*DivergedError].
+//  2. In one write transaction, call [Core.Step] for each fact that the core acts on. Add the derived facts to a queue of facts that the
+//     runner expects to read back from the log. Each fact that it reads from the core's own family must equal the first fact in that queue.
+//     Otherwise, the runner stops with a [*DivergedError].
 //  3. Append the derived facts that the log lacks, in a batch that is fenced on the last fact of their family.
-//  4. Commit the transaction, together with the new position and the facts that are still expected.
+//  4. Commit the transaction, together with the new position and the remaining queue.
 //
 // After a crash before stage 4, the runner processes the same facts again and gets the same result. A crash after stage 4 loses nothing
 // either: a [view.Lazy] may roll back to an earlier commit, but the runner then replays from there and finds its derived facts already in
@@ -103,8 +104,8 @@ type Runner struct {
 type Progress struct {
 	// Seq is the runner's position in the log. The runner has processed every fact up to and including Seq.
 	Seq fact.Seq
-	// Settled is the sequence up to which all consequences are in the log. The runner has read back every fact that it derived from the
-	// facts up to and including Settled. Settled is never greater than Seq.
+	// Settled is the sequence up to which derivation is complete: every fact that the runner derived from the facts up to and including
+	// Settled is in the log, and the runner has read it back. Settled is never greater than Seq.
 	Settled fact.Seq
 }
 
