@@ -14,14 +14,6 @@ import (
 	"pinfold/internal/vault/sessionstore"
 )
 
-func codeKey(text string) string {
-	key, err := codestore.Key(text)
-	if err != nil {
-		panic(err)
-	}
-	return key
-}
-
 func cardRecord(v *vault.Vault, w fact.WearerID) []byte { return v.Get(cardstore.Key(w)).Value }
 
 func cardOpens(v *vault.Vault, w fact.WearerID, record []byte) bool {
