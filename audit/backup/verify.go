@@ -16,7 +16,6 @@ import (
 	"pinfold/internal/vault/cardstore"
 	"pinfold/internal/vault/designstore"
 	"pinfold/internal/vault/invitationstore"
-	"pinfold/internal/vault/kinds"
 	"pinfold/internal/vault/notestore"
 	"pinfold/internal/vault/sessionstore"
 )
@@ -31,6 +30,9 @@ type Verified struct {
 
 // Counts holds the number of vault records of each kind in a backup.
 type Counts struct{ Cards, Notes, Invitations, Sessions, Designs, Badges int }
+
+// encryptedKinds are the kinds in Counts that need a key.
+var encryptedKinds = []*vault.Kind{cardstore.Kind, notestore.Kind, invitationstore.Kind, designstore.Kind}
 
 func count(records []vault.Record) (c Counts) {
 	for _, r := range records {
@@ -81,7 +83,7 @@ func Verify(ctx context.Context, folder, scratch string, keyDirs []string) (v Ve
 	}
 	v.Counts = count(records)
 	for _, dir := range keyDirs {
-		check, err := vault.CheckKeys(kinds.All, records, dir)
+		check, err := vault.CheckKeys(encryptedKinds, records, dir)
 		if err != nil {
 			return v, err
 		}

@@ -13,8 +13,8 @@ type KeyCheck struct {
 	Undecryptable int    `json:"undecryptable"` // encrypted records whose daily key is not in Dir
 }
 
-// CheckKeys counts how many of a backup's encrypted records the keys in dir can decrypt. It counts only kinds that hold people's data,
-// such as cards and notes. It changes nothing.
+// CheckKeys counts how many of a backup's encrypted records the keys in dir can decrypt. It counts only records of the given kinds,
+// and changes nothing.
 func CheckKeys(kinds []*Kind, records []Record, dir string) (KeyCheck, error) {
 	result := KeyCheck{Dir: dir}
 	present, err := keydir.IDs(dir)
@@ -23,7 +23,7 @@ func CheckKeys(kinds []*Kind, records []Record, dir string) (KeyCheck, error) {
 	}
 	registry := newRegistry(kinds)
 	for _, r := range records {
-		if k := registry.of(r.Key); k.Bind == nil || k.Owner == nil || !k.Has(r) {
+		if k := registry.of(r.Key); k.Bind == nil || !k.Has(r) {
 			continue
 		}
 		if _, id, err := decodeEncrypted(r.Value); err == nil && slices.Contains(present, id) {
