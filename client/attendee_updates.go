@@ -1,0 +1,86 @@
+package client
+
+import (
+	"context"
+	"iter"
+	"maps"
+	"slices"
+
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
+	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+	tapv1 "pinfold/proto/pinfold/tap/v1"
+)
+
+// Updates yields the attendee's current state, and the new state after each change, until the caller stops or the context ends. The
+// requests in a state are only those that answer one of the attendee's own QR links.
+//
+// Unlike [Session.Updates], it reconnects without reporting transient errors. An error is final and ends the sequence.
+func (a *Attendee) Updates(ctx context.Context) iter.Seq2[State, error] {
+	return func(yield func(State, error) bool) {
+		var received, shown State
+		for failures := 0; ; {
+			session := a.session.Load()
+			var err error
+			for received, err = range session.Updates(ctx, received) {
+				if err != nil {
+					break
+				}
+				failures = 0
+				a.observeEpoch(received.Epoch)
+				if shown = a.withOwnRequests(received, shown); !yield(shown, nil) {
+					return
+				}
+			}
+			if ReasonOf(err) == gatewayv1.Reason_REASON_SESSION_ENDED {
+				cause := err
+				err = persistLogged(ctx, func(ctx context.Context) error { return a.replaceSession(ctx, session, cause) })
+			}
+			if over(ctx) {
+				return
+			}
+			if err != nil && !streamCanResume(err) {
+				shown.Changed = Changes{}
+				yield(shown, explain("watch updates", err))
+				return
+			}
+			if !callBackoff.Wait(ctx, failures) {
+				return
+			}
+			failures++
+			logOutage(ctx, failures, err)
+		}
+	}
+}
+
+// streamCanResume reports whether reconnecting can help. gRPC reports INTERNAL if a proxy resets the stream.
+func streamCanResume(err error) bool {
+	reset := status.Code(err) == codes.Internal && ReasonOf(err) == gatewayv1.Reason_REASON_UNSPECIFIED
+	return Passes(err) || noToken(err) || reset
+}
+
+// withOwnRequests removes the requests whose nonce this pin did not issue. Anyone who knows the pin's id can send such a request.
+func (a *Attendee) withOwnRequests(state, previous State) State {
+	state.Requests = maps.Clone(state.Requests)
+	maps.DeleteFunc(state.Requests, func(_ string, request *gatewayv1.TapRequest) bool {
+		_, issued := a.pin.Issued(request.GetPeerNonce())
+		return !issued
+	})
+	state.Changed.Requests = slices.DeleteFunc(slices.Clone(state.Changed.Requests), func(wearer string) bool {
+		return state.Requests[wearer] == nil && previous.Requests[wearer] == nil
+	})
+	return state
+}
+
+// ChangedFriends returns the friends who are new or have changed since the previous state. In the first state, all friends are new.
+// The ids of removed friends are in Changed.Friends, but no longer in Friends.
+func (s State) ChangedFriends() []*tapv1.Friend {
+	var friends []*tapv1.Friend
+	for _, wearer := range s.Changed.Friends {
+		if friend, ok := s.Friends[wearer]; ok {
+			friends = append(friends, friend)
+		}
+	}
+	return friends
+}
