@@ -89,6 +89,9 @@ web-lint: ## Type-check the JavaScript
 shell-lint: ## Lint the CI and tool scripts
 	shellcheck --external-sources .ci/* tools/check-api tools/fuzz tools/go-image tools/image-files tools/run-tests
 
+python-lint: ## Lint the Python examples
+	pyflakes3 examples/python
+
 compat: ## Check the protobuf and Go APIs against every release
 	go -C tools test ./...
 	set -e; for release in $(RELEASES); do tools/check-api $$release; done
@@ -97,6 +100,9 @@ browser-test: ## Test the pages in Chromium, and the main journey with WebKit
 	go test -tags browser -timeout 10m -count 1 ./web
 	$(RUN) 'TestBrowser|TestCompanion|TestAccessible|TestKeyboard|TestAway|TestBoard|TestOwnEvent|TestEventsAtOneAddress' -tags browser -timeout 10m ./cmd/test/browser
 	$(RUN) TestBrowserStorage -tags browser ./cmd/test/compat
+
+app-guide-test: ## Follow the app guide outside the checkout: a Go and a Python program become friends
+	$(RUN) TestAppGuide -tags long -timeout 10m ./cmd/test/e2e
 
 servers-test: ## Test behind nginx and Caddy, ACME against Pebble, and cosigning against litewitness
 	$(RUN) 'TestProxy|TestACME|TestWitness' -tags servers,browser -timeout 10m -p 1 ./cmd/test/browser ./cmd/test/e2e

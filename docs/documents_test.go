@@ -109,6 +109,9 @@ func TestDocuments(t *testing.T) {
 	binary := filepath.Join(dir, "pinfold")
 	for _, path := range documents(t) {
 		t.Run(filepath.Base(path), func(t *testing.T) {
+			if path == "../docs/guides/apps.md" {
+				t.Skip("it needs Python and the checkout, so make app-guide-test runs it")
+			}
 			t.Parallel()
 			shell := newShell(t, binary)
 			for _, s := range doctest.Steps(t, readText(t, path)) {

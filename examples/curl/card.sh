@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # The life of a card with curl, openssl and the tools of GNU: Alice says who she is, and takes it back, and it prints what Bob sees of
-# that each time. It needs a gateway such as that of `pinfold up`. docs/guides/apps.md explains each step.
+# that each time. It needs a gateway such as that of `pinfold up`. docs/reference/clients.md explains each step.
 #
 #   examples/curl/card.sh [http://127.0.0.1:7480 [pinfold-data/keys/operator.token]]
 set -euo pipefail

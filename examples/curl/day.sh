@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # A day at the Games with curl, openssl and the tools of GNU: a wearer meets five people, and shows the background that they unlock.
-# It needs a gateway such as that of `pinfold up`. docs/guides/apps.md explains each step.
+# It needs a gateway such as that of `pinfold up`. docs/reference/clients.md explains each step.
 #
 #   examples/curl/day.sh [http://127.0.0.1:7480 [pinfold-data/keys/operator.token]]
 set -euo pipefail

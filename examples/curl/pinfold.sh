@@ -1,5 +1,6 @@
 # What a program needs that speaks to a gateway with curl, openssl and the tools of GNU: day.sh and card.sh begin with it. Their arguments
-# are where the gateway serves JSON over HTTP, and the file of an operator's token that registers pins. docs/guides/apps.md explains each step.
+# are where the gateway serves JSON over HTTP, and the file of an operator's token that registers pins.
+# docs/reference/clients.md explains each step.
 gateway=${1:-http://127.0.0.1:7480}
 operator=$(<"${2:-pinfold-data/keys/operator.token}")
 keys=$(mktemp -d)

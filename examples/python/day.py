@@ -2,7 +2,7 @@
 """A day at the Games, through JSON over HTTP alone: a wearer meets five people, and shows the background that they unlock.
 
 It needs Python 3.9, the package cryptography (Debian: python3-cryptography), and a gateway such as that of `pinfold up`.
-docs/guides/apps.md explains each step.
+docs/reference/clients.md explains each step.
 """
 
 import argparse

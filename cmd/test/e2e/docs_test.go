@@ -30,6 +30,7 @@ import (
 // The pages that these tests check, relative to the repository's root.
 const (
 	appsPage           = "docs/guides/apps.md"
+	clientsPage        = "docs/reference/clients.md"
 	apiExamplesPage    = "docs/reference/api-examples.md"
 	authenticationPage = "docs/reference/authentication.md"
 	reasonsPage        = "docs/reference/api/reasons.md"
@@ -38,7 +39,7 @@ const (
 // TestExamplesInDocs checks that the code in the docs is copied from example programs, which other tests run.
 func TestExamplesInDocs(t *testing.T) {
 	for _, c := range []struct{ page, language, program string }{
-		{appsPage, "go", "examples/tap/main.go"},
+		{clientsPage, "go", "examples/tap/main.go"},
 		{authenticationPage, "python", "examples/python/day.py"},
 	} {
 		excerpts := regexp.MustCompile("(?s)```"+c.language+"\n(.*?)```").FindAllStringSubmatch(harness.ReadText(t, "../../../"+c.page), -1)
@@ -95,7 +96,7 @@ func TestGoInDocs(t *testing.T) {
 		"gateway": reflect.TypeFor[*client.Gateway](), "session": reflect.TypeFor[*client.Session](), "operator": reflect.TypeFor[*client.Operator](),
 		"calls": reflect.TypeFor[gatewayv1.GatewayServiceClient](), "audit": reflect.TypeFor[gatewayv1.AuditServiceClient](),
 	}
-	pages := harness.ReadText(t, "../../../"+appsPage) + harness.ReadText(t, "../../../"+apiExamplesPage)
+	pages := harness.ReadText(t, "../../../"+clientsPage) + harness.ReadText(t, "../../../"+apiExamplesPage)
 	named := regexp.MustCompile("`(gateway|session|operator|calls|audit)\\.([A-Z]\\w*)`").FindAllStringSubmatch(pages, -1)
 	for _, name := range named {
 		if _, ok := on[name[1]].MethodByName(name[2]); !ok {
