@@ -89,8 +89,9 @@ web-lint: ## Type-check the JavaScript
 shell-lint: ## Lint the CI and tool scripts
 	shellcheck --external-sources .ci/* tools/check-api tools/fuzz tools/go-image tools/image-files tools/run-tests
 
-python-lint: ## Lint the Python examples
+python-lint: ## Lint the Python examples, and check the type hints of friend.py
 	pyflakes3 examples/python
+	mypy --strict --no-warn-return-any --ignore-missing-imports --follow-imports skip --cache-dir /dev/null examples/python/friend.py
 
 compat: ## Check the protobuf and Go APIs against every release
 	go -C tools test ./...
@@ -129,8 +130,8 @@ firefox-test: ## Test the browser drivers, and the main journey between Chromium
 	go test -tags browser -count 1 ./internal/testkit/browsertest
 	$(RUN) TestCompanionEngines -tags browser ./cmd/test/browser -engine firefox
 
-companion-test-long: ## Inject random faults into the companion (PHONE_SEEDS), and count its requests in an idle minute
-	$(RUN) 'TestCompanionFaults|TestIdleMinute' -tags browser,long -timeout 60m ./cmd/test/browser -fault-seeds $(PHONE_SEEDS)
+companion-test-long: ## Inject random faults into the companion (PHONE_SEEDS), count its requests in an idle minute, and meet the Go client
+	$(RUN) 'TestCompanionFaults|TestIdleMinute|TestCompanionMeetsGoClient' -tags browser,long -timeout 60m ./cmd/test/browser -fault-seeds $(PHONE_SEEDS)
 
 organiser-test: ## Render slips, badges and emails in many scripts, kill imports, read the largest attendee list, and report from a cluster
 	go test -tags browser -count 1 ./internal/organiser/slips ./internal/organiser/sheets ./internal/organiser/letter

@@ -97,7 +97,8 @@ func (a *Attendee) storeInvitation(ctx context.Context) (storedAccount, error) {
 		_, err := a.gateway.Games(ctx)
 		return err
 	}); err != nil {
-		return storedAccount{}, fmt.Errorf("reach %s: %w: check the link, and that the server is running and accepts gRPC", a.invite.origin(), err)
+		const remedy = "check the link, and that the server is running and accepts gRPC"
+		return storedAccount{}, fmt.Errorf("reach %s: %w; %s", a.invite.origin(), err, remedy)
 	}
 	return a.store.update(ctx, func(account *storedAccount) error {
 		if earlier, err := parseInvitation(account.Invitation); err == nil && earlier.code != a.invite.code {

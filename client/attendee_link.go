@@ -40,7 +40,7 @@ func parseInvitation(text string) (invitationLink, error) {
 	match := invitationPattern.FindStringSubmatch(text)
 	if match == nil {
 		if strings.Contains(text, offerFragment) {
-			return invitationLink{}, errors.New("the link is someone's QR code: join with your own invitation first, then connect to it")
+			return invitationLink{}, errors.New("the link is someone's QR code: join with your own invitation first")
 		}
 		if _, err := ParseCode(text); err == nil {
 			return invitationLink{}, errors.New("the invitation does not name its server: paste the whole link, such as " + invitationExample)

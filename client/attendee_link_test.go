@@ -41,7 +41,8 @@ func TestParseInvitation(t *testing.T) {
 		}
 	}
 	for text, want := range badInvitations {
-		if _, err := parseInvitation(text); err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), testCode[:15]) {
+		_, err := parseInvitation(text)
+		if err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), testCode[:15]) {
 			t.Errorf("%q: got %v, want an error with %q and without the code", text, err, want)
 		}
 	}
@@ -79,10 +80,12 @@ func FuzzParseQRLink(f *testing.F) {
 		f.Add(text)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
-		if _, err := parseQRLink(text + " https://pins.example.org/#pin=" + testCode); err == nil || strings.Contains(err.Error(), testCode) {
+		_, err := parseQRLink(text + " https://pins.example.org/#pin=" + testCode)
+		if err == nil || strings.Contains(err.Error(), testCode) {
 			t.Errorf("got %v for an invitation, want an error without its code", err)
 		}
-		if offer, err := parseQRLink(text); err == nil && !strings.Contains(strings.NewReplacer("\r", "", "\n", "").Replace(text), offer.String()) {
+		oneLine := strings.NewReplacer("\r", "", "\n", "").Replace(text)
+		if offer, err := parseQRLink(text); err == nil && !strings.Contains(oneLine, offer.String()) {
 			t.Errorf("got the offer %v, which is not in the text", offer)
 		}
 	})

@@ -28,7 +28,8 @@ func (a *Attendee) sign(ctx context.Context, f func(*Pin, []storedHalf) ([]Signe
 		}
 		account.Counter = pin.Counter()
 		for _, h := range halves {
-			account.Outbox = append(account.Outbox, storedHalf{Statement: h.Statement, Signature: h.Signature[:], Expires: Now().Add(resendPeriod)})
+			stored := storedHalf{Statement: h.Statement, Signature: h.Signature[:], Expires: Now().Add(resendPeriod)}
+			account.Outbox = append(account.Outbox, stored)
 		}
 		return nil
 	})

@@ -78,8 +78,8 @@ func parseAccount(text []byte) (storedAccount, error) {
 	if a.Version > accountVersion {
 		return a, fmt.Errorf("unknown version %d: update this app", a.Version)
 	}
-	badHalf := func(h storedHalf) bool { return len(h.Signature) != len(Signature{}) }
-	if err != nil || a.Version != accountVersion || len(a.PinSecret) != 32 || len(a.AppSecret) != 32 || slices.ContainsFunc(a.Outbox, badHalf) {
+	badHalf := slices.ContainsFunc(a.Outbox, func(h storedHalf) bool { return len(h.Signature) != len(Signature{}) })
+	if err != nil || a.Version != accountVersion || len(a.PinSecret) != 32 || len(a.AppSecret) != 32 || badHalf {
 		return a, errors.New("the file is corrupt: get a new link from the help desk, and join with a new directory")
 	}
 	return a, nil
@@ -105,5 +105,7 @@ func (s accountStore) update(ctx context.Context, change func(*storedAccount) er
 	if err := change(&account); err != nil {
 		return storedAccount{}, err
 	}
-	return account, file.Replace(filepath.Join(s.dir, accountFile), 0o600, func(w io.Writer) error { return json.NewEncoder(w).Encode(account) })
+	return account, file.Replace(filepath.Join(s.dir, accountFile), 0o600, func(w io.Writer) error {
+		return json.NewEncoder(w).Encode(account)
+	})
 }

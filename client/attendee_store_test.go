@@ -12,8 +12,8 @@ import (
 // firstAccountFormat is a file of version 1, which every release must read.
 const firstAccountFormat = `{"version":1,"invitation":"http://localhost:1/#pin=kckq7pfnvouiu32c","joined":true,
 "pin_secret":"AQAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA=","app_secret":"AgAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA=","counter":7,
-"session":{"session":"3000000000000000000000000000003f","wearer":"aaaaaaaaaaaaaaaaaaaaaaaaae","pin":"2000000000000027","games":"g","epoch":1},
-"outbox":[]}`
+"session":{"session":"3000000000000000000000000000003f","wearer":"aaaaaaaaaaaaaaaaaaaaaaaaae","pin":"2000000000000027",
+"games":"g","epoch":1},"outbox":[]}`
 
 func storeWith(t *testing.T, text string, mode os.FileMode) accountStore {
 	t.Helper()
@@ -49,7 +49,8 @@ func TestUnusableAccountIsLeftAlone(t *testing.T) {
 		{firstAccountFormat, 0o644, "0644"},
 	} {
 		store := storeWith(t, c.text, c.mode)
-		if _, err := store.update(t.Context(), func(*storedAccount) error { return nil }); err == nil || !strings.Contains(err.Error(), c.want) {
+		_, err := store.update(t.Context(), func(*storedAccount) error { return nil })
+		if err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%q: got %v, want an error with %q", c.text, err, c.want)
 		}
 		if text, err := os.ReadFile(filepath.Join(store.dir, accountFile)); err != nil || string(text) != c.text {

@@ -22,7 +22,8 @@ func TestAppGuide(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	page := strings.NewReplacer("/path/to/pinfold", "'"+checkout+"'", "localhost:8080", "localhost:"+porttest.Free(t), "/usr/bin/python3", python).
+	address := "localhost:" + porttest.Free(t)
+	page := strings.NewReplacer("/path/to/pinfold", "'"+checkout+"'", "localhost:8080", address, "/usr/bin/python3", python).
 		Replace(harness.ReadText(t, filepath.Join(checkout, appsPage)))
 	programs := filepath.Dir(harness.AsProgram(t, t.TempDir(), "pinfold"))
 	g := guideShell{t, doctest.NewShell(t, strings.NewReplacer(),

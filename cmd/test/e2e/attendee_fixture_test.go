@@ -114,6 +114,14 @@ func (e *attendeeEvent) wantCleanAudit() {
 	}
 }
 
+// intercept returns an option that passes each unary call through f.
+func intercept(f func(method string, call func() error) error) grpc.DialOption {
+	return grpc.WithUnaryInterceptor(
+		func(ctx context.Context, method string, req, reply any, cc *grpc.ClientConn, call grpc.UnaryInvoker, o ...grpc.CallOption) error {
+			return f(method, func() error { return call(ctx, method, req, reply, cc, o...) })
+		})
+}
+
 func wantErrorWith(t *testing.T, err error, text string) {
 	t.Helper()
 	if err == nil || !strings.Contains(err.Error(), text) {

@@ -31,14 +31,13 @@ func TestAttendeeJourney(t *testing.T) {
 	t.Parallel()
 	e, ctx := startAttendeeEvent(t), t.Context()
 	var answered sync.Map
-	lossy := grpc.WithUnaryInterceptor(
-		func(ctx context.Context, method string, req, reply any, cc *grpc.ClientConn, call grpc.UnaryInvoker, opts ...grpc.CallOption) error {
-			err := call(ctx, method, req, reply, cc, opts...)
-			if _, again := answered.LoadOrStore(method, true); !again {
-				return status.Error(codes.Unavailable, "the response was lost")
-			}
-			return err
-		})
+	lossy := intercept(func(method string, call func() error) error {
+		err := call()
+		if _, again := answered.LoadOrStore(method, true); !again {
+			return status.Error(codes.Unavailable, "the response was lost")
+		}
+		return err
+	})
 	ana, ben := e.join("Ana"), e.join("Ben", lossy)
 
 	t.Log("A request for an offer that Ana never made stays hidden")
@@ -151,16 +150,15 @@ func TestAttendeeCrashes(t *testing.T) {
 			}
 			return ctx.Err() != nil
 		}
-		err := run(ctx, grpc.WithUnaryInterceptor(
-			func(ctx context.Context, method string, req, reply any, cc *grpc.ClientConn, call grpc.UnaryInvoker, opts ...grpc.CallOption) error {
-				if crashed() {
-					return context.Canceled
-				}
-				if err := call(ctx, method, req, reply, cc, opts...); !crashed() {
-					return err
-				}
+		err := run(ctx, intercept(func(_ string, call func() error) error {
+			if crashed() {
 				return context.Canceled
-			}))
+			}
+			if err := call(); !crashed() {
+				return err
+			}
+			return context.Canceled
+		}))
 		crash()
 		if err == nil {
 			if point < 14 {
@@ -182,14 +180,13 @@ func TestAttendeeSendsStoredHalf(t *testing.T) {
 	e := startAttendeeEvent(t)
 	ctx, crash := context.WithCancel(t.Context())
 	defer crash()
-	ana, ben := e.join("Ana"), e.join("Ben", grpc.WithUnaryInterceptor(
-		func(ctx context.Context, method string, req, reply any, cc *grpc.ClientConn, call grpc.UnaryInvoker, opts ...grpc.CallOption) error {
-			if filepath.Base(method) == "Deliver" {
-				crash()
-				return status.Error(codes.Unavailable, "offline")
-			}
-			return call(ctx, method, req, reply, cc, opts...)
-		}))
+	ana, ben := e.join("Ana"), e.join("Ben", intercept(func(method string, call func() error) error {
+		if filepath.Base(method) == "Deliver" {
+			crash()
+			return status.Error(codes.Unavailable, "offline")
+		}
+		return call()
+	}))
 	if err := ben.Connect(ctx, ana.QRLink()); !errors.Is(err, context.Canceled) {
 		t.Fatalf("got %v, want the context's error", err)
 	}
