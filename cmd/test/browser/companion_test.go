@@ -224,7 +224,7 @@ func (v guest) textIn(words string, names ...string) string {
 	v.Helper()
 	var files []string
 	for _, name := range names {
-		source := strings.ReplaceAll(harness.ReadText(v.TB, "../../../web/words"+name+".js"), "\nexport ", "\n")
+		source := strings.ReplaceAll(harness.ReadText(v.TB, "../../../web/words/"+name+".js"), "\nexport ", "\n")
 		files = append(files, fmt.Sprintf("(() => { %s; return %s; })()", source, cmp.Or(v.lang, "en")))
 	}
 	return poll[string](v.visitor, fmt.Sprintf(`(words => words.%s)(Object.assign(%s))`, words, strings.Join(files, ", ")))
