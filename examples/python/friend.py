@@ -113,7 +113,9 @@ class Attendee:
         self.friends: dict[str, str] = {}  # names by wearer id
 
     def call(self, method: Callable[..., Any], request: Any, timeout: float | None = CALL_TIMEOUT) -> Any:
-        return method(request, timeout=timeout, metadata=[("authorization", f"Bearer {self.token}")] if self.token else [])
+        metadata = [("authorization", f"Bearer {self.token}")] if self.token else []
+        # A waiting call lets gRPC reconnect promptly. Before joining, fail at once instead, because the link may be wrong.
+        return method(request, timeout=timeout, metadata=metadata, wait_for_ready="code" in self.store.data)
 
     def retry(self, step: Callable[[], None]) -> None:
         """Runs a step until it succeeds. After a transient error, such as an expired token, it renews the session first."""
