@@ -1,7 +1,11 @@
 // Package client is the Go client for a Pinfold gateway. Use it to write apps for wearers and tools for operators. It also creates and
 // verifies the statements that pins sign.
 //
-// Start with [Dial], which returns a [Gateway]. The main types are:
+// Most apps start with [Join], which turns an invitation link into an [Attendee]. An Attendee stores its keys in a directory, renews its
+// session, retries transient errors and resends taps after a restore. The program in examples/friend shows the whole journey, and
+// docs/guides/apps.md explains it.
+//
+// The lower-level API starts with [Dial], which returns a [Gateway]. Its main types are:
 //
 //   - [Gateway] makes the calls that need no authentication. It opens sessions with [Gateway.Redeem], [Gateway.Enter], or [Gateway.Begin]
 //     followed by [Gateway.Open].
@@ -9,7 +13,7 @@
 //   - [Operator] makes calls on behalf of event staff.
 //   - [Pin] is a software pin, which signs halves, step reports and proofs.
 //
-// The program in examples/tap shows the basic flow. [pinfold/client/link] communicates with a hardware pin, and [pinfold/client/phone]
+// The program in examples/tap uses these types. [pinfold/client/link] communicates with a hardware pin, and [pinfold/client/phone]
 // implements everything that a phone does for such a pin.
 //
 // # Responses and errors
