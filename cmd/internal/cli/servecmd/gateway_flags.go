@@ -38,7 +38,7 @@ type GatewayFlags struct {
 
 	TrustedProxy venues `help:"Trust the X-Forwarded-For header from proxies at these addresses or networks, separated by commas. A proxy on this machine is trusted automatically if --public-url is set and --http is a loopback address." placeholder:"CIDR"`
 
-	GuestPins pinCount `help:"Maximum number of software pins that attendees can create by joining with a phone. 0 disables joining by phone. See docs/guides/accounts.md for which pins count towards the limit." default:"0"`
+	GuestPins pinCount `help:"Maximum number of software pins that attendees can create by joining with a phone. 0 allows joining only with an invitation. See docs/guides/accounts.md for which pins count towards the limit." default:"0"`
 
 	CheckpointEvery FactCount `help:"Sign a checkpoint automatically each time the log has grown by this many facts." default:"${checkpoint_every}"`
 
