@@ -27,7 +27,8 @@ func BackUp(ctx context.Context, c Config, kinds []*Kind, log eventlog.Log, save
 	})
 }
 
-// Snapshot is [BackUp] without a rotation. It passes save the number of the oldest daily key that the records may need.
+// Snapshot passes the vault's records to save for a backup, like [BackUp], but does not rotate the keys. It also passes the number of the
+// oldest daily key that the records may need.
 func Snapshot(ctx context.Context, c Config, kinds []*Kind, log eventlog.Log, save func(records []Record, key uint32) error) error {
 	return keep(ctx, c, kinds, log, func(ctx context.Context, v *Vault, _ *logRoster) error {
 		ring, err := (&rotation{v: v}).begin(ctx)

@@ -18,11 +18,12 @@ const (
 	callTimeout = 2 * time.Second
 	// createTimeout bounds the making of the stream, for which a cluster agrees on its places.
 	createTimeout = 5 * time.Second
-	// tries is how often what went wrong is tried before the caller is told to.
+	// Tries is the number of attempts that a vault operation makes after write conflicts or transient errors, before it returns ErrRetry.
 	Tries = 5
 )
 
-// ConflictBackoff spaces the retries of a writer that lost a race. A cluster refuses updates until the winner's write is stored.
+// ConflictBackoff is the delay between the attempts of a write that failed with ErrConflict. The delay is needed because a NATS cluster
+// rejects further updates of a record until the competing write is stored.
 var ConflictBackoff = retry.Backoff{First: 10 * time.Millisecond, Max: 40 * time.Millisecond}
 
 // The server's error codes that writes tell apart (nats-server 2.15, server/errors.json).
@@ -33,16 +34,20 @@ const (
 	codeSealed          = 10109
 )
 
-// ErrConflict says that the record has another revision than the writer named; nothing is stored.
+// ErrConflict means that a conditional write was not stored, because the record does not have the revision that the writer expected.
 var ErrConflict = errors.New("write conflict")
 
-// Entry is a record as it stands at a revision.
+// Entry is the state of one key in the vault: a record, a tombstone, or the zero value if the key was never written.
 type Entry struct {
-	Revision uint64 // 0 = there is none
-	Gone     bool   // a tombstone, for ever
-	Value    []byte
+	// Revision is the bucket's sequence number of the key's latest write or removal. It is 0 if the key was never written.
+	Revision uint64
+	// Gone is true if the record was removed and only its tombstone remains. A removal is permanent.
+	Gone bool
+	// Value is the stored value of the record. It is nil for a tombstone.
+	Value []byte
 }
 
+// Exists reports whether the entry holds a record, which means that the key was written and has not been removed.
 func (e Entry) Exists() bool { return e.Revision != 0 && !e.Gone }
 
 func entryOf(revision uint64, h nats.Header, value []byte) Entry {
@@ -52,8 +57,11 @@ func entryOf(revision uint64, h nats.Header, value []byte) Entry {
 	return Entry{Revision: revision, Value: value}
 }
 
-// Put writes the record if it has the revision, 0 = if there never was one, and returns its new revision. errConflict: it
-// has another. ErrRetry: nobody knows whether it was written, or will be.
+// Put writes a record if its current revision equals revision, and returns the new revision. Pass 0 to create a record whose key was never
+// written.
+//
+// Put fails with ErrConflict if the record has another revision. After ErrRetry, the write may have been stored or may still be stored
+// later. A value larger than 63 KiB is an error.
 func (v *Vault) Put(ctx context.Context, key string, value []byte, revision uint64) (uint64, error) {
 	if len(value) > maxRecord {
 		return 0, fmt.Errorf("vault: %s: %d bytes: want at most %d", key, len(value), maxRecord)
@@ -110,10 +118,13 @@ func (v *Vault) write(ctx context.Context, key string, value []byte) (revision u
 	return revision, err
 }
 
-// Write is a record that is to be written over the one of that revision.
+// Write is a conditional write of one record, for [Vault.PutAll].
 type Write struct {
-	Key      string
-	Value    []byte
+	// Key is the key of the record to write.
+	Key string
+	// Value is the record's new value.
+	Value []byte
+	// Revision is the revision that the record must currently have, or 0 if its key must never have been written.
 	Revision uint64
 }
 
@@ -121,8 +132,11 @@ type Write struct {
 // as long.
 const batchSize = 500
 
-// PutAll writes updates of different records, and returns a revision behind which all of them are: but for those records that somebody
-// else has written since, which it leaves alone.
+// PutAll performs a batch of conditional writes, which must have distinct keys. If a record no longer has the expected revision, PutAll
+// skips that write without an error. It returns a revision that is at least that of every write. Pass it to [Vault.Await] before reading
+// the records.
+//
+// PutAll may fail with ErrRetry. Some of the writes may then be stored.
 func (v *Vault) PutAll(ctx context.Context, updates []Write) (revision uint64, err error) {
 	messages := make([]*nats.Msg, len(updates))
 	for i, u := range updates {
@@ -173,8 +187,11 @@ func (v *Vault) publish(ctx context.Context, key string, m *nats.Msg) (uint64, e
 	return 0, fmt.Errorf("%w: %s: the write may or may not be stored: %w", ErrRetry, key, err)
 }
 
-// Fetch asks the leader for the record. Its answer may be one revision old, where it leads nobody any more: only a write
-// that names the revision decides. A tombstone is final whoever shows it.
+// Fetch reads a record or its tombstone from the NATS leader instead of the in-memory copy. The result is zero if the key was never
+// written. Fetch may fail with ErrRetry.
+//
+// The result may be out of date if the server has just lost its leadership. Only a conditional write with the returned revision proves that
+// it was current. A tombstone is always reliable, because removals are permanent.
 func (v *Vault) Fetch(ctx context.Context, key string) (Entry, error) {
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
@@ -188,9 +205,12 @@ func (v *Vault) Fetch(ctx context.Context, key string) (Entry, error) {
 	return entryOf(raw.Sequence, raw.Header, raw.Data), nil
 }
 
-// Update updates the record by what f makes of it, naming the revision that f saw; f may see it several times. Where f
-// returns nil there is nothing to change. The errors are those of f; ErrEnded where the record is a tombstone; ErrRetry
-// where it is not there, which is never final, or where nobody knows whether it was written.
+// Update fetches a record, passes its value to f, and writes the value that f returns if the record has not changed in between. After a
+// write conflict it starts again, so f may run several times. If f returns a nil value, Update writes nothing. It returns the record's
+// resulting revision.
+//
+// Update fails with the error of f, with ErrEnded if the record was removed, or with ErrNotThere if the record was not found but may still
+// appear. After any other ErrRetry, the write may or may not be stored.
 func (v *Vault) Update(ctx context.Context, key string, f func(value []byte) ([]byte, error)) (revision uint64, err error) {
 	for try := range Tries {
 		if ctx.Err() != nil || try > 0 && !ConflictBackoff.Wait(ctx, try-1) {

@@ -25,7 +25,7 @@ const (
 // Binding is the associated data that ties a ciphertext to its record, so that it cannot be decrypted as any other record. Different keys
 // must have different bindings. A binding is part of the stored format and must never change.
 type Binding struct {
-	// Label identifies the kind, and the record unless Wearer does that. It is empty for cards.
+	// Label identifies the kind of record. It also identifies the individual record, unless Wearer alone does that. It is empty for cards.
 	Label string
 	// Wearer is the record's owner, or zero if Label identifies the record.
 	Wearer fact.WearerID

@@ -6,10 +6,12 @@ import (
 	"strings"
 )
 
-// Unreadable wraps the reason why a record is corrupt. The reason should name the field and the rule, but never the stored value.
+// Unreadable returns an error that reports a corrupt record and wraps err as the reason. The reason should name the field and the rule that
+// it breaks, but never the stored value.
 func Unreadable(err error) error { return fmt.Errorf("the record cannot be read: %w", err) }
 
-// CopyField copies a record's field into a fixed-size value. It fails, naming the field, if the lengths differ.
+// CopyField copies the bytes of a record's field into a fixed-size destination. If the lengths differ, it returns an error that includes
+// the field's name.
 func CopyField(to, from []byte, field string) error {
 	if len(from) != len(to) {
 		return Unreadable(fmt.Errorf("%s: %d bytes: want %d", field, len(from), len(to)))
@@ -18,7 +20,7 @@ func CopyField(to, from []byte, field string) error {
 	return nil
 }
 
-// CopyOptionalField is [CopyField] for a field that may be empty.
+// CopyOptionalField is like [CopyField], but accepts an empty field and then leaves the destination unchanged.
 func CopyOptionalField(to, from []byte, field string) error {
 	if len(from) == 0 {
 		return nil
@@ -26,7 +28,8 @@ func CopyOptionalField(to, from []byte, field string) error {
 	return CopyField(to, from, field)
 }
 
-// ParseKey decodes the id in a key. It fails unless the key is the prefix followed by exactly len(id) bytes in lower-case hex.
+// ParseKey decodes the hex id in a record's key into id. It fails unless the key is the prefix followed by exactly len(id) bytes in
+// lower-case hex.
 func ParseKey(id []byte, key, prefix string) error {
 	decoded, err := hex.DecodeString(strings.TrimPrefix(key, prefix))
 	if err != nil || len(decoded) != len(id) || key != prefix+hex.EncodeToString(decoded) {
@@ -36,5 +39,5 @@ func ParseKey(id []byte, key, prefix string) error {
 	return nil
 }
 
-// Hex returns an id as it appears in keys.
+// Hex returns a 16-byte id in lower-case hex, which is how record keys spell ids.
 func Hex[T ~[16]byte](id T) string { return hex.EncodeToString(id[:]) }

@@ -34,8 +34,9 @@ type StaleError struct {
 // Error implements the error interface.
 func (e *StaleError) Error() string { return fmt.Sprintf("the card has version %d", e.Version) }
 
-// Decrypt returns an encrypted record from this gateway's copy of the bucket. Call [Vault.Ready] before showing the result to anyone. It
-// fails with ErrEnded if the record was removed or its owner erased, and with ErrRetry if this gateway does not have the key.
+// Decrypt returns the plaintext of an encrypted record from this gateway's copy of the bucket. The result is zero if the record was never
+// written. Call [Vault.Ready] before showing the result to anyone. Decrypt fails with ErrEnded if the record was removed or its owner
+// erased, and with ErrRetry if this gateway does not have the daily key.
 func (v *Vault) Decrypt(key string) (Plaintext, error) {
 	v.mu.RLock()
 	e := v.mem.get(key)
@@ -101,8 +102,9 @@ func (v *Vault) sealing(previous keydir.ID) (keydir.Key, error) {
 	return v.dayKey(id)
 }
 
-// Encrypt turns r into the record's next version with the given content, without writing it. It is for batches: after writing them, the
-// caller must check [Vault.KeyState] and encrypt again if the key has become outdated. It may fail with ErrRetry.
+// Encrypt encrypts content into the message r and increments its version, but does not write the record. It is for batch writes. After
+// writing, the caller must check [Vault.KeyState], and encrypt and write again if the daily key has become outdated. Encrypt may fail with
+// ErrRetry.
 func (v *Vault) Encrypt(key string, r *vaultv1.Card, content []byte) error {
 	previous, _ := idOfKey(r.GetKey()) // zero for a new record
 	day, err := v.sealing(previous)
@@ -116,7 +118,7 @@ func (v *Vault) Encrypt(key string, r *vaultv1.Card, content []byte) error {
 	return err
 }
 
-// KeyState describes the daily key of an encrypted record.
+// KeyState says whether the daily key of an encrypted record is current, is being rotated out or was destroyed.
 type KeyState int
 
 const (
@@ -155,8 +157,8 @@ type EncryptedWrite struct {
 	SetPlain func(*vaultv1.Card)
 }
 
-// PutEncrypted encrypts and writes a record. It returns the new version once this gateway shows it and no rotation can lose it. Repeating
-// a successful write with the same Replaces and Content is not an error.
+// PutEncrypted encrypts and writes a record. It returns the new version once this gateway's reads include it and no key rotation can lose
+// it. Repeating a successful write with the same Replaces and Content is not an error.
 //
 // It fails with a [*StaleError] if the record has another version, with ErrEnded if the record was removed or its owner erased, or with
 // ErrRetry.

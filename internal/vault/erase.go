@@ -10,7 +10,7 @@ import (
 	"pinfold/internal/domain/fact"
 )
 
-// MarkerPrefix is the prefix of an [ErasureMarker], and therefore of cards.
+// MarkerPrefix starts the key of a card. The same key serves as the wearer's [ErasureMarker].
 const MarkerPrefix = "card."
 
 // ErasureMarker returns the key of the wearer's card. A tombstone at that key marks the wearer as erased.
@@ -47,8 +47,8 @@ func (v *Vault) forbids(o Owner) bool {
 	return retired && lives != o.Session
 }
 
-// Admit returns nil if this gateway may write the record now. It fails with ErrRetry if the gateway is not ready, and with ErrEnded if the
-// roster forbids the record. The value may be nil if the key names the owner.
+// Admit returns nil if this gateway may write the record now. It fails with ErrRetry if [Vault.Ready] fails, and with ErrEnded if the
+// record belongs to an erased wearer or is a session of a retired pin. The value may be nil if the key names the owner.
 func (v *Vault) Admit(key string, value []byte) error {
 	if err := v.Ready(); err != nil {
 		return err
@@ -62,8 +62,9 @@ func (v *Vault) Admit(key string, value []byte) error {
 // fewRemovals is the most records that Sweep removes one by one. A wearer may have thousands of notes.
 const fewRemovals = 16
 
-// Sweep removes the wearer's records that the roster forbids, with their children, and returns once this gateway shows none of them. Call
-// it before responding to an erasure or a retirement. It may fail with ErrRetry.
+// Sweep removes all records of the wearer if the wearer was erased, or else the sessions of their retired pins. It also removes the child
+// records of those records, and returns once this gateway's reads include the removals. Call it before responding to an erasure or a
+// retirement. It may fail with ErrRetry.
 func (v *Vault) Sweep(ctx context.Context, wearer fact.WearerID) error {
 	var single, batched []string
 	for key, e := range v.Of(wearer, "") {
@@ -96,8 +97,8 @@ func (v *Vault) Sweep(ctx context.Context, wearer fact.WearerID) error {
 	return v.Await(ctx, last)
 }
 
-// Recheck compares the wearer's records with the roster, and schedules the removal of those that it forbids. Call it after folding an
-// erasure or a retirement. It does no I/O.
+// Recheck schedules the removal of the wearer's records for which [Vault.Forbids] is now true. Call it after folding an erasure or a
+// retirement. It does no I/O.
 func (v *Vault) Recheck(wearer fact.WearerID) {
 	v.mu.Lock()
 	defer v.mu.Unlock()

@@ -14,11 +14,12 @@ import (
 // rosterWait is how long Ready waits for the roster. With several gateways, another one's status report is often a few facts ahead.
 const rosterWait = 500 * time.Millisecond
 
-// Ready returns nil if this gateway may serve wearers' data, or else an ErrRetry with the reason. The gateway must be fresh, and its roster
-// must have reached the value that [Vault.Need] had when Ready was called. Ready waits briefly for the roster.
+// Ready returns nil if this gateway is current enough to serve wearers' data, or else an ErrRetry with the reason. [Vault.Fresh] must
+// succeed, and the roster must have applied the log up to the sequence that [Vault.Need] had when Ready was called. Ready waits up to 500
+// ms for the roster.
 func (v *Vault) Ready() error { return v.ready(rosterWait) }
 
-// ReadyNow is [Vault.Ready] without the wait, for status pages and metrics.
+// ReadyNow is like [Vault.Ready], but does not wait for the roster to catch up. It is for status pages and metrics.
 func (v *Vault) ReadyNow() error { return v.ready(0) }
 
 func (v *Vault) ready(wait time.Duration) error {
@@ -77,7 +78,8 @@ func (v *Vault) Answered() fact.Seq {
 	return max(v.mem.answered, v.own.answered)
 }
 
-// Await waits until the watch has reached the revision, so that this gateway's reads include that write. After 2 s it fails with ErrRetry.
+// Await waits until this gateway's copy of the bucket has reached the revision, so that its reads include the write with that revision.
+// After 2 s it fails with ErrRetry.
 func (v *Vault) Await(ctx context.Context, revision uint64) error {
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
@@ -111,7 +113,8 @@ func (v *Vault) watched(ctx context.Context, done func() bool) error {
 	}
 }
 
-// Refresh fetches the revision of one record from the NATS leader, and waits until the watch has reached it. It may fail with ErrRetry.
+// Refresh fetches the revision of one record from the NATS leader, and waits until this gateway's copy of the bucket includes it. It may
+// fail with ErrRetry.
 func (v *Vault) Refresh(ctx context.Context, key string) error {
 	e, err := v.Fetch(ctx, key)
 	if err != nil {
@@ -135,7 +138,8 @@ func (v *Vault) Sync(ctx context.Context) error {
 	return nil
 }
 
-// CatchUp is [Vault.Sync], and then also waits for the roster and checks that the gateway is ready. It may fail with ErrRetry.
+// CatchUp waits until this gateway has seen every vault write that was confirmed before the call, and until its roster has reached
+// [Vault.Need]. It then returns the result of [Vault.Ready]. It may fail with ErrRetry.
 func (v *Vault) CatchUp(ctx context.Context) error {
 	if err := v.Sync(ctx); err != nil {
 		return err

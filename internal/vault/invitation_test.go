@@ -39,7 +39,7 @@ func invite(t *testing.T, g *gateway, one invitationstore.NewInvitation) invitat
 func join(t *testing.T, g *gateway, code string, n byte) error {
 	t.Helper()
 	return insist(t, func() error {
-		if _, err := codestore.Find(t.Context(), g.Vault, code); errors.Is(err, vault.ErrNone) { // UseCode would ask for a retry
+		if _, err := codestore.Find(t.Context(), g.Vault, code); errors.Is(err, vault.ErrNone) { // codestore.Spend would ask for a retry
 			return err
 		}
 		_, err := codestore.Spend(t.Context(), g.Vault, code, codestore.CodeGuest, codestore.Spender{Use: codestore.Use{n}, Pin: pin(n), Wearer: wearer(n)}, now)

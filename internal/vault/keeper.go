@@ -10,7 +10,8 @@ import (
 	"pinfold/internal/vault/keydir"
 )
 
-// RotateFrom is [Vault.Rotate] for a process that is not a gateway. It ignores c.Roster and c.Epoch, and reads both from the log.
+// RotateFrom opens the vault and rotates its keys with [Vault.Rotate]. It is for a process that is not a gateway. It ignores c.Roster and
+// c.Epoch, and reads both from the log.
 func RotateFrom(ctx context.Context, c Config, kinds []*Kind, log eventlog.Log) (done Rotated, err error) {
 	err = keep(ctx, c, kinds, log, func(ctx context.Context, v *Vault, _ *logRoster) (err error) {
 		done, err = v.Rotate(ctx)
@@ -42,8 +43,9 @@ func keep(ctx context.Context, c Config, kinds []*Kind, log eventlog.Log, f func
 // turnPoll is how often KeepRotating checks the age of the keys.
 const turnPoll = 2 * time.Second
 
-// KeepRotating rotates the keys whenever the oldest one reaches the given age, until the context ends. It goes by the oldest key because
-// a failed backup creates a new key without destroying the old one. It logs and retries failures, and always returns nil.
+// KeepRotating rotates the daily key periodically until the context ends. It rotates if the oldest key in the key directory is as old as
+// the given interval and [Vault.Ready] succeeds. It checks the oldest key because a failed backup creates a new key without destroying the
+// old one. It logs and retries failures, and always returns nil.
 func (v *Vault) KeepRotating(ctx context.Context, every time.Duration) error {
 	ticker := time.NewTicker(turnPoll)
 	defer ticker.Stop()

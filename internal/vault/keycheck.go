@@ -8,9 +8,12 @@ import (
 
 // KeyCheck is the result of [CheckKeys].
 type KeyCheck struct {
-	Dir           string `json:"dir"`           // the key directory that was checked
-	Decryptable   int    `json:"decryptable"`   // encrypted records whose daily key is in Dir
-	Undecryptable int    `json:"undecryptable"` // encrypted records whose daily key is not in Dir
+	// Dir is the key directory that was checked.
+	Dir string `json:"dir"`
+	// Decryptable is the number of the backup's encrypted records whose daily key is in Dir.
+	Decryptable int `json:"decryptable"`
+	// Undecryptable is the number of the backup's encrypted records that are corrupt or whose daily key is not in Dir.
+	Undecryptable int `json:"undecryptable"`
 }
 
 // CheckKeys counts how many of a backup's encrypted records the keys in dir can decrypt. It counts only records of the given kinds,

@@ -15,8 +15,8 @@ import (
 
 const (
 	keysKey = "keys" // the record that names those that live
-	// KeepKeys is how long a gateway keeps its daily keys in memory after it was last known to be fresh. A rotation or a restore can
-	// therefore assume that an unresponsive gateway has dropped them.
+	// KeepKeys is how long a gateway keeps the daily keys in memory after it sent its last status report that the vault confirmed. After
+	// that time, a rotation or a restore can assume that an unresponsive gateway has dropped them.
 	KeepKeys = 20 * time.Second
 )
 

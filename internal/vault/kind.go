@@ -12,7 +12,7 @@ import (
 //
 // The store may call Owner, Bind, Changes and the methods of an index with its lock held, so they must not call the [Vault].
 type Kind struct {
-	// Name is the plural that logs use, such as "cards".
+	// Name is the plural noun for the records in log messages, such as "cards".
 	Name string
 	// Prefix starts the key of every record of this kind, and ends with the key's first dot. If the kind has only one record, Prefix is
 	// the whole key and has no dot.
@@ -31,9 +31,9 @@ type Kind struct {
 
 	// Backup says how backups store the records.
 	Backup BackupRules
-	// Restore says how a restore recreates them.
+	// Restore says how a restore recreates the records.
 	Restore RestoreRules
-	// Clear says what happens to them at the end of the Games.
+	// Clear says what happens to the records at the end of the Games.
 	Clear ClearRules
 }
 
@@ -58,11 +58,12 @@ type BackupRules struct {
 type RestoreRules struct {
 	// RemovedBy returns the key of the record that an entry of the withdrawals list removes, or "" if the entry removes none of this kind.
 	RemovedBy func(Withdrawal) string
-	// KnownWearer also leaves a record out if the restored log does not know its wearer.
+	// KnownWearer makes a restore leave a record out if the restored log does not know the record's wearer.
 	KnownWearer bool
 	// Revise returns the value to store instead of the backup's, or nil to leave the record out.
 	Revise func(*Restoring, Record) ([]byte, error)
-	// Counters returns the fields of the result that count the restored records and those whose key is lost. Either may be nil.
+	// Counters returns pointers to the two fields of [Restored] that count this kind's records: those that were restored, and those that
+	// were lost with their daily key. Either pointer may be nil.
 	Counters func(*Restored) (restored, lost *int)
 	// All replaces KnownWearer, Revise and Counters for a kind that merges its records with the withdrawals list. It must leave out the
 	// records of erased wearers itself, and pass the others to [Restoring.Put].
@@ -91,9 +92,10 @@ type Owner struct {
 	Wearer fact.WearerID
 	// Other is a second wearer whose erasure also removes the record.
 	Other fact.WearerID
-	// Session and Pin are set if the record is a session. Retiring the pin removes it, unless the retirement spares this session.
+	// Session is the session's id if the record is a session.
 	Session fact.SessionID
-	Pin     fact.PinID
+	// Pin is the session's pin if the record is a session. Retiring the pin removes the record, unless the retirement spares this session.
+	Pin fact.PinID
 	// Parent is the key of another record. A record without a Wearer belongs to its parent's wearer, and is removed with its parent.
 	Parent string
 }
@@ -106,7 +108,8 @@ func WearerInKey(prefix string) func(key string, value []byte) Owner {
 	}
 }
 
-// Index is a kind's own lookup structure. The store calls its methods with its lock held.
+// Index is an in-memory lookup structure that a [Kind] maintains over its own records. The store calls its methods, with its lock held,
+// whenever a record changes.
 type Index interface {
 	// Add adds a record, which may be corrupt.
 	Add(key string, value []byte)
@@ -117,7 +120,8 @@ type Index interface {
 // Summarizer is an [Index] with a part that must be readable without the store's lock. See [Vault.Summary].
 type Summarizer interface {
 	Index
-	// Summary returns an immutable value, always of the same type.
+	// Summary returns a snapshot of the part of the index that is read without the lock. The value must be immutable and always of the same
+	// type.
 	Summary() any
 }
 

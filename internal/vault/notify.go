@@ -14,7 +14,7 @@ const AccountChanged ChangeKind = "account"
 
 // Change reports that one of a wearer's records was written or removed, at any gateway.
 type Change struct {
-	// Kind says what changed.
+	// Kind identifies what changed, such as the wearer's card or a session.
 	Kind ChangeKind
 	// Wearer owns the record, or owned it before the change.
 	Wearer fact.WearerID
@@ -33,8 +33,9 @@ func Reports(kinds ...ChangeKind) func(key string, before, after Entry) []Change
 	return func(string, Entry, Entry) []Change { return changes }
 }
 
-// OnChange registers a function that receives each change as it becomes readable. Key rotation causes no changes. Call OnChange
-// before Run. The function runs with the vault locked, so it must not block or call the vault.
+// OnChange registers a function that is called for each change of a wearer's record, when this gateway's reads start to include it. Key
+// rotation causes no calls. Call OnChange before [Vault.Run]. The function runs with the vault locked, so it must not block or call the
+// vault.
 func (v *Vault) OnChange(f func(Change)) { v.onChange = f }
 
 // notify reports the replacement of one record to its current and its previous wearer. The caller holds v.mu.

@@ -50,7 +50,7 @@ func (view View) Children(parent string) []string {
 	return slices.Collect(maps.Keys(view.m.children[parent]))
 }
 
-// Wearer returns the wearer who owns a record, directly or through its parent. It is zero if there is none.
+// Wearer returns the wearer who owns a record, or else the wearer who owns the record's [Owner.Parent]. It is zero if neither has one.
 func (view View) Wearer(key string, value []byte) fact.WearerID {
 	o := view.m.kinds.owner(key, value)
 	if o.Wearer == (fact.WearerID{}) && o.Parent != "" {
@@ -59,7 +59,8 @@ func (view View) Wearer(key string, value []byte) fact.WearerID {
 	return o.Wearer
 }
 
-// Stranded reports whether the record has no wearer of its own and its parent was removed. The gateways remove such a record.
+// Stranded reports whether the record has no wearer of its own and belongs to a parent record that was removed, such as a badge of a
+// revoked invitation. The gateways remove such a record.
 func (view View) Stranded(key string) bool {
 	return view.m.stranded(view.m.kinds.owner(key, view.m.get(key).Value))
 }
@@ -100,8 +101,8 @@ func (v *Vault) SortedKeys(prefix string) []string {
 	return t.sorted
 }
 
-// Summary returns the latest summary of a kind whose index is a [Summarizer]. It takes no lock, so it is safe to call during a query of
-// the roster. While the vault is unavailable, it returns the last known state.
+// Summary returns the latest summary of the kind with the given prefix, whose index must be a [Summarizer]. It takes no lock, so it is safe
+// to call during a query of the roster. While the vault is unavailable, it returns the last known state.
 func (v *Vault) Summary(prefix string) any { return v.summaries[prefix].Load() }
 
 // summarize publishes the summary of one table, if it has one. The caller holds v.mu.

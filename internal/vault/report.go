@@ -102,7 +102,8 @@ func (v *Vault) noteReport(err error) error {
 	return err
 }
 
-// FailingFor returns for how long writes to the vault have failed, or 0. The periodic reports keep it current on an idle gateway.
+// FailingFor returns how long this gateway's periodic status reports to the vault have been failing, or 0 if the latest one succeeded. A
+// report is written every second, so the result is current even on an idle gateway.
 func (v *Vault) FailingFor() time.Duration {
 	if since := v.failingSince.Load(); since != nil {
 		return time.Since(*since)
@@ -138,7 +139,9 @@ func (v *Vault) leave(ctx context.Context) {
 	if was.revision == 0 && !was.unsure {
 		return
 	}
-	value, err := proto.Marshal(vaultv1.Gateway_builder{Log: uint64(max(folded, was.answered)), Answered: uint64(was.answered), Stopped: true}.Build())
+	value, err := proto.Marshal(vaultv1.Gateway_builder{
+		Log: uint64(max(folded, was.answered)), Answered: uint64(was.answered), Stopped: true,
+	}.Build())
 	if err != nil {
 		return
 	}
@@ -167,8 +170,11 @@ func (v *Vault) giveUp(ctx context.Context, key string, e Entry) error {
 	return err
 }
 
-// Report writes this gateway's own record, from which the others know what they need: the log up to the sequence, which
-// this one is about to answer with, 0 = nothing new. The answer waits for it.
+// Report writes this gateway's status report to the vault. The report tells the other gateways how far they must fold the log before they
+// serve data.
+//
+// The argument answered is the log sequence that this gateway is about to return in a response, or 0 if there is no new one. The caller
+// must not send that response until Report has succeeded. Report may fail with ErrRetry.
 func (v *Vault) Report(ctx context.Context, answered fact.Seq) error {
 	select {
 	case v.reporting <- struct{}{}:
@@ -241,7 +247,9 @@ func (v *Vault) report(ctx context.Context) error {
 		sent = 0
 	}
 	key, revision := v.own.key, v.own.revision
-	r := vaultv1.Gateway_builder{Sent: uint64(sent), Log: uint64(max(folded, v.own.answered)), Applied: v.keys.applied, Answered: uint64(v.own.answered)}.Build()
+	r := vaultv1.Gateway_builder{
+		Sent: uint64(sent), Log: uint64(max(folded, v.own.answered)), Applied: v.keys.applied, Answered: uint64(v.own.answered),
+	}.Build()
 	v.own.unsure = true
 	v.mu.Unlock()
 	value, err := proto.Marshal(r)

@@ -29,7 +29,8 @@ type Since struct {
 	Kept fact.Seq
 	// Withdrawals is the union of all available withdrawals lists.
 	Withdrawals []Withdrawal
-	// Incomplete is true if withdrawals may be missing. Every code that opens an existing account is then void.
+	// Incomplete is true if withdrawals may be missing. The restore then revokes every one-time code that gives access to an existing
+	// account.
 	Incomplete bool
 	// Now is the time of the restore.
 	Now fact.UnixMilli
@@ -76,9 +77,9 @@ func Restore(
 type Restoring struct {
 	// Vault is the new vault. It is empty, but its roster has folded the whole restored log.
 	Vault *Vault
-	// Since describes the time after the backup.
+	// Since describes what happened between the backup and the restore.
 	Since Since
-	// Result holds the counts so far.
+	// Result counts the records that the restore has handled so far.
 	Result Restored
 
 	roster  *logRoster
@@ -193,13 +194,14 @@ func (r *Restoring) restoreRecord(k *Kind, one Record) (err error) {
 // Records returns the backup's records of one kind, without tombstones.
 func (r *Restoring) Records(prefix string) []Record { return r.records[prefix] }
 
-// HasMarker reports whether the backup includes a [BackupRules.Marker].
+// HasMarker reports whether the backup includes the given [BackupRules.Marker]. If it does not, the backup comes from a release that did
+// not back up that kind of record.
 func (r *Restoring) HasMarker(marker string) bool { return r.markers[marker] }
 
 // Put adds a record to the new vault.
 func (r *Restoring) Put(key string, value []byte) { r.values[key] = value }
 
-// Has reports whether the record was added to the new vault.
+// Has reports whether [Restoring.Put] has added a record with that key to the new vault.
 func (r *Restoring) Has(key string) bool { return r.values[key] != nil }
 
 // Remove gives the key a tombstone in the new vault. The tombstone distinguishes a removed record from one that the restore has lost.
@@ -213,7 +215,8 @@ func (r *Restoring) Reencrypt(key string, record *vaultv1.Card) bool {
 	return r.rewrap.rewrap(key, record) != nil
 }
 
-// Encrypt turns record into its next version with the given content, using the new daily key.
+// Encrypt encrypts content into record with the new vault's daily key, and increments the record's version. It does not add the record to
+// the vault.
 func (r *Restoring) Encrypt(key string, record *vaultv1.Card, content []byte) error {
 	e, err := r.Vault.envelope(key)
 	if err == nil {
@@ -242,7 +245,8 @@ func (r *Restoring) Pin(id fact.PinID) (pin roster.Pin) {
 	return pin
 }
 
-// Shared returns the state that a kind shares with other kinds during one restore. The first call for a prefix creates it.
+// Shared returns the state that is stored under prefix for the duration of one restore, so that several kinds can use it. If there is no
+// such state yet, Shared calls create and stores the result.
 func Shared[T any](r *Restoring, prefix string, create func(*Restoring) (T, error)) (T, error) {
 	if state, ok := r.shared[prefix].(T); ok {
 		return state, nil

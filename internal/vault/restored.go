@@ -1,31 +1,52 @@
 package vault
 
-// Restored counts what a restore did with the records of a backup. A record is lost if its daily key no longer exists.
+// Restored counts what a restore did with the vault records of a backup. An encrypted record is lost if it cannot be decrypted, usually
+// because its daily key no longer exists.
 type Restored struct {
-	Cards    int `json:"cards"`      // restored cards, which stay hidden until their owners set them again
-	Sessions int `json:"sessions"`   // restored sessions
-	Lost     int `json:"cards_lost"` // cards whose key no longer exists
-	LeftOut  int `json:"left_out"`   // records that the log or the withdrawals list forbids, or whose wearer the log does not know
+	// Cards is the number of restored cards. They stay hidden until their owners set them again.
+	Cards int `json:"cards"`
+	// Sessions is the number of restored sessions.
+	Sessions int `json:"sessions"`
+	// Lost is the number of cards that were not restored because their daily key no longer exists.
+	Lost int `json:"cards_lost"`
+	// LeftOut is the number of records that were deliberately not restored, because the log or the withdrawals list removes them, or
+	// because the restored log does not know their wearer.
+	LeftOut int `json:"left_out"`
 
-	Notes     int `json:"notes"`      // restored notes
-	NotesLost int `json:"notes_lost"` // notes whose key no longer exists
+	// Notes is the number of restored notes.
+	Notes int `json:"notes"`
+	// NotesLost is the number of notes that were not restored because their daily key no longer exists.
+	NotesLost int `json:"notes_lost"`
 
-	Invitations     int `json:"invitations"`      // restored invitations
-	InvitationsLost int `json:"invitations_lost"` // invitations whose key no longer exists; their codes still work
+	// Invitations is the number of restored invitations.
+	Invitations int `json:"invitations"`
+	// InvitationsLost is the number of invitations that were not restored because their daily key no longer exists. Their join codes still
+	// work.
+	InvitationsLost int `json:"invitations_lost"`
 
-	Designs     int `json:"designs"`      // restored pin designs
-	DesignsLost int `json:"designs_lost"` // designs whose key no longer exists
+	// Designs is the number of restored enamel pin designs.
+	Designs int `json:"designs"`
+	// DesignsLost is the number of designs that were not restored because their daily key no longer exists.
+	DesignsLost int `json:"designs_lost"`
 
-	Badges         int `json:"badges"`          // restored badges that are enabled
-	BadgesDisabled int `json:"badges_disabled"` // restored badges that are disabled
+	// Badges is the number of restored badges that are enabled.
+	Badges int `json:"badges"`
+	// BadgesDisabled is the number of restored badges that are disabled.
+	BadgesDisabled int `json:"badges_disabled"`
 
-	Restrictions   int `json:"restrictions"`    // accounts that are hidden or suspended
-	Complaints     int `json:"complaints"`      // restored open complaints
-	ComplaintsLost int `json:"complaints_lost"` // complaints whose key no longer exists
+	// Restrictions is the number of accounts that are hidden or suspended after the restore.
+	Restrictions int `json:"restrictions"`
+	// Complaints is the number of restored open complaints.
+	Complaints int `json:"complaints"`
+	// ComplaintsLost is the number of complaints that were not restored because their daily key no longer exists.
+	ComplaintsLost int `json:"complaints_lost"`
 
-	Codes      int `json:"codes"`       // unused one-time codes that still work
-	CodesSpent int `json:"codes_spent"` // codes spent since the backup, which work only for the key that spent them
-	CodesVoid  int `json:"codes_void"`  // codes that were unused at the backup or spent since, and no longer work
-	// CodesNotStored is true if the release that made the backup stored no codes. Every unused code is then lost.
+	// Codes is the number of unused one-time codes that still work after the restore.
+	Codes int `json:"codes"`
+	// CodesSpent is the number of one-time codes that were spent after the backup. Each works only for the pin that spent it.
+	CodesSpent int `json:"codes_spent"`
+	// CodesVoid is the number of one-time codes that no longer work, among those that were unused in the backup or were spent after it.
+	CodesVoid int `json:"codes_void"`
+	// CodesNotStored is true if the backup comes from a release that did not back up one-time codes. Every unused code is then lost.
 	CodesNotStored bool `json:"codes_not_stored"`
 }

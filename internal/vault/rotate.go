@@ -27,7 +27,7 @@ const (
 type Rotated struct {
 	// Key is the number of the daily key that is now active.
 	Key uint32
-	// Reencrypted counts the records that this run moved to that key.
+	// Reencrypted counts, for each kind, the records that this rotation re-encrypted for the new daily key.
 	Reencrypted Counts
 }
 

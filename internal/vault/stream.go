@@ -37,11 +37,13 @@ func bucketName(games string, epoch uint32) string {
 	return bucketPrefix + games + "_" + strconv.FormatUint(uint64(epoch), 10)
 }
 
-// Create makes the bucket of the epoch, kept by that many servers and of at most so many bytes at each, 0 = as many as there
-// are, unless it is there. ErrRetry says that there are not so many servers yet, or that nobody answers.
+// Create creates the vault's bucket for the Games and epoch, unless it already exists. The bucket is stored on replicas servers and may use
+// up to maxBytes on each. If maxBytes is 0, the size is unlimited. Create fails with ErrRetry if too few servers are available or none
+// responds. It also fails if an existing bucket has an unsafe configuration.
 //
-// The stream is made by hand: nats.go allows each bucket direct gets, which a server answers that lags, and lets tombstones
-// be purged, without which what was removed comes back. That servers sync always is their own setting, which no stream has.
+// Create configures the stream directly, because the buckets of nats.go allow direct gets and the purging of tombstones. A lagging server
+// may respond to a direct get, and a purged tombstone lets a removed record come back. Syncing every write to disk is a server setting, so
+// Create cannot enable it.
 func Create(ctx context.Context, nc *nats.Conn, games string, epoch uint32, replicas int, maxBytes int64) error {
 	if err := checkName(games, epoch); err != nil {
 		return err
@@ -106,7 +108,8 @@ func Epochs(ctx context.Context, nc *nats.Conn, games string) (epochs []uint32, 
 	return epochs, nil
 }
 
-// Opened reports whether the vault of that epoch is there and has keys: that of a restore which did not come to its end has none.
+// Opened reports whether the vault of the given epoch exists and has an active daily key. The vault of an unfinished restore has none.
+// Opened may fail with ErrRetry.
 func Opened(ctx context.Context, nc *nats.Conn, games string, epoch uint32) (bool, error) {
 	js, err := jetstream.New(nc)
 	if err != nil {
@@ -131,7 +134,8 @@ func Opened(ctx context.Context, nc *nats.Conn, games string, epoch uint32) (boo
 	return true, nil
 }
 
-// Remove removes the vault of that epoch with all that is in it.
+// Remove deletes the vault of the given epoch with all its records. It returns nil if that vault does not exist, and may fail with
+// ErrRetry.
 func Remove(ctx context.Context, nc *nats.Conn, games string, epoch uint32) error {
 	js, err := jetstream.New(nc)
 	if err != nil {
@@ -173,8 +177,9 @@ func checkStream(bucket string, c jetstream.StreamConfig) error {
 		setting string
 		holds   bool
 	}{
-		{"only the vault's own subjects, without transforms, mirrors or sources", len(c.Subjects) == 1 && c.Subjects[0] == subjectPrefix+bucket+".>" &&
-			c.SubjectTransform == nil && c.Mirror == nil && len(c.Sources) == 0},
+		{"only the vault's own subjects, without transforms, mirrors or sources",
+			len(c.Subjects) == 1 && c.Subjects[0] == subjectPrefix+bucket+".>" &&
+				c.SubjectTransform == nil && c.Mirror == nil && len(c.Sources) == 0},
 		{"storage file and persist_mode default", c.Storage == jetstream.FileStorage && c.PersistMode == jetstream.DefaultPersistMode},
 		{"retention limits", c.Retention == jetstream.LimitsPolicy},
 		{"discard new", c.Discard == jetstream.DiscardNew},

@@ -23,9 +23,9 @@ var (
 	ErrRetry = errors.New("vault: temporarily unavailable, try again")
 	// ErrNotThere means that a record was not found but may still appear. It wraps ErrRetry.
 	ErrNotThere = fmt.Errorf("%w: record not found yet", ErrRetry)
-	// ErrNoVault means that the epoch's bucket does not exist.
+	// ErrNoVault means that the vault's NATS bucket for the given Games and epoch does not exist.
 	ErrNoVault = errors.New("vault: no bucket for these Games and this epoch")
-	// ErrReplaced means that a restore has replaced the bucket. The gateway must exit.
+	// ErrReplaced means that a restore has replaced the vault's bucket with the bucket of a newer epoch. The gateway must exit.
 	ErrReplaced = errors.New("vault: the bucket was replaced by another epoch")
 
 	// ErrEnded means that a record was permanently removed or revoked, or that its wearer was erased.
@@ -38,39 +38,42 @@ var (
 
 // Roster gives the vault a gateway's view of the erasures and retirements in the log.
 type Roster interface {
-	// Folded returns the sequence up to which the roster has applied the log.
+	// Folded returns the sequence of the last fact of the log that the roster has applied.
 	Folded() fact.Seq
 	// Erased reports whether the wearer was erased.
 	Erased(fact.WearerID) bool
-	// Retired reports whether the pin was retired. If the retirement spared one of the pin's sessions, lives is that session.
+	// Retired reports whether the pin was retired. Retiring a pin ends its sessions, but may spare one. The result lives is the id of the
+	// spared session, or zero if there is none.
 	Retired(fact.PinID) (lives fact.SessionID, retired bool)
 	// AllErased returns all erased wearers.
 	AllErased() []fact.WearerID
-	// Wait blocks until the roster has applied the log up to the sequence.
+	// Wait blocks until the roster has applied the log up to the given sequence. It returns an error if the context ends first.
 	Wait(context.Context, fact.Seq) error
 }
 
 // DenyList provides the list of revoked operator tokens.
 type DenyList interface {
-	// Denials returns the current list.
+	// Denials returns the current list of revoked operator tokens.
 	Denials() access.Denials
 }
 
 // Config holds the settings and dependencies of a vault.
 type Config struct {
-	// NATS is a connection in the vault's own NATS account. Use eventlog.LeaveCutOff to move it away from a partitioned server.
+	// NATS is a connection in the vault's own NATS account. Run eventlog.LeaveCutOff on it, so that it reconnects to another server if its
+	// server is partitioned from the cluster.
 	NATS *nats.Conn
 	// Games is the id of the event.
 	Games string
 	// Epoch is the log's epoch. Each epoch has its own bucket.
 	Epoch uint32
-	// Roster tells the vault which records to remove. The vault may call it with its lock held, so it must not call the vault.
+	// Roster tells the vault which wearers are erased and which pins are retired, so that it can remove their records. The vault may call
+	// it with its lock held, so it must not call the vault.
 	Roster Roster
 	// Keys is the directory of the daily key-encryption keys, which all gateways share.
 	Keys string
 	// Withdrawals is this gateway's list of changes that a restore must not undo.
 	Withdrawals *Withdrawals
-	// DenyList voids the one-time codes that revoked operators have issued. It may be nil.
+	// DenyList provides the revoked operator tokens. The one-time codes that those tokens issued are invalid. DenyList may be nil.
 	DenyList DenyList
 	// Logger receives warnings and rotation events. It is required.
 	Logger *slog.Logger
@@ -79,6 +82,7 @@ type Config struct {
 // Vault is one process's connection to the bucket, with a copy of the bucket in memory. Its methods are safe for concurrent use while
 // [Vault.Run] or [Vault.Watch] is running.
 type Vault struct {
+	// Config holds the settings that were passed to [Open].
 	Config
 	kinds    registry
 	bucket   string
@@ -111,11 +115,11 @@ type Vault struct {
 	suspects map[string]struct{} // the keys of records that are due for removal
 }
 
-// Open opens the epoch's bucket, or fails with ErrNoVault if it does not exist. The caller must then call [Vault.Run] or [Vault.Watch].
-// Pass all kinds, each after those that it depends on.
+// Open opens the vault's bucket for c.Games and c.Epoch, or fails with ErrNoVault if it does not exist. The caller must then call
+// [Vault.Run] or [Vault.Watch]. The list kinds must contain every kind of record, each after the kinds that it depends on.
 //
-// In the first epoch, Open also activates the newest key in the key directory unless a key is already active. In later epochs the
-// restore has done that.
+// In the first epoch, Open also activates the newest daily key in the key directory, unless a key is already active. It creates a key if
+// the directory has none. In later epochs, the restore activates the key.
 func Open(ctx context.Context, c Config, kinds []*Kind) (*Vault, error) {
 	if err := checkName(c.Games, c.Epoch); err != nil {
 		return nil, err
@@ -171,8 +175,8 @@ func (v *Vault) begin(ctx context.Context) error {
 	return v.putKeysInForce(ctx)
 }
 
-// Run operates the vault for a gateway until the context ends. It watches the bucket, writes a status report every second and removes
-// the records that the roster forbids. Its only error is ErrReplaced.
+// Run operates the vault for a gateway until the context ends. It keeps the in-memory copy of the bucket current, writes the gateway's
+// status report every second, and removes the records of erased wearers and the sessions of retired pins. Its only error is ErrReplaced.
 func (v *Vault) Run(ctx context.Context) error {
 	group, ctx := errgroup.WithContext(ctx)
 	group.Go(func() error { return v.watch(ctx) })
@@ -180,8 +184,8 @@ func (v *Vault) Run(ctx context.Context) error {
 	return group.Wait()
 }
 
-// Watch is Run for a process that is not a gateway, such as one that rotates the keys. It only watches the bucket, so the vault never
-// becomes ready. Its only error is ErrReplaced.
+// Watch keeps the in-memory copy of the bucket current until the context ends. A process that is not a gateway, such as one that rotates
+// the keys, calls it instead of [Vault.Run]. Watch writes no status reports, so [Vault.Ready] always fails. Its only error is ErrReplaced.
 func (v *Vault) Watch(ctx context.Context) error {
 	v.mu.Lock()
 	v.alone = true
@@ -197,8 +201,8 @@ func (v *Vault) Withdraw(entries ...Withdrawal) error {
 	return nil
 }
 
-// WithdrawOnce is Withdraw, but does nothing if this process has already appended an entry with the same id. Repeated requests therefore
-// cannot fill the disk. The id must be comparable.
+// WithdrawOnce appends entry to the withdrawals list like [Vault.Withdraw], unless an earlier call with the same id has succeeded on this
+// Vault. Repeated requests therefore cannot fill the disk. The caller chooses id, which must be comparable.
 func (v *Vault) WithdrawOnce(id any, entry Withdrawal) error {
 	if _, listed := v.listed.Load(id); listed {
 		return nil

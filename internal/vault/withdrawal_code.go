@@ -18,16 +18,16 @@ import (
 // CodePrefix starts the key of a one-time code's record.
 const CodePrefix = "code."
 
-// ListedCode is a one-time code in the withdrawals list. With it, a restore can recreate a code that is newer than the backup. Neither
-// field can be redeemed.
+// ListedCode is a copy of a one-time code's record in the withdrawals list. With it, a restore can recreate a code that is newer than the
+// backup. It does not contain the code's text, so nobody can redeem the code from it.
 type ListedCode struct {
 	// Key is the key of the code's record, which contains a hash of the code.
 	Key string
-	// Record is the value of that record.
+	// Record is the value of the code's record, an encoded vaultv1.Code message.
 	Record string
 }
 
-// Wearer returns whose account the code opens. It is zero for a join code.
+// Wearer returns the wearer whose account the code gives access to. It returns zero for a join code or a corrupt record.
 func (c ListedCode) Wearer() (wearer fact.WearerID) {
 	if r, err := DecodeCode([]byte(c.Record)); err == nil {
 		copy(wearer[:], r.GetWearer())
@@ -35,12 +35,12 @@ func (c ListedCode) Wearer() (wearer fact.WearerID) {
 	return wearer
 }
 
-// MarshalText writes the hash in hex, a colon, and the record in base64.
+// MarshalText encodes c as the code's hash in hex, a colon, and the code's record in base64.
 func (c ListedCode) MarshalText() ([]byte, error) {
 	return base64.StdEncoding.AppendEncode([]byte(strings.TrimPrefix(c.Key, CodePrefix)+":"), []byte(c.Record)), nil
 }
 
-// UnmarshalText reads what MarshalText writes.
+// UnmarshalText parses the format of [ListedCode.MarshalText]. It fails if the hash or the embedded record is invalid.
 func (c *ListedCode) UnmarshalText(text []byte) error {
 	hash, encoded, _ := strings.Cut(string(text), ":")
 	if err := ParseKey(make([]byte, 16), CodePrefix+hash, CodePrefix); err != nil {
@@ -57,8 +57,8 @@ func (c *ListedCode) UnmarshalText(text []byte) error {
 	return nil
 }
 
-// DecodeCode parses and validates the record of a one-time code. The store does this itself, because the withdrawals list embeds such
-// records and must be validated when it is opened.
+// DecodeCode parses and validates the record of a one-time code. It is in this package instead of codestore, because the withdrawals list
+// embeds such records and is validated when it is opened.
 func DecodeCode(value []byte) (*vaultv1.Code, error) {
 	r := &vaultv1.Code{}
 	if err := proto.Unmarshal(value, r); err != nil {
@@ -102,20 +102,25 @@ func CheckCode(r *vaultv1.Code) error {
 	return errors.Join(fact.CheckOperator(r.GetOperator()), unknown)
 }
 
-// Join is the signed proof with which a join code created a wearer. The log holds the same values, and none of them is secret.
+// Join is the signed proof that a pin presented when it used a join code to create a wearer. The withdrawals list stores it so that a
+// restore can repeat the pairing. The log holds the same values, and none of them is secret.
 type Join struct {
-	Key       fact.PublicKey
+	// Key is the public key of the pin that joined.
+	Key fact.PublicKey
+	// Signature is the pin's signature over Proof.
 	Signature fact.Signature
-	Random    [16]byte
-	Proof     fact.Proof
+	// Random is the random input of the challenge in Proof. The other inputs are the ids of the Games and the wearer.
+	Random [16]byte
+	// Proof is the pin's statement in response to the pairing challenge.
+	Proof fact.Proof
 }
 
-// MarshalText writes the fields in their order, in base64.
+// MarshalText encodes the concatenation of Key, Signature, Random and Proof in base64.
 func (j Join) MarshalText() ([]byte, error) {
 	return base64.StdEncoding.AppendEncode(nil, statement.AppendProof(slices.Concat(j.Key[:], j.Signature[:], j.Random[:]), j.Proof)), nil
 }
 
-// UnmarshalText reads what MarshalText writes.
+// UnmarshalText parses the base64 text that [Join.MarshalText] produces. It does not verify the signature.
 func (j *Join) UnmarshalText(text []byte) error {
 	raw, err := base64.StdEncoding.AppendDecode(nil, text)
 	if err == nil {
@@ -130,8 +135,9 @@ func (j *Join) UnmarshalText(text []byte) error {
 	return nil
 }
 
-// JoinFacts returns the facts that a CodeSpent with a Join led to. It fails unless the pin signed the proof for this wearer in
-// these Games.
+// JoinFacts rebuilds the PinRegistered and PinPaired facts of a wearer who joined with a join code, so that a restore can append them
+// again. The withdrawal must have the kind [CodeSpent] and a Join. JoinFacts fails unless w.Pin signed the proof for w.Wearer in the given
+// Games.
 func (w Withdrawal) JoinFacts(games string) ([]fact.Fact, error) {
 	code, err := DecodeCode([]byte(w.Code.Record))
 	if err != nil {

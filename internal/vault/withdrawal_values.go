@@ -11,10 +11,10 @@ import (
 // ListedBadge is a badge's id in the withdrawals list.
 type ListedBadge badge.ID
 
-// MarshalText writes the id in hex.
+// MarshalText encodes the badge id as 24 lower-case hex digits.
 func (id ListedBadge) MarshalText() ([]byte, error) { return []byte(badge.ID(id).String()), nil }
 
-// UnmarshalText reads what MarshalText writes.
+// UnmarshalText parses a badge id of 24 lower-case hex digits.
 func (id *ListedBadge) UnmarshalText(text []byte) error {
 	if ParseKey(id[:], string(text), "") != nil {
 		return errors.New("want a badge id of 24 lower-case hex digits")
@@ -25,12 +25,13 @@ func (id *ListedBadge) UnmarshalText(text []byte) error {
 // ComplaintID identifies a complaint.
 type ComplaintID [16]byte
 
+// String returns the complaint id as 32 lower-case hex digits.
 func (id ComplaintID) String() string { return Hex(id) }
 
-// MarshalText writes the id in hex.
+// MarshalText encodes the complaint id as 32 lower-case hex digits.
 func (id ComplaintID) MarshalText() ([]byte, error) { return []byte(id.String()), nil }
 
-// UnmarshalText reads an id in hex.
+// UnmarshalText parses a complaint id of 32 hex digits, in either case.
 func (id *ComplaintID) UnmarshalText(text []byte) error {
 	if ParseKey(id[:], strings.ToLower(string(text)), "") != nil {
 		return errors.New("want a complaint id of 32 hex digits")
@@ -42,12 +43,13 @@ func (id *ComplaintID) UnmarshalText(text []byte) error {
 // inviting the same person again without revealing who they were.
 type InvitationID [16]byte
 
+// String returns the invitation id as 32 lower-case hex digits.
 func (id InvitationID) String() string { return Hex(id) }
 
-// MarshalText writes the id in hex.
+// MarshalText encodes the invitation id as 32 lower-case hex digits.
 func (id InvitationID) MarshalText() ([]byte, error) { return []byte(id.String()), nil }
 
-// UnmarshalText reads an id in hex.
+// UnmarshalText parses an invitation id of 32 hex digits, in either case.
 func (id *InvitationID) UnmarshalText(text []byte) error {
 	if ParseKey(id[:], strings.ToLower(string(text)), "") != nil {
 		return errors.New("want an invitation id of 32 hex digits")
@@ -55,17 +57,20 @@ func (id *InvitationID) UnmarshalText(text []byte) error {
 	return nil
 }
 
-// Restriction is what the help desk has imposed on an account.
+// Restriction is the moderation state that the help desk has set for an account: unrestricted, hidden or suspended.
 type Restriction string
 
 // The restrictions, as records and the withdrawals list spell them.
 const (
+	// Unrestricted means that the account is neither hidden nor suspended.
 	Unrestricted Restriction = "none"
-	Hidden       Restriction = "hidden"
-	Suspended    Restriction = "suspended"
+	// Hidden means that the account does not appear in public places.
+	Hidden Restriction = "hidden"
+	// Suspended means that the account is hidden and cannot form new friendships.
+	Suspended Restriction = "suspended"
 )
 
-// UnmarshalText accepts only known restrictions.
+// UnmarshalText parses "none", "hidden" or "suspended". Any other text is an error.
 func (r *Restriction) UnmarshalText(text []byte) error {
 	if *r = Restriction(text); *r != Unrestricted && *r != Hidden && *r != Suspended {
 		return fmt.Errorf("restriction %.80q: want none, hidden or suspended", text)
@@ -73,9 +78,13 @@ func (r *Restriction) UnmarshalText(text []byte) error {
 	return nil
 }
 
-// ListedRestriction is a request to set a restriction, in the withdrawals list.
+// ListedRestriction is an operator's request to set a wearer's restriction, as the withdrawals list stores it.
 type ListedRestriction struct {
-	To     Restriction `json:"to"`
-	By     string      `json:"by"`     // the operator
-	Number uint64      `json:"number"` // counts the requests about one wearer
+	// To is the requested restriction.
+	To Restriction `json:"to"`
+	// By is the name of the operator who made the request.
+	By string `json:"by"`
+	// Number is the serial number of the request among those about the same wearer. A restore orders the requests by epoch and Number,
+	// because the gateways' clocks may differ.
+	Number uint64 `json:"number"`
 }

@@ -19,73 +19,113 @@ import (
 	"pinfold/internal/platform/file"
 )
 
-// WithdrawalKind is what was withdrawn.
+// WithdrawalKind identifies the type of change that a [Withdrawal] records.
 type WithdrawalKind string
 
-// The kinds of withdrawals, as they stand in files.
+// The kinds of withdrawals. The values are stored in the withdrawals list.
 const (
+	// WearerErased records that a wearer was erased.
 	WearerErased WithdrawalKind = "erased"
-	PinRetired   WithdrawalKind = "retired"
+	// PinRetired records that a pin was retired.
+	PinRetired WithdrawalKind = "retired"
+	// SessionEnded records that a session was ended.
 	SessionEnded WithdrawalKind = "ended"
-	Unfriended   WithdrawalKind = "unfriended"
-	Blocked      WithdrawalKind = "blocked"
-	Unblocked    WithdrawalKind = "unblocked"
-	CodeSpent    WithdrawalKind = "spent"
-	CodeRevoked  WithdrawalKind = "revoked"
+	// Unfriended records that a wearer ended a friendship.
+	Unfriended WithdrawalKind = "unfriended"
+	// Blocked records that a wearer blocked another wearer.
+	Blocked WithdrawalKind = "blocked"
+	// Unblocked records that a wearer lifted their block of another wearer.
+	Unblocked WithdrawalKind = "unblocked"
+	// CodeSpent records that a pin spent a one-time code.
+	CodeSpent WithdrawalKind = "spent"
+	// CodeRevoked records that a one-time code was revoked.
+	CodeRevoked WithdrawalKind = "revoked"
 
+	// InvitationRevoked records that an invitation was permanently removed.
 	InvitationRevoked WithdrawalKind = "uninvited"
 
-	BadgeAssigned WithdrawalKind = "badge-assigned" // claimed, or created outside a batch
+	// BadgeAssigned records a badge and its owner, if it has one. It is written when a badge is claimed, is created outside a batch, or
+	// passes from an invitation to its wearer.
+	BadgeAssigned WithdrawalKind = "badge-assigned"
+	// BadgeDisabled records that a badge was permanently disabled.
 	BadgeDisabled WithdrawalKind = "badge-disabled"
-	BadgeRemoved  WithdrawalKind = "badge-removed" // when the Games were finished
+	// BadgeRemoved records that a badge was removed at the end of the Games.
+	BadgeRemoved WithdrawalKind = "badge-removed"
 
-	RestrictionSet  WithdrawalKind = "restricted" // also when a restriction is lifted
+	// RestrictionSet records a request to set or lift a wearer's restriction.
+	RestrictionSet WithdrawalKind = "restricted"
+	// ComplaintClosed records that the help desk closed a complaint.
 	ComplaintClosed WithdrawalKind = "complaint-closed"
 )
 
-// Withdrawal is what must not come back, whatever backup a restore begins with: a line of JSON. Sequences are those of its
-// epoch. Fields are only added.
+// Withdrawal is a change that a restore must not undo, whichever backup the restore starts from. The withdrawals list stores it as one line
+// of JSON. Kind determines which of the optional fields are set. The format is permanent: fields may be added, but never changed or
+// removed.
 type Withdrawal struct {
-	At      fact.UnixMilli  `json:"at"` // by the clock of the gateway that writes it
-	Epoch   uint32          `json:"epoch"`
-	Kind    WithdrawalKind  `json:"kind"`
-	Wearer  fact.WearerID   `json:"wearer,omitzero"`  // who is erased, or ends the friendship, blocks or unblocks
-	Other   fact.WearerID   `json:"other,omitzero"`   // of Unfriended, Blocked and Unblocked
-	Pin     fact.PinID      `json:"pin,omitzero"`     // of PinRetired; of Unfriended and Blocked, a pin of the wearer, zero = not known
-	Counter fact.Counter    `json:"counter,omitzero"` // of that pin then
-	Reason  fact.Retirement `json:"reason,omitzero"`  // of PinRetired
-	Session fact.SessionID  `json:"session,omitzero"` // of SessionEnded; of PinRetired, the session that lives on, zero = none
-	After   fact.Seq        `json:"after,omitzero"`   // the friendship's cause, or the last Blocked or Unblocked, as the fact names it
+	// At is the time of the change, by the clock of the gateway that recorded it.
+	At fact.UnixMilli `json:"at"`
+	// Epoch is the log's epoch at the time of the change. Sequences in the withdrawal refer to the log of that epoch.
+	Epoch uint32 `json:"epoch"`
+	// Kind is the type of the change.
+	Kind WithdrawalKind `json:"kind"`
+	// Wearer is the wearer who was erased or restricted, or who unfriended, blocked or unblocked Other. For CodeSpent, it is the wearer
+	// that a join code created. For BadgeAssigned, it is the badge's owner, and is zero if the badge is blank or Invitation determines the
+	// owner.
+	Wearer fact.WearerID `json:"wearer,omitzero"`
+	// Other is the wearer who was unfriended, blocked or unblocked.
+	Other fact.WearerID `json:"other,omitzero"`
+	// Pin is the retired pin for PinRetired, and the pin that spent the code for CodeSpent. For Unfriended and Blocked, it is one of
+	// Wearer's pins, or zero if none is known.
+	Pin fact.PinID `json:"pin,omitzero"`
+	// Counter is the counter that Pin had at the time of the change. It is set only for Unfriended and Blocked.
+	Counter fact.Counter `json:"counter,omitzero"`
+	// Reason is why the pin was retired. It is set only for PinRetired.
+	Reason fact.Retirement `json:"reason,omitzero"`
+	// Session is the ended session for SessionEnded. For PinRetired, it is the one session of the pin that stays valid, or zero if there is
+	// none.
+	Session fact.SessionID `json:"session,omitzero"`
+	// After is the log sequence that the wearer's command refers to. For Unfriended, it is the sequence of the fact that caused the
+	// friendship. For Blocked and Unblocked, it is the sequence of Wearer's previous block or unblock of Other, or 0 if there is none.
+	After fact.Seq `json:"after,omitzero"`
 
-	// A CodeSpent also has the Pin that spent the code. If that created a wearer, it has the Wearer and the Join.
-	Code ListedCode `json:"code,omitzero"` // of CodeSpent and CodeRevoked
-	Join Join       `json:"join,omitzero"`
+	// Code is the one-time code that was spent or revoked. It is set only for CodeSpent and CodeRevoked.
+	Code ListedCode `json:"code,omitzero"`
+	// Join is the proof with which the pin joined. It is set only for a CodeSpent whose code created a wearer.
+	Join Join `json:"join,omitzero"`
 
-	Invitation InvitationID `json:"invitation,omitzero"` // of InvitationRevoked, and of a badge that has one
+	// Invitation is the removed invitation for InvitationRevoked. For BadgeAssigned and BadgeDisabled, it is the invitation for which the
+	// badge was printed, if there is one.
+	Invitation InvitationID `json:"invitation,omitzero"`
 
-	Badge ListedBadge `json:"badge,omitzero"` // a BadgeAssigned also has the Wearer, unless the invitation names the owner
+	// Badge is the id of the badge for BadgeAssigned, BadgeDisabled and BadgeRemoved.
+	Badge ListedBadge `json:"badge,omitzero"`
 
-	Restriction ListedRestriction `json:"restriction,omitzero"` // of RestrictionSet, with the Wearer
-	Complaint   ComplaintID       `json:"complaint,omitzero"`   // of ComplaintClosed
+	// Restriction is the operator's request to set Wearer's restriction. It is set only for RestrictionSet.
+	Restriction ListedRestriction `json:"restriction,omitzero"`
+	// Complaint is the id of the closed complaint. It is set only for ComplaintClosed.
+	Complaint ComplaintID `json:"complaint,omitzero"`
 }
 
 // maxLine bounds a line of a list of withdrawals, in bytes.
 const maxLine = 1 << 10
 
-// TornError says that the last line of a list is not whole: whoever wrote it was killed, or its disk was full. What it said
-// had no effect, and was answered to nobody.
+// TornError means that the last line of a withdrawals list is truncated, because the writer was killed or its disk was full. The change on
+// that line never took effect and was never confirmed to a client.
 type TornError struct {
+	// Path is the file of the withdrawals list.
 	Path string
-	Line int   // from 1
-	Size int64 // of what is whole, in bytes
+	// Line is the number of the truncated line, starting at 1.
+	Line int
+	// Size is the length in bytes of the complete lines before the truncated one.
+	Size int64
 }
 
+// Error implements the error interface.
 func (e *TornError) Error() string {
 	return fmt.Sprintf("%s: the last line, %d, is truncated: want a final newline; the first %d bytes are intact", e.Path, e.Line, e.Size)
 }
 
-// Withdrawals is a gateway's own list of withdrawals, a file that is only added to. All methods may be called by any number of
-// goroutines.
+// Withdrawals is one gateway's withdrawals list, an append-only file. Its methods are safe for concurrent use.
 type Withdrawals struct {
 	path string
 
@@ -94,8 +134,8 @@ type Withdrawals struct {
 	sure bool  // that it has that size, and is whole
 }
 
-// OpenWithdrawals opens the list, and makes it where there is none. A torn last line is cut off; anything else that is no
-// withdrawal is an error.
+// OpenWithdrawals opens the withdrawals list at path, and creates the file if it does not exist. It removes a truncated last line and logs
+// a warning about it. Any other invalid line is an error.
 func OpenWithdrawals(path string, logger *slog.Logger) (*Withdrawals, error) {
 	if err := file.New(path, 0o600, func(io.Writer) error { return nil }); err != nil && !errors.Is(err, fs.ErrExist) {
 		return nil, fmt.Errorf("withdrawals: %w", err)
@@ -124,14 +164,15 @@ func (w *Withdrawals) mend() (torn, err error) {
 		return nil, fmt.Errorf("withdrawals: %w", err)
 	}
 	if size < w.size {
-		return nil, fmt.Errorf("withdrawals: %s: has %d intact bytes, but had %d: the file was deleted or truncated; restore its contents", w.path, size, w.size)
+		return nil, fmt.Errorf("withdrawals: %s: has %d intact bytes, but had %d: the file was deleted or truncated; restore its contents",
+			w.path, size, w.size)
 	}
 	w.size, w.sure = size, true
 	return torn, nil
 }
 
-// Append writes withdrawals down, durably: only then may they have any other effect. After an error some may stand in the
-// list, which is no harm, as whoever asked for them may ask again.
+// Append validates the entries and durably appends them to the list. The caller must let the changes take effect only after Append has
+// succeeded. After an error, some of the entries may be in the list. That is harmless, because the client may repeat its request.
 func (w *Withdrawals) Append(entries ...Withdrawal) error {
 	var lines []byte
 	for _, entry := range entries {
@@ -156,8 +197,9 @@ func (w *Withdrawals) Append(entries ...Withdrawal) error {
 	return nil
 }
 
-// ReadWithdrawals returns the union of several lists, such as those of all gateways and their copies in backups: each
-// withdrawal once, in the order of their times. With a *TornError it returns all that is whole, in all the lists.
+// ReadWithdrawals returns the union of the withdrawals lists at the given paths, such as the lists of all gateways and their copies in
+// backups. The result has no duplicates and is sorted by time. If a list ends in a truncated line, ReadWithdrawals returns a [*TornError]
+// together with the complete entries of all lists.
 func ReadWithdrawals(paths ...string) ([]Withdrawal, error) {
 	var union []Withdrawal
 	var torn []error
@@ -180,7 +222,8 @@ func ReadWithdrawals(paths ...string) ([]Withdrawal, error) {
 	return union, errors.Join(torn...)
 }
 
-// MergeWithdrawals appends to the list at path every entry of the other lists that it lacks. It skips their torn last lines.
+// MergeWithdrawals appends to the withdrawals list at path every entry that it lacks from the lists at the other paths. It creates the list
+// if necessary, and ignores a truncated last line in the other lists.
 func MergeWithdrawals(path string, others []string, logger *slog.Logger) error {
 	list, err := OpenWithdrawals(path, logger)
 	if err != nil {
@@ -283,8 +326,8 @@ func (w Withdrawal) check() error {
 	for name, has := range map[string]bool{
 		"wearer": w.Wearer != fact.WearerID{}, "other": w.Other != fact.WearerID{}, "pin": w.Pin != fact.PinID{}, "counter": w.Counter != 0,
 		"reason": w.Reason != 0, "session": w.Session != fact.SessionID{}, "after": w.After != 0,
-		"code": w.Code != ListedCode{}, "join": w.Join != Join{}, "invitation": w.Invitation != InvitationID{}, "badge": w.Badge != ListedBadge{},
-		"restriction": w.Restriction.To != "", "complaint": w.Complaint != ComplaintID{},
+		"code": w.Code != ListedCode{}, "join": w.Join != Join{}, "invitation": w.Invitation != InvitationID{},
+		"badge": w.Badge != ListedBadge{}, "restriction": w.Restriction.To != "", "complaint": w.Complaint != ComplaintID{},
 	} {
 		switch must := slices.Contains(fields.must, name); {
 		case must && !has:

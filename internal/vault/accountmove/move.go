@@ -18,7 +18,9 @@ import (
 	"pinfold/internal/vault/invitationstore"
 )
 
-// MovableSince returns when the wearer joined, or 0 unless their invitation is still movable. Call CatchUp first.
+// MovableSince returns when the wearer joined, if their invitation still allows moving the account to another browser. It returns 0 if the
+// wearer has no invitation, or if its join code is not movable, is revoked or was issued by a revoked operator token. Call
+// [vault.Vault.CatchUp] first.
 func MovableSince(v *vault.Vault, wearer fact.WearerID) fact.UnixMilli {
 	var key string
 	v.Read(func(view vault.View) { key = invitationstore.KeyOf(view, wearer) })
@@ -46,8 +48,11 @@ func Moved(v *vault.Vault, wearer fact.WearerID) (to fact.PinID, at fact.UnixMil
 	return to, 0
 }
 
-// ClearCard empties the wearer's card and design, unless a move has finished. It never clears what the new pin wrote: that pin has
-// no session until the move finishes, and the record's version is read before that is checked.
+// ClearCard empties the card and the design that the wearer stored in the first browser. It does nothing if the account's move has already
+// finished.
+//
+// It never clears data that the new pin wrote. That pin has no session until the move finishes, and ClearCard reads each record's version
+// before it checks whether the move has finished.
 func ClearCard(ctx context.Context, v *vault.Vault, wearer fact.WearerID) error {
 	if design := designstore.Key(wearer); v.Get(design).Exists() {
 		if err := clearForMove(ctx, v, wearer, design); err != nil {
@@ -63,7 +68,9 @@ func clearForMove(ctx context.Context, v *vault.Vault, wearer fact.WearerID, key
 		if _, finished := Moved(v, wearer); err != nil || finished != 0 {
 			return err
 		}
-		if _, err := v.PutEncrypted(ctx, vault.EncryptedWrite{Key: key, Replaces: stored.GetVersion()}); !errors.As(err, new(*vault.StaleError)) {
+		if _, err := v.PutEncrypted(ctx, vault.EncryptedWrite{
+			Key: key, Replaces: stored.GetVersion(),
+		}); !errors.As(err, new(*vault.StaleError)) {
 			return err
 		}
 	}
@@ -71,7 +78,7 @@ func clearForMove(ctx context.Context, v *vault.Vault, wearer fact.WearerID, key
 }
 
 // disableBadgesForMove disables the badges that the first browser may have created or claimed, unless a move has finished. As in
-// ClearCardForMove, it reads the badges before it checks that.
+// ClearCard, it reads the badges before it checks that.
 func disableBadgesForMove(ctx context.Context, v *vault.Vault, wearer fact.WearerID, at fact.UnixMilli) error {
 	badges := badgestore.Of(v, wearer)
 	if _, finished := Moved(v, wearer); finished != 0 {
@@ -88,8 +95,12 @@ func disableBadgesForMove(ctx context.Context, v *vault.Vault, wearer fact.Weare
 	return nil
 }
 
-// Finish completes a move that is in the log. It is idempotent, and must succeed before the pin gets a session. It clears the card,
-// disables the first browser's badges, and revokes the other move codes so that the loser of a race cannot win it after a restore.
+// Finish completes the move of the wearer's account to the given pin, after the move is in the log. It clears the card and the design, and
+// disables the badges that the first browser created or claimed. It also revokes the other move codes, so that a pin that lost the race to
+// move the account cannot win it after a restore.
+//
+// Finish is idempotent, and must succeed before the new pin gets a session. It fails with [vault.ErrEnded] if a restore has lost the move
+// code and the wearer has a card, or with [vault.ErrRetry].
 func Finish(ctx context.Context, v *vault.Vault, wearer fact.WearerID, to fact.PinID, at fact.UnixMilli) error {
 	if _, finished := Moved(v, wearer); finished != 0 {
 		return nil
@@ -104,7 +115,9 @@ func Finish(ctx context.Context, v *vault.Vault, wearer fact.WearerID, to fact.P
 		}
 		return nil
 	}
-	if err := codestore.Revoke(ctx, v, wearer, at, func(c codestore.Code, _ uint64) bool { return c.IsMove() && c.Spender != to }); err != nil {
+	if err := codestore.Revoke(ctx, v, wearer, at, func(c codestore.Code, _ uint64) bool {
+		return c.IsMove() && c.Spender != to
+	}); err != nil {
 		return err
 	}
 	if err := ClearCard(ctx, v, wearer); err != nil {

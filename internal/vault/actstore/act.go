@@ -24,13 +24,13 @@ const Prefix = "act."
 var (
 	// ErrNotDue means that an act's waiting time has not passed yet.
 	ErrNotDue = errors.New("not due yet")
-	// ErrRefused means that an act cannot start because it was refused.
+	// ErrRefused means that an act cannot start because another session of the wearer has refused it.
 	ErrRefused = errors.New("already refused")
 	// ErrTooLate means that an act has already started or finished.
 	ErrTooLate = errors.New("already started")
 )
 
-// Kind registers acts with the vault. Clear keeps them, because an act ends with its session.
+// Kind registers acts with the vault. [vault.Vault.Clear] does not remove them, because an act cannot start once its session has ended.
 var Kind = &vault.Kind{
 	Name:   "acts",
 	Prefix: Prefix,
@@ -45,37 +45,50 @@ var Kind = &vault.Kind{
 	Clear:   vault.ClearRules{Keep: true},
 }
 
-// ActKind is what a session asked for.
+// ActKind is the type of account action that a session requested.
 type ActKind int32
 
-// The kinds of acts. Their numbers are those of the records.
+// The kinds of acts. The numbers are stored in the records and must not change.
 const (
-	ActPair       ActKind = 1
-	ActExport     ActKind = 2
-	ActErase      ActKind = 3
+	// ActPair pairs another pin with the wearer. Its target is the pin's id.
+	ActPair ActKind = 1
+	// ActExport exports the wearer's data.
+	ActExport ActKind = 2
+	// ActErase erases the wearer's account.
+	ActErase ActKind = 3
+	// ActReportLost reports a pin lost. Its target starts with the pin's id.
 	ActReportLost ActKind = 4
+	// ActEndSession ends another session of the wearer. Its target is that session's id.
 	ActEndSession ActKind = 5
-	// What a young session does at once.
+	// ActUnfriend ends a friendship. It never waits, and is recorded only to inform older sessions.
 	ActUnfriend ActKind = 6
-	ActBlock    ActKind = 7
-	ActUnblock  ActKind = 8
-	ActSetCard  ActKind = 9
-	// ActCreateCode waits like ActPair. Its target is the text "device" or "recovery".
+	// ActBlock blocks another wearer. It never waits, and is recorded only to inform older sessions.
+	ActBlock ActKind = 7
+	// ActUnblock lifts a block. It never waits, and is recorded only to inform older sessions.
+	ActUnblock ActKind = 8
+	// ActSetCard changes the wearer's card. It never waits, and is recorded only to inform older sessions.
+	ActSetCard ActKind = 9
+	// ActCreateCode creates a device code or a recovery code, and waits so that an older session can refuse it. Its target is the text
+	// "device" or "recovery".
 	ActCreateCode ActKind = 10
 )
 
-// ActState is what has become of an act.
+// ActState is the progress of an act: waiting, refused, in progress or done.
 type ActState int32
 
-// The states of acts. Their numbers are those of the records.
+// The states of acts. The numbers are stored in the records and must not change.
 const (
+	// ActWaiting means that the act has not started. It may start at its due time, unless an older session refuses it first.
 	ActWaiting ActState = 1
+	// ActRefused means that an older session has refused the act, so it can never start.
 	ActRefused ActState = 2
-	ActDoing   ActState = 3
-	ActDone    ActState = 4 // it did not have to wait, and is there for older sessions to know
+	// ActDoing means that a gateway has started the act and has not finished it yet.
+	ActDoing ActState = 3
+	// ActDone means that the act was performed without a wait. It is recorded only to inform older sessions.
+	ActDone ActState = 4
 )
 
-// ActID names an act. Who asks again for the same names the same one.
+// ActID identifies an act. A session that repeats a request uses the same id, so the request finds the existing act.
 type ActID [16]byte
 
 // maxTarget is how long a target may be, in bytes: the longest is a session.
@@ -84,21 +97,34 @@ const maxTarget = 16
 // leastTarget is what an act of the kind cannot be done without, in bytes: a pin or a session.
 var leastTarget = map[ActKind]int{ActPair: len(fact.PinID{}), ActReportLost: len(fact.PinID{}), ActEndSession: len(fact.SessionID{})}
 
-// Act is what a young session asked for, and what waits until an older one could refuse it; or what it did.
+// Act is an account action that a young session requested. It either waits, so that an older session can refuse it, or was already
+// performed and only informs the older sessions.
 type Act struct {
-	ID      ActID
-	Wearer  fact.WearerID
-	Session fact.SessionID // that asked
-	Kind    ActKind
-	Target  []byte         // what it is about, a pin or a session; at most 16 bytes
-	Due     fact.UnixMilli // it may be started then, or was done
-	State   ActState
+	// ID identifies the act.
+	ID ActID
+	// Wearer is the wearer whose account the act affects.
+	Wearer fact.WearerID
+	// Session is the session that requested the act.
+	Session fact.SessionID
+	// Kind is the type of the action.
+	Kind ActKind
+	// Target is the object of the action, in at most 16 bytes. Depending on Kind, it holds the id of a pin, session or wearer, the type of
+	// a code, or nothing.
+	Target []byte
+	// Due is the earliest time at which the act may start. If State is ActDone, it is when the act was performed.
+	Due fact.UnixMilli
+	// State is the progress of the act.
+	State ActState
 }
 
+// Key returns the key of the act's record.
 func Key(id ActID) string { return Prefix + vault.Hex(id) }
 
-// Ask lets the act wait, unless it is ActDone, and returns it as it stands, where it was asked for before. ErrEnded: it is over, or its wearer
-// was erased. ErrOther: another act has the id. ErrRetry.
+// Ask stores a requested act and returns it. The act gets the state [ActWaiting], unless a.State is [ActDone]. If the same act was
+// requested before, Ask changes nothing and returns the stored act in its current state.
+//
+// Ask fails with [vault.ErrEnded] if the act was already removed or its wearer was erased, with [vault.ErrOther] if a different act has the
+// same id, or with [vault.ErrRetry].
 func Ask(ctx context.Context, v *vault.Vault, a Act) (Act, error) {
 	if a.State != ActDone {
 		a.State = ActWaiting
@@ -108,7 +134,8 @@ func Ask(ctx context.Context, v *vault.Vault, a Act) (Act, error) {
 	}
 	key := Key(a.ID)
 	value, err := proto.Marshal(vaultv1.Act_builder{
-		Wearer: a.Wearer[:], Session: a.Session[:], Kind: vaultv1.ActKind(a.Kind), Target: a.Target, Due: int64(a.Due), State: vaultv1.ActState(a.State),
+		Wearer: a.Wearer[:], Session: a.Session[:], Kind: vaultv1.ActKind(a.Kind), Target: a.Target,
+		Due: int64(a.Due), State: vaultv1.ActState(a.State),
 	}.Build())
 	if err != nil {
 		return Act{}, err
@@ -125,7 +152,8 @@ func Ask(ctx context.Context, v *vault.Vault, a Act) (Act, error) {
 	var stands Act
 	_, err = v.Update(ctx, key, func(value []byte) (_ []byte, err error) {
 		stands, _, err = Decode(key, value)
-		if err == nil && (stands.Wearer != a.Wearer || stands.Session != a.Session || stands.Kind != a.Kind || !bytes.Equal(stands.Target, a.Target)) {
+		if err == nil &&
+			(stands.Wearer != a.Wearer || stands.Session != a.Session || stands.Kind != a.Kind || !bytes.Equal(stands.Target, a.Target)) {
 			err = vault.ErrOther
 		}
 		return nil, err
@@ -133,8 +161,11 @@ func Ask(ctx context.Context, v *vault.Vault, a Act) (Act, error) {
 	return stands, err
 }
 
-// Refuse keeps the act from being started, for ever. Refusing and starting are updates of one revision: one of them wins.
-// ErrTooLate: it was started. ErrEnded: it is over. ErrRetry.
+// Refuse permanently prevents a waiting act from starting. It is idempotent. Refuse and [Start] both use a conditional write, so only one
+// of them wins a race.
+//
+// Refuse fails with [ErrTooLate] if the act has started or is done, with [vault.ErrEnded] if the act was removed or its wearer was erased,
+// or with [vault.ErrRetry].
 func Refuse(ctx context.Context, v *vault.Vault, id ActID) error {
 	_, _, err := decide(ctx, v, id, func(a Act) (ActState, error) {
 		if a.State == ActDoing || a.State == ActDone {
@@ -145,10 +176,12 @@ func Refuse(ctx context.Context, v *vault.Vault, id ActID) error {
 	return err
 }
 
-// Start begins the act, or goes on with one that a gateway began and did not finish, and returns it to be done: what it
-// does must bear to be done twice. Then comes Finish.
+// Start marks an act as in progress and returns it. The caller must then perform the act and call [Finish]. Start also succeeds for an act
+// that a gateway started and did not finish, so performing an act must be idempotent.
 //
-// ErrNotDue, ErrRefused; ErrEnded: it is over, as its session is, or its wearer was erased. ErrRetry.
+// Start fails with [ErrNotDue] if the act is still waiting and not due yet, with [ErrRefused] if the act was refused, and with [ErrTooLate]
+// if its state is [ActDone]. It fails with [vault.ErrEnded] if the act was removed, its session has ended or its wearer was erased, or with
+// [vault.ErrRetry].
 func Start(ctx context.Context, v *vault.Vault, id ActID, at fact.UnixMilli) (Act, error) {
 	a, revision, err := decide(ctx, v, id, func(a Act) (ActState, error) {
 		switch {
@@ -180,7 +213,8 @@ func Start(ctx context.Context, v *vault.Vault, id ActID, at fact.UnixMilli) (Ac
 	return a, nil
 }
 
-// Finish removes an act that was done, or whose session is no more.
+// Finish permanently removes an act's record. Call it after performing the act, or if the act is no longer needed, for example because its
+// session has ended. It may fail with [vault.ErrRetry].
 func Finish(ctx context.Context, v *vault.Vault, id ActID) error {
 	_, err := v.Remove(ctx, Key(id))
 	return err
@@ -211,16 +245,17 @@ func decide(ctx context.Context, v *vault.Vault, id ActID, next func(Act) (ActSt
 	return a, revision, err
 }
 
-// Of returns the wearer's acts as the watch has brought them, the first due first.
+// Of returns the wearer's acts from this gateway's copy of the vault, sorted by due time. It does no I/O.
 func Of(v *vault.Vault, wearer fact.WearerID) []Act { return decodeActs(v.Of(wearer, Prefix)) }
 
-// Due returns the acts that are to be started, or gone on with, as the watch has brought them, the first due first.
+// Due returns the waiting acts that may start at the given time, and the acts that were started but not finished. The result is sorted by
+// due time. Due reads this gateway's copy of the vault and does no I/O.
 func Due(v *vault.Vault, at fact.UnixMilli) []Act {
 	return actsThat(v, func(a Act) bool { return a.State == ActDoing || a.State == ActWaiting && a.Due <= at })
 }
 
-// Past returns the acts that nobody needs any more: those that were done or not taken up and were due before, and of those that were
-// refused the ones whose session has ended, since it may ask again.
+// Past returns the acts that were due before the given time and can be removed with [Finish]. It leaves out acts that are in progress. It
+// also leaves out a refused act until its session has ended, because that session could repeat the request.
 func Past(v *vault.Vault, before fact.UnixMilli) []Act {
 	return actsThat(v, func(a Act) bool {
 		if a.State == ActRefused {
@@ -251,6 +286,7 @@ func decodeActs(records map[string]vault.Entry) []Act {
 	return acts
 }
 
+// String returns the act's id as 32 lower-case hex digits.
 func (id ActID) String() string { return hex.EncodeToString(id[:]) }
 
 func (a Act) check() error {
@@ -271,14 +307,18 @@ func (a Act) check() error {
 	return nil
 }
 
-// Decode parses and validates an act. It also returns the record, which keeps the fields that a newer release has added.
+// Decode parses and validates an act's record. It also returns the protobuf message, so that an update can preserve the fields that a newer
+// release has added.
 func Decode(key string, value []byte) (Act, *vaultv1.Act, error) {
 	r := &vaultv1.Act{}
 	if err := proto.Unmarshal(value, r); err != nil {
 		return Act{}, nil, vault.Unreadable(err)
 	}
 	a := Act{Kind: ActKind(r.GetKind()), Target: r.GetTarget(), Due: fact.UnixMilli(r.GetDue()), State: ActState(r.GetState())}
-	err := errors.Join(vault.ParseKey(a.ID[:], key, Prefix), vault.CopyField(a.Wearer[:], r.GetWearer(), "wearer"), vault.CopyField(a.Session[:], r.GetSession(), "session"))
+	err := errors.Join(
+		vault.ParseKey(a.ID[:], key, Prefix),
+		vault.CopyField(a.Wearer[:], r.GetWearer(), "wearer"), vault.CopyField(a.Session[:], r.GetSession(), "session"),
+	)
 	if err == nil {
 		if err = a.check(); err != nil {
 			err = vault.Unreadable(err)

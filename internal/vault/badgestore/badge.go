@@ -32,7 +32,8 @@ const Prefix = "badge."
 // Changed means that one of a wearer's badges was created, claimed, disabled or removed.
 const Changed vault.ChangeKind = "badge"
 
-// Kind registers badges with the vault. It must come after [invitationstore.Kind].
+// Kind registers badges with the vault. In the list of kinds it must come after [invitationstore.Kind], because restoring a badge depends
+// on its restored invitation.
 var Kind = &vault.Kind{
 	Name:    "badges",
 	Prefix:  Prefix,
@@ -59,24 +60,28 @@ func ownerOf(key string, value []byte) (o vault.Owner) {
 	return o
 }
 
-// Badge is an enabled badge.
+// Badge is a printed badge or NFC tag that has not been disabled.
 type Badge struct {
-	ID         badge.ID
-	Invitation vault.InvitationID // for which it was printed, if any
-	// Wearer is the owner, directly or through the invitation. The log may not know the wearer: see Invitation.Wearer.
+	// ID identifies the badge, and is part of its public link.
+	ID badge.ID
+	// Invitation is the invitation for which the badge was printed, or zero if there is none.
+	Invitation vault.InvitationID
+	// Wearer is the badge's owner, or zero if it has none yet. The owner may be the wearer who claimed the badge's invitation. If that
+	// wearer has not finished joining, the log does not know them: see [codestore.Claim].
 	Wearer fact.WearerID
-	Made   fact.UnixMilli // when it was created or claimed
+	// Made is when the badge was created or, if it was blank, when it was claimed.
+	Made fact.UnixMilli
 
 	secret [16]byte
 }
 
-// Blank reports whether the badge can be claimed.
+// Blank reports whether the badge has neither an owner nor an invitation, so that a wearer can claim it.
 func (b Badge) Blank() bool {
 	return b.Invitation == vault.InvitationID{} && b.Wearer == fact.WearerID{}
 }
 
-// Nonce returns the peer nonce with which the scanner asks the badge's owner for a friendship. It changes only if a restore has to
-// recreate the badge.
+// Nonce returns the peer nonce that a wearer who scans the badge puts in their friend request to its owner. The nonce is derived from the
+// badge's secret and the scanning wearer's id. It changes only if a restore has to recreate the badge.
 func (b Badge) Nonce(scanner fact.WearerID) fact.Nonce {
 	mac := hmac.New(sha256.New, b.secret[:])
 	mac.Write(b.ID[:])
@@ -91,6 +96,7 @@ type storedBadge struct {
 	record   *vaultv1.Badge // keeps the fields of newer releases
 }
 
+// Key returns the key of the badge's record.
 func Key(id badge.ID) string { return Prefix + id.String() }
 
 func newBadge(id badge.ID, invitation vault.InvitationID, w fact.WearerID, at fact.UnixMilli) storedBadge {
@@ -108,7 +114,8 @@ func decodeBadge(key string, value []byte) (storedBadge, error) {
 	b := storedBadge{Badge: Badge{Made: fact.UnixMilli(r.GetMade())}, disabled: r.GetDisabled(), record: r}
 	return b, errors.Join(
 		vault.ParseKey(b.ID[:], key, Prefix), vault.CopyField(b.secret[:], r.GetSecret(), "secret"),
-		vault.CopyOptionalField(b.Invitation[:], r.GetInvitation(), "invitation"), vault.CopyOptionalField(b.Wearer[:], r.GetWearer(), "wearer"),
+		vault.CopyOptionalField(b.Invitation[:], r.GetInvitation(), "invitation"),
+		vault.CopyOptionalField(b.Wearer[:], r.GetWearer(), "wearer"),
 	)
 }
 
@@ -163,8 +170,8 @@ func findBadge(ctx context.Context, v *vault.Vault, id badge.ID) (storedBadge, e
 	return heldBadge(v, key)
 }
 
-// Find returns an enabled badge. It fails with ErrNone if the id is unknown, with ErrEnded if the badge was disabled or removed, or
-// with ErrRetry.
+// Find returns the enabled badge with the given id, even if another gateway has just created it. It fails with [vault.ErrNone] if the id is
+// unknown, with [vault.ErrEnded] if the badge was disabled or removed, or with [vault.ErrRetry].
 func Find(ctx context.Context, v *vault.Vault, id badge.ID) (Badge, error) {
 	b, err := findBadge(ctx, v, id)
 	if err == nil && b.disabled {
@@ -173,10 +180,11 @@ func Find(ctx context.Context, v *vault.Vault, id badge.ID) (Badge, error) {
 	return b.Badge, err
 }
 
-// Of returns the wearer's enabled badges, oldest first. It does no I/O. Call Ready first.
+// Of returns the wearer's enabled badges, oldest first. It does no I/O. Call [vault.Vault.Ready] first.
 func Of(v *vault.Vault, w fact.WearerID) []Badge { return enabledBadges(v, wearerBadgeKeys(v, w)) }
 
-// OfInvitation returns the invitation's enabled badges, oldest first. disabled reports that it has badges and none is enabled.
+// OfInvitation returns the invitation's enabled badges, oldest first. The result disabled is true if the invitation has badges but none of
+// them is enabled.
 func OfInvitation(v *vault.Vault, id vault.InvitationID) (enabled []Badge, disabled bool) {
 	keys := invitationBadgeKeys(v, id)
 	enabled = enabledBadges(v, keys)

@@ -12,30 +12,39 @@ import (
 	"pinfold/internal/vault/invitationstore"
 )
 
-// MaxNewBadges is the largest batch for CreateBadges.
+// MaxNewBadges is the largest number of badges that a caller may pass to [Create] in one batch.
 const MaxNewBadges = 200
 
-// NewBadge is a badge to store. It is blank if the invitation is zero.
+// NewBadge describes a badge for [Create] or [Check].
 type NewBadge struct {
-	ID         badge.ID
+	// ID is the badge's id, which the caller chooses. It must not be zero.
+	ID badge.ID
+	// Invitation is the invitation for which the badge is printed. It is zero for a blank badge, which any wearer can claim.
 	Invitation vault.InvitationID
 }
 
-// BadgeOutcome says what CreateBadges did with a badge.
+// BadgeOutcome is the result of [Create] or [Check] for one badge.
 type BadgeOutcome int
 
-// The outcomes. Their numbers are those of the gateway's API.
+// The outcomes of [Create] and [Check]. The numbers match those of the gateway's API.
 const (
+	// BadgeCreated means that Create stored the badge, or linked it to the given invitation after a restore lost its previous one.
 	BadgeCreated BadgeOutcome = iota + 1
+	// BadgeUnchanged means that the badge already exists as requested.
 	BadgeUnchanged
-	BadgeTaken // it has another owner
-	BadgeDead  // it was disabled, its invitation was revoked or its owner was erased
+	// BadgeTaken means that the badge already exists with another owner or invitation than the requested one.
+	BadgeTaken
+	// BadgeDead means that the badge is permanently unusable, because it was disabled, its invitation was revoked or its owner was erased.
+	BadgeDead
+	// BadgeNoInvitation means that the badge's invitation does not exist, so nothing was stored.
 	BadgeNoInvitation
-	BadgeMissing // only from CheckBadges
+	// BadgeMissing means that the badge is not stored as requested, and that Create would store it. Only Check returns this outcome.
+	BadgeMissing
 )
 
-// Create stores the badges that do not exist yet. Their ids must be distinct and nonzero. It is idempotent, and may fail with
-// ErrRetry. Like Invite, it writes what is missing until a round finds nothing to write.
+// Create stores the badges of the batch that do not exist yet, and returns one outcome for each badge, in order. The ids must be distinct
+// and nonzero. Create repeatedly compares the batch with the vault and writes the missing badges, until none is missing. It is idempotent,
+// and may fail with [vault.ErrRetry].
 func Create(ctx context.Context, v *vault.Vault, batch []NewBadge, at fact.UnixMilli) ([]BadgeOutcome, error) {
 	if err := v.CatchUp(ctx); err != nil {
 		return nil, err
@@ -71,7 +80,8 @@ func Create(ctx context.Context, v *vault.Vault, batch []NewBadge, at fact.UnixM
 	return nil, fmt.Errorf("%w: badges: too many write conflicts", vault.ErrRetry)
 }
 
-// Check is like CreateBadges, but stores nothing. It reports BadgeMissing instead of BadgeCreated.
+// Check returns the outcomes that [Create] would return for the batch, but stores nothing. It reports [BadgeMissing] instead of
+// [BadgeCreated]. It may fail with [vault.ErrRetry].
 func Check(ctx context.Context, v *vault.Vault, batch []NewBadge, at fact.UnixMilli) ([]BadgeOutcome, error) {
 	if err := v.CatchUp(ctx); err != nil {
 		return nil, err
@@ -143,14 +153,18 @@ func lostInvitation(v *vault.Vault, id vault.InvitationID) bool {
 	return id != vault.InvitationID{} && v.Get(codestore.InvitationKey(id)).Revision == 0
 }
 
-// Holder is an invitation with the results of InvitationBadges.
+// Holder is an invitation together with its badges.
 type Holder struct {
+	// Invitation is the decrypted invitation.
 	invitationstore.Invitation
-	Badges   []Badge
+	// Badges lists the invitation's enabled badges, oldest first.
+	Badges []Badge
+	// Disabled is true if the invitation has badges but none of them is enabled.
 	Disabled bool
 }
 
-// Holders is [invitationstore.Page] with each invitation's badges.
+// Holders returns one page of invitations, each with its badges. The arguments, the other results and the errors are the same as for
+// [invitationstore.Page]. Call [vault.Vault.CatchUp] first.
 func Holders(v *vault.Vault, after vault.InvitationID, limit int) (page []Holder, more bool, total int, err error) {
 	invitations, more, total, err := invitationstore.Page(v, after, limit)
 	for _, i := range invitations {

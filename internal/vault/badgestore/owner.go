@@ -14,8 +14,11 @@ import (
 
 // The limits on one owner's badges. Concurrent calls can each pass the check, so an owner may exceed a limit by a few badges.
 const (
-	MaxBadges     = 5  // enabled badges
-	MaxBadgesEver = 50 // including disabled ones; the desk can exceed it
+	// MaxBadges is the largest number of enabled badges that one wearer or invitation may have.
+	MaxBadges = 5
+	// MaxBadgesEver is the number of badges, including disabled ones, at which a wearer can no longer create or claim another. The help
+	// desk can still issue more.
+	MaxBadgesEver = 50
 )
 
 // ErrTooManyBadges means that the owner has reached MaxBadges or MaxBadgesEver.
@@ -38,10 +41,11 @@ func checkOwnBadgeLimit(v *vault.Vault, w fact.WearerID) error {
 	return checkBadgeLimit(v, keys)
 }
 
-// Claim makes a blank badge the wearer's. It is idempotent, and the bucket's order decides between two claims. When it returns nil,
-// the claim is in the withdrawals list.
+// Claim makes the wearer the owner of a blank badge. It is idempotent. If two wearers claim a badge concurrently, the first write wins. A
+// successful claim of a blank badge is in the withdrawals list when Claim returns.
 //
-// It fails with the errors of FindBadge, with ErrOther if the badge has another owner, or with ErrTooManyBadges.
+// Claim fails with [vault.ErrNone] if the id is unknown, and with [vault.ErrEnded] if the badge was disabled or removed or the wearer was
+// erased. It fails with [vault.ErrOther] if the badge belongs to someone else, with [ErrTooManyBadges], or with [vault.ErrRetry].
 func Claim(ctx context.Context, v *vault.Vault, id badge.ID, w fact.WearerID, at fact.UnixMilli) error {
 	found, err := Find(ctx, v, id)
 	switch {
@@ -69,7 +73,8 @@ func Claim(ctx context.Context, v *vault.Vault, id badge.ID, w fact.WearerID, at
 	return v.WithdrawOnce(id, assignment(v, Badge{ID: id, Wearer: w}, at))
 }
 
-// CreateOwn gives the wearer a new badge. It fails with ErrTooManyBadges, with ErrEnded if the wearer was erased, or with ErrRetry.
+// CreateOwn creates and returns a badge with a new id for the wearer, at the wearer's own request. It fails with [ErrTooManyBadges], with
+// [vault.ErrEnded] if the wearer was erased, or with [vault.ErrRetry].
 func CreateOwn(ctx context.Context, v *vault.Vault, w fact.WearerID, at fact.UnixMilli) (Badge, error) {
 	if err := v.CatchUp(ctx); err != nil {
 		return Badge{}, err
@@ -80,8 +85,12 @@ func CreateOwn(ctx context.Context, v *vault.Vault, w fact.WearerID, at fact.Uni
 	return createBadge(ctx, v, newBadge(badge.NewID(), vault.InvitationID{}, w, at))
 }
 
-// Issue creates a badge for an invitation or a wearer, or a blank badge if both are zero. It fails with ErrTooManyBadges, with
-// ErrNone if the invitation is unknown, with ErrEnded if it was removed or the wearer was erased, with ErrCancelled, or with ErrRetry.
+// Issue creates and returns a badge with a new id, at the help desk's request. The badge belongs to the given invitation or to the given
+// wearer, and at most one of them may be nonzero. If both are zero, the badge is blank.
+//
+// Issue fails with [ErrTooManyBadges] if the owner has [MaxBadges] enabled badges, with [vault.ErrNone] if the invitation is unknown, and
+// with [codestore.ErrCancelled] if it is cancelled. It fails with [vault.ErrEnded] if the invitation was removed or the wearer was erased,
+// or with [vault.ErrRetry].
 func Issue(ctx context.Context, v *vault.Vault, invitation vault.InvitationID, w fact.WearerID, at fact.UnixMilli) (Badge, error) {
 	if invitation != (vault.InvitationID{}) && w != (fact.WearerID{}) {
 		return Badge{}, errors.New("vault: badge: want an invitation or a wearer, not both")
@@ -131,8 +140,8 @@ func createBadge(ctx context.Context, v *vault.Vault, b storedBadge) (Badge, err
 	return Find(ctx, v, b.ID)
 }
 
-// Disable permanently disables one of the owner's badges, or any badge if the owner is zero. It is idempotent. It fails with ErrNone,
-// with ErrOther if the badge is not the owner's, or with ErrRetry.
+// Disable permanently disables a badge. If owner is not zero, the badge must belong to that wearer. Disable is idempotent. It fails with
+// [vault.ErrNone] if the id is unknown, with [vault.ErrOther] if the badge does not belong to owner, or with [vault.ErrRetry].
 func Disable(ctx context.Context, v *vault.Vault, id badge.ID, owner fact.WearerID, at fact.UnixMilli) error {
 	mismatch := func(b storedBadge) bool { return owner != fact.WearerID{} && b.Wearer != owner }
 	b, err := findBadge(ctx, v, id)
@@ -146,7 +155,9 @@ func Disable(ctx context.Context, v *vault.Vault, id badge.ID, owner fact.Wearer
 	case mismatch(b):
 		err = fmt.Errorf("vault: badge: %w", vault.ErrOther)
 	case !b.disabled:
-		err = v.Withdraw(vault.Withdrawal{At: at, Epoch: v.Epoch, Kind: vault.BadgeDisabled, Badge: vault.ListedBadge(id), Invitation: b.Invitation})
+		err = v.Withdraw(vault.Withdrawal{
+			At: at, Epoch: v.Epoch, Kind: vault.BadgeDisabled, Badge: vault.ListedBadge(id), Invitation: b.Invitation,
+		})
 		if err == nil {
 			err = changeBadge(ctx, v, id, func(b *storedBadge) (bool, error) { b.disabled = true; return true, nil })
 		}
@@ -157,7 +168,8 @@ func Disable(ctx context.Context, v *vault.Vault, id badge.ID, owner fact.Wearer
 	return err
 }
 
-// HandOver gives the enabled badges of an invitation to the wearer who joined with it, so that they outlive the invitation.
+// HandOver transfers the enabled badges of an invitation to the wearer who claimed it, so that they keep working after the invitation is
+// revoked. It does nothing if nobody has claimed the invitation. It may fail with [vault.ErrRetry].
 func HandOver(ctx context.Context, v *vault.Vault, i codestore.Claim, at fact.UnixMilli) error {
 	if i.Wearer == (fact.WearerID{}) {
 		return nil

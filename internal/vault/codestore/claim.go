@@ -29,13 +29,15 @@ type Claim struct {
 	Made fact.UnixMilli
 	// CodeKey is the key of the current join code.
 	CodeKey string
-	// Wearer has claimed the invitation, or is zero. The claim precedes the pairing, so the log may not know the wearer.
+	// Wearer is the wearer who claimed the invitation, or zero if nobody has. The claim is written before the wearer's pin is paired, so
+	// the log may not know the wearer.
 	Wearer fact.WearerID
-	// Claimed is when the wearer last tried to join.
+	// Claimed is when the wearer last tried to join with the invitation, or 0 if it is unclaimed.
 	Claimed fact.UnixMilli
 }
 
-// DecodeClaim parses an invitation's record without decrypting it. It also returns the record, for [Claim.StoreIn].
+// DecodeClaim parses the unencrypted part of an invitation's record. It also returns the whole protobuf message, which the caller can
+// update with [Claim.StoreIn].
 func DecodeClaim(key string, value []byte) (c Claim, r *vaultv1.Card, err error) {
 	if r, err = vault.DecodeEncrypted(value); err != nil {
 		return c, nil, err
@@ -50,14 +52,14 @@ func DecodeClaim(key string, value []byte) (c Claim, r *vaultv1.Card, err error)
 	return c, r, err
 }
 
-// ClaimOf returns the claim of an invitation. It fails if the invitation is missing, removed or corrupt.
+// ClaimOf returns the unencrypted part of an invitation from the view. It fails if the invitation is missing, removed or corrupt.
 func ClaimOf(view vault.View, id vault.InvitationID) (Claim, error) {
 	key := InvitationKey(id)
 	c, _, err := DecodeClaim(key, view.Get(key).Value)
 	return c, err
 }
 
-// StoreIn copies the claim to an invitation's record.
+// StoreIn copies c into the unencrypted fields of the invitation's message r. It does not write to the vault.
 func (c Claim) StoreIn(r *vaultv1.Card) {
 	if !r.HasInvitation() {
 		r.SetInvitation(&vaultv1.Invitation{})
@@ -72,8 +74,8 @@ func (c Claim) StoreIn(r *vaultv1.Card) {
 	}
 }
 
-// UpdateClaim changes the claim of an invitation, and returns once this gateway shows the change. It may call update several times. It
-// fails with the errors of update and of [vault.Vault.Update].
+// UpdateClaim applies update to the unencrypted part of an invitation, stores the result, and returns once this gateway's reads include it.
+// After a write conflict it calls update again. It fails with the errors of update and of [vault.Vault.Update].
 func UpdateClaim(ctx context.Context, v *vault.Vault, id vault.InvitationID, update func(*Claim) error) error {
 	key := InvitationKey(id)
 	revision, err := v.Update(ctx, key, func(value []byte) ([]byte, error) {

@@ -25,61 +25,87 @@ var (
 	ErrNoCode = errors.New("invalid code: want 16 characters from a-z and 2-7")
 	// ErrExpired means that a code expired before it was spent.
 	ErrExpired = errors.New("expired")
-	// ErrCancelled means that an import has cancelled the invitation.
+	// ErrCancelled means that an import of the attendee list has cancelled the invitation, so its join code cannot be spent.
 	ErrCancelled = errors.New("the invitation is cancelled")
 )
 
-// CodeKind is what a one-time code is good for.
+// CodeKind is the purpose of a one-time code.
 type CodeKind int32
 
-// The kinds of codes. Their numbers are those of the records.
+// The kinds of one-time codes. The numbers are stored in the records and must not change.
 const (
-	CodePair  CodeKind = 1 // pairs a new pin with the wearer
-	CodeGuest CodeKind = 2 // registers one software pin
-	// A wearer issues these two. Each registers a phone pin and pairs it with that wearer.
-	CodeDevice   CodeKind = 3
+	// CodePair is a desk code or a move code. It pairs a new pin with an existing wearer.
+	CodePair CodeKind = 1
+	// CodeGuest is a join code. It registers one software pin for a new wearer.
+	CodeGuest CodeKind = 2
+	// CodeDevice is a device code, which a wearer issues. It registers a phone pin and pairs it with that wearer.
+	CodeDevice CodeKind = 3
+	// CodeRecovery is a long-lived recovery code, which a wearer issues. It registers a phone pin and pairs it with that wearer.
 	CodeRecovery CodeKind = 4
 )
 
 // ByWearer reports whether a wearer issues this kind of code. An operator issues the others.
 func (k CodeKind) ByWearer() bool { return k == CodeDevice || k == CodeRecovery }
 
-// Code is a one-time code that an operator or a wearer gives out. Its text is known to nobody but who got it.
+// Code is the stored state of a one-time code that an operator or a wearer issued. It does not include the code's text, which only the
+// recipient has.
 type Code struct {
-	Kind       CodeKind
-	Wearer     fact.WearerID // zero for CodeGuest
-	Operator   string        // the desk that gave it out
-	Token      DeskToken
+	// Kind is the purpose of the code.
+	Kind CodeKind
+	// Wearer is the wearer whose account the code gives access to. It is zero for a join code.
+	Wearer fact.WearerID
+	// Operator is the name of the desk that issued the code. It is empty if a wearer issued the code.
+	Operator string
+	// Token identifies the operator token that issued the code, if an operator did.
+	Token DeskToken
+	// Made is when the code was issued, and Ends is when it expires unless it has been spent.
 	Made, Ends fact.UnixMilli
-	Use        Use            // what used it up, zero = nothing
-	Spender    fact.PinID     // the pin that spent it; zero if an earlier release recorded the use
-	Issuer     fact.PinID     // the pin that issued it, if the wearer did; retiring that pin voids the code
-	Session    fact.SessionID // the session that issued a CodeDevice
-	Revoked    bool
+	// Use identifies the request that spent the code. It is zero if the code is unused.
+	Use Use
+	// Spender is the pin that spent the code. It is zero if the code is unused, or if an earlier release recorded the use.
+	Spender fact.PinID
+	// Issuer is the pin with which a wearer issued a device code or a recovery code. Retiring that pin invalidates the code.
+	Issuer fact.PinID
+	// Session is the session that issued a device code. It is zero for other codes.
+	Session fact.SessionID
+	// Revoked is true if the code was permanently revoked.
+	Revoked bool
 
-	Invited    bool               // a CodeGuest that was issued with an invitation
-	Invitation vault.InvitationID // that invitation; zero if a restore has lost it
-	Single     bool               // it was reissued or is a walk-in's, and not imported from a list
-	Joined     fact.WearerID      // the wearer that an invitation's code created
-	Latest     [16]byte           // the hash of the lost invitation's last known code
-	Cancelled  bool               // an import has cancelled the invitation
+	// Invited is true for a join code that was issued as part of an invitation.
+	Invited bool
+	// Invitation is the invitation to which a join code belongs. It is zero if there is none, or if a restore has lost the invitation.
+	Invitation vault.InvitationID
+	// Single is true if a desk issued the invitation's code for one person, as a reissue or for a walk-in attendee. It is false for a code
+	// that was imported from an attendee list.
+	Single bool
+	// Joined is the wearer who was created with an invitation's join code. It is zero until the code is spent.
+	Joined fact.WearerID
+	// Latest is set only if a restore has lost the code's invitation. It is the hash of that invitation's last known join code.
+	Latest [16]byte
+	// Cancelled is true if the code is unused and an import of the attendee list has cancelled its invitation.
+	Cancelled bool
 
-	Movable bool // an invitation's code that can move its new account
-	Move    Move // zero except in a move code
+	// Movable is true if the attendee can also use the invitation's join code to move their new account to another browser.
+	Movable bool
+	// Move is the state of a move code. It is zero for all other codes.
+	Move Move
 }
 
-// Use names what uses a code up, such as the session that is to be opened or the pin that is to be registered. Whoever
-// brings a code again for the same is answered the same.
+// Use identifies the request that spends a one-time code, for example by the session to open or the pin to register. Spending a code again
+// with the same Use gives the same result, so a client can retry.
 type Use [16]byte
 
-// Spender is who spends a code.
+// Spender describes the request and the pin that spend a one-time code.
 type Spender struct {
+	// Use identifies the request, so that a retry can spend the same code again. It must not be zero.
 	Use Use
-	Pin fact.PinID // that the code registers or pairs
+	// Pin is the pin that the code registers or pairs. It must not be zero.
+	Pin fact.PinID
 
-	// A join code that creates a wearer also needs these. A restore repeats the pairing from them.
+	// Wearer is the new wearer if a join code creates one, and is zero otherwise.
 	Wearer fact.WearerID
-	Join   vault.Join
+	// Join is the pin's signed proof if a join code creates a wearer. A restore repeats the pairing from Wearer and Join.
+	Join vault.Join
 }
 
 // codeTag keeps the hash of a code apart from every other hash of this system.
@@ -90,7 +116,8 @@ var (
 	codePattern = regexp.MustCompile(`^[a-z2-7]{16}$`)
 )
 
-// Key names the record of the code, which cannot be guessed from it: a code has 80 random bits.
+// Key returns the key of the record for the code with the given text, or [ErrNoCode] if the text is malformed. The key contains only a hash
+// of the text. A code has 80 random bits, so nobody can guess it from the key.
 func Key(text string) (string, error) {
 	if !codePattern.MatchString(text) {
 		return "", fmt.Errorf("vault: code: %w", ErrNoCode)
@@ -99,7 +126,8 @@ func Key(text string) (string, error) {
 	return Prefix + vault.Hex([16]byte(sum[:16])), nil
 }
 
-// Create makes a new code, and returns its text, which is not kept. ErrRetry: it may have been made, and nobody has it.
+// Create stores c under a new random code and returns the code's text. The vault does not store the text. After [vault.ErrRetry] the record
+// may have been stored, but nobody knows its text. In all other respects Create behaves like [Store].
 func Create(ctx context.Context, v *vault.Vault, c Code) (text string, err error) {
 	var random [10]byte
 	rand.Read(random[:])
@@ -110,11 +138,13 @@ func Create(ctx context.Context, v *vault.Vault, c Code) (text string, err error
 	return text, nil
 }
 
-// Store stores a code whose text the caller chose. It is idempotent for the same issuing pin or moving wearer, and fails
-// with ErrOther if another code has that text.
+// Store stores c as an unused code with the text that the caller chose. It fails with [vault.ErrOther] if a code with that text exists,
+// unless the call is a retry. A retry stores an unrevoked device or recovery code again from the same pin, or a move code again for the
+// same wearer. Store also fails with [ErrNoCode] if the text is malformed, with [vault.ErrEnded] if the wearer was erased, or with
+// [vault.ErrRetry].
 //
-// A recovery code revokes the wearer's earlier recovery codes, except one that was spent by keep: that redemption may have to be
-// repeated. Of two concurrent calls, the later write wins.
+// Storing a recovery code revokes the wearer's earlier recovery codes. An earlier code whose Use equals a nonzero keep stays valid, because
+// the request that spent it may have to be repeated. If two recovery codes are stored concurrently, the later write wins.
 func Store(ctx context.Context, v *vault.Vault, text string, c Code, keep Use) error {
 	c.Use, c.Revoked = Use{}, false
 	record := c.Message()
@@ -145,7 +175,7 @@ func Store(ctx context.Context, v *vault.Vault, text string, c Code, keep Use) e
 	if err != nil || !c.Kind.ByWearer() {
 		return err
 	}
-	if err := v.Await(ctx, revision); err != nil || c.Kind != CodeRecovery { // so that Codes includes it
+	if err := v.Await(ctx, revision); err != nil || c.Kind != CodeRecovery { // so that Of includes it
 		return err
 	}
 	return Revoke(ctx, v, c.Wearer, c.Made, func(old Code, at uint64) bool {
@@ -161,9 +191,12 @@ func (c Code) repeats(stored Code) bool {
 	return c.Kind.ByWearer() && stored.Kind == c.Kind && stored.Issuer == c.Issuer
 }
 
-// RevokeAll revokes every code that the wearer has issued, and every desk code for them that another than keep has spent. A
-// spent code never expires for its use, so an abandoned redemption could otherwise resume at any time. Codes that keep's pin has
-// issued stay valid: they exist if it repeats its recovery after a restore.
+// RevokeAll revokes a wearer's codes when their account is recovered. The argument keep identifies the request and the pin that perform the
+// recovery. RevokeAll may fail with [vault.ErrRetry].
+//
+// It revokes the wearer's device and recovery codes, except those that keep.Pin issued. Such codes exist if that pin repeats its recovery
+// after a restore. It also revokes the wearer's desk and move codes that a request other than keep.Use has spent. A spent code never
+// expires for the request that spent it, so an abandoned recovery could otherwise resume at any time.
 func RevokeAll(ctx context.Context, v *vault.Vault, wearer fact.WearerID, keep Spender, at fact.UnixMilli) error {
 	if err := v.Sync(ctx); err != nil { // catches up with codes issued at other gateways
 		return err
@@ -176,8 +209,12 @@ func RevokeAll(ctx context.Context, v *vault.Vault, wearer fact.WearerID, keep S
 	})
 }
 
-// Revoke adds the wearer's matching codes to the withdrawals list, and then revokes them.
-func Revoke(ctx context.Context, v *vault.Vault, wearer fact.WearerID, at fact.UnixMilli, matches func(c Code, revision uint64) bool) error {
+// Revoke revokes each of the wearer's codes for which matches returns true. The function matches receives the code and the revision of its
+// record. Revoke first appends the revocations to the withdrawals list. It covers only the codes that this gateway has seen, and may fail
+// with [vault.ErrRetry].
+func Revoke(
+	ctx context.Context, v *vault.Vault, wearer fact.WearerID, at fact.UnixMilli, matches func(c Code, revision uint64) bool,
+) error {
 	var revoked []vault.Withdrawal
 	for key, e := range v.Of(wearer, Prefix) {
 		if c, _, err := Decode(e.Value); err == nil && !c.Revoked && matches(c, e.Revision) {
@@ -234,8 +271,9 @@ func Knows(v *vault.Vault, text string) bool {
 	return err == nil && v.Get(key).Revision != 0
 }
 
-// Find returns a code without spending it, even if it is spent or expired. It fails with ErrNoCode if the text is malformed,
-// ErrNone if no such code exists, ErrEnded if the code is void, or ErrRetry.
+// Find returns the code with the given text without spending it, even if it is spent or expired. It fails with [ErrNoCode] if the text is
+// malformed, and with [vault.ErrNone] if no such code exists. It fails with [vault.ErrEnded] if the code was removed, if [Void] reports it
+// as invalid, or if its invitation was removed or has another code now. It may also fail with [vault.ErrRetry].
 func Find(ctx context.Context, v *vault.Vault, text string) (Code, error) {
 	key, err := Key(text)
 	if err != nil {
@@ -267,7 +305,8 @@ func Find(ctx context.Context, v *vault.Vault, text string) (Code, error) {
 	return c, err
 }
 
-// Void reports whether the code was revoked, its wearer erased, its issuing pin retired or its issuing token denied.
+// Void reports whether the code is invalid because it was revoked, its wearer was erased, the pin that issued it was retired, or the
+// operator token that issued it was revoked (see [Denied]). It does not check the expiry time.
 func Void(v *vault.Vault, c Code) bool {
 	if c.Kind.ByWearer() {
 		if _, retired := v.Roster.Retired(c.Issuer); retired {
@@ -277,10 +316,13 @@ func Void(v *vault.Vault, c Code) bool {
 	return c.Revoked || Denied(v, c) || c.Wearer != fact.WearerID{} && v.Roster.Erased(c.Wearer)
 }
 
-// Move is the state of a move code: a CodePair with which an invitation moves a new account to another browser.
+// Move is the state of a move code. A move code has the kind [CodePair], and lets the holder of an invitation move their new account to
+// another browser.
 type Move struct {
-	Epoch    uint32         // in which the code was created
-	Finished fact.UnixMilli // when FinishMove completed; 0 until then
+	// Epoch is the log's epoch at the time when the move code was created.
+	Epoch uint32
+	// Finished is when accountmove.Finish completed the move. It is 0 until then.
+	Finished fact.UnixMilli
 }
 
 // IsMove reports whether the code is a move code.

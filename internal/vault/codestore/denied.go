@@ -19,16 +19,19 @@ import (
 
 // DeskToken identifies the operator token that issued a code. It is zero if an earlier release stored the code.
 type DeskToken struct {
-	ID     access.TokenID
+	// ID is the id of the operator token.
+	ID access.TokenID
+	// Issued is when the operator token was issued.
 	Issued fact.UnixMilli
 }
 
-// TokenOf returns the operator's DeskToken.
+// TokenOf returns the id and the issue time of the operator's token, for storing in the codes that the operator issues.
 func TokenOf(o *access.Operator) DeskToken {
 	return DeskToken{ID: o.ID, Issued: fact.UnixMilli(o.Issued.UnixMilli())}
 }
 
-// IssuedBy returns the code's issuer as the deny list sees it. It is zero if a wearer issued the code.
+// IssuedBy returns the operator and token that issued the code, in the form that [access.Denials.Check] compares with the revoked tokens.
+// It returns zero if a wearer issued the code.
 func (c Code) IssuedBy() access.Issuer {
 	switch {
 	case c.Kind.ByWearer():
@@ -52,7 +55,7 @@ func imported(view vault.View, c Code) bool {
 	return err != nil || c.Made <= i.Made
 }
 
-// Denials returns the current deny list, which is empty if the vault has none.
+// Denials returns the current list of revoked operator tokens. It is empty if the vault was opened without a [vault.DenyList].
 func Denials(v *vault.Vault) access.Denials {
 	if v.DenyList == nil {
 		return nil
@@ -60,7 +63,8 @@ func Denials(v *vault.Vault) access.Denials {
 	return v.DenyList.Denials()
 }
 
-// Denied reports whether the code is void because its issuer is on the deny list.
+// Denied reports whether the code is invalid because the operator token that issued it was revoked. The code of an imported invitation is
+// invalid only if the token's revocation explicitly includes imports.
 func Denied(v *vault.Vault, c Code) bool {
 	denied, imports := Denials(v).Check(c.IssuedBy())
 	if !denied || imports {
@@ -79,7 +83,9 @@ func revocable(view vault.View, c Code, list access.Denials) bool {
 	return c.Use == Use{} || c.Kind == CodePair && !c.IsMove()
 }
 
-// RevokeDenied revokes the codes that the deny list permanently voids. It is idempotent, and may fail with ErrRetry.
+// RevokeDenied permanently revokes the codes that revoked operator tokens have issued, and returns their number. It covers unused codes
+// that have not expired, and spent desk codes. It never revokes the codes of imported invitations. It is idempotent, and may fail with
+// [vault.ErrRetry].
 func RevokeDenied(ctx context.Context, v *vault.Vault, at fact.UnixMilli) (revoked int, err error) {
 	list := Denials(v)
 	if len(list) == 0 {
@@ -121,14 +127,18 @@ func revokeDeniedIn(v *vault.Vault, view vault.View, records []vault.Record) {
 	}
 }
 
-// DeskCode is a code that an operator issued.
+// DeskCode is a join code or a desk code that an operator issued, with the state of its invitation.
 type DeskCode struct {
+	// Code is the stored state of the code.
 	Code
+	// Imported is true if the code belongs to an invitation that was imported from an attendee list.
 	Imported bool
-	Obsolete bool // its invitation was removed, or has another code now
+	// Obsolete is true if the code's invitation was removed or has another join code now.
+	Obsolete bool
 }
 
-// EachDeskCode passes every code that an operator issued to visit, in no particular order. Call CatchUp first.
+// EachDeskCode calls visit for every join code and desk code that an operator issued, in no particular order. Call [vault.Vault.CatchUp]
+// first.
 func EachDeskCode(v *vault.Vault, visit func(DeskCode)) {
 	eachCode(v, func(key string, _ []byte, c Code) {
 		if c.Kind.ByWearer() || c.IsMove() {

@@ -83,14 +83,15 @@ func (x *index) Remove(key string, value []byte) {
 
 func (x *index) Summary() any { return x.spent }
 
-// Cancelled maps the key of each cancelled join code to its invitation, which may have another code by now. The caller must not modify
-// the map, or use it for longer than the view.
+// Cancelled returns a map from the key of each cancelled join code to its invitation. That invitation may have another code by now. The
+// caller must not modify the map, or use it after the view has become invalid.
 func Cancelled(view vault.View) map[string]vault.InvitationID {
 	return vault.IndexOf[*index](view, Prefix).cancelled
 }
 
-// Recognised maps each hash that [AddRecognition] has stored to the invitations of the codes that have it, once for each code. The caller
-// must not modify the map, or use it for longer than the view.
+// Recognised returns the index with which an import finds an attendee's existing invitation. It maps each hash that [AddRecognition] has
+// stored in a join code to that code's invitation. An invitation appears once for each of its codes that has the hash. The caller must not
+// modify the map, or use it after the view has become invalid.
 func Recognised(view vault.View) map[uint64][]vault.InvitationID {
 	return vault.IndexOf[*index](view, Prefix).recognised
 }

@@ -10,6 +10,8 @@ import (
 	vaultv1 "pinfold/proto/pinfold/vault/v1"
 )
 
+// Message returns the protobuf record for storing c as a new code. It omits the fields that only later updates set: Use, Spender, Revoked,
+// Joined, Latest, Cancelled and Move.Finished.
 func (c Code) Message() *vaultv1.Code {
 	b := vaultv1.Code_builder{
 		Kind: vaultv1.CodeKind(c.Kind), Operator: c.Operator, Made: int64(c.Made), Ends: int64(c.Ends), Invited: c.Invited,
@@ -36,13 +38,16 @@ func (c Code) Message() *vaultv1.Code {
 	return b.Build()
 }
 
+// Decode parses and validates a code's record. It also returns the protobuf message, so that an update can preserve the fields that [Code]
+// lacks.
 func Decode(value []byte) (Code, *vaultv1.Code, error) {
 	r, err := vault.DecodeCode(value)
 	if err != nil {
 		return Code{}, r, err
 	}
 	c := Code{
-		Kind: CodeKind(r.GetKind()), Operator: strings.Clone(r.GetOperator()), Made: fact.UnixMilli(r.GetMade()), Ends: fact.UnixMilli(r.GetEnds()),
+		Kind: CodeKind(r.GetKind()), Operator: strings.Clone(r.GetOperator()),
+		Made: fact.UnixMilli(r.GetMade()), Ends: fact.UnixMilli(r.GetEnds()),
 		Revoked: r.GetRevoked(), Invited: r.GetInvited() && !r.HasMove(), Movable: r.GetMovable(),
 		Single: r.GetSingle(), Token: DeskToken{Issued: fact.UnixMilli(r.GetTokenIssued())},
 		Move: Move{Epoch: r.GetMove().GetEpoch(), Finished: fact.UnixMilli(r.GetMove().GetFinished())},
@@ -60,7 +65,8 @@ func Decode(value []byte) (Code, *vaultv1.Code, error) {
 	return c, r, nil
 }
 
-// Hash returns the hash in the valid key of a code.
+// Hash returns the 16-byte hash of a code's text, which it extracts from the key of the code's record. It returns 16 zero bytes if the key
+// is malformed.
 func Hash(key string) []byte {
 	hash := make([]byte, 16)
 	_ = vault.ParseKey(hash, key, Prefix)
@@ -70,7 +76,8 @@ func Hash(key string) []byte {
 // maxRecognition limits the hashes in one code, so that the record fits in a line of the withdrawals list.
 const maxRecognition = 16
 
-// AddRecognition adds hashes to a code, and drops the oldest ones beyond the limit. It reports whether any was new.
+// AddRecognition adds keyed hashes of an attendee's identity or details to a join code's message, so that a later import can recognise the
+// attendee's invitation. The message keeps only the 16 newest hashes. AddRecognition reports whether any of the hashes was new.
 func AddRecognition(code *vaultv1.Code, hashes []uint64) bool {
 	stored := code.GetRecognition()
 	if !slices.ContainsFunc(hashes, func(hash uint64) bool { return !slices.Contains(stored, hash) }) {

@@ -10,8 +10,9 @@ import (
 	vaultv1 "pinfold/proto/pinfold/vault/v1"
 )
 
-// Restored is what a backup and the withdrawals lists together know about one code.
+// Restored is the state of one code during a restore, merged from the backup and the withdrawals lists.
 type Restored struct {
+	// Code is the decoded state of the code.
 	Code
 	// Record is the record that the restore will write.
 	Record *vaultv1.Code
@@ -26,7 +27,8 @@ type Restored struct {
 	lost   bool // its redemption is missing from the backup's log
 }
 
-// Plan returns the codes that the restore will write, by key. A kind that is restored before the codes may change the result.
+// Plan returns the codes that the restore will write, by record key. Every call during one restore returns the same map. A kind that is
+// restored before the codes, such as invitations, may modify the map to change what is written.
 func Plan(r *vault.Restoring) (map[string]*Restored, error) {
 	return vault.Shared(r, Prefix, func(r *vault.Restoring) (map[string]*Restored, error) {
 		all, err := backedUpCodes(r)

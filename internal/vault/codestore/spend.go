@@ -12,11 +12,14 @@ import (
 	vaultv1 "pinfold/proto/pinfold/vault/v1"
 )
 
-// Spend uses the code up for one use, which may be done then, and returns it. The order of the bucket decides between
-// two uses. When it returns nil, the use is in the withdrawals list.
+// Spend marks the code with the given text as spent by the request by.Use, and returns the code. The caller may then register or pair the
+// pin. Spending an invitation's join code also claims the invitation. If two requests race, the first write wins. When Spend succeeds, the
+// use is in the withdrawals list.
 //
-// ErrOther: it was used for something else, or is of another kind. ErrExpired. ErrEnded: it is void. ErrNotThere:
-// nobody knows of it, or not yet. ErrRetry: it may have been used up, and the same use goes on.
+// Spend fails with [ErrNoCode] if the text is malformed, with [ErrExpired], or with [ErrCancelled]. It fails with [vault.ErrOther] if
+// another request spent the code, if the code has another kind, or if an invitation's code is spent without by.Wearer. It fails with
+// [vault.ErrEnded] if [Void] reports the code as invalid or its invitation no longer names it, and with [vault.ErrNotThere] if the code is
+// unknown so far. After [vault.ErrRetry] the code may have been spent, and a retry with the same by.Use continues.
 func Spend(ctx context.Context, v *vault.Vault, text string, kind CodeKind, by Spender, at fact.UnixMilli) (Code, error) {
 	use := by.Use
 	if use == (Use{}) || by.Pin == (fact.PinID{}) {
@@ -91,6 +94,6 @@ func listSpend(v *vault.Vault, key string, record []byte, by Spender, at fact.Un
 	})
 }
 
-// SpentInvitationCodes returns how many phone pins were created by invitations, including ones that were later removed. It takes no
-// lock, so it is safe to call while reading the roster's view.
+// SpentInvitationCodes returns how many join codes of invitations have been spent. Each of them created one phone pin, and the count
+// includes pins that were later removed. It takes no lock, so it is safe to call while reading the roster's view.
 func SpentInvitationCodes(v *vault.Vault) int { return v.Summary(Prefix).(int) }

@@ -35,20 +35,28 @@ var Kind = &vault.Kind{
 	},
 }
 
-// MaxComplaints limits one wearer's open complaints. Concurrent writes can each pass the check.
+// MaxComplaints is the largest number of open complaints that one wearer may have filed. Concurrent calls can each pass the check, so a
+// wearer may slightly exceed it.
 const MaxComplaints = 20
 
 // ErrTooManyComplaints means that the reporter has MaxComplaints open complaints.
-var ErrTooManyComplaints = fmt.Errorf("you have %d open reports: wait until the help desk has handled one, or go to the desk", MaxComplaints)
+var ErrTooManyComplaints = fmt.Errorf(
+	"you have %d open reports: wait until the help desk has handled one, or go to the desk", MaxComplaints,
+)
 
+// Key returns the key of the complaint's record.
 func Key(id vault.ComplaintID) string { return Prefix + vault.Hex(id) }
 
 // Complaint is one wearer's open complaint about another.
 type Complaint struct {
-	ID                vault.ComplaintID
-	Version           uint64 // one more each time that the reporter replaces it
+	// ID identifies the complaint. It is random.
+	ID vault.ComplaintID
+	// Version starts at 1 and increases each time that the reporter replaces the complaint.
+	Version uint64
+	// Reporter is the wearer who filed the complaint, and Subject is the wearer whom it is about.
 	Reporter, Subject fact.WearerID
-	Content           []byte
+	// Content is the decrypted body of the complaint, as the caller of [File] encoded it.
+	Content []byte
 }
 
 // owner returns the reporter as Wearer and the subject as Other.
@@ -59,12 +67,13 @@ func owner(_ string, value []byte) (o vault.Owner) {
 	return o
 }
 
-// All returns all open complaints, in no order. Call CatchUp first. It may fail with ErrRetry.
+// All returns all open complaints that can be decrypted, in no particular order. Call [vault.Vault.CatchUp] first. It may fail with
+// [vault.ErrRetry].
 func All(v *vault.Vault) ([]Complaint, error) {
 	return complaints(v, slices.Collect(maps.Keys(v.All(Prefix))), func(Complaint) bool { return true })
 }
 
-// Count returns the number of open complaints without decrypting them. Call Ready first.
+// Count returns the number of open complaints without decrypting them. Call [vault.Vault.Ready] first.
 func Count(v *vault.Vault) (n int) {
 	for key, e := range v.All(Prefix) {
 		if owner(key, e.Value) != (vault.Owner{}) && v.Decryptable(key, e.Value) {
@@ -74,7 +83,7 @@ func Count(v *vault.Vault) (n int) {
 	return n
 }
 
-// By returns the open complaints that a wearer filed, ordered by id. Call CatchUp first. It may fail with ErrRetry.
+// By returns the open complaints that a wearer filed, ordered by id. Call [vault.Vault.CatchUp] first. It may fail with [vault.ErrRetry].
 func By(v *vault.Vault, reporter fact.WearerID) ([]Complaint, error) {
 	return complaints(v, slices.Sorted(maps.Keys(v.Of(reporter, Prefix))), func(c Complaint) bool { return c.Reporter == reporter })
 }
@@ -101,9 +110,10 @@ func complaints(v *vault.Vault, keys []string, wanted func(Complaint) bool) (fou
 	return found, nil
 }
 
-// File stores a complaint, or replaces the reporter's open one about the same wearer. The function content receives the
-// content that it replaces, or nil. Call CatchUp first. It fails with ErrTooManyComplaints, with ErrEnded if either wearer was erased,
-// or with ErrRetry.
+// File stores the reporter's complaint about subject, and replaces their open complaint about the same wearer if there is one. It calls
+// content to get the body to store, and passes it the previous body, or nil for a new complaint. Call [vault.Vault.CatchUp] first.
+//
+// File fails with [ErrTooManyComplaints], with [vault.ErrEnded] if either wearer was erased, or with [vault.ErrRetry].
 func File(ctx context.Context, v *vault.Vault, reporter, subject fact.WearerID, content func(old []byte) []byte) error {
 	open, err := By(v, reporter)
 	if err != nil {
@@ -128,8 +138,8 @@ func File(ctx context.Context, v *vault.Vault, reporter, subject fact.WearerID, 
 	return write(Complaint{ID: id})
 }
 
-// Close removes a complaint permanently. It is idempotent. Call CatchUp first. It fails with ErrNone, with a *StaleError if
-// the reporter has replaced that version, or with ErrRetry.
+// Close permanently removes the given version of a complaint. It is idempotent. Call [vault.Vault.CatchUp] first. It fails with
+// [vault.ErrNone] if the id is unknown, with a [*vault.StaleError] if the complaint has another version, or with [vault.ErrRetry].
 func Close(ctx context.Context, v *vault.Vault, id vault.ComplaintID, version uint64, at fact.UnixMilli) error {
 	e := v.Get(Key(id))
 	switch r, _ := vault.DecodeEncrypted(e.Value); {

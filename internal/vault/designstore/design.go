@@ -41,7 +41,7 @@ var Kind = &vault.Kind{
 func Key(w fact.WearerID) string { return Prefix + vault.Hex(w) }
 
 // Get returns the wearer's design, or nil if they have none or were erased. It does no I/O. Call [vault.Vault.Ready] first. It may fail
-// with ErrRetry.
+// with [vault.ErrRetry].
 func Get(v *vault.Vault, w fact.WearerID) ([]byte, error) {
 	design, err := v.Decrypt(Key(w))
 	if errors.Is(err, vault.ErrEnded) {
@@ -50,8 +50,8 @@ func Get(v *vault.Vault, w fact.WearerID) ([]byte, error) {
 	return design.Content, err
 }
 
-// Set replaces the wearer's design, and returns once this gateway shows it. The last write wins. It fails with ErrEnded if the wearer was
-// erased, or with ErrRetry.
+// Set replaces the wearer's design, and returns once this gateway's reads include it. The content may be at most 1 KiB. The last write
+// wins. Set fails with [vault.ErrEnded] if the wearer was erased, or with [vault.ErrRetry].
 func Set(ctx context.Context, v *vault.Vault, w fact.WearerID, content []byte) error {
 	if len(content) > maxDesign {
 		return fmt.Errorf("vault: design: %d bytes: want at most %d", len(content), maxDesign)

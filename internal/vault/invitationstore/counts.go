@@ -12,8 +12,8 @@ import (
 	vaultv1 "pinfold/proto/pinfold/vault/v1"
 )
 
-// Counts returns how many invitations exist without being cancelled, and how many of them are claimed. After Clear it returns
-// the last counts.
+// Counts returns the number of invitations that are neither removed nor cancelled, and the number that wearers have claimed. After
+// [vault.Vault.Clear] has removed the invitations, it returns the counts from just before that. It may fail with [vault.ErrRetry].
 func Counts(v *vault.Vault) (invited, joined int, err error) {
 	if err := v.Ready(); err != nil {
 		return 0, 0, err

@@ -16,55 +16,78 @@ import (
 	vaultv1 "pinfold/proto/pinfold/vault/v1"
 )
 
-// MaxInvitations is the largest batch for Invite. With their codes, so many fit in one write.
+// MaxInvitations is the largest number of invitations that a caller may pass to [Invite]. That many invitations and their join codes fit in
+// one batch write.
 const MaxInvitations = 200
 
 // invitationCodeLife outlasts any event. The gateway refuses an invitation once the Games have closed.
 const invitationCodeLife = 3650 * 24 * time.Hour
 
-// NewInvitation is an invitation to store.
+// NewInvitation describes an invitation for [Invite] to store.
 type NewInvitation struct {
-	Identity string // the same attendee has the same identity in every import
-	Details  []byte
-	Traces   []string // see Recogniser.RemovedByTrace
-	Code     string   // may be empty in a dry run
-	Movable  bool     // the slip says that the code can move the new account
+	// Identity is a text that identifies the attendee, and must be the same for them in every import. The invitation's id is a keyed hash
+	// of it.
+	Identity string
+	// Details holds the attendee's encoded details, such as their name. They are stored encrypted.
+	Details []byte
+	// Traces are hashes of combinations of the attendee's details. They let a later import recognise the attendee after the invitation is
+	// removed. See [Recogniser.RemovedByTrace].
+	Traces []string
+	// Code is the text of the invitation's join code, which the caller chooses. It may be empty in a dry run.
+	Code string
+	// Movable lets the attendee also use the join code to move their new account to another browser. Set it only if the slip says so.
+	Movable bool
 }
 
-// InviteOutcome says what Invite did with an invitation.
+// InviteOutcome is what [Invite] did with one invitation.
 type InviteOutcome int
 
-// The outcomes. Only after InviteCreated and InviteUnchanged is the caller's code valid.
+// The outcomes of [Invite]. The join code that the caller passed is valid only after InviteCreated and InviteUnchanged.
 const (
+	// InviteCreated means that Invite stored the invitation, or would have stored it in a dry run.
 	InviteCreated InviteOutcome = iota + 1
+	// InviteUnchanged means that the invitation already exists with the same join code.
 	InviteUnchanged
+	// InviteOtherCode means that the invitation exists but the caller's join code is not valid for it, because the invitation has another
+	// code or the code was revoked.
 	InviteOtherCode
+	// InviteRemoved means that the invitation was revoked or its wearer was erased. It cannot be created again.
 	InviteRemoved
 )
 
-// InviteResult is the result for one invitation.
+// InviteResult is the result of [Invite] for one invitation.
 type InviteResult struct {
-	ID      vault.InvitationID
+	// ID identifies the invitation. It is zero if Outcome is InviteRemoved.
+	ID vault.InvitationID
+	// Outcome is what Invite did with the invitation.
 	Outcome InviteOutcome
 }
 
-// InviteOptions applies to a whole batch.
+// InviteOptions holds the settings for a whole batch of [Invite] or [Update].
 type InviteOptions struct {
+	// Operator is the name of the desk that issues the new join codes.
 	Operator string
-	Token    codestore.DeskToken
-	At       fact.UnixMilli
-	DryRun   bool
+	// Token identifies the operator token that issues the new join codes.
+	Token codestore.DeskToken
+	// At is the current time, which is recorded in new invitations, codes and withdrawals.
+	At fact.UnixMilli
+	// DryRun makes Invite return its results without storing anything. Update ignores it.
+	DryRun bool
 }
 
 func invitationCode(id vault.InvitationID, operator string, token codestore.DeskToken, at fact.UnixMilli) codestore.Code {
-	return codestore.Code{Kind: codestore.CodeGuest, Operator: operator, Token: token, Made: at, Ends: at.Add(invitationCodeLife), Invited: true, Invitation: id}
+	return codestore.Code{
+		Kind: codestore.CodeGuest, Operator: operator, Token: token, Made: at, Ends: at.Add(invitationCodeLife),
+		Invited: true, Invitation: id,
+	}
 }
 
-// Invite stores the invitations that do not exist yet. Their identities and codes must be distinct. It is idempotent. It fails with
-// ErrOther if a code already exists and is no invitation's, with ErrEnded after Clear, or with ErrRetry.
+// Invite stores the invitations of the batch that do not exist yet, with their join codes. It returns one result for each invitation, in
+// order. The identities and the codes must be distinct. Invite is idempotent. It fails with [vault.ErrOther] if a code already exists and
+// does not belong to an invitation, with [vault.ErrEnded] after [vault.Vault.Clear], or with [vault.ErrRetry].
 //
-// Each round compares the batch with the vault and writes what is missing, until a round finds nothing to write. The same loop
-// therefore resolves lost responses, concurrent imports and a key rotation during the write.
+// Invite works in rounds. Each round compares the batch with the vault and writes the missing records, until a round finds nothing to
+// write. The same loop therefore resolves lost responses, concurrent imports and a key rotation during the write.
 func Invite(ctx context.Context, v *vault.Vault, batch []NewInvitation, o InviteOptions) ([]InviteResult, error) {
 	if err := v.CatchUp(ctx); err != nil {
 		return nil, err

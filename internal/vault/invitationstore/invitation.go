@@ -13,11 +13,12 @@ import (
 
 // Invitation is a decrypted invitation.
 type Invitation struct {
+	// Claim is the unencrypted part of the invitation: its id, its current join code and the wearer who claimed it.
 	codestore.Claim
 	// Details holds the attendee's details. It is empty if the invitation is anonymous.
 	Details []byte
-	// Cancelled is true if an import has cancelled the invitation. It is stored in the current join code, so a new code reinstates the
-	// invitation.
+	// Cancelled is true if an import of the attendee list has cancelled the invitation. The flag is stored in the current join code's
+	// record, so issuing a new code reinstates the invitation.
 	Cancelled bool
 
 	revision uint64 // of the record
@@ -39,21 +40,24 @@ func decrypt(v *vault.Vault, key string) (Invitation, error) {
 	return i, err
 }
 
-// Get returns an invitation. Call CatchUp first. It fails with ErrNone, with ErrEnded if the invitation was removed, or with
-// ErrRetry.
+// Get returns the decrypted invitation with the given id. Call [vault.Vault.CatchUp] first. It fails with [vault.ErrNone] if the id is
+// unknown, with [vault.ErrEnded] if the invitation was removed, or with [vault.ErrRetry].
 func Get(v *vault.Vault, id vault.InvitationID) (Invitation, error) {
 	return decrypt(v, codestore.InvitationKey(id))
 }
 
-// Of returns the invitation that the wearer claimed. Call CatchUp first. Its errors are those of Invitation.
+// Of returns the decrypted invitation that the wearer claimed. Call [vault.Vault.CatchUp] first. It fails with [vault.ErrNone] if the
+// wearer has no invitation, with [vault.ErrEnded] if the invitation is being removed because the wearer was erased, or with
+// [vault.ErrRetry].
 func Of(v *vault.Vault, wearer fact.WearerID) (Invitation, error) {
 	var key string
 	v.Read(func(view vault.View) { key = KeyOf(view, wearer) })
 	return decrypt(v, key)
 }
 
-// Page returns up to limit invitations whose ids follow after, in order, and the total number of invitations. Both leave out cancelled
-// invitations. Call [vault.Vault.CatchUp] first. It may fail with ErrRetry.
+// Page returns up to limit invitations whose ids are greater than after, in ascending order. The result more is true if further invitations
+// may follow, and total is the number of all invitations. The page and the total leave out cancelled invitations. Call
+// [vault.Vault.CatchUp] first. Page may fail with [vault.ErrRetry].
 func Page(v *vault.Vault, after vault.InvitationID, limit int) (page []Invitation, more bool, total int, err error) {
 	keys := v.SortedKeys(Prefix)
 	v.Read(func(view vault.View) { total = invited(view) })
@@ -75,7 +79,8 @@ func Page(v *vault.Vault, after vault.InvitationID, limit int) (page []Invitatio
 	return page, false, total, nil
 }
 
-// Each decrypts every invitation and passes it to visit, in no particular order. Call CatchUp first.
+// Each decrypts every invitation, including cancelled ones, and passes it to visit in no particular order. It skips corrupt records. Call
+// [vault.Vault.CatchUp] first. It may fail with [vault.ErrRetry].
 func Each(v *vault.Vault, visit func(Invitation)) error {
 	for key := range v.All(Prefix) {
 		switch i, err := decrypt(v, key); {
@@ -88,9 +93,11 @@ func Each(v *vault.Vault, visit func(Invitation)) error {
 	return nil
 }
 
-// Reissue gives the invitation a new join code, voids the old one and drops any claim or cancellation. It fails with ErrRetry if
-// the invitation has changed since it was read.
-func Reissue(ctx context.Context, v *vault.Vault, was Invitation, operator string, token codestore.DeskToken, at fact.UnixMilli) (text string, err error) {
+// Reissue gives an invitation a new join code, and returns the code's text. It invalidates the old code, and clears any claim or
+// cancellation. It fails with [vault.ErrRetry] if the invitation has been claimed or reissued since the caller read it.
+func Reissue(
+	ctx context.Context, v *vault.Vault, was Invitation, operator string, token codestore.DeskToken, at fact.UnixMilli,
+) (text string, err error) {
 	if err := v.Withdraw(codeRevocation(v, was.Claim, at)...); err != nil {
 		return "", err
 	}
@@ -109,7 +116,8 @@ func Reissue(ctx context.Context, v *vault.Vault, was Invitation, operator strin
 	})
 }
 
-// DropClaim forgets the wearer of a join that was abandoned. It fails with ErrRetry if the join has resumed since the invitation was read.
+// DropClaim marks an invitation as unclaimed again, after its wearer abandoned the attempt to join. Pass the invitation as it was last
+// read. DropClaim fails with [vault.ErrRetry] if the wearer has tried to join again since then.
 func DropClaim(ctx context.Context, v *vault.Vault, was Invitation) error {
 	return codestore.UpdateClaim(ctx, v, was.ID, func(i *codestore.Claim) error {
 		if i.Claimed != was.Claimed {
@@ -129,8 +137,8 @@ func codeRevocation(v *vault.Vault, i codestore.Claim, at fact.UnixMilli) []vaul
 	return []vault.Withdrawal{codestore.Revocation(v, i.CodeKey, code.Value, at)}
 }
 
-// Revoke permanently removes an invitation, and reports whether it was already removed. Call [vault.Vault.CatchUp] first. It fails with
-// ErrNone or ErrRetry.
+// Revoke permanently removes an invitation, which invalidates its join code. It reports whether the invitation was already removed. Call
+// [vault.Vault.CatchUp] first. It fails with [vault.ErrNone] if the id is unknown, or with [vault.ErrRetry].
 //
 // Revoke first calls handOver, which must be badgestore.HandOver, so that an attendee who has joined keeps their badges.
 func Revoke(
@@ -160,8 +168,8 @@ func Revoke(
 	return false, v.Await(ctx, revision)
 }
 
-// WearerOf returns who claimed the invitation, if anyone. It fails with ErrNone, or with ErrEnded if the invitation was removed or
-// its wearer erased.
+// WearerOf returns the wearer who claimed the invitation, or zero if nobody has. It fails with [vault.ErrNone] if the id is unknown, or
+// with [vault.ErrEnded] if the invitation was removed or its wearer was erased.
 func WearerOf(v *vault.Vault, id vault.InvitationID) (fact.WearerID, error) {
 	e := v.Get(codestore.InvitationKey(id))
 	wearer := wearerIn(codestore.InvitationKey(id), e.Value)

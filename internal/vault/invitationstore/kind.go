@@ -18,10 +18,11 @@ const (
 	countsKey = "invitation-counts"
 )
 
-// Changed means that a wearer's invitation changed. It follows [vault.AccountChanged].
+// Changed means that a wearer's invitation changed. It is reported right after [vault.AccountChanged].
 const Changed vault.ChangeKind = "invitation"
 
-// Kind registers invitations with the vault. It must come before [codestore.Kind], because restoring an invitation changes its codes.
+// Kind registers invitations with the vault. In the list of kinds it must come before [codestore.Kind], because restoring an invitation
+// changes its codes.
 var Kind = &vault.Kind{
 	Name:     "invitations",
 	Prefix:   Prefix,

@@ -23,7 +23,8 @@ type Recogniser struct {
 	secret []byte // empty before the first import
 }
 
-// NewRecogniser catches up with the other gateways and returns a Recogniser. It fails with ErrEnded after Clear, or with ErrRetry.
+// NewRecogniser waits until this gateway has seen the other gateways' writes, and returns a [Recogniser]. It fails with [vault.ErrEnded]
+// after [vault.Vault.Clear], or with [vault.ErrRetry].
 func NewRecogniser(ctx context.Context, v *vault.Vault) (Recogniser, error) {
 	if err := v.CatchUp(ctx); err != nil {
 		return Recogniser{}, err
@@ -32,7 +33,8 @@ func NewRecogniser(ctx context.Context, v *vault.Vault) (Recogniser, error) {
 	return Recogniser{v, secret}, err
 }
 
-// ByIdentity returns the invitation that has or has had the identity. If there is none, it returns the id for a new one.
+// ByIdentity returns the id of the invitation, possibly a removed one, whose attendee has or once had the given identity (see
+// [NewInvitation.Identity]). If there is none, found is false and id is the id that a new invitation with that identity would get.
 func (r Recogniser) ByIdentity(identity string) (id vault.InvitationID, found bool) {
 	if id = r.hash(identity); r.v.Get(codestore.InvitationKey(id)).Revision != 0 {
 		return id, true
@@ -43,8 +45,8 @@ func (r Recogniser) ByIdentity(identity string) (id vault.InvitationID, found bo
 	return id, false
 }
 
-// RemovedByTrace returns the removed invitations that had the trace. A trace stands for a combination of details, which several
-// invitations may share.
+// RemovedByTrace returns the ids of the removed invitations that had the trace. A trace is a hash of a combination of an attendee's
+// details, such as the ticket reference and the name. Several invitations may share one.
 func (r Recogniser) RemovedByTrace(trace string) []vault.InvitationID {
 	return slices.DeleteFunc(r.find(r.traceHash(trace)), func(id vault.InvitationID) bool {
 		_, err := WearerOf(r.v, id)
@@ -52,7 +54,8 @@ func (r Recogniser) RemovedByTrace(trace string) []vault.InvitationID {
 	})
 }
 
-// Traced returns the invitations that have traces or later identities. Those of release 5f59c00 have none.
+// Traced returns the set of invitations whose join codes store hashes of the attendee's details or of a corrected identity. An import can
+// recognise those attendees even if their identity changes. Invitations that release 5f59c00 stored have no such hashes.
 func (r Recogniser) Traced() map[vault.InvitationID]bool {
 	traced := map[vault.InvitationID]bool{}
 	r.v.Read(func(view vault.View) {
@@ -93,13 +96,14 @@ func (r Recogniser) traceHashes(traces []string) (hashes []uint64) {
 	return hashes
 }
 
-// Version returns a number that changes when any invitation does. It is 0 before the first import.
+// Version returns a number that changes whenever any invitation's record is written or removed. It is 0 before the first import.
 func Version(v *vault.Vault) (version uint64) {
 	v.Read(func(view vault.View) { version = view.LastRevision(Prefix) })
 	return version
 }
 
-// Revisions returns the ids of the invitations that are not removed, each with a number that changes with its record.
+// Revisions maps the id of each invitation that is not removed to the revision of its record. The revision changes with every write of the
+// record.
 func Revisions(v *vault.Vault) map[vault.InvitationID]uint64 {
 	all := v.All(Prefix)
 	revisions := make(map[vault.InvitationID]uint64, len(all))
@@ -112,8 +116,11 @@ func Revisions(v *vault.Vault) map[vault.InvitationID]uint64 {
 	return revisions
 }
 
-// OfCode returns the invitation of a join code, and whether the code is still its valid one. Call CatchUp first. It fails with
-// ErrNone, with ErrRetry, or with ErrEnded if the invitation was removed; the result then has only the id.
+// OfCode returns the invitation to which the join code with the given text belongs. The result current is true if the code is still the
+// invitation's valid code. Call [vault.Vault.CatchUp] first.
+//
+// OfCode fails with [codestore.ErrNoCode] if the text is malformed, with [vault.ErrNone] if the code belongs to no invitation, or with
+// [vault.ErrRetry]. If the invitation was removed, it fails with [vault.ErrEnded] and returns an invitation that has only its ID.
 func OfCode(v *vault.Vault, text string) (i Invitation, current bool, err error) {
 	key, err := codestore.Key(text)
 	if err != nil {

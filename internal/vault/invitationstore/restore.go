@@ -76,14 +76,17 @@ func updateInvitationCodes(r *vault.Restoring, all map[vault.InvitationID]*resto
 	}
 }
 
-// WithoutAbandonedJoins drops the spends of invitation codes whose join never finished: the code was replaced, and a later one spent.
+// WithoutAbandonedJoins returns a copy of the list without the [vault.CodeSpent] entries of attempts to join that never finished, so that a
+// restore does not repeat them. An attempt counts as abandoned if its join code was revoked and another, unrevoked code of the same
+// invitation was spent.
 func WithoutAbandonedJoins(list []vault.Withdrawal) []vault.Withdrawal {
 	revoked, invitations, joined := map[string]bool{}, map[string]vault.InvitationID{}, map[vault.InvitationID]bool{}
 	for _, w := range list {
 		revoked[w.Code.Key] = revoked[w.Code.Key] || w.Kind == vault.CodeRevoked
 	}
 	for _, w := range list {
-		if c, _, err := codestore.Decode([]byte(w.Code.Record)); w.Kind == vault.CodeSpent && err == nil && c.Invitation != (vault.InvitationID{}) {
+		if c, _, err := codestore.Decode([]byte(w.Code.Record)); w.Kind == vault.CodeSpent && err == nil &&
+			c.Invitation != (vault.InvitationID{}) {
 			invitations[w.Code.Key] = c.Invitation
 			joined[c.Invitation] = joined[c.Invitation] || !revoked[w.Code.Key]
 		}
@@ -110,7 +113,9 @@ func backedUpInvitations(r *vault.Restoring) (map[vault.InvitationID]*restoredIn
 
 // applyListedReplacements gives invitations the codes with which imports have replaced theirs since the backup, because those links may
 // have been sent. It drops the details, which may be a previous ticket holder's. The next import stores them again.
-func applyListedReplacements(r *vault.Restoring, all map[vault.InvitationID]*restoredInvitation, codes map[string]*codestore.Restored) error {
+func applyListedReplacements(
+	r *vault.Restoring, all map[vault.InvitationID]*restoredInvitation, codes map[string]*codestore.Restored,
+) error {
 	for id, i := range all {
 		for old := codes[i.CodeKey]; old != nil && old.Replacement != "" && old.Use == (codestore.Use{}); old = codes[i.CodeKey] {
 			next := old.Replacement

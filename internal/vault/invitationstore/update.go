@@ -21,35 +21,56 @@ import (
 //
 // A change that needs both cancels first and reinstates last. Nobody can then join between its writes.
 
-// InvitationUpdate describes the changes to one invitation. Zero fields change nothing.
+// InvitationUpdate describes the changes that [Update] makes to one invitation. Fields with zero values change nothing.
 type InvitationUpdate struct {
-	ID         vault.InvitationID
+	// ID identifies the invitation to change.
+	ID vault.InvitationID
+	// SetDetails makes the update replace the attendee's stored details with Details.
 	SetDetails bool
-	Details    []byte
-	Traces     []string // of Details
-	StopMoving bool     // the current code may have reached someone else, so it must not move the account
-	Identity   string   // another identity for the invitation
+	// Details holds the attendee's new encoded details. It is ignored unless SetDetails is true.
+	Details []byte
+	// Traces are hashes of combinations of the new details, by which a later import can recognise the attendee. See
+	// [Recogniser.RemovedByTrace].
+	Traces []string
+	// StopMoving stops the current join code from being used to move the account to another browser. Set it if the code may have reached
+	// someone else.
+	StopMoving bool
+	// Identity is an additional text by which later imports identify the attendee. See [Recogniser.ByIdentity].
+	Identity string
 
+	// Cancel cancels the invitation, so that its join code cannot be spent. Reinstate undoes a cancellation.
 	Cancel, Reinstate bool
-	Code              string // the current join code; required for Cancel and NewCode
-	NewCode           string
-	Movable           bool // of NewCode
+	// Code is the text of the invitation's current join code. It is required if Cancel or NewCode is set.
+	Code string
+	// NewCode is the text of a join code that replaces the current one.
+	NewCode string
+	// Movable lets the attendee also use NewCode to move their new account to another browser.
+	Movable bool
 }
 
-// UpdateOutcome says what UpdateInvitations did with an invitation.
+// UpdateOutcome is what [Update] did with one invitation.
 type UpdateOutcome int
 
-// The outcomes.
+// The outcomes of [Update].
 const (
+	// UpdateApplied means that the invitation now has the requested changes.
 	UpdateApplied UpdateOutcome = iota + 1
+	// UpdateJoined means that the update was refused because the attendee has already used the invitation to join.
 	UpdateJoined
+	// UpdateOtherCode means that the update was refused because InvitationUpdate.Code is not the invitation's current join code.
 	UpdateOtherCode
+	// UpdateRemoved means that the update was refused because the invitation was revoked or its wearer was erased.
 	UpdateRemoved
+	// UpdateUnknown means that the invitation does not exist, or that it cannot be cancelled because an interrupted import has not stored
+	// its join code.
 	UpdateUnknown
 )
 
-// Update changes invitations that nobody has claimed. Their ids and new codes must be distinct. It is idempotent, and
-// works in rounds like Invite. It fails with ErrOther if a new code already exists, with ErrEnded after Clear, or with ErrRetry.
+// Update changes invitations that nobody has claimed, and returns one outcome for each update, in order. The ids and the new codes must be
+// distinct. Even for a claimed or removed invitation, Update records an additional identity.
+//
+// Update is idempotent. Like [Invite], it repeatedly compares the batch with the vault until nothing is left to write. It fails with
+// [vault.ErrOther] if a new code is already in use, with [vault.ErrEnded] after [vault.Vault.Clear], or with [vault.ErrRetry].
 func Update(ctx context.Context, v *vault.Vault, batch []InvitationUpdate, o InviteOptions) ([]UpdateOutcome, error) {
 	recogniser, err := NewRecogniser(ctx, v)
 	if err != nil {
@@ -175,7 +196,8 @@ func (p *updatePlan) recordIdentity(one InvitationUpdate, key string) error {
 
 // updateCode plans a write if the code changes.
 func (p *updatePlan) updateCode(code storedCode, hashes []uint64, cancelled bool) error {
-	if code.Revision == 0 || !codestore.AddRecognition(code.record, hashes) && cancelled == code.Cancelled && code.record.GetMovable() == code.Movable {
+	if code.Revision == 0 ||
+		!codestore.AddRecognition(code.record, hashes) && cancelled == code.Cancelled && code.record.GetMovable() == code.Movable {
 		return nil
 	}
 	code.record.SetCancelled(cancelled)

@@ -8,31 +8,35 @@ import (
 )
 
 const (
-	// KeyLife is the longest time between key rotations, and therefore the deadline for erasure.
+	// KeyLife is the longest allowed time between two key rotations. It is therefore also the deadline by which erased data can no longer
+	// be decrypted.
 	KeyLife = 24 * time.Hour
 	// backupLead is how long before that deadline a backup takes over the rotation.
 	backupLead = 30 * time.Minute
 )
 
-// RotationDue reports whether the oldest key in the folder is so close to KeyLife that a backup should rotate it now.
+// RotationDue reports whether the oldest key in the directory reaches [KeyLife] within 30 minutes or has already reached it. A backup
+// should then rotate the keys. It returns false if the key's age cannot be read.
 func RotationDue(folder string) bool {
 	age, err := Age(folder)
 	return err == nil && age >= KeyLife-backupLead
 }
 
-// RotationOverdue reports whether the oldest key in the folder has reached KeyLife.
+// RotationOverdue reports whether the age of the oldest key in the directory has reached [KeyLife]. It returns false if the age cannot be
+// read.
 func RotationOverdue(folder string) bool {
 	age, err := Age(folder)
 	return err == nil && age >= KeyLife
 }
 
-// Age returns how long ago the oldest key was made.
+// Age returns the age of the oldest daily key in the directory, by its file's modification time. It fails if the directory has no keys.
 func Age(folder string) (time.Duration, error) {
 	made, err := keyMade(folder, slices.Min[[]uint32])
 	return time.Since(made), err
 }
 
-// NewestCreated returns when the newest key of the day in the folder was made.
+// NewestCreated returns when the newest daily key in the directory was created, by its file's modification time. It fails if the directory
+// has no keys.
 func NewestCreated(folder string) (time.Time, error) { return keyMade(folder, slices.Max[[]uint32]) }
 
 func keyMade(folder string, which func(numbers []uint32) uint32) (time.Time, error) {

@@ -47,8 +47,8 @@ func withCopyTimeout(ctx context.Context, path string, work func() error) error 
 	}
 }
 
-// SyncCopy durably copies the keys of the key directory to the recorded key copy, destroys older keys there and records the outcome.
-// It does nothing if no key copy is recorded.
+// SyncCopy brings the key copy up to date with the key directory, whose path is keys. It durably copies the current keys, destroys older
+// keys in the copy, and records success or failure in the key directory. It does nothing if no key copy is configured.
 func SyncCopy(ctx context.Context, keys string) error {
 	dir, err := destination.KeyCopy(keys)
 	if err == nil && dir.Path == "" {
@@ -79,7 +79,8 @@ func reportKeyCopy(ctx context.Context, keys string, failure error) error {
 	return errors.Join(failure, destination.KeyCopyJob.Report(keys, failure))
 }
 
-// UseCopy is SyncKeyCopy after making path the key copy, unless path is "" or already recorded.
+// UseCopy makes the directory at path the key copy, like [AdoptCopy], but also records a failure in the key directory. The argument keys is
+// the path of the key directory. If path is empty or is already the key copy, UseCopy only calls [SyncCopy].
 func UseCopy(ctx context.Context, keys, path string, logger *slog.Logger) error {
 	if dir, err := destination.KeyCopy(keys); path == "" || err != nil || dir.Path == path {
 		return SyncCopy(ctx, keys)
@@ -87,8 +88,9 @@ func UseCopy(ctx context.Context, keys, path string, logger *slog.Logger) error 
 	return reportKeyCopy(ctx, keys, adoptKeyCopy(ctx, keys, path, logger))
 }
 
-// AdoptCopy makes whatever path leads to now the key copy, and destroys the keys in the previous one. A failure leaves the previous
-// one in use.
+// AdoptCopy makes the directory at path the key copy, even if path was configured before and now leads to another disk. The argument keys
+// is the path of the key directory. AdoptCopy copies the keys to the new directory and destroys those in the previous copy. It refuses a
+// new directory that holds only keys of another vault. If the new directory cannot be set up, the previous copy stays in use.
 func AdoptCopy(ctx context.Context, keys, path string, logger *slog.Logger) error {
 	if err := adoptKeyCopy(ctx, keys, path, logger); err != nil {
 		return fmt.Errorf("copy the vault key: %w", err)
@@ -127,7 +129,8 @@ func adoptKeyCopy(ctx context.Context, keys, path string, logger *slog.Logger) e
 	return SyncCopy(ctx, keys) // a concurrent rotation may have read the previous record
 }
 
-// DropCopy stops maintaining the key copy and destroys the keys in it.
+// DropCopy stops maintaining the key copy and destroys the keys in it. If they cannot be destroyed, it only logs a warning. The argument
+// keys is the path of the key directory.
 func DropCopy(ctx context.Context, keys string, logger *slog.Logger) error {
 	dir, err := destination.KeyCopy(keys)
 	if err == nil {
@@ -231,8 +234,9 @@ func readSecret(dir string, number uint32) ([]byte, error) {
 	return secret, err
 }
 
-// Import adds the keys of a key copy to the key directory, for a restore. It does not change or record the copy. The returned
-// function destroys the added keys again.
+// Import copies the daily keys from a key copy into the key directory, for a restore. The arguments are the paths of those two directories.
+// Import neither changes the copy nor configures it as the key copy. It fails if the copy has no keys, or if the two directories hold
+// different keys with the same number. The returned function destroys the added keys again.
 func Import(from, keys string) (undo func() error, err error) {
 	numbers, err := Numbers(from)
 	if err != nil {

@@ -1,6 +1,6 @@
 // Package keydir manages the files of the vault's daily key-encryption keys: the key directory, and an optional copy on another disk.
 //
-// A daily key encrypts the keys of all encrypted records. It exists only in these directories and in the memory of fresh gateways. Once a
+// A daily key encrypts the keys of all encrypted records. It exists only in these directories and in the memory of active gateways. Once a
 // rotation has destroyed it, nobody can decrypt what it protected, from any copy of the vault.
 package keydir
 
@@ -31,15 +31,19 @@ const (
 // ErrSuperseded means that a concurrent rotation has already destroyed the key that was to be created.
 var ErrSuperseded = errors.New("vault: another key rotation is further ahead")
 
-// ID names a key: there may have been two of one number.
+// ID identifies a daily key. It includes a hash because two different keys may have had the same number.
 type ID struct {
+	// Number is the key's serial number. The first key has number 1, and each rotation adds 1.
 	Number uint32
-	Hash   [16]byte
+	// Hash is a truncated SHA-256 hash of the secret key.
+	Hash [16]byte
 }
 
-// Key is a key of the day.
+// Key is a daily key-encryption key that is loaded in memory.
 type Key struct {
+	// ID identifies the key.
 	ID
+	// AEAD encrypts and decrypts with the key, using XChaCha20-Poly1305.
 	AEAD cipher.AEAD
 }
 
@@ -52,11 +56,12 @@ func newDayKey(number uint32, secret []byte) (Key, error) {
 	return Key{ID{number, [16]byte(sum[:])}, aead}, nil
 }
 
+// Path returns the path of the file that holds the daily key with the given number, such as vault-000001.key in the directory.
 func Path(folder string, number uint32) string {
 	return filepath.Join(folder, fmt.Sprintf("vault-%06d%s", number, keySuffix))
 }
 
-// Init makes the first key of the day in a folder of secrets, unless there is one.
+// Init creates the first daily key in the directory, unless the directory already has a key.
 func Init(folder string) error {
 	numbers, err := Numbers(folder)
 	if err == nil && len(numbers) == 0 {
@@ -65,7 +70,9 @@ func Init(folder string) error {
 	return err
 }
 
-// Create makes the key of that number, once: who comes second gets the same.
+// Create generates the daily key with the given number, stores it in the directory and returns it. If the key already exists, Create
+// returns the existing key, so concurrent callers get the same one. It fails with [ErrSuperseded] if a concurrent rotation destroys the key
+// during its creation.
 func Create(folder string, number uint32) (Key, error) {
 	err := file.New(Path(folder, number), 0o600, func(w io.Writer) error {
 		_, err := io.CopyN(w, rand.Reader, chacha20poly1305.KeySize)
@@ -80,6 +87,8 @@ func Create(folder string, number uint32) (Key, error) {
 	return Read(folder, number)
 }
 
+// Read loads the daily key with the given number from the directory. It fails if the key's file is missing, is corrupt or is not private to
+// the current user.
 func Read(folder string, number uint32) (Key, error) {
 	path := Path(folder, number)
 	secret, err := file.ReadPrivate(path, chacha20poly1305.KeySize+1)
@@ -93,7 +102,7 @@ func Read(folder string, number uint32) (Key, error) {
 	return k, err
 }
 
-// Numbers returns those of all keys in the folder, ascending.
+// Numbers returns the numbers of all daily keys in the directory, in ascending order. A missing directory has no keys and is not an error.
 func Numbers(folder string) ([]uint32, error) {
 	entries, err := os.ReadDir(folder)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -115,11 +124,11 @@ func keyNumber(name string) (n uint32, ok bool) {
 	return n, err == nil && name == Path("", n)
 }
 
-// Has reports whether the key with that number is still in the folder.
+// Has reports whether the directory has a file for the daily key with the given number.
 func Has(folder string, number uint32) bool { return fileExists(Path(folder, number)) }
 
-// CheckAccess returns an error if this user may not use the keys in the folder. Files that such a user wrote there would be
-// unreadable for the gateways.
+// CheckAccess returns an error unless the current user can list the directory and the newest key file, if there is one, is private to that
+// user. The gateways could not read key files that another user wrote there.
 func CheckAccess(folder string) error {
 	numbers, err := Numbers(folder)
 	if err == nil && len(numbers) > 0 {
@@ -131,8 +140,8 @@ func CheckAccess(folder string) error {
 	return err
 }
 
-// DestroyBelow destroys all keys in the folder whose number is lower. What the disk makes of it is not for us to know, but no
-// copy of the file's name leads to the key.
+// DestroyBelow overwrites and deletes every daily key in the directory whose number is less than below, including temporary files from
+// interrupted writes. After the overwrite, no other hard link to a file leads to its key. The disk itself may still retain the old bytes.
 func DestroyBelow(folder string, below uint32) error {
 	entries, err := os.ReadDir(folder)
 	if err != nil {
@@ -169,7 +178,7 @@ func overwrite(path string) error {
 	return errors.Join(err, f.Sync(), f.Close())
 }
 
-// CreateNext makes a key that is newer than all in the folder.
+// CreateNext creates and returns a daily key whose number is one more than the highest in the directory, or 1 if the directory has no keys.
 func CreateNext(folder string) (Key, error) {
 	numbers, err := Numbers(folder)
 	if err != nil {

@@ -17,14 +17,14 @@ import (
 // Prefix starts the key of a note.
 const Prefix = "note."
 
-// Changed means that a note was set or removed. The change's About is the friend.
+// Changed means that a note was set or removed. [vault.Change.About] identifies the friend that the note is about.
 const Changed vault.ChangeKind = "note"
 
 // MaxNotes limits the stored size of one wearer's notes, in bytes. Each note takes about 140 bytes besides its text. Concurrent writes
 // can each pass the check, so the total may exceed the limit by a few notes.
 const MaxNotes = 512 << 10
 
-// ErrNotesFull means that a note would exceed MaxNotes.
+// ErrNotesFull means that storing a note would make the author's notes larger than [MaxNotes] in total.
 var ErrNotesFull = fmt.Errorf("a wearer's notes are limited to %d KiB in total: shorten or delete other notes", MaxNotes>>10)
 
 // bindingTag starts the label of a note's binding.
@@ -69,14 +69,14 @@ func parseKey(key string) (author, about fact.WearerID, err error) {
 
 // Note is a wearer's private note about a current or former friend.
 type Note struct {
-	// About is the friend.
+	// About is the friend whom the note is about.
 	About fact.WearerID
 	// Text is the note as the author wrote it.
 	Text string
 }
 
 // Get returns the author's note about a wearer, or "" if there is none. It does no I/O. Call [vault.Vault.Ready] first. It may fail with
-// ErrRetry.
+// [vault.ErrRetry].
 func Get(v *vault.Vault, author, about fact.WearerID) (string, error) {
 	note, err := v.Decrypt(Key(author, about))
 	if errors.Is(err, vault.ErrEnded) {
@@ -85,7 +85,7 @@ func Get(v *vault.Vault, author, about fact.WearerID) (string, error) {
 	return string(note.Content), err
 }
 
-// Of returns all of the author's notes, ordered by the friend's id. Call [vault.Vault.Ready] first. It may fail with ErrRetry.
+// Of returns all of the author's notes, ordered by the friend's id. Call [vault.Vault.Ready] first. It may fail with [vault.ErrRetry].
 func Of(v *vault.Vault, author fact.WearerID) ([]Note, error) {
 	var notes []Note
 	for _, key := range slices.Sorted(maps.Keys(v.Of(author, Prefix))) {
@@ -106,8 +106,8 @@ func Has(v *vault.Vault, author, about fact.WearerID) bool {
 	return v.Get(Key(author, about)).Revision != 0
 }
 
-// Set replaces the author's note about a wearer, and returns once this gateway shows it. Empty text deletes the note. The last write
-// wins. It fails with ErrNotesFull, with ErrEnded if the author was erased, or with ErrRetry.
+// Set replaces the author's note about a wearer, and returns once this gateway's reads include it. Empty text deletes the note. The last
+// write wins. Set fails with [ErrNotesFull], with [vault.ErrEnded] if the author was erased, or with [vault.ErrRetry].
 func Set(ctx context.Context, v *vault.Vault, author, about fact.WearerID, text string) error {
 	switch {
 	case about == fact.WearerID{}:

@@ -1,5 +1,5 @@
-// Package phonestore stores which of a wearer's phone pins accept badge requests. The record phones.<wearer> lists them, most recently
-// used first.
+// Package phonestore stores which of a wearer's phone pins accept friend requests from badges. The record phones.<wearer> lists them,
+// most recently used first.
 package phonestore
 
 import (
@@ -15,15 +15,16 @@ import (
 	vaultv1 "pinfold/proto/pinfold/vault/v1"
 )
 
-// Prefix starts the key of a list of phones.
+// Prefix starts the key of the record that lists a wearer's phone pins.
 const Prefix = "phones."
 
-// Kind registers the lists of phones with the vault.
+// Kind registers the wearers' lists of phone pins with the vault.
 var Kind = &vault.Kind{Name: "phones", Prefix: Prefix, Owner: vault.WearerInKey(Prefix), Restore: vault.RestoreRules{Revise: revise}}
 
 // maxPhones limits the length of a list.
 const maxPhones = 8
 
+// Key returns the key of the record that lists the wearer's phone pins.
 func Key(w fact.WearerID) string { return Prefix + vault.Hex(w) }
 
 // decodePhones skips what it cannot read, because each phone adds itself again when it next connects.
@@ -54,8 +55,8 @@ func retired(v *vault.Vault, pin fact.PinID) bool {
 	return retired
 }
 
-// Get returns the wearer's most recently used phone pin that accepts badge requests and is not retired. It does no I/O. Call Ready
-// first.
+// Get returns the wearer's most recently used phone pin that accepts friend requests from badges and is not retired. The result ok is false
+// if there is no such pin or the wearer was erased. Get does no I/O. Call [vault.Vault.Ready] first.
 func Get(v *vault.Vault, w fact.WearerID) (pin fact.PinID, ok bool) {
 	pins, _ := decodePhones(v.Get(Key(w)).Value)
 	n := slices.IndexFunc(pins, func(pin fact.PinID) bool { return !retired(v, pin) })
@@ -65,8 +66,8 @@ func Get(v *vault.Vault, w fact.WearerID) (pin fact.PinID, ok bool) {
 	return pins[n], true
 }
 
-// Use records that the wearer is using a phone pin that accepts badge requests. It does no I/O if that pin is already the most
-// recent one. It fails with ErrEnded if the wearer was erased, or with ErrRetry.
+// Use records pin as the wearer's most recently used phone pin that accepts friend requests from badges. It does nothing if the pin is
+// retired or is already the most recent one. It fails with [vault.ErrEnded] if the wearer was erased, or with [vault.ErrRetry].
 func Use(ctx context.Context, v *vault.Vault, w fact.WearerID, pin fact.PinID) error {
 	key := Key(w)
 	for range vault.Tries {

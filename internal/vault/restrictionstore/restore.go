@@ -22,7 +22,8 @@ func restore(r *vault.Restoring) error {
 	}
 	later := slices.DeleteFunc(slices.Clone(r.Since.Withdrawals), func(w vault.Withdrawal) bool {
 		stored := all[w.Wearer]
-		return w.Kind != vault.RestrictionSet || cmp.Or(cmp.Compare(w.Epoch, stored.GetEpoch()), cmp.Compare(w.Restriction.Number, stored.GetNumber())) <= 0
+		return w.Kind != vault.RestrictionSet ||
+			cmp.Or(cmp.Compare(w.Epoch, stored.GetEpoch()), cmp.Compare(w.Restriction.Number, stored.GetNumber())) <= 0
 	})
 	slices.SortStableFunc(later, func(a, b vault.Withdrawal) int {
 		return cmp.Or(cmp.Compare(a.Epoch, b.Epoch), cmp.Compare(a.Restriction.Number, b.Restriction.Number))

@@ -25,7 +25,7 @@ const Prefix = "restriction."
 const (
 	// Changed means that a wearer's restriction was set or removed.
 	Changed vault.ChangeKind = "restriction"
-	// SuspensionLifted follows Changed if the wearer is no longer suspended.
+	// SuspensionLifted means that a suspended wearer is no longer suspended. It is reported right after [Changed].
 	SuspensionLifted vault.ChangeKind = "suspension lifted"
 )
 
@@ -47,36 +47,44 @@ var Kind = &vault.Kind{
 // maxHistory is how many changes of one wearer's restriction are stored.
 const maxHistory = 100
 
-// Change records who changed a restriction.
+// Change is one change of a wearer's restriction, with the operator who made it and the time.
 type Change struct {
+	// Restriction is the wearer's new restriction.
 	Restriction vault.Restriction
-	Operator    string
-	At          fact.UnixMilli
+	// Operator is the name of the operator who made the change.
+	Operator string
+	// At is the time of the change.
+	At fact.UnixMilli
 }
 
+// Key returns the key of the record that holds the wearer's restriction and its history.
 func Key(w fact.WearerID) string { return Prefix + vault.Hex(w) }
 
-// Get returns the wearer's last known restriction. It takes no lock and works while the vault is unavailable.
+// Get returns the wearer's restriction as this gateway last saw it, or [vault.Unrestricted] if they have none. It takes no lock and works
+// while the vault is unavailable.
 func Get(v *vault.Vault, w fact.WearerID) vault.Restriction {
 	return cmp.Or(lastRestrictions(v)[w], vault.Unrestricted)
 }
 
-// Restricted returns the wearers who are hidden or suspended.
+// Restricted returns the wearers who are hidden or suspended as far as this gateway has seen, in no particular order.
 func Restricted(v *vault.Vault) []fact.WearerID {
 	return slices.Collect(maps.Keys(lastRestrictions(v)))
 }
 
-// Any reports whether any wearer is hidden or suspended, by the last known state.
+// Any reports whether any wearer is hidden or suspended, as far as this gateway has seen.
 func Any(v *vault.Vault) bool { return len(lastRestrictions(v)) > 0 }
 
-// IsSuspended reports whether the wearer is suspended, by the last known state. It takes no lock, so it may be called during a query of
-// the roster.
+// IsSuspended reports whether the wearer is suspended, as far as this gateway has seen. It takes no lock, so it may be called during a
+// query of the roster.
 func IsSuspended(v *vault.Vault, w fact.WearerID) bool { return Get(v, w) == vault.Suspended }
 
 // Suspensions adapts a vault to the interface through which the gateway's core looks up suspensions.
-type Suspensions struct{ Vault *vault.Vault }
+type Suspensions struct {
+	// Vault is the vault that holds the restrictions.
+	Vault *vault.Vault
+}
 
-// Suspended calls [IsSuspended].
+// Suspended reports whether the wearer is suspended, as [IsSuspended] does for s.Vault.
 func (s Suspensions) Suspended(w fact.WearerID) bool { return IsSuspended(s.Vault, w) }
 
 func lastRestrictions(v *vault.Vault) index { return v.Summary(Prefix).(index) }
@@ -121,7 +129,7 @@ func decodeRestrictions(value []byte) (*vaultv1.Restrictions, error) {
 	return r, nil
 }
 
-// History returns the latest changes of the wearer's restriction, oldest first.
+// History returns up to 100 of the latest changes of the wearer's restriction, oldest first. It does no I/O.
 func History(v *vault.Vault, w fact.WearerID) (history []Change) {
 	r, _ := decodeRestrictions(v.Get(Key(w)).Value) // a corrupt record has no history
 	for _, c := range r.GetHistory() {
@@ -130,11 +138,12 @@ func History(v *vault.Vault, w fact.WearerID) (history []Change) {
 	return history
 }
 
-// Set sets the wearer's restriction, and returns once this gateway applies it. It fails with ErrEnded if the wearer was erased or
-// the vault was cleared, or with ErrRetry.
+// Set changes the wearer's restriction to c.Restriction, and returns once this gateway enforces it. It fails with [vault.ErrEnded] if the
+// wearer was erased or [vault.Vault.Clear] has removed the record, or with [vault.ErrRetry].
 //
-// A request that loosens the restriction is listed after its write, so that a restore cannot apply one that failed. Any other is listed
-// before. A request that changes nothing is listed too, so that after a restore it outranks an earlier request whose write failed.
+// Set also appends every request to the withdrawals list. It appends a request that loosens the restriction after the write to the vault,
+// so that a restore cannot apply one that failed. It appends any other request before the write. Even a request that changes nothing is
+// appended, so that after a restore it overrides an earlier request whose write failed.
 func Set(ctx context.Context, v *vault.Vault, w fact.WearerID, c Change) error {
 	key := Key(w)
 	for try := range vault.Tries {

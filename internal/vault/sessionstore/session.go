@@ -21,7 +21,8 @@ import (
 const (
 	// renewalMemory is for how long a renewal is known if it comes again: longer than its own time may be off, either way.
 	renewalMemory = 15 * time.Minute
-	// MaxRenewals bounds a session's record. An app renews a token that lasts for as long as renewalMemory.
+	// MaxRenewals is the largest number of token renewals that one session is granted in 15 minutes. It limits the size of the session's
+	// record. An app needs far fewer, because each token lasts 15 minutes.
 	MaxRenewals = 64
 	// maxRenewing is how long a renewal may take. One that is granted much later than its time was looked at, as by a process
 	// that was frozen, may have been granted before, and be forgotten.
@@ -31,11 +32,11 @@ const (
 // Prefix starts the key of a session.
 const Prefix = "session."
 
-// Used means that a session was opened or renewed. The change's Session is its id.
+// Used means that a session was opened or renewed. [vault.Change.Session] identifies the session.
 const Used vault.ChangeKind = "session used"
 
 var (
-	// ErrReplayed means that a renewal with the same random value was granted in the last 15 minutes.
+	// ErrReplayed means that a session's token was already renewed with the same random value in the last 15 minutes.
 	ErrReplayed = errors.New("this renewal was already granted")
 	// ErrTooOften means that a session has reached its limit of renewals in 15 minutes.
 	ErrTooOften = fmt.Errorf("more than %d renewals in %v", MaxRenewals, renewalMemory)
@@ -75,23 +76,32 @@ var Kind = &vault.Kind{
 	}},
 }
 
-// Session is what an app was let in with. Its pin never changes.
+// Session is one app's login to a wearer's account.
 type Session struct {
-	ID         fact.SessionID
-	Wearer     fact.WearerID
-	Pin        fact.PinID
-	Thumbprint access.Thumbprint // of the app's key
-	Made, Used fact.UnixMilli    // Used: when it was opened or renewed last
+	// ID identifies the session.
+	ID fact.SessionID
+	// Wearer is the wearer who is logged in.
+	Wearer fact.WearerID
+	// Pin is the pin with which the app authenticated. It never changes.
+	Pin fact.PinID
+	// Thumbprint is the hash of the app's public key.
+	Thumbprint access.Thumbprint
+	// Made is when the session was created, and Used is when it was last opened or renewed.
+	Made, Used fact.UnixMilli
 }
 
+// Key returns the key of the session's record.
 func Key(id fact.SessionID) string { return Prefix + vault.Hex(id) }
 
-// Open makes the session, or goes on with it where the same app made it before and did not hear of that: it returns
-// the session as it stands, for which a token may then be given. The time is that of the token, taken before the call.
+// Open creates the session s and returns the stored session, for which the caller may then issue a token. If the same app has already
+// created it, for example in a call whose response was lost, Open resumes that session. All fields except Used are required. The time
+// s.Made must be the token's issue time, taken before the call.
 //
-// ErrEnded: the session ended, or the roster forbids it, for good. ErrOther: another app, pin or wearer has it. ErrRetry.
+// Open fails with [vault.ErrEnded] if the session has ended, its wearer was erased or its pin was retired. It fails with [vault.ErrOther]
+// if the id belongs to another app, pin or wearer, or with [vault.ErrRetry].
 func Open(ctx context.Context, v *vault.Vault, s Session) (Session, error) {
-	if s.ID == (fact.SessionID{}) || s.Wearer == (fact.WearerID{}) || s.Pin == (fact.PinID{}) || s.Thumbprint == (access.Thumbprint{}) || s.Made <= 0 {
+	if s.ID == (fact.SessionID{}) || s.Wearer == (fact.WearerID{}) || s.Pin == (fact.PinID{}) ||
+		s.Thumbprint == (access.Thumbprint{}) || s.Made <= 0 {
 		return Session{}, errors.New("vault: session: want a nonzero id, wearer, pin, thumbprint and creation time")
 	}
 	key := Key(s.ID)
@@ -131,11 +141,12 @@ func goOn(ctx context.Context, v *vault.Vault, key string, s Session) (Session, 
 	return stands, err
 }
 
-// Renew grants one renewal of the session, which returns as it stands then. The time is that of the token, taken before
-// the call.
+// Renew records one renewal of the session's token, and returns the updated session. The value random comes from the app's request and
+// detects replays. The time at must be the new token's issue time, taken before the call.
 //
-// ErrReplayed: the random was granted in the last 15 minutes. ErrTooOften: so many were. ErrEnded: the session ended, or
-// the roster forbids it. ErrRetry.
+// Renew fails with [ErrReplayed] if it accepted the same random value in the last 15 minutes, and with [ErrTooOften] if the session had
+// [MaxRenewals] renewals in that time. It fails with [vault.ErrEnded] if the session has ended, its wearer was erased or its pin was
+// retired, or with [vault.ErrRetry].
 func Renew(ctx context.Context, v *vault.Vault, id fact.SessionID, random [16]byte, at fact.UnixMilli) (Session, error) {
 	key := Key(id)
 	if err := v.Ready(); err != nil {
@@ -176,8 +187,11 @@ func Renew(ctx context.Context, v *vault.Vault, id fact.SessionID, random [16]by
 	return s, v.Admit(key, written) // what was folded meanwhile
 }
 
-// Find returns the session, also where the watch has not brought it yet. ErrEnded: it has ended, or the roster forbids it.
-// ErrNone: there was none when it was asked for, as after a restore that has left it out. ErrRetry.
+// Find returns the session with the given id. If this gateway has not seen the session yet, Find first catches up with the other gateways'
+// writes.
+//
+// It fails with [vault.ErrEnded] if the session has ended, its wearer was erased or its pin was retired. It fails with [vault.ErrNone] if
+// the session did not exist when the call began, for example because a restore left it out, or with [vault.ErrRetry].
 func Find(ctx context.Context, v *vault.Vault, id fact.SessionID) (Session, error) {
 	key := Key(id)
 	if err := v.Ready(); err != nil {
@@ -200,8 +214,9 @@ func Find(ctx context.Context, v *vault.Vault, id fact.SessionID) (Session, erro
 	return s, err
 }
 
-// End ends the session for ever, once it stands in the list of withdrawals. One that has ended is no error.
-// ErrNotThere where there is none yet: what was never made leaves nothing behind.
+// End permanently ends a session. It appends the change to the withdrawals list, removes the record, and returns once this gateway's reads
+// include the removal. Ending a session again is not an error. If the session does not exist yet, End stores nothing and fails with
+// [vault.ErrNotThere]. It may also fail with [vault.ErrRetry].
 func End(ctx context.Context, v *vault.Vault, id fact.SessionID, at fact.UnixMilli) error {
 	key := Key(id)
 	if err := v.Ready(); err != nil {
@@ -226,7 +241,8 @@ func End(ctx context.Context, v *vault.Vault, id fact.SessionID, at fact.UnixMil
 	return v.Await(ctx, revision) // who is told so finds it ended here
 }
 
-// Get returns the session as the watch has brought it, and whether it lives.
+// Get returns a session from this gateway's copy of the vault. It returns false if the session is unknown, removed or corrupt. It does no
+// I/O, and does not check whether the wearer was erased or the pin retired.
 func Get(v *vault.Vault, id fact.SessionID) (Session, bool) {
 	e := v.Get(Key(id))
 	if e.Revision == 0 || e.Gone {
@@ -236,7 +252,7 @@ func Get(v *vault.Vault, id fact.SessionID) (Session, bool) {
 	return s, err == nil
 }
 
-// Of returns the wearer's sessions as the watch has brought them, the oldest first.
+// Of returns the wearer's sessions from this gateway's copy of the vault, oldest first. It does no I/O.
 func Of(v *vault.Vault, wearer fact.WearerID) []Session {
 	var found []Session
 	for key, e := range v.Of(wearer, Prefix) {
@@ -259,7 +275,8 @@ func encode(s Session) ([]byte, error) {
 	}.Build())
 }
 
-// Decode returns the record, and its message, with which fields of a newer version are kept.
+// Decode parses a session's record. It also returns the protobuf message, so that an update can preserve the fields that a newer release
+// has added.
 func Decode(key string, value []byte) (Session, *vaultv1.Session, error) {
 	r := &vaultv1.Session{}
 	if err := proto.Unmarshal(value, r); err != nil {
@@ -268,7 +285,8 @@ func Decode(key string, value []byte) (Session, *vaultv1.Session, error) {
 	s := Session{Made: fact.UnixMilli(r.GetMade()), Used: fact.UnixMilli(r.GetUsed())}
 	err := errors.Join(
 		vault.ParseKey(s.ID[:], key, Prefix),
-		vault.CopyField(s.Wearer[:], r.GetWearer(), "wearer"), vault.CopyField(s.Pin[:], r.GetPin(), "pin"), vault.CopyField(s.Thumbprint[:], r.GetThumbprint(), "thumbprint"),
+		vault.CopyField(s.Wearer[:], r.GetWearer(), "wearer"), vault.CopyField(s.Pin[:], r.GetPin(), "pin"),
+		vault.CopyField(s.Thumbprint[:], r.GetThumbprint(), "thumbprint"),
 	)
 	return s, r, err
 }
@@ -283,5 +301,6 @@ func revise(r *vault.Restoring, one vault.Record) ([]byte, error) {
 	return proto.Marshal(message)
 }
 
-// HasEnded reports whether this gateway has seen the session's tombstone. A tombstone is final, so the vault need not be ready.
+// HasEnded reports whether this gateway has seen the removal of the session. A removal is permanent, so a true result is reliable even if
+// [vault.Vault.Ready] fails.
 func HasEnded(v *vault.Vault, id fact.SessionID) bool { return v.Get(Key(id)).Gone }

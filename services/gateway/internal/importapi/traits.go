@@ -43,7 +43,7 @@ func traitsOf(d attendees.Details) (traits []trait) {
 // traitIndex finds invitations by trait, so that the many calls for a long list do not each read all invitations.
 type traitIndex struct {
 	mu      sync.Mutex
-	version uint64 // the vault's InvitationsVersion at the last refresh
+	version uint64 // invitationstore.Version at the last refresh
 	of      map[vault.InvitationID]indexedTraits
 	sharing map[trait][]vault.InvitationID
 }
