@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"maps"
 	"os"
 	"slices"
 	"testing"
@@ -14,9 +15,13 @@ import (
 	"pinfold/internal/domain/fact"
 	"pinfold/internal/storage/eventlog"
 	"pinfold/internal/vault"
+	"pinfold/internal/vault/badgestore"
+	"pinfold/internal/vault/cardstore"
+	"pinfold/internal/vault/codestore"
 	"pinfold/internal/vault/invitationstore"
 	"pinfold/internal/vault/keydir"
 	"pinfold/internal/vault/kinds"
+	"pinfold/internal/vault/restrictionstore"
 )
 
 // site is a vault that holds the sample of every kind, with the log that its backups and restores read.
@@ -86,15 +91,29 @@ func (s *site) restore(backup []vault.Record) *gateway {
 	if err != nil {
 		s.t.Fatal(err)
 	}
-	g := openEpoch(s.t, s.nc, 2)
-	_, err = vault.Restore(s.t.Context(), g.Config, kinds.All, logAt{s.log, 2}, backup, vault.Since{Withdrawals: list, Now: now},
-		func(context.Context) error { return nil })
-	if err != nil {
-		s.t.Fatal(err)
-	}
+	var g *gateway
+	epoch := uint32(1)
+	s.must("restore", func() error {
+		epoch++ // a restore cannot be resumed
+		g = openEpoch(s.t, s.nc, epoch)
+		_, err := vault.Restore(s.t.Context(), g.Config, kinds.All, logAt{s.log, epoch}, backup, vault.Since{Withdrawals: list, Now: now},
+			func(context.Context) error { return nil })
+		return err
+	})
 	g.roster.catchesUp = true // but it knows of no erasure, so that it cannot hide what the restore has brought back
 	run(s.t, g)
 	return g
+}
+
+func (s *site) erase(w fact.WearerID) {
+	s.t.Helper()
+	s.record(fact.WearerErased{Wearer: w, Order: fact.Order{Operator: "desk"}})
+	s.roster.fold(func(r *roster) { r.erased[w] = true })
+	s.must("sweep", func() error { return s.Sweep(s.t.Context(), w) })
+	if left := s.Of(w, ""); len(left) > 0 {
+		s.t.Errorf("the erasure left %v", slices.Collect(maps.Keys(left)))
+	}
+	s.roster.fold(func(r *roster) { clear(r.erased) }) // the records must be gone, and not just hidden by the roster
 }
 
 // expect checks for each kind whether the gateway shows its sample.
@@ -133,8 +152,12 @@ func TestContract(t *testing.T) {
 		}
 		prefixes[k.Prefix] = true
 	}
+	if len(samples) != len(kinds.All) {
+		t.Fatal("a kind with a sample is missing from kinds.All")
+	}
 	for name, test := range map[string]func(*testing.T, *site){
-		"rotation": testRotation, "restore": testRestore, "erasure": testErasure, "wind-down": testWindDown,
+		"rotation": testRotation, "restore": testRestore, "erasure": testErasure, "erasure by rotation": testErasureByRotation,
+		"wind-down": testWindDown,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -165,13 +188,26 @@ func testRestore(t *testing.T, s *site) {
 
 func testErasure(t *testing.T, s *site) {
 	backup := s.snapshot()
-	s.record(fact.WearerErased{Wearer: wearer(1), Order: fact.Order{Operator: "desk"}})
-	s.roster.fold(func(r *roster) { r.erased[wearer(1)] = true })
-	s.must("sweep", func() error { return s.Sweep(t.Context(), wearer(1)) })
-	s.roster.fold(func(r *roster) { clear(r.erased) }) // the records must be gone, and not just hidden by the roster
+	s.erase(wearer(2))
+	expect(t, s.gateway, "after erasing the other wearer", func(one sample) bool { return !one.shared })
+	s.erase(wearer(1))
 	impersonal := func(one sample) bool { return one.impersonal }
 	expect(t, s.gateway, "after an erasure", impersonal)
 	expect(t, s.restore(backup), "after restoring a backup from before the erasure", impersonal)
+}
+
+// testErasureByRotation erases a wearer in the log only, so that the rotation is the first to act on it.
+func testErasureByRotation(t *testing.T, s *site) {
+	s.record(fact.WearerErased{Wearer: wearer(1), Order: fact.Order{Operator: "desk"}})
+	s.roster.fold(func(r *roster) { r.catchesUp = true })
+	s.must("report", func() error { return s.Report(t.Context(), 3) })
+	s.must("rotate", func() error { _, err := vault.RotateFrom(t.Context(), s.Config, kinds.All, s.log); return err })
+	expect(t, s.gateway, "after the rotation", func(one sample) bool { return one.impersonal || !one.encrypted && !one.derived })
+	for _, k := range kinds.All {
+		if one := samples[k]; one.encrypted && !one.impersonal && len(s.All(k.Prefix)) > 0 {
+			t.Errorf("the rotation left %s of an erased wearer", k.Name)
+		}
+	}
 }
 
 func testWindDown(t *testing.T, s *site) {
@@ -180,11 +216,29 @@ func testWindDown(t *testing.T, s *site) {
 	mustTurn(t, s.gateway)
 	expect(t, s.gateway, "after the wind-down", func(one sample) bool { return one.outlives })
 	expectDestroyed(t, s.gateway, before)
+	for _, k := range kinds.All {
+		if stays := len(s.All(k.Prefix)) > 0; stays != samples[k].outlives {
+			t.Errorf("after the wind-down: %s are stored: %t", k.Name, stays)
+		}
+	}
 	// Only the later backup has the invitation counts, which Clear creates.
 	before = append(before, slices.DeleteFunc(s.snapshot(), func(r vault.Record) bool { return !invitationstore.CountsKind.Has(r) })...)
 	expect(t, s.restore(before), "after restoring a backup from before the wind-down", func(one sample) bool {
 		return one.outlives && !one.notBackedUp || one.revivable
 	})
+}
+
+// TestKindOrder checks the dependencies between kinds. A restore handles the first of each pair first, and Clear the second.
+func TestKindOrder(t *testing.T) {
+	for reason, pair := range map[string][2]*vault.Kind{
+		"restoring an invitation voids its old codes":           {invitationstore.Kind, codestore.Kind},
+		"a badge is restored or removed with its invitation":    {invitationstore.Kind, badgestore.Kind},
+		"a card must not outlive the restriction that hides it": {restrictionstore.Kind, cardstore.Kind},
+	} {
+		if slices.Index(kinds.All, pair[0]) > slices.Index(kinds.All, pair[1]) {
+			t.Errorf("%s must come before %s: %s", pair[0].Name, pair[1].Name, reason)
+		}
+	}
 }
 
 // TestStoredFormat reads a fixed record of every kind. Add lines to the file for a new kind, but never change one.

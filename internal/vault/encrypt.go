@@ -112,8 +112,13 @@ func (v *Vault) Encrypt(key string, r *vaultv1.Card, content []byte) error {
 		return err
 	}
 	e, err := v.envelope(key)
-	if err == nil {
-		e.encrypt(r, r.GetVersion()+1, content, day)
+	if err != nil {
+		return err
+	}
+	e.encrypt(r, r.GetVersion()+1, content, day)
+	value, err := proto.Marshal(r)
+	if err == nil && v.orphaned(key, value) { // must be checked after the key was chosen
+		err = fmt.Errorf("%w: %s: the wearer has just been erased", ErrRetry, key)
 	}
 	return err
 }

@@ -59,32 +59,23 @@ func (v *Vault) Admit(key string, value []byte) error {
 	return nil
 }
 
-// fewRemovals is the most records that Sweep removes one by one. A wearer may have thousands of notes.
-const fewRemovals = 16
-
 // Sweep removes all records of the wearer if the wearer was erased, or else the sessions of their retired pins. It also removes the child
 // records of those records, and returns once this gateway's reads include the removals. Call it before responding to an erasure or a
 // retirement. It may fail with ErrRetry.
 func (v *Vault) Sweep(ctx context.Context, wearer fact.WearerID) error {
-	var single, batched []string
-	for key, e := range v.Of(wearer, "") {
-		if !v.Forbids(key, e.Value) {
-			continue
-		}
-		if len(single) < fewRemovals || key == ErasureMarker(wearer) {
-			single = append(single, key)
-		} else {
-			batched = append(batched, key)
-		}
-		v.Read(func(view View) { batched = append(batched, view.Children(key)...) })
-	}
+	var batched []string // there may be thousands of notes
 	var last uint64
-	for _, key := range single {
-		revision, err := v.Remove(ctx, key)
-		if err != nil {
-			return err
+	for key, e := range v.Of(wearer, "") {
+		switch {
+		case !v.Forbids(key, e.Value):
+		case key == ErasureMarker(wearer): // first, because it also hides the other encrypted records
+			var err error
+			if last, err = v.Remove(ctx, key); err != nil {
+				return err
+			}
+		default:
+			v.Read(func(view View) { batched = append(append(batched, view.Children(key)...), key) })
 		}
-		last = max(last, revision)
 	}
 	slices.Sort(batched)
 	for some := range slices.Chunk(slices.Compact(batched), batchSize) {

@@ -17,6 +17,7 @@ import (
 	"pinfold/internal/vault/cardstore"
 	"pinfold/internal/vault/codestore"
 	"pinfold/internal/vault/invitationstore"
+	vaultv1 "pinfold/proto/pinfold/vault/v1"
 )
 
 func newInvitation(name string) invitationstore.NewInvitation {
@@ -214,5 +215,21 @@ func TestAbandonedJoins(t *testing.T) {
 	}
 	if slices.Sort(joined); !slices.Equal(joined, []byte{2, 3}) {
 		t.Errorf("got the joins of wearers %v, want 2 and 3", joined)
+	}
+}
+
+// TestEncryptRefusesErasedWearer covers a gateway whose roster has not folded the erasure yet.
+func TestEncryptRefusesErasedWearer(t *testing.T) {
+	t.Parallel()
+	nc := embedded(t)
+	g := start(t, nc)
+	claim, record := codestore.Claim{ID: vault.InvitationID{1}, Wearer: wearer(1)}, &vaultv1.Card{}
+	claim.StoreIn(record)
+	encrypt := func() error { return g.Encrypt(codestore.InvitationKey(claim.ID), record, []byte("details")) }
+	want(t, "before the erasure", insist(t, encrypt), nil)
+	revision := raw(t, nc, vault.ErasureMarker(wearer(1)), nats.Header{"KV-Operation": {"DEL"}}, nil)
+	want(t, "await", insist(t, func() error { return g.Await(t.Context(), revision) }), nil)
+	if err := encrypt(); err == nil || !strings.Contains(err.Error(), "erased") {
+		t.Errorf("after the erasure: got %v", err)
 	}
 }

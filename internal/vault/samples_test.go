@@ -28,6 +28,8 @@ type sample struct {
 
 	encrypted   bool // the stored value does not contain the plaintext, and rotation re-encrypts it
 	impersonal  bool // erasing the wearer leaves it
+	shared      bool // erasing wearer 2 also removes it
+	derived     bool // until Clear, it is computed from encrypted records
 	notBackedUp bool
 	outlives    bool // Clear leaves it
 	revivable   bool // restoring an older backup undoes its removal by Clear
@@ -73,13 +75,16 @@ var samples = map[*vault.Kind]sample{
 	},
 	complaintstore.Kind: {
 		write: func(ctx context.Context, v *vault.Vault) error {
+			if err := v.CatchUp(ctx); err != nil { // so that a retry replaces the complaint
+				return err
+			}
 			return complaintstore.File(ctx, v, wearer(1), wearer(2), func([]byte) []byte { return []byte(private + "complaint") })
 		},
 		visible: func(v *vault.Vault) bool {
 			all, _ := complaintstore.All(v)
 			return len(all) == 1 && string(all[0].Content) == private+"complaint"
 		},
-		encrypted: true,
+		encrypted: true, shared: true,
 	},
 	invitationstore.Kind: {
 		write: func(ctx context.Context, v *vault.Vault) error {
@@ -113,7 +118,7 @@ var samples = map[*vault.Kind]sample{
 			invited, joined, _ := invitationstore.Counts(v)
 			return invited == 1 && joined == 1
 		},
-		outlives: true,
+		derived: true, outlives: true,
 	},
 	codestore.Kind: {
 		write: func(ctx context.Context, v *vault.Vault) error {

@@ -177,9 +177,11 @@ func checkStream(bucket string, c jetstream.StreamConfig) error {
 		setting string
 		holds   bool
 	}{
-		{"only the vault's own subjects, without transforms, mirrors or sources",
+		{
+			"only the vault's own subjects, without transforms, mirrors or sources",
 			len(c.Subjects) == 1 && c.Subjects[0] == subjectPrefix+bucket+".>" &&
-				c.SubjectTransform == nil && c.Mirror == nil && len(c.Sources) == 0},
+				c.SubjectTransform == nil && c.Mirror == nil && len(c.Sources) == 0,
+		},
 		{"storage file and persist_mode default", c.Storage == jetstream.FileStorage && c.PersistMode == jetstream.DefaultPersistMode},
 		{"retention limits", c.Retention == jetstream.LimitsPolicy},
 		{"discard new", c.Discard == jetstream.DiscardNew},

@@ -20,6 +20,7 @@ import (
 // All is the list to pass to [vault.Open] and the other functions that take kinds. A restore handles the kinds in this order, and
 // [vault.Vault.Clear] in reverse. Do not modify it.
 var All = []*vault.Kind{
+	restrictionstore.Kind, // Clear must remove a card before the restriction that hides it
 	cardstore.Kind,
 	notestore.Kind,
 	invitationstore.Kind,
@@ -31,6 +32,5 @@ var All = []*vault.Kind{
 	designstore.Kind,
 	sessionstore.Kind,
 	actstore.Kind,
-	restrictionstore.Kind,
 	complaintstore.Kind,
 }
