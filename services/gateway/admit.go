@@ -11,21 +11,23 @@ import (
 	"pinfold/internal/domain/statement"
 )
 
-// MaxStepsPerSlot is the largest plausible number of steps in a quarter hour: five a second, which is a sprint.
+// MaxStepsPerSlot is the largest step count that admission accepts for one slot (quarter hour) of a step report. It equals five steps a
+// second, the pace of a sprint.
 const MaxStepsPerSlot = 4500
 
-// Admission checks statements before they enter the log. Its fields are the inputs that the checks need besides the gateway's view.
+// Admission checks statements before they enter the log (see [Admission.Admit]). The checks use the gateway's view and the fields of this
+// struct.
 type Admission struct {
 	Now       fact.UnixMilli // current time on the gateway's clock
 	Tolerance time.Duration  // how far a pin's clock may be ahead of Now
-	Caller    Caller         // limits the delivering client's invalid signatures; nil means no limit
+	Caller    Caller         // the client's rate limit on invalid signatures; nil means no limit
 
 	Suspensions Suspensions // reports which wearers are suspended; if nil, no wearer is suspended
 }
 
-// Caller limits how many invalid signatures one client may submit. An invalid signature is as expensive to check as a valid one, and anyone
-// can submit one in the name of any pin. Failures therefore count against the client and not against the pin. See
-// docs/reference/errors.md#rate-limits.
+// Caller is a rate limiter for the invalid signatures that one client submits. The limit is needed because an invalid signature is as
+// expensive to check as a valid one. It applies to the client and not to the pin, because anyone can submit an invalid signature for any
+// pin. See docs/reference/errors.md#rate-limits.
 type Caller interface {
 	// Allowed reports whether the client's rate limit permits another signature check.
 	Allowed() bool
@@ -47,8 +49,10 @@ func checkSignature(c Caller, id fact.PinID, key fact.PublicKey, raw []byte, sig
 	return refuse(BadSignature, "signature: not a valid signature of these bytes by pin %v", id)
 }
 
-// ClockAhead returns how far the timestamp of the encoded half in raw is ahead of a.Now. It returns 0 if the timestamp is at most
-// a.Tolerance ahead, or if raw is not a valid half. Admission accepts a half from the future, because no fold uses a half's timestamp.
+// ClockAhead returns how far a pin's clock was ahead of the gateway's clock. It compares a.Now with the timestamp in raw, which is an
+// encoded half. It returns 0 if the timestamp is at most a.Tolerance ahead, or if raw is not a valid half.
+//
+// The result is only informational. [Admission.Admit] accepts a half with a future timestamp, because no fold uses that timestamp.
 func (a Admission) ClockAhead(raw []byte) time.Duration {
 	half, err := statement.ParseHalf(raw)
 	if err != nil || half.Time <= a.latest() {
@@ -60,11 +64,11 @@ func (a Admission) ClockAhead(raw []byte) time.Duration {
 // latest is the latest time that a pin may tell.
 func (a Admission) latest() fact.UnixMilli { return a.Now.Add(a.Tolerance) }
 
-// Admit checks a signed half or step report and returns the fact to append for it. raw is the encoded statement, and carrier is the pin of
-// the session that delivered it.
+// Admit checks a signed half or step report and returns the fact to append for it. The raw argument is the encoded statement, and signature
+// is the pin's signature over raw. The carrier argument is the pin whose session delivered the statement.
 //
 // Admit returns a [*Refusal] for the first check that fails, in the order given in docs/architecture.md#admission. The one exception is
-// [RateLimited]: Admit checks a.Caller's limit of invalid signatures just before it verifies the signature.
+// [RateLimited]: Admit checks the rate limit in a.Caller just before verifying the signature.
 //
 // A fold may still refuse an accepted statement, because the view in r may lag behind the log.
 func (a Admission) Admit(r kv.Reader, carrier fact.PinID, raw, signature []byte) (fact.Fact, error) {
@@ -151,13 +155,16 @@ func unknownPin(id fact.PinID) error { return refuse(UnknownPin, "pin %v: not re
 
 func unknownPeer(id fact.PinID) error { return refuse(UnknownPeer, "peer %v: not registered", id) }
 
-// NotOffering returns the [*Refusal] for a scanned QR code whose pin cannot make friends. The reason is always [UnknownPeer].
+// NotOffering returns the [*Refusal] to report when someone scans the QR code of a pin that cannot make friends, such as a retired pin. The
+// reason is always [UnknownPeer], so the refusal does not reveal the pin's state.
 func NotOffering(id fact.PinID) error {
 	return refuse(UnknownPeer, "pin %v: not in use at this event: ask for a new code", id)
 }
 
-// OfferingWearer returns the wearer of the pin that a scanned QR code names. It returns a [*Refusal] if QR taps are off or the pin cannot
-// make friends. Unknown, unpaired and retired pins, and pins of erased wearers, all get the same refusal, from [NotOffering].
+// OfferingWearer returns the wearer who offers a tap by showing a QR code. The id argument is the pin ID in that code.
+//
+// OfferingWearer returns a [*Refusal] if QR taps are off. It returns the refusal from [NotOffering] if the pin is unregistered, unpaired or
+// retired, or if its wearer has been erased.
 func OfferingWearer(r kv.Reader, id fact.PinID) (fact.WearerID, error) {
 	if err := CheckQRTaps(r); err != nil {
 		return fact.WearerID{}, err
@@ -169,7 +176,7 @@ func OfferingWearer(r kv.Reader, id fact.PinID) (fact.WearerID, error) {
 	return pin.Wearer, nil
 }
 
-// CheckQRTaps returns a *Refusal unless the rules in force enable QR taps.
+// CheckQRTaps returns a [*Refusal] unless the current rules allow taps by QR code.
 func CheckQRTaps(r kv.Reader) error {
 	if r.Get(bucketRules, qrTapsKey) == nil {
 		return refuse(QRTapsOff, `QR taps are off: try again after the organiser adopts rules with "qr_taps": true`)

@@ -6,14 +6,15 @@ import (
 	"pinfold/internal/domain/roster"
 )
 
-// Found is the result of a help desk lookup in the roster. It describes either a wearer and their pins, or a single unpaired pin.
+// Found holds a wearer and their pins, as [Find] and [FindByPin] return them for the help desk. If the lookup was for an unpaired pin,
+// Found holds only that pin.
 type Found struct {
 	Wearer fact.WearerID // the wearer who was found, or zero for an unpaired pin
 	Erased bool          // whether the wearer's account has been erased
 	Pins   []FoundPin    // every pin ever paired with the wearer, or only the unpaired pin
 }
 
-// FoundPin is a pin that a roster lookup found: the pin's ID together with its roster entry.
+// FoundPin holds a pin's ID and the pin's roster entry.
 type FoundPin struct {
 	ID fact.PinID
 	roster.Pin

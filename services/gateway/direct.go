@@ -9,8 +9,8 @@ import (
 	"pinfold/internal/domain/rules"
 )
 
-// Retire returns the facts to append to retire the pin f.Pin: f itself, or none if the pin is already retired. It returns a [*Refusal] if
-// the pin is not registered.
+// Retire checks a request to retire the pin f.Pin. It returns f as the only fact to append, or no facts if the pin is already retired. It
+// returns a [*Refusal] if the pin is not registered.
 func Retire(r kv.Reader, f fact.PinRetired) ([]fact.Fact, error) {
 	pin, known := roster.PinByID(r, f.Pin)
 	switch {
@@ -22,19 +22,21 @@ func Retire(r kv.Reader, f fact.PinRetired) ([]fact.Fact, error) {
 	return []fact.Fact{f}, nil
 }
 
-// Adoption is an operator's request to replace the rules in force.
+// Adoption is an operator's request to replace the current rules of the Games. The embedded fact contains the new rules. [Adoption.Facts]
+// checks the request.
 type Adoption struct {
 	fact.RulesAdopted
-	// After is the sequence of the RulesAdopted fact that the operator believes to be the latest. It prevents the request from overwriting
-	// a concurrent change.
+	// After is the sequence of the latest RulesAdopted fact that the operator has seen. The request is refused if other rules were adopted
+	// since then, so that it cannot overwrite a concurrent change.
 	After fact.Seq
-	// Steps is the time when the log stored its latest step report, or 0 if it has none. The new rules must not change the time zone up to
-	// that time, because those steps have already been summed by local day.
+	// Steps is the time when the latest step report was stored in the log, or 0 if there is no report. The new rules may change the time
+	// zone only for later times, because earlier steps have already been summed by local day.
 	Steps fact.UnixMilli
 }
 
-// Facts returns the RulesAdopted fact to append, or no facts if the same rules are already in force. It returns a [*Refusal] if a.After is
-// not the sequence of the latest adoption, or if the new rules change the time zone at or before a.Steps.
+// Facts checks the request and returns the RulesAdopted fact to append. It returns no facts if the same rules are already in force. It
+// returns a [*Refusal] if a.After is not the sequence of the latest RulesAdopted fact, or if the new rules change the time zone for any
+// time up to and including a.Steps.
 func (a Adoption) Facts(r kv.Reader) ([]fact.Fact, error) {
 	inForce, _ := RulesInForce(r)
 	if _, differ := rules.DifferFrom(inForce, a.Rules); !differ {
@@ -53,8 +55,9 @@ func (a Adoption) Facts(r kv.Reader) ([]fact.Fact, error) {
 // clocksAgree is how far the time of the log may be from a gateway's clock for the Games to be finished: it is written once a minute.
 const clocksAgree = 10 * time.Minute
 
-// EarliestFinish returns the closing time of the Games plus the upload grace period, or 0 if the Games have no closing time. [MayFinish]
-// allows the cards to be destroyed only after that time.
+// EarliestFinish returns the time after which an operator may finish the Games and destroy the cards (see [MayFinish]). That time is the
+// closing time plus the upload grace period, during which phones can still deliver statements. EarliestFinish returns 0 if the Games have
+// no closing time.
 func EarliestFinish(r kv.Reader) fact.UnixMilli {
 	in, _ := windowInForce(r)
 	if in.Closes == 0 {
@@ -63,9 +66,10 @@ func EarliestFinish(r kv.Reader) fact.UnixMilli {
 	return in.Closes.Add(in.UploadGrace)
 }
 
-// MayFinish checks whether an operator may finish the Games, which destroys the cards. It returns a [*Refusal] unless the Games have closed
-// and the upload grace period is over. Both the log's time and the gateway's clock, passed as now, must show this. MayFinish also refuses
-// if those two times differ by more than 10 minutes.
+// MayFinish checks whether an operator may finish the Games, which destroys the cards. The now argument is the time on the gateway's clock.
+//
+// MayFinish returns a [*Refusal] unless the Games have closed and the grace period for late uploads is over, according to both now and the
+// log's time. It also refuses if those two times differ by more than 10 minutes, because one of them is then wrong.
 func MayFinish(r kv.Reader, now fact.UnixMilli) error {
 	in, _ := windowInForce(r)
 	switch folds := roster.Now(r); {

@@ -9,11 +9,11 @@ import (
 	"pinfold/internal/domain/statement"
 )
 
-// Register returns a PinRegistered fact for each key that is not registered yet, and ignores repeated keys. The argument "as" is the
-// template for these facts, which differ only in their Key. ids[i] must be the pin ID of keys[i].
+// Register returns the PinRegistered facts to append for the given public keys. It skips keys that are repeated or already registered. Each
+// fact is a copy of the "as" argument with the Key field replaced. ids[i] must be the pin ID of keys[i].
 //
-// Register returns a [*Refusal] and no facts if an ID does not match its key or is registered with a different key. It also refuses an
-// Ed25519 key of small order, because signatures for such a key can be forged.
+// Register returns a [*Refusal] and no facts if an ID does not match its key, or if the ID is already registered with a different key. It
+// also refuses an Ed25519 key of small order, because signatures for such a key can be forged.
 func Register(r kv.Reader, as fact.PinRegistered, ids []fact.PinID, keys []fact.PublicKey) ([]fact.Fact, error) {
 	var facts []fact.Fact
 	asked := make(map[fact.PinID]bool, len(ids))
@@ -38,23 +38,25 @@ func Register(r kv.Reader, as fact.PinRegistered, ids []fact.PinID, keys []fact.
 	return facts, nil
 }
 
-// Pairing is a request to pair a pin with a wearer. It contains the pin's signed proof that the wearer holds the pin. Verify the proof with
-// [Pairing.Check], then call [Pairing.Facts] for the fact to append.
+// Pairing is a request to pair a pin with a wearer. The gateway issues a challenge for the wearer, and the pin signs a proof that contains
+// the challenge. This shows that the wearer holds the pin. Verify the proof with [Pairing.Check], then call [Pairing.Facts] for the fact to
+// append.
 type Pairing struct {
 	Games     string         // ID of the Games that the challenge was issued for
 	Wearer    fact.WearerID  // wearer that the challenge was issued for
-	Random    [16]byte       // random bytes from which, with Games and Wearer, the challenge was derived
+	Random    [16]byte       // random input to the challenge, which is a hash of Games, Wearer and Random
 	Proof     fact.Proof     // the pin's response to the challenge
 	Signature fact.Signature // the pin's signature over Proof
-	AskedBy   fact.PinID     // the wearer's existing pin whose session requested the pairing; zero if no session did
+	AskedBy   fact.PinID     // pin that the Asker session belongs to; zero if no session requested the pairing
 	Asker     fact.SessionID // session that requested the pairing; zero if no session did
-	Order     fact.Order     // who ordered the pairing, as recorded in the PinPaired fact
+	Order     fact.Order     // session or operator to record as the requester in the PinPaired fact
 }
 
 // Check verifies the proof's challenge and signature, and checks that the pin can be paired with the wearer. It returns a [*Refusal] if any
-// check fails. If c is not nil, an invalid signature counts against c's limit.
+// check fails. The c argument is the client's rate limit on invalid signatures, or nil for no limit.
 //
-// A pin's key never changes, so the signature need not be verified again when the roster changes.
+// If the roster changes after Check, it is enough to call [Pairing.Facts] again. The signature stays valid, because a pin's key never
+// changes.
 func (p Pairing) Check(r kv.Reader, c Caller) error {
 	if p.Proof.Challenge != statement.Challenge(p.Games, p.Wearer, p.Random) {
 		return refuse(ChallengeExpired, "challenge: does not match the challenge issued for wearer %v", p.Wearer)
@@ -71,8 +73,8 @@ func (p Pairing) Check(r kv.Reader, c Caller) error {
 }
 
 // Facts returns the PinPaired fact to append, or no facts if the pin is already paired with the wearer. It does not verify the proof, so
-// call [Pairing.Check] first. Facts returns a [*Refusal] if the pin is not [Pairable], or if the requesting session has ended because its
-// own pin was retired.
+// call [Pairing.Check] first. Facts returns a [*Refusal] if [Pairable] refuses the pin, or if the session p.Asker ended when the pin
+// p.AskedBy was retired.
 func (p Pairing) Facts(r kv.Reader) ([]fact.Fact, error) {
 	pin, err := Pairable(r, p.Proof.Pin, p.Wearer)
 	if err != nil || pin.Paired != 0 {
@@ -88,8 +90,9 @@ func (p Pairing) fact() fact.PinPaired {
 	return fact.PinPaired{Wearer: p.Wearer, Proof: p.Proof, Signature: p.Signature, Random: p.Random, AskedBy: p.AskedBy, Order: p.Order}
 }
 
-// Pairable returns the roster entry of a pin that can be, or already is, paired with wearer w. It returns a [*Refusal] if the pin is
-// unregistered, retired or paired with another wearer, or if w has been erased.
+// Pairable checks that the pin with the given ID can be paired with wearer w, and returns the pin's roster entry. A pin that is already
+// paired with w passes the check. Pairable returns a [*Refusal] if the pin is unregistered, retired or paired with another wearer, or if w
+// has been erased.
 func Pairable(r kv.Reader, id fact.PinID, w fact.WearerID) (roster.Pin, error) {
 	pin, err := inService(r, id, w)
 	if err == nil && pin.Paired != 0 && pin.Wearer != w {
@@ -112,8 +115,8 @@ func inService(r kv.Reader, id fact.PinID, w fact.WearerID) (roster.Pin, error) 
 	return pin, nil
 }
 
-// Worn returns the roster entry of a pin that can open a session for its wearer. It returns a [*Refusal] if the pin is unregistered,
-// retired or unpaired, or if its wearer has been erased.
+// Worn checks that a pin is in use by a wearer, and returns the pin's roster entry. Only such a pin can open a session. Worn returns a
+// [*Refusal] if the pin is unregistered, retired or unpaired, or if its wearer has been erased.
 func Worn(r kv.Reader, id fact.PinID) (roster.Pin, error) {
 	known, _ := roster.PinByID(r, id)
 	pin, err := inService(r, id, known.Wearer)
@@ -123,9 +126,10 @@ func Worn(r kv.Reader, id fact.PinID) (roster.Pin, error) {
 	return pin, err
 }
 
-// CheckProof verifies that the pin named in p signed p, and returns the pin's roster entry. It returns a [*Refusal] if [Worn] refuses the
-// pin, if c has exceeded its limit of invalid signatures, or if the signature is invalid. c may be nil. CheckProof does not check the
-// proof's challenge.
+// CheckProof verifies that sig is the signature of the pin p.Pin over the proof p, and returns the pin's roster entry. It does not check
+// the proof's challenge. The c argument is the client's rate limit on invalid signatures, or nil for no limit.
+//
+// CheckProof returns a [*Refusal] if [Worn] refuses the pin, if the client has exceeded the rate limit, or if the signature is invalid.
 func CheckProof(r kv.Reader, c Caller, p fact.Proof, sig fact.Signature) (roster.Pin, error) {
 	pin, err := Worn(r, p.Pin)
 	if err != nil {
@@ -134,9 +138,11 @@ func CheckProof(r kv.Reader, c Caller, p fact.Proof, sig fact.Signature) (roster
 	return pin, checkSignature(c, p.Pin, pin.Key, statement.AppendProof(nil, p), sig)
 }
 
-// ReportLost returns the facts that retire the given pins of wearer w as lost, skipping pins that are already retired. Callers pass the
-// lost pin and any pins to retire along with it; see [PairedBy]. ReportLost returns a [*Refusal] if a pin is not paired with w. Another
-// wearer's pin gets the same refusal as a pin that does not exist.
+// ReportLost returns the facts that retire the given pins of wearer w as lost. It skips pins that are already retired. Pass the lost pin
+// and any pins to retire along with it (see [PairedBy]). The "by" argument identifies the requester, which the facts record.
+//
+// ReportLost returns a [*Refusal] if a pin is not paired with w. Another wearer's pin gets the same refusal as an unregistered pin, so the
+// refusal does not reveal which pins exist.
 func ReportLost(r kv.Reader, pins []fact.PinID, w fact.WearerID, by fact.Order) ([]fact.Fact, error) {
 	var facts []fact.Fact
 	for _, id := range pins {
@@ -152,13 +158,13 @@ func ReportLost(r kv.Reader, pins []fact.PinID, w fact.WearerID, by fact.Order) 
 	return facts, nil
 }
 
-// PairedBy returns the pins to retire when a wearer reports a pin lost. The result starts with the lost pin. It continues with every pin
-// that was paired at the request of the lost pin's sessions, directly or through a chain of such pins. A stranger who found the lost pin
-// could have paired any of them.
+// PairedBy returns the pins to retire when a wearer reports a pin lost. A pin "adds" another pin if a session of the first pin requests the
+// pairing of the second. The result lists the lost pin first, then the pins that the lost pin added, then the pins that those added, and so
+// on. A stranger who found the lost pin could have added any of them.
 //
-// The search skips two kinds of pin, and the pins that are reachable only through them:
-//   - The pin in the argument "but", which the wearer wants to keep.
-//   - Any pin that was paired after the requesting pin was retired. Only the session that reported the loss could have paired it.
+// The search skips two kinds of pin, and does not follow the pins that they added:
+//   - The pin passed as the "but" argument, which the wearer wants to keep.
+//   - A pin that was added by an already retired pin. Only the session that reported the loss could have requested that pairing.
 func PairedBy(r kv.Reader, lost, but fact.PinID) []fact.PinID {
 	all := []fact.PinID{lost}
 	for i := 0; i < len(all); i++ {
@@ -174,8 +180,8 @@ func PairedBy(r kv.Reader, lost, but fact.PinID) []fact.PinID {
 	return all
 }
 
-// Erase returns the WearerErased fact to append, or no facts if the wearer is already erased. It returns a [*Refusal] if no pin was ever
-// paired with the wearer.
+// Erase returns the WearerErased fact to append for wearer w, or no facts if w is already erased. The "by" argument identifies the
+// requester, which the fact records. Erase returns a [*Refusal] if no pin was ever paired with w.
 func Erase(r kv.Reader, w fact.WearerID, by fact.Order) ([]fact.Fact, error) {
 	if roster.Erased(r, w) {
 		return nil, nil

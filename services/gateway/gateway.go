@@ -5,8 +5,7 @@
 // and only Core changes it. Start with [Admission.Admit], which checks a statement that a phone delivers. [Register], [Pairing], [Retire],
 // [Erase] and [Adoption] check changes to the roster and the rules, and return the facts for the caller to append.
 //
-// A failed check returns a [*Refusal]. This is the only core that rejects input with an error. The folds of the other services accept every
-// fact.
+// A failed check returns a [*Refusal]. No other core rejects input with an error: the folds of the other services accept every fact.
 package gateway
 
 import (
@@ -41,13 +40,13 @@ var (
 //
 //  1. [roster.Apply] updates the roster and the log's time. If two facts conflict, the first one in the log wins.
 //  2. The rules in force are those of the latest RulesAdopted fact.
-//  3. The view stores the sequence of the latest fact of the roster family and of the time family. The gateway uses these sequences for its
-//     next fenced append. The view also stores the sequences of the latest TimeCorrected and RulesAdopted facts.
-//  4. Retiring a pin ends all of its sessions, except the session that the PinRetired fact names. See [LivesOn].
-//  5. The view counts software pins. While the rules enable QR taps, it does not count pins that a session registered for an existing
-//     wearer. A release without QR taps counts all software pins, but it stops at rules that enable QR taps. Both releases therefore agree
-//     on every log that the older one can fold.
-//  6. For each pin, the view records the other pins that were paired at the request of its sessions. See [PairedBy].
+//  3. The view stores the sequence of the latest roster fact and of the latest time fact. A fenced append to either family needs that
+//     sequence. The view also stores the sequences of the latest TimeCorrected and RulesAdopted facts.
+//  4. Retiring a pin ends all of its sessions, except the session that requested the retirement. See [LivesOn].
+//  5. The view counts registered software pins (see [SoftwarePins]). While the rules enable QR taps, a pin is not counted if an existing
+//     wearer's session registered it. Older Pinfold releases without QR taps count every software pin, but their fold stops at rules that
+//     enable QR taps. Old and new releases therefore get the same count from any log that both can process.
+//  6. If a session requests the pairing of a new pin, the view records that the session's pin added the new pin. See [PairedBy].
 type Core struct{}
 
 // Name returns the name of the service, "gateway".
@@ -100,8 +99,8 @@ func (Core) Step(tx kv.Tx, e fact.Entry) []fact.Fact {
 	return nil
 }
 
-// LastOf returns the sequence of the latest fact of family f, which must be the roster or time family. It returns 0 if the view has
-// processed no fact of that family.
+// LastOf returns the sequence of the latest fact in family f, or 0 if the view has processed no such fact. The family must be [fact.Roster]
+// or [fact.Clock], because the gateway's fold processes no others.
 func LastOf(r kv.Reader, f fact.Family) fact.Seq { return lastOf(r, []byte(f)) }
 
 // LastCorrection returns the sequence of the latest TimeCorrected fact, or 0 if the log's time was never corrected.
@@ -118,15 +117,16 @@ func lastOf(r kv.Reader, key []byte) fact.Seq {
 	return fact.Seq(binary.BigEndian.Uint64(v))
 }
 
-// LivesOn returns the one session of a retired pin that remains valid, namely the session that requested the retirement. It returns the
-// zero ID if the pin is not retired or no session requested the retirement.
+// LivesOn returns the ID of the session that stays valid after the given pin is retired. Retiring a pin ends all of the pin's sessions,
+// except the session that requested the retirement. LivesOn returns the zero ID if the pin is not retired, or if no session requested the
+// retirement.
 func LivesOn(r kv.Reader, pin fact.PinID) (s fact.SessionID) {
 	copy(s[:], r.Get(bucketLives, pin[:]))
 	return s
 }
 
-// SoftwarePins returns the number of registered software pins that count towards the --guest-pins limit. Rule 5 of [Core] says which pins
-// count.
+// SoftwarePins returns the number of registered software pins, for comparison with the limit that the --guest-pins flag sets. The number
+// excludes pins that an existing wearer's session registered while QR taps were enabled.
 func SoftwarePins(r kv.Reader) uint64 {
 	v := r.Get(bucketKinds, softwareKey)
 	if v == nil {

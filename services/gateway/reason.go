@@ -8,7 +8,7 @@ import (
 	"pinfold/internal/domain/fact"
 )
 
-// Reason identifies the check that a refused request failed. Its values equal those of the protobuf enum pinfold.gateway.v1.Reason.
+// Reason is a code that says why a request was refused. Its values equal those of the protobuf enum pinfold.gateway.v1.Reason.
 type Reason uint8
 
 // These are the reasons that this package can report. The reasons from UnknownMagic to RateLimited are listed in the order in which
@@ -21,7 +21,7 @@ const (
 	UnknownPin       Reason = 6  // the pin is not registered
 	RetiredPin       Reason = 7  // the pin is retired, or the wearer has been erased
 	UnpairedPin      Reason = 8  // the pin has no wearer, or the wearer never had a pin
-	Closed           Reason = 16 // the Games are not open, or cannot be finished yet
+	Closed           Reason = 16 // the Games are not open, or it is too early to finish them (see MayFinish)
 	BadSignature     Reason = 9  // the signature does not verify
 	UnknownPeer      Reason = 10 // the other pin of the tap is not registered or cannot make friends
 	FromFuture       Reason = 11 // the step report covers a quarter hour that has not started
@@ -37,10 +37,11 @@ const (
 
 // Refusal is the error that a failed check returns. It says why the request was refused and whether a retry may succeed.
 type Refusal struct {
-	Reason Reason // the check that failed
-	Detail string // message that names the field, its value and the rule that it violates
-	// RetryFor is how long the client should keep retrying the same request, which may succeed once the log or the time has advanced. It is
-	// 0 if a retry cannot help or no time limit is known. [Refusal.Retry] distinguishes those two cases.
+	Reason Reason // why the request was refused
+	Detail string // error message that names the invalid field, its value and the violated rule
+	// RetryFor is how long the client should keep retrying the same request. A retry may succeed after more facts are in the log or more
+	// time has passed. RetryFor is 0 if a retry cannot help, and also if a retry can help but no time limit is known. Use [Refusal.Retry]
+	// to distinguish those two cases.
 	RetryFor time.Duration
 }
 

@@ -10,8 +10,8 @@ import (
 	"pinfold/internal/domain/statement"
 )
 
-// Redeemable checks that a key can become a wearer's new pin when a one-time code is redeemed. The key must be unregistered, or belong to a
-// pin that is neither paired nor retired. Redeemable returns a [*Refusal] otherwise, or if [Register] refuses the key.
+// Redeemable checks that the pin with the given public key can be paired by redeeming a one-time code. The pin must be either unregistered,
+// or registered but neither paired nor retired. Redeemable returns a [*Refusal] otherwise, or if [Register] refuses the key.
 func Redeemable(r kv.Reader, key fact.PublicKey) error {
 	id := key.PinID()
 	if _, err := Register(r, fact.PinRegistered{}, []fact.PinID{id}, []fact.PublicKey{key}); err != nil {
@@ -26,8 +26,9 @@ func Redeemable(r kv.Reader, key fact.PublicKey) error {
 	return nil
 }
 
-// CheckKey returns a [*Refusal] unless key belongs to the proof's pin and signed the proof. Unlike [Pairing.Check], it does not need the
-// pin to be registered, and it does not check the challenge. If c is not nil, an invalid signature counts against c's limit.
+// CheckKey verifies p.Signature with the given public key. It returns a [*Refusal] if the key does not belong to the pin p.Proof.Pin, or if
+// the signature is invalid. Unlike [Pairing.Check], CheckKey works for an unregistered pin and does not check the challenge. The c argument
+// is the client's rate limit on invalid signatures, or nil for no limit.
 func (p Pairing) CheckKey(key fact.PublicKey, c Caller) error {
 	if key.PinID() != p.Proof.Pin {
 		return refuse(KeyMismatch, "public_key: belongs to pin %v, but the proof is for pin %v", key.PinID(), p.Proof.Pin)
@@ -35,8 +36,9 @@ func (p Pairing) CheckKey(key fact.PublicKey, c Caller) error {
 	return checkSignature(c, p.Proof.Pin, key, statement.AppendProof(nil, p.Proof), p.Signature)
 }
 
-// Enrol returns the facts that pair the pin with the wearer. If the pin is not registered yet, the result starts with the PinRegistered
-// fact in the argument "as". The caller must append the facts in one batch, so that no other wearer can pair the pin in between.
+// Enrol returns the facts that register the pin, if necessary, and pair it with the wearer. The "as" argument is the PinRegistered fact to
+// use if the pin is not registered yet. The caller must append the facts in one batch, so that no other wearer can pair the pin between the
+// two facts.
 //
 // Enrol returns no facts if the pin is already paired with this wearer, and a [*Refusal] if the pin cannot be registered or paired. It does
 // not verify the proof, so call [Pairing.CheckKey] first.

@@ -16,11 +16,12 @@ const maxFindings = 100
 
 // Check reads the whole view and verifies its invariants. It returns nil, or an error that lists the violations. The invariants are:
 //
-//  1. Sports are numbered consecutively from 1, and their IDs are unique. The rules in force list only known sports, each once.
-//  2. The summary fields in each wearer's record match the record's list of awards. The awards are unique and ordered by [AwardID], and
-//     each background is for a known sport. The wearer holds their chosen background.
+//  1. The view numbers the sports consecutively from 1, and each sport ID has one number. The rules in force list only known sports, each
+//     once.
+//  2. The award counts and flags in each wearer's record match the record's list of awards. The awards are unique and ordered by [AwardID],
+//     and each background is for a known sport. The wearer holds their chosen background.
 //  3. The award index maps every award to its wearer and has no other entries.
-//  4. The leaderboard's index and histogram contain exactly the wearers who have a friend and are not erased.
+//  4. The leaderboard's index and its histogram of friend counts cover exactly the wearers who have a friend and are not erased.
 //  5. The totals equal the sums over all wearers' records.
 func Check(r kv.Reader) error {
 	c := checker{r: r, ranking: ranking.NewChecker(r, ranks, counts)}

@@ -12,17 +12,17 @@ type Awards struct {
 	Friends     uint32       // current friend count
 	Medals      []Medal      // medals that have not been revoked, in the order granted
 	Backgrounds []Background // all backgrounds, including revoked ones, in the order granted
-	Chosen      string       // sport ID of the background that the wearer chose, or "" if none is chosen
+	Chosen      string       // ID of the sport whose background the wearer chose to display, or "" if none
 
-	// NextBackground is the sport ID of the next background to unlock, or "" if none is left.
+	// NextBackground is the ID of the sport whose background the wearer unlocks next, or "" if none is left.
 	NextBackground string
-	// ToBackground is the number of additional friends needed to unlock NextBackground. If it is 0, the background is already due and will
-	// be granted at the next change of the friend count.
+	// ToBackground is the number of additional friends needed to unlock NextBackground. If NextBackground is set and ToBackground is 0, the
+	// wearer already has enough friends, and gets the background at the next change of their friend count.
 	ToBackground uint32
 	// NextMedal is the next medal to earn, or 0 if none is left.
 	NextMedal fact.Medal
-	// ToMedal is the number of additional friends needed to earn NextMedal. If it is 0, the medal is already due and will be granted at the
-	// next change of the friend count.
+	// ToMedal is the number of additional friends needed to earn NextMedal. If NextMedal is set and ToMedal is 0, the wearer already has
+	// enough friends, and gets the medal at the next change of their friend count.
 	ToMedal uint32
 }
 
@@ -32,16 +32,17 @@ type Thresholds struct {
 	Medals               fact.Thresholds // number of friends needed for each medal
 }
 
-// ThresholdsInForce returns the award thresholds of the rules in force. It returns false if no rules have been adopted.
+// ThresholdsInForce returns the friend counts at which the current rules grant awards. It returns false if no rules have been adopted.
 func ThresholdsInForce(r kv.Reader) (Thresholds, bool) {
 	in := inForce(r)
 	return Thresholds{in.FriendsPerBackground, in.Medals}, in.adopted()
 }
 
-// AwardID identifies an award by the fact that caused it and its position among the facts derived from that fact.
+// AwardID identifies an award. Each award is triggered by one fact in the log, such as a FriendshipFormed fact. That fact can trigger
+// several awards, so the ID consists of the triggering fact's sequence and an index.
 type AwardID struct {
-	Cause fact.Seq // sequence of the fact that caused the award
-	Index uint32   // position among the facts derived from Cause, starting at 0
+	Cause fact.Seq // sequence of the log entry that triggered the award
+	Index uint32   // position among the awards that the same entry triggered, starting at 0
 }
 
 // Medal is a medal that a wearer holds, together with the ID of the award.
@@ -57,7 +58,8 @@ type Background struct {
 	Revoked bool    // whether an operator has revoked the award
 }
 
-// AwardedTo returns the wearer who was granted the award, even if it has since been revoked. It returns false if there is no such award.
+// AwardedTo returns the wearer who was granted the award with the given ID, even if the award has since been revoked. It returns false if
+// there is no such award.
 func AwardedTo(r kv.Reader, id AwardID) (fact.WearerID, bool) {
 	return awardedTo(r, id.Cause, id.Index)
 }

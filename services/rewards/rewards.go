@@ -18,22 +18,23 @@ import (
 //
 //  1. FriendshipFormed increments the friend counts of both wearers. FriendshipEnded decrements them, but never below 0. HalfRefused has no
 //     effect.
-//  2. The fold checks a wearer's awards after each change to their friend count, and when [roster.Apply] accepts a PinPaired fact for them.
-//     If a fact changes two counts, the fold handles its Lo wearer before its Hi wearer.
-//  3. A check first grants backgrounds, until the wearer has been granted as many as the rules in force require. Each background is for the
-//     first sport, in the order of the rules, that the wearer has not been granted yet. The check then grants, in ascending order, each
-//     medal that is due and has not been granted yet. Nothing is due before the first RulesAdopted fact.
+//  2. The fold checks a wearer's awards after each change to their friend count, and when a pin is paired with them (see [roster.Apply]).
+//     If a fact changes two counts, the fold handles the wearer with the lower ID first.
+//  3. A check first grants backgrounds, until the wearer has received as many as the current rules allow for their friend count. The rules
+//     list sports, and each sport has one background. The wearer gets the first background in that list that they have not received yet.
+//     The check then grants, in ascending order, each medal that is due and has not been granted yet. Nothing is due before the first
+//     RulesAdopted fact.
 //  4. A lower friend count removes no award, and no award is granted twice.
-//  5. AwardRevoked identifies an award by its cause and index (see [AwardID]). The wearer no longer holds the award, but it still counts as
-//     granted. The fact has no effect if the award does not exist or is already revoked.
+//  5. AwardRevoked takes away the award with the given [AwardID]. The award still counts as granted, so the wearer cannot earn it again.
+//     The fact has no effect if the award does not exist or is already revoked.
 //  6. BackgroundChosen takes effect only if the wearer holds that background and is not erased. If the chosen background is revoked, the
 //     wearer is left without a chosen background.
 //  7. After WearerErased, the wearer gets no more awards and is not ranked. The fold keeps updating their friend count, and their awards
 //     stay in the totals. Other wearers' friend counts and awards do not change.
-//  8. RulesAdopted replaces the rules and derives no facts. The new rules apply at each wearer's next check (rule 2). Sports are identified
-//     by ID, so a background that was granted under earlier rules is kept and counts as granted under the new rules.
-//  9. A wearer's collection is complete if, after their last check or revocation, they held the background of every sport in the rules then
-//     in force.
+//  8. RulesAdopted replaces the rules and derives no facts. The new rules apply at each wearer's next check (rule 2). A background from
+//     earlier rules is kept, and counts as granted under the new rules. Sports are matched by ID for this purpose.
+//  9. A wearer's collection is complete if they hold the background of every sport in the rules. The fold updates this status only when it
+//     checks the wearer's awards or revokes one, and uses the rules in force at that time.
 type Core struct{}
 
 // Name returns the name of the service, "rewards".
@@ -45,8 +46,9 @@ func (Core) ActsOn() []fact.Family { return []fact.Family{fact.Friendship, fact.
 // Derives returns the family of the facts that the fold derives, [fact.Award].
 func (Core) Derives() fact.Family { return fact.Award }
 
-// Step applies one fact to the view in tx and returns a derived fact for each award that it grants. It returns at most 256 facts: each of
-// two wearers can get three medals and one background per sport, and package rules limits the number of sports.
+// Step applies one fact to the view in tx and returns a derived fact for each award that it grants. It returns at most 256 facts. That
+// limit holds because a fact affects at most two wearers, each wearer can get three medals and one background per sport, and [rules.Check]
+// limits the number of sports.
 func (Core) Step(tx kv.Tx, e fact.Entry) []fact.Fact {
 	s := step{tx: tx, cause: e.Seq, rules: inForce(tx)}
 	switch f := e.Fact.(type) {

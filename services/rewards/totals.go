@@ -79,6 +79,6 @@ func moveTotals(tx kv.Tx, old, new head) {
 	tx.Put(sums, all, v)
 }
 
-// Sports returns the number of sports in the rules in force, which is the number of backgrounds in a complete collection. It returns 0 if
-// no rules have been adopted.
+// Sports returns the number of sports that the current rules list, or 0 if no rules have been adopted. Each sport has one background, so
+// this is also the number of backgrounds that a wearer can collect.
 func Sports(r kv.Reader) int { return len(inForce(r).Sports) }

@@ -17,11 +17,11 @@ const maxFindings = 100
 // Check reads the whole view and verifies its invariants. It returns nil, or an error that lists the violations. The invariants are:
 //
 //  1. Every key and value is in its canonical encoding.
-//  2. In each record of a wearer's day, all slots (quarter hours) start on that day in the time zone in force. The slots add up to the
-//     day's steps.
+//  2. The view has one record per wearer and day. All slots (quarter hours) in a record start on that day, in the current time zone. Their
+//     step counts add up to the day's total.
 //  3. Each day's leaderboard contains exactly the wearers who have a record for that day, with the steps from that record.
 //  4. Each report has exactly one outcome in [Tally]. The totals of days, goals and steps equal the sums over all records. There are no
-//     records unless a report has counted.
+//     records if [Tally.Counted] is 0.
 func Check(r kv.Reader) error {
 	c := &checker{r: r, boards: ranking.NewChecker(r, ranks, counts)}
 	c.checkSmall(rulings, now, func(v []byte) bool { return len(v) > rulingHead && (len(v)-rulingHead)%offsetSize == 0 })

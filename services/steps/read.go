@@ -16,11 +16,12 @@ type Day struct {
 	GoalReached bool     // whether the wearer reached the step goal; stays true if the goal is raised later
 }
 
-// Latest is later than any day that can have steps. Pass it to [Days] to get the first page.
+// Latest is a sentinel that is later than any day with steps. Pass it as the "before" argument of [Days] to get the first page.
 const Latest fact.Day = math.MaxInt32
 
-// Days returns a page of at most limit days on which the wearer has steps, newest first. Pass [Latest] as before for the first page. For
-// the next page, pass the Day field of the last entry. Days reads one key per returned day. It also returns the days of an erased wearer.
+// Days returns one page of the wearer's daily step totals, newest first, and omits days without steps. The page has at most limit entries.
+// The "before" argument is the page cursor: [Latest] for the first page, or the Day field of the previous page's last entry. Days reads one
+// key per returned day. It also works for an erased wearer.
 func Days(r kv.Reader, w fact.WearerID, before fact.Day, limit int) []Day {
 	var list []Day
 	for k, v := range r.Scan(days, w[:], append(dayKey(w, before), 0)) {
@@ -43,8 +44,8 @@ func (rec record) of(day fact.Day) Day {
 // Place is one wearer's entry on a day's leaderboard. Its Score is the wearer's steps on that day.
 type Place = ranking.Place
 
-// Leaderboard returns a page of at most limit entries of a day's leaderboard, most steps first. Pass the zero [Place] as after for the
-// first page. For the next page, pass the last entry of the previous page. Only its Score and Wearer are used.
+// Leaderboard returns one page of a day's leaderboard, most steps first. The page has at most limit entries. The "after" argument is the
+// page cursor: the zero [Place] for the first page, or the previous page's last entry. Only after.Score and after.Wearer are used.
 func Leaderboard(r kv.Reader, day fact.Day, after Place, limit int) []Place {
 	return boardOf(day).Page(r, after, limit)
 }
@@ -58,8 +59,8 @@ func Rank(r kv.Reader, day fact.Day, w fact.WearerID) (Place, bool) {
 	return Place{Rank: boardOf(day).Rank(r, steps), Score: steps, Wearer: w}, true
 }
 
-// Neighbours returns the wearer's entry on a day's leaderboard with up to n entries on each side, in leaderboard order. It returns nil if
-// the wearer has no steps on that day or has been erased.
+// Neighbours returns the part of a day's leaderboard around wearer w: up to n entries above w, the entry for w, and up to n entries below.
+// It returns nil if w has no steps on that day or has been erased.
 func Neighbours(r kv.Reader, day fact.Day, w fact.WearerID, n int) []Place {
 	steps := recordOf(r, w, day).steps
 	if steps == 0 || roster.Erased(r, w) {
@@ -76,7 +77,8 @@ func boardOf(day fact.Day) ranking.Board {
 // Goal returns the daily step goal of the rules in force, or 0 if no rules have been adopted.
 func Goal(r kv.Reader) uint32 { return inForce(r).goal }
 
-// Today returns the local day that contains the log's current time. It returns false if the log has no rules or no time yet.
+// Today returns the current date in the time zone of the Games, according to the log's time. It returns false if no rules have been adopted
+// or the log's time is not set yet.
 func Today(r kv.Reader) (fact.Day, bool) {
 	in, slot, ok := present(r)
 	if !ok {
@@ -87,13 +89,13 @@ func Today(r kv.Reader) (fact.Day, bool) {
 
 // Zone describes the UTC offset of the Games at one moment, and the next scheduled change of that offset.
 type Zone struct {
-	Quarters     int8      // offset in quarter hours ahead of UTC
-	NextFrom     fact.Slot // quarter hour from which NextQuarters applies, or 0 if no change is scheduled
-	NextQuarters int8      // offset after the next change, in quarter hours ahead of UTC
+	Quarters     int8      // UTC offset in quarter hours; for example, 36 is UTC+9
+	NextFrom     fact.Slot // quarter hour in which the next offset takes effect, or 0 if no change is scheduled
+	NextQuarters int8      // UTC offset in quarter hours from NextFrom on
 }
 
-// ZoneNow returns the UTC offset at the log's current time, which is the offset that [Today] uses. It returns false if the log has no rules
-// or no time yet.
+// ZoneNow returns the UTC offset of the Games at the log's current time, and the next scheduled change. [Today] uses the same offset.
+// ZoneNow returns false if no rules have been adopted or the log's time is not set yet.
 func ZoneNow(r kv.Reader) (Zone, bool) {
 	in, slot, ok := present(r)
 	if !ok {

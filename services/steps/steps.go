@@ -20,25 +20,25 @@ import (
 // Core is the fold of the steps service. The zero value is ready to use, and all state is in the view. A step report contains one step
 // count per slot, which is a quarter hour. The fold follows these rules:
 //
-//  1. A StepsReported fact counts for its pin's wearer if, according to the preceding facts, all of these conditions hold: rules have been
-//     adopted; the pin is registered, paired and not retired; the wearer is not erased; and the log's time is between the opening of the
-//     Games and the end of the upload grace period. Otherwise the report only increments the first applicable reason in [Tally], and
-//     derives no fact.
-//  2. The fold considers each slot of a counted report separately. A slot counts if it starts at or after the opening and before the
-//     closing, under the rules in force. Later rules never remove counted steps. A report that is repeated after the dates were extended
-//     may count more slots.
-//  3. A wearer's value for a slot is the largest value that counted for it, from any of their pins. Reports may therefore be repeated, late
-//     or out of order. A smaller value removes no steps, and two pins worn at the same time are not added together. A slot reported as 0 is
-//     the same as an unreported slot.
-//  4. The fold trusts the values in a report. Admission checks that they are plausible, signed and not from the future. The fold ignores
-//     values after the 32nd, and values beyond the largest slot number.
+//  1. A StepsReported fact counts for the pin's wearer if four conditions hold at that point in the log. Rules have been adopted. The pin
+//     is registered, paired and not retired. The wearer is not erased. The log's time is between the opening of the Games and the end of
+//     the grace period for late uploads. Otherwise the fold ignores the steps, derives no fact, and increments the [Tally] field for the
+//     first condition that failed.
+//  2. The fold considers each slot of a counted report separately. A slot counts if it starts at or after the opening time and before the
+//     closing time of the current rules. Later rules never remove counted steps. If later rules extend the dates, a repeated report may add
+//     slots that did not count before.
+//  3. A wearer's step count for a slot is the largest count that any of their pins reported for that slot, under rules 1 and 2. Reports may
+//     therefore be repeated, late or out of order. A smaller value removes no steps, and two pins worn at the same time are not added
+//     together. A slot reported as 0 is the same as an unreported slot.
+//  4. The fold trusts the counts in a report, because admission has checked that they are plausible, signed and not from the future. The
+//     fold reads only the first 32 slots of a report, and ignores slots whose number would overflow [fact.Slot].
 //  5. A slot belongs to the local day on which it starts, in the time zone in force. A day's steps are the sum of its slots, however many
 //     quarter hours the day has.
 //  6. RulesAdopted replaces the step goal, the opening and closing times, and the time zone. It derives no facts. Once any day has steps,
 //     the time zone is fixed, and later rules replace only the other settings. Rules that fail [rules.Check] change nothing.
-//  7. If a day's steps change and are then at least the goal in force, the fold derives StepGoalReached. It does so once per wearer and
-//     day, and later changes to the goal do not undo it. A report affects at most three days, and their facts are derived in ascending
-//     order of day.
+//  7. The fold derives StepGoalReached when a wearer's total for a day increases and the new total is at least the current goal. It derives
+//     this fact once per wearer and day, and later changes to the goal do not undo the fact. A report affects at most three days, and their
+//     facts are derived in ascending order of day.
 //  8. A day's leaderboard contains the wearers who have steps on that day, ordered by descending steps and then by ascending wearer ID.
 //     Wearers with equal steps share a rank, as in 1, 2, 2, 4.
 //  9. After WearerErased, no more steps count for the wearer, and the wearer is neither listed nor ranked on any leaderboard. Their days
@@ -46,9 +46,9 @@ import (
 //     wearer has.
 //  10. The log's time determines the current day and whether reports are accepted. It has no effect on steps that have already counted.
 type Core struct {
-	// Legacy must be set for a log created by the first version of Pinfold, which counted steps at any time. The fold then ignores the
-	// opening and closing times in the log's first fact. That version could not change the rules, so the times in later rules apply as
-	// usual.
+	// Legacy must be set for a log created by the first version of Pinfold, which counted steps even outside the opening and closing times.
+	// If Legacy is set, the fold ignores those times in the initial rules, which are the log's first fact. Later rules apply as usual: the
+	// first version could not change the rules, so a newer version must have adopted them.
 	Legacy bool
 }
 
@@ -64,8 +64,8 @@ func (Core) ActsOn() []fact.Family { return []fact.Family{fact.Step, fact.Roster
 // Derives returns the family of the facts that the fold derives, [fact.Goal].
 func (Core) Derives() fact.Family { return fact.Goal }
 
-// Step applies one fact to the view in tx. It returns a StepGoalReached fact for each day whose goal is newly reached, at most three. It
-// handles every fact without failing.
+// Step applies one fact to the view in tx. It returns a StepGoalReached fact for each day on which a step report takes the wearer to the
+// goal. One report covers at most three days. Step handles every fact without failing.
 func (c Core) Step(tx kv.Tx, e fact.Entry) []fact.Fact {
 	switch f := e.Fact.(type) {
 	case fact.StepsReported:

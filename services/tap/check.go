@@ -21,16 +21,17 @@ const maxFindings = 100
 // joins up to 100 violations. The invariants use the terms defined at [Core]:
 //
 //  1. Every key and value has the length that its layout requires.
-//  2. Each record of a half has exactly one entry in the deadline index, and each entry has a record. The entry is in the record's era,
-//     after the last entry that expired there. Only the last era is open. A pending record names the wearer of its pin. No tap has two
-//     pending, live records, because they would have matched.
-//  3. Two wearers are stored as friends exactly if their latest friendship is current, and as revoked exactly if it was revoked. Friends
-//     have not blocked each other. The block index matches the blocks stored with the pairs. Each counter watermark belongs to a different
-//     pin, which was paired with the wearer before that wearer's last command.
+//  2. Each record of a half has exactly one entry in the deadline index, and each entry has a record. The entry is filed under the record's
+//     era, and sorts after the last expired entry of that era. Every era except the last has a cap on its deadlines. A pending record
+//     contains the wearer of the pin that signed it. No tap has two pending, live records, because they would have matched.
+//  3. Each pair of wearers is marked as friends if and only if its latest friendship is current. It is marked as revoked if and only if
+//     that friendship was revoked. Friends have not blocked each other. The block index matches the blocks stored with the pairs. Within a
+//     pair, each pin has at most one counter watermark. A pin with a watermark was paired before its wearer's last command.
 //  4. Each current friendship appears in the friend lists of both wearers, and the lists contain nothing else. Each list is ordered newest
 //     first, and its length equals the wearer's friend count.
 //  5. The outcomes add up to the number of reported halves (invariant 4 in docs/architecture.md), and the totals match the view's contents.
-//  6. Each tap request refers to a pending QR half for its recipient. The indexes of requests by recipient and by sender match each other.
+//  6. Each tap request refers to a pending half from a QR scan, and that half names the recipient's pin as its peer. The indexes of
+//     requests by recipient and by sender match each other.
 func Check(r kv.Reader) error {
 	return CheckInParts(r, func(parts []func(kv.Reader)) {
 		for _, part := range parts {
@@ -39,9 +40,9 @@ func Check(r kv.Reader) error {
 	})
 }
 
-// CheckInParts is like [Check], but splits the work into parts so that the caller can use several CPUs. runAll must call every part once,
-// with a reader of the same state as r, and return when all parts have finished. It may call the parts in any order or concurrently without
-// changing the result.
+// CheckInParts is like [Check], but splits the work into parts so that the caller can use several CPUs. The runAll function must call each
+// part once, and return when all parts have finished. It must pass each part a reader that sees the same state as r. The parts may run in
+// any order or concurrently, with the same result.
 func CheckInParts(r kv.Reader, runAll func(parts []func(kv.Reader))) error {
 	c := checker{r: r, eras: eras{{limit: noLimit}}}
 	c.checkLayouts()

@@ -14,45 +14,47 @@ import (
 	"pinfold/internal/domain/rules"
 )
 
-// Core is the fold of the tap service. The zero value is ready to use, and all state is in the view. The fold follows these rules, in which
-// "now" is the log's time as [roster.Now] reports it:
+// Core is the fold of the tap service. The zero value is ready to use, and all state is in the view. In the rules below, "now" is the log's
+// time (see [roster.Now]). The pending_for setting of the Games is how long a half waits for its mate.
 //
 //  1. The fold processes each fact in three steps. It updates the roster or the time, expires overdue records, and then applies the fact's
 //     own effect. A fact that these rules do not mention has no effect of its own. A TimeCorrected fact can move the time backwards or
 //     forwards.
-//  2. The fold stores a record of each half, keyed by the tap's ID and the half's author, which is the pin that signed it. The record's
-//     deadline is now plus pending_for of the rules then in force. The record is pending until its mate arrives, and done afterwards. It is
-//     live while now < deadline. From the deadline on it is overdue, even if the fold has not deleted it yet.
-//  3. A TimeCorrected fact caps the deadlines of all earlier records, pending or done. The cap is the time when the log stored the
-//     correction plus pending_for of the rules in force. A record that is overdue at the correction stays overdue, whatever the time is
-//     afterwards. The correction does not affect later records.
-//  4. Each fact deletes at most 240 overdue records, ordered by era, then deadline, then sequence. An era is the part of the log between
-//     two time corrections. Deleting a pending record refuses its half as EXPIRED. Deleting a done record derives no fact, because its half
-//     already has an outcome.
-//  5. A reported half gets the outcome of the first matching row, 0 to 12, of the table in docs/architecture.md#the-tap-fold (see
-//     table.go). Its mate is the record of the same tap whose author is the peer. Only a pending, live mate can match. Both halves then get
-//     the same outcome, and if they are refused, the older half's HalfRefused fact comes first.
-//  6. Rules apply from their adoption on, and do not change existing deadlines. Until rules with a positive pending_for are adopted, every
-//     half is refused as CLOSED. (A real log always starts with rules.)
+//  2. The fold stores a record of each half, except for duplicates and for halves that are refused before the search for a mate. The key is
+//     the tap's ID and the half's author, which is the pin that signed the half. The record's deadline is now plus the current pending_for.
+//     A record is "pending" until its mate arrives, and "done" afterwards. Either kind is "live" while now < deadline. From the deadline
+//     on, the record is "overdue", even if the fold has not deleted it yet.
+//  3. A TimeCorrected fact caps the deadlines of all earlier records, pending or done. The cap is the correction's storage time in the log
+//     plus the current pending_for. A record that is overdue at the correction stays overdue, whatever the time is afterwards. The
+//     correction does not affect later records.
+//  4. An "era" is the part of the log between two time corrections. For each fact, the expiry step of rule 1 deletes at most 240 overdue
+//     records, in order of era, then deadline, then sequence. Deleting a pending record refuses its half as EXPIRED. Deleting a done record
+//     derives no fact, because its half already has an outcome.
+//  5. The table in docs/architecture.md#the-tap-fold decides the outcome of a reported half. The first of its rows 0 to 12 that applies is
+//     used (see table.go). A half's mate is the record that the peer pin signed for the same tap. Only a pending, live mate can match. Both
+//     halves then get the same outcome. If both are refused, the older half's HalfRefused fact comes first.
+//  6. A RulesAdopted fact applies to later facts, and does not change existing deadlines. Until rules with a positive pending_for are
+//     adopted, every half is refused as CLOSED. (A real log always starts with rules.)
 //  7. A paired pin identifies its wearer permanently, even after the pin is retired or the wearer is erased. This applies to commands, and
 //     to a half whose mate arrives after the half's author was retired. Erasing a wearer ends no friendship.
 //  8. An Unfriended command ends the friendship that it names. It takes effect only if that friendship is current, the command's wearer is
 //     one of the two friends, and the command's pin belongs to that wearer.
-//  9. A Blocked or Unblocked command takes effect only if its After field is the sequence of the last effective Blocked or Unblocked
-//     command by the same wearer about the same other wearer, or 0 if there is none. A command based on stale state therefore changes
-//     nothing. Blocked also requires a pin of its wearer, and a different wearer who has ever had a pin. It ends their friendship, if any.
-//     If the other wearer is already blocked, it renews the watermarks of rule 10. Unblocked requires that the command it follows is a
-//     Blocked. Either wearer may block the other, and one block is enough to prevent a friendship.
-//  10. An effective Unfriended, Blocked or Unblocked command stores counter watermarks on its wearer's side of the pair, one for each pin
-//     ever paired with that wearer, including retired pins. A pin's watermark is the largest of three values: its previous watermark on
-//     that side, the command's counter if the command names that pin, and the highest counter of any earlier half of that pin, whatever its
-//     outcome. A half is new enough if its counter is above its pin's watermark, if its pin was paired after its wearer's last such
-//     command, or if there was no such command. A friendship forms only if both halves are new enough. Watermarks are never deleted.
+//  9. A Blocked or Unblocked command takes effect only if its After field equals the sequence that [LastBlock] returns for the two wearers.
+//     A command based on stale state therefore changes nothing. For Blocked, the command's pin must belong to the blocking wearer, and the
+//     target must be another wearer who has or once had a pin. Blocked ends their friendship, if any. If the target is already blocked,
+//     Blocked updates the watermarks of rule 10. Unblocked takes effect only if the wearer currently blocks the target. Either wearer may
+//     block the other, and one block is enough to prevent a friendship.
+//  10. Counter watermarks prevent a delayed half from restoring a friendship that a wearer ended. When an Unfriended, Blocked or Unblocked
+//     command takes effect, the fold stores a watermark for each pin of the command's wearer, including retired pins. These watermarks
+//     apply only to taps between the same two wearers. A pin's watermark is the largest of three values: its previous watermark, the
+//     command's counter if the command names that pin, and the highest counter in any earlier half from that pin, whatever the outcome. A
+//     friendship forms only if both halves are new enough. A half is new enough if its counter is above its pin's watermark, if the pin was
+//     paired after the wearer's last such command, or if there was no such command. Watermarks are never deleted.
 //  11. A FriendshipRevoked command ends the friendship that it names, if that friendship is current. The two wearers can never become
 //     friends again. They can still block each other, and their halves are then refused as BLOCKED instead of REVOKED.
-//  12. A friendship is identified by its cause, which is the sequence of the half that arrived second. It appears in the friend lists of
-//     both wearers, which are ordered newest first.
-//  13. A pending QR half is also indexed as a tap request to its peer pin (see requests.go). The index affects no outcome.
+//  12. A friendship's ID is the sequence of the half that arrived second, called the friendship's "cause". A current friendship appears in
+//     the friend lists of both wearers, which are ordered newest first.
+//  13. A pending half from a QR scan is also indexed as a tap request to the scanned pin (see [Requests]). The index affects no outcome.
 //
 // The fold ignores the session and operator of a command, and a Restored fact has no effect of its own.
 type Core struct {

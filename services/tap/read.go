@@ -14,8 +14,9 @@ type Friend struct {
 	Friendship fact.Seq      // the friendship's ID, which is the sequence of the half that formed it
 }
 
-// Friends returns a page of at most limit of the wearer's friends, newest friendship first. Pass 0 as after for the first page. For the
-// next page, pass the Friendship field of the last entry. Friends reads only the part of the list that the page needs.
+// Friends returns one page of the wearer's friend list, newest friendship first. The page has at most limit entries. The "after" argument
+// is the page cursor: 0 for the first page, or the Friendship field of the previous page's last entry. Friends reads only the part of the
+// list that the page needs.
 func Friends(r kv.Reader, wearer fact.WearerID, after fact.Seq, limit int) []Friend {
 	from := after - 1 // 0-1 wraps to the newest friendship that there could be
 	var list []Friend
@@ -51,14 +52,14 @@ type Friendship struct {
 	Lo, Hi fact.WearerID // the two wearers, in ascending order of ID
 	Tap    fact.TapID    // ID of the tap that formed the friendship
 	Ended  fact.Seq      // sequence of the command that ended the friendship, or 0 if it is current
-	// Ending is how the friendship ended, or 0 if it is current. It can reveal a block, so use [Friendship.EndingFor] for any value that a
-	// wearer will see.
+	// Ending is how the friendship ended, or 0 if the friendship is current. This field can reveal a block, so do not show it to a wearer.
+	// Use [Friendship.EndingFor] instead.
 	Ending fact.Ending
 	by     byte // who ended it, as in sideOf
 }
 
-// EndingFor returns how the friendship ended, as it may be shown to wearer w. If a block ended it, only the wearer who blocked gets
-// [fact.EndedBlocked]. Everyone else gets [fact.EndedUnfriended].
+// EndingFor returns f.Ending in a form that is safe to show to wearer w. A block must stay secret, so only the wearer who blocked gets
+// [fact.EndedBlocked]. Everyone else gets [fact.EndedUnfriended] in its place.
 func (f Friendship) EndingFor(w fact.WearerID) fact.Ending {
 	if f.Ending == fact.EndedBlocked && f.sideOf(w) != f.by {
 		return fact.EndedUnfriended
@@ -66,9 +67,9 @@ func (f Friendship) EndingFor(w fact.WearerID) fact.Ending {
 	return f.Ending
 }
 
-// LastBlock returns the sequence of the wearer's last Blocked or Unblocked command about the other wearer that took effect, or 0 if there
-// is none. It also reports whether the wearer currently blocks the other. The next such command takes effect only if its After field equals
-// the returned sequence.
+// LastBlock reports whether the first wearer currently blocks the other wearer. It also returns the sequence of the first wearer's latest
+// Blocked or Unblocked command about the other, or 0 if there is none. Commands that had no effect do not count. The next such command
+// takes effect only if its After field equals the returned sequence.
 func LastBlock(r kv.Reader, wearer, other fact.WearerID) (last fact.Seq, blocked bool) {
 	p := getPair(r, wearer, other)
 	by := p.of(wearer)
@@ -81,8 +82,8 @@ type Block struct {
 	Blocked fact.Seq      // sequence of the latest Blocked command that took effect
 }
 
-// Blocks returns a page of at most limit of the wearer's current blocks, ordered by the blocked wearer's ID. Pass the zero ID as after for
-// the first page. For the next page, pass the Other field of the last entry.
+// Blocks returns one page of the people whom the wearer currently blocks, ordered by their wearer ID. The page has at most limit entries.
+// The "after" argument is the page cursor: the zero ID for the first page, or the Other field of the previous page's last entry.
 func Blocks(r kv.Reader, wearer, after fact.WearerID, limit int) []Block {
 	var list []Block
 	for k, v := range r.Scan(bucketBlocked, wearer[:], pairKey(wearer, after)) {
@@ -98,11 +99,11 @@ func Blocks(r kv.Reader, wearer, after fact.WearerID, limit int) []Block {
 	return list
 }
 
-// Current reports whether the friendship has not ended.
+// Current reports whether the friendship still exists, that is, whether f.Ended is 0.
 func (f Friendship) Current() bool { return f.Ended == 0 }
 
-// FriendshipByCause returns the current or ended friendship that was formed by the half at sequence cause. It returns false if that fact
-// formed no friendship.
+// FriendshipByCause looks up a current or ended friendship by its ID, [Friendship.Cause]. The ID is the sequence of the half that completed
+// the tap. FriendshipByCause returns false if the fact at that sequence formed no friendship.
 func FriendshipByCause(r kv.Reader, cause fact.Seq) (Friendship, bool) {
 	k := friendshipKey(cause)
 	v := r.Get(bucketFriendship, k)
@@ -155,20 +156,23 @@ func Totals(r kv.Reader) Tally {
 	return decodeTally(v)
 }
 
-// Waiting is a cursor for [NextPending], which scans the records of halves in order of expiry. The zero value is the start of the scan.
+// Waiting is a cursor in the search for halves that are waiting for their mate. [NextPending] advances the cursor through the stored halves
+// in order of expiry. The zero value is the start of the search.
 type Waiting struct {
 	key []byte
-	// Since is the log's time when the fold processed the pending half at the cursor, or 0 if the scan has found no pending half. It is
-	// computed as the half's deadline minus the pending_for setting of the rules in force, so it is inexact if that setting has changed.
+	// Since is the log's time at which the half at the cursor began to wait, or 0 if no pending half was found. The value is the half's
+	// deadline minus the current waiting period (pending_for in the rules). It is therefore inexact if that period has changed.
 	Since fact.UnixMilli
 }
 
-// NextPending finds the first pending half at or after the given cursor, in order of expiry. The argument "most" limits how many records it
-// examines, including records of halves that are no longer pending. If NextPending finds a pending half, at.Since is nonzero. If it reaches
-// the limit first, more is true, and the caller should call again with the returned cursor.
+// NextPending finds the next half that is waiting for its mate, in order of expiry. The search starts at the "from" cursor, inclusive. The
+// "most" argument limits how many stored halves are examined, including halves that are no longer pending.
 //
-// Newer halves expire later, unless the pending_for setting in the rules has changed. A caller that polls for the oldest pending half can
-// therefore resume from its previous cursor.
+// The "at" result is the new cursor, and at.Since is nonzero if a pending half was found. The "more" result is true if the search reached
+// the limit first. The caller should then call again with the new cursor.
+//
+// Newer halves expire later, unless the waiting period (pending_for in the rules) has changed. A caller that polls for the oldest pending
+// half can therefore resume from its previous cursor.
 func NextPending(r kv.Reader, from Waiting, most int) (at Waiting, more bool) {
 	at = Waiting{key: from.key}
 	for k, v := range r.Scan(bucketDue, nil, from.key) {

@@ -15,22 +15,24 @@ import (
 // maxRequestScan limits the index entries that one call of Requests examines. It exceeds the largest page.
 const maxRequestScan = 1000
 
-// Request is a tap request: a pending half that one wearer signed after scanning another wearer's QR code. The recipient accepts the
-// request by signing its mate.
+// Request is a tap request. The sender scanned the recipient's QR code and signed a half, which is still pending. The recipient accepts the
+// request by signing the other half of the tap.
 type Request struct {
 	Seq       fact.Seq      // sequence of the pending half
 	Pin       fact.PinID    // the sender's pin, which signed the half
 	Wearer    fact.WearerID // the sender, who scanned the QR code
-	Nonce     fact.Nonce    // the nonce that the sender chose
-	PeerNonce fact.Nonce    // the recipient's nonce, from the scanned QR code
-	// FormerFriend reports whether the two wearers were once friends, or the recipient once blocked the sender. Past blocks by the sender
-	// do not count, because the recipient must not learn of them.
+	Nonce     fact.Nonce    // the sender's random value for this tap
+	PeerNonce fact.Nonce    // the recipient's random value for this tap, from the scanned QR code
+	// FormerFriend is true if the two wearers were once friends, or if the recipient once blocked the sender. An app must not accept such a
+	// request automatically. Past blocks by the sender do not count, because the recipient must not learn of them.
 	FormerFriend bool
 }
 
-// Requests returns a page of at most limit tap requests that the pin's wearer can still accept, newest first. Pass 0 as after for the first
-// page. If next is not 0, pass it as after to continue. Each call examines at most 1,000 index entries, so a page may be short or empty
-// even if next is not 0.
+// Requests returns one page of the tap requests that were sent to the given pin and can still be accepted, newest first. The page has at
+// most limit entries.
+//
+// The "after" argument is the page cursor, and is 0 for the first page. The "next" result is the cursor for the following page, or 0 at the
+// end of the list. Each call examines at most 1,000 stored requests, so a page may be short or empty before the end.
 func Requests(r kv.Reader, pin fact.PinID, after fact.Seq, limit int) (list []Request, next fact.Seq) {
 	now, eras := roster.Now(r), getEras(r)
 	recipient, active := activeWearer(r, pin)
@@ -67,15 +69,16 @@ func activeWearer(r kv.Reader, id fact.PinID) (fact.WearerID, bool) {
 	return pin.Wearer, pin.Paired != 0 && pin.Retired == 0 && !roster.Erased(r, pin.Wearer)
 }
 
-// Relation describes one wearer's relationship with another, limited to what the first wearer is allowed to know.
+// Relation describes whether a wearer is friends with another wearer or blocks them. It contains only what the first wearer is allowed to
+// know. See [RelationOf].
 type Relation struct {
 	Friends     bool // whether the two wearers are friends now
 	EverFriends bool // whether the two wearers are, or ever were, friends
 	Blocked     bool // whether the first wearer currently blocks the other
 }
 
-// RelationOf returns a wearer's relationship with another wearer. It never reveals that the other wearer has blocked the first. Such a
-// block looks like an unfriending if they were friends, and is invisible otherwise.
+// RelationOf returns the first wearer's relationship with the other wearer. The result never reveals a block by the other wearer. Such a
+// block looks like an unfriending if the two were friends, and is invisible otherwise.
 func RelationOf(r kv.Reader, wearer, other fact.WearerID) Relation {
 	p := getPair(r, wearer, other)
 	return Relation{Friends: p.standing == friends, EverFriends: p.cause != 0, Blocked: p.of(wearer).blocked}

@@ -2,8 +2,8 @@
 // appends the facts that the core derives, and stores the core's state in a view.
 //
 // Call [Open] to create a [Runner], and then call [Runner.Run]. Other goroutines read the view with [Runner.Query], and wait for a log
-// position with [Runner.Wait] or [Runner.Settle]. The comment on [Runner] explains the order of operations that puts each derived fact in
-// the log exactly once.
+// position with [Runner.Wait] or [Runner.Settle]. Each derived fact is appended exactly once, even after a crash. The comment on [Runner]
+// explains how.
 package fold
 
 import (
@@ -33,14 +33,15 @@ const maxTurn = 4096
 // Core is the fold of one service: a pure function from the current state and the next fact to new state and derived facts. All of the
 // state is in the transaction that Step receives.
 type Core interface {
-	// Name returns the name of the service, such as "tap". The runner stores the name in the view, and rejects a view with another name.
+	// Name returns the name of the service, such as "tap". The runner stores the name in the view, and refuses to open a view that contains
+	// a different name.
 	Name() string
 	// ActsOn returns the families of facts that the runner passes to Step.
 	ActsOn() []fact.Family
 	// Derives returns the family of the facts that Step returns, or "" if the core derives no facts.
 	Derives() fact.Family
-	// Step applies the fact e to the state in tx. It returns the facts derived from e in the order in which to append them, at most
-	// MaxDerived. Step must handle every fact without failing, and must depend only on its arguments.
+	// Step applies the fact e to the state in tx. It returns at most MaxDerived facts derived from e, and the runner appends them in that
+	// order. Step must handle every fact without failing, and must depend only on its arguments.
 	Step(tx kv.Tx, e fact.Entry) []fact.Fact
 }
 
@@ -57,28 +58,30 @@ type Config struct {
 	// Backoff returns how long to wait before retrying a failed read or append. Its argument is 0 before the first retry, and increases
 	// with each further failure. If Backoff is nil, the runner uses exponential backoff with jitter, from 1 ms up to 1 s.
 	Backoff func(failures int) time.Duration
-	// Pace is the minimum time between the starts of two appends under load, which makes batches larger (see [eventlog.Pacer]). The runner
-	// does not wait while it has a backlog. Zero disables pacing.
+	// Pace is the minimum time between the starts of two appends under load. The delay lets more facts share one append (see
+	// [eventlog.Pacer]). The runner skips the delay while it is behind the log. Zero disables the delay.
 	Pace time.Duration
 }
 
-// Runner folds one log into one view. Any number of replicas may run over the same log, each with its own view. The replicas need no
-// leader, because their appends are fenced: if two replicas append the same batch, the log rejects the second.
+// Runner applies a [Core] to each fact of a log, stores the resulting state in a view, and appends the derived facts to the log. Any number
+// of replicas may run over the same log, each with its own view. The replicas need no leader, because their appends are fenced: if two
+// replicas append the same batch, the log rejects the second.
 //
 // A Runner repeats these stages, in this order:
 //
 //  1. Read the next facts of all families, starting after the view's position.
-//  2. In one write transaction, call [Core.Step] for each fact that the core acts on. Add the derived facts to a queue of facts that the
-//     runner expects to read back from the log. Each fact that it reads from the core's own family must equal the first fact in that queue.
-//     Otherwise, the runner stops with a [*DivergedError].
-//  3. Append the derived facts that the log lacks, in a batch that is fenced on the last fact of their family.
+//  2. In one write transaction, call [Core.Step] for each fact that the core acts on. Add the derived facts to a queue. They stay queued
+//     until the runner reads them back from the log. Each fact read from the family that the core derives must equal the first fact in the
+//     queue, and removes that fact from the queue. On a mismatch, the runner stops with a [*DivergedError].
+//  3. Append the derived facts that are not in the log yet. The append is fenced: it fails if the family has a newer fact than the runner
+//     has seen.
 //  4. Commit the transaction, together with the new position and the remaining queue.
 //
 // After a crash before stage 4, the runner processes the same facts again and gets the same result. A crash after stage 4 loses nothing
-// either: a [view.Lazy] may roll back to an earlier commit, but the runner then replays from there and finds its derived facts already in
-// the log. There is no separate recovery procedure. Every start reads the stored position and continues with stage 1.
+// either. A [view.Lazy] may lose its latest commits, but the runner then replays those facts and finds the derived facts already in the
+// log. There is no separate recovery procedure. Every start reads the stored position and continues with stage 1.
 //
-// Only one goroutine may call [Runner.Run]. The other methods are safe for concurrent use, also while Run is running.
+// Only one goroutine may call [Runner.Run]. The other methods are safe for concurrent use, even while Run is running.
 type Runner struct {
 	Config
 	acts map[fact.Family]bool
@@ -104,16 +107,16 @@ type Runner struct {
 type Progress struct {
 	// Seq is the runner's position in the log. The runner has processed every fact up to and including Seq.
 	Seq fact.Seq
-	// Settled is the sequence up to which derivation is complete: every fact that the runner derived from the facts up to and including
-	// Settled is in the log, and the runner has read it back. Settled is never greater than Seq.
+	// Settled is the highest sequence whose derived facts are known to be stored. The runner has read back from the log everything that it
+	// derived from the facts up to and including Settled. Settled is never greater than Seq.
 	Settled fact.Seq
 }
 
 // DivergedError reports that a derived fact in the log differs from the fact that this replica derived. Either two replicas differ in their
 // binaries, rules or state, or one of them has a bug.
 //
-// The error message is written to server logs, so it contains no wearer or pin ids. It gives only the types of the facts, their causes and
-// the names of the fields that differ. The complete fact is in the log at Seq.
+// The error message is written to server logs, so it contains no wearer or pin ids. It gives only the types of the two facts, the sequences
+// that they were derived from, and the names of the fields that differ. To see the complete fact, read the log at Seq.
 type DivergedError struct {
 	Core string       // the name of the service
 	Seq  fact.Seq     // the sequence of the mismatching fact in the log
@@ -158,7 +161,7 @@ func differences(got, want fact.Fact) string {
 type MisfitError struct {
 	Core     string // the name of the service that opened the view
 	Reason   string // a description of the mismatch
-	Restored bool   // whether the log was restored from a backup after the view was written, in which case a mismatch is expected
+	Restored bool   // whether the log was restored from a backup after the view was written, which explains the mismatch
 }
 
 // Error returns a message that names the view and describes the mismatch.
@@ -238,8 +241,9 @@ func (r *Runner) open(ctx context.Context) error {
 
 // Run processes the log until ctx is done, and then returns nil. It retries reads and appends that fail with a transient error.
 //
-// Run returns an error if it cannot safely continue: the replica has diverged ([*DivergedError]), the log no longer matches the view
-// ([*MisfitError]), the log has a gap or permanently rejects an append, a fact cannot be decoded, or the view cannot be written.
+// Run returns an error if it cannot safely continue. The error is a [*DivergedError] if the log contains a different derived fact than this
+// runner derived, and a [*MisfitError] if the log no longer matches the view. Run also fails if the log has a gap or permanently rejects an
+// append, if a fact cannot be decoded, or if the view cannot be written.
 func (r *Runner) Run(ctx context.Context) error {
 	defer r.closeReader()
 	for {

@@ -16,8 +16,8 @@ func (r *Runner) Progress() Progress {
 	return r.progress
 }
 
-// Newest returns the time at which the log stored the last fact that the runner processed. It returns 0 if the runner has processed no fact
-// since [Open].
+// Newest returns the timestamp of the last fact that the runner processed. The timestamp is the time when that fact was stored in the log.
+// Newest returns 0 if the runner has processed no fact since [Open].
 func (r *Runner) Newest() fact.UnixMilli {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -53,11 +53,11 @@ func (r *Runner) Wait(ctx context.Context, seq fact.Seq) error {
 	return err
 }
 
-// Settle blocks until the runner has processed every fact up to and including seq, and has read back from the log every fact that it
-// derived from them. It returns ctx.Err() if ctx is done first.
+// Settle is like [Runner.Wait], but also waits for derived facts. It blocks until everything derived from the facts up to and including seq
+// is in the log and the runner has read it back. It returns ctx.Err() if ctx is done first.
 //
-// The returned sequence is at or after the last of those derived facts. A caller that waits for that sequence at a downstream service
-// therefore sees the consequences of the fact at seq.
+// Settle returns the runner's position, which is at or after the last of those derived facts. To see the effects of the fact at seq in a
+// service that consumes the derived facts, wait for that service to reach the returned position.
 func (r *Runner) Settle(ctx context.Context, seq fact.Seq) (fact.Seq, error) {
 	p, err := r.waitFor(ctx, func(p Progress) bool { return p.Settled >= seq })
 	return p.Seq, err
@@ -84,8 +84,8 @@ func (r *Runner) waitFor(ctx context.Context, reached func(Progress) bool) (Prog
 	}
 }
 
-// Query calls f with a consistent, read-only snapshot of the view, and returns the error from f or from the view. The state in tx is the
-// result of folding exactly the facts up to and including seq. The reader tx is valid only until f returns.
+// Query calls f with a consistent, read-only snapshot of the view, and returns the error from f or from the view. The seq argument of f is
+// the snapshot's position: tx reflects exactly the facts up to and including seq. The reader tx is valid only until f returns.
 func (r *Runner) Query(f func(seq fact.Seq, tx view.Reader) error) error {
 	// The facts between the committed position and this one, if any, were stepped over and changed nothing. A commit
 	// that comes between this line and the next makes the state newer, and then the committed position is the higher.
@@ -95,7 +95,8 @@ func (r *Runner) Query(f func(seq fact.Seq, tx view.Reader) error) error {
 	})
 }
 
-// Snapshot summarises the state of a view at one log position, so that two views can be compared. It does not contain the view's data.
+// Snapshot holds a view's log position and a hash of its state at that position, so that two views can be compared. It does not contain the
+// view's data.
 type Snapshot struct {
 	Epoch  uint32      // the epoch of the log, or 0 if the view has no stored position yet
 	Seq    fact.Seq    // the view reflects exactly the facts up to and including this sequence
@@ -113,8 +114,8 @@ func (r *Runner) Snapshot() (s Snapshot, err error) {
 	return s, err
 }
 
-// SnapshotOf returns the stored position and the digest of a view, without a [Runner]. It reads the whole view. The argument core is the
-// name of the service that should own the view. SnapshotOf returns a [*MisfitError] if the view belongs to another service.
+// SnapshotOf returns the stored position and the digest of a view, without a [Runner]. It reads the whole view. The core argument is the
+// expected service name, as [Core.Name] returns it. SnapshotOf returns a [*MisfitError] if the view belongs to another service.
 func SnapshotOf(r view.Reader, core string) (Snapshot, error) {
 	pos, err := loadPosition(r, core)
 	if err != nil {
@@ -133,6 +134,6 @@ func positionOf(r kv.Reader) fact.Seq {
 	return fact.Seq(binary.BigEndian.Uint64(v[4:]))
 }
 
-// Digest returns the hash of the core's state in a view. It covers every bucket except the one in which the runner stores its position and
-// the derived facts that it expects to read back.
+// Digest returns the hash of the core's state in a view. It covers every bucket (key namespace) except the runner's own, which holds the
+// log position and the queue of derived facts.
 func Digest(r view.Reader) view.Digest { return view.DigestOf(r, bucket) }

@@ -67,9 +67,12 @@ func memoryLimit(readFile func(string) ([]byte, error)) int64 {
 	return limit
 }
 
-// Bulk calls catchUp with the store in bulk mode, which speeds up a view that is far behind its log. In bulk mode, the store writes its
-// changes only when they fill its share of the process's memory budget, instead of every few seconds. More keys in such a large batch share
-// a page, so far fewer pages are written. A large batch goes to a journal first, so that [OpenBolt] can complete the batch after a crash.
+// Bulk puts the store in bulk mode while it calls catchUp. Use it for a view that is far behind its log, with a catchUp function that
+// returns once the view has caught up.
+//
+// In bulk mode, the store does not write every few seconds. It collects changes until they reach a memory limit, which all stores in bulk
+// mode share equally. Far fewer pages are then written, because more of the changed keys share a page. A large batch is written to a
+// journal file first, so that [OpenBolt] can complete the batch after a crash.
 //
 // If catchUp fails, Bulk returns its error. Otherwise, Bulk waits until any large batch is in the file, or returns ctx.Err() if ctx is done
 // first. Bulk then releases the memory of the batches to the operating system. Calls to Bulk on one store must not overlap.

@@ -13,7 +13,8 @@ type DamagedError struct {
 	Reason string
 	// Aside is the path to which the corrupt file was moved. It is empty if the file is still at Path.
 	Aside string
-	// Cache reports whether the file can be moved aside and rebuilt from the log. It is true only for a file opened with [OpenBolt].
+	// Cache is true if the file holds only data that can be rebuilt from the log, so that it is safe to replace the file. Only files opened
+	// with [OpenBolt] count as caches.
 	Cache bool
 }
 

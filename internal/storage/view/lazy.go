@@ -25,11 +25,12 @@ const (
 	maxShared = mapping / 2
 )
 
-// Rest returns how long to collect changes before the next commit to a cache file, given the duration of the previous commit. The result is
-// 19 times that duration, but at least 1 s and at most 5 s, so commits take about a twentieth of the time.
+// Rest returns how long a background writer should wait between two commits to a file that can be rebuilt from the log. The commit argument
+// is the duration of the previous commit. The result is 19 times that duration, so that the writer spends about 5% of its time committing.
+// The result is at least 1 s and at most 5 s.
 //
-// Waiting saves work because the cost of a commit depends on the number of pages that it changes. Under load, a commit changes most pages,
-// however soon it follows the previous one.
+// Waiting saves work because a commit's cost depends on the number of pages that it changes. Under load, even frequent commits each change
+// most pages.
 func Rest(commit time.Duration) time.Duration { return min(max(lag, 19*commit), maxLag) }
 
 // Lazy is a write-behind [Store]. It commits each transaction in memory, where readers see it immediately. A background goroutine writes

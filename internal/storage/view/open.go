@@ -25,7 +25,7 @@ const mapping = min(1<<34, math.MaxInt/2)
 const lockTimeout = time.Second
 
 // OpenBolt opens the view at path for reading and writing, and creates the file and its directory if necessary. It first verifies the whole
-// file. If a crash interrupted a journaled batch (see [Lazy.Bulk]), OpenBolt completes that batch.
+// file. If a crash interrupted a large write by [Lazy.Bulk], OpenBolt completes that write from its journal file.
 //
 // OpenBolt replaces an unusable file with an empty view, and [Bolt.Remade] then returns the reason. A corrupt file is renamed with
 // [SetAside], and a file of another format version is deleted.
@@ -64,8 +64,8 @@ func OpenBolt(path string) (*Bolt, error) {
 	}
 }
 
-// Remade returns the reason why [OpenBolt] replaced an existing file with an empty view: a [*DamagedError] or a [*FormatError]. It returns
-// nil if no file was replaced.
+// Remade reports why [OpenBolt] discarded the existing file and started with an empty view. It returns a [*DamagedError] if the file was
+// corrupt, a [*FormatError] if the file had another format version, and nil if no file was discarded.
 func (b *Bolt) Remade() error { return b.remade }
 
 // moveAway takes a file that is of no use out of the way.
@@ -77,12 +77,12 @@ func moveAway(path string, bad error) (err error) {
 	return os.Remove(path)
 }
 
-// OpenKept opens a store for data that cannot be rebuilt from the log, and creates the file and its directory if necessary. Unlike
-// [OpenBolt], it never discards an unusable file. It returns a [*DamagedError] if the file is corrupt, and a [*FormatError] if the file has
-// a later format version.
+// OpenKept opens a store for data that must be kept because it cannot be rebuilt from the log. It creates the file and its directory if
+// necessary. Unlike [OpenBolt], it never discards an unusable file. It returns a [*DamagedError] if the file is corrupt, and a
+// [*FormatError] if the file has a later format version.
 //
-// A file of an earlier format version is migrated once: takeOver copies the data to a new file, which then replaces the old one. The
-// takeOver function must validate what it reads, because format 1 has no checksums.
+// If the file has an earlier format version, OpenKept migrates it by calling takeOver. That function must copy the data from the old file
+// to a new file, which then replaces the old one. It must also validate what it reads, because format 1 has no checksums.
 func OpenKept(path string, takeOver func(from Reader, to kv.Tx) error) (*Bolt, error) {
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		return nil, err
@@ -124,8 +124,8 @@ func refuse(bad error) error { return bad }
 // OpenReadOnly opens the existing view at path for reading. Update on the returned store always fails.
 //
 // OpenReadOnly first verifies the whole file. The error wraps a [*DamagedError] if the file is corrupt, a [*FormatError] if the file has
-// another format version, and [fs.ErrNotExist] if the file does not exist. OpenReadOnly also fails if a crash left a journaled batch
-// unfinished.
+// another format version, and [fs.ErrNotExist] if the file does not exist. OpenReadOnly also fails if a crash interrupted a large write by
+// [Lazy.Bulk], because only [OpenBolt] can complete that write.
 //
 // No process can write to the view while the store is open. If a writer already has the file open, OpenReadOnly returns an error after one
 // second.

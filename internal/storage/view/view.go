@@ -7,8 +7,8 @@
 // A view is a cache of the log. It can be deleted at any time, and is then rebuilt by folding the log again. For data that cannot be
 // rebuilt, use [OpenKept].
 //
-// A Bolt detects corruption of its file in three ways. It verifies the whole file when it is opened, it verifies each value's checksum on
-// every read, and [Bolt.Watch] slowly verifies the file while it is in use.
+// A Bolt detects corruption of its file in three ways. Opening the store verifies the whole file. Every read verifies the value's checksum.
+// [Bolt.Watch] slowly verifies the file while the store is in use.
 package view
 
 import (
@@ -27,9 +27,9 @@ import (
 // Store is a transactional key-value store that holds one view. Only one goroutine at a time may call Update. Any number of goroutines may
 // call View, also concurrently with Update.
 type Store interface {
-	// Update calls f in a write transaction, and commits the transaction if f returns nil. The commit is durable, except in [Lazy],
-	// [Memory] and scratch stores. If f returns an error, Update discards the transaction and returns that error. If the commit returns an
-	// error, the transaction was stored either completely or not at all.
+	// Update calls f in a write transaction, and commits the transaction if f returns nil. The commit is durable, except in a [Lazy], a
+	// [Memory] or a store from [OpenScratch]. If f returns an error, Update discards the transaction and returns that error. If the commit
+	// fails, the transaction may still have been stored, but never in part.
 	Update(f func(kv.Tx) error) error
 	// View calls f with a read-only snapshot of the latest commit, and returns the error from f. The snapshot is valid only until f
 	// returns.
@@ -41,7 +41,7 @@ type Store interface {
 // Reader reads one committed state of a [Store]. It extends [kv.Reader] with a method that lists the buckets.
 type Reader interface {
 	kv.Reader
-	// Buckets returns the names of the non-empty buckets, in ascending order.
+	// Buckets returns the names of the non-empty buckets (key namespaces), in ascending order.
 	Buckets() []string
 }
 
@@ -79,8 +79,11 @@ func (d *Digest) UnmarshalText(text []byte) error {
 	return nil
 }
 
-// DigestOf hashes the contents of all buckets in r, other than the buckets named in except. Equal contents give equal digests on every
-// machine. The hash input is the bucket name, key and value of each entry, each prefixed with its length, in order of bucket and key.
+// DigestOf hashes the contents of the view r. The "except" argument lists buckets (key namespaces) to leave out. Equal contents give equal
+// digests on every machine.
+//
+// Entries are hashed in order of bucket and key. Each entry contributes its bucket name, key and value, and each of the three is prefixed
+// with its length.
 func DigestOf(r Reader, except ...string) Digest {
 	h := sha256.New()
 	var buf []byte

@@ -21,15 +21,16 @@ import (
 // Config configures a gateway. The embedded [serve.Config] holds the settings that all services share.
 type Config struct {
 	serve.Config
-	// Storage, if not nil, returns the reasons why the process cannot write to its disk. The gateway reports them to operators.
+	// Storage, if not nil, returns a message for each current problem with writing to the disk. The gateway shows these messages to
+	// operators.
 	Storage func() []string
 	// Replicas is the replica count of the log's NATS stream if this gateway creates it. Startup fails if an existing stream has fewer
 	// replicas.
 	Replicas int
 	// MaxBytes limits the size of the log's stream on each NATS server if this gateway creates the stream. Zero sets no limit.
 	MaxBytes int64
-	// Rules are the initial rules if this gateway creates the log. An existing log must have adopted them at some time. If Rules is nil, a
-	// new log gets the default rules, and an existing log may have any rules.
+	// Rules are the initial rules if this gateway creates the log. If the log already exists, startup fails unless these are its current
+	// rules or were its rules earlier. If Rules is nil, a new log gets the default rules, and an existing log may have any rules.
 	Rules *fact.Rules
 	// Tap lists the replicas of the tap service as comma-separated host:port addresses.
 	Tap string
@@ -39,15 +40,16 @@ type Config struct {
 	Steps string
 	// Reach holds additional gRPC dial options for the connections to the tap, rewards and steps services.
 	Reach []grpc.DialOption
-	// Within maps addresses to in-process connections, for services that run in the gateway's own process. The gateway does not dial an
-	// address in Tap, Rewards or Steps that is a key of this map.
+	// Within holds the connections to services that run in the gateway's own process, keyed by address. If an address in Tap, Rewards or
+	// Steps is in this map, the gateway uses that connection instead of dialling.
 	Within map[string]grpc.ClientConnInterface
 	// Limits sets the clock tolerance and the per-pin rate limit for admission.
 	Limits Limits
-	// Venues lists the networks in which many phones share one IP address. Such addresses get higher per-address call limits.
+	// Venues lists the networks in which many phones share one IP address, such as a venue's Wi-Fi. Addresses in these networks get higher
+	// rate limits.
 	Venues limits.Venues
-	// Proxies lists the networks of trusted reverse proxies. For their requests, the gateway takes the client's address from the
-	// X-Forwarded-For header.
+	// Proxies lists the networks of trusted reverse proxies. If a request comes from one of them, the gateway reads the client's address
+	// from the X-Forwarded-For header.
 	Proxies limits.Venues
 	// Notary configures the Merkle tree and the signing of checkpoints.
 	Notary Notary
@@ -58,30 +60,34 @@ type Config struct {
 
 	// Branding is the directory that contains the event's logo, colour and pictures. If it is empty, the event has no custom branding.
 	Branding string
-	// DefaultQRTaps enables QR taps if this gateway creates the log with the default rules. It never changes an existing log.
+	// DefaultQRTaps enables taps by QR code in the default rules, which a new log gets if Rules is nil. It never changes an existing log.
 	DefaultQRTaps bool
-	// AnyQRTaps makes the gateway ignore the QR taps setting when it compares Rules with the rules of an existing log.
+	// AnyQRTaps relaxes the startup check that an existing log has adopted Rules. If it is true, the log's rules may differ from Rules in
+	// whether they enable taps by QR code.
 	AnyQRTaps bool
 	// Witnesses lists the witnesses that the gateway asks to cosign its checkpoints.
 	Witnesses witness.List
 	// Restart, if not nil, carries state from one call of [Run] to the next in the same process.
 	Restart *Restart
-	// LogFormat is the format of the log if this gateway creates it: 2 or 3. Zero selects format 3 on an embedded NATS server, and format 2
-	// otherwise.
+	// LogFormat is the storage format of the log if this gateway creates it: 2 or 3. Zero selects format 3 on an embedded NATS server, and
+	// format 2 otherwise.
 	LogFormat eventlog.Format
 }
 
 // Sessions configures how the gateway authenticates clients and accesses the vault.
 type Sessions struct {
-	// Vault is the NATS connection for the account that holds the vault. If it is nil, the gateway uses the log's connection.
+	// Vault is the connection to the NATS account that stores the vault. If Vault is nil, the gateway uses the same connection as for the
+	// log.
 	Vault *nats.Conn
-	// Secrets is the directory of the authentication secrets that all gateways of the Games share. See [access.OpenFolder].
+	// Secrets is the directory that contains the authentication secrets. All gateways of one Games share the same secrets. See
+	// [access.OpenFolder].
 	Secrets string
 	// Withdrawals is the path of the file that stores this gateway's withdrawals list.
 	Withdrawals string
-	// GuestPins is the maximum number of software pins that attendees may register. Zero disables their registration.
+	// GuestPins is the maximum number of software pins that attendees may register without an invitation. Zero disables such registrations.
 	GuestPins int
-	// TurnKeys is the age at which this gateway rotates the vault key. If it is zero, this gateway leaves rotation to another process.
+	// TurnKeys is the rotation interval of the vault key: this gateway replaces the key once the key is that old. If TurnKeys is zero, this
+	// gateway leaves rotation to another process.
 	TurnKeys time.Duration
 }
 
@@ -102,25 +108,26 @@ func DefaultLimits() Limits {
 type Notary struct {
 	// Tree is the path of the file that stores the Merkle tree.
 	Tree string
-	// Keys is the directory that stores the checkpoint key and the checkpoints that the gateway has signed.
+	// Keys is the directory that stores the gateway's key for signing checkpoints, and the checkpoints that it has signed.
 	Keys string
 	// Every is the number of facts between automatically signed checkpoints. It must be at least 1.
 	Every fact.Seq
-	// Begin allows the gateway to create a checkpoint key and then the log, if the log does not exist. Startup fails instead if checkpoints
-	// have already been signed for these Games, because the log was then lost.
+	// Begin allows the gateway to start a new log if none exists. The gateway first creates its key for signing checkpoints, and then the
+	// log. If the log is missing but checkpoints were already signed for these Games, an earlier log was lost, and startup fails.
 	Begin bool
-	// Join allows the gateway to create a checkpoint key for a log that already exists.
+	// Join allows a new gateway to join a log that already exists, by creating its own key for signing checkpoints.
 	Join bool
 }
 
-// DefaultEvery is the default number of facts between automatically signed checkpoints. An auditor who stores these checkpoints can locate
-// a change to the log to within that many facts. Each checkpoint takes about 200 bytes.
+// DefaultEvery is the default for [Notary.Every], the number of facts between automatically signed checkpoints. If the log is later
+// altered, an auditor who stored these checkpoints can narrow the change down to a range of that many facts. Each checkpoint takes about
+// 200 bytes.
 const DefaultEvery = 1000
 
 // TimeInterval is how often a gateway advances the log's time by appending a TimePassed fact. See docs/reference/formats/log.md.
 const TimeInterval = clock.Interval
 
-// MaxUpload is the maximum number of statements in one Deliver request.
+// MaxUpload is the maximum number of statements that a phone may upload in one call of the Deliver RPC.
 const MaxUpload = deliveryapi.MaxUpload
 
 func (c Config) bootstrapOptions() bootstrap.Options {

@@ -15,8 +15,8 @@ import (
 	"pinfold/services/gateway/internal/backend"
 )
 
-// Gateway is a reduced gateway for simulations. It needs only a log and connections to the other services. It admits and appends
-// statements, changes the roster, advances the log's time, notifies watchers and serves reads, with the same components that [Run] uses.
+// Gateway is a reduced gateway for simulations. It needs only a log and connections to the other services. It uses the same components as
+// [Run] to admit and append statements, change the roster, advance the log's time, stream updates to clients and serve reads.
 //
 // A Gateway has no listener and does not authenticate sessions. Call its gRPC methods directly, and put the caller's identity in the
 // context.
@@ -29,8 +29,9 @@ type Gateway struct {
 // Replicas holds one gRPC connection for each replica of the tap, rewards and steps services.
 type Replicas struct{ Tap, Rewards, Steps []grpc.ClientConnInterface }
 
-// New returns a [Gateway] that appends to log and sends reads to the given service replicas. end is the log's last position at startup, and
-// runner runs the gateway's fold. The caller must run both the runner and [Gateway.Run].
+// New returns a [Gateway] for simulations that appends to the given log. The end argument is the log's last position at startup. The runner
+// must be configured with the gateway's fold. The "to" argument holds the connections to the services that answer reads. The caller must
+// call both runner.Run and [Gateway.Run].
 func New(c Config, log eventlog.Log, end eventlog.Position, runner *fold.Runner, to Replicas) *Gateway {
 	p := newComponents(c, log, end, runner, backend.New(to.Tap, to.Rewards, to.Steps), nil)
 	api := newWearerAPI(p, nil, nil)
@@ -47,8 +48,9 @@ func (g *Gateway) Run(ctx context.Context) error {
 	return group.Wait()
 }
 
-// Enrol changes the roster. It calls decide with the gateway's view and writes the facts that decide returns with a fenced append. After a
-// conflict or a timeout, it calls decide again with newer state. Enrol returns once this gateway's fold has processed the facts.
+// Enrol changes the roster, for example to register or pair a pin. It calls decide with the gateway's view, and decide returns the facts to
+// append. The append is fenced. If it conflicts with another append or times out, Enrol calls decide again with newer state. Enrol returns
+// once this gateway's fold has processed the facts.
 func (g *Gateway) Enrol(ctx context.Context, decide func(kv.Reader) ([]fact.Fact, error)) error {
 	_, _, err := g.components.roster.Write(ctx, decide)
 	return err

@@ -22,7 +22,7 @@ func Run(ctx context.Context, c serve.Config) error {
 	return serve.RunFold(ctx, c, rewards.Core{}, Register)
 }
 
-// Register registers RewardsService with s. The handlers read the view of r, which must run [rewards.Core].
+// Register registers the gRPC service RewardsService with s. Its handlers read the view of the runner r, whose fold must be [rewards.Core].
 func Register(s grpc.ServiceRegistrar, r *fold.Runner) {
 	rewardsv1.RegisterRewardsServiceServer(s, &api{runner: r})
 }

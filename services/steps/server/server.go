@@ -26,7 +26,7 @@ func Run(ctx context.Context, c serve.Config) error {
 	return serve.RunFoldFor(ctx, c, func(h eventlog.Head) fold.Core { return steps.Core{Legacy: h.LegacySteps} }, Register)
 }
 
-// Register registers StepsService with s. The handlers read the view of r, which must run [steps.Core].
+// Register registers the gRPC service StepsService with s. Its handlers read the view of the runner r, whose fold must be [steps.Core].
 func Register(s grpc.ServiceRegistrar, r *fold.Runner) {
 	stepsv1.RegisterStepsServiceServer(s, &api{runner: r})
 }

@@ -34,8 +34,8 @@ func Run(ctx context.Context, c serve.Config) error {
 	})
 }
 
-// Register registers TapService and RequestService with s. The handlers read the view of r, which must run [tap.Core]. Unlike [Run],
-// Register does not track the age of the oldest pending half, so GetOutcomes reports that age as 0.
+// Register registers the gRPC services TapService and RequestService with s. Their handlers read the view of the runner r, whose fold must
+// be [tap.Core]. Unlike [Run], Register does not track the age of the oldest pending half, so the GetOutcomes RPC reports that age as 0.
 func Register(s grpc.ServiceRegistrar, r *fold.Runner) {
 	register(s, &api{runner: r})
 }

@@ -1,7 +1,7 @@
 // Package foldtest provides deliberate bugs for mutation testing of the simulations that check the fold runner.
 //
-// Each [Mutation] wraps the runner's log so that the runner breaks one of its safety rules. A simulation must fail with each of the
-// [Mutations]. If it still passes, it does not check that rule.
+// Each [Mutation] wraps the runner's log so that the runner breaks one of its safety rules. Run a simulation once with each of the
+// [Mutations], and expect every run to fail. A run that passes shows that the simulation does not check the broken rule.
 package foldtest
 
 import (
@@ -16,23 +16,24 @@ import (
 type Mutation struct {
 	// Name identifies the mutation in test output.
 	Name string
-	// Log wraps a correct log in one that introduces the bug. Give the wrapped log to the runner.
+	// Log takes a correct log and returns a wrapper that introduces the bug. Give the wrapper to the runner.
 	Log func(eventlog.Log) eventlog.Log
-	// Lossy reports whether the bug shows only if the log loses its most recent facts. The simulation must then inject that fault.
+	// Lossy is true if the bug has an effect only when the log loses its most recent facts. To detect such a bug, the simulation must
+	// inject that loss.
 	Lossy bool
 }
 
-// Hopeful is the name of the [Mutation] that treats an append that timed out as successful. This bug affects every writer to the log, so a
-// simulation can also apply it to a gateway.
+// Hopeful is the Name of one [Mutation], whose bug is to assume that an append succeeded when it timed out. Any writer to the log could
+// have this bug, so a simulation can also apply this mutation to a gateway.
 const Hopeful = "a timeout taken as stored"
 
 // Mutations returns all the deliberate bugs that a simulation of the fold runner should detect. They make the runner:
 //
-//   - append without a fence;
-//   - split the facts derived from one cause across two batches;
+//   - append without checking that it has seen the family's latest fact (an unfenced append);
+//   - append the facts derived from one input fact in two batches instead of atomically;
 //   - treat an append that timed out as successful ([Hopeful]);
 //   - resume reading without checking that the log still contains the last fact that it processed;
-//   - continue to append after its reader has lost its position in the log.
+//   - continue to append after the log reader has reported an error, although the facts already read may no longer be in the log.
 func Mutations() []Mutation {
 	return []Mutation{
 		{Name: "without the expectation", Log: func(l eventlog.Log) eventlog.Log { return unfenced{l} }},
