@@ -12,14 +12,15 @@ import (
 type Record struct {
 	// Key is the record's key in the bucket.
 	Key string `json:"key"`
-	// Value is the stored value, still encrypted if its kind is. It is empty for a tombstone.
+	// Value is the value as the bucket stores it, so an encrypted record stays encrypted. It is empty for a tombstone.
 	Value []byte `json:"value"`
 }
 
-// BackUp rotates the keys like [RotateFrom], and passes the records and the number of their daily key to save.
+// BackUp rotates the daily key like [RotateFrom], and calls save to write a backup. The function save receives the vault's records and the
+// number of the new daily key, which protects them.
 //
-// It destroys the old keys only after save has succeeded. From then on, no older backup can be decrypted. If save fails, older backups
-// stay usable until the next rotation. That rotation also makes this backup's encrypted records unusable.
+// BackUp destroys the old daily keys only after save has succeeded. From then on, no older backup can be decrypted. If save fails, older
+// backups stay usable until the next rotation. The next rotation also makes this backup's encrypted records unusable.
 func BackUp(ctx context.Context, c Config, kinds []*Kind, log eventlog.Log, save func(records []Record, key uint32) error) error {
 	return keep(ctx, c, kinds, log, func(ctx context.Context, v *Vault, _ *logRoster) error {
 		_, err := v.rotate(ctx, func(key uint32) error { return save(v.records(), key) })
@@ -27,8 +28,8 @@ func BackUp(ctx context.Context, c Config, kinds []*Kind, log eventlog.Log, save
 	})
 }
 
-// Snapshot passes the vault's records to save for a backup, like [BackUp], but does not rotate the keys. It also passes the number of the
-// oldest daily key that the records may need.
+// Snapshot calls save to write a backup, like [BackUp], but does not rotate the daily key. The function save receives the vault's records
+// and the number of the oldest daily key that may be needed to decrypt them.
 func Snapshot(ctx context.Context, c Config, kinds []*Kind, log eventlog.Log, save func(records []Record, key uint32) error) error {
 	return keep(ctx, c, kinds, log, func(ctx context.Context, v *Vault, _ *logRoster) error {
 		ring, err := (&rotation{v: v}).begin(ctx)

@@ -22,8 +22,8 @@ const (
 	Tries = 5
 )
 
-// ConflictBackoff is the delay between the attempts of a write that failed with ErrConflict. The delay is needed because a NATS cluster
-// rejects further updates of a record until the competing write is stored.
+// ConflictBackoff is the delay before retrying a write that failed with ErrConflict. An immediate retry could fail too, because a NATS
+// cluster rejects updates of a record until the competing write is stored.
 var ConflictBackoff = retry.Backoff{First: 10 * time.Millisecond, Max: 40 * time.Millisecond}
 
 // The server's error codes that writes tell apart (nats-server 2.15, server/errors.json).
@@ -37,9 +37,9 @@ const (
 // ErrConflict means that a conditional write was not stored, because the record does not have the revision that the writer expected.
 var ErrConflict = errors.New("write conflict")
 
-// Entry is the state of one key in the vault: a record, a tombstone, or the zero value if the key was never written.
+// Entry is what the vault holds under one record key: a record or a tombstone. The zero value means that the record key was never written.
 type Entry struct {
-	// Revision is the bucket's sequence number of the key's latest write or removal. It is 0 if the key was never written.
+	// Revision is the number that the bucket gave to the latest write or removal of the record. It is 0 if the record was never written.
 	Revision uint64
 	// Gone is true if the record was removed and only its tombstone remains. A removal is permanent.
 	Gone bool
@@ -47,7 +47,7 @@ type Entry struct {
 	Value []byte
 }
 
-// Exists reports whether the entry holds a record, which means that the key was written and has not been removed.
+// Exists reports whether the entry holds a record that was written and has not been removed.
 func (e Entry) Exists() bool { return e.Revision != 0 && !e.Gone }
 
 func entryOf(revision uint64, h nats.Header, value []byte) Entry {
@@ -57,8 +57,8 @@ func entryOf(revision uint64, h nats.Header, value []byte) Entry {
 	return Entry{Revision: revision, Value: value}
 }
 
-// Put writes a record if its current revision equals revision, and returns the new revision. Pass 0 to create a record whose key was never
-// written.
+// Put writes a record on the condition that the stored record has the given revision. It returns the new revision. To create a record that
+// was never written, pass revision 0.
 //
 // Put fails with ErrConflict if the record has another revision. After ErrRetry, the write may have been stored or may still be stored
 // later. A value larger than 63 KiB is an error.
@@ -72,8 +72,8 @@ func (v *Vault) Put(ctx context.Context, key string, value []byte, revision uint
 	return v.publish(ctx, key, m)
 }
 
-// Remove permanently replaces a record with a tombstone, and returns the tombstone's revision. The write has no condition, so Remove
-// retries it. It may still fail with ErrRetry.
+// Remove permanently replaces a record with a tombstone, and returns the tombstone's revision. A removal is safe to repeat, so Remove
+// retries after transient errors. It may still fail with ErrRetry.
 func (v *Vault) Remove(ctx context.Context, key string) (revision uint64, err error) {
 	for range Tries {
 		m := nats.NewMsg(v.subjects + key)
@@ -120,11 +120,12 @@ func (v *Vault) write(ctx context.Context, key string, value []byte) (revision u
 
 // Write is a conditional write of one record, for [Vault.PutAll].
 type Write struct {
-	// Key is the key of the record to write.
+	// Key is the record key to write to.
 	Key string
 	// Value is the record's new value.
 	Value []byte
-	// Revision is the revision that the record must currently have, or 0 if its key must never have been written.
+	// Revision is the revision that the stored record must have for the write to succeed. It is 0 to create a record that was never
+	// written.
 	Revision uint64
 }
 
@@ -132,9 +133,9 @@ type Write struct {
 // as long.
 const batchSize = 500
 
-// PutAll performs a batch of conditional writes, which must have distinct keys. If a record no longer has the expected revision, PutAll
-// skips that write without an error. It returns a revision that is at least that of every write. Pass it to [Vault.Await] before reading
-// the records.
+// PutAll performs a batch of conditional writes, which must have distinct record keys. If a record no longer has the expected revision,
+// PutAll skips that write without an error. The returned revision is at least as high as the revision of every write. Pass it to
+// [Vault.Await] before reading the records.
 //
 // PutAll may fail with ErrRetry. Some of the writes may then be stored.
 func (v *Vault) PutAll(ctx context.Context, updates []Write) (revision uint64, err error) {
@@ -187,11 +188,11 @@ func (v *Vault) publish(ctx context.Context, key string, m *nats.Msg) (uint64, e
 	return 0, fmt.Errorf("%w: %s: the write may or may not be stored: %w", ErrRetry, key, err)
 }
 
-// Fetch reads a record or its tombstone from the NATS leader instead of the in-memory copy. The result is zero if the key was never
-// written. Fetch may fail with ErrRetry.
+// Fetch reads a record or its tombstone from the leader of the NATS cluster, instead of from the in-memory copy. The result is zero if the
+// record was never written. Fetch may fail with ErrRetry.
 //
-// The result may be out of date if the server has just lost its leadership. Only a conditional write with the returned revision proves that
-// it was current. A tombstone is always reliable, because removals are permanent.
+// The result may be out of date if the responding server has just stopped being the leader. To prove that the result was current, make a
+// conditional write that expects the returned revision. A tombstone is always reliable, because removals are permanent.
 func (v *Vault) Fetch(ctx context.Context, key string) (Entry, error) {
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
@@ -205,9 +206,9 @@ func (v *Vault) Fetch(ctx context.Context, key string) (Entry, error) {
 	return entryOf(raw.Sequence, raw.Header, raw.Data), nil
 }
 
-// Update fetches a record, passes its value to f, and writes the value that f returns if the record has not changed in between. After a
-// write conflict it starts again, so f may run several times. If f returns a nil value, Update writes nothing. It returns the record's
-// resulting revision.
+// Update reads, modifies and writes one record, and returns the record's resulting revision. It passes the stored value to f and writes the
+// value that f returns. If f returns nil, Update writes nothing. If another writer changes the record in between, Update starts again, so f
+// may run several times.
 //
 // Update fails with the error of f, with ErrEnded if the record was removed, or with ErrNotThere if the record was not found but may still
 // appear. After any other ErrRetry, the write may or may not be stored.

@@ -22,16 +22,16 @@ const (
 	namedTag   = "PFV5" // starts the label of BindKey
 )
 
-// Binding is the associated data that ties a ciphertext to its record, so that it cannot be decrypted as any other record. Different keys
-// must have different bindings. A binding is part of the stored format and must never change.
+// Binding is the associated data (as in AEAD) with which a record is encrypted. It prevents one record's ciphertext from being decrypted as
+// another record. Different record keys must have different bindings. A binding is part of the stored format and must never change.
 type Binding struct {
-	// Label identifies the kind of record. It also identifies the individual record, unless Wearer alone does that. It is empty for cards.
+	// Label distinguishes the record from all other encrypted records with the same Wearer. It is empty for cards.
 	Label string
 	// Wearer is the record's owner, or zero if Label identifies the record.
 	Wearer fact.WearerID
 }
 
-// BindKey is a function for [Kind.Bind] that binds each record to its whole key.
+// BindKey returns a [Binding] that is derived from the whole record key. Use it as [Kind.Bind].
 func BindKey(key string) (Binding, error) { return Binding{Label: namedTag + key}, nil }
 
 // envelope encrypts and decrypts one record.
@@ -55,7 +55,7 @@ func (e envelope) associated(tag string, n uint64) []byte {
 	return append(binary.BigEndian.AppendUint64(b, n), e.games...)
 }
 
-// encrypt stores the content in r as the given version, with a new record key.
+// encrypt stores the content in r as the given version, with a new data key.
 func (e envelope) encrypt(r *vaultv1.Card, version uint64, content []byte, day keydir.Key) {
 	var own [chacha20poly1305.KeySize]byte
 	_, _ = rand.Read(own[:]) // never fails
@@ -112,8 +112,8 @@ func unseal(a cipher.AEAD, sealed, associated []byte) ([]byte, error) {
 	return text, err
 }
 
-// DecodeEncrypted parses the value of an encrypted record without decrypting it. An empty value gives an empty record with version 0. The
-// record is never nil, even with an error.
+// DecodeEncrypted parses the value of an encrypted record without decrypting it. Every kind of encrypted record is stored as a vaultv1.Card
+// message. An empty value gives an empty message with version 0. The message is never nil, even with an error.
 func DecodeEncrypted(value []byte) (*vaultv1.Card, error) {
 	r, _, err := decodeEncrypted(value)
 	return r, err

@@ -7,8 +7,9 @@ import (
 	"pinfold/internal/domain/fact"
 )
 
-// Clear removes the records of every kind that does not set [ClearRules.Keep], at the end of the Games. After the next rotation, nobody
-// can decrypt them. It returns how many records it removed. Clear is idempotent, and may fail with ErrRetry.
+// Clear removes the vault's records when the Games end, and returns how many it removed. It skips the kinds that set [ClearRules.Keep].
+// After the next key rotation, nobody can decrypt the removed records. The time at is recorded in the withdrawals that Clear appends. Clear
+// is idempotent, and may fail with ErrRetry.
 func (v *Vault) Clear(ctx context.Context, at fact.UnixMilli) (Counts, error) {
 	if err := v.Sync(ctx); err != nil {
 		return nil, err

@@ -6,12 +6,12 @@ import (
 	"strings"
 )
 
-// Unreadable returns an error that reports a corrupt record and wraps err as the reason. The reason should name the field and the rule that
-// it breaks, but never the stored value.
+// Unreadable returns an error that reports a corrupt record and wraps err as the reason. The reason should name the invalid field and say
+// what is wrong with it. It should never include the stored value.
 func Unreadable(err error) error { return fmt.Errorf("the record cannot be read: %w", err) }
 
-// CopyField copies the bytes of a record's field into a fixed-size destination. If the lengths differ, it returns an error that includes
-// the field's name.
+// CopyField copies one field of a decoded record into a fixed-size destination. If the slices to and from differ in length, it returns an
+// error. The argument field is the field's name, for the error message.
 func CopyField(to, from []byte, field string) error {
 	if len(from) != len(to) {
 		return Unreadable(fmt.Errorf("%s: %d bytes: want %d", field, len(from), len(to)))
@@ -28,8 +28,8 @@ func CopyOptionalField(to, from []byte, field string) error {
 	return CopyField(to, from, field)
 }
 
-// ParseKey decodes the hex id in a record's key into id. It fails unless the key is the prefix followed by exactly len(id) bytes in
-// lower-case hex.
+// ParseKey extracts the id from a record key and stores it in the slice id. It fails unless the record key consists of the given prefix
+// followed by exactly len(id) bytes in lower-case hex.
 func ParseKey(id []byte, key, prefix string) error {
 	decoded, err := hex.DecodeString(strings.TrimPrefix(key, prefix))
 	if err != nil || len(decoded) != len(id) || key != prefix+hex.EncodeToString(decoded) {
@@ -39,5 +39,5 @@ func ParseKey(id []byte, key, prefix string) error {
 	return nil
 }
 
-// Hex returns a 16-byte id in lower-case hex, which is how record keys spell ids.
+// Hex returns a 16-byte id in lower-case hex. Ids have that form in record keys.
 func Hex[T ~[16]byte](id T) string { return hex.EncodeToString(id[:]) }

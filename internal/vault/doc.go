@@ -1,27 +1,45 @@
-// Package vault is the encrypted store for data that all gateways share and that the log must not hold, such as cards and sessions.
-// It is a JetStream key-value bucket, which each gateway copies into memory with a watch.
+// Package vault stores the data that all gateways share and that the log must not hold, such as cards and sessions. The records are in a
+// NATS JetStream key-value bucket. Some kinds of record, such as cards, are encrypted.
 //
-// The store does not interpret records. Each kind of record has its own package, such as [pinfold/internal/vault/cardstore], which
-// declares a [Kind] and provides functions that take a [Vault]. From those declarations the store does key rotation, backup, restore,
-// erasure and the wind-down at the end of the Games. [pinfold/internal/vault/kinds] lists all kinds.
+// This package does not interpret records. Each kind of record has its own package, such as [pinfold/internal/vault/cardstore]. That
+// package declares a [Kind] and provides functions that take a [Vault]. The vault uses the declarations to rotate encryption keys, to back
+// up and restore records, to erase wearers and to remove personal data when the Games end. [pinfold/internal/vault/kinds] lists all kinds.
+//
+// # Terms
+//
+//   - A record key is the name of a record in the bucket, such as card.<wearer>. A parameter named key is a record key unless its function
+//     says otherwise.
+//   - A revision is the number that the bucket gives to a write. Later writes have higher revisions.
+//   - A tombstone is the marker that replaces a removed record.
+//   - A data key is the encryption key of one record. The record stores its data key in encrypted form.
+//   - The daily key, or vault key, encrypts all data keys. A rotation replaces the daily key.
+//   - The watch is a gateway's subscription to the bucket. It keeps a copy of all records in the gateway's memory.
+//   - The watch is caught up when its NATS server has no more records to send. The code calls this state "exact". The watch has reached a
+//     revision once it is caught up at that revision or a later one.
+//   - A status report is a record that each gateway writes every second. It says how far the gateway has read the log.
+//   - A gateway is fresh while its watch has reached one of its own status reports that was sent less than 5 s ago. A fresh gateway has
+//     therefore seen every write that is older than 5 s.
+//
+// # Rules
 //
 // Correctness depends on each of these rules:
 //
-//  1. A NATS server that has lost its quorum keeps responding for 10 s, so only a conditional write decides anything. A create expects
-//     that the key was never written. An update expects the revision that it read. A removal has no condition, and its tombstone is
-//     permanent.
-//  2. A write without a response may or may not be stored. Read the record, or return [ErrRetry]. A tombstone is a final result, but a
-//     missing record is not.
-//  3. The watch is exact when its server has no further records to send. Only an exact watch shows a consistent state, because the
-//     bucket keeps one revision per key and the watch skips overwritten ones. The watch has reached a revision when it is exact at that
-//     revision or a later one.
-//  4. Each gateway writes a status report every second. It is fresh while its own watch has reached a report that it sent less than 5 s
-//     ago. It serves data only while it is fresh and has folded the log as far as any gateway's responses have.
-//  5. A change that a restore must not undo is durably appended to the [Withdrawals] list before it has any other effect.
-//  6. Each encrypted record has its own key, which is encrypted with the daily key-encryption key. A rotation waits until all gateways
-//     have the next daily key, re-encrypts the record keys and destroys the old daily key. After that, nobody can decrypt a removed
-//     record from any file or backup.
-//  7. The tombstone of a wearer's card also applies to the wearer's other encrypted records. See [ErasureMarker].
-//  8. Spending a code and claiming a badge are exceptions to rule 5: they write to the bucket first. In the other order, the loser of a
-//     race would be listed too, and could use the code or badge after a restore.
+//  1. Only a conditional write proves that a record was current. A read does not, because a NATS server that has lost its quorum keeps
+//     responding for 10 s. Creating a record requires that its record key was never written. Updating a record requires that it still has
+//     the revision that the writer read. Removing a record has no condition, and the tombstone is permanent.
+//  2. A write that gets no response may or may not be stored. The writer must read the record to find out, or return [ErrRetry]. If the
+//     read finds a tombstone, that result is final. If it finds nothing, the write may still be stored later.
+//  3. A gateway's copy of the bucket is consistent only when the watch is caught up. Until then the copy can lack writes, because the
+//     bucket keeps only the latest revision of each record and the watch skips the overwritten ones.
+//  4. A gateway serves data only while it is fresh. It must also have applied the log up to the highest sequence in any gateway's status
+//     report. See [Vault.Ready].
+//  5. Some changes, such as an erasure, must survive a restore from an older backup. The gateway durably appends such a change to its
+//     [Withdrawals] list before the change has any other effect.
+//  6. After a rotation, nobody can decrypt a previously removed record from any file or backup. The rotation waits until all gateways have
+//     the next daily key, re-encrypts the data keys of the remaining records, and destroys the old daily key.
+//  7. A tombstone in place of a wearer's card marks the wearer as erased. The vault then treats the wearer's other encrypted records as
+//     removed too. See [ErasureMarker].
+//  8. Spending a one-time code and claiming a badge write to the bucket first, and append to the withdrawals list afterwards. In the usual
+//     order, a request that lost a race would be in the list too, and could get the code or badge after a restore. Loosening a restriction
+//     also writes to the bucket first, so that a restore cannot apply a request that failed.
 package vault

@@ -12,7 +12,7 @@ import (
 	vaultv1 "pinfold/proto/pinfold/vault/v1"
 )
 
-// MaxContent limits the content of an encrypted record, in bytes.
+// MaxContent is the largest size in bytes of the plaintext of an encrypted record.
 const MaxContent = 32 << 10
 
 // Plaintext is a decrypted record. The zero value stands for a record that was never written.
@@ -21,7 +21,7 @@ type Plaintext struct {
 	Version uint64
 	// Content is the decrypted data. It is empty if the record's daily key was destroyed.
 	Content []byte
-	// Hidden is true for a card that was restored from a backup. Nobody else may see the card until its owner sets it again.
+	// Hidden is true for a card that was restored from a backup. Only the owner may see such a card until they save it again.
 	Hidden bool
 }
 
@@ -34,9 +34,9 @@ type StaleError struct {
 // Error implements the error interface.
 func (e *StaleError) Error() string { return fmt.Sprintf("the card has version %d", e.Version) }
 
-// Decrypt returns the plaintext of an encrypted record from this gateway's copy of the bucket. The result is zero if the record was never
-// written. Call [Vault.Ready] before showing the result to anyone. Decrypt fails with ErrEnded if the record was removed or its owner
-// erased, and with ErrRetry if this gateway does not have the daily key.
+// Decrypt decrypts the record with the given record key, from this gateway's in-memory copy of the bucket. The result is zero if the record
+// was never written. Call [Vault.Ready] before showing the result to anyone. Decrypt fails with ErrEnded if the record was removed or its
+// owner was erased. It fails with ErrRetry if this gateway does not have the record's daily key.
 func (v *Vault) Decrypt(key string) (Plaintext, error) {
 	v.mu.RLock()
 	e := v.mem.get(key)
@@ -74,7 +74,8 @@ func (v *Vault) decrypt(key string, r *vaultv1.Card, id keydir.ID) ([]byte, erro
 	return e.decrypt(r, day)
 }
 
-// Decryptable reports whether an encrypted record is well-formed, uses a live daily key and has no erased owner. It needs no keys.
+// Decryptable reports whether an encrypted record is still readable. The record must be well-formed, its daily key must not have been
+// rotated out, and its owner must not be marked as erased. Decryptable does not decrypt the record, so it needs no encryption keys.
 func (v *Vault) Decryptable(key string, value []byte) bool {
 	_, id, err := decodeEncrypted(value)
 	return err == nil && !v.dead(id) && !v.orphaned(key, value)
@@ -102,9 +103,11 @@ func (v *Vault) sealing(previous keydir.ID) (keydir.Key, error) {
 	return v.dayKey(id)
 }
 
-// Encrypt encrypts content into the message r and increments its version, but does not write the record. It is for batch writes. After
-// writing, the caller must check [Vault.KeyState], and encrypt and write again if the daily key has become outdated. Encrypt may fail with
-// ErrRetry.
+// Encrypt encrypts content for the given record key. It stores the ciphertext in the message r and increments the message's version, but
+// does not write to the vault. Encrypt may fail with ErrRetry.
+//
+// Encrypt is for records that are written in a batch. After the write, the caller must check [Vault.KeyState]. If the daily key has become
+// outdated, the caller must encrypt and write the record again.
 func (v *Vault) Encrypt(key string, r *vaultv1.Card, content []byte) error {
 	previous, _ := idOfKey(r.GetKey()) // zero for a new record
 	day, err := v.sealing(previous)
@@ -127,15 +130,17 @@ func (v *Vault) Encrypt(key string, r *vaultv1.Card, content []byte) error {
 type KeyState int
 
 const (
-	// KeyCurrent means that the record uses the active key or a newer one.
+	// KeyCurrent means that the record is encrypted with the active daily key or a newer one.
 	KeyCurrent KeyState = iota
-	// KeyOutdated means that the key is being rotated out. A write with this key may be lost unless it is repeated.
+	// KeyOutdated means that a rotation is replacing the record's daily key. A record that was just written with that key may be lost
+	// unless it is encrypted and written again.
 	KeyOutdated
-	// KeyLost means that the key was destroyed, or that the record was never written.
+	// KeyLost means that the record's daily key was destroyed, or that the record was never written.
 	KeyLost
 )
 
-// KeyState returns the state of the record's daily key. It fails with ErrRetry if this gateway does not have the key for the next write.
+// KeyState reports whether the daily key of the encrypted record r is current, outdated or lost. It fails with ErrRetry if this gateway
+// does not have the daily key with which it would encrypt the record's next version.
 func (v *Vault) KeyState(r *vaultv1.Card) (KeyState, error) {
 	id, _ := idOfKey(r.GetKey()) // zero for a new record
 	day, err := v.sealing(id)
@@ -150,23 +155,23 @@ func (v *Vault) KeyState(r *vaultv1.Card) (KeyState, error) {
 
 // EncryptedWrite describes a write of one encrypted record.
 type EncryptedWrite struct {
-	// Key is the key of the record.
+	// Key is the record key to write to.
 	Key string
 	// Content is the data to encrypt.
 	Content []byte
-	// Replaces is the version that the record must have, or 0 if it must not exist yet.
+	// Replaces is the version that the stored record must have for the write to succeed. It is 0 if the record must not exist yet.
 	Replaces uint64
-	// Overwrite ignores Replaces, so the last write wins.
+	// Overwrite makes the write succeed whatever the stored version is. Replaces is then ignored.
 	Overwrite bool
-	// SetPlain, if not nil, sets the record's unencrypted fields.
+	// SetPlain, if not nil, is called before the write to set the unencrypted fields of the record's message.
 	SetPlain func(*vaultv1.Card)
 }
 
-// PutEncrypted encrypts and writes a record. It returns the new version once this gateway's reads include it and no key rotation can lose
-// it. Repeating a successful write with the same Replaces and Content is not an error.
+// PutEncrypted encrypts and writes a record, and returns the record's new version. It waits until the write is visible on this gateway and
+// cannot be lost in a key rotation. Repeating a successful write with the same w.Replaces and w.Content is not an error.
 //
-// It fails with a [*StaleError] if the record has another version, with ErrEnded if the record was removed or its owner erased, or with
-// ErrRetry.
+// PutEncrypted fails with a [*StaleError] if the stored version is not w.Replaces, and with ErrEnded if the record was removed or its owner
+// was erased. It may also fail with ErrRetry.
 func (v *Vault) PutEncrypted(ctx context.Context, w EncryptedWrite) (version uint64, err error) {
 	s := encryptedWriter{EncryptedWrite: w, v: v, version: w.Replaces + 1}
 	for range Tries {

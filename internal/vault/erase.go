@@ -10,14 +10,15 @@ import (
 	"pinfold/internal/domain/fact"
 )
 
-// MarkerPrefix starts the key of a card. The same key serves as the wearer's [ErasureMarker].
+// MarkerPrefix is the prefix of the record keys of cards. A card's record key also marks whether its wearer is erased: see [ErasureMarker].
 const MarkerPrefix = "card."
 
-// ErasureMarker returns the key of the wearer's card. A tombstone at that key marks the wearer as erased.
+// ErasureMarker returns the record key of the wearer's card. A tombstone at that record key marks the wearer as erased.
 //
-// A rotation writes the tombstone for every erased wearer before it switches keys, which stops a delayed write of the card. It cannot do
-// that for every other key that the wearer could write. Instead, the store never encrypts a record whose owner has the tombstone, so a
-// delayed write is destroyed with the old key.
+// The marker protects against writes that arrive after the erasure. A rotation writes the tombstone for every erased wearer before it
+// activates the new daily key, so a late write of the card fails. The rotation cannot write a tombstone for every other record that the
+// wearer might create. Instead, the vault refuses to encrypt any record of a marked wearer. A late write of such a record can therefore
+// only use the old daily key, which the rotation destroys.
 func ErasureMarker(w fact.WearerID) string { return MarkerPrefix + Hex(w) }
 
 // orphaned reports whether an erasure marker applies to an encrypted record, other than by being its tombstone.
@@ -30,8 +31,8 @@ func (v *Vault) orphaned(key string, value []byte) bool {
 	return marked(o.Wearer) || marked(o.Other)
 }
 
-// Forbids reports whether the roster forbids a record, because its owner was erased or because it is a session of a retired pin. A wearer
-// or pin that the roster does not know is allowed, because the roster may lag.
+// Forbids reports whether the given record must not exist, because its owner was erased or because it is a session of a retired pin. It
+// returns false for a wearer or pin that the roster does not know, because the roster may lag behind the log.
 func (v *Vault) Forbids(key string, value []byte) bool { return v.forbids(v.kinds.owner(key, value)) }
 
 func (v *Vault) forbids(o Owner) bool {
@@ -47,8 +48,9 @@ func (v *Vault) forbids(o Owner) bool {
 	return retired && lives != o.Session
 }
 
-// Admit returns nil if this gateway may write the record now. It fails with ErrRetry if [Vault.Ready] fails, and with ErrEnded if the
-// record belongs to an erased wearer or is a session of a retired pin. The value may be nil if the key names the owner.
+// Admit returns nil if this gateway may write the given record now. It fails with ErrRetry if [Vault.Ready] fails. It fails with ErrEnded
+// if the record belongs to an erased wearer or is a session of a retired pin. The value may be nil if the record key alone identifies the
+// owner.
 func (v *Vault) Admit(key string, value []byte) error {
 	if err := v.Ready(); err != nil {
 		return err
@@ -59,9 +61,11 @@ func (v *Vault) Admit(key string, value []byte) error {
 	return nil
 }
 
-// Sweep removes all records of the wearer if the wearer was erased, or else the sessions of their retired pins. It also removes the child
-// records of those records, and returns once this gateway's reads include the removals. Call it before responding to an erasure or a
-// retirement. It may fail with ErrRetry.
+// Sweep removes the records that a wearer may no longer have. For an erased wearer, it removes all of their records. For any other wearer,
+// it removes the sessions of their retired pins. It also removes every record whose [Owner.Parent] is one of those records.
+//
+// Sweep returns once the removals are visible on this gateway. Call it before responding to a request that erased a wearer or retired a
+// pin. It may fail with ErrRetry.
 func (v *Vault) Sweep(ctx context.Context, wearer fact.WearerID) error {
 	var batched []string // there may be thousands of notes
 	var last uint64
@@ -88,8 +92,8 @@ func (v *Vault) Sweep(ctx context.Context, wearer fact.WearerID) error {
 	return v.Await(ctx, last)
 }
 
-// Recheck schedules the removal of the wearer's records for which [Vault.Forbids] is now true. Call it after folding an erasure or a
-// retirement. It does no I/O.
+// Recheck schedules the removal of an erased wearer's records, or of the sessions of a wearer's retired pins. Call it after the roster has
+// applied the erasure or the retirement. It does no I/O.
 func (v *Vault) Recheck(wearer fact.WearerID) {
 	v.mu.Lock()
 	defer v.mu.Unlock()

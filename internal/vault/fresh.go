@@ -14,9 +14,11 @@ import (
 // rosterWait is how long Ready waits for the roster. With several gateways, another one's status report is often a few facts ahead.
 const rosterWait = 500 * time.Millisecond
 
-// Ready returns nil if this gateway is current enough to serve wearers' data, or else an ErrRetry with the reason. [Vault.Fresh] must
-// succeed, and the roster must have applied the log up to the sequence that [Vault.Need] had when Ready was called. Ready waits up to 500
-// ms for the roster.
+// Ready returns nil if this gateway is up to date enough to serve wearers' data. Otherwise it returns an error that wraps ErrRetry and
+// gives the reason.
+//
+// Ready checks two conditions. First, [Vault.Fresh] must succeed. Second, the roster must have applied the log up to the sequence that
+// [Vault.Need] returns at the start of the call. Ready waits up to 500 ms for the roster.
 func (v *Vault) Ready() error { return v.ready(rosterWait) }
 
 // ReadyNow is like [Vault.Ready], but does not wait for the roster to catch up. It is for status pages and metrics.
@@ -38,8 +40,9 @@ func (v *Vault) ready(wait time.Duration) error {
 	return v.Fresh(0)
 }
 
-// Fresh returns nil if this gateway is fresh and will stay so for the given time, or else an ErrRetry with the reason. A fresh gateway has
-// seen every write that is older than 5 s. Unlike [Vault.Ready], Fresh ignores the roster, which may lag briefly.
+// Fresh returns nil if this gateway is fresh, which means that it has seen every vault write that is older than 5 s. Otherwise it returns
+// an error that wraps ErrRetry and gives the reason. The argument lasts is a safety margin: Fresh also fails unless the gateway is certain
+// to stay fresh for that long. Unlike [Vault.Ready], Fresh does not check the roster, which may briefly lag behind the log.
 func (v *Vault) Fresh(lasts time.Duration) error {
 	v.mu.RLock()
 	defer v.mu.RUnlock()
@@ -60,8 +63,8 @@ func (v *Vault) fresh(lasts time.Duration) error {
 	return nil
 }
 
-// Need returns the largest log sequence that any gateway has folded or responded with. A fold must have reached it before this gateway
-// uses the fold's data in a response.
+// Need returns the log sequence that this gateway's views must reach before the gateway may respond with their data. That is the highest
+// sequence that any gateway has applied or has returned in a response.
 func (v *Vault) Need() fact.Seq {
 	v.mu.RLock()
 	defer v.mu.RUnlock()
@@ -70,16 +73,17 @@ func (v *Vault) Need() fact.Seq {
 
 func (v *Vault) need() fact.Seq { return max(v.mem.need, v.own.answered) }
 
-// Answered returns the largest log sequence with which any gateway has responded to a command, such as an unfriending. A fold must have
-// reached it before the fold decides who may see a card. It is usually lower than [Vault.Need], so callers rarely have to wait for it.
+// Answered returns the highest log sequence that any gateway has returned in response to a command, such as an unfriending. Before a caller
+// uses a view to decide who may see a card, the view must include the log up to that sequence. The result is usually lower than
+// [Vault.Need], so callers rarely have to wait.
 func (v *Vault) Answered() fact.Seq {
 	v.mu.RLock()
 	defer v.mu.RUnlock()
 	return max(v.mem.answered, v.own.answered)
 }
 
-// Await waits until this gateway's copy of the bucket has reached the revision, so that its reads include the write with that revision.
-// After 2 s it fails with ErrRetry.
+// Await waits until this gateway's in-memory copy of the bucket includes the write with the given revision. After 2 s it fails with
+// ErrRetry.
 func (v *Vault) Await(ctx context.Context, revision uint64) error {
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
@@ -113,8 +117,8 @@ func (v *Vault) watched(ctx context.Context, done func() bool) error {
 	}
 }
 
-// Refresh fetches the revision of one record from the NATS leader, and waits until this gateway's copy of the bucket includes it. It may
-// fail with ErrRetry.
+// Refresh waits until this gateway's in-memory copy of one record is up to date. It gets the record's latest revision from the leader of
+// the NATS cluster. It may fail with ErrRetry.
 func (v *Vault) Refresh(ctx context.Context, key string) error {
 	e, err := v.Fetch(ctx, key)
 	if err != nil {
@@ -123,10 +127,11 @@ func (v *Vault) Refresh(ctx context.Context, key string) error {
 	return v.Await(ctx, e.Revision)
 }
 
-// Sync waits until this gateway has seen every write that was confirmed before the call. Unlike [Vault.Refresh], it is also correct if
-// the NATS leader has just been replaced. It may fail with ErrRetry.
+// Sync waits until this gateway has seen every vault write that was confirmed before the call. Unlike [Vault.Refresh], Sync is correct even
+// if the NATS cluster has just changed its leader. It may fail with ErrRetry.
 //
-// Sync sends a status report and waits for the watch to reach it. Concurrent calls share one report, because any client can cause a call.
+// Sync writes a status report and waits until that report appears in the in-memory copy of the bucket. Concurrent calls share one report.
+// That limits the number of writes, because any client can cause a call of Sync.
 func (v *Vault) Sync(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, freshFor) // after that, this gateway stops serving anyway
 	defer cancel()
@@ -138,8 +143,8 @@ func (v *Vault) Sync(ctx context.Context) error {
 	return nil
 }
 
-// CatchUp waits until this gateway has seen every vault write that was confirmed before the call, and until its roster has reached
-// [Vault.Need]. It then returns the result of [Vault.Ready]. It may fail with ErrRetry.
+// CatchUp waits until this gateway has seen every vault write that was confirmed before the call. It then waits until the roster has
+// applied the log up to the sequence that [Vault.Need] returns. Finally it returns the result of [Vault.Ready]. It may fail with ErrRetry.
 func (v *Vault) CatchUp(ctx context.Context) error {
 	if err := v.Sync(ctx); err != nil {
 		return err

@@ -10,8 +10,8 @@ import (
 	"pinfold/internal/vault/keydir"
 )
 
-// RotateFrom opens the vault and rotates its keys with [Vault.Rotate]. It is for a process that is not a gateway. It ignores c.Roster and
-// c.Epoch, and reads both from the log.
+// RotateFrom opens the vault and rotates its daily key with [Vault.Rotate]. It is for a process that is not a gateway, such as the CLI. It
+// ignores c.Roster and c.Epoch, and reads both from the log.
 func RotateFrom(ctx context.Context, c Config, kinds []*Kind, log eventlog.Log) (done Rotated, err error) {
 	err = keep(ctx, c, kinds, log, func(ctx context.Context, v *Vault, _ *logRoster) (err error) {
 		done, err = v.Rotate(ctx)
@@ -43,9 +43,11 @@ func keep(ctx context.Context, c Config, kinds []*Kind, log eventlog.Log, f func
 // turnPoll is how often KeepRotating checks the age of the keys.
 const turnPoll = 2 * time.Second
 
-// KeepRotating rotates the daily key periodically until the context ends. It rotates if the oldest key in the key directory is as old as
-// the given interval and [Vault.Ready] succeeds. It checks the oldest key because a failed backup creates a new key without destroying the
-// old one. It logs and retries failures, and always returns nil.
+// KeepRotating rotates the daily key periodically until the context ends. The argument every is the interval between rotations.
+// KeepRotating logs and retries failures, and always returns nil.
+//
+// A rotation starts when the oldest daily key in the key directory has reached that age and [Vault.Ready] succeeds. The oldest key decides
+// because a failed backup creates a new key without destroying the old one.
 func (v *Vault) KeepRotating(ctx context.Context, every time.Duration) error {
 	ticker := time.NewTicker(turnPoll)
 	defer ticker.Stop()

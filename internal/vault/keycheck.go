@@ -6,7 +6,8 @@ import (
 	"pinfold/internal/vault/keydir"
 )
 
-// KeyCheck is the result of [CheckKeys].
+// KeyCheck holds the numbers of a backup's encrypted records that the daily keys in one directory can and cannot decrypt. [CheckKeys]
+// returns it.
 type KeyCheck struct {
 	// Dir is the key directory that was checked.
 	Dir string `json:"dir"`
@@ -16,8 +17,8 @@ type KeyCheck struct {
 	Undecryptable int `json:"undecryptable"`
 }
 
-// CheckKeys counts how many of a backup's encrypted records the keys in dir can decrypt. It counts only records of the given kinds,
-// and changes nothing.
+// CheckKeys counts how many of a backup's encrypted records can be decrypted with the daily keys in the directory dir. It counts only
+// records of the given kinds, and changes nothing.
 func CheckKeys(kinds []*Kind, records []Record, dir string) (KeyCheck, error) {
 	result := KeyCheck{Dir: dir}
 	present, err := keydir.IDs(dir)

@@ -15,8 +15,9 @@ import (
 
 const (
 	keysKey = "keys" // the record that names those that live
-	// KeepKeys is how long a gateway keeps the daily keys in memory after it sent its last status report that the vault confirmed. After
-	// that time, a rotation or a restore can assume that an unresponsive gateway has dropped them.
+	// KeepKeys is how long a gateway that has lost contact with the vault keeps the daily encryption keys in memory. The time starts when
+	// the gateway sent its last confirmed status report. After that time, a rotation or a restore can assume that the gateway has dropped
+	// the keys.
 	KeepKeys = 20 * time.Second
 )
 

@@ -7,26 +7,29 @@ import (
 	"pinfold/internal/domain/fact"
 )
 
-// Kind declares one kind of record. The store derives the records' whole life cycle from it. Only Name and Prefix are required: by
-// default, records are unencrypted, belong to nobody, are backed up and restored unchanged, and are removed by [Vault.Clear].
+// Kind describes one kind of record, such as cards. It tells the vault how to encrypt, erase, back up and restore those records. Only Name
+// and Prefix are required. By default, records are unencrypted, belong to nobody, are backed up and restored unchanged, and are removed by
+// [Vault.Clear].
 //
-// The store may call Owner, Bind, Changes and the methods of an index with its lock held, so they must not call the [Vault].
+// The functions Owner, Bind and Changes and the methods of an [Index] may run with the vault's lock held. They must not call the [Vault].
 type Kind struct {
 	// Name is the plural noun for the records in log messages, such as "cards".
 	Name string
-	// Prefix starts the key of every record of this kind, and ends with the key's first dot. If the kind has only one record, Prefix is
-	// the whole key and has no dot.
+	// Prefix is the common start of this kind's record keys, up to and including the first dot, such as "card.". If the kind has only one
+	// record, Prefix is the whole record key and has no dot.
 	Prefix string
 
-	// Owner returns whose data a record is. Erasure removes the record with its owner. The value is empty for a tombstone, and may be
-	// corrupt. Owner returns the zero value if it cannot tell.
+	// Owner returns the owner of a record, or the zero value if the owner cannot be determined. Erasing the owner removes the record. The
+	// value argument is empty for a tombstone, and may be corrupt.
 	Owner func(key string, value []byte) Owner
-	// Bind makes the kind encrypted: its values are vaultv1.Card messages, and each rotation re-encrypts them. Bind returns the
-	// associated data for the record with that key, or an error if the key is malformed. New kinds use [BindKey].
+	// Bind returns the associated data with which a record is encrypted, or an error if the record key is malformed. A kind is encrypted if
+	// and only if it sets Bind. Its values are then vaultv1.Card messages, and each rotation re-encrypts them. New kinds should use
+	// [BindKey].
 	Bind func(key string) (Binding, error)
-	// NewIndex returns an empty index, which the store then keeps current. Read it with [IndexOf].
+	// NewIndex returns an empty index for this kind's records. The vault updates the index as records change, and [IndexOf] returns it.
 	NewIndex func() Index
-	// Changes returns what to report to [Vault.OnChange] when a record changes. The store fills in each Change's Wearer.
+	// Changes returns the notifications to send when a record is written or removed. It receives the record's old and new entries. The
+	// vault sets the Wearer of each notification and passes it to the callback of [Vault.OnChange].
 	Changes func(key string, before, after Entry) []Change
 
 	// Backup says how backups store the records.
@@ -37,47 +40,52 @@ type Kind struct {
 	Clear ClearRules
 }
 
-// BackupRules are the part of a [Kind] that controls backups.
+// BackupRules control how backups store the records of one [Kind].
 type BackupRules struct {
 	// Skip leaves the records out of backups, so a restore loses them.
 	Skip bool
-	// Tombstones also stores removed records, without a value, so that they stay removed after a restore.
+	// Tombstones makes backups include the record keys of removed records, so that those records stay removed after a restore.
 	Tombstones bool
-	// Marker is the key of an empty record that every backup includes. It lets a restore tell a backup without records of this kind from
-	// one that predates the kind. See [Restoring.HasMarker].
+	// Marker, if set, is the record key of an empty record that is added to every backup. A backup without that record comes from a release
+	// that did not back up this kind. A restore can thus distinguish it from a backup in which the kind had no records. See
+	// [Restoring.HasMarker].
 	Marker string
-	// Revise may replace values in the kind's records before they are saved. It runs with the store's lock held, so it may use only the
-	// view and the vault's Config.
+	// Revise, if not nil, may change the values of this kind's records before the backup saves them. It runs with the vault's lock held, so
+	// it must use only its view argument and v.Config.
 	Revise func(v *Vault, view View, records []Record)
 }
 
-// RestoreRules are the part of a [Kind] that controls restores.
+// RestoreRules control how a restore recreates the records of one [Kind].
 //
-// Unless All is set, a restore handles each record separately. It leaves the record out if it was removed since the backup or the roster
-// forbids it. Otherwise it calls Revise, and then moves an encrypted record to the new key.
+// Unless the All field is set, a restore handles each record separately. It leaves out a record that was removed since the backup, belongs
+// to an erased wearer or is a session of a retired pin. It passes every other record to Revise. If the record is encrypted, the restore
+// then re-encrypts it for the new daily key.
 type RestoreRules struct {
-	// RemovedBy returns the key of the record that an entry of the withdrawals list removes, or "" if the entry removes none of this kind.
+	// RemovedBy returns the record key of the record that the given withdrawal removes. It returns "" if the withdrawal removes no record
+	// of this kind.
 	RemovedBy func(Withdrawal) string
-	// KnownWearer makes a restore leave a record out if the restored log does not know the record's wearer.
+	// KnownWearer makes a restore leave out the records of wearers who do not appear in the restored log.
 	KnownWearer bool
-	// Revise returns the value to store instead of the backup's, or nil to leave the record out.
+	// Revise receives a record from the backup and returns the value to restore. It returns nil to leave the record out.
 	Revise func(*Restoring, Record) ([]byte, error)
-	// Counters returns pointers to the two fields of [Restored] that count this kind's records: those that were restored, and those that
-	// were lost with their daily key. Either pointer may be nil.
+	// Counters selects the two fields of [Restored] that count this kind's records. The first counts restored records. The second counts
+	// records that were lost because their daily key no longer exists. Either pointer may be nil.
 	Counters func(*Restored) (restored, lost *int)
-	// All replaces KnownWearer, Revise and Counters for a kind that merges its records with the withdrawals list. It must leave out the
-	// records of erased wearers itself, and pass the others to [Restoring.Put].
+	// All, if not nil, restores all records of this kind in one call, and KnownWearer, Revise and Counters are ignored. It is for kinds
+	// that merge their records with the withdrawals list. The function must pass each record to [Restoring.Put], except the records of
+	// erased wearers.
 	All func(*Restoring) error
 }
 
-// ClearRules are the part of a [Kind] that controls [Vault.Clear].
+// ClearRules control what [Vault.Clear] does with the records of one [Kind] when the Games end.
 type ClearRules struct {
 	// Keep leaves the records in place. An encrypted kind must not set it.
 	Keep bool
-	// Before runs before any record is removed. It must be idempotent.
+	// Before, if not nil, is called before [Vault.Clear] removes any record of any kind. It must be idempotent.
 	Before func(context.Context, *Vault) error
-	// Withdrawal returns the entry for the withdrawals list that stops a restore from bringing the record back, if it needs one. The
-	// store fills in At and Epoch. Encrypted records need none, because the next rotation destroys their key.
+	// Withdrawal, if not nil, is called with the record key of each record to remove. It returns an entry for the withdrawals list, which
+	// stops a restore from bringing the record back. It returns false if the record needs no entry. The vault fills in the entry's At and
+	// Epoch. Encrypted records need no entry, because they cannot be decrypted after the next rotation.
 	Withdrawal func(key string) (w Withdrawal, ok bool)
 }
 
@@ -86,7 +94,8 @@ func (k *Kind) Has(r Record) bool {
 	return prefixOf(r.Key) == k.Prefix && (len(r.Value) > 0 || !k.Backup.Tombstones)
 }
 
-// Owner identifies whose data a record is. Zero fields do not apply.
+// Owner identifies the wearer, session or other record that a record belongs to. The vault uses it to decide when to remove the record.
+// Fields that do not apply are zero.
 type Owner struct {
 	// Wearer owns the record. Erasing the wearer removes it.
 	Wearer fact.WearerID
@@ -94,13 +103,16 @@ type Owner struct {
 	Other fact.WearerID
 	// Session is the session's id if the record is a session.
 	Session fact.SessionID
-	// Pin is the session's pin if the record is a session. Retiring the pin removes the record, unless the retirement spares this session.
+	// Pin is the session's pin if the record is a session. Retiring the pin removes the record, unless this is the one session that the
+	// retirement leaves valid.
 	Pin fact.PinID
-	// Parent is the key of another record. A record without a Wearer belongs to its parent's wearer, and is removed with its parent.
+	// Parent is the record key of the record that this one depends on, such as a badge's invitation. If Wearer is zero, this record belongs
+	// to the parent's wearer and is removed when the parent is removed.
 	Parent string
 }
 
-// WearerInKey returns a function for [Kind.Owner], for keys that consist of the prefix and a wearer's id in hex.
+// WearerInKey returns a function to use as [Kind.Owner]. That function reads the owner from the record key, which must consist of the given
+// prefix and a wearer's id in hex.
 func WearerInKey(prefix string) func(key string, value []byte) Owner {
 	return func(key string, _ []byte) (o Owner) {
 		_ = ParseKey(o.Wearer[:], key, prefix) // a malformed key has no owner
@@ -108,24 +120,24 @@ func WearerInKey(prefix string) func(key string, value []byte) Owner {
 	}
 }
 
-// Index is an in-memory lookup structure that a [Kind] maintains over its own records. The store calls its methods, with its lock held,
-// whenever a record changes.
+// Index is an in-memory lookup structure over the records of one [Kind]. The vault calls Add and Remove whenever such a record changes. It
+// holds the vault's lock during those calls.
 type Index interface {
-	// Add adds a record, which may be corrupt.
+	// Add adds a record to the index. The value may be corrupt.
 	Add(key string, value []byte)
 	// Remove undoes an earlier Add with the same arguments.
 	Remove(key string, value []byte)
 }
 
-// Summarizer is an [Index] with a part that must be readable without the store's lock. See [Vault.Summary].
+// Summarizer is an [Index] that also provides a snapshot of some of its data. [Vault.Summary] returns the latest snapshot without taking
+// the vault's lock.
 type Summarizer interface {
 	Index
-	// Summary returns a snapshot of the part of the index that is read without the lock. The value must be immutable and always of the same
-	// type.
+	// Summary returns the snapshot that [Vault.Summary] gives to its callers. The value must be immutable and always of the same type.
 	Summary() any
 }
 
-// Counts holds a number of records for each kind, by the kind's prefix.
+// Counts maps the [Kind.Prefix] of each kind of record to a number of records.
 type Counts map[string]int
 
 // prefixOf returns the Kind.Prefix that a key would have.

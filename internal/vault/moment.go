@@ -20,7 +20,8 @@ func (m moment) since(then moment) time.Duration {
 
 func (m moment) add(d time.Duration) moment { return moment{m.monotonic + d, m.wall + d} }
 
-// Stopwatch returns a function that reports the time since this call, including any time for which the machine was suspended.
+// Stopwatch starts a timer, and returns a function that reports the elapsed time. Unlike [time.Since], that function also counts the time
+// during which the machine was suspended.
 func (v *Vault) Stopwatch() (elapsed func() time.Duration) {
 	start := v.now()
 	return func() time.Duration { return v.now().since(start) }

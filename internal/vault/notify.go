@@ -6,10 +6,11 @@ import (
 	"pinfold/internal/domain/fact"
 )
 
-// ChangeKind says what a [Change] is about. The package of each kind of record declares its own values.
+// ChangeKind identifies what a [Change] affects, such as a card or a session. Packages such as cardstore declare their own values.
 type ChangeKind string
 
-// AccountChanged means that a session ended, or that a one-time code, an act or an invitation changed.
+// AccountChanged is the kind of [Change] that is reported when a wearer's session ends, or when one of their one-time codes, their acts or
+// their invitation changes.
 const AccountChanged ChangeKind = "account"
 
 // Change reports that one of a wearer's records was written or removed, at any gateway.
@@ -24,7 +25,8 @@ type Change struct {
 	Session fact.SessionID
 }
 
-// Reports returns a function for [Kind.Changes] that reports the same kinds of change for every write and removal.
+// Reports returns a function to use as [Kind.Changes]. For every write or removal of a record, that function returns one [Change] for each
+// of the given change kinds.
 func Reports(kinds ...ChangeKind) func(key string, before, after Entry) []Change {
 	changes := make([]Change, len(kinds))
 	for i, kind := range kinds {
@@ -33,9 +35,9 @@ func Reports(kinds ...ChangeKind) func(key string, before, after Entry) []Change
 	return func(string, Entry, Entry) []Change { return changes }
 }
 
-// OnChange registers a function that is called for each change of a wearer's record, when this gateway's reads start to include it. Key
-// rotation causes no calls. Call OnChange before [Vault.Run]. The function runs with the vault locked, so it must not block or call the
-// vault.
+// OnChange sets f as the callback for changes to wearers' records. The vault calls f as soon as a change is visible on this gateway. A key
+// rotation causes no calls. Call OnChange before [Vault.Run]. The callback runs with the vault's lock held, so it must not block or call
+// the vault.
 func (v *Vault) OnChange(f func(Change)) { v.onChange = f }
 
 // notify reports the replacement of one record to its current and its previous wearer. The caller holds v.mu.

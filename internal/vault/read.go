@@ -9,32 +9,37 @@ import (
 	"pinfold/internal/domain/fact"
 )
 
-// View gives consistent read access to this gateway's copy of the bucket. It is valid only during the call that received it. Methods that
-// take a prefix require the prefix of a registered [Kind].
+// View gives consistent read access to this gateway's in-memory copy of the bucket. A View is passed to a callback, as in [Vault.Read], and
+// is valid only until the callback returns. A prefix argument selects a kind of record. It must be the [Kind.Prefix] of a kind that was
+// passed to [Open].
 type View struct{ m *memory }
 
-// Read calls f with the store's lock held for reading. f must not block or call the vault.
+// Read calls f with a consistent view of this gateway's in-memory copy of the bucket. The vault's read lock is held during the call, so f
+// must not block or call the vault.
 func (v *Vault) Read(f func(View)) {
 	v.mu.RLock()
 	defer v.mu.RUnlock()
 	f(View{v.mem})
 }
 
-// Get returns the record or tombstone with that key. The result is zero if there is neither.
+// Get returns the record or tombstone with the given record key. The result is zero if there is neither.
 func (view View) Get(key string) Entry { return view.m.get(key) }
 
-// All yields the records of one kind by key, in no particular order and without tombstones.
+// All yields the record key and entry of each record of the [Kind] that has the given prefix, in no particular order. It leaves out
+// tombstones.
 func (view View) All(prefix string) iter.Seq2[string, Entry] {
 	return maps.All(view.m.tables[prefix].live)
 }
 
-// Len returns the number of records of one kind, without tombstones.
+// Len returns the number of records of the [Kind] that has the given prefix. It does not count tombstones.
 func (view View) Len(prefix string) int { return len(view.m.tables[prefix].live) }
 
-// LastRevision returns the revision of the latest write or removal of a record of one kind, or 0 if there has been none.
+// LastRevision returns the revision of the latest write or removal among the records of the [Kind] that has the given prefix. It returns 0
+// if no such record was ever written or removed.
 func (view View) LastRevision(prefix string) uint64 { return view.m.tables[prefix].last }
 
-// Of yields the records of one kind whose [Owner] names the wearer as Wearer or Other. An empty prefix selects all kinds.
+// Of yields the record key and entry of each record whose [Owner.Wearer] or [Owner.Other] is w. The prefix selects one [Kind], and an empty
+// prefix selects all kinds.
 func (view View) Of(w fact.WearerID, prefix string) iter.Seq2[string, Entry] {
 	return func(yield func(string, Entry) bool) {
 		for key := range view.m.owned[w] {
@@ -45,12 +50,13 @@ func (view View) Of(w fact.WearerID, prefix string) iter.Seq2[string, Entry] {
 	}
 }
 
-// Children returns the keys of the records whose [Owner] names the parent, in no particular order.
+// Children returns the record keys of all records whose [Owner.Parent] is the given record key, in no particular order.
 func (view View) Children(parent string) []string {
 	return slices.Collect(maps.Keys(view.m.children[parent]))
 }
 
-// Wearer returns the wearer who owns a record, or else the wearer who owns the record's [Owner.Parent]. It is zero if neither has one.
+// Wearer returns the wearer who owns the given record. If the record names no wearer, Wearer returns the wearer who owns its parent record
+// (see [Owner.Parent]). The result is zero if neither record names a wearer.
 func (view View) Wearer(key string, value []byte) fact.WearerID {
 	o := view.m.kinds.owner(key, value)
 	if o.Wearer == (fact.WearerID{}) && o.Parent != "" {
@@ -59,8 +65,8 @@ func (view View) Wearer(key string, value []byte) fact.WearerID {
 	return o.Wearer
 }
 
-// Stranded reports whether the record has no wearer of its own and belongs to a parent record that was removed, such as a badge of a
-// revoked invitation. The gateways remove such a record.
+// Stranded reports whether a record has lost its only owner: its [Owner.Wearer] is zero and its [Owner.Parent] was removed. An example is a
+// badge of a revoked invitation. The gateways remove stranded records.
 func (view View) Stranded(key string) bool {
 	return view.m.stranded(view.m.kinds.owner(key, view.m.get(key).Value))
 }
@@ -69,28 +75,32 @@ func (m *memory) stranded(o Owner) bool {
 	return o.Wearer == fact.WearerID{} && o.Parent != "" && m.get(o.Parent).Gone
 }
 
-// IndexOf returns the index of one kind. T must be the type that the kind's NewIndex returns.
+// IndexOf returns the [Index] of the [Kind] that has the given prefix. T must be the type that the kind's NewIndex function returns.
 func IndexOf[T Index](view View, prefix string) T { return view.m.tables[prefix].index.(T) }
 
-// Get returns the record or tombstone with that key from this gateway's copy of the bucket. The result is zero if there is neither.
+// Get returns the record or tombstone with the given record key, from this gateway's in-memory copy of the bucket. The result is zero if
+// there is neither.
 func (v *Vault) Get(key string) (e Entry) {
 	v.Read(func(view View) { e = view.Get(key) })
 	return e
 }
 
-// All returns the records of one kind by key, without tombstones. It does no I/O.
+// All returns the records of the [Kind] that has the given prefix, as a map from record key to entry. It leaves out tombstones and does no
+// I/O.
 func (v *Vault) All(prefix string) (records map[string]Entry) {
 	v.Read(func(view View) { records = maps.Clone(view.m.tables[prefix].live) })
 	return records
 }
 
-// Of returns the wearer's records of one kind by key, as [View.Of] selects them. It does no I/O.
+// Of returns the wearer's records as a map from record key to entry. The prefix selects one [Kind], and an empty prefix selects all kinds.
+// See [View.Of] for which records count as the wearer's. Of does no I/O.
 func (v *Vault) Of(w fact.WearerID, prefix string) (records map[string]Entry) {
 	v.Read(func(view View) { records = maps.Collect(view.Of(w, prefix)) })
 	return records
 }
 
-// SortedKeys returns the keys of the records of one kind in ascending order, without tombstones. The caller must not modify the result.
+// SortedKeys returns the record keys of the [Kind] that has the given prefix, in ascending order. It leaves out tombstones. The caller must
+// not modify the result.
 func (v *Vault) SortedKeys(prefix string) []string {
 	v.mu.Lock()
 	defer v.mu.Unlock()
@@ -101,8 +111,8 @@ func (v *Vault) SortedKeys(prefix string) []string {
 	return t.sorted
 }
 
-// Summary returns the latest summary of the kind with the given prefix, whose index must be a [Summarizer]. It takes no lock, so it is safe
-// to call during a query of the roster. While the vault is unavailable, it returns the last known state.
+// Summary returns the latest snapshot of the index of the [Kind] that has the given prefix. That index must implement [Summarizer]. While
+// the vault is unavailable, Summary returns the last known snapshot. It takes no lock, so it is safe to call while reading the roster.
 func (v *Vault) Summary(prefix string) any { return v.summaries[prefix].Load() }
 
 // summarize publishes the summary of one table, if it has one. The caller holds v.mu.

@@ -102,8 +102,8 @@ func (v *Vault) noteReport(err error) error {
 	return err
 }
 
-// FailingFor returns how long this gateway's periodic status reports to the vault have been failing, or 0 if the latest one succeeded. A
-// report is written every second, so the result is current even on an idle gateway.
+// FailingFor returns how long this gateway's writes to the vault have been failing, or 0 if they work. It measures the status report that
+// the gateway writes every second, so the result is current even on an idle gateway.
 func (v *Vault) FailingFor() time.Duration {
 	if since := v.failingSince.Load(); since != nil {
 		return time.Since(*since)
@@ -170,8 +170,8 @@ func (v *Vault) giveUp(ctx context.Context, key string, e Entry) error {
 	return err
 }
 
-// Report writes this gateway's status report to the vault. The report tells the other gateways how far they must fold the log before they
-// serve data.
+// Report writes this gateway's status report to the vault. The report tells the other gateways how much of the log they must apply before
+// they serve data.
 //
 // The argument answered is the log sequence that this gateway is about to return in a response, or 0 if there is no new one. The caller
 // must not send that response until Report has succeeded. Report may fail with ErrRetry.

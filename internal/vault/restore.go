@@ -23,25 +23,26 @@ const (
 	restorePause = 2 * time.Second
 )
 
-// Since is what a restore knows about the time after the backup.
+// Since describes what happened between a backup and its restore, as far as that is known.
 type Since struct {
 	// Kept is the sequence of the last fact in the backup's log.
 	Kept fact.Seq
 	// Withdrawals is the union of all available withdrawals lists.
 	Withdrawals []Withdrawal
-	// Incomplete is true if withdrawals may be missing. The restore then revokes every one-time code that gives access to an existing
-	// account.
+	// Incomplete is true if the Withdrawals field may lack entries, for example because a gateway's list was lost. The restore then revokes
+	// every one-time code that gives access to an existing account.
 	Incomplete bool
 	// Now is the time of the restore.
 	Now fact.UnixMilli
 }
 
-// Restore fills the empty bucket of a restored log, which [Create] has made, from a backup's records. It moves encrypted records to a new
-// daily key if their old key is still in the key directory, and applies the withdrawals. It ignores c.Roster and c.Epoch, and reads both
-// from the log.
+// Restore fills a new vault with a backup's records and applies the withdrawals in since.Withdrawals. The log must already be restored, and
+// [Create] must have made an empty bucket for the log's epoch. Restore ignores c.Roster and c.Epoch, and reads both from the log. It
+// re-encrypts each encrypted record for a new daily key, if the record's old daily key is still in the key directory.
 //
-// After writing the records, Restore calls opening, and then activates the new key. No gateway serves data before that. An interrupted
-// restore cannot be resumed: start again with a newer epoch.
+// After writing the records, Restore calls the opening callback, in which the caller can wait for the old gateways to drop their keys.
+// Restore then activates the new daily key, and only then can gateways serve data. An interrupted restore cannot be resumed: start again
+// with a newer epoch.
 func Restore(
 	ctx context.Context, c Config, kinds []*Kind, log eventlog.Log, records []Record, since Since, opening func(context.Context) error,
 ) (done Restored, err error) {
@@ -73,9 +74,10 @@ func Restore(
 	return done, err
 }
 
-// Restoring is a restore in progress, as a kind's [RestoreRules] see it. Nothing is written until every kind has been restored.
+// Restoring is the state of a restore in progress. The functions in [RestoreRules] use it to read the backup and to add records to the new
+// vault. Nothing is written to the bucket until the functions of all kinds have run.
 type Restoring struct {
-	// Vault is the new vault. It is empty, but its roster has folded the whole restored log.
+	// Vault is the new vault. It has no records yet, but its roster already reflects the whole restored log.
 	Vault *Vault
 	// Since describes what happened between the backup and the restore.
 	Since Since
@@ -191,32 +193,34 @@ func (r *Restoring) restoreRecord(k *Kind, one Record) (err error) {
 	return nil
 }
 
-// Records returns the backup's records of one kind, without tombstones.
+// Records returns the backup's records of the [Kind] that has the given prefix. It leaves out tombstones.
 func (r *Restoring) Records(prefix string) []Record { return r.records[prefix] }
 
-// HasMarker reports whether the backup includes the given [BackupRules.Marker]. If it does not, the backup comes from a release that did
-// not back up that kind of record.
+// HasMarker reports whether the backup includes the marker record of a kind. The argument is the kind's [BackupRules.Marker]. A backup
+// without the marker comes from a release that did not back up that kind.
 func (r *Restoring) HasMarker(marker string) bool { return r.markers[marker] }
 
 // Put adds a record to the new vault.
 func (r *Restoring) Put(key string, value []byte) { r.values[key] = value }
 
-// Has reports whether [Restoring.Put] has added a record with that key to the new vault.
+// Has reports whether [Restoring.Put] has added a record with the given record key to the new vault.
 func (r *Restoring) Has(key string) bool { return r.values[key] != nil }
 
-// Remove gives the key a tombstone in the new vault. The tombstone distinguishes a removed record from one that the restore has lost.
+// Remove adds a tombstone with the given record key to the new vault. The tombstone shows that the record was deliberately removed, and not
+// lost in the restore.
 func (r *Restoring) Remove(key string) { r.removed[key] = true }
 
-// Removed reports whether the key gets a tombstone in the new vault.
+// Removed reports whether the restore will write a tombstone with the given record key.
 func (r *Restoring) Removed(key string) bool { return r.removed[key] }
 
-// Reencrypt moves an encrypted record to the new daily key, in place. It returns false if the record cannot be decrypted.
+// Reencrypt re-encrypts a backup's record for the new daily key. It takes the record key and the record's message, and modifies the message
+// in place. It returns false if the record cannot be decrypted.
 func (r *Restoring) Reencrypt(key string, record *vaultv1.Card) bool {
 	return r.rewrap.rewrap(key, record) != nil
 }
 
-// Encrypt encrypts content into record with the new vault's daily key, and increments the record's version. It does not add the record to
-// the vault.
+// Encrypt encrypts content for the given record key, with the new vault's daily key. It stores the ciphertext in the given message and
+// increments the message's version. It does not add the record to the vault.
 func (r *Restoring) Encrypt(key string, record *vaultv1.Card, content []byte) error {
 	e, err := r.Vault.envelope(key)
 	if err == nil {
@@ -225,10 +229,10 @@ func (r *Restoring) Encrypt(key string, record *vaultv1.Card, content []byte) er
 	return err
 }
 
-// Erased reports whether the restored log has erased the wearer.
+// Erased reports whether the wearer is erased according to the restored log.
 func (r *Restoring) Erased(w fact.WearerID) bool { return r.roster.Erased(w) }
 
-// Knows reports whether the restored log has ever paired a pin with the wearer.
+// Knows reports whether any pin was ever paired with the wearer according to the restored log.
 func (r *Restoring) Knows(w fact.WearerID) (known bool) {
 	r.roster.look(func(v kv.Reader) {
 		for range roster.PinsOf(v, w) {
@@ -245,8 +249,9 @@ func (r *Restoring) Pin(id fact.PinID) (pin roster.Pin) {
 	return pin
 }
 
-// Shared returns the state that is stored under prefix for the duration of one restore, so that several kinds can use it. If there is no
-// such state yet, Shared calls create and stores the result.
+// Shared returns a value that several kinds of record share during one restore. The argument prefix names the value, and is the
+// [Kind.Prefix] of the kind that provides it. The first call builds the value by calling create. Once that has succeeded, later calls with
+// the same prefix return the same value.
 func Shared[T any](r *Restoring, prefix string, create func(*Restoring) (T, error)) (T, error) {
 	if state, ok := r.shared[prefix].(T); ok {
 		return state, nil

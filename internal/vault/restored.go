@@ -9,8 +9,8 @@ type Restored struct {
 	Sessions int `json:"sessions"`
 	// Lost is the number of cards that were not restored because their daily key no longer exists.
 	Lost int `json:"cards_lost"`
-	// LeftOut is the number of records that were deliberately not restored, because the log or the withdrawals list removes them, or
-	// because the restored log does not know their wearer.
+	// LeftOut is the number of records that were deliberately not restored. Either the log or the withdrawals list shows that they were
+	// removed, or their wearer does not appear in the restored log.
 	LeftOut int `json:"left_out"`
 
 	// Notes is the number of restored notes.
@@ -45,7 +45,8 @@ type Restored struct {
 	Codes int `json:"codes"`
 	// CodesSpent is the number of one-time codes that were spent after the backup. Each works only for the pin that spent it.
 	CodesSpent int `json:"codes_spent"`
-	// CodesVoid is the number of one-time codes that no longer work, among those that were unused in the backup or were spent after it.
+	// CodesVoid is the number of one-time codes that no longer work after the restore. It counts only codes that were unused in the backup
+	// or were spent after the backup.
 	CodesVoid int `json:"codes_void"`
 	// CodesNotStored is true if the backup comes from a release that did not back up one-time codes. Every unused code is then lost.
 	CodesNotStored bool `json:"codes_not_stored"`

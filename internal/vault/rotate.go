@@ -23,7 +23,7 @@ const (
 	named = 5 * time.Second
 )
 
-// Rotated is the result of a key rotation.
+// Rotated describes a finished key rotation: which daily key is now active, and how many records were re-encrypted.
 type Rotated struct {
 	// Key is the number of the daily key that is now active.
 	Key uint32
@@ -31,13 +31,14 @@ type Rotated struct {
 	Reencrypted Counts
 }
 
-// Rotate replaces the daily key and destroys every key that existed when the call began. Nobody can then decrypt a record that was removed
-// before the call. The gateways keep serving meanwhile. A rotation takes seconds, or up to 30 s more if a gateway is unresponsive.
+// Rotate activates a new daily key and destroys every daily key that existed when the call began. Nobody can then decrypt a record that was
+// removed before the call. The gateways keep serving meanwhile. A rotation takes seconds, or up to 30 s more if a gateway is unresponsive.
 //
-// Several rotations may run at once. Each may be interrupted at any point, and the next one continues its work. [Vault.Run] or
+// Several rotations may run at once. A rotation may be interrupted at any point, and the next one then continues the work. [Vault.Run] or
 // [Vault.Watch] must be running.
 //
-// An unavailable key copy does not stop a rotation, because erasure comes first. [keydir.SyncCopy] reports that failure.
+// Rotate also updates the key copy. If the key copy is unavailable, the rotation still finishes, so that erasure is not delayed.
+// [keydir.SyncCopy] reports that failure.
 func (v *Vault) Rotate(ctx context.Context) (Rotated, error) { return v.rotate(ctx, nil) }
 
 // rotate is Rotate. For a backup, it passes the new key's number to replaced, and destroys the old keys only if that succeeds.

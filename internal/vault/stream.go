@@ -37,13 +37,13 @@ func bucketName(games string, epoch uint32) string {
 	return bucketPrefix + games + "_" + strconv.FormatUint(uint64(epoch), 10)
 }
 
-// Create creates the vault's bucket for the Games and epoch, unless it already exists. The bucket is stored on replicas servers and may use
-// up to maxBytes on each. If maxBytes is 0, the size is unlimited. Create fails with ErrRetry if too few servers are available or none
-// responds. It also fails if an existing bucket has an unsafe configuration.
+// Create creates the vault's bucket for the given Games and epoch, unless it already exists. The argument replicas is the number of NATS
+// servers that store the bucket. The argument maxBytes limits the bucket's size on each server, and 0 means no limit. Create fails with
+// ErrRetry if too few servers are available or none responds. It also fails if an existing bucket has an unsafe configuration.
 //
-// Create configures the stream directly, because the buckets of nats.go allow direct gets and the purging of tombstones. A lagging server
-// may respond to a direct get, and a purged tombstone lets a removed record come back. Syncing every write to disk is a server setting, so
-// Create cannot enable it.
+// Create configures the bucket's JetStream stream itself, because the key-value API of nats.go enables two unsafe features. Direct gets let
+// a lagging server respond to a read. Purging deletes tombstones, which lets a removed record come back. Create cannot make NATS sync every
+// write to disk, because that is a server setting.
 func Create(ctx context.Context, nc *nats.Conn, games string, epoch uint32, replicas int, maxBytes int64) error {
 	if err := checkName(games, epoch); err != nil {
 		return err
@@ -86,7 +86,7 @@ func Create(ctx context.Context, nc *nats.Conn, games string, epoch uint32, repl
 	return err
 }
 
-// Epochs returns the epochs of the Games that have a vault, in ascending order.
+// Epochs returns every epoch for which the given Games have a vault bucket, in ascending order.
 func Epochs(ctx context.Context, nc *nats.Conn, games string) (epochs []uint32, err error) {
 	js, err := jetstream.New(nc)
 	if err != nil {
@@ -108,8 +108,8 @@ func Epochs(ctx context.Context, nc *nats.Conn, games string) (epochs []uint32, 
 	return epochs, nil
 }
 
-// Opened reports whether the vault of the given epoch exists and has an active daily key. The vault of an unfinished restore has none.
-// Opened may fail with ErrRetry.
+// Opened reports whether the vault of the given epoch exists and has an active daily key. A restore activates the daily key last, so the
+// result is false for an unfinished restore. Opened may fail with ErrRetry.
 func Opened(ctx context.Context, nc *nats.Conn, games string, epoch uint32) (bool, error) {
 	js, err := jetstream.New(nc)
 	if err != nil {

@@ -21,7 +21,7 @@ import (
 var (
 	// ErrRetry marks a transient failure. A write that fails with it may still have been stored.
 	ErrRetry = errors.New("vault: temporarily unavailable, try again")
-	// ErrNotThere means that a record was not found but may still appear. It wraps ErrRetry.
+	// ErrNotThere means that a record was not found, but a write that creates it may still be in flight. It wraps ErrRetry.
 	ErrNotThere = fmt.Errorf("%w: record not found yet", ErrRetry)
 	// ErrNoVault means that the vault's NATS bucket for the given Games and epoch does not exist.
 	ErrNoVault = errors.New("vault: no bucket for these Games and this epoch")
@@ -36,14 +36,14 @@ var (
 	ErrOther = errors.New("already in use by another owner")
 )
 
-// Roster gives the vault a gateway's view of the erasures and retirements in the log.
+// Roster tells the vault which wearers are erased and which pins are retired, according to the part of the log that a gateway has applied.
 type Roster interface {
 	// Folded returns the sequence of the last fact of the log that the roster has applied.
 	Folded() fact.Seq
 	// Erased reports whether the wearer was erased.
 	Erased(fact.WearerID) bool
-	// Retired reports whether the pin was retired. Retiring a pin ends its sessions, but may spare one. The result lives is the id of the
-	// spared session, or zero if there is none.
+	// Retired reports whether the pin was retired. Retiring a pin ends its sessions, but may leave one of them valid. The first result is
+	// the id of that session, or zero if there is none.
 	Retired(fact.PinID) (lives fact.SessionID, retired bool)
 	// AllErased returns all erased wearers.
 	AllErased() []fact.WearerID
@@ -59,17 +59,17 @@ type DenyList interface {
 
 // Config holds the settings and dependencies of a vault.
 type Config struct {
-	// NATS is a connection in the vault's own NATS account. Run eventlog.LeaveCutOff on it, so that it reconnects to another server if its
-	// server is partitioned from the cluster.
+	// NATS is a connection that is logged in to the vault's own NATS account. The caller should run eventlog.LeaveCutOff on the connection,
+	// which switches to another server if the current one is partitioned from the cluster.
 	NATS *nats.Conn
-	// Games is the id of the event.
+	// Games is the id of the Games whose data the vault holds.
 	Games string
 	// Epoch is the log's epoch. Each epoch has its own bucket.
 	Epoch uint32
-	// Roster tells the vault which wearers are erased and which pins are retired, so that it can remove their records. The vault may call
-	// it with its lock held, so it must not call the vault.
+	// Roster tells the vault which wearers are erased and which pins are retired, so that the vault can remove their records. The methods
+	// of Roster may run with the vault's lock held, so they must not call the vault.
 	Roster Roster
-	// Keys is the directory of the daily key-encryption keys, which all gateways share.
+	// Keys is the path of the key directory, which holds the files of the daily keys. All gateways share that directory.
 	Keys string
 	// Withdrawals is this gateway's list of changes that a restore must not undo.
 	Withdrawals *Withdrawals
@@ -79,8 +79,8 @@ type Config struct {
 	Logger *slog.Logger
 }
 
-// Vault is one process's connection to the bucket, with a copy of the bucket in memory. Its methods are safe for concurrent use while
-// [Vault.Run] or [Vault.Watch] is running.
+// Vault is one process's connection to the vault's NATS bucket. It holds a copy of all records in memory. Its methods are safe for
+// concurrent use while [Vault.Run] or [Vault.Watch] is running.
 type Vault struct {
 	// Config holds the settings that were passed to [Open].
 	Config
@@ -115,11 +115,11 @@ type Vault struct {
 	suspects map[string]struct{} // the keys of records that are due for removal
 }
 
-// Open opens the vault's bucket for c.Games and c.Epoch, or fails with ErrNoVault if it does not exist. The caller must then call
-// [Vault.Run] or [Vault.Watch]. The list kinds must contain every kind of record, each after the kinds that it depends on.
+// Open opens the vault's bucket for c.Games and c.Epoch. It fails with ErrNoVault if the bucket does not exist. The caller must then call
+// [Vault.Run] or [Vault.Watch]. The slice kinds must list every kind of record, and a kind must come after the kinds that it depends on.
 //
-// In the first epoch, Open also activates the newest daily key in the key directory, unless a key is already active. It creates a key if
-// the directory has none. In later epochs, the restore activates the key.
+// If the epoch is 1 and no daily key is active yet, Open activates the newest daily key in the key directory. It first creates a key if the
+// directory has none. In later epochs, [Restore] activates the daily key instead.
 func Open(ctx context.Context, c Config, kinds []*Kind) (*Vault, error) {
 	if err := checkName(c.Games, c.Epoch); err != nil {
 		return nil, err
@@ -175,8 +175,9 @@ func (v *Vault) begin(ctx context.Context) error {
 	return v.putKeysInForce(ctx)
 }
 
-// Run operates the vault for a gateway until the context ends. It keeps the in-memory copy of the bucket current, writes the gateway's
-// status report every second, and removes the records of erased wearers and the sessions of retired pins. Its only error is ErrReplaced.
+// Run does a gateway's background work on the vault until the context ends. It keeps the in-memory copy of the bucket current, and writes
+// the gateway's status report every second. It also removes the records of erased wearers and the sessions of retired pins. The only error
+// that it returns is ErrReplaced.
 func (v *Vault) Run(ctx context.Context) error {
 	group, ctx := errgroup.WithContext(ctx)
 	group.Go(func() error { return v.watch(ctx) })
@@ -193,7 +194,8 @@ func (v *Vault) Watch(ctx context.Context) error {
 	return v.watch(ctx)
 }
 
-// Withdraw durably appends entries to the withdrawals list. A failure wraps ErrRetry, because another gateway may have a working disk.
+// Withdraw durably appends entries to this gateway's withdrawals list. Every error wraps ErrRetry, because the client's retry may reach
+// another gateway whose disk works.
 func (v *Vault) Withdraw(entries ...Withdrawal) error {
 	if err := v.Withdrawals.Append(entries...); err != nil {
 		return fmt.Errorf("%w: %w", ErrRetry, err)
@@ -201,8 +203,9 @@ func (v *Vault) Withdraw(entries ...Withdrawal) error {
 	return nil
 }
 
-// WithdrawOnce appends entry to the withdrawals list like [Vault.Withdraw], unless an earlier call with the same id has succeeded on this
-// Vault. Repeated requests therefore cannot fill the disk. The caller chooses id, which must be comparable.
+// WithdrawOnce is like [Vault.Withdraw], but appends each change only once, so that repeated requests cannot fill the disk. The argument id
+// is any comparable value that identifies the change. WithdrawOnce does nothing if a call with the same id has already succeeded on this
+// Vault.
 func (v *Vault) WithdrawOnce(id any, entry Withdrawal) error {
 	if _, listed := v.listed.Load(id); listed {
 		return nil

@@ -15,13 +15,13 @@ import (
 	vaultv1 "pinfold/proto/pinfold/vault/v1"
 )
 
-// CodePrefix starts the key of a one-time code's record.
+// CodePrefix is the prefix of the record keys of one-time codes.
 const CodePrefix = "code."
 
-// ListedCode is a copy of a one-time code's record in the withdrawals list. With it, a restore can recreate a code that is newer than the
-// backup. It does not contain the code's text, so nobody can redeem the code from it.
+// ListedCode is a copy of a one-time code's record in the withdrawals list. A restore uses the copy to recreate a code that is newer than
+// the backup. The copy does not contain the code's text, so a reader of the list cannot redeem the code.
 type ListedCode struct {
-	// Key is the key of the code's record, which contains a hash of the code.
+	// Key is the code's record key. The record key contains a hash of the code's text.
 	Key string
 	// Record is the value of the code's record, an encoded vaultv1.Code message.
 	Record string
@@ -57,8 +57,8 @@ func (c *ListedCode) UnmarshalText(text []byte) error {
 	return nil
 }
 
-// DecodeCode parses and validates the record of a one-time code. It is in this package instead of codestore, because the withdrawals list
-// embeds such records and is validated when it is opened.
+// DecodeCode parses and validates the record of a one-time code. The withdrawals list contains copies of such records, and
+// [OpenWithdrawals] validates them. That is why DecodeCode is here and not in package codestore.
 func DecodeCode(value []byte) (*vaultv1.Code, error) {
 	r := &vaultv1.Code{}
 	if err := proto.Unmarshal(value, r); err != nil {
@@ -109,9 +109,9 @@ type Join struct {
 	Key fact.PublicKey
 	// Signature is the pin's signature over Proof.
 	Signature fact.Signature
-	// Random is the random input of the challenge in Proof. The other inputs are the ids of the Games and the wearer.
+	// Random is the random value from which the challenge in Proof was computed, together with the ids of the Games and the wearer.
 	Random [16]byte
-	// Proof is the pin's statement in response to the pairing challenge.
+	// Proof is the statement that the pin signed in response to the gateway's challenge when it joined.
 	Proof fact.Proof
 }
 
@@ -135,9 +135,9 @@ func (j *Join) UnmarshalText(text []byte) error {
 	return nil
 }
 
-// JoinFacts rebuilds the PinRegistered and PinPaired facts of a wearer who joined with a join code, so that a restore can append them
-// again. The withdrawal must have the kind [CodeSpent] and a Join. JoinFacts fails unless w.Pin signed the proof for w.Wearer in the given
-// Games.
+// JoinFacts rebuilds the PinRegistered and PinPaired facts of a wearer who joined with a join code, so that a restore can append them to
+// the log again. It requires that w.Kind is CodeSpent and that w.Join is set. JoinFacts fails unless w.Pin signed the proof in w.Join for
+// w.Wearer and the given Games.
 func (w Withdrawal) JoinFacts(games string) ([]fact.Fact, error) {
 	code, err := DecodeCode([]byte(w.Code.Record))
 	if err != nil {

@@ -8,7 +8,7 @@ import (
 	"pinfold/internal/social/badge"
 )
 
-// ListedBadge is a badge's id in the withdrawals list.
+// ListedBadge is a badge id in the form that the withdrawals list stores.
 type ListedBadge badge.ID
 
 // MarshalText encodes the badge id as 24 lower-case hex digits.
@@ -39,8 +39,9 @@ func (id *ComplaintID) UnmarshalText(text []byte) error {
 	return nil
 }
 
-// InvitationID identifies an invitation. It is a keyed hash of the attendee's identity, so a tombstone stops a later import from
-// inviting the same person again without revealing who they were.
+// InvitationID identifies an invitation. It is an HMAC of the text that identifies the attendee in an imported attendee list. A later
+// import computes the same id, so a removed invitation's tombstone prevents inviting that person again. The id does not reveal who the
+// person is.
 type InvitationID [16]byte
 
 // String returns the invitation id as 32 lower-case hex digits.
@@ -60,7 +61,7 @@ func (id *InvitationID) UnmarshalText(text []byte) error {
 // Restriction is the moderation state that the help desk has set for an account: unrestricted, hidden or suspended.
 type Restriction string
 
-// The restrictions, as records and the withdrawals list spell them.
+// The possible restrictions. Vault records and the withdrawals list store these strings.
 const (
 	// Unrestricted means that the account is neither hidden nor suspended.
 	Unrestricted Restriction = "none"
@@ -84,7 +85,7 @@ type ListedRestriction struct {
 	To Restriction `json:"to"`
 	// By is the name of the operator who made the request.
 	By string `json:"by"`
-	// Number is the serial number of the request among those about the same wearer. A restore orders the requests by epoch and Number,
-	// because the gateways' clocks may differ.
+	// Number counts the restriction requests for one wearer, starting at 1. A restore orders the requests by epoch and Number instead of by
+	// time, because the gateways' clocks may differ.
 	Number uint64 `json:"number"`
 }

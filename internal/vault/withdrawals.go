@@ -44,8 +44,8 @@ const (
 	// InvitationRevoked records that an invitation was permanently removed.
 	InvitationRevoked WithdrawalKind = "uninvited"
 
-	// BadgeAssigned records a badge and its owner, if it has one. It is written when a badge is claimed, is created outside a batch, or
-	// passes from an invitation to its wearer.
+	// BadgeAssigned records that a badge exists and who owns it, if anyone does. It is written when a wearer claims a badge, when a single
+	// badge is created (but not a batch), and when a badge is transferred from an invitation to the wearer who claimed the invitation.
 	BadgeAssigned WithdrawalKind = "badge-assigned"
 	// BadgeDisabled records that a badge was permanently disabled.
 	BadgeDisabled WithdrawalKind = "badge-disabled"
@@ -58,9 +58,9 @@ const (
 	ComplaintClosed WithdrawalKind = "complaint-closed"
 )
 
-// Withdrawal is a change that a restore must not undo, whichever backup the restore starts from. The withdrawals list stores it as one line
-// of JSON. Kind determines which of the optional fields are set. The format is permanent: fields may be added, but never changed or
-// removed.
+// Withdrawal is a change that a restore must not undo, even if the backup is older than the change. The withdrawals list stores each one as
+// a line of JSON. The Kind field determines which of the optional fields are set. The format is permanent: fields may be added, but never
+// changed or removed.
 type Withdrawal struct {
 	// At is the time of the change, by the clock of the gateway that recorded it.
 	At fact.UnixMilli `json:"at"`
@@ -69,28 +69,30 @@ type Withdrawal struct {
 	// Kind is the type of the change.
 	Kind WithdrawalKind `json:"kind"`
 	// Wearer is the wearer who was erased or restricted, or who unfriended, blocked or unblocked Other. For CodeSpent, it is the wearer
-	// that a join code created. For BadgeAssigned, it is the badge's owner, and is zero if the badge is blank or Invitation determines the
-	// owner.
+	// that a join code created. For BadgeAssigned, it is the badge's owner. It is zero if that badge is blank, or if the badge belongs to
+	// whoever claims Invitation.
 	Wearer fact.WearerID `json:"wearer,omitzero"`
 	// Other is the wearer who was unfriended, blocked or unblocked.
 	Other fact.WearerID `json:"other,omitzero"`
 	// Pin is the retired pin for PinRetired, and the pin that spent the code for CodeSpent. For Unfriended and Blocked, it is one of
 	// Wearer's pins, or zero if none is known.
 	Pin fact.PinID `json:"pin,omitzero"`
-	// Counter is the counter that Pin had at the time of the change. It is set only for Unfriended and Blocked.
+	// Counter is the value of Pin's counter at the time of the change. Only a half with a higher counter can make the two wearers friends
+	// again. It is set only for Unfriended and Blocked.
 	Counter fact.Counter `json:"counter,omitzero"`
 	// Reason is why the pin was retired. It is set only for PinRetired.
 	Reason fact.Retirement `json:"reason,omitzero"`
 	// Session is the ended session for SessionEnded. For PinRetired, it is the one session of the pin that stays valid, or zero if there is
 	// none.
 	Session fact.SessionID `json:"session,omitzero"`
-	// After is the log sequence that the wearer's command refers to. For Unfriended, it is the sequence of the fact that caused the
-	// friendship. For Blocked and Unblocked, it is the sequence of Wearer's previous block or unblock of Other, or 0 if there is none.
+	// After is the sequence of the earlier fact that the wearer's command applies to. For Unfriended, that fact caused the friendship that
+	// ends. For Blocked and Unblocked, that fact is Wearer's previous block or unblock of Other, and After is 0 if there is none.
 	After fact.Seq `json:"after,omitzero"`
 
 	// Code is the one-time code that was spent or revoked. It is set only for CodeSpent and CodeRevoked.
 	Code ListedCode `json:"code,omitzero"`
-	// Join is the proof with which the pin joined. It is set only for a CodeSpent whose code created a wearer.
+	// Join is the signed proof that the pin presented with a join code. It is set only for CodeSpent, and only if the code created a
+	// wearer.
 	Join Join `json:"join,omitzero"`
 
 	// Invitation is the removed invitation for InvitationRevoked. For BadgeAssigned and BadgeDisabled, it is the invitation for which the
@@ -222,8 +224,9 @@ func ReadWithdrawals(paths ...string) ([]Withdrawal, error) {
 	return union, errors.Join(torn...)
 }
 
-// MergeWithdrawals appends to the withdrawals list at path every entry that it lacks from the lists at the other paths. It creates the list
-// if necessary, and ignores a truncated last line in the other lists.
+// MergeWithdrawals merges withdrawals lists into the list at path. The argument others holds the paths of the source lists. Only the
+// entries that the destination lacks are appended. MergeWithdrawals creates the destination if necessary, and ignores a truncated last line
+// in a source list.
 func MergeWithdrawals(path string, others []string, logger *slog.Logger) error {
 	list, err := OpenWithdrawals(path, logger)
 	if err != nil {

@@ -1,5 +1,6 @@
-// Package accountmove does the vault's part of moving a new account to another browser with its invitation. It has no records of its own:
-// a move is a one-time code, and finishing it clears what the first browser stored.
+// Package accountmove updates the vault when an attendee uses their invitation to move a new account to another browser. The package has no
+// records of its own. A move is stored as a one-time code, called a move code. Finishing the move clears the data that the first browser
+// stored.
 package accountmove
 
 import (
@@ -18,9 +19,9 @@ import (
 	"pinfold/internal/vault/invitationstore"
 )
 
-// MovableSince returns when the wearer joined, if their invitation still allows moving the account to another browser. It returns 0 if the
-// wearer has no invitation, or if its join code is not movable, is revoked or was issued by a revoked operator token. Call
-// [vault.Vault.CatchUp] first.
+// MovableSince returns the time at which the wearer joined, or 0 if their invitation does not allow moving the account to another browser.
+// A move requires an invitation whose join code has [codestore.Code.Movable] set. Neither that code nor the operator token that issued it
+// may be revoked. Call [vault.Vault.CatchUp] first.
 func MovableSince(v *vault.Vault, wearer fact.WearerID) fact.UnixMilli {
 	var key string
 	v.Read(func(view vault.View) { key = invitationstore.KeyOf(view, wearer) })
@@ -38,7 +39,8 @@ func MovableSince(v *vault.Vault, wearer fact.WearerID) fact.UnixMilli {
 	return i.Claimed
 }
 
-// Moved returns the pin to which the wearer's account has moved, and when. Both are zero if no move has finished.
+// Moved returns the phone pin of the browser to which the wearer's account has moved, and the time of the move. Both are zero if no move
+// has finished.
 func Moved(v *vault.Vault, wearer fact.WearerID) (to fact.PinID, at fact.UnixMilli) {
 	for _, c := range codestore.Of(v, wearer) {
 		if c.Move.Finished != 0 {
@@ -48,11 +50,11 @@ func Moved(v *vault.Vault, wearer fact.WearerID) (to fact.PinID, at fact.UnixMil
 	return to, 0
 }
 
-// ClearCard empties the card and the design that the wearer stored in the first browser. It does nothing if the account's move has already
-// finished.
+// ClearCard empties the wearer's card and design, so that data from the previous browser does not survive a move to another browser. It
+// does nothing if the move has already finished.
 //
-// It never clears data that the new pin wrote. That pin has no session until the move finishes, and ClearCard reads each record's version
-// before it checks whether the move has finished.
+// ClearCard never clears data that the new browser wrote. The new browser has no session until the move finishes. ClearCard reads a
+// record's version before it checks that the move is unfinished, and then replaces only that version.
 func ClearCard(ctx context.Context, v *vault.Vault, wearer fact.WearerID) error {
 	if design := designstore.Key(wearer); v.Get(design).Exists() {
 		if err := clearForMove(ctx, v, wearer, design); err != nil {
@@ -95,12 +97,12 @@ func disableBadgesForMove(ctx context.Context, v *vault.Vault, wearer fact.Weare
 	return nil
 }
 
-// Finish completes the move of the wearer's account to the given pin, after the move is in the log. It clears the card and the design, and
-// disables the badges that the first browser created or claimed. It also revokes the other move codes, so that a pin that lost the race to
-// move the account cannot win it after a restore.
+// Finish completes the move of the wearer's account to the given phone pin, which belongs to the new browser. Call it after the move is in
+// the log. It clears the card and the design, and disables the badges that the previous browser created or claimed. It also revokes the
+// wearer's other move codes. Otherwise a pin that lost the race to move the account could get the account after a restore.
 //
 // Finish is idempotent, and must succeed before the new pin gets a session. It fails with [vault.ErrEnded] if a restore has lost the move
-// code and the wearer has a card, or with [vault.ErrRetry].
+// code and the wearer has a card, because either browser may have written that card. It may also fail with [vault.ErrRetry].
 func Finish(ctx context.Context, v *vault.Vault, wearer fact.WearerID, to fact.PinID, at fact.UnixMilli) error {
 	if _, finished := Moved(v, wearer); finished != 0 {
 		return nil

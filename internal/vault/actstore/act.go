@@ -1,5 +1,6 @@
-// Package actstore stores acts in the vault, as the records act.<id>. An act is a sensitive account action, such as an erasure, that a new
-// session has requested. Most acts wait, so that an older session can refuse them. Backups leave acts out.
+// Package actstore stores acts in the vault, as the records act.<id>. An act is a sensitive account action, such as an erasure, that a
+// young session has requested. Most acts are delayed, so that an older session of the same wearer has time to refuse them. Backups do not
+// include acts.
 package actstore
 
 import (
@@ -18,7 +19,7 @@ import (
 	vaultv1 "pinfold/proto/pinfold/vault/v1"
 )
 
-// Prefix starts the key of an act.
+// Prefix is the prefix of the record keys of acts.
 const Prefix = "act."
 
 var (
@@ -30,7 +31,8 @@ var (
 	ErrTooLate = errors.New("already started")
 )
 
-// Kind registers acts with the vault. [vault.Vault.Clear] does not remove them, because an act cannot start once its session has ended.
+// Kind describes act records to the vault. Backups do not include acts. [vault.Vault.Clear] does not need to remove them, because it ends
+// all sessions, and an act cannot start once its session has ended.
 var Kind = &vault.Kind{
 	Name:   "acts",
 	Prefix: Prefix,
@@ -50,26 +52,26 @@ type ActKind int32
 
 // The kinds of acts. The numbers are stored in the records and must not change.
 const (
-	// ActPair pairs another pin with the wearer. Its target is the pin's id.
+	// ActPair pairs another pin with the wearer. [Act.Target] is the pin's id.
 	ActPair ActKind = 1
 	// ActExport exports the wearer's data.
 	ActExport ActKind = 2
 	// ActErase erases the wearer's account.
 	ActErase ActKind = 3
-	// ActReportLost reports a pin lost. Its target starts with the pin's id.
+	// ActReportLost reports a pin lost. [Act.Target] starts with the pin's id.
 	ActReportLost ActKind = 4
-	// ActEndSession ends another session of the wearer. Its target is that session's id.
+	// ActEndSession ends another session of the wearer. [Act.Target] is the id of the session to end.
 	ActEndSession ActKind = 5
-	// ActUnfriend ends a friendship. It never waits, and is recorded only to inform older sessions.
+	// ActUnfriend ends a friendship. It is performed at once, and is recorded only to inform older sessions.
 	ActUnfriend ActKind = 6
-	// ActBlock blocks another wearer. It never waits, and is recorded only to inform older sessions.
+	// ActBlock blocks another wearer. It is performed at once, and is recorded only to inform older sessions.
 	ActBlock ActKind = 7
-	// ActUnblock lifts a block. It never waits, and is recorded only to inform older sessions.
+	// ActUnblock lifts a block. It is performed at once, and is recorded only to inform older sessions.
 	ActUnblock ActKind = 8
-	// ActSetCard changes the wearer's card. It never waits, and is recorded only to inform older sessions.
+	// ActSetCard changes the wearer's card. It is performed at once, and is recorded only to inform older sessions.
 	ActSetCard ActKind = 9
-	// ActCreateCode creates a device code or a recovery code, and waits so that an older session can refuse it. Its target is the text
-	// "device" or "recovery".
+	// ActCreateCode creates a device code or a recovery code. The act is delayed, so that an older session can refuse it. [Act.Target] is
+	// the text "device" or "recovery".
 	ActCreateCode ActKind = 10
 )
 
@@ -97,8 +99,8 @@ const maxTarget = 16
 // leastTarget is what an act of the kind cannot be done without, in bytes: a pin or a session.
 var leastTarget = map[ActKind]int{ActPair: len(fact.PinID{}), ActReportLost: len(fact.PinID{}), ActEndSession: len(fact.SessionID{})}
 
-// Act is an account action that a young session requested. It either waits, so that an older session can refuse it, or was already
-// performed and only informs the older sessions.
+// Act is an account action that a young session requested. Most acts are delayed, so that an older session can refuse them. The others are
+// performed at once, and are stored only to inform the older sessions.
 type Act struct {
 	// ID identifies the act.
 	ID ActID
@@ -108,8 +110,8 @@ type Act struct {
 	Session fact.SessionID
 	// Kind is the type of the action.
 	Kind ActKind
-	// Target is the object of the action, in at most 16 bytes. Depending on Kind, it holds the id of a pin, session or wearer, the type of
-	// a code, or nothing.
+	// Target identifies what the action applies to, in at most 16 bytes. Depending on Kind, it holds the id of a pin, session or wearer, or
+	// the type of a one-time code, or is empty.
 	Target []byte
 	// Due is the earliest time at which the act may start. If State is ActDone, it is when the act was performed.
 	Due fact.UnixMilli
@@ -117,7 +119,7 @@ type Act struct {
 	State ActState
 }
 
-// Key returns the key of the act's record.
+// Key returns the record key under which the vault stores the act.
 func Key(id ActID) string { return Prefix + vault.Hex(id) }
 
 // Ask stores a requested act and returns it. The act gets the state [ActWaiting], unless a.State is [ActDone]. If the same act was
@@ -213,8 +215,8 @@ func Start(ctx context.Context, v *vault.Vault, id ActID, at fact.UnixMilli) (Ac
 	return a, nil
 }
 
-// Finish permanently removes an act's record. Call it after performing the act, or if the act is no longer needed, for example because its
-// session has ended. It may fail with [vault.ErrRetry].
+// Finish permanently removes an act's record. Call Finish after performing the act. Also call it for an act that is no longer needed, for
+// example because the requesting session has ended. It may fail with [vault.ErrRetry].
 func Finish(ctx context.Context, v *vault.Vault, id ActID) error {
 	_, err := v.Remove(ctx, Key(id))
 	return err
@@ -254,8 +256,9 @@ func Due(v *vault.Vault, at fact.UnixMilli) []Act {
 	return actsThat(v, func(a Act) bool { return a.State == ActDoing || a.State == ActWaiting && a.Due <= at })
 }
 
-// Past returns the acts that were due before the given time and can be removed with [Finish]. It leaves out acts that are in progress. It
-// also leaves out a refused act until its session has ended, because that session could repeat the request.
+// Past returns the old acts that the caller can remove with [Finish]. Those are the acts whose due time is earlier than the given time,
+// with two exceptions. Past leaves out acts that are in progress. It also leaves out a refused act until the requesting session has ended,
+// because that session could otherwise request the act again.
 func Past(v *vault.Vault, before fact.UnixMilli) []Act {
 	return actsThat(v, func(a Act) bool {
 		if a.State == ActRefused {

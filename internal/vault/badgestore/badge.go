@@ -1,8 +1,11 @@
 // Package badgestore stores printed badges and NFC tags in the vault, as the records badge.<id>. The records are not encrypted, so printed
 // badges still work after a restore without the vault key.
 //
-// A badge that was printed for an invitation names only the invitation, so joining writes no badge. It gets a wearer of its own if the
-// invitation is later revoked or lost. A disabled badge keeps its record. Erasure and the end of the Games leave a tombstone.
+// A badge that was printed for an invitation stores the invitation's id instead of a wearer's. It belongs to whoever claims the invitation,
+// so joining does not need to update the badge. If the invitation is later revoked, or is lost in a restore, that wearer's id is stored in
+// the badge.
+//
+// Disabling a badge keeps its record. Erasing the owner or ending the Games replaces the record with a tombstone.
 package badgestore
 
 import (
@@ -26,14 +29,14 @@ import (
 	vaultv1 "pinfold/proto/pinfold/vault/v1"
 )
 
-// Prefix starts the key of a badge.
+// Prefix is the prefix of the record keys of badges.
 const Prefix = "badge."
 
 // Changed means that one of a wearer's badges was created, claimed, disabled or removed.
 const Changed vault.ChangeKind = "badge"
 
-// Kind registers badges with the vault. In the list of kinds it must come after [invitationstore.Kind], because restoring a badge depends
-// on its restored invitation.
+// Kind describes badge records to the vault. It must come after [invitationstore.Kind] in the list that is passed to [vault.Open], because
+// a restore needs the invitations in order to restore their badges.
 var Kind = &vault.Kind{
 	Name:    "badges",
 	Prefix:  Prefix,
@@ -66,10 +69,10 @@ type Badge struct {
 	ID badge.ID
 	// Invitation is the invitation for which the badge was printed, or zero if there is none.
 	Invitation vault.InvitationID
-	// Wearer is the badge's owner, or zero if it has none yet. The owner may be the wearer who claimed the badge's invitation. If that
-	// wearer has not finished joining, the log does not know them: see [codestore.Claim].
+	// Wearer is the badge's owner, or zero if it has none yet. A badge that was printed for an invitation belongs to the wearer who claimed
+	// the invitation. That wearer appears in the log only once they have finished joining: see [codestore.Claim].
 	Wearer fact.WearerID
-	// Made is when the badge was created or, if it was blank, when it was claimed.
+	// Made is when the badge was created. For a blank badge that a wearer has claimed, it is the time of the claim.
 	Made fact.UnixMilli
 
 	secret [16]byte
@@ -80,8 +83,9 @@ func (b Badge) Blank() bool {
 	return b.Invitation == vault.InvitationID{} && b.Wearer == fact.WearerID{}
 }
 
-// Nonce returns the peer nonce that a wearer who scans the badge puts in their friend request to its owner. The nonce is derived from the
-// badge's secret and the scanning wearer's id. It changes only if a restore has to recreate the badge.
+// Nonce returns the nonce for the friend request of a wearer who scans the badge. In a tap, each half contains a nonce from the other pin.
+// A printed badge cannot generate one, so this value takes its place. It is derived from a secret in the badge's record and from the
+// scanning wearer's id. It changes only if a restore has to recreate the badge.
 func (b Badge) Nonce(scanner fact.WearerID) fact.Nonce {
 	mac := hmac.New(sha256.New, b.secret[:])
 	mac.Write(b.ID[:])
@@ -96,7 +100,7 @@ type storedBadge struct {
 	record   *vaultv1.Badge // keeps the fields of newer releases
 }
 
-// Key returns the key of the badge's record.
+// Key returns the record key under which the vault stores the badge.
 func Key(id badge.ID) string { return Prefix + id.String() }
 
 func newBadge(id badge.ID, invitation vault.InvitationID, w fact.WearerID, at fact.UnixMilli) storedBadge {
@@ -183,7 +187,7 @@ func Find(ctx context.Context, v *vault.Vault, id badge.ID) (Badge, error) {
 // Of returns the wearer's enabled badges, oldest first. It does no I/O. Call [vault.Vault.Ready] first.
 func Of(v *vault.Vault, w fact.WearerID) []Badge { return enabledBadges(v, wearerBadgeKeys(v, w)) }
 
-// OfInvitation returns the invitation's enabled badges, oldest first. The result disabled is true if the invitation has badges but none of
+// OfInvitation returns the invitation's enabled badges, oldest first. The second result is true if the invitation has badges and none of
 // them is enabled.
 func OfInvitation(v *vault.Vault, id vault.InvitationID) (enabled []Badge, disabled bool) {
 	keys := invitationBadgeKeys(v, id)

@@ -23,16 +23,18 @@ type NewBadge struct {
 	Invitation vault.InvitationID
 }
 
-// BadgeOutcome is the result of [Create] or [Check] for one badge.
+// BadgeOutcome says whether [Create] stored one badge of a batch, and if not, why. [Check] returns the same outcomes without storing
+// anything.
 type BadgeOutcome int
 
 // The outcomes of [Create] and [Check]. The numbers match those of the gateway's API.
 const (
-	// BadgeCreated means that Create stored the badge, or linked it to the given invitation after a restore lost its previous one.
+	// BadgeCreated means that Create stored the badge. It can also mean that a restore had lost an existing badge's invitation, and that
+	// Create linked the badge to the given one.
 	BadgeCreated BadgeOutcome = iota + 1
 	// BadgeUnchanged means that the badge already exists as requested.
 	BadgeUnchanged
-	// BadgeTaken means that the badge already exists with another owner or invitation than the requested one.
+	// BadgeTaken means that a badge with this id already exists, but its owner or invitation differs from the request.
 	BadgeTaken
 	// BadgeDead means that the badge is permanently unusable, because it was disabled, its invitation was revoked or its owner was erased.
 	BadgeDead
@@ -163,8 +165,8 @@ type Holder struct {
 	Disabled bool
 }
 
-// Holders returns one page of invitations, each with its badges. The arguments, the other results and the errors are the same as for
-// [invitationstore.Page]. Call [vault.Vault.CatchUp] first.
+// Holders returns one page of invitations, each with its badges. The page holds up to limit invitations, in ascending order of id, and
+// starts after the given id. See [invitationstore.Page] for the other results and the errors. Call [vault.Vault.CatchUp] first.
 func Holders(v *vault.Vault, after vault.InvitationID, limit int) (page []Holder, more bool, total int, err error) {
 	invitations, more, total, err := invitationstore.Page(v, after, limit)
 	for _, i := range invitations {

@@ -16,8 +16,8 @@ import (
 const (
 	// MaxBadges is the largest number of enabled badges that one wearer or invitation may have.
 	MaxBadges = 5
-	// MaxBadgesEver is the number of badges, including disabled ones, at which a wearer can no longer create or claim another. The help
-	// desk can still issue more.
+	// MaxBadgesEver limits a wearer's total number of badges, including disabled ones. A wearer who has that many cannot create or claim
+	// another, but the help desk can still issue more.
 	MaxBadgesEver = 50
 )
 
@@ -41,8 +41,9 @@ func checkOwnBadgeLimit(v *vault.Vault, w fact.WearerID) error {
 	return checkBadgeLimit(v, keys)
 }
 
-// Claim makes the wearer the owner of a blank badge. It is idempotent. If two wearers claim a badge concurrently, the first write wins. A
-// successful claim of a blank badge is in the withdrawals list when Claim returns.
+// Claim makes the wearer the owner of a blank badge, which is a badge with neither an owner nor an invitation. It is idempotent. If two
+// wearers claim a badge concurrently, the first write wins. Before it returns, Claim appends a successful claim of a blank badge to the
+// withdrawals list, so that a restore keeps the claim.
 //
 // Claim fails with [vault.ErrNone] if the id is unknown, and with [vault.ErrEnded] if the badge was disabled or removed or the wearer was
 // erased. It fails with [vault.ErrOther] if the badge belongs to someone else, with [ErrTooManyBadges], or with [vault.ErrRetry].
@@ -140,8 +141,8 @@ func createBadge(ctx context.Context, v *vault.Vault, b storedBadge) (Badge, err
 	return Find(ctx, v, b.ID)
 }
 
-// Disable permanently disables a badge. If owner is not zero, the badge must belong to that wearer. Disable is idempotent. It fails with
-// [vault.ErrNone] if the id is unknown, with [vault.ErrOther] if the badge does not belong to owner, or with [vault.ErrRetry].
+// Disable permanently disables a badge, and is idempotent. If the owner argument is not zero, the badge must belong to that wearer, or else
+// Disable fails with [vault.ErrOther]. It fails with [vault.ErrNone] if the id is unknown, and may fail with [vault.ErrRetry].
 func Disable(ctx context.Context, v *vault.Vault, id badge.ID, owner fact.WearerID, at fact.UnixMilli) error {
 	mismatch := func(b storedBadge) bool { return owner != fact.WearerID{} && b.Wearer != owner }
 	b, err := findBadge(ctx, v, id)
@@ -168,8 +169,8 @@ func Disable(ctx context.Context, v *vault.Vault, id badge.ID, owner fact.Wearer
 	return err
 }
 
-// HandOver transfers the enabled badges of an invitation to the wearer who claimed it, so that they keep working after the invitation is
-// revoked. It does nothing if nobody has claimed the invitation. It may fail with [vault.ErrRetry].
+// HandOver transfers an invitation's enabled badges to the wearer who claimed the invitation. The badges then keep working after the
+// invitation is revoked. HandOver does nothing if nobody has claimed the invitation. It may fail with [vault.ErrRetry].
 func HandOver(ctx context.Context, v *vault.Vault, i codestore.Claim, at fact.UnixMilli) error {
 	if i.Wearer == (fact.WearerID{}) {
 		return nil

@@ -12,13 +12,13 @@ import (
 	"pinfold/internal/vault/restrictionstore"
 )
 
-// Prefix starts the key of a card.
+// Prefix is the prefix of the record keys of cards.
 const Prefix = vault.MarkerPrefix
 
 // Changed means that a wearer's card was set or removed.
 const Changed vault.ChangeKind = "card"
 
-// Kind registers cards with the vault.
+// Kind describes card records to the vault. Cards are encrypted, and a restored card is hidden until its owner saves it again.
 var Kind = &vault.Kind{
 	Name:   "cards",
 	Prefix: Prefix,
@@ -45,16 +45,18 @@ func hide(_ *vault.Restoring, one vault.Record) ([]byte, error) {
 	return proto.Marshal(card)
 }
 
-// Key returns the key of the wearer's card.
+// Key returns the record key under which the vault stores the wearer's card.
 func Key(w fact.WearerID) string { return vault.ErasureMarker(w) }
 
 // Get returns the wearer's card, which is zero if they have none. It does no I/O. Call [vault.Vault.Ready] before showing the card to
 // others. It fails with ErrEnded if the wearer was erased, or with ErrRetry.
 func Get(v *vault.Vault, w fact.WearerID) (vault.Plaintext, error) { return v.Decrypt(Key(w)) }
 
-// Set replaces the given version of the wearer's card, or creates the card if replaces is 0. It returns the new version once this gateway
-// shows it. Repeating a successful call is not an error. It fails with a [*vault.StaleError] if the card has another version, with
-// ErrEnded if the wearer was erased, or with ErrRetry.
+// Set stores content as the wearer's card, and returns the card's new version once the write is visible on this gateway. The argument
+// replaces is the version that the stored card must have, or 0 to create the card. Repeating a successful call is not an error.
+//
+// Set fails with a [*vault.StaleError] if the stored card has another version, and with [vault.ErrEnded] if the wearer was erased. It may
+// also fail with [vault.ErrRetry].
 func Set(ctx context.Context, v *vault.Vault, w fact.WearerID, replaces uint64, content []byte) (version uint64, err error) {
 	if len(content) > vault.MaxContent {
 		return 0, fmt.Errorf("vault: card: %d bytes: want at most %d", len(content), vault.MaxContent)
@@ -65,9 +67,11 @@ func Set(ctx context.Context, v *vault.Vault, w fact.WearerID, replaces uint64, 
 // Has reports whether this gateway has seen a card of the wearer, even if it cannot decrypt the card now.
 func Has(v *vault.Vault, w fact.WearerID) bool { return v.Get(Key(w)).Exists() }
 
-// Revisions returns a number for each wearer who has a card. The number changes whenever their card or restriction does.
+// Revisions returns a revision number for each wearer who has a card. A wearer's number changes whenever their card or their restriction
+// changes.
 //
-// Pass the returned last as seen in the next call. If no card or restriction has changed in between, that call returns a nil map.
+// The second result is the latest revision of any card or restriction. A caller that polls can pass it as the seen argument of the next
+// call. That call returns a nil map if no card or restriction has changed in between.
 func Revisions(v *vault.Vault, seen uint64) (revisions map[fact.WearerID]uint64, last uint64) {
 	v.Read(func(view vault.View) {
 		if last = max(view.LastRevision(Prefix), view.LastRevision(restrictionstore.Prefix)); last == seen {

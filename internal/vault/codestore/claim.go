@@ -12,25 +12,25 @@ import (
 	vaultv1 "pinfold/proto/pinfold/vault/v1"
 )
 
-// InvitationPrefix starts the key of an invitation.
+// InvitationPrefix is the prefix of the record keys of invitations.
 const InvitationPrefix = "invitation."
 
-// InvitationKey returns the key of an invitation.
+// InvitationKey returns the record key under which the vault stores the invitation.
 func InvitationKey(id vault.InvitationID) string { return InvitationPrefix + vault.Hex(id) }
 
-// Claim is the unencrypted part of an invitation. It names the current join code and the wearer who claimed the invitation.
+// Claim is the unencrypted part of an invitation. It identifies the current join code and the wearer who joined with the invitation.
 //
-// Joining, reissuing and revoking all write the invitation's record, so the bucket's order decides between them. A join code is void if
-// its invitation is removed or names another code.
+// Joining, reissuing the code and revoking the invitation all write the invitation's record. If they race, the order of those writes
+// decides which one wins. A join code is invalid if its invitation was removed or has another code now.
 type Claim struct {
 	// ID identifies the invitation.
 	ID vault.InvitationID
 	// Made is when the invitation was created.
 	Made fact.UnixMilli
-	// CodeKey is the key of the current join code.
+	// CodeKey is the record key of the invitation's current join code.
 	CodeKey string
-	// Wearer is the wearer who claimed the invitation, or zero if nobody has. The claim is written before the wearer's pin is paired, so
-	// the log may not know the wearer.
+	// Wearer is the wearer who claimed the invitation by spending its join code, or zero if nobody has. This field is written before the
+	// wearer's pin is paired, so the wearer may not appear in the log.
 	Wearer fact.WearerID
 	// Claimed is when the wearer last tried to join with the invitation, or 0 if it is unclaimed.
 	Claimed fact.UnixMilli
@@ -59,7 +59,8 @@ func ClaimOf(view vault.View, id vault.InvitationID) (Claim, error) {
 	return c, err
 }
 
-// StoreIn copies c into the unencrypted fields of the invitation's message r. It does not write to the vault.
+// StoreIn copies c into the unencrypted fields of r, which is the protobuf message of an invitation's record. It does not write to the
+// vault.
 func (c Claim) StoreIn(r *vaultv1.Card) {
 	if !r.HasInvitation() {
 		r.SetInvitation(&vaultv1.Invitation{})
@@ -74,8 +75,9 @@ func (c Claim) StoreIn(r *vaultv1.Card) {
 	}
 }
 
-// UpdateClaim applies update to the unencrypted part of an invitation, stores the result, and returns once this gateway's reads include it.
-// After a write conflict it calls update again. It fails with the errors of update and of [vault.Vault.Update].
+// UpdateClaim changes the unencrypted part of an invitation. It calls the update function to modify the stored [Claim], writes the result,
+// and returns once the write is visible on this gateway. After a write conflict it calls the function again. It returns any error from that
+// function or from [vault.Vault.Update].
 func UpdateClaim(ctx context.Context, v *vault.Vault, id vault.InvitationID, update func(*Claim) error) error {
 	key := InvitationKey(id)
 	revision, err := v.Update(ctx, key, func(value []byte) ([]byte, error) {

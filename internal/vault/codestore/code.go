@@ -1,8 +1,8 @@
 // Package codestore stores one-time codes in the vault, as the unencrypted records code.<hash>. A code lets a new pin join the Games or an
 // existing account. The vault holds only a hash of the code's text.
 //
-// An invitation's record names its current join code. Spending that code claims the invitation, so this package also reads and updates
-// the unencrypted part of invitations. See [Claim].
+// Each invitation's record refers to the invitation's current join code. When an attendee spends that code, the new wearer is stored in the
+// invitation. This package therefore also reads and updates the unencrypted part of invitations: see [Claim].
 package codestore
 
 import (
@@ -44,7 +44,7 @@ const (
 	CodeRecovery CodeKind = 4
 )
 
-// ByWearer reports whether a wearer issues this kind of code. An operator issues the others.
+// ByWearer reports whether k is CodeDevice or CodeRecovery, the kinds of code that wearers issue for themselves.
 func (k CodeKind) ByWearer() bool { return k == CodeDevice || k == CodeRecovery }
 
 // Code is the stored state of a one-time code that an operator or a wearer issued. It does not include the code's text, which only the
@@ -62,7 +62,8 @@ type Code struct {
 	Made, Ends fact.UnixMilli
 	// Use identifies the request that spent the code. It is zero if the code is unused.
 	Use Use
-	// Spender is the pin that spent the code. It is zero if the code is unused, or if an earlier release recorded the use.
+	// Spender is the pin that spent the code. It is zero if the code is unused, or was spent under an earlier release that did not record
+	// the pin.
 	Spender fact.PinID
 	// Issuer is the pin with which a wearer issued a device code or a recovery code. Retiring that pin invalidates the code.
 	Issuer fact.PinID
@@ -75,12 +76,13 @@ type Code struct {
 	Invited bool
 	// Invitation is the invitation to which a join code belongs. It is zero if there is none, or if a restore has lost the invitation.
 	Invitation vault.InvitationID
-	// Single is true if a desk issued the invitation's code for one person, as a reissue or for a walk-in attendee. It is false for a code
-	// that was imported from an attendee list.
+	// Single is true if a desk issued this join code individually, to replace an invitation's code or to invite a walk-in attendee. It is
+	// false for a code that came from importing an attendee list.
 	Single bool
 	// Joined is the wearer who was created with an invitation's join code. It is zero until the code is spent.
 	Joined fact.WearerID
-	// Latest is set only if a restore has lost the code's invitation. It is the hash of that invitation's last known join code.
+	// Latest is zero unless a restore has lost the invitation that this code belongs to. It is then the hash of that invitation's last
+	// known join code, which may be this code or another one.
 	Latest [16]byte
 	// Cancelled is true if the code is unused and an import of the attendee list has cancelled its invitation.
 	Cancelled bool
@@ -91,8 +93,8 @@ type Code struct {
 	Move Move
 }
 
-// Use identifies the request that spends a one-time code, for example by the session to open or the pin to register. Spending a code again
-// with the same Use gives the same result, so a client can retry.
+// Use identifies the request that spends a one-time code. The caller derives it from values that are the same in every retry, such as the
+// public key of the pin to register. Spending a code again with the same Use gives the same result, so a client can retry.
 type Use [16]byte
 
 // Spender describes the request and the pin that spend a one-time code.
@@ -116,8 +118,8 @@ var (
 	codePattern = regexp.MustCompile(`^[a-z2-7]{16}$`)
 )
 
-// Key returns the key of the record for the code with the given text, or [ErrNoCode] if the text is malformed. The key contains only a hash
-// of the text. A code has 80 random bits, so nobody can guess it from the key.
+// Key returns the record key of the one-time code with the given text, or [ErrNoCode] if the text is malformed. The record key contains
+// only a hash of the text. A code has 80 random bits, so nobody can guess the text from the hash.
 func Key(text string) (string, error) {
 	if !codePattern.MatchString(text) {
 		return "", fmt.Errorf("vault: code: %w", ErrNoCode)
@@ -126,8 +128,9 @@ func Key(text string) (string, error) {
 	return Prefix + vault.Hex([16]byte(sum[:16])), nil
 }
 
-// Create stores c under a new random code and returns the code's text. The vault does not store the text. After [vault.ErrRetry] the record
-// may have been stored, but nobody knows its text. In all other respects Create behaves like [Store].
+// Create generates a random one-time code, stores c as its state and returns the code's text. The vault does not store the text. After
+// [vault.ErrRetry] the record may have been stored, but nobody knows the text to redeem it. In all other respects Create behaves like
+// [Store].
 func Create(ctx context.Context, v *vault.Vault, c Code) (text string, err error) {
 	var random [10]byte
 	rand.Read(random[:])
@@ -138,13 +141,15 @@ func Create(ctx context.Context, v *vault.Vault, c Code) (text string, err error
 	return text, nil
 }
 
-// Store stores c as an unused code with the text that the caller chose. It fails with [vault.ErrOther] if a code with that text exists,
-// unless the call is a retry. A retry stores an unrevoked device or recovery code again from the same pin, or a move code again for the
-// same wearer. Store also fails with [ErrNoCode] if the text is malformed, with [vault.ErrEnded] if the wearer was erased, or with
-// [vault.ErrRetry].
+// Store stores c as the state of an unused one-time code whose text the caller chose. It fails with [ErrNoCode] if the text is malformed,
+// and with [vault.ErrEnded] if the wearer was erased. It may also fail with [vault.ErrRetry].
 //
-// Storing a recovery code revokes the wearer's earlier recovery codes. An earlier code whose Use equals a nonzero keep stays valid, because
-// the request that spent it may have to be repeated. If two recovery codes are stored concurrently, the later write wins.
+// If a code with that text exists, Store fails with [vault.ErrOther] unless the call is a retry. For a device code or a recovery code, a
+// retry has the same kind and issuing pin as the stored code. For a move code, a retry has the same wearer. A revoked code cannot be stored
+// again.
+//
+// Storing a recovery code revokes the wearer's earlier recovery codes. If two are stored concurrently, the later write wins. The argument
+// keep, if not zero, identifies a request that may have to be repeated. An earlier code that this request spent is not revoked.
 func Store(ctx context.Context, v *vault.Vault, text string, c Code, keep Use) error {
 	c.Use, c.Revoked = Use{}, false
 	record := c.Message()
@@ -191,12 +196,14 @@ func (c Code) repeats(stored Code) bool {
 	return c.Kind.ByWearer() && stored.Kind == c.Kind && stored.Issuer == c.Issuer
 }
 
-// RevokeAll revokes a wearer's codes when their account is recovered. The argument keep identifies the request and the pin that perform the
-// recovery. RevokeAll may fail with [vault.ErrRetry].
+// RevokeAll revokes a wearer's one-time codes when their account is recovered. The argument keep identifies the request and the pin that
+// perform the recovery, whose own codes stay valid. RevokeAll may fail with [vault.ErrRetry].
 //
-// It revokes the wearer's device and recovery codes, except those that keep.Pin issued. Such codes exist if that pin repeats its recovery
-// after a restore. It also revokes the wearer's desk and move codes that a request other than keep.Use has spent. A spent code never
-// expires for the request that spent it, so an abandoned recovery could otherwise resume at any time.
+// It revokes the wearer's device codes and recovery codes, except those that keep.Pin issued. That pin can already have issued codes if it
+// is repeating the recovery after a restore.
+//
+// It also revokes the wearer's spent desk codes and move codes, except those that the request keep.Use spent. A request can reuse the code
+// that it spent without any time limit, so an abandoned recovery could otherwise resume at any time.
 func RevokeAll(ctx context.Context, v *vault.Vault, wearer fact.WearerID, keep Spender, at fact.UnixMilli) error {
 	if err := v.Sync(ctx); err != nil { // catches up with codes issued at other gateways
 		return err
@@ -224,7 +231,8 @@ func Revoke(
 	return revokeListed(ctx, v, revoked)
 }
 
-// Revocation returns the entry for the withdrawals list that revokes the code with this key and record.
+// Revocation returns a withdrawals list entry that revokes a one-time code. The arguments key and record are the code's record key and
+// stored value. Revocation does not append the entry.
 func Revocation(v *vault.Vault, key string, record []byte, at fact.UnixMilli) vault.Withdrawal {
 	return vault.Withdrawal{At: at, Epoch: v.Epoch, Kind: vault.CodeRevoked, Code: vault.ListedCode{Key: key, Record: string(record)}}
 }
@@ -265,15 +273,17 @@ func Of(v *vault.Vault, wearer fact.WearerID) (codes []Code) {
 	return codes
 }
 
-// Knows reports whether this gateway has seen the code. It does no I/O.
+// Knows reports whether this gateway's in-memory copy of the vault has a one-time code with the given text, valid or not. It does no I/O.
 func Knows(v *vault.Vault, text string) bool {
 	key, err := Key(text)
 	return err == nil && v.Get(key).Revision != 0
 }
 
-// Find returns the code with the given text without spending it, even if it is spent or expired. It fails with [ErrNoCode] if the text is
-// malformed, and with [vault.ErrNone] if no such code exists. It fails with [vault.ErrEnded] if the code was removed, if [Void] reports it
-// as invalid, or if its invitation was removed or has another code now. It may also fail with [vault.ErrRetry].
+// Find returns the code with the given text, even if the code is spent or expired. It does not spend the code.
+//
+// Find fails with [ErrNoCode] if the text is malformed, and with [vault.ErrNone] if no such code exists. It fails with [vault.ErrEnded] if
+// the code was removed or is invalid according to [Void]. It also fails with that error if the code's invitation was removed or has another
+// code now. It may fail with [vault.ErrRetry].
 func Find(ctx context.Context, v *vault.Vault, text string) (Code, error) {
 	key, err := Key(text)
 	if err != nil {
@@ -305,8 +315,8 @@ func Find(ctx context.Context, v *vault.Vault, text string) (Code, error) {
 	return c, err
 }
 
-// Void reports whether the code is invalid because it was revoked, its wearer was erased, the pin that issued it was retired, or the
-// operator token that issued it was revoked (see [Denied]). It does not check the expiry time.
+// Void reports whether the code has been invalidated. That is the case if the code was revoked, the code's wearer was erased, the issuing
+// pin was retired, or the issuing operator token was revoked (see [Denied]). Void does not check whether the code has expired.
 func Void(v *vault.Vault, c Code) bool {
 	if c.Kind.ByWearer() {
 		if _, retired := v.Roster.Retired(c.Issuer); retired {

@@ -17,7 +17,7 @@ import (
 // revoke such codes, so that the codes stay void for earlier releases and after a restore that loses the list. Imported invitations are the
 // exception: they are void only if the denial says so, and are never revoked, so that the operator can change that choice.
 
-// DeskToken identifies the operator token that issued a code. It is zero if an earlier release stored the code.
+// DeskToken identifies the operator token that issued a code. It is zero for codes from earlier releases that did not record the token.
 type DeskToken struct {
 	// ID is the id of the operator token.
 	ID access.TokenID
@@ -30,8 +30,8 @@ func TokenOf(o *access.Operator) DeskToken {
 	return DeskToken{ID: o.ID, Issued: fact.UnixMilli(o.Issued.UnixMilli())}
 }
 
-// IssuedBy returns the operator and token that issued the code, in the form that [access.Denials.Check] compares with the revoked tokens.
-// It returns zero if a wearer issued the code.
+// IssuedBy returns the operator and the token that issued the code. Pass the result to [access.Denials.Check] to find out whether that
+// token was revoked. IssuedBy returns zero if a wearer issued the code.
 func (c Code) IssuedBy() access.Issuer {
 	switch {
 	case c.Kind.ByWearer():
@@ -63,8 +63,8 @@ func Denials(v *vault.Vault) access.Denials {
 	return v.DenyList.Denials()
 }
 
-// Denied reports whether the code is invalid because the operator token that issued it was revoked. The code of an imported invitation is
-// invalid only if the token's revocation explicitly includes imports.
+// Denied reports whether the code is invalid because the operator token that issued it was revoked. By default, revoking a token does not
+// affect the codes that came from importing an attendee list. Those codes are invalid only if the revocation explicitly includes imports.
 func Denied(v *vault.Vault, c Code) bool {
 	denied, imports := Denials(v).Check(c.IssuedBy())
 	if !denied || imports {
@@ -83,9 +83,9 @@ func revocable(view vault.View, c Code, list access.Denials) bool {
 	return c.Use == Use{} || c.Kind == CodePair && !c.IsMove()
 }
 
-// RevokeDenied permanently revokes the codes that revoked operator tokens have issued, and returns their number. It covers unused codes
-// that have not expired, and spent desk codes. It never revokes the codes of imported invitations. It is idempotent, and may fail with
-// [vault.ErrRetry].
+// RevokeDenied permanently revokes the one-time codes that were issued with operator tokens that are now revoked. It returns the number of
+// codes that it revoked. It covers unused codes that have not expired, and spent desk codes. It never revokes codes that came from
+// importing an attendee list. It is idempotent, and may fail with [vault.ErrRetry].
 func RevokeDenied(ctx context.Context, v *vault.Vault, at fact.UnixMilli) (revoked int, err error) {
 	list := Denials(v)
 	if len(list) == 0 {

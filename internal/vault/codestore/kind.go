@@ -8,13 +8,13 @@ import (
 	vaultv1 "pinfold/proto/pinfold/vault/v1"
 )
 
-// Prefix starts the key of a one-time code.
+// Prefix is the prefix of the record keys of one-time codes.
 const Prefix = vault.CodePrefix
 
 // backupMarker is in every backup that includes the codes.
 const backupMarker = "codes"
 
-// Kind registers one-time codes with the vault.
+// Kind describes the records of one-time codes to the vault. They are not encrypted, and [vault.Vault.Clear] does not remove them.
 var Kind = &vault.Kind{
 	Name:   "codes",
 	Prefix: Prefix,
@@ -83,15 +83,15 @@ func (x *index) Remove(key string, value []byte) {
 
 func (x *index) Summary() any { return x.spent }
 
-// Cancelled returns a map from the key of each cancelled join code to its invitation. That invitation may have another code by now. The
-// caller must not modify the map, or use it after the view has become invalid.
+// Cancelled returns a map from the record key of each cancelled join code to the id of the code's invitation. That invitation may have a
+// newer code by now. The caller must not modify the map, and may use it only while the view is valid.
 func Cancelled(view vault.View) map[string]vault.InvitationID {
 	return vault.IndexOf[*index](view, Prefix).cancelled
 }
 
-// Recognised returns the index with which an import finds an attendee's existing invitation. It maps each hash that [AddRecognition] has
-// stored in a join code to that code's invitation. An invitation appears once for each of its codes that has the hash. The caller must not
-// modify the map, or use it after the view has become invalid.
+// Recognised returns a map from hashes of attendees' identifying data to their invitations. An import of the attendee list uses the map to
+// find existing invitations. The hashes are those that [AddRecognition] has stored in join codes. An invitation is listed once for each of
+// its codes that has the hash. The caller must not modify the map, and may use it only while the view is valid.
 func Recognised(view vault.View) map[uint64][]vault.InvitationID {
 	return vault.IndexOf[*index](view, Prefix).recognised
 }

@@ -65,8 +65,8 @@ func Decode(value []byte) (Code, *vaultv1.Code, error) {
 	return c, r, nil
 }
 
-// Hash returns the 16-byte hash of a code's text, which it extracts from the key of the code's record. It returns 16 zero bytes if the key
-// is malformed.
+// Hash takes the record key of a one-time code and returns the 16-byte hash of the code's text, which is part of that record key. It
+// returns 16 zero bytes if the record key is malformed.
 func Hash(key string) []byte {
 	hash := make([]byte, 16)
 	_ = vault.ParseKey(hash, key, Prefix)
@@ -76,8 +76,9 @@ func Hash(key string) []byte {
 // maxRecognition limits the hashes in one code, so that the record fits in a line of the withdrawals list.
 const maxRecognition = 16
 
-// AddRecognition adds keyed hashes of an attendee's identity or details to a join code's message, so that a later import can recognise the
-// attendee's invitation. The message keeps only the 16 newest hashes. AddRecognition reports whether any of the hashes was new.
+// AddRecognition stores hashes of an attendee's identifying data, such as their name and ticket reference, in the message of a join code. A
+// later import of the attendee list uses the hashes to find that attendee's invitation. The message keeps only the 16 newest hashes.
+// AddRecognition reports whether any of the hashes was new.
 func AddRecognition(code *vaultv1.Code, hashes []uint64) bool {
 	stored := code.GetRecognition()
 	if !slices.ContainsFunc(hashes, func(hash uint64) bool { return !slices.Contains(stored, hash) }) {

@@ -16,19 +16,20 @@ type Restored struct {
 	Code
 	// Record is the record that the restore will write.
 	Record *vaultv1.Code
-	// Void makes the restore store the code as revoked.
+	// Void is true if the restore must store the code as revoked.
 	Void bool
 	// Withdrawn is true if a withdrawals list revokes the code.
 	Withdrawn bool
-	// Replacement is the key of the code with which an import replaced this one, or "".
+	// Replacement is the record key of the join code that replaced this one during an import of the attendee list. It is "" if there is
+	// none.
 	Replacement string
 
 	usable bool // it was unused and not expired in the backup
 	lost   bool // its redemption is missing from the backup's log
 }
 
-// Plan returns the codes that the restore will write, by record key. Every call during one restore returns the same map. A kind that is
-// restored before the codes, such as invitations, may modify the map to change what is written.
+// Plan returns the one-time codes that the restore will write, as a map from record key to state. Every call during one restore returns the
+// same map. The restore function of an earlier kind of record, such as invitations, may modify the map to change what is written.
 func Plan(r *vault.Restoring) (map[string]*Restored, error) {
 	return vault.Shared(r, Prefix, func(r *vault.Restoring) (map[string]*Restored, error) {
 		all, err := backedUpCodes(r)

@@ -12,14 +12,19 @@ import (
 	vaultv1 "pinfold/proto/pinfold/vault/v1"
 )
 
-// Spend marks the code with the given text as spent by the request by.Use, and returns the code. The caller may then register or pair the
-// pin. Spending an invitation's join code also claims the invitation. If two requests race, the first write wins. When Spend succeeds, the
-// use is in the withdrawals list.
+// Spend marks the code with the given text as spent, and returns the code. The argument by identifies the request and the pin that spend
+// it. The caller may then register or pair that pin. Spending an invitation's join code also claims the invitation. If two requests race,
+// the first write wins. Before it returns successfully, Spend records the spent code in the withdrawals list.
 //
-// Spend fails with [ErrNoCode] if the text is malformed, with [ErrExpired], or with [ErrCancelled]. It fails with [vault.ErrOther] if
-// another request spent the code, if the code has another kind, or if an invitation's code is spent without by.Wearer. It fails with
-// [vault.ErrEnded] if [Void] reports the code as invalid or its invitation no longer names it, and with [vault.ErrNotThere] if the code is
-// unknown so far. After [vault.ErrRetry] the code may have been spent, and a retry with the same by.Use continues.
+// Spend fails with:
+//
+//   - [ErrNoCode] if the text is malformed.
+//   - [ErrExpired] if the code has expired, or [ErrCancelled] if its invitation is cancelled.
+//   - [vault.ErrOther] if another request spent the code, if the code is not of the given kind, or if the code belongs to an invitation and
+//     by.Wearer is zero.
+//   - [vault.ErrEnded] if the code is invalid according to [Void], or if its invitation was removed or has another code now.
+//   - [vault.ErrNotThere] if the code was not found but may still appear.
+//   - [vault.ErrRetry] after a transient failure. The code may then be spent, and a retry with the same by.Use completes the call.
 func Spend(ctx context.Context, v *vault.Vault, text string, kind CodeKind, by Spender, at fact.UnixMilli) (Code, error) {
 	use := by.Use
 	if use == (Use{}) || by.Pin == (fact.PinID{}) {
@@ -94,6 +99,7 @@ func listSpend(v *vault.Vault, key string, record []byte, by Spender, at fact.Un
 	})
 }
 
-// SpentInvitationCodes returns how many join codes of invitations have been spent. Each of them created one phone pin, and the count
-// includes pins that were later removed. It takes no lock, so it is safe to call while reading the roster's view.
+// SpentInvitationCodes returns how many join codes of invitations have been spent. Each such code created one phone pin, so the result is
+// also the number of those pins, including any that were later removed. SpentInvitationCodes takes no lock, so it is safe to call while
+// reading the roster.
 func SpentInvitationCodes(v *vault.Vault) int { return v.Summary(Prefix).(int) }

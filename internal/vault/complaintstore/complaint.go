@@ -15,10 +15,11 @@ import (
 	vaultv1 "pinfold/proto/pinfold/vault/v1"
 )
 
-// Prefix starts the key of a complaint.
+// Prefix is the prefix of the record keys of complaints.
 const Prefix = "complaint."
 
-// Kind registers complaints with the vault. Erasing either wearer removes a complaint.
+// Kind describes complaint records to the vault. Complaints are encrypted. Erasing the reporter or the reported wearer removes the
+// complaint.
 var Kind = &vault.Kind{
 	Name:   "complaints",
 	Prefix: Prefix,
@@ -44,7 +45,7 @@ var ErrTooManyComplaints = fmt.Errorf(
 	"you have %d open reports: wait until the help desk has handled one, or go to the desk", MaxComplaints,
 )
 
-// Key returns the key of the complaint's record.
+// Key returns the record key under which the vault stores the complaint.
 func Key(id vault.ComplaintID) string { return Prefix + vault.Hex(id) }
 
 // Complaint is one wearer's open complaint about another.
@@ -110,8 +111,9 @@ func complaints(v *vault.Vault, keys []string, wanted func(Complaint) bool) (fou
 	return found, nil
 }
 
-// File stores the reporter's complaint about subject, and replaces their open complaint about the same wearer if there is one. It calls
-// content to get the body to store, and passes it the previous body, or nil for a new complaint. Call [vault.Vault.CatchUp] first.
+// File stores a complaint by one wearer, the reporter, about another wearer, the subject. If the reporter already has an open complaint
+// about the subject, File replaces it. The content callback returns the body to store. The callback receives the previous body, or nil for
+// a new complaint. Call [vault.Vault.CatchUp] first.
 //
 // File fails with [ErrTooManyComplaints], with [vault.ErrEnded] if either wearer was erased, or with [vault.ErrRetry].
 func File(ctx context.Context, v *vault.Vault, reporter, subject fact.WearerID, content func(old []byte) []byte) error {
@@ -138,8 +140,9 @@ func File(ctx context.Context, v *vault.Vault, reporter, subject fact.WearerID, 
 	return write(Complaint{ID: id})
 }
 
-// Close permanently removes the given version of a complaint. It is idempotent. Call [vault.Vault.CatchUp] first. It fails with
-// [vault.ErrNone] if the id is unknown, with a [*vault.StaleError] if the complaint has another version, or with [vault.ErrRetry].
+// Close permanently removes a complaint, provided that the complaint still has the given version. It is idempotent. Call
+// [vault.Vault.CatchUp] first. Close fails with [vault.ErrNone] if the id is unknown, and with a [*vault.StaleError] if the complaint has
+// another version. It may also fail with [vault.ErrRetry].
 func Close(ctx context.Context, v *vault.Vault, id vault.ComplaintID, version uint64, at fact.UnixMilli) error {
 	e := v.Get(Key(id))
 	switch r, _ := vault.DecodeEncrypted(e.Value); {

@@ -11,7 +11,7 @@ import (
 	"pinfold/internal/vault"
 )
 
-// Prefix starts the key of a design.
+// Prefix is the prefix of the record keys of designs.
 const Prefix = "design."
 
 // Changed means that a wearer's design was set or removed.
@@ -20,7 +20,7 @@ const Changed vault.ChangeKind = "design"
 // maxDesign limits the content of a design, in bytes.
 const maxDesign = 1 << 10
 
-// Kind registers designs with the vault.
+// Kind describes the records of enamel pin designs to the vault. Each design is encrypted and belongs to one wearer.
 var Kind = &vault.Kind{
 	Name:   "designs",
 	Prefix: Prefix,
@@ -37,7 +37,7 @@ var Kind = &vault.Kind{
 	},
 }
 
-// Key returns the key of the wearer's design.
+// Key returns the record key under which the vault stores the wearer's design.
 func Key(w fact.WearerID) string { return Prefix + vault.Hex(w) }
 
 // Get returns the wearer's design, or nil if they have none or were erased. It does no I/O. Call [vault.Vault.Ready] first. It may fail
@@ -50,8 +50,8 @@ func Get(v *vault.Vault, w fact.WearerID) ([]byte, error) {
 	return design.Content, err
 }
 
-// Set replaces the wearer's design, and returns once this gateway's reads include it. The content may be at most 1 KiB. The last write
-// wins. Set fails with [vault.ErrEnded] if the wearer was erased, or with [vault.ErrRetry].
+// Set replaces the wearer's design with content, which may be at most 1 KiB. It returns once the write is visible on this gateway. The last
+// write wins. Set fails with [vault.ErrEnded] if the wearer was erased, and may fail with [vault.ErrRetry].
 func Set(ctx context.Context, v *vault.Vault, w fact.WearerID, content []byte) error {
 	if len(content) > maxDesign {
 		return fmt.Errorf("vault: design: %d bytes: want at most %d", len(content), maxDesign)

@@ -25,17 +25,18 @@ const invitationCodeLife = 3650 * 24 * time.Hour
 
 // NewInvitation describes an invitation for [Invite] to store.
 type NewInvitation struct {
-	// Identity is a text that identifies the attendee, and must be the same for them in every import. The invitation's id is a keyed hash
-	// of it.
+	// Identity is a text that identifies the attendee in an attendee list. Every import must use the same text for the same attendee,
+	// because the invitation's id is an HMAC of the text.
 	Identity string
 	// Details holds the attendee's encoded details, such as their name. They are stored encrypted.
 	Details []byte
-	// Traces are hashes of combinations of the attendee's details. They let a later import recognise the attendee after the invitation is
-	// removed. See [Recogniser.RemovedByTrace].
+	// Traces holds hashes of parts of the attendee's details, such as the ticket reference together with the name. They let a later import
+	// recognise the attendee even after the invitation is removed. See [Recogniser.RemovedByTrace].
 	Traces []string
 	// Code is the text of the invitation's join code, which the caller chooses. It may be empty in a dry run.
 	Code string
-	// Movable lets the attendee also use the join code to move their new account to another browser. Set it only if the slip says so.
+	// Movable lets the attendee also use the join code to move their new account to another browser. Set it only if the printed invitation
+	// tells the attendee about that use.
 	Movable bool
 }
 
@@ -55,7 +56,7 @@ const (
 	InviteRemoved
 )
 
-// InviteResult is the result of [Invite] for one invitation.
+// InviteResult holds the id of one invitation that was passed to [Invite], and says whether Invite stored it.
 type InviteResult struct {
 	// ID identifies the invitation. It is zero if Outcome is InviteRemoved.
 	ID vault.InvitationID
@@ -63,7 +64,7 @@ type InviteResult struct {
 	Outcome InviteOutcome
 }
 
-// InviteOptions holds the settings for a whole batch of [Invite] or [Update].
+// InviteOptions holds the settings that apply to all invitations in one call of [Invite] or [Update].
 type InviteOptions struct {
 	// Operator is the name of the desk that issues the new join codes.
 	Operator string
@@ -82,12 +83,14 @@ func invitationCode(id vault.InvitationID, operator string, token codestore.Desk
 	}
 }
 
-// Invite stores the invitations of the batch that do not exist yet, with their join codes. It returns one result for each invitation, in
-// order. The identities and the codes must be distinct. Invite is idempotent. It fails with [vault.ErrOther] if a code already exists and
-// does not belong to an invitation, with [vault.ErrEnded] after [vault.Vault.Clear], or with [vault.ErrRetry].
+// Invite stores each invitation of the batch that does not exist yet, together with its join code. It returns one result for each
+// invitation, in order. No two invitations in the batch may have the same Identity or the same Code. Invite is idempotent.
 //
-// Invite works in rounds. Each round compares the batch with the vault and writes the missing records, until a round finds nothing to
-// write. The same loop therefore resolves lost responses, concurrent imports and a key rotation during the write.
+// Invite fails with [vault.ErrOther] if one of the codes already exists and does not belong to an invitation. It fails with
+// [vault.ErrEnded] once [vault.Vault.Clear] has run, and may fail with [vault.ErrRetry].
+//
+// Invite repeatedly compares the batch with the vault and writes the missing records, until none is missing. That loop also recovers from
+// lost responses, concurrent imports and a key rotation during the write.
 func Invite(ctx context.Context, v *vault.Vault, batch []NewInvitation, o InviteOptions) ([]InviteResult, error) {
 	if err := v.CatchUp(ctx); err != nil {
 		return nil, err

@@ -17,8 +17,8 @@ type Invitation struct {
 	codestore.Claim
 	// Details holds the attendee's details. It is empty if the invitation is anonymous.
 	Details []byte
-	// Cancelled is true if an import of the attendee list has cancelled the invitation. The flag is stored in the current join code's
-	// record, so issuing a new code reinstates the invitation.
+	// Cancelled is true if an import of the attendee list has cancelled the invitation. The flag is stored with the current join code, so
+	// issuing a new code undoes the cancellation.
 	Cancelled bool
 
 	revision uint64 // of the record
@@ -55,9 +55,9 @@ func Of(v *vault.Vault, wearer fact.WearerID) (Invitation, error) {
 	return decrypt(v, key)
 }
 
-// Page returns up to limit invitations whose ids are greater than after, in ascending order. The result more is true if further invitations
-// may follow, and total is the number of all invitations. The page and the total leave out cancelled invitations. Call
-// [vault.Vault.CatchUp] first. Page may fail with [vault.ErrRetry].
+// Page returns up to limit invitations in ascending order of id. The page starts after the given id, so the zero id selects the first page.
+// The second result is true if further pages may follow. The third result is the number of invitations on all pages. Cancelled invitations
+// are neither returned nor counted. Call [vault.Vault.CatchUp] first. Page may fail with [vault.ErrRetry].
 func Page(v *vault.Vault, after vault.InvitationID, limit int) (page []Invitation, more bool, total int, err error) {
 	keys := v.SortedKeys(Prefix)
 	v.Read(func(view vault.View) { total = invited(view) })
@@ -93,8 +93,9 @@ func Each(v *vault.Vault, visit func(Invitation)) error {
 	return nil
 }
 
-// Reissue gives an invitation a new join code, and returns the code's text. It invalidates the old code, and clears any claim or
-// cancellation. It fails with [vault.ErrRetry] if the invitation has been claimed or reissued since the caller read it.
+// Reissue gives an invitation a new join code, and returns the code's text. It invalidates the old code, and makes the invitation unclaimed
+// and no longer cancelled. The argument was holds the invitation as the caller last read it. Reissue fails with [vault.ErrRetry] if the
+// invitation has been claimed or reissued since that read.
 func Reissue(
 	ctx context.Context, v *vault.Vault, was Invitation, operator string, token codestore.DeskToken, at fact.UnixMilli,
 ) (text string, err error) {
@@ -116,8 +117,8 @@ func Reissue(
 	})
 }
 
-// DropClaim marks an invitation as unclaimed again, after its wearer abandoned the attempt to join. Pass the invitation as it was last
-// read. DropClaim fails with [vault.ErrRetry] if the wearer has tried to join again since then.
+// DropClaim marks an invitation as unclaimed again, after its wearer abandoned the attempt to join. The argument was holds the invitation
+// as the caller last read it. DropClaim fails with [vault.ErrRetry] if the wearer has tried to join again since that read.
 func DropClaim(ctx context.Context, v *vault.Vault, was Invitation) error {
 	return codestore.UpdateClaim(ctx, v, was.ID, func(i *codestore.Claim) error {
 		if i.Claimed != was.Claimed {
@@ -140,7 +141,8 @@ func codeRevocation(v *vault.Vault, i codestore.Claim, at fact.UnixMilli) []vaul
 // Revoke permanently removes an invitation, which invalidates its join code. It reports whether the invitation was already removed. Call
 // [vault.Vault.CatchUp] first. It fails with [vault.ErrNone] if the id is unknown, or with [vault.ErrRetry].
 //
-// Revoke first calls handOver, which must be badgestore.HandOver, so that an attendee who has joined keeps their badges.
+// Before the removal, Revoke calls the handOver callback, so that an attendee who has joined keeps their badges. Always pass
+// badgestore.HandOver. This package cannot call it directly, because badgestore imports this package.
 func Revoke(
 	ctx context.Context, v *vault.Vault, id vault.InvitationID, at fact.UnixMilli,
 	handOver func(context.Context, *vault.Vault, codestore.Claim, fact.UnixMilli) error,

@@ -1,7 +1,7 @@
 // Package invitationstore stores invitations in the vault, and imports and updates them in batches.
 //
-// An invitation is the record invitation.<id>. The attendee's details are encrypted. The current join code and the wearer who claimed the
-// invitation are not: see [codestore.Claim].
+// Each invitation is stored as the record invitation.<id>. The attendee's details are encrypted. The reference to the current join code and
+// the id of the wearer who claimed the invitation are unencrypted: see [codestore.Claim].
 package invitationstore
 
 import (
@@ -10,7 +10,7 @@ import (
 	"pinfold/internal/vault/codestore"
 )
 
-// Prefix starts the key of an invitation.
+// Prefix is the prefix of the record keys of invitations.
 const Prefix = codestore.InvitationPrefix
 
 const (
@@ -18,11 +18,12 @@ const (
 	countsKey = "invitation-counts"
 )
 
-// Changed means that a wearer's invitation changed. It is reported right after [vault.AccountChanged].
+// Changed means that a wearer's invitation changed. Each such change is reported twice: first as [vault.AccountChanged], and then as
+// Changed.
 const Changed vault.ChangeKind = "invitation"
 
-// Kind registers invitations with the vault. In the list of kinds it must come before [codestore.Kind], because restoring an invitation
-// changes its codes.
+// Kind describes invitation records to the vault. It must come before [codestore.Kind] in the list that is passed to [vault.Open], because
+// restoring an invitation changes the invitation's join codes.
 var Kind = &vault.Kind{
 	Name:     "invitations",
 	Prefix:   Prefix,
@@ -43,10 +44,12 @@ var Kind = &vault.Kind{
 	Clear: vault.ClearRules{Before: saveCounts},
 }
 
-// SecretKind registers the single record that holds the key with which identities are hashed into invitation ids.
+// SecretKind describes a single encrypted vault record, which holds a secret HMAC key. An invitation's id is the HMAC of
+// [NewInvitation.Identity] under that key.
 var SecretKind = &vault.Kind{Name: "invitation secrets", Prefix: secretKey, Bind: vault.BindKey}
 
-// CountsKind registers the single record that preserves the result of [Counts] after the invitations are removed.
+// CountsKind describes a single vault record, which holds the numbers of invited and joined attendees. The record is written when the Games
+// end, so that [Counts] still works after the invitations are removed.
 var CountsKind = &vault.Kind{Name: "invitation counts", Prefix: countsKey, Clear: vault.ClearRules{Keep: true}}
 
 // wearerIn returns the wearer who claimed an invitation, or zero if there is none or the record is corrupt.
@@ -69,5 +72,5 @@ func (x index) Add(key string, value []byte) {
 
 func (x index) Remove(key string, value []byte) { delete(x, wearerIn(key, value)) }
 
-// KeyOf returns the key of the invitation that the wearer claimed, or "" if there is none.
+// KeyOf returns the record key of the invitation that the wearer claimed, or "" if there is none.
 func KeyOf(view vault.View, w fact.WearerID) string { return vault.IndexOf[index](view, Prefix)[w] }

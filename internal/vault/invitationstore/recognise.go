@@ -17,7 +17,7 @@ import (
 // Those records outlive the invitation, and are copied to the withdrawals list when they are spent or revoked. An import therefore still
 // recognises an erased attendee under a corrected spelling, even after a restore.
 
-// Recogniser finds the invitations, including removed ones, that the rows of an attendee list describe.
+// Recogniser finds the existing invitation for a row of an attendee list, even if that invitation was removed.
 type Recogniser struct {
 	v      *vault.Vault
 	secret []byte // empty before the first import
@@ -33,8 +33,9 @@ func NewRecogniser(ctx context.Context, v *vault.Vault) (Recogniser, error) {
 	return Recogniser{v, secret}, err
 }
 
-// ByIdentity returns the id of the invitation, possibly a removed one, whose attendee has or once had the given identity (see
-// [NewInvitation.Identity]). If there is none, found is false and id is the id that a new invitation with that identity would get.
+// ByIdentity looks up an invitation by the text that identifies its attendee in attendee lists (see [NewInvitation.Identity]). It also
+// matches texts that [Update] has added, and it also finds removed invitations. If there is no match, ByIdentity returns false and the id
+// that a new invitation with that text would get.
 func (r Recogniser) ByIdentity(identity string) (id vault.InvitationID, found bool) {
 	if id = r.hash(identity); r.v.Get(codestore.InvitationKey(id)).Revision != 0 {
 		return id, true
@@ -45,8 +46,8 @@ func (r Recogniser) ByIdentity(identity string) (id vault.InvitationID, found bo
 	return id, false
 }
 
-// RemovedByTrace returns the ids of the removed invitations that had the trace. A trace is a hash of a combination of an attendee's
-// details, such as the ticket reference and the name. Several invitations may share one.
+// RemovedByTrace returns the ids of the removed invitations that were stored with the given trace. A trace is a hash of part of an
+// attendee's details, such as the ticket reference together with the name. Several invitations may have the same trace.
 func (r Recogniser) RemovedByTrace(trace string) []vault.InvitationID {
 	return slices.DeleteFunc(r.find(r.traceHash(trace)), func(id vault.InvitationID) bool {
 		_, err := WearerOf(r.v, id)
@@ -54,8 +55,9 @@ func (r Recogniser) RemovedByTrace(trace string) []vault.InvitationID {
 	})
 }
 
-// Traced returns the set of invitations whose join codes store hashes of the attendee's details or of a corrected identity. An import can
-// recognise those attendees even if their identity changes. Invitations that release 5f59c00 stored have no such hashes.
+// Traced returns the set of invitations that an import can recognise even if the attendee's [NewInvitation.Identity] changes. The join
+// codes of those invitations store extra hashes, either of the attendee's details or of a corrected Identity. Invitations from older
+// releases may have no such hashes.
 func (r Recogniser) Traced() map[vault.InvitationID]bool {
 	traced := map[vault.InvitationID]bool{}
 	r.v.Read(func(view vault.View) {
@@ -116,8 +118,8 @@ func Revisions(v *vault.Vault) map[vault.InvitationID]uint64 {
 	return revisions
 }
 
-// OfCode returns the invitation to which the join code with the given text belongs. The result current is true if the code is still the
-// invitation's valid code. Call [vault.Vault.CatchUp] first.
+// OfCode takes the text of a join code and returns the code's invitation. The second result is true if the code is still the invitation's
+// valid code. Call [vault.Vault.CatchUp] first.
 //
 // OfCode fails with [codestore.ErrNoCode] if the text is malformed, with [vault.ErrNone] if the code belongs to no invitation, or with
 // [vault.ErrRetry]. If the invitation was removed, it fails with [vault.ErrEnded] and returns an invitation that has only its ID.

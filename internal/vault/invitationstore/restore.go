@@ -76,9 +76,9 @@ func updateInvitationCodes(r *vault.Restoring, all map[vault.InvitationID]*resto
 	}
 }
 
-// WithoutAbandonedJoins returns a copy of the list without the [vault.CodeSpent] entries of attempts to join that never finished, so that a
-// restore does not repeat them. An attempt counts as abandoned if its join code was revoked and another, unrevoked code of the same
-// invitation was spent.
+// WithoutAbandonedJoins returns a copy of a withdrawals list from which abandoned attempts to join are removed, so that a restore does not
+// repeat them. Each attempt is a [vault.CodeSpent] entry. An attempt is abandoned if its join code was revoked, and another code of the
+// same invitation was spent and not revoked.
 func WithoutAbandonedJoins(list []vault.Withdrawal) []vault.Withdrawal {
 	revoked, invitations, joined := map[string]bool{}, map[string]vault.InvitationID{}, map[vault.InvitationID]bool{}
 	for _, w := range list {

@@ -29,13 +29,14 @@ type InvitationUpdate struct {
 	SetDetails bool
 	// Details holds the attendee's new encoded details. It is ignored unless SetDetails is true.
 	Details []byte
-	// Traces are hashes of combinations of the new details, by which a later import can recognise the attendee. See
-	// [Recogniser.RemovedByTrace].
+	// Traces holds hashes of parts of the new details, such as the ticket reference together with the name. A later import uses them to
+	// recognise the attendee. See [Recogniser.RemovedByTrace].
 	Traces []string
-	// StopMoving stops the current join code from being used to move the account to another browser. Set it if the code may have reached
-	// someone else.
+	// StopMoving clears [codestore.Code.Movable] on the current join code, so that the code cannot move the account to another browser. Set
+	// it if someone other than the attendee may have received the code.
 	StopMoving bool
-	// Identity is an additional text by which later imports identify the attendee. See [Recogniser.ByIdentity].
+	// Identity, if not empty, is a further text that identifies the attendee in attendee lists (see [NewInvitation.Identity]). Later
+	// imports find the invitation by this text as well as by the original one.
 	Identity string
 
 	// Cancel cancels the invitation, so that its join code cannot be spent. Reinstate undoes a cancellation.
@@ -61,13 +62,13 @@ const (
 	UpdateOtherCode
 	// UpdateRemoved means that the update was refused because the invitation was revoked or its wearer was erased.
 	UpdateRemoved
-	// UpdateUnknown means that the invitation does not exist, or that it cannot be cancelled because an interrupted import has not stored
-	// its join code.
+	// UpdateUnknown means that the invitation does not exist. For a cancellation, it can also mean that an interrupted import stored the
+	// invitation but not its join code.
 	UpdateUnknown
 )
 
-// Update changes invitations that nobody has claimed, and returns one outcome for each update, in order. The ids and the new codes must be
-// distinct. Even for a claimed or removed invitation, Update records an additional identity.
+// Update changes invitations that nobody has claimed, and returns one outcome for each update, in order. No two updates in the batch may
+// have the same ID or the same NewCode. Update stores [InvitationUpdate.Identity] even if the invitation is claimed or removed.
 //
 // Update is idempotent. Like [Invite], it repeatedly compares the batch with the vault until nothing is left to write. It fails with
 // [vault.ErrOther] if a new code is already in use, with [vault.ErrEnded] after [vault.Vault.Clear], or with [vault.ErrRetry].

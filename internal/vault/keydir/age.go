@@ -8,15 +8,14 @@ import (
 )
 
 const (
-	// KeyLife is the longest allowed time between two key rotations. It is therefore also the deadline by which erased data can no longer
-	// be decrypted.
+	// KeyLife is the longest allowed time between two key rotations. Erased data therefore becomes impossible to decrypt within this time.
 	KeyLife = 24 * time.Hour
 	// backupLead is how long before that deadline a backup takes over the rotation.
 	backupLead = 30 * time.Minute
 )
 
-// RotationDue reports whether the oldest key in the directory reaches [KeyLife] within 30 minutes or has already reached it. A backup
-// should then rotate the keys. It returns false if the key's age cannot be read.
+// RotationDue reports whether a backup should rotate the daily key now. That is the case once the age of the oldest key in the directory is
+// at least [KeyLife] minus 30 minutes. RotationDue returns false if the age cannot be read.
 func RotationDue(folder string) bool {
 	age, err := Age(folder)
 	return err == nil && age >= KeyLife-backupLead

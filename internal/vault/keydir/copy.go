@@ -47,8 +47,9 @@ func withCopyTimeout(ctx context.Context, path string, work func() error) error 
 	}
 }
 
-// SyncCopy brings the key copy up to date with the key directory, whose path is keys. It durably copies the current keys, destroys older
-// keys in the copy, and records success or failure in the key directory. It does nothing if no key copy is configured.
+// SyncCopy brings the key copy up to date. The argument keys is the path of the key directory. SyncCopy durably copies the current daily
+// keys and destroys older ones in the copy. It records in the key directory whether it succeeded. It does nothing if no key copy is
+// configured.
 func SyncCopy(ctx context.Context, keys string) error {
 	dir, err := destination.KeyCopy(keys)
 	if err == nil && dir.Path == "" {
@@ -79,8 +80,9 @@ func reportKeyCopy(ctx context.Context, keys string, failure error) error {
 	return errors.Join(failure, destination.KeyCopyJob.Report(keys, failure))
 }
 
-// UseCopy makes the directory at path the key copy, like [AdoptCopy], but also records a failure in the key directory. The argument keys is
-// the path of the key directory. If path is empty or is already the key copy, UseCopy only calls [SyncCopy].
+// UseCopy makes sure that the directory at path is the key copy and is up to date. The argument keys is the path of the key directory. If
+// path is empty or is already configured, UseCopy only calls [SyncCopy]. Otherwise it works like [AdoptCopy], but also records any failure
+// in the key directory.
 func UseCopy(ctx context.Context, keys, path string, logger *slog.Logger) error {
 	if dir, err := destination.KeyCopy(keys); path == "" || err != nil || dir.Path == path {
 		return SyncCopy(ctx, keys)
@@ -88,9 +90,12 @@ func UseCopy(ctx context.Context, keys, path string, logger *slog.Logger) error 
 	return reportKeyCopy(ctx, keys, adoptKeyCopy(ctx, keys, path, logger))
 }
 
-// AdoptCopy makes the directory at path the key copy, even if path was configured before and now leads to another disk. The argument keys
-// is the path of the key directory. AdoptCopy copies the keys to the new directory and destroys those in the previous copy. It refuses a
-// new directory that holds only keys of another vault. If the new directory cannot be set up, the previous copy stays in use.
+// AdoptCopy makes the directory at path the key copy. The argument keys is the path of the key directory. AdoptCopy copies the daily keys
+// to the new directory, and destroys the keys in the previous key copy. It also accepts the path that is already configured, for example
+// after the disk behind that path was replaced.
+//
+// AdoptCopy fails if the new directory already holds daily keys and none of them belongs to this vault. If the new directory cannot be set
+// up, the previous key copy stays in use.
 func AdoptCopy(ctx context.Context, keys, path string, logger *slog.Logger) error {
 	if err := adoptKeyCopy(ctx, keys, path, logger); err != nil {
 		return fmt.Errorf("copy the vault key: %w", err)
@@ -129,8 +134,8 @@ func adoptKeyCopy(ctx context.Context, keys, path string, logger *slog.Logger) e
 	return SyncCopy(ctx, keys) // a concurrent rotation may have read the previous record
 }
 
-// DropCopy stops maintaining the key copy and destroys the keys in it. If they cannot be destroyed, it only logs a warning. The argument
-// keys is the path of the key directory.
+// DropCopy stops maintaining the key copy and destroys the daily keys in the copy. The argument keys is the path of the key directory. If
+// the copied keys cannot be destroyed, DropCopy only logs a warning.
 func DropCopy(ctx context.Context, keys string, logger *slog.Logger) error {
 	dir, err := destination.KeyCopy(keys)
 	if err == nil {
@@ -234,9 +239,11 @@ func readSecret(dir string, number uint32) ([]byte, error) {
 	return secret, err
 }
 
-// Import copies the daily keys from a key copy into the key directory, for a restore. The arguments are the paths of those two directories.
-// Import neither changes the copy nor configures it as the key copy. It fails if the copy has no keys, or if the two directories hold
-// different keys with the same number. The returned function destroys the added keys again.
+// Import copies the daily keys from a key copy into the key directory, for a restore. The first argument is the path of the key copy, and
+// the second is the path of the key directory. Import does not change the source, and does not configure it as this vault's key copy.
+//
+// Import fails if the source has no keys, or if the two directories hold different keys with the same number. The returned undo function
+// destroys the keys that Import added.
 func Import(from, keys string) (undo func() error, err error) {
 	numbers, err := Numbers(from)
 	if err != nil {

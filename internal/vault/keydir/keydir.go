@@ -1,7 +1,9 @@
-// Package keydir manages the files of the vault's daily key-encryption keys: the key directory, and an optional copy on another disk.
+// Package keydir manages the files that hold the vault's daily keys. The files are in the key directory, and optionally also in a second
+// directory on another disk, called the key copy.
 //
-// A daily key encrypts the keys of all encrypted records. It exists only in these directories and in the memory of active gateways. Once a
-// rotation has destroyed it, nobody can decrypt what it protected, from any copy of the vault.
+// Each encrypted vault record has its own encryption key, and a daily key encrypts all of those keys. A daily key exists only in the two
+// directories and in the memory of active gateways. Once a rotation has destroyed a daily key, nobody can decrypt the records that depend
+// on it, even from a backup.
 package keydir
 
 import (
@@ -28,10 +30,12 @@ const (
 	keyTag = "PFV3"
 )
 
-// ErrSuperseded means that a concurrent rotation has already destroyed the key that was to be created.
+// ErrSuperseded means that [Create] could not create a daily key, because a concurrent rotation has already replaced and destroyed the key
+// with that number.
 var ErrSuperseded = errors.New("vault: another key rotation is further ahead")
 
-// ID identifies a daily key. It includes a hash because two different keys may have had the same number.
+// ID identifies a daily key by its number and a hash. The number alone is not enough, because two different keys may have had the same
+// number.
 type ID struct {
 	// Number is the key's serial number. The first key has number 1, and each rotation adds 1.
 	Number uint32
@@ -39,7 +43,7 @@ type ID struct {
 	Hash [16]byte
 }
 
-// Key is a daily key-encryption key that is loaded in memory.
+// Key is a daily key that is loaded in memory. It encrypts the encryption keys of individual vault records.
 type Key struct {
 	// ID identifies the key.
 	ID
@@ -127,8 +131,8 @@ func keyNumber(name string) (n uint32, ok bool) {
 // Has reports whether the directory has a file for the daily key with the given number.
 func Has(folder string, number uint32) bool { return fileExists(Path(folder, number)) }
 
-// CheckAccess returns an error unless the current user can list the directory and the newest key file, if there is one, is private to that
-// user. The gateways could not read key files that another user wrote there.
+// CheckAccess returns an error unless the current user can list the key directory. If the directory has keys, the newest key file must also
+// be private to that user. The check prevents another user from writing key files that the gateways could not read.
 func CheckAccess(folder string) error {
 	numbers, err := Numbers(folder)
 	if err == nil && len(numbers) > 0 {
@@ -140,8 +144,9 @@ func CheckAccess(folder string) error {
 	return err
 }
 
-// DestroyBelow overwrites and deletes every daily key in the directory whose number is less than below, including temporary files from
-// interrupted writes. After the overwrite, no other hard link to a file leads to its key. The disk itself may still retain the old bytes.
+// DestroyBelow overwrites and deletes every daily key in the directory whose number is less than the given number. That includes temporary
+// key files from interrupted writes. Overwriting a file also destroys the key for any other hard link to the file. The disk itself may
+// still retain the old bytes.
 func DestroyBelow(folder string, below uint32) error {
 	entries, err := os.ReadDir(folder)
 	if err != nil {
@@ -187,7 +192,8 @@ func CreateNext(folder string) (Key, error) {
 	return Create(folder, slices.Max(append(numbers, 0))+1)
 }
 
-// IDs returns the ids of the intact keys in the directory, whatever the files' owner and mode.
+// IDs returns the ids of the daily keys in the directory, and skips corrupt key files. Unlike [Read], it does not require the files to be
+// private to the current user.
 func IDs(dir string) (ids []ID, err error) {
 	numbers, err := Numbers(dir)
 	if err != nil {

@@ -1,5 +1,5 @@
-// Package kinds lists every kind of record in the vault. To add a kind, declare it in a package of its own and add it to [All]. Rotation,
-// backup, restore, erasure and the wind-down then cover it.
+// Package kinds lists every kind of record in the vault. To add a kind, declare its [vault.Kind] in a package of its own and add that to
+// [All]. The vault then includes the new records in key rotation, backup, restore, erasure and the removal of data when the Games end.
 package kinds
 
 import (
@@ -17,8 +17,8 @@ import (
 	"pinfold/internal/vault/sessionstore"
 )
 
-// All is the list to pass to [vault.Open] and the other functions that take kinds. A restore handles the kinds in this order, and
-// [vault.Vault.Clear] in reverse. Do not modify it.
+// All lists every kind of vault record. Pass it as the kinds argument of [vault.Open] and similar functions. A restore handles the kinds in
+// this order, and [vault.Vault.Clear] handles them in reverse order. Do not modify the list.
 var All = []*vault.Kind{
 	restrictionstore.Kind, // Clear must remove a card before the restriction that hides it
 	cardstore.Kind,

@@ -1,5 +1,5 @@
 // Package notestore stores wearers' private notes about their friends in the vault, as the encrypted records note.<author>.<friend>.
-// Tombstones are permanent, so a deleted note is stored as a version with empty text.
+// Deleting a note stores empty text instead of removing the record, because a removed record could never be written again.
 package notestore
 
 import (
@@ -14,7 +14,7 @@ import (
 	"pinfold/internal/vault"
 )
 
-// Prefix starts the key of a note.
+// Prefix is the prefix of the record keys of notes.
 const Prefix = "note."
 
 // Changed means that a note was set or removed. [vault.Change.About] identifies the friend that the note is about.
@@ -30,7 +30,8 @@ var ErrNotesFull = fmt.Errorf("a wearer's notes are limited to %d KiB in total: 
 // bindingTag starts the label of a note's binding.
 const bindingTag = "PFV4"
 
-// Kind registers notes with the vault. A note belongs only to its author, so it outlives the friend's erasure.
+// Kind describes note records to the vault. A note is encrypted and belongs only to its author. Erasing the friend that the note is about
+// does not remove the note.
 var Kind = &vault.Kind{
 	Name:   "notes",
 	Prefix: Prefix,
@@ -52,7 +53,7 @@ var Kind = &vault.Kind{
 	},
 }
 
-// Key returns the key of the author's note about a wearer.
+// Key returns the record key under which the vault stores the author's note about another wearer.
 func Key(author, about fact.WearerID) string {
 	return Prefix + vault.Hex(author) + "." + vault.Hex(about)
 }
@@ -106,8 +107,9 @@ func Has(v *vault.Vault, author, about fact.WearerID) bool {
 	return v.Get(Key(author, about)).Revision != 0
 }
 
-// Set replaces the author's note about a wearer, and returns once this gateway's reads include it. Empty text deletes the note. The last
-// write wins. Set fails with [ErrNotesFull], with [vault.ErrEnded] if the author was erased, or with [vault.ErrRetry].
+// Set replaces the author's note about another wearer, and returns once the write is visible on this gateway. Empty text deletes the note.
+// The last write wins. Set fails with [ErrNotesFull] if the author's notes would become too large, and with [vault.ErrEnded] if the author
+// was erased. It may also fail with [vault.ErrRetry].
 func Set(ctx context.Context, v *vault.Vault, author, about fact.WearerID, text string) error {
 	switch {
 	case about == fact.WearerID{}:

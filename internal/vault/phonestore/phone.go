@@ -1,5 +1,5 @@
-// Package phonestore stores which of a wearer's phone pins accept friend requests from badges. The record phones.<wearer> lists them,
-// most recently used first.
+// Package phonestore stores which of a wearer's phone pins can receive the friend request when someone scans the wearer's badge. The vault
+// record phones.<wearer> lists those pins, most recently used first.
 package phonestore
 
 import (
@@ -15,16 +15,16 @@ import (
 	vaultv1 "pinfold/proto/pinfold/vault/v1"
 )
 
-// Prefix starts the key of the record that lists a wearer's phone pins.
+// Prefix is the prefix of the record keys under which the wearers' lists of phone pins are stored.
 const Prefix = "phones."
 
-// Kind registers the wearers' lists of phone pins with the vault.
+// Kind describes the records of this package to the vault. Each record is unencrypted and lists one wearer's phone pins.
 var Kind = &vault.Kind{Name: "phones", Prefix: Prefix, Owner: vault.WearerInKey(Prefix), Restore: vault.RestoreRules{Revise: revise}}
 
 // maxPhones limits the length of a list.
 const maxPhones = 8
 
-// Key returns the key of the record that lists the wearer's phone pins.
+// Key returns the record key under which the vault stores the wearer's list of phone pins.
 func Key(w fact.WearerID) string { return Prefix + vault.Hex(w) }
 
 // decodePhones skips what it cannot read, because each phone adds itself again when it next connects.
@@ -55,8 +55,9 @@ func retired(v *vault.Vault, pin fact.PinID) bool {
 	return retired
 }
 
-// Get returns the wearer's most recently used phone pin that accepts friend requests from badges and is not retired. The result ok is false
-// if there is no such pin or the wearer was erased. Get does no I/O. Call [vault.Vault.Ready] first.
+// Get returns the phone pin that should receive the friend request when someone scans the wearer's badge. That is the pin most recently
+// passed to [Use], ignoring retired pins. Get returns false if there is no such pin or the wearer was erased. It does no I/O. Call
+// [vault.Vault.Ready] first.
 func Get(v *vault.Vault, w fact.WearerID) (pin fact.PinID, ok bool) {
 	pins, _ := decodePhones(v.Get(Key(w)).Value)
 	n := slices.IndexFunc(pins, func(pin fact.PinID) bool { return !retired(v, pin) })
@@ -66,8 +67,9 @@ func Get(v *vault.Vault, w fact.WearerID) (pin fact.PinID, ok bool) {
 	return pins[n], true
 }
 
-// Use records pin as the wearer's most recently used phone pin that accepts friend requests from badges. It does nothing if the pin is
-// retired or is already the most recent one. It fails with [vault.ErrEnded] if the wearer was erased, or with [vault.ErrRetry].
+// Use moves the pin to the front of the wearer's list of phone pins, and adds it if necessary. The pin then receives the friend requests
+// from scans of the wearer's badges. Use does nothing if the pin is retired or is already first. It fails with [vault.ErrEnded] if the
+// wearer was erased, and may fail with [vault.ErrRetry].
 func Use(ctx context.Context, v *vault.Vault, w fact.WearerID, pin fact.PinID) error {
 	key := Key(w)
 	for range vault.Tries {

@@ -1,7 +1,7 @@
 // Package restrictionstore stores which accounts the help desk has hidden or suspended, as the vault records restriction.<wearer>.
 //
-// A restriction is separate from the card, so that setting the card cannot clear it. It is not encrypted, so that it applies while a
-// gateway has no keys and survives a restore whose key is lost.
+// A restriction has its own record, so that a wearer cannot clear it by saving their card. The record is not encrypted. A gateway can
+// therefore enforce the restriction without the vault key, and a restore keeps the restriction even if the vault key is lost.
 package restrictionstore
 
 import (
@@ -19,17 +19,18 @@ import (
 	vaultv1 "pinfold/proto/pinfold/vault/v1"
 )
 
-// Prefix starts the key of a restriction.
+// Prefix is the prefix of the record keys of restrictions.
 const Prefix = "restriction."
 
 const (
 	// Changed means that a wearer's restriction was set or removed.
 	Changed vault.ChangeKind = "restriction"
-	// SuspensionLifted means that a suspended wearer is no longer suspended. It is reported right after [Changed].
+	// SuspensionLifted means that a suspended wearer is no longer suspended. Such a change is reported twice: first as [Changed], and then
+	// as SuspensionLifted.
 	SuspensionLifted vault.ChangeKind = "suspension lifted"
 )
 
-// Kind registers restrictions with the vault.
+// Kind describes restriction records to the vault. Each record is unencrypted and belongs to the restricted wearer.
 var Kind = &vault.Kind{
 	Name:     "restrictions",
 	Prefix:   Prefix,
@@ -57,7 +58,7 @@ type Change struct {
 	At fact.UnixMilli
 }
 
-// Key returns the key of the record that holds the wearer's restriction and its history.
+// Key returns the record key under which the vault stores the wearer's restriction and its history.
 func Key(w fact.WearerID) string { return Prefix + vault.Hex(w) }
 
 // Get returns the wearer's restriction as this gateway last saw it, or [vault.Unrestricted] if they have none. It takes no lock and works
@@ -74,11 +75,12 @@ func Restricted(v *vault.Vault) []fact.WearerID {
 // Any reports whether any wearer is hidden or suspended, as far as this gateway has seen.
 func Any(v *vault.Vault) bool { return len(lastRestrictions(v)) > 0 }
 
-// IsSuspended reports whether the wearer is suspended, as far as this gateway has seen. It takes no lock, so it may be called during a
-// query of the roster.
+// IsSuspended reports whether the wearer is suspended, as far as this gateway has seen. It takes no lock, so it is safe to call while
+// reading the roster.
 func IsSuspended(v *vault.Vault, w fact.WearerID) bool { return Get(v, w) == vault.Suspended }
 
-// Suspensions adapts a vault to the interface through which the gateway's core looks up suspensions.
+// Suspensions lets the gateway's core check whether a wearer is suspended, without depending on the vault. It wraps [IsSuspended] in a
+// method.
 type Suspensions struct {
 	// Vault is the vault that holds the restrictions.
 	Vault *vault.Vault
@@ -138,12 +140,12 @@ func History(v *vault.Vault, w fact.WearerID) (history []Change) {
 	return history
 }
 
-// Set changes the wearer's restriction to c.Restriction, and returns once this gateway enforces it. It fails with [vault.ErrEnded] if the
-// wearer was erased or [vault.Vault.Clear] has removed the record, or with [vault.ErrRetry].
+// Set changes the wearer's restriction to c.Restriction, and returns once this gateway enforces the new restriction. It fails with
+// [vault.ErrEnded] if the wearer was erased or [vault.Vault.Clear] has removed the record. It may also fail with [vault.ErrRetry].
 //
-// Set also appends every request to the withdrawals list. It appends a request that loosens the restriction after the write to the vault,
-// so that a restore cannot apply one that failed. It appends any other request before the write. Even a request that changes nothing is
-// appended, so that after a restore it overrides an earlier request whose write failed.
+// Set also appends the request to the withdrawals list, normally before it writes to the vault. A request that loosens the restriction is
+// appended after the write instead, so that a restore cannot apply it if the write failed. Set appends even a request that changes nothing.
+// An earlier request may be in the list although its write failed, and the later entry overrides it in a restore.
 func Set(ctx context.Context, v *vault.Vault, w fact.WearerID, c Change) error {
 	key := Key(w)
 	for try := range vault.Tries {

@@ -21,28 +21,31 @@ import (
 const (
 	// renewalMemory is for how long a renewal is known if it comes again: longer than its own time may be off, either way.
 	renewalMemory = 15 * time.Minute
-	// MaxRenewals is the largest number of token renewals that one session is granted in 15 minutes. It limits the size of the session's
-	// record. An app needs far fewer, because each token lasts 15 minutes.
+	// MaxRenewals is how many times one session may renew its access token within 15 minutes. The session's record lists the recent
+	// renewals, so this limits the record's size. An app needs far fewer renewals, because each token lasts 15 minutes.
 	MaxRenewals = 64
 	// maxRenewing is how long a renewal may take. One that is granted much later than its time was looked at, as by a process
 	// that was frozen, may have been granted before, and be forgotten.
 	maxRenewing = time.Minute
 )
 
-// Prefix starts the key of a session.
+// Prefix is the prefix of the record keys of sessions.
 const Prefix = "session."
 
-// Used means that a session was opened or renewed. [vault.Change.Session] identifies the session.
+// Used is the kind of [vault.Change] that is reported when a session is opened or its token is renewed. [vault.Change.Session] identifies
+// the session.
 const Used vault.ChangeKind = "session used"
 
 var (
-	// ErrReplayed means that a session's token was already renewed with the same random value in the last 15 minutes.
+	// ErrReplayed means that a request to renew a session's token is a replay. [Renew] has accepted a request with the same random value in
+	// the last 15 minutes.
 	ErrReplayed = errors.New("this renewal was already granted")
 	// ErrTooOften means that a session has reached its limit of renewals in 15 minutes.
 	ErrTooOften = fmt.Errorf("more than %d renewals in %v", MaxRenewals, renewalMemory)
 )
 
-// Kind registers sessions with the vault.
+// Kind describes session records to the vault. Sessions are not encrypted. Erasing the wearer or retiring the session's pin removes the
+// record.
 var Kind = &vault.Kind{
 	Name:   "sessions",
 	Prefix: Prefix,
@@ -90,12 +93,12 @@ type Session struct {
 	Made, Used fact.UnixMilli
 }
 
-// Key returns the key of the session's record.
+// Key returns the record key under which the vault stores the session.
 func Key(id fact.SessionID) string { return Prefix + vault.Hex(id) }
 
-// Open creates the session s and returns the stored session, for which the caller may then issue a token. If the same app has already
-// created it, for example in a call whose response was lost, Open resumes that session. All fields except Used are required. The time
-// s.Made must be the token's issue time, taken before the call.
+// Open creates the session s and returns the stored session. The caller may then issue an access token for it. If the same app has already
+// created the session, Open returns the existing one, so a call can be retried after a lost response. All fields of s except Used are
+// required. The caller must read the clock before the call, and use that time both as s.Made and as the token's issue time.
 //
 // Open fails with [vault.ErrEnded] if the session has ended, its wearer was erased or its pin was retired. It fails with [vault.ErrOther]
 // if the id belongs to another app, pin or wearer, or with [vault.ErrRetry].
@@ -141,8 +144,9 @@ func goOn(ctx context.Context, v *vault.Vault, key string, s Session) (Session, 
 	return stands, err
 }
 
-// Renew records one renewal of the session's token, and returns the updated session. The value random comes from the app's request and
-// detects replays. The time at must be the new token's issue time, taken before the call.
+// Renew records that the session gets a new access token, and returns the updated session. The argument random is a value from the app's
+// request, which Renew uses to detect replays. The last argument is the new token's issue time, which the caller must read from the clock
+// before the call.
 //
 // Renew fails with [ErrReplayed] if it accepted the same random value in the last 15 minutes, and with [ErrTooOften] if the session had
 // [MaxRenewals] renewals in that time. It fails with [vault.ErrEnded] if the session has ended, its wearer was erased or its pin was
@@ -214,8 +218,8 @@ func Find(ctx context.Context, v *vault.Vault, id fact.SessionID) (Session, erro
 	return s, err
 }
 
-// End permanently ends a session. It appends the change to the withdrawals list, removes the record, and returns once this gateway's reads
-// include the removal. Ending a session again is not an error. If the session does not exist yet, End stores nothing and fails with
+// End permanently ends a session. It appends the change to the withdrawals list, removes the record, and returns once the removal is
+// visible on this gateway. Ending a session again is not an error. If the session does not exist yet, End stores nothing and fails with
 // [vault.ErrNotThere]. It may also fail with [vault.ErrRetry].
 func End(ctx context.Context, v *vault.Vault, id fact.SessionID, at fact.UnixMilli) error {
 	key := Key(id)
