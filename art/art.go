@@ -1,8 +1,9 @@
-// Package art draws the pictures that a pin displays: a background for each sport and collectible, the medals, and text.
+// Package art draws the pictures that a pin displays: backgrounds, medals and text. Each built-in background shows either a Tokyo 2020
+// sport or a collectible. A collectible is a general subject for other events, such as a leaf or a comet.
 //
-// Each picture is described in a small text file, in the language that README.md in this directory defines. [Compile] turns a description
-// into ops, a compact bytecode of drawing operations. This package and the firmware render ops with integer arithmetic only, and produce
-// exactly the same pixels.
+// Each picture is described in a small text file. README.md in this directory defines the language of these files. [Compile] turns a
+// description into ops, a compact bytecode of drawing operations. This package and the firmware render ops with integer arithmetic only,
+// and produce exactly the same pixels.
 //
 // To draw, create a [Band] with [NewFrame] and pass the ops of a [Picture] to [Band.Draw]. [Backgrounds] and [Medal] return the built-in
 // pictures. Coordinates and lengths are in units of a quarter pixel, with the origin at the top left.
@@ -31,20 +32,20 @@ type Picture struct {
 // others are the pictures that are no sport's background. The medals stand in the order of the medals of the log.
 var others = []string{"medal-none", "medal-bronze", "medal-silver", "medal-gold", "scrim"}
 
-// Sports returns the built-in backgrounds of the sports, in the order in which the default rules list the sports.
+// Sports returns the built-in backgrounds that show Tokyo 2020 sports. They are in the same order as the sports in the default rules.
 func Sports() []Picture { return slices.Clone(embedded().sports) }
 
 // Sport returns the built-in background of the sport with the given ID. It returns false if there is no such sport.
 func Sport(id string) (Picture, bool) { return find(embedded().sports, id) }
 
-// Backgrounds returns every built-in background. The sports come first, followed in alphabetical order by the collectibles that a newly
-// created event uses.
+// Backgrounds returns every built-in background. The Tokyo 2020 sports come first. The general backgrounds (collectibles) that `pinfold
+// init` gives a new event follow, in alphabetical order.
 func Backgrounds() []Picture { return slices.Concat(embedded().sports, embedded().collectibles) }
 
 // Medal returns the picture of the medal with the given name: "none", "bronze", "silver" or "gold". It returns false for any other name.
 func Medal(name string) (Picture, bool) { return find(embedded().others, "medal-"+name) }
 
-// Scrim returns the translucent shade that is drawn over a background to keep the numbers on top of it legible.
+// Scrim returns a translucent overlay. The pin draws it between the background and the numbers, so that the numbers stay legible.
 func Scrim() Picture {
 	scrim, _ := find(embedded().others, "scrim")
 	return scrim

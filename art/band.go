@@ -59,9 +59,9 @@ func (b *Band) Disc(x, y, radius int, ink Ink) {
 	}
 }
 
-// Arc draws a line of the given width, with round ends, along the circle centred on (x, y). Coordinates and lengths are in quarter pixels.
-// The argument "from" is the start angle, clockwise from the top, and sweep is the angle that the arc covers. Both are in 1/65536 of a
-// turn. A sweep of 65536 draws the whole circle, and a sweep of 0 draws a dot.
+// Arc draws part of a circle with the given radius, centred on (x, y). The stroke has the given width and round ends. Coordinates and
+// lengths are in quarter pixels. The argument "from" is the start angle, clockwise from the top, and sweep is the angle that the arc
+// covers. Both are in 1/65536 of a turn. A sweep of 65536 draws the whole circle, and a sweep of 0 draws a dot.
 func (b *Band) Arc(x, y, radius, width, from, sweep int, ink Ink) {
 	if placed(x, y) && measured(radius) && measured(width) && from >= 0 && from < turn && sweep >= 0 && sweep <= turn {
 		var s shape

@@ -9,8 +9,8 @@ import (
 const maxOps = 4096
 
 // Compile translates the text description of a picture into the bytecode (ops) that [Band.Draw] and the firmware render. README.md in this
-// directory defines the language. The bytecode is limited to 4,096 bytes. The error for an invalid statement gives its line number, its
-// keyword and the rule that it violates.
+// directory defines the language. The bytecode is limited to 4,096 bytes. If a line of the source is invalid, the error gives the line
+// number, the line's keyword and the violated rule.
 func Compile(source []byte) ([]byte, error) {
 	statements, err := parse(source)
 	if err != nil {

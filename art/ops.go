@@ -4,7 +4,7 @@ package art
 // all in quarter pixels.
 type Place struct{ X, Y, Width int }
 
-// Everywhere is the [Place] that covers the whole display. Backgrounds are drawn there.
+// Everywhere is the [Place] that covers the whole display. Pass it to [Band.Draw] to draw a background.
 var Everywhere = Place{X: Middle, Y: Middle, Width: Whole}
 
 const (

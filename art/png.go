@@ -47,9 +47,9 @@ var backgroundPNGs = sync.OnceValue(func() map[string]func() []byte {
 	return pngs
 })
 
-// BackgroundPNG returns the built-in background of a sport or collectible as a PNG of [Size] by [Size] pixels, transparent outside the
-// round display. It returns false if id is unknown. Each picture is rendered once and then cached. BackgroundPNG is safe for concurrent
-// use.
+// BackgroundPNG returns the built-in background with the given id, such as "tennis" or "leaf", as a PNG. The image is [Size] by [Size]
+// pixels and is transparent outside the round display. The result ok is false if id is unknown. Each picture is rendered once and then
+// cached. BackgroundPNG is safe for concurrent use.
 func BackgroundPNG(id string) (picture []byte, ok bool) {
 	draw, ok := backgroundPNGs()[id]
 	if !ok {

@@ -31,15 +31,15 @@ type Style struct {
 	Ink            Ink // colour and opacity of the text
 }
 
-// TextWidth returns the width of text when [Band.Text] draws it with capitals of the given height. Both the height and the result are in
-// quarter pixels.
+// TextWidth returns the width of text as drawn by [Band.Text]. The height argument is the height of a capital letter. Both the height and
+// the result are in quarter pixels.
 func TextWidth(text string, height int) int {
 	return textFont().advance(text) * height / capital
 }
 
-// Text draws one line of text, centred horizontally on x, with the vertical middle of the capitals at y. Coordinates are in quarter pixels.
-// Only the first 32 bytes are drawn, and each byte that is not printable ASCII is drawn as "?". All digits have the same width. Text draws
-// nothing unless style.Height is between 1 and 480.
+// Text draws one line of text. The line is centred horizontally on x, and its capital letters are centred vertically on y. Coordinates are
+// in quarter pixels. Only the first 32 bytes are drawn, and each byte that is not printable ASCII is drawn as "?". All digits have the same
+// width. Text draws nothing unless style.Height is between 1 and 480.
 func (b *Band) Text(text string, x, y int, style Style) {
 	if !placed(x, y) || !measured(style.Weight) || style.Height < 1 || style.Height > maxHeight {
 		return

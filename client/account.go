@@ -11,15 +11,16 @@ import (
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
-// ParseCode extracts a one-time code from typed text or a link that ends in #pin=CODE. It ignores case, spaces and hyphens.
-// Gateways do the same, so methods that take a code also accept the original text.
+// ParseCode extracts a one-time code from typed text or a link that ends in #pin=CODE. It ignores case, spaces and hyphens. Gateways parse
+// codes in the same way, so you can also pass unparsed text to any method that takes a code.
 func ParseCode(text string) (string, error) { return access.ParseCode(text) }
 
 // ParseSupportID parses a pin id as a person might type it at the help desk. Unlike [ParsePinID], it accepts upper-case hex digits and
 // groups that are separated by hyphens, spaces or colons.
 func ParseSupportID(text string) (PinID, error) { return access.ParseSupportID(text) }
 
-// NewRecoveryCode generates a random recovery code for [Redemption.NextCode], to replace the recovery code that is being redeemed.
+// NewRecoveryCode generates a random recovery code. When you redeem a recovery code, put the new code in [Redemption.NextCode] to replace
+// the old one.
 func NewRecoveryCode() string { return NewCode() }
 
 // InspectCode returns the kind of a one-time code without using the code up. It fails with reason CODE_SPENT if the code is unknown, used,
@@ -29,7 +30,8 @@ func (g *Gateway) InspectCode(ctx context.Context, code string) (gatewayv1.CodeK
 	return r.GetKind(), err
 }
 
-// InspectCode is like [Gateway.InspectCode], and also reports whether the code is for the session's wearer.
+// InspectCode returns the kind of a one-time code without using the code up, like [Gateway.InspectCode]. The result "own" reports whether
+// the code belongs to this session's wearer.
 func (s *Session) InspectCode(ctx context.Context, code string) (kind gatewayv1.CodeKind, own bool, err error) {
 	r, err := inspectCode(ctx, s, code)
 	return r.GetKind(), r.GetOwn(), err
@@ -100,8 +102,9 @@ func (s *Session) DeviceCode(ctx context.Context) (code string, expires time.Tim
 	return r.GetCode(), time.UnixMilli(r.GetExpiresMs()), nil
 }
 
-// RecoveryCode creates a recovery code for the wearer to save, and revokes the previous one. The code is valid for the whole event, unless
-// the session's pin is retired. In a young session, the call fails with reason YOUNG_SESSION: call again at the time that [WaitOf] returns.
+// RecoveryCode creates a code that the wearer saves in order to regain the account from another phone. It revokes the wearer's previous
+// recovery code. The new code is valid for the whole event, unless the session's pin is retired. In a young session, the call fails with
+// reason YOUNG_SESSION: call again at the time that [WaitOf] returns.
 func (s *Session) RecoveryCode(ctx context.Context) (string, error) {
 	r, err := s.createCode(ctx, gatewayv1.CodeKind_CODE_KIND_RECOVERY, "recovery")
 	return r.GetCode(), err

@@ -16,11 +16,12 @@ type BadgeID = badge.ID
 // NewBadgeID returns a random id for [Operator.CreateBadges].
 func NewBadgeID() BadgeID { return badge.NewID() }
 
-// ParseBadge parses a badge id, given either on its own or as the first badge link in the text. It does not check the link's host.
+// ParseBadge parses a badge id or a badge link. A link may be surrounded by other text, and only the first badge link is used. ParseBadge
+// does not check the link's host.
 func ParseBadge(text string) (BadgeID, error) { return badge.ParseID(text) }
 
-// ErrBadgeWaiting is returned by [Pin.ConnectBadge] if the badge's owner cannot receive friend requests yet. Call [Session.ResolveBadge]
-// again later.
+// ErrBadgeWaiting is returned by [Pin.ConnectBadge] if the badge's owner cannot receive tap requests yet. Either the owner has not joined,
+// or the owner has no phone pin that accepts requests from badges. Call [Session.ResolveBadge] again later.
 var ErrBadgeWaiting = errors.New("the badge's owner cannot receive requests yet: resolve the badge again later")
 
 // ResolveBadge looks up a scanned badge, so that the app can show its owner before calling [Pin.ConnectBadge]. It fails with reason
@@ -30,9 +31,12 @@ func (s *Session) ResolveBadge(ctx context.Context, id BadgeID) (*gatewayv1.Reso
 	return r, callError(err)
 }
 
-// ConnectBadge signs the half that sends a friend request to a badge's owner. It is like [Pin.Connect], but takes the response that
-// [Session.ResolveBadge] gave this pin's wearer. It returns [ErrBadgeWaiting] if the owner has not joined yet. If the badge resolves to a
-// different pin before the owner has accepted, call ConnectBadge again.
+// ConnectBadge is like [Pin.Connect], but signs a tap request to the owner of a scanned badge. The response r comes from
+// [Session.ResolveBadge]. It must come from a session of this pin's wearer, because its nonce is valid only for that wearer. ConnectBadge
+// returns [ErrBadgeWaiting] if the owner cannot receive requests yet.
+//
+// The request is addressed to one of the owner's pins. If ResolveBadge returns a different pin before the owner has accepted, call
+// ConnectBadge again with the new response.
 func (p *Pin) ConnectBadge(r *gatewayv1.ResolveBadgeResponse, at UnixMilli) (Signed, error) {
 	switch {
 	case r.GetRelation() == gatewayv1.Relation_RELATION_SELF:
@@ -49,9 +53,11 @@ func (p *Pin) ConnectBadge(r *gatewayv1.ResolveBadgeResponse, at UnixMilli) (Sig
 	return p.Connect(Offer{Pin: peer, Nonce: Nonce(r.GetNonce())}, at)
 }
 
-// AcceptBadge signs the half that accepts a friend request from someone who scanned the wearer's badge. It is like [Pin.Accept], but fails
-// unless the gateway has marked r as a badge request. A badge can be photographed unnoticed, so call AcceptBadge only if the wearer agrees
-// or has also sent that person a request.
+// AcceptBadge is like [Pin.Accept], but accepts a tap request from someone who scanned the wearer's badge. It fails unless the gateway has
+// set the badge field of r.
+//
+// A stranger can photograph a badge unnoticed. Therefore call AcceptBadge only if the wearer agrees, or if the wearer has also sent a
+// request to the sender.
 func (p *Pin) AcceptBadge(r *gatewayv1.TapRequest, at UnixMilli) (Signed, error) {
 	peer, err := ParsePinID(r.GetPin())
 	if err != nil {
@@ -70,8 +76,8 @@ func (s *Session) Badges(ctx context.Context) ([]*gatewayv1.Badge, error) {
 	return r.GetBadges(), callError(err)
 }
 
-// ClaimBadge assigns a badge that has no owner to the wearer. It is idempotent. It can fail with reason BADGE_TAKEN, UNKNOWN_BADGE or
-// TOO_MANY_BADGES.
+// ClaimBadge makes the wearer the owner of a blank badge. It is idempotent. It fails with reason BADGE_TAKEN if someone else owns the
+// badge, UNKNOWN_BADGE if the badge is unknown or disabled, and TOO_MANY_BADGES if the wearer already has the maximum number of badges.
 func (s *Session) ClaimBadge(ctx context.Context, id BadgeID) error {
 	_, err := gatewayv1.NewBadgeServiceClient(s).ClaimBadge(ctx, gatewayv1.ClaimBadgeRequest_builder{Id: id.String()}.Build())
 	return callError(err)

@@ -11,8 +11,8 @@ import (
 // MaxCreateBadges is the maximum number of badges in one call to [Operator.CreateBadges].
 const MaxCreateBadges = 200
 
-// CreateBadges stores up to [MaxCreateBadges] badges and returns one result for each. The caller chooses the ids with [NewBadgeID]. The
-// call is idempotent, so save the ids first and retry with [Persist]. It requires the register role.
+// CreateBadges stores up to [MaxCreateBadges] badges and returns one result for each. The caller generates the ids with [NewBadgeID]. Save
+// the ids before the call: repeating the call with the same ids is safe, for example with [Persist]. It requires the register role.
 func (o *Operator) CreateBadges(ctx context.Context, badges ...*gatewayv1.NewBadge) ([]gatewayv1.BadgeOutcome, error) {
 	r, err := gatewayv1.NewBadgeServiceClient(o).CreateBadges(ctx, gatewayv1.CreateBadgesRequest_builder{Badges: badges}.Build())
 	if err == nil && len(r.GetOutcomes()) != len(badges) {
@@ -57,8 +57,8 @@ func (b BadgeOwner) wearerText() string {
 	return b.Wearer.String()
 }
 
-// IssueBadge creates one badge for owner and returns the badge's id. The zero owner gives a blank badge that a wearer can claim. It
-// requires the support role.
+// IssueBadge creates one badge for owner and returns the badge's id. If owner is the zero value, the badge is blank, and a wearer can claim
+// it with [Session.ClaimBadge]. The call requires the support role.
 func (o *Operator) IssueBadge(ctx context.Context, owner BadgeOwner) (BadgeID, error) {
 	request := gatewayv1.IssueBadgeRequest_builder{Invitation: owner.Invitation, Wearer: owner.wearerText()}
 	issued, err := gatewayv1.NewBadgeServiceClient(o).IssueBadge(ctx, request.Build())
@@ -75,7 +75,8 @@ func (o *Operator) Badges(ctx context.Context, owner BadgeOwner) ([]*gatewayv1.B
 	return r.GetBadges(), callError(err)
 }
 
-// FindBadge returns a badge with its owner, or nil if it is unknown or disabled. It requires the support role.
+// FindBadge returns the badge with the given id, including its owner. The result is nil if the badge is unknown or disabled. The call
+// requires the support role.
 func (o *Operator) FindBadge(ctx context.Context, id BadgeID) (*gatewayv1.Badge, error) {
 	r, err := gatewayv1.NewBadgeServiceClient(o).FindBadges(ctx, gatewayv1.FindBadgesRequest_builder{Id: id.String()}.Build())
 	if len(r.GetBadges()) == 0 {

@@ -19,8 +19,8 @@ func (s *Session) MyCard(ctx context.Context) (*gatewayv1.MyCard, error) {
 	return card, callError(err)
 }
 
-// SetCard replaces the wearer's whole card and returns the card as stored. The replaces argument is the current card's version, or 0 if the
-// wearer has no card yet.
+// SetCard replaces the wearer's whole card and returns the card as stored. The "replaces" argument guards against overwriting another app's
+// change. Set it to the version that [Session.MyCard] returned, or to 0 if the wearer has no card yet.
 //
 // SetCard fails with reason MALFORMED if a field is invalid; the error names the field and the rule. It fails with reason STALE if another
 // app changed the card first. [Session.ChangeCard] retries in that case.
@@ -32,9 +32,9 @@ func (s *Session) SetCard(ctx context.Context, card *cardv1.Card, replaces uint6
 // changeTimes is how often a card is changed at most: another app of the wearer that is always first does not let it be.
 const changeTimes = 5
 
-// ChangeCard reads the wearer's card, passes it to change for editing, and stores the result. It returns the card as stored. If another app
-// changes the card concurrently, ChangeCard starts again with the newer card, so change may be called more than once. After five conflicts,
-// ChangeCard fails with reason STALE.
+// ChangeCard reads the wearer's card, lets the change callback edit it in place, and stores the result. It returns the card as stored. If
+// another app changes the card concurrently, ChangeCard retries with the newer card, so the callback may run more than once. After five
+// conflicts, ChangeCard fails with reason STALE.
 func (s *Session) ChangeCard(ctx context.Context, change func(*cardv1.Card)) (*gatewayv1.MyCard, error) {
 	for times := 1; ; times++ {
 		own, err := s.MyCard(ctx)
@@ -52,15 +52,17 @@ func (s *Session) ChangeCard(ctx context.Context, change func(*cardv1.Card)) (*g
 }
 
 // Card returns the card fields that a friend currently shares with the wearer, or nil if the friend shares nothing. It fails with reason
-// NOT_FRIENDS if that person is a stranger, is a former friend or does not exist. To wait for a new friendship to form, pass the log
-// sequence of the tap as minSeq.
+// NOT_FRIENDS if that person is a stranger, is a former friend or does not exist.
+//
+// A non-zero minSeq makes the call wait until the result reflects the log up to that sequence. To read the card of a new friend, pass the
+// seq that [Session.Deliver] returned for the half that completed the tap.
 func (s *Session) Card(ctx context.Context, friend WearerID, minSeq uint64) (*cardv1.Shown, error) {
 	r, err := s.calls.GetCard(ctx, gatewayv1.GetCardRequest_builder{Wearer: friend.String(), MinSeq: minSeq}.Build())
 	return r.GetCard(), callError(err)
 }
 
-// VCard returns the card fields that a friend shares as a vCard 4.0 (RFC 6350), for import into an address book. It fails with reason
-// NOT_FRIENDS if that person is not a friend of the wearer.
+// VCard returns a friend's card in vCard 4.0 format (RFC 6350), for import into an address book. The result contains only the fields that
+// the friend shares. VCard fails with reason NOT_FRIENDS if that person is not a friend of the wearer.
 func (s *Session) VCard(ctx context.Context, friend WearerID) (string, error) {
 	r, err := s.calls.GetCard(ctx, gatewayv1.GetCardRequest_builder{Wearer: friend.String(), Vcard: true}.Build())
 	return r.GetVcard(), callError(err)
@@ -72,8 +74,9 @@ func (s *Session) VCard3(ctx context.Context, friend WearerID) (string, error) {
 	return r.GetVcard(), callError(err)
 }
 
-// ExportFriends writes the card fields that all of the wearer's friends currently share, as one file for an address book or a spreadsheet.
-// After an error, the output may be incomplete.
+// ExportFriends writes the contact details of all the wearer's friends to the given writer, as one file. The format argument selects a file
+// for an address book or for a spreadsheet. The file includes only the card fields that each friend currently shares. After an error, the
+// output may be incomplete.
 func (s *Session) ExportFriends(ctx context.Context, to io.Writer, format gatewayv1.ExportFormat) error {
 	b := gatewayv1.ExportFriendsRequest_builder{Format: format}
 	for {
@@ -90,7 +93,7 @@ func (s *Session) ExportFriends(ctx context.Context, to io.Writer, format gatewa
 	}
 }
 
-// ExportMe returns the data that Pinfold stores about the wearer, as a JSON file. docs/security/erasure.md lists the contents. In a young
+// ExportMe returns a JSON file with the data that Pinfold stores about the wearer. docs/security/erasure.md lists the contents. In a young
 // session, ExportMe fails with reason YOUNG_SESSION: call again at the time that [WaitOf] returns.
 func (s *Session) ExportMe(ctx context.Context) (file []byte, err error) {
 	err = s.consent(access.ExportMe, s.kept.Wearer.String(), func(consent string) error {

@@ -34,7 +34,8 @@ func (s *Session) Album(ctx context.Context, minSeq uint64) ([]*gatewayv1.AlbumT
 	return r.GetTeams(), callError(err)
 }
 
-// DrawPin renders a wearer's enamel pin with the given design as SVG. If design is nil, it renders that wearer's default design.
+// DrawPin returns an SVG image of an enamel pin with the given design. If design is nil, DrawPin uses the default design of the given
+// wearer.
 func (s *Session) DrawPin(ctx context.Context, wearer WearerID, design *cardv1.Design) (svg string, err error) {
 	return s.draw(ctx, gatewayv1.DrawPinRequest_builder{Wearer: wearer.String(), Design: design})
 }

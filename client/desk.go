@@ -11,16 +11,17 @@ import (
 // timelinePage is how many events of a timeline are asked for at once: each costs the gateway two reads of the log.
 const timelinePage = 100
 
-// Find looks up a wearer and returns the wearer's pins, sessions and friend count. The who argument is either the id of one of the wearer's
-// pins (16 hex digits, see [ParseSupportID]) or the wearer's id (26 base32 characters). It requires the support or audit role.
+// Find looks up a wearer and returns the wearer's pins, sessions and friend count. The "who" argument identifies the wearer by a wearer id
+// (26 base32 characters) or a pin id (16 hex digits, see [ParseSupportID]). It requires the support or audit role.
 func (o *Operator) Find(ctx context.Context, who string) (*gatewayv1.FoundWearer, error) {
 	wearer, pin := wearerOrPin(who)
 	found, err := o.calls.FindWearer(ctx, gatewayv1.FindWearerRequest_builder{Wearer: wearer, Pin: pin}.Build())
 	return found, callError(err)
 }
 
-// Timeline yields a wearer's history from the log, newest first. The who argument is a pin id or a wearer id, as for [Operator.Find]. For
-// an unpaired pin, Timeline yields the history of that pin. An error ends the iteration. It requires the support or audit role.
+// Timeline yields a wearer's history from the log, newest first. The "who" argument is a wearer id (26 base32 characters) or a pin id (16
+// hex digits). If the pin has no wearer, Timeline yields the pin's own history. An error ends the iteration. It requires the support or
+// audit role.
 func (o *Operator) Timeline(ctx context.Context, who string) iter.Seq2[*gatewayv1.Event, error] {
 	return func(yield func(*gatewayv1.Event, error) bool) {
 		wearer, pin := wearerOrPin(who)

@@ -26,9 +26,9 @@ func (o *Operator) EndSessions(ctx context.Context, wearer WearerID) (ended int,
 	return int(r.GetEnded()), callError(err)
 }
 
-// RevokeFriendship ends a friendship and permanently prevents the two wearers from becoming friends again. A friendship's id is the log
-// sequence of the half that completed its tap. The call is idempotent, but fails with reason STALE if one of the wearers has already ended
-// the friendship. It requires the direct role.
+// RevokeFriendship ends a friendship and permanently prevents the two wearers from becoming friends again. The friendship argument is the
+// friendship's id, which is the log sequence of the second half of the tap that formed the friendship. The call is idempotent, but fails
+// with reason STALE if one of the wearers has already ended the friendship. It requires the direct role.
 func (o *Operator) RevokeFriendship(ctx context.Context, friendship uint64, reason logv1.Revocation) (*gatewayv1.ActResponse, error) {
 	r, err := o.calls.RevokeFriendship(ctx, gatewayv1.RevokeFriendshipRequest_builder{Friendship: friendship, Reason: reason}.Build())
 	return r, callError(err)
@@ -40,8 +40,8 @@ func (o *Operator) RevokeMedal(ctx context.Context, wearer WearerID, medal logv1
 	return r, callError(err)
 }
 
-// RevokeBackground permanently removes a background from a wearer, who cannot earn it again. The background is identified by the id of its
-// sport. The call is idempotent and requires the direct role.
+// RevokeBackground permanently removes a background from a wearer. The wearer cannot earn that background again. The sport argument is the
+// background's id, as listed under "sports" in the rules. The call is idempotent and requires the direct role.
 func (o *Operator) RevokeBackground(ctx context.Context, wearer WearerID, sport string, reason logv1.Revocation) (*gatewayv1.ActResponse, error) {
 	r, err := o.calls.RevokeAward(ctx, gatewayv1.RevokeAwardRequest_builder{Wearer: wearer.String(), Background: &sport, Reason: reason}.Build())
 	return r, callError(err)
@@ -61,31 +61,35 @@ func (o *Operator) Rules(ctx context.Context) (*gatewayv1.GetRulesResponse, erro
 	return r, callError(err)
 }
 
-// AdoptRules replaces the rules of the Games. The after argument is the log sequence of the rules being replaced, as returned by
-// [Operator.Rules]. The call fails with reason STALE if the rules have changed since then. It requires the direct role.
+// AdoptRules replaces the rules of the Games. The "after" argument guards against overwriting another operator's change. Set it to the seq
+// field of the response from [Operator.Rules]. AdoptRules fails with reason STALE if the rules have changed since that response. It
+// requires the direct role.
 func (o *Operator) AdoptRules(ctx context.Context, rules *logv1.RulesAdopted, after uint64) (*gatewayv1.ActResponse, error) {
 	r, err := o.calls.AdoptRules(ctx, gatewayv1.AdoptRulesRequest_builder{Rules: rules, After: after}.Build())
 	return r, callError(err)
 }
 
-// CorrectTime sets the log's clock, which the services use as the current time. It returns the clock's previous and new values. The new
-// time cannot be ahead of the clock of the servers that store the log. It requires the direct role.
+// CorrectTime sets the log's clock to the given time, and returns the clock's previous and new values. The log's clock is the time that
+// gateways record in the log and that the services use as the current time. Correct it if, for example, a gateway's system clock was wrong.
+// The new time must not be ahead of the system clock of the servers that store the log. The call requires the direct role.
 func (o *Operator) CorrectTime(ctx context.Context, to UnixMilli) (before, now UnixMilli, err error) {
 	r, err := o.calls.CorrectTime(ctx, gatewayv1.CorrectTimeRequest_builder{TimeMs: int64(to)}.Build())
 	return UnixMilli(r.GetBeforeMs()), UnixMilli(r.GetNowMs()), callError(err)
 }
 
-// Finish ends all sessions and destroys all cards, notes and invitations together with their encryption keys. It is allowed only after the
-// Games have closed and the grace period for uploads is over. It returns the number of sessions ended and the number of cards destroyed. It
+// Finish performs the wind-down of the Games. It ends all sessions, and destroys all cards, notes and invitations and their encryption
+// keys. It returns the number of sessions ended and the number of cards destroyed.
+//
+// The call is allowed only after the Games have closed and the grace period for late uploads (upload_grace in the rules) is over. It also
 // requires the direct role.
 func (o *Operator) Finish(ctx context.Context) (sessions, cards int, err error) {
 	r, err := o.calls.FinishGames(ctx, &gatewayv1.FinishGamesRequest{})
 	return int(r.GetSessions()), int(r.GetCards()), callError(err)
 }
 
-// Export yields the log's facts in batches. It starts at the given sequence and stops at the end of the log at the time of the call. An
-// error ends the iteration. To resume, call Export again with one more than the sequence of the last fact received. It requires the audit
-// role.
+// Export yields the log's facts in batches. The "from" argument is the sequence of the first fact to export. Facts that are appended after
+// the call starts are not included. An error ends the iteration. To resume, call Export again, starting at the sequence after the last fact
+// received. It requires the audit role.
 func (o *Operator) Export(ctx context.Context, from uint64) iter.Seq2[*gatewayv1.ExportResponse, error] {
 	return func(yield func(*gatewayv1.ExportResponse, error) bool) {
 		ctx, cancel := context.WithCancel(ctx)

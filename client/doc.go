@@ -2,8 +2,8 @@
 // verifies the statements that pins sign.
 //
 // Most apps start with [Join], which turns an invitation link into an [Attendee]. An Attendee stores its keys in a directory, renews its
-// session, retries transient errors and resends taps after a restore. The program in examples/friend shows the whole journey, and
-// docs/guides/apps.md explains it.
+// session, retries transient errors and resends the taps that the server lost in a restore from a backup. examples/friend is a complete
+// app, and docs/guides/apps.md explains how it works.
 //
 // The lower-level API starts with [Dial], which returns a [Gateway]. Its main types are:
 //
@@ -68,9 +68,9 @@ func ParseWearerID(text string) (WearerID, error) { return fact.ParseWearerID(te
 // ParsePinID parses a pin id from 16 lower-case hex digits. It rejects upper-case digits, so that each id has exactly one text form.
 func ParsePinID(text string) (PinID, error) { return fact.ParsePinID(text) }
 
-// Digits returns the six-digit confirmation code of a challenge. The pin displays the code of the challenge that it received, and the app
-// displays the code of the challenge that it requested. The person must press the pin's button only if the codes match. This check stops an
-// attacker from substituting another challenge.
+// Digits returns the six-digit confirmation code of a sign-in challenge. The pin and the app each display the code of their own copy of the
+// challenge. The wearer must press the pin's button only if the two codes match. This check stops an attacker from making the pin sign a
+// different challenge.
 func Digits(c Challenge) string { return statement.Digits(c) }
 
 // Now returns the current time by the local clock.

@@ -25,7 +25,8 @@ type Error struct {
 	Detail string
 	// Passes reports whether the error is transient, so that the same call or statement may succeed later. Retrying is always safe.
 	Passes bool
-	// For is the remaining time during which delivering a refused statement again may succeed. It is 0 if no limit is known.
+	// For is the retry period for a refused statement: the gateway may still accept the statement if it is delivered again within this
+	// time. For is 0 if no limit is known.
 	For time.Duration
 
 	status  error             // of the call; nil = it is of a statement
@@ -57,8 +58,8 @@ func asError(err error) *Error {
 	return e
 }
 
-// Refusal converts the gateway's result for one delivered statement into an error. It returns nil if the statement is in the log. Otherwise
-// it returns an [*Error] that explains the refusal.
+// Refusal reports why the gateway refused a statement. The argument is that statement's result from [Session.Deliver]. Refusal returns nil
+// if the statement is in the log, and an [*Error] otherwise.
 func Refusal(a *gatewayv1.Answer) error {
 	switch a.GetStatus() {
 	case gatewayv1.Status_STATUS_ACCEPTED, gatewayv1.Status_STATUS_ALREADY_ACCEPTED:
@@ -109,9 +110,11 @@ const callTimeout = 20 * time.Second
 // callBackoff spaces the retries of calls and watches.
 var callBackoff = retry.Backoff{First: 10 * time.Millisecond, Max: time.Second}
 
-// Persist retries call until it succeeds, it returns an error that is not transient (see [Passes]), or ctx is done. In the last case,
-// Persist returns ctx.Err(). Each attempt has a 20 s timeout, and attempts are separated by a jittered backoff of up to 1 s. If failed is
-// not nil, Persist calls it with each error that leads to a retry.
+// Persist runs the given function and retries it after each transient error (see [Passes]). Persist returns nil on success, or the first
+// error that is not transient. If ctx is done first, Persist returns ctx.Err().
+//
+// Each attempt has a 20 s timeout. Attempts are separated by a jittered backoff of up to 1 s. The optional callback "failed" receives each
+// error that leads to a retry.
 func Persist(ctx context.Context, call func(context.Context) error, failed func(error)) error {
 	for failures := 0; ; failures++ {
 		limited, cancel := context.WithTimeout(ctx, callTimeout)

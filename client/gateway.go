@@ -39,9 +39,9 @@ type Gateway struct {
 // automatically. It uses TLS, except that it uses plain text for localhost and loopback addresses. See [TrustCA] for a private certificate
 // authority. The options are passed to [grpc.NewClient].
 //
-// The address may be a comma-separated list of gateways of the same Games. Sessions are then distributed over the gateways, and calls
-// without a session use them in turn. If a gateway does not respond to a unary call, the call is retried on another gateway within its
-// deadline. Plain text is used only if all addresses are local.
+// The address may be a comma-separated list of gateways of the same Games. The client then distributes sessions over the gateways, and
+// sends calls without a session to each gateway in turn. If a gateway does not respond to a unary call, the client tries another gateway
+// before the call's deadline. Plain text is used only if all addresses are local.
 //
 // A connection that dies silently, for example when a phone changes networks, is detected within 90 s and replaced.
 func Dial(address string, options ...grpc.DialOption) (*Gateway, error) {

@@ -5,6 +5,6 @@ import (
 	"strings"
 )
 
-// NewCode generates a one-time code: 80 random bits as 16 base32 characters. InvitationService.CreateInvitations needs one for each
-// invitation.
+// NewCode generates a one-time code: 80 random bits as 16 base32 characters. Use it for the newCode argument of [Gateway.MoveAccount], and
+// for each invitation in a call to the gRPC method InvitationService.CreateInvitations.
 func NewCode() string { return strings.ToLower(rand.Text()[:16]) }

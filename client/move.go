@@ -6,9 +6,12 @@ import (
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
-// MoveAccount prepares to move a newly created account to another phone pin. The invitation argument is the join code that created the
-// account. Generate newCode with [NewCode] and store it before the call. Afterwards, pass newCode to [Gateway.Redeem], which completes the
-// move, retires the first pin and clears the card.
+// MoveAccount prepares to move a new account to another phone pin, for an attendee who joined in the wrong browser. An account can move
+// only once, within an hour of joining.
+//
+// The invitation argument is the join code that created the account. The newCode argument becomes the move code. Generate it with [NewCode]
+// and store it before the call. To complete the move, pass newCode to [Gateway.Redeem]. Redeem then retires the account's first pin and
+// clears the wearer's card.
 //
 // MoveAccount is idempotent. It fails with reason CODE_SPENT if the account cannot be moved: see [SpentCodeOf].
 func (g *Gateway) MoveAccount(ctx context.Context, invitation, newCode string) error {
@@ -16,7 +19,8 @@ func (g *Gateway) MoveAccount(ctx context.Context, invitation, newCode string) e
 	return callError(err)
 }
 
-// SpentCode holds the details of a CODE_SPENT error, with which a gateway rejects a one-time code. See [SpentCodeOf].
+// SpentCode describes a one-time code that a gateway rejected with reason CODE_SPENT. It tells whether the code has already created an
+// account, and whether that account can be moved. [SpentCodeOf] extracts it from the error.
 type SpentCode struct {
 	// Joined is true if someone has created an account with the code.
 	Joined bool
@@ -32,5 +36,5 @@ func SpentCodeOf(err error) SpentCode {
 	return SpentCode{Joined: metadata["joined"] == "true", Movable: metadata["movable"] == "true", Own: metadata["own"] == "true"}
 }
 
-// MovedAway reports whether err means that a pin could not open a session because its account has moved to another pin.
+// MovedAway reports whether a sign-in failed because the wearer's account has moved to another pin. See [Gateway.MoveAccount].
 func MovedAway(err error) bool { return asError(err).telling["moved"] == "true" }

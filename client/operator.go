@@ -13,8 +13,9 @@ import (
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
-// Operator makes gateway calls on behalf of event staff, authenticated by an operator token. Create one with [Gateway.Operator]. Most
-// methods require the token to carry one of the roles named "register", "support", "audit" and "direct".
+// Operator makes gateway calls on behalf of event staff, authenticated by an operator token. Create one with [Gateway.Operator]. A token
+// grants one or more roles: "register", "support", "audit" or "direct". Each method's comment names the role that the method requires, if
+// any.
 //
 // Operator implements [grpc.ClientConnInterface], so generated gRPC clients can use it to make authenticated calls.
 type Operator struct {
@@ -23,8 +24,8 @@ type Operator struct {
 	calls gatewayv1.OperatorServiceClient
 }
 
-// Operator returns a client for the operator API. The client calls token before every request, so that an expired token can be replaced.
-// See [TokenFile].
+// Operator returns a client for the operator API. The token function supplies the operator token; [TokenFile] returns such a function. The
+// client calls the function before every request, so that an expired token can be replaced.
 func (g *Gateway) Operator(token func() (string, error)) *Operator {
 	o := &Operator{conn: g.conn, token: token}
 	o.calls = gatewayv1.NewOperatorServiceClient(o)
@@ -34,8 +35,9 @@ func (g *Gateway) Operator(token func() (string, error)) *Operator {
 // maxTokenFile limits the size of a token file, in bytes.
 const maxTokenFile = 64 << 10
 
-// TokenFile returns a token source for [Gateway.Operator] that reads the file at path on every call. The token may be wrapped over several
-// lines. `pinfold up` writes a token to keys/operator.token in its data directory.
+// TokenFile returns a function that reads an operator token from the file at path. Pass the function to [Gateway.Operator]. The function
+// reads the file again on every call, and accepts a token that is wrapped over several lines. `pinfold up` writes such a file to
+// keys/operator.token in its data directory.
 func TokenFile(path string) func() (string, error) {
 	return func() (string, error) {
 		saved, err := file.Read(path, maxTokenFile)
@@ -85,8 +87,10 @@ func (o *Operator) register(ctx context.Context, keys []PublicKey) (registered i
 }
 
 // RegisterAll registers any number of pins, in batches of [MaxRegister], and returns how many were newly registered. It retries after
-// transient errors and passes each of them to failed. After each batch, it calls done with the number of keys processed so far. Either
-// callback may be nil. An interrupted call can safely be repeated. It requires the register role.
+// transient errors, and an interrupted call can safely be repeated. It requires the register role.
+//
+// Both callbacks are optional. After each batch, the callback "done" receives the number of keys processed so far. The callback "failed"
+// receives each error that leads to a retry.
 func (o *Operator) RegisterAll(ctx context.Context, keys []PublicKey, done func(n int), failed func(error)) (registered int, err error) {
 	n := 0
 	for some := range slices.Chunk(keys, MaxRegister) {
@@ -110,15 +114,15 @@ func (o *Operator) State(ctx context.Context) (*gatewayv1.GetStateResponse, erro
 	return r, callError(err)
 }
 
-// PinCode creates a one-time code with which an app can call [Gateway.RegisterSoftwarePin]. The lasts argument is the code's lifetime, and
-// 0 means one day. It requires the register role.
+// PinCode creates a one-time code that lets an app register a software pin with [Gateway.RegisterSoftwarePin]. The "lasts" argument is the
+// code's lifetime; 0 means one day. The call requires the register role.
 func (o *Operator) PinCode(ctx context.Context, lasts time.Duration) (code string, err error) {
 	r, err := o.calls.MakePinCode(ctx, gatewayv1.MakePinCodeRequest_builder{LastsS: int64(lasts / time.Second)}.Build())
 	return r.GetCode(), callError(err)
 }
 
-// PairingCode creates a one-time code that pairs a new pin with an existing wearer, who has lost every pin and every app. See
-// [Gateway.BeginWithCode]. The lasts argument is the code's lifetime, and 0 means one hour. It requires the support role.
+// PairingCode creates a one-time code for a wearer who has lost every pin and every app. An app passes the code to [Gateway.BeginWithCode]
+// to pair a new pin with that wearer. The "lasts" argument is the code's lifetime; 0 means one hour. The call requires the support role.
 func (o *Operator) PairingCode(ctx context.Context, wearer WearerID, lasts time.Duration) (code string, err error) {
 	r, err := o.calls.MakePairingCode(ctx, gatewayv1.MakePairingCodeRequest_builder{Wearer: wearer.String(), LastsS: int64(lasts / time.Second)}.Build())
 	return r.GetCode(), callError(err)

@@ -10,18 +10,21 @@ import (
 
 // What a session does about other people, and about younger sessions of its own wearer.
 
-// Pair returns the wearer's relationship with another wearer: friends, blocked or neither. The result never reveals whether the other
-// wearer has blocked the caller. A non-zero minSeq makes the call wait until the result reflects the log up to that sequence.
+// Pair returns the relationship between the session's wearer and another wearer: friends, blocked or neither. It is unrelated to pairing a
+// pin. The result never reveals whether the other wearer has blocked the caller. A non-zero minSeq makes the call wait until the result
+// reflects the log up to that sequence.
 func (s *Session) Pair(ctx context.Context, other WearerID, minSeq uint64) (*gatewayv1.Pair, error) {
 	p, err := s.calls.GetPair(ctx, gatewayv1.GetPairRequest_builder{Wearer: other.String(), MinSeq: minSeq}.Build())
 	return p, callError(err)
 }
 
-// Unfriend ends a friendship, identified by its id from [Session.Friends], and returns a log sequence that reflects the change. It is
-// idempotent, but fails with reason STALE if that friendship has ended and the two wearers have since become friends again.
+// Unfriend ends the friendship with the given id, which comes from [Session.Friends]. It returns a log sequence to pass as minSeq to reads
+// that must reflect the change. Unfriend is idempotent. However, it fails with reason STALE if the two wearers have become friends again
+// since that friendship ended.
 //
-// The counter argument is the latest counter that the phone has seen from the session's pin, or 0 if unknown. Halves with that counter or a
-// lower one cannot form the friendship again, even if they are delivered later.
+// The counter argument stops an old tap that is delivered late from restoring the friendship. Pass the latest counter seen from the
+// session's pin, such as [Pin.Counter], or 0 if it is unknown. That pin's halves with this counter or a lower one cannot restore the
+// friendship.
 func (s *Session) Unfriend(ctx context.Context, friendship uint64, counter Counter) (seq uint64, err error) {
 	r, err := s.calls.Unfriend(ctx, gatewayv1.UnfriendRequest_builder{Friendship: friendship, Counter: uint32(counter)}.Build())
 	return r.GetSeq(), callError(err)
@@ -29,16 +32,22 @@ func (s *Session) Unfriend(ctx context.Context, friendship uint64, counter Count
 
 // Block ends any friendship with another wearer and prevents a new one. The other wearer is not notified.
 //
-// The after argument is the last_block field from the [Session.Pair] result that the user saw. Block fails with reason STALE if another app
-// has blocked or unblocked that wearer since then. The counter argument is the latest known counter of the session's pin, as for
-// [Session.Unfriend].
+// The "after" argument stops Block from overriding a newer decision made in another app. Call [Session.Pair] before the wearer decides, and
+// pass the last_block field of the result. Block fails with reason STALE if another app has blocked or unblocked the same person since
+// then.
+//
+// The counter argument stops an old tap that is delivered late from restoring the friendship. Pass the latest counter seen from the
+// session's pin, such as [Pin.Counter], or 0 if it is unknown. That pin's halves with this counter or a lower one cannot restore the
+// friendship.
 func (s *Session) Block(ctx context.Context, other WearerID, after uint64, counter Counter) (*gatewayv1.Pair, error) {
 	p, err := s.calls.Block(ctx, gatewayv1.BlockRequest_builder{Wearer: other.String(), After: after, Counter: uint32(counter)}.Build())
 	return p, callError(err)
 }
 
-// Unblock removes the block on another wearer. The two become friends again only after a new tap. The after argument is the last_block
-// field from [Session.Pair], and the call fails with reason STALE if that value is out of date.
+// Unblock removes the block on another wearer. The two become friends again only after a new tap.
+//
+// The "after" argument stops Unblock from overriding a newer decision made in another app. Pass the last_block field of a [Session.Pair]
+// result. Unblock fails with reason STALE if another app has blocked or unblocked the same person since then.
 func (s *Session) Unblock(ctx context.Context, other WearerID, after uint64) (*gatewayv1.Pair, error) {
 	p, err := s.calls.Unblock(ctx, gatewayv1.UnblockRequest_builder{Wearer: other.String(), After: after}.Build())
 	return p, callError(err)
@@ -68,17 +77,18 @@ func (s *Session) Blocked(ctx context.Context, minSeq uint64) iter.Seq2[*gateway
 	}
 }
 
-// Wait describes an act that is delayed because a young session requested it. Until the act is due, an older session of the same wearer can
-// cancel it with [Session.RefuseAct].
+// Wait holds the id and due time of a delayed account action. The gateway delays sensitive actions that a young session requests. Until the
+// due time, an older session of the same wearer can cancel the action with [Session.RefuseAct].
 type Wait struct {
 	Act string    // id of the act, as listed by [Session.Acts]
 	Due UnixMilli // end of the delay, by the gateway's clock
 }
 
-// WaitOf extracts the delayed act from an error with reason YOUNG_SESSION. For any other error, waits is false.
+// WaitOf returns the id and due time of the delayed action if err has reason YOUNG_SESSION. For any other error, the boolean result is
+// false.
 //
-// Ending another session, reporting a pin lost and erasing the account run automatically when they are due. To pair another pin, create a
-// one-time code or export the wearer's data, repeat the call after the due time.
+// Three actions run automatically at the due time: ending another session, reporting a pin lost and erasing the account. For the others,
+// the app must repeat the call after the due time. These are pairing another pin, creating a one-time code and exporting the wearer's data.
 func WaitOf(err error) (w Wait, waits bool) {
 	e := asError(err)
 	if e.Reason != gatewayv1.Reason_REASON_YOUNG_SESSION {
@@ -88,16 +98,17 @@ func WaitOf(err error) (w Wait, waits bool) {
 	return Wait{Act: e.telling["act"], Due: UnixMilli(due)}, err == nil
 }
 
-// Acts returns the acts that the wearer's young sessions have requested, ordered by due time. The list contains the delayed acts, and the
-// acts of the last seven days that took effect immediately. Show the list to the wearer, who can cancel a delayed act with
-// [Session.RefuseAct].
+// Acts lists the account actions that the wearer's young sessions have requested, so that the wearer can review them. The list contains the
+// delayed actions, which the wearer can cancel with [Session.RefuseAct]. It also contains the actions from the last seven days that took
+// effect immediately. The list is ordered by due time, earliest first.
 func (s *Session) Acts(ctx context.Context) ([]*gatewayv1.Act, error) {
 	r, err := s.calls.ListActs(ctx, &gatewayv1.ListActsRequest{})
 	return r.GetActs(), callError(err)
 }
 
-// RefuseAct permanently cancels a delayed act that a younger session requested. It is idempotent. It fails with reason STALE if the act has
-// already started. The younger session stays open: use [Session.EndOther] to end it.
+// RefuseAct permanently cancels a delayed account action that a younger session requested. The act argument is an id from [Session.Acts].
+// RefuseAct is idempotent. It fails with reason STALE if the action has already started. The younger session stays open: use
+// [Session.EndOther] to end that session.
 func (s *Session) RefuseAct(ctx context.Context, act string) error {
 	_, err := s.calls.RefuseAct(ctx, gatewayv1.RefuseActRequest_builder{Id: act}.Build())
 	return callError(err)

@@ -12,8 +12,8 @@ import (
 	"pinfold/internal/domain/statement"
 )
 
-// Pin is a software pin. Like a hardware pin, it signs halves, step reports and proofs of possession. A Pin is not safe for concurrent use,
-// but the [Side] values from [Pin.Approach] are.
+// Pin is a software pin. Like a hardware pin, it signs halves, step reports and proofs of possession (responses to a sign-in challenge). A
+// Pin is not safe for concurrent use. The [Side] values that [Pin.Approach] returns are safe for concurrent use.
 type Pin struct {
 	private ed25519.PrivateKey
 	public  PublicKey
@@ -47,17 +47,18 @@ func (p *Pin) Key() PublicKey { return p.public }
 // impersonate the pin, so store it securely.
 func (p *Pin) Secret() [32]byte { return p.secret }
 
-// Counter returns the pin's current counter, which is the number of taps and step reports that it has started. Store the counter durably
-// before sending a new statement, so that a restored pin never reuses a counter value.
+// Counter returns the pin's current counter, which is the number of taps that the pin has started plus the number of step reports that it
+// has signed. Store the counter durably before sending a new statement, so that a restored pin never reuses a counter value.
 func (p *Pin) Counter() Counter { return p.counter }
 
-// Prove signs a proof of possession for a challenge, as a hardware pin does after a button press. The timestamp must not be negative.
+// Prove signs a sign-in challenge to prove that the caller holds this pin. A hardware pin does the same after a button press. The "at"
+// argument is the proof's timestamp and must not be negative.
 func (p *Pin) Prove(c Challenge, at UnixMilli) Signed {
 	return p.SignRaw(statement.AppendProof(nil, fact.Proof{Pin: p.id, Challenge: c, Time: at}))
 }
 
 // Count signs a step report and increments the pin's counter. The steps slice must hold 1 to 32 step counts for consecutive quarter hours.
-// The argument named first is the quarter hour of steps[0].
+// The "first" argument is the quarter hour of steps[0]; see [SlotAt].
 func (p *Pin) Count(first Slot, steps []uint16) Signed {
 	p.counter++
 	return p.SignRaw(statement.AppendStepReport(nil, fact.StepReport{Pin: p.id, Counter: p.counter, FirstSlot: first, Steps: steps}))
@@ -118,15 +119,16 @@ type Hello struct {
 	Key   PublicKey // sender's public key
 }
 
-// Side holds one pin's state during one tap. Create it with [Pin.Approach].
+// Side is one pin's end of a simulated radio tap. It holds the pin's nonce and counter for that tap. Create one with [Pin.Approach], and
+// pass two sides to [Tap].
 type Side struct {
 	pin     *Pin
 	counter Counter
 	hello   Hello
 }
 
-// Approach starts a tap and returns this pin's side of it. Approach increments the pin's counter. The remaining steps of the tap do not
-// modify the pin.
+// Approach starts a simulated radio tap and increments the pin's counter. It returns a [Side], which holds this pin's state for that tap.
+// Pass the sides of two pins to [Tap] to complete the tap. The later steps of the tap do not modify the pin.
 func (p *Pin) Approach() *Side {
 	p.counter++
 	nonce := Nonce(derive(p.secret, "nonce", uint64(p.counter))[:len(Nonce{})])
@@ -136,8 +138,8 @@ func (p *Pin) Approach() *Side {
 // Hello returns the message that this pin sends to the other pin at the start of the tap.
 func (s *Side) Hello() Hello { return s.hello }
 
-// Sign returns this pin's signed half, given the other pin's [Hello] message. It fails if that message carries this pin's own id, or an id
-// that does not match the message's key. The timestamp must not be negative.
+// Sign returns this pin's signed half of the tap. The peer argument is the other pin's [Hello] message. Sign fails if peer.Pin is this
+// pin's own id or does not match peer.Key. The "at" argument is the half's timestamp and must not be negative.
 func (s *Side) Sign(peer Hello, at UnixMilli) (Signed, error) {
 	if peer.Pin == s.hello.Pin {
 		return Signed{}, errors.New("tap: the peer's hello has this pin's own id")
@@ -151,8 +153,8 @@ func (s *Side) Sign(peer Hello, at UnixMilli) (Signed, error) {
 	})), nil
 }
 
-// Check verifies the other pin's half. It returns an error unless the half belongs to this tap and is signed with the key in peer, the
-// other pin's [Hello] message.
+// Check verifies the other pin's half. The peer argument is that pin's [Hello] message. Check returns an error unless the half belongs to
+// this tap and is signed with peer.Key.
 func (s *Side) Check(peer Hello, half Signed) error {
 	h, err := statement.ParseHalf(half.Statement)
 	if err != nil {
@@ -167,8 +169,9 @@ func (s *Side) Check(peer Hello, half Signed) error {
 	return nil
 }
 
-// Tap performs a complete tap between two sides from [Pin.Approach]. The pins exchange hellos, sign their own halves and verify each
-// other's. The times atA and atB are the two pins' clock readings. Either wearer's phone may deliver both halves.
+// Tap simulates a complete radio tap between two pins and returns both halves. The sides a and b come from [Pin.Approach]. The pins
+// exchange [Hello] messages. Each pin then signs its own half and verifies the other pin's half. The times atA and atB are the two pins'
+// clock readings. Either wearer's phone may deliver both halves.
 func Tap(a, b *Side, atA, atB UnixMilli) (halfA, halfB Signed, err error) {
 	if halfA, err = a.Sign(b.Hello(), atA); err != nil {
 		return Signed{}, Signed{}, err

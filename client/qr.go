@@ -23,8 +23,8 @@ const (
 	offerFragment = "#tap="
 )
 
-// Offer invites another pin to a QR tap. One phone shows it as a QR code or shares it as a link, and the other answers
-// with [Pin.Connect]. docs/reference/qr-taps.md describes the whole exchange.
+// Offer is the content of the QR code that starts a QR tap. One phone shows the offer as a QR code or shares it as a link. The other phone
+// passes the offer to [Pin.Connect]. docs/reference/qr-taps.md describes the whole exchange.
 type Offer struct {
 	Pin   PinID // pin that created the offer
 	Nonce Nonce // that pin's nonce for the tap
@@ -35,13 +35,14 @@ func (o Offer) String() string {
 	return base64.RawURLEncoding.EncodeToString(slices.Concat([]byte{offerVersion}, o.Pin[:], o.Nonce[:]))
 }
 
-// Link returns the URL that opens the offer in the companion page at origin, such as "https://pins.example.org".
+// Link returns a URL that opens the offer in the companion web app. The origin argument is the app's base URL, such as
+// "https://pins.example.org".
 func (o Offer) Link(origin string) string {
 	return strings.TrimRight(origin, "/") + "/" + offerFragment + o.String()
 }
 
-// ParseOffer parses an offer, given either in the form that [Offer.String] returns or as the first offer link in the text. It does not
-// check the link's host.
+// ParseOffer parses the output of [Offer.String] or [Offer.Link]. A link may be surrounded by other text, and only the first offer link is
+// used. ParseOffer does not check the link's host.
 func ParseOffer(text string) (Offer, error) {
 	code := strings.TrimSpace(text)
 	if _, rest, isLink := strings.Cut(code, offerFragment); isLink {
@@ -64,8 +65,8 @@ func notBase64URL(c rune) bool {
 	return (c < 'A' || c > 'Z') && (c < 'a' || c > 'z') && (c < '0' || c > '9') && c != '-' && c != '_'
 }
 
-// Offer creates an offer for a QR tap, stamped with the given time. It needs no network and does not modify the pin, so there is nothing to
-// store.
+// Offer creates an offer for a QR tap, stamped with the given time. It needs no network. It does not increment the counter, so the caller
+// need not save the pin's state afterwards.
 func (p *Pin) Offer(at UnixMilli) Offer { return Offer{Pin: p.id, Nonce: p.qrNonce(at)} }
 
 // qrNonce returns 48 bits of the time, the low 16 bits of the counter, and a 64-bit MAC of both.
@@ -80,8 +81,11 @@ func (p *Pin) stampNonce(stamp uint64) Nonce {
 	return Nonce(mac.Sum(b))
 }
 
-// Issued reports whether this pin created the nonce with [Pin.Offer] or [Pin.Connect], and at what time. It also works after [RestorePin].
-// Nonces do not expire, because a phone that scanned an offer may deliver its half hours later.
+// Issued reports whether this pin created the nonce in a call to [Pin.Offer] or [Pin.Connect]. If so, it also returns the time that was
+// passed to that call. Use Issued to check that the peer_nonce of a tap request is not forged.
+//
+// Issued still recognises a nonce after [RestorePin]. Nonces do not expire, because hours may pass between the scan of an offer and the
+// delivery of the request.
 func (p *Pin) Issued(nonce []byte) (at UnixMilli, ok bool) {
 	if len(nonce) != len(Nonce{}) {
 		return 0, false
@@ -93,8 +97,10 @@ func (p *Pin) Issued(nonce []byte) (at UnixMilli, ok bool) {
 	return UnixMilli(stamp >> 16), true
 }
 
-// Connect signs this pin's half for a scanned offer and increments the pin's counter. Call it only after the wearer agrees, then pass the
-// half to [Session.Deliver]. It fails if the offer is the pin's own. The timestamp must not be negative.
+// Connect responds to an offer that the wearer has scanned. It signs this pin's half of the tap and increments the pin's counter. Pass the
+// half to [Session.Deliver] to send the tap request. Call Connect only after the wearer agrees to connect.
+//
+// Connect fails if this pin created the offer. The "at" argument is the half's timestamp and must not be negative.
 func (p *Pin) Connect(o Offer, at UnixMilli) (Signed, error) {
 	if o.Pin == p.id {
 		return Signed{}, errors.New("connect: this is the pin's own offer: scan the other person's code")
@@ -103,8 +109,9 @@ func (p *Pin) Connect(o Offer, at UnixMilli) (Signed, error) {
 	return p.signQR(o.Pin, p.qrNonce(at), o.Nonce, at), nil
 }
 
-// Accept signs the half that accepts a request from [Session.TapRequests], and increments the pin's counter. Delivering the half forms the
-// friendship. Accept fails if the request does not respond to one of this pin's offers. The timestamp must not be negative.
+// Accept signs the half that accepts a tap request from [Session.TapRequests], and increments the pin's counter. Pass the half to
+// [Session.Deliver] to form the friendship. Accept fails unless the sender scanned an [Offer] from this pin. The "at" argument is the
+// half's timestamp and must not be negative.
 func (p *Pin) Accept(r *gatewayv1.TapRequest, at UnixMilli) (Signed, error) {
 	peer, err := ParsePinID(r.GetPin())
 	if err != nil {
@@ -123,9 +130,9 @@ func (p *Pin) signQR(peer PinID, nonce, peerNonce Nonce, at UnixMilli) Signed {
 	}))
 }
 
-// PreviewTap describes the wearer who created an offer, so that the app can show that wearer before calling [Pin.Connect]. It fails with
-// reason UNKNOWN_PEER if the offer's pin is not in use at this event, and with reason QR_TAPS_OFF if the rules disable QR taps. A non-zero
-// minSeq makes the call wait until the result reflects the log up to that sequence.
+// PreviewTap returns details of the wearer who created an offer. An app shows them to its user before calling [Pin.Connect]. PreviewTap
+// fails with reason UNKNOWN_PEER if the offer's pin is not in use at this event, and with reason QR_TAPS_OFF if the rules disable QR taps.
+// A non-zero minSeq makes the call wait until the result reflects the log up to that sequence.
 func (s *Session) PreviewTap(ctx context.Context, o Offer, minSeq uint64) (*gatewayv1.PreviewTapResponse, error) {
 	r, err := gatewayv1.NewQRServiceClient(s).PreviewTap(ctx, gatewayv1.PreviewTapRequest_builder{Pin: o.Pin.String(), MinSeq: minSeq}.Build())
 	return r, callError(err)
@@ -133,11 +140,11 @@ func (s *Session) PreviewTap(ctx context.Context, o Offer, minSeq uint64) (*gate
 
 // TapRequests yields the pending QR tap requests addressed to the session's pin, newest first. An error ends the iteration.
 //
-// Call it when [Session.Watch] yields its first face, after a watch error, and whenever the face's tap_request_seq grows. Pass the larger
-// of the face's seq and tap_request_seq as minSeq.
+// To keep the list current, run [Session.Watch]. Call TapRequests after the first face, after each error from Watch, and whenever a face's
+// tap_request_seq field increases. For minSeq, pass the face's seq or tap_request_seq, whichever is larger.
 //
-// Anyone can forge a request. Show only the requests whose peer_nonce [Pin.Issued] recognises, and badge requests if the app supports
-// [Pin.AcceptBadge].
+// Anyone can forge a request, so check each one before showing it. A request is genuine if [Pin.Issued] recognises its peer_nonce field, or
+// if the gateway has set its badge field. Show the second kind only if the app supports [Pin.AcceptBadge].
 func (s *Session) TapRequests(ctx context.Context, minSeq uint64) iter.Seq2[*gatewayv1.TapRequest, error] {
 	return func(yield func(*gatewayv1.TapRequest, error) bool) {
 		b := gatewayv1.ListTapRequestsRequest_builder{MinSeq: minSeq, PageSize: 500}

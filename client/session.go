@@ -42,8 +42,9 @@ func (a *App) Secret() [32]byte { return a.secret }
 // String returns a fixed placeholder, so that printing an *App does not reveal its secret.
 func (a *App) String() string { return "an app" }
 
-// Begun is a sign-in that is waiting for the pin's proof. [Gateway.Begin] returns it, and [Gateway.Open] completes it. A program can store
-// a Begun and complete the sign-in after a restart.
+// Begun holds the state of an unfinished sign-in: the challenge that the pin must sign, and the data needed to submit the pin's proof.
+// [Gateway.Begin] returns a Begun, and [Gateway.Open] completes the sign-in. A program can store a Begun to resume the sign-in after a
+// restart.
 type Begun struct {
 	// Challenge is the value that the pin must sign. The app and the pin must display the same [Digits] for it.
 	Challenge Challenge
@@ -68,8 +69,8 @@ func (g *Gateway) Begin(ctx context.Context, app *App, pin PinID) (Begun, error)
 	return begunOf(begun, false, err)
 }
 
-// BeginWithCode is like [Gateway.Begin], but pairs a new pin with an existing wearer. The code comes from [Operator.PairingCode] and
-// identifies that wearer.
+// BeginWithCode is like [Gateway.Begin], but the sign-in pairs a new pin with an existing wearer. The code argument identifies that wearer.
+// It is a one-time code from [Operator.PairingCode].
 func (g *Gateway) BeginWithCode(ctx context.Context, app *App, pin PinID, code string) (Begun, error) {
 	begun, err := g.gateway.BeginPairing(ctx, gatewayv1.BeginPairingRequest_builder{Pin: pin.String(), AppKey: app.signer.JWK(), Code: code}.Build())
 	return begunOf(begun, true, err)
@@ -129,9 +130,11 @@ func (g *Gateway) RegisterSoftwarePin(ctx context.Context, key PublicKey, code s
 // between is the time from one instant to another, both as a gateway tells them.
 func between(from, to int64) time.Duration { return time.UnixMilli(to).Sub(time.UnixMilli(from)) }
 
-// Enter opens a session for a pin that can sign without a button press, such as a software pin. It calls [Gateway.Begin], prove and
-// [Gateway.Open] in turn. After a transient error or an expired challenge, Enter starts again until ctx is done. If failed is not nil,
-// Enter calls it with each error that leads to a retry.
+// Enter opens a session for a pin that can sign without a button press, such as a software pin. It gets a challenge with [Gateway.Begin],
+// signs the challenge with the prove callback, and passes the proof to [Gateway.Open].
+//
+// After a transient error or an expired challenge, Enter retries until ctx is done. The optional callback "failed" receives each error that
+// leads to a retry.
 func (g *Gateway) Enter(ctx context.Context, app *App, pin PinID, prove func(Challenge) Signed, failed func(error)) (s *Session, err error) {
 	err = Persist(ctx, func(ctx context.Context) error {
 		begun, err := g.Begin(ctx, app, pin)
@@ -165,8 +168,8 @@ type Session struct {
 	epoch uint32        // of the log
 }
 
-// Kept is the session state that an app stores in order to call [Gateway.Resume] after a restart. It contains no secrets. The app must also
-// store its [App.Secret].
+// Kept is the saved state of a session: the ids and the epoch that [Gateway.Resume] needs to recreate the session after a restart. It
+// contains no secrets. To resume the session, an app must also store the value of [App.Secret].
 type Kept struct {
 	Session SessionID `json:"session"` // session's id
 	Wearer  WearerID  `json:"wearer"`  // wearer that the session acts for
@@ -187,8 +190,8 @@ func keptOf(s *gatewayv1.Session) (k Kept, err error) {
 	return k, nil
 }
 
-// Resume recreates a session that app opened earlier, from the state that [Session.Kept] returned. Resume does not contact the gateway. The
-// session requests an access token on its first call.
+// Resume recreates an earlier session from its saved state. The kept argument is that state, as returned by [Session.Kept]. The app must be
+// the one that opened the session. Resume does not contact the gateway. The session requests an access token on its first call.
 func (g *Gateway) Resume(app *App, kept Kept) *Session {
 	s := &Session{kept: kept, gateway: g, app: app, turn: make(chan struct{}, 1), epoch: kept.Epoch}
 	s.calls = gatewayv1.NewGatewayServiceClient(s)
@@ -198,8 +201,8 @@ func (g *Gateway) Resume(app *App, kept Kept) *Session {
 // Over returns a copy of the session that makes its calls through g.
 func (s *Session) Over(g *Gateway) *Session { return g.Resume(s.app, s.Kept()) }
 
-// Kept returns the state to store for [Gateway.Resume]. Its Epoch field changes once the session learns that the log was restored from a
-// backup.
+// Kept returns the session's state, which an app stores and later passes to [Gateway.Resume]. The Epoch field of the result changes once
+// the session learns that the log was restored from a backup.
 func (s *Session) Kept() Kept {
 	kept := s.kept
 	s.mu.Lock()
@@ -217,8 +220,8 @@ func (s *Session) Wearer() WearerID { return s.kept.Wearer }
 // Pin returns the id of the pin that opened the session.
 func (s *Session) Pin() PinID { return s.kept.Pin }
 
-// Seq returns the log sequence of the pairing, if opening the session also paired the pin. Pass it as minSeq to a read that must reflect
-// the pairing. Seq returns 0 if the pin was already paired or the session was resumed.
+// Seq returns the log sequence at which the session's pin was paired with the wearer. Pass it as minSeq to a read that must reflect the
+// pairing. Seq returns 0 if the pin was already paired before this sign-in, or if the session came from [Gateway.Resume].
 func (s *Session) Seq() uint64 { return s.seq }
 
 // take takes up a new access token. It is renewed when a third of its time is left. One that ends at once, by what is said of it,
@@ -408,7 +411,7 @@ func (t tokenStream) RecvMsg(m any) error {
 
 // BeginAnother starts pairing an additional pin with the wearer, by requesting a challenge for that pin to sign. Pass the result and the
 // pin's proof to [Session.Open], which returns a separate session for the new pin. In a young session, BeginAnother fails with reason
-// YOUNG_SESSION: see [WaitOf].
+// YOUNG_SESSION. Call it again at the time that [WaitOf] returns.
 func (s *Session) BeginAnother(ctx context.Context, pin PinID) (Begun, error) {
 	var begun *gatewayv1.Begun
 	err := s.consent(access.PairAnother, pin.String(), func(consent string) (err error) {
@@ -432,7 +435,7 @@ func (s *Session) End(ctx context.Context) error {
 }
 
 // EndOther permanently ends another session of the same wearer. If the calling session is young, the call fails with reason YOUNG_SESSION
-// and the act is delayed: see [WaitOf].
+// and schedules the action for the time that [WaitOf] returns. The action then runs automatically, unless an older session cancels it.
 func (s *Session) EndOther(ctx context.Context, other SessionID) error {
 	return s.consent(access.EndSession, other.String(), func(consent string) error {
 		_, err := s.calls.EndSession(ctx, gatewayv1.EndSessionRequest_builder{Session: other.String(), Consent: consent}.Build())
@@ -440,11 +443,14 @@ func (s *Session) EndOther(ctx context.Context, other SessionID) error {
 	})
 }
 
-// ReportLost retires one of the wearer's pins and ends that pin's sessions. It does the same for the pins that those sessions added to the
-// account. If the lost pin opened the calling session, that session stays open, but it can only pair another pin, export the wearer's data
-// or erase the wearer.
+// ReportLost retires one of the wearer's pins and ends that pin's sessions. If those sessions added other pins to the account, ReportLost
+// also retires those pins and ends their sessions.
 //
-// If the calling session is young, the call fails with reason YOUNG_SESSION and the act is delayed: see [WaitOf].
+// The calling session stays open even if it belongs to the lost pin. In that case, the session can only pair another pin, export the
+// wearer's data or erase the wearer.
+//
+// If the calling session is young, the call fails with reason YOUNG_SESSION and schedules the action for the time that [WaitOf] returns.
+// The action then runs automatically, unless an older session cancels it.
 func (s *Session) ReportLost(ctx context.Context, pin PinID) error {
 	return s.consent(access.ReportLost, pin.String(), func(consent string) error {
 		_, err := s.calls.ReportLost(ctx, gatewayv1.ReportLostRequest_builder{Pin: pin.String(), Consent: consent}.Build())

@@ -13,7 +13,7 @@ import (
 	tapv1 "pinfold/proto/pinfold/tap/v1"
 )
 
-// Topic names a part of a [State], such as the friend list, to which [Session.Updates] can subscribe.
+// Topic names one part of a [State], such as the friend list. Pass topics to [Session.Updates] to subscribe to only those parts.
 type Topic string
 
 // These are the topics to which [Session.Updates] can subscribe. Each corresponds to the [State] field of the same name, except TopicBrand.
@@ -31,8 +31,8 @@ const (
 	TopicBrand    Topic = "brand"
 )
 
-// State is a snapshot of a wearer's data from [Session.Updates]. A topic's field is nil until the topic has first been received. Snapshots
-// share their unchanged parts, so do not modify them.
+// State is a snapshot of a wearer's data from [Session.Updates]. The field for a [Topic] is nil until that topic first arrives. Do not
+// modify a State, because consecutive snapshots share their unchanged parts.
 type State struct {
 	Face    *gatewayv1.Face              // data that the pin displays
 	Awards  *rewardsv1.GetAwardsResponse // medals and backgrounds earned
@@ -43,11 +43,11 @@ type State struct {
 	Games   *gatewayv1.GetGamesResponse  // id and schedule of the Games
 	// Friends holds the wearer's friends, keyed by wearer id.
 	Friends map[string]*tapv1.Friend
-	// Requests holds the pending tap requests, keyed by the sender's wearer id. Anyone can forge a request, so show only badge requests and
-	// the requests whose peer_nonce [Pin.Issued] recognises.
+	// Requests holds the pending tap requests, keyed by the sender's wearer id. Anyone can forge a request. Show a request only if its
+	// badge field is set or [Pin.Issued] recognises its peer_nonce field.
 	Requests map[string]*gatewayv1.TapRequest
 
-	// Changed is the difference from the previous snapshot. It is empty after a reconnect that missed nothing.
+	// Changed lists what differs from the previous snapshot. After a reconnect, it is empty if nothing changed during the interruption.
 	Changed Changes
 
 	// Versions, Seq and Epoch record each topic's version and the snapshot's position in the log. [Session.Updates] uses them to resume

@@ -11,20 +11,22 @@ import (
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
-// Updates yields the wearer's current state, and then the new state after each change, until the caller stops or ctx is done. The from
-// argument is an earlier state of this session, or the zero State. The gateway sends only the topics that differ from that state. If no
-// topics are given, Updates subscribes to all of them.
+// Updates yields the wearer's current state, and then the new state after each change, until the caller stops or ctx is done. It subscribes
+// to the given topics, or to all topics if none are given.
 //
-// An error is yielded together with the latest state. If the error is transient (see [Passes]) and the caller continues, Updates reconnects
-// after a backoff of up to 1 s and catches up. Any other error, such as SESSION_ENDED, ends the iteration. An expired access token is
-// renewed without an error.
+// The "from" argument lets an app resume without downloading everything again. Pass an earlier state of this session, and the gateway sends
+// only the topics that have changed since. Pass the zero State to receive everything.
+//
+// Updates yields each error together with the latest state. If the error is transient (see [Passes]) and the caller keeps iterating,
+// Updates reconnects after a backoff of up to 1 s and catches up. Any other error, such as SESSION_ENDED, ends the iteration. An expired
+// access token is renewed without an error.
 func (s *Session) Updates(ctx context.Context, from State, topics ...Topic) iter.Seq2[State, error] {
 	return s.updates(ctx, from, subscription{topics: topics})
 }
 
-// UpdatesWithBadges is like [Session.Updates], for an app that shows badge requests and accepts them with [Pin.AcceptBadge]. If the
-// session's pin is a phone pin, the call also makes that pin the recipient of requests from people who scan the wearer's badges. The pin
-// remains the recipient while the app is closed.
+// UpdatesWithBadges is like [Session.Updates], but also tells the gateway that the app handles tap requests from people who scan the
+// wearer's badges. Use it if the app accepts such requests with [Pin.AcceptBadge]. If the session's pin is a phone pin, new requests from
+// badges are then addressed to that pin, even while the app is closed.
 func (s *Session) UpdatesWithBadges(ctx context.Context, from State, topics ...Topic) iter.Seq2[State, error] {
 	return s.updates(ctx, from, subscription{topics: topics, badgeRequests: true})
 }

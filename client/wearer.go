@@ -50,12 +50,13 @@ func (s *Session) Face(ctx context.Context, minSeq uint64) (*gatewayv1.Face, err
 // Watch yields the wearer's current face, and then the new face after each change, until the caller stops or ctx is done. The first face
 // reflects the log at least up to the sequence minSeq.
 //
-// An error means that the stream was interrupted. If the caller continues, Watch reconnects after a backoff of up to 1 s, as soon as the
-// gateway is available. It does so after any error, so the caller should stop on a permanent one such as SESSION_ENDED. An expired access
-// token is renewed without an error.
+// An error means that the stream was interrupted. If the caller keeps iterating, Watch waits for a backoff of up to 1 s and reconnects as
+// soon as the gateway is available. Watch reconnects even after a permanent error such as SESSION_ENDED, so the caller should stop
+// iterating in that case. An expired access token is renewed without an error.
 //
-// Watch never yields a face older than the previous one, unless the log was restored from a backup. Watch assumes a restore if the gateway
-// reports SEQ_NOT_REACHED three times with no face in between. It then continues from the gateway's current state.
+// Watch never yields a face older than the previous one, unless the log was restored from a backup. A restored log can be shorter, so the
+// gateway may fail with SEQ_NOT_REACHED. After three such errors with no face in between, Watch assumes a restore and continues from the
+// gateway's current state.
 func (s *Session) Watch(ctx context.Context, minSeq uint64) iter.Seq2[*gatewayv1.Face, error] {
 	return func(yield func(*gatewayv1.Face, error) bool) {
 		failures, unreached := 0, 0

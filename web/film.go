@@ -14,16 +14,17 @@ import (
 	"pinfold/internal/organiser/brand"
 )
 
-// Film writes a replay of the wall as one HTML page that works without a gateway. The page is branded for the event of the default rules.
+// Film writes a replay of the wall as one HTML page that works without a gateway. The page carries the default branding, which is for Tokyo
+// 2020.
 //
-// Film calls data once to obtain the content. data must write the messages of a WatchWall stream, each prefixed with its length as in
-// package protodelim. pace is the playback speed, as a multiple of real time.
+// Film calls the data callback once to obtain the content. The callback must write the messages of a WatchWall gRPC stream, each prefixed
+// with its length as in package protodelim. The pace argument is the playback speed, as a multiple of real time.
 func Film(to io.Writer, pace float64, data func(io.Writer) error) error {
 	return BrandedFilm(to, pace, func(w io.Writer) (*brand.Event, error) { return brand.FromRules(rules.Tokyo2020()), data(w) })
 }
 
-// BrandedFilm is like [Film], but brands the page for the event that data returns. data returns the event after writing the messages, so it
-// can take the event from the log as it reads it.
+// BrandedFilm is like [Film], but the page carries an event's own branding. The data callback writes the messages and then returns that
+// event. This order lets the callback obtain both in one pass over the log.
 func BrandedFilm(to io.Writer, pace float64, data func(io.Writer) (*brand.Event, error)) error {
 	return filmOf(files, to, pace, data)
 }

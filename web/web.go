@@ -1,6 +1,6 @@
-// Package web serves Pinfold's browser pages: the companion, the operators' board, the wall and the certificate checker. The pages use the
-// public API of the gateway that serves them, like any other app, and contact no other host. Their sources are embedded and are bundled on
-// the first request, so there is no build step.
+// Package web serves Pinfold's browser pages: the companion, the operators' board, the wall and the certificate checker. Like any other
+// app, the pages use only the public API. They contact no host other than the gateway that serves them. Their sources are embedded and are
+// bundled on the first request, so there is no build step.
 //
 // [Add] and [AddBranded] register the pages with an HTTP mux. [Film] and [BrandedFilm] write a replay of the wall as one HTML file.
 package web
@@ -72,16 +72,17 @@ func acceptsGzip(r *http.Request) bool {
 	return false
 }
 
-// Add registers the web pages with mux, branded for the event of the default rules. It serves the companion at /, the other pages at
-// /board, /check and /wall, and their assets under /web/. It serves the service worker at /worker.js, because a service worker can only
-// control URLs under its own directory.
+// Add registers the web pages with mux. The pages carry the default branding, which is for Tokyo 2020. Add serves the companion at /, the
+// other pages at /board, /check and /wall, and their assets under /web/. It serves the service worker at /worker.js, because a service
+// worker can only control URLs under its own directory.
 func Add(mux *http.ServeMux) {
 	event := brand.FromRules(rules.Tokyo2020())
 	AddBranded(mux, func() *brand.Event { return event })
 }
 
-// AddBranded is like [Add], but brands the pages for the event that current returns. current is called concurrently, for each request of a
-// branded file. It must return the same pointer as long as the event is unchanged, because a new pointer rebuilds those files.
+// AddBranded is like [Add], but the pages carry an event's own branding, such as its name and logo. The callback "current" returns that
+// event. It runs on each request for a file that depends on the branding, and must be safe for concurrent use. It must return the same
+// pointer while the event is unchanged, because each new pointer causes those files to be rebuilt.
 func AddBranded(mux *http.ServeMux, current func() *brand.Event) {
 	addSite(mux, current, embeddedSite)
 }

@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// Design describes a wearer's enamel pin by the IDs of its parts. Background and Ribbon are optional. Background is the ID of a collectible
-// whose picture replaces the motif, and Ribbon is "bronze", "silver" or "gold".
+// Design describes a wearer's enamel pin by the IDs of its parts. Background and Ribbon are optional. Background is the ID of a background
+// that the wearer has earned. Its picture replaces the motif in the centre of the pin. Ribbon shows a medal: "bronze", "silver" or "gold".
 type Design struct{ Shape, Metal, Palette, Pattern, Motif, Background, Ribbon string }
 
 // A choice is a field of a Design, with the parts that it can name.
@@ -33,8 +33,8 @@ func (d *Design) choices() []choice {
 // text. The result for a seed does not change when parts are added to the catalogue.
 func Default(seed string) Design { return Design{}.Complete(seed) }
 
-// Complete returns a copy of d in which each empty or unknown shape, metal, palette, pattern and motif is replaced with the one from
-// Default(seed). It also clears an unknown ribbon.
+// Complete returns a copy of d with defaults filled in. If the shape, metal, palette, pattern or motif is empty or unknown, Complete takes
+// that part from Default(seed). The seed is normally the wearer's ID as text. Complete also clears an unknown ribbon.
 func (d Design) Complete(seed string) Design {
 	for _, c := range d.choices() {
 		if find(c.list, *c.id).ID == "" {
@@ -66,9 +66,10 @@ func pick(kind string, list []part, seed string) part {
 	return list[int64(h^h>>16)%int64(parts().Defaults[kind])]
 }
 
-// SVG draws the pin as a square, self-contained SVG image. The caller passes the image of d.Background as picture. If picture is a PNG or
-// JPEG, it replaces the motif as a round inset; any other data is ignored. Missing parts come from Default(""), so call [Design.Complete]
-// first to get a wearer's own defaults.
+// SVG draws the pin as a square, self-contained SVG image. The picture argument is the image file for d.Background, or nil. A PNG or JPEG
+// picture replaces the motif as a round inset. Any other data is ignored.
+//
+// SVG takes missing parts from Default(""). To use a wearer's own defaults instead, call [Design.Complete] first.
 func (d Design) SVG(picture []byte) []byte {
 	d = d.Complete("")
 	c, image := parts(), dataURL(picture)

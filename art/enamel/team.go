@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// TeamSVG draws a team's pin as a square, self-contained SVG image. The team's id determines the colours. The pin shows picture if it is a
-// PNG or JPEG, and the initials of name otherwise.
+// TeamSVG draws a team's pin as a square, self-contained SVG image. The team's id determines the colours. If the picture argument is a PNG
+// or JPEG, the pin shows that image. Otherwise the pin shows the initials of the team's name.
 func TeamSVG(id, name string, picture []byte) []byte {
 	c, image := parts(), dataURL(picture)
 	stack := []part{c.Base, pick("palette", c.Palettes, id), pick("field", c.Fields, id), c.Team}

@@ -34,10 +34,11 @@ import (
 const Games = "test"
 
 // Gateway is a fake gateway that stores its state in memory. It authenticates apps with the same access checks, tickets and tokens as a
-// real gateway. To implement further calls, embed a *Gateway in another type. Create one with [New].
+// real gateway. Create a Gateway with [New]. To implement further gRPC methods, embed the *Gateway in your own type.
 //
 // Unary handlers run one at a time under the lock of the embedded [linktest.Seen], so they may access the fields directly. Stream handlers
-// and the test itself must access the fields inside Look or Change.
+// and the test itself do not hold that lock. They must access the fields in a function passed to [linktest.Seen.Look] or
+// [linktest.Seen.Change].
 type Gateway struct {
 	linktest.Seen
 	gatewayv1.UnimplementedGatewayServiceServer
@@ -48,9 +49,9 @@ type Gateway struct {
 	Keys    map[fact.PinID]fact.PublicKey // keys of registered pins; other pins' signatures are accepted unverified
 	Wearers map[fact.PinID]fact.WearerID  // wearer of each paired pin
 	Calls   map[string]int                // number of calls, by method name
-	// Fault, if not nil, injects errors into calls. It is called twice per call. Before the handler runs (after is false), an error fails
-	// the call without any effect. Once the handler has succeeded (after is true), an error simulates a lost response. For a stream, Fault
-	// is called both times before the handler runs.
+	// Fault, if not nil, injects errors into gRPC calls. It runs before each handler with "after" set to false. An error at that point
+	// fails the call without any effect. Fault runs again with "after" set to true once the handler has succeeded. An error at that point
+	// simulates a lost response. For a streaming call, both runs precede the handler.
 	Fault func(method string, after bool) error
 
 	sessions map[fact.SessionID]*session
@@ -195,15 +196,16 @@ func ended(code codes.Code) error {
 	return serve.Errorf(code, gatewayv1.Reason_REASON_SESSION_ENDED, "session: ended")
 }
 
-// EndAll immediately ends all sessions, as if their pins had been retired. Call it inside Change, which holds the gateway's lock.
+// EndAll immediately ends all sessions, as if their pins had been retired. The caller must hold the gateway's lock: call EndAll in a
+// function passed to [linktest.Seen.Change].
 func (g *Gateway) EndAll() {
 	for _, s := range g.sessions {
 		s.ended = true
 	}
 }
 
-// Operator returns an operator token with the register role, valid for one hour. Pass the method itself to
-// [pinfold/client.Gateway.Operator] as the token source.
+// Operator returns an operator token with the register role, valid for one hour. The method value g.Operator is a suitable argument for
+// [pinfold/client.Gateway.Operator].
 func (g *Gateway) Operator() (token string, err error) {
 	g.Look(func() {
 		now := g.now()

@@ -21,8 +21,7 @@ const (
 	answerTimeout = 5 * time.Second
 	// pressTimeout is longer than a pin waits for its button (firmware/core/phone.h).
 	pressTimeout = 70 * time.Second
-	// MaxFetch is the maximum number of records (statements stored on a pin) in one call to [Phone.Fetch], [Phone.Acknowledge] or
-	// [Phone.MayDrop].
+	// MaxFetch is the maximum number of statements that one call to [Phone.Fetch], [Phone.Acknowledge] or [Phone.MayDrop] can handle.
 	MaxFetch = 32
 )
 
@@ -49,7 +48,8 @@ func IsFault(err error, fault pinv1.Fault) bool {
 	return ok && f.Fault == fault
 }
 
-// Phone is the phone's end of a connection to a pin. It is safe for concurrent use, except that only one [Phone.Fetch] may run at a time.
+// Phone is the phone's end of a connection to a pin. It is safe for concurrent use. However, only one [Phone.Fetch] may run at a time,
+// because the pin abandons a Fetch when it receives another.
 //
 // A request fails with a [*FaultError] if the pin rejects it. The error wraps [ErrClosed] if the connection is closed, and
 // [context.DeadlineExceeded] if the pin does not respond within 5 s. A wait for a button press has a longer timeout.
@@ -64,8 +64,10 @@ type Phone struct {
 	waiting map[uint32]chan *pinv1.FromPin
 }
 
-// NewPhone returns a Phone that takes ownership of conn and starts reading from it. Call [Phone.Close] to release it. Request numbers start
-// at a random value, so that late responses to a previously connected phone are not mistaken for responses to this one.
+// NewPhone returns a Phone that takes ownership of conn and starts reading from it. Call [Phone.Close] to close the connection.
+//
+// The Phone numbers its requests, starting at a random value. This stops it from mistaking a late response to an earlier phone for a
+// response to its own request.
 func NewPhone(conn net.Conn) *Phone {
 	p := &Phone{
 		conn: conn, announced: make(chan *pinv1.Info, 1), ended: make(chan struct{}), last: rand.Uint32(),
@@ -253,16 +255,18 @@ func (p *Phone) SetTime(ctx context.Context, t *pinv1.SetTime) (*pinv1.Info, err
 	return p.info(ctx, pinv1.ToPin_builder{SetTime: t})
 }
 
-// TimeOf converts t into a request for [Phone.SetTime]. The request carries the current UTC offset of t's time zone, but no upcoming change
-// of that offset.
+// TimeOf converts t into a request for [Phone.SetTime]. The request contains the time and its UTC offset. It does not tell the pin about
+// the next change of offset, such as the start of daylight saving time.
 func TimeOf(t time.Time) *pinv1.SetTime {
 	_, seconds := t.Zone()
 	return pinv1.SetTime_builder{TimeMs: t.UnixMilli(), OffsetQuarters: int32(seconds / (15 * 60))}.Build()
 }
 
-// Fetch returns statements that are stored on the pin, oldest first. It starts after the given record number, or at the oldest statement if
-// that number is 0. It returns at most max statements, and never more than [MaxFetch]. The pin treats a max of 0 as 1. An empty result is
-// not an error.
+// Fetch returns statements that are stored on the pin, oldest first. The pin gives each statement a record number. Fetch returns only
+// statements whose number is greater than the "after" argument. Pass 0 to start at the oldest statement, or the last number received to get
+// the next batch.
+//
+// Fetch returns at most max statements, and never more than [MaxFetch]. The pin treats a max of 0 as 1. An empty result is not an error.
 func (p *Phone) Fetch(ctx context.Context, max, after uint32) ([]*pinv1.Statement, error) {
 	c, err := p.ask(ctx, pinv1.ToPin_builder{Fetch: pinv1.Fetch_builder{Max: max, After: after}.Build()})
 	if err != nil {
@@ -289,14 +293,16 @@ func (p *Phone) Fetch(ctx context.Context, max, after uint32) ([]*pinv1.Statemen
 	}
 }
 
-// Acknowledge deletes at most [MaxFetch] statements from the pin, by record number, and returns the pin's status. Acknowledge only
-// statements that a gateway has stored or permanently refused. The pin cannot check this, so any other statement is lost.
+// Acknowledge deletes statements from the pin and returns the pin's status. It takes at most [MaxFetch] record numbers, which come from the
+// results of [Phone.Fetch]. Acknowledge a statement only after a gateway has stored or permanently refused it. The pin cannot check this,
+// so a statement that is acknowledged too early is lost.
 func (p *Phone) Acknowledge(ctx context.Context, records ...uint32) (*pinv1.Info, error) {
 	return p.info(ctx, pinv1.ToPin_builder{Acknowledge: pinv1.Acknowledge_builder{Records: records}.Build()})
 }
 
-// MayDrop marks at most [MaxFetch] statements, by record number, as the first to delete if the pin's storage fills up. Use it for
-// statements that the gateway has refused but may still accept on a retry. It returns the pin's status.
+// MayDrop tells the pin which statements to delete first if its storage fills up, and returns the pin's status. It takes at most [MaxFetch]
+// record numbers, which come from the results of [Phone.Fetch]. Use it for statements that the gateway has refused but may still accept on
+// a retry.
 func (p *Phone) MayDrop(ctx context.Context, records ...uint32) (*pinv1.Info, error) {
 	return p.info(ctx, pinv1.ToPin_builder{MayDrop: pinv1.MayDrop_builder{Records: records}.Build()})
 }
@@ -327,10 +333,11 @@ func (p *Phone) pressed(ctx context.Context, b pinv1.ToPin_builder, waiting func
 	return c.next(ctx, pressTimeout)
 }
 
-// Prove asks the pin to sign a challenge, waits for the wearer to press the button, and returns the proof of possession.
+// Prove asks the pin to sign a challenge, waits for the wearer to press the button, and returns the signed proof.
 //
-// The optional waiting callback runs once the pin prompts for the press. If the callback returns an error, Prove returns that error, and
-// the pin's prompt stays active. If the most recent button press was for the same challenge, the pin returns the same proof immediately.
+// The optional callback "waiting" runs when the pin prompts the wearer to press the button. If the callback returns an error, Prove returns
+// that error, and the pin's prompt stays active. If the wearer's most recent press confirmed the same challenge, the pin returns that proof
+// again without a prompt.
 func (p *Phone) Prove(ctx context.Context, challenge fact.Challenge, waiting func(*pinv1.PressButton) error) (*pinv1.Proof, error) {
 	m, err := p.pressed(ctx, pinv1.ToPin_builder{Prove: pinv1.Prove_builder{Challenge: challenge[:]}.Build()}, waiting)
 	if err != nil {
@@ -343,7 +350,7 @@ func (p *Phone) Prove(ctx context.Context, challenge fact.Challenge, waiting fun
 }
 
 // Wipe resets the pin after the wearer presses its button. The pin erases its key and data, and generates a new key and id. Wipe returns
-// the pin's new status. The optional waiting callback runs once the pin prompts for the press.
+// the pin's new status. The optional callback "waiting" runs when the pin prompts the wearer to press the button.
 func (p *Phone) Wipe(ctx context.Context, waiting func()) (*pinv1.Info, error) {
 	m, err := p.pressed(ctx, pinv1.ToPin_builder{Wipe: &pinv1.Wipe{}}, func(*pinv1.PressButton) error {
 		if waiting != nil {
@@ -365,14 +372,14 @@ func (p *Phone) SetFace(ctx context.Context, face *pinv1.SetFace) (*pinv1.Info, 
 	return p.info(ctx, pinv1.ToPin_builder{SetFace: face})
 }
 
-// Retire notifies the pin that it was retired or that its wearer was erased, and returns the pin's status. The pin displays that it is
-// retired until the next [Phone.SetFace].
+// Retire tells the pin that it is out of service, and returns the pin's status. Call it when the gateway has retired the pin or erased the
+// wearer. The pin displays a retirement notice until the next [Phone.SetFace].
 func (p *Phone) Retire(ctx context.Context) (*pinv1.Info, error) {
 	return p.info(ctx, pinv1.ToPin_builder{Retire: &pinv1.Retire{}})
 }
 
-// ChooseBackground sets the background that the pin displays, and returns the background now in effect. A background is identified by the
-// id of its sport. The empty string means no background.
+// ChooseBackground sets the background that the pin displays, and returns the background now in effect. The sport argument is the
+// background's id, as listed under "sports" in the rules. The empty string means no background.
 func (p *Phone) ChooseBackground(ctx context.Context, sport string) (string, error) {
 	c, err := p.ask(ctx, pinv1.ToPin_builder{ChooseBackground: pinv1.ChooseBackground_builder{Background: sport}.Build()})
 	if err != nil {

@@ -23,23 +23,24 @@ import (
 	"pinfold/internal/platform/retry"
 )
 
-// Config configures the phone that [Run] runs. Gateway, Connect and Memory are required.
+// Config holds the settings for [Run]. Gateway, Connect and Memory are required.
 type Config struct {
-	// Gateway receives the pin's statements. The phone trusts its responses: once the gateway reports a statement as stored, the pin
-	// deletes that statement. Only TLS authenticates the gateway, so warn the user about a plain-text connection, as `pinfold bridge` does.
+	// Gateway receives the pin's statements. The phone trusts the gateway's responses: once the gateway reports a statement as stored, the
+	// pin deletes that statement. Without TLS, an impostor could therefore destroy statements. Warn the user about a plain-text connection,
+	// as `pinfold bridge` does.
 	Gateway *client.Gateway
 	// Connect opens a connection to the pin. [Run] calls it again whenever the connection ends.
 	Connect func(context.Context) (net.Conn, error)
-	// Memory is the directory in which the phone stores one state file per pin. It is created if it does not exist. Other users must not
-	// have write access to it.
+	// Memory is the directory in which the phone stores one state file per pin. The phone creates the directory if necessary. Other users
+	// must not have write access to the directory.
 	Memory string
-	// Operator, if not nil, is used to register the pin before pairing. Event staff normally do that, so set this field only in tests and
-	// demonstrations.
+	// Operator, if not nil, is used to register the pin before pairing. Event staff normally register pins, so set this field only in tests
+	// and demonstrations.
 	Operator *client.Operator
 	// Entered, if not nil, is called with the wearer's id each time the phone has opened or resumed a session for the pin.
 	Entered func(client.WearerID)
-	// Press, if not nil, is called when the pin is waiting for a button press. It should display the six digits and ask the wearer to press
-	// the button only if the pin shows the same digits.
+	// Press, if not nil, is called when the pin is waiting for a button press. The digits argument is the sign-in's six-digit confirmation
+	// code. The callback should display the code, and tell the wearer to press the button only if the pin shows the same code.
 	Press func(pin client.PinID, digits string)
 	// Logger receives the phone's log messages. If it is nil, they are discarded.
 	Logger *slog.Logger
@@ -57,9 +58,9 @@ type Config struct {
 const (
 	defaultPoll      = 30 * time.Second
 	defaultTimeEvery = 10 * time.Minute
-	// FirstPause is the maximum backoff before the first retry of a connection, a pairing or a refused statement. The maximum doubles with
-	// each failure, up to 5 s. If the gateway sets a time limit for retrying a statement, that statement's backoff can grow to
-	// [Config.Poll] instead.
+	// FirstPause is the upper limit of the delay before the first retry. It applies when the phone reconnects to the pin, retries a pairing
+	// or redelivers a refused statement. The limit doubles with each failure, up to 5 s. For a statement that the gateway refused with a
+	// retry deadline, the limit grows up to [Config.Poll] instead.
 	FirstPause = 50 * time.Millisecond
 	lastPause  = 5 * time.Second
 )
@@ -67,7 +68,8 @@ const (
 // linkBackoff spaces the attempts to connect to a pin and to pair it.
 var linkBackoff = retry.Backoff{First: FirstPause, Max: lastPause}
 
-// ErrNoUse marks a permanent failure, which a retry cannot fix. [Run] stops and returns an error that wraps ErrNoUse.
+// ErrNoUse means that retrying is of no use, because the failure is permanent. After such a failure, [Run] stops and returns an error that
+// wraps ErrNoUse.
 var ErrNoUse = errors.New("permanent failure")
 
 // noUse marks an error so.

@@ -44,7 +44,7 @@ type Station struct {
 // airPatience is how long the air waits for a pin that does not listen before it drops a datagram.
 const airPatience = time.Second
 
-// NewAir returns a simulated radio with the faults in c. Add pins to it with [Air.Join].
+// NewAir returns a simulated radio that loses, duplicates and delays datagrams as c specifies. Add pins to it with [Air.Join].
 func NewAir(c AirConfig) *Air {
 	return &Air{config: c, near: map[[2]*Station]bool{}}
 }
@@ -61,16 +61,16 @@ func (a *Air) Join(conn net.Conn) *Station {
 	return s
 }
 
-// Near sets whether two stations are in range and receive each other's datagrams. It does not trigger the pins' proximity sensors. To do
-// that, send each pin the [Near] command.
+// Near sets whether the pins s and t are in radio range, so that they receive each other's datagrams. It does not trigger the pins'
+// proximity sensors. To trigger a sensor, pass the command from the package-level function [Near] to [Folder.Do].
 func (a *Air) Near(s, t *Station, near bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.near[[2]*Station{s, t}], a.near[[2]*Station{t, s}] = near, near
 }
 
-// Close disconnects all stations, after giving each pin up to a second to read the datagrams that were already sent to it. Close returns
-// once no datagram is in flight.
+// Close disconnects all pins from the simulated radio. It first gives each pin up to a second to read the datagrams already sent to that
+// pin. Close returns once no datagram is in flight.
 func (a *Air) Close() {
 	a.mu.Lock()
 	a.closed = true
@@ -90,7 +90,8 @@ func (s *Station) hangUp() {
 	}
 }
 
-// Heard registers f to be called with each datagram from another pin, after the datagram has been written to this station's pin.
+// Heard registers f as an observer of the datagrams that this station's pin receives from other pins. The station calls f after it has
+// written each datagram to the pin.
 func (s *Station) Heard(f func(datagram []byte)) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

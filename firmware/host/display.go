@@ -52,8 +52,8 @@ func (d *Display) draw(frame []byte) error {
 // whole reports whether all lines have come since the last begin of line 0, which is so at the end of a redrawing.
 func (d *Display) whole() bool { return slices.Min(d.drawn[:]) == DisplaySize }
 
-// ReadDisplay reads a pin's pixel stream from r until it has received a complete image. The caller must send the pin a [Redraw] command so
-// that it transmits its whole screen. [Folder.Screenshot] does both.
+// ReadDisplay reads a pin's pixel stream from r until it has received a complete image. The caller must send a [Redraw] command, which
+// makes the pin transmit its whole screen. [Folder.Screenshot] sends the command and reads the image in one call.
 func ReadDisplay(r io.Reader) (*Display, error) {
 	d, in := &Display{}, link.NewReader(r, link.MaxDatagram)
 	for !d.whole() {

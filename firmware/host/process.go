@@ -46,8 +46,8 @@ type Config struct {
 	// Board selects whether the firmware runs natively or under QEMU.
 	Board Board
 	// Firmware is the path of the firmware to run. If it is empty, Start looks for firmware/build/native/pin or firmware/build/m4/pin.elf,
-	// depending on Board. It searches the working directory and its parents, the executable's directory, and the source tree that the
-	// executable was built from.
+	// depending on Board. Start searches the working directory and its parents, the current program's directory, and the source tree from
+	// which that program was built.
 	Firmware string
 	// Folder is the directory for the pin's sockets and flash file. Start creates it if necessary. Its absolute path must be short enough
 	// that no socket path exceeds [MaxSocketPath].
@@ -107,7 +107,8 @@ func (f Folder) Phone(ctx context.Context) (*link.Phone, error) {
 	return link.NewPhone(conn), nil
 }
 
-// Peer connects to the link that the pin uses to communicate with other pins. Pass the connection to [Air.Join].
+// Peer connects to the socket that stands in for the pin's radio, over which the pin communicates with other pins. Pass the connection to
+// [Air.Join].
 func (f Folder) Peer(ctx context.Context) (net.Conn, error) { return f.dial(ctx, peerSocket) }
 
 // Do sends commands to the pin's simulated sensors, and returns once the pin has read all of them.
@@ -253,8 +254,8 @@ func folders() (all []string) {
 }
 
 // Start launches a pin and returns once its sockets accept connections. The pin runs until [Pin.Stop] is called or ctx is done. If ctx is
-// done first, the process is killed, and a QEMU pin loses everything that it wrote to flash since it started. The caller must call Stop in
-// either case.
+// done first, the process is killed. A QEMU pin then loses all flash writes since its start, because only Stop saves its flash. The caller
+// must call Stop in either case.
 func Start(ctx context.Context, c Config) (*Pin, error) {
 	firmware, err := c.firmware()
 	if err != nil {

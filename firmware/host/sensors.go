@@ -40,9 +40,11 @@ func Skip(d time.Duration) Command {
 	return binary.BigEndian.AppendUint32(Command{'T'}, uint32(d.Milliseconds()))
 }
 
-// Identify returns a command that makes the pin treat its phone link as a radio link to the phone with the given identity. The pin then
-// requires the phone to bond with it (docs/reference/phone-link.md#bonding). The setting lasts until the next Identify command or a
-// restart. Send the command while no phone is connected.
+// Identify returns a command that makes the pin treat its phone socket as a radio connection. The phone argument is the identity of the
+// phone at the other end. The pin normally trusts any connection to its phone socket. After this command, the wearer must first approve the
+// phone with a button press (docs/reference/phone-link.md#bonding).
+//
+// The setting lasts until the next Identify command or a restart. Send the command while no phone is connected.
 func Identify(phone [16]byte) Command { return append(Command{'P'}, phone[:]...) }
 
 // Sample is one accelerometer reading.

@@ -10,11 +10,12 @@ import (
 	"pinfold/client/link"
 )
 
-// Seen is a snapshot of a pin's tap status, as returned by [Folder.Look]. It corresponds to struct inject_seen in firmware/hal/inject.h.
+// Seen is a snapshot of a pin's tap status: the progress of the current tap, whether another pin is near, and the number of successful
+// taps. [Folder.Look] returns it. Seen corresponds to struct inject_seen in firmware/hal/inject.h.
 type Seen struct {
 	// Tap is the tap status that the pin's display shows.
 	Tap TapState
-	// Apart reports whether the pin considers all other pins out of range, so that the next pin to come near starts a new tap.
+	// Apart is true if the pin considers all other pins out of range. The next pin to come near then starts a new tap.
 	Apart bool
 	// Taps is the number of successful taps since the pin was started or wiped. A tap counts once the pin has durably stored both halves.
 	Taps uint32
@@ -64,8 +65,8 @@ func parseSeen(b []byte) (Seen, error) {
 // lookPause is that between two looks.
 const lookPause = 20 * time.Millisecond
 
-// Await polls the pin's tap status until it satisfies the given predicate, and returns that status. If ctx is done first, Await returns the
-// last status and an error that describes it.
+// Await polls the pin's tap status until the predicate "so" returns true, and then returns that status. If ctx is done first, Await returns
+// the last status that it read, and an error that includes that status.
 func (f Folder) Await(ctx context.Context, so func(Seen) bool) (Seen, error) {
 	seen, err := f.Look(ctx)
 	for err == nil && !so(seen) {
@@ -83,14 +84,15 @@ func (f Folder) Await(ctx context.Context, so func(Seen) bool) (Seen, error) {
 	return seen, err
 }
 
-// Guest identifies a pin that has joined an [Air], for use with [Air.Tap].
+// Guest is one participant in [Air.Tap]. It holds a running pin's directory and that pin's connection to the simulated radio.
 type Guest struct {
 	Pin     Folder   // directory of the running pin
 	Station *Station // the pin's connection, as returned by Air.Join
 }
 
 // Tap brings two pins into range and waits until each has stored both halves of a new tap. It then separates the pins, even if the tap
-// failed, so that they are ready for the next tap. ctx limits only the tap itself. Separating the pins can take up to 10 more seconds.
+// failed, so that they are ready for the next tap. ctx limits only the wait for the tap. Separating the pins ignores ctx and can take up to
+// 10 more seconds.
 func (a *Air) Tap(ctx context.Context, first, second Guest) error {
 	guests := [...]Guest{first, second}
 	var before [len(guests)]Seen

@@ -1,7 +1,7 @@
 // Package linktest provides a fake hardware pin for testing code that uses the phone link.
 //
-// [NewPin] starts a [Pin], and [Pin.Dial] connects to it. [Seen] and [Said] let a test wait for state or output that other goroutines
-// produce.
+// [NewPin] starts a [Pin], and [Pin.Dial] connects to it. The package also has two general test helpers. [Seen] is a lock that lets a test
+// wait for a condition on shared state. [Said] is a writer that lets a test wait for output.
 package linktest
 
 import (
@@ -23,8 +23,8 @@ import (
 // Pin is a fake pin that serves the protocol in proto/pinfold/pin/v1/pin.proto, except for the Wipe and ChooseBackground requests. Like a
 // real pin, it serves one connection at a time.
 //
-// The embedded [Seen] guards the fields, so access them only inside [Seen.Look] or [Seen.Change]. Some methods must also be called inside
-// Change, as their comments state. The Bend and Passes hooks already run inside Change.
+// The embedded [Seen] is the pin's lock and guards the fields. Access them only in a callback passed to [Seen.Look] or [Seen.Change], which
+// hold the lock. Some methods also need the lock, as their comments state. The Bend and Passes hooks run with the lock already held.
 type Pin struct {
 	Seen
 	Path string // path of the Unix socket on which the pin listens
@@ -33,13 +33,14 @@ type Pin struct {
 	Held    []*pinv1.Statement // stored statements that no phone has acknowledged yet
 	Clock   bool               // whether a phone has set the clock since the pin last started
 	Presses int                // number of upcoming button prompts to confirm automatically; -1 confirms all
-	// Old simulates older firmware, which sends no confirmation digits, rejects MayDrop and Retire, and shows a new button prompt for every
-	// Prove request.
+	// Old, if true, simulates older firmware. The pin then sends no confirmation digits and rejects MayDrop and Retire requests. It also
+	// shows a new button prompt for every Prove request, even for a repeated challenge.
 	Old bool
 	// Bend, if not nil, can override the pin's response to each request.
 	Bend Bend
-	// Passes, if not nil, is called for each message in either direction. If it returns false, the pin discards the message and closes the
-	// connection. A discarded request has no effect, and a discarded response never reaches the phone.
+	// Passes, if not nil, is a filter that simulates a broken connection. It is called for each message in either direction. If it returns
+	// false, the pin discards the message and closes the connection. A discarded request has no effect, and a discarded response never
+	// reaches the phone.
 	Passes func(proto.Message) bool
 
 	Waits   client.Challenge // challenge that is waiting for a button press; zero if there is none
@@ -63,8 +64,8 @@ type Pin struct {
 	proof   *pinv1.Proof // of that challenge
 }
 
-// Bend is a hook that overrides how a fake [Pin] responds to a request. It returns true if it has handled the request, or false to let the
-// pin respond normally. It runs inside [Seen.Change].
+// Bend is a hook that overrides how a fake [Pin] responds to a request. The hook returns true if it has handled the request, or false to
+// let the pin respond normally. It runs with the pin's lock held, so it can access the pin's fields and call methods such as [Pin.Say].
 type Bend func(*Pin, *pinv1.ToPin) bool
 
 // NewPin starts a fake pin that signs with key and listens on a Unix socket until the test ends. By default, the pin confirms every button
@@ -127,15 +128,17 @@ func Holding(statements ...client.Signed) func(*Pin) {
 	return func(p *Pin) { p.Hold(statements...) }
 }
 
-// Bent returns a [NewPin] option that installs b as the hook that overrides the pin's responses.
+// Bent returns a [NewPin] option that sets the pin's [Bend] hook to b. The hook can override the pin's response to each request.
 func Bent(b Bend) func(*Pin) {
 	return func(p *Pin) { p.Bend = b }
 }
 
-// HangUp closes the current connection to the phone, if there is one. Call it outside [Seen.Change]; inside, use [Pin.Cut].
+// HangUp closes the current connection to the phone, if there is one. HangUp takes the pin's lock. If the lock is already held, as in a
+// [Seen.Change] callback, use [Pin.Cut] instead.
 func (p *Pin) HangUp() { p.Change(p.Cut) }
 
-// Cut closes the current connection to the phone, if there is one. Call it inside [Seen.Change]; outside, use [Pin.HangUp].
+// Cut closes the current connection to the phone, if there is one. The caller must hold the pin's lock (see [Seen.Change]). Without the
+// lock, use [Pin.HangUp] instead.
 func (p *Pin) Cut() {
 	if p.conn != nil {
 		_ = p.conn.Close()
@@ -159,7 +162,7 @@ func (p *Pin) serve(conn net.Conn) {
 	}
 }
 
-// Say sends a message to the connected phone, if there is one. Call it inside [Seen.Change].
+// Say sends a message to the connected phone, if there is one. The caller must hold the pin's lock (see [Seen.Change]).
 func (p *Pin) Say(b pinv1.FromPin_builder) {
 	m := b.Build()
 	if p.conn != nil && p.Passes != nil && !p.Passes(m) {
@@ -172,14 +175,15 @@ func (p *Pin) Say(b pinv1.FromPin_builder) {
 	p.SayBytes(link.AppendFrame(nil, raw))
 }
 
-// SayBytes sends raw bytes to the connected phone, if there is one, without framing them. Call it inside [Seen.Change].
+// SayBytes sends raw bytes to the connected phone, if there is one, without framing them. The caller must hold the pin's lock (see
+// [Seen.Change]).
 func (p *Pin) SayBytes(raw []byte) {
 	if p.conn != nil {
 		_, _ = p.conn.Write(raw) // a phone that is gone says so when it is read from
 	}
 }
 
-// Info returns the pin's current status message. Call it inside [Seen.Look] or [Seen.Change].
+// Info returns the pin's current status message. The caller must hold the pin's lock (see [Seen.Look] and [Seen.Change]).
 func (p *Pin) Info() *pinv1.Info {
 	id, key := p.Key.ID(), p.Key.Key()
 	return pinv1.Info_builder{
@@ -187,10 +191,10 @@ func (p *Pin) Info() *pinv1.Info {
 	}.Build()
 }
 
-// Announce sends the pin's status to the phone as an unsolicited message. Call it inside [Seen.Change].
+// Announce sends the pin's status to the phone as an unsolicited message. The caller must hold the pin's lock (see [Seen.Change]).
 func (p *Pin) Announce() { p.Say(pinv1.FromPin_builder{Info: p.Info()}) }
 
-// Fault sends the error code f in response to the request with the given number. Call it inside [Seen.Change].
+// Fault sends the error code f in response to the request with the given number. The caller must hold the pin's lock (see [Seen.Change]).
 func (p *Pin) Fault(request uint32, f pinv1.Fault) {
 	p.Say(pinv1.FromPin_builder{Request: request, Error: pinv1.Error_builder{Fault: f}.Build()})
 }
@@ -301,7 +305,7 @@ func (p *Pin) ask(request uint32, raw []byte) {
 }
 
 // Press simulates a button press: the pin signs the pending challenge and sends the proof. Press does nothing if no challenge is pending.
-// Call it inside [Seen.Change].
+// The caller must hold the pin's lock (see [Seen.Change]).
 func (p *Pin) Press() {
 	if p.Waits == (client.Challenge{}) {
 		return
@@ -312,42 +316,43 @@ func (p *Pin) Press() {
 	p.Say(pinv1.FromPin_builder{Request: p.request, Proof: p.proof})
 }
 
-// NotPressed simulates a button prompt that times out: the pending Prove request fails with FAULT_NOT_PRESSED. Call it inside
-// [Seen.Change].
+// NotPressed simulates a button prompt that times out: the pending Prove request fails with FAULT_NOT_PRESSED. The caller must hold the
+// pin's lock (see [Seen.Change]).
 func (p *Pin) NotPressed() {
 	p.Waits = client.Challenge{}
 	p.Fault(p.request, pinv1.Fault_FAULT_NOT_PRESSED)
 }
 
-// Replace simulates another phone that replaces the pending challenge with its own. The pending Prove request fails with FAULT_REPLACED.
-// Call it inside [Seen.Change].
+// Replace simulates a Prove request from a second phone. The given challenge replaces the one that is waiting for a button press. The
+// pending Prove request fails with FAULT_REPLACED. The caller must hold the pin's lock (see [Seen.Change]).
 func (p *Pin) Replace(challenge client.Challenge) {
 	p.Waits = challenge
 	p.Fault(p.request, pinv1.Fault_FAULT_REPLACED)
 }
 
-// Restart simulates a reboot during which the connection stays open. The pin keeps its key and stored statements, but forgets its clock,
-// its MayDrop marks, any pending challenge and its last proof. It then announces its status. Call it inside [Seen.Change].
+// Restart simulates a reboot during which the connection stays open. The pin keeps its key and stored statements, but forgets the time,
+// which statements it may drop, any pending challenge and its last proof. The pin then sends its status to the phone. The caller must hold
+// the pin's lock (see [Seen.Change]).
 func (p *Pin) Restart() {
 	p.Clock, p.MayDrop, p.Waits, p.proved = false, nil, client.Challenge{}, client.Challenge{}
 	p.Announce()
 }
 
-// Exchange simulates swapping the pin for a different one, which signs with key and has no stored statements. The phone is not notified.
-// Call it inside [Seen.Change].
+// Exchange simulates swapping the pin for a different one. The new pin signs with key and has no stored statements. The phone is not
+// notified. The caller must hold the pin's lock (see [Seen.Change]).
 func (p *Pin) Exchange(key *client.Pin) {
 	p.Key, p.Held, p.last, p.MayDrop, p.Waits, p.proved = key, nil, 0, nil, client.Challenge{}, client.Challenge{}
 }
 
 // Prove immediately responds to the Prove request m with a button prompt and a proof. The proof contains the given statement and signature,
-// which need not be valid. Call it inside [Seen.Change], typically from a [Bend] hook.
+// which need not be valid. The caller must hold the pin's lock, as a [Bend] hook does.
 func (p *Pin) Prove(m *pinv1.ToPin, statement, signature []byte) {
 	p.Say(pinv1.FromPin_builder{Request: m.GetRequest(), PressButton: &pinv1.PressButton{}})
 	p.Say(pinv1.FromPin_builder{Request: m.GetRequest(), Proof: pinv1.Proof_builder{Statement: statement, Signature: signature}.Build()})
 }
 
-// Hold stores statements on the pin until a phone acknowledges them. Unlike [Pin.Take], it does not notify the phone. Call it inside
-// [Seen.Change].
+// Hold stores statements on the pin until a phone acknowledges them. Unlike [Pin.Take], it does not notify the phone. The caller must hold
+// the pin's lock (see [Seen.Change]).
 func (p *Pin) Hold(statements ...client.Signed) {
 	for _, s := range statements {
 		p.last++
@@ -355,7 +360,8 @@ func (p *Pin) Hold(statements ...client.Signed) {
 	}
 }
 
-// Take stores statements on the pin and notifies the phone with an unsolicited status message. Call it outside [Seen.Change].
+// Take stores statements on the pin and notifies the phone with an unsolicited status message. Take acquires the pin's lock, so calling it
+// from a [Seen.Change] callback deadlocks.
 func (p *Pin) Take(statements ...client.Signed) {
 	p.Change(func() {
 		p.Hold(statements...)
@@ -363,8 +369,8 @@ func (p *Pin) Take(statements ...client.Signed) {
 	})
 }
 
-// Check reports a test error unless the pin's Asked (button prompts shown) and Links (connections accepted) counters have the given values.
-// Call it outside [Seen.Change].
+// Check marks the test as failed unless p.Asked equals asked and p.Links equals links. These fields count the button prompts shown and the
+// connections accepted. Check takes the pin's lock, so calling it from a [Seen.Change] callback deadlocks.
 func (p *Pin) Check(t testing.TB, asked, links int) {
 	t.Helper()
 	p.Look(func() {
@@ -374,8 +380,8 @@ func (p *Pin) Check(t testing.TB, asked, links int) {
 	})
 }
 
-// AwaitEmpty waits until a phone has acknowledged every statement stored on the pin. It fails the test after the timeout [Patience]. Call
-// it outside [Seen.Change].
+// AwaitEmpty waits until a phone has acknowledged every statement stored on the pin. It fails the test if that takes more than two minutes
+// ([Patience]). AwaitEmpty takes the pin's lock, so calling it from a [Seen.Change] callback deadlocks.
 func (p *Pin) AwaitEmpty(t testing.TB) {
 	t.Helper()
 	p.Await(t, "every record is acknowledged", func() bool { return len(p.Held) == 0 })

@@ -8,12 +8,14 @@ import (
 	"time"
 )
 
-// Patience is the timeout for every wait in a test, so that a failing test does not hang. A wait should take less than a tenth of it,
-// except on a heavily loaded machine.
+// Patience is the standard timeout for a test that waits for something. It stops a failing test from hanging. A successful wait should take
+// less than a tenth of this time, except on a heavily loaded machine.
 const Patience = 2 * time.Minute
 
-// Seen is a lock for state that a test shares with other goroutines. It also lets the test wait for a condition on that state. Embed it in
-// the struct that holds the state. The zero value is ready to use. The lock is not reentrant.
+// Seen combines a mutex with a condition variable. It guards state that a test shares with other goroutines. Embed it in the struct that
+// holds the state. Read the state with [Seen.Look], modify it with [Seen.Change], and wait for a condition with [Seen.Await].
+//
+// The zero value is ready to use. The lock is not reentrant, so calling one of these methods from the callback of another deadlocks.
 type Seen struct {
 	mu    sync.Mutex
 	moved chan struct{} // closed and replaced with each change
@@ -37,9 +39,9 @@ func (s *Seen) Change(f func()) {
 	})
 }
 
-// Await blocks until the given condition returns true. It evaluates the condition with the lock held, at the start and after each
-// [Seen.Change]. If the condition is still false after the timeout [Patience], Await fails the test. The what argument describes the
-// condition in the failure message.
+// Await blocks until the condition function "so" returns true. Await calls the function with the lock held, once at the start and again
+// after each [Seen.Change]. If the condition is still false after two minutes ([Patience]), Await fails the test. The "what" argument
+// describes the condition in the failure message.
 func (s *Seen) Await(t testing.TB, what string, so func() bool) {
 	t.Helper()
 	late := time.After(Patience)
@@ -85,7 +87,8 @@ func (s *Said) Text() (text string) {
 // Count returns the number of non-overlapping occurrences of the given substring in the captured output.
 func (s *Said) Count(what string) int { return strings.Count(s.Text(), what) }
 
-// Await blocks until the given substring appears at least n times in the captured output. It fails the test after the timeout [Patience].
+// Await blocks until the captured output contains the given string at least n times. It fails the test if that takes more than two minutes
+// ([Patience]).
 func (s *Said) Await(t testing.TB, n int, what string) {
 	t.Helper()
 	s.Seen.Await(t, fmt.Sprintf("%q is said %d times", what, n), func() bool { return strings.Count(s.text.String(), what) >= n })

@@ -97,7 +97,7 @@ func ParseStepReport(b []byte) (fact.StepReport, Rule) {
 }
 
 // BuildStepReport calls statement_build_steps to encode a step report. The bytes are valid only if the returned [Rule] is 0. The C struct
-// stores len(r.Steps) in one byte, so a larger length is passed as 255, which the C code also rejects as too long.
+// stores len(r.Steps) in one byte, so BuildStepReport caps the length at 255. The C code still rejects that length as too long.
 func BuildStepReport(r fact.StepReport) ([]byte, Rule) {
 	c := C.struct_step_report{
 		counter:    C.uint32_t(r.Counter),

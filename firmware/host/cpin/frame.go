@@ -28,8 +28,8 @@ import "C"
 // crcSize is what a frame has beside its payload, in bytes.
 const crcSize = 4
 
-// EncodeFrame calls frame_encode to wrap payload in a link frame of at most room bytes. It returns nil if the payload is empty or the frame
-// does not fit.
+// EncodeFrame calls frame_encode to wrap payload in a frame, as a pin does before sending it. The room argument is the size of the output
+// buffer, in bytes. EncodeFrame returns nil if the payload is empty or the frame does not fit.
 func EncodeFrame(payload []byte, room int) []byte {
 	b := make([]byte, room+1) // so that there is a first byte
 	n := C.frame_encode(pointer(b), C.size_t(room), pointer(payload), C.size_t(len(payload)))
@@ -39,8 +39,8 @@ func EncodeFrame(payload []byte, room int) []byte {
 	return b[:n]
 }
 
-// DecodeFrames passes each byte of stream to frame_decode. It returns the payloads of the valid frames, and the number of frames that were
-// dropped because they were corrupt or had a payload of more than max bytes.
+// DecodeFrames passes each byte of stream to frame_decode. It returns the payloads of the valid frames and the number of dropped frames. A
+// frame is dropped if it is corrupt or its payload exceeds max bytes.
 func DecodeFrames(stream []byte, max int) (payloads [][]byte, bad int) {
 	buffer, out := make([]byte, max+crcSize), make([]byte, len(stream)+1)
 	sizes := make([]C.size_t, len(stream)+1)
