@@ -55,7 +55,7 @@ var (
 	ErrTruncated = errors.New("truncated")
 	// ErrChecksum means that the archive is corrupt: its contents do not match their checksum or cannot be decompressed.
 	ErrChecksum = errors.New("checksum does not match")
-	// ErrFormat means that the input violates the archive format that this version of the package writes.
+	// ErrFormat means that the input does not follow the archive format (docs/reference/formats/archive.md).
 	ErrFormat = errors.New("invalid archive format")
 	// ErrNoArchive means that the input does not start with the magic string and version of a supported archive. It wraps [ErrFormat].
 	ErrNoArchive = fmt.Errorf("%w", ErrFormat)
@@ -63,8 +63,8 @@ var (
 
 // ArchiveError records an error in reading an archive, and the position at which it occurred.
 type ArchiveError struct {
-	// Chunk is the number of the block of facts that could not be read, starting at 1. The end record counts as a chunk, and 0 means the
-	// header.
+	// Chunk is the position of the unreadable chunk (a compressed block of facts), counting from 1. It is 0 for an error in the header. The
+	// record that ends the archive counts as one more chunk.
 	Chunk int
 	// Seq is the sequence of the first fact that could not be read. It is 0 for an error in the header.
 	Seq fact.Seq
@@ -88,7 +88,7 @@ type Header struct {
 	Games     string   `json:"games"`          // id of the Games
 	Epoch     uint32   `json:"epoch"`          // log's epoch, 1 or more
 	First     fact.Seq `json:"first"`          // sequence of the archive's first fact, 1 or more
-	Kept      fact.Seq `json:"kept,omitempty"` // number of facts that the last restore carried over; 0 if the log was never restored
+	Kept      fact.Seq `json:"kept,omitempty"` // number of facts that the last restore copied from a backup; 0 if never restored
 	CreatedBy string   `json:"created_by"`     // name and version of the program that wrote the archive; informational only
 }
 
@@ -175,9 +175,9 @@ func encodeHeader(h Header) ([]byte, error) {
 	return append(b, sum[:]...), nil
 }
 
-// Write appends a fact to the archive. Sequences must be consecutive, starting at the header's First. Write fails if the sequence is wrong,
-// the family is unknown or the payload exceeds 1 MiB. After an error, every call to Write or Close returns that error, so an incomplete
-// archive never gets an end record.
+// Write appends a fact to the archive. Sequences must be consecutive, starting at [Header.First]. Write fails if the sequence is wrong, the
+// family is unknown or the payload exceeds 1 MiB. After an error, every call to Write or Close returns that error, so an incomplete archive
+// never gets an end record.
 func (w *Writer) Write(m eventlog.Message) error {
 	if w.err == nil {
 		w.err = w.write(m)
@@ -246,8 +246,8 @@ func (w *Writer) Close() error {
 	return nil
 }
 
-// WriteAll writes a complete archive with the header h and all of the messages. It stops at the first error, which leaves the archive
-// truncated.
+// WriteAll writes a complete archive, with the header h and all of the messages, to the given writer. It stops at the first error from the
+// iterator or the writer, which leaves the archive truncated.
 func WriteAll(to io.Writer, h Header, messages iter.Seq2[eventlog.Message, error]) error {
 	w, err := NewWriter(to, h)
 	if err != nil {
@@ -570,20 +570,23 @@ func (r *Reader) readEnd() error {
 // readBatch is how many facts are asked of a log at once.
 const readBatch = 1000
 
-// FromLog returns the current head of a live log, and an iterator over all facts up to that head. If the iterator meets a read error, a
-// context error or a gap in the sequences, it yields the error with a zero message and stops.
+// FromLog returns the head of a live log (its epoch and last sequence), and an iterator over all facts up to that sequence. After a read
+// error, a context error or a gap in the sequences, the iterator yields the error with a zero message and stops.
 //
-// FromLog numbers the facts by counting from the start. It ignores the seek hints that writers store in a format 3 log
-// (docs/reference/formats/log.md), because a writer could forge them.
+// FromLog determines each fact's sequence by counting from the start of the log. A log in storage format 3 also contains hints, in which
+// writers state the sequences of earlier facts (docs/reference/formats/log.md). FromLog ignores the hints, because a writer could forge
+// them.
 func FromLog(ctx context.Context, log eventlog.Log) (eventlog.Head, iter.Seq2[eventlog.Message, error], error) {
 	return FromLogBehind(ctx, log, eventlog.Position{})
 }
 
-// FromLogBehind is like [FromLog], but yields only the facts that follow the given position. The iterator yields an
-// [*eventlog.RewrittenError] if the log has a different fact at that position or belongs to a different epoch.
+// FromLogBehind is like [FromLog], but resumes an earlier read. The parameter after identifies the last fact already read, and the iterator
+// starts with the next one. The iterator yields an [*eventlog.RewrittenError] if the log now has a different fact at that position, or has
+// a different epoch.
 //
-// To find a position other than the start, FromLogBehind uses the seek hints that writers store in a format 3 log. A forged hint is
-// detected, because it leads to a fact that does not match the position.
+// Unlike FromLog, it does not count facts from the start of the log, unless after.Seq is 0. In storage format 3, it finds the position
+// through the sequence hints that writers store (docs/reference/formats/log.md). A forged hint leads to the wrong fact, and is therefore
+// detected.
 func FromLogBehind(ctx context.Context, log eventlog.Log, after eventlog.Position) (eventlog.Head, iter.Seq2[eventlog.Message, error], error) {
 	if stored, ok := log.(*eventlog.JetStream); ok && after.Seq == 0 {
 		var err error

@@ -19,7 +19,8 @@ import (
 // what lies between. Each takes at most 2 MiB and some 50 bytes for a fact.
 const cachedChunks = 8
 
-// Archive provides random access to the facts of an archive, by sequence. It is safe for concurrent use, but reads are serialised.
+// Archive provides random access to the facts of an archive, by sequence. Create one with [OpenArchive]. It is safe for concurrent use, but
+// reads are serialised.
 type Archive struct {
 	in     io.ReaderAt
 	header Header
@@ -129,9 +130,9 @@ func (a *Archive) Header() Header { return a.header }
 // Last returns the sequence of the archive's last fact. For an empty archive, it returns Header().First - 1.
 func (a *Archive) Last() fact.Seq { return a.last }
 
-// At returns the fact with sequence seq, and reports whether the archive contains that sequence. It reads, verifies and caches the whole
-// chunk that contains the fact. If that fails, the error is an [*ArchiveError] with the chunk's first sequence. The caller may retain the
-// payload, but the payload keeps its whole chunk in memory.
+// At returns the message at sequence seq, and reports whether the archive contains that sequence. It reads, verifies and caches the
+// message's whole chunk (a compressed block of facts). If that fails, the error is an [*ArchiveError] with the chunk's first sequence. The
+// caller may retain the message's Payload, but doing so keeps the whole chunk in memory.
 func (a *Archive) At(ctx context.Context, seq fact.Seq) (eventlog.Message, bool, error) {
 	if err := ctx.Err(); err != nil {
 		return eventlog.Message{}, false, err

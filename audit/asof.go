@@ -23,8 +23,8 @@ import (
 // Moment is a point in the log at which a replay stops. It is either a sequence or a time. The zero Moment means the end of the log. Create
 // other values with [ParseMoment].
 //
-// A time selects the last fact that was stored at or before that time. If the log's clock was wrong for a while, earlier facts may have
-// later timestamps. The replay still includes them, because only the order of the log shows what was known at that point.
+// A time selects the last fact that was stored at or before that time. The replay includes every fact before that one, even a fact with a
+// later timestamp from a clock that was wrong. Only the order of the log, and not its timestamps, shows reliably what had already happened.
 type Moment struct {
 	seq     fact.Seq
 	instant fact.UnixMilli
@@ -67,7 +67,7 @@ func (m Moment) in(ctx context.Context, messages iter.Seq2[eventlog.Message, err
 
 func (m Moment) before(next eventlog.Message) bool { return m.seq > 0 && next.Seq > m.seq }
 
-// Place is the log position of a replayed state. It identifies the last fact that the replay included.
+// Place identifies the last fact that [LeaderboardAt] or [WearerAt] replayed. Their results describe the Games just after that fact.
 type Place struct {
 	Seq    fact.Seq `json:"seq"`    // sequence of the last included fact
 	Stored string   `json:"stored"` // time at which that fact was stored, in RFC 3339
@@ -142,9 +142,9 @@ func (r *recorded) take(txs []kv.Tx, m eventlog.Message) (bool, error) {
 	return true, nil
 }
 
-// Leaderboard is the ranking of wearers by friend count, as the rewards service had it at one point in the log.
+// Leaderboard is the ranking of wearers by friend count at one point in the log, as the rewards service would have reported it.
 type Leaderboard struct {
-	At     Place         `json:"at"`     // log position of the ranking
+	At     Place         `json:"at"`     // last fact that the ranking takes into account
 	Places []LeaderPlace `json:"places"` // entries in rank order; never nil
 }
 
@@ -157,11 +157,12 @@ type LeaderPlace struct {
 	Backgrounds int    `json:"backgrounds"`     // number of backgrounds held
 }
 
-// LeaderboardAt replays the log up to the given moment, and returns at most limit entries from the top of the leaderboard. The messages
-// must start at sequence 1. If the moment is a time, they are iterated twice, so the iterator must be restartable.
+// LeaderboardAt returns the leaderboard as it was at an earlier point in the log. The parameter until selects that point, and limit is the
+// maximum number of entries, counted from the top. The messages must start at sequence 1. If until is a time, LeaderboardAt iterates over
+// messages twice, so the iterator must be restartable.
 //
 // LeaderboardAt returns any error from messages or ctx, and an [*eventlog.DecodeError] for a fact that it cannot decode. It also fails if
-// the moment lies outside the log.
+// the log is empty, or if the moment is a time before the first fact or a sequence after the last one.
 func LeaderboardAt(ctx context.Context, messages iter.Seq2[eventlog.Message, error], until Moment, limit int) (Leaderboard, error) {
 	r := newRecorded(until, []fold.Core{rewards.Core{}})
 	if err := r.run(ctx, messages); err != nil {
@@ -183,31 +184,31 @@ func LeaderboardAt(ctx context.Context, messages iter.Seq2[eventlog.Message, err
 
 // WearerState is a wearer's friends, awards and steps at one point in the log. Its slices are never nil.
 type WearerState struct {
-	At          Place       `json:"at"`               // log position of the state
+	At          Place       `json:"at"`               // last fact that this state takes into account
 	Wearer      string      `json:"wearer"`           // wearer's id
 	Erased      bool        `json:"erased,omitempty"` // whether the wearer had been erased
-	Friends     uint32      `json:"friends"`          // friend count in the tap service
-	Rank        uint32      `json:"rank,omitempty"`   // rank in the rewards service, which can lag behind Friends; 0 if unranked
+	Friends     uint32      `json:"friends"`          // number of friends, according to the tap fold
+	Rank        uint32      `json:"rank,omitempty"`   // leaderboard rank; 0 if unranked; may not reflect the newest friends yet
 	FriendList  []Since     `json:"friend_list"`      // friends, newest first
 	Medals      []Given     `json:"medals"`           // medals held, in the order awarded
 	Backgrounds []Given     `json:"backgrounds"`      // backgrounds held, in the order awarded
-	Chosen      string      `json:"chosen,omitempty"` // sport id of the background that the wearer chose, if any
+	Chosen      string      `json:"chosen,omitempty"` // id of the background that the wearer chose to display, if any
 	Days        []StepsDone `json:"days"`             // days with steps, newest first
 }
 
-// Since describes one friend in a [WearerState], and when the friendship formed.
+// Since is one entry in [WearerState.FriendList]: a friend, and since when the two wearers have been friends.
 type Since struct {
 	Wearer     string   `json:"wearer"`     // friend's wearer id
 	Friendship fact.Seq `json:"friendship"` // friendship's id: the sequence of the tap's second half
 	Formed     string   `json:"formed"`     // time at which the second half was stored, in RFC 3339
 }
 
-// Given describes one award in a [WearerState].
+// Given describes a medal or background that a wearer has been given, and when. It is part of a [WearerState].
 type Given struct {
-	Award   string   `json:"award"`           // medal name, or the sport id of a background
+	Award   string   `json:"award"`           // medal's name, or background's id (a sport id in the rules)
 	Friends uint32   `json:"friends"`         // friend count that earned the award
-	Seq     fact.Seq `json:"seq,omitempty"`   // sequence of the fact that records the award; 0 if it was not in the log yet
-	Given   string   `json:"given,omitempty"` // time at which that fact was stored, in RFC 3339; empty if Seq is 0
+	Seq     fact.Seq `json:"seq,omitempty"`   // sequence of the award's fact; 0 if earned but not yet in the log
+	Given   string   `json:"given,omitempty"` // time at which the award's fact was stored, in RFC 3339; empty if Seq is 0
 }
 
 // StepsDone is a wearer's step total for one day.
@@ -217,8 +218,8 @@ type StepsDone struct {
 	GoalReached bool   `json:"goal_reached"` // whether the wearer reached the daily step goal
 }
 
-// WearerAt replays the log up to the given moment, and returns the state of wearer w at that point. The messages must start at sequence 1.
-// If the moment is a time, they are iterated twice, so the iterator must be restartable.
+// WearerAt returns the friends, awards and steps that wearer w had at an earlier point in the log. The parameter until selects that point.
+// The messages must start at sequence 1. If until is a time, WearerAt iterates over messages twice, so the iterator must be restartable.
 //
 // WearerAt returns the same errors as [LeaderboardAt], or an error that wraps [ErrLegacySteps]. It also fails if the wearer had not been
 // paired with a pin by that moment.

@@ -11,7 +11,8 @@ import (
 	"pinfold/internal/storage/eventlog"
 )
 
-// Comparison is the result of [Compare] for two archives, A and B, of the same Games.
+// Comparison describes how two archives of the same Games relate: they are equal, one extends the other, or they differ. A and B are the
+// archives passed to [Compare], in that order.
 type Comparison struct {
 	Verdict    string      `json:"verdict"`              // Same, ALonger, BLonger or Different
 	Games      string      `json:"games"`                // id of the Games
@@ -41,20 +42,23 @@ type Difference struct {
 	B string `json:"b"`
 	// Kind classifies the difference.
 	Kind Parting `json:"kind"`
-	// Among names the facts that were compared to determine Kind: "reported", the name of a derived family, or "all".
+	// Among names the group of facts in which the difference was found. The position of a derived fact depends on the speed of its service,
+	// so [Compare] examines each group separately. The value is "reported" for the reported facts, or the name of a family of derived
+	// facts. It is "all" if the groups match and are only interleaved differently.
 	Among string `json:"among"`
-	// OnlyA is the number of compared facts that only archive A has before the archives agree again. It is 0 if Kind is StoredTime,
-	// Reordered or Parted.
+	// OnlyA is the number of facts that only archive A has, from Seq until the archives agree again. It counts only the group named by
+	// Among. It is 0 if Kind is StoredTime, Reordered or Parted.
 	OnlyA int `json:"only_a"`
-	// OnlyB is the number of compared facts that only archive B has before the archives agree again. It is 0 in the same cases as OnlyA.
+	// OnlyB is like OnlyA, but counts the facts that only archive B has.
 	OnlyB int `json:"only_b"`
 }
 
-// Parting classifies the first difference between two archives. A comparison cannot show which of the two archives is authentic.
+// Parting is the kind of difference at the point where two archives first diverge, such as inserted or reordered facts. A comparison cannot
+// show which of the two archives is authentic.
 type Parting string
 
-// These are the values of [Difference.Kind]. The classification ignores each fact's own sequence and the sequences that it refers to,
-// because inserting or removing an earlier fact shifts them.
+// These are the values of [Difference.Kind]. When [Compare] classifies a difference, it ignores all sequences, including those by which one
+// fact refers to another. Otherwise one inserted or removed fact would make all later facts look different.
 const (
 	// StoredTime means that both archives contain the same fact, but with different storage times.
 	StoredTime Parting = "STORED_TIME"

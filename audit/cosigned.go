@@ -9,10 +9,11 @@ import (
 	"pinfold/internal/proof/merkle"
 )
 
-// Witnessed describes the largest checkpoint that witnesses cosigned and that matches the audited log.
+// Witnessed describes how much of the audited log is confirmed by witnesses. It refers to the largest cosigned checkpoint that matches the
+// log.
 type Witnessed struct {
 	Size   fact.Seq `json:"size"`   // number of facts that the checkpoint covers; later facts are not witnessed
-	Origin string   `json:"origin"` // checkpoint's origin line, by which witnesses identify the log
+	Origin string   `json:"origin"` // first line of the checkpoint, which is the name by which witnesses know the log
 }
 
 // cosigned finds the largest cosigned checkpoint that matches the log.

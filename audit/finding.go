@@ -25,32 +25,34 @@ const (
 	Unreadable Kind = "UNREADABLE"
 	// Undecodable means that a message in the log cannot be decoded as a known fact.
 	Undecodable Kind = "UNDECODABLE"
-	// FoldStopped means that a fold's input contains a fact that cannot be decoded. The fold's derived facts were not checked from that
-	// sequence on.
+	// FoldStopped means that a fold's input contains a fact that cannot be decoded. The replay of that fold stopped there, so its later
+	// derived facts were not checked.
 	FoldStopped Kind = "FOLD_STOPPED"
 	// BadSignature means that a statement's signature does not verify with its pin's registered key.
 	BadSignature Kind = "BAD_SIGNATURE"
-	// BadProof means that a pairing lacks a valid proof. The proof must be signed by the paired pin, over a challenge for that wearer and
-	// these Games.
+	// BadProof means that a pin was paired with a wearer without a valid proof of possession. A valid proof is the pin's signature over a
+	// challenge that was created for that wearer and these Games.
 	BadProof Kind = "BAD_PROOF"
-	// Surplus means that a message contains extra bytes besides its encoded fact. The folds ignore such bytes, so they could hide arbitrary
-	// data.
+	// Surplus means that a message contains extra bytes besides its encoded fact. The folds ignore such bytes, so a writer could use them
+	// to hide arbitrary data in the log.
 	Surplus Kind = "SURPLUS"
 	// RestoredDiffers means that the Restored fact, which marks a restore from a backup, is missing, misplaced or wrong. That fact must
-	// directly follow the facts that the restore carried over, and must contain their Merkle root and the new epoch.
+	// directly follow the facts that came from the backup, and must contain their Merkle root and the new epoch.
 	RestoredDiffers Kind = "RESTORED_DIFFERS"
 	// OtherRules means that the log adopted rules that are not among the published rules in [Options.Rules].
 	OtherRules Kind = "OTHER_RULES"
-	// Unverifiable means that a half or a pairing names a pin with no registered key, so its signature cannot be checked. A half is
-	// reported only if the log does not record its refusal.
+	// Unverifiable means that a half or a pairing names a pin with no registered key, so its signature cannot be checked. Such a half is
+	// not a finding if the log records that it was refused.
 	Unverifiable Kind = "UNVERIFIABLE"
-	// WeakKey means that a pin was registered with a small-order key, for which anyone can forge signatures.
+	// WeakKey means that a pin was registered with an insecure Ed25519 key (a point of small order). Anyone can forge signatures for such a
+	// key.
 	WeakKey Kind = "WEAK_KEY"
 	// InventedPin means that a registered pin is not on the factory's list in [Options.Factory].
 	InventedPin Kind = "INVENTED_PIN"
 	// ClonedKey means that a pin signed two different statements with the same counter, which suggests that its key was copied.
 	ClonedKey Kind = "CLONED_KEY"
-	// Missing means that the replay derived a fact that is not in the log. The finding's Seq is that of the input fact that caused it.
+	// Missing means that the log lacks a derived fact that the replay produced. The finding's Seq is the sequence of the input fact from
+	// which it was derived.
 	Missing Kind = "MISSING"
 	// Extra means that the log contains a derived fact that the replay did not derive, or contains a derived fact twice.
 	Extra Kind = "EXTRA"
@@ -58,29 +60,30 @@ const (
 	Changed Kind = "CHANGED"
 	// Moved means that a derived fact is out of order: it appears after derived facts that should follow it.
 	Moved Kind = "MOVED"
-	// Shifted means that a family's derived facts refer to their input facts by sequences that are off by a constant. This happens if
-	// earlier facts were inserted or removed and the log was renumbered. Each shift is reported once, where it starts, and later facts are
-	// compared with the offset removed.
+	// Shifted means that the derived facts of one family all name the wrong input fact, and that the sequences are off by the same amount.
+	// This happens if earlier facts were inserted or removed and the log was renumbered. Each shift is reported once, where it starts.
+	// [Verify] then corrects for the shift when it compares later facts.
 	Shifted Kind = "SHIFTED"
 	// RewrittenSince means that the log does not match a checkpoint in [Options.Checkpoints]. A fact was rewritten, inserted, removed or
-	// moved after the checkpoint was signed. Only the smallest such checkpoint is reported. The finding's Seq is the first sequence that
-	// may be affected, which is one more than the size of the last matching checkpoint before it.
+	// moved after the checkpoint was signed. If several checkpoints fail to match, only the one that covers the fewest facts is reported.
+	// The finding's Seq is the first sequence that may have changed: the first one that no smaller, matching checkpoint covers.
 	RewrittenSince Kind = "REWRITTEN"
 	// Cut means that the log has fewer facts than a checkpoint in [Options.Checkpoints] covers. The finding's Seq is the first missing
 	// sequence.
 	Cut Kind = "CUT"
 	// Equivocation means that two checkpoints in [Options.Checkpoints] contradict each other, so they were signed for two different logs.
-	// The finding's Seq is the size of the smaller checkpoint.
+	// The finding's Seq is the last sequence that both checkpoints cover.
 	Equivocation Kind = "EQUIVOCATION"
-	// LostByRestore means that a checkpoint in [Options.Checkpoints] covers facts that a later restore from a backup lost. Those facts can
-	// no longer be verified. The finding's Seq is that of the Restored fact. Each restore is reported once, with the largest affected
-	// checkpoint.
+	// LostByRestore means that a checkpoint in [Options.Checkpoints] covers facts that were lost when the log was restored from a backup.
+	// Those facts can no longer be verified. The finding's Seq is the sequence of the Restored fact. Each restore is reported once, with
+	// the affected checkpoint that covers the most facts.
 	//
-	// If a restore abandoned a whole epoch by using an older backup, a separate finding covers that epoch's mismatched checkpoints. Its
-	// text names the first sequence that may differ, which can be long before the Restored fact.
+	// A restore skips a whole epoch if it uses a backup from before that epoch. The skipped epoch's checkpoints then get a separate finding
+	// if they do not match the log. That finding's text gives the first sequence that may differ, which can be long before the Restored
+	// fact.
 	LostByRestore Kind = "LOST_BY_RESTORE"
-	// Unwitnessed means that [Options.RequireCosigned] is set, but witnesses did not cosign the largest saved checkpoint that matches the
-	// log. The finding's Seq is the first sequence that no cosigned checkpoint covers.
+	// Unwitnessed means that [Options.RequireCosigned] is set, but the required cosignatures are missing. They must be on the largest
+	// checkpoint in [Options.Checkpoints] that matches the log. The finding's Seq is the first sequence that no cosigned checkpoint covers.
 	Unwitnessed Kind = "UNWITNESSED"
 	// ViewDiffers means that a view digest in [Options.Views] does not match the result of replaying the log up to the view's sequence. It
 	// is also reported if that sequence lies beyond the end of the log.
@@ -120,8 +123,9 @@ func (f Finding) String() string {
 	return fmt.Sprintf("sequence %d: %s: expected %s, found %s", f.Seq, f.Kind, f.Expected, f.Found)
 }
 
-// MaxFindings is the maximum number of findings in a [Report]. Findings with the verdict [Broken] take priority over [Suspect] ones, and
-// lower sequences come first within each verdict. An attacker therefore cannot hide a Broken finding behind many Suspect ones.
+// MaxFindings is the maximum number of findings in a [Report]. If there are more, the report keeps [Broken] findings before [Suspect] ones,
+// so an attacker cannot hide a Broken finding behind many Suspect ones. Among findings with the same verdict, it keeps those with the
+// lowest sequences.
 const MaxFindings = 10_000
 
 // findings collects findings from all stages, and keeps the first ones by sequence. It has any number of users.

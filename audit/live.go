@@ -14,10 +14,11 @@ import (
 	"pinfold/services/tap"
 )
 
-// ViewDigest is the digest of a service's view at one sequence of the log. [Verify] compares it with the digest from its own replay.
+// ViewDigest is a hash of a running service's view, taken at one sequence of the log. [Verify] replays the log to that sequence, and checks
+// that its own state has the same hash.
 type ViewDigest struct {
 	Service string      // "tap", "rewards", "steps" or "gateway"
-	Seq     fact.Seq    // the view reflects exactly the facts up to this sequence
+	Seq     fact.Seq    // sequence of the last fact that the view had applied
 	Digest  view.Digest // hash of the view's contents
 }
 

@@ -21,7 +21,8 @@ import (
 // file. Nested keys are joined with a dot, as in "medals.gold=50". Quotes around a string are optional. An empty value for "opens" or
 // "closes" removes that time limit. The time zone cannot be changed.
 //
-// An error names the malformed setting, or the invalid field with its value and the constraint that it violates.
+// If a setting is malformed, the error names it. If the resulting rules are invalid, the error gives the field, its value and the violated
+// constraint.
 func ChangeRules(r fact.Rules, settings []string) (fact.Rules, error) {
 	file := rulesFile(r)
 	for _, s := range settings {
@@ -152,8 +153,8 @@ func strictValue(key, value string, zone []fact.ZoneOffset) string {
 	return strict
 }
 
-// CheckSettings checks the syntax and keys of settings for [ChangeRules], without needing the rules to which they will be applied.
-// ChangeRules may still reject the resulting values.
+// CheckSettings checks that each KEY=VALUE setting for [ChangeRules] has valid syntax and a known key. It needs no rules, so a caller can
+// use it before reading the log. ChangeRules may still reject the values.
 func CheckSettings(settings []string) error {
 	for _, s := range settings {
 		if err := set(rulesFile(rules.Tokyo2020()), s, nil); err != nil {

@@ -19,9 +19,11 @@ type Torn struct {
 	size int64 // of what is kept, in bytes
 }
 
-// ReadTorn reads an archive whose writing was interrupted, and determines the prefix that can be reused. The prefix excludes the last
-// complete chunk of facts. That chunk may be only partly filled because the log ended there, and must be rewritten if the log has grown
-// since. ReadTorn returns an [*ArchiveError] if the archive's header is incomplete or invalid.
+// ReadTorn reads an archive whose writing was interrupted, and returns the prefix that [Torn.Resume] can continue from. It returns an
+// [*ArchiveError] if the archive's header is incomplete or invalid.
+//
+// An archive stores facts in compressed blocks, called chunks. The prefix omits the last intact chunk, because that chunk may have room for
+// facts that the log has gained since. The resumed Writer writes that chunk again.
 func ReadTorn(from io.Reader) (*Torn, error) {
 	r, err := NewReader(from)
 	if err != nil {

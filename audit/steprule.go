@@ -10,14 +10,15 @@ import (
 	"pinfold/services/steps"
 )
 
-// ErrLegacySteps means that the log records a reached step goal, but the steps counted while the Games were open are too few for it. Either
-// the log must be replayed with [Replay.LegacySteps], which also counts steps outside that period, or the fact is forged.
+// ErrLegacySteps means that the log says a wearer reached the daily step goal, but the replay counted too few steps. By default, a replay
+// counts only the steps taken while the Games were open. The first version of Pinfold counted steps at any time, so a log from that version
+// must be replayed with [Replay.LegacySteps]. In any other log, the error means that the recorded goal is forged.
 var ErrLegacySteps = errors.New("the log records a step goal that the steps between the opening and closing times do not explain")
 
 // Replay holds the options for [Replay.WhatIf] and [Replay.WearerAt]. The package-level functions [WhatIf] and [WearerAt] use the zero
 // value.
 type Replay struct {
-	// LegacySteps also counts steps taken before the Games open or after they close. See [Options.LegacySteps].
+	// LegacySteps makes the replay count steps taken before the Games open or after they close. See [Options.LegacySteps].
 	LegacySteps bool
 }
 

@@ -37,8 +37,8 @@ const (
 	Broken = "broken"
 )
 
-// Report is the result of [Verify]. The counts refer to the facts recorded in the log. The same log and options always produce the same
-// report.
+// Report holds the verdict of an audit by [Verify], the problems found, and counts of the facts in the log. The same log and options always
+// produce the same report.
 type Report struct {
 	Verdict     string `json:"verdict"`     // Clean, Suspect or Broken
 	Facts       uint64 `json:"facts"`       // number of facts read
@@ -61,13 +61,14 @@ type Report struct {
 	Findings []Finding `json:"findings"`
 	// LeftOut is the number of findings omitted from Findings because of the MaxFindings limit.
 	LeftOut uint64 `json:"findings_left_out,omitempty"`
-	// Outstanding is the number of derived facts that the services had yet to append at the end of the log. See Options.Unfinished.
+	// Outstanding is the number of derived facts that are missing at the end of the log, presumably because the services had not caught up.
+	// See [Options.Unfinished].
 	Outstanding uint64 `json:"outstanding,omitempty"`
 	// LegacySteps reports whether Options.LegacySteps was set and applied to this log. The option applies only if the log's first rules
 	// have an opening or closing time.
 	LegacySteps bool `json:"legacy_steps,omitempty"`
-	// StepRuleInDoubt reports that the recorded step goals do not match the replay, and that the log's first rules have an opening or
-	// closing time. The cause is either a wrong value of Options.LegacySteps or forgery.
+	// StepRuleInDoubt reports whether [Options.LegacySteps] may have the wrong value for this log. It is true if the recorded step goals do
+	// not match the replay and the log's first rules have an opening or closing time. If the option is right, the mismatch is a forgery.
 	StepRuleInDoubt bool `json:"step_rule_in_doubt,omitempty"`
 	// Witnessed describes the largest checkpoint in Options.Cosigned that matches the log. It is nil if none matches.
 	Witnessed *Witnessed `json:"witnessed,omitempty"`
@@ -77,30 +78,34 @@ type Report struct {
 type Options struct {
 	// Workers is the number of goroutines that decode messages and verify signatures. Zero means GOMAXPROCS.
 	Workers int
-	// Factory holds the public key of every pin that was manufactured. If it is not nil, registering any other pin is a finding. Without
-	// it, the audit cannot detect pins that an operator invented.
+	// Factory holds the public key of every pin that was manufactured. If it is not nil, Verify reports an [InventedPin] finding for any
+	// other pin that the log registers. Without this list, the audit cannot detect pins that an operator invented.
 	Factory map[fact.PinID]fact.PublicKey
-	// Rules lists the published rules. If it is not empty, adopting any other rules is a finding. Without it, an operator could change the
-	// rules briefly to grant an award, and the audit would still pass.
+	// Rules lists every version of the rules that the organiser published. If it is not empty, Verify reports an [OtherRules] finding for
+	// any other rules that the log adopts. Without this list, an operator could change the rules briefly to grant an award, and the audit
+	// would still pass.
 	Rules []fact.Rules
-	// Unfinished indicates that the services may still have had derived facts to append when the log was read. Derived facts that are
-	// missing at the end of the log are then counted in Report.Outstanding instead of being reported as findings. A log that was truncated
-	// at that point looks the same.
+	// Unfinished allows derived facts to be missing at the end of the log. Set it if the services may not have caught up when the log was
+	// read. Verify then counts those facts in [Report.Outstanding] instead of reporting findings. It cannot tell whether they were never
+	// appended or were cut from the end of the log.
 	Unfinished bool
-	// LegacySteps also counts steps taken outside the opening and closing times of the log's first rules. Set it for a log written by the
-	// first version of Pinfold, which counted such steps. An archive does not record whether its log needs this option.
+	// LegacySteps makes the replay count steps taken before the Games open or after they close, as the first version of Pinfold did. Set it
+	// for a log that was created by that version. It affects only the log's first rules, because that version could not change them. An
+	// archive does not record whether its log needs this option.
 	LegacySteps bool
-	// Epoch and Kept are the log's epoch and the number of facts that its last restore carried over, from the archive's [Header] or the
-	// live log's head. Verify compares the log's Restored facts with them. If both are 0, it checks those facts only against the log
-	// itself.
+	// Epoch is the log's epoch, and Kept is the number of facts that the last restore copied from a backup. Take both from the archive's
+	// [Header], or from the head that [FromLog] returns. Verify checks that the log's Restored facts agree with these values. If both are
+	// 0, it checks each Restored fact only against the facts before it.
 	Epoch uint32
 	Kept  fact.Seq
 	// Checkpoints lists the checkpoints that the auditor saved earlier, in any order. They must belong to the audited Games.
 	Checkpoints []merkle.Checkpoint
-	// Cosigned is the subset of Checkpoints that enough trusted witnesses have cosigned.
+	// Cosigned is the subset of Checkpoints that witnesses have cosigned. The caller verifies the cosignatures, and decides which witnesses
+	// to trust and how many are enough.
 	Cosigned []merkle.Checkpoint
-	// RequireCosigned requires Cosigned to include the largest saved checkpoint that matches the log. Otherwise, Verify reports an
-	// [Unwitnessed] finding.
+	// RequireCosigned requires cosignatures on the largest entry of Checkpoints that matches the log. If that checkpoint is not in
+	// Cosigned, Verify reports an [Unwitnessed] finding. A smaller checkpoint is not enough, because one early cosignature would then
+	// satisfy every later audit.
 	RequireCosigned bool
 	// Views lists digests of the services' views to compare with the replay. It may contain any number of digests per service, each taken
 	// at a sequence of this log.
@@ -112,34 +117,36 @@ type Options struct {
 	Progress func(facts uint64)
 }
 
-// Verify audits the log of the given Games, and reports every problem that it finds. It trusts neither the operators nor the
-// services. It trusts only the pins' keys and the rules: those in o.Rules if given, and otherwise those that the log adopts. Verify checks
-// that:
+// Verify audits a log and reports every problem that it finds. The parameter games is the id of the Games, and messages yields the log's
+// facts in order. Verify trusts only the pins' keys and the rules, not the operators or the services. The trusted rules are o.Rules or, if
+// that is empty, the rules recorded in the log. Verify checks that:
 //
 //  1. Sequences are consecutive from 1. Every message can be decoded and contains nothing besides its fact. The first two facts are
 //     RulesAdopted and TimePassed.
-//  2. Every half, step report and pairing proof is signed with the key previously registered for its pin. A proof's challenge was created
-//     for that wearer and these Games. A half from an unregistered pin cannot be verified and must have been refused. A step report from
-//     such a pin has no effect and needs no refusal.
+//  2. Every half, step report and pairing proof is signed with the key previously registered for its pin. A pairing proof signs a challenge
+//     that was created for the paired wearer and these Games. A half from an unregistered pin cannot be verified and must have been
+//     refused. A step report from such a pin has no effect and needs no refusal.
 //  3. No pin used the same counter for two different statements.
 //  4. Replaying the tap, rewards and steps folds over their recorded input facts produces exactly the recorded derived facts, in the same
-//     order. This also checks that the services applied the roster, the rules and the log's time correctly.
+//     order. This also shows that the services correctly applied the roster, the rules and the times in TimePassed facts.
 //  5. The folds' final states are consistent, and every half has exactly one outcome.
 //  6. Every checkpoint matches a prefix of the log, and all checkpoints were signed for the same log. A checkpoint from an earlier epoch
 //     may cover facts that a restore lost. That case is reported, but does not make the log [Broken].
-//  7. Every restore is recorded by one Restored fact, which directly follows the facts carried over and contains their Merkle root.
-//  8. Each view digest matches the replay at the view's sequence.
+//  7. Every restore is recorded by one Restored fact. That fact directly follows the facts that came from the backup, and contains their
+//     Merkle root.
+//  8. Each digest in o.Views matches the state that the replay reaches at the same sequence.
 //
 // Verify iterates over messages once. It decodes messages and verifies signatures on o.Workers goroutines, and runs each fold on a
 // goroutine of its own.
 //
-// Memory use does not grow with the length of the log: it is about 230 MiB, plus 10 MiB per worker. Verify needs a few hundred more bytes
-// for each pin, each adoption of unpublished rules, and each derived fact in the services' largest backlog. The number of findings is
-// bounded. The folds' states and the statements' counters go to temporary files, which take a few hundred bytes per fact.
+// Memory use does not grow with the length of the log: it is about 230 MiB, plus 10 MiB per worker. Verify also needs a few hundred bytes
+// for each pin, and for each RulesAdopted fact that does not match o.Rules. It needs the same for each derived fact that the replay has
+// produced but not yet found in the log. The report has at most [MaxFindings] findings. The folds' states and the statements' counters go
+// to temporary files, which take a few hundred bytes per fact.
 //
-// If messages yields an error, the report covers the facts before it and has an [Unreadable] finding. Verify also returns that error,
-// unless the log itself is at fault (see [InLog]). If ctx is done, the arguments are invalid or a temporary file fails, Verify returns an
-// error and the zero Report, which has no verdict.
+// If the iterator yields an error, the report covers the facts read so far and has an [Unreadable] finding. Verify also returns that error,
+// unless it was caused by invalid data in the log (see [InLog]). If ctx is done, the arguments are invalid or a temporary file fails,
+// Verify returns an error and the zero Report, which has no verdict.
 func Verify(ctx context.Context, games string, messages iter.Seq2[eventlog.Message, error], o Options) (Report, error) {
 	v, err := newVerifier(games, o)
 	if err != nil {
@@ -160,7 +167,7 @@ func Verify(ctx context.Context, games string, messages iter.Seq2[eventlog.Messa
 	return report, readErr
 }
 
-// InLog reports whether err is caused by the contents of a log or archive, rather than by a failure to read it. It returns true for an
+// InLog reports whether err means that a log or archive contains invalid data, as opposed to an I/O failure. It returns true for an
 // [*eventlog.DecodeError] and for a truncated, corrupt or malformed archive. It returns false for [ErrNoArchive], because that input is not
 // an archive at all.
 func InLog(err error) bool {

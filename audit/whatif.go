@@ -16,7 +16,8 @@ import (
 	"pinfold/services/tap"
 )
 
-// Outcome holds the totals at the end of a log that [WhatIf] replayed under one set of rules.
+// Outcome holds the total numbers of friendships, awards and step goals after [WhatIf] has replayed the whole log under one set of rules.
+// It is unrelated to the outcome of a half.
 type Outcome struct {
 	Friendships       uint64 `json:"friendships"`        // friendships that still exist
 	FriendshipsFormed uint64 `json:"friendships_formed"` // friendships ever formed, including ended ones
@@ -34,13 +35,14 @@ type Change struct {
 	FriendsAfter      uint32   `json:"friends_after"`                // friend count under the alternative rules
 	MedalsGained      []string `json:"medals_gained,omitempty"`      // medals held only under the alternative rules, lowest first
 	MedalsLost        []string `json:"medals_lost,omitempty"`        // medals held only under the log's own rules, lowest first
-	BackgroundsGained []string `json:"backgrounds_gained,omitempty"` // sport ids of the backgrounds gained, in the order awarded
-	BackgroundsLost   []string `json:"backgrounds_lost,omitempty"`   // sport ids of the backgrounds lost, in the order awarded
+	BackgroundsGained []string `json:"backgrounds_gained,omitempty"` // ids of the backgrounds gained, in the order awarded
+	BackgroundsLost   []string `json:"backgrounds_lost,omitempty"`   // ids of the backgrounds lost, in the order awarded
 	GoalsGained       int      `json:"goals_gained,omitempty"`       // days whose step goal is reached only under the alternative rules
 	GoalsLost         int      `json:"goals_lost,omitempty"`         // days whose step goal is reached only under the log's own rules
 }
 
-// WhatIfResult is the result of [WhatIf]. It compares a log under its own rules with the same log under alternative rules.
+// WhatIfResult holds the totals of friendships, awards and step goals that [WhatIf] computed under the log's own rules and under the
+// alternative rules. [WhatIfResult.Changes] lists the differences for each wearer.
 type WhatIfResult struct {
 	Facts  uint64  // number of facts in the log
 	Before Outcome // totals under the log's own rules, including derived facts that the services had yet to append
@@ -50,21 +52,25 @@ type WhatIfResult struct {
 	stores  []view.Store
 }
 
-// WhatIf replays the log under its own rules and under alternative rules, and compares the results. It calls change with the rules of each
-// RulesAdopted fact to get their replacement. The replacement must be valid, and its time zone must match the log's up to the last fact.
+// WhatIf shows how friendships, awards and step goals would differ under other rules. It replays the log twice, under the recorded rules
+// and under alternative rules, and compares the results.
+//
+// The function change supplies the alternative rules. WhatIf calls it with the rules of each RulesAdopted fact. The returned rules must be
+// valid. Their time zone must agree with the recorded one up to the time of the log's last fact.
 //
 // Different rules produce different derived facts, so WhatIf does not replay the recorded derived facts. In both replays, the tap and steps
-// folds process the reported facts, and the rewards fold processes the tap fold's output. The recorded friendship facts determine only the
-// timing: the rewards fold receives a derived fact at the position where that fact, or a later one, was recorded. The replay under the
-// log's own rules therefore reproduces the recorded facts, and adds any that the services had yet to append.
+// folds process the reported facts, and the rewards fold processes the tap fold's output. The recorded friendship facts determine only when
+// the rewards fold receives that output. Each output fact waits until the replay reaches its recorded counterpart, or a recorded fact that
+// was derived later. The replay under the recorded rules therefore reproduces the log's derived facts. It also adds any that the services
+// had not yet appended.
 //
 // Commands refer to friendships and awards by sequence, and these sequences can differ under the alternative rules. WhatIf therefore
 // translates each command. A command that ended a friendship applies to the friendship of the same two wearers, whichever tap formed it. A
-// command that revoked an award applies to the same medal or background of the same wearer. The translated command has no effect if the
-// original had none, or if the friendship or award does not exist at that point. The friendship or award can then still arise later.
+// command that revoked an award applies to the same medal or background of the same wearer. A translated command has no effect if the
+// original had none. It also has no effect if its friendship or award does not exist yet, and does not prevent either from arising later.
 //
-// WhatIf holds the state of both replays in memory. It returns any error from messages, change or ctx. It can also fail with an
-// [*eventlog.DecodeError] or an error that wraps [ErrLegacySteps].
+// WhatIf holds the state of both replays in memory. It returns any error from the iterator, the change function or ctx. It can also fail
+// with an [*eventlog.DecodeError] or an error that wraps [ErrLegacySteps].
 func WhatIf(ctx context.Context, messages iter.Seq2[eventlog.Message, error], change func(fact.Rules) (fact.Rules, error)) (*WhatIfResult, error) {
 	return Replay{}.WhatIf(ctx, messages, change)
 }

@@ -16,12 +16,12 @@ import (
 	"pinfold/internal/input/table"
 )
 
-// SlotLength is the time resolution of contact data. A line with time t means that two people faced each other during the 20 seconds that
-// end at t.
+// SlotLength is the time resolution of the files that [ReadContacts] reads. A line with time t means that two people faced each other
+// during the 20 seconds that end at t.
 const SlotLength = 20 * time.Second
 
-// Encounter is one uninterrupted meeting of two people. In contact data, it is a maximal run of consecutive [SlotLength] intervals in which
-// the two were in contact.
+// Encounter is one uninterrupted meeting of two people. [ReadContacts] merges the consecutive [SlotLength] intervals of one pair into a
+// single Encounter.
 type Encounter struct {
 	Begin time.Duration // start of the meeting, measured from the midnight that starts the first day
 	A, B  int           // the two people's numbers, counting from 0, with A < B
@@ -47,17 +47,17 @@ type Contacts struct {
 const (
 	MaxContactLines = 10_000_000 // maximum number of lines
 	MaxContactLine  = 1 << 12    // limit on the length of a line, in bytes
-	MaxBadges       = 100_000    // maximum number of people, each identified by a sensor badge
+	MaxBadges       = 100_000    // maximum number of people; contact studies identify each by a wearable sensor ("badge")
 	MaxEncounters   = 2_000_000  // maximum number of encounters
 )
 
-// ReadContacts reads a file of face-to-face contacts in the format that SocioPatterns and others publish. The file may be plain text, gzip
-// or xlsx. Each line has the columns "t i j", in that order unless a header gives another. Columns are separated by white space, commas or
-// semicolons. Other columns, empty rows, lines that begin with # and a title above the header are skipped.
+// ReadContacts reads a file of face-to-face contacts in the format of the SocioPatterns research data sets. The file may be plain text,
+// gzip or xlsx. Each line has the columns "t i j", in that order unless a header gives another. Columns are separated by white space,
+// commas or semicolons. Other columns, empty rows, lines that begin with # and a title above the header are skipped.
 //
 // Column t is a time in seconds, either since the midnight that starts the first day or since the Unix epoch. Unix times are assigned to
-// days in Tokyo time. Columns i and j identify two people by the numbers of their sensor badges, or by name if the first data line contains
-// a name. A line with equal i and j is skipped and counted in [Contacts.SelfContacts].
+// days in Tokyo time. Columns i and j identify two people by the numbers of the sensors that they wore. If the first data line contains a
+// name instead, the columns hold names. A line with equal i and j is skipped and counted in [Contacts.SelfContacts].
 //
 // Memory use depends on the number of encounters and not on the size of the file. The error for an invalid line or an exceeded limit gives
 // the file name and line number.

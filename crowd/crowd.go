@@ -38,18 +38,20 @@ type Config struct {
 	Phones Phones
 	// Seed determines the pins' keys and nonces and each phone's random behaviour. See [New].
 	Seed uint64
-	// Times is how many times a phone delivers each upload. Zero means once.
+	// Times is how many times a phone sends each upload, to simulate repeated deliveries. Zero means once.
 	Times int
 	// Speed is the ratio of simulated time to real time. Zero runs the simulation as fast as possible.
 	Speed float64
-	// Cards gives every person a card with a synthetic name that is visible to everyone and appears on the wall.
+	// Cards, if true, gives every person a card with a synthetic name. The name is visible to everyone and appears on the wall.
 	Cards bool
-	// Start is the midnight at the start of the first simulated day. Zero means [Midnight]. Changing Start also changes all pins and
-	// wearers.
+	// Start is the midnight that begins the first simulated day. Zero means [Midnight]. A different Start gives every person a different
+	// pin and wearer id: see [New].
 	Start fact.UnixMilli
-	// Enrolled, if not nil, is called after each person has paired their pin. It may be called concurrently.
+	// Enrolled, if not nil, is called after each person has paired their pin. It receives the number of people paired so far and the size
+	// of the crowd. It may be called concurrently.
 	Enrolled func(enrolled, total int)
-	// Progress, if not nil, is called each time a statement gets its final response from the gateway. It may be called concurrently.
+	// Progress, if not nil, is called each time a statement gets its final response from the gateway. It receives the number of such
+	// responses so far and the number expected. It may be called concurrently.
 	Progress func(answered, total int)
 	// Failed, if not nil, is called with each error that causes a call to the gateway to be retried. It may be called concurrently.
 	Failed func(error)
@@ -68,8 +70,8 @@ type Crowd struct {
 }
 
 // New returns a crowd for c without contacting the gateway. Crowds with the same Seed, Contacts, Phones and Start have the same pins and
-// sign the same statements. If any of those fields differs, all pins and wearers differ too. Otherwise a pin would reuse its counters for
-// different statements and would look like a cloned pin.
+// sign the same statements. If any of those fields differs, the crowd gets entirely different pins and wearers. Two crowds in one log must
+// not share a pin, because that pin would sign different statements with the same counter, and would look cloned.
 func New(c Config) *Crowd {
 	crowd := &Crowd{config: c, gateway: client.New(c.Gateway)}
 	crowd.operator = crowd.gateway.Operator(c.Operator)
@@ -144,8 +146,8 @@ func (c *Crowd) SessionOf(wearer string) *client.Session {
 // up to 1,000 facts.
 const enrolAtOnce = 1024
 
-// LetIn registers every pin, pairs it with a wearer and opens a session for it. Pins are registered in batches, while those of earlier
-// batches are paired concurrently. [Crowd.Play] calls LetIn if it has not succeeded yet.
+// LetIn signs the whole crowd in. It registers every pin, pairs the pin with a wearer and opens a session. It registers the pins in
+// batches, and pairs earlier batches concurrently. [Crowd.Play] calls LetIn if it has not succeeded yet.
 func (c *Crowd) LetIn(ctx context.Context) error {
 	group, ctx := errgroup.WithContext(ctx)
 	group.SetLimit(enrolAtOnce)

@@ -14,8 +14,8 @@ type Phones string
 const (
 	// PerfectPhones are always online. Each phone delivers only its own pin's statements, and delivers them once.
 	PerfectPhones Phones = "perfect"
-	// RealPhones go offline for a while, upload in batches and out of order, and deliver again if a response is lost. Some are never
-	// online, so each of the others delivers both halves of a tap. Their pins' clocks are wrong or were never set.
+	// RealPhones go offline for a while, upload in batches and out of order, and deliver again if a response is lost. Some phones are never
+	// online, so the remaining phones deliver both halves of each tap. In this mode, every pin's clock is wrong or was never set.
 	RealPhones Phones = "real"
 )
 

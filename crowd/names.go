@@ -38,7 +38,8 @@ var (
 	delegations = strings.Split(nowhere, ", ")
 )
 
-// Name returns a synthetic name for a person's number, which must not be negative. Any 1,400 consecutive numbers have different names.
+// Name returns a synthetic first and last name for the simulated person with the given number. The number must not be negative. Any 1,400
+// consecutive numbers have different names.
 func Name(person int) string {
 	first, last, _ := strings.Cut(languages[person%len(languages)], " | ")
 	firsts, lasts := strings.Split(first, ", "), strings.Split(last, ", ")

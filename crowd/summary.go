@@ -27,15 +27,15 @@ type Summary struct {
 	CompleteCollections uint64  `json:"complete_collections"` // number of wearers who hold every background
 	Halves              uint64  `json:"halves"`               // number of halves in the log
 	Duplicates          uint64  `json:"duplicates"`           // number of halves that repeat an earlier half in the log
-	Refused             uint64  `json:"refused"`              // number of halves that the tap fold refused, excluding expiries
+	Refused             uint64  `json:"refused"`              // number of halves that the tap fold refused; excludes expired halves
 	NotAdmitted         int     `json:"not_admitted"`         // number of statements that the gateway refused permanently
 	SelfContacts        int     `json:"self_contacts"`        // lines of contact data skipped for naming the same person twice
-	Seconds             float64 `json:"seconds"`              // time from the first tap until all resulting awards were readable
-	HalvesPerSecond     float64 `json:"halves_per_second"`    // this crowd's distinct accepted halves, divided by Seconds
+	Seconds             float64 `json:"seconds"`              // real time from the first tap until the API showed all awards
+	HalvesPerSecond     float64 `json:"halves_per_second"`    // distinct halves accepted from this crowd, divided by Seconds
 	Answer              Waited  `json:"answer_ms"`            // latency of uploads, including retries
 }
 
-// Waited holds the median and the 99th percentile of the time that phones waited for the response to an upload, in milliseconds.
+// Waited summarises how long phones waited for the response to an upload.
 type Waited struct {
 	Median float64 `json:"p50"` // median latency, in milliseconds
 	P99    float64 `json:"p99"` // 99th percentile of the latency, in milliseconds
@@ -89,9 +89,9 @@ func (c *Crowd) Play(ctx context.Context) (Summary, error) {
 	return s, nil
 }
 
-// Summarize requests the totals of friendships, awards and halves from the gateway. It waits until all friendships, awards and step goals
-// that result from the facts up to sequence minSeq are in the log, and retries after transient errors. The fields that describe a
-// particular run, such as People and Seconds, are left zero.
+// Summarize requests the totals of friendships, awards and halves from the gateway. It first waits until the services have processed the
+// log up to sequence minSeq, and have appended the resulting friendships, awards and step goals. It retries after transient errors. The
+// fields that describe a particular run, such as People and Seconds, are left zero.
 func Summarize(ctx context.Context, gateway gatewayv1.GatewayServiceClient, minSeq uint64) (Summary, error) {
 	var outcomes *tapv1.GetOutcomesResponse
 	var totals *rewardsv1.GetTotalsResponse

@@ -29,9 +29,9 @@ const (
 // hourly is how many of the encounters of a day fall into each hour from 8 to 21, per mille.
 var hourly = [...]int{3, 31, 33, 287, 102, 84, 122, 77, 121, 76, 46, 15, 2, 1}
 
-// Synthetic generates encounters and walks for the given number of people and days. The same arguments always give the same result. Friends
-// per person, encounters per pair and meetings per minute follow the distributions measured at the SFHH conference of 2009. Every person
-// also walks on every day.
+// Synthetic generates encounters and walks for the given number of people and days. The same arguments always give the same result. The
+// numbers of friends per person, encounters per pair and meetings per minute follow a real data set: the contacts recorded at the 2009 SFHH
+// conference (Génois and Barrat, EPJ Data Science 7:11, 2018). Every person also walks on every day.
 func Synthetic(people, days int, seed uint64) Contacts {
 	rng := rand.New(rand.NewPCG(seed, 0))
 	c := Contacts{People: people}
@@ -55,8 +55,9 @@ func Synthetic(people, days int, seed uint64) Contacts {
 	return c
 }
 
-// RecentStart returns the latest [Config.Start] for which a [Synthetic] crowd of the given number of days signs no timestamp after now. The
-// result is a midnight in now's location. It allows for simulated pins whose clocks run ahead.
+// RecentStart returns a [Config.Start] that places a [Synthetic] crowd in the recent past. The parameter days is the length of the
+// simulation. The result is the latest midnight, in now's location, for which no pin signs a timestamp later than now. This holds even for
+// simulated pins whose clocks run ahead.
 func RecentStart(now time.Time, days int) fact.UnixMilli {
 	const dayEnds = firstWalkedHour*time.Hour + walkedSlots*fact.SlotLength + clockWrong
 	year, month, lastDay := now.Add(-dayEnds).Date()

@@ -66,17 +66,17 @@ type Manifest struct {
 	Format    int            `json:"format"`         // version of the backup format
 	Games     string         `json:"games"`          // id of the Games
 	Epoch     uint32         `json:"epoch"`          // epoch of the backed-up log
-	Kept      fact.Seq       `json:"kept,omitempty"` // number of facts that the log's last restore carried over; 0 if there was none
+	Kept      fact.Seq       `json:"kept,omitempty"` // number of facts that the last restore copied into the log; 0 if never restored
 	Last      fact.Seq       `json:"last"`           // sequence of the last fact in the backup
 	Time      fact.UnixMilli `json:"time"`           // when the backup finished, by the clock of the machine that ran it
 	Run       int            `json:"run"`            // number of backups taken into this directory so far
-	Key       uint32         `json:"key"`            // number of the oldest vault key that the backup's cards need
+	Key       uint32         `json:"key"`            // serial number of the oldest vault key needed to decrypt the backup's records
 	CreatedBy string         `json:"created_by"`     // name and version of the program that took the backup; informational only
 	Files     []File         `json:"files"`          // data files of the backup
 	// LegacySteps reports whether the log must be audited with [audit.Options.LegacySteps]. The archives do not record this setting.
 	LegacySteps bool `json:"legacy_steps,omitempty"`
-	// LastStored is the time at which the log stored the backup's last fact. It identifies the log if no archive is readable. It is 0 in
-	// older manifests.
+	// LastStored is the time at which the log stored the backup's last fact. If no archive is readable, [Take] uses this time to check that
+	// the backup belongs to the live log. It is 0 in older manifests.
 	LastStored fact.UnixMilli `json:"last_stored,omitempty"`
 }
 
@@ -111,7 +111,7 @@ func (e *DamagedError) Error() string { return "backup: " + e.Path + ": " + e.Re
 type Source struct {
 	Games string       // id of the Games
 	Log   eventlog.Log // live log to back up
-	Keys  notary.List  // gateways' public checkpoint keys and newest checkpoints
+	Keys  notary.List  // gateways' newest checkpoints, and the public keys that verify them
 	// Vault specifies how to reach the vault. Its Logger must not be nil. Take rotates the vault key before it copies the vault, unless
 	// KeepKey is set. Vault keys are never copied into the backup.
 	Vault vault.Config
@@ -121,7 +121,8 @@ type Source struct {
 	CreatedBy string
 	// Now returns the current time. It must not be nil.
 	Now func() fact.UnixMilli
-	// KeepKey skips the rotation of the vault key.
+	// KeepKey stops Take from rotating the vault key. A rotation destroys the old key, which earlier backups need for their encrypted
+	// records.
 	KeepKey bool
 }
 
@@ -140,9 +141,9 @@ type Taken struct {
 	Invitations int // number of invitations in the backup
 }
 
-// Take backs up a live log and its vault into the given directory. If the directory already has a backup of the same epoch, Take adds the
-// new facts and replaces the copy of the vault. It verifies every existing file and rewrites corrupt ones from the log. If another backup
-// is running in the directory, Take waits for it.
+// Take backs up the log and vault of the given [Source] into the directory named by folder. If the directory already has a backup of the
+// same epoch, Take adds the new facts and replaces the copy of the vault. It verifies every existing file and rewrites corrupt ones from
+// the log. If another backup is running in the directory, Take waits for it.
 //
 // An interrupted call leaves the previous backup intact. The error wraps an [*eventlog.RewrittenError] if the existing backup belongs to a
 // different log.

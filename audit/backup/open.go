@@ -185,7 +185,8 @@ func (b *Backup) records() (list []vault.Record, err error) {
 	}
 }
 
-// Listed returns the gateways' public checkpoint keys that the backup contains, each with its newest checkpoint.
+// Listed returns the backup's list of the public keys that verify the gateways' checkpoints. Each entry includes the newest checkpoint
+// signed with its key.
 func (b *Backup) Listed() (list []notary.Listed, err error) {
 	text, err := file.Read(b.path(checkpointsKind), maxCheckpoints)
 	if err == nil {

@@ -27,7 +27,7 @@ import (
 type Target struct {
 	NATS  *nats.Conn // connection to the log's NATS account, which must not have a live log for these Games
 	Vault *nats.Conn // connection to the vault's NATS account
-	// Keys is the directory with the vault keys. A card is restored only if the key that encrypts it is in this directory.
+	// Keys is the directory with the vault keys. An encrypted record, such as a card, is restored only if its key is in this directory.
 	Keys string
 	// Replicas is the number of NATS servers that store the new log and vault.
 	Replicas int
@@ -37,20 +37,20 @@ type Target struct {
 	// Withdrawals holds the paths of the gateways' withdrawals lists, which include the withdrawals made since the backup. Restore applies
 	// them in addition to the backup's own list. At least one path is required unless Without is set.
 	Withdrawals []string
-	// Without confirms that some or all withdrawals lists are unavailable, so the restore may undo withdrawals. Setting it voids every
-	// one-time code that opens an existing account, even if some lists are given. If no list is given, the new log permanently records that
-	// it was restored without one.
+	// Without allows a restore without some or all of the gateways' withdrawals lists. Such a restore may undo withdrawals. A missing list
+	// could have revoked any one-time code, so Restore revokes every code that gives access to an existing account. It does so even if some
+	// lists are given. If Withdrawals is empty, the new log permanently records that no list was used.
 	Without bool
-	// Checkpoints lists verified checkpoints besides those in the backup. A checkpoint that covers more facts than the backup proves that
-	// facts were lost: see [Result.Lost].
+	// Checkpoints lists checkpoints to use in addition to those in the backup. The caller must have verified their signatures. A checkpoint
+	// that covers more facts than the backup proves that facts were lost: see [Result.Lost].
 	Checkpoints []merkle.Checkpoint
 
 	// Operator is the name of the desk that performs the restore. It is recorded in the log.
 	Operator string
 	// Epoch is the epoch of the new log, and must be greater than every known epoch. Zero selects the next unused epoch.
 	Epoch uint32
-	// Rest is how long the new vault stays closed after any old log and vault have been removed. During that time, a gateway of the
-	// previous epoch may still have the vault key in memory. Use the constant [Rest], or 0 if no such gateway can be running.
+	// Rest is the minimum time that Restore waits between removing any old log and vault and opening the new vault. The wait lets gateways
+	// of the previous epoch drop the vault key from memory. Use the constant [Rest], or 0 if no such gateway can be running.
 	Rest time.Duration
 	// Scratch is the directory for temporary files. If it is empty, os.TempDir is used.
 	Scratch string
@@ -65,18 +65,19 @@ type Target struct {
 	LogFormat eventlog.Format
 }
 
-// Rest is a safe value for [Target.Rest]. It is one second longer than a partitioned gateway can keep the vault key in memory.
+// Rest is the recommended waiting time for [Target.Rest]. It is one second longer than a gateway keeps the vault key in memory after losing
+// contact with the vault.
 const Rest = vault.KeepKeys + time.Second
 
-// Result summarises a restore.
+// Result describes the log and vault that [Backup.Restore] created, and what was lost since the backup.
 type Result struct {
 	Games     string         `json:"games"`        // id of the Games
 	Epoch     uint32         `json:"epoch"`        // epoch of the new log
-	Kept      fact.Seq       `json:"kept"`         // number of facts carried over from the backup
-	Rejoined  int            `json:"rejoined"`     // number of wearers who joined by code after the backup and were added again
+	Kept      fact.Seq       `json:"kept"`         // number of facts copied from the backup
+	Rejoined  int            `json:"rejoined"`     // number of wearers who joined after the backup, recreated from withdrawals lists
 	Withdrawn int            `json:"withdrawn"`    // number of facts appended to reapply withdrawals
-	Unknown   int            `json:"unknown_pins"` // number of retired pins in the withdrawals lists that the log does not know
-	Lost      fact.Seq       `json:"lost"`         // number of facts that checkpoints prove were lost; the real loss may be larger
+	Unknown   int            `json:"unknown_pins"` // number of pins that a withdrawals list retires but the log never registered
+	Lost      fact.Seq       `json:"lost"`         // number of lost facts that checkpoints prove; more may have been lost
 	Report    audit.Report   `json:"audit"`        // audit of the new log, performed before it was written
 	Vault     vault.Restored `json:"vault"`        // numbers of vault records restored and lost
 
@@ -96,7 +97,8 @@ func (e *BrokenError) Error() string {
 var ErrNoWithdrawals = errors.New("backup: no withdrawals list other than the backup's own: the restore would undo withdrawals made since the backup")
 
 // Restore creates a new log and vault from the backup, with a new epoch. It audits the backup's log first, and returns a [*BrokenError] if
-// the verdict is [audit.Broken]. It reapplies the listed withdrawals, so that the restore does not undo them.
+// the verdict is [audit.Broken]. It reapplies the withdrawals from the backup and from the lists in [Target.Withdrawals], so that the
+// restore does not undo them.
 //
 // Gateways serve no clients until the restore is complete. If a restore is interrupted, call Restore again: it removes the partial data of
 // the earlier attempt. Restore refuses to replace a log or vault that has been in use.

@@ -20,7 +20,7 @@ import (
 	"pinfold/internal/vault/sessionstore"
 )
 
-// Verified is the result of [Verify] for an intact backup.
+// Verified describes a backup that [Verify] has checked: its manifest, the audit of its log, and the numbers of its vault records.
 type Verified struct {
 	Backup
 	Report audit.Report // audit of the backup's log
@@ -55,8 +55,8 @@ func count(records []vault.Record) (c Counts) {
 }
 
 // Verify checks every file of the latest backup in the given directory and audits its log, as a restore would. It needs no live log and
-// changes nothing. For each directory of vault keys in keyDirs, it also reports how many cards and notes those keys can decrypt. Temporary
-// files go to the scratch directory.
+// changes nothing. For each directory of vault keys in keyDirs, it also reports how many of the encrypted records those keys can decrypt.
+// The parameter scratch names the directory for temporary files.
 //
 // The error wraps a [*DamagedError] if a file is missing or corrupt. It is a [*BrokenError] if the log fails the audit.
 func Verify(ctx context.Context, folder, scratch string, keyDirs []string) (v Verified, err error) {

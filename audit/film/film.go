@@ -33,11 +33,11 @@ const (
 
 // Film holds the settings for rendering a film. See [Film.Make].
 type Film struct {
-	// From and To select the facts that were stored at or after From and before To. A zero From means the start of the log, and a zero To
-	// means its end.
+	// From and To limit the period that the film shows. From is inclusive and To is exclusive. Both refer to the times at which facts were
+	// stored. A zero From means the start of the log, and a zero To means its end.
 	From, To fact.UnixMilli
-	// Pace is the playback speed, as a multiple of real time. Zero selects the speed at which the film lasts about one minute, but never
-	// less than real time.
+	// Pace is the playback speed, as a multiple of real time. If it is zero, Make picks a speed at which the film lasts about one minute.
+	// That speed is at least 1.
 	Pace float64
 	// Consents lists the wearers to show. Everyone else's taps appear anonymously.
 	Consents Consents
@@ -45,7 +45,7 @@ type Film struct {
 	Branding string
 }
 
-// Made summarises a film that [Film.Make] rendered.
+// Made describes a finished film: the period that it shows, its speed, and its numbers of frames and wearers. [Film.Make] returns it.
 type Made struct {
 	From, To fact.UnixMilli // times of the first and last frames
 	Pace     float64        // playback speed, as a multiple of real time
@@ -53,8 +53,9 @@ type Made struct {
 	People   int            // number of wearers shown
 }
 
-// Make renders the film and writes it as one HTML page. The messages must start at the log's first fact. If f.Pace is 0, they are iterated
-// twice, so the iterator must be restartable. Make does not validate f.Consents: call [Consents.Check] first.
+// Make renders the film from the log's messages, and writes one HTML page to the given writer. The messages must start at the log's first
+// fact. If f.Pace is 0, Make iterates over them twice, so the iterator must be restartable. Make does not validate f.Consents: call
+// [Consents.Check] first.
 func (f Film) Make(ctx context.Context, to io.Writer, messages iter.Seq2[eventlog.Message, error]) (Made, error) {
 	if f.Pace == 0 {
 		var err error

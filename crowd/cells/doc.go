@@ -1,17 +1,21 @@
-// Package cells simulates the sharding proposal in docs/sharding.md, for Games that are too large for one log. The code calls a shard a
-// "cell". Pair shards match halves, and home shards count friends and grant awards. A forwarder ("ferry" in the code) copies friendships
-// from the pair shards to a home shard. The simulation uses the production cores and fold runner with in-memory logs. All of its code is in
-// test files, so the package exports nothing.
+// Package cells simulates the sharding proposal in docs/sharding.md, for Games that are too large for one log. Each shard ("cell" in the
+// code) is a log with its own folds. There are two kinds. A pair shard matches the halves of taps for some pairs of wearers. A home shard
+// counts the friends and grants the awards of some wearers. Each home shard has a forwarder ("ferry" in the code), which copies friendships
+// to it from the pair shards.
+//
+// The simulation runs the production folds on in-memory logs. All of its code is in test files, so the package exports nothing.
 //
 // The simulation runs one action at a time, chosen by a seeded random generator:
 //   - People meet, end friendships, lose their pins and are erased.
 //   - Phones deliver statements late, repeatedly and in any order.
 //   - A service runs its fold until it has caught up, or crashes during one of its calls.
 //   - A forwarder takes its next step, or crashes before that step.
-//   - A log stores an append but its acknowledgement is lost or delayed, or a log loses unacknowledged appends.
-//   - A shard is unavailable for a long time, or migrates while people keep meeting.
+//   - The acknowledgement of a stored append is lost or delayed.
+//   - A log loses appends that it has not acknowledged.
+//   - A shard is unavailable for a long time, or moves to another machine while people keep meeting.
 //
-// At the end, the simulation replays all reported facts into a single log and compares the results. Each pair of wearers must have the same
-// state in both systems, and each wearer must have the same awards. If friendships ended, awards can depend on order. The awards must then
-// match the same changes applied in the order in which they reached the wearer's home shard.
+// At the end, the simulation replays all reported facts into a single log, and compares that log with the shards. Both must have the same
+// friendships, and must give each wearer the same awards. There is one exception: if a friendship has ended or the wearer was erased,
+// awards can depend on the order of the friendship changes. The expected awards are then computed from the order in which those changes
+// reached the wearer's home shard.
 package cells

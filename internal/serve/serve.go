@@ -1,5 +1,5 @@
-// Package serve provides the server code that all services share: a gRPC [Server] with health checks, reflection, deadlines and limits,
-// errors with reason codes ([Errorf]), and the admin listener for metrics and status ([Admin]).
+// Package serve provides the server code that all services share. [Server] is a gRPC server with health checks, reflection, deadlines and
+// limits. [Errorf] creates errors with machine-readable reason codes. [Admin] serves metrics and status on a separate listener.
 //
 // Start with [Run] or [RunFold]. They run a service's fold, and serve the service's API once the fold has caught up with the log.
 package serve

@@ -1,10 +1,10 @@
 // Package fact defines the facts of the log as plain Go types, together with the ids and quantities that they contain.
 //
 // A [Fact] is an immutable event. A gateway appends reported facts, such as [HalfReported], for input from outside. The other services
-// append derived facts, such as [FriendshipFormed], in response to an earlier fact, which is called the cause. A [Record] is a fact that is
-// ready to be appended, and an [Entry] is a fact that was read from the log.
+// append derived facts, such as [FriendshipFormed]. Each derived fact responds to an earlier fact, called its cause. A [Record] is a fact
+// that is ready to be appended, and an [Entry] is a fact that was read from the log.
 //
-// Package eventlog encodes and stores facts. The core of each service defines their effects.
+// Package eventlog encodes and stores facts. Each service's fold defines how facts change that service's state.
 package fact
 
 // Family is a group of fact types that one service appends to the log. Each family has its own NATS subject.

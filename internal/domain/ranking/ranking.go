@@ -1,8 +1,8 @@
 // Package ranking stores leaderboards in the view of a fold. Wearers are ordered by descending score, then by ascending wearer id. Wearers
 // with equal scores share a rank.
 //
-// A [Board] updates and queries one leaderboard. A [Checker] verifies stored leaderboards against the expected scores. The package is pure,
-// so service cores may import it.
+// A [Board] updates and queries one leaderboard. A [Checker] verifies stored leaderboards against the expected scores. The package does no
+// I/O of its own and reads no clock, so folds may use it.
 package ranking
 
 import (

@@ -1,7 +1,7 @@
-// Package roster folds the roster and time families of facts. It tracks the registered pins, the wearers that they are paired with, the
-// erased wearers and the log's current time. All service cores use this package, so they agree on that state.
+// Package roster tracks the state that all services need: the registered pins, the wearers that they are paired with, the erased wearers,
+// and the current time as recorded in the log. Every service's fold uses this package, so the services agree on that state.
 //
-// A core passes each fact to [Apply], and reads the state with functions such as [PinByID], [Erased] and [Now]. The package is pure: it
+// A fold passes each fact to [Apply], and reads the state with functions such as [PinByID], [Erased] and [Now]. The package is pure: it
 // uses only the transaction that it is given.
 package roster
 

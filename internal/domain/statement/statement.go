@@ -1,7 +1,7 @@
 // Package statement encodes and parses the statements that pins sign: halves of taps, step reports and proofs of possession. See
 // docs/reference/formats/statements.md for the fixed layouts. The package also signs and verifies statements ([Sign], [Verify]). It derives
-// tap ids ([TapID]), challenges ([Challenge], [SessionChallenge]) and the six digits that a wearer compares on the pin and in the app
-// ([Digits]).
+// tap ids ([TapID]) and the challenges that a pin signs ([Challenge], [SessionChallenge]). [Digits] shortens a challenge to six digits,
+// with which a wearer checks that the pin and the app have the same challenge.
 //
 // Each statement has exactly one encoding, with big-endian integers. The Parse functions, such as [ParseHalf], accept only that encoding.
 // The Append functions, such as [AppendHalf], write only that encoding. Parsing a statement and appending the result therefore gives the
@@ -11,8 +11,9 @@
 // in this order:
 //
 //  1. [UnknownMagic]: the input is shorter than 4 bytes, or does not start with the magic bytes of the requested kind of statement.
-//  2. [Malformed]: the length is wrong, the link is not 1 to 4, the number of slots is not 1 to 32, the last slot does not fit in 32 bits,
-//     or the time is before the Unix epoch.
+//  2. [Malformed]: the length is wrong, or a field is out of range. A half's link type (such as NFC or QR) must be 1 to 4. The time in a
+//     half or a proof must not be before the Unix epoch. A step report must have 1 to 32 slots (quarter hours), and the number of its last
+//     slot must fit in 32 bits.
 //  3. [ReservedNotZero]: a reserved byte is not zero.
 //  4. [SelfTap]: a half names the same pin twice.
 //

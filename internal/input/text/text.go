@@ -1,4 +1,4 @@
-// Package text reads text files as editors and spreadsheets save them, whatever their encoding and line endings.
+// Package text reads text files that were saved by editors or spreadsheets. It handles their various encodings and line endings.
 package text
 
 import (

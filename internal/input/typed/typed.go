@@ -1,4 +1,4 @@
-// Package typed parses values as people type or paste them: numbers, ids, durations, times and time zones.
+// Package typed leniently parses values that people type or paste: numbers, ids, durations, times and time zones.
 package typed
 
 import (

@@ -1,5 +1,5 @@
 // Package attendees reads attendee lists, whether exported by a ticketing service or typed by an organiser. [Read] and [Parse] return a
-// [List]. [WriteCSV] writes the resulting invitations in the format of invitations.csv.
+// [List]. [WriteCSV] writes the attendees' invitations as the file invitations.csv, which "pinfold admin invite" gives to the organiser.
 package attendees
 
 import gatewayv1 "pinfold/proto/pinfold/gateway/v1"

@@ -1,5 +1,5 @@
-// Package letter composes the email that invites one attendee: the organiser's message around the attendee's link, as text and as HTML.
-// The HTML loads nothing from the network, so it reveals nothing about who has read it.
+// Package letter composes the invitation email for one attendee, as text and as HTML. The email contains the organiser's message and the
+// attendee's personal link. The HTML loads nothing from the network, so nobody can track who has read the email.
 package letter
 
 import (

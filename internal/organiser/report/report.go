@@ -1,5 +1,5 @@
-// Package report summarises the Games for organisers and sponsors. A Fold counts the facts of the log, and the resulting Report
-// becomes one self-contained page and several CSV files. docs/guides/report.md defines each figure.
+// Package report summarises the Games for organisers and sponsors. A [Fold] reads the facts of the log and computes a [Report]. The report
+// is written as one self-contained HTML page and several CSV files. docs/guides/report.md defines each figure.
 package report
 
 import (

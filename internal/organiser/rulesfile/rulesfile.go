@@ -1,5 +1,5 @@
-// Package rulesfile reads rules files as people write them, and turns them into the strict JSON that package rules parses.
-// It accepts comments, trailing commas, local dates, durations in days, and zone names in any case.
+// Package rulesfile converts a hand-written rules file to the strict JSON that package rules parses. It accepts comments, trailing commas,
+// local dates, durations in days, and time zone names in upper or lower case.
 package rulesfile
 
 import (

@@ -1,5 +1,5 @@
-// Package sheets draws name badges and round buttons for printing. Its documents are self-contained, with no scripts and no outside
-// requests. All lengths are in millimetres.
+// Package sheets draws name badges and round buttons for printing. The generated documents contain no scripts and load nothing from the
+// network. All lengths are in millimetres.
 package sheets
 
 import (

@@ -1,4 +1,4 @@
-// Package slips writes printable invitation slips as self-contained HTML, with no scripts and no outside requests.
+// Package slips writes printable invitation slips as HTML that contains no scripts and loads nothing from the network.
 package slips
 
 import (

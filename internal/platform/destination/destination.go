@@ -1,8 +1,8 @@
 // Package destination identifies the directories that receive backups and vault key copies.
 //
-// A path alone does not identify a directory: if its disk is not mounted, the same path leads to another disk. Each destination
-// therefore holds a file with a random id, and the source records that id in its key directory. The key directory also holds the
-// outcome of the last write to each kind of destination, which gateways report.
+// A path alone does not identify a directory: if its disk is not mounted, the same path leads to another disk. Each destination directory
+// therefore contains a file with a random id. The machine that writes to the destination records that id in its own directory of vault
+// keys. It also records there whether the last backup and the last key copy succeeded, so that gateways can report failures.
 package destination
 
 import (

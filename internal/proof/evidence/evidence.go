@@ -1,9 +1,9 @@
-// Package evidence traces an award back to the facts that justify it: the friendships that count towards it, the two signed halves of each
-// tap, the registrations and pairings of the signing pins, and the rules.
+// Package evidence traces an award back to the facts that justify it. These are the rules, the friendships that count towards the award,
+// and the two signed halves of each friendship's tap. They also include the registration and pairing of each pin that signed a half.
 //
 // [Enter] builds an index of those facts from the log, and [Collect] uses the index to gather the [Evidence] for one award. [Explain] turns
-// the evidence into a human-readable [Story]. [Issue] turns it into a certificate, which anyone can verify offline with [Certificate.Check]
-// and the public key that signs the log's checkpoints.
+// the evidence into a human-readable [Story]. [Issue] turns the evidence into a certificate. Anyone can verify a certificate offline with
+// [Certificate.Check], given the public key for the log's checkpoints.
 package evidence
 
 import (

@@ -1,5 +1,6 @@
 // Package witness gets checkpoints cosigned by independent witnesses (c2sp.org/tlog-witness) and verifies their cosignatures
-// (c2sp.org/tlog-cosignature). A witness cosigns only checkpoints that extend the last one it saw for the same origin.
+// (c2sp.org/tlog-cosignature). A witness identifies a log by its origin, the name in the first line of a checkpoint. It cosigns a
+// checkpoint only if that checkpoint extends the last one that it saw with the same origin.
 package witness
 
 import (

@@ -3,7 +3,7 @@
 //   - [RulesOf] returns who may call an RPC.
 //   - [Token] is the access token of a wearer's session, and [Operator] describes an operator token.
 //   - [Ticket] is the encrypted challenge for pairing a pin or opening a session.
-//   - [Renewal] and [Consent] are the requests that an app signs with its [AppKey].
+//   - [Renewal] requests a new access token, and [Consent] approves an account action. An app signs both, and its [AppKey] verifies them.
 //   - [Folder] reads the directory of [Secrets] that all gateways of one Games share.
 //
 // The package never uses the network, and callers pass in the current time. A rejected credential is reported as an [*Error].

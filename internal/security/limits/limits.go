@@ -1,9 +1,9 @@
-// Package limits defines and enforces the limits on what clients can demand of a process: connections, request sizes, call rates by cost,
-// and queued work. The comment on each limit gives the reason for its value. docs/reference/limits.md lists the limits, and a test compares
-// that page with the code.
+// Package limits defines and enforces the limits on what clients can demand of a process: connections, request sizes, call rates and queued
+// work. Expensive calls have lower rate limits than cheap ones. The comment on each limit gives the reason for its value.
+// docs/reference/limits.md lists the limits, and a test compares that page with the code.
 //
-// [Connections] limits connections, [Calls] limits calls, and [Server] returns the gRPC options that all servers use. Most shared limits
-// follow one policy: when the limit is reached, the client that uses the most is restricted first.
+// [Connections] limits connections, [Calls] limits calls, and [Server] returns the gRPC options that all servers use. Some limits apply to
+// all clients together. When such a limit is reached, the client with the largest share is usually restricted first.
 package limits
 
 import (

@@ -4,8 +4,8 @@
 // [Clean] validates and normalises a card. [ForFriends], [ForEveryone] and [ForWall] return the fields that each audience may see. [VCard]
 // and [CSVFriend] export cards to address books and spreadsheets.
 //
-// Cards are untrusted input that is displayed on screens, in terminals and in files. Text on a card must therefore not be invisible,
-// reorder the surrounding text, or escape from its field.
+// Cards are untrusted input that is displayed on screens, in terminals and in files. A card must therefore not contain invisible text,
+// characters that reorder the surrounding text, or text that breaks out of its field.
 package card
 
 import (

@@ -6,12 +6,12 @@
 //
 //  1. A wearer appears on the wall if they have consented, have a paired pin and are not erased. The wall shows at most [MaxPeople]
 //     wearers, and further wearers wait for a free place.
-//  2. A friendship is shown with both wearers as soon as both are on the wall.
+//  2. A friendship is shown as a link between its two wearers as soon as both are on the wall.
 //  3. Activity of wearers who are not on the wall is delayed by at least 30 s. A friendship that involves such a wearer appears as an
-//     anonymous tap ("spark" in the code), at a random time 30 to 90 s later. Its effects on friend counts, medals and ranks appear after
-//     90 s. Otherwise, a changing count would immediately reveal who took part in the tap.
-//  4. A wearer who withdraws consent or is erased disappears with the next change, together with their friendships. A friendship that ends
-//     also disappears with the next change.
+//     anonymous tap ("spark" in the code), at a random time 30 to 90 s later. The friendship's effects on friend counts, medals and ranks
+//     appear after 90 s. Without these delays, a changing count would immediately reveal who took part in the tap.
+//  4. A wearer who withdraws consent or is erased disappears in the next update from [Wall.Next], together with their friendships. A
+//     friendship that ends also disappears in the next update.
 //  5. The step leaderboard shows the highest-ranked wearers who are on the wall, and nothing about other wearers.
 package wall
 

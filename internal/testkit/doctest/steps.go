@@ -1,8 +1,10 @@
 // Package doctest runs the commands in a Markdown document, as a reader would, and compares their output with the document.
 //
-// Commands are in blocks marked `sh`, one on each line. A block marked `text` directly after one is the output of its last command.
-// There, `...` matches any text, or any number of lines if it has a line to itself. A command must exit with code 0, or with the code
-// in a comment such as `# exit code 4`. A command that ends with & keeps running, and its expected output is awaited.
+// Commands are in code blocks marked `sh`, one on each line. If a `text` block directly follows an `sh` block, it holds the expected output
+// of the last command. In expected output, `...` matches any text. On a line of its own, it matches any number of lines.
+//
+// A command must exit with code 0, or with the code in a comment such as `# exit code 4`. A command that ends with & keeps running in the
+// background, and the test waits until its expected output appears.
 package doctest
 
 import (

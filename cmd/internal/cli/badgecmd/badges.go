@@ -1,7 +1,8 @@
 // Package badgecmd implements "pinfold admin badges", which creates printable badges.
 //
-// A printed badge must still work after a restore from an older backup. Each run therefore first saves the new badge ids in the output
-// directory, then uploads them to a gateway, and only then writes the files to print.
+// A printed badge must still work after a restore from an older backup. The command therefore saves the new badge ids in its output
+// directory first, so that it can upload them again after a restore. It then uploads the ids to a gateway, and only then writes the files
+// to print.
 package badgecmd
 
 import (

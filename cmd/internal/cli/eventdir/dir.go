@@ -1,5 +1,5 @@
-// Package eventdir reads and maintains the files through which commands find an event: the settings that "pinfold init" writes into a data
-// directory, and the addresses that "pinfold up" records there.
+// Package eventdir reads and maintains the files in an event directory that tell commands how to reach the event. These are the settings
+// that "pinfold init" writes, and the server addresses that "pinfold up" records.
 package eventdir
 
 import (

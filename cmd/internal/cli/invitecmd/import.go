@@ -1,7 +1,8 @@
 // Package invitecmd implements "pinfold admin invite", which imports an attendee list and creates invitations.
 //
-// A gateway stores only hashes of join codes, so the output directory has the only copy of the codes. Each import therefore first saves the
-// new codes, then uploads them with its other changes, and only then writes the files to mail and print.
+// A gateway stores only hashes of join codes, so the command's output directory has the only copy of the codes. To avoid losing a code,
+// each import saves the new codes there first. It then uploads the codes and any changes to existing invitations. Only then does it write
+// the files to mail and print.
 package invitecmd
 
 import (

@@ -1,6 +1,6 @@
 // Package outdir maintains the output directory of a command that is run repeatedly, such as "pinfold admin invite". The directory contains
-// a ledger file that records the results of all runs, the files that are derived from the ledger, and a subdirectory with the additions of
-// each later run. The package does not touch other files in the directory.
+// a ledger: one file that records the results of all runs. The other output files are generated from the ledger. Each run after the first
+// also gets a subdirectory with only what that run added. The package does not touch other files in the directory.
 package outdir
 
 import (

@@ -1,4 +1,5 @@
-// Package sendcmd implements "pinfold admin send", which mails the invitations of an import directory.
+// Package sendcmd implements "pinfold admin send", which emails invitations to attendees. It reads them from the output directory of
+// "pinfold admin invite".
 package sendcmd
 
 import (

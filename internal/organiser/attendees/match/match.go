@@ -1,5 +1,6 @@
-// Package match pairs the rows of an attendee list one to one with the invitations of earlier imports, and reports what has changed. Start
-// with [List]. The package does no I/O, and runs in time proportional to the size of its input.
+// Package match compares an attendee list with the invitations from earlier imports. It pairs each row with at most one invitation, and
+// each invitation with at most one row, and reports what has changed. Start with [List]. The package does no I/O, and runs in time
+// proportional to the size of its input.
 package match
 
 import (

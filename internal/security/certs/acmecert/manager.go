@@ -1,7 +1,7 @@
 // Package acmecert obtains and renews the certificate of one domain from an ACME certificate authority (CA).
 //
-// It uses x/crypto/acme directly. That module's autocert discards the CA's reason for a failed validation, reports no failed
-// renewal, and lets any TLS handshake start an order.
+// The package uses golang.org/x/crypto/acme directly, because the higher-level autocert package has three drawbacks. It discards the CA's
+// reason for a failed validation, it does not report failed renewals, and it lets any TLS handshake order a certificate.
 package acmecert
 
 import (

@@ -1,5 +1,6 @@
-// Package actionapi handles sensitive account actions (acts), such as reporting a pin lost or erasing the account. An action from a young
-// session waits until that session is a day old, so that an older session can refuse it.
+// Package actionapi handles sensitive account actions (acts), such as reporting a pin lost or erasing the account. If the session is less
+// than a day old and the wearer has an older one, the action is delayed until the new session is a day old. The wearer can use the older
+// session to refuse the action in that time.
 package actionapi
 
 import (

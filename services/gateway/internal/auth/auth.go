@@ -1,5 +1,5 @@
-// Package auth authenticates callers. It handles access tokens, pin challenges, one-time codes and consent to sensitive actions,
-// and opens the vault that stores them.
+// Package auth authenticates callers. It handles access tokens, one-time codes and the challenges that pins sign. It also verifies
+// consents, which are an app's signatures on sensitive account actions. The package opens the vault, which stores the sessions and codes.
 package auth
 
 import (

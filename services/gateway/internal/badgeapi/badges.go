@@ -1,5 +1,5 @@
-// Package badgeapi manages printed badges and NFC tags. It also resolves a scanned badge to the data that the scanner's app needs to send
-// the badge's owner a friend request.
+// Package badgeapi manages printed badges and NFC tags. When someone scans a badge, it returns the data that their app needs to send a tap
+// request to the badge's owner.
 package badgeapi
 
 import (

@@ -1,5 +1,5 @@
-// Package bootstrap starts a gateway. It opens or creates the log and the checkpoint key, opens the notary, and checks the
-// configured rules against the log.
+// Package bootstrap starts a gateway. It opens or creates the log and the key that signs checkpoints, and opens the notary. It also checks
+// that the log has adopted the configured rules.
 package bootstrap
 
 import (

@@ -1,4 +1,5 @@
-// Package clock advances the log's time. Folds never read a clock, so gateways write the time to the log as facts.
+// Package clock periodically appends the current time to the log, as TimePassed facts. Folds never read a clock, so they learn the time
+// from these facts.
 package clock
 
 import (

@@ -1,7 +1,8 @@
 // Package commit writes a gateway's facts to the log.
 //
-// [Committer] appends statements and commands in batches. [FencedWriter] appends facts that depend on the current state. [Barrier] lets a
-// read wait for the writes of other gateways. [MonitoredLog] detects stalled writes.
+// [Committer] appends statements and commands in batches. [FencedWriter] appends facts that are valid only if the gateway's view is up to
+// date. [Barrier] makes a read wait until this gateway has applied the facts that other gateways wrote. [MonitoredLog] detects stalled
+// writes.
 package commit
 
 import (

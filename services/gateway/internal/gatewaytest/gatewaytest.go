@@ -1,5 +1,5 @@
-// Package gatewaytest holds the fixtures that the tests of the gateway's components share. It imports no component, so every
-// component's tests can use it.
+// Package gatewaytest provides shared test fixtures for the gateway's internal packages. It imports none of those packages, so all of their
+// tests can use it without an import cycle.
 package gatewaytest
 
 import (

@@ -1,5 +1,6 @@
-// Package invitationfiles converts files for the board: an attendee list to JSON, invitations to CSV and slips, and a badge to an image.
-// These are HTTP routes because the files exceed the size limit of an RPC. They store nothing.
+// Package invitationfiles converts files for the board, the operators' web page. It turns an attendee list into JSON, invitations into CSV
+// and printable slips, and a badge into an image. The conversions are plain HTTP routes, because the files exceed the size limit of an RPC.
+// They store nothing.
 package invitationfiles
 
 import (

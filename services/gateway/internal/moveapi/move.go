@@ -1,5 +1,6 @@
 // Package moveapi implements MoveService, which lets an attendee use their invitation to move a new account to another browser.
-// [Handler.MoveAccount] creates a one-time move code. Package accountapi redeems that code, using the steps in this package's redeem.go.
+// [Handler.MoveAccount] creates a one-time move code. Package accountapi redeems that code, and calls [Handler.Check], [Handler.Commit] and
+// [Handler.Finish] to perform the move.
 package moveapi
 
 import (

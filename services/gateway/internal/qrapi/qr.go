@@ -1,4 +1,5 @@
-// Package qrapi previews QR taps and lists the tap requests that wait for a wearer.
+// Package qrapi supports taps by QR code. It shows a wearer whose code they have scanned, before they sign a half. It also lists the tap
+// requests that a wearer has not yet answered.
 package qrapi
 
 import (

@@ -1,4 +1,4 @@
-// Package ratelimit applies the per-caller limits of package limits to gRPC calls.
+// Package ratelimit limits the rate of each caller's gRPC calls. The limits themselves are defined in internal/security/limits.
 package ratelimit
 
 import (

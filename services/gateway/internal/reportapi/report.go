@@ -1,4 +1,5 @@
-// Package reportapi builds the event report from the log, the steps service and the vault.
+// Package reportapi builds the report that summarises the Games for organisers and sponsors. Its data comes from the log, the steps service
+// and the vault.
 package reportapi
 
 import (

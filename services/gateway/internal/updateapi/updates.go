@@ -1,6 +1,6 @@
-// Package updateapi streams changes in a wearer's data to their app. Package watch reports which topics (parts of that data) may have
-// changed. A stream reads those topics again through the ordinary read handlers, compares the results with digests of the app's copy, and
-// sends only the differences.
+// Package updateapi streams changes in a wearer's data to their app. The data is divided into topics, and package watch reports which
+// topics may have changed. A stream then reads those topics again through the ordinary read handlers. It compares the results with hashes
+// of the data that the app already has, and sends only the differences.
 package updateapi
 
 import (
