@@ -38,8 +38,8 @@ func Sports() []Picture { return slices.Clone(embedded().sports) }
 // Sport returns the built-in background of the sport with the given ID. It returns false if there is no such sport.
 func Sport(id string) (Picture, bool) { return find(embedded().sports, id) }
 
-// Backgrounds returns every built-in background. The Tokyo 2020 sports come first. The general backgrounds (collectibles) that `pinfold
-// init` gives a new event follow, in alphabetical order.
+// Backgrounds returns every built-in background. The Tokyo 2020 sports come first, followed by the collectibles in alphabetical order.
+// Collectibles are general-purpose backgrounds, which `pinfold init` selects for a new event.
 func Backgrounds() []Picture { return slices.Concat(embedded().sports, embedded().collectibles) }
 
 // Medal returns the picture of the medal with the given name: "none", "bronze", "silver" or "gold". It returns false for any other name.

@@ -24,8 +24,8 @@ const (
 	maxHeight  = 480
 )
 
-// A Style sets the size and colour of text. Strokes are centred on a letter's outline, so capitals extend half of Weight beyond Height at
-// both the top and the bottom.
+// A Style sets the size and colour of text. Height is measured between the centre lines of the strokes, so a capital letter is Height +
+// Weight tall in total.
 type Style struct {
 	Height, Weight int // Height of capital letters and Weight (width) of strokes, in quarter pixels
 	Ink            Ink // colour and opacity of the text

@@ -573,9 +573,8 @@ const readBatch = 1000
 // FromLog returns the head of a live log (its epoch and last sequence), and an iterator over all facts up to that sequence. After a read
 // error, a context error or a gap in the sequences, the iterator yields the error with a zero message and stops.
 //
-// FromLog determines each fact's sequence by counting from the start of the log. A log in storage format 3 also contains hints, in which
-// writers state the sequences of earlier facts (docs/reference/formats/log.md). FromLog ignores the hints, because a writer could forge
-// them.
+// FromLog determines each fact's sequence by counting from the start of the log. It ignores the sequence hints that writers store in a log
+// of storage format 3, because a writer could forge them. docs/reference/formats/log.md describes the hints.
 func FromLog(ctx context.Context, log eventlog.Log) (eventlog.Head, iter.Seq2[eventlog.Message, error], error) {
 	return FromLogBehind(ctx, log, eventlog.Position{})
 }
@@ -584,9 +583,9 @@ func FromLog(ctx context.Context, log eventlog.Log) (eventlog.Head, iter.Seq2[ev
 // starts with the next one. The iterator yields an [*eventlog.RewrittenError] if the log now has a different fact at that position, or has
 // a different epoch.
 //
-// Unlike FromLog, it does not count facts from the start of the log, unless after.Seq is 0. In storage format 3, it finds the position
-// through the sequence hints that writers store (docs/reference/formats/log.md). A forged hint leads to the wrong fact, and is therefore
-// detected.
+// If after.Seq is 0, FromLogBehind counts facts from the start of the log, like FromLog. Otherwise, in a log of storage format 3, it finds
+// the starting point by using the sequence hints that writers store (docs/reference/formats/log.md). If a forged hint points to the wrong
+// fact, that fact does not match the position, and the iterator yields an error.
 func FromLogBehind(ctx context.Context, log eventlog.Log, after eventlog.Position) (eventlog.Head, iter.Seq2[eventlog.Message, error], error) {
 	if stored, ok := log.(*eventlog.JetStream); ok && after.Seq == 0 {
 		var err error

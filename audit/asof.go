@@ -23,8 +23,8 @@ import (
 // Moment is a point in the log at which a replay stops. It is either a sequence or a time. The zero Moment means the end of the log. Create
 // other values with [ParseMoment].
 //
-// A time selects the last fact that was stored at or before that time. The replay includes every fact before that one, even a fact with a
-// later timestamp from a clock that was wrong. Only the order of the log, and not its timestamps, shows reliably what had already happened.
+// If the Moment is a time, the replay stops after the last fact whose storage time is at or before it. All earlier facts in the log are
+// included, even if a wrong clock gave one of them a later time. The order of the log is reliable, but its timestamps are not.
 type Moment struct {
 	seq     fact.Seq
 	instant fact.UnixMilli
@@ -196,7 +196,7 @@ type WearerState struct {
 	Days        []StepsDone `json:"days"`             // days with steps, newest first
 }
 
-// Since is one entry in [WearerState.FriendList]: a friend, and since when the two wearers have been friends.
+// Since records one friend of a wearer, and when the friendship began. It is an element of [WearerState.FriendList].
 type Since struct {
 	Wearer     string   `json:"wearer"`     // friend's wearer id
 	Friendship fact.Seq `json:"friendship"` // friendship's id: the sequence of the tap's second half

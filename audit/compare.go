@@ -57,8 +57,9 @@ type Difference struct {
 // show which of the two archives is authentic.
 type Parting string
 
-// These are the values of [Difference.Kind]. When [Compare] classifies a difference, it ignores all sequences, including those by which one
-// fact refers to another. Otherwise one inserted or removed fact would make all later facts look different.
+// These are the values of [Difference.Kind]. To choose one, [Compare] compares the facts' contents without their sequence numbers. It
+// ignores both a fact's own sequence and any references to the sequences of other facts. Otherwise, inserting or removing one fact would
+// make all later facts look different.
 const (
 	// StoredTime means that both archives contain the same fact, but with different storage times.
 	StoredTime Parting = "STORED_TIME"

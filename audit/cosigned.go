@@ -9,8 +9,8 @@ import (
 	"pinfold/internal/proof/merkle"
 )
 
-// Witnessed describes how much of the audited log is confirmed by witnesses. It refers to the largest cosigned checkpoint that matches the
-// log.
+// Witnessed describes how much of the audited log is confirmed by witnesses. Its fields come from a cosigned checkpoint that matches the
+// log. If there are several, the one that covers the most facts is used.
 type Witnessed struct {
 	Size   fact.Seq `json:"size"`   // number of facts that the checkpoint covers; later facts are not witnessed
 	Origin string   `json:"origin"` // first line of the checkpoint, which is the name by which witnesses know the log

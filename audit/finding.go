@@ -41,8 +41,8 @@ const (
 	RestoredDiffers Kind = "RESTORED_DIFFERS"
 	// OtherRules means that the log adopted rules that are not among the published rules in [Options.Rules].
 	OtherRules Kind = "OTHER_RULES"
-	// Unverifiable means that a half or a pairing names a pin with no registered key, so its signature cannot be checked. Such a half is
-	// not a finding if the log records that it was refused.
+	// Unverifiable means that a half or a pairing names a pin with no registered key, so its signature cannot be checked. A half is not
+	// reported if the log records that it was refused.
 	Unverifiable Kind = "UNVERIFIABLE"
 	// WeakKey means that a pin was registered with an insecure Ed25519 key (a point of small order). Anyone can forge signatures for such a
 	// key.
@@ -60,13 +60,13 @@ const (
 	Changed Kind = "CHANGED"
 	// Moved means that a derived fact is out of order: it appears after derived facts that should follow it.
 	Moved Kind = "MOVED"
-	// Shifted means that the derived facts of one family all name the wrong input fact, and that the sequences are off by the same amount.
-	// This happens if earlier facts were inserted or removed and the log was renumbered. Each shift is reported once, where it starts.
-	// [Verify] then corrects for the shift when it compares later facts.
+	// Shifted means that facts appear to have been inserted or removed, and the log renumbered. Each derived fact records the sequence of
+	// the input fact that caused it. After a renumbering, these recorded sequences are all wrong by the same offset. [Verify] reports the
+	// first derived fact of each family that has a new offset, and corrects for the offset in later facts.
 	Shifted Kind = "SHIFTED"
 	// RewrittenSince means that the log does not match a checkpoint in [Options.Checkpoints]. A fact was rewritten, inserted, removed or
 	// moved after the checkpoint was signed. If several checkpoints fail to match, only the one that covers the fewest facts is reported.
-	// The finding's Seq is the first sequence that may have changed: the first one that no smaller, matching checkpoint covers.
+	// The finding's Seq is the first sequence that may have changed, which is the one after the last earlier checkpoint that matches.
 	RewrittenSince Kind = "REWRITTEN"
 	// Cut means that the log has fewer facts than a checkpoint in [Options.Checkpoints] covers. The finding's Seq is the first missing
 	// sequence.
@@ -75,15 +75,16 @@ const (
 	// The finding's Seq is the last sequence that both checkpoints cover.
 	Equivocation Kind = "EQUIVOCATION"
 	// LostByRestore means that a checkpoint in [Options.Checkpoints] covers facts that were lost when the log was restored from a backup.
-	// Those facts can no longer be verified. The finding's Seq is the sequence of the Restored fact. Each restore is reported once, with
-	// the affected checkpoint that covers the most facts.
+	// Those facts can no longer be verified. The finding's Seq is the sequence of the Restored fact. If several checkpoints cover facts
+	// that one restore lost, only the checkpoint with the most facts is reported.
 	//
-	// A restore skips a whole epoch if it uses a backup from before that epoch. The skipped epoch's checkpoints then get a separate finding
-	// if they do not match the log. That finding's text gives the first sequence that may differ, which can be long before the Restored
-	// fact.
+	// A restore can also discard a whole epoch. For example, restoring a backup of epoch 1 during epoch 2 discards epoch 2. Checkpoints of
+	// a discarded epoch that do not match the log get a separate finding. Its Found field gives the first sequence that may differ, which
+	// can be long before the Restored fact.
 	LostByRestore Kind = "LOST_BY_RESTORE"
-	// Unwitnessed means that [Options.RequireCosigned] is set, but the required cosignatures are missing. They must be on the largest
-	// checkpoint in [Options.Checkpoints] that matches the log. The finding's Seq is the first sequence that no cosigned checkpoint covers.
+	// Unwitnessed means that witnesses have not cosigned the latest checkpoint in [Options.Checkpoints] that matches the log. The latest
+	// checkpoint is the one that covers the most facts. This kind is reported only if [Options.RequireCosigned] is set. The finding's Seq
+	// is the first sequence that no cosigned checkpoint covers.
 	Unwitnessed Kind = "UNWITNESSED"
 	// ViewDiffers means that a view digest in [Options.Views] does not match the result of replaying the log up to the view's sequence. It
 	// is also reported if that sequence lies beyond the end of the log.
@@ -109,7 +110,8 @@ func (k Kind) Verdict() string {
 	return Broken
 }
 
-// Finding is one problem that [Verify] found in the log. Its texts identify wearers and pins only by their pseudonymous ids.
+// Finding is one problem that [Verify] found in the log. Its Expected and Found fields identify wearers and pins only by their pseudonymous
+// ids.
 type Finding struct {
 	Seq      fact.Seq `json:"seq"`      // log sequence of the problem; see the Kind constants
 	Kind     Kind     `json:"kind"`     // check that failed

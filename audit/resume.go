@@ -9,21 +9,21 @@ import (
 	"pinfold/internal/storage/eventlog"
 )
 
-// Torn is the reusable prefix of an archive whose writing was interrupted. Create it with [ReadTorn], and continue writing with
+// Torn describes a partly written archive, so that writing can continue after an interruption. Create it with [ReadTorn], then call
 // [Torn.Resume].
 type Torn struct {
 	Header Header           // archive's header
-	Last   eventlog.Message // last fact of the reusable prefix; zero if the prefix has no facts
+	Last   eventlog.Message // last fact that Resume keeps; zero if it keeps none
 
 	place
 	size int64 // of what is kept, in bytes
 }
 
-// ReadTorn reads an archive whose writing was interrupted, and returns the prefix that [Torn.Resume] can continue from. It returns an
+// ReadTorn reads an archive whose writing was interrupted, and finds the point from which [Torn.Resume] can continue. ReadTorn returns an
 // [*ArchiveError] if the archive's header is incomplete or invalid.
 //
-// An archive stores facts in compressed blocks, called chunks. The prefix omits the last intact chunk, because that chunk may have room for
-// facts that the log has gained since. The resumed Writer writes that chunk again.
+// An archive stores facts in compressed blocks, called chunks. Writing resumes at the start of the last intact chunk, not at its end,
+// because that chunk may have room for more facts.
 func ReadTorn(from io.Reader) (*Torn, error) {
 	r, err := NewReader(from)
 	if err != nil {
@@ -67,8 +67,9 @@ type tornFile interface {
 	Truncate(size int64) error
 }
 
-// Resume truncates f to the reusable prefix, and returns a Writer for the facts after t.Last. The file f must be the one that [ReadTorn]
-// read. The finished archive has the same bytes as one written without interruption.
+// Resume returns a Writer that continues the interrupted archive in f, starting with the fact after t.Last. Resume first truncates f to
+// discard everything after t.Last. The file f must be the one that [ReadTorn] read. The finished archive has the same bytes as one written
+// without interruption.
 func (t *Torn) Resume(f tornFile) (*Writer, error) {
 	if err := f.Truncate(t.size); err != nil {
 		return nil, fmt.Errorf("archive: %w", err)

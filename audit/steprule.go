@@ -10,9 +10,11 @@ import (
 	"pinfold/services/steps"
 )
 
-// ErrLegacySteps means that the log says a wearer reached the daily step goal, but the replay counted too few steps. By default, a replay
-// counts only the steps taken while the Games were open. The first version of Pinfold counted steps at any time, so a log from that version
-// must be replayed with [Replay.LegacySteps]. In any other log, the error means that the recorded goal is forged.
+// ErrLegacySteps means that the log says a wearer reached the daily step goal, but the replay counted too few steps. Either the log was
+// written by the first version of Pinfold, or the recorded goal is forged.
+//
+// The first version counted steps at any time, whereas a replay by default counts only steps taken while the Games were open. Set
+// [Replay.LegacySteps] to replay a log from that version.
 var ErrLegacySteps = errors.New("the log records a step goal that the steps between the opening and closing times do not explain")
 
 // Replay holds the options for [Replay.WhatIf] and [Replay.WearerAt]. The package-level functions [WhatIf] and [WearerAt] use the zero

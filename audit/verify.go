@@ -74,7 +74,8 @@ type Report struct {
 	Witnessed *Witnessed `json:"witnessed,omitempty"`
 }
 
-// Options configures [Verify]. The zero value is valid, and checks the log without any outside reference data.
+// Options configures [Verify]. The zero value is valid, but does not compare the log with external data such as saved checkpoints or
+// published rules.
 type Options struct {
 	// Workers is the number of goroutines that decode messages and verify signatures. Zero means GOMAXPROCS.
 	Workers int
@@ -139,10 +140,10 @@ type Options struct {
 // Verify iterates over messages once. It decodes messages and verifies signatures on o.Workers goroutines, and runs each fold on a
 // goroutine of its own.
 //
-// Memory use does not grow with the length of the log: it is about 230 MiB, plus 10 MiB per worker. Verify also needs a few hundred bytes
-// for each pin, and for each RulesAdopted fact that does not match o.Rules. It needs the same for each derived fact that the replay has
-// produced but not yet found in the log. The report has at most [MaxFindings] findings. The folds' states and the statements' counters go
-// to temporary files, which take a few hundred bytes per fact.
+// Verify uses about 230 MiB of memory, plus 10 MiB per worker, regardless of the length of the log. Each of the following adds a few
+// hundred bytes: a pin, a RulesAdopted fact that does not match o.Rules, and a replayed fact that has not yet been found in the log. The
+// report has at most [MaxFindings] findings. Verify stores the folds' states and the statements' counters in temporary files, which need a
+// few hundred bytes per fact.
 //
 // If the iterator yields an error, the report covers the facts read so far and has an [Unreadable] finding. Verify also returns that error,
 // unless it was caused by invalid data in the log (see [InLog]). If ctx is done, the arguments are invalid or a temporary file fails,

@@ -56,18 +56,18 @@ type WhatIfResult struct {
 // and under alternative rules, and compares the results.
 //
 // The function change supplies the alternative rules. WhatIf calls it with the rules of each RulesAdopted fact. The returned rules must be
-// valid. Their time zone must agree with the recorded one up to the time of the log's last fact.
+// valid. They must not change the time zone for any time up to the log's last fact.
 //
-// Different rules produce different derived facts, so WhatIf does not replay the recorded derived facts. In both replays, the tap and steps
-// folds process the reported facts, and the rewards fold processes the tap fold's output. The recorded friendship facts determine only when
-// the rewards fold receives that output. Each output fact waits until the replay reaches its recorded counterpart, or a recorded fact that
-// was derived later. The replay under the recorded rules therefore reproduces the log's derived facts. It also adds any that the services
-// had not yet appended.
+// Both replays compute the derived facts again, because those facts depend on the rules. The tap and steps folds process the reported
+// facts. The tap fold's output is queued for the rewards fold, and the friendship facts in the log only control when the queue advances. At
+// each such fact, the rewards fold receives the queued facts that were derived no later than that one. This timing makes the replay under
+// the recorded rules reproduce the log's derived facts. That replay also includes derived facts that the services had not yet appended.
 //
 // Commands refer to friendships and awards by sequence, and these sequences can differ under the alternative rules. WhatIf therefore
 // translates each command. A command that ended a friendship applies to the friendship of the same two wearers, whichever tap formed it. A
-// command that revoked an award applies to the same medal or background of the same wearer. A translated command has no effect if the
-// original had none. It also has no effect if its friendship or award does not exist yet, and does not prevent either from arising later.
+// command that revoked an award applies to the same medal or background of the same wearer. A translated command is ignored if the original
+// had no effect. It is also ignored if its friendship or award does not exist yet under the alternative rules. That friendship or award can
+// still be created later.
 //
 // WhatIf holds the state of both replays in memory. It returns any error from the iterator, the change function or ctx. It can also fail
 // with an [*eventlog.DecodeError] or an error that wraps [ErrLegacySteps].

@@ -19,8 +19,8 @@ func ParseCode(text string) (string, error) { return access.ParseCode(text) }
 // groups that are separated by hyphens, spaces or colons.
 func ParseSupportID(text string) (PinID, error) { return access.ParseSupportID(text) }
 
-// NewRecoveryCode generates a random recovery code. When you redeem a recovery code, put the new code in [Redemption.NextCode] to replace
-// the old one.
+// NewRecoveryCode generates a random code for [Redemption.NextCode]. When [Gateway.Redeem] uses up a recovery code, NextCode becomes the
+// wearer's new recovery code.
 func NewRecoveryCode() string { return NewCode() }
 
 // InspectCode returns the kind of a one-time code without using the code up. It fails with reason CODE_SPENT if the code is unknown, used,
@@ -42,8 +42,8 @@ func inspectCode(ctx context.Context, conn grpc.ClientConnInterface, code string
 	return r, callError(err)
 }
 
-// Redemption holds the arguments of [Gateway.Redeem]: a new phone pin and the one-time code that pairs it with a wearer. Store the pin's
-// key and NextCode before the call, so that an interrupted call can be repeated.
+// Redemption holds the arguments of [Gateway.Redeem]: a new phone pin and the one-time code that pairs it with a wearer. Save the pin's key
+// and the NextCode field to disk before calling Redeem, so that an interrupted call can be repeated with the same values.
 type Redemption struct {
 	// Code is a join, device, recovery or desk code.
 	Code string
@@ -103,8 +103,8 @@ func (s *Session) DeviceCode(ctx context.Context) (code string, expires time.Tim
 }
 
 // RecoveryCode creates a code that the wearer saves in order to regain the account from another phone. It revokes the wearer's previous
-// recovery code. The new code is valid for the whole event, unless the session's pin is retired. In a young session, the call fails with
-// reason YOUNG_SESSION: call again at the time that [WaitOf] returns.
+// recovery code. The new code is valid for the whole event, but stops working if the pin that opened this session is retired. In a young
+// session, the call fails with reason YOUNG_SESSION: call again at the time that [WaitOf] returns.
 func (s *Session) RecoveryCode(ctx context.Context) (string, error) {
 	r, err := s.createCode(ctx, gatewayv1.CodeKind_CODE_KIND_RECOVERY, "recovery")
 	return r.GetCode(), err

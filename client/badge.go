@@ -31,12 +31,12 @@ func (s *Session) ResolveBadge(ctx context.Context, id BadgeID) (*gatewayv1.Reso
 	return r, callError(err)
 }
 
-// ConnectBadge is like [Pin.Connect], but signs a tap request to the owner of a scanned badge. The response r comes from
-// [Session.ResolveBadge]. It must come from a session of this pin's wearer, because its nonce is valid only for that wearer. ConnectBadge
-// returns [ErrBadgeWaiting] if the owner cannot receive requests yet.
+// ConnectBadge is like [Pin.Connect], but signs a tap request to the owner of a scanned badge. To obtain r, call [Session.ResolveBadge] in
+// a session of this pin's wearer. The response contains a nonce that is valid only for that wearer. ConnectBadge returns [ErrBadgeWaiting]
+// if the owner cannot receive requests yet.
 //
-// The request is addressed to one of the owner's pins. If ResolveBadge returns a different pin before the owner has accepted, call
-// ConnectBadge again with the new response.
+// The request is addressed to one of the owner's pins. If a later call to ResolveBadge returns a different pin and the owner has not
+// accepted yet, call ConnectBadge again with the new response.
 func (p *Pin) ConnectBadge(r *gatewayv1.ResolveBadgeResponse, at UnixMilli) (Signed, error) {
 	switch {
 	case r.GetRelation() == gatewayv1.Relation_RELATION_SELF:
@@ -53,11 +53,11 @@ func (p *Pin) ConnectBadge(r *gatewayv1.ResolveBadgeResponse, at UnixMilli) (Sig
 	return p.Connect(Offer{Pin: peer, Nonce: Nonce(r.GetNonce())}, at)
 }
 
-// AcceptBadge is like [Pin.Accept], but accepts a tap request from someone who scanned the wearer's badge. It fails unless the gateway has
-// set the badge field of r.
+// AcceptBadge is like [Pin.Accept], but accepts a tap request from someone who scanned the wearer's badge. It fails unless r.GetBadge() is
+// true, which the gateway sets for requests that came through an enabled badge.
 //
-// A stranger can photograph a badge unnoticed. Therefore call AcceptBadge only if the wearer agrees, or if the wearer has also sent a
-// request to the sender.
+// Do not accept every such request automatically, because a stranger can photograph a badge unnoticed. Call AcceptBadge only if the wearer
+// agrees, or has already sent a request to the same person.
 func (p *Pin) AcceptBadge(r *gatewayv1.TapRequest, at UnixMilli) (Signed, error) {
 	peer, err := ParsePinID(r.GetPin())
 	if err != nil {

@@ -7,7 +7,8 @@ import (
 )
 
 // Design describes a wearer's enamel pin by the IDs of its parts. Background and Ribbon are optional. Background is the ID of a background
-// that the wearer has earned. Its picture replaces the motif in the centre of the pin. Ribbon shows a medal: "bronze", "silver" or "gold".
+// that the wearer has earned. If Background is set, its picture replaces the motif in the centre of the pin. Ribbon shows a medal:
+// "bronze", "silver" or "gold".
 type Design struct{ Shape, Metal, Palette, Pattern, Motif, Background, Ribbon string }
 
 // A choice is a field of a Design, with the parts that it can name.

@@ -145,8 +145,8 @@ type Taken struct {
 // same epoch, Take adds the new facts and replaces the copy of the vault. It verifies every existing file and rewrites corrupt ones from
 // the log. If another backup is running in the directory, Take waits for it.
 //
-// An interrupted call leaves the previous backup intact. The error wraps an [*eventlog.RewrittenError] if the existing backup belongs to a
-// different log.
+// An interrupted call leaves the previous backup intact. If the existing backup belongs to a different log, Take returns an error that
+// wraps an [*eventlog.RewrittenError].
 func Take(ctx context.Context, from Source, folder string) (done Taken, err error) {
 	head, err := from.Log.Head(ctx)
 	if err != nil {

@@ -32,7 +32,7 @@ type Backup struct {
 }
 
 // Open opens the backup in the given directory, and verifies the size and checksum of every file. If the directory has backups of several
-// epochs, Open selects the latest. The error wraps a [*DamagedError] if the backup is incomplete or corrupt.
+// epochs, Open selects the latest. If the backup is incomplete or corrupt, Open returns an error that wraps a [*DamagedError].
 func Open(ctx context.Context, folder string) (*Backup, error) {
 	folder, err := latest(folder)
 	if err != nil {
@@ -185,8 +185,8 @@ func (b *Backup) records() (list []vault.Record, err error) {
 	}
 }
 
-// Listed returns the backup's list of the public keys that verify the gateways' checkpoints. Each entry includes the newest checkpoint
-// signed with its key.
+// Listed returns the gateways' checkpoint verification keys, as recorded in the backup. Each entry includes the newest checkpoint signed
+// with its key.
 func (b *Backup) Listed() (list []notary.Listed, err error) {
 	text, err := file.Read(b.path(checkpointsKind), maxCheckpoints)
 	if err == nil {

@@ -65,8 +65,8 @@ type Target struct {
 	LogFormat eventlog.Format
 }
 
-// Rest is the recommended waiting time for [Target.Rest]. It is one second longer than a gateway keeps the vault key in memory after losing
-// contact with the vault.
+// Rest is the recommended waiting time for [Target.Rest]. A gateway that loses contact with the vault keeps the vault key in memory for
+// [vault.KeepKeys]. Rest is one second longer, so that the key is gone when the wait ends.
 const Rest = vault.KeepKeys + time.Second
 
 // Result describes the log and vault that [Backup.Restore] created, and what was lost since the backup.
@@ -93,7 +93,8 @@ func (e *BrokenError) Error() string {
 	return fmt.Sprintf("backup: not restored because its log failed the audit: findings: %d; the first: %v", uint64(len(e.Report.Findings))+e.Report.LeftOut, e.Report.Findings[0])
 }
 
-// ErrNoWithdrawals is returned by [Backup.Restore] if [Target.Withdrawals] is empty and [Target.Without] is not set.
+// ErrNoWithdrawals means that a restore was refused because it could undo withdrawals made since the backup. [Backup.Restore] returns it if
+// [Target.Withdrawals] is empty and [Target.Without] is false.
 var ErrNoWithdrawals = errors.New("backup: no withdrawals list other than the backup's own: the restore would undo withdrawals made since the backup")
 
 // Restore creates a new log and vault from the backup, with a new epoch. It audits the backup's log first, and returns a [*BrokenError] if

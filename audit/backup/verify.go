@@ -58,7 +58,8 @@ func count(records []vault.Record) (c Counts) {
 // changes nothing. For each directory of vault keys in keyDirs, it also reports how many of the encrypted records those keys can decrypt.
 // The parameter scratch names the directory for temporary files.
 //
-// The error wraps a [*DamagedError] if a file is missing or corrupt. It is a [*BrokenError] if the log fails the audit.
+// If a file is missing or corrupt, Verify returns an error that wraps a [*DamagedError]. If the log fails the audit, Verify returns a
+// [*BrokenError].
 func Verify(ctx context.Context, folder, scratch string, keyDirs []string) (v Verified, err error) {
 	if folder, err = latest(folder); err != nil {
 		return v, err

@@ -67,8 +67,8 @@ func (c Consent) check() error {
 	return err
 }
 
-// Check returns an error unless c.Games equals games and c.Made is within 24 hours of the time now. Consents must be recent, because a
-// wearer cannot withdraw from a film after it is made.
+// Check verifies that the consents belong to the given Games and are recent: c.Made must be within 24 hours of now. An older list could
+// include wearers who have since withdrawn their consent, and they cannot be removed from a finished film.
 func (c Consents) Check(games string, now time.Time) error {
 	switch age := now.Sub(time.UnixMilli(int64(c.Made))); {
 	case c.Games != games:
