@@ -20,8 +20,10 @@ func (s *Session) Design(ctx context.Context) (*gatewayv1.MyDesign, error) {
 }
 
 // SetDesign replaces the design of the wearer's enamel pin and returns the design as stored. Empty fields are filled from the wearer's
-// default design. It fails with reason MALFORMED if a part is unknown. It fails with reason NOT_EARNED if the design uses a background or a
-// medal ribbon that the wearer has not earned.
+// default design.
+//
+// SetDesign fails with reason MALFORMED if the design names a shape, metal or other part that does not exist (see [Gateway.Parts]). It
+// fails with reason NOT_EARNED if the design uses a background or a medal ribbon that the wearer has not earned.
 func (s *Session) SetDesign(ctx context.Context, design *cardv1.Design) (*gatewayv1.MyDesign, error) {
 	own, err := gatewayv1.NewCollectionServiceClient(s).SetDesign(ctx, gatewayv1.SetDesignRequest_builder{Design: design}.Build())
 	return own, callError(err)
@@ -34,8 +36,8 @@ func (s *Session) Album(ctx context.Context, minSeq uint64) ([]*gatewayv1.AlbumT
 	return r.GetTeams(), callError(err)
 }
 
-// DrawPin returns an SVG image of an enamel pin with the given design. If design is nil, DrawPin uses the default design of the given
-// wearer.
+// DrawPin returns an SVG image of an enamel pin with the given design. Any part that the design omits comes from the given wearer's default
+// design. Pass a nil design to draw that default design.
 func (s *Session) DrawPin(ctx context.Context, wearer WearerID, design *cardv1.Design) (svg string, err error) {
 	return s.draw(ctx, gatewayv1.DrawPinRequest_builder{Wearer: wearer.String(), Design: design})
 }

@@ -12,7 +12,7 @@ import (
 const timelinePage = 100
 
 // Find looks up a wearer and returns the wearer's pins, sessions and friend count. The "who" argument identifies the wearer by a wearer id
-// (26 base32 characters) or a pin id (16 hex digits, see [ParseSupportID]). It requires the support or audit role.
+// (26 base32 characters) or a pin id (16 hex digits, see [ParseSupportID]). The call requires the "support" or "audit" role.
 func (o *Operator) Find(ctx context.Context, who string) (*gatewayv1.FoundWearer, error) {
 	wearer, pin := wearerOrPin(who)
 	found, err := o.calls.FindWearer(ctx, gatewayv1.FindWearerRequest_builder{Wearer: wearer, Pin: pin}.Build())
@@ -20,8 +20,8 @@ func (o *Operator) Find(ctx context.Context, who string) (*gatewayv1.FoundWearer
 }
 
 // Timeline yields a wearer's history from the log, newest first. The "who" argument is a wearer id (26 base32 characters) or a pin id (16
-// hex digits). If the pin has no wearer, Timeline yields the pin's own history. An error ends the iteration. It requires the support or
-// audit role.
+// hex digits). If the pin has no wearer, Timeline yields the pin's own history. An error ends the iteration. The call requires the
+// "support" or "audit" role.
 func (o *Operator) Timeline(ctx context.Context, who string) iter.Seq2[*gatewayv1.Event, error] {
 	return func(yield func(*gatewayv1.Event, error) bool) {
 		wearer, pin := wearerOrPin(who)

@@ -2,8 +2,8 @@
 // verifies the statements that pins sign.
 //
 // Most apps start with [Join], which turns an invitation link into an [Attendee]. An Attendee stores its keys in a directory, renews its
-// session, retries transient errors and resends the taps that the server lost in a restore from a backup. examples/friend is a complete
-// app, and docs/guides/apps.md explains how it works.
+// session and retries transient errors. If the server loses taps because it is restored from a backup, the Attendee sends them again. The
+// program in examples/friend is a complete app, and docs/guides/apps.md explains how it works.
 //
 // The lower-level API starts with [Dial], which returns a [Gateway]. Its main types are:
 //
@@ -21,8 +21,8 @@
 // Methods return the protobuf messages of pinfold/proto/pinfold/gateway/v1 and its sibling packages. docs/reference/api.md describes each
 // call.
 //
-// A failed call returns an [*Error]. An upper-case name in this documentation, such as STALE, is the error's reason code, which [ReasonOf]
-// returns. [Passes] reports whether an error is transient, and [Persist] retries a call after such errors.
+// A failed call returns an [*Error]. [ReasonOf] returns the error's reason code, which this documentation writes in upper case, such as
+// STALE. [Passes] reports whether an error is transient, and [Persist] retries a call after such errors.
 //
 // # Reading your own writes
 //
@@ -37,7 +37,8 @@ import (
 	"pinfold/internal/domain/statement"
 )
 
-// These aliases expose the id and quantity types that all Pinfold packages share. Each id has a String method that returns its text form.
+// These types are aliases for the ids, keys and other basic values that all Pinfold packages share. Each id type has a String method that
+// returns the id's text form.
 type (
 	// WearerID identifies a wearer. It consists of 16 random bytes, and its text form is 26 lower-case base32 characters.
 	WearerID = fact.WearerID

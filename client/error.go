@@ -58,8 +58,8 @@ func asError(err error) *Error {
 	return e
 }
 
-// Refusal reports why the gateway refused a statement. The argument is that statement's result from [Session.Deliver]. Refusal returns nil
-// if the statement is in the log, and an [*Error] otherwise.
+// Refusal converts one statement's result from [Session.Deliver] into an error. It returns nil if the statement is in the log. Otherwise it
+// returns an [*Error] that describes why the gateway did not accept the statement.
 func Refusal(a *gatewayv1.Answer) error {
 	switch a.GetStatus() {
 	case gatewayv1.Status_STATUS_ACCEPTED, gatewayv1.Status_STATUS_ALREADY_ACCEPTED:

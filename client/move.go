@@ -6,21 +6,23 @@ import (
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
-// MoveAccount prepares to move a new account to another phone pin, for an attendee who joined in the wrong browser. An account can move
+// MoveAccount starts moving a new account to another phone pin. Use it for an attendee who joined in the wrong browser. An account can move
 // only once, within an hour of joining.
 //
-// The invitation argument is the join code that created the account. The newCode argument becomes the move code. Generate it with [NewCode]
-// and store it before the call. To complete the move, pass newCode to [Gateway.Redeem]. Redeem then retires the account's first pin and
-// clears the wearer's card.
+// The invitation argument is the join code that created the account. For newCode, generate a code with [NewCode] and store it before the
+// call. MoveAccount registers newCode as the account's move code. To complete the move, pass newCode to [Gateway.Redeem], which retires the
+// account's first pin and clears the wearer's card.
 //
-// MoveAccount is idempotent. It fails with reason CODE_SPENT if the account cannot be moved: see [SpentCodeOf].
+// MoveAccount is idempotent. It fails with reason CODE_SPENT if the account cannot be moved. [SpentCodeOf] returns the details of that
+// error.
 func (g *Gateway) MoveAccount(ctx context.Context, invitation, newCode string) error {
 	_, err := gatewayv1.NewMoveServiceClient(g.conn).MoveAccount(ctx, gatewayv1.MoveAccountRequest_builder{Code: invitation, NewCode: newCode}.Build())
 	return callError(err)
 }
 
-// SpentCode describes a one-time code that a gateway rejected with reason CODE_SPENT. It tells whether the code has already created an
-// account, and whether that account can be moved. [SpentCodeOf] extracts it from the error.
+// SpentCode holds the details of a CODE_SPENT error, which a gateway returns for a one-time code that can no longer be used. The fields
+// report whether the code has created an account, and whether that account can be moved. Use [SpentCodeOf] to get a SpentCode from an
+// error.
 type SpentCode struct {
 	// Joined is true if someone has created an account with the code.
 	Joined bool

@@ -71,7 +71,7 @@ func (o *Operator) NewStream(ctx context.Context, desc *grpc.StreamDesc, method 
 }
 
 // Register atomically adds the pins with the given public keys to the roster. It accepts at most [MaxRegister] keys. A pin that is already
-// registered is not an error. It requires the register role.
+// registered is not an error. The call requires the "register" role.
 func (o *Operator) Register(ctx context.Context, keys ...PublicKey) error {
 	_, err := o.register(ctx, keys)
 	return err
@@ -87,7 +87,7 @@ func (o *Operator) register(ctx context.Context, keys []PublicKey) (registered i
 }
 
 // RegisterAll registers any number of pins, in batches of [MaxRegister], and returns how many were newly registered. It retries after
-// transient errors, and an interrupted call can safely be repeated. It requires the register role.
+// transient errors, and an interrupted call can safely be repeated. The call requires the "register" role.
 //
 // Both callbacks are optional. After each batch, the callback "done" receives the number of keys processed so far. The callback "failed"
 // receives each error that leads to a retry.
@@ -108,21 +108,22 @@ func (o *Operator) RegisterAll(ctx context.Context, keys []PublicKey, done func(
 	return registered, nil
 }
 
-// State returns activity totals and the health of each component, as seen by one gateway. It requires the support, audit or direct role.
+// State returns activity totals and the health of each component, as seen by one gateway. The call requires the "support", "audit" or
+// "direct" role.
 func (o *Operator) State(ctx context.Context) (*gatewayv1.GetStateResponse, error) {
 	r, err := o.calls.GetState(ctx, &gatewayv1.GetStateRequest{})
 	return r, callError(err)
 }
 
 // PinCode creates a one-time code that lets an app register a software pin with [Gateway.RegisterSoftwarePin]. The "lasts" argument is the
-// code's lifetime; 0 means one day. The call requires the register role.
+// code's lifetime; 0 means one day. The call requires the "register" role.
 func (o *Operator) PinCode(ctx context.Context, lasts time.Duration) (code string, err error) {
 	r, err := o.calls.MakePinCode(ctx, gatewayv1.MakePinCodeRequest_builder{LastsS: int64(lasts / time.Second)}.Build())
 	return r.GetCode(), callError(err)
 }
 
 // PairingCode creates a one-time code for a wearer who has lost every pin and every app. An app passes the code to [Gateway.BeginWithCode]
-// to pair a new pin with that wearer. The "lasts" argument is the code's lifetime; 0 means one hour. The call requires the support role.
+// to pair a new pin with that wearer. The "lasts" argument is the code's lifetime; 0 means one hour. The call requires the "support" role.
 func (o *Operator) PairingCode(ctx context.Context, wearer WearerID, lasts time.Duration) (code string, err error) {
 	r, err := o.calls.MakePairingCode(ctx, gatewayv1.MakePairingCodeRequest_builder{Wearer: wearer.String(), LastsS: int64(lasts / time.Second)}.Build())
 	return r.GetCode(), callError(err)

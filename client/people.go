@@ -18,13 +18,13 @@ func (s *Session) Pair(ctx context.Context, other WearerID, minSeq uint64) (*gat
 	return p, callError(err)
 }
 
-// Unfriend ends the friendship with the given id, which comes from [Session.Friends]. It returns a log sequence to pass as minSeq to reads
-// that must reflect the change. Unfriend is idempotent. However, it fails with reason STALE if the two wearers have become friends again
-// since that friendship ended.
+// Unfriend ends the friendship with the given id, which comes from [Session.Friends]. It returns a log sequence. Pass that sequence as
+// minSeq to any read that must reflect the change. Unfriend is idempotent, but fails with reason STALE if the two wearers have become
+// friends again since that friendship ended.
 //
-// The counter argument stops an old tap that is delivered late from restoring the friendship. Pass the latest counter seen from the
-// session's pin, such as [Pin.Counter], or 0 if it is unknown. That pin's halves with this counter or a lower one cannot restore the
-// friendship.
+// An earlier tap between the two wearers may reach the gateway after this call. To stop such a tap from restoring the friendship, set
+// counter to the latest known counter of the session's pin (see [Pin.Counter]). The pin's halves up to and including that counter then
+// cannot restore the friendship. Pass 0 if the counter is unknown.
 func (s *Session) Unfriend(ctx context.Context, friendship uint64, counter Counter) (seq uint64, err error) {
 	r, err := s.calls.Unfriend(ctx, gatewayv1.UnfriendRequest_builder{Friendship: friendship, Counter: uint32(counter)}.Build())
 	return r.GetSeq(), callError(err)
@@ -33,12 +33,12 @@ func (s *Session) Unfriend(ctx context.Context, friendship uint64, counter Count
 // Block ends any friendship with another wearer and prevents a new one. The other wearer is not notified.
 //
 // The "after" argument stops Block from overriding a newer decision made in another app. Call [Session.Pair] before the wearer decides, and
-// pass the last_block field of the result. Block fails with reason STALE if another app has blocked or unblocked the same person since
-// then.
+// pass the last_block field of the result. Block fails with reason STALE if another app has blocked or unblocked the same person since the
+// call to Pair.
 //
-// The counter argument stops an old tap that is delivered late from restoring the friendship. Pass the latest counter seen from the
-// session's pin, such as [Pin.Counter], or 0 if it is unknown. That pin's halves with this counter or a lower one cannot restore the
-// friendship.
+// An earlier tap between the two wearers may reach the gateway after this call. To stop such a tap from restoring the friendship, set
+// counter to the latest known counter of the session's pin (see [Pin.Counter]). The pin's halves up to and including that counter then
+// cannot restore the friendship. Pass 0 if the counter is unknown.
 func (s *Session) Block(ctx context.Context, other WearerID, after uint64, counter Counter) (*gatewayv1.Pair, error) {
 	p, err := s.calls.Block(ctx, gatewayv1.BlockRequest_builder{Wearer: other.String(), After: after, Counter: uint32(counter)}.Build())
 	return p, callError(err)
@@ -46,8 +46,9 @@ func (s *Session) Block(ctx context.Context, other WearerID, after uint64, count
 
 // Unblock removes the block on another wearer. The two become friends again only after a new tap.
 //
-// The "after" argument stops Unblock from overriding a newer decision made in another app. Pass the last_block field of a [Session.Pair]
-// result. Unblock fails with reason STALE if another app has blocked or unblocked the same person since then.
+// The "after" argument stops Unblock from overriding a newer decision made in another app. Call [Session.Pair] first, and pass the
+// last_block field of the result. Unblock fails with reason STALE if another app has blocked or unblocked the same person since the call to
+// Pair.
 func (s *Session) Unblock(ctx context.Context, other WearerID, after uint64) (*gatewayv1.Pair, error) {
 	p, err := s.calls.Unblock(ctx, gatewayv1.UnblockRequest_builder{Wearer: other.String(), After: after}.Build())
 	return p, callError(err)
@@ -84,11 +85,13 @@ type Wait struct {
 	Due UnixMilli // end of the delay, by the gateway's clock
 }
 
-// WaitOf returns the id and due time of the delayed action if err has reason YOUNG_SESSION. For any other error, the boolean result is
-// false.
+// WaitOf reports whether err means that the gateway has delayed an account action. If so, it also returns the action's id and due time. The
+// gateway delays the sensitive actions of a young session, and fails the call with reason YOUNG_SESSION.
 //
-// Three actions run automatically at the due time: ending another session, reporting a pin lost and erasing the account. For the others,
-// the app must repeat the call after the due time. These are pairing another pin, creating a one-time code and exporting the wearer's data.
+// What happens at the due time depends on the action:
+//
+//   - Ending another session, reporting a pin lost and erasing the account run automatically.
+//   - Pairing another pin, creating a one-time code and exporting the wearer's data require the app to repeat the call.
 func WaitOf(err error) (w Wait, waits bool) {
 	e := asError(err)
 	if e.Reason != gatewayv1.Reason_REASON_YOUNG_SESSION {
@@ -98,9 +101,11 @@ func WaitOf(err error) (w Wait, waits bool) {
 	return Wait{Act: e.telling["act"], Due: UnixMilli(due)}, err == nil
 }
 
-// Acts lists the account actions that the wearer's young sessions have requested, so that the wearer can review them. The list contains the
-// delayed actions, which the wearer can cancel with [Session.RefuseAct]. It also contains the actions from the last seven days that took
-// effect immediately. The list is ordered by due time, earliest first.
+// Acts lists the account actions that the wearer's young sessions have requested, so that the wearer can review them.
+//
+// The list includes sensitive actions, which the gateway delays and which [Session.RefuseAct] can cancel. It also includes actions from the
+// last seven days that needed no delay, such as changing the card. The list is sorted by the time at which each action is due or was
+// performed, earliest first.
 func (s *Session) Acts(ctx context.Context) ([]*gatewayv1.Act, error) {
 	r, err := s.calls.ListActs(ctx, &gatewayv1.ListActsRequest{})
 	return r.GetActs(), callError(err)

@@ -128,7 +128,7 @@ type Side struct {
 }
 
 // Approach starts a simulated radio tap and increments the pin's counter. It returns a [Side], which holds this pin's state for that tap.
-// Pass the sides of two pins to [Tap] to complete the tap. The later steps of the tap do not modify the pin.
+// Pass the sides of two pins to [Tap] to complete the tap. Only Approach modifies the pin; Tap and the methods of Side do not.
 func (p *Pin) Approach() *Side {
 	p.counter++
 	nonce := Nonce(derive(p.secret, "nonce", uint64(p.counter))[:len(Nonce{})])

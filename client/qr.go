@@ -65,8 +65,9 @@ func notBase64URL(c rune) bool {
 	return (c < 'A' || c > 'Z') && (c < 'a' || c > 'z') && (c < '0' || c > '9') && c != '-' && c != '_'
 }
 
-// Offer creates an offer for a QR tap, stamped with the given time. It needs no network. It does not increment the counter, so the caller
-// need not save the pin's state afterwards.
+// Offer creates an [Offer], the content of the QR code that another wearer scans to start a tap. The "at" argument is the offer's creation
+// time, which [Pin.Issued] can later recover. Offer works offline and does not modify the pin, so the caller need not save the pin's state
+// afterwards.
 func (p *Pin) Offer(at UnixMilli) Offer { return Offer{Pin: p.id, Nonce: p.qrNonce(at)} }
 
 // qrNonce returns 48 bits of the time, the low 16 bits of the counter, and a 64-bit MAC of both.
@@ -109,9 +110,11 @@ func (p *Pin) Connect(o Offer, at UnixMilli) (Signed, error) {
 	return p.signQR(o.Pin, p.qrNonce(at), o.Nonce, at), nil
 }
 
-// Accept signs the half that accepts a tap request from [Session.TapRequests], and increments the pin's counter. Pass the half to
-// [Session.Deliver] to form the friendship. Accept fails unless the sender scanned an [Offer] from this pin. The "at" argument is the
-// half's timestamp and must not be negative.
+// Accept accepts a tap request from [Session.TapRequests]. It signs this pin's half of the tap and increments the pin's counter. Pass the
+// half to [Session.Deliver] to form the friendship.
+//
+// Accept fails unless the request's sender scanned an [Offer] from this pin. The "at" argument is the half's timestamp and must not be
+// negative.
 func (p *Pin) Accept(r *gatewayv1.TapRequest, at UnixMilli) (Signed, error) {
 	peer, err := ParsePinID(r.GetPin())
 	if err != nil {
@@ -140,11 +143,14 @@ func (s *Session) PreviewTap(ctx context.Context, o Offer, minSeq uint64) (*gate
 
 // TapRequests yields the pending QR tap requests addressed to the session's pin, newest first. An error ends the iteration.
 //
-// To keep the list current, run [Session.Watch]. Call TapRequests after the first face, after each error from Watch, and whenever a face's
-// tap_request_seq field increases. For minSeq, pass the face's seq or tap_request_seq, whichever is larger.
+// Anyone can forge a request. Show a request to the wearer only in these cases:
 //
-// Anyone can forge a request, so check each one before showing it. A request is genuine if [Pin.Issued] recognises its peer_nonce field, or
-// if the gateway has set its badge field. Show the second kind only if the app supports [Pin.AcceptBadge].
+//   - [Pin.Issued] confirms that the session's pin created the nonce in its peer_nonce field.
+//   - Its badge field is true, which means that the sender scanned the wearer's badge, and the app supports [Pin.AcceptBadge].
+//
+// To learn of new requests, run [Session.Watch], which yields the wearer's face whenever it changes. Call TapRequests when the first face
+// arrives, after each error from Watch, and whenever the face's tap_request_seq field increases. For minSeq, pass the larger of the face's
+// seq and tap_request_seq fields.
 func (s *Session) TapRequests(ctx context.Context, minSeq uint64) iter.Seq2[*gatewayv1.TapRequest, error] {
 	return func(yield func(*gatewayv1.TapRequest, error) bool) {
 		b := gatewayv1.ListTapRequestsRequest_builder{MinSeq: minSeq, PageSize: 500}

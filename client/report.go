@@ -9,8 +9,9 @@ import (
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
-// Report asks the gateway to build a summary of the Games for organisers and sponsors: an HTML page and several CSV files. Report yields
-// progress updates, chunks of the report's files and finally the totals. An error ends the iteration. It requires the audit or direct role.
+// Report asks the gateway to build a summary of the Games for organisers and sponsors. The summary consists of an HTML page and several CSV
+// files. The iterator yields progress updates and chunks of those files, followed by the summary's totals. An error ends the iteration. The
+// call requires the "audit" or "direct" role.
 func (o *Operator) Report(ctx context.Context, req *gatewayv1.BuildReportRequest) iter.Seq2[*gatewayv1.BuildReportResponse, error] {
 	return func(yield func(*gatewayv1.BuildReportResponse, error) bool) {
 		ctx, cancel := context.WithCancel(ctx)

@@ -168,8 +168,8 @@ type Session struct {
 	epoch uint32        // of the log
 }
 
-// Kept is the saved state of a session: the ids and the epoch that [Gateway.Resume] needs to recreate the session after a restart. It
-// contains no secrets. To resume the session, an app must also store the value of [App.Secret].
+// Kept is the state that an app saves in order to resume a session after a restart. [Session.Kept] returns it, and [Gateway.Resume]
+// recreates the session from it. It contains no secrets, so the app must also save [App.Secret].
 type Kept struct {
 	Session SessionID `json:"session"` // session's id
 	Wearer  WearerID  `json:"wearer"`  // wearer that the session acts for
@@ -201,8 +201,8 @@ func (g *Gateway) Resume(app *App, kept Kept) *Session {
 // Over returns a copy of the session that makes its calls through g.
 func (s *Session) Over(g *Gateway) *Session { return g.Resume(s.app, s.Kept()) }
 
-// Kept returns the session's state, which an app stores and later passes to [Gateway.Resume]. The Epoch field of the result changes once
-// the session learns that the log was restored from a backup.
+// Kept returns the state that an app must save to resume the session with [Gateway.Resume]. Only the Epoch field can change between calls.
+// It changes when the session detects that the log was restored from a backup.
 func (s *Session) Kept() Kept {
 	kept := s.kept
 	s.mu.Lock()
@@ -434,8 +434,9 @@ func (s *Session) End(ctx context.Context) error {
 	return callError(err)
 }
 
-// EndOther permanently ends another session of the same wearer. If the calling session is young, the call fails with reason YOUNG_SESSION
-// and schedules the action for the time that [WaitOf] returns. The action then runs automatically, unless an older session cancels it.
+// EndOther permanently ends another session of the same wearer. If the calling session is young, the gateway delays the action and the call
+// returns an error with reason YOUNG_SESSION. Pass the error to [WaitOf] to get the due time. The action runs automatically at that time,
+// unless an older session cancels it.
 func (s *Session) EndOther(ctx context.Context, other SessionID) error {
 	return s.consent(access.EndSession, other.String(), func(consent string) error {
 		_, err := s.calls.EndSession(ctx, gatewayv1.EndSessionRequest_builder{Session: other.String(), Consent: consent}.Build())
@@ -443,14 +444,14 @@ func (s *Session) EndOther(ctx context.Context, other SessionID) error {
 	})
 }
 
-// ReportLost retires one of the wearer's pins and ends that pin's sessions. If those sessions added other pins to the account, ReportLost
-// also retires those pins and ends their sessions.
+// ReportLost retires one of the wearer's pins and ends that pin's sessions. Someone who found the lost pin may have used it to add other
+// pins to the account. ReportLost therefore also retires the pins that were added using the lost pin, and ends their sessions.
 //
-// The calling session stays open even if it belongs to the lost pin. In that case, the session can only pair another pin, export the
+// The calling session stays open even if it was opened with the lost pin. In that case, the session can only pair another pin, export the
 // wearer's data or erase the wearer.
 //
-// If the calling session is young, the call fails with reason YOUNG_SESSION and schedules the action for the time that [WaitOf] returns.
-// The action then runs automatically, unless an older session cancels it.
+// If the calling session is young, the gateway delays the action and the call returns an error with reason YOUNG_SESSION. Pass the error to
+// [WaitOf] to get the due time. The action runs automatically at that time, unless an older session cancels it.
 func (s *Session) ReportLost(ctx context.Context, pin PinID) error {
 	return s.consent(access.ReportLost, pin.String(), func(consent string) error {
 		_, err := s.calls.ReportLost(ctx, gatewayv1.ReportLostRequest_builder{Pin: pin.String(), Consent: consent}.Build())

@@ -36,9 +36,9 @@ const Games = "test"
 // Gateway is a fake gateway that stores its state in memory. It authenticates apps with the same access checks, tickets and tokens as a
 // real gateway. Create a Gateway with [New]. To implement further gRPC methods, embed the *Gateway in your own type.
 //
-// Unary handlers run one at a time under the lock of the embedded [linktest.Seen], so they may access the fields directly. Stream handlers
-// and the test itself do not hold that lock. They must access the fields in a function passed to [linktest.Seen.Look] or
-// [linktest.Seen.Change].
+// The embedded [linktest.Seen] is a lock that guards the Gateway's fields. Handlers of unary gRPC calls run with the lock held, so they may
+// access the fields directly. Handlers of streaming calls and the test itself must take the lock, by passing a function to
+// [linktest.Seen.Look] or [linktest.Seen.Change].
 type Gateway struct {
 	linktest.Seen
 	gatewayv1.UnimplementedGatewayServiceServer
@@ -204,7 +204,7 @@ func (g *Gateway) EndAll() {
 	}
 }
 
-// Operator returns an operator token with the register role, valid for one hour. The method value g.Operator is a suitable argument for
+// Operator returns an operator token with the "register" role, valid for one hour. The method value g.Operator is a suitable argument for
 // [pinfold/client.Gateway.Operator].
 func (g *Gateway) Operator() (token string, err error) {
 	g.Look(func() {

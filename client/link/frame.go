@@ -11,8 +11,8 @@ import (
 const (
 	// MaxMessage is the payload limit, in bytes, on the link between a pin and its phone (firmware/core/phone.h).
 	MaxMessage = 512
-	// MaxDatagram is the payload limit, in bytes, on the pin's other links, such as the link between two pins during a tap
-	// (docs/reference/formats/statements.md#the-tap-protocol).
+	// MaxDatagram is the payload limit, in bytes, on a pin's links to anything other than its phone. One example is the link between two
+	// pins during a tap (docs/reference/formats/statements.md#the-tap-protocol).
 	MaxDatagram = 244
 )
 

@@ -51,8 +51,9 @@ func IsFault(err error, fault pinv1.Fault) bool {
 // Phone is the phone's end of a connection to a pin. It is safe for concurrent use. However, only one [Phone.Fetch] may run at a time,
 // because the pin abandons a Fetch when it receives another.
 //
-// A request fails with a [*FaultError] if the pin rejects it. The error wraps [ErrClosed] if the connection is closed, and
-// [context.DeadlineExceeded] if the pin does not respond within 5 s. A wait for a button press has a longer timeout.
+// A request fails with a [*FaultError] if the pin rejects it. If the connection is closed, the request fails with an error that wraps
+// [ErrClosed]. If the pin does not respond within 5 s, the request fails with an error that wraps [context.DeadlineExceeded]. The timeout
+// for a button press is 70 s.
 type Phone struct {
 	conn      net.Conn
 	announced chan *pinv1.Info
@@ -66,8 +67,8 @@ type Phone struct {
 
 // NewPhone returns a Phone that takes ownership of conn and starts reading from it. Call [Phone.Close] to close the connection.
 //
-// The Phone numbers its requests, starting at a random value. This stops it from mistaking a late response to an earlier phone for a
-// response to its own request.
+// The Phone matches responses to requests by number. The pin may still send responses that were meant for a previous connection. The
+// numbers start at a random value, so that such a response does not match a new request.
 func NewPhone(conn net.Conn) *Phone {
 	p := &Phone{
 		conn: conn, announced: make(chan *pinv1.Info, 1), ended: make(chan struct{}), last: rand.Uint32(),
@@ -336,8 +337,10 @@ func (p *Phone) pressed(ctx context.Context, b pinv1.ToPin_builder, waiting func
 // Prove asks the pin to sign a challenge, waits for the wearer to press the button, and returns the signed proof.
 //
 // The optional callback "waiting" runs when the pin prompts the wearer to press the button. If the callback returns an error, Prove returns
-// that error, and the pin's prompt stays active. If the wearer's most recent press confirmed the same challenge, the pin returns that proof
-// again without a prompt.
+// that error, but the pin continues to wait for the press.
+//
+// The pin remembers the last challenge that the wearer confirmed. If Prove repeats that challenge, the pin returns the same proof without
+// another button press.
 func (p *Phone) Prove(ctx context.Context, challenge fact.Challenge, waiting func(*pinv1.PressButton) error) (*pinv1.Proof, error) {
 	m, err := p.pressed(ctx, pinv1.ToPin_builder{Prove: pinv1.Prove_builder{Challenge: challenge[:]}.Build()}, waiting)
 	if err != nil {

@@ -58,9 +58,11 @@ type Config struct {
 const (
 	defaultPoll      = 30 * time.Second
 	defaultTimeEvery = 10 * time.Minute
-	// FirstPause is the upper limit of the delay before the first retry. It applies when the phone reconnects to the pin, retries a pairing
-	// or redelivers a refused statement. The limit doubles with each failure, up to 5 s. For a statement that the gateway refused with a
-	// retry deadline, the limit grows up to [Config.Poll] instead.
+	// FirstPause is the initial backoff between attempts to connect to the pin, pair it or deliver a refused statement. The backoff doubles
+	// with each failure, up to 5 s. Jitter shortens each delay by up to half.
+	//
+	// If the gateway reports how long a refused statement can be retried, the retry is not urgent. The backoff for that statement can then
+	// grow to [Config.Poll] instead.
 	FirstPause = 50 * time.Millisecond
 	lastPause  = 5 * time.Second
 )

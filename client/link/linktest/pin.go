@@ -23,8 +23,9 @@ import (
 // Pin is a fake pin that serves the protocol in proto/pinfold/pin/v1/pin.proto, except for the Wipe and ChooseBackground requests. Like a
 // real pin, it serves one connection at a time.
 //
-// The embedded [Seen] is the pin's lock and guards the fields. Access them only in a callback passed to [Seen.Look] or [Seen.Change], which
-// hold the lock. Some methods also need the lock, as their comments state. The Bend and Passes hooks run with the lock already held.
+// The embedded [Seen] is a lock that guards the pin's fields. To hold the lock, pass a callback to [Seen.Look] or [Seen.Change]. Access the
+// fields only while holding it. A method's comment states if the caller must hold the lock. The pin calls the functions in its Bend and
+// Passes fields with the lock already held.
 type Pin struct {
 	Seen
 	Path string // path of the Unix socket on which the pin listens
@@ -330,9 +331,9 @@ func (p *Pin) Replace(challenge client.Challenge) {
 	p.Fault(p.request, pinv1.Fault_FAULT_REPLACED)
 }
 
-// Restart simulates a reboot during which the connection stays open. The pin keeps its key and stored statements, but forgets the time,
-// which statements it may drop, any pending challenge and its last proof. The pin then sends its status to the phone. The caller must hold
-// the pin's lock (see [Seen.Change]).
+// Restart simulates a reboot during which the connection stays open. The pin keeps its key and stored statements. It clears its clock, its
+// MayDrop list, any pending challenge and its last proof. The pin then sends its status to the phone. The caller must hold the pin's lock
+// (see [Seen.Change]).
 func (p *Pin) Restart() {
 	p.Clock, p.MayDrop, p.Waits, p.proved = false, nil, client.Challenge{}, client.Challenge{}
 	p.Announce()
@@ -344,8 +345,8 @@ func (p *Pin) Exchange(key *client.Pin) {
 	p.Key, p.Held, p.last, p.MayDrop, p.Waits, p.proved = key, nil, 0, nil, client.Challenge{}, client.Challenge{}
 }
 
-// Prove immediately responds to the Prove request m with a button prompt and a proof. The proof contains the given statement and signature,
-// which need not be valid. The caller must hold the pin's lock, as a [Bend] hook does.
+// Prove responds to the Prove request m with a proof that consists of the given statement and signature, which need not be valid. It sends
+// a button prompt first, but does not wait for a press. The caller must hold the pin's lock, which is already held in a [Bend] hook.
 func (p *Pin) Prove(m *pinv1.ToPin, statement, signature []byte) {
 	p.Say(pinv1.FromPin_builder{Request: m.GetRequest(), PressButton: &pinv1.PressButton{}})
 	p.Say(pinv1.FromPin_builder{Request: m.GetRequest(), Proof: pinv1.Proof_builder{Statement: statement, Signature: signature}.Build()})

@@ -8,8 +8,8 @@ import (
 	"time"
 )
 
-// Patience is the standard timeout for a test that waits for something. It stops a failing test from hanging. A successful wait should take
-// less than a tenth of this time, except on a heavily loaded machine.
+// Patience is the standard timeout for a wait in a test, such as [Seen.Await]. It stops a failing test from hanging. A passing test should
+// need less than a tenth of this time for each wait, except on a heavily loaded machine.
 const Patience = 2 * time.Minute
 
 // Seen combines a mutex with a condition variable. It guards state that a test shares with other goroutines. Embed it in the struct that
