@@ -24,9 +24,10 @@ func (s *Session) Updates(ctx context.Context, from State, topics ...Topic) iter
 	return s.updates(ctx, from, subscription{topics: topics})
 }
 
-// UpdatesWithBadges is like [Session.Updates], but also tells the gateway that the app handles tap requests from people who scan the
-// wearer's badges. Use it if the app accepts such requests with [Pin.AcceptBadge]. If the session's pin is a phone pin, new requests from
-// badges are then addressed to that pin, even while the app is closed.
+// UpdatesWithBadges is like [Session.Updates], but also tells the gateway that the app handles badge requests. A badge request is a tap
+// request from someone who scanned the wearer's badge. Use UpdatesWithBadges if the app accepts badge requests with [Pin.AcceptBadge].
+//
+// If the session uses a phone pin, the gateway directs future badge requests to that pin. It continues to do so while the app is closed.
 func (s *Session) UpdatesWithBadges(ctx context.Context, from State, topics ...Topic) iter.Seq2[State, error] {
 	return s.updates(ctx, from, subscription{topics: topics, badgeRequests: true})
 }

@@ -55,12 +55,13 @@ const (
 // gzip or xlsx. Each line has the columns "t i j", in that order unless a header gives another. Columns are separated by white space,
 // commas or semicolons. Other columns, empty rows, lines that begin with # and a title above the header are skipped.
 //
-// Column t is a time in seconds, either since the midnight that starts the first day or since the Unix epoch. Unix times are assigned to
-// days in Tokyo time. Columns i and j identify two people by the numbers of the sensors that they wore. If the first data line contains a
-// name instead, the columns hold names. A line with equal i and j is skipped and counted in [Contacts.SelfContacts].
+// Column t is a time in seconds, either since the midnight that starts the first day or since the Unix epoch. For Unix times, days start at
+// midnight in Tokyo. Columns i and j identify two people, normally by the numbers of the sensors that they wore. If i or j is not a number
+// in the first data line, both columns are read as names throughout the file. A line with equal i and j is skipped and counted in
+// [Contacts.SelfContacts].
 //
-// Memory use depends on the number of encounters and not on the size of the file. The error for an invalid line or an exceeded limit gives
-// the file name and line number.
+// Memory use depends on the number of encounters and not on the size of the file. ReadContacts fails if a line is invalid or the file
+// exceeds a limit such as [MaxContactLines]. The error gives the file name and line number.
 func ReadContacts(path string) (Contacts, error) {
 	f, err := os.Open(path)
 	if err != nil {

@@ -69,9 +69,11 @@ type Crowd struct {
 	statements int  // that will come to the gateway, each counted once for each phone that carries it
 }
 
-// New returns a crowd for c without contacting the gateway. Crowds with the same Seed, Contacts, Phones and Start have the same pins and
-// sign the same statements. If any of those fields differs, the crowd gets entirely different pins and wearers. Two crowds in one log must
-// not share a pin, because that pin would sign different statements with the same counter, and would look cloned.
+// New returns the crowd that c describes, without contacting the gateway.
+//
+// The pins' keys are derived from c.Seed, c.Contacts, c.Phones and c.Start. Crowds that agree in these fields have the same pins and sign
+// the same statements. Crowds that differ in any of them share no pins or wearers, and can therefore use the same log. A shared pin would
+// sign different statements with the same counter, and would look cloned.
 func New(c Config) *Crowd {
 	crowd := &Crowd{config: c, gateway: client.New(c.Gateway)}
 	crowd.operator = crowd.gateway.Operator(c.Operator)
@@ -146,8 +148,9 @@ func (c *Crowd) SessionOf(wearer string) *client.Session {
 // up to 1,000 facts.
 const enrolAtOnce = 1024
 
-// LetIn signs the whole crowd in. It registers every pin, pairs the pin with a wearer and opens a session. It registers the pins in
-// batches, and pairs earlier batches concurrently. [Crowd.Play] calls LetIn if it has not succeeded yet.
+// LetIn signs in every person in the crowd: it registers their pin, pairs the pin with a wearer and opens a session. Pins are registered in
+// batches. While one batch is being registered, the pins of earlier batches are paired. [Crowd.Play] calls LetIn unless an earlier call has
+// succeeded.
 func (c *Crowd) LetIn(ctx context.Context) error {
 	group, ctx := errgroup.WithContext(ctx)
 	group.SetLimit(enrolAtOnce)

@@ -14,8 +14,9 @@ type Phones string
 const (
 	// PerfectPhones are always online. Each phone delivers only its own pin's statements, and delivers them once.
 	PerfectPhones Phones = "perfect"
-	// RealPhones go offline for a while, upload in batches and out of order, and deliver again if a response is lost. Some phones are never
-	// online, so the remaining phones deliver both halves of each tap. In this mode, every pin's clock is wrong or was never set.
+	// RealPhones are unreliable. They go offline for a while, upload in batches and out of order, and repeat an upload if its response is
+	// lost. Some phones are never online. To make up for them, each remaining phone delivers both halves of its pin's taps. In this mode,
+	// every pin's clock is also wrong or was never set.
 	RealPhones Phones = "real"
 )
 

@@ -35,7 +35,7 @@ type Summary struct {
 	Answer              Waited  `json:"answer_ms"`            // latency of uploads, including retries
 }
 
-// Waited summarises how long phones waited for the response to an upload.
+// Waited holds percentiles of the upload latency: the time that a phone waited for the gateway's response.
 type Waited struct {
 	Median float64 `json:"p50"` // median latency, in milliseconds
 	P99    float64 `json:"p99"` // 99th percentile of the latency, in milliseconds
@@ -89,9 +89,9 @@ func (c *Crowd) Play(ctx context.Context) (Summary, error) {
 	return s, nil
 }
 
-// Summarize requests the totals of friendships, awards and halves from the gateway. It first waits until the services have processed the
-// log up to sequence minSeq, and have appended the resulting friendships, awards and step goals. It retries after transient errors. The
-// fields that describe a particular run, such as People and Seconds, are left zero.
+// Summarize returns the whole log's totals of friendships, awards and halves, as the gateway reports them. It waits until the services have
+// processed the log up to sequence minSeq and have appended the derived facts. It retries after transient errors. The [Summary] fields that
+// describe one run of a crowd, such as People and Seconds, are zero.
 func Summarize(ctx context.Context, gateway gatewayv1.GatewayServiceClient, minSeq uint64) (Summary, error) {
 	var outcomes *tapv1.GetOutcomesResponse
 	var totals *rewardsv1.GetTotalsResponse

@@ -55,9 +55,9 @@ func Synthetic(people, days int, seed uint64) Contacts {
 	return c
 }
 
-// RecentStart returns a [Config.Start] that places a [Synthetic] crowd in the recent past. The parameter days is the length of the
-// simulation. The result is the latest midnight, in now's location, for which no pin signs a timestamp later than now. This holds even for
-// simulated pins whose clocks run ahead.
+// RecentStart returns a value for [Config.Start] with which a [Synthetic] simulation of the given number of days lies in the recent past.
+// The result is a midnight in now's time zone. It is the latest midnight that keeps every signed timestamp at or before now, even for pins
+// whose clocks run ahead.
 func RecentStart(now time.Time, days int) fact.UnixMilli {
 	const dayEnds = firstWalkedHour*time.Hour + walkedSlots*fact.SlotLength + clockWrong
 	year, month, lastDay := now.Add(-dayEnds).Date()

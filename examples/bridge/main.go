@@ -1,5 +1,8 @@
-// Command bridge is the phone of a pin, written from docs/reference/phone-link.md and the .proto files alone. Whatever goes wrong, it ends the
-// link and begins again at Hello: what must not be lost is in the pin, and in its memory.
+// Command bridge acts as a pin's phone: it relays data between the pin and a gateway. It is written from docs/reference/phone-link.md and
+// the .proto files alone, without package client.
+//
+// After any error, bridge closes its connection to the pin, reconnects and starts again with a Hello message. Reconnecting loses nothing,
+// because the pin stores its statements and bridge saves its own state in the --memory directory.
 package main
 
 import (

@@ -1,5 +1,6 @@
-// Command card lives the life of a card: Alice says who she is, and takes it back, and it prints what Bob sees of that each time. It
-// needs a gateway, such as that of pinfold up.
+// Command card shows when a wearer's card is visible to another wearer. Alice fills in her card, befriends Bob, edits and hides the card,
+// unfriends and blocks Bob, and finally erases her account. After each step, the command prints what Bob can see of her card. It needs a
+// running gateway, which "pinfold up" provides.
 package main
 
 import (

@@ -1,5 +1,6 @@
-// Friend joins an event with an invitation link, shares a name and prints its QR link. It connects to the QR links on its command
-// line, accepts requests, and prints each new or changed friend until it is interrupted. docs/guides/apps.md explains each step.
+// Command friend is a minimal attendee app. It joins an event with an invitation link, shares the attendee's name and prints their QR link.
+// It sends a friend request to the owner of each QR link on its command line. Until it is interrupted, it then accepts incoming requests
+// and prints each new or changed friend. docs/guides/apps.md explains each step.
 package main
 
 import (

@@ -1,4 +1,5 @@
-// Command tap makes two pins, lets them tap, and prints what each then shows. It needs a gateway, such as that of pinfold up.
+// Command tap creates two software pins, makes them tap, and prints each wearer's friend count and next background. It needs a running
+// gateway, which "pinfold up" provides.
 package main
 
 import (

@@ -1,5 +1,5 @@
-// Command watch prints what a wearer's pin shows, and again each time it has changed, until it is interrupted. It goes on with a
-// session that examples/tap has kept.
+// Command watch prints a wearer's face (the data that their pin displays), and prints it again after each change. It runs until it is
+// interrupted. It resumes the session that examples/tap saved with --keep.
 package main
 
 import (

@@ -253,9 +253,10 @@ func folders() (all []string) {
 	return all
 }
 
-// Start launches a pin and returns once its sockets accept connections. The pin runs until [Pin.Stop] is called or ctx is done. If ctx is
-// done first, the process is killed. A QEMU pin then loses all flash writes since its start, because only Stop saves its flash. The caller
-// must call Stop in either case.
+// Start launches a pin and returns once its sockets accept connections. The caller must call [Pin.Stop], even if ctx is already done.
+//
+// If ctx is done before Stop is called, the pin's process is killed. A pin that runs under QEMU then loses everything that it wrote to
+// flash since Start, because only Stop saves that pin's flash.
 func Start(ctx context.Context, c Config) (*Pin, error) {
 	firmware, err := c.firmware()
 	if err != nil {

@@ -40,9 +40,9 @@ func Skip(d time.Duration) Command {
 	return binary.BigEndian.AppendUint32(Command{'T'}, uint32(d.Milliseconds()))
 }
 
-// Identify returns a command that makes the pin treat its phone socket as a radio connection. The phone argument is the identity of the
-// phone at the other end. The pin normally trusts any connection to its phone socket. After this command, the wearer must first approve the
-// phone with a button press (docs/reference/phone-link.md#bonding).
+// Identify returns a command that simulates a radio connection from the phone with the given identity. By default, the pin trusts any
+// connection to its phone socket. After this command, the pin trusts the connection only once the wearer has approved that phone with a
+// button press (docs/reference/phone-link.md#bonding).
 //
 // The setting lasts until the next Identify command or a restart. Send the command while no phone is connected.
 func Identify(phone [16]byte) Command { return append(Command{'P'}, phone[:]...) }
@@ -73,7 +73,7 @@ func Accelerometer(samples []Sample) []Command {
 	return list
 }
 
-// MaxSamples limits the size of the files that [ReadSamples] accepts.
+// These constants limit the input of [ReadSamples].
 const (
 	MaxSamples = 4_000_000 // maximum number of samples in a file, about 11 hours at 100 Hz
 	maxRecord  = 1 << 20   // bytes from one sample to the next, with comments between

@@ -65,8 +65,8 @@ func parseSeen(b []byte) (Seen, error) {
 // lookPause is that between two looks.
 const lookPause = 20 * time.Millisecond
 
-// Await polls the pin's tap status until the predicate "so" returns true, and then returns that status. If ctx is done first, Await returns
-// the last status that it read, and an error that includes that status.
+// Await polls the pin's tap status until so(status) is true, and returns that status. If ctx is done first, Await returns the last status
+// that it read and an error.
 func (f Folder) Await(ctx context.Context, so func(Seen) bool) (Seen, error) {
 	seen, err := f.Look(ctx)
 	for err == nil && !so(seen) {
@@ -90,9 +90,9 @@ type Guest struct {
 	Station *Station // the pin's connection, as returned by Air.Join
 }
 
-// Tap brings two pins into range and waits until each has stored both halves of a new tap. It then separates the pins, even if the tap
-// failed, so that they are ready for the next tap. ctx limits only the wait for the tap. Separating the pins ignores ctx and can take up to
-// 10 more seconds.
+// Tap makes two pins tap. It brings them into radio range and waits until each pin has stored both halves. It then separates the pins, even
+// after a failure, so that they are ready for the next tap. Cancelling ctx stops the wait but not the separation, which can take up to 10
+// more seconds.
 func (a *Air) Tap(ctx context.Context, first, second Guest) error {
 	guests := [...]Guest{first, second}
 	var before [len(guests)]Seen

@@ -1,5 +1,5 @@
-// Package harness starts Pinfold for tests, in this process or as child processes. It also provides simulated people and checks of the log.
-// Most tests begin with [StartUp] or [Run].
+// Package harness runs Pinfold for tests, in the test's own process or as child processes. It also provides simulated wearers, and helpers
+// that check the log's contents. Most tests call [StartUp] to start all services, or [Run] to run one pinfold command.
 package harness
 
 import (

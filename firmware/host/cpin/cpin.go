@@ -96,8 +96,10 @@ func ParseStepReport(b []byte) (fact.StepReport, Rule) {
 	return r, 0
 }
 
-// BuildStepReport calls statement_build_steps to encode a step report. The bytes are valid only if the returned [Rule] is 0. The C struct
-// stores len(r.Steps) in one byte, so BuildStepReport caps the length at 255. The C code still rejects that length as too long.
+// BuildStepReport calls statement_build_steps to encode a step report. The bytes are valid only if the returned [Rule] is 0.
+//
+// The C code rejects a report with more than [statement.MaxSlots] entries in r.Steps. It receives the number of entries as one byte, so
+// BuildStepReport caps that number at 255 to keep it from wrapping around to a valid value.
 func BuildStepReport(r fact.StepReport) ([]byte, Rule) {
 	c := C.struct_step_report{
 		counter:    C.uint32_t(r.Counter),

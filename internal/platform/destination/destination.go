@@ -1,8 +1,10 @@
-// Package destination identifies the directories that receive backups and vault key copies.
+// Package destination checks that backups and vault key copies go to the intended directory, called a destination.
 //
-// A path alone does not identify a directory: if its disk is not mounted, the same path leads to another disk. Each destination directory
-// therefore contains a file with a random id. The machine that writes to the destination records that id in its own directory of vault
-// keys. It also records there whether the last backup and the last key copy succeeded, so that gateways can report failures.
+// A path alone does not identify a destination. If the destination's disk is not mounted, the same path leads to a directory on another
+// disk. Each destination therefore contains a file with a random id. The machine that writes to the destination stores the expected id
+// locally, next to its vault keys.
+//
+// That machine also records whether the last backup and the last key copy succeeded. Gateways read these local records to report failures.
 package destination
 
 import (

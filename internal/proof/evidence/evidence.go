@@ -1,5 +1,8 @@
-// Package evidence traces an award back to the facts that justify it. These are the rules, the friendships that count towards the award,
-// and the two signed halves of each friendship's tap. They also include the registration and pairing of each pin that signed a half.
+// Package evidence finds the facts in the log that justify an award:
+//   - the rules of the Games;
+//   - the friendships that count towards the award;
+//   - the two signed halves of each friendship's tap;
+//   - the registration and pairing of each pin that signed one of those halves.
 //
 // [Enter] builds an index of those facts from the log, and [Collect] uses the index to gather the [Evidence] for one award. [Explain] turns
 // the evidence into a human-readable [Story]. [Issue] turns the evidence into a certificate. Anyone can verify a certificate offline with

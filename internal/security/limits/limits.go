@@ -2,8 +2,8 @@
 // work. Expensive calls have lower rate limits than cheap ones. The comment on each limit gives the reason for its value.
 // docs/reference/limits.md lists the limits, and a test compares that page with the code.
 //
-// [Connections] limits connections, [Calls] limits calls, and [Server] returns the gRPC options that all servers use. Some limits apply to
-// all clients together. When such a limit is reached, the client with the largest share is usually restricted first.
+// [Connections] limits connections, [Calls] limits calls, and [Server] returns the gRPC options that all servers use. Some limits cap the
+// combined use of a resource by all clients. When such a limit is reached, the client that uses the most is usually restricted first.
 package limits
 
 import (

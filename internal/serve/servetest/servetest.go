@@ -1,5 +1,5 @@
-// Package servetest runs one service for the tests of its server package. As in production, the service has a log on JetStream, a view on
-// disk and a gRPC server. Tests begin with [Start].
+// Package servetest runs a single service so that tests can call its gRPC API. As in production, the service has a log on JetStream and a
+// view on disk. Call [Start] to start the service.
 package servetest
 
 import (

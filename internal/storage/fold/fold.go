@@ -70,11 +70,11 @@ type Config struct {
 // A Runner repeats these stages, in this order:
 //
 //  1. Read the next facts of all families, starting after the view's position.
-//  2. In one write transaction, call [Core.Step] for each fact that the core acts on. Add the derived facts to a queue. They stay queued
-//     until the runner reads them back from the log. Each fact read from the family that the core derives must equal the first fact in the
-//     queue, and removes that fact from the queue. On a mismatch, the runner stops with a [*DivergedError].
-//  3. Append the derived facts that are not in the log yet. The append is fenced: it fails if the family has a newer fact than the runner
-//     has seen.
+//  2. In one write transaction, call [Core.Step] for each fact that the core acts on, and add the derived facts to a queue.
+//     A derived fact stays queued until the runner reads it back from the log. Each fact read from the core's output family
+//     must equal the first queued fact, which is then removed. On a mismatch, the runner stops with a [*DivergedError].
+//  3. Append the queued facts that are not in the log yet. The append is fenced: it fails if the output family has a fact that the
+//     runner has not seen.
 //  4. Commit the transaction, together with the new position and the remaining queue.
 //
 // After a crash before stage 4, the runner processes the same facts again and gets the same result. A crash after stage 4 loses nothing

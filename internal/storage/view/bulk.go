@@ -67,15 +67,17 @@ func memoryLimit(readFile func(string) ([]byte, error)) int64 {
 	return limit
 }
 
-// Bulk puts the store in bulk mode while it calls catchUp. Use it for a view that is far behind its log, with a catchUp function that
-// returns once the view has caught up.
+// Bulk calls catchUp with the store in bulk mode, which speeds up a long series of updates. Use it for a view that is far behind its log.
+// The catchUp function should return once the view has caught up.
 //
-// In bulk mode, the store does not write every few seconds. It collects changes until they reach a memory limit, which all stores in bulk
-// mode share equally. Far fewer pages are then written, because more of the changed keys share a page. A large batch is written to a
-// journal file first, so that [OpenBolt] can complete the batch after a crash.
+// In bulk mode, the store does not write every few seconds. It collects changes into one batch until they reach a memory limit. The limit
+// is divided equally among all stores in bulk mode. Larger batches write far fewer pages in total, because each page is written once for
+// many changed keys. A batch that is too large for one transaction is first written to a journal file, so that [OpenBolt] can complete it
+// after a crash.
 //
-// If catchUp fails, Bulk returns its error. Otherwise, Bulk waits until any large batch is in the file, or returns ctx.Err() if ctx is done
-// first. Bulk then releases the memory of the batches to the operating system. Calls to Bulk on one store must not overlap.
+// If catchUp fails, Bulk returns its error. Otherwise, Bulk waits until every batch that needs the journal is in the store's file, or
+// returns ctx.Err() if ctx is done first. Bulk then releases the batches' memory to the operating system. Calls to Bulk on one store must
+// not overlap.
 func (l *Lazy) Bulk(ctx context.Context, catchUp func() error) error {
 	bulkViews.Add(1)
 	defer bulkViews.Add(-1)

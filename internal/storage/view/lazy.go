@@ -25,12 +25,12 @@ const (
 	maxShared = mapping / 2
 )
 
-// Rest returns how long a background writer should wait between two commits to a file that can be rebuilt from the log. The commit argument
-// is the duration of the previous commit. The result is 19 times that duration, so that the writer spends about 5% of its time committing.
-// The result is at least 1 s and at most 5 s.
+// Rest returns how long a background writer should wait before its next commit, given the duration of its previous commit. The result is 19
+// times that duration, so that the writer spends about 5% of its time committing. The result is at least 1 s and at most 5 s. Use Rest only
+// for a file that can be rebuilt from the log.
 //
-// Waiting saves work because a commit's cost depends on the number of pages that it changes. Under load, even frequent commits each change
-// most pages.
+// Waiting saves work because a commit's cost depends on the number of pages that it writes. Under load, most of the file's pages change
+// even in a short interval, so a longer wait adds little to the cost of a commit.
 func Rest(commit time.Duration) time.Duration { return min(max(lag, 19*commit), maxLag) }
 
 // Lazy is a write-behind [Store]. It commits each transaction in memory, where readers see it immediately. A background goroutine writes

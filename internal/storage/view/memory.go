@@ -47,7 +47,7 @@ func (m *Memory) View(f func(Reader) error) error {
 // Copy returns a new store with the committed contents of m. Later writes to either store do not affect the other.
 func (m *Memory) Copy() *Memory { return &Memory{committed: m.snapshot()} }
 
-// Close implements [Store]. It does nothing and returns nil. The store keeps its contents and remains usable, like a file that is reopened.
+// Close implements [Store]. It does nothing and returns nil. The store keeps its contents and can still be used after Close.
 func (m *Memory) Close() error { return nil }
 
 func (m *Memory) snapshot() buckets {

@@ -81,8 +81,9 @@ func moveAway(path string, bad error) (err error) {
 // necessary. Unlike [OpenBolt], it never discards an unusable file. It returns a [*DamagedError] if the file is corrupt, and a
 // [*FormatError] if the file has a later format version.
 //
-// If the file has an earlier format version, OpenKept migrates it by calling takeOver. That function must copy the data from the old file
-// to a new file, which then replaces the old one. It must also validate what it reads, because format 1 has no checksums.
+// If the file has an earlier format version, OpenKept migrates it. OpenKept calls takeOver to copy the data into a new file, and then
+// replaces the old file with the new one. The takeOver function must validate the data that it reads, because files of format version 1
+// have no checksums.
 func OpenKept(path string, takeOver func(from Reader, to kv.Tx) error) (*Bolt, error) {
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		return nil, err

@@ -1,8 +1,8 @@
 // Package badgecmd implements "pinfold admin badges", which creates printable badges.
 //
-// A printed badge must still work after a restore from an older backup. The command therefore saves the new badge ids in its output
-// directory first, so that it can upload them again after a restore. It then uploads the ids to a gateway, and only then writes the files
-// to print.
+// The command first saves the new badge ids in its output directory, then uploads them to a gateway, and only then writes the files to
+// print. Restoring an older backup can lose uploaded ids. The command can then upload the saved ids again, so that printed badges keep
+// working.
 package badgecmd
 
 import (

@@ -1,5 +1,5 @@
-// Package eventdir reads and maintains the files in an event directory that tell commands how to reach the event. These are the settings
-// that "pinfold init" writes, and the server addresses that "pinfold up" records.
+// Package eventdir reads and writes the files that commands use to find an event's servers. The files are in the event directory. They hold
+// the settings that "pinfold init" writes and the server addresses that "pinfold up" records.
 package eventdir
 
 import (

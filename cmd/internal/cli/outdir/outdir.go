@@ -1,6 +1,7 @@
-// Package outdir maintains the output directory of a command that is run repeatedly, such as "pinfold admin invite". The directory contains
-// a ledger: one file that records the results of all runs. The other output files are generated from the ledger. Each run after the first
-// also gets a subdirectory with only what that run added. The package does not touch other files in the directory.
+// Package outdir maintains the output directory of a command that is run repeatedly, such as "pinfold admin invite".
+//
+// One file in the directory, the ledger, records the results of all runs. The other output files are generated from the ledger. From the
+// second run on, each run also writes its new results to a separate subdirectory. The package leaves unrelated files unchanged.
 package outdir
 
 import (

@@ -23,17 +23,17 @@ type Mutation struct {
 	Lossy bool
 }
 
-// Hopeful is the Name of one [Mutation], whose bug is to assume that an append succeeded when it timed out. Any writer to the log could
-// have this bug, so a simulation can also apply this mutation to a gateway.
+// Hopeful is the name of the [Mutation] that treats a timed-out append as successful. Gateways also append to the log and could have the
+// same bug. A simulation uses this name to find the mutation in [Mutations] and apply it to gateways too.
 const Hopeful = "a timeout taken as stored"
 
 // Mutations returns all the deliberate bugs that a simulation of the fold runner should detect. They make the runner:
 //
 //   - append without checking that it has seen the family's latest fact (an unfenced append);
-//   - append the facts derived from one input fact in two batches instead of atomically;
+//   - split one input fact's derived facts into two appends, instead of appending them atomically;
 //   - treat an append that timed out as successful ([Hopeful]);
-//   - resume reading without checking that the log still contains the last fact that it processed;
-//   - continue to append after the log reader has reported an error, although the facts already read may no longer be in the log.
+//   - resume reading without checking that the log still contains the last processed fact;
+//   - ignore an error from the log reader, and append facts derived from input that may no longer be in the log.
 func Mutations() []Mutation {
 	return []Mutation{
 		{Name: "without the expectation", Log: func(l eventlog.Log) eventlog.Log { return unfenced{l} }},
