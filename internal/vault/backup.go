@@ -19,8 +19,8 @@ type Record struct {
 // BackUp rotates the daily key like [RotateFrom], and calls save to write a backup. The function save receives the vault's records and the
 // number of the new daily key, which protects them.
 //
-// BackUp destroys the old daily keys only after save has succeeded. From then on, no older backup can be decrypted. If save fails, older
-// backups stay usable until the next rotation. The next rotation also makes this backup's encrypted records unusable.
+// A backup's encrypted records can be decrypted only until the next key rotation destroys their daily key. BackUp therefore destroys the
+// old daily keys only after save has succeeded. If save fails, the older backups stay usable until the next rotation.
 func BackUp(ctx context.Context, c Config, kinds []*Kind, log eventlog.Log, save func(records []Record, key uint32) error) error {
 	return keep(ctx, c, kinds, log, func(ctx context.Context, v *Vault, _ *logRoster) error {
 		_, err := v.rotate(ctx, func(key uint32) error { return save(v.records(), key) })

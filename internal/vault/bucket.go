@@ -210,8 +210,8 @@ func (v *Vault) Fetch(ctx context.Context, key string) (Entry, error) {
 // value that f returns. If f returns nil, Update writes nothing. If another writer changes the record in between, Update starts again, so f
 // may run several times.
 //
-// Update fails with the error of f, with ErrEnded if the record was removed, or with ErrNotThere if the record was not found but may still
-// appear. After any other ErrRetry, the write may or may not be stored.
+// Update returns any error from f. It fails with ErrEnded if the record was removed, and with ErrNotThere if the record was not found. It
+// may also fail with ErrRetry, and the write may then have been stored or not.
 func (v *Vault) Update(ctx context.Context, key string, f func(value []byte) ([]byte, error)) (revision uint64, err error) {
 	for try := range Tries {
 		if ctx.Err() != nil || try > 0 && !ConflictBackoff.Wait(ctx, try-1) {

@@ -8,8 +8,8 @@ import (
 )
 
 // Clear removes the vault's records when the Games end, and returns how many it removed. It skips the kinds that set [ClearRules.Keep].
-// After the next key rotation, nobody can decrypt the removed records. The time at is recorded in the withdrawals that Clear appends. Clear
-// is idempotent, and may fail with ErrRetry.
+// After the next key rotation, nobody can decrypt the removed records. For kinds that set [ClearRules.Withdrawal], Clear first appends the
+// removals to the withdrawals list, with the argument at as their time. Clear is idempotent, and may fail with ErrRetry.
 func (v *Vault) Clear(ctx context.Context, at fact.UnixMilli) (Counts, error) {
 	if err := v.Sync(ctx); err != nil {
 		return nil, err

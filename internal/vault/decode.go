@@ -28,8 +28,8 @@ func CopyOptionalField(to, from []byte, field string) error {
 	return CopyField(to, from, field)
 }
 
-// ParseKey extracts the id from a record key and stores it in the slice id. It fails unless the record key consists of the given prefix
-// followed by exactly len(id) bytes in lower-case hex.
+// ParseKey decodes the hex id at the end of a record key into the slice id. It fails unless key consists of prefix followed by exactly
+// 2*len(id) lower-case hex digits.
 func ParseKey(id []byte, key, prefix string) error {
 	decoded, err := hex.DecodeString(strings.TrimPrefix(key, prefix))
 	if err != nil || len(decoded) != len(id) || key != prefix+hex.EncodeToString(decoded) {

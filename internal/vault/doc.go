@@ -39,7 +39,7 @@
 //     the next daily key, re-encrypts the data keys of the remaining records, and destroys the old daily key.
 //  7. A tombstone in place of a wearer's card marks the wearer as erased. The vault then treats the wearer's other encrypted records as
 //     removed too. See [ErasureMarker].
-//  8. Spending a one-time code and claiming a badge write to the bucket first, and append to the withdrawals list afterwards. In the usual
-//     order, a request that lost a race would be in the list too, and could get the code or badge after a restore. Loosening a restriction
-//     also writes to the bucket first, so that a restore cannot apply a request that failed.
+//  8. Three changes are exceptions to rule 5: spending a one-time code, claiming a badge and loosening a restriction. They write to the
+//     bucket first, and append to the withdrawals list only if that write succeeds. Otherwise the list would also hold failed requests,
+//     and a restore would apply them. For example, it could give a badge to a wearer who lost the race to claim it.
 package vault

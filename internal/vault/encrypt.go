@@ -106,8 +106,8 @@ func (v *Vault) sealing(previous keydir.ID) (keydir.Key, error) {
 // Encrypt encrypts content for the given record key. It stores the ciphertext in the message r and increments the message's version, but
 // does not write to the vault. Encrypt may fail with ErrRetry.
 //
-// Encrypt is for records that are written in a batch. After the write, the caller must check [Vault.KeyState]. If the daily key has become
-// outdated, the caller must encrypt and write the record again.
+// Use Encrypt to prepare a batch of writes, and [Vault.PutEncrypted] for a single record. A key rotation may start before the batch is
+// stored, so call [Vault.KeyState] for each record after the write. Unless the result is [KeyCurrent], encrypt and write the record again.
 func (v *Vault) Encrypt(key string, r *vaultv1.Card, content []byte) error {
 	previous, _ := idOfKey(r.GetKey()) // zero for a new record
 	day, err := v.sealing(previous)
@@ -140,7 +140,7 @@ const (
 )
 
 // KeyState reports whether the daily key of the encrypted record r is current, outdated or lost. It fails with ErrRetry if this gateway
-// does not have the daily key with which it would encrypt the record's next version.
+// lacks the active daily key. If r uses a newer daily key, the gateway needs that key instead.
 func (v *Vault) KeyState(r *vaultv1.Card) (KeyState, error) {
 	id, _ := idOfKey(r.GetKey()) // zero for a new record
 	day, err := v.sealing(id)

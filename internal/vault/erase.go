@@ -15,10 +15,12 @@ const MarkerPrefix = "card."
 
 // ErasureMarker returns the record key of the wearer's card. A tombstone at that record key marks the wearer as erased.
 //
-// The marker protects against writes that arrive after the erasure. A rotation writes the tombstone for every erased wearer before it
-// activates the new daily key, so a late write of the card fails. The rotation cannot write a tombstone for every other record that the
-// wearer might create. Instead, the vault refuses to encrypt any record of a marked wearer. A late write of such a record can therefore
-// only use the old daily key, which the rotation destroys.
+// The marker keeps a write that arrives after the erasure from leaving readable data. Before a key rotation activates the new daily key, it
+// writes this tombstone for every erased wearer. A late write of the card then fails.
+//
+// The wearer's other records cannot be blocked that way, because their record keys are not all known in advance. Instead, the vault refuses
+// to encrypt any record of a marked wearer. A late write of such a record must therefore have been encrypted with the old daily key, which
+// the rotation destroys.
 func ErasureMarker(w fact.WearerID) string { return MarkerPrefix + Hex(w) }
 
 // orphaned reports whether an erasure marker applies to an encrypted record, other than by being its tombstone.
@@ -49,8 +51,8 @@ func (v *Vault) forbids(o Owner) bool {
 }
 
 // Admit returns nil if this gateway may write the given record now. It fails with ErrRetry if [Vault.Ready] fails. It fails with ErrEnded
-// if the record belongs to an erased wearer or is a session of a retired pin. The value may be nil if the record key alone identifies the
-// owner.
+// if the record belongs to an erased wearer or is a session of a retired pin. The argument value is used only to find the record's owner.
+// It may be nil if the record key contains the owner's id.
 func (v *Vault) Admit(key string, value []byte) error {
 	if err := v.Ready(); err != nil {
 		return err
@@ -92,8 +94,8 @@ func (v *Vault) Sweep(ctx context.Context, wearer fact.WearerID) error {
 	return v.Await(ctx, last)
 }
 
-// Recheck schedules the removal of an erased wearer's records, or of the sessions of a wearer's retired pins. Call it after the roster has
-// applied the erasure or the retirement. It does no I/O.
+// Recheck schedules the removal of the wearer's records that [Vault.Forbids] now rejects. Call it after the roster has applied the wearer's
+// erasure or the retirement of one of their pins. Recheck does no I/O: the records are removed in the background.
 func (v *Vault) Recheck(wearer fact.WearerID) {
 	v.mu.Lock()
 	defer v.mu.Unlock()

@@ -41,8 +41,11 @@ func (v *Vault) ready(wait time.Duration) error {
 }
 
 // Fresh returns nil if this gateway is fresh, which means that it has seen every vault write that is older than 5 s. Otherwise it returns
-// an error that wraps ErrRetry and gives the reason. The argument lasts is a safety margin: Fresh also fails unless the gateway is certain
-// to stay fresh for that long. Unlike [Vault.Ready], Fresh does not check the roster, which may briefly lag behind the log.
+// an error that wraps ErrRetry and gives the reason.
+//
+// The argument lasts is a safety margin. If it is positive, the gateway must also be certain to stay fresh for that much longer.
+//
+// Unlike [Vault.Ready], Fresh does not check that the roster has caught up with the log.
 func (v *Vault) Fresh(lasts time.Duration) error {
 	v.mu.RLock()
 	defer v.mu.RUnlock()
@@ -63,8 +66,8 @@ func (v *Vault) fresh(lasts time.Duration) error {
 	return nil
 }
 
-// Need returns the log sequence that this gateway's views must reach before the gateway may respond with their data. That is the highest
-// sequence that any gateway has applied or has returned in a response.
+// Need returns the highest log sequence that any gateway is known to have applied or to have returned to a client. This gateway must not
+// serve data from a view until that view has reached this sequence.
 func (v *Vault) Need() fact.Seq {
 	v.mu.RLock()
 	defer v.mu.RUnlock()
@@ -73,9 +76,9 @@ func (v *Vault) Need() fact.Seq {
 
 func (v *Vault) need() fact.Seq { return max(v.mem.need, v.own.answered) }
 
-// Answered returns the highest log sequence that any gateway has returned in response to a command, such as an unfriending. Before a caller
-// uses a view to decide who may see a card, the view must include the log up to that sequence. The result is usually lower than
-// [Vault.Need], so callers rarely have to wait.
+// Answered returns the highest log sequence of a command, such as an unfriending, that any gateway is known to have confirmed to a client.
+// A view must reach that sequence before it is used to decide who may see a card. Otherwise a former friend could still see the card. The
+// sequence is usually lower than [Vault.Need], so the view has usually reached it already.
 func (v *Vault) Answered() fact.Seq {
 	v.mu.RLock()
 	defer v.mu.RUnlock()
@@ -131,7 +134,7 @@ func (v *Vault) Refresh(ctx context.Context, key string) error {
 // if the NATS cluster has just changed its leader. It may fail with ErrRetry.
 //
 // Sync writes a status report and waits until that report appears in the in-memory copy of the bucket. Concurrent calls share one report.
-// That limits the number of writes, because any client can cause a call of Sync.
+// Any client can trigger a Sync, so the sharing keeps clients from flooding the bucket with reports.
 func (v *Vault) Sync(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, freshFor) // after that, this gateway stops serving anyway
 	defer cancel()

@@ -9,8 +9,8 @@ import (
 // Format is the version of the file format that this package writes. Each file records its version, except for files of version 1, which
 // have neither a version number nor checksums.
 //
-// Increase Format whenever this package's file layout changes. Also increase it whenever a user of this package changes how it encodes keys
-// or values. The users are the cores, the Merkle tree and the store of signed checkpoints.
+// Increase Format whenever this package's file layout changes. Also increase it whenever code that stores data in a [Store] changes how it
+// encodes keys or values. That code is in the services' cores, the Merkle tree and the store of signed checkpoints.
 const Format = 3
 
 // The layout on top of bbolt's. Each value is followed by its checksum of 8 bytes, big-endian. One bucket, whose name no

@@ -19,9 +19,9 @@ import (
 	"pinfold/internal/vault/invitationstore"
 )
 
-// MovableSince returns the time at which the wearer joined, or 0 if their invitation does not allow moving the account to another browser.
-// A move requires an invitation whose join code has [codestore.Code.Movable] set. Neither that code nor the operator token that issued it
-// may be revoked. Call [vault.Vault.CatchUp] first.
+// MovableSince returns the time at which the wearer joined, if their invitation allows moving the account to another browser. Otherwise it
+// returns 0. An invitation allows a move if its join code has [codestore.Code.Movable] set, and neither that code nor the operator token
+// that issued it was revoked. Call [vault.Vault.CatchUp] first.
 func MovableSince(v *vault.Vault, wearer fact.WearerID) fact.UnixMilli {
 	var key string
 	v.Read(func(view vault.View) { key = invitationstore.KeyOf(view, wearer) })
@@ -53,8 +53,8 @@ func Moved(v *vault.Vault, wearer fact.WearerID) (to fact.PinID, at fact.UnixMil
 // ClearCard empties the wearer's card and design, so that data from the previous browser does not survive a move to another browser. It
 // does nothing if the move has already finished.
 //
-// ClearCard never clears data that the new browser wrote. The new browser has no session until the move finishes. ClearCard reads a
-// record's version before it checks that the move is unfinished, and then replaces only that version.
+// Even a delayed call cannot clear data that the new browser wrote. That browser can write only after the move has finished. ClearCard
+// first reads the record's version, then checks that the move is unfinished, and then overwrites only that version.
 func ClearCard(ctx context.Context, v *vault.Vault, wearer fact.WearerID) error {
 	if design := designstore.Key(wearer); v.Get(design).Exists() {
 		if err := clearForMove(ctx, v, wearer, design); err != nil {
@@ -99,10 +99,12 @@ func disableBadgesForMove(ctx context.Context, v *vault.Vault, wearer fact.Weare
 
 // Finish completes the move of the wearer's account to the given phone pin, which belongs to the new browser. Call it after the move is in
 // the log. It clears the card and the design, and disables the badges that the previous browser created or claimed. It also revokes the
-// wearer's other move codes. Otherwise a pin that lost the race to move the account could get the account after a restore.
+// wearer's other move codes, so that a competing browser cannot use one to take over the account after a restore.
 //
-// Finish is idempotent, and must succeed before the new pin gets a session. It fails with [vault.ErrEnded] if a restore has lost the move
-// code and the wearer has a card, because either browser may have written that card. It may also fail with [vault.ErrRetry].
+// Finish is idempotent, and must succeed before the new pin gets a session. It may fail with [vault.ErrRetry].
+//
+// If a restore has lost the move code, Finish changes nothing, because it cannot tell which browser wrote the card. It then fails with
+// [vault.ErrEnded] if the wearer has a card, and succeeds otherwise.
 func Finish(ctx context.Context, v *vault.Vault, wearer fact.WearerID, to fact.PinID, at fact.UnixMilli) error {
 	if _, finished := Moved(v, wearer); finished != 0 {
 		return nil

@@ -31,8 +31,8 @@ var (
 	ErrTooLate = errors.New("already started")
 )
 
-// Kind describes act records to the vault. Backups do not include acts. [vault.Vault.Clear] does not need to remove them, because it ends
-// all sessions, and an act cannot start once its session has ended.
+// Kind describes act records to the vault. Backups do not include acts. [vault.Vault.Clear] leaves acts in place. They are harmless then,
+// because Clear ends all sessions, and an act cannot start once its session has ended.
 var Kind = &vault.Kind{
 	Name:   "acts",
 	Prefix: Prefix,
@@ -58,7 +58,8 @@ const (
 	ActExport ActKind = 2
 	// ActErase erases the wearer's account.
 	ActErase ActKind = 3
-	// ActReportLost reports a pin lost. [Act.Target] starts with the pin's id.
+	// ActReportLost reports a pin lost. [Act.Target] is the pin's id. One more byte follows the id if the pins that were paired through the
+	// lost pin must not be retired with it.
 	ActReportLost ActKind = 4
 	// ActEndSession ends another session of the wearer. [Act.Target] is the id of the session to end.
 	ActEndSession ActKind = 5
@@ -86,7 +87,8 @@ const (
 	ActRefused ActState = 2
 	// ActDoing means that a gateway has started the act and has not finished it yet.
 	ActDoing ActState = 3
-	// ActDone means that the act was performed without a wait. It is recorded only to inform older sessions.
+	// ActDone means that the act was performed immediately, because its kind has no delay. The act is stored only to inform the wearer's
+	// older sessions.
 	ActDone ActState = 4
 )
 
@@ -256,9 +258,9 @@ func Due(v *vault.Vault, at fact.UnixMilli) []Act {
 	return actsThat(v, func(a Act) bool { return a.State == ActDoing || a.State == ActWaiting && a.Due <= at })
 }
 
-// Past returns the old acts that the caller can remove with [Finish]. Those are the acts whose due time is earlier than the given time,
-// with two exceptions. Past leaves out acts that are in progress. It also leaves out a refused act until the requesting session has ended,
-// because that session could otherwise request the act again.
+// Past returns the acts whose due time is earlier than the given time and that the caller can remove with [Finish]. It omits acts that are
+// in progress. It also omits a refused act while the requesting session exists, because removing the act would let that session request it
+// again.
 func Past(v *vault.Vault, before fact.UnixMilli) []Act {
 	return actsThat(v, func(a Act) bool {
 		if a.State == ActRefused {

@@ -2,8 +2,8 @@
 // badges still work after a restore without the vault key.
 //
 // A badge that was printed for an invitation stores the invitation's id instead of a wearer's. It belongs to whoever claims the invitation,
-// so joining does not need to update the badge. If the invitation is later revoked, or is lost in a restore, that wearer's id is stored in
-// the badge.
+// so joining does not need to update the badge. If the invitation is later revoked, or is lost in a restore, the owner's id is copied into
+// the badge's record so that the badge keeps working.
 //
 // Disabling a badge keeps its record. Erasing the owner or ending the Games replaces the record with a tombstone.
 package badgestore
@@ -83,9 +83,9 @@ func (b Badge) Blank() bool {
 	return b.Invitation == vault.InvitationID{} && b.Wearer == fact.WearerID{}
 }
 
-// Nonce returns the nonce for the friend request of a wearer who scans the badge. In a tap, each half contains a nonce from the other pin.
-// A printed badge cannot generate one, so this value takes its place. It is derived from a secret in the badge's record and from the
-// scanning wearer's id. It changes only if a restore has to recreate the badge.
+// Nonce returns the nonce that the given wearer puts in their tap request after scanning the badge. A half normally contains a nonce that
+// the other pin generated, but a badge cannot generate one. Nonce instead derives it from the scanner's id and a secret in the badge's
+// record. The result for one scanner is always the same, unless a restore recreates the badge with a new secret.
 func (b Badge) Nonce(scanner fact.WearerID) fact.Nonce {
 	mac := hmac.New(sha256.New, b.secret[:])
 	mac.Write(b.ID[:])

@@ -29,8 +29,8 @@ type BadgeOutcome int
 
 // The outcomes of [Create] and [Check]. The numbers match those of the gateway's API.
 const (
-	// BadgeCreated means that Create stored the badge. It can also mean that a restore had lost an existing badge's invitation, and that
-	// Create linked the badge to the given one.
+	// BadgeCreated means that Create stored the badge. Create also returns it after linking an existing badge to the requested invitation.
+	// It does that only if a restore has lost the badge's original invitation.
 	BadgeCreated BadgeOutcome = iota + 1
 	// BadgeUnchanged means that the badge already exists as requested.
 	BadgeUnchanged
@@ -40,13 +40,12 @@ const (
 	BadgeDead
 	// BadgeNoInvitation means that the badge's invitation does not exist, so nothing was stored.
 	BadgeNoInvitation
-	// BadgeMissing means that the badge is not stored as requested, and that Create would store it. Only Check returns this outcome.
+	// BadgeMissing means that Create would return BadgeCreated for the badge. Only Check returns this outcome.
 	BadgeMissing
 )
 
 // Create stores the badges of the batch that do not exist yet, and returns one outcome for each badge, in order. The ids must be distinct
-// and nonzero. Create repeatedly compares the batch with the vault and writes the missing badges, until none is missing. It is idempotent,
-// and may fail with [vault.ErrRetry].
+// and nonzero. Create is idempotent, and may fail with [vault.ErrRetry].
 func Create(ctx context.Context, v *vault.Vault, batch []NewBadge, at fact.UnixMilli) ([]BadgeOutcome, error) {
 	if err := v.CatchUp(ctx); err != nil {
 		return nil, err

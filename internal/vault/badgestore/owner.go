@@ -42,8 +42,8 @@ func checkOwnBadgeLimit(v *vault.Vault, w fact.WearerID) error {
 }
 
 // Claim makes the wearer the owner of a blank badge, which is a badge with neither an owner nor an invitation. It is idempotent. If two
-// wearers claim a badge concurrently, the first write wins. Before it returns, Claim appends a successful claim of a blank badge to the
-// withdrawals list, so that a restore keeps the claim.
+// wearers claim a badge concurrently, the first write wins. Claim records the new owner in the withdrawals list before it returns, so that
+// a restore cannot undo the claim.
 //
 // Claim fails with [vault.ErrNone] if the id is unknown, and with [vault.ErrEnded] if the badge was disabled or removed or the wearer was
 // erased. It fails with [vault.ErrOther] if the badge belongs to someone else, with [ErrTooManyBadges], or with [vault.ErrRetry].

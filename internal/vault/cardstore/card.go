@@ -49,7 +49,7 @@ func hide(_ *vault.Restoring, one vault.Record) ([]byte, error) {
 func Key(w fact.WearerID) string { return vault.ErasureMarker(w) }
 
 // Get returns the wearer's card, which is zero if they have none. It does no I/O. Call [vault.Vault.Ready] before showing the card to
-// others. It fails with ErrEnded if the wearer was erased, or with ErrRetry.
+// others. Get fails with [vault.ErrEnded] if the wearer was erased, and may fail with [vault.ErrRetry].
 func Get(v *vault.Vault, w fact.WearerID) (vault.Plaintext, error) { return v.Decrypt(Key(w)) }
 
 // Set stores content as the wearer's card, and returns the card's new version once the write is visible on this gateway. The argument

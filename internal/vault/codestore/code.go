@@ -128,9 +128,9 @@ func Key(text string) (string, error) {
 	return Prefix + vault.Hex([16]byte(sum[:16])), nil
 }
 
-// Create generates a random one-time code, stores c as its state and returns the code's text. The vault does not store the text. After
-// [vault.ErrRetry] the record may have been stored, but nobody knows the text to redeem it. In all other respects Create behaves like
-// [Store].
+// Create generates a random one-time code, stores c as its state and returns the code's text. The vault does not store the text. In all
+// other respects Create behaves like [Store] and returns the same errors. A failed call may still have stored the code, which is harmless
+// because nobody knows its text.
 func Create(ctx context.Context, v *vault.Vault, c Code) (text string, err error) {
 	var random [10]byte
 	rand.Read(random[:])
@@ -144,12 +144,13 @@ func Create(ctx context.Context, v *vault.Vault, c Code) (text string, err error
 // Store stores c as the state of an unused one-time code whose text the caller chose. It fails with [ErrNoCode] if the text is malformed,
 // and with [vault.ErrEnded] if the wearer was erased. It may also fail with [vault.ErrRetry].
 //
-// If a code with that text exists, Store fails with [vault.ErrOther] unless the call is a retry. For a device code or a recovery code, a
-// retry has the same kind and issuing pin as the stored code. For a move code, a retry has the same wearer. A revoked code cannot be stored
-// again.
+// If a code with that text exists, Store fails with [vault.ErrOther], unless the call is a retry and the stored code is not revoked. For a
+// device code or a recovery code, the call counts as a retry if c has the stored code's Kind and Issuer. For a move code, it counts as a
+// retry if c has the stored code's Wearer.
 //
-// Storing a recovery code revokes the wearer's earlier recovery codes. If two are stored concurrently, the later write wins. The argument
-// keep, if not zero, identifies a request that may have to be repeated. An earlier code that this request spent is not revoked.
+// Storing a recovery code revokes the wearer's earlier recovery codes. If two are stored concurrently, the later write wins. If keep is not
+// zero, Store does not revoke the code whose Use equals keep. That lets a request spend a recovery code, store its replacement and still be
+// retried.
 func Store(ctx context.Context, v *vault.Vault, text string, c Code, keep Use) error {
 	c.Use, c.Revoked = Use{}, false
 	record := c.Message()
@@ -196,14 +197,14 @@ func (c Code) repeats(stored Code) bool {
 	return c.Kind.ByWearer() && stored.Kind == c.Kind && stored.Issuer == c.Issuer
 }
 
-// RevokeAll revokes a wearer's one-time codes when their account is recovered. The argument keep identifies the request and the pin that
-// perform the recovery, whose own codes stay valid. RevokeAll may fail with [vault.ErrRetry].
+// RevokeAll revokes a wearer's one-time codes when their account is recovered. The argument keep identifies the recovery request and its
+// new pin. RevokeAll may fail with [vault.ErrRetry].
 //
-// It revokes the wearer's device codes and recovery codes, except those that keep.Pin issued. That pin can already have issued codes if it
-// is repeating the recovery after a restore.
+// Device codes and recovery codes are revoked unless keep.Pin issued them. Such codes can exist if the pin recovered the account earlier
+// and a restore has undone that recovery.
 //
-// It also revokes the wearer's spent desk codes and move codes, except those that the request keep.Use spent. A request can reuse the code
-// that it spent without any time limit, so an abandoned recovery could otherwise resume at any time.
+// Spent desk codes and move codes are revoked unless their Use equals keep.Use. A spent code never expires for the request that spent it.
+// Without the revocation, someone could retry an old, unfinished recovery and take over the account.
 func RevokeAll(ctx context.Context, v *vault.Vault, wearer fact.WearerID, keep Spender, at fact.UnixMilli) error {
 	if err := v.Sync(ctx); err != nil { // catches up with codes issued at other gateways
 		return err
@@ -216,9 +217,9 @@ func RevokeAll(ctx context.Context, v *vault.Vault, wearer fact.WearerID, keep S
 	})
 }
 
-// Revoke revokes each of the wearer's codes for which matches returns true. The function matches receives the code and the revision of its
-// record. Revoke first appends the revocations to the withdrawals list. It covers only the codes that this gateway has seen, and may fail
-// with [vault.ErrRetry].
+// Revoke revokes some of the wearer's codes. It calls the function matches with each code and the revision of the code's record, and
+// revokes the code if the result is true. Revoke considers only the codes that this gateway has seen. It appends the revocations to the
+// withdrawals list before it updates the records. It may fail with [vault.ErrRetry].
 func Revoke(
 	ctx context.Context, v *vault.Vault, wearer fact.WearerID, at fact.UnixMilli, matches func(c Code, revision uint64) bool,
 ) error {
@@ -326,8 +327,8 @@ func Void(v *vault.Vault, c Code) bool {
 	return c.Revoked || Denied(v, c) || c.Wearer != fact.WearerID{} && v.Roster.Erased(c.Wearer)
 }
 
-// Move is the state of a move code. A move code has the kind [CodePair], and lets the holder of an invitation move their new account to
-// another browser.
+// Move holds the fields of a [Code] that only move codes have. A move code lets an attendee who joined with an invitation move their new
+// account to another browser. Its kind is [CodePair].
 type Move struct {
 	// Epoch is the log's epoch at the time when the move code was created.
 	Epoch uint32

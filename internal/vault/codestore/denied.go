@@ -84,7 +84,7 @@ func revocable(view vault.View, c Code, list access.Denials) bool {
 }
 
 // RevokeDenied permanently revokes the one-time codes that were issued with operator tokens that are now revoked. It returns the number of
-// codes that it revoked. It covers unused codes that have not expired, and spent desk codes. It never revokes codes that came from
+// codes that it revoked. It revokes only spent desk codes and unused codes that have not expired. It skips the codes that came from
 // importing an attendee list. It is idempotent, and may fail with [vault.ErrRetry].
 func RevokeDenied(ctx context.Context, v *vault.Vault, at fact.UnixMilli) (revoked int, err error) {
 	list := Denials(v)
@@ -127,7 +127,8 @@ func revokeDeniedIn(v *vault.Vault, view vault.View, records []vault.Record) {
 	}
 }
 
-// DeskCode is a join code or a desk code that an operator issued, with the state of its invitation.
+// DeskCode is a code that [EachDeskCode] reports: either a join code or a desk code. It adds details of the code's invitation, if there is
+// one, to [Code].
 type DeskCode struct {
 	// Code is the stored state of the code.
 	Code

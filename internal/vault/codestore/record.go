@@ -76,9 +76,9 @@ func Hash(key string) []byte {
 // maxRecognition limits the hashes in one code, so that the record fits in a line of the withdrawals list.
 const maxRecognition = 16
 
-// AddRecognition stores hashes of an attendee's identifying data, such as their name and ticket reference, in the message of a join code. A
-// later import of the attendee list uses the hashes to find that attendee's invitation. The message keeps only the 16 newest hashes.
-// AddRecognition reports whether any of the hashes was new.
+// AddRecognition adds hashes of an attendee's identifying data, such as their name and ticket reference, to the protobuf message of their
+// join code. It reports whether any of the hashes was new. The message keeps only the 16 newest hashes. A later import of the attendee list
+// uses them to recognise the attendee and find the existing invitation: see [Recognised].
 func AddRecognition(code *vaultv1.Code, hashes []uint64) bool {
 	stored := code.GetRecognition()
 	if !slices.ContainsFunc(hashes, func(hash uint64) bool { return !slices.Contains(stored, hash) }) {

@@ -28,8 +28,9 @@ type Restored struct {
 	lost   bool // its redemption is missing from the backup's log
 }
 
-// Plan returns the one-time codes that the restore will write, as a map from record key to state. Every call during one restore returns the
-// same map. The restore function of an earlier kind of record, such as invitations, may modify the map to change what is written.
+// Plan returns the one-time codes that the restore r will write, by record key. Every call with the same r returns the same map. The vault
+// restores one kind of record after another. A kind that is restored before the codes, such as invitations, may modify the map to change
+// which codes are written and their state.
 func Plan(r *vault.Restoring) (map[string]*Restored, error) {
 	return vault.Shared(r, Prefix, func(r *vault.Restoring) (map[string]*Restored, error) {
 		all, err := backedUpCodes(r)

@@ -99,7 +99,7 @@ func listSpend(v *vault.Vault, key string, record []byte, by Spender, at fact.Un
 	})
 }
 
-// SpentInvitationCodes returns how many join codes of invitations have been spent. Each such code created one phone pin, so the result is
-// also the number of those pins, including any that were later removed. SpentInvitationCodes takes no lock, so it is safe to call while
-// reading the roster.
+// SpentInvitationCodes returns how many join codes of invitations have been spent. Each such code registered one phone pin. The count does
+// not decrease when such a pin is removed. SpentInvitationCodes takes no lock, so it cannot deadlock with a caller that is reading the
+// roster.
 func SpentInvitationCodes(v *vault.Vault) int { return v.Summary(Prefix).(int) }

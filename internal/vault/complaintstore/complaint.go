@@ -36,8 +36,8 @@ var Kind = &vault.Kind{
 	},
 }
 
-// MaxComplaints is the largest number of open complaints that one wearer may have filed. Concurrent calls can each pass the check, so a
-// wearer may slightly exceed it.
+// MaxComplaints is the largest number of open complaints that one wearer may have filed. Concurrent calls of [File] can exceed the limit
+// slightly, because the check and the write are not atomic.
 const MaxComplaints = 20
 
 // ErrTooManyComplaints means that the reporter has MaxComplaints open complaints.

@@ -12,8 +12,9 @@ import (
 	vaultv1 "pinfold/proto/pinfold/vault/v1"
 )
 
-// Counts returns the number of invitations that are neither removed nor cancelled, and the number that wearers have claimed. After
-// [vault.Vault.Clear] has removed the invitations, it returns the counts from just before that. It may fail with [vault.ErrRetry].
+// Counts returns the number of invitations that are neither removed nor cancelled, and the number that wearers have claimed. Once
+// [vault.Vault.Clear] has removed the invitations, Counts returns the final counts, which Clear saved. Counts may fail with
+// [vault.ErrRetry].
 func Counts(v *vault.Vault) (invited, joined int, err error) {
 	if err := v.Ready(); err != nil {
 		return 0, 0, err
