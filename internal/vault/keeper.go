@@ -43,11 +43,10 @@ func keep(ctx context.Context, c Config, kinds []*Kind, log eventlog.Log, f func
 // turnPoll is how often KeepRotating checks the age of the keys.
 const turnPoll = 2 * time.Second
 
-// KeepRotating rotates the daily key periodically until the context ends. The argument every is the interval between rotations.
-// KeepRotating logs and retries failures, and always returns nil.
+// KeepRotating rotates the daily key at the given interval until the context ends. It logs and retries failures, and always returns nil.
 //
-// A rotation starts when the oldest daily key in the key directory has reached that age and [Vault.Ready] succeeds. The oldest key decides
-// because a failed backup creates a new key without destroying the old one.
+// A rotation starts once the oldest key in the key directory is as old as the interval and [Vault.Ready] succeeds. The age of the newest
+// key would be misleading: a backup may also rotate the key, and a failed backup can leave both the new key and the old one.
 func (v *Vault) KeepRotating(ctx context.Context, every time.Duration) error {
 	ticker := time.NewTicker(turnPoll)
 	defer ticker.Stop()

@@ -6,8 +6,8 @@ import (
 	"pinfold/internal/vault/keydir"
 )
 
-// KeyCheck holds the numbers of a backup's encrypted records that the daily keys in one directory can and cannot decrypt. [CheckKeys]
-// returns it.
+// KeyCheck is the result of [CheckKeys]. It counts how many of a backup's encrypted records can be decrypted with the daily keys in one
+// directory, and how many cannot.
 type KeyCheck struct {
 	// Dir is the key directory that was checked.
 	Dir string `json:"dir"`

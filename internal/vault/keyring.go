@@ -15,9 +15,9 @@ import (
 
 const (
 	keysKey = "keys" // the record that names those that live
-	// KeepKeys is how long a gateway that has lost contact with the vault keeps the daily encryption keys in memory. The time starts when
-	// the gateway sent its last confirmed status report. After that time, a rotation or a restore can assume that the gateway has dropped
-	// the keys.
+	// KeepKeys is how long a gateway keeps the daily keys in memory after it loses contact with the vault. A gateway writes a status report
+	// to the vault every second, and the time counts from when it sent the last report that was confirmed. A rotation or a restore that has
+	// waited this long can assume that an unreachable gateway has dropped the keys.
 	KeepKeys = 20 * time.Second
 )
 

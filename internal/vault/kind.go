@@ -11,7 +11,8 @@ import (
 // and Prefix are required. By default, records are unencrypted, belong to nobody, are backed up and restored unchanged, and are removed by
 // [Vault.Clear].
 //
-// The functions Owner, Bind and Changes and the methods of an [Index] may run with the vault's lock held. They must not call the [Vault].
+// The vault may hold its lock while it calls Owner, Bind, Changes or a method of the kind's [Index]. Those functions must therefore not
+// call the [Vault].
 type Kind struct {
 	// Name is the plural noun for the records in log messages, such as "cards".
 	Name string
@@ -57,9 +58,9 @@ type BackupRules struct {
 
 // RestoreRules control how a restore recreates the records of one [Kind].
 //
-// Unless the All field is set, a restore handles each record separately. It leaves out a record that was removed since the backup, belongs
-// to an erased wearer or is a session of a retired pin. It passes every other record to Revise. If the record is encrypted, the restore
-// then re-encrypts it for the new daily key.
+// Unless the All field is set, a restore handles the records one at a time. It skips records that were removed since the backup, records of
+// erased wearers and sessions of retired pins. It passes each remaining record to Revise, and then re-encrypts the record with the new
+// daily key if the kind is encrypted.
 type RestoreRules struct {
 	// RemovedBy returns the record key of the record that the given withdrawal removes. It returns "" if the withdrawal removes no record
 	// of this kind.
@@ -120,8 +121,8 @@ func WearerInKey(prefix string) func(key string, value []byte) Owner {
 	}
 }
 
-// Index is an in-memory lookup structure over the records of one [Kind]. The vault calls Add and Remove whenever such a record changes. It
-// holds the vault's lock during those calls.
+// Index is an in-memory lookup structure over the records of one [Kind]. The vault calls Add and Remove whenever such a record changes.
+// Both methods run with the vault's lock held.
 type Index interface {
 	// Add adds a record to the index. The value may be corrupt.
 	Add(key string, value []byte)

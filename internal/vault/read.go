@@ -10,8 +10,8 @@ import (
 )
 
 // View gives consistent read access to this gateway's in-memory copy of the bucket. A View is passed to a callback, as in [Vault.Read], and
-// is valid only until the callback returns. A prefix argument selects a kind of record. It must be the [Kind.Prefix] of a kind that was
-// passed to [Open].
+// is valid only until the callback returns. Several methods take a prefix, which selects a kind of record. The prefix must be the
+// [Kind.Prefix] of a kind that was passed to [Open].
 type View struct{ m *memory }
 
 // Read calls f with a consistent view of this gateway's in-memory copy of the bucket. The vault's read lock is held during the call, so f
@@ -65,8 +65,8 @@ func (view View) Wearer(key string, value []byte) fact.WearerID {
 	return o.Wearer
 }
 
-// Stranded reports whether a record has lost its only owner: its [Owner.Wearer] is zero and its [Owner.Parent] was removed. An example is a
-// badge of a revoked invitation. The gateways remove stranded records.
+// Stranded reports whether the record with the given key is an orphan: no wearer owns it, and its parent record (see [Owner.Parent]) has
+// been removed. An example is a badge of a revoked invitation. The gateways remove stranded records.
 func (view View) Stranded(key string) bool {
 	return view.m.stranded(view.m.kinds.owner(key, view.m.get(key).Value))
 }
@@ -111,8 +111,9 @@ func (v *Vault) SortedKeys(prefix string) []string {
 	return t.sorted
 }
 
-// Summary returns the latest snapshot of the index of the [Kind] that has the given prefix. That index must implement [Summarizer]. While
-// the vault is unavailable, Summary returns the last known snapshot. It takes no lock, so it is safe to call while reading the roster.
+// Summary returns the latest snapshot of a kind's index. The prefix selects the [Kind], whose index must implement [Summarizer]. While the
+// vault is unavailable, Summary returns the last known snapshot. Summary takes no lock, so calling it during a read of the roster cannot
+// deadlock.
 func (v *Vault) Summary(prefix string) any { return v.summaries[prefix].Load() }
 
 // summarize publishes the summary of one table, if it has one. The caller holds v.mu.

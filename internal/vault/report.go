@@ -102,8 +102,8 @@ func (v *Vault) noteReport(err error) error {
 	return err
 }
 
-// FailingFor returns how long this gateway's writes to the vault have been failing, or 0 if they work. It measures the status report that
-// the gateway writes every second, so the result is current even on an idle gateway.
+// FailingFor returns how long this gateway's writes to the vault have been failing, or 0 if they work. The result depends only on whether
+// the gateway can write its status report. The gateway tries that every second, so the result is current even if the gateway is idle.
 func (v *Vault) FailingFor() time.Duration {
 	if since := v.failingSince.Load(); since != nil {
 		return time.Since(*since)
@@ -170,11 +170,11 @@ func (v *Vault) giveUp(ctx context.Context, key string, e Entry) error {
 	return err
 }
 
-// Report writes this gateway's status report to the vault. The report tells the other gateways how much of the log they must apply before
-// they serve data.
+// Report writes this gateway's status report to the vault. The report contains a log sequence, and the other gateways must apply the log up
+// to that sequence before they serve data.
 //
-// The argument answered is the log sequence that this gateway is about to return in a response, or 0 if there is no new one. The caller
-// must not send that response until Report has succeeded. Report may fail with ErrRetry.
+// Use Report to make a change visible on every gateway before confirming it to a client. Pass the change's log sequence as "answered", and
+// send the response only after Report has succeeded. Pass 0 if there is no such change. Report may fail with ErrRetry.
 func (v *Vault) Report(ctx context.Context, answered fact.Seq) error {
 	select {
 	case v.reporting <- struct{}{}:

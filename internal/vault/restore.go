@@ -23,7 +23,7 @@ const (
 	restorePause = 2 * time.Second
 )
 
-// Since describes what happened between a backup and its restore, as far as that is known.
+// Since tells [Restore] what is known to have happened after the backup was taken, in particular the withdrawals.
 type Since struct {
 	// Kept is the sequence of the last fact in the backup's log.
 	Kept fact.Seq
@@ -36,13 +36,15 @@ type Since struct {
 	Now fact.UnixMilli
 }
 
-// Restore fills a new vault with a backup's records and applies the withdrawals in since.Withdrawals. The log must already be restored, and
-// [Create] must have made an empty bucket for the log's epoch. Restore ignores c.Roster and c.Epoch, and reads both from the log. It
-// re-encrypts each encrypted record for a new daily key, if the record's old daily key is still in the key directory.
+// Restore fills a new vault with a backup's records and applies the withdrawals in since.Withdrawals. Before the call, restore the log and
+// use [Create] to create an empty bucket for the log's epoch. Restore ignores c.Roster and c.Epoch, and reads both from the log.
 //
-// After writing the records, Restore calls the opening callback, in which the caller can wait for the old gateways to drop their keys.
-// Restore then activates the new daily key, and only then can gateways serve data. An interrupted restore cannot be resumed: start again
-// with a newer epoch.
+// Restore works in three steps:
+//  1. It writes the records. It re-encrypts an encrypted record with a new daily key if the old key is still in the key directory.
+//  2. It calls the callback "opening". The caller can wait there until the previous epoch's gateways have dropped their daily keys.
+//  3. It activates the new daily key. Gateways cannot serve data before this step.
+//
+// An interrupted restore cannot be resumed: start again with a newer epoch.
 func Restore(
 	ctx context.Context, c Config, kinds []*Kind, log eventlog.Log, records []Record, since Since, opening func(context.Context) error,
 ) (done Restored, err error) {
@@ -196,8 +198,8 @@ func (r *Restoring) restoreRecord(k *Kind, one Record) (err error) {
 // Records returns the backup's records of the [Kind] that has the given prefix. It leaves out tombstones.
 func (r *Restoring) Records(prefix string) []Record { return r.records[prefix] }
 
-// HasMarker reports whether the backup includes the marker record of a kind. The argument is the kind's [BackupRules.Marker]. A backup
-// without the marker comes from a release that did not back up that kind.
+// HasMarker reports whether the backup contains the given [BackupRules.Marker], an empty record which shows that a kind was backed up. A
+// false result means that the backup comes from a release that did not back up that kind.
 func (r *Restoring) HasMarker(marker string) bool { return r.markers[marker] }
 
 // Put adds a record to the new vault.
@@ -213,14 +215,15 @@ func (r *Restoring) Remove(key string) { r.removed[key] = true }
 // Removed reports whether the restore will write a tombstone with the given record key.
 func (r *Restoring) Removed(key string) bool { return r.removed[key] }
 
-// Reencrypt re-encrypts a backup's record for the new daily key. It takes the record key and the record's message, and modifies the message
-// in place. It returns false if the record cannot be decrypted.
+// Reencrypt switches a backup's encrypted record from its old daily key to the new one, modifying record in place. The argument key is the
+// record key, not an encryption key. Reencrypt returns false if the record cannot be decrypted.
 func (r *Restoring) Reencrypt(key string, record *vaultv1.Card) bool {
 	return r.rewrap.rewrap(key, record) != nil
 }
 
-// Encrypt encrypts content for the given record key, with the new vault's daily key. It stores the ciphertext in the given message and
-// increments the message's version. It does not add the record to the vault.
+// Encrypt encrypts content with the new vault's daily key, stores the ciphertext in record and increments the version of record. The
+// argument key is the record key under which the result will be stored, not an encryption key. Encrypt does not add the record to the
+// vault: use [Restoring.Put] for that.
 func (r *Restoring) Encrypt(key string, record *vaultv1.Card, content []byte) error {
 	e, err := r.Vault.envelope(key)
 	if err == nil {
@@ -249,9 +252,9 @@ func (r *Restoring) Pin(id fact.PinID) (pin roster.Pin) {
 	return pin
 }
 
-// Shared returns a value that several kinds of record share during one restore. The argument prefix names the value, and is the
-// [Kind.Prefix] of the kind that provides it. The first call builds the value by calling create. Once that has succeeded, later calls with
-// the same prefix return the same value.
+// Shared returns a value that is computed once per restore, so that the [RestoreRules] functions of several kinds can work on the same
+// data. The value is cached in r under prefix, which is the [Kind.Prefix] of the kind that provides the value. If no value is cached yet,
+// Shared calls create. Errors are not cached.
 func Shared[T any](r *Restoring, prefix string, create func(*Restoring) (T, error)) (T, error) {
 	if state, ok := r.shared[prefix].(T); ok {
 		return state, nil

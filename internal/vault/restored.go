@@ -1,7 +1,7 @@
 package vault
 
-// Restored counts what a restore did with the vault records of a backup. An encrypted record is lost if it cannot be decrypted, usually
-// because its daily key no longer exists.
+// Restored is the result of [Restore]. It counts the backup's records by what happened to them. The fields with Lost in their name count
+// the records that could not be decrypted, usually because their daily key no longer exists.
 type Restored struct {
 	// Cards is the number of restored cards. They stay hidden until their owners set them again.
 	Cards int `json:"cards"`

@@ -34,11 +34,11 @@ type Rotated struct {
 // Rotate activates a new daily key and destroys every daily key that existed when the call began. Nobody can then decrypt a record that was
 // removed before the call. The gateways keep serving meanwhile. A rotation takes seconds, or up to 30 s more if a gateway is unresponsive.
 //
-// Several rotations may run at once. A rotation may be interrupted at any point, and the next one then continues the work. [Vault.Run] or
-// [Vault.Watch] must be running.
+// Several rotations may run at once. If a rotation is interrupted, the next one completes its work. The caller must keep [Vault.Run] or
+// [Vault.Watch] running during the call.
 //
-// Rotate also updates the key copy. If the key copy is unavailable, the rotation still finishes, so that erasure is not delayed.
-// [keydir.SyncCopy] reports that failure.
+// Rotate also updates the key copy. If the key copy is unavailable, Rotate still succeeds, so that erasure is not delayed. To find out
+// whether the key copy is up to date, call [keydir.SyncCopy].
 func (v *Vault) Rotate(ctx context.Context) (Rotated, error) { return v.rotate(ctx, nil) }
 
 // rotate is Rotate. For a backup, it passes the new key's number to replaced, and destroys the old keys only if that succeeds.

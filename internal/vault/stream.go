@@ -41,9 +41,10 @@ func bucketName(games string, epoch uint32) string {
 // servers that store the bucket. The argument maxBytes limits the bucket's size on each server, and 0 means no limit. Create fails with
 // ErrRetry if too few servers are available or none responds. It also fails if an existing bucket has an unsafe configuration.
 //
-// Create configures the bucket's JetStream stream itself, because the key-value API of nats.go enables two unsafe features. Direct gets let
-// a lagging server respond to a read. Purging deletes tombstones, which lets a removed record come back. Create cannot make NATS sync every
-// write to disk, because that is a server setting.
+// Create configures the bucket's JetStream stream itself, because the key-value API of nats.go enables two features that are unsafe here.
+// Direct gets can return stale data from a lagging server. Purging deletes tombstones, which would let a removed record be written again.
+//
+// Syncing every write to disk is a setting of the NATS server, so Create cannot enable it.
 func Create(ctx context.Context, nc *nats.Conn, games string, epoch uint32, replicas int, maxBytes int64) error {
 	if err := checkName(games, epoch); err != nil {
 		return err

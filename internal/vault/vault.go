@@ -32,7 +32,7 @@ var (
 	ErrEnded = errors.New("permanently ended")
 	// ErrNone means that a record did not exist when the call began.
 	ErrNone = errors.New("not found")
-	// ErrOther means that a record exists, but for another owner or purpose.
+	// ErrOther means that the requested id or code is already in use by another owner or for another purpose.
 	ErrOther = errors.New("already in use by another owner")
 )
 
@@ -186,7 +186,8 @@ func (v *Vault) Run(ctx context.Context) error {
 }
 
 // Watch keeps the in-memory copy of the bucket current until the context ends. A process that is not a gateway, such as one that rotates
-// the keys, calls it instead of [Vault.Run]. Watch writes no status reports, so [Vault.Ready] always fails. Its only error is ErrReplaced.
+// the keys, calls it instead of [Vault.Run]. In such a process [Vault.Ready] always fails, because Ready needs the periodic status reports
+// that only Run writes. The only error that Watch returns is ErrReplaced.
 func (v *Vault) Watch(ctx context.Context) error {
 	v.mu.Lock()
 	v.alone = true
@@ -194,8 +195,8 @@ func (v *Vault) Watch(ctx context.Context) error {
 	return v.watch(ctx)
 }
 
-// Withdraw durably appends entries to this gateway's withdrawals list. Every error wraps ErrRetry, because the client's retry may reach
-// another gateway whose disk works.
+// Withdraw durably appends entries to this gateway's withdrawals list. If the append fails, the error always wraps ErrRetry: the client's
+// next attempt may reach another gateway, which has its own disk.
 func (v *Vault) Withdraw(entries ...Withdrawal) error {
 	if err := v.Withdrawals.Append(entries...); err != nil {
 		return fmt.Errorf("%w: %w", ErrRetry, err)

@@ -57,8 +57,8 @@ func (c *ListedCode) UnmarshalText(text []byte) error {
 	return nil
 }
 
-// DecodeCode parses and validates the record of a one-time code. The withdrawals list contains copies of such records, and
-// [OpenWithdrawals] validates them. That is why DecodeCode is here and not in package codestore.
+// DecodeCode parses and validates the record of a one-time code. It is in this package instead of codestore because [OpenWithdrawals] needs
+// it to validate the copies of code records in the withdrawals list.
 func DecodeCode(value []byte) (*vaultv1.Code, error) {
 	r := &vaultv1.Code{}
 	if err := proto.Unmarshal(value, r); err != nil {
@@ -136,8 +136,8 @@ func (j *Join) UnmarshalText(text []byte) error {
 }
 
 // JoinFacts rebuilds the PinRegistered and PinPaired facts of a wearer who joined with a join code, so that a restore can append them to
-// the log again. It requires that w.Kind is CodeSpent and that w.Join is set. JoinFacts fails unless w.Pin signed the proof in w.Join for
-// w.Wearer and the given Games.
+// the log again. The withdrawal must be of kind CodeSpent and have its Join field set. JoinFacts verifies the proof in w.Join. It fails
+// unless the proof is signed by w.Pin and was made for w.Wearer in the given Games.
 func (w Withdrawal) JoinFacts(games string) ([]fact.Fact, error) {
 	code, err := DecodeCode([]byte(w.Code.Record))
 	if err != nil {

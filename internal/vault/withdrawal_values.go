@@ -39,9 +39,9 @@ func (id *ComplaintID) UnmarshalText(text []byte) error {
 	return nil
 }
 
-// InvitationID identifies an invitation. It is an HMAC of the text that identifies the attendee in an imported attendee list. A later
-// import computes the same id, so a removed invitation's tombstone prevents inviting that person again. The id does not reveal who the
-// person is.
+// InvitationID identifies an invitation. It is an HMAC of the text that identifies the attendee in an imported attendee list, and does not
+// reveal who the attendee is. Every import computes the same id for the same attendee. If their invitation was removed, a later import
+// therefore finds its tombstone and does not invite them again.
 type InvitationID [16]byte
 
 // String returns the invitation id as 32 lower-case hex digits.

@@ -44,8 +44,9 @@ const (
 	// InvitationRevoked records that an invitation was permanently removed.
 	InvitationRevoked WithdrawalKind = "uninvited"
 
-	// BadgeAssigned records that a badge exists and who owns it, if anyone does. It is written when a wearer claims a badge, when a single
-	// badge is created (but not a batch), and when a badge is transferred from an invitation to the wearer who claimed the invitation.
+	// BadgeAssigned records a badge and its owner, if it has one. It is written when a wearer claims a badge, and when an invitation's
+	// badge is transferred to the wearer who claimed the invitation. It is also written when a badge is created, unless the badge is part
+	// of a batch.
 	BadgeAssigned WithdrawalKind = "badge-assigned"
 	// BadgeDisabled records that a badge was permanently disabled.
 	BadgeDisabled WithdrawalKind = "badge-disabled"
@@ -173,8 +174,9 @@ func (w *Withdrawals) mend() (torn, err error) {
 	return torn, nil
 }
 
-// Append validates the entries and durably appends them to the list. The caller must let the changes take effect only after Append has
-// succeeded. After an error, some of the entries may be in the list. That is harmless, because the client may repeat its request.
+// Append validates the entries and durably appends them to the list. Call it before applying the changes that the entries describe, and
+// apply them only if it succeeds. If Append fails, some of the entries may still be in the list. That is harmless: they describe changes
+// that a client requested, and the client may repeat its request.
 func (w *Withdrawals) Append(entries ...Withdrawal) error {
 	var lines []byte
 	for _, entry := range entries {

@@ -43,14 +43,14 @@ type NewInvitation struct {
 // InviteOutcome is what [Invite] did with one invitation.
 type InviteOutcome int
 
-// The outcomes of [Invite]. The join code that the caller passed is valid only after InviteCreated and InviteUnchanged.
+// The outcomes of [Invite]. The join code that the caller passed is valid only if the outcome is InviteCreated or InviteUnchanged.
 const (
 	// InviteCreated means that Invite stored the invitation, or would have stored it in a dry run.
 	InviteCreated InviteOutcome = iota + 1
 	// InviteUnchanged means that the invitation already exists with the same join code.
 	InviteUnchanged
-	// InviteOtherCode means that the invitation exists but the caller's join code is not valid for it, because the invitation has another
-	// code or the code was revoked.
+	// InviteOtherCode means that the invitation already exists, but the join code that the caller passed is not valid for it. Either the
+	// invitation has a different code, or the code was revoked.
 	InviteOtherCode
 	// InviteRemoved means that the invitation was revoked or its wearer was erased. It cannot be created again.
 	InviteRemoved

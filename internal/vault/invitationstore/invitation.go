@@ -11,7 +11,7 @@ import (
 	"pinfold/internal/vault/codestore"
 )
 
-// Invitation is a decrypted invitation.
+// Invitation is an invitation as read from the vault, with the attendee's details decrypted.
 type Invitation struct {
 	// Claim is the unencrypted part of the invitation: its id, its current join code and the wearer who claimed it.
 	codestore.Claim
@@ -40,15 +40,16 @@ func decrypt(v *vault.Vault, key string) (Invitation, error) {
 	return i, err
 }
 
-// Get returns the decrypted invitation with the given id. Call [vault.Vault.CatchUp] first. It fails with [vault.ErrNone] if the id is
-// unknown, with [vault.ErrEnded] if the invitation was removed, or with [vault.ErrRetry].
+// Get returns the decrypted invitation with the given id. It fails with [vault.ErrNone] if the id is unknown, and with [vault.ErrEnded] if
+// the invitation was removed. It may also fail with [vault.ErrRetry]. Call [vault.Vault.CatchUp] first.
 func Get(v *vault.Vault, id vault.InvitationID) (Invitation, error) {
 	return decrypt(v, codestore.InvitationKey(id))
 }
 
-// Of returns the decrypted invitation that the wearer claimed. Call [vault.Vault.CatchUp] first. It fails with [vault.ErrNone] if the
-// wearer has no invitation, with [vault.ErrEnded] if the invitation is being removed because the wearer was erased, or with
-// [vault.ErrRetry].
+// Of returns the decrypted invitation that the wearer claimed. Call [vault.Vault.CatchUp] first.
+//
+// Of fails with [vault.ErrNone] if the wearer has no invitation. It fails with [vault.ErrEnded] if the wearer was erased and the invitation
+// is being removed. It may also fail with [vault.ErrRetry].
 func Of(v *vault.Vault, wearer fact.WearerID) (Invitation, error) {
 	var key string
 	v.Read(func(view vault.View) { key = KeyOf(view, wearer) })
@@ -56,8 +57,8 @@ func Of(v *vault.Vault, wearer fact.WearerID) (Invitation, error) {
 }
 
 // Page returns up to limit invitations in ascending order of id. The page starts after the given id, so the zero id selects the first page.
-// The second result is true if further pages may follow. The third result is the number of invitations on all pages. Cancelled invitations
-// are neither returned nor counted. Call [vault.Vault.CatchUp] first. Page may fail with [vault.ErrRetry].
+// The result "more" is true if further pages may follow, and "total" is the number of invitations on all pages. Cancelled invitations are
+// neither returned nor counted. Call [vault.Vault.CatchUp] first. Page may fail with [vault.ErrRetry].
 func Page(v *vault.Vault, after vault.InvitationID, limit int) (page []Invitation, more bool, total int, err error) {
 	keys := v.SortedKeys(Prefix)
 	v.Read(func(view vault.View) { total = invited(view) })
@@ -79,8 +80,8 @@ func Page(v *vault.Vault, after vault.InvitationID, limit int) (page []Invitatio
 	return page, false, total, nil
 }
 
-// Each decrypts every invitation, including cancelled ones, and passes it to visit in no particular order. It skips corrupt records. Call
-// [vault.Vault.CatchUp] first. It may fail with [vault.ErrRetry].
+// Each decrypts every invitation, including cancelled ones, and passes it to visit in no particular order. It skips corrupt records. It may
+// fail with [vault.ErrRetry]. Call [vault.Vault.CatchUp] first.
 func Each(v *vault.Vault, visit func(Invitation)) error {
 	for key := range v.All(Prefix) {
 		switch i, err := decrypt(v, key); {
@@ -93,9 +94,11 @@ func Each(v *vault.Vault, visit func(Invitation)) error {
 	return nil
 }
 
-// Reissue gives an invitation a new join code, and returns the code's text. It invalidates the old code, and makes the invitation unclaimed
-// and no longer cancelled. The argument was holds the invitation as the caller last read it. Reissue fails with [vault.ErrRetry] if the
-// invitation has been claimed or reissued since that read.
+// Reissue replaces an invitation's join code, and returns the text of the new code. The old code stops working. Reissue also clears any
+// claim or cancellation.
+//
+// The argument "was" is the invitation as the caller last read it. If the invitation has been claimed or reissued since then, Reissue fails
+// with [vault.ErrRetry].
 func Reissue(
 	ctx context.Context, v *vault.Vault, was Invitation, operator string, token codestore.DeskToken, at fact.UnixMilli,
 ) (text string, err error) {
@@ -117,8 +120,10 @@ func Reissue(
 	})
 }
 
-// DropClaim marks an invitation as unclaimed again, after its wearer abandoned the attempt to join. The argument was holds the invitation
-// as the caller last read it. DropClaim fails with [vault.ErrRetry] if the wearer has tried to join again since that read.
+// DropClaim marks an invitation as unclaimed. Use it if an attendee claimed the invitation but never finished joining.
+//
+// The argument "was" is the invitation as the caller last read it. If the claim has changed since then, for example because the attendee
+// tried to join again, DropClaim fails with [vault.ErrRetry].
 func DropClaim(ctx context.Context, v *vault.Vault, was Invitation) error {
 	return codestore.UpdateClaim(ctx, v, was.ID, func(i *codestore.Claim) error {
 		if i.Claimed != was.Claimed {
@@ -138,11 +143,11 @@ func codeRevocation(v *vault.Vault, i codestore.Claim, at fact.UnixMilli) []vaul
 	return []vault.Withdrawal{codestore.Revocation(v, i.CodeKey, code.Value, at)}
 }
 
-// Revoke permanently removes an invitation, which invalidates its join code. It reports whether the invitation was already removed. Call
-// [vault.Vault.CatchUp] first. It fails with [vault.ErrNone] if the id is unknown, or with [vault.ErrRetry].
+// Revoke permanently removes an invitation, which invalidates its join code. It reports whether the invitation was already removed. It
+// fails with [vault.ErrNone] if the id is unknown, and may fail with [vault.ErrRetry]. Call [vault.Vault.CatchUp] first.
 //
-// Before the removal, Revoke calls the handOver callback, so that an attendee who has joined keeps their badges. Always pass
-// badgestore.HandOver. This package cannot call it directly, because badgestore imports this package.
+// Before the removal, Revoke calls handOver to transfer the invitation's badges to the wearer who claimed it, if any. Always pass
+// badgestore.HandOver. This package cannot call that function directly, because badgestore imports this package.
 func Revoke(
 	ctx context.Context, v *vault.Vault, id vault.InvitationID, at fact.UnixMilli,
 	handOver func(context.Context, *vault.Vault, codestore.Claim, fact.UnixMilli) error,

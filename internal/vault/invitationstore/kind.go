@@ -18,8 +18,8 @@ const (
 	countsKey = "invitation-counts"
 )
 
-// Changed means that a wearer's invitation changed. Each such change is reported twice: first as [vault.AccountChanged], and then as
-// Changed.
+// Changed is the kind of [vault.Change] that is reported when a wearer's invitation changes. It follows a [vault.AccountChanged]
+// notification for the same write.
 const Changed vault.ChangeKind = "invitation"
 
 // Kind describes invitation records to the vault. It must come before [codestore.Kind] in the list that is passed to [vault.Open], because

@@ -23,8 +23,8 @@ type Recogniser struct {
 	secret []byte // empty before the first import
 }
 
-// NewRecogniser waits until this gateway has seen the other gateways' writes, and returns a [Recogniser]. It fails with [vault.ErrEnded]
-// after [vault.Vault.Clear], or with [vault.ErrRetry].
+// NewRecogniser returns a [Recogniser] for the invitations in v. It first waits until this gateway has seen the other gateways' writes. It
+// fails with [vault.ErrEnded] once [vault.Vault.Clear] has run, and may fail with [vault.ErrRetry].
 func NewRecogniser(ctx context.Context, v *vault.Vault) (Recogniser, error) {
 	if err := v.CatchUp(ctx); err != nil {
 		return Recogniser{}, err
@@ -33,9 +33,9 @@ func NewRecogniser(ctx context.Context, v *vault.Vault) (Recogniser, error) {
 	return Recogniser{v, secret}, err
 }
 
-// ByIdentity looks up an invitation by the text that identifies its attendee in attendee lists (see [NewInvitation.Identity]). It also
-// matches texts that [Update] has added, and it also finds removed invitations. If there is no match, ByIdentity returns false and the id
-// that a new invitation with that text would get.
+// ByIdentity returns the id of the invitation with the given identity (see [NewInvitation.Identity]), even if that invitation was removed.
+// Identities that [Update] added to an invitation also match. If there is no match, found is false and id is the id that a new invitation
+// with that identity would get.
 func (r Recogniser) ByIdentity(identity string) (id vault.InvitationID, found bool) {
 	if id = r.hash(identity); r.v.Get(codestore.InvitationKey(id)).Revision != 0 {
 		return id, true
@@ -55,9 +55,9 @@ func (r Recogniser) RemovedByTrace(trace string) []vault.InvitationID {
 	})
 }
 
-// Traced returns the set of invitations that an import can recognise even if the attendee's [NewInvitation.Identity] changes. The join
-// codes of those invitations store extra hashes, either of the attendee's details or of a corrected Identity. Invitations from older
-// releases may have no such hashes.
+// Traced returns the ids of the invitations that have extra lookup hashes, with which an import can recognise an attendee whose
+// [NewInvitation.Identity] has changed. The hashes come from [NewInvitation.Traces] or from an identity that [Update] added, and are stored
+// in the invitation's join codes. Invitations from older releases may have none.
 func (r Recogniser) Traced() map[vault.InvitationID]bool {
 	traced := map[vault.InvitationID]bool{}
 	r.v.Read(func(view vault.View) {
@@ -118,11 +118,14 @@ func Revisions(v *vault.Vault) map[vault.InvitationID]uint64 {
 	return revisions
 }
 
-// OfCode takes the text of a join code and returns the code's invitation. The second result is true if the code is still the invitation's
-// valid code. Call [vault.Vault.CatchUp] first.
+// OfCode returns the invitation that a join code belongs to, given the code's text. It also reports whether the code is still the
+// invitation's valid code. Call [vault.Vault.CatchUp] first.
 //
-// OfCode fails with [codestore.ErrNoCode] if the text is malformed, with [vault.ErrNone] if the code belongs to no invitation, or with
-// [vault.ErrRetry]. If the invitation was removed, it fails with [vault.ErrEnded] and returns an invitation that has only its ID.
+// OfCode fails with:
+//   - [codestore.ErrNoCode] if the text is malformed
+//   - [vault.ErrNone] if the code belongs to no invitation
+//   - [vault.ErrEnded] if the invitation was removed, in which case only i.ID is set
+//   - [vault.ErrRetry] after a transient failure
 func OfCode(v *vault.Vault, text string) (i Invitation, current bool, err error) {
 	key, err := codestore.Key(text)
 	if err != nil {

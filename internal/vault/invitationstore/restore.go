@@ -76,9 +76,11 @@ func updateInvitationCodes(r *vault.Restoring, all map[vault.InvitationID]*resto
 	}
 }
 
-// WithoutAbandonedJoins returns a copy of a withdrawals list from which abandoned attempts to join are removed, so that a restore does not
-// repeat them. Each attempt is a [vault.CodeSpent] entry. An attempt is abandoned if its join code was revoked, and another code of the
-// same invitation was spent and not revoked.
+// WithoutAbandonedJoins returns a copy of list without the attempts to join that attendees abandoned, so that a restore does not replay
+// those attempts.
+//
+// The list records each attempt as a [vault.CodeSpent] entry. An attempt counts as abandoned if its join code was revoked and the attendee
+// joined with another code. That other code must belong to the same invitation, and must be spent but not revoked.
 func WithoutAbandonedJoins(list []vault.Withdrawal) []vault.Withdrawal {
 	revoked, invitations, joined := map[string]bool{}, map[string]vault.InvitationID{}, map[vault.InvitationID]bool{}
 	for _, w := range list {

@@ -62,16 +62,18 @@ const (
 	UpdateOtherCode
 	// UpdateRemoved means that the update was refused because the invitation was revoked or its wearer was erased.
 	UpdateRemoved
-	// UpdateUnknown means that the invitation does not exist. For a cancellation, it can also mean that an interrupted import stored the
-	// invitation but not its join code.
+	// UpdateUnknown means that the invitation does not exist. A cancellation also gets this outcome if the invitation's join code is
+	// missing because an import was interrupted.
 	UpdateUnknown
 )
 
-// Update changes invitations that nobody has claimed, and returns one outcome for each update, in order. No two updates in the batch may
-// have the same ID or the same NewCode. Update stores [InvitationUpdate.Identity] even if the invitation is claimed or removed.
+// Update applies a batch of changes to invitations, and returns one outcome for each update, in order. No two updates in the batch may have
+// the same ID or the same NewCode. Only unclaimed invitations can be changed, with one exception: [InvitationUpdate.Identity] is stored
+// even if the invitation is claimed or removed.
 //
 // Update is idempotent. Like [Invite], it repeatedly compares the batch with the vault until nothing is left to write. It fails with
-// [vault.ErrOther] if a new code is already in use, with [vault.ErrEnded] after [vault.Vault.Clear], or with [vault.ErrRetry].
+// [vault.ErrOther] if a new code is already in use, and with [vault.ErrEnded] once [vault.Vault.Clear] has run. It may also fail with
+// [vault.ErrRetry].
 func Update(ctx context.Context, v *vault.Vault, batch []InvitationUpdate, o InviteOptions) ([]UpdateOutcome, error) {
 	recogniser, err := NewRecogniser(ctx, v)
 	if err != nil {

@@ -8,14 +8,15 @@ import (
 )
 
 const (
-	// KeyLife is the longest allowed time between two key rotations. Erased data therefore becomes impossible to decrypt within this time.
+	// KeyLife is the longest allowed time between two key rotations. A rotation makes erased data impossible to decrypt, so KeyLife also
+	// limits how long erased data can be recovered.
 	KeyLife = 24 * time.Hour
 	// backupLead is how long before that deadline a backup takes over the rotation.
 	backupLead = 30 * time.Minute
 )
 
-// RotationDue reports whether a backup should rotate the daily key now. That is the case once the age of the oldest key in the directory is
-// at least [KeyLife] minus 30 minutes. RotationDue returns false if the age cannot be read.
+// RotationDue reports whether the daily key must be rotated soon: the oldest key in the directory is within 30 minutes of [KeyLife], or
+// older. A backup uses it to decide whether to rotate the key as well. RotationDue returns false if the key's age cannot be read.
 func RotationDue(folder string) bool {
 	age, err := Age(folder)
 	return err == nil && age >= KeyLife-backupLead

@@ -48,8 +48,8 @@ func withCopyTimeout(ctx context.Context, path string, work func() error) error 
 }
 
 // SyncCopy brings the key copy up to date. The argument keys is the path of the key directory. SyncCopy durably copies the current daily
-// keys and destroys older ones in the copy. It records in the key directory whether it succeeded. It does nothing if no key copy is
-// configured.
+// keys and destroys older ones in the copy. It saves its success or failure in the key directory as the key copy's status. It does nothing
+// if no key copy is configured.
 func SyncCopy(ctx context.Context, keys string) error {
 	dir, err := destination.KeyCopy(keys)
 	if err == nil && dir.Path == "" {
@@ -80,9 +80,11 @@ func reportKeyCopy(ctx context.Context, keys string, failure error) error {
 	return errors.Join(failure, destination.KeyCopyJob.Report(keys, failure))
 }
 
-// UseCopy makes sure that the directory at path is the key copy and is up to date. The argument keys is the path of the key directory. If
-// path is empty or is already configured, UseCopy only calls [SyncCopy]. Otherwise it works like [AdoptCopy], but also records any failure
-// in the key directory.
+// UseCopy configures the directory at path as the key copy if necessary, and brings the key copy up to date. The argument keys is the path
+// of the key directory.
+//
+// If path is empty or is already the key copy, UseCopy is the same as [SyncCopy]. Otherwise it works like [AdoptCopy], except that it also
+// saves any error in the key directory as the key copy's status.
 func UseCopy(ctx context.Context, keys, path string, logger *slog.Logger) error {
 	if dir, err := destination.KeyCopy(keys); path == "" || err != nil || dir.Path == path {
 		return SyncCopy(ctx, keys)
@@ -90,9 +92,9 @@ func UseCopy(ctx context.Context, keys, path string, logger *slog.Logger) error 
 	return reportKeyCopy(ctx, keys, adoptKeyCopy(ctx, keys, path, logger))
 }
 
-// AdoptCopy makes the directory at path the key copy. The argument keys is the path of the key directory. AdoptCopy copies the daily keys
-// to the new directory, and destroys the keys in the previous key copy. It also accepts the path that is already configured, for example
-// after the disk behind that path was replaced.
+// AdoptCopy configures the directory at path as the key copy. The argument keys is the path of the key directory. AdoptCopy copies the
+// daily keys to the new directory, and destroys the keys in the previous key copy. The path may be the current key copy's path, for example
+// to set the copy up again on a replacement disk.
 //
 // AdoptCopy fails if the new directory already holds daily keys and none of them belongs to this vault. If the new directory cannot be set
 // up, the previous key copy stays in use.
@@ -239,8 +241,8 @@ func readSecret(dir string, number uint32) ([]byte, error) {
 	return secret, err
 }
 
-// Import copies the daily keys from a key copy into the key directory, for a restore. The first argument is the path of the key copy, and
-// the second is the path of the key directory. Import does not change the source, and does not configure it as this vault's key copy.
+// Import copies the daily keys from a key copy into the key directory, for a restore. The argument "from" is the path of the key copy, and
+// "keys" is the path of the key directory. Import does not change the source, and does not configure it as this vault's key copy.
 //
 // Import fails if the source has no keys, or if the two directories hold different keys with the same number. The returned undo function
 // destroys the keys that Import added.

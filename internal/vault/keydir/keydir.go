@@ -30,12 +30,11 @@ const (
 	keyTag = "PFV3"
 )
 
-// ErrSuperseded means that [Create] could not create a daily key, because a concurrent rotation has already replaced and destroyed the key
-// with that number.
+// ErrSuperseded means that [Create] lost a race: a concurrent rotation has already moved on to a newer daily key, and destroyed the
+// requested one.
 var ErrSuperseded = errors.New("vault: another key rotation is further ahead")
 
-// ID identifies a daily key by its number and a hash. The number alone is not enough, because two different keys may have had the same
-// number.
+// ID identifies a daily key by its number and a hash. The number alone is not enough, because it is not guaranteed to be unique over time.
 type ID struct {
 	// Number is the key's serial number. The first key has number 1, and each rotation adds 1.
 	Number uint32
@@ -43,7 +42,8 @@ type ID struct {
 	Hash [16]byte
 }
 
-// Key is a daily key that is loaded in memory. It encrypts the encryption keys of individual vault records.
+// Key is a daily key that is loaded in memory. Each encrypted vault record has its own encryption key, and the daily key encrypts those
+// keys.
 type Key struct {
 	// ID identifies the key.
 	ID
@@ -131,8 +131,8 @@ func keyNumber(name string) (n uint32, ok bool) {
 // Has reports whether the directory has a file for the daily key with the given number.
 func Has(folder string, number uint32) bool { return fileExists(Path(folder, number)) }
 
-// CheckAccess returns an error unless the current user can list the key directory. If the directory has keys, the newest key file must also
-// be private to that user. The check prevents another user from writing key files that the gateways could not read.
+// CheckAccess checks that the current user can list the key directory, and that the newest key file, if any, is private to that user. Call
+// it before creating keys. Key files are readable only by their owner, so the gateways could not read a key that a different user created.
 func CheckAccess(folder string) error {
 	numbers, err := Numbers(folder)
 	if err == nil && len(numbers) > 0 {
@@ -144,9 +144,9 @@ func CheckAccess(folder string) error {
 	return err
 }
 
-// DestroyBelow overwrites and deletes every daily key in the directory whose number is less than the given number. That includes temporary
-// key files from interrupted writes. Overwriting a file also destroys the key for any other hard link to the file. The disk itself may
-// still retain the old bytes.
+// DestroyBelow destroys the daily keys in the directory that have a lower number than the given one, including temporary key files from
+// interrupted writes. It overwrites each file before deleting it, so that the key cannot be read through another hard link. The disk itself
+// may still retain the old bytes.
 func DestroyBelow(folder string, below uint32) error {
 	entries, err := os.ReadDir(folder)
 	if err != nil {

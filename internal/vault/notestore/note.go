@@ -17,7 +17,8 @@ import (
 // Prefix is the prefix of the record keys of notes.
 const Prefix = "note."
 
-// Changed means that a note was set or removed. [vault.Change.About] identifies the friend that the note is about.
+// Changed is the kind of [vault.Change] that is reported when a note is set or removed. [vault.Change.About] identifies the friend that the
+// note is about.
 const Changed vault.ChangeKind = "note"
 
 // MaxNotes limits the stored size of one wearer's notes, in bytes. Each note takes about 140 bytes besides its text. Concurrent writes
@@ -76,8 +77,8 @@ type Note struct {
 	Text string
 }
 
-// Get returns the author's note about a wearer, or "" if there is none. It does no I/O. Call [vault.Vault.Ready] first. It may fail with
-// [vault.ErrRetry].
+// Get returns the author's note about a wearer, or "" if there is none. It does no I/O, but may fail with [vault.ErrRetry]. Call
+// [vault.Vault.Ready] first.
 func Get(v *vault.Vault, author, about fact.WearerID) (string, error) {
 	note, err := v.Decrypt(Key(author, about))
 	if errors.Is(err, vault.ErrEnded) {
@@ -86,7 +87,7 @@ func Get(v *vault.Vault, author, about fact.WearerID) (string, error) {
 	return string(note.Content), err
 }
 
-// Of returns all of the author's notes, ordered by the friend's id. Call [vault.Vault.Ready] first. It may fail with [vault.ErrRetry].
+// Of returns all of the author's notes, ordered by the friend's id. It may fail with [vault.ErrRetry]. Call [vault.Vault.Ready] first.
 func Of(v *vault.Vault, author fact.WearerID) ([]Note, error) {
 	var notes []Note
 	for _, key := range slices.Sorted(maps.Keys(v.Of(author, Prefix))) {
@@ -102,7 +103,7 @@ func Of(v *vault.Vault, author fact.WearerID) ([]Note, error) {
 	return notes, nil
 }
 
-// Has reports whether the author ever stored a note about the wearer, even if it is now deleted.
+// Has reports whether the author has ever stored a note about the other wearer. A deleted note counts.
 func Has(v *vault.Vault, author, about fact.WearerID) bool {
 	return v.Get(Key(author, about)).Revision != 0
 }

@@ -23,10 +23,10 @@ import (
 const Prefix = "restriction."
 
 const (
-	// Changed means that a wearer's restriction was set or removed.
+	// Changed is the kind of [vault.Change] that is reported when a wearer's restriction is set or removed.
 	Changed vault.ChangeKind = "restriction"
-	// SuspensionLifted means that a suspended wearer is no longer suspended. Such a change is reported twice: first as [Changed], and then
-	// as SuspensionLifted.
+	// SuspensionLifted is the kind of [vault.Change] that is reported when a wearer's suspension ends. It follows a [Changed] notification
+	// for the same write.
 	SuspensionLifted vault.ChangeKind = "suspension lifted"
 )
 
@@ -75,8 +75,8 @@ func Restricted(v *vault.Vault) []fact.WearerID {
 // Any reports whether any wearer is hidden or suspended, as far as this gateway has seen.
 func Any(v *vault.Vault) bool { return len(lastRestrictions(v)) > 0 }
 
-// IsSuspended reports whether the wearer is suspended, as far as this gateway has seen. It takes no lock, so it is safe to call while
-// reading the roster.
+// IsSuspended reports whether the wearer is suspended, as far as this gateway has seen. It takes no lock, so calling it during a read of
+// the roster cannot deadlock.
 func IsSuspended(v *vault.Vault, w fact.WearerID) bool { return Get(v, w) == vault.Suspended }
 
 // Suspensions lets the gateway's core check whether a wearer is suspended, without depending on the vault. It wraps [IsSuspended] in a
@@ -131,7 +131,7 @@ func decodeRestrictions(value []byte) (*vaultv1.Restrictions, error) {
 	return r, nil
 }
 
-// History returns up to 100 of the latest changes of the wearer's restriction, oldest first. It does no I/O.
+// History returns the changes to the wearer's restriction, oldest first. Only the latest 100 changes are stored. History does no I/O.
 func History(v *vault.Vault, w fact.WearerID) (history []Change) {
 	r, _ := decodeRestrictions(v.Get(Key(w)).Value) // a corrupt record has no history
 	for _, c := range r.GetHistory() {
@@ -143,9 +143,12 @@ func History(v *vault.Vault, w fact.WearerID) (history []Change) {
 // Set changes the wearer's restriction to c.Restriction, and returns once this gateway enforces the new restriction. It fails with
 // [vault.ErrEnded] if the wearer was erased or [vault.Vault.Clear] has removed the record. It may also fail with [vault.ErrRetry].
 //
-// Set also appends the request to the withdrawals list, normally before it writes to the vault. A request that loosens the restriction is
-// appended after the write instead, so that a restore cannot apply it if the write failed. Set appends even a request that changes nothing.
-// An earlier request may be in the list although its write failed, and the later entry overrides it in a restore.
+// Set also appends the change to the withdrawals list, so that a restore applies it again. Normally Set appends first and then writes to
+// the vault. If the change loosens the restriction, Set writes to the vault first, so that a restore never loosens a restriction because of
+// a failed write.
+//
+// Set appends an entry even if the wearer already has the requested restriction. The list may hold an entry from an earlier call whose
+// write failed, and a restore would otherwise apply that entry.
 func Set(ctx context.Context, v *vault.Vault, w fact.WearerID, c Change) error {
 	key := Key(w)
 	for try := range vault.Tries {

@@ -96,12 +96,14 @@ type Session struct {
 // Key returns the record key under which the vault stores the session.
 func Key(id fact.SessionID) string { return Prefix + vault.Hex(id) }
 
-// Open creates the session s and returns the stored session. The caller may then issue an access token for it. If the same app has already
-// created the session, Open returns the existing one, so a call can be retried after a lost response. All fields of s except Used are
-// required. The caller must read the clock before the call, and use that time both as s.Made and as the token's issue time.
+// Open stores s as a new session and returns the stored session. The caller may then issue an access token for it. If the same app has
+// already created the session, Open returns the existing one, so a call can be retried after a lost response.
+//
+// All fields of s except Used are required. Set s.Made to the current time before the call, and use the same time as the access token's
+// issue time.
 //
 // Open fails with [vault.ErrEnded] if the session has ended, its wearer was erased or its pin was retired. It fails with [vault.ErrOther]
-// if the id belongs to another app, pin or wearer, or with [vault.ErrRetry].
+// if s.ID belongs to another app, pin or wearer. It may also fail with [vault.ErrRetry].
 func Open(ctx context.Context, v *vault.Vault, s Session) (Session, error) {
 	if s.ID == (fact.SessionID{}) || s.Wearer == (fact.WearerID{}) || s.Pin == (fact.PinID{}) ||
 		s.Thumbprint == (access.Thumbprint{}) || s.Made <= 0 {
@@ -144,13 +146,15 @@ func goOn(ctx context.Context, v *vault.Vault, key string, s Session) (Session, 
 	return stands, err
 }
 
-// Renew records that the session gets a new access token, and returns the updated session. The argument random is a value from the app's
-// request, which Renew uses to detect replays. The last argument is the new token's issue time, which the caller must read from the clock
+// Renew records that a session gets a new access token, and returns the updated session. The argument "random" comes from the app's
+// request, and is used to detect replays. The argument "at" is the new token's issue time. The caller must read that time from the clock
 // before the call.
 //
-// Renew fails with [ErrReplayed] if it accepted the same random value in the last 15 minutes, and with [ErrTooOften] if the session had
-// [MaxRenewals] renewals in that time. It fails with [vault.ErrEnded] if the session has ended, its wearer was erased or its pin was
-// retired, or with [vault.ErrRetry].
+// Renew fails with:
+//   - [ErrReplayed] if it accepted the same random value in the last 15 minutes
+//   - [ErrTooOften] if the session had [MaxRenewals] renewals in the last 15 minutes
+//   - [vault.ErrEnded] if the session has ended, its wearer was erased or its pin was retired
+//   - [vault.ErrRetry] after a transient failure
 func Renew(ctx context.Context, v *vault.Vault, id fact.SessionID, random [16]byte, at fact.UnixMilli) (Session, error) {
 	key := Key(id)
 	if err := v.Ready(); err != nil {
@@ -194,8 +198,8 @@ func Renew(ctx context.Context, v *vault.Vault, id fact.SessionID, random [16]by
 // Find returns the session with the given id. If this gateway has not seen the session yet, Find first catches up with the other gateways'
 // writes.
 //
-// It fails with [vault.ErrEnded] if the session has ended, its wearer was erased or its pin was retired. It fails with [vault.ErrNone] if
-// the session did not exist when the call began, for example because a restore left it out, or with [vault.ErrRetry].
+// Find fails with [vault.ErrEnded] if the session has ended, its wearer was erased or its pin was retired. It fails with [vault.ErrNone] if
+// the session did not exist when the call began, for example because a restore left it out. It may also fail with [vault.ErrRetry].
 func Find(ctx context.Context, v *vault.Vault, id fact.SessionID) (Session, error) {
 	key := Key(id)
 	if err := v.Ready(); err != nil {
@@ -218,9 +222,9 @@ func Find(ctx context.Context, v *vault.Vault, id fact.SessionID) (Session, erro
 	return s, err
 }
 
-// End permanently ends a session. It appends the change to the withdrawals list, removes the record, and returns once the removal is
-// visible on this gateway. Ending a session again is not an error. If the session does not exist yet, End stores nothing and fails with
-// [vault.ErrNotThere]. It may also fail with [vault.ErrRetry].
+// End permanently ends a session. It adds an entry to the withdrawals list, removes the session's record, and returns once the removal is
+// visible on this gateway. Ending a session again is not an error. If the id is unknown, End stores nothing and fails with
+// [vault.ErrNotThere], because the session's creation may still be in flight. End may also fail with [vault.ErrRetry].
 func End(ctx context.Context, v *vault.Vault, id fact.SessionID, at fact.UnixMilli) error {
 	key := Key(id)
 	if err := v.Ready(); err != nil {
