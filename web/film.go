@@ -23,8 +23,8 @@ func Film(to io.Writer, pace float64, data func(io.Writer) error) error {
 	return BrandedFilm(to, pace, func(w io.Writer) (*brand.Event, error) { return brand.FromRules(rules.Tokyo2020()), data(w) })
 }
 
-// BrandedFilm is like [Film], but the page carries an event's own branding. The data callback writes the messages and then returns that
-// event. This order lets the callback obtain both in one pass over the log.
+// BrandedFilm is like [Film], but uses custom branding instead of the default. The data callback writes the WatchWall messages as for Film,
+// and returns the branding as a [brand.Event]. One callback supplies both so that it needs to read the log only once.
 func BrandedFilm(to io.Writer, pace float64, data func(io.Writer) (*brand.Event, error)) error {
 	return filmOf(files, to, pace, data)
 }

@@ -80,9 +80,11 @@ func Add(mux *http.ServeMux) {
 	AddBranded(mux, func() *brand.Event { return event })
 }
 
-// AddBranded is like [Add], but the pages carry an event's own branding, such as its name and logo. The callback "current" returns that
-// event. It runs on each request for a file that depends on the branding, and must be safe for concurrent use. It must return the same
-// pointer while the event is unchanged, because each new pointer causes those files to be rebuilt.
+// AddBranded is like [Add], but uses custom branding, such as the name and logo of the Games, instead of the default.
+//
+// The "current" callback returns the branding. The handlers call it on each request for a file that depends on the branding, so it must be
+// safe for concurrent use. The callback must return the same pointer until the branding changes, because the handlers rebuild those files
+// whenever the pointer changes.
 func AddBranded(mux *http.ServeMux, current func() *brand.Event) {
 	addSite(mux, current, embeddedSite)
 }

@@ -25,9 +25,9 @@ type Admission struct {
 	Suspensions Suspensions // reports which wearers are suspended; if nil, no wearer is suspended
 }
 
-// Caller is a rate limiter for the invalid signatures that one client submits. The limit is needed because an invalid signature is as
-// expensive to check as a valid one. It applies to the client and not to the pin, because anyone can submit an invalid signature for any
-// pin. See docs/reference/errors.md#rate-limits.
+// Caller is one client's rate limiter for invalid signatures. Verifying a signature is expensive even if it is invalid, so a client without
+// a limit could waste the gateway's CPU time. The limit is per client instead of per pin, because anyone can submit an invalid signature in
+// any pin's name. See docs/reference/errors.md#rate-limits.
 type Caller interface {
 	// Allowed reports whether the client's rate limit permits another signature check.
 	Allowed() bool
@@ -67,8 +67,8 @@ func (a Admission) latest() fact.UnixMilli { return a.Now.Add(a.Tolerance) }
 // Admit checks a signed half or step report and returns the fact to append for it. The raw argument is the encoded statement, and signature
 // is the pin's signature over raw. The carrier argument is the pin whose session delivered the statement.
 //
-// Admit returns a [*Refusal] for the first check that fails, in the order given in docs/architecture.md#admission. The one exception is
-// [RateLimited]: Admit checks the rate limit in a.Caller just before verifying the signature.
+// Admit runs the checks in the order of docs/architecture.md#admission, and returns a [*Refusal] for the first one that fails. The
+// [RateLimited] check departs from that order: Admit consults a.Caller just before it verifies the signature.
 //
 // A fold may still refuse an accepted statement, because the view in r may lag behind the log.
 func (a Admission) Admit(r kv.Reader, carrier fact.PinID, raw, signature []byte) (fact.Fact, error) {
@@ -161,10 +161,11 @@ func NotOffering(id fact.PinID) error {
 	return refuse(UnknownPeer, "pin %v: not in use at this event: ask for a new code", id)
 }
 
-// OfferingWearer returns the wearer who offers a tap by showing a QR code. The id argument is the pin ID in that code.
+// OfferingWearer returns the owner of a scanned QR code, that is, the wearer who is offering a tap. The id argument is the pin ID in the QR
+// code.
 //
-// OfferingWearer returns a [*Refusal] if QR taps are off. It returns the refusal from [NotOffering] if the pin is unregistered, unpaired or
-// retired, or if its wearer has been erased.
+// OfferingWearer returns a [*Refusal] if the current rules disable QR taps. It returns the [NotOffering] refusal if the pin is
+// unregistered, unpaired or retired, or if its wearer has been erased.
 func OfferingWearer(r kv.Reader, id fact.PinID) (fact.WearerID, error) {
 	if err := CheckQRTaps(r); err != nil {
 		return fact.WearerID{}, err

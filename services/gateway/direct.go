@@ -34,9 +34,12 @@ type Adoption struct {
 	Steps fact.UnixMilli
 }
 
-// Facts checks the request and returns the RulesAdopted fact to append. It returns no facts if the same rules are already in force. It
-// returns a [*Refusal] if a.After is not the sequence of the latest RulesAdopted fact, or if the new rules change the time zone for any
-// time up to and including a.Steps.
+// Facts checks the request and returns the RulesAdopted fact to append. It returns no facts if the same rules are already in force.
+//
+// Facts returns a [*Refusal] in two cases:
+//   - The rules have changed since the operator read them: a.After is not the sequence of the latest RulesAdopted fact.
+//   - The new time zone would change the local time of steps that are already counted. The old and new zones must agree up to and including
+//     a.Steps, the time of the latest step report.
 func (a Adoption) Facts(r kv.Reader) ([]fact.Fact, error) {
 	inForce, _ := RulesInForce(r)
 	if _, differ := rules.DifferFrom(inForce, a.Rules); !differ {
@@ -66,10 +69,12 @@ func EarliestFinish(r kv.Reader) fact.UnixMilli {
 	return in.Closes.Add(in.UploadGrace)
 }
 
-// MayFinish checks whether an operator may finish the Games, which destroys the cards. The now argument is the time on the gateway's clock.
+// MayFinish checks whether an operator may finish the Games. Finishing destroys the wearers' cards. The now argument is the time on the
+// gateway's clock.
 //
-// MayFinish returns a [*Refusal] unless the Games have closed and the grace period for late uploads is over, according to both now and the
-// log's time. It also refuses if those two times differ by more than 10 minutes, because one of them is then wrong.
+// MayFinish returns nil if the Games have closed and the grace period for late uploads is over. The gateway's clock and the log's time must
+// both show this. They must also be within 10 minutes of each other, because a larger difference means that one is wrong. Otherwise
+// MayFinish returns a [*Refusal].
 func MayFinish(r kv.Reader, now fact.UnixMilli) error {
 	in, _ := windowInForce(r)
 	switch folds := roster.Now(r); {

@@ -9,8 +9,9 @@ import (
 	"pinfold/internal/domain/statement"
 )
 
-// Register returns the PinRegistered facts to append for the given public keys. It skips keys that are repeated or already registered. Each
-// fact is a copy of the "as" argument with the Key field replaced. ids[i] must be the pin ID of keys[i].
+// Register checks a request to register pins, and returns one PinRegistered fact to append for each new pin. Pin i has the ID ids[i] and
+// the public key keys[i]. Register skips pins that are repeated or already registered. The "as" argument is a template: each fact is a copy
+// of it, with Key set to the pin's key.
 //
 // Register returns a [*Refusal] and no facts if an ID does not match its key, or if the ID is already registered with a different key. It
 // also refuses an Ed25519 key of small order, because signatures for such a key can be forged.
@@ -53,10 +54,10 @@ type Pairing struct {
 }
 
 // Check verifies the proof's challenge and signature, and checks that the pin can be paired with the wearer. It returns a [*Refusal] if any
-// check fails. The c argument is the client's rate limit on invalid signatures, or nil for no limit.
+// check fails. The rate limiter c limits how many invalid signatures the client may submit. A nil c means no limit.
 //
-// If the roster changes after Check, it is enough to call [Pairing.Facts] again. The signature stays valid, because a pin's key never
-// changes.
+// One successful Check is enough, even if the roster changes before the fact is appended. [Pairing.Facts] repeats the roster checks, and
+// the signature stays valid because a pin's key never changes.
 func (p Pairing) Check(r kv.Reader, c Caller) error {
 	if p.Proof.Challenge != statement.Challenge(p.Games, p.Wearer, p.Random) {
 		return refuse(ChallengeExpired, "challenge: does not match the challenge issued for wearer %v", p.Wearer)
@@ -73,8 +74,10 @@ func (p Pairing) Check(r kv.Reader, c Caller) error {
 }
 
 // Facts returns the PinPaired fact to append, or no facts if the pin is already paired with the wearer. It does not verify the proof, so
-// call [Pairing.Check] first. Facts returns a [*Refusal] if [Pairable] refuses the pin, or if the session p.Asker ended when the pin
-// p.AskedBy was retired.
+// call [Pairing.Check] first.
+//
+// Facts returns a [*Refusal] if [Pairable] refuses the pin. It also refuses if the session that requested the pairing (p.Asker) has ended
+// because that session's own pin (p.AskedBy) was retired.
 func (p Pairing) Facts(r kv.Reader) ([]fact.Fact, error) {
 	pin, err := Pairable(r, p.Proof.Pin, p.Wearer)
 	if err != nil || pin.Paired != 0 {
@@ -126,8 +129,8 @@ func Worn(r kv.Reader, id fact.PinID) (roster.Pin, error) {
 	return pin, err
 }
 
-// CheckProof verifies that sig is the signature of the pin p.Pin over the proof p, and returns the pin's roster entry. It does not check
-// the proof's challenge. The c argument is the client's rate limit on invalid signatures, or nil for no limit.
+// CheckProof verifies a pin's signature sig over the proof p, and returns the roster entry of that pin, p.Pin. It does not check the
+// proof's challenge. The rate limiter c limits how many invalid signatures the client may submit. A nil c means no limit.
 //
 // CheckProof returns a [*Refusal] if [Worn] refuses the pin, if the client has exceeded the rate limit, or if the signature is invalid.
 func CheckProof(r kv.Reader, c Caller, p fact.Proof, sig fact.Signature) (roster.Pin, error) {
@@ -158,13 +161,14 @@ func ReportLost(r kv.Reader, pins []fact.PinID, w fact.WearerID, by fact.Order) 
 	return facts, nil
 }
 
-// PairedBy returns the pins to retire when a wearer reports a pin lost. A pin "adds" another pin if a session of the first pin requests the
-// pairing of the second. The result lists the lost pin first, then the pins that the lost pin added, then the pins that those added, and so
-// on. A stranger who found the lost pin could have added any of them.
+// PairedBy returns the pins to retire when a wearer reports a pin lost. The result lists the lost pin first, then the pins that it added,
+// then the pins that those added, and so on. Pin A "added" pin B if someone who was signed in with A paired B. The added pins are included
+// because they may belong to a stranger who found the lost pin.
 //
-// The search skips two kinds of pin, and does not follow the pins that they added:
+// The result omits the following added pins, and any pins that they added in turn:
 //   - The pin passed as the "but" argument, which the wearer wants to keep.
-//   - A pin that was added by an already retired pin. Only the session that reported the loss could have requested that pairing.
+//   - A replacement pin, which is a pin B that A added after A was retired. Only the session that reported the loss of A can still add a
+//     pin then (see [LivesOn]).
 func PairedBy(r kv.Reader, lost, but fact.PinID) []fact.PinID {
 	all := []fact.PinID{lost}
 	for i := 0; i < len(all); i++ {

@@ -5,7 +5,8 @@
 // and only Core changes it. Start with [Admission.Admit], which checks a statement that a phone delivers. [Register], [Pairing], [Retire],
 // [Erase] and [Adoption] check changes to the roster and the rules, and return the facts for the caller to append.
 //
-// A failed check returns a [*Refusal]. No other core rejects input with an error: the folds of the other services accept every fact.
+// A failed check returns a [*Refusal]. The gateway is the only service whose core package returns errors for invalid input. The folds of
+// the other services process every fact without failing.
 package gateway
 
 import (
@@ -38,21 +39,22 @@ var (
 
 // Core is the fold of the gateway. It derives no facts, and it follows these rules:
 //
-//  1. [roster.Apply] updates the roster and the log's time. If two facts conflict, the first one in the log wins.
+//  1. [roster.Apply] updates the roster and the log's time. If two facts conflict, such as two pairings of one pin, the earlier fact wins.
 //  2. The rules in force are those of the latest RulesAdopted fact.
-//  3. The view stores the sequence of the latest roster fact and of the latest time fact. A fenced append to either family needs that
-//     sequence. The view also stores the sequences of the latest TimeCorrected and RulesAdopted facts.
+//  3. The view stores the sequence of the latest fact in the roster family and in the time family, because a fenced append needs it (see
+//     [LastOf]). The view also stores the sequences of the latest TimeCorrected and RulesAdopted facts.
 //  4. Retiring a pin ends all of its sessions, except the session that requested the retirement. See [LivesOn].
-//  5. The view counts registered software pins (see [SoftwarePins]). While the rules enable QR taps, a pin is not counted if an existing
-//     wearer's session registered it. Older Pinfold releases without QR taps count every software pin, but their fold stops at rules that
-//     enable QR taps. Old and new releases therefore get the same count from any log that both can process.
-//  6. If a session requests the pairing of a new pin, the view records that the session's pin added the new pin. See [PairedBy].
+//  5. The view counts registered software pins (see [SoftwarePins]). A pin is exempt from the count if a signed-in wearer registers it
+//     while the rules enable QR taps. Releases that predate QR taps lack this exemption, but they cannot fold past rules that enable QR
+//     taps. They therefore never compute a different count.
+//  6. If a wearer who is signed in with pin A pairs a new pin B, the view records that A added B. See [PairedBy].
 type Core struct{}
 
 // Name returns the name of the service, "gateway".
 func (Core) Name() string { return "gateway" }
 
-// ActsOn returns the fact families that the fold processes: roster and time. The gateway writes to both with fenced appends.
+// ActsOn returns the fact families that the fold processes: roster and time. The gateway uses fenced appends to write the facts of these
+// two families.
 func (Core) ActsOn() []fact.Family { return []fact.Family{fact.Roster, fact.Clock} }
 
 // Derives returns the empty family, because the gateway's fold derives no facts.
@@ -125,8 +127,8 @@ func LivesOn(r kv.Reader, pin fact.PinID) (s fact.SessionID) {
 	return s
 }
 
-// SoftwarePins returns the number of registered software pins, for comparison with the limit that the --guest-pins flag sets. The number
-// excludes pins that an existing wearer's session registered while QR taps were enabled.
+// SoftwarePins returns the number of registered software pins. The gateway uses this count to enforce the --guest-pins limit. A pin is not
+// counted if a signed-in wearer registered it while the rules enabled QR taps.
 func SoftwarePins(r kv.Reader) uint64 {
 	v := r.Get(bucketKinds, softwareKey)
 	if v == nil {

@@ -11,8 +11,8 @@ import (
 // Reason is a code that says why a request was refused. Its values equal those of the protobuf enum pinfold.gateway.v1.Reason.
 type Reason uint8
 
-// These are the reasons that this package can report. The reasons from UnknownMagic to RateLimited are listed in the order in which
-// admission checks them. See docs/reference/errors.md for details.
+// These constants are the reasons for which this package refuses a request. UnknownMagic through RateLimited are listed in the order in
+// which admission checks for them. See docs/reference/errors.md for details.
 const (
 	UnknownMagic     Reason = 2  // the statement does not start with a known type prefix
 	Malformed        Reason = 3  // a field has an invalid length or value

@@ -26,9 +26,11 @@ func Redeemable(r kv.Reader, key fact.PublicKey) error {
 	return nil
 }
 
-// CheckKey verifies p.Signature with the given public key. It returns a [*Refusal] if the key does not belong to the pin p.Proof.Pin, or if
-// the signature is invalid. Unlike [Pairing.Check], CheckKey works for an unregistered pin and does not check the challenge. The c argument
-// is the client's rate limit on invalid signatures, or nil for no limit.
+// CheckKey verifies the proof's signature with the given public key. Unlike [Pairing.Check], it works for an unregistered pin and does not
+// check the challenge. The rate limiter c limits how many invalid signatures the client may submit. A nil c means no limit.
+//
+// CheckKey returns a [*Refusal] if the key does not belong to the pin p.Proof.Pin, if the client has exceeded the rate limit, or if the
+// signature is invalid.
 func (p Pairing) CheckKey(key fact.PublicKey, c Caller) error {
 	if key.PinID() != p.Proof.Pin {
 		return refuse(KeyMismatch, "public_key: belongs to pin %v, but the proof is for pin %v", key.PinID(), p.Proof.Pin)
@@ -36,9 +38,9 @@ func (p Pairing) CheckKey(key fact.PublicKey, c Caller) error {
 	return checkSignature(c, p.Proof.Pin, key, statement.AppendProof(nil, p.Proof), p.Signature)
 }
 
-// Enrol returns the facts that register the pin, if necessary, and pair it with the wearer. The "as" argument is the PinRegistered fact to
-// use if the pin is not registered yet. The caller must append the facts in one batch, so that no other wearer can pair the pin between the
-// two facts.
+// Enrol returns the facts that register the pin and pair it with the wearer. The "as" argument is the PinRegistered fact for the pin. Enrol
+// omits that fact if the pin is already registered. The caller must append the facts in one batch, so that no other wearer can pair the pin
+// in between.
 //
 // Enrol returns no facts if the pin is already paired with this wearer, and a [*Refusal] if the pin cannot be registered or paired. It does
 // not verify the proof, so call [Pairing.CheckKey] first.

@@ -16,12 +16,13 @@ const maxFindings = 100
 
 // Check reads the whole view and verifies its invariants. It returns nil, or an error that lists the violations. The invariants are:
 //
-//  1. The view numbers the sports consecutively from 1, and each sport ID has one number. The rules in force list only known sports, each
-//     once.
-//  2. The award counts and flags in each wearer's record match the record's list of awards. The awards are unique and ordered by [AwardID],
-//     and each background is for a known sport. The wearer holds their chosen background.
+//  1. The view assigns each sport ID exactly one number, and the numbers are consecutive from 1. The rules in force list only sports that
+//     have a number, and list no sport twice.
+//  2. The summary fields of each wearer's record agree with the list of awards in that record. The list has no duplicates and is ordered by
+//     [AwardID]. Each background is for a sport that has a number. If the wearer has chosen a background, they hold that background.
 //  3. The award index maps every award to its wearer and has no other entries.
-//  4. The leaderboard's index and its histogram of friend counts cover exactly the wearers who have a friend and are not erased.
+//  4. The leaderboard contains exactly the wearers who have a friend and are not erased. The histogram of friend counts, from which ranks
+//     are computed, counts the same wearers.
 //  5. The totals equal the sums over all wearers' records.
 func Check(r kv.Reader) error {
 	c := checker{r: r, ranking: ranking.NewChecker(r, ranks, counts)}

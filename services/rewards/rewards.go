@@ -18,12 +18,12 @@ import (
 //
 //  1. FriendshipFormed increments the friend counts of both wearers. FriendshipEnded decrements them, but never below 0. HalfRefused has no
 //     effect.
-//  2. The fold checks a wearer's awards after each change to their friend count, and when a pin is paired with them (see [roster.Apply]).
-//     If a fact changes two counts, the fold handles the wearer with the lower ID first.
-//  3. A check first grants backgrounds, until the wearer has received as many as the current rules allow for their friend count. The rules
-//     list sports, and each sport has one background. The wearer gets the first background in that list that they have not received yet.
-//     The check then grants, in ascending order, each medal that is due and has not been granted yet. Nothing is due before the first
-//     RulesAdopted fact.
+//  2. The fold runs an "award check" (rule 3) for a wearer after each change to their friend count, and when a pin is paired with them (see
+//     [roster.Apply]). If a fact changes two counts, the fold handles the wearer with the lower ID first.
+//  3. An award check grants the awards that are due for the wearer's friend count under the current rules. It grants backgrounds first,
+//     until the wearer has received the number that is due. Each sport in the rules has one background. Backgrounds are granted in the
+//     order of the sports, skipping any that the wearer has already received. The check then grants the medals that are due and not yet
+//     granted, lowest first. Nothing is due before the first RulesAdopted fact.
 //  4. A lower friend count removes no award, and no award is granted twice.
 //  5. AwardRevoked takes away the award with the given [AwardID]. The award still counts as granted, so the wearer cannot earn it again.
 //     The fact has no effect if the award does not exist or is already revoked.
@@ -31,10 +31,11 @@ import (
 //     wearer is left without a chosen background.
 //  7. After WearerErased, the wearer gets no more awards and is not ranked. The fold keeps updating their friend count, and their awards
 //     stay in the totals. Other wearers' friend counts and awards do not change.
-//  8. RulesAdopted replaces the rules and derives no facts. The new rules apply at each wearer's next check (rule 2). A background from
-//     earlier rules is kept, and counts as granted under the new rules. Sports are matched by ID for this purpose.
-//  9. A wearer's collection is complete if they hold the background of every sport in the rules. The fold updates this status only when it
-//     checks the wearer's awards or revokes one, and uses the rules in force at that time.
+//  8. RulesAdopted replaces the rules and derives no facts. The new rules apply at each wearer's next award check. A wearer keeps the
+//     backgrounds from earlier rules, and they count towards the number that is due. A sport in the new rules is the same as an earlier
+//     sport if their IDs are equal.
+//  9. A wearer's collection is complete if they hold the background of every sport in the rules. The fold updates this status only during
+//     an award check or when it revokes one of the wearer's awards, and uses the rules in force at that time.
 type Core struct{}
 
 // Name returns the name of the service, "rewards".

@@ -20,20 +20,19 @@ import (
 // Core is the fold of the steps service. The zero value is ready to use, and all state is in the view. A step report contains one step
 // count per slot, which is a quarter hour. The fold follows these rules:
 //
-//  1. A StepsReported fact counts for the pin's wearer if four conditions hold at that point in the log. Rules have been adopted. The pin
-//     is registered, paired and not retired. The wearer is not erased. The log's time is between the opening of the Games and the end of
-//     the grace period for late uploads. Otherwise the fold ignores the steps, derives no fact, and increments the [Tally] field for the
-//     first condition that failed.
-//  2. The fold considers each slot of a counted report separately. A slot counts if it starts at or after the opening time and before the
-//     closing time of the current rules. Later rules never remove counted steps. If later rules extend the dates, a repeated report may add
+//  1. A StepsReported fact counts for the pin's wearer only if all of these conditions hold: (a) rules have been adopted; (b) the pin is
+//     registered, paired and not retired; (c) the wearer is not erased; (d) the log's time is between the opening of the Games and the end
+//     of the grace period for late uploads. If a condition fails, the fold only increments the [Tally] field for the first failure.
+//  2. Within a report that counts, a slot counts only if it starts at or after the opening time and before the closing time. The fold takes
+//     both times from the current rules. Later rules never remove counted steps. If later rules extend the dates, a repeated report may add
 //     slots that did not count before.
 //  3. A wearer's step count for a slot is the largest count that any of their pins reported for that slot, under rules 1 and 2. Reports may
-//     therefore be repeated, late or out of order. A smaller value removes no steps, and two pins worn at the same time are not added
-//     together. A slot reported as 0 is the same as an unreported slot.
+//     therefore be repeated, late or out of order. A smaller value removes no steps, and the counts of two pins worn at the same time are
+//     not added together. A slot reported as 0 is the same as an unreported slot.
 //  4. The fold trusts the counts in a report, because admission has checked that they are plausible, signed and not from the future. The
 //     fold reads only the first 32 slots of a report, and ignores slots whose number would overflow [fact.Slot].
-//  5. A slot belongs to the local day on which it starts, in the time zone in force. A day's steps are the sum of its slots, however many
-//     quarter hours the day has.
+//  5. A slot belongs to the local day on which it starts, in the time zone in force. A day's steps are the sum of its slots, even if a
+//     clock change makes the day shorter or longer than 24 hours.
 //  6. RulesAdopted replaces the step goal, the opening and closing times, and the time zone. It derives no facts. Once any day has steps,
 //     the time zone is fixed, and later rules replace only the other settings. Rules that fail [rules.Check] change nothing.
 //  7. The fold derives StepGoalReached when a wearer's total for a day increases and the new total is at least the current goal. It derives
@@ -41,9 +40,9 @@ import (
 //     facts are derived in ascending order of day.
 //  8. A day's leaderboard contains the wearers who have steps on that day, ordered by descending steps and then by ascending wearer ID.
 //     Wearers with equal steps share a rank, as in 1, 2, 2, 4.
-//  9. After WearerErased, no more steps count for the wearer, and the wearer is neither listed nor ranked on any leaderboard. Their days
-//     stay in the totals and still count towards other wearers' ranks. An erasure therefore needs only one write, however many days the
-//     wearer has.
+//  9. After WearerErased, no more steps count for the wearer, and the wearer is neither listed nor ranked on any leaderboard. Their steps
+//     stay in the totals and still count towards other wearers' ranks. Keeping the steps lets the fold erase a wearer with one write,
+//     instead of one per day.
 //  10. The log's time determines the current day and whether reports are accepted. It has no effect on steps that have already counted.
 type Core struct {
 	// Legacy must be set for a log created by the first version of Pinfold, which counted steps even outside the opening and closing times.
@@ -64,8 +63,8 @@ func (Core) ActsOn() []fact.Family { return []fact.Family{fact.Step, fact.Roster
 // Derives returns the family of the facts that the fold derives, [fact.Goal].
 func (Core) Derives() fact.Family { return fact.Goal }
 
-// Step applies one fact to the view in tx. It returns a StepGoalReached fact for each day on which a step report takes the wearer to the
-// goal. One report covers at most three days. Step handles every fact without failing.
+// Step applies one fact to the view in tx. If the fact is a step report, Step returns a StepGoalReached fact for each day on which the
+// wearer has newly reached the step goal. It returns at most three facts, because a report covers at most three days. Step never fails.
 func (c Core) Step(tx kv.Tx, e fact.Entry) []fact.Fact {
 	switch f := e.Fact.(type) {
 	case fact.StepsReported:

@@ -17,19 +17,20 @@ import (
 // maxFindings bounds what Check reports of a view that is broken all over.
 const maxFindings = 100
 
-// Check reads the whole view and verifies the invariants that hold between any two calls of [Core.Step]. It returns nil, or an error that
-// joins up to 100 violations. The invariants use the terms defined at [Core]:
+// Check reads the whole view and verifies its invariants, which must hold after every call of [Core.Step]. It returns nil, or an error that
+// lists up to 100 violations. See [Core] for the terms record, pending, live, era and watermark. The invariants are:
 //
 //  1. Every key and value has the length that its layout requires.
-//  2. Each record of a half has exactly one entry in the deadline index, and each entry has a record. The entry is filed under the record's
-//     era, and sorts after the last expired entry of that era. Every era except the last has a cap on its deadlines. A pending record
-//     contains the wearer of the pin that signed it. No tap has two pending, live records, because they would have matched.
-//  3. Each pair of wearers is marked as friends if and only if its latest friendship is current. It is marked as revoked if and only if
-//     that friendship was revoked. Friends have not blocked each other. The block index matches the blocks stored with the pairs. Within a
-//     pair, each pin has at most one counter watermark. A pin with a watermark was paired before its wearer's last command.
+//  2. The records of halves and the entries of the deadline index correspond one to one. Each entry is stored under its record's era, and
+//     sorts after the last entry that expired in that era. Every era except the current one has an upper limit on its deadlines. A pending
+//     record names the wearer of the pin that signed the half. No tap has two pending, live records, because they would have matched.
+//  3. The status stored for each pair of wearers agrees with their latest friendship: "friends" if it is current, "revoked" if it was
+//     revoked, and "apart" otherwise. Friends do not block each other. The block index lists exactly the blocks that are stored for the
+//     pairs. A pair has at most one watermark per pin. That pin was paired before its wearer's latest command about the other wearer.
 //  4. Each current friendship appears in the friend lists of both wearers, and the lists contain nothing else. Each list is ordered newest
 //     first, and its length equals the wearer's friend count.
-//  5. The outcomes add up to the number of reported halves (invariant 4 in docs/architecture.md), and the totals match the view's contents.
+//  5. The outcome counts in [Tally] add up to the number of reported halves (invariant 4 in docs/architecture.md). The counts of pending
+//     halves, matched halves and friendships agree with the data in the view.
 //  6. Each tap request refers to a pending half from a QR scan, and that half names the recipient's pin as its peer. The indexes of
 //     requests by recipient and by sender match each other.
 func Check(r kv.Reader) error {

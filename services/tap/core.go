@@ -14,49 +14,54 @@ import (
 	"pinfold/internal/domain/rules"
 )
 
-// Core is the fold of the tap service. The zero value is ready to use, and all state is in the view. In the rules below, "now" is the log's
-// time (see [roster.Now]). The pending_for setting of the Games is how long a half waits for its mate.
+// Core is the fold of the tap service. The zero value is ready to use, and all state is in the view.
 //
-//  1. The fold processes each fact in three steps. It updates the roster or the time, expires overdue records, and then applies the fact's
-//     own effect. A fact that these rules do not mention has no effect of its own. A TimeCorrected fact can move the time backwards or
-//     forwards.
-//  2. The fold stores a record of each half, except for duplicates and for halves that are refused before the search for a mate. The key is
-//     the tap's ID and the half's author, which is the pin that signed the half. The record's deadline is now plus the current pending_for.
-//     A record is "pending" until its mate arrives, and "done" afterwards. Either kind is "live" while now < deadline. From the deadline
-//     on, the record is "overdue", even if the fold has not deleted it yet.
-//  3. A TimeCorrected fact caps the deadlines of all earlier records, pending or done. The cap is the correction's storage time in the log
-//     plus the current pending_for. A record that is overdue at the correction stays overdue, whatever the time is afterwards. The
-//     correction does not affect later records.
-//  4. An "era" is the part of the log between two time corrections. For each fact, the expiry step of rule 1 deletes at most 240 overdue
-//     records, in order of era, then deadline, then sequence. Deleting a pending record refuses its half as EXPIRED. Deleting a done record
-//     derives no fact, because its half already has an outcome.
-//  5. The table in docs/architecture.md#the-tap-fold decides the outcome of a reported half. The first of its rows 0 to 12 that applies is
-//     used (see table.go). A half's mate is the record that the peer pin signed for the same tap. Only a pending, live mate can match. Both
-//     halves then get the same outcome. If both are refused, the older half's HalfRefused fact comes first.
+// The rules below use these terms:
+//   - "now" is the log's time (see [roster.Now]).
+//   - "pending_for" is the setting in the rules of the Games that says how long a half waits for its mate.
+//   - A half's "author" is the pin that signed it, and its "peer" is the other pin of the tap.
+//   - A "record" is the view's entry for one half. It is "pending" until the half's mate arrives, and "done" afterwards.
+//   - A record, pending or done, is "live" before its deadline. From the deadline on it is "overdue", even if it is not deleted yet.
+//   - An "era" is a part of the log between TimeCorrected facts. Each such fact starts a new era.
+//
+// The fold follows these rules:
+//
+//  1. The fold processes each fact in three steps. First it updates the roster or the time. A TimeCorrected fact can move the time in
+//     either direction. Next it deletes overdue records (rule 4). Finally it applies the rules for the fact's type, if there are any.
+//  2. The fold stores a record for each half, keyed by the tap's ID and the author. The record's deadline is now plus pending_for. No
+//     record is stored for a duplicate, or for a half that is refused because of its author or the dates of the Games.
+//  3. A TimeCorrected fact sets an upper limit on the deadlines of all existing records. The limit is the time at which the log stored that
+//     fact, plus pending_for. A record that was already overdue stays overdue, even if the time moves backwards. Records that are created
+//     after the correction are not affected.
+//  4. The fold deletes at most 240 overdue records per fact, ordered by era, then deadline, then sequence. Deleting a pending record
+//     refuses its half as EXPIRED. Deleting a done record derives no fact, because its half already has an outcome.
+//  5. The outcome of a half is given by the first matching row of the table in docs/architecture.md#the-tap-fold, which table.go
+//     implements. A half is matched with its mate only if the mate's record is pending and live. Both halves then get the same outcome. If
+//     both are refused, the older half's HalfRefused fact comes first.
 //  6. A RulesAdopted fact applies to later facts, and does not change existing deadlines. Until rules with a positive pending_for are
 //     adopted, every half is refused as CLOSED. (A real log always starts with rules.)
-//  7. A paired pin identifies its wearer permanently, even after the pin is retired or the wearer is erased. This applies to commands, and
-//     to a half whose mate arrives after the half's author was retired. Erasing a wearer ends no friendship.
+//  7. A paired pin belongs to its wearer permanently, even after the pin is retired or the wearer is erased. A command may therefore name a
+//     retired pin, and a pending half can still match after its author is retired. Erasing a wearer ends no friendship.
 //  8. An Unfriended command ends the friendship that it names. It takes effect only if that friendship is current, the command's wearer is
 //     one of the two friends, and the command's pin belongs to that wearer.
 //  9. A Blocked or Unblocked command takes effect only if its After field equals the sequence that [LastBlock] returns for the two wearers.
-//     A command based on stale state therefore changes nothing. For Blocked, the command's pin must belong to the blocking wearer, and the
-//     target must be another wearer who has or once had a pin. Blocked ends their friendship, if any. If the target is already blocked,
-//     Blocked updates the watermarks of rule 10. Unblocked takes effect only if the wearer currently blocks the target. Either wearer may
-//     block the other, and one block is enough to prevent a friendship.
-//  10. Counter watermarks prevent a delayed half from restoring a friendship that a wearer ended. When an Unfriended, Blocked or Unblocked
-//     command takes effect, the fold stores a watermark for each pin of the command's wearer, including retired pins. These watermarks
-//     apply only to taps between the same two wearers. A pin's watermark is the largest of three values: its previous watermark, the
-//     command's counter if the command names that pin, and the highest counter in any earlier half from that pin, whatever the outcome. A
-//     friendship forms only if both halves are new enough. A half is new enough if its counter is above its pin's watermark, if the pin was
-//     paired after the wearer's last such command, or if there was no such command. Watermarks are never deleted.
+//     A command based on stale state therefore changes nothing. Blocked also requires that the command's pin belongs to the blocking
+//     wearer, and that the target is another wearer who has or once had a pin. Unblocked also requires that the wearer currently blocks the
+//     target. A block by either wearer ends their friendship and prevents a new one. Blocking an already blocked wearer updates the
+//     watermarks of rule 10.
+//  10. Counter watermarks prevent a delayed half from restoring a friendship that a wearer ended. A pin's watermark is the counter value
+//     that its halves must exceed to form a friendship with one particular wearer. When an Unfriended, Blocked or Unblocked command takes
+//     effect, the fold updates the watermark of each pin of the command's wearer, including retired pins. The new watermark is the highest
+//     counter in any earlier half from that pin, whatever the half's outcome. If the command names the pin and carries a higher counter,
+//     that counter is used instead. Watermarks never decrease and are never deleted. No watermark applies to a pin if its wearer has issued
+//     no such command about the other wearer since the pin was paired.
 //  11. A FriendshipRevoked command ends the friendship that it names, if that friendship is current. The two wearers can never become
 //     friends again. They can still block each other, and their halves are then refused as BLOCKED instead of REVOKED.
 //  12. A friendship's ID is the sequence of the half that arrived second, called the friendship's "cause". A current friendship appears in
 //     the friend lists of both wearers, which are ordered newest first.
 //  13. A pending half from a QR scan is also indexed as a tap request to the scanned pin (see [Requests]). The index affects no outcome.
 //
-// The fold ignores the session and operator of a command, and a Restored fact has no effect of its own.
+// The fold ignores the fields that record which session or operator issued a command. No rule is specific to Restored facts.
 type Core struct {
 	expiries int // per fact; 0 = expiriesPerFact. Tests lower it: faults in the order of expiries hide behind a large one.
 }

@@ -67,9 +67,9 @@ func (f Friendship) EndingFor(w fact.WearerID) fact.Ending {
 	return f.Ending
 }
 
-// LastBlock reports whether the first wearer currently blocks the other wearer. It also returns the sequence of the first wearer's latest
-// Blocked or Unblocked command about the other, or 0 if there is none. Commands that had no effect do not count. The next such command
-// takes effect only if its After field equals the returned sequence.
+// LastBlock returns the state of one wearer's block on another. The "blocked" result reports whether wearer currently blocks other. The
+// "last" result is the sequence of the latest Blocked or Unblocked command by wearer about other that took effect, or 0 if there is none. A
+// new Blocked or Unblocked command takes effect only if its After field equals "last".
 func LastBlock(r kv.Reader, wearer, other fact.WearerID) (last fact.Seq, blocked bool) {
 	p := getPair(r, wearer, other)
 	by := p.of(wearer)
@@ -156,8 +156,8 @@ func Totals(r kv.Reader) Tally {
 	return decodeTally(v)
 }
 
-// Waiting is a cursor in the search for halves that are waiting for their mate. [NextPending] advances the cursor through the stored halves
-// in order of expiry. The zero value is the start of the search.
+// Waiting is the cursor of [NextPending]. It marks a position in the list of stored halves, which is ordered by expiry. The zero value is
+// the start of the list.
 type Waiting struct {
 	key []byte
 	// Since is the log's time at which the half at the cursor began to wait, or 0 if no pending half was found. The value is the half's
@@ -165,14 +165,16 @@ type Waiting struct {
 	Since fact.UnixMilli
 }
 
-// NextPending finds the next half that is waiting for its mate, in order of expiry. The search starts at the "from" cursor, inclusive. The
-// "most" argument limits how many stored halves are examined, including halves that are no longer pending.
+// NextPending finds the first pending half at or after the cursor "from". A half is pending while it waits for its mate. NextPending scans
+// the stored halves in order of expiry, and examines at most "most" of them, pending or not.
 //
-// The "at" result is the new cursor, and at.Since is nonzero if a pending half was found. The "more" result is true if the search reached
-// the limit first. The caller should then call again with the new cursor.
+// NextPending returns the cursor "at" where the scan stopped. There are three cases:
+//   - If at.Since is nonzero, the cursor points to a pending half.
+//   - If "more" is true, the scan reached its limit. Call NextPending again with the new cursor to continue.
+//   - Otherwise there are no more pending halves.
 //
-// Newer halves expire later, unless the waiting period (pending_for in the rules) has changed. A caller that polls for the oldest pending
-// half can therefore resume from its previous cursor.
+// A caller that polls for the oldest pending half can resume from its previous cursor, because new halves are added at the end of the list.
+// This does not hold if the waiting period (pending_for in the rules) has been shortened.
 func NextPending(r kv.Reader, from Waiting, most int) (at Waiting, more bool) {
 	at = Waiting{key: from.key}
 	for k, v := range r.Scan(bucketDue, nil, from.key) {

@@ -77,8 +77,8 @@ type Relation struct {
 	Blocked     bool // whether the first wearer currently blocks the other
 }
 
-// RelationOf returns the first wearer's relationship with the other wearer. The result never reveals a block by the other wearer. Such a
-// block looks like an unfriending if the two were friends, and is invisible otherwise.
+// RelationOf returns the relationship between two wearers, as seen by the first. The result never reveals that the second wearer has
+// blocked the first. If that block ended a friendship, the result is the same as after an unfriending.
 func RelationOf(r kv.Reader, wearer, other fact.WearerID) Relation {
 	p := getPair(r, wearer, other)
 	return Relation{Friends: p.standing == friends, EverFriends: p.cause != 0, Blocked: p.of(wearer).blocked}

@@ -1,8 +1,8 @@
 // Command apicheck reports incompatible changes to the public Go API between two checkouts of a module.
 //
-// It differs from `apidiff -m` in two ways: it exits with code 1 on an incompatible change, and it also
-// compares the internal types that public packages expose through aliases, fields and signatures. An internal
-// package may move to another directory, because no program can import it by its path.
+// It differs from `apidiff -m` in two ways: it exits with code 1 on an incompatible change, and it also compares the internal types that
+// public packages expose through aliases, fields and signatures. Moving an internal package to another directory is not reported as a
+// change, because other modules cannot import that package.
 package main
 
 import (

@@ -1,7 +1,10 @@
 // Command apidoc is a protoc plugin that writes the API reference as Markdown. buf.gen.yaml runs it.
 //
-// It documents the public services and the phone link, and only the types that they use. It fails if a method or a field has no
-// comment. General-purpose generators such as protoc-gen-doc cannot show the custom option that says who may call a method.
+// The reference covers the public gRPC services, the protocol between a phone and its pin, and the types that these use. The plugin fails
+// if a method or a field has no comment.
+//
+// Pinfold needs its own plugin because each method declares who may call it in a custom protobuf option. General-purpose generators such as
+// protoc-gen-doc cannot show that option.
 package main
 
 import (

@@ -1,6 +1,8 @@
-// Command webtypes is a protoc plugin that writes TypeScript declarations for the gateway's JSON. buf.gen.yaml runs it.
+// Command webtypes is a protoc plugin that writes TypeScript declarations for the JSON messages of the gateway's API. The plugin is
+// configured in buf.gen.yaml.
 //
-// The gateway emits default values, so only fields with presence are optional: messages, oneof members and optional scalars.
+// Most fields are declared as required, because the gateway's JSON includes a field even if it has its default value. Only fields that can
+// be unset are declared as optional: message fields, oneof members and scalars marked "optional".
 package main
 
 import (

@@ -48,9 +48,11 @@ func (g *Gateway) Run(ctx context.Context) error {
 	return group.Wait()
 }
 
-// Enrol changes the roster, for example to register or pair a pin. It calls decide with the gateway's view, and decide returns the facts to
-// append. The append is fenced. If it conflicts with another append or times out, Enrol calls decide again with newer state. Enrol returns
-// once this gateway's fold has processed the facts.
+// Enrol appends facts that change the roster, for example to register or pair a pin. The decide callback reads the gateway's view and
+// returns the facts to append. Enrol returns once this gateway's fold has processed them.
+//
+// Enrol uses a fenced append. If the append conflicts with another writer's or times out, Enrol calls decide again with the latest view and
+// retries.
 func (g *Gateway) Enrol(ctx context.Context, decide func(kv.Reader) ([]fact.Fact, error)) error {
 	_, _, err := g.components.roster.Write(ctx, decide)
 	return err

@@ -5,8 +5,11 @@ import (
 	"pinfold/services/gateway/internal/bootstrap"
 )
 
-// Restart holds the keys and secrets that one call of [Run] loaded, for the next call in the same process. A running gateway keeps working
-// if its secrets or branding files become unusable. With a Restart, those problems do not prevent an automatic restart either.
+// Restart caches the keys and secrets that [Run] loads, so that a later call of Run in the same process can reuse them. Pass the same
+// Restart to each call, in [Config.Restart].
+//
+// A running gateway keeps working if its secrets files or branding files become unusable. Restart lets the gateway also start again in that
+// state. The later call uses the cached secrets, and only logs an error in the branding files.
 //
 // The zero value is ready for the first call. Calls of Run that share a Restart must not overlap.
 type Restart struct {

@@ -1,6 +1,7 @@
-// Package actionapi handles sensitive account actions (acts), such as reporting a pin lost or erasing the account. If the session is less
-// than a day old and the wearer has an older one, the action is delayed until the new session is a day old. The wearer can use the older
-// session to refuse the action in that time.
+// Package actionapi handles sensitive account actions (acts), such as reporting a pin lost or erasing the account.
+//
+// An action is delayed if it comes from a young session. A session is young if it is less than a day old and the wearer also has an older
+// session. The delay lasts until the young session is a day old. Until then, the wearer can cancel the action from the older session.
 package actionapi
 
 import (

@@ -1,5 +1,6 @@
-// Package auth authenticates callers. It handles access tokens, one-time codes and the challenges that pins sign. It also verifies
-// consents, which are an app's signatures on sensitive account actions. The package opens the vault, which stores the sessions and codes.
+// Package auth authenticates callers. It handles access tokens, one-time codes and the challenges that pins sign. It also verifies the
+// signature with which an app confirms a sensitive account action (see [Authenticator.Consent]). Sessions and codes are stored in the
+// vault, which [Open] opens.
 package auth
 
 import (

@@ -1,5 +1,5 @@
-// Package badgeapi manages printed badges and NFC tags. When someone scans a badge, it returns the data that their app needs to send a tap
-// request to the badge's owner.
+// Package badgeapi manages printed badges and NFC tags. It also looks up a scanned badge, and returns the data that the scanning app needs
+// to send a tap request to the badge's owner.
 package badgeapi
 
 import (

@@ -1,5 +1,5 @@
-// Package bootstrap starts a gateway. It opens or creates the log and the key that signs checkpoints, and opens the notary. It also checks
-// that the log has adopted the configured rules.
+// Package bootstrap performs a gateway's startup steps. It opens or creates the log, loads or creates the checkpoint signing key, and opens
+// the notary. If the gateway's configuration includes rules, the package also checks that the log contains a RulesAdopted fact for them.
 package bootstrap
 
 import (

@@ -1,4 +1,5 @@
-// Package deskapi implements DeskService, which lists the one-time codes that a desk issued before its operator token was revoked.
+// Package deskapi implements DeskService. After a help desk's operator token is revoked, this service lists the one-time codes that were
+// issued with that token.
 package deskapi
 
 import (

@@ -1,6 +1,6 @@
-// Package invitationfiles converts files for the board, the operators' web page. It turns an attendee list into JSON, invitations into CSV
-// and printable slips, and a badge into an image. The conversions are plain HTTP routes, because the files exceed the size limit of an RPC.
-// They store nothing.
+// Package invitationfiles serves the file conversions that the board (the operators' web page) needs. It converts an attendee list to JSON,
+// invitations to CSV or printable slips, and a badge to an image. The handlers store nothing. They use plain HTTP instead of gRPC, because
+// the files can exceed the size limit of an RPC.
 package invitationfiles
 
 import (

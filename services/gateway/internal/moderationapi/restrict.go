@@ -1,5 +1,7 @@
-// Package moderationapi lets the help desk find, hide and suspend accounts, and stores attendees' complaints. Other packages enforce
-// the restrictions: cardapi.Stored applies them to cards, and gateway.Admission to halves.
+// Package moderationapi lets the help desk find, hide and suspend accounts, and stores attendees' complaints.
+//
+// This package records which accounts are hidden or suspended, but does not enforce those restrictions. The function cardapi.Stored
+// enforces them when a card is read, and gateway.Admission enforces suspensions when a half is delivered.
 package moderationapi
 
 import (

@@ -1,6 +1,8 @@
-// Package moveapi implements MoveService, which lets an attendee use their invitation to move a new account to another browser.
-// [Handler.MoveAccount] creates a one-time move code. Package accountapi redeems that code, and calls [Handler.Check], [Handler.Commit] and
-// [Handler.Finish] to perform the move.
+// Package moveapi implements MoveService, which moves a newly created account to another browser. The attendee authorises the move with the
+// invitation that created the account.
+//
+// A move has two steps. First, [Handler.MoveAccount] creates a one-time move code. The new browser then redeems the code through package
+// accountapi, which calls [Handler.Check], [Handler.Commit] and [Handler.Finish].
 package moveapi
 
 import (

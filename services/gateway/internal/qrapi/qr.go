@@ -1,5 +1,5 @@
-// Package qrapi supports taps by QR code. It shows a wearer whose code they have scanned, before they sign a half. It also lists the tap
-// requests that a wearer has not yet answered.
+// Package qrapi supports taps by QR code. After a wearer scans a QR code, the package returns a preview of the code's owner, so that the
+// wearer can decide whether to sign a half. It also lists the tap requests that a wearer has not yet answered.
 package qrapi
 
 import (

@@ -1,6 +1,8 @@
-// Package updateapi streams changes in a wearer's data to their app. The data is divided into topics, and package watch reports which
-// topics may have changed. A stream then reads those topics again through the ordinary read handlers. It compares the results with hashes
-// of the data that the app already has, and sends only the differences.
+// Package updateapi streams changes in a wearer's data to their app.
+//
+// The data is divided into topics. When package watch reports that a topic may have changed, the stream rereads the topic with the same
+// handler that serves a normal read RPC. The stream compares the result with hashes of the data that the app already has, and sends only
+// what has changed.
 package updateapi
 
 import (
