@@ -59,6 +59,7 @@ func TestEngines(t *testing.T) {
 			b.Type("input", text)
 			b.Click("button")
 			b.Wait(`document.querySelector(".qr")`)
+			b.Eval(`new Promise(painted => requestAnimationFrame(() => requestAnimationFrame(() => painted(true))))`, nil)
 			if got, err := qrtest.Decode(b.Screenshot()); err != nil || got != text+" true" {
 				t.Errorf("the screenshot shows %q, %v, want %q and a trusted click", got, err, text)
 			}
