@@ -9,6 +9,7 @@ import (
 	"net/url"
 	"regexp"
 	"strings"
+	"unicode"
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials"
@@ -23,9 +24,10 @@ var (
 	// escapedPunctuation matches what mail programs and redirectors percent-encode in a link.
 	escapedPunctuation = regexp.MustCompile(`(?i)%(23|2f|3a|3d)`)
 	// invitationPattern captures the optional scheme, the host and the code. It skips a query, which mail services add for tracking. The
-	// query cannot contain a slash, so a link inside a redirector's link matches instead of the redirector.
+	// query cannot contain a slash, so a link inside a redirector's link matches instead of the redirector. A link without a scheme must
+	// start the text, because the end of a line-wrapped host name is another server's name.
 	invitationPattern = regexp.MustCompile(
-		`(?:(https?)://|^|[\s<("'])((?:[a-z0-9.-]+|\[[0-9a-f:]+\])(?::\d{1,5})?)/?(?:\?[^\s#/]*)?#pin=([a-z0-9-]*)`)
+		`(?:(https?)://|^[\s<("']*)((?:[a-z0-9.-]+|\[[0-9a-f:]+\])(?::\d{1,5})?)/?(?:\?[^\s#/]*)?#pin=([a-z0-9-]*)`)
 )
 
 // invitationLink is a one-time code and the server that accepts it.
@@ -36,7 +38,7 @@ type invitationLink struct {
 
 // parseInvitation reads the first invitation link in pasted text. Its errors never quote the text, which may contain a secret.
 func parseInvitation(text string) (invitationLink, error) {
-	text = strings.ToLower(unescapeLink(text))
+	text = strings.ToLower(unescapeLink(withoutInvisible(text)))
 	match := invitationPattern.FindStringSubmatch(text)
 	if match == nil {
 		if strings.Contains(text, offerFragment) {
@@ -69,7 +71,21 @@ func parseQRLink(text string) (Offer, error) {
 	if strings.Contains(strings.ToLower(text), invitationFragment) { // ParseOffer would quote the secret
 		return Offer{}, errors.New("the link is an invitation: scan the QR code on the other person's Pin tab")
 	}
-	return ParseOffer(text)
+	offer, err := ParseOffer(text)
+	if err != nil && !strings.Contains(text, offerFragment) { // the text may be a bare one-time code
+		return Offer{}, errors.New("no QR link found: scan the code again, or paste the whole link")
+	}
+	return offer, err
+}
+
+// withoutInvisible removes format characters, such as the zero-width spaces that mail programs insert to wrap a link.
+func withoutInvisible(text string) string {
+	return strings.Map(func(r rune) rune {
+		if unicode.Is(unicode.Cf, r) {
+			return -1
+		}
+		return r
+	}, text)
 }
 
 func unescapeLink(text string) string {

@@ -17,6 +17,8 @@ var pastedInvitations = map[string]string{
 	"https://pins.example.org/%23pin%3D" + testCode:                                                "https://pins.example.org",
 	"https://safe.example.com/?url=https%3A%2F%2Fpins.example.org%2F%23pin%3D" + testCode + "&a=1": "https://pins.example.org",
 	"pins.example.org/#pin=" + testCode:                                                            "https://pins.example.org",
+	" <pins.example.org/#pin=" + testCode + ">":                                                    "https://pins.example.org",
+	"https://pins.\u200bexample.org/#pin=kckq\u200b7pfn\u00advouiu32c":                             "https://pins.example.org",
 	"localhost:8080/#pin=" + testCode:                                                              "http://localhost:8080",
 	"http://[::1]:8080/#pin=" + testCode:                                                           "http://[::1]:8080",
 	"https://localhost/#pin=" + testCode:                                                           "https://localhost",
@@ -28,6 +30,7 @@ var badInvitations = map[string]string{
 	"https://pins.example.org/": "no invitation link",
 	testCode:                    "does not name its server",
 	"#pin=" + testCode:          "does not name its server",
+	"https://pins.exa\nmple.org/#pin=" + testCode:    "does not name its server",
 	"ftp://pins.example.org/#pin=" + testCode:        "does not name its server",
 	"https://pins.example.org/#pin=" + testCode[:15]: "incomplete",
 	"http://pins.example.org/#pin=" + testCode:       "use an https link",
@@ -45,6 +48,12 @@ func TestParseInvitation(t *testing.T) {
 		if err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), testCode[:15]) {
 			t.Errorf("%q: got %v, want an error with %q and without the code", text, err, want)
 		}
+	}
+}
+
+func TestBareInvitationCodeIsNotQuoted(t *testing.T) {
+	if _, err := parseQRLink("code: " + testCode); err == nil || strings.Contains(err.Error(), testCode) {
+		t.Errorf("got %v, want an error without the code", err)
 	}
 }
 
