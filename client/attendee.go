@@ -1,24 +1,23 @@
 package client
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
+	"path/filepath"
 	"sync/atomic"
 	"time"
 
 	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
 
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
-const (
-	// firstContactTimeout limits the wait for a server that has never responded, because the link may be wrong.
-	firstContactTimeout = 5 * time.Second
-	// warnAfterFailures is the number of consecutive transient errors after which an outage is logged. They take a few seconds.
-	warnAfterFailures = 10
-)
+// firstContactTimeout limits the wait for a server that has never responded, because the link may be wrong.
+const firstContactTimeout = 5 * time.Second
 
 // Attendee acts for one person at an event, as the companion web app does. It owns a phone pin and its session, and stores both in
 // a directory. Create one with [Join]. Its methods are safe for concurrent use.
@@ -31,41 +30,57 @@ type Attendee struct {
 	invite  invitationLink
 	gateway *Gateway
 	app     *App
-	pin     *Pin // read-only, and without the counter: halves are signed inside a store update
+	pin     *Pin // read-only, so its counter is stale: halves are signed inside a store update
 	session atomic.Pointer[Session]
 
 	epoch   atomic.Uint32 // the log's epoch in the latest response
 	resend  chan struct{} // wakes resendLoop
 	stop    context.CancelFunc
 	stopped chan struct{}
+	closed  atomic.Bool
 }
 
 // Join returns the attendee whose keys are in dir. On first use, it creates the directory and the keys, and redeems the invitation.
 //
 // The invitation is a link such as "https://pins.example.org/#pin=CODE", which also names the server. Text around the link is
-// ignored. A link from "Add a device", a recovery link and a help desk link work too. On later runs, pass the same link or "". Join
-// then normally needs no network. If Join is interrupted, call it again with the same directory.
+// ignored. On later runs, pass the same link or "". Join then normally needs no network. If Join is interrupted, call it again with
+// the same directory.
+//
+// A link from "Add a device", a recovery link and a help desk link work too. Join spends a recovery link and does not replace it: see
+// [Session.RecoveryCode]. A help desk link retires the wearer's other phones.
+//
+// If another device signs this one out, calls fail with reason SESSION_ENDED, and a later Join signs in again. To lock a device out,
+// retire its pin with [Session.ReportLost].
 //
 // Several processes may use one directory at once. Never use a copy of it: a pin that repeats a counter is reported as cloned.
 //
 // The context applies only to this call. The options are passed to [Dial].
 func Join(ctx context.Context, dir, invitation string, options ...grpc.DialOption) (*Attendee, error) {
-	a := &Attendee{store: accountStore{dir}, resend: make(chan struct{}, 1), stopped: make(chan struct{})}
-	if err := a.open(ctx, invitation, options); err != nil {
+	a := &Attendee{resend: make(chan struct{}, 1), stopped: make(chan struct{})}
+	if err := a.open(ctx, dir, invitation, options); err != nil {
 		if a.gateway != nil {
 			_ = a.gateway.Close()
 		}
 		return nil, explain("join", err)
 	}
+	a.epoch.Store(a.session.Load().Kept().Epoch)
 	ctx, a.stop = context.WithCancel(context.WithoutCancel(ctx))
 	go a.resendLoop(ctx)
 	return a, nil
 }
 
-func (a *Attendee) open(ctx context.Context, invitation string, options []grpc.DialOption) error {
-	account, err := a.store.read()
-	if err != nil {
+func (a *Attendee) open(ctx context.Context, dir, invitation string, options []grpc.DialOption) (err error) {
+	if dir == "" {
+		return errors.New("the directory name is empty: name a directory for the keys")
+	}
+	if a.store.dir, err = filepath.Abs(dir); err != nil {
 		return err
+	}
+	var account storedAccount
+	if !a.store.isEmpty() {
+		if account, err = a.store.read(ctx); err != nil {
+			return err
+		}
 	}
 	if invitation == "" {
 		invitation = account.Invitation
@@ -82,52 +97,90 @@ func (a *Attendee) open(ctx context.Context, invitation string, options []grpc.D
 		}
 	}
 	a.app, a.pin = RestoreApp([32]byte(account.AppSecret)), account.pin()
+	a.store.pin = a.pin.ID()
 	if account.Session != nil {
 		a.session.Store(a.gateway.Resume(a.app, *account.Session))
 		return nil
 	}
-	return persistLogged(ctx, a.signIn)
+	return a.persist(ctx, func(ctx context.Context) error { return a.signIn(ctx, SessionID{}) })
 }
 
 // storeInvitation checks that the invitation's server responds, and stores the invitation together with the keys that will redeem it.
-func (a *Attendee) storeInvitation(ctx context.Context) (storedAccount, error) {
+func (a *Attendee) storeInvitation(ctx context.Context) (stored storedAccount, err error) {
 	limited, cancel := context.WithTimeout(ctx, firstContactTimeout)
 	defer cancel()
-	if err := persistLogged(limited, func(ctx context.Context) error {
-		_, err := a.gateway.Games(ctx)
-		return err
-	}); err != nil {
+	games, err := a.games(limited)
+	if err != nil {
 		const remedy = "check the link, and that the server is running and accepts gRPC"
-		return storedAccount{}, fmt.Errorf("reach %s: %w; %s", a.invite.origin(), err, remedy)
+		return stored, fmt.Errorf("reach %s: %w; %s", a.invite.origin(), err, remedy)
 	}
-	return a.store.update(ctx, func(account *storedAccount) error {
+	if err := a.store.create(ctx); err != nil {
+		return stored, err
+	}
+	err = a.store.update(ctx, func(account *storedAccount) error {
 		if earlier, err := parseInvitation(account.Invitation); err == nil && earlier.code != a.invite.code {
 			return fmt.Errorf("directory %s belongs to another invitation: use that link, or a new directory", a.store.dir)
 		}
+		if account.Games != "" && account.Games != games.GetGames() {
+			return fmt.Errorf("%s serves another event than %q: check the link", a.invite.origin(), account.Games)
+		}
 		account.Invitation = a.invite.String()
+		stored = *account
 		return nil
 	})
+	return stored, err
 }
 
-// signIn opens and stores a session. It redeems the invitation if the server does not know the pin.
-func (a *Attendee) signIn(ctx context.Context) error {
+func (a *Attendee) games(ctx context.Context) (games *gatewayv1.GetGamesResponse, err error) {
+	err = a.persist(ctx, func(ctx context.Context) (err error) {
+		games, err = a.gateway.Games(ctx)
+		return err
+	})
+	return games, err
+}
+
+// signIn resumes the stored session, or opens one if there is none besides the lost one. Only one goroutine or process signs in at a
+// time, because an abandoned older session would delay the protected actions of the one in use.
+func (a *Attendee) signIn(ctx context.Context, lost SessionID) error {
+	err := a.store.locked(ctx, signInLockFile, func() error {
+		account, err := a.store.read(ctx)
+		if err != nil {
+			return err
+		}
+		if account.Session == nil || account.Session.Session == lost {
+			return a.redeem(ctx)
+		}
+		if current := a.session.Load(); current == nil || current.Kept().Session != account.Session.Session {
+			a.session.Store(a.gateway.Resume(a.app, *account.Session))
+		}
+		return nil
+	})
+	if errors.Is(err, context.DeadlineExceeded) { // the wait for the lock is as transient as the calls of its holder
+		return callError(status.FromContextError(err).Err())
+	}
+	return err
+}
+
+// redeem opens and stores a session. It redeems the invitation if the server does not know the pin.
+func (a *Attendee) redeem(ctx context.Context) error {
 	session, err := a.gateway.Redeem(ctx, a.app, Redemption{
 		Code: a.invite.code, Key: a.pin.Key(), Prove: func(c Challenge) Signed { return a.pin.Prove(c, Now()) },
 	})
-	if reason := ReasonOf(err); reason == gatewayv1.Reason_REASON_CODE_SPENT || reason == gatewayv1.Reason_REASON_INVITATION_CANCELLED {
-		_, storeErr := a.store.update(ctx, func(account *storedAccount) error {
-			if !account.Joined && account.Invitation == a.invite.String() {
+	switch ReasonOf(err) {
+	case gatewayv1.Reason_REASON_CODE_SPENT, gatewayv1.Reason_REASON_INVITATION_CANCELLED, gatewayv1.Reason_REASON_TOO_MANY_PINS:
+		return errors.Join(err, a.store.update(ctx, func(account *storedAccount) error {
+			if account.Games == "" && account.Invitation == a.invite.String() {
 				account.Invitation = "" // the keys are unused, so the directory is free for another invitation
 			}
 			return nil
-		})
-		return errors.Join(err, storeErr)
+		}))
 	}
 	if err != nil {
 		return err
 	}
-	if _, err := a.store.update(ctx, func(account *storedAccount) error {
-		account.Joined, account.Session = true, new(session.Kept())
+	if err := a.store.update(ctx, func(account *storedAccount) error {
+		account.Invitation = cmp.Or(account.Invitation, a.invite.String()) // a refused Join may have cleared it
+		account.Games, account.Session = session.Kept().Games, new(session.Kept())
 		return nil
 	}); err != nil {
 		return err
@@ -136,8 +189,14 @@ func (a *Attendee) signIn(ctx context.Context) error {
 	return nil
 }
 
+// String names the attendee's pin and server. It omits the invitation's code and the keys.
+func (a *Attendee) String() string {
+	return fmt.Sprintf("attendee with pin %v at %s", a.pin.ID(), a.invite.origin())
+}
+
 // Close stops the background work and closes the connection. Nothing is lost if a program exits without calling it.
 func (a *Attendee) Close() error {
+	a.closed.Store(true)
 	a.stop()
 	<-a.stopped
 	return a.gateway.Close()
@@ -145,55 +204,47 @@ func (a *Attendee) Close() error {
 
 // Do calls f with the attendee's session, for the calls that have no method here. It calls f again after a transient error, and with
 // a new session if a restore lost the old one, so f must be safe to repeat. Each attempt has 20 seconds.
+//
+// The gRPC statuses INTERNAL, UNKNOWN and CANCELED without a reason code usually come from a proxy. Do returns such an error after 30
+// attempts. It returns an error of f's own at once.
 func (a *Attendee) Do(ctx context.Context, f func(context.Context, *Session) error) error {
-	return persistLogged(ctx, func(ctx context.Context) error {
-		session := a.session.Load()
-		err := f(ctx, session)
-		if ReasonOf(err) != gatewayv1.Reason_REASON_SESSION_ENDED {
-			return err
+	return a.persist(ctx, func(ctx context.Context) error {
+		for replaced := 0; ; replaced++ {
+			session := a.session.Load()
+			err := f(ctx, session)
+			a.observeEpoch(session.Kept().Epoch)
+			// The first replacement may be another process's session that a restore has lost too.
+			if ReasonOf(err) != gatewayv1.Reason_REASON_SESSION_ENDED || replaced == 2 {
+				return err
+			}
+			if err := a.replaceSession(ctx, session, err); err != nil {
+				return err
+			}
 		}
-		if err := a.replaceSession(ctx, session, err); err != nil {
-			return err
-		}
-		return f(ctx, a.session.Load())
 	})
 }
 
 // replaceSession handles a SESSION_ENDED error. If a restore lost the session, it opens another one. If someone ended the session, it
 // returns the error, and only the next Join signs in again.
 func (a *Attendee) replaceSession(ctx context.Context, ended *Session, cause error) error {
-	if a.session.Load() != ended {
+	switch {
+	case a.session.Load() != ended:
 		return nil // another goroutine has replaced it
+	case pinReportedLost(cause):
+		return cause
+	case asError(cause).telling["session"] == "unknown":
+		return a.signIn(ctx, ended.Kept().Session)
 	}
-	if asError(cause).telling["session"] == "unknown" {
-		return a.signIn(ctx)
-	}
-	_, err := a.store.update(ctx, func(account *storedAccount) error {
+	return errors.Join(cause, a.store.update(ctx, func(account *storedAccount) error {
 		if account.Session != nil && account.Session.Session == ended.Kept().Session {
 			account.Session = nil
 		}
 		return nil
-	})
-	return errors.Join(cause, err)
+	}))
 }
 
-// persistLogged is like [Persist], and logs a lasting outage. If the context ends, the error also describes the last failure.
-func persistLogged(ctx context.Context, call func(context.Context) error) error {
-	var last error
-	failures := 0
-	err := Persist(ctx, call, func(err error) {
-		last = err
-		failures++
-		logOutage(ctx, failures, err)
-	})
-	if last != nil && ctx.Err() != nil && errors.Is(err, ctx.Err()) {
-		return fmt.Errorf("%w (last failure: %w)", err, last)
-	}
-	return err
-}
-
-func logOutage(ctx context.Context, failures int, err error) {
-	if failures == warnAfterFailures {
-		slog.WarnContext(ctx, "calls to the Pinfold server keep failing; still retrying", "error", err)
-	}
+// pinReportedLost reports whether a call failed because the session reported its own pin lost. That session can still export, erase and
+// pair, and the pin cannot open another one.
+func pinReportedLost(err error) bool {
+	return ReasonOf(err) == gatewayv1.Reason_REASON_SESSION_ENDED && status.Code(err) == codes.PermissionDenied
 }

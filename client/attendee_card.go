@@ -12,8 +12,8 @@ import (
 // ShareName sets the name on the attendee's card and shows it to friends. A name that is already shown to everyone stays public. To
 // edit other fields, call [Session.ChangeCard] through [Attendee.Do].
 //
-// A restore from a backup hides the card until it is saved again. ShareName then shares only the name and makes the other fields
-// private, because the attendee may have removed them since the backup.
+// A restore from a backup hides the card until it is saved again. ShareName then shares only the name, makes the other fields
+// private and takes the card off the wall, because the attendee may have done so since the backup. Other settings stay.
 func (a *Attendee) ShareName(ctx context.Context, name string) error {
 	return explain("share name", a.Do(ctx, func(ctx context.Context, session *Session) error {
 		for attempts := 1; ; attempts++ {
@@ -37,6 +37,7 @@ func withSharedName(own *gatewayv1.MyCard, name string) *cardv1.Card {
 	card := &cardv1.Card{}
 	proto.Merge(card, own.GetCard())
 	if own.GetHidden() {
+		card.SetOnWall(false)
 		for _, field := range []*cardv1.Field{card.GetName(), card.GetOrganisation(), card.GetNote()} {
 			if field != nil {
 				field.SetAudience(cardv1.Audience_AUDIENCE_UNSPECIFIED)

@@ -2,7 +2,6 @@ package client
 
 import (
 	"context"
-	"fmt"
 	"log/slog"
 	"slices"
 	"time"
@@ -10,7 +9,8 @@ import (
 	"pinfold/internal/platform/retry"
 )
 
-// resendPeriod is how long a half is stored after it was signed or accepted, in case a restore loses it.
+// resendPeriod is how long a half is stored after it was accepted, in case a restore loses it. It also limits how long after
+// signing the server can defer a half.
 const resendPeriod = 48 * time.Hour
 
 // resendBackoff spaces the attempts to deliver halves that the server has deferred.
@@ -18,11 +18,8 @@ var resendBackoff = retry.Backoff{First: 100 * time.Millisecond, Max: time.Minut
 
 // sign calls f with the pin and the outbox, and stores the halves that f returns together with the pin's new counter.
 func (a *Attendee) sign(ctx context.Context, f func(*Pin, []storedHalf) ([]Signed, error)) (halves []Signed, err error) {
-	_, err = a.store.update(ctx, func(account *storedAccount) (err error) {
+	err = a.store.update(ctx, func(account *storedAccount) (err error) {
 		pin := account.pin()
-		if pin.ID() != a.pin.ID() {
-			return fmt.Errorf("the keys in %s were deleted or replaced: join again", a.store.dir)
-		}
 		if halves, err = f(pin, account.Outbox); err != nil {
 			return err
 		}
@@ -36,19 +33,19 @@ func (a *Attendee) sign(ctx context.Context, f func(*Pin, []storedHalf) ([]Signe
 	return halves, err
 }
 
-// send delivers newly signed halves, and returns the server's refusals. Refused halves are discarded. If send fails, the remaining
+// send delivers halves for a waiting caller, and returns the server's refusals. Refused halves are discarded. If send fails, the remaining
 // halves are delivered in the background.
 func (a *Attendee) send(ctx context.Context, halves []Signed) (refusals []error, err error) {
-	refusals, err = a.deliver(ctx, halves, func(error) bool { return false })
+	refusals, err = a.deliver(ctx, halves, false)
 	if err != nil {
 		a.wakeResend()
 	}
 	return refusals, err
 }
 
-// deliver sends stored halves until each is accepted or refused, and records the results. A refused half stays in the outbox only if
-// keep returns true. Refusals that have no known end, such as RATE_LIMITED, are retried here.
-func (a *Attendee) deliver(ctx context.Context, halves []Signed, keep func(refusal error) bool) (refusals []error, err error) {
+// deliver sends stored halves until each is accepted or refused, and records the results. Refusals that have no known end, such as
+// RATE_LIMITED, are retried here.
+func (a *Attendee) deliver(ctx context.Context, halves []Signed, background bool) (refusals []error, err error) {
 	for batch := range slices.Chunk(halves, MaxUpload) {
 		if err := a.Do(ctx, func(ctx context.Context, session *Session) error {
 			response, err := session.Deliver(ctx, batch...)
@@ -57,46 +54,53 @@ func (a *Attendee) deliver(ctx context.Context, halves []Signed, keep func(refus
 			}
 			var again []Signed
 			var transient error
-			accepted, discarded := map[string]bool{}, map[string]bool{}
+			results := map[string]error{}
 			for i, answer := range response.GetAnswers() {
-				switch refusal := Refusal(answer); {
-				case refusal == nil:
-					accepted[string(batch[i].Statement)] = true
-				case Passes(refusal) && answer.GetRetryForMs() == 0:
+				refusal := Refusal(answer)
+				if Passes(refusal) && answer.GetRetryForMs() == 0 {
 					again, transient = append(again, batch[i]), refusal
-				default:
+					continue
+				}
+				if results[string(batch[i].Statement)] = refusal; refusal != nil {
 					refusals = append(refusals, refusal)
-					discarded[string(batch[i].Statement)] = !keep(refusal)
 				}
 			}
-			if err := a.record(ctx, response.GetEpoch(), accepted, discarded); err != nil {
+			if err := a.record(ctx, response.GetEpoch(), results, background); err != nil {
 				return err
 			}
-			a.observeEpoch(response.GetEpoch())
 			batch = again
 			return transient
 		}); err != nil {
-			return nil, err
+			return refusals, err
 		}
 	}
 	return refusals, nil
 }
 
-// record updates the outbox after a delivery. The maps are keyed by statement.
-func (a *Attendee) record(ctx context.Context, epoch uint32, accepted, discarded map[string]bool) error {
-	if len(accepted)+len(discarded) == 0 {
+// record updates the outbox after a delivery. The results map each statement to its refusal, or to nil if it was accepted. A refused
+// half is discarded, unless the server deferred it in the background and it has not expired.
+func (a *Attendee) record(ctx context.Context, epoch uint32, results map[string]error, background bool) error {
+	if len(results) == 0 {
 		return nil
 	}
-	_, err := a.store.update(ctx, func(account *storedAccount) error {
-		account.Outbox = slices.DeleteFunc(account.Outbox, func(h storedHalf) bool { return discarded[string(h.Statement)] })
-		for i := range account.Outbox {
-			if h := &account.Outbox[i]; accepted[string(h.Statement)] {
+	return a.store.update(ctx, func(account *storedAccount) error {
+		var outbox []storedHalf
+		for _, h := range account.Outbox {
+			switch refusal, answered := results[string(h.Statement)]; {
+			case !answered:
+			case refusal == nil:
 				h.Epoch, h.Expires = epoch, Now().Add(resendPeriod)
+			case !background:
+				continue // the caller gets the refusal
+			case !Passes(refusal) || h.Expires < Now():
+				slog.WarnContext(ctx, "the Pinfold server refused a stored tap; discarding it", "error", refusal)
+				continue
 			}
+			outbox = append(outbox, h)
 		}
+		account.Outbox = outbox
 		return nil
 	})
-	return err
 }
 
 // observeEpoch starts a resend if a response shows that the log's epoch has changed.
@@ -113,16 +117,16 @@ func (a *Attendee) wakeResend() {
 	}
 }
 
-// resendLoop runs resendMissing at the start, whenever it is woken, and with a backoff while halves remain.
+// resendLoop runs resendMissing at the start, whenever it is woken, and with a backoff while another attempt can help.
 func (a *Attendee) resendLoop(ctx context.Context) {
 	defer close(a.stopped)
 	for attempts := 0; ; attempts++ {
 		deferred, err := a.resendMissing(ctx)
-		if err != nil && ctx.Err() == nil && attempts == 0 {
-			slog.WarnContext(ctx, "could not resend stored taps to the Pinfold server; still retrying", "error", err)
+		if err != nil && ctx.Err() == nil {
+			slog.WarnContext(ctx, "could not resend stored taps to the Pinfold server", "error", err)
 		}
 		var again <-chan time.Time
-		if deferred || err != nil {
+		if deferred || a.transient(err) {
 			again = time.After(resendBackoff.Delay(attempts))
 		}
 		select {
@@ -138,27 +142,23 @@ func (a *Attendee) resendLoop(ctx context.Context) {
 // resendMissing delivers the stored halves that the current log has not accepted. It reports whether the server deferred any, as it
 // does until the other pin has rejoined a restored log.
 func (a *Attendee) resendMissing(ctx context.Context) (deferred bool, err error) {
-	account, err := a.store.read()
+	account, err := a.store.read(ctx)
 	if err != nil || len(account.Outbox) == 0 {
 		return false, err
 	}
-	var epoch uint32
-	if err := persistLogged(ctx, func(ctx context.Context) error {
-		games, err := a.gateway.Games(ctx)
-		epoch = games.GetEpoch()
-		return err
-	}); err != nil {
+	games, err := a.games(ctx)
+	if err != nil {
 		return false, err
 	}
-	if account, err = a.store.read(); err != nil { // the wait may have been long
+	if account, err = a.store.read(ctx); err != nil { // the wait may have been long
 		return false, err
 	}
 	var missing []Signed
 	for _, h := range account.Outbox {
-		if h.Epoch != epoch {
-			missing = append(missing, Signed{Statement: h.Statement, Signature: Signature(h.Signature)})
+		if h.Epoch != games.GetEpoch() {
+			missing = append(missing, h.signed())
 		}
 	}
-	refusals, err := a.deliver(ctx, missing, Passes)
-	return slices.ContainsFunc(refusals, Passes), err
+	refusals, err := a.deliver(ctx, missing, true)
+	return err == nil && slices.ContainsFunc(refusals, Passes), err
 }

@@ -26,7 +26,7 @@ func explain(operation string, err error) error {
 	if SpentCodeOf(err).Joined {
 		remedy = "if this app joined, use the same directory again"
 	}
-	if remedy == "" {
+	if remedy == "" || pinReportedLost(err) {
 		return fmt.Errorf("%s: %w", operation, err)
 	}
 	return fmt.Errorf("%s: %w; %s", operation, err, remedy)

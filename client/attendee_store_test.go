@@ -1,6 +1,7 @@
 package client
 
 import (
+	"context"
 	"encoding/json"
 	"errors"
 	"os"
@@ -10,7 +11,7 @@ import (
 )
 
 // firstAccountFormat is a file of version 1, which every release must read.
-const firstAccountFormat = `{"version":1,"invitation":"http://localhost:1/#pin=kckq7pfnvouiu32c","joined":true,
+const firstAccountFormat = `{"version":1,"invitation":"http://localhost:1/#pin=kckq7pfnvouiu32c","games":"g",
 "pin_secret":"AQAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA=","app_secret":"AgAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA=","counter":7,
 "session":{"session":"3000000000000000000000000000003f","wearer":"aaaaaaaaaaaaaaaaaaaaaaaaae","pin":"2000000000000027",
 "games":"g","epoch":1},"outbox":[]}`
@@ -22,10 +23,25 @@ func storeWith(t *testing.T, text string, mode os.FileMode) accountStore {
 	if err := errors.Join(os.Chmod(dir, 0o700), os.WriteFile(path, []byte(text), mode), os.Chmod(path, mode)); err != nil {
 		t.Fatal(err)
 	}
-	return accountStore{dir}
+	return accountStore{dir: dir}
 }
 
-func TestJoinResumesOffline(t *testing.T) {
+func storeWithOutbox(t *testing.T, halves ...storedHalf) accountStore {
+	t.Helper()
+	for i := range halves {
+		halves[i].Signature = make([]byte, len(Signature{}))
+	}
+	store := storeWith(t, firstAccountFormat, 0o600)
+	if err := store.update(t.Context(), func(a *storedAccount) error {
+		a.Outbox = halves
+		return nil
+	}); err != nil {
+		t.Fatal(err)
+	}
+	return store
+}
+
+func TestAttendeeResumesOffline(t *testing.T) {
 	a, err := Join(t.Context(), storeWith(t, firstAccountFormat, 0o600).dir, "")
 	if err != nil {
 		t.Fatal(err)
@@ -49,7 +65,7 @@ func TestUnusableAccountIsLeftAlone(t *testing.T) {
 		{firstAccountFormat, 0o644, "0644"},
 	} {
 		store := storeWith(t, c.text, c.mode)
-		_, err := store.update(t.Context(), func(*storedAccount) error { return nil })
+		err := store.update(t.Context(), func(*storedAccount) error { return nil })
 		if err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%q: got %v, want an error with %q", c.text, err, c.want)
 		}
@@ -59,16 +75,44 @@ func TestUnusableAccountIsLeftAlone(t *testing.T) {
 	}
 }
 
-func TestExpiredHalvesAreDropped(t *testing.T) {
-	store, valid := storeWith(t, firstAccountFormat, 0o600), Now().Add(resendPeriod)
-	if _, err := store.update(t.Context(), func(a *storedAccount) error {
-		a.Outbox = []storedHalf{{Signature: make([]byte, 64), Expires: Now() - 1}, {Signature: make([]byte, 64), Expires: valid}}
-		return nil
-	}); err != nil {
-		t.Fatal(err)
+func TestAccountExpiresOnlyAcceptedHalves(t *testing.T) {
+	valid := Now().Add(resendPeriod)
+	store := storeWithOutbox(t, storedHalf{Epoch: 1}, storedHalf{Epoch: 1, Expires: valid}, storedHalf{})
+	a, err := store.read(t.Context())
+	if err != nil || len(a.Outbox) != 2 || a.Outbox[0].Expires != valid || a.Outbox[1].Epoch != 0 || a.Counter != 7 {
+		t.Errorf("got the outbox %v and counter %d, %v, want the valid half, the undelivered half and 7", a.Outbox, a.Counter, err)
 	}
-	if a, err := store.read(); err != nil || len(a.Outbox) != 1 || a.Outbox[0].Expires != valid || a.Counter != 7 {
-		t.Errorf("got the outbox %v and counter %d, %v, want the valid half and 7", a.Outbox, a.Counter, err)
+}
+
+func TestAccountReadWaitsForUpdate(t *testing.T) {
+	store := storeWith(t, firstAccountFormat, 0o600)
+	ended, cancel := context.WithCancel(t.Context())
+	cancel()
+	if err := store.update(t.Context(), func(*storedAccount) error {
+		_, err := store.read(ended)
+		return err
+	}); !errors.Is(err, context.Canceled) {
+		t.Errorf("got %v, want the read to wait until its context ends", err)
+	}
+}
+
+func TestDeletedAccountIsNotRecreated(t *testing.T) {
+	store := storeWith(t, firstAccountFormat, 0o600)
+	other := accountStore{dir: store.dir, pin: NewPin().ID()}
+	check := func(s accountStore) {
+		t.Helper()
+		if err := s.update(t.Context(), func(*storedAccount) error { return nil }); err == nil || !strings.Contains(err.Error(), "deleted") {
+			t.Errorf("got %v, want an error about deleted or replaced keys", err)
+		}
+	}
+	check(other)
+	for _, path := range []string{store.path(), store.dir} {
+		if err := os.RemoveAll(path); err != nil {
+			t.Fatal(err)
+		}
+		if check(store); !store.isEmpty() {
+			t.Errorf("new keys were stored after %s was removed", path)
+		}
 	}
 }
 

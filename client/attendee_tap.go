@@ -1,6 +1,7 @@
 package client
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -53,8 +54,8 @@ func (a *Attendee) connect(ctx context.Context, link string) error {
 	return errors.Join(append(refusals, err)...)
 }
 
-// Accept accepts a request from [State.Requests], which forms the friendship. Accepting it again does nothing. If the context ends
-// first, the request may still be accepted later.
+// Accept accepts a request from [State.Requests], which forms the friendship. It is safe to repeat. If the context ends first, the
+// request may still be accepted later.
 func (a *Attendee) Accept(ctx context.Context, request *gatewayv1.TapRequest) error {
 	refusals, err := a.accept(ctx, []*gatewayv1.TapRequest{request})
 	return explain("accept", errors.Join(append(refusals, err)...))
@@ -73,18 +74,18 @@ func (a *Attendee) AcceptAll(ctx context.Context, state State) error {
 		return nil
 	}
 	refusals, err := a.accept(ctx, requests)
-	for _, refusal := range refusals {
-		if ReasonOf(refusal) != gatewayv1.Reason_REASON_UNKNOWN_PEER {
-			return explain("accept", refusal)
-		}
-	}
-	return explain("accept", err)
+	refusals = slices.DeleteFunc(refusals, func(refusal error) bool { return ReasonOf(refusal) == gatewayv1.Reason_REASON_UNKNOWN_PEER })
+	return explain("accept", errors.Join(err, cmp.Or(refusals...)))
 }
 
 func (a *Attendee) accept(ctx context.Context, requests []*gatewayv1.TapRequest) (refusals []error, err error) {
+	var undelivered []Signed
 	halves, err := a.sign(ctx, func(pin *Pin, outbox []storedHalf) (halves []Signed, err error) {
 		for _, request := range requests {
-			if slices.ContainsFunc(outbox, func(h storedHalf) bool { return h.answers(request) }) {
+			if i := slices.IndexFunc(outbox, func(h storedHalf) bool { return h.answers(request) }); i >= 0 {
+				if outbox[i].Epoch == 0 {
+					undelivered = append(undelivered, outbox[i].signed())
+				}
 				continue
 			}
 			half, err := pin.Accept(request, Now())
@@ -98,7 +99,7 @@ func (a *Attendee) accept(ctx context.Context, requests []*gatewayv1.TapRequest)
 	if err != nil {
 		return nil, err
 	}
-	return a.send(ctx, halves)
+	return a.send(ctx, append(undelivered, halves...))
 }
 
 // answers reports whether the half completes the request's tap.

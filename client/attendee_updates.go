@@ -5,9 +5,7 @@ import (
 	"iter"
 	"maps"
 	"slices"
-
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
+	"time"
 
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	tapv1 "pinfold/proto/pinfold/tap/v1"
@@ -23,24 +21,30 @@ func (a *Attendee) Updates(ctx context.Context) iter.Seq2[State, error] {
 		for failures := 0; ; {
 			session := a.session.Load()
 			var err error
+			var firstUpdate time.Time
 			for received, err = range session.Updates(ctx, received) {
 				if err != nil {
 					break
 				}
-				failures = 0
+				if firstUpdate.IsZero() {
+					firstUpdate = time.Now()
+				}
 				a.observeEpoch(received.Epoch)
 				if shown = a.withOwnRequests(received, shown); !yield(shown, nil) {
 					return
 				}
 			}
+			if !firstUpdate.IsZero() && time.Since(firstUpdate) > callBackoff.Max {
+				failures = 0
+			}
 			if ReasonOf(err) == gatewayv1.Reason_REASON_SESSION_ENDED {
 				cause := err
-				err = persistLogged(ctx, func(ctx context.Context) error { return a.replaceSession(ctx, session, cause) })
+				err = a.persist(ctx, func(ctx context.Context) error { return a.replaceSession(ctx, session, cause) })
 			}
 			if over(ctx) {
 				return
 			}
-			if err != nil && !streamCanResume(err) {
+			if err != nil && !a.transient(err) && !noToken(err) {
 				shown.Changed = Changes{}
 				yield(shown, explain("watch updates", err))
 				return
@@ -52,12 +56,6 @@ func (a *Attendee) Updates(ctx context.Context) iter.Seq2[State, error] {
 			logOutage(ctx, failures, err)
 		}
 	}
-}
-
-// streamCanResume reports whether reconnecting can help. gRPC reports INTERNAL if a proxy resets the stream.
-func streamCanResume(err error) bool {
-	reset := status.Code(err) == codes.Internal && ReasonOf(err) == gatewayv1.Reason_REASON_UNSPECIFIED
-	return Passes(err) || noToken(err) || reset
 }
 
 // withOwnRequests removes the requests whose nonce this pin did not issue. Anyone who knows the pin's id can send such a request.

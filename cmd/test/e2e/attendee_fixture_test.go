@@ -12,6 +12,7 @@ import (
 	"pinfold/client"
 	"pinfold/cmd/internal/cli/servecmd"
 	"pinfold/cmd/internal/harness"
+	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
 // attendeeEvent is a server whose web address stays the same across restarts.
@@ -95,6 +96,18 @@ func (a *testAttendee) awaitFriend(name string) {
 func (a *testAttendee) awaitRequests(n int) client.State {
 	a.t.Helper()
 	return a.await("the requests", func(s client.State) bool { return len(s.Requests) == n })
+}
+
+func (a *testAttendee) wantOneSession() {
+	a.t.Helper()
+	var list *gatewayv1.ListSessionsResponse
+	err := a.Do(a.t.Context(), func(ctx context.Context, s *client.Session) (err error) {
+		list, err = gatewayv1.NewGatewayServiceClient(s).ListSessions(ctx, &gatewayv1.ListSessionsRequest{})
+		return err
+	})
+	if err != nil || len(list.GetSessions()) != 1 {
+		a.t.Errorf("got the sessions %v, %v, want one", list, err)
+	}
 }
 
 // befriend has the scanner connect to the issuer's link, and the issuer accept.

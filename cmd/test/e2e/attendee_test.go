@@ -13,6 +13,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -23,7 +24,9 @@ import (
 
 	"pinfold/client"
 	"pinfold/cmd/internal/harness"
+	"pinfold/internal/serve"
 	cardv1 "pinfold/proto/pinfold/card/v1"
+	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
 // TestAttendeeJourney follows two people from their invitations to an unfriending. Ben loses the first response of every method.
@@ -103,6 +106,13 @@ func TestAttendeeErrors(t *testing.T) {
 	website := startHTTP2(t, http.NotFoundHandler())
 	_, err := client.Join(ctx, dir, website.URL+"/#pin="+client.NewCode(), trust(t, website))
 	wantErrorWith(t, err, "check the link")
+	_, err = client.Join(ctx, dir, e.invitation(), intercept(func(method string, call func() error) error {
+		if filepath.Base(method) == "Redeem" {
+			return serve.Errorf(codes.ResourceExhausted, gatewayv1.Reason_REASON_TOO_MANY_PINS, "the limit is reached")
+		}
+		return call()
+	}))
+	wantErrorWith(t, err, "raise --guest-pins")
 
 	ben := e.open(dir, e.invitation()) // the refused invitations have not claimed the directory
 	wantErrorWith(t, ben.ShareName(ctx, "Ben\x00"), "MALFORMED")
@@ -113,6 +123,15 @@ func TestAttendeeErrors(t *testing.T) {
 	link := ana.QRLink()
 	e.Must(ana.Do(ctx, func(ctx context.Context, s *client.Session) error { return s.ReportLost(ctx, s.Pin()) }))
 	wantErrorWith(t, ben.Connect(ctx, link), "no longer in use")
+
+	t.Log("The session of a lost pin stays stored, and can still export")
+	if err := ana.ShareName(ctx, "Ana"); err == nil || strings.Contains(err.Error(), "join again") {
+		t.Errorf("got %v, want an error that does not suggest joining again", err)
+	}
+	e.Must(e.open(ana.dir, "").Do(ctx, func(ctx context.Context, s *client.Session) error {
+		_, err := s.ExportMe(ctx)
+		return err
+	}))
 
 	t.Log("After a sign-out, only Join signs in again")
 	e.Must(ben.Do(ctx, func(ctx context.Context, s *client.Session) error { return s.End(ctx) }))
@@ -195,6 +214,26 @@ func TestAttendeeSendsStoredHalf(t *testing.T) {
 	ana.awaitRequests(1)
 }
 
+// TestAttendeeRepeatedAccept checks that Accept does not report success for a stored half that the server never received.
+func TestAttendeeRepeatedAccept(t *testing.T) {
+	t.Parallel()
+	e, ctx := startAttendeeEvent(t), t.Context()
+	var online atomic.Bool
+	ben, ana := e.join("Ben"), e.join("Ana", intercept(func(method string, call func() error) error {
+		if filepath.Base(method) == "Deliver" && !online.Load() {
+			return status.Error(codes.PermissionDenied, "blocked")
+		}
+		return call()
+	}))
+	e.Must(ben.Connect(ctx, ana.QRLink()))
+	request := slices.Collect(maps.Values(ana.awaitRequests(1).Requests))[0]
+	wantErrorWith(t, ana.Accept(ctx, request), "blocked")
+	wantErrorWith(t, ana.Accept(ctx, request), "blocked")
+	online.Store(true)
+	e.Must(ana.Accept(ctx, request))
+	ben.awaitFriend("Ana")
+}
+
 // TestAttendeesShareDirectory has several apps join and sign at once with one directory.
 func TestAttendeesShareDirectory(t *testing.T) {
 	t.Parallel()
@@ -219,11 +258,13 @@ func TestAttendeesShareDirectory(t *testing.T) {
 	for _, other := range others {
 		e.Must(other.AcceptAll(ctx, other.awaitRequests(1)))
 	}
-	e.open(dir, invitation).await("three friends", func(s client.State) bool { return len(s.Friends) == len(others) })
+	ana := e.open(dir, invitation)
+	ana.await("three friends", func(s client.State) bool { return len(s.Friends) == len(others) })
+	ana.wantOneSession()
 	e.wantCleanAudit()
 }
 
-// TestAttendeeRestartAndRestore keeps streams open across a restart and a restore. The backup has only Ana's account.
+// TestAttendeeRestartAndRestore keeps streams open across a restart and a restore. The backup has only Ana and Dan.
 func TestAttendeeRestartAndRestore(t *testing.T) {
 	t.Parallel()
 	e, ctx := startAttendeeEvent(t), t.Context()
@@ -232,6 +273,7 @@ func TestAttendeeRestartAndRestore(t *testing.T) {
 		_, err := s.ChangeCard(ctx, func(c *cardv1.Card) { c.SetOrganisation(field("Old job", cardv1.Audience_AUDIENCE_FRIENDS)) })
 		return err
 	}))
+	dan := e.join("Dan") // keeps running, and never reads updates
 	epoch := ana.await("the first state", func(s client.State) bool { return s.Epoch > 0 }).Epoch
 	e.Stop()
 	harness.MustRun(t, "backup", "--data", lost, "--out", backups)
@@ -241,6 +283,7 @@ func TestAttendeeRestartAndRestore(t *testing.T) {
 	e.befriend(cleo, ana)
 	ben.awaitFriend("Ana")
 	e.Must(cleo.Close())
+	e.Must(dan.Connect(ctx, ana.QRLink()))
 
 	e.Stop()
 	restored, _ := e.Restore(backups, lost, "--withdrawals", filepath.Join(lost, "withdrawals"))
@@ -250,6 +293,10 @@ func TestAttendeeRestartAndRestore(t *testing.T) {
 	ana.await("both friends in the new log", func(s client.State) bool { return s.Epoch > epoch && len(s.Friends) == 2 })
 	e.Must(errors.Join(ana.ShareName(ctx, "Ana Silva"), cleo.ShareName(ctx, "Cleo Park")))
 	ana.awaitFriend("Cleo Park")
+	ben.wantOneSession()
+	cleo.wantOneSession()
+	e.Must(dan.ShareName(ctx, "Dan"))
+	ana.awaitRequests(1)
 	ben.awaitFriend("Ana Silva")
 	for _, friend := range ben.state.Friends {
 		if friend.GetCard().GetOrganisation() != "" {
