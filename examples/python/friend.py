@@ -1,7 +1,9 @@
 """Usage: friend.py DIRECTORY INVITATION NAME [QR-LINK...]
 
 Joins an event with an invitation link, shares a name and prints its QR link. It connects to the QR links on its command line, accepts
-requests, and prints each new or changed friend until it is interrupted. docs/guides/apps.md shows how to generate the gRPC stubs.
+requests, and prints each new or changed friend until it is interrupted. On later runs, INVITATION may be "".
+
+docs/guides/apps.md shows how to generate the gRPC stubs.
 """
 
 import base64
@@ -28,9 +30,13 @@ from pinfold.gateway.v1 import qr_pb2, qr_pb2_grpc, update_pb2, update_pb2_grpc
 CALL_TIMEOUT = 20  # seconds
 RESEND_PERIOD = 48 * 3600  # seconds for which a restore from a backup can lose an accepted half
 TRANSIENT_CODES = {grpc.StatusCode.UNAVAILABLE, grpc.StatusCode.DEADLINE_EXCEEDED, grpc.StatusCode.RESOURCE_EXHAUSTED}
-TRANSIENT_REASONS = {"TOKEN_EXPIRED", "NO_TOKEN", "CHALLENGE_EXPIRED", "EPOCH_CHANGED", "STALE", "SEQ_NOT_REACHED", "SLOW_READER"}
+PROXY_CODES = {grpc.StatusCode.INTERNAL, grpc.StatusCode.UNKNOWN}  # without a reason, these usually come from a proxy
+TOKEN_REASONS = {"TOKEN_EXPIRED", "NO_TOKEN", "EPOCH_CHANGED"}
+TRANSIENT_REASONS = TOKEN_REASONS | {"CHALLENGE_EXPIRED", "STALE", "SEQ_NOT_REACHED", "SLOW_READER"}
+INVITATION_REASONS = {"CODE_SPENT", "INVITATION_CANCELLED", "TOO_MANY_PINS"}
 REMEDIES = {
     "CODE_SPENT": "if this app joined, use the same directory again",
+    "TOO_MANY_PINS": "ask the organiser for an invitation, or to raise --guest-pins",
     "SESSION_ENDED": "run the program again to sign in",
     "QR_TAPS_OFF": "ask the organiser to enable QR taps in the rules",
     "UNKNOWN_PEER": "the QR code is from another event or is no longer in use, so ask for a new one",
@@ -42,6 +48,7 @@ class Refused(Exception):
 
     def __init__(self, answer: gateway_pb2.Answer) -> None:
         super().__init__(f"{gateway_pb2.Reason.Name(answer.reason).removeprefix('REASON_')}: {answer.detail}")
+        self.final: bool = not answer.retry
         self.transient: bool = answer.retry and not answer.retry_for_ms
 
 
@@ -57,8 +64,14 @@ def now_ms() -> int:
     return time.time_ns() // 1_000_000
 
 
-def reason_of(error: grpc.RpcError) -> str:
-    return str(error.details()).partition(":")[0]
+def reason_of(message: str) -> str:
+    found = re.match(r"([A-Z_]+):", message)
+    return found[1] if found else ""
+
+
+def lost_in_restore(error: grpc.RpcError) -> bool:
+    """Looks for the encoded metadata entry session=unknown. The package grpcio-status can decode the whole ErrorInfo instead."""
+    return b"\x0a\x07session\x12\x07unknown" in dict(error.trailing_metadata() or ()).get("grpc-status-details-bin", b"")
 
 
 class Store:
@@ -91,12 +104,16 @@ class Attendee:
     """A phone pin and its session."""
 
     def __init__(self, store: Store, invitation: str) -> None:
+        stored = store.data.get("invitation", "")
+        invitation = invitation or stored
         link = re.search(r"(https://([\w.-]+)(:\d+)?|http://(localhost|127\.0\.0\.1)(:\d+)?)/#pin=([a-z2-7]{16})\b", invitation)
         if not link:
             sys.exit("no invitation link found: paste the whole link, such as https://pins.example.org/#pin=CODE")
         self.store, self.origin, self.code, self.token = store, link[1], link[6], ""
-        if store.data.get("code", self.code) != self.code:
+        if stored and not stored.endswith(self.code):
             sys.exit(f"{store.path.parent} belongs to another invitation: use that link, or a new directory")
+        if not self.joined():
+            store.save(invitation=link[0])
         self.pin_key = Ed25519PrivateKey.from_private_bytes(bytes.fromhex(store.data["pin_key"]))
         self.app_key = Ed25519PrivateKey.from_private_bytes(bytes.fromhex(store.data["app_key"]))
         self.pin = hashlib.sha256(public_bytes(self.pin_key)).digest()[:8]
@@ -112,27 +129,40 @@ class Attendee:
         self.updates = update_pb2_grpc.UpdateServiceStub(channel)
         self.friends: dict[str, str] = {}  # names by wearer id
 
+    def joined(self) -> bool:
+        return "epoch" in self.store.data
+
     def call(self, method: Callable[..., Any], request: Any, timeout: float | None = CALL_TIMEOUT) -> Any:
         metadata = [("authorization", f"Bearer {self.token}")] if self.token else []
         # A waiting call lets gRPC reconnect promptly. Before joining, fail at once instead, because the link may be wrong.
-        return method(request, timeout=timeout, metadata=metadata, wait_for_ready="code" in self.store.data)
+        return method(request, timeout=timeout, metadata=metadata, wait_for_ready=self.joined())
 
     def retry(self, step: Callable[[], None]) -> None:
-        """Runs a step until it succeeds. After a transient error, such as an expired token, it renews the session first."""
+        """Runs a step until it succeeds. It renews the token only if it must, because renewals are rate limited."""
         while True:
             try:
                 if not self.token:
                     self.sign_in()
+                self.resend()
                 return step()
             except grpc.RpcError as error:
-                message, transient = error.details(), error.code() in TRANSIENT_CODES or reason_of(error) in TRANSIENT_REASONS
+                message, code = error.details() or "", error.code()
+                from_proxy = code in PROXY_CODES and not reason_of(message) and self.joined()
+                transient = from_proxy or code in TRANSIENT_CODES or reason_of(message) in TRANSIENT_REASONS
             except Refused as refusal:
-                message, transient = str(refusal), refusal.transient
-            reason = message.partition(":")[0]
+                message, code, transient = str(refusal), None, refusal.transient
+            reason = reason_of(message)
+            if reason in INVITATION_REASONS and not self.joined():
+                self.store.save(invitation="")  # the keys are unused, so the directory is free for another invitation
+            if reason == "SESSION_ENDED":
+                if code == grpc.StatusCode.PERMISSION_DENIED:  # the pin was reported lost, and cannot open another session
+                    sys.exit(message)
+                self.store.save(session="")
             if not transient or reason == "TOO_MANY_PINS":
                 sys.exit(f"{message}; {REMEDIES[reason]}" if reason in REMEDIES else message)
             print(f"Retrying after: {message}", file=sys.stderr)
-            self.token = ""
+            if reason in TOKEN_REASONS:
+                self.token = ""
             time.sleep(1)
 
     def jws(self, typ: str, **claims: Any) -> str:
@@ -140,15 +170,22 @@ class Attendee:
         return f"{signed}.{base64url(self.app_key.sign(signed.encode()))}"
 
     def sign_in(self) -> None:
-        """Gets an access token, and resends the halves that the current log may lack."""
         session = self.renew() or self.redeem()
         self.token = session.access_token
-        self.store.save(code=self.code, session=session.id, epoch=session.epoch)
-        for statement, half in list(self.store.data["outbox"].items()):
-            if half["expires"] < time.time():
-                del self.store.data["outbox"][statement]
-            elif half["epoch"] != session.epoch:
-                self.deliver(bytes.fromhex(statement))  # if it is refused, the next renewal tries again
+        self.store.save(session=session.id, epoch=session.epoch)
+
+    def resend(self) -> None:
+        """Delivers the halves that the current log may lack. If the server defers one, the next call tries again."""
+        outbox = self.store.data["outbox"]
+        for statement, half in list(outbox.items()):
+            expired = half["expires"] < time.time()
+            if half["epoch"] and expired:
+                del outbox[statement]
+            elif half["epoch"] != self.store.data["epoch"] and (refusal := self.deliver(bytes.fromhex(statement))):
+                if refusal.final or expired and not refusal.transient:
+                    print(f"Discarding a stored tap: {refusal}", file=sys.stderr)
+                    del outbox[statement]
+                    self.store.save()
 
     def renew(self) -> gateway_pb2.Session | None:
         """Renews the stored session. Returns None if there is none, or if a restore has lost it."""
@@ -160,10 +197,8 @@ class Attendee:
         try:
             return self.call(self.gateway.RenewSession, gateway_pb2.RenewSessionRequest(renewal=renewal))
         except grpc.RpcError as error:
-            if reason_of(error) == "SESSION_ENDED":
-                self.store.save(session="")
-                if games.epoch != self.store.data["epoch"]:
-                    return None
+            if lost_in_restore(error):
+                return None
             raise
 
     def redeem(self) -> gateway_pb2.Session:
@@ -173,7 +208,7 @@ class Attendee:
             begun = self.call(self.accounts.BeginRedemption, account_pb2.BeginRedemptionRequest(**pin, app_key=app_key))
             return self.call(self.accounts.Redeem, account_pb2.RedeemRequest(**pin, proof=self.prove(begun)))
         except grpc.RpcError as error:
-            if reason_of(error) != "PAIRED_ELSEWHERE":
+            if reason_of(error.details() or "") != "PAIRED_ELSEWHERE":
                 raise
         begun = self.call(self.gateway.BeginSession, gateway_pb2.BeginSessionRequest(pin=self.pin.hex(), app_key=app_key))
         return self.call(self.gateway.OpenSession, self.prove(begun))
@@ -185,7 +220,11 @@ class Attendee:
 
     def share_name(self, name: str) -> None:
         own = self.call(self.gateway.GetMyCard, gateway_pb2.GetMyCardRequest())
-        card = card_pb2.Card() if own.hidden else own.card  # a restored card may have details that were removed since the backup
+        card = own.card
+        if own.hidden:  # a restored card may show details that the wearer has withdrawn since the backup
+            card.on_wall = False
+            for field in (card.name, card.organisation, card.note, *card.handles):
+                field.ClearField("audience")
         card.name.text, card.name.audience = name, card.name.audience or card_pb2.AUDIENCE_FRIENDS
         self.call(self.gateway.SetCard, gateway_pb2.SetCardRequest(card=card, replaces=own.version))
 
@@ -238,16 +277,22 @@ class Attendee:
 
     def watch(self) -> None:
         """Accepts requests and prints friends until the stream fails, which happens at the latest when the token expires."""
+        replaced: dict[str, str] = {}  # the earlier list, while a new one arrives
         for update in self.call(self.updates.WatchUpdates, update_pb2.WatchUpdatesRequest(topics=["friends", "requests"]), timeout=None):
             for request in update.requests.changed:
                 if hmac.compare_digest(request.peer_nonce, self.nonce(request.peer_nonce[:8])) and not request.former_friend:
                     self.accept(request)
+            if update.friends.replace:
+                replaced, self.friends = self.friends, {}
             for wearer in update.friends.removed:
                 self.friends.pop(wearer, None)
             for friend in update.friends.changed:
-                if not update.friends.without_cards and self.friends.get(friend.wearer) != friend.card.name:
-                    self.friends[friend.wearer] = friend.card.name
-                    print("Friend:", friend.card.name, flush=True)
+                known = self.friends.get(friend.wearer, replaced.get(friend.wearer))
+                name = self.friends[friend.wearer] = (known or "") if update.friends.without_cards else friend.card.name
+                if name != known:
+                    print("Friend:", name, flush=True)
+            if not update.friends.more:
+                replaced = {}
 
 
 def main(directory: str, invitation: str, name: str, *links: str) -> None:

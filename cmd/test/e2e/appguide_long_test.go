@@ -14,6 +14,38 @@ import (
 	"pinfold/internal/testkit/porttest"
 )
 
+// pythonCardCheck sets a card with privacy settings on its first run. After a restore, it checks what share_name leaves of them.
+const pythonCardCheck = `
+import sys
+from friend import Attendee, Path, Store, card_pb2, gateway_pb2
+me = Attendee(Store(Path("eve")), sys.argv[1])
+me.retry(lambda: me.share_name("Eve"))
+own = me.call(me.gateway.GetMyCard, gateway_pb2.GetMyCardRequest())
+card = own.card
+if sys.argv[1]:
+    card.ghost = card.unlisted = card.on_wall = True
+    card.organisation.text, card.organisation.audience = "Old job", card_pb2.AUDIENCE_EVERYONE
+    me.call(me.gateway.SetCard, gateway_pb2.SetCardRequest(card=card, replaces=own.version))
+else:
+    assert card.ghost and card.unlisted and not card.on_wall and card.organisation.text and not card.organisation.audience, card
+`
+
+// pythonRetryCheck checks that a proxy's error is retried with the same token.
+const pythonRetryCheck = `
+import friend, grpc
+class ProxyError(grpc.RpcError):
+    code, details = lambda _: grpc.StatusCode.INTERNAL, lambda _: "Received RST_STREAM"
+me, tokens = friend.Attendee(friend.Store(friend.Path("dan")), ""), []
+friend.time.sleep = lambda _: None
+def step():
+    tokens.append(me.token)
+    if len(tokens) == 1:
+        me.sign_in = None
+        raise ProxyError()
+me.retry(step)
+assert len(tokens) == 2
+`
+
 // TestAppGuide runs the commands of the app guide in an empty directory. Before the guide's last command stops everything, it also
 // swaps the roles of the two programs, runs the Python program again, gives it bad input, and restores the server from a backup.
 func TestAppGuide(t *testing.T) {
@@ -27,7 +59,8 @@ func TestAppGuide(t *testing.T) {
 		Replace(harness.ReadText(t, filepath.Join(checkout, appsPage)))
 	programs := filepath.Dir(harness.AsProgram(t, t.TempDir(), "pinfold"))
 	g := guideShell{t, doctest.NewShell(t, strings.NewReplacer(),
-		"PATH="+programs+":"+os.Getenv("PATH"), "GOPROXY=off", "GOSUMDB=off", "GOWORK=off", "no_proxy=localhost", "python="+python)}
+		"PATH="+programs+":"+os.Getenv("PATH"), "GOPROXY=off", "GOSUMDB=off", "GOWORK=off", "no_proxy=localhost", "python="+python,
+		"card_check="+pythonCardCheck, "retry_check="+pythonRetryCheck)}
 
 	steps := doctest.Steps(t, page)
 	for _, step := range steps[:len(steps)-1] {
@@ -41,6 +74,8 @@ func TestAppGuide(t *testing.T) {
 			g.await("ben.log", "Friend: Ana Silva\n")
 		}
 	}
+	g.run(`pinfold admin invite --count 2 --out spare --data trial && spare=$(grep -o 'http[^,]*' spare/invitations.csv | head -1)`)
+	g.run(`"$python" -c "$card_check" "$(grep -o 'http[^,]*' spare/invitations.csv | tail -1)"`)
 	g.run("pinfold backup --data trial --out backups")
 
 	t.Log("Go scans the link that Python printed in its first run, while Python runs a second time")
@@ -53,7 +88,6 @@ func TestAppGuide(t *testing.T) {
 	g.await("ben2.log", "Friend: Cleo\n")
 
 	t.Log("Python explains bad input")
-	g.run(`pinfold admin invite --count 1 --out spare --data trial && spare=$(grep -o 'http[^,]*' spare/invitations.csv)`)
 	for _, c := range []struct{ args, want string }{
 		{`ben "$ben" Ben`, "is in use"},
 		{`dan "$ben" Dan`, "CODE_SPENT"},
@@ -72,6 +106,10 @@ func TestAppGuide(t *testing.T) {
 	g.await("up.log", "token ")
 	g.run(`./friend cleo "" 'Cleo Park' >cleo2.log &`)
 	g.await("ben2.log", "Friend: Cleo Park\n")
+
+	t.Log("Python keeps the settings of a restored card, and replaces the session that Dan opened after the backup")
+	g.run(`"$python" -c "$card_check" ""`)
+	g.run(`"$python" -c "$retry_check"`)
 
 	g.step(steps[len(steps)-1])
 	g.run("wait")
