@@ -202,11 +202,13 @@ func (a *Attendee) Close() error {
 	return a.gateway.Close()
 }
 
-// Do calls f with the attendee's session, for the calls that have no method here. It calls f again after a transient error, and with
-// a new session if a restore lost the old one, so f must be safe to repeat. Each attempt has 20 seconds.
+// Do runs f with the attendee's current [Session]. Use it for API calls that Attendee does not wrap.
 //
-// The gRPC statuses INTERNAL, UNKNOWN and CANCELED without a reason code usually come from a proxy. Do returns such an error after 30
-// attempts. It returns an error of f's own at once.
+// Do runs f again after a transient error, so f must be safe to repeat. If a restore has lost the session, Do signs in again first. Each
+// attempt times out after 20 seconds.
+//
+// The gRPC statuses INTERNAL, UNKNOWN and CANCELED without a reason code usually come from a proxy, so Do makes up to 30 attempts. It
+// returns any other error from f immediately.
 func (a *Attendee) Do(ctx context.Context, f func(context.Context, *Session) error) error {
 	return a.persist(ctx, func(ctx context.Context) error {
 		for replaced := 0; ; replaced++ {

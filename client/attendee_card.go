@@ -12,8 +12,8 @@ import (
 // ShareName sets the name on the attendee's card and shows it to friends. A name that is already shown to everyone stays public. To
 // edit other fields, call [Session.ChangeCard] through [Attendee.Do].
 //
-// A restore from a backup hides the card until it is saved again. ShareName then shares only the name, makes the other fields
-// private and takes the card off the wall, because the attendee may have done so since the backup. Other settings stay.
+// A restore from a backup hides the card until it is saved again. If the card is hidden, ShareName also makes the other fields private and
+// takes the name off the wall. The attendee may have withdrawn those details after the backup was made.
 func (a *Attendee) ShareName(ctx context.Context, name string) error {
 	return explain("share name", a.Do(ctx, func(ctx context.Context, session *Session) error {
 		for attempts := 1; ; attempts++ {

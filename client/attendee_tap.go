@@ -61,8 +61,8 @@ func (a *Attendee) Accept(ctx context.Context, request *gatewayv1.TapRequest) er
 	return explain("accept", errors.Join(append(refusals, err)...))
 }
 
-// AcceptAll accepts the requests in a state from [Attendee.Updates]. It skips former friends, who need their own [Attendee.Accept],
-// and senders whose pins are no longer in use.
+// AcceptAll accepts the tap requests in state, which comes from [Attendee.Updates]. It skips requests from former friends; to accept one of
+// those, call [Attendee.Accept]. It also skips requests from pins that have been retired.
 func (a *Attendee) AcceptAll(ctx context.Context, state State) error {
 	var requests []*gatewayv1.TapRequest
 	for _, request := range state.Requests {

@@ -11,10 +11,10 @@ import (
 	tapv1 "pinfold/proto/pinfold/tap/v1"
 )
 
-// Updates yields the attendee's current state, and the new state after each change, until the caller stops or the context ends. The
-// requests in a state are only those that answer one of the attendee's own QR links.
+// Updates yields the attendee's current state, and the new state after each change, until the caller stops or the context ends. Each
+// state includes only the tap requests that were made with one of this attendee's QR links.
 //
-// Unlike [Session.Updates], it reconnects without reporting transient errors. An error is final and ends the sequence.
+// Unlike [Session.Updates], it reconnects after a transient error without reporting it. Any error that it yields ends the sequence.
 func (a *Attendee) Updates(ctx context.Context) iter.Seq2[State, error] {
 	return func(yield func(State, error) bool) {
 		var received, shown State
@@ -71,8 +71,8 @@ func (a *Attendee) withOwnRequests(state, previous State) State {
 	return state
 }
 
-// ChangedFriends returns the friends who are new or have changed since the previous state. In the first state, all friends are new.
-// The ids of removed friends are in Changed.Friends, but no longer in Friends.
+// ChangedFriends returns the friends who were added or changed since the previous state. For the first state, it returns all friends. It
+// omits removed friends. To find those, look for ids in s.Changed.Friends that are missing from s.Friends.
 func (s State) ChangedFriends() []*tapv1.Friend {
 	var friends []*tapv1.Friend
 	for _, wearer := range s.Changed.Friends {
