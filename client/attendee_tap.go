@@ -10,8 +10,8 @@ import (
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
-// QRLink returns a new link to show as a QR code or to share. Anyone who connects to it appears in [State.Requests]. The link does not
-// expire, and creating it needs no network.
+// QRLink returns a new link to show as a QR code or to share. Another attendee can scan the link to send a tap request, which then appears
+// in [State.Requests]. The link does not expire, and creating it needs no network.
 func (a *Attendee) QRLink() string { return a.pin.Offer(Now()).Link(a.invite.origin()) }
 
 // Connect sends a request to the person whose QR link this is. Call it only after the attendee agrees. It returns once the server has

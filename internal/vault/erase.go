@@ -13,10 +13,11 @@ import (
 // MarkerPrefix is the prefix of the record keys of cards. A card's record key also marks whether its wearer is erased: see [ErasureMarker].
 const MarkerPrefix = "card."
 
-// ErasureMarker returns the record key of the wearer's card. A tombstone at that record key marks the wearer as erased.
+// ErasureMarker returns the record key at which the vault marks a wearer as erased. The mark is a tombstone. It replaces the wearer's card,
+// which uses the same record key.
 //
-// The marker keeps a write that arrives after the erasure from leaving readable data. Before a key rotation activates the new daily key, it
-// writes this tombstone for every erased wearer. A late write of the card then fails.
+// The tombstone protects against writes that are delayed until after the erasure. A key rotation writes it for every erased wearer before
+// activating the new daily key. A delayed write of the card then fails.
 //
 // The wearer's other records cannot be blocked that way, because their record keys are not all known in advance. Instead, the vault refuses
 // to encrypt any record of a marked wearer. A late write of such a record must therefore have been encrypted with the old daily key, which

@@ -30,7 +30,7 @@ var (
 
 	// ErrEnded means that a record was permanently removed or revoked, or that its wearer was erased.
 	ErrEnded = errors.New("permanently ended")
-	// ErrNone means that a record did not exist when the call began.
+	// ErrNone means that a record does not exist. Unlike ErrNotThere, it is not worth retrying.
 	ErrNone = errors.New("not found")
 	// ErrOther means that the requested id or code is already in use by another owner or for another purpose.
 	ErrOther = errors.New("already in use by another owner")
@@ -79,8 +79,8 @@ type Config struct {
 	Logger *slog.Logger
 }
 
-// Vault is one process's connection to the vault's NATS bucket. It holds a copy of all records in memory. Its methods are safe for
-// concurrent use while [Vault.Run] or [Vault.Watch] is running.
+// Vault is one process's connection to the vault's NATS bucket. It holds a copy of all records in memory. [Vault.Run] or [Vault.Watch] must
+// be running to keep that copy current. The methods are safe for concurrent use, except for [Vault.OnChange].
 type Vault struct {
 	// Config holds the settings that were passed to [Open].
 	Config
@@ -116,10 +116,10 @@ type Vault struct {
 }
 
 // Open opens the vault's bucket for c.Games and c.Epoch. It fails with ErrNoVault if the bucket does not exist. The caller must then call
-// [Vault.Run] or [Vault.Watch]. The slice kinds must list every kind of record, and a kind must come after the kinds that it depends on.
+// [Vault.Run] or [Vault.Watch]. Pass [pinfold/internal/vault/kinds.All] as the last argument.
 //
-// If the epoch is 1 and no daily key is active yet, Open activates the newest daily key in the key directory. It first creates a key if the
-// directory has none. In later epochs, [Restore] activates the daily key instead.
+// If the epoch is 1 and no daily key is active yet, Open activates the newest daily key in the key directory, creating one if necessary. In
+// later epochs, [Restore] activates the daily key instead.
 func Open(ctx context.Context, c Config, kinds []*Kind) (*Vault, error) {
 	if err := checkName(c.Games, c.Epoch); err != nil {
 		return nil, err

@@ -1,6 +1,6 @@
-// Package actstore stores acts in the vault, as the records act.<id>. An act is a sensitive account action, such as an erasure, that a
-// young session has requested. Most acts are delayed, so that an older session of the same wearer has time to refuse them. Backups do not
-// include acts.
+// Package actstore stores acts in the vault. Each is a record named "act.<id>". An act is a sensitive account action, such as an erasure,
+// that a young session has requested. Most acts are delayed, so that an older session of the same wearer has time to refuse them. Backups
+// do not include acts.
 package actstore
 
 import (
@@ -63,13 +63,14 @@ const (
 	ActReportLost ActKind = 4
 	// ActEndSession ends another session of the wearer. [Act.Target] is the id of the session to end.
 	ActEndSession ActKind = 5
-	// ActUnfriend ends a friendship. It is performed at once, and is recorded only to inform older sessions.
+	// ActUnfriend ends a friendship. The action is not delayed. Its record lets the wearer's other devices see what a young session did.
 	ActUnfriend ActKind = 6
-	// ActBlock blocks another wearer. It is performed at once, and is recorded only to inform older sessions.
+	// ActBlock blocks another wearer. The action is not delayed. Its record lets the wearer's other devices see what a young session did.
 	ActBlock ActKind = 7
-	// ActUnblock lifts a block. It is performed at once, and is recorded only to inform older sessions.
+	// ActUnblock lifts a block. The action is not delayed. Its record lets the wearer's other devices see what a young session did.
 	ActUnblock ActKind = 8
-	// ActSetCard changes the wearer's card. It is performed at once, and is recorded only to inform older sessions.
+	// ActSetCard changes the wearer's card. The action is not delayed. Its record lets the wearer's other devices see what a young session
+	// did.
 	ActSetCard ActKind = 9
 	// ActCreateCode creates a device code or a recovery code. The act is delayed, so that an older session can refuse it. [Act.Target] is
 	// the text "device" or "recovery".

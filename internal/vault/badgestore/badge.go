@@ -1,5 +1,5 @@
-// Package badgestore stores printed badges and NFC tags in the vault, as the records badge.<id>. The records are not encrypted, so printed
-// badges still work after a restore without the vault key.
+// Package badgestore stores printed badges and NFC tags in the vault. Each is a record named "badge.<id>". The records are not encrypted,
+// so printed badges still work after a restore without the vault key.
 //
 // A badge that was printed for an invitation stores the invitation's id instead of a wearer's. It belongs to whoever claims the invitation,
 // so joining does not need to update the badge. If the invitation is later revoked, or is lost in a restore, the owner's id is copied into

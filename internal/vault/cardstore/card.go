@@ -1,4 +1,4 @@
-// Package cardstore stores each wearer's contact card in the vault, as the encrypted record card.<wearer>.
+// Package cardstore stores each wearer's contact card in the vault. Each is an encrypted record named "card.<wearer>".
 package cardstore
 
 import (

@@ -1,8 +1,8 @@
-// Package codestore stores one-time codes in the vault, as the unencrypted records code.<hash>. A code lets a new pin join the Games or an
-// existing account. The vault holds only a hash of the code's text.
+// Package codestore stores one-time codes in the vault. Each is an unencrypted record named "code.<hash>". A code lets a new pin join the
+// Games or an existing account. The vault holds only a hash of the code's text.
 //
-// Each invitation's record refers to the invitation's current join code. When an attendee spends that code, the new wearer is stored in the
-// invitation. This package therefore also reads and updates the unencrypted part of invitations: see [Claim].
+// Each invitation's record refers to the invitation's current join code. When an attendee redeems (spends) that code, the new wearer's id
+// is stored in the invitation. This package therefore also reads and updates the unencrypted part of invitations: see [Claim].
 package codestore
 
 import (

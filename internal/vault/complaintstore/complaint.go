@@ -1,5 +1,5 @@
-// Package complaintstore stores wearers' open complaints about each other in the vault, as the encrypted records complaint.<id>. The id is
-// random, so that neither a tombstone nor the withdrawals list shows who reported whom.
+// Package complaintstore stores wearers' open complaints about each other in the vault. Each is an encrypted record named "complaint.<id>".
+// The id is random, so that neither a tombstone nor the withdrawals list shows who reported whom.
 package complaintstore
 
 import (

@@ -1,5 +1,5 @@
-// Package designstore stores the design of each wearer's enamel pin in the vault, as the encrypted record design.<wearer>. The design is
-// separate from the card, so that setting the card cannot clear it.
+// Package designstore stores the design of each wearer's enamel pin in the vault. Each is an encrypted record named "design.<wearer>". The
+// design is separate from the card, so that setting the card cannot clear it.
 package designstore
 
 import (

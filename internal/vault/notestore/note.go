@@ -1,5 +1,6 @@
-// Package notestore stores wearers' private notes about their friends in the vault, as the encrypted records note.<author>.<friend>.
-// Deleting a note stores empty text instead of removing the record, because a removed record could never be written again.
+// Package notestore stores wearers' private notes about their friends in the vault. Each is an encrypted record named
+// "note.<author>.<friend>". Deleting a note stores empty text instead of removing the record, because a removed record could never be
+// written again.
 package notestore
 
 import (

@@ -1,4 +1,4 @@
-// Package restrictionstore stores which accounts the help desk has hidden or suspended, as the vault records restriction.<wearer>.
+// Package restrictionstore stores which accounts the help desk has hidden or suspended. Each is a record named "restriction.<wearer>".
 //
 // A restriction has its own record, so that a wearer cannot clear it by saving their card. The record is not encrypted. A gateway can
 // therefore enforce the restriction without the vault key, and a restore keeps the restriction even if the vault key is lost.

@@ -1,5 +1,5 @@
-// Package sessionstore stores the apps' sessions in the vault, as the unencrypted records session.<id>. A session ends when its record is
-// removed, its wearer is erased or its pin is retired.
+// Package sessionstore stores the apps' sessions in the vault. Each is an unencrypted record named "session.<id>". A session ends when its
+// record is removed, its wearer is erased or its pin is retired.
 package sessionstore
 
 import (

@@ -29,9 +29,9 @@ type Gateway struct {
 // Replicas holds one gRPC connection for each replica of the tap, rewards and steps services.
 type Replicas struct{ Tap, Rewards, Steps []grpc.ClientConnInterface }
 
-// New returns a [Gateway] for simulations that appends to the given log. The end argument is the log's last position at startup. The runner
-// must be configured with the gateway's fold. The "to" argument holds the connections to the services that answer reads. The caller must
-// call both runner.Run and [Gateway.Run].
+// New returns a [Gateway] that appends to log. It is intended for simulations; servers use [Run]. The end argument is the log's last
+// position at startup. The runner must be configured with the gateway's fold. The "to" argument holds the connections to the tap, rewards
+// and steps services. The caller must call both runner.Run and [Gateway.Run].
 func New(c Config, log eventlog.Log, end eventlog.Position, runner *fold.Runner, to Replicas) *Gateway {
 	p := newComponents(c, log, end, runner, backend.New(to.Tap, to.Rewards, to.Steps), nil)
 	api := newWearerAPI(p, nil, nil)
