@@ -25,8 +25,8 @@ type Change struct {
 	Session fact.SessionID
 }
 
-// Reports returns a function to use as [Kind.Changes]. For every write or removal of a record, that function returns one [Change] for each
-// of the given change kinds.
+// Reports returns a function for [Kind.Changes] that sends the same notifications whenever a record is written or removed. For example,
+// Reports(AccountChanged) always sends one [Change], whose Kind is AccountChanged.
 func Reports(kinds ...ChangeKind) func(key string, before, after Entry) []Change {
 	changes := make([]Change, len(kinds))
 	for i, kind := range kinds {

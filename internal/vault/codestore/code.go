@@ -200,11 +200,11 @@ func (c Code) repeats(stored Code) bool {
 // RevokeAll revokes a wearer's one-time codes when their account is recovered. The argument keep identifies the recovery request and its
 // new pin. RevokeAll may fail with [vault.ErrRetry].
 //
-// Device codes and recovery codes are revoked unless keep.Pin issued them. Such codes can exist if the pin recovered the account earlier
-// and a restore has undone that recovery.
+// Device codes and recovery codes are revoked unless keep.Pin issued them. That pin can have issued codes if it recovered the account
+// earlier and a restore has undone that recovery.
 //
-// Spent desk codes and move codes are revoked unless their Use equals keep.Use. A spent code never expires for the request that spent it.
-// Without the revocation, someone could retry an old, unfinished recovery and take over the account.
+// Desk codes and move codes that were already redeemed are revoked too, except the one that this recovery redeemed. A request can redeem
+// its code again at any time, so someone could otherwise retry an old, unfinished recovery and take over the account.
 func RevokeAll(ctx context.Context, v *vault.Vault, wearer fact.WearerID, keep Spender, at fact.UnixMilli) error {
 	if err := v.Sync(ctx); err != nil { // catches up with codes issued at other gateways
 		return err

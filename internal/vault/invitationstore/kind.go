@@ -1,7 +1,7 @@
 // Package invitationstore stores invitations in the vault, and imports and updates them in batches.
 //
-// Each invitation is stored. Each is a record named "invitation.<id>". The attendee's details are encrypted. The reference to the current
-// join code and the id of the wearer who claimed the invitation are unencrypted: see [codestore.Claim].
+// Each invitation is a record named "invitation.<id>". The attendee's details are encrypted. The reference to the current join code and the
+// id of the wearer who claimed the invitation are unencrypted: see [codestore.Claim].
 package invitationstore
 
 import (

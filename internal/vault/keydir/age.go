@@ -15,8 +15,9 @@ const (
 	backupLead = 30 * time.Minute
 )
 
-// RotationDue reports whether the daily key must be rotated soon: the oldest key in the directory is within 30 minutes of [KeyLife], or
-// older. A backup uses it to decide whether to rotate the key as well. RotationDue returns false if the key's age cannot be read.
+// RotationDue reports whether a key rotation is due. That is the case once the age of the directory's oldest daily key reaches [KeyLife]
+// minus 30 minutes. A backup uses it to decide whether to rotate the key as well. RotationDue returns false if the key's age cannot be
+// read.
 func RotationDue(folder string) bool {
 	age, err := Age(folder)
 	return err == nil && age >= KeyLife-backupLead
