@@ -110,8 +110,8 @@ func (c *companion) get(ctx context.Context, method, format string, args ...any)
 	_ = c.call(ctx, method, nil, format, args...) // the tally has the error
 }
 
-// retry repeats a call after transient errors, and reports whether it succeeded. The tally has the errors.
-func retry(ctx context.Context, call func() error) bool {
+// repeatCall repeats a call after transient errors, and reports whether it succeeded. The tally has the errors.
+func repeatCall(ctx context.Context, call func() error) bool {
 	for delays := (backoff{}); ; {
 		if err := call(); !isTransient(err) || !retry.Sleep(ctx, delays.next(err)) {
 			return err == nil

@@ -85,7 +85,7 @@ func (p *pollingPage) apply(ctx context.Context, message []byte, first bool) err
 		p.checkSent(ctx)
 	}
 	if face.Backgrounds > 0 && (face.Backgrounds != before.Backgrounds || face.Medal != before.Medal) {
-		go retry(ctx, func() error {
+		go repeatCall(ctx, func() error {
 			return p.call(ctx, "GatewayService/GetAwards", nil, `{"minSeq":%q}`, face.Reflected.Awards)
 		})
 	}
@@ -112,7 +112,7 @@ func (p *pollingPage) followRequests(ctx context.Context) {
 	go func() {
 		defer end(nil)
 		var list gatewayv1.ListTapRequestsResponse
-		if retry(loading, func() error {
+		if repeatCall(loading, func() error {
 			return p.call(loading, "QRService/ListTapRequests", &list, `{"minSeq":"%d","pageToken":"","pageSize":500}`, minSeq)
 		}) {
 			p.mu.Lock()
