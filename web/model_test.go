@@ -250,3 +250,19 @@ func TestConsent(t *testing.T) {
 		}
 	}})
 }
+
+// TestOverlappingLoads covers a tab that was frozen during a load. When it is shown, it starts another, which reads newer data.
+func TestOverlappingLoads(t *testing.T) {
+	ctx := startBrowser(t)
+	open(ctx, t, startPages(t, nil)+"/check")
+	got := evaluate[string](ctx, t, `(async () => {
+		const { change } = await import("/web/lib/store.js"), { Store } = await import("/web/companion/model/store.js");
+		const store = new Store(new EventTarget(), { id: "pin" });
+		const write = wearer => change(c => c.put(["memory", "pin", "seen", "ListFriends", ""], { friends: [{ wearer }] }));
+		await Promise.all([write("older"), store.load(), write("newer"), store.load()]);
+		return store.friends[0].wearer;
+	})()`)
+	if got != "newer" {
+		t.Errorf("the tab shows the %s list of friends", got)
+	}
+}

@@ -78,8 +78,8 @@ export class Store extends EventTarget {
 
 	/** Reads what any tab has stored, but keeps this tab's newer changes. */
 	async load() {
-		const saved = this.#saved, values = await change(c => Promise.all(names.map(name => c.get(this.#place(name)))));
-		const before = this.state;
+		const values = await change(c => Promise.all(names.map(name => c.get(this.#place(name)))));
+		const before = this.state, saved = this.#saved; // only now, because an earlier load may have finished meanwhile
 		const loaded = Object.fromEntries(names.flatMap((name, i) => values[i] && before[name] === saved[name] ? [[name, values[i]]] : []));
 		this.state = { ...before, ...loaded };
 		this.#saved = { ...this.#saved, ...loaded };
