@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -226,7 +227,12 @@ func twoMore(t *testing.T, v *target) func() {
 // fullDisk leaves no byte on the container's disk, which is a small one. A NATS server is started again afterwards: it has switched
 // JetStream off.
 func fullDisk(t *testing.T, v *target) func() {
-	path := filepath.Join(v.data(t), "filled")
+	// Docker unmounts the disk whenever the service exits, so the test needs a mount of its own to remove the file.
+	disk := t.TempDir()
+	program(t, "mount", "--bind", v.data(t), disk)
+	unmount := sync.OnceFunc(func() { program(t, "umount", disk) })
+	t.Cleanup(unmount)
+	path := filepath.Join(disk, "filled")
 	f, err := os.Create(path)
 	if err != nil {
 		t.Fatal(err)
@@ -243,6 +249,7 @@ func fullDisk(t *testing.T, v *target) func() {
 		if err := os.Remove(path); err != nil {
 			t.Error(err)
 		}
+		unmount()
 		docker(t, "restart", v.id)
 	}
 }
