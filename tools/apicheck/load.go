@@ -1,48 +1,42 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
+	"go/ast"
+	"go/parser"
 	"go/token"
 	"go/types"
-	"os"
 
-	"golang.org/x/tools/go/gcexportdata"
 	"golang.org/x/tools/go/packages"
 )
 
 // load returns the library packages of the module in dir, by import path. An internal package that has moved in newer, a later version
 // of the module, is loaded under its new path.
 func load(dir string, newer map[string]*types.Package) (map[string]*types.Package, error) {
-	config := &packages.Config{Dir: dir, Mode: packages.NeedName | packages.NeedFiles | packages.NeedExportFile}
-	list, err := packages.Load(config, "./...")
+	const mode = packages.NeedName | packages.NeedFiles | packages.NeedTypes | packages.NeedImports | packages.NeedDeps
+	list, err := packages.Load(&packages.Config{Dir: dir, Mode: mode}, "./...")
 	if err != nil {
 		return nil, fmt.Errorf("load %s: %w", dir, err)
 	}
-	// The export data reader fills in the packages that it finds in imports, so they must all be there before the first read.
-	imports := map[string]*types.Package{}
-	var libraries []*packages.Package
+	byPath := map[string]*types.Package{}
 	for _, p := range list {
 		if len(p.Errors) > 0 {
 			return nil, fmt.Errorf("load %s: %w", dir, p.Errors[0])
 		}
 		if p.Name != "main" && len(p.GoFiles) > 0 {
-			imports[p.PkgPath] = types.NewPackage(p.PkgPath, p.Name)
-			libraries = append(libraries, p)
+			byPath[p.PkgPath] = p.Types
 		}
 	}
-	if len(libraries) == 0 {
+	if len(byPath) == 0 {
 		return nil, fmt.Errorf("load %s: no library packages; name the root directory of a module", dir)
 	}
-	for path, to := range moves(imports, newer) {
-		imports[path] = types.NewPackage(to, imports[path].Name())
+	moved := moves(byPath, newer)
+	if len(moved) == 0 {
+		return byPath, nil
 	}
-	byPath := map[string]*types.Package{}
-	for _, p := range libraries {
-		loaded, err := readTypes(p, imports)
-		if err != nil {
-			return nil, fmt.Errorf("load %s: %s: %w", dir, p.PkgPath, err)
-		}
-		byPath[loaded.Path()] = loaded
+	if byPath, err = rename(list, byPath, moved); err != nil {
+		return nil, fmt.Errorf("load %s: %w", dir, err)
 	}
 	return byPath, nil
 }
@@ -64,15 +58,32 @@ func moves(older, newer map[string]*types.Package) map[string]string {
 	return moved
 }
 
-func readTypes(p *packages.Package, imports map[string]*types.Package) (*types.Package, error) {
-	file, err := os.Open(p.ExportFile)
-	if err != nil {
-		return nil, err
+// importer maps import paths to packages.
+type importer map[string]*types.Package
+
+func (i importer) Import(path string) (*types.Package, error) { return i[path], nil }
+
+// rename type-checks the libraries again, under their new paths, because the path of a types.Package cannot be changed.
+func rename(list []*packages.Package, libraries map[string]*types.Package, moved map[string]string) (map[string]*types.Package, error) {
+	renamed, imports, positions := map[string]*types.Package{}, importer{}, token.NewFileSet()
+	for p := range packages.Postorder(list) {
+		if imports[p.PkgPath] = p.Types; libraries[p.PkgPath] == nil {
+			continue
+		}
+		var files []*ast.File
+		for _, name := range p.GoFiles {
+			file, err := parser.ParseFile(positions, name, nil, parser.SkipObjectResolution)
+			if err != nil {
+				return nil, err
+			}
+			files = append(files, file)
+		}
+		path := cmp.Or(moved[p.PkgPath], p.PkgPath)
+		checked, err := (&types.Config{Importer: imports, IgnoreFuncBodies: true}).Check(path, positions, files, nil)
+		if err != nil {
+			return nil, err
+		}
+		imports[p.PkgPath], renamed[path] = checked, checked
 	}
-	defer file.Close()
-	data, err := gcexportdata.NewReader(file)
-	if err != nil {
-		return nil, err
-	}
-	return gcexportdata.Read(data, token.NewFileSet(), imports, p.PkgPath)
+	return renamed, nil
 }
