@@ -77,7 +77,7 @@ func TapOnce(ctx context.Context, gateway *client.Gateway, operator *client.Oper
 		return faces, nil, err
 	}
 	var sessions [2]*client.Session
-	var signed []client.Signed
+	var steps []client.Signed
 	for i, pin := range pins {
 		press := func(c client.Challenge) client.Signed { return pin.Prove(c, now) }
 		if sessions[i], err = gateway.Enter(ctx, client.NewApp(), pin.ID(), press, nil); err != nil {
@@ -87,27 +87,40 @@ func TapOnce(ctx context.Context, gateway *client.Gateway, operator *client.Oper
 		if _, err := sessions[i].SetCard(ctx, cardv1.Card_builder{Name: name}.Build(), 0); err != nil {
 			return faces, nil, err
 		}
-		signed = append(signed, pin.Count(client.SlotAt(now), []uint16{triedSteps}))
+		steps = append(steps, pin.Count(client.SlotAt(now), []uint16{triedSteps}))
 	}
 	one, other, err := client.Tap(pins[0].Approach(), pins[1].Approach(), now, now)
 	if err != nil {
 		return faces, nil, err
 	}
-	delivered, err := sessions[0].Deliver(ctx, append(signed, one, other)...)
+	// Separate uploads put the steps before the tap in every run. Within one upload, the log may store either first.
+	if _, err := deliverAll(ctx, sessions[0], steps...); err != nil {
+		return faces, nil, err
+	}
+	seq, err := deliverAll(ctx, sessions[0], one, other)
 	if err != nil {
 		return faces, nil, err
 	}
-	for _, answer := range delivered.GetAnswers() {
-		if err := client.Refusal(answer); err != nil {
-			return faces, nil, err
-		}
-	}
 	for i, session := range sessions {
-		if faces[i], err = session.Face(ctx, delivered.GetSeq()); err != nil {
+		if faces[i], err = session.Face(ctx, seq); err != nil {
 			return faces, nil, err
 		}
 	}
 	return faces, sessions[0], nil
+}
+
+// deliverAll uploads the statements and returns their highest log sequence. It fails if the gateway refuses any of them.
+func deliverAll(ctx context.Context, session *client.Session, statements ...client.Signed) (uint64, error) {
+	delivered, err := session.Deliver(ctx, statements...)
+	if err != nil {
+		return 0, err
+	}
+	for _, answer := range delivered.GetAnswers() {
+		if err := client.Refusal(answer); err != nil {
+			return 0, err
+		}
+	}
+	return delivered.GetSeq(), nil
 }
 
 func printFaces(s *cmdutil.Env, faces [2]*gatewayv1.Face) error {

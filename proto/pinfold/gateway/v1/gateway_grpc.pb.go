@@ -169,7 +169,8 @@ type GatewayServiceClient interface {
 	// Calling `EraseMe` again fails with `SESSION_ENDED`, which confirms that the wearer was erased.
 	EraseMe(ctx context.Context, in *EraseMeRequest, opts ...grpc.CallOption) (*EraseMeResponse, error)
 	// Deliver uploads signed statements from pins. A statement is either a step report or one half of a tap. The response
-	// has a separate result for each statement. An accepted statement is stored durably.
+	// has a separate result for each statement. An accepted statement is stored durably. The log may store the statements
+	// of one upload in a different order.
 	Deliver(ctx context.Context, in *DeliverRequest, opts ...grpc.CallOption) (*DeliverResponse, error)
 	// ChooseBackground sets the background that the wearer's pin displays. The call fails with `NOT_UNLOCKED` if the
 	// wearer has not unlocked that background, or if it was revoked.
@@ -700,7 +701,8 @@ type GatewayServiceServer interface {
 	// Calling `EraseMe` again fails with `SESSION_ENDED`, which confirms that the wearer was erased.
 	EraseMe(context.Context, *EraseMeRequest) (*EraseMeResponse, error)
 	// Deliver uploads signed statements from pins. A statement is either a step report or one half of a tap. The response
-	// has a separate result for each statement. An accepted statement is stored durably.
+	// has a separate result for each statement. An accepted statement is stored durably. The log may store the statements
+	// of one upload in a different order.
 	Deliver(context.Context, *DeliverRequest) (*DeliverResponse, error)
 	// ChooseBackground sets the background that the wearer's pin displays. The call fails with `NOT_UNLOCKED` if the
 	// wearer has not unlocked that background, or if it was revoked.
