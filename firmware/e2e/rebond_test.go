@@ -149,6 +149,7 @@ func TestPageBondsAgain(t *testing.T) {
 		r.takeAway(false)
 		c.await(asks)
 		alice.do(t, host.Press())
+		c.closeMeeting()
 		c.sees(fmt.Sprintf("%d more friends for", 4-i))
 		c.await(closed + ` && firstView.isConnected`)
 	}
