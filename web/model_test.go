@@ -266,3 +266,33 @@ func TestOverlappingLoads(t *testing.T) {
 		t.Errorf("the tab shows the %s list of friends", got)
 	}
 }
+
+// TestEditAsCardIsConfirmed starts typing after the gateway has confirmed a card, but before that card has left the outbox.
+func TestEditAsCardIsConfirmed(t *testing.T) {
+	ctx := startBrowser(t)
+	open(ctx, t, startPages(t, nil)+"/check")
+	got := evaluate[string](ctx, t, `(async () => {
+		const [{ Store }, { Outbox }, { cardEditor }] = await Promise.all(
+			["model/store", "model/outbox", "view/card"].map(name => import("/web/companion/" + name + ".js")));
+		const call = async (_, { card, replaces }) => ({ card, version: String(Number(replaces) + 1) });
+		const app = Object.assign(new EventTarget(), { wearer: "wearer", online: true, call }), pin = { id: "pin" };
+		const store = new Store(app, pin), outbox = new Outbox(app, pin, store, new AbortController().signal);
+		const { element, render } = cardEditor({ store, outbox });
+		store.set({ card: { card: {}, version: "1" } });
+		render();
+		await new Promise(resolve => {
+			store.addEventListener("change", () => {
+				render();
+				if (store.state.card.version !== "2") return;
+				if (outbox.get("SetCard")) element.dispatchEvent(new Event("input"));
+				else resolve();
+			});
+			element.dispatchEvent(new Event("submit"));
+		});
+		element.dispatchEvent(new Event("submit"));
+		return outbox.get("SetCard").request.replaces;
+	})()`)
+	if got != "2" {
+		t.Errorf("the second edit replaces version %s, want 2", got)
+	}
+}

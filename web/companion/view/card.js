@@ -100,11 +100,14 @@ export function cardEditor({ store, outbox }) {
 	});
 	const element = make("form", { className: "card", hidden: true }, make("h2", {}, words.card), rows, make("button", { className: "act" }, words.save), status, discard);
 	let fields = cardFields({}), version = "0", drawn = "", reported = "", changed = false, submitted = false;
+	/** The version that the gateway gave a card which is still in the outbox, or 0. The next edit must replace that version. */
+	let confirmed = 0;
 
 	function drawFields() {
 		const { card: mine, account } = store.state, request = outbox.get("SetCard")?.request;
 		const suggested = !request && mine?.version === "0" && account?.attendee && suggestedCard(account.attendee), card = suggested || request?.card || mine?.card || {};
-		version = request?.replaces ?? mine?.version ?? "0";
+		if (!request) confirmed = 0;
+		version = request ? String(Math.max(Number(request.replaces), confirmed)) : mine?.version ?? "0";
 		if (drawn === JSON.stringify(card)) return;
 		const controls = () => Array.from(rows.querySelectorAll("input, select, textarea")), focused = controls().findIndex(one => one === document.activeElement);
 		[fields, drawn, reported] = [cardFields(card), JSON.stringify(card), ""];
@@ -143,6 +146,9 @@ export function cardEditor({ store, outbox }) {
 		[changed, drawn] = [false, JSON.stringify(card)];
 		outbox.put({ method: "SetCard", request: { replaces, card } });
 	});
-	outbox.addEventListener("card", event => { ({ version } = /** @type {CustomEvent} */ (event).detail); });
+	outbox.addEventListener("card", event => {
+		({ version } = /** @type {CustomEvent} */ (event).detail);
+		confirmed = Number(version);
+	});
 	return { element, render };
 }
