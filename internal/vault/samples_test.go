@@ -18,6 +18,7 @@ import (
 	"pinfold/internal/vault/phonestore"
 	"pinfold/internal/vault/restrictionstore"
 	"pinfold/internal/vault/sessionstore"
+	"pinfold/internal/vault/settingstore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	vaultv1 "pinfold/proto/pinfold/vault/v1"
 )
@@ -164,6 +165,21 @@ var samples = map[*vault.Kind]sample{
 			return m.GetProblem().GetText() == private+"mailing"
 		},
 		encrypted: true, impersonal: true,
+	},
+	settingstore.Kind: {
+		write: func(ctx context.Context, v *vault.Vault) error {
+			_, err := settingstore.Put(ctx, v, settingstore.Setting{Name: "logo", Saved: true, Value: bytes.Repeat([]byte("logo"), 15_000), At: now})
+			return err
+		},
+		visible: func(v *vault.Vault) bool {
+			s, _ := settingstore.Get(v, "logo")
+			return s.Saved && bytes.HasPrefix(s.Value, []byte("logologo"))
+		},
+		impersonal: true, outlives: true,
+	},
+	settingstore.ChunkKind: {
+		visible:    func(v *vault.Vault) bool { return len(v.All(settingstore.ChunkKind.Prefix)) == 2 },
+		impersonal: true, outlives: true,
 	},
 	codestore.Kind: {
 		write: func(ctx context.Context, v *vault.Vault) error {

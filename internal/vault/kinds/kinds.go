@@ -16,6 +16,7 @@ import (
 	"pinfold/internal/vault/phonestore"
 	"pinfold/internal/vault/restrictionstore"
 	"pinfold/internal/vault/sessionstore"
+	"pinfold/internal/vault/settingstore"
 )
 
 // All lists every kind of vault record. Pass it as the kinds argument of [vault.Open] and similar functions. A restore handles the kinds in
@@ -37,4 +38,6 @@ var All = []*vault.Kind{
 	sessionstore.Kind,
 	actstore.Kind,
 	complaintstore.Kind,
+	settingstore.ChunkKind,
+	settingstore.Kind,
 }
