@@ -3,12 +3,13 @@
 import { fill, make } from "../lib/dom.js";
 import { inLanguage, lang } from "../lib/words.js";
 import * as languages from "../words/board.js";
+import { standings } from "./menu.js";
+import { count } from "./parts.js";
 
 /** @typedef {import("../lib/api.js").Message} Message */
 
 const words = inLanguage(languages);
 const minute = 60_000, hour = 60;
-const count = (/** @type {number | string} */ n) => Number(n).toLocaleString(lang);
 const short = new Intl.NumberFormat(lang, { notation: "compact", maximumSignificantDigits: 4 });
 
 /** A time in words, to the unit that matters. @param {number} ms */
@@ -67,18 +68,13 @@ export function games() {
 		element: make("section", { id: "games" }, make("h2", {}, words.games),
 			make("dl", { className: "tiles" }, ...[taps, friendships, waiting, steps].map(one => one.element)),
 			make("div", {}, make("h3", {}, words.parts), parts), make("div", {}, make("h3", {}, words.halves), make("table", { className: "board" }, outcomes))),
-		/** What could not be asked stays as it was. @param {Message} state @returns {string} what is wrong */
+		/** What could not be asked stays as it was. @param {import("../lib/messages.js").GetStateResponse} state */
 		show(state) {
 			showPace(state);
 			if (state.outcomes) showOutcomes(state.outcomes);
-			if (state.steps) steps.set(short.format(state.steps.steps), words.days(count(state.steps.days), count(state.steps.goals)));
-			/** @type {{ name: string, standing: string, lag: string }[]} */
-			const all = state.parts.map((/** @type {Message} */ p) => ({
-				name: p.part, standing: p.standing.slice(9).toLowerCase(), lag: p.standing === "STANDING_BEHIND" ? ` ${count(p.lag)}` : "",
-			}));
-			const told = all.map(p => `${p.name}: ${words.standings[/** @type {"fresh"} */ (p.standing)]}${p.lag}`);
-			fill(parts, told, () => told.map((text, i) => make("li", { className: all[i].standing }, text)));
-			return [...told.filter((_, i) => all[i].standing !== "fresh"), ...state.problems].join("; ");
+			if (state.steps) steps.set(short.format(Number(state.steps.steps)), words.days(count(state.steps.days), count(state.steps.goals)));
+			const all = standings(state);
+			fill(parts, all, () => all.map(({ fresh, text }) => make("li", { className: fresh ? "fresh" : "" }, text)));
 		},
 	};
 }

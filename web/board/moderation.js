@@ -29,7 +29,7 @@ function reportedCard({ card, cardVerified }) {
 /** Adds what a button applies to to its name, for screen readers. @param {HTMLElement} control @param {string} subject */
 const about = (control, subject) => Object.assign(control, { ariaLabel: `${control.textContent}: ${subject}` });
 
-/** @param {import("./tabs.js").Operator} operator @param {(total: number) => void} counted gets the number of open reports @returns {import("./tabs.js").Panel} */
+/** @param {{ call: import("./board.js").Call, openPerson: (wearer: string) => unknown }} tools @param {(total: number) => void} counted gets the number of open reports */
 export function moderationPanel({ call, openPerson }, counted) {
 	const queue = make("ul", { id: "complaints" }), restricted = make("ul", { id: "restricted" }), queueStatus = make("p", { className: "status" }), restrictedStatus = make("p", { className: "status" });
 	const done = make("p", { role: "status", className: "status done" }), failure = make("p", { role: "alert", className: "error" });

@@ -1,6 +1,5 @@
 /** The board's panel that creates the event report and downloads its files. */
 
-import { watch } from "../lib/api.js";
 import { fromBase64 } from "../lib/bytes.js";
 import { button, make, save } from "../lib/dom.js";
 import { inLanguage, lang } from "../lib/words.js";
@@ -10,13 +9,13 @@ const words = inLanguage(languages);
 
 /**
  * Has the gateway build a report.
- * @param {string} token @param {boolean} withoutNames @param {HTMLProgressElement} bar
+ * @param {import("./client.js").API} api @param {boolean} withoutNames @param {HTMLProgressElement} bar
  * @returns {Promise<Map<string, BlobPart[]>>} the chunks of each file, by its name
  */
-async function build(token, withoutNames, bar) {
+async function build(api, withoutNames, bar) {
 	/** @type {Map<string, BlobPart[]>} */
 	const files = new Map();
-	for await (const { progress, chunk } of watch("ReportService/BuildReport", { language: lang, withoutNames }, { token })) {
+	for await (const { progress, chunk } of api.watch("ReportService/BuildReport", { language: lang, withoutNames })) {
 		if (progress) bar.value = Number(progress.read) / Number(progress.facts);
 		if (chunk) files.set(chunk.name, [...files.get(chunk.name) ?? [], /** @type {BlobPart} */ (fromBase64(chunk.content))]);
 	}
@@ -31,10 +30,10 @@ function download(name, chunks) {
 
 /**
  * The panel is hidden unless the operator may build a report.
- * @param {{ token: string, may: (...roles: string[]) => boolean }} operator
+ * @param {Pick<import("./router.js").Board, "api" | "may">} board
  * @returns {HTMLElement}
  */
-export function reportPanel({ token, may }) {
+export function reportPanel({ api, may }) {
 	const bar = make("progress", { hidden: true, ariaLabel: words.working });
 	const status = make("p", { role: "status", className: "status" }), downloads = make("menu");
 	const clear = () => {
@@ -48,7 +47,7 @@ export function reportPanel({ token, may }) {
 		clear();
 		[status.textContent, bar.value, bar.hidden, names.disabled] = [words.working, 0, false, true];
 		try {
-			const files = await build(token, !names.checked, bar);
+			const files = await build(api, !names.checked, bar);
 			downloads.replaceChildren(...Array.from(files, ([name, chunks]) => download(name, chunks)));
 			status.textContent = words.ready;
 		} catch (error) {

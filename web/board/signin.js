@@ -5,7 +5,18 @@ import { make } from "../lib/dom.js";
 import { inLanguage } from "../lib/words.js";
 import * as languages from "../words/board.js";
 
-/** @typedef {{ token: string, name: string, roles: string[], ends: number }} Operator ends is in ms since the Unix epoch */
+/**
+ * @typedef {object} Operator Whoever is signed in.
+ * @property {string} games the event's id
+ * @property {string} name the name that the log records
+ * @property {string} label the name to show
+ * @property {string[]} roles it includes "organiser" if the operator has that permission
+ * @property {number} ends when the sign-in expires, in ms since the Unix epoch
+ * @property {() => Promise<string>} token returns the token for a call
+ * @property {(error: import("../lib/api.js").Refused) => Promise<void>} refused renews a token that the gateway refused, or ends the sign-in
+ * @property {() => Promise<void>} signOut
+ * @property {AbortSignal} ended its reason is a text for the sign-in screen
+ */
 
 const words = inLanguage(languages);
 const storageKey = "pinfold desk token";
@@ -16,8 +27,16 @@ const storedRoles = ["support", "register"];
 function decode(token) {
 	try {
 		const claims = token.split(".")[1].replaceAll("-", "+").replaceAll("_", "/");
-		const { aud, name, roles, exp } = JSON.parse(toText(fromBase64(claims.padEnd(4 * Math.ceil(claims.length / 4), "="))));
-		return aud === "pinfold-operator" && Array.isArray(roles) ? { token, name, roles, ends: 1000 * exp } : undefined;
+		const { aud, iss, name, roles, organiser, exp } = JSON.parse(toText(fromBase64(claims.padEnd(4 * Math.ceil(claims.length / 4), "="))));
+		if (aud !== "pinfold-operator" || !Array.isArray(roles)) return undefined;
+		const end = new AbortController();
+		end.signal.addEventListener("abort", signOut);
+		return {
+			games: iss, name, label: name, roles: organiser ? [...roles, "organiser"] : roles, ends: 1000 * exp, ended: end.signal,
+			token: async () => token,
+			refused: async ({ reason }) => end.abort(reason === "TOKEN_EXPIRED" ? words.ended(name) : words.denied(name)),
+			signOut: async () => end.abort(""),
+		};
 	} catch {
 		return undefined;
 	}
@@ -33,10 +52,10 @@ function withStorage(use) {
 }
 
 /** Removes the stored token. */
-export const signOut = () => withStorage(storage => storage.removeItem(storageKey));
+const signOut = () => withStorage(storage => storage.removeItem(storageKey));
 
 /** The token of a link to /board#token=TOKEN, if the address has one. */
-export const linkedToken = () => new URLSearchParams(location.hash.slice(1)).get("token");
+const linkedToken = () => new URLSearchParams(location.hash.slice(1)).get("token");
 
 /**
  * Resolves with the token of a link, or the stored token, or else once a token is pasted, chosen or dropped.
@@ -52,11 +71,12 @@ export function signIn(place, notice) {
 	return new Promise(resolve => {
 		/** @param {string} given a token or a sign-in link */
 		function accept(given) {
-			const operator = decode(given.replace(/\s/g, "").replace(/^.*#token=/, ""));
+			const token = given.replace(/\s/g, "").replace(/^.*#token=/, ""), operator = decode(token);
 			text.value = "";
 			error.textContent = operator ? "" : words.noToken;
 			if (!operator) return;
-			if (operator.roles.every(role => storedRoles.includes(role))) withStorage(storage => storage.setItem(storageKey, operator.token));
+			if (operator.roles.every(role => storedRoles.includes(role))) withStorage(storage => storage.setItem(storageKey, token));
+			addEventListener("hashchange", () => linkedToken() === null || operator.signOut(), { signal: operator.ended }); // a link replaces the token
 			over.abort();
 			resolve(operator);
 		}

@@ -42,7 +42,7 @@ function leaderboard(score, open, load, ...controls) {
 	};
 }
 
-/** @param {import("./tabs.js").Operator} operator @returns {import("./tabs.js").Panel} */
+/** @param {{ call: import("./board.js").Call, may: import("./board.js").May, openPerson: (wearer: string) => unknown }} tools */
 export function winnersPanel({ call, may, openPerson }) {
 	const dayField = make("input", { type: "date", id: "steps-day", ariaLabel: words.day });
 	let day = ""; // empty for today in the event's time zone

@@ -68,7 +68,7 @@ const codes = ["canceled", "unknown", "invalid_argument", "deadline_exceeded", "
 	"resource_exhausted", "failed_precondition", "aborted", "out_of_range", "internal", "unavailable", "data_loss", "unauthenticated"];
 
 /** A Connect error as it is, and anything else as a transient error. @param {Message | undefined} error @param {string} message */
-const fromConnect = (error, message) => new Refused(error && codes.includes(error.code) ? error : { code: "unavailable", message });
+export const fromConnect = (error, message) => new Refused(error && codes.includes(error.code) ? error : { code: "unavailable", message });
 
 /** @param {string} method as in call, or the path of a route @param {Record<string, string>} headers @param {BodyInit} body @param {Options} options @returns {Promise<Response>} */
 export async function post(method, headers, body, { token, signal }) {
@@ -171,7 +171,7 @@ export async function* watch(method, request = {}, { token, signal, stallMs = ()
 }
 
 /** Each message comes behind a byte of flags and its length. @param {() => Promise<ReadableStreamReadResult<Uint8Array>>} read */
-async function* messages(read) {
+export async function* messages(read) {
 	for (let held = new Uint8Array();;) {
 		const { value, done } = await read();
 		if (done) return;

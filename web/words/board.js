@@ -5,7 +5,6 @@
 
 export const en = {
 	title: "Operators’ board",
-	tabs: { desk: "Help desk", moderation: "Moderation", invite: "Invitations", winners: "Winners", report: "Report" },
 	needsToken: "Open the sign-in link from your organiser. You can also paste the link or a token from pinfold admin token, or drop the token’s file on this page.",
 	paste: "Link or token", file: "Or choose the token file", noToken: "This is not an operator token.",
 	forgets: "A help desk stays signed in to this tab until the token expires. Sign out before you leave a shared device.",
@@ -166,7 +165,6 @@ export const en = {
 /** @type {typeof en} */
 export const ja = {
 	title: "運営ボード",
-	tabs: { desk: "ヘルプデスク", moderation: "通報・制限", invite: "招待", winners: "ランキング", report: "レポート" },
 	needsToken: "主催者から受け取ったサインイン用のリンクを開いてください。リンクやトークン（pinfold admin token で作ります）を貼り付けるか、トークンのファイルをドロップすることもできます。",
 	paste: "リンクまたはトークン", file: "またはファイルを選ぶ", noToken: "運営者のトークンではありません。",
 	forgets: "ヘルプデスクは、トークンの期限までこのタブでサインインしたままになります。共用の端末を離れる前にサインアウトしてください。",
@@ -320,7 +318,6 @@ export const ja = {
 /** @type {typeof en} */
 export const fr = {
 	title: "Tableau des opérateurs",
-	tabs: { desk: "Accueil", moderation: "Modération", invite: "Invitations", winners: "Classements", report: "Rapport" },
 	needsToken: "Ouvrez le lien de connexion fourni par l’organisateur. Vous pouvez aussi coller ce lien ou un jeton créé par pinfold admin token, ou déposer son fichier sur cette page.",
 	paste: "Lien ou jeton", file: "Ou choisissez son fichier", noToken: "Ce n’est pas un jeton d’opérateur.",
 	forgets: "L’accueil reste connecté dans cet onglet jusqu’à l’expiration du jeton. Déconnectez-vous avant de quitter un appareil partagé.",

@@ -12,7 +12,7 @@ import (
 )
 
 // WriteFile writes the text to a file and returns its path.
-func WriteFile(t *testing.T, path, text string) string {
+func WriteFile(t testing.TB, path, text string) string {
 	t.Helper()
 	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 		t.Fatal(err)

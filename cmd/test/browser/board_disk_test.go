@@ -24,7 +24,7 @@ func TestBoardFullDisk(t *testing.T) {
 	defer cancel()
 	at := harness.FreeAddress(t)
 	w := harness.StartUp(t, t.TempDir(), func(c *servecmd.UpCommand) { c.HTTP = at })
-	o := officer{visitor{&window{TB: t, ctx: startBrowser(ctx, t)}}}
+	o := officer{visitor{&window{TB: t, ctx: startBrowser(ctx, t, chromedp.WindowSize(1280, 900))}}}
 	if err := chromedp.Do(o.ctx, chromedp.Navigate("http://"+at+"/board?lang=en")); err != nil {
 		t.Fatal(err)
 	}

@@ -55,7 +55,7 @@ func TestBoardReport(t *testing.T) {
 	if _, err := chromedp.CallBrowser(ctx, browser.SetDownloadBehavior, browser.SetDownloadBehaviorParams{Behavior: "deny"}); err != nil {
 		t.Fatal(err)
 	}
-	o.click(usable("#tab-report", "true"))
+	o.opens("Results")
 	o.clicks("Create the report")
 	o.reads("The report is ready.")
 	o.picture("board-report")

@@ -58,7 +58,7 @@ func TestBoard(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	ctx = startBrowser(ctx, t)
+	ctx = startBrowser(ctx, t, chromedp.WindowSize(1280, 900))
 	o := officer{visitor{&window{TB: t, ctx: ctx}}}
 	console := chromedp.Console(ctx)
 	if err := chromedp.Do(ctx, chromedp.Navigate("http://"+at+"/board?lang=en")); err != nil {
@@ -69,13 +69,17 @@ func TestBoard(t *testing.T) {
 	o.reads("This is not an operator token.")
 	support := w.OperatorToken(t, "support")
 	o.fills("#token", support)
-	o.reads("desk-1", "All is well", "1 ever formed", "Waiting for the other person")
-	o.picture("board-games")
+	o.reads("desk-1", "All is well")
+	o.opens("Services")
+	o.reads("1 ever formed", "Waiting for the other person")
+	o.checkPage("services")
+	o.opens("Help desk")
+	o.checkPage("desk-empty")
 
 	pin := alice.Pin.ID().String()
 	o.fills("#who", " "+strings.ReplaceAll(groupedID(pin), "-", " – "))
 	o.reads("Friends: 1", "They became friends.", "Not friends yet: the other pin has not synced")
-	o.picture("board-person")
+	o.checkPage("desk-person")
 	o.fills("#desk header input", groupedID(carol.Pin.ID().String()))
 	if got := evaluate[string](o.window, `document.querySelector(".timeline").innerText`); !strings.Contains(got, "Not friends yet") || strings.Contains(got, "became friends") {
 		t.Errorf("with one of the two, this has happened: %s", got)

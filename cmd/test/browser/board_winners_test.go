@@ -33,7 +33,7 @@ func TestBoardWinners(t *testing.T) {
 	harness.MustRun(t, "admin", "hide", dan.Wearer.String(), "--data", e.Data)
 
 	desk := e.desk(1100, "support", "register")
-	desk.clicks("Winners")
+	desk.opens("Results")
 	desk.reads("Ana <b>", "Invited as Ana Silva", "Ben Okafor", "1,400", "Dan Roe", "asked not to be listed", "hidden or suspended")
 	desk.lacks("Only for friends")
 	desk.lacks("Rude word")
@@ -44,7 +44,7 @@ func TestBoardWinners(t *testing.T) {
 	desk.until(usable("#desk", `e.innerText.includes("Cleo Park")`))
 
 	auditor := e.desk(360, "audit")
-	auditor.clicks("Winners")
+	auditor.opens("Results")
 	auditor.reads(ana.Wearer.String(), "sign in with the role support")
 	auditor.lacks("Ana")
 	guest{visitor: auditor.visitor}.capture("winners-audit")

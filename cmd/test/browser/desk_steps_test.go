@@ -24,7 +24,7 @@ func signInDesk(browser context.Context, t testing.TB, link string, width int64)
 		t.Fatal(err)
 	}
 	o := officer{visitor{&window{TB: t, ctx: ctx}}}
-	o.reads("Sign out")
+	o.until(`document.querySelector("#tabs [aria-current]")`)
 	return o
 }
 

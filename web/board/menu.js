@@ -1,0 +1,81 @@
+/** The board's side bar: the links to its pages, the gateway's health and the operator. On a phone, it folds into one button. */
+
+import { Refused } from "../lib/api.js";
+import { button, make } from "../lib/dom.js";
+import { inLanguage, lang } from "../lib/words.js";
+import * as boardLanguages from "../words/board.js";
+import * as languages from "../words/console.js";
+import { count, find } from "./parts.js";
+
+const words = inLanguage(languages), boardWords = inLanguage(boardLanguages);
+const clock = new Intl.DateTimeFormat(lang, { timeStyle: "short" });
+const state = "OperatorService/GetState";
+/** The open reports are counted once in this many rounds of polling. */
+const countRounds = 3;
+
+/** Describes each service's standing. @param {import("../lib/messages.js").GetStateResponse} response */
+export const standings = ({ parts }) => parts.map(({ part, standing, lag }) => {
+	const name = /** @type {keyof typeof boardWords.standings} */ (standing.replace("STANDING_", "").toLowerCase());
+	return { fresh: name === "fresh", text: `${part}: ${boardWords.standings[name]}${name === "behind" ? ` ${count(lag)}` : ""}` };
+});
+
+/** @param {import("./router.js").Board} board @param {import("./router.js").PageName[]} pages @param {() => Promise<void>} signOut */
+export function menu({ api, store, may, operator }, pages, signOut) {
+	const links = pages.map(name => make("a", { href: `#${name}`, id: `tab-${name}`, onclick: () => fold(true) }, words.pages[name]));
+	const reports = [0, 1].map(() => make("span", { className: "count", hidden: true })), health = make("p", { id: "health" }), until = make("span");
+	const status = make("p", { id: "state", role: "status" });
+	const toggle = button(words.menu, () => fold(toggle.ariaExpanded === "true"), { id: "menu-toggle", ariaExpanded: "false" });
+	const seesState = may("support", "audit", "direct");
+	let silentSince = 0;
+	links[pages.indexOf("moderation")]?.append(" ", reports[0]);
+	toggle.append(" ", reports[1]);
+
+	/** @param {boolean} folded */
+	function fold(folded) {
+		toggle.ariaExpanded = String(!folded);
+	}
+
+	/** @param {number} total */
+	function showReports(total) {
+		for (const one of reports) [one.hidden, one.textContent] = [!total, count(total)];
+	}
+	addEventListener("reports", event => showReports(/** @type {CustomEvent<number>} */ (event).detail), { signal: operator.ended });
+
+	/** Returns what is wrong with the gateway, or "". */
+	function trouble() {
+		const error = store.error(state), response = store.get(state);
+		silentSince = error ? silentSince || Date.now() : 0;
+		if (error) return error instanceof Refused && error.reason === "LOG_FULL" ? boardWords.diskFull : boardWords.silent(clock.format(silentSince));
+		return response ? [...standings(response).filter(({ fresh }) => !fresh).map(({ text }) => text), ...response.problems].join("; ") : "";
+	}
+
+	return {
+		elements: [toggle, make("nav", { id: "tabs", ariaLabel: words.menu }, ...links), health, make("footer", {},
+			make("p", { id: "operator" }, make("strong", {}, make("bdi", {}, operator.label)), " ", !may("organiser") && make("span", {}, operator.roles.join(", ")), " ", until), button(boardWords.forget, signOut))],
+		/** The banner above the page, which is empty while the gateway is healthy. */
+		status,
+		/** @type {import("./store.js").Source[]} */
+		needs: seesState ? [state] : [],
+
+		/** @param {import("./router.js").PageName} current */
+		select(current) {
+			for (const [i, link] of links.entries()) link.ariaCurrent = pages[i] === current ? "page" : null;
+		},
+
+		render() {
+			const wrong = trouble(), left = operator.ends - store.now();
+			if (status.textContent !== wrong) status.textContent = wrong;
+			health.textContent = store.get(state) && !wrong ? boardWords.well : "";
+			find("main").classList.toggle("old", silentSince > 0);
+			until.textContent = left < 24 * 3_600_000 ? boardWords.until(clock.format(Date.now() + left)) : "";
+			until.className = left < 600_000 ? "soon" : "";
+		},
+
+		/** @param {number} round */
+		tick(round) {
+			if (operator.ends <= store.now()) void operator.refused(new Refused({ code: "unauthenticated", reason: "TOKEN_EXPIRED" }));
+			if (!may("support") || round % countRounds) return;
+			api.call("ModerationService/ListComplaints", { countOnly: true }, AbortSignal.timeout(5_000)).then(({ total }) => showReports(total), () => {}); // the page reports errors
+		},
+	};
+}

@@ -1,0 +1,29 @@
+/** The Help desk page. #desk?wearer=ID opens a person. */
+
+import { make } from "../../lib/dom.js";
+import { inLanguage } from "../../lib/words.js";
+import * as languages from "../../words/console.js";
+import { desk } from "../desk.js";
+import { pageHeader, pageURL } from "../parts.js";
+
+const words = inLanguage(languages);
+/** The person on screen is reloaded once in this many rounds of polling. */
+const reloadRounds = 5;
+
+/** @param {import("../router.js").Board} board @returns {import("../router.js").Page} */
+export function page({ api, store, may }) {
+	const help = desk(api.desk, may);
+	return {
+		element: make("div", { className: "narrow" }, pageHeader(words.pages.desk), help.element),
+		async open(query) {
+			const wearer = query.get("wearer");
+			if (wearer) {
+				history.replaceState(null, "", pageURL("desk")); // the next search must not be undone by a reload
+				await help.open(wearer);
+			} else if (!matchMedia("(pointer: coarse)").matches) { // an on-screen keyboard would cover the page
+				help.element.querySelector("input")?.focus();
+			}
+		},
+		tick: round => round % reloadRounds === 0 && !store.error("OperatorService/GetState") && help.refresh(),
+	};
+}

@@ -1,0 +1,17 @@
+/** The Moderation page. */
+
+import { make } from "../../lib/dom.js";
+import { inLanguage } from "../../lib/words.js";
+import * as languages from "../../words/console.js";
+import { moderationPanel } from "../moderation.js";
+import { openPerson, pageHeader } from "../parts.js";
+
+const words = inLanguage(languages);
+/** The reports are reloaded once in this many rounds of polling. */
+const reloadRounds = 3;
+
+/** @param {import("../router.js").Board} board @returns {import("../router.js").Page} */
+export function page({ api }) {
+	const { element, refresh } = moderationPanel({ call: api.desk, openPerson }, detail => dispatchEvent(new CustomEvent("reports", { detail })));
+	return { element: make("div", {}, pageHeader(words.pages.moderation), element), open: refresh, tick: round => round % reloadRounds === 0 && refresh() };
+}

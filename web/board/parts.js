@@ -1,0 +1,74 @@
+/** The elements and formats that the board's pages share. console.css has their styles. */
+
+import { make } from "../lib/dom.js";
+import { lang } from "../lib/words.js";
+
+/** @typedef {Node | string | false | undefined} Child */
+
+export const find = (/** @type {string} */ selector) => /** @type {HTMLElement} */ (document.querySelector(selector));
+
+export const count = (/** @type {number | string} */ n) => Number(n).toLocaleString(lang);
+
+const relative = new Intl.RelativeTimeFormat(lang, { numeric: "auto" });
+
+/** A time such as "12 minutes ago" or "in 3 days". @param {number | string} ms @param {number} now */
+export function fromNow(ms, now) {
+	const minutes = (Number(ms) - now) / 60_000, size = Math.abs(minutes);
+	if (size < 1) return relative.format(0, "second");
+	return size < 90 ? relative.format(Math.round(minutes), "minute")
+		: size < 36 * 60 ? relative.format(Math.round(minutes / 60), "hour") : relative.format(Math.round(minutes / 1440), "day");
+}
+
+/** The address of a page. Empty values are left out. @param {import("./router.js").PageName} page @param {Record<string, string>} [query] */
+export function pageURL(page, query = {}) {
+	const text = String(new URLSearchParams(Object.entries(query).filter(([, value]) => value)));
+	return `#${page}${text && `?${text}`}`;
+}
+
+/** Shows someone on the Help desk page. @param {string} wearer a wearer's or an invitation's id */
+export const openPerson = wearer => location.assign(pageURL("desk", { wearer }));
+
+/** A link that looks like a button. @param {string} text @param {string} href @param {boolean} [main] whether it is the main action */
+export const linkButton = (text, href, main = false) => make("a", { href, className: main ? "button act" : "button" }, text);
+
+/** A page's title and actions. @param {string | Node} title @param {...Child} actions */
+export const pageHeader = (title, ...actions) => make("header", { className: "page-header" }, make("h1", {}, title), make("div", { className: "actions" }, ...actions));
+
+/** A card with a heading. @param {string} title @param {...Child} content */
+export const card = (title, ...content) => make("section", { className: "card" }, make("h2", {}, title), ...content);
+
+/** A row of buttons. @param {...Child} controls */
+export const actions = (...controls) => make("div", { className: "actions" }, ...controls);
+
+/** A status label. @param {string} text @param {"" | "good" | "bad"} [tone] */
+export const chip = (text, tone = "") => make("span", { className: `chip ${tone}` }, text);
+
+/** A highlighted message. @param {"info" | "warning" | "error"} tone @param {...Child} content */
+export const callout = (tone, ...content) => make("div", { className: `callout callout-${tone}` }, ...content);
+
+/** A warning from the gateway, which writes English, with the controls that resolve it. @param {{ text: string }} notice @param {...Child} controls */
+export const noticeCallout = ({ text }, ...controls) => callout("warning", make("p", { lang: "en" }, text), controls.some(Boolean) && actions(...controls));
+
+/** A progress bar with a label, which is hidden while nothing is running. */
+export function progress() {
+	const bar = make("progress"), label = make("span", { role: "status" }), element = make("div", { className: "working", hidden: true }, bar, label);
+	return {
+		element,
+		/** @param {string} text "" hides the bar @param {number} [part] from 0 to 1, if it is known */
+		show(text, part) {
+			[element.hidden, bar.ariaLabel] = [!text, text];
+			if (label.textContent !== text) label.textContent = text;
+			if (part === undefined) bar.removeAttribute("value");
+			else bar.value = part;
+		},
+	};
+}
+
+let doneTimer = 0;
+
+/** Confirms a finished action for a few seconds, also to a screen reader. @param {string} text */
+export function announce(text) {
+	find("#done").textContent = text;
+	clearTimeout(doneTimer);
+	doneTimer = setTimeout(() => find("#done").replaceChildren(), 6_000);
+}

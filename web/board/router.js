@@ -1,0 +1,105 @@
+/** Shows the page that the address names, as /board#PAGE or /board#PAGE?QUERY, and renders it whenever the store changes. */
+
+import { setTitle } from "../lib/brand.js";
+import { make } from "../lib/dom.js";
+import { inLanguage } from "../lib/words.js";
+import * as languages from "../words/console.js";
+import { describeError } from "./desk/action.js";
+import { menu } from "./menu.js";
+import { find } from "./parts.js";
+
+/**
+ * @typedef {object} Board what every page gets
+ * @property {import("./signin.js").Operator} operator
+ * @property {import("./client.js").API} api
+ * @property {import("./store.js").Store} store
+ * @property {import("./board.js").May} may
+ */
+/**
+ * @typedef {object} Page It is created when it is first opened, and keeps its state while another one is shown.
+ * @property {HTMLElement} element it begins with a pageHeader
+ * @property {import("./store.js").Source[]} [needs] what the store polls while the page is shown. The router reports their errors
+ * @property {() => void} [render] shows the store's content, which may not be loaded yet
+ * @property {(query: URLSearchParams) => unknown} [open] is called when the page is shown, and when its address changes
+ * @property {(round: number) => unknown} [tick] is called after each round of polling
+ */
+/** @typedef {keyof typeof words.pages} PageName */
+
+const words = inLanguage(languages);
+const anyRole = ["register", "support", "audit", "direct"];
+
+/** The pages in the order of the menu. Each one's code is loaded on demand. @type {Record<PageName, { roles: string[], load: () => Promise<{ page: (board: Board) => Page }> }>} */
+const pages = {
+	overview: { roles: ["organiser"], load: () => import("./pages/overview.js") },
+	guests: { roles: ["organiser"], load: () => import("./pages/guests.js") },
+	mail: { roles: ["organiser"], load: () => import("./pages/mail.js") },
+	print: { roles: ["organiser"], load: () => import("./pages/print.js") },
+	poster: { roles: ["organiser"], load: () => import("./pages/poster.js") },
+	look: { roles: ["organiser"], load: () => import("./pages/look.js") },
+	rules: { roles: ["organiser"], load: () => import("./pages/rules.js") },
+	desk: { roles: anyRole, load: () => import("./pages/desk.js") },
+	moderation: { roles: ["support"], load: () => import("./pages/moderation.js") },
+	results: { roles: ["support", "audit", "direct"], load: () => import("./pages/results.js") },
+	staff: { roles: ["organiser"], load: () => import("./pages/staff.js") },
+	services: { roles: ["support", "audit", "direct"], load: () => import("./pages/services.js") },
+};
+
+/** Shows the menu and the pages until the operator is signed out. @param {Board} board @param {() => Promise<void>} signOut */
+export function startRouter(board, signOut) {
+	const { store, may, operator: { ended: signal } } = board;
+	const allowed = /** @type {PageName[]} */ (Object.keys(pages)).filter(name => may(...pages[name].roles));
+	const side = menu(board, allowed, signOut), failure = make("p", { className: "error", role: "alert" });
+	/** @type {Map<PageName, Page>} */
+	const created = new Map();
+	/** @type {Page | undefined} */
+	let current;
+	let turn = 0, round = 0;
+
+	function render() {
+		side.render();
+		const errors = (current?.needs ?? []).filter(source => !side.needs.includes(source)).map(source => store.error(source));
+		const text = describeError(errors.find(Boolean));
+		if (failure.textContent !== text) failure.textContent = text;
+		current?.render?.();
+	}
+
+	/** @param {boolean} moveFocus */
+	async function show(moveFocus) {
+		const [, wanted, query = ""] = location.hash.match(/^#?([^?]*)\??(.*)$/) ?? [], mine = ++turn;
+		const name = allowed.find(one => one === wanted) ?? allowed[0];
+		const { page: create } = await pages[name].load().catch(error => {
+			failure.textContent = words.loadFailed;
+			throw error;
+		});
+		if (mine !== turn || signal.aborted) return;
+		const page = created.get(name) ?? create(board), changed = page !== current;
+		if (!created.has(name)) find("main").append(page.element);
+		created.set(name, current = page);
+		for (const one of created.values()) one.element.hidden = one !== page;
+		side.select(name);
+		setTitle(words.pages[name]);
+		if (changed && moveFocus) {
+			find("main").focus({ preventScroll: true });
+			scrollTo(0, 0);
+			dispatchEvent(new CustomEvent("problem")); // clears the previous page's error
+		}
+		void store.follow([...side.needs, ...page.needs ?? []]);
+		render();
+		await page.open?.(new URLSearchParams(query));
+	}
+
+	/** @param {() => unknown} work */
+	const reporting = work => Promise.resolve().then(work).catch(detail => dispatchEvent(new CustomEvent("problem", { detail })));
+
+	addEventListener("hashchange", () => reporting(() => show(true)), { signal });
+	store.addEventListener("change", render, { signal });
+	store.addEventListener("tick", () => {
+		void reporting(() => current?.tick?.(round));
+		side.tick(++round);
+	}, { signal });
+	addEventListener("brand", render, { signal });
+	find("#menu").replaceChildren(...side.elements);
+	find("main").replaceChildren(side.status, failure);
+	side.tick(round);
+	void reporting(() => show(false));
+}
