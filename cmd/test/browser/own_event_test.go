@@ -19,7 +19,7 @@ import (
 	"pinfold/internal/testkit/qrtest"
 )
 
-// organiser follows the guide "Run your own event" with an installed binary, outside the checkout.
+// organiser follows the page "An event by command" with an installed binary, outside the checkout.
 type organiser struct {
 	t     *testing.T
 	shell *doctest.Shell
@@ -29,10 +29,10 @@ type organiser struct {
 
 const guideHost = "localhost:8080"
 
-func newOrganiser(t *testing.T) *organiser {
+func newOrganiser(t *testing.T, page string) *organiser {
 	t.Helper()
 	o := &organiser{t: t, host: "localhost:" + porttest.Free(t)}
-	o.steps = doctest.Steps(t, harness.ReadText(t, "../../../docs/guides/run-your-own-event.md"))
+	o.steps = doctest.Steps(t, harness.ReadText(t, "../../../docs/"+page))
 	bin := t.TempDir()
 	install := exec.CommandContext(t.Context(), "go", "install", "pinfold/cmd/pinfold")
 	install.Env = append(os.Environ(), "GOBIN="+bin)
@@ -106,7 +106,7 @@ func TestOwnEvent(t *testing.T) {
 	t.Parallel()
 	ctx, cancel := context.WithTimeout(t.Context(), 2*harness.Timeout)
 	t.Cleanup(cancel)
-	o := newOrganiser(t)
+	o := newOrganiser(t, "reference/event-commands.md")
 	o.follow("1. Create the event")
 	o.follow("2. Start the server")
 	o.follow("3. Invite the attendees")
