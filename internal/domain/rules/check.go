@@ -13,18 +13,18 @@ import (
 
 // The bounds of rules. Where the design gives no number, the reason for one stands with it.
 const (
-	maxSports   = 120       // two wearers' sports and medals, all due to one fact, fit the 256 facts of a step (docs/architecture.md#the-fold-runner)
-	maxIDLength = 32        // as for the id of the Games, docs/reference/formats/statements.md
-	maxName     = 64        // bytes; RulesAdopted is one message of the log
-	maxFriends  = 1_000_000 // far above any crowd, and times maxSports still 32 bits
-	maxStepGoal = 1_000_000
+	MaxSports   = 120       // two wearers' sports and medals, all due to one fact, fit the 256 facts of a step (docs/architecture.md#the-fold-runner)
+	MaxIDLength = 32        // as for the id of the Games, docs/reference/formats/statements.md
+	MaxName     = 64        // bytes; RulesAdopted is one message of the log
+	MaxFriends  = 1_000_000 // far above any crowd, and times MaxSports still 32 bits
+	MaxStepGoal = 1_000_000
 	maxZone     = 512 // twice what the liveliest zone has from 2000 to 2100
 	minQuarters = -48 // UTC-12:00
 	maxQuarters = 56  // UTC+14:00
 
 	minPending = time.Minute
 	maxPending = 366 * 24 * time.Hour
-	maxGrace   = 366 * 24 * time.Hour
+	MaxGrace   = 366 * 24 * time.Hour
 )
 
 // endOfTime is 2100-01-01, where the time zone tables of this package end.
@@ -49,8 +49,8 @@ func checkAll(r fact.Rules) (all error) {
 
 func checkNames(r fact.Rules) error {
 	all := checkText("name", r.Name)
-	if len(r.Sports) == 0 || len(r.Sports) > maxSports {
-		return errors.Join(all, fmt.Errorf("sports: has %d entries: must have 1 to %d", len(r.Sports), maxSports))
+	if len(r.Sports) == 0 || len(r.Sports) > MaxSports {
+		return errors.Join(all, fmt.Errorf("sports: has %d entries: must have 1 to %d", len(r.Sports), MaxSports))
 	}
 	seen := make(map[string]bool, len(r.Sports))
 	for i, sport := range r.Sports {
@@ -65,8 +65,8 @@ func checkNames(r fact.Rules) error {
 }
 
 func checkSport(path string, s fact.Sport) error {
-	if !isID(s.ID) {
-		return fmt.Errorf("%s.id %.80q: must be 1 to %d of a-z, 0-9 and -", path, s.ID, maxIDLength)
+	if !IsID(s.ID) {
+		return fmt.Errorf("%s.id %.80q: must be 1 to %d of a-z, 0-9 and -", path, s.ID, MaxIDLength)
 	}
 	if err := checkText(path+".english", s.English); err != nil {
 		return err
@@ -77,11 +77,12 @@ func checkSport(path string, s fact.Sport) error {
 	return checkText(path+".french", s.French)
 }
 
-func isID(id string) bool {
+// IsID reports whether id is valid as the id of a sport.
+func IsID(id string) bool {
 	strange := strings.IndexFunc(id, func(c rune) bool {
 		return (c < 'a' || c > 'z') && (c < '0' || c > '9') && c != '-'
 	})
-	return id != "" && len(id) <= maxIDLength && strange < 0
+	return id != "" && len(id) <= MaxIDLength && strange < 0
 }
 
 // checkText checks a name for people, which ends up on displays and terminals.
@@ -89,8 +90,8 @@ func checkText(path, text string) error {
 	if text == "" {
 		return fmt.Errorf("%s %.80q: must not be empty", path, text)
 	}
-	if len(text) > maxName {
-		return fmt.Errorf("%s %.80q: has %d bytes: must be at most %d", path, text, len(text), maxName)
+	if len(text) > MaxName {
+		return fmt.Errorf("%s %.80q: has %d bytes: must be at most %d", path, text, len(text), MaxName)
 	}
 	// Found too where JSON escapes half a character, as in "\ud800".
 	if strings.ContainsRune(text, utf8.RuneError) {
@@ -103,8 +104,8 @@ func checkText(path, text string) error {
 }
 
 func checkBackgrounds(r fact.Rules) error {
-	if r.FriendsPerBackground < 1 || r.FriendsPerBackground > maxFriends {
-		return fmt.Errorf("friends_per_background %d: must be 1 to %d", r.FriendsPerBackground, maxFriends)
+	if r.FriendsPerBackground < 1 || r.FriendsPerBackground > MaxFriends {
+		return fmt.Errorf("friends_per_background %d: must be 1 to %d", r.FriendsPerBackground, MaxFriends)
 	}
 	if uint64(r.StarterBackgrounds) > uint64(len(r.Sports)) {
 		return fmt.Errorf("starter_backgrounds %d: must be at most the number of sports, %d", r.StarterBackgrounds, len(r.Sports))
@@ -123,15 +124,15 @@ func checkMedals(r fact.Rules) (all error) {
 	if m.Gold <= m.Silver {
 		all = errors.Join(all, fmt.Errorf("medals.gold %d: must be more than medals.silver, %d", m.Gold, m.Silver))
 	}
-	if m.Gold > maxFriends {
-		all = errors.Join(all, fmt.Errorf("medals.gold %d: must be at most %d", m.Gold, maxFriends))
+	if m.Gold > MaxFriends {
+		all = errors.Join(all, fmt.Errorf("medals.gold %d: must be at most %d", m.Gold, MaxFriends))
 	}
 	return all
 }
 
 func checkSteps(r fact.Rules) error {
-	if r.StepGoal < 1 || r.StepGoal > maxStepGoal {
-		return fmt.Errorf("step_goal %d: must be 1 to %d", r.StepGoal, maxStepGoal)
+	if r.StepGoal < 1 || r.StepGoal > MaxStepGoal {
+		return fmt.Errorf("step_goal %d: must be 1 to %d", r.StepGoal, MaxStepGoal)
 	}
 	return nil
 }
@@ -153,8 +154,8 @@ func checkWindow(r fact.Rules) error {
 	if r.Opens != 0 && r.Closes != 0 && r.Closes <= r.Opens {
 		return fmt.Errorf("closes %v: must be after opens, %v", r.Closes, r.Opens)
 	}
-	if r.UploadGrace < 0 || r.UploadGrace > maxGrace {
-		return fmt.Errorf("upload_grace %v: must be 0s to %v", r.UploadGrace, maxGrace)
+	if r.UploadGrace < 0 || r.UploadGrace > MaxGrace {
+		return fmt.Errorf("upload_grace %v: must be 0s to %v", r.UploadGrace, MaxGrace)
 	}
 	return checkWholeMillis("upload_grace", r.UploadGrace)
 }

@@ -260,7 +260,7 @@ func zone(into *[]fact.ZoneOffset) reader {
 		if err := text(&name)(path, value); err != nil {
 			return err
 		}
-		table, err := zoneNamed(name)
+		table, err := ZoneNamed(name)
 		if err != nil {
 			return fmt.Errorf("%s %w", path, err)
 		}

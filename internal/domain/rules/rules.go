@@ -120,7 +120,7 @@ func ToNextBackground(r fact.Rules, friends uint32, given int) (more uint32, ok 
 	if BackgroundsDue(r, friends) > given {
 		return 0, true
 	}
-	// Not due means that the starters are among the given ones. The product fits: see maxSports and maxFriends.
+	// Not due means that the starters are among the given ones. The product fits: see MaxSports and MaxFriends.
 	needed := (uint32(given) + 1 - r.StarterBackgrounds) * r.FriendsPerBackground
 	return needed - friends, true
 }

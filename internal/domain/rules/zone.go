@@ -19,9 +19,9 @@ const (
 	secondsPerQuarter = 15 * 60
 )
 
-// zoneNamed returns the table of an IANA time zone. The database is the host's if it has one, and else the one embedded
+// ZoneNamed returns the table of an IANA time zone. The database is the host's if it has one, and else the one embedded
 // in the binary, so tables made by different hosts may differ where a government changed its mind.
-func zoneNamed(name string) ([]fact.ZoneOffset, error) {
+func ZoneNamed(name string) ([]fact.ZoneOffset, error) {
 	// time.LoadLocation takes these two for UTC and for the host's own zone.
 	if name == "" || name == "Local" {
 		return nil, fmt.Errorf(`%.80q: must be an IANA time zone such as "Asia/Tokyo"`, name)

@@ -49,7 +49,7 @@ func TestLocalDay(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.zone+" "+tt.name, func(t *testing.T) {
-			zone, err := zoneNamed(tt.zone)
+			zone, err := ZoneNamed(tt.zone)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -86,7 +86,7 @@ func TestLocalDayAgreesWithTime(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		table, err := zoneNamed(name)
+		table, err := ZoneNamed(name)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -110,7 +110,7 @@ func dayByTime(location *time.Location, s fact.Slot) fact.Day {
 }
 
 func TestZoneNamed(t *testing.T) {
-	apia, err := zoneNamed("Pacific/Apia")
+	apia, err := ZoneNamed("Pacific/Apia")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -131,7 +131,7 @@ func TestZoneNamed(t *testing.T) {
 
 // Africa/Monrovia was 44 minutes and 30 seconds behind until 1972.
 func TestZoneNamedLeavesOldOddOffsetsOut(t *testing.T) {
-	got, err := zoneNamed("Africa/Monrovia")
+	got, err := ZoneNamed("Africa/Monrovia")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -142,7 +142,7 @@ func TestZoneNamedLeavesOldOddOffsetsOut(t *testing.T) {
 
 // A change in a leap year past the changes listed in the database, where Time.ZoneBounds goes wrong.
 func TestZoneNamedGoesOnAfterLeapYears(t *testing.T) {
-	got, err := zoneNamed("Europe/Paris")
+	got, err := ZoneNamed("Europe/Paris")
 	if err != nil {
 		t.Fatal(err)
 	}

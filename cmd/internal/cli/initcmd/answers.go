@@ -17,15 +17,7 @@ import (
 )
 
 // fold lowers the case of an answer, narrows full-width characters, and removes accents, invisible characters and surrounding quotes.
-func fold(s string) string {
-	s = strings.Map(func(r rune) rune {
-		if unicode.In(r, unicode.Mn, unicode.Cf) {
-			return -1
-		}
-		return unicode.ToLower(r)
-	}, norm.NFKD.String(s))
-	return unquote(s)
-}
+func fold(s string) string { return unquote(typed.Fold(s)) }
 
 // unquote collapses white space, and removes the quotes that people type around an answer out of habit.
 func unquote(s string) string {
@@ -54,18 +46,11 @@ func parseName(s string) (string, error) {
 	return name, nil
 }
 
-var (
-	notInID = regexp.MustCompile(`[^a-z0-9]+`)
-	// idLetters are the Latin letters that do not decompose into a base letter and an accent.
-	idLetters = strings.NewReplacer("ß", "ss", "æ", "ae", "œ", "oe", "ø", "o", "ł", "l", "đ", "d", "ð", "d", "þ", "th", "ı", "i", "'", "", "’", "")
-)
-
 // deriveID returns a valid id of Games. If the name has no Latin letters, it uses the directory's name.
 func deriveID(name, dir string) string {
 	const longest = 32
 	for _, source := range []string{name, dir, "event " + name} {
-		id := strings.Trim(notInID.ReplaceAllString(idLetters.Replace(fold(source)), "-"), "-")
-		if id = strings.TrimRight(id[:min(len(id), longest)], "-"); strings.ContainsFunc(id, unicode.IsLetter) {
+		if id := typed.Slug(source, longest); strings.ContainsFunc(id, unicode.IsLetter) {
 			return id
 		}
 	}
@@ -93,34 +78,7 @@ func parseSize(s string) (int, error) {
 	return 0, fmt.Errorf("%.80q: want a number of attendees from 2 to 1,000,000, such as 600", s)
 }
 
-// zoneAliases maps common abbreviations to a place, because people who type them expect daylight saving time to apply.
-var zoneAliases = map[string]string{
-	"et": "America/New_York", "est": "America/New_York", "edt": "America/New_York", "eastern": "America/New_York",
-	"cdt": "America/Chicago", "central": "America/Chicago", "mdt": "America/Denver", "mountain": "America/Denver",
-	"pt": "America/Los_Angeles", "pst": "America/Los_Angeles", "pdt": "America/Los_Angeles", "pacific": "America/Los_Angeles",
-	"bst": "Europe/London", "uk": "Europe/London", "cest": "CET", "eest": "EET", "jst": "Asia/Tokyo", "kst": "Asia/Seoul", "india": "Asia/Kolkata",
-}
-
-var (
-	zoneRegions = []string{"", "Europe/", "America/", "Asia/", "Africa/", "Australia/", "Pacific/", "Atlantic/", "Indian/"}
-	zoneOffset  = regexp.MustCompile(`^(?:utc|gmt)? ?([+-]) ?0?(\d\d?)(?::?00)?$`)
-)
-
-// parseZone accepts an IANA name, its city alone, a common abbreviation, or an offset in whole hours.
-func parseZone(s string) (*time.Location, error) {
-	name := strings.ReplaceAll(fold(s), "−", "-")
-	if m := zoneOffset.FindStringSubmatch(name); m != nil {
-		name = "Etc/GMT" + map[string]string{"+": "-", "-": "+"}[m[1]] + m[2] // these names have the sign reversed
-	} else if alias, ok := zoneAliases[name]; ok {
-		name = alias
-	}
-	for _, region := range zoneRegions {
-		if zone, err := typed.Zone(region + name); err == nil {
-			return zone, nil
-		}
-	}
-	return nil, fmt.Errorf("%.80q: want a time zone such as Europe/Lisbon, or the largest city in the venue's zone", s)
-}
+func parseZone(s string) (*time.Location, error) { return typed.Place(unquote(s)) }
 
 // localZone returns the name of this machine's time zone, or UTC if it is unknown.
 func localZone() string {

@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"pinfold/cmd/internal/cli/eventdir"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/rules"
 )
 
 // event is what the organiser told us. The templates read its exported fields and methods.
@@ -36,26 +38,10 @@ func (e event) Medals() medals {
 	return medals{Bronze: max(1, gold/4), Silver: (gold + 1) / 2, Gold: gold}
 }
 
-type collectible struct{ ID, English, Japanese, French string }
-
-var collectibles = []collectible{
-	{"spark", "Spark", "火花", "Étincelle"},
-	{"leaf", "Leaf", "木の葉", "Feuille"},
-	{"wave", "Wave", "波", "Vague"},
-	{"compass", "Compass", "羅針盤", "Boussole"},
-	{"lantern", "Lantern", "ランタン", "Lanterne"},
-	{"bridge", "Bridge", "橋", "Pont"},
-	{"rainbow", "Rainbow", "虹", "Arc-en-ciel"},
-	{"summit", "Summit", "山頂", "Sommet"},
-	{"moon", "Moon", "月", "Lune"},
-	{"comet", "Comet", "彗星", "Comète"},
-	{"sun", "Sun", "太陽", "Soleil"},
-	{"galaxy", "Galaxy", "銀河", "Galaxie"},
-}
-
 // Collectibles returns no more than a wearer with the gold medal can have unlocked.
-func (e event) Collectibles() []collectible {
-	return collectibles[:min(len(collectibles), 1+e.Medals().Gold)]
+func (e event) Collectibles() []fact.Sport {
+	all := rules.Collectibles()
+	return all[:min(len(all), 1+e.Medals().Gold)]
 }
 
 // FriendsPerCollectible unlocks the last collectible at or before the gold medal.
