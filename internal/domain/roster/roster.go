@@ -143,6 +143,14 @@ func PinsOf(r kv.Reader, w fact.WearerID) iter.Seq2[fact.PinID, Pin] {
 	}
 }
 
+// AnyPaired reports whether a pin was ever paired with a wearer.
+func AnyPaired(r kv.Reader) bool {
+	for range r.Scan(worn, nil, nil) {
+		return true
+	}
+	return false
+}
+
 // Erased reports whether the wearer was erased.
 func Erased(r kv.Reader, w fact.WearerID) bool { return r.Get(erased, w[:]) != nil }
 

@@ -42,3 +42,12 @@ func IsDefaultRules(path string, parsed fact.Rules) bool {
 	f, err := rulesfile.Read(path)
 	return err == nil && !bytes.Contains(f.JSON, []byte(`"qr_taps"`)) && rules.Same(parsed, rules.Tokyo2020(), math.MaxInt64)
 }
+
+// ZoneName returns the name of the time zone in a rules file, or "" if the file cannot be read.
+func ZoneName(path string) string {
+	f, err := rulesfile.Read(path)
+	if err != nil {
+		return ""
+	}
+	return rules.ZoneName(f.JSON)
+}
