@@ -90,8 +90,8 @@ func (c *UpCommand) checkFirstBranding() error {
 	return brand.NewSource(c.Branding, firstRules, slog.New(slog.DiscardHandler)).Refresh() // the gateway logs the warnings
 }
 
-// warnOfOtherRules tells the organiser if the event's rules file is not what is in force. The server runs either way, because a valid
-// edit must not keep it from restarting. The warning is plain text, so that it stands out from the log.
+// warnOfOtherRules reports an edit of the event's rules file that was never applied. The server still runs, because a valid edit must
+// not keep it from restarting. The warning is plain text, so that it stands out from the log.
 func (c *UpCommand) warnOfOtherRules(ctx context.Context, s *cmdutil.Env) {
 	inFile, err := cmdutil.ReadRules(string(c.Rules))
 	var inForce fact.Rules
@@ -110,5 +110,6 @@ WARNING: %s differs from the rules in force, and is NOT in use (rule: in force, 
   %s
 If you have edited the file, leave the server running and apply it with:
   pinfold admin rules %q --data %q
+That replaces every rule above, including changes that organisers have made on the board.
 
 `

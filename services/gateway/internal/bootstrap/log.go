@@ -32,6 +32,7 @@ type Options struct {
 	Rules         *fact.Rules // for a new log; an existing log must have adopted them at some time; nil = any, or the default
 	DefaultQRTaps bool        // enable QR taps in a new log that uses the default rules
 	AnyQRTaps     bool        // ignore the QR taps setting when comparing Rules with the log
+	OtherRules    func()      // if not nil, CheckRules calls it instead of refusing Rules
 
 	Begin bool     // allow creating the log and a checkpoint key
 	Join  bool     // allow creating a checkpoint key for an existing log

@@ -23,8 +23,8 @@ type evidenceIndex interface {
 	View(f func(kv.Reader) error) error
 }
 
-// CheckRules returns an error if the log never adopted Options.Rules. It accepts rules that were replaced since, so that the start
-// command keeps working after a change of rules. last is when the log's last fact was stored.
+// CheckRules returns an error if the log never adopted Options.Rules, unless Options.OtherRules is set. It accepts rules that were replaced
+// since, so that the start command keeps working after a change of rules. last is when the log's last fact was stored.
 func CheckRules(ctx context.Context, c Options, runner *fold.Runner, index evidenceIndex, last fact.UnixMilli) error {
 	if c.Rules == nil {
 		return nil
@@ -52,6 +52,10 @@ func CheckRules(ctx context.Context, c Options, runner *fold.Runner, index evide
 		return fmt.Errorf("look for --rules %.80q in the log: %w", c.Rules.Name, err)
 	}
 	differences := strings.Join(rules.Differences(*c.Rules, inForce, last), "; ")
+	if adopted == 0 && c.OtherRules != nil {
+		c.OtherRules()
+		return nil
+	}
 	if adopted == 0 {
 		return fmt.Errorf("--rules %.80q differ from %.80q, which the log adopted at sequence %d (%s), and from all its earlier rules: "+
 			`start without --rules, then run "pinfold admin rules FILE" if you want to change the rules`,
