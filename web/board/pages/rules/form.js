@@ -1,0 +1,85 @@
+/** The fields of the rules. The gateway checks their values. */
+
+import { make } from "../../../lib/dom.js";
+import { inLanguage, lang } from "../../../lib/words.js";
+import * as languages from "../../../words/rules.js";
+import { field, FieldErrors } from "../../field.js";
+import { card } from "../../parts.js";
+import { collectibleList } from "./collectibles.js";
+
+/** @typedef {import("../../../lib/messages.js").RulesForm} RulesForm */
+/** @typedef {import("../../../lib/messages.js").RulesProblem} RulesProblem */
+
+const words = inLanguage(languages);
+
+/** Formats the dates of the form, which have no time zone, as if they were in UTC. */
+const dayFormat = new Intl.DateTimeFormat(lang, { dateStyle: "long", timeZone: "UTC" });
+
+/** @param {RulesProblem} problem */
+export const describeProblem = ({ code, min, max }) => words.problems[/** @type {keyof typeof words.problems} */ (code)]?.(min, max) ?? code;
+
+/** @param {import("../../router.js").Board} board */
+export function rulesForm(board) {
+	/** @type {Map<string, HTMLInputElement>} */
+	const controls = new Map();
+	/** @param {keyof typeof words.hints} name @param {Partial<HTMLInputElement>} [properties] */
+	function input(name, properties) {
+		const control = make("input", { autocomplete: "off", ...properties });
+		controls.set(name, control);
+		return field(words.labels[name], control, words.hints[name]);
+	}
+	const number = { inputMode: "numeric" }, day = { type: "date", max: "9999-12-31" }, time = { type: "time" }, collectibles = collectibleList(board);
+	const fields = {
+		name: input("name"), firstDay: input("firstDay", day), openingTime: input("openingTime", time), lastDay: input("lastDay", day),
+		closingTime: input("closingTime", time), timeZone: input("timeZone", { spellcheck: false }),
+		bronze: input("bronze", number), silver: input("silver", number), gold: input("gold", number),
+		starterCollectibles: input("starterCollectibles", number), friendsPerCollectible: input("friendsPerCollectible", number), collectibles,
+		stepGoal: input("stepGoal", number), graceHours: input("graceHours", { inputMode: "decimal" }), qrTaps: input("qrTaps", { type: "checkbox" }),
+	};
+	const zones = make("datalist", { id: "time-zones" }, ...Array.from(new Set(["UTC", ...Intl.supportedValuesOf("timeZone")]), value =>
+		make("option", { value }, value.replace(/.*\//, "").replaceAll("_", " "))));
+	controls.get("timeZone")?.setAttribute("list", zones.id);
+	/** @param {...(keyof typeof fields)} names */
+	const row = (...names) => make("div", { className: "field-row" }, ...names.map(name => fields[name].element));
+	const quiet = (/** @type {string} */ text) => make("p", { className: "quiet" }, text);
+	const more = make("details", { className: "card" }, make("summary", {}, words.more), make("div", { className: "stack" }, row("stepGoal", "graceHours"), fields.qrTaps.element));
+	return {
+		fields,
+		layout: [
+			card(words.event, fields.name.element, row("firstDay", "openingTime"), row("lastDay", "closingTime"), fields.timeZone.element, zones),
+			card(words.medals, quiet(words.aboutMedals), row("bronze", "silver", "gold")),
+			card(words.labels.collectibles, row("starterCollectibles", "friendsPerCollectible"), quiet(words.aboutCollectibles), collectibles.element),
+			more,
+		],
+		/** Throws if a date or time is half typed. The browser reports it as empty, which would mean no limit. */
+		checkComplete() {
+			const partial = Array.from(controls).filter(([, control]) => control.validity.badInput);
+			if (partial.length) throw new FieldErrors(Object.fromEntries(partial.map(([name]) => [name, words.incomplete])));
+		},
+		/** Reveals the fields that have problems, and returns the error that explains them. @param {RulesProblem[]} problems */
+		explain(problems) {
+			for (const { field: name, row } of problems) more.open ||= !row && more.contains(controls.get(name) ?? null);
+			collectibles.mark(problems.filter(problem => problem.row).map(problem => ({ ...problem, text: describeProblem(problem) })));
+			return new FieldErrors(Object.fromEntries(problems.map(problem => problem.row ? ["collectibles", words.checkMarked] : [problem.field, describeProblem(problem)])));
+		},
+	};
+}
+
+/** What the phone's preview shows of a form. Values that are not valid yet are left out. @param {RulesForm} form @returns {import("../../preview.js").Draft} */
+export function previewDraft(form) {
+	/** @param {string} text */
+	function number(text, least = 1) {
+		const digits = text.normalize("NFKC").replace(/[\s,']/g, "");
+		return /^\d{1,7}$/.test(digits) && Number(digits) >= least ? Number(digits) : undefined;
+	}
+	const [bronze, silver, gold] = [form.bronze, form.silver, form.gold].map(text => number(text));
+	const [first, last] = [form.firstDay, form.lastDay].map(Date.parse);
+	return {
+		name: form.name.trim() || undefined,
+		dates: first <= last ? dayFormat.formatRange(first, last) : first ? words.from(dayFormat.format(first)) : last ? words.until(dayFormat.format(last)) : "",
+		medals: bronze && silver && gold ? { bronze, silver, gold } : undefined,
+		collectibles: form.collectibles.map(({ id, name, japanese, french }) => ({ id, name: { en: "", ja: japanese, fr: french }[lang] || name })),
+		friendsPerCollectible: number(form.friendsPerCollectible),
+		starterCollectibles: number(form.starterCollectibles, 0),
+	};
+}

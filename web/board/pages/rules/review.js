@@ -1,0 +1,65 @@
+/** Shows what a change of the rules does, before it is applied. */
+
+import { ask, make } from "../../../lib/dom.js";
+import { inLanguage, lang } from "../../../lib/words.js";
+import * as shared from "../../../words/console.js";
+import * as languages from "../../../words/rules.js";
+import { callout, chip, count } from "../../parts.js";
+
+const words = inLanguage(languages), { cancel, close } = inLanguage(shared);
+
+/** The consequences that take something from attendees, or that are probably not intended. */
+const serious = ["closes_now", "uploads_end", "pauses", "qr_off", "collectibles_removed", "translation_kept"];
+
+/** @param {string} field @param {string} value */
+function describeValue(field, value) {
+	if (field === "qrTaps") return value === "true" ? words.on : words.off;
+	if (field !== "opens" && field !== "closes") return value || words.unknown;
+	if (!value) return words.noLimit;
+	const [day, time] = value.split(" ");
+	return new Date(`${day}T${time ?? "00:00"}Z`).toLocaleString(lang, { dateStyle: "full", timeStyle: time ? "short" : undefined, timeZone: "UTC" });
+}
+
+/** @param {string} label @param {...(Node | string)} content */
+const row = (label, ...content) => make("div", {}, make("dt", {}, label), make("dd", {}, ...content));
+
+/** One row for each changed value, and one each for all added and all removed collectibles. @param {import("../../../lib/messages.js").RulesDifference[]} differences */
+function differenceList(differences) {
+	const labels = /** @type {Record<string, string>} */ ({ ...words.labels, ...words.differences }), list = new Intl.ListFormat(lang);
+	const single = differences.filter(({ field, before, after }) => field === "collectible" && !(before && after));
+	/** @param {string} label @param {"before" | "after"} side */
+	function collected(label, side) {
+		const names = single.map(one => one[side]).filter(Boolean);
+		return names.length > 0 && row(label, list.format(names));
+	}
+	return make("dl", {}, ...differences.filter(one => !single.includes(one)).map(({ field, before, after }) => row(labels[field] ?? field,
+		make("bdi", { className: "quiet" }, describeValue(field, before)), " → ", make("strong", {}, make("bdi", {}, describeValue(field, after))))),
+	collected(labels.added, "after"), collected(labels.removed, "before"));
+}
+
+/** @param {import("../../../lib/messages.js").RulesConsequence} consequence */
+function consequenceCallout({ code, medal, count: n }) {
+	const text = words.consequences[/** @type {keyof typeof words.consequences} */ (code)] ?? code;
+	const counted = words.counts[/** @type {keyof typeof words.counts} */ (code)];
+	return callout(serious.includes(code) ? "warning" : "info",
+		make("p", {}, medal && make("strong", {}, words.labels[/** @type {"bronze" | "silver" | "gold"} */ (medal)], words.colon), text),
+		n > 0 && counted && make("p", {}, chip(counted + words.colon + count(n))));
+}
+
+/** The differences of a dry run, and their consequences. @param {import("../../../lib/messages.js").ChangeRulesResponse} plan @returns {HTMLElement[]} */
+export const reviewOf = ({ differences, consequences }) => [
+	differences.length ? differenceList(differences) : make("p", {}, words.sameRules),
+	...consequences.length ? [make("h3", {}, words.whatHappens),
+		...consequences.toSorted((a, b) => Number(serious.includes(b.code)) - Number(serious.includes(a.code))).map(consequenceCallout)] : [],
+];
+
+/**
+ * Asks whether to apply a change. An organiser who may not apply it can only read it.
+ * @param {import("../../router.js").Board} board @param {string} title @param {string} action @param {HTMLElement[]} content
+ */
+export async function confirmChange({ may }, title, action, content) {
+	const allowed = may("direct"), review = make("div", { className: "stack rules-review" }, ...content, !allowed && make("p", {}, words.mayNotApply));
+	const answer = ask(title, [], allowed ? { apply: action } : {}, allowed ? cancel : close, review);
+	review.closest("dialog")?.scrollTo(0, 0); // the browser has scrolled to the focused button
+	return await answer === "apply";
+}

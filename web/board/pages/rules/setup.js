@@ -1,0 +1,122 @@
+/** Downloads the set-up as one file, and loads it into another event. docs/reference/formats/setup.md describes the file. */
+
+import { Refused } from "../../../lib/api.js";
+import { refreshBrand } from "../../../lib/brand.js";
+import { button, make, save } from "../../../lib/dom.js";
+import { inLanguage } from "../../../lib/words.js";
+import * as languages from "../../../words/rules.js";
+import { describeError } from "../../desk/action.js";
+import { loadDraft, saveDraft } from "../../drafts.js";
+import { actions, announce, callout, card, progress } from "../../parts.js";
+import { exportLook, importLook } from "../look/transfer.js";
+import { exportMail, importMail } from "../mail/transfer.js";
+import { describeProblem } from "./form.js";
+import { confirmChange, reviewOf } from "./review.js";
+
+/** @typedef {import("./form.js").RulesForm} RulesForm */
+/** @typedef {{ format: string, version: number, rules: RulesForm, look: any, mail: any }} Setup */
+
+const words = inLanguage(languages);
+const format = "pinfold-setup", version = 1;
+/** More than the 32 MiB of pictures that an event can store take as text. */
+const maxBytes = 64 << 20;
+/** The rules that loading replaces. */
+const loaded = /** @type {const} */ (["bronze", "silver", "gold", "collectibles", "starterCollectibles", "friendsPerCollectible", "stepGoal", "graceHours", "qrTaps"]);
+/** The draft that holds the file's name while it is being applied. */
+const unfinished = "set-up";
+
+/** @param {File} file @returns {Promise<Setup>} */
+async function readSetup(file) {
+	if (file.size > maxBytes) throw new Error(words.setup.wrongFile);
+	const bytes = new Uint8Array(await file.arrayBuffer());
+	const text = new TextDecoder({ 0xff: "utf-16le", 0xfe: "utf-16be" }[bytes[0]] ?? "utf-8").decode(bytes); // it drops the byte order mark
+	let setup;
+	try {
+		setup = JSON.parse(text);
+	} catch {
+		throw new Error(!text || text.includes(format) ? words.setup.corrupt : words.setup.wrongFile);
+	}
+	if (setup?.format !== format) throw new Error(words.setup.wrongFile);
+	if (setup.version > version) throw new Error(words.setup.newer);
+	const complete = setup.version === version && setup.look instanceof Object && "mail" in setup && typeof setup.rules?.name === "string" && loaded.every(key => setup.rules[key] != null);
+	if (!complete) throw new Error(words.setup.corrupt);
+	return setup;
+}
+
+/** @param {import("../../router.js").Board} board @param {() => boolean} isEdited whether the rules' form has unsaved edits */
+export function setupCard(board, isEdited) {
+	const { api, store, operator: { games } } = board, working = progress();
+	const failure = make("p", { className: "error", role: "alert" }), interrupted = make("div");
+	const picker = make("input", { type: "file", id: "setup-file", accept: ".json,application/json", hidden: true });
+	let busy = false;
+
+	/** Runs one job at a time, and reports its error. @param {() => Promise<void>} job */
+	async function run(job) {
+		if (busy) return;
+		[busy, failure.textContent] = [true, ""];
+		await job().catch(error => void (failure.textContent = error instanceof Refused && error.reason === "STALE" ? words.setup.stale : describeError(error)));
+		busy = false;
+		working.show("");
+		showInterrupted();
+	}
+
+	function showInterrupted() {
+		const name = loadDraft(games, unfinished);
+		interrupted.hidden = !name;
+		interrupted.replaceChildren(name ? callout("warning", make("p", {}, words.setup.interrupted(name))) : "");
+	}
+
+	async function download() {
+		if (isEdited()) throw new Error(words.setup.unsaved);
+		working.show(words.setup.collecting);
+		const [{ form: rules }, look, mail = null] = await Promise.all([api.call("RulesService/GetRulesForm"), exportLook(board), exportMail(board)]);
+		save(`${games}-setup.json`, "application/json", [JSON.stringify({ format, version, rules, look, mail }, null, "\t"), "\n"]);
+	}
+
+	/** @param {Partial<RulesForm>} form @param {string} basedOn @param {boolean} dryRun */
+	async function changeRules(form, basedOn, dryRun) {
+		const result = await api.call("RulesService/ChangeRules", { form, version: basedOn, dryRun }).catch(error => {
+			throw error instanceof Refused && error.code === "invalid_argument" ? new Error(words.setup.corrupt) : error;
+		});
+		const [problem] = result.problems;
+		if (!problem) return result;
+		const label = problem.row ? words.row.name(problem.row) : words.labels[/** @type {keyof RulesForm} */ (problem.field)];
+		throw new Error(words.setup.badValue(label + words.colon + describeProblem(problem)));
+	}
+
+	/** Each step is idempotent, so loading the file again completes an interrupted load. @param {File} file */
+	async function load(file) {
+		if (isEdited()) throw new Error(words.setup.unsaved);
+		working.show(words.setup.reading);
+		const { rules, look, mail } = await readSetup(file), current = await api.call("RulesService/GetRulesForm");
+		const form = { ...current.form, ...Object.fromEntries(loaded.map(key => [key, rules[key]])) };
+		const plan = await changeRules(form, current.version, true), takeName = make("input", { type: "checkbox" });
+		working.show("");
+		if (!await confirmChange(board, words.setup.load, words.setup.replace, [
+			make("p", {}, words.setup.replaces(rules.name)),
+			make("label", { className: "check", hidden: rules.name === form.name }, takeName, words.setup.takeName(rules.name)),
+			...reviewOf(plan),
+		])) return;
+
+		interrupted.hidden = true;
+		working.show(words.setup.loading, 0);
+		await changeRules(takeName.checked ? { ...form, name: rules.name } : form, current.version, false);
+		saveDraft(games, unfinished, file.name);
+		await store.refresh();
+		await refreshBrand();
+		await importLook(board, look, (done, total = 1) => working.show(words.setup.loading, .1 + .8 * done / total));
+		await importMail(board, mail ?? undefined);
+		saveDraft(games, unfinished, undefined);
+		await refreshBrand();
+		announce(words.setup.loaded);
+	}
+
+	picker.addEventListener("change", async () => {
+		const file = picker.files?.[0];
+		if (file) await run(() => load(file));
+		picker.value = ""; // so that the same file can be chosen again
+	});
+	showInterrupted();
+	return card(words.setup.title, make("p", { className: "quiet" }, words.setup.about), interrupted,
+		actions(button(words.setup.download, () => run(download)), button(words.setup.load, () => busy || picker.click()), picker), working.element, failure);
+}
