@@ -93,6 +93,7 @@ export function editor({ store, operator: { games } }, { name, fields, layout, r
 			const stale = error instanceof Refused && error.reason === "STALE";
 			if (stale) await store.refresh();
 			if (!showFieldErrors(fields, error)) failure.textContent = stale ? words.stale : describeError(error);
+			if (failure.textContent) failure.scrollIntoView({ block: "center" });
 			return;
 		}
 		await store.refresh();

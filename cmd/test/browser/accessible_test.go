@@ -163,7 +163,23 @@ const faults = `(() => {
 })()`
 
 // acts are the roles of what people act on.
-var acts = []string{"button", "link", "textbox", "searchbox", "combobox", "checkbox", "radio", "switch", "DisclosureTriangle", "DisclosureTriangleGrouped"}
+var acts = []string{"button", "link", "textbox", "searchbox", "combobox", "checkbox", "radio", "switch", "DisclosureTriangle", "DisclosureTriangleGrouped", "Date", "InputTime"}
+
+// pickerParts returns the nodes inside date and time fields. The browser names them, and the tabulator stops at each.
+func pickerParts(nodes []*accessibility.Node) map[accessibility.NodeID]bool {
+	inside, byID := map[accessibility.NodeID]bool{}, map[accessibility.NodeID]*accessibility.Node{}
+	for _, node := range nodes {
+		byID[node.NodeID] = node
+	}
+	for _, node := range nodes {
+		for parent := byID[node.ParentID]; parent != nil; parent = byID[parent.ParentID] {
+			if parent.Role != nil && slices.Contains([]string{`"Date"`, `"InputTime"`}, string(parent.Role.Value)) {
+				inside[node.NodeID] = true
+			}
+		}
+	}
+	return inside
+}
 
 // checkView: what the page shows is told to a screen reader in the order in which the tabulator goes through it, each thing as what it is
 // and under a name of its own, and is seen well by day and by night.
@@ -192,9 +208,9 @@ func (v visitor) viewFaults(name string) (found []string) {
 	if err != nil {
 		v.Fatal(err)
 	}
-	told := map[string]int{}
+	told, parts := map[string]int{}, pickerParts(tree.Nodes)
 	for _, node := range tree.Nodes {
-		if node.Ignored || !slices.ContainsFunc(node.Properties, func(p *accessibility.Property) bool {
+		if node.Ignored || parts[node.NodeID] || !slices.ContainsFunc(node.Properties, func(p *accessibility.Property) bool {
 			return p.Name == accessibility.PropertyNameFocusable && string(p.Value.Value) == "true"
 		}) {
 			continue
@@ -222,8 +238,15 @@ func (v visitor) viewFaults(name string) (found []string) {
 	}
 	evaluate[bool](v.window, `stops[0].focus() ?? true`)
 	for i := 1; i < n; i++ {
-		v.keys("\t")
-		if got := evaluate[int](v.window, `stops.indexOf(document.activeElement)`); got != i {
+		var got int
+		for range 5 { // a date or time field has up to four parts and a button
+			v.keys("\t")
+			got = evaluate[int](v.window, `stops.indexOf(document.activeElement)`)
+			if got != i-1 || !evaluate[bool](v.window, `document.activeElement.matches("[type=date], [type=time]")`) {
+				break
+			}
+		}
+		if got != i {
 			report("%s: the tabulator comes to %d after %d: %s", name, got, i-1, evaluate[string](v.window, `document.activeElement.outerHTML.slice(0, 200)`))
 			break
 		}

@@ -150,6 +150,10 @@ var callable = map[string]string{
 	"gateway.v1.MailService/PauseMailing":     "ORGANISER",
 	"gateway.v1.MailService/ResumeMailing":    "ORGANISER",
 	"gateway.v1.MailService/SendTestMail":     "ORGANISER",
+
+	"gateway.v1.RulesService/GetRulesForm":          "ORGANISER",
+	"gateway.v1.RulesService/ListDrawnCollectibles": "ORGANISER",
+	"gateway.v1.RulesService/ChangeRules":           "ORGANISER",
 }
 
 // TestEveryMethodHasARule walks all services that this program knows, those of a server's own among them.

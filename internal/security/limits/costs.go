@@ -90,6 +90,7 @@ const (
 	guests   = "/pinfold.gateway.v1.GuestService/"
 	links    = "/pinfold.gateway.v1.DirectoryService/"
 	mail     = "/pinfold.gateway.v1.MailService/"
+	rules    = "/pinfold.gateway.v1.RulesService/"
 	moderate = "/pinfold.gateway.v1.ModerationService/"
 )
 
@@ -207,6 +208,10 @@ var methods = map[string]cost{
 	mail + "PauseMailing":  act,
 	mail + "ResumeMailing": act,
 	mail + "SendTestMail":  act,
+
+	rules + "GetRulesForm":          read,
+	rules + "ListDrawnCollectibles": read,
+	rules + "ChangeRules":           act,
 
 	designs + "GetDesign": read,
 	designs + "ListParts": read,

@@ -33,6 +33,11 @@ type Config struct {
 	// Rules are the initial rules if this gateway creates the log. If the log already exists, startup fails unless these are its current
 	// rules or were its rules earlier. If Rules is nil, a new log gets the default rules, and an existing log may have any rules.
 	Rules *fact.Rules
+	// OtherRules, if not nil, is called before the gateway serves if an existing log has never had Rules. Startup then continues.
+	OtherRules func()
+	// ZoneName is the IANA name of the time zone of Rules. The board shows it if it matches the UTC offsets in force, unless an organiser has
+	// saved another.
+	ZoneName string
 	// Tap lists the replicas of the tap service as comma-separated host:port addresses.
 	Tap string
 	// Rewards lists the replicas of the rewards service as comma-separated host:port addresses.
@@ -136,7 +141,7 @@ const MaxUpload = deliveryapi.MaxUpload
 func (c Config) bootstrapOptions() bootstrap.Options {
 	return bootstrap.Options{
 		Games: c.Games, Now: c.Now, Logger: c.Logger, NATS: c.NATS, Replicas: c.Replicas, MaxBytes: c.MaxBytes, Format: c.LogFormat,
-		Rules: c.Rules, DefaultQRTaps: c.DefaultQRTaps, AnyQRTaps: c.AnyQRTaps,
+		Rules: c.Rules, DefaultQRTaps: c.DefaultQRTaps, AnyQRTaps: c.AnyQRTaps, OtherRules: c.OtherRules,
 		Begin: c.Notary.Begin, Join: c.Notary.Join, Tree: c.Notary.Tree, Every: c.Notary.Every,
 		UniqueOrigin: len(c.Witnesses) > 0,
 	}

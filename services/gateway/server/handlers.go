@@ -25,6 +25,7 @@ import (
 	"pinfold/services/gateway/internal/pinorigin"
 	"pinfold/services/gateway/internal/progressapi"
 	"pinfold/services/gateway/internal/qrapi"
+	"pinfold/services/gateway/internal/rulesapi"
 	"pinfold/services/gateway/internal/sessionapi"
 	"pinfold/services/gateway/internal/updateapi"
 )
@@ -133,6 +134,13 @@ func newOperatorAPI(p *components, api wearerAPI, index *auditapi.Index, problem
 		Now: p.config.Now, Logger: p.config.Logger, Log: p.log, Runner: p.runner, Barrier: p.barrier, Roster: p.roster, Clock: p.clock,
 		Committer: p.committer, Services: p.services, Hub: p.hub, Vault: p.vault, Auth: p.auth, Withdrawals: p.withdrawals,
 		Index: index, Taps: &p.taps, Awards: api.gateway.GetAwards, DropRevoked: api.collection.DropRevoked, Problems: problems,
+	})
+}
+
+func newRulesAPI(p *components, operator *operatorapi.Handler) *rulesapi.Handler {
+	return rulesapi.New(rulesapi.Options{
+		Now: p.config.Now, ZoneName: p.config.ZoneName, Log: p.log, Barrier: p.barrier, Vault: p.vault, Rewards: p.services.Rewards,
+		Adopt: operator.AdoptRules,
 	})
 }
 

@@ -132,6 +132,7 @@ func runUntilDamaged(ctx context.Context, c Config) error {
 				gatewayv1.RegisterGuestServiceServer(s, organiser.guests)
 				gatewayv1.RegisterDirectoryServiceServer(s, organiser.directory)
 				gatewayv1.RegisterMailServiceServer(s, organiser.mail)
+				gatewayv1.RegisterRulesServiceServer(s, newRulesAPI(p, operator))
 				gatewayv1.RegisterCollectionServiceServer(s, api.collection)
 				gatewayv1.RegisterBadgeServiceServer(s, api.badges)
 				gatewayv1.RegisterModerationServiceServer(s, api.moderation)

@@ -174,7 +174,7 @@ func (f GatewayFlags) config(base serve.Config, store StoreFlags, secrets string
 	base.Connections = f.connections(base.Logger)
 	return gateway.Config{
 		Config: base, Replicas: 1, LogFormat: f.LogFormat.Format(),
-		Rules: inForce, AnyQRTaps: inForce != nil && cmdutil.IsDefaultRules(string(f.Rules), *inForce),
+		Rules: inForce, AnyQRTaps: inForce != nil && cmdutil.IsDefaultRules(string(f.Rules), *inForce), ZoneName: cmdutil.ZoneName(string(f.Rules)),
 		Limits: gateway.Limits{
 			Tolerance: time.Duration(f.Tolerance), Rate: float64(f.PinRate), Burst: int(f.PinBurst),
 		},

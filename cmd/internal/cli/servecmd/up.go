@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 
 	"golang.org/x/sync/errgroup"
 
@@ -39,6 +40,8 @@ type UpCommand struct {
 
 	initialised bool // the data directory has settings from "pinfold init"
 	ownRules    bool // --rules comes from those settings
+
+	otherRules *atomic.Bool // the log has never had the rules in that file
 }
 
 func (c *UpCommand) Run(s *cmdutil.Env) error {
@@ -49,12 +52,12 @@ func (c *UpCommand) Run(s *cmdutil.Env) error {
 	}
 	defer stopTraces()
 	c.initialised = s.Event != nil && s.Event.Settings != nil
-	c.ownRules = s.Origins["rules"] != ""
+	c.ownRules, c.otherRules = s.Origins["rules"] != "", new(atomic.Bool)
 	return c.Serve(s.Ctx, s.Logger, func(ctx context.Context, at Addresses) error {
 		if err := printAddresses(s, at); err != nil {
 			return err
 		}
-		if c.ownRules {
+		if c.otherRules.Load() {
 			c.warnOfOtherRules(ctx, s)
 		}
 		return nil

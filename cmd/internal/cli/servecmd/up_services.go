@@ -1,6 +1,7 @@
 package servecmd
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -39,6 +40,7 @@ type upServer struct {
 
 	restart   gateway.Restart
 	secret    string // set by the first start
+	zoneName  string // from the rules file, at the first start
 	keepRules bool   // the log has rules, which an edit of the event's rules file does not change
 }
 
@@ -155,8 +157,10 @@ func (u *upServer) runGateway(ctx context.Context, base serve.Config) error {
 	config.Notary.Begin, config.Notary.Join = true, u.Join
 	config.DefaultQRTaps, config.Storage, config.Restart = true, u.disk.Problems, &u.restart
 	if u.keepRules {
-		config.Rules = nil
+		config.OtherRules = func() { u.otherRules.Store(true) }
 	}
+	u.zoneName = cmp.Or(u.zoneName, config.ZoneName)
+	config.ZoneName = u.zoneName
 	u.backups.configure(&config)
 	if err := u.web.configure(&config, u.TrustedProxy); err != nil {
 		return err

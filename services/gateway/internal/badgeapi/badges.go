@@ -47,7 +47,7 @@ func (h *Handler) checkOpen(ctx context.Context) error {
 	return h.Barrier.Check(ctx, func(r kv.Reader) error {
 		if end := gateway.EarliestFinish(r); end != 0 && h.Now() >= end {
 			return serve.Errorf(codes.FailedPrecondition, gatewayv1.Reason_REASON_CLOSED,
-				"badge: the event stopped accepting taps at %v: to extend it, change \"closes\" with `pinfold admin rules FILE`", end)
+				"badge: the event stopped accepting taps at %v: an organiser can extend it under \"Dates and awards\" on the board", end)
 		}
 		return nil
 	})

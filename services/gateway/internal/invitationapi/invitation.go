@@ -50,7 +50,7 @@ func New(o Options) *Handler { return &Handler{Options: o} }
 func CheckOpen(r kv.Reader, now fact.UnixMilli) error {
 	if _, closes := gateway.Schedule(r); closes != 0 && now >= closes {
 		return serve.Errorf(codes.FailedPrecondition, gatewayv1.Reason_REASON_CLOSED,
-			"invitation: the event closed at %v, so nobody can join: to extend it, change \"closes\" with `pinfold admin rules FILE`", closes)
+			"invitation: the event closed at %v, so nobody can join: an organiser can extend it under \"Dates and awards\" on the board", closes)
 	}
 	return nil
 }
