@@ -27,6 +27,7 @@ import (
 	tapv1 "pinfold/proto/pinfold/tap/v1"
 	"pinfold/services/gateway"
 	"pinfold/services/gateway/internal/auditapi"
+	"pinfold/services/gateway/internal/lifecycle"
 	"pinfold/services/gateway/internal/rpcerr"
 )
 
@@ -121,11 +122,7 @@ func (h *Handler) FinishGames(ctx context.Context, _ *gatewayv1.FinishGamesReque
 	ctx, end := context.WithTimeout(context.WithoutCancel(ctx), finishTime)
 	defer end()
 	defer context.AfterFunc(h.Hub.Context(), end)()
-	v := h.Vault
-	removed, err := v.Clear(ctx, now)
-	if err == nil {
-		_, err = v.Rotate(ctx)
-	}
+	removed, err := lifecycle.Finish(ctx, h.Vault, orderOf(ctx).Operator, now)
 	if err != nil {
 		return nil, rpcerr.FromVault(err)
 	}

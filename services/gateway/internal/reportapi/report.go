@@ -13,6 +13,7 @@ import (
 	"pinfold/internal/organiser/brand"
 	"pinfold/internal/organiser/report"
 	"pinfold/internal/serve"
+	"pinfold/internal/serve/gate"
 	"pinfold/internal/social/card"
 	"pinfold/internal/storage/eventlog"
 	"pinfold/internal/vault"
@@ -20,6 +21,7 @@ import (
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	stepsv1 "pinfold/proto/pinfold/steps/v1"
 	"pinfold/services/gateway/internal/cardapi"
+	"pinfold/services/gateway/internal/lifecycle"
 	"pinfold/services/gateway/internal/rpcerr"
 )
 
@@ -30,6 +32,8 @@ const (
 	progressInterval = 250 * time.Millisecond
 	// chunkSize keeps each message far below the response size limit.
 	chunkSize = 256 << 10
+	// recordTimeout limits the wait for recording the report's time.
+	recordTimeout = 2 * time.Second
 )
 
 // Options holds the dependencies of a Handler.
@@ -41,7 +45,7 @@ type Options struct {
 	Look  func() brand.Look
 }
 
-// Handler implements ReportService. It keeps no state: each call reads the log from its start.
+// Handler implements ReportService. Each call reads the log from its start.
 type Handler struct {
 	gatewayv1.UnimplementedReportServiceServer
 	Options
@@ -81,7 +85,15 @@ func (h *Handler) BuildReport(req *gatewayv1.BuildReportRequest, out stream) err
 	if err := sendFiles(out, files); err != nil {
 		return err
 	}
+	h.record(ctx)
 	return out.Send(gatewayv1.BuildReportResponse_builder{Totals: r.Totals}.Build())
+}
+
+// record tells the board's checklist that a report exists. The report must also work while the vault accepts no writes.
+func (h *Handler) record(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, recordTimeout)
+	defer cancel()
+	_ = lifecycle.RecordReport(ctx, h.Vault, gate.CallerOf(ctx).Operator.Name, h.Now())
 }
 
 // readLog folds the log up to head, and sends its progress.
