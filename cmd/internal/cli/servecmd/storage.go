@@ -52,8 +52,26 @@ type fault struct {
 }
 
 func newStorage(data string, logger *slog.Logger) *storage {
-	return &storage{dirs: []string{filepath.Join(data, "log"), filepath.Join(data, "views"), filepath.Join(data, "keys")}, logger: logger}
+	return &storage{dirs: StoreFlags{Data: data}.dirs(), logger: logger}
 }
+
+// dirs returns the directories that a server writes to. Only "pinfold up" has the log's.
+func (f StoreFlags) dirs() []string {
+	return []string{filepath.Join(f.Data, "log"), filepath.Join(f.Data, "views"), f.keys()}
+}
+
+// lowSpace reports whether one of the server's disks is nearly full, and that disk's free bytes.
+func (f StoreFlags) lowSpace() (free uint64, low bool) {
+	for _, dir := range f.dirs() {
+		if free, size, known := file.Space(dir); known && nearlyFull(free, size) {
+			return free, true
+		}
+	}
+	return 0, false
+}
+
+// nearlyFull reports whether less than a tenth of a disk is free. The threshold is at least 256 MiB and at most 5 GiB.
+func nearlyFull(free, size uint64) bool { return free < min(max(size/10, 256<<20), 5<<30) }
 
 // Problems returns why writes have stopped, or nil.
 func (s *storage) Problems() []string {

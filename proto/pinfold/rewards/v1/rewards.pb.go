@@ -908,6 +908,7 @@ type GetTotalsResponse struct {
 	xxx_hidden_Backgrounds         uint64                 `protobuf:"varint,5,opt,name=backgrounds,proto3"`
 	xxx_hidden_CompleteCollections uint64                 `protobuf:"varint,6,opt,name=complete_collections,json=completeCollections,proto3"`
 	xxx_hidden_Sports              uint32                 `protobuf:"varint,7,opt,name=sports,proto3"`
+	xxx_hidden_Befriended          uint64                 `protobuf:"varint,8,opt,name=befriended,proto3"`
 	unknownFields                  protoimpl.UnknownFields
 	sizeCache                      protoimpl.SizeCache
 }
@@ -986,6 +987,13 @@ func (x *GetTotalsResponse) GetSports() uint32 {
 	return 0
 }
 
+func (x *GetTotalsResponse) GetBefriended() uint64 {
+	if x != nil {
+		return x.xxx_hidden_Befriended
+	}
+	return 0
+}
+
 func (x *GetTotalsResponse) SetSeq(v uint64) {
 	x.xxx_hidden_Seq = v
 }
@@ -1014,6 +1022,10 @@ func (x *GetTotalsResponse) SetSports(v uint32) {
 	x.xxx_hidden_Sports = v
 }
 
+func (x *GetTotalsResponse) SetBefriended(v uint64) {
+	x.xxx_hidden_Befriended = v
+}
+
 type GetTotalsResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
@@ -1031,6 +1043,8 @@ type GetTotalsResponse_builder struct {
 	CompleteCollections uint64
 	// The number of sports in the current rules. Each sport has one background.
 	Sports uint32
+	// The number of wearers who have at least one friend.
+	Befriended uint64
 }
 
 func (b0 GetTotalsResponse_builder) Build() *GetTotalsResponse {
@@ -1044,6 +1058,7 @@ func (b0 GetTotalsResponse_builder) Build() *GetTotalsResponse {
 	x.xxx_hidden_Backgrounds = b.Backgrounds
 	x.xxx_hidden_CompleteCollections = b.CompleteCollections
 	x.xxx_hidden_Sports = b.Sports
+	x.xxx_hidden_Befriended = b.Befriended
 	return m0
 }
 
@@ -1680,7 +1695,7 @@ const file_pinfold_rewards_v1_rewards_proto_rawDesc = "" +
 	"\x05medal\x18\x01 \x01(\x0e2\x15.pinfold.log.v1.MedalR\x05medal\x12!\n" +
 	"\ffriends_more\x18\x02 \x01(\rR\vfriendsMore\"+\n" +
 	"\x10GetTotalsRequest\x12\x17\n" +
-	"\amin_seq\x18\x01 \x01(\x04R\x06minSeq\"\xd6\x01\n" +
+	"\amin_seq\x18\x01 \x01(\x04R\x06minSeq\"\xf6\x01\n" +
 	"\x11GetTotalsResponse\x12\x10\n" +
 	"\x03seq\x18\x01 \x01(\x04R\x03seq\x12\x16\n" +
 	"\x06bronze\x18\x02 \x01(\x04R\x06bronze\x12\x16\n" +
@@ -1688,7 +1703,10 @@ const file_pinfold_rewards_v1_rewards_proto_rawDesc = "" +
 	"\x04gold\x18\x04 \x01(\x04R\x04gold\x12 \n" +
 	"\vbackgrounds\x18\x05 \x01(\x04R\vbackgrounds\x121\n" +
 	"\x14complete_collections\x18\x06 \x01(\x04R\x13completeCollections\x12\x16\n" +
-	"\x06sports\x18\a \x01(\rR\x06sports\"\x8c\x01\n" +
+	"\x06sports\x18\a \x01(\rR\x06sports\x12\x1e\n" +
+	"\n" +
+	"befriended\x18\b \x01(\x04R\n" +
+	"befriended\"\x8c\x01\n" +
 	"\x16ListLeaderboardRequest\x12\x17\n" +
 	"\amin_seq\x18\x01 \x01(\x04R\x06minSeq\x12\x1b\n" +
 	"\tpage_size\x18\x02 \x01(\x05R\bpageSize\x12\x1d\n" +

@@ -1,0 +1,61 @@
+package overviewapi
+
+import (
+	"time"
+
+	"pinfold/internal/organiser/mailing"
+	"pinfold/internal/platform/destination"
+	"pinfold/internal/vault/complaintstore"
+	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+)
+
+// oldBackup is an hour more than the longest interval between scheduled backups.
+const oldBackup = 25 * time.Hour
+
+type problems []*gatewayv1.Attention
+
+func (p *problems) add(code string, applies bool, count int) {
+	if applies {
+		*p = append(*p, gatewayv1.Attention_builder{Code: code, Count: uint32(count)}.Build())
+	}
+}
+
+func (p *problems) flag(code string, applies bool) { p.add(code, applies, 0) }
+func (p *problems) count(code string, n int)       { p.add(code, n > 0, n) }
+
+// attention lists the problems that matter at the event's stage, most urgent first.
+func (h *Handler) attention(s state) []*gatewayv1.Attention {
+	var p problems
+	stage, now, verdict := s.lifecycle.GetStage(), h.Now(), s.audit.GetResult().GetVerdict()
+	if h.LowSpace != nil {
+		free, low := h.LowSpace()
+		p.add("disk_low", low, int(free>>20))
+	}
+	p.flag("finish_interrupted", stage == gatewayv1.Stage_STAGE_FINISH_INTERRUPTED)
+	p.flag("finish_due", stage == gatewayv1.Stage_STAGE_CLOSED && int64(now) >= s.lifecycle.GetFinishAdvisedMs())
+	p.flag("audit_broken", verdict == "broken")
+	p.flag("audit_suspect", verdict == "suspect")
+	p.count("reports", complaintstore.Count(h.Vault))
+	if s.joinable() {
+		p.flag("local_links", h.URL == "" || len(mailing.LocalLinks(h.URL)) > 0)
+		p.flag("qr_taps_off", !s.qrTaps)
+		p.flag("poster_paused", s.posterPaused)
+		p.flag("poster_full", s.poster && s.posterPlaces == 0)
+		p.flag("walk_ins_full", (h.GuestPins > 0 || s.poster) && s.walkInPlaces == 0)
+		p.add("walk_ins_short", s.walkInPlaces > 0 && s.walkInPlaces < s.posterPlaces, s.walkInPlaces)
+		p.flag("mail_paused", s.mailPaused)
+		p.count("mail_refused", s.refused)
+		p.count("mail_failed", s.failed)
+		p.count("links_held", s.held)
+		p.count("links_missing", s.missing)
+		p.count("teams_empty", s.emptyTeams)
+	}
+	if stage <= gatewayv1.Stage_STAGE_CLOSED {
+		last, failed := h.Vault.LastBackup(), destination.BackupJob.Status(h.Vault.Keys).Error != ""
+		p.flag("backup_failed", failed)
+		p.flag("no_backup", !failed && last == 0)
+		p.flag("backup_old", !failed && last != 0 && now > last.Add(oldBackup))
+		p.flag("key_copy_failed", destination.KeyCopyJob.Status(h.Vault.Keys).Error != "")
+	}
+	return p
+}
