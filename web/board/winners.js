@@ -1,15 +1,16 @@
 /** The board's panel with the leaderboards of friends and steps. */
 
 import { button, fill, make } from "../lib/dom.js";
-import { inLanguage, lang } from "../lib/words.js";
+import { inLanguage } from "../lib/words.js";
 import * as languages from "../words/winners.js";
 import { describeError } from "./desk/action.js";
+import { actions, count } from "./parts.js";
 
 /** @typedef {import("../lib/api.js").Message} Message */
 
 const words = inLanguage(languages);
-const pageSize = 50;
-const count = (/** @type {number} */ n) => n.toLocaleString(lang);
+/** How many places a leaderboard shows at first, and after each request for more. */
+const pageSizes = [10, 50, 500];
 
 /** @param {Message} place @param {number} score @param {(wearer: string) => unknown} open */
 function row({ rank, wearer, name, organisation, invitationName, unlisted, restricted, unreadable }, score, open) {
@@ -23,31 +24,37 @@ function row({ rank, wearer, name, organisation, invitationName, unlisted, restr
 	return make("li", {}, entry);
 }
 
-/** @param {"friends" | "steps"} score @param {(wearer: string) => unknown} open @param {() => Promise<Message>} load @param {...HTMLElement} controls */
+/** @param {"friends" | "steps"} score @param {(wearer: string) => unknown} open @param {(pageSize: number) => Promise<Message>} load @param {...HTMLElement} controls */
 function leaderboard(score, open, load, ...controls) {
 	const list = make("ul"), status = make("p", { className: "status" }), failure = make("p", { className: "error", role: "alert" });
-	let turn = 0;
-	return {
-		element: make("section", { id: `most-${score}` }, make("header", {}, make("h2", {}, words[score]), ...controls), failure, list, status),
-		/** Returns the response, unless the call failed or a later one has started. */
-		async refresh() {
-			const mine = ++turn, response = await load().catch(error => /** @type {Message} */ ({ error, places: [] }));
-			if (mine !== turn) return undefined;
-			const { places, nextPageToken, error } = response;
-			failure.textContent = error ? describeError(error) : "";
-			status.textContent = error ? "" : nextPageToken ? words.more(count(pageSize)) : places.length ? "" : words.empty;
-			fill(list, places, () => places.map((/** @type {Message} */ place) => row(place, place[score], open)));
-			return error ? undefined : response;
-		},
-	};
+	let turn = 0, size = 0;
+	const more = Object.assign(actions(button(words.more[score], async () => {
+		const shown = pageSizes[size++];
+		await refresh();
+		list.querySelectorAll("button")[shown]?.focus();
+	})), { hidden: true });
+
+	/** Returns the response, unless the call failed or a later one has started. */
+	async function refresh() {
+		const mine = ++turn, response = await load(pageSizes[size]).catch(error => /** @type {Message} */ ({ error, places: [] }));
+		if (mine !== turn) return undefined;
+		const { places, nextPageToken, error } = response;
+		more.hidden = !nextPageToken || size === pageSizes.length - 1;
+		failure.textContent = error ? describeError(error) : "";
+		status.textContent = error || !more.hidden ? "" : nextPageToken ? words.first(count(places.length)) : places.length ? "" : words.empty;
+		fill(list, places, () => places.map((/** @type {Message} */ place) => row(place, place[score], open)));
+		return error ? undefined : response;
+	}
+	const header = make("header", {}, make("h2", {}, words[score]), ...controls);
+	return { element: make("section", { id: `most-${score}`, className: "card" }, header, failure, list, status, more), refresh };
 }
 
 /** @param {{ call: import("./board.js").Call, may: import("./board.js").May, openPerson: (wearer: string) => unknown }} tools */
 export function winnersPanel({ call, may, openPerson }) {
 	const dayField = make("input", { type: "date", id: "steps-day", ariaLabel: words.day });
 	let day = ""; // empty for today in the event's time zone
-	const friends = leaderboard("friends", openPerson, () => call("GatewayService/ListLeaderboard", { pageSize, withNames: true }));
-	const steps = leaderboard("steps", openPerson, () => call("GatewayService/ListStepsLeaderboard", { pageSize, day, withNames: true }), dayField);
+	const friends = leaderboard("friends", openPerson, pageSize => call("GatewayService/ListLeaderboard", { pageSize, withNames: true }));
+	const steps = leaderboard("steps", openPerson, pageSize => call("GatewayService/ListStepsLeaderboard", { pageSize, day, withNames: true }), dayField);
 
 	async function refreshSteps() {
 		const response = await steps.refresh();
@@ -58,8 +65,14 @@ export function winnersPanel({ call, may, openPerson }) {
 		day = dayField.value;
 		void refreshSteps();
 	});
+	const note = make("p", { className: "status" }), element = make("div", { id: "winners" }, note, friends.element, steps.element);
+	const refresh = async () => void await Promise.all([friends.refresh(), refreshSteps()]);
 	return {
-		element: make("div", { id: "winners" }, !may("support") && make("p", { className: "status" }, words.idsOnly), friends.element, steps.element),
-		refresh: async () => void await Promise.all([friends.refresh(), refreshSteps()]),
+		element, refresh,
+		/** Once the event is finished, one note replaces the names and the cautions. @param {boolean} finished */
+		showFinished(finished) {
+			note.textContent = finished ? words.finished : may("support") ? "" : words.idsOnly;
+			if (element.classList.contains("finished") !== element.classList.toggle("finished", finished)) void refresh();
+		},
 	};
 }

@@ -43,9 +43,16 @@ func TestBoardWinners(t *testing.T) {
 	desk.click(usable("#most-friends button", `e.innerText.includes("Cleo")`))
 	desk.until(usable("#desk", `e.innerText.includes("Cleo Park")`))
 
+	more := harness.People(1, 8)
+	e.Enrol(t, more...)
+	for _, friend := range more {
+		e.Befriend(t, ana, friend)
+	}
 	auditor := e.desk(360, "audit")
 	auditor.opens("Results")
 	auditor.reads(ana.Wearer.String(), "sign in with the role support")
+	auditor.clicks("Show more by friends")
+	auditor.until(`document.querySelectorAll("#most-friends li").length === 12`)
 	auditor.lacks("Ana")
 	guest{visitor: auditor.visitor}.capture("winners-audit")
 }

@@ -1,0 +1,22 @@
+/** The problems on the Overview page, each with a link to its remedy or a request for the volunteer. */
+
+import { inLanguage } from "../../../lib/words.js";
+import * as languages from "../../../words/overview.js";
+import { pageURL } from "../../parts.js";
+
+const words = inLanguage(languages);
+const guests = pageURL("guests", { filter: "problems" });
+const finish = pageURL("results", { section: "finish" }), audit = pageURL("results", { section: "audit" });
+
+/** Where an organiser resolves each problem. The others need the volunteer. @type {Record<string, string | undefined>} */
+const places = {
+	finish_interrupted: finish, finish_due: finish, audit_broken: audit, audit_suspect: audit, reports: pageURL("moderation"),
+	qr_taps_off: pageURL("rules"), poster_paused: pageURL("poster"), poster_full: pageURL("poster"), teams_empty: pageURL("look", { section: "teams" }),
+	mail_paused: pageURL("mail"), mail_failed: pageURL("mail"), mail_refused: guests, links_held: guests, links_missing: guests,
+};
+
+/** It leaves out codes of a newer gateway. @param {import("../../../lib/messages.js").Attention[]} items @returns {import("./lines.js").Line[]} */
+export const attention = items => items.filter(({ code }) => code in words.attention).map(({ code, count }) => {
+	const [text, remedy] = words.attention[/** @type {keyof typeof words.attention} */ (code)](count), place = places[code];
+	return place ? { id: code, text, link: [remedy, place] } : { id: code, text, hint: words.askVolunteer(remedy) };
+});

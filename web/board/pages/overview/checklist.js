@@ -1,0 +1,95 @@
+/** The steps that fit the event's stage, and which of them is next. */
+
+import { inLanguage } from "../../../lib/words.js";
+import * as languages from "../../../words/overview.js";
+import { pageURL } from "../../parts.js";
+import { formatDay, formatTime, isJoinable, uploadsEnd } from "../results/stage.js";
+
+/**
+ * @typedef {import("../../../lib/messages.js").Overview} Overview
+ * @typedef {import("../../../lib/messages.js").Lifecycle} Lifecycle
+ *
+ * @typedef {object} Step
+ * @property {keyof typeof words.steps} id
+ * @property {string} href
+ * @property {boolean} [done]
+ * @property {"optional" | "later"} [need] an optional step is next only if no other is due, and a later one never is
+ * @property {string} [text] in place of the usual one
+ * @property {string} [hint]
+ */
+
+const words = inLanguage(languages);
+/** A reminder is due this long after the last message. */
+const remindAfterMs = 2 * 24 * 3_600_000;
+
+/** @param {Overview} o @param {number} now @returns {Step[]} */
+function mailSteps({ unsent, remindable, mailed, mailConfigured, mailing, lastMailedMs }, now) {
+	if (!unsent && !mailed) return [];
+	/** @type {Step[]} */
+	const steps = [
+		{ id: "server", href: pageURL("mail"), done: mailConfigured || !unsent && !remindable },
+		{ id: "send", href: pageURL("mail"), done: !unsent, ...unsent ? { text: (mailing ? words.sending : words.unsent)(unsent) } : {}, ...mailing && { need: "later" } },
+	];
+	if (!remindable || mailing) return steps;
+	return [...steps, { id: "remind", href: pageURL("mail", { remind: "1" }), text: words.notJoined(remindable), ...now - Number(lastMailedMs) < remindAfterMs && { need: "later" } }];
+}
+
+/** @param {Overview} o @param {Lifecycle} life @param {number} now @returns {Step[]} */
+function before(o, life, now) {
+	const begun = o.invited > 0 || o.poster;
+	/** @type {Step[]} */
+	const joining = begun ? [{ id: o.invited ? "list" : "poster", href: "", done: true }]
+		: [{ id: "list", href: pageURL("guests", { import: "1" }) }, { id: "poster", href: pageURL("poster"), text: words.orPoster, need: "later" }];
+	/** @type {Step[]} */
+	const print = o.invited ? [{ id: "print", href: pageURL("print"), need: "optional" }] : o.poster ? [{ id: "hang", href: pageURL("poster"), need: "optional" }] : [];
+	return [
+		{ id: "dates", href: pageURL("rules"), done: Number(life.closesMs) > 0 },
+		{ id: "look", href: pageURL("look"), done: o.hasLook, ...begun && { need: "later" } },
+		...joining, ...mailSteps(o, now), ...print,
+		{ id: "desk", href: pageURL("staff"), done: o.desks > 0 },
+		{ id: "spare", href: pageURL("staff"), done: o.organisers > 1, hint: words.whySpare },
+	];
+}
+
+/** @param {Overview} o @param {Lifecycle} life @param {number} now @returns {Step[]} */
+const during = (o, life, now) => [
+	...before(o, life, now).filter(({ done, need }) => !done && !need),
+	{ id: "wall", href: `/wall${location.search}`, need: "optional" },
+	{ id: "help", href: pageURL("desk"), need: "optional" },
+	{ id: "leaders", href: pageURL("results"), need: "optional" },
+];
+
+/** @param {Overview} o @param {Lifecycle} life @param {number} now @returns {Step[]} */
+function after(o, life, now) {
+	const section = (/** @type {string} */ name) => pageURL("results", { section: name }), closes = Number(life.closesMs);
+	const finished = life.stage === "STAGE_FINISHED", begun = Number(life.finishedMs) > 0, early = !begun && now < Number(life.finishAdvisedMs);
+	/** @type {Step[]} */
+	const winners = begun ? [] : [{
+		id: "winners", href: pageURL("results"), need: "later", hint: life.stage === "STAGE_UPLOADING" ? words.mayChange(formatTime(uploadsEnd(life))) : undefined,
+	}];
+	return [
+		...winners,
+		{ id: "report", href: section("report"), done: Number(life.reportMs) >= closes, ...begun && { need: "optional" } },
+		{ id: "audit", href: section("audit"), done: Number(o.auditMs) >= closes, ...begun && { need: "optional" } },
+		{ id: "finish", href: section("finish"), done: finished, ...early && { need: "later", hint: words.finishOn(formatDay(life.finishAdvisedMs)) } },
+	];
+}
+
+/**
+ * An event that is open still gets the set-up's steps until two people have met.
+ * @param {Overview} o @param {Lifecycle} life @param {number} now @param {import("../../board.js").May} may
+ * @returns {{ title: string, steps: import("./lines.js").Line[] }}
+ */
+export function checklist(o, life, now, may) {
+	const [title, list] = life.stage === "STAGE_NOT_OPEN" ? [words.before, before] : !isJoinable(life) ? [words.after, after]
+		: o.met === 0 ? [words.getReady, before] : [words.during, during];
+	const steps = list(o, life, now).filter(({ id }) => id !== "audit" || may("audit")), open = steps.filter(({ done }) => !done);
+	const next = open.find(({ need }) => !need) ?? open.find(({ need }) => need === "optional");
+	return {
+		title,
+		steps: steps.map(step => {
+			const { id, done, href } = step, [text, action] = words.steps[id], state = done ? "done" : step === next ? "next" : "todo";
+			return { id, state, stateLabel: words.states[state], text: step.text ?? text, ...!done && { hint: step.hint, link: [action, href] } };
+		}),
+	};
+}

@@ -1,0 +1,26 @@
+/** The dialog with which an organiser joins the event on their own phone. */
+
+import { codeLink } from "../../../lib/code.js";
+import { ask, button, copy, make } from "../../../lib/dom.js";
+import { qrCode } from "../../../lib/qr.js";
+import { loadPublicURL } from "../../../lib/site.js";
+import { inLanguage } from "../../../lib/words.js";
+import * as consoleLanguages from "../../../words/console.js";
+import * as languages from "../../../words/overview.js";
+import { callout, pageURL } from "../../parts.js";
+
+const words = inLanguage(languages), { close } = inLanguage(consoleLanguages);
+
+/** @param {import("../../client.js").API} api @param {import("../../../lib/messages.js").Overview | undefined} overview */
+export async function tryOnPhone(api, overview) {
+	if (!overview?.walkInPlaces) {
+		if (await ask(words.tryIt, [words.onlyGuests], { yes: words.toGuests }, close)) location.assign(pageURL("guests"));
+		return;
+	}
+	const [{ code }] = await Promise.all([api.call("OperatorService/MakePinCode", { lastsS: "3600" }), loadPublicURL()]);
+	const link = codeLink(code), copyLink = button(words.copyLink, () => copy(link, copyLink));
+	const local = ["localhost", "127.0.0.1", "[::1]"].includes(new URL(link).hostname), early = overview.lifecycle?.stage === "STAGE_NOT_OPEN";
+	await ask(words.tryIt, [words.scan], {}, close, make("div", { className: "trial" },
+		qrCode(link, words.trialQR), make("p", {}, words.realAccount, early && ` ${words.noTapsYet}`),
+		local && callout("warning", make("p", {}, words.localTrial)), copyLink));
+}

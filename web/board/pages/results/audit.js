@@ -1,0 +1,53 @@
+/** The card that starts an audit on the server and explains its verdict. */
+
+import { button, fill, make } from "../../../lib/dom.js";
+import { inLanguage } from "../../../lib/words.js";
+import * as languages from "../../../words/results.js";
+import { actions, callout, card, count, progress } from "../../parts.js";
+import { formatTime } from "./stage.js";
+
+const words = inLanguage(languages).audit;
+const source = "ResultService/GetAudit";
+
+/** @param {import("../../../lib/messages.js").AuditFinding} finding */
+const findingRow = ({ seq, kind, expected, found }) => make("li", {},
+	make("strong", {}, words.record(count(seq)), " ", make("code", {}, kind)),
+	make("small", { lang: "en" }, `Expected ${expected}. Found ${found}.`));
+
+/** @param {import("../../../lib/messages.js").Audit} audit @returns {Node[]} */
+function outcome({ state, result, failure, startedMs }) {
+	if (state === "AUDIT_STATE_INTERRUPTED") return [callout("warning", make("p", {}, words.interrupted))];
+	if (state === "AUDIT_STATE_FAILED") return [callout("error", make("p", {}, words.failed), make("p", { lang: "en" }, failure))];
+	if (!result) return [];
+	const { facts, friendships, medals, rulesAdopted, findings, findingCount } = result;
+	const verdict = result.verdict === "clean" || result.verdict === "suspect" ? result.verdict : "broken", [title, meaning] = words.verdicts[verdict];
+	const box = callout(verdict === "broken" ? "error" : verdict === "suspect" ? "warning" : "info", make("h3", {}, title), make("p", {}, meaning),
+		...Object.entries(words.kinds).map(([kind, text]) => findings.some(one => one.kind === kind) && make("p", {}, text)),
+		make("p", { className: "quiet" }, words.upTo(formatTime(startedMs))));
+	box.classList.add(`verdict-${verdict}`);
+	const figures = [[words.records, count(facts)], [words.friendships, count(friendships)], [words.medals, count(medals)],
+		[words.ruleChanges, count(Math.max(0, Number(rulesAdopted) - 1))]];
+	const details = make("details", {}, make("summary", {}, words.findings(count(findings.length), count(findingCount))), make("ul", { className: "findings" }, ...findings.map(findingRow)));
+	return [box, make("dl", { className: "details" }, ...figures.flatMap(([label, value]) => [make("dt", {}, label), make("dd", {}, value)])), ...findings.length ? [details] : []];
+}
+
+/** @param {import("../../router.js").Board} board */
+export function auditCard({ api, store }) {
+	const working = progress(), result = make("div", { className: "stack", ariaLive: "polite" });
+	const start = button(words.start, async () => {
+		if (store.get(source)?.state !== "AUDIT_STATE_RUNNING") await api.call("ResultService/StartAudit");
+		await store.refresh([source]);
+	});
+	return {
+		element: Object.assign(card(words.title, make("p", {}, words.about), result, working.element, actions(start), make("small", {}, words.limits)), { id: "audit" }),
+		render() {
+			const audit = store.get(source);
+			if (!audit) return;
+			const { state, checked, total } = audit, running = state === "AUDIT_STATE_RUNNING", label = state === "AUDIT_STATE_UNSPECIFIED" || running ? words.start : words.again;
+			working.show(running ? words.running : "", Number(total) ? Number(checked) / Number(total) : undefined);
+			fill(result, [state, audit.startedMs], () => outcome(audit));
+			fill(start, label, () => [new Text(label)]);
+			start.ariaDisabled = String(running);
+		},
+	};
+}

@@ -1,0 +1,59 @@
+/** The card that closes the event. */
+
+import { Refused } from "../../../lib/api.js";
+import { button, confirmDanger, fill, make } from "../../../lib/dom.js";
+import { inLanguage } from "../../../lib/words.js";
+import * as consoleLanguages from "../../../words/console.js";
+import * as languages from "../../../words/results.js";
+import { actions, announce, card } from "../../parts.js";
+import { focusCard } from "./focus.js";
+import { formatTime, isJoinable, uploadsEnd } from "./stage.js";
+
+const words = inLanguage(languages).closing, { cancel } = inLanguage(consoleLanguages);
+const source = "ResultService/GetLifecycle";
+
+/** Sets the closing time to now, unless someone changes the rules while the operator decides. @param {import("../../client.js").API} api */
+async function close(api) {
+	const seen = await api.call("OperatorService/GetRules"), grace = Number(seen.rules?.uploadGraceMs);
+	const effect = Number(seen.rules?.opensMs) >= Number(seen.timeMs) ? words.unopened : grace ? words.uploads(formatTime(Number(seen.timeMs) + grace)) : words.noUploads;
+	if (!await confirmDanger(words.confirm, [words.stops, effect, words.keeps], words.yes, cancel)) return;
+	const { rules, timeMs } = await api.call("OperatorService/GetRules"), now = Number(timeMs);
+	if (!Number(rules?.closesMs) || Number(rules?.closesMs) > now) {
+		// An event must open before it closes. Without a grace period, that moment accepts no taps.
+		const unopened = Number(rules?.opensMs) >= now && { opensMs: String(now - 1), uploadGraceMs: "0" };
+		await api.call("OperatorService/AdoptRules", { rules: { ...rules, ...unopened, closesMs: timeMs }, after: seen.seq }).catch(error => {
+			throw error instanceof Refused && error.reason === "STALE" ? new Error(words.stale) : error;
+		});
+	}
+	announce(words.done);
+}
+
+/** @param {import("../../../lib/messages.js").Lifecycle} life */
+function describe(life) {
+	const { stage, closesMs, finishedMs } = life;
+	if (isJoinable(life)) return [Number(closesMs) ? words.scheduled(formatTime(closesMs)) : words.unscheduled, words.stops, words.keeps];
+	const uploads = stage === "STAGE_UPLOADING" ? words.uploads(formatTime(uploadsEnd(life))) : words.final;
+	return [words.closedAt(formatTime(closesMs)), uploads, ...Number(finishedMs) ? [] : [words.keeps]];
+}
+
+/** @param {import("../../router.js").Board} board */
+export function closingCard({ api, store }) {
+	const text = make("div", { className: "stack" });
+	const controls = actions(button(words.action, async () => {
+		await close(api);
+		await store.refresh([source]);
+		if (controls.hidden) focusCard(element);
+	}));
+	const element = Object.assign(card(words.title, text, controls), { id: "close" });
+	controls.hidden = true;
+	return {
+		element,
+		render() {
+			const life = store.get(source);
+			if (!life) return;
+			const lines = describe(life);
+			fill(text, lines, () => lines.map(line => make("p", {}, line)));
+			controls.hidden = !isJoinable(life);
+		},
+	};
+}

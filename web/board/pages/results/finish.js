@@ -1,0 +1,84 @@
+/** The card that finishes the event, which destroys its personal data. */
+
+import { Refused } from "../../../lib/api.js";
+import { ask, button, fill, make } from "../../../lib/dom.js";
+import { inLanguage } from "../../../lib/words.js";
+import * as consoleLanguages from "../../../words/console.js";
+import * as languages from "../../../words/results.js";
+import { field } from "../../field.js";
+import { actions, callout, card, progress } from "../../parts.js";
+import { focusCard } from "./focus.js";
+import { formatDay, formatTime, uploadsEnd } from "./stage.js";
+
+/** @typedef {import("../../../lib/messages.js").Lifecycle} Lifecycle */
+
+const words = inLanguage(languages).finish, { cancel } = inLanguage(consoleLanguages);
+const source = "ResultService/GetLifecycle";
+
+/** @param {string} title @param {string[]} items */
+const list = (title, items) => make("div", {}, make("h3", {}, title), make("ul", { className: "bullets" }, ...items.map(item => make("li", {}, item))));
+
+/** Asks the operator to type a word. Case, spaces and quotes do not matter. @param {Lifecycle} life @param {number} now */
+async function confirm({ finishAdvisedMs, reportMs, closesMs, stage }, now) {
+	const input = make("input", { autocomplete: "off", autocapitalize: "none", spellcheck: false }), typed = field(words.type, input);
+	const check = () => input.setCustomValidity(input.value.normalize("NFKC").toLowerCase().replace(/\P{L}/gu, "") === words.word ? "" : words.mistyped);
+	input.addEventListener("input", check);
+	input.addEventListener("invalid", event => {
+		event.preventDefault();
+		typed.setError(words.mistyped);
+		typed.focus();
+	});
+	check();
+	const cautions = stage !== "STAGE_CLOSED" ? []
+		: [now < Number(finishAdvisedMs) && words.early(formatDay(finishAdvisedMs)), Number(reportMs) < Number(closesMs) && words.noReport].filter(Boolean);
+	const answer = ask(words.confirm, [words.summary], { yes: words.yes }, cancel,
+		...cautions.length ? [callout("warning", ...cautions.map(text => make("p", {}, text)))] : [], typed.element);
+	document.querySelector("dialog:last-of-type .act")?.classList.add("danger");
+	return await answer === "yes";
+}
+
+/** @param {Lifecycle} life @returns {["" | "info" | "error", string[]]} the tone of a callout, if any, and the paragraphs */
+function describe(life) {
+	const { stage, closesMs, finishAdvisedMs, finishedMs, finishedBy, mayFinish } = life;
+	if (stage === "STAGE_FINISHED") return ["info", [words.finished(formatTime(finishedMs), finishedBy), words.copies]];
+	if (stage === "STAGE_FINISH_INTERRUPTED") return ["error", [words.interrupted]];
+	if (stage === "STAGE_FINISHING") return ["", []];
+	if (!Number(closesMs)) return ["", [words.adviceUndated, words.first]];
+	const when = mayFinish ? [] : [stage === "STAGE_CLOSED" ? words.soon : words.possible(formatTime(uploadsEnd(life)))];
+	return ["", [words.advice(formatDay(finishAdvisedMs)), words.first, ...when]];
+}
+
+/** @param {import("../../router.js").Board} board */
+export function finishCard({ api, store }) {
+	const text = make("div", { className: "stack", ariaLive: "polite" }), effects = make("div", { className: "stack" }), working = progress();
+	let calling = false;
+
+	async function finish() {
+		const life = store.get(source);
+		if (!life || !await confirm(life, store.now())) return;
+		calling = true;
+		render();
+		focusCard(element);
+		const error = await api.call("OperatorService/FinishGames").then(() => undefined, error => error);
+		await store.refresh([source]);
+		calling = false;
+		render();
+		if (!error || Number(store.get(source)?.finishedMs)) return; // the gateway continues after a timeout, and the card shows the outcome
+		throw error instanceof Refused && error.reason === "CLOSED" ? new Error(words.refused) : error;
+	}
+
+	function render() {
+		const life = store.get(source);
+		if (!life) return;
+		const [tone, lines] = describe(life), finished = life.stage === "STAGE_FINISHED", running = !finished && (calling || life.stage === "STAGE_FINISHING");
+		const paragraphs = () => lines.map(line => make("p", {}, line));
+		fill(text, lines, () => tone ? [callout(tone, ...paragraphs())] : paragraphs());
+		fill(effects, finished, () => [list(finished ? words.destroyed : words.destroys, words.destroyedItems), list(finished ? words.kept : words.keeps, words.keptItems)]);
+		working.show(running ? `${words.steps[life.finishSteps] ?? ""} ${words.mayLeave}` : "");
+		controls.hidden = finished || running || !life.mayFinish;
+	}
+
+	const controls = Object.assign(actions(button(words.action, finish, { className: "danger" })), { hidden: true });
+	const element = Object.assign(card(words.title, text, working.element, effects, controls), { id: "finish" });
+	return { element, render };
+}

@@ -1,0 +1,33 @@
+/** Describes the event's stage and dates. */
+
+import { inLanguage, lang } from "../../../lib/words.js";
+import * as languages from "../../../words/results.js";
+import { fromNow } from "../../parts.js";
+
+/** @typedef {import("../../../lib/messages.js").Lifecycle} Lifecycle */
+
+const words = inLanguage(languages);
+const day = new Intl.DateTimeFormat(lang, { dateStyle: "long" });
+const time = new Intl.DateTimeFormat(lang, { year: "numeric", month: "long", day: "numeric", hour: "numeric", minute: "2-digit", timeZoneName: "short" });
+
+export const formatDay = (/** @type {number | string} */ ms) => day.format(Number(ms));
+export const formatTime = (/** @type {number | string} */ ms) => time.format(Number(ms));
+
+/** Whether the event has not closed yet. @param {Lifecycle} life */
+export const isJoinable = ({ stage }) => stage === "STAGE_NOT_OPEN" || stage === "STAGE_OPEN";
+
+/** @param {Lifecycle} life */
+export const uploadsEnd = ({ closesMs, uploadGraceMs }) => Number(closesMs) + Number(uploadGraceMs);
+
+/** A title such as "Opens in 3 days". @param {Lifecycle} life @param {number} now */
+export function describeStage({ stage, opensMs, closesMs, finishedMs }, now) {
+	const ahead = (/** @type {string} */ ms) => fromNow(Math.max(Number(ms), now + 60_000), now);
+	switch (stage) {
+	case "STAGE_NOT_OPEN": return words.opens(ahead(opensMs));
+	case "STAGE_OPEN": return Number(closesMs) ? words.closes(ahead(closesMs)) : words.open;
+	case "STAGE_FINISHING": return words.finishing;
+	case "STAGE_FINISH_INTERRUPTED": return words.notFinished;
+	case "STAGE_FINISHED": return words.finishedOn(formatDay(finishedMs));
+	default: return now - Number(closesMs) < 60_000 ? words.closed : words.closedAgo(fromNow(closesMs, now));
+	}
+}
