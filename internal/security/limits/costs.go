@@ -132,6 +132,11 @@ var methods = map[string]cost{
 
 	operator + "GetRules": read,
 
+	"/pinfold.gateway.v1.OverviewService/GetOverview": read,
+	"/pinfold.gateway.v1.ResultService/GetLifecycle":  read,
+	"/pinfold.gateway.v1.ResultService/GetAudit":      read,
+	"/pinfold.gateway.v1.ResultService/StartAudit":    dear,
+
 	operator + "RetirePin":        act,
 	operator + "EraseWearer":      act,
 	operator + "EndSessions":      act,

@@ -2,6 +2,7 @@ package server
 
 import (
 	"cmp"
+	"context"
 	"time"
 
 	"github.com/nats-io/nats.go"
@@ -13,6 +14,7 @@ import (
 	"pinfold/internal/security/limits"
 	"pinfold/internal/serve"
 	"pinfold/internal/storage/eventlog"
+	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/services/gateway/internal/auth"
 	"pinfold/services/gateway/internal/bootstrap"
 	"pinfold/services/gateway/internal/clock"
@@ -80,6 +82,10 @@ type Config struct {
 	LogFormat eventlog.Format
 	// Mail returns the settings for sending mail, and is called for each mailing. If it is nil, this gateway sends none.
 	Mail func() (mailing.Settings, error)
+	// LowSpace, if not nil, reports whether a disk is nearly full, and its free bytes. The gateway warns organisers.
+	LowSpace func() (free uint64, low bool)
+	// Audit verifies the log when an operator asks for an audit, and reports its progress. If it is nil, this gateway runs no audits.
+	Audit func(ctx context.Context, log eventlog.Log, progress func(checked, total uint64)) (*gatewayv1.AuditResult, error)
 }
 
 // Sessions configures how the gateway authenticates clients and accesses the vault.

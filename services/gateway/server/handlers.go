@@ -22,6 +22,7 @@ import (
 	"pinfold/services/gateway/internal/moderationapi"
 	"pinfold/services/gateway/internal/moveapi"
 	"pinfold/services/gateway/internal/operatorapi"
+	"pinfold/services/gateway/internal/overviewapi"
 	"pinfold/services/gateway/internal/pinorigin"
 	"pinfold/services/gateway/internal/progressapi"
 	"pinfold/services/gateway/internal/qrapi"
@@ -146,6 +147,16 @@ func newRulesAPI(p *components, operator *operatorapi.Handler) *rulesapi.Handler
 
 func newDeskAPI(p *components, api wearerAPI) *deskapi.Handler {
 	return deskapi.New(deskapi.Options{Now: p.config.Now, Barrier: p.barrier, Vault: p.vault, Origins: api.accounts.Origins, Denials: p.auth.ReloadDenials})
+}
+
+func newOverviewAPI(p *components, organiser organiserAPI) *overviewapi.Handler {
+	c := p.config
+	return overviewapi.New(overviewapi.Options{
+		List: organiser.list, Runner: p.runner, Rewards: p.services.Rewards, Event: p.brand.Event, GuestPins: c.Sessions.GuestPins, LowSpace: c.LowSpace,
+		MailConfigured: func() bool { return c.Mail != nil },
+		Staff:          func() (organisers, desks int) { return 1, 0 },
+		Poster:         func() (on bool, joined, limit int, pausedByRestore bool) { return false, 0, 0, false },
+	})
 }
 
 // organiserAPI holds the gRPC services of the guest list.

@@ -28,6 +28,7 @@ import (
 	"pinfold/services/gateway/internal/commit"
 	"pinfold/services/gateway/internal/invitationfiles"
 	"pinfold/services/gateway/internal/reportapi"
+	"pinfold/services/gateway/internal/resultapi"
 	"pinfold/services/gateway/internal/wallapi"
 	"pinfold/web"
 )
@@ -104,6 +105,7 @@ func runUntilDamaged(ctx context.Context, c Config) error {
 		audit := auditapi.New(auditapi.Options{Games: c.Games, Log: log, Notary: witness, Cosigner: cosigner, Awards: api.gateway.GetAwards})
 		wall := wallapi.New(wallapi.Options{Now: c.Now, Logger: c.Logger, Log: p.log, Hub: p.hub, Vault: p.vault, Steps: services.Steps})
 		report := reportapi.New(reportapi.Options{Now: c.Now, Log: log, Vault: p.vault, Steps: services.Steps, Look: p.brand.Look})
+		results := resultapi.New(resultapi.Options{Now: c.Now, Logger: c.Logger, Log: log, Runner: runner, Vault: p.vault, Audit: c.Audit})
 		actions, deliveries := api.gateway.actionHandler, api.gateway.deliveryHandler
 		admit := gate.New(authenticator.Identify, p.callers.Enter, api.gateway.CheckFriends)
 		return serve.API{
@@ -127,6 +129,8 @@ func runUntilDamaged(ctx context.Context, c Config) error {
 				gatewayv1.RegisterMoveServiceServer(s, api.moves)
 				gatewayv1.RegisterNoteServiceServer(s, api.notes)
 				gatewayv1.RegisterReportServiceServer(s, report)
+				gatewayv1.RegisterResultServiceServer(s, results)
+				gatewayv1.RegisterOverviewServiceServer(s, newOverviewAPI(p, organiser))
 				gatewayv1.RegisterInvitationServiceServer(s, api.invitations)
 				gatewayv1.RegisterImportServiceServer(s, api.imports)
 				gatewayv1.RegisterGuestServiceServer(s, organiser.guests)
@@ -150,7 +154,7 @@ func runUntilDamaged(ctx context.Context, c Config) error {
 			},
 			Tasks: append(
 				p.tasks(), witness.Run, keys.Watch, p.vault.Run, authenticator.RefreshSecrets, authenticator.RotateKeys, actions.Run, wall.Run,
-				p.brand.Run, authenticator.RevokeDenied, cosigner.Run, updates.Run, organiser.list.Run, organiser.mail.Run,
+				p.brand.Run, authenticator.RevokeDenied, cosigner.Run, updates.Run, organiser.list.Run, organiser.mail.Run, results.Run,
 			),
 			Numbers: func() map[string]uint64 {
 				tree := witness.Numbers()

@@ -182,5 +182,6 @@ func (f GatewayFlags) config(base serve.Config, store StoreFlags, secrets string
 		Sessions:  gateway.Sessions{Secrets: secrets, Withdrawals: filepath.Join(store.Data, "withdrawals"), GuestPins: int(f.GuestPins)},
 		Notary:    gateway.Notary{Tree: store.view("tree"), Keys: store.keys(), Every: fact.Seq(f.CheckpointEvery)},
 		Witnesses: f.Witness, Mail: f.mailSettings(base.Logger),
+		LowSpace: store.lowSpace, Audit: store.audit,
 	}, nil
 }
