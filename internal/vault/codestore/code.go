@@ -91,6 +91,9 @@ type Code struct {
 	Movable bool
 	// Move is the state of a move code. It is zero for all other codes.
 	Move Move
+
+	// Poster is true for the join code of a [Poster], which has no record. Redeeming it takes a [Place] and does not spend it.
+	Poster bool
 }
 
 // Use identifies the request that spends a one-time code. The caller derives it from values that are the same in every retry, such as the
@@ -132,13 +135,18 @@ func Key(text string) (string, error) {
 // other respects Create behaves like [Store] and returns the same errors. A failed call may still have stored the code, which is harmless
 // because nobody knows its text.
 func Create(ctx context.Context, v *vault.Vault, c Code) (text string, err error) {
-	var random [10]byte
-	rand.Read(random[:])
-	text = codeText.EncodeToString(random[:])
+	text = NewText()
 	if err := Store(ctx, v, text, c, Use{}); err != nil {
 		return "", err
 	}
 	return text, nil
+}
+
+// NewText generates the text of a code from 80 random bits.
+func NewText() string {
+	var random [10]byte
+	rand.Read(random[:])
+	return codeText.EncodeToString(random[:])
 }
 
 // Store stores c as the state of an unused one-time code whose text the caller chose. It fails with [ErrNoCode] if the text is malformed,

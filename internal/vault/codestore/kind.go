@@ -30,7 +30,7 @@ var Kind = &vault.Kind{
 	Changes: vault.Reports(vault.AccountChanged),
 	Backup:  vault.BackupRules{Marker: backupMarker, Revise: revokeDeniedIn},
 	Restore: vault.RestoreRules{All: restore},
-	Clear:   vault.ClearRules{Keep: true},
+	Clear:   vault.ClearRules{Keep: true, Before: endPoster},
 }
 
 // index covers the codes without a wearer, which are the join codes.

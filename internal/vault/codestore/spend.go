@@ -89,11 +89,12 @@ func Spend(ctx context.Context, v *vault.Vault, text string, kind CodeKind, by S
 // listedSpend identifies a CodeSpent that this process has listed. A join code can first register a pin, and later pair it.
 type listedSpend struct {
 	key    string
+	pin    fact.PinID // an abandoned place goes to another pin
 	joined bool
 }
 
 func listSpend(v *vault.Vault, key string, record []byte, by Spender, at fact.UnixMilli) error {
-	return v.WithdrawOnce(listedSpend{key: key, joined: by.Join != vault.Join{}}, vault.Withdrawal{
+	return v.WithdrawOnce(listedSpend{key: key, pin: by.Pin, joined: by.Join != vault.Join{}}, vault.Withdrawal{
 		At: at, Epoch: v.Epoch, Kind: vault.CodeSpent, Code: vault.ListedCode{Key: key, Record: string(record)},
 		Pin: by.Pin, Wearer: by.Wearer, Join: by.Join,
 	})

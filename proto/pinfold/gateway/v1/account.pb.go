@@ -142,6 +142,7 @@ type InspectCodeResponse struct {
 	xxx_hidden_InvitedName string                 `protobuf:"bytes,3,opt,name=invited_name,json=invitedName,proto3"`
 	xxx_hidden_Invited     bool                   `protobuf:"varint,4,opt,name=invited,proto3"`
 	xxx_hidden_Movable     bool                   `protobuf:"varint,5,opt,name=movable,proto3"`
+	xxx_hidden_Poster      bool                   `protobuf:"varint,6,opt,name=poster,proto3"`
 	unknownFields          protoimpl.UnknownFields
 	sizeCache              protoimpl.SizeCache
 }
@@ -206,6 +207,13 @@ func (x *InspectCodeResponse) GetMovable() bool {
 	return false
 }
 
+func (x *InspectCodeResponse) GetPoster() bool {
+	if x != nil {
+		return x.xxx_hidden_Poster
+	}
+	return false
+}
+
 func (x *InspectCodeResponse) SetKind(v CodeKind) {
 	x.xxx_hidden_Kind = v
 }
@@ -226,6 +234,10 @@ func (x *InspectCodeResponse) SetMovable(v bool) {
 	x.xxx_hidden_Movable = v
 }
 
+func (x *InspectCodeResponse) SetPoster(v bool) {
+	x.xxx_hidden_Poster = v
+}
+
 type InspectCodeResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
@@ -239,6 +251,8 @@ type InspectCodeResponse_builder struct {
 	Invited bool
 	// Whether the code is an invitation that can move the account for an hour after joining. See `MoveService`.
 	Movable bool
+	// Whether the code is a poster's, with which many people can join. See `PosterService`.
+	Poster bool
 }
 
 func (b0 InspectCodeResponse_builder) Build() *InspectCodeResponse {
@@ -250,6 +264,7 @@ func (b0 InspectCodeResponse_builder) Build() *InspectCodeResponse {
 	x.xxx_hidden_InvitedName = b.InvitedName
 	x.xxx_hidden_Invited = b.Invited
 	x.xxx_hidden_Movable = b.Movable
+	x.xxx_hidden_Poster = b.Poster
 	return m0
 }
 
@@ -869,13 +884,14 @@ const file_pinfold_gateway_v1_account_proto_rawDesc = "" +
 	"\n" +
 	" pinfold/gateway/v1/account.proto\x12\x12pinfold.gateway.v1\x1a\x1epinfold/access/v1/access.proto\x1a pinfold/gateway/v1/gateway.proto\"(\n" +
 	"\x12InspectCodeRequest\x12\x12\n" +
-	"\x04code\x18\x01 \x01(\tR\x04code\"\xb0\x01\n" +
+	"\x04code\x18\x01 \x01(\tR\x04code\"\xc8\x01\n" +
 	"\x13InspectCodeResponse\x120\n" +
 	"\x04kind\x18\x01 \x01(\x0e2\x1c.pinfold.gateway.v1.CodeKindR\x04kind\x12\x10\n" +
 	"\x03own\x18\x02 \x01(\bR\x03own\x12!\n" +
 	"\finvited_name\x18\x03 \x01(\tR\vinvitedName\x12\x18\n" +
 	"\ainvited\x18\x04 \x01(\bR\ainvited\x12\x18\n" +
-	"\amovable\x18\x05 \x01(\bR\amovable\"d\n" +
+	"\amovable\x18\x05 \x01(\bR\amovable\x12\x16\n" +
+	"\x06poster\x18\x06 \x01(\bR\x06poster\"d\n" +
 	"\x16BeginRedemptionRequest\x12\x12\n" +
 	"\x04code\x18\x01 \x01(\tR\x04code\x12\x1d\n" +
 	"\n" +

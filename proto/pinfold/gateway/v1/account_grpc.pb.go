@@ -42,6 +42,9 @@ type AccountServiceClient interface {
 	//
 	// If someone has joined with the code, the error's metadata has `joined` set to `true`. It also has `movable` if
 	// `MoveService` can move that account now, and `own` if the request had a session token of that account.
+	//
+	// If a poster's code is refused, here or in a redemption, the error's metadata has `poster` set to `revoked`,
+	// `paused`, `full` or `closed`.
 	InspectCode(ctx context.Context, in *InspectCodeRequest, opts ...grpc.CallOption) (*InspectCodeResponse, error)
 	// BeginRedemption returns a challenge for a new phone pin to sign. The call does not use up the code. The call fails
 	// with `PAIRED_ELSEWHERE` if the pin's key has already been used to redeem a code. To open a session with a pin that
@@ -130,6 +133,9 @@ type AccountServiceServer interface {
 	//
 	// If someone has joined with the code, the error's metadata has `joined` set to `true`. It also has `movable` if
 	// `MoveService` can move that account now, and `own` if the request had a session token of that account.
+	//
+	// If a poster's code is refused, here or in a redemption, the error's metadata has `poster` set to `revoked`,
+	// `paused`, `full` or `closed`.
 	InspectCode(context.Context, *InspectCodeRequest) (*InspectCodeResponse, error)
 	// BeginRedemption returns a challenge for a new phone pin to sign. The call does not use up the code. The call fails
 	// with `PAIRED_ELSEWHERE` if the pin's key has already been used to redeem a code. To open a session with a pin that

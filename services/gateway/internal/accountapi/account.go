@@ -20,6 +20,7 @@ import (
 	"pinfold/services/gateway/internal/invitationapi"
 	"pinfold/services/gateway/internal/moveapi"
 	"pinfold/services/gateway/internal/pinorigin"
+	"pinfold/services/gateway/internal/posterapi"
 	"pinfold/services/gateway/internal/ratelimit"
 	"pinfold/services/gateway/internal/rpcerr"
 	"pinfold/services/gateway/internal/withdrawal"
@@ -39,6 +40,7 @@ type Options struct {
 	Withdrawals *withdrawal.Writer
 	Origins     *pinorigin.Finder
 	Moves       *moveapi.Handler
+	Poster      *posterapi.Handler
 }
 
 // Handler implements AccountService.
@@ -52,6 +54,12 @@ func New(o Options) *Handler { return &Handler{Options: o} }
 
 // InspectCode implements AccountService.
 func (h *Handler) InspectCode(ctx context.Context, req *gatewayv1.InspectCodeRequest) (*gatewayv1.InspectCodeResponse, error) {
+	if h.Poster.Recognises(req.GetCode()) {
+		if _, err := h.Poster.Admit(ctx, req.GetCode(), fact.PinID{}); err != nil {
+			return nil, err
+		}
+		return gatewayv1.InspectCodeResponse_builder{Kind: gatewayv1.CodeKind_CODE_KIND_JOIN, Poster: true}.Build(), nil
+	}
 	_, code, err := h.Codes.FindUsable(ctx, req.GetCode(), codestore.Use{})
 	if err != nil {
 		return nil, h.Moves.ExplainSpent(ctx, code, err)

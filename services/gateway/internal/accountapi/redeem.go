@@ -67,6 +67,10 @@ func joinedWearer(games string, key fact.PublicKey) (w fact.WearerID) {
 // codeToRedeem returns a code that the key may spend. If the code is for an existing wearer, it first catches up with the roster:
 // another gateway may have just changed that wearer's pins.
 func (h *Handler) codeToRedeem(ctx context.Context, typed string, key fact.PublicKey) (string, codestore.Code, error) {
+	if h.Poster.Recognises(typed) {
+		code, err := h.Poster.Admit(ctx, typed, key.PinID())
+		return typed, code, err
+	}
 	text, code, err := h.Codes.FindUsable(ctx, typed, auth.CodeUse(key[:]))
 	if err != nil {
 		return text, code, h.Moves.ExplainSpent(ctx, code, err)
@@ -171,6 +175,9 @@ func (d *redemption) run(ctx context.Context, typed, nextTyped string) (fact.Seq
 	next, err := d.nextCode(ctx, nextTyped)
 	if err != nil {
 		return 0, err
+	}
+	if code.Poster {
+		return h.Poster.Join(ctx, text, d.spender(), d.facts)
 	}
 	if _, err := codestore.Spend(ctx, v, text, code.Kind, d.spender(), h.Now()); err != nil {
 		return 0, rpcerr.FromCode(err)

@@ -136,11 +136,16 @@ func ParsePublicKey(key []byte) (fact.PublicKey, error) {
 // CheckGuestPins returns an error if the roster already has limit software pins (--guest-pins). Pins that invitations created
 // do not count.
 func CheckGuestPins(r kv.Reader, v *vault.Vault, limit int) error {
-	if limit > 0 && gateway.SoftwarePins(r) < uint64(limit+codestore.SpentInvitationCodes(v)) {
+	if GuestPinsLeft(r, v, limit) > 0 {
 		return nil
 	}
 	return serve.Errorf(codes.ResourceExhausted, gatewayv1.Reason_REASON_TOO_MANY_PINS,
 		"public_key: these Games have reached their limit of %d software pins (--guest-pins)", limit)
+}
+
+// GuestPinsLeft returns how many more software pins CheckGuestPins allows.
+func GuestPinsLeft(r kv.Reader, v *vault.Vault, limit int) int {
+	return max(0, min(limit, limit+codestore.SpentInvitationCodes(v)-int(gateway.SoftwarePins(r))))
 }
 
 // RegisterSoftwarePin implements GatewayService.
