@@ -85,9 +85,10 @@ async function openAccount(pin) {
 /** Stops using a pin that cannot open an account, and returns another stored pin, if there is one. @param {Pin} pin @param {Refused} error */
 async function abandon(pin, error) {
 	const redeeming = hasCode(), retired = error.reason === "RETIRED_PIN";
+	const badCode = ["CODE_SPENT", "INVITATION_CANCELLED"].includes(error.reason) || !!error.metadata.poster;
 	if (redeeming) clearHash();
 	if (retired) await pin.show(); // a hardware pin then displays that it is retired
-	if (!(pin instanceof SoftwarePin) || retired || ["CODE_SPENT", "INVITATION_CANCELLED"].includes(error.reason) && (await pin.record()).code) await pin.forget();
+	if (!(pin instanceof SoftwarePin) || retired || badCode && (await pin.record()).code) await pin.forget();
 	const previous = await storedPin();
 	if (!previous || previous.id === pin.id) return undefined;
 	if (redeeming) await announce(words.codeNotUsed, describe(error), words.openAccount);
@@ -110,7 +111,7 @@ async function runVisits() {
 			pinInUse = await openAccount(pin);
 		} catch (error) {
 			if (!(error instanceof Refused)) throw error;
-			if (unusable.includes(error.reason)) [pinInUse, notice] = [await abandon(pin, error), describe(error)];
+			if (unusable.includes(error.reason) || error.metadata.poster) [pinInUse, notice] = [await abandon(pin, error), describe(error)];
 			else if (error.reason !== "SESSION_ENDED") throw error;
 			else if (!await isRetired(pin)) await announce(words.ended, words.endedMeans, words.signIn);
 		}

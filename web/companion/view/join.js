@@ -7,6 +7,7 @@ import { parseCode } from "../../lib/code.js";
 import { button, confirmDanger, make } from "../../lib/dom.js";
 import { checkEvent } from "../../lib/event.js";
 import { SoftwarePin } from "../../lib/pin.js";
+import { change, get } from "../../lib/store.js";
 import { inLanguage } from "../../lib/words.js";
 import * as badgeLanguages from "../../words/badge.js";
 import * as languages from "../../words/companion.js";
@@ -64,13 +65,14 @@ async function accountOf(pin, signal) {
 }
 
 /**
- * Asks the gateway about a code, and about the account that is open here. If someone has joined with the code, found is the refusal.
+ * Asks the gateway about a code, and about the account that is open here. If someone has joined with the code, or it is a poster's
+ * that accepts nobody, found is the refusal.
  * @param {string} code @param {Pin | undefined} current @param {{ signal: AbortSignal, failed: () => void }} options
  */
 async function inspect(code, current, options) {
 	const method = "AccountService/InspectCode", { signal } = options;
 	const unlessJoined = (/** @type {unknown} */ error) => {
-		if (error instanceof Refused && error.metadata.joined) return error;
+		if (error instanceof Refused && (error.metadata.joined || error.metadata.poster)) return error;
 		throw error;
 	};
 	const [found] = await persist(() => Promise.all([call(method, { code }, { signal }).catch(unlessJoined), checkEvent()]), options);
@@ -92,6 +94,10 @@ async function offerHandover(pin) {
 export async function openCode(link, current) {
 	const code = parseCode(link), cancel = new AbortController(), { signal } = cancel;
 	const own = code && await SoftwarePin.find(code), offer = await holdOffer();
+	if (own && await get(["poster", own.name])) { // people scan a poster again to get back to their account
+		if (!current) await own.takeUp();
+		return { pin: current ?? own };
+	}
 	if (own) return { pin: await reopen(code, own, current) };
 	let notice = words.damagedCode;
 	try {
@@ -99,7 +105,9 @@ export async function openCode(link, current) {
 			const status = make("p", { role: "status" });
 			screen(heading(words.checking), status, button(words.no, () => cancel.abort()));
 			const { found, account } = await inspect(code, current, { signal, failed: () => { status.textContent = words.needsConnection; } });
+			if (account && (found instanceof Refused ? found.metadata : found).poster) return { pin: current };
 			if (found instanceof Refused) {
+				if (found.metadata.poster) throw found;
 				if (found.metadata.own && current) return { pin: await offerHandover(current) };
 				if (account && !account.lost) throw found;
 				return { pin: await joinedElsewhere(code, !!found.metadata.movable, offer) };
@@ -150,12 +158,13 @@ async function reopen(code, own, current) {
  * @param {string} [scanned] the pending scan
  * @returns {Promise<Pin | undefined>} undefined if the person keeps the current account
  */
-function decide(code, { kind, own, invited, invitedName, movable }, account, scanned = "") {
+function decide(code, { kind, own, invited, invitedName, movable, poster }, account, scanned = "") {
 	const text = words.redeem[/** @type {"CODE_KIND_JOIN"} */ (kind)] ?? words.redeem.CODE_KIND_JOIN;
 	return new Promise(resolve => {
 		const stay = () => resolve(undefined);
 		/** @param {Pin} pin */
 		async function choose(pin) {
+			if (poster) await change(c => c.put(["poster", pin.name], true));
 			if (!account) await pin.takeUp(); // so that the page finds it again if the response is lost
 			resolve(pin);
 		}
@@ -165,10 +174,10 @@ function decide(code, { kind, own, invited, invitedName, movable }, account, sca
 			await (await App.of(pin)).pairWith(code);
 			await choose(pin);
 		}
-		const offer = () => screen(invitedName ? make("h1", {}, words.hello[0], make("bdi", {}, invitedName), words.hello[1]) : heading(text.title),
+		const offer = () => screen(invitedName ? make("h1", {}, words.hello[0], make("bdi", {}, invitedName), words.hello[1]) : heading(poster ? words.poster.title : text.title),
 			inAppWarning(linkWithOffer(code, scanned)), !!invitedName && paragraph(words.notYou), paragraph(text.about), !!invited && make("p", { className: "notice" }, words.deskFinds),
 			button(text.action, redeem, { className: "act" }), kind === "CODE_KIND_DESK" && BluetoothPin.offered && button(words.bluetooth, useHardware),
-			account && button(words.no, stay), make("small", {}, words.usualBrowser, " ", movable ? words.worksAnHour : words.worksOnce));
+			account && button(words.no, stay), make("small", {}, words.usualBrowser, " ", poster ? words.poster.once : movable ? words.worksAnHour : words.worksOnce));
 		if (account?.lost && kind === "CODE_KIND_JOIN" && !invited) { // an invitation can only start an account
 			screen(heading(words.lostNow), paragraph(words.replaceLost), button(words.redeem.CODE_KIND_DEVICE.action, async () => {
 				const pin = await SoftwarePin.of(code, replacement);

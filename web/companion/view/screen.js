@@ -41,7 +41,7 @@ export function describe(error) {
 	if (error instanceof Refused) {
 		if (error.reason === "YOUNG_SESSION") return words.waits(dateTime(error.metadata.due_ms));
 		if (error.metadata.moved) return words.moved;
-		const known = words.problems[/** @type {"STALE"} */ (error.reason)];
+		const known = words.poster[/** @type {"full"} */ (error.metadata.poster)] ?? words.problems[/** @type {"STALE"} */ (error.reason)];
 		if (known || error.passes) return known ?? words.unavailable;
 	}
 	console.warn(error);
