@@ -1,0 +1,45 @@
+/** The poster. All its sizes are relative to its width, so the preview and the print look the same. */
+
+import { brand } from "../../../lib/brand.js";
+import { grouped, parseCode } from "../../../lib/code.js";
+import { fill, make } from "../../../lib/dom.js";
+import { drawPin } from "../../../lib/enamel.js";
+import { qrCode } from "../../../lib/qr.js";
+import { languages } from "./text.js";
+
+/** Each one chooses a pin's design, as a wearer's id does. */
+const seeds = ["ana", "ben", "chloé", "dev"];
+/** About 300 dpi on A4. */
+const pinPixels = 480;
+
+export function sheet() {
+	const element = make("div", { className: "poster-sheet" });
+	const pins = seeds.map(() => make("canvas", { width: pinPixels, height: pinPixels, ariaHidden: "true" }));
+	/** @param {string} wearer @param {number} n */
+	const draw = (wearer, n) => drawPin(/** @type {CanvasRenderingContext2D} */ (pins[n].getContext("2d")), { wearer }, 0, 0, pinPixels);
+
+	/** @param {string} link @param {keyof typeof languages} language */
+	function layOut(link, language) {
+		const words = languages[language], name = brand.name || "Pinfold";
+		const title = make("p", {}, make("bdi", {}, name));
+		title.style.setProperty("--length", String(name.length + (name.match(/[\u2e80-\uffef]/g)?.length ?? 0))); // CJK is twice as wide
+		return [
+			make("div", { className: "poster-head" }, !!brand.logo && make("img", { src: brand.logo, alt: "" }), title),
+			make("p", { className: "poster-call" }, words.call),
+			make("div", { className: "poster-code" }, link ? qrCode(link, words.qr) : make("p", {}, words.noCode), ...pins),
+			make("ol", {}, ...words.steps.map(step => make("li", {}, step))),
+			make("p", { className: "poster-typed" }, link && words.typed(new URL(link).host, grouped(parseCode(link) ?? ""))),
+		];
+	}
+
+	return {
+		element,
+		/** Resolves when the pins are drawn. The poster works without them. */
+		drawn: Promise.allSettled(seeds.map(draw)),
+		/** @param {string} link "" shows a sample without a QR code @param {keyof typeof languages} language */
+		show(link, language) {
+			element.lang = language;
+			fill(element, [link, language, brand.name, brand.logo], () => [make("div", {}, ...layOut(link, language))]);
+		},
+	};
+}
