@@ -149,6 +149,9 @@ var callable = map[string]string{
 	"gateway.v1.GuestService/EditGuest":       "ORGANISER",
 	"gateway.v1.GuestService/ChangeGuests":    "ORGANISER",
 	"gateway.v1.GuestService/PrintGuests":     "ORGANISER",
+	"gateway.v1.PosterService/GetPoster": "ORGANISER",
+	"gateway.v1.PosterService/SetPoster": "ORGANISER",
+
 	"gateway.v1.MailService/StartMailing":     "ORGANISER",
 	"gateway.v1.MailService/GetMailing":       "ORGANISER",
 	"gateway.v1.MailService/PauseMailing":     "ORGANISER",

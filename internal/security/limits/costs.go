@@ -181,6 +181,9 @@ var methods = map[string]cost{
 
 	"/pinfold.gateway.v1.MoveService/MoveAccount": open,
 
+	"/pinfold.gateway.v1.PosterService/GetPoster": read,
+	"/pinfold.gateway.v1.PosterService/SetPoster": act,
+
 	notes + "SetNote": act,
 
 	invites + "CreateInvitations": write,

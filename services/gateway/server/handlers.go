@@ -24,6 +24,7 @@ import (
 	"pinfold/services/gateway/internal/operatorapi"
 	"pinfold/services/gateway/internal/overviewapi"
 	"pinfold/services/gateway/internal/pinorigin"
+	"pinfold/services/gateway/internal/posterapi"
 	"pinfold/services/gateway/internal/progressapi"
 	"pinfold/services/gateway/internal/qrapi"
 	"pinfold/services/gateway/internal/rulesapi"
@@ -69,6 +70,7 @@ type wearerAPI struct {
 	collection  *collectionapi.Handler
 	badges      *badgeapi.Handler
 	moderation  *moderationapi.Handler
+	poster      *posterapi.Handler
 }
 
 func newWearerAPI(p *components, registration pinorigin.RegistrationFunc, delivered moveapi.DeliveredFunc) wearerAPI {
@@ -110,12 +112,17 @@ func newWearerAPI(p *components, registration pinorigin.RegistrationFunc, delive
 		Actions: g.actionHandler, Cards: g.cardHandler, Friends: g.friendHandler, Progress: g.progressHandler, Sessions: g.sessionHandler,
 		Invitations: invitations, Collection: collection, Badges: badges, Moderation: moderation,
 	})
+	poster := posterapi.New(posterapi.Options{
+		PublicURL: string(c.PublicURL), GuestPins: c.Sessions.GuestPins, Now: c.Now, Logger: c.Logger, Barrier: p.barrier, Roster: p.roster,
+		Vault: p.vault,
+	})
 	return wearerAPI{
 		gateway: g, invitations: invitations, moves: moves, qr: qr, collection: collection, badges: badges, moderation: moderation,
 		accounts: accountapi.New(accountapi.Options{
 			Games: c.Games, Now: c.Now, GuestPins: c.Sessions.GuestPins, Barrier: p.barrier, Roster: p.roster, Callers: p.callers,
-			Vault: p.vault, Auth: p.auth, Codes: codes, Withdrawals: p.withdrawals, Origins: origins, Moves: moves,
+			Vault: p.vault, Auth: p.auth, Codes: codes, Withdrawals: p.withdrawals, Origins: origins, Moves: moves, Poster: poster,
 		}),
+		poster:  poster,
 		imports: importapi.New(importapi.Options{Now: c.Now, Logger: c.Logger, Vault: p.vault}),
 		notes:   friendapi.NewNoteHandler(p.log, p.vault, g.friendHandler),
 	}

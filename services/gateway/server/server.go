@@ -127,6 +127,7 @@ func runUntilDamaged(ctx context.Context, c Config) error {
 				gatewayv1.RegisterUpdateServiceServer(s, updates)
 				gatewayv1.RegisterAccountServiceServer(s, api.accounts)
 				gatewayv1.RegisterMoveServiceServer(s, api.moves)
+				gatewayv1.RegisterPosterServiceServer(s, api.poster)
 				gatewayv1.RegisterNoteServiceServer(s, api.notes)
 				gatewayv1.RegisterReportServiceServer(s, report)
 				gatewayv1.RegisterResultServiceServer(s, results)
