@@ -27,6 +27,8 @@ var (
 const (
 	artPath  = "/web/art.json"
 	pinsPath = "/web/pins.json"
+	// phoneStylePath has the companion's styles, for the board's preview of a phone.
+	phoneStylePath = "/web/companion.css"
 	// scanWorker is served at a fixed URL, because lib/trusted.js lists it.
 	scanWorker = "companion/scan/worker.js"
 	// inlineMarker is where an HTML file gets its style and script.
@@ -48,6 +50,7 @@ func buildSite(sources fs.FS) (*site, error) {
 	for at, f := range s.files {
 		s.offline[at] = f.version
 	}
+	s.files[phoneStylePath] = newFile(phoneStylePath, b.single(companionPage.style))
 	s.addPages(b, boardPage)
 	s.addPages(b, wallPage)
 	return s, b.err

@@ -93,7 +93,7 @@ var embeddedSite = sync.OnceValues(func() (*site, error) { return buildSite(file
 
 func addSite(mux *http.ServeMux, current func() *brand.Event, built func() (*site, error)) {
 	(&brandedFiles{current: current, site: built}).register(mux)
-	for _, route := range []string{"/{$}", checkPage.route, boardPage.route, wallPage.route, assetsPath, artPath, pinsPath, "/web/" + scanWorker} {
+	for _, route := range []string{"/{$}", checkPage.route, boardPage.route, wallPage.route, assetsPath, artPath, pinsPath, phoneStylePath, "/web/" + scanWorker} {
 		mux.HandleFunc("GET "+route, func(w http.ResponseWriter, r *http.Request) {
 			s, err := built()
 			if err != nil {

@@ -187,6 +187,8 @@ let last = Promise.resolve();
 
 class BackgroundElement extends Round {
 	static observedAttributes = ["sport", "name", "locked"];
+	/** Replaces the event's picture, for a preview. @type {HTMLImageElement | undefined} */
+	image;
 
 	/** One after the other, so that a page with all of them answers meanwhile. */
 	async redraw() {
@@ -201,7 +203,7 @@ class BackgroundElement extends Round {
 	/** A generated pattern gets the name's first letter. @param {Frame} frame @param {Write} write */
 	draw(frame, write) {
 		const id = this.getAttribute("sport") ?? "", name = this.getAttribute("name") || collectible(id)?.en;
-		const image = pictureOf(id, this.pictureLoaded), locked = this.hasAttribute("locked");
+		const image = this.image ?? pictureOf(id, this.pictureLoaded), locked = this.hasAttribute("locked");
 		drawBackground(frame, id, name, image);
 		if (image) frame.arc(480, 480, 480, 24, ink(0x9AA5AD)); // outlines a picture that has the page's colour
 		else if (!frame.art.sports.has(id)) write(initial(collectibleName(id, name)), locked ? 420 : 500, 340, 560);
