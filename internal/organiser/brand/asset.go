@@ -34,17 +34,11 @@ func convert(r role, e entry) ([]byte, error) {
 	if !e.Mode().IsRegular() {
 		return nil, fmt.Errorf("%s: not a regular file, or a broken link: replace it with a copy of the file", e.path)
 	}
-	limit, converter := int64(maxFileSize), makePicture
-	switch {
-	case r == logoRole:
-		converter = makeLogo
-	case r == accentRole:
-		limit, converter = maxAccentSize, makeAccent
-	case r == teamsRole:
-		limit, converter = maxTeamsSize, checkTeams
-	case r.isForTeams():
-		converter = makeTeamPicture
+	if r.isImage() {
+		converting <- struct{}{}
+		defer func() { <-converting }()
 	}
+	limit, converter := r.converter()
 	data, err := file.Read(e.path, limit)
 	if _, tooLarge := errors.AsType[*file.TooLargeError](err); tooLarge {
 		return nil, fmt.Errorf("%w: save a smaller file", err)
@@ -55,6 +49,23 @@ func convert(r role, e entry) ([]byte, error) {
 		return nil, fmt.Errorf("%s: %w", e.path, err)
 	}
 	return data, nil
+}
+
+func (r role) isImage() bool { return r != accentRole && r != teamsRole }
+
+// converter returns the largest file for a role, and the function that converts it.
+func (r role) converter() (limit int64, convert func([]byte) ([]byte, error)) {
+	switch {
+	case r == logoRole:
+		return maxFileSize, makeLogo
+	case r == accentRole:
+		return maxAccentSize, makeAccent
+	case r == teamsRole:
+		return maxTeamsSize, checkTeams
+	case r.isForTeams():
+		return maxFileSize, makeTeamPicture
+	}
+	return maxFileSize, makePicture
 }
 
 // makeAccent converts a text file to "#rrggbb". An empty file sets no colour.

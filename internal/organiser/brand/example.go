@@ -9,6 +9,7 @@ import (
 
 const instructions = `Put your event's look in this directory. Every file is optional.
 A running server picks up changes within a few seconds.
+An item that an organiser has saved on the board overrides its file.
 
   logo.png       Your logo. It also becomes the icon of the installed app.
   accent.txt     One colour for buttons and links, such as #0b63ce.

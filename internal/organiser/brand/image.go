@@ -43,7 +43,9 @@ func makeLogo(data []byte) ([]byte, error) {
 
 // makePicture converts an image file to a square JPEG, of which pages show the inscribed circle. A photo fills the square. A drawing
 // with transparency fits completely into the circle.
-func makePicture(data []byte) ([]byte, error) {
+func makePicture(data []byte) ([]byte, error) { return makeRound(data, pictureSize) }
+
+func makeRound(data []byte, pixels int) ([]byte, error) {
 	img, err := decode(data)
 	if err != nil {
 		return nil, err
@@ -52,12 +54,12 @@ func makePicture(data []byte) ([]byte, error) {
 	if content.Empty() {
 		return nil, errInvisible
 	}
-	picture := filled(image.Rect(0, 0, pictureSize, pictureSize), backdrop)
+	picture := filled(image.Rect(0, 0, pixels, pixels), backdrop)
 	if img.Opaque() {
 		side := min(content.Dx(), content.Dy())
 		draw.CatmullRom.Scale(picture, picture.Rect, img, centred(content, image.Pt(side, side)), draw.Src, nil)
 	} else {
-		size := scaled(content.Size(), pictureSize/diameter(img, content))
+		size := scaled(content.Size(), float64(pixels)/diameter(img, content))
 		draw.CatmullRom.Scale(picture, centred(picture.Rect, size), img, content, draw.Over, nil)
 	}
 	return encodeJPEG(picture)

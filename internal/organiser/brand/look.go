@@ -1,5 +1,5 @@
 // Package brand loads an event's branding. The event's name and its list of collectible backgrounds come from the rules. The logo, accent
-// colour and pictures come from a directory that the organiser supplies. A [Source] combines both into an [Event].
+// colour and pictures come from a directory, or from a [Store] of the items that organisers have saved. A [Source] combines them into an [Event].
 //
 // Supplied images are decoded and encoded again, so an organiser's files never reach a browser unchanged.
 package brand

@@ -12,11 +12,14 @@ import (
 
 const (
 	// maxDecoderMemory limits what a decoder allocates for one image, in bytes. With the file and the working image, it gives the bound
-	// that docs/guides/branding.md states.
+	// that docs/reference/branding.md states.
 	maxDecoderMemory = 192 << 20
 	// largeMemory is the allocation, in bytes, from which decode does not wait for the garbage collector.
 	largeMemory = 16 << 20
 )
+
+// converting admits one image at a time, whether it is a file or an upload. It is held from before the first byte is read.
+var converting = make(chan struct{}, 1)
 
 // decoderMemory returns the most bytes that image.Decode allocates for a file, apart from small buffers. It reads only the header.
 func decoderMemory(data []byte, format string, config image.Config) int64 {
@@ -86,7 +89,9 @@ func isPlainLossyWebP(data []byte) bool {
 // memoryError means that an image is valid, but cannot be decoded within maxDecoderMemory.
 type memoryError struct{ size image.Point }
 
-func (e memoryError) Error() string {
-	return fmt.Sprintf("the image is not shown, because decoding its %d by %d pixels needs too much memory: scale it down to at most 2000 by 2000 pixels",
+func (e memoryError) Error() string { return "the image is not shown, because " + e.cause() }
+
+func (e memoryError) cause() string {
+	return fmt.Sprintf("decoding its %d by %d pixels needs too much memory: scale it down to at most 2000 by 2000 pixels",
 		e.size.X, e.size.Y)
 }

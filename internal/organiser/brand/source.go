@@ -13,6 +13,7 @@ import (
 
 	"pinfold/internal/domain/fact"
 	"pinfold/internal/platform/retry"
+	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
 // pollInterval is how often a running gateway looks for changed files.
@@ -35,18 +36,23 @@ func (e *Event) follows(r fact.Rules) bool {
 	return e.Name == r.Name && slices.Equal(e.Collectibles, r.Sports)
 }
 
-// Source follows the rules in force and a branding directory. It is safe for concurrent use.
+// Source follows the rules in force, a branding directory and the saved items. It is safe for concurrent use.
 type Source struct {
 	dir    string
 	rules  func() (fact.Rules, error)
+	store  Store // nil = none
 	logger *slog.Logger
 
+	revision atomic.Uint64 // of the store, as current has it
+	description atomic.Pointer[gatewayv1.GetBrandingResponse]
 	current  atomic.Pointer[Event]
 	problems atomic.Pointer[[]string]
 	doubts   atomic.Pointer[[]string] // about a team list that is in use
 
 	mu       sync.Mutex // serialises refreshes
-	assets   map[role]asset
+	assets   map[role]asset // of the files that are not overridden
+	files map[role]string // the names of all files
+	saved map[role]Saved
 	warnings []string
 }
 
@@ -54,6 +60,7 @@ type Source struct {
 func NewSource(dir string, rules func() (fact.Rules, error), logger *slog.Logger) *Source {
 	s := &Source{dir: dir, rules: rules, logger: logger}
 	s.current.Store(&Event{})
+	s.description.Store(&gatewayv1.GetBrandingResponse{})
 	s.problems.Store(new([]string))
 	s.doubts.Store(new([]string))
 	return s
@@ -62,12 +69,27 @@ func NewSource(dir string, rules func() (fact.Rules, error), logger *slog.Logger
 // Look returns the current look.
 func (s *Source) Look() Look { return s.Event().Look }
 
-// Event returns the current Event. It returns the same pointer until the rules or the files change.
+// Event returns the current Event. It returns the same pointer until the rules, the files or the saved items change.
 func (s *Source) Event() *Event {
-	if r, err := s.rules(); err == nil && !s.current.Load().follows(r) {
-		_ = s.Refresh() // Run and Reasons report the errors.
-	}
+	s.update()
 	return s.current.Load()
+}
+
+// update refreshes the Source if the rules or the saved items have changed.
+func (s *Source) update() {
+	if !s.outdated() {
+		return
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.outdated() { // of the callers that notice a change together, only the first does the work
+		_ = s.refresh() // Run and Reasons report the errors.
+	}
+}
+
+func (s *Source) outdated() bool {
+	r, err := s.rules()
+	return err == nil && (!s.current.Load().follows(r) || s.storeRevision() != s.revision.Load())
 }
 
 // Reasons returns one line for each file that cannot be used, and for each doubt about the team list.
@@ -95,9 +117,17 @@ func (s *Source) Run(ctx context.Context) error {
 func (s *Source) Refresh() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	return s.refresh()
+}
+
+func (s *Source) refresh() error {
 	r, err := s.rules()
 	if err != nil {
 		return err
+	}
+	if revision := s.storeRevision(); revision != s.revision.Load() {
+		s.readSaved()
+		defer s.revision.Store(revision)
 	}
 	errs := s.readFiles(r.Sports)
 	var problems []string
@@ -107,13 +137,17 @@ func (s *Source) Refresh() error {
 	s.problems.Store(&problems)
 
 	e := FromRules(r)
-	e.Accent, e.Logo, e.Pictures = string(s.assets[accentRole].content), s.assets[logoRole].content, map[string][]byte{}
+	e.Accent, e.Logo, e.Pictures = string(s.content(accentRole)), s.content(logoRole), map[string][]byte{}
 	for _, c := range r.Sports {
-		if picture := s.assets[role(c.ID)].content; picture != nil {
+		if picture := s.content(role(c.ID)); picture != nil {
 			e.Pictures[c.ID] = picture
 		}
 	}
-	e.Teams = teamsIn(s.assets)
+	e.Teams = s.teamsInEffect(s.assets[teamsRole])
+	for i, team := range e.Teams {
+		e.Teams[i].Picture = s.content(teamPictureRole + role(team.ID))
+	}
+	s.description.Store(s.describe(e))
 	old := s.current.Load()
 	if !old.follows(r) || old.Accent != e.Accent || !bytes.Equal(old.Logo, e.Logo) || !maps.EqualFunc(old.Pictures, e.Pictures, bytes.Equal) ||
 		!slices.EqualFunc(old.Teams, e.Teams, Team.equal) {
@@ -144,9 +178,13 @@ func (s *Source) readFiles(collectibles []fact.Sport) (errs []error) {
 		return []error{err}
 	}
 	files, warnings := listing.assign(collectibles)
-	assets := make(map[role]asset, len(files))
+	assets, names := make(map[role]asset, len(files)), make(map[role]string, len(files))
 	update := func(files map[role]entry) {
 		for _, r := range slices.Sorted(maps.Keys(files)) {
+			if names[r] = files[r].Name(); s.saved[r].Overrides {
+				warnings = append(warnings, overridden(files[r]))
+				continue
+			}
 			assets[r] = s.assets[r].updated(r, files[r])
 			if err := assets[r].err; err != nil && r.isForTeams() {
 				errs = append(errs, teamFileError{err})
@@ -159,7 +197,7 @@ func (s *Source) readFiles(collectibles []fact.Sport) (errs []error) {
 	if listing.teamErr != nil {
 		return append(errs, teamFileError{listing.teamErr})
 	}
-	files, more := listing.assignTeamPictures(teamsIn(assets))
+	files, more := listing.assignTeamPictures(s.teamsInEffect(assets[teamsRole]))
 	update(files)
 	doubts := teamDoubts(assets[teamsRole])
 	s.doubts.Store(&doubts)
@@ -169,6 +207,6 @@ func (s *Source) readFiles(collectibles []fact.Sport) (errs []error) {
 			s.logger.Warn(warning)
 		}
 	}
-	s.assets, s.warnings = assets, warnings
+	s.assets, s.files, s.warnings = assets, names, warnings
 	return errs
 }

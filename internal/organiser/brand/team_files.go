@@ -69,11 +69,14 @@ func (l Listing) assignTeamPictures(teams []Team) (files map[role]entry, warning
 	index := indexTeams(teams)
 	for _, e := range l.teamEntries {
 		id, isImage := index.find(e.stem()), slices.Contains(readable, e.extension())
+		if key := teamKey(e.stem()); id == "" && slices.ContainsFunc(teams, func(t Team) bool { return t.ID == key }) {
+			id = key // the team was renamed on the board
+		}
 		switch first, taken := files[teamPictureRole+role(id)]; {
 		case isTeamList(e):
 			warnings = append(warnings, fmt.Sprintf("%s is not read: move it to %s", e.path, l.dir))
 		case id == "" && isImage:
-			warnings = append(warnings, fmt.Sprintf("%s matches no team: name it after a team in %s", e.path, filepath.Join(l.dir, teamsName+".csv")))
+			warnings = append(warnings, fmt.Sprintf("%s matches no team: name it after a team in %s or on the board", e.path, filepath.Join(l.dir, teamsName+".csv")))
 		case taken && isImage:
 			warnings = append(warnings, fmt.Sprintf("%s is ignored because %s is that team's picture: remove one of them", e.path, first.Name()))
 		case id != "" && !taken && slices.Contains(imageExtensions, e.extension()):
@@ -81,13 +84,4 @@ func (l Listing) assignTeamPictures(teams []Team) (files map[role]entry, warning
 		}
 	}
 	return files, warnings
-}
-
-// teamsIn returns the teams of the last valid list, with their pictures.
-func teamsIn(assets map[role]asset) []Team {
-	teams := assets[teamsRole].teams().teams
-	for i, team := range teams {
-		teams[i].Picture = assets[teamPictureRole+role(team.ID)].content
-	}
-	return teams
 }

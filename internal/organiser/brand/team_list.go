@@ -8,8 +8,6 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"golang.org/x/text/unicode/norm"
-
 	"pinfold/internal/input/table"
 	"pinfold/internal/organiser/attendees"
 	"pinfold/internal/organiser/notice"
@@ -136,18 +134,22 @@ func (l *teamList) parseRows(rows []table.Row) (teams []Team, err error) {
 
 func (l *teamList) teamIn(row table.Row) Team {
 	name := row.Cell(l.name)
-	team := Team{ID: teamKey(name), Name: norm.NFC.String(strings.Join(strings.Fields(name), " "))}
+	team := Team{ID: teamKey(name), Name: cleanName(name)}
 	for i := range row.Cells {
-		if l.fields[i] != aliasField {
-			continue
-		}
-		for alias := range strings.FieldsFuncSeq(row.Cell(i), func(r rune) bool { return strings.ContainsRune(";|\n、", r) }) {
-			if looseKey(alias) != "" { // "Northwind, Inc." without quotes has no alias
-				team.Aliases = append(team.Aliases, strings.TrimSpace(alias))
-			}
+		if l.fields[i] == aliasField {
+			team.Aliases = append(team.Aliases, splitAliases(row.Cell(i))...)
 		}
 	}
 	return team
+}
+
+func splitAliases(text string) (aliases []string) {
+	for alias := range strings.FieldsFuncSeq(text, func(r rune) bool { return strings.ContainsRune(";|\n、", r) }) {
+		if looseKey(alias) != "" { // "Northwind, Inc." without quotes has no alias
+			aliases = append(aliases, strings.TrimSpace(alias))
+		}
+	}
+	return aliases
 }
 
 // checkTeam validates the team on a line, and adds the keys of its names to lines.

@@ -22,12 +22,17 @@ const (
 	maxValues     = 10
 )
 
+const choicesNotStored = "choices_not_stored"
+
 // PreviewTeams previews the event's current team list. If the file is invalid, it previews the last valid version and adds a notice.
 func (s *Source) PreviewTeams(choices attendees.Choices, invited map[string]int) *gatewayv1.PreviewTeamsResponse {
 	_ = s.Refresh() // The list's own error is reported below.
 	s.mu.Lock()
-	current := s.assets[teamsRole]
+	current, saved := s.assets[teamsRole], s.saved[teamsRole]
 	s.mu.Unlock()
+	if saved.Overrides {
+		return previewSaved(decodeTeams(saved.Content), invited)
+	}
 	p := PreviewTeams(current.content, choices, invited)
 	if current.err != nil {
 		problem := strings.ReplaceAll(current.err.Error(), current.from.path, filepath.Base(current.from.path))
@@ -39,9 +44,14 @@ func (s *Source) PreviewTeams(choices attendees.Choices, invited map[string]int)
 
 // PreviewTeams reports how a team list is read, and compares it with the number of invitations of each organisation.
 func PreviewTeams(data []byte, choices attendees.Choices, invited map[string]int) *gatewayv1.PreviewTeamsResponse {
+	p, _ := previewTeams(data, choices, invited)
+	return p
+}
+
+func previewTeams(data []byte, choices attendees.Choices, invited map[string]int) (*gatewayv1.PreviewTeamsResponse, *teamList) {
 	c, err := parseTeamChoices(choices)
 	if err != nil {
-		return gatewayv1.PreviewTeamsResponse_builder{Problem: notice.Of(err, "invalid_choice").Proto()}.Build()
+		return gatewayv1.PreviewTeamsResponse_builder{Problem: notice.Of(err, "invalid_choice").Proto()}.Build(), &teamList{}
 	}
 	l, err := readTeams(data, c)
 	p := l.preview()
@@ -49,21 +59,28 @@ func PreviewTeams(data []byte, choices attendees.Choices, invited map[string]int
 	if err != nil {
 		p.Problem = notice.Of(err, "invalid_file").Proto()
 	} else {
-		p.Teams, p.NearMisses = countMembers(l.teams, invited)
-		for _, team := range p.Teams {
-			if team.GetMembers() == 0 {
-				p.TeamsWithoutMembers = append(p.TeamsWithoutMembers, team.GetName())
-			}
-		}
+		aboutMembers := compareMembers(&p, l.teams, invited)
 		if len(notices) == 0 && l.header.Line == 0 && len(p.Teams) > 0 && p.Teams[0].GetMembers() == 0 {
 			notices = append(notices, notice.Notice{Code: "no_header", Text: fmt.Sprintf(
 				`The list has no header, so %q is a team. If it is a header, change it to "team".`, l.teams[0].Name)})
 		}
-		notices = slices.Concat(notices, l.choiceNotices(data, c), memberNotices(&p, len(invited) > 0))
-		p.NearMissCount, p.NearMisses = uint32(len(p.NearMisses)), p.NearMisses[:min(len(p.NearMisses), maxListed)]
+		notices = slices.Concat(notices, l.choiceNotices(data, c), aboutMembers)
 	}
 	p.Notices = notice.Protos(notices)
-	return p.Build()
+	return p.Build(), l
+}
+
+// compareMembers adds the teams and the near misses to a preview, and returns the notices about them.
+func compareMembers(p *gatewayv1.PreviewTeamsResponse_builder, teams []Team, invited map[string]int) []notice.Notice {
+	p.Teams, p.NearMisses = countMembers(teams, invited)
+	for _, team := range p.Teams {
+		if team.GetMembers() == 0 {
+			p.TeamsWithoutMembers = append(p.TeamsWithoutMembers, team.GetName())
+		}
+	}
+	notices := memberNotices(p, len(invited) > 0)
+	p.NearMissCount, p.NearMisses = uint32(len(p.NearMisses)), p.NearMisses[:min(len(p.NearMisses), maxListed)]
+	return notices
 }
 
 // preview describes the columns and the skipped rows.
@@ -152,7 +169,7 @@ func (l *teamList) choiceNotices(data []byte, c teamChoices) (notices []notice.N
 	}
 	if plain, err := readTeams(data, teamChoices{}); err != nil || len(plain.doubts()) > 0 || !slices.EqualFunc(plain.teams, l.teams, Team.equal) {
 		notices = append(notices, notice.Notice{
-			Code: "choices_not_stored",
+			Code: choicesNotStored,
 			Text: "The server reads the file without these choices. To get the teams of this preview, edit the file: " + strings.Join(edits, "; ") + ".",
 		})
 	}
@@ -192,7 +209,7 @@ func countMembers(teams []Team, invited map[string]int) (previews []*gatewayv1.T
 
 func memberNotices(p *gatewayv1.PreviewTeamsResponse_builder, anyInvited bool) (notices []notice.Notice) {
 	if len(p.Teams) == 0 {
-		return []notice.Notice{{Code: "no_teams", Text: "There are no teams, so attendees have no album. List teams in teams.csv in the branding directory."}}
+		return []notice.Notice{{Code: "no_teams", Text: "There are no teams, so attendees have no album. Add teams on the board, or list them in teams.csv in the branding directory."}}
 	}
 	if n := len(p.TeamsWithoutMembers); n > 0 {
 		remedy := "Invite a member, add the organisation's spelling in the guest list as an alias, or remove the team."

@@ -18,14 +18,14 @@ const (
 
 // Team is an organisation whose pin attendees collect by meeting one of its members.
 type Team struct {
-	ID      string // derived from the name
+	ID      string // derived from the name; a saved team keeps it when it is renamed
 	Name    string
 	Aliases []string
 	Picture []byte // a square JPEG; nil = none
 }
 
 func (t Team) equal(other Team) bool {
-	return t.Name == other.Name && slices.Equal(t.Aliases, other.Aliases) && bytes.Equal(t.Picture, other.Picture)
+	return t.ID == other.ID && t.Name == other.Name && slices.Equal(t.Aliases, other.Aliases) && bytes.Equal(t.Picture, other.Picture)
 }
 
 // TeamOf returns the id of the team that an organisation names, or "".

@@ -89,9 +89,9 @@ func All(v *vault.Vault) (all []Setting, err error) {
 	return all, err
 }
 
-// Revision returns a number that changes whenever a setting does.
+// Revision returns a number that changes whenever a setting does. That includes the arrival of a chunk after its setting, as in a restore.
 func Revision(v *vault.Vault) (revision uint64) {
-	v.Read(func(view vault.View) { revision = view.LastRevision(prefix) })
+	v.Read(func(view vault.View) { revision = max(view.LastRevision(prefix), view.LastRevision(chunkPrefix)) })
 	return revision
 }
 

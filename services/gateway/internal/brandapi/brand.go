@@ -1,4 +1,4 @@
-// Package brandapi implements BrandService, which returns the event's name, accent colour and logo.
+// Package brandapi implements the services for the event's look and teams: BrandService, BrandingService and TeamService.
 package brandapi
 
 import (

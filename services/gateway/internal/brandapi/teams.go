@@ -19,23 +19,30 @@ type Teams struct {
 	Vault  *vault.Vault
 }
 
-// PreviewTeams implements TeamService. Membership needs both an invitation and a card that name the team. Only invitations are counted,
-// because a card is for its wearer's friends, and the count of a small team would reveal what one person shares.
+// PreviewTeams implements TeamService.
 func (h Teams) PreviewTeams(ctx context.Context, req *gatewayv1.PreviewTeamsRequest) (*gatewayv1.PreviewTeamsResponse, error) {
-	if err := h.Vault.CatchUp(ctx); err != nil {
-		return nil, rpcerr.FromVault(err)
-	}
-	invited := map[string]int{}
-	if err := invitationstore.Each(h.Vault, func(i invitationstore.Invitation) {
-		if organisation := invitationapi.AttendeeOf(i).GetOrganisation(); organisation != "" && !i.Cancelled {
-			invited[organisation]++
-		}
-	}); err != nil {
-		return nil, rpcerr.FromVault(err)
+	invited, err := countInvited(ctx, h.Vault)
+	if err != nil {
+		return nil, err
 	}
 	choices := attendees.ChoicesOf(req.GetChoices())
 	if len(req.GetFile()) > 0 {
 		return brand.PreviewTeams(req.GetFile(), choices, invited), nil
 	}
 	return h.Source.PreviewTeams(choices, invited), nil
+}
+
+// countInvited returns the number of invitations of each organisation. Membership needs both an invitation and a card that name the team.
+// Only invitations are counted, because a card is for its wearer's friends, and the count of a small team would reveal what one person shares.
+func countInvited(ctx context.Context, v *vault.Vault) (map[string]int, error) {
+	if err := v.CatchUp(ctx); err != nil {
+		return nil, rpcerr.FromVault(err)
+	}
+	invited := map[string]int{}
+	err := invitationstore.Each(v, func(i invitationstore.Invitation) {
+		if organisation := invitationapi.AttendeeOf(i).GetOrganisation(); organisation != "" && !i.Cancelled {
+			invited[organisation]++
+		}
+	})
+	return invited, rpcerr.FromVault(err)
 }
