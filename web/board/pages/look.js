@@ -1,5 +1,57 @@
-import { make } from "../../lib/dom.js";
-import { pageHeader } from "../parts.js";
+/** The page "Look and teams". #look?section=teams scrolls to the teams. */
 
-/** @param {import("../router.js").Board} _board @returns {import("../router.js").Page} */
-export const page = _board => ({ element: make("div", {}, pageHeader("look")) });
+import { refreshBrand } from "../../lib/brand.js";
+import { make } from "../../lib/dom.js";
+import { inLanguage } from "../../lib/words.js";
+import * as consoleLanguages from "../../words/console.js";
+import * as languages from "../../words/look.js";
+import { card, pageHeader } from "../parts.js";
+import { phonePreview } from "../preview.js";
+import { collectiblesCard } from "./look/collectibles.js";
+import { colourForm } from "./look/colour.js";
+import { branding } from "./look/items.js";
+import { pictureControl } from "./look/picture.js";
+import { teamsCard } from "./look/teams.js";
+
+/**
+ * @typedef {object} Look what the parts of this page share
+ * @property {import("../router.js").Board} board
+ * @property {Map<string, string>} unsaved the URLs of the pictures that are chosen but not saved, by item
+ * @property {(draft: import("../preview.js").Draft) => void} preview changes these parts of the preview
+ * @property {ReturnType<typeof phonePreview>["turnTo"]} turnTo
+ * @property {() => void} render
+ */
+
+const words = inLanguage(languages);
+
+/** @param {import("../router.js").Board} board @returns {import("../router.js").Page} */
+export function page(board) {
+	const phone = phonePreview(board);
+	/** @type {import("../preview.js").Draft} */
+	let draft = {};
+	/** @type {Look} */
+	const look = { board, unsaved: new Map(), preview: changes => phone.show(draft = { ...draft, ...changes }), turnTo: phone.turnTo, render };
+	const logo = pictureControl(look, "logo", () => words.theLogo, () => phone.turnTo("join"));
+	const colour = colourForm(look), collectibles = collectiblesCard(look), teams = teamsCard(look);
+	const content = make("div", { className: "split", hidden: true }, make("div", { className: "stack" },
+		card(words.logo, make("p", { className: "quiet" }, words.logoHint), logo.element),
+		card(words.colour, colour.element), collectibles.element, teams.element), phone.element);
+
+	function render() {
+		if (!board.store.get(branding)) return;
+		content.hidden = false;
+		for (const part of [logo, colour, collectibles, teams]) part.render();
+		look.preview({ logo: look.unsaved.get("logo") });
+	}
+
+	return {
+		element: make("div", { id: "look" }, pageHeader(inLanguage(consoleLanguages).pages.look), content),
+		needs: board.may("support", "audit", "direct") ? [branding, "OperatorService/GetRules"] : [branding],
+		render,
+		async open(query) {
+			await Promise.all([board.store.refresh([branding]), refreshBrand(), teams.count()]);
+			if (query.get("section") === "teams") teams.show();
+		},
+		tick: round => Promise.all([refreshBrand(), teams.tick(round)]),
+	};
+}

@@ -31,7 +31,8 @@ const words = inLanguage(languages), companion = inLanguage(companionLanguages),
 const friendWords = inLanguage(friendLanguages), meetingWords = inLanguage(meetingLanguages);
 const shelfLength = 5, columns = 3;
 
-const samplePin = (/** @type {number} */ n) => enamelPin({ wearer: `preview ${n}` });
+/** Pin 0 is the attendee's own. The seed 1 is skipped, because its pin has the same motif. */
+const samplePin = (/** @type {number} */ n) => enamelPin({ wearer: `preview ${n && n + 1}` });
 const unlocked = (/** @type {Setup} */ setup) =>
 	Math.min(setup.starterCollectibles + Math.floor(setup.medals[0] / setup.friendsPerCollectible), setup.collectibles.length);
 const teamsMet = (/** @type {Setup} */ setup) => Math.min(Math.ceil(setup.teams.length * 2 / 3), setup.medals[0]);

@@ -1,0 +1,73 @@
+/** The items of the branding: where each comes from, and saving one. See BrandingService. */
+
+import { brand, collectible, refreshBrand } from "../../../lib/brand.js";
+import { button, make } from "../../../lib/dom.js";
+import { inLanguage } from "../../../lib/words.js";
+import * as languages from "../../../words/look.js";
+import { announce, fromNow } from "../../parts.js";
+
+/**
+ * @import { BrandingItem, GetBrandingResponse, Methods } from "../../../lib/messages.js"
+ * @import { Board } from "../../router.js"
+ * @typedef {Methods["BrandingService/SaveBranding"]["request"]} SaveRequest
+ */
+
+const words = inLanguage(languages);
+export const branding = "BrandingService/GetBranding";
+
+/** @param {GetBrandingResponse | undefined} all @param {string} name @returns {BrandingItem} */
+export const itemIn = (all, name) => all?.items.find(item => item.name === name) ?? { name, version: "0", saved: false, file: "", operator: "", savedMs: "0" };
+
+/** The URL of the image that is in effect for an item. @param {string} name */
+export function imageOf(name) {
+	const id = name.slice(name.indexOf("/") + 1);
+	return name === "logo" ? brand.logo : name.startsWith("team/") ? brand.teams?.find(team => team.id === id)?.picture : collectible(id)?.picture;
+}
+
+/** The change after which the event has no such item. @param {BrandingItem} item */
+export const removal = item => item.file ? "BRANDING_CHANGE_NONE" : "BRANDING_CHANGE_RESET";
+
+/** @param {Board} board @param {SaveRequest} request @param {BlobPart} [data] @param {AbortSignal} [signal] */
+export const send = ({ api }, request, data = "", signal = undefined) => api.upload("BrandingService/SaveBranding", request, new Blob([data]), signal);
+
+/** Loads the branding again, so that the board itself follows a change. @param {Board} board */
+export async function reload({ store }) {
+	await store.refresh([branding]);
+	await refreshBrand();
+}
+
+/** Saves an item. @param {Board} board @param {SaveRequest} request @param {BlobPart} [data] */
+export const save = (board, request, data) => send(board, request, data).finally(() => reload(board));
+
+/** Focuses an element that is not a control, for example because the pressed button is about to go. @param {HTMLElement} element */
+export function moveFocus(element) {
+	element.tabIndex = -1;
+	element.addEventListener("blur", () => element.removeAttribute("tabindex"), { once: true });
+	element.focus({ preventScroll: true });
+}
+
+/**
+ * A line that says where an item comes from, with a button that goes back to its file.
+ * @param {Board} board @param {string} name @param {() => string} label
+ * @param {() => Promise<boolean>} [confirm]
+ */
+export function sourceLine(board, name, label, confirm = async () => true) {
+	const item = () => itemIn(board.store.get(branding), name), text = make("span");
+	const element = make("p", { className: "source" }, text), back = button(words.useFile, async () => {
+		const { version } = item();
+		if (!await confirm()) return;
+		await save(board, { item: name, version, change: "BRANDING_CHANGE_RESET" });
+		moveFocus(element);
+		announce(words.fileInUse);
+	});
+	element.append(back);
+	return {
+		element,
+		render() {
+			const { saved, file, operator, savedMs } = item(), now = board.store.now();
+			const said = saved ? words.savedBy(operator, fromNow(Math.min(Number(savedMs), now), now)) + (file && words.overrides(file)) : file && words.fromFile(file);
+			if (text.textContent !== said) text.textContent = said;
+			[element.hidden, back.hidden, back.ariaLabel] = [!said, !(saved && file), `${words.useFile}: ${label()}`];
+		},
+	};
+}

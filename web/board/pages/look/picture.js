@@ -1,0 +1,93 @@
+/** The controls for one image. A chosen file is converted and previewed first, and saved only when the organiser says so. */
+
+import { Refused } from "../../../lib/api.js";
+import { button, confirmDanger, make } from "../../../lib/dom.js";
+import { inLanguage } from "../../../lib/words.js";
+import * as consoleLanguages from "../../../words/console.js";
+import * as languages from "../../../words/look.js";
+import { describeError } from "../../desk/action.js";
+import { actions, announce, progress } from "../../parts.js";
+import { fileButton, imageTypes, uploadable } from "./files.js";
+import { branding, imageOf, itemIn, removal, save, send, sourceLine } from "./items.js";
+
+const words = inLanguage(languages), shared = inLanguage(consoleLanguages);
+
+const isStale = (/** @type {unknown} */ error) => error instanceof Refused && error.reason === "STALE";
+
+/** Words an error about an item. @param {unknown} error @param {string} name */
+export const explain = (error, name) => isStale(error) ? words.stalePicture
+	: String(describeError(error)).replace(`${name}: `, "").replace(/^./, first => first.toUpperCase());
+
+/**
+ * @param {import("../look.js").Look} look @param {string} name the item @param {() => string} label what the image is, within a sentence
+ * @param {() => void} reveal turns the preview to the image
+ */
+export function pictureControl(look, name, label, reveal) {
+	const { board, unsaved } = look, item = () => itemIn(board.store.get(branding), name);
+	const image = make("img", { alt: "" }), empty = make("span", {}, name === "logo" ? words.noLogo : words.noPicture);
+	const failure = make("p", { id: `${name}-error`, className: "error", role: "alert" }), working = progress(), source = sourceLine(board, name, label);
+	/** The chosen file, and the version that it is to replace. @type {{ file: Blob, version: string } | undefined} */
+	let chosen;
+	let turn = 0;
+
+	const choose = fileButton("", { id: name, accept: imageTypes }, ([picked]) => attempt(words.converting, async () => {
+		const mine = ++turn, { version } = item(), file = await uploadable(picked), converted = await send(board, { item: name, dryRun: true }, file);
+		if (mine !== turn) return;
+		chosen = { file, version };
+		unsaved.set(name, `data:image/${name === "logo" ? "png" : "jpeg"};base64,${converted.image}`);
+		reveal();
+	}));
+	const keep = button(name === "logo" ? words.saveLogo : words.savePicture, () => attempt(words.saving, async () => {
+		const sent = chosen;
+		if (!sent) return;
+		await save(board, { item: name, version: sent.version }, sent.file).catch(error => {
+			if (isStale(error)) sent.version = item().version; // the next press replaces theirs
+			throw error;
+		});
+		if (chosen === sent) drop();
+		announce(shared.saved);
+	}), { className: "act" });
+	const cancel = button(shared.cancel, () => attempt("", async () => drop()));
+	const remove = button(words.remove, async () => {
+		const before = item();
+		if (before.saved && !await confirmDanger(words.removeAsk(label()), [words.removeMeans], words.remove, shared.cancel)) return;
+		await attempt(words.saving, async () => {
+			await save(board, { item: name, version: before.version, change: removal(before) });
+			choose.input.focus();
+			announce(words.removed);
+		});
+	});
+	const note = make("small", {}, shared.unsaved);
+	choose.input.setAttribute("aria-describedby", failure.id);
+
+	function drop() {
+		chosen = undefined;
+		unsaved.delete(name);
+		choose.input.focus();
+	}
+
+	/** @param {string} text @param {() => Promise<void>} work */
+	async function attempt(text, work) {
+		working.show(text);
+		failure.textContent = "";
+		await work().catch(error => failure.textContent = explain(error, name));
+		choose.input.ariaInvalid = failure.textContent ? "true" : null;
+		working.show("");
+		look.render();
+	}
+
+	return {
+		element: make("div", { className: "picture" }, make("div", { className: name === "logo" ? "thumbnail" : "thumbnail round" }, image, empty),
+			make("div", {}, actions(choose.element, keep, cancel, remove, note), working.element, failure, source.element)),
+		render() {
+			const src = unsaved.get(name) ?? imageOf(name), verb = src ? words.replace : words.choose;
+			if (src && image.getAttribute("src") !== src) image.src = src;
+			[image.hidden, empty.hidden, remove.hidden] = [!src, !!src, !src || !!chosen];
+			keep.hidden = cancel.hidden = note.hidden = !chosen;
+			if (choose.caption.textContent !== verb) choose.caption.textContent = verb;
+			choose.input.ariaLabel = `${verb}: ${label()}`;
+			for (const one of [keep, cancel, remove]) one.ariaLabel = `${one.textContent}: ${label()}`;
+			source.render();
+		},
+	};
+}

@@ -1,0 +1,87 @@
+/** Copies the look and the teams from one event to another. */
+
+import { persist, Refused } from "../../../lib/api.js";
+import { brand, refreshBrand } from "../../../lib/brand.js";
+import { fromBase64, toBase64 } from "../../../lib/bytes.js";
+import { branding, imageOf, itemIn, reload, removal, send } from "./items.js";
+
+/**
+ * @typedef {object} ExportedLook Images are in base64. "" means that the event has no such item.
+ * @property {string} colour
+ * @property {string} logo
+ * @property {Record<string, string>} pictures by the ids of the collectibles that have one
+ * @property {{ id: string, name: string, aliases: string[], picture: string }[]} teams
+ */
+
+/** The requests in flight at once, and how long one is repeated after transient errors. */
+const parallel = 4, patienceMs = 120_000;
+
+/** Runs work for each value, and stops at the first error. @template T @param {T[]} values @param {(value: T) => Promise<void>} work */
+async function inParallel(values, work) {
+	const waiting = [...values].reverse();
+	const results = await Promise.allSettled(Array.from({ length: parallel }, async () => {
+		try {
+			while (waiting.length) await work(/** @type {T} */ (waiting.pop()));
+		} finally {
+			waiting.length = 0;
+		}
+	}));
+	for (const result of results) if (result.status === "rejected") throw result.reason;
+}
+
+const unavailable = () => new Refused({ code: "unavailable" });
+
+/** Returns everything that is in effect, whether it is saved or comes from files. @param {import("../../router.js").Board} board @returns {Promise<ExportedLook>} */
+export async function exportLook({ api }) {
+	const { colour, teams, aliasesOmitted } = await api.call(branding);
+	if (aliasesOmitted) throw new Error("The team list has more than 1 MiB of aliases, so it cannot be exported.");
+	if (!await refreshBrand()) throw unavailable();
+	const ids = brand.collectibles.map(({ id }) => id), items = ["logo", ...ids.map(id => `picture/${id}`), ...teams.map(({ id }) => `team/${id}`)];
+	/** @type {Map<string, string>} */
+	const images = new Map();
+	await inParallel(items, async item => {
+		const url = imageOf(item);
+		if (!url) return;
+		const response = await fetch(url).catch(() => undefined);
+		if (!response?.ok) throw unavailable();
+		images.set(item, toBase64(new Uint8Array(await response.arrayBuffer())));
+	});
+	const image = (/** @type {string} */ item) => images.get(item) ?? "";
+	return {
+		colour, logo: image("logo"), pictures: Object.fromEntries(ids.map(id => [id, image(`picture/${id}`)]).filter(([, picture]) => picture)),
+		teams: teams.map(({ id, name, aliases }) => ({ id, name, aliases, picture: image(`team/${id}`) })),
+	};
+}
+
+/**
+ * Makes an exported look the event's own, and removes what it lacks. It is idempotent, so call it again after an error. Apply the rules
+ * first, because they decide which collectibles lose a picture.
+ * @param {import("../../router.js").Board} board @param {ExportedLook} data @param {(done: number, total: number) => void} [progress]
+ */
+export async function importLook(board, { colour = "", logo = "", pictures = {}, teams = [] }, progress = () => {}) {
+	/** @template T @param {(signal: AbortSignal) => Promise<T>} work */
+	function patiently(work) {
+		const signal = AbortSignal.any([board.operator.ended, AbortSignal.timeout(patienceMs)]);
+		return persist(() => work(signal), { signal });
+	}
+	const load = () => patiently(signal => board.api.call(branding, {}, signal));
+	const bytes = (/** @type {string} */ base64) => base64 && /** @type {BlobPart} */ (fromBase64(base64));
+	try {
+		const list = JSON.stringify(teams.map(({ id, name, aliases }) => ({ id, name, aliases }))), { version } = itemIn(await load(), "teams");
+		const saved = await patiently(signal => send(board, { item: "teams", version }, list, signal));
+		const all = await load(); // the teams decide which files are pictures
+		/** @type {Map<string, BlobPart>} */
+		const values = new Map(all.items.filter(({ name }) => name !== "teams").map(({ name }) => [name, ""]));
+		values.set("colour", colour).set("logo", bytes(logo));
+		for (const [id, picture] of Object.entries(pictures)) values.set(`picture/${id}`, bytes(picture));
+		for (const [i, { id }] of saved.teams.entries()) if (teams[i].picture) values.set(`team/${id}`, bytes(teams[i].picture));
+		let done = 0;
+		await inParallel([...values], async ([name, value]) => {
+			const item = itemIn(all, name);
+			await patiently(signal => send(board, { item: name, version: item.version, fitted: true, ...!value && { change: removal(item) } }, value, signal));
+			progress(++done, values.size);
+		});
+	} finally {
+		await reload(board);
+	}
+}
