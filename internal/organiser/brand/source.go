@@ -43,16 +43,16 @@ type Source struct {
 	store  Store // nil = none
 	logger *slog.Logger
 
-	revision atomic.Uint64 // of the store, as current has it
+	revision    atomic.Uint64 // of the store, as current has it
 	description atomic.Pointer[gatewayv1.GetBrandingResponse]
-	current  atomic.Pointer[Event]
-	problems atomic.Pointer[[]string]
-	doubts   atomic.Pointer[[]string] // about a team list that is in use
+	current     atomic.Pointer[Event]
+	problems    atomic.Pointer[[]string]
+	doubts      atomic.Pointer[[]string] // about a team list that is in use
 
-	mu       sync.Mutex // serialises refreshes
-	assets   map[role]asset // of the files that are not overridden
-	files map[role]string // the names of all files
-	saved map[role]Saved
+	mu       sync.Mutex      // serialises refreshes
+	assets   map[role]asset  // of the files that are not overridden
+	files    map[role]string // the names of all files
+	saved    map[role]Saved
 	warnings []string
 }
 
