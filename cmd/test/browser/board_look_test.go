@@ -86,6 +86,7 @@ func TestBoardLook(t *testing.T) {
 	o.choosesFile("#team-pictures", "northwind.svg", sailLogo)
 	o.servesBrand(`b.teams[1].picture`)
 	o.click(usable(".team-pin", `e.ariaLabel === "Pin of Northwind"`))
+	o.until(`(pin => (pin.scrollIntoView(), pin.querySelector("canvas")))(document.querySelector(".team-pin"))`)
 	o.checkPage("look-full")
 	o.clicks("Add as alias")
 	o.holds("Aliases of Acme", "Acme UK")
