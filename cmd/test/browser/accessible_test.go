@@ -163,7 +163,7 @@ const faults = `(() => {
 })()`
 
 // acts are the roles of what people act on.
-var acts = []string{"button", "link", "textbox", "searchbox", "combobox", "checkbox", "radio", "switch", "DisclosureTriangle", "DisclosureTriangleGrouped", "Date", "InputTime"}
+var acts = []string{"button", "link", "textbox", "searchbox", "combobox", "checkbox", "radio", "switch", "DisclosureTriangle", "DisclosureTriangleGrouped", "Date", "InputTime", "ColorWell"}
 
 // pickerParts returns the nodes inside date and time fields. The browser names them, and the tabulator stops at each.
 func pickerParts(nodes []*accessibility.Node) map[accessibility.NodeID]bool {

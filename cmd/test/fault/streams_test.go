@@ -41,6 +41,7 @@ var listServices = &reflectionv1.ServerReflectionRequest{MessageRequest: &reflec
 
 var (
 	previewList = gatewayv1.ImportGuestsRequest_builder{Options: gatewayv1.ImportOptions_builder{List: "A"}.Build(), Data: []byte("Name\nAna\n")}.Build()
+	tryColour   = gatewayv1.SaveBrandingRequest_builder{Item: "colour", DryRun: true, Data: []byte("#123")}.Build()
 	printTable  = gatewayv1.PrintGuestsRequest_builder{Kind: gatewayv1.PrintKind_PRINT_KIND_TABLE}.Build()
 )
 
@@ -52,6 +53,7 @@ var streamCases = map[string]streamCase{
 	gatewayv1.ReportService_BuildReport_FullMethodName:                     {export: true, finite: true},
 	gatewayv1.GuestService_ImportGuests_FullMethodName:                     {request: previewList, export: true, finite: true},
 	gatewayv1.GuestService_PrintGuests_FullMethodName:                      {request: printTable, export: true, finite: true},
+	gatewayv1.BrandingService_SaveBranding_FullMethodName:                  {request: tryColour, export: true, finite: true},
 	grpc_health_v1.Health_Watch_FullMethodName:                             {},
 	reflectionv1.ServerReflection_ServerReflectionInfo_FullMethodName:      {request: listServices, finite: true},
 	reflectionv1alpha.ServerReflection_ServerReflectionInfo_FullMethodName: {request: listServices, finite: true},

@@ -141,6 +141,8 @@ var callable = map[string]string{
 	"gateway.v1.DirectoryService/ShareMail":  "REGISTER",
 
 	"gateway.v1.DirectoryService/ExportLinks": "ORGANISER",
+	"gateway.v1.BrandingService/GetBranding":  "ORGANISER",
+	"gateway.v1.BrandingService/SaveBranding": "ORGANISER",
 	"gateway.v1.TeamService/PreviewTeams":     "ORGANISER",
 	"gateway.v1.GuestService/ListGuests":      "ORGANISER",
 	"gateway.v1.GuestService/ListGuestLists":  "ORGANISER",

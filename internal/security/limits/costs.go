@@ -251,6 +251,9 @@ var methods = map[string]cost{
 
 	"/pinfold.gateway.v1.TeamService/PreviewTeams": dear, // decrypts every invitation
 
+	"/pinfold.gateway.v1.BrandingService/GetBranding":  read,
+	"/pinfold.gateway.v1.BrandingService/SaveBranding": write, // an event may have hundreds of pictures; the handler converts one at a time
+
 	wall + "WatchWall": look,
 
 	audit + "Export": export,

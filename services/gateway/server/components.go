@@ -73,6 +73,7 @@ func newComponents(
 		authenticator.Attach(runner, p.callers)
 		p.vault = authenticator.Vault()
 		p.hub.OnSessionsEnded = p.vault.Recheck
+		p.brand.Follow(brandapi.Store{Vault: p.vault})
 		p.vault.OnChange(p.hub.Updates.VaultChanged)
 	}
 	p.withdrawals = withdrawal.New(withdrawal.Options{Epoch: p.epoch, Now: c.Now, Barrier: p.barrier, Roster: p.roster, Vault: p.vault})

@@ -110,7 +110,7 @@ func runUntilDamaged(ctx context.Context, c Config) error {
 		admit := gate.New(authenticator.Identify, p.callers.Enter, api.gateway.CheckFriends)
 		return serve.API{
 			Pages: func(mux *http.ServeMux) {
-				web.AddBranded(mux, p.brand.Event)
+				web.AddBranded(mux, brandapi.AfterVault(p.brand, p.vault))
 				invitationfiles.Add(mux, admit, p.brand.Look, api.imports.Compare)
 				mux.Handle("GET /.well-known/jwks.json", serve.Document("application/json", authenticator.PublicKeys))
 			},
@@ -122,6 +122,7 @@ func runUntilDamaged(ctx context.Context, c Config) error {
 				gatewayv1.RegisterAuditServiceServer(s, audit)
 				gatewayv1.RegisterWallServiceServer(s, wall)
 				gatewayv1.RegisterBrandServiceServer(s, brandapi.Handler{Source: p.brand})
+				gatewayv1.RegisterBrandingServiceServer(s, brandapi.NewBranding(brandapi.Options{Now: c.Now, Logger: c.Logger, Source: p.brand, Vault: p.vault}))
 				gatewayv1.RegisterTeamServiceServer(s, brandapi.Teams{Source: p.brand, Vault: p.vault})
 				gatewayv1.RegisterQRServiceServer(s, api.qr)
 				gatewayv1.RegisterUpdateServiceServer(s, updates)
@@ -143,10 +144,10 @@ func runUntilDamaged(ctx context.Context, c Config) error {
 				gatewayv1.RegisterModerationServiceServer(s, api.moderation)
 			},
 			Ready: func() error {
+				authenticator.AwaitVault() // a saved item may override an invalid file
 				if err := p.brand.Load(); err != nil && !c.Restart.HasServed() { // otherwise p.brand.Run logs it
 					return err
 				}
-				authenticator.AwaitVault()
 				if err := bootstrap.CheckRules(ctx, c.bootstrapOptions(), runner, witness, last.Stored); err != nil {
 					return err
 				}
