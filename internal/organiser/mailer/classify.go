@@ -172,6 +172,8 @@ func (c *Client) connectFailure(err error, m *Message) *Failure {
 	_, unverified := errors.AsType[*tls.CertificateVerificationError](err)
 	_, notTLS := errors.AsType[tls.RecordHeaderError](err)
 	switch {
+	case errors.Is(err, ErrNotPublic): // the error would reveal the address behind an internal name
+		return c.fail(Fatal, privateServer, "", m)
 	case c.reached && transient(err):
 		return c.fail(Unavailable, unavailable, describe(err), m)
 	case unverified:

@@ -29,7 +29,8 @@ const (
 // Failure says why the server did not accept a message.
 type Failure struct {
 	Kind Kind
-	// Text is one line of valid UTF-8, of at most 500 bytes. It names no flag, and contains neither the password nor a personal link.
+	// Text is one line of valid UTF-8, of at most 500 bytes. It contains neither the password nor a personal link. It names no flag,
+	// except in [NotPublicRemedy].
 	Text string
 
 	cause cause
@@ -82,7 +83,8 @@ var (
 		"mail_certificate", "cannot verify the server", "use the host name on the certificate, or trust its CA",
 		[]notice.Fix{otherPort, fix("To trust a private CA", "smtp-ca", "FILE")},
 	}
-	badGreeting = cause{
+	privateServer = cause{"mail_private", ErrNotPublic.Error(), NotPublicRemedy, []notice.Fix{otherServer}}
+	badGreeting   = cause{
 		"mail_greeting", "the server refuses the name that this computer greets it with (EHLO)",
 		"give this computer a fully qualified host name that is in the DNS, or ask the provider to accept it",
 		[]notice.Fix{otherServer},

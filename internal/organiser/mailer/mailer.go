@@ -112,7 +112,7 @@ func (c *Client) reset(err error) {
 func (c *Client) connect(ctx context.Context) error {
 	s := c.Server
 	config := &tls.Config{ServerName: s.Host, RootCAs: s.Roots, InsecureSkipVerify: !s.requiresTLS()}
-	conn, err := (&net.Dialer{Timeout: connectTimeout}).DialContext(ctx, "tcp", s.String())
+	conn, err := (&net.Dialer{Timeout: connectTimeout, Control: s.checkAddress}).DialContext(ctx, "tcp", s.String())
 	if err != nil {
 		return err
 	}

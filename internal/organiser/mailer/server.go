@@ -20,6 +20,8 @@ type Server struct {
 	ImplicitTLS bool
 	// Loopback makes TLS and a valid certificate optional, unless Roots is set.
 	Loopback bool
+	// PublicOnly refuses to connect to an address that is not public.
+	PublicOnly bool
 	// Roots replaces the system's certificate authorities.
 	Roots *x509.CertPool
 	// User is empty if the server needs no login.
@@ -60,5 +62,13 @@ func ParseServer(text string) (Server, error) {
 
 // String returns HOST:PORT.
 func (s Server) String() string { return net.JoinHostPort(s.Host, strconv.Itoa(s.Port)) }
+
+// Address returns the server in a form that [ParseServer] accepts.
+func (s Server) Address() string {
+	if s.ImplicitTLS && strconv.Itoa(s.Port) != implicitTLSPort {
+		return "smtps://" + s.String()
+	}
+	return s.String()
+}
 
 func (s Server) requiresTLS() bool { return !s.Loopback || s.Roots != nil }

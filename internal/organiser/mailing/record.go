@@ -26,7 +26,8 @@ func LocalLinks(eventURL string) []notice.Notice {
 		return nil
 	}
 	return []notice.Notice{{Code: "local_links", Text: fmt.Sprintf("The links point to %s, which phones cannot open. Before you mail or print them, "+
-		"restart the server with its real address (PINFOLD_DOMAIN in pinfold-event.env, or PINFOLD_PUBLIC_URL) and create the files again.", eventURL)}}
+		"whoever runs the server must restart it with its real address (PINFOLD_DOMAIN in pinfold-event.env, or PINFOLD_PUBLIC_URL). "+
+		"Then create the files again.", eventURL)}}
 }
 
 // Key identifies a link at an address. The link has a random code, so the key reveals nothing once that code is deleted. Mail records
