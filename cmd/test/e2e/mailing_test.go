@@ -237,9 +237,9 @@ func TestMailingOfSelection(t *testing.T) {
 func TestMailingNeedsSettings(t *testing.T) {
 	t.Parallel()
 	for want, change := range map[string]func(*servecmd.UpCommand){
-		"use --smtp HOST:PORT": func(c *servecmd.UpCommand) { c.SMTP = "" },
-		"needs a password":     func(c *servecmd.UpCommand) { c.SMTPUser = "team" },
-		"phones cannot open":   func(c *servecmd.UpCommand) { c.PublicURL = "http://localhost:8080" },
+		"on the Mail page":   func(c *servecmd.UpCommand) { c.SMTP = "" },
+		"needs a password":   func(c *servecmd.UpCommand) { c.SMTPUser = "team" },
+		"phones cannot open": func(c *servecmd.UpCommand) { c.PublicURL = "http://localhost:8080" },
 	} {
 		w := harness.StartUp(t, t.TempDir(), func(c *servecmd.UpCommand) {
 			c.PublicURL, c.SMTP, c.MailFrom = guestURL, "smtp.invalid", "team@example.org"

@@ -109,14 +109,18 @@ func (c *Composer) Compose(to attendees.Invitation, sharedAddress bool) (mailer.
 
 // Sample returns the letter of an invented attendee, whose link to the event at this address does not work.
 func (c *Composer) Sample(eventURL string) (mailer.Content, error) {
+	p := c.samplePage(eventURL)
+	p.Sample, p.Subject = true, p.Words.Test+" "+p.Subject
+	return c.render(p)
+}
+
+func (c *Composer) samplePage(eventURL string) *page {
 	const code = "testtesttesttest"
 	w := c.common.Words
-	p := c.pageFor(attendees.Invitation{
+	return c.pageFor(attendees.Invitation{
 		Details: attendees.Details{Name: w.SampleName, Organisation: w.SampleOrganisation, Ticket: "AB123"},
 		Code:    code, Link: eventURL + "/#pin=" + code, Movable: true,
 	})
-	p.Sample, p.Subject = true, w.Test+" "+p.Subject
-	return c.render(p)
 }
 
 func (c *Composer) pageFor(to attendees.Invitation) *page {

@@ -24,24 +24,33 @@ type SMTPFlags struct {
 
 // Server parses the flags, and reads their files.
 func (f SMTPFlags) Server() (mailer.Server, error) {
-	const maxCAFile = 1 << 20
 	server, err := mailer.ParseServer(f.SMTP)
 	if err != nil {
 		return server, err
 	}
 	if f.SMTPCA != "" {
-		certificates, err := file.Read(f.SMTPCA, maxCAFile)
-		if err != nil {
-			return server, fmt.Errorf("--smtp-ca: %w", err)
-		}
-		if server.Roots = x509.NewCertPool(); !server.Roots.AppendCertsFromPEM(text.Tidy(certificates)) {
-			return server, fmt.Errorf("--smtp-ca: %s contains no certificate in PEM format", f.SMTPCA)
+		server.Roots = x509.NewCertPool()
+		if err := f.AddCA(server.Roots); err != nil {
+			return server, err
 		}
 	}
 	if server.User = strings.TrimSpace(f.SMTPUser); server.User != "" {
 		server.Password, err = f.password()
 	}
 	return server, err
+}
+
+// AddCA adds the certificates of --smtp-ca to a pool.
+func (f SMTPFlags) AddCA(pool *x509.CertPool) error {
+	const maxCAFile = 1 << 20
+	certificates, err := file.Read(f.SMTPCA, maxCAFile)
+	if err != nil {
+		return fmt.Errorf("--smtp-ca: %w", err)
+	}
+	if !pool.AppendCertsFromPEM(text.Tidy(certificates)) {
+		return fmt.Errorf("--smtp-ca: %s contains no certificate in PEM format", f.SMTPCA)
+	}
+	return nil
 }
 
 func (f SMTPFlags) password() (string, error) {

@@ -1,6 +1,7 @@
 package servecmd
 
 import (
+	"crypto/x509"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -10,12 +11,14 @@ import (
 	"pinfold/internal/organiser/mailing"
 )
 
-// MailFlags let a gateway send mail. They have the same variables as the flags of "pinfold admin send".
+// MailFlags let a gateway send mail until an organiser saves other settings. They have the same variables as the flags of
+// "pinfold admin send".
 type MailFlags struct {
 	cmdutil.SMTPFlags
-	MailFrom    string   `help:"Sender of the mail that the server sends, such as 'Event team <team@example.org>'. Without a name, the event's name is used." placeholder:"ADDRESS"`
-	MailReplyTo string   `help:"Address for replies. The default is the sender." placeholder:"ADDRESS"`
-	MailRate    mailRate `help:"Send at most N messages per minute, unless a mailing has its own rate." default:"60" placeholder:"N"`
+	SMTPAllowPrivate bool     `name:"smtp-allow-private" help:"Let organisers choose an SMTP server on loopback or a private network, and trust --smtp-ca for it. By default, a server that is saved on the board needs a public address and a publicly trusted certificate."`
+	MailFrom         string   `help:"Sender of the mail that the server sends, such as 'Event team <team@example.org>'. Without a name, the event's name is used." placeholder:"ADDRESS"`
+	MailReplyTo      string   `help:"Address for replies. The default is the sender." placeholder:"ADDRESS"`
+	MailRate         mailRate `help:"Send at most N messages per minute, unless a mailing has its own rate." default:"60" placeholder:"N"`
 }
 
 // mailRate is a number of messages per minute.
@@ -29,21 +32,35 @@ func (r mailRate) Validate() error {
 	return nil
 }
 
-// mailSettings returns nil without an SMTP server. Incomplete settings do not stop the server, because they may be meant for
-// "pinfold admin send", which can get the rest from its own flags.
-func (f MailFlags) mailSettings(logger *slog.Logger) func() (mailing.Settings, error) {
+// mailSettings does not stop the server if the settings are incomplete, because they may be meant for "pinfold admin send", which can get
+// the rest from its own flags.
+func (f MailFlags) mailSettings(logger *slog.Logger) mailing.Flags {
+	flags := mailing.Flags{Rate: int(f.MailRate), AllowPrivate: f.SMTPAllowPrivate}
+	if f.SMTPCA != "" {
+		flags.Roots = f.roots
+	}
 	if f.SMTP == "" {
-		return nil
+		return flags
 	}
 	if _, err := f.parse(); err != nil {
-		logger.Warn("the server cannot send mail", "error", err)
+		logger.Warn("the server cannot send mail with its own settings", "error", err)
 	}
-	return f.parse
+	flags.Settings = f.parse
+	return flags
+}
+
+// roots includes the system's certificate authorities, because an organiser may also choose a public server.
+func (f MailFlags) roots() (*x509.CertPool, error) {
+	pool, err := x509.SystemCertPool()
+	if err != nil {
+		pool = x509.NewCertPool()
+	}
+	return pool, f.AddCA(pool)
 }
 
 // parse reads the password file each time, so that a new password needs no restart.
 func (f MailFlags) parse() (s mailing.Settings, err error) {
-	if s.Rate = int(f.MailRate); f.MailFrom == "" {
+	if f.MailFrom == "" {
 		return s, errors.New("give --mail-from ADDRESS, the sender of the messages")
 	}
 	if s.From, err = mailer.ParseAddress(f.MailFrom); err != nil {

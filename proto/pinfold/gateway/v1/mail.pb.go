@@ -75,12 +75,13 @@ func (x MailingState) Number() protoreflect.EnumNumber {
 
 // MailMessage is the message of a mailing.
 type MailMessage struct {
-	state               protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Round    uint32                 `protobuf:"varint,1,opt,name=round,proto3"`
-	xxx_hidden_Text     string                 `protobuf:"bytes,2,opt,name=text,proto3"`
-	xxx_hidden_Language string                 `protobuf:"bytes,3,opt,name=language,proto3"`
-	unknownFields       protoimpl.UnknownFields
-	sizeCache           protoimpl.SizeCache
+	state                   protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Round        uint32                 `protobuf:"varint,1,opt,name=round,proto3"`
+	xxx_hidden_Text         string                 `protobuf:"bytes,2,opt,name=text,proto3"`
+	xxx_hidden_Language     string                 `protobuf:"bytes,3,opt,name=language,proto3"`
+	xxx_hidden_FollowsSaved bool                   `protobuf:"varint,4,opt,name=follows_saved,json=followsSaved,proto3"`
+	unknownFields           protoimpl.UnknownFields
+	sizeCache               protoimpl.SizeCache
 }
 
 func (x *MailMessage) Reset() {
@@ -129,6 +130,13 @@ func (x *MailMessage) GetLanguage() string {
 	return ""
 }
 
+func (x *MailMessage) GetFollowsSaved() bool {
+	if x != nil {
+		return x.xxx_hidden_FollowsSaved
+	}
+	return false
+}
+
 func (x *MailMessage) SetRound(v uint32) {
 	x.xxx_hidden_Round = v
 }
@@ -141,16 +149,24 @@ func (x *MailMessage) SetLanguage(v string) {
 	x.xxx_hidden_Language = v
 }
 
+func (x *MailMessage) SetFollowsSaved(v bool) {
+	x.xxx_hidden_FollowsSaved = v
+}
+
 type MailMessage_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
 	// 0 for the invitation, and otherwise the reminder's number. Each guest gets one message for each round, and gets a
 	// reminder only after the invitation.
 	Round uint32
-	// A `Subject:` line and the text, as in `message.txt`, of up to 16 KiB. If it is empty, the default is used.
+	// A `Subject:` line and the text, as in `message.txt`, of up to 16 KiB. If it is empty, the saved message is used,
+	// or the default if that has another language.
 	Text string
-	// `en`, which is the default, `fr` or `ja`.
+	// `en`, `fr` or `ja`. The default is the language of the saved messages.
 	Language string
+	// Set in responses if the mailing was started without a text and a language. Resuming it then uses the latest saved
+	// message.
+	FollowsSaved bool
 }
 
 func (b0 MailMessage_builder) Build() *MailMessage {
@@ -160,6 +176,7 @@ func (b0 MailMessage_builder) Build() *MailMessage {
 	x.xxx_hidden_Round = b.Round
 	x.xxx_hidden_Text = b.Text
 	x.xxx_hidden_Language = b.Language
+	x.xxx_hidden_FollowsSaved = b.FollowsSaved
 	return m0
 }
 
@@ -288,7 +305,7 @@ type MailingOptions_builder struct {
 	Resend bool
 	// Also mail the addresses that the SMTP server rejected in earlier mailings.
 	RetryRejected bool
-	// The most messages per minute. The default is the gateway's `--mail-rate`.
+	// The most messages per minute. The default is the current rate of the SMTP settings.
 	Rate uint32
 }
 
@@ -1022,15 +1039,1455 @@ func (b0 SendTestMailResponse_builder) Build() *SendTestMailResponse {
 	return m0
 }
 
+// MailServer is an SMTP server and the sender of its messages.
+type MailServer struct {
+	state              protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Address string                 `protobuf:"bytes,1,opt,name=address,proto3"`
+	xxx_hidden_User    string                 `protobuf:"bytes,2,opt,name=user,proto3"`
+	xxx_hidden_Sender  string                 `protobuf:"bytes,3,opt,name=sender,proto3"`
+	xxx_hidden_ReplyTo string                 `protobuf:"bytes,4,opt,name=reply_to,json=replyTo,proto3"`
+	xxx_hidden_Rate    uint32                 `protobuf:"varint,5,opt,name=rate,proto3"`
+	unknownFields      protoimpl.UnknownFields
+	sizeCache          protoimpl.SizeCache
+}
+
+func (x *MailServer) Reset() {
+	*x = MailServer{}
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[10]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *MailServer) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*MailServer) ProtoMessage() {}
+
+func (x *MailServer) ProtoReflect() protoreflect.Message {
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[10]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *MailServer) GetAddress() string {
+	if x != nil {
+		return x.xxx_hidden_Address
+	}
+	return ""
+}
+
+func (x *MailServer) GetUser() string {
+	if x != nil {
+		return x.xxx_hidden_User
+	}
+	return ""
+}
+
+func (x *MailServer) GetSender() string {
+	if x != nil {
+		return x.xxx_hidden_Sender
+	}
+	return ""
+}
+
+func (x *MailServer) GetReplyTo() string {
+	if x != nil {
+		return x.xxx_hidden_ReplyTo
+	}
+	return ""
+}
+
+func (x *MailServer) GetRate() uint32 {
+	if x != nil {
+		return x.xxx_hidden_Rate
+	}
+	return 0
+}
+
+func (x *MailServer) SetAddress(v string) {
+	x.xxx_hidden_Address = v
+}
+
+func (x *MailServer) SetUser(v string) {
+	x.xxx_hidden_User = v
+}
+
+func (x *MailServer) SetSender(v string) {
+	x.xxx_hidden_Sender = v
+}
+
+func (x *MailServer) SetReplyTo(v string) {
+	x.xxx_hidden_ReplyTo = v
+}
+
+func (x *MailServer) SetRate(v uint32) {
+	x.xxx_hidden_Rate = v
+}
+
+type MailServer_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// `HOST`, `HOST:PORT` or `smtps://HOST:PORT`. The default port is 587.
+	Address string
+	// The user name, if the server needs a login.
+	User string
+	// The sender, such as `Event team <team@example.org>`. The default is the user name, if that is an email address.
+	Sender string
+	// The address for replies. The default is the sender.
+	ReplyTo string
+	// The most messages per minute, up to 1,000,000. The default is the gateway's `--mail-rate`.
+	Rate uint32
+}
+
+func (b0 MailServer_builder) Build() *MailServer {
+	m0 := &MailServer{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Address = b.Address
+	x.xxx_hidden_User = b.User
+	x.xxx_hidden_Sender = b.Sender
+	x.xxx_hidden_ReplyTo = b.ReplyTo
+	x.xxx_hidden_Rate = b.Rate
+	return m0
+}
+
+// MailText is a message with placeholders. If both fields are empty, the language's default is used.
+type MailText struct {
+	state              protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Subject string                 `protobuf:"bytes,1,opt,name=subject,proto3"`
+	xxx_hidden_Text    string                 `protobuf:"bytes,2,opt,name=text,proto3"`
+	unknownFields      protoimpl.UnknownFields
+	sizeCache          protoimpl.SizeCache
+}
+
+func (x *MailText) Reset() {
+	*x = MailText{}
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[11]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *MailText) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*MailText) ProtoMessage() {}
+
+func (x *MailText) ProtoReflect() protoreflect.Message {
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[11]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *MailText) GetSubject() string {
+	if x != nil {
+		return x.xxx_hidden_Subject
+	}
+	return ""
+}
+
+func (x *MailText) GetText() string {
+	if x != nil {
+		return x.xxx_hidden_Text
+	}
+	return ""
+}
+
+func (x *MailText) SetSubject(v string) {
+	x.xxx_hidden_Subject = v
+}
+
+func (x *MailText) SetText(v string) {
+	x.xxx_hidden_Text = v
+}
+
+type MailText_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// The subject.
+	Subject string
+	// The paragraphs, which blank lines separate.
+	Text string
+}
+
+func (b0 MailText_builder) Build() *MailText {
+	m0 := &MailText{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Subject = b.Subject
+	x.xxx_hidden_Text = b.Text
+	return m0
+}
+
+// MailMessages are an event's messages.
+type MailMessages struct {
+	state                 protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Language   string                 `protobuf:"bytes,1,opt,name=language,proto3"`
+	xxx_hidden_Invitation *MailText              `protobuf:"bytes,2,opt,name=invitation,proto3"`
+	xxx_hidden_Reminder   *MailText              `protobuf:"bytes,3,opt,name=reminder,proto3"`
+	unknownFields         protoimpl.UnknownFields
+	sizeCache             protoimpl.SizeCache
+}
+
+func (x *MailMessages) Reset() {
+	*x = MailMessages{}
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[12]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *MailMessages) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*MailMessages) ProtoMessage() {}
+
+func (x *MailMessages) ProtoReflect() protoreflect.Message {
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[12]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *MailMessages) GetLanguage() string {
+	if x != nil {
+		return x.xxx_hidden_Language
+	}
+	return ""
+}
+
+func (x *MailMessages) GetInvitation() *MailText {
+	if x != nil {
+		return x.xxx_hidden_Invitation
+	}
+	return nil
+}
+
+func (x *MailMessages) GetReminder() *MailText {
+	if x != nil {
+		return x.xxx_hidden_Reminder
+	}
+	return nil
+}
+
+func (x *MailMessages) SetLanguage(v string) {
+	x.xxx_hidden_Language = v
+}
+
+func (x *MailMessages) SetInvitation(v *MailText) {
+	x.xxx_hidden_Invitation = v
+}
+
+func (x *MailMessages) SetReminder(v *MailText) {
+	x.xxx_hidden_Reminder = v
+}
+
+func (x *MailMessages) HasInvitation() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Invitation != nil
+}
+
+func (x *MailMessages) HasReminder() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Reminder != nil
+}
+
+func (x *MailMessages) ClearInvitation() {
+	x.xxx_hidden_Invitation = nil
+}
+
+func (x *MailMessages) ClearReminder() {
+	x.xxx_hidden_Reminder = nil
+}
+
+type MailMessages_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// `en`, which is the default, `fr` or `ja`.
+	Language string
+	// The invitation.
+	Invitation *MailText
+	// The reminder.
+	Reminder *MailText
+}
+
+func (b0 MailMessages_builder) Build() *MailMessages {
+	m0 := &MailMessages{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Language = b.Language
+	x.xxx_hidden_Invitation = b.Invitation
+	x.xxx_hidden_Reminder = b.Reminder
+	return m0
+}
+
+type GetMailSetupRequest struct {
+	state         protoimpl.MessageState `protogen:"opaque.v1"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *GetMailSetupRequest) Reset() {
+	*x = GetMailSetupRequest{}
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[13]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *GetMailSetupRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*GetMailSetupRequest) ProtoMessage() {}
+
+func (x *GetMailSetupRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[13]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+type GetMailSetupRequest_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+}
+
+func (b0 GetMailSetupRequest_builder) Build() *GetMailSetupRequest {
+	m0 := &GetMailSetupRequest{}
+	b, x := &b0, m0
+	_, _ = b, x
+	return m0
+}
+
+// MailSetup describes how an event sends mail.
+type MailSetup struct {
+	state                      protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Server          *MailServer            `protobuf:"bytes,1,opt,name=server,proto3"`
+	xxx_hidden_ServerVersion   uint32                 `protobuf:"varint,2,opt,name=server_version,json=serverVersion,proto3"`
+	xxx_hidden_ServerSaved     bool                   `protobuf:"varint,3,opt,name=server_saved,json=serverSaved,proto3"`
+	xxx_hidden_HasFlags        bool                   `protobuf:"varint,4,opt,name=has_flags,json=hasFlags,proto3"`
+	xxx_hidden_PasswordVersion uint32                 `protobuf:"varint,5,opt,name=password_version,json=passwordVersion,proto3"`
+	xxx_hidden_Problem         *Notice                `protobuf:"bytes,6,opt,name=problem,proto3"`
+	xxx_hidden_Messages        *MailMessages          `protobuf:"bytes,7,opt,name=messages,proto3"`
+	xxx_hidden_MessagesVersion uint64                 `protobuf:"varint,8,opt,name=messages_version,json=messagesVersion,proto3"`
+	xxx_hidden_Defaults        *[]*MailMessages       `protobuf:"bytes,9,rep,name=defaults,proto3"`
+	unknownFields              protoimpl.UnknownFields
+	sizeCache                  protoimpl.SizeCache
+}
+
+func (x *MailSetup) Reset() {
+	*x = MailSetup{}
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[14]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *MailSetup) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*MailSetup) ProtoMessage() {}
+
+func (x *MailSetup) ProtoReflect() protoreflect.Message {
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[14]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *MailSetup) GetServer() *MailServer {
+	if x != nil {
+		return x.xxx_hidden_Server
+	}
+	return nil
+}
+
+func (x *MailSetup) GetServerVersion() uint32 {
+	if x != nil {
+		return x.xxx_hidden_ServerVersion
+	}
+	return 0
+}
+
+func (x *MailSetup) GetServerSaved() bool {
+	if x != nil {
+		return x.xxx_hidden_ServerSaved
+	}
+	return false
+}
+
+func (x *MailSetup) GetHasFlags() bool {
+	if x != nil {
+		return x.xxx_hidden_HasFlags
+	}
+	return false
+}
+
+func (x *MailSetup) GetPasswordVersion() uint32 {
+	if x != nil {
+		return x.xxx_hidden_PasswordVersion
+	}
+	return 0
+}
+
+func (x *MailSetup) GetProblem() *Notice {
+	if x != nil {
+		return x.xxx_hidden_Problem
+	}
+	return nil
+}
+
+func (x *MailSetup) GetMessages() *MailMessages {
+	if x != nil {
+		return x.xxx_hidden_Messages
+	}
+	return nil
+}
+
+func (x *MailSetup) GetMessagesVersion() uint64 {
+	if x != nil {
+		return x.xxx_hidden_MessagesVersion
+	}
+	return 0
+}
+
+func (x *MailSetup) GetDefaults() []*MailMessages {
+	if x != nil {
+		if x.xxx_hidden_Defaults != nil {
+			return *x.xxx_hidden_Defaults
+		}
+	}
+	return nil
+}
+
+func (x *MailSetup) SetServer(v *MailServer) {
+	x.xxx_hidden_Server = v
+}
+
+func (x *MailSetup) SetServerVersion(v uint32) {
+	x.xxx_hidden_ServerVersion = v
+}
+
+func (x *MailSetup) SetServerSaved(v bool) {
+	x.xxx_hidden_ServerSaved = v
+}
+
+func (x *MailSetup) SetHasFlags(v bool) {
+	x.xxx_hidden_HasFlags = v
+}
+
+func (x *MailSetup) SetPasswordVersion(v uint32) {
+	x.xxx_hidden_PasswordVersion = v
+}
+
+func (x *MailSetup) SetProblem(v *Notice) {
+	x.xxx_hidden_Problem = v
+}
+
+func (x *MailSetup) SetMessages(v *MailMessages) {
+	x.xxx_hidden_Messages = v
+}
+
+func (x *MailSetup) SetMessagesVersion(v uint64) {
+	x.xxx_hidden_MessagesVersion = v
+}
+
+func (x *MailSetup) SetDefaults(v []*MailMessages) {
+	x.xxx_hidden_Defaults = &v
+}
+
+func (x *MailSetup) HasServer() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Server != nil
+}
+
+func (x *MailSetup) HasProblem() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Problem != nil
+}
+
+func (x *MailSetup) HasMessages() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Messages != nil
+}
+
+func (x *MailSetup) ClearServer() {
+	x.xxx_hidden_Server = nil
+}
+
+func (x *MailSetup) ClearProblem() {
+	x.xxx_hidden_Problem = nil
+}
+
+func (x *MailSetup) ClearMessages() {
+	x.xxx_hidden_Messages = nil
+}
+
+type MailSetup_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// The settings in force. They have only a rate if there are no valid ones.
+	Server *MailServer
+	// The version to pass to `SaveMailServer`.
+	ServerVersion uint32
+	// Whether an organiser has saved the settings. They then override the gateway's flags.
+	ServerSaved bool
+	// Whether this gateway was started with an SMTP server.
+	HasFlags bool
+	// The version with which the saved password was set, or 0 if none is saved.
+	PasswordVersion uint32
+	// Why no mailing can start. The code is `event_closed` once the event has closed.
+	Problem *Notice
+	// The saved messages. A message that is absent has the default text.
+	Messages *MailMessages
+	// The version to pass to `SaveMailMessages`.
+	MessagesVersion uint64
+	// The default messages of each language.
+	Defaults []*MailMessages
+}
+
+func (b0 MailSetup_builder) Build() *MailSetup {
+	m0 := &MailSetup{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Server = b.Server
+	x.xxx_hidden_ServerVersion = b.ServerVersion
+	x.xxx_hidden_ServerSaved = b.ServerSaved
+	x.xxx_hidden_HasFlags = b.HasFlags
+	x.xxx_hidden_PasswordVersion = b.PasswordVersion
+	x.xxx_hidden_Problem = b.Problem
+	x.xxx_hidden_Messages = b.Messages
+	x.xxx_hidden_MessagesVersion = b.MessagesVersion
+	x.xxx_hidden_Defaults = &b.Defaults
+	return m0
+}
+
+type SaveMailServerRequest struct {
+	state               protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Server   *MailServer            `protobuf:"bytes,1,opt,name=server,proto3"`
+	xxx_hidden_Password string                 `protobuf:"bytes,2,opt,name=password,proto3"`
+	xxx_hidden_Version  uint32                 `protobuf:"varint,3,opt,name=version,proto3"`
+	unknownFields       protoimpl.UnknownFields
+	sizeCache           protoimpl.SizeCache
+}
+
+func (x *SaveMailServerRequest) Reset() {
+	*x = SaveMailServerRequest{}
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[15]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SaveMailServerRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SaveMailServerRequest) ProtoMessage() {}
+
+func (x *SaveMailServerRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[15]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *SaveMailServerRequest) GetServer() *MailServer {
+	if x != nil {
+		return x.xxx_hidden_Server
+	}
+	return nil
+}
+
+func (x *SaveMailServerRequest) GetPassword() string {
+	if x != nil {
+		return x.xxx_hidden_Password
+	}
+	return ""
+}
+
+func (x *SaveMailServerRequest) GetVersion() uint32 {
+	if x != nil {
+		return x.xxx_hidden_Version
+	}
+	return 0
+}
+
+func (x *SaveMailServerRequest) SetServer(v *MailServer) {
+	x.xxx_hidden_Server = v
+}
+
+func (x *SaveMailServerRequest) SetPassword(v string) {
+	x.xxx_hidden_Password = v
+}
+
+func (x *SaveMailServerRequest) SetVersion(v uint32) {
+	x.xxx_hidden_Version = v
+}
+
+func (x *SaveMailServerRequest) HasServer() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Server != nil
+}
+
+func (x *SaveMailServerRequest) ClearServer() {
+	x.xxx_hidden_Server = nil
+}
+
+type SaveMailServerRequest_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// The settings. Without them, the saved settings and their password are deleted, and the gateway's flags apply again.
+	Server *MailServer
+	// The password. If it is empty, the saved password stays, unless the host changes or there is no user.
+	Password string
+	// The `server_version` to replace.
+	Version uint32
+}
+
+func (b0 SaveMailServerRequest_builder) Build() *SaveMailServerRequest {
+	m0 := &SaveMailServerRequest{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Server = b.Server
+	x.xxx_hidden_Password = b.Password
+	x.xxx_hidden_Version = b.Version
+	return m0
+}
+
+type SaveMailMessagesRequest struct {
+	state               protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Messages *MailMessages          `protobuf:"bytes,1,opt,name=messages,proto3"`
+	xxx_hidden_Version  uint64                 `protobuf:"varint,2,opt,name=version,proto3"`
+	unknownFields       protoimpl.UnknownFields
+	sizeCache           protoimpl.SizeCache
+}
+
+func (x *SaveMailMessagesRequest) Reset() {
+	*x = SaveMailMessagesRequest{}
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[16]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SaveMailMessagesRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SaveMailMessagesRequest) ProtoMessage() {}
+
+func (x *SaveMailMessagesRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[16]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *SaveMailMessagesRequest) GetMessages() *MailMessages {
+	if x != nil {
+		return x.xxx_hidden_Messages
+	}
+	return nil
+}
+
+func (x *SaveMailMessagesRequest) GetVersion() uint64 {
+	if x != nil {
+		return x.xxx_hidden_Version
+	}
+	return 0
+}
+
+func (x *SaveMailMessagesRequest) SetMessages(v *MailMessages) {
+	x.xxx_hidden_Messages = v
+}
+
+func (x *SaveMailMessagesRequest) SetVersion(v uint64) {
+	x.xxx_hidden_Version = v
+}
+
+func (x *SaveMailMessagesRequest) HasMessages() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Messages != nil
+}
+
+func (x *SaveMailMessagesRequest) ClearMessages() {
+	x.xxx_hidden_Messages = nil
+}
+
+type SaveMailMessagesRequest_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// The messages. Without them, the defaults apply again.
+	Messages *MailMessages
+	// The `messages_version` to replace.
+	Version uint64
+}
+
+func (b0 SaveMailMessagesRequest_builder) Build() *SaveMailMessagesRequest {
+	m0 := &SaveMailMessagesRequest{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Messages = b.Messages
+	x.xxx_hidden_Version = b.Version
+	return m0
+}
+
+type PreviewMailRequest struct {
+	state               protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Messages *MailMessages          `protobuf:"bytes,1,opt,name=messages,proto3"`
+	xxx_hidden_Reminder bool                   `protobuf:"varint,2,opt,name=reminder,proto3"`
+	unknownFields       protoimpl.UnknownFields
+	sizeCache           protoimpl.SizeCache
+}
+
+func (x *PreviewMailRequest) Reset() {
+	*x = PreviewMailRequest{}
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[17]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PreviewMailRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PreviewMailRequest) ProtoMessage() {}
+
+func (x *PreviewMailRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[17]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *PreviewMailRequest) GetMessages() *MailMessages {
+	if x != nil {
+		return x.xxx_hidden_Messages
+	}
+	return nil
+}
+
+func (x *PreviewMailRequest) GetReminder() bool {
+	if x != nil {
+		return x.xxx_hidden_Reminder
+	}
+	return false
+}
+
+func (x *PreviewMailRequest) SetMessages(v *MailMessages) {
+	x.xxx_hidden_Messages = v
+}
+
+func (x *PreviewMailRequest) SetReminder(v bool) {
+	x.xxx_hidden_Reminder = v
+}
+
+func (x *PreviewMailRequest) HasMessages() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Messages != nil
+}
+
+func (x *PreviewMailRequest) ClearMessages() {
+	x.xxx_hidden_Messages = nil
+}
+
+type PreviewMailRequest_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// The messages.
+	Messages *MailMessages
+	// Show the reminder instead of the invitation.
+	Reminder bool
+}
+
+func (b0 PreviewMailRequest_builder) Build() *PreviewMailRequest {
+	m0 := &PreviewMailRequest{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Messages = b.Messages
+	x.xxx_hidden_Reminder = b.Reminder
+	return m0
+}
+
+// MailPreview is the message to an invented guest, in the order of its parts. The email also has the event's logo and
+// colour.
+type MailPreview struct {
+	state                   protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Subject      string                 `protobuf:"bytes,1,opt,name=subject,proto3"`
+	xxx_hidden_Event        string                 `protobuf:"bytes,2,opt,name=event,proto3"`
+	xxx_hidden_Before       *[]*MailParagraph      `protobuf:"bytes,3,rep,name=before,proto3"`
+	xxx_hidden_Name         string                 `protobuf:"bytes,4,opt,name=name,proto3"`
+	xxx_hidden_Details      []string               `protobuf:"bytes,5,rep,name=details,proto3"`
+	xxx_hidden_Button       string                 `protobuf:"bytes,6,opt,name=button,proto3"`
+	xxx_hidden_Scan         string                 `protobuf:"bytes,7,opt,name=scan,proto3"`
+	xxx_hidden_Link         string                 `protobuf:"bytes,8,opt,name=link,proto3"`
+	xxx_hidden_Type         string                 `protobuf:"bytes,9,opt,name=type,proto3"`
+	xxx_hidden_Address      string                 `protobuf:"bytes,10,opt,name=address,proto3"`
+	xxx_hidden_Code         string                 `protobuf:"bytes,11,opt,name=code,proto3"`
+	xxx_hidden_WarningTitle string                 `protobuf:"bytes,12,opt,name=warning_title,json=warningTitle,proto3"`
+	xxx_hidden_Warning      string                 `protobuf:"bytes,13,opt,name=warning,proto3"`
+	xxx_hidden_After        *[]*MailParagraph      `protobuf:"bytes,14,rep,name=after,proto3"`
+	unknownFields           protoimpl.UnknownFields
+	sizeCache               protoimpl.SizeCache
+}
+
+func (x *MailPreview) Reset() {
+	*x = MailPreview{}
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[18]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *MailPreview) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*MailPreview) ProtoMessage() {}
+
+func (x *MailPreview) ProtoReflect() protoreflect.Message {
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[18]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *MailPreview) GetSubject() string {
+	if x != nil {
+		return x.xxx_hidden_Subject
+	}
+	return ""
+}
+
+func (x *MailPreview) GetEvent() string {
+	if x != nil {
+		return x.xxx_hidden_Event
+	}
+	return ""
+}
+
+func (x *MailPreview) GetBefore() []*MailParagraph {
+	if x != nil {
+		if x.xxx_hidden_Before != nil {
+			return *x.xxx_hidden_Before
+		}
+	}
+	return nil
+}
+
+func (x *MailPreview) GetName() string {
+	if x != nil {
+		return x.xxx_hidden_Name
+	}
+	return ""
+}
+
+func (x *MailPreview) GetDetails() []string {
+	if x != nil {
+		return x.xxx_hidden_Details
+	}
+	return nil
+}
+
+func (x *MailPreview) GetButton() string {
+	if x != nil {
+		return x.xxx_hidden_Button
+	}
+	return ""
+}
+
+func (x *MailPreview) GetScan() string {
+	if x != nil {
+		return x.xxx_hidden_Scan
+	}
+	return ""
+}
+
+func (x *MailPreview) GetLink() string {
+	if x != nil {
+		return x.xxx_hidden_Link
+	}
+	return ""
+}
+
+func (x *MailPreview) GetType() string {
+	if x != nil {
+		return x.xxx_hidden_Type
+	}
+	return ""
+}
+
+func (x *MailPreview) GetAddress() string {
+	if x != nil {
+		return x.xxx_hidden_Address
+	}
+	return ""
+}
+
+func (x *MailPreview) GetCode() string {
+	if x != nil {
+		return x.xxx_hidden_Code
+	}
+	return ""
+}
+
+func (x *MailPreview) GetWarningTitle() string {
+	if x != nil {
+		return x.xxx_hidden_WarningTitle
+	}
+	return ""
+}
+
+func (x *MailPreview) GetWarning() string {
+	if x != nil {
+		return x.xxx_hidden_Warning
+	}
+	return ""
+}
+
+func (x *MailPreview) GetAfter() []*MailParagraph {
+	if x != nil {
+		if x.xxx_hidden_After != nil {
+			return *x.xxx_hidden_After
+		}
+	}
+	return nil
+}
+
+func (x *MailPreview) SetSubject(v string) {
+	x.xxx_hidden_Subject = v
+}
+
+func (x *MailPreview) SetEvent(v string) {
+	x.xxx_hidden_Event = v
+}
+
+func (x *MailPreview) SetBefore(v []*MailParagraph) {
+	x.xxx_hidden_Before = &v
+}
+
+func (x *MailPreview) SetName(v string) {
+	x.xxx_hidden_Name = v
+}
+
+func (x *MailPreview) SetDetails(v []string) {
+	x.xxx_hidden_Details = v
+}
+
+func (x *MailPreview) SetButton(v string) {
+	x.xxx_hidden_Button = v
+}
+
+func (x *MailPreview) SetScan(v string) {
+	x.xxx_hidden_Scan = v
+}
+
+func (x *MailPreview) SetLink(v string) {
+	x.xxx_hidden_Link = v
+}
+
+func (x *MailPreview) SetType(v string) {
+	x.xxx_hidden_Type = v
+}
+
+func (x *MailPreview) SetAddress(v string) {
+	x.xxx_hidden_Address = v
+}
+
+func (x *MailPreview) SetCode(v string) {
+	x.xxx_hidden_Code = v
+}
+
+func (x *MailPreview) SetWarningTitle(v string) {
+	x.xxx_hidden_WarningTitle = v
+}
+
+func (x *MailPreview) SetWarning(v string) {
+	x.xxx_hidden_Warning = v
+}
+
+func (x *MailPreview) SetAfter(v []*MailParagraph) {
+	x.xxx_hidden_After = &v
+}
+
+type MailPreview_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// The subject.
+	Subject string
+	// The event's name, which is the heading.
+	Event string
+	// The paragraphs above the guest's link.
+	Before []*MailParagraph
+	// The guest's name.
+	Name string
+	// The lines below the name.
+	Details []string
+	// The label of the button.
+	Button string
+	// The text above the QR code.
+	Scan string
+	// The content of the QR code, which is a link that does not work.
+	Link string
+	// The text above the address and the code.
+	Type string
+	// The address to type.
+	Address string
+	// The code to type.
+	Code string
+	// The bold start of the warning.
+	WarningTitle string
+	// The warning to keep the link private.
+	Warning string
+	// The paragraphs below the guest's link.
+	After []*MailParagraph
+}
+
+func (b0 MailPreview_builder) Build() *MailPreview {
+	m0 := &MailPreview{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Subject = b.Subject
+	x.xxx_hidden_Event = b.Event
+	x.xxx_hidden_Before = &b.Before
+	x.xxx_hidden_Name = b.Name
+	x.xxx_hidden_Details = b.Details
+	x.xxx_hidden_Button = b.Button
+	x.xxx_hidden_Scan = b.Scan
+	x.xxx_hidden_Link = b.Link
+	x.xxx_hidden_Type = b.Type
+	x.xxx_hidden_Address = b.Address
+	x.xxx_hidden_Code = b.Code
+	x.xxx_hidden_WarningTitle = b.WarningTitle
+	x.xxx_hidden_Warning = b.Warning
+	x.xxx_hidden_After = &b.After
+	return m0
+}
+
+// MailParagraph is a paragraph of a preview.
+type MailParagraph struct {
+	state            protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Spans *[]*MailSpan           `protobuf:"bytes,1,rep,name=spans,proto3"`
+	unknownFields    protoimpl.UnknownFields
+	sizeCache        protoimpl.SizeCache
+}
+
+func (x *MailParagraph) Reset() {
+	*x = MailParagraph{}
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[19]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *MailParagraph) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*MailParagraph) ProtoMessage() {}
+
+func (x *MailParagraph) ProtoReflect() protoreflect.Message {
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[19]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *MailParagraph) GetSpans() []*MailSpan {
+	if x != nil {
+		if x.xxx_hidden_Spans != nil {
+			return *x.xxx_hidden_Spans
+		}
+	}
+	return nil
+}
+
+func (x *MailParagraph) SetSpans(v []*MailSpan) {
+	x.xxx_hidden_Spans = &v
+}
+
+type MailParagraph_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// The parts.
+	Spans []*MailSpan
+}
+
+func (b0 MailParagraph_builder) Build() *MailParagraph {
+	m0 := &MailParagraph{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Spans = &b.Spans
+	return m0
+}
+
+// MailSpan is a part of a paragraph.
+type MailSpan struct {
+	state             protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Text   string                 `protobuf:"bytes,1,opt,name=text,proto3"`
+	xxx_hidden_IsLink bool                   `protobuf:"varint,2,opt,name=is_link,json=isLink,proto3"`
+	unknownFields     protoimpl.UnknownFields
+	sizeCache         protoimpl.SizeCache
+}
+
+func (x *MailSpan) Reset() {
+	*x = MailSpan{}
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[20]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *MailSpan) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*MailSpan) ProtoMessage() {}
+
+func (x *MailSpan) ProtoReflect() protoreflect.Message {
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[20]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *MailSpan) GetText() string {
+	if x != nil {
+		return x.xxx_hidden_Text
+	}
+	return ""
+}
+
+func (x *MailSpan) GetIsLink() bool {
+	if x != nil {
+		return x.xxx_hidden_IsLink
+	}
+	return false
+}
+
+func (x *MailSpan) SetText(v string) {
+	x.xxx_hidden_Text = v
+}
+
+func (x *MailSpan) SetIsLink(v bool) {
+	x.xxx_hidden_IsLink = v
+}
+
+type MailSpan_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// Plain text, which may be a line break.
+	Text string
+	// Whether the text is a link.
+	IsLink bool
+}
+
+func (b0 MailSpan_builder) Build() *MailSpan {
+	m0 := &MailSpan{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Text = b.Text
+	x.xxx_hidden_IsLink = b.IsLink
+	return m0
+}
+
+type CountRecipientsRequest struct {
+	state                    protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Selection     *GuestSelection        `protobuf:"bytes,1,opt,name=selection,proto3"`
+	xxx_hidden_Resend        bool                   `protobuf:"varint,2,opt,name=resend,proto3"`
+	xxx_hidden_RetryRejected bool                   `protobuf:"varint,3,opt,name=retry_rejected,json=retryRejected,proto3"`
+	unknownFields            protoimpl.UnknownFields
+	sizeCache                protoimpl.SizeCache
+}
+
+func (x *CountRecipientsRequest) Reset() {
+	*x = CountRecipientsRequest{}
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[21]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *CountRecipientsRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*CountRecipientsRequest) ProtoMessage() {}
+
+func (x *CountRecipientsRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[21]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *CountRecipientsRequest) GetSelection() *GuestSelection {
+	if x != nil {
+		return x.xxx_hidden_Selection
+	}
+	return nil
+}
+
+func (x *CountRecipientsRequest) GetResend() bool {
+	if x != nil {
+		return x.xxx_hidden_Resend
+	}
+	return false
+}
+
+func (x *CountRecipientsRequest) GetRetryRejected() bool {
+	if x != nil {
+		return x.xxx_hidden_RetryRejected
+	}
+	return false
+}
+
+func (x *CountRecipientsRequest) SetSelection(v *GuestSelection) {
+	x.xxx_hidden_Selection = v
+}
+
+func (x *CountRecipientsRequest) SetResend(v bool) {
+	x.xxx_hidden_Resend = v
+}
+
+func (x *CountRecipientsRequest) SetRetryRejected(v bool) {
+	x.xxx_hidden_RetryRejected = v
+}
+
+func (x *CountRecipientsRequest) HasSelection() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Selection != nil
+}
+
+func (x *CountRecipientsRequest) ClearSelection() {
+	x.xxx_hidden_Selection = nil
+}
+
+type CountRecipientsRequest_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// The guests.
+	Selection *GuestSelection
+	// As in `MailingOptions`. It applies only to the invitation.
+	Resend bool
+	// As in `MailingOptions`.
+	RetryRejected bool
+}
+
+func (b0 CountRecipientsRequest_builder) Build() *CountRecipientsRequest {
+	m0 := &CountRecipientsRequest{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Selection = b.Selection
+	x.xxx_hidden_Resend = b.Resend
+	x.xxx_hidden_RetryRejected = b.RetryRejected
+	return m0
+}
+
+type CountRecipientsResponse struct {
+	state                    protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Invitations   uint32                 `protobuf:"varint,1,opt,name=invitations,proto3"`
+	xxx_hidden_Reminders     uint32                 `protobuf:"varint,2,opt,name=reminders,proto3"`
+	xxx_hidden_ReminderRound uint32                 `protobuf:"varint,3,opt,name=reminder_round,json=reminderRound,proto3"`
+	xxx_hidden_Selected      uint32                 `protobuf:"varint,4,opt,name=selected,proto3"`
+	xxx_hidden_Failed        uint32                 `protobuf:"varint,5,opt,name=failed,proto3"`
+	unknownFields            protoimpl.UnknownFields
+	sizeCache                protoimpl.SizeCache
+}
+
+func (x *CountRecipientsResponse) Reset() {
+	*x = CountRecipientsResponse{}
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[22]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *CountRecipientsResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*CountRecipientsResponse) ProtoMessage() {}
+
+func (x *CountRecipientsResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_pinfold_gateway_v1_mail_proto_msgTypes[22]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *CountRecipientsResponse) GetInvitations() uint32 {
+	if x != nil {
+		return x.xxx_hidden_Invitations
+	}
+	return 0
+}
+
+func (x *CountRecipientsResponse) GetReminders() uint32 {
+	if x != nil {
+		return x.xxx_hidden_Reminders
+	}
+	return 0
+}
+
+func (x *CountRecipientsResponse) GetReminderRound() uint32 {
+	if x != nil {
+		return x.xxx_hidden_ReminderRound
+	}
+	return 0
+}
+
+func (x *CountRecipientsResponse) GetSelected() uint32 {
+	if x != nil {
+		return x.xxx_hidden_Selected
+	}
+	return 0
+}
+
+func (x *CountRecipientsResponse) GetFailed() uint32 {
+	if x != nil {
+		return x.xxx_hidden_Failed
+	}
+	return 0
+}
+
+func (x *CountRecipientsResponse) SetInvitations(v uint32) {
+	x.xxx_hidden_Invitations = v
+}
+
+func (x *CountRecipientsResponse) SetReminders(v uint32) {
+	x.xxx_hidden_Reminders = v
+}
+
+func (x *CountRecipientsResponse) SetReminderRound(v uint32) {
+	x.xxx_hidden_ReminderRound = v
+}
+
+func (x *CountRecipientsResponse) SetSelected(v uint32) {
+	x.xxx_hidden_Selected = v
+}
+
+func (x *CountRecipientsResponse) SetFailed(v uint32) {
+	x.xxx_hidden_Failed = v
+}
+
+type CountRecipientsResponse_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// The number of guests who are due the invitation.
+	Invitations uint32
+	// The number of guests who are due the reminder of `reminder_round`.
+	Reminders uint32
+	// The next reminder's round. It is the latest round again if that was sent in the last 24 hours and missed someone.
+	ReminderRound uint32
+	// The number of selected guests, in any state.
+	Selected uint32
+	// The number of selected guests who have not joined, and whose last message failed or was rejected.
+	Failed uint32
+}
+
+func (b0 CountRecipientsResponse_builder) Build() *CountRecipientsResponse {
+	m0 := &CountRecipientsResponse{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Invitations = b.Invitations
+	x.xxx_hidden_Reminders = b.Reminders
+	x.xxx_hidden_ReminderRound = b.ReminderRound
+	x.xxx_hidden_Selected = b.Selected
+	x.xxx_hidden_Failed = b.Failed
+	return m0
+}
+
 var File_pinfold_gateway_v1_mail_proto protoreflect.FileDescriptor
 
 const file_pinfold_gateway_v1_mail_proto_rawDesc = "" +
 	"\n" +
-	"\x1dpinfold/gateway/v1/mail.proto\x12\x12pinfold.gateway.v1\x1a\x1epinfold/access/v1/access.proto\x1a\x1epinfold/gateway/v1/guest.proto\x1a\x1dpinfold/gateway/v1/list.proto\"S\n" +
+	"\x1dpinfold/gateway/v1/mail.proto\x12\x12pinfold.gateway.v1\x1a\x1epinfold/access/v1/access.proto\x1a\x1epinfold/gateway/v1/guest.proto\x1a\x1dpinfold/gateway/v1/list.proto\"x\n" +
 	"\vMailMessage\x12\x14\n" +
 	"\x05round\x18\x01 \x01(\rR\x05round\x12\x12\n" +
 	"\x04text\x18\x02 \x01(\tR\x04text\x12\x1a\n" +
-	"\blanguage\x18\x03 \x01(\tR\blanguage\"\xe0\x01\n" +
+	"\blanguage\x18\x03 \x01(\tR\blanguage\x12#\n" +
+	"\rfollows_saved\x18\x04 \x01(\bR\ffollowsSaved\"\xe0\x01\n" +
 	"\x0eMailingOptions\x129\n" +
 	"\amessage\x18\x01 \x01(\v2\x1f.pinfold.gateway.v1.MailMessageR\amessage\x12@\n" +
 	"\tselection\x18\x02 \x01(\v2\".pinfold.gateway.v1.GuestSelectionR\tselection\x12\x16\n" +
@@ -1067,13 +2524,91 @@ const file_pinfold_gateway_v1_mail_proto_rawDesc = "" +
 	"\amessage\x18\x02 \x01(\v2\x1f.pinfold.gateway.v1.MailMessageR\amessage\"\x82\x01\n" +
 	"\x14SendTestMailResponse\x124\n" +
 	"\aproblem\x18\x01 \x01(\v2\x1a.pinfold.gateway.v1.NoticeR\aproblem\x124\n" +
-	"\anotices\x18\x02 \x03(\v2\x1a.pinfold.gateway.v1.NoticeR\anotices*z\n" +
+	"\anotices\x18\x02 \x03(\v2\x1a.pinfold.gateway.v1.NoticeR\anotices\"\x81\x01\n" +
+	"\n" +
+	"MailServer\x12\x18\n" +
+	"\aaddress\x18\x01 \x01(\tR\aaddress\x12\x12\n" +
+	"\x04user\x18\x02 \x01(\tR\x04user\x12\x16\n" +
+	"\x06sender\x18\x03 \x01(\tR\x06sender\x12\x19\n" +
+	"\breply_to\x18\x04 \x01(\tR\areplyTo\x12\x12\n" +
+	"\x04rate\x18\x05 \x01(\rR\x04rate\"8\n" +
+	"\bMailText\x12\x18\n" +
+	"\asubject\x18\x01 \x01(\tR\asubject\x12\x12\n" +
+	"\x04text\x18\x02 \x01(\tR\x04text\"\xa2\x01\n" +
+	"\fMailMessages\x12\x1a\n" +
+	"\blanguage\x18\x01 \x01(\tR\blanguage\x12<\n" +
+	"\n" +
+	"invitation\x18\x02 \x01(\v2\x1c.pinfold.gateway.v1.MailTextR\n" +
+	"invitation\x128\n" +
+	"\breminder\x18\x03 \x01(\v2\x1c.pinfold.gateway.v1.MailTextR\breminder\"\x15\n" +
+	"\x13GetMailSetupRequest\"\xb2\x03\n" +
+	"\tMailSetup\x126\n" +
+	"\x06server\x18\x01 \x01(\v2\x1e.pinfold.gateway.v1.MailServerR\x06server\x12%\n" +
+	"\x0eserver_version\x18\x02 \x01(\rR\rserverVersion\x12!\n" +
+	"\fserver_saved\x18\x03 \x01(\bR\vserverSaved\x12\x1b\n" +
+	"\thas_flags\x18\x04 \x01(\bR\bhasFlags\x12)\n" +
+	"\x10password_version\x18\x05 \x01(\rR\x0fpasswordVersion\x124\n" +
+	"\aproblem\x18\x06 \x01(\v2\x1a.pinfold.gateway.v1.NoticeR\aproblem\x12<\n" +
+	"\bmessages\x18\a \x01(\v2 .pinfold.gateway.v1.MailMessagesR\bmessages\x12)\n" +
+	"\x10messages_version\x18\b \x01(\x04R\x0fmessagesVersion\x12<\n" +
+	"\bdefaults\x18\t \x03(\v2 .pinfold.gateway.v1.MailMessagesR\bdefaults\"\x85\x01\n" +
+	"\x15SaveMailServerRequest\x126\n" +
+	"\x06server\x18\x01 \x01(\v2\x1e.pinfold.gateway.v1.MailServerR\x06server\x12\x1a\n" +
+	"\bpassword\x18\x02 \x01(\tR\bpassword\x12\x18\n" +
+	"\aversion\x18\x03 \x01(\rR\aversion\"q\n" +
+	"\x17SaveMailMessagesRequest\x12<\n" +
+	"\bmessages\x18\x01 \x01(\v2 .pinfold.gateway.v1.MailMessagesR\bmessages\x12\x18\n" +
+	"\aversion\x18\x02 \x01(\x04R\aversion\"n\n" +
+	"\x12PreviewMailRequest\x12<\n" +
+	"\bmessages\x18\x01 \x01(\v2 .pinfold.gateway.v1.MailMessagesR\bmessages\x12\x1a\n" +
+	"\breminder\x18\x02 \x01(\bR\breminder\"\xa0\x03\n" +
+	"\vMailPreview\x12\x18\n" +
+	"\asubject\x18\x01 \x01(\tR\asubject\x12\x14\n" +
+	"\x05event\x18\x02 \x01(\tR\x05event\x129\n" +
+	"\x06before\x18\x03 \x03(\v2!.pinfold.gateway.v1.MailParagraphR\x06before\x12\x12\n" +
+	"\x04name\x18\x04 \x01(\tR\x04name\x12\x18\n" +
+	"\adetails\x18\x05 \x03(\tR\adetails\x12\x16\n" +
+	"\x06button\x18\x06 \x01(\tR\x06button\x12\x12\n" +
+	"\x04scan\x18\a \x01(\tR\x04scan\x12\x12\n" +
+	"\x04link\x18\b \x01(\tR\x04link\x12\x12\n" +
+	"\x04type\x18\t \x01(\tR\x04type\x12\x18\n" +
+	"\aaddress\x18\n" +
+	" \x01(\tR\aaddress\x12\x12\n" +
+	"\x04code\x18\v \x01(\tR\x04code\x12#\n" +
+	"\rwarning_title\x18\f \x01(\tR\fwarningTitle\x12\x18\n" +
+	"\awarning\x18\r \x01(\tR\awarning\x127\n" +
+	"\x05after\x18\x0e \x03(\v2!.pinfold.gateway.v1.MailParagraphR\x05after\"C\n" +
+	"\rMailParagraph\x122\n" +
+	"\x05spans\x18\x01 \x03(\v2\x1c.pinfold.gateway.v1.MailSpanR\x05spans\"7\n" +
+	"\bMailSpan\x12\x12\n" +
+	"\x04text\x18\x01 \x01(\tR\x04text\x12\x17\n" +
+	"\ais_link\x18\x02 \x01(\bR\x06isLink\"\x99\x01\n" +
+	"\x16CountRecipientsRequest\x12@\n" +
+	"\tselection\x18\x01 \x01(\v2\".pinfold.gateway.v1.GuestSelectionR\tselection\x12\x16\n" +
+	"\x06resend\x18\x02 \x01(\bR\x06resend\x12%\n" +
+	"\x0eretry_rejected\x18\x03 \x01(\bR\rretryRejected\"\xb4\x01\n" +
+	"\x17CountRecipientsResponse\x12 \n" +
+	"\vinvitations\x18\x01 \x01(\rR\vinvitations\x12\x1c\n" +
+	"\treminders\x18\x02 \x01(\rR\treminders\x12%\n" +
+	"\x0ereminder_round\x18\x03 \x01(\rR\rreminderRound\x12\x1a\n" +
+	"\bselected\x18\x04 \x01(\rR\bselected\x12\x16\n" +
+	"\x06failed\x18\x05 \x01(\rR\x06failed*z\n" +
 	"\fMailingState\x12\x1d\n" +
 	"\x19MAILING_STATE_UNSPECIFIED\x10\x00\x12\x19\n" +
 	"\x15MAILING_STATE_RUNNING\x10\x01\x12\x18\n" +
 	"\x14MAILING_STATE_PAUSED\x10\x02\x12\x16\n" +
-	"\x12MAILING_STATE_DONE\x10\x032\xf1\x03\n" +
-	"\vMailService\x12_\n" +
+	"\x12MAILING_STATE_DONE\x10\x032\xec\a\n" +
+	"\vMailService\x12]\n" +
+	"\fGetMailSetup\x12'.pinfold.gateway.v1.GetMailSetupRequest\x1a\x1d.pinfold.gateway.v1.MailSetup\"\x05\xa2\x94%\x01\n" +
+	"\x12a\n" +
+	"\x0eSaveMailServer\x12).pinfold.gateway.v1.SaveMailServerRequest\x1a\x1d.pinfold.gateway.v1.MailSetup\"\x05\xa2\x94%\x01\n" +
+	"\x12e\n" +
+	"\x10SaveMailMessages\x12+.pinfold.gateway.v1.SaveMailMessagesRequest\x1a\x1d.pinfold.gateway.v1.MailSetup\"\x05\xa2\x94%\x01\n" +
+	"\x12]\n" +
+	"\vPreviewMail\x12&.pinfold.gateway.v1.PreviewMailRequest\x1a\x1f.pinfold.gateway.v1.MailPreview\"\x05\xa2\x94%\x01\n" +
+	"\x12q\n" +
+	"\x0fCountRecipients\x12*.pinfold.gateway.v1.CountRecipientsRequest\x1a+.pinfold.gateway.v1.CountRecipientsResponse\"\x05\xa2\x94%\x01\n" +
+	"\x12_\n" +
 	"\fStartMailing\x12'.pinfold.gateway.v1.StartMailingRequest\x1a\x1f.pinfold.gateway.v1.MailingPlan\"\x05\xa2\x94%\x01\n" +
 	"\x12W\n" +
 	"\n" +
@@ -1087,51 +2622,87 @@ const file_pinfold_gateway_v1_mail_proto_rawDesc = "" +
 	"B,Z*pinfold/proto/pinfold/gateway/v1;gatewayv1b\x06proto3"
 
 var file_pinfold_gateway_v1_mail_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_pinfold_gateway_v1_mail_proto_msgTypes = make([]protoimpl.MessageInfo, 10)
+var file_pinfold_gateway_v1_mail_proto_msgTypes = make([]protoimpl.MessageInfo, 23)
 var file_pinfold_gateway_v1_mail_proto_goTypes = []any{
-	(MailingState)(0),            // 0: pinfold.gateway.v1.MailingState
-	(*MailMessage)(nil),          // 1: pinfold.gateway.v1.MailMessage
-	(*MailingOptions)(nil),       // 2: pinfold.gateway.v1.MailingOptions
-	(*Mailing)(nil),              // 3: pinfold.gateway.v1.Mailing
-	(*StartMailingRequest)(nil),  // 4: pinfold.gateway.v1.StartMailingRequest
-	(*MailingPlan)(nil),          // 5: pinfold.gateway.v1.MailingPlan
-	(*GetMailingRequest)(nil),    // 6: pinfold.gateway.v1.GetMailingRequest
-	(*PauseMailingRequest)(nil),  // 7: pinfold.gateway.v1.PauseMailingRequest
-	(*ResumeMailingRequest)(nil), // 8: pinfold.gateway.v1.ResumeMailingRequest
-	(*SendTestMailRequest)(nil),  // 9: pinfold.gateway.v1.SendTestMailRequest
-	(*SendTestMailResponse)(nil), // 10: pinfold.gateway.v1.SendTestMailResponse
-	(*GuestSelection)(nil),       // 11: pinfold.gateway.v1.GuestSelection
-	(*Notice)(nil),               // 12: pinfold.gateway.v1.Notice
-	(*Guest)(nil),                // 13: pinfold.gateway.v1.Guest
+	(MailingState)(0),               // 0: pinfold.gateway.v1.MailingState
+	(*MailMessage)(nil),             // 1: pinfold.gateway.v1.MailMessage
+	(*MailingOptions)(nil),          // 2: pinfold.gateway.v1.MailingOptions
+	(*Mailing)(nil),                 // 3: pinfold.gateway.v1.Mailing
+	(*StartMailingRequest)(nil),     // 4: pinfold.gateway.v1.StartMailingRequest
+	(*MailingPlan)(nil),             // 5: pinfold.gateway.v1.MailingPlan
+	(*GetMailingRequest)(nil),       // 6: pinfold.gateway.v1.GetMailingRequest
+	(*PauseMailingRequest)(nil),     // 7: pinfold.gateway.v1.PauseMailingRequest
+	(*ResumeMailingRequest)(nil),    // 8: pinfold.gateway.v1.ResumeMailingRequest
+	(*SendTestMailRequest)(nil),     // 9: pinfold.gateway.v1.SendTestMailRequest
+	(*SendTestMailResponse)(nil),    // 10: pinfold.gateway.v1.SendTestMailResponse
+	(*MailServer)(nil),              // 11: pinfold.gateway.v1.MailServer
+	(*MailText)(nil),                // 12: pinfold.gateway.v1.MailText
+	(*MailMessages)(nil),            // 13: pinfold.gateway.v1.MailMessages
+	(*GetMailSetupRequest)(nil),     // 14: pinfold.gateway.v1.GetMailSetupRequest
+	(*MailSetup)(nil),               // 15: pinfold.gateway.v1.MailSetup
+	(*SaveMailServerRequest)(nil),   // 16: pinfold.gateway.v1.SaveMailServerRequest
+	(*SaveMailMessagesRequest)(nil), // 17: pinfold.gateway.v1.SaveMailMessagesRequest
+	(*PreviewMailRequest)(nil),      // 18: pinfold.gateway.v1.PreviewMailRequest
+	(*MailPreview)(nil),             // 19: pinfold.gateway.v1.MailPreview
+	(*MailParagraph)(nil),           // 20: pinfold.gateway.v1.MailParagraph
+	(*MailSpan)(nil),                // 21: pinfold.gateway.v1.MailSpan
+	(*CountRecipientsRequest)(nil),  // 22: pinfold.gateway.v1.CountRecipientsRequest
+	(*CountRecipientsResponse)(nil), // 23: pinfold.gateway.v1.CountRecipientsResponse
+	(*GuestSelection)(nil),          // 24: pinfold.gateway.v1.GuestSelection
+	(*Notice)(nil),                  // 25: pinfold.gateway.v1.Notice
+	(*Guest)(nil),                   // 26: pinfold.gateway.v1.Guest
 }
 var file_pinfold_gateway_v1_mail_proto_depIdxs = []int32{
 	1,  // 0: pinfold.gateway.v1.MailingOptions.message:type_name -> pinfold.gateway.v1.MailMessage
-	11, // 1: pinfold.gateway.v1.MailingOptions.selection:type_name -> pinfold.gateway.v1.GuestSelection
+	24, // 1: pinfold.gateway.v1.MailingOptions.selection:type_name -> pinfold.gateway.v1.GuestSelection
 	0,  // 2: pinfold.gateway.v1.Mailing.state:type_name -> pinfold.gateway.v1.MailingState
 	2,  // 3: pinfold.gateway.v1.Mailing.options:type_name -> pinfold.gateway.v1.MailingOptions
-	12, // 4: pinfold.gateway.v1.Mailing.problem:type_name -> pinfold.gateway.v1.Notice
+	25, // 4: pinfold.gateway.v1.Mailing.problem:type_name -> pinfold.gateway.v1.Notice
 	2,  // 5: pinfold.gateway.v1.StartMailingRequest.options:type_name -> pinfold.gateway.v1.MailingOptions
 	3,  // 6: pinfold.gateway.v1.MailingPlan.mailing:type_name -> pinfold.gateway.v1.Mailing
-	13, // 7: pinfold.gateway.v1.MailingPlan.recipients:type_name -> pinfold.gateway.v1.Guest
-	12, // 8: pinfold.gateway.v1.MailingPlan.notices:type_name -> pinfold.gateway.v1.Notice
+	26, // 7: pinfold.gateway.v1.MailingPlan.recipients:type_name -> pinfold.gateway.v1.Guest
+	25, // 8: pinfold.gateway.v1.MailingPlan.notices:type_name -> pinfold.gateway.v1.Notice
 	1,  // 9: pinfold.gateway.v1.SendTestMailRequest.message:type_name -> pinfold.gateway.v1.MailMessage
-	12, // 10: pinfold.gateway.v1.SendTestMailResponse.problem:type_name -> pinfold.gateway.v1.Notice
-	12, // 11: pinfold.gateway.v1.SendTestMailResponse.notices:type_name -> pinfold.gateway.v1.Notice
-	4,  // 12: pinfold.gateway.v1.MailService.StartMailing:input_type -> pinfold.gateway.v1.StartMailingRequest
-	6,  // 13: pinfold.gateway.v1.MailService.GetMailing:input_type -> pinfold.gateway.v1.GetMailingRequest
-	7,  // 14: pinfold.gateway.v1.MailService.PauseMailing:input_type -> pinfold.gateway.v1.PauseMailingRequest
-	8,  // 15: pinfold.gateway.v1.MailService.ResumeMailing:input_type -> pinfold.gateway.v1.ResumeMailingRequest
-	9,  // 16: pinfold.gateway.v1.MailService.SendTestMail:input_type -> pinfold.gateway.v1.SendTestMailRequest
-	5,  // 17: pinfold.gateway.v1.MailService.StartMailing:output_type -> pinfold.gateway.v1.MailingPlan
-	3,  // 18: pinfold.gateway.v1.MailService.GetMailing:output_type -> pinfold.gateway.v1.Mailing
-	3,  // 19: pinfold.gateway.v1.MailService.PauseMailing:output_type -> pinfold.gateway.v1.Mailing
-	5,  // 20: pinfold.gateway.v1.MailService.ResumeMailing:output_type -> pinfold.gateway.v1.MailingPlan
-	10, // 21: pinfold.gateway.v1.MailService.SendTestMail:output_type -> pinfold.gateway.v1.SendTestMailResponse
-	17, // [17:22] is the sub-list for method output_type
-	12, // [12:17] is the sub-list for method input_type
-	12, // [12:12] is the sub-list for extension type_name
-	12, // [12:12] is the sub-list for extension extendee
-	0,  // [0:12] is the sub-list for field type_name
+	25, // 10: pinfold.gateway.v1.SendTestMailResponse.problem:type_name -> pinfold.gateway.v1.Notice
+	25, // 11: pinfold.gateway.v1.SendTestMailResponse.notices:type_name -> pinfold.gateway.v1.Notice
+	12, // 12: pinfold.gateway.v1.MailMessages.invitation:type_name -> pinfold.gateway.v1.MailText
+	12, // 13: pinfold.gateway.v1.MailMessages.reminder:type_name -> pinfold.gateway.v1.MailText
+	11, // 14: pinfold.gateway.v1.MailSetup.server:type_name -> pinfold.gateway.v1.MailServer
+	25, // 15: pinfold.gateway.v1.MailSetup.problem:type_name -> pinfold.gateway.v1.Notice
+	13, // 16: pinfold.gateway.v1.MailSetup.messages:type_name -> pinfold.gateway.v1.MailMessages
+	13, // 17: pinfold.gateway.v1.MailSetup.defaults:type_name -> pinfold.gateway.v1.MailMessages
+	11, // 18: pinfold.gateway.v1.SaveMailServerRequest.server:type_name -> pinfold.gateway.v1.MailServer
+	13, // 19: pinfold.gateway.v1.SaveMailMessagesRequest.messages:type_name -> pinfold.gateway.v1.MailMessages
+	13, // 20: pinfold.gateway.v1.PreviewMailRequest.messages:type_name -> pinfold.gateway.v1.MailMessages
+	20, // 21: pinfold.gateway.v1.MailPreview.before:type_name -> pinfold.gateway.v1.MailParagraph
+	20, // 22: pinfold.gateway.v1.MailPreview.after:type_name -> pinfold.gateway.v1.MailParagraph
+	21, // 23: pinfold.gateway.v1.MailParagraph.spans:type_name -> pinfold.gateway.v1.MailSpan
+	24, // 24: pinfold.gateway.v1.CountRecipientsRequest.selection:type_name -> pinfold.gateway.v1.GuestSelection
+	14, // 25: pinfold.gateway.v1.MailService.GetMailSetup:input_type -> pinfold.gateway.v1.GetMailSetupRequest
+	16, // 26: pinfold.gateway.v1.MailService.SaveMailServer:input_type -> pinfold.gateway.v1.SaveMailServerRequest
+	17, // 27: pinfold.gateway.v1.MailService.SaveMailMessages:input_type -> pinfold.gateway.v1.SaveMailMessagesRequest
+	18, // 28: pinfold.gateway.v1.MailService.PreviewMail:input_type -> pinfold.gateway.v1.PreviewMailRequest
+	22, // 29: pinfold.gateway.v1.MailService.CountRecipients:input_type -> pinfold.gateway.v1.CountRecipientsRequest
+	4,  // 30: pinfold.gateway.v1.MailService.StartMailing:input_type -> pinfold.gateway.v1.StartMailingRequest
+	6,  // 31: pinfold.gateway.v1.MailService.GetMailing:input_type -> pinfold.gateway.v1.GetMailingRequest
+	7,  // 32: pinfold.gateway.v1.MailService.PauseMailing:input_type -> pinfold.gateway.v1.PauseMailingRequest
+	8,  // 33: pinfold.gateway.v1.MailService.ResumeMailing:input_type -> pinfold.gateway.v1.ResumeMailingRequest
+	9,  // 34: pinfold.gateway.v1.MailService.SendTestMail:input_type -> pinfold.gateway.v1.SendTestMailRequest
+	15, // 35: pinfold.gateway.v1.MailService.GetMailSetup:output_type -> pinfold.gateway.v1.MailSetup
+	15, // 36: pinfold.gateway.v1.MailService.SaveMailServer:output_type -> pinfold.gateway.v1.MailSetup
+	15, // 37: pinfold.gateway.v1.MailService.SaveMailMessages:output_type -> pinfold.gateway.v1.MailSetup
+	19, // 38: pinfold.gateway.v1.MailService.PreviewMail:output_type -> pinfold.gateway.v1.MailPreview
+	23, // 39: pinfold.gateway.v1.MailService.CountRecipients:output_type -> pinfold.gateway.v1.CountRecipientsResponse
+	5,  // 40: pinfold.gateway.v1.MailService.StartMailing:output_type -> pinfold.gateway.v1.MailingPlan
+	3,  // 41: pinfold.gateway.v1.MailService.GetMailing:output_type -> pinfold.gateway.v1.Mailing
+	3,  // 42: pinfold.gateway.v1.MailService.PauseMailing:output_type -> pinfold.gateway.v1.Mailing
+	5,  // 43: pinfold.gateway.v1.MailService.ResumeMailing:output_type -> pinfold.gateway.v1.MailingPlan
+	10, // 44: pinfold.gateway.v1.MailService.SendTestMail:output_type -> pinfold.gateway.v1.SendTestMailResponse
+	35, // [35:45] is the sub-list for method output_type
+	25, // [25:35] is the sub-list for method input_type
+	25, // [25:25] is the sub-list for extension type_name
+	25, // [25:25] is the sub-list for extension extendee
+	0,  // [0:25] is the sub-list for field type_name
 }
 
 func init() { file_pinfold_gateway_v1_mail_proto_init() }
@@ -1147,7 +2718,7 @@ func file_pinfold_gateway_v1_mail_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_pinfold_gateway_v1_mail_proto_rawDesc), len(file_pinfold_gateway_v1_mail_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   10,
+			NumMessages:   23,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

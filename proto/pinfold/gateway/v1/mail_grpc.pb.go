@@ -19,24 +19,43 @@ import (
 const _ = grpc.SupportPackageIsVersion9
 
 const (
-	MailService_StartMailing_FullMethodName  = "/pinfold.gateway.v1.MailService/StartMailing"
-	MailService_GetMailing_FullMethodName    = "/pinfold.gateway.v1.MailService/GetMailing"
-	MailService_PauseMailing_FullMethodName  = "/pinfold.gateway.v1.MailService/PauseMailing"
-	MailService_ResumeMailing_FullMethodName = "/pinfold.gateway.v1.MailService/ResumeMailing"
-	MailService_SendTestMail_FullMethodName  = "/pinfold.gateway.v1.MailService/SendTestMail"
+	MailService_GetMailSetup_FullMethodName     = "/pinfold.gateway.v1.MailService/GetMailSetup"
+	MailService_SaveMailServer_FullMethodName   = "/pinfold.gateway.v1.MailService/SaveMailServer"
+	MailService_SaveMailMessages_FullMethodName = "/pinfold.gateway.v1.MailService/SaveMailMessages"
+	MailService_PreviewMail_FullMethodName      = "/pinfold.gateway.v1.MailService/PreviewMail"
+	MailService_CountRecipients_FullMethodName  = "/pinfold.gateway.v1.MailService/CountRecipients"
+	MailService_StartMailing_FullMethodName     = "/pinfold.gateway.v1.MailService/StartMailing"
+	MailService_GetMailing_FullMethodName       = "/pinfold.gateway.v1.MailService/GetMailing"
+	MailService_PauseMailing_FullMethodName     = "/pinfold.gateway.v1.MailService/PauseMailing"
+	MailService_ResumeMailing_FullMethodName    = "/pinfold.gateway.v1.MailService/ResumeMailing"
+	MailService_SendTestMail_FullMethodName     = "/pinfold.gateway.v1.MailService/SendTestMail"
 )
 
 // MailServiceClient is the client API for MailService service.
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// MailService mails guests their links through the SMTP server that the gateways were started with. An event has one
-// mailing at a time. It shares its record of who was mailed with `pinfold admin send`.
+// MailService mails guests their links. It uses the SMTP server that an organiser has saved, or else the one that the
+// gateways were started with. An event has one mailing at a time. It shares its record of who was mailed with
+// `pinfold admin send`.
 type MailServiceClient interface {
+	// GetMailSetup returns the SMTP settings, without the password, and the messages.
+	GetMailSetup(ctx context.Context, in *GetMailSetupRequest, opts ...grpc.CallOption) (*MailSetup, error)
+	// SaveMailServer saves or resets the SMTP settings of all gateways. They also apply to a running or paused mailing.
+	// The caller needs the role `support` too, because an SMTP server sees every link. The call is idempotent, and fails
+	// with `STALE` if someone else has saved other settings. The metadata `field` names an invalid value.
+	SaveMailServer(ctx context.Context, in *SaveMailServerRequest, opts ...grpc.CallOption) (*MailSetup, error)
+	// SaveMailMessages saves the invitation and the reminder. The call is idempotent, and fails with `STALE` if someone
+	// else has saved other messages. The metadata `field` names an invalid value, such as `reminder.subject`.
+	SaveMailMessages(ctx context.Context, in *SaveMailMessagesRequest, opts ...grpc.CallOption) (*MailSetup, error)
+	// PreviewMail returns the parts of a sample, and stores nothing. It reports an invalid message like `SaveMailMessages`.
+	PreviewMail(ctx context.Context, in *PreviewMailRequest, opts ...grpc.CallOption) (*MailPreview, error)
+	// CountRecipients counts the guests who are due the saved invitation or the next reminder.
+	CountRecipients(ctx context.Context, in *CountRecipientsRequest, opts ...grpc.CallOption) (*CountRecipientsResponse, error)
 	// StartMailing starts a mailing, in place of one that is paused or done. The mailing includes guests who become due
 	// while it runs. Starting the running mailing again changes nothing, and starting another fails with `STALE`.
 	StartMailing(ctx context.Context, in *StartMailingRequest, opts ...grpc.CallOption) (*MailingPlan, error)
-	// GetMailing returns the latest mailing and its progress.
+	// GetMailing returns the latest mailing and its progress. The result is empty once the event is finished.
 	GetMailing(ctx context.Context, in *GetMailingRequest, opts ...grpc.CallOption) (*Mailing, error)
 	// PauseMailing pauses the mailing after the message in flight. The call is idempotent.
 	PauseMailing(ctx context.Context, in *PauseMailingRequest, opts ...grpc.CallOption) (*Mailing, error)
@@ -52,6 +71,56 @@ type mailServiceClient struct {
 
 func NewMailServiceClient(cc grpc.ClientConnInterface) MailServiceClient {
 	return &mailServiceClient{cc}
+}
+
+func (c *mailServiceClient) GetMailSetup(ctx context.Context, in *GetMailSetupRequest, opts ...grpc.CallOption) (*MailSetup, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(MailSetup)
+	err := c.cc.Invoke(ctx, MailService_GetMailSetup_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *mailServiceClient) SaveMailServer(ctx context.Context, in *SaveMailServerRequest, opts ...grpc.CallOption) (*MailSetup, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(MailSetup)
+	err := c.cc.Invoke(ctx, MailService_SaveMailServer_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *mailServiceClient) SaveMailMessages(ctx context.Context, in *SaveMailMessagesRequest, opts ...grpc.CallOption) (*MailSetup, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(MailSetup)
+	err := c.cc.Invoke(ctx, MailService_SaveMailMessages_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *mailServiceClient) PreviewMail(ctx context.Context, in *PreviewMailRequest, opts ...grpc.CallOption) (*MailPreview, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(MailPreview)
+	err := c.cc.Invoke(ctx, MailService_PreviewMail_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *mailServiceClient) CountRecipients(ctx context.Context, in *CountRecipientsRequest, opts ...grpc.CallOption) (*CountRecipientsResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(CountRecipientsResponse)
+	err := c.cc.Invoke(ctx, MailService_CountRecipients_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
 }
 
 func (c *mailServiceClient) StartMailing(ctx context.Context, in *StartMailingRequest, opts ...grpc.CallOption) (*MailingPlan, error) {
@@ -108,13 +177,27 @@ func (c *mailServiceClient) SendTestMail(ctx context.Context, in *SendTestMailRe
 // All implementations must embed UnimplementedMailServiceServer
 // for forward compatibility.
 //
-// MailService mails guests their links through the SMTP server that the gateways were started with. An event has one
-// mailing at a time. It shares its record of who was mailed with `pinfold admin send`.
+// MailService mails guests their links. It uses the SMTP server that an organiser has saved, or else the one that the
+// gateways were started with. An event has one mailing at a time. It shares its record of who was mailed with
+// `pinfold admin send`.
 type MailServiceServer interface {
+	// GetMailSetup returns the SMTP settings, without the password, and the messages.
+	GetMailSetup(context.Context, *GetMailSetupRequest) (*MailSetup, error)
+	// SaveMailServer saves or resets the SMTP settings of all gateways. They also apply to a running or paused mailing.
+	// The caller needs the role `support` too, because an SMTP server sees every link. The call is idempotent, and fails
+	// with `STALE` if someone else has saved other settings. The metadata `field` names an invalid value.
+	SaveMailServer(context.Context, *SaveMailServerRequest) (*MailSetup, error)
+	// SaveMailMessages saves the invitation and the reminder. The call is idempotent, and fails with `STALE` if someone
+	// else has saved other messages. The metadata `field` names an invalid value, such as `reminder.subject`.
+	SaveMailMessages(context.Context, *SaveMailMessagesRequest) (*MailSetup, error)
+	// PreviewMail returns the parts of a sample, and stores nothing. It reports an invalid message like `SaveMailMessages`.
+	PreviewMail(context.Context, *PreviewMailRequest) (*MailPreview, error)
+	// CountRecipients counts the guests who are due the saved invitation or the next reminder.
+	CountRecipients(context.Context, *CountRecipientsRequest) (*CountRecipientsResponse, error)
 	// StartMailing starts a mailing, in place of one that is paused or done. The mailing includes guests who become due
 	// while it runs. Starting the running mailing again changes nothing, and starting another fails with `STALE`.
 	StartMailing(context.Context, *StartMailingRequest) (*MailingPlan, error)
-	// GetMailing returns the latest mailing and its progress.
+	// GetMailing returns the latest mailing and its progress. The result is empty once the event is finished.
 	GetMailing(context.Context, *GetMailingRequest) (*Mailing, error)
 	// PauseMailing pauses the mailing after the message in flight. The call is idempotent.
 	PauseMailing(context.Context, *PauseMailingRequest) (*Mailing, error)
@@ -132,6 +215,21 @@ type MailServiceServer interface {
 // pointer dereference when methods are called.
 type UnimplementedMailServiceServer struct{}
 
+func (UnimplementedMailServiceServer) GetMailSetup(context.Context, *GetMailSetupRequest) (*MailSetup, error) {
+	return nil, status.Error(codes.Unimplemented, "method GetMailSetup not implemented")
+}
+func (UnimplementedMailServiceServer) SaveMailServer(context.Context, *SaveMailServerRequest) (*MailSetup, error) {
+	return nil, status.Error(codes.Unimplemented, "method SaveMailServer not implemented")
+}
+func (UnimplementedMailServiceServer) SaveMailMessages(context.Context, *SaveMailMessagesRequest) (*MailSetup, error) {
+	return nil, status.Error(codes.Unimplemented, "method SaveMailMessages not implemented")
+}
+func (UnimplementedMailServiceServer) PreviewMail(context.Context, *PreviewMailRequest) (*MailPreview, error) {
+	return nil, status.Error(codes.Unimplemented, "method PreviewMail not implemented")
+}
+func (UnimplementedMailServiceServer) CountRecipients(context.Context, *CountRecipientsRequest) (*CountRecipientsResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method CountRecipients not implemented")
+}
 func (UnimplementedMailServiceServer) StartMailing(context.Context, *StartMailingRequest) (*MailingPlan, error) {
 	return nil, status.Error(codes.Unimplemented, "method StartMailing not implemented")
 }
@@ -166,6 +264,96 @@ func RegisterMailServiceServer(s grpc.ServiceRegistrar, srv MailServiceServer) {
 		t.testEmbeddedByValue()
 	}
 	s.RegisterService(&MailService_ServiceDesc, srv)
+}
+
+func _MailService_GetMailSetup_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(GetMailSetupRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(MailServiceServer).GetMailSetup(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: MailService_GetMailSetup_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(MailServiceServer).GetMailSetup(ctx, req.(*GetMailSetupRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _MailService_SaveMailServer_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(SaveMailServerRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(MailServiceServer).SaveMailServer(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: MailService_SaveMailServer_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(MailServiceServer).SaveMailServer(ctx, req.(*SaveMailServerRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _MailService_SaveMailMessages_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(SaveMailMessagesRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(MailServiceServer).SaveMailMessages(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: MailService_SaveMailMessages_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(MailServiceServer).SaveMailMessages(ctx, req.(*SaveMailMessagesRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _MailService_PreviewMail_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(PreviewMailRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(MailServiceServer).PreviewMail(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: MailService_PreviewMail_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(MailServiceServer).PreviewMail(ctx, req.(*PreviewMailRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _MailService_CountRecipients_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(CountRecipientsRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(MailServiceServer).CountRecipients(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: MailService_CountRecipients_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(MailServiceServer).CountRecipients(ctx, req.(*CountRecipientsRequest))
+	}
+	return interceptor(ctx, in, info, handler)
 }
 
 func _MailService_StartMailing_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
@@ -265,6 +453,26 @@ var MailService_ServiceDesc = grpc.ServiceDesc{
 	ServiceName: "pinfold.gateway.v1.MailService",
 	HandlerType: (*MailServiceServer)(nil),
 	Methods: []grpc.MethodDesc{
+		{
+			MethodName: "GetMailSetup",
+			Handler:    _MailService_GetMailSetup_Handler,
+		},
+		{
+			MethodName: "SaveMailServer",
+			Handler:    _MailService_SaveMailServer_Handler,
+		},
+		{
+			MethodName: "SaveMailMessages",
+			Handler:    _MailService_SaveMailMessages_Handler,
+		},
+		{
+			MethodName: "PreviewMail",
+			Handler:    _MailService_PreviewMail_Handler,
+		},
+		{
+			MethodName: "CountRecipients",
+			Handler:    _MailService_CountRecipients_Handler,
+		},
 		{
 			MethodName: "StartMailing",
 			Handler:    _MailService_StartMailing_Handler,

@@ -9,7 +9,6 @@ import (
 	"context"
 	"crypto/rand"
 	"errors"
-	"fmt"
 	mathrand "math/rand/v2"
 	"regexp"
 	"slices"
@@ -24,6 +23,7 @@ import (
 	"pinfold/internal/organiser/notice"
 	"pinfold/internal/serve"
 	"pinfold/internal/serve/gate"
+	"pinfold/internal/vault"
 	"pinfold/internal/vault/gueststore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	vaultv1 "pinfold/proto/pinfold/vault/v1"
@@ -40,9 +40,8 @@ const (
 // Options holds the dependencies of a Handler.
 type Options struct {
 	*guestlist.List
-	Look func() brand.Look
-	// Settings is nil if this gateway has no SMTP server.
-	Settings func() (mailing.Settings, error)
+	Look  func() brand.Look
+	Flags mailing.Flags
 }
 
 // Handler implements MailService.
@@ -70,9 +69,14 @@ func (h *Handler) stored(ctx context.Context) (*vaultv1.Mailing, error) {
 
 // GetMailing implements MailService.
 func (h *Handler) GetMailing(ctx context.Context, _ *gatewayv1.GetMailingRequest) (*gatewayv1.Mailing, error) {
-	m, err := h.stored(ctx)
-	if err != nil || m.GetId() == 0 {
-		return &gatewayv1.Mailing{}, err
+	if err := h.CatchUp(ctx); err != nil {
+		return nil, err
+	}
+	m, err := gueststore.Mailing(h.Vault)
+	if errors.Is(err, vault.ErrEnded) {
+		return &gatewayv1.Mailing{}, nil
+	} else if err != nil || m.GetId() == 0 {
+		return &gatewayv1.Mailing{}, guestlist.Error(err)
 	}
 	progress, _, err := h.progress(m)
 	return progress, err
@@ -138,11 +142,10 @@ func (h *Handler) newMailing(given *gatewayv1.MailingOptions) (*vaultv1.Mailing,
 			}
 		}
 	}
-	settings, _ := h.settings() // the plan reports the error
 	m := vaultv1.Mailing_builder{
 		Id: mathrand.Uint64() | 1, State: running, Started: time.Now().UnixMilli(), Epoch: h.Vault.Epoch,
 		Options: gatewayv1.MailingOptions_builder{
-			Message: message, Resend: given.GetResend(), RetryRejected: given.GetRetryRejected(), Rate: cmp.Or(given.GetRate(), uint32(settings.Rate)),
+			Message: message, Resend: given.GetResend(), RetryRejected: given.GetRetryRejected(), Rate: given.GetRate(),
 			Selection: gatewayv1.GuestSelection_builder{List: s.GetList(), Query: query, States: s.GetStates(), Mail: s.GetMail()}.Build(),
 		}.Build(),
 	}
@@ -190,11 +193,18 @@ func (h *Handler) ResumeMailing(ctx context.Context, req *gatewayv1.ResumeMailin
 	if previous.GetId() == 0 {
 		return nil, serve.Errorf(codes.FailedPrecondition, gatewayv1.Reason_REASON_STALE, "mailing: there is none to resume: start one")
 	}
+	message := previous.GetOptions().GetMessage()
+	if message.GetFollowsSaved() {
+		if message, err = h.fillMessage(gatewayv1.MailMessage_builder{Round: message.GetRound()}.Build()); err != nil {
+			return nil, err
+		}
+	}
 	resume := func(m *vaultv1.Mailing) error {
 		if m.GetId() == previous.GetId() && !h.isRunning(m) && m.GetState() != done {
 			m.SetState(running)
 			m.SetEpoch(h.Vault.Epoch)
 			m.ClearProblem()
+			m.GetOptions().SetMessage(message)
 		}
 		return nil
 	}
@@ -210,9 +220,12 @@ func (h *Handler) ResumeMailing(ctx context.Context, req *gatewayv1.ResumeMailin
 
 // SendTestMail implements MailService.
 func (h *Handler) SendTestMail(ctx context.Context, req *gatewayv1.SendTestMailRequest) (*gatewayv1.SendTestMailResponse, error) {
-	to, err := mailer.ParseAddress(req.GetTo())
+	to, err := mailer.ParseAddress(mailer.TidyPasted(req.GetTo()))
 	if err != nil {
-		return nil, serve.Malformed("to", err)
+		return nil, invalid("to", err)
+	}
+	if err := h.CatchUp(ctx); err != nil {
+		return nil, err
 	}
 	_, composer, err := h.parseMessage(req.GetMessage())
 	if err = cmp.Or(err, h.CheckURL()); err != nil {
@@ -242,29 +255,6 @@ func (h *Handler) SendTestMail(ctx context.Context, req *gatewayv1.SendTestMailR
 
 // testTimeout leaves time to report a silent SMTP server before the call's deadline.
 const testTimeout = 12 * time.Second
-
-var errNoSMTP = notice.Notice{
-	Code: "mail_not_configured", Text: "the gateway has no SMTP server",
-	Fixes: []notice.Fix{{Purpose: "When restarting it", Setting: "smtp", Values: []string{"HOST:PORT"}}},
-}
-
-// settings returns this gateway's mail settings. They have a rate even if there is an error.
-func (h *Handler) settings() (s mailing.Settings, err error) {
-	const defaultRate = 60
-	if err = errNoSMTP; h.Settings != nil {
-		s, err = h.Settings()
-	}
-	if s.Rate < 1 {
-		s.Rate = defaultRate
-	}
-	if err == nil && s.From.Name == "" {
-		s.From, err = mailer.NewAddress(h.Look().Name, s.From.Address)
-	}
-	if _, ok := errors.AsType[notice.Notice](err); err != nil && !ok {
-		err = notice.Notice{Code: errNoSMTP.Code, Text: serve.WithoutPaths(fmt.Sprint("the gateway's mail settings are invalid: ", err))}
-	}
-	return s, err
-}
 
 func problemOf(err error) *gatewayv1.Notice { return notice.Of(err, "mail_failed").Proto() }
 

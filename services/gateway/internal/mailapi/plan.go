@@ -16,7 +16,6 @@ import (
 	"pinfold/internal/organiser/letter"
 	"pinfold/internal/organiser/mailing"
 	"pinfold/internal/organiser/notice"
-	"pinfold/internal/organiser/slips"
 	"pinfold/internal/serve"
 	"pinfold/internal/vault/gueststore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
@@ -31,31 +30,47 @@ const (
 	failed   = gatewayv1.MailState_MAIL_STATE_FAILED
 )
 
+// fillMessage returns a message with its defaults filled in.
+func (h *Handler) fillMessage(given *gatewayv1.MailMessage) (*gatewayv1.MailMessage, error) {
+	saved, _, err := h.savedMessages()
+	if err != nil {
+		return nil, err
+	}
+	b := gatewayv1.MailMessage_builder{Round: given.GetRound(), Text: strings.TrimPrefix(given.GetText(), text.BOM)}
+	b.Language, err = parseLanguage("message.language", cmp.Or(given.GetLanguage(), saved.GetLanguage()))
+	switch reminder := b.Round > 0; {
+	case err != nil:
+		return nil, err
+	case len(b.Text) > maxText:
+		return nil, serve.Malformed("message.text", fmt.Errorf("%d bytes: want at most %d", len(b.Text), maxText))
+	case b.Round > maxRound:
+		return nil, serve.Malformed("message.round", fmt.Errorf("%d: want at most %d", b.Round, maxRound))
+	case strings.TrimSpace(b.Text) != "":
+	case b.Language == saved.GetLanguage():
+		b.Text, b.FollowsSaved = messageText(textOf(saved, reminder), b.Language, reminder), given.GetLanguage() == ""
+	default:
+		b.Text = letter.DefaultMessage(b.Language, reminder)
+	}
+	return b.Build(), nil
+}
+
 // parseMessage returns a message with its defaults filled in, and its composer.
 func (h *Handler) parseMessage(given *gatewayv1.MailMessage) (*gatewayv1.MailMessage, *letter.Composer, error) {
-	b := gatewayv1.MailMessage_builder{
-		Round: given.GetRound(), Language: cmp.Or(given.GetLanguage(), "en"), Text: strings.TrimPrefix(given.GetText(), text.BOM),
+	filled, err := h.fillMessage(given)
+	if err != nil {
+		return nil, nil, err
 	}
-	switch {
-	case !slices.Contains(slips.Languages(), b.Language):
-		return nil, nil, serve.Malformed("message.language", fmt.Errorf("%.40q: want one of %s", b.Language, strings.Join(slips.Languages(), ", ")))
-	case len(b.Text) > maxText:
-		return nil, nil, serve.Malformed("message.text", fmt.Errorf("%d bytes: want at most %d", len(b.Text), maxText))
-	case b.Round > maxRound:
-		return nil, nil, serve.Malformed("message.round", fmt.Errorf("%d: want at most %d", b.Round, maxRound))
-	case strings.TrimSpace(b.Text) == "":
-		b.Text = letter.DefaultMessage(b.Language, b.Round > 0)
-	}
-	message, err := letter.ParseMessage(b.Text)
+	message, err := letter.ParseMessage(filled.GetText())
 	if err != nil {
 		return nil, nil, guestlist.Refuse(codes.InvalidArgument, gatewayv1.Reason_REASON_MALFORMED, notice.Of(fmt.Errorf("message.text: %w", err), "message_invalid"))
 	}
-	composer, err := letter.NewComposer(h.Look(), b.Language, message)
-	return b.Build(), composer, err
+	composer, err := letter.NewComposer(h.Look(), filled.GetLanguage(), message)
+	return filled, composer, err
 }
 
-func optionsOf(m *vaultv1.Mailing) *gatewayv1.MailingOptions {
+func optionsOf(m *vaultv1.Mailing, s mailing.Settings) *gatewayv1.MailingOptions {
 	o := proto.CloneOf(m.GetOptions())
+	o.SetRate(cmp.Or(o.GetRate(), uint32(s.Rate)))
 	for _, id := range m.GetIds() {
 		o.GetSelection().SetIds(append(o.GetSelection().GetIds(), hex.EncodeToString(id)))
 	}
@@ -72,7 +87,7 @@ type audience struct {
 }
 
 func audienceOf(m *vaultv1.Mailing, s mailing.Settings) audience {
-	o := optionsOf(m)
+	o := optionsOf(m, s)
 	a := audience{id: m.GetId(), selection: o.GetSelection(), Round: mailing.Round{
 		Number: int(o.GetMessage().GetRound()), Digest: mailing.Digest(o.GetMessage().GetText(), s.From, s.Server),
 		Resend: o.GetResend(), RetryRejected: o.GetRetryRejected(),
@@ -95,7 +110,11 @@ func (a audience) isDue(r *guestlist.Row) bool {
 	if r.MailState == failed && r.Mailed < a.failedAfter {
 		return false
 	}
-	return r.State == guestlist.Ready && r.MailState != gatewayv1.MailState_MAIL_STATE_NO_ADDRESS && r.Mailing != a.id && a.Judge(r.Mail) == mailing.Due
+	return isMailable(r) && r.Mailing != a.id && a.Judge(r.Mail) == mailing.Due
+}
+
+func isMailable(r *guestlist.Row) bool {
+	return r.State == guestlist.Ready && r.MailState != gatewayv1.MailState_MAIL_STATE_NO_ADDRESS
 }
 
 // due returns the guests to mail. Those with earlier failures go last, so that they cannot stop the mailing before the others.
@@ -113,7 +132,7 @@ var restoredNotice = notice.Notice{Code: "mail_restored", Text: "The event was r
 func (h *Handler) progress(m *vaultv1.Mailing) (*gatewayv1.Mailing, []*guestlist.Row, error) {
 	settings, settingsErr := h.settings()
 	a := audienceOf(m, settings)
-	b := gatewayv1.Mailing_builder{State: m.GetState(), Options: optionsOf(m), StartedMs: m.GetStarted(), Problem: m.GetProblem()}
+	b := gatewayv1.Mailing_builder{State: m.GetState(), Options: optionsOf(m, settings), StartedMs: m.GetStarted(), Problem: m.GetProblem()}
 	switch {
 	case m.GetState() != done && m.GetEpoch() != h.Vault.Epoch:
 		b.State, b.Problem = paused, restoredNotice.Proto()
@@ -146,10 +165,14 @@ func (h *Handler) checkSendable(s mailing.Settings) error {
 
 // plan describes what a mailing would send. Unless this is a dry run, it fails if nothing can be sent.
 func (h *Handler) plan(ctx context.Context, m, previous *vaultv1.Mailing, dryRun bool) (*gatewayv1.MailingPlan, error) {
-	if err := cmp.Or(h.CheckURL(), h.CheckOpen(ctx), h.checkList(m.GetOptions().GetSelection().GetList())); err != nil {
+	if err := cmp.Or(h.CheckURL(), h.refuseIfClosed(ctx), h.checkList(m.GetOptions().GetSelection().GetList())); err != nil {
 		return nil, err
 	}
-	settings, err := h.settings()
+	saved, err := h.saved()
+	if err != nil {
+		return nil, guestlist.Error(err)
+	}
+	settings, err := h.settingsWith(saved)
 	if err = cmp.Or(err, h.checkSendable(settings)); err != nil && !dryRun {
 		return nil, guestlist.Refuse(codes.FailedPrecondition, gatewayv1.Reason_REASON_NOT_CONFIGURED, notice.Of(err, ""))
 	}
@@ -165,7 +188,7 @@ func (h *Handler) plan(ctx context.Context, m, previous *vaultv1.Mailing, dryRun
 	if err != nil {
 		return nil, err
 	}
-	mayRepeat, unsaved, lastBackup := 0, 0, h.Vault.LastBackup()
+	mayRepeat, unsaved, recent, lastBackup := 0, 0, 0, h.Vault.LastBackup()
 	// The first mailing after a restore may repeat any message, because even a link that is new to this vault may come from a directory.
 	first := h.Vault.Epoch > max(previous.GetEpoch(), 1)
 	for _, r := range due {
@@ -176,11 +199,15 @@ func (h *Handler) plan(ctx context.Context, m, previous *vaultv1.Mailing, dryRun
 		if !restored && r.Stored >= lastBackup {
 			unsaved++
 		}
+		if m.GetOptions().GetMessage().GetRound() > 0 && mailedRecently(r) {
+			recent++
+		}
 	}
 	left, err := h.leftOut(audienceOf(m, settings))
 	notices := slices.Concat(mailing.LocalLinks(h.URL), left,
 		counted("mail_may_repeat", mayRepeat, "Recipients who may get this message twice, because the restore lost the record of what was "+
 			"mailed after the backup: %d. Import the latest list first, because later changes to it were lost too."),
+		counted("mailed_recently", recent, "Recipients who were already mailed in the last 24 hours: %d."),
 		counted("links_not_backed_up", unsaved, "Links that are in no backup: %d. If the server's disk fails, they stop working. Take a backup now."))
 	return gatewayv1.MailingPlan_builder{
 		Mailing: progress, Recipients: h.shown(due), Notices: notice.Protos(notices),

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"google.golang.org/grpc/status"
+	"google.golang.org/protobuf/proto"
 
 	"pinfold/internal/organiser/attendees"
 	"pinfold/internal/organiser/letter"
@@ -37,16 +38,24 @@ const (
 	recordTime = time.Minute
 )
 
-var errStopped = errors.New("the mailing was paused or replaced")
+var errStopped = errors.New("the mailing was paused or replaced, or has new settings")
 
 // Run sends the event's mailing whenever one is running and no other sender has the lease, until the context ends.
 func (h *Handler) Run(ctx context.Context) error {
-	for h.Settings != nil && retry.Sleep(ctx, pollInterval) {
+	for logged := uint32(0); retry.Sleep(ctx, pollInterval); {
+		saved, err := h.saved()
+		if err != nil || !saved.HasServer() && h.Flags.Settings == nil {
+			continue
+		}
+		if saved.HasServer() && h.Flags.Settings != nil && saved.GetVersion() != logged {
+			logged = saved.GetVersion()
+			h.Logger.Info("the SMTP settings that were saved on the board override --smtp until they are reset", "server", saved.GetServer().GetAddress())
+		}
 		m, err := gueststore.Mailing(h.Vault)
 		if err != nil || !h.isRunning(m) || h.Vault.ReadyNow() != nil {
 			continue
 		}
-		if err := h.work(ctx, m); err != nil && ctx.Err() == nil && !errors.Is(err, gueststore.ErrBusy) && !errors.Is(err, errStopped) {
+		if err := h.work(ctx, m, saved); err != nil && ctx.Err() == nil && !errors.Is(err, gueststore.ErrBusy) && !errors.Is(err, errStopped) {
 			h.Logger.Warn("the mailing was interrupted, retrying", "error", err)
 			retry.Sleep(ctx, time.Second)
 		}
@@ -55,8 +64,8 @@ func (h *Handler) Run(ctx context.Context) error {
 }
 
 // work sends under the lease. If the mailing ends or needs an organiser, it stores that.
-func (h *Handler) work(ctx context.Context, m *vaultv1.Mailing) error {
-	s := &sender{Handler: h, mailing: m, refused: map[vault.InvitationID]bool{}}
+func (h *Handler) work(ctx context.Context, m *vaultv1.Mailing, saved *vaultv1.SMTPSettings) error {
+	s := &sender{Handler: h, mailing: m, smtp: saved, refused: map[vault.InvitationID]bool{}}
 	if err := s.renew(ctx); err != nil {
 		return err
 	}
@@ -96,6 +105,7 @@ func (h *Handler) work(ctx context.Context, m *vaultv1.Mailing) error {
 type sender struct {
 	*Handler
 	mailing  *vaultv1.Mailing
+	smtp     *vaultv1.SMTPSettings // as saved when the turn began
 	audience audience
 	settings mailing.Settings
 	composer *letter.Composer
@@ -149,22 +159,26 @@ func (s *sender) check() error {
 		return errors.New("the mail lease has expired")
 	}
 	m, err := gueststore.Mailing(s.Vault)
-	if errors.Is(err, vault.ErrEnded) || err == nil && (m.GetId() != s.mailing.GetId() || !s.isRunning(m)) {
+	if errors.Is(err, vault.ErrEnded) || err == nil && (m.GetId() != s.mailing.GetId() || !s.isRunning(m) || !proto.Equal(m.GetOptions(), s.mailing.GetOptions())) {
 		return errStopped
 	}
-	return err
+	saved, savedErr := s.saved()
+	if savedErr == nil && saved.GetVersion() != s.smtp.GetVersion() {
+		return errStopped
+	}
+	return cmp.Or(err, savedErr)
 }
 
 func (s *sender) checkOpen(ctx context.Context) error {
 	if err := s.CheckOpen(ctx); serve.Reason(err) == "CLOSED" {
-		return notice.Notice{Code: "event_closed", Text: "The event has closed, so the links no longer work."}
+		return errClosed
 	}
 	return nil
 }
 
 // sendAll mails guests until none is due. It records results with the context "recording", which a pause does not end.
 func (s *sender) sendAll(ctx, recording context.Context) (err error) {
-	if s.settings, err = s.Handler.settings(); err != nil {
+	if s.settings, err = s.settingsWith(s.smtp); err != nil {
 		return err
 	}
 	if err := cmp.Or(s.CheckURL(), s.checkSendable(s.settings), s.checkOpen(ctx)); err != nil {
@@ -177,7 +191,7 @@ func (s *sender) sendAll(ctx, recording context.Context) (err error) {
 	smtp := &mailer.Client{Server: s.settings.Server}
 	defer smtp.Close()
 	d := &mailing.Delivery[vault.InvitationID]{
-		SMTP: smtp, Rate: int(s.mailing.GetOptions().GetRate()), RetryFor: retryFor,
+		SMTP: smtp, Rate: int(optionsOf(s.mailing, s.settings).GetRate()), RetryFor: retryFor,
 		Prepare: func(queue []vault.InvitationID) (*mailer.Message, error) { return s.prepare(ctx, queue[0]) },
 		Record: func(id vault.InvitationID, r mailing.Result, reason string) error {
 			return s.record(recording, id, r, reason)

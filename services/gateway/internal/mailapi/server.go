@@ -1,0 +1,146 @@
+package mailapi
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net/mail"
+	"slices"
+	"strings"
+	"unicode"
+
+	"google.golang.org/grpc/codes"
+	"google.golang.org/protobuf/proto"
+
+	"pinfold/internal/organiser/mailer"
+	"pinfold/internal/organiser/mailing"
+	"pinfold/internal/security/access"
+	"pinfold/internal/serve"
+	"pinfold/internal/serve/gate"
+	"pinfold/internal/vault/smtpstore"
+	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+	vaultv1 "pinfold/proto/pinfold/vault/v1"
+	"pinfold/services/gateway/internal/guestlist"
+)
+
+const (
+	maxValue = 1024 // bytes of one setting
+	maxRate  = 1_000_000
+)
+
+// SaveMailServer implements MailService.
+func (h *Handler) SaveMailServer(ctx context.Context, req *gatewayv1.SaveMailServerRequest) (*gatewayv1.MailSetup, error) {
+	if !slices.Contains(gate.CallerOf(ctx).Operator.Roles, access.Support) {
+		return nil, serve.Errorf(codes.PermissionDenied, gatewayv1.Reason_REASON_NOT_ALLOWED,
+			"mail server: changing it needs the role support, because it sees every link: ask an organiser who has that role")
+	}
+	next, check := &vaultv1.SMTPSettings{}, h.CatchUp
+	if req.HasServer() {
+		var err error
+		if next, err = h.parseServer(req.GetServer(), req.GetPassword()); err != nil {
+			return nil, err
+		}
+		check = h.refuseIfClosed // nothing would destroy a password that is saved after the finish
+	}
+	if err := check(ctx); err != nil {
+		return nil, err
+	}
+	if err := smtpstore.Update(ctx, h.Vault, func(stored *vaultv1.SMTPSettings) error { return replaceServer(stored, next, req.GetVersion()) }); err != nil {
+		return nil, guestlist.Error(err)
+	}
+	if req.HasServer() {
+		h.log(ctx, "an organiser saved the SMTP settings", "server", next.GetServer().GetAddress())
+	} else {
+		h.log(ctx, "an organiser reset the SMTP settings")
+	}
+	return h.GetMailSetup(ctx, nil)
+}
+
+// replaceServer changes the stored settings to the next ones, unless they are equal already. It keeps a password only for its own host.
+func replaceServer(stored, next *vaultv1.SMTPSettings, version uint32) error {
+	server, password := next.GetServer(), next.GetPassword()
+	if password == "" && server.GetUser() != "" && sameHost(stored.GetServer(), server) {
+		password = stored.GetPassword()
+	}
+	switch {
+	case proto.Equal(stored.GetServer(), server) && stored.GetPassword() == password:
+		return nil
+	case stored.GetVersion() != version:
+		return serve.Errorf(codes.FailedPrecondition, gatewayv1.Reason_REASON_STALE, "mail server: someone else has changed the settings: check them, then save again")
+	case password == "" && server.GetUser() != "":
+		return invalid("password", errors.New("enter the password for this server"))
+	}
+	stored.SetVersion(version + 1)
+	if password == "" {
+		stored.SetPasswordVersion(0)
+	} else if password != stored.GetPassword() {
+		stored.SetPasswordVersion(version + 1)
+	}
+	stored.SetServer(server)
+	stored.SetPassword(password)
+	return nil
+}
+
+// sameHost reports whether two addresses have the same owner. A certificate proves that for another port, but loopback needs none.
+func sameHost(a, b *gatewayv1.MailServer) bool {
+	x, errX := mailer.ParseServer(a.GetAddress())
+	y, errY := mailer.ParseServer(b.GetAddress())
+	return errX == nil && errY == nil && x.Host == y.Host && (x.Port == y.Port || !x.Loopback)
+}
+
+// parseServer checks the values of a form, and returns them in their stored form. It contacts no server.
+func (h *Handler) parseServer(given *gatewayv1.MailServer, password string) (*vaultv1.SMTPSettings, error) {
+	b := gatewayv1.MailServer_builder{
+		Address: given.GetAddress(), User: given.GetUser(), Sender: given.GetSender(), ReplyTo: given.GetReplyTo(), Rate: given.GetRate(),
+	}
+	for field, value := range map[string]*string{"address": &b.Address, "user": &b.User, "password": &password, "sender": &b.Sender, "reply_to": &b.ReplyTo} {
+		if *value = mailer.TidyPasted(*value); len(*value) > maxValue || strings.ContainsFunc(*value, func(r rune) bool { return r != '\t' && unicode.IsControl(r) }) {
+			return nil, invalid(field, fmt.Errorf("enter one line of at most %d bytes", maxValue))
+		}
+	}
+	server, err := mailer.ParsePastedServer(b.Address)
+	switch {
+	case err != nil: // the value may contain a password
+		return nil, invalid("address", errors.New("enter a server name, such as smtp.example.org or smtp.example.org:465"))
+	case server.IsPrivate() && !h.Flags.AllowPrivate:
+		return nil, invalid("address", fmt.Errorf("%w: %s", mailer.ErrNotPublic, mailer.NotPublicRemedy))
+	case password != "" && b.User == "":
+		return nil, invalid("user", errors.New("enter the user name that belongs to the password"))
+	case b.Rate > maxRate:
+		return nil, invalid("rate", fmt.Errorf("enter at most %d", maxRate))
+	case cmp.Or(b.Sender, b.User) == "" || b.Sender == "" && !strings.Contains(b.User, "@"):
+		return nil, invalid("sender", errors.New("enter the address that the mail comes from"))
+	}
+	b.Address = server.Address()
+	if _, _, err := parseSenders(b.Build()); err != nil {
+		return nil, err
+	}
+	return vaultv1.SMTPSettings_builder{Server: b.Build(), Password: server.PastedPassword(password)}.Build(), nil
+}
+
+func parseSenders(s *gatewayv1.MailServer) (from, replyTo *mail.Address, err error) {
+	if from, err = mailer.ParseAddress(cmp.Or(s.GetSender(), s.GetUser())); err != nil {
+		return nil, nil, invalid("sender", err)
+	}
+	if s.GetReplyTo() != "" {
+		if replyTo, err = mailer.ParseAddress(s.GetReplyTo()); err != nil {
+			return nil, nil, invalid("reply_to", err)
+		}
+	}
+	return from, replyTo, nil
+}
+
+// savedSettings uses nothing of the flags' server, so that its password cannot reach a host that an organiser has chosen.
+func (h *Handler) savedSettings(saved *vaultv1.SMTPSettings) (s mailing.Settings, err error) {
+	s.Rate = int(saved.GetServer().GetRate())
+	if s.From, s.ReplyTo, err = parseSenders(saved.GetServer()); err != nil {
+		return s, err
+	}
+	if s.Server, err = mailer.ParseServer(saved.GetServer().GetAddress()); err != nil {
+		return s, err
+	}
+	s.Server.User, s.Server.Password = saved.GetServer().GetUser(), saved.GetPassword()
+	s.Server, err = h.Flags.Restrict(s.Server)
+	return s, err
+}
