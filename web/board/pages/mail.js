@@ -1,5 +1,35 @@
-import { make } from "../../lib/dom.js";
-import { pageHeader } from "../parts.js";
+/**
+ * The Mail page. #mail?selection=JSON mails only the guests of a GuestSelection, #mail?remind=1 suggests a reminder, and
+ * #mail?message=reminder shows the reminder in the editor.
+ */
 
-/** @param {import("../router.js").Board} _board @returns {import("../router.js").Page} */
-export const page = _board => ({ element: make("div", {}, pageHeader("mail")) });
+import { make } from "../../lib/dom.js";
+import { inLanguage } from "../../lib/words.js";
+import * as languages from "../../words/console.js";
+import { pageHeader } from "../parts.js";
+import { messagesCard } from "./mail/messages.js";
+import { sendingCard } from "./mail/sending.js";
+import { serverCard } from "./mail/server.js";
+
+const words = inLanguage(languages);
+
+/** @param {import("../router.js").Board} board @returns {import("../router.js").Page} */
+export function page(board) {
+	const server = serverCard(board), messages = messagesCard(board), sending = sendingCard(board, server, messages);
+	const cards = make("div", { className: "stack", hidden: true }, sending.element, messages.element, server.element);
+	return {
+		element: make("div", { id: "mail-page" }, pageHeader(words.pages.mail), cards),
+		needs: ["MailService/GetMailSetup", "MailService/GetMailing"],
+		render() {
+			const setup = board.store.get("MailService/GetMailSetup");
+			if (!setup) return;
+			cards.hidden = false;
+			for (const one of [server, messages, sending]) one.render(setup);
+		},
+		open(query) {
+			messages.open(query);
+			return sending.open(query);
+		},
+		tick: sending.count,
+	};
+}

@@ -1,0 +1,112 @@
+//go:build browser
+
+package browser
+
+import (
+	"fmt"
+	"image/color"
+	"net/url"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"pinfold/cmd/internal/cli/servecmd"
+	"pinfold/cmd/internal/harness"
+	"pinfold/internal/organiser/mailer/smtptest"
+	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+)
+
+// TestBoardMail sets up a mail server and a message. A second organiser completes the mailing, which a quota has paused.
+func TestBoardMail(t *testing.T) {
+	t.Parallel()
+	smtp, branding := smtptest.Start(t, smtptest.Options{User: "team@example.org", Password: "correct horse"}), t.TempDir()
+	writeFiles(t, branding, map[string]string{"accent.txt": "#c2185b", "logo.png": plainPNG(color.RGBA{R: 0xc2, G: 0x18, B: 0x5b, A: 0xff})})
+	e := startInvitedEvent(t, func(c *servecmd.UpCommand) {
+		c.SMTPAllowPrivate, c.PublicURL, c.Branding = true, "https://pins.example.org", branding
+	})
+	o := e.organiser("first")
+	o.opens("Mail")
+	o.reads("No mail server is set up yet", "There are no guests yet", "Dear Alex Example")
+	o.checkPage("mail-empty")
+
+	list := []byte("Name,Email\nAna Díaz,ana@example.org\nBen Okri,ben@example.org\nCleo Park,cleo@example.org\nDai Sato,\n")
+	options := gatewayv1.ImportOptions_builder{List: "Attendees"}.Build()
+	preview, err := e.Organiser(t).PreviewImport(t.Context(), list, options)
+	if err == nil {
+		_, err = e.Organiser(t).ApplyImport(t.Context(), list, options, preview.GetToken())
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	o.enters("SMTP server", " smtp://"+smtp.Address)
+	o.enters("User name", "team@example.org")
+	o.enters("Password", "wrong horse")
+	o.enters("Messages per minute", "60,000")
+	o.enters("Send a test to", "me@example.net")
+	o.clicks("Send a test")
+	o.explains("Password", "The login failed")
+	o.enters("Password", "correct horse")
+	o.clicks("Send a test")
+	o.reads("accepted the test for me@example.net")
+	o.holds("Password", "")
+
+	o.enters("Language of the mail", "fr")
+	o.reads("Bonjour Camille Modèle")
+	o.enters("Language of the mail", "en")
+	o.enters("Invitation text", "Hello {nane}")
+	o.explains("Invitation text", "unknown placeholder {nane}")
+	o.enters("Invitation text", "Hello {name},\n\nDoors open at 9:00. See https://example.org/programme.\n\n{link}\n\nSee you there!")
+	o.reads("Hello Alex Example")
+	o.clicks("Save messages")
+	o.until(`![...document.querySelectorAll("small")].some(e => e.textContent === "Not saved yet" && e.checkVisibility())`)
+
+	smtp.Take(t)
+	refuse := func(replies map[string]error) {
+		smtp.Follow(func(_ smtptest.Step, to string) error { return replies[to] })
+	}
+	refuse(map[string]error{"ben@example.org": smtptest.Reply(550, "5.1.1 No such user"), "cleo@example.org": smtptest.Reply(550, "5.4.5 Daily sending quota exceeded")})
+	o.reads("Waiting for their invitation: 3")
+	o.clicks("Send invitations")
+	o.reads("Recipients: 3", "no valid address: 1", "Links that are in no backup: 3")
+	o.checkPage("mail-confirm")
+	o.clicks("Send now")
+	o.reads("Paused")
+
+	second := e.organiser("second")
+	second.opens("Mail")
+	second.reads("1 of 3 sent", "sending limit is reached", "Guests whose mail failed: 1", "Hello Alex Example")
+	second.checkPage("mail-paused")
+	refuse(nil)
+	second.clicks("Resume")
+	second.clicks("Resume now")
+	second.reads("2 of 3 sent", "Done")
+	if got := smtp.Take(t); len(got) != 2 || !strings.HasPrefix(got[1].Text, "Hello Cleo Park") {
+		t.Fatalf("got %v", got)
+	}
+
+	evaluate[string](second.window, fmt.Sprintf(`location.hash = %q`, "#mail?remind=1&selection="+url.QueryEscape(`{"query":"ana"}`)))
+	second.reads("Selected: 1", "Mailed, but not joined: 1", "You have not picked up")
+	second.clicks("Send a reminder")
+	second.reads("Already mailed in the last 24 hours: 1")
+	second.clicks("Send now")
+	second.reads("Reminder 1", "1 of 1 sent")
+	if got := smtp.Take(t); len(got) != 1 || got[0].Recipient != "ana@example.org" || !strings.HasPrefix(got[0].Subject, "Reminder") {
+		t.Errorf("got %v", got)
+	}
+
+	// The messages travel through a set-up file.
+	evaluate[bool](second.window, fmt.Sprintf(`(async () => {
+		const { exportMail, importMail } = await import("/web/board/pages/mail/transfer.js"), { call } = await import("/web/lib/api.js");
+		const board = { api: { call: (method, request) => call(method, request, { token: %q }) } };
+		await importMail(board, JSON.parse(JSON.stringify(await exportMail(board)).replace("9:00", "9:30")));
+		return true;
+	})()`, e.OrganiserToken(t)))
+	second.clicks("Invitation")
+	second.reads("Doors open at 9:30")
+
+	harness.MustRun(t, "admin", "wind-down", "--yes", "--gateway", e.At.Gateway, "--token", harness.WriteFile(t, filepath.Join(t.TempDir(), "token"), e.OperatorToken(t, "direct")))
+	second.reads("The event has closed")
+	second.until(`!document.body.innerText.includes("Send a reminder")`)
+	second.savePage("mail-closed")
+}

@@ -1,0 +1,29 @@
+/** Draws a sample like internal/organiser/letter/letter.html. The content security policy forbids showing that HTML itself. */
+
+import { brand } from "../../../lib/brand.js";
+import { make } from "../../../lib/dom.js";
+import { qrCode } from "../../../lib/qr.js";
+import { inLanguage } from "../../../lib/words.js";
+import * as languages from "../../../words/mail.js";
+
+const words = inLanguage(languages).messages;
+
+/** @param {import("../../../lib/messages.js").MailParagraph} paragraph */
+const paragraph = ({ spans }) => make("p", {}, ...spans.map(({ text, isLink }) => isLink ? make("u", {}, text) : text));
+
+/** @param {import("../../../lib/messages.js").MailPreview} sample @param {string} lang the sample's language */
+export const drawSample = (sample, lang) => [
+	make("p", { className: "mail-subject", lang }, sample.subject),
+	make("div", { className: "mail-letter", lang },
+		!!brand.logo && make("img", { src: brand.logo, alt: "" }),
+		make("p", { className: "mail-event", dir: "auto" }, sample.event),
+		...sample.before.map(paragraph),
+		make("div", { className: "mail-ticket" },
+			make("div", {},
+				make("strong", {}, sample.name), ...sample.details.map(line => make("small", {}, line)),
+				make("span", { className: "mail-join" }, sample.button),
+				make("small", {}, sample.scan), qrCode(sample.link, words.sampleQR),
+				make("small", {}, sample.type), make("span", {}, sample.address), make("code", {}, sample.code)),
+			make("p", {}, make("b", {}, sample.warningTitle), " ", sample.warning)),
+		...sample.after.map(paragraph)),
+];

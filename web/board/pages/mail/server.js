@@ -1,0 +1,133 @@
+/** The mail server's settings, and the test message. */
+
+import { sleep } from "../../../lib/api.js";
+import { button, confirmDanger, fill, make } from "../../../lib/dom.js";
+import { inLanguage } from "../../../lib/words.js";
+import * as languages from "../../../words/mail.js";
+import { editor } from "../../editor.js";
+import { field, FieldErrors, showFieldErrors } from "../../field.js";
+import { actions, announce, callout, card, progress } from "../../parts.js";
+import { errorText, fieldAtFault, mailCallout, noticeText } from "./notices.js";
+
+/** @typedef {import("../../../lib/messages.js").MailSetup} MailSetup */
+
+const words = inLanguage(languages), own = words.server;
+const maxRate = 1_000_000;
+
+/** @param {Partial<HTMLInputElement>} [properties] */
+const input = properties => make("input", { autocomplete: "off", autocapitalize: "none", spellcheck: false, ...properties });
+
+/** @param {string} text @returns {number} 0 for the default */
+function parseRate(text) {
+	const digits = text.normalize("NFKC").trim().replace(/[\s,.'](?=\d{3}(\D|$))/g, "");
+	if (digits && !(/^\d+$/.test(digits) && Number(digits) >= 1 && Number(digits) <= maxRate)) throw new FieldErrors({ rate: own.badRate });
+	return Number(digits);
+}
+
+/** A field without a control. It lets the editor report that someone else has changed the password. @returns {import("../../field.js").Field} */
+function passwordVersion() {
+	let version = 0;
+	return { element: make("span"), label: own.password, get: () => version, set: value => void (version = value), setError() {}, focus() {} };
+}
+
+/** @param {import("../../router.js").Board} board */
+export function serverCard(board) {
+	const { api, store, may } = board, current = () => store.get("MailService/GetMailSetup");
+	const password = input({ type: "password", autocomplete: "new-password" }), sender = input();
+	const fields = {
+		address: field(own.address, input({ inputMode: "url" }), own.addressHint),
+		user: field(own.user, input(), own.userHint),
+		password: field(own.password, password, own.passwordHint),
+		sender: field(own.sender, sender, own.senderHint),
+		reply_to: field(own.replyTo, input({ inputMode: "email" }), own.replyToHint),
+		rate: field(own.rate, input({ inputMode: "numeric" }), own.rateHint),
+	};
+	const row = (/** @type {(keyof typeof fields)[]} */ ...names) => make("div", { className: "field-row" }, ...names.map(name => fields[name].element));
+	const to = field(own.to, input({ inputMode: "email", autocomplete: "email" }), own.toHint);
+	const source = make("div", { className: "stack" }), result = make("div", { className: "stack", role: "status" }), working = progress();
+	/** The latest attempt to save. @type {Promise<unknown>} */
+	let saving = Promise.resolve();
+
+	/** @param {import("../../editor.js").Values} values @param {string} version */
+	async function save(values, version) {
+		const server = { address: values.address, user: values.user, sender: values.sender, replyTo: values.reply_to, rate: parseRate(values.rate) };
+		result.replaceChildren();
+		await api.call("MailService/SaveMailServer", { server, password: values.password, version: Number(version) });
+	}
+
+	const form = editor(board, {
+		name: "mail-server", fields: { ...fields, passwordVersion: passwordVersion() }, saveLabel: own.save,
+		layout: [row("address", "user", "password"), row("sender", "reply_to", "rate")],
+		read() {
+			const setup = current();
+			if (!setup?.server) return undefined;
+			const { address, user, sender, replyTo, rate } = setup.server, { passwordVersion } = setup;
+			return { version: String(setup.serverVersion), values: { address, user, password: "", sender, reply_to: replyTo, rate: String(rate), passwordVersion } };
+		},
+		save: (values, version) => saving = save(values, version),
+		changed(values) {
+			sender.placeholder = values.user.includes("@") ? values.user : "";
+			password.placeholder = values.passwordVersion && values.address === current()?.server?.address ? own.passwordSaved : "";
+		},
+	});
+	const controls = make("fieldset", { ariaLabel: own.title }, form.element);
+
+	async function test() {
+		while (form.element.querySelector('[aria-disabled="true"]')) await sleep(50); // the form is being saved
+		if (form.isEdited() && !controls.disabled) {
+			form.element.requestSubmit();
+			if (!await saving.then(() => true, () => false)) return; // the form explains why
+		}
+		const all = { ...fields, to }, address = to.get().trim();
+		result.replaceChildren();
+		working.show(own.testing);
+		try {
+			showFieldErrors(all, undefined);
+			if (!address) throw new FieldErrors({ to: own.noTo });
+			const { problem, notices } = await api.call("MailService/SendTestMail", { to: address }), name = problem && fieldAtFault(problem);
+			if (problem && name && (name === "to" || !controls.disabled)) throw new FieldErrors({ [name]: noticeText(problem) });
+			result.replaceChildren(problem ? mailCallout("error", problem) : callout("info", make("p", {}, own.tested(address))),
+				...notices.filter(notice => notice.code !== current()?.problem?.code).map(notice => mailCallout("warning", notice)));
+		} catch (error) {
+			if (!showFieldErrors(all, error)) result.replaceChildren(callout("error", make("p", {}, errorText(error))));
+		} finally {
+			working.show("");
+		}
+	}
+
+	/** @param {MailSetup} setup */
+	async function reset({ hasFlags, serverVersion }) {
+		if (!await confirmDanger(own.removeTitle, [own.removeEffect, hasFlags ? own.removeToFlags : own.removeToNone], own.remove, words.cancel)) return;
+		await api.call("MailService/SaveMailServer", { version: serverVersion }).finally(() => store.refresh());
+		fields.address.focus();
+		announce(own.removed);
+	}
+
+	const send = button(own.test, test), remove = button(own.remove, () => reset(/** @type {MailSetup} */ (current())));
+	const testForm = make("form", { className: "stack mail-test", noValidate: true }, to.element, actions(send), working.element, result);
+	testForm.addEventListener("submit", event => {
+		event.preventDefault();
+		send.click();
+	});
+	const removal = actions(remove);
+
+	return {
+		element: card(own.title, source, controls, removal, testForm),
+		/** Moves to the field that may resolve a problem. @param {import("./notices.js").Notice} problem */
+		focus(problem) {
+			const name = problem.code === "mail_quota" ? "rate" : fieldAtFault(problem);
+			(controls.disabled ? to : fields[name && name !== "to" ? name : "address"]).focus();
+		},
+		/** @param {MailSetup} setup */
+		render({ serverSaved, hasFlags, problem }) {
+			const closed = problem?.code === "event_closed";
+			[controls.disabled, testForm.hidden, removal.hidden] = [closed || !may("support"), closed, !serverSaved || !may("support")];
+			const lines = [
+				hasFlags ? serverSaved ? own.overrides : own.fromFlags : "",
+				may("support") || closed ? "" : own.needsSupport,
+			].filter(Boolean);
+			fill(source, lines, () => [make("p", { className: "quiet" }, own.intro), ...lines.map(line => callout("info", make("p", {}, line)))]);
+			form.render();
+		},
+	};
+}
