@@ -1,6 +1,7 @@
 package mailer
 
 import (
+	"fmt"
 	"regexp"
 	"strings"
 	"unicode"
@@ -10,6 +11,7 @@ import (
 
 var (
 	pastedPort   = regexp.MustCompile(`^(\S+?)(?:[\s,;]+(?:port\s*)?:?|:)\s*(\d+)$`)
+	plainHost    = regexp.MustCompile(`^[a-z0-9_.:-]+$`)
 	otherSchemes = strings.NewReplacer("ssl://", "smtps://", "starttls://", "smtp://", "tls://", "smtp://")
 
 	// These providers show an app password in four groups, but the spaces are not part of it.
@@ -29,7 +31,9 @@ func ParsePastedServer(text string) (Server, error) {
 	if err != nil {
 		return s, err
 	}
-	s.Host = strings.TrimRight(s.Host, ".")
+	if s.Host = strings.TrimRight(s.Host, "."); !plainHost.MatchString(s.Host) {
+		return Server{}, fmt.Errorf("%.80q: want a host name or an IP address", s.Host)
+	}
 	return ParseServer(s.Address())
 }
 

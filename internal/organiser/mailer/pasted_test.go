@@ -19,7 +19,7 @@ var pastedServers = map[string]string{
 	"ｓｍｔｐ．example.org：４６５":          "smtp.example.org:465",
 	"[::1]:25":                      "[::1]:25",
 
-	"": "", "...": "", "team@example.org": "", "https://example.org": "", "two words": "", "example.org:99999": "",
+	"": "", "...": "", "%2525": "", "team@example.org": "", "https://example.org": "", "two words": "", "example.org:99999": "",
 }
 
 func TestParsePastedServer(t *testing.T) {
