@@ -92,7 +92,7 @@ export function sendingCard({ api, store }, server, messages) {
 					button(words.setUp, () => server.focus(blocked), { className: "act" }), linkButton(words.print, pageURL("print", { selection: selected }))))
 				: mailCallout(blocked.code === "event_closed" ? "info" : "error", blocked)),
 			badSelection && callout("error", make("p", {}, words.badSelection), actions(everyone)),
-			counts && selected && callout("info", make("p", {}, words.onlySelected(count(counts.selected))), actions(everyone)),
+			counts && selected && !blocked && callout("info", make("p", {}, words.onlySelected(count(counts.selected))), actions(everyone)),
 			counts?.selected === 0 && !selected && blocked?.code !== "event_closed" && actions(make("span", {}, words.noGuests), linkButton(words.addGuests, pageURL("guests"))),
 		].filter(part => part instanceof Node);
 	}
