@@ -19,6 +19,7 @@ import (
 	"pinfold/internal/vault/restrictionstore"
 	"pinfold/internal/vault/sessionstore"
 	"pinfold/internal/vault/settingstore"
+	"pinfold/internal/vault/smtpstore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	vaultv1 "pinfold/proto/pinfold/vault/v1"
 )
@@ -150,6 +151,19 @@ var samples = map[*vault.Kind]sample{
 		visible: func(v *vault.Vault) bool {
 			list, _ := gueststore.List(v, " PRIVATE  list")
 			return list.GetName() == private+"list"
+		},
+		encrypted: true, impersonal: true,
+	},
+	smtpstore.Kind: {
+		write: func(ctx context.Context, v *vault.Vault) error {
+			return smtpstore.Update(ctx, v, func(s *vaultv1.SMTPSettings) error {
+				s.SetPassword(private + "password")
+				return nil
+			})
+		},
+		visible: func(v *vault.Vault) bool {
+			s, _ := smtpstore.Get(v)
+			return s.GetPassword() == private+"password"
 		},
 		encrypted: true, impersonal: true,
 	},

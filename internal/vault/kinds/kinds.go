@@ -17,6 +17,7 @@ import (
 	"pinfold/internal/vault/restrictionstore"
 	"pinfold/internal/vault/sessionstore"
 	"pinfold/internal/vault/settingstore"
+	"pinfold/internal/vault/smtpstore"
 )
 
 // All lists every kind of vault record. Pass it as the kinds argument of [vault.Open] and similar functions. A restore handles the kinds in
@@ -33,6 +34,7 @@ var All = []*vault.Kind{
 	gueststore.Kind,
 	gueststore.ListKind,
 	gueststore.MailingKind,
+	smtpstore.Kind,
 	phonestore.Kind,
 	designstore.Kind,
 	sessionstore.Kind,

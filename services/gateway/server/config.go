@@ -80,12 +80,12 @@ type Config struct {
 	// LogFormat is the storage format of the log if this gateway creates it: 2 or 3. Zero selects format 3 on an embedded NATS server, and
 	// format 2 otherwise.
 	LogFormat eventlog.Format
-	// Mail returns the settings for sending mail, and is called for each mailing. If it is nil, this gateway sends none.
-	Mail func() (mailing.Settings, error)
 	// LowSpace, if not nil, reports whether a disk is nearly full, and its free bytes. The gateway warns organisers.
 	LowSpace func() (free uint64, low bool)
 	// Audit verifies the log when an operator asks for an audit, and reports its progress. If it is nil, this gateway runs no audits.
 	Audit func(ctx context.Context, log eventlog.Log, progress func(checked, total uint64)) (*gatewayv1.AuditResult, error)
+	// Mail has the operator's SMTP server, and the rules for one that an organiser saves.
+	Mail mailing.Flags
 }
 
 // Sessions configures how the gateway authenticates clients and accesses the vault.

@@ -179,7 +179,7 @@ func newOrganiserAPI(p *components, api wearerAPI) organiserAPI {
 	list := guestlist.New(guestlist.Options{URL: string(c.PublicURL), Now: c.Now, Logger: c.Logger, Barrier: p.barrier, Vault: p.vault})
 	directory := directoryapi.New(list)
 	return organiserAPI{
-		list: list, directory: directory, mail: mailapi.New(mailapi.Options{List: list, Look: p.brand.Look, Settings: c.Mail}),
+		list: list, directory: directory, mail: mailapi.New(mailapi.Options{List: list, Look: p.brand.Look, Flags: c.Mail}),
 		guests: guestapi.New(guestapi.Options{
 			List: list, Look: p.brand.Look, Invitations: api.invitations, Imports: api.imports, Directory: directory, Badges: api.badges,
 		}),
