@@ -2,6 +2,7 @@
 //
 //   - [RulesOf] returns who may call an RPC.
 //   - [Token] is the access token of a wearer's session, and [Operator] describes an operator token.
+//   - [StaffLink] enrols a staff member's browser, which signs a [StaffProof] to get a [StaffToken].
 //   - [Ticket] is the encrypted challenge for pairing a pin or opening a session.
 //   - [Renewal] requests a new access token, and [Consent] approves an account action. An app signs both, and its [AppKey] verifies them.
 //   - [Folder] reads the directory of [Secrets] that all gateways of one Games share.
