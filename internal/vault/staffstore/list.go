@@ -1,0 +1,142 @@
+package staffstore
+
+import (
+	"bytes"
+	"cmp"
+	"maps"
+	"slices"
+
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/security/access"
+	"pinfold/internal/vault"
+)
+
+// State says whether a link or its enrolment is valid.
+type State int
+
+// The states.
+const (
+	Invited State = iota + 1 // the link is unused and valid
+	Active
+	SignedOut
+	Expired
+	Lapsed // after a new operator key, or a restore without all withdrawals
+	Revoked
+)
+
+// snapshot is an immutable copy of all records.
+type snapshot struct {
+	byID      map[access.TokenID]Member
+	ordered   []Member
+	denials   access.Denials
+	notBefore int64 // unused links that were created before this time have lapsed
+}
+
+// index holds the readable records. The member of a corrupt record is unknown, and so has no access.
+type index map[string]Member
+
+func (x index) Add(key string, value []byte) {
+	if r, err := vault.DecodeStaff(value); err == nil && key == keyOf(tokenID(r.GetId())) {
+		x[key] = Member{r}
+	}
+}
+
+func (x index) Remove(key string, _ []byte) { delete(x, key) }
+
+func (x index) Summary() any {
+	s := &snapshot{byID: map[access.TokenID]Member{}}
+	for _, m := range slices.SortedFunc(maps.Values(x), func(a, b Member) int {
+		return cmp.Or(cmp.Compare(a.GetCreated(), b.GetCreated()), bytes.Compare(a.GetId(), b.GetId()))
+	}) {
+		if m.ID() == (access.TokenID{}) {
+			s.notBefore = m.GetCreated()
+			continue
+		}
+		s.byID[m.ID()], s.ordered = m, append(s.ordered, m)
+		if m.GetRevocations() > 0 && m.Used() {
+			d := access.Denial{Token: m.ID()}
+			if m.GetVoidImports() {
+				d.Imports = access.VoidImports
+			}
+			s.denials = append(s.denials, d)
+		}
+	}
+	return s
+}
+
+// Denials returns a denial for each revoked member, which the caller must not change. It takes no lock.
+func Denials(v *vault.Vault) access.Denials { return v.Summary(prefix).(*snapshot).denials }
+
+// List is the staff at one moment.
+type List struct {
+	*snapshot
+	keys access.OperatorKeys
+	now  fact.UnixMilli
+}
+
+// Read returns the staff according to this gateway's copy of the vault, the operator keys and their deny list. It takes no lock.
+func Read(v *vault.Vault, keys access.OperatorKeys, now fact.UnixMilli) List {
+	return List{v.Summary(prefix).(*snapshot), keys, now}
+}
+
+// Get returns the link or member with the id.
+func (l List) Get(id access.TokenID) (m Member, found bool) {
+	m, found = l.byID[id]
+	return m, found
+}
+
+// All returns every link and member, oldest first. The caller must not change the result.
+func (l List) All() []Member { return l.ordered }
+
+// State returns the state of a link or member, which need not be stored yet.
+func (l List) State(m Member) State {
+	unused := !m.Used()
+	switch {
+	case m.GetRevocations() > 0, l.denied(m.Issuer()), l.denied(decodeIssuer(m.GetRoot())), unused && l.denied(m.AddedBy()):
+		return Revoked
+	case m.GetSignedOut():
+		return SignedOut
+	case m.GetLapsed(), !bytes.Equal(m.GetOperatorKeys(), l.keys.Fingerprint()), unused && m.GetCreated() < l.notBefore:
+		return Lapsed
+	case m.GetEnds() != 0 && m.GetEnds() <= int64(l.now), unused && m.LinkEnds() <= l.now, unused && m.GetFirst() && l.superseded(m):
+		return Expired
+	case unused:
+		return Invited
+	}
+	return Active
+}
+
+func (l List) denied(i access.Issuer) bool {
+	listed, _ := l.keys.Denials().Check(i)
+	revoked, _ := l.denials.Check(i)
+	return listed || revoked
+}
+
+// superseded reports whether an organiser is enrolled, or has enrolled since the link was created.
+func (l List) superseded(link Member) bool {
+	return slices.ContainsFunc(l.ordered, func(m Member) bool {
+		return m.GetOrganiser() && m.Used() && (m.GetEnrolled() >= link.GetCreated() || l.State(m) == Active)
+	})
+}
+
+// EnrolledBy returns the active members whom the denied operators enrolled, directly or through others.
+func (l List) EnrolledBy(denials access.Denials) (enrolled []Member) {
+	for _, m := range l.ordered {
+		if l.State(m) == Active && l.descends(m, denials) {
+			enrolled = append(enrolled, m)
+		}
+	}
+	return enrolled
+}
+
+func (l List) descends(m Member, denials access.Denials) bool {
+	for range l.ordered { // no chain is longer
+		denied, _ := denials.Check(m.AddedBy())
+		parent, found := l.Get(m.AddedBy().Token)
+		if denied || !found {
+			return denied
+		}
+		m = parent
+	}
+	return false
+}
