@@ -19,6 +19,7 @@ import (
 	"google.golang.org/protobuf/reflect/protoregistry"
 
 	"pinfold/internal/domain/fact"
+	"pinfold/internal/platform/retry"
 	"pinfold/internal/security/access"
 	"pinfold/internal/serve"
 	accessv1 "pinfold/proto/pinfold/access/v1"
@@ -30,6 +31,7 @@ type Caller struct {
 	Token    *access.Token    // of a wearer's session
 	LostPin  bool             // the pin of that session was reported lost by it: it may pair another one, export and erase, and nothing else
 	Operator *access.Operator // an operator's
+	Staff    bool             // the Operator is an enrolled staff member
 	Gateway  bool             // a gateway of these Games
 }
 
@@ -135,7 +137,26 @@ func (g *Gate) Enter(ctx context.Context, name string) (context.Context, func(),
 		return ctx, leave, nil
 	}
 	ctx, cancel := context.WithDeadlineCause(ctx, c.Ends(), errLasted)
+	if c.Staff {
+		ctx = g.whileEnrolled(ctx, token)
+	}
 	return ctx, func() { cancel(); leave() }, nil
+}
+
+// RecheckInterval is how often the gate checks that the staff member of an open stream is still enrolled.
+const RecheckInterval = 250 * time.Millisecond
+
+// whileEnrolled returns a context that also ends when the staff token is refused.
+func (g *Gate) whileEnrolled(ctx context.Context, token string) context.Context {
+	ctx, cancel := context.WithCancelCause(ctx)
+	go func() {
+		var refusal error
+		for refusal == nil && retry.Sleep(ctx, RecheckInterval) {
+			_, refusal = g.identify(ctx, token)
+		}
+		cancel(refusal)
+	}()
+	return ctx
 }
 
 // errLasted ends a stream. All have the same, since there are many.
@@ -182,6 +203,9 @@ func (c Caller) lacks(rules []accessv1.Rule) string {
 		if slices.Contains(access.Roles(), access.Role(rule)) {
 			missing = append(missing, access.Role(rule))
 		}
+	}
+	if c.Staff {
+		return "only " + wanted(rules) + " may do this: ask an organiser"
 	}
 	if c.Operator != nil && rules[0] == accessv1.Rule_RULE_ORGANISER {
 		return fmt.Sprintf("want the token of %s; create one with: pinfold admin token --organiser --role %s --name %s",
@@ -276,13 +300,22 @@ func refuse(code codes.Code, reason gatewayv1.Reason, format string, args ...any
 	return serve.Errorf(code, reason, format, args...)
 }
 
-// Open returns who brings a token: a wearer's session, or an operator. The error is an *access.Error.
+// Open returns who brings a token: a wearer's session, an operator or a staff member. For a staff member, Operator has only ID and Ends,
+// and the caller must look up the enrolment. The error is an *access.Error.
 func Open(s access.Secrets, token, games string, epoch uint32, now time.Time) (Caller, error) {
 	t, err := s.Tokens.Verify(token, games, epoch, now)
 	if err == nil {
 		return Caller{Token: &t}, nil
 	}
-	if e, ok := errors.AsType[*access.Error](err); !ok || e.Field != "kid" {
+	e, ok := errors.AsType[*access.Error](err)
+	if ok && e.Field == "aud" {
+		staff, err := s.Tokens.VerifyStaff(token, games, now)
+		if err != nil {
+			return Caller{}, err
+		}
+		return Caller{Operator: &access.Operator{ID: staff.Member, Ends: staff.Ends}, Staff: true}, nil
+	}
+	if !ok || e.Field != "kid" {
 		return Caller{}, err
 	}
 	o, err := s.Operators.Verify(token, games, now)

@@ -156,6 +156,7 @@ type ListRevokedCodesResponse struct {
 	xxx_hidden_ImportsVoided uint32                 `protobuf:"varint,7,opt,name=imports_voided,json=importsVoided,proto3"`
 	xxx_hidden_ImportsUsed   uint32                 `protobuf:"varint,8,opt,name=imports_used,json=importsUsed,proto3"`
 	xxx_hidden_Desks         []string               `protobuf:"bytes,9,rep,name=desks,proto3"`
+	xxx_hidden_Enrolled      []string               `protobuf:"bytes,10,rep,name=enrolled,proto3"`
 	unknownFields            protoimpl.UnknownFields
 	sizeCache                protoimpl.SizeCache
 }
@@ -252,6 +253,13 @@ func (x *ListRevokedCodesResponse) GetDesks() []string {
 	return nil
 }
 
+func (x *ListRevokedCodesResponse) GetEnrolled() []string {
+	if x != nil {
+		return x.xxx_hidden_Enrolled
+	}
+	return nil
+}
+
 func (x *ListRevokedCodesResponse) SetRevoked(v bool) {
 	x.xxx_hidden_Revoked = v
 }
@@ -288,6 +296,10 @@ func (x *ListRevokedCodesResponse) SetDesks(v []string) {
 	x.xxx_hidden_Desks = v
 }
 
+func (x *ListRevokedCodesResponse) SetEnrolled(v []string) {
+	x.xxx_hidden_Enrolled = v
+}
+
 type ListRevokedCodesResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
@@ -307,8 +319,10 @@ type ListRevokedCodesResponse_builder struct {
 	ImportsVoided uint32
 	// The number of imported invitations that were used.
 	ImportsUsed uint32
-	// The names of all desks that have issued a code, in alphabetical order.
+	// The names of all desks that have issued a code, and of all staff members, in alphabetical order.
 	Desks []string
+	// The names of the active staff members whom the revoked desk enrolled, directly or through others.
+	Enrolled []string
 }
 
 func (b0 ListRevokedCodesResponse_builder) Build() *ListRevokedCodesResponse {
@@ -324,6 +338,7 @@ func (b0 ListRevokedCodesResponse_builder) Build() *ListRevokedCodesResponse {
 	x.xxx_hidden_ImportsVoided = b.ImportsVoided
 	x.xxx_hidden_ImportsUsed = b.ImportsUsed
 	x.xxx_hidden_Desks = b.Desks
+	x.xxx_hidden_Enrolled = b.Enrolled
 	return m0
 }
 
@@ -513,7 +528,7 @@ const file_pinfold_gateway_v1_desk_proto_rawDesc = "" +
 	"\x1dpinfold/gateway/v1/desk.proto\x12\x12pinfold.gateway.v1\x1a\x1epinfold/access/v1/access.proto\"C\n" +
 	"\x17ListRevokedCodesRequest\x12\x14\n" +
 	"\x05token\x18\x01 \x01(\tR\x05token\x12\x12\n" +
-	"\x04desk\x18\x02 \x01(\tR\x04desk\"\xe5\x02\n" +
+	"\x04desk\x18\x02 \x01(\tR\x04desk\"\x81\x03\n" +
 	"\x18ListRevokedCodesResponse\x12\x18\n" +
 	"\arevoked\x18\x01 \x01(\bR\arevoked\x122\n" +
 	"\x04used\x18\x02 \x03(\v2\x1e.pinfold.gateway.v1.IssuedCodeR\x04used\x12\x1d\n" +
@@ -524,7 +539,9 @@ const file_pinfold_gateway_v1_desk_proto_rawDesc = "" +
 	"\fimports_kept\x18\x06 \x01(\rR\vimportsKept\x12%\n" +
 	"\x0eimports_voided\x18\a \x01(\rR\rimportsVoided\x12!\n" +
 	"\fimports_used\x18\b \x01(\rR\vimportsUsed\x12\x14\n" +
-	"\x05desks\x18\t \x03(\tR\x05desks\"\x87\x02\n" +
+	"\x05desks\x18\t \x03(\tR\x05desks\x12\x1a\n" +
+	"\benrolled\x18\n" +
+	" \x03(\tR\benrolled\"\x87\x02\n" +
 	"\n" +
 	"IssuedCode\x122\n" +
 	"\x04kind\x18\x01 \x01(\x0e2\x1e.pinfold.gateway.v1.IssuedKindR\x04kind\x12\x12\n" +

@@ -28,7 +28,7 @@ const (
 //
 // DeskService reports what help desks have issued.
 type DeskServiceClient interface {
-	// ListRevokedCodes lists the one-time codes of a desk or token that `pinfold admin deny` has revoked. It never returns a
+	// ListRevokedCodes lists the one-time codes of a desk, token or staff member that was revoked. It never returns a
 	// code's text.
 	ListRevokedCodes(ctx context.Context, in *ListRevokedCodesRequest, opts ...grpc.CallOption) (*ListRevokedCodesResponse, error)
 }
@@ -57,7 +57,7 @@ func (c *deskServiceClient) ListRevokedCodes(ctx context.Context, in *ListRevoke
 //
 // DeskService reports what help desks have issued.
 type DeskServiceServer interface {
-	// ListRevokedCodes lists the one-time codes of a desk or token that `pinfold admin deny` has revoked. It never returns a
+	// ListRevokedCodes lists the one-time codes of a desk, token or staff member that was revoked. It never returns a
 	// code's text.
 	ListRevokedCodes(context.Context, *ListRevokedCodesRequest) (*ListRevokedCodesResponse, error)
 	mustEmbedUnimplementedDeskServiceServer()

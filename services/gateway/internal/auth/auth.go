@@ -173,6 +173,9 @@ func (s *Authenticator) Identify(ctx context.Context, token string) (gate.Caller
 	if err != nil {
 		return gate.Caller{}, err
 	}
+	if c.Staff {
+		return s.identifyStaff(ctx, *c.Operator)
+	}
 	if c.Token == nil {
 		return c, nil
 	}

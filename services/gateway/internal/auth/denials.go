@@ -2,20 +2,28 @@ package auth
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"time"
 
 	"pinfold/internal/platform/retry"
 	"pinfold/internal/security/access"
 	"pinfold/internal/vault/codestore"
+	"pinfold/internal/vault/staffstore"
 )
 
 // revokeAgain is how soon RevokeDenied looks at the codes again while the deny list is unchanged. Another gateway may store a code
 // before it has read the list.
 const revokeAgain = time.Minute
 
-// Denials returns the deny list as it was last read.
-func (s *Authenticator) Denials() access.Denials { return s.secrets.Secrets().Operators.Denials() }
+// Denials returns the revoked staff members, and then the deny list as it was last read. The deny list's choices about imports prevail.
+func (s *Authenticator) Denials() access.Denials {
+	staff, listed := staffstore.Denials(s.vault), s.secrets.Secrets().Operators.Denials()
+	if len(staff) == 0 {
+		return listed
+	}
+	return append(slices.Clip(staff), listed...)
+}
 
 // ReloadDenials rereads the secrets directory, and returns its deny list. If that fails, it returns the previous list.
 func (s *Authenticator) ReloadDenials() access.Denials {
@@ -23,7 +31,7 @@ func (s *Authenticator) ReloadDenials() access.Denials {
 	return s.Denials()
 }
 
-// RevokeDenied revokes the codes of denied operator tokens until the context ends. This gateway refuses those codes in any case.
+// RevokeDenied revokes denied staff members and the codes of denied operators until the context ends. This gateway refuses them in any case.
 func (s *Authenticator) RevokeDenied(ctx context.Context) error {
 	var applied access.Denials
 	var appliedAt time.Time
@@ -33,7 +41,7 @@ func (s *Authenticator) RevokeDenied(ctx context.Context) error {
 			continue
 		}
 		revoked, err := codestore.RevokeDenied(ctx, s.vault, s.now())
-		if err != nil {
+		if err = errors.Join(err, staffstore.RevokeDenied(ctx, s.vault, s.Staff())); err != nil {
 			s.logger.Warn("revoking the codes of a revoked operator token failed; they are refused, and revoking will be retried", "error", err)
 			pause = min(2*pause, revokeAgain)
 			continue

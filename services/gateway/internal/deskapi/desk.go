@@ -17,6 +17,7 @@ import (
 	"pinfold/internal/vault"
 	"pinfold/internal/vault/codestore"
 	"pinfold/internal/vault/invitationstore"
+	"pinfold/internal/vault/staffstore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/services/gateway"
 	"pinfold/services/gateway/internal/commit"
@@ -35,6 +36,7 @@ type Options struct {
 	Vault   *vault.Vault
 	Origins *pinorigin.Finder
 	Denials func() access.Denials // rereads the deny list
+	Staff   func() staffstore.List
 }
 
 // Handler implements DeskService.
@@ -48,19 +50,25 @@ func New(o Options) *Handler { return &Handler{Options: o} }
 
 // ListRevokedCodes implements DeskService.
 func (h *Handler) ListRevokedCodes(ctx context.Context, req *gatewayv1.ListRevokedCodesRequest) (*gatewayv1.ListRevokedCodesResponse, error) {
-	denials, err := h.denialsOf(req)
-	if err != nil {
-		return nil, err
-	}
 	if err := h.Barrier.CatchUp(ctx); err != nil {
 		return nil, rpcerr.Unavailable(err)
 	}
 	if err := h.Vault.CatchUp(ctx); err != nil {
 		return nil, rpcerr.FromVault(err)
 	}
+	denials, err := h.denialsOf(req)
+	if err != nil {
+		return nil, err
+	}
 	r := gatewayv1.ListRevokedCodesResponse_builder{Revoked: len(denials) > 0}
 	var used, voided []codestore.Code
-	desks, now := map[string]bool{}, h.Now()
+	desks, now, staff := map[string]bool{}, h.Now(), h.Staff()
+	for _, m := range staff.All() {
+		desks[m.GetName()] = true
+	}
+	for _, m := range staff.EnrolledBy(denials) {
+		r.Enrolled = append(r.Enrolled, m.GetName())
+	}
 	codestore.EachDeskCode(h.Vault, func(c codestore.DeskCode) {
 		desks[c.Operator] = true
 		denied, _ := denials.Check(c.IssuedBy())
