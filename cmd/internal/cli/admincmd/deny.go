@@ -95,7 +95,7 @@ var (
 	// brokenID matches a token id with a digit missing, added or mistyped, which would otherwise pass for a name.
 	brokenID = regexp.MustCompile(`^[0-9a-f]{24,}$|^[0-9a-z]{32}$`)
 	// brokenToken matches text that must not be echoed in an error.
-	brokenToken = regexp.MustCompile(`eyJ|://|token=`)
+	brokenToken = regexp.MustCompile(`eyJ|://|token=|staff=`)
 )
 
 // parseDenyTarget returns the denial of the token that the text identifies, or a denial with only a name.
@@ -103,6 +103,9 @@ func parseDenyTarget(text string) (access.Denial, error) {
 	const maxFile = 1 << 20
 	if o, found := access.FindOperator(text); found {
 		return o.Denial(), nil
+	}
+	if link, err := access.ParseStaffLink(text); err == nil && strings.Contains(text, access.StaffLinkPath) {
+		return access.Denial{Token: link.ID()}, nil
 	}
 	id, notID := access.ParseTokenID(typed.ID(text))
 	if notID == nil && id != (access.TokenID{}) {

@@ -34,6 +34,7 @@ type revokedCodes struct {
 	ImportsKept   uint32        `json:"imports_kept"`
 	ImportsVoided uint32        `json:"imports_voided"`
 	ImportsUsed   uint32        `json:"imports_used"`
+	Enrolled      []string      `json:"enrolled,omitempty"` // the active staff members whom it enrolled
 
 	desks []string
 }
@@ -98,6 +99,7 @@ func (c *adminDenyCommand) listCodes(s *cmdutil.Env, d access.Denial) (*revokedC
 	return &revokedCodes{
 		Used: revokedCodesOf(r.GetUsed()), UsedTotal: r.GetUsedTotal(), Voided: revokedCodesOf(r.GetVoided()), VoidedTotal: r.GetVoidedTotal(),
 		ImportsKept: r.GetImportsKept(), ImportsVoided: r.GetImportsVoided(), ImportsUsed: r.GetImportsUsed(), desks: r.GetDesks(),
+		Enrolled: r.GetEnrolled(),
 	}, nil
 }
 
@@ -149,6 +151,9 @@ func (r *revokedCodes) print(w io.Writer, denied string) {
   pinfold admin code --wearer WEARER        # for the owner; using it also removes all other phones and recovery links
   pinfold admin find WEARER                 # shows any hardware pin that was added; retire it too
 `)
+	}
+	if len(r.Enrolled) > 0 {
+		fmt.Fprintf(w, "\nStaff whom it enrolled, and who keep their access until you deny them too: %s\n", strings.Join(r.Enrolled, ", "))
 	}
 	if r.ImportsKept+r.ImportsVoided+r.ImportsUsed > 0 {
 		fmt.Fprintf(w, "\nInvitations imported from a list: %d still work, %d are void, %d were used\n", r.ImportsKept, r.ImportsVoided, r.ImportsUsed)

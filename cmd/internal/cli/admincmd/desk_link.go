@@ -26,7 +26,7 @@ func (c *adminDeskLinkCommand) Run(s *cmdutil.Env) error {
 		return err
 	}
 	if issued.Link == "" {
-		return errors.New("the board's address is unknown: run this command in the event directory, or pass --data DIR or --public-url URL")
+		return errNoBoardAddress
 	}
 	if s.Output == "json" {
 		return s.PrintJSON(issued)

@@ -62,11 +62,16 @@ type issuedToken struct {
 	Token string    `json:"token"`
 }
 
-func (f signingFlags) issue(s *cmdutil.Env, o access.Operator, life tokenLife) (issuedToken, error) {
+func (f signingFlags) readKey() (access.OperatorKey, error) {
 	key, err := access.ReadSuppliedOperatorKey(f.Key)
 	if errors.Is(err, fs.ErrNotExist) {
 		err = fmt.Errorf("%w: pinfold up creates the key at its first start; to use another event or key, pass --data DIR or --key FILE", err)
 	}
+	return key, err
+}
+
+func (f signingFlags) issue(s *cmdutil.Env, o access.Operator, life tokenLife) (issuedToken, error) {
+	key, err := f.readKey()
 	if err != nil {
 		return issuedToken{}, err
 	}

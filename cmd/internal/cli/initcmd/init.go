@@ -142,12 +142,12 @@ func (c *Command) print(s *cmdutil.Env, e event) error {
 
 const (
 	nextSteps = `
-You can edit %[2]s (server), rules.json (collectibles, medals, dates) and branding/ (logo, colour). Next:
+The server's settings are in %[2]s. Next, start the server and leave it running:
 
   cd %[1]s
-  pinfold up                                          start the server and leave it running
-  pinfold admin invite attendees.csv --out invites    in a second terminal, in the same directory
-  pinfold admin desk-link                             sign in a help desk
+  pinfold up
+
+Pass the "board" link that it prints on to the organiser, who does everything else in the browser.
 
 `
 	domainAdvice    = "Before you start, point the DNS name %s at this machine, and open ports 80 and 443 (docs/operations/tls.md).\n"

@@ -1,6 +1,7 @@
 package simcmd
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"path/filepath"
@@ -20,8 +21,8 @@ Then share one attendee's link, open it as the other attendee, press Connect, an
 A link to an attendee with a board full of pins follows after the simulation.
 
 Who meets whom: %[1]s/wall
-The operators' board, signed in (keep this link private):
-  %[1]s/board#token=%[4]s
+The organiser's console (this link signs in one browser; keep it private):
+  %[4]s
 
 `
 
@@ -49,24 +50,25 @@ func (c *DemoCommand) printLinks(ctx context.Context, s *cmdutil.Env, at servecm
 			return err
 		}
 	}
-	token, err := c.boardToken(at)
+	base := cmp.Or(at.URL, "http://"+at.HTTP)
+	console, err := at.OrganiserLink(base, c.Games)
 	if err != nil {
 		return err
 	}
-	if at.URL != "" {
-		fmt.Fprintf(s.Stderr, demoLinks, at.URL, codes[0], codes[1], token)
-		return nil
-	}
-	fmt.Fprintf(s.Stderr, demoLinks, "http://"+at.HTTP, codes[0], codes[1], token)
+	fmt.Fprintf(s.Stderr, demoLinks, base, codes[0], codes[1], console)
 	for _, origin := range c.WebOrigin {
-		if strings.HasPrefix(string(origin), "https://") {
-			fmt.Fprintf(s.Stderr, "For phones, open the board through your HTTPS proxy and press \"Walk-in\":\n  %s/board#token=%s\n\n", origin, token)
+		if at.URL != "" || !strings.HasPrefix(string(origin), "https://") {
+			continue
 		}
+		if console, err = at.OrganiserLink(string(origin), c.Games); err != nil {
+			return err
+		}
+		fmt.Fprintf(s.Stderr, "For phones, open the console through your HTTPS proxy, and press \"Walk-in\" on its Help desk page:\n  %s\n\n", console)
 	}
 	return nil
 }
 
-// boardToken signs an operator token with the roles that the board uses.
+// boardToken signs an operator token with which the demo sets up its attendees.
 func (c *DemoCommand) boardToken(at servecmd.Addresses) (string, error) {
 	key, err := access.ReadOperatorKey(filepath.Join(filepath.Dir(at.Token), access.OperatorKeyFile))
 	if err != nil {
