@@ -1,9 +1,13 @@
-/** The board's sign-in screen, and the token that a tab stores across reloads. */
+/** The board's sign-in screen. It accepts a staff link, a stored enrolment or an operator token. */
 
-import { fromBase64, toText } from "../lib/bytes.js";
+import { onWake } from "../lib/api.js";
 import { make } from "../lib/dom.js";
 import { inLanguage } from "../lib/words.js";
-import * as languages from "../words/board.js";
+import * as languages from "../words/signin.js";
+import { describeError } from "./desk/action.js";
+import { resume } from "./signin/enrolment.js";
+import { useLink } from "./signin/link.js";
+import { forgetToken, storedToken, useToken } from "./signin/token.js";
 
 /**
  * @typedef {object} Operator Whoever is signed in.
@@ -11,93 +15,106 @@ import * as languages from "../words/board.js";
  * @property {string} name the name that the log records
  * @property {string} label the name to show
  * @property {string[]} roles it includes "organiser" if the operator has that permission
- * @property {number} ends when the sign-in expires, in ms since the Unix epoch
+ * @property {number} ends when the sign-in expires, in ms since the Unix epoch; Infinity if it does not
  * @property {() => Promise<string>} token returns the token for a call
  * @property {(error: import("../lib/api.js").Refused) => Promise<void>} refused renews a token that the gateway refused, or ends the sign-in
- * @property {() => Promise<void>} signOut
+ * @property {() => Promise<void>} signOut it may ask first, and then do nothing
+ * @property {() => void} leave returns this tab to the sign-in screen, and leaves an enrolment in place
  * @property {AbortSignal} ended its reason is a text for the sign-in screen
+ * @property {import("./signin/enrolment.js").Enrolment} [enrolment] absent for an operator token
  */
 
 const words = inLanguage(languages);
-const storageKey = "pinfold desk token";
-/** A token with any other role stays in memory, because a browser may write session storage to disk and restore it with a closed tab. */
-const storedRoles = ["support", "register"];
+const isLink = (/** @type {string} */ hash) => /^#(token|staff)=/.test(hash);
 
-/** Decodes a token without verifying it. @param {string} token @returns {Operator | undefined} undefined if it is not an operator token */
-function decode(token) {
-	try {
-		const claims = token.split(".")[1].replaceAll("-", "+").replaceAll("_", "/");
-		const { aud, iss, name, roles, organiser, exp } = JSON.parse(toText(fromBase64(claims.padEnd(4 * Math.ceil(claims.length / 4), "="))));
-		if (aud !== "pinfold-operator" || !Array.isArray(roles)) return undefined;
-		const end = new AbortController();
-		end.signal.addEventListener("abort", signOut);
-		return {
-			games: iss, name, label: name, roles: organiser ? [...roles, "organiser"] : roles, ends: 1000 * exp, ended: end.signal,
-			token: async () => token,
-			refused: async ({ reason }) => end.abort(reason === "TOKEN_EXPIRED" ? words.ended(name) : words.denied(name)),
-			signOut: async () => end.abort(""),
-		};
-	} catch {
-		return undefined;
-	}
+/** The page that a link's address has replaced, such as "#guests". */
+let replacedPage = "";
+addEventListener("hashchange", ({ oldURL }) => {
+	const { hash } = new URL(oldURL);
+	if (!isLink(hash)) replacedPage = hash;
+});
+
+function removeLink() {
+	if (isLink(location.hash)) history.replaceState(null, "", location.pathname + location.search + replacedPage);
 }
 
-/** Uses the tab's storage, unless the browser blocks it. @template T @param {(storage: Storage) => T} use */
-function withStorage(use) {
-	try {
-		return use(sessionStorage);
-	} catch {
-		return undefined;
-	}
+/** The fields for a link, a token or a token's file. @param {(text: string) => void} accept @param {AbortSignal} signal */
+function pasteForm(accept, signal) {
+	const file = make("input", { type: "file", id: "file" }), text = make("input", { id: "token", autocomplete: "off", autocapitalize: "off", spellcheck: false });
+	const acceptFile = async (/** @type {Blob | undefined} */ given) => given && accept(await given.slice(0, 8192).text());
+	text.addEventListener("input", () => {
+		const given = text.value;
+		text.value = "";
+		if (given) accept(given);
+	});
+	file.addEventListener("change", () => acceptFile(file.files?.[0]));
+	addEventListener("dragover", event => event.preventDefault(), { signal });
+	addEventListener("drop", event => {
+		event.preventDefault();
+		void acceptFile(event.dataTransfer?.files[0]);
+	}, { signal });
+	return [make("label", {}, words.paste, text), make("label", {}, words.file, file)];
 }
-
-/** Removes the stored token. */
-const signOut = () => withStorage(storage => storage.removeItem(storageKey));
-
-/** The token of a link to /board#token=TOKEN, if the address has one. */
-const linkedToken = () => new URLSearchParams(location.hash.slice(1)).get("token");
 
 /**
- * Resolves with the token of a link, or the stored token, or else once a token is pasted, chosen or dropped.
- * @param {HTMLElement} place @param {string} notice why the previous token no longer applies
+ * Resolves once someone is signed in. The address then names the page that was being opened.
+ * @param {HTMLElement} place @param {string} notice why the previous sign-in has ended
  * @returns {Promise<Operator>}
  */
 export function signIn(place, notice) {
 	const over = new AbortController(), { signal } = over, error = make("p", { role: "alert", className: "error" }, notice);
-	const file = make("input", { type: "file", id: "file" }), text = make("input", { id: "token", autocomplete: "off", autocapitalize: "off", spellcheck: false });
-	place.replaceChildren(make("section", { className: "welcome" }, make("h1", {}, words.title), error, make("p", {}, words.needsToken),
-		make("label", { htmlFor: "token" }, words.paste), text, make("label", { htmlFor: "file" }, words.file), file, make("p", { className: "status" }, words.forgets)));
-	text.focus();
+	const screen = make("section", { className: "welcome sign-in" }), title = make("h1", {}, words.title);
+	let attempt = new AbortController();
+	place.replaceChildren(screen);
+
+	/** @type {import("./signin/link.js").Show} */
+	function show(...content) {
+		screen.replaceChildren(title, ...content.flatMap(part => part || []));
+		/** @type {HTMLElement | null} */ (screen.querySelector("input, button"))?.focus();
+	}
+
 	return new Promise(resolve => {
-		/** @param {string} given a token or a sign-in link */
-		function accept(given) {
-			const token = given.replace(/\s/g, "").replace(/^.*#token=/, ""), operator = decode(token);
-			text.value = "";
-			error.textContent = operator ? "" : words.noToken;
-			if (!operator) return;
-			if (operator.roles.every(role => storedRoles.includes(role))) withStorage(storage => storage.setItem(storageKey, token));
-			addEventListener("hashchange", () => linkedToken() === null || operator.signOut(), { signal: operator.ended }); // a link replaces the token
+		const form = [error, make("p", {}, words.openLink), ...pasteForm(accept, signal), make("p", { className: "status" }, words.noLink)];
+
+		/** Tries one way of signing in, and abandons the previous one. @param {(retrying: import("./signin/link.js").Retrying) => Promise<Operator | undefined>} work */
+		async function start(work) {
+			attempt.abort();
+			const mine = (attempt = new AbortController()).signal;
+			const operator = await work({ signal: mine, failed: () => mine.aborted || show(make("p", { role: "status" }, words.waiting)) })
+				.catch(problem => void (mine.aborted || (error.textContent = describeError(problem))));
+			if (mine.aborted) return;
+			if (!operator) return error.isConnected || show(...form);
+			removeLink();
+			addEventListener("hashchange", () => isLink(location.hash) && operator.leave(), { signal: operator.ended });
 			over.abort();
 			resolve(operator);
 		}
-		function acceptLink() {
-			const token = linkedToken();
-			if (token === null) return;
-			history.replaceState(null, "", location.pathname + location.search);
-			signOut();
-			accept(token);
+
+		/** @param {string} given a link or a token */
+		function accept(given) {
+			error.textContent = "";
+			void start(async retrying => given.includes("#staff=") ? useLink(given, (...content) => retrying.signal.aborted || show(...content), retrying) : useToken(given));
 		}
-		const acceptFile = async (/** @type {Blob | undefined} */ given) => given && accept(await given.slice(0, 8192).text());
-		text.addEventListener("input", () => text.value && accept(text.value));
-		file.addEventListener("change", () => acceptFile(file.files?.[0]));
-		addEventListener("dragover", event => event.preventDefault(), { signal });
-		addEventListener("drop", event => {
-			event.preventDefault();
-			acceptFile(event.dataTransfer?.files[0]);
-		}, { signal });
-		addEventListener("hashchange", acceptLink, { signal });
-		const stored = withStorage(storage => storage.getItem(storageKey));
-		if (stored && linkedToken() === null) accept(stored);
-		acceptLink();
+
+		function acceptAddress() {
+			const { hash } = location;
+			if (!isLink(hash)) return;
+			if (hash.startsWith("#token=")) removeLink(); // a staff link stays until it is used, so that a reload finds it
+			forgetToken();
+			accept(hash);
+		}
+
+		const resumeEnrolment = () => start(async retrying => {
+			const { operator, notice } = await resume(retrying);
+			error.textContent ||= notice;
+			return operator;
+		});
+
+		addEventListener("hashchange", acceptAddress, { signal });
+		onWake(() => error.isConnected && resumeEnrolment(), signal); // another tab may have used a link
+		const token = storedToken();
+		if (isLink(location.hash)) acceptAddress();
+		else if (token) accept(token);
+		else void resumeEnrolment();
 	});
 }

@@ -1,0 +1,25 @@
+/** Describes staff members in plain words. */
+
+import { inLanguage, lang } from "../../lib/words.js";
+import * as languages from "../../words/signin.js";
+
+/** @typedef {import("../../lib/messages.js").StaffMember} StaffMember */
+
+const words = inLanguage(languages);
+const dates = new Intl.DateTimeFormat(lang, { dateStyle: "medium", timeStyle: "short" });
+
+export const allRoles = /** @type {const} */ (["register", "support", "audit", "direct"]), deskRoles = ["register", "support"];
+
+export const formatDate = (/** @type {number | string} */ ms) => dates.format(Number(ms));
+
+export const labelOf = (/** @type {StaffMember} */ member) => member.label || member.name;
+
+/** Such as "Help desk". @param {StaffMember} member */
+export function accessOf({ roles, organiser }) {
+	const exactly = (/** @type {readonly string[]} */ wanted) => roles.length === wanted.length && wanted.every(role => roles.includes(role));
+	if (exactly(organiser ? allRoles : deskRoles)) return organiser ? words.organiser : words.desk;
+	return [...organiser ? [words.roles.organiser] : [], ...allRoles.filter(role => roles.includes(role)).map(role => words.roles[role])].join(" · ");
+}
+
+/** Whether no organiser besides this one is enrolled. @param {StaffMember[]} members @param {string} id */
+export const isLastOrganiser = (members, id) => !members.some(other => other.id !== id && other.organiser && other.state === "STAFF_STATE_ACTIVE");
