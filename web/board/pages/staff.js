@@ -1,5 +1,63 @@
-import { make } from "../../lib/dom.js";
-import { pageHeader } from "../parts.js";
+/** The Staff page: who can use the board, and the links that add more. */
 
-/** @param {import("../router.js").Board} _board @returns {import("../router.js").Page} */
-export const page = _board => ({ element: make("div", {}, pageHeader("staff")) });
+import { arrange, button, make } from "../../lib/dom.js";
+import { inLanguage } from "../../lib/words.js";
+import * as consoleLanguages from "../../words/console.js";
+import * as languages from "../../words/staff.js";
+import { actions, callout, card, chip, pageHeader } from "../parts.js";
+import { accessOf, formatDate, isLastOrganiser, labelOf } from "../signin/access.js";
+import { addDevice, addForm } from "./staff/add.js";
+import { review, revoke, source } from "./staff/revoke.js";
+
+/** @typedef {import("../signin/access.js").StaffMember} StaffMember */
+
+const words = inLanguage(languages);
+
+/** @param {import("../router.js").Board} board @returns {import("../router.js").Page} */
+export function page(board) {
+	const { store, operator } = board, own = operator.enrolment?.id;
+	const [active, links, former] = [0, 1, 2].map(() => make("ul", { className: "lines" }));
+	const nobody = make("p", { className: "quiet", hidden: true }, words.nobody), alone = callout("info", make("p", {}, words.alone));
+	const linksCard = card(words.links, links), formerCard = card(words.former, make("p", { className: "quiet" }, words.formerMeans), former);
+
+	/** @param {StaffMember} member @param {string} addedBy */
+	function row(member, addedBy) {
+		const state = /** @type {Record<string, string>} */ (words.states)[member.state], revoked = member.state === "STAFF_STATE_REVOKED";
+		const facts = [
+			addedBy ? words.addedBy(addedBy, formatDate(member.createdMs)) : words.addedOnServer(formatDate(member.createdMs)),
+			member.state === "STAFF_STATE_INVITED" && words.linkUntil(formatDate(member.linkExpiresMs)),
+			!state && Number(member.expiresMs) > 0 && words.accessUntil(formatDate(member.expiresMs)),
+		];
+		const action = revoked ? words.review : words.revoke, mayRevoke = member.id !== own && member.roles.every(role => operator.roles.includes(role));
+		return make("li", {},
+			make("div", {}, make("p", {}, make("strong", {}, make("bdi", {}, labelOf(member))), " ", chip(accessOf(member)), " ", state && chip(state, revoked ? "bad" : "")),
+				make("small", { className: "quiet" }, make("code", {}, member.name), ...facts.map(fact => fact && ` · ${fact}`))),
+			actions(member.id === own && chip(words.you, "good"),
+				mayRevoke && button(action, () => (revoked ? review : revoke)(board, member), { ariaLabel: `${action}: ${labelOf(member)} (${member.name})` })));
+	}
+
+	function render() {
+		const members = store.get(source)?.members;
+		/** @param {HTMLElement} list @param {(state: string) => boolean} belongs @returns {boolean} whether the list is empty */
+		function show(list, belongs) {
+			const some = members?.filter(member => belongs(member.state)) ?? [];
+			arrange(list, some.map(member => {
+				const parent = members?.find(other => other.id === member.addedBy);
+				return [`${member.id} ${member.state} ${member.voidImports}`, () => row(member, parent ? labelOf(parent) : member.addedByName)];
+			}));
+			return some.length === 0;
+		}
+		nobody.hidden = !show(active, state => state === "STAFF_STATE_ACTIVE") || !members;
+		linksCard.hidden = show(links, state => state === "STAFF_STATE_INVITED");
+		formerCard.hidden = show(former, state => state in words.states);
+		alone.hidden = !own || !members || !isLastOrganiser(members, own);
+	}
+
+	return {
+		element: make("div", { id: "staff" }, pageHeader(inLanguage(consoleLanguages).pages.staff, button(words.addDevice, () => addDevice(board))),
+			make("div", { className: "split" }, make("div", { className: "stack" }, alone, card(words.members, nobody, active), linksCard, formerCard),
+				card(words.add, addForm(board)))),
+		needs: [source],
+		render,
+	};
+}
