@@ -112,7 +112,7 @@ func (t *tail) withdrawOne(tx kv.Tx, w vault.Withdrawal) (err error) {
 		err = t.unfriend(tx, w, by)
 	case vault.Blocked, vault.Unblocked:
 		err = t.block(tx, w, by)
-	case vault.SessionEnded, vault.CodeSpent, vault.CodeRevoked, vault.InvitationRevoked,
+	case vault.SessionEnded, vault.CodeSpent, vault.CodeRevoked, vault.InvitationRevoked, vault.StaffEnrolled, vault.StaffEnded,
 		vault.BadgeAssigned, vault.BadgeDisabled, vault.BadgeRemoved, vault.RestrictionSet, vault.ComplaintClosed: // these are the vault's
 	}
 	return err

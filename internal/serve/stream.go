@@ -2,6 +2,7 @@ package serve
 
 import (
 	"context"
+	"errors"
 	"sync/atomic"
 	"time"
 
@@ -41,8 +42,20 @@ func (s *gatedStream) RecvMsg(m any) error {
 		if err := s.receive(m); err != nil {
 			return err
 		}
+		if err := s.refusal(); err != nil {
+			return err
+		}
 		return s.gate.Ask(s.ctx, m)
 	})
+}
+
+// refusal returns why the gate has ended the stream, if it has. A handler may not look at its context between messages.
+func (s *gatedStream) refusal() error {
+	ended := s.ctx.Err()
+	if cause := causeOf(s.ctx, ended); !errors.Is(cause, ended) {
+		return cause
+	}
+	return nil
 }
 
 func (s *gatedStream) receive(m any) error {
@@ -54,6 +67,9 @@ func (s *gatedStream) receive(m any) error {
 
 // SendMsg implements grpc.ServerStream. It fails with SLOW_READER if the transport's buffers stay full for the method's send timeout.
 func (s *gatedStream) SendMsg(m any) error {
+	if err := s.refusal(); err != nil {
+		return err
+	}
 	return Aside(func() error {
 		return s.within(limits.SendTimeout(s.info.FullMethod), slowReader, func() error { return s.ServerStream.SendMsg(m) })
 	})

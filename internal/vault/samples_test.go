@@ -20,6 +20,7 @@ import (
 	"pinfold/internal/vault/sessionstore"
 	"pinfold/internal/vault/settingstore"
 	"pinfold/internal/vault/smtpstore"
+	"pinfold/internal/vault/staffstore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	vaultv1 "pinfold/proto/pinfold/vault/v1"
 )
@@ -195,6 +196,7 @@ var samples = map[*vault.Kind]sample{
 		visible:    func(v *vault.Vault) bool { return len(v.All(settingstore.ChunkKind.Prefix)) == 2 },
 		impersonal: true, outlives: true,
 	},
+	staffstore.Kind: staffSample,
 	codestore.Kind: {
 		write: func(ctx context.Context, v *vault.Vault) error {
 			_, err := codestore.Create(ctx, v, code())

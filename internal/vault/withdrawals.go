@@ -57,6 +57,11 @@ const (
 	RestrictionSet WithdrawalKind = "restricted"
 	// ComplaintClosed records that the help desk closed a complaint.
 	ComplaintClosed WithdrawalKind = "complaint-closed"
+
+	// StaffEnrolled records that a browser used a staff link.
+	StaffEnrolled WithdrawalKind = "staff-enrolled"
+	// StaffEnded records that a staff member signed out, or that a member or a link was revoked.
+	StaffEnded WithdrawalKind = "staff-ended"
 )
 
 // Withdrawal is a change that a restore must not undo, even if the backup is older than the change. The withdrawals list stores each one as
@@ -107,6 +112,9 @@ type Withdrawal struct {
 	Restriction ListedRestriction `json:"restriction,omitzero"`
 	// Complaint is the id of the closed complaint. It is set only for ComplaintClosed.
 	Complaint ComplaintID `json:"complaint,omitzero"`
+
+	// Staff is the record of the staff member or link. It is set only for StaffEnrolled and StaffEnded.
+	Staff ListedStaff `json:"staff,omitzero"`
 }
 
 // maxLine bounds a line of a list of withdrawals, in bytes.
@@ -317,6 +325,9 @@ var withdrawalFields = map[WithdrawalKind]struct{ must, may []string }{
 
 	RestrictionSet:  {must: []string{"wearer", "restriction"}},
 	ComplaintClosed: {must: []string{"complaint"}},
+
+	StaffEnrolled: {must: []string{"staff"}},
+	StaffEnded:    {must: []string{"staff"}},
 }
 
 // check returns an error unless the withdrawal has the fields of its kind, and no others.
@@ -333,6 +344,7 @@ func (w Withdrawal) check() error {
 		"reason": w.Reason != 0, "session": w.Session != fact.SessionID{}, "after": w.After != 0,
 		"code": w.Code != ListedCode{}, "join": w.Join != Join{}, "invitation": w.Invitation != InvitationID{},
 		"badge": w.Badge != ListedBadge{}, "restriction": w.Restriction.To != "", "complaint": w.Complaint != ComplaintID{},
+		"staff": w.Staff != "",
 	} {
 		switch must := slices.Contains(fields.must, name); {
 		case must && !has:

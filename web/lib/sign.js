@@ -16,7 +16,7 @@ export const jwkOf = publicKey => ({ crv: "Ed25519", kty: "OKP", x: toBase64URL(
 
 /**
  * A compact JWS, as an app signs it: docs/reference/authentication.md. Names stand in the order of the alphabet, as in the test vectors.
- * @param {CryptoKey} key @param {ReturnType<typeof jwkOf>} jwk @param {"pinfold-open" | "pinfold-renew" | "pinfold-consent"} typ
+ * @param {CryptoKey} key @param {ReturnType<typeof jwkOf>} jwk @param {"pinfold-open" | "pinfold-renew" | "pinfold-consent" | "pinfold-staff"} typ
  * @param {object} claims
  */
 export async function signJWS(key, jwk, typ, claims) {

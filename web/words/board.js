@@ -5,11 +5,6 @@
 
 export const en = {
 	title: "Operators’ board",
-	needsToken: "Open the sign-in link from your organiser. You can also paste the link or a token from pinfold admin token, or drop the token’s file on this page.",
-	paste: "Link or token", file: "Or choose the token file", noToken: "This is not an operator token.",
-	forgets: "A help desk stays signed in to this tab until the token expires. Sign out before you leave a shared device.",
-	ended: (/** @type {S} */ name) => `The token for ${name} has expired. Sign in with a new one.`,
-	denied: (/** @type {S} */ name) => `The gateway rejected the token for ${name}. Sign in with another one.`,
 	until: (/** @type {S} */ time) => `until ${time}`, forget: "Sign out", close: "Close", no: "Cancel",
 	diskFull: "The server’s disk is full. Free some space on it, and the server will resume automatically.",
 	well: "All is well", silent: (/** @type {S} */ time) => `The gateway has not answered since ${time}. Trying again. This page may be out of date.`,
@@ -165,11 +160,6 @@ export const en = {
 /** @type {typeof en} */
 export const ja = {
 	title: "運営ボード",
-	needsToken: "主催者から受け取ったサインイン用のリンクを開いてください。リンクやトークン（pinfold admin token で作ります）を貼り付けるか、トークンのファイルをドロップすることもできます。",
-	paste: "リンクまたはトークン", file: "またはファイルを選ぶ", noToken: "運営者のトークンではありません。",
-	forgets: "ヘルプデスクは、トークンの期限までこのタブでサインインしたままになります。共用の端末を離れる前にサインアウトしてください。",
-	ended: name => `${name}のトークンは期限が切れました。新しいものを使ってください。`,
-	denied: name => `ゲートウェイは${name}のトークンを受け付けません。別のものを使ってください。`,
 	until: time => `${time}まで`, forget: "サインアウト", close: "閉じる", no: "キャンセル",
 	diskFull: "サーバーのディスクがいっぱいです。空き容量を確保すると、自動的に再開します。",
 	well: "すべて正常です", silent: time => `${time}からゲートウェイの応答がありません。再試行しています。表示は以前のものです。`,
@@ -318,11 +308,6 @@ export const ja = {
 /** @type {typeof en} */
 export const fr = {
 	title: "Tableau des opérateurs",
-	needsToken: "Ouvrez le lien de connexion fourni par l’organisateur. Vous pouvez aussi coller ce lien ou un jeton créé par pinfold admin token, ou déposer son fichier sur cette page.",
-	paste: "Lien ou jeton", file: "Ou choisissez son fichier", noToken: "Ce n’est pas un jeton d’opérateur.",
-	forgets: "L’accueil reste connecté dans cet onglet jusqu’à l’expiration du jeton. Déconnectez-vous avant de quitter un appareil partagé.",
-	ended: name => `Le jeton de ${name} a expiré. Utilisez-en un nouveau.`,
-	denied: name => `La passerelle a refusé le jeton de ${name}. Utilisez-en un autre.`,
 	until: time => `jusqu’à ${time}`, forget: "Quitter", close: "Fermer", no: "Annuler",
 	diskFull: "Le disque du serveur est plein. Libérez de l’espace et le serveur reprendra automatiquement.",
 	well: "Tout va bien", silent: time => `La passerelle ne répond pas depuis ${time}. Nouvel essai en cours. Cette page n’est peut-être plus à jour.`,

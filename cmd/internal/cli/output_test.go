@@ -85,6 +85,7 @@ func TestOneObject(t *testing.T) {
 		{"admin secrets", dir + "/secrets", cmdutil.ExitOK, "secrets"},
 		{"admin token", "--role audit,support --name desk-1 --key " + dir + "/secrets/operator.key", cmdutil.ExitOK, "token"},
 		{"admin desk-link", "--data " + w.Data + " --public-url https://pins.example.org", cmdutil.ExitOK, "link"},
+		{"admin staff-link", "--data " + w.Data + " --public-url https://pins.example.org", cmdutil.ExitOK, "link"},
 		{"admin deny", "0123456789abcdef0123456789abcdef --secrets " + dir + "/secrets", cmdutil.ExitOK, "denied"},
 		{"admin register", made + " --token " + at.Token + " --gateway " + at.Gateway, cmdutil.ExitOK, "registered"},
 		{"admin code", "--token " + at.Token + " --gateway " + at.Gateway, cmdutil.ExitOK, "code"},

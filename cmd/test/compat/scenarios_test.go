@@ -64,6 +64,7 @@ func runEventCommands(sh *shell) {
 		"admin code --data $event",
 		"admin code --wearer $ada --data $event",
 		"admin desk-link door --data $event",
+		"admin staff-link --data $event",
 		"admin token --name door --role support --data $event",
 		"admin deny stolen --data $event",
 		"admin report --out $tmp/report --data $event",

@@ -78,8 +78,7 @@ func TestDemoLinks(t *testing.T) {
 	ana, ben := attendees[0], attendees[1]
 	ana.accept(ana.requests(ben.scan(ana.pin.Offer(client.Now())), 1)[0])
 
-	_, token, _ := strings.Cut(links[3], "/board#token=")
-	desk := g.Operator(func() (string, error) { return token, nil })
+	desk := g.Operator(harness.EnrolStaff(t, g.Conn(), links[3]).Bearer)
 	harness.Await(t, "the friendship on the board", func() bool {
 		found, err := desk.Find(ctx, ben.pin.ID().String())
 		if err != nil {

@@ -116,6 +116,14 @@ var callable = map[string]string{
 	"gateway.v1.CollectionService/ListParts":  "ANYONE",
 	"gateway.v1.DeskService/ListRevokedCodes": "SUPPORT",
 
+	"gateway.v1.StaffService/InspectStaffLink": "ANYONE",
+	"gateway.v1.StaffService/EnrolStaff":       "ANYONE",
+	"gateway.v1.StaffService/RenewStaffToken":  "ANYONE",
+	"gateway.v1.StaffService/SignOutStaff":     "REGISTER SUPPORT AUDIT DIRECT",
+	"gateway.v1.StaffService/ListStaff":        "ORGANISER",
+	"gateway.v1.StaffService/CreateStaffLink":  "ORGANISER",
+	"gateway.v1.StaffService/RevokeStaff":      "ORGANISER",
+
 	"gateway.v1.BadgeService/ResolveBadge":     "SESSION",
 	"gateway.v1.BadgeService/ClaimBadge":       "SESSION",
 	"gateway.v1.BadgeService/CreateMyBadge":    "SESSION",

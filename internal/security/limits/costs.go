@@ -91,6 +91,7 @@ const (
 	links    = "/pinfold.gateway.v1.DirectoryService/"
 	mail     = "/pinfold.gateway.v1.MailService/"
 	rules    = "/pinfold.gateway.v1.RulesService/"
+	staff    = "/pinfold.gateway.v1.StaffService/"
 	moderate = "/pinfold.gateway.v1.ModerationService/"
 )
 
@@ -169,6 +170,14 @@ var methods = map[string]cost{
 	audit + "GetCheckpoint":  dear, // signs one that nobody has asked for yet
 
 	"/pinfold.gateway.v1.DeskService/ListRevokedCodes": act, // decodes every code
+
+	staff + "InspectStaffLink": open,
+	staff + "EnrolStaff":       open,
+	staff + "RenewStaffToken":  open,
+	staff + "SignOutStaff":     act,
+	staff + "ListStaff":        read,
+	staff + "CreateStaffLink":  act,
+	staff + "RevokeStaff":      act,
 
 	qr + "PreviewTap":      read,
 	qr + "ListTapRequests": read,

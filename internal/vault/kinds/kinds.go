@@ -18,6 +18,7 @@ import (
 	"pinfold/internal/vault/sessionstore"
 	"pinfold/internal/vault/settingstore"
 	"pinfold/internal/vault/smtpstore"
+	"pinfold/internal/vault/staffstore"
 )
 
 // All lists every kind of vault record. Pass it as the kinds argument of [vault.Open] and similar functions. A restore handles the kinds in
@@ -42,4 +43,5 @@ var All = []*vault.Kind{
 	complaintstore.Kind,
 	settingstore.ChunkKind,
 	settingstore.Kind,
+	staffstore.Kind,
 }

@@ -29,6 +29,7 @@ import (
 	"pinfold/services/gateway/internal/qrapi"
 	"pinfold/services/gateway/internal/rulesapi"
 	"pinfold/services/gateway/internal/sessionapi"
+	"pinfold/services/gateway/internal/staffapi"
 	"pinfold/services/gateway/internal/updateapi"
 )
 
@@ -153,7 +154,13 @@ func newRulesAPI(p *components, operator *operatorapi.Handler) *rulesapi.Handler
 }
 
 func newDeskAPI(p *components, api wearerAPI) *deskapi.Handler {
-	return deskapi.New(deskapi.Options{Now: p.config.Now, Barrier: p.barrier, Vault: p.vault, Origins: api.accounts.Origins, Denials: p.auth.ReloadDenials})
+	return deskapi.New(deskapi.Options{
+		Now: p.config.Now, Barrier: p.barrier, Vault: p.vault, Origins: api.accounts.Origins, Denials: p.auth.ReloadDenials, Staff: p.auth.Staff,
+	})
+}
+
+func newStaffAPI(p *components) *staffapi.Handler {
+	return staffapi.New(staffapi.Options{Games: p.config.Games, Now: p.config.Now, Logger: p.config.Logger, Vault: p.vault, Auth: p.auth})
 }
 
 func newOverviewAPI(p *components, organiser organiserAPI) *overviewapi.Handler {

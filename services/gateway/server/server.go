@@ -119,6 +119,7 @@ func runUntilDamaged(ctx context.Context, c Config) error {
 				gatewayv1.RegisterGatewayServiceServer(s, api.gateway)
 				gatewayv1.RegisterOperatorServiceServer(s, operator)
 				gatewayv1.RegisterDeskServiceServer(s, newDeskAPI(p, api))
+				gatewayv1.RegisterStaffServiceServer(s, newStaffAPI(p))
 				gatewayv1.RegisterAuditServiceServer(s, audit)
 				gatewayv1.RegisterWallServiceServer(s, wall)
 				gatewayv1.RegisterBrandServiceServer(s, brandapi.Handler{Source: p.brand})

@@ -7,16 +7,17 @@ import "pinfold/cmd/internal/cli/cmdutil"
 type Command struct {
 	cmdutil.EventFlag
 
-	Secrets  adminSecretsCommand  `cmd:"" group:"Secrets and operator tokens:" help:"Create the secrets directory that all gateways share, or rotate the keys in that directory."`
-	Token    adminTokenCommand    `cmd:"" group:"Secrets and operator tokens:" help:"Create an operator token. Requires the private key that signs operator tokens (--key)."`
-	DeskLink adminDeskLinkCommand `cmd:"" group:"Secrets and operator tokens:" help:"Create a link that signs a help desk in to the board, with the roles 'support' and 'register'."`
-	Deny     adminDenyCommand     `cmd:"" group:"Secrets and operator tokens:" help:"Revoke a help desk or an operator token, and void the unused codes that it issued. If the server is running, also list the codes that were used."`
-	Invite   adminInviteCommand   `cmd:"" group:"Pins and wearers:" help:"Invite the attendees of a list, and write their links and printable slips to a directory. Importing again adds only newcomers. Requires the 'register' role."`
-	Send     adminSendCommand     `cmd:"" group:"Pins and wearers:" help:"Email the invitations of an import directory through your SMTP server. Running it again mails only those who have not had their link. Requires the 'register' role."`
-	Badges   adminBadgesCommand   `cmd:"" group:"Pins and wearers:" help:"Write printable name badges and buttons for everyone who is invited, and badges.csv for NFC tags. Running it again keeps every link. Requires the 'register' and 'support' roles."`
-	Reissue  adminReissueCommand  `cmd:"" group:"Pins and wearers:" help:"Print a new link for an invitation. If the attendee has already joined, the link recovers their account. Requires the 'support' role."`
-	Register adminRegisterCommand `cmd:"" group:"Pins and wearers:" help:"Register the pins listed in a file. Pins that are already registered are skipped. Requires the 'register' role."`
-	Code     adminCodeCommand     `cmd:"" group:"Pins and wearers:" help:"Issue a one-time code that lets an attendee join with a phone or recover an account. A code for joining requires the 'register' role. A code for recovery requires the 'support' role."`
+	Secrets   adminSecretsCommand   `cmd:"" group:"Secrets and operator tokens:" help:"Create the secrets directory that all gateways share, or rotate the keys in that directory."`
+	Token     adminTokenCommand     `cmd:"" group:"Secrets and operator tokens:" help:"Create an operator token. Requires the private key that signs operator tokens (--key)."`
+	StaffLink adminStaffLinkCommand `cmd:"" group:"Secrets and operator tokens:" help:"Create a one-time link that signs an organiser's browser in to the board, with every role, until it is revoked. The link can be used for 7 days."`
+	DeskLink  adminDeskLinkCommand  `cmd:"" group:"Secrets and operator tokens:" help:"Create a link that signs a help desk in to the board, with the roles 'support' and 'register'."`
+	Deny      adminDenyCommand      `cmd:"" group:"Secrets and operator tokens:" help:"Revoke a help desk or an operator token, and void the unused codes that it issued. If the server is running, also list the codes that were used."`
+	Invite    adminInviteCommand    `cmd:"" group:"Pins and wearers:" help:"Invite the attendees of a list, and write their links and printable slips to a directory. Importing again adds only newcomers. Requires the 'register' role."`
+	Send      adminSendCommand      `cmd:"" group:"Pins and wearers:" help:"Email the invitations of an import directory through your SMTP server. Running it again mails only those who have not had their link. Requires the 'register' role."`
+	Badges    adminBadgesCommand    `cmd:"" group:"Pins and wearers:" help:"Write printable name badges and buttons for everyone who is invited, and badges.csv for NFC tags. Running it again keeps every link. Requires the 'register' and 'support' roles."`
+	Reissue   adminReissueCommand   `cmd:"" group:"Pins and wearers:" help:"Print a new link for an invitation. If the attendee has already joined, the link recovers their account. Requires the 'support' role."`
+	Register  adminRegisterCommand  `cmd:"" group:"Pins and wearers:" help:"Register the pins listed in a file. Pins that are already registered are skipped. Requires the 'register' role."`
+	Code      adminCodeCommand      `cmd:"" group:"Pins and wearers:" help:"Issue a one-time code that lets an attendee join with a phone or recover an account. A code for joining requires the 'register' role. A code for recovery requires the 'support' role."`
 
 	Retire       adminRetireCommand       `cmd:"" group:"Pins and wearers:" help:"Permanently disable a pin, and sign out the apps that logged in with that pin. Requires the 'support' role."`
 	Replace      adminReplaceCommand      `cmd:"" group:"Pins and wearers:" help:"Permanently disable a wearer's pin, and issue a one-time code for pairing a new pin. Requires the 'support' role."`

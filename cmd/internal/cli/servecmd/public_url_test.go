@@ -56,7 +56,7 @@ func TestPublicURL(t *testing.T) {
 	}); err != nil {
 		t.Fatal(err)
 	}
-	_, token, _ := strings.Cut(links[3], "#token=")
+	token := harness.EnrolStaff(t, g.Conn(), links[3]).Token
 	tokenFile := filepath.Join(t.TempDir(), "token")
 	if err := os.WriteFile(tokenFile, []byte(token), 0o600); err != nil {
 		t.Fatal(err)

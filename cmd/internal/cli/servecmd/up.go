@@ -54,6 +54,15 @@ func (c *UpCommand) Run(s *cmdutil.Env) error {
 	c.initialised = s.Event != nil && s.Event.Settings != nil
 	c.ownRules, c.otherRules = s.Origins["rules"] != "", new(atomic.Bool)
 	return c.Serve(s.Ctx, s.Logger, func(ctx context.Context, at Addresses) error {
+		if c.initialised && at.URL != "" && at.HTTP != "" {
+			var err error
+			if at.Board, err = c.firstLink(ctx, at); err != nil && ctx.Err() == nil {
+				s.Logger.Warn("could not create the organiser's first link: if you need one, run pinfold admin staff-link", "error", err)
+			}
+		}
+		if at.Board != "" && s.IsTerminal() {
+			defer fmt.Fprint(s.Stderr, firstLinkAdvice)
+		}
 		if err := printAddresses(s, at); err != nil {
 			return err
 		}
@@ -74,7 +83,8 @@ type Addresses struct {
 	Steps   string `json:"steps,omitempty"`
 	Admin   string `json:"admin,omitempty"`
 	Metrics string `json:"metrics,omitempty"`
-	Token   string `json:"token"` // file of an operator's token that registers pins
+	Board   string `json:"board,omitempty"` // the first organiser's link, while no organiser is enrolled
+	Token   string `json:"token"`           // file of an operator's token that registers pins
 }
 
 func printAddresses(s *cmdutil.Env, at Addresses) error {
@@ -82,7 +92,16 @@ func printAddresses(s *cmdutil.Env, at Addresses) error {
 		return s.PrintJSON(at)
 	}
 	for _, line := range [][2]string{
-		{"gateway", at.Gateway}, {"http", at.HTTP}, {"url", at.URL}, {"tap", at.Tap}, {"rewards", at.Rewards}, {"steps", at.Steps}, {"admin", at.Admin}, {"metrics", at.Metrics}, {"token", at.Token},
+		{"gateway", at.Gateway},
+		{"http", at.HTTP},
+		{"url", at.URL},
+		{"tap", at.Tap},
+		{"rewards", at.Rewards},
+		{"steps", at.Steps},
+		{"admin", at.Admin},
+		{"metrics", at.Metrics},
+		{"board", at.Board},
+		{"token", at.Token},
 	} {
 		if line[1] != "" {
 			fmt.Fprintf(s.Stdout, "%-8s %s\n", line[0], line[1])
