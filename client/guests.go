@@ -85,6 +85,12 @@ func (o *Operator) importGuests(ctx context.Context, file []byte, options *gatew
 	return r, callError(err)
 }
 
+// AddGuest invites one person, who is on no list, and returns the guest. The call requires the organiser permission.
+func (o *Operator) AddGuest(ctx context.Context, details *gatewayv1.Attendee) (*gatewayv1.Guest, error) {
+	r, err := gatewayv1.NewGuestServiceClient(o).AddGuest(ctx, gatewayv1.AddGuestRequest_builder{Attendee: details}.Build())
+	return r.GetGuest(), callError(err)
+}
+
 // EditGuest replaces the details of a guest who has not joined, and returns the guest. The call requires the organiser permission.
 func (o *Operator) EditGuest(ctx context.Context, req *gatewayv1.EditGuestRequest) (*gatewayv1.Guest, error) {
 	r, err := gatewayv1.NewGuestServiceClient(o).EditGuest(ctx, req)

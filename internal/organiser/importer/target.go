@@ -22,6 +22,8 @@ type Target struct {
 	Name string
 	// Named is set if the organiser has chosen the name.
 	Named bool
+	// MayRepeat asks for a warning if a new list resembles another, although it is Named.
+	MayRepeat bool
 	// Choices are those of the list's previous import.
 	Choices attendees.Choices
 
@@ -82,10 +84,10 @@ func (g Gateway) ChooseList(l *Ledger, suggested string, read func(attendees.Cho
 	}
 }
 
-// similarList warns if a list that the organiser has not named is new, and has most of the people of another. If both are the same list,
-// each would keep inviting the people whom the other cancels.
+// similarList warns if a list is new, and has most of the people of another. If both are the same list, each
+// would keep inviting the people whom the other cancels.
 func (g Gateway) similarList(p *plan, t Target) ([]notice.Notice, error) {
-	if t.exists || t.Named {
+	if t.exists || t.Named && !t.MayRepeat {
 		return nil, nil
 	}
 	common := map[string]int{}

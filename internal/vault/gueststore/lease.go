@@ -72,6 +72,12 @@ func (l Lease) Outdate(ctx context.Context, v *vault.Vault) error {
 	})
 }
 
+// IsHeld reports whether anyone has the lease, according to this gateway's copy of the vault.
+func (l Lease) IsHeld(v *vault.Vault) bool {
+	r := &vaultv1.Lease{}
+	return proto.Unmarshal(v.Get(string(l)).Value, r) == nil && isHeld(r)
+}
+
 // Revision returns a number that changes with every write of the lease.
 func (l Lease) Revision(v *vault.Vault) uint64 { return v.Get(string(l)).Revision }
 

@@ -217,6 +217,8 @@ const (
 	PrintKind_PRINT_KIND_BUTTONS PrintKind = 3
 	// The file `invitations.csv`, for mail merge.
 	PrintKind_PRINT_KIND_TABLE PrintKind = 4
+	// The file `guests.csv`, with the details, team, lists and states of every selected guest. It has no links.
+	PrintKind_PRINT_KIND_LIST PrintKind = 5
 )
 
 // Enum value maps for PrintKind.
@@ -227,6 +229,7 @@ var (
 		2: "PRINT_KIND_BADGES",
 		3: "PRINT_KIND_BUTTONS",
 		4: "PRINT_KIND_TABLE",
+		5: "PRINT_KIND_LIST",
 	}
 	PrintKind_value = map[string]int32{
 		"PRINT_KIND_UNSPECIFIED": 0,
@@ -234,6 +237,7 @@ var (
 		"PRINT_KIND_BADGES":      2,
 		"PRINT_KIND_BUTTONS":     3,
 		"PRINT_KIND_TABLE":       4,
+		"PRINT_KIND_LIST":        5,
 	}
 )
 
@@ -274,6 +278,7 @@ type Guest struct {
 	xxx_hidden_MailFailure string                 `protobuf:"bytes,10,opt,name=mail_failure,json=mailFailure,proto3"`
 	xxx_hidden_Badge       string                 `protobuf:"bytes,11,opt,name=badge,proto3"`
 	xxx_hidden_Wearer      string                 `protobuf:"bytes,12,opt,name=wearer,proto3"`
+	xxx_hidden_Team        string                 `protobuf:"bytes,13,opt,name=team,proto3"`
 	unknownFields          protoimpl.UnknownFields
 	sizeCache              protoimpl.SizeCache
 }
@@ -387,6 +392,13 @@ func (x *Guest) GetWearer() string {
 	return ""
 }
 
+func (x *Guest) GetTeam() string {
+	if x != nil {
+		return x.xxx_hidden_Team
+	}
+	return ""
+}
+
 func (x *Guest) SetId(v string) {
 	x.xxx_hidden_Id = v
 }
@@ -435,6 +447,10 @@ func (x *Guest) SetWearer(v string) {
 	x.xxx_hidden_Wearer = v
 }
 
+func (x *Guest) SetTeam(v string) {
+	x.xxx_hidden_Team = v
+}
+
 func (x *Guest) HasAttendee() bool {
 	if x == nil {
 		return false
@@ -473,6 +489,8 @@ type Guest_builder struct {
 	Badge string
 	// The id of the wearer who joined with the invitation.
 	Wearer string
+	// The name of the team that the guest's organisation matches, if any. An export of personal data leaves it out.
+	Team string
 }
 
 func (b0 Guest_builder) Build() *Guest {
@@ -491,19 +509,21 @@ func (b0 Guest_builder) Build() *Guest {
 	x.xxx_hidden_MailFailure = b.MailFailure
 	x.xxx_hidden_Badge = b.Badge
 	x.xxx_hidden_Wearer = b.Wearer
+	x.xxx_hidden_Team = b.Team
 	return m0
 }
 
 // GuestSelection selects the guests that match all of its fields. An empty selection matches everyone.
 type GuestSelection struct {
-	state             protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Ids    []string               `protobuf:"bytes,1,rep,name=ids,proto3"`
-	xxx_hidden_List   string                 `protobuf:"bytes,2,opt,name=list,proto3"`
-	xxx_hidden_Query  string                 `protobuf:"bytes,3,opt,name=query,proto3"`
-	xxx_hidden_States []GuestState           `protobuf:"varint,4,rep,packed,name=states,proto3,enum=pinfold.gateway.v1.GuestState"`
-	xxx_hidden_Mail   []MailState            `protobuf:"varint,5,rep,packed,name=mail,proto3,enum=pinfold.gateway.v1.MailState"`
-	unknownFields     protoimpl.UnknownFields
-	sizeCache         protoimpl.SizeCache
+	state               protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Ids      []string               `protobuf:"bytes,1,rep,name=ids,proto3"`
+	xxx_hidden_List     string                 `protobuf:"bytes,2,opt,name=list,proto3"`
+	xxx_hidden_Query    string                 `protobuf:"bytes,3,opt,name=query,proto3"`
+	xxx_hidden_States   []GuestState           `protobuf:"varint,4,rep,packed,name=states,proto3,enum=pinfold.gateway.v1.GuestState"`
+	xxx_hidden_Mail     []MailState            `protobuf:"varint,5,rep,packed,name=mail,proto3,enum=pinfold.gateway.v1.MailState"`
+	xxx_hidden_Problems bool                   `protobuf:"varint,6,opt,name=problems,proto3"`
+	unknownFields       protoimpl.UnknownFields
+	sizeCache           protoimpl.SizeCache
 }
 
 func (x *GuestSelection) Reset() {
@@ -566,6 +586,13 @@ func (x *GuestSelection) GetMail() []MailState {
 	return nil
 }
 
+func (x *GuestSelection) GetProblems() bool {
+	if x != nil {
+		return x.xxx_hidden_Problems
+	}
+	return false
+}
+
 func (x *GuestSelection) SetIds(v []string) {
 	x.xxx_hidden_Ids = v
 }
@@ -586,6 +613,10 @@ func (x *GuestSelection) SetMail(v []MailState) {
 	x.xxx_hidden_Mail = v
 }
 
+func (x *GuestSelection) SetProblems(v bool) {
+	x.xxx_hidden_Problems = v
+}
+
 type GuestSelection_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
@@ -599,6 +630,9 @@ type GuestSelection_builder struct {
 	States []GuestState
 	// The mail states to match.
 	Mail []MailState
+	// Match only the guests who need an organiser's attention: those who are withheld, doubtful, unconfirmed or without a
+	// link, and those who are ready but whose mail failed or was rejected.
+	Problems bool
 }
 
 func (b0 GuestSelection_builder) Build() *GuestSelection {
@@ -610,6 +644,111 @@ func (b0 GuestSelection_builder) Build() *GuestSelection {
 	x.xxx_hidden_Query = b.Query
 	x.xxx_hidden_States = b.States
 	x.xxx_hidden_Mail = b.Mail
+	x.xxx_hidden_Problems = b.Problems
+	return m0
+}
+
+// GuestCount is the number of guests with one state and one mail state.
+type GuestCount struct {
+	state              protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_State   GuestState             `protobuf:"varint,1,opt,name=state,proto3,enum=pinfold.gateway.v1.GuestState"`
+	xxx_hidden_Mail    MailState              `protobuf:"varint,2,opt,name=mail,proto3,enum=pinfold.gateway.v1.MailState"`
+	xxx_hidden_Problem bool                   `protobuf:"varint,3,opt,name=problem,proto3"`
+	xxx_hidden_Guests  uint32                 `protobuf:"varint,4,opt,name=guests,proto3"`
+	unknownFields      protoimpl.UnknownFields
+	sizeCache          protoimpl.SizeCache
+}
+
+func (x *GuestCount) Reset() {
+	*x = GuestCount{}
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[2]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *GuestCount) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*GuestCount) ProtoMessage() {}
+
+func (x *GuestCount) ProtoReflect() protoreflect.Message {
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[2]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *GuestCount) GetState() GuestState {
+	if x != nil {
+		return x.xxx_hidden_State
+	}
+	return GuestState_GUEST_STATE_UNSPECIFIED
+}
+
+func (x *GuestCount) GetMail() MailState {
+	if x != nil {
+		return x.xxx_hidden_Mail
+	}
+	return MailState_MAIL_STATE_UNSPECIFIED
+}
+
+func (x *GuestCount) GetProblem() bool {
+	if x != nil {
+		return x.xxx_hidden_Problem
+	}
+	return false
+}
+
+func (x *GuestCount) GetGuests() uint32 {
+	if x != nil {
+		return x.xxx_hidden_Guests
+	}
+	return 0
+}
+
+func (x *GuestCount) SetState(v GuestState) {
+	x.xxx_hidden_State = v
+}
+
+func (x *GuestCount) SetMail(v MailState) {
+	x.xxx_hidden_Mail = v
+}
+
+func (x *GuestCount) SetProblem(v bool) {
+	x.xxx_hidden_Problem = v
+}
+
+func (x *GuestCount) SetGuests(v uint32) {
+	x.xxx_hidden_Guests = v
+}
+
+type GuestCount_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// The state.
+	State GuestState
+	// The mail state.
+	Mail MailState
+	// Whether `problems` selects these guests.
+	Problem bool
+	// The number of guests.
+	Guests uint32
+}
+
+func (b0 GuestCount_builder) Build() *GuestCount {
+	m0 := &GuestCount{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_State = b.State
+	x.xxx_hidden_Mail = b.Mail
+	x.xxx_hidden_Problem = b.Problem
+	x.xxx_hidden_Guests = b.Guests
 	return m0
 }
 
@@ -624,7 +763,7 @@ type ListGuestsRequest struct {
 
 func (x *ListGuestsRequest) Reset() {
 	*x = ListGuestsRequest{}
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[2]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -636,7 +775,7 @@ func (x *ListGuestsRequest) String() string {
 func (*ListGuestsRequest) ProtoMessage() {}
 
 func (x *ListGuestsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[2]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -713,17 +852,20 @@ func (b0 ListGuestsRequest_builder) Build() *ListGuestsRequest {
 }
 
 type ListGuestsResponse struct {
-	state                    protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Guests        *[]*Guest              `protobuf:"bytes,1,rep,name=guests,proto3"`
-	xxx_hidden_NextPageToken string                 `protobuf:"bytes,2,opt,name=next_page_token,json=nextPageToken,proto3"`
-	xxx_hidden_Total         uint32                 `protobuf:"varint,3,opt,name=total,proto3"`
-	unknownFields            protoimpl.UnknownFields
-	sizeCache                protoimpl.SizeCache
+	state                        protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Guests            *[]*Guest              `protobuf:"bytes,1,rep,name=guests,proto3"`
+	xxx_hidden_NextPageToken     string                 `protobuf:"bytes,2,opt,name=next_page_token,json=nextPageToken,proto3"`
+	xxx_hidden_Total             uint32                 `protobuf:"varint,3,opt,name=total,proto3"`
+	xxx_hidden_Offset            uint32                 `protobuf:"varint,4,opt,name=offset,proto3"`
+	xxx_hidden_PreviousPageToken string                 `protobuf:"bytes,5,opt,name=previous_page_token,json=previousPageToken,proto3"`
+	xxx_hidden_Counts            *[]*GuestCount         `protobuf:"bytes,6,rep,name=counts,proto3"`
+	unknownFields                protoimpl.UnknownFields
+	sizeCache                    protoimpl.SizeCache
 }
 
 func (x *ListGuestsResponse) Reset() {
 	*x = ListGuestsResponse{}
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[3]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -735,7 +877,7 @@ func (x *ListGuestsResponse) String() string {
 func (*ListGuestsResponse) ProtoMessage() {}
 
 func (x *ListGuestsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[3]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -769,6 +911,29 @@ func (x *ListGuestsResponse) GetTotal() uint32 {
 	return 0
 }
 
+func (x *ListGuestsResponse) GetOffset() uint32 {
+	if x != nil {
+		return x.xxx_hidden_Offset
+	}
+	return 0
+}
+
+func (x *ListGuestsResponse) GetPreviousPageToken() string {
+	if x != nil {
+		return x.xxx_hidden_PreviousPageToken
+	}
+	return ""
+}
+
+func (x *ListGuestsResponse) GetCounts() []*GuestCount {
+	if x != nil {
+		if x.xxx_hidden_Counts != nil {
+			return *x.xxx_hidden_Counts
+		}
+	}
+	return nil
+}
+
 func (x *ListGuestsResponse) SetGuests(v []*Guest) {
 	x.xxx_hidden_Guests = &v
 }
@@ -781,6 +946,18 @@ func (x *ListGuestsResponse) SetTotal(v uint32) {
 	x.xxx_hidden_Total = v
 }
 
+func (x *ListGuestsResponse) SetOffset(v uint32) {
+	x.xxx_hidden_Offset = v
+}
+
+func (x *ListGuestsResponse) SetPreviousPageToken(v string) {
+	x.xxx_hidden_PreviousPageToken = v
+}
+
+func (x *ListGuestsResponse) SetCounts(v []*GuestCount) {
+	x.xxx_hidden_Counts = &v
+}
+
 type ListGuestsResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
@@ -790,6 +967,12 @@ type ListGuestsResponse_builder struct {
 	NextPageToken string
 	// The number of selected guests on all pages.
 	Total uint32
+	// The number of selected guests on earlier pages.
+	Offset uint32
+	// The token for the previous page. It is empty if that is the first page, or if there is none.
+	PreviousPageToken string
+	// The guests that match the selection's `ids`, `list` and `query`, whatever their states. Zeros are left out.
+	Counts []*GuestCount
 }
 
 func (b0 ListGuestsResponse_builder) Build() *ListGuestsResponse {
@@ -799,6 +982,9 @@ func (b0 ListGuestsResponse_builder) Build() *ListGuestsResponse {
 	x.xxx_hidden_Guests = &b.Guests
 	x.xxx_hidden_NextPageToken = b.NextPageToken
 	x.xxx_hidden_Total = b.Total
+	x.xxx_hidden_Offset = b.Offset
+	x.xxx_hidden_PreviousPageToken = b.PreviousPageToken
+	x.xxx_hidden_Counts = &b.Counts
 	return m0
 }
 
@@ -814,7 +1000,7 @@ type GuestList struct {
 
 func (x *GuestList) Reset() {
 	*x = GuestList{}
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[4]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -826,7 +1012,7 @@ func (x *GuestList) String() string {
 func (*GuestList) ProtoMessage() {}
 
 func (x *GuestList) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[4]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -910,7 +1096,7 @@ type ListGuestListsRequest struct {
 
 func (x *ListGuestListsRequest) Reset() {
 	*x = ListGuestListsRequest{}
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[5]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -922,7 +1108,7 @@ func (x *ListGuestListsRequest) String() string {
 func (*ListGuestListsRequest) ProtoMessage() {}
 
 func (x *ListGuestListsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[5]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -946,15 +1132,16 @@ func (b0 ListGuestListsRequest_builder) Build() *ListGuestListsRequest {
 }
 
 type ListGuestListsResponse struct {
-	state            protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Lists *[]*GuestList          `protobuf:"bytes,1,rep,name=lists,proto3"`
-	unknownFields    protoimpl.UnknownFields
-	sizeCache        protoimpl.SizeCache
+	state                protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Lists     *[]*GuestList          `protobuf:"bytes,1,rep,name=lists,proto3"`
+	xxx_hidden_Importing bool                   `protobuf:"varint,2,opt,name=importing,proto3"`
+	unknownFields        protoimpl.UnknownFields
+	sizeCache            protoimpl.SizeCache
 }
 
 func (x *ListGuestListsResponse) Reset() {
 	*x = ListGuestListsResponse{}
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[6]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -966,7 +1153,7 @@ func (x *ListGuestListsResponse) String() string {
 func (*ListGuestListsResponse) ProtoMessage() {}
 
 func (x *ListGuestListsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[6]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -986,8 +1173,19 @@ func (x *ListGuestListsResponse) GetLists() []*GuestList {
 	return nil
 }
 
+func (x *ListGuestListsResponse) GetImporting() bool {
+	if x != nil {
+		return x.xxx_hidden_Importing
+	}
+	return false
+}
+
 func (x *ListGuestListsResponse) SetLists(v []*GuestList) {
 	x.xxx_hidden_Lists = &v
+}
+
+func (x *ListGuestListsResponse) SetImporting(v bool) {
+	x.xxx_hidden_Importing = v
 }
 
 type ListGuestListsResponse_builder struct {
@@ -995,6 +1193,8 @@ type ListGuestListsResponse_builder struct {
 
 	// The lists.
 	Lists []*GuestList
+	// Whether any gateway is applying an import.
+	Importing bool
 }
 
 func (b0 ListGuestListsResponse_builder) Build() *ListGuestListsResponse {
@@ -1002,6 +1202,7 @@ func (b0 ListGuestListsResponse_builder) Build() *ListGuestListsResponse {
 	b, x := &b0, m0
 	_, _ = b, x
 	x.xxx_hidden_Lists = &b.Lists
+	x.xxx_hidden_Importing = b.Importing
 	return m0
 }
 
@@ -1014,7 +1215,7 @@ type DeleteGuestListRequest struct {
 
 func (x *DeleteGuestListRequest) Reset() {
 	*x = DeleteGuestListRequest{}
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[7]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1026,7 +1227,7 @@ func (x *DeleteGuestListRequest) String() string {
 func (*DeleteGuestListRequest) ProtoMessage() {}
 
 func (x *DeleteGuestListRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[7]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1071,7 +1272,7 @@ type DeleteGuestListResponse struct {
 
 func (x *DeleteGuestListResponse) Reset() {
 	*x = DeleteGuestListResponse{}
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[8]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1083,7 +1284,7 @@ func (x *DeleteGuestListResponse) String() string {
 func (*DeleteGuestListResponse) ProtoMessage() {}
 
 func (x *DeleteGuestListResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[8]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1120,7 +1321,7 @@ type ImportOptions struct {
 
 func (x *ImportOptions) Reset() {
 	*x = ImportOptions{}
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[9]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1132,7 +1333,7 @@ func (x *ImportOptions) String() string {
 func (*ImportOptions) ProtoMessage() {}
 
 func (x *ImportOptions) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[9]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1248,7 +1449,7 @@ type ImportGuestsRequest struct {
 
 func (x *ImportGuestsRequest) Reset() {
 	*x = ImportGuestsRequest{}
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[10]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1260,7 +1461,7 @@ func (x *ImportGuestsRequest) String() string {
 func (*ImportGuestsRequest) ProtoMessage() {}
 
 func (x *ImportGuestsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[10]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1360,7 +1561,7 @@ type ImportGuestsResponse struct {
 
 func (x *ImportGuestsResponse) Reset() {
 	*x = ImportGuestsResponse{}
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[11]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1372,7 +1573,7 @@ func (x *ImportGuestsResponse) String() string {
 func (*ImportGuestsResponse) ProtoMessage() {}
 
 func (x *ImportGuestsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[11]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1621,7 +1822,7 @@ type ImportGroup struct {
 
 func (x *ImportGroup) Reset() {
 	*x = ImportGroup{}
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[12]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1633,7 +1834,7 @@ func (x *ImportGroup) String() string {
 func (*ImportGroup) ProtoMessage() {}
 
 func (x *ImportGroup) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[12]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1718,7 +1919,7 @@ type ImportedPerson struct {
 
 func (x *ImportedPerson) Reset() {
 	*x = ImportedPerson{}
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[13]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1730,7 +1931,7 @@ func (x *ImportedPerson) String() string {
 func (*ImportedPerson) ProtoMessage() {}
 
 func (x *ImportedPerson) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[13]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1876,6 +2077,144 @@ func (b0 ImportedPerson_builder) Build() *ImportedPerson {
 	return m0
 }
 
+type AddGuestRequest struct {
+	state               protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Attendee *Attendee              `protobuf:"bytes,1,opt,name=attendee,proto3"`
+	unknownFields       protoimpl.UnknownFields
+	sizeCache           protoimpl.SizeCache
+}
+
+func (x *AddGuestRequest) Reset() {
+	*x = AddGuestRequest{}
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[15]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *AddGuestRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*AddGuestRequest) ProtoMessage() {}
+
+func (x *AddGuestRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[15]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *AddGuestRequest) GetAttendee() *Attendee {
+	if x != nil {
+		return x.xxx_hidden_Attendee
+	}
+	return nil
+}
+
+func (x *AddGuestRequest) SetAttendee(v *Attendee) {
+	x.xxx_hidden_Attendee = v
+}
+
+func (x *AddGuestRequest) HasAttendee() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Attendee != nil
+}
+
+func (x *AddGuestRequest) ClearAttendee() {
+	x.xxx_hidden_Attendee = nil
+}
+
+type AddGuestRequest_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// The details, with at least a name or an address.
+	Attendee *Attendee
+}
+
+func (b0 AddGuestRequest_builder) Build() *AddGuestRequest {
+	m0 := &AddGuestRequest{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Attendee = b.Attendee
+	return m0
+}
+
+type AddGuestResponse struct {
+	state            protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Guest *Guest                 `protobuf:"bytes,1,opt,name=guest,proto3"`
+	unknownFields    protoimpl.UnknownFields
+	sizeCache        protoimpl.SizeCache
+}
+
+func (x *AddGuestResponse) Reset() {
+	*x = AddGuestResponse{}
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[16]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *AddGuestResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*AddGuestResponse) ProtoMessage() {}
+
+func (x *AddGuestResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[16]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *AddGuestResponse) GetGuest() *Guest {
+	if x != nil {
+		return x.xxx_hidden_Guest
+	}
+	return nil
+}
+
+func (x *AddGuestResponse) SetGuest(v *Guest) {
+	x.xxx_hidden_Guest = v
+}
+
+func (x *AddGuestResponse) HasGuest() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Guest != nil
+}
+
+func (x *AddGuestResponse) ClearGuest() {
+	x.xxx_hidden_Guest = nil
+}
+
+type AddGuestResponse_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// The new guest.
+	Guest *Guest
+}
+
+func (b0 AddGuestResponse_builder) Build() *AddGuestResponse {
+	m0 := &AddGuestResponse{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Guest = b.Guest
+	return m0
+}
+
 type EditGuestRequest struct {
 	state               protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Id       string                 `protobuf:"bytes,1,opt,name=id,proto3"`
@@ -1888,7 +2227,7 @@ type EditGuestRequest struct {
 
 func (x *EditGuestRequest) Reset() {
 	*x = EditGuestRequest{}
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[14]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1900,7 +2239,7 @@ func (x *EditGuestRequest) String() string {
 func (*EditGuestRequest) ProtoMessage() {}
 
 func (x *EditGuestRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[14]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2010,7 +2349,7 @@ type EditGuestResponse struct {
 
 func (x *EditGuestResponse) Reset() {
 	*x = EditGuestResponse{}
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[15]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2022,7 +2361,7 @@ func (x *EditGuestResponse) String() string {
 func (*EditGuestResponse) ProtoMessage() {}
 
 func (x *EditGuestResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[15]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2080,7 +2419,7 @@ type ChangeGuestsRequest struct {
 
 func (x *ChangeGuestsRequest) Reset() {
 	*x = ChangeGuestsRequest{}
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[16]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2092,7 +2431,7 @@ func (x *ChangeGuestsRequest) String() string {
 func (*ChangeGuestsRequest) ProtoMessage() {}
 
 func (x *ChangeGuestsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[16]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2163,7 +2502,7 @@ type ChangeGuestsResponse struct {
 
 func (x *ChangeGuestsResponse) Reset() {
 	*x = ChangeGuestsResponse{}
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[17]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2175,7 +2514,7 @@ func (x *ChangeGuestsResponse) String() string {
 func (*ChangeGuestsResponse) ProtoMessage() {}
 
 func (x *ChangeGuestsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[17]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2218,13 +2557,14 @@ type PrintGuestsRequest struct {
 	xxx_hidden_Kind      PrintKind              `protobuf:"varint,2,opt,name=kind,proto3,enum=pinfold.gateway.v1.PrintKind"`
 	xxx_hidden_Paper     string                 `protobuf:"bytes,3,opt,name=paper,proto3"`
 	xxx_hidden_Language  string                 `protobuf:"bytes,4,opt,name=language,proto3"`
+	xxx_hidden_Sample    bool                   `protobuf:"varint,5,opt,name=sample,proto3"`
 	unknownFields        protoimpl.UnknownFields
 	sizeCache            protoimpl.SizeCache
 }
 
 func (x *PrintGuestsRequest) Reset() {
 	*x = PrintGuestsRequest{}
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[18]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2236,7 +2576,7 @@ func (x *PrintGuestsRequest) String() string {
 func (*PrintGuestsRequest) ProtoMessage() {}
 
 func (x *PrintGuestsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[18]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2275,6 +2615,13 @@ func (x *PrintGuestsRequest) GetLanguage() string {
 	return ""
 }
 
+func (x *PrintGuestsRequest) GetSample() bool {
+	if x != nil {
+		return x.xxx_hidden_Sample
+	}
+	return false
+}
+
 func (x *PrintGuestsRequest) SetSelection(v *GuestSelection) {
 	x.xxx_hidden_Selection = v
 }
@@ -2289,6 +2636,10 @@ func (x *PrintGuestsRequest) SetPaper(v string) {
 
 func (x *PrintGuestsRequest) SetLanguage(v string) {
 	x.xxx_hidden_Language = v
+}
+
+func (x *PrintGuestsRequest) SetSample(v bool) {
+	x.xxx_hidden_Sample = v
 }
 
 func (x *PrintGuestsRequest) HasSelection() bool {
@@ -2313,6 +2664,9 @@ type PrintGuestsRequest_builder struct {
 	Paper string
 	// `en`, which is the default, `fr` or `ja`.
 	Language string
+	// Return only the summary and, for slips, badges and buttons, the image `sample.svg` of a fictitious guest. Nothing
+	// is stored.
+	Sample bool
 }
 
 func (b0 PrintGuestsRequest_builder) Build() *PrintGuestsRequest {
@@ -2323,6 +2677,7 @@ func (b0 PrintGuestsRequest_builder) Build() *PrintGuestsRequest {
 	x.xxx_hidden_Kind = b.Kind
 	x.xxx_hidden_Paper = b.Paper
 	x.xxx_hidden_Language = b.Language
+	x.xxx_hidden_Sample = b.Sample
 	return m0
 }
 
@@ -2340,7 +2695,7 @@ type PrintGuestsResponse struct {
 
 func (x *PrintGuestsResponse) Reset() {
 	*x = PrintGuestsResponse{}
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[19]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2352,7 +2707,7 @@ func (x *PrintGuestsResponse) String() string {
 func (*PrintGuestsResponse) ProtoMessage() {}
 
 func (x *PrintGuestsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[19]
+	mi := &file_pinfold_gateway_v1_guest_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2454,7 +2809,7 @@ var File_pinfold_gateway_v1_guest_proto protoreflect.FileDescriptor
 
 const file_pinfold_gateway_v1_guest_proto_rawDesc = "" +
 	"\n" +
-	"\x1epinfold/gateway/v1/guest.proto\x12\x12pinfold.gateway.v1\x1a\x1epinfold/access/v1/access.proto\x1a#pinfold/gateway/v1/invitation.proto\x1a\x1dpinfold/gateway/v1/list.proto\"\x8f\x03\n" +
+	"\x1epinfold/gateway/v1/guest.proto\x12\x12pinfold.gateway.v1\x1a\x1epinfold/access/v1/access.proto\x1a#pinfold/gateway/v1/invitation.proto\x1a\x1dpinfold/gateway/v1/list.proto\"\xa3\x03\n" +
 	"\x05Guest\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x128\n" +
 	"\battendee\x18\x02 \x01(\v2\x1c.pinfold.gateway.v1.AttendeeR\battendee\x12\x14\n" +
@@ -2469,29 +2824,41 @@ const file_pinfold_gateway_v1_guest_proto_rawDesc = "" +
 	"\fmail_failure\x18\n" +
 	" \x01(\tR\vmailFailure\x12\x14\n" +
 	"\x05badge\x18\v \x01(\tR\x05badge\x12\x16\n" +
-	"\x06wearer\x18\f \x01(\tR\x06wearer\"\xb7\x01\n" +
+	"\x06wearer\x18\f \x01(\tR\x06wearer\x12\x12\n" +
+	"\x04team\x18\r \x01(\tR\x04team\"\xd3\x01\n" +
 	"\x0eGuestSelection\x12\x10\n" +
 	"\x03ids\x18\x01 \x03(\tR\x03ids\x12\x12\n" +
 	"\x04list\x18\x02 \x01(\tR\x04list\x12\x14\n" +
 	"\x05query\x18\x03 \x01(\tR\x05query\x126\n" +
 	"\x06states\x18\x04 \x03(\x0e2\x1e.pinfold.gateway.v1.GuestStateR\x06states\x121\n" +
-	"\x04mail\x18\x05 \x03(\x0e2\x1d.pinfold.gateway.v1.MailStateR\x04mail\"\x91\x01\n" +
+	"\x04mail\x18\x05 \x03(\x0e2\x1d.pinfold.gateway.v1.MailStateR\x04mail\x12\x1a\n" +
+	"\bproblems\x18\x06 \x01(\bR\bproblems\"\xa7\x01\n" +
+	"\n" +
+	"GuestCount\x124\n" +
+	"\x05state\x18\x01 \x01(\x0e2\x1e.pinfold.gateway.v1.GuestStateR\x05state\x121\n" +
+	"\x04mail\x18\x02 \x01(\x0e2\x1d.pinfold.gateway.v1.MailStateR\x04mail\x12\x18\n" +
+	"\aproblem\x18\x03 \x01(\bR\aproblem\x12\x16\n" +
+	"\x06guests\x18\x04 \x01(\rR\x06guests\"\x91\x01\n" +
 	"\x11ListGuestsRequest\x12@\n" +
 	"\tselection\x18\x01 \x01(\v2\".pinfold.gateway.v1.GuestSelectionR\tselection\x12\x1b\n" +
 	"\tpage_size\x18\x02 \x01(\x05R\bpageSize\x12\x1d\n" +
 	"\n" +
-	"page_token\x18\x03 \x01(\tR\tpageToken\"\x85\x01\n" +
+	"page_token\x18\x03 \x01(\tR\tpageToken\"\x85\x02\n" +
 	"\x12ListGuestsResponse\x121\n" +
 	"\x06guests\x18\x01 \x03(\v2\x19.pinfold.gateway.v1.GuestR\x06guests\x12&\n" +
 	"\x0fnext_page_token\x18\x02 \x01(\tR\rnextPageToken\x12\x14\n" +
-	"\x05total\x18\x03 \x01(\rR\x05total\"r\n" +
+	"\x05total\x18\x03 \x01(\rR\x05total\x12\x16\n" +
+	"\x06offset\x18\x04 \x01(\rR\x06offset\x12.\n" +
+	"\x13previous_page_token\x18\x05 \x01(\tR\x11previousPageToken\x126\n" +
+	"\x06counts\x18\x06 \x03(\v2\x1e.pinfold.gateway.v1.GuestCountR\x06counts\"r\n" +
 	"\tGuestList\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x16\n" +
 	"\x06guests\x18\x02 \x01(\rR\x06guests\x129\n" +
 	"\achoices\x18\x03 \x01(\v2\x1f.pinfold.gateway.v1.ListChoicesR\achoices\"\x17\n" +
-	"\x15ListGuestListsRequest\"M\n" +
+	"\x15ListGuestListsRequest\"k\n" +
 	"\x16ListGuestListsResponse\x123\n" +
-	"\x05lists\x18\x01 \x03(\v2\x1d.pinfold.gateway.v1.GuestListR\x05lists\",\n" +
+	"\x05lists\x18\x01 \x03(\v2\x1d.pinfold.gateway.v1.GuestListR\x05lists\x12\x1c\n" +
+	"\timporting\x18\x02 \x01(\bR\timporting\",\n" +
 	"\x16DeleteGuestListRequest\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\"\x19\n" +
 	"\x17DeleteGuestListResponse\"\xaf\x01\n" +
@@ -2531,7 +2898,11 @@ const file_pinfold_gateway_v1_guest_proto_rawDesc = "" +
 	"\x03was\x18\x04 \x01(\v2\x1c.pinfold.gateway.v1.AttendeeR\x03was\x12\x16\n" +
 	"\x06reason\x18\x05 \x01(\tR\x06reason\x12:\n" +
 	"\x06others\x18\x06 \x03(\v2\".pinfold.gateway.v1.ImportedPersonR\x06others\x12\x14\n" +
-	"\x05lists\x18\a \x03(\tR\x05lists\"\xa9\x01\n" +
+	"\x05lists\x18\a \x03(\tR\x05lists\"K\n" +
+	"\x0fAddGuestRequest\x128\n" +
+	"\battendee\x18\x01 \x01(\v2\x1c.pinfold.gateway.v1.AttendeeR\battendee\"C\n" +
+	"\x10AddGuestResponse\x12/\n" +
+	"\x05guest\x18\x01 \x01(\v2\x19.pinfold.gateway.v1.GuestR\x05guest\"\xa9\x01\n" +
 	"\x10EditGuestRequest\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x128\n" +
 	"\battendee\x18\x02 \x01(\v2\x1c.pinfold.gateway.v1.AttendeeR\battendee\x12.\n" +
@@ -2543,12 +2914,13 @@ const file_pinfold_gateway_v1_guest_proto_rawDesc = "" +
 	"\tselection\x18\x01 \x01(\v2\".pinfold.gateway.v1.GuestSelectionR\tselection\x127\n" +
 	"\x06action\x18\x02 \x01(\x0e2\x1f.pinfold.gateway.v1.GuestActionR\x06action\"0\n" +
 	"\x14ChangeGuestsResponse\x12\x18\n" +
-	"\achanged\x18\x01 \x01(\rR\achanged\"\xbb\x01\n" +
+	"\achanged\x18\x01 \x01(\rR\achanged\"\xd3\x01\n" +
 	"\x12PrintGuestsRequest\x12@\n" +
 	"\tselection\x18\x01 \x01(\v2\".pinfold.gateway.v1.GuestSelectionR\tselection\x121\n" +
 	"\x04kind\x18\x02 \x01(\x0e2\x1d.pinfold.gateway.v1.PrintKindR\x04kind\x12\x14\n" +
 	"\x05paper\x18\x03 \x01(\tR\x05paper\x12\x1a\n" +
-	"\blanguage\x18\x04 \x01(\tR\blanguage\"\xa8\x01\n" +
+	"\blanguage\x18\x04 \x01(\tR\blanguage\x12\x16\n" +
+	"\x06sample\x18\x05 \x01(\bR\x06sample\"\xa8\x01\n" +
 	"\x13PrintGuestsResponse\x12\x18\n" +
 	"\aprinted\x18\x01 \x01(\rR\aprinted\x12\x19\n" +
 	"\bleft_out\x18\x02 \x01(\rR\aleftOut\x124\n" +
@@ -2577,13 +2949,14 @@ const file_pinfold_gateway_v1_guest_proto_rawDesc = "" +
 	"\x13GUEST_ACTION_CANCEL\x10\x01\x12\x1a\n" +
 	"\x16GUEST_ACTION_REINSTATE\x10\x02\x12\x18\n" +
 	"\x14GUEST_ACTION_CONFIRM\x10\x03\x12\x19\n" +
-	"\x15GUEST_ACTION_NEW_LINK\x10\x04*\x82\x01\n" +
+	"\x15GUEST_ACTION_NEW_LINK\x10\x04*\x97\x01\n" +
 	"\tPrintKind\x12\x1a\n" +
 	"\x16PRINT_KIND_UNSPECIFIED\x10\x00\x12\x14\n" +
 	"\x10PRINT_KIND_SLIPS\x10\x01\x12\x15\n" +
 	"\x11PRINT_KIND_BADGES\x10\x02\x12\x16\n" +
 	"\x12PRINT_KIND_BUTTONS\x10\x03\x12\x14\n" +
-	"\x10PRINT_KIND_TABLE\x10\x042\xf5\x05\n" +
+	"\x10PRINT_KIND_TABLE\x10\x04\x12\x13\n" +
+	"\x0fPRINT_KIND_LIST\x10\x052\xd3\x06\n" +
 	"\fGuestService\x12b\n" +
 	"\n" +
 	"ListGuests\x12%.pinfold.gateway.v1.ListGuestsRequest\x1a&.pinfold.gateway.v1.ListGuestsResponse\"\x05\xa2\x94%\x01\n" +
@@ -2593,7 +2966,9 @@ const file_pinfold_gateway_v1_guest_proto_rawDesc = "" +
 	"\x0fDeleteGuestList\x12*.pinfold.gateway.v1.DeleteGuestListRequest\x1a+.pinfold.gateway.v1.DeleteGuestListResponse\"\x05\xa2\x94%\x01\n" +
 	"\x12j\n" +
 	"\fImportGuests\x12'.pinfold.gateway.v1.ImportGuestsRequest\x1a(.pinfold.gateway.v1.ImportGuestsResponse\"\x05\xa2\x94%\x01\n" +
-	"(\x01\x12_\n" +
+	"(\x01\x12\\\n" +
+	"\bAddGuest\x12#.pinfold.gateway.v1.AddGuestRequest\x1a$.pinfold.gateway.v1.AddGuestResponse\"\x05\xa2\x94%\x01\n" +
+	"\x12_\n" +
 	"\tEditGuest\x12$.pinfold.gateway.v1.EditGuestRequest\x1a%.pinfold.gateway.v1.EditGuestResponse\"\x05\xa2\x94%\x01\n" +
 	"\x12h\n" +
 	"\fChangeGuests\x12'.pinfold.gateway.v1.ChangeGuestsRequest\x1a(.pinfold.gateway.v1.ChangeGuestsResponse\"\x05\xa2\x94%\x01\n" +
@@ -2602,7 +2977,7 @@ const file_pinfold_gateway_v1_guest_proto_rawDesc = "" +
 	"0\x01B,Z*pinfold/proto/pinfold/gateway/v1;gatewayv1b\x06proto3"
 
 var file_pinfold_gateway_v1_guest_proto_enumTypes = make([]protoimpl.EnumInfo, 4)
-var file_pinfold_gateway_v1_guest_proto_msgTypes = make([]protoimpl.MessageInfo, 20)
+var file_pinfold_gateway_v1_guest_proto_msgTypes = make([]protoimpl.MessageInfo, 23)
 var file_pinfold_gateway_v1_guest_proto_goTypes = []any{
 	(GuestState)(0),                 // 0: pinfold.gateway.v1.GuestState
 	(MailState)(0),                  // 1: pinfold.gateway.v1.MailState
@@ -2610,81 +2985,91 @@ var file_pinfold_gateway_v1_guest_proto_goTypes = []any{
 	(PrintKind)(0),                  // 3: pinfold.gateway.v1.PrintKind
 	(*Guest)(nil),                   // 4: pinfold.gateway.v1.Guest
 	(*GuestSelection)(nil),          // 5: pinfold.gateway.v1.GuestSelection
-	(*ListGuestsRequest)(nil),       // 6: pinfold.gateway.v1.ListGuestsRequest
-	(*ListGuestsResponse)(nil),      // 7: pinfold.gateway.v1.ListGuestsResponse
-	(*GuestList)(nil),               // 8: pinfold.gateway.v1.GuestList
-	(*ListGuestListsRequest)(nil),   // 9: pinfold.gateway.v1.ListGuestListsRequest
-	(*ListGuestListsResponse)(nil),  // 10: pinfold.gateway.v1.ListGuestListsResponse
-	(*DeleteGuestListRequest)(nil),  // 11: pinfold.gateway.v1.DeleteGuestListRequest
-	(*DeleteGuestListResponse)(nil), // 12: pinfold.gateway.v1.DeleteGuestListResponse
-	(*ImportOptions)(nil),           // 13: pinfold.gateway.v1.ImportOptions
-	(*ImportGuestsRequest)(nil),     // 14: pinfold.gateway.v1.ImportGuestsRequest
-	(*ImportGuestsResponse)(nil),    // 15: pinfold.gateway.v1.ImportGuestsResponse
-	(*ImportGroup)(nil),             // 16: pinfold.gateway.v1.ImportGroup
-	(*ImportedPerson)(nil),          // 17: pinfold.gateway.v1.ImportedPerson
-	(*EditGuestRequest)(nil),        // 18: pinfold.gateway.v1.EditGuestRequest
-	(*EditGuestResponse)(nil),       // 19: pinfold.gateway.v1.EditGuestResponse
-	(*ChangeGuestsRequest)(nil),     // 20: pinfold.gateway.v1.ChangeGuestsRequest
-	(*ChangeGuestsResponse)(nil),    // 21: pinfold.gateway.v1.ChangeGuestsResponse
-	(*PrintGuestsRequest)(nil),      // 22: pinfold.gateway.v1.PrintGuestsRequest
-	(*PrintGuestsResponse)(nil),     // 23: pinfold.gateway.v1.PrintGuestsResponse
-	(*Attendee)(nil),                // 24: pinfold.gateway.v1.Attendee
-	(*ListChoices)(nil),             // 25: pinfold.gateway.v1.ListChoices
-	(*Notice)(nil),                  // 26: pinfold.gateway.v1.Notice
-	(*UsedColumn)(nil),              // 27: pinfold.gateway.v1.UsedColumn
-	(*UnusedColumn)(nil),            // 28: pinfold.gateway.v1.UnusedColumn
-	(*SkippedRow)(nil),              // 29: pinfold.gateway.v1.SkippedRow
+	(*GuestCount)(nil),              // 6: pinfold.gateway.v1.GuestCount
+	(*ListGuestsRequest)(nil),       // 7: pinfold.gateway.v1.ListGuestsRequest
+	(*ListGuestsResponse)(nil),      // 8: pinfold.gateway.v1.ListGuestsResponse
+	(*GuestList)(nil),               // 9: pinfold.gateway.v1.GuestList
+	(*ListGuestListsRequest)(nil),   // 10: pinfold.gateway.v1.ListGuestListsRequest
+	(*ListGuestListsResponse)(nil),  // 11: pinfold.gateway.v1.ListGuestListsResponse
+	(*DeleteGuestListRequest)(nil),  // 12: pinfold.gateway.v1.DeleteGuestListRequest
+	(*DeleteGuestListResponse)(nil), // 13: pinfold.gateway.v1.DeleteGuestListResponse
+	(*ImportOptions)(nil),           // 14: pinfold.gateway.v1.ImportOptions
+	(*ImportGuestsRequest)(nil),     // 15: pinfold.gateway.v1.ImportGuestsRequest
+	(*ImportGuestsResponse)(nil),    // 16: pinfold.gateway.v1.ImportGuestsResponse
+	(*ImportGroup)(nil),             // 17: pinfold.gateway.v1.ImportGroup
+	(*ImportedPerson)(nil),          // 18: pinfold.gateway.v1.ImportedPerson
+	(*AddGuestRequest)(nil),         // 19: pinfold.gateway.v1.AddGuestRequest
+	(*AddGuestResponse)(nil),        // 20: pinfold.gateway.v1.AddGuestResponse
+	(*EditGuestRequest)(nil),        // 21: pinfold.gateway.v1.EditGuestRequest
+	(*EditGuestResponse)(nil),       // 22: pinfold.gateway.v1.EditGuestResponse
+	(*ChangeGuestsRequest)(nil),     // 23: pinfold.gateway.v1.ChangeGuestsRequest
+	(*ChangeGuestsResponse)(nil),    // 24: pinfold.gateway.v1.ChangeGuestsResponse
+	(*PrintGuestsRequest)(nil),      // 25: pinfold.gateway.v1.PrintGuestsRequest
+	(*PrintGuestsResponse)(nil),     // 26: pinfold.gateway.v1.PrintGuestsResponse
+	(*Attendee)(nil),                // 27: pinfold.gateway.v1.Attendee
+	(*ListChoices)(nil),             // 28: pinfold.gateway.v1.ListChoices
+	(*Notice)(nil),                  // 29: pinfold.gateway.v1.Notice
+	(*UsedColumn)(nil),              // 30: pinfold.gateway.v1.UsedColumn
+	(*UnusedColumn)(nil),            // 31: pinfold.gateway.v1.UnusedColumn
+	(*SkippedRow)(nil),              // 32: pinfold.gateway.v1.SkippedRow
 }
 var file_pinfold_gateway_v1_guest_proto_depIdxs = []int32{
-	24, // 0: pinfold.gateway.v1.Guest.attendee:type_name -> pinfold.gateway.v1.Attendee
+	27, // 0: pinfold.gateway.v1.Guest.attendee:type_name -> pinfold.gateway.v1.Attendee
 	0,  // 1: pinfold.gateway.v1.Guest.state:type_name -> pinfold.gateway.v1.GuestState
 	1,  // 2: pinfold.gateway.v1.Guest.mail:type_name -> pinfold.gateway.v1.MailState
 	0,  // 3: pinfold.gateway.v1.GuestSelection.states:type_name -> pinfold.gateway.v1.GuestState
 	1,  // 4: pinfold.gateway.v1.GuestSelection.mail:type_name -> pinfold.gateway.v1.MailState
-	5,  // 5: pinfold.gateway.v1.ListGuestsRequest.selection:type_name -> pinfold.gateway.v1.GuestSelection
-	4,  // 6: pinfold.gateway.v1.ListGuestsResponse.guests:type_name -> pinfold.gateway.v1.Guest
-	25, // 7: pinfold.gateway.v1.GuestList.choices:type_name -> pinfold.gateway.v1.ListChoices
-	8,  // 8: pinfold.gateway.v1.ListGuestListsResponse.lists:type_name -> pinfold.gateway.v1.GuestList
-	25, // 9: pinfold.gateway.v1.ImportOptions.choices:type_name -> pinfold.gateway.v1.ListChoices
-	13, // 10: pinfold.gateway.v1.ImportGuestsRequest.options:type_name -> pinfold.gateway.v1.ImportOptions
-	26, // 11: pinfold.gateway.v1.ImportGuestsResponse.problem:type_name -> pinfold.gateway.v1.Notice
-	27, // 12: pinfold.gateway.v1.ImportGuestsResponse.columns:type_name -> pinfold.gateway.v1.UsedColumn
-	28, // 13: pinfold.gateway.v1.ImportGuestsResponse.unused_columns:type_name -> pinfold.gateway.v1.UnusedColumn
-	25, // 14: pinfold.gateway.v1.ImportGuestsResponse.choices:type_name -> pinfold.gateway.v1.ListChoices
-	29, // 15: pinfold.gateway.v1.ImportGuestsResponse.skipped_rows:type_name -> pinfold.gateway.v1.SkippedRow
-	26, // 16: pinfold.gateway.v1.ImportGuestsResponse.notices:type_name -> pinfold.gateway.v1.Notice
-	16, // 17: pinfold.gateway.v1.ImportGuestsResponse.groups:type_name -> pinfold.gateway.v1.ImportGroup
-	17, // 18: pinfold.gateway.v1.ImportGroup.people:type_name -> pinfold.gateway.v1.ImportedPerson
-	24, // 19: pinfold.gateway.v1.ImportedPerson.attendee:type_name -> pinfold.gateway.v1.Attendee
-	24, // 20: pinfold.gateway.v1.ImportedPerson.was:type_name -> pinfold.gateway.v1.Attendee
-	17, // 21: pinfold.gateway.v1.ImportedPerson.others:type_name -> pinfold.gateway.v1.ImportedPerson
-	24, // 22: pinfold.gateway.v1.EditGuestRequest.attendee:type_name -> pinfold.gateway.v1.Attendee
-	24, // 23: pinfold.gateway.v1.EditGuestRequest.was:type_name -> pinfold.gateway.v1.Attendee
-	4,  // 24: pinfold.gateway.v1.EditGuestResponse.guest:type_name -> pinfold.gateway.v1.Guest
-	5,  // 25: pinfold.gateway.v1.ChangeGuestsRequest.selection:type_name -> pinfold.gateway.v1.GuestSelection
-	2,  // 26: pinfold.gateway.v1.ChangeGuestsRequest.action:type_name -> pinfold.gateway.v1.GuestAction
-	5,  // 27: pinfold.gateway.v1.PrintGuestsRequest.selection:type_name -> pinfold.gateway.v1.GuestSelection
-	3,  // 28: pinfold.gateway.v1.PrintGuestsRequest.kind:type_name -> pinfold.gateway.v1.PrintKind
-	26, // 29: pinfold.gateway.v1.PrintGuestsResponse.notices:type_name -> pinfold.gateway.v1.Notice
-	6,  // 30: pinfold.gateway.v1.GuestService.ListGuests:input_type -> pinfold.gateway.v1.ListGuestsRequest
-	9,  // 31: pinfold.gateway.v1.GuestService.ListGuestLists:input_type -> pinfold.gateway.v1.ListGuestListsRequest
-	11, // 32: pinfold.gateway.v1.GuestService.DeleteGuestList:input_type -> pinfold.gateway.v1.DeleteGuestListRequest
-	14, // 33: pinfold.gateway.v1.GuestService.ImportGuests:input_type -> pinfold.gateway.v1.ImportGuestsRequest
-	18, // 34: pinfold.gateway.v1.GuestService.EditGuest:input_type -> pinfold.gateway.v1.EditGuestRequest
-	20, // 35: pinfold.gateway.v1.GuestService.ChangeGuests:input_type -> pinfold.gateway.v1.ChangeGuestsRequest
-	22, // 36: pinfold.gateway.v1.GuestService.PrintGuests:input_type -> pinfold.gateway.v1.PrintGuestsRequest
-	7,  // 37: pinfold.gateway.v1.GuestService.ListGuests:output_type -> pinfold.gateway.v1.ListGuestsResponse
-	10, // 38: pinfold.gateway.v1.GuestService.ListGuestLists:output_type -> pinfold.gateway.v1.ListGuestListsResponse
-	12, // 39: pinfold.gateway.v1.GuestService.DeleteGuestList:output_type -> pinfold.gateway.v1.DeleteGuestListResponse
-	15, // 40: pinfold.gateway.v1.GuestService.ImportGuests:output_type -> pinfold.gateway.v1.ImportGuestsResponse
-	19, // 41: pinfold.gateway.v1.GuestService.EditGuest:output_type -> pinfold.gateway.v1.EditGuestResponse
-	21, // 42: pinfold.gateway.v1.GuestService.ChangeGuests:output_type -> pinfold.gateway.v1.ChangeGuestsResponse
-	23, // 43: pinfold.gateway.v1.GuestService.PrintGuests:output_type -> pinfold.gateway.v1.PrintGuestsResponse
-	37, // [37:44] is the sub-list for method output_type
-	30, // [30:37] is the sub-list for method input_type
-	30, // [30:30] is the sub-list for extension type_name
-	30, // [30:30] is the sub-list for extension extendee
-	0,  // [0:30] is the sub-list for field type_name
+	0,  // 5: pinfold.gateway.v1.GuestCount.state:type_name -> pinfold.gateway.v1.GuestState
+	1,  // 6: pinfold.gateway.v1.GuestCount.mail:type_name -> pinfold.gateway.v1.MailState
+	5,  // 7: pinfold.gateway.v1.ListGuestsRequest.selection:type_name -> pinfold.gateway.v1.GuestSelection
+	4,  // 8: pinfold.gateway.v1.ListGuestsResponse.guests:type_name -> pinfold.gateway.v1.Guest
+	6,  // 9: pinfold.gateway.v1.ListGuestsResponse.counts:type_name -> pinfold.gateway.v1.GuestCount
+	28, // 10: pinfold.gateway.v1.GuestList.choices:type_name -> pinfold.gateway.v1.ListChoices
+	9,  // 11: pinfold.gateway.v1.ListGuestListsResponse.lists:type_name -> pinfold.gateway.v1.GuestList
+	28, // 12: pinfold.gateway.v1.ImportOptions.choices:type_name -> pinfold.gateway.v1.ListChoices
+	14, // 13: pinfold.gateway.v1.ImportGuestsRequest.options:type_name -> pinfold.gateway.v1.ImportOptions
+	29, // 14: pinfold.gateway.v1.ImportGuestsResponse.problem:type_name -> pinfold.gateway.v1.Notice
+	30, // 15: pinfold.gateway.v1.ImportGuestsResponse.columns:type_name -> pinfold.gateway.v1.UsedColumn
+	31, // 16: pinfold.gateway.v1.ImportGuestsResponse.unused_columns:type_name -> pinfold.gateway.v1.UnusedColumn
+	28, // 17: pinfold.gateway.v1.ImportGuestsResponse.choices:type_name -> pinfold.gateway.v1.ListChoices
+	32, // 18: pinfold.gateway.v1.ImportGuestsResponse.skipped_rows:type_name -> pinfold.gateway.v1.SkippedRow
+	29, // 19: pinfold.gateway.v1.ImportGuestsResponse.notices:type_name -> pinfold.gateway.v1.Notice
+	17, // 20: pinfold.gateway.v1.ImportGuestsResponse.groups:type_name -> pinfold.gateway.v1.ImportGroup
+	18, // 21: pinfold.gateway.v1.ImportGroup.people:type_name -> pinfold.gateway.v1.ImportedPerson
+	27, // 22: pinfold.gateway.v1.ImportedPerson.attendee:type_name -> pinfold.gateway.v1.Attendee
+	27, // 23: pinfold.gateway.v1.ImportedPerson.was:type_name -> pinfold.gateway.v1.Attendee
+	18, // 24: pinfold.gateway.v1.ImportedPerson.others:type_name -> pinfold.gateway.v1.ImportedPerson
+	27, // 25: pinfold.gateway.v1.AddGuestRequest.attendee:type_name -> pinfold.gateway.v1.Attendee
+	4,  // 26: pinfold.gateway.v1.AddGuestResponse.guest:type_name -> pinfold.gateway.v1.Guest
+	27, // 27: pinfold.gateway.v1.EditGuestRequest.attendee:type_name -> pinfold.gateway.v1.Attendee
+	27, // 28: pinfold.gateway.v1.EditGuestRequest.was:type_name -> pinfold.gateway.v1.Attendee
+	4,  // 29: pinfold.gateway.v1.EditGuestResponse.guest:type_name -> pinfold.gateway.v1.Guest
+	5,  // 30: pinfold.gateway.v1.ChangeGuestsRequest.selection:type_name -> pinfold.gateway.v1.GuestSelection
+	2,  // 31: pinfold.gateway.v1.ChangeGuestsRequest.action:type_name -> pinfold.gateway.v1.GuestAction
+	5,  // 32: pinfold.gateway.v1.PrintGuestsRequest.selection:type_name -> pinfold.gateway.v1.GuestSelection
+	3,  // 33: pinfold.gateway.v1.PrintGuestsRequest.kind:type_name -> pinfold.gateway.v1.PrintKind
+	29, // 34: pinfold.gateway.v1.PrintGuestsResponse.notices:type_name -> pinfold.gateway.v1.Notice
+	7,  // 35: pinfold.gateway.v1.GuestService.ListGuests:input_type -> pinfold.gateway.v1.ListGuestsRequest
+	10, // 36: pinfold.gateway.v1.GuestService.ListGuestLists:input_type -> pinfold.gateway.v1.ListGuestListsRequest
+	12, // 37: pinfold.gateway.v1.GuestService.DeleteGuestList:input_type -> pinfold.gateway.v1.DeleteGuestListRequest
+	15, // 38: pinfold.gateway.v1.GuestService.ImportGuests:input_type -> pinfold.gateway.v1.ImportGuestsRequest
+	19, // 39: pinfold.gateway.v1.GuestService.AddGuest:input_type -> pinfold.gateway.v1.AddGuestRequest
+	21, // 40: pinfold.gateway.v1.GuestService.EditGuest:input_type -> pinfold.gateway.v1.EditGuestRequest
+	23, // 41: pinfold.gateway.v1.GuestService.ChangeGuests:input_type -> pinfold.gateway.v1.ChangeGuestsRequest
+	25, // 42: pinfold.gateway.v1.GuestService.PrintGuests:input_type -> pinfold.gateway.v1.PrintGuestsRequest
+	8,  // 43: pinfold.gateway.v1.GuestService.ListGuests:output_type -> pinfold.gateway.v1.ListGuestsResponse
+	11, // 44: pinfold.gateway.v1.GuestService.ListGuestLists:output_type -> pinfold.gateway.v1.ListGuestListsResponse
+	13, // 45: pinfold.gateway.v1.GuestService.DeleteGuestList:output_type -> pinfold.gateway.v1.DeleteGuestListResponse
+	16, // 46: pinfold.gateway.v1.GuestService.ImportGuests:output_type -> pinfold.gateway.v1.ImportGuestsResponse
+	20, // 47: pinfold.gateway.v1.GuestService.AddGuest:output_type -> pinfold.gateway.v1.AddGuestResponse
+	22, // 48: pinfold.gateway.v1.GuestService.EditGuest:output_type -> pinfold.gateway.v1.EditGuestResponse
+	24, // 49: pinfold.gateway.v1.GuestService.ChangeGuests:output_type -> pinfold.gateway.v1.ChangeGuestsResponse
+	26, // 50: pinfold.gateway.v1.GuestService.PrintGuests:output_type -> pinfold.gateway.v1.PrintGuestsResponse
+	43, // [43:51] is the sub-list for method output_type
+	35, // [35:43] is the sub-list for method input_type
+	35, // [35:35] is the sub-list for extension type_name
+	35, // [35:35] is the sub-list for extension extendee
+	0,  // [0:35] is the sub-list for field type_name
 }
 
 func init() { file_pinfold_gateway_v1_guest_proto_init() }
@@ -2700,7 +3085,7 @@ func file_pinfold_gateway_v1_guest_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_pinfold_gateway_v1_guest_proto_rawDesc), len(file_pinfold_gateway_v1_guest_proto_rawDesc)),
 			NumEnums:      4,
-			NumMessages:   20,
+			NumMessages:   23,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

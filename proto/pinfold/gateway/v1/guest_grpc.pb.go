@@ -23,6 +23,7 @@ const (
 	GuestService_ListGuestLists_FullMethodName  = "/pinfold.gateway.v1.GuestService/ListGuestLists"
 	GuestService_DeleteGuestList_FullMethodName = "/pinfold.gateway.v1.GuestService/DeleteGuestList"
 	GuestService_ImportGuests_FullMethodName    = "/pinfold.gateway.v1.GuestService/ImportGuests"
+	GuestService_AddGuest_FullMethodName        = "/pinfold.gateway.v1.GuestService/AddGuest"
 	GuestService_EditGuest_FullMethodName       = "/pinfold.gateway.v1.GuestService/EditGuest"
 	GuestService_ChangeGuests_FullMethodName    = "/pinfold.gateway.v1.GuestService/ChangeGuests"
 	GuestService_PrintGuests_FullMethodName     = "/pinfold.gateway.v1.GuestService/PrintGuests"
@@ -45,11 +46,14 @@ type GuestServiceClient interface {
 	// with the preview's token. Applying is idempotent, and continues if the client disconnects. After an error, repeat
 	// the call at any gateway. It fails with `STALE` if the guest list was imported into or edited after the preview.
 	ImportGuests(ctx context.Context, opts ...grpc.CallOption) (grpc.ClientStreamingClient[ImportGuestsRequest, ImportGuestsResponse], error)
+	// AddGuest invites one person, who is on no list. No sync cancels them until an import has recognised them and put
+	// them on its list. The call fails with `MALFORMED` if a guest has the same name and address.
+	AddGuest(ctx context.Context, in *AddGuestRequest, opts ...grpc.CallOption) (*AddGuestResponse, error)
 	// EditGuest replaces the details of a guest who has not joined. Imports keep an edited field until the file's value
 	// changes.
 	EditGuest(ctx context.Context, in *EditGuestRequest, opts ...grpc.CallOption) (*EditGuestResponse, error)
 	// ChangeGuests applies an action to the selected guests. It skips those to whom the action does not apply, and
-	// everyone who has joined.
+	// everyone who has joined. It continues if the client disconnects.
 	ChangeGuests(ctx context.Context, in *ChangeGuestsRequest, opts ...grpc.CallOption) (*ChangeGuestsResponse, error)
 	// PrintGuests returns files for the selected guests, ordered by name. Slips and the table include only guests in the
 	// state `GUEST_STATE_READY`. Badges and buttons include everyone with a name whose ticket is neither cancelled nor
@@ -108,6 +112,16 @@ func (c *guestServiceClient) ImportGuests(ctx context.Context, opts ...grpc.Call
 // This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
 type GuestService_ImportGuestsClient = grpc.ClientStreamingClient[ImportGuestsRequest, ImportGuestsResponse]
 
+func (c *guestServiceClient) AddGuest(ctx context.Context, in *AddGuestRequest, opts ...grpc.CallOption) (*AddGuestResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(AddGuestResponse)
+	err := c.cc.Invoke(ctx, GuestService_AddGuest_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 func (c *guestServiceClient) EditGuest(ctx context.Context, in *EditGuestRequest, opts ...grpc.CallOption) (*EditGuestResponse, error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(EditGuestResponse)
@@ -164,11 +178,14 @@ type GuestServiceServer interface {
 	// with the preview's token. Applying is idempotent, and continues if the client disconnects. After an error, repeat
 	// the call at any gateway. It fails with `STALE` if the guest list was imported into or edited after the preview.
 	ImportGuests(grpc.ClientStreamingServer[ImportGuestsRequest, ImportGuestsResponse]) error
+	// AddGuest invites one person, who is on no list. No sync cancels them until an import has recognised them and put
+	// them on its list. The call fails with `MALFORMED` if a guest has the same name and address.
+	AddGuest(context.Context, *AddGuestRequest) (*AddGuestResponse, error)
 	// EditGuest replaces the details of a guest who has not joined. Imports keep an edited field until the file's value
 	// changes.
 	EditGuest(context.Context, *EditGuestRequest) (*EditGuestResponse, error)
 	// ChangeGuests applies an action to the selected guests. It skips those to whom the action does not apply, and
-	// everyone who has joined.
+	// everyone who has joined. It continues if the client disconnects.
 	ChangeGuests(context.Context, *ChangeGuestsRequest) (*ChangeGuestsResponse, error)
 	// PrintGuests returns files for the selected guests, ordered by name. Slips and the table include only guests in the
 	// state `GUEST_STATE_READY`. Badges and buttons include everyone with a name whose ticket is neither cancelled nor
@@ -195,6 +212,9 @@ func (UnimplementedGuestServiceServer) DeleteGuestList(context.Context, *DeleteG
 }
 func (UnimplementedGuestServiceServer) ImportGuests(grpc.ClientStreamingServer[ImportGuestsRequest, ImportGuestsResponse]) error {
 	return status.Error(codes.Unimplemented, "method ImportGuests not implemented")
+}
+func (UnimplementedGuestServiceServer) AddGuest(context.Context, *AddGuestRequest) (*AddGuestResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method AddGuest not implemented")
 }
 func (UnimplementedGuestServiceServer) EditGuest(context.Context, *EditGuestRequest) (*EditGuestResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method EditGuest not implemented")
@@ -287,6 +307,24 @@ func _GuestService_ImportGuests_Handler(srv interface{}, stream grpc.ServerStrea
 // This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
 type GuestService_ImportGuestsServer = grpc.ClientStreamingServer[ImportGuestsRequest, ImportGuestsResponse]
 
+func _GuestService_AddGuest_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(AddGuestRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(GuestServiceServer).AddGuest(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: GuestService_AddGuest_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(GuestServiceServer).AddGuest(ctx, req.(*AddGuestRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 func _GuestService_EditGuest_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
 	in := new(EditGuestRequest)
 	if err := dec(in); err != nil {
@@ -352,6 +390,10 @@ var GuestService_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "DeleteGuestList",
 			Handler:    _GuestService_DeleteGuestList_Handler,
+		},
+		{
+			MethodName: "AddGuest",
+			Handler:    _GuestService_AddGuest_Handler,
 		},
 		{
 			MethodName: "EditGuest",

@@ -112,6 +112,8 @@ func (h *Handler) ChangeGuests(ctx context.Context, req *gatewayv1.ChangeGuestsR
 	if err != nil {
 		return nil, err
 	}
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), importTime)
+	defer cancel()
 	changed := 0
 	rows = slices.DeleteFunc(rows, func(r *guestlist.Row) bool { return !slices.Contains(states, r.State) })
 	for batch := range slices.Chunk(rows, invitationstore.MaxInvitations) {

@@ -3,7 +3,6 @@ package guestapi
 import (
 	"context"
 	"errors"
-	"fmt"
 	"strings"
 
 	"google.golang.org/grpc/codes"
@@ -27,10 +26,15 @@ func parseDetails(a *gatewayv1.Attendee) (d attendees.Details, encoded []byte, e
 	if d.Email = strings.TrimPrefix(d.Email, "mailto:"); d.Email != "" {
 		address, err := mailer.ParseAddress(d.Email)
 		if err != nil {
-			return d, nil, serve.Malformed("attendee.email", fmt.Errorf("%.80q: want an address such as ana@example.org", d.Email))
+			return d, nil, guestlist.BadField("attendee.email", "%.80q is not an email address: write it like ana@example.org", d.Email)
 		}
 		if strings.HasSuffix(d.Email, ">") {
 			d.Email = address.Address
+		}
+	}
+	for field, text := range map[string]string{"name": d.Name, "organisation": d.Organisation, "email": d.Email, "ticket": d.Ticket} {
+		if len(text) > attendees.MaxDetail {
+			return d, nil, guestlist.BadField("attendee."+field, "too long: shorten it from %d to %d bytes", len(text), attendees.MaxDetail)
 		}
 	}
 	if encoded, err = invitationapi.EncodeDetails(d.Proto()); err != nil {

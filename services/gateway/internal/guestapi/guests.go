@@ -2,7 +2,9 @@
 package guestapi
 
 import (
+	"cmp"
 	"context"
+	"slices"
 
 	"pinfold/internal/organiser/brand"
 	"pinfold/internal/serve"
@@ -20,7 +22,7 @@ import (
 // Options holds the dependencies of a Handler.
 type Options struct {
 	*guestlist.List
-	Look func() brand.Look
+	Event func() *brand.Event
 
 	Invitations *invitationapi.Handler
 	Imports     *importapi.Handler
@@ -60,7 +62,15 @@ func (h *Handler) ListGuests(ctx context.Context, req *gatewayv1.ListGuestsReque
 	if err != nil {
 		return nil, err
 	}
-	b := gatewayv1.ListGuestsResponse_builder{NextPageToken: page.Next, Total: uint32(page.Total)}
+	b := gatewayv1.ListGuestsResponse_builder{
+		NextPageToken: page.Next, PreviousPageToken: page.Previous, Offset: uint32(page.Offset), Total: uint32(page.Total),
+	}
+	for s, n := range page.Counts {
+		b.Counts = append(b.Counts, gatewayv1.GuestCount_builder{State: s.State, Mail: s.Mail, Problem: s.IsProblem(), Guests: uint32(n)}.Build())
+	}
+	slices.SortFunc(b.Counts, func(x, y *gatewayv1.GuestCount) int {
+		return cmp.Or(cmp.Compare(x.GetState(), y.GetState()), cmp.Compare(x.GetMail(), y.GetMail()))
+	})
 	for _, r := range page.Rows {
 		g, err := h.guest(r.ID)
 		if err != nil {
@@ -81,7 +91,17 @@ func (h *Handler) guest(id vault.InvitationID) (*gatewayv1.Guest, error) {
 	}
 	g := r.Proto(h.Vault)
 	g.SetLink(invitation.Link)
+	g.SetTeam(teamName(h.Event(), r.Organisation))
 	return g, nil
+}
+
+// teamName returns the name of the team that an organisation matches, or "".
+func teamName(e *brand.Event, organisation string) string {
+	id := e.TeamOf(organisation)
+	if i := slices.IndexFunc(e.Teams, func(t brand.Team) bool { return t.ID == id }); i >= 0 {
+		return e.Teams[i].Name
+	}
+	return ""
 }
 
 // ListGuestLists implements GuestService.
@@ -90,7 +110,7 @@ func (h *Handler) ListGuestLists(ctx context.Context, _ *gatewayv1.ListGuestList
 		return nil, err
 	}
 	lists, err := gueststore.Lists(h.Vault)
-	return gatewayv1.ListGuestListsResponse_builder{Lists: lists}.Build(), guestlist.Error(err)
+	return gatewayv1.ListGuestListsResponse_builder{Lists: lists, Importing: gueststore.ImportLease.IsHeld(h.Vault)}.Build(), guestlist.Error(err)
 }
 
 // DeleteGuestList implements GuestService.

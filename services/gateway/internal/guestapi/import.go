@@ -101,7 +101,7 @@ func receiveImport(stream grpc.ClientStreamingServer[gatewayv1.ImportGuestsReque
 
 func tooLarge(limit int, unit string) error {
 	return serve.Errorf(codes.InvalidArgument, gatewayv1.Reason_REASON_UPLOAD_TOO_LARGE,
-		`the import exceeds the limit of %d %s: use "pinfold admin invite" instead`, limit, unit)
+		"the import exceeds the limit of %d %s: split it into several lists", limit, unit)
 }
 
 // token identifies a preview by its request, and by the revision of the import lease that it saw.
@@ -170,7 +170,7 @@ func (h *Handler) runImport(ctx context.Context, req importRequest, token string
 	if err != nil {
 		return nil, err
 	}
-	target.Named = true
+	target.Named, target.MayRepeat = true, true
 	o := importer.Options{Target: target, Count: int(req.GetCount()), Seed: token, Sync: req.GetSync(), DryRun: req.apply == "", Epoch: h.Vault.Epoch}
 	response := &gatewayv1.ImportGuestsResponse{}
 	if len(req.file) > 0 {

@@ -28,14 +28,23 @@ type document struct {
 	write func(io.Writer) error
 }
 
+var sheetKinds = map[gatewayv1.PrintKind]sheets.Kind{
+	gatewayv1.PrintKind_PRINT_KIND_BADGES:  sheets.NameBadges,
+	gatewayv1.PrintKind_PRINT_KIND_BUTTONS: sheets.Buttons,
+}
+
 // PrintGuests implements GuestService.
 func (h *Handler) PrintGuests(req *gatewayv1.PrintGuestsRequest, stream grpc.ServerStreamingServer[gatewayv1.PrintGuestsResponse]) error {
 	ctx := stream.Context()
-	o := sheets.Options{Look: h.Look(), Paper: slips.Paper(cmp.Or(req.GetPaper(), string(slips.A4))), Language: cmp.Or(req.GetLanguage(), "en")}
+	o := sheets.Options{Look: h.Event().Look, Paper: slips.Paper(cmp.Or(req.GetPaper(), string(slips.A4))), Language: cmp.Or(req.GetLanguage(), "en")}
 	if err := slips.Write(io.Discard, o.Look, o.Paper, o.Language, nil); err != nil {
 		return serve.Malformed("paper or language", err)
 	}
-	if err := cmp.Or(h.CheckURL(), h.CatchUp(ctx)); err != nil {
+	kind := req.GetKind()
+	if err := h.CheckURL(); err != nil && kind != gatewayv1.PrintKind_PRINT_KIND_LIST {
+		return err
+	}
+	if err := h.CatchUp(ctx); err != nil {
 		return err
 	}
 	rows, err := h.Select(req.GetSelection())
@@ -44,22 +53,24 @@ func (h *Handler) PrintGuests(req *gatewayv1.PrintGuestsRequest, stream grpc.Ser
 	}
 	var documents []document
 	var printed int
-	switch req.GetKind() {
-	case gatewayv1.PrintKind_PRINT_KIND_SLIPS, gatewayv1.PrintKind_PRINT_KIND_TABLE:
-		documents, printed, err = h.linkDocuments(rows, o, req.GetKind() == gatewayv1.PrintKind_PRINT_KIND_TABLE)
-	case gatewayv1.PrintKind_PRINT_KIND_BADGES:
-		o.Kind = sheets.NameBadges
-		documents, printed, err = h.badgeDocuments(ctx, rows, o)
-	case gatewayv1.PrintKind_PRINT_KIND_BUTTONS:
-		o.Kind = sheets.Buttons
+	switch o.Kind = sheetKinds[kind]; {
+	case kind < gatewayv1.PrintKind_PRINT_KIND_SLIPS || kind > gatewayv1.PrintKind_PRINT_KIND_LIST:
+		err = serve.Malformed("kind", fmt.Errorf("%v: want a kind of file", kind))
+	case req.GetSample():
+		documents, printed = h.sample(rows, o, kind)
+	case kind == gatewayv1.PrintKind_PRINT_KIND_LIST:
+		documents, printed = []document{{"guests.csv", func(w io.Writer) error { return writeList(w, h.Event(), rows) }}}, len(rows)
+	case o.Kind != "":
 		documents, printed, err = h.badgeDocuments(ctx, rows, o)
 	default:
-		err = serve.Malformed("kind", fmt.Errorf("%v: want a kind of file", req.GetKind()))
+		documents, printed, err = h.linkDocuments(rows, o, kind == gatewayv1.PrintKind_PRINT_KIND_TABLE)
 	}
 	if err != nil {
 		return err
 	}
-	h.Logger.Info("an organiser printed guests", "operator", operatorOf(ctx), "kind", req.GetKind().String(), "guests", printed)
+	if !req.GetSample() {
+		h.Logger.Info("an organiser printed guests", "operator", operatorOf(ctx), "kind", kind.String(), "guests", printed)
+	}
 	summary := gatewayv1.PrintGuestsResponse_builder{
 		Printed: uint32(printed), LeftOut: uint32(len(rows) - printed), Notices: notice.Protos(mailing.LocalLinks(h.URL)),
 	}
@@ -76,6 +87,33 @@ func (h *Handler) PrintGuests(req *gatewayv1.PrintGuestsRequest, stream grpc.Ser
 		}
 	}
 	return nil
+}
+
+// sample returns the image of a fictitious guest, and the number of rows that the real files would have.
+func (h *Handler) sample(rows []*guestlist.Row, o sheets.Options, kind gatewayv1.PrintKind) (documents []document, printed int) {
+	const file, name, organisation, code = "sample.svg", "Ana Silva", "Example Ltd", "aaaabbbbccccdddd"
+	included := func(r *guestlist.Row) bool { return r.State == guestlist.Ready || kind == gatewayv1.PrintKind_PRINT_KIND_LIST }
+	switch {
+	case o.Kind != "":
+		included = h.getsBadge
+		one := sheets.Badge{Name: name, Organisation: organisation, Link: badge.ID{}.Link(h.URL)}
+		documents = []document{{file, func(w io.Writer) error { return sheets.WriteSVG(w, o, one) }}}
+	case kind == gatewayv1.PrintKind_PRINT_KIND_SLIPS:
+		one := slips.Slip{Name: name, Organisation: organisation, Code: code, Link: mailing.Link(h.URL, code), Movable: true}
+		documents = []document{{file, func(w io.Writer) error { return slips.WriteSVG(w, o.Look, o.Paper, o.Language, one) }}}
+	}
+	for _, r := range rows {
+		if included(r) {
+			printed++
+		}
+	}
+	return documents, printed
+}
+
+// getsBadge reports whether a guest has a badge to print, or may get their first.
+func (h *Handler) getsBadge(r *guestlist.Row) bool {
+	enabled, disabled := badgestore.OfInvitation(h.Vault, r.ID)
+	return r.Name != "" && r.State != guestlist.Cancelled && r.State != guestlist.Withheld && (len(enabled) > 0 || !disabled)
 }
 
 func (h *Handler) linkDocuments(rows []*guestlist.Row, o sheets.Options, table bool) (documents []document, printed int, err error) {
@@ -101,12 +139,10 @@ func (h *Handler) linkDocuments(rows []*guestlist.Row, o sheets.Options, table b
 }
 
 func (h *Handler) badgeDocuments(ctx context.Context, rows []*guestlist.Row, o sheets.Options) (documents []document, printed int, err error) {
-	rows = slices.DeleteFunc(slices.Clone(rows), func(r *guestlist.Row) bool {
-		return r.Name == "" || r.State == guestlist.Cancelled || r.State == guestlist.Withheld
-	})
+	rows = slices.DeleteFunc(slices.Clone(rows), func(r *guestlist.Row) bool { return !h.getsBadge(r) })
 	var missing []*gatewayv1.NewBadge
 	for _, r := range rows {
-		if enabled, disabled := badgestore.OfInvitation(h.Vault, r.ID); len(enabled) == 0 && !disabled {
+		if enabled, _ := badgestore.OfInvitation(h.Vault, r.ID); len(enabled) == 0 {
 			missing = append(missing, gatewayv1.NewBadge_builder{Id: badge.NewID().String(), Invitation: r.ID.String()}.Build())
 		}
 	}

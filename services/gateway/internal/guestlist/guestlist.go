@@ -5,6 +5,7 @@ package guestlist
 import (
 	"context"
 	"errors"
+	"fmt"
 	"log/slog"
 	"time"
 
@@ -89,6 +90,12 @@ func Error(err error) error {
 		return serve.Errorf(codes.FailedPrecondition, gatewayv1.Reason_REASON_CLOSED, "guest list: the event is finished: start a new event")
 	}
 	return rpcerr.FromVault(err)
+}
+
+// BadField returns the error for a bad value. Its metadata names the field, so that a form can explain it there.
+func BadField(field, format string, args ...any) error {
+	return serve.ErrorTelling(map[string]string{"field": field}, codes.InvalidArgument, gatewayv1.Reason_REASON_MALFORMED,
+		"%s: %s", field, fmt.Sprintf(format, args...))
 }
 
 // Refuse returns an error with a notice's text. Its metadata has the notice's code.

@@ -27,7 +27,7 @@ const (
 func ParseListName(field, text string) (string, error) {
 	name := strings.Join(strings.Fields(text), " ")
 	if name == "" || len(name) > maxListName || strings.ContainsFunc(name, unicode.IsControl) {
-		return "", serve.Malformed(field, fmt.Errorf("%.80q: want a name of 1 to %d bytes, such as Attendees", text, maxListName))
+		return "", BadField(field, "%.80q: want a name of 1 to %d bytes, such as Attendees", text, maxListName)
 	}
 	return name, nil
 }
@@ -43,7 +43,27 @@ func ParseIDs(field string, texts []string) ([]vault.InvitationID, error) {
 	return ids, nil
 }
 
-// matcher returns a function that reports whether a row is in a selection.
+// Status is a guest's state and mail state.
+type Status struct {
+	State gatewayv1.GuestState
+	Mail  gatewayv1.MailState
+}
+
+// IsProblem reports whether an organiser must act before the guest can get their link.
+func (s Status) IsProblem() bool {
+	if s.State == Ready {
+		return s.Mail == gatewayv1.MailState_MAIL_STATE_FAILED || s.Mail == gatewayv1.MailState_MAIL_STATE_REJECTED
+	}
+	return s.State != Joined && s.State != Cancelled
+}
+
+func (s Status) isIn(selection *gatewayv1.GuestSelection) bool {
+	states, mail := selection.GetStates(), selection.GetMail()
+	return (len(states) == 0 || slices.Contains(states, s.State)) && (len(mail) == 0 || slices.Contains(mail, s.Mail)) &&
+		(!selection.GetProblems() || s.IsProblem())
+}
+
+// matcher returns a function that reports whether a row matches a selection's ids, list and query.
 func matcher(s *gatewayv1.GuestSelection) (func(*cachedRow) bool, error) {
 	query, list := strings.TrimSpace(s.GetQuery()), gueststore.FoldName(s.GetList())
 	if len(s.GetIds()) > maxIDs || len(s.GetQuery()) > maxQuery || len(s.GetList()) > maxQuery || len(s.GetStates())+len(s.GetMail()) > maxStates {
@@ -65,30 +85,32 @@ func matcher(s *gatewayv1.GuestSelection) (func(*cachedRow) bool, error) {
 		return folded[name] == list
 	}
 	return func(r *cachedRow) bool {
-		return (len(ids) == 0 || ids[r.ID]) && (list == "" || slices.ContainsFunc(r.Lists, isList)) &&
-			(len(s.GetStates()) == 0 || slices.Contains(s.GetStates(), r.State)) &&
-			(len(s.GetMail()) == 0 || slices.Contains(s.GetMail(), r.MailState)) && (query == "" || matches(r.searched))
+		return (len(ids) == 0 || ids[r.ID]) && (list == "" || slices.ContainsFunc(r.Lists, isList)) && (query == "" || matches(r.searched))
 	}, nil
 }
 
-func (l *List) selectRows(s *gatewayv1.GuestSelection) (selected []*cachedRow, err error) {
+func (l *List) selectRows(s *gatewayv1.GuestSelection) (selected []*cachedRow, counts map[Status]int, err error) {
 	matches, err := matcher(s)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	rows, err := l.rows()
-	selected = make([]*cachedRow, 0, len(rows))
+	selected, counts = make([]*cachedRow, 0, len(rows)), map[Status]int{}
 	for _, r := range rows {
-		if matches(r) {
+		if !matches(r) {
+			continue
+		}
+		status := Status{r.State, r.MailState}
+		if counts[status]++; status.isIn(s) {
 			selected = append(selected, r)
 		}
 	}
-	return selected, Error(err)
+	return selected, counts, Error(err)
 }
 
 // Select returns the selected guests, ordered by name. The caller must not modify them. Call [List.CatchUp] first.
 func (l *List) Select(s *gatewayv1.GuestSelection) ([]*Row, error) {
-	selected, err := l.selectRows(s)
+	selected, _, err := l.selectRows(s)
 	return exported(selected), err
 }
 
@@ -102,18 +124,21 @@ func exported(cached []*cachedRow) []*Row {
 
 // Page is a part of a selection.
 type Page struct {
-	Rows  []*Row
-	Next  string // the token of the next page, if there is one
-	Total int
+	Rows []*Row
+	// Next and Previous are the tokens of the adjacent pages. The first page has the empty token.
+	Next, Previous string
+	Offset, Total  int
+	// Counts ignores the selection's states.
+	Counts map[Status]int
 }
 
 // SelectPage is like Select, for the page that follows a token. The token names the last row, so paging survives changes of the list.
 func (l *List) SelectPage(s *gatewayv1.GuestSelection, token string, size int) (Page, error) {
-	selected, err := l.selectRows(s)
+	selected, counts, err := l.selectRows(s)
 	if err != nil {
 		return Page{}, err
 	}
-	p := Page{Total: len(selected)}
+	p := Page{Total: len(selected), Counts: counts}
 	if token != "" {
 		var last cachedRow
 		decoded, err := base64.RawURLEncoding.DecodeString(token)
@@ -125,13 +150,19 @@ func (l *List) SelectPage(s *gatewayv1.GuestSelection, token string, size int) (
 		if found {
 			first++
 		}
+		if p.Offset = first; first > size {
+			p.Previous = tokenAfter(selected[first-size-1])
+		}
 		selected = selected[first:]
 	}
 	if len(selected) > size {
 		selected = selected[:size]
-		last := selected[size-1]
-		p.Next = base64.RawURLEncoding.EncodeToString(slices.Concat(last.ID[:], []byte(last.sortName)))
+		p.Next = tokenAfter(selected[size-1])
 	}
 	p.Rows = exported(selected)
 	return p, nil
+}
+
+func tokenAfter(r *cachedRow) string {
+	return base64.RawURLEncoding.EncodeToString(slices.Concat(r.ID[:], []byte(r.sortName)))
 }
