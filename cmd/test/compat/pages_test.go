@@ -14,6 +14,7 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"pinfold/client"
+	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
 // pagesResults describes the storage that a release's companion and board left in Ada's browser.
@@ -101,13 +102,29 @@ func TestBrowserStorageOfPages(t *testing.T) {
 		compare(t, "sessions", len(found.GetSessions()), 2)
 
 		b.open("/board?lang=en#token=" + s.token)
-		b.click(first("#tab-invite"))
-		b.click(first("#resume"))
-		b.until(first("#get-csv"))
+		b.until(`document.querySelector("#tabs") && (location.hash = "#desk")`)
+		b.click(withText(".leftover button", "Finish the import"))
+		b.contains(fmt.Sprint("now in the guest list: ", len(want.Codes)))
+		b.until(`URL.createObjectURL = file => (file.text().then(text => window.saved = text), "#")`)
+		b.click(withText(".leftover button", "Download the links"))
+		for _, code := range want.Codes {
+			b.until(fmt.Sprintf(`window.saved?.includes(%q)`, code))
+			link := gatewayv1.DirectoryLink_builder{Id: invitationIn(t, b, code), Code: code}.Build()
+			stored := must(gatewayv1.NewDirectoryServiceClient(s.operator).CheckLinks(b.ctx, gatewayv1.CheckLinksRequest_builder{Links: []*gatewayv1.DirectoryLink{link}}.Build()))(t)
+			compare(t, "the guest list has the link", stored.GetLinks()[0].GetStored(), true)
+		}
+		b.click(withText(".leftover button", "Erase this browser"))
+		b.click(withText("dialog button", "Erase"))
+		b.until(`!` + first(".leftover"))
 		for i, code := range want.Codes {
 			must(s.redeem(t, code, seededPin(byte(i)), code))(t)
 		}
 	})
+}
+
+// invitationIn returns the id of a code's invitation in the table that the page has saved.
+func invitationIn(t *testing.T, b tab, code string) string {
+	return must(chromedp.Run(b.ctx, chromedp.Evaluate[string](fmt.Sprintf(`saved.split("\n").find(row => row.includes(%q)).trim().split(",").at(-1)`, code))))(t)
 }
 
 // tab drives the pages of one server.

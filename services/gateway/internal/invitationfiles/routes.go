@@ -16,7 +16,7 @@ import (
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
-// The limits of a request. web/board/invitations.js and deploy/proxy/nginx.conf repeat them.
+// The limits of a request. web/board/pages/guests/import.js and deploy/proxy/nginx.conf repeat them.
 const (
 	maxListBytes        = 16 << 20
 	maxInvitations      = 25_000

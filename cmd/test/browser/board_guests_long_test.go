@@ -1,0 +1,79 @@
+//go:build browser && long
+
+package browser
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+
+	"pinfold/cmd/internal/cli/servecmd"
+	"pinfold/cmd/internal/harness"
+	"pinfold/crowd"
+	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+)
+
+// timeGuests returns the milliseconds from an action until the frame after the table has the response to it.
+const timeGuests = `(async () => {
+	const start = performance.now(), range = () => document.querySelector(".guest-sheet:not([aria-busy]) .paging")?.innerText, before = range();
+	%s;
+	while (!range() || range() === before) {
+		if (await new Promise(requestAnimationFrame) > start + 30_000) throw new Error("the table still shows " + range());
+	}
+	await new Promise(requestAnimationFrame);
+	return performance.now() - start;
+})()`
+
+// TestGuestsPageSpeed measures the Guests page with 20,000 guests. Each opening is the first call after a restart, in a new browser profile.
+func TestGuestsPageSpeed(t *testing.T) {
+	const rows = 20_000
+	data, at, browser := t.TempDir(), harness.FreeAddress(t), startBrowser(t.Context(), t)
+	start := func(t *testing.T) *harness.Fixture {
+		return harness.StartUp(t, data, func(c *servecmd.UpCommand) { c.HTTP, c.PublicURL = at, "https://pins.example.org" })
+	}
+	signIn := func(t *testing.T, w *harness.Fixture) officer {
+		return signInDesk(browser, t, "http://"+at+"/board#token="+w.OrganiserToken(t), 1280)
+	}
+	t.Run("import", func(t *testing.T) {
+		file, options := []byte("Name,Email,Company\n"), gatewayv1.ImportOptions_builder{List: "Attendees"}.Build()
+		for i := range rows {
+			file = fmt.Appendf(file, "%s,attendee%d@example.org,Company %d\n", crowd.Name(i), i, i%500)
+		}
+		w := start(t)
+		organiser, o := w.Organiser(t), signIn(t, w)
+		o.opens("Guests")
+		preview, err := organiser.PreviewImport(t.Context(), file, options)
+		if err != nil {
+			t.Fatal(err)
+		}
+		evaluate[bool](o.window, `!new MutationObserver(() => window.sawImport ||= document.body.innerText.includes("An import is running"))
+			.observe(document.body, { subtree: true, childList: true })`)
+		if _, err := organiser.ApplyImport(t.Context(), file, options, preview.GetToken()); err != nil {
+			t.Fatal(err)
+		}
+		o.sees("1–50 of 20,000")
+		t.Logf("a second organiser saw the import run: %t", evaluate[bool](o.window, `!!window.sawImport`))
+	})
+	var opening, filtering []float64
+	for range 3 {
+		t.Run("restart", func(t *testing.T) {
+			o := signIn(t, start(t))
+			measure := func(action string) float64 { return evaluate[float64](o.window, fmt.Sprintf(timeGuests, action)) }
+			opening = append(opening, measure(`document.querySelector("#tab-guests").click()`))
+			o.sees("1–50 of 20,000")
+			for _, filter := range []string{"Problems", "Not mailed", "Joined", "All"} {
+				filtering = append(filtering, measure(usable(".filter-chips button", fmt.Sprintf("e.textContent.startsWith(%q)", filter))+".click()"))
+			}
+			for _, query := range []string{"company 7", "attendee19999@", "example 12", ""} {
+				filtering = append(filtering, measure(fmt.Sprintf(`Object.assign(%s, { value: %q }).dispatchEvent(new Event("input"))`, labelled("Search"), query)))
+			}
+		})
+	}
+	report := func(name string, times []float64, target int) {
+		if slices.Sort(times); len(times) > 0 {
+			t.Logf("%s: median %.0f ms, maximum %.0f ms (target: %d ms)", name, times[len(times)/2], times[len(times)-1], target)
+		}
+	}
+	report("opening after a restart", opening, 1000)
+	report("filtering and searching", filtering, 200)
+}

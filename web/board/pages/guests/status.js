@@ -1,0 +1,60 @@
+/** The filters and statuses of guests, which the Guests and Print pages share. */
+
+import { Refused } from "../../../lib/api.js";
+import { inLanguage } from "../../../lib/words.js";
+import * as languages from "../../../words/guests.js";
+import { describeError } from "../../desk/action.js";
+import { chip, fromNow } from "../../parts.js";
+
+/**
+ * @import { Guest, GuestCount, GuestSelection } from "../../../lib/messages.js"
+ * @typedef {Partial<GuestSelection>} Selection
+ * @typedef {keyof typeof words.filters} Filter
+ * @typedef {keyof typeof words.statuses} Status
+ */
+
+const words = inLanguage(languages);
+
+/** @type {Record<Filter, Selection>} */
+export const filters = {
+	all: {},
+	"not-mailed": { states: ["GUEST_STATE_READY"], mail: ["MAIL_STATE_NOT_SENT", "MAIL_STATE_FAILED"] },
+	"no-address": { states: ["GUEST_STATE_READY"], mail: ["MAIL_STATE_NO_ADDRESS"] },
+	"not-joined": { states: ["GUEST_STATE_READY", "GUEST_STATE_WITHHELD", "GUEST_STATE_DOUBTFUL", "GUEST_STATE_UNCONFIRMED", "GUEST_STATE_NO_LINK"] },
+	joined: { states: ["GUEST_STATE_JOINED"] },
+	problems: { problems: true },
+	cancelled: { states: ["GUEST_STATE_CANCELLED"] },
+};
+
+/** Keeps the counts whose states a selection matches. @param {GuestCount[]} counts @param {Selection} selection */
+export const matching = (counts, { states = [], mail = [], problems }) => counts.filter(one =>
+	(!states.length || states.includes(one.state)) && (!mail.length || mail.includes(one.mail)) && (!problems || one.problem));
+
+/** @param {GuestCount[]} counts @param {Selection} [selection] */
+export const total = (counts, selection = {}) => matching(counts, selection).reduce((sum, { guests }) => sum + guests, 0);
+
+/** The mail state of a guest who is ready, and otherwise the state. @param {Pick<Guest, "state" | "mail">} guest */
+export const statusOf = ({ state, mail }) => /** @type {Status} */ ((state === "GUEST_STATE_READY" ? mail : state).replace(/^.+_STATE_/, ""));
+
+/** @param {Status} status @param {string} [text] */
+export const statusChip = (status, text = words.statuses[status][0]) =>
+	chip(text, status === "JOINED" ? "good" : ["SENT", "NOT_SENT", "NO_ADDRESS", "CANCELLED"].includes(status) ? "" : "bad");
+
+/** @param {Guest} guest @param {number} now */
+export const statusText = (guest, now) => statusOf(guest) !== "SENT" ? words.statuses[statusOf(guest)][0]
+	: (guest.reminded ? words.reminded : words.mailed)(fromNow(Math.min(Number(guest.mailedMs), now), now));
+
+/** @param {Guest} guest */
+export const nameOf = ({ id, attendee }) => attendee?.name || attendee?.email || words.anonymous(id.slice(-6));
+
+/** Whether nobody can join any more. @param {import("../../store.js").Store} store */
+export function isClosed(store) {
+	const { closesMs = "0", timeMs = "0" } = store.get("GetGames") ?? {};
+	return closesMs !== "0" && Number(timeMs) >= Number(closesMs);
+}
+
+/** Words an error. The gateway's own texts for these two name a command or a flag. @param {unknown} error */
+export function explain(error) {
+	if (error instanceof Refused && error.reason === "CLOSED") return words.closed;
+	return error instanceof Refused && error.metadata.notice === "no_public_url" ? words.noURL : describeError(error);
+}
