@@ -34,6 +34,12 @@ func TestGuestsPageSpeed(t *testing.T) {
 	signIn := func(t *testing.T, w *harness.Fixture) officer {
 		return signInDesk(browser, t, "http://"+at+"/board#token="+w.OrganiserToken(t), 1280)
 	}
+	// The next organiser waits at the help desk during the restart, because the first page may fill the gateway's cache.
+	var waiting officer
+	prepare := func(w *harness.Fixture) {
+		waiting = signIn(t, w)
+		waiting.opens("Help desk")
+	}
 	t.Run("import", func(t *testing.T) {
 		file, options := []byte("Name,Email,Company\n"), gatewayv1.ImportOptions_builder{List: "Attendees"}.Build()
 		for i := range rows {
@@ -53,11 +59,14 @@ func TestGuestsPageSpeed(t *testing.T) {
 		}
 		o.sees("1–50 of 20,000")
 		t.Logf("a second organiser saw the import run: %t", evaluate[bool](o.window, `!!window.sawImport`))
+		prepare(w)
 	})
 	var opening, filtering []float64
 	for range 3 {
 		t.Run("restart", func(t *testing.T) {
-			o := signIn(t, start(t))
+			w, o := start(t), waiting
+			o.TB = t
+			defer prepare(w)
 			measure := func(action string) float64 { return evaluate[float64](o.window, fmt.Sprintf(timeGuests, action)) }
 			opening = append(opening, measure(`document.querySelector("#tab-guests").click()`))
 			o.sees("1–50 of 20,000")

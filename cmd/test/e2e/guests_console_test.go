@@ -130,6 +130,9 @@ func TestDemoGuests(t *testing.T) {
 			if guest.GetAttendee().GetEmail() != "" { // the showcase's attendees have no address
 				seen[guest.GetState().String()] = true
 			}
+			if guest.GetTeam() != guest.GetAttendee().GetOrganisation() && len(guest.GetLists()) > 0 {
+				t.Fatalf("got %v, want the organisation's team", guest)
+			}
 			if guest.GetLink() != "" {
 				seen[guest.GetMail().String()] = true
 			}

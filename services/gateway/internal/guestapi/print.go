@@ -92,7 +92,9 @@ func (h *Handler) PrintGuests(req *gatewayv1.PrintGuestsRequest, stream grpc.Ser
 // sample returns the image of a fictitious guest, and the number of rows that the real files would have.
 func (h *Handler) sample(rows []*guestlist.Row, o sheets.Options, kind gatewayv1.PrintKind) (documents []document, printed int) {
 	const file, name, organisation, code = "sample.svg", "Ana Silva", "Example Ltd", "aaaabbbbccccdddd"
-	included := func(r *guestlist.Row) bool { return r.State == guestlist.Ready || kind == gatewayv1.PrintKind_PRINT_KIND_LIST }
+	included := func(r *guestlist.Row) bool {
+		return r.State == guestlist.Ready || kind == gatewayv1.PrintKind_PRINT_KIND_LIST
+	}
 	switch {
 	case o.Kind != "":
 		included = h.getsBadge
