@@ -30,6 +30,8 @@ export interface Methods {
 	"BeginSession": { request: DeepPartial<BeginSessionRequest>, response: Begun };
 	"Block": { request: DeepPartial<BlockRequest>, response: Pair };
 	"BrandService/GetLook": { request: DeepPartial<GetLookRequest>, response: GetLookResponse };
+	"BrandingService/GetBranding": { request: DeepPartial<GetBrandingRequest>, response: GetBrandingResponse };
+	"BrandingService/SaveBranding": { request: DeepPartial<SaveBrandingRequest>, response: SaveBrandingResponse };
 	"ChooseBackground": { request: DeepPartial<ChooseBackgroundRequest>, response: ChooseBackgroundResponse };
 	"CollectionService/DrawPin": { request: DeepPartial<DrawPinRequest>, response: DrawPinResponse };
 	"CollectionService/GetAlbum": { request: DeepPartial<GetAlbumRequest>, response: GetAlbumResponse };
@@ -60,6 +62,7 @@ export interface Methods {
 	"GetStanding": { request: DeepPartial<RewardsGetStandingRequest>, response: RewardsGetStandingResponse };
 	"GetStepsStanding": { request: DeepPartial<StepsGetStandingRequest>, response: StepsGetStandingResponse };
 	"GetTotals": { request: DeepPartial<GetTotalsRequest>, response: RewardsGetTotalsResponse };
+	"GuestService/AddGuest": { request: DeepPartial<AddGuestRequest>, response: AddGuestResponse };
 	"GuestService/ChangeGuests": { request: DeepPartial<ChangeGuestsRequest>, response: ChangeGuestsResponse };
 	"GuestService/DeleteGuestList": { request: DeepPartial<DeleteGuestListRequest>, response: DeleteGuestListResponse };
 	"GuestService/EditGuest": { request: DeepPartial<EditGuestRequest>, response: EditGuestResponse };
@@ -82,9 +85,14 @@ export interface Methods {
 	"ListLeaderboard": { request: DeepPartial<RewardsListLeaderboardRequest>, response: RewardsListLeaderboardResponse };
 	"ListSessions": { request: DeepPartial<ListSessionsRequest>, response: ListSessionsResponse };
 	"ListStepsLeaderboard": { request: DeepPartial<StepsListLeaderboardRequest>, response: StepsListLeaderboardResponse };
+	"MailService/CountRecipients": { request: DeepPartial<CountRecipientsRequest>, response: CountRecipientsResponse };
+	"MailService/GetMailSetup": { request: DeepPartial<GetMailSetupRequest>, response: MailSetup };
 	"MailService/GetMailing": { request: DeepPartial<GetMailingRequest>, response: Mailing };
 	"MailService/PauseMailing": { request: DeepPartial<PauseMailingRequest>, response: Mailing };
+	"MailService/PreviewMail": { request: DeepPartial<PreviewMailRequest>, response: MailPreview };
 	"MailService/ResumeMailing": { request: DeepPartial<ResumeMailingRequest>, response: MailingPlan };
+	"MailService/SaveMailMessages": { request: DeepPartial<SaveMailMessagesRequest>, response: MailSetup };
+	"MailService/SaveMailServer": { request: DeepPartial<SaveMailServerRequest>, response: MailSetup };
 	"MailService/SendTestMail": { request: DeepPartial<SendTestMailRequest>, response: SendTestMailResponse };
 	"MailService/StartMailing": { request: DeepPartial<StartMailingRequest>, response: MailingPlan };
 	"ModerationService/CloseComplaint": { request: DeepPartial<CloseComplaintRequest>, response: CloseComplaintResponse };
@@ -111,7 +119,10 @@ export interface Methods {
 	"OperatorService/RetirePin": { request: DeepPartial<RetirePinRequest>, response: ActResponse };
 	"OperatorService/RevokeAward": { request: DeepPartial<RevokeAwardRequest>, response: ActResponse };
 	"OperatorService/RevokeFriendship": { request: DeepPartial<RevokeFriendshipRequest>, response: ActResponse };
+	"OverviewService/GetOverview": { request: DeepPartial<GetOverviewRequest>, response: Overview };
 	"PairPin": { request: DeepPartial<ProveRequest>, response: Session };
+	"PosterService/GetPoster": { request: DeepPartial<GetPosterRequest>, response: Poster };
+	"PosterService/SetPoster": { request: DeepPartial<SetPosterRequest>, response: Poster };
 	"QRService/ListTapRequests": { request: DeepPartial<ListTapRequestsRequest>, response: ListTapRequestsResponse };
 	"QRService/PreviewTap": { request: DeepPartial<PreviewTapRequest>, response: PreviewTapResponse };
 	"RefuseAct": { request: DeepPartial<RefuseActRequest>, response: RefuseActResponse };
@@ -119,7 +130,20 @@ export interface Methods {
 	"RenewSession": { request: DeepPartial<RenewSessionRequest>, response: Session };
 	"ReportLost": { request: DeepPartial<ReportLostRequest>, response: ReportLostResponse };
 	"ReportService/BuildReport": { request: DeepPartial<BuildReportRequest>, response: BuildReportResponse };
+	"ResultService/GetAudit": { request: DeepPartial<GetAuditRequest>, response: Audit };
+	"ResultService/GetLifecycle": { request: DeepPartial<GetLifecycleRequest>, response: Lifecycle };
+	"ResultService/StartAudit": { request: DeepPartial<StartAuditRequest>, response: Audit };
+	"RulesService/ChangeRules": { request: DeepPartial<ChangeRulesRequest>, response: ChangeRulesResponse };
+	"RulesService/GetRulesForm": { request: DeepPartial<GetRulesFormRequest>, response: GetRulesFormResponse };
+	"RulesService/ListDrawnCollectibles": { request: DeepPartial<ListDrawnCollectiblesRequest>, response: ListDrawnCollectiblesResponse };
 	"SetCard": { request: DeepPartial<SetCardRequest>, response: MyCard };
+	"StaffService/CreateStaffLink": { request: DeepPartial<CreateStaffLinkRequest>, response: StaffMember };
+	"StaffService/EnrolStaff": { request: DeepPartial<EnrolStaffRequest>, response: StaffMember };
+	"StaffService/InspectStaffLink": { request: DeepPartial<InspectStaffLinkRequest>, response: StaffMember };
+	"StaffService/ListStaff": { request: DeepPartial<ListStaffRequest>, response: ListStaffResponse };
+	"StaffService/RenewStaffToken": { request: DeepPartial<RenewStaffTokenRequest>, response: RenewStaffTokenResponse };
+	"StaffService/RevokeStaff": { request: DeepPartial<RevokeStaffRequest>, response: RevokeStaffResponse };
+	"StaffService/SignOutStaff": { request: DeepPartial<SignOutStaffRequest>, response: SignOutStaffResponse };
 	"TeamService/PreviewTeams": { request: DeepPartial<PreviewTeamsRequest>, response: PreviewTeamsResponse };
 	"Unblock": { request: DeepPartial<UnblockRequest>, response: Pair };
 	"Unfriend": { request: DeepPartial<UnfriendRequest>, response: UnfriendResponse };
@@ -252,6 +276,14 @@ export type ActState =
 	| "ACT_STATE_DOING"
 	| "ACT_STATE_DONE";
 
+export interface AddGuestRequest {
+	attendee?: Attendee;
+}
+
+export interface AddGuestResponse {
+	guest?: Guest;
+}
+
 export interface AdoptRulesRequest {
 	rules?: RulesAdopted;
 	after: string;
@@ -279,6 +311,45 @@ export interface Attendee {
 	email: string;
 	ticket: string;
 }
+
+export interface Attention {
+	code: string;
+	count: number;
+}
+
+export interface Audit {
+	state: AuditState;
+	startedMs: string;
+	operator: string;
+	checked: string;
+	total: string;
+	result?: AuditResult;
+	failure: string;
+}
+
+export interface AuditFinding {
+	seq: string;
+	kind: string;
+	expected: string;
+	found: string;
+}
+
+export interface AuditResult {
+	verdict: string;
+	facts: string;
+	friendships: string;
+	medals: string;
+	rulesAdopted: string;
+	findings: AuditFinding[];
+	findingCount: string;
+}
+
+export type AuditState =
+	| "AUDIT_STATE_UNSPECIFIED"
+	| "AUDIT_STATE_RUNNING"
+	| "AUDIT_STATE_DONE"
+	| "AUDIT_STATE_FAILED"
+	| "AUDIT_STATE_INTERRUPTED";
 
 export interface Badge {
 	id: string;
@@ -345,6 +416,26 @@ export interface BlockRequest {
 export interface BrandChange {
 }
 
+export type BrandingChange =
+	| "BRANDING_CHANGE_UNSPECIFIED"
+	| "BRANDING_CHANGE_NONE"
+	| "BRANDING_CHANGE_RESET";
+
+export interface BrandingItem {
+	name: string;
+	version: string;
+	saved: boolean;
+	file: string;
+	operator: string;
+	savedMs: string;
+}
+
+export interface BrandingTeam {
+	id: string;
+	name: string;
+	aliases: string[];
+}
+
 export interface BuildReportRequest {
 	language: string;
 	withoutNames: boolean;
@@ -372,6 +463,18 @@ export type ChangeOutcome =
 	| "CHANGE_OUTCOME_OTHER_CODE"
 	| "CHANGE_OUTCOME_REMOVED"
 	| "CHANGE_OUTCOME_UNKNOWN";
+
+export interface ChangeRulesRequest {
+	form?: RulesForm;
+	version: string;
+	dryRun: boolean;
+}
+
+export interface ChangeRulesResponse {
+	problems: RulesProblem[];
+	differences: RulesDifference[];
+	consequences: RulesConsequence[];
+}
 
 export interface CheckInvitationsRequest {
 	codes: string[];
@@ -429,6 +532,13 @@ export type CodeKind =
 	| "CODE_KIND_RECOVERY"
 	| "CODE_KIND_DESK";
 
+export interface ColourShades {
+	fill: string;
+	onFill: string;
+	onLight: string;
+	onDark: string;
+}
+
 export interface ColumnValue {
 	value: string;
 	rows: number;
@@ -469,6 +579,20 @@ export interface CorrectTimeResponse {
 	nowMs: string;
 }
 
+export interface CountRecipientsRequest {
+	selection?: GuestSelection;
+	resend: boolean;
+	retryRejected: boolean;
+}
+
+export interface CountRecipientsResponse {
+	invitations: number;
+	reminders: number;
+	reminderRound: number;
+	selected: number;
+	failed: number;
+}
+
 export interface CreateBadgesRequest {
 	badges: NewBadge[];
 }
@@ -497,6 +621,15 @@ export interface CreateInvitationsResponse {
 }
 
 export interface CreateMyBadgeRequest {
+}
+
+export interface CreateStaffLinkRequest {
+	secret: string;
+	label: string;
+	roles: string[];
+	organiser: boolean;
+	expiresMs: string;
+	proof: string;
 }
 
 export interface DeleteGuestListRequest {
@@ -583,6 +716,12 @@ export interface EndSessionsRequest {
 
 export interface EndSessionsResponse {
 	ended: number;
+}
+
+export interface EnrolStaffRequest {
+	link: string;
+	key: string;
+	label: string;
 }
 
 export interface EraseMeRequest {
@@ -843,6 +982,19 @@ export interface GetAlbumResponse {
 	teams: AlbumTeam[];
 }
 
+export interface GetAuditRequest {
+}
+
+export interface GetBrandingRequest {
+}
+
+export interface GetBrandingResponse {
+	items: BrandingItem[];
+	colour: string;
+	teams: BrandingTeam[];
+	aliasesOmitted: boolean;
+}
+
 export interface GetCardRequest {
 	wearer: string;
 	vcard: boolean;
@@ -903,6 +1055,9 @@ export interface GetGamesResponse {
 	createdMs: string;
 }
 
+export interface GetLifecycleRequest {
+}
+
 export interface GetLookRequest {
 }
 
@@ -910,6 +1065,9 @@ export interface GetLookResponse {
 	name: string;
 	accent: string;
 	logo: string;
+}
+
+export interface GetMailSetupRequest {
 }
 
 export interface GetMailingRequest {
@@ -929,9 +1087,23 @@ export interface GetMyInvitationResponse {
 	attendee?: Attendee;
 }
 
+export interface GetOverviewRequest {
+}
+
 export interface GetPairRequest {
 	wearer: string;
 	minSeq: string;
+}
+
+export interface GetPosterRequest {
+}
+
+export interface GetRulesFormRequest {
+}
+
+export interface GetRulesFormResponse {
+	form?: RulesForm;
+	version: string;
 }
 
 export interface GetRulesRequest {
@@ -984,6 +1156,7 @@ export interface Guest {
 	mailFailure: string;
 	badge: string;
 	wearer: string;
+	team: string;
 }
 
 export type GuestAction =
@@ -992,6 +1165,13 @@ export type GuestAction =
 	| "GUEST_ACTION_REINSTATE"
 	| "GUEST_ACTION_CONFIRM"
 	| "GUEST_ACTION_NEW_LINK";
+
+export interface GuestCount {
+	state: GuestState;
+	mail: MailState;
+	problem: boolean;
+	guests: number;
+}
 
 export interface GuestList {
 	name: string;
@@ -1005,6 +1185,7 @@ export interface GuestSelection {
 	query: string;
 	states: GuestState[];
 	mail: MailState[];
+	problems: boolean;
 }
 
 export type GuestState =
@@ -1073,6 +1254,12 @@ export interface InspectCodeResponse {
 	invitedName: string;
 	invited: boolean;
 	movable: boolean;
+	poster: boolean;
+}
+
+export interface InspectStaffLinkRequest {
+	link: string;
+	key: string;
 }
 
 export interface Invitation {
@@ -1148,6 +1335,19 @@ export interface KnownInvitation {
 	attendee?: Attendee;
 }
 
+export interface Lifecycle {
+	stage: Stage;
+	opensMs: string;
+	closesMs: string;
+	uploadGraceMs: string;
+	finishAdvisedMs: string;
+	mayFinish: boolean;
+	finishedMs: string;
+	finishedBy: string;
+	finishSteps: number;
+	reportMs: string;
+}
+
 export interface ListActsRequest {
 }
 
@@ -1221,11 +1421,19 @@ export interface ListConsentsResponse {
 	nextPageToken: string;
 }
 
+export interface ListDrawnCollectiblesRequest {
+}
+
+export interface ListDrawnCollectiblesResponse {
+	collectibles: RulesCollectible[];
+}
+
 export interface ListGuestListsRequest {
 }
 
 export interface ListGuestListsResponse {
 	lists: GuestList[];
+	importing: boolean;
 }
 
 export interface ListGuestsRequest {
@@ -1238,6 +1446,9 @@ export interface ListGuestsResponse {
 	guests: Guest[];
 	nextPageToken: string;
 	total: number;
+	offset: number;
+	previousPageToken: string;
+	counts: GuestCount[];
 }
 
 export interface ListMyBadgesRequest {
@@ -1269,6 +1480,7 @@ export interface ListRevokedCodesResponse {
 	importsVoided: number;
 	importsUsed: number;
 	desks: string[];
+	enrolled: string[];
 }
 
 export interface ListRow {
@@ -1282,6 +1494,13 @@ export interface ListSessionsRequest {
 
 export interface ListSessionsResponse {
 	sessions: SessionInfo[];
+}
+
+export interface ListStaffRequest {
+}
+
+export interface ListStaffResponse {
+	members: StaffMember[];
 }
 
 export interface ListTapRequestsRequest {
@@ -1300,6 +1519,34 @@ export interface MailMessage {
 	round: number;
 	text: string;
 	language: string;
+	followsSaved: boolean;
+}
+
+export interface MailMessages {
+	language: string;
+	invitation?: MailText;
+	reminder?: MailText;
+}
+
+export interface MailParagraph {
+	spans: MailSpan[];
+}
+
+export interface MailPreview {
+	subject: string;
+	event: string;
+	before: MailParagraph[];
+	name: string;
+	details: string[];
+	button: string;
+	scan: string;
+	link: string;
+	type: string;
+	address: string;
+	code: string;
+	warningTitle: string;
+	warning: string;
+	after: MailParagraph[];
 }
 
 export interface MailRecord {
@@ -1311,6 +1558,31 @@ export interface MailRecord {
 	digest: string;
 }
 
+export interface MailServer {
+	address: string;
+	user: string;
+	sender: string;
+	replyTo: string;
+	rate: number;
+}
+
+export interface MailSetup {
+	server?: MailServer;
+	serverVersion: number;
+	serverSaved: boolean;
+	hasFlags: boolean;
+	passwordVersion: number;
+	problem?: Notice;
+	messages?: MailMessages;
+	messagesVersion: string;
+	defaults: MailMessages[];
+}
+
+export interface MailSpan {
+	text: string;
+	isLink: boolean;
+}
+
 export type MailState =
 	| "MAIL_STATE_UNSPECIFIED"
 	| "MAIL_STATE_NO_ADDRESS"
@@ -1318,6 +1590,11 @@ export type MailState =
 	| "MAIL_STATE_SENT"
 	| "MAIL_STATE_FAILED"
 	| "MAIL_STATE_REJECTED";
+
+export interface MailText {
+	subject: string;
+	text: string;
+}
 
 export interface Mailing {
 	state: MailingState;
@@ -1449,6 +1726,29 @@ export interface Notice {
 	fixes: Fix[];
 }
 
+export interface Overview {
+	lifecycle?: Lifecycle;
+	invited: number;
+	mailed: number;
+	joined: number;
+	met: number;
+	notJoined: number;
+	unsent: number;
+	remindable: number;
+	lastMailedMs: string;
+	mailConfigured: boolean;
+	mailing: boolean;
+	hasLook: boolean;
+	organisers: number;
+	desks: number;
+	poster: boolean;
+	posterPlaces: number;
+	walkInPlaces: number;
+	lastBackupMs: string;
+	auditMs: string;
+	attention: Attention[];
+}
+
 export interface Pair {
 	seq: string;
 	wearer: string;
@@ -1464,6 +1764,36 @@ export interface PartState {
 }
 
 export interface PauseMailingRequest {
+}
+
+export interface Poster {
+	version: string;
+	state: PosterState;
+	code: string;
+	link: string;
+	cap: number;
+	joined: number;
+	guestPins: number;
+	room: number;
+	closed: boolean;
+}
+
+export type PosterAction =
+	| "POSTER_ACTION_UNSPECIFIED"
+	| "POSTER_ACTION_OPEN"
+	| "POSTER_ACTION_PAUSE"
+	| "POSTER_ACTION_REVOKE";
+
+export type PosterState =
+	| "POSTER_STATE_UNSPECIFIED"
+	| "POSTER_STATE_OFF"
+	| "POSTER_STATE_ON"
+	| "POSTER_STATE_PAUSED"
+	| "POSTER_STATE_RESTORED";
+
+export interface PreviewMailRequest {
+	messages?: MailMessages;
+	reminder: boolean;
 }
 
 export interface PreviewTapRequest {
@@ -1504,6 +1834,7 @@ export interface PrintGuestsRequest {
 	kind: PrintKind;
 	paper: string;
 	language: string;
+	sample: boolean;
 }
 
 export interface PrintGuestsResponse {
@@ -1519,7 +1850,8 @@ export type PrintKind =
 	| "PRINT_KIND_SLIPS"
 	| "PRINT_KIND_BADGES"
 	| "PRINT_KIND_BUTTONS"
-	| "PRINT_KIND_TABLE";
+	| "PRINT_KIND_TABLE"
+	| "PRINT_KIND_LIST";
 
 export interface ProveConsistencyRequest {
 	fromSize: string;
@@ -1661,6 +1993,16 @@ export interface RenewSessionRequest {
 	renewal: string;
 }
 
+export interface RenewStaffTokenRequest {
+	proof: string;
+}
+
+export interface RenewStaffTokenResponse {
+	token: string;
+	expiresMs: string;
+	member?: StaffMember;
+}
+
 export interface ReportChunk {
 	name: string;
 	content: string;
@@ -1769,6 +2111,80 @@ export interface RevokeInvitationResponse {
 	already: boolean;
 }
 
+export interface RevokeStaffRequest {
+	id: string;
+	voidImports: boolean;
+}
+
+export interface RevokeStaffResponse {
+	enrolled: StaffMember[];
+	linksVoided: number;
+}
+
+export interface RulesCollectible {
+	id: string;
+	name: string;
+	japanese: string;
+	french: string;
+}
+
+export interface RulesConsequence {
+	code: string;
+	medal: string;
+	count: number;
+}
+
+export interface RulesDifference {
+	field: string;
+	before: string;
+	after: string;
+}
+
+export interface RulesForm {
+	name: string;
+	firstDay: string;
+	openingTime: string;
+	lastDay: string;
+	closingTime: string;
+	timeZone: string;
+	bronze: string;
+	silver: string;
+	gold: string;
+	collectibles: RulesCollectible[];
+	starterCollectibles: string;
+	friendsPerCollectible: string;
+	stepGoal: string;
+	graceHours: string;
+	qrTaps: boolean;
+}
+
+export interface RulesProblem {
+	field: string;
+	row: number;
+	code: string;
+	min: number;
+	max: number;
+}
+
+export interface SaveBrandingRequest {
+	item: string;
+	version: string;
+	change: BrandingChange;
+	dryRun: boolean;
+	fitted: boolean;
+	table?: ListChoices;
+	data: string;
+}
+
+export interface SaveBrandingResponse {
+	version: string;
+	image: string;
+	shades?: ColourShades;
+	teams: BrandingTeam[];
+	preview?: PreviewTeamsResponse;
+	otherSheets: string[];
+}
+
 export interface SaveListRequest {
 	list?: GuestList;
 	creator: string;
@@ -1776,6 +2192,17 @@ export interface SaveListRequest {
 
 export interface SaveListResponse {
 	taken: boolean;
+}
+
+export interface SaveMailMessagesRequest {
+	messages?: MailMessages;
+	version: string;
+}
+
+export interface SaveMailServerRequest {
+	server?: MailServer;
+	password: string;
+	version: number;
 }
 
 export interface SendTestMailRequest {
@@ -1826,6 +2253,12 @@ export interface SetNoteResponse {
 	text: string;
 }
 
+export interface SetPosterRequest {
+	version: string;
+	action: PosterAction;
+	cap: number;
+}
+
 export interface ShareMailRequest {
 	links: DirectoryLink[];
 	sender: string;
@@ -1835,6 +2268,12 @@ export interface ShareMailRequest {
 export interface ShareMailResponse {
 	links: DirectoryLink[];
 	busy: boolean;
+}
+
+export interface SignOutStaffRequest {
+}
+
+export interface SignOutStaffResponse {
 }
 
 export interface SignedStatement {
@@ -1847,12 +2286,52 @@ export interface SkippedRow {
 	reason: string;
 }
 
+export interface StaffMember {
+	id: string;
+	label: string;
+	name: string;
+	roles: string[];
+	organiser: boolean;
+	state: StaffState;
+	createdMs: string;
+	linkExpiresMs: string;
+	enrolledMs: string;
+	renewedMs: string;
+	expiresMs: string;
+	addedBy: string;
+	addedByName: string;
+	voidImports: boolean;
+	games: string;
+}
+
+export type StaffState =
+	| "STAFF_STATE_UNSPECIFIED"
+	| "STAFF_STATE_INVITED"
+	| "STAFF_STATE_ACTIVE"
+	| "STAFF_STATE_SIGNED_OUT"
+	| "STAFF_STATE_EXPIRED"
+	| "STAFF_STATE_LAPSED"
+	| "STAFF_STATE_REVOKED";
+
+export type Stage =
+	| "STAGE_UNSPECIFIED"
+	| "STAGE_NOT_OPEN"
+	| "STAGE_OPEN"
+	| "STAGE_UPLOADING"
+	| "STAGE_CLOSED"
+	| "STAGE_FINISHING"
+	| "STAGE_FINISH_INTERRUPTED"
+	| "STAGE_FINISHED";
+
 export type Standing =
 	| "STANDING_UNSPECIFIED"
 	| "STANDING_FRESH"
 	| "STANDING_BEHIND"
 	| "STANDING_NOT_SERVING"
 	| "STANDING_SILENT";
+
+export interface StartAuditRequest {
+}
 
 export interface StartMailingRequest {
 	options?: MailingOptions;
@@ -2139,6 +2618,7 @@ export interface RewardsGetTotalsResponse {
 	backgrounds: string;
 	completeCollections: string;
 	sports: number;
+	befriended: string;
 }
 
 export interface RewardsListLeaderboardRequest {

@@ -156,6 +156,7 @@ var callable = map[string]string{
 	"gateway.v1.GuestService/ListGuestLists":  "ORGANISER",
 	"gateway.v1.GuestService/DeleteGuestList": "ORGANISER",
 	"gateway.v1.GuestService/ImportGuests":    "ORGANISER",
+	"gateway.v1.GuestService/AddGuest":        "ORGANISER",
 	"gateway.v1.GuestService/EditGuest":       "ORGANISER",
 	"gateway.v1.GuestService/ChangeGuests":    "ORGANISER",
 	"gateway.v1.GuestService/PrintGuests":     "ORGANISER",

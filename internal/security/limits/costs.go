@@ -208,6 +208,7 @@ var methods = map[string]cost{
 	guests + "ListGuests":      read,
 	guests + "ListGuestLists":  read,
 	guests + "DeleteGuestList": act,
+	guests + "AddGuest":        act,
 	guests + "EditGuest":       act,
 	guests + "ChangeGuests":    act,
 	guests + "ImportGuests":    export,

@@ -11,25 +11,18 @@ import (
 	"pinfold/services/gateway/internal/collectionapi"
 	"pinfold/services/gateway/internal/deliveryapi"
 	"pinfold/services/gateway/internal/deskapi"
-	"pinfold/services/gateway/internal/directoryapi"
 	"pinfold/services/gateway/internal/exportapi"
 	"pinfold/services/gateway/internal/friendapi"
-	"pinfold/services/gateway/internal/guestapi"
-	"pinfold/services/gateway/internal/guestlist"
 	"pinfold/services/gateway/internal/importapi"
 	"pinfold/services/gateway/internal/invitationapi"
-	"pinfold/services/gateway/internal/mailapi"
 	"pinfold/services/gateway/internal/moderationapi"
 	"pinfold/services/gateway/internal/moveapi"
 	"pinfold/services/gateway/internal/operatorapi"
-	"pinfold/services/gateway/internal/overviewapi"
 	"pinfold/services/gateway/internal/pinorigin"
 	"pinfold/services/gateway/internal/posterapi"
 	"pinfold/services/gateway/internal/progressapi"
 	"pinfold/services/gateway/internal/qrapi"
-	"pinfold/services/gateway/internal/rulesapi"
 	"pinfold/services/gateway/internal/sessionapi"
-	"pinfold/services/gateway/internal/staffapi"
 	"pinfold/services/gateway/internal/updateapi"
 )
 
@@ -146,49 +139,8 @@ func newOperatorAPI(p *components, api wearerAPI, index *auditapi.Index, problem
 	})
 }
 
-func newRulesAPI(p *components, operator *operatorapi.Handler) *rulesapi.Handler {
-	return rulesapi.New(rulesapi.Options{
-		Now: p.config.Now, ZoneName: p.config.ZoneName, Log: p.log, Barrier: p.barrier, Vault: p.vault, Rewards: p.services.Rewards,
-		Adopt: operator.AdoptRules,
-	})
-}
-
 func newDeskAPI(p *components, api wearerAPI) *deskapi.Handler {
 	return deskapi.New(deskapi.Options{
 		Now: p.config.Now, Barrier: p.barrier, Vault: p.vault, Origins: api.accounts.Origins, Denials: p.auth.ReloadDenials, Staff: p.auth.Staff,
 	})
-}
-
-func newStaffAPI(p *components) *staffapi.Handler {
-	return staffapi.New(staffapi.Options{Games: p.config.Games, Now: p.config.Now, Logger: p.config.Logger, Vault: p.vault, Auth: p.auth})
-}
-
-func newOverviewAPI(p *components, organiser organiserAPI) *overviewapi.Handler {
-	c := p.config
-	return overviewapi.New(overviewapi.Options{
-		List: organiser.list, Runner: p.runner, Rewards: p.services.Rewards, Event: p.brand.Event, GuestPins: c.Sessions.GuestPins, LowSpace: c.LowSpace,
-		MailConfigured: func() bool { return c.Mail != nil },
-		Staff:          func() (organisers, desks int) { return 1, 0 },
-		Poster:         func() (on bool, joined, limit int, pausedByRestore bool) { return false, 0, 0, false },
-	})
-}
-
-// organiserAPI holds the gRPC services of the guest list.
-type organiserAPI struct {
-	list      *guestlist.List
-	guests    *guestapi.Handler
-	directory *directoryapi.Handler
-	mail      *mailapi.Handler
-}
-
-func newOrganiserAPI(p *components, api wearerAPI) organiserAPI {
-	c := p.config
-	list := guestlist.New(guestlist.Options{URL: string(c.PublicURL), Now: c.Now, Logger: c.Logger, Barrier: p.barrier, Vault: p.vault})
-	directory := directoryapi.New(list)
-	return organiserAPI{
-		list: list, directory: directory, mail: mailapi.New(mailapi.Options{List: list, Look: p.brand.Look, Flags: c.Mail}),
-		guests: guestapi.New(guestapi.Options{
-			List: list, Look: p.brand.Look, Invitations: api.invitations, Imports: api.imports, Directory: directory, Badges: api.badges,
-		}),
-	}
 }

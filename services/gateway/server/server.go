@@ -133,7 +133,7 @@ func runUntilDamaged(ctx context.Context, c Config) error {
 				gatewayv1.RegisterNoteServiceServer(s, api.notes)
 				gatewayv1.RegisterReportServiceServer(s, report)
 				gatewayv1.RegisterResultServiceServer(s, results)
-				gatewayv1.RegisterOverviewServiceServer(s, newOverviewAPI(p, organiser))
+				gatewayv1.RegisterOverviewServiceServer(s, newOverviewAPI(p, api, organiser))
 				gatewayv1.RegisterInvitationServiceServer(s, api.invitations)
 				gatewayv1.RegisterImportServiceServer(s, api.imports)
 				gatewayv1.RegisterGuestServiceServer(s, organiser.guests)
@@ -145,7 +145,7 @@ func runUntilDamaged(ctx context.Context, c Config) error {
 				gatewayv1.RegisterModerationServiceServer(s, api.moderation)
 			},
 			Ready: func() error {
-				authenticator.AwaitVault() // a saved item may override an invalid file
+				authenticator.AwaitVault()                                       // a saved item may override an invalid file
 				if err := p.brand.Load(); err != nil && !c.Restart.HasServed() { // otherwise p.brand.Run logs it
 					return err
 				}

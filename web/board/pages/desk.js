@@ -5,16 +5,17 @@ import { inLanguage } from "../../lib/words.js";
 import * as languages from "../../words/console.js";
 import { desk } from "../desk.js";
 import { pageHeader, pageURL } from "../parts.js";
+import { leftoverImport } from "./guests/leftover.js";
 
 const words = inLanguage(languages);
 /** The person on screen is reloaded once in this many rounds of polling. */
 const reloadRounds = 5;
 
 /** @param {import("../router.js").Board} board @returns {import("../router.js").Page} */
-export function page({ api, store, may }) {
-	const help = desk(api.desk, may);
+export function page(board) {
+	const { api, store, may } = board, help = desk(api.desk, may);
 	return {
-		element: make("div", { className: "narrow" }, pageHeader(words.pages.desk), help.element),
+		element: make("div", { className: "narrow" }, pageHeader(words.pages.desk), leftoverImport(board), help.element),
 		async open(query) {
 			const wearer = query.get("wearer");
 			if (wearer) {

@@ -47,6 +47,9 @@ func (c *DemoCommand) Run(s *cmdutil.Env) error {
 	if up.GuestPins == 0 {
 		up.GuestPins = demoGuests
 	}
+	if up.PublicURL == "" {
+		up.PublicURL = c.defaultURL()
+	}
 	if up.Data == "" {
 		if up.Data, err = os.MkdirTemp("", "pinfold-demo-"); err != nil {
 			return err
@@ -110,6 +113,7 @@ func (c *DemoCommand) stay(ctx context.Context, s *cmdutil.Env, at servecmd.Addr
 	fmt.Fprintf(s.Stderr, whatNext, at.Gateway, at.Token)
 	if sample != nil {
 		var others errgroup.Group
+		others.Go(func() error { report(c.addGuests(ctx, g, at)); return nil })
 		others.Go(func() error { return sample.ask(ctx) })
 		others.Go(func() error { return sample.greet(ctx) })
 		report(others.Wait())

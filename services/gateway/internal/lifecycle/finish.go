@@ -54,3 +54,9 @@ func Finish(ctx context.Context, v *vault.Vault, by string, now fact.UnixMilli) 
 	})
 	return removed, err
 }
+
+// FinishBegun reports whether a finish has ever begun to destroy the event's data.
+func FinishBegun(v *vault.Vault) (bool, error) {
+	s, err := settingstore.Get(v, finishSetting)
+	return s.Saved, err
+}

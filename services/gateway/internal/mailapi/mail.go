@@ -146,7 +146,7 @@ func (h *Handler) newMailing(given *gatewayv1.MailingOptions) (*vaultv1.Mailing,
 		Id: mathrand.Uint64() | 1, State: running, Started: time.Now().UnixMilli(), Epoch: h.Vault.Epoch,
 		Options: gatewayv1.MailingOptions_builder{
 			Message: message, Resend: given.GetResend(), RetryRejected: given.GetRetryRejected(), Rate: given.GetRate(),
-			Selection: gatewayv1.GuestSelection_builder{List: s.GetList(), Query: query, States: s.GetStates(), Mail: s.GetMail()}.Build(),
+			Selection: gatewayv1.GuestSelection_builder{List: s.GetList(), Query: query, States: s.GetStates(), Mail: s.GetMail(), Problems: s.GetProblems()}.Build(),
 		}.Build(),
 	}
 	for _, id := range ids {

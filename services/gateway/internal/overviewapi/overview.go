@@ -9,13 +9,14 @@ import (
 	"pinfold/internal/organiser/brand"
 	"pinfold/internal/storage/fold"
 	"pinfold/internal/storage/view"
-	"pinfold/internal/vault/codestore"
 	"pinfold/internal/vault/gueststore"
+	"pinfold/internal/vault/staffstore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	rewardsv1 "pinfold/proto/pinfold/rewards/v1"
 	"pinfold/services/gateway"
 	"pinfold/services/gateway/internal/guestlist"
 	"pinfold/services/gateway/internal/lifecycle"
+	"pinfold/services/gateway/internal/posterapi"
 )
 
 // rewardsTimeout limits the wait for the rewards service. On timeout, the number who have met someone is unknown.
@@ -31,8 +32,8 @@ type Options struct {
 	// LowSpace reports whether a disk is nearly full. It may be nil.
 	LowSpace       func() (free uint64, low bool)
 	MailConfigured func() bool
-	Staff          func() (organisers, desks int)
-	Poster         func() (on bool, joined, limit int, pausedByRestore bool)
+	Staff          func() staffstore.List
+	Poster         func(context.Context) (posterapi.Status, error)
 }
 
 // Handler implements OverviewService.
@@ -63,12 +64,12 @@ func (h *Handler) GetOverview(ctx context.Context, _ *gatewayv1.GetOverviewReque
 	if err := h.CatchUp(ctx); err != nil {
 		return nil, err
 	}
-	s, err := h.read()
+	s, err := h.read(ctx)
 	if err != nil {
 		return nil, guestlist.Error(err)
 	}
 	look := h.Event().Look
-	organisers, desks := h.Staff()
+	organisers, desks := countStaff(h.Staff())
 	b := gatewayv1.Overview_builder{
 		Lifecycle: s.lifecycle, Attention: h.attention(s), LastBackupMs: int64(h.Vault.LastBackup()),
 		Invited: uint32(s.invited), Mailed: uint32(s.mailed), Joined: uint32(s.joined), Met: h.met(ctx), NotJoined: uint32(s.notJoined),
@@ -83,7 +84,7 @@ func (h *Handler) GetOverview(ctx context.Context, _ *gatewayv1.GetOverviewReque
 	return b.Build(), nil
 }
 
-func (h *Handler) read() (s state, err error) {
+func (h *Handler) read(ctx context.Context) (s state, err error) {
 	if s.lifecycle, err = lifecycle.Get(h.Runner, h.Vault, h.Now()); err != nil {
 		return s, err
 	}
@@ -93,9 +94,12 @@ func (h *Handler) read() (s state, err error) {
 	if s.counts, err = h.cache.get(h.count); err != nil || !s.joinable() {
 		return s, err
 	}
-	on, joined, limit, paused := h.Poster()
-	if s.poster, s.posterPaused = on, paused; on {
-		s.posterPlaces = max(0, limit-joined)
+	poster, err := h.Poster(ctx)
+	if err != nil {
+		return s, err
+	}
+	if s.poster, s.posterPaused, s.walkInPlaces = poster.On, poster.Restored, poster.Room; poster.On {
+		s.posterPlaces = max(0, poster.Cap-poster.Joined)
 	}
 	m, err := gueststore.Mailing(h.Vault)
 	if err != nil {
@@ -104,10 +108,8 @@ func (h *Handler) read() (s state, err error) {
 	running := m.GetState() == gatewayv1.MailingState_MAILING_STATE_RUNNING
 	s.mailRunning = running && m.GetEpoch() == h.Vault.Epoch && !m.HasProblem() // a restore pauses it, and a problem delays it
 	s.mailPaused = running && !s.mailRunning || m.GetState() == gatewayv1.MailingState_MAILING_STATE_PAUSED
-	invitationPins := codestore.SpentInvitationCodes(h.Vault)
 	err = h.Runner.Query(func(_ fact.Seq, r view.Reader) error {
 		s.qrTaps = gateway.CheckQRTaps(r) == nil
-		s.walkInPlaces = min(h.GuestPins, max(0, h.GuestPins+invitationPins-int(gateway.SoftwarePins(r))))
 		return nil
 	})
 	return s, err
@@ -125,4 +127,18 @@ func (h *Handler) met(ctx context.Context) int32 {
 		return -1
 	}
 	return int32(totals.GetBefriended())
+}
+
+// countStaff counts the browsers that are signed in.
+func countStaff(staff staffstore.List) (organisers, desks int) {
+	for _, m := range staff.All() {
+		switch {
+		case staff.State(m) != staffstore.Active:
+		case m.GetOrganiser():
+			organisers++
+		default:
+			desks++
+		}
+	}
+	return organisers, desks
 }

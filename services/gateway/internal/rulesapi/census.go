@@ -9,6 +9,7 @@ import (
 	"pinfold/internal/vault"
 	"pinfold/internal/vault/invitationstore"
 	rewardsv1 "pinfold/proto/pinfold/rewards/v1"
+	"pinfold/services/gateway/internal/lifecycle"
 	"pinfold/services/gateway/internal/rpcerr"
 )
 
@@ -72,8 +73,12 @@ func (h *Handler) countQualified(ctx context.Context, old, next [3]uint32) (qual
 	}
 }
 
-// isFinished reports whether finishing has destroyed the invitations, after which nobody can be invited.
+// isFinished reports whether the event's data is destroyed. Earlier releases kept no record of that, but they also destroyed the
+// invitations' secret.
 func (h *Handler) isFinished(ctx context.Context) (bool, error) {
+	if begun, err := lifecycle.FinishBegun(h.Vault); begun || err != nil {
+		return begun, err
+	}
 	_, err := invitationstore.NewRecogniser(ctx, h.Vault)
 	if errors.Is(err, vault.ErrEnded) {
 		return true, nil

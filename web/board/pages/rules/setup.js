@@ -104,7 +104,7 @@ export function setupCard(board, isEdited) {
 		saveDraft(games, unfinished, file.name);
 		await store.refresh();
 		await refreshBrand();
-		await importLook(board, look, (done, total = 1) => working.show(words.setup.loading, .1 + .8 * done / total));
+		await importLook(board, look, (done, total) => working.show(words.setup.loading, .1 + .8 * done / total));
 		await importMail(board, mail ?? undefined);
 		saveDraft(games, unfinished, undefined);
 		await refreshBrand();

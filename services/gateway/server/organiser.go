@@ -1,0 +1,51 @@
+package server
+
+import (
+	"pinfold/services/gateway/internal/directoryapi"
+	"pinfold/services/gateway/internal/guestapi"
+	"pinfold/services/gateway/internal/guestlist"
+	"pinfold/services/gateway/internal/mailapi"
+	"pinfold/services/gateway/internal/operatorapi"
+	"pinfold/services/gateway/internal/overviewapi"
+	"pinfold/services/gateway/internal/rulesapi"
+	"pinfold/services/gateway/internal/staffapi"
+)
+
+func newRulesAPI(p *components, operator *operatorapi.Handler) *rulesapi.Handler {
+	return rulesapi.New(rulesapi.Options{
+		Now: p.config.Now, ZoneName: p.config.ZoneName, Log: p.log, Barrier: p.barrier, Vault: p.vault, Rewards: p.services.Rewards,
+		Adopt: operator.AdoptRules,
+	})
+}
+
+func newStaffAPI(p *components) *staffapi.Handler {
+	return staffapi.New(staffapi.Options{Games: p.config.Games, Now: p.config.Now, Logger: p.config.Logger, Vault: p.vault, Auth: p.auth})
+}
+
+func newOverviewAPI(p *components, api wearerAPI, organiser organiserAPI) *overviewapi.Handler {
+	c := p.config
+	return overviewapi.New(overviewapi.Options{
+		List: organiser.list, Runner: p.runner, Rewards: p.services.Rewards, Event: p.brand.Event, GuestPins: c.Sessions.GuestPins, LowSpace: c.LowSpace,
+		MailConfigured: organiser.mail.Configured, Staff: p.auth.Staff, Poster: api.poster.Status,
+	})
+}
+
+// organiserAPI holds the gRPC services of the guest list.
+type organiserAPI struct {
+	list      *guestlist.List
+	guests    *guestapi.Handler
+	directory *directoryapi.Handler
+	mail      *mailapi.Handler
+}
+
+func newOrganiserAPI(p *components, api wearerAPI) organiserAPI {
+	c := p.config
+	list := guestlist.New(guestlist.Options{URL: string(c.PublicURL), Now: c.Now, Logger: c.Logger, Barrier: p.barrier, Vault: p.vault})
+	directory := directoryapi.New(list)
+	return organiserAPI{
+		list: list, directory: directory, mail: mailapi.New(mailapi.Options{List: list, Look: p.brand.Look, Flags: c.Mail}),
+		guests: guestapi.New(guestapi.Options{
+			List: list, Event: p.brand.Event, Invitations: api.invitations, Imports: api.imports, Directory: directory, Badges: api.badges,
+		}),
+	}
+}
