@@ -37,6 +37,7 @@ var sendTimeouts = map[string]time.Duration{
 	"/pinfold.gateway.v1.ReportService/BuildReport":                  5 * time.Minute,
 	"/pinfold.gateway.v1.GuestService/ImportGuests":                  5 * time.Minute,
 	"/pinfold.gateway.v1.GuestService/PrintGuests":                   5 * time.Minute,
+	"/pinfold.gateway.v1.BrandingService/SaveBranding":               10 * time.Second,
 	"/grpc.health.v1.Health/Watch":                                   10 * time.Second,
 	"/grpc.reflection.v1.ServerReflection/ServerReflectionInfo":      10 * time.Second,
 	"/grpc.reflection.v1alpha.ServerReflection/ServerReflectionInfo": 10 * time.Second,

@@ -31,6 +31,7 @@ async function serve(operator) {
 		if (operator.ended.aborted) forgetDrafts(operator.games);
 	});
 	await store.run();
+	if (operator.enrolment && operator.ended.reason) forgetDrafts(operator.games); // the member was revoked, or has expired
 	return operator.ended.reason;
 }
 

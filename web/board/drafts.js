@@ -11,12 +11,17 @@ function ifPossible(use) {
 	}
 }
 
+/** A guest's details must not outlive the tab, because finishing the event cannot reach them here. @param {string} name */
+const storageOf = name => name.startsWith("guest ") ? sessionStorage : localStorage;
+
 /** @param {string} games @param {string} name @returns {any} undefined if there is none */
-export const loadDraft = (games, name) => ifPossible(() => JSON.parse(localStorage.getItem(prefix(games) + name) ?? ""));
+export const loadDraft = (games, name) => ifPossible(() => JSON.parse(storageOf(name).getItem(prefix(games) + name) ?? ""));
 
 /** @param {string} games @param {string} name @param {unknown} value undefined deletes the draft */
 export const saveDraft = (games, name, value) => ifPossible(() =>
-	value === undefined ? localStorage.removeItem(prefix(games) + name) : localStorage.setItem(prefix(games) + name, JSON.stringify(value)));
+	value === undefined ? storageOf(name).removeItem(prefix(games) + name) : storageOf(name).setItem(prefix(games) + name, JSON.stringify(value)));
 
 /** @param {string} games */
-export const forgetDrafts = games => ifPossible(() => Object.keys(localStorage).filter(key => key.startsWith(prefix(games))).forEach(key => localStorage.removeItem(key)));
+export const forgetDrafts = games => ifPossible(() => {
+	for (const storage of [localStorage, sessionStorage]) for (const key of Object.keys(storage)) if (key.startsWith(prefix(games))) storage.removeItem(key);
+});

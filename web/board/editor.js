@@ -37,13 +37,17 @@ export function editor({ store, operator: { games } }, { name, fields, layout, r
 		...layout ?? entries.map(([, one]) => one.element), conflict, failure, actions(submit, discard, unsaved));
 	/** The setting that the organiser's edits are based on. @type {Stored | undefined} */
 	let base;
+	/** What someone else has saved since the edits began. @type {string[]} */
+	let theirChanges = [];
+	/** Whether saving would replace one of those changes before the organiser has been shown it. */
+	let unseen = false;
 
 	const edited = () => entries.filter(([key, one]) => base && !same(one.get(), base.values[key]));
 
 	function update() {
 		const mine = edited(), drafted = mine.filter(([, one]) => !one.secret);
 		discard.hidden = unsaved.hidden = !mine.length;
-		saveDraft(games, name, drafted.length ? { base, edits: Object.fromEntries(drafted.map(([key, one]) => [key, one.get()])) } : undefined);
+		saveDraft(games, name, drafted.length ? { base, theirChanges, unseen, edits: Object.fromEntries(drafted.map(([key, one]) => [key, one.get()])) } : undefined);
 		changed?.(values());
 	}
 
@@ -58,10 +62,23 @@ export function editor({ store, operator: { games } }, { name, fields, layout, r
 		update();
 	}
 
+	/** @param {string[]} changes @param {boolean} collides */
+	function showConflict(changes, collides) {
+		[theirChanges, unseen] = [changes, collides];
+		conflict.replaceChildren(...changes.length ? [callout("warning", make("p", {}, words.conflict), make("ul", {}, ...changes.map(text => make("li", {}, text))))] : []);
+	}
+
+	/** Says that nothing was saved. The next press replaces the other organiser's values. */
+	function refuseStale() {
+		[unseen, failure.textContent] = [false, words.stale];
+		update();
+		failure.scrollIntoView({ block: "center" });
+	}
+
 	/** Drops the edits. @param {boolean} focus */
 	function reset(focus) {
 		const stored = read();
-		conflict.replaceChildren();
+		showConflict([], false);
 		failure.textContent = "";
 		for (const [, one] of entries) one.setError("");
 		if (stored) show(stored, {});
@@ -74,31 +91,32 @@ export function editor({ store, operator: { games } }, { name, fields, layout, r
 		if (!stored || submit.ariaDisabled === "true" || same(stored, base)) return;
 		if (!base) {
 			const draft = loadDraft(games, name);
+			showConflict(draft?.theirChanges ?? [], !!draft?.unseen);
 			show(draft?.base ?? stored, draft?.edits ?? {});
 		}
 		const before = /** @type {Stored} */ (base), mine = edited().filter(([key, one]) => !same(one.get(), stored.values[key]));
 		const theirs = entries.filter(([key]) => !same(before.values[key], stored.values[key]));
 		if (mine.length && theirs.length) {
-			conflict.replaceChildren(callout("warning", make("p", {}, words.conflict), make("ul", {}, ...theirs.map(([key, one]) =>
-				make("li", {}, typeof stored.values[key] === "string" ? words.theirValue(one.label, stored.values[key].slice(0, 200)) : words.theirChange(one.label))))));
+			const texts = theirs.map(([key, { label }]) => typeof stored.values[key] === "string" ? words.theirValue(label, stored.values[key].slice(0, 200)) : words.theirChange(label));
+			showConflict(texts, unseen || theirs.some(([key]) => mine.some(([own]) => own === key)));
 		}
 		show(stored, Object.fromEntries(mine.map(([key, one]) => [key, one.get()])));
 	}
 
+	/** @returns {Promise<boolean | void>} true if someone else has saved first */
 	async function send() {
 		const sent = values();
 		try {
 			if (!base || await save(sent, base.version) === false) return;
 		} catch (error) {
-			const stale = error instanceof Refused && error.reason === "STALE";
-			if (stale) await store.refresh();
-			if (!showFieldErrors(fields, error)) failure.textContent = stale ? words.stale : describeError(error);
+			if (error instanceof Refused && error.reason === "STALE") return store.refresh().then(() => true);
+			if (!showFieldErrors(fields, error)) failure.textContent = describeError(error);
 			if (failure.textContent) failure.scrollIntoView({ block: "center" });
 			return;
 		}
 		await store.refresh();
 		const later = entries.filter(([key, one]) => !same(one.get(), sent[key])); // typed while it was being saved
-		conflict.replaceChildren();
+		showConflict([], false);
 		show(read() ?? base, Object.fromEntries(later.map(([key, one]) => [key, one.get()])));
 		announce(words.saved);
 	}
@@ -110,9 +128,10 @@ export function editor({ store, operator: { games } }, { name, fields, layout, r
 		submit.ariaDisabled = "true";
 		failure.textContent = "";
 		for (const [, one] of entries) one.setError("");
-		await send();
+		const stale = unseen || await send();
 		submit.ariaDisabled = "false";
 		render();
+		if (stale) refuseStale();
 	});
 	return {
 		element, render, values,

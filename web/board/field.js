@@ -64,3 +64,9 @@ export function showFieldErrors(fields, error) {
 	Object.entries(fields).find(([key]) => texts[key])?.[1].focus();
 	return Object.keys(texts).length > 0 && Object.keys(texts).every(key => key in fields);
 }
+
+/** Reads a whole number, with full-width digits or any thousands separator. @param {string} text @param {number} max @returns {number} 0 unless it is from 1 to max */
+export function parseCount(text, max) {
+	const digits = text.normalize("NFKC").trim().replace(/[\s,.'’](?=\d{3}(\D|$))/g, "");
+	return /^\d+$/.test(digits) && Number(digits) <= max ? Number(digits) : 0;
+}

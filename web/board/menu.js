@@ -46,7 +46,8 @@ export function menu({ api, store, may, operator }, pages, signOut) {
 		const error = store.error(state), response = store.get(state);
 		silentSince = error ? silentSince || Date.now() : 0;
 		if (error) return error instanceof Refused && error.reason === "LOG_FULL" ? boardWords.diskFull : boardWords.silent(clock.format(silentSince));
-		return response ? [...standings(response).filter(({ fresh }) => !fresh).map(({ text }) => text), ...response.problems].join("; ") : "";
+		const problems = response ? [...standings(response).filter(({ fresh }) => !fresh).map(({ text }) => text), ...response.problems] : [];
+		return problems.length ? words.tellVolunteer(problems.join("; ")) : "";
 	}
 
 	return {

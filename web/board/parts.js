@@ -19,6 +19,9 @@ export function fromNow(ms, now) {
 		: size < 36 * 60 ? relative.format(Math.round(minutes / 60), "hour") : relative.format(Math.round(minutes / 1440), "day");
 }
 
+/** Whether a link works only on this computer. @param {string} link */
+export const isLocal = link => /(^|\.)localhost$|^127(\.\d+){3}$|^\[::1\]$/.test(new URL(link).hostname);
+
 /** The address of a page. Empty values are left out. @param {import("./router.js").PageName} page @param {Record<string, string>} [query] */
 export function pageURL(page, query = {}) {
 	const text = String(new URLSearchParams(Object.entries(query).filter(([, value]) => value)));

@@ -38,7 +38,7 @@ export function button(text, work, properties) {
 		try {
 			await work();
 		} catch (error) {
-			made.dispatchEvent(new CustomEvent("problem", { bubbles: true, detail: error }));
+			(made.isConnected ? made : window).dispatchEvent(new CustomEvent("problem", { bubbles: true, detail: error }));
 		} finally {
 			made.ariaDisabled = "false";
 		}
@@ -73,7 +73,7 @@ export function ask(title, lines, answers, no, ...fields) {
  */
 export async function confirmDanger(title, lines, yes, no) {
 	const answer = ask(title, lines, { yes }, no);
-	document.querySelector("dialog:last-of-type .act")?.classList.add("danger");
+	document.querySelector("body > dialog:last-of-type .act")?.classList.add("danger");
 	return await answer === "yes";
 }
 

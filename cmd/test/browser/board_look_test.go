@@ -107,6 +107,9 @@ func TestBoardLook(t *testing.T) {
 	o.servesBrand(`b.teams.length === 4 && b.teams[1].id === "northwind" && b.teams[1].name === "Southwind" && b.teams[1].picture`)
 	second.reads("Someone else saved changes")
 	second.holds("Aliases of Lumen", "Lux")
+	second.clicks("Save teams") // the warning may be out of view, so the first press only shows it
+	second.reads("Nothing was saved")
+	o.servesBrand(`b.teams.length === 4`)
 
 	o.clicks("Go back to the file")
 	o.holds("Colour code", "#0b63ce")

@@ -35,7 +35,7 @@ func TestBoardRules(t *testing.T) {
 	ana.opens("Dates and awards")
 	ben.opens("Dates and awards")
 	ana.holds("Time zone", "Asia/Tokyo")
-	ana.until(`[...document.querySelectorAll(".collectibles li")].slice(4).every(row => row.querySelector("button:last-child").click() ?? true)`)
+	ana.until(`[...document.querySelectorAll(".collectible-rows li")].slice(4).every(row => row.querySelector("button:last-child").click() ?? true)`)
 	ana.enters("Event name", "Harbour Days")
 	ana.enters("First day", time.Now().AddDate(0, 0, 3).Format(time.DateOnly))
 	ana.enters("Time zone", "lisbon")
@@ -74,6 +74,8 @@ func TestBoardRules(t *testing.T) {
 	ana.until(`document.querySelector(".brand").innerText === "Harbour Days"`)
 	ben.reads("Someone else saved changes", "Gold: they saved “12”")
 	ben.holds("Friends per collectible", "2")
+	ben.clicks("Review changes") // both have changed the collectibles
+	ben.reads("Nothing was saved")
 	ben.clicks("Review changes") // he lacks the role direct
 	ben.until(`/Someone else saved.*cannot apply/s.test(document.querySelector("dialog")?.innerText) && !document.querySelector("dialog .act")`)
 	ana.savePage("rules-saved")

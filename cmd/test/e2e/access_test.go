@@ -117,6 +117,16 @@ func TestWhoMayCall(t *testing.T) {
 		callers = append(callers, caller{"an operator to " + role.String(), w.OperatorToken(t, role.String()), []accessv1.Rule{accessv1.Rule(role)}})
 	}
 	callers = append(callers, caller{"an organiser", w.OrganiserToken(t), []accessv1.Rule{accessv1.Rule_RULE_REGISTER, accessv1.Rule_RULE_ORGANISER}})
+	everything := harness.MustRun(t, "admin", "token", "--role", "register,support,audit,direct", "--organiser", "--name", "owner",
+		"--key", filepath.Join(filepath.Dir(w.At.Token), access.OperatorKeyFile))
+	callers = append(callers, caller{"an organiser with every role", strings.TrimSpace(everything), []accessv1.Rule{
+		accessv1.Rule_RULE_REGISTER, accessv1.Rule_RULE_SUPPORT, accessv1.Rule_RULE_AUDIT, accessv1.Rule_RULE_DIRECT, accessv1.Rule_RULE_ORGANISER,
+	}})
+	// The handlers of these methods need a role as well as the organiser permission.
+	alsoNeeds := map[string]accessv1.Rule{
+		gatewayv1.MailService_SaveMailServer_FullMethodName: accessv1.Rule_RULE_SUPPORT,
+		gatewayv1.RulesService_ChangeRules_FullMethodName:   accessv1.Rule_RULE_DIRECT,
+	}
 	tried := 0
 	for _, method := range methods() {
 		if method.ParentFile().Package() != "pinfold.gateway.v1" {
@@ -129,6 +139,9 @@ func TestWhoMayCall(t *testing.T) {
 		}
 		for _, c := range callers {
 			want := rules[0] == accessv1.Rule_RULE_ANYONE || slices.ContainsFunc(c.rules, func(r accessv1.Rule) bool { return slices.Contains(rules, r) })
+			if role, needed := alsoNeeds[name]; needed {
+				want = want && slices.Contains(c.rules, role)
+			}
 			for way, call := range map[string]func() (codes.Code, string){
 				"gRPC": func() (codes.Code, string) { return callGRPC(t, w.GRPC, method, name, c.token) },
 				"HTTP": func() (codes.Code, string) { return callHTTP(t, w.At.HTTP, method, name, c.token) },

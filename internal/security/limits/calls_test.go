@@ -32,7 +32,7 @@ func TestMethods(t *testing.T) {
 				if !ok && (len(rules) != 1 || rules[0] != accessv1.Rule_RULE_GATEWAY) {
 					t.Errorf("%s: it is not said what it costs", name)
 				}
-				if (method.IsStreamingServer() || method.IsStreamingClient()) != (cost == watch || cost == look || cost == export) {
+				if (method.IsStreamingServer() || method.IsStreamingClient()) != (cost == watch || cost == look || cost == export || cost == upload) {
 					t.Errorf("%s: its cost is %s", name, classes[cost].name)
 				}
 			}

@@ -15,6 +15,7 @@ const (
 	look               // at the wall, as long: anybody may
 	scan               // reveals the owner of a badge
 	export             // reads the whole log
+	upload             // streams one picture or list to the gateway
 	costs
 )
 
@@ -53,6 +54,8 @@ var classes = [costs]class{
 	// An auditor needs one, and begins again where the network breaks, of which the gateway may not know yet. It sends as fast as
 	// the other end takes what comes.
 	export: {name: "export", every: time.Second, burst: 20, atOnce: 2, all: 4},
+	// A set-up may have 500 team pictures. The gateway converts one at a time, and the others wait.
+	upload: {name: "upload", every: 100 * time.Millisecond, burst: 1000, atOnce: 8, all: 64},
 }
 
 // A stream ends if its client leaves a message unread for this long. Until then it holds its place in its class. A watch can resume
@@ -267,7 +270,7 @@ var methods = map[string]cost{
 	"/pinfold.gateway.v1.TeamService/PreviewTeams": dear, // decrypts every invitation
 
 	"/pinfold.gateway.v1.BrandingService/GetBranding":  read,
-	"/pinfold.gateway.v1.BrandingService/SaveBranding": write, // an event may have hundreds of pictures; the handler converts one at a time
+	"/pinfold.gateway.v1.BrandingService/SaveBranding": upload,
 
 	wall + "WatchWall": look,
 

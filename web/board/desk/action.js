@@ -8,6 +8,7 @@ import { loadPublicURL } from "../../lib/site.js";
 import { inLanguage } from "../../lib/words.js";
 import * as languages from "../../words/board.js";
 import { formatID, formatTime, verbatim } from "./format.js";
+import { isLocal } from "../parts.js";
 
 /**
  * @typedef {import("../../lib/api.js").Message} Message
@@ -50,7 +51,7 @@ export async function showCode(action, name, { code, expiresMs = "0", warning = 
 	await loadPublicURL();
 	const [title, , instructions = ""] = words.acts[action];
 	const link = codeLink(code), copyLink = button(words.copyLink, () => copy(link, copyLink));
-	const local = ["localhost", "127.0.0.1", "[::1]"].includes(new URL(link).hostname);
+	const local = isLocal(link);
 	await ask(name || title, [instructions], {}, words.close, make("p", { className: "error", role: "alert" }, warning),
 		make("div", { className: "code" }, qrCode(link, words.codeQR), make("output", {}, grouped(code)),
 			make("small", {}, expiresMs === "0" ? words.codeUntilClose : words.codeUntil(formatTime(expiresMs)), local && ` ${words.localLink}`), copyLink));

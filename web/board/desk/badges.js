@@ -6,6 +6,7 @@ import { inLanguage, lang } from "../../lib/words.js";
 import * as languages from "../../words/board.js";
 import { describeError } from "./action.js";
 import { formatTime } from "./format.js";
+import { isLocal } from "../parts.js";
 
 /**
  * @typedef {import("../../lib/api.js").Message} Message
@@ -28,7 +29,7 @@ export const loadBadges = (call, owner) => call("BadgeService/FindBadges", owner
 /** Shows a badge as the gateway draws it, until the operator closes the dialog. @param {Call} call @param {Message} badge @param {Message} [attendee] */
 async function showPrintout(call, { id }, { name = "", organisation = "" } = {}) {
 	await loadPublicURL();
-	const link = `${publicURL}/#badge=${id}`, local = ["localhost", "127.0.0.1", "[::1]"].includes(new URL(link).hostname);
+	const link = `${publicURL}/#badge=${id}`, local = isLocal(link);
 	const select = make("select", {}, ...Object.entries(words.badges.formats).map(([value, text]) => make("option", { value, selected: value === format }, text)));
 	const preview = make("img", { className: "badge-preview", alt: words.badges.preview, hidden: true }), printout = make("img", { className: "printout", alt: "" });
 	const error = make("p", { className: "error", role: "alert" });

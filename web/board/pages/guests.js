@@ -10,7 +10,7 @@ export function page(board) {
 	let current = list.element;
 	return {
 		element: make("div", { id: "guests" }, list.element, importer.element),
-		needs: ["GetGames", "GuestService/ListGuestLists"],
+		needs: ["GetGames", "GuestService/ListGuestLists", "MailService/GetMailing"],
 		render() {
 			list.render();
 			importer.render();

@@ -6,8 +6,8 @@ import { inLanguage, lang } from "../../lib/words.js";
 import * as shared from "../../words/console.js";
 import * as languages from "../../words/poster.js";
 import { editor } from "../editor.js";
-import { FieldErrors, field, select } from "../field.js";
-import { actions, announce, callout, card, chip, count, pageHeader, pageURL } from "../parts.js";
+import { field, FieldErrors, parseCount, select } from "../field.js";
+import { actions, announce, callout, card, chip, count, isLocal, pageHeader, pageURL } from "../parts.js";
 import { sheet } from "./poster/sheet.js";
 
 /**
@@ -20,12 +20,11 @@ const source = "PosterService/GetPoster", defaultCap = 200, maxCap = 100_000;
 const languageNames = { en: "English", ja: "日本語", fr: "Français" };
 
 const linkOf = (/** @type {Poster} */ { link, code }) => link || code && `${location.origin}/#pin=${code}`;
-const isLocal = (/** @type {string} */ link) => /(^|\.)localhost$|^127(\.\d+){3}$|^\[::1\]$/.test(new URL(link).hostname);
 
-/** Accepts full-width digits and any thousands separator. @param {string} text */
+/** @param {string} text */
 function parseCap(text) {
-	const digits = text.normalize("NFKC").trim().replace(/[\s,.'’](?=\d{3}(\D|$))/g, ""), cap = /^\d+$/.test(digits) ? Number(digits) : 0;
-	if (cap < 1 || cap > maxCap) throw new FieldErrors({ cap: words.badCap(count(maxCap)) });
+	const cap = parseCount(text, maxCap);
+	if (!cap) throw new FieldErrors({ cap: words.badCap(count(maxCap)) });
 	return cap;
 }
 

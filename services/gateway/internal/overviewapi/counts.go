@@ -91,7 +91,9 @@ func (c *counts) add(r *guestlist.Row) {
 	case r.MailState == gatewayv1.MailState_MAIL_STATE_REJECTED:
 		c.refused++
 	case r.MailState == gatewayv1.MailState_MAIL_STATE_FAILED:
-		c.failed++
+		if c.failed++; r.Mail.GetNextRound() == 0 { // the next mailing sends their invitation again
+			c.unsent++
+		}
 	case r.MailState == gatewayv1.MailState_MAIL_STATE_NOT_SENT:
 		c.unsent++
 	case r.MailState == gatewayv1.MailState_MAIL_STATE_SENT:

@@ -9,7 +9,7 @@ import { loadDraft, saveDraft } from "../../drafts.js";
 import { field, showFieldErrors } from "../../field.js";
 import { actions, announce, callout, linkButton, openPerson, pageURL } from "../../parts.js";
 import { applyAction, confirmAction, guestActions } from "./actions.js";
-import { explain, isClosed, nameOf, statusChip, statusOf, statusText } from "./status.js";
+import { explain, isClosed, mailingWarning, nameOf, statusChip, statusOf, statusText } from "./status.js";
 
 /** @import { Attendee, Guest } from "../../../lib/messages.js" */
 
@@ -51,6 +51,7 @@ export function guestDialog({ api, store, operator }, guest) {
 		saveDraft(operator.games, draftName, dirty ? { was, typed: now } : undefined);
 		keepLink.element.hidden = !was.email || now.email.trim().toLowerCase() === was.email.toLowerCase();
 		cancel.textContent = dirty ? shared.discard : shared.close;
+		form.classList.toggle("edited", dirty); // the actions apply to the stored details, so they wait until these are saved
 	}
 
 	/** Reads the guest again. Fields that were not edited get the stored values. @returns {Promise<string[]>} what has changed in the others */
@@ -90,7 +91,7 @@ export function guestDialog({ api, store, operator }, guest) {
 		const locked = closed || guest?.state === "GUEST_STATE_JOINED";
 		for (const input of inputs) input.readOnly = locked;
 		[title.textContent, submit.hidden] = [guest ? nameOf(guest) : words.add, locked];
-		if (!guest) return about.replaceChildren(make("p", { className: "quiet" }, words.addMeans));
+		if (!guest) return about.replaceChildren(make("p", { className: "quiet" }, words.addMeans), mailingWarning(store));
 		const status = statusOf(guest), unused = guest.state !== "GUEST_STATE_JOINED";
 		about.replaceChildren(make("div", { className: "guest-status" },
 			make("p", {}, statusChip(status, statusText(guest, store.now())), " ", make("small", {}, guest.lists.join(", ") || words.noList)),

@@ -5,11 +5,11 @@ import { button, confirmDanger, fill, make } from "../../../lib/dom.js";
 import { inLanguage } from "../../../lib/words.js";
 import * as guestLanguages from "../../../words/guests.js";
 import * as languages from "../../../words/guest-import.js";
-import { field, showFieldErrors } from "../../field.js";
+import { field, parseCount, showFieldErrors } from "../../field.js";
 import { actions, callout, card, count, linkButton, pageHeader, pageURL, progress } from "../../parts.js";
 import { choiceControls, noChoices } from "./choices.js";
 import { groupSize, report } from "./report.js";
-import { explain, isClosed } from "./status.js";
+import { explain, isClosed, isMailing, mailingWarning } from "./status.js";
 
 /** @import { ImportGuestsResponse, ImportOptions } from "../../../lib/messages.js" */
 
@@ -40,8 +40,8 @@ export function importView({ api, store }, imported) {
 	const anonymousForm = make("form", { className: "stack" }, howMany.element, actions(make("button", {}, words.previewAnonymous)));
 	anonymousForm.addEventListener("submit", event => {
 		event.preventDefault();
-		const n = Number(howMany.get().normalize("NFKC").replace(/[\s,.'’](?=\d{3}\b)/g, ""));
-		if (!Number.isInteger(n) || n < 1 || n > maxInvitations) return howMany.setError(words.badCount(count(maxInvitations)));
+		const n = parseCount(howMany.get(), maxInvitations);
+		if (!n) return howMany.setError(words.badCount(count(maxInvitations)));
 		[file, anonymous] = [undefined, n];
 		void preview();
 	});
@@ -49,8 +49,8 @@ export function importView({ api, store }, imported) {
 
 	const working = progress(), failure = make("p", { className: "error", role: "alert" }), retry = button(words.retry, () => preview(), { hidden: true });
 	const outcome = make("div", { className: "stack" }), stale = make("div", { role: "alert" }), closed = callout("info", make("p", {}, guestWords.closed));
-	const applyButton = button(words.apply, apply, { className: "act" }), warnings = make("strong");
-	const decision = make("div", { className: "card import-decision" }, stale, working.element, failure, actions(applyButton, retry, warnings));
+	const applyButton = button(words.apply, apply, { className: "act" }), warnings = make("strong"), mailing = mailingWarning(store);
+	const decision = make("div", { className: "card import-decision" }, stale, mailing, working.element, failure, actions(applyButton, retry, warnings));
 	const controls = choiceControls({
 		get: () => choices, useList,
 		set(changed, forget = forgetChoices) {
@@ -163,6 +163,7 @@ export function importView({ api, store }, imported) {
 		[closed.hidden, form.hidden, form.inert, withoutNames.hidden] = [!over, over, applying, !!file];
 		[applyButton.hidden, applyButton.disabled] = [!previewed?.response.token, importing && !applying];
 		applyButton.textContent = applyButton.disabled ? words.otherImport : words.apply;
+		mailing.hidden = !isMailing(store);
 		const unsettled = applyButton.hidden ? 0 : previewed?.response.notices.length;
 		warnings.textContent = unsettled ? words.warnings(count(unsettled)) : "";
 		decision.hidden = over || applyButton.hidden && working.element.hidden && !failure.textContent;

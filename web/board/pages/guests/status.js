@@ -1,10 +1,11 @@
 /** The filters and statuses of guests, which the Guests and Print pages share. */
 
 import { Refused } from "../../../lib/api.js";
+import { make } from "../../../lib/dom.js";
 import { inLanguage } from "../../../lib/words.js";
 import * as languages from "../../../words/guests.js";
 import { describeError } from "../../desk/action.js";
-import { chip, fromNow } from "../../parts.js";
+import { callout, chip, fromNow } from "../../parts.js";
 
 /**
  * @import { Guest, GuestCount, GuestSelection } from "../../../lib/messages.js"
@@ -57,4 +58,13 @@ export function isClosed(store) {
 export function explain(error) {
 	if (error instanceof Refused && error.reason === "CLOSED") return words.closed;
 	return error instanceof Refused && error.metadata.notice === "no_public_url" ? words.noURL : describeError(error);
+}
+
+/** A warning that is hidden unless a mailing is running, because that mails new guests too. @param {import("../../store.js").Store} store */
+export const mailingWarning = store => Object.assign(callout("warning", make("p", {}, words.mailingRuns)), { hidden: !isMailing(store) });
+
+/** @param {import("../../store.js").Store} store */
+export function isMailing(store) {
+	const { state, options } = store.get("MailService/GetMailing") ?? {};
+	return state === "MAILING_STATE_RUNNING" && !options?.message?.round && !options?.selection?.ids.length;
 }

@@ -5,7 +5,7 @@ import { button, confirmDanger, fill, make } from "../../../lib/dom.js";
 import { inLanguage } from "../../../lib/words.js";
 import * as languages from "../../../words/mail.js";
 import { editor } from "../../editor.js";
-import { field, FieldErrors, showFieldErrors } from "../../field.js";
+import { field, FieldErrors, parseCount, showFieldErrors } from "../../field.js";
 import { actions, announce, callout, card, progress } from "../../parts.js";
 import { errorText, fieldAtFault, mailCallout, noticeText } from "./notices.js";
 
@@ -19,9 +19,9 @@ const input = properties => make("input", { autocomplete: "off", autocapitalize:
 
 /** @param {string} text @returns {number} 0 for the default */
 function parseRate(text) {
-	const digits = text.normalize("NFKC").trim().replace(/[\s,.'](?=\d{3}(\D|$))/g, "");
-	if (digits && !(/^\d+$/.test(digits) && Number(digits) >= 1 && Number(digits) <= maxRate)) throw new FieldErrors({ rate: own.badRate });
-	return Number(digits);
+	const rate = parseCount(text, maxRate);
+	if (text.trim() && !rate) throw new FieldErrors({ rate: own.badRate });
+	return rate;
 }
 
 /** A field without a control. It lets the editor report that someone else has changed the password. @returns {import("../../field.js").Field} */

@@ -7,7 +7,7 @@ import { loadPublicURL } from "../../../lib/site.js";
 import { inLanguage } from "../../../lib/words.js";
 import * as consoleLanguages from "../../../words/console.js";
 import * as languages from "../../../words/overview.js";
-import { callout, pageURL } from "../../parts.js";
+import { callout, isLocal, pageURL } from "../../parts.js";
 
 const words = inLanguage(languages), { close } = inLanguage(consoleLanguages);
 
@@ -19,7 +19,7 @@ export async function tryOnPhone(api, overview) {
 	}
 	const [{ code }] = await Promise.all([api.call("OperatorService/MakePinCode", { lastsS: "3600" }), loadPublicURL()]);
 	const link = codeLink(code), copyLink = button(words.copyLink, () => copy(link, copyLink));
-	const local = ["localhost", "127.0.0.1", "[::1]"].includes(new URL(link).hostname), early = overview.lifecycle?.stage === "STAGE_NOT_OPEN";
+	const local = isLocal(link), early = overview.lifecycle?.stage === "STAGE_NOT_OPEN";
 	await ask(words.tryIt, [words.scan], {}, close, make("div", { className: "trial" },
 		qrCode(link, words.trialQR), make("p", {}, words.realAccount, early && ` ${words.noTapsYet}`),
 		local && callout("warning", make("p", {}, words.localTrial)), copyLink));

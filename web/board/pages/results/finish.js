@@ -33,7 +33,7 @@ async function confirm({ finishAdvisedMs, reportMs, closesMs, stage }, now) {
 		: [now < Number(finishAdvisedMs) && words.early(formatDay(finishAdvisedMs)), Number(reportMs) < Number(closesMs) && words.noReport].filter(Boolean);
 	const answer = ask(words.confirm, [words.summary], { yes: words.yes }, cancel,
 		...cautions.length ? [callout("warning", ...cautions.map(text => make("p", {}, text)))] : [], typed.element);
-	document.querySelector("dialog:last-of-type .act")?.classList.add("danger");
+	document.querySelector("body > dialog:last-of-type .act")?.classList.add("danger");
 	return await answer === "yes";
 }
 

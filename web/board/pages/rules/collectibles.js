@@ -64,7 +64,7 @@ export function collectibleList({ api }) {
 	let drawn = [];
 	const loadDrawn = async () => drawn = (await api.call("RulesService/ListDrawnCollectibles")).collectibles;
 	loadDrawn().catch(() => {}); // without them, the review points out an old translation
-	const list = make("ol", { className: "collectibles" }), status = make("p", { className: "unseen", role: "status" }), error = make("p", { className: "error", role: "alert" });
+	const list = make("ol", { className: "collectible-rows" }), status = make("p", { className: "unseen", role: "status" }), error = make("p", { className: "error", role: "alert" });
 	const translate = make("input", { type: "checkbox", checked: lang !== "en" });
 	const addDrawn = button(words.addDrawn, chooseDrawn), addOwn = button(words.addOwn, () => add({ id: "", name: "", japanese: "", french: "" }));
 	const element = make("div", { className: "stack collectible-list" }, make("label", { className: "check" }, translate, words.showTranslations), list, error, actions(addDrawn, addOwn), status);

@@ -10,6 +10,7 @@ import { describeError } from "../../desk/action.js";
 import { field, FieldErrors, select, showFieldErrors } from "../../field.js";
 import { accessOf, allRoles, deskRoles, formatDate } from "../../signin/access.js";
 import { source } from "./revoke.js";
+import { isLocal } from "../../parts.js";
 
 /** @typedef {import("../../router.js").Board} Board */
 
@@ -29,7 +30,7 @@ async function createLink({ api, operator, store }, label, granted, expiresMs) {
 
 /** @param {Awaited<ReturnType<typeof createLink>>} created */
 function showLink({ member, link }) {
-	const copyLink = button(words.copy, () => copy(link, copyLink), { className: "act" }), local = ["localhost", "127.0.0.1", "[::1]"].includes(new URL(link).hostname);
+	const copyLink = button(words.copy, () => copy(link, copyLink), { className: "act" }), local = isLocal(link);
 	const terms = [words.linkUntil(formatDate(member.linkExpiresMs)), Number(member.expiresMs) > 0 && words.accessUntil(formatDate(member.expiresMs)), local && words.local];
 	return ask(words.linkFor(member.label), [words.shownOnce], {}, words.done, make("div", { className: "code staff-link" },
 		qrCode(link, words.qr), make("code", {}, link), make("small", {}, [accessOf(member), ...terms].filter(Boolean).join(" · ")), copyLink));

@@ -33,7 +33,7 @@ export async function revoke(board, member) {
 	const imports = field(words.voidImports, make("input", { type: "checkbox" }), words.voidImportsHint);
 	const last = member.organiser && member.state === "STAFF_STATE_ACTIVE" && isLastOrganiser(store.get(source)?.members ?? [], member.id);
 	const answer = ask(title, [], { yes: words.revoke }, words.cancel, ...last ? [callout("warning", make("p", {}, words.lastOrganiser))] : [], bullets(words.revokeMeans), imports.element);
-	document.querySelector("dialog:last-of-type .act")?.classList.add("danger");
+	document.querySelector("body > dialog:last-of-type .act")?.classList.add("danger");
 	if (await answer) await review(board, { ...member, voidImports: imports.get() });
 }
 
