@@ -24,8 +24,8 @@ func guests(n int, notes string) string {
 	return b.String()
 }
 
-// previews waits for the numbers of an import's preview.
-func (o officer) previews(numbers string) {
+// previewsImport waits for the numbers of an import's preview.
+func (o officer) previewsImport(numbers string) {
 	o.Helper()
 	o.until(fmt.Sprintf(`%s && [...document.querySelectorAll(".import .tiles strong")].map(e => e.textContent).join(" ") === %q`,
 		usable(".import-decision .act", "true"), numbers))
@@ -81,13 +81,13 @@ func TestBoardGuests(t *testing.T) {
 		"3,Chloé,Martin,chloe@example.org,Acme,Attending,\r\n4,Dev,Patel,,Lumen,Attending,\r\n5,Eva,Novak,eva@example.org,Lumen,Attending,\r\n"
 	list := guests(50, "") + people + "6,Fay,Frozen,fay@example.org,Acme,Frozen,\r\n"
 	o.choosesFile("#guest-file", "attendees.csv", list)
-	o.previews("56 0 0 0")
+	o.previewsImport("56 0 0 0")
 	o.checkPage("guests-import")
 	o.clicks("Skip “Frozen”")
-	o.previews("55 0 0 1")
+	o.previewsImport("55 0 0 1")
 	o.enters("Use of Works at", "organisation")
 	o.sees("Organisation: Works at")
-	o.previews("55 0 0 1")
+	o.previewsImport("55 0 0 1")
 	evaluate[bool](o.window, loseImportResponse)
 	o.clicks("Import")
 	o.sees("nobody is invited twice")
@@ -129,9 +129,9 @@ func TestBoardGuests(t *testing.T) {
 		dataTransfer.items.add(new File([%q], "dropped.csv"));
 		return %s?.dispatchEvent(new DragEvent("drop", { dataTransfer, bubbles: true }));
 	})(new DataTransfer())`, later, usable(".drop", "true")))
-	o.previews("0 1 0 2")
+	o.previewsImport("0 1 0 2")
 	o.click(labelled("This file is the whole list"))
-	o.previews("0 1 1 2")
+	o.previewsImport("0 1 1 2")
 	edit("gus", attendees.Details{Name: "Gus Late", Email: "gus@example.org", Organisation: "Acme"})
 	o.clicks("Import")
 	o.clicks("Import and stop the links")
@@ -201,7 +201,7 @@ func TestBoardGuests(t *testing.T) {
 	o.press("Invitations without names")
 	o.enters("How many", "3")
 	o.clicks("Preview")
-	o.previews("3")
+	o.previewsImport("3")
 	o.clicks("Import")
 	o.sees("Imported into Door")
 	o.until(`document.querySelector(".guest-filters option[value=Door]")`)
