@@ -1,7 +1,8 @@
 /** The elements and formats that the board's pages share. console.css has their styles. */
 
 import { make } from "../lib/dom.js";
-import { lang } from "../lib/words.js";
+import { inLanguage, lang } from "../lib/words.js";
+import * as languages from "../words/console.js";
 
 /** @typedef {Node | string | false | undefined} Child */
 
@@ -14,10 +15,13 @@ const relative = new Intl.RelativeTimeFormat(lang, { numeric: "auto" });
 /** A time such as "12 minutes ago" or "in 3 days". @param {number | string} ms @param {number} now */
 export function fromNow(ms, now) {
 	const minutes = (Number(ms) - now) / 60_000, size = Math.abs(minutes);
-	if (size < 1) return relative.format(0, "second");
+	if (size < 1) return inLanguage(languages).justNow;
 	return size < 90 ? relative.format(Math.round(minutes), "minute")
 		: size < 36 * 60 ? relative.format(Math.round(minutes / 60), "hour") : relative.format(Math.round(minutes / 1440), "day");
 }
+
+/** The label of the staff member with this operator name, or else the name. @param {import("./store.js").Store} store @param {string} name */
+export const staffLabel = (store, name) => store.get("StaffService/ListStaff")?.members.find(member => member.name === name)?.label || name;
 
 /** Whether a link works only on this computer. @param {string} link */
 export const isLocal = link => /(^|\.)localhost$|^127(\.\d+){3}$|^\[::1\]$/.test(new URL(link).hostname);

@@ -1,6 +1,6 @@
 /** Shows the page that the address names, as /board#PAGE or /board#PAGE?QUERY, and renders it whenever the store changes. */
 
-import { setTitle } from "../lib/brand.js";
+import { refreshBrand, setTitle } from "../lib/brand.js";
 import { make } from "../lib/dom.js";
 import { inLanguage } from "../lib/words.js";
 import * as languages from "../words/console.js";
@@ -83,6 +83,7 @@ export function startRouter(board, signOut) {
 			scrollTo(0, 0);
 			dispatchEvent(new CustomEvent("problem")); // clears the previous page's error
 		}
+		if (changed && may("organiser")) void Promise.all([store.refresh(["StaffService/ListStaff"]), refreshBrand()]); // another organiser may have changed them
 		void store.follow([...side.needs, ...page.needs ?? []]);
 		render();
 		await page.open?.(new URLSearchParams(query));

@@ -3,7 +3,7 @@
 /** @typedef {string} S */
 
 export const en = {
-	menu: "Menu",
+	menu: "Menu", justNow: "just now",
 	pages: {
 		overview: "Overview", guests: "Guests", mail: "Mail", print: "Print", poster: "Open joining", look: "Look and teams", rules: "Dates and awards",
 		desk: "Help desk", moderation: "Moderation", results: "Results", staff: "Staff", services: "Services",
@@ -19,7 +19,7 @@ export const en = {
 
 /** @type {typeof en} */
 export const ja = {
-	menu: "メニュー",
+	menu: "メニュー", justNow: "たった今",
 	pages: {
 		overview: "概要", guests: "ゲスト", mail: "メール", print: "印刷", poster: "自由参加", look: "デザインとチーム", rules: "日程と賞",
 		desk: "ヘルプデスク", moderation: "通報・制限", results: "結果", staff: "スタッフ", services: "サービス",
@@ -35,7 +35,7 @@ export const ja = {
 
 /** @type {typeof en} */
 export const fr = {
-	menu: "Menu",
+	menu: "Menu", justNow: "à l’instant",
 	pages: {
 		overview: "Vue d’ensemble", guests: "Invités", mail: "E-mails", print: "Impression", poster: "Accès libre", look: "Style et équipes", rules: "Dates et récompenses",
 		desk: "Accueil", moderation: "Modération", results: "Résultats", staff: "Personnel", services: "Services",

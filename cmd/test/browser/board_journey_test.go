@@ -49,7 +49,7 @@ func (c *console) signIn(link string) {
 	c.olga = openStaffLink(c.browser, c.t, link, 1280)
 	c.olga.enters("Your name", "Olga Lind")
 	c.olga.enrols()
-	c.olga.reads("Set the dates and awards")
+	c.olga.reads("Set the dates and awards", "Choose the look")
 	c.picture(c.olga, "console-new")
 	c.olga.opens("Staff")
 	c.pia = openStaffLink(c.browser, c.t, c.olga.addsStaff("Pia Roth", "organiser"), 1280)
@@ -77,6 +77,7 @@ func (c *console) setUp() map[string]string {
 	olga.choosesFile("#team-list", "teams.csv", "Team\nAcme\nNorthwind\n")
 	olga.clicks("Add these teams")
 	olga.servesBrand(`b.logo && b.colours?.["--fill"] === "#c2410c" && b.teams?.length === 2`)
+	olga.reads("Saved by Olga Lind")
 	c.picture(olga, "console-look")
 
 	pia.opens("Guests")

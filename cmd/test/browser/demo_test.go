@@ -13,7 +13,7 @@ import (
 	"pinfold/cmd/internal/harness"
 )
 
-// TestCompanionDemo follows the two links that the demo prints under "Start here".
+// TestCompanionDemo follows the two links that the demo prints under "Start here", and its link to the console.
 func TestCompanionDemo(t *testing.T) {
 	t.Parallel()
 	ctx, stop := context.WithTimeout(t.Context(), 6*harness.Timeout)
@@ -50,6 +50,16 @@ func TestCompanionDemo(t *testing.T) {
 	v.showLayout("people")
 	v.until(`document.querySelectorAll(".pinboard li").length === 61`)
 	v.checkView("demo board")
+
+	o := openStaffLink(browser, t, regexp.MustCompile(`http\S+#staff=\w+`).FindString(output.String()), 1280)
+	o.enters("Your name", "Olga Lind")
+	o.enrols()
+	o.opens("Guests")
+	o.reads("No address 1", "Cancelled 1", "Not mailed 7")
+	o.filtersGuests("Problems 6")
+	for _, status := range []string{"Mail failed", "Address refused", "Ticket withdrawn", "Check the address", "Address changed", "No link to send"} {
+		o.until(usable(".guest-sheet .chip", `e.textContent === "`+status+`"`))
+	}
 	if strings.Contains(output.String(), "unavailable") {
 		t.Error(output.String())
 	}

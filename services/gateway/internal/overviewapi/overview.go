@@ -74,7 +74,7 @@ func (h *Handler) GetOverview(ctx context.Context, _ *gatewayv1.GetOverviewReque
 		Lifecycle: s.lifecycle, Attention: h.attention(s), LastBackupMs: int64(h.Vault.LastBackup()),
 		Invited: uint32(s.invited), Mailed: uint32(s.mailed), Joined: uint32(s.joined), Met: h.met(ctx), NotJoined: uint32(s.notJoined),
 		Unsent: uint32(s.unsent), Remindable: uint32(s.remindable), LastMailedMs: int64(s.lastMailed),
-		MailConfigured: h.MailConfigured(), Mailing: s.mailRunning, HasLook: look.Accent != "" || look.Logo != nil,
+		MailConfigured: h.MailConfigured(), Mailing: s.mailRunning, HasLook: look.Logo != nil || look.Fill() != brand.Look{}.Fill(),
 		Organisers: uint32(organisers), Desks: uint32(desks),
 		Poster: s.poster, PosterPlaces: uint32(min(s.posterPlaces, s.walkInPlaces)), WalkInPlaces: uint32(s.walkInPlaces),
 	}

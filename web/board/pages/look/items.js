@@ -4,7 +4,7 @@ import { brand, collectible, refreshBrand } from "../../../lib/brand.js";
 import { button, make } from "../../../lib/dom.js";
 import { inLanguage } from "../../../lib/words.js";
 import * as languages from "../../../words/look.js";
-import { announce, fromNow } from "../../parts.js";
+import { announce, fromNow, staffLabel } from "../../parts.js";
 
 /**
  * @import { BrandingItem, GetBrandingResponse, Methods } from "../../../lib/messages.js"
@@ -65,7 +65,7 @@ export function sourceLine(board, name, label, confirm = async () => true) {
 		element,
 		render() {
 			const { saved, file, operator, savedMs } = item(), now = board.store.now();
-			const said = saved ? words.savedBy(operator, fromNow(Math.min(Number(savedMs), now), now)) + (file && words.overrides(file)) : file && words.fromFile(file);
+			const said = saved ? words.savedBy(staffLabel(board.store, operator), fromNow(Math.min(Number(savedMs), now), now)) + (file && words.overrides(file)) : file && words.fromFile(file);
 			if (text.textContent !== said) text.textContent = said;
 			[element.hidden, back.hidden, back.ariaLabel] = [!said, !(saved && file), `${words.useFile}: ${label()}`];
 		},

@@ -6,7 +6,7 @@ import { inLanguage } from "../../../lib/words.js";
 import * as consoleLanguages from "../../../words/console.js";
 import * as languages from "../../../words/results.js";
 import { field } from "../../field.js";
-import { actions, callout, card, progress } from "../../parts.js";
+import { actions, callout, card, progress, staffLabel } from "../../parts.js";
 import { focusCard } from "./focus.js";
 import { formatDay, formatTime, uploadsEnd } from "./stage.js";
 
@@ -70,7 +70,7 @@ export function finishCard({ api, store }) {
 	function render() {
 		const life = store.get(source);
 		if (!life) return;
-		const [tone, lines] = describe(life), finished = life.stage === "STAGE_FINISHED", running = !finished && (calling || life.stage === "STAGE_FINISHING");
+		const [tone, lines] = describe({ ...life, finishedBy: staffLabel(store, life.finishedBy) }), finished = life.stage === "STAGE_FINISHED", running = !finished && (calling || life.stage === "STAGE_FINISHING");
 		const paragraphs = () => lines.map(line => make("p", {}, line));
 		fill(text, lines, () => tone ? [callout(tone, ...paragraphs())] : paragraphs());
 		fill(effects, finished, () => [list(finished ? words.destroyed : words.destroys, words.destroyedItems), list(finished ? words.kept : words.keeps, words.keptItems)]);
