@@ -266,6 +266,42 @@ func TestMailSetupOnTwoGateways(t *testing.T) {
 	}
 }
 
+// TestMailServerOfRevokedOrganiser checks that a server gets no mail between the revocation of whoever saved it and the next save.
+func TestMailServerOfRevokedOrganiser(t *testing.T) {
+	t.Parallel()
+	e := &guestEvent{CodeEvent: harness.CodeEvent{T: t}, smtp: startBoardSMTP(t)}
+	e.mailFlags.SMTPAllowPrivate = true
+	e.serve(t.TempDir())
+	g, d, server := staffAt{e.Fixture, t}, e.mailDesk(), serverAt(e.smtp.Address, "board", 1)
+	owner := g.enrol(signedStaffLink(t, filepath.Dir(e.At.Token)))
+	member := g.enrol(g.link(owner, organiserGrant))
+	e.Must(mailDesk{MailServiceClient: gatewayv1.NewMailServiceClient(e.Operator(member.Bearer)), t: t}.save(server, boardPassword))
+	_, err := g.as(member).SignOutStaff(t.Context(), &gatewayv1.SignOutStaffRequest{})
+	e.Must(err)
+	e.importList("*", guestHeader+anaRow+benRow, into("Attendees", false))
+	_, err = e.organiser.StartMailing(t.Context(), nil)
+	e.Must(err)
+	harness.Await(t, "the first message", func() bool {
+		m, err := e.organiser.Mailing(t.Context())
+		return err == nil && m.GetSent() == 1
+	})
+
+	g.revoke(owner, member.GetId(), false)
+	d.wantTest("mail_saver_revoked")
+	if m := e.settled(); m.GetProblem().GetCode() != "mail_saver_revoked" || d.setup().GetProblem().GetCode() != "mail_saver_revoked" {
+		t.Errorf("got %v and %v", m, d.setup())
+	}
+	if _, err = e.organiser.StartMailing(t.Context(), nil); err == nil || !strings.Contains(err.Error(), "save it again") {
+		t.Errorf("a new mailing: got %v", err)
+	}
+	e.wantMailed(e.smtp.Take(t), "Ana")
+
+	e.Must(d.save(server, ""))
+	d.wantTest("")
+	deny(t, []string{"organiser", "--data", e.Data})
+	mailDesk{t: t, operator: e.Operator(owner.Bearer)}.wantTest("mail_saver_revoked")
+}
+
 func TestNextReminder(t *testing.T) {
 	t.Parallel()
 	e := startGuestEvent(t)

@@ -57,7 +57,7 @@ func (l List) SignedLink(id access.TokenID, g access.StaffGrant) Member {
 // NewLink returns the record for a link that an operator creates. The enrolment expires no later than the operator's own enrolment or
 // token. If it descends from an operator token, denying that token revokes it.
 func (l List) NewLink(id access.TokenID, g Grant, by access.Operator) Member {
-	issuer := vaultv1.StaffIssuer_builder{Id: by.ID[:], Name: by.Name, Issued: by.Issued.UnixMilli()}.Build()
+	issuer := IssuerOf(by)
 	root, limit := issuer, fact.UnixMilli(by.Ends.UnixMilli())
 	if parent, found := l.Get(by.ID); found {
 		root, limit = parent.GetRoot(), fact.UnixMilli(parent.GetEnds())

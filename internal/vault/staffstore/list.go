@@ -9,6 +9,7 @@ import (
 	"pinfold/internal/domain/fact"
 	"pinfold/internal/security/access"
 	"pinfold/internal/vault"
+	vaultv1 "pinfold/proto/pinfold/vault/v1"
 )
 
 // State says whether a link or its enrolment is valid.
@@ -104,6 +105,13 @@ func (l List) State(m Member) State {
 		return Invited
 	}
 	return Active
+}
+
+// IsRevoked reports whether an operator token or an enrolment is denied or revoked. Signing out and expiry do not count.
+func (l List) IsRevoked(issuer *vaultv1.StaffIssuer) bool {
+	i := decodeIssuer(issuer)
+	m, found := l.Get(i.Token)
+	return l.denied(i) || found && l.State(m) == Revoked
 }
 
 func (l List) denied(i access.Issuer) bool {

@@ -60,6 +60,11 @@ func (m Member) Issuer() access.Issuer {
 // AddedBy returns who created the link. Its Token is zero if the operator key signed the link.
 func (m Member) AddedBy() access.Issuer { return decodeIssuer(m.GetIssuer()) }
 
+// IssuerOf returns the stored form of an operator token or an enrolment.
+func IssuerOf(o access.Operator) *vaultv1.StaffIssuer {
+	return vaultv1.StaffIssuer_builder{Id: o.ID[:], Name: o.Name, Issued: o.Issued.UnixMilli()}.Build()
+}
+
 func decodeIssuer(r *vaultv1.StaffIssuer) access.Issuer {
 	return access.Issuer{Name: r.GetName(), Token: tokenID(r.GetId()), At: time.UnixMilli(r.GetIssued())}
 }

@@ -43,7 +43,7 @@ func newOrganiserAPI(p *components, api wearerAPI) organiserAPI {
 	list := guestlist.New(guestlist.Options{URL: string(c.PublicURL), Now: c.Now, Logger: c.Logger, Barrier: p.barrier, Vault: p.vault})
 	directory := directoryapi.New(list)
 	return organiserAPI{
-		list: list, directory: directory, mail: mailapi.New(mailapi.Options{List: list, Look: p.brand.Look, Flags: c.Mail}),
+		list: list, directory: directory, mail: mailapi.New(mailapi.Options{List: list, Look: p.brand.Look, Flags: c.Mail, Staff: p.auth.Staff}),
 		guests: guestapi.New(guestapi.Options{
 			List: list, Event: p.brand.Event, Invitations: api.invitations, Imports: api.imports, Directory: directory, Badges: api.badges,
 		}),

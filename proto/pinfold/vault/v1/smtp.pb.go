@@ -28,6 +28,7 @@ type SMTPSettings struct {
 	xxx_hidden_Server          *v1.MailServer         `protobuf:"bytes,2,opt,name=server,proto3"`
 	xxx_hidden_Password        string                 `protobuf:"bytes,3,opt,name=password,proto3"`
 	xxx_hidden_PasswordVersion uint32                 `protobuf:"varint,4,opt,name=password_version,json=passwordVersion,proto3"`
+	xxx_hidden_SavedBy         *StaffIssuer           `protobuf:"bytes,5,opt,name=saved_by,json=savedBy,proto3"`
 	unknownFields              protoimpl.UnknownFields
 	sizeCache                  protoimpl.SizeCache
 }
@@ -85,6 +86,13 @@ func (x *SMTPSettings) GetPasswordVersion() uint32 {
 	return 0
 }
 
+func (x *SMTPSettings) GetSavedBy() *StaffIssuer {
+	if x != nil {
+		return x.xxx_hidden_SavedBy
+	}
+	return nil
+}
+
 func (x *SMTPSettings) SetVersion(v uint32) {
 	x.xxx_hidden_Version = v
 }
@@ -101,6 +109,10 @@ func (x *SMTPSettings) SetPasswordVersion(v uint32) {
 	x.xxx_hidden_PasswordVersion = v
 }
 
+func (x *SMTPSettings) SetSavedBy(v *StaffIssuer) {
+	x.xxx_hidden_SavedBy = v
+}
+
 func (x *SMTPSettings) HasServer() bool {
 	if x == nil {
 		return false
@@ -108,8 +120,19 @@ func (x *SMTPSettings) HasServer() bool {
 	return x.xxx_hidden_Server != nil
 }
 
+func (x *SMTPSettings) HasSavedBy() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_SavedBy != nil
+}
+
 func (x *SMTPSettings) ClearServer() {
 	x.xxx_hidden_Server = nil
+}
+
+func (x *SMTPSettings) ClearSavedBy() {
+	x.xxx_hidden_SavedBy = nil
 }
 
 type SMTPSettings_builder struct {
@@ -123,6 +146,8 @@ type SMTPSettings_builder struct {
 	Password string
 	// The version with which the password was set, or 0 if there is none.
 	PasswordVersion uint32
+	// Who last saved the settings. They are not used while that operator is denied or revoked.
+	SavedBy *StaffIssuer
 }
 
 func (b0 SMTPSettings_builder) Build() *SMTPSettings {
@@ -133,6 +158,7 @@ func (b0 SMTPSettings_builder) Build() *SMTPSettings {
 	x.xxx_hidden_Server = b.Server
 	x.xxx_hidden_Password = b.Password
 	x.xxx_hidden_PasswordVersion = b.PasswordVersion
+	x.xxx_hidden_SavedBy = b.SavedBy
 	return m0
 }
 
@@ -140,25 +166,28 @@ var File_pinfold_vault_v1_smtp_proto protoreflect.FileDescriptor
 
 const file_pinfold_vault_v1_smtp_proto_rawDesc = "" +
 	"\n" +
-	"\x1bpinfold/vault/v1/smtp.proto\x12\x10pinfold.vault.v1\x1a\x1dpinfold/gateway/v1/mail.proto\"\xa7\x01\n" +
+	"\x1bpinfold/vault/v1/smtp.proto\x12\x10pinfold.vault.v1\x1a\x1dpinfold/gateway/v1/mail.proto\x1a\x1cpinfold/vault/v1/staff.proto\"\xe1\x01\n" +
 	"\fSMTPSettings\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\rR\aversion\x126\n" +
 	"\x06server\x18\x02 \x01(\v2\x1e.pinfold.gateway.v1.MailServerR\x06server\x12\x1a\n" +
 	"\bpassword\x18\x03 \x01(\tR\bpassword\x12)\n" +
-	"\x10password_version\x18\x04 \x01(\rR\x0fpasswordVersionB(Z&pinfold/proto/pinfold/vault/v1;vaultv1b\x06proto3"
+	"\x10password_version\x18\x04 \x01(\rR\x0fpasswordVersion\x128\n" +
+	"\bsaved_by\x18\x05 \x01(\v2\x1d.pinfold.vault.v1.StaffIssuerR\asavedByB(Z&pinfold/proto/pinfold/vault/v1;vaultv1b\x06proto3"
 
 var file_pinfold_vault_v1_smtp_proto_msgTypes = make([]protoimpl.MessageInfo, 1)
 var file_pinfold_vault_v1_smtp_proto_goTypes = []any{
 	(*SMTPSettings)(nil),  // 0: pinfold.vault.v1.SMTPSettings
 	(*v1.MailServer)(nil), // 1: pinfold.gateway.v1.MailServer
+	(*StaffIssuer)(nil),   // 2: pinfold.vault.v1.StaffIssuer
 }
 var file_pinfold_vault_v1_smtp_proto_depIdxs = []int32{
 	1, // 0: pinfold.vault.v1.SMTPSettings.server:type_name -> pinfold.gateway.v1.MailServer
-	1, // [1:1] is the sub-list for method output_type
-	1, // [1:1] is the sub-list for method input_type
-	1, // [1:1] is the sub-list for extension type_name
-	1, // [1:1] is the sub-list for extension extendee
-	0, // [0:1] is the sub-list for field type_name
+	2, // 1: pinfold.vault.v1.SMTPSettings.saved_by:type_name -> pinfold.vault.v1.StaffIssuer
+	2, // [2:2] is the sub-list for method output_type
+	2, // [2:2] is the sub-list for method input_type
+	2, // [2:2] is the sub-list for extension type_name
+	2, // [2:2] is the sub-list for extension extendee
+	0, // [0:2] is the sub-list for field type_name
 }
 
 func init() { file_pinfold_vault_v1_smtp_proto_init() }
@@ -166,6 +195,7 @@ func file_pinfold_vault_v1_smtp_proto_init() {
 	if File_pinfold_vault_v1_smtp_proto != nil {
 		return
 	}
+	file_pinfold_vault_v1_staff_proto_init()
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{

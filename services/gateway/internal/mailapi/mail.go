@@ -25,6 +25,7 @@ import (
 	"pinfold/internal/serve/gate"
 	"pinfold/internal/vault"
 	"pinfold/internal/vault/gueststore"
+	"pinfold/internal/vault/staffstore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	vaultv1 "pinfold/proto/pinfold/vault/v1"
 	"pinfold/services/gateway/internal/guestlist"
@@ -42,6 +43,7 @@ type Options struct {
 	*guestlist.List
 	Look  func() brand.Look
 	Flags mailing.Flags
+	Staff func() staffstore.List
 }
 
 // Handler implements MailService.

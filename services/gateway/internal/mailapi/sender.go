@@ -166,7 +166,7 @@ func (s *sender) check() error {
 	if savedErr == nil && saved.GetVersion() != s.smtp.GetVersion() {
 		return errStopped
 	}
-	return cmp.Or(err, savedErr)
+	return cmp.Or(err, savedErr, s.checkSaver(saved))
 }
 
 func (s *sender) checkOpen(ctx context.Context) error {

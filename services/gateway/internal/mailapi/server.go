@@ -19,6 +19,7 @@ import (
 	"pinfold/internal/serve"
 	"pinfold/internal/serve/gate"
 	"pinfold/internal/vault/smtpstore"
+	"pinfold/internal/vault/staffstore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	vaultv1 "pinfold/proto/pinfold/vault/v1"
 	"pinfold/services/gateway/internal/guestlist"
@@ -41,6 +42,7 @@ func (h *Handler) SaveMailServer(ctx context.Context, req *gatewayv1.SaveMailSer
 		if next, err = h.parseServer(req.GetServer(), req.GetPassword()); err != nil {
 			return nil, err
 		}
+		next.SetSavedBy(staffstore.IssuerOf(*gate.CallerOf(ctx).Operator))
 		check = h.refuseIfClosed // nothing would destroy a password that is saved after the finish
 	}
 	if err := check(ctx); err != nil {
@@ -57,12 +59,13 @@ func (h *Handler) SaveMailServer(ctx context.Context, req *gatewayv1.SaveMailSer
 	return h.GetMailSetup(ctx, nil)
 }
 
-// replaceServer changes the stored settings to the next ones, unless they are equal already. It keeps a password only for its own host.
+// replaceServer changes the stored settings to the next ones. If they are equal, only who saved them changes. It keeps a password only for its own host.
 func replaceServer(stored, next *vaultv1.SMTPSettings, version uint32) error {
 	server, password := next.GetServer(), next.GetPassword()
 	if password == "" && server.GetUser() != "" && sameHost(stored.GetServer(), server) {
 		password = stored.GetPassword()
 	}
+	stored.SetSavedBy(next.GetSavedBy())
 	switch {
 	case proto.Equal(stored.GetServer(), server) && stored.GetPassword() == password:
 		return nil

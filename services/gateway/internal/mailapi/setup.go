@@ -28,6 +28,9 @@ var (
 	errNoURL  = notice.Notice{
 		Code: "no_public_url", Text: "The server cannot create links. Ask the volunteer who runs it to restart it with --public-url.",
 	}
+	errSaverRevoked = notice.Notice{
+		Code: "mail_saver_revoked", Text: "Whoever saved the mail server has had their access revoked, so no mail is sent. Check the mail server, and save it again.",
+	}
 )
 
 // Configured reports whether this gateway has usable SMTP settings, saved or from its flags. It contacts no server.
@@ -54,10 +57,19 @@ func (h *Handler) settings() (mailing.Settings, error) {
 	return h.settingsWith(saved)
 }
 
+// checkSaver refuses saved settings whose server may belong to a revoked organiser, because that server would see every link.
+func (h *Handler) checkSaver(saved *vaultv1.SMTPSettings) error {
+	if saved.HasSavedBy() && h.Staff().IsRevoked(saved.GetSavedBy()) {
+		return errSaverRevoked
+	}
+	return nil
+}
+
 func (h *Handler) settingsWith(saved *vaultv1.SMTPSettings) (s mailing.Settings, err error) {
 	switch {
 	case saved.HasServer():
 		s, err = h.savedSettings(saved)
+		err = cmp.Or(h.checkSaver(saved), err)
 	case h.Flags.Settings != nil:
 		s, err = h.Flags.Settings()
 	default:

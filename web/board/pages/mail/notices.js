@@ -43,5 +43,5 @@ export function fieldAtFault({ code, fixes }) {
 	if (code === "mail_sender") return "sender";
 	if (settings.includes("smtp-password-file")) return "password";
 	if (settings.includes("smtp-user")) return "user";
-	return settings.includes("smtp") || code === "mail_not_configured" ? "address" : undefined;
+	return settings.includes("smtp") || ["mail_not_configured", "mail_saver_revoked"].includes(code) ? "address" : undefined;
 }
