@@ -224,6 +224,20 @@ func TestStaffCodesAndDenials(t *testing.T) {
 	g.revoke(owner, member.GetId(), false)
 	wantCodes(e, true, map[string]string{"an import that is kept again": imported})
 
+	t.Log("The denial of an operator token covers the codes of the members who descend from it")
+	member = g.enrol(g.link(&harness.StaffBrowser{Token: strings.TrimSpace(harness.MustRun(t, "admin", "token", "--role", "register,support,audit,direct",
+		"--organiser", "--name", "temp", "--key", filepath.Join(keys, access.OperatorKeyFile)))}, organiserGrant))
+	_, imported = asDesk().invite("ivo", "Ivo")
+	asDesk().recovery(ana)
+	deny(t, []string{"temp", "--data", e.Data, "--imports", "void"}, "no longer work: 1", "0 still work, 1 are void")
+	wantCodes(e, false, map[string]string{"an heir's import": imported})
+	harness.Await(t, "the stored choice", func() bool {
+		r, err := g.as(owner).ListStaff(ctx, &gatewayv1.ListStaffRequest{})
+		return err == nil && slices.ContainsFunc(r.GetMembers(), func(m *gatewayv1.StaffMember) bool { return m.GetId() == member.GetId() && m.GetVoidImports() })
+	})
+	deny(t, []string{"temp", "--data", e.Data, "--imports", "keep"}, "1 still work, 0 are void")
+	wantCodes(e, true, map[string]string{"an heir's import that is kept again": imported})
+
 	t.Log("admin deny takes a member's name, id or link, and outlives the deny list")
 	byLink, unusedSigned := g.link(owner, deskGrant), signedStaffLink(t, keys)
 	denied := []*harness.StaffBrowser{g.enrol(g.link(owner, organiserGrant)), g.enrol(g.link(owner, deskGrant)), g.enrol(byLink)}
@@ -234,7 +248,7 @@ func TestStaffCodesAndDenials(t *testing.T) {
 	}
 	g.wantSpent("a denied link", unusedSigned)
 	harness.Await(t, "the revocations", func() bool {
-		return strings.Count(harness.ReadText(t, filepath.Join(e.Data, "withdrawals")), `"staff-ended"`) >= 3+4
+		return strings.Count(harness.ReadText(t, filepath.Join(e.Data, "withdrawals")), `"staff-ended"`) >= 4+4
 	})
 	e.Must(os.Truncate(filepath.Join(keys, "operator.denied"), 0))
 	deny(t, []string{"someone-else", "--data", e.Data}) // makes the gateway read the list

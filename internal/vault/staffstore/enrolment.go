@@ -100,7 +100,7 @@ func RevokeDenied(ctx context.Context, v *vault.Vault, l List) error {
 		if m.GetRevocations() > 0 || l.State(m) != Revoked {
 			continue
 		}
-		if err := Revoke(ctx, v, m, false, l.now); err != nil {
+		if err := Revoke(ctx, v, m, l.voidsImports(m, l.keys.Denials()), l.now); err != nil {
 			return err
 		}
 	}

@@ -29,6 +29,7 @@ const (
 type snapshot struct {
 	byID      map[access.TokenID]Member
 	ordered   []Member
+	rooted    []Member // the members who descend from an operator token
 	denials   access.Denials
 	notBefore int64 // unused links that were created before this time have lapsed
 }
@@ -54,6 +55,9 @@ func (x index) Summary() any {
 			continue
 		}
 		s.byID[m.ID()], s.ordered = m, append(s.ordered, m)
+		if m.HasRoot() && m.Used() {
+			s.rooted = append(s.rooted, m)
+		}
 		if m.GetRevocations() > 0 && m.Used() {
 			d := access.Denial{Token: m.ID()}
 			if m.GetVoidImports() {
@@ -65,8 +69,33 @@ func (x index) Summary() any {
 	return s
 }
 
-// Denials returns a denial for each revoked member, which the caller must not change. It takes no lock.
-func Denials(v *vault.Vault) access.Denials { return v.Summary(prefix).(*snapshot).denials }
+// Denials returns a denial for each revoked member, then those that members inherit from the deny list, and then that list. Later choices
+// about imports prevail. The caller must not change the result. It takes no lock.
+func Denials(v *vault.Vault, listed access.Denials) access.Denials {
+	s := v.Summary(prefix).(*snapshot)
+	if len(s.denials)+len(s.rooted) == 0 {
+		return listed
+	}
+	return slices.Concat(s.denials, s.Inherited(listed), listed)
+}
+
+// Inherited returns a denial for each member who descends from a denied operator token, with that token's choice about imports.
+func (s *snapshot) Inherited(listed access.Denials) (inherited access.Denials) {
+	for _, d := range listed {
+		for _, m := range s.rooted {
+			if d.Covers(decodeIssuer(m.GetRoot())) {
+				inherited = append(inherited, access.Denial{Token: m.ID(), Imports: d.Imports})
+			}
+		}
+	}
+	return inherited
+}
+
+// voidsImports reports whether the deny list voids the invitations that a member imported.
+func (s *snapshot) voidsImports(m Member, listed access.Denials) bool {
+	_, void := append(s.Inherited(listed), listed...).Check(m.Issuer())
+	return void
+}
 
 // List is the staff at one moment.
 type List struct {

@@ -18,11 +18,7 @@ const revokeAgain = time.Minute
 
 // Denials returns the revoked staff members, and then the deny list as it was last read. The deny list's choices about imports prevail.
 func (s *Authenticator) Denials() access.Denials {
-	staff, listed := staffstore.Denials(s.vault), s.secrets.Secrets().Operators.Denials()
-	if len(staff) == 0 {
-		return listed
-	}
-	return append(slices.Clip(staff), listed...)
+	return staffstore.Denials(s.vault, s.secrets.Secrets().Operators.Denials())
 }
 
 // ReloadDenials rereads the secrets directory, and returns its deny list. If that fails, it returns the previous list.

@@ -69,6 +69,7 @@ func (h *Handler) ListRevokedCodes(ctx context.Context, req *gatewayv1.ListRevok
 	for _, m := range staff.EnrolledBy(denials) {
 		r.Enrolled = append(r.Enrolled, m.GetName())
 	}
+	denials = append(denials, staff.Inherited(denials)...)
 	codestore.EachDeskCode(h.Vault, func(c codestore.DeskCode) {
 		desks[c.Operator] = true
 		denied, _ := denials.Check(c.IssuedBy())
