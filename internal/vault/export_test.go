@@ -103,12 +103,16 @@ func StartSimulated(t *testing.T) (v *Vault, reports func() int, stop func()) {
 	return v, func() int { return len(bucket.reports()) }, stop
 }
 
-// PlanRestore returns the records and tombstones that a restore with an empty log would write.
+// restoreTimeKey is the staff's record of the time of the restore, which every restore writes.
+const restoreTimeKey = "staff.00000000000000000000000000000000"
+
+// PlanRestore returns the records and tombstones that a restore with an empty log would write, except restoreTimeKey.
 func PlanRestore(records []Record, since Since) (values map[string][]byte, removed map[string]bool, err error) {
 	people := newLogRoster()
 	r, err := newVault(Config{Roster: people}, Kinds).planRestore(people, keydir.Key{}, records, since)
 	if err != nil {
 		return nil, nil, err
 	}
+	delete(r.values, restoreTimeKey)
 	return r.values, r.removed, nil
 }

@@ -234,6 +234,7 @@ func TestRestoreOutage(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+		delete(r.values, restoreTimeKey)
 		if err := r.write(t.Context()); err != nil || len(at.written) != len(records) {
 			t.Errorf("got %v and %d records, want %d", err, len(at.written), len(records))
 		}

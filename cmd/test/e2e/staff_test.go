@@ -286,8 +286,11 @@ func TestStaffAfterRestores(t *testing.T) {
 	usedLater, unused, voided, signed := g.link(owner, deskGrant), g.link(owner, deskGrant), g.link(revoked, deskGrant), signedStaffLink(t, keys)
 	code, err := e.Operator(revoked.Bearer).PinCode(t.Context(), 0)
 	e.Must(err)
+	deniedOffline, neverUsed := g.enrol(g.link(owner, deskGrant)), signedStaffLink(t, keys)
 	e.Stop()
+	deny(t, []string{deniedOffline.GetId(), "--secrets", keys})
 	harness.MustRun(t, "backup", "--data", lost, "--out", backups)
+	e.Must(os.Truncate(filepath.Join(keys, "operator.denied"), 0)) // as in an earlier copy of the keys
 
 	g = start(lost)
 	g.wantIn("the organiser, after a restart", owner)
@@ -297,7 +300,7 @@ func TestStaffAfterRestores(t *testing.T) {
 	e.Must(err)
 	e.Stop()
 	list := filepath.Join(lost, "withdrawals")
-	all := []*harness.StaffBrowser{owner, revoked, left, late, signedLate}
+	all := []*harness.StaffBrowser{owner, revoked, left, late, signedLate, deniedOffline}
 	for _, b := range all {
 		b.Epoch = 2
 	}
@@ -306,6 +309,8 @@ func TestStaffAfterRestores(t *testing.T) {
 	g = start(data)
 	g.wantOut("a member who was revoked after the backup", revoked)
 	g.wantOut("a member who signed out after the backup", left)
+	g.wantOut("a member who was denied while the server was down", deniedOffline)
+	g.wantSpent("a signed link without a record", neverUsed)
 	wantCodes(e, false, map[string]string{"the revoked member's code": code})
 	for _, link := range []string{usedLater, voided, signed} {
 		g.wantSpent("a link that ended after the backup", link)
@@ -381,5 +386,19 @@ func TestStaffFirstLink(t *testing.T) {
 	}); at.Board != "" {
 		t.Errorf("got %s although an organiser is enrolled", at.Board)
 	}
-	up(func(g staffAt) { g.enrol(g.At.Board) })
+
+	t.Log("A restore ends the earlier first links, but not the next one")
+	backups := filepath.Join(t.TempDir(), "backups")
+	earlier = up(func(staffAt) {})
+	harness.MustRun(t, "backup", "--data", dir, "--out", backups)
+	for _, name := range []string{"log", "views"} {
+		if err := os.RemoveAll(filepath.Join(dir, name)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	harness.MustRun(t, "restore", backups, "--data", dir, "--withdrawals", filepath.Join(dir, "withdrawals"))
+	up(func(g staffAt) {
+		g.wantSpent("a first link from before the restore", earlier.Board)
+		g.must(harness.NewStaffBrowser().Enrol(t.Context(), g.GRPC, g.At.Board))
+	})
 }

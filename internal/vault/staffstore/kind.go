@@ -1,7 +1,9 @@
 package staffstore
 
 import (
+	"errors"
 	"fmt"
+	"io/fs"
 	"slices"
 
 	"google.golang.org/protobuf/proto"
@@ -19,6 +21,7 @@ var Kind = &vault.Kind{
 	Name:     "staff members",
 	Prefix:   prefix,
 	NewIndex: func() vault.Index { return index{} },
+	Backup:   vault.BackupRules{Revise: revokeDeniedIn},
 	Restore:  vault.RestoreRules{All: restore},
 	Clear:    vault.ClearRules{Keep: true},
 }
@@ -60,8 +63,28 @@ func (m Member) merge(other Member) {
 	}
 }
 
-// restore merges the backup's records with the withdrawals. If those may be incomplete, every enrolment lapses. So does every earlier
-// link, because a signed link that was used after the backup has left no record.
+// revokeDeniedIn does to a backup's records what RevokeDenied does, because no gateway may have run since the denial.
+func revokeDeniedIn(v *vault.Vault, view vault.View, records []vault.Record) {
+	listed, err := access.ReadDenials(v.Keys)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		v.Logger.Warn("reading the deny list failed; the backup has only the revocations of staff that gateways have applied", "error", err)
+	}
+	s := vault.IndexOf[index](view, prefix).Summary().(*snapshot)
+	for n, one := range records {
+		r, err := vault.DecodeStaff(one.Value)
+		if err != nil || r.GetRevocations() > 0 || !s.revoked(Member{r}, listed) {
+			continue
+		}
+		r.SetRevocations(1)
+		r.SetVoidImports(s.voidsImports(Member{r}, listed))
+		if value, err := proto.Marshal(r); err == nil {
+			records[n].Value = value
+		}
+	}
+}
+
+// restore merges the backup's records with the withdrawals. If those may be incomplete, every enrolment and link lapses. Earlier signed
+// links without a record always lapse, because only the deny list knows whether they were denied, and it may be an earlier copy.
 func restore(r *vault.Restoring) error {
 	copies := slices.Clone(r.Records(prefix))
 	for _, w := range r.Since.Withdrawals {
@@ -82,10 +105,8 @@ func restore(r *vault.Restoring) error {
 			all[m.ID()] = m
 		}
 	}
-	if r.Since.Incomplete {
-		var zero access.TokenID
-		all[zero] = Member{vaultv1.Staff_builder{Id: zero[:], Created: int64(r.Since.Now)}.Build()}
-	}
+	var zero access.TokenID
+	all[zero] = Member{vaultv1.Staff_builder{Id: zero[:], Created: int64(r.Since.Now)}.Build()}
 	for id, m := range all {
 		m.SetLapsed(m.GetLapsed() || r.Since.Incomplete)
 		value, err := proto.Marshal(m.Staff)

@@ -21,7 +21,7 @@ const (
 	Active
 	SignedOut
 	Expired
-	Lapsed // after a new operator key, or a restore without all withdrawals
+	Lapsed // after a new operator key, or a restore that may have lost a revocation
 	Revoked
 )
 
@@ -31,7 +31,7 @@ type snapshot struct {
 	ordered   []Member
 	rooted    []Member // the members who descend from an operator token
 	denials   access.Denials
-	notBefore int64 // unused links that were created before this time have lapsed
+	notBefore int64 // the time of the last restore. Earlier signed links without a record have lapsed
 }
 
 // index holds the readable records. The member of a corrupt record is unknown, and so has no access.
@@ -121,12 +121,13 @@ func (l List) All() []Member { return l.ordered }
 // State returns the state of a link or member, which need not be stored yet.
 func (l List) State(m Member) State {
 	unused := !m.Used()
+	_, stored := l.byID[m.ID()]
 	switch {
-	case m.GetRevocations() > 0, l.denied(m.Issuer()), l.denied(decodeIssuer(m.GetRoot())), unused && l.denied(m.AddedBy()):
+	case l.revoked(m, l.keys.Denials()):
 		return Revoked
 	case m.GetSignedOut():
 		return SignedOut
-	case m.GetLapsed(), !bytes.Equal(m.GetOperatorKeys(), l.keys.Fingerprint()), unused && m.GetCreated() < l.notBefore:
+	case m.GetLapsed(), !bytes.Equal(m.GetOperatorKeys(), l.keys.Fingerprint()), !stored && !m.HasIssuer() && m.GetCreated() < l.notBefore:
 		return Lapsed
 	case m.GetEnds() != 0 && m.GetEnds() <= int64(l.now), unused && m.LinkEnds() <= l.now, unused && m.GetFirst() && l.superseded(m):
 		return Expired
@@ -140,13 +141,17 @@ func (l List) State(m Member) State {
 func (l List) IsRevoked(issuer *vaultv1.StaffIssuer) bool {
 	i := decodeIssuer(issuer)
 	m, found := l.Get(i.Token)
-	return l.denied(i) || found && l.State(m) == Revoked
+	return l.denied(i, l.keys.Denials()) || found && l.State(m) == Revoked
 }
 
-func (l List) denied(i access.Issuer) bool {
-	listed, _ := l.keys.Denials().Check(i)
-	revoked, _ := l.denials.Check(i)
-	return listed || revoked
+func (s *snapshot) revoked(m Member, listed access.Denials) bool {
+	return m.GetRevocations() > 0 || s.denied(m.Issuer(), listed) || s.denied(decodeIssuer(m.GetRoot()), listed) || !m.Used() && s.denied(m.AddedBy(), listed)
+}
+
+func (s *snapshot) denied(i access.Issuer, listed access.Denials) bool {
+	denied, _ := listed.Check(i)
+	revoked, _ := s.denials.Check(i)
+	return denied || revoked
 }
 
 // superseded reports whether an organiser is enrolled, or has enrolled since the link was created.

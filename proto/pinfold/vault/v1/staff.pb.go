@@ -317,7 +317,7 @@ func (x *Staff) ClearRoot() {
 type Staff_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// 16 bytes, a hash of the link's secret. The record with a zero id has only `created`, before which no unused link is valid.
+	// 16 bytes, a hash of the link's secret. The record with a zero id has only `created`, the time of the last restore.
 	Id []byte
 	// The name that the board shows. The withdrawals list omits it.
 	Label string
