@@ -3,6 +3,7 @@ package codestore
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -25,6 +26,23 @@ type Place struct {
 }
 
 func placeKey(number int) string { return fmt.Sprintf("%s%08x", placePrefix, number) }
+
+func isPlace(key string) bool { return strings.HasPrefix(key, placePrefix) }
+
+// WithoutAbandonedPlaces returns a copy of list without the spends of pins whose place went to another pin. The list must be sorted by
+// time. A place changes hands only after minutes, which is more than the gateways' clocks differ.
+func WithoutAbandonedPlaces(list []vault.Withdrawal) []vault.Withdrawal {
+	holders := map[string]fact.PinID{}
+	for _, w := range list {
+		if w.Kind == vault.CodeSpent && isPlace(w.Code.Key) {
+			holders[w.Code.Key] = w.Pin
+		}
+	}
+	return slices.DeleteFunc(slices.Clone(list), func(w vault.Withdrawal) bool {
+		holder, taken := holders[w.Code.Key]
+		return w.Kind == vault.CodeSpent && taken && w.Pin != holder
+	})
+}
 
 // PlacesAfter returns the places that were taken after a revision of the vault, and the revision to pass next time.
 func PlacesAfter(v *vault.Vault, revision uint64) (places []Place, next uint64) {

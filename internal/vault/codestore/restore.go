@@ -100,11 +100,11 @@ func backedUpCodes(r *vault.Restoring) (map[string]*Restored, error) {
 	return all, nil
 }
 
-// applyListedCodes applies the spends and revocations, and adds the codes that the backup lacks. The order of the entries does not
-// matter, because the gateways' clocks may differ.
+// applyListedCodes applies the spends and revocations, and adds the codes that the backup lacks. Except for a poster's places, the
+// order of the entries does not matter, because the gateways' clocks may differ.
 func applyListedCodes(r *vault.Restoring, all map[string]*Restored) error {
 	retired := retiredPins(r)
-	for _, w := range r.Since.Withdrawals {
+	for _, w := range WithoutAbandonedPlaces(r.Since.Withdrawals) {
 		if w.Kind != vault.CodeSpent && w.Kind != vault.CodeRevoked {
 			continue
 		}
@@ -113,7 +113,7 @@ func applyListedCodes(r *vault.Restoring, all map[string]*Restored) error {
 			return fmt.Errorf("vault: restore %s: %w", w.Code.Key, err)
 		}
 		c := all[w.Code.Key]
-		if c == nil {
+		if c == nil || isPlace(w.Code.Key) && listed.Made > c.Made {
 			c = &Restored{Code: listed, Record: message}
 			all[w.Code.Key] = c
 		}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"google.golang.org/protobuf/proto"
 
@@ -90,11 +91,16 @@ func Spend(ctx context.Context, v *vault.Vault, text string, kind CodeKind, by S
 type listedSpend struct {
 	key    string
 	pin    fact.PinID // an abandoned place goes to another pin
+	minute int64      // for a place, which can return to a pin that has abandoned it
 	joined bool
 }
 
 func listSpend(v *vault.Vault, key string, record []byte, by Spender, at fact.UnixMilli) error {
-	return v.WithdrawOnce(listedSpend{key: key, pin: by.Pin, joined: by.Join != vault.Join{}}, vault.Withdrawal{
+	spend := listedSpend{key: key, pin: by.Pin, joined: by.Join != vault.Join{}}
+	if isPlace(key) {
+		spend.minute = int64(at) / time.Minute.Milliseconds()
+	}
+	return v.WithdrawOnce(spend, vault.Withdrawal{
 		At: at, Epoch: v.Epoch, Kind: vault.CodeSpent, Code: vault.ListedCode{Key: key, Record: string(record)},
 		Pin: by.Pin, Wearer: by.Wearer, Join: by.Join,
 	})

@@ -80,7 +80,8 @@ func updateInvitationCodes(r *vault.Restoring, all map[vault.InvitationID]*resto
 // those attempts.
 //
 // The list records each attempt as a [vault.CodeSpent] entry. An attempt counts as abandoned if its join code was revoked and the attendee
-// joined with another code. That other code must belong to the same invitation, and must be spent but not revoked.
+// joined with another code. That other code must belong to the same invitation, and must be spent but not revoked. For a
+// poster's joins, see [codestore.WithoutAbandonedPlaces].
 func WithoutAbandonedJoins(list []vault.Withdrawal) []vault.Withdrawal {
 	revoked, invitations, joined := map[string]bool{}, map[string]vault.InvitationID{}, map[vault.InvitationID]bool{}
 	for _, w := range list {
@@ -93,7 +94,7 @@ func WithoutAbandonedJoins(list []vault.Withdrawal) []vault.Withdrawal {
 			joined[c.Invitation] = joined[c.Invitation] || !revoked[w.Code.Key]
 		}
 	}
-	return slices.DeleteFunc(slices.Clone(list), func(w vault.Withdrawal) bool {
+	return slices.DeleteFunc(codestore.WithoutAbandonedPlaces(list), func(w vault.Withdrawal) bool {
 		return w.Kind == vault.CodeSpent && revoked[w.Code.Key] && joined[invitations[w.Code.Key]]
 	})
 }
