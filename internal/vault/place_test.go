@@ -1,6 +1,7 @@
 package vault_test
 
 import (
+	"fmt"
 	"slices"
 	"testing"
 	"time"
@@ -21,7 +22,17 @@ func TestRestoreAbandonedPlaces(t *testing.T) {
 			place = places[0]
 		}
 		at := now.Add(time.Duration(turn) * 2 * time.Minute)
-		want(t, "take", insist(t, func() error { return codestore.TakePlace(t.Context(), g.Vault, place, spender(n), at, at.Add(time.Minute)) }), nil)
+		want(t, "take", insist(t, func() error {
+			return codestore.TakePlace(t.Context(), g.Vault, place, spender(n), at, at.Add(time.Minute))
+		}), nil)
+		invite(t, g, newInvitation(fmt.Sprint(turn)))
+		places, next := codestore.PlacesAfter(g.Vault, place.Revision)
+		if len(places) != 1 || places[0].Pin != pin(n) {
+			t.Fatalf("turn %d: got the places %v, want that of pin %d", turn, places, n)
+		}
+		if again, _ := codestore.PlacesAfter(g.Vault, places[0].Revision); len(again) > 0 || next <= places[0].Revision {
+			t.Errorf("turn %d: got %v and revision %d after an invitation, want no place", turn, again, next)
+		}
 		list, err := vault.ReadWithdrawals(g.list)
 		want(t, "read", err, nil)
 		replayed := invitationstore.WithoutAbandonedJoins(list)

@@ -25,7 +25,7 @@ var Kind = &vault.Kind{
 		return o
 	},
 	NewIndex: func() vault.Index {
-		return &index{cancelled: map[string]vault.InvitationID{}, recognised: map[uint64][]vault.InvitationID{}}
+		return &index{cancelled: map[string]vault.InvitationID{}, recognised: map[uint64][]vault.InvitationID{}, places: map[string]int{}}
 	},
 	Changes: vault.Reports(vault.AccountChanged),
 	Backup:  vault.BackupRules{Marker: backupMarker, Revise: revokeDeniedIn},
@@ -37,7 +37,8 @@ var Kind = &vault.Kind{
 type index struct {
 	cancelled  map[string]vault.InvitationID
 	recognised map[uint64][]vault.InvitationID
-	spent      int // codes with which an invitation created a wearer
+	places     map[string]int // the number of each poster place, including corrupt ones
+	spent      int            // codes with which an invitation created a wearer
 }
 
 func decodeJoinCode(value []byte) (c Code, r *vaultv1.Code, ok bool) {
@@ -46,6 +47,9 @@ func decodeJoinCode(value []byte) (c Code, r *vaultv1.Code, ok bool) {
 }
 
 func (x *index) Add(key string, value []byte) {
+	if number, ok := placeNumber(key); ok {
+		x.places[key] = number
+	}
 	c, r, ok := decodeJoinCode(value)
 	if !ok {
 		return
@@ -62,6 +66,7 @@ func (x *index) Add(key string, value []byte) {
 }
 
 func (x *index) Remove(key string, value []byte) {
+	delete(x.places, key)
 	c, r, ok := decodeJoinCode(value)
 	if !ok {
 		return

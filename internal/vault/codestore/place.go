@@ -29,6 +29,14 @@ func placeKey(number int) string { return fmt.Sprintf("%s%08x", placePrefix, num
 
 func isPlace(key string) bool { return strings.HasPrefix(key, placePrefix) }
 
+func placeNumber(key string) (int, bool) {
+	if !isPlace(key) {
+		return 0, false
+	}
+	number, err := strconv.ParseUint(key[len(placePrefix):], 16, 31)
+	return int(number), err == nil
+}
+
 // WithoutAbandonedPlaces returns a copy of list without the spends of pins whose place went to another pin. The list must be sorted by
 // time. A place changes hands only after minutes, which is more than the gateways' clocks differ.
 func WithoutAbandonedPlaces(list []vault.Withdrawal) []vault.Withdrawal {
@@ -47,16 +55,13 @@ func WithoutAbandonedPlaces(list []vault.Withdrawal) []vault.Withdrawal {
 // PlacesAfter returns the places that were taken after a revision of the vault, and the revision to pass next time.
 func PlacesAfter(v *vault.Vault, revision uint64) (places []Place, next uint64) {
 	v.Read(func(view vault.View) {
-		next = view.LastRevision(Prefix)
-		for _, key := range view.ChangedAfter(Prefix, revision) {
-			digits, ok := strings.CutPrefix(key, placePrefix)
-			if !ok {
-				continue
-			}
-			if number, err := strconv.ParseUint(digits, 16, 31); err == nil {
-				e := view.Get(key)
+		if next = view.LastRevision(Prefix); next <= revision {
+			return
+		}
+		for key, number := range vault.IndexOf[*index](view, Prefix).places {
+			if e := view.Get(key); e.Revision > revision {
 				c, _, _ := Decode(e.Value) // a corrupt record reads as an abandoned place
-				places = append(places, Place{Number: int(number), Pin: c.Spender, Ends: c.Ends, Revision: e.Revision})
+				places = append(places, Place{Number: number, Pin: c.Spender, Ends: c.Ends, Revision: e.Revision})
 			}
 		}
 	})
