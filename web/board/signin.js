@@ -3,6 +3,7 @@
 import { onWake } from "../lib/api.js";
 import { make } from "../lib/dom.js";
 import { inLanguage } from "../lib/words.js";
+import * as boardLanguages from "../words/board.js";
 import * as languages from "../words/signin.js";
 import { describeError } from "./desk/action.js";
 import { resume } from "./signin/enrolment.js";
@@ -25,6 +26,8 @@ import { forgetToken, storedToken, useToken } from "./signin/token.js";
  */
 
 const words = inLanguage(languages);
+/** Says why signing in is being retried. @param {import("../lib/api.js").Refused} [problem] */
+const waitingText = problem => problem?.reason === "LOG_FULL" ? inLanguage(boardLanguages).diskFull : words.waiting;
 const isLink = (/** @type {string} */ hash) => /^#(token|staff)=/.test(hash);
 
 /** The page that a link's address has replaced, such as "#guests". */
@@ -80,7 +83,9 @@ export function signIn(place, notice) {
 		async function start(work) {
 			attempt.abort();
 			const mine = (attempt = new AbortController()).signal;
-			const operator = await work({ signal: mine, failed: () => mine.aborted || show(make("p", { role: "status" }, words.waiting)) })
+			/** @param {import("../lib/api.js").Refused} [problem] */
+			const failed = problem => mine.aborted || show(make("p", { role: "status" }, waitingText(problem)));
+			const operator = await work({ signal: mine, failed })
 				.catch(problem => void (mine.aborted || (error.textContent = describeError(problem))));
 			if (mine.aborted) return;
 			if (!operator) return error.isConnected || show(...form);

@@ -27,6 +27,8 @@ type Config struct {
 	// Storage, if not nil, returns a message for each current problem with writing to the disk. The gateway shows these messages to
 	// operators.
 	Storage func() []string
+	// StorageRefusal, if not nil, returns the error for callers while there is such a problem, and otherwise nil.
+	StorageRefusal func() error
 	// Replicas is the replica count of the log's NATS stream if this gateway creates it. Startup fails if an existing stream has fewer
 	// replicas.
 	Replicas int
@@ -160,6 +162,6 @@ func (c Config) openCosigner(n witness.Notary) (*witness.Cosigner, error) {
 func (c Config) authOptions(epoch uint32) auth.Options {
 	return auth.Options{
 		Games: c.Games, Epoch: epoch, Now: c.Now, Logger: c.Logger, NATS: cmp.Or(c.Sessions.Vault, c.NATS), Replicas: c.Replicas,
-		Secrets: c.Sessions.Secrets, Withdrawals: c.Sessions.Withdrawals, RotateKeys: c.Sessions.TurnKeys,
+		Secrets: c.Sessions.Secrets, Withdrawals: c.Sessions.Withdrawals, RotateKeys: c.Sessions.TurnKeys, StorageRefusal: c.StorageRefusal,
 	}
 }

@@ -81,6 +81,14 @@ func (s *storage) Problems() []string {
 	return nil
 }
 
+// Refusal returns the error for callers while writes have stopped, or nil.
+func (s *storage) Refusal() error {
+	if f := s.fault.Load(); f != nil {
+		return f.refusal
+	}
+	return nil
+}
+
 // fail records why writes have stopped.
 func (s *storage) fail(cause error) {
 	reason, text := gatewayv1.Reason_REASON_LOG_UNAVAILABLE, "the server cannot write to its disk, and resumes automatically once it can"

@@ -156,6 +156,7 @@ func (u *upServer) runGateway(ctx context.Context, base serve.Config) error {
 	config.Reach, config.Within = []grpc.DialOption{cmdutil.WithSecret(u.secret)}, u.within
 	config.Notary.Begin, config.Notary.Join = true, u.Join
 	config.DefaultQRTaps, config.Storage, config.Restart = true, u.disk.Problems, &u.restart
+	config.StorageRefusal = u.disk.Refusal
 	if u.keepRules {
 		config.OtherRules = func() { u.otherRules.Store(true) }
 	}

@@ -48,6 +48,8 @@ type Options struct {
 
 	// Loaded, if not nil, is Secrets as an earlier run read it. It stays in use if the directory has become unusable.
 	Loaded *access.Folder
+	// StorageRefusal, if not nil, returns the error for callers while the disk has failed.
+	StorageRefusal func() error
 }
 
 // Authenticator verifies and issues the credentials of callers: access tokens, challenges and consents. It stores sessions in the
@@ -64,6 +66,8 @@ type Authenticator struct {
 	logger   *slog.Logger
 	callers  *ratelimit.Callers
 	opened   atomic.Pointer[tokens]
+
+	storageRefusal func() error // may be nil
 
 	reloading sync.Mutex // keeps an older reading of the secrets from replacing a newer one
 }
@@ -82,7 +86,7 @@ const (
 // Open opens the secrets and the vault of the epoch. It creates the vault only for the first epoch. A restore creates the later
 // ones, so a missing one means that the restore did not finish.
 func Open(ctx context.Context, o Options) (*Authenticator, error) {
-	s := &Authenticator{games: o.Games, epoch: o.Epoch, now: o.Now, logger: o.Logger, turnKeys: o.RotateKeys}
+	s := &Authenticator{games: o.Games, epoch: o.Epoch, now: o.Now, logger: o.Logger, turnKeys: o.RotateKeys, storageRefusal: o.StorageRefusal}
 	s.forget()
 	var err error
 	if s.secrets = o.Loaded; s.secrets != nil {

@@ -1,6 +1,7 @@
 package auth
 
 import (
+	"cmp"
 	"context"
 	"time"
 
@@ -38,16 +39,25 @@ func (s *Authenticator) IssueStaffToken(member access.TokenID) (string, time.Tim
 	return text, t.Ends, err
 }
 
+// StaffUnavailable converts the error of a stale vault, and returns nil for nil. It names a failed disk if that is the cause, because the
+// staff cannot call GetState to find out.
+func (s *Authenticator) StaffUnavailable(err error) error {
+	if err == nil || s.storageRefusal == nil {
+		return rpcerr.Unavailable(err)
+	}
+	return cmp.Or(s.storageRefusal(), rpcerr.Unavailable(err))
+}
+
 // identifyStaff looks up the enrolment of a staff token. The vault must stay fresh until the gate next checks an open stream, so a
 // revocation applies within five seconds even on a gateway that is partitioned.
 func (s *Authenticator) identifyStaff(ctx context.Context, token access.Operator) (gate.Caller, error) {
 	if err := s.vault.Fresh(gate.RecheckInterval); err != nil {
-		return gate.Caller{}, rpcerr.Unavailable(err)
+		return gate.Caller{}, s.StaffUnavailable(err)
 	}
 	staff := s.Staff()
 	if m, found := staff.Get(token.ID); !found || !m.Used() { // another gateway may just have enrolled the member
 		if err := s.vault.Sync(ctx); err != nil {
-			return gate.Caller{}, rpcerr.Unavailable(err)
+			return gate.Caller{}, s.StaffUnavailable(err)
 		}
 		staff = s.Staff()
 	}

@@ -46,9 +46,9 @@ func New(o Options) *Handler { return &Handler{Options: o} }
 // latest returns the staff with every change that any gateway has confirmed.
 func (h *Handler) latest(ctx context.Context) (staffstore.List, error) {
 	if err := h.Vault.Sync(ctx); err != nil {
-		return staffstore.List{}, rpcerr.Unavailable(err)
+		return staffstore.List{}, h.Auth.StaffUnavailable(err)
 	}
-	return h.Auth.Staff(), rpcerr.Unavailable(h.Vault.Fresh(0))
+	return h.Auth.Staff(), h.Auth.StaffUnavailable(h.Vault.Fresh(0))
 }
 
 var states = map[staffstore.State]gatewayv1.StaffState{
