@@ -67,6 +67,7 @@ export const en = {
 
 	fields: { name: "Name", email: "Email", organisation: "Organisation", ticket: "Order or ticket" },
 	mailingRuns: "Invitations are being sent, and new guests may get theirs at once. To prevent that, pause the mailing on the Mail page first.",
+	saveFirst: "Save or discard your changes first.",
 	addMeans: "They get their own link. If a later import has them too, they keep it.", addYes: "Add", added: (/** @type {S} */ name) => `${name} is added.`,
 	keepLink: "Keep the current link", keepLinkHint: "A new address normally gets a new link, because the earlier address may have this one. Keep it if the slip is already printed.",
 	copyLink: "Copy link", atDesk: "Open at the help desk", noList: "On no list", serverSaid: "The mail server said:",
@@ -143,6 +144,7 @@ export const ja = {
 
 	fields: { name: "氏名", email: "メールアドレス", organisation: "所属", ticket: "注文番号・チケット番号" },
 	mailingRuns: "招待メールを送信中のため、新しいゲストにもすぐに届くことがあります。避けるには、先に「メール」ページで送信を一時停止してください。",
+	saveFirst: "先に変更を保存するか破棄してください。",
 	addMeans: "専用のリンクが作成されます。後のインポートに同じ人がいても、リンクは変わりません。", addYes: "追加", added: name => `${name}を追加しました。`,
 	keepLink: "現在のリンクを維持する", keepLinkHint: "以前のアドレスにリンクが届いている可能性があるため、通常は新しいリンクになります。招待票を印刷済みの場合は維持してください。",
 	copyLink: "リンクをコピー", atDesk: "ヘルプデスクで開く", noList: "リストなし", serverSaid: "メールサーバーの応答：",
@@ -223,6 +225,7 @@ export const fr = {
 
 	fields: { name: "Nom", email: "E-mail", organisation: "Organisation", ticket: "Commande ou billet" },
 	mailingRuns: "Des invitations sont en cours d’envoi, et les nouveaux invités peuvent recevoir la leur aussitôt. Pour l’éviter, mettez d’abord l’envoi en pause sur la page E-mails.",
+	saveFirst: "Enregistrez ou abandonnez d’abord vos modifications.",
 	addMeans: "Cette personne reçoit son propre lien, et le garde si un import la contient plus tard.", addYes: "Ajouter", added: name => `${name} est sur la liste.`,
 	keepLink: "Garder le lien actuel", keepLinkHint: "Une nouvelle adresse reçoit normalement un nouveau lien, car l’ancienne a peut-être celui-ci. Gardez-le si le coupon est déjà imprimé.",
 	copyLink: "Copier le lien", atDesk: "Ouvrir à l’accueil", noList: "Sur aucune liste", serverSaid: "Réponse du serveur de messagerie :",

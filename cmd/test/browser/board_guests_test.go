@@ -110,6 +110,8 @@ func TestBoardGuests(t *testing.T) {
 	o.sees("1–1 of 1")
 	o.clicks("Ben Okafor")
 	o.enters("Name", "Benjamin Okafor")
+	o.click(usable("dialog a", `e.hash.startsWith("#mail")`))
+	o.sees("Save or discard your changes first.")
 	edit("okafor", attendees.Details{Name: "Ben Okafor", Email: "ben@example.org", Organisation: "Southwind", Ticket: "2"})
 	o.clicks("Save")
 	o.sees("they saved “Southwind”")

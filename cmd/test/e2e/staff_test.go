@@ -49,17 +49,17 @@ func (g staffAt) as(b *harness.StaffBrowser) gatewayv1.StaffServiceClient {
 	return gatewayv1.NewStaffServiceClient(g.Operator(b.Bearer))
 }
 
-func (g staffAt) tryLink(by *harness.StaffBrowser, grant staffGrant) (string, *gatewayv1.StaffMember, error) {
+func (g staffAt) tryLink(by *harness.StaffBrowser, grant staffGrant) (string, error) {
 	if grant.Secret = harness.NewStaffSecret(); by.StaffMember != nil {
 		grant.Proof = by.Proof(g.t, grant.Secret)
 	}
-	member, err := g.as(by).CreateStaffLink(g.t.Context(), grant.Build())
-	return "https://pins.example.org" + access.StaffLinkPath + grant.Secret, member, err
+	_, err := g.as(by).CreateStaffLink(g.t.Context(), grant.Build())
+	return "https://pins.example.org" + access.StaffLinkPath + grant.Secret, err
 }
 
 func (g staffAt) link(by *harness.StaffBrowser, grant staffGrant) string {
 	g.t.Helper()
-	link, _, err := g.tryLink(by, grant)
+	link, err := g.tryLink(by, grant)
 	g.must(err)
 	return link
 }
@@ -131,10 +131,10 @@ func TestStaffOnTwoGateways(t *testing.T) {
 
 	t.Log("A token without its key creates no link, and nobody grants or revokes more than they have")
 	desk, clerk := b.enrol(a.link(owner, deskGrant)), b.enrol(a.link(owner, staffGrant{Label: "Clerk", Roles: []string{"support"}, Organiser: true}))
-	_, _, err = a.tryLink(&harness.StaffBrowser{Token: owner.Token}, deskGrant)
+	_, err = a.tryLink(&harness.StaffBrowser{Token: owner.Token}, deskGrant)
 	harness.WantRefused(t, "a link without a proof", err, codes.InvalidArgument, "MALFORMED")
 	for name, by := range map[string]*harness.StaffBrowser{"another key": otherKey, "a desk": desk, "an organiser without the role": clerk} {
-		_, _, err = a.tryLink(by, deskGrant)
+		_, err = a.tryLink(by, deskGrant)
 		harness.WantRefused(t, "a link by "+name, err, codes.PermissionDenied, "NOT_ALLOWED")
 		if err != nil && strings.Contains(err.Error(), "pinfold admin") {
 			t.Errorf("%s is told to run a command: %v", name, err)
@@ -146,7 +146,7 @@ func TestStaffOnTwoGateways(t *testing.T) {
 		"no label": {Label: " \n", Roles: []string{"support"}}, "no role": {Label: "A", Organiser: true}, "an unknown role": {Label: "A", Roles: []string{"root"}},
 		"a past expiry": {Label: "A", Roles: []string{"support"}, ExpiresMs: 1},
 	} {
-		_, _, err = a.tryLink(owner, grant)
+		_, err = a.tryLink(owner, grant)
 		harness.WantRefused(t, name, err, codes.InvalidArgument, "MALFORMED")
 	}
 

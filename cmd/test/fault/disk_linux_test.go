@@ -118,6 +118,7 @@ func TestFullDisk(t *testing.T) {
 	})
 	harness.Await(t, "the first backup", func() bool { return strings.Contains(logged.String(), "backed up") })
 	support := e.OperatorWith(t, "support")
+	organiser := harness.EnrolStaff(t, e.GRPC, harness.MustRun(t, "admin", "staff-link", "--key", filepath.Join(data, "keys", "operator.key"), "--public-url", "https://pins.example.org"))
 	e.writeEverything(t)
 
 	// A running server tolerates these files, so its restarts must too.
@@ -135,6 +136,16 @@ func TestFullDisk(t *testing.T) {
 	}
 	if code, text := harness.AdminGet(t, metrics, "/readyz"); code != http.StatusServiceUnavailable || !strings.Contains(text, "disk is full") || strings.Contains(text, data) {
 		t.Errorf("the public /readyz: got %d %q, want the full disk, without its path", code, text)
+	}
+	harness.Await(t, "the staff to be refused", func() bool {
+		e.main.fill(t)
+		_, err = e.Operator(organiser.Bearer).State(t.Context())
+		return err != nil
+	})
+	for _, err := range []error{err, organiser.Renew(t, e.GRPC)} {
+		if client.ReasonOf(err) != gatewayv1.Reason_REASON_LOG_FULL {
+			t.Errorf("an enrolled organiser got %v, want LOG_FULL", err)
+		}
 	}
 	e.main.free(t)
 	e.awaitReady(t)

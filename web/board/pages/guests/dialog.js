@@ -51,7 +51,6 @@ export function guestDialog({ api, store, operator }, guest) {
 		saveDraft(operator.games, draftName, dirty ? { was, typed: now } : undefined);
 		keepLink.element.hidden = !was.email || now.email.trim().toLowerCase() === was.email.toLowerCase();
 		cancel.textContent = dirty ? shared.discard : shared.close;
-		form.classList.toggle("edited", dirty); // the actions apply to the stored details, so they wait until these are saved
 	}
 
 	/** Reads the guest again. Fields that were not edited get the stored values. @returns {Promise<string[]>} what has changed in the others */
@@ -114,6 +113,14 @@ export function guestDialog({ api, store, operator }, guest) {
 		}
 	}
 
+	// The actions apply to the stored details, which must be the ones on screen.
+	about.addEventListener("click", event => {
+		if (!/** @type {Element} */ (event.target).closest("a, button") || keys.every(key => typed()[key] === was[key])) return;
+		event.preventDefault();
+		event.stopPropagation();
+		failure.textContent = words.saveFirst;
+		submit.focus();
+	}, { capture: true });
 	form.addEventListener("input", edited);
 	form.addEventListener("submit", async event => {
 		event.preventDefault();
