@@ -72,12 +72,12 @@ func candidates(pixels *gozxing.BitMatrix) []image.Rectangle {
 	found := squares(pixels)
 	for _, corner := range found {
 		for _, right := range found {
-			if right.Min.X <= corner.Max.X || right.Min.Y != corner.Min.Y || right.Max.Y != corner.Max.Y {
+			if right.Min.X <= corner.Max.X || !aligned(right.Min.Y, corner.Min.Y) || !aligned(right.Max.Y, corner.Max.Y) {
 				continue
 			}
 			for _, below := range found {
 				area := corner.Union(right).Union(below)
-				if below.Min.X == corner.Min.X && below.Max.X == corner.Max.X && isSquare(area) {
+				if aligned(below.Min.X, corner.Min.X) && aligned(below.Max.X, corner.Max.X) && isSquare(area) {
 					areas = append(areas, area)
 				}
 			}
@@ -85,6 +85,9 @@ func candidates(pixels *gozxing.BitMatrix) []image.Rectangle {
 	}
 	return areas
 }
+
+// aligned allows for a grey edge pixel, which counts as dark or light depending on its surroundings.
+func aligned(a, b int) bool { return max(a-b, b-a) <= 1 }
 
 // isSquare allows for edges that were rounded to whole pixels.
 func isSquare(r image.Rectangle) bool { return max(r.Dx()-r.Dy(), r.Dy()-r.Dx()) <= 2 }
