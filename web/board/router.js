@@ -63,15 +63,20 @@ export function startRouter(board, signOut) {
 		current?.render?.();
 	}
 
+	function address() {
+		const [, wanted, query = ""] = location.hash.match(/^#?([^?]*)\??(.*)$/) ?? [];
+		return { name: allowed.find(one => one === wanted) ?? allowed[0], query: new URLSearchParams(query) };
+	}
+
 	/** @param {boolean} moveFocus */
 	async function show(moveFocus) {
-		const [, wanted, query = ""] = location.hash.match(/^#?([^?]*)\??(.*)$/) ?? [], mine = ++turn;
-		const name = allowed.find(one => one === wanted) ?? allowed[0];
+		const { name } = address(), mine = ++turn;
 		const { page: create } = await pages[name].load().catch(error => {
 			failure.textContent = words.loadFailed;
 			throw error;
 		});
-		if (mine !== turn || signal.aborted) return;
+		const { name: wanted, query } = address(); // a control may have changed it meanwhile, and an older query would undo that
+		if (mine !== turn || wanted !== name || signal.aborted) return;
 		const page = created.get(name) ?? create(board), changed = page !== current;
 		if (!created.has(name)) find("main").append(page.element);
 		created.set(name, current = page);
@@ -86,7 +91,7 @@ export function startRouter(board, signOut) {
 		if (changed && may("organiser")) void Promise.all([store.refresh(["StaffService/ListStaff"]), refreshBrand()]); // another organiser may have changed them
 		void store.follow([...side.needs, ...page.needs ?? []]);
 		render();
-		await page.open?.(new URLSearchParams(query));
+		await page.open?.(query);
 	}
 
 	/** @param {() => unknown} work */

@@ -50,6 +50,7 @@ export function page({ api, store }) {
 		make("div", { className: "print-kinds", role: "radiogroup", ariaLabel: words.what }, ...kindNames.map((name, i) =>
 			make("label", {}, radios[i], make("span", {}, make("strong", {}, words.kinds[name][0]), make("small", {}, words.kinds[name][1]))))),
 		field(words.who, who).element, layout);
+	who.addEventListener("change", () => { selection = who.value; }); // a render before the address changes must not undo it
 	choices.addEventListener("change", () => location.replace(pageURL("print", {
 		kind: radios.find(radio => radio.checked)?.value ?? "", selection: who.value === "{}" ? "" : who.value, paper: paper.value, language: language.value,
 	})));
