@@ -81,10 +81,10 @@ help: ## List the targets
 	@echo 'Usage: make TARGET [VARIABLE=value]. SEED=n changes the seed of randomised tests, and LOG_FORMAT=2 or 3 the log format.'
 	@awk -F ':.*## ' '/^##@/ { print "\n" substr($$0, 5) } /^[a-z0-9-]+:.*## / { printf "  %-16s %s\n", $$1, $$2 }' Makefile
 
-generate: ## Lint the .proto files, and generate their Go code, their JavaScript types and the API and CLI references
+generate: ## Lint the .proto files, and generate their Go code, the JavaScript types of messages and text, and the API and CLI references
 	$(TOOLS) buf lint
 	$(TOOLS) buf generate
-	PINFOLD_UPDATE_DOCS=1 $(RUN) TestReference ./cmd/internal/cli
+	PINFOLD_UPDATE_DOCS=1 $(RUN) 'TestReference|TestWordTypes' ./cmd/internal/cli ./web
 
 lint: ## Lint every Go module, tests included (LINT_TAGS)
 	set -e; linter=$$($(TOOLS) -n golangci-lint); for module in . bench deploy/kubernetes tools; do \
@@ -95,7 +95,7 @@ lint: ## Lint every Go module, tests included (LINT_TAGS)
 TSGO := go run -modfile=tools/web.mod -gcflags='github.com/microsoft/typescript-go/...=-N -l' github.com/microsoft/typescript-go/cmd/tsgo
 
 web-lint: ## Type-check the JavaScript
-	$(TSGO) --allowJs --checkJs --strict --noEmit --target es2024 --lib es2024,dom,dom.iterable $$(find web -name '*.js')
+	$(TSGO) --allowJs --checkJs --strict --noEmit --target es2024 --lib es2024,dom,dom.iterable $$(find web -name '*.js') web/words/modules.d.ts
 
 shell-lint: ## Lint the CI and tool scripts
 	shellcheck --external-sources .ci/* tools/check-api tools/fuzz tools/go-image tools/image-files tools/in-memory tools/link-cache tools/run-tests

@@ -42,6 +42,8 @@ var layers = map[string]int{
 	"proto":  0,
 	"art":    0,
 	"deploy": 0,
+
+	"internal/i18n": -1,
 }
 
 const libraryLayer = 1

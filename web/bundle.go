@@ -3,7 +3,6 @@ package web
 import (
 	"encoding/json"
 	"errors"
-	"fmt"
 	"io/fs"
 	"maps"
 	"path"
@@ -17,9 +16,6 @@ import (
 // assetsPath holds the bundled scripts. Their names contain a hash of their content.
 const assetsPath = "/web/assets/"
 
-// wordsGlobal is where a language's bundle puts the text for the page's scripts, by the name of the words file.
-const wordsGlobal = "globalThis.pinfoldWords"
-
 // A bundler runs esbuild on sources without touching the disk. After a failure, its methods return empty results and err is set.
 type bundler struct {
 	sources fs.FS
@@ -30,12 +26,12 @@ type bundler struct {
 type program struct {
 	files map[string][]byte // by URL
 	eager []string          // URLs of the entry point, then of its static imports
-	words []string          // the words files that it needs in wordsGlobal
+	words []string          // the sections of text that it needs in wordsGlobal
 }
 
 // single bundles a script or a style sheet into one file.
 func (b *bundler) single(entry string) []byte {
-	return onlyOutput(b.run(entry, api.BuildOptions{}, nil))
+	return onlyOutput(b.run(entry, api.BuildOptions{}))
 }
 
 // loader bundles a page's first script, in syntax that old browsers accept. lib/load.js reads urls.
@@ -43,27 +39,12 @@ func (b *bundler) loader(entry string, urls any) []byte {
 	return onlyOutput(b.run(entry, api.BuildOptions{
 		Target: api.ES2017, Supported: map[string]bool{"dynamic-import": true},
 		Define: map[string]string{"globalThis.pinfoldURLs": string(marshal(urls))},
-	}, nil))
-}
-
-// language bundles one language of the given words files.
-func (b *bundler) language(lang string, words []string) []byte {
-	var imports, table strings.Builder
-	for i, name := range words {
-		fmt.Fprintf(&imports, "import { %s as w%d } from %q;\n", lang, i, "./"+name)
-		fmt.Fprintf(&table, "%q: w%d,", name, i)
-	}
-	const entry = "language.js"
-	return onlyOutput(b.run(entry, api.BuildOptions{}, func(name string) (string, bool) {
-		return imports.String() + wordsGlobal + " = {" + table.String() + "};", name == entry
 	}))
 }
 
 // program bundles a page's script without its text, so that all languages share it.
 func (b *bundler) program(entry string) program {
-	result := b.run(entry, api.BuildOptions{Splitting: true, Metafile: true, EntryNames: "[name]-[hash]"}, func(name string) (string, bool) {
-		return fmt.Sprintf("const w = %s[%q]; export { w as %s };", wordsGlobal, name, strings.Join(languages, ", w as ")), isWords(name)
-	})
+	result := b.run(entry, api.BuildOptions{Splitting: true, Metafile: true, EntryNames: "[name]-[hash]"})
 	var meta struct {
 		Inputs  map[string]struct{}
 		Outputs map[string]struct {
@@ -79,8 +60,8 @@ func (b *bundler) program(entry string) program {
 		p.files[assetsPath+filepath.Base(out.Path)] = out.Contents
 	}
 	for _, input := range slices.Sorted(maps.Keys(meta.Inputs)) {
-		if name := strings.TrimPrefix(input, namespace+":"); isWords(name) {
-			p.words = append(p.words, name)
+		if section, ok := sectionOf(strings.TrimPrefix(input, namespace+":")); ok {
+			p.words = append(p.words, section)
 		}
 	}
 	for name, out := range meta.Outputs {
@@ -97,8 +78,6 @@ func (b *bundler) program(entry string) program {
 	return p
 }
 
-func isWords(name string) bool { return strings.HasPrefix(name, "words/") }
-
 func onlyOutput(result api.BuildResult) []byte {
 	if len(result.OutputFiles) == 0 {
 		return nil
@@ -109,8 +88,8 @@ func onlyOutput(result api.BuildResult) []byte {
 // namespace tells esbuild that a path is not on disk.
 const namespace = "web"
 
-// run bundles and minifies. If replace is not nil, it may supply the text of a module.
-func (b *bundler) run(entry string, options api.BuildOptions, replace func(name string) (string, bool)) api.BuildResult {
+// run bundles and minifies. A split bundle leaves out its text, and any other contains every language.
+func (b *bundler) run(entry string, options api.BuildOptions) api.BuildResult {
 	if b.err != nil {
 		return api.BuildResult{}
 	}
@@ -126,10 +105,8 @@ func (b *bundler) run(entry string, options api.BuildOptions, replace func(name 
 			return api.OnResolveResult{Path: path.Join(path.Dir(args.Importer), args.Path), Namespace: namespace}, nil
 		})
 		build.OnLoad(api.OnLoadOptions{Filter: ".*"}, func(args api.OnLoadArgs) (api.OnLoadResult, error) {
-			if replace != nil {
-				if text, ok := replace(args.Path); ok {
-					return api.OnLoadResult{Contents: &text}, nil
-				}
+			if source, ok := wordsModule(args.Path, options.Splitting); ok {
+				return api.OnLoadResult{Contents: &source}, nil
 			}
 			content, err := fs.ReadFile(b.sources, args.Path)
 			return api.OnLoadResult{Contents: new(string(content)), Loader: api.LoaderDefault}, err

@@ -238,7 +238,7 @@ func testBluetoothReload(browser context.Context, t *testing.T, g *scriptedGatew
 		const outOfRange = Object.assign(new EventTarget(), { gatt: { connect: () => new Promise(() => {}) } });
 		Object.defineProperty(navigator, "bluetooth", { value: { requestDevice: async () => outOfRange } });
 		const { BluetoothPin } = await import("/web/lib/bluetooth.js"), { device } = await import("/web/companion/view/pins.js");
-		const { en } = await import("/web/words/companion.js");
+		const { default: en } = await import("/web/words/companion.js");
 		await change(c => (c.put(["pin", "p"], { publicKey: new Uint8Array(32), device: "d" }), c.put(["last pin"], "p")));
 		const [status, button] = document.body.appendChild(device(await BluetoothPin.ofWindow())).children;
 		const before = [status.textContent === en.pinAway, button.hidden];

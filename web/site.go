@@ -5,14 +5,11 @@ import (
 	"encoding/base64"
 	"fmt"
 	"io/fs"
-	"slices"
 	"strings"
 
 	"pinfold/art/enamel"
+	"pinfold/internal/i18n"
 )
-
-// languages are the exports of every words file. lib/words.js chooses one.
-var languages = []string{"en", "ja", "fr"}
 
 // A page names its route and its source files. The style and the loader are inlined, so the HTML alone paints the first screen.
 type page struct{ route, html, style, loader, script string }
@@ -38,7 +35,7 @@ const (
 // A site is the bundled pages. The same sources always give the same site, so any gateway of a cluster can serve any file.
 type site struct {
 	files   map[string]file   // by URL
-	offline map[string]string // versions of the files that the service worker caches
+	offline map[string]string // versions of the files that the service worker may cache
 }
 
 func buildSite(sources fs.FS) (*site, error) {
@@ -46,18 +43,18 @@ func buildSite(sources fs.FS) (*site, error) {
 	s := &site{files: map[string]file{artPath: newFile(artPath, pictures())}, offline: map[string]string{}}
 	s.files[pinsPath] = newFile(pinsPath, enamel.Catalogue())
 	s.files["/web/"+scanWorker] = newFile(scanWorker, b.single(scanWorker))
-	s.addPages(b, companionPage, checkPage)
+	s.addPages(b, i18n.Languages(), companionPage, checkPage)
 	for at, f := range s.files {
 		s.offline[at] = f.version
 	}
 	s.files[phoneStylePath] = newFile(phoneStylePath, b.single(companionPage.style))
-	s.addPages(b, boardPage)
-	s.addPages(b, wallPage)
+	s.addPages(b, i18n.BoardLanguages(), boardPage)
+	s.addPages(b, i18n.Languages(), wallPage)
 	return s, b.err
 }
 
-// addPages adds pages that share one bundle per language. Sharing saves requests, because the service worker caches every language.
-func (s *site) addPages(b *bundler, pages ...page) {
+// addPages adds pages that share one file per language. Sharing saves a request if the service worker caches both pages.
+func (s *site) addPages(b *bundler, languages []string, pages ...page) {
 	var words []string
 	scripts := map[page][]string{}
 	for _, p := range pages {
@@ -67,11 +64,9 @@ func (s *site) addPages(b *bundler, pages ...page) {
 		}
 		scripts[p], words = built.eager, append(words, built.words...)
 	}
-	slices.Sort(words)
-	words = slices.Compact(words)
 	wordsURLs := map[string]string{}
 	for _, lang := range languages {
-		f := newFile("words.js", b.language(lang, words))
+		f := newFile("words.js", languageFile(lang, words))
 		wordsURLs[lang] = assetsPath + "words-" + lang + "-" + f.version + ".js"
 		s.files[wordsURLs[lang]] = f
 	}

@@ -13,12 +13,12 @@ import (
 	"testing"
 	"testing/fstest"
 
+	"pinfold/internal/i18n"
 	"pinfold/web"
 )
 
 var (
-	routes    = []string{"/", "/check", "/board", "/wall"}
-	languages = []string{"en", "ja", "fr"}
+	routes = []string{"/", "/check", "/board", "/wall"}
 
 	assetURL     = regexp.MustCompile(`"/web/assets/([^"]+)"`)
 	staticImport = regexp.MustCompile(`(?:from|import)"\./([^"]+)"`)
@@ -81,6 +81,10 @@ func TestSize(t *testing.T) {
 	mux := http.NewServeMux()
 	web.Add(mux)
 	for _, route := range routes {
+		languages := i18n.Languages()
+		if route == "/board" {
+			languages = i18n.BoardLanguages()
+		}
 		for _, lang := range languages {
 			_, size := firstLoad(t, mux, route, lang)
 			t.Logf("%s in %s: %d bytes compressed", route, lang, size)
@@ -91,7 +95,7 @@ func TestSize(t *testing.T) {
 	}
 }
 
-// TestOneLanguage fails if a words file has side effects that stop esbuild from dropping its other languages.
+// TestOneLanguage fails if a script contains a language's text, which every visitor would then download.
 func TestOneLanguage(t *testing.T) {
 	mux, japanese := http.NewServeMux(), regexp.MustCompile(`\p{Hiragana}{2,}`)
 	web.Add(mux)

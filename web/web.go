@@ -27,7 +27,7 @@ import (
 
 // lib holds what needs no page: bytes that pins sign, sessions, certificates, pictures.
 //
-//go:embed *.html *.css *.js *.art manifest.json board check companion lib wall words
+//go:embed *.html *.css *.js *.art manifest.json board check companion lib wall
 var files embed.FS
 
 // policy lets a page load and call this gateway alone, and makes no text a program.
@@ -103,6 +103,7 @@ func addSite(mux *http.ServeMux, current func() *brand.Event, built func() (*sit
 			serveFrom(s.files, w, r)
 		})
 	}
+	mux.HandleFunc("GET /web/"+wordsDir, serveWords)
 	mux.HandleFunc("GET /web/", func(w http.ResponseWriter, r *http.Request) { serveFrom(sourceFiles(), w, r) })
 }
 

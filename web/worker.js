@@ -20,6 +20,9 @@ const assets = "/web/assets/", outdatedAssets = 24;
 /** After three installations that got wrong files, the next one waits, twice as long each time. The cache holds the count for all tabs. */
 const failuresKey = "/worker.js?failures", freeFailures = 3, backoffMs = { first: 60_000, last: 3_600_000 };
 
+/** A language's text. Only the languages that lib/offline.js has listed are cached. */
+const languageFile = /^\/web\/assets\/words-(\w+)-/;
+
 class WrongFile extends Error {}
 
 /**
@@ -37,6 +40,29 @@ async function download(path, version) {
 	throw new WrongFile(`${path}: version ${version} is unavailable`);
 }
 
+/** Downloads the files that the cache lacks. @param {string[]} paths */
+async function store(paths) {
+	const kept = await caches.open("pages");
+	await Promise.all(paths.map(async path => {
+		if (!await kept.match(`${path}?${files[path]}`)) await kept.put(`${path}?${files[path]}`, await download(path, files[path]));
+	}));
+}
+
+/** Caches the listed languages. Pages of earlier releases list none, so then it caches them all. */
+async function storeLanguages() {
+	const listed = (await (await caches.open("languages")).keys()).map(({ url }) => url.split("/").pop());
+	await store(Object.keys(files).filter(path => languageFile.test(path) && (!listed.length || listed.includes(path.match(languageFile)?.[1]))));
+}
+
+/** Fetches a file that is not cached. If a language is unavailable, another one at least opens the page. @param {Request} request @param {string} path */
+async function fetchMissing(request, path) {
+	if (!languageFile.test(path) || !files[path]) return fetch(request);
+	const response = await fetch(request).catch(() => Response.error());
+	if (response.ok) return response;
+	const others = await Promise.all(places.filter(place => languageFile.test(place)).map(place => caches.match(place)));
+	return others.find(Boolean) ?? response;
+}
+
 /** Caches the missing files. If one fails, the previous worker stays in use and the next installation continues from here. */
 async function install() {
 	const kept = await caches.open("pages");
@@ -44,9 +70,7 @@ async function install() {
 	if (count >= freeFailures && Math.abs(Date.now() - failures.atMs) < Math.min(backoffMs.first * 2 ** (count - freeFailures), backoffMs.last)) {
 		throw new Error(`installation postponed after ${count} failures`);
 	}
-	await Promise.all(Object.entries(files).map(async ([path, version]) => {
-		if (!await kept.match(`${path}?${version}`)) await kept.put(`${path}?${version}`, await download(path, version));
-	})).catch(async error => {
+	await store(Object.keys(files).filter(path => !languageFile.test(path))).then(storeLanguages).catch(async error => {
 		if (error instanceof WrongFile) await kept.put(failuresKey, Response.json({ build, count: count + 1, atMs: Date.now() }));
 		throw error;
 	});
@@ -64,9 +88,10 @@ async function clean() {
 
 worker.addEventListener("install", (/** @type {any} */ event) => event.waitUntil(install()));
 worker.addEventListener("activate", (/** @type {any} */ event) => event.waitUntil(Promise.all([worker.clients.claim(), clean()])));
+worker.addEventListener("message", (/** @type {any} */ event) => event.waitUntil(storeLanguages().catch(() => {}))); // the next visit tries again
 worker.addEventListener("fetch", (/** @type {any} */ event) => {
 	const { origin, pathname, search } = new URL(event.request.url);
 	if (origin !== location.origin || search === "?current") return; // lib/brand.js asks for the current look
 	const version = files[pathname] ?? pathname.match(lookImage)?.[1], ignoreSearch = pathname === look || pathname.startsWith(assets);
-	if (version || ignoreSearch) event.respondWith(caches.match(`${pathname}?${version}`, { ignoreSearch }).catch(() => undefined).then(kept => kept ?? fetch(event.request)));
+	if (version || ignoreSearch) event.respondWith(caches.match(`${pathname}?${version}`, { ignoreSearch }).catch(() => undefined).then(kept => kept ?? fetchMissing(event.request, pathname)));
 });

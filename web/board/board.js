@@ -2,8 +2,7 @@
 
 import { applyBrand } from "../lib/brand.js";
 import { button } from "../lib/dom.js";
-import { inLanguage } from "../lib/words.js";
-import * as languages from "../words/board.js";
+import words from "../words/board/main.js";
 import { connect } from "./client.js";
 import { describeError } from "./desk/action.js";
 import { forgetDrafts } from "./drafts.js";
@@ -15,8 +14,6 @@ import { Store } from "./store.js";
 /** @typedef {import("../lib/api.js").Message} Message */
 /** @typedef {(method: string, request?: Message, patience?: number) => Promise<Message>} Call the help desk's untyped call; the default service is OperatorService */
 /** @typedef {(...roles: string[]) => boolean} May whether the operator has one of these roles, or the permission "organiser" */
-
-const words = inLanguage(languages);
 
 /** @param {string} text "" to clear it */
 function problem(text) {

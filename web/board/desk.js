@@ -2,8 +2,8 @@
 
 import { Refused } from "../lib/api.js";
 import { button, make } from "../lib/dom.js";
-import { inLanguage, lang } from "../lib/words.js";
-import * as languages from "../words/board.js";
+import { lang } from "../lib/words.js";
+import words from "../words/board/main.js";
 import { describeError } from "./desk/action.js";
 import { linkedBadge } from "./desk/badges.js";
 import { formatID, isWholeID, parseID, verbatim } from "./desk/format.js";
@@ -15,7 +15,6 @@ import { walkIn } from "./desk/walkin.js";
  * @typedef {{ person?: import("./desk/person.js").Person, matches?: import("./desk/matches.js").Matches, error?: string }} Result
  */
 
-const words = inLanguage(languages);
 /** How long typing must pause before a search starts, in ms. Searches are rate limited, because each one decrypts every invitation. */
 const typingPause = 400;
 const isUnknownID = (/** @type {unknown} */ error) => error instanceof Refused && (["UNKNOWN_PIN", "UNPAIRED_PIN"].includes(error.reason) || error.code === "invalid_argument");
@@ -34,8 +33,8 @@ export function desk(call, may) {
 		const { people, total } = matches ?? { people: [], total: 0 }, count = (/** @type {number} */ n) => n.toLocaleString(lang);
 		person.show(chosen);
 		list.replaceChildren(...people.map(match => drawMatch(match, () => openMatch(match.id))));
-		status.textContent = total === undefined ? words.someMatches(count(people.length))
-			: total > people.length ? words.moreMatches(count(people.length), count(total)) : total ? words.matches(count(total)) : "";
+		status.textContent = total === undefined ? words.someMatches({ n: people.length })
+			: total > people.length ? words.moreMatches({ n: people.length, total }) : total ? words.matches({ n: total }) : "";
 		[notFound.textContent, field.ariaInvalid, back.hidden] = [error, String(error !== ""), true];
 		if (chosen || matches) element.dispatchEvent(new CustomEvent("problem", { bubbles: true })); // clears an earlier error
 	}

@@ -2,8 +2,7 @@
 
 import { Refused } from "../lib/api.js";
 import { button, make } from "../lib/dom.js";
-import { inLanguage } from "../lib/words.js";
-import * as languages from "../words/console.js";
+import words from "../words/board/console.js";
 import { describeError } from "./desk/action.js";
 import { loadDraft, saveDraft } from "./drafts.js";
 import { showFieldErrors } from "./field.js";
@@ -25,7 +24,6 @@ import { actions, announce, callout } from "./parts.js";
  * @property {string} [saveLabel]
  */
 
-const words = inLanguage(languages);
 const same = (/** @type {unknown} */ a, /** @type {unknown} */ b) => JSON.stringify(a) === JSON.stringify(b);
 
 /** @param {import("./router.js").Board} board @param {Options} options */
@@ -97,7 +95,7 @@ export function editor({ store, operator: { games } }, { name, fields, layout, r
 		const before = /** @type {Stored} */ (base), mine = edited().filter(([key, one]) => !same(one.get(), stored.values[key]));
 		const theirs = entries.filter(([key]) => !same(before.values[key], stored.values[key]));
 		if (mine.length && theirs.length) {
-			const texts = theirs.map(([key, { label }]) => typeof stored.values[key] === "string" ? words.theirValue(label, stored.values[key].slice(0, 200)) : words.theirChange(label));
+			const texts = theirs.map(([key, { label }]) => typeof stored.values[key] === "string" ? words.theirValue({ field: label, value: stored.values[key].slice(0, 200) }) : words.theirChange({ field: label }));
 			showConflict(texts, unseen || theirs.some(([key]) => mine.some(([own]) => own === key)));
 		}
 		show(stored, Object.fromEntries(mine.map(([key, one]) => [key, one.get()])));

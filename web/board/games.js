@@ -1,14 +1,13 @@
 /** How the Games are doing: what GetState says, every two seconds. Nothing moves but what has changed. */
 
 import { fill, make } from "../lib/dom.js";
-import { inLanguage, lang } from "../lib/words.js";
-import * as languages from "../words/board.js";
+import { lang } from "../lib/words.js";
+import words from "../words/board/main.js";
 import { standings } from "./menu.js";
 import { count } from "./parts.js";
 
 /** @typedef {import("../lib/api.js").Message} Message */
 
-const words = inLanguage(languages);
 const minute = 60_000, hour = 60;
 const short = new Intl.NumberFormat(lang, { notation: "compact", maximumSignificantDigits: 4 });
 
@@ -57,8 +56,8 @@ export function games() {
 
 	/** @param {Message} o */
 	function showOutcomes(o) {
-		friendships.set(count(o.friendships), words.formed(count(o.formed)));
-		waiting.set(count(o.pending), Number(o.oldestPendingMs) < minute ? "" : words.oldest(span(Number(o.oldestPendingMs))));
+		friendships.set(count(o.friendships), words.formed({ n: o.formed }));
+		waiting.set(count(o.pending), Number(o.oldestPendingMs) < minute ? "" : words.oldest({ time: span(Number(o.oldestPendingMs)) }));
 		const rows = Object.entries(words.outcomes).map(([key, name]) => [name, "", o[key]])
 			.concat(o.refused.map((/** @type {Message} */ r) => [words.refused, words.refusals[/** @type {"REFUSAL_CLOSED"} */ (r.refusal)] ?? r.text, r.halves]));
 		fill(outcomes, rows, () => rows.map(([name, text, n]) => make("tr", {}, make("th", { scope: "row" }, name, text && make("small", {}, text)), make("td", {}, count(n)))));
@@ -72,7 +71,7 @@ export function games() {
 		show(state) {
 			showPace(state);
 			if (state.outcomes) showOutcomes(state.outcomes);
-			if (state.steps) steps.set(short.format(Number(state.steps.steps)), words.days(count(state.steps.days), count(state.steps.goals)));
+			if (state.steps) steps.set(short.format(Number(state.steps.steps)), words.days({ days: state.steps.days, goals: state.steps.goals }));
 			const all = standings(state);
 			fill(parts, all, () => all.map(({ fresh, text }) => make("li", { className: fresh ? "fresh" : "" }, text)));
 		},

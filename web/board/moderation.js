@@ -1,9 +1,9 @@
 /** The board's panel with the attendees' open reports, which the API calls complaints, and the restricted accounts. */
 
 import { arrange, button, make } from "../lib/dom.js";
-import { inLanguage, lang } from "../lib/words.js";
-import * as boardLanguages from "../words/board.js";
-import * as languages from "../words/moderation.js";
+import { lang } from "../lib/words.js";
+import boardWords from "../words/board/main.js";
+import words from "../words/board/moderation.js";
 import { actionButton, describeError } from "./desk/action.js";
 import { formatTime } from "./desk/format.js";
 import { accountRow } from "./desk/matches.js";
@@ -11,7 +11,6 @@ import { describeChange, publicName, restrictionButtons, restrictionTag } from "
 
 /** @typedef {import("../lib/api.js").Message} Message */
 
-const words = inLanguage(languages), boardWords = inLanguage(boardLanguages);
 const count = (/** @type {number} */ n) => n.toLocaleString(lang);
 const shortID = (/** @type {string} */ id) => `${id.slice(0, 8)}…`;
 
@@ -39,7 +38,7 @@ export function moderationPanel({ call, openPerson }, counted) {
 	const done = make("p", { role: "status", className: "status done" }), failure = make("p", { role: "alert", className: "error" });
 	const act = (/** @type {import("./desk/action.js").Action} */ action) => actionButton(action, async (name, response) => {
 		await refresh();
-		done.textContent = response.notice ?? boardWords.done(boardWords.acts[name][0]);
+		done.textContent = response.notice ?? boardWords.done({ act: boardWords.acts[name][0] });
 		done.classList.toggle("bad", !!response.notice);
 		if (response.notice) done.scrollIntoView({ block: "nearest" });
 	});
@@ -53,7 +52,7 @@ export function moderationPanel({ call, openPerson }, counted) {
 			return { notice: words.complaintChanged };
 		}) });
 		return make("li", {}, make("h4", {}, title, " ", make("small", {}, formatTime(filedMs))), comment && make("blockquote", { dir: "auto" }, comment), ...evidence(complaint),
-			make("menu", {}, about(button(words.reporter(shortID(reporter)), () => openPerson(reporter)), subject), about(close, `${subject}, ${words.reporter(shortID(reporter))}`)));
+			make("menu", {}, about(button(words.reporter({ id: shortID(reporter) }), () => openPerson(reporter)), subject), about(close, `${subject}, ${words.reporter({ id: shortID(reporter) })}`)));
 	}
 
 	/** All reports about one account. @param {Message[]} complaints */
@@ -72,7 +71,7 @@ export function moderationPanel({ call, openPerson }, counted) {
 		const cases = new Map();
 		for (const complaint of complaints) cases.set(complaint.account.wearer, [...cases.get(complaint.account.wearer) ?? [], complaint]);
 		arrange(queue, Array.from(cases.values(), group => [JSON.stringify(group), () => drawCase(group)]));
-		queueStatus.textContent = !total ? words.noComplaints : total > complaints.length ? words.moreComplaints(count(complaints.length), count(total)) : words.confidential;
+		queueStatus.textContent = !total ? words.noComplaints : total > complaints.length ? words.moreComplaints({ n: complaints.length, total }) : words.confidential;
 		counted(total);
 	}
 
@@ -80,7 +79,7 @@ export function moderationPanel({ call, openPerson }, counted) {
 	function showRestricted({ accounts, total }) {
 		arrange(restricted, accounts.map((/** @type {Message} */ account) => [JSON.stringify(account),
 			() => accountRow(account, account.history.length ? describeChange(account.history.at(-1)) : "", () => openPerson(account.wearer))]));
-		restrictedStatus.textContent = !total ? words.noRestricted : total > accounts.length ? words.moreRestricted(count(accounts.length), count(total)) : "";
+		restrictedStatus.textContent = !total ? words.noRestricted : total > accounts.length ? words.moreRestricted({ n: accounts.length, total }) : "";
 	}
 
 	async function refresh() {

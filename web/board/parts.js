@@ -1,8 +1,8 @@
 /** The elements and formats that the board's pages share. console.css has their styles. */
 
 import { make } from "../lib/dom.js";
-import { inLanguage, lang } from "../lib/words.js";
-import * as languages from "../words/console.js";
+import { lang } from "../lib/words.js";
+import consoleWords from "../words/board/console.js";
 
 /** @typedef {Node | string | false | undefined} Child */
 
@@ -15,7 +15,7 @@ const relative = new Intl.RelativeTimeFormat(lang, { numeric: "auto" });
 /** A time such as "12 minutes ago" or "in 3 days". @param {number | string} ms @param {number} now */
 export function fromNow(ms, now) {
 	const minutes = (Number(ms) - now) / 60_000, size = Math.abs(minutes);
-	if (size < 1) return inLanguage(languages).justNow;
+	if (size < 1) return consoleWords.justNow;
 	return size < 90 ? relative.format(Math.round(minutes), "minute")
 		: size < 36 * 60 ? relative.format(Math.round(minutes / 60), "hour") : relative.format(Math.round(minutes / 1440), "day");
 }

@@ -2,8 +2,7 @@
 
 import { brand, collectibleName } from "../lib/brand.js";
 import { button, make } from "../lib/dom.js";
-import { inLanguage } from "../lib/words.js";
-import * as languages from "../words/preview.js";
+import words from "../words/board/preview.js";
 import { count } from "./parts.js";
 import { screens } from "./preview/screens.js";
 
@@ -22,7 +21,7 @@ import { screens } from "./preview/screens.js";
  */
 /** @typedef {keyof typeof screens} ScreenName */
 
-const words = inLanguage(languages), rulesSource = "OperatorService/GetRules";
+const rulesSource = "OperatorService/GetRules";
 const colourProperties = ["--accent-light", "--accent-dark", "--fill", "--on-fill"];
 /** An edit of one of these turns the phone to the awards. */
 const awardKeys = /** @type {const} */ (["medals", "collectibles", "friendsPerCollectible", "starterCollectibles"]);
@@ -69,7 +68,7 @@ export function phonePreview({ store, may, operator: { ended: signal } }) {
 	const host = make("div", { className: "phone-screen", inert: true }), root = host.attachShadow({ mode: "open" }), body = make("body");
 	const frame = make("div", { className: "phone-frame", role: "img" }, host), title = make("strong"), caption = make("span");
 	const names = /** @type {ScreenName[]} */ (Object.keys(screens));
-	const tabs = names.map(name => button(words.screens[name], () => turnTo(name), { ariaLabel: words.show(words.screens[name]) }));
+	const tabs = names.map(name => button(words.screens[name], () => turnTo(name), { ariaLabel: words.show({ screen: words.screens[name] }) }));
 	const element = make("aside", { className: "phone", ariaLabel: words.preview },
 		make("div", { className: "phone-tabs" }, ...tabs), frame, make("p", { className: "phone-caption" }, title, caption));
 	/** @type {Draft} */
@@ -90,7 +89,7 @@ export function phonePreview({ store, may, operator: { ended: signal } }) {
 		for (const [i, tab] of tabs.entries()) tab.ariaPressed = String(names[i] === current);
 		frame.ariaLabel = `${words.preview}: ${words.screens[current]}`;
 		title.textContent = draft.dates ?? "";
-		caption.textContent = current === "join" ? words.invited : current === "teams" && !setup.teams.length ? words.noAlbum : words.attendee(count(setup.medals[0]));
+		caption.textContent = current === "join" ? words.invited : current === "teams" && !setup.teams.length ? words.noAlbum : words.attendee({ n: setup.medals[0] });
 	}
 
 	/** @param {CSSStyleSheet} sheet */

@@ -2,11 +2,9 @@
 
 import { fromBase64 } from "../lib/bytes.js";
 import { button, make, save } from "../lib/dom.js";
-import { inLanguage, lang } from "../lib/words.js";
-import * as languages from "../words/report.js";
+import { lang } from "../lib/words.js";
+import words from "../words/board/report.js";
 import { actions, card, progress } from "./parts.js";
-
-const words = inLanguage(languages);
 
 /**
  * Has the gateway build a report.

@@ -2,8 +2,7 @@
 
 import { refreshBrand, setTitle } from "../lib/brand.js";
 import { make } from "../lib/dom.js";
-import { inLanguage } from "../lib/words.js";
-import * as languages from "../words/console.js";
+import words from "../words/board/console.js";
 import { describeError } from "./desk/action.js";
 import { menu } from "./menu.js";
 import { find } from "./parts.js";
@@ -25,7 +24,6 @@ import { find } from "./parts.js";
  */
 /** @typedef {keyof typeof words.pages} PageName */
 
-const words = inLanguage(languages);
 const anyRole = ["register", "support", "audit", "direct"];
 
 /** The pages in the order of the menu. Each one's code is loaded on demand. @type {Record<PageName, { roles: string[], load: () => Promise<{ page: (board: Board) => Page }> }>} */

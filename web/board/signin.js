@@ -3,9 +3,8 @@
 import { onWake } from "../lib/api.js";
 import { make } from "../lib/dom.js";
 import { repairLink } from "../lib/rewritten.js";
-import { inLanguage } from "../lib/words.js";
-import * as boardLanguages from "../words/board.js";
-import * as languages from "../words/signin.js";
+import boardWords from "../words/board/main.js";
+import words from "../words/board/signin.js";
 import { describeError } from "./desk/action.js";
 import { resume } from "./signin/enrolment.js";
 import { useLink } from "./signin/link.js";
@@ -26,9 +25,8 @@ import { forgetToken, storedToken, useToken } from "./signin/token.js";
  * @property {import("./signin/enrolment.js").Enrolment} [enrolment] absent for an operator token
  */
 
-const words = inLanguage(languages);
 /** Says why signing in is being retried. @param {import("../lib/api.js").Refused} [problem] */
-const waitingText = problem => problem?.reason === "LOG_FULL" ? inLanguage(boardLanguages).diskFull : words.waiting;
+const waitingText = problem => problem?.reason === "LOG_FULL" ? boardWords.diskFull : words.waiting;
 const isLink = (/** @type {string} */ hash) => /^#(token|staff)=/.test(hash);
 
 /** The page that a link's address has replaced, such as "#guests". */

@@ -1,12 +1,12 @@
 /** Words the events of a help desk timeline in the operator's language. */
 
 import { grouped } from "../lib/code.js";
-import { inLanguage, lang } from "../lib/words.js";
-import * as languages from "../words/board.js";
+import { format } from "../lib/message.js";
+import { lang } from "../lib/words.js";
+import words from "../words/board/main.js";
 
 /** @typedef {import("../lib/api.js").Message} Message */
 
-const words = inLanguage(languages);
 const dateTime = new Intl.DateTimeFormat(lang, { month: "short", day: "numeric", hour: "numeric", minute: "2-digit" });
 /** A day such as 2021-07-23 parses as midnight UTC. */
 const date = new Intl.DateTimeFormat(lang, { month: "short", day: "numeric", timeZone: "UTC" });
@@ -24,14 +24,13 @@ export function describeEvent({ detail, text }, sports) {
 	const wording = detail.moved && lookUp(words.moveEvents, type) || qr && lookUp(words.qrEvents, type) || lookUp(words.events, type);
 	if (!wording) return text;
 	const reason = type === "PIN_RETIRED" ? detail.retirement : detail.revocation;
-	const sentence = typeof wording === "string" ? wording : wording({
+	const sentence = wording === words.events.PIN_PAIRED && lookUp(words.addedBy, detail.addedBy) || format(wording, {
 		refusal: qr && refusal === "REFUSAL_EXPIRED" ? words.requestExpired : lookUp(words.refusals, refusal),
 		reason: lookUp(words.reasons, String(reason).replace(/.*_/, "").toLowerCase()),
-		award: background ? words.background(sports[background] ?? background) : lookUp(words.medals, medal),
+		award: background ? words.background({ sport: sports[background] ?? background }) : lookUp(words.medals, medal),
 		friends: detail.friends.toLocaleString(lang),
-		steps: detail.days.map((/** @type {Message} */ d) => words.daySteps(d.steps.toLocaleString(lang), date.format(new Date(d.day)))).join(words.separator),
-		addedBy: lookUp(words.addedBy, detail.addedBy),
+		steps: detail.days.map((/** @type {Message} */ d) => words.daySteps({ steps: d.steps, day: date.format(new Date(d.day)) })).join(words.separator),
 	});
 	if (!peerPin) return sentence;
-	return (qr ? words.qrTap : words.tap)(grouped(peerPin), tappedMs === "0" ? words.timeUnknown : dateTime.format(Number(tappedMs))) + sentence;
+	return (qr ? words.qrTap : words.tap)({ pin: grouped(peerPin), time: tappedMs === "0" ? words.timeUnknown : dateTime.format(Number(tappedMs)) }) + sentence;
 }

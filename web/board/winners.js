@@ -1,20 +1,18 @@
 /** The board's panel with the leaderboards of friends and steps. */
 
 import { button, fill, make } from "../lib/dom.js";
-import { inLanguage } from "../lib/words.js";
-import * as languages from "../words/winners.js";
+import words from "../words/board/winners.js";
 import { describeError } from "./desk/action.js";
 import { actions, count } from "./parts.js";
 
 /** @typedef {import("../lib/api.js").Message} Message */
 
-const words = inLanguage(languages);
 /** How many places a leaderboard shows at first, and after each request for more. */
 const pageSizes = [10, 50, 500];
 
 /** @param {Message} place @param {number} score @param {(wearer: string) => unknown} open */
 function row({ rank, wearer, name, organisation, invitationName, unlisted, restricted, unreadable }, score, open) {
-	const details = [organisation, name && invitationName && name !== invitationName && words.invitedAs(invitationName)].filter(Boolean);
+	const details = [organisation, name && invitationName && name !== invitationName && words.invitedAs({ name: invitationName })].filter(Boolean);
 	const cautions = [unlisted && words.unlisted, restricted && words.restricted, unreadable && words.unreadable].filter(Boolean);
 	const entry = button("", () => open(wearer));
 	entry.append(make("span", { className: "rank" }, count(rank)),
@@ -41,7 +39,7 @@ function leaderboard(score, open, load, ...controls) {
 		const { places, nextPageToken, error } = response;
 		more.hidden = !nextPageToken || size === pageSizes.length - 1;
 		failure.textContent = error ? describeError(error) : "";
-		status.textContent = error || !more.hidden ? "" : nextPageToken ? words.first(count(places.length)) : places.length ? "" : words.empty;
+		status.textContent = error || !more.hidden ? "" : nextPageToken ? words.first({ n: places.length }) : places.length ? "" : words.empty;
 		fill(list, places, () => places.map((/** @type {Message} */ place) => row(place, place[score], open)));
 		return error ? undefined : response;
 	}

@@ -1,6 +1,6 @@
 /** The page that checks a certificate: one that is dropped, chosen or pasted, or comes behind the # of the address. */
 
-import { applyBrand, collectibleName, loadBrand, setTitle } from "../lib/brand.js";
+import { applyBrand, collectibleName, loadBrand, setTitle, translatedName } from "../lib/brand.js";
 import { fromText } from "../lib/bytes.js";
 import { check, Flaw, MAX_SIZE, read } from "../lib/certificate.js";
 import { make } from "../lib/dom.js";
@@ -9,14 +9,13 @@ import { fitsMessage, pack, unpack } from "../lib/link.js";
 import { readKeys } from "../lib/merkle.js";
 import { settle } from "../lib/offline.js";
 import { cosigners, distinct, readWitnesses } from "../lib/witness.js";
-import { inLanguage, lang } from "../lib/words.js";
-import * as languages from "../words/check.js";
+import { lang } from "../lib/words.js";
+import words from "../words/check.js";
 
 /** @typedef {import("../lib/certificate.js").Certificate} Certificate */
 /** @typedef {import("../lib/certificate.js").Proven} Proven */
 /** @typedef {{ witnesses: import("../lib/witness.js").Witness[], trusted: number, quorum: number }} Policy trusted counts distinct keys */
 
-const words = inLanguage(languages);
 const find = (/** @type {string} */ selector) => /** @type {HTMLElement} */ (document.querySelector(selector));
 const fields = /** @type {Record<"file" | "quorum", HTMLInputElement> & Record<"text" | "key" | "witnesses", HTMLTextAreaElement>} */ (
 	Object.fromEntries(["file", "text", "key", "witnesses", "quorum"].map(id => [id, find(`#${id}`)])));
@@ -31,8 +30,7 @@ function list(name, items, kind = "") {
 	return made;
 }
 
-const count = (/** @type {bigint | number} */ n) => n.toLocaleString(lang);
-const friends = (/** @type {bigint | number} */ n) => words.friends(count(n), Number(n) === 1);
+const friends = (/** @type {bigint | number} */ n) => words.friends({ n });
 const date = new Intl.DateTimeFormat(lang, { dateStyle: "long", timeStyle: "short" });
 /** @param {bigint} ms since the Unix epoch: anything that a log can say */
 const when = ms => Number.isNaN(new Date(Number(ms)).valueOf()) ? String(ms) : date.format(Number(ms));
@@ -45,7 +43,8 @@ const collectibleIn = (c, proven) => proven?.rules?.sports.find((/** @type {any}
 
 /** @param {Certificate} c @param {Proven} [proven] */
 function nameOf(c, proven) {
-	return c.medal ? words.medals[/** @type {"gold"} */ (c.medal)] : words.background(collectibleIn(c, proven)?.[lang] ?? collectibleName(c.background));
+	const known = collectibleIn(c, proven);
+	return c.medal ? words.medals[/** @type {"gold"} */ (c.medal)] : words.background({ sport: known ? translatedName(known) : collectibleName(c.background) });
 }
 
 /** The award's picture and name, and the event. @param {Certificate} c @param {Proven} [proven] undefined = only claimed, so a medal is not filled in */
@@ -61,20 +60,21 @@ function awardOf(c, proven) {
 
 /** What the rules say of the award. @param {Certificate} c @param {any} rules */
 function ruleOf(c, rules) {
-	if (c.medal) return words.medalRule(friends(rules[c.medal]));
+	if (c.medal) return words.medalRule({ friends: friends(rules[c.medal]) });
 	const place = 1 + rules.sports.findIndex((/** @type {any} */ sport) => sport.id === c.background);
-	return words.backgroundRule(friends(rules.friendsPerBackground), count(place), rules.starters ? count(rules.starters) : "");
+	const values = { friends: friends(rules.friendsPerBackground), place };
+	return rules.starters ? words.starterRule({ ...values, starters: rules.starters }) : words.backgroundRule(values);
 }
 
 /** @param {Certificate} c @param {Proven} proven */
 function detailsOf(c, { friendships, rules, size, stored }) {
 	const proven = c.short ? [words.says] : [
-		words.inLog, words.says, words.tapped(count(2 * friendships.length)), words.paired,
-		words.rules(rules.name, ruleOf(c, rules)),
+		words.inLog, words.says, words.tapped({ n: 2 * friendships.length }), words.paired,
+		words.rules({ name: rules.name, rule: ruleOf(c, rules) }),
 	];
 	const about = [
 		[words.wearer, c.wearer], [words.games, rules?.name ?? c.games], [words.given, when(stored)],
-		[words.place, words.placeOf(count(c.award), count(size))],
+		[words.place, words.placeOf({ seq: c.award, size })],
 	];
 	const lists = element("div",
 		element("section", element("h3", words.proven), list("ul", proven, "proven")),
@@ -83,7 +83,7 @@ function detailsOf(c, { friendships, rules, size, stored }) {
 	const met = friendships.map(f => `${f.other}: ${when(f.formed)}, ${words.links[f.link]}`);
 	return [
 		element("dl", ...about.flatMap(([name, value]) => [element("dt", name), element("dd", value)])), lists,
-		...met.length ? [element("h3", words.met(friends(met.length))), list("ol", met)] : [],
+		...met.length ? [element("h3", words.met({ friends: friends(met.length) })), list("ol", met)] : [],
 	];
 }
 
@@ -174,19 +174,19 @@ async function verdictOn(file, brought, { witnesses, trusted, quorum }) {
 		const proven = await check(certificate, keys);
 		const names = await cosigners(certificate.checkpoint, witnesses);
 		if (names.length < quorum) {
-			return ["broken", words.unwitnessed, [words.unwitnessedMeans(count(names.length), count(trusted), count(quorum))], awardOf(certificate)];
+			return ["broken", words.unwitnessed, [words.unwitnessedMeans({ n: names.length, of: trusted, quorum })], awardOf(certificate)];
 		}
 		const [origin] = certificate.checkpoint.split("\n", 1);
-		const witnessed = quorum ? [words.witnessed(count(names.length), count(trusted), names.join(", "), count(proven.size), origin)] : [];
+		const witnessed = quorum ? [words.witnessed({ n: names.length, of: trusted, names: names.join(", "), size: proven.size, origin })] : [];
 		const award = awardOf(certificate, proven), details = [...detailsOf(certificate, proven), ...await linkTo(file)];
-		const limits = [...witnessed, ...proven.qrTaps ? [words.qr(count(proven.qrTaps), proven.qrTaps === 1)] : [], words.limits];
+		const limits = [...witnessed, ...proven.qrTaps ? [words.qr({ n: proven.qrTaps })] : [], words.limits];
 		return brought.size ? ["holds", words.holds, [words.holdsMeans, ...limits], award, details]
-			: ["word", words.word, [words.wordMeans(location.host), ...limits], award, details];
+			: ["word", words.word, [words.wordMeans({ site: location.host }), ...limits], award, details];
 	} catch (error) {
 		if (!(error instanceof Flaw)) return ["", words.failed, [words.failedMeans], [], [element("p", String(error))]];
 		// A genuine certificate of another event fails against this gateway's keys too, so that does not make it invalid.
 		if (error.rule === "checkpoint" && !brought.size) return ["", words.unchecked, [words.otherKey]];
-		return ["broken", words.broken, [words.flaws[error.rule]], [], error.seq ? [element("p", words.at(count(error.seq)))] : []];
+		return ["broken", words.broken, [words.flaws[error.rule]], [], error.seq ? [element("p", words.at({ seq: error.seq }))] : []];
 	}
 }
 

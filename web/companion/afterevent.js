@@ -5,8 +5,7 @@ import { button, make } from "../lib/dom.js";
 import { checkEvent } from "../lib/event.js";
 import { KnownPin, SoftwarePin } from "../lib/pin.js";
 import { openArea } from "../lib/store.js";
-import { inLanguage } from "../lib/words.js";
-import * as languages from "../words/keepsake.js";
+import words from "../words/keepsake.js";
 import { hasCode } from "./model/address.js";
 import { deleteKeepsake, isEmptied, keepsakesIn, ownKeepsake, restorePins } from "./model/keepsakes.js";
 import { loadLook, saveLook } from "./model/look.js";
@@ -21,7 +20,6 @@ import { announce, screen } from "./view/screen.js";
  * @typedef {Awaited<ReturnType<typeof import("../lib/event.js").eventState>>} EventState
  */
 
-const words = inLanguage(languages);
 /** The sessionStorage keys for a tab that signs in although the event is finished, and for confirming a deletion. */
 const signInFlag = "pinfold sign in after finish", deletedFlag = "pinfold keepsake deleted";
 

@@ -2,11 +2,9 @@
 
 import { call, persist, sleep } from "../lib/api.js";
 import { make } from "../lib/dom.js";
-import { inLanguage } from "../lib/words.js";
-import * as languages from "../words/companion.js";
+import words from "../words/companion.js";
 import { announce, screen } from "./view/screen.js";
 
-const words = inLanguage(languages);
 /** The sessionStorage key that limits automatic reloads to one. */
 const reloadedFlag = "pinfold reloaded for views";
 /** How long a reload waits for the service worker's downloads. */

@@ -2,8 +2,7 @@
 
 import { setTitle } from "../lib/brand.js";
 import { make } from "../lib/dom.js";
-import { inLanguage } from "../lib/words.js";
-import * as languages from "../words/companion.js";
+import words from "../words/companion.js";
 import { hasCode, hasOffer } from "./model/address.js";
 import { keepLook } from "./model/look.js";
 import { awards } from "./view/awards.js";
@@ -27,7 +26,6 @@ import "./view/trio.js";
  * @typedef {Record<string, (visit: Visit) => import("./view/screen.js").View>} Screens by their names in the address
  */
 
-const words = inLanguage(languages);
 /** @type {Screens} */
 const liveScreens = { tap, friends, awards, steps, me, connect, scan, design, recap };
 const tabs = /** @type {const} */ (["tap", "friends", "awards", "steps", "me"]);

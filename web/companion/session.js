@@ -7,8 +7,7 @@ import { refreshBrand } from "../lib/brand.js";
 import { make } from "../lib/dom.js";
 import { checkEvent, eventState } from "../lib/event.js";
 import { SoftwarePin } from "../lib/pin.js";
-import { inLanguage } from "../lib/words.js";
-import * as languages from "../words/companion.js";
+import words from "../words/companion.js";
 import { loadViews } from "./loadviews.js";
 import { clearHash, hasCode, holdOffer, resumeOffer } from "./model/address.js";
 import { reportConnection } from "./view/connection.js";
@@ -22,7 +21,6 @@ import { emailLinkButton } from "./view/signin.js";
  * @import { Visit } from "./model/visit.js"
  */
 
-const words = inLanguage(languages);
 /** The reasons for which a pin cannot open an account. */
 const unusable = ["CODE_SPENT", "INVITATION_CANCELLED", "TOO_MANY_PINS", "TOO_MANY_DEVICES", "RETIRED_PIN", "UNKNOWN_PIN"];
 

@@ -2,10 +2,7 @@
 
 import { loadPage } from "../lib/load.js";
 import { missingFeature } from "../lib/support.js";
-import { inLanguage } from "../lib/words.js";
-import * as languages from "../words/start.js";
-
-const words = inLanguage(languages);
+import words from "../words/start.js";
 
 /** @param {"insecure" | "browser" | "storage" | "load"} problem */
 function explain(problem) {

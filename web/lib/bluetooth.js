@@ -1,6 +1,6 @@
 /** A pin that is a device, over Bluetooth: docs/reference/phone-link.md. */
 
-import * as languages from "../words/companion.js";
+import words from "../words/companion.js";
 import { Pauses, Refused, call, sleep } from "./api.js";
 import { equal, join, number, toHex, toText } from "./bytes.js";
 import { ask, make } from "./dom.js";
@@ -9,7 +9,6 @@ import { KnownPin, ofWindow } from "./pin.js";
 import { digits, pinOf, readProof, verify } from "./statement.js";
 import { change } from "./store.js";
 import { fieldsOf, message, varint } from "./wire.js";
-import { inLanguage } from "./words.js";
 
 /**
  * @typedef {import("./api.js").Message} Message
@@ -28,8 +27,6 @@ const patience = 5_000, pressPatience = 75_000;
 const HELLO = 2, SET_TIME = 3, FETCH = 4, ACKNOWLEDGE = 5, PROVE = 6, SET_FACE = 7, MAY_DROP = 10, RETIRE = 11;
 /** Faults: the button was not pressed for this phone, and another phone has asked for it. */
 const NOT_PRESSED = 2n, REPLACED = 3n;
-
-const words = inLanguage(languages);
 
 const bluetooth = /** @type {any} */ (navigator).bluetooth;
 

@@ -1,5 +1,6 @@
 /** The event's own look: its name, logo, colour, collectibles and teams. web/brand.go generates the data. */
 
+import builtInNames from "../words/collectibles.js";
 import { lang } from "./words.js";
 
 /**
@@ -61,10 +62,19 @@ export function showBrand(stored) {
 /** @param {string | undefined} id */
 export const collectible = id => brand.collectibles.find(c => c.id === id);
 
+/**
+ * The rules have names in three languages. In the others, a collectible is translated only if it has a built-in English name.
+ * @param {Record<string, string | undefined>} names by language
+ */
+export function translatedName(names) {
+	const english = names.en ?? "";
+	return names[lang] || (Object.hasOwn(builtInNames, english) ? builtInNames[/** @type {"Spark"} */ (english)] : english);
+}
+
 /** A collectible's name in the reader's language. @param {string} [id] @param {string} [english] its name in a face, which may be newer */
 export function collectibleName(id = "", english = "") {
 	const known = collectible(id);
-	return lang !== "en" && known?.[lang] || english || known?.en || id;
+	return translatedName({ ...known, en: english || known?.en || id });
 }
 
 /** By URL. @type {Map<string, HTMLImageElement>} */

@@ -1,9 +1,6 @@
 /** Elements of a page. Text from others gets there as text alone. */
 
-import * as languages from "../words/dom.js";
-import { inLanguage } from "./words.js";
-
-const words = inLanguage(languages);
+import words from "../words/dom.js";
 
 /**
  * Makes an element with these properties.

@@ -7,7 +7,7 @@
  * @typedef {{ d?: string, use?: string, layers?: Layer[], picture?: boolean, text?: boolean, at?: string, clip?: string, fill?: string,
  *     stroke?: string, width?: number }} Layer
  * @typedef {{ values?: Record<string, string>, groups?: Record<string, Layer[]> }} Definitions
- * @typedef {Definitions & { id: string, en: string, ja: string, fr: string }} Part
+ * @typedef {Definitions & { id: string }} Part
  * @typedef {{ line: [number, number, number, number], stops: { offset: number, colour: string }[] }} Gradient
  * @typedef {Record<"shapes" | "metals" | "palettes" | "patterns" | "motifs" | "ribbons" | "fields", Part[]>
  *     & Record<"base" | "inset" | "team" | "teamPicture", Definitions>

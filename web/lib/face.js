@@ -5,18 +5,18 @@
  *     <pinfold-background sport="judo"></pinfold-background>    a sport's background; with the attribute locked, as one to come
  *     <pinfold-medal medal="MEDAL_GOLD" held></pinfold-medal>   a medal; without the attribute held, its empty place
  */
-import * as all from "../words/face.js";
+import words from "../words/face.js";
 import { Frame, TURN, ink, loadArt } from "./art.js";
 import { collectible, collectibleName, loadBrand, pictureOf } from "./brand.js";
 import { MEDALS, drawBackground, drawFace, drawScene, medalFirst } from "./scene.js";
-import { inLanguage, lang } from "./words.js";
+import { lang } from "./words.js";
 
 /** @typedef {import("./scene.js").Face} Face */
 /** @typedef {import("./scene.js").Write} Write */
-/** @typedef {keyof typeof all.en.scenes} Scene */
+/** @typedef {keyof typeof words.scenes} Scene */
 
-const words = inLanguage(all);
-const number = (/** @type {number} */ n = 0) => n.toLocaleString(lang);
+/** In English, the page draws exactly what a hardware pin draws. */
+const drawn = lang === "en" ? undefined : words.drawn;
 const medalOf = (/** @type {string} */ name) => words.medals[Math.max(MEDALS.indexOf(name), 0)];
 
 const style = new CSSStyleSheet();
@@ -48,12 +48,12 @@ function drawCaption(pen, text, y, height, most) {
 
 /** The face's captions in the reader's language; undefined = the pin's own English. @param {Face} face @param {Write} write */
 function translate(face, write) {
-	if (!words.drawn) return undefined;
+	if (!drawn) return undefined;
 	const { friends, today, backgrounds, nextBackground } = face, medal = medalFirst(face);
-	const next = medal ? words.drawn.next(number(medal.friendsMore), medalOf(medal.medal))
-		: nextBackground ? words.drawn.next(number(nextBackground.friendsMore), collectibleName(nextBackground.background, nextBackground.name))
-		: backgrounds ? words.drawn.complete : "";
-	return { write, friends: words.drawn.friends((friends ?? 0) < 2), steps: words.drawn.steps(number(today?.steps)), next };
+	const next = medal ? drawn.next({ n: medal.friendsMore, what: medalOf(medal.medal) })
+		: nextBackground ? drawn.next({ n: nextBackground.friendsMore, what: collectibleName(nextBackground.background, nextBackground.name) })
+		: backgrounds ? drawn.complete : "";
+	return { write, friends: drawn.friends({ n: friends ?? 0 }), steps: drawn.steps({ n: today?.steps ?? 0 }), next };
 }
 
 /** A round picture with a name. */
@@ -149,11 +149,12 @@ class FaceElement extends Round {
 
 	/** @param {Frame} frame @param {Write} write */
 	draw(frame, write) {
-		const moment = this.#moment, { friends = 0, today } = this.#face ?? {}, { drawn } = words;
+		const moment = this.#moment, { friends = 0, today } = this.#face ?? {};
 		if (this.#scene) {
-			drawScene(frame, this.#scene, { digits: this.#digits, lines: drawn?.scenes[this.#scene], write: drawn?.scenes[this.#scene] && write });
+			const lines = this.#scene === "prove" ? drawn?.prove.split("\n") : undefined;
+			drawScene(frame, this.#scene, { digits: this.#digits, lines, write: lines && write });
 		} else if (moment !== undefined) {
-			const lines = moment < 1 ? [] : drawn?.met(number(friends)) ?? ["friends!", `that makes ${friends.toLocaleString("en")}`];
+			const lines = moment < 1 ? [] : drawn?.met({ n: friends }).split("\n") ?? ["friends!", `that makes ${friends.toLocaleString("en")}`];
 			drawScene(frame, "friends", { lines, write: drawn && write, apart: Math.round(400 * (1 - moment) ** 2) });
 		} else if (this.#face) {
 			const { background, backgroundName } = this.#face;
@@ -169,13 +170,13 @@ class FaceElement extends Round {
 		const { friends = 0, medal = "", background, backgroundName, nextBackground, nextMedal, today, stepGoal } = this.#face;
 		return [
 			this.#moment !== undefined && words.scenes.friends,
-			words.friends(number(friends), friends === 1),
+			words.friends({ n: friends }),
 			medalOf(medal),
-			background && words.background(collectibleName(background, backgroundName)),
-			nextBackground && words.next(number(nextBackground.friendsMore), collectibleName(nextBackground.background, nextBackground.name)),
-			nextMedal && words.next(number(nextMedal.friendsMore), medalOf(nextMedal.medal)),
-			today?.steps && words.steps(number(today.steps), today.steps === 1),
-			today?.steps && stepGoal && words.goal(number(stepGoal)),
+			background && words.background({ sport: collectibleName(background, backgroundName) }),
+			nextBackground && words.next({ n: nextBackground.friendsMore, what: collectibleName(nextBackground.background, nextBackground.name) }),
+			nextMedal && words.next({ n: nextMedal.friendsMore, what: medalOf(nextMedal.medal) }),
+			today?.steps && words.steps({ n: today.steps }),
+			today?.steps && stepGoal && words.goal({ n: stepGoal }),
 		].filter(Boolean).join(words.comma);
 	}
 }
@@ -217,7 +218,7 @@ class BackgroundElement extends Round {
 
 	say() {
 		const name = collectibleName(this.getAttribute("sport") ?? "", this.getAttribute("name") ?? "");
-		return this.hasAttribute("locked") ? words.locked(name) : name;
+		return this.hasAttribute("locked") ? words.locked({ sport: name }) : name;
 	}
 }
 

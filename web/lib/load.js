@@ -6,6 +6,8 @@ import { lang } from "./words.js";
 /** Filled in by site.go. The first script is the entry point. @type {{ scripts: string[], words: Record<string, string> }} */
 const { scripts, words } = /** @type {any} */ (globalThis).pinfoldURLs;
 const urls = [words[lang], ...scripts];
+/** For offline.js, which is in another bundle. */
+Object.assign(globalThis, { pinfoldLanguageFiles: words });
 const attempts = 6, reloadedFlag = "reloaded for scripts";
 
 for (const href of urls) document.head.append(Object.assign(document.createElement("link"), { rel: "modulepreload", href }));

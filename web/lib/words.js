@@ -1,10 +1,35 @@
-/** What people read, in their language. web/words/PART.js has the words of each part, in all languages. start.js loads this in old browsers too. */
+/** Chooses the page's language. It is inlined in the HTML, and runs in old browsers too. See docs/languages.md. */
 
-const wanted = [new URLSearchParams(location.search).get("lang") || "", ...navigator.languages].map(tag => tag.slice(0, 2));
+import languages from "../words/languages.js";
 
-/** That of ?lang=, or else the first of the reader's that the pages speak. */
-export const lang = /** @type {"en" | "ja" | "fr"} */ (wanted.find(tag => ["en", "ja", "fr"].includes(tag)) || "en");
-document.documentElement.lang = lang;
+export { languages };
 
-/** @template T @param {{ en: T, ja: T, fr: T }} words */
-export const inLanguage = words => words[lang];
+const storageKey = "language";
+
+function storedLanguage() {
+	try {
+		return localStorage.getItem(storageKey);
+	} catch {
+		return null; // the browser blocks storage
+	}
+}
+
+const root = document.documentElement, needsBoard = root.hasAttribute("data-board");
+const wanted = [new URLSearchParams(location.search).get("lang"), storedLanguage(), ...navigator.languages].map(tag => (tag ?? "").toLowerCase().split(/[-_]/)[0]);
+
+/** The first available language of: ?lang=, the reader's choice, and the browser's settings. */
+export const lang = wanted.find(tag => Object.keys(languages).includes(tag) && (languages[tag].board || !needsBoard)) ?? "en";
+root.lang = lang;
+root.dir = languages[lang].direction;
+
+/** Each language's name for itself, by tag. */
+export const languageNames = Object.fromEntries(Object.entries(languages).map(([tag, { name }]) => [tag, name]));
+
+/** Stores the reader's choice, and reloads the page in that language. @param {string} tag */
+export function switchLanguage(tag) {
+	localStorage.setItem(storageKey, tag);
+	const address = new URL(location.href);
+	address.searchParams.delete("lang");
+	history.replaceState(history.state, "", address);
+	location.reload();
+}

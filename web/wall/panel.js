@@ -2,8 +2,8 @@
 
 import { setTitle } from "../lib/brand.js";
 import { make } from "../lib/dom.js";
-import { inLanguage, lang } from "../lib/words.js";
-import * as languages from "../words/wall.js";
+import { lang } from "../lib/words.js";
+import wallWords from "../words/wall.js";
 
 /**
  * @typedef {import("./graph.js").Graph} Graph
@@ -12,7 +12,7 @@ import * as languages from "../words/wall.js";
  * @typedef {{ rank: number, friends?: string | number, steps?: number, number: number }} Place
  */
 
-export const words = inLanguage(languages);
+export const words = wallWords;
 export const find = (/** @type {string} */ selector) => /** @type {HTMLElement} */ (document.querySelector(selector));
 
 const MEDALS = /** @type {const} */ (["gold", "silver", "bronze"]);
@@ -141,7 +141,7 @@ export class Panel {
 	write(graph, totals, leaders, walkers, time) {
 		write(find("header time"), time ? clock.format(time) : "");
 		write(find("#total strong"), count(totals?.friendships ?? 0));
-		write(find("#total span"), words.friendships(Number(totals?.friendships) === 1));
+		write(find("#total span"), words.friendships({ n: Number(totals?.friendships ?? 0) }));
 		for (const { medal, many } of this.#medals) write(many, count(totals?.[medal] ?? 0));
 		this.#leaders.write(graph, leaders, this.picked);
 		this.#walkers.write(graph, walkers, this.picked);
@@ -177,9 +177,9 @@ export class Panel {
 		if (performance.now() - this.#said < NEWS) return;
 		this.#said = performance.now();
 		const { names: [one, other] } = this.#latest[0];
-		write(find("#news"), `${words.news(count(this.#unsaid), this.#unsaid === 1)} ${words.met(one.name, other.name)}`);
+		write(find("#news"), `${words.news({ n: this.#unsaid })} ${words.met({ a: one.name, b: other.name })}`);
 		this.#announced = [one, other].map(({ number, name }) => ({ number, name }));
 		this.#unsaid = 0;
-		find("canvas").ariaLabel = words.picture(count(graph.count), count(ties));
+		find("canvas").ariaLabel = words.picture({ people: graph.count, ties });
 	}
 }

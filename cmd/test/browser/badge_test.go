@@ -192,7 +192,7 @@ func TestCompanionBlankBadge(t *testing.T) {
 	blank := fragmentOf(id.Link(""))
 	ana, ben := v.invited("en", "Ana Silva", "ana@example.org"), v.invited("ja", "Ben Okafor", "ben@example.org")
 	label := func(link string) string {
-		return ben.text(fmt.Sprintf("badge.name(%q)", "…"+link[len(link)-6:]))
+		return ben.text(fmt.Sprintf("badge.name({ id: %q })", "…"+link[len(link)-6:]))
 	}
 
 	t.Log("Both open one blank badge, and Ana is first")

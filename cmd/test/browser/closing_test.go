@@ -35,7 +35,7 @@ func TestCompanionClosing(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		v.sees(fmt.Sprintf(`deletedFrom(new Date(%d).toLocaleString("en", { dateStyle: "medium", timeStyle: "short" }))`, games.GetCardsKeptUntilMs()))
+		v.sees(fmt.Sprintf(`deletedFrom({ date: new Date(%d).toLocaleString("en", { dateStyle: "medium", timeStyle: "short" }) })`, games.GetCardsKeptUntilMs()))
 		if file := v.download("exportVCard"); strings.Count(file, "BEGIN:VCARD") != 3 || !strings.Contains(file, "URL:https://example.org/noah") {
 			t.Errorf("want all three friends in:\n%s", file)
 		}

@@ -153,8 +153,8 @@ func TestCompanionCollection(t *testing.T) {
 	evaluate[bool](ana.window, `swaps.every(swap => !swap.finish())`)
 	ana.until(`!document.querySelector(".leaving")`)
 	for _, v := range []guest{ana, ben} {
-		v.sees("pinNumber(1)")
-		v.sees("newTeamPin(1, 3)")
+		v.sees("pinNumber({ n: 1 })")
+		v.sees("newTeamPin({ n: 1, all: 3 })")
 	}
 	if n := evaluate[int](ben.window, `swaps.length`); n != 0 {
 		t.Errorf("%d animations with reduced motion", n)
@@ -162,7 +162,7 @@ func TestCompanionCollection(t *testing.T) {
 
 	t.Log("A second member of a team brings no team pin")
 	(&venue{Fixture: e.Fixture, t: t, browser: e.browser}).scanAll(ana.scan(), []*harness.Person{e.member("Cleo Martin", "northwind")})
-	ana.sees("pinNumber(2)")
+	ana.sees("pinNumber({ n: 2 })")
 	ana.until(`!document.querySelector(".meeting b")`)
 
 	t.Log("The board follows Ben's pin, and opens his contact")
@@ -190,7 +190,7 @@ func TestCompanionCollection(t *testing.T) {
 	ana.showLayout("teams")
 	ana.until(stored(`part.name === "teams"`))
 	ana.open("#friends")
-	ana.sees("teamPins(1, 3)")
+	ana.sees("teamPins({ n: 1, all: 3 })")
 	ana.showsTexts(".album .locked bdi", "Équipe Atlas", "Harbour Rowing")
 	for _, accent := range []string{"#ff0000", "#000000", "#00ff00", "#ffffff"} {
 		writeFiles(t, e.branding, map[string]string{"accent.txt": accent})
@@ -208,7 +208,7 @@ func TestCompanionCollection(t *testing.T) {
 		ana.until(`document.querySelectorAll("dialog").length === 1`)
 	}
 	ana.sees("howToCollect")
-	ana.sees("teamPins(0, 3)")
+	ana.sees("teamPins({ n: 0, all: 3 })")
 }
 
 // TestCompanionDesignRefused has an operator revoke a background while a design that uses it waits on the phone.

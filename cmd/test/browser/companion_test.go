@@ -5,10 +5,12 @@ package browser
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"flag"
 	"fmt"
 	"io"
 	stdlog "log"
+	"maps"
 	"net/http"
 	"net/http/httptest"
 	"net/http/httputil"
@@ -31,6 +33,7 @@ import (
 	"pinfold/cmd/internal/cli/cmdutil"
 	"pinfold/cmd/internal/cli/servecmd"
 	"pinfold/cmd/internal/harness"
+	"pinfold/internal/i18n"
 	"pinfold/internal/testkit/browsertest"
 )
 
@@ -137,7 +140,7 @@ type look struct {
 	theme string
 }
 
-// guest is a visitor of a page in any language: what they see and press is called as in words/companion.js.
+// guest is a visitor of a page in any language: what they see and press is called as in the catalogues of package i18n.
 type guest struct {
 	visitor
 	look
@@ -210,21 +213,25 @@ func (v guest) open(fragment string) {
 	}
 }
 
-// text returns words of the page, in its language, by their names in web/words. It reads the source files, because the page may be offline.
+// text returns words of the page, in its language, by their keys in the catalogue. It reads the sources, because the page may be offline.
 func (v guest) text(words string) string {
 	v.Helper()
 	return v.textIn(words, "awards", "friends", "meeting", "browsers", "design", "badge", "waiting", "email", "companion")
 }
 
-// textIn is like text for the given words files. Later files override earlier ones.
-func (v guest) textIn(words string, names ...string) string {
+// textIn is like text for the given sections. Later sections override earlier ones.
+func (v guest) textIn(words string, sections ...string) string {
 	v.Helper()
-	var files []string
-	for _, name := range names {
-		source := strings.ReplaceAll(harness.ReadText(v.TB, "../../../web/words/"+name+".js"), "\nexport ", "\n")
-		files = append(files, fmt.Sprintf("(() => { %s; return %s; })()", source, cmp.Or(v.lang, "en")))
+	text, language := map[string]any{}, i18n.Match(v.lang)
+	for _, section := range sections {
+		maps.Copy(text, i18n.Decode[map[string]any](language, section))
 	}
-	return poll[string](v.visitor, fmt.Sprintf(`(words => words.%s)(Object.assign(%s))`, words, strings.Join(files, ", ")))
+	encoded, err := json.Marshal(text)
+	if err != nil {
+		v.Fatal(err)
+	}
+	source := strings.ReplaceAll(harness.ReadText(v.TB, "../../../web/lib/message.js"), "\nexport ", "\n")
+	return poll[string](v.visitor, fmt.Sprintf(`(() => { %s; return compile(%s, %q, %q).%s; })()`, source, encoded, language, i18n.Direction(language), words))
 }
 
 func (v guest) sees(words string) {
@@ -391,7 +398,7 @@ func goOn(alice, bob guest, link string) {
 	alice.picture(alice.lang + "-awards")
 	background := evaluate[string](alice.window, `document.querySelector(".gallery button").innerText`)
 	alice.visitor.press(background)
-	alice.sees(fmt.Sprintf(`chosen(%q)`, background))
+	alice.sees(fmt.Sprintf(`chosen({ name: %q })`, background))
 	alice.press("views.tap") // a view is drawn when it is seen
 	alice.showsPin(".my-pin", `{ background: document.querySelector(".gallery button").value }`)
 
@@ -407,7 +414,7 @@ func goOn(alice, bob guest, link string) {
 	saved()
 	bob.picture(bob.lang + "-me")
 	alice.press("views.friends")
-	alice.sees(`count(1)`)
+	alice.sees(`count({ n: 1 })`)
 	alice.visitor.sees("Bob <b>of</b> the Games")
 	alice.picture(alice.lang + "-friends")
 	bob.press("ghost")
@@ -427,7 +434,7 @@ func goOn(alice, bob guest, link string) {
 	alice.press("views.me")
 	alice.sees("card")
 	alice.confirm("erase") // the session of the lost pin is older
-	alice.sees(`waits("|").split("|")[1]`)
+	alice.sees(`waits({ date: "|" }).split("|")[1]`)
 
 	alice.press("views.friends")
 	alice.click(usable(".pinboard button", "true"))

@@ -77,7 +77,7 @@ func (e *faultyEvent) clearStorage() {
 	p.paste(usable("[name=address]", "true"), address)
 	p.click(usable("dialog .act", "true"))
 	p.enter("digits", awaitMail(e.t, e.smtp, address, mailedDigits), "mail.confirm")
-	p.sees("mail.saved[0]")
+	p.sees(`mail.saved({ address: "|" }).split("|")[0]`)
 
 	p.closeTabs()
 	p.profile.succeeds(chromedp.Call(p.profile.ctx, storage.ClearDataForOrigin, storage.ClearDataForOriginParams{

@@ -13,7 +13,7 @@ func TestIdleMinute(t *testing.T) {
 	ana.hasFriends(1)
 	ana.awaitCached()
 	ana.press("views.friends")
-	ana.sees("count(1)")
+	ana.sees("count({ n: 1 })")
 	ana.takeRequests()
 	evaluate[bool](ana.window, `new Promise(resolve => setTimeout(resolve, 60_000, true))`)
 	ben.press("views.me")

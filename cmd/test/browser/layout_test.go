@@ -91,7 +91,7 @@ func TestCompanionLargeText(t *testing.T) {
 	next.press("proceed")
 	next.press("views.me")
 	next.confirm("remove")
-	next.sees(`waits("|").split("|")[1]`)
+	next.sees(`waits({ date: "|" }).split("|")[1]`)
 	next.checkLayout("wait")
 	next.press("done")
 	next.checkLayout("devices")

@@ -181,8 +181,8 @@ func TestCompanionMeeting(t *testing.T) {
 	}
 	ana.goOnline()
 	dai.goOnline()
-	ana.sees("count(2)")
-	dai.sees("count(1)")
+	ana.sees("count({ n: 2 })")
+	dai.sees("count({ n: 1 })")
 
 	t.Log("Ghost mode clears a friend's open screen, and the name in the code")
 	ana.press("views.me")
@@ -250,15 +250,15 @@ func TestCompanionGroups(t *testing.T) {
 
 	t.Log("Five scan one code, which stays readable")
 	v.scanAll(ana.displayedCode(), table)
-	ana.showsUnscrolled(".request-count", ana.text("requests(4)"))
+	ana.showsUnscrolled(".request-count", ana.text("requests({ n: 4 })"))
 	ana.showsUnscrolled(".meeting .person", "Guest 0")
 	ana.displayedCode()
 	ana.capture("five")
 	ana.paste(usable(".meeting textarea", "true"), "Half typed")
 	ana.press("acceptAll")
-	ana.sees("newFriends(5)")
+	ana.sees("newFriends({ n: 5 })")
 	ana.until(`document.querySelector(".meeting textarea").value === "Half typed"`)
-	ana.press(`nextFriend("")`)
+	ana.press(`nextFriend({ name: "" })`)
 	ana.until(`document.querySelector(".meeting textarea").value === ""`)
 	ana.hasNote(table[0], "Half typed") // an unsent note would stay among her contacts
 
@@ -272,7 +272,7 @@ func TestCompanionGroups(t *testing.T) {
 	v.scanAll(poll[string](ana.visitor, "window.shared"), audience[1:])
 	ana.visitor.sees("Group mode (5)")
 	ana.hasFriends(9)
-	ana.sees("requests(300)")
+	ana.sees("requests({ n: 300 })")
 	ana.capture("group")
 
 	t.Log("Group mode and the wake lock end after 15 minutes")
@@ -280,7 +280,7 @@ func TestCompanionGroups(t *testing.T) {
 	evaluate[bool](ana.window, `(now => !!(Date.now = () => now() + 15 * 60_000))(Date.now)`)
 	ana.until(`locks === 0 && document.querySelector("[role=switch]").ariaChecked === "false"`)
 	v.scanAll(last, audience[:1])
-	ana.sees("requests(301)")
+	ana.sees("requests({ n: 301 })")
 
 	t.Log("One press accepts 300, with one celebration")
 	ana.press("acceptAll")
@@ -289,7 +289,7 @@ func TestCompanionGroups(t *testing.T) {
 	ana.until(`document.querySelectorAll(".celebration").length === 1 && document.querySelector(".celebration strong").textContent === "Gold medal"`)
 	ana.capture("speaker")
 	ana.press("views.friends")
-	ana.sees("count(309)")
+	ana.sees("count({ n: 309 })")
 	if got := strings.Count(ana.download("exportVCard"), "BEGIN:VCARD"); got != 309 {
 		t.Errorf("the saved file has %d contacts, want 309", got)
 	}

@@ -81,11 +81,11 @@ func TestCompanionWaiting(t *testing.T) {
 	t.Log("Ben scans a code and two badges, and then joins")
 	ben := v.smallPhone("en")
 	ben.open(codeOf(ana, "Ana"))
-	ben.sees(`awaited.scannedName("\u2068Ana\u2069")`)
+	ben.sees(`awaited.scannedName({ name: "\u2068Ana\u2069" })`)
 	ben.capture("waiting-welcome")
 	for i, badge := range []string{cleosBadge, daisBadge} {
 		ben.open(badge)
-		ben.sees(fmt.Sprintf("awaited.scansKept(%d)", i+2))
+		ben.sees(fmt.Sprintf("awaited.scansKept({ n: %d })", i+2))
 	}
 	ben.capture("waiting-welcome-badge")
 	ben.open(v.invite("Ben Okafor", "ben@example.org"))
@@ -179,17 +179,17 @@ func TestCompanionWaiting(t *testing.T) {
 	ben.until(stored(`/Cleo|Dai|Fay/.test(JSON.stringify(part))`) + `.then(found => !found)`)
 	ben.until(`import("/web/lib/store.js").then(s => s.change(c => c.list(["taps"]))).then(all => !JSON.stringify(all).includes("Fay"))`)
 	ben.showLayout("list")
-	ben.sees("awaited.count(3)")
+	ben.sees("awaited.count({ n: 3 })")
 	ben.capture("waiting-list")
 	file := ben.download("exportVCard")
 	if strings.Count(file, "BEGIN:VCARD") != 4 || strings.Count(file, "Met at Tokyo 2020") != 4 || strings.Count(file, "UID:") != 3 || !strings.Contains(file, "About D") {
 		t.Errorf("want three friends and the note about Dai, each with the event:\n%s", file)
 	}
 	ben.paste(usable(".search input", "true"), "about d")
-	ben.sees("found(1)")
+	ben.sees("found({ n: 1 })")
 	ben.click(usable(".friends summary", "true"))
 	ben.confirm("awaited.dismiss")
-	ben.sees("found(0)")
+	ben.sees("found({ n: 0 })")
 
 	t.Log("An offline tablet and the phone write about Ana")
 	ben.open("#me")

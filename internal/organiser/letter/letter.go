@@ -18,6 +18,7 @@ import (
 
 	"golang.org/x/image/draw"
 
+	"pinfold/internal/i18n"
 	"pinfold/internal/organiser/attendees"
 	"pinfold/internal/organiser/brand"
 	"pinfold/internal/organiser/mailer"
@@ -36,7 +37,7 @@ var (
 	//go:embed letter.txt
 	textSource string
 
-	functions = template.FuncMap{"address": slips.Address, "grouped": slips.Grouped}
+	functions = template.FuncMap{"address": slips.Address, "grouped": slips.Grouped, "direction": i18n.Direction}
 	htmlForm  = htmltemplate.Must(htmltemplate.New("html").Funcs(functions).Parse(htmlSource))
 	textForm  = template.Must(template.New("text").Funcs(functions).Parse(textSource))
 )
@@ -62,14 +63,13 @@ type page struct {
 	Sample        bool
 }
 
-// NewComposer returns a Composer. The language is one of slips.Languages.
+// NewComposer returns a Composer. The language is one of i18n.Languages.
 func NewComposer(look brand.Look, language string, m *Message) (*Composer, error) {
-	text, ok := translations[language]
-	if !ok {
-		return nil, fmt.Errorf("unknown language %.40q: use one of %s", language, strings.Join(slips.Languages(), ", "))
+	if err := i18n.Check(language); err != nil {
+		return nil, err
 	}
 	look.Name = cmp.Or(oneLine(look.Name), "Pinfold")
-	c := &Composer{message: m, common: page{Look: look, Language: language, Words: text}}
+	c := &Composer{message: m, common: page{Look: look, Language: language, Words: wordsIn(language)}}
 	if len(look.Logo) > 0 {
 		var err error
 		if c.logo, c.common.LogoSize, err = shrinkCached(look.Logo); err != nil {

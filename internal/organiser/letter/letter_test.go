@@ -11,13 +11,13 @@ import (
 	"strings"
 	"testing"
 
+	"pinfold/internal/i18n"
 	"pinfold/internal/organiser/attendees"
 	"pinfold/internal/organiser/brand"
 	"pinfold/internal/organiser/letter"
 	"pinfold/internal/organiser/mailer"
 	"pinfold/internal/organiser/mailer/smtptest"
 	"pinfold/internal/organiser/notice"
-	"pinfold/internal/organiser/slips"
 	"pinfold/internal/testkit/qrtest"
 )
 
@@ -67,7 +67,7 @@ func TestDefaultMessages(t *testing.T) {
 	look := branded(t, "Harbour Days")
 	hour := map[string]string{"en": "up to an hour", "ja": "最長1時間", "fr": "jusqu’à 1\u00a0h"}
 	nameless := map[string]string{"en": "Dear attendee,\n", "ja": "ご参加者 様\n", "fr": "Bonjour,\n"}
-	for _, language := range slips.Languages() {
+	for _, language := range i18n.Languages() {
 		c := compose(t, look, language, letter.DefaultMessage(language, false), invitation("Ana Silva"))
 		for _, want := range []string{"Ana Silva", "Harbour Days", link, "ABCD-EFGH-IJKL-MNOP", hour[language]} {
 			if want == "" || !strings.Contains(c.Text, want) || !strings.Contains(c.HTML, want) {
@@ -167,7 +167,7 @@ func TestNamesAreOnlyText(t *testing.T) {
 }
 
 func FuzzParseMessage(f *testing.F) {
-	for _, language := range slips.Languages() {
+	for _, language := range i18n.Languages() {
 		f.Add(letter.DefaultMessage(language, false))
 	}
 	f.Fuzz(func(t *testing.T, text string) {

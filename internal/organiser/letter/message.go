@@ -6,9 +6,11 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 
 	"golang.org/x/text/unicode/norm"
 
+	"pinfold/internal/i18n"
 	"pinfold/internal/organiser/notice"
 )
 
@@ -39,8 +41,16 @@ const (
 	placeholderHelp = "use {name}, {event}, {organisation}, {ticket} or {link}"
 )
 
+// subjectLine matches a subject after its label in any language.
+var subjectLine = sync.OnceValue(func() *regexp.Regexp {
+	var labels []string
+	for _, language := range i18n.Languages() {
+		labels = append(labels, regexp.QuoteMeta(strings.TrimRight(wordsIn(language).SubjectLabel, " :：")))
+	}
+	return regexp.MustCompile(`(?i)^[\s\pZ]*(?:` + strings.Join(labels, "|") + `)[\s\pZ]*[:：][\s\pZ]*(.+)$`)
+})
+
 var (
-	subjectLine = regexp.MustCompile(`(?i)^[\s\pZ]*(?:subject|objet|件名)[\s\pZ]*[:：][\s\pZ]*(.+)$`)
 	// special matches a placeholder, a stray brace or a web address. An address does not end in punctuation.
 	special = regexp.MustCompile(`[{｛]+([^{}｛｝]*)[}｝]+|[{}｛｝]|https?://[^\s\pZ{}｛｝<>"、。（）「」]*[\pL\pN/=_#-]`)
 	// foreignPlaceholder matches the placeholders of other mail merge programs.
@@ -82,7 +92,7 @@ func ParseMessage(text string) (*Message, error) {
 }
 
 func parseSubject(raw string) (line, error) {
-	match := subjectLine.FindStringSubmatch(raw)
+	match := subjectLine().FindStringSubmatch(raw)
 	if match == nil {
 		return nil, fmt.Errorf(`%.60q is not a subject: start the message with a line such as "Subject: Your invitation to {event}"`, raw)
 	}

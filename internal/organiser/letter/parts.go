@@ -8,16 +8,10 @@ import (
 // Parts is a message as a form shows it, with the subject apart from the text.
 type Parts struct{ Subject, Text string }
 
-// DefaultParts is like [DefaultMessage].
-func DefaultParts(language string, reminder bool) Parts {
-	subject, text, _ := strings.Cut(DefaultMessage(language, reminder), "\n")
-	return Parts{subject, text}.Tidy()
-}
-
 // Tidy removes surrounding spaces, carriage returns, and the subject's line breaks and "Subject:" label.
 func (p Parts) Tidy() Parts {
 	subject := oneLine(p.Subject)
-	if match := subjectLine.FindStringSubmatch(subject); match != nil {
+	if match := subjectLine().FindStringSubmatch(subject); match != nil {
 		subject = match[1]
 	}
 	return Parts{strings.TrimSpace(subject), strings.TrimSpace(strings.ReplaceAll(p.Text, "\r", ""))}

@@ -6,9 +6,9 @@ import (
 	"strings"
 	"testing"
 
+	"pinfold/internal/i18n"
 	"pinfold/internal/organiser/brand"
 	"pinfold/internal/organiser/letter"
-	"pinfold/internal/organiser/slips"
 )
 
 // FuzzParts checks that a form accepts only messages that can be sent.
@@ -28,7 +28,7 @@ func FuzzParts(f *testing.F) {
 // TestPreviewMatchesLetter compares the preview's text with the visible text of the HTML.
 func TestPreviewMatchesLetter(t *testing.T) {
 	const url = "https://pins.example.org"
-	for _, language := range slips.Languages() {
+	for _, language := range i18n.Languages() {
 		parts := letter.DefaultParts(language, false)
 		parts.Text += "\n<b>See</b> https://example.org/programme"
 		message, err := letter.ParseMessage(parts.String())

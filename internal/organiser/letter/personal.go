@@ -8,6 +8,7 @@ import (
 	"strings"
 	"text/template"
 
+	"pinfold/internal/i18n"
 	"pinfold/internal/organiser/brand"
 	"pinfold/internal/organiser/mailer"
 	"pinfold/internal/organiser/slips"
@@ -49,25 +50,27 @@ type body struct {
 	Unsubscribe, UnsubscribeURL string
 }
 
-// personalLanguage returns the closest language of the messages to a tag such as "fr-CA".
-func personalLanguage(tag string) string {
-	language, _, _ := strings.Cut(strings.ToLower(tag), "-")
-	if _, ok := personalTranslations[language]; ok {
-		return language
+// say returns a message of the section "mail". See i18n.Format.
+type say func(path string, pairs ...any) string
+
+// body returns the parts that a kind of message has in the catalogue.
+func (s say) body(kind string, pairs ...any) body {
+	part := func(name string) string { return s(kind+"/"+name, pairs...) }
+	return body{
+		Subject: part("subject"), Intro: part("intro"), Button: part("button"), Prompt: part("prompt"), Outro: part("outro"), Unsubscribe: part("unsubscribe"),
 	}
-	return "en"
 }
 
-func (p *Personal) compose(tag string, write func(personalWords) body) (mailer.Content, error) {
+// compose writes a message in the language that is closest to a tag such as "fr-CA".
+func (p *Personal) compose(tag string, write func(say) body) (mailer.Content, error) {
 	data := struct {
 		page
 		Body body
 	}{page: p.frame}
-	data.Language = personalLanguage(tag)
-	b := write(personalTranslations[data.Language])
-	for _, text := range []*string{&b.Subject, &b.Intro, &b.Outro} {
-		*text = strings.ReplaceAll(*text, "{event}", p.frame.Look.Name)
-	}
+	data.Language = i18n.Match(tag)
+	b := write(func(path string, pairs ...any) string {
+		return i18n.Format(data.Language, "mail/"+path, append([]any{"event", p.frame.Look.Name}, pairs...)...)
+	})
 	data.Subject, data.Body = b.Subject, b
 	var text, html strings.Builder
 	if err := cmp.Or(personalText.Execute(&text, data), personalHTML.Execute(&html, data)); err != nil {
@@ -83,8 +86,8 @@ func (p *Personal) compose(tag string, write func(personalWords) body) (mailer.C
 // Confirmation returns the message that confirms an address. It has no link, so a recipient who did not ask for it cannot confirm a
 // stranger's account by mistake.
 func (p *Personal) Confirmation(language, digits string) (mailer.Content, error) {
-	return p.compose(language, func(w personalWords) body {
-		b := w.Confirmation
+	return p.compose(language, func(s say) body {
+		b := s.body("confirmation")
 		b.Digits = digits
 		return b
 	})
@@ -92,8 +95,8 @@ func (p *Personal) Confirmation(language, digits string) (mailer.Content, error)
 
 // SignIn returns the message with a sign-in code and its link. If name is not empty, the subject says whose account the code opens.
 func (p *Personal) SignIn(language, link, code, name string) (mailer.Content, error) {
-	return p.compose(language, func(w personalWords) body {
-		b := w.SignIn
+	return p.compose(language, func(s say) body {
+		b := s.body("signIn")
 		b.URL, b.Digits = link, slips.Grouped(code)
 		if name = oneLine(name); name != "" {
 			b.Subject += " (" + name + ")"

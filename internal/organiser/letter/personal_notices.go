@@ -2,29 +2,15 @@ package letter
 
 import (
 	"fmt"
-	"strconv"
-	"strings"
 
 	"pinfold/internal/organiser/brand"
 	"pinfold/internal/organiser/mailer"
 )
 
-// counted returns the body for a number of things, with {n} filled in.
-func counted(n int, one, many body) body {
-	b := many
-	if n == 1 {
-		b.Subject, b.Intro = one.Subject, one.Intro
-	}
-	b.Subject, b.Intro = withNumber(b.Subject, n), withNumber(b.Intro, n)
-	return b
-}
-
-func withNumber(text string, n int) string { return strings.ReplaceAll(text, "{n}", strconv.Itoa(n)) }
-
 // Requests returns the notice of n waiting requests. It has no text that an attendee wrote, and its link signs nobody in.
 func (p *Personal) Requests(language string, n int, link, unsubscribe string) (mailer.Content, error) {
-	return p.compose(language, func(w personalWords) body {
-		b := counted(n, w.Request, w.Requests)
+	return p.compose(language, func(s say) body {
+		b := s.body("requests", "n", n)
 		b.URL, b.UnsubscribeURL = link, unsubscribe
 		return b
 	})
@@ -42,17 +28,17 @@ type ContactList struct {
 
 // Contacts returns the message that carries a person's contacts.
 func (p *Personal) Contacts(language string, list ContactList, unsubscribe string) (mailer.Content, error) {
-	content, err := p.compose(language, func(w personalWords) body {
-		b := counted(list.Friends, w.Contact, w.Contacts)
+	content, err := p.compose(language, func(s say) body {
+		b := s.body("contacts", "n", list.Friends)
 		b.UnsubscribeURL = unsubscribe
 		if list.Update {
-			b.Subject, b.Paragraphs = w.Update.Subject, []string{w.Update.Intro}
+			b.Subject, b.Paragraphs = s("update/subject"), []string{s("update/intro")}
 		}
 		if len(list.VCard) > 0 {
-			b.Paragraphs = append(b.Paragraphs, w.VCard)
+			b.Paragraphs = append(b.Paragraphs, s("vCard"))
 		}
-		if b.Paragraphs = append(b.Paragraphs, w.CSV); list.Hidden > 0 {
-			b.Paragraphs = append(b.Paragraphs, withNumber(w.Hidden, list.Hidden))
+		if b.Paragraphs = append(b.Paragraphs, s("csv")); list.Hidden > 0 {
+			b.Paragraphs = append(b.Paragraphs, s("hidden", "n", list.Hidden))
 		}
 		return b
 	})
@@ -82,14 +68,15 @@ func UnsubscribePage(look brand.Look, language string, contacts bool, step Unsub
 	if err != nil {
 		return "", fmt.Errorf("compose the unsubscribe page: %w", err)
 	}
-	content, err := p.compose(language, func(w personalWords) body {
-		u, texts := w.Unsubscribe, w.Unsubscribe.Requests
+	content, err := p.compose(language, func(s say) body {
+		kind := "requests"
 		if contacts {
-			texts = u.Contacts
+			kind = "contacts"
 		}
-		b := body{Subject: u.Button, Intro: [...]string{texts.Ask, texts.Done, u.Used, u.Failed, u.BadLink}[step], Outro: u.Outro}
+		intro := [...]string{kind + "/ask", kind + "/done", "used", "failed", "badLink"}[step]
+		b := body{Subject: s("unsubscribe/button"), Intro: s("unsubscribe/" + intro), Outro: s("unsubscribe/outro")}
 		if step == UnsubscribeAsk || step == UnsubscribeFailed {
-			b.Submit = u.Button
+			b.Submit = b.Subject
 		}
 		return b
 	})

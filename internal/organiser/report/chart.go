@@ -57,7 +57,7 @@ func newColumnChart(w words, title string, data []datum, top uint64, height int)
 	for i, d := range data {
 		centre := (float64(i) + 0.5) * step
 		col := column{
-			Label: d.label, Tooltip: w.Say("pair", d.name, d.value), Peak: i == peak,
+			Label: d.label, Tooltip: w.Say("pair", "label", d.name, "n", d.value), Peak: i == peak,
 			X: css(centre - width/2), Centre: css(centre), Width: css(width),
 		}
 		if d.value > 0 {

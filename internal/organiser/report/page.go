@@ -69,7 +69,7 @@ func (p page) Footer() string {
 		offsets = []string{utcOffset(p.Created)}
 	}
 	slices.Sort(offsets)
-	return p.Say("footer", p.date(p.Created), clock(p.Created), p.Totals.GetFacts(), strings.Join(slices.Compact(offsets), ", "))
+	return p.Say("footer", "date", p.date(p.Created), "time", clock(p.Created), "n", p.Totals.GetFacts(), "zone", strings.Join(slices.Compact(offsets), ", "))
 }
 
 func (p page) AverageFriends() string {
@@ -82,11 +82,11 @@ func (p page) Funnel() []barRow {
 	top := max(invited, joined)
 	var rows []barRow
 	if invited > 0 {
-		rows = append(rows, newBarRow(p.words, p.Say("invited"), invited, top, p.Say("used", accepted, p.percent(accepted, invited))))
+		rows = append(rows, newBarRow(p.words, p.Say("invited"), invited, top, p.Say("used", "n", accepted, "percent", p.percent(accepted, invited))))
 	}
 	var share string
 	if joined > 0 {
-		share = p.Say("ofJoined", p.percent(p.Totals.GetMadeFirstFriend(), joined))
+		share = p.Say("ofJoined", "percent", p.percent(p.Totals.GetMadeFirstFriend(), joined))
 	}
 	return append(rows,
 		newBarRow(p.words, p.Say("joined"), joined, top, ""),
@@ -133,12 +133,12 @@ func (p page) FormedByHour() hourCharts {
 			}
 		}
 	}
-	charts := hourCharts{Note: p.Say("busiest", clock(busiest.Start), p.day(busiest.Start))}
+	charts := hourCharts{Note: p.Say("busiest", "time", clock(busiest.Start), "day", p.day(busiest.Start))}
 	if len(days) > maxHourCharts {
 		slices.SortStableFunc(days, func(a, b Day) int { return cmp.Compare(b.Formed, a.Formed) })
 		days = days[:maxHourCharts]
 		slices.SortFunc(days, func(a, b Day) int { return cmp.Compare(a.Date, b.Date) })
-		charts.Note += " " + p.Say("someDays", maxHourCharts)
+		charts.Note += " " + p.Say("someDays", "n", maxHourCharts)
 	}
 	first, last := activeHours(days)
 	for _, d := range days {
@@ -184,7 +184,7 @@ func hourData(hours []Hour, first, last int) []datum {
 
 // Spread and Histogram must only be called if somebody has joined.
 func (p page) Spread() string {
-	return p.Say("spread", p.decimal(median(p.Friends, p.Totals.GetJoined())), len(p.Friends)-1)
+	return p.Say("spread", "median", p.decimal(median(p.Friends, p.Totals.GetJoined())), "n", len(p.Friends)-1)
 }
 
 func (p page) Histogram() columnChart {
@@ -206,7 +206,7 @@ func (p page) Medals() []medalCount {
 	for _, m := range fact.Medals() {
 		threshold := p.Say("thresholdOne")
 		if needed := rules.Needed(p.Rules, m); needed > 1 {
-			threshold = p.Say("threshold", needed)
+			threshold = p.Say("threshold", "n", needed)
 		}
 		list = append(list, medalCount{m, counts[m], threshold})
 	}

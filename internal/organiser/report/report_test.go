@@ -193,20 +193,15 @@ func fullEvent(t *testing.T) *event {
 }
 
 func TestPageInEveryLanguage(t *testing.T) {
-	for key, texts := range phrases {
-		if slices.Contains(texts[:], "") {
-			t.Errorf("%s lacks a translation", key)
-		}
-	}
-	// The mistakes are a wrong format argument, a value that html/template rejected, a division by 0 and a missing phrase.
-	mistake := regexp.MustCompile(`%!|ZgotmplZ|NaN|Inf|<(h\d|p|dt|small|figcaption)></`)
-	for language, steps := range map[Language]string{english: "12,345", japanese: "12,345", french: "12\u00a0345"} {
+	// The mistakes are an unfilled placeholder, a value that html/template rejected, a division by 0 and a missing phrase.
+	mistake := regexp.MustCompile(`\{\w+\}|ZgotmplZ|NaN|Inf|<(h\d|p|dt|small|figcaption)></`)
+	for language, steps := range map[Language]string{"en": "12,345", "ja": "12,345", "fr": "12\u00a0345"} {
 		full := fullEvent(t).files(brand.Look{}, language, func(fact.WearerID) (string, string, error) { return "Ana", "", nil })[PageName]
 		empty := newEvent(t, "UTC").files(brand.Look{}, language, nil)[PageName]
 		if found := mistake.FindString(full + empty); found != "" {
 			t.Errorf("%v: the page contains %q", language, found)
 		}
-		for _, want := range []string{steps, "02:00 UTC+01:00", "02:00 UTC+02:00", "<h1><bdi>Tokyo 2020", newWords(language).Say("medalsRevoked", 1)} {
+		for _, want := range []string{steps, "02:00 UTC+01:00", "02:00 UTC+02:00", "<h1><bdi>Tokyo 2020", newWords(language).Say("medalsRevoked", "n", 1)} {
 			if !strings.Contains(html.UnescapeString(full), want) {
 				t.Errorf("%v: the page lacks %q", language, want)
 			}
@@ -214,7 +209,7 @@ func TestPageInEveryLanguage(t *testing.T) {
 		if got := strings.Count(full, `class="day"`); got != maxHourCharts {
 			t.Errorf("%v: %d charts by hour, want %d", language, got, maxHourCharts)
 		}
-		if strings.Contains(empty, phrases["invited"][language]) {
+		if strings.Contains(empty, newWords(language).Say("invited")) {
 			t.Errorf("%v: the page counts invitations for an event without any", language)
 		}
 	}
@@ -223,7 +218,7 @@ func TestPageInEveryLanguage(t *testing.T) {
 func TestTextStaysText(t *testing.T) {
 	const name, organisation = `<script src="https://example.org/x.js"></script>`, `=1+1;@SUM(A1) "R&D" 山田`
 	look := brand.Look{Name: `</title><img src=x>`, Accent: "#ffd400", Logo: []byte("\x89PNG")}
-	files := fullEvent(t).files(look, english, func(fact.WearerID) (string, string, error) { return name, organisation, nil })
+	files := fullEvent(t).files(look, "en", func(fact.WearerID) (string, string, error) { return name, organisation, nil })
 	page := files[PageName]
 	for _, want := range []string{name, organisation, look.Name, look.LogoURI(), look.Fill(), look.OnLight()} {
 		if !strings.Contains(html.UnescapeString(page), want) {

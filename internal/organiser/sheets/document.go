@@ -8,10 +8,10 @@ import (
 	"hash/crc32"
 	"html/template"
 	"image/png"
-	"strings"
 	"sync"
 
 	"pinfold/art/enamel"
+	"pinfold/internal/i18n"
 	"pinfold/internal/organiser/brand"
 	"pinfold/internal/organiser/slips"
 )
@@ -37,9 +37,10 @@ func newDocument(o Options) (*document, error) {
 	if d.Grid, ok = kinds[o.Kind]; !ok {
 		return nil, fmt.Errorf("write badges: unknown kind %.40q: use badges or buttons", o.Kind)
 	}
-	if d.Words, ok = translations[o.Language]; !ok {
-		return nil, fmt.Errorf("write badges: unknown language %.40q: use one of %s", o.Language, strings.Join(slips.Languages(), ", "))
+	if err := i18n.Check(o.Language); err != nil {
+		return nil, fmt.Errorf("write badges: %w", err)
 	}
+	d.Words = wordsOf(o.Language, o.Kind, d.Grid.Paper)
 	return d, nil
 }
 

@@ -40,7 +40,7 @@ type Options struct {
 	Kind Kind
 	// Paper also chooses the size of a name badge: 90 × 60 mm on A4, and 4 × 3 in on Letter.
 	Paper slips.Paper
-	// Language is one of slips.Languages.
+	// Language is one of i18n.Languages.
 	Language string
 }
 

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"testing"
 
+	"pinfold/internal/i18n"
 	"pinfold/internal/organiser/brand"
 	"pinfold/internal/organiser/sheets"
 	"pinfold/internal/organiser/slips"
@@ -108,7 +109,7 @@ func TestNamesAreCompleteOrVisiblyShortened(t *testing.T) {
 	look := lookWithLogo(t, "R&D </title><img src=x>", "#c2185b")
 	for _, kind := range []sheets.Kind{sheets.NameBadges, sheets.Buttons} {
 		for i, b := range badges("https://pins.example.org", len(people)) {
-			got := imageText(t, sheets.Options{Look: look, Kind: kind, Paper: slips.A4, Language: slips.Languages()[i%3]}, b)
+			got := imageText(t, sheets.Options{Look: look, Kind: kind, Paper: slips.A4, Language: i18n.Languages()[i%3]}, b)
 			want := []string{look.Name, b.Name}
 			if len(b.Name) > 200 {
 				want = []string{b.Name[:40], "…"}
@@ -153,7 +154,7 @@ func TestWriteErrors(t *testing.T) {
 	for want, err := range map[string]error{
 		"use a4 or letter":         sheets.Write(io.Discard, sheets.Options{Kind: sheets.Buttons, Paper: "a5", Language: "en"}, list),
 		"use badges or buttons":    sheets.Write(io.Discard, sheets.Options{Kind: "hats", Paper: slips.A4, Language: "en"}, list),
-		"use one of en, ja, fr":    sheets.WriteSVG(io.Discard, sheets.Options{Kind: sheets.Buttons, Paper: slips.A4, Language: "de"}, list[0]),
+		"use one of en, ":          sheets.WriteSVG(io.Discard, sheets.Options{Kind: sheets.Buttons, Paper: slips.A4, Language: "xx"}, list[0]),
 		"use a shorter public URL": sheets.Write(io.Discard, valid, badges(strings.Repeat("x", 3000), 1)),
 		"closed pipe":              sheets.Write(closed, valid, list),
 	} {

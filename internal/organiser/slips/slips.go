@@ -9,8 +9,8 @@ import (
 	"html/template"
 	"io"
 	"slices"
-	"strings"
 
+	"pinfold/internal/i18n"
 	"pinfold/internal/organiser/attendees"
 	"pinfold/internal/organiser/brand"
 )
@@ -72,16 +72,17 @@ var source string
 
 var document = template.Must(template.New("slips").Funcs(template.FuncMap{"address": Address, "grouped": Grouped}).Parse(source))
 
-// Write streams one HTML document with the slips, in order. The language is one of Languages.
+// Write streams one HTML document with the slips, in order. The language is one of i18n.Languages.
 func Write(w io.Writer, look brand.Look, paper Paper, language string, slips []Slip) error {
 	size, ok := sheets[paper]
 	if !ok {
 		return fmt.Errorf("write slips: unknown paper %.40q: use a4 or letter", paper)
 	}
-	text, ok := translations[language]
-	if !ok {
-		return fmt.Errorf("write slips: unknown language %.40q: use one of %s", language, strings.Join(Languages(), ", "))
+	if err := i18n.Check(language); err != nil {
+		return fmt.Errorf("write slips: %w", err)
 	}
+	text := i18n.Decode[words](language, "slips")
+	text.Print = i18n.Format(language, "slips/print", "paper", size.Name)
 	out := bufio.NewWriterSize(w, 64<<10)
 	err := document.Execute(out, &layout{
 		Event: cmp.Or(look.Name, "Pinfold"), Accent: look.OnLight(), Logo: template.URL(look.LogoURI()), //nolint:gosec // a base64 data URI

@@ -14,6 +14,7 @@ import (
 
 	"golang.org/x/net/html"
 
+	"pinfold/internal/i18n"
 	"pinfold/internal/organiser/brand"
 	"pinfold/internal/organiser/slips"
 )
@@ -106,7 +107,7 @@ func texts(t *testing.T, document string) []string {
 
 func TestEachSlipHasItsDetailsAsText(t *testing.T) {
 	look, list := lookWithLogo(t, "R&D </title><img src=x>"), invite("https://pins.example.org", len(people))
-	for _, language := range slips.Languages() {
+	for _, language := range i18n.Languages() {
 		document := write(t, look, slips.A4, language, list)
 		if n := strings.Count(document, "data:image/png;base64,"); n != 1 {
 			t.Errorf("%s: the logo is embedded %d times, want once", language, n)
@@ -150,7 +151,7 @@ func TestWriteErrors(t *testing.T) {
 	list := invite("https://pins.example.org", 1)
 	for want, err := range map[string]error{
 		"use a4 or letter":         slips.Write(io.Discard, brand.Look{}, "a5", "en", list),
-		"use one of en, ja, fr":    slips.Write(io.Discard, brand.Look{}, slips.A4, "de", list),
+		"use one of en, ":          slips.Write(io.Discard, brand.Look{}, slips.A4, "xx", list),
 		"use a shorter public URL": slips.Write(io.Discard, brand.Look{}, slips.A4, "en", invite(strings.Repeat("x", 3000), 1)),
 	} {
 		if !strings.Contains(fmt.Sprint(err), want) {

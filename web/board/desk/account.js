@@ -1,8 +1,7 @@
 /** Draws one person's invitation and account, with the actions that the operator's roles allow. */
 
 import { make } from "../../lib/dom.js";
-import { inLanguage, lang } from "../../lib/words.js";
-import * as languages from "../../words/board.js";
+import words from "../../words/board/main.js";
 import { choice, reasons } from "./action.js";
 import { formatID, formatTime } from "./format.js";
 import { detailList, joinState, nameOf } from "./invitation.js";
@@ -15,8 +14,6 @@ import { detailList, joinState, nameOf } from "./invitation.js";
  * @property {(action: import("./action.js").Action) => HTMLElement} act creates an action's button
  * @property {() => Promise<Record<string, string>>} loadCollectibles returns their names by id
  */
-
-const words = inLanguage(languages);
 
 /** @param {Message} invitation */
 const identity = invitation => [make("h2", {}, make("bdi", {}, nameOf(invitation) || words.unnamed), " ", joinState(invitation)),
@@ -70,11 +67,11 @@ export function drawAccount({ call, may, act, loadCollectibles }, { wearer, eras
 	const title = [wearer ? words.wearer : words.nobody, " ", make("code", {}, wearer)];
 	return [
 		...named ? identity(named) : [make("h2", {}, ...title)],
-		make("p", {}, erased ? words.erased : wearer ? words.friends(friends.toLocaleString(lang)) : words.unpairedMeans, named && make("small", { className: "wearer" }, ...title)),
+		make("p", {}, erased ? words.erased : wearer ? words.friends({ n: friends }) : words.unpairedMeans, named && make("small", { className: "wearer" }, ...title)),
 		...support ? [mainAction(act({ name: "recover", id: named ? "" : wearer, style: "primary", fields: identityCheck, run: () => call("MakePairingCode", { wearer }) }), words.recoverHint)] : [],
 		make("ul", { className: "rows" }, ...pins.toSorted((/** @type {Message} */ a, /** @type {Message} */ b) => b.paired - a.paired).map(drawPin)),
-		make("details", { hidden: !active }, make("summary", {}, words.sessions(sessions.length.toLocaleString(lang)), (support || direct) && words.else),
-			make("ul", { className: "rows" }, ...sessions.map((/** @type {Message} */ s) => make("li", {}, words.session(formatID(s.pin), formatTime(s.usedMs))))),
+		make("details", { hidden: !active }, make("summary", {}, words.sessions({ n: sessions.length }), (support || direct) && words.else),
+			make("ul", { className: "rows" }, ...sessions.map((/** @type {Message} */ s) => make("li", {}, words.session({ pin: formatID(s.pin), time: formatTime(s.usedMs) })))),
 			make("menu", {},
 				support && act({ name: "endSessions", id: wearer, run: () => call("EndSessions", { wearer }) }),
 				support && named && act({ name: "removeDetails", style: "danger", fields: details, run: () => call("InvitationService/RevokeInvitation", { id: named.id }) }),

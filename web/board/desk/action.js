@@ -5,14 +5,13 @@ import { codeLink, grouped } from "../../lib/code.js";
 import { ask, button, copy, make } from "../../lib/dom.js";
 import { qrCode } from "../../lib/qr.js";
 import { loadPublicURL } from "../../lib/site.js";
-import { inLanguage } from "../../lib/words.js";
-import * as languages from "../../words/board.js";
+import words from "../../words/board/main.js";
 import { formatID, formatTime, verbatim } from "./format.js";
 import { isLocal } from "../parts.js";
 
 /**
  * @typedef {import("../../lib/api.js").Message} Message
- * @typedef {keyof typeof languages.en.acts} ActionName
+ * @typedef {keyof typeof words.acts} ActionName
  *
  * @typedef {object} Action
  * @property {ActionName} name
@@ -21,8 +20,6 @@ import { isLocal } from "../parts.js";
  * @property {"primary" | "danger"} [style] to confirm a dangerous action on an id, the operator types the end of the id
  * @property {() => HTMLElement[] | Promise<HTMLElement[]>} [fields] more content for the confirmation dialog
  */
-
-const words = inLanguage(languages);
 
 /** Words an error for the operator; "" if there is nothing to report. @param {any} error */
 export function describeError(error) {
@@ -40,7 +37,7 @@ export const reasons = (prefix, ...names) => choice(words.reason, Object.fromEnt
 /** @param {string} id */
 function typedConfirmation(id) {
 	const end = formatID(id).slice(-4), pattern = end.replace(/[a-z]/gi, letter => `[${letter.toLowerCase()}${letter.toUpperCase()}]`);
-	return make("label", {}, words.type(end), make("input", { required: true, pattern, title: end, ...verbatim }));
+	return make("label", {}, words.type({ end }), make("input", { required: true, pattern, title: end, ...verbatim }));
 }
 
 /**
@@ -54,7 +51,7 @@ export async function showCode(action, name, { code, expiresMs = "0", warning = 
 	const local = isLocal(link);
 	await ask(name || title, [instructions], {}, words.close, make("p", { className: "error", role: "alert" }, warning),
 		make("div", { className: "code" }, qrCode(link, words.codeQR), make("output", {}, grouped(code)),
-			make("small", {}, expiresMs === "0" ? words.codeUntilClose : words.codeUntil(formatTime(expiresMs)), local && ` ${words.localLink}`), copyLink));
+			make("small", {}, expiresMs === "0" ? words.codeUntilClose : words.codeUntil({ time: formatTime(expiresMs) }), local && ` ${words.localLink}`), copyLink));
 }
 
 /**

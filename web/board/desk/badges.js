@@ -2,8 +2,8 @@
 
 import { ask, button, copy, make } from "../../lib/dom.js";
 import { loadPublicURL, publicURL } from "../../lib/site.js";
-import { inLanguage, lang } from "../../lib/words.js";
-import * as languages from "../../words/board.js";
+import { lang } from "../../lib/words.js";
+import words from "../../words/board/main.js";
 import { describeError } from "./action.js";
 import { formatTime } from "./format.js";
 import { isLocal } from "../parts.js";
@@ -14,7 +14,6 @@ import { isLocal } from "../parts.js";
  * @typedef {{ badges?: Message[], error?: string }} Badges
  */
 
-const words = inLanguage(languages);
 /** The paper chooses the size of a name badge. */
 const formats = { small: { kind: "badges", paper: "a4" }, large: { kind: "badges", paper: "letter" }, button: { kind: "buttons", paper: "a4" } };
 /** The desk's last choice. @type {keyof typeof formats} */
@@ -74,7 +73,7 @@ export function drawBadges({ call, act }, { invitation, found, badges: { badges 
 
 	/** @param {Message} badge */
 	function drawBadge(badge) {
-		const name = words.badges.named(badge.id.slice(-6), formatTime(badge.createdMs)), fields = () => [make("p", {}, name)];
+		const name = words.badges.named({ end: badge.id.slice(-6), time: formatTime(badge.createdMs) }), fields = () => [make("p", {}, name)];
 		const disable = () => call("BadgeService/DisableBadge", { id: badge.id });
 		const actions = [
 			button(words.badges.print, () => show(badge)),

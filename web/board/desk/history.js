@@ -1,14 +1,11 @@
 /** A wearer's timeline, with its filters and paging. */
 
 import { button, fill, make } from "../../lib/dom.js";
-import { inLanguage } from "../../lib/words.js";
-import * as languages from "../../words/board.js";
+import words from "../../words/board/main.js";
 import { describeEvent } from "../timeline.js";
 import { byID, formatID, formatTime, parseID, verbatim } from "./format.js";
 
 /** @typedef {import("../../lib/api.js").Message} Message */
-
-const words = inLanguage(languages);
 
 /**
  * @param {import("../board.js").Call} call
@@ -40,7 +37,7 @@ export function historyView(call, open, revokeButton) {
 			const { kind, storedMs, pin, other, operator, friendship } = event;
 			const formed = kind === "EVENT_KIND_TAP" && friendship !== "0";
 			return make("li", { className: formed ? "formed" : "" }, make("time", {}, formatTime(storedMs)), make("p", {}, describeEvent(event, collectibles)), make("small", {},
-				operator && make("span", {}, words.by(operator)), pin && make("span", {}, words.pin(formatID(pin))), other && button(words.other(other.slice(0, 8)), () => open(other)),
+				operator && make("span", {}, words.by({ name: operator })), pin && make("span", {}, words.pin({ pin: formatID(pin) })), other && button(words.other({ id: other.slice(0, 8) }), () => open(other)),
 				formed && !ended.has(friendship) && revokeButton(friendship)));
 		}));
 	}

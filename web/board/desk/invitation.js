@@ -1,12 +1,10 @@
 /** Shows invitations: one person's details, and a list of search matches. */
 
 import { button, make } from "../../lib/dom.js";
-import { inLanguage } from "../../lib/words.js";
-import * as languages from "../../words/board.js";
+import words from "../../words/board/main.js";
 
 /** @typedef {import("../../lib/api.js").Message} Message */
 
-const words = inLanguage(languages);
 const isolated = (/** @type {string} */ text) => make("bdi", {}, text);
 
 /** The best available name for an invited person, or "". @param {Message} [invitation] */

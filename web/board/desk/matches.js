@@ -1,8 +1,7 @@
 /** The desk's search by text, which covers invitation details and public names. */
 
 import { button, make } from "../../lib/dom.js";
-import { inLanguage } from "../../lib/words.js";
-import * as languages from "../../words/moderation.js";
+import words from "../../words/board/moderation.js";
 import { describeError } from "./action.js";
 import { joinState, matchRow } from "./invitation.js";
 import { publicName, restrictionTag } from "./restriction.js";
@@ -16,8 +15,6 @@ import { publicName, restrictionTag } from "./restriction.js";
  * @property {number | undefined} total undefined if there are more, but the overlap of the two searches is unknown
  * @property {string} warning why public names were not searched, or ""
  */
-
-const words = inLanguage(languages);
 
 /** A failed search of public names does not hide the invitations. @param {import("../board.js").Call} call @param {string} query @returns {Promise<Matches>} */
 export async function findMatches(call, query) {

@@ -1,8 +1,8 @@
 /** One person's page: loads their invitation, account and timeline, and reloads them after each action. */
 
+import { translatedName } from "../../lib/brand.js";
 import { fill, make } from "../../lib/dom.js";
-import { inLanguage, lang } from "../../lib/words.js";
-import * as languages from "../../words/board.js";
+import words from "../../words/board/main.js";
 import { drawAccount, drawInvited } from "./account.js";
 import { actionButton, describeError, reasons, showCode } from "./action.js";
 import { drawBadges, loadBadges } from "./badges.js";
@@ -17,8 +17,6 @@ import { drawRestriction, restrictionTag } from "./restriction.js";
  * id is a pin id or a wearer id, or an invitation's id until the person joins. A revoked invitation has only its id.
  * @typedef {{ id: string, invitation?: Message, found?: Message, page?: Message, moderation?: Message, badges?: import("./badges.js").Badges }} Person
  */
-
-const words = inLanguage(languages);
 
 /** @param {import("../board.js").Call} call @param {import("../board.js").May} may @param {(wearer: string) => unknown} open shows another wearer */
 export function personPage(call, may, open) {
@@ -38,9 +36,8 @@ export function personPage(call, may, open) {
 	let reloads = 0, shownReload = 0;
 
 	async function loadCollectibles() {
-		const name = /** @type {const} */ ({ en: "english", ja: "japanese", fr: "french" })[lang];
 		const { rules } = await call("GetRules");
-		collectibles = Object.fromEntries(rules.sports.map((/** @type {Message} */ s) => [s.id, s[name] || s.english]));
+		collectibles = Object.fromEntries(rules.sports.map((/** @type {Message} */ s) => [s.id, translatedName({ en: s.english, ja: s.japanese, fr: s.french })]));
 		return collectibles;
 	}
 
@@ -100,7 +97,7 @@ export function personPage(call, may, open) {
 	async function finished(name, response) {
 		if (response.code) await showCode(name, nameOf(current?.invitation), response);
 		await reload();
-		done.textContent = response.code ? "" : response.notice ?? (response.already ? words.already : words.done(words.acts[name][0]));
+		done.textContent = response.code ? "" : response.notice ?? (response.already ? words.already : words.done({ act: words.acts[name][0] }));
 		if (document.activeElement === document.body) focus(); // the button has gone
 	}
 

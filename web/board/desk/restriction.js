@@ -1,8 +1,7 @@
 /** An account's public name and restriction, with the actions that change it. */
 
 import { make } from "../../lib/dom.js";
-import { inLanguage } from "../../lib/words.js";
-import * as languages from "../../words/moderation.js";
+import words from "../../words/board/moderation.js";
 import { formatTime } from "./format.js";
 
 /**
@@ -10,7 +9,6 @@ import { formatTime } from "./format.js";
  * @typedef {Pick<import("./account.js").Tools, "call" | "act">} Tools
  */
 
-const words = inLanguage(languages);
 const none = "RESTRICTION_NONE", hidden = "RESTRICTION_HIDDEN", suspended = "RESTRICTION_SUSPENDED";
 
 /** The actions that each restriction offers, with the restriction that they set. @type {Record<string, [import("./action.js").ActionName, string][]>} */
@@ -47,7 +45,7 @@ export function restrictionButtons({ call, act }, account) {
 const identity = account => [make("dt", {}, words.publicName), make("dd", {}, make("bdi", {}, publicName(account) || words.noPublicName))];
 
 /** Who changed the restriction, and when. @param {Message} change a RestrictionChange */
-export const describeChange = change => words.change(words.changes[restrictionOf(change)], change.operator, formatTime(change.timeMs));
+export const describeChange = change => words.change({ what: words.changes[restrictionOf(change)], operator: change.operator, time: formatTime(change.timeMs) });
 
 /** The part of a person's page. @param {Tools} tools @param {Message} account a Moderation, or { error } if it could not be loaded */
 export function drawRestriction(tools, account) {

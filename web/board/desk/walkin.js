@@ -2,14 +2,11 @@
 
 import { randomCode } from "../../lib/code.js";
 import { ask, make } from "../../lib/dom.js";
-import { inLanguage } from "../../lib/words.js";
-import * as languages from "../../words/board.js";
+import words from "../../words/board/main.js";
 import { describeError, showCode } from "./action.js";
 import { verbatim } from "./format.js";
 
 /** @typedef {import("../../lib/api.js").Message} Message */
-
-const words = inLanguage(languages);
 
 /**
  * Asks for the details, creates the invitation and shows its code. After a failure, the form reopens as it was typed.

@@ -1,13 +1,11 @@
 /** The Help desk page. #desk?wearer=ID opens a person. */
 
 import { make } from "../../lib/dom.js";
-import { inLanguage } from "../../lib/words.js";
-import * as languages from "../../words/console.js";
+import words from "../../words/board/console.js";
 import { desk } from "../desk.js";
 import { pageHeader, pageURL } from "../parts.js";
 import { leftoverImport } from "./guests/leftover.js";
 
-const words = inLanguage(languages);
 /** The person on screen is reloaded once in this many rounds of polling. */
 const reloadRounds = 5;
 

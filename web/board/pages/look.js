@@ -2,9 +2,8 @@
 
 import { refreshBrand } from "../../lib/brand.js";
 import { make } from "../../lib/dom.js";
-import { inLanguage } from "../../lib/words.js";
-import * as consoleLanguages from "../../words/console.js";
-import * as languages from "../../words/look.js";
+import consoleWords from "../../words/board/console.js";
+import words from "../../words/board/look.js";
 import { card, pageHeader } from "../parts.js";
 import { phonePreview } from "../preview.js";
 import { collectiblesCard } from "./look/collectibles.js";
@@ -21,8 +20,6 @@ import { teamsCard } from "./look/teams.js";
  * @property {ReturnType<typeof phonePreview>["turnTo"]} turnTo
  * @property {() => void} render
  */
-
-const words = inLanguage(languages);
 
 /** @param {import("../router.js").Board} board @returns {import("../router.js").Page} */
 export function page(board) {
@@ -45,7 +42,7 @@ export function page(board) {
 	}
 
 	return {
-		element: make("div", { id: "look" }, pageHeader(inLanguage(consoleLanguages).pages.look), content),
+		element: make("div", { id: "look" }, pageHeader(consoleWords.pages.look), content),
 		needs: board.may("support", "audit", "direct") ? [branding, "OperatorService/GetRules"] : [branding],
 		render,
 		async open(query) {

@@ -4,15 +4,12 @@
  */
 
 import { make } from "../../lib/dom.js";
-import { inLanguage } from "../../lib/words.js";
-import * as languages from "../../words/console.js";
+import words from "../../words/board/console.js";
 import { pageHeader } from "../parts.js";
 import { attendeesCard } from "./mail/attendees.js";
 import { messagesCard } from "./mail/messages.js";
 import { sendingCard } from "./mail/sending.js";
 import { serverCard } from "./mail/server.js";
-
-const words = inLanguage(languages);
 
 /** @param {import("../router.js").Board} board @returns {import("../router.js").Page} */
 export function page(board) {

@@ -1,12 +1,10 @@
 /** The Moderation page. */
 
 import { make } from "../../lib/dom.js";
-import { inLanguage } from "../../lib/words.js";
-import * as languages from "../../words/console.js";
+import words from "../../words/board/console.js";
 import { moderationPanel } from "../moderation.js";
 import { openPerson, pageHeader } from "../parts.js";
 
-const words = inLanguage(languages);
 /** The reports are reloaded once in this many rounds of polling. */
 const reloadRounds = 3;
 

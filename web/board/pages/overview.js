@@ -1,9 +1,8 @@
 /** The Overview page: the event's figures, the next step and what needs attention. */
 
 import { bar, button, fill, make } from "../../lib/dom.js";
-import { inLanguage } from "../../lib/words.js";
-import * as consoleLanguages from "../../words/console.js";
-import * as languages from "../../words/overview.js";
+import consoleWords from "../../words/board/console.js";
+import words from "../../words/board/overview.js";
 import { count, fromNow, linkButton, pageHeader } from "../parts.js";
 import { attention } from "./overview/attention.js";
 import { checklist } from "./overview/checklist.js";
@@ -13,7 +12,6 @@ import { describeStage, isJoinable } from "./results/stage.js";
 
 /** @typedef {import("../../lib/messages.js").Overview} Overview */
 
-const words = inLanguage(languages);
 const source = "OverviewService/GetOverview";
 
 /** Each tile's label, number and whole. The number is -1 if it is unknown. @param {Overview} o @returns {[string, number, number][]} */
@@ -39,7 +37,7 @@ function setText(node, text) {
 
 /** @param {import("../router.js").Board} board @returns {import("../router.js").Page} */
 export function page({ api, store, may }) {
-	const title = make("span", {}, inLanguage(consoleLanguages).pages.overview), tiles = make("dl", { className: "tiles" });
+	const title = make("span", {}, consoleWords.pages.overview), tiles = make("dl", { className: "tiles" });
 	const stepsTitle = make("h2"), steps = lines("ol"), problems = lines("ul");
 	const calm = make("p", {}, words.calm), backup = make("p", { className: "quiet" });
 	const trial = button(words.tryIt, () => tryOnPhone(api, store.get(source)), { hidden: true });
@@ -59,7 +57,7 @@ export function page({ api, store, may }) {
 			setText(stepsTitle, list.title);
 			steps.show(list.steps);
 			problems.show(items);
-			setText(backup, Number(o.lastBackupMs) ? words.lastBackup(fromNow(Math.min(Number(o.lastBackupMs), now), now)) : "");
+			setText(backup, Number(o.lastBackupMs) ? words.lastBackup({ when: fromNow(Math.min(Number(o.lastBackupMs), now), now) }) : "");
 			[content.hidden, calm.hidden, problems.element.hidden, backup.hidden] = [false, items.length > 0, !items.length, !backup.textContent];
 			trial.hidden = !may("register") || !isJoinable(o.lifecycle);
 		},

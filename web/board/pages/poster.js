@@ -2,9 +2,9 @@
 
 import { Refused } from "../../lib/api.js";
 import { button, confirmDanger, copy, fill, make } from "../../lib/dom.js";
-import { inLanguage, lang } from "../../lib/words.js";
-import * as shared from "../../words/console.js";
-import * as languages from "../../words/poster.js";
+import { lang, languageNames } from "../../lib/words.js";
+import common from "../../words/board/console.js";
+import words from "../../words/board/poster.js";
 import { editor } from "../editor.js";
 import { field, FieldErrors, parseCount, select } from "../field.js";
 import { actions, announce, callout, card, chip, count, isLocal, pageHeader, pageURL } from "../parts.js";
@@ -15,16 +15,14 @@ import { sheet } from "./poster/sheet.js";
  * @typedef {import("../../lib/messages.js").PosterAction} Action
  */
 
-const words = inLanguage(languages), common = inLanguage(shared);
 const source = "PosterService/GetPoster", defaultCap = 200, maxCap = 100_000;
-const languageNames = { en: "English", ja: "日本語", fr: "Français" };
 
 const linkOf = (/** @type {Poster} */ { link, code }) => link || code && `${location.origin}/#pin=${code}`;
 
 /** @param {string} text */
 function parseCap(text) {
 	const cap = parseCount(text, maxCap);
-	if (!cap) throw new FieldErrors({ cap: words.badCap(count(maxCap)) });
+	if (!cap) throw new FieldErrors({ cap: words.badCap({ max: maxCap }) });
 	return cap;
 }
 
@@ -43,7 +41,7 @@ function warningsOf(poster) {
 	return [
 		state === "POSTER_STATE_RESTORED" && words.restored,
 		!guestPins && words.noGuestPins,
-		guestPins && code && room < cap - joined && words.littleRoom(count(room), String(guestPins + cap - joined - room)),
+		guestPins && code && room < cap - joined && words.littleRoom({ room, needed: String(guestPins + cap - joined - room) }),
 		code && isLocal(linkOf(poster)) && words.localLink,
 	].filter(text => typeof text === "string" && text).map(String);
 }
@@ -96,7 +94,7 @@ export function page(board) {
 
 	/** @param {Poster} poster */
 	function drawStatus(poster) {
-		const state = stateOf(poster), joined = words.joined(count(poster.joined), count(poster.cap));
+		const state = stateOf(poster), joined = words.joined({ joined: poster.joined, cap: poster.cap });
 		return [
 			make("p", {}, chip(words.states[state], state === "on" ? "good" : state === "full" ? "bad" : ""), " ", words.means[state]),
 			...poster.code || poster.joined ? [make("strong", {}, joined), make("progress", { max: poster.cap, value: poster.joined, ariaLabel: joined })] : [],
@@ -116,7 +114,7 @@ export function page(board) {
 		fill(submit, !poster.code, () => [new Text(poster.code ? common.save : words.turnOn)]);
 		fill(pause, poster.state, () => [new Text(poster.state === "POSTER_STATE_ON" ? words.pause : words.resume)]);
 		submit.classList.toggle("act", !poster.code);
-		for (const one of [preview, printed]) one.show(link, /** @type {typeof lang} */ (choice.value));
+		for (const one of [preview, printed]) one.show(link, choice.value);
 		if (!link || !location.hash.startsWith("#poster")) printout.remove();
 		else if (!printout.isConnected) document.body.append(printout); // so the browser's own Print command works too
 	}

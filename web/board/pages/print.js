@@ -2,9 +2,9 @@
 
 import { toBase64 } from "../../lib/bytes.js";
 import { button, fill, make } from "../../lib/dom.js";
-import { inLanguage, lang } from "../../lib/words.js";
-import * as guestLanguages from "../../words/guests.js";
-import * as languages from "../../words/print.js";
+import { lang, languageNames } from "../../lib/words.js";
+import guestWords from "../../words/board/guests.js";
+import words from "../../words/board/print.js";
 import { field, select } from "../field.js";
 import { actions, callout, card, count, linkButton, pageHeader, pageURL, progress } from "../parts.js";
 import { fetchFiles, saveFile, usualPaper } from "./guests/files.js";
@@ -15,7 +15,6 @@ import { explain, filters, isClosed, matching, statusOf } from "./guests/status.
  * @typedef {keyof typeof words.kinds} Kind
  */
 
-const words = inLanguage(languages), guestWords = inLanguage(guestLanguages);
 const kinds = /** @type {const} */ ({ slips: "PRINT_KIND_SLIPS", badges: "PRINT_KIND_BADGES", buttons: "PRINT_KIND_BUTTONS", table: "PRINT_KIND_TABLE" });
 const kindNames = /** @type {Kind[]} */ (Object.keys(kinds));
 /** The most guests in one file. */
@@ -44,7 +43,7 @@ export function page({ api, store }) {
 	let selection = "{}", linked = "{}", loading = new AbortController(), failed = false;
 
 	const radios = kindNames.map(value => make("input", { type: "radio", name: "print-kind", value }));
-	const who = make("select"), paper = select({ a4: "A4", letter: "Letter" }), language = select({ en: "English", ja: "日本語", fr: "Français" });
+	const who = make("select"), paper = select({ a4: "A4", letter: "Letter" }), language = select(languageNames);
 	const layout = make("div", { className: "field-row" }, field(words.paper, paper).element, field(words.language, language).element);
 	const choices = card(words.what,
 		make("div", { className: "print-kinds", role: "radiogroup", ariaLabel: words.what }, ...kindNames.map((name, i) =>
@@ -65,8 +64,8 @@ export function page({ api, store }) {
 	function showSummary({ printed, leftOut, notices }, counts) {
 		const nobody = !printed && !leftOut && selection === "{}";
 		summary.replaceChildren(...notices.map(({ code, text }) => callout("warning", make("p", {}, code === "local_links" ? guestWords.localLinks : text))),
-			make("p", {}, make("strong", {}, nobody ? words.nobody : words.included(count(printed)))));
-		if (leftOut) summary.append(make("div", {}, make("p", {}, words.leftOut(count(leftOut))), make("ul", { className: "bullets" }, ...reasons(kind, counts, leftOut))));
+			make("p", {}, make("strong", {}, nobody ? words.nobody : words.included({ n: printed }))));
+		if (leftOut) summary.append(make("div", {}, make("p", {}, words.leftOut({ n: leftOut })), make("ul", { className: "bullets" }, ...reasons(kind, counts, leftOut))));
 		if (nobody && !isClosed(store)) summary.append(actions(linkButton(guestWords.import, pageURL("guests", { import: "1" }), true)));
 		if (hasLinks(kind) && counts.some(({ state, problem }) => problem && state !== "GUEST_STATE_READY")) {
 			summary.append(actions(linkButton(words.problems, pageURL("guests", { filter: "problems" }))));
@@ -102,11 +101,11 @@ export function page({ api, store }) {
 		try {
 			const { files } = await fetchFiles(api, request(), { signal, begun(n, { printed }) {
 				const all = Math.ceil(printed / size);
-				if (all > 1) working.show(words.receiving(count(n), count(all)), (n - 1) / all);
+				if (all > 1) working.show(words.receiving({ n, all }), (n - 1) / all);
 			} });
 			if (files.length === 1) saveFile(files[0]);
-			result.replaceChildren(files.length === 1 ? callout("info", make("p", {}, words.downloaded(files[0].name)))
-				: callout("info", make("p", {}, words.severalFiles(count(files.length))), actions(...files.map(file => button(file.name, () => saveFile(file))))));
+			result.replaceChildren(files.length === 1 ? callout("info", make("p", {}, words.downloaded({ name: files[0].name })))
+				: callout("info", make("p", {}, words.severalFiles({ n: files.length })), actions(...files.map(file => button(file.name, () => saveFile(file))))));
 		} catch (error) {
 			if (!signal.aborted) failure.textContent = explain(error);
 		} finally {
@@ -116,7 +115,7 @@ export function page({ api, store }) {
 
 	function render() {
 		const presets = /** @type {const} */ (["all", "not-mailed", "no-address", "not-joined"]).map(name => [JSON.stringify(filters[name]), words.groups[name]]);
-		const lists = (store.get("GuestService/ListGuestLists")?.lists ?? []).map(({ name }) => [JSON.stringify({ list: name }), words.onList(name)]);
+		const lists = (store.get("GuestService/ListGuestLists")?.lists ?? []).map(({ name }) => [JSON.stringify({ list: name }), words.onList({ list: name })]);
 		const options = new Map(/** @type {[string, string][]} */ ([...presets, ...lists]));
 		if (!options.has(selection)) linked = selection;
 		if (!options.has(linked)) options.set(linked, words.selected);

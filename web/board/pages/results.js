@@ -1,8 +1,7 @@
 /** The Results page: the winners, the report, the audit, closing and finishing. #results?section=ID shows one card. */
 
 import { make } from "../../lib/dom.js";
-import { inLanguage } from "../../lib/words.js";
-import * as languages from "../../words/console.js";
+import words from "../../words/board/console.js";
 import { chip, openPerson, pageHeader } from "../parts.js";
 import { reportPanel } from "../report.js";
 import { winnersPanel } from "../winners.js";
@@ -12,7 +11,6 @@ import { finishCard } from "./results/finish.js";
 import { focusCard } from "./results/focus.js";
 import { describeStage } from "./results/stage.js";
 
-const words = inLanguage(languages);
 const source = "ResultService/GetLifecycle";
 /** The winners are reloaded once in this many rounds of polling. */
 const reloadRounds = 6;

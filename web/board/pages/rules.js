@@ -2,17 +2,14 @@
 
 import { refreshBrand } from "../../lib/brand.js";
 import { make } from "../../lib/dom.js";
-import { inLanguage } from "../../lib/words.js";
-import * as shared from "../../words/console.js";
-import * as languages from "../../words/rules.js";
+import consoleWords from "../../words/board/console.js";
+import words from "../../words/board/rules.js";
 import { editor } from "../editor.js";
 import { announce, callout, pageHeader } from "../parts.js";
 import { phonePreview } from "../preview.js";
 import { previewDraft, rulesForm } from "./rules/form.js";
 import { confirmChange, reviewOf } from "./rules/review.js";
 import { setupCard } from "./rules/setup.js";
-
-const words = inLanguage(languages);
 
 /** @param {import("../router.js").Board} board @returns {import("../router.js").Page} */
 export function page(board) {
@@ -49,7 +46,7 @@ export function page(board) {
 	});
 	const content = make("div", { className: "stack" }, !may("direct") && callout("info", make("p", {}, words.mayNotApply)), rules.element, setupCard(board, rules.isEdited));
 	return {
-		element: make("div", { className: "rules-page" }, pageHeader(inLanguage(shared).pages.rules), make("div", { className: "split" }, content, preview.element)),
+		element: make("div", { className: "rules-page" }, pageHeader(consoleWords.pages.rules), make("div", { className: "split" }, content, preview.element)),
 		needs: ["RulesService/GetRulesForm"],
 		render: rules.render,
 	};

@@ -1,12 +1,9 @@
 /** The Services page: the rate of taps, their outcomes and the standing of each service. */
 
 import { make } from "../../lib/dom.js";
-import { inLanguage } from "../../lib/words.js";
-import * as languages from "../../words/console.js";
+import words from "../../words/board/console.js";
 import { games } from "../games.js";
 import { pageHeader } from "../parts.js";
-
-const words = inLanguage(languages);
 
 /** @param {import("../router.js").Board} board @returns {import("../router.js").Page} */
 export function page({ store }) {

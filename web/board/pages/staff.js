@@ -1,17 +1,14 @@
 /** The Staff page: who can use the board, and the links that add more. */
 
 import { arrange, button, make } from "../../lib/dom.js";
-import { inLanguage } from "../../lib/words.js";
-import * as consoleLanguages from "../../words/console.js";
-import * as languages from "../../words/staff.js";
+import consoleWords from "../../words/board/console.js";
+import words from "../../words/board/staff.js";
 import { actions, callout, card, chip, pageHeader } from "../parts.js";
 import { accessOf, formatDate, isLastOrganiser, labelOf } from "../signin/access.js";
 import { addDevice, addForm } from "./staff/add.js";
 import { review, revoke, source } from "./staff/revoke.js";
 
 /** @typedef {import("../signin/access.js").StaffMember} StaffMember */
-
-const words = inLanguage(languages);
 
 /** @param {import("../router.js").Board} board @returns {import("../router.js").Page} */
 export function page(board) {
@@ -24,9 +21,9 @@ export function page(board) {
 	function row(member, addedBy) {
 		const state = /** @type {Record<string, string>} */ (words.states)[member.state], revoked = member.state === "STAFF_STATE_REVOKED";
 		const facts = [
-			addedBy ? words.addedBy(addedBy, formatDate(member.createdMs)) : words.addedOnServer(formatDate(member.createdMs)),
-			member.state === "STAFF_STATE_INVITED" && words.linkUntil(formatDate(member.linkExpiresMs)),
-			!state && Number(member.expiresMs) > 0 && words.accessUntil(formatDate(member.expiresMs)),
+			addedBy ? words.addedBy({ name: addedBy, time: formatDate(member.createdMs) }) : words.addedOnServer({ time: formatDate(member.createdMs) }),
+			member.state === "STAFF_STATE_INVITED" && words.linkUntil({ time: formatDate(member.linkExpiresMs) }),
+			!state && Number(member.expiresMs) > 0 && words.accessUntil({ time: formatDate(member.expiresMs) }),
 		];
 		const action = revoked ? words.review : words.revoke, mayRevoke = member.id !== own && member.roles.every(role => operator.roles.includes(role));
 		return make("li", {},
@@ -54,7 +51,7 @@ export function page(board) {
 	}
 
 	return {
-		element: make("div", { id: "staff" }, pageHeader(inLanguage(consoleLanguages).pages.staff, button(words.addDevice, () => addDevice(board))),
+		element: make("div", { id: "staff" }, pageHeader(consoleWords.pages.staff, button(words.addDevice, () => addDevice(board))),
 			make("div", { className: "split" }, make("div", { className: "stack" }, alone, card(words.members, nobody, active), linksCard, formerCard),
 				card(words.add, addForm(board)))),
 		needs: [source],

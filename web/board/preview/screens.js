@@ -5,13 +5,12 @@ import { enamelPin } from "../../lib/enamel.js";
 import { picture } from "../../lib/face.js";
 import { MEDALS } from "../../lib/medals.js";
 import { qrCode } from "../../lib/qr.js";
-import { inLanguage } from "../../lib/words.js";
-import * as awardLanguages from "../../words/awards.js";
-import * as companionLanguages from "../../words/companion.js";
-import * as designLanguages from "../../words/design.js";
-import * as friendLanguages from "../../words/friends.js";
-import * as meetingLanguages from "../../words/meeting.js";
-import * as languages from "../../words/preview.js";
+import awardWords from "../../words/awards.js";
+import companion from "../../words/companion.js";
+import designWords from "../../words/design.js";
+import friendWords from "../../words/friends.js";
+import meetingWords from "../../words/meeting.js";
+import words from "../../words/board/preview.js";
 import { count } from "../parts.js";
 
 /**
@@ -27,8 +26,6 @@ import { count } from "../parts.js";
  * @typedef {(body: HTMLElement) => (setup: Setup, spotlight: string) => void} Screen fills the body, and returns the function that updates it
  */
 
-const words = inLanguage(languages), companion = inLanguage(companionLanguages), awardWords = inLanguage(awardLanguages);
-const friendWords = inLanguage(friendLanguages), meetingWords = inLanguage(meetingLanguages);
 const shelfLength = 5, columns = 3;
 
 /** Pin 0 is the attendee's own. The seed 1 is skipped, because its pin has the same motif. */
@@ -80,7 +77,7 @@ function join(body) {
 function ways(setup) {
 	const [friends, silver] = setup.medals, next = setup.collectibles[unlocked(setup)], step = setup.friendsPerCollectible;
 	/** @param {HTMLElement} shown @param {string} what @param {number} more @param {number} of */
-	const way = (shown, what, more, of) => make("li", {}, shown, companion.next(count(more), what, more === 1), bar((of - more) / of));
+	const way = (shown, what, more, of) => make("li", {}, shown, companion.next({ n: more, what }), bar((of - more) / of));
 	return [
 		...next ? [way(background(next, true), next.name, step - friends % step, step)] : [],
 		...silver > friends ? [way(picture("pinfold-medal", { medal: MEDALS[2], held: "" }), awardWords.medals[2], silver - friends, silver)] : [],
@@ -91,13 +88,13 @@ function ways(setup) {
 function home(body) {
 	const shelf = make("div", { className: "shelf" }), next = make("ul", { className: "ways" });
 	const pass = make("div", { className: "pass" }, make("p", { className: "owner" }, words.fullName),
-		make("div", { className: "my-pin" }, make("span", { className: "own-pin" }, samplePin(0)), make("span", {}, inLanguage(designLanguages).editPin)),
+		make("div", { className: "my-pin" }, make("span", { className: "own-pin" }, samplePin(0)), make("span", {}, designWords.editPin)),
 		make("div", { className: "frame" }, qrCode(location.origin, companion.myQR)));
 	const offer = make("div", { className: "offer" }, pass, make("p", { className: "hint" }, companion.scanMe),
 		make("menu", {}, make("a", { href: "#scan", className: "act" }, meetingWords.scan), make("button", { role: "switch" }, meetingWords.groupMode)));
 	return layout(body, "tap", make("section", { className: "tap" }, offer, make("div", { className: "news" }, make("div", { className: "progress felt" }, shelf, next))), setup => {
-		const [friends] = setup.medals, teams = setup.teams.length ? meetingWords.teamCount(teamsMet(setup), setup.teams.length) : "";
-		fill(shelf, [friends, teams], () => [make("data", {}, meetingWords.pins(friends)), make("small", {}, teams),
+		const [friends] = setup.medals, teams = setup.teams.length ? meetingWords.teamCount({ n: teamsMet(setup), all: setup.teams.length }) : "";
+		fill(shelf, [friends, teams], () => [make("data", {}, meetingWords.pins({ n: friends })), make("small", {}, teams),
 			make("span", { className: "slots" }, ...Array.from({ length: shelfLength }, (_, i) => i < friends ? samplePin(i + 1) : make("i")))]);
 		fill(next, [setup.medals, setup.friendsPerCollectible, setup.collectibles[unlocked(setup)]], () => ways(setup));
 	});
@@ -112,7 +109,7 @@ function awards(body) {
 		arrange(medals, setup.medals.map((needed, i) => [`${i} ${needed} ${friends}`, () => {
 			const left = needed - friends, medal = MEDALS[i + 1];
 			return make("li", {}, picture("pinfold-medal", left > 0 ? { medal } : { medal, held: "" }), make("strong", {}, awardWords.medals[i + 1]), left > 0
-				? make("span", {}, bar(friends / needed), awardWords.left(count(left), left === 1)) : make("div", {}, make("button", { className: "act" }, awardWords.share)));
+				? make("span", {}, bar(friends / needed), awardWords.left({ n: left })) : make("div", {}, make("button", { className: "act" }, awardWords.share)));
 		}]));
 		collected.textContent = `${unlocked(setup)} / ${setup.collectibles.length}`;
 		arrange(gallery, inView(setup.collectibles, spotlight, 2).map(({ one, index }) => {
@@ -134,13 +131,13 @@ function teams(body) {
 	return layout(body, "friends", section, (setup, spotlight) => {
 		const all = setup.teams.length, met = teamsMet(setup), [friends] = setup.medals;
 		for (const one of layouts) [one.ariaPressed, one.hidden] = [String(one.value === (all ? "teams" : "people")), one.value === "teams" && !all];
-		status.textContent = all ? friendWords.teamPins(met, all) : meetingWords.pins(friends);
+		status.textContent = all ? friendWords.teamPins({ n: met, all }) : meetingWords.pins({ n: friends });
 		fill(progress, [met, all], () => all ? [bar(met / all)] : []);
 		if (!all) return arrange(board, words.friends.slice(0, friends).map((name, i) => [name, () => make("li", {}, make("button", {}, samplePin(i + 1), make("bdi", {}, name)))]));
 		arrange(board, inView(setup.teams, spotlight, 3).map(({ one: team, index }) => {
 			const open = index < met || team.id === spotlight;
 			return [JSON.stringify([index, team, open]), () => make("li", { className: open ? "" : "locked" },
-				make("button", {}, enamelPin({ team }), make("bdi", {}, team.name), make("small", {}, open ? friendWords.count(1) : friendWords.missing)))];
+				make("button", {}, enamelPin({ team }), make("bdi", {}, team.name), make("small", {}, open ? friendWords.count({ n: 1 }) : friendWords.missing)))];
 		}));
 	});
 }

@@ -1,11 +1,10 @@
 /** Describes staff members in plain words. */
 
-import { inLanguage, lang } from "../../lib/words.js";
-import * as languages from "../../words/signin.js";
+import { lang } from "../../lib/words.js";
+import words from "../../words/board/signin.js";
 
 /** @typedef {import("../../lib/messages.js").StaffMember} StaffMember */
 
-const words = inLanguage(languages);
 const dates = new Intl.DateTimeFormat(lang, { dateStyle: "medium", timeStyle: "short" });
 
 export const allRoles = /** @type {const} */ (["register", "support", "audit", "direct"]), deskRoles = ["register", "support"];

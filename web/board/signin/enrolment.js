@@ -4,8 +4,7 @@ import { call, persist, Refused } from "../../lib/api.js";
 import { toBase64URL } from "../../lib/bytes.js";
 import { confirmDanger } from "../../lib/dom.js";
 import { signJWS } from "../../lib/sign.js";
-import { inLanguage } from "../../lib/words.js";
-import * as languages from "../../words/signin.js";
+import words from "../../words/board/signin.js";
 import { isLastOrganiser, labelOf } from "./access.js";
 import { forgetKey, storedKeys } from "./keys.js";
 
@@ -15,7 +14,6 @@ import { forgetKey, storedKeys } from "./keys.js";
  * @typedef {{ id: string, jwk: string, prove: Prove }} Enrolment
  */
 
-const words = inLanguage(languages);
 /** A token lasts 15 minutes, and ends the streams that use it. These are its ages, in ms, when it is renewed and when it is useless. */
 const renewAfter = 5 * 60_000, uselessAfter = 14 * 60_000;
 const timeoutMs = 10_000;

@@ -2,8 +2,7 @@
 
 import { call, persist, Refused } from "../../lib/api.js";
 import { button, make } from "../../lib/dom.js";
-import { inLanguage } from "../../lib/words.js";
-import * as languages from "../../words/signin.js";
+import words from "../../words/board/signin.js";
 import { field } from "../field.js";
 import { accessOf, formatDate } from "./access.js";
 import { resume, useKey } from "./enrolment.js";
@@ -15,8 +14,6 @@ import { keyFor } from "./keys.js";
  * @typedef {{ signal: AbortSignal, failed: () => void }} Retrying
  */
 
-const words = inLanguage(languages);
-
 /** Explains why a link does not work. Any other error is thrown again. @param {unknown} error */
 function unusable(error) {
 	if (!(error instanceof Refused && error.reason === "CODE_SPENT")) throw error;
@@ -25,8 +22,8 @@ function unusable(error) {
 
 /** Asks a browser that is signed in what to do with another link. @param {Operator} current @param {string} problem @param {Show} show @returns {Promise<boolean>} whether it stays */
 const staysSignedIn = (current, problem, show) => new Promise(resolve => show(
-	problem && make("p", { className: "error", role: "alert" }, problem), make("p", {}, words.signedIn(current.label), !problem && ` ${words.forAnother}`),
-	button(words.continueAs(current.label), () => resolve(true), { className: "act" }),
+	problem && make("p", { className: "error", role: "alert" }, problem), make("p", {}, words.signedIn({ name: current.label }), !problem && ` ${words.forAnother}`),
+	button(words.continueAs({ name: current.label }), () => resolve(true), { className: "act" }),
 	!problem && button(words.replace, async () => {
 		await current.signOut();
 		if (current.ended.aborted) resolve(false);
@@ -36,9 +33,9 @@ const staysSignedIn = (current, problem, show) => new Promise(resolve => show(
 function accepted(member, show) {
 	const name = field(words.yourName, make("input", { maxLength: 80, autocomplete: "name" }), words.yourNameHint);
 	return new Promise(resolve => show(
-		make("p", {}, member.label && make("strong", {}, make("bdi", {}, member.label), make("br")), words.access(accessOf(member))),
+		make("p", {}, member.label && make("strong", {}, make("bdi", {}, member.label), make("br")), words.access({ access: accessOf(member) })),
 		make("form", { onsubmit: event => (event.preventDefault(), resolve(name.get())) }, !member.label && name.element, make("button", { className: "act" }, words.enrol)),
-		make("p", { className: "status" }, words.once, " ", Number(member.expiresMs) ? words.lastsUntil(formatDate(member.expiresMs)) : words.lasts)));
+		make("p", { className: "status" }, words.once, " ", Number(member.expiresMs) ? words.lastsUntil({ time: formatDate(member.expiresMs) }) : words.lasts)));
 }
 
 /** @param {string} link @param {Show} show @param {Retrying} retrying @returns {Promise<Operator>} @throws {Error} with a text for the sign-in screen */

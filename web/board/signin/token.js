@@ -1,10 +1,8 @@
 /** Signing in with an operator token, which a tab stores across reloads. */
 
 import { fromBase64, toText } from "../../lib/bytes.js";
-import { inLanguage } from "../../lib/words.js";
-import * as languages from "../../words/signin.js";
+import words from "../../words/board/signin.js";
 
-const words = inLanguage(languages);
 const storageKey = "pinfold desk token";
 /** A token with any other role stays in memory, because a browser may write session storage to disk and restore it with a closed tab. */
 const storedRoles = ["support", "register"];
@@ -44,7 +42,7 @@ export function useToken(given) {
 	return {
 		games: iss, name, label: name, roles, ends: 1000 * exp, ended: end.signal,
 		token: async () => token,
-		refused: async ({ reason }) => end.abort(reason === "TOKEN_EXPIRED" ? words.tokenExpired(name) : words.tokenDenied(name)),
+		refused: async ({ reason }) => end.abort(reason === "TOKEN_EXPIRED" ? words.tokenExpired({ name }) : words.tokenDenied({ name })),
 		signOut: async () => end.abort(""),
 		leave: () => end.abort(""),
 	};

@@ -23,10 +23,18 @@ export function suggestedAddress({ outbox, store: { state: { account, card } } }
 export const othersUseAddress = ({ pin, store }) => !!store.state.account?.pins.some(other => other.emailed && !other.retired && other.pin !== pin.id);
 
 /** Sets the address, or removes it if it is empty. @param {Visit} visit @param {string} address @param {EmailChoices} [choices] */
-export async function setEmail({ app, phone }, address, choices) {
+export async function setEmail({ app, phone }, address, choices, language = lang) {
 	const invitationCode = (await phone?.record())?.spentCode;
-	return app.consent("code", "email", "EmailService/SetEmail", { address, choices, language: lang, invitationCode });
+	return app.consent("code", "email", "EmailService/SetEmail", { address, choices, language, invitationCode });
 }
 
 /** @param {Visit} visit @param {string} digits */
 export const confirmEmail = ({ app }, digits) => app.call("EmailService/ConfirmEmail", { digits });
+
+/** Changes the language of the wearer's mail. A pending address gets its digits again. @param {Visit} visit @param {string} language */
+export async function setMailLanguage(visit, language) {
+	if (!visit.store.state.account?.email) return;
+	const email = await visit.app.call("EmailService/GetEmail"); // the stored choices may predate an unsubscribe
+	if (email.pendingAddress) await setEmail(visit, email.pendingAddress, email.pendingChoices, language);
+	else if (email.address) await setEmail(visit, email.address, email.choices, language);
+}

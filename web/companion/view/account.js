@@ -3,10 +3,9 @@
 import { codeLink, grouped } from "../../lib/code.js";
 import { ask, button, confirmDanger, copy, fill, make, save } from "../../lib/dom.js";
 import { qrCode } from "../../lib/qr.js";
-import { inLanguage } from "../../lib/words.js";
-import * as browserLanguages from "../../words/browsers.js";
-import * as languages from "../../words/companion.js";
-import * as emailLanguages from "../../words/email.js";
+import browserWords from "../../words/browsers.js";
+import companionWords from "../../words/companion.js";
+import emailWords from "../../words/email.js";
 import { signInAddress } from "../model/email.js";
 import { handoverFlag } from "./browsers.js";
 import { emailSection } from "./email.js";
@@ -15,7 +14,7 @@ import { dateTime, describe, setText } from "./screen.js";
 
 /** @import { Visit } from "../model/visit.js" */
 
-const words = { ...inLanguage(languages), ...inLanguage(browserLanguages), ...inLanguage(emailLanguages) };
+const words = { ...companionWords, ...browserWords, ...emailWords };
 
 /** The sessionStorage key that makes Me scroll to the account, which is below the card. */
 export const revealFlag = "pinfold reveal account";
@@ -71,7 +70,7 @@ export function account(visit) {
 		if (!store.state.account) return;
 		const { pins, recoveryCodeMs, youngUntilMs } = store.state.account, hasEmail = !!signInAddress(visit);
 		email.render();
-		setText(status, hasLink() ? words.hasLink(dateTime(recoveryCodeMs)) : visit.mustWait ? words.linkLater(dateTime(youngUntilMs)) : hasEmail ? words.mail.hasEmail : words.noLink);
+		setText(status, hasLink() ? words.hasLink({ date: dateTime(recoveryCodeMs) }) : visit.mustWait ? words.linkLater({ date: dateTime(youngUntilMs) }) : hasEmail ? words.mail.hasEmail : words.noLink);
 		saveLink.className = visit.mustWait || hasEmail ? "" : "act";
 		fill(devices, pins, () => pins.map(row));
 		if (store.state.reviewed?.count !== pins.length) store.set({ reviewed: { count: pins.length } });

@@ -7,9 +7,8 @@ import { picture } from "../../lib/face.js";
 import { fitsMessage, pack } from "../../lib/link.js";
 import { MEDALS } from "../../lib/scene.js";
 import { publicURL } from "../../lib/site.js";
-import { inLanguage, lang } from "../../lib/words.js";
-import * as languages from "../../words/awards.js";
-import * as companion from "../../words/companion.js";
+import words from "../../words/awards.js";
+import companionWords from "../../words/companion.js";
 import { download } from "./download.js";
 import { board } from "./leaderboard.js";
 import { recapLink } from "./schedule.js";
@@ -20,8 +19,6 @@ import { wear, wearStatus, wornDesign } from "./wearing.js";
  * @import { GetAwardsResponse } from "../../lib/messages.js"
  * @import { Medal } from "../model/actions.js"
  */
-
-const words = inLanguage(languages);
 
 /** The address of the page that checks a certificate. @param {Uint8Array} file */
 const linkTo = async file => `${publicURL}/check#${await pack(file)}`;
@@ -61,7 +58,7 @@ export function awards(visit) {
 
 	/** Gives the proof of a medal, after the person has chosen what it discloses. @param {Medal} medal @param {string} name */
 	async function prove(medal, name) {
-		const form = await ask(words.download(name), [words.proofShort, words.proofFull], { short: words.short, full: words.full }, words.cancel);
+		const form = await ask(words.download({ name }), [words.proofShort, words.proofFull], { short: words.short, full: words.full }, words.cancel);
 		if (!form) return;
 		const file = await actions.certificate(medal, form === "short");
 		choosing = false;
@@ -79,7 +76,7 @@ export function awards(visit) {
 				make("strong", { ariaHidden: "true" }, name), given
 					? make("div", {}, (!visit.finished || !!store.state[medal]) && shareMedal(visit, medal),
 						!visit.finished && button(words.certificate, () => prove(medal, name), { ariaLabel: `${words.certificate}: ${name}` }))
-					: make("span", {}, bar(friends / (friends + left || 1)), !visit.finished && words.left(left.toLocaleString(lang), left === 1)))];
+					: make("span", {}, bar(friends / (friends + left || 1)), !visit.finished && words.left({ n: left })))];
 		}));
 	}
 
@@ -101,13 +98,13 @@ export function awards(visit) {
 		const worn = wornDesign(visit)?.background, state = wearStatus(visit);
 		for (const button of gallery.querySelectorAll("button")) button.ariaPressed = String(button.value === worn);
 		choosing ||= !visit.finished && (state === "saving" || state === "waiting");
-		if (choosing) setText(status, state === "waiting" ? words.waiting : state === "saved" && worn ? words.chosen(collectibleName(worn)) : "");
+		if (choosing) setText(status, state === "waiting" ? words.waiting : state === "saved" && worn ? words.chosen({ name: collectibleName(worn) }) : "");
 	}
 
 	const all = make("div", { hidden: true }, medals, status, make("h2", {}, words.backgrounds, " ", collected), gallery,
 		make("menu", { className: "exports" }, recapLink()), ...visit.finished ? [] : [make("h2", {}, words.ranking), ranks]);
 	return {
-		element: make("section", { className: "awards" }, make("h1", {}, inLanguage(companion).views.awards), all),
+		element: make("section", { className: "awards" }, make("h1", {}, companionWords.views.awards), all),
 		render() {
 			const { awards, standing } = store.state;
 			if (!awards) return;

@@ -3,9 +3,8 @@
 import { badgeLink } from "../../lib/badge.js";
 import { arrange, ask, button, confirmDanger, copy, make } from "../../lib/dom.js";
 import { qrCode } from "../../lib/qr.js";
-import { inLanguage } from "../../lib/words.js";
-import * as languages from "../../words/badge.js";
-import * as companion from "../../words/companion.js";
+import badgeWords from "../../words/badge.js";
+import companionWords from "../../words/companion.js";
 import { createBadge, disableBadge, ownBadges } from "../model/badges.js";
 import { tagWriter } from "./nfc.js";
 import { untilClosingMs } from "./schedule.js";
@@ -13,10 +12,10 @@ import { dateTime, setText } from "./screen.js";
 
 /** @import { Badge } from "../../lib/messages.js" */
 
-const words = { ...inLanguage(companion), ...inLanguage(languages) };
+const words = { ...companionWords, ...badgeWords };
 
 /** A short name that tells badges apart. The help desk shows the same digits. @param {string} id */
-export const badgeName = id => words.badge.name(`…${id.slice(-6)}`);
+export const badgeName = id => words.badge.name({ id: `…${id.slice(-6)}` });
 
 /** A drawing of a name badge on its lanyard. @param {"" | "blank" | "void"} [kind] */
 export const badgePicture = (kind = "") => make("i", { className: `lanyard ${kind}`, ariaHidden: "true" });
@@ -49,7 +48,7 @@ export function myBadges(visit) {
 		const name = badgeName(badge.id), { show, replace, replaceAsk, replaceMeans, disable, disableAsk, disableMeans } = words.badge;
 		/** @param {string} text @param {() => unknown} work */
 		const action = (text, work, className = "") => button(text, work, { className, ariaLabel: `${text}: ${name}` });
-		return make("li", {}, badgePicture(), make("span", {}, make("strong", {}, name), make("br"), make("small", {}, words.badge.since(dateTime(badge.createdMs)))),
+		return make("li", {}, badgePicture(), make("span", {}, make("strong", {}, name), make("br"), make("small", {}, words.badge.since({ date: dateTime(badge.createdMs) }))),
 			make("menu", {}, action(show, () => showBadge(badge.id)),
 				action(replace, async () => {
 					if (!await confirmDanger(replaceAsk, [disableMeans, replaceMeans], replace, words.no)) return;

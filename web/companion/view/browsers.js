@@ -4,9 +4,8 @@ import { call, persist } from "../../lib/api.js";
 import { codeLink, randomCode } from "../../lib/code.js";
 import { button, copy, make } from "../../lib/dom.js";
 import { SoftwarePin } from "../../lib/pin.js";
-import { inLanguage } from "../../lib/words.js";
-import * as languages from "../../words/browsers.js";
-import * as companion from "../../words/companion.js";
+import browserWords from "../../words/browsers.js";
+import companionWords from "../../words/companion.js";
 import { pinForm } from "./pins.js";
 import { isInApp } from "./platform.js";
 import { screen } from "./screen.js";
@@ -14,7 +13,7 @@ import { emailLinkButton } from "./signin.js";
 
 /** @import { Pin } from "../../lib/pin.js" */
 
-const words = { ...inLanguage(companion), ...inLanguage(languages) };
+const words = { ...companionWords, ...browserWords };
 
 /** The sessionStorage key that makes the home screen offer Add a device. */
 export const handoverFlag = "pinfold handover";

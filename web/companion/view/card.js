@@ -2,8 +2,7 @@
 
 import { kindLabels, kindOf } from "../../lib/contact.js";
 import { button, make } from "../../lib/dom.js";
-import { inLanguage } from "../../lib/words.js";
-import * as languages from "../../words/friends.js";
+import words from "../../words/friends.js";
 import { kindName } from "./contact.js";
 import { box, clearProblem, everyone, friends, onlyMe, showAtField, verbatim } from "./form.js";
 import { setText } from "./screen.js";
@@ -14,7 +13,6 @@ import { setText } from "./screen.js";
  * @import { Input } from "./form.js"
  */
 
-const words = inLanguage(languages);
 const audiences = [onlyMe, friends, everyone];
 const maxHandles = 10;
 
@@ -119,7 +117,7 @@ export function cardEditor({ store, outbox }) {
 		const state = outbox.status("SetCard"), refused = outbox.get("SetCard")?.refused;
 		if (refused?.reason === "STALE") return words.stale;
 		if (changed) return words.unsaved;
-		if (refused && !fields.inputs()[refused.metadata.field]) return words.problems.other();
+		if (refused && !fields.inputs()[refused.metadata.field]) return words.problems.other;
 		if (state !== "saved") return words[state];
 		return store.state.card?.hidden ? words.fromBackup : submitted ? words.saved : "";
 	}

@@ -5,14 +5,12 @@ import { arrange, button, make } from "../../lib/dom.js";
 import { picture } from "../../lib/face.js";
 import { MEDALS } from "../../lib/scene.js";
 import { change } from "../../lib/store.js";
-import { inLanguage } from "../../lib/words.js";
-import * as languages from "../../words/awards.js";
+import words from "../../words/awards.js";
 import { serialize } from "../model/serialize.js";
 import { shareMedal } from "./awards.js";
 import { setText } from "./screen.js";
 import { wear, wearStatus, wornDesign } from "./wearing.js";
 
-const words = inLanguage(languages);
 // Screen readers announce changes only in a live region that already exists.
 const announcer = make("p", { role: "status", className: "unseen" });
 
@@ -77,7 +75,7 @@ export function celebrations(visit) {
 		const state = wearStatus(visit), waits = state === "waiting", settled = (waits || state === "saved") && wornDesign(visit)?.background;
 		for (const use of list.querySelectorAll("[value]")) {
 			const marked = choice === settled && choice === use.getAttribute("value"), label = marked ? `✓ ${waits ? words.saved : words.inUse}` : words.use;
-			if (marked && use.textContent !== label) announcer.textContent = waits ? words.waiting : words.chosen(collectibleName(choice));
+			if (marked && use.textContent !== label) announcer.textContent = waits ? words.waiting : words.chosen({ name: collectibleName(choice) });
 			setText(use, label);
 		}
 	}

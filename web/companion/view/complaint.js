@@ -1,8 +1,7 @@
 /** Reporting a person to the help desk: the buttons, the form, and the reports that are not sent yet. */
 
 import { ask, button, fill, make } from "../../lib/dom.js";
-import { inLanguage } from "../../lib/words.js";
-import * as languages from "../../words/complaint.js";
+import words from "../../words/complaint.js";
 import { box } from "./form.js";
 import { setText, toast } from "./screen.js";
 
@@ -11,7 +10,6 @@ import { setText, toast } from "./screen.js";
  * @import { Visit } from "../model/visit.js"
  */
 
-const words = inLanguage(languages);
 export const reportLabel = words.report;
 
 /** What has become of a complaint. @param {Complaint | undefined} unsent */

@@ -4,11 +4,10 @@ import { persist, sleep } from "../../lib/api.js";
 import { parseBadge } from "../../lib/badge.js";
 import { button, fill, make } from "../../lib/dom.js";
 import { nameInLink, parseOffer } from "../../lib/offer.js";
-import { inLanguage } from "../../lib/words.js";
-import * as badgeLanguages from "../../words/badge.js";
-import * as companion from "../../words/companion.js";
-import * as languages from "../../words/meeting.js";
-import * as waitingLanguages from "../../words/waiting.js";
+import badgeWords from "../../words/badge.js";
+import companionWords from "../../words/companion.js";
+import meetingWords from "../../words/meeting.js";
+import waitingWords from "../../words/waiting.js";
 import { hasOffer, isBadge, offerFragment, releaseOffer, takeOffer } from "../model/address.js";
 import { claimBadge, ownBadges } from "../model/badges.js";
 import { scannedID } from "../model/scans.js";
@@ -25,7 +24,7 @@ import { ownPin } from "./wearing.js";
  * @typedef {[title: string, rest: () => Node[], picture?: Parameters<typeof badgePicture>[0]]} Obstacle why Connect cannot work, and what to offer instead
  */
 
-const words = { ...inLanguage(companion), ...inLanguage(languages), ...inLanguage(badgeLanguages), ...inLanguage(waitingLanguages) };
+const words = { ...companionWords, ...meetingWords, ...badgeWords, ...waitingWords };
 const answerWaitMs = 700;
 /** How long the screen waits for the gateway, before it offers Connect for a badge that may be blank, or shows the name in a link. */
 const resolveWaitMs = 2_000;
@@ -137,12 +136,12 @@ export function connect(visit) {
 		const shared = [mine.name, mine.organisation, ...mine.handles.map(handle => handle.text), mine.note && "…"].filter(Boolean);
 		setText(name, named);
 		setText(organisation, preview.organisation || (named || pending ? "" : isBadge(link) ? words.badge.owner : words.scannedPerson));
-		setText(shares, shared.length > 0 ? words.youShare(shared.map(text => `\u2068${text}\u2069`).join(" · ")) : store.state.card ? words.youShareNoContact : "");
+		setText(shares, shared.length > 0 ? words.youShare({ details: shared.map(text => `\u2068${text}\u2069`).join(" · ") }) : store.state.card ? words.youShareNoContact : "");
 		setText(delay, whyLater());
 		worn.render();
 		complain.hidden = isBadge(link) && !preview.wearer;
 		next.hidden = !following.length;
-		setText(next, words.awaited.nextScan(following.length));
+		setText(next, words.awaited.nextScan({ n: following.length }));
 		const friend = scannedFriend();
 		fill(element, [link, found?.[0], friend?.wearer], () => found ? [...found[2] === undefined ? [] : [badgePicture(found[2])], make("h1", { tabIndex: -1 }, found[0]), ...found[1](), next] : [
 			make("div", { className: "trade" }, worn.element, make("i")), make("h1", {}, words.connectTitle), make("p", { className: "who", role: "status" }, name, organisation), shares,

@@ -1,11 +1,8 @@
 /** The notice about the connection to the gateway. */
 
 import { streams } from "../../lib/api.js";
-import { inLanguage } from "../../lib/words.js";
-import * as languages from "../../words/companion.js";
+import words from "../../words/companion.js";
 import { find, setText } from "./screen.js";
-
-const words = inLanguage(languages);
 
 /** Shows a notice while the gateway is unreachable, or while calls succeed but the stream does not. @param {import("../../lib/app.js").App} app @param {AbortSignal} signal */
 export function reportConnection(app, signal) {

@@ -4,9 +4,9 @@ import { brand } from "../../lib/brand.js";
 import { kindLabels, kindOf, linkOf } from "../../lib/contact.js";
 import { button, copy, make } from "../../lib/dom.js";
 import { vcard } from "../../lib/vcard.js";
-import { inLanguage, lang } from "../../lib/words.js";
-import * as languages from "../../words/friends.js";
-import * as waitingLanguages from "../../words/waiting.js";
+import { lang } from "../../lib/words.js";
+import words from "../../words/friends.js";
+import waitingWords from "../../words/waiting.js";
 import { setNote } from "../model/outbox.js";
 import { everyone, isContact, isWaiting, noteAbout, noteKey } from "../model/waiting.js";
 import { download } from "./download.js";
@@ -19,7 +19,7 @@ import { setText } from "./screen.js";
  * @import { Person } from "../model/waiting.js"
  */
 
-const words = inLanguage(languages), texts = inLanguage(waitingLanguages).awaited;
+const texts = waitingWords.awaited;
 /** The longest note that can be typed, and the longest merged one. */
 const noteLength = { typed: 500, merged: 2000 };
 const fullTime = new Intl.DateTimeFormat(lang, { dateStyle: "medium", timeStyle: "short" });
@@ -27,7 +27,7 @@ const fullTime = new Intl.DateTimeFormat(lang, { dateStyle: "medium", timeStyle:
 export const nameOf = (/** @type {Person} */ { card }) => card?.name || words.unnamed;
 
 /** When the two met, or "". @param {Person} person @param {Intl.DateTimeFormat} format */
-export const met = ({ metMs }, format) => Number(metMs) ? words.met(format.format(Number(metMs))) : "";
+export const met = ({ metMs }, format) => Number(metMs) ? words.met({ date: format.format(Number(metMs)) }) : "";
 
 /** The translated name of a contact kind. @param {string} label */
 export const kindName = label => words.kinds[/** @type {"Email"} */ (label)] ?? label;
@@ -53,7 +53,7 @@ export const contacts = ({ card }, withoutCards) => card?.handles?.length
  * @param {HTMLElement} pressed @param {P[]} people @param {(person: P) => string} noteOf @param {string} [event] its name
  */
 function saveContacts(pressed, people, noteOf, event = "") {
-	const remarks = (/** @type {P} */ person) => [event && texts.metAt(event), met(person, fullTime), isWaiting(person) ? texts.unconfirmed : "",
+	const remarks = (/** @type {P} */ person) => [event && texts.metAt({ event }), met(person, fullTime), isWaiting(person) ? texts.unconfirmed : "",
 		noteOf(person).trim() && `${words.privateNote}: ${noteOf(person).trim()}`];
 	const plain = (/** @type {P} */ person) => [nameOf(person), person.card?.organisation,
 		...person.card?.handles?.map(({ label, text }) => label ? `${kindName(label)}: ${text}` : text) ?? [], ...remarks(person)].filter(Boolean).join("\n");

@@ -3,10 +3,10 @@
 import { brand, collectibleName } from "../../lib/brand.js";
 import { arrange, button, fill, make } from "../../lib/dom.js";
 import { completeDesign, enamelPin, loadParts, randomDesign } from "../../lib/enamel.js";
-import { inLanguage, lang } from "../../lib/words.js";
-import * as awardLanguages from "../../words/awards.js";
-import * as companion from "../../words/companion.js";
-import * as languages from "../../words/design.js";
+import awardWords from "../../words/awards.js";
+import companionWords from "../../words/companion.js";
+import words from "../../words/design.js";
+import partWords from "../../words/parts.js";
 import { setDesign } from "../model/outbox.js";
 import { problem, setText } from "./screen.js";
 import { ribbonOf, wear, wearStatus, wornDesign } from "./wearing.js";
@@ -16,7 +16,9 @@ import { ribbonOf, wear, wearStatus, wornDesign } from "./wearing.js";
  * @typedef {{ name: string, parts: Partial<Design>, locked?: boolean }} Option parts is what choosing it changes
  */
 
-const words = inLanguage(languages), { medals } = inLanguage(awardLanguages), { next } = inLanguage(companion);
+const { medals } = awardWords, { next } = companionWords;
+/** @type {Record<string, Record<string, string>>} */
+const partNames = partWords;
 const ribbons = ["bronze", "silver", "gold"];
 /** How many locked backgrounds the editor shows. Awards shows them all. */
 const lockedShown = 3;
@@ -34,7 +36,7 @@ function choiceRow(key, choose) {
 
 	/** @param {Option} option */
 	function tile({ name, parts, locked = false }) {
-		const input = make("input", { type: "radio", name: key, ariaLabel: locked ? words.locked(name) : name, disabled: locked, onchange: () => choose(parts) });
+		const input = make("input", { type: "radio", name: key, ariaLabel: locked ? words.locked({ name }) : name, disabled: locked, onchange: () => choose(parts) });
 		const picture = make("span");
 		return { input, picture, label: make("label", { className: locked ? "locked" : "", title: name }, input, picture) };
 	}
@@ -72,7 +74,7 @@ function backgroundOptions(awards) {
 }
 
 /** @param {number} more friends @param {string} award */
-const toEarn = (more, award) => next(more.toLocaleString(lang), award, more === 1);
+const toEarn = (more, award) => next({ n: more, what: award });
 
 /** @param {import("../model/visit.js").Visit} visit @returns {import("./screen.js").View} */
 export function design(visit) {
@@ -127,8 +129,8 @@ export function design(visit) {
 		status.classList.toggle("error", !discard.hidden);
 		choices.hidden = !parts;
 		if (!parts) return;
-		for (const [i, key] of keys.entries()) plain[i].render(parts[`${key}s`].map(part => ({ name: part[lang], parts: { [key]: part.id } })), shown, wearer);
-		motifs.render([...parts.motifs.map(part => ({ name: part[lang], parts: { motif: part.id, background: "" } })), ...backgroundOptions(awards)], shown, wearer,
+		for (const [i, key] of keys.entries()) plain[i].render(parts[`${key}s`].map(part => ({ name: partNames[`${key}s`][part.id], parts: { [key]: part.id } })), shown, wearer);
+		motifs.render([...parts.motifs.map(part => ({ name: partNames.motifs[part.id], parts: { motif: part.id, background: "" } })), ...backgroundOptions(awards)], shown, wearer,
 			nextBackground && toEarn(nextBackground.friendsMore, collectibleName(nextBackground.background, nextBackground.name)));
 		ribbon.render([{ name: words.noRibbon, parts: { ribbon: "" } },
 			...ribbons.map((id, i) => ({ name: medals[i + 1], parts: { ribbon: id }, locked: !awards?.medals.some(({ medal }) => ribbonOf(medal) === id) }))], shown, wearer,

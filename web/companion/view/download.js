@@ -1,10 +1,7 @@
 /** Saves files, also in in-app browsers, which ignore downloads without an error. */
 
 import { button, copy, make, save } from "../../lib/dom.js";
-import { inLanguage } from "../../lib/words.js";
-import * as languages from "../../words/friends.js";
-
-const words = inLanguage(languages);
+import words from "../../words/friends.js";
 
 /**
  * Starts a download, and offers to copy or share the content below the control that was pressed.

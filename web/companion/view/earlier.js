@@ -3,12 +3,9 @@
 import { make } from "../../lib/dom.js";
 import { eventState } from "../../lib/event.js";
 import { areaInUse } from "../../lib/store.js";
-import { inLanguage } from "../../lib/words.js";
-import * as languages from "../../words/friends.js";
-import * as keepsakeWords from "../../words/keepsake.js";
+import words from "../../words/friends.js";
+import keepsakeWords from "../../words/keepsake.js";
 import { allKeepsakes, ownKeepsake } from "../model/keepsakes.js";
-
-const words = inLanguage(languages);
 
 /** The address of a keepsake, or without one, of the current event. @param {{ area: number, wearer: string }} [keepsake] */
 export function addressOf(keepsake) {
@@ -23,7 +20,7 @@ export function earlierContacts() {
 	const list = make("ul", { className: "rows" }), element = make("div", { className: "earlier", hidden: true }, make("h2", {}, words.earlierEvents), list);
 	Promise.all([allKeepsakes(), areaInUse()]).then(([keepsakes, shown]) => {
 		for (const keepsake of keepsakes.filter(({ area }) => area !== shown)) {
-			list.append(make("li", {}, make("a", { href: addressOf(keepsake) }, make("bdi", {}, keepsake.event), make("small", {}, words.count(keepsake.friends.length)))));
+			list.append(make("li", {}, make("a", { href: addressOf(keepsake) }, make("bdi", {}, keepsake.event), make("small", {}, words.count({ n: keepsake.friends.length })))));
 			element.hidden = false;
 		}
 	}, console.warn);
@@ -35,7 +32,7 @@ export function earlierContacts() {
  * @param {import("../model/visit.js").Visit} visit
  */
 export function copyLink({ app, store }) {
-	const element = make("a", { className: "button", hidden: true }, inLanguage(keepsakeWords).open);
+	const element = make("a", { className: "button", hidden: true }, keepsakeWords.open);
 	/** @type {Promise<{ area: number, own?: import("../model/keepsakes.js").Keepsake }> | undefined} */
 	let stored;
 	async function render() {

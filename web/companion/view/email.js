@@ -1,9 +1,8 @@
 /** The controls with which a wearer sets, confirms and removes their email address. See docs/guides/accounts.md. */
 
 import { button, confirmDanger, fill, make } from "../../lib/dom.js";
-import { inLanguage } from "../../lib/words.js";
-import * as companion from "../../words/companion.js";
-import * as languages from "../../words/email.js";
+import common from "../../words/companion.js";
+import emailWords from "../../words/email.js";
 import { confirmEmail, othersUseAddress, setEmail, suggestedAddress } from "../model/email.js";
 import { setDismissed } from "../model/suggestions.js";
 import { addressInput, emailDialog, withAddress } from "./emailform.js";
@@ -16,7 +15,7 @@ import { toast } from "./screen.js";
  * @typedef {ReturnType<typeof emailDialog>} Dialog
  */
 
-const words = inLanguage(languages).mail, common = inLanguage(companion);
+const words = emailWords.mail;
 const uses = /** @type {const} */ (["signIn", "requests", "contacts"]);
 /** @type {EmailChoices} */
 const everyUse = { signIn: true, requests: true, contacts: true };

@@ -2,12 +2,12 @@
 
 import { Refused } from "../../lib/api.js";
 import { button, make } from "../../lib/dom.js";
-import { inLanguage } from "../../lib/words.js";
-import * as companion from "../../words/companion.js";
-import * as languages from "../../words/email.js";
+import { slot, withNode } from "../../lib/message.js";
+import companionWords from "../../words/companion.js";
+import emailWords from "../../words/email.js";
 import { dateTime, describe } from "./screen.js";
 
-const words = inLanguage(languages).mail;
+const words = emailWords.mail;
 
 /** The gateway validates the address, and accepts more spellings than type="email" does. @param {string} value */
 export const addressInput = value => make("input", { name: "address", value, autocomplete: "email", inputMode: "email", autocapitalize: "none", spellcheck: false, dir: "ltr" });
@@ -16,7 +16,7 @@ export const addressInput = value => make("input", { name: "address", value, aut
 function describeMail(error) {
 	if (!(error instanceof Refused)) return describe(error);
 	const { reason, metadata: { field, mail, due_ms: dueMs } } = error;
-	if (reason === "YOUNG_SESSION") return words.wait(dateTime(dueMs));
+	if (reason === "YOUNG_SESSION") return words.wait({ date: dateTime(dueMs) });
 	if (field === "address") return reason === "RATE_LIMITED" ? words.tooMany : words.badAddress;
 	if (field === "digits") return words.badDigits;
 	if (reason === "NOT_CONFIGURED") return mail ? words.notSent : words.noMail;
@@ -46,7 +46,7 @@ export function emailDialog(signal) {
 		}, properties),
 		/** @param {{ title: string, about: Node | string, label: string, input: HTMLInputElement }} form @param {...(Node | false)} rest */
 		show({ title, about, label, input }, ...rest) {
-			const closer = button("×", close, { className: "close", ariaLabel: inLanguage(companion).close });
+			const closer = button("×", close, { className: "close", ariaLabel: companionWords.close });
 			setError();
 			dialog.ariaLabel = title;
 			input.setAttribute("aria-describedby", message.id);
@@ -57,5 +57,5 @@ export function emailDialog(signal) {
 	};
 }
 
-/** A sentence with an address in bold. @param {string[]} parts the text before and after it @param {string} address */
-export const withAddress = ([before, after], address) => make("span", {}, before, make("b", { className: "address" }, address), after);
+/** A sentence with an address in bold. @param {(values: { address: string }) => string} message @param {string} address */
+export const withAddress = (message, address) => make("span", {}, ...withNode(message({ address: slot }), make("b", { className: "address" }, address)));

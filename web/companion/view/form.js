@@ -1,13 +1,11 @@
 /** Form controls and error messages that the card editor, the introduction and notes share. */
 
 import { make } from "../../lib/dom.js";
-import { inLanguage } from "../../lib/words.js";
-import * as languages from "../../words/friends.js";
+import { format } from "../../lib/message.js";
+import words from "../../words/friends.js";
 
 /** @import { Refusal } from "../model/outbox.js" */
 /** @typedef {HTMLInputElement | HTMLTextAreaElement} Input */
-
-const words = inLanguage(languages);
 
 export const onlyMe = "AUDIENCE_UNSPECIFIED", friends = "AUDIENCE_FRIENDS", everyone = "AUDIENCE_EVERYONE";
 /** Keeps phone keyboards from changing addresses and usernames. */
@@ -31,7 +29,7 @@ export function showMessage(input, text) {
 
 /** Shows why the gateway refused an input's text. @param {Input} input @param {Refusal} refusal */
 export function showProblem(input, { metadata: { problem, limit } }) {
-	showMessage(input, (words.problems[/** @type {"too_long"} */ (problem)] ?? words.problems.other)(limit));
+	showMessage(input, format(words.problems[/** @type {"too_long"} */ (problem)] ?? words.problems.other, { n: Number(limit) }));
 }
 
 /** @param {Element} input */

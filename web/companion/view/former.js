@@ -2,9 +2,8 @@
 
 import { button, fill, make } from "../../lib/dom.js";
 import { enamelPin } from "../../lib/enamel.js";
-import { inLanguage } from "../../lib/words.js";
-import * as companion from "../../words/companion.js";
-import * as languages from "../../words/former.js";
+import companionWords from "../../words/companion.js";
+import formerWords from "../../words/former.js";
 import { report, reportLabel } from "./complaint.js";
 import { dateTime } from "./screen.js";
 
@@ -13,17 +12,17 @@ import { dateTime } from "./screen.js";
  * @import { Visit } from "../model/visit.js"
  */
 
-const words = { ...inLanguage(companion), ...inLanguage(languages) };
+const words = { ...companionWords, ...formerWords };
 
 /** @param {FormerContact} person */
-const nameOf = ({ wearer }) => words.blockedPerson(wearer.slice(0, 4).toUpperCase());
+const nameOf = ({ wearer }) => words.blockedPerson({ id: wearer.slice(0, 4).toUpperCase() });
 
 /** What helps the wearer to recognise a person: the default pin, the times and the wearer's own note. @param {FormerContact} person */
 function portrait(person) {
 	const { wearer, friend, request } = person;
 	return make("div", { className: "former-person" }, enamelPin({ wearer }), make("div", {}, make("strong", {}, nameOf(person)),
-		friend && make("small", {}, friend.metMs ? words.metAt(dateTime(friend.metMs)) : words.wasFriend),
-		request && !friend && make("small", {}, words.requestAt(dateTime(request.seenMs))),
+		friend && make("small", {}, friend.metMs ? words.metAt({ time: dateTime(friend.metMs) }) : words.wasFriend),
+		request && !friend && make("small", {}, words.requestAt({ time: dateTime(request.seenMs) })),
 		!!friend?.note && make("small", { className: "note" }, words.ownNote, make("bdi", {}, friend.note))));
 }
 

@@ -2,8 +2,8 @@
 
 import { button, confirmDanger, fill, make } from "../../lib/dom.js";
 import { enamelPin } from "../../lib/enamel.js";
-import { inLanguage, lang } from "../../lib/words.js";
-import * as languages from "../../words/friends.js";
+import { lang } from "../../lib/words.js";
+import words from "../../words/friends.js";
 import { teamOf } from "../model/album.js";
 import { reportButton } from "./complaint.js";
 import { contacts, met, nameOf, noteField, saveButton } from "./contact.js";
@@ -14,7 +14,6 @@ import { openSheet } from "./sheet.js";
  * @import { Visit } from "../model/visit.js"
  */
 
-const words = inLanguage(languages);
 export const shortTime = new Intl.DateTimeFormat(lang, { weekday: "short", day: "numeric", month: "short", hour: "numeric", minute: "2-digit" });
 
 /** The name, isolated so that its direction does not affect the sentence around it. @param {Friend} friend */
@@ -36,10 +35,10 @@ function friendParts(visit, friend, head, canPart = !visit.finished) {
 		body: [shared, make("div", { className: "private" }, make("label", {}, words.privateNote, note.input), note.status),
 			make("menu", {}, saveButton(visit, wearer), ...!canPart ? [] : [
 				button(words.unfriend, async () => {
-					if (await confirmDanger(words.unfriendAsk(inSentence(friend)), [words.unfriendMeans], words.unfriend, words.no)) await actions.unfriend(friend);
+					if (await confirmDanger(words.unfriendAsk({ name: inSentence(friend) }), [words.unfriendMeans], words.unfriend, words.no)) await actions.unfriend(friend);
 				}, { className: "danger" }),
 				button(words.block, async () => {
-					if (await confirmDanger(words.blockAsk(inSentence(friend)), [words.blockMeans], words.block, words.no)) await actions.block(friend);
+					if (await confirmDanger(words.blockAsk({ name: inSentence(friend) }), [words.blockMeans], words.block, words.no)) await actions.block(friend);
 				}, { className: "danger" }),
 				reportButton(visit, () => ({ wearer, card: friend.card ?? {} }))])],
 		/** @param {Friend} latest */

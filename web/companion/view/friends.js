@@ -4,9 +4,8 @@ import { toText } from "../../lib/bytes.js";
 import { kindOf } from "../../lib/contact.js";
 import { arrange, bar, button, fill, make } from "../../lib/dom.js";
 import { searchable, terms } from "../../lib/search.js";
-import { inLanguage } from "../../lib/words.js";
-import * as languages from "../../words/friends.js";
-import * as waitingLanguages from "../../words/waiting.js";
+import words from "../../words/friends.js";
+import waitingWords from "../../words/waiting.js";
 import { albumOf, teamOf } from "../model/album.js";
 import { friendsCSV } from "../model/csv.js";
 import { everyone, isContact, isWaiting, noteAbout } from "../model/waiting.js";
@@ -23,7 +22,7 @@ import { ownPin } from "./wearing.js";
 
 /** @import { Person } from "../model/waiting.js" */
 
-const words = inLanguage(languages), texts = inLanguage(waitingLanguages).awaited;
+const texts = waitingWords.awaited;
 const layouts = /** @type {const} */ (["people", "teams", "list"]);
 /** How many rows the list adds at a time. */
 const pageSize = 50;
@@ -37,7 +36,7 @@ export function friends(visit) {
 	const switches = layouts.map(name => button(words.layouts[name], () => store.set({ layout: { name } }), { value: name }));
 	const switcher = make("div", { className: "switcher", role: "group", ariaLabel: words.layout }, ...switches);
 	const empty = make("div", { className: "empty felt" }, make("div", { className: "slots" }, make("i"), mine.element, make("i")),
-		...visit.finished ? [make("p", {}, words.count(0))] : [make("p", {}, words.noFriends), make("a", { href: "#tap", className: "act" }, words.showCode)]);
+		...visit.finished ? [make("p", {}, words.count({ n: 0 }))] : [make("p", {}, words.noFriends), make("a", { href: "#tap", className: "act" }, words.showCode)]);
 	/** Rows are updated in place, so an open row and its half-typed note survive a refresh. @type {Map<string, { element: HTMLElement, update(person: Person): void }>} */
 	const rows = new Map();
 	/** @type {WeakMap<Person, { note: string, text: string }>} */
@@ -95,8 +94,8 @@ export function friends(visit) {
 
 		for (const one of switches) Object.assign(one, { ariaPressed: String(one.value === layout), hidden: one.value === "teams" && !teams.length });
 		setText(searchLabel, search.placeholder = inAlbum ? words.searchTeams : words.search);
-		setText(status, inAlbum ? wanted.length ? words.teamsFound(pages.length) : words.teamPins(collected, teams.length)
-			: wanted.length ? words.found(found.length) : [length && words.count(length), all.length > length && texts.count(all.length - length)].filter(Boolean).join(" · "));
+		setText(status, inAlbum ? wanted.length ? words.teamsFound({ n: pages.length }) : words.teamPins({ n: collected, all: teams.length })
+			: wanted.length ? words.found({ n: found.length }) : [length && words.count({ n: length }), all.length > length && texts.count({ n: all.length - length })].filter(Boolean).join(" · "));
 		setText(keep, store.state.friends.withoutCards ? words.cardsLater : whenDeleted(visit));
 		more.hidden = layout !== "list" || found.length <= limit;
 		exports.hidden = inAlbum || !all.some(person => isContact(visit, person));

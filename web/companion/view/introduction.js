@@ -3,9 +3,8 @@
 import { sleep } from "../../lib/api.js";
 import { button, make } from "../../lib/dom.js";
 import { SoftwarePin } from "../../lib/pin.js";
-import { inLanguage } from "../../lib/words.js";
-import * as companion from "../../words/companion.js";
-import * as languages from "../../words/friends.js";
+import companionWords from "../../words/companion.js";
+import friendWords from "../../words/friends.js";
 import { codePanel } from "./account.js";
 import { box, clearProblem, everyone, friends, onlyMe, showAtField, showMessage, verbatim } from "./form.js";
 import { screen } from "./screen.js";
@@ -13,7 +12,7 @@ import { ownPin } from "./wearing.js";
 
 /** @import { Visit } from "../model/visit.js" */
 
-const words = { ...inLanguage(companion), ...inLanguage(languages) };
+const words = { ...companionWords, ...friendWords };
 /** How long the introduction waits for the invitation's details. */
 const detailsTimeoutMs = 5_000;
 

@@ -6,14 +6,15 @@ import { BluetoothPin } from "../../lib/bluetooth.js";
 import { parseCode } from "../../lib/code.js";
 import { button, confirmDanger, make } from "../../lib/dom.js";
 import { checkEvent } from "../../lib/event.js";
+import { slot, withNode } from "../../lib/message.js";
 import { SoftwarePin } from "../../lib/pin.js";
 import { change, get } from "../../lib/store.js";
-import { inLanguage } from "../../lib/words.js";
-import * as languages from "../../words/companion.js";
-import * as emailLanguages from "../../words/email.js";
+import companionWords from "../../words/companion.js";
+import emailWords from "../../words/email.js";
 import { fetchViews, loadViews } from "../loadviews.js";
 import { holdOffer } from "../model/address.js";
 import { handoverFlag, inAppWarning, joinedElsewhere, linkWithOffer } from "./browsers.js";
+import { languageChoice } from "./language.js";
 import { pinForm } from "./pins.js";
 import { isInstalled } from "./platform.js";
 import { scannedNotice } from "./scanned.js";
@@ -22,7 +23,7 @@ import { emailLinkButton } from "./signin.js";
 
 /** @typedef {import("../../lib/pin.js").Pin} Pin */
 
-const words = { ...inLanguage(languages), ...inLanguage(emailLanguages) };
+const words = { ...companionWords, ...emailWords };
 const heading = (/** @type {string} */ text) => make("h1", {}, text), paragraph = (/** @type {string} */ text) => make("p", {}, text);
 
 /** The sessionStorage key that makes the next page load confirm an erasure. */
@@ -35,7 +36,7 @@ export const welcome = (notice, offer) => new Promise(resolve => {
 	void fetchViews().then(views => views && help.after(views.earlierContacts()));
 	screen(heading(installed ? words.keep.appTitle : words.welcome), notice !== "" && make("p", { className: "error", role: "alert" }, notice), inAppWarning(`${location.origin}/${offer}`),
 		offer ? scannedNotice(offer) : paragraph(installed ? words.keep.appMeans : words.needsCode),
-		...installed ? [byEmail, pinForm(resolve)] : [pinForm(resolve), byEmail, make("h2", {}, words.joinedBefore)], help);
+		...installed ? [byEmail, pinForm(resolve)] : [pinForm(resolve), byEmail, make("h2", {}, words.joinedBefore)], help, languageChoice());
 });
 
 /** Returns a function that shows a hardware pin's pairing digits, or undefined for a phone pin. @param {Pin} pin */
@@ -178,11 +179,11 @@ function decide(code, { kind, own, invited, invitedName, movable, poster, emaile
 			await (await App.of(pin)).pairWith(code);
 			await choose(pin);
 		}
-		const offer = () => screen(invitedName ? make("h1", {}, words.hello[0], make("bdi", {}, invitedName), words.hello[1]) : heading(poster ? words.poster.title : text.title),
+		const offer = () => screen(invitedName ? make("h1", {}, ...withNode(words.hello({ name: slot }), make("bdi", {}, invitedName))) : heading(poster ? words.poster.title : text.title),
 			inAppWarning(linkWithOffer(code, scanned)), !!invitedName && paragraph(words.notYou), paragraph(text.about), !!invited && make("p", { className: "notice" }, words.deskFinds),
 			button(text.action, redeem, { className: "act" }), kind === "CODE_KIND_DESK" && BluetoothPin.offered && button(words.bluetooth, useHardware),
 			account && button(words.no, stay), make("small", {}, !isInstalled() && words.usualBrowser, " ", poster ? words.poster.once : movable ? words.worksAnHour : words.worksOnce),
-			!!poster && emailLinkButton(resolve));
+			!!poster && emailLinkButton(resolve), languageChoice());
 		if (account?.lost && kind === "CODE_KIND_JOIN" && !invited) { // an invitation can only start an account
 			screen(heading(words.lostNow), paragraph(words.replaceLost), button(words.redeem.CODE_KIND_DEVICE.action, async () => {
 				const pin = await SoftwarePin.of(code, replacement);

@@ -1,16 +1,15 @@
 /** The first tab of a keepsake: what happened, and saving or deleting the copy. */
 
 import { button, confirmDanger, make } from "../../lib/dom.js";
-import { inLanguage } from "../../lib/words.js";
-import * as friendWords from "../../words/friends.js";
-import * as languages from "../../words/keepsake.js";
+import friendWords from "../../words/friends.js";
+import words from "../../words/keepsake.js";
 import { contactsOf } from "../model/waiting.js";
 import { saveButton } from "./contact.js";
 import { addressOf } from "./earlier.js";
 import { recapLink } from "./schedule.js";
 import { ownPin } from "./wearing.js";
 
-const words = inLanguage(languages), { count, no } = inLanguage(friendWords);
+const { count, no } = friendWords;
 
 /**
  * @param {import("../model/visit.js").Visit} visit
@@ -25,7 +24,7 @@ export function keepsakeHome(visit, { why, back, remove, signIn }) {
 	const mine = ownPin(visit), { length } = visit.store.friends, [title, text] = words.why[why];
 	const element = make("section", { className: "keepsake" }, make("div", { className: "title" }, make("h1", {}, title), make("p", {}, text)),
 		why === "reopened" && signIn && make("menu", { className: "exports" }, button(words.signIn, signIn, { className: "act" })),
-		make("a", { href: "#friends", className: "felt" }, mine.element, make("strong", {}, count(length))),
+		make("a", { href: "#friends", className: "felt" }, mine.element, make("strong", {}, count({ n: length }))),
 		make("menu", { className: "exports" }, contactsOf(visit).length > 0 && saveButton(visit), recapLink(), back && make("a", { href: addressOf(), className: "button" }, words.back)),
 		make("small", {}, words.onlyHere),
 		make("h2", {}, words.data),

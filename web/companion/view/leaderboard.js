@@ -1,11 +1,9 @@
 /** A part of a leaderboard. */
 
 import { make } from "../../lib/dom.js";
-import { inLanguage, lang } from "../../lib/words.js";
-import * as languages from "../../words/awards.js";
+import { lang } from "../../lib/words.js";
+import words from "../../words/awards.js";
 import { flagButton } from "./complaint.js";
-
-const words = inLanguage(languages);
 
 /**
  * @param {import("../model/visit.js").Visit} visit @param {import("../../lib/api.js").Message[]} places in their order

@@ -3,9 +3,9 @@
 import { toText } from "../../lib/bytes.js";
 import { grouped } from "../../lib/code.js";
 import { button, confirmDanger, fill, make } from "../../lib/dom.js";
-import { inLanguage } from "../../lib/words.js";
-import * as languages from "../../words/companion.js";
-import * as waitingLanguages from "../../words/waiting.js";
+import words from "../../words/companion.js";
+import waitingWords from "../../words/waiting.js";
+import { setMailLanguage } from "../model/email.js";
 import { deleteKeepsakesOf } from "../model/keepsakes.js";
 import { waitingPeople } from "../model/waiting.js";
 import { account, actName, revealFlag } from "./account.js";
@@ -16,6 +16,7 @@ import { download } from "./download.js";
 import { box } from "./form.js";
 import { blockedPeople, formerContacts } from "./former.js";
 import { erasedFlag } from "./join.js";
+import { languageChoice } from "./language.js";
 import { pinForm } from "./pins.js";
 import { restrictionNotice } from "./restriction.js";
 import { dateTime, problem } from "./screen.js";
@@ -25,7 +26,7 @@ import { dateTime, problem } from "./screen.js";
  * @import { Visit } from "../model/visit.js"
  */
 
-const words = inLanguage(languages), texts = inLanguage(waitingLanguages).awaited;
+const texts = waitingWords.awaited;
 
 /** What the wearer can always ask for: the data, and to be erased. @param {Visit} visit */
 export function rights({ actions, app }) {
@@ -60,21 +61,21 @@ export function me(visit) {
 
 	/** @param {SessionInfo} session */
 	function sessionRow(session) {
-		const name = session.current ? words.thisApp : words.otherApp(grouped(session.pin));
-		return make("li", {}, make("span", {}, name, make("br"), !session.current && make("small", {}, words.used(dateTime(session.usedMs)))),
+		const name = session.current ? words.thisApp : words.otherApp({ id: grouped(session.pin) });
+		return make("li", {}, make("span", {}, name, make("br"), !session.current && make("small", {}, words.used({ date: dateTime(session.usedMs) }))),
 			button(words.end, () => end(session), { ariaLabel: `${words.end}: ${name}` }));
 	}
 
 	/** @param {Act} act */
 	const actRow = act => make("li", {},
-		make("span", {}, actName(act), make("br"), make("small", {}, words.refuseBy(dateTime(act.dueMs)))),
+		make("span", {}, actName(act), make("br"), make("small", {}, words.refuseBy({ date: dateTime(act.dueMs) }))),
 		button(words.refuse, () => actions.refuseAct(act.id)));
 
 	const others = make("div", { hidden: true }, taps && named.row, taps && make("small", {}, words.showNameMeans), asked, unsent.element, access.element, badges.element, make("h2", {}, words.sessions), sessions, blocked.element, former.element,
 		make("details", {}, make("summary", {}, words.another), make("p", {}, words.anotherMeans), pinForm(next => visit.end(next))),
 		make("h2", {}, words.data), deskNotice, rights(visit));
 	return {
-		element: make("section", { className: "me" }, make("h1", {}, words.views.me), restricted.element, card.element, others),
+		element: make("section", { className: "me" }, make("h1", {}, words.views.me), languageChoice(tag => setMailLanguage(visit, tag)), restricted.element, card.element, others),
 		render() {
 			const { account: state, position } = store.state;
 			card.render();

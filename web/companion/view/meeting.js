@@ -2,10 +2,9 @@
 
 import { button, fill, make } from "../../lib/dom.js";
 import { enamelPin } from "../../lib/enamel.js";
-import { inLanguage } from "../../lib/words.js";
-import * as companion from "../../words/companion.js";
-import * as friendLanguages from "../../words/friends.js";
-import * as languages from "../../words/meeting.js";
+import companionWords from "../../words/companion.js";
+import friendWords from "../../words/friends.js";
+import meetingWords from "../../words/meeting.js";
 import { albumOf, teamOf } from "../model/album.js";
 import { recentlyMet } from "../model/sync.js";
 import { findPerson, isWaiting } from "../model/waiting.js";
@@ -22,7 +21,7 @@ import { wornDesign } from "./wearing.js";
  * @import { Person, Waiting } from "../model/waiting.js"
  */
 
-const words = { ...inLanguage(companion), ...inLanguage(languages) };
+const words = { ...companionWords, ...meetingWords };
 /** For this long after a touch or keystroke, the next friend does not replace the card. */
 const inUseMs = 15_000;
 /** How long the card shows a scanned person. */
@@ -32,7 +31,7 @@ const scannedForMs = 5 * 60_000;
 function teamNews(friend, friends) {
 	if (!teamOf(friend) || friends.findLast(other => other.team === friend.team) !== friend) return "";
 	const { collected, teams } = albumOf(friends.slice(friends.indexOf(friend)));
-	return words.newTeamPin(collected, teams.length);
+	return words.newTeamPin({ n: collected, all: teams.length });
 }
 
 /** @param {Visit} visit @param {HTMLElement} [ownPin] from where the wearer's pin leaves */
@@ -83,8 +82,8 @@ export function meeting(visit, ownPin) {
 		fill(theirs, [wearer, friend.design, teamOf(friend), others], () => [...others.map(enamelPin), pinsOf(friend)]);
 		fill(who, [wearer, card, met.length, number, news, isNew], () => [
 			make("div", { className: "eyebrow" },
-				make("h2", {}, met.length > 1 ? make("a", { href: "#friends" }, words.newFriends(met.length)) : isNew ? words.newFriend : words.alreadyFriends), " ",
-				make("span", {}, words.pinNumber(number))),
+				make("h2", {}, met.length > 1 ? make("a", { href: "#friends" }, words.newFriends({ n: met.length })) : isNew ? words.newFriend : words.alreadyFriends), " ",
+				make("span", {}, words.pinNumber({ n: number }))),
 			make("strong", {}, make("bdi", {}, nameOf(friend))),
 			make("small", {}, make("bdi", {}, organisation), !!organisation && !!news && " · ", !!news && make("b", {}, news))]);
 		fill(shared, [card, withoutCards], () => [contacts(friend, withoutCards)]);
@@ -98,7 +97,7 @@ export function meeting(visit, ownPin) {
 		held = !!previous && !isPrevious(met[0]) && (isWaiting(previous) || met.includes(previous)) && (held || Date.now() - usedMs < inUseMs);
 		const person = held && previous || met[0];
 		if (!shown || !isPrevious(person)) { // the note field stays when a waiting person becomes a friend
-			const note = noteField(visit), label = inLanguage(friendLanguages).privateNote, save = make("span");
+			const note = noteField(visit), label = friendWords.privateNote, save = make("span");
 			Object.assign(note.input, { rows: 1, ariaLabel: label, placeholder: label });
 			controls.replaceChildren(make("menu", {}, make("div", {}, note.input), save), note.status);
 			shown = { id: "", note, save };
@@ -110,7 +109,7 @@ export function meeting(visit, ownPin) {
 		shown.note.update(person);
 		mine.hidden = !store.state.card || visit.sharedCard.handles.length > 0;
 		next.hidden = !held;
-		setText(next, words.nextFriend(nameOf(met[0])));
+		setText(next, words.nextFriend({ name: nameOf(met[0]) }));
 
 		const atMs = store.state.met?.atMs ?? 0;
 		if (atMs > swappedMs && !held && !isWaiting(person) && ownPin) swapPins(ownPin, enamelPin({ design: wornDesign(visit), wearer: visit.app.wearer ?? "" }), theirs);

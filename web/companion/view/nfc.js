@@ -2,11 +2,10 @@
 
 import { fromText } from "../../lib/bytes.js";
 import { make } from "../../lib/dom.js";
-import { inLanguage } from "../../lib/words.js";
-import * as languages from "../../words/badge.js";
-import * as companion from "../../words/companion.js";
+import badgeWords from "../../words/badge.js";
+import companionWords from "../../words/companion.js";
 
-const words = { ...inLanguage(companion), ...inLanguage(languages) };
+const words = { ...companionWords, ...badgeWords };
 
 /** The longest NDEF message on an NTAG213. Its 144 bytes also hold the lock control TLV (5) and the message's TLV header (2). */
 const smallTagBytes = 137;

@@ -1,14 +1,12 @@
 /** Tells the wearer about new friends and requests, on any screen. */
 
 import { make } from "../../lib/dom.js";
-import { inLanguage } from "../../lib/words.js";
-import * as companion from "../../words/companion.js";
-import * as languages from "../../words/meeting.js";
+import companionWords from "../../words/companion.js";
+import words from "../../words/meeting.js";
 import { requestID } from "../model/taps.js";
 import { findPerson, isWaiting } from "../model/waiting.js";
 import { find, toast } from "./screen.js";
 
-const words = inLanguage(languages);
 /** Friends who arrive within this time of each other share one vibration. */
 const burstMs = 5_000;
 
@@ -37,11 +35,11 @@ export function notifications(visit) {
 	return () => {
 		const { met } = store.state, received = taps?.state.received ?? [], request = received.findLast(one => !known.has(requestID(one)));
 		known = new Set(received.map(requestID));
-		if (request) pointTo(".request-count", words.requests(received.length), request.name);
+		if (request) pointTo(".request-count", words.requests({ n: received.length }), request.name);
 		if (!met || document.querySelector(".connect:not([hidden]) [aria-disabled=true]")) return; // Connect is about to open the home screen
 		const scanned = met.scanned && met.scanned.atMs !== scannedMs && findPerson(visit, met.scanned.id);
 		scannedMs = met.scanned?.atMs;
-		if (scanned && isWaiting(scanned)) pointTo(".meeting", inLanguage(companion).sent, scanned.card.name);
+		if (scanned && isWaiting(scanned)) pointTo(".meeting", companionWords.sent, scanned.card.name);
 		if (met.atMs <= metMs) return;
 		if (met.atMs - metMs > burstMs && navigator.userActivation?.hasBeenActive) navigator.vibrate?.([60, 60, 120]);
 		metMs = met.atMs;

@@ -3,10 +3,9 @@
 import { ask, button, fill, make, share } from "../../lib/dom.js";
 import { offerLink } from "../../lib/offer.js";
 import { qrCode } from "../../lib/qr.js";
-import { inLanguage } from "../../lib/words.js";
-import * as companion from "../../words/companion.js";
-import * as designLanguages from "../../words/design.js";
-import * as languages from "../../words/meeting.js";
+import companionWords from "../../words/companion.js";
+import designWords from "../../words/design.js";
+import meetingWords from "../../words/meeting.js";
 import { setDesign } from "../model/outbox.js";
 import { rotateEveryMs } from "../model/taps.js";
 import { keepAwake, markUsed, recentlyUsed } from "./awake.js";
@@ -16,7 +15,7 @@ import { closingNotice, whyNoTaps } from "./schedule.js";
 import { problem, setText } from "./screen.js";
 import { ownPin } from "./wearing.js";
 
-const words = { ...inLanguage(companion), ...inLanguage(languages), ...inLanguage(designLanguages) };
+const words = { ...companionWords, ...meetingWords, ...designWords };
 
 /** The wearer's pin, as a link to the editor. @param {import("../model/visit.js").Visit} visit */
 export function pinLink(visit) {
@@ -84,7 +83,7 @@ export function offerPanel(visit, taps, requestCount, pin) {
 		if (link) fill(frame, link, () => [qrCode(link, words.myQR)]);
 		fill(owner, [name(), undecided, restriction], () => [restriction ? restrictionButton(restriction) : undecided ? button(words.showName, askToName) : make("bdi", {}, name() || words.myQR)]);
 		group.ariaChecked = String(!!mode);
-		setText(hint, mode ? words.groupCount(mode.accepted.length, Math.ceil(mode.leftMs / 60_000)) : words.scanMe);
+		setText(hint, mode ? words.groupCount({ n: mode.accepted.length, minutes: Math.ceil(mode.leftMs / 60_000) }) : words.scanMe);
 		hint.hidden = !requestCount.hidden;
 		setText(group, mode && hint.hidden ? `${words.groupMode} (${mode.accepted.length})` : words.groupMode);
 

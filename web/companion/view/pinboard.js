@@ -2,8 +2,7 @@
 
 import { arrange, fill, make } from "../../lib/dom.js";
 import { enamelPin } from "../../lib/enamel.js";
-import { inLanguage } from "../../lib/words.js";
-import * as languages from "../../words/friends.js";
+import words from "../../words/friends.js";
 import { albumOf } from "../model/album.js";
 import { isWaiting } from "../model/waiting.js";
 import { nameOf } from "./contact.js";
@@ -17,8 +16,6 @@ import { emptyPin, openWaiting, waitingLabel, waitingName } from "./waiting.js";
  * @import { Person } from "../model/waiting.js"
  * @typedef {ReturnType<typeof albumOf>["teams"][number]} AlbumPage
  */
-
-const words = inLanguage(languages);
 
 /** @param {HTMLElement} pin @param {string} name @param {() => void} onclick @param {string} [detail] */
 const tile = (pin, name, onclick, detail) =>
@@ -55,7 +52,7 @@ function openTeam(visit, id) {
 		const { team } = page, count = page.members.length;
 		head.classList.toggle("locked", !count);
 		fill(head, team, () => [make("span", { className: "pins" }, enamelPin({ team })), make("strong", {}, make("bdi", {}, team.name))]);
-		setText(hint, count ? words.metInTeam(count) : words.howToCollect);
+		setText(hint, count ? words.metInTeam({ n: count }) : words.howToCollect);
 		members.render(page.members);
 		return team.name;
 	});
@@ -69,7 +66,7 @@ export function teamAlbum(visit) {
 		/** @param {AlbumPage[]} pages */
 		render(pages) {
 			arrange(element, pages.map(({ team, members: { length } }) => [JSON.stringify([team, length]), () =>
-				Object.assign(tile(enamelPin({ team }), team.name, () => openTeam(visit, team.id), length ? words.count(length) : words.missing), { className: length ? "" : "locked" })]));
+				Object.assign(tile(enamelPin({ team }), team.name, () => openTeam(visit, team.id), length ? words.count({ n: length }) : words.missing), { className: length ? "" : "locked" })]));
 		},
 	};
 }

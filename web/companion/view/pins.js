@@ -6,12 +6,9 @@ import { BluetoothPin } from "../../lib/bluetooth.js";
 import { parseCode } from "../../lib/code.js";
 import { button, make } from "../../lib/dom.js";
 import { SoftwarePin } from "../../lib/pin.js";
-import { inLanguage } from "../../lib/words.js";
-import * as badgeLanguages from "../../words/badge.js";
-import * as languages from "../../words/companion.js";
+import badgeWords from "../../words/badge.js";
+import words from "../../words/companion.js";
 import { describe } from "./screen.js";
-
-const words = inLanguage(languages);
 
 /**
  * A form that accepts any kind of code, or its link. A valid code opens the join screen, where a button spends it.
@@ -29,7 +26,7 @@ export function pinForm(chosen) {
 
 	async function submit() {
 		const code = parseCode(input.value);
-		if (!code) return setError(parseBadge(input.value) ? inLanguage(badgeLanguages).badge.notACode : words.notACode);
+		if (!code) return setError(parseBadge(input.value) ? badgeWords.badge.notACode : words.notACode);
 		try {
 			if (!await SoftwarePin.find(code)) await call("AccountService/InspectCode", { code }).catch(refusal => {
 				if (!refusal.metadata?.joined || code === parseCode(location.hash)) throw refusal; // a used invitation has its own screen

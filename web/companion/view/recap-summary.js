@@ -2,9 +2,10 @@
 
 import { brand } from "../../lib/brand.js";
 import { MEDALS } from "../../lib/medals.js";
-import { inLanguage, lang } from "../../lib/words.js";
-import * as awardWords from "../../words/awards.js";
-import * as languages from "../../words/recap.js";
+import { lang } from "../../lib/words.js";
+import awardWords from "../../words/awards.js";
+import faceWords from "../../words/face.js";
+import words from "../../words/recap.js";
 import { albumOf } from "../model/album.js";
 import { wornDesign } from "./wearing.js";
 
@@ -26,7 +27,6 @@ import { wornDesign } from "./wearing.js";
  * @property {Figure[]} figures
  */
 
-const words = inLanguage(languages);
 /** More pins would be too small to recognise. */
 const maxPins = 150;
 const number = (/** @type {number} */ n) => n.toLocaleString(lang);
@@ -39,14 +39,14 @@ export function summarise(visit, named) {
 	const steps = days?.days.reduce((sum, day) => sum + day.steps, 0) ?? 0;
 	/** @type {Figure[]} */
 	const figures = [];
-	if (friends.length) figures.push({ value: number(friends.length), label: words.pins(friends.length) });
+	if (friends.length) figures.push({ value: number(friends.length), label: words.pins({ n: friends.length }) });
 	if (album.collected) figures.push({ value: number(album.collected), total: number(album.teams.length), label: words.teams });
-	if (medal) figures.push({ medal, label: inLanguage(awardWords).medals[medal] });
+	if (medal) figures.push({ medal, label: awardWords.medals[medal] });
 	if (collectibles.length) {
 		figures.push({ value: number(collectibles.length), total: number(Math.max(brand.collectibles.length, collectibles.length)), label: words.collectibles });
 	}
 	// The phone stores only the first page of days.
-	if (steps) figures.push({ value: number(steps), label: days?.nextPageToken ? words.recentSteps(number(days.days.length)) : words.steps(steps) });
+	if (steps) figures.push({ value: number(steps), label: days?.nextPageToken ? words.recentSteps({ n: days.days.length }) : words.steps({ n: steps }) });
 	return {
 		event: { name: brand.name || visit.store.state.games?.name || "Pinfold", logo: brand.logo, colours: brand.colours },
 		name: named ? visit.sharedCard.name : "",
@@ -62,6 +62,8 @@ export function summarise(visit, named) {
 
 /** Returns the picture's alternative text. @param {Summary} summary */
 export function altText({ event, name, caption, figures }) {
-	const facts = figures.map(({ label, value, total }) => value ? words.figure(total ? words.outOf(value, total) : value, label) : label);
-	return words.alt(event.name, name, caption ? [words.figure(number(0), words.pins(0)), ...facts] : facts);
+	const facts = figures.map(({ label, value, total }) => value ? words.figure({ value: total ? words.outOf({ value, all: total }) : value, label }) : label);
+	if (caption) facts.unshift(words.figure({ value: 0, label: words.pins({ n: 0 }) }));
+	const values = { event: event.name, facts: facts.join(faceWords.comma) };
+	return name ? words.alt({ ...values, name }) : words.altUnnamed(values);
 }

@@ -2,16 +2,14 @@
 
 import { brand } from "../../lib/brand.js";
 import { button, make, save } from "../../lib/dom.js";
-import { inLanguage } from "../../lib/words.js";
-import * as companion from "../../words/companion.js";
-import * as languages from "../../words/recap.js";
+import companionWords from "../../words/companion.js";
+import words from "../../words/recap.js";
 import { drawRecap } from "./recap-picture.js";
 import { altText, summarise } from "./recap-summary.js";
 import { setText } from "./screen.js";
 
 /** @import { Summary } from "./recap-summary.js" */
 
-const words = inLanguage(languages);
 const type = "image/jpeg", quality = 0.93;
 
 /** Includes the event, so that the recaps of two events do not overwrite each other. */
@@ -80,7 +78,7 @@ export function recap(visit) {
 
 	return {
 		element: make("section", { className: "recap" },
-			make("div", { className: "title" }, make("h1", {}, inLanguage(companion).views.recap), make("p", {}, words.intro)),
+			make("div", { className: "title" }, make("h1", {}, companionWords.views.recap), make("p", {}, words.intro)),
 			make("figure", { className: "felt" }, status, image),
 			make("menu", {},
 				canShare && button(words.share, () => withFile(share), { className: "act" }),

@@ -1,10 +1,9 @@
 /** Friend requests that wait for an answer, received and sent. */
 
 import { arrange, button, confirmDanger, make } from "../../lib/dom.js";
-import { inLanguage } from "../../lib/words.js";
-import * as badgeLanguages from "../../words/badge.js";
-import * as companion from "../../words/companion.js";
-import * as languages from "../../words/meeting.js";
+import badgeWords from "../../words/badge.js";
+import companionWords from "../../words/companion.js";
+import meetingWords from "../../words/meeting.js";
 import { requestID } from "../model/taps.js";
 import { waitingPeople } from "../model/waiting.js";
 import { report, reportLabel } from "./complaint.js";
@@ -13,7 +12,7 @@ import { waitingActions, waitingName, waitingStatus } from "./waiting.js";
 
 /** @typedef {import("../model/taps.js").Received} Received */
 
-const words = { ...inLanguage(companion), ...inLanguage(languages), ...inLanguage(badgeLanguages) };
+const words = { ...companionWords, ...meetingWords, ...badgeWords };
 const pageSize = 20;
 
 /** @param {import("../model/visit.js").Visit} visit @param {import("../model/taps.js").Taps} taps */
@@ -51,7 +50,7 @@ export function requests(visit, taps) {
 			return [JSON.stringify([person.id, person.wearer, name, status, actions]), () => row(name, status, actions)];
 		}));
 		setText(sentTitle, `${words.sent} (${outgoing.length})`);
-		setText(reveal, only?.name ? words.requestFrom(`\u2068${only.name}\u2069`) : words.requests(waiting.length));
+		setText(reveal, only?.name ? words.requestFrom({ name: `\u2068${only.name}\u2069` }) : words.requests({ n: waiting.length }));
 		setText(acceptAll, only ? words.accept : words.acceptAll);
 		count.hidden = receivedTitle.hidden = !waiting.length;
 		[acceptAll.hidden, outbox.hidden, more.hidden] = [!newPeople().length, !outgoing.length, waiting.length <= shown];

@@ -1,13 +1,10 @@
 /** Tells the wearer that the help desk has hidden or suspended their account. */
 
 import { ask, button, fill, make } from "../../lib/dom.js";
-import { inLanguage } from "../../lib/words.js";
-import * as languages from "../../words/complaint.js";
+import words from "../../words/complaint.js";
 import { toast } from "./screen.js";
 
 /** @import { Visit } from "../model/visit.js" */
-
-const words = inLanguage(languages);
 
 /** Explains the restriction, while there is one. @param {Visit} visit */
 export function restrictionNotice({ store }) {

@@ -2,14 +2,13 @@
 
 import { ask, button, make } from "../../lib/dom.js";
 import { publicURL } from "../../lib/site.js";
-import { inLanguage } from "../../lib/words.js";
-import * as companion from "../../words/companion.js";
-import * as languages from "../../words/meeting.js";
+import companionWords from "../../words/companion.js";
+import meetingWords from "../../words/meeting.js";
 import { canConnect, offerFragment } from "../model/address.js";
 import * as camera from "../scan/camera.js";
 import { setText } from "./screen.js";
 
-const words = { ...inLanguage(companion), ...inLanguage(languages) };
+const words = { ...companionWords, ...meetingWords };
 
 /** Reports whether scanned text is an offer's or a badge's link at this event's address. @param {string} text */
 const isOurs = text => URL.canParse(text) && [location.origin, new URL(publicURL).origin].includes(new URL(text).origin) && canConnect(text);

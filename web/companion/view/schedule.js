@@ -1,10 +1,9 @@
 /** What the event's rules and dates mean for the wearer. */
 
 import { make } from "../../lib/dom.js";
-import { inLanguage } from "../../lib/words.js";
-import * as languages from "../../words/companion.js";
-import * as keepsakeWords from "../../words/keepsake.js";
-import * as recapWords from "../../words/recap.js";
+import words from "../../words/companion.js";
+import keepsakeWords from "../../words/keepsake.js";
+import recapWords from "../../words/recap.js";
 import { contactsOf } from "../model/waiting.js";
 import { saveButton } from "./contact.js";
 import { copyLink } from "./earlier.js";
@@ -13,7 +12,6 @@ import { dateTime, setText } from "./screen.js";
 
 /** @import { Visit } from "../model/visit.js" */
 
-const words = inLanguage(languages);
 /** How long before closing the page asks the wearer to save their contacts. */
 const warnMs = 24 * 3_600_000;
 
@@ -26,20 +24,20 @@ export function whyNoTaps(visit) {
 	if (visit.store.restriction === "suspended") return words.problems.SUSPENDED;
 	if (!games) return "";
 	if (untilClosingMs(visit) <= 0) return words.closed;
-	if (visit.app.nowMs < Number(games.opensMs)) return words.opens(dateTime(games.opensMs));
+	if (visit.app.nowMs < Number(games.opensMs)) return words.opens({ date: dateTime(games.opensMs) });
 	return games.qrTaps ? "" : words.problems.QR_TAPS_OFF;
 }
 
 /** When friends' cards may be deleted. @param {Visit} visit */
 export function whenDeleted({ app, finished, store: { state: { games } } }) {
-	if (finished) return inLanguage(keepsakeWords).onlyHere;
-	if (games?.finished) return inLanguage(keepsakeWords).deleted;
+	if (finished) return keepsakeWords.onlyHere;
+	if (games?.finished) return keepsakeWords.deleted;
 	const ms = Number(games?.cardsKeptUntilMs ?? games?.closesMs ?? 0);
-	return !ms ? words.deletedAfterEvent : ms > app.nowMs ? words.deletedFrom(dateTime(ms)) : words.deletedAnyTime;
+	return !ms ? words.deletedAfterEvent : ms > app.nowMs ? words.deletedFrom({ date: dateTime(ms) }) : words.deletedAnyTime;
 }
 
 /** Returns a link to the recap that looks like a button. */
-export const recapLink = () => make("a", { href: "#recap", className: "button" }, inLanguage(recapWords).offer);
+export const recapLink = () => make("a", { href: "#recap", className: "button" }, recapWords.offer);
 
 /** Offers Save all contacts and the recap on the event's last day and afterwards. @param {Visit} visit */
 export function closingNotice(visit) {

@@ -3,16 +3,14 @@
 import { Refused } from "../../lib/api.js";
 import { setTitle } from "../../lib/brand.js";
 import { button, make } from "../../lib/dom.js";
-import { inLanguage, lang } from "../../lib/words.js";
-import * as languages from "../../words/companion.js";
+import { lang } from "../../lib/words.js";
+import words from "../../words/companion.js";
 
 /**
  * A screen of a signed-in wearer. render draws the store, and must be cheap if nothing changed.
  * open is called when the screen appears, with a signal that aborts when it disappears.
  * @typedef {{ element: HTMLElement, render: () => void, open?: (signal: AbortSignal) => unknown }} View
  */
-
-const words = inLanguage(languages);
 
 /** Returns an element of index.html. @param {string} selector */
 export const find = selector => /** @type {HTMLElement} */ (document.querySelector(selector));
@@ -39,7 +37,7 @@ export const announce = (title, text, action = words.proceed) =>
 /** Describes an error in the reader's language. The technical message goes to the console only. @param {unknown} error */
 export function describe(error) {
 	if (error instanceof Refused) {
-		if (error.reason === "YOUNG_SESSION") return words.waits(dateTime(error.metadata.due_ms));
+		if (error.reason === "YOUNG_SESSION") return words.waits({ date: dateTime(error.metadata.due_ms) });
 		if (error.metadata.moved) return words.moved;
 		const known = words.poster[/** @type {"full"} */ (error.metadata.poster)] ?? words.problems[/** @type {"STALE"} */ (error.reason)];
 		if (known || error.passes) return known ?? words.unavailable;

@@ -1,10 +1,7 @@
 /** A dialog that shows one pin of the collection. */
 
 import { button, make } from "../../lib/dom.js";
-import { inLanguage } from "../../lib/words.js";
-import * as languages from "../../words/companion.js";
-
-const words = inLanguage(languages);
+import words from "../../words/companion.js";
 
 /**
  * @param {import("../model/visit.js").Visit} visit @param {Node[]} content

@@ -2,8 +2,7 @@
 
 import { call, persist } from "../../lib/api.js";
 import { button, make } from "../../lib/dom.js";
-import { inLanguage } from "../../lib/words.js";
-import * as languages from "../../words/email.js";
+import emailWords from "../../words/email.js";
 import { clearHash } from "../model/address.js";
 import { addressInput, emailDialog, withAddress } from "./emailform.js";
 import { pinForm } from "./pins.js";
@@ -11,7 +10,7 @@ import { screen } from "./screen.js";
 
 /** @typedef {Parameters<typeof pinForm>[0]} Chosen */
 
-const words = inLanguage(languages).mail;
+const words = emailWords.mail;
 
 /** Asks for an address, and then for the code that was mailed to it. @param {Chosen} chosen @param {string} address */
 function askForLink(chosen, address) {

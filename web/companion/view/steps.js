@@ -2,12 +2,11 @@
 
 import { bar, fill, make } from "../../lib/dom.js";
 import { SoftwarePin } from "../../lib/pin.js";
-import { inLanguage, lang } from "../../lib/words.js";
-import * as languages from "../../words/awards.js";
-import * as companion from "../../words/companion.js";
+import { lang } from "../../lib/words.js";
+import words from "../../words/awards.js";
+import companionWords from "../../words/companion.js";
 import { board } from "./leaderboard.js";
 
-const words = inLanguage(languages);
 const date = new Intl.DateTimeFormat(lang, { weekday: "short", day: "numeric", month: "short", timeZone: "UTC" });
 
 /** Reports whether the wearer has a step counter, or had one. @param {import("../model/visit.js").Visit} visit */
@@ -30,12 +29,12 @@ export function steps(visit) {
 	}
 
 	return {
-		element: make("section", {}, make("h1", {}, inLanguage(companion).views.steps), today, chart, make("h2", {}, words.ranking), ranks),
+		element: make("section", {}, make("h1", {}, companionWords.views.steps), today, chart, make("h2", {}, words.ranking), ranks),
 		render() {
 			const { face, days, stepsStanding } = store.state;
 			if (!face) return;
 			const count = face.today?.steps ?? 0;
-			fill(today, [count, face.stepGoal], () => [make("strong", {}, count.toLocaleString(lang)), new Text(words.today(face.stepGoal.toLocaleString(lang)))]);
+			fill(today, [count, face.stepGoal], () => [make("strong", {}, count.toLocaleString(lang)), new Text(words.today({ n: count, goal: face.stepGoal }))]);
 			drawDays(days?.days ?? [], face.stepGoal);
 			if (stepsStanding) fill(ranks, stepsStanding.places, () => [board(visit, stepsStanding.places, "steps")]);
 			actions.refreshLeaderboard("stepsStanding", count);

@@ -1,9 +1,8 @@
 /** The home screen's card that suggests one way to keep the account: an email address, a recovery link or the home-screen app. */
 
 import { ask, button, fill, make } from "../../lib/dom.js";
-import { inLanguage } from "../../lib/words.js";
-import * as companion from "../../words/companion.js";
-import * as languages from "../../words/email.js";
+import common from "../../words/companion.js";
+import emailWords from "../../words/email.js";
 import { signInAddress, suggestedAddress } from "../model/email.js";
 import { isDismissed, setDismissed } from "../model/suggestions.js";
 import { addDevice, saveRecoveryLink } from "./account.js";
@@ -18,7 +17,7 @@ import { untilClosingMs } from "./schedule.js";
  * @typedef {{ title: string, text: Node | string, small?: string, actions: [string, () => unknown][] }} Card the first action is the main one
  */
 
-const { mail, keep } = inLanguage(languages), common = inLanguage(companion);
+const { mail, keep } = emailWords;
 
 /** Whether the browser has promised not to evict the page's storage. Joining asks for that. */
 let persisted = false;

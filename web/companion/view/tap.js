@@ -6,10 +6,9 @@ import { enamelPin } from "../../lib/enamel.js";
 import { picture } from "../../lib/face.js";
 import { SoftwarePin } from "../../lib/pin.js";
 import { MEDALS } from "../../lib/scene.js";
-import { inLanguage, lang } from "../../lib/words.js";
-import * as awardLanguages from "../../words/awards.js";
-import * as languages from "../../words/companion.js";
-import * as meetingLanguages from "../../words/meeting.js";
+import awardWords from "../../words/awards.js";
+import companionWords from "../../words/companion.js";
+import meetingWords from "../../words/meeting.js";
 import { albumOf } from "../model/album.js";
 import { accountReminder, handoverNotice } from "./account.js";
 import { meeting } from "./meeting.js";
@@ -23,12 +22,12 @@ import { suggestion } from "./suggestions.js";
 /** @import { Visit } from "../model/visit.js" */
 /** @typedef {HTMLElement & { face: import("../../lib/scene.js").Face, show: (scene?: string, digits?: string) => void }} Display */
 
-const words = { ...inLanguage(languages), ...inLanguage(meetingLanguages) };
+const words = { ...companionWords, ...meetingWords };
 /** How many of the newest pins the home screen shows. */
 const shelfLength = 5;
 
 /** How far it is to an award. @param {HTMLElement} shown @param {string} what @param {number} more friends @param {number} of so many in all */
-const way = (shown, what, more, of) => make("li", {}, shown, words.next(more.toLocaleString(lang), what, more === 1), bar(Math.max(of - more, 0) / of));
+const way = (shown, what, more, of) => make("li", {}, shown, words.next({ n: more, what }), bar(Math.max(of - more, 0) / of));
 
 /** What the next awards are. @param {import("../../lib/messages.js").Face} face */
 function ways({ friends = 0, nextBackground: next, nextMedal, thresholds }) {
@@ -36,17 +35,17 @@ function ways({ friends = 0, nextBackground: next, nextMedal, thresholds }) {
 	return [
 		next && way(picture("pinfold-background", { sport: next.background, name: next.name ?? "", "aria-hidden": "true" }),
 			collectibleName(next.background, next.name), next.friendsMore ?? 0, thresholds?.friendsPerBackground || 5),
-		nextMedal && medal > 0 && way(picture("pinfold-medal", { medal: nextMedal.medal, held: "", "aria-hidden": "true" }), inLanguage(awardLanguages).medals[medal], more, friends + more),
+		nextMedal && medal > 0 && way(picture("pinfold-medal", { medal: nextMedal.medal, held: "", "aria-hidden": "true" }), awardWords.medals[medal], more, friends + more),
 	].filter(part => !!part);
 }
 
 /** The number of pins and the newest ones, with empty places for the first few. @param {number} count @param {import("../../lib/messages.js").Friend[]} friends */
 function shelf(count, friends) {
 	const { teams, collected } = albumOf(friends), newest = friends.slice(0, shelfLength).map(({ design, wearer }) => ({ design, wearer }));
-	const teamCount = teams.length > 0 ? words.teamCount(collected, teams.length) : "";
+	const teamCount = teams.length > 0 ? words.teamCount({ n: collected, all: teams.length }) : "";
 	return {
 		key: [count, teamCount, newest],
-		draw: () => [make("data", { value: String(count) }, words.pins(count)), make("small", {}, teamCount),
+		draw: () => [make("data", { value: String(count) }, count ? words.pins({ n: count }) : words.noPins), make("small", {}, teamCount),
 			make("span", { className: "slots" }, ...Array.from({ length: shelfLength }, (_, i) => newest[i] ? enamelPin(newest[i]) : make("i")))],
 	};
 }

@@ -1,11 +1,10 @@
 /** One waiting person: their empty place on the board, their row in the list, and their sheet. */
 
 import { button, confirmDanger, fill, make } from "../../lib/dom.js";
-import { inLanguage } from "../../lib/words.js";
-import * as badgeLanguages from "../../words/badge.js";
-import * as companion from "../../words/companion.js";
-import * as friendLanguages from "../../words/friends.js";
-import * as languages from "../../words/waiting.js";
+import badgeWords from "../../words/badge.js";
+import companionWords from "../../words/companion.js";
+import friendWords from "../../words/friends.js";
+import waitingWords from "../../words/waiting.js";
 import { dismiss, findPerson, isWaiting, noteAbout, sendAgain } from "../model/waiting.js";
 import { badgeName } from "./badges.js";
 import { report, reportLabel } from "./complaint.js";
@@ -21,7 +20,7 @@ import { openSheet } from "./sheet.js";
  * @typedef {[text: string, work: () => unknown, className?: string]} Action
  */
 
-const words = { ...inLanguage(companion), ...inLanguage(badgeLanguages) }, texts = inLanguage(languages).awaited;
+const words = { ...companionWords, ...badgeWords }, texts = waitingWords.awaited;
 
 /** @param {Visit} visit */
 const isOver = visit => visit.finished || untilClosingMs(visit) <= 0;
@@ -73,7 +72,7 @@ export function waitingActions(visit, person) {
 function waitingParts(visit, head) {
 	const status = make("p", { className: "no-contact", role: "status" }), note = noteField(visit), menu = make("menu");
 	return {
-		body: [status, make("div", { className: "private" }, make("label", {}, inLanguage(friendLanguages).privateNote, note.input), note.status), menu],
+		body: [status, make("div", { className: "private" }, make("label", {}, friendWords.privateNote, note.input), note.status), menu],
 		/** @param {Waiting} person */
 		update(person) {
 			const name = waitingName(person), { organisation } = person.card, actions = waitingActions(visit, person);

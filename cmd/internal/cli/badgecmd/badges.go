@@ -14,15 +14,15 @@ import (
 
 	"pinfold/cmd/internal/cli/cmdutil"
 	"pinfold/cmd/internal/cli/invitecmd"
+	"pinfold/internal/i18n"
 	"pinfold/internal/input/table"
-	"pinfold/internal/organiser/slips"
 )
 
 // Flags are the command's flags, apart from those that reach the gateway.
 type Flags struct {
 	Out      string `help:"Directory for the badges, the buttons and badges.csv. Use the same directory every time." required:"" type:"path" placeholder:"DIR" env:"-"`
 	Count    int    `help:"Create blank badges until the directory has N of them, including those that were claimed or disabled." placeholder:"N" env:"-"`
-	Language string `help:"Language of the badges: en, fr or ja. The default is the directory's previous language, or en." placeholder:"CODE" env:"-"`
+	Language string `help:"Language of the badges, such as fr or zh. The default is the directory's previous language, or en." placeholder:"CODE" env:"-"`
 }
 
 // Validate implements kong.Validatable.
@@ -30,8 +30,8 @@ func (f *Flags) Validate() error {
 	switch {
 	case f.Count < 0 || f.Count > table.MaxRows:
 		return fmt.Errorf("--count=%d: want 0 to %d", f.Count, table.MaxRows)
-	case f.Language != "" && !slices.Contains(slips.Languages(), f.Language):
-		return fmt.Errorf("--language=%.80q: want one of %s", f.Language, strings.Join(slips.Languages(), ", "))
+	case f.Language != "" && !slices.Contains(i18n.Languages(), f.Language):
+		return fmt.Errorf("--language=%.80q: want one of %s", f.Language, strings.Join(i18n.Languages(), ", "))
 	}
 	return nil
 }

@@ -163,7 +163,7 @@ func TestRefusals(t *testing.T) {
 	e.fails(e.args("--count", "1", "--out", filepath.Dir(foreign)), "would be overwritten")
 	e.fails(e.args("--count", "1", "--out", foreign), "choose a directory that you can write to")
 	e.fails(e.args("--count=-1"), "want 0 to")
-	e.fails(e.args("--language", "de"), "en, ja, fr")
+	e.fails(e.args("--language", "xx"), "one of en, ")
 	e.fails(e.admin("revoke", "badge", publicURL+"/#pin=abcdefghijklmnop", "--yes"), "not a badge id")
 	for has, lacks := range map[string]string{"register": "support", "support": "register"} {
 		e.useRoles(has)

@@ -14,11 +14,11 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"pinfold/cmd/internal/cli/cmdutil"
+	"pinfold/internal/i18n"
 	"pinfold/internal/input/table"
 	"pinfold/internal/organiser/attendees"
 	"pinfold/internal/organiser/importer"
 	"pinfold/internal/organiser/mailing"
-	"pinfold/internal/organiser/slips"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
@@ -33,7 +33,7 @@ type Flags struct {
 	Status   []string `help:"Skip or invite the rows with a status value, for example Maybe=skip or Waitlist=invite. Repeatable." sep:"none" placeholder:"VALUE=ACTION" env:"-"`
 	Skip     []string `help:"Skip the rows that have a value in any column, for example 'Coming?=No'. They count as cancelled tickets. Repeatable." sep:"none" placeholder:"HEADER=VALUE" env:"-"`
 	Forget   bool     `name:"forget-choices" help:"Forget the --column, --sheet, --status and --skip of the list's earlier imports, which otherwise apply again." env:"-"`
-	Language string   `help:"Language of the slips: en, fr or ja. The default is the directory's previous language, or en." placeholder:"CODE" env:"-"`
+	Language string   `help:"Language of the slips, such as fr or zh. The default is the directory's previous language, or en." placeholder:"CODE" env:"-"`
 	Sync     bool     `help:"Also cancel the directory's unused invitations whose tickets are cancelled or not in the list, and replace the links of changed addresses. Importing a ticket again reinstates its link." env:"-"`
 	Yes      bool     `help:"With --sync, do not ask for confirmation." env:"-"`
 	DryRun   bool     `help:"Report what the import would do, without storing or writing anything." env:"-"`
@@ -50,8 +50,8 @@ func (f *Flags) Validate() error {
 		return errors.New("--sync needs the attendee list to compare the directory with")
 	case f.Out == "" && (f.Sync || !f.DryRun):
 		return errors.New("give --out DIR, the directory for the links and slips")
-	case f.Language != "" && !slices.Contains(slips.Languages(), f.Language):
-		return fmt.Errorf("--language=%.80q: want one of %s", f.Language, strings.Join(slips.Languages(), ", "))
+	case f.Language != "" && !slices.Contains(i18n.Languages(), f.Language):
+		return fmt.Errorf("--language=%.80q: want one of %s", f.Language, strings.Join(i18n.Languages(), ", "))
 	}
 	_, err := f.options()
 	return err

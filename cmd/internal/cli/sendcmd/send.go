@@ -15,11 +15,11 @@ import (
 
 	"pinfold/cmd/internal/cli/cmdutil"
 	"pinfold/cmd/internal/cli/invitecmd"
+	"pinfold/internal/i18n"
 	"pinfold/internal/input/text"
 	"pinfold/internal/organiser/letter"
 	"pinfold/internal/organiser/mailer"
 	"pinfold/internal/organiser/mailing"
-	"pinfold/internal/organiser/slips"
 	"pinfold/internal/platform/file"
 )
 
@@ -168,7 +168,7 @@ const maxMessage = 64 << 10
 // writeDefault writes the default message, unless the organiser has edited the file. An unedited file follows the directory's language.
 func writeDefault(path, language string, reminder bool) error {
 	content, err := file.Read(path, maxMessage)
-	inOtherLanguage := slices.ContainsFunc(slips.Languages(), func(other string) bool {
+	inOtherLanguage := slices.ContainsFunc(i18n.Languages(), func(other string) bool {
 		return other != language && string(content) == letter.DefaultMessage(other, reminder)
 	})
 	if !errors.Is(err, fs.ErrNotExist) && !inOtherLanguage {

@@ -143,7 +143,7 @@ func TestBadRequests(t *testing.T) {
 		{"csv", invitation[:40], "unexpected EOF"},
 		{"csv", strings.Repeat(`{"code":"abcdefghijklmnop","link":"x"}`, maxInvitations+1), "limit of 25000 invitations"},
 		{"slips?paper=a5", invitation, "use a4 or letter"},
-		{"slips?language=de", invitation, "en, ja, fr"},
+		{"slips?language=xx", invitation, "one of en, "},
 	} {
 		wantResponse(t, s.post(c.path, c.body), http.StatusBadRequest, c.want)
 	}

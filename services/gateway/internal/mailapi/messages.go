@@ -11,9 +11,9 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/protobuf/proto"
 
+	"pinfold/internal/i18n"
 	"pinfold/internal/organiser/brand"
 	"pinfold/internal/organiser/letter"
-	"pinfold/internal/organiser/slips"
 	"pinfold/internal/serve"
 	"pinfold/internal/serve/gate"
 	"pinfold/internal/vault/settingstore"
@@ -33,7 +33,7 @@ func textProto(p letter.Parts) *gatewayv1.MailText {
 }
 
 func defaultMessages() (all []*gatewayv1.MailMessages) {
-	for _, language := range slips.Languages() {
+	for _, language := range i18n.Languages() {
 		all = append(all, gatewayv1.MailMessages_builder{
 			Language: language, Invitation: textProto(letter.DefaultParts(language, false)), Reminder: textProto(letter.DefaultParts(language, true)),
 		}.Build())
@@ -68,8 +68,8 @@ func messageText(t *gatewayv1.MailText, language string, reminder bool) string {
 
 func parseLanguage(field, given string) (string, error) {
 	language := cmp.Or(given, defaultLanguage)
-	if !slices.Contains(slips.Languages(), language) {
-		return "", invalid(field, fmt.Errorf("%.40q: want one of %s", language, strings.Join(slips.Languages(), ", ")))
+	if !slices.Contains(i18n.Languages(), language) {
+		return "", invalid(field, fmt.Errorf("%.40q: want one of %s", language, strings.Join(i18n.Languages(), ", ")))
 	}
 	return language, nil
 }

@@ -1,14 +1,11 @@
 /** The changes that apply to one guest or to many. */
 
 import { ask, confirmDanger } from "../../../lib/dom.js";
-import { inLanguage } from "../../../lib/words.js";
-import * as languages from "../../../words/guests.js";
+import words from "../../../words/board/guests.js";
 import { announce, count } from "../../parts.js";
 import { filters } from "./status.js";
 
 /** @typedef {keyof typeof words.actions} Action */
-
-const words = inLanguage(languages);
 
 /** The guests to whom each action applies. @type {[Action, import("./status.js").Selection][]} */
 export const guestActions = [
@@ -28,5 +25,5 @@ export async function confirmAction(action, who) {
 /** @param {import("../../client.js").API} api @param {Action} action @param {import("./status.js").Selection} selection */
 export async function applyAction(api, action, selection) {
 	const { changed } = await api.call("GuestService/ChangeGuests", { selection, action: `GUEST_ACTION_${action}` });
-	announce(words.actions[action].done(count(changed)));
+	announce(words.actions[action].done({ n: changed }));
 }

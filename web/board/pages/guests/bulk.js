@@ -1,15 +1,13 @@
 /** The selected guests, and the bar with the actions for them. */
 
 import { button, make } from "../../../lib/dom.js";
-import { inLanguage } from "../../../lib/words.js";
-import * as languages from "../../../words/guests.js";
+import words from "../../../words/board/guests.js";
 import { actions, count, linkButton, pageURL } from "../../parts.js";
 import { applyAction, confirmAction, guestActions } from "./actions.js";
 import { matching, total } from "./status.js";
 
 /** @import { Guest, GuestCount, ListGuestsResponse } from "../../../lib/messages.js" */
 
-const words = inLanguage(languages);
 /** The limit of a GuestSelection. */
 const maxIDs = 500;
 
@@ -42,7 +40,7 @@ export function bulkBar(api, { changed, work }) {
 	const none = button(words.selectNone, clear, { className: "plain" });
 	const buttons = guestActions.map(([action, applies]) => button(words.actions[action].many, async () => {
 		const chosen = selection;
-		if (!await confirmAction(action, words.appliesTo(count(total(counts, applies))))) return;
+		if (!await confirmAction(action, words.appliesTo({ n: total(counts, applies) }))) return;
 		await work(words.changing, () => applyAction(api, action, chosen).then(clear));
 	}));
 	const element = make("div", { className: "bulk", hidden: true }, actions(label, widen, none), actions(...buttons, print, send));
@@ -73,7 +71,7 @@ export function bulkBar(api, { changed, work }) {
 			counts = everyone ? matching(page.counts, filter) : Array.from(picked.values(), ({ state, mail }) => ({ state, mail, problem: false, guests: 1 }));
 			const n = total(counts), text = (!everyone && n === maxIDs ? words.selectedMost : words.selected)(count(n));
 			if (label.textContent !== text) label.textContent = text;
-			[element.hidden, widen.hidden, widen.textContent] = [!n, n >= page.total, words.selectAll(count(page.total))];
+			[element.hidden, widen.hidden, widen.textContent] = [!n, n >= page.total, words.selectAll({ n: page.total })];
 			buttons.forEach((one, i) => { one.hidden = closed || !total(counts, guestActions[i][1]); });
 			const query = { selection: JSON.stringify(selection) };
 			[print.href, send.href] = [pageURL("print", query), pageURL("mail", query)];

@@ -1,8 +1,7 @@
 /** The controls that change how an import reads its file: the columns, the skipped values, the sheet, and the fixes of notices. */
 
 import { button, make } from "../../../lib/dom.js";
-import { inLanguage } from "../../../lib/words.js";
-import * as languages from "../../../words/guest-import.js";
+import words from "../../../words/board/guest-import.js";
 import { field, select } from "../../field.js";
 import { actions, count } from "../../parts.js";
 
@@ -12,7 +11,6 @@ import { actions, count } from "../../parts.js";
  * @typedef {ReturnType<typeof choiceControls>} Controls
  */
 
-const words = inLanguage(languages);
 const fieldNames = /** @type {Record<string, string>} */ (words.fields);
 /** Fields that are only detected, and the field whose choice replaces each. @type {Record<string, string>} */
 const shownAs = { position: "id", booking: "ticket", approval: "status", cancelled: "status", validity: "status", refund: "status" };
@@ -32,11 +30,11 @@ function split(setting, value) {
 function describe(setting, value) {
 	const [left, right] = split(setting, value), name = fieldNames[left] ?? left;
 	switch (setting) {
-	case "column": return right ? words.readAs(right, name) : words.ignore(name);
+	case "column": return right ? words.readAs({ column: right, field: name }) : words.ignore({ field: name });
 	case "status": return (right === "skip" ? words.skipStatus : words.inviteStatus)(left);
-	case "skip": return right ? words.skipValue(left, right) : words.skipEmpty(left);
-	case "sheet": return words.readSheet(value);
-	default: return words.useList(value);
+	case "skip": return right ? words.skipValue({ column: left, value: right }) : words.skipEmpty({ column: left });
+	case "sheet": return words.readSheet({ sheet: value });
+	default: return words.useList({ list: value });
 	}
 }
 
@@ -71,12 +69,12 @@ export function choiceControls({ get, set, useList }) {
 	/** @param {Column} column @param {Column[]} all @param {ImportGuestsResponse} response */
 	function columnRow({ number, header, field: was, samples = [], values = [] }, all, response) {
 		const unique = !!header && all.filter(one => one.header.toLowerCase() === header.toLowerCase()).length === 1;
-		const title = unique ? header : `${words.column(count(number))} ${header}`;
+		const title = unique ? header : `${words.column({ n: number })} ${header}`;
 		const reference = unique && !response.labels.length && !/^\d+$|=/.test(header) ? header : String(number);
-		const use = select({ "": words.notUsed, ...fieldNames }, { id: `import-column-${number}`, ariaLabel: words.useOf(title) });
+		const use = select({ "": words.notUsed, ...fieldNames }, { id: `import-column-${number}`, ariaLabel: words.useOf({ column: title }) });
 		use.value = was;
 		use.addEventListener("change", () => add("column", [...was ? [`${was}=`] : [], ...use.value ? [`${use.value}=${reference}`] : []], response));
-		const skip = make("select", { id: `import-skip-${number}`, ariaLabel: words.skipBy(title) }, make("option", {}, words.skipRows),
+		const skip = make("select", { id: `import-skip-${number}`, ariaLabel: words.skipBy({ column: title }) }, make("option", {}, words.skipRows),
 			...values.map(({ value, rows }) => make("option", {}, `${value || words.emptyCell} (${count(rows)})`)));
 		skip.addEventListener("change", () => skip.selectedIndex && add("skip", [`${reference}=${values[skip.selectedIndex - 1].value}`], response));
 		return make("li", {}, make("span", {}, make("strong", {}, make("bdi", {}, title)), make("small", {}, make("bdi", {}, samples.join(" · ")))),
@@ -112,13 +110,13 @@ export function choiceControls({ get, set, useList }) {
 			const all = columnsOf(response, get()), used = all.filter(one => one.field), { sheet, column, status, skip } = response.choices ?? get();
 			const inForce = Object.entries({ sheet: sheet ? [sheet] : [], column, status, skip }).flatMap(([setting, values]) => values.map(value => describe(setting, value)));
 			details.open ||= !!response.problem;
-			details.replaceChildren(make("summary", {}, make("strong", {}, words.columns(count(used.length), count(all.length - used.length))),
-				make("small", {}, used.map(one => `${fieldNames[one.field] ?? one.field}: ${one.header || words.column(count(one.number))}`).join(" · "))),
+			details.replaceChildren(make("summary", {}, make("strong", {}, words.columns({ used: used.length, unused: all.length - used.length })),
+				make("small", {}, used.map(one => `${fieldNames[one.field] ?? one.field}: ${one.header || words.column({ n: one.number })}`).join(" · "))),
 			make("div", { className: "stack" }, make("ul", { className: "lines" }, ...all.map(one => columnRow(one, all, response))),
 				!response.labels.length && entry("status", words.status, {
 					[words.skipIt]: text => add("status", [`${text}=skip`], response), [words.inviteIt]: text => add("status", [`${text}=invite`], response),
 				}),
-				!!(response.sheet || response.problem) && entry("sheet", words.sheet(response.sheet), { [words.readIt]: text => add("sheet", [text], response) }),
+				!!(response.sheet || response.problem) && entry("sheet", response.sheet ? words.sheet({ now: response.sheet }) : words.anySheet, { [words.readIt]: text => add("sheet", [text], response) }),
 				inForce.length > 0 && make("div", { className: "stack" }, make("p", {}, words.inForce), make("ul", { className: "bullets" }, ...inForce.map(text => make("li", {}, text))),
 					actions(button(words.reset, () => set(noChoices(), true))))));
 			return details;

@@ -2,9 +2,8 @@
 
 import { Refused } from "../../../lib/api.js";
 import { button, copy, make } from "../../../lib/dom.js";
-import { inLanguage } from "../../../lib/words.js";
-import * as consoleLanguages from "../../../words/console.js";
-import * as languages from "../../../words/guests.js";
+import shared from "../../../words/board/console.js";
+import words from "../../../words/board/guests.js";
 import { loadDraft, saveDraft } from "../../drafts.js";
 import { field, showFieldErrors } from "../../field.js";
 import { actions, announce, callout, linkButton, openPerson, pageURL } from "../../parts.js";
@@ -13,7 +12,6 @@ import { explain, isClosed, mailingWarning, nameOf, statusChip, statusOf, status
 
 /** @import { Attendee, Guest } from "../../../lib/messages.js" */
 
-const words = inLanguage(languages), shared = inLanguage(consoleLanguages);
 const keys = /** @type {const} */ (["name", "email", "organisation", "ticket"]);
 /** @param {(key: typeof keys[number]) => string | undefined} value @returns {Attendee} */
 const details = value => ({ name: value("name") ?? "", email: value("email") ?? "", organisation: value("organisation") ?? "", ticket: value("ticket") ?? "" });
@@ -61,7 +59,7 @@ export function guestDialog({ api, store, operator }, guest) {
 		[guest, was] = [now, details(key => now.attendee?.[key])];
 		setTyped(details(key => mine[key] === before[key] ? was[key] : mine[key]));
 		describe();
-		return keys.filter(key => was[key] !== before[key]).map(key => shared.theirValue(words.fields[key], was[key]));
+		return keys.filter(key => was[key] !== before[key]).map(key => shared.theirValue({ field: words.fields[key], value: was[key] }));
 	}
 
 	/** @param {() => Promise<unknown>} task */
@@ -103,7 +101,7 @@ export function guestDialog({ api, store, operator }, guest) {
 		try {
 			if (guest) await api.call("GuestService/EditGuest", { id: guest.id, attendee: typed(), was, keepLink: keepLink.get() });
 			else await api.call("GuestService/AddGuest", { attendee: typed() });
-			announce(guest ? shared.saved : words.added(typed().name.trim() || typed().email.trim()));
+			announce(guest ? shared.saved : words.added({ name: typed().name.trim() || typed().email.trim() }));
 			finish();
 		} catch (error) {
 			if (showFieldErrors(fields, error)) return;

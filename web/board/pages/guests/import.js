@@ -2,9 +2,8 @@
 
 import { Refused } from "../../../lib/api.js";
 import { button, confirmDanger, fill, make } from "../../../lib/dom.js";
-import { inLanguage } from "../../../lib/words.js";
-import * as guestLanguages from "../../../words/guests.js";
-import * as languages from "../../../words/guest-import.js";
+import guestWords from "../../../words/board/guests.js";
+import words from "../../../words/board/guest-import.js";
 import { field, parseCount, showFieldErrors } from "../../field.js";
 import { actions, callout, card, count, linkButton, pageHeader, pageURL, progress } from "../../parts.js";
 import { choiceControls, noChoices } from "./choices.js";
@@ -13,7 +12,6 @@ import { explain, isClosed, isMailing, mailingWarning } from "./status.js";
 
 /** @import { ImportGuestsResponse, ImportOptions } from "../../../lib/messages.js" */
 
-const words = inLanguage(languages), guestWords = inLanguage(guestLanguages);
 /** The limits of ImportGuests. */
 const maxListMiB = 16, maxInvitations = 25_000;
 
@@ -41,7 +39,7 @@ export function importView({ api, store }, imported) {
 	anonymousForm.addEventListener("submit", event => {
 		event.preventDefault();
 		const n = parseCount(howMany.get(), maxInvitations);
-		if (!n) return howMany.setError(words.badCount(count(maxInvitations)));
+		if (!n) return howMany.setError(words.badCount({ most: maxInvitations }));
 		[file, anonymous] = [undefined, n];
 		void preview();
 	});
@@ -84,7 +82,7 @@ export function importView({ api, store }, imported) {
 		const large = chosen.size > maxListMiB << 20, content = large ? undefined : await chosen.arrayBuffer().catch(() => undefined);
 		[file, anonymous, choices, forgetChoices] = [content?.byteLength ? new File([content], chosen.name) : undefined, 0, noChoices(), false];
 		await preview();
-		if (!file) fail(new Error(large ? words.tooLarge(chosen.name, count(maxListMiB)) : words.unreadable(chosen.name)));
+		if (!file) fail(new Error(large ? words.tooLarge({ name: chosen.name, size: maxListMiB }) : words.unreadable({ name: chosen.name })));
 	}
 
 	/** @param {unknown} error */
@@ -123,7 +121,7 @@ export function importView({ api, store }, imported) {
 	async function apply() {
 		if (!previewed) return;
 		const { options, response } = previewed, cancels = groupSize(response, "deactivated"), replaces = groupSize(response, "new_link");
-		if (cancels + replaces && !await confirmDanger(words.stopTitle, [words.stops(count(cancels), count(replaces))], words.stopYes, guestWords.goBack)) return;
+		if (cancels + replaces && !await confirmDanger(words.stopTitle, [words.stops({ cancelled: cancels, replaced: replaces })], words.stopYes, guestWords.goBack)) return;
 		[applying, failure.textContent] = [true, ""];
 		working.show(words.applying);
 		render();
@@ -159,13 +157,13 @@ export function importView({ api, store }, imported) {
 			sync.element.hidden = !value || anonymous > 0;
 		}
 		fileName.textContent = file?.name ?? words.choose;
-		fileHint.textContent = file ? words.chooseOther : words.limits(count(maxListMiB), count(maxInvitations));
+		fileHint.textContent = file ? words.chooseOther : words.limits({ size: maxListMiB, rows: maxInvitations });
 		[closed.hidden, form.hidden, form.inert, withoutNames.hidden] = [!over, over, applying, !!file];
 		[applyButton.hidden, applyButton.disabled] = [!previewed?.response.token, importing && !applying];
 		applyButton.textContent = applyButton.disabled ? words.otherImport : words.apply;
 		mailing.hidden = !isMailing(store);
 		const unsettled = applyButton.hidden ? 0 : previewed?.response.notices.length;
-		warnings.textContent = unsettled ? words.warnings(count(unsettled)) : "";
+		warnings.textContent = unsettled ? words.warnings({ n: unsettled }) : "";
 		decision.hidden = over || applyButton.hidden && working.element.hidden && !failure.textContent;
 	}
 

@@ -5,8 +5,8 @@ import { codeLink } from "../../../lib/code.js";
 import { button, confirmDanger, make, save } from "../../../lib/dom.js";
 import { setPublicURL } from "../../../lib/site.js";
 import { change } from "../../../lib/store.js";
-import { inLanguage, lang } from "../../../lib/words.js";
-import * as languages from "../../../words/guests.js";
+import { lang } from "../../../lib/words.js";
+import guestWords from "../../../words/board/guests.js";
 import { actions, callout, count, progress } from "../../parts.js";
 import { usualPaper } from "./files.js";
 import { explain } from "./status.js";
@@ -17,7 +17,7 @@ import { explain } from "./status.js";
  * @typedef {{ place: import("../../../lib/store.js").Place, invitations: Invitation[], uploaded: boolean, createdMs?: number }} Batch
  */
 
-const { leftover: words, goBack } = inLanguage(languages);
+const { leftover: words, goBack } = guestWords;
 
 /** Returns a callout, which stays hidden unless there is such an import. @param {import("../../router.js").Board} board */
 export function leftoverImport({ api, operator, may }) {
@@ -52,7 +52,7 @@ export function leftoverImport({ api, operator, may }) {
 	/** @param {Batch[]} batches */
 	function show(batches) {
 		const all = batches.flatMap(batch => batch.invitations), valid = () => all.filter(({ id }) => id);
-		const text = make("p", {}, words.found(count(all.length))), working = progress(), failure = make("p", { className: "error", role: "alert" });
+		const text = make("p", {}, words.found({ n: all.length })), working = progress(), failure = make("p", { className: "error", role: "alert" });
 		const finish = button(words.finish, async () => {
 			failure.textContent = "";
 			try {
@@ -60,7 +60,7 @@ export function leftoverImport({ api, operator, may }) {
 					working.show(words.finishing, n / batches.length);
 					await upload(batch);
 				}
-				[text.textContent, finish.hidden] = [words.finished(count(valid().length)), true];
+				[text.textContent, finish.hidden] = [words.finished({ n: valid().length }), true];
 			} catch (error) {
 				failure.textContent = explain(error);
 			}

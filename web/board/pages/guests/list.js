@@ -1,8 +1,7 @@
 /** The guest list: its search, filters, table and pages. */
 
 import { button, confirmDanger, fill, make } from "../../../lib/dom.js";
-import { inLanguage } from "../../../lib/words.js";
-import * as languages from "../../../words/guests.js";
+import words from "../../../words/board/guests.js";
 import { actions, announce, callout, count, linkButton, pageHeader, pageURL, progress } from "../../parts.js";
 import { bulkBar } from "./bulk.js";
 import { guestDialog } from "./dialog.js";
@@ -16,7 +15,6 @@ import { guestTable } from "./table.js";
  * @import { Filter, Selection, Status } from "./status.js"
  */
 
-const words = inLanguage(languages);
 const filterNames = /** @type {Filter[]} */ (Object.keys(filters));
 
 const legend = () => make("details", { className: "legend" }, make("summary", {}, words.legend), make("dl", {},
@@ -87,7 +85,7 @@ export function listView(board) {
 
 	async function deleteList() {
 		const name = query.list;
-		if (!await confirmDanger(words.deleteTitle(name), [words.deleteMeans], words.deleteYes, words.goBack)) return;
+		if (!await confirmDanger(words.deleteTitle({ list: name }), [words.deleteMeans], words.deleteYes, words.goBack)) return;
 		await work(words.changing, () => api.call("GuestService/DeleteGuestList", { name }));
 		announce(words.deleted);
 		go({ list: "" });
@@ -144,7 +142,7 @@ export function listView(board) {
 		});
 		bulk.show(page, selection, over);
 		table.show(page.guests, bulk.has, store.now());
-		const text = page.total ? words.range(count(page.offset + 1), count(page.offset + page.guests.length), count(page.total)) : words.noMatch;
+		const text = page.total ? words.range({ first: page.offset + 1, last: page.offset + page.guests.length, all: page.total }) : words.noMatch;
 		if (range.textContent !== text) range.textContent = text;
 		[table.element.hidden, showAll.hidden, previous.hidden, next.hidden] = [!page.total, page.total > 0, !page.offset, !page.nextPageToken];
 	}
@@ -158,7 +156,7 @@ export function listView(board) {
 
 		/** @param {string} list @param {ImportGuestsResponse} response */
 		showImported(list, { created }) {
-			result.replaceChildren(callout("info", make("p", {}, words.imported(list, count(created))), actions(
+			result.replaceChildren(callout("info", make("p", {}, words.imported({ list, n: created })), actions(
 				linkButton(words.nextMail, pageURL("mail")), linkButton(words.nextPrint, pageURL("print", { selection: JSON.stringify({ list }) })),
 				button(words.dismiss, () => result.replaceChildren(), { className: "plain" }))));
 		},

@@ -1,14 +1,12 @@
 /** Shows what an import would do. */
 
 import { make } from "../../../lib/dom.js";
-import { inLanguage } from "../../../lib/words.js";
-import * as languages from "../../../words/guest-import.js";
-import * as guestLanguages from "../../../words/guests.js";
+import words from "../../../words/board/guest-import.js";
+import guestWords from "../../../words/board/guests.js";
 import { callout, count } from "../../parts.js";
 
 /** @import { Attendee, ImportedPerson, ImportGroup, ImportGuestsResponse, ImportOptions, Notice } from "../../../lib/messages.js" */
 
-const words = inLanguage(languages), guestWords = inLanguage(guestLanguages);
 const groupWords = /** @type {Record<string, string[] | undefined>} */ (words.groups), reasons = /** @type {Record<string, string | undefined>} */ (words.reasons);
 /** The groups that an organiser should read before importing. */
 const important = ["deactivated", "new_link", "new_address", "joined", "ambiguous"];
@@ -21,16 +19,16 @@ const inLine = attendee => [attendee?.name, attendee?.email, attendee?.organisat
 
 /** @param {ImportedPerson} person */
 function personRow({ line, attendee, was, reason, others, lists }) {
-	const notes = [was && words.was(inLine(was)), reasons[reason], lists.length && words.staysOn(lists.join(", ")),
-		...others.map(other => words.mayBe(inLine(other.attendee) || words.erased))];
+	const notes = [was && words.was({ who: inLine(was) }), reasons[reason], lists.length && words.staysOn({ lists: lists.join(", ") }),
+		...others.map(other => words.mayBe({ who: inLine(other.attendee) || words.erased }))];
 	return make("li", {}, make("span", {}, make("bdi", {}, inLine(attendee)), ...notes.map(note => !!note && make("small", {}, note))),
-		line > 0 && make("small", {}, words.line(count(line))));
+		line > 0 && make("small", {}, words.line({ n: line })));
 }
 
 /** @param {string} title @param {string} meaning @param {number} total @param {HTMLElement[]} rows @param {boolean} [open] */
 const section = (title, meaning, total, rows, open) => make("details", { className: "import-group", open },
 	make("summary", {}, `${title}: ${count(total)}`), make("p", { className: "quiet" }, meaning), make("ul", { className: "lines" }, ...rows),
-	total > rows.length && make("p", { className: "quiet" }, words.more(count(total - rows.length))));
+	total > rows.length && make("p", { className: "quiet" }, words.more({ n: total - rows.length })));
 
 /** Leaves out the groups whose people a sync lists again with what happens to them. @param {ImportGroup[]} groups */
 function distinct(groups) {
@@ -49,13 +47,13 @@ export function report(response, options, controls) {
 		: { created: response.created, changed: size("changed") + size("reinstated"), cancelled: size("deactivated"), skipped };
 	const tiles = make("dl", { className: "tiles" }, ...Object.entries(numbers).map(([key, n]) =>
 		make("div", {}, make("dt", {}, words.tiles[/** @type {keyof typeof words.tiles} */ (key)]), make("dd", {}, make("strong", {}, count(n))))));
-	const summary = make("section", { className: "card" }, make("h2", {}, problem ? words.cannot : words.preview(options.list)),
-		problem ? warn("error", problem) : tiles, !problem && !options.count && make("p", { className: "quiet" }, words.read(count(response.attendees))),
+	const summary = make("section", { className: "card" }, make("h2", {}, problem ? words.cannot : words.preview({ list: options.list })),
+		problem ? warn("error", problem) : tiles, !problem && !options.count && make("p", { className: "quiet" }, words.read({ n: response.attendees })),
 		...notices.filter(({ code }) => code !== "nobody_invited").map(notice => warn("warning", notice)),
 		make("div", {}, ...distinct(groups).map(({ result, total, people }) => {
 			const [title, meaning] = groupWords[result] ?? [result, ""];
 			return section(title, meaning, total, people.map(personRow), important.includes(result) && total <= 10);
 		}), skipped > 0 && section(words.tiles.skipped, words.skippedMeans, skipped, skippedRows.map(({ line, reason }) =>
-			make("li", {}, make("span", { lang: "en" }, reason), make("small", {}, words.line(count(line))))))));
+			make("li", {}, make("span", { lang: "en" }, reason), make("small", {}, words.line({ n: line })))))));
 	return options.count ? [summary] : [summary, controls.section(response)];
 }

@@ -2,8 +2,7 @@
 
 import { Refused } from "../../../lib/api.js";
 import { make } from "../../../lib/dom.js";
-import { inLanguage } from "../../../lib/words.js";
-import * as languages from "../../../words/guests.js";
+import words from "../../../words/board/guests.js";
 import { describeError } from "../../desk/action.js";
 import { callout, chip, fromNow } from "../../parts.js";
 
@@ -13,8 +12,6 @@ import { callout, chip, fromNow } from "../../parts.js";
  * @typedef {keyof typeof words.filters} Filter
  * @typedef {keyof typeof words.statuses} Status
  */
-
-const words = inLanguage(languages);
 
 /** @type {Record<Filter, Selection>} */
 export const filters = {
@@ -46,7 +43,7 @@ export const statusText = (guest, now) => statusOf(guest) !== "SENT" ? words.sta
 	: (guest.reminded ? words.reminded : words.mailed)(fromNow(Math.min(Number(guest.mailedMs), now), now));
 
 /** @param {Guest} guest */
-export const nameOf = ({ id, attendee }) => attendee?.name || attendee?.email || words.anonymous(id.slice(-6));
+export const nameOf = ({ id, attendee }) => attendee?.name || attendee?.email || words.anonymous({ id: id.slice(-6) });
 
 /** Whether nobody can join any more. @param {import("../../store.js").Store} store */
 export function isClosed(store) {

@@ -1,13 +1,10 @@
 /** One page of guests as a table, and which of them are selected. */
 
 import { arrange, button, make } from "../../../lib/dom.js";
-import { inLanguage } from "../../../lib/words.js";
-import * as languages from "../../../words/guests.js";
+import words from "../../../words/board/guests.js";
 import { nameOf, statusChip, statusOf, statusText } from "./status.js";
 
 /** @import { Guest } from "../../../lib/messages.js" */
-
-const words = inLanguage(languages);
 
 /** @param {string} label @param {(checked: boolean) => void} changed @param {string} [className] of the label's text */
 function checkbox(label, changed, className = "") {
@@ -26,7 +23,7 @@ export function guestTable({ open, pick }) {
 	function row(guest, label, status) {
 		const { email = "", organisation = "" } = guest.attendee ?? {};
 		const cell = (/** @type {string} */ text, className = "") => make("td", { className }, text && make("bdi", {}, text));
-		return make("tr", {}, make("td", {}, checkbox(words.select(label), checked => pick([guest], checked), "unseen").element),
+		return make("tr", {}, make("td", {}, checkbox(words.select({ name: label }), checked => pick([guest], checked), "unseen").element),
 			make("th", { scope: "row" }, button(nameOf(guest), () => open(guest), { ariaLabel: label, dir: "auto" })),
 			cell(email), cell(guest.team || organisation, guest.team ? "" : "quiet"), cell(guest.lists.join(", ")),
 			make("td", {}, statusChip(statusOf(guest), status)));

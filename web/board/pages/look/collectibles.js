@@ -3,12 +3,9 @@
 import { brand, collectibleName } from "../../../lib/brand.js";
 import { arrange, make } from "../../../lib/dom.js";
 import { picture } from "../../../lib/face.js";
-import { inLanguage } from "../../../lib/words.js";
-import * as languages from "../../../words/look.js";
+import words from "../../../words/board/look.js";
 import { card, pageURL } from "../../parts.js";
 import { pictureControl } from "./picture.js";
-
-const words = inLanguage(languages);
 
 /** @param {import("../look.js").Look} look */
 export function collectiblesCard(look) {
@@ -25,7 +22,7 @@ export function collectiblesCard(look) {
 			render();
 			panels.scrollIntoView({ block: "nearest" });
 		}
-		return make("li", {}, make("button", { type: "button", value: id, ariaLabel: words.pictureOf(collectibleName(id)), onclick: select },
+		return make("li", {}, make("button", { type: "button", value: id, ariaLabel: words.pictureOf({ name: collectibleName(id) }), onclick: select },
 			picture("pinfold-background", { sport: id, "aria-hidden": "true" }), make("span", {}, collectibleName(id))));
 	}
 

@@ -1,13 +1,11 @@
 /** The form for the event's colour. */
 
 import { make } from "../../../lib/dom.js";
-import { inLanguage } from "../../../lib/words.js";
-import * as languages from "../../../words/look.js";
+import words from "../../../words/board/look.js";
 import { editor } from "../../editor.js";
 import { field, FieldErrors } from "../../field.js";
 import { branding, itemIn, removal, save, send, sourceLine } from "./items.js";
 
-const words = inLanguage(languages);
 const defaultColour = "#0b63ce", previewDelayMs = 50;
 
 /** Reads a colour as people copy it from a style guide. @param {string} text @returns {string | undefined} "#rrggbb", or "" for none */

@@ -2,8 +2,7 @@
 
 import { brand, collectible, refreshBrand } from "../../../lib/brand.js";
 import { button, make } from "../../../lib/dom.js";
-import { inLanguage } from "../../../lib/words.js";
-import * as languages from "../../../words/look.js";
+import words from "../../../words/board/look.js";
 import { announce, fromNow, staffLabel } from "../../parts.js";
 
 /**
@@ -12,7 +11,6 @@ import { announce, fromNow, staffLabel } from "../../parts.js";
  * @typedef {Methods["BrandingService/SaveBranding"]["request"]} SaveRequest
  */
 
-const words = inLanguage(languages);
 export const branding = "BrandingService/GetBranding";
 
 /** @param {GetBrandingResponse | undefined} all @param {string} name @returns {BrandingItem} */
@@ -65,7 +63,7 @@ export function sourceLine(board, name, label, confirm = async () => true) {
 		element,
 		render() {
 			const { saved, file, operator, savedMs } = item(), now = board.store.now();
-			const said = saved ? words.savedBy(staffLabel(board.store, operator), fromNow(Math.min(Number(savedMs), now), now)) + (file && words.overrides(file)) : file && words.fromFile(file);
+			const said = saved ? words.savedBy({ who: staffLabel(board.store, operator), when: fromNow(Math.min(Number(savedMs), now), now) }) + (file && words.overrides({ file })) : file && words.fromFile({ file });
 			if (text.textContent !== said) text.textContent = said;
 			[element.hidden, back.hidden, back.ariaLabel] = [!said, !(saved && file), `${words.useFile}: ${label()}`];
 		},

@@ -2,15 +2,12 @@
 
 import { Refused } from "../../../lib/api.js";
 import { button, confirmDanger, make } from "../../../lib/dom.js";
-import { inLanguage } from "../../../lib/words.js";
-import * as consoleLanguages from "../../../words/console.js";
-import * as languages from "../../../words/look.js";
+import shared from "../../../words/board/console.js";
+import words from "../../../words/board/look.js";
 import { describeError } from "../../desk/action.js";
 import { actions, announce, progress } from "../../parts.js";
 import { fileButton, imageTypes, uploadable } from "./files.js";
 import { branding, imageOf, itemIn, removal, save, send, sourceLine } from "./items.js";
-
-const words = inLanguage(languages), shared = inLanguage(consoleLanguages);
 
 const isStale = (/** @type {unknown} */ error) => error instanceof Refused && error.reason === "STALE";
 
@@ -50,7 +47,7 @@ export function pictureControl(look, name, label, reveal) {
 	const cancel = button(shared.cancel, () => attempt("", async () => drop()));
 	const remove = button(words.remove, async () => {
 		const before = item();
-		if (before.saved && !await confirmDanger(words.removeAsk(label()), [words.removeMeans], words.remove, shared.cancel)) return;
+		if (before.saved && !await confirmDanger(words.removeAsk({ what: label() }), [words.removeMeans], words.remove, shared.cancel)) return;
 		await attempt(words.saving, async () => {
 			await save(board, { item: name, version: before.version, change: removal(before) });
 			choose.input.focus();

@@ -1,9 +1,8 @@
 /** Imports teams from a table. A dialog shows how the file is read, and lets the organiser correct that. */
 
 import { button, make } from "../../../lib/dom.js";
-import { inLanguage } from "../../../lib/words.js";
-import * as consoleLanguages from "../../../words/console.js";
-import * as languages from "../../../words/look.js";
+import shared from "../../../words/board/console.js";
+import words from "../../../words/board/look.js";
 import { field, select } from "../../field.js";
 import { actions, callout, count, noticeCallout, progress } from "../../parts.js";
 import { fileButton } from "./files.js";
@@ -17,7 +16,6 @@ import { nameKey, rowOf, withAliases } from "./team-list.js";
  * @typedef {{ sheet: string, name: string, aliases?: string, skip: string[] }} Choices the columns are headers or numbers; "" or undefined = detect
  */
 
-const words = inLanguage(languages), shared = inLanguage(consoleLanguages);
 const shownTeams = 6;
 
 /** Adds teams to rows. A team that is already there, by its name or an alias, only gains aliases. @param {Row[]} rows @param {BrandingTeam[]} teams */
@@ -40,7 +38,7 @@ function replaced(rows, teams) {
 /** The controls for the sheet, the columns and the rows to skip. @param {SaveBrandingResponse} read @param {Choices} choices @param {(changes: Partial<Choices>) => unknown} choose */
 function controls({ preview, otherSheets }, choices, choose) {
 	const { columns = [], unusedColumns = [], sheet = "" } = preview ?? {}, all = [...columns, ...unusedColumns].sort((a, b) => a.number - b.number);
-	const label = (/** @type {typeof all[number]} */ column) => column.header || words.column(count(column.number));
+	const label = (/** @type {typeof all[number]} */ column) => column.header || words.column({ n: column.number });
 	/** A header that was chosen by its text is lost if the names' column is then chosen by its number. @param {typeof all[number]} column */
 	const reference = ({ header, number }) => /\D/.test(header) && !header.endsWith("...") && all.filter(other => nameKey(other.header) === nameKey(header)).length === 1 ? header : String(number);
 	const options = Object.fromEntries(all.map(column => [`=${column.number}`, label(column) + ("samples" in column && column.samples.length ? ` (${column.samples[0]}…)` : "")]));
@@ -59,7 +57,7 @@ function controls({ preview, otherSheets }, choices, choose) {
 				({ name: reference(all.filter(column => `=${column.number}` === value)[0]), aliases: choices.aliases === value.slice(1) ? undefined : choices.aliases })),
 			all.length > 1 && choice(words.aliasesColumn, { "=": words.none, ...aliases.length > 1 && { several: aliases.map(label).join(", ") }, ...options },
 				aliases.length > 1 ? "several" : `=${aliases[0]?.number ?? ""}`, value => ({ aliases: value === "several" ? undefined : value.slice(1) }))),
-		...skippable.map(column => make("fieldset", {}, make("legend", {}, words.skipRows(label(column))), ...column.values.map(({ value, rows }) => {
+		...skippable.map(column => make("fieldset", {}, make("legend", {}, words.skipRows({ column: label(column) })), ...column.values.map(({ value, rows }) => {
 			const skip = `${column.number}=${value}`, others = choices.skip.filter(other => other !== skip), text = `${value || words.emptyCell} (${count(rows)})`;
 			const box = make("input", { type: "checkbox", name: skip, ariaLabel: `${label(column)}: ${text}`, checked: choices.skip.includes(skip), onchange: () => choose({ skip: box.checked ? [...others, skip] : others }) });
 			return make("label", { className: "check" }, box, text);
@@ -73,19 +71,19 @@ function question(notice, first, choose) {
 	if (["teams_without_members", "near_misses", "no_teams", "other_sheets"].includes(code)) return undefined;
 	if (!header && code !== "possible_booth_numbers" && code !== "ambiguous_columns") return noticeCallout(notice);
 	const name = code === "no_header" ? first : fixes[0]?.values[0].replace("name=", "");
-	return callout("warning", make("p", {}, header ? words.maybeHeader(count(line || 1)) : words.maybeOtherColumn),
-		!!name && actions(button(header ? words.isHeader : words.useColumn(name), () => choose({ name }))));
+	return callout("warning", make("p", {}, header ? words.maybeHeader({ line: line || 1 }) : words.maybeOtherColumn),
+		!!name && actions(button(header ? words.isHeader : words.useColumn({ n: name }), () => choose({ name }))));
 }
 
 /** @param {BrandingTeam[]} teams @param {PreviewTeamsResponse} preview */
 const outcome = (teams, { teams: counted, skipped, skippedCount }) => [
-	make("h3", {}, words.found(count(teams.length), teams.length === 1)),
+	make("h3", {}, words.found({ n: teams.length })),
 	teams.length > 0 && make("table", { className: "data" }, make("thead", {}, make("tr", {}, ...[words.name, words.aliases, words.members].map(text => make("th", {}, text)))),
 		make("tbody", {}, ...teams.slice(0, shownTeams).map(({ name, aliases }, i) =>
 			make("tr", {}, make("td", {}, name), make("td", {}, aliases.slice(0, 5).join("; ")), make("td", {}, count(counted[i].members)))))),
-	teams.length > shownTeams && make("p", { className: "quiet" }, words.andMore(count(teams.length - shownTeams))),
-	skippedCount > 0 && make("details", {}, make("summary", {}, words.skipped(count(skippedCount))),
-		make("ul", {}, ...skipped.map(({ line, reason }) => make("li", {}, `${words.line(count(line))}: `, make("span", { lang: "en" }, reason))))),
+	teams.length > shownTeams && make("p", { className: "quiet" }, words.andMore({ n: teams.length - shownTeams })),
+	skippedCount > 0 && make("details", {}, make("summary", {}, words.skipped({ n: skippedCount })),
+		make("ul", {}, ...skipped.map(({ line, reason }) => make("li", {}, `${words.line({ n: line })}: `, make("span", { lang: "en" }, reason))))),
 ];
 
 /** @param {import("../../router.js").Board} board @param {() => Row[]} current @param {(rows: Row[]) => void} apply */
@@ -116,13 +114,13 @@ export function teamImport(board, current, apply) {
 			...response?.preview && !problem ? [...response.preview.notices.map(notice => question(notice, teams[0]?.name, choose)), ...outcome(teams, response.preview)] : [],
 		].filter(part => !!part));
 		buttons.replaceChildren(button(shared.cancel, () => dialog.close()),
-			...teams.length && rows.length ? [finish(words.replaceTeams(count(rows.length)), replaced, "danger")] : [], ...teams.length ? [finish(words.addTeams, merged, "act")] : []);
+			...teams.length && rows.length ? [finish(words.replaceTeams({ n: rows.length }), replaced, "danger")] : [], ...teams.length ? [finish(words.addTeams, merged, "act")] : []);
 		const fields = Array.from(dialog.querySelectorAll(/** @type {"input"} */ ("select, input, button")));
 		(fields.find(one => one.name === focused) ?? fields[0]).focus();
 	}
 
 	const { element } = fileButton(words.importList, { id: "team-list", accept: ".csv,.tsv,.txt,.xlsx" }, async ([file]) => {
-		title.textContent = words.importTitle(file.name);
+		title.textContent = words.importTitle({ file: file.name });
 		body.replaceChildren();
 		buttons.replaceChildren(button(shared.cancel, () => dialog.close()));
 		dialog.showModal();

@@ -3,8 +3,7 @@
 import { arrange, button, fill, make } from "../../../lib/dom.js";
 import { enamelPin } from "../../../lib/enamel.js";
 import { plainWords, searchable, terms } from "../../../lib/search.js";
-import { inLanguage } from "../../../lib/words.js";
-import * as languages from "../../../words/look.js";
+import words from "../../../words/board/look.js";
 import { actions, count } from "../../parts.js";
 import { imageOf } from "./items.js";
 import { pictureControl } from "./picture.js";
@@ -14,7 +13,6 @@ import { pictureControl } from "./picture.js";
  * @typedef {{ element: HTMLElement, name: HTMLInputElement, render: (index: number) => void, setError: (text: string) => void }} RowView
  */
 
-const words = inLanguage(languages);
 const pageSize = 20;
 
 /** Equal for two spellings that differ only in case, accents, spaces or punctuation. @param {string} name */
@@ -125,15 +123,15 @@ export function teamList(look, counted, tools) {
 		return {
 			element: make("li", {}, pin, name, aliases, members, remove, error, panel), name, setError,
 			render(index) {
-				const n = counted(row.id)?.members, label = row.name.trim() || words.teamNumber(count(index + 1)), open = !!row.id && (opened === row.id || look.unsaved.has(item));
+				const n = counted(row.id)?.members, label = row.name.trim() || words.teamNumber({ n: index + 1 }), open = !!row.id && (opened === row.id || look.unsaved.has(item));
 				const team = { id: previewID(row), name: row.name, picture: imageOf(item) };
 				fill(pin, team, () => [enamelPin({ team })]);
-				[name.ariaLabel, aliases.ariaLabel] = [words.nameOf(count(index + 1)), words.aliasesOf(label)];
-				[pin.ariaLabel, pin.ariaExpanded, remove.ariaLabel] = [words.teamPicture(label), String(open), `${words.remove}: ${words.team(label)}`];
-				fill(members, n ?? "", () => n === undefined ? [] : [make("span", { className: n ? "chip" : "chip bad" }, count(n), make("span", { className: "unit" }, words.memberUnit(n)))]);
+				[name.ariaLabel, aliases.ariaLabel] = [words.nameOf({ n: index + 1 }), words.aliasesOf({ name: label })];
+				[pin.ariaLabel, pin.ariaExpanded, remove.ariaLabel] = [words.teamPicture({ name: label }), String(open), `${words.remove}: ${words.team({ name: label })}`];
+				fill(members, n ?? "", () => n === undefined ? [] : [make("span", { className: n ? "chip" : "chip bad" }, count(n), make("span", { className: "unit" }, words.memberUnit({ n })))]);
 				panel.hidden = !open;
 				if (!open) return;
-				const control = pictures.get(row.id) ?? pictureControl(look, item, () => words.teamPicture(counted(row.id)?.name ?? label), reveal);
+				const control = pictures.get(row.id) ?? pictureControl(look, item, () => words.teamPicture({ name: counted(row.id)?.name ?? label }), reveal);
 				pictures.set(row.id, control);
 				if (control.element.parentNode !== panel) panel.append(control.element);
 				control.render();
@@ -152,7 +150,7 @@ export function teamList(look, counted, tools) {
 		arrange(list, shown.map(one => [one.name.id, () => one.element]));
 		[filters.hidden, heads.hidden] = [rows.length <= pageSize / 2 && !search.value && !onlyEmpty.checked, !shown.length];
 		more.hidden = matching.every((row, i) => i < limit || pinned.has(row));
-		const text = !rows.length ? words.noTeams : shown.length < rows.length ? words.showing(count(shown.length), count(rows.length)) : "";
+		const text = !rows.length ? words.noTeams : shown.length < rows.length ? words.showing({ n: shown.length, all: rows.length }) : "";
 		if (status.textContent !== text) status.textContent = text;
 		status.hidden = !text;
 	}

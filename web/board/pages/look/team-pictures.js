@@ -1,15 +1,12 @@
 /** Saves many teams' pictures at once. Each file has the name or an alias of its team. */
 
 import { make } from "../../../lib/dom.js";
-import { inLanguage } from "../../../lib/words.js";
-import * as languages from "../../../words/look.js";
+import words from "../../../words/board/look.js";
 import { announce, callout, count, progress } from "../../parts.js";
 import { fileButton, imageTypes, uploadable } from "./files.js";
 import { branding, itemIn, reload, send } from "./items.js";
 import { explain } from "./picture.js";
 import { nameKey } from "./team-list.js";
-
-const words = inLanguage(languages);
 
 /** @param {import("../../router.js").Board} board */
 export function teamPictures(board) {
@@ -20,13 +17,13 @@ export function teamPictures(board) {
 		report.replaceChildren();
 		for (const [i, file] of files.entries()) {
 			const id = ids.get(nameKey(file.name.replace(/\.[^.]*$/, ""))), item = `team/${id}`;
-			working.show(words.savingPictures(count(i + 1), count(files.length)), i / files.length);
+			working.show(words.savingPictures({ n: i + 1, all: files.length }), i / files.length);
 			const problem = id ? await send(board, { item, version: itemIn(all, item).version }, await uploadable(file)).then(() => "", error => explain(error, item)) : words.matchesNoTeam;
 			if (problem) problems.push(make("li", {}, `${file.name}: ${problem}`));
 		}
 		await reload(board);
 		working.show("");
-		const summary = words.picturesSaved(count(files.length - problems.length), count(files.length));
+		const summary = words.picturesSaved({ n: files.length - problems.length, all: files.length });
 		if (problems.length) report.append(callout("warning", make("p", {}, summary), make("ul", {}, ...problems)));
 		else announce(summary);
 	});

@@ -2,9 +2,8 @@
 
 import { Refused } from "../../../lib/api.js";
 import { button, confirmDanger, fill, make } from "../../../lib/dom.js";
-import { inLanguage } from "../../../lib/words.js";
-import * as consoleLanguages from "../../../words/console.js";
-import * as languages from "../../../words/look.js";
+import consoleWords from "../../../words/board/console.js";
+import words from "../../../words/board/look.js";
 import { editor } from "../../editor.js";
 import { FieldErrors } from "../../field.js";
 import { actions, callout, card, count, linkButton, pageURL } from "../../parts.js";
@@ -16,7 +15,6 @@ import { teamPictures } from "./team-pictures.js";
 
 /** @import { Row } from "./team-list.js" */
 
-const words = inLanguage(languages);
 const members = "TeamService/PreviewTeams";
 /** Counting decrypts every invitation, so it is repeated only once in this many rounds of polling, and when the teams change. */
 const countRounds = 30;
@@ -30,7 +28,7 @@ export function teamsCard(look) {
 	let countedFor = "", allMisses = false;
 	const importer = teamImport(board, () => list.get(), change), pictures = teamPictures(board);
 	const list = teamList(look, id => counts.get(id), [importer.button, pictures.button]);
-	const source = sourceLine(board, "teams", () => words.theTeams, () => confirmDanger(words.useFileAsk, [words.useFileMeans], words.useFile, inLanguage(consoleLanguages).cancel));
+	const source = sourceLine(board, "teams", () => words.theTeams, () => confirmDanger(words.useFileAsk, [words.useFileMeans], words.useFile, consoleWords.cancel));
 	const tooLarge = callout("warning", make("p", {}, words.listTooLarge));
 	const form = editor(board, {
 		name: "look-teams", fields: { teams: list }, saveLabel: words.saveTeams,
@@ -69,11 +67,11 @@ export function teamsCard(look) {
 
 	/** @param {import("../../../lib/messages.js").NearMiss} miss */
 	function nearMiss({ organisation, invitations, teams }) {
-		const add = (/** @type {string} */ team) => button(teams.length > 1 ? words.addTo(team) : words.addAlias, () => {
+		const add = (/** @type {string} */ team) => button(teams.length > 1 ? words.addTo({ team }) : words.addAlias, () => {
 			moveFocus(element);
 			change(list.get().map(row => counts.get(row.id)?.name === team ? withAliases(row, splitAliases(organisation)) : row));
-		}, { ariaLabel: `${teams.length > 1 ? words.addTo(team) : words.addAlias}: ${organisation}` });
-		return make("li", {}, make("span", {}, make("strong", {}, make("bdi", {}, organisation)), " ", words.resembles(teams.join(", "), count(invitations), invitations === 1)), actions(...teams.map(add)));
+		}, { ariaLabel: `${teams.length > 1 ? words.addTo({ team }) : words.addAlias}: ${organisation}` });
+		return make("li", {}, make("span", {}, make("strong", {}, make("bdi", {}, organisation)), " ", words.resembles({ teams: teams.join(", "), n: invitations })), actions(...teams.map(add)));
 	}
 
 	function renderAdvice() {
@@ -82,12 +80,12 @@ export function teamsCard(look) {
 		const shown = allMisses ? misses : misses.slice(0, shownMisses), nobody = empty.length === teams.length;
 		fill(advice, [empty, shown, misses.length, nobody], () => [
 			shown.length > 0 && callout("warning", make("p", {}, words.nearMisses), make("ul", { className: "lines" }, ...shown.map(nearMiss)),
-				shown.length < misses.length && actions(button(words.allMisses(count(misses.length)), () => {
+				shown.length < misses.length && actions(button(words.allMisses({ n: misses.length }), () => {
 					allMisses = true;
 					renderAdvice();
 				}))),
 			empty.length > 0 && (nobody ? callout("info", make("p", {}, words.noMembersYet), actions(linkButton(words.openGuests, pageURL("guests"))))
-				: callout("warning", make("p", {}, words.withoutMembers(count(empty.length), empty.length === 1)), actions(button(words.showEmpty, list.showEmpty)))),
+				: callout("warning", make("p", {}, words.withoutMembers({ n: empty.length })), actions(button(words.showEmpty, list.showEmpty)))),
 		].filter(part => !!part));
 	}
 

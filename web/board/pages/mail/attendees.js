@@ -1,16 +1,15 @@
 /** The state of the mail that attendees have chosen: notices of requests, and their contacts after closing. */
 
 import { ask, button, fill, make } from "../../../lib/dom.js";
-import { inLanguage } from "../../../lib/words.js";
-import * as languages from "../../../words/attendee-mail.js";
-import * as consoleLanguages from "../../../words/console.js";
+import words from "../../../words/board/attendee-mail.js";
+import consoleWords from "../../../words/board/console.js";
 import { actions, callout, card, count } from "../../parts.js";
 import { focusCard } from "../results/focus.js";
 import { fieldAtFault, mailCallout } from "./notices.js";
 
 /** @typedef {import("../../../lib/messages.js").AttendeeMail} AttendeeMail */
 
-const words = inLanguage(languages), { cancel } = inLanguage(consoleLanguages);
+const { cancel } = consoleWords;
 /** These problems last until someone changes the settings. */
 const settingsProblems = ["mail_not_configured", "mail_flags_invalid", "mail_saver_revoked", "no_public_url", "local_links", "event_finished"];
 
@@ -20,8 +19,8 @@ const line = (name, ...figures) => make("li", {}, make("span", {}, name),
 
 /** @param {AttendeeMail} mail @param {boolean} closed */
 const lines = (mail, closed) => [
-	line(words.notices, words.chosen(count(mail.noticesChosen)), words.sent(count(mail.noticesSent))),
-	line(words.contacts, words.chosen(count(mail.contactsChosen)), closed && words.sent(count(mail.contactsSent)), closed && words.waiting(count(mail.contactsWaiting))),
+	line(words.notices, words.chosen({ n: mail.noticesChosen }), words.sent({ n: mail.noticesSent })),
+	line(words.contacts, words.chosen({ n: mail.contactsChosen }), closed && words.sent({ n: mail.contactsSent }), closed && words.waiting({ n: mail.contactsWaiting })),
 	...mail.rejected ? [line(words.rejected, count(mail.rejected))] : [],
 ];
 
@@ -38,7 +37,7 @@ export function attendeesCard({ api, store }, server) {
 	}
 
 	async function resume() {
-		const hidden = latest()?.hiddenCards, warnings = hidden ? [callout("warning", make("p", {}, words.hidden(count(hidden))))] : [];
+		const hidden = latest()?.hiddenCards, warnings = hidden ? [callout("warning", make("p", {}, words.hidden({ n: hidden })))] : [];
 		if (await ask(words.resumeTitle, [words.mayRepeat], { yes: words.resumeNow }, cancel, ...warnings) === "yes") await retry();
 	}
 

@@ -1,19 +1,19 @@
 /** Asks before a mailing starts or resumes. */
 
 import { ask, make } from "../../../lib/dom.js";
-import { inLanguage, lang } from "../../../lib/words.js";
-import * as languages from "../../../words/mail.js";
+import { lang } from "../../../lib/words.js";
+import words from "../../../words/board/mail.js";
 import { callout, count } from "../../parts.js";
 import { mailCallout } from "./notices.js";
 
-const words = inLanguage(languages), own = words.confirm;
+const own = words.confirm;
 
 /** The time that the remaining messages need. @param {import("../../../lib/messages.js").Mailing} mailing */
 export function timeLeft({ remaining, options }) {
 	const minutes = remaining / (options?.rate || 1);
 	if (minutes < 1) return own.underAMinute;
 	const [amount, unit] = minutes < 90 ? [Math.round(minutes), "minute"] : [Math.round(minutes / 30) / 2, "hour"];
-	return own.about(amount.toLocaleString(lang, { style: "unit", unit, unitDisplay: "long" }));
+	return own.about({ time: amount.toLocaleString(lang, { style: "unit", unit, unitDisplay: "long" }) });
 }
 
 /**
@@ -27,8 +27,8 @@ export async function confirmPlan({ mailing, recipients, notices }, action, warn
 		...notices.map(notice => mailCallout("warning", notice)), ...total ? warnings.map(text => callout("warning", make("p", {}, text))) : [],
 		total > 0 && make("details", { open: mayRepeat }, make("summary", {}, own.recipients), make("ul", {},
 			...recipients.map(({ attendee }) => make("li", {}, make("bdi", {}, attendee?.name), " ", make("small", {}, attendee?.email))),
-			total > recipients.length && make("li", {}, own.more(count(total - recipients.length))))));
+			total > recipients.length && make("li", {}, own.more({ n: total - recipients.length })))));
 	if (!mailing || !total && action !== "resume") return !!await ask(own.nobody, [own.nobodyWhy[action === "reminder" ? action : "invitation"]], {}, words.close, content);
-	const lines = [own.summary(count(total), timeLeft(mailing)), own.background];
+	const lines = [own.summary({ n: total, time: timeLeft(mailing) }), own.background];
 	return await ask(own.title[action], lines, { yes: action === "resume" ? own.resume : own.send }, words.cancel, content) === "yes";
 }

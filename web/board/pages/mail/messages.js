@@ -3,8 +3,8 @@
 import { Refused } from "../../../lib/api.js";
 import { brand } from "../../../lib/brand.js";
 import { button, make } from "../../../lib/dom.js";
-import { inLanguage } from "../../../lib/words.js";
-import * as languages from "../../../words/mail.js";
+import { languageNames } from "../../../lib/words.js";
+import mailWords from "../../../words/board/mail.js";
 import { editor } from "../../editor.js";
 import { field, select } from "../../field.js";
 import { actions, callout, card, pageURL } from "../../parts.js";
@@ -17,7 +17,7 @@ import { drawSample } from "./preview.js";
  * @typedef {"invitation" | "reminder"} Kind
  */
 
-const words = inLanguage(languages).messages;
+const words = mailWords.messages;
 /** @type {Kind[]} */
 const kinds = ["invitation", "reminder"];
 /** The preview waits for a gap of this length in the typing. */
@@ -36,7 +36,7 @@ const messagesOf = values => ({
 export function messagesCard(board) {
 	const { api, store } = board, current = () => store.get("MailService/GetMailSetup");
 	const defaults = (/** @type {string} */ language) => current()?.defaults.find(one => one.language === language);
-	const language = select({ en: "English", fr: "Français", ja: "日本語" });
+	const language = select(languageNames);
 	/** @type {Record<string, import("../../field.js").Field>} */
 	const fields = { language: field(words.language, language, words.languageHint) };
 	/** @type {Kind} */

@@ -2,24 +2,22 @@
 
 import { Refused } from "../../../lib/api.js";
 import { make } from "../../../lib/dom.js";
-import { inLanguage } from "../../../lib/words.js";
-import * as languages from "../../../words/mail.js";
+import words from "../../../words/board/mail.js";
 import { describeError } from "../../desk/action.js";
 import { callout, count } from "../../parts.js";
 
 /** @typedef {import("../../../lib/messages.js").Notice} Notice */
 
-const words = inLanguage(languages);
 /** @type {Record<string, string | undefined>} */
 const notices = words.notices;
-/** @type {Record<string, ((n: string) => string) | undefined>} */
+/** @type {Record<string, ((values: { n: number }) => string) | undefined>} */
 const counted = words.counted;
 /** @type {Record<string, string | undefined>} */
 const failures = words.failures;
 
 /** A mail server's failure gets a heading, and keeps its English text, which quotes the server's reply. @param {Notice} notice */
 function parts({ code, text, count: n }) {
-	const own = n ? counted[code]?.(count(n)) : notices[code];
+	const own = n ? counted[code]?.({ n }) : notices[code];
 	return own ? { lead: own, detail: "" } : { lead: failures[code] ?? "", detail: text };
 }
 

@@ -3,18 +3,18 @@
 import { brand } from "../../../lib/brand.js";
 import { make } from "../../../lib/dom.js";
 import { qrCode } from "../../../lib/qr.js";
-import { inLanguage } from "../../../lib/words.js";
-import * as languages from "../../../words/mail.js";
+import { languages } from "../../../lib/words.js";
+import mailWords from "../../../words/board/mail.js";
 
-const words = inLanguage(languages).messages;
+const words = mailWords.messages;
 
 /** @param {import("../../../lib/messages.js").MailParagraph} paragraph */
 const paragraph = ({ spans }) => make("p", {}, ...spans.map(({ text, isLink }) => isLink ? make("u", {}, text) : text));
 
 /** @param {import("../../../lib/messages.js").MailPreview} sample @param {string} lang the sample's language */
 export const drawSample = (sample, lang) => [
-	make("p", { className: "mail-subject", lang }, sample.subject),
-	make("div", { className: "mail-letter", lang },
+	make("p", { className: "mail-subject", lang, dir: languages[lang]?.direction ?? "auto" }, sample.subject),
+	make("div", { className: "mail-letter", lang, dir: languages[lang]?.direction ?? "auto" },
 		!!brand.logo && make("img", { src: brand.logo, alt: "" }),
 		make("p", { className: "mail-event", dir: "auto" }, sample.event),
 		...sample.before.map(paragraph),

@@ -2,8 +2,7 @@
 
 import { Refused } from "../../../lib/api.js";
 import { button, fill, make } from "../../../lib/dom.js";
-import { inLanguage } from "../../../lib/words.js";
-import * as languages from "../../../words/mail.js";
+import mailWords from "../../../words/board/mail.js";
 import { field } from "../../field.js";
 import { actions, callout, card, chip, count, fromNow, linkButton, pageURL, progress } from "../../parts.js";
 import { confirmPlan, timeLeft } from "./confirm.js";
@@ -15,7 +14,7 @@ import { errorText, fieldAtFault, mailCallout } from "./notices.js";
  * @typedef {import("./notices.js").Notice} Notice
  */
 
-const words = inLanguage(languages).sending;
+const words = mailWords.sending;
 
 /** @param {string} text JSON @returns {Partial<import("../../../lib/messages.js").GuestSelection> | undefined} undefined if it is invalid */
 function parseSelection(text) {
@@ -92,7 +91,7 @@ export function sendingCard({ api, store }, server, messages) {
 					button(words.setUp, () => server.focus(blocked), { className: "act" }), linkButton(words.print, pageURL("print", { selection: selected }))))
 				: mailCallout(blocked.code === "event_closed" ? "info" : "error", blocked)),
 			badSelection && callout("error", make("p", {}, words.badSelection), actions(everyone)),
-			counts && selected && !blocked && callout("info", make("p", {}, words.onlySelected(count(counts.selected))), actions(everyone)),
+			counts && selected && !blocked && callout("info", make("p", {}, words.onlySelected({ n: counts.selected })), actions(everyone)),
 			counts?.selected === 0 && !selected && blocked?.code !== "event_closed" && actions(make("span", {}, words.noGuests), linkButton(words.addGuests, pageURL("guests"))),
 		].filter(part => part instanceof Node);
 	}
@@ -101,10 +100,10 @@ export function sendingCard({ api, store }, server, messages) {
 	function renderMailing(mailing, blocked) {
 		const { state, sent, rejected, remaining, options, startedMs } = mailing, round = options?.message?.round ?? 0;
 		const running = state === "MAILING_STATE_RUNNING", done = state === "MAILING_STATE_DONE", total = sent + rejected + (done ? 0 : remaining);
-		const started = words.started(fromNow(startedMs, store.now()));
-		fill(heading, [round, state, started], () => [make("span", {}, round ? words.reminderNumber(count(round)) : words.invitations),
+		const started = words.started({ when: fromNow(startedMs, store.now()) });
+		fill(heading, [round, state, started], () => [make("span", {}, round ? words.reminderNumber({ n: round }) : words.invitations),
 			chip(done ? words.done : running ? words.running : words.paused, done ? "good" : running ? "" : "bad"), make("small", {}, started)]);
-		const texts = [words.sent(count(sent), count(total)), rejected > 0 && words.rejected(count(rejected)), running && words.left(timeLeft(mailing))];
+		const texts = [words.sent({ n: sent, total }), rejected > 0 && words.rejected({ n: rejected }), running && words.left({ time: timeLeft(mailing) })];
 		bar.show(texts.filter(Boolean).join(" · "), total ? (sent + rejected) / total : 1);
 		const notice = mailing.problem?.code === blocked?.code || blocked?.code === "event_closed" ? undefined : mailing.problem;
 		fill(problem, [notice, state], () => notice ? [mailCallout("warning", notice, !done && !running && notice.code !== "mail_restored" && make("p", {}, words.thenResume),
@@ -122,11 +121,11 @@ export function sendingCard({ api, store }, server, messages) {
 		if (mailing?.options) renderMailing(mailing, blocked);
 		choices.hidden = !counts?.selected || !!blocked || !mailing || mailing.state === "MAILING_STATE_RUNNING";
 		const { invitations = 0, reminders = 0, failed = 0 } = counts ?? {};
-		invite.text.textContent = invitations ? words.toInvite(count(invitations)) : words.noneToInvite;
-		remind.text.textContent = reminders ? words.toRemind(count(reminders)) : words.noneToRemind;
+		invite.text.textContent = invitations ? words.toInvite({ n: invitations }) : words.noneToInvite;
+		remind.text.textContent = reminders ? words.toRemind({ n: reminders }) : words.noneToRemind;
 		invite.button.className = invitations && !(reminding && reminders) && !paused ? "act" : "";
 		remind.button.className = reminders && reminding && !paused ? "act" : "";
-		fill(attention, failed, () => failed ? [make("span", { className: "bad" }, words.failed(count(failed))), linkButton(words.seeProblems, pageURL("guests", { filter: "problems" }))] : []);
+		fill(attention, failed, () => failed ? [make("span", { className: "bad" }, words.failed({ n: failed })), linkButton(words.seeProblems, pageURL("guests", { filter: "problems" }))] : []);
 	}
 
 	return {

@@ -2,8 +2,7 @@
 
 import { sleep } from "../../../lib/api.js";
 import { button, confirmDanger, fill, make } from "../../../lib/dom.js";
-import { inLanguage } from "../../../lib/words.js";
-import * as languages from "../../../words/mail.js";
+import words from "../../../words/board/mail.js";
 import { editor } from "../../editor.js";
 import { field, FieldErrors, parseCount, showFieldErrors } from "../../field.js";
 import { actions, announce, callout, card, progress } from "../../parts.js";
@@ -11,7 +10,7 @@ import { errorText, fieldAtFault, mailCallout, noticeText } from "./notices.js";
 
 /** @typedef {import("../../../lib/messages.js").MailSetup} MailSetup */
 
-const words = inLanguage(languages), own = words.server;
+const own = words.server;
 const maxRate = 1_000_000;
 
 /** @param {Partial<HTMLInputElement>} [properties] */
@@ -86,7 +85,7 @@ export function serverCard(board) {
 			if (!address) throw new FieldErrors({ to: own.noTo });
 			const { problem, notices } = await api.call("MailService/SendTestMail", { to: address }), name = problem && fieldAtFault(problem);
 			if (problem && name && (name === "to" || !controls.disabled)) throw new FieldErrors({ [name]: noticeText(problem) });
-			result.replaceChildren(problem ? mailCallout("error", problem) : callout("info", make("p", {}, own.tested(address))),
+			result.replaceChildren(problem ? mailCallout("error", problem) : callout("info", make("p", {}, own.tested({ to: address }))),
 				...notices.filter(notice => notice.code !== current()?.problem?.code).map(notice => mailCallout("warning", notice)));
 		} catch (error) {
 			if (!showFieldErrors(all, error)) result.replaceChildren(callout("error", make("p", {}, errorText(error))));

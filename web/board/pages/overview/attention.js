@@ -1,10 +1,9 @@
 /** The problems on the Overview page, each with a link to its remedy or a request for the volunteer. */
 
-import { inLanguage } from "../../../lib/words.js";
-import * as languages from "../../../words/overview.js";
+import { format } from "../../../lib/message.js";
+import words from "../../../words/board/overview.js";
 import { pageURL } from "../../parts.js";
 
-const words = inLanguage(languages);
 const guests = pageURL("guests", { filter: "problems" });
 const finish = pageURL("results", { section: "finish" }), audit = pageURL("results", { section: "audit" });
 
@@ -17,6 +16,7 @@ const places = {
 
 /** It leaves out codes of a newer gateway. @param {import("../../../lib/messages.js").Attention[]} items @returns {import("./lines.js").Line[]} */
 export const attention = items => items.filter(({ code }) => code in words.attention).map(({ code, count }) => {
-	const [text, remedy] = words.attention[/** @type {keyof typeof words.attention} */ (code)](count), place = places[code];
-	return place ? { id: code, text, link: [remedy, place] } : { id: code, text, hint: words.askVolunteer(remedy) };
+	const [problem, remedy] = words.attention[/** @type {keyof typeof words.attention} */ (code)];
+	const text = format(problem, { n: count }), place = places[code];
+	return place ? { id: code, text, link: [remedy, place] } : { id: code, text, hint: words.askVolunteer({ request: remedy }) };
 });

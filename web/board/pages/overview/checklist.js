@@ -1,7 +1,6 @@
 /** The steps that fit the event's stage, and which of them is next. */
 
-import { inLanguage } from "../../../lib/words.js";
-import * as languages from "../../../words/overview.js";
+import words from "../../../words/board/overview.js";
 import { pageURL } from "../../parts.js";
 import { formatDay, formatTime, isJoinable, uploadsEnd } from "../results/stage.js";
 
@@ -18,7 +17,6 @@ import { formatDay, formatTime, isJoinable, uploadsEnd } from "../results/stage.
  * @property {string} [hint]
  */
 
-const words = inLanguage(languages);
 /** A reminder is due this long after the last message. */
 const remindAfterMs = 2 * 24 * 3_600_000;
 
@@ -31,7 +29,7 @@ function mailSteps({ unsent, remindable, mailed, mailConfigured, mailing, lastMa
 		{ id: "send", href: pageURL("mail"), done: !unsent, ...unsent ? { text: (mailing ? words.sending : words.unsent)(unsent) } : {}, ...mailing && { need: "later" } },
 	];
 	if (!remindable || mailing) return steps;
-	return [...steps, { id: "remind", href: pageURL("mail", { remind: "1" }), text: words.notJoined(remindable), ...now - Number(lastMailedMs) < remindAfterMs && { need: "later" } }];
+	return [...steps, { id: "remind", href: pageURL("mail", { remind: "1" }), text: words.notJoined({ n: remindable }), ...now - Number(lastMailedMs) < remindAfterMs && { need: "later" } }];
 }
 
 /** @param {Overview} o @param {Lifecycle} life @param {number} now @returns {Step[]} */
@@ -65,13 +63,13 @@ function after(o, life, now) {
 	const finished = life.stage === "STAGE_FINISHED", begun = Number(life.finishedMs) > 0, early = !begun && now < Number(life.finishAdvisedMs);
 	/** @type {Step[]} */
 	const winners = begun ? [] : [{
-		id: "winners", href: pageURL("results"), need: "later", hint: life.stage === "STAGE_UPLOADING" ? words.mayChange(formatTime(uploadsEnd(life))) : undefined,
+		id: "winners", href: pageURL("results"), need: "later", hint: life.stage === "STAGE_UPLOADING" ? words.mayChange({ time: formatTime(uploadsEnd(life)) }) : undefined,
 	}];
 	return [
 		...winners,
 		{ id: "report", href: section("report"), done: Number(life.reportMs) >= closes, ...begun && { need: "optional" } },
 		{ id: "audit", href: section("audit"), done: Number(o.auditMs) >= closes, ...begun && { need: "optional" } },
-		{ id: "finish", href: section("finish"), done: finished, ...early && { need: "later", hint: words.finishOn(formatDay(life.finishAdvisedMs)) } },
+		{ id: "finish", href: section("finish"), done: finished, ...early && { need: "later", hint: words.finishOn({ day: formatDay(life.finishAdvisedMs) }) } },
 	];
 }
 

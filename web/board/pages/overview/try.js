@@ -4,12 +4,11 @@ import { codeLink } from "../../../lib/code.js";
 import { ask, button, copy, make } from "../../../lib/dom.js";
 import { qrCode } from "../../../lib/qr.js";
 import { loadPublicURL } from "../../../lib/site.js";
-import { inLanguage } from "../../../lib/words.js";
-import * as consoleLanguages from "../../../words/console.js";
-import * as languages from "../../../words/overview.js";
+import consoleWords from "../../../words/board/console.js";
+import words from "../../../words/board/overview.js";
 import { callout, isLocal, pageURL } from "../../parts.js";
 
-const words = inLanguage(languages), { close } = inLanguage(consoleLanguages);
+const { close } = consoleWords;
 
 /** @param {import("../../client.js").API} api @param {import("../../../lib/messages.js").Overview | undefined} overview */
 export async function tryOnPhone(api, overview) {

@@ -5,7 +5,8 @@ import { grouped, parseCode } from "../../../lib/code.js";
 import { fill, make } from "../../../lib/dom.js";
 import { drawPin } from "../../../lib/enamel.js";
 import { qrCode } from "../../../lib/qr.js";
-import { languages } from "./text.js";
+import { languages } from "../../../lib/words.js";
+import texts from "../../../words/all/poster.js";
 
 /** Each one chooses a pin's design, as a wearer's id does. */
 const seeds = ["ana", "ben", "chloé", "dev"];
@@ -18,9 +19,9 @@ export function sheet() {
 	/** @param {string} wearer @param {number} n */
 	const draw = (wearer, n) => drawPin(/** @type {CanvasRenderingContext2D} */ (pins[n].getContext("2d")), { wearer }, 0, 0, pinPixels);
 
-	/** @param {string} link @param {keyof typeof languages} language */
+	/** @param {string} link @param {string} language */
 	function layOut(link, language) {
-		const words = languages[language], name = brand.name || "Pinfold";
+		const words = texts[language], name = brand.name || "Pinfold";
 		const title = make("p", {}, make("bdi", {}, name));
 		title.style.setProperty("--length", String(name.length + (name.match(/[\u2e80-\uffef]/g)?.length ?? 0))); // CJK is twice as wide
 		return [
@@ -28,7 +29,7 @@ export function sheet() {
 			make("p", { className: "poster-call" }, words.call),
 			make("div", { className: "poster-code" }, link ? qrCode(link, words.qr) : make("p", {}, words.noCode), ...pins),
 			make("ol", {}, ...words.steps.map(step => make("li", {}, step))),
-			make("p", { className: "poster-typed" }, link && words.typed(new URL(link).host, grouped(parseCode(link) ?? ""))),
+			make("p", { className: "poster-typed" }, link && words.typed({ host: new URL(link).host, code: grouped(parseCode(link) ?? "") })),
 		];
 	}
 
@@ -36,9 +37,9 @@ export function sheet() {
 		element,
 		/** Resolves when the pins are drawn. The poster works without them. */
 		drawn: Promise.allSettled(seeds.map(draw)),
-		/** @param {string} link "" shows a sample without a QR code @param {keyof typeof languages} language */
+		/** @param {string} link "" shows a sample without a QR code @param {string} language */
 		show(link, language) {
-			element.lang = language;
+			[element.lang, element.dir] = [language, languages[language].direction];
 			fill(element, [link, language, brand.name, brand.logo], () => [make("div", {}, ...layOut(link, language))]);
 		},
 	};

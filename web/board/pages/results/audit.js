@@ -1,17 +1,16 @@
 /** The card that starts an audit on the server and explains its verdict. */
 
 import { button, fill, make } from "../../../lib/dom.js";
-import { inLanguage } from "../../../lib/words.js";
-import * as languages from "../../../words/results.js";
+import resultsWords from "../../../words/board/results.js";
 import { actions, callout, card, count, progress } from "../../parts.js";
 import { formatTime } from "./stage.js";
 
-const words = inLanguage(languages).audit;
+const words = resultsWords.audit;
 const source = "ResultService/GetAudit";
 
 /** @param {import("../../../lib/messages.js").AuditFinding} finding */
 const findingRow = ({ seq, kind, expected, found }) => make("li", {},
-	make("strong", {}, words.record(count(seq)), " ", make("code", {}, kind)),
+	make("strong", {}, words.record({ n: seq }), " ", make("code", {}, kind)),
 	make("small", { lang: "en" }, `Expected ${expected}. Found ${found}.`));
 
 /** @param {import("../../../lib/messages.js").Audit} audit @returns {Node[]} */
@@ -23,11 +22,11 @@ function outcome({ state, result, failure, startedMs }) {
 	const verdict = result.verdict === "clean" || result.verdict === "suspect" ? result.verdict : "broken", [title, meaning] = words.verdicts[verdict];
 	const box = callout(verdict === "broken" ? "error" : verdict === "suspect" ? "warning" : "info", make("h3", {}, title), make("p", {}, meaning),
 		...Object.entries(words.kinds).map(([kind, text]) => findings.some(one => one.kind === kind) && make("p", {}, text)),
-		make("p", { className: "quiet" }, words.upTo(formatTime(startedMs))));
+		make("p", { className: "quiet" }, words.upTo({ time: formatTime(startedMs) })));
 	box.classList.add(`verdict-${verdict}`);
 	const figures = [[words.records, count(facts)], [words.friendships, count(friendships)], [words.medals, count(medals)],
 		[words.ruleChanges, count(Math.max(0, Number(rulesAdopted) - 1))]];
-	const details = make("details", {}, make("summary", {}, words.findings(count(findings.length), count(findingCount))), make("ul", { className: "findings" }, ...findings.map(findingRow)));
+	const details = make("details", {}, make("summary", {}, words.findings({ shown: findings.length, all: findingCount })), make("ul", { className: "findings" }, ...findings.map(findingRow)));
 	return [box, make("dl", { className: "details" }, ...figures.flatMap(([label, value]) => [make("dt", {}, label), make("dd", {}, value)])), ...findings.length ? [details] : []];
 }
 

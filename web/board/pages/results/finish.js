@@ -2,10 +2,9 @@
 
 import { Refused } from "../../../lib/api.js";
 import { ask, button, fill, make } from "../../../lib/dom.js";
-import { inLanguage } from "../../../lib/words.js";
-import * as mailLanguages from "../../../words/attendee-mail.js";
-import * as consoleLanguages from "../../../words/console.js";
-import * as languages from "../../../words/results.js";
+import attendeeMailWords from "../../../words/board/attendee-mail.js";
+import consoleWords from "../../../words/board/console.js";
+import resultsWords from "../../../words/board/results.js";
 import { field } from "../../field.js";
 import { actions, callout, card, count, progress, staffLabel } from "../../parts.js";
 import { focusCard } from "./focus.js";
@@ -13,7 +12,7 @@ import { formatDay, formatTime, uploadsEnd } from "./stage.js";
 
 /** @typedef {import("../../../lib/messages.js").Lifecycle} Lifecycle */
 
-const words = inLanguage(languages).finish, { cancel } = inLanguage(consoleLanguages), { unsent } = inLanguage(mailLanguages);
+const words = resultsWords.finish, { cancel } = consoleWords, { unsent } = attendeeMailWords;
 const source = "ResultService/GetLifecycle", mail = "AttendeeMailService/GetAttendeeMail";
 
 /** @param {string} title @param {string[]} items */
@@ -34,7 +33,7 @@ async function confirm({ finishAdvisedMs, reportMs, closesMs, stage }, now, wait
 	});
 	check();
 	const cautions = stage !== "STAGE_CLOSED" ? []
-		: [waiting > 0 && unsent(count(waiting)), now < Number(finishAdvisedMs) && words.early(formatDay(finishAdvisedMs)), Number(reportMs) < Number(closesMs) && words.noReport].filter(Boolean);
+		: [waiting > 0 && unsent({ n: waiting }), now < Number(finishAdvisedMs) && words.early({ day: formatDay(finishAdvisedMs) }), Number(reportMs) < Number(closesMs) && words.noReport].filter(Boolean);
 	const answer = ask(words.confirm, [words.summary], { yes: words.yes }, cancel,
 		...cautions.length ? [callout("warning", ...cautions.map(text => make("p", {}, text)))] : [], typed.element);
 	document.querySelector("body > dialog:last-of-type .act")?.classList.add("danger");
@@ -44,12 +43,12 @@ async function confirm({ finishAdvisedMs, reportMs, closesMs, stage }, now, wait
 /** @param {Lifecycle} life @returns {["" | "info" | "error", string[]]} the tone of a callout, if any, and the paragraphs */
 function describe(life) {
 	const { stage, closesMs, finishAdvisedMs, finishedMs, finishedBy, mayFinish } = life;
-	if (stage === "STAGE_FINISHED") return ["info", [words.finished(formatTime(finishedMs), finishedBy), words.copies]];
+	if (stage === "STAGE_FINISHED") return ["info", [words.finished({ time: formatTime(finishedMs), by: finishedBy }), words.copies]];
 	if (stage === "STAGE_FINISH_INTERRUPTED") return ["error", [words.interrupted]];
 	if (stage === "STAGE_FINISHING") return ["", []];
 	if (!Number(closesMs)) return ["", [words.adviceUndated, words.first]];
-	const when = mayFinish ? [] : [stage === "STAGE_CLOSED" ? words.soon : words.possible(formatTime(uploadsEnd(life)))];
-	return ["", [words.advice(formatDay(finishAdvisedMs)), words.first, ...when]];
+	const when = mayFinish ? [] : [stage === "STAGE_CLOSED" ? words.soon : words.possible({ time: formatTime(uploadsEnd(life)) })];
+	return ["", [words.advice({ day: formatDay(finishAdvisedMs) }), words.first, ...when]];
 }
 
 /** @param {import("../../router.js").Board} board */

@@ -1,12 +1,11 @@
 /** Describes the event's stage and dates. */
 
-import { inLanguage, lang } from "../../../lib/words.js";
-import * as languages from "../../../words/results.js";
+import { lang } from "../../../lib/words.js";
+import words from "../../../words/board/results.js";
 import { fromNow } from "../../parts.js";
 
 /** @typedef {import("../../../lib/messages.js").Lifecycle} Lifecycle */
 
-const words = inLanguage(languages);
 const day = new Intl.DateTimeFormat(lang, { dateStyle: "long" });
 const time = new Intl.DateTimeFormat(lang, { year: "numeric", month: "long", day: "numeric", hour: "numeric", minute: "2-digit", timeZoneName: "short" });
 
@@ -23,11 +22,11 @@ export const uploadsEnd = ({ closesMs, uploadGraceMs }) => Number(closesMs) + Nu
 export function describeStage({ stage, opensMs, closesMs, finishedMs }, now) {
 	const ahead = (/** @type {string} */ ms) => fromNow(Math.max(Number(ms), now + 60_000), now);
 	switch (stage) {
-	case "STAGE_NOT_OPEN": return words.opens(ahead(opensMs));
-	case "STAGE_OPEN": return Number(closesMs) ? words.closes(ahead(closesMs)) : words.open;
+	case "STAGE_NOT_OPEN": return words.opens({ when: ahead(opensMs) });
+	case "STAGE_OPEN": return Number(closesMs) ? words.closes({ when: ahead(closesMs) }) : words.open;
 	case "STAGE_FINISHING": return words.finishing;
 	case "STAGE_FINISH_INTERRUPTED": return words.notFinished;
-	case "STAGE_FINISHED": return words.finishedOn(formatDay(finishedMs));
-	default: return now - Number(closesMs) < 60_000 ? words.closed : words.closedAgo(fromNow(closesMs, now));
+	case "STAGE_FINISHED": return words.finishedOn({ day: formatDay(finishedMs) });
+	default: return now - Number(closesMs) < 60_000 ? words.closed : words.closedAgo({ when: fromNow(closesMs, now) });
 	}
 }

@@ -1,17 +1,17 @@
 /** The list of collectibles as one field: renaming, translating, adding, removing and reordering. */
 
+import { translatedName } from "../../../lib/brand.js";
 import { arrange, ask, button, make } from "../../../lib/dom.js";
 import { picture } from "../../../lib/face.js";
-import { inLanguage, lang } from "../../../lib/words.js";
-import * as shared from "../../../words/console.js";
-import * as languages from "../../../words/rules.js";
+import { lang } from "../../../lib/words.js";
+import consoleWords from "../../../words/board/console.js";
+import words from "../../../words/board/rules.js";
 import { field } from "../../field.js";
 import { actions } from "../../parts.js";
 
 /** @typedef {import("../../../lib/messages.js").RulesCollectible} Collectible */
 /** @typedef {"up" | "down" | "remove"} Command */
 
-const words = inLanguage(languages);
 const translations = /** @type {const} */ (["japanese", "french"]), parts = /** @type {const} */ (["name", ...translations]);
 
 let lastKey = 0;
@@ -46,8 +46,8 @@ function collectibleRow(initial, builtIn, run) {
 		get: () => ({ id: initial.id, name: inputs.name.value, japanese: inputs.japanese.value, french: inputs.french.value }),
 		/** Names the controls by the row's position. @param {number} n @param {number} total */
 		number(n, total) {
-			for (const part of parts) fields[part].element.querySelector("label")?.replaceChildren(words.row[part](n));
-			for (const [command, one] of Object.entries(buttons)) one.title = one.ariaLabel = words.row[/** @type {Command} */ (command)](n);
+			for (const part of parts) fields[part].element.querySelector("label")?.replaceChildren(words.row[part]({ n }));
+			for (const [command, one] of Object.entries(buttons)) one.title = one.ariaLabel = words.row[/** @type {Command} */ (command)]({ n });
 			buttons.up.ariaDisabled = String(n === 1);
 			buttons.down.ariaDisabled = String(n === total);
 		},
@@ -87,7 +87,7 @@ export function collectibleList({ api }) {
 			else if (rows[to]) [rows[from], rows[to]] = [rows[to], row];
 			else return;
 			edited();
-			status.textContent = command === "remove" ? words.removed(row.get().name) : words.moved(row.get().name, to + 1);
+			status.textContent = command === "remove" ? words.removed({ name: row.get().name }) : words.moved({ name: row.get().name, n: to + 1 });
 			(command === "remove" ? (rows[from] ?? rows.at(-1))?.buttons.remove ?? addDrawn : row.buttons[command]).focus();
 		});
 		return row;
@@ -103,8 +103,8 @@ export function collectibleList({ api }) {
 	async function chooseDrawn() {
 		const unused = (await loadDrawn()).filter(({ id }) => !rows.some(row => row.get().id === id));
 		const gallery = make("div", { className: "drawn" }, ...unused.map(({ id, name, japanese, french }) =>
-			make("button", { value: id }, drawing(id, name), { en: "", ja: japanese, fr: french }[lang] || name)));
-		const id = await ask(words.addDrawn, unused.length ? [] : [words.allDrawnUsed], {}, inLanguage(shared).cancel, gallery);
+			make("button", { value: id }, drawing(id, name), translatedName({ en: name, ja: japanese, fr: french }))));
+		const id = await ask(words.addDrawn, unused.length ? [] : [words.allDrawnUsed], {}, consoleWords.cancel, gallery);
 		const chosen = unused.find(one => one.id === id);
 		if (chosen) add(chosen);
 	}

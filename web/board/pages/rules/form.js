@@ -1,8 +1,10 @@
 /** The fields of the rules. The gateway checks their values. */
 
+import { translatedName } from "../../../lib/brand.js";
 import { make } from "../../../lib/dom.js";
-import { inLanguage, lang } from "../../../lib/words.js";
-import * as languages from "../../../words/rules.js";
+import { format } from "../../../lib/message.js";
+import { lang } from "../../../lib/words.js";
+import words from "../../../words/board/rules.js";
 import { field, FieldErrors } from "../../field.js";
 import { card } from "../../parts.js";
 import { collectibleList } from "./collectibles.js";
@@ -10,13 +12,12 @@ import { collectibleList } from "./collectibles.js";
 /** @typedef {import("../../../lib/messages.js").RulesForm} RulesForm */
 /** @typedef {import("../../../lib/messages.js").RulesProblem} RulesProblem */
 
-const words = inLanguage(languages);
-
 /** Formats the dates of the form, which have no time zone, as if they were in UTC. */
 const dayFormat = new Intl.DateTimeFormat(lang, { dateStyle: "long", timeZone: "UTC" });
 
 /** @param {RulesProblem} problem */
-export const describeProblem = ({ code, min, max }) => words.problems[/** @type {keyof typeof words.problems} */ (code)]?.(min, max) ?? code;
+export const describeProblem = ({ code, min, max }) =>
+	format(words.problems[/** @type {keyof typeof words.problems} */ (code)] ?? code, code === "bad_day" ? { min: String(min), max: String(max) } : { min, max }); // years are not grouped
 
 /** @param {import("../../router.js").Board} board */
 export function rulesForm(board) {
@@ -76,9 +77,9 @@ export function previewDraft(form) {
 	const [first, last] = [form.firstDay, form.lastDay].map(Date.parse);
 	return {
 		name: form.name.trim() || undefined,
-		dates: first <= last ? dayFormat.formatRange(first, last) : first ? words.from(dayFormat.format(first)) : last ? words.until(dayFormat.format(last)) : "",
+		dates: first <= last ? dayFormat.formatRange(first, last) : first ? words.from({ day: dayFormat.format(first) }) : last ? words.until({ day: dayFormat.format(last) }) : "",
 		medals: bronze && silver && gold ? { bronze, silver, gold } : undefined,
-		collectibles: form.collectibles.map(({ id, name, japanese, french }) => ({ id, name: { en: "", ja: japanese, fr: french }[lang] || name })),
+		collectibles: form.collectibles.map(({ id, name, japanese, french }) => ({ id, name: translatedName({ en: name, ja: japanese, fr: french }) })),
 		friendsPerCollectible: number(form.friendsPerCollectible),
 		starterCollectibles: number(form.starterCollectibles, 0),
 	};

@@ -1,12 +1,12 @@
 /** Shows what a change of the rules does, before it is applied. */
 
 import { ask, make } from "../../../lib/dom.js";
-import { inLanguage, lang } from "../../../lib/words.js";
-import * as shared from "../../../words/console.js";
-import * as languages from "../../../words/rules.js";
+import { lang } from "../../../lib/words.js";
+import consoleWords from "../../../words/board/console.js";
+import words from "../../../words/board/rules.js";
 import { callout, chip, count } from "../../parts.js";
 
-const words = inLanguage(languages), { cancel, close } = inLanguage(shared);
+const { cancel, close } = consoleWords;
 
 /** The consequences that take something from attendees, or that are probably not intended. */
 const serious = ["closes_now", "uploads_end", "pauses", "qr_off", "collectibles_removed", "translation_kept"];

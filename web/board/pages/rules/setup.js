@@ -3,8 +3,7 @@
 import { Refused } from "../../../lib/api.js";
 import { refreshBrand } from "../../../lib/brand.js";
 import { button, make, save } from "../../../lib/dom.js";
-import { inLanguage } from "../../../lib/words.js";
-import * as languages from "../../../words/rules.js";
+import words from "../../../words/board/rules.js";
 import { describeError } from "../../desk/action.js";
 import { loadDraft, saveDraft } from "../../drafts.js";
 import { actions, announce, callout, card, progress } from "../../parts.js";
@@ -16,7 +15,6 @@ import { confirmChange, reviewOf } from "./review.js";
 /** @typedef {import("./form.js").RulesForm} RulesForm */
 /** @typedef {{ format: string, version: number, rules: RulesForm, look: any, mail: any }} Setup */
 
-const words = inLanguage(languages);
 const format = "pinfold-setup", version = 1;
 /** More than the 32 MiB of pictures that an event can store take as text. */
 const maxBytes = 64 << 20;
@@ -63,7 +61,7 @@ export function setupCard(board, isEdited) {
 	function showInterrupted() {
 		const name = loadDraft(games, unfinished);
 		interrupted.hidden = !name;
-		interrupted.replaceChildren(name ? callout("warning", make("p", {}, words.setup.interrupted(name))) : "");
+		interrupted.replaceChildren(name ? callout("warning", make("p", {}, words.setup.interrupted({ file: name }))) : "");
 	}
 
 	async function download() {
@@ -80,8 +78,8 @@ export function setupCard(board, isEdited) {
 		});
 		const [problem] = result.problems;
 		if (!problem) return result;
-		const label = problem.row ? words.row.name(problem.row) : words.labels[/** @type {keyof RulesForm} */ (problem.field)];
-		throw new Error(words.setup.badValue(label + words.colon + describeProblem(problem)));
+		const label = problem.row ? words.row.name({ n: problem.row }) : words.labels[/** @type {keyof RulesForm} */ (problem.field)];
+		throw new Error(words.setup.badValue({ problem: label + words.colon + describeProblem(problem) }));
 	}
 
 	/** Each step is idempotent, so loading the file again completes an interrupted load. @param {File} file */
@@ -93,8 +91,8 @@ export function setupCard(board, isEdited) {
 		const plan = await changeRules(form, current.version, true), takeName = make("input", { type: "checkbox" });
 		working.show("");
 		if (!await confirmChange(board, words.setup.load, words.setup.replace, [
-			make("p", {}, words.setup.replaces(rules.name)),
-			make("label", { className: "check", hidden: rules.name === form.name }, takeName, words.setup.takeName(rules.name)),
+			make("p", {}, words.setup.replaces({ name: rules.name })),
+			make("label", { className: "check", hidden: rules.name === form.name }, takeName, words.setup.takeName({ name: rules.name })),
 			...reviewOf(plan),
 		])) return;
 

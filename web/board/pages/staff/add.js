@@ -3,9 +3,8 @@
 import { ask, button, copy, make } from "../../../lib/dom.js";
 import { qrCode } from "../../../lib/qr.js";
 import { loadPublicURL, publicURL } from "../../../lib/site.js";
-import { inLanguage } from "../../../lib/words.js";
-import * as signInLanguages from "../../../words/signin.js";
-import * as languages from "../../../words/staff.js";
+import accessWords from "../../../words/board/signin.js";
+import words from "../../../words/board/staff.js";
 import { describeError } from "../../desk/action.js";
 import { field, FieldErrors, select, showFieldErrors } from "../../field.js";
 import { accessOf, allRoles, deskRoles, formatDate } from "../../signin/access.js";
@@ -13,8 +12,6 @@ import { source } from "./revoke.js";
 import { isLocal } from "../../parts.js";
 
 /** @typedef {import("../../router.js").Board} Board */
-
-const words = inLanguage(languages), accessWords = inLanguage(signInLanguages);
 
 /** 130 random bits. */
 const newSecret = () => Array.from(crypto.getRandomValues(new Uint8Array(26)), byte => "abcdefghijklmnopqrstuvwxyz234567"[byte % 32]).join("");
@@ -31,14 +28,14 @@ async function createLink({ api, operator, store }, label, granted, expiresMs) {
 /** @param {Awaited<ReturnType<typeof createLink>>} created */
 function showLink({ member, link }) {
 	const copyLink = button(words.copy, () => copy(link, copyLink), { className: "act" }), local = isLocal(link);
-	const terms = [words.linkUntil(formatDate(member.linkExpiresMs)), Number(member.expiresMs) > 0 && words.accessUntil(formatDate(member.expiresMs)), local && words.local];
-	return ask(words.linkFor(member.label), [words.shownOnce], {}, words.done, make("div", { className: "code staff-link" },
+	const terms = [words.linkUntil({ time: formatDate(member.linkExpiresMs) }), Number(member.expiresMs) > 0 && words.accessUntil({ time: formatDate(member.expiresMs) }), local && words.local];
+	return ask(words.linkFor({ name: member.label }), [words.shownOnce], {}, words.done, make("div", { className: "code staff-link" },
 		qrCode(link, words.qr), make("code", {}, link), make("small", {}, [accessOf(member), ...terms].filter(Boolean).join(" · ")), copyLink));
 }
 
 /** Shows a link with the operator's own access. @param {Board} board */
 export const addDevice = async board =>
-	showLink(await createLink(board, words.otherDevice([...board.operator.label].slice(0, 56).join("")), board.operator.roles, 0));
+	showLink(await createLink(board, words.otherDevice({ name: [...board.operator.label].slice(0, 56).join("") }), board.operator.roles, 0));
 
 /** The checkboxes for the roles that the operator has. @param {string[]} own @returns {import("../../field.js").Field} */
 function rolesField(own) {

@@ -1,8 +1,7 @@
 /** Revoking a staff member or a link, and reviewing what a revoked member has left behind. */
 
 import { ask, confirmDanger, make } from "../../../lib/dom.js";
-import { inLanguage } from "../../../lib/words.js";
-import * as languages from "../../../words/staff.js";
+import words from "../../../words/board/staff.js";
 import { field } from "../../field.js";
 import { announce, callout, count, pageURL } from "../../parts.js";
 import { accessOf, formatDate, isLastOrganiser, labelOf } from "../../signin/access.js";
@@ -12,8 +11,6 @@ import { accessOf, formatDate, isLastOrganiser, labelOf } from "../../signin/acc
  * @typedef {import("../../signin/access.js").StaffMember} StaffMember
  */
 
-const words = inLanguage(languages);
-
 export const source = "StaffService/ListStaff";
 
 /** @param {(string | Node)[]} items */
@@ -21,7 +18,7 @@ const bullets = items => make("ul", { className: "bullets staff-list" }, ...item
 
 /** Asks, and then revokes. @param {Board} board @param {StaffMember} member */
 export async function revoke(board, member) {
-	const { api, store } = board, title = words.revokeTitle(labelOf(member));
+	const { api, store } = board, title = words.revokeTitle({ name: labelOf(member) });
 	if (member.state === "STAFF_STATE_INVITED") {
 		if (!await confirmDanger(title, [words.revokeLinkMeans], words.revoke, words.cancel)) return;
 		const members = (await api.call(source)).members;
@@ -53,13 +50,13 @@ export async function review(board, member) {
 	const imported = codes ? codes.importsKept + codes.importsVoided : 0, line = (/** @type {string} */ text) => make("p", {}, text);
 	const result = make("div", { className: "revoked" },
 		...enrolled.length ? [make("h3", {}, words.enrolled), bullets(enrolled.map(one => `${labelOf(one)} (${one.name}) · ${accessOf(one)}`)), line(words.enrolledAdvice)] : [line(words.enrolledNobody)],
-		linksVoided > 0 && line(words.linksVoided(count(linksVoided))),
+		linksVoided > 0 && line(words.linksVoided({ n: linksVoided })),
 		...codes ? [
-			...codeList(words.codesUsed(count(codes.usedTotal)), codes.used), codes.usedTotal > 0 && line(words.usedAdvice),
-			...codeList(words.codesVoided(count(codes.voidedTotal)), codes.voided), codes.voidedTotal > 0 && line(words.voidedAdvice),
-			imported + codes.importsUsed > 0 && line(words.imports(count(codes.importsKept), count(codes.importsVoided), count(codes.importsUsed))),
+			...codeList(words.codesUsed({ n: codes.usedTotal }), codes.used), codes.usedTotal > 0 && line(words.usedAdvice),
+			...codeList(words.codesVoided({ n: codes.voidedTotal }), codes.voided), codes.voidedTotal > 0 && line(words.voidedAdvice),
+			imported + codes.importsUsed > 0 && line(words.imports({ kept: codes.importsKept, voided: codes.importsVoided, used: codes.importsUsed })),
 		] : [line(words.codesHidden)]);
 	const reverse = voidImports ? words.keepImports : words.voidImports;
-	if (!await ask(words.revokedTitle(labelOf(member)), [], imported ? { reverse } : {}, words.close, result)) return;
+	if (!await ask(words.revokedTitle({ name: labelOf(member) }), [], imported ? { reverse } : {}, words.close, result)) return;
 	if (voidImports || await confirmDanger(reverse, [words.voidImportsHint], reverse, words.cancel)) await review(board, { ...member, voidImports: !voidImports });
 }
