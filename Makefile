@@ -143,8 +143,8 @@ firefox-test: ## Test the browser drivers, and the main journey between Chromium
 	go test -tags browser -count 1 ./internal/testkit/browsertest
 	$(RUN) TestCompanionEngines -tags browser ./cmd/test/browser -engine firefox
 
-companion-test-long: ## Inject random faults into the companion (PHONE_SEEDS), count its requests in an idle minute, and meet the Go client
-	$(RUN) 'TestCompanionFaults|TestIdleMinute|TestCompanionMeetsGoClient' -tags browser,long -timeout 60m ./cmd/test/browser -fault-seeds $(PHONE_SEEDS)
+companion-test-long: ## Inject random faults into the companion (PHONE_SEEDS), count its requests in an idle minute, lay it out in every language, and meet the Go client
+	$(RUN) 'TestCompanionFaults|TestIdleMinute|TestEveryLanguageLayout|TestCompanionMeetsGoClient' -tags browser,long -timeout 60m ./cmd/test/browser -fault-seeds $(PHONE_SEEDS)
 
 keepsake-test: build/pinfold-$(RELEASED) ## Return after the finish with browsers that last ran the released pages
 	$(RUN) TestKeepsakeOfReleasedPage -tags browser,long ./cmd/test/browser -released $(CURDIR)/$<

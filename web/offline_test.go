@@ -109,8 +109,11 @@ func TestOffline(t *testing.T) {
 	t.Parallel()
 	older, newer := newBuild(t, "older"), newBuild(t, "newer")
 	server, ctx := startBalancer(t, older), startBrowser(t)
-	open(ctx, t, server.URL+"/?lang=en")
-	wait(ctx, t, controlled)
+	for _, language := range []string{"ja", "en"} {
+		open(ctx, t, server.URL+"/?lang="+language)
+		wait(ctx, t, controlled)
+		wait(ctx, t, `caches.match("/`+language+`").then(Boolean)`)
+	}
 	if why, err := chromedp.Call(ctx, page.GetInstallabilityErrors, cdp.Empty{}); err != nil || len(why.InstallabilityErrors) > 0 {
 		t.Errorf("the browser does not offer to install the page: %v, %v", why.InstallabilityErrors, err)
 	}
@@ -143,6 +146,14 @@ func TestOffline(t *testing.T) {
 	verdictIs(ctx, t, "holds", "This certificate is valid")
 	open(ctx, t, server.URL+"/?lang=ja")
 	wait(ctx, t, fmt.Sprintf(running, "newer")+` && /\p{sc=Hiragana}/u.test(document.querySelector("main").innerText)`)
+
+	t.Log("Only the languages in use are cached, and the page still opens in another")
+	const cached = `caches.open("pages").then(cache => cache.keys()).then(all => [...new Set(all.flatMap(({ url }) => url.match(/(?<=words-)\w+/) ?? []))].sort().join())`
+	if got := evaluate[string](ctx, t, cached); got != "en,ja" {
+		t.Errorf("the cached languages are %s", got)
+	}
+	open(ctx, t, server.URL+"/?lang=fr")
+	wait(ctx, t, fmt.Sprintf(running, "newer"))
 }
 
 // TestFirstLoad opens an invitation while the scripts are missing for good, and then while only some gateways have them.

@@ -174,7 +174,7 @@ func newBuild(t *testing.T, name string) *http.ServeMux {
 	return mux
 }
 
-// TestWorker checks that the worker caches the two offline pages with their lazy imports and all languages, and nothing else.
+// TestWorker checks that the worker lists the two offline pages with their lazy imports and all languages, and nothing else.
 func TestWorker(t *testing.T) {
 	mux := newBuild(t, "one")
 	if text, _ := firstLoad(t, mux, "/", "en"); strings.Contains(text, "lazy one") {

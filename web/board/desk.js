@@ -2,7 +2,6 @@
 
 import { Refused } from "../lib/api.js";
 import { button, make } from "../lib/dom.js";
-import { lang } from "../lib/words.js";
 import words from "../words/board/main.js";
 import { describeError } from "./desk/action.js";
 import { linkedBadge } from "./desk/badges.js";
@@ -30,7 +29,7 @@ export function desk(call, may) {
 
 	/** @param {Result} result */
 	function show({ person: chosen, matches, error = "" }) {
-		const { people, total } = matches ?? { people: [], total: 0 }, count = (/** @type {number} */ n) => n.toLocaleString(lang);
+		const { people, total } = matches ?? { people: [], total: 0 };
 		person.show(chosen);
 		list.replaceChildren(...people.map(match => drawMatch(match, () => openMatch(match.id))));
 		status.textContent = total === undefined ? words.someMatches({ n: people.length })

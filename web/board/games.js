@@ -71,7 +71,7 @@ export function games() {
 		show(state) {
 			showPace(state);
 			if (state.outcomes) showOutcomes(state.outcomes);
-			if (state.steps) steps.set(short.format(Number(state.steps.steps)), words.days({ days: state.steps.days, goals: state.steps.goals }));
+			if (state.steps) steps.set(short.format(Number(state.steps.steps)), words.days({ days: Number(state.steps.days), goals: Number(state.steps.goals) }));
 			const all = standings(state);
 			fill(parts, all, () => all.map(({ fresh, text }) => make("li", { className: fresh ? "fresh" : "" }, text)));
 		},

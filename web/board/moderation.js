@@ -1,7 +1,6 @@
 /** The board's panel with the attendees' open reports, which the API calls complaints, and the restricted accounts. */
 
 import { arrange, button, make } from "../lib/dom.js";
-import { lang } from "../lib/words.js";
 import boardWords from "../words/board/main.js";
 import words from "../words/board/moderation.js";
 import { actionButton, describeError } from "./desk/action.js";
@@ -11,7 +10,6 @@ import { describeChange, publicName, restrictionButtons, restrictionTag } from "
 
 /** @typedef {import("../lib/api.js").Message} Message */
 
-const count = (/** @type {number} */ n) => n.toLocaleString(lang);
 const shortID = (/** @type {string} */ id) => `${id.slice(0, 8)}…`;
 
 /** A card as text. It has no links, because a reported card may lead to anything. @param {Message} card @param {string} caption @param {HTMLElement} remark */

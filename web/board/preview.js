@@ -3,7 +3,6 @@
 import { brand, collectibleName } from "../lib/brand.js";
 import { button, make } from "../lib/dom.js";
 import words from "../words/board/preview.js";
-import { count } from "./parts.js";
 import { screens } from "./preview/screens.js";
 
 /**

@@ -186,7 +186,7 @@ async function verdictOn(file, brought, { witnesses, trusted, quorum }) {
 		if (!(error instanceof Flaw)) return ["", words.failed, [words.failedMeans], [], [element("p", String(error))]];
 		// A genuine certificate of another event fails against this gateway's keys too, so that does not make it invalid.
 		if (error.rule === "checkpoint" && !brought.size) return ["", words.unchecked, [words.otherKey]];
-		return ["broken", words.broken, [words.flaws[error.rule]], [], error.seq ? [element("p", words.at({ seq: error.seq }))] : []];
+		return ["broken", words.broken, [words.flaws[/** @type {"text"} */ (error.rule)]], [], error.seq ? [element("p", words.at({ seq: error.seq }))] : []];
 	}
 }
 

@@ -50,8 +50,8 @@ function drawCaption(pen, text, y, height, most) {
 function translate(face, write) {
 	if (!drawn) return undefined;
 	const { friends, today, backgrounds, nextBackground } = face, medal = medalFirst(face);
-	const next = medal ? drawn.next({ n: medal.friendsMore, what: medalOf(medal.medal) })
-		: nextBackground ? drawn.next({ n: nextBackground.friendsMore, what: collectibleName(nextBackground.background, nextBackground.name) })
+	const next = medal ? drawn.next({ n: medal.friendsMore ?? 0, what: medalOf(medal.medal) })
+		: nextBackground ? drawn.next({ n: nextBackground.friendsMore ?? 0, what: collectibleName(nextBackground.background, nextBackground.name) })
 		: backgrounds ? drawn.complete : "";
 	return { write, friends: drawn.friends({ n: friends ?? 0 }), steps: drawn.steps({ n: today?.steps ?? 0 }), next };
 }
@@ -173,8 +173,8 @@ class FaceElement extends Round {
 			words.friends({ n: friends }),
 			medalOf(medal),
 			background && words.background({ sport: collectibleName(background, backgroundName) }),
-			nextBackground && words.next({ n: nextBackground.friendsMore, what: collectibleName(nextBackground.background, nextBackground.name) }),
-			nextMedal && words.next({ n: nextMedal.friendsMore, what: medalOf(nextMedal.medal) }),
+			nextBackground && words.next({ n: nextBackground.friendsMore ?? 0, what: collectibleName(nextBackground.background, nextBackground.name) }),
+			nextMedal && words.next({ n: nextMedal.friendsMore ?? 0, what: medalOf(nextMedal.medal) }),
 			today?.steps && words.steps({ n: today.steps }),
 			today?.steps && stepGoal && words.goal({ n: stepGoal }),
 		].filter(Boolean).join(words.comma);

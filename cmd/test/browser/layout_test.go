@@ -19,31 +19,31 @@ const layoutFaults = `[...document.querySelectorAll("main *, dialog *, #met a > 
 
 func (v guest) checkLayout(screen string) {
 	v.Helper()
-	v.capture("large-" + screen)
+	v.capture("layout-" + screen)
 	for _, fault := range evaluate[[]string](v.window, layoutFaults) {
 		v.Errorf("%s in %s: %s", screen, v.lang, fault)
 	}
 }
 
-// TestCompanionLargeText goes through the main screens at 360 x 640 with 200% text.
-func TestCompanionLargeText(t *testing.T) {
-	t.Parallel()
-	v := startVenue(t)
-	largeText := func(lang string) handset {
-		h := v.smallPhone(lang)
-		if err := chromedp.Do(h.ctx, chromedp.Navigate("about:blank")); err != nil {
-			t.Fatal(err)
-		}
-		if _, err := chromedp.Call(h.ctx, page.SetFontSizes, page.SetFontSizesParams{FontSizes: &page.FontSizes{Standard: 32, Fixed: 26}}); err != nil {
-			t.Fatal(err)
-		}
-		return h
+// phoneWithText returns a phone of 360 x 640 whose text has this size in pixels.
+func (v *venue) phoneWithText(lang string, size int64) handset {
+	v.t.Helper()
+	h := v.smallPhone(lang)
+	if err := chromedp.Do(h.ctx, chromedp.Navigate("about:blank")); err != nil {
+		v.t.Fatal(err)
 	}
-	ana, ben := largeText("en"), largeText("fr")
+	if _, err := chromedp.Call(h.ctx, page.SetFontSizes, page.SetFontSizesParams{FontSizes: &page.FontSizes{Standard: size, Fixed: size * 13 / 16}}); err != nil {
+		v.t.Fatal(err)
+	}
+	return h
+}
+
+// checkMainScreens has two people join and meet, and checks each screen on the way.
+func (v *venue) checkMainScreens(ana, ben handset) {
+	v.t.Helper()
 	for h, name := range map[handset]string{ana: "Ana", ben: "Ben"} {
 		h.open(v.invite(name+" Featherstonehaugh", name+".featherstonehaugh@example.org"))
 		h.sees("deskFinds")
-		h.until(`getComputedStyle(document.body).fontSize === "32px"`)
 		h.checkLayout("join")
 		h.press("redeem.CODE_KIND_JOIN.action")
 		h.sees("friendsGet")
@@ -76,16 +76,37 @@ func TestCompanionLargeText(t *testing.T) {
 		h.press("editPin")
 		h.sees("shuffle")
 		h.checkLayout("editor")
+		h.press("views.awards")
+		h.sees("backgrounds")
+		h.checkLayout("awards")
 		h.press("views.me")
 		h.sees("card")
 		h.checkLayout("me")
+	}
+}
+
+// TestCompanionLanguageLayout goes through the main screens in a language with long words, and in one that runs right to left.
+func TestCompanionLanguageLayout(t *testing.T) {
+	t.Parallel()
+	v := startVenue(t)
+	v.checkMainScreens(v.smallPhone("de"), v.smallPhone("ar"))
+}
+
+// TestCompanionLargeText goes through the main screens at 360 x 640 with 200% text.
+func TestCompanionLargeText(t *testing.T) {
+	t.Parallel()
+	v := startVenue(t)
+	ana, ben := v.phoneWithText("en", 32), v.phoneWithText("fr", 32)
+	v.checkMainScreens(ana, ben)
+	for _, h := range []handset{ana, ben} {
+		h.until(`getComputedStyle(document.body).fontSize === "32px"`)
 	}
 
 	t.Log("After a recovery, removing the old phone has to wait, and its row stays legible")
 	ana.press("saveLink")
 	link := ana.copyLink()
 	ana.checkLayout("recovery")
-	next := largeText("en")
+	next := v.phoneWithText("en", 32)
 	next.follow(link)
 	next.press("redeem.CODE_KIND_RECOVERY.action")
 	next.press("proceed")

@@ -7,7 +7,7 @@ import common from "../../words/board/console.js";
 import words from "../../words/board/poster.js";
 import { editor } from "../editor.js";
 import { field, FieldErrors, parseCount, select } from "../field.js";
-import { actions, announce, callout, card, chip, count, isLocal, pageHeader, pageURL } from "../parts.js";
+import { actions, announce, callout, card, chip, isLocal, pageHeader, pageURL } from "../parts.js";
 import { sheet } from "./poster/sheet.js";
 
 /**

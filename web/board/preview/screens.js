@@ -11,7 +11,6 @@ import designWords from "../../words/design.js";
 import friendWords from "../../words/friends.js";
 import meetingWords from "../../words/meeting.js";
 import words from "../../words/board/preview.js";
-import { count } from "../parts.js";
 
 /**
  * @typedef {{ id: string, name: string, picture?: string }} Pictured a collectible or a team
@@ -69,7 +68,7 @@ function layout(body, tab, section, update) {
 function join(body) {
 	const text = companion.redeem.CODE_KIND_JOIN, trio = document.createElement("pinfold-trio");
 	trio.append(samplePin(1), samplePin(0), samplePin(2));
-	return layout(body, "", make("section", { className: "welcome" }, trio, make("h1", {}, companion.hello.join(words.firstName)), make("p", {}, text.about),
+	return layout(body, "", make("section", { className: "welcome" }, trio, make("h1", {}, companion.hello({ name: words.firstName })), make("p", {}, text.about),
 		make("p", { className: "notice" }, companion.deskFinds), make("button", { className: "act" }, text.action), make("small", {}, companion.usualBrowser)), () => {});
 }
 

@@ -27,10 +27,10 @@ export function codePanel(code, lasting) {
 		make("menu", {}, copyLink, lasting && button(words.download, download)));
 }
 
-/** Shows a code that adds another device or browser to the account. @param {Visit} visit @param {(until: string) => string} [explain] */
+/** Shows a code that adds another device or browser to the account. @param {Visit} visit @param {(values: { date: string }) => string} [explain] */
 export async function addDevice({ actions }, explain = words.addDeviceMeans) {
 	const { code, expiresMs } = await actions.createCode("device");
-	await ask(words.addDevice, [explain(dateTime(expiresMs))], {}, words.done, codePanel(code, false));
+	await ask(words.addDevice, [explain({ date: dateTime(expiresMs) })], {}, words.done, codePanel(code, false));
 }
 
 /** Creates and shows a recovery link, which replaces any earlier one. @param {Visit} visit */

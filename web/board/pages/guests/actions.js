@@ -2,7 +2,7 @@
 
 import { ask, confirmDanger } from "../../../lib/dom.js";
 import words from "../../../words/board/guests.js";
-import { announce, count } from "../../parts.js";
+import { announce } from "../../parts.js";
 import { filters } from "./status.js";
 
 /** @typedef {keyof typeof words.actions} Action */

@@ -2,7 +2,7 @@
 
 import { button, make } from "../../../lib/dom.js";
 import words from "../../../words/board/guests.js";
-import { actions, count, linkButton, pageURL } from "../../parts.js";
+import { actions, linkButton, pageURL } from "../../parts.js";
 import { applyAction, confirmAction, guestActions } from "./actions.js";
 import { matching, total } from "./status.js";
 
@@ -69,7 +69,7 @@ export function bulkBar(api, { changed, work }) {
 			for (const guest of page.guests) if (picked.has(guest.id)) picked.set(guest.id, guest);
 			selection = everyone ? filter : { ids: Array.from(picked.keys()) };
 			counts = everyone ? matching(page.counts, filter) : Array.from(picked.values(), ({ state, mail }) => ({ state, mail, problem: false, guests: 1 }));
-			const n = total(counts), text = (!everyone && n === maxIDs ? words.selectedMost : words.selected)(count(n));
+			const n = total(counts), text = (!everyone && n === maxIDs ? words.selectedMost : words.selected)({ n });
 			if (label.textContent !== text) label.textContent = text;
 			[element.hidden, widen.hidden, widen.textContent] = [!n, n >= page.total, words.selectAll({ n: page.total })];
 			buttons.forEach((one, i) => { one.hidden = closed || !total(counts, guestActions[i][1]); });

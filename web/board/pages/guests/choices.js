@@ -31,7 +31,7 @@ function describe(setting, value) {
 	const [left, right] = split(setting, value), name = fieldNames[left] ?? left;
 	switch (setting) {
 	case "column": return right ? words.readAs({ column: right, field: name }) : words.ignore({ field: name });
-	case "status": return (right === "skip" ? words.skipStatus : words.inviteStatus)(left);
+	case "status": return (right === "skip" ? words.skipStatus : words.inviteStatus)({ status: left });
 	case "skip": return right ? words.skipValue({ column: left, value: right }) : words.skipEmpty({ column: left });
 	case "sheet": return words.readSheet({ sheet: value });
 	default: return words.useList({ list: value });

@@ -5,7 +5,7 @@ import { button, confirmDanger, fill, make } from "../../../lib/dom.js";
 import guestWords from "../../../words/board/guests.js";
 import words from "../../../words/board/guest-import.js";
 import { field, parseCount, showFieldErrors } from "../../field.js";
-import { actions, callout, card, count, linkButton, pageHeader, pageURL, progress } from "../../parts.js";
+import { actions, callout, card, linkButton, pageHeader, pageURL, progress } from "../../parts.js";
 import { choiceControls, noChoices } from "./choices.js";
 import { groupSize, report } from "./report.js";
 import { explain, isClosed, isMailing, mailingWarning } from "./status.js";

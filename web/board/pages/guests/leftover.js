@@ -7,7 +7,7 @@ import { setPublicURL } from "../../../lib/site.js";
 import { change } from "../../../lib/store.js";
 import { lang } from "../../../lib/words.js";
 import guestWords from "../../../words/board/guests.js";
-import { actions, callout, count, progress } from "../../parts.js";
+import { actions, callout, progress } from "../../parts.js";
 import { usualPaper } from "./files.js";
 import { explain } from "./status.js";
 

@@ -40,7 +40,7 @@ export const statusChip = (status, text = words.statuses[status][0]) =>
 
 /** @param {Guest} guest @param {number} now */
 export const statusText = (guest, now) => statusOf(guest) !== "SENT" ? words.statuses[statusOf(guest)][0]
-	: (guest.reminded ? words.reminded : words.mailed)(fromNow(Math.min(Number(guest.mailedMs), now), now));
+	: (guest.reminded ? words.reminded : words.mailed)({ when: fromNow(Math.min(Number(guest.mailedMs), now), now) });
 
 /** @param {Guest} guest */
 export const nameOf = ({ id, attendee }) => attendee?.name || attendee?.email || words.anonymous({ id: id.slice(-6) });

@@ -72,7 +72,7 @@ function question(notice, first, choose) {
 	if (!header && code !== "possible_booth_numbers" && code !== "ambiguous_columns") return noticeCallout(notice);
 	const name = code === "no_header" ? first : fixes[0]?.values[0].replace("name=", "");
 	return callout("warning", make("p", {}, header ? words.maybeHeader({ line: line || 1 }) : words.maybeOtherColumn),
-		!!name && actions(button(header ? words.isHeader : words.useColumn({ n: name }), () => choose({ name }))));
+		!!name && actions(button(header ? words.isHeader : words.useColumn({ column: name }), () => choose({ name }))));
 }
 
 /** @param {BrandingTeam[]} teams @param {PreviewTeamsResponse} preview */

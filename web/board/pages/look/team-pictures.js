@@ -2,7 +2,7 @@
 
 import { make } from "../../../lib/dom.js";
 import words from "../../../words/board/look.js";
-import { announce, callout, count, progress } from "../../parts.js";
+import { announce, callout, progress } from "../../parts.js";
 import { fileButton, imageTypes, uploadable } from "./files.js";
 import { branding, itemIn, reload, send } from "./items.js";
 import { explain } from "./picture.js";

@@ -6,7 +6,7 @@ import consoleWords from "../../../words/board/console.js";
 import words from "../../../words/board/look.js";
 import { editor } from "../../editor.js";
 import { FieldErrors } from "../../field.js";
-import { actions, callout, card, count, linkButton, pageURL } from "../../parts.js";
+import { actions, callout, card, linkButton, pageURL } from "../../parts.js";
 import { branding, imageOf, itemIn, moveFocus, save, sourceLine } from "./items.js";
 import { explain } from "./picture.js";
 import { teamImport } from "./team-import.js";

@@ -3,7 +3,7 @@
 import { ask, make } from "../../../lib/dom.js";
 import { lang } from "../../../lib/words.js";
 import words from "../../../words/board/mail.js";
-import { callout, count } from "../../parts.js";
+import { callout } from "../../parts.js";
 import { mailCallout } from "./notices.js";
 
 const own = words.confirm;

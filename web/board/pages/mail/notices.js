@@ -4,7 +4,7 @@ import { Refused } from "../../../lib/api.js";
 import { make } from "../../../lib/dom.js";
 import words from "../../../words/board/mail.js";
 import { describeError } from "../../desk/action.js";
-import { callout, count } from "../../parts.js";
+import { callout } from "../../parts.js";
 
 /** @typedef {import("../../../lib/messages.js").Notice} Notice */
 

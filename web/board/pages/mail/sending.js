@@ -4,7 +4,7 @@ import { Refused } from "../../../lib/api.js";
 import { button, fill, make } from "../../../lib/dom.js";
 import mailWords from "../../../words/board/mail.js";
 import { field } from "../../field.js";
-import { actions, callout, card, chip, count, fromNow, linkButton, pageURL, progress } from "../../parts.js";
+import { actions, callout, card, chip, fromNow, linkButton, pageURL, progress } from "../../parts.js";
 import { confirmPlan, timeLeft } from "./confirm.js";
 import { errorText, fieldAtFault, mailCallout } from "./notices.js";
 

@@ -26,7 +26,7 @@ function mailSteps({ unsent, remindable, mailed, mailConfigured, mailing, lastMa
 	/** @type {Step[]} */
 	const steps = [
 		{ id: "server", href: pageURL("mail"), done: mailConfigured || !unsent && !remindable },
-		{ id: "send", href: pageURL("mail"), done: !unsent, ...unsent ? { text: (mailing ? words.sending : words.unsent)(unsent) } : {}, ...mailing && { need: "later" } },
+		{ id: "send", href: pageURL("mail"), done: !unsent, ...unsent ? { text: (mailing ? words.sending : words.unsent)({ n: unsent }) } : {}, ...mailing && { need: "later" } },
 	];
 	if (!remindable || mailing) return steps;
 	return [...steps, { id: "remind", href: pageURL("mail", { remind: "1" }), text: words.notJoined({ n: remindable }), ...now - Number(lastMailedMs) < remindAfterMs && { need: "later" } }];

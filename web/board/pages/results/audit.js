@@ -10,7 +10,7 @@ const source = "ResultService/GetAudit";
 
 /** @param {import("../../../lib/messages.js").AuditFinding} finding */
 const findingRow = ({ seq, kind, expected, found }) => make("li", {},
-	make("strong", {}, words.record({ n: seq }), " ", make("code", {}, kind)),
+	make("strong", {}, words.record({ n: Number(seq) }), " ", make("code", {}, kind)),
 	make("small", { lang: "en" }, `Expected ${expected}. Found ${found}.`));
 
 /** @param {import("../../../lib/messages.js").Audit} audit @returns {Node[]} */
@@ -26,7 +26,7 @@ function outcome({ state, result, failure, startedMs }) {
 	box.classList.add(`verdict-${verdict}`);
 	const figures = [[words.records, count(facts)], [words.friendships, count(friendships)], [words.medals, count(medals)],
 		[words.ruleChanges, count(Math.max(0, Number(rulesAdopted) - 1))]];
-	const details = make("details", {}, make("summary", {}, words.findings({ shown: findings.length, all: findingCount })), make("ul", { className: "findings" }, ...findings.map(findingRow)));
+	const details = make("details", {}, make("summary", {}, words.findings({ shown: findings.length, all: Number(findingCount) })), make("ul", { className: "findings" }, ...findings.map(findingRow)));
 	return [box, make("dl", { className: "details" }, ...figures.flatMap(([label, value]) => [make("dt", {}, label), make("dd", {}, value)])), ...findings.length ? [details] : []];
 }
 

@@ -6,7 +6,7 @@ import attendeeMailWords from "../../../words/board/attendee-mail.js";
 import consoleWords from "../../../words/board/console.js";
 import resultsWords from "../../../words/board/results.js";
 import { field } from "../../field.js";
-import { actions, callout, card, count, progress, staffLabel } from "../../parts.js";
+import { actions, callout, card, progress, staffLabel } from "../../parts.js";
 import { focusCard } from "./focus.js";
 import { formatDay, formatTime, uploadsEnd } from "./stage.js";
 

@@ -3,7 +3,7 @@
 import { ask, confirmDanger, make } from "../../../lib/dom.js";
 import words from "../../../words/board/staff.js";
 import { field } from "../../field.js";
-import { announce, callout, count, pageURL } from "../../parts.js";
+import { announce, callout, pageURL } from "../../parts.js";
 import { accessOf, formatDate, isLastOrganiser, labelOf } from "../../signin/access.js";
 
 /**
