@@ -28,7 +28,7 @@ func (h *handset) switchTo(tag string) {
 func TestCompanionLanguage(t *testing.T) {
 	t.Parallel()
 	const address = "amal@example.org"
-	smtp := smtptest.Start(t, smtptest.Options{Security: smtptest.None})
+	smtp := smtptest.Start(t, smtptest.Options{})
 	v := startVenueWithMail(t, smtp.Address)
 	in := func(language, key string) *regexp.Regexp {
 		return regexp.MustCompile(regexp.QuoteMeta(i18n.Format(language, "mail/"+key)))

@@ -171,7 +171,7 @@ func TestPercent(t *testing.T) {
 		part, whole uint64
 		want        string
 	}{{0, 5, "0%"}, {1, 1000, "<1%"}, {2, 3, "67%"}, {999, 1000, ">99%"}, {7, 7, "100%"}} {
-		if got := newWords(english).percent(c.part, c.whole); got != c.want {
+		if got := newWords("en").percent(c.part, c.whole); got != c.want {
 			t.Errorf("%d of %d: got %s, want %s", c.part, c.whole, got, c.want)
 		}
 	}
