@@ -93,7 +93,7 @@ func (s *Session) ExportFriends(ctx context.Context, to io.Writer, format gatewa
 	}
 }
 
-// ExportMe returns a JSON file with the data that Pinfold stores about the wearer. docs/security/erasure.md lists the contents. In a young
+// ExportMe returns a JSON file with the data that Pinfold stores about the wearer. docs/security/privacy.md lists the contents. In a young
 // session, ExportMe fails with reason YOUNG_SESSION: call again at the time that [WaitOf] returns.
 func (s *Session) ExportMe(ctx context.Context) (file []byte, err error) {
 	err = s.consent(access.ExportMe, s.kept.Wearer.String(), func(consent string) error {

@@ -91,7 +91,7 @@ func TestLayouts(t *testing.T) {
 			t.Errorf("a half of %d bytes, the table says %d", len(v.Bytes)/2, size)
 		}
 	}
-	report, size := layout(t, "Step report")
+	report, size := layout(t, "Step statement")
 	for _, v := range vectors.Steps {
 		check(v.Bytes, report["PFS1"], 4, magic("PFS1"))
 		check(v.Bytes, report["pin"], 8, v.Pin)

@@ -128,6 +128,40 @@ func TestBrokenReferences(t *testing.T) {
 	}
 }
 
+// hexWord matches a word that could be a commit id.
+var hexWord = regexp.MustCompile(`\b[0-9a-f]{7,40}\b`)
+
+// commitsIn returns the commit ids in text: words of seven hex digits that mix letters and numbers, and any id that starts with a known one.
+// Other lengths are left out, because examples have checksums and keys.
+func commitsIn(text string, known []string) []string {
+	return slices.DeleteFunc(hexWord.FindAllString(text, -1), func(word string) bool {
+		short := len(word) == 7 && strings.ContainsAny(word, "abcdef") && strings.ContainsAny(word, "0123456789")
+		return word == "ed25519" || !short && !slices.Contains(known, word[:7])
+	})
+}
+
+// TestOnlyUpgradeNamesCommits checks that the upgrade page has a section for each release, and that no other page names a commit.
+func TestOnlyUpgradeNamesCommits(t *testing.T) {
+	upgrade := filepath.FromSlash("../docs/operations/upgrade.md")
+	releases := hexWord.FindAllString(regexp.MustCompile(`(?m)^RELEASES\b.*`).FindString(readText(t, "../Makefile")), -1)
+	if len(releases) == 0 {
+		t.Fatal("the Makefile lists no RELEASES")
+	}
+	for _, release := range releases {
+		if !anchors(t, upgrade)["from-"+release] {
+			t.Errorf("%s has no section \"From %s\"", upgrade, release)
+		}
+	}
+	for _, path := range repositoryFiles(t) {
+		if filepath.Ext(path) != ".md" || path == upgrade {
+			continue
+		}
+		if commits := commitsIn(readText(t, path), releases); len(commits) > 0 {
+			t.Errorf("%s names the commits %q: write \"an earlier release\", or link to the upgrade page", path, commits)
+		}
+	}
+}
+
 // repositoryFiles returns the regular files of the source tree at any depth, without build output and local data.
 func repositoryFiles(t *testing.T) (paths []string) {
 	t.Helper()

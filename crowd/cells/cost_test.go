@@ -25,7 +25,7 @@ type cost struct {
 	shareOfFriendships, shareOfWearers      float64
 }
 
-// friendsOfOne is an even number, near that of a conference (docs/guides/crowds.md, "Synthetic crowds").
+// friendsOfOne is an even number, near that of a conference (docs/development.md, "Synthetic crowds").
 const friendsOfOne = 46
 
 // measure lets people meet who each make so many friends, in so many cells of each kind, and nothing go wrong.

@@ -1,4 +1,4 @@
-/** The companion page's entry point. docs/companion.md describes its structure. */
+/** The companion page's entry point. docs/web-pages.md describes its structure. */
 
 import { BluetoothPin } from "../lib/bluetooth.js";
 import { applyBrand, setTitle } from "../lib/brand.js";

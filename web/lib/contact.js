@@ -1,4 +1,4 @@
-/** Contact kinds and their names. The gateway recognises the kind of a contact and derives its link: see docs/guides/contacts.md. */
+/** Contact kinds and their names. The gateway recognises the kind of a contact and derives its link: see docs/reference/contacts.md. */
 
 /** The label that selects each kind. In upper case it is the name of the kind in card.proto. */
 export const kindLabels = ["Email", "Phone", "Website", "LinkedIn", "Instagram", "X", "Bluesky", "Mastodon", "GitHub", "WhatsApp", "LINE", "WeChat"];

@@ -44,7 +44,7 @@ func checkRestoredFiles(t *testing.T, original, restored string) {
 			return err
 		}
 		if got, err := os.ReadFile(filepath.Join(restored, name)); err != nil || string(got) != harness.ReadText(t, filepath.Join(original, name)) {
-			t.Errorf("%s is not restored (%v): back it up, or add it to the table in docs/operations/event-directory.md and to this test", name, err)
+			t.Errorf("%s is not restored (%v): back it up, or add it to the table in docs/reference/restore.md and to this test", name, err)
 		}
 		return nil
 	})

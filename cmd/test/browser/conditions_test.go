@@ -11,7 +11,7 @@ import (
 	"pinfold/cmd/internal/harness"
 )
 
-// TestCompanionConditions takes one phone through the conditions in docs/companion.md.
+// TestCompanionConditions takes one phone through the conditions in docs/web-pages.md.
 func TestCompanionConditions(t *testing.T) {
 	t.Parallel()
 	v := startVenue(t)

@@ -1,5 +1,5 @@
 // Package report summarises the Games for organisers and sponsors. A [Fold] reads the facts of the log and computes a [Report]. The report
-// is written as one self-contained HTML page and several CSV files. docs/guides/report.md defines each figure.
+// is written as one self-contained HTML page and several CSV files. docs/reference/report.md defines each figure.
 package report
 
 import (

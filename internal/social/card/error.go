@@ -5,7 +5,7 @@ import (
 	"strconv"
 )
 
-// The values of Error.Problem. They are part of the API: see docs/guides/contacts.md.
+// The values of Error.Problem. They are part of the API: see docs/reference/contacts.md.
 const (
 	tooLong      = "too_long"
 	tooManyLines = "too_many_lines"

@@ -1,4 +1,4 @@
-/** The wearer's email address. The stream brings each change to the store. See docs/reference/attendee-mail.md. */
+/** The wearer's email address. The stream brings each change to the store. See docs/reference/mail.md. */
 
 import { lang } from "../../lib/words.js";
 

@@ -179,7 +179,7 @@ func TestMetricsAreDocumented(t *testing.T) {
 	for _, m := range regexp.MustCompile(`(?m)^# TYPE (pinfold_\w+) `).FindAllStringSubmatch(text, -1) {
 		scraped = append(scraped, m[1])
 	}
-	for _, page := range []string{"../../../../README.md", "../../../../docs/getting-started.md", "../../../../docs/operations/monitoring.md"} {
+	for _, page := range []string{"../../../../README.md", "../../../../docs/getting-started.md", "../../../../docs/reference/metrics.md"} {
 		named = append(named, regexp.MustCompile(`pinfold_\w+`).FindAllString(harness.ReadText(t, page), -1)...)
 	}
 	slices.Sort(scraped)

@@ -9,7 +9,7 @@ import (
 
 // stepRuleFlag selects the step rule for the commands that fold steps.
 type stepRuleFlag struct {
-	LegacySteps bool `help:"Also count steps taken before the Games opened or after they closed. The first version of Pinfold counted such steps. Use this flag only for an archive whose log was created by that version. See docs/guides/audit.md." env:"-"`
+	LegacySteps bool `help:"Also count steps taken before the Games opened or after they closed. The first version of Pinfold counted such steps. Use this flag only for an archive whose log was created by that version. See docs/operations/upgrade.md." env:"-"`
 }
 
 const legacyStepsRemedy = "if the first version of Pinfold created this log, run the command again with --legacy-steps"

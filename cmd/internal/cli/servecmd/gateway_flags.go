@@ -30,7 +30,7 @@ type GatewayFlags struct {
 	PinRate   Rate              `help:"Number of signed statements per second that each pin may send on average." default:"${pin_rate}"`
 	PinBurst  Burst             `help:"Number of signed statements that each pin may send in one burst." default:"${pin_burst}"`
 
-	LogFormat cmdutil.LogFormat `help:"Storage format of a new event log: 2 or 3. Format 3 is faster, but older versions of Pinfold cannot read it. The default is 3, or 2 for 'pinfold gateway'. This flag never changes an existing log. See docs/operations/upgrade.md." placeholder:"2|3"`
+	LogFormat cmdutil.LogFormat `help:"Storage format of a new event log: 2 or 3. Format 3 is faster, but older versions of Pinfold cannot read it. The default is 3, or 2 for 'pinfold gateway'. This flag never changes an existing log. See docs/reference/formats/log.md." placeholder:"2|3"`
 
 	Branding string `help:"Directory with the event's logo, accent colour and a picture for each collectible. Changes take effect without a restart. See docs/guides/branding.md." placeholder:"DIR"`
 
@@ -38,7 +38,7 @@ type GatewayFlags struct {
 
 	TrustedProxy venues `help:"Trust the X-Forwarded-For header from proxies at these addresses or networks, separated by commas. A proxy on this machine is trusted automatically if --public-url is set and --http is a loopback address." placeholder:"CIDR"`
 
-	GuestPins pinCount `help:"Maximum number of software pins that attendees can create by joining with a phone. 0 allows joining only with an invitation. See docs/guides/accounts.md for which pins count towards the limit." default:"0"`
+	GuestPins pinCount `help:"Maximum number of software pins that attendees can create by joining with a phone. 0 allows joining only with an invitation. See docs/reference/accounts.md for which pins count towards the limit." default:"0"`
 
 	CheckpointEvery FactCount `help:"Sign a checkpoint automatically each time the log has grown by this many facts." default:"${checkpoint_every}"`
 

@@ -158,7 +158,7 @@ func (x Audience) Number() protoreflect.EnumNumber {
 // characters, text direction marks or stacked combining marks. Invisible characters are allowed only where a writing
 // system or an emoji needs them. `SetCard` removes unneeded invisible characters, which are common in pasted text. If
 // `SetCard` fails with `MALFORMED`, the error's metadata has the keys `field`, `problem` and `limit`
-// (docs/guides/contacts.md).
+// (docs/reference/contacts.md).
 type Card struct {
 	state                   protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Name         *Field                 `protobuf:"bytes,1,opt,name=name,proto3"`

@@ -34,7 +34,7 @@ const (
 // creates a phone pin, which is a software pin whose key is stored on the attendee's phone.
 //
 // A code is 16 base32 characters. The gateway ignores letter case, spaces and hyphens in a code. In place of a code,
-// the gateway also accepts a link that ends in `#pin=CODE`. See docs/guides/accounts.md.
+// the gateway also accepts a link that ends in `#pin=CODE`. See docs/reference/accounts.md.
 type AccountServiceClient interface {
 	// InspectCode reports what a code would do, without using up the code. The call fails with `CODE_SPENT` if the code
 	// is unknown, used, expired or revoked. A session token is optional. An interrupted call to `Redeem` may already have
@@ -125,7 +125,7 @@ func (c *accountServiceClient) GetAccount(ctx context.Context, in *GetAccountReq
 // creates a phone pin, which is a software pin whose key is stored on the attendee's phone.
 //
 // A code is 16 base32 characters. The gateway ignores letter case, spaces and hyphens in a code. In place of a code,
-// the gateway also accepts a link that ends in `#pin=CODE`. See docs/guides/accounts.md.
+// the gateway also accepts a link that ends in `#pin=CODE`. See docs/reference/accounts.md.
 type AccountServiceServer interface {
 	// InspectCode reports what a code would do, without using up the code. The call fails with `CODE_SPENT` if the code
 	// is unknown, used, expired or revoked. A session token is optional. An interrupted call to `Redeem` may already have

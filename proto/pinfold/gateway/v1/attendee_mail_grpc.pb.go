@@ -28,7 +28,7 @@ const (
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
 // AttendeeMailService reports on the mail that attendees have chosen with `EmailService`: notices of waiting requests,
-// and their contacts after closing. The gateways send both automatically. See docs/reference/attendee-mail.md.
+// and their contacts after closing. The gateways send both automatically. See docs/reference/mail.md.
 type AttendeeMailServiceClient interface {
 	// GetAttendeeMail returns the state of the mail. The call is cheap enough to poll every two seconds.
 	GetAttendeeMail(ctx context.Context, in *GetAttendeeMailRequest, opts ...grpc.CallOption) (*AttendeeMail, error)
@@ -70,7 +70,7 @@ func (c *attendeeMailServiceClient) ResumeAttendeeMail(ctx context.Context, in *
 // for forward compatibility.
 //
 // AttendeeMailService reports on the mail that attendees have chosen with `EmailService`: notices of waiting requests,
-// and their contacts after closing. The gateways send both automatically. See docs/reference/attendee-mail.md.
+// and their contacts after closing. The gateways send both automatically. See docs/reference/mail.md.
 type AttendeeMailServiceServer interface {
 	// GetAttendeeMail returns the state of the mail. The call is cheap enough to poll every two seconds.
 	GetAttendeeMail(context.Context, *GetAttendeeMailRequest) (*AttendeeMail, error)

@@ -495,7 +495,7 @@ type IssuedCode_builder struct {
 	UsedMs int64
 	// The id of the wearer whose account the code opens or created.
 	Wearer string
-	// The id of the pin that used the code. Release 46bf94d did not record it.
+	// The id of the pin that used the code. The first release did not record it.
 	Pin string
 	// Whether that pin is paired with the wearer and not retired.
 	PinActive bool

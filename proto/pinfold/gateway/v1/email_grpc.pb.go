@@ -30,7 +30,7 @@ const (
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
 // EmailService manages the address at which a wearer receives mail, and lets them sign in through it. A call that has
-// to send mail fails with `NOT_CONFIGURED` unless `GetGames` reports `sends_mail`. See docs/reference/attendee-mail.md.
+// to send mail fails with `NOT_CONFIGURED` unless `GetGames` reports `sends_mail`. See docs/reference/mail.md.
 type EmailServiceClient interface {
 	// GetEmail returns the caller's address and choices.
 	GetEmail(ctx context.Context, in *GetEmailRequest, opts ...grpc.CallOption) (*EmailState, error)
@@ -100,7 +100,7 @@ func (c *emailServiceClient) EmailLink(ctx context.Context, in *EmailLinkRequest
 // for forward compatibility.
 //
 // EmailService manages the address at which a wearer receives mail, and lets them sign in through it. A call that has
-// to send mail fails with `NOT_CONFIGURED` unless `GetGames` reports `sends_mail`. See docs/reference/attendee-mail.md.
+// to send mail fails with `NOT_CONFIGURED` unless `GetGames` reports `sends_mail`. See docs/reference/mail.md.
 type EmailServiceServer interface {
 	// GetEmail returns the caller's address and choices.
 	GetEmail(context.Context, *GetEmailRequest) (*EmailState, error)

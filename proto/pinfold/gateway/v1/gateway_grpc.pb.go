@@ -160,11 +160,11 @@ type GatewayServiceClient interface {
 	// ListBlocked returns the wearers whom the caller has blocked.
 	ListBlocked(ctx context.Context, in *ListBlockedRequest, opts ...grpc.CallOption) (*ListBlockedResponse, error)
 	// ExportMe returns the data that Pinfold stores about the wearer, as one JSON file. The contents are listed in
-	// docs/security/erasure.md.
+	// docs/security/privacy.md.
 	ExportMe(ctx context.Context, in *ExportMeRequest, opts ...grpc.CallOption) (*ExportMeResponse, error)
 	// EraseMe permanently erases the wearer. The call deletes the wearer's card and sessions, and the wearer's pins stop
 	// working. After at most a day, no stored copy of the card can be decrypted. Facts about the wearer stay in the log,
-	// under the wearer's pseudonymous id (docs/security/erasure.md).
+	// under the wearer's pseudonymous id (docs/security/privacy.md).
 	//
 	// Calling `EraseMe` again fails with `SESSION_ENDED`, which confirms that the wearer was erased.
 	EraseMe(ctx context.Context, in *EraseMeRequest, opts ...grpc.CallOption) (*EraseMeResponse, error)
@@ -692,11 +692,11 @@ type GatewayServiceServer interface {
 	// ListBlocked returns the wearers whom the caller has blocked.
 	ListBlocked(context.Context, *ListBlockedRequest) (*ListBlockedResponse, error)
 	// ExportMe returns the data that Pinfold stores about the wearer, as one JSON file. The contents are listed in
-	// docs/security/erasure.md.
+	// docs/security/privacy.md.
 	ExportMe(context.Context, *ExportMeRequest) (*ExportMeResponse, error)
 	// EraseMe permanently erases the wearer. The call deletes the wearer's card and sessions, and the wearer's pins stop
 	// working. After at most a day, no stored copy of the card can be decrypted. Facts about the wearer stay in the log,
-	// under the wearer's pseudonymous id (docs/security/erasure.md).
+	// under the wearer's pseudonymous id (docs/security/privacy.md).
 	//
 	// Calling `EraseMe` again fails with `SESSION_ENDED`, which confirms that the wearer was erased.
 	EraseMe(context.Context, *EraseMeRequest) (*EraseMeResponse, error)

@@ -29,7 +29,7 @@ const (
 // MoveService lets an attendee who joined in the wrong browser move the new account to another one, using only the invitation.
 //
 // An account can move once, within an hour of joining, and only while it has no tap, second pin, recovery code or help
-// desk code. Its invitation must have been created with `movable`, and never reissued or revoked. See docs/guides/accounts.md.
+// desk code. Its invitation must have been created with `movable`, and never reissued or revoked. See docs/reference/accounts.md.
 type MoveServiceClient interface {
 	// MoveAccount makes `new_code` a move code, which expires an hour after the join. The account does not change until the
 	// caller redeems that code with `AccountService`, which checks the conditions again. Redemption retires the first pin
@@ -66,7 +66,7 @@ func (c *moveServiceClient) MoveAccount(ctx context.Context, in *MoveAccountRequ
 // MoveService lets an attendee who joined in the wrong browser move the new account to another one, using only the invitation.
 //
 // An account can move once, within an hour of joining, and only while it has no tap, second pin, recovery code or help
-// desk code. Its invitation must have been created with `movable`, and never reissued or revoked. See docs/guides/accounts.md.
+// desk code. Its invitation must have been created with `movable`, and never reissued or revoked. See docs/reference/accounts.md.
 type MoveServiceServer interface {
 	// MoveAccount makes `new_code` a move code, which expires an hour after the join. The account does not change until the
 	// caller redeems that code with `AccountService`, which checks the conditions again. Redemption retires the first pin

@@ -28,7 +28,7 @@ const (
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
 // PosterService controls open joining: one code, printed on a poster, with which anyone can join up to a cap. Attendees
-// redeem the code with `AccountService`, like a join code. See docs/guides/accounts.md.
+// redeem the code with `AccountService`, like a join code. See docs/reference/accounts.md.
 type PosterServiceClient interface {
 	// GetPoster returns the poster and how many people have joined with it.
 	GetPoster(ctx context.Context, in *GetPosterRequest, opts ...grpc.CallOption) (*Poster, error)
@@ -70,7 +70,7 @@ func (c *posterServiceClient) SetPoster(ctx context.Context, in *SetPosterReques
 // for forward compatibility.
 //
 // PosterService controls open joining: one code, printed on a poster, with which anyone can join up to a cap. Attendees
-// redeem the code with `AccountService`, like a join code. See docs/guides/accounts.md.
+// redeem the code with `AccountService`, like a join code. See docs/reference/accounts.md.
 type PosterServiceServer interface {
 	// GetPoster returns the poster and how many people have joined with it.
 	GetPoster(context.Context, *GetPosterRequest) (*Poster, error)

@@ -68,7 +68,7 @@ type Handler struct{ Options }
 // New returns a Handler.
 func New(o Options) *Handler { return &Handler{Options: o} }
 
-// export is the file of ExportMe. Its parts are the answers of the API's calls of that name, as JSON: docs/security/erasure.md.
+// export is the file of ExportMe. Its parts are the answers of the API's calls of that name, as JSON: docs/security/privacy.md.
 type export struct {
 	Games   string            `json:"games"`
 	Epoch   uint32            `json:"epoch"`

@@ -1,4 +1,4 @@
-/** Downloads the set-up as one file, and loads it into another event. docs/reference/formats/setup.md describes the file. */
+/** Downloads the set-up as one file, and loads it into another event. docs/reference/rules.md describes the file. */
 
 import { Refused } from "../../../lib/api.js";
 import { refreshBrand } from "../../../lib/brand.js";
