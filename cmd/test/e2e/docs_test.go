@@ -33,6 +33,7 @@ const (
 	clientsPage        = "docs/reference/clients.md"
 	apiExamplesPage    = "docs/reference/api-examples.md"
 	authenticationPage = "docs/reference/authentication.md"
+	designsPage        = "docs/reference/designs.md"
 	reasonsPage        = "docs/reference/api/reasons.md"
 )
 
@@ -96,7 +97,8 @@ func TestGoInDocs(t *testing.T) {
 		"gateway": reflect.TypeFor[*client.Gateway](), "session": reflect.TypeFor[*client.Session](), "operator": reflect.TypeFor[*client.Operator](),
 		"calls": reflect.TypeFor[gatewayv1.GatewayServiceClient](), "audit": reflect.TypeFor[gatewayv1.AuditServiceClient](),
 	}
-	pages := harness.ReadText(t, "../../../"+clientsPage) + harness.ReadText(t, "../../../"+apiExamplesPage)
+	pages := harness.ReadText(t, "../../../"+clientsPage) + harness.ReadText(t, "../../../"+apiExamplesPage) +
+		harness.ReadText(t, "../../../"+designsPage)
 	named := regexp.MustCompile("`(gateway|session|operator|calls|audit)\\.([A-Z]\\w*)`").FindAllStringSubmatch(pages, -1)
 	for _, name := range named {
 		if _, ok := on[name[1]].MethodByName(name[2]); !ok {
