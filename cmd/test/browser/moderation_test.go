@@ -230,10 +230,10 @@ func TestCompanionModeration(t *testing.T) {
 	desk.until(`document.activeElement.matches("#desk h2")`)
 	desk.opens("Moderation")
 	for left := 3; left >= 0; left-- {
-		desk.confirms("Close report", "erased permanently")
+		desk.confirms("Close complaint", "erased permanently")
 		desk.until(fmt.Sprintf(`document.querySelectorAll("#complaints h4").length === %d`, left))
 	}
-	desk.reads("There are no open reports.")
+	desk.reads("There are no open complaints.")
 	desk.clicks("Menu")
 	desk.wantTexts("#tab-moderation", "Moderation")
 

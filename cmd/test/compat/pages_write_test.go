@@ -117,7 +117,7 @@ func (b tab) workOffline() string {
 	b.click(withText(".friends details", "cho 山田") + `.querySelector(".report")`)
 	b.fill(first(".complaint select"), "COMPLAINT_KIND_SPAM")
 	b.fill(first(".complaint textarea"), queuedComplaint)
-	b.click(withText("dialog button", "Send report"))
+	b.click(withText("dialog button", "Send complaint"))
 	b.stores(queuedComplaint)
 	b.click(withText("dialog button", "Close"))
 	write := func(name, note string) {

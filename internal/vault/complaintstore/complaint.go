@@ -44,7 +44,7 @@ const MaxComplaints = 20
 
 // ErrTooManyComplaints means that the reporter has MaxComplaints open complaints.
 var ErrTooManyComplaints = fmt.Errorf(
-	"you have %d open reports: wait until the help desk has handled one, or go to the desk", MaxComplaints,
+	"you have %d open complaints: wait until the help desk has handled one, or go to the desk", MaxComplaints,
 )
 
 // Key returns the record key under which the vault stores the complaint.

@@ -28,17 +28,17 @@ type Command struct {
 	Suspend      adminSuspendCommand      `cmd:"" group:"Moderation:" help:"Hide a wearer, also from friends, and stop them from making new friends. They can still export and erase their data. Requires the 'support' role."`
 	Lift         adminLiftCommand         `cmd:"" group:"Moderation:" help:"Undo 'admin hide' or 'admin suspend'. Requires the 'support' role."`
 	Restrictions adminRestrictionsCommand `cmd:"" group:"Moderation:" help:"List the hidden and suspended accounts. Requires the 'support' role."`
-	Complaints   adminComplaintsCommand   `cmd:"" group:"Moderation:" help:"List the reports that attendees filed about each other, oldest first, or close one. Requires the 'support' role."`
+	Complaints   adminComplaintsCommand   `cmd:"" group:"Moderation:" help:"List the complaints that attendees filed about each other, oldest first, or close one. Requires the 'support' role."`
 
 	Rules       adminRulesCommand       `cmd:"" group:"Rules and schedule:" help:"Show or replace the current rules. Showing them requires the 'support', 'audit' or 'direct' role. Replacing them requires the 'direct' role."`
 	CorrectTime adminCorrectTimeCommand `cmd:"" group:"Rules and schedule:" help:"Correct the current time that the log records. Use this command if a server's clock was wrong and the gateway wrote that time to the log. Requires the 'direct' role."`
 	WindDown    adminWindDownCommand    `cmd:"" group:"Rules and schedule:" help:"Close the Games now. Later, run this command with --finish to end all sessions and destroy all contact cards and invitations. Requires the 'direct' role."`
-	Report      adminReportCommand      `cmd:"" group:"Reports and lookups:" help:"Create the event report: one self-contained page with charts, and CSV files. Requires the 'audit' or 'direct' role."`
-	Lists       adminListsCommand       `cmd:"" group:"Reports and lookups:" help:"Show the named lists that 'admin invite' and the API have imported, or delete one. Requires the organiser permission."`
-	Teams       adminTeamsCommand       `cmd:"" group:"Reports and lookups:" help:"Preview a team list: its columns, each team's members, and the organisations that nearly match a team. Changes nothing. Requires the organiser permission."`
-	Outcomes    adminOutcomesCommand    `cmd:"" group:"Reports and lookups:" help:"Count the uploaded tap records (halves) by outcome, such as matched or expired. Requires an operator token with any role."`
-	Leaderboard adminLeaderboardCommand `cmd:"" group:"Reports and lookups:" help:"Rank wearers by number of friends, or by steps taken on one day. Requires the 'support' or 'audit' role. The 'support' role also sees names, and who must not be announced."`
-	Consents    adminConsentsCommand    `cmd:"" group:"Reports and lookups:" help:"Export the list of wearers who agreed to have their names shown on the wall. 'pinfold wall film' reads this list. Requires the 'audit' role."`
-	Find        adminFindCommand        `cmd:"" group:"Reports and lookups:" help:"Look up a pin or wearer, and show the wearer's pins, sessions and friend count. Requires the 'support' or 'audit' role. The 'support' role can also search public names, and invitations by name, email address or ticket reference."`
-	Timeline    adminTimelineCommand    `cmd:"" group:"Reports and lookups:" help:"Show a wearer's history of taps, awards, steps and pins. Requires the 'support' or 'audit' role."`
+	Report      adminReportCommand      `cmd:"" group:"Results and lookups:" help:"Create the event report: one self-contained page with charts, and CSV files. Requires the 'audit' or 'direct' role."`
+	Lists       adminListsCommand       `cmd:"" group:"Results and lookups:" help:"Show the named lists that 'admin invite' and the API have imported, or delete one. Requires the organiser permission."`
+	Teams       adminTeamsCommand       `cmd:"" group:"Results and lookups:" help:"Preview a team list: its columns, each team's members, and the organisations that nearly match a team. Changes nothing. Requires the organiser permission."`
+	Outcomes    adminOutcomesCommand    `cmd:"" group:"Results and lookups:" help:"Count the uploaded tap records (halves) by outcome, such as matched or expired. Requires an operator token with any role."`
+	Leaderboard adminLeaderboardCommand `cmd:"" group:"Results and lookups:" help:"Rank wearers by number of friends, or by steps taken on one day. Requires the 'support' or 'audit' role. The 'support' role also sees names, and who must not be announced."`
+	Consents    adminConsentsCommand    `cmd:"" group:"Results and lookups:" help:"Export the list of wearers who agreed to have their names shown on the wall. 'pinfold wall film' reads this list. Requires the 'audit' role."`
+	Find        adminFindCommand        `cmd:"" group:"Results and lookups:" help:"Look up a pin or wearer, and show the wearer's pins, sessions and friend count. Requires the 'support' or 'audit' role. The 'support' role can also search public names, and invitations by name, email address or ticket reference."`
+	Timeline    adminTimelineCommand    `cmd:"" group:"Results and lookups:" help:"Show a wearer's history of taps, awards, steps and pins. Requires the 'support' or 'audit' role."`
 }
