@@ -12,9 +12,9 @@ import * as languages from "../words/companion.js";
 import { loadViews } from "./loadviews.js";
 import { clearHash, hasCode, holdOffer, resumeOffer } from "./model/address.js";
 import { reportConnection } from "./view/connection.js";
-import { digitsScreen, erasedFlag, openCode, pair, welcome } from "./view/join.js";
+import { digitsScreen, openCode, pair, welcome } from "./view/join.js";
 import { device, pinForm } from "./view/pins.js";
-import { announce, describe, problem, screen } from "./view/screen.js";
+import { announce, describe, erasedFlag, problem, screen } from "./view/screen.js";
 import { emailLinkButton } from "./view/signin.js";
 
 /**

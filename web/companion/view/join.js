@@ -25,9 +25,6 @@ import { emailLinkButton } from "./signin.js";
 const words = { ...inLanguage(languages), ...inLanguage(emailLanguages) };
 const heading = (/** @type {string} */ text) => make("h1", {}, text), paragraph = (/** @type {string} */ text) => make("p", {}, text);
 
-/** The sessionStorage key that makes the next page load confirm an erasure. */
-export const erasedFlag = "pinfold erased";
-
 /** Asks for a code or a hardware pin. Entering a code reloads the page. @param {string} notice @param {string} offer the pending scan, or "" @returns {Promise<Pin>} */
 export const welcome = (notice, offer) => new Promise(resolve => {
 	const installed = isInstalled(), help = paragraph(installed ? words.keep.appCode : words.joinedBeforeHelp), byEmail = emailLinkButton(resolve, installed);

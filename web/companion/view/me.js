@@ -15,10 +15,9 @@ import { unsentComplaints } from "./complaint.js";
 import { download } from "./download.js";
 import { box } from "./form.js";
 import { blockedPeople, formerContacts } from "./former.js";
-import { erasedFlag } from "./join.js";
 import { pinForm } from "./pins.js";
 import { restrictionNotice } from "./restriction.js";
-import { dateTime, problem } from "./screen.js";
+import { dateTime, erasedFlag, problem } from "./screen.js";
 
 /**
  * @import { Act, SessionInfo } from "../../lib/messages.js"

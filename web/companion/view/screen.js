@@ -14,6 +14,9 @@ import * as languages from "../../words/companion.js";
 
 const words = inLanguage(languages);
 
+/** The sessionStorage key that makes the next page load confirm an erasure. */
+export const erasedFlag = "pinfold erased";
+
 /** Returns an element of index.html. @param {string} selector */
 export const find = selector => /** @type {HTMLElement} */ (document.querySelector(selector));
 
