@@ -11,7 +11,7 @@ import { clearProblems, find, problem } from "./view/screen.js";
 /** Reports whether a reload would lose nothing, such as typed text or a Bluetooth link. */
 function canReload() {
 	if (find("header").hidden) return !pinInUse && document.querySelector("input")?.value === "";
-	return !["#me", "#friends", "#design", "#recap"].includes(location.hash) && !(pinInUse instanceof BluetoothPin) && !document.querySelector("dialog");
+	return !["#me", "#friends", "#design", "#recap", "#wear"].includes(location.hash) && !(pinInUse instanceof BluetoothPin) && !document.querySelector("dialog");
 }
 
 addEventListener("problem", event => problem(/** @type {CustomEvent} */ (event).detail, event.target));

@@ -21,6 +21,7 @@ import { clearProblems, find } from "./view/screen.js";
 import { countsSteps, steps } from "./view/steps.js";
 import { tap } from "./view/tap.js";
 import "./view/trio.js";
+import { wearPin } from "./view/wear.js";
 
 /**
  * @import { Visit } from "./model/visit.js"
@@ -29,7 +30,7 @@ import "./view/trio.js";
 
 const words = inLanguage(languages);
 /** @type {Screens} */
-const liveScreens = { tap, friends, awards, steps, me, connect, scan, design, recap };
+const liveScreens = { tap, friends, awards, steps, me, connect, scan, design, recap, wear: wearPin };
 const tabs = /** @type {const} */ (["tap", "friends", "awards", "steps", "me"]);
 /** How often the open view is rendered without a change, for the parts that depend on the time. */
 const tickMs = 5_000;
@@ -66,7 +67,7 @@ export function startRouter(visit, keepsakeHome) {
 		[current, opened] = [route(visit, screens), new AbortController()];
 		for (const [name, { element }] of Object.entries(views)) element.hidden = name !== current;
 		for (const name of tabs) links[name].ariaCurrent = name === current ? "page" : null;
-		setTitle(words.views[current]);
+		setTitle(views[current].title ?? words.views[current]);
 		if (!document.hidden) views[current].open?.(opened.signal);
 		render();
 	}

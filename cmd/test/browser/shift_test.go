@@ -120,6 +120,7 @@ func TestCompanionLayoutShift(t *testing.T) {
 
 		for _, view := range [][2]string{
 			{"tap", ".offer .qr"}, {"friends", ".pinboard button"}, {"awards", ".gallery button"}, {"me", "form.card"}, {"design", ".strip"},
+			{"wear", ".wear img"},
 		} {
 			h.staysStill(view[0]+" loads", func() {
 				h.open("#" + view[0])

@@ -9,6 +9,7 @@ import * as companion from "../../words/companion.js";
 import * as languages from "../../words/design.js";
 import { setDesign } from "../model/outbox.js";
 import { problem, setText } from "./screen.js";
+import { wearLink } from "./wear.js";
 import { ribbonOf, wear, wearStatus, wornDesign } from "./wearing.js";
 
 /**
@@ -137,7 +138,8 @@ export function design(visit) {
 	}
 
 	return {
-		element: make("section", { className: "design" }, make("h1", {}, words.myPin), make("div", { className: "stage" }, preview, status), choices),
+		element: make("section", { className: "design" }, make("div", { className: "heading" }, make("h1", {}, words.myPin), wearLink()),
+			make("div", { className: "stage" }, preview, status), choices),
 		render,
 		open(signal) {
 			submitted = false;

@@ -18,6 +18,7 @@ import { blockedPeople, formerContacts } from "./former.js";
 import { pinForm } from "./pins.js";
 import { restrictionNotice } from "./restriction.js";
 import { dateTime, erasedFlag, problem } from "./screen.js";
+import { wearLink } from "./wear.js";
 
 /**
  * @import { Act, SessionInfo } from "../../lib/messages.js"
@@ -73,7 +74,7 @@ export function me(visit) {
 		make("details", {}, make("summary", {}, words.another), make("p", {}, words.anotherMeans), pinForm(next => visit.end(next))),
 		make("h2", {}, words.data), deskNotice, rights(visit));
 	return {
-		element: make("section", { className: "me" }, make("h1", {}, words.views.me), restricted.element, card.element, others),
+		element: make("section", { className: "me" }, make("div", { className: "heading" }, make("h1", {}, words.views.me), wearLink()), restricted.element, card.element, others),
 		render() {
 			const { account: state, position } = store.state;
 			card.render();

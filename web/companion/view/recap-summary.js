@@ -31,11 +31,17 @@ const words = inLanguage(languages);
 const maxPins = 150;
 const number = (/** @type {number} */ n) => n.toLocaleString(lang);
 
+/** Returns the best medal's index in MEDALS, or 0. @param {import("../model/visit.js").Visit} visit */
+export const bestMedal = ({ store }) => Math.max(0, ...store.state.awards?.medals.map(m => MEDALS.indexOf(m.medal)) ?? []);
+
+/** @param {import("../model/visit.js").Visit} visit */
+export const eventName = ({ store }) => brand.name || store.state.games?.name || "Pinfold";
+
 /** @param {import("../model/visit.js").Visit} visit @param {boolean} named @returns {Summary} */
 export function summarise(visit, named) {
 	const { friends, state: { awards, days } } = visit.store, album = albumOf(friends);
 	const collectibles = awards?.backgrounds.filter(b => !b.revoked).map(b => b.background) ?? [];
-	const medal = Math.max(0, ...awards?.medals.map(m => MEDALS.indexOf(m.medal)) ?? []);
+	const medal = bestMedal(visit);
 	const steps = days?.days.reduce((sum, day) => sum + day.steps, 0) ?? 0;
 	/** @type {Figure[]} */
 	const figures = [];
@@ -48,7 +54,7 @@ export function summarise(visit, named) {
 	// The phone stores only the first page of days.
 	if (steps) figures.push({ value: number(steps), label: days?.nextPageToken ? words.recentSteps(number(days.days.length)) : words.steps(steps) });
 	return {
-		event: { name: brand.name || visit.store.state.games?.name || "Pinfold", logo: brand.logo, colours: brand.colours },
+		event: { name: eventName(visit), logo: brand.logo, colours: brand.colours },
 		name: named ? visit.sharedCard.name : "",
 		caption: friends.length ? "" : words.noPins,
 		own: { design: wornDesign(visit), wearer: visit.app.wearer ?? "" },

@@ -8,8 +8,8 @@ import * as languages from "../../words/companion.js";
 
 /**
  * A screen of a signed-in wearer. render draws the store, and must be cheap if nothing changed.
- * open is called when the screen appears, with a signal that aborts when it disappears.
- * @typedef {{ element: HTMLElement, render: () => void, open?: (signal: AbortSignal) => unknown }} View
+ * open is called when the screen appears, with a signal that aborts when it disappears. title replaces the name in words.views.
+ * @typedef {{ element: HTMLElement, render: () => void, open?: (signal: AbortSignal) => unknown, title?: string }} View
  */
 
 const words = inLanguage(languages);

@@ -1,0 +1,156 @@
+/** Text, ornaments and pins for the pictures that a wearer can save. */
+
+import { Frame, ink, loadArt } from "../../lib/art.js";
+import { make } from "../../lib/dom.js";
+import { drawPin } from "../../lib/enamel.js";
+import { lang } from "../../lib/words.js";
+
+/**
+ * @import { Pin } from "../../lib/enamel.js"
+ * @import { Place } from "./recap-layout.js"
+ * @typedef {CanvasRenderingContext2D} Pen
+ * @typedef {{ size: number, width: number, colour: string, weight?: number, wrapBelow?: number, minSize?: number }} TextStyle
+ */
+
+export const [white, pale, gold, night] = ["#fffdf7", "#d3daea", "#f4d07a", "#0d1324"];
+const logoTimeoutMs = 5_000;
+const rightToLeft = /^\P{L}*[\p{sc=Arabic}\p{sc=Hebrew}\p{sc=Syriac}\p{sc=Thaana}\p{sc=Nko}\p{sc=Adlam}]/u;
+
+const font = (/** @type {number} */ size, weight = 800) => `${weight} ${size}px system-ui, sans-serif`;
+
+/** Returns the context of a new canvas. @param {number} width @param {number} height @returns {Pen} */
+export function createPen(width, height) {
+	const pen = /** @type {Pen} */ (make("canvas", { width, height, lang }).getContext("2d", { willReadFrequently: true }));
+	return Object.assign(pen, { textAlign: "center", imageSmoothingQuality: "high" });
+}
+
+/** Splits text into two lines of similar width, between words if it has several. @param {Pen} pen @param {string} text */
+function halves(pen, text) {
+	const starts = (/** @type {"word" | "grapheme"} */ granularity) => Array.from(new Intl.Segmenter(lang, { granularity }).segment(text))
+		.filter(({ index, isWordLike }) => index > 0 && isWordLike !== false).map(({ index }) => index);
+	const breaks = [Array.from(text.matchAll(/\s/g), ({ index }) => index), starts("word"), starts("grapheme")].find(list => list.length > 0) ?? [];
+	const widest = (/** @type {string[]} */ lines) => Math.max(...lines.map(line => pen.measureText(line).width));
+	return breaks.map(at => [text.slice(0, at).trim(), text.slice(at).trim()]).reduce((best, lines) => widest(lines) < widest(best) ? lines : best, [text]);
+}
+
+/**
+ * Shrinks text to a width. Text that would become smaller than wrapBelow gets two lines, of at most that size.
+ * Text that would become smaller than minSize is truncated.
+ * @param {Pen} pen @param {string} text @param {TextStyle} style @returns {{ width: number, draw: (x: number, y: number) => void }} draw takes the centre
+ */
+export function fit(pen, text, style) {
+	const { size, width, colour, weight, wrapBelow = 0, minSize = 0 } = style;
+	pen.font = font(size, weight);
+	const wrap = size * width / pen.measureText(text).width < wrapBelow, lines = wrap ? halves(pen, text) : [text];
+	const natural = Math.max(...lines.map(line => pen.measureText(line).width), 1), fitted = Math.min(wrap ? wrapBelow : size, size * width / natural);
+	if (fitted < minSize) {
+		const letters = Array.from(new Intl.Segmenter(lang).segment(text.replace(/…$/, "")), ({ segment }) => segment);
+		if (letters.length > 1) return fit(pen, `${letters.slice(0, Math.floor(0.95 * letters.length)).join("").trimEnd()}…`, style);
+	}
+	return {
+		width: natural * fitted / size,
+		draw(x, y) {
+			Object.assign(pen, { font: font(fitted, weight), fillStyle: colour, direction: rightToLeft.test(text) ? "rtl" : "ltr" });
+			lines.forEach((line, i) => pen.fillText(line, x, y + fitted * (0.35 + 1.18 * (i - (lines.length - 1) / 2)), width));
+		},
+	};
+}
+
+/** @param {Pen} pen @param {string | CanvasGradient} style @param {(path: Path2D) => void} trace */
+export function fillShape(pen, style, trace) {
+	const path = new Path2D();
+	trace(path);
+	pen.fillStyle = style;
+	pen.fill(path);
+}
+
+/**
+ * Fills the canvas.
+ * @param {Pen} pen @param {string} colour @param {number} y the centre of the rays @param {number} reach their length
+ * @param {string[]} [lights] the colours of the rays and of the glow, as #rrggbbaa
+ */
+export function drawSunburst(pen, colour, y, reach, lights = ["#ffffff44", "#ffffff99"]) {
+	const { width, height } = pen.canvas, x = width / 2;
+	const glow = (/** @type {string} */ from, /** @type {number} */ radius) => {
+		const gradient = pen.createRadialGradient(x, y, 0, x, y, radius);
+		gradient.addColorStop(0, from);
+		gradient.addColorStop(1, `${from.slice(0, 7)}00`);
+		return gradient;
+	};
+	fillShape(pen, colour, path => path.rect(0, 0, width, height));
+	fillShape(pen, glow(lights[0], reach), path => {
+		for (let i = 0; i < 20; i++) {
+			path.moveTo(x, y);
+			path.arc(x, y, reach, (i + 0.25) * Math.PI / 10, (i + 0.75) * Math.PI / 10);
+		}
+	});
+	fillShape(pen, glow(lights[1], 0.55 * reach), path => path.rect(0, 0, width, height));
+}
+
+/** @param {Pen} pen @param {number[][]} sparkles the x, y and radius of each */
+export function drawSparkles(pen, sparkles, colour = "#fffd") {
+	for (const [x, y, r] of sparkles) {
+		fillShape(pen, colour, path => {
+			path.moveTo(x, y - r);
+			for (const [dx, dy] of [[r, 0], [0, r], [-r, 0], [0, -r]]) path.quadraticCurveTo(x, y, x + dx, y + dy);
+		});
+	}
+}
+
+/** Resolves to undefined if there is no logo or it cannot be loaded. @param {string | undefined} src @returns {Promise<HTMLImageElement | undefined>} */
+export const loadLogo = src => new Promise(resolve => {
+	if (!src) return resolve(undefined);
+	const logo = make("img", { src, onload: () => resolve(logo), onerror: () => resolve(undefined) });
+	setTimeout(resolve, logoTimeoutMs, undefined);
+});
+
+/**
+ * Draws an event's logo and name side by side, centred on a point.
+ * @param {Pen} pen @param {string} name @param {HTMLImageElement | undefined} logo @param {number} x @param {number} y @param {TextStyle} style
+ */
+export function drawEvent(pen, name, logo, x, y, style) {
+	const scale = logo ? Math.min(1.53 * style.size / logo.height, 0.285 * style.width / logo.width) : 0, w = scale * (logo?.width ?? 0), h = scale * (logo?.height ?? 0);
+	const indent = logo ? w + 0.4 * style.size : 0, title = fit(pen, name, { ...style, width: style.width - indent });
+	const left = x - (indent + title.width) / 2;
+	title.draw(left + indent + title.width / 2, y);
+	if (!logo) return;
+	pen.save();
+	pen.beginPath();
+	pen.roundRect(left, y - h / 2, w, h, Math.min(w, h) / 5);
+	pen.clip();
+	pen.drawImage(logo, left, y - h / 2, w, h);
+	pen.restore();
+}
+
+/** @param {Pen} pen @param {Pin} pin @param {Place} place */
+export async function placePin(pen, pin, { x, y, size, tilt }) {
+	pen.save();
+	pen.translate(x, y);
+	pen.rotate(tilt);
+	Object.assign(pen, { shadowColor: "#0007", shadowBlur: size / 14, shadowOffsetY: size / 28 });
+	await drawPin(pen, pin, -size / 2, -size / 2, size);
+	pen.restore();
+}
+
+/** Draws a picture in a round metal rim. @param {Pen} pen @param {import("../../lib/enamel-paint.js").Picture} picture @param {number} x @param {number} y @param {number} size */
+export function drawToken(pen, picture, x, y, size) {
+	const rim = pen.createLinearGradient(x - size / 2, y - size / 2, x + size / 2, y + size / 2), radius = size / 2 - 4;
+	["#fff2c0", "#c9922e", gold].forEach((colour, i) => rim.addColorStop(i / 2, colour));
+	fillShape(pen, night, path => path.arc(x, y, size / 2 + 3, 0, 2 * Math.PI));
+	fillShape(pen, rim, path => path.arc(x, y, size / 2, 0, 2 * Math.PI));
+	pen.save();
+	pen.beginPath();
+	pen.arc(x, y, radius, 0, 2 * Math.PI);
+	pen.clip();
+	pen.drawImage(picture, x - radius - 1, y - radius - 1, 2 * radius + 2, 2 * radius + 2);
+	pen.restore();
+}
+
+/** @param {number} medal its index in MEDALS */
+export async function medalPicture(medal) {
+	const size = 180, frame = new Frame(await loadArt(), size), canvas = make("canvas", { width: size, height: size });
+	frame.disc(480, 480, 480, ink(0x1C3A60));
+	frame.draw(frame.art.medals[medal], 480, 450, 820);
+	canvas.getContext("2d")?.putImageData(frame.image(), 0, 0);
+	return canvas;
+}
