@@ -9,6 +9,7 @@ import words from "../../words/design.js";
 import partWords from "../../words/parts.js";
 import { setDesign } from "../model/outbox.js";
 import { problem, setText } from "./screen.js";
+import { wearLink } from "./wear.js";
 import { ribbonOf, wear, wearStatus, wornDesign } from "./wearing.js";
 
 /**
@@ -139,7 +140,8 @@ export function design(visit) {
 	}
 
 	return {
-		element: make("section", { className: "design" }, make("h1", {}, words.myPin), make("div", { className: "stage" }, preview, status), choices),
+		element: make("section", { className: "design" }, make("div", { className: "heading" }, make("h1", {}, words.myPin), wearLink()),
+			make("div", { className: "stage" }, preview, status), choices),
 		render,
 		open(signal) {
 			submitted = false;

@@ -15,11 +15,11 @@ import { unsentComplaints } from "./complaint.js";
 import { download } from "./download.js";
 import { box } from "./form.js";
 import { blockedPeople, formerContacts } from "./former.js";
-import { erasedFlag } from "./join.js";
 import { languageChoice } from "./language.js";
 import { pinForm } from "./pins.js";
 import { restrictionNotice } from "./restriction.js";
-import { dateTime, problem } from "./screen.js";
+import { dateTime, erasedFlag, problem } from "./screen.js";
+import { wearLink } from "./wear.js";
 
 /**
  * @import { Act, SessionInfo } from "../../lib/messages.js"
@@ -74,8 +74,9 @@ export function me(visit) {
 	const others = make("div", { hidden: true }, taps && named.row, taps && make("small", {}, words.showNameMeans), asked, unsent.element, access.element, badges.element, make("h2", {}, words.sessions), sessions, blocked.element, former.element,
 		make("details", {}, make("summary", {}, words.another), make("p", {}, words.anotherMeans), pinForm(next => visit.end(next))),
 		make("h2", {}, words.data), deskNotice, rights(visit));
+	const heading = make("div", { className: "heading" }, make("h1", {}, words.views.me), wearLink(), languageChoice(tag => setMailLanguage(visit, tag)));
 	return {
-		element: make("section", { className: "me" }, make("h1", {}, words.views.me), languageChoice(tag => setMailLanguage(visit, tag)), restricted.element, card.element, others),
+		element: make("section", { className: "me" }, heading, restricted.element, card.element, others),
 		render() {
 			const { account: state, position } = store.state;
 			card.render();

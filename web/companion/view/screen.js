@@ -8,9 +8,12 @@ import words from "../../words/companion.js";
 
 /**
  * A screen of a signed-in wearer. render draws the store, and must be cheap if nothing changed.
- * open is called when the screen appears, with a signal that aborts when it disappears.
- * @typedef {{ element: HTMLElement, render: () => void, open?: (signal: AbortSignal) => unknown }} View
+ * open is called when the screen appears, with a signal that aborts when it disappears. title replaces the name in words.views.
+ * @typedef {{ element: HTMLElement, render: () => void, open?: (signal: AbortSignal) => unknown, title?: string }} View
  */
+
+/** The sessionStorage key that makes the next page load confirm an erasure. */
+export const erasedFlag = "pinfold erased";
 
 /** Returns an element of index.html. @param {string} selector */
 export const find = selector => /** @type {HTMLElement} */ (document.querySelector(selector));
