@@ -813,3 +813,15 @@ declare module "*/words/wall.js" {
 	} & Phrases<"away" | "dark" | "empty" | "honoured" | "how" | "latest" | "leaders" | "light" | "own" | "somebody" | "spark" | "title" | "walkers">;
 	export default words;
 }
+
+declare module "*/words/wear.js" {
+	const words: {
+		"displays": Phrases<"paper" | "phone" | "round">;
+		"help": Phrases<"paper" | "phone" | "round">;
+		"pictures": Phrases<"largePaper" | "lock" | "roundCode" | "roundPin" | "smallPaper">;
+		"save": Template<"picture">;
+		"share": Template<"picture">;
+		"source": Template<"badge">;
+	} & Phrases<"addCode" | "code" | "drawing" | "ended" | "isPublic" | "needsPhonePin" | "noCode" | "noName" | "notCreated" | "offline" | "pin" | "scanMe" | "title" | "tooMany">;
+	export default words;
+}

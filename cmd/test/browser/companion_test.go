@@ -3,7 +3,6 @@
 package browser
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"flag"

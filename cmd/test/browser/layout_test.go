@@ -82,6 +82,10 @@ func (v *venue) checkMainScreens(ana, ben handset) {
 		h.press("views.me")
 		h.sees("card")
 		h.checkLayout("me")
+		h.click(usable(`[href="#wear"]`, "true"))
+		h.until(usable(".wear img", "true"))
+		h.checkLayout("wear")
+		h.press("views.me")
 	}
 }
 
