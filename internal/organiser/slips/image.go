@@ -17,8 +17,8 @@ func WriteSVG(w io.Writer, look brand.Look, paper Paper, language string, slip S
 	}
 	_, rest, _ := strings.Cut(document.String(), "<style>") // only the head before it is not well-formed XML
 	_, err := fmt.Fprintf(w, `<svg %s width="92mm" height="%dmm"><foreignObject width="100%%" height="100%%">`+
-		`<html xmlns="http://www.w3.org/1999/xhtml" lang="%s"><style>:root { width: auto; height: auto; } `+
+		`<html xmlns="http://www.w3.org/1999/xhtml" lang="%s" dir="%s"><style>:root { width: auto; height: auto; } `+
 		`html aside { display: none; } html section { justify-content: start; content-visibility: visible; }%s</foreignObject></svg>`,
-		namespace, sheets[paper].SlipHeight, language, strings.ReplaceAll(rest, "<svg ", "<svg "+namespace+" "))
+		namespace, sheets[paper].SlipHeight, language, Direction(language), strings.ReplaceAll(rest, "<svg ", "<svg "+namespace+" "))
 	return err
 }

@@ -49,6 +49,14 @@ func columns(text string) int {
 	return quarters / 4
 }
 
+// Direction returns the value of the HTML attribute dir for a language.
+func Direction(language string) string {
+	if language == "ar" {
+		return "rtl"
+	}
+	return "ltr"
+}
+
 // Address returns the part of a link that a person types. It omits https:// unless a port makes browsers try plain HTTP.
 func Address(link string) string {
 	address, _, _ := strings.Cut(link, "#")

@@ -53,6 +53,7 @@ func TestPrintedSlipsScan(t *testing.T) {
 			t.Fatalf("%s: got %d pages, want %d", c.paper, len(pages), len(want))
 		}
 		for i, page := range pages {
+			browsertest.CheckMargins(t, filepath.Base(path), page)
 			got, err := qrtest.DecodeAll(page)
 			if err != nil || !slices.EqualFunc(got, want[i], func(link string, s slips.Slip) bool { return link == s.Link }) {
 				t.Errorf("%s, page %d: got %q, %v, want the links of %v", c.paper, i+1, got, err, want[i])

@@ -70,7 +70,7 @@ func FileName(paper Paper, part, total int) string {
 //go:embed slips.html
 var source string
 
-var document = template.Must(template.New("slips").Funcs(template.FuncMap{"address": Address, "grouped": Grouped}).Parse(source))
+var document = template.Must(template.New("slips").Funcs(template.FuncMap{"address": Address, "direction": Direction, "grouped": Grouped}).Parse(source))
 
 // Write streams one HTML document with the slips, in order. The language is one of Languages.
 func Write(w io.Writer, look brand.Look, paper Paper, language string, slips []Slip) error {

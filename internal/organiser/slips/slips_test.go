@@ -184,3 +184,11 @@ func TestOnlyMovableSlipsWarnOfTheHour(t *testing.T) {
 		}
 	}
 }
+
+func TestDirection(t *testing.T) {
+	for _, language := range slips.Languages() {
+		if got := strings.Contains(write(t, brand.Look{}, slips.A4, language, nil), ` dir="rtl"`); got != (language == "ar") {
+			t.Errorf("%s: right to left is %v", language, got)
+		}
+	}
+}
