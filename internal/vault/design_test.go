@@ -3,6 +3,7 @@ package vault_test
 import (
 	"bytes"
 	"fmt"
+	"sync"
 	"testing"
 
 	"pinfold/internal/vault"
@@ -64,4 +65,35 @@ func TestDesignLifecycle(t *testing.T) {
 		t.Errorf("a design survived Clear: %+v", done)
 	}
 	awaitDesign(t, b, kept, "")
+}
+
+// TestPrintOnBadge changes the choice and the design concurrently at two gateways.
+func TestPrintOnBadge(t *testing.T) {
+	t.Parallel()
+	nc := embedded(t)
+	a, b := start(t, nc), start(t, nc)
+	choose := func(wanted bool) error {
+		return insist(t, func() error { return designstore.SetPrintOnBadge(t.Context(), a.Vault, wearer(1), wanted) })
+	}
+	expect := func(design string, wanted bool) {
+		t.Helper()
+		want(t, "catch up", insist(t, func() error { return b.CatchUp(t.Context()) }), nil)
+		if got, err := designstore.Get(b.Vault, wearer(1)); err != nil || string(got) != design || designstore.PrintOnBadge(b.Vault, wearer(1)) != wanted {
+			t.Fatalf("got %q, %v, want %q and the choice %v", got, err, design, wanted)
+		}
+	}
+	for i := range 11 {
+		design, wanted := fmt.Sprint("design ", i/2), i%2 == 0
+		var calls sync.WaitGroup
+		calls.Go(func() { want(t, "set", setDesign(t, b, 1, design), nil) })
+		calls.Go(func() { want(t, "choose", choose(wanted), nil) })
+		calls.Wait()
+		expect(design, wanted)
+	}
+	rotate(t, a)
+	expect("design 5", true)
+	a.roster.fold(func(r *roster) { r.erased[wearer(1)] = true })
+	rotate(t, a)
+	expect("", false)
+	want(t, "a choice by an erased wearer", choose(true), vault.ErrEnded)
 }

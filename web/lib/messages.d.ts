@@ -385,6 +385,8 @@ export interface BadgeHolder {
 	organisation: string;
 	badge: string;
 	disabled: boolean;
+	design?: Design;
+	team: string;
 }
 
 export type BadgeOutcome =
@@ -1415,12 +1417,14 @@ export interface ListActsResponse {
 export interface ListBadgeHoldersRequest {
 	pageSize: number;
 	pageToken: string;
+	artwork: boolean;
 }
 
 export interface ListBadgeHoldersResponse {
 	holders: BadgeHolder[];
 	nextPageToken: string;
 	total: number;
+	artwork: PinArtwork[];
 }
 
 export interface ListBlockedRequest {
@@ -1755,6 +1759,7 @@ export interface MyCard {
 export interface MyDesign {
 	design?: Design;
 	chosen: boolean;
+	printOnBadge: boolean;
 }
 
 export interface NearMiss {
@@ -1822,6 +1827,13 @@ export interface PartState {
 }
 
 export interface PauseMailingRequest {
+}
+
+export interface PinArtwork {
+	team: string;
+	name: string;
+	background: string;
+	picture: string;
 }
 
 export interface Poster {
@@ -2304,6 +2316,7 @@ export interface SetCardRequest {
 
 export interface SetDesignRequest {
 	design?: Design;
+	printOnBadge?: boolean;
 }
 
 export interface SetEmailRequest {

@@ -19,6 +19,8 @@ export const en = { badge: {
 
 	title: "My badge", none: "People can scan a badge or an NFC tag while your phone is in your pocket. Scan a blank badge to make it yours, or create a link for your own tag.",
 	create: "Create a badge link", another: "Add another badge", name: (/** @type {S} */ id) => `Badge ${id}`, since: (/** @type {S} */ date) => `Yours since ${date}`,
+	printPin: "Print my pin on my badge",
+	printPinMeans: "The organiser and anyone who sees your badge will see your pin. This affects only new prints, so ask the help desk for one. Ghost mode keeps your pin off them.",
 	show: "Show", qr: "QR code of the badge", isPublic: "Anyone at the event can use this link to send you a friend request. It cannot open your account.",
 	disable: "Disable", disableAsk: "Disable this badge?", disableMeans: "Its QR code and NFC tags stop working for good, and its unanswered requests disappear. You keep your friends.",
 	replace: "Replace", replaceAsk: "Replace this badge?", replaceMeans: "You get a new link. The help desk can print a new badge.",
@@ -51,6 +53,8 @@ export const ja = { badge: {
 
 	title: "自分の名札", none: "名札やNFCタグがあれば、スマートフォンをしまったままでも読み取ってもらえます。持ち主のいない名札を読み取るか、自分のタグ用のリンクを作成してください。",
 	create: "名札のリンクを作成", another: "名札を追加", name: id => `名札 ${id}`, since: date => `登録日時：${date}`,
+	printPin: "名札に自分のピンを印刷する",
+	printPinMeans: "主催者と、名札を見た人にあなたのピンが見えます。これから印刷する名札だけに反映されるので、ヘルプデスクで印刷を依頼してください。ゴーストモード中は印刷されません。",
 	show: "表示", qr: "名札のQRコード", isPublic: "イベントの参加者は誰でも、このリンクから友だちリクエストを送れます。アカウントは開けません。",
 	disable: "無効にする", disableAsk: "この名札を無効にしますか？", disableMeans: "QRコードとNFCタグは二度と使えなくなり、未承認のリクエストは消えます。友だちはそのまま残ります。",
 	replace: "作り直す", replaceAsk: "この名札を作り直しますか？", replaceMeans: "新しいリンクが作成されます。新しい名札はヘルプデスクで印刷できます。",
@@ -83,6 +87,8 @@ export const fr = { badge: {
 
 	title: "Mon badge", none: "On peut scanner un badge ou une puce NFC même si votre téléphone est dans votre poche. Scannez un badge vierge pour le prendre, ou créez un lien pour votre propre puce.",
 	create: "Créer un lien de badge", another: "Ajouter un badge", name: id => `Badge ${id}`, since: date => `À vous depuis le ${date}`,
+	printPin: "Imprimer mon pin sur mon badge",
+	printPinMeans: "L’organisateur et toute personne qui voit votre badge verront votre pin. Seules les prochaines impressions changent\u00a0: demandez-en une à l’accueil. En mode fantôme, votre pin n’est pas imprimé.",
 	show: "Afficher", qr: "Code QR du badge", isPublic: "Tout participant peut utiliser ce lien pour vous envoyer une demande d’ami. Il n’ouvre pas votre compte.",
 	disable: "Désactiver", disableAsk: "Désactiver ce badge\u00a0?", disableMeans: "Son code QR et ses puces NFC cessent définitivement de fonctionner, et ses demandes sans réponse disparaissent. Vous gardez vos amis.",
 	replace: "Remplacer", replaceAsk: "Remplacer ce badge\u00a0?", replaceMeans: "Vous recevez un nouveau lien. L’accueil peut imprimer un nouveau badge.",

@@ -5,6 +5,7 @@ package browser
 import (
 	"fmt"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -14,6 +15,7 @@ import (
 	"pinfold/cmd/internal/harness"
 	"pinfold/internal/testkit/browsertest"
 	"pinfold/internal/testkit/qrtest"
+	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
 // printedBadge runs the badge command, prints its sheet to PDF, and returns the fragment of the link in the only QR code.
@@ -60,6 +62,31 @@ func (v guest) comeBack() {
 	evaluate[bool](v.window, `document.dispatchEvent(new Event("visibilitychange"))`)
 }
 
+// choosesPrinting ticks, unticks and ticks the choice to print the pin, after a failed attempt.
+func (v *venue) choosesPrinting(h handset) {
+	v.t.Helper()
+	desk := gatewayv1.NewBadgeServiceClient(v.OperatorWith(v.t, "support"))
+	expect := func(wanted bool) {
+		v.t.Helper()
+		h.until(fmt.Sprintf(`document.querySelector(".my-badges .box input")?.checked === %v`, wanted))
+		harness.Await(v.t, "the choice", func() bool {
+			page, err := desk.ListBadgeHolders(v.browser, &gatewayv1.ListBadgeHoldersRequest{})
+			return err == nil && slices.ContainsFunc(page.GetHolders(), (*gatewayv1.BadgeHolder).HasDesign) == wanted
+		})
+	}
+	expect(false)
+	h.failCalls("SetDesign")
+	h.press("badge.printPin")
+	h.until(`document.querySelector(".my-badges .failure")`)
+	expect(false)
+	h.failCalls()
+	for _, wanted := range []bool{true, false, true} {
+		h.press("badge.printPin")
+		expect(wanted)
+	}
+	h.capture("badge-print-choice")
+}
+
 // TestCompanionBadge follows Ana's badge from before she joins until after she has replaced her phone and disabled it.
 func TestCompanionBadge(t *testing.T) {
 	t.Parallel()
@@ -93,6 +120,7 @@ func TestCompanionBadge(t *testing.T) {
 	ana.capture("badge-own")
 	ana.press("badge.title")
 	ana.showsUnscrolled(".my-badges h2", "")
+	v.choosesPrinting(ana)
 	ana.press("views.tap")
 	ana.press("groupMode")
 	ana.until(`document.querySelector("[role=switch]").ariaChecked === "true"`)
@@ -138,6 +166,7 @@ func TestCompanionBadge(t *testing.T) {
 
 	t.Log("She disables the badge")
 	ana.press("views.me")
+	ana.until(`document.querySelector(".my-badges .box input")?.checked`) // as chosen on her earlier phone
 	ana.confirm("badge.disable")
 	ana.sees("badge.none")
 	ben.open(badge)

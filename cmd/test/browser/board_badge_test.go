@@ -13,6 +13,7 @@ import (
 	"pinfold/client"
 	"pinfold/internal/testkit/browsertest"
 	"pinfold/internal/testkit/qrtest"
+	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
 // printsBadge prints the page to PDF with the open dialog's badge in a format, closes the dialog, and returns the link in the printed
@@ -31,6 +32,7 @@ func (o officer) printsBadge(format string, widthMM, inkedMM float64) string {
 	if err != nil || len(pages) != 1 || len(links) != 1 {
 		o.Fatalf("printed %d pages, the first with %q: %v", len(pages), links, err)
 	}
+	browsertest.CheckMargins(o, format, pages[0])
 	if width, _ := browsertest.InkedSize(o, pages[0]); math.Abs(width-inkedMM) > 0.5 {
 		o.Errorf("the print is %.1f mm wide, want %g mm", width, inkedMM)
 	}
@@ -60,7 +62,13 @@ func TestBoardBadges(t *testing.T) {
 	desk.fills("#who", first)
 	desk.reads("Zoë <Martin>", "Friends: 0", "Badge …"+first[len(first)-6:])
 	desk.picture("desk-badges")
+	choice := gatewayv1.SetDesignRequest_builder{PrintOnBadge: new(true)}.Build()
+	if _, err := gatewayv1.NewCollectionServiceClient(wearer.Session).SetDesign(t.Context(), choice); err != nil {
+		t.Fatal(err)
+	}
+	showsPin := usable(".badge-preview", `decodeURIComponent(e.src).includes('href="#with-pin"')`)
 	desk.clicks("Print a badge")
+	desk.until(showsPin)
 	if link := desk.printsBadge("button", 94, 72); link != first {
 		t.Errorf("the button has %s, want %s", link, first)
 	}
@@ -69,6 +77,7 @@ func TestBoardBadges(t *testing.T) {
 	desk.clicks("Replace badge")
 	desk.reads("stops working permanently")
 	desk.click(usable("dialog .act", "true"))
+	desk.until(showsPin)
 	second := desk.printsBadge("large", 115.6, 112.6)
 	desk.reads("Replace badge: done.")
 	id, err := client.ParseBadge(second)

@@ -273,11 +273,11 @@ func TestDeskBadges(t *testing.T) {
 		}
 	}
 
-	// A move keeps the printed badge, and the design, and drops the badge that the first browser made.
+	// A move keeps the printed badge, and the design, and drops the first browser's own badge and its choice to print the pin.
 	first := e.redeem(slip)
 	first.open()
 	tag := first.createBadge()
-	_, err = first.SetDesign(ctx, &cardv1.Design{})
+	_, err = gatewayv1.NewCollectionServiceClient(first).SetDesign(ctx, gatewayv1.SetDesignRequest_builder{Design: &cardv1.Design{}, PrintOnBadge: new(true)}.Build())
 	noError(t, err)
 	ben.offerOf(printed, first)
 	move := client.NewCode()
@@ -286,8 +286,8 @@ func TestDeskBadges(t *testing.T) {
 	if got, err := ben.ResolveBadge(ctx, printed); err != nil || got.GetState() != gatewayv1.BadgeState_BADGE_STATE_WAITING {
 		t.Errorf("after a move: got %v, %v, want to wait for the new browser", got, err)
 	}
-	if a := ana.open(); !a.Design.GetChosen() {
-		t.Errorf("after a move: got the design %v, want the chosen one", a.Design)
+	if a := ana.open(); !a.Design.GetChosen() || a.Design.GetPrintOnBadge() {
+		t.Errorf("after a move: got the design %v, want the chosen one, and not printed", a.Design)
 	}
 	ben.offerOf(printed, ana)
 	if got, err := e.desk.FindBadge(ctx, tag); err != nil || got != nil {

@@ -98,7 +98,7 @@ func TestRestoreBadges(t *testing.T) {
 	e.importAttendees("Early", "Later", "Unused", "Erased", "Revoked", "Stays", "Moved", "Lanyard")
 	e.print(badgeCreated, "Early", "Later", "Unused", "Erased", "Revoked", "Stays", "Moved", "Lanyard", "free", "claimed", "disabled", "erased", "left")
 	early := join("Early")
-	_, err = early.Session.SetDesign(ctx, design)
+	_, err = gatewayv1.NewCollectionServiceClient(early.Session).SetDesign(ctx, gatewayv1.SetDesignRequest_builder{Design: design, PrintOnBadge: new(true)}.Build())
 	e.Must(err)
 	for _, err := range early.Session.UpdatesWithBadges(ctx, client.State{}, "account") {
 		e.Must(err)
@@ -158,7 +158,7 @@ func TestRestoreBadges(t *testing.T) {
 	}
 
 	restore(lost, 1)
-	if got, err := early.Session.Design(ctx); err != nil || !got.GetChosen() || got.GetDesign().GetMotif() != design.GetMotif() {
+	if got, err := early.Session.Design(ctx); err != nil || !got.GetChosen() || !got.GetPrintOnBadge() || got.GetDesign().GetMotif() != design.GetMotif() {
 		t.Errorf("got the design %v, %v, want %v", got, err, design)
 	}
 	t.Log("The backup has no card of Later, who may have chosen ghost mode")

@@ -3,15 +3,11 @@ package sheets
 import (
 	"bytes"
 	"cmp"
-	"encoding/base64"
 	"fmt"
-	"hash/crc32"
 	"html/template"
 	"image/png"
 	"strings"
-	"sync"
 
-	"pinfold/art/enamel"
 	"pinfold/internal/organiser/brand"
 	"pinfold/internal/organiser/slips"
 )
@@ -25,7 +21,8 @@ type document struct {
 	Words words
 	Grid  grid
 	Logo  *logo
-	Pages [][]Badge
+	Pins  pinLibrary
+	Pages [][]item
 }
 
 func newDocument(o Options) (*document, error) {
@@ -54,14 +51,29 @@ func (d *document) Sheen() string {
 	return "#fff"
 }
 
+// item is a badge with the ids of its pins in the document. An id is empty if the badge has no such pin.
+type item struct {
+	Badge
+	OwnPin, TeamPin string
+}
+
+// items adds the pins of the badges to the document.
+func (d *document) items(badges []Badge) []item {
+	all := make([]item, len(badges))
+	for i, b := range badges {
+		all[i] = item{b, d.Pins.own(b.Design, d.Pictures), d.Pins.team(b.Team, d.Teams)}
+	}
+	return all
+}
+
 // page is the data of one page.
 type page struct {
 	*document
-	Badges []Badge
+	Items []item
 }
 
-// Page returns the data of a page with these badges.
-func (d *document) Page(badges []Badge) page { return page{d, badges} }
+// Page returns the data of a page with these items.
+func (d *document) Page(items []item) page { return page{d, items} }
 
 // logo is the event's logo and its place.
 type logo struct {
@@ -81,73 +93,69 @@ func newLogo(look brand.Look, kind Kind) *logo {
 		l.Width, l.Height = round(factor*float64(size.Width)), round(factor*float64(size.Height))
 	}
 	if kind == Buttons {
-		shrink(12, 5.4)
-		l.X, l.Y = -l.Width/2, round(22.5-l.Height/2)
+		shrink(11, 4.3)
+		l.X, l.Y = -l.Width/2, round(-17.3-l.Height/2)
 	} else {
-		shrink(26, 9.5)
-		l.X, l.Y = 4.5, round(9.25-l.Height/2)
+		shrink(24, 9.5)
+		l.X, l.Y = round(85.5-l.Width), round(9.25-l.Height/2)
 	}
 	return l
 }
 
-// Heading returns the event's name: beside the logo of a name badge, or as one line for the arc of a button.
-func (d *document) Heading() block {
+// Heading returns the event's name: beside the logo of a name badge, or as one line for the arc of a button. A pin leaves it less room.
+func (d *document) Heading(withPin bool) block {
 	if d.Round() {
+		if withPin {
+			return box{37, 4.4, 1.9, 3.5}.fit(d.Event)
+		}
 		return box{54, 4.4, 1.9, 3.5}.fit(d.Event)
 	}
 	left, right := 5.0, 85.0
+	if withPin {
+		left = 28.5
+	}
 	if d.Logo != nil {
-		left += d.Logo.Width + 2
+		right = d.Logo.X - 1.5
 	}
-	return box{right - left, 10.5, 2.2, 6}.fit(d.Event).centredAt((left+right)/2, 9.25)
+	return box{right - left, 11, 1.9, 6}.fit(d.Event).centredAt((left+right)/2, 9.25)
 }
 
-// RibbonTop returns the position of the ribbon at the foot of a name badge.
-func (d *document) RibbonTop() float64 { return d.Grid.DesignHeight() - 9.5 }
+// footHeight is the height of the band at the foot of a name badge.
+const footHeight = 9
 
-// Middle returns the centre of the space between a name badge's heading and its ribbon.
-func (d *document) Middle() float64 { return (16 + d.RibbonTop()) / 2 }
+// FootTop returns the position of the band at the foot of a name badge.
+func (d *document) FootTop() float64 { return d.Grid.DesignHeight() - 2.5 - footHeight }
 
-type person struct{ Name, Organisation block }
+// Middle returns the centre of the space between a name badge's heading and its foot.
+func (d *document) Middle() float64 { return (16 + d.FootTop()) / 2 }
 
-// Person returns the name and, on a name badge, the organisation.
-func (d *document) Person(b Badge) (p person) {
+// Caption returns the text under a name badge's QR code, relative to FootTop.
+func (d *document) Caption() block {
+	return box{26, 7, 1.9, 2.6}.fit(d.Words.Scan).centredAt(71.5, footHeight/2.0)
+}
+
+// Name returns the owner's name.
+func (d *document) Name(i item) block {
 	if d.Round() {
-		p.Name = box{34, 8.4, 1.7, 5.2}.fit(b.Name).centredAt(0, 15.3)
-		return p
+		return box{31, 8.2, 1.65, 5.4}.fit(i.Name).centredAt(0, 17.3)
 	}
-	const centre, width, gap = 30.5, 52, 0.8
-	top, bottom := 17.8, d.RibbonTop()-4.8
-	p.Organisation = box{width, 7.5, 2, 3.8}.fit(b.Organisation)
-	p.Name = box{width, bottom - top - gap - p.Organisation.height(), 2.2, 9.5}.fit(b.Name)
-	top = (top + bottom - p.Name.height() - gap - p.Organisation.height()) / 2
-	p.Name, p.Organisation = p.Name.at(centre, top), p.Organisation.at(centre, top+p.Name.height()+gap)
-	return p
+	top, bottom := 21.5, d.FootTop()-1.5
+	if i.OwnPin != "" {
+		top = 26
+	}
+	return box{50, bottom - top, 2.2, 9.5}.fit(i.Name).centredAt(30, (top+bottom)/2)
 }
 
-// BlankHint returns the instruction under the line of a name badge without a name, relative to Middle.
-func (d *document) BlankHint() block { return box{48, 6, 2, 2.3}.fit(d.Words.Blank).at(30.5, 6) }
-
-// pinCount is the number of decorative enamel pins. A wearer's own design is private, and may not exist yet.
-const pinCount = 12
-
-var pins = sync.OnceValue(func() []template.URL {
-	spread := func(ids []string, i int) string { return ids[i*len(ids)/pinCount] }
-	shapes, all := enamel.Shapes(), make([]template.URL, pinCount)
-	for i := range all {
-		design := enamel.Design{Shape: shapes[i%len(shapes)], Motif: spread(enamel.Motifs(), i), Palette: spread(enamel.Palettes(), i*5%pinCount)}
-		svg := design.Complete(fmt.Sprint("badge ", i)).SVG(nil)
-		all[i] = template.URL("data:image/svg+xml;base64," + base64.StdEncoding.EncodeToString(svg)) //nolint:gosec // a base64 data URI
+// Organisation returns the text in a name badge's foot.
+func (d *document) Organisation(i item) block {
+	left, right := 5.0, 55.0
+	if i.TeamPin != "" {
+		left = 17.5
 	}
-	return all
-})
+	return box{right - left, 7.6, 2, 4}.fit(i.Organisation).centredAt((left+right)/2, d.FootTop()+footHeight/2.0)
+}
 
-// Pins returns the decorative pins as data URIs.
-func (*document) Pins() []template.URL { return pins() }
-
-// PinsOf chooses three different pins for a badge, as indexes of Pins. A reprint gets the same ones.
-func (*document) PinsOf(b Badge) [3]uint32 {
-	sum := crc32.ChecksumIEEE([]byte(b.Link))
-	first, step := sum%pinCount, 1+sum/pinCount%(pinCount/2-1)
-	return [3]uint32{first, (first + step) % pinCount, (first + 2*step) % pinCount}
+// BlankHint returns the instruction under the line of a name badge without a name, relative to FootTop.
+func (d *document) BlankHint() block {
+	return box{48, 5.6, 1.8, 2.2}.fit(d.Words.Blank).centredAt(30, -3.5)
 }

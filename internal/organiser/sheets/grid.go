@@ -13,6 +13,10 @@ const (
 	designWidth = 90
 	// buttonCell has room for a button's 70 mm cut line, its bleed and a circle cutter.
 	buttonCell = 80
+	// unprintable is the margin that printers leave blank.
+	unprintable = 6
+	// markReach is how far a crop mark extends from the items.
+	markReach = 5.5
 )
 
 // grid places items edge to edge in the middle of a page.
@@ -52,7 +56,8 @@ func (g grid) Scale() float64 { return g.Width / designWidth }
 // DesignHeight returns a name badge's height before scaling.
 func (g grid) DesignHeight() float64 { return round(g.Height / g.Scale()) }
 
-// CropMarks returns an SVG path that marks both ends of each cut, outside the items.
+// CropMarks returns an SVG path that marks both ends of each cut, outside the items. If the paper has no room for marks at the sides,
+// those lie on the cut itself, between the white margins of the badges.
 func (g grid) CropMarks() string {
 	var path strings.Builder
 	left, top := g.corner(0, 0)
@@ -61,9 +66,13 @@ func (g grid) CropMarks() string {
 		x, _ := g.corner(column, 0)
 		fmt.Fprintf(&path, "M%[1]g %[2]gm0-.5v-5M%[1]g %[3]gm0 .5v5", x, top, bottom)
 	}
+	sides := "M%[2]g %[1]gm-.5 0h-5M%[3]g %[1]gm.5 0h5"
+	if g.Columns > 1 && left-markReach < unprintable { // a single badge is an image, which a page prints with margins
+		sides = "M%[2]g %[1]gh5M%[3]g %[1]gh-5"
+	}
 	for row := range g.Rows + 1 {
 		_, y := g.corner(0, row)
-		fmt.Fprintf(&path, "M%[2]g %[1]gm-.5 0h-5M%[3]g %[1]gm.5 0h5", y, left, right)
+		fmt.Fprintf(&path, sides, y, left, right)
 	}
 	return path.String()
 }

@@ -12,6 +12,7 @@ import (
 
 	"pinfold/internal/organiser/brand"
 	"pinfold/internal/organiser/slips"
+	cardv1 "pinfold/proto/pinfold/card/v1"
 )
 
 // PerFile is the most badges that a browser prints comfortably from one document. It fills the last page of every layout.
@@ -23,7 +24,20 @@ type Badge struct {
 	Name, Organisation string
 	// Link is the content of the QR code.
 	Link string
+	// Design is the owner's pin, with every part filled in. It is nil if their pin must not be printed.
+	Design *cardv1.Design
+	// Team is the id of the team whose pin is printed, or "".
+	Team string
 }
+
+// Artwork is what an event adds to the catalogue of pins.
+type Artwork struct {
+	Teams    []brand.Team
+	Pictures map[string][]byte // by the id of a background
+}
+
+// ArtworkOf returns an event's Artwork.
+func ArtworkOf(e *brand.Event) Artwork { return Artwork{Teams: e.Teams, Pictures: e.Pictures} }
 
 // Kind is a kind of printed item. Its value is suitable for file names.
 type Kind string
@@ -36,6 +50,8 @@ const (
 
 // Options choose the appearance of a document.
 type Options struct {
+	Artwork
+
 	Look brand.Look
 	Kind Kind
 	// Paper also chooses the size of a name badge: 90 × 60 mm on A4, and 4 × 3 in on Letter.
@@ -55,7 +71,7 @@ func (o Options) FileName(part, total int) string {
 //go:embed sheets.html
 var source string
 
-var templates = template.Must(template.New("sheets").Parse(source))
+var templates = template.Must(template.New("sheets").Funcs(template.FuncMap{"direction": slips.Direction}).Parse(source))
 
 // Write streams an HTML document with the badges, in order.
 func Write(w io.Writer, o Options, badges []Badge) error {
@@ -63,7 +79,7 @@ func Write(w io.Writer, o Options, badges []Badge) error {
 	if err != nil {
 		return err
 	}
-	d.Pages = slices.Collect(slices.Chunk(badges, d.Grid.Columns*d.Grid.Rows))
+	d.Pages = slices.Collect(slices.Chunk(d.items(badges), d.Grid.Columns*d.Grid.Rows))
 	return render(w, "document", d)
 }
 
@@ -73,7 +89,7 @@ func WriteSVG(w io.Writer, o Options, badge Badge) error {
 	if err != nil {
 		return err
 	}
-	d.Grid, d.Pages = d.Grid.single(), [][]Badge{{badge}}
+	d.Grid, d.Pages = d.Grid.single(), [][]item{d.items([]Badge{badge})}
 	return render(w, "image", d)
 }
 

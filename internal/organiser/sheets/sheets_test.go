@@ -13,10 +13,12 @@ import (
 	"strings"
 	"testing"
 
+	"pinfold/art/enamel"
 	"pinfold/internal/organiser/brand"
 	"pinfold/internal/organiser/sheets"
 	"pinfold/internal/organiser/slips"
 	"pinfold/internal/social/badge"
+	cardv1 "pinfold/proto/pinfold/card/v1"
 )
 
 // people covers many scripts, wide letters, markup, a blank badge and the longest details that the gateway accepts.
@@ -48,6 +50,35 @@ func badges(address string, n int) []sheets.Badge {
 		list[i].Link = badge.ID{byte(i), byte(i >> 8), 0xa7, 0x31, 0x5c, byte(37 * i)}.Link(address)
 	}
 	return list
+}
+
+// withPins gives most people a different pin of their own, and some a team of artwork.
+func withPins(list []sheets.Badge) []sheets.Badge {
+	for i := range list {
+		if list[i].Name != "" && i%5 != 2 {
+			d := enamel.Default(fmt.Sprint(i))
+			list[i].Design = cardv1.Design_builder{
+				Shape: d.Shape, Metal: d.Metal, Palette: d.Palette, Pattern: d.Pattern, Motif: d.Motif,
+				Ribbon: map[int]string{1: "gold", 8: "bronze"}[i%10], Background: map[int]string{5: "surfing", 13: "harbour"}[i%20],
+			}.Build()
+		}
+		if list[i].Organisation != "" {
+			list[i].Team = []string{"acme", "", "labs", "flag", "", "", "markup"}[i%7]
+		}
+	}
+	return list
+}
+
+func artwork(t testing.TB) sheets.Artwork {
+	t.Helper()
+	picture := lookWithLogo(t, "", "").Logo
+	return sheets.Artwork{
+		Teams: []brand.Team{
+			{ID: "acme", Name: "Acme Robotics"}, {ID: "labs", Name: "Example Labs"}, {ID: "flag", Name: "Flag", Picture: picture},
+			{ID: "markup", Name: `</g><script>"`},
+		},
+		Pictures: map[string][]byte{"harbour": picture},
+	}
 }
 
 func lookWithLogo(t testing.TB, name, accent string) brand.Look {
@@ -95,7 +126,7 @@ func imageText(t *testing.T, o sheets.Options, b sheets.Badge) string {
 		case xml.CharData:
 			text.Write(token)
 		case xml.StartElement:
-			if !slices.Contains(strings.Fields("svg style defs g use image clipPath rect circle path text textPath"), token.Name.Local) {
+			if !slices.Contains(strings.Fields("svg style defs g use image clipPath linearGradient stop rect circle path text textPath"), token.Name.Local) {
 				t.Errorf("unexpected element %s", token.Name.Local)
 			}
 		}
@@ -105,10 +136,10 @@ func imageText(t *testing.T, o sheets.Options, b sheets.Badge) string {
 func withoutSpaces(text string) string { return strings.Join(strings.Fields(text), "") }
 
 func TestNamesAreCompleteOrVisiblyShortened(t *testing.T) {
-	look := lookWithLogo(t, "R&D </title><img src=x>", "#c2185b")
+	look, art := lookWithLogo(t, "R&D </title><img src=x>", "#c2185b"), artwork(t)
 	for _, kind := range []sheets.Kind{sheets.NameBadges, sheets.Buttons} {
-		for i, b := range badges("https://pins.example.org", len(people)) {
-			got := imageText(t, sheets.Options{Look: look, Kind: kind, Paper: slips.A4, Language: slips.Languages()[i%3]}, b)
+		for i, b := range slices.Concat(badges("https://pins.example.org", len(people)), withPins(badges("https://pins.example.org", len(people)))) {
+			got := imageText(t, sheets.Options{Look: look, Artwork: art, Kind: kind, Paper: slips.A4, Language: slips.Languages()[i%3]}, b)
 			want := []string{look.Name, b.Name}
 			if len(b.Name) > 200 {
 				want = []string{b.Name[:40], "…"}
@@ -130,7 +161,8 @@ func FuzzImageIsWellFormed(f *testing.F) {
 	f.Fuzz(func(t *testing.T, name, organisation string) {
 		for _, kind := range []sheets.Kind{sheets.NameBadges, sheets.Buttons} {
 			o := sheets.Options{Look: brand.Look{Name: organisation}, Kind: kind, Paper: slips.A4, Language: "en"}
-			imageText(t, o, sheets.Badge{Name: name, Organisation: organisation, Link: "https://pins.example.org"})
+			o.Teams = []brand.Team{{ID: "team", Name: name}}
+			imageText(t, o, sheets.Badge{Name: name, Organisation: organisation, Link: "https://pins.example.org", Team: "team"})
 		}
 	})
 }
@@ -143,6 +175,37 @@ func TestArtworkIsDefinedOnce(t *testing.T) {
 	}
 	if each := (len(many) - len(one)) / 100; each > 4000 {
 		t.Errorf("each badge adds %d bytes, want at most 4000", each)
+	}
+}
+
+func TestPinsShareTheirParts(t *testing.T) {
+	o := sheets.Options{Artwork: artwork(t), Kind: sheets.NameBadges, Paper: slips.A4, Language: "en"}
+	plain := write(t, o, badges("https://pins.example.org", sheets.PerFile))
+	pinned := write(t, o, withPins(badges("https://pins.example.org", sheets.PerFile)))
+	if each := (len(pinned) - len(plain)) / sheets.PerFile; each > 2000 {
+		t.Errorf("pins add %d bytes to each badge, want at most 2000", each)
+	}
+	if n := strings.Count(pinned, ";base64,"); n != 3 {
+		t.Errorf("got %d embedded pictures, want one of a team and two of backgrounds", n)
+	}
+	if strings.Contains(plain, "<linearGradient") || strings.Contains(plain, "<image") {
+		t.Error("badges without a design or a team have a pin")
+	}
+}
+
+func TestLongEventNameHasOneArc(t *testing.T) {
+	o := sheets.Options{Look: brand.Look{Name: strings.Repeat("Harbour Days ", 6)}, Kind: sheets.Buttons, Paper: slips.A4, Language: "en"}
+	if n := strings.Count(write(t, o, nil), "<textPath"); n != 2 {
+		t.Errorf("got %d lines on the arc, want one for buttons with a pin and one for the others", n)
+	}
+}
+
+func TestDirection(t *testing.T) {
+	for _, language := range slips.Languages() {
+		document := write(t, sheets.Options{Kind: sheets.NameBadges, Paper: slips.A4, Language: language}, nil)
+		if got := strings.Contains(document, ` dir="rtl"`); got != (language == "ar") {
+			t.Errorf("%s: right to left is %v", language, got)
+		}
 	}
 }
 
@@ -165,11 +228,21 @@ func TestWriteErrors(t *testing.T) {
 
 func BenchmarkWriteFile(b *testing.B) {
 	o := sheets.Options{Look: lookWithLogo(b, "Harbour Days", ""), Kind: sheets.NameBadges, Paper: slips.A4, Language: "en"}
-	list := badges("https://pins.example.org", sheets.PerFile)
-	b.ReportAllocs()
-	for b.Loop() {
-		if err := sheets.Write(io.Discard, o, list); err != nil {
-			b.Fatal(err)
-		}
+	o.Artwork = artwork(b)
+	for name, list := range map[string][]sheets.Badge{
+		"plain": badges("https://pins.example.org", sheets.PerFile),
+		"pins":  withPins(badges("https://pins.example.org", sheets.PerFile)),
+	} {
+		b.Run(name, func(b *testing.B) {
+			var file bytes.Buffer
+			b.ReportAllocs()
+			for b.Loop() {
+				file.Reset()
+				if err := sheets.Write(&file, o, list); err != nil {
+					b.Fatal(err)
+				}
+			}
+			b.ReportMetric(float64(file.Len()), "bytes/file")
+		})
 	}
 }

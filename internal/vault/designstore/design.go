@@ -9,6 +9,7 @@ import (
 
 	"pinfold/internal/domain/fact"
 	"pinfold/internal/vault"
+	vaultv1 "pinfold/proto/pinfold/vault/v1"
 )
 
 // Prefix is the prefix of the record keys of designs.
@@ -58,4 +59,32 @@ func Set(ctx context.Context, v *vault.Vault, w fact.WearerID, content []byte) e
 	}
 	_, err := v.PutEncrypted(ctx, vault.EncryptedWrite{Key: Key(w), Content: content, Overwrite: true})
 	return err
+}
+
+// PrintOnBadge reports whether the wearer has chosen to have their pin printed on their badge. It does no I/O. Call [vault.Vault.Ready]
+// first.
+func PrintOnBadge(v *vault.Vault, w fact.WearerID) bool {
+	r, err := vault.DecodeEncrypted(v.Get(Key(w)).Value)
+	return err == nil && r.GetPrintOnBadge() && !v.Roster.Erased(w)
+}
+
+// SetPrintOnBadge stores the choice that [PrintOnBadge] reports. The choice is an unencrypted field of the design's record, which [Set]
+// preserves. SetPrintOnBadge does not change the design, and fails like Set.
+func SetPrintOnBadge(ctx context.Context, v *vault.Vault, w fact.WearerID, wanted bool) error {
+	for range vault.Tries {
+		if err := v.CatchUp(ctx); err != nil || PrintOnBadge(v, w) == wanted {
+			return err
+		}
+		design, err := v.Decrypt(Key(w)) // a corrupt design is dropped
+		if errors.Is(err, vault.ErrRetry) || errors.Is(err, vault.ErrEnded) {
+			return err
+		}
+		// A concurrent write of the same design also counts as success, so the next iteration reads the choice again.
+		if _, err := v.PutEncrypted(ctx, vault.EncryptedWrite{
+			Key: Key(w), Content: design.Content, Replaces: design.Version, SetPlain: func(r *vaultv1.Card) { r.SetPrintOnBadge(wanted) },
+		}); err != nil && !errors.As(err, new(*vault.StaleError)) {
+			return err
+		}
+	}
+	return fmt.Errorf("%w: %s: too many write conflicts", vault.ErrRetry, Key(w))
 }

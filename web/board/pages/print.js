@@ -55,7 +55,8 @@ export function page({ api, store }) {
 		kind: radios.find(radio => radio.checked)?.value ?? "", selection: who.value === "{}" ? "" : who.value, paper: paper.value, language: language.value,
 	})));
 
-	const sample = make("img", { alt: words.sampleAlt }), sampleCard = card(words.sample, sample, make("small", {}, words.sampleNote));
+	const sample = make("img", { alt: words.sampleAlt }), pinsNote = make("small", {}, words.samplePins);
+	const sampleCard = card(words.sample, sample, make("small", {}, words.sampleNote), pinsNote);
 	const summary = make("div", { className: "stack", role: "status" }), result = make("div", { className: "stack", role: "status" });
 	const working = progress(), failure = make("p", { className: "error", role: "alert" }), howTo = make("p", { className: "quiet" });
 	const download = button("", create, { className: "act" }), closed = callout("info", make("p", {}, words.closed));
@@ -78,6 +79,7 @@ export function page({ api, store }) {
 		loading.abort();
 		const { signal } = loading = new AbortController(), wanted = request();
 		[failed, download.disabled, download.textContent, howTo.textContent] = [false, true, words.kinds[kind][2], howToUse[kind]];
+		pinsNote.hidden = hasLinks(kind);
 		result.replaceChildren();
 		try {
 			const [{ summary: response, files: [image] }, { counts }] = await Promise.all([

@@ -24,3 +24,9 @@ export async function createBadge(visit) {
 	apply(visit, response);
 	return response.created;
 }
+
+/** Stores whether the wearer's pin is printed on their badge. @param {Visit} visit @param {boolean} wanted */
+export async function setPrintOnBadge({ app, store }, wanted) {
+	const response = await app.call("CollectionService/SetDesign", { printOnBadge: wanted });
+	store.set({ design: { ...store.state.design ?? response, printOnBadge: response.printOnBadge, topicVersion: undefined } });
+}

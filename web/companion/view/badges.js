@@ -6,10 +6,11 @@ import { qrCode } from "../../lib/qr.js";
 import { inLanguage } from "../../lib/words.js";
 import * as languages from "../../words/badge.js";
 import * as companion from "../../words/companion.js";
-import { createBadge, disableBadge, ownBadges } from "../model/badges.js";
+import { createBadge, disableBadge, ownBadges, setPrintOnBadge } from "../model/badges.js";
+import { box } from "./form.js";
 import { tagWriter } from "./nfc.js";
 import { untilClosingMs } from "./schedule.js";
-import { dateTime, setText } from "./screen.js";
+import { clearProblems, dateTime, problem, setText } from "./screen.js";
 
 /** @import { Badge } from "../../lib/messages.js" */
 
@@ -29,10 +30,35 @@ async function showBadge(id) {
 	closed.abort();
 }
 
+/** The checkbox that puts the wearer's pin on printed badges. It returns to the stored choice if saving fails. @param {import("../model/visit.js").Visit} visit */
+function printChoice(visit) {
+	const { input, row } = box(words.badge.printPin), stored = () => !!visit.store.state.design?.printOnBadge;
+	let saving = false;
+	input.addEventListener("change", async () => {
+		if (saving) return;
+		saving = true;
+		clearProblems();
+		try {
+			for (let sent; sent !== input.checked;) await setPrintOnBadge(visit, sent = input.checked); // it may be pressed again meanwhile
+		} catch (error) {
+			problem(error, input);
+		} finally {
+			[saving, input.checked] = [false, stored()];
+		}
+	});
+	return {
+		element: make("div", {}, row, make("small", {}, words.badge.printPinMeans)),
+		stored,
+		render() {
+			if (!saving) input.checked = stored();
+		},
+	};
+}
+
 /** @param {import("../model/visit.js").Visit} visit */
 export function myBadges(visit) {
 	const list = make("ul", { className: "rows" }), intro = make("p", {}, words.badge.none), failure = make("p", { className: "error", role: "alert" });
-	const add = button("", create);
+	const add = button("", create), printed = printChoice(visit);
 
 	async function create() {
 		setText(failure, "");
@@ -63,12 +89,13 @@ export function myBadges(visit) {
 				}, "danger")));
 	}
 
-	const element = make("section", { className: "my-badges" }, make("h2", {}, words.badge.title), intro, list, make("menu", {}, add), failure);
+	const element = make("section", { className: "my-badges" }, make("h2", {}, words.badge.title), intro, list, make("menu", {}, add), failure, printed.element);
 	return {
 		element,
 		render() {
 			const badges = ownBadges(visit), usable = !!visit.taps && visit.store.state.games?.qrTaps !== false && untilClosingMs(visit) > 0;
-			[element.hidden, add.hidden, intro.hidden] = [!usable && !badges.length, !usable, badges.length > 0];
+			[element.hidden, add.hidden, intro.hidden] = [!usable && !badges.length && !printed.stored(), !usable, badges.length > 0];
+			printed.render();
 			setText(add, badges.length > 0 ? words.badge.another : words.badge.create);
 			arrange(list, badges.map(badge => [badge.id, () => row(badge)]));
 		},

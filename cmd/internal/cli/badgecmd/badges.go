@@ -15,6 +15,7 @@ import (
 	"pinfold/cmd/internal/cli/cmdutil"
 	"pinfold/cmd/internal/cli/invitecmd"
 	"pinfold/internal/input/table"
+	"pinfold/internal/organiser/sheets"
 	"pinfold/internal/organiser/slips"
 )
 
@@ -103,7 +104,11 @@ func (f *Flags) finish(s *cmdutil.Env, g gateway, e invitecmd.Event, l *ledger, 
 		return nil, err
 	}
 	items := p.items(l.Language)
-	if err := writeOutputs(s, f.Out, e, l.Language, items); err != nil {
+	artwork, err := g.artwork(s, items)
+	if err != nil {
+		return nil, err
+	}
+	if err := writeOutputs(s, f.Out, e.URL, sheets.Options{Look: e.Look, Artwork: artwork, Language: l.Language}, items); err != nil {
 		return nil, err
 	}
 	r := newReport(f.Out, e, l, p, items)

@@ -30,16 +30,16 @@ type event struct {
 	desk                    *client.Operator
 }
 
-func start(t *testing.T) *event {
+func start(t *testing.T, change ...func(*servecmd.UpCommand)) *event {
 	t.Helper()
 	e := &event{t: t, out: filepath.Join(t.TempDir(), "badges"), invitations: filepath.Join(t.TempDir(), "invitations")}
-	e.serve(t.TempDir(), publicURL)
+	e.serve(t.TempDir(), publicURL, change...)
 	return e
 }
 
-func (e *event) serve(data, url string) {
+func (e *event) serve(data, url string, change ...func(*servecmd.UpCommand)) {
 	e.t.Helper()
-	e.Fixture = harness.StartUp(e.t, data, func(c *servecmd.UpCommand) { c.PublicURL, c.GuestPins = serve.Origin(url), 1 })
+	e.Fixture = harness.StartUp(e.t, data, append(change, func(c *servecmd.UpCommand) { c.PublicURL, c.GuestPins = serve.Origin(url), 1 })...)
 	e.desk = e.OperatorWith(e.t, "support")
 	e.useRoles("register", "support")
 }
@@ -156,9 +156,14 @@ func (e *event) issue(invitation string) badge.ID {
 
 func (e *event) join() *client.Session {
 	e.t.Helper()
+	return e.redeem(strings.TrimSpace(harness.MustRun(e.t, e.admin("code")...)))
+}
+
+func (e *event) redeem(code string) *client.Session {
+	e.t.Helper()
 	pin := client.NewPin()
 	session, err := e.Redeem(e.t.Context(), client.NewApp(), client.Redemption{
-		Code: strings.TrimSpace(harness.MustRun(e.t, e.admin("code")...)), Key: pin.Key(),
+		Code: code, Key: pin.Key(),
 		Prove: func(c client.Challenge) client.Signed { return pin.Prove(c, client.Now()) },
 	})
 	if err != nil {

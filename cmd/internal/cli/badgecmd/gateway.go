@@ -14,6 +14,8 @@ import (
 	"pinfold/client"
 	"pinfold/cmd/internal/cli/cmdutil"
 	"pinfold/cmd/internal/cli/invitecmd"
+	"pinfold/internal/organiser/brand"
+	"pinfold/internal/organiser/sheets"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
@@ -40,24 +42,49 @@ func CallError(err error) error {
 func (g gateway) holders(s *cmdutil.Env) (all []*gatewayv1.BadgeHolder, err error) {
 	const pageSize = 500
 	progress := s.ProgressBar("invitations")
-	err = g.Call(s, func(ctx context.Context, o *client.Operator) error {
-		for token := ""; ; {
-			var page *gatewayv1.ListBadgeHoldersResponse
-			if err := client.Persist(ctx, func(ctx context.Context) (err error) {
-				page, err = gatewayv1.NewBadgeServiceClient(o).ListBadgeHolders(ctx, gatewayv1.ListBadgeHoldersRequest_builder{PageSize: pageSize, PageToken: token}.Build())
-				return err
-			}, g.Retrying); err != nil {
-				return CallError(err)
-			}
-			if all = append(all, page.GetHolders()...); progress != nil && len(all) > 0 {
-				progress(len(all), int(page.GetTotal()))
-			}
-			if token = page.GetNextPageToken(); token == "" {
-				return nil
+	err = g.list(s, gatewayv1.ListBadgeHoldersRequest_builder{PageSize: pageSize}, func(page *gatewayv1.ListBadgeHoldersResponse) {
+		if all = append(all, page.GetHolders()...); progress != nil && len(all) > 0 {
+			progress(len(all), int(page.GetTotal()))
+		}
+	})
+	return all, err
+}
+
+// artwork returns the event's teams and pictures, if an item needs them. An older gateway reports no pins, so it is not asked.
+func (g gateway) artwork(s *cmdutil.Env, items []item) (sheets.Artwork, error) {
+	all := sheets.Artwork{Pictures: map[string][]byte{}}
+	if !slices.ContainsFunc(items, func(i item) bool { return i.holder.GetTeam() != "" || i.holder.GetDesign().GetBackground() != "" }) {
+		return all, nil
+	}
+	err := g.list(s, gatewayv1.ListBadgeHoldersRequest_builder{Artwork: true}, func(page *gatewayv1.ListBadgeHoldersResponse) {
+		for _, one := range page.GetArtwork() {
+			if one.GetTeam() == "" {
+				all.Pictures[one.GetBackground()] = one.GetPicture()
+			} else {
+				all.Teams = append(all.Teams, brand.Team{ID: one.GetTeam(), Name: one.GetName(), Picture: one.GetPicture()})
 			}
 		}
 	})
 	return all, err
+}
+
+// list passes every page of ListBadgeHolders to visit.
+func (g gateway) list(s *cmdutil.Env, request gatewayv1.ListBadgeHoldersRequest_builder, visit func(*gatewayv1.ListBadgeHoldersResponse)) error {
+	return g.Call(s, func(ctx context.Context, o *client.Operator) error {
+		for {
+			var page *gatewayv1.ListBadgeHoldersResponse
+			if err := client.Persist(ctx, func(ctx context.Context) (err error) {
+				page, err = gatewayv1.NewBadgeServiceClient(o).ListBadgeHolders(ctx, request.Build())
+				return err
+			}, g.Retrying); err != nil {
+				return CallError(err)
+			}
+			visit(page)
+			if request.PageToken = page.GetNextPageToken(); request.PageToken == "" {
+				return nil
+			}
+		}
+	})
 }
 
 // upload stores the entries that are not disabled, and records their outcomes.

@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"pinfold/cmd/internal/cli/cmdutil"
-	"pinfold/cmd/internal/cli/invitecmd"
 	"pinfold/cmd/internal/cli/outdir"
 	"pinfold/internal/input/table"
 	"pinfold/internal/organiser/sheets"
@@ -24,14 +23,15 @@ type contents struct{ listed, printed []sheets.Badge }
 
 // writeOutputs writes the files for everyone, and for the additions and corrections of each later run. A claimed blank badge stays in the table, but is not
 // printed again, because its copy could be given to someone else.
-func writeOutputs(s *cmdutil.Env, dir string, e invitecmd.Event, language string, items []item) error {
+func writeOutputs(s *cmdutil.Env, dir, url string, o sheets.Options, items []item) error {
 	runs := map[int]*contents{1: {}}
 	for _, i := range items {
 		id, err := badge.ParseID(i.ID)
 		if err != nil {
 			return err
 		}
-		b := sheets.Badge{Name: i.name, Organisation: i.organisation, Link: id.Link(e.URL)}
+		h := i.holder
+		b := sheets.Badge{Name: h.GetName(), Organisation: h.GetOrganisation(), Link: id.Link(url), Design: h.GetDesign(), Team: h.GetTeam()}
 		for _, run := range slices.Compact([]int{1, i.Run, max(i.Run, i.Reprint)}) {
 			if runs[run] == nil {
 				runs[run] = &contents{}
@@ -43,7 +43,7 @@ func writeOutputs(s *cmdutil.Env, dir string, e invitecmd.Event, language string
 	}
 	var outputs []outdir.Output
 	for run, c := range runs {
-		outputs = append(outputs, c.outputs(layout.RunDirectory(dir, run), sheets.Options{Look: e.Look, Language: language})...)
+		outputs = append(outputs, c.outputs(layout.RunDirectory(dir, run), o)...)
 	}
 	return layout.Write(s, dir, outputs)
 }

@@ -16,7 +16,7 @@ import (
 // item is a badge with what it prints.
 type item struct {
 	*entry
-	name, organisation string
+	holder *gatewayv1.BadgeHolder // nil for a blank badge
 }
 
 // plan assigns badges to the invitations.
@@ -83,7 +83,7 @@ func (l *ledger) plan(holders []*gatewayv1.BadgeHolder, blanks int) *plan {
 }
 
 func (p *plan) assign(e *entry, h *gatewayv1.BadgeHolder) {
-	e.Holder, p.named = fingerprint(h), append(p.named, item{e, h.GetName(), h.GetOrganisation()})
+	e.Holder, p.named = fingerprint(h), append(p.named, item{e, h})
 }
 
 func hasName(h *gatewayv1.BadgeHolder) bool { return strings.TrimSpace(h.GetName()) != "" }
@@ -96,10 +96,11 @@ func (p *plan) items(lang string) []item {
 	collator, buffer := collate.New(language.Make(lang), collate.Numeric), &collate.Buffer{}
 	keys := make(map[*entry][]byte, len(p.named))
 	for _, i := range p.named {
-		keys[i.entry] = collator.KeyFromString(buffer, i.name)
+		keys[i.entry] = collator.KeyFromString(buffer, i.holder.GetName())
 	}
 	slices.SortFunc(p.named, func(a, b item) int {
-		return cmp.Or(bytes.Compare(keys[a.entry], keys[b.entry]), cmp.Compare(a.organisation, b.organisation), cmp.Compare(a.Invitation, b.Invitation))
+		return cmp.Or(bytes.Compare(keys[a.entry], keys[b.entry]),
+			cmp.Compare(a.holder.GetOrganisation(), b.holder.GetOrganisation()), cmp.Compare(a.Invitation, b.Invitation))
 	})
 	return slices.DeleteFunc(slices.Concat(p.named, p.blanks), func(i item) bool { return !i.isStored() && i.outcome != taken })
 }

@@ -49,7 +49,7 @@ func newReport(dir string, e invitecmd.Event, l *ledger, p *plan, items []item) 
 			r.Existing++
 		}
 		if i.Reprint > l.Runs {
-			r.Changed = append(r.Changed, person{i.Invitation, attendees.Details{Name: i.name, Organisation: i.organisation}})
+			r.Changed = append(r.Changed, person{i.Invitation, attendees.Details{Name: i.holder.GetName(), Organisation: i.holder.GetOrganisation()}})
 		}
 		if i.outcome == taken {
 			r.Claimed++

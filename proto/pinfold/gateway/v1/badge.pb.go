@@ -10,6 +10,7 @@ import (
 	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
 	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
 	_ "pinfold/proto/pinfold/access/v1"
+	v1 "pinfold/proto/pinfold/card/v1"
 	reflect "reflect"
 	unsafe "unsafe"
 )
@@ -925,6 +926,7 @@ type ListBadgeHoldersRequest struct {
 	state                protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_PageSize  int32                  `protobuf:"varint,1,opt,name=page_size,json=pageSize,proto3"`
 	xxx_hidden_PageToken string                 `protobuf:"bytes,2,opt,name=page_token,json=pageToken,proto3"`
+	xxx_hidden_Artwork   bool                   `protobuf:"varint,3,opt,name=artwork,proto3"`
 	unknownFields        protoimpl.UnknownFields
 	sizeCache            protoimpl.SizeCache
 }
@@ -968,12 +970,23 @@ func (x *ListBadgeHoldersRequest) GetPageToken() string {
 	return ""
 }
 
+func (x *ListBadgeHoldersRequest) GetArtwork() bool {
+	if x != nil {
+		return x.xxx_hidden_Artwork
+	}
+	return false
+}
+
 func (x *ListBadgeHoldersRequest) SetPageSize(v int32) {
 	x.xxx_hidden_PageSize = v
 }
 
 func (x *ListBadgeHoldersRequest) SetPageToken(v string) {
 	x.xxx_hidden_PageToken = v
+}
+
+func (x *ListBadgeHoldersRequest) SetArtwork(v bool) {
+	x.xxx_hidden_Artwork = v
 }
 
 type ListBadgeHoldersRequest_builder struct {
@@ -983,6 +996,8 @@ type ListBadgeHoldersRequest_builder struct {
 	PageSize int32
 	// The `next_page_token` of the previous page. Leave it empty for the first page.
 	PageToken string
+	// List `artwork` instead of `holders`. The gateway then chooses the size of each page.
+	Artwork bool
 }
 
 func (b0 ListBadgeHoldersRequest_builder) Build() *ListBadgeHoldersRequest {
@@ -991,6 +1006,7 @@ func (b0 ListBadgeHoldersRequest_builder) Build() *ListBadgeHoldersRequest {
 	_, _ = b, x
 	x.xxx_hidden_PageSize = b.PageSize
 	x.xxx_hidden_PageToken = b.PageToken
+	x.xxx_hidden_Artwork = b.Artwork
 	return m0
 }
 
@@ -999,6 +1015,7 @@ type ListBadgeHoldersResponse struct {
 	xxx_hidden_Holders       *[]*BadgeHolder        `protobuf:"bytes,1,rep,name=holders,proto3"`
 	xxx_hidden_NextPageToken string                 `protobuf:"bytes,2,opt,name=next_page_token,json=nextPageToken,proto3"`
 	xxx_hidden_Total         uint32                 `protobuf:"varint,3,opt,name=total,proto3"`
+	xxx_hidden_Artwork       *[]*PinArtwork         `protobuf:"bytes,4,rep,name=artwork,proto3"`
 	unknownFields            protoimpl.UnknownFields
 	sizeCache                protoimpl.SizeCache
 }
@@ -1051,6 +1068,15 @@ func (x *ListBadgeHoldersResponse) GetTotal() uint32 {
 	return 0
 }
 
+func (x *ListBadgeHoldersResponse) GetArtwork() []*PinArtwork {
+	if x != nil {
+		if x.xxx_hidden_Artwork != nil {
+			return *x.xxx_hidden_Artwork
+		}
+	}
+	return nil
+}
+
 func (x *ListBadgeHoldersResponse) SetHolders(v []*BadgeHolder) {
 	x.xxx_hidden_Holders = &v
 }
@@ -1063,6 +1089,10 @@ func (x *ListBadgeHoldersResponse) SetTotal(v uint32) {
 	x.xxx_hidden_Total = v
 }
 
+func (x *ListBadgeHoldersResponse) SetArtwork(v []*PinArtwork) {
+	x.xxx_hidden_Artwork = &v
+}
+
 type ListBadgeHoldersResponse_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
@@ -1072,6 +1102,8 @@ type ListBadgeHoldersResponse_builder struct {
 	NextPageToken string
 	// The number of invitations on all pages, including withheld ones.
 	Total uint32
+	// The event's teams and its own pictures of backgrounds, if the request sets `artwork`.
+	Artwork []*PinArtwork
 }
 
 func (b0 ListBadgeHoldersResponse_builder) Build() *ListBadgeHoldersResponse {
@@ -1081,6 +1113,114 @@ func (b0 ListBadgeHoldersResponse_builder) Build() *ListBadgeHoldersResponse {
 	x.xxx_hidden_Holders = &b.Holders
 	x.xxx_hidden_NextPageToken = b.NextPageToken
 	x.xxx_hidden_Total = b.Total
+	x.xxx_hidden_Artwork = &b.Artwork
+	return m0
+}
+
+// PinArtwork describes a team or a background, for drawing pins.
+type PinArtwork struct {
+	state                 protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Team       string                 `protobuf:"bytes,1,opt,name=team,proto3"`
+	xxx_hidden_Name       string                 `protobuf:"bytes,2,opt,name=name,proto3"`
+	xxx_hidden_Background string                 `protobuf:"bytes,3,opt,name=background,proto3"`
+	xxx_hidden_Picture    []byte                 `protobuf:"bytes,4,opt,name=picture,proto3"`
+	unknownFields         protoimpl.UnknownFields
+	sizeCache             protoimpl.SizeCache
+}
+
+func (x *PinArtwork) Reset() {
+	*x = PinArtwork{}
+	mi := &file_pinfold_gateway_v1_badge_proto_msgTypes[13]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PinArtwork) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PinArtwork) ProtoMessage() {}
+
+func (x *PinArtwork) ProtoReflect() protoreflect.Message {
+	mi := &file_pinfold_gateway_v1_badge_proto_msgTypes[13]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *PinArtwork) GetTeam() string {
+	if x != nil {
+		return x.xxx_hidden_Team
+	}
+	return ""
+}
+
+func (x *PinArtwork) GetName() string {
+	if x != nil {
+		return x.xxx_hidden_Name
+	}
+	return ""
+}
+
+func (x *PinArtwork) GetBackground() string {
+	if x != nil {
+		return x.xxx_hidden_Background
+	}
+	return ""
+}
+
+func (x *PinArtwork) GetPicture() []byte {
+	if x != nil {
+		return x.xxx_hidden_Picture
+	}
+	return nil
+}
+
+func (x *PinArtwork) SetTeam(v string) {
+	x.xxx_hidden_Team = v
+}
+
+func (x *PinArtwork) SetName(v string) {
+	x.xxx_hidden_Name = v
+}
+
+func (x *PinArtwork) SetBackground(v string) {
+	x.xxx_hidden_Background = v
+}
+
+func (x *PinArtwork) SetPicture(v []byte) {
+	if v == nil {
+		v = []byte{}
+	}
+	x.xxx_hidden_Picture = v
+}
+
+type PinArtwork_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// The team's id, as in `BadgeHolder.team`. It is empty for a background.
+	Team string
+	// The team's name.
+	Name string
+	// The background's id, as in `Design.background`. It is empty for a team.
+	Background string
+	// A square JPEG image. It is empty if the team has no picture.
+	Picture []byte
+}
+
+func (b0 PinArtwork_builder) Build() *PinArtwork {
+	m0 := &PinArtwork{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Team = b.Team
+	x.xxx_hidden_Name = b.Name
+	x.xxx_hidden_Background = b.Background
+	x.xxx_hidden_Picture = b.Picture
 	return m0
 }
 
@@ -1092,13 +1232,15 @@ type BadgeHolder struct {
 	xxx_hidden_Organisation string                 `protobuf:"bytes,3,opt,name=organisation,proto3"`
 	xxx_hidden_Badge        string                 `protobuf:"bytes,4,opt,name=badge,proto3"`
 	xxx_hidden_Disabled     bool                   `protobuf:"varint,5,opt,name=disabled,proto3"`
+	xxx_hidden_Design       *v1.Design             `protobuf:"bytes,6,opt,name=design,proto3"`
+	xxx_hidden_Team         string                 `protobuf:"bytes,7,opt,name=team,proto3"`
 	unknownFields           protoimpl.UnknownFields
 	sizeCache               protoimpl.SizeCache
 }
 
 func (x *BadgeHolder) Reset() {
 	*x = BadgeHolder{}
-	mi := &file_pinfold_gateway_v1_badge_proto_msgTypes[13]
+	mi := &file_pinfold_gateway_v1_badge_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1110,7 +1252,7 @@ func (x *BadgeHolder) String() string {
 func (*BadgeHolder) ProtoMessage() {}
 
 func (x *BadgeHolder) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_badge_proto_msgTypes[13]
+	mi := &file_pinfold_gateway_v1_badge_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1156,6 +1298,20 @@ func (x *BadgeHolder) GetDisabled() bool {
 	return false
 }
 
+func (x *BadgeHolder) GetDesign() *v1.Design {
+	if x != nil {
+		return x.xxx_hidden_Design
+	}
+	return nil
+}
+
+func (x *BadgeHolder) GetTeam() string {
+	if x != nil {
+		return x.xxx_hidden_Team
+	}
+	return ""
+}
+
 func (x *BadgeHolder) SetInvitation(v string) {
 	x.xxx_hidden_Invitation = v
 }
@@ -1176,6 +1332,25 @@ func (x *BadgeHolder) SetDisabled(v bool) {
 	x.xxx_hidden_Disabled = v
 }
 
+func (x *BadgeHolder) SetDesign(v *v1.Design) {
+	x.xxx_hidden_Design = v
+}
+
+func (x *BadgeHolder) SetTeam(v string) {
+	x.xxx_hidden_Team = v
+}
+
+func (x *BadgeHolder) HasDesign() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Design != nil
+}
+
+func (x *BadgeHolder) ClearDesign() {
+	x.xxx_hidden_Design = nil
+}
+
 type BadgeHolder_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
@@ -1189,6 +1364,11 @@ type BadgeHolder_builder struct {
 	Badge string
 	// Whether the invitation has had badges, and all of them are disabled.
 	Disabled bool
+	// The attendee's pin, with every part filled in. It is present only if they have joined and chosen to have it printed,
+	// and are not in ghost mode, hidden or suspended.
+	Design *v1.Design
+	// The id of the team that `organisation` names, if any.
+	Team string
 }
 
 func (b0 BadgeHolder_builder) Build() *BadgeHolder {
@@ -1200,6 +1380,8 @@ func (b0 BadgeHolder_builder) Build() *BadgeHolder {
 	x.xxx_hidden_Organisation = b.Organisation
 	x.xxx_hidden_Badge = b.Badge
 	x.xxx_hidden_Disabled = b.Disabled
+	x.xxx_hidden_Design = b.Design
+	x.xxx_hidden_Team = b.Team
 	return m0
 }
 
@@ -1214,7 +1396,7 @@ type FindBadgesRequest struct {
 
 func (x *FindBadgesRequest) Reset() {
 	*x = FindBadgesRequest{}
-	mi := &file_pinfold_gateway_v1_badge_proto_msgTypes[14]
+	mi := &file_pinfold_gateway_v1_badge_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1226,7 +1408,7 @@ func (x *FindBadgesRequest) String() string {
 func (*FindBadgesRequest) ProtoMessage() {}
 
 func (x *FindBadgesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_badge_proto_msgTypes[14]
+	mi := &file_pinfold_gateway_v1_badge_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1300,7 +1482,7 @@ type FindBadgesResponse struct {
 
 func (x *FindBadgesResponse) Reset() {
 	*x = FindBadgesResponse{}
-	mi := &file_pinfold_gateway_v1_badge_proto_msgTypes[15]
+	mi := &file_pinfold_gateway_v1_badge_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1312,7 +1494,7 @@ func (x *FindBadgesResponse) String() string {
 func (*FindBadgesResponse) ProtoMessage() {}
 
 func (x *FindBadgesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_badge_proto_msgTypes[15]
+	mi := &file_pinfold_gateway_v1_badge_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1361,7 +1543,7 @@ type IssueBadgeRequest struct {
 
 func (x *IssueBadgeRequest) Reset() {
 	*x = IssueBadgeRequest{}
-	mi := &file_pinfold_gateway_v1_badge_proto_msgTypes[16]
+	mi := &file_pinfold_gateway_v1_badge_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1373,7 +1555,7 @@ func (x *IssueBadgeRequest) String() string {
 func (*IssueBadgeRequest) ProtoMessage() {}
 
 func (x *IssueBadgeRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_badge_proto_msgTypes[16]
+	mi := &file_pinfold_gateway_v1_badge_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1433,7 +1615,7 @@ type DisableBadgeRequest struct {
 
 func (x *DisableBadgeRequest) Reset() {
 	*x = DisableBadgeRequest{}
-	mi := &file_pinfold_gateway_v1_badge_proto_msgTypes[17]
+	mi := &file_pinfold_gateway_v1_badge_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1445,7 +1627,7 @@ func (x *DisableBadgeRequest) String() string {
 func (*DisableBadgeRequest) ProtoMessage() {}
 
 func (x *DisableBadgeRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_badge_proto_msgTypes[17]
+	mi := &file_pinfold_gateway_v1_badge_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1490,7 +1672,7 @@ type DisableBadgeResponse struct {
 
 func (x *DisableBadgeResponse) Reset() {
 	*x = DisableBadgeResponse{}
-	mi := &file_pinfold_gateway_v1_badge_proto_msgTypes[18]
+	mi := &file_pinfold_gateway_v1_badge_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1502,7 +1684,7 @@ func (x *DisableBadgeResponse) String() string {
 func (*DisableBadgeResponse) ProtoMessage() {}
 
 func (x *DisableBadgeResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_pinfold_gateway_v1_badge_proto_msgTypes[18]
+	mi := &file_pinfold_gateway_v1_badge_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1529,7 +1711,7 @@ var File_pinfold_gateway_v1_badge_proto protoreflect.FileDescriptor
 
 const file_pinfold_gateway_v1_badge_proto_rawDesc = "" +
 	"\n" +
-	"\x1epinfold/gateway/v1/badge.proto\x12\x12pinfold.gateway.v1\x1a\x1epinfold/access/v1/access.proto\x1a\x1bpinfold/gateway/v1/qr.proto\"n\n" +
+	"\x1epinfold/gateway/v1/badge.proto\x12\x12pinfold.gateway.v1\x1a\x1epinfold/access/v1/access.proto\x1a\x1cpinfold/card/v1/design.proto\x1a\x1bpinfold/gateway/v1/qr.proto\"n\n" +
 	"\x05Badge\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x1e\n" +
 	"\n" +
@@ -1565,15 +1747,25 @@ const file_pinfold_gateway_v1_badge_proto_rawDesc = "" +
 	"\x13CreateBadgesRequest\x124\n" +
 	"\x06badges\x18\x01 \x03(\v2\x1c.pinfold.gateway.v1.NewBadgeR\x06badges\"T\n" +
 	"\x14CreateBadgesResponse\x12<\n" +
-	"\boutcomes\x18\x01 \x03(\x0e2 .pinfold.gateway.v1.BadgeOutcomeR\boutcomes\"U\n" +
+	"\boutcomes\x18\x01 \x03(\x0e2 .pinfold.gateway.v1.BadgeOutcomeR\boutcomes\"o\n" +
 	"\x17ListBadgeHoldersRequest\x12\x1b\n" +
 	"\tpage_size\x18\x01 \x01(\x05R\bpageSize\x12\x1d\n" +
 	"\n" +
-	"page_token\x18\x02 \x01(\tR\tpageToken\"\x93\x01\n" +
+	"page_token\x18\x02 \x01(\tR\tpageToken\x12\x18\n" +
+	"\aartwork\x18\x03 \x01(\bR\aartwork\"\xcd\x01\n" +
 	"\x18ListBadgeHoldersResponse\x129\n" +
 	"\aholders\x18\x01 \x03(\v2\x1f.pinfold.gateway.v1.BadgeHolderR\aholders\x12&\n" +
 	"\x0fnext_page_token\x18\x02 \x01(\tR\rnextPageToken\x12\x14\n" +
-	"\x05total\x18\x03 \x01(\rR\x05total\"\x97\x01\n" +
+	"\x05total\x18\x03 \x01(\rR\x05total\x128\n" +
+	"\aartwork\x18\x04 \x03(\v2\x1e.pinfold.gateway.v1.PinArtworkR\aartwork\"n\n" +
+	"\n" +
+	"PinArtwork\x12\x12\n" +
+	"\x04team\x18\x01 \x01(\tR\x04team\x12\x12\n" +
+	"\x04name\x18\x02 \x01(\tR\x04name\x12\x1e\n" +
+	"\n" +
+	"background\x18\x03 \x01(\tR\n" +
+	"background\x12\x18\n" +
+	"\apicture\x18\x04 \x01(\fR\apicture\"\xdc\x01\n" +
 	"\vBadgeHolder\x12\x1e\n" +
 	"\n" +
 	"invitation\x18\x01 \x01(\tR\n" +
@@ -1581,7 +1773,9 @@ const file_pinfold_gateway_v1_badge_proto_rawDesc = "" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\"\n" +
 	"\forganisation\x18\x03 \x01(\tR\forganisation\x12\x14\n" +
 	"\x05badge\x18\x04 \x01(\tR\x05badge\x12\x1a\n" +
-	"\bdisabled\x18\x05 \x01(\bR\bdisabled\"[\n" +
+	"\bdisabled\x18\x05 \x01(\bR\bdisabled\x12/\n" +
+	"\x06design\x18\x06 \x01(\v2\x17.pinfold.card.v1.DesignR\x06design\x12\x12\n" +
+	"\x04team\x18\a \x01(\tR\x04team\"[\n" +
 	"\x11FindBadgesRequest\x12\x1e\n" +
 	"\n" +
 	"invitation\x18\x01 \x01(\tR\n" +
@@ -1628,7 +1822,7 @@ const file_pinfold_gateway_v1_badge_proto_rawDesc = "" +
 	"\fDisableBadge\x12'.pinfold.gateway.v1.DisableBadgeRequest\x1a(.pinfold.gateway.v1.DisableBadgeResponse\"\x05\xa2\x94%\x01\x06B,Z*pinfold/proto/pinfold/gateway/v1;gatewayv1b\x06proto3"
 
 var file_pinfold_gateway_v1_badge_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_pinfold_gateway_v1_badge_proto_msgTypes = make([]protoimpl.MessageInfo, 19)
+var file_pinfold_gateway_v1_badge_proto_msgTypes = make([]protoimpl.MessageInfo, 20)
 var file_pinfold_gateway_v1_badge_proto_goTypes = []any{
 	(BadgeState)(0),                  // 0: pinfold.gateway.v1.BadgeState
 	(BadgeOutcome)(0),                // 1: pinfold.gateway.v1.BadgeOutcome
@@ -1645,47 +1839,51 @@ var file_pinfold_gateway_v1_badge_proto_goTypes = []any{
 	(*CreateBadgesResponse)(nil),     // 12: pinfold.gateway.v1.CreateBadgesResponse
 	(*ListBadgeHoldersRequest)(nil),  // 13: pinfold.gateway.v1.ListBadgeHoldersRequest
 	(*ListBadgeHoldersResponse)(nil), // 14: pinfold.gateway.v1.ListBadgeHoldersResponse
-	(*BadgeHolder)(nil),              // 15: pinfold.gateway.v1.BadgeHolder
-	(*FindBadgesRequest)(nil),        // 16: pinfold.gateway.v1.FindBadgesRequest
-	(*FindBadgesResponse)(nil),       // 17: pinfold.gateway.v1.FindBadgesResponse
-	(*IssueBadgeRequest)(nil),        // 18: pinfold.gateway.v1.IssueBadgeRequest
-	(*DisableBadgeRequest)(nil),      // 19: pinfold.gateway.v1.DisableBadgeRequest
-	(*DisableBadgeResponse)(nil),     // 20: pinfold.gateway.v1.DisableBadgeResponse
-	(Relation)(0),                    // 21: pinfold.gateway.v1.Relation
+	(*PinArtwork)(nil),               // 15: pinfold.gateway.v1.PinArtwork
+	(*BadgeHolder)(nil),              // 16: pinfold.gateway.v1.BadgeHolder
+	(*FindBadgesRequest)(nil),        // 17: pinfold.gateway.v1.FindBadgesRequest
+	(*FindBadgesResponse)(nil),       // 18: pinfold.gateway.v1.FindBadgesResponse
+	(*IssueBadgeRequest)(nil),        // 19: pinfold.gateway.v1.IssueBadgeRequest
+	(*DisableBadgeRequest)(nil),      // 20: pinfold.gateway.v1.DisableBadgeRequest
+	(*DisableBadgeResponse)(nil),     // 21: pinfold.gateway.v1.DisableBadgeResponse
+	(Relation)(0),                    // 22: pinfold.gateway.v1.Relation
+	(*v1.Design)(nil),                // 23: pinfold.card.v1.Design
 }
 var file_pinfold_gateway_v1_badge_proto_depIdxs = []int32{
 	2,  // 0: pinfold.gateway.v1.MyBadges.badges:type_name -> pinfold.gateway.v1.Badge
 	0,  // 1: pinfold.gateway.v1.ResolveBadgeResponse.state:type_name -> pinfold.gateway.v1.BadgeState
-	21, // 2: pinfold.gateway.v1.ResolveBadgeResponse.relation:type_name -> pinfold.gateway.v1.Relation
+	22, // 2: pinfold.gateway.v1.ResolveBadgeResponse.relation:type_name -> pinfold.gateway.v1.Relation
 	10, // 3: pinfold.gateway.v1.CreateBadgesRequest.badges:type_name -> pinfold.gateway.v1.NewBadge
 	1,  // 4: pinfold.gateway.v1.CreateBadgesResponse.outcomes:type_name -> pinfold.gateway.v1.BadgeOutcome
-	15, // 5: pinfold.gateway.v1.ListBadgeHoldersResponse.holders:type_name -> pinfold.gateway.v1.BadgeHolder
-	2,  // 6: pinfold.gateway.v1.FindBadgesResponse.badges:type_name -> pinfold.gateway.v1.Badge
-	4,  // 7: pinfold.gateway.v1.BadgeService.ResolveBadge:input_type -> pinfold.gateway.v1.ResolveBadgeRequest
-	6,  // 8: pinfold.gateway.v1.BadgeService.ClaimBadge:input_type -> pinfold.gateway.v1.ClaimBadgeRequest
-	7,  // 9: pinfold.gateway.v1.BadgeService.CreateMyBadge:input_type -> pinfold.gateway.v1.CreateMyBadgeRequest
-	8,  // 10: pinfold.gateway.v1.BadgeService.DisableMyBadge:input_type -> pinfold.gateway.v1.DisableMyBadgeRequest
-	9,  // 11: pinfold.gateway.v1.BadgeService.ListMyBadges:input_type -> pinfold.gateway.v1.ListMyBadgesRequest
-	11, // 12: pinfold.gateway.v1.BadgeService.CreateBadges:input_type -> pinfold.gateway.v1.CreateBadgesRequest
-	13, // 13: pinfold.gateway.v1.BadgeService.ListBadgeHolders:input_type -> pinfold.gateway.v1.ListBadgeHoldersRequest
-	16, // 14: pinfold.gateway.v1.BadgeService.FindBadges:input_type -> pinfold.gateway.v1.FindBadgesRequest
-	18, // 15: pinfold.gateway.v1.BadgeService.IssueBadge:input_type -> pinfold.gateway.v1.IssueBadgeRequest
-	19, // 16: pinfold.gateway.v1.BadgeService.DisableBadge:input_type -> pinfold.gateway.v1.DisableBadgeRequest
-	5,  // 17: pinfold.gateway.v1.BadgeService.ResolveBadge:output_type -> pinfold.gateway.v1.ResolveBadgeResponse
-	3,  // 18: pinfold.gateway.v1.BadgeService.ClaimBadge:output_type -> pinfold.gateway.v1.MyBadges
-	3,  // 19: pinfold.gateway.v1.BadgeService.CreateMyBadge:output_type -> pinfold.gateway.v1.MyBadges
-	3,  // 20: pinfold.gateway.v1.BadgeService.DisableMyBadge:output_type -> pinfold.gateway.v1.MyBadges
-	3,  // 21: pinfold.gateway.v1.BadgeService.ListMyBadges:output_type -> pinfold.gateway.v1.MyBadges
-	12, // 22: pinfold.gateway.v1.BadgeService.CreateBadges:output_type -> pinfold.gateway.v1.CreateBadgesResponse
-	14, // 23: pinfold.gateway.v1.BadgeService.ListBadgeHolders:output_type -> pinfold.gateway.v1.ListBadgeHoldersResponse
-	17, // 24: pinfold.gateway.v1.BadgeService.FindBadges:output_type -> pinfold.gateway.v1.FindBadgesResponse
-	2,  // 25: pinfold.gateway.v1.BadgeService.IssueBadge:output_type -> pinfold.gateway.v1.Badge
-	20, // 26: pinfold.gateway.v1.BadgeService.DisableBadge:output_type -> pinfold.gateway.v1.DisableBadgeResponse
-	17, // [17:27] is the sub-list for method output_type
-	7,  // [7:17] is the sub-list for method input_type
-	7,  // [7:7] is the sub-list for extension type_name
-	7,  // [7:7] is the sub-list for extension extendee
-	0,  // [0:7] is the sub-list for field type_name
+	16, // 5: pinfold.gateway.v1.ListBadgeHoldersResponse.holders:type_name -> pinfold.gateway.v1.BadgeHolder
+	15, // 6: pinfold.gateway.v1.ListBadgeHoldersResponse.artwork:type_name -> pinfold.gateway.v1.PinArtwork
+	23, // 7: pinfold.gateway.v1.BadgeHolder.design:type_name -> pinfold.card.v1.Design
+	2,  // 8: pinfold.gateway.v1.FindBadgesResponse.badges:type_name -> pinfold.gateway.v1.Badge
+	4,  // 9: pinfold.gateway.v1.BadgeService.ResolveBadge:input_type -> pinfold.gateway.v1.ResolveBadgeRequest
+	6,  // 10: pinfold.gateway.v1.BadgeService.ClaimBadge:input_type -> pinfold.gateway.v1.ClaimBadgeRequest
+	7,  // 11: pinfold.gateway.v1.BadgeService.CreateMyBadge:input_type -> pinfold.gateway.v1.CreateMyBadgeRequest
+	8,  // 12: pinfold.gateway.v1.BadgeService.DisableMyBadge:input_type -> pinfold.gateway.v1.DisableMyBadgeRequest
+	9,  // 13: pinfold.gateway.v1.BadgeService.ListMyBadges:input_type -> pinfold.gateway.v1.ListMyBadgesRequest
+	11, // 14: pinfold.gateway.v1.BadgeService.CreateBadges:input_type -> pinfold.gateway.v1.CreateBadgesRequest
+	13, // 15: pinfold.gateway.v1.BadgeService.ListBadgeHolders:input_type -> pinfold.gateway.v1.ListBadgeHoldersRequest
+	17, // 16: pinfold.gateway.v1.BadgeService.FindBadges:input_type -> pinfold.gateway.v1.FindBadgesRequest
+	19, // 17: pinfold.gateway.v1.BadgeService.IssueBadge:input_type -> pinfold.gateway.v1.IssueBadgeRequest
+	20, // 18: pinfold.gateway.v1.BadgeService.DisableBadge:input_type -> pinfold.gateway.v1.DisableBadgeRequest
+	5,  // 19: pinfold.gateway.v1.BadgeService.ResolveBadge:output_type -> pinfold.gateway.v1.ResolveBadgeResponse
+	3,  // 20: pinfold.gateway.v1.BadgeService.ClaimBadge:output_type -> pinfold.gateway.v1.MyBadges
+	3,  // 21: pinfold.gateway.v1.BadgeService.CreateMyBadge:output_type -> pinfold.gateway.v1.MyBadges
+	3,  // 22: pinfold.gateway.v1.BadgeService.DisableMyBadge:output_type -> pinfold.gateway.v1.MyBadges
+	3,  // 23: pinfold.gateway.v1.BadgeService.ListMyBadges:output_type -> pinfold.gateway.v1.MyBadges
+	12, // 24: pinfold.gateway.v1.BadgeService.CreateBadges:output_type -> pinfold.gateway.v1.CreateBadgesResponse
+	14, // 25: pinfold.gateway.v1.BadgeService.ListBadgeHolders:output_type -> pinfold.gateway.v1.ListBadgeHoldersResponse
+	18, // 26: pinfold.gateway.v1.BadgeService.FindBadges:output_type -> pinfold.gateway.v1.FindBadgesResponse
+	2,  // 27: pinfold.gateway.v1.BadgeService.IssueBadge:output_type -> pinfold.gateway.v1.Badge
+	21, // 28: pinfold.gateway.v1.BadgeService.DisableBadge:output_type -> pinfold.gateway.v1.DisableBadgeResponse
+	19, // [19:29] is the sub-list for method output_type
+	9,  // [9:19] is the sub-list for method input_type
+	9,  // [9:9] is the sub-list for extension type_name
+	9,  // [9:9] is the sub-list for extension extendee
+	0,  // [0:9] is the sub-list for field type_name
 }
 
 func init() { file_pinfold_gateway_v1_badge_proto_init() }
@@ -1700,7 +1898,7 @@ func file_pinfold_gateway_v1_badge_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_pinfold_gateway_v1_badge_proto_rawDesc), len(file_pinfold_gateway_v1_badge_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   19,
+			NumMessages:   20,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -67,11 +67,12 @@ func (b0 GetDesignRequest_builder) Build() *GetDesignRequest {
 
 // MyDesign is a wearer's own enamel pin.
 type MyDesign struct {
-	state             protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Design *v1.Design             `protobuf:"bytes,1,opt,name=design,proto3"`
-	xxx_hidden_Chosen bool                   `protobuf:"varint,2,opt,name=chosen,proto3"`
-	unknownFields     protoimpl.UnknownFields
-	sizeCache         protoimpl.SizeCache
+	state                   protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Design       *v1.Design             `protobuf:"bytes,1,opt,name=design,proto3"`
+	xxx_hidden_Chosen       bool                   `protobuf:"varint,2,opt,name=chosen,proto3"`
+	xxx_hidden_PrintOnBadge bool                   `protobuf:"varint,3,opt,name=print_on_badge,json=printOnBadge,proto3"`
+	unknownFields           protoimpl.UnknownFields
+	sizeCache               protoimpl.SizeCache
 }
 
 func (x *MyDesign) Reset() {
@@ -113,12 +114,23 @@ func (x *MyDesign) GetChosen() bool {
 	return false
 }
 
+func (x *MyDesign) GetPrintOnBadge() bool {
+	if x != nil {
+		return x.xxx_hidden_PrintOnBadge
+	}
+	return false
+}
+
 func (x *MyDesign) SetDesign(v *v1.Design) {
 	x.xxx_hidden_Design = v
 }
 
 func (x *MyDesign) SetChosen(v bool) {
 	x.xxx_hidden_Chosen = v
+}
+
+func (x *MyDesign) SetPrintOnBadge(v bool) {
+	x.xxx_hidden_PrintOnBadge = v
 }
 
 func (x *MyDesign) HasDesign() bool {
@@ -139,6 +151,8 @@ type MyDesign_builder struct {
 	Design *v1.Design
 	// Whether the wearer has set a design.
 	Chosen bool
+	// Whether the wearer has chosen to have their pin printed on their badge.
+	PrintOnBadge bool
 }
 
 func (b0 MyDesign_builder) Build() *MyDesign {
@@ -147,14 +161,16 @@ func (b0 MyDesign_builder) Build() *MyDesign {
 	_, _ = b, x
 	x.xxx_hidden_Design = b.Design
 	x.xxx_hidden_Chosen = b.Chosen
+	x.xxx_hidden_PrintOnBadge = b.PrintOnBadge
 	return m0
 }
 
 type SetDesignRequest struct {
-	state             protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Design *v1.Design             `protobuf:"bytes,1,opt,name=design,proto3"`
-	unknownFields     protoimpl.UnknownFields
-	sizeCache         protoimpl.SizeCache
+	state                  protoimpl.MessageState         `protogen:"opaque.v1"`
+	xxx_hidden_Design      *v1.Design                     `protobuf:"bytes,1,opt,name=design,proto3"`
+	xxx_hidden_PrintChoice isSetDesignRequest_PrintChoice `protobuf_oneof:"print_choice"`
+	unknownFields          protoimpl.UnknownFields
+	sizeCache              protoimpl.SizeCache
 }
 
 func (x *SetDesignRequest) Reset() {
@@ -189,8 +205,21 @@ func (x *SetDesignRequest) GetDesign() *v1.Design {
 	return nil
 }
 
+func (x *SetDesignRequest) GetPrintOnBadge() bool {
+	if x != nil {
+		if x, ok := x.xxx_hidden_PrintChoice.(*setDesignRequest_PrintOnBadge); ok {
+			return x.PrintOnBadge
+		}
+	}
+	return false
+}
+
 func (x *SetDesignRequest) SetDesign(v *v1.Design) {
 	x.xxx_hidden_Design = v
+}
+
+func (x *SetDesignRequest) SetPrintOnBadge(v bool) {
+	x.xxx_hidden_PrintChoice = &setDesignRequest_PrintOnBadge{v}
 }
 
 func (x *SetDesignRequest) HasDesign() bool {
@@ -200,8 +229,48 @@ func (x *SetDesignRequest) HasDesign() bool {
 	return x.xxx_hidden_Design != nil
 }
 
+func (x *SetDesignRequest) HasPrintChoice() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_PrintChoice != nil
+}
+
+func (x *SetDesignRequest) HasPrintOnBadge() bool {
+	if x == nil {
+		return false
+	}
+	_, ok := x.xxx_hidden_PrintChoice.(*setDesignRequest_PrintOnBadge)
+	return ok
+}
+
 func (x *SetDesignRequest) ClearDesign() {
 	x.xxx_hidden_Design = nil
+}
+
+func (x *SetDesignRequest) ClearPrintChoice() {
+	x.xxx_hidden_PrintChoice = nil
+}
+
+func (x *SetDesignRequest) ClearPrintOnBadge() {
+	if _, ok := x.xxx_hidden_PrintChoice.(*setDesignRequest_PrintOnBadge); ok {
+		x.xxx_hidden_PrintChoice = nil
+	}
+}
+
+const SetDesignRequest_PrintChoice_not_set_case case_SetDesignRequest_PrintChoice = 0
+const SetDesignRequest_PrintOnBadge_case case_SetDesignRequest_PrintChoice = 2
+
+func (x *SetDesignRequest) WhichPrintChoice() case_SetDesignRequest_PrintChoice {
+	if x == nil {
+		return SetDesignRequest_PrintChoice_not_set_case
+	}
+	switch x.xxx_hidden_PrintChoice.(type) {
+	case *setDesignRequest_PrintOnBadge:
+		return SetDesignRequest_PrintOnBadge_case
+	default:
+		return SetDesignRequest_PrintChoice_not_set_case
+	}
 }
 
 type SetDesignRequest_builder struct {
@@ -209,6 +278,12 @@ type SetDesignRequest_builder struct {
 
 	// The new design. Empty parts are taken from the wearer's default design.
 	Design *v1.Design
+	// Fields of oneof xxx_hidden_PrintChoice:
+	// Changes whether the wearer's pin is printed on their badge. If this field is absent, that choice stays. If it is
+	// present and `design` is absent, the design stays. An older gateway ignores this field over gRPC and then resets
+	// the design, so gRPC clients should also send the current design.
+	PrintOnBadge *bool
+	// -- end of xxx_hidden_PrintChoice
 }
 
 func (b0 SetDesignRequest_builder) Build() *SetDesignRequest {
@@ -216,8 +291,34 @@ func (b0 SetDesignRequest_builder) Build() *SetDesignRequest {
 	b, x := &b0, m0
 	_, _ = b, x
 	x.xxx_hidden_Design = b.Design
+	if b.PrintOnBadge != nil {
+		x.xxx_hidden_PrintChoice = &setDesignRequest_PrintOnBadge{*b.PrintOnBadge}
+	}
 	return m0
 }
+
+type case_SetDesignRequest_PrintChoice protoreflect.FieldNumber
+
+func (x case_SetDesignRequest_PrintChoice) String() string {
+	md := file_pinfold_gateway_v1_collection_proto_msgTypes[2].Descriptor()
+	if x == 0 {
+		return "not set"
+	}
+	return protoimpl.X.MessageFieldStringOf(md, protoreflect.FieldNumber(x))
+}
+
+type isSetDesignRequest_PrintChoice interface {
+	isSetDesignRequest_PrintChoice()
+}
+
+type setDesignRequest_PrintOnBadge struct {
+	// Changes whether the wearer's pin is printed on their badge. If this field is absent, that choice stays. If it is
+	// present and `design` is absent, the design stays. An older gateway ignores this field over gRPC and then resets
+	// the design, so gRPC clients should also send the current design.
+	PrintOnBadge bool `protobuf:"varint,2,opt,name=print_on_badge,json=printOnBadge,proto3,oneof"`
+}
+
+func (*setDesignRequest_PrintOnBadge) isSetDesignRequest_PrintChoice() {}
 
 type GetAlbumRequest struct {
 	state             protoimpl.MessageState `protogen:"opaque.v1"`
@@ -764,12 +865,15 @@ var File_pinfold_gateway_v1_collection_proto protoreflect.FileDescriptor
 const file_pinfold_gateway_v1_collection_proto_rawDesc = "" +
 	"\n" +
 	"#pinfold/gateway/v1/collection.proto\x12\x12pinfold.gateway.v1\x1a\x1epinfold/access/v1/access.proto\x1a\x1cpinfold/card/v1/design.proto\"\x12\n" +
-	"\x10GetDesignRequest\"S\n" +
+	"\x10GetDesignRequest\"y\n" +
 	"\bMyDesign\x12/\n" +
 	"\x06design\x18\x01 \x01(\v2\x17.pinfold.card.v1.DesignR\x06design\x12\x16\n" +
-	"\x06chosen\x18\x02 \x01(\bR\x06chosen\"C\n" +
+	"\x06chosen\x18\x02 \x01(\bR\x06chosen\x12$\n" +
+	"\x0eprint_on_badge\x18\x03 \x01(\bR\fprintOnBadge\"{\n" +
 	"\x10SetDesignRequest\x12/\n" +
-	"\x06design\x18\x01 \x01(\v2\x17.pinfold.card.v1.DesignR\x06design\"*\n" +
+	"\x06design\x18\x01 \x01(\v2\x17.pinfold.card.v1.DesignR\x06design\x12&\n" +
+	"\x0eprint_on_badge\x18\x02 \x01(\bH\x00R\fprintOnBadgeB\x0e\n" +
+	"\fprint_choice\"*\n" +
 	"\x0fGetAlbumRequest\x12\x17\n" +
 	"\amin_seq\x18\x01 \x01(\x04R\x06minSeq\"Y\n" +
 	"\x10GetAlbumResponse\x12\x10\n" +
@@ -839,6 +943,9 @@ func init() { file_pinfold_gateway_v1_collection_proto_init() }
 func file_pinfold_gateway_v1_collection_proto_init() {
 	if File_pinfold_gateway_v1_collection_proto != nil {
 		return
+	}
+	file_pinfold_gateway_v1_collection_proto_msgTypes[2].OneofWrappers = []any{
+		(*setDesignRequest_PrintOnBadge)(nil),
 	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{

@@ -512,16 +512,17 @@ func (b0 Key_builder) Build() *Key {
 // that the wearer was erased, and the record can never be created again. Notes, designs, invitations and complaints are
 // also stored in this format.
 type Card struct {
-	state                 protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Version    uint64                 `protobuf:"varint,1,opt,name=version,proto3"`
-	xxx_hidden_Key        *Key                   `protobuf:"bytes,2,opt,name=key,proto3"`
-	xxx_hidden_SealedKey  []byte                 `protobuf:"bytes,3,opt,name=sealed_key,json=sealedKey,proto3"`
-	xxx_hidden_Content    []byte                 `protobuf:"bytes,4,opt,name=content,proto3"`
-	xxx_hidden_Hidden     bool                   `protobuf:"varint,5,opt,name=hidden,proto3"`
-	xxx_hidden_Invitation *Invitation            `protobuf:"bytes,6,opt,name=invitation,proto3"`
-	xxx_hidden_Complaint  *Complaint             `protobuf:"bytes,7,opt,name=complaint,proto3"`
-	unknownFields         protoimpl.UnknownFields
-	sizeCache             protoimpl.SizeCache
+	state                   protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Version      uint64                 `protobuf:"varint,1,opt,name=version,proto3"`
+	xxx_hidden_Key          *Key                   `protobuf:"bytes,2,opt,name=key,proto3"`
+	xxx_hidden_SealedKey    []byte                 `protobuf:"bytes,3,opt,name=sealed_key,json=sealedKey,proto3"`
+	xxx_hidden_Content      []byte                 `protobuf:"bytes,4,opt,name=content,proto3"`
+	xxx_hidden_Hidden       bool                   `protobuf:"varint,5,opt,name=hidden,proto3"`
+	xxx_hidden_Invitation   *Invitation            `protobuf:"bytes,6,opt,name=invitation,proto3"`
+	xxx_hidden_Complaint    *Complaint             `protobuf:"bytes,7,opt,name=complaint,proto3"`
+	xxx_hidden_PrintOnBadge bool                   `protobuf:"varint,8,opt,name=print_on_badge,json=printOnBadge,proto3"`
+	unknownFields           protoimpl.UnknownFields
+	sizeCache               protoimpl.SizeCache
 }
 
 func (x *Card) Reset() {
@@ -598,6 +599,13 @@ func (x *Card) GetComplaint() *Complaint {
 	return nil
 }
 
+func (x *Card) GetPrintOnBadge() bool {
+	if x != nil {
+		return x.xxx_hidden_PrintOnBadge
+	}
+	return false
+}
+
 func (x *Card) SetVersion(v uint64) {
 	x.xxx_hidden_Version = v
 }
@@ -630,6 +638,10 @@ func (x *Card) SetInvitation(v *Invitation) {
 
 func (x *Card) SetComplaint(v *Complaint) {
 	x.xxx_hidden_Complaint = v
+}
+
+func (x *Card) SetPrintOnBadge(v bool) {
+	x.xxx_hidden_PrintOnBadge = v
 }
 
 func (x *Card) HasKey() bool {
@@ -684,6 +696,9 @@ type Card_builder struct {
 	// The unencrypted part of a complaint. This field is set only in the record `complaint.<id>`, whose `content` is an
 	// encrypted `pinfold.gateway.v1.Complaint`.
 	Complaint *Complaint
+	// Whether the wearer has chosen to have their pin printed on their badge. This field is set only in the record
+	// `design.<wearer>`. It is outside `content`, so that replacing the design does not change it.
+	PrintOnBadge bool
 }
 
 func (b0 Card_builder) Build() *Card {
@@ -697,6 +712,7 @@ func (b0 Card_builder) Build() *Card {
 	x.xxx_hidden_Hidden = b.Hidden
 	x.xxx_hidden_Invitation = b.Invitation
 	x.xxx_hidden_Complaint = b.Complaint
+	x.xxx_hidden_PrintOnBadge = b.PrintOnBadge
 	return m0
 }
 
@@ -2065,7 +2081,7 @@ const file_pinfold_vault_v1_vault_proto_rawDesc = "" +
 	"\x03log\x18\x03 \x01(\x04R\x03log\"1\n" +
 	"\x03Key\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\rR\x06number\x12\x12\n" +
-	"\x04hash\x18\x02 \x01(\fR\x04hash\"\x93\x02\n" +
+	"\x04hash\x18\x02 \x01(\fR\x04hash\"\xb9\x02\n" +
 	"\x04Card\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\x04R\aversion\x12'\n" +
 	"\x03key\x18\x02 \x01(\v2\x15.pinfold.vault.v1.KeyR\x03key\x12\x1d\n" +
@@ -2076,7 +2092,8 @@ const file_pinfold_vault_v1_vault_proto_rawDesc = "" +
 	"\n" +
 	"invitation\x18\x06 \x01(\v2\x1c.pinfold.vault.v1.InvitationR\n" +
 	"invitation\x129\n" +
-	"\tcomplaint\x18\a \x01(\v2\x1b.pinfold.vault.v1.ComplaintR\tcomplaint\"f\n" +
+	"\tcomplaint\x18\a \x01(\v2\x1b.pinfold.vault.v1.ComplaintR\tcomplaint\x12$\n" +
+	"\x0eprint_on_badge\x18\b \x01(\bR\fprintOnBadge\"f\n" +
 	"\n" +
 	"Invitation\x12\x12\n" +
 	"\x04code\x18\x01 \x01(\fR\x04code\x12\x16\n" +

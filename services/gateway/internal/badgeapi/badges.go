@@ -11,6 +11,7 @@ import (
 
 	"pinfold/internal/domain/fact"
 	"pinfold/internal/domain/kv"
+	"pinfold/internal/organiser/brand"
 	"pinfold/internal/serve"
 	"pinfold/internal/social/badge"
 	"pinfold/internal/vault"
@@ -31,6 +32,7 @@ type Options struct {
 	Vault   *vault.Vault
 	Origins *pinorigin.Finder
 	QR      *qrapi.Handler
+	Event   func() *brand.Event
 }
 
 // Handler implements BadgeService.

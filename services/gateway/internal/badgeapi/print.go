@@ -14,6 +14,7 @@ import (
 	"pinfold/internal/vault/badgestore"
 	"pinfold/internal/vault/gueststore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+	"pinfold/services/gateway/internal/collectionapi"
 	"pinfold/services/gateway/internal/invitationapi"
 	"pinfold/services/gateway/internal/rpcerr"
 )
@@ -95,6 +96,9 @@ func parseInvitation(field, text string) (id vault.InvitationID, err error) {
 
 // ListBadgeHolders implements BadgeService.
 func (h *Handler) ListBadgeHolders(ctx context.Context, req *gatewayv1.ListBadgeHoldersRequest) (*gatewayv1.ListBadgeHoldersResponse, error) {
+	if req.GetArtwork() {
+		return artworkPage(h.Event(), req.GetPageToken())
+	}
 	size, err := serve.PageSize(req.GetPageSize())
 	if err != nil {
 		return nil, err
@@ -110,7 +114,7 @@ func (h *Handler) ListBadgeHolders(ctx context.Context, req *gatewayv1.ListBadge
 	if err != nil {
 		return nil, rpcerr.FromVault(err)
 	}
-	r := gatewayv1.ListBadgeHoldersResponse_builder{Total: uint32(total)}
+	r, event := gatewayv1.ListBadgeHoldersResponse_builder{Total: uint32(total)}, h.Event()
 	for _, holder := range page {
 		if more {
 			r.NextPageToken = holder.ID.String()
@@ -123,6 +127,10 @@ func (h *Handler) ListBadgeHolders(ctx context.Context, req *gatewayv1.ListBadge
 		attendee := invitationapi.AttendeeOf(holder.Invitation)
 		one := gatewayv1.BadgeHolder_builder{
 			Invitation: holder.ID.String(), Name: attendee.GetName(), Organisation: attendee.GetOrganisation(), Disabled: holder.Disabled,
+			Team: event.TeamOf(attendee.GetOrganisation()),
+		}
+		if one.Design, err = collectionapi.PrintedDesign(h.Vault, holder.Wearer); err != nil {
+			return nil, err
 		}
 		if len(holder.Badges) > 0 {
 			one.Badge = holder.Badges[0].ID.String()

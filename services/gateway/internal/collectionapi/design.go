@@ -56,28 +56,42 @@ func (h *Handler) GetDesign(ctx context.Context, _ *gatewayv1.GetDesignRequest) 
 	if _, err := sessionstore.Find(ctx, h.Vault, t.Session); errors.Is(err, vault.ErrRetry) {
 		return nil, rpcerr.FromVault(err)
 	}
-	stored, err := storedDesign(h.Vault, t.Wearer)
+	return h.myDesign(t.Wearer)
+}
+
+func (h *Handler) myDesign(w fact.WearerID) (*gatewayv1.MyDesign, error) {
+	stored, err := storedDesign(h.Vault, w)
 	if err != nil {
 		return nil, rpcerr.FromVault(err)
 	}
-	design := fromProto(stored).Complete(t.Wearer.String())
-	return gatewayv1.MyDesign_builder{Design: toProto(design), Chosen: stored != nil}.Build(), nil
+	design := toProto(fromProto(stored).Complete(w.String()))
+	return gatewayv1.MyDesign_builder{Design: design, Chosen: stored != nil, PrintOnBadge: designstore.PrintOnBadge(h.Vault, w)}.Build(), nil
 }
 
 // SetDesign implements CollectionService.
 func (h *Handler) SetDesign(ctx context.Context, req *gatewayv1.SetDesignRequest) (*gatewayv1.MyDesign, error) {
-	w, wanted := gate.CallerOf(ctx).Token.Wearer, fromProto(req.GetDesign())
+	w := gate.CallerOf(ctx).Token.Wearer
+	if req.HasDesign() || !req.HasPrintOnBadge() {
+		if err := h.replace(ctx, w, fromProto(req.GetDesign())); err != nil {
+			return nil, err
+		}
+	}
+	if req.HasPrintOnBadge() {
+		if err := designstore.SetPrintOnBadge(ctx, h.Vault, w, req.GetPrintOnBadge()); err != nil {
+			return nil, rpcerr.FromVault(err)
+		}
+	}
+	return h.myDesign(w)
+}
+
+func (h *Handler) replace(ctx context.Context, w fact.WearerID, wanted enamel.Design) error {
 	if err := wanted.Validate(); err != nil {
-		return nil, serve.Malformed("design", err)
+		return serve.Malformed("design", err)
 	}
 	if err := h.requireEarned(ctx, w, wanted); err != nil {
-		return nil, err
+		return err
 	}
-	design := toProto(wanted.Complete(w.String()))
-	if err := h.store(ctx, w, design); err != nil {
-		return nil, err
-	}
-	return gatewayv1.MyDesign_builder{Design: design, Chosen: true}.Build(), nil
+	return h.store(ctx, w, toProto(wanted.Complete(w.String())))
 }
 
 // requireEarned reads the awards at the end of the log, because one may have been earned or revoked a moment ago.

@@ -11,6 +11,7 @@ import (
 	"google.golang.org/grpc"
 
 	"pinfold/internal/organiser/attendees"
+	"pinfold/internal/organiser/brand"
 	"pinfold/internal/organiser/mailing"
 	"pinfold/internal/organiser/notice"
 	"pinfold/internal/organiser/sheets"
@@ -18,7 +19,9 @@ import (
 	"pinfold/internal/serve"
 	"pinfold/internal/social/badge"
 	"pinfold/internal/vault/badgestore"
+	cardv1 "pinfold/proto/pinfold/card/v1"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+	"pinfold/services/gateway/internal/collectionapi"
 	"pinfold/services/gateway/internal/guestlist"
 )
 
@@ -35,8 +38,11 @@ var sheetKinds = map[gatewayv1.PrintKind]sheets.Kind{
 
 // PrintGuests implements GuestService.
 func (h *Handler) PrintGuests(req *gatewayv1.PrintGuestsRequest, stream grpc.ServerStreamingServer[gatewayv1.PrintGuestsResponse]) error {
-	ctx := stream.Context()
-	o := sheets.Options{Look: h.Event().Look, Paper: slips.Paper(cmp.Or(req.GetPaper(), string(slips.A4))), Language: cmp.Or(req.GetLanguage(), "en")}
+	ctx, event := stream.Context(), h.Event()
+	o := sheets.Options{
+		Look: event.Look, Artwork: sheets.ArtworkOf(event),
+		Paper: slips.Paper(cmp.Or(req.GetPaper(), string(slips.A4))), Language: cmp.Or(req.GetLanguage(), "en"),
+	}
 	if err := slips.Write(io.Discard, o.Look, o.Paper, o.Language, nil); err != nil {
 		return serve.Malformed("paper or language", err)
 	}
@@ -59,9 +65,9 @@ func (h *Handler) PrintGuests(req *gatewayv1.PrintGuestsRequest, stream grpc.Ser
 	case req.GetSample():
 		documents, printed = h.sample(rows, o, kind)
 	case kind == gatewayv1.PrintKind_PRINT_KIND_LIST:
-		documents, printed = []document{{"guests.csv", func(w io.Writer) error { return writeList(w, h.Event(), rows) }}}, len(rows)
+		documents, printed = []document{{"guests.csv", func(w io.Writer) error { return writeList(w, event, rows) }}}, len(rows)
 	case o.Kind != "":
-		documents, printed, err = h.badgeDocuments(ctx, rows, o)
+		documents, printed, err = h.badgeDocuments(ctx, event, rows, o)
 	default:
 		documents, printed, err = h.linkDocuments(rows, o, kind == gatewayv1.PrintKind_PRINT_KIND_TABLE)
 	}
@@ -99,6 +105,10 @@ func (h *Handler) sample(rows []*guestlist.Row, o sheets.Options, kind gatewayv1
 	case o.Kind != "":
 		included = h.getsBadge
 		one := sheets.Badge{Name: name, Organisation: organisation, Link: badge.ID{}.Link(h.URL)}
+		one.Design = cardv1.Design_builder{Shape: "shield", Metal: "gold", Motif: "fox"}.Build()
+		if len(o.Teams) > 0 {
+			one.Team, one.Organisation = o.Teams[0].ID, o.Teams[0].Name
+		}
 		documents = []document{{file, func(w io.Writer) error { return sheets.WriteSVG(w, o, one) }}}
 	case kind == gatewayv1.PrintKind_PRINT_KIND_SLIPS:
 		one := slips.Slip{Name: name, Organisation: organisation, Code: code, Link: mailing.Link(h.URL, code), Movable: true}
@@ -140,7 +150,7 @@ func (h *Handler) linkDocuments(rows []*guestlist.Row, o sheets.Options, table b
 	return documents, len(all), nil
 }
 
-func (h *Handler) badgeDocuments(ctx context.Context, rows []*guestlist.Row, o sheets.Options) (documents []document, printed int, err error) {
+func (h *Handler) badgeDocuments(ctx context.Context, event *brand.Event, rows []*guestlist.Row, o sheets.Options) (documents []document, printed int, err error) {
 	rows = slices.DeleteFunc(slices.Clone(rows), func(r *guestlist.Row) bool { return !h.getsBadge(r) })
 	var missing []*gatewayv1.NewBadge
 	for _, r := range rows {
@@ -156,7 +166,11 @@ func (h *Handler) badgeDocuments(ctx context.Context, rows []*guestlist.Row, o s
 	var all []sheets.Badge
 	for _, r := range rows {
 		if enabled, _ := badgestore.OfInvitation(h.Vault, r.ID); len(enabled) > 0 {
-			all = append(all, sheets.Badge{Name: r.Name, Organisation: r.Organisation, Link: enabled[0].ID.Link(h.URL)})
+			one := sheets.Badge{Name: r.Name, Organisation: r.Organisation, Link: enabled[0].ID.Link(h.URL), Team: event.TeamOf(r.Organisation)}
+			if one.Design, err = collectionapi.PrintedDesign(h.Vault, enabled[0].Wearer); err != nil {
+				return nil, 0, err
+			}
+			all = append(all, one)
 		}
 	}
 	for some := range slices.Chunk(all, sheets.PerFile) {

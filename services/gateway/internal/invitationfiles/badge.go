@@ -1,6 +1,7 @@
 package invitationfiles
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"net/http"
@@ -11,15 +12,20 @@ import (
 	"pinfold/internal/organiser/slips"
 	"pinfold/internal/serve"
 	"pinfold/internal/social/badge"
+	cardv1 "pinfold/proto/pinfold/card/v1"
 )
 
 // maxBadgeBytes is enough for the longest details and link, with every character escaped.
 const maxBadgeBytes = 8 * (2*attendees.MaxDetail + maxLink)
 
+// DesignFunc returns the design to print on a badge, or nil.
+type DesignFunc func(context.Context, badge.ID) (*cardv1.Design, error)
+
 // writeBadge responds with the image of one name badge or button. Its body is small, so it does not queue behind the lists.
 func (s *routes) writeBadge(w http.ResponseWriter, r *http.Request) error {
 	request := struct {
-		sheets.Badge
+		Name, Organisation, Link string
+
 		Kind     sheets.Kind
 		Paper    slips.Paper
 		Language string
@@ -29,12 +35,18 @@ func (s *routes) writeBadge(w http.ResponseWriter, r *http.Request) error {
 	if err := decoder.Decode(&request); err != nil {
 		return serve.Malformed("request body", err)
 	}
-	if _, err := badge.ParseID(request.Link); err != nil || len(request.Link) > maxLink {
+	id, err := badge.ParseID(request.Link)
+	if err != nil || len(request.Link) > maxLink {
 		return serve.Malformed("link", fmt.Errorf("want a badge's link of at most %d bytes", maxLink))
 	}
+	event := s.event()
+	one := sheets.Badge{Name: request.Name, Organisation: request.Organisation, Link: request.Link, Team: event.TeamOf(request.Organisation)}
+	if one.Design, err = s.design(r.Context(), id); err != nil {
+		return err
+	}
 	var image strings.Builder
-	options := sheets.Options{Look: s.look(), Kind: request.Kind, Paper: request.Paper, Language: request.Language}
-	if err := sheets.WriteSVG(&image, options, request.Badge); err != nil {
+	options := sheets.Options{Look: event.Look, Artwork: sheets.ArtworkOf(event), Kind: request.Kind, Paper: request.Paper, Language: request.Language}
+	if err := sheets.WriteSVG(&image, options, one); err != nil {
 		return serve.Malformed("request body", err)
 	}
 	w.Header().Set("Content-Type", "application/json")

@@ -27,14 +27,15 @@ const (
 )
 
 type routes struct {
-	look    func() brand.Look
+	event   func() *brand.Event
 	compare CompareFunc
+	design  DesignFunc
 	turn    chan struct{} // admits one request at a time, which bounds memory
 }
 
 // Add adds the routes. They have the access rule and the rate limit of CreateInvitations, or of FindBadges for a badge.
-func Add(mux *http.ServeMux, gate serve.Gate, look func() brand.Look, compare CompareFunc) {
-	s := &routes{look: look, compare: compare, turn: make(chan struct{}, 1)}
+func Add(mux *http.ServeMux, gate serve.Gate, event func() *brand.Event, compare CompareFunc, design DesignFunc) {
+	s := &routes{event: event, compare: compare, design: design, turn: make(chan struct{}, 1)}
 	add := func(path string, limit int64, handle func(http.ResponseWriter, *http.Request) error) {
 		mux.Handle("POST /invitations/"+path, serve.Route(gate, gatewayv1.InvitationService_CreateInvitations_FullMethodName,
 			func(w http.ResponseWriter, r *http.Request) error { return s.inTurn(w, r, limit, handle) }))

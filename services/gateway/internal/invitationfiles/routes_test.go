@@ -22,6 +22,8 @@ import (
 	"pinfold/internal/organiser/slips"
 	"pinfold/internal/security/access"
 	"pinfold/internal/serve/gate"
+	"pinfold/internal/social/badge"
+	cardv1 "pinfold/proto/pinfold/card/v1"
 )
 
 const invitation = `{"name":"=Ana","email":"ana@example.org","id":"01","code":"abcdefghijklmnop","link":"https://pins.example.org/#pin=abcdefghijklmnop"}` + "\n"
@@ -38,7 +40,8 @@ func newServer() server {
 			}
 		}
 		return gate.Caller{}, nil
-	}, nil, nil), func() brand.Look { return brand.Look{Name: "Harbour Days"} }, nil)
+	}, nil, nil), func() *brand.Event { return &brand.Event{Look: brand.Look{Name: "Harbour Days"}} }, nil,
+		func(context.Context, badge.ID) (*cardv1.Design, error) { return nil, nil })
 	return server{mux}
 }
 
@@ -206,6 +209,7 @@ func TestBadgeImage(t *testing.T) {
 	for body, message := range map[string]string{
 		`{"link":"https://pins.example.org/#pin=abcdefghijklmnop"}`:          "want a badge's link",
 		`{"kind":"hats",` + link + `}`:                                       "use badges or buttons",
+		`{"design":{},` + link + `}`:                                         "unknown field",
 		`{"email":"ana@example.org",` + link + `}`:                           "unknown field",
 		`{"name":"` + strings.Repeat("x", maxBadgeBytes) + `",` + link + `}`: "too large",
 	} {

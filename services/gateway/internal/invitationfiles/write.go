@@ -61,7 +61,7 @@ func writeCSV(w http.ResponseWriter, r *http.Request) error {
 // writeSlips responds with one document, or with a zip archive of several if a browser could not print them at once.
 func (s *routes) writeSlips(w http.ResponseWriter, r *http.Request) error {
 	query := r.URL.Query()
-	look, paper, language := s.look(), slips.Paper(cmp.Or(query.Get("paper"), string(slips.A4))), cmp.Or(query.Get("language"), "en")
+	look, paper, language := s.event().Look, slips.Paper(cmp.Or(query.Get("paper"), string(slips.A4))), cmp.Or(query.Get("language"), "en")
 	if err := slips.Write(io.Discard, look, paper, language, nil); err != nil {
 		return serve.Malformed("query", err)
 	}
