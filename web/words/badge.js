@@ -20,7 +20,7 @@ export const en = { badge: {
 	title: "My badge", none: "People can scan a badge or an NFC tag while your phone is in your pocket. Scan a blank badge to make it yours, or create a link for your own tag.",
 	create: "Create a badge link", another: "Add another badge", name: (/** @type {S} */ id) => `Badge ${id}`, since: (/** @type {S} */ date) => `Yours since ${date}`,
 	printPin: "Print my pin on my badge",
-	printPinMeans: "The organiser and anyone who sees your badge will see your pin. This affects only new prints, so ask the help desk for one. Ghost mode keeps your pin off them.",
+	printPinMeans: "The organiser and anyone who sees your badge will see your pin. Ask the help desk to print a new badge. In ghost mode, your pin is not printed.",
 	show: "Show", qr: "QR code of the badge", isPublic: "Anyone at the event can use this link to send you a friend request. It cannot open your account.",
 	disable: "Disable", disableAsk: "Disable this badge?", disableMeans: "Its QR code and NFC tags stop working for good, and its unanswered requests disappear. You keep your friends.",
 	replace: "Replace", replaceAsk: "Replace this badge?", replaceMeans: "You get a new link. The help desk can print a new badge.",
