@@ -32,6 +32,7 @@ func (o officer) printsPoster(paper string, size chromedp.PaperSize) string {
 	if err != nil || len(pages) != 1 || len(links) != 1 {
 		o.Fatalf("%s: printed %d pages, the first with %q: %v", paper, len(pages), links, err)
 	}
+	browsertest.CheckMargins(o, paper, pages[0])
 	if inked, _ := browsertest.InkedSize(o, pages[0]); inked < 180 {
 		o.Errorf("%s: the poster is %.0f mm wide, want at least 180 mm", paper, inked)
 	}

@@ -15,6 +15,7 @@ import (
 	"pinfold/internal/vault/badgestore"
 	"pinfold/internal/vault/cardstore"
 	"pinfold/internal/vault/codestore"
+	"pinfold/internal/vault/designstore"
 	"pinfold/internal/vault/invitationstore"
 )
 
@@ -89,8 +90,8 @@ func disableBadgesForMove(ctx context.Context, v *vault.Vault, wearer fact.Weare
 }
 
 // Finish completes the move of the wearer's account to the given phone pin, which belongs to the new browser. Call it after the move is in
-// the log. It clears the card, and disables the badges that the previous browser created or claimed. It also revokes the
-// wearer's other move codes, so that a competing browser cannot use one to take over the account after a restore.
+// the log. It clears the card and the choice to print the pin, and disables the badges that the previous browser created or claimed. It
+// also revokes the wearer's other move codes, so that a competing browser cannot use one to take over the account after a restore.
 //
 // Finish is idempotent, and must succeed before the new pin gets a session. It may fail with [vault.ErrRetry].
 //
@@ -116,6 +117,9 @@ func Finish(ctx context.Context, v *vault.Vault, wearer fact.WearerID, to fact.P
 		return err
 	}
 	if err := ClearCard(ctx, v, wearer); err != nil {
+		return err
+	}
+	if err := designstore.SetPrintOnBadge(ctx, v, wearer, false); err != nil {
 		return err
 	}
 	if err := disableBadgesForMove(ctx, v, wearer, at); err != nil {

@@ -106,7 +106,7 @@ func newWearerAPI(p *components, registration pinorigin.RegistrationFunc, delive
 	invitations := invitationapi.New(invitationapi.Options{Now: c.Now, Logger: c.Logger, Barrier: p.barrier, Vault: p.vault, Disown: email.Disown})
 	qr := qrapi.New(qrapi.Options{Runner: p.runner, Barrier: p.barrier, Hub: p.hub, Requests: p.services.Requests, Vault: p.vault})
 	collection := collectionapi.New(collectionapi.Options{Log: p.log, Tap: p.services.Tap, Vault: p.vault, Brand: p.brand, Awards: g.GetAwards})
-	badges := badgeapi.New(badgeapi.Options{Now: c.Now, Logger: c.Logger, Barrier: p.barrier, Vault: p.vault, Origins: origins, QR: qr})
+	badges := badgeapi.New(badgeapi.Options{Now: c.Now, Logger: c.Logger, Barrier: p.barrier, Vault: p.vault, Origins: origins, QR: qr, Event: p.brand.Event})
 	moderation := moderationapi.New(moderationapi.Options{
 		Now: c.Now, Logger: c.Logger, Log: p.log, Barrier: p.barrier, Requests: p.services.Requests, Vault: p.vault,
 	})

@@ -111,7 +111,7 @@ func runUntilDamaged(ctx context.Context, c Config) error {
 		return serve.API{
 			Pages: func(mux *http.ServeMux) {
 				web.AddBranded(mux, brandapi.AfterVault(p.brand, p.vault))
-				invitationfiles.Add(mux, admit, p.brand.Look, api.imports.Compare)
+				invitationfiles.Add(mux, admit, p.brand.Event, api.imports.Compare, api.badges.PrintedDesign)
 				organiser.attendees.AddPages(mux, admit)
 				mux.Handle("GET /.well-known/jwks.json", serve.Document("application/json", authenticator.PublicKeys))
 			},
