@@ -31,6 +31,7 @@ func TestLettersFitAndScan(t *testing.T) {
 	}{
 		{"en", "Ana Silva", branded(t, "Harbour Days 2027")},
 		{"ja", "山田 太郎", brand.Look{Name: "港まつり2027"}},
+		{"ar", "أمل حداد", branded(t, "Harbour Days 2027")},
 		{"fr", strings.Repeat("Wolfeschlegelstein", 3), brand.Look{Name: "41e Congrès international des ports et voies navigables", Accent: "#ffd400"}},
 	} {
 		html := letter.Standalone(compose(t, c.look, c.language, letter.DefaultMessage(c.language, false), invitation(c.name)))

@@ -68,6 +68,9 @@ func TestDefaultMessages(t *testing.T) {
 	hour := map[string]string{"en": "up to an hour", "ja": "最長1時間", "fr": "jusqu’à 1\u00a0h"}
 	nameless := map[string]string{"en": "Dear attendee,\n", "ja": "ご参加者 様\n", "fr": "Bonjour,\n"}
 	for _, language := range i18n.Languages() {
+		if hour[language] == "" {
+			hour[language] = i18n.Format(language, "invitation/movableWarning")
+		}
 		c := compose(t, look, language, letter.DefaultMessage(language, false), invitation("Ana Silva"))
 		for _, want := range []string{"Ana Silva", "Harbour Days", link, "ABCD-EFGH-IJKL-MNOP", hour[language]} {
 			if want == "" || !strings.Contains(c.Text, want) || !strings.Contains(c.HTML, want) {

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"pinfold/internal/i18n"
 	"pinfold/internal/organiser/letter"
 	"pinfold/internal/organiser/mailer"
 	"pinfold/internal/testkit/browsertest"
@@ -29,7 +30,7 @@ func TestPersonalMailFits(t *testing.T) {
 		return letter.Standalone(content)
 	}
 	b.Resize(360, 900)
-	for _, language := range []string{"en", "ja", "fr"} {
+	for _, language := range i18n.Languages() {
 		page, err := letter.UnsubscribePage(look, language, false, letter.UnsubscribeAsk)
 		for name, document := range map[string]string{
 			"confirmation": html(p.Confirmation(language, "123456")),

@@ -247,3 +247,14 @@ func BenchmarkWriteFile(b *testing.B) {
 		})
 	}
 }
+
+func TestTextIsCompleteInEveryLanguage(t *testing.T) {
+	for _, language := range i18n.Languages() {
+		got := imageText(t, sheets.Options{Kind: sheets.NameBadges, Paper: slips.A4, Language: language}, sheets.Badge{Link: "https://pins.example.org"})
+		for _, key := range []string{"sheets/scan", "sheets/blank"} {
+			if want := i18n.Format(language, key); !strings.Contains(withoutSpaces(got), withoutSpaces(want)) {
+				t.Errorf("%s: a blank badge has %q, want %q", language, got, want)
+			}
+		}
+	}
+}

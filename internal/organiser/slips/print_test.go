@@ -3,12 +3,14 @@
 package slips_test
 
 import (
+	"cmp"
 	"flag"
 	"os"
 	"path/filepath"
 	"slices"
 	"testing"
 
+	"pinfold/internal/i18n"
 	"pinfold/internal/organiser/brand"
 	"pinfold/internal/organiser/slips"
 	"pinfold/internal/testkit/browsertest"
@@ -58,6 +60,24 @@ func TestPrintedSlipsScan(t *testing.T) {
 			if err != nil || !slices.EqualFunc(got, want[i], func(link string, s slips.Slip) bool { return link == s.Link }) {
 				t.Errorf("%s, page %d: got %q, %v, want the links of %v", c.paper, i+1, got, err, want[i])
 			}
+		}
+	}
+}
+
+// TestEveryLanguageFits prints the smaller paper with a long address.
+func TestEveryLanguageFits(t *testing.T) {
+	b, dir := browsertest.Start(t, browsertest.Chromium), cmp.Or(*keep, t.TempDir())
+	for _, language := range i18n.Languages() {
+		list, path := invite("https://pins.annual-meeting.conferences.example.org:8443", len(people)), filepath.Join(dir, language+".html")
+		if err := os.WriteFile(path, []byte(write(t, lookWithLogo(t, "Harbour Days 2027"), slips.Letter, language, list)), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if err := os.WriteFile(path+".pdf", b.PrintFile(path), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		var cut []string
+		if b.Eval(overflowing, &cut); len(cut) > 0 {
+			t.Errorf("%s: these do not fit: %q", language, cut)
 		}
 	}
 }
