@@ -42,7 +42,8 @@ type Config struct {
 	Times int
 	// Speed is the ratio of simulated time to real time. Zero runs the simulation as fast as possible.
 	Speed float64
-	// Cards, if true, gives every person a card with a synthetic name. The name is visible to everyone and appears on the wall.
+	// Cards, if true, gives every person a card with a synthetic name. The name is visible to everyone. It appears on the wall with
+	// the person's enamel pin.
 	Cards bool
 	// Start is the midnight that begins the first simulated day. Zero means [Midnight]. A different Start gives every person a different
 	// pin and wearer id: see [New].

@@ -54,7 +54,7 @@ func cardOf(person int) *cardv1.Card {
 	}
 	return cardv1.Card_builder{
 		Name:         toEveryone(Name(person)),
-		Organisation: toEveryone(delegations[person%len(delegations)]), OnWall: true,
+		Organisation: toEveryone(delegations[person%len(delegations)]), OnWall: true, PinOnWall: true,
 	}.Build()
 }
 

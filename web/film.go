@@ -3,6 +3,7 @@ package web
 import (
 	"compress/gzip"
 	"encoding/base64"
+	"encoding/json"
 	"fmt"
 	"io"
 	"io/fs"
@@ -10,6 +11,7 @@ import (
 	"path"
 	"strconv"
 
+	"pinfold/art/enamel"
 	"pinfold/internal/domain/rules"
 	"pinfold/internal/organiser/brand"
 )
@@ -44,7 +46,8 @@ func filmOf(from fs.FS, to io.Writer, pace float64, data func(io.Writer) (*brand
 		return b.err
 	}
 	before := doc.head + `<meta http-equiv="Content-Security-Policy" content="` + fmt.Sprintf(filmPolicy, doc.scriptHash, doc.styleHash) + `">` + doc.inline
-	before += `<script type="application/json" id="art">` + string(pictures()) + "</script>\n"
+	before += `<script type="application/json" id="` + artPath + `">` + string(pictures()) + "</script>\n"
+	before += `<script type="application/json" id="` + pinsPath + `">` + string(marshal(json.RawMessage(enamel.Catalogue()))) + "</script>\n"
 	// The names of people stand in here alone, where no text of theirs can end it.
 	begin := `<script type="text/plain" id="film" data-pace="` + strconv.FormatFloat(pace, 'g', -1, 64) + `">`
 	if _, err := io.WriteString(to, before+begin); err != nil {
@@ -62,10 +65,8 @@ func filmOf(from fs.FS, to io.Writer, pace float64, data func(io.Writer) (*brand
 	if err := text.Close(); err != nil {
 		return err
 	}
-	shown := *event
-	shown.Teams = nil // the wall does not show them, and their pictures are large
 	// JSON escapes "<", so no name can end the element.
-	look := `<script type="application/json" id="brand">` + string(describe(&shown, dataURI)) + "</script>\n"
+	look := `<script type="application/json" id="brand">` + string(describe(event, dataURI)) + "</script>\n"
 	_, err = io.WriteString(to, "</script>\n"+look+doc.body)
 	return err
 }

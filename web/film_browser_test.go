@@ -14,6 +14,7 @@ import (
 	"google.golang.org/protobuf/encoding/protojson"
 
 	"pinfold/internal/organiser/brand"
+	cardv1 "pinfold/proto/pinfold/card/v1"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/web"
 )
@@ -35,6 +36,7 @@ func TestFilmPlays(t *testing.T) {
 			Time: 1.7e12 + 60_000,
 			People: []*gatewayv1.WallPerson{gatewayv1.WallPerson_builder{
 				Number: 300, Name: "</script><img src=x onerror=alert(1)> Ελένη", Organisation: "Oz", Medal: "gold", Background: "judo", Friends: 1 << 31,
+				Design: cardv1.Design_builder{Shape: "arch", Metal: "gold", Palette: "ruby", Pattern: "rays", Motif: "fox", Background: "judo"}.Build(), Team: "oz",
 			}.Build(), {}},
 			Gone: []uint32{1, 500}, Sparks: 7,
 			Friendships: []*gatewayv1.WallFriendship{gatewayv1.WallFriendship_builder{A: 1, B: 300, Time: 1.7e12}.Build()},

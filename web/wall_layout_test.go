@@ -34,7 +34,7 @@ func TestWallFits(t *testing.T) {
 			console := chromedp.Console(ctx)
 			open(ctx, t, address)
 			tells <- full.Build()
-			wait(ctx, t, `!!document.querySelector("#walkers li:not(.free)") && document.querySelector("nav a")?.href === "https://pins.example.org/"`)
+			wait(ctx, t, `!!document.querySelector("#walkers li:not(.free)") && document.querySelector("#join a")?.href === "https://pins.example.org/"`)
 			for _, screen := range []struct{ width, height, rows int64 }{
 				{960, 540, 4}, {800, 600, 6}, {1024, 768, 11}, {1280, 720, 10}, {1366, 657, 8}, {1280, 800, 10}, {720, 1280, 14}, {1080, 1920, 14}, {1920, 1080, 14},
 			} {
@@ -48,7 +48,7 @@ func TestWallFits(t *testing.T) {
 				}](ctx, t, `new Promise(done => requestAnimationFrame(() => setTimeout(done))).then(() => {
 					const shown = selector => [...document.querySelectorAll(selector)].filter(e => e.checkVisibility());
 					const outside = ({ right, bottom }) => right > innerWidth || bottom > innerHeight;
-					return { Outside: shown("aside :is(li, p, a, time, strong)").filter(e => outside(e.getBoundingClientRect())).map(e => e.textContent), Rows: shown("ol li").length };
+					return { Outside: shown("main :is(li, p, a, time, strong, .qr)").filter(e => outside(e.getBoundingClientRect())).map(e => e.textContent), Rows: shown("ol li").length };
 				})`)
 				if len(got.Outside) > 0 || got.Rows < screen.rows {
 					t.Errorf("%d x %d: %q is cut off and %d rows are shown, want nothing cut off and at least %d rows", screen.width, screen.height, got.Outside, got.Rows, screen.rows)

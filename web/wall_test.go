@@ -16,6 +16,8 @@ import (
 	"github.com/chromedp/chromedp"
 	"google.golang.org/protobuf/encoding/protojson"
 
+	"pinfold/art/enamel"
+	cardv1 "pinfold/proto/pinfold/card/v1"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
@@ -53,7 +55,9 @@ func (c told) serve(mux *http.ServeMux) {
 }
 
 func person(number uint32, name string) *gatewayv1.WallPerson {
-	return gatewayv1.WallPerson_builder{Number: number, Name: name, Medal: "gold", Background: "judo", Friends: 151}.Build()
+	d := enamel.Default(fmt.Sprint(number))
+	design := cardv1.Design_builder{Shape: d.Shape, Metal: d.Metal, Palette: d.Palette, Pattern: d.Pattern, Motif: d.Motif}.Build()
+	return gatewayv1.WallPerson_builder{Number: number, Name: name, Medal: "gold", Background: "judo", Friends: 151, Design: design}.Build()
 }
 
 func friends(a, b uint32, time int64) *gatewayv1.WallFriendship {
@@ -76,7 +80,7 @@ func TestWall(t *testing.T) {
 			}
 			open(ctx, t, address)
 			showWall(ctx, t, tells)
-			wait(ctx, t, `document.querySelector("nav a").href === "https://pins.example.org/"`)
+			wait(ctx, t, `document.querySelector("#join a").href === "https://pins.example.org/"`)
 			checkManners(ctx, t, fmt.Sprintf("%d wide", tt.wide))
 			checkSilent(ctx, t, console)
 		})
@@ -262,7 +266,7 @@ const frames = `new Promise(resolve => {
 
 // BenchmarkWall prints how smoothly a wall is drawn on a large screen while four friendships form each second.
 func BenchmarkWall(b *testing.B) {
-	for _, size := range []struct{ people, friendships int }{{2000, 10_000}, {5000, 25_000}} {
+	for _, size := range []struct{ people, friendships int }{{450, 2000}, {2000, 10_000}, {5000, 25_000}} {
 		b.Run(fmt.Sprintf("%d people", size.people), func(b *testing.B) {
 			tells := make(told)
 			address := startPages(b, tells.serve)

@@ -7,8 +7,10 @@ import (
 	"fmt"
 	"time"
 
+	"pinfold/art/enamel"
 	"pinfold/internal/domain/fact"
 	"pinfold/internal/social/card"
+	"pinfold/internal/social/wall"
 	"pinfold/internal/storage/eventlog"
 	cardv1 "pinfold/proto/pinfold/card/v1"
 )
@@ -34,6 +36,26 @@ type Consent struct {
 	Wearer       fact.WearerID `json:"wearer"`                 // wearer's id in the log
 	Name         string        `json:"name,omitempty"`         // name to show, if any
 	Organisation string        `json:"organisation,omitempty"` // organisation to show, if any
+	Design       Design        `json:"design,omitzero"`        // enamel pin to show, if any
+	Team         string        `json:"team,omitempty"`         // id of the team to show, if any
+}
+
+// Design names the parts of an enamel pin, as in package [pinfold/art/enamel]. A film adds the ribbon of the wearer's medal.
+type Design struct {
+	Shape      string `json:"shape"`
+	Metal      string `json:"metal"`
+	Palette    string `json:"palette"`
+	Pattern    string `json:"pattern"`
+	Motif      string `json:"motif"`
+	Background string `json:"background,omitempty"`
+}
+
+func (c Consent) card() wall.Card {
+	d := c.Design
+	return wall.Card{
+		Name: c.Name, Organisation: c.Organisation, Team: c.Team,
+		Design: enamel.Design{Shape: d.Shape, Metal: d.Metal, Palette: d.Palette, Pattern: d.Pattern, Motif: d.Motif, Background: d.Background},
+	}
 }
 
 // ReadConsents parses a JSON consents file, as written by `pinfold admin consents`. Names and organisations must be valid card fields. A

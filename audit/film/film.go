@@ -11,6 +11,7 @@ import (
 	"iter"
 	"log/slog"
 	"math/rand/v2"
+	"slices"
 	"time"
 
 	"google.golang.org/protobuf/encoding/protodelim"
@@ -64,8 +65,10 @@ func (f Film) Make(ctx context.Context, to io.Writer, messages iter.Seq2[eventlo
 		}
 	}
 	m := &making{Film: f, Made: Made{Pace: f.Pace}, wall: wall.New(rand.New(rand.NewPCG(rand.Uint64(), rand.Uint64()))), shown: map[uint32]bool{}}
+	teams := map[string]bool{}
 	for _, c := range f.Consents.People {
-		m.wall.Allow(c.Wearer, wall.Card{Name: c.Name, Organisation: c.Organisation})
+		m.wall.Allow(c.Wearer, c.card())
+		teams[c.Team] = true
 	}
 	err := web.BrandedFilm(to, f.Pace, func(w io.Writer) (*brand.Event, error) {
 		m.to = w
@@ -75,7 +78,10 @@ func (f Film) Make(ctx context.Context, to io.Writer, messages iter.Seq2[eventlo
 		// The gateway warns about unused files. A film of earlier rules may rightly leave some unused.
 		source := brand.NewSource(f.Branding, func() (fact.Rules, error) { return m.rules, nil }, slog.New(slog.DiscardHandler))
 		err := source.Load()
-		return source.Event(), err
+		event := *source.Event()
+		// Team pictures are large, so the film has only the teams that it shows.
+		event.Teams = slices.DeleteFunc(slices.Clone(event.Teams), func(t brand.Team) bool { return !teams[t.ID] })
+		return &event, err
 	})
 	return m.Made, err
 }

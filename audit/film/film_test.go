@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"fmt"
 	"iter"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -68,6 +70,26 @@ func TestStretch(t *testing.T) {
 	}
 	if _, err := (film.Film{From: at(2 * night)}).Make(t.Context(), &bytes.Buffer{}, messages); err == nil {
 		t.Error("a film of nothing was made")
+	}
+}
+
+// TestTeamsAndPins reads a consents file with a pin. The film has only the teams of the people in it.
+func TestTeamsAndPins(t *testing.T) {
+	dir := t.TempDir()
+	if err := os.WriteFile(filepath.Join(dir, "teams.csv"), []byte("Atlantis\nLilliput\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	const design = `{"shape":"arch","metal":"gold","palette":"ruby","pattern":"rays","motif":"fox"}`
+	consents, err := film.ReadConsents(fmt.Appendf(nil, `{"games":"tokyo2020","people":[{"wearer":%q,"design":%s,"team":"atlantis"}]}`, fact.WearerID{1}, design))
+	if err != nil || consents.People[0].Design.Motif != "fox" {
+		t.Fatalf("got %+v, %v", consents, err)
+	}
+	var page strings.Builder
+	if _, err := (film.Film{Consents: consents, Branding: dir}).Make(t.Context(), &page, log(t, time.Minute)); err != nil {
+		t.Fatal(err)
+	}
+	if own, other := strings.Contains(page.String(), `"Atlantis"`), strings.Contains(page.String(), `"Lilliput"`); !own || other {
+		t.Errorf("the film has the member's team: %v, and the other team: %v", own, other)
 	}
 }
 

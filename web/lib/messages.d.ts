@@ -172,6 +172,7 @@ export interface Card {
 	ghost: boolean;
 	unlisted: boolean;
 	onWall: boolean;
+	pinOnWall: boolean;
 }
 
 export interface Design {
@@ -593,6 +594,8 @@ export interface Consent {
 	wearer: string;
 	name: string;
 	organisation: string;
+	design?: Design;
+	team: string;
 }
 
 export interface CorrectTimeRequest {
@@ -2516,6 +2519,8 @@ export interface WallPerson {
 	medal: string;
 	background: string;
 	friends: number;
+	design?: Design;
+	team: string;
 }
 
 export interface WallPlace {

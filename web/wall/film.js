@@ -1,6 +1,5 @@
 /** Shows a film of the wall, which `pinfold wall film` has written into the page: see film.go. */
 
-import { readArt } from "../lib/art.js";
 import { toText } from "../lib/bytes.js";
 import { play } from "./wall.js";
 
@@ -66,6 +65,10 @@ const numbers = (/** @type {Reader} */ from) => {
 };
 
 const friendship = message({ 1: ["a", number, 0], 2: ["b", number, 0], 3: ["time", large, "0"] });
+const design = message({
+	1: ["shape", text, ""], 2: ["metal", text, ""], 3: ["palette", text, ""], 4: ["pattern", text, ""], 5: ["motif", text, ""],
+	6: ["background", text, ""], 7: ["ribbon", text, ""],
+});
 
 /** WatchWallResponse, as proto/pinfold/gateway/v1/wall.proto has it. */
 const change = message({
@@ -73,7 +76,7 @@ const change = message({
 	2: ["anew", yes, false],
 	3: ["people", message({
 		1: ["number", number, 0], 2: ["name", text, ""], 3: ["organisation", text, ""], 4: ["medal", text, ""], 5: ["background", text, ""],
-		6: ["friends", number, 0],
+		6: ["friends", number, 0], 7: ["design", design], 8: ["team", text, ""],
 	}), []],
 	4: ["gone", numbers, []],
 	5: ["friendships", friendship, []],
@@ -98,4 +101,6 @@ async function* changes({ textContent, dataset }) {
 }
 
 const part = (/** @type {string} */ id) => /** @type {HTMLElement} */ (document.getElementById(id));
-play(changes(part("film")), Promise.resolve(readArt(JSON.parse(part("art").textContent ?? ""))));
+// A film has no gateway. It contains the files that the page fetches, each in an element whose id is the file's path.
+globalThis.fetch = async path => new Response(part(String(path)).textContent);
+play(changes(part("film")));

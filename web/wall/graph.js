@@ -6,7 +6,8 @@
  */
 
 /**
- * @typedef {{ number: number, name?: string, organisation?: string, medal?: string, background?: string, friends?: number }} Person
+ * @typedef {{ number: number, name?: string, organisation?: string, medal?: string, background?: string, friends?: number,
+ *     design?: import("../lib/enamel.js").Design, team?: string }} Person
  * @typedef {{ a: number, b: number, time?: string | number }} Friendship by the numbers of both; time in ms since 1970
  */
 
@@ -69,6 +70,16 @@ export class Graph {
 	/** The slot of the person with that number. @param {number} number */
 	slotOf(number) {
 		return this.#slots.get(number);
+	}
+
+	/** @param {number} number */
+	person(number) {
+		return this.people[this.#slots.get(number) ?? -1];
+	}
+
+	/** @param {number} a @param {number} b the numbers of two people */
+	areFriends(a, b) {
+		return this.#pairs.has(pair(this.#slots.get(a) ?? -1, this.#slots.get(b) ?? -1));
 	}
 
 	/** Lets a person in, or changes them. Who is new stands nowhere yet: x is NaN. @param {Person} person */

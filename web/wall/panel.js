@@ -1,9 +1,11 @@
-/** What stands beside the picture, as text: totals, medals, who just met, and who has most friends and steps. */
+/** What stands beside the picture, as text: totals, medals, teams, who just met, and who has most friends and steps. */
 
-import { setTitle } from "../lib/brand.js";
+import { brand, setTitle } from "../lib/brand.js";
 import { make } from "../lib/dom.js";
+import { enamelPin } from "../lib/enamel.js";
 import { inLanguage, lang } from "../lib/words.js";
 import * as languages from "../words/wall.js";
+import { MEDALS, PinSlot, medalPin, medalRank, pinOf } from "./pins.js";
 
 /**
  * @typedef {import("./graph.js").Graph} Graph
@@ -15,24 +17,23 @@ import * as languages from "../words/wall.js";
 export const words = inLanguage(languages);
 export const find = (/** @type {string} */ selector) => /** @type {HTMLElement} */ (document.querySelector(selector));
 
-const MEDALS = /** @type {const} */ (["gold", "silver", "bronze"]);
 /** Rows of the lists. */
-const LATEST = 4, HONOURED = 2, LEADERS = 6, WALKERS = 3;
+const LATEST = 4, HONOURED = 2, LEADERS = 6, WALKERS = 3, TEAMS = 5;
 /** Who listens to the page hears of what is new so often at most, in ms. */
 const NEWS = 30_000;
 
-const clock = new Intl.DateTimeFormat(lang, { timeStyle: "short" });
-const count = (/** @type {string | number} */ n) => Number(n).toLocaleString(lang);
+export const clock = new Intl.DateTimeFormat(lang, { timeStyle: "short" });
+export const count = (/** @type {string | number} */ n) => Number(n).toLocaleString(lang);
 
 /** Writes only what is different: whoever reads or selects it is not disturbed. @param {Node} place @param {string} text */
 function write(place, text) {
 	if (place.textContent !== text) place.textContent = text;
 }
 
-/** Hides the last rows of the longest lists until the footer is on screen. If even one row each is too much, the panel scrolls. */
+/** Hides the last rows of the longest lists until all lists are on screen. If even one row each is too much, the panel scrolls. */
 function fitRows() {
 	const panel = find("aside"), overflows = () => panel.scrollHeight > panel.clientHeight;
-	const rows = ["#walkers", "#latest", "#leaders"].flatMap(list => Array.from(find(list).querySelectorAll("li"), (row, index) => ({ row, index })).slice(1));
+	const rows = ["#walkers", "#teams", "#latest", "#leaders"].flatMap(list => Array.from(find(list).querySelectorAll("li"), (row, index) => ({ row, index })).slice(1));
 	const showAll = () => { for (const { row } of rows) row.hidden = false; };
 	showAll();
 	for (const { row } of rows.sort((a, b) => b.index - a.index)) row.hidden = overflows();
@@ -46,6 +47,13 @@ class Name {
 	element = make("button", { type: "button" }, this.#text, this.#medal);
 	number = 0;
 	name = "";
+	/** @type {PinSlot | undefined} */
+	#pin;
+
+	/** @param {boolean} withPin */
+	constructor(withPin) {
+		if (withPin) this.element.prepend((this.#pin = new PinSlot()).element);
+	}
 
 	/** @param {Graph} graph @param {number} number 0 = somebody @param {number} picked */
 	write(graph, number, picked) {
@@ -57,6 +65,7 @@ class Name {
 		this.#medal.ariaLabel = words.medals[/** @type {"gold"} */ (person?.medal)] ?? null;
 		this.name = person?.name || words.somebody;
 		write(this.#text, this.name);
+		this.#pin?.show(person && pinOf(person));
 	}
 }
 
@@ -67,7 +76,7 @@ class Leaderboard {
 	/** @param {HTMLElement} list @param {number} length @param {"friends" | "steps"} what is counted */
 	constructor(list, length, what) {
 		this.#what = what;
-		this.names = Array.from({ length }, () => new Name());
+		this.names = Array.from({ length }, () => new Name(true));
 		this.#rows = this.names.map(name => make("li", { className: "free" }, make("span", { className: "rank" }), name.element, make("span", { className: what })));
 		list.append(...this.#rows);
 	}
@@ -85,17 +94,54 @@ class Leaderboard {
 	}
 }
 
+/** The teams whose members have the most friends in total. Only members who show their team on the wall count. */
+class Standings {
+	#rows = Array.from({ length: TEAMS }, () => ({
+		row: make("li", { className: "free" }), pin: new PinSlot(), name: make("bdi"), score: make("span", { className: "friends" }),
+	}));
+	#section;
+
+	/** @param {HTMLElement} list */
+	constructor(list) {
+		this.#section = /** @type {HTMLElement} */ (list.parentElement);
+		for (const { row, pin, name, score } of this.#rows) row.append(pin.element, name, score);
+		list.append(...this.#rows.map(({ row }) => row));
+	}
+
+	/** @param {Graph} graph */
+	write(graph) {
+		const standings = new Map(brand.teams?.map(team => [team.id, { team, friends: 0 }]));
+		for (const person of graph.people) {
+			const standing = standings.get(person?.team ?? "");
+			if (standing) standing.friends += person?.friends ?? 0;
+		}
+		const best = [...standings.values()].filter(({ friends }) => friends > 0).sort((a, b) => b.friends - a.friends);
+		this.#rows.forEach(({ row, pin, name, score }, i) => {
+			const standing = best.at(i);
+			row.className = standing ? "" : "free";
+			row.style.setProperty("--part", String(standing ? standing.friends / best[0].friends : 0));
+			pin.show(standing && { team: standing.team });
+			write(name, standing?.team.name ?? "");
+			write(score, standing ? count(standing.friends) : "");
+		});
+		if (this.#section.hidden === (standings.size === 0)) return;
+		this.#section.hidden = standings.size === 0;
+		fitRows();
+	}
+}
+
 export class Panel {
 	/** The person who was chosen, by number; 0 = nobody. */
 	picked = 0;
 	/** Who won a medal while this wall was seen, by number, the last one first. @type {number[]} */
 	#winners = [];
 
-	#latest = Array.from({ length: LATEST }, () => ({ row: make("li", { className: "free" }), names: [new Name(), new Name()] }));
-	#honoured = Array.from({ length: HONOURED }, () => new Name());
+	#latest = Array.from({ length: LATEST }, () => ({ row: make("li", { className: "free" }), names: [new Name(false), new Name(false)] }));
+	#honoured = Array.from({ length: HONOURED }, () => new Name(true));
 	#leaders = new Leaderboard(find("#leaders"), LEADERS, "friends");
 	#walkers = new Leaderboard(find("#walkers"), WALKERS, "steps");
-	#medals = MEDALS.map(medal => ({ medal, many: make("span", {}, "0") }));
+	#teams = new Standings(find("#teams"));
+	#medals = MEDALS.toReversed().map(medal => ({ medal, many: make("span", {}, "0") }));
 	/** The youngest friendship that stands there, and how many were new since something was last said. */
 	#youngest = 0;
 	#unsaid = 0;
@@ -111,16 +157,14 @@ export class Panel {
 		find("#latest").append(...this.#latest.map(({ row }) => row));
 		find("#honoured").append(make("li", {}, ...this.#honoured.map(name => name.element)));
 		find("#medals").append(...this.#medals.map(({ medal, many }) => make("li", {},
-			make("i", { className: `medal ${medal}` }), make("span", { className: "unseen" }, `${words.medals[medal]} `), many)));
+			enamelPin(medalPin(medal)), make("span", { className: "unseen" }, `${words.medals[medal]} `), many)));
 		for (const name of [...this.#latest.flatMap(({ names }) => names), ...this.#honoured, ...this.#leaders.names, ...this.#walkers.names]) {
 			name.element.addEventListener("click", () => {
 				this.picked = this.picked === name.number ? 0 : name.number;
 				pick();
 			});
 		}
-		addEventListener("resize", fitRows);
-		const resized = new ResizeObserver(fitRows);
-		for (const part of ["aside header", "#total", "footer"]) resized.observe(find(part));
+		new ResizeObserver(fitRows).observe(find("aside"));
 	}
 
 	/** A viewing begins, with numbers of its own. */
@@ -131,10 +175,9 @@ export class Panel {
 
 	/** Notes who has won a medal, or lost one. @param {Person | undefined} was @param {Person} is */
 	honour(was, is) {
-		const worth = (/** @type {Person} */ { medal }) => MEDALS.toReversed().findIndex(one => one === medal);
-		if (!was || worth(was) === worth(is)) return;
+		if (!was || medalRank(was) === medalRank(is)) return;
 		const others = this.#winners.filter(number => number !== is.number);
-		this.#winners = worth(is) > worth(was) ? [is.number, ...others].slice(0, HONOURED) : others;
+		this.#winners = medalRank(is) > medalRank(was) ? [is.number, ...others].slice(0, HONOURED) : others;
 	}
 
 	/** @param {Graph} graph @param {Totals | undefined} totals @param {Place[]} leaders @param {Place[]} walkers @param {number} time in ms since 1970 */
@@ -143,6 +186,7 @@ export class Panel {
 		write(find("#total strong"), count(totals?.friendships ?? 0));
 		write(find("#total span"), words.friendships(Number(totals?.friendships) === 1));
 		for (const { medal, many } of this.#medals) write(many, count(totals?.[medal] ?? 0));
+		this.#teams.write(graph);
 		this.#leaders.write(graph, leaders, this.picked);
 		this.#walkers.write(graph, walkers, this.picked);
 		const winners = this.#winners.filter(number => graph.slotOf(number) !== undefined);
@@ -151,7 +195,7 @@ export class Panel {
 			name.write(graph, winners[i] ?? 0, this.picked);
 		});
 		this.#writeLatest(graph);
-		find("#empty").hidden = graph.count > 0 || Number(totals?.friendships ?? 0) > 0;
+		find("main").dataset.people = graph.count > 0 ? "some" : "none";
 	}
 
 	/** @param {Graph} graph */

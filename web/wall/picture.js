@@ -1,15 +1,17 @@
 /**
  * Draws who met whom. Lines take most of the time, so they are drawn a part in each frame, on a canvas of their own that is shown once it
- * is whole; people, lights and names are drawn in each.
+ * is whole. The dots of a large crowd go on that canvas too. Pins, lights and names are drawn in each frame.
  */
 
 import { TINTS } from "./graph.js";
+import { spread } from "./spread.js";
+import { Sprites } from "./sprites.js";
 
 /**
  * @typedef {import("./graph.js").Graph} Graph
  * @typedef {{ a: number, b: number, begun: number }} Light between two slots
  * @typedef {{ x: number, y: number, turn: number, begun: number }} Spark x and y are parts of the canvas
- * @typedef {{ name: string, canvas: HTMLCanvasElement, seen: number, wanted: boolean, strength: number }} Label seen is from 0 to 1
+ * @typedef {{ name: string, canvas: HTMLCanvasElement, seen: number, wanted: boolean }} Label seen is from 0 to 1
  */
 
 /** Lines that a frame has time for, how many are drawn at all, and how many with wider lines. */
@@ -27,12 +29,14 @@ const RUN = 900, GLOW = 3500, SPARK = 2200;
 const MOST_LIGHTS = 10, MOST_SPARKS = 60;
 /** How long names, people and a veil take to come or to go, in ms, and how often it is decided whose names are seen. */
 const FADE = 400, NAMING = 1000;
-/** Letters of a name. */
-const LONGEST = 24;
-/** People are drawn as their pins if they are larger than this: a radius, in units. */
-const PIN = 11;
+/** A name of up to SHORT letters stays on one line. A line has at most LONGEST letters, and is LINE units high. */
+const SHORT = 10, LONGEST = 16, LINE = 14;
+/** Everyone is drawn as a pin up to this many people. In a larger crowd, only the people who are named are. */
+const MOST_PINS = 450;
+/** The radius of a named pin is at least NAMED_PIN, and that of an average pin at most LARGEST_PIN, in units. */
+const NAMED_PIN = 19, LARGEST_PIN = 62;
 /** So many pixels per unit of the layout are the most. */
-const NEAREST = 110;
+const NEAREST = 150;
 
 const COLOURS = {
 	dark: {
@@ -57,22 +61,26 @@ const ease = t => t <= 0 ? 0 : t >= 1 ? 1 : t * t * (3 - 2 * t);
 /** @param {number} value @param {number} least @param {number} most */
 const within = (value, least, most) => Math.min(Math.max(value, least), most);
 
-/** @param {string} name */
-function shorten(name) {
-	const letters = Array.from(name);
-	return letters.length > LONGEST ? `${letters.slice(0, LONGEST - 1).join("")}…` : name;
+/** Splits a name at the space that is nearest to its middle, so that it is about as wide as a pin. @param {string} name */
+function linesOf(name) {
+	const spaces = Array.from(name.matchAll(/ /g), ({ index }) => index), [at] = spaces.sort((a, b) => Math.abs(2 * a - name.length) - Math.abs(2 * b - name.length));
+	return (at && name.length > SHORT ? [name.slice(0, at), name.slice(at + 1)] : [name]).map(line => {
+		const letters = Array.from(line);
+		return letters.length > LONGEST ? `${letters.slice(0, LONGEST - 1).join("")}…` : line;
+	});
 }
 
 export class Picture {
 	/** Nothing runs, for those who do not want that. */
 	still = false;
-	/** Gives the picture of a background, if there is one. @type {(background: string) => CanvasImageSource | undefined} */
-	pinOf = () => undefined;
 
+	#sprites = new Sprites();
 	#pen;
 	/** Pixels of the canvas in one of the page, times what makes letters larger on a large screen. */
 	#unit = 1;
 	#font = "";
+	/** @type {CanvasDirection} */
+	#direction = "ltr";
 	#ground = "";
 	#ink = "";
 	#colours = COLOURS.dark;
@@ -94,6 +102,8 @@ export class Picture {
 	#planned = 0;
 	#done = 0;
 	#stale = true;
+	/** The lines are complete, and the dots get the next frame. */
+	#dotsDue = false;
 	/** Pixels that somebody may have moved since then. */
 	#drift = 0;
 	/** How strong a line of the haze is. */
@@ -127,7 +137,8 @@ export class Picture {
 		const { clientWidth, clientHeight } = this.canvas, style = getComputedStyle(this.canvas);
 		const width = Math.max(1, Math.round(clientWidth * devicePixelRatio)), height = Math.max(1, Math.round(clientHeight * devicePixelRatio));
 		this.#unit = devicePixelRatio * parseFloat(style.fontSize) / 16;
-		this.#font = `500 ${Math.round(14 * this.#unit)}px ${style.fontFamily}`;
+		this.#font = `600 ${Math.round(12.5 * this.#unit)}px ${style.fontFamily}`;
+		this.#direction = style.direction === "rtl" ? "rtl" : "ltr";
 		this.#ground = style.backgroundColor;
 		this.#ink = style.color;
 		this.#colours = COLOURS[theme];
@@ -198,17 +209,17 @@ export class Picture {
 	 */
 	draw(now, furthest, held) {
 		if (held && this.#view.wide === 0) return; // nobody has a place yet, and what was there before may stay
-		const passed = Math.min(now - this.#last, 100), moved = held ? 0 : this.#look(passed) + furthest * Math.max(this.#view.wide, this.#view.high);
+		const passed = Math.min(now - this.#last, 100), moved = held || this.#settled && furthest === 0 ? 0 : this.#look(passed) + furthest * Math.max(this.#view.wide, this.#view.high);
 		this.#last = now;
 		this.#drift += moved;
 		this.#stale ||= this.#drift > 0.5;
-		const changing = [this.#paintLines(), this.#turn(passed), this.#name(now, passed)].some(Boolean);
+		const changing = [this.#paintLines(), this.#turn(passed), this.#name(now, passed), this.#sprites.paint()].some(Boolean);
 		const busy = moved > 0.01 || changing || this.#lights.length + this.#sparks.length > 0;
 		if (!busy && this.#settled) return;
 		this.#settled = !busy;
 		const { width, height } = this.canvas, pen = this.#pen;
 		pen.drawImage(this.#lines, 0, 0, width, height);
-		this.#paintPeople(now);
+		if (this.#allPins) this.graph.people.forEach((person, slot) => person && this.#paintPin(slot, this.#grown(slot, now)));
 		if (this.#veil > 0) this.#paintFriends();
 		for (const light of this.#lights) this.#paintLight(light, now);
 		for (const spark of this.#sparks) this.#paintSpark(spark, now);
@@ -229,8 +240,9 @@ export class Picture {
 			if (y[i] > bottom) bottom = y[i];
 		}
 		if (left > right) left = right = top = bottom = 0;
-		this.#radius = within(0.105 * Math.sqrt(width * height / Math.max(graph.count, 1)), 1.3 * unit, 38 * unit);
-		const rim = 24 * unit + 1.5 * this.#radius, most = NEAREST * unit;
+		const spacing = Math.sqrt(width * height / Math.max(graph.count, 1));
+		this.#radius = within((this.#allPins ? 0.275 : 0.14) * spacing, 1.3 * unit, LARGEST_PIN * unit);
+		const rim = 20 * unit + 0.7 * this.#radius, most = NEAREST * unit;
 		const wide = within((width - 2 * rim) / (right - left + 1), 0.1, most), high = within((height - 2 * rim) / (bottom - top + 1), 0.1, most);
 		const aim = { x: (left + right) / 2, y: (top + bottom) / 2, wide: Math.min(wide, 1.6 * high), high: Math.min(high, 1.6 * wide) };
 		const part = view.wide === 0 || this.still ? 1 : 1 - Math.exp(-passed / 700), before = { ...view };
@@ -247,6 +259,7 @@ export class Picture {
 			this.#x[i] = width / 2 + (x[i] - view.x) * view.wide;
 			this.#y[i] = height / 2 + (y[i] - view.y) * view.high;
 		}
+		if (this.#allPins) spread(people, this.#x, this.#y, 3.1 * this.#radius, { left: rim, top: 1.3 * this.#radius, right: width - rim, bottom: height - 1.3 * this.#radius - 2 * LINE * unit });
 		return Math.abs(view.wide - before.wide) * (right - left) + Math.abs(view.high - before.high) * (bottom - top)
 			+ Math.abs(view.x - before.x) * view.wide + Math.abs(view.y - before.y) * view.high;
 	}
@@ -280,6 +293,12 @@ export class Picture {
 	#paintLines() {
 		const { width, height } = this.canvas, { people } = this.graph, x = this.#x, y = this.#y;
 		let pen = /** @type {CanvasRenderingContext2D} */ (this.#next.getContext("2d", { alpha: false }));
+		if (this.#dotsDue) {
+			this.#dotsDue = false;
+			this.#paintDots(pen);
+			[this.#lines, this.#next] = [this.#next, this.#lines];
+			return true;
+		}
 		if (this.#done === this.#planned) {
 			if (!this.#stale) return false;
 			this.#stale = false;
@@ -310,7 +329,8 @@ export class Picture {
 			}
 			pen.stroke();
 		}
-		if (this.#done < this.#planned) return false;
+		this.#dotsDue = this.#done === this.#planned && !this.#allPins;
+		if (this.#done < this.#planned || this.#dotsDue) return false;
 		[this.#lines, this.#next] = [this.#next, this.#lines];
 		return true;
 	}
@@ -320,15 +340,18 @@ export class Picture {
 		return this.graph.grouped ? this.graph.tint : this.graph.flag;
 	}
 
+	get #allPins() {
+		return this.graph.count <= MOST_PINS;
+	}
+
 	/** @param {number} slot */
 	#radiusOf(slot) {
 		const { friends, ties, count } = this.graph;
-		return this.#radius * Math.min(0.7 + 0.3 * Math.sqrt(friends[slot] / Math.max(2 * ties / count, 1)), 1.9);
+		return this.#radius * Math.min(0.7 + 0.3 * Math.sqrt(friends[slot] / Math.max(2 * ties / count, 1)), this.#allPins ? 1.3 : 1.9);
 	}
 
 	/** @param {number} x @param {number} y @param {number} radius */
-	#dot(x, y, radius) {
-		const pen = this.#pen;
+	#dot(x, y, radius, pen = this.#pen) {
 		if (radius < 3.5) { // nobody sees the corners, and thousands of circles take long
 			pen.fillRect(x - radius, y - 0.6 * radius, 2 * radius, 1.2 * radius);
 			pen.fillRect(x - 0.6 * radius, y - radius, 1.2 * radius, 2 * radius);
@@ -339,23 +362,23 @@ export class Picture {
 		pen.fill();
 	}
 
-	/** @param {number} now */
-	#paintPeople(now) {
-		const { people } = this.graph, pen = this.#pen, { medals, tints } = this.#colours, tint = this.#tint;
+	/** @param {CanvasRenderingContext2D} pen */
+	#paintDots(pen) {
+		const { people } = this.graph, { medals, tints } = this.#colours, tint = this.#tint;
+		pen.globalAlpha = 1;
 		const gap = this.#radius > 3.5 * this.#unit ? this.#unit : 0; // between a medal and its wearer
 		for (const [medal, colour] of Object.entries(medals)) {
 			for (const [wider, fill] of gap > 0 ? [[1.5 * this.#unit + gap, colour], [0, this.#ground]] : [[1.5 * this.#unit, colour]]) {
 				pen.fillStyle = /** @type {string} */ (fill);
 				for (let i = 0; i < people.length; i++) {
-					if (people[i]?.medal === medal) this.#dot(this.#x[i], this.#y[i], 1.1 * this.#grown(i, now) + gap + Number(wider));
+					if (people[i]?.medal === medal) this.#dot(this.#x[i], this.#y[i], 1.1 * this.#radiusOf(i) + gap + Number(wider), pen);
 				}
 			}
 		}
 		for (let t = 0; t < TINTS; t++) {
 			pen.fillStyle = tints[t];
-			for (let i = 0; i < people.length; i++) if (people[i] && tint[i] === t) this.#dot(this.#x[i], this.#y[i], this.#grown(i, now));
+			for (let i = 0; i < people.length; i++) if (people[i] && tint[i] === t) this.#dot(this.#x[i], this.#y[i], this.#radiusOf(i), pen);
 		}
-		if (this.#radius > PIN * this.#unit) for (let i = 0; i < people.length; i++) if (people[i]) this.#paintPin(i, now);
 	}
 
 	/** The radius of who may just have come. @param {number} slot @param {number} now */
@@ -364,10 +387,14 @@ export class Picture {
 		return this.#radiusOf(slot) * (this.still ? 1 : ease((now - this.#came[slot]) / FADE));
 	}
 
-	/** @param {number} slot @param {number} now */
-	#paintPin(slot, now, larger = 1) {
-		const pin = this.pinOf(this.graph.people[slot]?.background ?? ""), radius = 0.88 * larger * this.#grown(slot, now);
-		if (pin) this.#pen.drawImage(pin, this.#x[slot] - radius, this.#y[slot] - radius, 2 * radius, 2 * radius);
+	/** Draws a person's pin, or a dot until its sprite is ready. @param {number} slot @param {number} radius */
+	#paintPin(slot, radius) {
+		const person = this.graph.people[slot], x = this.#x[slot], y = this.#y[slot];
+		if (!person) return;
+		const sprite = this.#sprites.of(person, 2 * (this.#labels.has(slot) ? this.#namedRadius(slot) : this.#radiusOf(slot)));
+		if (sprite) return this.#pen.drawImage(sprite, x - radius, y - radius, 2 * radius, 2 * radius);
+		this.#pen.fillStyle = this.#colours.tints[this.#tint[slot]];
+		this.#dot(x, y, 0.5 * radius);
 	}
 
 	/** Draws the veil, or takes it away, and tells whether it moves. @param {number} passed in ms */
@@ -402,8 +429,8 @@ export class Picture {
 		for (const slot of friends) {
 			pen.fillStyle = tints[tint[slot]];
 			const larger = slot === lit ? 1.4 : 1;
-			this.#dot(this.#x[slot], this.#y[slot], Math.max(this.#radiusOf(slot), 3 * this.#unit) * larger);
-			if (this.#radius > PIN * this.#unit) this.#paintPin(slot, Infinity, larger);
+			if (this.#allPins) this.#paintPin(slot, this.#radiusOf(slot));
+			else this.#dot(this.#x[slot], this.#y[slot], Math.max(this.#radiusOf(slot), 3 * this.#unit) * larger);
 		}
 		pen.globalAlpha = 1;
 	}
@@ -424,7 +451,7 @@ export class Picture {
 			pen.stroke();
 			this.#dot(x, y, radius);
 			pen.globalAlpha = 1;
-			if (this.#radius > PIN * unit) this.#paintPin(one, now);
+			if (this.#allPins) this.#paintPin(one, this.#grown(one, now));
 			if (ring <= 0 || ring >= 1 || this.still) continue;
 			pen.globalAlpha = 0.7 * (1 - ring);
 			pen.lineWidth = 1.5 * unit;
@@ -478,7 +505,7 @@ export class Picture {
 			first.add(lit);
 			for (let i = 0; i < ties; i++) if (a[i] === lit || b[i] === lit) first.add(a[i] === lit ? b[i] : a[i]);
 		}
-		const most = Math.ceil(width * height / (unit * unit * 36_000)), line = 20 * unit;
+		const most = Math.ceil(width * height / (unit * unit * 14_000));
 		const rank = (/** @type {number} */ slot) => friends[slot] * (this.#labels.has(slot) ? 1.25 : 1); // names do not take turns
 		const others = lit >= 0 ? [] : this.#popular(4 * most).sort((one, other) => rank(other) - rank(one));
 		/** @type {[number, number, number, number][]} left, top, right and bottom */
@@ -488,20 +515,25 @@ export class Picture {
 			if (taken.length >= most) break;
 			const person = people[slot], name = person?.name;
 			if (!name) continue;
-			const half = this.#widthOf(person) / 2, top = this.#below(slot), x = this.#x[slot];
-			if (x < half || x > width - half || top + line > height) continue;
-			if (taken.some(([l, t, r, b]) => x - half < r && x + half > l && top < b && top + line > t)) continue;
-			taken.push([x - half, top, x + half, top + line]);
+			const half = this.#widthOf(person) / 2, top = this.#below(slot), x = this.#x[slot], line = linesOf(name).length * LINE * unit;
+			if (x < half || x > width - half || top + line > height + 2 * unit) continue;
+			const above = this.#y[slot] - 0.75 * this.#namedRadius(slot); // a name must not cover another named pin
+			if (taken.some(([l, t, r, b]) => x - half < r && x + half > l && above < b && top + line > t)) continue;
+			taken.push([x - half, above, x + half, top + line]);
 			let label = this.#labels.get(slot);
-			if (label?.name !== name) this.#labels.set(slot, label = { name, canvas: this.#write(person), seen: 0, wanted: true, strength: 1 });
+			if (label?.name !== name) this.#labels.set(slot, label = { name, canvas: this.#write(person), seen: 0, wanted: true });
 			label.wanted = true;
-			label.strength = first.has(slot) ? 1 : 0.85;
 		}
 	}
 
-	/** Where a name begins: below the person, and the ring of a medal. @param {number} slot */
+	/** @param {number} slot */
+	#namedRadius(slot) {
+		return Math.max(this.#radiusOf(slot), NAMED_PIN * this.#unit);
+	}
+
+	/** Where a name begins: below the person's pin. @param {number} slot */
 	#below(slot) {
-		return this.#y[slot] + 1.1 * this.#radiusOf(slot) + 3 * this.#unit;
+		return this.#y[slot] + this.#namedRadius(slot) - 2 * this.#unit;
 	}
 
 	/** Those with most friends, in no order: so many, or some more who have as many. @param {number} many */
@@ -521,7 +553,7 @@ export class Picture {
 		let width = this.#widths.get(person);
 		if (!width) {
 			this.#pen.font = this.#font;
-			width = Math.ceil(this.#pen.measureText(shorten(person.name ?? "")).width + 8 * this.#unit);
+			width = Math.ceil(Math.max(...linesOf(person.name ?? "").map(line => this.#pen.measureText(line).width)) + 6 * this.#unit);
 			this.#widths.set(person, width);
 		}
 		return width;
@@ -529,22 +561,26 @@ export class Picture {
 
 	/** Writes a name, on a plate so that it can be read among lines and people. @param {import("./graph.js").Person} person */
 	#write(person) {
-		const canvas = document.createElement("canvas"), unit = this.#unit, text = shorten(person.name ?? "");
-		const pen = penOf(canvas, this.#widthOf(person), Math.ceil(22 * unit)), [x, y] = [canvas.width / 2, canvas.height / 2];
+		const canvas = document.createElement("canvas"), unit = this.#unit, lines = linesOf(person.name ?? "");
+		const pen = penOf(canvas, this.#widthOf(person), Math.ceil((lines.length * LINE + 3) * unit));
 		pen.font = this.#font;
+		pen.direction = this.#direction;
 		pen.textAlign = "center";
 		pen.textBaseline = "middle";
 		pen.fillStyle = this.#ground;
-		pen.roundRect(0, 2 * unit, canvas.width, canvas.height - 4 * unit, 6 * unit);
+		pen.globalAlpha = 0.8;
+		pen.roundRect(0, 0, canvas.width, canvas.height, 6 * unit);
 		pen.fill();
+		pen.globalAlpha = 1;
 		pen.fillStyle = this.#ink;
-		pen.fillText(text, x, y);
+		lines.forEach((line, i) => pen.fillText(line, canvas.width / 2, (2 + (i + 0.5) * LINE) * unit));
 		return canvas;
 	}
 
 	#paintNames() {
-		for (const [slot, { canvas, seen, strength }] of this.#labels) {
-			this.#pen.globalAlpha = ease(seen) * strength;
+		for (const [slot, { canvas, seen }] of this.#labels) {
+			this.#pen.globalAlpha = ease(seen);
+			if (this.#namedRadius(slot) > this.#radiusOf(slot)) this.#paintPin(slot, this.#namedRadius(slot));
 			const x = within(this.#x[slot] - canvas.width / 2, 0, this.canvas.width - canvas.width);
 			this.#pen.drawImage(canvas, Math.round(x), Math.round(this.#below(slot)));
 		}

@@ -1,15 +1,16 @@
 /** The wall: who met whom, as a gateway tells it, or as a film does (film.js), which is the same page without a gateway. */
 
 import { Pauses, sleep, streams, watch } from "../lib/api.js";
-import { Frame, loadArt } from "../lib/art.js";
-import { applyBrand, collectible, pictureOf } from "../lib/brand.js";
-import { make } from "../lib/dom.js";
-import { drawBackground } from "../lib/scene.js";
+import { applyBrand } from "../lib/brand.js";
+import { qrCode } from "../lib/qr.js";
 import { loadPublicURL, publicURL } from "../lib/site.js";
+import { Album } from "./album.js";
 import { Graph } from "./graph.js";
 import { Layout } from "./layout.js";
 import { Panel, find, words } from "./panel.js";
 import { Picture } from "./picture.js";
+import { medalRank } from "./pins.js";
+import { Stage } from "./stage.js";
 
 /**
  * @typedef {import("./graph.js").Person} Person
@@ -37,32 +38,6 @@ const LOOK = 60_000;
 /** For how long names are shown that no gateway stands by, in ms: longer than one takes to start again, and people may take their names back. */
 const KEPT = 60_000;
 
-/** Pictures of what pins show, drawn when they are first needed. @param {import("../lib/art.js").Art} art @param {() => void} changed */
-function pinsOf(art, changed) {
-	/** @type {Map<string, HTMLCanvasElement>} */
-	const pins = new Map();
-	const redraw = () => {
-		pins.clear();
-		changed();
-	};
-	addEventListener("brand", redraw);
-	return (/** @type {string} */ background) => {
-		let pin = pins.get(background);
-		if (!pin && background) {
-			const frame = new Frame(art, 96);
-			drawBackground(frame, background, collectible(background)?.en, pictureOf(background, redraw));
-			pin = make("canvas", { width: frame.size, height: frame.size });
-			const pen = /** @type {CanvasRenderingContext2D} */ (pin.getContext("2d"));
-			pen.putImageData(frame.image(), 0, 0);
-			pen.globalCompositeOperation = "destination-in";
-			pen.arc(48, 48, 47, 0, 7);
-			pen.fill();
-			pins.set(background, pin);
-		}
-		return pin;
-	};
-}
-
 class Wall {
 	#graph = new Graph();
 	/** The wall as it is told anew, until all of it is there. @type {Graph | undefined} */
@@ -71,6 +46,8 @@ class Wall {
 	#canvas = /** @type {HTMLCanvasElement} */ (find("canvas"));
 	#picture = new Picture(this.#canvas, this.#graph);
 	#panel = new Panel(() => this.#pick());
+	#stage = new Stage(find("#stage"));
+	#album = new Album(find("#album ul"));
 	/** @type {Change["totals"]} */
 	#totals;
 	/** @type {Change["leaders"]} */
@@ -93,15 +70,9 @@ class Wall {
 	#portrays = false;
 	#ends = performance.now() + QUIET;
 
-	/** @param {Promise<import("../lib/art.js").Art>} [art] */
-	constructor(art) {
-		art?.then(art => {
-			this.#picture.pinOf = pinsOf(art, () => this.#picture.change());
-			this.#picture.change();
-		}, () => {}); // people are dots then
+	constructor() {
 		const light = matchMedia("(prefers-color-scheme: light) and (width < 100rem)"), still = matchMedia("(prefers-reduced-motion: reduce)");
-		const other = make("a");
-		find("nav").append(other);
+		const other = /** @type {HTMLAnchorElement} */ (find("footer a"));
 		const fit = () => {
 			const asked = new URLSearchParams(location.search), theme = asked.get("theme") ?? (light.matches ? "light" : "dark");
 			document.documentElement.dataset.theme = theme;
@@ -113,6 +84,7 @@ class Wall {
 			this.#moved = -Infinity;
 		};
 		for (const query of [light, still]) query.addEventListener("change", fit);
+		addEventListener("brand", () => { this.#unwritten = true; }); // the standings need the teams
 		new ResizeObserver(fit).observe(this.#canvas);
 		this.#canvas.addEventListener("click", ({ clientX, clientY }) => {
 			const number = this.#graph.people[this.#picture.at(clientX, clientY)]?.number ?? 0;
@@ -142,13 +114,19 @@ class Wall {
 		this.#walkers = change.walkers?.places ?? this.#walkers;
 		graph.leave(change.gone);
 		for (const person of change.people) {
-			this.#panel.honour(graph.people[graph.slotOf(person.number) ?? -1], person);
+			const before = graph.person(person.number);
+			this.#panel.honour(before, person);
+			if (before && medalRank(person) > medalRank(before)) this.#stage.medal(person);
 			graph.put(person);
 		}
 		const met = change.friendships.filter(friendship => graph.meet(friendship));
 		for (const friendship of change.ended) graph.part(friendship);
 		this.#unwritten = true;
-		if (!document.hidden) this.#picture.spark(change.sparks);
+		this.#stage.total = Number(this.#totals?.friendships ?? 0);
+		if (!document.hidden) {
+			this.#picture.spark(change.sparks);
+			this.#stage.spark(change.sparks);
+		}
 		if (this.#coming) {
 			if (change.totals) this.#begin(this.#coming); // they come last
 			return;
@@ -156,18 +134,21 @@ class Wall {
 		if (met.length + change.ended.length + change.people.length + change.gone.length === 0) return;
 		this.#layout.stir(met.length > 0 ? MEET : MEET / 2);
 		this.#picture.change();
+		this.#stage.refresh();
 		this.#rounds = ROUNDS;
 		if (document.hidden) return;
 		for (const { a, b, time } of met) {
 			if (Number(time) < this.#began) continue; // the two are new on the wall, and not to each other
 			this.#picture.light(graph.slotOf(a) ?? -1, graph.slotOf(b) ?? -1);
+			this.#stage.meet(a, b);
 			if (!this.#panel.picked) this.#show(-1, QUIET);
 		}
 	}
 
-	/** Shows nobody's name any more, until the wall is told anew. */
+	/** Shows nobody's name, pin or team any more, until the wall is told anew. */
 	forget() {
-		for (const person of this.#graph.people) if (person?.name) this.#graph.put({ ...person, name: "", organisation: "" });
+		for (const person of this.#graph.people) if (person) this.#graph.put({ ...person, name: "", organisation: "", design: undefined, team: "" });
+		this.#stage.refresh();
 		this.#unwritten = true;
 		this.#picture.change();
 	}
@@ -184,6 +165,7 @@ class Wall {
 		this.#picture.change(graph);
 		this.#moved = performance.now();
 		this.#panel.begin();
+		this.#stage.begin(graph);
 	}
 
 	/** Shows who was chosen, or everybody again. */
@@ -224,6 +206,8 @@ class Wall {
 		const held = picture.still && layout.heat > 0.01 && now - this.#moved < STILL;
 		if (!held) this.#moved = now;
 		picture.draw(now, furthest, held);
+		this.#stage.run(now);
+		this.#album.run(now);
 		if (now > this.#ends) this.#portray();
 		if (now - this.#written > (this.#unwritten ? WRITE : CLOCK) && this.#time > 0) {
 			this.#written = now;
@@ -235,11 +219,11 @@ class Wall {
 
 /**
  * Shows what the source tells, for ever or to its end.
- * @param {AsyncIterable<Change | null>} source null = nobody knows who still allows it @param {Promise<import("../lib/art.js").Art>} [art] without it people are dots
+ * @param {AsyncIterable<Change | null>} source null = nobody knows who still allows it
  */
-export async function play(source, art) {
+export async function play(source) {
 	find("main").hidden = false;
-	const wall = new Wall(art);
+	const wall = new Wall();
 	void applyBrand();
 	for await (const change of source) {
 		if (change) wall.take(change);
@@ -292,9 +276,16 @@ async function* live() {
 	}
 }
 
+/** Shows the app's address. The page is public, so it must never show an invitation or the poster's link. */
+function showAddress() {
+	const href = `${publicURL}/`, text = words.own(new URL(publicURL).host);
+	find("#join").hidden = false;
+	Object.assign(find("#join a"), { href, textContent: text });
+	find("#join div").replaceChildren(qrCode(href, text));
+}
+
 if (!document.getElementById("film")) {
-	const own = make("a"), showURL = () => Object.assign(own, { href: `${publicURL}/`, textContent: `${words.own}: ${new URL(publicURL).host}` });
-	find("nav").prepend(showURL());
-	streams.addEventListener("flowing", () => loadPublicURL().then(showURL), { once: true }); // the gateway is reachable now
-	play(live(), loadArt());
+	showAddress();
+	streams.addEventListener("flowing", () => loadPublicURL().then(showAddress), { once: true }); // the gateway is reachable now
+	play(live());
 }

@@ -55,6 +55,8 @@ func Clean(c *cardv1.Card) (*cardv1.Card, error) {
 	clean := cardv1.Card_builder{
 		Name: name, Organisation: organisation, Note: note, Handles: handles,
 		Ghost: c.GetGhost(), Unlisted: c.GetUnlisted(), OnWall: c.GetOnWall(),
+		// An app that does not know this field sends it back unchanged. Its next on_wall must not revive the wider consent.
+		PinOnWall: c.GetPinOnWall() && c.GetOnWall(),
 	}.Build()
 	// Normal form C may be the longer one.
 	if err := cmp.Or(badName, badOrganisation, badNote, badHandles, checkSize(clean)); err != nil {
@@ -163,6 +165,17 @@ func ForWall(c *cardv1.Card) *cardv1.Shown {
 		return nil
 	}
 	return cardv1.Shown_builder{Name: shown(c.GetName(), everyone), Organisation: shown(c.GetOrganisation(), everyone)}.Build()
+}
+
+// PinOnWall reports whether the wall may show the wearer's enamel pin, their team and the name that their friends see.
+func PinOnWall(c *cardv1.Card) bool { return c.GetPinOnWall() && ForWall(c) != nil }
+
+// InPublic is like [ForEveryone], but includes a name that only friends and the wall show. Leaderboards must not use it.
+func InPublic(c *cardv1.Card) *cardv1.Shown {
+	if !PinOnWall(c) {
+		return ForEveryone(c)
+	}
+	return cardv1.Shown_builder{Name: shown(c.GetName(), friends), Organisation: shown(c.GetOrganisation(), everyone)}.Build()
 }
 
 // shown returns the text of the field if it is shown to them, else "".

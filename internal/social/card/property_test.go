@@ -33,6 +33,7 @@ func drawCard(t *rapid.T) *cardv1.Card {
 		Ghost:        rapid.Bool().Draw(t, "ghost"),
 		Unlisted:     rapid.Bool().Draw(t, "unlisted"),
 		OnWall:       rapid.Bool().Draw(t, "on the wall"),
+		PinOnWall:    rapid.Bool().Draw(t, "pin on the wall"),
 	}
 	for range rapid.IntRange(0, 2).Draw(t, "handles") {
 		c.Handles = append(c.Handles, handle(drawText(t, "label"), drawText(t, "handle"), audience.Draw(t, "audience of the handle")))
@@ -75,7 +76,8 @@ func checkClean(t failer, c *cardv1.Card) {
 	if again, err := card.Clean(clean); err != nil || !proto.Equal(again, clean) {
 		t.Fatalf("%v has become %v, %v", clean, again, err)
 	}
-	if clean.GetGhost() != c.GetGhost() || clean.GetUnlisted() != c.GetUnlisted() || clean.GetOnWall() != c.GetOnWall() {
+	if clean.GetGhost() != c.GetGhost() || clean.GetUnlisted() != c.GetUnlisted() || clean.GetOnWall() != c.GetOnWall() ||
+		clean.GetPinOnWall() != (c.GetPinOnWall() && c.GetOnWall()) {
 		t.Fatalf("%v has become %v", c, clean)
 	}
 	checkKept(t, clean.GetName().GetText(), 80)

@@ -245,6 +245,9 @@ func (x *wearer) person() Person {
 			p.Background = x.chosen
 		}
 	}
+	if !slices.ContainsFunc(x.awards, func(a award) bool { return a.background == p.Design.Background }) {
+		p.Design.Background = ""
+	}
 	return p
 }
 

@@ -13,6 +13,9 @@
 //  4. A wearer who withdraws consent or is erased disappears in the next update from [Wall.Next], together with their friendships. A
 //     friendship that ends also disappears in the next update.
 //  5. The step leaderboard shows the highest-ranked wearers who are on the wall, and nothing about other wearers.
+//  6. An enamel pin shows its background only once rule 3 lets the wall count that award.
+//  7. The wall has no totals by team. The page adds up the friend counts of the people whose [Card] has a team, so the standings reveal
+//     nothing about anyone else.
 package wall
 
 import (
@@ -20,7 +23,9 @@ import (
 	"slices"
 	"time"
 
+	"pinfold/art/enamel"
 	"pinfold/internal/domain/fact"
+	cardv1 "pinfold/proto/pinfold/card/v1"
 )
 
 const (
@@ -36,8 +41,21 @@ func Heeds(f fact.Family) bool {
 	return f == fact.Friendship || f == fact.Award || f == fact.Wearer || f == fact.Roster
 }
 
-// Card is what a wearer who stands on the wall shows to everyone. Both may be empty.
-type Card struct{ Name, Organisation string }
+// Card is what a wearer allows the wall to show. Every field may be empty.
+type Card struct {
+	Name, Organisation string
+	Design             enamel.Design // complete, because the defaults depend on the wearer id, which viewers never get
+	Team               string
+}
+
+// DesignMessage returns the design without its ribbon, or nil if the card has no design. A ribbon could reveal a medal early.
+func (c Card) DesignMessage() *cardv1.Design {
+	d := c.Design
+	if d == (enamel.Design{}) {
+		return nil
+	}
+	return cardv1.Design_builder{Shape: d.Shape, Metal: d.Metal, Palette: d.Palette, Pattern: d.Pattern, Motif: d.Motif, Background: d.Background}.Build()
+}
 
 // Wall is the state of a wall. It is used by one goroutine at a time.
 type Wall struct {

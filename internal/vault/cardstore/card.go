@@ -9,6 +9,8 @@ import (
 
 	"pinfold/internal/domain/fact"
 	"pinfold/internal/vault"
+	"pinfold/internal/vault/designstore"
+	"pinfold/internal/vault/invitationstore"
 	"pinfold/internal/vault/restrictionstore"
 )
 
@@ -67,21 +69,25 @@ func Set(ctx context.Context, v *vault.Vault, w fact.WearerID, replaces uint64, 
 // Has reports whether this gateway has seen a card of the wearer, even if it cannot decrypt the card now.
 func Has(v *vault.Vault, w fact.WearerID) bool { return v.Get(Key(w)).Exists() }
 
-// Revisions returns a revision number for each wearer who has a card. A wearer's number changes whenever their card or their restriction
-// changes.
+// Revisions returns a number for each wearer who has a card. The number changes whenever a record changes that determines how others see
+// the wearer: their card, restriction, design or invitation.
 //
-// The second result is the latest revision of any card or restriction. A caller that polls can pass it as the seen argument of the next
-// call. That call returns a nil map if no card or restriction has changed in between.
+// The second result is the latest revision of any such record. A caller that polls can pass it as the seen argument of the next call. That
+// call returns a nil map if no such record has changed in between.
 func Revisions(v *vault.Vault, seen uint64) (revisions map[fact.WearerID]uint64, last uint64) {
 	v.Read(func(view vault.View) {
-		if last = max(view.LastRevision(Prefix), view.LastRevision(restrictionstore.Prefix)); last == seen {
+		for _, prefix := range []string{Prefix, restrictionstore.Prefix, designstore.Prefix, invitationstore.Prefix} {
+			last = max(last, view.LastRevision(prefix))
+		}
+		if last == seen {
 			return
 		}
 		revisions = make(map[fact.WearerID]uint64, view.Len(Prefix))
 		for key, e := range view.All(Prefix) {
 			var w fact.WearerID
-			if vault.ParseKey(w[:], key, Prefix) == nil {
-				revisions[w] = max(e.Revision, view.Get(restrictionstore.Key(w)).Revision)
+			if vault.ParseKey(w[:], key, Prefix) == nil { // a sum also changes when an older record disappears
+				revisions[w] = e.Revision + view.Get(restrictionstore.Key(w)).Revision + view.Get(designstore.Key(w)).Revision +
+					view.Get(invitationstore.KeyOf(view, w)).Revision
 			}
 		}
 	})

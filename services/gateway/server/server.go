@@ -103,7 +103,7 @@ func runUntilDamaged(ctx context.Context, c Config) error {
 			return c.boardProblems(p.health.Reasons(), p.timekeeper.Reasons(), authenticator.Reasons(), witness.Reasons(), p.brand.Reasons(), cosigner.Reasons())
 		})
 		audit := auditapi.New(auditapi.Options{Games: c.Games, Log: log, Notary: witness, Cosigner: cosigner, Awards: api.gateway.GetAwards})
-		wall := wallapi.New(wallapi.Options{Now: c.Now, Logger: c.Logger, Log: p.log, Hub: p.hub, Vault: p.vault, Steps: services.Steps})
+		wall := wallapi.New(wallapi.Options{Now: c.Now, Logger: c.Logger, Log: p.log, Hub: p.hub, Vault: p.vault, Brand: p.brand, Steps: services.Steps})
 		report := reportapi.New(reportapi.Options{Now: c.Now, Log: log, Vault: p.vault, Steps: services.Steps, Look: p.brand.Look})
 		results := resultapi.New(resultapi.Options{Now: c.Now, Logger: c.Logger, Log: log, Runner: runner, Vault: p.vault, Audit: c.Audit})
 		actions, deliveries := api.gateway.actionHandler, api.gateway.deliveryHandler

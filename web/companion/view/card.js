@@ -77,13 +77,17 @@ function cardFields(card) {
 		return added;
 	}
 	for (const handle of card.handles?.length ? card.handles : [undefined]) add(handle);
-	const [ghost, unlisted, onWall] = [box(words.ghost, card.ghost), box(words.unlisted, card.unlisted), box(words.onWall, card.onWall)];
+	const [ghost, unlisted, onWall] = [box(words.ghost, card.ghost), box(words.unlisted, card.unlisted), box(words.onWall, card.onWall && card.pinOnWall)];
+	// A card with only onWall has a narrower consent, which stays until the wearer changes it.
+	const narrow = card.onWall && !card.pinOnWall ? box(words.onWallWithoutPin, true) : undefined;
 	ghost.input.addEventListener("change", () => ghost.input.checked && ghost.input.form?.requestSubmit()); // hiding takes effect immediately
 	return {
-		rows: [name.row, organisation.row, note.row, make("fieldset", {}, make("legend", {}, words.handles), list, more), ghost.row, unlisted.row, onWall.row],
+		rows: [name.row, organisation.row, note.row, make("fieldset", {}, make("legend", {}, words.handles), list, more), ghost.row, unlisted.row,
+			...narrow ? [narrow.row] : [], onWall.row],
 		read: () => ({
 			name: name.read(), organisation: organisation.read(), note: note.read(), handles: handles.map(handle => handle.read()),
-			ghost: ghost.input.checked, unlisted: unlisted.input.checked, onWall: onWall.input.checked,
+			ghost: ghost.input.checked, unlisted: unlisted.input.checked, onWall: !!narrow?.input.checked,
+			...onWall.input.checked && { onWall: true, pinOnWall: true }, // older gateways reject pinOnWall, even if it is false
 		}),
 		/** @returns {Record<string, Input>} */
 		inputs: () => Object.fromEntries([["card.name.text", name.text], ["card.organisation.text", organisation.text], ["card.note.text", note.text],

@@ -29,7 +29,7 @@ function introduction(visit, done) {
 	const name = make("input", { name: "name", autocomplete: "name", dir: "auto", value: invited?.name ?? "" });
 	const organisation = make("input", { name: "organisation", dir: "auto", value: invited?.organisation ?? "" });
 	const contact = make("input", { ...verbatim, name: "contact", autocomplete: "email", placeholder: words.contactPlaceholder, value: invited?.email ?? "" });
-	const isPublic = box(words.publicName), preview = make("div", { className: "person" });
+	const isPublic = box(words.publicName), onWall = box(words.onWall), preview = make("div", { className: "person" });
 
 	const drawPreview = () => preview.replaceChildren(mine.element, make("div", {},
 		make("strong", {}, make("bdi", {}, name.value.trim() || words.unnamed)), " ", make("small", {}, make("bdi", {}, organisation.value)),
@@ -47,7 +47,7 @@ function introduction(visit, done) {
 		await taps?.setNamed(true);
 		outbox.put({ method: "SetCard", request: { replaces: store.state.card?.version ?? "0", card: {
 			name: { text: name.value, audience: isPublic.input.checked ? everyone : friends }, organisation: { text: organisation.value, audience },
-			handles: [{ label: "", text: contact.value, audience }],
+			handles: [{ label: "", text: contact.value, audience }], ...onWall.input.checked && { onWall: true, pinOnWall: true },
 		} } });
 		const refused = await outbox.cardSettled();
 		if (!refused || !showAtField(refused, { "card.name.text": name, "card.organisation.text": organisation, "card.handles[0].text": contact, "card.handles[0].label": contact })) return done();
@@ -59,7 +59,7 @@ function introduction(visit, done) {
 	drawPreview();
 	return make("form", { className: "introduction", oninput: drawPreview, onsubmit: event => event.preventDefault() }, make("h1", {}, words.introduce),
 		make("label", {}, words.name, name), !!invited?.organisation && make("label", {}, words.organisation, organisation), make("label", {}, words.contact, contact),
-		make("div", { className: "preview" }, make("h2", {}, words.friendsGet), preview), make("small", {}, words.whoSees),
+		make("div", { className: "preview" }, make("h2", {}, words.friendsGet), preview), make("small", {}, words.whoSees), onWall.row,
 		button(words.shareAndContinue, () => save(friends), { type: "submit", className: "act" }),
 		make("menu", {}, button(words.shareNameOnly, () => save(onlyMe)), button(words.skip, done)), isPublic.row);
 }

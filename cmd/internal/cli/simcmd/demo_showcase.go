@@ -131,7 +131,9 @@ func join(ctx context.Context, g *client.Gateway, desk *client.Operator, person 
 		}); err != nil {
 			return err
 		}
-		_, err = a.SetCard(ctx, cardv1.Card_builder{Name: public(a.name), Organisation: public(organisation), Handles: []*cardv1.Handle{email}}.Build(), 0)
+		_, err = a.SetCard(ctx, cardv1.Card_builder{
+			Name: public(a.name), Organisation: public(organisation), Handles: []*cardv1.Handle{email}, OnWall: true, PinOnWall: true,
+		}.Build(), 0)
 		return err
 	}, nil)
 }

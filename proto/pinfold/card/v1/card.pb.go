@@ -168,6 +168,7 @@ type Card struct {
 	xxx_hidden_Ghost        bool                   `protobuf:"varint,5,opt,name=ghost,proto3"`
 	xxx_hidden_Unlisted     bool                   `protobuf:"varint,6,opt,name=unlisted,proto3"`
 	xxx_hidden_OnWall       bool                   `protobuf:"varint,7,opt,name=on_wall,json=onWall,proto3"`
+	xxx_hidden_PinOnWall    bool                   `protobuf:"varint,8,opt,name=pin_on_wall,json=pinOnWall,proto3"`
 	unknownFields           protoimpl.UnknownFields
 	sizeCache               protoimpl.SizeCache
 }
@@ -248,6 +249,13 @@ func (x *Card) GetOnWall() bool {
 	return false
 }
 
+func (x *Card) GetPinOnWall() bool {
+	if x != nil {
+		return x.xxx_hidden_PinOnWall
+	}
+	return false
+}
+
 func (x *Card) SetName(v *Field) {
 	x.xxx_hidden_Name = v
 }
@@ -274,6 +282,10 @@ func (x *Card) SetUnlisted(v bool) {
 
 func (x *Card) SetOnWall(v bool) {
 	x.xxx_hidden_OnWall = v
+}
+
+func (x *Card) SetPinOnWall(v bool) {
+	x.xxx_hidden_PinOnWall = v
 }
 
 func (x *Card) HasName() bool {
@@ -326,6 +338,9 @@ type Card_builder struct {
 	Unlisted bool
 	// Allow the wall to show the wearer, with the fields that are shown to everyone.
 	OnWall bool
+	// Also allow the wall to show the wearer's enamel pin, their team, and the name that their friends see. This field does
+	// not affect leaderboards. `SetCard` clears it unless `on_wall` is set.
+	PinOnWall bool
 }
 
 func (b0 Card_builder) Build() *Card {
@@ -339,6 +354,7 @@ func (b0 Card_builder) Build() *Card {
 	x.xxx_hidden_Ghost = b.Ghost
 	x.xxx_hidden_Unlisted = b.Unlisted
 	x.xxx_hidden_OnWall = b.OnWall
+	x.xxx_hidden_PinOnWall = b.PinOnWall
 	return m0
 }
 
@@ -753,7 +769,7 @@ var File_pinfold_card_v1_card_proto protoreflect.FileDescriptor
 
 const file_pinfold_card_v1_card_proto_rawDesc = "" +
 	"\n" +
-	"\x1apinfold/card/v1/card.proto\x12\x0fpinfold.card.v1\"\x98\x02\n" +
+	"\x1apinfold/card/v1/card.proto\x12\x0fpinfold.card.v1\"\xb8\x02\n" +
 	"\x04Card\x12*\n" +
 	"\x04name\x18\x01 \x01(\v2\x16.pinfold.card.v1.FieldR\x04name\x12:\n" +
 	"\forganisation\x18\x02 \x01(\v2\x16.pinfold.card.v1.FieldR\forganisation\x12*\n" +
@@ -761,7 +777,8 @@ const file_pinfold_card_v1_card_proto_rawDesc = "" +
 	"\ahandles\x18\x04 \x03(\v2\x17.pinfold.card.v1.HandleR\ahandles\x12\x14\n" +
 	"\x05ghost\x18\x05 \x01(\bR\x05ghost\x12\x1a\n" +
 	"\bunlisted\x18\x06 \x01(\bR\bunlisted\x12\x17\n" +
-	"\aon_wall\x18\a \x01(\bR\x06onWall\"R\n" +
+	"\aon_wall\x18\a \x01(\bR\x06onWall\x12\x1e\n" +
+	"\vpin_on_wall\x18\b \x01(\bR\tpinOnWall\"R\n" +
 	"\x05Field\x12\x12\n" +
 	"\x04text\x18\x01 \x01(\tR\x04text\x125\n" +
 	"\baudience\x18\x02 \x01(\x0e2\x19.pinfold.card.v1.AudienceR\baudience\"\xa8\x01\n" +

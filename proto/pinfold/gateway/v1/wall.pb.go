@@ -10,6 +10,7 @@ import (
 	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
 	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
 	_ "pinfold/proto/pinfold/access/v1"
+	v1 "pinfold/proto/pinfold/card/v1"
 	reflect "reflect"
 	unsafe "unsafe"
 )
@@ -303,6 +304,8 @@ type WallPerson struct {
 	xxx_hidden_Medal        string                 `protobuf:"bytes,4,opt,name=medal,proto3"`
 	xxx_hidden_Background   string                 `protobuf:"bytes,5,opt,name=background,proto3"`
 	xxx_hidden_Friends      uint32                 `protobuf:"varint,6,opt,name=friends,proto3"`
+	xxx_hidden_Design       *v1.Design             `protobuf:"bytes,7,opt,name=design,proto3"`
+	xxx_hidden_Team         string                 `protobuf:"bytes,8,opt,name=team,proto3"`
 	unknownFields           protoimpl.UnknownFields
 	sizeCache               protoimpl.SizeCache
 }
@@ -374,6 +377,20 @@ func (x *WallPerson) GetFriends() uint32 {
 	return 0
 }
 
+func (x *WallPerson) GetDesign() *v1.Design {
+	if x != nil {
+		return x.xxx_hidden_Design
+	}
+	return nil
+}
+
+func (x *WallPerson) GetTeam() string {
+	if x != nil {
+		return x.xxx_hidden_Team
+	}
+	return ""
+}
+
 func (x *WallPerson) SetNumber(v uint32) {
 	x.xxx_hidden_Number = v
 }
@@ -398,12 +415,31 @@ func (x *WallPerson) SetFriends(v uint32) {
 	x.xxx_hidden_Friends = v
 }
 
+func (x *WallPerson) SetDesign(v *v1.Design) {
+	x.xxx_hidden_Design = v
+}
+
+func (x *WallPerson) SetTeam(v string) {
+	x.xxx_hidden_Team = v
+}
+
+func (x *WallPerson) HasDesign() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Design != nil
+}
+
+func (x *WallPerson) ClearDesign() {
+	x.xxx_hidden_Design = nil
+}
+
 type WallPerson_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
 	// The number that identifies this person within the stream, from 1.
 	Number uint32
-	// The name, if the card shows it to everyone.
+	// The name, if the card shows it to everyone, or shows it to friends and has `pin_on_wall` set.
 	Name string
 	// The organisation, if the card shows it to everyone.
 	Organisation string
@@ -413,6 +449,12 @@ type WallPerson_builder struct {
 	Background string
 	// The number of current friends. A friend who is not on the wall is included only after a delay of 90 seconds.
 	Friends uint32
+	// The enamel pin, if the card has `pin_on_wall` set. The five basic parts are always filled in. The background has the
+	// same delay as the friendship that unlocked it. The ribbon is always empty: use `medal`.
+	Design *v1.Design
+	// The id of the person's team, if they have one and the card has `pin_on_wall` set. A team's standing on the wall is
+	// the sum of `friends` over the people who have its id.
+	Team string
 }
 
 func (b0 WallPerson_builder) Build() *WallPerson {
@@ -425,6 +467,8 @@ func (b0 WallPerson_builder) Build() *WallPerson {
 	x.xxx_hidden_Medal = b.Medal
 	x.xxx_hidden_Background = b.Background
 	x.xxx_hidden_Friends = b.Friends
+	x.xxx_hidden_Design = b.Design
+	x.xxx_hidden_Team = b.Team
 	return m0
 }
 
@@ -1015,6 +1059,8 @@ type Consent struct {
 	xxx_hidden_Wearer       string                 `protobuf:"bytes,1,opt,name=wearer,proto3"`
 	xxx_hidden_Name         string                 `protobuf:"bytes,2,opt,name=name,proto3"`
 	xxx_hidden_Organisation string                 `protobuf:"bytes,3,opt,name=organisation,proto3"`
+	xxx_hidden_Design       *v1.Design             `protobuf:"bytes,4,opt,name=design,proto3"`
+	xxx_hidden_Team         string                 `protobuf:"bytes,5,opt,name=team,proto3"`
 	unknownFields           protoimpl.UnknownFields
 	sizeCache               protoimpl.SizeCache
 }
@@ -1065,6 +1111,20 @@ func (x *Consent) GetOrganisation() string {
 	return ""
 }
 
+func (x *Consent) GetDesign() *v1.Design {
+	if x != nil {
+		return x.xxx_hidden_Design
+	}
+	return nil
+}
+
+func (x *Consent) GetTeam() string {
+	if x != nil {
+		return x.xxx_hidden_Team
+	}
+	return ""
+}
+
 func (x *Consent) SetWearer(v string) {
 	x.xxx_hidden_Wearer = v
 }
@@ -1077,15 +1137,39 @@ func (x *Consent) SetOrganisation(v string) {
 	x.xxx_hidden_Organisation = v
 }
 
+func (x *Consent) SetDesign(v *v1.Design) {
+	x.xxx_hidden_Design = v
+}
+
+func (x *Consent) SetTeam(v string) {
+	x.xxx_hidden_Team = v
+}
+
+func (x *Consent) HasDesign() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Design != nil
+}
+
+func (x *Consent) ClearDesign() {
+	x.xxx_hidden_Design = nil
+}
+
 type Consent_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
 	// The wearer's id.
 	Wearer string
-	// The name, if the card shows it to everyone.
+	// The name, if the card shows it to everyone, or shows it to friends and has `pin_on_wall` set.
 	Name string
 	// The organisation, if the card shows it to everyone.
 	Organisation string
+	// The enamel pin, if the card has `pin_on_wall` set. The five basic parts are always filled in, and the ribbon is
+	// always empty.
+	Design *v1.Design
+	// The id of the wearer's team, if they have one and the card has `pin_on_wall` set.
+	Team string
 }
 
 func (b0 Consent_builder) Build() *Consent {
@@ -1095,6 +1179,8 @@ func (b0 Consent_builder) Build() *Consent {
 	x.xxx_hidden_Wearer = b.Wearer
 	x.xxx_hidden_Name = b.Name
 	x.xxx_hidden_Organisation = b.Organisation
+	x.xxx_hidden_Design = b.Design
+	x.xxx_hidden_Team = b.Team
 	return m0
 }
 
@@ -1102,7 +1188,7 @@ var File_pinfold_gateway_v1_wall_proto protoreflect.FileDescriptor
 
 const file_pinfold_gateway_v1_wall_proto_rawDesc = "" +
 	"\n" +
-	"\x1dpinfold/gateway/v1/wall.proto\x12\x12pinfold.gateway.v1\x1a\x1epinfold/access/v1/access.proto\"\x12\n" +
+	"\x1dpinfold/gateway/v1/wall.proto\x12\x12pinfold.gateway.v1\x1a\x1epinfold/access/v1/access.proto\x1a\x1cpinfold/card/v1/design.proto\"\x12\n" +
 	"\x10WatchWallRequest\"\xcb\x03\n" +
 	"\x11WatchWallResponse\x12\x12\n" +
 	"\x04time\x18\x01 \x01(\x03R\x04time\x12\x12\n" +
@@ -1115,7 +1201,7 @@ const file_pinfold_gateway_v1_wall_proto_rawDesc = "" +
 	"\x06totals\x18\b \x01(\v2\x1e.pinfold.gateway.v1.WallTotalsR\x06totals\x127\n" +
 	"\aleaders\x18\t \x03(\v2\x1d.pinfold.gateway.v1.WallPlaceR\aleaders\x129\n" +
 	"\awalkers\x18\n" +
-	" \x01(\v2\x1f.pinfold.gateway.v1.WallWalkersR\awalkers\"\xac\x01\n" +
+	" \x01(\v2\x1f.pinfold.gateway.v1.WallWalkersR\awalkers\"\xf1\x01\n" +
 	"\n" +
 	"WallPerson\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\rR\x06number\x12\x12\n" +
@@ -1125,7 +1211,9 @@ const file_pinfold_gateway_v1_wall_proto_rawDesc = "" +
 	"\n" +
 	"background\x18\x05 \x01(\tR\n" +
 	"background\x12\x18\n" +
-	"\afriends\x18\x06 \x01(\rR\afriends\"@\n" +
+	"\afriends\x18\x06 \x01(\rR\afriends\x12/\n" +
+	"\x06design\x18\a \x01(\v2\x17.pinfold.card.v1.DesignR\x06design\x12\x12\n" +
+	"\x04team\x18\b \x01(\tR\x04team\"@\n" +
 	"\x0eWallFriendship\x12\f\n" +
 	"\x01a\x18\x01 \x01(\rR\x01a\x12\f\n" +
 	"\x01b\x18\x02 \x01(\rR\x01b\x12\x12\n" +
@@ -1153,11 +1241,13 @@ const file_pinfold_gateway_v1_wall_proto_rawDesc = "" +
 	"page_token\x18\x02 \x01(\tR\tpageToken\"w\n" +
 	"\x14ListConsentsResponse\x127\n" +
 	"\bconsents\x18\x01 \x03(\v2\x1b.pinfold.gateway.v1.ConsentR\bconsents\x12&\n" +
-	"\x0fnext_page_token\x18\x02 \x01(\tR\rnextPageToken\"Y\n" +
+	"\x0fnext_page_token\x18\x02 \x01(\tR\rnextPageToken\"\x9e\x01\n" +
 	"\aConsent\x12\x16\n" +
 	"\x06wearer\x18\x01 \x01(\tR\x06wearer\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\"\n" +
-	"\forganisation\x18\x03 \x01(\tR\forganisation2\xda\x01\n" +
+	"\forganisation\x18\x03 \x01(\tR\forganisation\x12/\n" +
+	"\x06design\x18\x04 \x01(\v2\x17.pinfold.card.v1.DesignR\x06design\x12\x12\n" +
+	"\x04team\x18\x05 \x01(\tR\x04team2\xda\x01\n" +
 	"\vWallService\x12a\n" +
 	"\tWatchWall\x12$.pinfold.gateway.v1.WatchWallRequest\x1a%.pinfold.gateway.v1.WatchWallResponse\"\x05\xa2\x94%\x01\x010\x01\x12h\n" +
 	"\fListConsents\x12'.pinfold.gateway.v1.ListConsentsRequest\x1a(.pinfold.gateway.v1.ListConsentsResponse\"\x05\xa2\x94%\x01\aB,Z*pinfold/proto/pinfold/gateway/v1;gatewayv1b\x06proto3"
@@ -1175,6 +1265,7 @@ var file_pinfold_gateway_v1_wall_proto_goTypes = []any{
 	(*ListConsentsRequest)(nil),  // 8: pinfold.gateway.v1.ListConsentsRequest
 	(*ListConsentsResponse)(nil), // 9: pinfold.gateway.v1.ListConsentsResponse
 	(*Consent)(nil),              // 10: pinfold.gateway.v1.Consent
+	(*v1.Design)(nil),            // 11: pinfold.card.v1.Design
 }
 var file_pinfold_gateway_v1_wall_proto_depIdxs = []int32{
 	2,  // 0: pinfold.gateway.v1.WatchWallResponse.people:type_name -> pinfold.gateway.v1.WallPerson
@@ -1183,17 +1274,19 @@ var file_pinfold_gateway_v1_wall_proto_depIdxs = []int32{
 	4,  // 3: pinfold.gateway.v1.WatchWallResponse.totals:type_name -> pinfold.gateway.v1.WallTotals
 	5,  // 4: pinfold.gateway.v1.WatchWallResponse.leaders:type_name -> pinfold.gateway.v1.WallPlace
 	6,  // 5: pinfold.gateway.v1.WatchWallResponse.walkers:type_name -> pinfold.gateway.v1.WallWalkers
-	7,  // 6: pinfold.gateway.v1.WallWalkers.places:type_name -> pinfold.gateway.v1.WallWalker
-	10, // 7: pinfold.gateway.v1.ListConsentsResponse.consents:type_name -> pinfold.gateway.v1.Consent
-	0,  // 8: pinfold.gateway.v1.WallService.WatchWall:input_type -> pinfold.gateway.v1.WatchWallRequest
-	8,  // 9: pinfold.gateway.v1.WallService.ListConsents:input_type -> pinfold.gateway.v1.ListConsentsRequest
-	1,  // 10: pinfold.gateway.v1.WallService.WatchWall:output_type -> pinfold.gateway.v1.WatchWallResponse
-	9,  // 11: pinfold.gateway.v1.WallService.ListConsents:output_type -> pinfold.gateway.v1.ListConsentsResponse
-	10, // [10:12] is the sub-list for method output_type
-	8,  // [8:10] is the sub-list for method input_type
-	8,  // [8:8] is the sub-list for extension type_name
-	8,  // [8:8] is the sub-list for extension extendee
-	0,  // [0:8] is the sub-list for field type_name
+	11, // 6: pinfold.gateway.v1.WallPerson.design:type_name -> pinfold.card.v1.Design
+	7,  // 7: pinfold.gateway.v1.WallWalkers.places:type_name -> pinfold.gateway.v1.WallWalker
+	10, // 8: pinfold.gateway.v1.ListConsentsResponse.consents:type_name -> pinfold.gateway.v1.Consent
+	11, // 9: pinfold.gateway.v1.Consent.design:type_name -> pinfold.card.v1.Design
+	0,  // 10: pinfold.gateway.v1.WallService.WatchWall:input_type -> pinfold.gateway.v1.WatchWallRequest
+	8,  // 11: pinfold.gateway.v1.WallService.ListConsents:input_type -> pinfold.gateway.v1.ListConsentsRequest
+	1,  // 12: pinfold.gateway.v1.WallService.WatchWall:output_type -> pinfold.gateway.v1.WatchWallResponse
+	9,  // 13: pinfold.gateway.v1.WallService.ListConsents:output_type -> pinfold.gateway.v1.ListConsentsResponse
+	12, // [12:14] is the sub-list for method output_type
+	10, // [10:12] is the sub-list for method input_type
+	10, // [10:10] is the sub-list for extension type_name
+	10, // [10:10] is the sub-list for extension extendee
+	0,  // [0:10] is the sub-list for field type_name
 }
 
 func init() { file_pinfold_gateway_v1_wall_proto_init() }

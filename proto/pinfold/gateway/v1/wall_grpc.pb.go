@@ -30,9 +30,10 @@ const (
 // WallService supplies the data for the wall, a public display of who met whom.
 //
 // The wall shows at most 5,000 wearers, and only those who opted in. Each of these wearers appears with an identifying
-// number and with the card fields that the wearer shows to everyone. A wearer gets a new number in each stream, and
-// also after leaving and rejoining the wall. If a meeting involves a wearer who is not on the wall, the meeting appears
-// as an anonymous tap (a "spark") after a delay of 30 to 90 seconds.
+// number and with the card fields that the wearer shows to everyone. `Card.pin_on_wall` adds the wearer's name, enamel
+// pin and team. A wearer gets a new number in each stream, and also after leaving and rejoining the wall. If a meeting
+// involves a wearer who is not on the wall, the meeting appears as an anonymous tap (a "spark") after a delay of 30 to
+// 90 seconds.
 type WallServiceClient interface {
 	// WatchWall sends the current wall in one or more messages, and then sends changes at most four times a second.
 	//
@@ -89,9 +90,10 @@ func (c *wallServiceClient) ListConsents(ctx context.Context, in *ListConsentsRe
 // WallService supplies the data for the wall, a public display of who met whom.
 //
 // The wall shows at most 5,000 wearers, and only those who opted in. Each of these wearers appears with an identifying
-// number and with the card fields that the wearer shows to everyone. A wearer gets a new number in each stream, and
-// also after leaving and rejoining the wall. If a meeting involves a wearer who is not on the wall, the meeting appears
-// as an anonymous tap (a "spark") after a delay of 30 to 90 seconds.
+// number and with the card fields that the wearer shows to everyone. `Card.pin_on_wall` adds the wearer's name, enamel
+// pin and team. A wearer gets a new number in each stream, and also after leaving and rejoining the wall. If a meeting
+// involves a wearer who is not on the wall, the meeting appears as an anonymous tap (a "spark") after a delay of 30 to
+// 90 seconds.
 type WallServiceServer interface {
 	// WatchWall sends the current wall in one or more messages, and then sends changes at most four times a second.
 	//

@@ -21,16 +21,15 @@ import (
 	"google.golang.org/grpc/status"
 
 	"pinfold/internal/domain/fact"
+	"pinfold/internal/organiser/brand"
 	"pinfold/internal/platform/retry"
 	"pinfold/internal/serve"
-	"pinfold/internal/social/card"
 	"pinfold/internal/social/wall"
 	"pinfold/internal/storage/eventlog"
 	"pinfold/internal/vault"
 	"pinfold/internal/vault/cardstore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	stepsv1 "pinfold/proto/pinfold/steps/v1"
-	"pinfold/services/gateway/internal/cardapi"
 	"pinfold/services/gateway/internal/rpcerr"
 	"pinfold/services/gateway/internal/watch"
 )
@@ -58,6 +57,7 @@ type Options struct {
 	Log    eventlog.Log
 	Hub    *watch.Hub
 	Vault  *vault.Vault
+	Brand  *brand.Source
 	Steps  stepsv1.StepsServiceClient
 }
 
@@ -241,7 +241,7 @@ func (h *Handler) show(ctx context.Context) error {
 	_, _ = crand.Read(seed[:]) // never fails
 	s := &showing{
 		Handler: h, end: head.Last, at: eventlog.Position{Epoch: head.Epoch}, wall: wall.New(rand.New(rand.NewChaCha8(seed))),
-		heard: time.Now(), cards: map[fact.WearerID]uint64{}, last: newFrame(wall.Change{}),
+		heard: time.Now(), cards: map[fact.WearerID]uint64{}, event: h.Brand.Event(), last: newFrame(wall.Change{}),
 	}
 	s.heed() // so that those who allow it are no sparks while the log is read
 	group, ctx := errgroup.WithContext(ctx)
@@ -267,6 +267,7 @@ type showing struct {
 	heard  time.Time                // when all had been read that any gateway had answered a command with
 	cards  map[fact.WearerID]uint64 // the revisions that the wall goes by
 	newest uint64                   // of all cards that were looked at; 0 = they are to be looked at again
+	event  *brand.Event             // from which the cards' teams were derived
 	last   *frame
 }
 
@@ -416,6 +417,12 @@ func (s *showing) heed() {
 		s.newest = 0
 		return
 	}
+	if event := s.Brand.Event(); event != s.event {
+		for id := range s.cards {
+			s.cards[id] = 0
+		}
+		s.event, s.newest = event, 0
+	}
 	cards, newest := cardstore.Revisions(s.Vault, s.newest)
 	if cards == nil {
 		return
@@ -432,7 +439,7 @@ func (s *showing) heed() {
 			continue
 		}
 		s.cards[id] = revision
-		shown, err := cardapi.Shown(s.Vault, id, card.ForWall)
+		shown, err := consentOf(s.Vault, s.event, id)
 		if errors.Is(err, vault.ErrRetry) {
 			s.cards[id], s.newest = 0, 0
 		}
@@ -440,7 +447,7 @@ func (s *showing) heed() {
 			s.wall.Withdraw(id)
 			continue
 		}
-		s.wall.Allow(id, wall.Card{Name: shown.GetName(), Organisation: shown.GetOrganisation()})
+		s.wall.Allow(id, *shown)
 	}
 }
 
@@ -482,12 +489,14 @@ func (h *Handler) ListConsents(_ context.Context, req *gatewayv1.ListConsentsReq
 		if compare(w, after) <= 0 {
 			continue
 		}
-		shown, err := cardapi.Shown(h.Vault, w, card.ForWall)
+		shown, err := consentOf(h.Vault, h.Brand.Event(), w)
 		if err != nil {
 			return nil, rpcerr.FromVault(err)
 		}
 		if shown != nil {
-			list = append(list, gatewayv1.Consent_builder{Wearer: w.String(), Name: shown.GetName(), Organisation: shown.GetOrganisation()}.Build())
+			list = append(list, gatewayv1.Consent_builder{
+				Wearer: w.String(), Name: shown.Name, Organisation: shown.Organisation, Design: shown.DesignMessage(), Team: shown.Team,
+			}.Build())
 		}
 		if len(list) > limit {
 			break
