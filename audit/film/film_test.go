@@ -12,6 +12,7 @@ import (
 
 	"pinfold/audit/film"
 	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/rules"
 	"pinfold/internal/storage/eventlog"
 )
 
@@ -28,6 +29,7 @@ func log(t *testing.T, after ...time.Duration) iter.Seq2[eventlog.Message, error
 		}
 		list = append(list, eventlog.Message{Seq: fact.Seq(len(list) + 1), Stored: begin.Add(at), Family: f.Family(), Payload: payload})
 	}
+	add(0, fact.RulesAdopted{Rules: rules.Tokyo2020()}, fact.Derivation{})
 	add(0, fact.PinPaired{Wearer: fact.WearerID{1}, Proof: fact.Proof{Pin: fact.PinID{1}}}, fact.Derivation{})
 	for i, at := range after {
 		add(at, fact.PinPaired{Wearer: fact.WearerID{byte(i + 2)}, Proof: fact.Proof{Pin: fact.PinID{byte(i + 2)}}}, fact.Derivation{})

@@ -224,6 +224,6 @@ export class Panel {
 		write(find("#news"), `${words.news(count(this.#unsaid), this.#unsaid === 1)} ${words.met(one.name, other.name)}`);
 		this.#announced = [one, other].map(({ number, name }) => ({ number, name }));
 		this.#unsaid = 0;
-		find("canvas").ariaLabel = words.picture(count(graph.count), count(ties));
+		find("figure canvas").ariaLabel = words.picture(count(graph.count), count(ties));
 	}
 }

@@ -4,7 +4,7 @@
  */
 
 import { TINTS } from "./graph.js";
-import { spread } from "./spread.js";
+import { Spread } from "./spread.js";
 import { Sprites } from "./sprites.js";
 
 /**
@@ -75,6 +75,7 @@ export class Picture {
 	still = false;
 
 	#sprites = new Sprites();
+	#spread = new Spread();
 	#pen;
 	/** Pixels of the canvas in one of the page, times what makes letters larger on a large screen. */
 	#unit = 1;
@@ -259,8 +260,11 @@ export class Picture {
 			this.#x[i] = width / 2 + (x[i] - view.x) * view.wide;
 			this.#y[i] = height / 2 + (y[i] - view.y) * view.high;
 		}
-		if (this.#allPins) spread(people, this.#x, this.#y, 3.1 * this.#radius, { left: rim, top: 1.3 * this.#radius, right: width - rim, bottom: height - 1.3 * this.#radius - 2 * LINE * unit });
-		return Math.abs(view.wide - before.wide) * (right - left) + Math.abs(view.high - before.high) * (bottom - top)
+		const edge = Math.max(1.3 * this.#radius, NAMED_PIN * unit);
+		const spread = !this.#allPins ? 0 : this.#spread.run(people, this.#x, this.#y, {
+			apart: 3.1 * this.#radius, rounds: this.still ? 100 : 3, left: rim, top: edge, right: width - rim, bottom: height - edge - 2 * LINE * unit,
+		});
+		return spread + Math.abs(view.wide - before.wide) * (right - left) + Math.abs(view.high - before.high) * (bottom - top)
 			+ Math.abs(view.x - before.x) * view.wide + Math.abs(view.y - before.y) * view.high;
 	}
 
@@ -449,7 +453,7 @@ export class Picture {
 			pen.moveTo(x, y);
 			pen.lineTo(x + (this.#x[other] - x) * run, y + (this.#y[other] - y) * run);
 			pen.stroke();
-			this.#dot(x, y, radius);
+			if (!this.#allPins) this.#dot(x, y, radius);
 			pen.globalAlpha = 1;
 			if (this.#allPins) this.#paintPin(one, this.#grown(one, now));
 			if (ring <= 0 || ring >= 1 || this.still) continue;

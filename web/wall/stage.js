@@ -17,7 +17,7 @@ const shortMs = 3600, longMs = 8000;
 /** In a rush, only the latest meetings and the latest medals wait, this many of each. */
 const maxWaiting = 3;
 /** How many of the latest meetings are repeated while nothing happens. */
-const repeated = 30;
+const repeated = 200;
 const flags = 13, confetti = 22;
 
 const random = (/** @type {number} */ below) => Math.floor(Math.random() * below);

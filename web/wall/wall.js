@@ -43,7 +43,7 @@ class Wall {
 	/** The wall as it is told anew, until all of it is there. @type {Graph | undefined} */
 	#coming;
 	#layout = new Layout(this.#graph);
-	#canvas = /** @type {HTMLCanvasElement} */ (find("canvas"));
+	#canvas = /** @type {HTMLCanvasElement} */ (find("figure canvas"));
 	#picture = new Picture(this.#canvas, this.#graph);
 	#panel = new Panel(() => this.#pick());
 	#stage = new Stage(find("#stage"));
