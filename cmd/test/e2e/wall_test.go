@@ -235,7 +235,7 @@ func TestFilm(t *testing.T) {
 		}
 	}
 	for p, name := range map[*harness.Person]string{alice: "Alice</script><script>alert(1)</script>", bob: "Bob"} {
-		card := cardv1.Card_builder{Name: field(name, cardv1.Audience_AUDIENCE_EVERYONE), OnWall: true}.Build()
+		card := cardv1.Card_builder{Name: field(name, cardv1.Audience_AUDIENCE_EVERYONE), OnWall: true, PinOnWall: p == bob}.Build()
 		if _, err := p.Session.SetCard(t.Context(), card, 0); err != nil {
 			t.Fatal(err)
 		}
@@ -265,6 +265,11 @@ func TestFilm(t *testing.T) {
 		for _, m := range messages {
 			s.take(m)
 			sparks += m.GetSparks()
+			for _, p := range m.GetPeople() {
+				if hasPin := p.GetDesign().GetMotif() != ""; hasPin != (p.GetName() == "Bob") {
+					t.Errorf("got %v, want a pin only for Bob", p)
+				}
+			}
 		}
 		if got := s.String(); got != want || sparks != 2-min(1, uint32(len(flags))) {
 			t.Errorf("%q: it shows %q and %d sparks, want %q", flags, got, sparks, want)

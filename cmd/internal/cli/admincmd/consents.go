@@ -35,7 +35,9 @@ func (c *adminConsentsCommand) Run(s *cmdutil.Env) error {
 				if bad != nil {
 					return bad
 				}
-				all.People = append(all.People, film.Consent{Wearer: wearer, Name: one.GetName(), Organisation: one.GetOrganisation()})
+				d := one.GetDesign()
+				design := film.Design{Shape: d.GetShape(), Metal: d.GetMetal(), Palette: d.GetPalette(), Pattern: d.GetPattern(), Motif: d.GetMotif(), Background: d.GetBackground()}
+				all.People = append(all.People, film.Consent{Wearer: wearer, Name: one.GetName(), Organisation: one.GetOrganisation(), Design: design, Team: one.GetTeam()})
 			}
 			token = r.GetNextPageToken()
 		}

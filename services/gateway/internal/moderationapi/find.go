@@ -69,7 +69,7 @@ func (h *Handler) search(candidates []fact.WearerID, query string) (matches []ma
 		if errors.Is(err, vault.ErrRetry) {
 			return nil, err
 		}
-		public := card.ForEveryone(own)
+		public := card.InPublic(own)
 		if found, exact := compare(public.GetName(), public.GetOrganisation()); found {
 			m := match{wearer: w, rank: 1, name: invitationapi.SortName(public.GetName())}
 			if exact && query != "" {

@@ -110,7 +110,7 @@ func (h *Handler) account(w fact.WearerID) (*gatewayv1.Moderation, error) {
 	if errors.Is(err, vault.ErrRetry) {
 		return nil, rpcerr.FromVault(err)
 	}
-	public, m := card.ForEveryone(own), h.OwnRestriction(w)
+	public, m := card.InPublic(own), h.OwnRestriction(w)
 	m.SetName(public.GetName())
 	m.SetOrganisation(public.GetOrganisation())
 	m.SetErased(h.Vault.Roster.Erased(w))
