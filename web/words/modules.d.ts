@@ -36,7 +36,7 @@ declare module "*/words/badge.js" {
 			"name": Template<"id">;
 			"nfc": Phrases<"denied" | "failed" | "off" | "tooLong" | "unsupported">;
 			"since": Template<"date">;
-		} & Phrases<"another" | "blank" | "blankMeans" | "checking" | "claim" | "create" | "damaged" | "disable" | "disableAsk" | "disableMeans" | "hold" | "isPublic" | "joinFirst" | "limited" | "noNFC" | "none" | "notACode" | "notJoined" | "open" | "own" | "ownMeans" | "owner" | "qr" | "replace" | "replaceAsk" | "replaceMeans" | "scannedYours" | "show" | "taken" | "title" | "tooMany" | "unchecked" | "unknown" | "unknownMeans" | "write" | "written">;
+		} & Phrases<"another" | "blank" | "blankMeans" | "checking" | "claim" | "create" | "damaged" | "disable" | "disableAsk" | "disableMeans" | "hold" | "isPublic" | "joinFirst" | "limited" | "noNFC" | "none" | "notACode" | "notJoined" | "open" | "own" | "ownMeans" | "owner" | "printPin" | "printPinMeans" | "qr" | "replace" | "replaceAsk" | "replaceMeans" | "scannedYours" | "show" | "taken" | "title" | "tooMany" | "unchecked" | "unknown" | "unknownMeans" | "write" | "written">;
 	};
 	export default words;
 }
@@ -425,7 +425,7 @@ declare module "*/words/board/print.js" {
 		"onList": Template<"list">;
 		"receiving": Template<"all" | "n">;
 		"severalFiles": Template<"n">;
-	} & Phrases<"badLink" | "closed" | "files" | "howToMerge" | "howToPrint" | "keepSlips" | "language" | "noName" | "nobody" | "paper" | "preparing" | "problems" | "sample" | "sampleAlt" | "sampleNote" | "selected" | "title" | "what" | "who">;
+	} & Phrases<"badLink" | "closed" | "files" | "howToMerge" | "howToPrint" | "keepSlips" | "language" | "noName" | "nobody" | "paper" | "preparing" | "problems" | "sample" | "sampleAlt" | "sampleNote" | "samplePins" | "selected" | "title" | "what" | "who">;
 	export default words;
 }
 
@@ -719,7 +719,7 @@ declare module "*/words/friends.js" {
 		"teamPins": Template<"all" | "n">;
 		"teamsFound": Template<"n">;
 		"unfriendAsk": Template<"name">;
-	} & Phrases<"addHandle" | "automatic" | "block" | "blockMeans" | "card" | "cardsLater" | "chooseKind" | "contact" | "contactPlaceholder" | "copy" | "copyOnly" | "discard" | "earlierEvents" | "exportCSV" | "exportVCard" | "friendsGet" | "fromBackup" | "ghost" | "handleLabel" | "handleText" | "handles" | "howToCollect" | "introduce" | "kind" | "layout" | "missing" | "more" | "myPins" | "name" | "needsContact" | "needsName" | "no" | "noContact" | "noContactYet" | "noDownload" | "noFriends" | "note" | "notePlaceholder" | "onWall" | "organisation" | "prefilled" | "privateNote" | "publicName" | "remove" | "save" | "saveContact" | "saved" | "saving" | "search" | "searchTeams" | "seenBy" | "share" | "shareAndContinue" | "shareNameOnly" | "showCode" | "skip" | "stale" | "unfriend" | "unfriendMeans" | "unlisted" | "unnamed" | "unsaved" | "waiting" | "whoSees">;
+	} & Phrases<"addHandle" | "automatic" | "block" | "blockMeans" | "card" | "cardsLater" | "chooseKind" | "contact" | "contactPlaceholder" | "copy" | "copyOnly" | "discard" | "earlierEvents" | "exportCSV" | "exportVCard" | "friendsGet" | "fromBackup" | "ghost" | "handleLabel" | "handleText" | "handles" | "howToCollect" | "introduce" | "kind" | "layout" | "missing" | "more" | "myPins" | "name" | "needsContact" | "needsName" | "no" | "noContact" | "noContactYet" | "noDownload" | "noFriends" | "note" | "notePlaceholder" | "onWall" | "onWallWithoutPin" | "organisation" | "prefilled" | "privateNote" | "publicName" | "remove" | "save" | "saveContact" | "saved" | "saving" | "search" | "searchTeams" | "seenBy" | "share" | "shareAndContinue" | "shareNameOnly" | "showCode" | "skip" | "stale" | "unfriend" | "unfriendMeans" | "unlisted" | "unnamed" | "unsaved" | "waiting" | "whoSees">;
 	export default words;
 }
 
@@ -809,8 +809,13 @@ declare module "*/words/wall.js" {
 		"medals": Phrases<"bronze" | "gold" | "silver">;
 		"met": Template<"a" | "b">;
 		"news": Template<"n">;
+		"own": Template<"host">;
 		"picture": Template<"people" | "ties">;
-	} & Phrases<"away" | "dark" | "empty" | "honoured" | "how" | "latest" | "leaders" | "light" | "own" | "somebody" | "spark" | "title" | "walkers">;
+		"swappedAt": Template<"time">;
+		"swaps": Template<"n">;
+		"swapsSoFar": Template<"n">;
+		"won": Phrases<"bronze" | "gold" | "silver">;
+	} & Phrases<"album" | "away" | "dark" | "honoured" | "invite" | "invited" | "join" | "latest" | "leaders" | "light" | "optIn" | "somebody" | "spark" | "swapped" | "teams" | "title" | "walkers">;
 	export default words;
 }
 

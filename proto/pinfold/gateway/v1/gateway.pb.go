@@ -71,9 +71,9 @@ const (
 	Reason_REASON_BAD_SIGNATURE Reason = 9
 	// The other pin of the tap is not registered, or cannot make friends.
 	Reason_REASON_UNKNOWN_PEER Reason = 10
-	// The step report covers a quarter hour that starts further in the future than the tolerance for clock errors allows.
+	// The step statement covers a quarter hour that starts further in the future than the tolerance for clock errors allows.
 	Reason_REASON_FROM_FUTURE Reason = 11
-	// The step report has more than 4,500 steps in a quarter hour.
+	// The step statement has more than 4,500 steps in a quarter hour.
 	Reason_REASON_IMPLAUSIBLE_STEPS Reason = 12
 	// A rate limit was exceeded. There are limits on calls, on statements per pin, and on invalid signatures per caller.
 	// Retry later.
@@ -92,7 +92,7 @@ const (
 	Reason_REASON_NOT_FRIENDS Reason = 23
 	// The pin is already paired with a wearer. A pairing is permanent.
 	Reason_REASON_PAIRED_ELSEWHERE Reason = 24
-	// The challenge's `ticket` has expired, was issued before the log was restored, or was requested by a session that
+	// The encrypted challenge (`ticket`) has expired, was issued before the log was restored, or was requested by a session that
 	// has ended. Request a new challenge.
 	Reason_REASON_CHALLENGE_EXPIRED Reason = 25
 	// The client did not read the stream fast enough.
@@ -1634,11 +1634,11 @@ type Begun_builder struct {
 	// The 32 bytes for the pin to sign. The app and the pin each derive six digits from these bytes. The wearer checks
 	// that the app and the pin show the same digits.
 	Challenge []byte
-	// When the challenge and the ticket expire, in milliseconds since the Unix epoch.
+	// When the challenge and its encrypted copy expire, in milliseconds since the Unix epoch.
 	ExpiresMs int64
 	// The gateway's current time, in milliseconds since the Unix epoch. Older gateways send 0.
 	TimeMs int64
-	// The data from which the challenge was derived, encrypted so that only gateways can read it. Send the ticket back
+	// The data from which the challenge was derived, encrypted so that only gateways can read it. Send this encrypted challenge back
 	// unchanged in `ProveRequest`.
 	Ticket []byte
 	// The id of the Games. Apps put this id in the `iss` claim of the messages that they sign.
@@ -1753,7 +1753,7 @@ type ProveRequest_builder struct {
 	Statement []byte
 	// The pin's Ed25519 signature of the statement, 64 bytes.
 	Signature []byte
-	// The ticket that came with the challenge.
+	// The encrypted challenge from the `ticket` field of the response.
 	Ticket []byte
 	// The app's signature: a compact JWS of type `pinfold-open`, with the app's JWK in its header. Its claims are `iss`
 	// (the id of the Games) and `challenge` (in base64url).
@@ -4593,7 +4593,7 @@ func (x *SignedStatement) SetSignature(v []byte) {
 type SignedStatement_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// A half or a step report (docs/reference/formats/statements.md).
+	// A half or a step statement (docs/reference/formats/statements.md).
 	Statement []byte
 	// The pin's Ed25519 signature of the statement, 64 bytes.
 	Signature []byte
@@ -4849,7 +4849,7 @@ type Answer_builder struct {
 	RetryForMs int64
 	// For an accepted half, how many milliseconds the pin's clock was ahead of the gateway's clock. This field is 0 if
 	// the difference is within the tolerance for clock errors. A fast clock does not affect the half, but the gateway
-	// will refuse the pin's step reports until the pin's clock is corrected.
+	// will refuse the pin's step statements until the pin's clock is corrected.
 	ClockAheadMs int64
 }
 

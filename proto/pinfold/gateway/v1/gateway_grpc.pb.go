@@ -168,7 +168,7 @@ type GatewayServiceClient interface {
 	//
 	// Calling `EraseMe` again fails with `SESSION_ENDED`, which confirms that the wearer was erased.
 	EraseMe(ctx context.Context, in *EraseMeRequest, opts ...grpc.CallOption) (*EraseMeResponse, error)
-	// Deliver uploads signed statements from pins. A statement is either a step report or one half of a tap. The response
+	// Deliver uploads signed statements from pins. A statement is either a step statement or one half of a tap. The response
 	// has a separate result for each statement. An accepted statement is stored durably. The log may store the statements
 	// of one upload in a different order.
 	Deliver(ctx context.Context, in *DeliverRequest, opts ...grpc.CallOption) (*DeliverResponse, error)
@@ -700,7 +700,7 @@ type GatewayServiceServer interface {
 	//
 	// Calling `EraseMe` again fails with `SESSION_ENDED`, which confirms that the wearer was erased.
 	EraseMe(context.Context, *EraseMeRequest) (*EraseMeResponse, error)
-	// Deliver uploads signed statements from pins. A statement is either a step report or one half of a tap. The response
+	// Deliver uploads signed statements from pins. A statement is either a step statement or one half of a tap. The response
 	// has a separate result for each statement. An accepted statement is stored durably. The log may store the statements
 	// of one upload in a different order.
 	Deliver(context.Context, *DeliverRequest) (*DeliverResponse, error)

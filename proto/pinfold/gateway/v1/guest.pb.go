@@ -2662,7 +2662,7 @@ type PrintGuestsRequest_builder struct {
 	Kind PrintKind
 	// `a4`, which is the default, or `letter`.
 	Paper string
-	// `en`, which is the default, `fr` or `ja`.
+	// A language of docs/languages.md, such as `fr`. The default is `en`.
 	Language string
 	// Return only the summary and, for slips, badges and buttons, the image `sample.svg` of a fictitious guest. Nothing
 	// is stored.

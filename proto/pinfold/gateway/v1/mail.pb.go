@@ -162,7 +162,7 @@ type MailMessage_builder struct {
 	// A `Subject:` line and the text, as in `message.txt`, of up to 16 KiB. If it is empty, the saved message is used,
 	// or the default if that has another language.
 	Text string
-	// `en`, `fr` or `ja`. The default is the language of the saved messages.
+	// A language of docs/languages.md, such as `fr`. The default is the language of the saved messages.
 	Language string
 	// Set in responses if the mailing was started without a text and a language. Resuming it then uses the latest saved
 	// message.
@@ -1325,7 +1325,7 @@ func (x *MailMessages) ClearReminder() {
 type MailMessages_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// `en`, which is the default, `fr` or `ja`.
+	// A language of docs/languages.md, such as `fr`. The default is `en`.
 	Language string
 	// The invitation.
 	Invitation *MailText

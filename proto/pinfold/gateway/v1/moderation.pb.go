@@ -244,7 +244,7 @@ type Moderation_builder struct {
 
 	// The wearer's id.
 	Wearer string
-	// The name that the wearer shows to everyone, or would show without the restriction.
+	// The name that the wearer shows to everyone or on the wall, or would show without the restriction.
 	Name string
 	// The organisation, likewise.
 	Organisation string
@@ -825,7 +825,7 @@ func (b0 FileComplaintResponse_builder) Build() *FileComplaintResponse {
 	return m0
 }
 
-// Complaint is an attendee's report about another person.
+// Complaint is what an attendee tells the help desk about another person.
 type Complaint struct {
 	state                   protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Id           string                 `protobuf:"bytes,1,opt,name=id,proto3"`

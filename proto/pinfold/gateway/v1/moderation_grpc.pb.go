@@ -33,8 +33,8 @@ const (
 //
 // ModerationService lets the help desk hide and suspend accounts, and lets attendees report each other to the desk.
 type ModerationServiceClient interface {
-	// FindAccounts searches the names and organisations that wearers show to everyone, including those of restricted
-	// accounts. It never searches fields that only friends see.
+	// FindAccounts searches the names and organisations that wearers show to everyone or on the wall, including those of
+	// restricted accounts. It never searches fields that only friends see.
 	FindAccounts(ctx context.Context, in *FindAccountsRequest, opts ...grpc.CallOption) (*FindAccountsResponse, error)
 	// GetModeration returns an account's restriction and its history.
 	GetModeration(ctx context.Context, in *GetModerationRequest, opts ...grpc.CallOption) (*Moderation, error)
@@ -126,8 +126,8 @@ func (c *moderationServiceClient) CloseComplaint(ctx context.Context, in *CloseC
 //
 // ModerationService lets the help desk hide and suspend accounts, and lets attendees report each other to the desk.
 type ModerationServiceServer interface {
-	// FindAccounts searches the names and organisations that wearers show to everyone, including those of restricted
-	// accounts. It never searches fields that only friends see.
+	// FindAccounts searches the names and organisations that wearers show to everyone or on the wall, including those of
+	// restricted accounts. It never searches fields that only friends see.
 	FindAccounts(context.Context, *FindAccountsRequest) (*FindAccountsResponse, error)
 	// GetModeration returns an account's restriction and its history.
 	GetModeration(context.Context, *GetModerationRequest) (*Moderation, error)

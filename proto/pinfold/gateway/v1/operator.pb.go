@@ -2166,7 +2166,7 @@ type EventDetail_builder struct {
 	Background string
 	// The wearer's friend count when an award was given.
 	Friends uint32
-	// The daily step counts, oldest day first, if the entry is about a step report or about reaching the step goal.
+	// The daily step counts, oldest day first, if the entry is about a step statement or about reaching the step goal.
 	Days []*EventSteps
 	// The kind of code that paired the pin. This field is unspecified if no code was used.
 	AddedBy CodeKind

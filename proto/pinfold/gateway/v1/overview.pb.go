@@ -487,7 +487,7 @@ type Attention_builder struct {
 	// `audit_suspect`, `reports`, `qr_taps_off`, `poster_paused`, `poster_full` and `teams_empty`. The guests:
 	// `mail_paused`, `mail_refused`, `mail_failed`, `links_held` and `links_missing`.
 	Code string
-	// The number of affected guests, teams or reports, or 0. For `disk_low`, it is the free space in MiB. For
+	// The number of affected guests, teams or complaints, or 0. For `disk_low`, it is the free space in MiB. For
 	// `walk_ins_short`, it is the number of places left.
 	Count uint32
 }

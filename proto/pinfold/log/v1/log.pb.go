@@ -1302,7 +1302,7 @@ type Fact_builder struct {
 	Unblocked *Unblocked
 	// An operator revoked a friendship. This fact belongs to the `tap` family.
 	FriendshipRevoked *FriendshipRevoked
-	// A gateway accepted a step report. This fact belongs to the `step` family.
+	// A gateway accepted a step statement. This fact belongs to the `step` family.
 	StepsReported *StepsReported
 	// A wearer chose a background. This fact belongs to the `wearer` family.
 	BackgroundChosen *BackgroundChosen
@@ -1479,7 +1479,7 @@ type fact_FriendshipRevoked struct {
 }
 
 type fact_StepsReported struct {
-	// A gateway accepted a step report. This fact belongs to the `step` family.
+	// A gateway accepted a step statement. This fact belongs to the `step` family.
 	StepsReported *StepsReported `protobuf:"bytes,40,opt,name=steps_reported,json=stepsReported,proto3,oneof"`
 }
 
@@ -2909,7 +2909,7 @@ func (b0 HalfReported_builder) Build() *HalfReported {
 	return m0
 }
 
-// StepsReported records one signed step report that a gateway accepted.
+// StepsReported records one signed step statement that a gateway accepted.
 type StepsReported struct {
 	state                protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Statement []byte                 `protobuf:"bytes,1,opt,name=statement,proto3"`
@@ -2989,11 +2989,11 @@ func (x *StepsReported) SetCarrier(v []byte) {
 type StepsReported_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
-	// The step report as the pin signed it: 26 to 88 bytes that start with `PFS1`.
+	// The step statement as the pin signed it: 26 to 88 bytes that start with `PFS1`.
 	Statement []byte
 	// The pin's Ed25519 signature over `statement`, 64 bytes.
 	Signature []byte
-	// The id of the pin whose phone uploaded the report, 8 bytes.
+	// The id of the pin whose phone uploaded the statement, 8 bytes.
 	Carrier []byte
 }
 

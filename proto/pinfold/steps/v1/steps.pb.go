@@ -777,9 +777,9 @@ type GetTotalsResponse_builder struct {
 
 	// The log sequence that this response reflects.
 	Seq uint64
-	// The number of step reports in the log.
+	// The number of step statements in the log.
 	Reports uint64
-	// The number of step reports that were credited to a wearer.
+	// The number of step statements that were credited to a wearer.
 	Counted uint64
 	// The total number of steps.
 	Steps uint64

@@ -202,7 +202,7 @@ func (b0 RestrictionChange_builder) Build() *RestrictionChange {
 	return m0
 }
 
-// Complaint is the unencrypted part of the vault records that store one wearer's report about another. Erasing either
+// Complaint is the unencrypted part of the vault records that store one wearer's complaint about another. Erasing either
 // wearer deletes `complaint.<id>`. Only erasing the reporter deletes `complaint-text.<id>`, a copy without cards.
 type Complaint struct {
 	state               protoimpl.MessageState `protogen:"opaque.v1"`
