@@ -152,8 +152,8 @@ func TestOffline(t *testing.T) {
 	if got := evaluate[string](ctx, t, cached); got != "en,ja" {
 		t.Errorf("the cached languages are %s", got)
 	}
-	open(ctx, t, server.URL+"/?lang=fr")
-	wait(ctx, t, fmt.Sprintf(running, "newer"))
+	open(ctx, t, server.URL+"/?lang=ar")
+	wait(ctx, t, fmt.Sprintf(running, "newer")+` && document.documentElement.lang === "en" && document.dir === "ltr"`)
 }
 
 // TestFirstLoad opens an invitation while the scripts are missing for good, and then while only some gateways have them.

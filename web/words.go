@@ -69,13 +69,13 @@ func describeLanguages() map[string]any {
 	return described
 }
 
-// languageFile returns the script that sets wordsGlobal.
+// languageFile returns the script that sets wordsGlobal, and names its language for lib/words.js.
 func languageFile(language string, sections []string) []byte {
 	text := map[string]any{}
 	for _, section := range sections {
 		text[section] = i18n.Lookup(language, section)
 	}
-	return fmt.Appendf(nil, "%s=%s", wordsGlobal, marshal(text))
+	return fmt.Appendf(nil, "globalThis.pinfoldLanguage=%q;%s=%s", language, wordsGlobal, marshal(text))
 }
 
 // serveWords serves the generated modules to the unbundled scripts.

@@ -56,7 +56,7 @@ export function games() {
 
 	/** @param {Message} o */
 	function showOutcomes(o) {
-		friendships.set(count(o.friendships), words.formed({ n: o.formed }));
+		friendships.set(count(o.friendships), words.formed({ n: Number(o.formed) }));
 		waiting.set(count(o.pending), Number(o.oldestPendingMs) < minute ? "" : words.oldest({ time: span(Number(o.oldestPendingMs)) }));
 		const rows = Object.entries(words.outcomes).map(([key, name]) => [name, "", o[key]])
 			.concat(o.refused.map((/** @type {Message} */ r) => [words.refused, words.refusals[/** @type {"REFUSAL_CLOSED"} */ (r.refusal)] ?? r.text, r.halves]));

@@ -7,13 +7,16 @@ const alphabet = "abcdefghijklmnopqrstuvwxyz234567";
 /** Digits that no code contains, and the letters that people mistake for them. @type {Record<string, string>} */
 const lookalikes = { 0: "o", 1: "i", 8: "b" };
 
+/** Converts the digits that Arabic, Persian and full-width keyboards type. @param {string} text */
+export const latinDigits = text => text.normalize("NFKC").replace(/[\u0660-\u0669\u06f0-\u06f9]/g, digit => String(digit.charCodeAt(0) % 16));
+
 /**
  * Extracts a code from typed text or a pasted link. It ignores case, spaces, hyphens and invisible characters.
  * @param {string} text
  * @returns {string | undefined} the 16 lower-case characters, or undefined if the text is not a code
  */
 export function parseCode(text) {
-	const plain = text.normalize("NFKC").toLowerCase().replace(/\p{Cf}/gu, "");
+	const plain = latinDigits(text).toLowerCase().replace(/\p{Cf}/gu, "");
 	const code = (unescapeLink(plain).match(/(?:#|%23)pin(?:=|%3d)([a-z0-9-]*)/)?.[1] ?? plain).replace(/[\s\p{Pd}\u2212\u30fc]/gu, "").replace(/[018]/g, digit => lookalikes[digit]);
 	return /^[a-z2-7]{16}$/.test(code) ? code : undefined;
 }

@@ -27,6 +27,9 @@ export function compile(text, tag, direction) {
 /** Formats an entry of a table in which only some entries have placeholders. @template V @param {string | ((values: V) => string)} message @param {V} values */
 export const format = (message, values) => typeof message === "string" ? message : message(values);
 
+/** Removes the marks that isolate values, which other programs may show as boxes. @param {string} text */
+export const withoutMarks = text => text.replace(/[\u2068\u2069]/g, "");
+
 /** The value of a placeholder that `withNode` replaces. */
 export const slot = "\ufffc";
 

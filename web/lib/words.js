@@ -15,7 +15,10 @@ function storedLanguage() {
 }
 
 const root = document.documentElement, needsBoard = root.hasAttribute("data-board");
-const wanted = [new URLSearchParams(location.search).get("lang"), storedLanguage(), ...navigator.languages].map(tag => (tag ?? "").toLowerCase().split(/[-_]/)[0]);
+/** Set once a language's text has loaded. Offline, it may not be the wanted one. @type {string | undefined} */
+const loaded = /** @type {any} */ (globalThis).pinfoldLanguage;
+const wanted = [loaded, new URLSearchParams(location.search).get("lang"), storedLanguage(), ...navigator.languages]
+	.map(tag => (tag ?? "").toLowerCase().split(/[-_]/)[0]);
 
 /** The first available language of: ?lang=, the reader's choice, and the browser's settings. */
 export const lang = wanted.find(tag => Object.keys(languages).includes(tag) && (languages[tag].board || !needsBoard)) ?? "en";

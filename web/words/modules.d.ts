@@ -736,7 +736,7 @@ declare module "*/words/keepsake.js" {
 }
 
 declare module "*/words/language.js" {
-	const words: Phrases<"choose" | "direction" | "name" | "offline">;
+	const words: Phrases<"choose" | "direction" | "name" | "offline" | "saveFirst">;
 	export default words;
 }
 

@@ -5,6 +5,7 @@ package browser
 import (
 	"fmt"
 	"regexp"
+	"strings"
 	"testing"
 
 	"pinfold/internal/i18n"
@@ -43,12 +44,18 @@ func TestCompanionLanguage(t *testing.T) {
 	amal.press("shareAndContinue")
 	amal.press("mail.use")
 	confirmation := awaitMail(t, smtp, address, regexp.MustCompile(in("de", "confirmation/prompt").String()+`\s+\d{6}`))
-	amal.enter("digits", mailedDigits.FindString(confirmation), "mail.confirm")
+	arabicDigits := strings.Map(func(r rune) rune { return r - '0' + '\u0660' }, mailedDigits.FindString(confirmation))
+	amal.enter("digits", arabicDigits, "mail.confirm")
 	amal.until(`!document.querySelector("dialog")`)
 
 	t.Log("Mail follows the next choice, whoever asks for it")
 	amal.press("views.me")
 	amal.until(usable(".my-email .address", "true"))
+	amal.paste(usable(".card textarea", "true"), "Rower")
+	amal.selectLanguage("ar")
+	amal.visitor.sees(amal.textIn("saveFirst", "language"))
+	amal.click(usable(".card > .act", "true"))
+	amal.sees("saved")
 	amal.switchTo("ar")
 	amal.sees("sessions")
 	v.smallPhone("en").askForLink(address)

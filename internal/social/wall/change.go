@@ -241,14 +241,23 @@ func (x *wearer) person() Person {
 	}
 	for _, a := range x.awards {
 		p.Medal = max(p.Medal, a.medal)
-		if a.medal == 0 && a.background == x.chosen {
-			p.Background = x.chosen
+	}
+	var last Person
+	if x.told != nil {
+		last = *x.told
+	}
+	p.Background, p.Design.Background = x.shown(x.chosen, last.Background), x.shown(p.Design.Background, last.Design.Background)
+	return p
+}
+
+// shown returns the background to show. The last one stays until the wanted one counts, because any change would reveal a new unlock early.
+func (x *wearer) shown(wanted, last string) string {
+	for _, id := range []string{wanted, last} {
+		if id == "" || slices.ContainsFunc(x.awards, func(a award) bool { return a.medal == 0 && a.background == id }) {
+			return id
 		}
 	}
-	if !slices.ContainsFunc(x.awards, func(a award) bool { return a.background == p.Design.Background }) {
-		p.Design.Background = ""
-	}
-	return p
+	return ""
 }
 
 // lead returns the first places of the leaderboard. As in the rewards service, who was erased has none, and who has the same number is

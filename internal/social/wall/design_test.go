@@ -44,4 +44,13 @@ func TestPinKeepsDelay(t *testing.T) {
 	if ann.GetDesign().GetBackground() != "judo" || ann.GetMedal() != "bronze" || ann.GetFriends() != 1 || ann.GetTeam() != "oz" {
 		t.Errorf("after 90 s: got %v, want the awards and the friend", ann)
 	}
+
+	play("pair cho", "friends ann cho", "background ann golf")
+	design.Background = "golf"
+	p.wall.Allow(id("ann"), wall.Card{Name: "ann", Design: design, Team: "oz"})
+	for _, step := range [][2]string{{"wait 89", "judo"}, {"wait 1", "golf"}} {
+		if play(step[0]); ann.GetDesign().GetBackground() != step[1] {
+			t.Errorf("a second unlock, %s: got %v, want %s", step[0], ann, step[1])
+		}
+	}
 }

@@ -35,6 +35,7 @@ export const confirmEmail = ({ app }, digits) => app.call("EmailService/ConfirmE
 export async function setMailLanguage(visit, language) {
 	if (!visit.store.state.account?.email) return;
 	const email = await visit.app.call("EmailService/GetEmail"); // the stored choices may predate an unsubscribe
-	if (email.pendingAddress) await setEmail(visit, email.pendingAddress, email.pendingChoices, language);
+	// Setting the confirmed address would drop the pending one. A refusal to mail the digits must not prevent the change of language.
+	if (email.pendingAddress) await setEmail(visit, email.pendingAddress, email.pendingChoices, language).catch(console.warn);
 	else if (email.address) await setEmail(visit, email.address, email.choices, language);
 }

@@ -152,5 +152,5 @@ export function cardEditor({ store, outbox }) {
 		({ version } = /** @type {CustomEvent} */ (event).detail);
 		confirmed = Number(version);
 	});
-	return { element, render };
+	return { element, render, isUnsaved: () => changed };
 }

@@ -3,6 +3,7 @@
 import { brand } from "../../lib/brand.js";
 import { kindLabels, kindOf, linkOf } from "../../lib/contact.js";
 import { button, copy, make } from "../../lib/dom.js";
+import { withoutMarks } from "../../lib/message.js";
 import { vcard } from "../../lib/vcard.js";
 import { lang } from "../../lib/words.js";
 import words from "../../words/friends.js";
@@ -53,8 +54,8 @@ export const contacts = ({ card }, withoutCards) => card?.handles?.length
  * @param {HTMLElement} pressed @param {P[]} people @param {(person: P) => string} noteOf @param {string} [event] its name
  */
 function saveContacts(pressed, people, noteOf, event = "") {
-	const remarks = (/** @type {P} */ person) => [event && texts.metAt({ event }), met(person, fullTime), isWaiting(person) ? texts.unconfirmed : "",
-		noteOf(person).trim() && `${words.privateNote}: ${noteOf(person).trim()}`];
+	const remarks = (/** @type {P} */ person) => [withoutMarks(event && texts.metAt({ event })), withoutMarks(met(person, fullTime)),
+		isWaiting(person) ? texts.unconfirmed : "", noteOf(person).trim() && `${words.privateNote}: ${noteOf(person).trim()}`];
 	const plain = (/** @type {P} */ person) => [nameOf(person), person.card?.organisation,
 		...person.card?.handles?.map(({ label, text }) => label ? `${kindName(label)}: ${text}` : text) ?? [], ...remarks(person)].filter(Boolean).join("\n");
 	// Anyone can put a name in a link, so a waiting person gets no UID with which to replace a saved contact.

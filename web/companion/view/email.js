@@ -1,5 +1,6 @@
 /** The controls with which a wearer sets, confirms and removes their email address. See docs/guides/accounts.md. */
 
+import { latinDigits } from "../../lib/code.js";
 import { button, confirmDanger, fill, make } from "../../lib/dom.js";
 import common from "../../words/companion.js";
 import emailWords from "../../words/email.js";
@@ -35,8 +36,9 @@ function proceed(visit, state, dialog) {
 function askForDigits(visit, dialog, address, choices) {
 	const input = make("input", { name: "digits", autocomplete: "one-time-code", inputMode: "numeric" }), status = make("small", { role: "status" }, words.spam);
 	async function confirm() {
-		if (input.value.normalize("NFKC").replace(/\D/g, "").length !== 6) return dialog.setError(words.badDigits); // it would use up an attempt
-		proceed(visit, await confirmEmail(visit, input.value), dialog);
+		const digits = latinDigits(input.value).replace(/\D/g, "");
+		if (digits.length !== 6) return dialog.setError(words.badDigits); // it would use up an attempt
+		proceed(visit, await confirmEmail(visit, digits), dialog);
 	}
 	async function sendAgain() {
 		const state = await setEmail(visit, address, choices);

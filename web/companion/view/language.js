@@ -9,24 +9,31 @@ import { clearProblems, describe } from "./screen.js";
 
 /**
  * A choice reloads the page, so use this only on screens that a reload restores.
- * @param {(tag: string) => Promise<unknown>} [save] stores the choice in the account
+ * @param {{ save: (tag: string) => Promise<unknown>, hasUnsavedCard: () => boolean }} [account] save stores the choice there
  */
-export function languageChoice(save) {
+export function languageChoice(account) {
 	const select = make("select", { name: "language", ariaLabel: words.choose },
 		...Object.entries(languageNames).map(([tag, name]) => make("option", { value: tag, lang: tag, selected: tag === lang }, name)));
 	const element = make("label", { className: "language" }, select);
+
+	/** @param {string} reason */
+	function refuse(reason) {
+		const failure = make("p", { className: "failure", role: "alert" }, reason);
+		select.value = lang;
+		element.after(failure);
+		failure.scrollIntoView({ block: "nearest" });
+	}
+
 	select.addEventListener("change", async () => {
 		const tag = select.value;
 		clearProblems();
+		if (account?.hasUnsavedCard()) return refuse(words.saveFirst);
 		try {
 			await downloadLanguage(tag);
-			if (select.value === tag) await save?.(tag);
+			if (select.value === tag) await account?.save(tag);
 			if (select.value === tag) switchLanguage(tag); // unless a later choice has replaced this one
 		} catch (error) {
-			select.value = lang;
-			const failure = make("p", { className: "failure", role: "alert" }, error instanceof Refused && !error.passes ? describe(error) : words.offline);
-			element.after(failure);
-			failure.scrollIntoView({ block: "nearest" });
+			refuse(error instanceof Refused && !error.passes ? describe(error) : words.offline);
 		}
 	});
 	return element;

@@ -74,7 +74,8 @@ export function me(visit) {
 	const others = make("div", { hidden: true }, taps && named.row, taps && make("small", {}, words.showNameMeans), asked, unsent.element, access.element, badges.element, make("h2", {}, words.sessions), sessions, blocked.element, former.element,
 		make("details", {}, make("summary", {}, words.another), make("p", {}, words.anotherMeans), pinForm(next => visit.end(next))),
 		make("h2", {}, words.data), deskNotice, rights(visit));
-	const heading = make("div", { className: "heading" }, make("h1", {}, words.views.me), wearLink(), languageChoice(tag => setMailLanguage(visit, tag)));
+	const language = languageChoice({ save: tag => setMailLanguage(visit, tag), hasUnsavedCard: card.isUnsaved });
+	const heading = make("div", { className: "heading" }, make("h1", {}, words.views.me), wearLink(), language);
 	return {
 		element: make("section", { className: "me" }, heading, restricted.element, card.element, others),
 		render() {

@@ -19,17 +19,9 @@ import (
 type adminReportCommand struct {
 	Out     string `help:"Directory for report.html and the CSV files. It is created if it does not exist." required:"" type:"path" placeholder:"DIR"`
 	Force   bool   `help:"Overwrite an earlier report in that directory." env:"-"`
-	Lang    string `help:"Language of the page: en, ja or fr." default:"en"`
+	Lang    string `help:"Language of the page: en, ja or fr." enum:"en,ja,fr" default:"en"`
 	NoNames bool   `help:"Name nobody. By default, the report names people who agreed to appear on the wall."`
 	operatorFlags
-}
-
-// Validate checks the language.
-func (c *adminReportCommand) Validate() error {
-	if _, err := report.ParseLanguage(c.Lang); err != nil {
-		return fmt.Errorf("--lang=%w", err)
-	}
-	return nil
 }
 
 // Run has the gateway build the report, saves its files and prints its totals.

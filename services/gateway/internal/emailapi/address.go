@@ -189,6 +189,9 @@ func (h *Handler) askToConfirm(ctx context.Context, to *mail.Address, m *vaultv1
 		}
 		e.SetConfirmations(append(sent, int64(now)))
 		e.SetPending(next)
+		if confirmed := e.GetConfirmed(); confirmed != nil && m.GetLanguage() != "" {
+			confirmed.SetLanguage(m.GetLanguage()) // it still gets the mail meanwhile
+		}
 		return nil
 	}); err != nil {
 		return err
