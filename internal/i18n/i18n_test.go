@@ -136,8 +136,13 @@ func TestFormat(t *testing.T) {
 		n        int
 		want     string
 	}{
-		{"en", 1, "1 friend"}, {"en", 0, "0 friends"}, {"en", 1234, "1,234 friends"}, {"fr-CA", 0, "0 ami"}, {"FR", 2, "2 amis"},
-		{"ja", 1, "友だち1人"}, {"xx", 2, "2 friends"},
+		{"en", 1, "1 friend"},
+		{"en", 0, "0 friends"},
+		{"en", 1234, "1,234 friends"},
+		{"fr-CA", 0, "0 ami"},
+		{"FR", 2, "2 amis"},
+		{"ja", 1, "友だち1人"},
+		{"xx", 2, "2 friends"},
 	} {
 		if got := Format(c.language, "face/friends", "n", c.n); got != c.want {
 			t.Errorf("%s, %d: got %q, want %q", c.language, c.n, got, c.want)

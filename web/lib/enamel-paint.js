@@ -71,7 +71,7 @@ export function paint(pen, parts, pin, picture, size) {
 	}
 
 	pen.save();
-	Object.assign(pen, { lineJoin: "round", lineCap: "round", textAlign: "center", textBaseline: "alphabetic", imageSmoothingQuality: "high" });
+	Object.assign(pen, { lineJoin: "round", lineCap: "round", textAlign: "center", textBaseline: "alphabetic", textRendering: "geometricPrecision", imageSmoothingQuality: "high" });
 	draw({ use: "pin", at: `0 0 ${size / 100}` }, "none", "none");
 	pen.restore();
 }

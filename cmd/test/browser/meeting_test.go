@@ -84,7 +84,8 @@ func (v guest) showsUnscrolled(selector, text string) {
 	v.Helper()
 	v.until(fmt.Sprintf(`[...document.querySelectorAll(%q)].some(e => {
 		const { x, width, top, bottom } = e.getBoundingClientRect();
-		return e.textContent.includes(%q) && [top + 2, bottom - 2].every(y => e.contains(document.elementFromPoint(x + width / 2, y)));
+		const box = getComputedStyle(e).display === "inline" ? e.parentElement : e; // in a tall font, the next line overlaps an inline element
+		return e.textContent.includes(%q) && [top + 2, bottom - 2].every(y => box.contains(document.elementFromPoint(x + width / 2, y)));
 	})`, selector, text))
 }
 

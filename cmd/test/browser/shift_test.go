@@ -119,7 +119,11 @@ func TestCompanionLayoutShift(t *testing.T) {
 		host.hasFriends(i + 1)
 
 		for _, view := range [][2]string{
-			{"tap", ".offer .qr"}, {"friends", ".pinboard button"}, {"awards", ".gallery button"}, {"me", "form.card"}, {"design", ".strip"},
+			{"tap", ".offer .qr"},
+			{"friends", ".pinboard button"},
+			{"awards", ".gallery button"},
+			{"me", "form.card"},
+			{"design", ".strip"},
 			{"wear", ".wear img"},
 		} {
 			h.staysStill(view[0]+" loads", func() {

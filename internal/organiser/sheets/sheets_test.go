@@ -75,7 +75,9 @@ func artwork(t testing.TB) sheets.Artwork {
 	picture := lookWithLogo(t, "", "").Logo
 	return sheets.Artwork{
 		Teams: []brand.Team{
-			{ID: "acme", Name: "Acme Robotics"}, {ID: "labs", Name: "Example Labs"}, {ID: "flag", Name: "Flag", Picture: picture},
+			{ID: "acme", Name: "Acme Robotics"},
+			{ID: "labs", Name: "Example Labs"},
+			{ID: "flag", Name: "Flag", Picture: picture},
 			{ID: "markup", Name: `</g><script>"`},
 		},
 		Pictures: map[string][]byte{"harbour": picture},
