@@ -61,6 +61,7 @@ export function paint(pen, parts, pin, picture, size) {
 			pen.drawImage(picture, (width - side) / 2, (height - side) / 2, side, side, -50, -50, 100, 100);
 		} else if (layer.text) {
 			const letters = initials(pin.team?.name ?? ""), height = parts.letterSizes[letters.length - 1];
+			pen.textRendering = "geometricPrecision"; // only for text, because setting it is slow
 			pen.font = `700 ${height}px ${values.font}`;
 			if (fill !== "none") pen.fillText(letters.join(""), 0, 0.36 * height);
 			if (stroke !== "none") pen.strokeText(letters.join(""), 0, 0.36 * height);
@@ -71,7 +72,7 @@ export function paint(pen, parts, pin, picture, size) {
 	}
 
 	pen.save();
-	Object.assign(pen, { lineJoin: "round", lineCap: "round", textAlign: "center", textBaseline: "alphabetic", textRendering: "geometricPrecision", imageSmoothingQuality: "high" });
+	Object.assign(pen, { lineJoin: "round", lineCap: "round", textAlign: "center", textBaseline: "alphabetic", imageSmoothingQuality: "high" });
 	draw({ use: "pin", at: `0 0 ${size / 100}` }, "none", "none");
 	pen.restore();
 }
