@@ -117,6 +117,8 @@ func TestOffline(t *testing.T) {
 	if why, err := chromedp.Call(ctx, page.GetInstallabilityErrors, cdp.Empty{}); err != nil || len(why.InstallabilityErrors) > 0 {
 		t.Errorf("the browser does not offer to install the page: %v, %v", why.InstallabilityErrors, err)
 	}
+	// There is no API here, so the page would keep retrying a call. Chromium delays a new worker by five minutes if a request meets its start.
+	evaluate[bool](ctx, t, `!!(globalThis.fetch = () => new Promise(() => {}))`)
 	evaluate[bool](ctx, t, `(globalThis.firstPage = true) && `+fmt.Sprintf(hidden, true))
 
 	for _, status := range []int{http.StatusNotFound, http.StatusOK} {
