@@ -54,6 +54,14 @@ func AwaitRelease(t testing.TB, port string) {
 	}
 }
 
+// Package os tests for pidfd support on first use, by cloning the process without the fork lock. That clone would inherit a probe's
+// listener, so trigger it now.
+func init() {
+	if self, err := os.FindProcess(os.Getpid()); err == nil {
+		_ = self.Release()
+	}
+}
+
 // probe listens on a port and closes it. No child process starts in between, because it would inherit the listener.
 func probe(port string) error {
 	if runtime.GOOS == "linux" { // on macOS, Listen takes the lock itself, so this could deadlock
