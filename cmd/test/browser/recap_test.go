@@ -214,7 +214,7 @@ const misplacedPins = `import("/web/companion/view/recap-layout.js").then(({ arr
 			all.some(b => a !== b && Math.hypot(a.x - b.x, a.y - b.y) < 0.95 * (a.size + b.size) / 2));
 	})))`
 
-// TestCompanionRecapPictures draws collections of every size, in every language, with long and right-to-left names.
+// TestCompanionRecapPictures draws collections of every size, in three languages, with long and right-to-left names.
 func TestCompanionRecapPictures(t *testing.T) {
 	t.Parallel()
 	ctx, cancel := context.WithTimeout(t.Context(), 4*harness.Timeout)
