@@ -70,6 +70,11 @@ const (
 	harness = "cmd/internal/harness"
 )
 
+// gatewayParts contains the gateway's shared layer, core, and its audiences. An audience may import core, but no other audience.
+const gatewayParts = "services/gateway/internal"
+
+var audiences = []string{"ingest", "attendee", "organiser", "desk"}
+
 // coreImporters may import every service's core, because they run the folds themselves.
 var coreImporters = []string{"audit", "bench"}
 
@@ -94,6 +99,9 @@ func TestImports(t *testing.T) {
 			t.Errorf("%s is in no layer: move it, or add its directory to layers or libraries and to docs/layout.md", pkg)
 		}
 		used[dir] = true
+		if part := gatewayPart(pkg); part != "" && part != "core" && !slices.Contains(audiences, part) {
+			t.Errorf("%s is in no audience: move it to core or to one of %v", pkg, audiences)
+		}
 		for imp := range imports {
 			if why := forbidden(pkg, imp); why != "" {
 				t.Errorf("%s imports %s: %s", pkg, imp, why)
@@ -157,7 +165,7 @@ func forbidden(pkg, imp string) string {
 	case pkg == "services/gateway/internal/gatewaytest" && target == "client":
 		return "" // test fixtures sign statements with software pins
 	}
-	return cmp.Or(forbiddenByLayer(pkg, target), forbiddenByService(pkg, target))
+	return cmp.Or(forbiddenByLayer(pkg, target), forbiddenByService(pkg, target), forbiddenByAudience(pkg, target))
 }
 
 // forbiddenByLayer checks an import against layers and libraries.
@@ -190,6 +198,24 @@ func forbiddenByService(pkg, target string) string {
 		return ""
 	}
 	return "services communicate only through the log and gRPC"
+}
+
+// gatewayPart returns the directory of gatewayParts that contains pkg. It returns "" for other packages and for test helpers.
+func gatewayPart(pkg string) string {
+	rest, ok := strings.CutPrefix(pkg, gatewayParts+"/")
+	if !ok || isTestHelper(pkg) {
+		return ""
+	}
+	part, _, _ := strings.Cut(rest, "/")
+	return part
+}
+
+// forbiddenByAudience checks an import within the gateway.
+func forbiddenByAudience(pkg, target string) string {
+	if from, to := gatewayPart(pkg), gatewayPart(target); from != "" && to != "" && to != from && to != "core" {
+		return "core and the audiences must not import another audience: move the shared logic to core"
+	}
+	return ""
 }
 
 // packages returns the imports of each package in the module, ignoring test files.
@@ -266,11 +292,18 @@ func TestForbidden(t *testing.T) {
 		{"cmd/internal/cli/servecmd", "pinfold/services/tap/server", false},
 		{"cmd/internal/cli/servecmd", "pinfold/services/tap", true},
 		{"cmd/pinfold", "pinfold/services/tap/server", true},
-		{"services/gateway/server", "pinfold/services/gateway/internal/commit", false},
-		{"services/gateway/internal/commit", "pinfold/services/gateway", false},
-		{"services/gateway/internal/commit", "pinfold/services/tap", true},
-		{"services/gateway/internal/commit", "pinfold/client", true},
-		{"services/gateway", "pinfold/services/gateway/internal/commit", true},
+		{"services/gateway/server", "pinfold/services/gateway/internal/core/commit", false},
+		{"services/gateway/internal/core/commit", "pinfold/services/gateway", false},
+		{"services/gateway/internal/core/commit", "pinfold/services/tap", true},
+		{"services/gateway/internal/core/commit", "pinfold/client", true},
+		{"services/gateway", "pinfold/services/gateway/internal/core/commit", true},
+		// The gateway's audiences.
+		{"services/gateway/server", "pinfold/services/gateway/internal/desk", false},
+		{"services/gateway/internal/attendee", "pinfold/services/gateway/internal/attendee/social", false},
+		{"services/gateway/internal/attendee/social", "pinfold/services/gateway/internal/core/profile", false},
+		{"services/gateway/internal/attendee/social", "pinfold/services/gateway/internal/desk", true},
+		{"services/gateway/internal/desk", "pinfold/services/gateway/internal/organiser/guests", true},
+		{"services/gateway/internal/core", "pinfold/services/gateway/internal/ingest", true},
 		// Examples.
 		{"examples/tap", "pinfold/client", false},
 		{"examples/tap", "pinfold/client/link", false},

@@ -18,7 +18,7 @@ var sourceRules = []struct {
 }{
 	{
 		pattern: `context\.(Background|TODO)\(\)`,
-		except:  []string{"backend/replicas.go", "bootstrap/notary.go", "brandapi/store.go", "commit/barrier.go", "watch/hub.go", "vault/fresh.go"},
+		except:  []string{"backend/replicas.go", "bootstrap/notary.go", "core/brand.go", "commit/barrier.go", "watch/hub.go", "vault/fresh.go"},
 		remedy:  "derive the context from the call's, with context.WithoutCancel if necessary, so that writes check the caller again",
 	},
 	{
@@ -32,7 +32,7 @@ var sourceRules = []struct {
 	},
 	{
 		pattern: `\.(Warn|Error)\("[^"]*(retrying|retried)`, unless: `job\.Report\(`,
-		except: []string{"bootstrap/log.go", "operatorapi/admin.go"}, // startup, and the rest of one call
+		except: []string{"bootstrap/log.go", "desk/admin.go"}, // startup, and the rest of one call
 		remedy: "call job.Report after each attempt, so that Overview shows a job that keeps failing",
 	},
 }

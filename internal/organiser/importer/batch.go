@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"sync"
 
-	"google.golang.org/grpc"
-
 	"pinfold/internal/organiser/attendees"
 	"pinfold/internal/security/limits"
 	"pinfold/internal/serve"
@@ -36,11 +34,11 @@ func sizeOf(d attendees.Details) int {
 }
 
 // each makes one call for each span, and retries transient errors. progress may be nil.
-func (g Gateway) each(spans []span, progress func(done, total int), call func(context.Context, grpc.ClientConnInterface, span) error) error {
+func (g Gateway) each(spans []span, progress func(done, total int), call func(context.Context, Server, span) error) error {
 	if len(spans) == 0 {
 		return nil
 	}
-	return g.Connect(func(ctx context.Context, o grpc.ClientConnInterface) error {
+	return g.Connect(func(ctx context.Context, o Server) error {
 		calls, ctx := serve.NewGroup(ctx)
 		calls.SetLimit(max(g.Calls, 1))
 		var mu sync.Mutex
@@ -61,8 +59,8 @@ func (g Gateway) each(spans []span, progress func(done, total int), call func(co
 }
 
 // once makes one call, and retries transient errors.
-func (g Gateway) once(call func(context.Context, grpc.ClientConnInterface) error) error {
-	return g.each([]span{{}}, nil, func(ctx context.Context, o grpc.ClientConnInterface, _ span) error { return call(ctx, o) })
+func (g Gateway) once(call func(context.Context, Server) error) error {
+	return g.each([]span{{}}, nil, func(ctx context.Context, o Server, _ span) error { return call(ctx, o) })
 }
 
 // fill copies the results of one request.

@@ -14,8 +14,6 @@ import (
 	"context"
 	"fmt"
 
-	"google.golang.org/grpc"
-
 	"pinfold/internal/organiser/attendees"
 	"pinfold/internal/organiser/notice"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
@@ -23,8 +21,8 @@ import (
 
 // Gateway is how an import reaches a gateway.
 type Gateway struct {
-	// Connect runs calls on a connection that authenticates as the operator.
-	Connect func(calls func(context.Context, grpc.ClientConnInterface) error) error
+	// Connect runs calls on a server, as the operator.
+	Connect func(calls func(context.Context, Server) error) error
 	// Retry repeats a call after transient errors.
 	Retry func(context.Context, func(context.Context) error) error
 	// Calls is the number of concurrent calls. The default is 1.

@@ -3,7 +3,6 @@ package importer
 import (
 	"context"
 
-	"google.golang.org/grpc"
 	"google.golang.org/protobuf/proto"
 
 	"pinfold/internal/organiser/attendees/match"
@@ -51,9 +50,9 @@ func (g Gateway) withholdForeign(p *plan, t Target) error {
 
 func (g Gateway) store(list string, links []*gatewayv1.DirectoryLink) error {
 	spans := batches(links, func(link *gatewayv1.DirectoryLink) int { return proto.Size(link) })
-	return g.each(spans, g.progress("guest list"), func(ctx context.Context, o grpc.ClientConnInterface, b span) error {
+	return g.each(spans, g.progress("guest list"), func(ctx context.Context, o Server, b span) error {
 		request := gatewayv1.StoreLinksRequest_builder{List: list, Links: links[b.from:b.to]}.Build()
-		_, err := gatewayv1.NewDirectoryServiceClient(o).StoreLinks(ctx, request)
+		_, err := o.StoreLinks(ctx, request)
 		return err
 	})
 }

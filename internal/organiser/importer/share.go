@@ -5,8 +5,6 @@ import (
 	"context"
 	"slices"
 
-	"google.golang.org/grpc"
-
 	"pinfold/internal/organiser/attendees"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
@@ -196,7 +194,7 @@ func (g Gateway) describeForeign(l *Ledger, entries []*Entry, t Target) error {
 func (g Gateway) describe(entries []*Entry, export bool) ([]*gatewayv1.DirectoryLink, error) {
 	results := make([]*gatewayv1.DirectoryLink, len(entries))
 	spans := batches(entries, func(e *Entry) int { return len(e.ID) + len(e.Code) })
-	err := g.each(spans, nil, func(ctx context.Context, o grpc.ClientConnInterface, b span) error {
+	err := g.each(spans, nil, func(ctx context.Context, o Server, b span) error {
 		var ids []string
 		var links []*gatewayv1.DirectoryLink
 		for _, e := range entries[b.from:b.to] {
@@ -206,10 +204,10 @@ func (g Gateway) describe(entries []*Entry, export bool) ([]*gatewayv1.Directory
 			GetLinks() []*gatewayv1.DirectoryLink
 		}
 		var err error
-		if directory := gatewayv1.NewDirectoryServiceClient(o); export {
-			r, err = directory.ExportLinks(ctx, gatewayv1.ExportLinksRequest_builder{Ids: ids}.Build())
+		if export {
+			r, err = o.ExportLinks(ctx, gatewayv1.ExportLinksRequest_builder{Ids: ids}.Build())
 		} else {
-			r, err = directory.CheckLinks(ctx, gatewayv1.CheckLinksRequest_builder{Links: links}.Build())
+			r, err = o.CheckLinks(ctx, gatewayv1.CheckLinksRequest_builder{Links: links}.Build())
 		}
 		if err != nil {
 			return err
@@ -224,11 +222,11 @@ func (g Gateway) describe(entries []*Entry, export bool) ([]*gatewayv1.Directory
 
 // download returns the guests who are or were on a list.
 func (g Gateway) download(list string) (all []*gatewayv1.DirectoryLink, err error) {
-	err = g.Connect(func(ctx context.Context, o grpc.ClientConnInterface) error {
+	err = g.Connect(func(ctx context.Context, o Server) error {
 		for request := (gatewayv1.ExportLinksRequest_builder{List: list}).Build(); ; {
 			var page *gatewayv1.ExportLinksResponse
 			if err := g.Retry(ctx, func(ctx context.Context) (err error) {
-				page, err = gatewayv1.NewDirectoryServiceClient(o).ExportLinks(ctx, request)
+				page, err = o.ExportLinks(ctx, request)
 				return err
 			}); err != nil {
 				return err

@@ -8,8 +8,6 @@ import (
 	"maps"
 	"slices"
 
-	"google.golang.org/grpc"
-
 	"pinfold/internal/organiser/attendees"
 	"pinfold/internal/organiser/notice"
 	"pinfold/internal/vault/gueststore"
@@ -49,8 +47,8 @@ func (t Target) CheckDownload() error {
 
 // FindList returns the list with a name, which may not exist yet.
 func (g Gateway) FindList(name string) (t Target, err error) {
-	err = g.once(func(ctx context.Context, o grpc.ClientConnInterface) error {
-		r, err := gatewayv1.NewDirectoryServiceClient(o).FindList(ctx, gatewayv1.FindListRequest_builder{Name: name}.Build())
+	err = g.once(func(ctx context.Context, o Server) error {
+		r, err := o.FindList(ctx, gatewayv1.FindListRequest_builder{Name: name}.Build())
 		t = Target{Name: name, exists: r.HasList(), organiser: r.GetOrganiser()}
 		if list := r.GetList(); t.exists {
 			t.Name, t.guests, t.Choices = list.GetName(), int(list.GetGuests()), attendees.ChoicesOf(list.GetChoices())
@@ -188,8 +186,8 @@ func (g Gateway) saveList(l *Ledger, o Options) error {
 		request.SetCreator(rand.Text())
 	}
 	for n, taken := 2, true; taken; n++ {
-		if err := g.once(func(ctx context.Context, o grpc.ClientConnInterface) error {
-			r, err := gatewayv1.NewDirectoryServiceClient(o).SaveList(ctx, request)
+		if err := g.once(func(ctx context.Context, o Server) error {
+			r, err := o.SaveList(ctx, request)
 			taken = r.GetTaken()
 			return err
 		}); err != nil {

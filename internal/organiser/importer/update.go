@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 
-	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/proto"
@@ -30,9 +29,9 @@ func (g Gateway) check(all []string) ([]*gatewayv1.CheckedInvitation, error) {
 	if len(spans) == 0 {
 		spans = []span{{}}
 	}
-	return results, g.each(spans, nil, func(ctx context.Context, o grpc.ClientConnInterface, b span) error {
+	return results, g.each(spans, nil, func(ctx context.Context, o Server, b span) error {
 		request := gatewayv1.CheckInvitationsRequest_builder{Codes: all[b.from:b.to]}.Build()
-		response, err := gatewayv1.NewImportServiceClient(o).CheckInvitations(ctx, request)
+		response, err := o.CheckInvitations(ctx, request)
 		if err != nil {
 			return err
 		}
@@ -44,12 +43,12 @@ func (g Gateway) check(all []string) ([]*gatewayv1.CheckedInvitation, error) {
 func (g Gateway) match(rows []attendees.Attendee) ([]found, error) {
 	byBatch := make([][]found, len(rows))
 	spans := batches(rows, func(a attendees.Attendee) int { return len(a.Identity) + len(a.Alias) + sizeOf(a.Details) })
-	err := g.each(spans, nil, func(ctx context.Context, o grpc.ClientConnInterface, b span) error {
+	err := g.each(spans, nil, func(ctx context.Context, o Server, b span) error {
 		var request gatewayv1.MatchInvitationsRequest_builder
 		for _, a := range rows[b.from:b.to] {
 			request.Rows = append(request.Rows, gatewayv1.ListRow_builder{Identity: a.Identity, Alias: a.Alias, Attendee: a.Proto()}.Build())
 		}
-		response, err := gatewayv1.NewImportServiceClient(o).MatchInvitations(ctx, request.Build())
+		response, err := o.MatchInvitations(ctx, request.Build())
 		for _, m := range response.GetMatches() {
 			byBatch[b.from] = append(byBatch[b.from], found{m, rows[b.from:b.to]})
 		}
@@ -78,9 +77,9 @@ func (g Gateway) update(p *plan, dryRun bool) error {
 	}
 	outcomes := make([]gatewayv1.ChangeOutcome, len(changes))
 	spans := batches(changes, func(c *gatewayv1.InvitationChange) int { return proto.Size(c) })
-	if err := g.each(spans, g.progress("changes"), func(ctx context.Context, o grpc.ClientConnInterface, b span) error {
+	if err := g.each(spans, g.progress("changes"), func(ctx context.Context, o Server, b span) error {
 		request := gatewayv1.UpdateInvitationsRequest_builder{Changes: changes[b.from:b.to]}.Build()
-		response, err := gatewayv1.NewImportServiceClient(o).UpdateInvitations(ctx, request)
+		response, err := o.UpdateInvitations(ctx, request)
 		if err != nil {
 			return err
 		}

@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"slices"
 
-	"google.golang.org/grpc"
-
 	"pinfold/internal/organiser/attendees/match"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
@@ -87,7 +85,7 @@ func (g Gateway) upload(l *Ledger, dryRun bool) error {
 
 // send calls CreateInvitations in batches, and sets each entry's outcome and id. progress may be nil.
 func (g Gateway) send(entries []*Entry, dryRun bool, progress func(done, total int)) error {
-	return g.each(batches(entries, (*Entry).size), progress, func(ctx context.Context, o grpc.ClientConnInterface, b span) error {
+	return g.each(batches(entries, (*Entry).size), progress, func(ctx context.Context, o Server, b span) error {
 		return sendBatch(ctx, o, entries[b.from:b.to], dryRun)
 	})
 }
@@ -104,8 +102,8 @@ func requestFor(batch []*Entry, dryRun bool) *gatewayv1.CreateInvitationsRequest
 	return request.Build()
 }
 
-func sendBatch(ctx context.Context, o grpc.ClientConnInterface, batch []*Entry, dryRun bool) error {
-	response, err := gatewayv1.NewInvitationServiceClient(o).CreateInvitations(ctx, requestFor(batch, dryRun))
+func sendBatch(ctx context.Context, o Server, batch []*Entry, dryRun bool) error {
+	response, err := o.CreateInvitations(ctx, requestFor(batch, dryRun))
 	if err != nil {
 		return err
 	}

@@ -29,7 +29,7 @@ var uploads = map[string]string{
 	"route POST /unsubscribe":        unread,
 	"route POST /debug/pprof/symbol": unread, // by our code; only this machine can call it
 
-	"body services/gateway/internal/invitationfiles": "TestExpandingBodies",
+	"body services/gateway/internal/organiser/files": "TestExpandingBodies",
 	"body internal/serve":                            "TestStreamedRequestsAreLimited",
 
 	"decoder internal/input/table":      tables,

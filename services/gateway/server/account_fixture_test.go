@@ -66,11 +66,11 @@ func startAccounts(t *testing.T, guestPins int) *accounts {
 func (f *accounts) settle() {
 	f.t.Helper()
 	for _, a := range f.gateways {
-		if err := a.barrier.CatchUp(f.t.Context()); err != nil {
+		if err := a.Barrier.CatchUp(f.t.Context()); err != nil {
 			f.t.Fatal(err)
 		}
 		until(func() bool { // looking for an unknown session brings the vault up to date
-			_, err := sessionstore.Find(f.t.Context(), a.vault, fact.SessionID{1})
+			_, err := sessionstore.Find(f.t.Context(), a.Vault, fact.SessionID{1})
 			return errors.Is(err, vault.ErrNone)
 		})
 	}
@@ -100,21 +100,13 @@ func (c alternating) Invoke(ctx context.Context, method string, request, reply a
 
 func (c alternating) call(ctx context.Context, method string, request any) (proto.Message, error) {
 	a := c.f.gateways[c.f.calls.Add(1)%2]
-	until(func() bool { return a.vault.Ready() == nil })
+	until(func() bool { return a.Vault.Ready() == nil })
 	sent, _ := metadata.FromOutgoingContext(ctx)
-	caller, err := a.auth.Identify(ctx, strings.TrimPrefix(strings.Join(sent.Get("authorization"), ""), "Bearer "))
+	caller, err := a.Auth.Identify(ctx, strings.TrimPrefix(strings.Join(sent.Get("authorization"), ""), "Bearer "))
 	if err != nil {
 		return nil, err
 	}
-	var service any = a.gatewayService
-	if strings.Contains(method, "AccountService") {
-		service = a.accounts
-	} else if strings.Contains(method, "InvitationService") {
-		service = a.invitations
-	} else if strings.Contains(method, "MoveService") {
-		service = a.moves
-	}
-	out := reflect.ValueOf(service).MethodByName(path.Base(method)).Call([]reflect.Value{reflect.ValueOf(gate.WithCaller(ctx, caller)), reflect.ValueOf(request)})
+	out := reflect.ValueOf(a.gatewayService).MethodByName(path.Base(method)).Call([]reflect.Value{reflect.ValueOf(gate.WithCaller(ctx, caller)), reflect.ValueOf(request)})
 	err, _ = out[1].Interface().(error)
 	return out[0].Interface().(proto.Message), err
 }

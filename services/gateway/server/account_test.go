@@ -15,11 +15,10 @@ import (
 	"pinfold/internal/vault"
 	"pinfold/internal/vault/sessionstore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
-	"pinfold/services/gateway/internal/accountapi"
-	"pinfold/services/gateway/internal/auth"
+	"pinfold/services/gateway/internal/attendee/account"
+	"pinfold/services/gateway/internal/core/auth"
+	"pinfold/services/gateway/internal/desk"
 	"pinfold/services/gateway/internal/gatewaytest"
-	"pinfold/services/gateway/internal/operatorapi"
-	"pinfold/services/gateway/internal/ratelimit"
 )
 
 const codeSpent = gatewayv1.Reason_REASON_CODE_SPENT
@@ -52,7 +51,7 @@ func TestJoin(t *testing.T) {
 	cleo, late := newDevice(), f.joinCode()
 	f.interrupt(cleo, late)
 	f.refuses(late, codeSpent)
-	f.advance(operatorapi.PinCodeLife)
+	f.advance(desk.PinCodeLife)
 	f.refuses(spare, codeSpent)
 	f.must(cleo.redeem(ctx, f.repeating, late))
 
@@ -110,7 +109,7 @@ func TestAddDevice(t *testing.T) {
 	}
 	_, err = calls.RefuseAct(ctx, gatewayv1.RefuseActRequest_builder{Id: acts[1].GetId()}.Build())
 	f.must(err)
-	f.advance(accountapi.DeviceCodeLife)
+	f.advance(account.DeviceCodeLife)
 	f.refuses(expiring, codeSpent)
 
 	f.advance(auth.GracePeriod)
@@ -182,7 +181,7 @@ func TestReportLostVoidsCodes(t *testing.T) {
 	t.Log("erasure")
 	f.advance(auth.GracePeriod)
 	recovery = f.recoveryCode(next)
-	_, err := f.gateways[0].withdrawals.Erase(ctx, next.Wearer(), fact.Order{Operator: "desk-1"})
+	_, err := f.gateways[0].Withdrawals.Erase(ctx, next.Wearer(), fact.Order{Operator: "desk-1"})
 	f.must(err)
 	f.refuses(recovery, codeSpent)
 }
@@ -230,7 +229,7 @@ func TestDeskRecovery(t *testing.T) {
 			t.Errorf("pin %v is not in the withdrawals list", old.Pin())
 		}
 	}
-	if sessions := sessionstore.Of(f.gateways[0].vault, phone.Wearer()); len(sessions) != 2 {
+	if sessions := sessionstore.Of(f.gateways[0].Vault, phone.Wearer()); len(sessions) != 2 {
 		t.Errorf("got sessions %v, want those of the hardware pin and the new phone", sessions)
 	}
 
@@ -243,7 +242,7 @@ func TestDeskRecovery(t *testing.T) {
 func TestAccountLimits(t *testing.T) {
 	f := startAccounts(t, 1)
 	ctx, phone := t.Context(), f.redeem(f.joinCode())
-	codes := make([]string, accountapi.DailyCodes-1)
+	codes := make([]string, account.DailyCodes-1)
 	for i := range codes {
 		codes[i] = f.deviceCode(phone)
 	}
@@ -253,14 +252,14 @@ func TestAccountLimits(t *testing.T) {
 	f.fails(err, gatewayv1.Reason_REASON_RATE_LIMITED)
 	recovered := f.redeem(recovery) // the daily limit does not prevent a recovery
 
-	errs := make([]error, accountapi.MaxActivePins)
+	errs := make([]error, account.MaxActivePins)
 	var group sync.WaitGroup
 	for i := range errs {
 		group.Go(func() { errs[i] = newDevice().redeem(ctx, f.direct, codes[i]) })
 	}
 	group.Wait()
-	if paired := gatewaytest.Count[fact.PinPaired](t, f.log); paired != accountapi.MaxActivePins {
-		t.Fatalf("got %d pins, want %d: %v", paired, accountapi.MaxActivePins, errs)
+	if paired := gatewaytest.Count[fact.PinPaired](t, f.log); paired != account.MaxActivePins {
+		t.Fatalf("got %d pins, want %d: %v", paired, account.MaxActivePins, errs)
 	}
 	f.refuses(recovered.next, gatewayv1.Reason_REASON_TOO_MANY_DEVICES)
 	_, err = f.direct.InspectCode(ctx, recovered.next)
@@ -303,21 +302,21 @@ func TestRedemptionTicket(t *testing.T) {
 func TestGuessingCodes(t *testing.T) {
 	f := startAccounts(t, 1)
 	for _, a := range f.gateways {
-		a.callers.Calls = limits.NewCallsWithClock(func() time.Duration { return 0 })
+		a.Callers.Calls = limits.NewCallsWithClock(func() time.Duration { return 0 })
 	}
 	code := f.joinCode()
 	f.settle()
 	for _, a := range f.gateways {
 		guess := func() error {
-			_, _, err := auth.NewCodes(a.vault, a.callers, a.config.Now).Find(t.Context(), client.NewRecoveryCode())
+			_, _, err := auth.NewCodes(a.Vault, a.Callers, a.config.Now).Find(t.Context(), client.NewRecoveryCode())
 			return err
 		}
-		guesses, allowed := a.callers.Guesses(t.Context()), 0
+		guesses, allowed := a.Callers.Guesses(t.Context()), 0
 		f.fails(guess(), codeSpent)
 		for ; guesses.Allowed(); allowed++ {
 			guesses.Failed()
 		}
-		fresh := (&ratelimit.Callers{Calls: limits.NewCallsWithClock(func() time.Duration { return 0 })}).Guesses(t.Context())
+		fresh := (&auth.Callers{Calls: limits.NewCallsWithClock(func() time.Duration { return 0 })}).Guesses(t.Context())
 		for range allowed {
 			fresh.Failed()
 		}

@@ -20,7 +20,7 @@ import (
 	"pinfold/internal/vault/actstore"
 	"pinfold/internal/vault/sessionstore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
-	"pinfold/services/gateway/internal/auth"
+	"pinfold/services/gateway/internal/core/auth"
 	"pinfold/services/gateway/internal/gatewaytest"
 )
 
@@ -39,7 +39,7 @@ func openLobby(t *testing.T, log eventlog.Log) *lobby {
 	l.testGateway = startGateway(t, log, withVault(t), func(c *Config) {
 		c.Now = func() fact.UnixMilli { return fact.UnixMilli(l.clock.Load()) }
 	})
-	until(func() bool { return l.vault.Ready() == nil })
+	until(func() bool { return l.Vault.Ready() == nil })
 	return l
 }
 
@@ -60,12 +60,12 @@ func (l *lobby) enter(p gatewaytest.Person, age time.Duration) guest {
 	}
 	made := l.config.Now().Add(-age)
 	id := access.SessionOf(fact.Challenge(append(p.Wearer[:], made.String()[:16]...)))
-	if g.session, err = sessionstore.Open(l.t.Context(), l.vault, sessionstore.Session{
+	if g.session, err = sessionstore.Open(l.t.Context(), l.Vault, sessionstore.Session{
 		ID: id, Wearer: p.Wearer, Pin: p.Pin.ID(), Thumbprint: app.Thumbprint(), Made: made,
 	}); err != nil {
 		l.t.Fatal(err)
 	}
-	until(func() bool { _, known := sessionstore.Get(l.vault, id); return known })
+	until(func() bool { _, known := sessionstore.Get(l.Vault, id); return known })
 	return g
 }
 
@@ -77,7 +77,7 @@ func (g guest) calls() context.Context {
 // consents returns what the guest's app signs to have it done.
 func (g guest) consents(act access.Act, target string) string {
 	g.lobby.t.Helper()
-	text, err := g.app.Consent(gatewaytest.Games, g.lobby.epoch, access.Consent{Session: g.session.ID, Act: act, Target: target}, g.lobby.auth.Time())
+	text, err := g.app.Consent(gatewaytest.Games, g.lobby.Epoch, access.Consent{Session: g.session.ID, Act: act, Target: target}, g.lobby.Auth.Time())
 	if err != nil {
 		g.lobby.t.Fatal(err)
 	}
@@ -117,8 +117,8 @@ func TestActsOfOthers(t *testing.T) {
 		t.Log(what)
 		gatewaytest.WantError(t, err, codes.FailedPrecondition, gatewayv1.Reason_REASON_UNKNOWN_PIN)
 	}
-	until(func() bool { return len(actstore.Of(l.vault, carol.Wearer)) > 0 })
-	if acts := actstore.Of(l.vault, carol.Wearer); len(acts) != 1 {
+	until(func() bool { return len(actstore.Of(l.Vault, carol.Wearer)) > 0 })
+	if acts := actstore.Of(l.Vault, carol.Wearer); len(acts) != 1 {
 		t.Errorf("%d acts wait, want the one that is about carol's own", len(acts))
 	}
 }
@@ -138,25 +138,25 @@ func TestDueActOfOthers(t *testing.T) {
 	}
 	for i, a := range acts {
 		a.ID, a.Wearer, a.Session, a.Due = actstore.ActID{byte(i + 1)}, carol.Wearer, asks.session.ID, l.config.Now()
-		if _, err := actstore.Ask(t.Context(), l.vault, a); err != nil {
+		if _, err := actstore.Ask(t.Context(), l.Vault, a); err != nil {
 			t.Fatal(err)
 		}
 	}
-	until(func() bool { return len(actstore.Of(l.vault, carol.Wearer)) == len(acts) })
+	until(func() bool { return len(actstore.Of(l.Vault, carol.Wearer)) == len(acts) })
 	if err := l.PerformDue(t.Context()); err != nil {
 		t.Error(err)
 	}
-	if _, err := sessionstore.Find(t.Context(), l.vault, victim.session.ID); err != nil {
+	if _, err := sessionstore.Find(t.Context(), l.Vault, victim.session.ID); err != nil {
 		t.Errorf("another's session: %v", err)
 	}
-	if _, err := sessionstore.Find(t.Context(), l.vault, own.session.ID); !errors.Is(err, vault.ErrEnded) {
+	if _, err := sessionstore.Find(t.Context(), l.Vault, own.session.ID); !errors.Is(err, vault.ErrEnded) {
 		t.Errorf("carol's own session: got %v, want that it has ended", err)
 	}
-	if n := gatewaytest.Count[fact.PinRetired](t, l.log); n != 0 {
+	if n := gatewaytest.Count[fact.PinRetired](t, l.Log); n != 0 {
 		t.Errorf("%d pins are retired, want none", n)
 	}
 	for i := range acts {
-		if _, err := actstore.Start(t.Context(), l.vault, actstore.ActID{byte(i + 1)}, l.config.Now()); !errors.Is(err, vault.ErrEnded) {
+		if _, err := actstore.Start(t.Context(), l.Vault, actstore.ActID{byte(i + 1)}, l.config.Now()); !errors.Is(err, vault.ErrEnded) {
 			t.Errorf("act %d: got %v, want that it is over", i+1, err)
 		}
 	}
@@ -167,7 +167,7 @@ func TestRefusedReport(t *testing.T) {
 	l := openLobby(t, gatewaytest.NewLog(t, eventlog.Faults{}))
 	carol := gatewaytest.NewPerson("carol")
 	gatewaytest.Enrol(t, l.testGateway, carol)
-	old, young, v := l.enter(carol, time.Hour), l.enter(carol, 0), l.vault
+	old, young, v := l.enter(carol, time.Hour), l.enter(carol, 0), l.Vault
 	gatewaytest.WantError(t, young.reportLost(carol.Pin.ID()), codes.FailedPrecondition, gatewayv1.Reason_REASON_YOUNG_SESSION)
 	until(func() bool { return len(actstore.Of(v, carol.Wearer)) == 1 })
 	if _, err := l.RefuseAct(old.calls(), gatewayv1.RefuseActRequest_builder{Id: actstore.Of(v, carol.Wearer)[0].ID.String()}.Build()); err != nil {
@@ -186,7 +186,7 @@ func TestQuietSession(t *testing.T) {
 	l := openLobby(t, gatewaytest.NewLog(t, eventlog.Faults{}))
 	carol := gatewaytest.NewPerson("carol")
 	gatewaytest.Enrol(t, l.testGateway, carol)
-	old, thief, v := l.enter(carol, time.Hour), l.enter(carol, 0), l.vault
+	old, thief, v := l.enter(carol, time.Hour), l.enter(carol, 0), l.Vault
 	gatewaytest.WantError(t, thief.reportLost(carol.Pin.ID()), codes.FailedPrecondition, gatewayv1.Reason_REASON_YOUNG_SESSION)
 	until(func() bool { return len(actstore.Of(v, carol.Wearer)) == 1 })
 	if _, err := l.RefuseAct(old.calls(), gatewayv1.RefuseActRequest_builder{Id: actstore.Of(v, carol.Wearer)[0].ID.String()}.Build()); err != nil {
@@ -225,7 +225,7 @@ func TestTicketOfEndedSession(t *testing.T) {
 		"by itself":    func(finder, owner guest) error { return owner.end(finder.session.ID) },
 		"with its pin": func(finder, owner guest) error { return owner.reportLost(finder.session.Pin) },
 		"at a desk": func(finder, _ guest) error {
-			_, _, err := l.withdrawals.Retire(t.Context(), fact.PinRetired{Pin: finder.session.Pin, Reason: fact.RetiredLost})
+			_, _, err := l.Withdrawals.Retire(t.Context(), fact.PinRetired{Pin: finder.session.Pin, Reason: fact.RetiredLost})
 			return err
 		},
 	} {

@@ -3,7 +3,6 @@ package server
 import (
 	"context"
 	"errors"
-	"log/slog"
 	"testing"
 
 	"google.golang.org/protobuf/proto"
@@ -13,16 +12,16 @@ import (
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	vaultv1 "pinfold/proto/pinfold/vault/v1"
 	"pinfold/services/gateway/internal/gatewaytest"
-	"pinfold/services/gateway/internal/resultapi"
+	"pinfold/services/gateway/internal/organiser/event"
 )
 
 // TestAuditRuns checks that one audit runs at a time, and what remains if its gateway stalls or stops.
 func TestAuditRuns(t *testing.T) {
 	l, ctx := openLobby(t, gatewaytest.NewLog(t, eventlog.Faults{})), gatewaytest.AsOperator(t.Context())
 	began, ended, fail := make(chan bool, 10), make(chan bool, 10), make(chan error)
-	newHandler := func() (h *resultapi.Handler, stop func()) {
-		h = resultapi.New(resultapi.Options{
-			Now: gatewaytest.Now, Logger: slog.New(slog.DiscardHandler), Vault: l.vault,
+	newHandler := func() (h *event.Handler, stop func()) {
+		h = event.New(event.Options{
+			App: l.App,
 			Audit: func(ctx context.Context, _ eventlog.Log, progress func(checked, total uint64)) (*gatewayv1.AuditResult, error) {
 				defer func() { ended <- true }()
 				began <- true
@@ -37,14 +36,14 @@ func TestAuditRuns(t *testing.T) {
 		})
 		running, cancel := context.WithCancel(ctx)
 		stopped := make(chan struct{})
-		go func() { defer close(stopped); _ = h.Run(running) }()
+		go func() { defer close(stopped); _ = h.RunAudits(running) }()
 		stop = func() { cancel(); <-stopped }
 		t.Cleanup(stop)
 		return h, stop
 	}
 	one, _ := newHandler()
 	other, stopOther := newHandler()
-	start := func(h *resultapi.Handler) {
+	start := func(h *event.Handler) {
 		t.Helper()
 		if a, err := h.StartAudit(ctx, nil); err != nil || a.GetState() != gatewayv1.AuditState_AUDIT_STATE_RUNNING {
 			t.Fatalf("got %v, %v", a, err)
@@ -68,7 +67,7 @@ func TestAuditRuns(t *testing.T) {
 	t.Log("The claim of a gateway that died or stalled has expired")
 	expired, _ := proto.Marshal(vaultv1.Job_builder{Claim: "dead", Until: 1}.Build())
 	until(func() bool {
-		_, err := l.vault.Put(ctx, string(jobstore.Audit), expired, l.vault.Get(string(jobstore.Audit)).Revision)
+		_, err := l.Vault.Put(ctx, string(jobstore.Audit), expired, l.Vault.Get(string(jobstore.Audit)).Revision)
 		return err == nil
 	})
 	await(gatewayv1.AuditState_AUDIT_STATE_INTERRUPTED, 0)

@@ -11,6 +11,7 @@ import (
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	logv1 "pinfold/proto/pinfold/log/v1"
 	rewardsv1 "pinfold/proto/pinfold/rewards/v1"
+	tapv1 "pinfold/proto/pinfold/tap/v1"
 	"pinfold/services/gateway/internal/gatewaytest"
 )
 
@@ -22,17 +23,23 @@ func (revokedAward) GetAwards(context.Context, *rewardsv1.GetAwardsRequest, ...g
 	return rewardsv1.GetAwardsResponse_builder{Backgrounds: []*rewardsv1.Background{revoked}}.Build(), nil
 }
 
+// settled is a tap service that has nothing left to derive.
+type settled struct{ tapv1.TapServiceClient }
+
+func (settled) Settle(context.Context, *tapv1.SettleRequest, ...grpc.CallOption) (*tapv1.SettleResponse, error) {
+	return &tapv1.SettleResponse{}, nil
+}
+
 func TestRevokeAwardOutlastsAVaultOutage(t *testing.T) {
 	f := startAccounts(t, 1)
 	wearer, h := f.redeem(f.joinCode()).Wearer(), f.gateways[0].Handler
-	h.Services.Rewards = revokedAward{}
-	h.Awards = func(ctx context.Context, r *rewardsv1.GetAwardsRequest) (*rewardsv1.GetAwardsResponse, error) {
-		return revokedAward{}.GetAwards(ctx, r)
-	}
+	h.Services.Rewards, h.Services.Tap = revokedAward{}, settled{}
 	results := make(chan error, 2)
 	results <- vault.ErrRetry
 	results <- nil
-	h.DropRevoked = func(context.Context, fact.WearerID, *rewardsv1.GetAwardsResponse) error { return <-results }
+	h.DropRevoked = func(context.Context, *vault.Vault, fact.WearerID, *rewardsv1.GetAwardsResponse) error {
+		return <-results
+	}
 	_, err := h.RevokeAward(gatewaytest.AsOperator(t.Context()), gatewayv1.RevokeAwardRequest_builder{
 		Wearer: wearer.String(), Background: new("judo"), Reason: logv1.Revocation_REVOCATION_FRAUD,
 	}.Build())

@@ -14,7 +14,7 @@ import (
 	"pinfold/internal/domain/fact"
 	"pinfold/internal/storage/eventlog"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
-	"pinfold/services/gateway/internal/commit"
+	"pinfold/services/gateway/internal/core/commit"
 	"pinfold/services/gateway/internal/gatewaytest"
 )
 

@@ -53,11 +53,11 @@ func testForgedProofs(t *testing.T) {
 func TestUnknownSessions(t *testing.T) {
 	a := openLobby(t, gatewaytest.NewLog(t, eventlog.Faults{}))
 	var now time.Duration
-	a.callers.Calls = limits.NewCallsWithClock(func() time.Duration { return now })
+	a.Callers.Calls = limits.NewCallsWithClock(func() time.Duration { return now })
 	from := peer.NewContext(t.Context(), &peer.Peer{Addr: net.TCPAddrFromAddrPort(netip.MustParseAddrPort("192.0.2.1:1000"))})
 	renew := func(id fact.SessionID) string {
 		for {
-			text, err := access.NewSigner([32]byte{1}).Renew(gatewaytest.Games, 1, id, a.auth.Time())
+			text, err := access.NewSigner([32]byte{1}).Renew(gatewaytest.Games, 1, id, a.Auth.Time())
 			if err != nil {
 				t.Error(err)
 			}
@@ -67,7 +67,7 @@ func TestUnknownSessions(t *testing.T) {
 			}
 		}
 	}
-	tries := a.callers.Tries(from)
+	tries := a.Callers.Tries(from)
 	for tries.Allowed() {
 		tries.Failed()
 	}

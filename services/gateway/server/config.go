@@ -16,10 +16,10 @@ import (
 	"pinfold/internal/serve"
 	"pinfold/internal/storage/eventlog"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
-	"pinfold/services/gateway/internal/auth"
-	"pinfold/services/gateway/internal/bootstrap"
-	"pinfold/services/gateway/internal/clock"
-	"pinfold/services/gateway/internal/deliveryapi"
+	"pinfold/services/gateway/internal/core/auth"
+	"pinfold/services/gateway/internal/core/bootstrap"
+	"pinfold/services/gateway/internal/core/clock"
+	"pinfold/services/gateway/internal/ingest"
 )
 
 // Config configures a gateway. The embedded [serve.Config] holds the settings that all services share.
@@ -147,7 +147,7 @@ const DefaultEvery = 1000
 const TimeInterval = clock.Interval
 
 // MaxUpload is the maximum number of statements that a phone may upload in one call of the Deliver RPC.
-const MaxUpload = deliveryapi.MaxUpload
+const MaxUpload = ingest.MaxUpload
 
 func (c Config) bootstrapOptions() bootstrap.Options {
 	return bootstrap.Options{

@@ -23,7 +23,7 @@ func TestDenyCodesOfEarlierReleases(t *testing.T) {
 	f.advance(2 * time.Second)
 	f.must(access.Deny(f.gateways[0].config.Sessions.Secrets, access.Denial{Name: "desk-1", Until: time.UnixMilli(f.clock.Load()).Truncate(time.Second)}))
 	for _, g := range f.gateways {
-		g.auth.ReloadDenials()
+		g.Auth.ReloadDenials()
 	}
 	f.refuses(unused, gatewayv1.Reason_REASON_CODE_SPENT)
 	f.refuses(reissued.GetCode(), gatewayv1.Reason_REASON_CODE_SPENT)

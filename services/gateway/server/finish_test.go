@@ -24,8 +24,8 @@ import (
 	"pinfold/internal/vault/kinds"
 	cardv1 "pinfold/proto/pinfold/card/v1"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+	"pinfold/services/gateway/internal/core/lifecycle"
 	"pinfold/services/gateway/internal/gatewaytest"
-	"pinfold/services/gateway/internal/lifecycle"
 )
 
 // closedLobby returns a gateway whose event can be finished, and a person.
@@ -67,7 +67,7 @@ func (g guest) wantEnded(byFinish bool) {
 
 func (g guest) renew(ctx context.Context) string {
 	l := g.lobby
-	text, err := g.app.Renew(gatewaytest.Games, l.epoch, g.session.ID, l.auth.Time())
+	text, err := g.app.Renew(gatewaytest.Games, l.Epoch, g.session.ID, l.Auth.Time())
 	if err == nil {
 		_, err = l.RenewSession(ctx, gatewayv1.RenewSessionRequest_builder{Renewal: text}.Build())
 	}
@@ -89,11 +89,11 @@ func TestFinishExplainsEndedSessions(t *testing.T) {
 	if err := errors.Join(signedOut.end(signedOut.session.ID), owner.reportLost(bob.Pin.ID())); err != nil {
 		t.Fatal(err)
 	}
-	if finished, err := l.finish.Finished(); finished || err != nil {
+	if finished, err := l.Finish.Finished(); finished || err != nil {
 		t.Errorf("before the finish: got %v, %v", finished, err)
 	}
 	l.finishGames()
-	if finished, err := l.finish.Finished(); !finished || err != nil {
+	if finished, err := l.Finish.Finished(); !finished || err != nil {
 		t.Errorf("after the finish: got %v, %v", finished, err)
 	}
 
@@ -116,9 +116,9 @@ func TestFinishOfEarlierRelease(t *testing.T) {
 	t.Parallel()
 	l, alice := closedLobby(t)
 	kept := l.enter(alice, time.Hour)
-	_, err := invitationstore.IDs(t.Context(), l.vault, []string{"ana"}) // creates the secret
+	_, err := invitationstore.IDs(t.Context(), l.Vault, []string{"ana"}) // creates the secret
 	if err == nil {
-		_, err = l.vault.Clear(t.Context(), l.config.Now())
+		_, err = l.Vault.Clear(t.Context(), l.config.Now())
 	}
 	if err != nil {
 		t.Fatal(err)
@@ -132,7 +132,7 @@ func TestFinishOfEarlierRelease(t *testing.T) {
 func (g guest) setName(ctx context.Context) error {
 	card := cardv1.Card_builder{Name: cardv1.Field_builder{Text: "Alice"}.Build()}.Build()
 	_, err := g.lobby.SetCard(g.calls(), gatewayv1.SetCardRequest_builder{Card: card}.Build())
-	return g.lobby.finish.Explain(ctx, g.session.ID, err)
+	return g.lobby.Finish.Explain(ctx, g.session.ID, err)
 }
 
 func TestNoCardAfterTheFinish(t *testing.T) {
@@ -143,7 +143,7 @@ func TestNoCardAfterTheFinish(t *testing.T) {
 	opened := l.enter(alice, 2*time.Hour)
 	ownPage := metadata.NewIncomingContext(t.Context(), metadata.Pairs("sec-fetch-site", "same-origin"))
 	for want, err := range map[string]error{"FINISHED": ended.setName(ownPage), "SESSION_ENDED": ended.setName(t.Context()), "CLOSED": opened.setName(ownPage)} {
-		if serve.Reason(err) != want || l.vault.HoldsPersonalData() {
+		if serve.Reason(err) != want || l.Vault.HoldsPersonalData() {
 			t.Errorf("got %v, want %s and no card", err, want)
 		}
 	}
@@ -151,7 +151,7 @@ func TestNoCardAfterTheFinish(t *testing.T) {
 	t.Log("A later closing time reopens the event")
 	r := rules.Tokyo2020()
 	r.Closes = gatewaytest.Now().Add(time.Hour)
-	if _, _, err := l.roster.Write(t.Context(), func(kv.Reader) ([]fact.Fact, error) { return []fact.Fact{fact.RulesAdopted{Rules: r}}, nil }); err != nil {
+	if _, _, err := l.Roster.Write(t.Context(), func(kv.Reader) ([]fact.Fact, error) { return []fact.Fact{fact.RulesAdopted{Rules: r}}, nil }); err != nil {
 		t.Fatal(err)
 	}
 	if err := opened.setName(t.Context()); err != nil {
@@ -163,7 +163,7 @@ func TestNoCardAfterTheFinish(t *testing.T) {
 func TestFinishRemovesLateCard(t *testing.T) {
 	t.Parallel()
 	l, alice := closedLobby(t)
-	config := l.vault.Config
+	config := l.Vault.Config
 	roster := &lateWriter{Roster: config.Roster}
 	config.Roster = roster
 	v, err := vault.Open(t.Context(), config, kinds.All)
@@ -178,7 +178,7 @@ func TestFinishRemovesLateCard(t *testing.T) {
 	gatewaytest.Go(t, v.Run)
 	until(func() bool { return v.Ready() == nil })
 	removed, err := lifecycle.Finish(t.Context(), v, "desk", l.config.Now())
-	if numbers, _ := keydir.Numbers(l.vault.Keys); err != nil || removed[cardstore.Prefix] != 1 || v.HoldsPersonalData() || !slices.Equal(numbers, []uint32{3}) {
+	if numbers, _ := keydir.Numbers(l.Vault.Keys); err != nil || removed[cardstore.Prefix] != 1 || v.HoldsPersonalData() || !slices.Equal(numbers, []uint32{3}) {
 		t.Errorf("got %v, %v and the keys %v, want the card removed and a second rotation", removed, err, numbers)
 	}
 }

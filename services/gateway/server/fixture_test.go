@@ -14,25 +14,21 @@ import (
 	"pinfold/internal/storage/eventlog"
 	"pinfold/internal/vault/keydir"
 	"pinfold/services/gateway"
-	"pinfold/services/gateway/internal/accountapi"
-	"pinfold/services/gateway/internal/auth"
-	"pinfold/services/gateway/internal/backend"
+	"pinfold/services/gateway/internal/core"
+	"pinfold/services/gateway/internal/core/auth"
+	"pinfold/services/gateway/internal/core/backend"
+	"pinfold/services/gateway/internal/desk"
 	"pinfold/services/gateway/internal/gatewaytest"
-	"pinfold/services/gateway/internal/importapi"
-	"pinfold/services/gateway/internal/invitationapi"
-	"pinfold/services/gateway/internal/moveapi"
-	"pinfold/services/gateway/internal/operatorapi"
+	"pinfold/services/gateway/internal/organiser/guests"
 )
 
 // testGateway is an assembled gateway without a network. Tests call its handlers directly.
 type testGateway struct {
-	*components
+	*core.App
 	*gatewayService
-	*operatorapi.Handler
-	accounts    *accountapi.Handler
-	invitations *invitationapi.Handler
-	imports     *importapi.Handler
-	moves       *moveapi.Handler
+	*desk.Handler
+	guests *guests.Handler
+	config Config
 }
 
 // startGateway assembles a gateway and runs its fold and committer. With withVault it also runs a vault.
@@ -52,25 +48,29 @@ func startGateway(t testing.TB, log eventlog.Log, change ...func(*Config)) *test
 			t.Fatal(err)
 		}
 	}
-	p := newComponents(c, log, end, gatewaytest.StartFold(t, log, gateway.Core{}), &backend.Services{}, authenticator)
-	api := newWearerAPI(p, func(_ context.Context, pin gateway.FoundPin) (fact.PinRegistered, error) {
+	registration := func(_ context.Context, pin gateway.FoundPin) (fact.PinRegistered, error) {
 		for _, e := range gatewaytest.Entries(t, log) { // these gateways have no index
 			if r, ok := e.Fact.(fact.PinRegistered); ok && r.Key == pin.Key {
 				return r, nil
 			}
 		}
 		return fact.PinRegistered{}, errors.New("not registered")
-	}, func(_ context.Context, pin fact.PinID) (bool, error) {
+	}
+	delivered := func(_ context.Context, pin fact.PinID) (bool, error) {
 		return slices.ContainsFunc(gatewaytest.Entries(t, log), func(e fact.Entry) bool {
 			h, ok := e.Fact.(fact.HalfReported)
 			return ok && h.Half.Pin == pin
 		}), nil
-	})
-	gatewaytest.Go(t, p.committer.Run)
-	if p.vault != nil {
-		gatewaytest.Go(t, p.vault.Run)
 	}
-	return &testGateway{p, api.gateway, newOperatorAPI(p, api, nil, nil), api.accounts, api.invitations, api.imports, api.moves}
+	app := c.newApp(&core.App{
+		Log: log, Runner: gatewaytest.StartFold(t, log, gateway.Core{}), Services: &backend.Services{}, Auth: authenticator,
+		Registration: registration, Delivered: delivered,
+	}, end)
+	gatewaytest.Go(t, app.Committer.Run)
+	if app.Vault != nil {
+		gatewaytest.Go(t, app.Vault.Run)
+	}
+	return &testGateway{app, c.newGatewayService(app), desk.New(desk.Options{App: app}), guests.New(app), c}
 }
 
 // withVault starts a NATS server and creates secrets. All gateways that use the returned option share one vault.

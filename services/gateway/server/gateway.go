@@ -12,7 +12,8 @@ import (
 	"pinfold/internal/storage/eventlog"
 	"pinfold/internal/storage/fold"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
-	"pinfold/services/gateway/internal/backend"
+	"pinfold/services/gateway/internal/core"
+	"pinfold/services/gateway/internal/core/backend"
 )
 
 // Gateway is a reduced gateway for simulations. It needs only a log and connections to the other services. It uses the same components as
@@ -22,8 +23,8 @@ import (
 // context.
 type Gateway struct {
 	gatewayv1.GatewayServiceServer
-	QR         gatewayv1.QRServiceServer // serves the calls for QR taps
-	components *components
+	QR  gatewayv1.QRServiceServer // serves the calls for QR taps
+	app *core.App
 }
 
 // Replicas holds one gRPC connection for each replica of the tap, rewards and steps services.
@@ -33,17 +34,16 @@ type Replicas struct{ Tap, Rewards, Steps []grpc.ClientConnInterface }
 // position at startup. The runner must be configured with the gateway's fold. The "to" argument holds the connections to the tap, rewards
 // and steps services. The caller must call both runner.Run and [Gateway.Run].
 func New(c Config, log eventlog.Log, end eventlog.Position, runner *fold.Runner, to Replicas) *Gateway {
-	p := newComponents(c, log, end, runner, backend.New(to.Tap, to.Rewards, to.Steps), nil)
-	api := newWearerAPI(p, nil, nil)
-	return &Gateway{GatewayServiceServer: api.gateway, QR: api.qr, components: p}
+	app := c.newApp(&core.App{Log: log, Runner: runner, Services: backend.New(to.Tap, to.Rewards, to.Steps)}, end)
+	service := c.newGatewayService(app)
+	return &Gateway{GatewayServiceServer: service, QR: service.API, app: app}
 }
 
 // Run runs the gateway's background tasks, except for the fold, until ctx is done or a task fails. It returns nil if it stopped because ctx
 // was done.
 func (g *Gateway) Run(ctx context.Context) error {
 	group, ctx := errgroup.WithContext(ctx)
-	p := g.components
-	for _, run := range []task{p.committer.Run, p.timekeeper.Run, p.hub.Run, p.hub.RunDayChanges, p.checkServices} {
+	for _, run := range []func(context.Context) error{g.app.Committer.Run, g.app.Timekeeper.Run, g.app.Hub.Run, g.app.Hub.RunDayChanges, g.app.CheckServices} {
 		group.Go(func() error { return serve.IgnoreEnd(ctx, run(ctx)) })
 	}
 	return group.Wait()
@@ -55,6 +55,6 @@ func (g *Gateway) Run(ctx context.Context) error {
 // Enrol uses a fenced append. If the append conflicts with another writer's or times out, Enrol calls decide again with the latest view and
 // retries.
 func (g *Gateway) Enrol(ctx context.Context, decide func(kv.Reader) ([]fact.Fact, error)) error {
-	_, _, err := g.components.roster.Write(ctx, decide)
+	_, _, err := g.app.Roster.Write(ctx, decide)
 	return err
 }

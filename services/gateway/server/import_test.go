@@ -10,7 +10,7 @@ import (
 	"pinfold/internal/organiser/attendees"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/services/gateway/internal/gatewaytest"
-	"pinfold/services/gateway/internal/importapi"
+	"pinfold/services/gateway/internal/organiser/guests"
 )
 
 type change = gatewayv1.InvitationChange_builder
@@ -21,9 +21,9 @@ const (
 )
 
 // imports returns the import API of the other gateway than the last call used.
-func (f *accounts) imports() *importapi.Handler {
+func (f *accounts) imports() *guests.Handler {
 	f.settle()
-	return f.gateways[f.calls.Add(1)%2].imports
+	return f.gateways[f.calls.Add(1)%2].guests
 }
 
 func (f *accounts) update(changes ...change) ([]gatewayv1.ChangeOutcome, error) {

@@ -13,13 +13,12 @@ import (
 	"pinfold/internal/vault/badgestore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/services/gateway/internal/gatewaytest"
-	"pinfold/services/gateway/internal/invitationapi"
 )
 
-// desk returns the invitation API of the other gateway than the last call used.
-func (f *accounts) desk() *invitationapi.Handler {
+// desk returns the other gateway than the last call used.
+func (f *accounts) desk() *testGateway {
 	f.settle()
-	return f.gateways[f.calls.Add(1)%2].invitations
+	return f.gateways[f.calls.Add(1)%2]
 }
 
 func newInvitation(name string) *gatewayv1.NewInvitation {
@@ -29,7 +28,7 @@ func newInvitation(name string) *gatewayv1.NewInvitation {
 
 // invite returns the outcomes without their prefix, separated by spaces.
 func (f *accounts) invite(dryRun bool, all ...*gatewayv1.NewInvitation) (string, error) {
-	r, err := f.desk().CreateInvitations(gatewaytest.AsOperator(f.t.Context()),
+	r, err := f.imports().CreateInvitations(gatewaytest.AsOperator(f.t.Context()),
 		gatewayv1.CreateInvitationsRequest_builder{Invitations: all, DryRun: dryRun}.Build())
 	var outcomes []string
 	for _, one := range r.GetResults() {
@@ -187,7 +186,7 @@ func TestInvitationBatchLimits(t *testing.T) {
 // TestRevokeAfterAbandonedJoin checks that only someone who has really joined keeps their badge.
 func TestRevokeAfterAbandonedJoin(t *testing.T) {
 	f := startAccounts(t, 0)
-	ana, ben, v := newInvitation("Ana"), newInvitation("Ben"), f.gateways[0].vault
+	ana, ben, v := newInvitation("Ana"), newInvitation("Ben"), f.gateways[0].Vault
 	f.wantOutcomes("CREATED CREATED", false, ana, ben)
 	f.interrupt(newDevice(), ana.GetCode())
 	f.redeem(ben.GetCode())

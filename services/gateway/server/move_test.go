@@ -15,10 +15,10 @@ import (
 	"pinfold/internal/vault/codestore"
 	cardv1 "pinfold/proto/pinfold/card/v1"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
-	"pinfold/services/gateway/internal/auth"
+	"pinfold/services/gateway/internal/attendee/account"
+	"pinfold/services/gateway/internal/core/auth"
+	"pinfold/services/gateway/internal/core/pinorigin"
 	"pinfold/services/gateway/internal/gatewaytest"
-	"pinfold/services/gateway/internal/moveapi"
-	"pinfold/services/gateway/internal/pinorigin"
 )
 
 var (
@@ -78,7 +78,7 @@ func TestMove(t *testing.T) {
 	f := startAccounts(t, 0)
 	ctx, code, second := t.Context(), client.NewCode(), newDevice()
 	ana, first := f.joinMovable("Ana")
-	f.advance(moveapi.Window - time.Minute)
+	f.advance(account.Window - time.Minute)
 	f.wantInspection(ana.GetCode(), stillMovable)
 	f.wantSpent(second.redeem(ctx, f.direct, ana.GetCode()), stillMovable)
 	f.must(f.repeating.MoveAccount(ctx, ana.GetCode(), code))
@@ -157,7 +157,7 @@ func TestMoveConditions(t *testing.T) {
 			_, err := f.desk().RevokeInvitation(gatewaytest.AsOperator(ctx), gatewayv1.RevokeInvitationRequest_builder{Id: f.findOne("revoked").GetId()}.Build())
 			f.must(err)
 		}, client.SpentCode{}, true},
-		{"late", func() { f.advance(moveapi.Window) }, onlyJoined, true},
+		{"late", func() { f.advance(account.Window) }, onlyJoined, true},
 	} {
 		t.Log(c.name)
 		i, d = f.joinMovable(c.name)
@@ -187,7 +187,7 @@ func TestWhichCodesMove(t *testing.T) {
 	var d *device
 	for _, code := range []string{old.GetCode(), reissued.GetCode(), fresh.GetCode(), plain} {
 		movable := code == fresh.GetCode()
-		r, err := f.gateways[0].accounts.InspectCode(ctx, gatewayv1.InspectCodeRequest_builder{Code: code}.Build())
+		r, err := f.gateways[0].InspectCode(ctx, gatewayv1.InspectCodeRequest_builder{Code: code}.Build())
 		if err != nil || r.GetMovable() != movable {
 			t.Errorf("got %v, %v, want movable=%v", r, err, movable)
 		}
@@ -211,7 +211,7 @@ func TestWhichCodesMove(t *testing.T) {
 	_, err = f.direct.BeginWithCode(ctx, registered.app, registered.pin.ID(), code)
 	f.fails(err, gatewayv1.Reason_REASON_NOT_ALLOWED)
 	var calls sync.WaitGroup
-	for range moveapi.MaxCodes - 1 {
+	for range account.MaxCodes - 1 {
 		calls.Go(func() {
 			if err := f.direct.MoveAccount(ctx, fresh.GetCode(), client.NewCode()); err != nil {
 				t.Error(err)
@@ -244,10 +244,10 @@ func TestMoveRace(t *testing.T) {
 	winner := <-winners
 	f.wantCardName(winner, "")
 	f.setCardName(winner, "Winner")
-	f.must(accountmove.ClearCard(t.Context(), f.gateways[0].vault, winner.Wearer())) // as a slow loser does
+	f.must(accountmove.ClearCard(t.Context(), f.gateways[0].Vault, winner.Wearer())) // as a slow loser does
 	f.wantPins(winner, "JOIN retired", "JOIN")
 	f.wantCardName(winner, "Winner")
-	for _, c := range codestore.Of(f.gateways[0].vault, winner.Wearer()) {
+	for _, c := range codestore.Of(f.gateways[0].Vault, winner.Wearer()) {
 		if c.Revoked == (c.Spender == winner.Pin()) {
 			t.Errorf("got %+v, want only the losers' codes revoked", c)
 		}
@@ -267,7 +267,7 @@ func TestInterruptedMove(t *testing.T) {
 	signed := second.prove(statement.Challenge(gatewaytest.Games, first.Wearer(), random))
 	proof, err := statement.ParseProof(signed.Statement)
 	f.must(err)
-	_, _, err = f.gateways[0].roster.Write(ctx, func(kv.Reader) ([]fact.Fact, error) {
+	_, _, err = f.gateways[0].Roster.Write(ctx, func(kv.Reader) ([]fact.Fact, error) {
 		return []fact.Fact{
 			fact.PinRegistered{Key: second.pin.Key(), Kind: fact.SoftwarePin, Order: by},
 			fact.PinPaired{Wearer: first.Wearer(), Proof: proof, Signature: signed.Signature, Random: random, Order: by},
@@ -290,7 +290,7 @@ func TestInterruptedMove(t *testing.T) {
 	cho, first := f.joinMovable("Cho")
 	code, second = f.moveCode(cho), newDevice()
 	f.interrupt(second, code)
-	f.advance(moveapi.Window)
+	f.advance(account.Window)
 	f.wantSpent(second.redeem(ctx, f.direct, code), onlyJoined)
 	f.setCardName(first, "Cho")
 	f.must(second.redeem(ctx, f.direct, f.deviceCode(first)))

@@ -7,7 +7,7 @@ import (
 	"pinfold/internal/domain/rules"
 	"pinfold/internal/storage/eventlog"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
-	"pinfold/services/gateway/internal/auth"
+	"pinfold/services/gateway/internal/core/auth"
 	"pinfold/services/gateway/internal/gatewaytest"
 )
 

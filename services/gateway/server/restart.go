@@ -2,7 +2,7 @@ package server
 
 import (
 	"pinfold/internal/security/access"
-	"pinfold/services/gateway/internal/bootstrap"
+	"pinfold/services/gateway/internal/core/bootstrap"
 )
 
 // Restart caches the keys and secrets that [Run] loads, so that a later call of Run in the same process can reuse them. Pass the same

@@ -25,7 +25,7 @@ func TestDeliverClosed(t *testing.T) {
 		a := startGateway(t, log)
 		alice, bob := gatewaytest.NewPerson("alice"), gatewaytest.NewPerson("bob")
 		gatewaytest.Enrol(t, a, alice, bob)
-		gatewaytest.Go(t, a.timekeeper.Run)
+		gatewaytest.Go(t, a.Timekeeper.Run)
 		statements := append(gatewaytest.Halves(t, alice, bob, 1), alice.Pin.Count(1_000_000, []uint16{1}))
 		closed := func(passes, retry time.Duration, statements ...client.Signed) {
 			gatewaytest.Advance(passes)
@@ -41,7 +41,7 @@ func TestDeliverClosed(t *testing.T) {
 		}
 		closed(0, 2*time.Hour, statements...)
 		gatewaytest.Advance(2*time.Hour - 2*time.Minute)
-		closed(0, time.Duration(r.Opens-gatewaytest.FoldTime(t, a.runner))*time.Millisecond, statements...)
+		closed(0, time.Duration(r.Opens-gatewaytest.FoldTime(t, a.Runner))*time.Millisecond, statements...)
 		gatewaytest.Advance(4 * time.Minute)
 		answers, err := gatewaytest.Deliver(t.Context(), a, alice, statements...)
 		stored := gatewaytest.Summary(t, answers, err)

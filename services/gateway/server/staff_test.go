@@ -8,8 +8,10 @@ import (
 
 	"pinfold/internal/serve"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
-	"pinfold/services/gateway/internal/auth"
+	"pinfold/services/gateway/internal/core"
+	"pinfold/services/gateway/internal/core/auth"
 	"pinfold/services/gateway/internal/gatewaytest"
+	"pinfold/services/gateway/internal/organiser/event"
 )
 
 // TestStaffOnFullDisk does not run the vault, so it is stale, as it is when it cannot write.
@@ -23,7 +25,7 @@ func TestStaffOnFullDisk(t *testing.T) {
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel() // ends the wait for the vault
-	staff := newStaffAPI(&components{config: c, vault: a.Vault(), auth: a})
+	staff := event.New(event.Options{App: &core.App{Games: c.Games, Now: c.Now, Logger: c.Logger, Vault: a.Vault(), Auth: a}})
 	for want, fault := range map[string]error{"LOG_UNAVAILABLE": nil, "LOG_FULL": serve.Errorf(codes.Unavailable, gatewayv1.Reason_REASON_LOG_FULL, "full")} {
 		refusal = fault
 		if _, err := staff.InspectStaffLink(ctx, &gatewayv1.InspectStaffLinkRequest{}); serve.Reason(err) != want {

@@ -5,7 +5,6 @@ import (
 	"encoding/hex"
 	"errors"
 
-	"google.golang.org/grpc"
 	"google.golang.org/grpc/status"
 
 	"pinfold/client"
@@ -78,8 +77,8 @@ func (g Gateway) importer(s *cmdutil.Env) importer.Gateway {
 	const concurrentCalls = 4
 	return importer.Gateway{
 		Stop: s.Ctx.Err,
-		Connect: func(calls func(context.Context, grpc.ClientConnInterface) error) error {
-			return g.Call(s, func(ctx context.Context, o *client.Operator) error { return calls(ctx, o) })
+		Connect: func(calls func(context.Context, importer.Server) error) error {
+			return g.Call(s, func(ctx context.Context, o *client.Operator) error { return calls(ctx, importer.Remote(o)) })
 		},
 		Retry: func(ctx context.Context, call func(context.Context) error) error {
 			return CallError(client.Persist(ctx, call, g.Retrying))

@@ -1,0 +1,62 @@
+package core
+
+import (
+	"context"
+
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/storage/view"
+	rewardsv1 "pinfold/proto/pinfold/rewards/v1"
+	"pinfold/services/gateway"
+)
+
+// Names holds the display names in the rules in force. It must not be modified.
+type Names struct {
+	Games   string
+	Zone    []fact.ZoneOffset
+	sports  map[string]string // English names by id
+	adopted fact.Seq
+}
+
+// Names returns the names in the rules in force. They are cached, because every face needs them and decoding the rules is slow.
+func (a *App) Names() (*Names, error) {
+	names := a.names.Load()
+	err := a.Runner.Query(func(_ fact.Seq, r view.Reader) error {
+		last := gateway.LastAdoption(r)
+		if names != nil && last == names.adopted {
+			return nil
+		}
+		inForce, _ := gateway.RulesInForce(r)
+		names = &Names{Games: inForce.Name, Zone: inForce.Zone, sports: make(map[string]string, len(inForce.Sports)), adopted: last}
+		for _, s := range inForce.Sports {
+			names.sports[s.ID] = s.English
+		}
+		a.names.Store(names)
+		return nil
+	})
+	return names, err
+}
+
+// Awards returns a wearer's awards, including those that follow from the fact at the request's min_seq.
+func (a *App) Awards(ctx context.Context, req *rewardsv1.GetAwardsRequest) (*rewardsv1.GetAwardsResponse, error) {
+	if err := a.Services.Settle(ctx, req); err != nil {
+		return nil, err
+	}
+	return a.UnsettledAwards(ctx, req)
+}
+
+// UnsettledAwards is like Awards, but does not wait for derived facts.
+func (a *App) UnsettledAwards(ctx context.Context, req *rewardsv1.GetAwardsRequest) (*rewardsv1.GetAwardsResponse, error) {
+	awards, err := a.Services.Rewards.GetAwards(ctx, req)
+	if err != nil {
+		return nil, err
+	}
+	names, err := a.Names() // the rewards service knows only the ids of sports
+	if err != nil {
+		return nil, err
+	}
+	awards.SetChosenName(names.sports[awards.GetChosen()])
+	if next := awards.GetNextBackground(); next != nil {
+		next.SetName(names.sports[next.GetBackground()])
+	}
+	return awards, nil
+}

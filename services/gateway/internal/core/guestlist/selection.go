@@ -1,0 +1,168 @@
+package guestlist
+
+import (
+	"encoding/base64"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"unicode"
+
+	"pinfold/internal/serve"
+	"pinfold/internal/vault"
+	"pinfold/internal/vault/gueststore"
+	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+	"pinfold/services/gateway/internal/core/invitation"
+)
+
+// The limits of a selection, which a mailing's record must hold.
+const (
+	maxIDs      = 500
+	maxQuery    = 1024 // bytes
+	maxStates   = 16
+	maxListName = 100 // bytes
+)
+
+// ParseListName returns a list's name without extra spaces.
+func ParseListName(field, text string) (string, error) {
+	name := strings.Join(strings.Fields(text), " ")
+	if name == "" || len(name) > maxListName || strings.ContainsFunc(name, unicode.IsControl) {
+		return "", BadField(field, "%.80q: want a name of 1 to %d bytes, such as Attendees", text, maxListName)
+	}
+	return name, nil
+}
+
+// ParseIDs parses invitation ids.
+func ParseIDs(field string, texts []string) ([]vault.InvitationID, error) {
+	ids := make([]vault.InvitationID, len(texts))
+	for n, text := range texts {
+		if err := ids[n].UnmarshalText([]byte(text)); err != nil {
+			return nil, serve.Malformed(fmt.Sprintf("%s[%d]", field, n), err)
+		}
+	}
+	return ids, nil
+}
+
+// Status is a guest's state and mail state.
+type Status struct {
+	State gatewayv1.GuestState
+	Mail  gatewayv1.MailState
+}
+
+// IsProblem reports whether an organiser must act before the guest can get their link.
+func (s Status) IsProblem() bool {
+	if s.State == Ready {
+		return s.Mail == gatewayv1.MailState_MAIL_STATE_FAILED || s.Mail == gatewayv1.MailState_MAIL_STATE_REJECTED
+	}
+	return s.State != Joined && s.State != Cancelled
+}
+
+func (s Status) isIn(selection *gatewayv1.GuestSelection) bool {
+	states, mail := selection.GetStates(), selection.GetMail()
+	return (len(states) == 0 || slices.Contains(states, s.State)) && (len(mail) == 0 || slices.Contains(mail, s.Mail)) &&
+		(!selection.GetProblems() || s.IsProblem())
+}
+
+// matcher returns a function that reports whether a row matches a selection's ids, list and query.
+func matcher(s *gatewayv1.GuestSelection) (func(*cachedRow) bool, error) {
+	query, list := strings.TrimSpace(s.GetQuery()), gueststore.FoldName(s.GetList())
+	if len(s.GetIds()) > maxIDs || len(s.GetQuery()) > maxQuery || len(s.GetList()) > maxQuery || len(s.GetStates())+len(s.GetMail()) > maxStates {
+		return nil, serve.Malformed("selection", fmt.Errorf("want at most %d ids, %d states and a query of %d bytes", maxIDs, maxStates, maxQuery))
+	}
+	parsed, err := ParseIDs("selection.ids", s.GetIds())
+	if err != nil {
+		return nil, err
+	}
+	ids := map[vault.InvitationID]bool{}
+	for _, id := range parsed {
+		ids[id] = true
+	}
+	matches, folded := invitation.Matcher(query), map[string]string{}
+	isList := func(name string) bool {
+		if folded[name] == "" {
+			folded[name] = gueststore.FoldName(name)
+		}
+		return folded[name] == list
+	}
+	return func(r *cachedRow) bool {
+		return (len(ids) == 0 || ids[r.ID]) && (list == "" || slices.ContainsFunc(r.Lists, isList)) && (query == "" || matches(r.searched))
+	}, nil
+}
+
+func (l *List) selectRows(s *gatewayv1.GuestSelection) (selected []*cachedRow, counts map[Status]int, err error) {
+	matches, err := matcher(s)
+	if err != nil {
+		return nil, nil, err
+	}
+	rows, err := l.rows()
+	selected, counts = make([]*cachedRow, 0, len(rows)), map[Status]int{}
+	for _, r := range rows {
+		if !matches(r) {
+			continue
+		}
+		status := Status{r.State, r.MailState}
+		if counts[status]++; status.isIn(s) {
+			selected = append(selected, r)
+		}
+	}
+	return selected, counts, Error(err)
+}
+
+// Select returns the selected guests, ordered by name. The caller must not modify them. Call [List.CatchUp] first.
+func (l *List) Select(s *gatewayv1.GuestSelection) ([]*Row, error) {
+	selected, _, err := l.selectRows(s)
+	return exported(selected), err
+}
+
+func exported(cached []*cachedRow) []*Row {
+	rows := make([]*Row, len(cached))
+	for i, r := range cached {
+		rows[i] = &r.Row
+	}
+	return rows
+}
+
+// Page is a part of a selection.
+type Page struct {
+	Rows []*Row
+	// Next and Previous are the tokens of the adjacent pages. The first page has the empty token.
+	Next, Previous string
+	Offset, Total  int
+	// Counts ignores the selection's states.
+	Counts map[Status]int
+}
+
+// SelectPage is like Select, for the page that follows a token. The token names the last row, so paging survives changes of the list.
+func (l *List) SelectPage(s *gatewayv1.GuestSelection, token string, size int) (Page, error) {
+	selected, counts, err := l.selectRows(s)
+	if err != nil {
+		return Page{}, err
+	}
+	p := Page{Total: len(selected), Counts: counts}
+	if token != "" {
+		var last cachedRow
+		decoded, err := base64.RawURLEncoding.DecodeString(token)
+		if err != nil || len(decoded) < len(last.ID) {
+			return Page{}, serve.Malformed("page_token", errors.New("want the next_page_token of an earlier page"))
+		}
+		last.sortName = string(decoded[copy(last.ID[:], decoded):])
+		first, found := slices.BinarySearchFunc(selected, &last, compareRows)
+		if found {
+			first++
+		}
+		if p.Offset = first; first > size {
+			p.Previous = tokenAfter(selected[first-size-1])
+		}
+		selected = selected[first:]
+	}
+	if len(selected) > size {
+		selected = selected[:size]
+		p.Next = tokenAfter(selected[size-1])
+	}
+	p.Rows = exported(selected)
+	return p, nil
+}
+
+func tokenAfter(r *cachedRow) string {
+	return base64.RawURLEncoding.EncodeToString(slices.Concat(r.ID[:], []byte(r.sortName)))
+}

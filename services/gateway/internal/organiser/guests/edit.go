@@ -1,0 +1,109 @@
+package guests
+
+import (
+	"context"
+	"errors"
+	"strings"
+
+	"google.golang.org/grpc/codes"
+
+	"pinfold/internal/organiser/attendees"
+	"pinfold/internal/organiser/attendees/match"
+	"pinfold/internal/organiser/mailer"
+	"pinfold/internal/serve"
+	"pinfold/internal/vault"
+	"pinfold/internal/vault/gueststore"
+	"pinfold/internal/vault/invitationstore"
+	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+	"pinfold/services/gateway/internal/core/guestlist"
+	"pinfold/services/gateway/internal/core/invitation"
+)
+
+// parseDetails tidies details as people type them.
+func parseDetails(a *gatewayv1.Attendee) (d attendees.Details, encoded []byte, err error) {
+	oneLine := func(text string) string { return strings.Join(strings.Fields(text), " ") }
+	d = attendees.Details{Name: oneLine(a.GetName()), Organisation: oneLine(a.GetOrganisation()), Email: oneLine(a.GetEmail()), Ticket: oneLine(a.GetTicket())}
+	if d.Email = strings.TrimPrefix(d.Email, "mailto:"); d.Email != "" {
+		address, err := mailer.ParseAddress(d.Email)
+		if err != nil {
+			return d, nil, guestlist.BadField("attendee.email", "%.80q is not an email address: write it like ana@example.org", d.Email)
+		}
+		if strings.HasSuffix(d.Email, ">") {
+			d.Email = address.Address
+		}
+	}
+	for field, text := range map[string]string{"name": d.Name, "organisation": d.Organisation, "email": d.Email, "ticket": d.Ticket} {
+		if len(text) > attendees.MaxDetail {
+			return d, nil, guestlist.BadField("attendee."+field, "too long: shorten it from %d to %d bytes", len(text), attendees.MaxDetail)
+		}
+	}
+	if encoded, err = invitation.EncodeDetails(d.Proto()); err != nil {
+		return d, nil, serve.Malformed("attendee", err)
+	}
+	return d, encoded, nil
+}
+
+// EditGuest implements GuestService.
+func (h *Handler) EditGuest(ctx context.Context, req *gatewayv1.EditGuestRequest) (*gatewayv1.EditGuestResponse, error) {
+	var id vault.InvitationID
+	if err := id.UnmarshalText([]byte(req.GetId())); err != nil {
+		return nil, serve.Malformed("id", err)
+	}
+	if !req.HasAttendee() {
+		return nil, serve.Malformed("attendee", errors.New("missing: want all of the guest's details"))
+	}
+	want, encoded, err := parseDetails(req.GetAttendee())
+	if err == nil {
+		err = h.beginChange(ctx)
+	}
+	if err != nil {
+		return nil, err
+	}
+	g, err := gueststore.Get(h.Vault, id)
+	if errors.Is(err, vault.ErrRetry) {
+		return nil, guestlist.Error(err)
+	} else if err != nil {
+		return nil, serve.Malformed("id", errors.New("no such guest: list the guests again"))
+	}
+	stale := serve.Errorf(codes.FailedPrecondition, gatewayv1.Reason_REASON_STALE, "guest: changed by someone else: read the guest again")
+	was := guestlist.DetailsOf(g)
+	if req.HasWas() && attendees.DetailsOf(req.GetWas()) != was && want != was {
+		return nil, stale
+	}
+	c := editOf(g, was, want, req.GetKeepLink())
+	c.SetDetails, c.Details, c.Traces = true, encoded, match.Traces(want)
+	switch outcomes, err := h.applyChanges(ctx, []change{c}); {
+	case err != nil:
+		return nil, err
+	case outcomes[0] == invitationstore.UpdateJoined:
+		return nil, serve.Errorf(codes.FailedPrecondition, gatewayv1.Reason_REASON_CODE_SPENT, "guest: has joined, and edits their own card from now on")
+	case outcomes[0] != invitationstore.UpdateApplied:
+		return nil, stale
+	}
+	h.Logger.Info("an organiser edited a guest", "operator", operatorOf(ctx), "new_link", c.NewCode != "")
+	guest, err := h.guest(id)
+	return gatewayv1.EditGuestResponse_builder{Guest: guest}.Build(), err
+}
+
+// editOf decides what happens to the link. It stays if the edit only undoes an unconfirmed change of the address.
+func editOf(g gueststore.Guest, was, want attendees.Details, keepLink bool) change {
+	c := changeOf(g)
+	otherMailbox := match.NewAddress(was, want) && (g.Link() == nil || !gueststore.IsReleased(g.Link(), want.Email))
+	if otherMailbox && !keepLink {
+		c.replaceLink()
+	} else {
+		c.StopMoving = !match.SamePerson(was, want)
+	}
+	listed := guestlist.ListedDetails(g)
+	c.adjust = func(g gueststore.Guest) {
+		g.Record.SetListed(listed.Proto())
+		g.Record.SetEdited(want.Proto())
+		if !mailer.SameAddress(was.Email, want.Email) {
+			confirm(g, want.Email)
+		}
+		if link := g.Link(); link != nil && otherMailbox && keepLink {
+			link.SetNewAddress(true)
+		}
+	}
+	return c
+}

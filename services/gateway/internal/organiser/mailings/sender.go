@@ -1,0 +1,312 @@
+package mailings
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"google.golang.org/grpc/status"
+	"google.golang.org/protobuf/proto"
+
+	"pinfold/internal/organiser/attendees"
+	"pinfold/internal/organiser/letter"
+	"pinfold/internal/organiser/mailer"
+	"pinfold/internal/organiser/mailing"
+	"pinfold/internal/organiser/notice"
+	"pinfold/internal/platform/job"
+	"pinfold/internal/platform/retry"
+	"pinfold/internal/serve"
+	"pinfold/internal/vault"
+	"pinfold/internal/vault/gueststore"
+	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+	vaultv1 "pinfold/proto/pinfold/vault/v1"
+	"pinfold/services/gateway/internal/core/eventmail"
+	"pinfold/services/gateway/internal/core/guestlist"
+)
+
+const (
+	// Another gateway takes over at most leaseTime after a crash.
+	leaseTime, renewInterval = 10 * time.Second, 2 * time.Second
+	// A message reflects every change that was confirmed more than maxStaleness before it.
+	maxStaleness = 100 * time.Millisecond
+	// The mailing pauses once the SMTP server has accepted nothing for retryFor.
+	retryFor = 15 * time.Minute
+	// recordTime limits the attempts to record a result. After that, the message may be repeated.
+	recordTime = time.Minute
+)
+
+var errStopped = errors.New("the mailing was paused or replaced, or has new settings")
+
+// Run sends the event's mailing whenever one is running and no other sender has the lease, until the context ends.
+func (h *Handler) Run(ctx context.Context) error {
+	for logged := uint32(0); retry.Sleep(ctx, eventmail.PollInterval); {
+		saved, err := h.Saved()
+		if err != nil || !saved.HasServer() && h.Flags.Settings == nil {
+			job.Report(ctx, err)
+			continue
+		}
+		if saved.HasServer() && h.Flags.Settings != nil && saved.GetVersion() != logged {
+			logged = saved.GetVersion()
+			h.Logger.Info("the SMTP settings that were saved on the board override --smtp until they are reset", "server", saved.GetServer().GetAddress())
+		}
+		m, err := gueststore.Mailing(h.Vault)
+		if err != nil || !h.isRunning(m) || h.Vault.ReadyNow() != nil {
+			job.Report(ctx, err)
+			continue
+		}
+		if err = h.work(ctx, m, saved); errors.Is(err, gueststore.ErrBusy) || errors.Is(err, errStopped) {
+			err = nil
+		}
+		if job.Report(ctx, err); err != nil && ctx.Err() == nil {
+			h.Logger.Warn("the mailing was interrupted, retrying", "error", err)
+			retry.Sleep(ctx, time.Second)
+		}
+	}
+	return nil
+}
+
+// work sends under the lease. If the mailing ends or needs an organiser, it stores that.
+func (h *Handler) work(ctx context.Context, m *vaultv1.Mailing, saved *vaultv1.SMTPSettings) error {
+	s := &sender{Handler: h, mailing: m, smtp: saved, refused: map[vault.InvitationID]bool{}}
+	if err := s.renew(ctx); err != nil {
+		return err
+	}
+	defer func() { _ = gueststore.MailLease.Release(context.WithoutCancel(ctx), h.Vault, h.holder) }() // otherwise it expires
+	sending, stop := context.WithCancelCause(ctx)
+	supervised := make(chan struct{})
+	go func() {
+		defer close(supervised)
+		stop(s.supervise(sending))
+	}()
+	err := s.sendAll(sending, ctx)
+	if sending.Err() != nil {
+		err = context.Cause(sending)
+	}
+	stop(nil)
+	<-supervised
+
+	_, isNotice := errors.AsType[notice.Notice](err)
+	switch {
+	case err == nil:
+		h.Logger.Info("the mailing is done")
+		var problem *gatewayv1.Notice
+		for _, n := range counted("mail_refused", len(s.refused),
+			"Messages that were refused for an unclear reason: %d. Check the sender and the quota. The next mailing tries them again.") {
+			problem = n.Proto()
+		}
+		return h.setState(ctx, m, done, problem)
+	case isNotice || errors.Is(err, mailing.ErrServer):
+		problem := eventmail.ProblemOf(err)
+		h.Logger.Warn("the mailing is paused until an organiser resumes it", "problem", problem.GetCode()) // the text may have an address
+		return h.setState(ctx, m, paused, problem)
+	}
+	return err
+}
+
+// sender is one gateway's turn at a mailing.
+type sender struct {
+	*Handler
+	mailing  *vaultv1.Mailing
+	smtp     *vaultv1.SMTPSettings // as saved when the turn began
+	audience audience
+	settings mailing.Settings
+	composer *letter.Composer
+
+	leaseEnd atomic.Pointer[time.Time]
+	caughtUp time.Time
+	sharing  map[string]int              // the number of guests with each address
+	refused  map[vault.InvitationID]bool // left for the next mailing
+	attempts map[vault.InvitationID]attempt
+	waiting  bool // the mailing shows a temporary problem
+}
+
+// attempt is a guest's message that has no final result yet.
+type attempt struct {
+	code, key string
+	record    *gatewayv1.MailRecord
+}
+
+func (s *sender) renew(ctx context.Context) error {
+	end := time.Now().Add(leaseTime)
+	err := gueststore.MailLease.Acquire(ctx, s.Vault, s.holder, leaseTime)
+	if err == nil {
+		s.leaseEnd.Store(&end)
+	}
+	return err
+}
+
+// supervise renews the lease, and returns the reason once the sender must stop. That also interrupts a backoff.
+func (s *sender) supervise(ctx context.Context) error {
+	for renewed := time.Now(); retry.Sleep(ctx, eventmail.PollInterval); {
+		if err := s.check(); err != nil && !errors.Is(err, vault.ErrRetry) {
+			return err
+		}
+		if time.Since(renewed) < renewInterval {
+			continue
+		}
+		if err := s.renew(ctx); errors.Is(err, gueststore.ErrBusy) {
+			return err
+		}
+		if err := s.checkOpen(ctx); err != nil {
+			return err
+		}
+		renewed = time.Now()
+	}
+	return nil
+}
+
+// check fails unless this sender may send now.
+func (s *sender) check() error {
+	if time.Now().After(*s.leaseEnd.Load()) {
+		return errors.New("the mail lease has expired")
+	}
+	m, err := gueststore.Mailing(s.Vault)
+	if errors.Is(err, vault.ErrEnded) || err == nil && (m.GetId() != s.mailing.GetId() || !s.isRunning(m) || !proto.Equal(m.GetOptions(), s.mailing.GetOptions())) {
+		return errStopped
+	}
+	saved, savedErr := s.Saved()
+	if savedErr == nil && saved.GetVersion() != s.smtp.GetVersion() {
+		return errStopped
+	}
+	return cmp.Or(err, savedErr, s.CheckSaver(saved))
+}
+
+func (s *sender) checkOpen(ctx context.Context) error {
+	if err := s.CheckOpen(ctx); serve.Reason(err) == "CLOSED" {
+		return errClosed
+	}
+	return nil
+}
+
+// sendAll mails guests until none is due. It records results with the context "recording", which a pause does not end.
+func (s *sender) sendAll(ctx, recording context.Context) (err error) {
+	if s.settings, err = s.SettingsWith(s.smtp); err != nil {
+		return err
+	}
+	if err := cmp.Or(s.CheckURL(), s.CheckLinks(s.settings), s.checkOpen(ctx)); err != nil {
+		return asNotice(err)
+	}
+	if _, s.composer, err = s.ParseMessage(s.mailing.GetOptions().GetMessage()); err != nil {
+		return asNotice(err)
+	}
+	s.audience, s.attempts, s.waiting = audienceOf(s.mailing, s.settings), map[vault.InvitationID]attempt{}, s.mailing.HasProblem()
+	s.Outbox.Retry()
+	d := &mailing.Delivery[vault.InvitationID]{
+		Outbox: s.Outbox, Settings: s.settings, Rate: int(optionsOf(s.mailing, s.settings).GetRate()), RetryFor: retryFor,
+		Prepare: func(queue []vault.InvitationID) (*mailer.Message, error) { return s.prepare(ctx, queue[0]) },
+		Record: func(id vault.InvitationID, r mailing.Result, reason string) error {
+			return s.record(recording, id, r, reason)
+		},
+		Waiting: func(reason string, delay time.Duration) error {
+			s.waiting = true
+			return s.setState(ctx, s.mailing, running, notice.Notice{
+				Code: "mail_waiting", Text: fmt.Sprintf("%s. Waiting %v.", strings.TrimSuffix(reason, "."), delay.Round(time.Second)),
+			}.Proto())
+		},
+	}
+	for {
+		queue, err := s.queue(ctx)
+		if err != nil || len(queue) == 0 {
+			return err
+		}
+		if err := d.Run(ctx, queue); err != nil {
+			return err
+		}
+	}
+}
+
+// asNotice makes an error pause the mailing.
+func asNotice(err error) error {
+	if s, ok := status.FromError(err); ok {
+		err = errors.New(s.Message())
+	}
+	return notice.Of(err, "mail_failed")
+}
+
+func (s *sender) queue(ctx context.Context) (queue []vault.InvitationID, err error) {
+	if err := s.CatchUp(ctx); err != nil {
+		return nil, err
+	}
+	everyone, err := s.Select(nil)
+	if err != nil {
+		return nil, err
+	}
+	s.sharing = map[string]int{}
+	for _, r := range everyone {
+		if r.State == guestlist.Ready || r.State == guestlist.Joined {
+			s.sharing[strings.ToLower(r.Email)]++
+		}
+	}
+	due, err := s.due(s.audience)
+	for _, r := range due {
+		if !s.refused[r.ID] {
+			queue = append(queue, r.ID)
+		}
+	}
+	return queue, err
+}
+
+// prepare reads the guest again, and returns their message if they are still due.
+func (s *sender) prepare(ctx context.Context, id vault.InvitationID) (*mailer.Message, error) {
+	if began := time.Now(); began.Sub(s.caughtUp) > maxStaleness {
+		if err := s.Vault.CatchUp(ctx); err != nil {
+			return nil, err
+		}
+		s.caughtUp = began
+	}
+	r, invitation, err := s.Get(id)
+	if err = cmp.Or(err, s.check()); err != nil || !s.audience.isDue(&r) {
+		return nil, err
+	}
+	a := attempt{code: invitation.Code, key: mailing.Key(invitation.Link, r.Email), record: r.Mail}
+	s.attempts[id] = a
+	return s.message(invitation, a.key)
+}
+
+func (s *sender) message(to attendees.Invitation, key string) (*mailer.Message, error) {
+	address, err := mailer.NewAddress(to.Name, to.Email)
+	if err != nil {
+		return nil, err
+	}
+	content, err := s.composer.Compose(to, s.sharing[strings.ToLower(to.Email)] > 1)
+	if err != nil {
+		return nil, asNotice(err)
+	}
+	return &mailer.Message{Content: content, From: s.settings.From, ReplyTo: s.settings.ReplyTo, To: address, ID: s.audience.MessageID(key)}, nil
+}
+
+// record stores a result. It retries while the vault is unavailable, because an unrecorded message would be sent again.
+func (s *sender) record(ctx context.Context, id vault.InvitationID, result mailing.Result, reason string) error {
+	a, mailingID := s.attempts[id], uint64(0)
+	a.record = s.audience.After(a.record, a.key, result, reason)
+	if s.attempts[id] = a; result != mailing.Failed {
+		delete(s.attempts, id)
+	}
+	switch result {
+	case mailing.Sent, mailing.Rejected:
+		mailingID = s.audience.id
+	case mailing.Refused:
+		s.refused[id] = true
+	}
+	for began := time.Now(); ; {
+		attempted := time.Now()
+		err := gueststore.Update(context.WithoutCancel(ctx), s.Vault, []vault.InvitationID{id}, func(_ int, g gueststore.Guest) {
+			if link := g.Link(); link != nil && g.IsCurrent(a.code) {
+				guestlist.RecordMail(link, mailingID, a.record)
+				s.caughtUp = attempted // reading back the write proves that
+			}
+		})
+		if errors.Is(err, vault.ErrRetry) && time.Since(began) < recordTime && retry.Sleep(ctx, eventmail.PollInterval) {
+			continue
+		}
+		if job.Report(ctx, err); err != nil || !s.waiting || result != mailing.Sent {
+			return err
+		}
+		s.waiting = false
+		return s.setState(ctx, s.mailing, running, nil)
+	}
+}
