@@ -61,7 +61,7 @@ type App struct {
 	Brand       *brand.Source
 	Codes       *auth.Codes
 	Origins     *pinorigin.Finder
-	Poster      *poster.Door
+	Poster      *poster.Admission
 	Guests      *guestlist.List
 	Mail        *eventmail.Service
 

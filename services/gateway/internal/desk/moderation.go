@@ -36,7 +36,8 @@ func (h *Handler) GetModeration(ctx context.Context, req *gatewayv1.GetModeratio
 	return h.account(w)
 }
 
-// RestrictAccount implements ModerationService.
+// RestrictAccount implements ModerationService. It only records the restriction: [profile.Stored] enforces it when a card is read, and
+// [gateway.Admission] enforces a suspension when a half is delivered.
 func (h *Handler) RestrictAccount(ctx context.Context, req *gatewayv1.RestrictAccountRequest) (*gatewayv1.Moderation, error) {
 	w, err := serve.Wearer("wearer", req.GetWearer())
 	if err != nil {

@@ -23,6 +23,7 @@ import (
 	"pinfold/internal/vault/emailstore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	vaultv1 "pinfold/proto/pinfold/vault/v1"
+	"pinfold/services/gateway/internal/core"
 	"pinfold/services/gateway/internal/core/guestlist"
 )
 
@@ -191,7 +192,7 @@ func (h *Handler) confirm(ctx context.Context, c confirmation) {
 func (h *Handler) sendDigits(ctx context.Context, id digitsID) (attempted bool, err error) {
 	ctx, cancel := context.WithTimeout(ctx, sendTime)
 	defer cancel()
-	err = whileVaultFails(ctx, func() error {
+	err = core.RetryVault(ctx, func() error {
 		return h.Mail.Send(ctx, mailing.Confirmation, func() (*mail.Address, mailer.Content, error) {
 			e, err := emailstore.Get(h.Vault, id.wearer)
 			p := h.waitingDigits(e, id)
@@ -211,7 +212,7 @@ func (h *Handler) sendDigits(ctx context.Context, id digitsID) (attempted bool, 
 
 func (h *Handler) storeDelivery(ctx context.Context, id digitsID, sent bool, failure error) {
 	errReplaced := errors.New("the digits were replaced")
-	err := whileVaultFails(ctx, func() error {
+	err := core.RetryVault(ctx, func() error {
 		return emailstore.Update(context.WithoutCancel(ctx), h.Vault, id.wearer, h.Now(), func(e *vaultv1.Email) error {
 			switch p := e.GetPending(); {
 			case idOf(id.wearer, p) != id, p.GetSendBy() == 0, !sent && failure == nil && h.isWaiting(p):

@@ -12,9 +12,7 @@ import (
 
 	"pinfold/internal/domain/fact"
 	"pinfold/internal/organiser/mailer"
-	"pinfold/internal/platform/retry"
 	"pinfold/internal/serve/gate"
-	"pinfold/internal/vault"
 	"pinfold/internal/vault/emailstore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	vaultv1 "pinfold/proto/pinfold/vault/v1"
@@ -107,15 +105,6 @@ func parseAddress(typed string) (*mail.Address, error) {
 		return nil, guestlist.BadField("address", "enter an email address, such as ana@example.org")
 	}
 	return &mail.Address{Address: a.Address}, nil
-}
-
-// whileVaultFails repeats a step for as long as the vault is unavailable.
-func whileVaultFails(ctx context.Context, step func() error) error {
-	for failures := 0; ; failures++ {
-		if err := step(); !errors.Is(err, vault.ErrRetry) || !retry.Default.Wait(ctx, failures) {
-			return err
-		}
-	}
 }
 
 // logFailure tells the operator why a message was not sent. It omits the server's reply, which may contain the address.

@@ -19,6 +19,7 @@ import (
 	"pinfold/internal/vault/emailstore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	vaultv1 "pinfold/proto/pinfold/vault/v1"
+	"pinfold/services/gateway/internal/core"
 	"pinfold/services/gateway/internal/core/guestlist"
 	"pinfold/services/gateway/internal/core/profile"
 )
@@ -111,7 +112,7 @@ func (h *Handler) sendAll(ctx context.Context, messages []func(context.Context) 
 func (h *Handler) persist(ctx context.Context, step func() error) {
 	limited, cancel := context.WithTimeout(ctx, sendTime)
 	defer cancel()
-	if err := whileVaultFails(limited, step); err != nil && ctx.Err() == nil {
+	if err := core.RetryVault(limited, step); err != nil && ctx.Err() == nil {
 		h.logFailure("a link that an attendee asked for was not sent", err)
 	}
 }

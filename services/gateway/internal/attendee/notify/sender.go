@@ -12,20 +12,17 @@ import (
 	"pinfold/internal/organiser/letter"
 	"pinfold/internal/organiser/mailer"
 	"pinfold/internal/organiser/mailing"
-	"pinfold/internal/platform/retry"
-	"pinfold/internal/vault"
 	"pinfold/internal/vault/emailstore"
 	"pinfold/internal/vault/jobstore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	vaultv1 "pinfold/proto/pinfold/vault/v1"
+	"pinfold/services/gateway/internal/core"
 )
 
 const (
 	// A turn ends after turnTime, so that new notices do not wait for everyone's contacts.
 	turnTime = 15 * time.Second
 	planTime = time.Minute
-	// recordTime limits the attempts to record a result. After that, the message may be repeated.
-	recordTime = time.Minute
 )
 
 // sender is one gateway's turn at sending.
@@ -169,13 +166,10 @@ func (s *sender) maySend(ctx context.Context, t *task, planned recipient) (bool,
 	return err == nil && !finishing && life.GetStage() <= gatewayv1.Stage_STAGE_CLOSED && string(r.grant(t.kind)) == string(planned.grant(t.kind)), err
 }
 
-// complete records a result, if there is one. It retries while the vault is unavailable, because an unrecorded message would be sent again.
+// complete records a result, if there is one.
 func (s *sender) complete(ctx context.Context, t *task, record func(*vaultv1.Mailed)) error {
-	for began := time.Now(); record != nil; {
-		err := emailstore.UpdateMailed(context.WithoutCancel(ctx), s.Vault, t.wearer, record)
-		if err == nil {
-			break
-		} else if !errors.Is(err, vault.ErrRetry) || time.Since(began) > recordTime || !retry.Sleep(ctx, retry.Default.Max) {
+	if record != nil {
+		if err := core.RecordSent(ctx, func(ctx context.Context) error { return emailstore.UpdateMailed(ctx, s.Vault, t.wearer, record) }); err != nil {
 			return err
 		}
 	}

@@ -19,13 +19,13 @@ import (
 
 // Recognises reports whether a code, as a person typed it, is the poster's or a revoked poster's. Look up any other code in auth.Codes,
 // which limits guessing.
-func (d *Door) Recognises(typed string) bool {
+func (a *Admission) Recognises(typed string) bool {
 	text, err := access.ParseCode(typed)
 	if err != nil {
 		return false
 	}
-	p, err := codestore.GetPoster(d.Vault)
-	return err == nil && isCodeOf(p, text) || codestore.RevokedPoster(d.Vault, text)
+	p, err := codestore.GetPoster(a.Vault)
+	return err == nil && isCodeOf(p, text) || codestore.RevokedPoster(a.Vault, text)
 }
 
 func isCodeOf(p codestore.Poster, text string) bool {
@@ -33,13 +33,13 @@ func isCodeOf(p codestore.Poster, text string) bool {
 }
 
 // Admit returns the poster's code, with an error unless the pin could join with it now. It takes no place. The pin may be zero.
-func (d *Door) Admit(ctx context.Context, typed string, pin fact.PinID) (codestore.Code, error) {
-	_, err := d.placeFor(ctx, typed, pin)
+func (a *Admission) Admit(ctx context.Context, typed string, pin fact.PinID) (codestore.Code, error) {
+	_, err := a.placeFor(ctx, typed, pin)
 	return codestore.Code{Kind: codestore.CodeGuest, Operator: codestore.PosterOperator, Poster: true}, err
 }
 
-func (d *Door) placeFor(ctx context.Context, typed string, pin fact.PinID) (none codestore.Place, err error) {
-	p, s, err := d.Read(ctx)
+func (a *Admission) placeFor(ctx context.Context, typed string, pin fact.PinID) (none codestore.Place, err error) {
+	p, s, err := a.Read(ctx)
 	if err != nil {
 		return none, err
 	}
@@ -51,24 +51,24 @@ func (d *Door) placeFor(ctx context.Context, typed string, pin fact.PinID) (none
 	case !s.On:
 		return none, refuse("paused", codes.FailedPrecondition, gatewayv1.Reason_REASON_CODE_SPENT, "joining with the poster is paused: try again later, or ask the help desk")
 	}
-	if place, ok := d.places.of(pin); ok {
+	if place, ok := a.places.of(pin); ok {
 		return place, nil
 	}
-	if place, ok := d.places.free(p.Cap, d.Now()); ok && s.Room > 0 {
+	if place, ok := a.places.free(p.Cap, a.Now()); ok && s.Room > 0 {
 		return place, nil
 	}
 	return none, refuse("full", codes.ResourceExhausted, gatewayv1.Reason_REASON_TOO_MANY_PINS, "the poster has no places left")
 }
 
 // Join takes a place and writes the facts that decide returns. A retry renews the pin's place.
-func (d *Door) Join(ctx context.Context, typed string, by codestore.Spender, decide func(kv.Reader) ([]fact.Fact, error)) (fact.Seq, error) {
-	ends, err := d.take(ctx, typed, by)
+func (a *Admission) Join(ctx context.Context, typed string, by codestore.Spender, decide func(kv.Reader) ([]fact.Fact, error)) (fact.Seq, error) {
+	ends, err := a.take(ctx, typed, by)
 	if err != nil {
 		return 0, err
 	}
-	seq, _, err := d.Roster.Write(ctx, func(r kv.Reader) ([]fact.Fact, error) {
+	seq, _, err := a.Roster.Write(ctx, func(r kv.Reader) ([]fact.Fact, error) {
 		facts, err := decide(r)
-		if len(facts) > 0 && d.Now() >= ends {
+		if len(facts) > 0 && a.Now() >= ends {
 			return nil, rpcerr.Unavailable(errors.New("the place expired before the join was stored"))
 		}
 		return facts, err
@@ -77,20 +77,20 @@ func (d *Door) Join(ctx context.Context, typed string, by codestore.Spender, dec
 }
 
 // take returns when the place expires. It needs no limit on attempts: each conflict means that someone else has taken a place.
-func (d *Door) take(ctx context.Context, typed string, by codestore.Spender) (fact.UnixMilli, error) {
+func (a *Admission) take(ctx context.Context, typed string, by codestore.Spender) (fact.UnixMilli, error) {
 	select {
-	case d.turn <- struct{}{}:
-		defer func() { <-d.turn }()
+	case a.turn <- struct{}{}:
+		defer func() { <-a.turn }()
 	case <-ctx.Done():
 		return 0, rpcerr.Unavailable(ctx.Err())
 	}
 	for {
-		place, err := d.placeFor(ctx, typed, by.Pin)
+		place, err := a.placeFor(ctx, typed, by.Pin)
 		if err != nil {
 			return 0, err
 		}
-		now := d.Now()
-		if err := codestore.TakePlace(ctx, d.Vault, place, by, now, now.Add(placeLife)); !errors.Is(err, vault.ErrConflict) {
+		now := a.Now()
+		if err := codestore.TakePlace(ctx, a.Vault, place, by, now, now.Add(placeLife)); !errors.Is(err, vault.ErrConflict) {
 			return now.Add(placeLife), rpcerr.FromVault(err)
 		}
 	}

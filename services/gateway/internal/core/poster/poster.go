@@ -13,7 +13,7 @@ import (
 	"pinfold/services/gateway/internal/core/rpcerr"
 )
 
-// Options holds the dependencies of a Door.
+// Options holds the dependencies of an Admission.
 type Options struct {
 	GuestPins int // maximum number of software pins
 	Now       func() fact.UnixMilli
@@ -22,17 +22,17 @@ type Options struct {
 	Vault     *vault.Vault
 }
 
-// Door is one gateway's admission by poster.
-type Door struct {
+// Admission is one gateway's view of the poster and its places.
+type Admission struct {
 	Options
 
 	places *places
 	turn   chan struct{} // holds a token while a join takes a place, so that only joins at different gateways can conflict
 }
 
-// New returns a Door.
-func New(o Options) *Door {
-	return &Door{Options: o, places: newPlaces(), turn: make(chan struct{}, 1)}
+// New returns an Admission.
+func New(o Options) *Admission {
+	return &Admission{Options: o, places: newPlaces(), turn: make(chan struct{}, 1)}
 }
 
 // Status is the state of open joining.
@@ -46,26 +46,26 @@ type Status struct {
 }
 
 // Status returns the state of open joining from this gateway's memory.
-func (d *Door) Status(ctx context.Context) (Status, error) {
-	_, s, err := d.Read(ctx)
+func (a *Admission) Status(ctx context.Context) (Status, error) {
+	_, s, err := a.Read(ctx)
 	return s, err
 }
 
-// Read returns the poster and its status, and brings d.places up to date.
-func (d *Door) Read(ctx context.Context) (codestore.Poster, Status, error) {
-	if err := d.Vault.Ready(); err != nil {
+// Read returns the poster and its status, and brings a.places up to date.
+func (a *Admission) Read(ctx context.Context) (codestore.Poster, Status, error) {
+	if err := a.Vault.Ready(); err != nil {
 		return codestore.Poster{}, Status{}, rpcerr.FromVault(err)
 	}
-	p, err := codestore.GetPoster(d.Vault)
+	p, err := codestore.GetPoster(a.Vault)
 	if err != nil {
 		return p, Status{}, err
 	}
 	open := p.Code != "" && !p.Paused
-	s := Status{On: open && p.Epoch == d.Vault.Epoch, Restored: open && p.Epoch != d.Vault.Epoch, Cap: p.Cap}
-	d.places.follow(d.Vault)
-	err = d.Barrier.Check(ctx, func(r kv.Reader) error {
-		s.Joined, s.Room = d.places.settle(r), invitation.GuestPinsLeft(r, d.Vault, d.GuestPins)
-		s.Closed = invitation.CheckOpen(r, d.Now()) != nil
+	s := Status{On: open && p.Epoch == a.Vault.Epoch, Restored: open && p.Epoch != a.Vault.Epoch, Cap: p.Cap}
+	a.places.follow(a.Vault)
+	err = a.Barrier.Check(ctx, func(r kv.Reader) error {
+		s.Joined, s.Room = a.places.settle(r), invitation.GuestPinsLeft(r, a.Vault, a.GuestPins)
+		s.Closed = invitation.CheckOpen(r, a.Now()) != nil
 		return nil
 	})
 	return p, s, err

@@ -24,6 +24,7 @@ import (
 	"pinfold/internal/vault/gueststore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	vaultv1 "pinfold/proto/pinfold/vault/v1"
+	"pinfold/services/gateway/internal/core"
 	"pinfold/services/gateway/internal/core/eventmail"
 	"pinfold/services/gateway/internal/core/guestlist"
 )
@@ -35,8 +36,6 @@ const (
 	maxStaleness = 100 * time.Millisecond
 	// The mailing pauses once the SMTP server has accepted nothing for retryFor.
 	retryFor = 15 * time.Minute
-	// recordTime limits the attempts to record a result. After that, the message may be repeated.
-	recordTime = time.Minute
 )
 
 var errStopped = errors.New("the mailing was paused or replaced, or has new settings")
@@ -279,7 +278,7 @@ func (s *sender) message(to attendees.Invitation, key string) (*mailer.Message, 
 	return &mailer.Message{Content: content, From: s.settings.From, ReplyTo: s.settings.ReplyTo, To: address, ID: s.audience.MessageID(key)}, nil
 }
 
-// record stores a result. It retries while the vault is unavailable, because an unrecorded message would be sent again.
+// record stores a result.
 func (s *sender) record(ctx context.Context, id vault.InvitationID, result mailing.Result, reason string) error {
 	a, mailingID := s.attempts[id], uint64(0)
 	a.record = s.audience.After(a.record, a.key, result, reason)
@@ -292,21 +291,18 @@ func (s *sender) record(ctx context.Context, id vault.InvitationID, result maili
 	case mailing.Refused:
 		s.refused[id] = true
 	}
-	for began := time.Now(); ; {
+	err := core.RecordSent(ctx, func(ctx context.Context) error {
 		attempted := time.Now()
-		err := gueststore.Update(context.WithoutCancel(ctx), s.Vault, []vault.InvitationID{id}, func(_ int, g gueststore.Guest) {
+		return gueststore.Update(ctx, s.Vault, []vault.InvitationID{id}, func(_ int, g gueststore.Guest) {
 			if link := g.Link(); link != nil && g.IsCurrent(a.code) {
 				guestlist.RecordMail(link, mailingID, a.record)
 				s.caughtUp = attempted // reading back the write proves that
 			}
 		})
-		if errors.Is(err, vault.ErrRetry) && time.Since(began) < recordTime && retry.Sleep(ctx, eventmail.PollInterval) {
-			continue
-		}
-		if job.Report(ctx, err); err != nil || !s.waiting || result != mailing.Sent {
-			return err
-		}
-		s.waiting = false
-		return s.setState(ctx, s.mailing, running, nil)
+	})
+	if job.Report(ctx, err); err != nil || !s.waiting || result != mailing.Sent {
+		return err
 	}
+	s.waiting = false
+	return s.setState(ctx, s.mailing, running, nil)
 }
