@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Functions shared by .ci/run and .ci/release.
+# Functions for the steps of .ci/run, and for installing packages.
 
 timings=
 running=
@@ -76,4 +76,11 @@ install_servers() {
 			service "$server" stop || true
 		fi
 	done
+}
+
+# install_long_test_packages installs what .ci/release and .ci/soak need besides the packages of .ci/run.
+install_long_test_packages() {
+	install_packages ca-certificates systemd openssl rpm man-db zip iptables iproute2 e2fsprogs util-linux firefox-esr \
+		fonts-noto-core fonts-noto-cjk fonts-noto-color-emoji
+	install_servers postgresql redis-server
 }

@@ -13,7 +13,7 @@ art-test: ## the C renderer draws the pixels that the Go renderer draws
 	cd .. && tools/run-tests Firmware -tags firmware -timeout 30m ./art
 
 art-fuzz: ## fuzz the C renderer against the Go renderer for FUZZTIME
-	cd .. && tools/fuzz -tags firmware -run '^$$' -fuzz '^FuzzFirmware$$' -fuzztime $(FUZZTIME) -fuzzminimizetime 10x ./art
+	cd .. && tools/fuzz -t firmware -m Firmware $(FUZZTIME) ./art
 
 $(BUILD)/art/time: test/test_draw.c core/draw.c core/shape.c core/glyph.c gen/art.c
 	@mkdir -p $(@D)

@@ -40,6 +40,4 @@ cpin-test: ## the vectors and seeds of C against Go
 	$(CPIN) test -tags firmware ./host/cpin
 
 cpin-fuzz: ## each fuzz target of C against Go for FUZZTIME
-	@set -e; for target in FuzzParse FuzzBuild FuzzSignature FuzzFrames FuzzCRC32; do \
-		$(CPIN_FLAGS) ../tools/fuzz -tags firmware -run '^$$' -fuzz "^$$target$$" -fuzztime $(FUZZTIME) ./host/cpin; \
-	done
+	$(CPIN_FLAGS) ../tools/fuzz -t firmware $(FUZZTIME) ./host/cpin
