@@ -44,6 +44,9 @@ linters:
       # An example is a whole program, which nobody gives a writer.
       - linters: [forbidigo]
         path: ^examples/|example_test\.go$
+      # Deprecated RPCs must keep working, so the client and the tests still call them.
+      - linters: [staticcheck]
+        text: 'SA1019: .*\.(ListTapRequests|RegisterSoftwarePin) is deprecated'
 formatters:
   enable:
     - gci

@@ -1,7 +1,7 @@
 // Command apidoc is a protoc plugin that writes the API reference as Markdown. buf.gen.yaml runs it.
 //
 // The reference covers the public gRPC services, the protocol between a phone and its pin, and the types that these use. The plugin fails
-// if a method or a field has no comment.
+// if a method or a field has no comment, or if a service has no audience in index.go.
 //
 // Pinfold needs its own plugin because each method declares who may call it in a custom protobuf option. General-purpose generators such as
 // protoc-gen-doc cannot show that option.
@@ -143,29 +143,6 @@ func (r *reference) use(t *definition) (first bool) {
 	return first
 }
 
-func (r *reference) writeIndex() {
-	p := r.newPage(indexPage, "API reference")
-	p.text(packageComment(r.plugin.FilesByPath[mainFile]))
-	p.text("To get started, read docs/guides/apps.md. For example requests and responses, see docs/reference/api-examples.md. " +
-		"Terms such as pin, wearer and half are defined in docs/glossary.md.")
-
-	p.heading(2, "Services")
-	p.table("Page", "Contents")
-	for _, s := range r.services {
-		p.row(p.link(string(s.Desc.Name()), servicePage(s), ""), p.cell(markName(s.Desc, firstSentence(s.Comments.Leading))+"."))
-	}
-	p.row(p.link("Reason codes", reasonsPage, ""), "Why a call failed or a statement was refused.")
-	p.row(p.link("Pin messages", linkPage, ""), "The messages between a phone and a hardware pin.")
-
-	p.heading(2, "Callers")
-	p.text("Each method allows one or more of the kinds of caller in this table. Operator roles are independent: no role includes the " +
-		"permissions of another role. An operator who is allowed to call a method can call it for any wearer.")
-	p.table("Rule", "Caller")
-	for _, v := range r.rules.Values[1:] {
-		p.row(code(v.Desc.Name()), p.cell(p.required(v.Desc, v.Comments.Leading)))
-	}
-}
-
 func (r *reference) writeService(s *protogen.Service) {
 	p := r.newPage(servicePage(s), string(s.Desc.Name()))
 	p.text(markName(s.Desc, p.required(s.Desc, s.Comments.Leading)))
@@ -173,7 +150,11 @@ func (r *reference) writeService(s *protogen.Service) {
 
 	p.table("Method", "Callers")
 	for _, m := range s.Methods {
-		p.row(p.link(string(m.Desc.Name()), p.path, string(m.Desc.Name())), r.callers(m))
+		link := p.link(string(m.Desc.Name()), p.path, string(m.Desc.Name()))
+		if isDeprecated(m) {
+			link += " (deprecated)"
+		}
+		p.row(link, r.callers(m))
 	}
 	p.heading(2, "Methods")
 	for _, m := range s.Methods {
@@ -243,4 +224,9 @@ func (r *reference) callers(m *protogen.Method) string {
 		text += ", even if the session's pin was reported lost"
 	}
 	return text
+}
+
+func isDeprecated(m *protogen.Method) bool {
+	options, _ := m.Desc.Options().(*descriptorpb.MethodOptions)
+	return options.GetDeprecated()
 }

@@ -5351,7 +5351,7 @@ const file_pinfold_gateway_v1_gateway_proto_rawDesc = "" +
 	"\x12STATUS_UNSPECIFIED\x10\x00\x12\x13\n" +
 	"\x0fSTATUS_ACCEPTED\x10\x01\x12\x1b\n" +
 	"\x17STATUS_ALREADY_ACCEPTED\x10\x02\x12\x12\n" +
-	"\x0eSTATUS_REFUSED\x10\x032\xbb\x1c\n" +
+	"\x0eSTATUS_REFUSED\x10\x032\xbf\x1c\n" +
 	"\x0eGatewayService\x12\\\n" +
 	"\bGetGames\x12#.pinfold.gateway.v1.GetGamesRequest\x1a$.pinfold.gateway.v1.GetGamesResponse\"\x05\xa2\x94%\x01\x01\x12Y\n" +
 	"\fBeginPairing\x12'.pinfold.gateway.v1.BeginPairingRequest\x1a\x19.pinfold.gateway.v1.Begun\"\x05\xa2\x94%\x01\x01\x12O\n" +
@@ -5363,8 +5363,8 @@ const file_pinfold_gateway_v1_gateway_proto_rawDesc = "" +
 	"\n" +
 	"EndSession\x12%.pinfold.gateway.v1.EndSessionRequest\x1a&.pinfold.gateway.v1.EndSessionResponse\"\x05\xa2\x94%\x01\x02\x12b\n" +
 	"\n" +
-	"ReportLost\x12%.pinfold.gateway.v1.ReportLostRequest\x1a&.pinfold.gateway.v1.ReportLostResponse\"\x05\xa2\x94%\x01\x02\x12}\n" +
-	"\x13RegisterSoftwarePin\x12..pinfold.gateway.v1.RegisterSoftwarePinRequest\x1a/.pinfold.gateway.v1.RegisterSoftwarePinResponse\"\x05\xa2\x94%\x01\x01\x12\\\n" +
+	"ReportLost\x12%.pinfold.gateway.v1.ReportLostRequest\x1a&.pinfold.gateway.v1.ReportLostResponse\"\x05\xa2\x94%\x01\x02\x12\x80\x01\n" +
+	"\x13RegisterSoftwarePin\x12..pinfold.gateway.v1.RegisterSoftwarePinRequest\x1a/.pinfold.gateway.v1.RegisterSoftwarePinResponse\"\b\xa2\x94%\x01\x01\x88\x02\x01\x12\\\n" +
 	"\bListActs\x12#.pinfold.gateway.v1.ListActsRequest\x1a$.pinfold.gateway.v1.ListActsResponse\"\x05\xa2\x94%\x01\x02\x12_\n" +
 	"\tRefuseAct\x12$.pinfold.gateway.v1.RefuseActRequest\x1a%.pinfold.gateway.v1.RefuseActResponse\"\x05\xa2\x94%\x01\x02\x12T\n" +
 	"\tGetMyCard\x12$.pinfold.gateway.v1.GetMyCardRequest\x1a\x1a.pinfold.gateway.v1.MyCard\"\x05\xa2\x94%\x01\x02\x12P\n" +

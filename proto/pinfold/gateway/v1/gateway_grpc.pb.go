@@ -115,8 +115,12 @@ type GatewayServiceClient interface {
 	// The calling session stays open even if it was opened with the lost pin. A session whose pin was reported lost can
 	// only pair another pin, call `ExportMe` or call `EraseMe`.
 	ReportLost(ctx context.Context, in *ReportLostRequest, opts ...grpc.CallOption) (*ReportLostResponse, error)
+	// Deprecated: Do not use.
 	// RegisterSoftwarePin registers a pin whose key is held by an app. The call needs a one-time code from an operator.
 	// Afterwards, pair the pin with `BeginPairing` and `PairPin`. The call is idempotent.
+	//
+	// Deprecated: Use `AccountService.BeginRedemption` and `Redeem`, which also pair the pin and accept every kind of
+	// code. To add a pin to an account, redeem a code from `AccountService.CreateCode`.
 	RegisterSoftwarePin(ctx context.Context, in *RegisterSoftwarePinRequest, opts ...grpc.CallOption) (*RegisterSoftwarePinResponse, error)
 	// ListActs returns the account actions that the wearer's young sessions requested. The wearer can review these
 	// actions from an older session. A session is young if it is less than a day old and the wearer also has an older
@@ -310,6 +314,7 @@ func (c *gatewayServiceClient) ReportLost(ctx context.Context, in *ReportLostReq
 	return out, nil
 }
 
+// Deprecated: Do not use.
 func (c *gatewayServiceClient) RegisterSoftwarePin(ctx context.Context, in *RegisterSoftwarePinRequest, opts ...grpc.CallOption) (*RegisterSoftwarePinResponse, error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(RegisterSoftwarePinResponse)
@@ -647,8 +652,12 @@ type GatewayServiceServer interface {
 	// The calling session stays open even if it was opened with the lost pin. A session whose pin was reported lost can
 	// only pair another pin, call `ExportMe` or call `EraseMe`.
 	ReportLost(context.Context, *ReportLostRequest) (*ReportLostResponse, error)
+	// Deprecated: Do not use.
 	// RegisterSoftwarePin registers a pin whose key is held by an app. The call needs a one-time code from an operator.
 	// Afterwards, pair the pin with `BeginPairing` and `PairPin`. The call is idempotent.
+	//
+	// Deprecated: Use `AccountService.BeginRedemption` and `Redeem`, which also pair the pin and accept every kind of
+	// code. To add a pin to an account, redeem a code from `AccountService.CreateCode`.
 	RegisterSoftwarePin(context.Context, *RegisterSoftwarePinRequest) (*RegisterSoftwarePinResponse, error)
 	// ListActs returns the account actions that the wearer's young sessions requested. The wearer can review these
 	// actions from an older session. A session is young if it is less than a day old and the wearer also has an older

@@ -700,11 +700,11 @@ const file_pinfold_gateway_v1_qr_proto_rawDesc = "" +
 	"\rRELATION_SELF\x10\x02\x12\x13\n" +
 	"\x0fRELATION_FRIEND\x10\x03\x12\x1a\n" +
 	"\x16RELATION_FORMER_FRIEND\x10\x04\x12\x14\n" +
-	"\x10RELATION_BLOCKED\x10\x052\xe2\x01\n" +
+	"\x10RELATION_BLOCKED\x10\x052\xe5\x01\n" +
 	"\tQRService\x12b\n" +
 	"\n" +
-	"PreviewTap\x12%.pinfold.gateway.v1.PreviewTapRequest\x1a&.pinfold.gateway.v1.PreviewTapResponse\"\x05\xa2\x94%\x01\x02\x12q\n" +
-	"\x0fListTapRequests\x12*.pinfold.gateway.v1.ListTapRequestsRequest\x1a+.pinfold.gateway.v1.ListTapRequestsResponse\"\x05\xa2\x94%\x01\x02B,Z*pinfold/proto/pinfold/gateway/v1;gatewayv1b\x06proto3"
+	"PreviewTap\x12%.pinfold.gateway.v1.PreviewTapRequest\x1a&.pinfold.gateway.v1.PreviewTapResponse\"\x05\xa2\x94%\x01\x02\x12t\n" +
+	"\x0fListTapRequests\x12*.pinfold.gateway.v1.ListTapRequestsRequest\x1a+.pinfold.gateway.v1.ListTapRequestsResponse\"\b\xa2\x94%\x01\x02\x88\x02\x01B,Z*pinfold/proto/pinfold/gateway/v1;gatewayv1b\x06proto3"
 
 var file_pinfold_gateway_v1_qr_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
 var file_pinfold_gateway_v1_qr_proto_msgTypes = make([]protoimpl.MessageInfo, 5)

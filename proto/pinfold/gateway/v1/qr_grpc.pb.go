@@ -35,10 +35,13 @@ type QRServiceClient interface {
 	// whether the other wearer has blocked the caller. The call fails with `QR_TAPS_OFF` unless the current rules enable
 	// QR taps.
 	PreviewTap(ctx context.Context, in *PreviewTapRequest, opts ...grpc.CallOption) (*PreviewTapResponse, error)
+	// Deprecated: Do not use.
 	// ListTapRequests returns the pending tap requests for the session's pin, newest first. A tap request is the half
 	// that another wearer delivered after scanning the caller's QR code. The list shows each sender at most once. Call
 	// `ListTapRequests` again whenever `Face.tap_request_seq` increases. The list is empty while QR taps are off or the
 	// Games are closed.
+	//
+	// Deprecated: Use the topic `requests` of `UpdateService.WatchUpdates`, which sends this list and then its changes.
 	ListTapRequests(ctx context.Context, in *ListTapRequestsRequest, opts ...grpc.CallOption) (*ListTapRequestsResponse, error)
 }
 
@@ -60,6 +63,7 @@ func (c *qRServiceClient) PreviewTap(ctx context.Context, in *PreviewTapRequest,
 	return out, nil
 }
 
+// Deprecated: Do not use.
 func (c *qRServiceClient) ListTapRequests(ctx context.Context, in *ListTapRequestsRequest, opts ...grpc.CallOption) (*ListTapRequestsResponse, error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(ListTapRequestsResponse)
@@ -82,10 +86,13 @@ type QRServiceServer interface {
 	// whether the other wearer has blocked the caller. The call fails with `QR_TAPS_OFF` unless the current rules enable
 	// QR taps.
 	PreviewTap(context.Context, *PreviewTapRequest) (*PreviewTapResponse, error)
+	// Deprecated: Do not use.
 	// ListTapRequests returns the pending tap requests for the session's pin, newest first. A tap request is the half
 	// that another wearer delivered after scanning the caller's QR code. The list shows each sender at most once. Call
 	// `ListTapRequests` again whenever `Face.tap_request_seq` increases. The list is empty while QR taps are off or the
 	// Games are closed.
+	//
+	// Deprecated: Use the topic `requests` of `UpdateService.WatchUpdates`, which sends this list and then its changes.
 	ListTapRequests(context.Context, *ListTapRequestsRequest) (*ListTapRequestsResponse, error)
 	mustEmbedUnimplementedQRServiceServer()
 }
