@@ -67,8 +67,7 @@ func (a Admission) latest() fact.UnixMilli { return a.Now.Add(a.Tolerance) }
 // Admit checks a signed half or step report and returns the fact to append for it. The raw argument is the encoded statement, and signature
 // is the pin's signature over raw. The carrier argument is the pin whose session delivered the statement.
 //
-// Admit runs the checks in the order of docs/architecture.md#admission, and returns a [*Refusal] for the first one that fails. The
-// [RateLimited] check departs from that order: Admit consults a.Caller just before it verifies the signature.
+// Admit runs the checks in the order of docs/architecture.md#admission, and returns a [*Refusal] for the first one that fails.
 //
 // A fold may still refuse an accepted statement, because the view in r may lag behind the log.
 func (a Admission) Admit(r kv.Reader, carrier fact.PinID, raw, signature []byte) (fact.Fact, error) {
