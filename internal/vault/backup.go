@@ -56,7 +56,7 @@ func (v *Vault) backUp(ctx context.Context, key uint32, save func([]Record, uint
 	if err != nil {
 		return err
 	}
-	if _, err := v.write(ctx, backupKey, value); err != nil {
+	if _, err := v.write(ctx, backupKey, value, nil); err != nil {
 		v.Logger.Warn("the backup is complete, but recording its time failed", "error", err)
 	}
 	return nil

@@ -4,14 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
-
-	"pinfold/internal/platform/retry"
 )
 
 const (
@@ -19,13 +18,7 @@ const (
 	callTimeout = 2 * time.Second
 	// createTimeout bounds the making of the stream, for which a cluster agrees on its places.
 	createTimeout = 5 * time.Second
-	// Tries is the number of attempts that a vault operation makes after write conflicts or transient errors, before it returns ErrRetry.
-	Tries = 5
 )
-
-// ConflictBackoff is the delay before retrying a write that failed with ErrConflict. An immediate retry could fail too, because a NATS
-// cluster rejects updates of a record until the competing write is stored.
-var ConflictBackoff = retry.Backoff{First: 10 * time.Millisecond, Max: 40 * time.Millisecond}
 
 // The server's error codes that writes tell apart (nats-server 2.15, server/errors.json).
 const (
@@ -84,14 +77,7 @@ func (v *Vault) put(ctx context.Context, key string, value []byte, revision uint
 // Remove permanently replaces a record with a tombstone, and returns the tombstone's revision. A removal is safe to repeat, so Remove
 // retries after transient errors. It may still fail with ErrRetry.
 func (v *Vault) Remove(ctx context.Context, key string) (revision uint64, err error) {
-	for range Tries {
-		m := nats.NewMsg(v.subjects + key)
-		m.Header.Set(headerOperation, removed)
-		if revision, err = v.publish(ctx, key, m); !errors.Is(err, ErrRetry) {
-			break
-		}
-	}
-	return revision, err
+	return v.write(ctx, key, nil, nats.Header{headerOperation: {removed}})
 }
 
 // removeAll is Remove for as many records as go to the server at once.
@@ -113,11 +99,12 @@ func (v *Vault) removeAll(ctx context.Context, keys []string) (revision uint64, 
 	return revision, nil
 }
 
-// write writes the record whatever it was, and returns its revision.
-func (v *Vault) write(ctx context.Context, key string, value []byte) (revision uint64, err error) {
+// write writes the record unconditionally, retries after transient errors, and returns the revision.
+func (v *Vault) write(ctx context.Context, key string, value []byte, header nats.Header) (revision uint64, err error) {
 	for range Tries {
 		m := nats.NewMsg(v.subjects + key)
 		m.Data = value
+		maps.Copy(m.Header, header)
 		if revision, err = v.publish(ctx, key, m); !errors.Is(err, ErrRetry) {
 			break
 		}
@@ -152,6 +139,15 @@ func (v *Vault) PutAll(ctx context.Context, updates []Write) (revision uint64, e
 		}
 	}
 	return v.putAll(ctx, updates)
+}
+
+// PutAllAndAwait is like [Vault.PutAll], but also waits until this gateway's copy shows the outcome of every write.
+func (v *Vault) PutAllAndAwait(ctx context.Context, updates []Write) error {
+	revision, err := v.PutAll(ctx, updates)
+	if err != nil {
+		return err
+	}
+	return v.Await(ctx, revision)
 }
 
 // putAll is PutAll for a rotation, which must also re-encrypt records during the finish.
@@ -246,29 +242,17 @@ func (v *Vault) Fetch(ctx context.Context, key string) (Entry, error) {
 // Update returns any error from f. It fails with ErrEnded if the record was removed, and with ErrNotThere if the record was not found. It
 // may also fail with ErrRetry, and the write may then have been stored or not.
 func (v *Vault) Update(ctx context.Context, key string, f func(value []byte) ([]byte, error)) (revision uint64, err error) {
-	for try := range Tries {
-		if ctx.Err() != nil || try > 0 && !ConflictBackoff.Wait(ctx, try-1) {
-			return 0, fmt.Errorf("%w: %s: %w", ErrRetry, key, ctx.Err())
-		}
-		e, err := v.Fetch(ctx, key)
+	return v.Modify(ctx, WithBackoff, key, func(e Entry) ([]byte, error) {
 		switch {
-		case err != nil:
-			return 0, err
 		case e.Gone:
-			return 0, fmt.Errorf("vault: %s: %w", key, ErrEnded)
+			return nil, fmt.Errorf("vault: %s: %w", key, ErrEnded)
 		case e.Revision == 0:
-			return 0, fmt.Errorf("%w: %s", ErrNotThere, key)
+			return nil, fmt.Errorf("%w: %s", ErrNotThere, key)
 		}
 		value, err := f(e.Value)
 		if err != nil {
-			return 0, fmt.Errorf("vault: %s: %w", key, err)
+			return nil, fmt.Errorf("vault: %s: %w", key, err)
 		}
-		if value == nil {
-			return e.Revision, nil
-		}
-		if revision, err = v.Put(ctx, key, value, e.Revision); !errors.Is(err, ErrConflict) {
-			return revision, err
-		}
-	}
-	return 0, fmt.Errorf("%w: %s: too many write conflicts", ErrRetry, key)
+		return value, nil
+	})
 }

@@ -174,19 +174,16 @@ type EncryptedWrite struct {
 // was erased. It may also fail with ErrRetry.
 func (v *Vault) PutEncrypted(ctx context.Context, w EncryptedWrite) (version uint64, err error) {
 	s := encryptedWriter{EncryptedWrite: w, v: v, version: w.Replaces + 1}
-	for range Tries {
-		if err = s.write(ctx); errors.Is(err, ErrConflict) {
-			if err := v.Refresh(ctx, w.Key); err != nil {
-				return 0, err
-			}
-			continue
+	err = AtOnce.Do(ctx, w.Key, func() error {
+		err := s.write(ctx)
+		if errors.Is(err, ErrConflict) {
+			return Again(v.Refresh(ctx, w.Key))
+		} else if err != nil {
+			return err
 		}
-		if err == nil {
-			err = s.settle(ctx)
-		}
-		return s.version, err
-	}
-	return 0, fmt.Errorf("%w: %s: too many write conflicts", ErrRetry, w.Key)
+		return s.settle(ctx)
+	})
+	return s.version, err
 }
 
 // encryptedWriter is the state of one PutEncrypted.
@@ -267,7 +264,7 @@ func (s *encryptedWriter) put(ctx context.Context, r *vaultv1.Card, day keydir.K
 // settle waits until the watch has the record and the record uses the active key or a newer one. With an older key, the record could be
 // destroyed with that key.
 func (s *encryptedWriter) settle(ctx context.Context) error {
-	for range Tries {
+	return AtOnce.Do(ctx, s.Key, func() error {
 		if err := s.v.Await(ctx, s.revision); err != nil {
 			return err
 		}
@@ -287,9 +284,6 @@ func (s *encryptedWriter) settle(ctx context.Context) error {
 		if err = s.put(ctx, r, day, revision); errors.Is(err, ErrConflict) {
 			err = s.v.Refresh(ctx, s.Key)
 		}
-		if err != nil {
-			return err
-		}
-	}
-	return fmt.Errorf("%w: %s: the key kept rotating during the write", ErrRetry, s.Key)
+		return Again(err)
+	})
 }

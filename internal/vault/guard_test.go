@@ -11,7 +11,7 @@ import (
 	"pinfold/internal/security/permit"
 	"pinfold/internal/vault"
 	"pinfold/internal/vault/cardstore"
-	"pinfold/internal/vault/gueststore"
+	"pinfold/internal/vault/jobstore"
 	"pinfold/internal/vault/kinds"
 	"pinfold/internal/vault/sessionstore"
 )
@@ -43,7 +43,7 @@ func TestRevokedCallerChangesNothing(t *testing.T) {
 		}
 	}
 	want(t, "Withdraw", g.Withdraw(ctx, vault.Withdrawal{At: now, Epoch: 1, Kind: vault.WearerErased, Wearer: wearer(1)}), errRevoked)
-	want(t, "a lease, which holds no data", insist(t, func() error { return gueststore.ImportLease.Acquire(ctx, g.Vault, "a", time.Minute) }), nil)
+	want(t, "a lease, which holds no data", insist(t, func() error { return jobstore.Import.Acquire(ctx, g.Vault, "a", time.Minute) }), nil)
 	want(t, "a write after the lease", writeMethods(ctx, g.Vault, "card.")["Put"](), errRevoked)
 
 	want(t, "sync", insist(t, func() error { return g.Sync(t.Context()) }), nil)

@@ -83,7 +83,7 @@ func (t *rotation) begin(ctx context.Context) (keyring, error) {
 	if err != nil {
 		return keyring{}, err
 	}
-	revision, err := t.v.write(ctx, turnKey, value)
+	revision, err := t.v.write(ctx, turnKey, value, nil)
 	if err != nil {
 		return keyring{}, err
 	}

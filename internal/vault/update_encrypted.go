@@ -31,10 +31,7 @@ func (v *Vault) UpdateEncrypted(ctx context.Context, keys []string, change func(
 
 func (v *Vault) updateBatch(ctx context.Context, keys []string, pending []int, change func(int, []byte) ([]byte, error)) error {
 	written := map[int][]byte{}
-	for try := range 2 * Tries {
-		if try > 1 && !ConflictBackoff.Wait(ctx, try-2) {
-			break
-		}
+	return Retry{Attempts: 2 * Tries, Immediate: 2}.Do(ctx, keys[pending[0]], func() error {
 		if err := v.Ready(); err != nil {
 			return err
 		}
@@ -52,15 +49,8 @@ func (v *Vault) updateBatch(ctx context.Context, keys []string, pending []int, c
 		if pending = next; len(writes) == 0 {
 			return nil
 		}
-		revision, err := v.PutAll(ctx, writes)
-		if err == nil {
-			err = v.Await(ctx, revision)
-		}
-		if err != nil {
-			return err
-		}
-	}
-	return fmt.Errorf("%w: %s: too many write conflicts", ErrRetry, keys[pending[0]])
+		return Again(v.PutAllAndAwait(ctx, writes))
+	})
 }
 
 // planUpdate returns the next write of one record, or the zero Write if it needs none. written is the value of the previous attempt.

@@ -5,7 +5,6 @@ package accountmove
 
 import (
 	"context"
-	"errors"
 	"fmt"
 
 	"google.golang.org/protobuf/proto"
@@ -57,18 +56,16 @@ func Moved(v *vault.Vault, wearer fact.WearerID) (to fact.PinID, at fact.UnixMil
 // first reads the record's version, then checks that the move is unfinished, and then overwrites only that version.
 func ClearCard(ctx context.Context, v *vault.Vault, wearer fact.WearerID) error {
 	key := cardstore.Key(wearer)
-	for range vault.Tries {
+	return vault.AtOnce.Do(ctx, key, func() error {
 		stored, err := vault.DecodeEncrypted(v.Get(key).Value)
 		if _, finished := Moved(v, wearer); err != nil || finished != 0 {
 			return err
 		}
-		if _, err := v.PutEncrypted(ctx, vault.EncryptedWrite{
-			Key: key, Replaces: stored.GetVersion(),
-		}); !errors.As(err, new(*vault.StaleError)) {
-			return err
+		if _, err := v.PutEncrypted(ctx, vault.EncryptedWrite{Key: key, Replaces: stored.GetVersion()}); err != nil {
+			return vault.Again(err)
 		}
-	}
-	return fmt.Errorf("%w: clear %s: too many write conflicts", vault.ErrRetry, key)
+		return nil
+	})
 }
 
 // disableBadgesForMove disables the badges that the first browser may have created or claimed, unless a move has finished. As in

@@ -51,14 +51,14 @@ func Create(ctx context.Context, v *vault.Vault, batch []NewBadge, at fact.UnixM
 		return nil, err
 	}
 	outcomes := make([]BadgeOutcome, len(batch))
-	for range vault.Tries {
+	err := vault.AtOnce.Do(ctx, "badges", func() error {
 		var updates []vault.Write
 		for n, one := range batch {
 			key := Key(one.ID)
 			e := v.Get(key)
 			outcome, write, err := planBadge(v, one, e, at)
 			if err != nil {
-				return nil, fmt.Errorf("vault: badge %d: %w", n, err)
+				return fmt.Errorf("vault: badge %d: %w", n, err)
 			}
 			if outcome != BadgeUnchanged || outcomes[n] != BadgeCreated {
 				outcomes[n] = outcome
@@ -68,17 +68,11 @@ func Create(ctx context.Context, v *vault.Vault, batch []NewBadge, at fact.UnixM
 			}
 		}
 		if len(updates) == 0 {
-			return outcomes, nil
+			return nil
 		}
-		revision, err := v.PutAll(ctx, updates)
-		if err == nil {
-			err = v.Await(ctx, revision)
-		}
-		if err != nil {
-			return nil, err
-		}
-	}
-	return nil, fmt.Errorf("%w: badges: too many write conflicts", vault.ErrRetry)
+		return vault.Again(v.PutAllAndAwait(ctx, updates))
+	})
+	return outcomes, err
 }
 
 // Check returns the outcomes that [Create] would return for the batch, but stores nothing. It reports [BadgeMissing] instead of

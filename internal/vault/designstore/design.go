@@ -71,7 +71,7 @@ func PrintOnBadge(v *vault.Vault, w fact.WearerID) bool {
 // SetPrintOnBadge stores the choice that [PrintOnBadge] reports. The choice is an unencrypted field of the design's record, which [Set]
 // preserves. SetPrintOnBadge does not change the design, and fails like Set.
 func SetPrintOnBadge(ctx context.Context, v *vault.Vault, w fact.WearerID, wanted bool) error {
-	for range vault.Tries {
+	return vault.AtOnce.Do(ctx, Key(w), func() error {
 		if err := v.CatchUp(ctx); err != nil || PrintOnBadge(v, w) == wanted {
 			return err
 		}
@@ -79,12 +79,10 @@ func SetPrintOnBadge(ctx context.Context, v *vault.Vault, w fact.WearerID, wante
 		if errors.Is(err, vault.ErrRetry) || errors.Is(err, vault.ErrEnded) {
 			return err
 		}
-		// A concurrent write of the same design also counts as success, so the next iteration reads the choice again.
-		if _, err := v.PutEncrypted(ctx, vault.EncryptedWrite{
+		// A concurrent write of the same design also counts as success, so the next attempt reads the choice again.
+		_, err = v.PutEncrypted(ctx, vault.EncryptedWrite{
 			Key: Key(w), Content: design.Content, Replaces: design.Version, SetPlain: func(r *vaultv1.Card) { r.SetPrintOnBadge(wanted) },
-		}); err != nil && !errors.As(err, new(*vault.StaleError)) {
-			return err
-		}
-	}
-	return fmt.Errorf("%w: %s: too many write conflicts", vault.ErrRetry, Key(w))
+		})
+		return vault.Again(err)
+	})
 }

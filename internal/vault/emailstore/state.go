@@ -2,8 +2,6 @@ package emailstore
 
 import (
 	"context"
-	"errors"
-	"fmt"
 
 	"google.golang.org/protobuf/proto"
 
@@ -36,22 +34,13 @@ func InUse(v *vault.Vault) (used bool) {
 
 // UpdateState changes the state of the mail. It may fail with [vault.ErrRetry].
 func UpdateState(ctx context.Context, v *vault.Vault, change func(*vaultv1.AttendeeMailState)) error {
-	for range vault.Tries {
-		e, err := v.Fetch(ctx, stateKey)
-		if err != nil {
-			return err
-		}
+	revision, err := v.Modify(ctx, vault.AtOnce, stateKey, func(e vault.Entry) ([]byte, error) {
 		s := decodeState(e)
 		change(s)
-		value, err := proto.Marshal(s)
-		if err != nil {
-			return err
-		}
-		if revision, err := v.Put(ctx, stateKey, value, e.Revision); err == nil {
-			return v.Await(ctx, revision)
-		} else if !errors.Is(err, vault.ErrConflict) {
-			return err
-		}
+		return proto.Marshal(s)
+	})
+	if err != nil {
+		return err
 	}
-	return fmt.Errorf("%w: %s: too many write conflicts", vault.ErrRetry, stateKey)
+	return v.Await(ctx, revision)
 }

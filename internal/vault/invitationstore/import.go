@@ -100,46 +100,38 @@ func Invite(ctx context.Context, v *vault.Vault, batch []NewInvitation, o Invite
 		return nil, err
 	}
 	results := make([]InviteResult, len(batch))
-	for range vault.Tries {
+	err = vault.AtOnce.Do(ctx, "invitations", func() error {
 		plan := invitePlan{Recogniser: Recogniser{v, secret}, InviteOptions: o}
 		for n, one := range batch {
 			id, _ := plan.ByIdentity(one.Identity)
 			result, err := plan.add(id, one)
 			if err != nil {
-				return nil, fmt.Errorf("vault: invitation %d: %w", n, err)
+				return fmt.Errorf("vault: invitation %d: %w", n, err)
 			}
 			if result.Outcome != InviteUnchanged || results[n].Outcome != InviteCreated {
 				results[n] = result
 			}
 		}
 		if o.DryRun || len(plan.updates) == 0 {
-			return results, nil
+			return nil
 		}
-		revision, err := v.PutAll(ctx, plan.updates)
-		if err == nil {
-			err = v.Await(ctx, revision)
-		}
-		if err != nil {
-			return nil, err
-		}
-	}
-	return nil, fmt.Errorf("%w: invitations: too many write conflicts", vault.ErrRetry)
+		return vault.Again(v.PutAllAndAwait(ctx, plan.updates))
+	})
+	return results, err
 }
 
 // invitationSecret returns the key that turns identities into ids. The first import creates it. It is encrypted like a card, so
 // a backup does not let anyone test who was invited, and Clear destroys it.
-func invitationSecret(ctx context.Context, v *vault.Vault, dryRun bool) ([]byte, error) {
-	for range vault.Tries {
+func invitationSecret(ctx context.Context, v *vault.Vault, dryRun bool) (secret []byte, err error) {
+	err = vault.AtOnce.Do(ctx, secretKey, func() error {
 		stored, err := v.Decrypt(secretKey)
-		if err != nil || len(stored.Content) > 0 || dryRun {
-			return stored.Content, err
+		if secret = stored.Content; err != nil || len(secret) > 0 || dryRun {
+			return err
 		}
-		write := vault.EncryptedWrite{Key: secretKey, Replaces: stored.Version, Content: []byte(rand.Text())}
-		if _, err := v.PutEncrypted(ctx, write); err != nil && !errors.As(err, new(*vault.StaleError)) { // stale: another import created it
-			return nil, err
-		}
-	}
-	return nil, fmt.Errorf("%w: %s: too many write conflicts", vault.ErrRetry, secretKey)
+		_, err = v.PutEncrypted(ctx, vault.EncryptedWrite{Key: secretKey, Replaces: stored.Version, Content: []byte(rand.Text())})
+		return vault.Again(err) // if it is stale, another import created the secret
+	})
+	return secret, err
 }
 
 // invitePlan collects the writes of one round.

@@ -84,21 +84,19 @@ func Update(ctx context.Context, v *vault.Vault, batch []InvitationUpdate, o Inv
 	}
 	outcomes := make([]UpdateOutcome, len(batch))
 	p := updatePlan{Recogniser: recogniser, InviteOptions: o, listed: map[string]bool{}}
-	for range 2 * vault.Tries {
+	err = vault.Retry{Attempts: 2 * vault.Tries, Immediate: 2 * vault.Tries}.Do(ctx, "invitations", func() (err error) {
 		p.updates, p.revoked = nil, nil
 		for n, one := range batch {
 			if outcomes[n], err = p.add(one, outcomes[n] == UpdateApplied); err != nil {
-				return nil, fmt.Errorf("vault: invitation %d: %w", n, err)
+				return fmt.Errorf("vault: invitation %d: %w", n, err)
 			}
 		}
 		if len(p.updates) == 0 {
-			return outcomes, nil
+			return nil
 		}
-		if err := p.write(ctx); err != nil {
-			return nil, err
-		}
-	}
-	return nil, fmt.Errorf("%w: invitations: too many write conflicts", vault.ErrRetry)
+		return vault.Again(p.write(ctx))
+	})
+	return outcomes, err
 }
 
 // updatePlan collects the writes of one round.
@@ -116,11 +114,7 @@ func (p *updatePlan) write(ctx context.Context) error {
 			return err
 		}
 	}
-	revision, err := p.v.PutAll(ctx, p.updates)
-	if err != nil {
-		return err
-	}
-	return p.v.Await(ctx, revision)
+	return p.v.PutAllAndAwait(ctx, p.updates)
 }
 
 func (p *updatePlan) put(key string, record proto.Message, revision uint64) error {

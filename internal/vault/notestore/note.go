@@ -118,22 +118,23 @@ func Set(ctx context.Context, v *vault.Vault, author, about fact.WearerID, text 
 
 // Replace is like [Set], but writes only if the stored note is old. It returns the note that is stored afterwards, which differs from
 // text if there was a conflict.
-func Replace(ctx context.Context, v *vault.Vault, author, about fact.WearerID, old, text string) (string, error) {
+func Replace(ctx context.Context, v *vault.Vault, author, about fact.WearerID, old, text string) (stored string, err error) {
 	key := Key(author, about)
-	for range vault.Tries {
+	err = vault.AtOnce.Do(ctx, key, func() error {
 		if err := v.Refresh(ctx, key); err != nil { // another gateway may have just written it
-			return "", err
+			return err
 		}
 		note, err := v.Decrypt(key)
-		if stored := string(note.Content); err != nil || stored != old || stored == text {
-			return stored, err
+		if stored = string(note.Content); err != nil || stored != old || stored == text {
+			return err
 		}
-		err = put(ctx, v, author, about, vault.EncryptedWrite{Content: []byte(text), Replaces: note.Version})
-		if _, stale := errors.AsType[*vault.StaleError](err); !stale {
-			return text, err
+		if err := put(ctx, v, author, about, vault.EncryptedWrite{Content: []byte(text), Replaces: note.Version}); err != nil {
+			return vault.Again(err)
 		}
-	}
-	return "", fmt.Errorf("%w: %s: too many write conflicts", vault.ErrRetry, key)
+		stored = text
+		return nil
+	})
+	return stored, err
 }
 
 func put(ctx context.Context, v *vault.Vault, author, about fact.WearerID, w vault.EncryptedWrite) error {

@@ -72,7 +72,7 @@ func Get(v *vault.Vault, w fact.WearerID) (pin fact.PinID, ok bool) {
 // wearer was erased, and may fail with [vault.ErrRetry].
 func Use(ctx context.Context, v *vault.Vault, w fact.WearerID, pin fact.PinID) error {
 	key := Key(w)
-	for range vault.Tries {
+	return vault.AtOnce.Do(ctx, key, func() error {
 		e := v.Get(key)
 		pins, r := decodePhones(e.Value)
 		switch {
@@ -95,11 +95,8 @@ func Use(ctx context.Context, v *vault.Vault, w fact.WearerID, pin fact.PinID) e
 		case !errors.Is(err, vault.ErrConflict):
 			return err
 		}
-		if err := v.Refresh(ctx, key); err != nil {
-			return err
-		}
-	}
-	return fmt.Errorf("%w: %s: too many write conflicts", vault.ErrRetry, key)
+		return vault.Again(v.Refresh(ctx, key))
+	})
 }
 
 // revise returns a list of phones without the pins that the restored log does not pair with its wearer.

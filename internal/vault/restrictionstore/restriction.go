@@ -7,7 +7,6 @@ package restrictionstore
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -151,10 +150,7 @@ func History(v *vault.Vault, w fact.WearerID) (history []Change) {
 // write failed, and a restore would otherwise apply that entry.
 func Set(ctx context.Context, v *vault.Vault, w fact.WearerID, c Change) error {
 	key := Key(w)
-	for try := range vault.Tries {
-		if try > 0 && !vault.ConflictBackoff.Wait(ctx, try-1) {
-			break
-		}
+	return vault.WithBackoff.Do(ctx, key, func() error {
 		if err := v.Admit(key, nil); err != nil {
 			return err
 		}
@@ -170,11 +166,8 @@ func Set(ctx context.Context, v *vault.Vault, w fact.WearerID, c Change) error {
 			At: c.At, Epoch: v.Epoch, Kind: vault.RestrictionSet, Wearer: w,
 			Restriction: vault.ListedRestriction{To: c.Restriction, By: c.Operator, Number: r.GetNumber() + 1},
 		}
-		if err := writeRestriction(ctx, v, r, e.Revision, request); !errors.Is(err, vault.ErrConflict) {
-			return err
-		}
-	}
-	return fmt.Errorf("%w: %s: too many write conflicts", vault.ErrRetry, key)
+		return writeRestriction(ctx, v, r, e.Revision, request)
+	})
 }
 
 // writeRestriction lists a request and applies it to the record that was read at the revision.
