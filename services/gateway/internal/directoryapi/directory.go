@@ -14,6 +14,7 @@ import (
 	"pinfold/internal/serve/gate"
 	"pinfold/internal/vault"
 	"pinfold/internal/vault/gueststore"
+	"pinfold/internal/vault/jobstore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/services/gateway/internal/guestlist"
 	"pinfold/services/gateway/internal/invitationapi"
@@ -57,7 +58,7 @@ func (h *Handler) SaveList(ctx context.Context, req *gatewayv1.SaveListRequest) 
 	if err := h.CheckOpen(ctx); err != nil {
 		return nil, err
 	}
-	if err := gueststore.ImportLease.Outdate(ctx, h.Vault); err != nil {
+	if err := jobstore.Import.Outdate(ctx, h.Vault); err != nil {
 		return nil, guestlist.Error(err)
 	}
 	list := gatewayv1.GuestList_builder{Name: name, Guests: req.GetList().GetGuests(), Choices: choices}.Build()

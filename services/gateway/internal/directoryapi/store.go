@@ -15,6 +15,7 @@ import (
 	"pinfold/internal/vault"
 	"pinfold/internal/vault/gueststore"
 	"pinfold/internal/vault/invitationstore"
+	"pinfold/internal/vault/jobstore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	vaultv1 "pinfold/proto/pinfold/vault/v1"
 	"pinfold/services/gateway/internal/guestlist"
@@ -164,8 +165,8 @@ func (h *Handler) ShareMail(ctx context.Context, req *gatewayv1.ShareMailRequest
 	// The lease is acquired before reading and released after writing, so that the next sender sees every result.
 	holder, b := "command "+req.GetSender(), gatewayv1.ShareMailResponse_builder{}
 	if req.GetSender() != "" && !req.GetRelease() {
-		err = gueststore.MailLease.Acquire(ctx, h.Vault, holder, commandLease)
-		if b.Busy = errors.Is(err, gueststore.ErrBusy); err != nil && !b.Busy {
+		err = jobstore.Mail.Acquire(ctx, h.Vault, holder, commandLease)
+		if b.Busy = errors.Is(err, jobstore.ErrBusy); err != nil && !b.Busy {
 			return nil, guestlist.Error(err)
 		}
 	}
@@ -178,7 +179,7 @@ func (h *Handler) ShareMail(ctx context.Context, req *gatewayv1.ShareMailRequest
 		}
 	})
 	if err == nil && req.GetRelease() {
-		err = gueststore.MailLease.Release(ctx, h.Vault, holder)
+		err = jobstore.Mail.Release(ctx, h.Vault, holder)
 	}
 	if err != nil {
 		return nil, guestlist.Error(err)

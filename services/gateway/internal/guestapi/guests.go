@@ -11,6 +11,7 @@ import (
 	"pinfold/internal/serve/gate"
 	"pinfold/internal/vault"
 	"pinfold/internal/vault/gueststore"
+	"pinfold/internal/vault/jobstore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/services/gateway/internal/badgeapi"
 	"pinfold/services/gateway/internal/directoryapi"
@@ -110,7 +111,7 @@ func (h *Handler) ListGuestLists(ctx context.Context, _ *gatewayv1.ListGuestList
 		return nil, err
 	}
 	lists, err := gueststore.Lists(h.Vault)
-	return gatewayv1.ListGuestListsResponse_builder{Lists: lists, Importing: gueststore.ImportLease.IsHeld(h.Vault)}.Build(), guestlist.Error(err)
+	return gatewayv1.ListGuestListsResponse_builder{Lists: lists, Importing: jobstore.Import.IsHeld(h.Vault)}.Build(), guestlist.Error(err)
 }
 
 // DeleteGuestList implements GuestService.
@@ -134,5 +135,5 @@ func (h *Handler) beginChange(ctx context.Context) error {
 	if err := h.CheckOpen(ctx); err != nil {
 		return err
 	}
-	return guestlist.Error(gueststore.ImportLease.Outdate(ctx, h.Vault))
+	return guestlist.Error(jobstore.Import.Outdate(ctx, h.Vault))
 }

@@ -25,6 +25,7 @@ import (
 	"pinfold/internal/serve"
 	"pinfold/internal/vault"
 	"pinfold/internal/vault/gueststore"
+	"pinfold/internal/vault/jobstore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/services/gateway/internal/guestlist"
 )
@@ -119,7 +120,7 @@ func (h *Handler) preview(ctx context.Context, req importRequest) (*gatewayv1.Im
 	}
 	ctx, cancel := serve.ForUpload(ctx)
 	defer cancel()
-	token := req.token(h.Vault.Epoch, gueststore.ImportLease.Revision(h.Vault))
+	token := req.token(h.Vault.Epoch, jobstore.Import.Revision(h.Vault))
 	response, err := h.runImport(ctx, req, token)
 	if err != nil && ctx.Err() != nil { // a vault call would report the timeout as transient
 		return nil, serve.Stop(ctx)()
@@ -143,16 +144,16 @@ func (h *Handler) apply(ctx context.Context, req importRequest) (*gatewayv1.Impo
 	}
 	limited, cancel := context.WithTimeout(ctx, importTime)
 	defer cancel()
-	switch err := gueststore.ImportLease.AcquireAt(ctx, h.Vault, req.apply, importTime, revision); {
-	case errors.Is(err, gueststore.ErrOutdated):
+	switch err := jobstore.Import.AcquireAt(ctx, h.Vault, req.apply, importTime, revision); {
+	case errors.Is(err, jobstore.ErrOutdated):
 		return nil, outdated
-	case errors.Is(err, gueststore.ErrBusy):
+	case errors.Is(err, jobstore.ErrBusy):
 		return nil, serve.Errorf(codes.FailedPrecondition, gatewayv1.Reason_REASON_STALE,
 			"apply: another import is running: preview this one again in a minute")
 	case err != nil:
 		return nil, guestlist.Error(err)
 	}
-	defer func() { _ = gueststore.ImportLease.Release(ctx, h.Vault, req.apply) }() // otherwise it expires
+	defer func() { _ = jobstore.Import.Release(ctx, h.Vault, req.apply) }() // otherwise it expires
 	response, err := h.runImport(limited, req, req.apply)
 	if err != nil {
 		return nil, err

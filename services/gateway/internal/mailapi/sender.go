@@ -23,6 +23,7 @@ import (
 	"pinfold/internal/serve"
 	"pinfold/internal/vault"
 	"pinfold/internal/vault/gueststore"
+	"pinfold/internal/vault/jobstore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	vaultv1 "pinfold/proto/pinfold/vault/v1"
 	"pinfold/services/gateway/internal/guestlist"
@@ -64,7 +65,7 @@ func (h *Handler) Run(ctx context.Context) error {
 			job.Report(ctx, err)
 			continue
 		}
-		if err = h.work(ctx, m, saved); errors.Is(err, gueststore.ErrBusy) || errors.Is(err, errStopped) {
+		if err = h.work(ctx, m, saved); errors.Is(err, jobstore.ErrBusy) || errors.Is(err, errStopped) {
 			err = nil
 		}
 		if job.Report(ctx, err); err != nil && ctx.Err() == nil {
@@ -81,7 +82,7 @@ func (h *Handler) work(ctx context.Context, m *vaultv1.Mailing, saved *vaultv1.S
 	if err := s.renew(ctx); err != nil {
 		return err
 	}
-	defer func() { _ = gueststore.MailLease.Release(context.WithoutCancel(ctx), h.Vault, h.holder) }() // otherwise it expires
+	defer func() { _ = jobstore.Mail.Release(context.WithoutCancel(ctx), h.Vault, h.holder) }() // otherwise it expires
 	sending, stop := context.WithCancelCause(ctx)
 	supervised := make(chan struct{})
 	go func() {
@@ -138,7 +139,7 @@ type attempt struct {
 
 func (s *sender) renew(ctx context.Context) error {
 	end := time.Now().Add(leaseTime)
-	err := gueststore.MailLease.Acquire(ctx, s.Vault, s.holder, leaseTime)
+	err := jobstore.Mail.Acquire(ctx, s.Vault, s.holder, leaseTime)
 	if err == nil {
 		s.leaseEnd.Store(&end)
 	}
@@ -154,7 +155,7 @@ func (s *sender) supervise(ctx context.Context) error {
 		if time.Since(renewed) < renewInterval {
 			continue
 		}
-		if err := s.renew(ctx); errors.Is(err, gueststore.ErrBusy) {
+		if err := s.renew(ctx); errors.Is(err, jobstore.ErrBusy) {
 			return err
 		}
 		if err := s.checkOpen(ctx); err != nil {
