@@ -1,6 +1,7 @@
 package web_test
 
 import (
+	"encoding/json"
 	"fmt"
 	"io/fs"
 	"maps"
@@ -10,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"pinfold/art/enamel"
 	"pinfold/internal/domain/rules"
 	"pinfold/internal/i18n"
 	"pinfold/web"
@@ -105,6 +107,25 @@ func TestCollectibleNames(t *testing.T) {
 		for language, want := range map[string]string{"en": c.English, "ja": c.Japanese, "fr": c.French} {
 			if got := i18n.Decode[map[string]string](language, "collectibles")[c.English]; got != want {
 				t.Errorf("%s in %s: got %q, want %q", c.ID, language, got, want)
+			}
+		}
+	}
+}
+
+// TestPartNames checks that the catalogues name every part of an enamel pin, and agree with the public catalogue of parts.
+func TestPartNames(t *testing.T) {
+	var all map[string]any
+	if err := json.Unmarshal(enamel.Catalogue(), &all); err != nil {
+		t.Fatal(err)
+	}
+	for _, language := range []string{"en", "ja", "fr"} {
+		names := i18n.Decode[map[string]map[string]string](language, "parts")
+		for _, kind := range []string{"shapes", "metals", "palettes", "patterns", "motifs", "ribbons"} {
+			for _, item := range all[kind].([]any) {
+				part := item.(map[string]any)
+				if got := names[kind][part["id"].(string)]; got != part[language] {
+					t.Errorf("%s/%s: %s.json has %q, but art/enamel/catalogue.json has %q", kind, part["id"], language, got, part[language])
+				}
 			}
 		}
 	}

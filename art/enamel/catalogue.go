@@ -9,32 +9,19 @@ import (
 	"encoding/json"
 	"slices"
 	"sync"
-
-	"pinfold/internal/i18n"
 )
 
 //go:embed catalogue.json
 var catalogueJSON []byte
 
 // Catalogue returns the JSON document that defines every part of an enamel pin, including the parts' names in English, Japanese and French.
-func Catalogue() []byte { return slices.Clone(namedCatalogue()) }
+func Catalogue() []byte { return slices.Clone(compactCatalogue()) }
 
-// namedCatalogue adds the names that the public format promises. The pages take theirs from their own language's text.
-var namedCatalogue = sync.OnceValue(func() []byte {
-	var all map[string]any
+var compactCatalogue = sync.OnceValue(func() []byte {
+	var all any
 	_ = json.Unmarshal(catalogueJSON, &all) // a test parses the embedded file
-	for _, language := range []string{"en", "ja", "fr"} {
-		for kind, names := range i18n.Decode[map[string]map[string]string](language, "parts") {
-			list, _ := all[kind].([]any)
-			for _, item := range list {
-				p, _ := item.(map[string]any)
-				id, _ := p["id"].(string)
-				p[language] = names[id]
-			}
-		}
-	}
-	named, _ := json.Marshal(all) // it was just parsed
-	return named
+	compact, _ := json.Marshal(all)         // it was just parsed
+	return compact
 })
 
 type catalogue struct {
