@@ -42,8 +42,6 @@ var layers = map[string]int{
 	"proto":  0,
 	"art":    0,
 	"deploy": 0,
-
-	"internal/i18n": -1,
 }
 
 const libraryLayer = 1
@@ -51,6 +49,7 @@ const libraryLayer = 1
 // libraries lists the directories of layer 1: the groups of internal/, then web. Each may also import those listed before it.
 var libraries = []string{
 	domain,
+	"internal/i18n",
 	"internal/platform",
 	testkit,
 	"internal/input",
@@ -337,6 +336,7 @@ func TestForbidden(t *testing.T) {
 		{"cmd/internal/cli", "pinfold/cmd/internal/harness", true},
 		{"cmd/pinfold", "pinfold/cmd/internal/harness", true},
 		{"art", "pinfold/internal/domain/fact", true},
+		{"art/enamel", "pinfold/internal/i18n", true},
 		{"proto/pinfold/log/v1", "pinfold/internal/domain/fact", true},
 		{"internal/organiser/report", "pinfold/crowd", true},
 		{"internal/vault/cards", "pinfold/firmware/host", true},
