@@ -1,32 +1,22 @@
 package harness
 
 import (
-	"errors"
 	"path/filepath"
 	"testing"
-
-	"google.golang.org/genproto/googleapis/rpc/errdetails"
-	"google.golang.org/grpc/status"
 
 	"pinfold/audit"
 	"pinfold/audit/backup"
 	"pinfold/client"
 	"pinfold/cmd/internal/cli/servecmd"
+	"pinfold/internal/testkit/eventtest"
 	"pinfold/internal/vault"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
-
-// CodeHolder is a phone that has redeemed a code.
-type CodeHolder struct {
-	Person
-	Code string
-}
 
 // CodeEvent is a running event for tests of one-time codes. Every error fails the test.
 type CodeEvent struct {
 	*Fixture
 	T     *testing.T
-	desk  *client.Operator
 	Codes []string // all that were issued
 }
 
@@ -34,98 +24,65 @@ type CodeEvent struct {
 func (e *CodeEvent) Start(data string, change ...func(*servecmd.UpCommand)) {
 	e.T.Helper()
 	e.Fixture = StartUp(e.T, data, append(change, func(c *servecmd.UpCommand) { c.GuestPins = 30 })...)
-	token := e.OperatorToken(e.T, "register", "support")
-	e.desk = e.Operator(func() (string, error) { return token, nil })
 }
+
+// Event returns the part of e that works with any gateway. It is valid until the next Start.
+func (e *CodeEvent) Event() eventtest.Event { return eventtest.Event{Apps: e.Apps, T: e.T} }
 
 // Must fails the test on an error.
-func (e *CodeEvent) Must(err error) {
-	e.T.Helper()
-	if err != nil {
-		e.T.Fatal(err)
-	}
-}
+func (e *CodeEvent) Must(err error) { e.T.Helper(); eventtest.NoError(e.T, err) }
 
-func (e *CodeEvent) issued(code string, err error) string {
-	e.T.Helper()
-	e.Must(err)
+func (e *CodeEvent) issued(code string) string {
 	e.Codes = append(e.Codes, code)
 	return code
 }
 
-// JoinCode issues a join code.
+// JoinCode calls [eventtest.Event.JoinCode].
 func (e *CodeEvent) JoinCode() string {
 	e.T.Helper()
-	return e.issued(e.desk.PinCode(e.T.Context(), 0))
+	return e.issued(e.Event().JoinCode())
 }
 
-// DeskCode issues a desk recovery code for the holder's account.
+// DeskCode calls [eventtest.Event.DeskCode].
 func (e *CodeEvent) DeskCode(h *CodeHolder) string {
 	e.T.Helper()
-	r, err := gatewayv1.NewOperatorServiceClient(e.desk).MakePairingCode(e.T.Context(), gatewayv1.MakePairingCodeRequest_builder{Wearer: h.Wearer.String()}.Build())
-	return e.issued(r.GetCode(), err)
+	return e.issued(e.Event().DeskCode(h))
 }
 
-// DeviceCode issues a code that adds a device to the holder's account.
+// DeviceCode calls [eventtest.Event.DeviceCode].
 func (e *CodeEvent) DeviceCode(h *CodeHolder) string {
 	e.T.Helper()
-	code, _, err := h.Session.Over(e.Gateway).DeviceCode(e.T.Context())
-	return e.issued(code, err)
+	return e.issued(e.Event().DeviceCode(h))
 }
 
-// RecoveryCode issues the holder's recovery code.
+// RecoveryCode calls [eventtest.Event.RecoveryCode].
 func (e *CodeEvent) RecoveryCode(h *CodeHolder) string {
 	e.T.Helper()
-	return e.issued(h.Session.Over(e.Gateway).RecoveryCode(e.T.Context()))
+	return e.issued(e.Event().RecoveryCode(h))
 }
 
-func (e *CodeEvent) try(pin *client.Pin, code string) (*client.Session, error) {
-	return e.Redeem(e.T.Context(), client.NewApp(), client.Redemption{
-		Code: code, Key: pin.Key(), Prove: func(c client.Challenge) client.Signed { return pin.Prove(c, client.Now()) },
-	})
-}
-
-// RedeemOnNewPhone redeems a code on a new phone.
+// RedeemOnNewPhone calls [eventtest.Event.RedeemOnNewPhone].
 func (e *CodeEvent) RedeemOnNewPhone(code string) *CodeHolder {
 	e.T.Helper()
-	pin := client.NewPin()
-	session, err := e.try(pin, code)
-	e.Must(err)
-	return &CodeHolder{Person{Wearer: session.Wearer(), Pin: pin, Session: session}, code}
+	return e.Event().RedeemOnNewPhone(code)
 }
 
-// Returns checks that the holder's code opens the same account as before, and only for the holder's key.
+// Returns calls [eventtest.Event.Returns].
 func (e *CodeEvent) Returns(name string, h *CodeHolder) {
 	e.T.Helper()
-	e.Refuses(name+", for another key", client.NewPin(), h.Code, gatewayv1.Reason_REASON_CODE_SPENT)
-	session, err := e.try(h.Pin, h.Code)
-	if err != nil || session.Wearer() != h.Wearer {
-		e.T.Fatalf("%s: got %v, want a session of the same wearer", name, err)
-	}
-	h.Session = session
+	e.Event().Returns(name, h)
 }
 
-// Refuses checks that redeeming the code fails for this reason.
+// Refuses calls [eventtest.Event.Refuses].
 func (e *CodeEvent) Refuses(name string, pin *client.Pin, code string, reason gatewayv1.Reason) {
 	e.T.Helper()
-	if _, err := e.try(pin, code); client.ReasonOf(err) != reason {
-		e.T.Errorf("%s: got %v, want %v", name, err, reason)
-	}
+	e.Event().Refuses(name, pin, code, reason)
 }
 
-// WantSessionEnded checks the metadata from which a page learns whether it may sign in again without asking.
+// WantSessionEnded calls [eventtest.Event.WantSessionEnded].
 func (e *CodeEvent) WantSessionEnded(name string, s *client.Session, want string) {
 	e.T.Helper()
-	_, err := s.Over(e.Gateway).Account(e.T.Context())
-	got := ""
-	for _, detail := range status.Convert(errors.Unwrap(err)).Details() {
-		if info, ok := detail.(*errdetails.ErrorInfo); ok {
-			got = info.GetMetadata()["session"]
-		}
-	}
-	if client.ReasonOf(err) != gatewayv1.Reason_REASON_SESSION_ENDED || got != want {
-		e.T.Errorf("%s: got %v, want SESSION_ENDED with session=%q", name, err, want)
-	}
+	e.Event().WantSessionEnded(name, s, want)
 }
 
 // Restore restores into a new data directory that has the keys of the lost one, unless that is "".

@@ -7,7 +7,9 @@ import (
 	"os"
 	"testing"
 
+	"pinfold/client"
 	"pinfold/crowd"
+	"pinfold/internal/testkit/testseed"
 )
 
 // ConferenceFile is the default path of the SFHH conference data. PINFOLD_TEST_CONTACTS overrides it.
@@ -105,4 +107,30 @@ func ParseSummary(t testing.TB, text string) crowd.Summary {
 		t.Fatalf("more than one object in %q", text)
 	}
 	return s
+}
+
+// Seeds returns three fixed seeds and a fourth that depends on SEED, which it prints.
+func Seeds(t *testing.T) []uint64 {
+	t.Helper()
+	chosen := 3 + testseed.Default()
+	t.Logf("seeds 1, 2, 3 and %d", chosen)
+	return []uint64{1, 2, 3, chosen}
+}
+
+// CheckPhones plays a crowd with the given phone behaviour, and checks the results and the whole log.
+func CheckPhones(t *testing.T, contacts crowd.Contacts, want crowd.Summary, c crowd.Config) {
+	t.Helper()
+	data := t.TempDir()
+	w := StartUp(t, data)
+	r := NewReceipts()
+	c.Gateway, c.Operator, c.Contacts, c.Answered = w.GRPC, client.TokenFile(w.At.Token), contacts, r.Answered
+	got, err := crowd.New(c).Play(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := WithoutTimings(got); got != want {
+		t.Errorf("%s phones, seed %d, %d times: got %+v, want %+v", c.Phones, c.Seed, c.Times, got, want)
+	}
+	w.Stop()
+	VerifyStopped(t, data, r)
 }

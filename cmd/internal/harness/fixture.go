@@ -16,21 +16,11 @@ import (
 	"pinfold/cmd/internal/cli/cmdutil"
 	"pinfold/cmd/internal/cli/servecmd"
 	"pinfold/crowd"
+	"pinfold/internal/testkit/eventtest"
 	"pinfold/internal/testkit/porttest"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
-	tapv1 "pinfold/proto/pinfold/tap/v1"
 	gateway "pinfold/services/gateway/server"
 )
-
-// LogEnd returns the last sequence that the tap service has folded, and the number of halves up to it.
-func (w *Fixture) LogEnd(t testing.TB) (seq, halves uint64) {
-	t.Helper()
-	o, err := w.API.GetOutcomes(t.Context(), tapv1.GetOutcomesRequest_builder{MinSeq: w.Seq}.Build())
-	if err != nil {
-		t.Fatal(err)
-	}
-	return o.GetSeq(), o.GetHalves()
-}
 
 // Restartable returns a function that starts a server on the same data directory and address each time.
 func Restartable(t *testing.T) (address string, start func(...func(*servecmd.UpCommand)) *Fixture) {
@@ -49,7 +39,6 @@ type Fixture struct {
 	GRPC *grpc.ClientConn
 	*Apps
 	API  gatewayv1.GatewayServiceClient // of the apps
-	Seq  uint64                         // of the last fact of the roster that the test wrote
 	Stop func()                         // waits until it has ended
 }
 
@@ -96,7 +85,7 @@ func StartUpLogging(t testing.TB, data string, logger *slog.Logger, change ...fu
 		t.Fatalf("up ended: %v", err)
 	}
 	var err error
-	if w.GRPC, err = cmdutil.DialLocal(w.At.Gateway, grpc.WithUnaryInterceptor(insist)); err != nil {
+	if w.GRPC, err = cmdutil.DialLocal(w.At.Gateway, grpc.WithUnaryInterceptor(eventtest.Insist)); err != nil {
 		t.Fatal(err)
 	}
 	w.Apps = NewApps(w.GRPC, w.At.Token)
@@ -141,15 +130,3 @@ func RemoveViews(t testing.TB, data string) {
 
 // ServiceNames lists all services.
 var ServiceNames = []string{"gateway", "tap", "rewards", "steps"}
-
-// Enrol registers and pairs the people's pins.
-func (w *Fixture) Enrol(t testing.TB, people ...*Person) {
-	t.Helper()
-	w.Register(t, people...)
-	for _, p := range people {
-		if err := w.Pair(t.Context(), p); err != nil {
-			t.Fatal(err)
-		}
-		w.Seq = max(w.Seq, p.Session.Seq())
-	}
-}

@@ -19,6 +19,7 @@ import (
 	"pinfold/cmd/internal/cli/servecmd"
 	"pinfold/internal/security/access"
 	"pinfold/internal/storage/eventlog"
+	"pinfold/internal/testkit/eventtest"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
@@ -62,7 +63,7 @@ func StartGateway(t *testing.T, nats, data string, flags ...string) *LocalGatewa
 		t.Fatal(err, context.Cause(waiting))
 	}
 	var err error
-	if g.GRPC, err = cmdutil.DialLocal(listen, grpc.WithUnaryInterceptor(insist)); err != nil {
+	if g.GRPC, err = cmdutil.DialLocal(listen, grpc.WithUnaryInterceptor(eventtest.Insist)); err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = g.GRPC.Close() })

@@ -1,101 +1,40 @@
 package harness
 
 import (
-	"crypto/sha256"
-	"fmt"
-	"testing"
 	"time"
 
-	"pinfold/client"
-	"pinfold/crowd"
-	"pinfold/internal/domain/fact"
-	cardv1 "pinfold/proto/pinfold/card/v1"
-	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+	"pinfold/internal/testkit/eventtest"
 )
 
-// People returns the people numbered first to last.
-func People(first, last int) (list []*Person) {
-	for i := first; i <= last; i++ {
-		list = append(list, NewPerson(i))
-	}
-	return list
-}
+// The types that system tests share with tests of the handlers. See [eventtest].
+type (
+	Apps         = eventtest.Apps
+	CodeHolder   = eventtest.CodeHolder
+	Person       = eventtest.Person
+	Retrying     = eventtest.Retrying
+	StaffBrowser = eventtest.StaffBrowser
+)
 
-// OperatorWith returns an operator client with these roles.
-func (w *Fixture) OperatorWith(t testing.TB, roles ...string) *client.Operator {
-	t.Helper()
-	token := w.OperatorToken(t, roles...)
-	return w.Operator(func() (string, error) { return token, nil })
-}
+// The functions that system tests share with tests of the handlers. See [eventtest].
+var (
+	Await           = eventtest.Await
+	EnrolStaff      = eventtest.EnrolStaff
+	NewApps         = eventtest.NewApps
+	NewPerson       = eventtest.NewPerson
+	NewStaffBrowser = eventtest.NewStaffBrowser
+	NewStaffSecret  = eventtest.NewStaffSecret
+	People          = eventtest.People
+	Registration    = eventtest.Registration
+	SlotOfToday     = eventtest.SlotOfToday
+	TapPins         = eventtest.TapPins
+	WantRefused     = eventtest.WantRefused
+	Watch           = eventtest.Watch
+	WithoutRetries  = eventtest.WithoutRetries
+	WithToken       = eventtest.WithToken
+)
 
-// Organiser returns an operator client with the register role and the organiser permission.
-func (w *Fixture) Organiser(t testing.TB) *client.Operator {
-	t.Helper()
-	token := w.OrganiserToken(t)
-	return w.Operator(func() (string, error) { return token, nil })
-}
+// Timeout limits every wait.
+const Timeout = eventtest.Timeout
 
-// Befriend taps two people's pins, and returns the id of their friendship.
-func (w *Fixture) Befriend(t testing.TB, a, b *Person) uint64 {
-	t.Helper()
-	one, other := TapPins(t, a, b)
-	r, err := w.Deliver(t.Context(), a.Pin, one, other)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return r.GetSeq()
-}
-
-// SetCard sets a person's card.
-func (w *Fixture) SetCard(t testing.TB, p *Person, card cardv1.Card_builder) {
-	t.Helper()
-	own, err := gatewayv1.NewGatewayServiceClient(p.Session).GetMyCard(t.Context(), &gatewayv1.GetMyCardRequest{})
-	if err != nil {
-		t.Fatal(err)
-	}
-	set := gatewayv1.SetCardRequest_builder{Card: card.Build(), Replaces: own.GetVersion()}.Build()
-	if _, err := gatewayv1.NewGatewayServiceClient(p.Session).SetCard(t.Context(), set); err != nil {
-		t.Fatal(err)
-	}
-}
-
-// Person is a wearer with a pin. The gateway assigns the wearer id when the pin is paired.
-type Person struct {
-	Wearer  fact.WearerID
-	Pin     *client.Pin
-	Session *client.Session
-}
-
-// NewPerson returns a person whose pin key is derived from i.
-func NewPerson(i int) *Person {
-	return &Person{Pin: client.RestorePin(sha256.Sum256(fmt.Appendf(nil, "person %d", i)), 0)}
-}
-
-// SlotOfToday returns the current 15-minute slot. In the last minute of the day in Tokyo, it first waits for the next day.
-func SlotOfToday() client.Slot {
-	const day, offset = 24 * time.Hour, 9 * time.Hour
-	if left := day - (time.Duration(client.Now())*time.Millisecond+offset)%day; left < time.Minute {
-		<-time.After(left)
-	}
-	return client.SlotAt(client.Now())
-}
-
-// Registration returns the request entry that registers a pin.
-func Registration(p *client.Pin) *gatewayv1.Registration {
-	key := p.Key()
-	return gatewayv1.Registration_builder{Pin: p.ID().String(), PublicKey: key[:]}.Build()
-}
-
-// TapPins taps two people's pins together and returns both halves.
-func TapPins(t testing.TB, a, b *Person) (halfA, halfB client.Signed) {
-	t.Helper()
-	sideA, sideB := a.Pin.Approach(), b.Pin.Approach()
-	var err error
-	if halfA, err = sideA.Sign(sideB.Hello(), crowd.Midnight); err != nil {
-		t.Fatal(err)
-	}
-	if halfB, err = sideB.Sign(sideA.Hello(), crowd.Midnight); err != nil {
-		t.Fatal(err)
-	}
-	return halfA, halfB
-}
+// PollInterval is how often a test checks a condition that has no notification.
+const PollInterval = 20 * time.Millisecond

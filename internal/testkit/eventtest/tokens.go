@@ -1,21 +1,17 @@
-package harness
+package eventtest
 
 import (
 	"bytes"
 	"context"
 	"errors"
 	"path/filepath"
-	"strings"
 	"testing"
 	"time"
 
-	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/metadata"
-	"google.golang.org/grpc/status"
 
 	"pinfold/client"
 	"pinfold/internal/security/access"
-	"pinfold/internal/serve"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
@@ -25,9 +21,9 @@ func WithToken(ctx context.Context, token string) context.Context {
 }
 
 // Secrets returns the server's signing keys.
-func (w *Fixture) Secrets(t testing.TB) access.Secrets {
+func (a *Apps) Secrets(t testing.TB) access.Secrets {
 	t.Helper()
-	folder, err := access.OpenFolder(filepath.Dir(w.At.Token))
+	folder, err := access.OpenFolder(a.Keys)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -35,10 +31,10 @@ func (w *Fixture) Secrets(t testing.TB) access.Secrets {
 }
 
 // AccessToken creates an access token for the person's session, with the given expiry.
-func (w *Fixture) AccessToken(t testing.TB, p *Person, games string, ends time.Time) string {
+func (a *Apps) AccessToken(t testing.TB, p *Person, games string, ends time.Time) string {
 	t.Helper()
 	kept := p.Session.Kept()
-	token, err := w.Secrets(t).Tokens.Sign(access.Token{Wearer: kept.Wearer, Pin: kept.Pin, Session: kept.Session, Ends: ends.Truncate(time.Second)},
+	token, err := a.Secrets(t).Tokens.Sign(access.Token{Wearer: kept.Wearer, Pin: kept.Pin, Session: kept.Session, Ends: ends.Truncate(time.Second)},
 		games, 1, ends.Add(-access.TokenLife))
 	if err != nil {
 		t.Fatal(err)
@@ -46,29 +42,50 @@ func (w *Fixture) AccessToken(t testing.TB, p *Person, games string, ends time.T
 	return token
 }
 
-// OperatorToken creates an operator token.
-func (w *Fixture) OperatorToken(t testing.TB, roles ...string) string {
+// Games is the id of the Games in tests.
+const Games = "tokyo2020"
+
+// SignOperator creates a token for the operator with these roles, as "pinfold admin token" does. It has the longest possible life.
+func (a *Apps) SignOperator(t testing.TB, o access.Operator, roles ...string) string {
 	t.Helper()
-	return strings.TrimSpace(MustRun(t, "admin", "token", "--role", strings.Join(roles, ","), "--name", "desk-1", "--key",
-		filepath.Join(filepath.Dir(w.At.Token), access.OperatorKeyFile)))
+	for _, name := range roles {
+		role, err := access.ParseRole(name)
+		NoError(t, err)
+		o.Roles = append(o.Roles, role)
+	}
+	path, now := filepath.Join(a.Keys, access.OperatorKeyFile), a.Now()
+	key, err := access.ReadOperatorKey(path)
+	NoError(t, err)
+	o.ID, o.Issued, o.Ends = access.NewTokenID(), now, now.Add(access.MaxOperatorLife).Truncate(time.Second)
+	token, err := key.Sign(o, Games, now)
+	NoError(t, errors.Join(err, access.RecordIssued(path, o)))
+	return token
+}
+
+// OperatorToken creates an operator token.
+func (a *Apps) OperatorToken(t testing.TB, roles ...string) string {
+	t.Helper()
+	return a.SignOperator(t, access.Operator{Name: "desk-1"}, roles...)
 }
 
 // OrganiserToken creates an operator token with the register role and the organiser permission.
-func (w *Fixture) OrganiserToken(t testing.TB) string {
+func (a *Apps) OrganiserToken(t testing.TB) string {
 	t.Helper()
-	return strings.TrimSpace(MustRun(t, "admin", "token", "--role", "register", "--organiser", "--name", "organiser", "--key",
-		filepath.Join(filepath.Dir(w.At.Token), access.OperatorKeyFile)))
+	return a.SignOperator(t, access.Operator{Name: "organiser", Organiser: true}, "register")
 }
 
-// WantRefused checks that a call failed with this status code and reason.
-func WantRefused(t *testing.T, what string, err error, code codes.Code, reason string) {
+// OperatorWith returns an operator client with these roles.
+func (a *Apps) OperatorWith(t testing.TB, roles ...string) *client.Operator {
 	t.Helper()
-	if e := (*client.Error)(nil); errors.As(err, &e) && e.Unwrap() != nil {
-		err = e.Unwrap()
-	}
-	if status.Code(err) != code || serve.Reason(err) != reason {
-		t.Errorf("%s: got %v with the reason %q, want %v with %q", what, err, serve.Reason(err), code, reason)
-	}
+	token := a.OperatorToken(t, roles...)
+	return a.Operator(func() (string, error) { return token, nil })
+}
+
+// Organiser returns an operator client with the register role and the organiser permission.
+func (a *Apps) Organiser(t testing.TB) *client.Operator {
+	t.Helper()
+	token := a.OrganiserToken(t)
+	return a.Operator(func() (string, error) { return token, nil })
 }
 
 // begun is the opening of a session as somebody who writes every byte by hand has it.
@@ -79,9 +96,9 @@ type begun struct {
 }
 
 // BeginSignIn starts a pairing or a sign-in for the person's pin.
-func (w *Fixture) BeginSignIn(t testing.TB, p *Person, signer access.Signer, pairs bool) begun {
+func (a *Apps) BeginSignIn(t testing.TB, p *Person, signer access.Signer, pairs bool) begun {
 	t.Helper()
-	g := gatewayv1.NewGatewayServiceClient(w.GRPC)
+	g := gatewayv1.NewGatewayServiceClient(a.Conn())
 	var said *gatewayv1.Begun
 	var err error
 	if pairs {

@@ -1,7 +1,10 @@
-package harness
+// Package eventtest plays the attendees, staff and operators of an event in tests. It needs only a connection to a gateway, so tests of the
+// handlers and system tests share it.
+package eventtest
 
 import (
 	"context"
+	"path/filepath"
 	"strings"
 	"sync"
 	"testing"
@@ -10,8 +13,9 @@ import (
 	"google.golang.org/grpc"
 
 	"pinfold/client"
-	"pinfold/crowd"
+	"pinfold/internal/storage/eventlog"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+	tapv1 "pinfold/proto/pinfold/tap/v1"
 )
 
 // Apps is a connection that stands for every signed-in person's app and an operator. It makes each call as the wearer named in the request,
@@ -19,16 +23,19 @@ import (
 type Apps struct {
 	*client.Gateway
 	Desk *client.Operator
+	Seq  uint64           // of the last pairing by Enrol
+	Keys string           // the gateway's secrets directory
+	Now  func() time.Time // the gateway's clock, for signing tokens
 
 	mu      sync.Mutex
 	of      map[string]*client.Session // by wearer, and by pin
 	Someone *client.Session
 }
 
-// NewApps returns apps that use this connection and operator token file.
+// NewApps returns apps that use this connection and operator token file. The file must be in the secrets directory.
 func NewApps(conn grpc.ClientConnInterface, token string) *Apps {
 	g := client.New(conn)
-	return &Apps{Gateway: g, Desk: g.Operator(client.TokenFile(token)), of: map[string]*client.Session{}}
+	return &Apps{Gateway: g, Desk: g.Operator(client.TokenFile(token)), Keys: filepath.Dir(token), Now: time.Now, of: map[string]*client.Session{}}
 }
 
 func (a *Apps) by(method string, request any) grpc.ClientConnInterface {
@@ -74,7 +81,7 @@ func (s *appStream) SendMsg(m any) (err error) {
 }
 
 // AddCrowd adds the sessions of the first people of a crowd, and returns their wearer ids.
-func (a *Apps) AddCrowd(people *crowd.Crowd, first int) (wearers []string) {
+func (a *Apps) AddCrowd(people interface{ Session(i int) *client.Session }, first int) (wearers []string) {
 	for i := range first {
 		s := people.Session(i)
 		a.AddSession(&Person{}, s)
@@ -151,8 +158,8 @@ func WithoutRetries(ctx context.Context) context.Context {
 	return context.WithValue(ctx, noRetryKey{}, true)
 }
 
-// insist calls again where the log or the vault has not answered a gateway in time: a disk that others use is that slow now and then.
-func insist(ctx context.Context, method string, args, reply any, conn *grpc.ClientConn, invoke grpc.UnaryInvoker, options ...grpc.CallOption) error {
+// Insist is an interceptor that repeats a call if the log or the vault timed out, which happens on a busy disk.
+func Insist(ctx context.Context, method string, args, reply any, conn *grpc.ClientConn, invoke grpc.UnaryInvoker, options ...grpc.CallOption) error {
 	for end := time.Now().Add(Timeout); ; {
 		err := invoke(ctx, method, args, reply, conn, options...)
 		if client.ReasonOf(err) != gatewayv1.Reason_REASON_LOG_UNAVAILABLE || ctx.Err() != nil || time.Now().After(end) ||
@@ -160,5 +167,33 @@ func insist(ctx context.Context, method string, args, reply any, conn *grpc.Clie
 			return err
 		}
 		<-time.After(10 * time.Millisecond)
+	}
+}
+
+// LogEnd returns the last sequence that the tap service has folded, and the number of halves up to it.
+func (a *Apps) LogEnd(t testing.TB) (seq, halves uint64) {
+	t.Helper()
+	o, err := gatewayv1.NewGatewayServiceClient(a).GetOutcomes(t.Context(), tapv1.GetOutcomesRequest_builder{MinSeq: a.Seq}.Build())
+	if err != nil {
+		t.Fatal(err)
+	}
+	return o.GetSeq(), o.GetHalves()
+}
+
+// SetClosing changes the event's closing time and its grace period for uploads.
+func (a *Apps) SetClosing(t testing.TB, closes client.UnixMilli, grace time.Duration) {
+	t.Helper()
+	director := a.OperatorWith(t, "direct")
+	now, err := director.Rules(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	rules, err := eventlog.RulesFromProto(now.GetRules())
+	if err != nil {
+		t.Fatal(err)
+	}
+	rules.Closes, rules.UploadGrace = closes, grace
+	if _, err := director.AdoptRules(t.Context(), eventlog.RulesToProto(rules), now.GetSeq()); err != nil {
+		t.Fatal(err)
 	}
 }

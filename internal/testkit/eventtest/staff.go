@@ -1,4 +1,4 @@
-package harness
+package eventtest
 
 import (
 	"context"
@@ -71,7 +71,7 @@ func (b *StaffBrowser) Renew(t testing.TB, conn grpc.ClientConnInterface) error 
 	return err
 }
 
-// Bearer returns the current token. Pass it to Fixture.Operator.
+// Bearer returns the current token. Pass it to Apps.Operator.
 func (b *StaffBrowser) Bearer() (string, error) { return b.Token, nil }
 
 // NewStaffSecret returns the secret for a new staff link.

@@ -1,4 +1,4 @@
-package harness
+package eventtest
 
 import (
 	"context"
@@ -8,9 +8,6 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"pinfold/client"
-	"pinfold/crowd"
-	"pinfold/internal/testkit/testseed"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
@@ -94,30 +91,4 @@ func (w *watchers) AwaitFinal(t testing.TB, gateway gatewayv1.GatewayServiceClie
 			return proto.Equal(f, want)
 		})
 	}
-}
-
-// Seeds returns three fixed seeds and a fourth that depends on SEED, which it prints.
-func Seeds(t *testing.T) []uint64 {
-	t.Helper()
-	chosen := 3 + testseed.Default()
-	t.Logf("seeds 1, 2, 3 and %d", chosen)
-	return []uint64{1, 2, 3, chosen}
-}
-
-// CheckPhones plays a crowd with the given phone behaviour, and checks the results and the whole log.
-func CheckPhones(t *testing.T, contacts crowd.Contacts, want crowd.Summary, c crowd.Config) {
-	t.Helper()
-	data := t.TempDir()
-	w := StartUp(t, data)
-	r := NewReceipts()
-	c.Gateway, c.Operator, c.Contacts, c.Answered = w.GRPC, client.TokenFile(w.At.Token), contacts, r.Answered
-	got, err := crowd.New(c).Play(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
-	if got := WithoutTimings(got); got != want {
-		t.Errorf("%s phones, seed %d, %d times: got %+v, want %+v", c.Phones, c.Seed, c.Times, got, want)
-	}
-	w.Stop()
-	VerifyStopped(t, data, r)
 }
