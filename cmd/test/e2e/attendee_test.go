@@ -25,8 +25,10 @@ import (
 	"pinfold/client"
 	"pinfold/cmd/internal/harness"
 	"pinfold/internal/serve"
+	"pinfold/internal/testkit/eventtest"
 	cardv1 "pinfold/proto/pinfold/card/v1"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
+	"pinfold/services/gateway/server"
 )
 
 // TestAttendeeJourney follows two people from their invitations to an unfriending. Ben loses the first response of every method.
@@ -142,7 +144,7 @@ func TestAttendeeErrors(t *testing.T) {
 	e.Must(ben.ShareName(ctx, "Ben"))
 
 	cleo := e.join("Cleo")
-	setQRTaps(t, e.OperatorWith(t, "direct"), false, 0)
+	eventtest.SetQRTaps(t, e.OperatorWith(t, "direct"), false, 0)
 	wantErrorWith(t, ben.Connect(ctx, cleo.QRLink()), "enable QR taps")
 }
 

@@ -10,9 +10,12 @@ import (
 	"testing"
 	"time"
 
+	"github.com/nats-io/nats.go"
 	"google.golang.org/grpc"
 
 	"pinfold/client"
+	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/rules"
 	"pinfold/internal/storage/eventlog"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	tapv1 "pinfold/proto/pinfold/tap/v1"
@@ -195,5 +198,34 @@ func (a *Apps) SetClosing(t testing.TB, closes client.UnixMilli, grace time.Dura
 	rules.Closes, rules.UploadGrace = closes, grace
 	if _, err := director.AdoptRules(t.Context(), eventlog.RulesToProto(rules), now.GetSeq()); err != nil {
 		t.Fatal(err)
+	}
+}
+
+// SetQRTaps adopts the rules in force with QR taps on or off and a closing time, and returns the sequence.
+func SetQRTaps(t *testing.T, direct *client.Operator, on bool, closes client.UnixMilli) uint64 {
+	t.Helper()
+	now, err := direct.Rules(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	r, err := eventlog.RulesFromProto(now.GetRules())
+	if err != nil {
+		t.Fatal(err)
+	}
+	r.QRTaps, r.Closes, r.Medals = on, closes, fact.Thresholds{Bronze: 1, Silver: 2, Gold: 3}
+	done, err := direct.AdoptRules(t.Context(), eventlog.RulesToProto(r), now.GetSeq())
+	if err != nil {
+		t.Fatal(err)
+	}
+	return done.GetSeq()
+}
+
+// BreakVault stores a corrupt record, which makes the vault unavailable at every gateway until repair is called.
+func BreakVault(t *testing.T, nc *nats.Conn) (repair func()) {
+	t.Helper()
+	const record = "$KV.PINFOLD_VAULT_" + Games + "_1.gw.corrupt"
+	NoError(t, nc.Publish(record, []byte{0xff}))
+	return func() {
+		NoError(t, nc.PublishMsg(&nats.Msg{Subject: record, Header: nats.Header{"KV-Operation": {"DEL"}}}))
 	}
 }

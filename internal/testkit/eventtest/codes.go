@@ -1,6 +1,7 @@
 package eventtest
 
 import (
+	"context"
 	"errors"
 	"testing"
 
@@ -110,4 +111,25 @@ func (e Event) WantSessionEnded(name string, s *client.Session, want string) {
 	if client.ReasonOf(err) != gatewayv1.Reason_REASON_SESSION_ENDED || got != want {
 		e.T.Errorf("%s: got %v, want SESSION_ENDED with session=%q", name, err, want)
 	}
+}
+
+// Invite creates a movable invitation, or finds the one with this name.
+func (e Event) Invite(name, organisation string) (id, code string) {
+	e.T.Helper()
+	code = client.NewCode()
+	attendee := gatewayv1.Attendee_builder{Name: name, Organisation: organisation, Email: "private@example.org"}.Build()
+	request := gatewayv1.CreateInvitationsRequest_builder{Invitations: []*gatewayv1.NewInvitation{
+		gatewayv1.NewInvitation_builder{Identity: name, Attendee: attendee, Code: code, Movable: true}.Build(),
+	}}
+	r, err := gatewayv1.NewInvitationServiceClient(e.Desk).CreateInvitations(e.T.Context(), request.Build())
+	e.Must(err)
+	return r.GetResults()[0].GetId(), code
+}
+
+// RedeemInApp is like RedeemOnNewPhone, but repeats the call after a transient error.
+func (e Event) RedeemInApp(code string) App {
+	e.T.Helper()
+	a := App{T: e.T, Device: client.NewPin()}
+	Retried(e.T, func(context.Context) (err error) { a.Session, err = e.try(a.Device, code); return err })
+	return a
 }

@@ -8,6 +8,7 @@ import (
 
 	"pinfold/client"
 	"pinfold/internal/domain/fact"
+	"pinfold/internal/domain/statement"
 	cardv1 "pinfold/proto/pinfold/card/v1"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
@@ -98,4 +99,14 @@ func (a *Apps) Enrol(t testing.TB, people ...*Person) {
 		}
 		a.Seq = max(a.Seq, p.Session.Seq())
 	}
+}
+
+// WithTime returns the bytes of a half with another time.
+func WithTime(raw []byte, at fact.UnixMilli) []byte {
+	h, err := statement.ParseHalf(raw)
+	if err != nil {
+		panic(err)
+	}
+	h.Time = at
+	return statement.AppendHalf(nil, h)
 }

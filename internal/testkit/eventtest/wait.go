@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"google.golang.org/genproto/googleapis/rpc/errdetails"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
@@ -45,4 +46,23 @@ func NoError(t testing.TB, err error) {
 	if err != nil {
 		t.Fatal(err)
 	}
+}
+
+// WantReason checks that a call of the client failed for this reason.
+func WantReason(t *testing.T, what string, err error, reason string) {
+	t.Helper()
+	if client.ReasonOf(err).String() != "REASON_"+reason {
+		t.Errorf("%s: got %v, want %s", what, err, reason)
+	}
+}
+
+// WantField checks that an error names this field of the request.
+func WantField(t *testing.T, err error, field string) {
+	t.Helper()
+	for _, d := range status.Convert(err).Details() {
+		if info, ok := d.(*errdetails.ErrorInfo); ok && info.GetMetadata()["field"] == field {
+			return
+		}
+	}
+	t.Errorf("got %v, want an error of the field %s", err, field)
 }

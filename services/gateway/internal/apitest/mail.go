@@ -15,7 +15,7 @@ import (
 )
 
 // PublicURL is the start of the links in mail.
-const PublicURL = "https://pins.example.org"
+const PublicURL = eventtest.PublicURL
 
 // SMTP starts an SMTP server. The option sets PublicURL, and makes a gateway send through that server as team@example.org, without a rate
 // limit. Notices and contacts wait 50 ms instead of two minutes.
@@ -44,4 +44,10 @@ func SMTP(t *testing.T, o smtptest.Options) (*smtptest.Server, Option) {
 			c.Mail.Roots = func() (*x509.CertPool, error) { return roots, nil }
 		}
 	}
+}
+
+// Mail returns the helpers for the mail that this gateway sends to a server from [SMTP].
+func (g *Gateway) Mail(smtp *smtptest.Server) eventtest.MailEvent {
+	g.T.Helper()
+	return eventtest.MailEvent{Event: g.Event, SMTP: smtp, Host: g.Organiser(g.T), HTTP: g.At.HTTP}
 }

@@ -1,4 +1,4 @@
-package e2e
+package attendee_test
 
 import (
 	"bytes"
@@ -10,8 +10,6 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -26,27 +24,26 @@ import (
 	"google.golang.org/protobuf/types/dynamicpb"
 
 	"pinfold/client"
-	"pinfold/cmd/internal/cli/servecmd"
-	"pinfold/cmd/internal/harness"
 	"pinfold/internal/domain/fact"
 	"pinfold/internal/security/access"
 	"pinfold/internal/serve"
 	"pinfold/internal/storage/eventlog"
+	"pinfold/internal/testkit/eventtest"
 	accessv1 "pinfold/proto/pinfold/access/v1"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	tapv1 "pinfold/proto/pinfold/tap/v1"
+	"pinfold/services/gateway/internal/apitest"
+	"pinfold/services/gateway/server"
 )
 
 // What stops those who attack a gateway: docs/security/threat-model.md names these tests.
 
-// withHTTP lets `pinfold up` listen for browsers and scripts.
-func withHTTP(c *servecmd.UpCommand) { c.HTTP = "127.0.0.1:0" }
-
 // TestForgedTokens: nothing but a token that a gateway of these Games has signed, for a session, and that has not ended, lets
 // anybody in.
 func TestForgedTokens(t *testing.T) {
-	w := harness.StartUp(t, t.TempDir())
-	alice := harness.NewPerson(1)
+	t.Parallel()
+	w := apitest.Start(t)
+	alice := eventtest.NewPerson(1)
 	w.Enrol(t, alice)
 	good := w.AccessToken(t, alice, "tokyo2020", time.Now().Add(time.Minute))
 	parts := strings.Split(good, ".")
@@ -62,7 +59,7 @@ func TestForgedTokens(t *testing.T) {
 	header := func(alg string) string {
 		return encode(fmt.Appendf(nil, `{"alg":%q,"kid":%q,"typ":"JWT"}`, alg, set.Keys[0].Kid))
 	}
-	if _, err := gatewayv1.NewGatewayServiceClient(w.GRPC).GetFace(harness.WithToken(t.Context(), good), &gatewayv1.GetFaceRequest{}); err != nil {
+	if _, err := gatewayv1.NewGatewayServiceClient(w.GRPC).GetFace(eventtest.WithToken(t.Context(), good), &gatewayv1.GetFaceRequest{}); err != nil {
 		t.Fatalf("a good token: %v", err)
 	}
 	for name, tt := range map[string]struct{ token, reason string }{
@@ -76,14 +73,14 @@ func TestForgedTokens(t *testing.T) {
 		"far too long":           {strings.Repeat("x", 5000), "NO_TOKEN"},
 		"what an app has signed": {mustSign(t, alice), "NO_TOKEN"},
 	} {
-		_, err := gatewayv1.NewGatewayServiceClient(w.GRPC).GetFace(harness.WithToken(t.Context(), tt.token), &gatewayv1.GetFaceRequest{})
-		harness.WantRefused(t, name, err, codes.Unauthenticated, tt.reason)
+		_, err := gatewayv1.NewGatewayServiceClient(w.GRPC).GetFace(eventtest.WithToken(t.Context(), tt.token), &gatewayv1.GetFaceRequest{})
+		eventtest.WantRefused(t, name, err, codes.Unauthenticated, tt.reason)
 	}
-	_, err = gatewayv1.NewGatewayServiceClient(w.GRPC).GetFace(harness.WithToken(t.Context(), w.OperatorToken(t, "register", "support", "audit", "direct")), &gatewayv1.GetFaceRequest{})
-	harness.WantRefused(t, "of another audience: an operator's", err, codes.PermissionDenied, "NOT_ALLOWED")
+	_, err = gatewayv1.NewGatewayServiceClient(w.GRPC).GetFace(eventtest.WithToken(t.Context(), w.OperatorToken(t, "register", "support", "audit", "direct")), &gatewayv1.GetFaceRequest{})
+	eventtest.WantRefused(t, "of another audience: an operator's", err, codes.PermissionDenied, "NOT_ALLOWED")
 }
 
-func mustSign(t testing.TB, p *harness.Person) string {
+func mustSign(t testing.TB, p *eventtest.Person) string {
 	t.Helper()
 	text, err := access.NewSigner([32]byte{1}).Renew("tokyo2020", 1, p.Session.Kept().Session, time.Now())
 	if err != nil {
@@ -100,10 +97,11 @@ type caller struct {
 
 // TestWhoMayCall calls every method of a gateway as everybody, by gRPC and by HTTP: who is not let in by its rule learns nothing.
 func TestWhoMayCall(t *testing.T) {
-	w := harness.StartUp(t, t.TempDir(), withHTTP)
-	alice := harness.NewPerson(1)
+	t.Parallel()
+	w := apitest.Start(t)
+	alice := eventtest.NewPerson(1)
 	w.Enrol(t, alice)
-	services, err := access.ServicesSecret(filepath.Dir(w.At.Token))
+	services, err := access.ServicesSecret(w.Keys)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -117,9 +115,8 @@ func TestWhoMayCall(t *testing.T) {
 		callers = append(callers, caller{"an operator to " + role.String(), w.OperatorToken(t, role.String()), []accessv1.Rule{accessv1.Rule(role)}})
 	}
 	callers = append(callers, caller{"an organiser", w.OrganiserToken(t), []accessv1.Rule{accessv1.Rule_RULE_REGISTER, accessv1.Rule_RULE_ORGANISER}})
-	everything := harness.MustRun(t, "admin", "token", "--role", "register,support,audit,direct", "--organiser", "--name", "owner",
-		"--key", filepath.Join(filepath.Dir(w.At.Token), access.OperatorKeyFile))
-	callers = append(callers, caller{"an organiser with every role", strings.TrimSpace(everything), []accessv1.Rule{
+	everything := w.SignOperator(t, access.Operator{Name: "owner", Organiser: true}, "register", "support", "audit", "direct")
+	callers = append(callers, caller{"an organiser with every role", everything, []accessv1.Rule{
 		accessv1.Rule_RULE_REGISTER, accessv1.Rule_RULE_SUPPORT, accessv1.Rule_RULE_AUDIT, accessv1.Rule_RULE_DIRECT, accessv1.Rule_RULE_ORGANISER,
 	}})
 	// The handlers of these methods need a role as well as the organiser permission.
@@ -129,9 +126,6 @@ func TestWhoMayCall(t *testing.T) {
 	}
 	tried := 0
 	for _, method := range methods() {
-		if method.ParentFile().Package() != "pinfold.gateway.v1" {
-			continue
-		}
 		name := "/" + string(method.Parent().FullName()) + "/" + string(method.Name())
 		rules, err := access.RulesOf(name)
 		if err != nil {
@@ -167,10 +161,10 @@ func TestWhoMayCall(t *testing.T) {
 // callGRPC calls a method with an empty request, and returns how it ended; a stream is not read to its end.
 func callGRPC(t *testing.T, conn *grpc.ClientConn, method protoreflect.MethodDescriptor, name, token string) (codes.Code, string) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), harness.Timeout)
+	ctx, cancel := context.WithTimeout(t.Context(), eventtest.Timeout)
 	defer cancel()
 	if token != "" {
-		ctx = harness.WithToken(ctx, token)
+		ctx = eventtest.WithToken(ctx, token)
 	}
 	request, answer := dynamicpb.NewMessage(method.Input()), dynamicpb.NewMessage(method.Output())
 	if !method.IsStreamingServer() {
@@ -190,7 +184,7 @@ func callGRPC(t *testing.T, conn *grpc.ClientConn, method protoreflect.MethodDes
 // callHTTP does the same as a script would.
 func callHTTP(t *testing.T, address string, method protoreflect.MethodDescriptor, name, token string) (codes.Code, string) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), harness.Timeout)
+	ctx, cancel := context.WithTimeout(t.Context(), eventtest.Timeout)
 	defer cancel()
 	body, kind := []byte("{}"), "application/json"
 	streams := method.IsStreamingServer() || method.IsStreamingClient()
@@ -244,8 +238,9 @@ func callHTTP(t *testing.T, address string, method protoreflect.MethodDescriptor
 
 // TestTickets: a ticket lets in the app that asked for it, with the proof that was made for it, for what it was made.
 func TestTickets(t *testing.T) {
-	w := harness.StartUp(t, t.TempDir())
-	alice, bob := harness.NewPerson(1), harness.NewPerson(2)
+	t.Parallel()
+	w := apitest.Start(t)
+	alice, bob := eventtest.NewPerson(1), eventtest.NewPerson(2)
 	w.Register(t, alice, bob)
 	g := gatewayv1.NewGatewayServiceClient(w.GRPC)
 	app, thief := access.NewSigner([32]byte{1}), access.NewSigner([32]byte{2})
@@ -262,12 +257,12 @@ func TestTickets(t *testing.T) {
 		t.Errorf("again: got %v, %v, want the session %s", again, err, first.GetId())
 	}
 	_, err = g.OpenSession(t.Context(), request)
-	harness.WantRefused(t, "a proof of pairing to open a session", err, codes.PermissionDenied, "NOT_ALLOWED")
+	eventtest.WantRefused(t, "a proof of pairing to open a session", err, codes.PermissionDenied, "NOT_ALLOWED")
 
 	opening := w.BeginSignIn(t, alice, app, false)
 	good := opening.Prove(t)
 	_, err = g.PairPin(t.Context(), good)
-	harness.WantRefused(t, "a proof of a session to pair", err, codes.PermissionDenied, "NOT_ALLOWED")
+	eventtest.WantRefused(t, "a proof of a session to pair", err, codes.PermissionDenied, "NOT_ALLOWED")
 	bobs := w.BeginSignIn(t, bob, app, true)
 	changed := func(change func(r *gatewayv1.ProveRequest)) *gatewayv1.ProveRequest {
 		r := opening.Prove(t)
@@ -292,25 +287,25 @@ func TestTickets(t *testing.T) {
 		"with what it signs to renew instead": {changed(func(r *gatewayv1.ProveRequest) { r.SetOpen(mustSignOf(t, app)) }), codes.PermissionDenied, "NOT_ALLOWED"},
 	} {
 		_, err := g.OpenSession(t.Context(), tt.request)
-		harness.WantRefused(t, name, err, tt.code, tt.reason)
+		eventtest.WantRefused(t, name, err, tt.code, tt.reason)
 	}
 	old := w.Secrets(t).Tickets.Seal(access.NewTicket(access.Opening, "tokyo2020", 1, alice.Pin.ID(), client.WearerID{}, access.Thumbprint{}, time.Now().Add(-time.Hour)), time.Now())
 	_, err = g.OpenSession(t.Context(), changed(func(r *gatewayv1.ProveRequest) { r.SetTicket(old) }))
-	harness.WantRefused(t, "a ticket whose time is over", err, codes.FailedPrecondition, "CHALLENGE_EXPIRED")
+	eventtest.WantRefused(t, "a ticket whose time is over", err, codes.FailedPrecondition, "CHALLENGE_EXPIRED")
 	other := w.Secrets(t).Tickets.Seal(access.NewTicket(access.Opening, "paris2024", 1, alice.Pin.ID(), client.WearerID{}, access.Thumbprint{}, time.Now()), time.Now())
 	_, err = g.OpenSession(t.Context(), changed(func(r *gatewayv1.ProveRequest) { r.SetTicket(other) }))
-	harness.WantRefused(t, "a ticket of other Games", err, codes.PermissionDenied, "NOT_ALLOWED")
+	eventtest.WantRefused(t, "a ticket of other Games", err, codes.PermissionDenied, "NOT_ALLOWED")
 
 	// It was ended: what opened it opens nothing any more.
 	session, err := g.OpenSession(t.Context(), good)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := g.EndSession(harness.WithToken(t.Context(), session.GetAccessToken()), &gatewayv1.EndSessionRequest{}); err != nil {
+	if _, err := g.EndSession(eventtest.WithToken(t.Context(), session.GetAccessToken()), &gatewayv1.EndSessionRequest{}); err != nil {
 		t.Fatal(err)
 	}
 	_, err = g.OpenSession(t.Context(), good)
-	harness.WantRefused(t, "a session that was ended", err, codes.FailedPrecondition, "SESSION_ENDED")
+	eventtest.WantRefused(t, "a session that was ended", err, codes.FailedPrecondition, "SESSION_ENDED")
 }
 
 func mustSignOf(t testing.TB, app access.Signer) string {
@@ -324,8 +319,9 @@ func mustSignOf(t testing.TB, app access.Signer) string {
 
 // TestRenewals: a renewal counts once, by a clock that is right, for the app whose session it is.
 func TestRenewals(t *testing.T) {
-	w := harness.StartUp(t, t.TempDir())
-	alice := harness.NewPerson(1)
+	t.Parallel()
+	w := apitest.Start(t)
+	alice := eventtest.NewPerson(1)
 	w.Register(t, alice)
 	g := gatewayv1.NewGatewayServiceClient(w.GRPC)
 	app := access.NewSigner([32]byte{1})
@@ -350,18 +346,18 @@ func TestRenewals(t *testing.T) {
 		t.Fatal(err)
 	}
 	_, err = g.RenewSession(t.Context(), gatewayv1.RenewSessionRequest_builder{Renewal: text}.Build())
-	harness.WantRefused(t, "a renewal that was granted", err, codes.FailedPrecondition, "STALE")
+	eventtest.WantRefused(t, "a renewal that was granted", err, codes.FailedPrecondition, "STALE")
 	_, err = renew(app, 1, time.Now().Add(60*24*time.Hour))
-	harness.WantRefused(t, "a clock 60 days ahead", err, codes.FailedPrecondition, "CLOCK_WRONG")
+	eventtest.WantRefused(t, "a clock 60 days ahead", err, codes.FailedPrecondition, "CLOCK_WRONG")
 	_, err = renew(app, 2, time.Now())
-	harness.WantRefused(t, "of another epoch", err, codes.FailedPrecondition, "EPOCH_CHANGED")
+	eventtest.WantRefused(t, "of another epoch", err, codes.FailedPrecondition, "EPOCH_CHANGED")
 	_, err = renew(access.NewSigner([32]byte{2}), 1, time.Now())
-	harness.WantRefused(t, "by another app", err, codes.PermissionDenied, "NOT_ALLOWED")
-	if _, err := g.EndSession(harness.WithToken(t.Context(), session.GetAccessToken()), &gatewayv1.EndSessionRequest{}); err != nil {
+	eventtest.WantRefused(t, "by another app", err, codes.PermissionDenied, "NOT_ALLOWED")
+	if _, err := g.EndSession(eventtest.WithToken(t.Context(), session.GetAccessToken()), &gatewayv1.EndSessionRequest{}); err != nil {
 		t.Fatal(err)
 	}
 	_, err = renew(app, 1, time.Now())
-	harness.WantRefused(t, "of a session that was ended", err, codes.FailedPrecondition, "SESSION_ENDED")
+	eventtest.WantRefused(t, "of a session that was ended", err, codes.FailedPrecondition, "SESSION_ENDED")
 }
 
 func accessSession(text string) (id client.SessionID, err error) {
@@ -379,15 +375,16 @@ func nextError(stream grpc.ServerStreamingClient[gatewayv1.Face]) error {
 
 // TestWatchEnds: no watch outlives its token, nor the pin whose session it is.
 func TestWatchEnds(t *testing.T) {
-	w := harness.StartUp(t, t.TempDir())
-	alice, bob := harness.NewPerson(1), harness.NewPerson(2)
+	t.Parallel()
+	w := apitest.Start(t)
+	alice, bob := eventtest.NewPerson(1), eventtest.NewPerson(2)
 	w.Enrol(t, alice, bob)
 	g := gatewayv1.NewGatewayServiceClient(w.GRPC)
-	short, err := g.WatchFace(harness.WithToken(t.Context(), w.AccessToken(t, alice, "tokyo2020", time.Now().Add(2*time.Second))), &gatewayv1.GetFaceRequest{})
+	short, err := g.WatchFace(eventtest.WithToken(t.Context(), w.AccessToken(t, alice, "tokyo2020", time.Now().Add(2*time.Second))), &gatewayv1.GetFaceRequest{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	harness.WantRefused(t, "a watch past its token's end", nextError(short), codes.Unauthenticated, "TOKEN_EXPIRED")
+	eventtest.WantRefused(t, "a watch past its token's end", nextError(short), codes.Unauthenticated, "TOKEN_EXPIRED")
 
 	other, err := w.Enter(t.Context(), client.NewApp(), bob.Pin.ID(), func(c client.Challenge) client.Signed { return bob.Pin.Prove(c, client.Now()) }, nil)
 	if err != nil {
@@ -403,18 +400,19 @@ func TestWatchEnds(t *testing.T) {
 	if err := bob.Session.ReportLost(t.Context(), bob.Pin.ID()); err != nil {
 		t.Fatal(err)
 	}
-	harness.WantRefused(t, "a watch of a pin that was reported lost", nextError(watch), codes.Unauthenticated, "SESSION_ENDED")
+	eventtest.WantRefused(t, "a watch of a pin that was reported lost", nextError(watch), codes.Unauthenticated, "SESSION_ENDED")
 	_, err = other.Face(t.Context(), 0)
-	harness.WantRefused(t, "its token", err, codes.Unauthenticated, "SESSION_ENDED")
+	eventtest.WantRefused(t, "its token", err, codes.Unauthenticated, "SESSION_ENDED")
 }
 
 // TestLostPin: who has lost the only pin, and says so, pairs another one with the same wearer, and can do nothing else until then.
 func TestLostPin(t *testing.T) {
-	w := harness.StartUp(t, t.TempDir())
-	alice, bob, next := harness.NewPerson(1), harness.NewPerson(2), harness.NewPerson(3)
+	t.Parallel()
+	w := apitest.Start(t)
+	alice, bob, next := eventtest.NewPerson(1), eventtest.NewPerson(2), eventtest.NewPerson(3)
 	w.Enrol(t, alice, bob)
 	w.Register(t, next)
-	a, b := harness.TapPins(t, alice, bob)
+	a, b := eventtest.TapPins(t, alice, bob)
 	if _, err := w.Deliver(t.Context(), alice.Pin, a, b); err != nil {
 		t.Fatal(err)
 	}
@@ -424,14 +422,14 @@ func TestLostPin(t *testing.T) {
 		}
 	}
 	_, err := alice.Session.Face(t.Context(), 0)
-	harness.WantRefused(t, "reading", err, codes.PermissionDenied, "SESSION_ENDED")
+	eventtest.WantRefused(t, "reading", err, codes.PermissionDenied, "SESSION_ENDED")
 	pairing, err := alice.Session.BeginAnother(t.Context(), next.Pin.ID())
 	if err != nil {
 		t.Fatal(err)
 	}
 	app := client.NewApp()
 	_, err = w.Open(t.Context(), app, pairing, next.Pin.Prove(pairing.Challenge, client.Now()))
-	harness.WantRefused(t, "by another app than the one that asked", err, codes.PermissionDenied, "NOT_ALLOWED")
+	eventtest.WantRefused(t, "by another app than the one that asked", err, codes.PermissionDenied, "NOT_ALLOWED")
 	session, err := alice.Session.Open(t.Context(), pairing, next.Pin.Prove(pairing.Challenge, client.Now()))
 	if err != nil {
 		t.Fatal(err)
@@ -447,18 +445,19 @@ func TestLostPin(t *testing.T) {
 // TestFinder: who finds a pin and opens a session with it can do nothing that lasts while an older session lives, which can
 // throw them out.
 func TestFinder(t *testing.T) {
-	w := harness.StartUp(t, t.TempDir())
-	alice, own := harness.NewPerson(1), harness.NewPerson(2)
+	t.Parallel()
+	w := apitest.Start(t)
+	alice, own := eventtest.NewPerson(1), eventtest.NewPerson(2)
 	w.Enrol(t, alice)
 	w.Register(t, own)
 	finder, err := w.Enter(t.Context(), client.NewApp(), alice.Pin.ID(), func(c client.Challenge) client.Signed { return alice.Pin.Prove(c, client.Now()) }, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
-	harness.WantRefused(t, "reporting it lost", finder.ReportLost(t.Context(), alice.Pin.ID()), codes.FailedPrecondition, "YOUNG_SESSION")
-	harness.WantRefused(t, "ending the older session", finder.EndOther(t.Context(), alice.Session.Kept().Session), codes.FailedPrecondition, "YOUNG_SESSION")
+	eventtest.WantRefused(t, "reporting it lost", finder.ReportLost(t.Context(), alice.Pin.ID()), codes.FailedPrecondition, "YOUNG_SESSION")
+	eventtest.WantRefused(t, "ending the older session", finder.EndOther(t.Context(), alice.Session.Kept().Session), codes.FailedPrecondition, "YOUNG_SESSION")
 	_, err = finder.BeginAnother(t.Context(), own.Pin.ID())
-	harness.WantRefused(t, "pairing a pin of their own", err, codes.FailedPrecondition, "YOUNG_SESSION")
+	eventtest.WantRefused(t, "pairing a pin of their own", err, codes.FailedPrecondition, "YOUNG_SESSION")
 
 	list, err := gatewayv1.NewGatewayServiceClient(alice.Session).ListSessions(t.Context(), &gatewayv1.ListSessionsRequest{})
 	if err != nil || len(list.GetSessions()) != 2 || !list.GetSessions()[0].GetCurrent() {
@@ -468,15 +467,16 @@ func TestFinder(t *testing.T) {
 		t.Fatal(err)
 	}
 	_, err = finder.BeginAnother(t.Context(), own.Pin.ID())
-	harness.WantRefused(t, "after it was ended", err, codes.FailedPrecondition, "SESSION_ENDED")
+	eventtest.WantRefused(t, "after it was ended", err, codes.FailedPrecondition, "SESSION_ENDED")
 }
 
 // TestNobodyElses: what is another's, and what does not exist, are answered alike, to the letter.
 func TestNobodyElses(t *testing.T) {
-	w := harness.StartUp(t, t.TempDir())
-	alice, bob, carol := harness.NewPerson(1), harness.NewPerson(2), harness.NewPerson(3)
+	t.Parallel()
+	w := apitest.Start(t)
+	alice, bob, carol := eventtest.NewPerson(1), eventtest.NewPerson(2), eventtest.NewPerson(3)
 	w.Enrol(t, alice, bob, carol)
-	a, b := harness.TapPins(t, alice, bob)
+	a, b := eventtest.TapPins(t, alice, bob)
 	delivered, err := w.Deliver(t.Context(), alice.Pin, a, b)
 	if err != nil {
 		t.Fatal(err)
@@ -517,10 +517,10 @@ func TestNobodyElses(t *testing.T) {
 		alike("a pin"+age, func(theirs bool) (string, error) {
 			id := alice.Pin.ID()
 			if !theirs {
-				id = harness.NewPerson(9).Pin.ID()
+				id = eventtest.NewPerson(9).Pin.ID()
 			}
 			err := session.ReportLost(t.Context(), id)
-			harness.WantRefused(t, "a pin"+age, err, codes.FailedPrecondition, "UNKNOWN_PIN")
+			eventtest.WantRefused(t, "a pin"+age, err, codes.FailedPrecondition, "UNKNOWN_PIN")
 			return id.String(), err
 		})
 		alike("a session"+age, func(theirs bool) (string, error) {
@@ -529,48 +529,20 @@ func TestNobodyElses(t *testing.T) {
 				id = client.SessionID{1}
 			}
 			err := session.EndOther(t.Context(), id)
-			harness.WantRefused(t, "a session"+age, err, codes.PermissionDenied, "NOT_ALLOWED")
+			eventtest.WantRefused(t, "a session"+age, err, codes.PermissionDenied, "NOT_ALLOWED")
 			return id.String(), err
 		})
 	}
 }
 
-// TestOperators: a token lets do what its roles say, until it is denied.
-func TestOperators(t *testing.T) {
-	w := harness.StartUp(t, t.TempDir())
-	file := filepath.Join(t.TempDir(), "token")
-	if err := os.WriteFile(file, []byte(w.OperatorToken(t, "register")), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	operator := w.Operator(client.TokenFile(file))
-	if err := operator.Register(t.Context(), harness.NewPerson(1).Pin.Key()); err != nil {
-		t.Fatal(err)
-	}
-	_, err := operator.PairingCode(t.Context(), client.WearerID{1}, 0)
-	harness.WantRefused(t, "a role too low", err, codes.PermissionDenied, "NOT_ALLOWED")
-	secrets := filepath.Join(t.TempDir(), "secrets")
-	harness.MustRun(t, "admin", "secrets", secrets)
-	forged := strings.TrimSpace(harness.MustRun(t, "admin", "token", "--role", "register", "--name", "desk-1", "--key", filepath.Join(secrets, "operator.key")))
-	err = w.Operator(func() (string, error) { return forged, nil }).Register(t.Context(), harness.NewPerson(2).Pin.Key())
-	harness.WantRefused(t, "a key that is not the operators'", err, codes.Unauthenticated, "NO_TOKEN")
-
-	harness.MustRun(t, "admin", "deny", file, "--secrets", filepath.Dir(w.At.Token))
-	for end := time.Now().Add(harness.Timeout); ; {
-		if err = operator.Register(t.Context(), harness.NewPerson(2).Pin.Key()); err != nil || time.Now().After(end) {
-			break
-		}
-		<-time.After(20 * time.Millisecond)
-	}
-	harness.WantRefused(t, "a token that was denied", err, codes.Unauthenticated, "NO_TOKEN")
-}
-
 // TestCodes: a one-time code is good once, for what it was given out.
 func TestCodes(t *testing.T) {
-	w := harness.StartUp(t, t.TempDir(), func(c *servecmd.UpCommand) { c.GuestPins = 2 })
-	alice := harness.NewPerson(1)
+	t.Parallel()
+	w := apitest.Start(t, func(c *server.Config) { c.Sessions.GuestPins = 2 })
+	alice := eventtest.NewPerson(1)
 	w.Enrol(t, alice)
 	support := w.Operator(func() (string, error) { return w.OperatorToken(t, "support"), nil })
-	enter := func(p *harness.Person) (*client.Session, error) {
+	enter := func(p *eventtest.Person) (*client.Session, error) {
 		return w.Enter(t.Context(), client.NewApp(), p.Pin.ID(), func(c client.Challenge) client.Signed { return p.Pin.Prove(c, client.Now()) }, nil)
 	}
 
@@ -583,7 +555,7 @@ func TestCodes(t *testing.T) {
 		}
 		codesLeft = append(codesLeft, code)
 	}
-	guest, thief := harness.NewPerson(10), harness.NewPerson(11)
+	guest, thief := eventtest.NewPerson(10), eventtest.NewPerson(11)
 	for range 2 { // the answer was lost
 		if err := w.RegisterSoftwarePin(t.Context(), guest.Pin.Key(), codesLeft[0]); err != nil {
 			t.Fatal(err)
@@ -592,24 +564,24 @@ func TestCodes(t *testing.T) {
 	if _, err := enter(guest); err != nil {
 		t.Error(err)
 	}
-	harness.WantRefused(t, "a code that was used", w.RegisterSoftwarePin(t.Context(), thief.Pin.Key(), codesLeft[0]), codes.FailedPrecondition, "CODE_SPENT")
-	harness.WantRefused(t, "a code that is none", w.RegisterSoftwarePin(t.Context(), thief.Pin.Key(), "aaaaaaaaaaaaaaaa"), codes.FailedPrecondition, "CODE_SPENT")
+	eventtest.WantRefused(t, "a code that was used", w.RegisterSoftwarePin(t.Context(), thief.Pin.Key(), codesLeft[0]), codes.FailedPrecondition, "CODE_SPENT")
+	eventtest.WantRefused(t, "a code that is none", w.RegisterSoftwarePin(t.Context(), thief.Pin.Key(), "aaaaaaaaaaaaaaaa"), codes.FailedPrecondition, "CODE_SPENT")
 	if err := w.RegisterSoftwarePin(t.Context(), thief.Pin.Key(), codesLeft[1]); err != nil {
 		t.Error(err)
 	}
-	harness.WantRefused(t, "one more than there may be", w.RegisterSoftwarePin(t.Context(), harness.NewPerson(12).Pin.Key(), codesLeft[2]), codes.ResourceExhausted, "TOO_MANY_PINS")
+	eventtest.WantRefused(t, "one more than there may be", w.RegisterSoftwarePin(t.Context(), eventtest.NewPerson(12).Pin.Key(), codesLeft[2]), codes.ResourceExhausted, "TOO_MANY_PINS")
 
 	// A wearer who has lost everything.
 	_, err := support.PairingCode(t.Context(), client.WearerID{1}, 0)
-	harness.WantRefused(t, "a wearer who is none", err, codes.FailedPrecondition, "UNPAIRED_PIN")
+	eventtest.WantRefused(t, "a wearer who is none", err, codes.FailedPrecondition, "UNPAIRED_PIN")
 	code, err := support.PairingCode(t.Context(), alice.Wearer, time.Hour)
 	if err != nil {
 		t.Fatal(err)
 	}
-	next := harness.NewPerson(3)
+	next := eventtest.NewPerson(3)
 	w.Register(t, next)
 	_, err = w.BeginWithCode(t.Context(), client.NewApp(), next.Pin.ID(), codesLeft[2])
-	harness.WantRefused(t, "a code of another kind", err, codes.FailedPrecondition, "CODE_SPENT")
+	eventtest.WantRefused(t, "a code of another kind", err, codes.FailedPrecondition, "CODE_SPENT")
 	app := client.NewApp()
 	pairing, err := w.BeginWithCode(t.Context(), app, next.Pin.ID(), code)
 	if err != nil {
@@ -628,8 +600,9 @@ func TestCodes(t *testing.T) {
 // TestBegunTooOften: whoever asks, sessions can be begun for a pin 30 times in five minutes. Others are not held up, nor is the
 // session that there is.
 func TestBegunTooOften(t *testing.T) {
-	w := harness.StartUp(t, t.TempDir())
-	alice, bob := harness.NewPerson(1), harness.NewPerson(2)
+	t.Parallel()
+	w := apitest.Start(t)
+	alice, bob := eventtest.NewPerson(1), eventtest.NewPerson(2)
 	w.Enrol(t, alice, bob)
 	var err error
 	var asking sync.WaitGroup
@@ -651,7 +624,7 @@ func TestBegunTooOften(t *testing.T) {
 	if n != 11 { // one was begun to let her in
 		t.Errorf("%d of 40 were refused, want 11", n)
 	}
-	harness.WantRefused(t, "begun too often", err, codes.ResourceExhausted, "RATE_LIMITED")
+	eventtest.WantRefused(t, "begun too often", err, codes.ResourceExhausted, "RATE_LIMITED")
 	if _, err := w.Begin(t.Context(), client.NewApp(), bob.Pin.ID()); err != nil {
 		t.Error(err)
 	}
@@ -662,7 +635,8 @@ func TestBegunTooOften(t *testing.T) {
 
 // TestPublicKeys: anybody can verify access tokens by what the gateway publishes.
 func TestPublicKeys(t *testing.T) {
-	w := harness.StartUp(t, t.TempDir(), withHTTP)
+	t.Parallel()
+	w := apitest.Start(t)
 	answer, err := http.Get("http://" + w.At.HTTP + "/.well-known/jwks.json") //nolint:noctx // a page is asked for as a browser does
 	if err != nil {
 		t.Fatal(err)
@@ -690,9 +664,8 @@ func TestPublicKeys(t *testing.T) {
 // TestOneTicketTwoGateways: a proof that comes to two gateways at once opens one session, whose token both take.
 func TestOneTicketTwoGateways(t *testing.T) {
 	t.Parallel()
-	nats := harness.StartNATS(t, t.TempDir())
-	gateways := []*harness.LocalGateway{harness.StartGateway(t, nats.URL(), t.TempDir(), "--begin"), harness.StartGateway(t, nats.URL(), t.TempDir(), "--join")}
-	alice := harness.NewPerson(1)
+	gateways := startTwo(t)
+	alice := eventtest.NewPerson(1)
 	gateways[0].Register(t, alice)
 	request := gateways[0].BeginSignIn(t, alice, access.NewSigner([32]byte{1}), true).Prove(t)
 	sessions := make([]*gatewayv1.Session, len(gateways))
@@ -712,8 +685,8 @@ func TestOneTicketTwoGateways(t *testing.T) {
 		t.Errorf("got %v and %v, want one session", a, b)
 	}
 	for i, g := range gateways {
-		harness.Await(t, "the session, which the vault's watch brings", func() bool {
-			list, err := gatewayv1.NewGatewayServiceClient(g.GRPC).ListSessions(harness.WithToken(t.Context(), sessions[1-i].GetAccessToken()), &gatewayv1.ListSessionsRequest{})
+		eventtest.Await(t, "the session, which the vault's watch brings", func() bool {
+			list, err := gatewayv1.NewGatewayServiceClient(g.GRPC).ListSessions(eventtest.WithToken(t.Context(), sessions[1-i].GetAccessToken()), &gatewayv1.ListSessionsRequest{})
 			if err != nil || len(list.GetSessions()) > 1 {
 				t.Fatalf("gateway %d: got %v, %v, want that session alone", i, list, err)
 			}
@@ -725,9 +698,9 @@ func TestOneTicketTwoGateways(t *testing.T) {
 // TestErased: once a gateway has folded that a wearer was erased, their watches end, their tokens are taken no more, and their
 // sessions go.
 func TestErased(t *testing.T) {
-	nats := harness.StartNATS(t, t.TempDir())
-	g := harness.StartGateway(t, nats.URL(), t.TempDir(), append(harness.StartServices(t, nats.URL()), "--begin")...)
-	alice, bob := harness.NewPerson(1), harness.NewPerson(2)
+	t.Parallel()
+	g := apitest.Start(t)
+	alice, bob := eventtest.NewPerson(1), eventtest.NewPerson(2)
 	g.Enrol(t, alice, bob)
 	watch, err := gatewayv1.NewGatewayServiceClient(alice.Session).WatchFace(t.Context(), &gatewayv1.GetFaceRequest{})
 	if err != nil {
@@ -736,23 +709,14 @@ func TestErased(t *testing.T) {
 	if _, err := watch.Recv(); err != nil {
 		t.Fatal(err)
 	}
-	nc, err := nats.Connect()
-	if err != nil {
+	if _, err := g.Log().Append(t.Context(), eventlog.Batch{Records: []fact.Record{{Fact: fact.WearerErased{Wearer: alice.Wearer}}}}); err != nil {
 		t.Fatal(err)
 	}
-	defer nc.Close()
-	log, err := eventlog.Open(t.Context(), nc, "tokyo2020")
-	if err != nil {
-		t.Fatal(err)
-	}
-	if _, err := log.Append(t.Context(), eventlog.Batch{Records: []fact.Record{{Fact: fact.WearerErased{Wearer: alice.Wearer}}}}); err != nil {
-		t.Fatal(err)
-	}
-	harness.WantRefused(t, "a watch", nextError(watch), codes.Unauthenticated, "SESSION_ENDED")
+	eventtest.WantRefused(t, "a watch", nextError(watch), codes.Unauthenticated, "SESSION_ENDED")
 	_, err = alice.Session.Face(t.Context(), 0)
-	harness.WantRefused(t, "a token", err, codes.Unauthenticated, "SESSION_ENDED")
+	eventtest.WantRefused(t, "a token", err, codes.Unauthenticated, "SESSION_ENDED")
 	_, err = g.Begin(t.Context(), client.NewApp(), alice.Pin.ID())
-	harness.WantRefused(t, "the pin", err, codes.FailedPrecondition, "RETIRED_PIN")
+	eventtest.WantRefused(t, "the pin", err, codes.FailedPrecondition, "RETIRED_PIN")
 	if _, err := bob.Session.Face(t.Context(), 0); err != nil {
 		t.Errorf("another wearer: %v", err)
 	}

@@ -1,4 +1,4 @@
-package e2e
+package attendee_test
 
 import (
 	"strings"
@@ -6,15 +6,16 @@ import (
 
 	"github.com/emersion/go-vcard"
 
-	"pinfold/cmd/internal/harness"
+	"pinfold/internal/testkit/eventtest"
 	cardv1 "pinfold/proto/pinfold/card/v1"
+	"pinfold/services/gateway/internal/apitest"
 )
 
 // TestContactAPI: an app that sends only a label and a text gets the kind and link back, and friends get either vCard version.
 func TestContactAPI(t *testing.T) {
 	t.Parallel()
-	w := harness.StartUp(t, t.TempDir())
-	alice, bob := harness.NewPerson(1), harness.NewPerson(2)
+	w := apitest.Start(t)
+	alice, bob := eventtest.NewPerson(1), eventtest.NewPerson(2)
 	w.Enrol(t, alice, bob)
 	seq := w.Befriend(t, alice, bob)
 	pasted := cardv1.Handle_builder{Label: "Work", Text: "\u202d(+1) 202 555 0143\u202c", Audience: cardv1.Audience_AUDIENCE_FRIENDS}.Build()

@@ -1,16 +1,17 @@
 //go:build long
 
-package e2e
+package attendee_test
 
 import (
 	"fmt"
+	"os"
 	"path/filepath"
 	"slices"
 	"testing"
 	"time"
 
 	"pinfold/client"
-	"pinfold/cmd/internal/harness"
+	"pinfold/internal/testkit/eventtest"
 	cardv1 "pinfold/proto/pinfold/card/v1"
 )
 
@@ -19,20 +20,22 @@ func TestThousandPins(t *testing.T) {
 	const friends, runs = 1000, 21
 	e, ctx := startPinEvent(t), t.Context()
 	ana := e.join("Ana", "")
-	var people []qrApp
+	var people []eventtest.App
 	var seq uint64
 	for i := range friends {
 		p := e.join(fmt.Sprint("Friend ", i), "Atlantis")
-		p.changeCard(func(c *cardv1.Card) { c.SetOrganisation(field("Atlantis Ltd", cardv1.Audience_AUDIENCE_FRIENDS)) })
-		seq = p.scan(ana.pin.Offer(client.Now()))
+		p.EditCard(func(c *cardv1.Card) {
+			c.SetOrganisation(eventtest.Field("Atlantis Ltd", cardv1.Audience_AUDIENCE_FRIENDS))
+		})
+		seq = p.Scan(ana.Device.Offer(client.Now()))
 		people = append(people, p)
 	}
-	for _, r := range ana.requests(seq, friends) {
-		seq = ana.accept(r)
+	for _, r := range ana.WantRequests(seq, friends) {
+		seq = ana.Accept(r)
 	}
 	measure := func(what string, wantPins int) {
 		var took []time.Duration
-		harness.Await(t, what, func() bool {
+		eventtest.Await(t, what, func() bool {
 			began, listed, pins := time.Now(), 0, 0
 			for f, err := range ana.FriendsWithDetails(ctx, seq) {
 				if err != nil {
@@ -51,10 +54,10 @@ func TestThousandPins(t *testing.T) {
 		t.Logf("%s: fastest %v, median %v", what, took[0], took[runs/2])
 	}
 	measure("cards only", 0)
-	harness.WriteFile(t, filepath.Join(e.branding, "teams.csv"), "Atlantis\n")
+	eventtest.NoError(t, os.WriteFile(filepath.Join(e.branding, "teams.csv"), []byte("Atlantis\n"), 0o600))
 	for _, p := range people {
 		_, err := p.SetDesign(ctx, &cardv1.Design{})
-		noError(t, err)
+		eventtest.NoError(t, err)
 	}
 	measure("cards, designs and teams", friends)
 	if album, err := ana.Album(ctx, seq); err != nil || len(album) != 1 || album[0].GetFriends() != friends {

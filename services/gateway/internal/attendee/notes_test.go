@@ -1,14 +1,11 @@
-package e2e
+package attendee_test
 
 import (
 	"bytes"
 	"context"
 	"encoding/csv"
 	"encoding/json"
-	"io/fs"
 	"maps"
-	"os"
-	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -19,46 +16,16 @@ import (
 	"google.golang.org/protobuf/encoding/prototext"
 
 	"pinfold/client"
-	"pinfold/cmd/internal/harness"
-	"pinfold/internal/security/access"
+	"pinfold/internal/testkit/eventtest"
 	cardv1 "pinfold/proto/pinfold/card/v1"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	tapv1 "pinfold/proto/pinfold/tap/v1"
+	"pinfold/services/gateway/internal/apitest"
 )
 
-// retried repeats a call while it fails with a transient error.
-func retried(t *testing.T, call func(context.Context) error) {
+func noteAbout(t *testing.T, s *client.Session, friend *eventtest.Person) string {
 	t.Helper()
-	if err := client.Persist(t.Context(), call, nil); err != nil {
-		t.Fatal(err)
-	}
-}
-
-func writeNote(t *testing.T, s *client.Session, about *harness.Person, text string) (stored string) {
-	t.Helper()
-	retried(t, func(ctx context.Context) (err error) { stored, err = s.SetNote(ctx, about.Wearer, text); return err })
-	return stored
-}
-
-// friendDetails returns the session's friends by wearer id.
-func friendDetails(t *testing.T, s *client.Session, minSeq uint64) map[string]*tapv1.Friend {
-	t.Helper()
-	all := map[string]*tapv1.Friend{}
-	retried(t, func(ctx context.Context) error {
-		for f, err := range s.FriendsWithDetails(ctx, minSeq) {
-			if err != nil {
-				return err
-			}
-			all[f.GetWearer()] = f
-		}
-		return nil
-	})
-	return all
-}
-
-func noteAbout(t *testing.T, s *client.Session, friend *harness.Person) string {
-	t.Helper()
-	return friendDetails(t, s, 0)[friend.Wearer.String()].GetPrivateNote()
+	return eventtest.FriendDetails(t, s, 0)[friend.Wearer.String()].GetPrivateNote()
 }
 
 // exportedDetails returns the notes and the meeting times in ExportMe, by wearer id.
@@ -68,7 +35,7 @@ func exportedDetails(t *testing.T, s *client.Session) (notes, met map[string]str
 		Notes   []struct{ Wearer, Text string }
 		Friends []struct{ Wearer, MetMs string }
 	}
-	retried(t, func(ctx context.Context) error {
+	eventtest.Retried(t, func(ctx context.Context) error {
 		text, err := s.ExportMe(ctx)
 		if err != nil {
 			return err
@@ -96,20 +63,20 @@ func TestNoteLife(t *testing.T) {
 	for name, stranger := range map[string]client.WearerID{"a stranger": bob, "herself": l.alice.Wearer, "nobody": {}} {
 		for _, text := range []string{"text", ""} {
 			_, err := alice.SetNote(ctx, stranger, text)
-			harness.WantRefused(t, "a note about "+name, err, codes.NotFound, "NOT_FRIENDS")
+			eventtest.WantRefused(t, "a note about "+name, err, codes.NotFound, "NOT_FRIENDS")
 		}
 	}
 	friendship := l.met(l.alice, l.bob)
-	writeNote(t, l.sessions[l.alice][1], l.bob, "a draft") // without waiting for the friendship
+	eventtest.WriteNote(t, l.sessions[l.alice][1], l.bob, "a draft") // without waiting for the friendship
 	checkNoteConflicts(t, l)
 	const note = "Café at noon\nsecret words"
-	if got := writeNote(t, alice, l.bob, " \u202aCafe\u0301 at noon\u202c\r\nsecret words\n"); got != note {
+	if got := eventtest.WriteNote(t, alice, l.bob, " \u202aCafe\u0301 at noon\u202c\r\nsecret words\n"); got != note {
 		t.Errorf("stored %q, want %q", got, note)
 	}
 	l.everywhere("the author reads it", noteIs(note))
 	for _, size := range []int{501, 20_000} {
 		_, err := alice.SetNote(ctx, bob, strings.Repeat("x", size))
-		harness.WantRefused(t, "a long note", err, codes.InvalidArgument, "MALFORMED")
+		eventtest.WantRefused(t, "a long note", err, codes.InvalidArgument, "MALFORMED")
 		if strings.Contains(err.Error(), "card") {
 			t.Errorf("the error names a card: %v", err)
 		}
@@ -128,21 +95,21 @@ func TestNoteLife(t *testing.T) {
 		t.Errorf("after unfriending: exported %q, want the note", notes)
 	}
 	_, err := alice.SetNote(ctx, bob, "more")
-	harness.WantRefused(t, "a note about a former friend", err, codes.NotFound, "NOT_FRIENDS")
-	if got := friendDetails(t, alice, l.met(l.alice, l.bob))[bob.String()].GetPrivateNote(); got != note {
+	eventtest.WantRefused(t, "a note about a former friend", err, codes.NotFound, "NOT_FRIENDS")
+	if got := eventtest.FriendDetails(t, alice, l.met(l.alice, l.bob))[bob.String()].GetPrivateNote(); got != note {
 		t.Errorf("friends again: got %q, want the note", got)
 	}
 	if _, err := l.bob.Session.Block(ctx, l.alice.Wearer, 0, l.bob.Pin.Counter()); err != nil {
 		t.Fatal(err)
 	}
-	writeNote(t, alice, l.bob, "")
+	eventtest.WriteNote(t, alice, l.bob, "")
 	if notes, _ := exportedDetails(t, alice); len(notes) != 0 {
 		t.Errorf("deleted after a block: exported %q", notes)
 	}
 
 	l.met(l.alice, l.carol)
-	writeNote(t, alice, l.carol, note)
-	retried(t, l.carol.Session.EraseMe)
+	eventtest.WriteNote(t, alice, l.carol, note)
+	eventtest.Retried(t, l.carol.Session.EraseMe)
 	if got := noteAbout(t, alice, l.carol); got != note {
 		t.Errorf("after the friend's erasure: got %q, want the note", got)
 	}
@@ -168,13 +135,13 @@ func checkNoteConflicts(t *testing.T, l *lives) {
 		{"", merged, merged, false},
 	} {
 		var got *gatewayv1.SetNoteResponse
-		retried(t, func(ctx context.Context) (err error) { got, err = replace(ctx, i%2, step.old, step.text); return err })
+		eventtest.Retried(t, func(ctx context.Context) (err error) { got, err = replace(ctx, i%2, step.old, step.text); return err })
 		if got.GetText() != step.want || got.GetConflict() != step.conflict {
 			t.Errorf("replace %q with %.20q: got %.80v, want %.20q and conflict %t", step.old, step.text, got, step.want, step.conflict)
 		}
 	}
 	_, err := replace(t.Context(), 0, merged, merged+"x")
-	harness.WantRefused(t, "a long merged note", err, codes.InvalidArgument, "MALFORMED")
+	eventtest.WantRefused(t, "a long merged note", err, codes.InvalidArgument, "MALFORMED")
 }
 
 // checkNotePrivacy checks that neither Bob nor an operator can read the words in Alice's note about Bob.
@@ -182,14 +149,13 @@ func checkNotePrivacy(t *testing.T, l *lives, words string) {
 	t.Helper()
 	request := tapv1.ListFriendsRequest_builder{Wearer: l.alice.Wearer.String(), WithDetails: true}.Build()
 	_, err := gatewayv1.NewGatewayServiceClient(l.bob.Session).ListFriends(t.Context(), request)
-	harness.WantRefused(t, "the friend lists the author's friends", err, codes.PermissionDenied, "NOT_ALLOWED")
+	eventtest.WantRefused(t, "the friend lists the author's friends", err, codes.PermissionDenied, "NOT_ALLOWED")
 	if notes, _ := exportedDetails(t, l.bob.Session); len(notes) != 0 || noteAbout(t, l.bob.Session, l.alice) != "" {
 		t.Errorf("the friend has a note: %q", notes)
 	}
-	token := harness.MustRun(t, "admin", "token", "--role", "register,support,audit,direct", "--name", "desk-1", "--key", filepath.Join(harness.SecretsOf(t), access.OperatorKeyFile))
-	operator := l.at[0].Operator(func() (string, error) { return strings.TrimSpace(token), nil })
+	operator := l.at[0].OperatorWith(t, "register", "support", "audit", "direct")
 	_, err = gatewayv1.NewGatewayServiceClient(operator).ListFriends(t.Context(), request)
-	harness.WantRefused(t, "an operator lists the author's friends", err, codes.PermissionDenied, "NOT_ALLOWED")
+	eventtest.WantRefused(t, "an operator lists the author's friends", err, codes.PermissionDenied, "NOT_ALLOWED")
 	timeline, err := gatewayv1.NewOperatorServiceClient(operator).GetTimeline(t.Context(),
 		gatewayv1.GetTimelineRequest_builder{Wearer: l.alice.Wearer.String()}.Build())
 	if err != nil || strings.Contains(prototext.Format(timeline), words) {
@@ -200,8 +166,8 @@ func checkNotePrivacy(t *testing.T, l *lives, words string) {
 // TestNoteExports checks the meeting time of an offline tap and the note in every format, and on a second phone.
 func TestNoteExports(t *testing.T) {
 	t.Parallel()
-	w := harness.StartUp(t, t.TempDir())
-	alice, bob, phone := harness.NewPerson(1), harness.NewPerson(2), harness.NewPerson(3)
+	w := apitest.Start(t)
+	alice, bob, phone := eventtest.NewPerson(1), eventtest.NewPerson(2), eventtest.NewPerson(3)
 	w.Enrol(t, alice, bob)
 	met := time.Now().Add(-3 * time.Hour)
 	one, other, err := client.Tap(alice.Pin.Approach(), bob.Pin.Approach(), client.UnixMilli(met.UnixMilli()), client.UnixMilli(met.UnixMilli()))
@@ -213,12 +179,12 @@ func TestNoteExports(t *testing.T) {
 	}
 	const note = "x;=1+1;"
 	id := bob.Wearer.String()
-	writeNote(t, alice.Session, bob, note)
-	w.SetCard(t, bob, cardv1.Card_builder{Name: field("Bob", cardv1.Audience_AUDIENCE_FRIENDS)})
+	eventtest.WriteNote(t, alice.Session, bob, note)
+	w.SetCard(t, bob, cardv1.Card_builder{Name: eventtest.Field("Bob", cardv1.Audience_AUDIENCE_FRIENDS)})
 
 	export := func(format gatewayv1.ExportFormat) string {
 		var file bytes.Buffer
-		retried(t, func(ctx context.Context) error { return alice.Session.ExportFriends(ctx, &file, format) })
+		eventtest.Retried(t, func(ctx context.Context) error { return alice.Session.ExportFriends(ctx, &file, format) })
 		return strings.TrimPrefix(file.String(), "\ufeff")
 	}
 	if plain := export(gatewayv1.ExportFormat_EXPORT_FORMAT_CSV); !strings.HasPrefix(plain, "wearer,name,organisation,note,handles\n") {
@@ -253,63 +219,7 @@ func TestNoteExports(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if f := friendDetails(t, phone.Session, 0)[id]; f.GetPrivateNote() != note || f.GetMetMs() != met.UnixMilli() {
+	if f := eventtest.FriendDetails(t, phone.Session, 0)[id]; f.GetPrivateNote() != note || f.GetMetMs() != met.UnixMilli() {
 		t.Errorf("on the second phone: got %v", f)
-	}
-}
-
-// TestNoteBackup restores a backup that is older than the erasure of one author.
-func TestNoteBackup(t *testing.T) {
-	t.Parallel()
-	data, backups := t.TempDir(), filepath.Join(t.TempDir(), "backups")
-	w := harness.StartUp(t, data)
-	alice, bob := harness.NewPerson(1), harness.NewPerson(2)
-	w.Enrol(t, alice, bob)
-	w.Befriend(t, alice, bob)
-	const note = "builds wooden boats"
-	writeNote(t, alice.Session, bob, note)
-	writeNote(t, bob.Session, alice, note)
-	met := friendDetails(t, alice.Session, 0)[bob.Wearer.String()].GetMetMs()
-	w.Stop()
-	var saved struct{ Cards, Notes, Sessions int }
-	harness.RunJSON(t, &saved, "backup", "--data", data, "--out", backups)
-	if saved.Cards != 0 || saved.Notes != 2 || saved.Sessions != 2 {
-		t.Errorf("the backup has %+v, want 2 notes and 2 sessions", saved)
-	}
-
-	w = harness.StartUp(t, data)
-	retried(t, func(ctx context.Context) error {
-		_, err := w.OperatorWith(t, "direct").Erase(ctx, bob.Wearer)
-		return err
-	})
-	w.Stop()
-	wantNoText(t, note, data, backups)
-	if err := os.RemoveAll(filepath.Join(data, "log")); err != nil {
-		t.Fatal(err)
-	}
-	var r harness.RestoreResult
-	harness.RunJSON(t, &r, "restore", backups, "--data", data)
-	if r.Vault.Notes != 1 || r.Vault.NotesLost != 0 || r.Vault.Cards != 0 {
-		t.Errorf("restored %+v, want only the note of the remaining author", r.Vault)
-	}
-	w = harness.StartUp(t, data)
-	f := friendDetails(t, alice.Session.Over(w.Gateway), 0)[bob.Wearer.String()]
-	if f.GetPrivateNote() != note || f.GetMetMs() != met || met == 0 {
-		t.Errorf("after the restore: got %v, want the note and the time %d", f, met)
-	}
-}
-
-// wantNoText checks that no file in the directories contains the text.
-func wantNoText(t *testing.T, text string, dirs ...string) {
-	t.Helper()
-	for _, dir := range dirs {
-		if err := filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
-			if err == nil && d.Type().IsRegular() && strings.Contains(harness.ReadText(t, path), text) {
-				t.Errorf("%s contains %q", path, text)
-			}
-			return err
-		}); err != nil {
-			t.Fatal(err)
-		}
 	}
 }

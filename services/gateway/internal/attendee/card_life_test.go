@@ -1,4 +1,4 @@
-package e2e
+package attendee_test
 
 import (
 	"fmt"
@@ -14,74 +14,12 @@ import (
 	"google.golang.org/protobuf/types/dynamicpb"
 
 	"pinfold/client"
-	"pinfold/cmd/internal/harness"
-	"pinfold/internal/storage/eventlog"
+	"pinfold/internal/testkit/eventtest"
 	cardv1 "pinfold/proto/pinfold/card/v1"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	tapv1 "pinfold/proto/pinfold/tap/v1"
+	"pinfold/services/gateway/internal/apitest"
 )
-
-// lives are people with cards, before two gateways of one log.
-type lives struct {
-	t                 *testing.T
-	server            *eventlog.Embedded
-	nats              string
-	at                []*harness.LocalGateway
-	alice, bob, carol *harness.Person
-	sessions          map[*harness.Person][]*client.Session // over each gateway
-}
-
-func startLives(t *testing.T) *lives {
-	t.Helper()
-	nats := harness.StartNATS(t, t.TempDir())
-	behind := harness.StartServices(t, nats.URL())
-	l := &lives{t: t, server: nats, nats: nats.URL(), alice: harness.NewPerson(1), bob: harness.NewPerson(2), carol: harness.NewPerson(3), sessions: map[*harness.Person][]*client.Session{}}
-	for _, first := range []string{"--begin", "--join"} {
-		l.at = append(l.at, harness.StartGateway(t, nats.URL(), t.TempDir(), append(behind, first)...))
-	}
-	l.at[0].Enrol(t, l.alice, l.bob, l.carol)
-	for _, p := range []*harness.Person{l.alice, l.bob, l.carol} {
-		l.sessions[p] = []*client.Session{p.Session, p.Session.Over(l.at[1].Gateway)}
-	}
-	return l
-}
-
-// met has two people tap their pins, and returns where the log has it.
-func (l *lives) met(a, b *harness.Person) (seq uint64) {
-	l.t.Helper()
-	one, other := harness.TapPins(l.t, a, b)
-	return l.delivered(one, other)
-}
-
-// settled waits until all services have come so far.
-func (l *lives) settled(seq uint64) {
-	l.t.Helper()
-	if _, err := l.carol.Session.Face(l.t.Context(), seq); err != nil {
-		l.t.Fatal(err)
-	}
-}
-
-func (l *lives) delivered(halves ...client.Signed) (seq uint64) {
-	l.t.Helper()
-	r, err := l.alice.Session.Deliver(l.t.Context(), halves...)
-	if err != nil {
-		l.t.Fatal(err)
-	}
-	for _, a := range r.GetAnswers() {
-		if err := client.Refusal(a); err != nil {
-			l.t.Fatal(err)
-		}
-	}
-	return r.GetSeq()
-}
-
-// change changes alice's card at the first gateway.
-func (l *lives) change(change func(*cardv1.Card)) {
-	l.t.Helper()
-	if _, err := l.alice.Session.ChangeCard(l.t.Context(), change); err != nil {
-		l.t.Fatal(err)
-	}
-}
 
 // guesses are what somebody may put into the fields of requests.
 type guesses map[protoreflect.Name][]protoreflect.Value
@@ -94,7 +32,7 @@ func asTexts(texts ...string) (values []protoreflect.Value) {
 }
 
 // told returns all that the reads of a gateway tell a person who asks with nothing, and with all that is guessed.
-func (l *lives) told(gateway int, p *harness.Person, g guesses) string {
+func (l *lives) told(gateway int, p *eventtest.Person, g guesses) string {
 	l.t.Helper()
 	var all strings.Builder
 	for _, method := range methods() {
@@ -102,9 +40,9 @@ func (l *lives) told(gateway int, p *harness.Person, g guesses) string {
 		if method.Parent().Name() != "GatewayService" || !reads.MatchString(name) {
 			continue
 		}
-		for _, request := range g.requests(method.Input()) {
+		for _, request := range g.WantRequests(method.Input()) {
 			answer := dynamicpb.NewMessage(method.Output())
-			err := harness.Retrying{ClientConnInterface: l.sessions[p][gateway]}.Invoke(l.t.Context(), "/"+string(method.Parent().FullName())+"/"+name, request, answer)
+			err := eventtest.Retrying{ClientConnInterface: l.sessions[p][gateway]}.Invoke(l.t.Context(), "/"+string(method.Parent().FullName())+"/"+name, request, answer)
 			fmt.Fprintf(&all, "%s: %s%v\n", name, prototext.Format(answer), err)
 		}
 	}
@@ -129,35 +67,15 @@ func (g guesses) requests(of protoreflect.MessageDescriptor) []*dynamicpb.Messag
 	return list
 }
 
-// everywhere waits until it holds at the second gateway what held at the first as soon as that had answered.
-func (l *lives) everywhere(what string, holds func(gateway int) bool) {
-	l.t.Helper()
-	began := time.Now()
-	if !holds(0) {
-		l.t.Errorf("%s: not at the gateway that answered", what)
-	}
-	for !holds(1) {
-		if time.Since(began) > harness.Timeout {
-			l.t.Fatalf("%s: not at the other gateway", what)
-		}
-		<-time.After(10 * time.Millisecond)
-	}
-	l.t.Logf("%s: at the other gateway %v later", what, time.Since(began).Round(time.Millisecond))
-}
-
-func field(text string, to cardv1.Audience) *cardv1.Field {
-	return cardv1.Field_builder{Text: text, Audience: to}.Build()
-}
-
 // TestCardLife: what a card says is seen by friends, while they are friends, and by nobody else, by whatever call.
 func TestCardLife(t *testing.T) {
 	t.Parallel()
 	l := startLives(t)
 	friendsOnly := cardv1.Audience_AUDIENCE_FRIENDS
 	l.change(func(c *cardv1.Card) {
-		c.SetName(field("Alice of everyone", cardv1.Audience_AUDIENCE_EVERYONE))
-		c.SetOrganisation(field("first words", friendsOnly))
-		c.SetNote(field("own words", cardv1.Audience_AUDIENCE_UNSPECIFIED))
+		c.SetName(eventtest.Field("Alice of everyone", cardv1.Audience_AUDIENCE_EVERYONE))
+		c.SetOrganisation(eventtest.Field("first words", friendsOnly))
+		c.SetNote(eventtest.Field("own words", cardv1.Audience_AUDIENCE_UNSPECIFIED))
 	})
 	seq := l.met(l.alice, l.bob)
 	second := l.met(l.bob, l.carol)
@@ -169,7 +87,7 @@ func TestCardLife(t *testing.T) {
 		}
 	}
 	l.everywhere("a friend sees it", sees("first words"))
-	l.change(func(c *cardv1.Card) { c.SetOrganisation(field("second words", friendsOnly)) })
+	l.change(func(c *cardv1.Card) { c.SetOrganisation(eventtest.Field("second words", friendsOnly)) })
 	l.everywhere("a friend sees the change", sees("second words"))
 
 	// A stranger guesses wearers, and brings the page tokens that the friend is given.
@@ -182,7 +100,7 @@ func TestCardLife(t *testing.T) {
 		"page_token": asTexts(friends.GetNextPageToken(), fmt.Sprint(seq), fmt.Sprint(seq+1), l.bob.Wearer.String()),
 		"friendship": {protoreflect.ValueOfUint64(seq)},
 	}
-	hidden := func(p *harness.Person, words string) func(int) bool {
+	hidden := func(p *eventtest.Person, words string) func(int) bool {
 		return func(gateway int) bool { return !strings.Contains(l.told(gateway, p, guessed), words) }
 	}
 	if !hidden(l.carol, " words")(0) || !hidden(l.carol, " words")(1) {
@@ -233,7 +151,7 @@ func TestUnfriended(t *testing.T) {
 	ctx, own := t.Context(), l.alice.Session
 	wantFriends := func(what string, minSeq, want uint64) {
 		t.Helper()
-		for _, sides := range [][2]*harness.Person{{l.alice, l.bob}, {l.bob, l.alice}} {
+		for _, sides := range [][2]*eventtest.Person{{l.alice, l.bob}, {l.bob, l.alice}} {
 			if p, err := sides[0].Session.Pair(ctx, sides[1].Wearer, minSeq); err != nil || p.GetFriendship() != want {
 				t.Errorf("%s: got %v, %v, want the friendship %d", what, p, err, want)
 			}
@@ -241,7 +159,7 @@ func TestUnfriended(t *testing.T) {
 	}
 	first := l.met(l.alice, l.bob)
 	wantFriends("at first", first, first)
-	late, lateToo := harness.TapPins(t, l.alice, l.bob)
+	late, lateToo := eventtest.TapPins(t, l.alice, l.bob)
 	for range 2 { // again is no error
 		if _, err := own.Unfriend(ctx, first, l.alice.Pin.Counter()); err != nil {
 			t.Fatal(err)
@@ -251,10 +169,10 @@ func TestUnfriended(t *testing.T) {
 	second := l.met(l.alice, l.bob)
 	wantFriends("a tap from after", second, second)
 	_, err := own.Unfriend(ctx, first, 0)
-	harness.WantRefused(t, "to end the first one again", err, codes.FailedPrecondition, "STALE")
+	eventtest.WantRefused(t, "to end the first one again", err, codes.FailedPrecondition, "STALE")
 	wantFriends("after that", 0, second)
 	_, err = l.carol.Session.Unfriend(ctx, second, 0)
-	harness.WantRefused(t, "to end that of others", err, codes.NotFound, "NOT_FRIENDS")
+	eventtest.WantRefused(t, "to end that of others", err, codes.NotFound, "NOT_FRIENDS")
 }
 
 // TestBlockSides: who blocks sees it, and can take it back. Who is blocked is told, by every read, what another one is told whose
@@ -283,7 +201,7 @@ func TestBlockSides(t *testing.T) {
 		t.Errorf("she has blocked %d, want 1", blocked)
 	}
 	for gateway := range l.at {
-		told := func(p *harness.Person, friendship uint64) string {
+		told := func(p *eventtest.Person, friendship uint64) string {
 			return anybody.ReplaceAllString(l.told(gateway, p, guesses{
 				"wearer": asTexts(l.alice.Wearer.String()), "friendship": {protoreflect.ValueOfUint64(friendship)},
 			}), "N")
@@ -295,7 +213,7 @@ func TestBlockSides(t *testing.T) {
 	}
 
 	_, err = own.Block(ctx, l.bob.Wearer, 0, 1)
-	harness.WantRefused(t, "a block by who has not seen the first", err, codes.FailedPrecondition, "STALE")
+	eventtest.WantRefused(t, "a block by who has not seen the first", err, codes.FailedPrecondition, "STALE")
 	if p, err := own.Unblock(ctx, l.bob.Wearer, block.GetLastBlock()); err != nil || p.GetBlocked() {
 		t.Errorf("got %v, %v, want that he is blocked no more", p, err)
 	}
@@ -311,13 +229,13 @@ var anybody = regexp.MustCompile(`"[a-z2-7]{26}"|"[0-9a-f]{16,32}"|\b[0-9]+\b`)
 // TestYoungActs: who opens a session with a found pin can neither export nor erase its wearer, whose older session is told, and refuses.
 func TestYoungActs(t *testing.T) {
 	t.Parallel()
-	w := harness.StartUp(t, t.TempDir())
-	alice, bob := harness.NewPerson(1), harness.NewPerson(2)
+	w := apitest.Start(t)
+	alice, bob := eventtest.NewPerson(1), eventtest.NewPerson(2)
 	w.Enrol(t, alice, bob)
-	if _, err := bob.Session.SetCard(t.Context(), cardv1.Card_builder{Name: field("Bob's own", cardv1.Audience_AUDIENCE_FRIENDS)}.Build(), 0); err != nil {
+	if _, err := bob.Session.SetCard(t.Context(), cardv1.Card_builder{Name: eventtest.Field("Bob's own", cardv1.Audience_AUDIENCE_FRIENDS)}.Build(), 0); err != nil {
 		t.Fatal(err)
 	}
-	one, other := harness.TapPins(t, alice, bob)
+	one, other := eventtest.TapPins(t, alice, bob)
 	delivered, err := alice.Session.Deliver(t.Context(), one, other)
 	if err != nil {
 		t.Fatal(err)
@@ -331,7 +249,7 @@ func TestYoungActs(t *testing.T) {
 	}
 	_, exported := finder.ExportMe(t.Context())
 	asked := map[string]error{"export": exported, "erase": finder.EraseMe(t.Context())}
-	harness.Await(t, "both acts, which the vault's watch brings", func() bool {
+	eventtest.Await(t, "both acts, which the vault's watch brings", func() bool {
 		acts, err := alice.Session.Acts(t.Context())
 		if err != nil {
 			t.Fatal(err)
@@ -343,12 +261,12 @@ func TestYoungActs(t *testing.T) {
 		if in := time.Until(time.UnixMilli(int64(wait.Due))); !waits || in < 23*time.Hour || in > 24*time.Hour {
 			t.Errorf("%s: got %v, want a wait of a day", what, err)
 		}
-		harness.WantRefused(t, "refused by itself", finder.RefuseAct(t.Context(), wait.Act), codes.PermissionDenied, "NOT_ALLOWED")
+		eventtest.WantRefused(t, "refused by itself", finder.RefuseAct(t.Context(), wait.Act), codes.PermissionDenied, "NOT_ALLOWED")
 		if err := alice.Session.RefuseAct(t.Context(), wait.Act); err != nil {
 			t.Error(err)
 		}
 	}
-	harness.WantRefused(t, "to erase, again", finder.EraseMe(t.Context()), codes.FailedPrecondition, "ACT_REFUSED")
+	eventtest.WantRefused(t, "to erase, again", finder.EraseMe(t.Context()), codes.FailedPrecondition, "ACT_REFUSED")
 
 	file, err := alice.Session.ExportMe(t.Context())
 	if err != nil || !strings.Contains(string(file), bob.Wearer.String()) || strings.Contains(string(file), "Bob's own") {

@@ -1,9 +1,8 @@
-package e2e
+package ingest_test
 
 import (
 	"bytes"
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -13,32 +12,31 @@ import (
 	"google.golang.org/grpc/status"
 
 	"pinfold/client"
-	"pinfold/cmd/internal/harness"
-	"pinfold/crowd"
 	"pinfold/internal/domain/fact"
 	"pinfold/internal/domain/statement"
 	"pinfold/internal/serve"
+	"pinfold/internal/testkit/eventtest"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
-	logv1 "pinfold/proto/pinfold/log/v1"
-	rewardsv1 "pinfold/proto/pinfold/rewards/v1"
 	tapv1 "pinfold/proto/pinfold/tap/v1"
+	"pinfold/services/gateway/internal/apitest"
 )
 
 // TestBadStatements delivers what must not be taken, one by one: each has its own reason, and nothing is stored.
 func TestBadStatements(t *testing.T) {
-	w := harness.StartUp(t, t.TempDir())
-	alice, bob := harness.NewPerson(1), harness.NewPerson(2)
-	unpaired, stranger := harness.NewPerson(3), harness.NewPerson(4)
+	t.Parallel()
+	w := apitest.Start(t)
+	alice, bob := eventtest.NewPerson(1), eventtest.NewPerson(2)
+	unpaired, stranger := eventtest.NewPerson(3), eventtest.NewPerson(4)
 	w.Enrol(t, alice, bob)
 	registered, err := gatewayv1.NewOperatorServiceClient(w.Apps).RegisterPins(t.Context(),
-		gatewayv1.RegisterPinsRequest_builder{Pins: []*gatewayv1.Registration{harness.Registration(unpaired.Pin)}}.Build())
+		gatewayv1.RegisterPinsRequest_builder{Pins: []*gatewayv1.Registration{eventtest.Registration(unpaired.Pin)}}.Build())
 	if err != nil {
 		t.Fatal(err)
 	}
 	w.Seq = registered.GetSeq()
-	good, _ := harness.TapPins(t, alice, bob)
-	byUnpaired, withUnpaired := harness.TapPins(t, unpaired, alice)
-	byStranger, withStranger := harness.TapPins(t, stranger, alice)
+	good, _ := eventtest.TapPins(t, alice, bob)
+	byUnpaired, withUnpaired := eventtest.TapPins(t, unpaired, alice)
+	byStranger, withStranger := eventtest.TapPins(t, stranger, alice)
 	edit := func(change func(b []byte) []byte) client.Signed {
 		return alice.Pin.SignRaw(change(bytes.Clone(good.Statement)))
 	}
@@ -85,7 +83,7 @@ func TestBadStatements(t *testing.T) {
 	}
 
 	// Next to all that, a good one is taken; a half with an unpaired peer is good too, and one whose pin's clock is ahead.
-	r, err := w.Deliver(t.Context(), alice.Pin, forged, good, good, withUnpaired, edit(func(b []byte) []byte { return withTime(b, ahead) }))
+	r, err := w.Deliver(t.Context(), alice.Pin, forged, good, good, withUnpaired, edit(func(b []byte) []byte { return eventtest.WithTime(b, ahead) }))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -100,18 +98,19 @@ func TestBadStatements(t *testing.T) {
 	}
 }
 
-func proofOf(p *harness.Person) client.Signed {
-	return p.Pin.Prove(fact.Challenge{1}, crowd.Midnight)
+func proofOf(p *eventtest.Person) client.Signed {
+	return p.Pin.Prove(fact.Challenge{1}, client.Now())
 }
 
 // TestClockAhead: a pin whose clock is 60 days ahead makes friends like any other, and its phone hears of the clock.
 func TestClockAhead(t *testing.T) {
-	w := harness.StartUp(t, t.TempDir())
-	alice, bob := harness.NewPerson(1), harness.NewPerson(2)
+	t.Parallel()
+	w := apitest.Start(t)
+	alice, bob := eventtest.NewPerson(1), eventtest.NewPerson(2)
 	w.Enrol(t, alice, bob)
-	byAlice, byBob := harness.TapPins(t, alice, bob)
+	byAlice, byBob := eventtest.TapPins(t, alice, bob)
 	const ahead = 60 * 24 * time.Hour
-	byAlice = alice.Pin.SignRaw(withTime(byAlice.Statement, fact.UnixMilli(time.Now().Add(ahead).UnixMilli())))
+	byAlice = alice.Pin.SignRaw(eventtest.WithTime(byAlice.Statement, fact.UnixMilli(time.Now().Add(ahead).UnixMilli())))
 	r, err := w.Deliver(t.Context(), alice.Pin, byAlice, byBob)
 	if err != nil {
 		t.Fatal(err)
@@ -128,28 +127,20 @@ func TestClockAhead(t *testing.T) {
 	}
 }
 
-func withTime(raw []byte, at fact.UnixMilli) []byte {
-	h, err := statement.ParseHalf(raw)
-	if err != nil {
-		panic(err)
-	}
-	h.Time = at
-	return statement.AppendHalf(nil, h)
-}
-
 // TestBadCalls makes calls that are refused as a whole: each has its own reason, and nothing is stored.
 func TestBadCalls(t *testing.T) {
-	w := harness.StartUp(t, t.TempDir())
+	t.Parallel()
+	w := apitest.Start(t)
 	operator := gatewayv1.NewOperatorServiceClient(w.Apps)
 	begin := func(pin, key string) error {
 		_, err := w.API.BeginPairing(t.Context(), gatewayv1.BeginPairingRequest_builder{Pin: pin, AppKey: key}.Build())
 		return err
 	}
 	const key = `{"kty":"OKP","crv":"Ed25519","x":"11qYAYKxCrfVS_7TyWQHOg7hcvPapiMlrwIaaPcHURo"}` // RFC 8037, appendix A.2
-	alice, bob := harness.NewPerson(1), harness.NewPerson(2)
+	alice, bob := eventtest.NewPerson(1), eventtest.NewPerson(2)
 	w.Enrol(t, alice, bob)
-	half, _ := harness.TapPins(t, alice, bob)
-	mallory := harness.Registration(harness.NewPerson(3).Pin)
+	half, _ := eventtest.TapPins(t, alice, bob)
+	mallory := eventtest.Registration(eventtest.NewPerson(3).Pin)
 	mallory.SetPin(alice.Pin.ID().String())
 	before, _ := w.LogEnd(t)
 	for name, tt := range map[string]struct {
@@ -163,10 +154,10 @@ func TestBadCalls(t *testing.T) {
 			return err
 		}, codes.InvalidArgument, "UPLOAD_TOO_LARGE", "the limit of 500"},
 		"a pin of capitals":  {func() error { return begin("XYZ", key) }, codes.InvalidArgument, "MALFORMED", `pin: pin "XYZ"`},
-		"a key that is none": {func() error { return begin(harness.NewPerson(5).Pin.ID().String(), "{}") }, codes.InvalidArgument, "MALFORMED", "app_key: "},
+		"a key that is none": {func() error { return begin(eventtest.NewPerson(5).Pin.ID().String(), "{}") }, codes.InvalidArgument, "MALFORMED", "app_key: "},
 		"an id that is not the hash of its key": {func() error {
 			_, err := operator.RegisterPins(t.Context(), gatewayv1.RegisterPinsRequest_builder{
-				Pins: []*gatewayv1.Registration{harness.Registration(harness.NewPerson(4).Pin), mallory},
+				Pins: []*gatewayv1.Registration{eventtest.Registration(eventtest.NewPerson(4).Pin), mallory},
 			}.Build())
 			return err
 		}, codes.InvalidArgument, "KEY_MISMATCH", "pins[1]"},
@@ -185,7 +176,7 @@ func TestBadCalls(t *testing.T) {
 		}, codes.InvalidArgument, "MALFORMED", "pins[0].public_key: 1 bytes: want 32"},
 		"too many pins": {func() error {
 			_, err := operator.RegisterPins(t.Context(), gatewayv1.RegisterPinsRequest_builder{
-				Pins: slices.Repeat([]*gatewayv1.Registration{harness.Registration(alice.Pin)}, 1001),
+				Pins: slices.Repeat([]*gatewayv1.Registration{eventtest.Registration(alice.Pin)}, 1001),
 			}.Build())
 			return err
 		}, codes.InvalidArgument, "UPLOAD_TOO_LARGE", "the limit of 1000"},
@@ -199,7 +190,7 @@ func TestBadCalls(t *testing.T) {
 			return err
 		}, codes.InvalidArgument, "MALFORMED", "ticket: "},
 		"a pin that is not registered": {func() error {
-			return begin(harness.NewPerson(5).Pin.ID().String(), key)
+			return begin(eventtest.NewPerson(5).Pin.ID().String(), key)
 		}, codes.FailedPrecondition, "UNKNOWN_PIN", "not registered"},
 		"a background that is not held": {func() error {
 			_, err := w.API.ChooseBackground(t.Context(), gatewayv1.ChooseBackgroundRequest_builder{
@@ -229,109 +220,5 @@ func TestBadCalls(t *testing.T) {
 	}
 	if after, halves := w.LogEnd(t); after != before || halves != 0 {
 		t.Errorf("the log went from %d to %d and holds %d halves: nothing was to be stored", before, after, halves)
-	}
-}
-
-// TestThresholds lets one wearer make 166 friends, one after the other, and looks at the edges.
-func TestThresholds(t *testing.T) {
-	w := harness.StartUp(t, t.TempDir())
-	hub := harness.NewPerson(0)
-	people := []*harness.Person{hub}
-	for i := range 166 {
-		people = append(people, harness.NewPerson(i+1))
-	}
-	w.Enrol(t, people...)
-	medals := map[int]int{50: 1, 100: 2, 151: 3}
-	held := 0
-	for n := 1; n <= 166; n++ {
-		a, b := harness.TapPins(t, hub, people[n])
-		r, err := w.Deliver(t.Context(), hub.Pin, a, b)
-		if err != nil {
-			t.Fatal(err)
-		}
-		held = max(held, medals[n])
-		awards, err := w.API.GetAwards(t.Context(), rewardsv1.GetAwardsRequest_builder{
-			Wearer: hub.Wearer.String(), MinSeq: r.GetSeq(),
-		}.Build())
-		if err != nil {
-			t.Fatal(err)
-		}
-		got := fmt.Sprintf("%d friends, %d backgrounds, %d medals, next %d more", awards.GetFriends(), len(awards.GetBackgrounds()),
-			len(awards.GetMedals()), awards.GetNextBackground().GetFriendsMore())
-		next := 5 - n%5
-		if n >= 165 {
-			next = 0
-		}
-		if want := fmt.Sprintf("%d friends, %d backgrounds, %d medals, next %d more", n, min(n/5, 33), held, next); got != want {
-			t.Fatalf("got %s, want %s", got, want)
-		}
-		if has := awards.HasNextBackground(); has != (n < 165) {
-			t.Errorf("%d friends: a next background: %t", n, has)
-		}
-		nextMedal := map[int]logv1.Medal{49: logv1.Medal_MEDAL_BRONZE, 99: logv1.Medal_MEDAL_SILVER, 150: logv1.Medal_MEDAL_GOLD}
-		if m, ok := nextMedal[n]; ok && (awards.GetNextMedal().GetMedal() != m || awards.GetNextMedal().GetFriendsMore() != 1) {
-			t.Errorf("%d friends: next medal %v, want %v with 1 more", n, awards.GetNextMedal(), m)
-		}
-	}
-
-	checkPages(t, w, hub, people[1:])
-	checkChoice(t, w, hub)
-}
-
-// checkPages reads all friends of the hub by pages of 50: newest first, each once.
-func checkPages(t *testing.T, w *harness.Fixture, hub *harness.Person, friends []*harness.Person) {
-	t.Helper()
-	var got []string
-	token := ""
-	for {
-		r, err := w.API.ListFriends(t.Context(), tapv1.ListFriendsRequest_builder{Wearer: hub.Wearer.String(), PageToken: token}.Build())
-		if err != nil {
-			t.Fatal(err)
-		}
-		if r.GetTotal() != uint32(len(friends)) {
-			t.Fatalf("total %d, want %d", r.GetTotal(), len(friends))
-		}
-		for _, f := range r.GetFriends() {
-			got = append(got, f.GetWearer())
-		}
-		if token = r.GetNextPageToken(); token == "" {
-			break
-		}
-	}
-	if len(got) != len(friends) {
-		t.Fatalf("%d friends on all pages, want %d", len(got), len(friends))
-	}
-	for i, f := range friends {
-		if want := f.Wearer.String(); got[len(got)-1-i] != want {
-			t.Fatalf("friend %d from the end is %s, want %s", i, got[len(got)-1-i], want)
-		}
-	}
-}
-
-func checkChoice(t *testing.T, w *harness.Fixture, hub *harness.Person) {
-	t.Helper()
-	c, err := w.API.ChooseBackground(t.Context(), gatewayv1.ChooseBackgroundRequest_builder{
-		Wearer: hub.Wearer.String(), Background: "judo",
-	}.Build())
-	if err != nil {
-		t.Fatal(err)
-	}
-	awards, err := w.API.GetAwards(t.Context(), rewardsv1.GetAwardsRequest_builder{Wearer: hub.Wearer.String(), MinSeq: c.GetSeq()}.Build())
-	if err != nil {
-		t.Fatal(err)
-	}
-	if awards.GetChosen() != "judo" {
-		t.Errorf("chosen %q, want judo", awards.GetChosen())
-	}
-	friends, err := w.API.ListFriends(t.Context(), tapv1.ListFriendsRequest_builder{Wearer: hub.Wearer.String(), PageSize: 1}.Build())
-	if err != nil {
-		t.Fatal(err)
-	}
-	f, err := w.API.GetFriendship(t.Context(), tapv1.GetFriendshipRequest_builder{Friendship: friends.GetFriends()[0].GetFriendship()}.Build())
-	if err != nil {
-		t.Fatal(err)
-	}
-	if f.GetSecondHalf() != f.GetFirstHalf()+1 || f.GetEnding() != logv1.Ending_ENDING_UNSPECIFIED {
-		t.Errorf("friendship %v: want its two halves one after the other, and no ending", f)
 	}
 }
