@@ -15,7 +15,6 @@ import (
 
 	"pinfold/client"
 	"pinfold/internal/domain/fact"
-	"pinfold/internal/domain/rules"
 	"pinfold/internal/storage/eventlog"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	tapv1 "pinfold/proto/pinfold/tap/v1"

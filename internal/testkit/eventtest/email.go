@@ -42,8 +42,9 @@ func (e MailEvent) Import(file, list string, sync bool) {
 func (e MailEvent) MailedLinks(file string) map[string]string {
 	e.T.Helper()
 	e.Import(file, "Attendees", false)
-	m, err := e.Host.StartMailing(e.T.Context(), nil)
+	_, err := e.Host.StartMailing(e.T.Context(), &gatewayv1.MailingOptions{})
 	e.Must(err)
+	var m *gatewayv1.Mailing
 	Await(e.T, "the end of the mailing", func() bool {
 		m, err = e.Host.Mailing(e.T.Context())
 		e.Must(err)
