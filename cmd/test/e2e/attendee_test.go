@@ -28,7 +28,6 @@ import (
 	"pinfold/internal/testkit/eventtest"
 	cardv1 "pinfold/proto/pinfold/card/v1"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
-	"pinfold/services/gateway/server"
 )
 
 // TestAttendeeJourney follows two people from their invitations to an unfriending. Ben loses the first response of every method.

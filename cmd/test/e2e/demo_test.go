@@ -14,6 +14,7 @@ import (
 	"pinfold/cmd/internal/cli/cmdutil"
 	"pinfold/cmd/internal/harness"
 	"pinfold/crowd"
+	"pinfold/internal/testkit/eventtest"
 )
 
 // TestDemoLinks uses every link that the demo prints: two attendees join and connect, and the board's token finds them.
@@ -64,7 +65,7 @@ func TestDemoLinks(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer g.Close()
-	var attendees [2]qrApp
+	var attendees [2]eventtest.App
 	for i := range attendees {
 		pin := client.NewPin()
 		session, err := g.Redeem(ctx, client.NewApp(), client.Redemption{
@@ -73,14 +74,14 @@ func TestDemoLinks(t *testing.T) {
 		if err != nil {
 			t.Fatalf("%s: %v", links[i], err)
 		}
-		attendees[i] = qrApp{t: t, pin: pin, Session: session}
+		attendees[i] = eventtest.App{T: t, Device: pin, Session: session}
 	}
 	ana, ben := attendees[0], attendees[1]
-	ana.accept(ana.requests(ben.scan(ana.pin.Offer(client.Now())), 1)[0])
+	ana.Accept(ana.WantRequests(ben.Scan(ana.Device.Offer(client.Now())), 1)[0])
 
 	desk := g.Operator(harness.EnrolStaff(t, g.Conn(), links[3]).Bearer)
 	harness.Await(t, "the friendship on the board", func() bool {
-		found, err := desk.Find(ctx, ben.pin.ID().String())
+		found, err := desk.Find(ctx, ben.Device.ID().String())
 		if err != nil {
 			t.Fatal(err)
 		}

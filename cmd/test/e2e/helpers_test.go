@@ -16,6 +16,7 @@ func withHTTP(c *servecmd.UpCommand) { c.HTTP = "127.0.0.1:0" }
 var (
 	noError      = eventtest.NoError
 	field        = eventtest.Field
+	wantReason   = eventtest.WantReason
 	withTime     = eventtest.WithTime
 	everyUse     = eventtest.EveryUse
 	onlyContacts = eventtest.OnlyContacts

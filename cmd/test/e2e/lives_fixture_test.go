@@ -3,8 +3,6 @@ package e2e
 import (
 	"testing"
 
-	"github.com/nats-io/nats.go"
-
 	"pinfold/client"
 	"pinfold/cmd/internal/harness"
 	"pinfold/internal/storage/eventlog"

@@ -721,3 +721,21 @@ func TestErased(t *testing.T) {
 		t.Errorf("another wearer: %v", err)
 	}
 }
+
+// TestSessionAges checks that a day later, also after a restart, a token has expired and a renewed session no longer has to wait.
+func TestSessionAges(t *testing.T) {
+	t.Parallel()
+	w := apitest.Start(t)
+	phone := w.RedeemOnNewPhone(w.JoinCode())
+	laptop := w.RedeemOnNewPhone(w.DeviceCode(phone)).Session
+	token, err := laptop.AccessToken(t.Context())
+	w.Must(err)
+	first := phone.Session.Kept().Session
+	eventtest.WantRefused(t, "ending an older session", laptop.EndOther(t.Context(), first), codes.FailedPrecondition, "YOUNG_SESSION")
+
+	w.Advance(24*time.Hour + time.Minute)
+	w.Restart()
+	_, err = gatewayv1.NewGatewayServiceClient(w.GRPC).GetFace(eventtest.WithToken(t.Context(), token), &gatewayv1.GetFaceRequest{})
+	eventtest.WantRefused(t, "yesterday's token", err, codes.Unauthenticated, "TOKEN_EXPIRED")
+	eventtest.Retried(t, func(ctx context.Context) error { return laptop.EndOther(ctx, first) })
+}

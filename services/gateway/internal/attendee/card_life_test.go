@@ -40,7 +40,7 @@ func (l *lives) told(gateway int, p *eventtest.Person, g guesses) string {
 		if method.Parent().Name() != "GatewayService" || !reads.MatchString(name) {
 			continue
 		}
-		for _, request := range g.WantRequests(method.Input()) {
+		for _, request := range g.requests(method.Input()) {
 			answer := dynamicpb.NewMessage(method.Output())
 			err := eventtest.Retrying{ClientConnInterface: l.sessions[p][gateway]}.Invoke(l.t.Context(), "/"+string(method.Parent().FullName())+"/"+name, request, answer)
 			fmt.Fprintf(&all, "%s: %s%v\n", name, prototext.Format(answer), err)

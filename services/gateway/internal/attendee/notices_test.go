@@ -10,6 +10,7 @@ import (
 
 	"pinfold/client"
 	"pinfold/internal/organiser/mailer/smtptest"
+	"pinfold/internal/organiser/mailing"
 	"pinfold/internal/testkit/eventtest"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/services/gateway/internal/apitest"
