@@ -17,6 +17,7 @@ import (
 type CodeEvent struct {
 	*Fixture
 	T     *testing.T
+	desk  *client.Operator
 	Codes []string // all that were issued
 }
 
@@ -24,10 +25,13 @@ type CodeEvent struct {
 func (e *CodeEvent) Start(data string, change ...func(*servecmd.UpCommand)) {
 	e.T.Helper()
 	e.Fixture = StartUp(e.T, data, append(change, func(c *servecmd.UpCommand) { c.GuestPins = 30 })...)
+	e.desk = e.OperatorWith(e.T, "register", "support")
 }
 
 // Event returns the part of e that works with any gateway. It is valid until the next Start.
-func (e *CodeEvent) Event() eventtest.Event { return eventtest.Event{Apps: e.Apps, T: e.T} }
+func (e *CodeEvent) Event() eventtest.Event {
+	return eventtest.Event{Apps: e.Apps, T: e.T, Issuer: e.desk}
+}
 
 // Must fails the test on an error.
 func (e *CodeEvent) Must(err error) { e.T.Helper(); eventtest.NoError(e.T, err) }

@@ -24,12 +24,10 @@ var (
 	NewStaffBrowser = eventtest.NewStaffBrowser
 	NewStaffSecret  = eventtest.NewStaffSecret
 	People          = eventtest.People
-	Registration    = eventtest.Registration
 	SlotOfToday     = eventtest.SlotOfToday
 	TapPins         = eventtest.TapPins
 	WantRefused     = eventtest.WantRefused
 	Watch           = eventtest.Watch
-	WithoutRetries  = eventtest.WithoutRetries
 	WithToken       = eventtest.WithToken
 )
 

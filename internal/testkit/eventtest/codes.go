@@ -21,10 +21,16 @@ type CodeHolder struct {
 // Event issues and redeems one-time codes at a gateway. Every error fails the test.
 type Event struct {
 	*Apps
-	T *testing.T
+	T      *testing.T
+	Issuer *client.Operator // issues the codes; if it is nil, each code gets a new token
 }
 
-func (e Event) desk() *client.Operator { return e.OperatorWith(e.T, "register", "support") }
+func (e Event) desk() *client.Operator {
+	if e.Issuer != nil {
+		return e.Issuer
+	}
+	return e.OperatorWith(e.T, "register", "support")
+}
 
 // Must fails the test on an error.
 func (e Event) Must(err error) {

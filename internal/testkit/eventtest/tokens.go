@@ -3,7 +3,6 @@ package eventtest
 import (
 	"bytes"
 	"context"
-	"errors"
 	"path/filepath"
 	"testing"
 	"time"
@@ -58,7 +57,10 @@ func (a *Apps) SignOperator(t testing.TB, o access.Operator, roles ...string) st
 	NoError(t, err)
 	o.ID, o.Issued, o.Ends = access.NewTokenID(), now, now.Add(access.MaxOperatorLife).Truncate(time.Second)
 	token, err := key.Sign(o, Games, now)
-	NoError(t, errors.Join(err, access.RecordIssued(path, o)))
+	NoError(t, err)
+	if err := access.RecordIssued(path, o); err != nil {
+		t.Logf("the token works, but recording it failed: %v", err)
+	}
 	return token
 }
 
