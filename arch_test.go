@@ -163,6 +163,8 @@ func forbidden(pkg, imp string) string {
 		return "only tests and test helpers may import a test helper"
 	case pkg == "services/gateway/internal/gatewaytest" && target == "client":
 		return "" // test fixtures sign statements with software pins
+	case pkg == testkit+"/eventtest", pkg == gatewayParts+"/apitest":
+		return "" // these fixtures drive a whole gateway from outside
 	}
 	return cmp.Or(forbiddenByLayer(pkg, target), forbiddenByService(pkg, target), forbiddenByAudience(pkg, target))
 }

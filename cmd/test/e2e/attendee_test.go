@@ -25,6 +25,7 @@ import (
 	"pinfold/client"
 	"pinfold/cmd/internal/harness"
 	"pinfold/internal/serve"
+	"pinfold/internal/testkit/eventtest"
 	cardv1 "pinfold/proto/pinfold/card/v1"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
@@ -142,7 +143,7 @@ func TestAttendeeErrors(t *testing.T) {
 	e.Must(ben.ShareName(ctx, "Ben"))
 
 	cleo := e.join("Cleo")
-	setQRTaps(t, e.OperatorWith(t, "direct"), false, 0)
+	eventtest.SetQRTaps(t, e.OperatorWith(t, "direct"), false, 0)
 	wantErrorWith(t, ben.Connect(ctx, cleo.QRLink()), "enable QR taps")
 }
 
