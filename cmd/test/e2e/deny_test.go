@@ -188,22 +188,6 @@ func TestDenyVoidsWhatADeskIssued(t *testing.T) {
 	}
 }
 
-func TestDeniedDeskCannotMoveAccounts(t *testing.T) {
-	t.Parallel()
-	e := &harness.CodeEvent{T: t}
-	e.Start(t.TempDir())
-	desk := openDesk(e, "north")
-	_, slip := desk.invite("ines", "Ines")
-	e.RedeemOnNewPhone(slip)
-	move := func() error {
-		_, err := gatewayv1.NewMoveServiceClient(e.GRPC).MoveAccount(t.Context(), gatewayv1.MoveAccountRequest_builder{Code: slip, NewCode: client.NewCode()}.Build())
-		return err
-	}
-	e.Must(move())
-	deny(t, []string{desk.id, "--data", e.Data})
-	harness.WantRefused(t, "a move", move(), codes.FailedPrecondition, "CODE_SPENT")
-}
-
 // TestDenyOutlivesTheDenyList restores a backup from before the denial, without the secrets directory.
 func TestDenyOutlivesTheDenyList(t *testing.T) {
 	t.Parallel()

@@ -14,7 +14,6 @@ import (
 	"pinfold/internal/domain/rules"
 	cardv1 "pinfold/proto/pinfold/card/v1"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
-	rewardsv1 "pinfold/proto/pinfold/rewards/v1"
 )
 
 // TestFinish: Games that have closed are finished by two commands of a person, and then nothing is left that names anybody. A wearer who
@@ -55,47 +54,5 @@ func TestFinish(t *testing.T) {
 	}
 	if _, err := os.Stat(filepath.Join(w.Data, "keys", "vault-000001.key")); err == nil {
 		t.Error("the key of the cards is still there")
-	}
-}
-
-// TestNamesOnLeaderboards: a line has what its wearer shows to everyone. Of who does not want to be listed it has nothing but a rank,
-// for all others.
-func TestNamesOnLeaderboards(t *testing.T) {
-	t.Parallel()
-	w := harness.StartUp(t, t.TempDir())
-	alice, bob := harness.NewPerson(1), harness.NewPerson(2)
-	w.Enrol(t, alice, bob)
-	seq := w.Befriend(t, alice, bob)
-	card := cardv1.Card_builder{
-		Name:         cardv1.Field_builder{Text: "Alice", Audience: cardv1.Audience_AUDIENCE_EVERYONE}.Build(),
-		Organisation: cardv1.Field_builder{Text: "Atlantis", Audience: cardv1.Audience_AUDIENCE_FRIENDS}.Build(),
-	}
-	unlisted, ghost := card, card
-	unlisted.Unlisted, ghost.Ghost = true, true
-	line := func(p *harness.Person) *rewardsv1.Place {
-		list, err := gatewayv1.NewGatewayServiceClient(p.Session).ListLeaderboard(t.Context(), rewardsv1.ListLeaderboardRequest_builder{MinSeq: seq}.Build())
-		if err != nil || len(list.GetPlaces()) != 2 {
-			t.Fatalf("got %v, %v, want two places", list, err)
-		}
-		for _, place := range list.GetPlaces() {
-			if place.GetWearer() != bob.Wearer.String() {
-				return place
-			}
-		}
-		return nil
-	}
-	for _, tt := range []struct {
-		name   string
-		card   cardv1.Card_builder
-		hidden bool
-	}{{"listed", card, false}, {"unlisted", unlisted, true}, {"a ghost", ghost, true}, {"listed again", card, false}} {
-		w.SetCard(t, alice, tt.card)
-		seen, own := line(bob), line(alice)
-		if seen.GetHidden() != tt.hidden || seen.GetRank() != 1 || seen.GetOrganisation() != "" || own.GetWearer() != alice.Wearer.String() || own.GetFriends() != 1 {
-			t.Errorf("%s: bob sees %v, alice %v", tt.name, seen, own)
-		}
-		if says := seen.GetWearer() + seen.GetName(); tt.hidden && (says != "" || seen.GetFriends() != 0) || !tt.hidden && says != alice.Wearer.String()+"Alice" {
-			t.Errorf("%s: bob sees %v", tt.name, seen)
-		}
 	}
 }

@@ -12,31 +12,6 @@ import (
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
-// TestDivertedAddressStaysUnconfirmed checks that an organiser does not confirm an address without meaning to.
-func TestDivertedAddressStaysUnconfirmed(t *testing.T) {
-	t.Parallel()
-	e := startGuestEvent(t)
-	e.importList("*", guestHeader+anaRow+benRow, into("Attendees", false))
-	e.importList("*", "Name,Email\nAna Díaz,ana@example.org\n", into("Speakers", false))
-	e.importHashes(guestHeader + cleoRow)
-	for _, name := range []string{"ana", "ben", "cleo"} {
-		e.divert(name)
-	}
-	e.importList("*", guestHeader+refunded(anaRow)+refunded(benRow)+guestRows(1), into("Attendees", true))
-	e.change("ben", reinstateGuest)
-	e.change("cleo", newGuestLink)
-	e.wantMailed(e.mail(gatewayv1.MailingOptions_builder{}), "Guest000")
-
-	e.importList("*", guestHeader+anaRow+benRow+cleoRow, into("Attendees", false))
-	received := e.mail(gatewayv1.MailingOptions_builder{})
-	e.wantMailed(received, "Ana Ben Cleo")
-	for _, m := range received {
-		if m.Recipient != strings.ToLower(firstName(m.To.Name))+"@example.org" {
-			t.Errorf("mailed %v", m.To)
-		}
-	}
-}
-
 // TestRefundWithoutLink refunds and transfers tickets through imports that lack the codes.
 func TestRefundWithoutLink(t *testing.T) {
 	t.Parallel()
@@ -62,53 +37,42 @@ func TestRefundWithoutLink(t *testing.T) {
 	e.wantMailed(e.mail(gatewayv1.MailingOptions_builder{}), "Ben")
 }
 
-func TestImportKeepsEdits(t *testing.T) {
+func TestCommandKeepsEdits(t *testing.T) {
 	t.Parallel()
-	for _, way := range []string{"API", "command"} {
-		t.Run(way, func(t *testing.T) {
-			t.Parallel()
-			e, dir := startGuestEvent(t), filepath.Join(t.TempDir(), "Attendees")
-			sync := func(file string) {
-				if way == "API" {
-					e.importList("*", file, into("Attendees", true))
-				} else {
-					e.invite(dir, file, "--sync")
-				}
-			}
-			edit := func(query, name, email string) {
-				g := e.guest(query)
-				g.GetAttendee().SetName(name)
-				g.GetAttendee().SetEmail(email)
-				_, err := e.organiser.EditGuest(t.Context(), gatewayv1.EditGuestRequest_builder{Id: g.GetId(), Attendee: g.GetAttendee()}.Build())
-				e.Must(err)
-			}
-			list := guestHeader + anaRow + benRow + cleoRow
-			sync(list)
-			edit("ana", "Ana Díaz", "typo@example.org")
-			edit("ana", "Ana Díaz", "right@example.org")
-			edit("cleo", "Dora New", "dora@example.org")
-			e.change("ben", cancelGuest)
-			e.wantMailed(e.mail(gatewayv1.MailingOptions_builder{}), "Ana Dora")
-			if r := e.preview(list, into("Attendees", true)); changesIn(r) != "" || !slices.Equal(noticeCodes(r.GetNotices()), []string{"edits_kept"}) {
-				t.Errorf("got %v", r)
-			}
-			// The export may also catch up with an edit.
-			for _, file := range []string{list, strings.Replace(list, "Cleo Park,cleo@", "Dora New,dora@", 1)} {
-				sync(file)
-				e.wantStates("Ana ready, Ben cancelled, Dora ready")
-				e.wantMailed(e.mail(gatewayv1.MailingOptions_builder{}), "")
-			}
+	e, dir := startGuestEvent(t), filepath.Join(t.TempDir(), "Attendees")
+	sync := func(file string) { e.invite(dir, file, "--sync") }
+	edit := func(query, name, email string) {
+		g := e.guest(query)
+		g.GetAttendee().SetName(name)
+		g.GetAttendee().SetEmail(email)
+		_, err := e.organiser.EditGuest(t.Context(), gatewayv1.EditGuestRequest_builder{Id: g.GetId(), Attendee: g.GetAttendee()}.Build())
+		e.Must(err)
+	}
+	list := guestHeader + anaRow + benRow + cleoRow
+	sync(list)
+	edit("ana", "Ana Díaz", "typo@example.org")
+	edit("ana", "Ana Díaz", "right@example.org")
+	edit("cleo", "Dora New", "dora@example.org")
+	e.change("ben", cancelGuest)
+	e.wantMailed(e.mail(gatewayv1.MailingOptions_builder{}), "Ana Dora")
+	if r := e.preview(list, into("Attendees", true)); changesIn(r) != "" || !slices.Equal(noticeCodes(r.GetNotices()), []string{"edits_kept"}) {
+		t.Errorf("got %v", r)
+	}
+	// The export may also catch up with an edit.
+	for _, file := range []string{list, strings.Replace(list, "Cleo Park,cleo@", "Dora New,dora@", 1)} {
+		sync(file)
+		e.wantStates("Ana ready, Ben cancelled, Dora ready")
+		e.wantMailed(e.mail(gatewayv1.MailingOptions_builder{}), "")
+	}
 
-			e.change("ben", reinstateGuest)
-			if ben := e.guest("ben"); len(ben.GetLists()) != 1 {
-				t.Errorf("got %v, want Ben on his list", ben)
-			}
-			sync(strings.Replace(list, "ana@", "newer@", 1))
-			received := e.mail(gatewayv1.MailingOptions_builder{})
-			if e.wantMailed(received, "Ana Ben"); received[0].Recipient != "newer@example.org" {
-				t.Errorf("the file's new address lost to the edit: mailed %s", received[0].Recipient)
-			}
-		})
+	e.change("ben", reinstateGuest)
+	if ben := e.guest("ben"); len(ben.GetLists()) != 1 {
+		t.Errorf("got %v, want Ben on his list", ben)
+	}
+	sync(strings.Replace(list, "ana@", "newer@", 1))
+	received := e.mail(gatewayv1.MailingOptions_builder{})
+	if e.wantMailed(received, "Ana Ben"); received[0].Recipient != "newer@example.org" {
+		t.Errorf("the file's new address lost to the edit: mailed %s", received[0].Recipient)
 	}
 }
 

@@ -4,7 +4,6 @@ import (
 	"encoding/csv"
 	"fmt"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -119,7 +118,7 @@ func (e *guestEvent) preview(file string, o *gatewayv1.ImportOptions) *gatewayv1
 }
 
 // importList previews and applies an import, and checks that both report these changes.
-func (e *guestEvent) importList(want, file string, o *gatewayv1.ImportOptions) *gatewayv1.ImportGuestsResponse {
+func (e *guestEvent) importList(want, file string, o *gatewayv1.ImportOptions) {
 	e.T.Helper()
 	preview := e.preview(file, o)
 	r, err := e.organiser.ApplyImport(e.T.Context(), []byte(file), o, preview.GetToken())
@@ -127,7 +126,6 @@ func (e *guestEvent) importList(want, file string, o *gatewayv1.ImportOptions) *
 	if got := changesIn(r); got != changesIn(preview) || want != "*" && got != want {
 		e.T.Fatalf("previewed %q and applied %q, want %q", changesIn(preview), got, want)
 	}
-	return r
 }
 
 func changesIn(r *gatewayv1.ImportGuestsResponse) string {
@@ -175,11 +173,10 @@ func (e *guestEvent) wantStates(want string) {
 	}
 }
 
-func (e *guestEvent) change(query string, action gatewayv1.GuestAction) int {
+func (e *guestEvent) change(query string, action gatewayv1.GuestAction) {
 	e.T.Helper()
-	n, err := e.organiser.ChangeGuests(e.T.Context(), gatewayv1.GuestSelection_builder{Query: query}.Build(), action)
+	_, err := e.organiser.ChangeGuests(e.T.Context(), gatewayv1.GuestSelection_builder{Query: query}.Build(), action)
 	e.Must(err)
-	return n
 }
 
 func (e *guestEvent) works(link string) bool {
@@ -233,8 +230,6 @@ func (e *guestEvent) wantMailed(received []smtptest.Message, want string) {
 	}
 }
 
-var guestLink = regexp.MustCompile(`https://\S+#pin=\w+`)
-
 func noticeCodes(notices []*gatewayv1.Notice) (codes []string) {
 	for _, n := range notices {
 		codes = append(codes, n.GetCode())
@@ -261,14 +256,4 @@ func (e *guestEvent) importHashes(file string) (codes []string) {
 	_, err := gatewayv1.NewInvitationServiceClient(e.organiser).CreateInvitations(e.T.Context(), b.Build())
 	e.Must(err)
 	return codes
-}
-
-// divert changes a guest's address with the register role alone.
-func (e *guestEvent) divert(query string) {
-	e.T.Helper()
-	g := e.guest(query)
-	g.GetAttendee().SetEmail("mallory@example.org")
-	changes := []*gatewayv1.InvitationChange{gatewayv1.InvitationChange_builder{Id: g.GetId(), Attendee: g.GetAttendee()}.Build()}
-	_, err := gatewayv1.NewImportServiceClient(e.OperatorWith(e.T, "register")).UpdateInvitations(e.T.Context(), gatewayv1.UpdateInvitationsRequest_builder{Changes: changes}.Build())
-	e.Must(err)
 }

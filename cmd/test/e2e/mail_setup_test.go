@@ -9,9 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"google.golang.org/genproto/googleapis/rpc/errdetails"
 	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
 
 	"pinfold/client"
 	"pinfold/cmd/internal/cli/cmdutil"
@@ -20,6 +18,7 @@ import (
 	"pinfold/internal/domain/rules"
 	"pinfold/internal/organiser/mailer/smtptest"
 	"pinfold/internal/security/access"
+	"pinfold/internal/testkit/eventtest"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
@@ -32,22 +31,16 @@ type mailDesk struct {
 	operator *client.Operator
 }
 
-func newMailDesk(t *testing.T, w *harness.Fixture, secrets string) mailDesk {
-	t.Helper()
-	token := strings.TrimSpace(harness.MustRun(t, "admin", "token", "--role", "register,support,direct", "--organiser", "--name", "organiser",
-		"--key", filepath.Join(secrets, access.OperatorKeyFile)))
-	o := w.Operator(func() (string, error) { return token, nil })
-	return mailDesk{gatewayv1.NewMailServiceClient(o), t, o}
-}
-
 func (e *guestEvent) mailDesk() mailDesk {
-	return newMailDesk(e.T, e.Fixture, filepath.Dir(e.At.Token))
+	token := e.SignOperator(e.T, access.Operator{Name: "organiser", Organiser: true}, "register", "support", "direct")
+	o := e.Operator(func() (string, error) { return token, nil })
+	return mailDesk{gatewayv1.NewMailServiceClient(o), e.T, o}
 }
 
-// restartAllowing restarts the server with or without --smtp-allow-private.
-func (e *guestEvent) restartAllowing(private bool) mailDesk {
+// restartAllowingPrivate restarts the server with --smtp-allow-private.
+func (e *guestEvent) restartAllowingPrivate() mailDesk {
 	e.Stop()
-	e.mailFlags.SMTPAllowPrivate = private
+	e.mailFlags.SMTPAllowPrivate = true
 	e.serve(e.Data)
 	return e.mailDesk()
 }
@@ -68,13 +61,10 @@ func (d mailDesk) setup() *gatewayv1.MailSetup {
 	return s
 }
 
-func (d mailDesk) saveAt(version uint32, server *gatewayv1.MailServer, password string) error {
-	_, err := d.SaveMailServer(d.t.Context(), gatewayv1.SaveMailServerRequest_builder{Server: server, Password: password, Version: version}.Build())
-	return err
-}
-
 func (d mailDesk) save(server *gatewayv1.MailServer, password string) error {
-	return d.saveAt(d.setup().GetServerVersion(), server, password)
+	request := gatewayv1.SaveMailServerRequest_builder{Server: server, Password: password, Version: d.setup().GetServerVersion()}
+	_, err := d.SaveMailServer(d.t.Context(), request.Build())
+	return err
 }
 
 // wantTest sends a test, and checks the code of its problem.
@@ -86,91 +76,19 @@ func (d mailDesk) wantTest(code string) {
 	}
 }
 
-func (d mailDesk) saveMessages(version uint64, b gatewayv1.MailMessages_builder) error {
-	_, err := d.SaveMailMessages(d.t.Context(), gatewayv1.SaveMailMessagesRequest_builder{Messages: b.Build(), Version: version}.Build())
-	return err
-}
-
-func mailText(subject, text string) *gatewayv1.MailText {
-	return gatewayv1.MailText_builder{Subject: subject, Text: text}.Build()
-}
-
 func serverAt(address, user string, rate uint32) *gatewayv1.MailServer {
 	return gatewayv1.MailServer_builder{Address: address, User: user, Sender: "Board <board@example.org>", Rate: rate}.Build()
-}
-
-func startBoardSMTP(t *testing.T) *smtptest.Server {
-	return smtptest.Start(t, smtptest.Options{Security: smtptest.StartTLS, User: "board", Password: boardPassword})
-}
-
-func wantMailField(t *testing.T, err error, field string) {
-	t.Helper()
-	for _, d := range status.Convert(err).Details() {
-		if info, ok := d.(*errdetails.ErrorInfo); ok && info.GetMetadata()["field"] == field {
-			return
-		}
-	}
-	t.Errorf("got %v, want an error of the field %s", err, field)
-}
-
-// TestMailServerRules checks who may save which server, and where each password may go.
-func TestMailServerRules(t *testing.T) {
-	t.Parallel()
-	e := startGuestEvent(t)
-	d, own := e.mailDesk(), serverAt(e.smtp.Address, "team", 0)
-	if s := d.setup(); s.GetServerSaved() || !s.GetHasFlags() || s.HasProblem() || s.GetServer().GetAddress() != e.smtp.Address {
-		t.Errorf("got %v", s)
-	}
-	for _, server := range []*gatewayv1.MailServer{own, nil} {
-		_, err := gatewayv1.NewMailServiceClient(e.organiser).SaveMailServer(t.Context(), gatewayv1.SaveMailServerRequest_builder{Server: server, Password: "x"}.Build())
-		harness.WantRefused(t, "without the role support", err, codes.PermissionDenied, "NOT_ALLOWED")
-	}
-	byName := strings.Replace(e.smtp.Address, "127.0.0.1", "localhost", 1)
-	for _, address := range []string{e.smtp.Address, byName, "", "team@example.org"} {
-		wantMailField(t, d.save(serverAt(address, "team", 0), "x"), "address")
-	}
-
-	d = e.restartAllowing(true)
-	wantMailField(t, d.save(own, ""), "password") // not even the flags' own host gets their password
-	wantMailField(t, d.save(serverAt(e.smtp.Address, "", 0), "x"), "user")
-	wantMailField(t, d.save(gatewayv1.MailServer_builder{Address: e.smtp.Address, Sender: "nobody"}.Build(), ""), "sender")
-	e.Must(d.save(serverAt(e.smtp.Address, "", 0), ""))
-	d.wantTest("mail_login")
-	e.Must(d.save(serverAt(" smtp://"+e.smtp.Address+"/ ", " team ", 0), "correct horse\n"))
-	d.wantTest("")
-	e.Must(d.save(serverAt(e.smtp.Address, "team", 30), ""))
-	d.wantTest("")
-	if received := e.smtp.Take(t); len(received) != 2 || !received[0].Encrypted || received[0].From.Address != "board@example.org" {
-		t.Errorf("got %v", received)
-	}
-
-	// The password stays with its host, and does not return with it.
-	other := startBoardSMTP(t)
-	wantMailField(t, d.save(serverAt(other.Address, "team", 0), ""), "password")
-	wantMailField(t, d.save(serverAt(byName, "team", 0), ""), "password")
-	e.Must(d.save(serverAt(other.Address, "", 0), ""))
-	d.wantTest("mail_certificate") // --smtp-ca does not have this server
-	wantMailField(t, d.save(own, ""), "password")
-
-	// Settings that were allowed once are checked again at each connection.
-	e.Must(d.save(own, "correct horse"))
-	d = e.restartAllowing(false)
-	d.wantTest("mail_private")
-	e.wantMailed(e.smtp.Take(t), "")
-	e.Must(d.save(nil, ""))
-	d.wantTest("")
-	if received := e.smtp.Take(t); len(received) != 1 || received[0].From.Address != "team@example.org" || d.setup().GetPasswordVersion() != 0 {
-		t.Errorf("after a reset: got %v", received)
-	}
 }
 
 // TestMailServerLife follows saved settings through a paused mailing, a restart, a restore and the finish.
 func TestMailServerLife(t *testing.T) {
 	t.Parallel()
-	e := &guestEvent{CodeEvent: harness.CodeEvent{T: t}, smtp: startBoardSMTP(t)}
+	e := &guestEvent{CodeEvent: harness.CodeEvent{T: t}, smtp: smtptest.Start(t, smtptest.Options{Security: smtptest.StartTLS, User: "board", Password: boardPassword})}
 	noGrace := harness.WriteFile(t, filepath.Join(t.TempDir(), "rules.json"), strings.Replace(string(rules.Default()), `"upload_grace": "168h"`, `"upload_grace": "0s"`, 1))
 	e.Start(t.TempDir(), func(c *servecmd.UpCommand) { c.Rules = cmdutil.RulesFile(noGrace) })
-	d, server := e.restartAllowing(true), serverAt(e.smtp.Address, "board", 1_000_000)
+	server := serverAt(e.smtp.Address, "board", 1_000_000)
+	eventtest.WantField(t, e.mailDesk().save(server, boardPassword), "address")
+	d := e.restartAllowingPrivate()
 	if p := d.setup().GetProblem(); p.GetCode() != "mail_not_configured" || len(p.GetFixes()) > 0 {
 		t.Errorf("got %v", p)
 	}
@@ -181,8 +99,10 @@ func TestMailServerLife(t *testing.T) {
 		t.Fatalf("got %v", e.settled())
 	}
 	e.Must(d.save(server, boardPassword))
-	e.Must(d.saveMessages(0, gatewayv1.MailMessages_builder{Language: "fr", Invitation: mailText("Corrigé", "Bonjour {name}")}))
-	d = e.restartAllowing(true)
+	messages := gatewayv1.MailMessages_builder{Language: "fr", Invitation: gatewayv1.MailText_builder{Subject: "Corrigé", Text: "Bonjour {name}"}.Build()}
+	_, err = d.SaveMailMessages(t.Context(), gatewayv1.SaveMailMessagesRequest_builder{Messages: messages.Build()}.Build())
+	e.Must(err)
+	d = e.restartAllowingPrivate()
 	d.wantTest("")
 	e.smtp.Take(t)
 
@@ -224,102 +144,4 @@ func TestMailServerLife(t *testing.T) {
 	}
 	d.wantTest("mail_not_configured")
 	harness.WantRefused(t, "saving after the finish", d.save(server, boardPassword), codes.FailedPrecondition, "CLOSED")
-}
-
-// TestMailSetupOnTwoGateways has two organisers edit the same settings, and moves a running mailing to another SMTP server.
-func TestMailSetupOnTwoGateways(t *testing.T) {
-	t.Parallel()
-	nats, flagged, first, second := harness.StartNATS(t, t.TempDir()), smtptest.Start(t, smtptest.Options{}), startBoardSMTP(t), startBoardSMTP(t)
-	t.Cleanup(nats.Stop)
-	flags := []string{"--public-url", guestURL, "--smtp-allow-private", "--log-level", "info"}
-	a := harness.StartGateway(t, nats.URL(), t.TempDir(), append(flags, "--begin", "--smtp", flagged.Address, "--mail-from", "team@example.org")...)
-	b := harness.StartGateway(t, nats.URL(), t.TempDir(), append(flags, "--join")...)
-	one, other := newMailDesk(t, a.Fixture, harness.SecretsOf(t)), newMailDesk(t, b.Fixture, harness.SecretsOf(t))
-
-	for range 2 {
-		one.must(one.saveAt(0, serverAt(first.Address, "board", 1), boardPassword))
-		one.must(one.saveMessages(0, gatewayv1.MailMessages_builder{Invitation: mailText("Subject: Doors at 8", "Hello {name}")}))
-	}
-	harness.WantRefused(t, "the second server", other.saveAt(0, serverAt(second.Address, "board", 1), boardPassword), codes.FailedPrecondition, "STALE")
-	harness.WantRefused(t, "the second text", other.saveMessages(0, gatewayv1.MailMessages_builder{Language: "ja"}), codes.FailedPrecondition, "STALE")
-	wantMailField(t, other.saveMessages(1, gatewayv1.MailMessages_builder{Reminder: mailText("Hi", "{nane}")}), "reminder.text")
-	wantMailField(t, other.saveMessages(1, gatewayv1.MailMessages_builder{Invitation: mailText("", "Hi")}), "invitation.subject")
-	other.wantTest("")
-	if received := first.Take(t); len(received) != 1 || received[0].Subject != "[Test] Doors at 8" {
-		t.Errorf("got %v", received)
-	}
-
-	e := &guestEvent{CodeEvent: harness.CodeEvent{T: t}, organiser: other.operator}
-	e.importList("*", guestHeader+guestRows(3), into("Attendees", false))
-	_, err := e.organiser.StartMailing(t.Context(), nil)
-	e.Must(err)
-	harness.Await(t, "the first message", func() bool {
-		m, err := e.organiser.Mailing(t.Context())
-		return err == nil && m.GetSent() == 1
-	})
-	e.Must(one.save(serverAt(second.Address, "board", 1_000_000), boardPassword))
-	e.settled()
-	e.wantMailed(append(first.Take(t), flagged.Take(t)...), "Guest000")
-	e.wantMailed(second.Take(t), "Guest001 Guest002")
-	if _, log := a.Stop(); !strings.Contains(log, "override --smtp") || strings.Contains(log, boardPassword) {
-		t.Errorf("got the log %s", log)
-	}
-}
-
-// TestMailServerOfRevokedOrganiser checks that a server gets no mail between the revocation of whoever saved it and the next save.
-func TestMailServerOfRevokedOrganiser(t *testing.T) {
-	t.Parallel()
-	e := &guestEvent{CodeEvent: harness.CodeEvent{T: t}, smtp: startBoardSMTP(t)}
-	e.mailFlags.SMTPAllowPrivate = true
-	e.serve(t.TempDir())
-	g, d, server := staffAt{e.Fixture, t}, e.mailDesk(), serverAt(e.smtp.Address, "board", 1)
-	owner := g.enrol(signedStaffLink(t, filepath.Dir(e.At.Token)))
-	member := g.enrol(g.link(owner, organiserGrant))
-	e.Must(mailDesk{MailServiceClient: gatewayv1.NewMailServiceClient(e.Operator(member.Bearer)), t: t}.save(server, boardPassword))
-	_, err := g.as(member).SignOutStaff(t.Context(), &gatewayv1.SignOutStaffRequest{})
-	e.Must(err)
-	e.importList("*", guestHeader+anaRow+benRow, into("Attendees", false))
-	_, err = e.organiser.StartMailing(t.Context(), nil)
-	e.Must(err)
-	harness.Await(t, "the first message", func() bool {
-		m, err := e.organiser.Mailing(t.Context())
-		return err == nil && m.GetSent() == 1
-	})
-
-	g.revoke(owner, member.GetId(), false)
-	d.wantTest("mail_saver_revoked")
-	if m := e.settled(); m.GetProblem().GetCode() != "mail_saver_revoked" || d.setup().GetProblem().GetCode() != "mail_saver_revoked" {
-		t.Errorf("got %v and %v", m, d.setup())
-	}
-	if _, err = e.organiser.StartMailing(t.Context(), nil); err == nil || !strings.Contains(err.Error(), "save it again") {
-		t.Errorf("a new mailing: got %v", err)
-	}
-	e.wantMailed(e.smtp.Take(t), "Ana")
-
-	e.Must(d.save(server, ""))
-	d.wantTest("")
-	deny(t, []string{"organiser", "--data", e.Data})
-	mailDesk{t: t, operator: e.Operator(owner.Bearer)}.wantTest("mail_saver_revoked")
-}
-
-func TestNextReminder(t *testing.T) {
-	t.Parallel()
-	e := startGuestEvent(t)
-	d := e.mailDesk()
-	e.importList("*", guestHeader+anaRow+benRow+cleoRow, into("Attendees", false))
-	want := func(invitations, reminders, round uint32) {
-		t.Helper()
-		c, err := d.CountRecipients(t.Context(), &gatewayv1.CountRecipientsRequest{})
-		if e.Must(err); c.GetInvitations() != invitations || c.GetReminders() != reminders || c.GetReminderRound() != round {
-			t.Fatalf("got %v, want %d invitations and %d reminders of round %d", c, invitations, reminders, round)
-		}
-	}
-	want(3, 0, 1)
-	e.mail(gatewayv1.MailingOptions_builder{})
-	e.RedeemOnNewPhone(e.guest("cleo").GetLink())
-	want(0, 2, 1)
-	e.wantMailed(e.mail(gatewayv1.MailingOptions_builder{Message: messageWith(1, ""), Selection: gatewayv1.GuestSelection_builder{Query: "ana"}.Build()}), "Ana")
-	want(0, 1, 1) // Ana has just had this one
-	e.wantMailed(e.mail(gatewayv1.MailingOptions_builder{Message: messageWith(1, "")}), "Ben")
-	want(0, 2, 2)
 }

@@ -1,31 +1,21 @@
 package e2e
 
 import (
-	"encoding/base64"
 	"errors"
-	"fmt"
 	"path/filepath"
-	"strings"
-	"sync"
-	"sync/atomic"
 	"testing"
-	"time"
 
 	"google.golang.org/genproto/googleapis/rpc/errdetails"
-	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
 	"pinfold/client"
-	"pinfold/cmd/internal/cli/servecmd"
 	"pinfold/cmd/internal/harness"
-	"pinfold/internal/domain/rules"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
 const (
 	keepPoster   = gatewayv1.PosterAction_POSTER_ACTION_UNSPECIFIED
 	openPoster   = gatewayv1.PosterAction_POSTER_ACTION_OPEN
-	pausePoster  = gatewayv1.PosterAction_POSTER_ACTION_PAUSE
 	revokePoster = gatewayv1.PosterAction_POSTER_ACTION_REVOKE
 )
 
@@ -50,14 +40,10 @@ func (d posterDoor) get() *gatewayv1.Poster {
 	return p
 }
 
-func (d posterDoor) try(version uint64, action gatewayv1.PosterAction, limit uint32) (*gatewayv1.Poster, error) {
-	return d.api.SetPoster(d.t.Context(), gatewayv1.SetPosterRequest_builder{Version: version, Action: action, Cap: limit}.Build())
-}
-
 // set returns the poster's code.
 func (d posterDoor) set(action gatewayv1.PosterAction, limit uint32) string {
 	d.t.Helper()
-	p, err := d.try(d.get().GetVersion(), action, limit)
+	p, err := d.api.SetPoster(d.t.Context(), gatewayv1.SetPosterRequest_builder{Version: d.get().GetVersion(), Action: action, Cap: limit}.Build())
 	if err != nil {
 		d.t.Fatal(err)
 	}
@@ -71,22 +57,15 @@ func (d posterDoor) want(state gatewayv1.PosterState, joined uint32) {
 	}
 }
 
-func (d posterDoor) join(pin *client.Pin, code string) (*client.Session, error) {
-	return d.Redeem(d.t.Context(), client.NewApp(), client.Redemption{
-		Code: code, Key: pin.Key(), Prove: func(c client.Challenge) client.Signed { return pin.Prove(c, client.Now()) },
-	})
-}
-
-func (d posterDoor) inspect(code string) error {
-	_, err := gatewayv1.NewAccountServiceClient(d.GRPC).InspectCode(d.t.Context(), gatewayv1.InspectCodeRequest_builder{Code: code}.Build())
-	return err
-}
-
 // refuses checks why both opening the link and joining fail.
 func (d posterDoor) refuses(code, why string) {
 	d.t.Helper()
-	_, err := d.join(client.NewPin(), code)
-	for _, err := range []error{d.inspect(code), err} {
+	pin := client.NewPin()
+	_, opening := gatewayv1.NewAccountServiceClient(d.GRPC).InspectCode(d.t.Context(), gatewayv1.InspectCodeRequest_builder{Code: code}.Build())
+	_, joining := d.Redeem(d.t.Context(), client.NewApp(), client.Redemption{
+		Code: code, Key: pin.Key(), Prove: func(c client.Challenge) client.Signed { return pin.Prove(c, client.Now()) },
+	})
+	for _, err := range []error{opening, joining} {
 		if posterRefusal(err) != why {
 			d.t.Errorf("got %v, want the poster to be %s", err, why)
 		}
@@ -103,107 +82,6 @@ func posterRefusal(err error) string {
 		}
 	}
 	return ""
-}
-
-// TestPosterCap lets a queue that is longer than the cap join at two gateways at once. Each phone sends its join to both.
-func TestPosterCap(t *testing.T) {
-	t.Parallel()
-	const limit, queue = 150, 200
-	nats := harness.StartNATS(t, t.TempDir())
-	t.Cleanup(nats.Stop)
-	var doors []posterDoor
-	for _, flag := range []string{"--begin", "--join"} {
-		g := harness.StartGateway(t, nats.URL(), t.TempDir(), flag, "--guest-pins", "160")
-		g.At.Token = harness.TokenOf(t)
-		doors = append(doors, posterAt(t, g.Fixture))
-	}
-	a, b := doors[0], doors[1]
-	code := a.set(openPoster, limit)
-	_, err := b.try(0, openPoster, 5)
-	harness.WantRefused(t, "the second organiser", err, codes.FailedPrecondition, "STALE")
-
-	var joined atomic.Int32
-	var phones sync.WaitGroup
-	start := time.Now()
-	for range queue {
-		phones.Go(func() {
-			pin, errs := client.NewPin(), make(chan error)
-			for _, d := range doors {
-				go func() { _, err := d.join(pin, code); errs <- err }()
-			}
-			switch one, other := <-errs, <-errs; {
-			case one == nil && other == nil:
-				joined.Add(1)
-			case posterRefusal(one) != "full" || posterRefusal(other) != "full":
-				t.Errorf("got %v and %v, want two sessions or two refusals as full", one, other)
-			}
-		})
-	}
-	phones.Wait()
-	t.Logf("%d phones took %v", queue, time.Since(start))
-	if joined.Load() != limit {
-		t.Fatalf("%d joined, want %d", joined.Load(), limit)
-	}
-	for _, d := range doors {
-		d.want(gatewayv1.PosterState_POSTER_STATE_ON, limit)
-		d.refuses(code, "full")
-	}
-
-	t.Log("The server's own limit applies under a higher cap")
-	b.set(keepPoster, 500)
-	for range b.get().GetRoom() {
-		if _, err := b.join(client.NewPin(), code); err != nil {
-			t.Fatal(err)
-		}
-	}
-	b.want(gatewayv1.PosterState_POSTER_STATE_ON, 160)
-	b.refuses(code, "full")
-
-	b.set(revokePoster, 0)
-	harness.Await(t, "the revocation at the other gateway", func() bool { return posterRefusal(a.inspect(code)) == "revoked" })
-}
-
-func TestPosterLife(t *testing.T) {
-	t.Parallel()
-	e := startAttendeeEvent(t)
-	d := posterAt(t, e.Fixture)
-	d.want(gatewayv1.PosterState_POSTER_STATE_OFF, 0)
-	for _, limit := range []uint32{0, 100_001} {
-		_, err := d.try(0, openPoster, limit)
-		harness.WantRefused(t, "a bad cap", err, codes.InvalidArgument, "MALFORMED")
-	}
-	code := d.set(openPoster, 2)
-
-	t.Log("Opening the link, or leaving before the proof, takes no place")
-	for range 3 {
-		e.Must(d.inspect(strings.ToUpper(code)))
-		key := client.NewPin().Key()
-		app := fmt.Sprintf(`{"kty":"OKP","crv":"Ed25519","x":%q}`, base64.RawURLEncoding.EncodeToString(key[:]))
-		request := gatewayv1.BeginRedemptionRequest_builder{Code: code, PublicKey: key[:], AppKey: app}
-		_, err := gatewayv1.NewAccountServiceClient(d.GRPC).BeginRedemption(t.Context(), request.Build())
-		e.Must(err)
-	}
-	ana := e.RedeemOnNewPhone(code)
-	e.Must(e.open(e.newDir(), "http://"+e.web+"/#pin="+code).Close())
-	d.refuses(code, "full")
-	d.set(pausePoster, 3)
-
-	e.Stop()
-	e.serve(e.Data)
-	d = posterAt(t, e.Fixture)
-	d.want(gatewayv1.PosterState_POSTER_STATE_PAUSED, 2)
-	d.refuses(code, "paused")
-	if resumed := d.set(openPoster, 0); resumed != code {
-		t.Errorf("resuming changed the code from %s to %s", code, resumed)
-	}
-
-	t.Log("A new poster continues the count, and those who joined stay")
-	d.set(revokePoster, 0)
-	next := d.set(openPoster, 0)
-	d.refuses(code, "revoked")
-	e.Returns("after the revocation", ana)
-	e.RedeemOnNewPhone(next)
-	d.refuses(next, "full")
 }
 
 func TestPosterRestore(t *testing.T) {
@@ -245,24 +123,4 @@ func TestPosterRestore(t *testing.T) {
 	d.set(openPoster, 0)
 	d.refuses(code, "revoked")
 	restore("--without-withdrawals").refuses(code, "paused")
-}
-
-func TestPosterEnd(t *testing.T) {
-	t.Parallel()
-	w := harness.StartUp(t, t.TempDir(), func(c *servecmd.UpCommand) { c.GuestPins = 5 })
-	d := posterAt(t, w)
-	code := d.set(openPoster, 5)
-	token := harness.WriteFile(t, filepath.Join(t.TempDir(), "token"), w.OperatorToken(t, "direct", "support"))
-	admin := func(args ...string) {
-		harness.MustRun(t, append(append([]string{"admin"}, args...), "--yes", "--gateway", w.At.Gateway, "--token", token)...)
-	}
-	adopt := func(dates string) {
-		admin("rules", harness.WriteFile(t, filepath.Join(t.TempDir(), "rules.json"), strings.Replace(string(rules.Default()), "{", "{"+dates, 1)))
-	}
-	adopt(`"opens": "2021-07-23T00:00:00+09:00", "closes": "2021-08-08T00:00:00+09:00",`)
-	d.refuses(code, "closed")
-	admin("wind-down", "--finish")
-	d.want(gatewayv1.PosterState_POSTER_STATE_OFF, 0)
-	_, err := d.try(d.get().GetVersion(), openPoster, 0)
-	harness.WantRefused(t, "a new poster", err, codes.FailedPrecondition, "CLOSED")
 }

@@ -11,8 +11,6 @@ import (
 	"testing"
 	"time"
 
-	"google.golang.org/grpc/codes"
-
 	"pinfold/client"
 	"pinfold/cmd/internal/cli/cmdutil"
 	"pinfold/cmd/internal/cli/servecmd"
@@ -288,8 +286,5 @@ func TestReportCommand(t *testing.T) {
 	}
 	if code, stdout, stderr := run(r.dir, "--force"); code != cmdutil.ExitOK || !strings.Contains(stdout, "friendships formed") || !strings.Contains(stdout, page) {
 		t.Errorf("with --force: exit code %d, %q, %q", code, stdout, stderr)
-	}
-	for _, err := range w.OperatorWith(t, "audit").Report(t.Context(), gatewayv1.BuildReportRequest_builder{Language: "xx"}.Build()) {
-		harness.WantRefused(t, "an unknown language", err, codes.InvalidArgument, "MALFORMED")
 	}
 }

@@ -7,15 +7,12 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/health/grpc_health_v1"
 
 	"pinfold/cmd/internal/cli/cmdutil"
 	"pinfold/cmd/internal/cli/servecmd"
 	"pinfold/cmd/internal/harness"
-	"pinfold/internal/domain/rules"
 	"pinfold/internal/security/access"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
@@ -49,31 +46,19 @@ func (g staffAt) as(b *harness.StaffBrowser) gatewayv1.StaffServiceClient {
 	return gatewayv1.NewStaffServiceClient(g.Operator(b.Bearer))
 }
 
-func (g staffAt) tryLink(by *harness.StaffBrowser, grant staffGrant) (string, error) {
+func (g staffAt) link(by *harness.StaffBrowser, grant staffGrant) string {
+	g.t.Helper()
 	if grant.Secret = harness.NewStaffSecret(); by.StaffMember != nil {
 		grant.Proof = by.Proof(g.t, grant.Secret)
 	}
 	_, err := g.as(by).CreateStaffLink(g.t.Context(), grant.Build())
-	return "https://pins.example.org" + access.StaffLinkPath + grant.Secret, err
-}
-
-func (g staffAt) link(by *harness.StaffBrowser, grant staffGrant) string {
-	g.t.Helper()
-	link, err := g.tryLink(by, grant)
 	g.must(err)
-	return link
+	return "https://pins.example.org" + access.StaffLinkPath + grant.Secret
 }
 
 func (g staffAt) enrol(link string) *harness.StaffBrowser {
 	g.t.Helper()
 	return harness.EnrolStaff(g.t, g.GRPC, link)
-}
-
-func (g staffAt) revoke(by *harness.StaffBrowser, id string, voidImports bool) *gatewayv1.RevokeStaffResponse {
-	g.t.Helper()
-	r, err := g.as(by).RevokeStaff(g.t.Context(), gatewayv1.RevokeStaffRequest_builder{Id: id, VoidImports: voidImports}.Build())
-	g.must(err)
-	return r
 }
 
 func (g staffAt) call(b *harness.StaffBrowser) error {
@@ -102,132 +87,20 @@ func (g staffAt) wantSpent(what, link string) {
 	harness.WantRefused(g.t, what, harness.NewStaffBrowser().Enrol(g.t.Context(), g.GRPC, link), codes.FailedPrecondition, "CODE_SPENT")
 }
 
-func TestStaffOnTwoGateways(t *testing.T) {
-	t.Parallel()
-	nats := harness.StartNATS(t, t.TempDir())
-	t.Cleanup(nats.Stop)
-	a := staffAt{harness.StartGateway(t, nats.URL(), t.TempDir(), "--begin").Fixture, t}
-	b := staffAt{harness.StartGateway(t, nats.URL(), t.TempDir(), "--join").Fixture, t}
-	ctx, first, anyone := t.Context(), signedStaffLink(t, harness.SecretsOf(t)), gatewayv1.NewStaffServiceClient(b.GRPC)
-
-	t.Log("Looking at a link does not spend it, and only the same key can repeat an enrolment")
-	_, err := anyone.InspectStaffLink(ctx, gatewayv1.InspectStaffLinkRequest_builder{Link: first}.Build())
-	a.must(err)
-	owner := a.enrol(first)
-	a.must(b.call(owner))
-	a.must(owner.Enrol(ctx, b.GRPC, first))
-	b.wantSpent("a used link", first)
-	b.wantSpent("an unknown link", harness.NewStaffSecret())
-
-	t.Log("A renewal works once, and only with the enrolled key")
-	renewal := gatewayv1.RenewStaffTokenRequest_builder{Proof: owner.Proof(t, "")}.Build()
-	_, err = gatewayv1.NewStaffServiceClient(a.GRPC).RenewStaffToken(ctx, renewal)
-	a.must(err)
-	_, err = anyone.RenewStaffToken(ctx, renewal)
-	harness.WantRefused(t, "a repeated renewal", err, codes.FailedPrecondition, "STALE")
-	otherKey := harness.NewStaffBrowser()
-	otherKey.StaffMember, otherKey.Token = owner.StaffMember, owner.Token
-	harness.WantRefused(t, "another key", otherKey.Renew(t, b.GRPC), codes.Unauthenticated, "SESSION_ENDED")
-
-	t.Log("A token without its key creates no link, and nobody grants or revokes more than they have")
-	desk, clerk := b.enrol(a.link(owner, deskGrant)), b.enrol(a.link(owner, staffGrant{Label: "Clerk", Roles: []string{"support"}, Organiser: true}))
-	_, err = a.tryLink(&harness.StaffBrowser{Token: owner.Token}, deskGrant)
-	harness.WantRefused(t, "a link without a proof", err, codes.InvalidArgument, "MALFORMED")
-	for name, by := range map[string]*harness.StaffBrowser{"another key": otherKey, "a desk": desk, "an organiser without the role": clerk} {
-		_, err = a.tryLink(by, deskGrant)
-		harness.WantRefused(t, "a link by "+name, err, codes.PermissionDenied, "NOT_ALLOWED")
-		if err != nil && strings.Contains(err.Error(), "pinfold admin") {
-			t.Errorf("%s is told to run a command: %v", name, err)
-		}
-	}
-	_, err = a.as(clerk).RevokeStaff(ctx, gatewayv1.RevokeStaffRequest_builder{Id: owner.GetId()}.Build())
-	harness.WantRefused(t, "revoking a member with more roles", err, codes.PermissionDenied, "NOT_ALLOWED")
-	for name, grant := range map[string]staffGrant{
-		"no label": {Label: " \n", Roles: []string{"support"}}, "no role": {Label: "A", Organiser: true}, "an unknown role": {Label: "A", Roles: []string{"root"}},
-		"a past expiry": {Label: "A", Roles: []string{"support"}, ExpiresMs: 1},
-	} {
-		_, err = a.tryLink(owner, grant)
-		harness.WantRefused(t, name, err, codes.InvalidArgument, "MALFORMED")
-	}
-
-	t.Log("A revocation reaches the other gateway, ends streams and voids unused links")
-	second := a.enrol(a.link(owner, organiserGrant))
-	child, unused := a.enrol(a.link(second, organiserGrant)), b.link(second, deskGrant)
-	grandchild := a.enrol(a.link(child, deskGrant))
-	stream, err := grpc_health_v1.NewHealthClient(b.GRPC).Watch(harness.WithToken(ctx, second.Token), &grpc_health_v1.HealthCheckRequest{})
-	a.must(err)
-	_, err = stream.Recv()
-	a.must(err)
-	began := time.Now()
-	result := a.revoke(owner, second.GetId(), false)
-	for err == nil {
-		_, err = stream.Recv()
-	}
-	t.Logf("the stream on the other gateway ended %v after RevokeStaff was called", time.Since(began))
-	harness.WantRefused(t, "the open stream", err, codes.Unauthenticated, "NO_TOKEN")
-	b.wantOut("a revoked member", second)
-	b.wantSpent("a revoked member's link", unused)
-	b.wantIn("a member whom they enrolled", child)
-	if got := result.GetEnrolled(); len(got) != 2 || got[0].GetId() != child.GetId() || got[1].GetId() != grandchild.GetId() || result.GetLinksVoided() != 1 {
-		t.Errorf("got %v, want both descendants and one link", result)
-	}
-
-	t.Log("Signing out leaves the member's links valid")
-	device := a.link(child, organiserGrant)
-	_, err = a.as(child).SignOutStaff(ctx, &gatewayv1.SignOutStaffRequest{})
-	a.must(err)
-	b.wantOut("a member who signed out", child)
-	b.enrol(device)
-
-	t.Log("What an operator token enrols expires with the token, and is revoked with it")
-	var issued struct {
-		Token, ID string
-		Ends      time.Time
-	}
-	harness.RunJSON(t, &issued, "admin", "token", "--role", "register,support,audit,direct", "--organiser", "--name", "temp", "--for", "1h",
-		"--key", filepath.Join(harness.SecretsOf(t), access.OperatorKeyFile))
-	heir := a.enrol(a.link(&harness.StaffBrowser{Token: issued.Token}, organiserGrant))
-	heirsHeir := a.enrol(a.link(heir, deskGrant))
-	if heirsHeir.GetExpiresMs() != issued.Ends.UnixMilli() {
-		t.Errorf("the enrolment expires at %d, want %v", heirsHeir.GetExpiresMs(), issued.Ends)
-	}
-	deny(t, []string{issued.ID, "--secrets", harness.SecretsOf(t)})
-	harness.Await(t, "the denial", func() bool { return b.call(heir) != nil })
-	b.wantOut("a member who descends from a denied token", heirsHeir)
-}
-
-func TestStaffCodesAndDenials(t *testing.T) {
+func TestStaffDenials(t *testing.T) {
 	t.Parallel()
 	e := &harness.CodeEvent{T: t}
 	e.Start(t.TempDir())
 	g, ctx, keys := staffAt{e.Fixture, t}, t.Context(), filepath.Join(e.Data, "keys")
 	owner := g.enrol(signedStaffLink(t, keys))
-	member := g.enrol(g.link(owner, organiserGrant))
+	var member *harness.StaffBrowser
 	asDesk := func() helpDesk { return helpDesk{e: e, link: "#token=" + member.Token} }
 	ana := e.RedeemOnNewPhone(e.JoinCode())
-	e.RedeemOnNewPhone(asDesk().recovery(ana))
-	_, imported := asDesk().invite("ines", "Ines")
-	void := map[string]string{"a recovery": asDesk().recovery(ana)}
-	e.Must(member.Renew(t, e.GRPC))
-	_, void["a walk-in, with the next token"] = asDesk().invite("walk-in 1", "Wanda")
-
-	g.revoke(owner, member.GetId(), false)
-	wantCodes(e, false, void)
-	wantCodes(e, true, map[string]string{"an imported invitation": imported})
-	listed, err := gatewayv1.NewDeskServiceClient(e.Operator(owner.Bearer)).ListRevokedCodes(ctx, gatewayv1.ListRevokedCodesRequest_builder{Token: member.GetId()}.Build())
-	e.Must(err)
-	if listed.GetUsedTotal() != 1 || listed.GetVoidedTotal() != 2 || listed.GetImportsKept() != 1 || listed.GetUsed()[0].GetDesk() != "organiser-"+member.GetId()[:4] {
-		t.Errorf("got %v, want one used code under the generated name, two void ones and one import", listed)
-	}
-	g.revoke(owner, member.GetId(), true)
-	wantCodes(e, false, map[string]string{"a voided import": imported})
-	g.revoke(owner, member.GetId(), false)
-	wantCodes(e, true, map[string]string{"an import that is kept again": imported})
 
 	t.Log("The denial of an operator token covers the codes of the members who descend from it")
 	member = g.enrol(g.link(&harness.StaffBrowser{Token: strings.TrimSpace(harness.MustRun(t, "admin", "token", "--role", "register,support,audit,direct",
 		"--organiser", "--name", "temp", "--key", filepath.Join(keys, access.OperatorKeyFile)))}, organiserGrant))
-	_, imported = asDesk().invite("ivo", "Ivo")
+	_, imported := asDesk().invite("ivo", "Ivo")
 	asDesk().recovery(ana)
 	deny(t, []string{"temp", "--data", e.Data, "--imports", "void"}, "no longer work: 1", "0 still work, 1 are void")
 	wantCodes(e, false, map[string]string{"an heir's import": imported})
@@ -248,7 +121,7 @@ func TestStaffCodesAndDenials(t *testing.T) {
 	}
 	g.wantSpent("a denied link", unusedSigned)
 	harness.Await(t, "the revocations", func() bool {
-		return strings.Count(harness.ReadText(t, filepath.Join(e.Data, "withdrawals")), `"staff-ended"`) >= 4+4
+		return strings.Count(harness.ReadText(t, filepath.Join(e.Data, "withdrawals")), `"staff-ended"`) >= 1+4
 	})
 	e.Must(os.Truncate(filepath.Join(keys, "operator.denied"), 0))
 	deny(t, []string{"someone-else", "--data", e.Data}) // makes the gateway read the list
@@ -256,20 +129,6 @@ func TestStaffCodesAndDenials(t *testing.T) {
 	for _, b := range denied {
 		g.wantOut(b.GetName(), b)
 	}
-}
-
-func TestStaffOutliveTheEvent(t *testing.T) {
-	t.Parallel()
-	closed := strings.Replace(string(rules.Default()), "{", `{ "opens": "2021-07-23T00:00:00+09:00", "closes": "2021-08-08T00:00:00+09:00",`, 1)
-	file := cmdutil.RulesFile(harness.WriteFile(t, filepath.Join(t.TempDir(), "rules.json"), closed))
-	g := staffAt{harness.StartUp(t, t.TempDir(), func(c *servecmd.UpCommand) { c.Rules = file }), t}
-	owner := g.enrol(signedStaffLink(t, filepath.Join(g.Data, "keys")))
-	harness.Await(t, "the log's time to pass the closing", func() bool {
-		_, _, err := g.Operator(owner.Bearer).Finish(t.Context())
-		return err == nil
-	})
-	g.wantIn("the organiser", owner)
-	g.enrol(g.link(owner, deskGrant))
 }
 
 func TestStaffAfterRestores(t *testing.T) {
@@ -295,7 +154,8 @@ func TestStaffAfterRestores(t *testing.T) {
 	g = start(lost)
 	g.wantIn("the organiser, after a restart", owner)
 	late, signedLate := g.enrol(usedLater), g.enrol(signed)
-	g.revoke(owner, revoked.GetId(), false)
+	_, err = g.as(owner).RevokeStaff(t.Context(), gatewayv1.RevokeStaffRequest_builder{Id: revoked.GetId()}.Build())
+	e.Must(err)
 	_, err = g.as(left).SignOutStaff(t.Context(), &gatewayv1.SignOutStaffRequest{})
 	e.Must(err)
 	e.Stop()
@@ -401,23 +261,4 @@ func TestStaffFirstLink(t *testing.T) {
 		g.wantSpent("a first link from before the restore", earlier.Board)
 		g.must(harness.NewStaffBrowser().Enrol(t.Context(), g.GRPC, g.At.Board))
 	})
-}
-
-func TestRevokedOrganiserCannotCompleteImport(t *testing.T) {
-	t.Parallel()
-	e := startGuestEvent(t)
-	e.importList("*", guestHeader+anaRow+benRow, into("Attendees", false))
-	staff := staffAt{e.Fixture, t}
-	owner := staff.enrol(signedStaffLink(t, filepath.Join(e.Data, "keys")))
-	olga := staff.enrol(staff.link(owner, organiserGrant))
-
-	file, options := guestHeader+cleoRow, into("Attendees", true)
-	stream, err := gatewayv1.NewGuestServiceClient(e.GRPC).ImportGuests(harness.WithToken(t.Context(), olga.Token))
-	e.Must(err)
-	e.Must(stream.Send(gatewayv1.ImportGuestsRequest_builder{Options: options, Apply: e.preview(file, options).GetToken(), Data: []byte(file)}.Build()))
-	staff.revoke(owner, olga.GetId(), false)
-	_, err = stream.CloseAndRecv()
-	harness.WantRefused(t, "the import", err, codes.Unauthenticated, "NO_TOKEN")
-	e.wantStates("Ana ready, Ben ready")
-	e.importList("*", file, options) // the refused import holds no lease
 }

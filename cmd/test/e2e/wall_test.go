@@ -18,9 +18,9 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/protobuf/encoding/protodelim"
 
-	"pinfold/client"
 	"pinfold/cmd/internal/harness"
 	"pinfold/internal/storage/eventlog"
+	"pinfold/internal/testkit/eventtest"
 	cardv1 "pinfold/proto/pinfold/card/v1"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
@@ -93,45 +93,8 @@ func lookAt(t *testing.T, conn grpc.ClientConnInterface) <-chan string {
 	return seen
 }
 
-// TestWallWalkers: of those who walked most, the wall shows who stands on it, for as long as they do.
-func TestWallWalkers(t *testing.T) {
-	t.Parallel()
-	ctx, cancel := context.WithTimeout(t.Context(), harness.Timeout)
-	defer cancel()
-	w, shy, shown := harness.StartUp(t, t.TempDir()), harness.NewPerson(0), harness.NewPerson(1)
-	w.Enrol(t, shy, shown)
-	for i, p := range []*harness.Person{shy, shown} { // in two slots, of which one is today whenever midnight is
-		steps := uint16(200 - i)
-		if _, err := w.Deliver(ctx, p.Pin, p.Pin.Count(client.SlotAt(client.Now())-1, []uint16{steps, steps})); err != nil {
-			t.Fatal(err)
-		}
-	}
-	stream, err := gatewayv1.NewWallServiceClient(w.GRPC).WatchWall(ctx, &gatewayv1.WatchWallRequest{})
-	if err != nil {
-		t.Fatal(err)
-	}
-	walkers := func(onWall bool, version uint64) []*gatewayv1.WallWalker {
-		_, err := shown.Session.SetCard(ctx, cardv1.Card_builder{OnWall: onWall}.Build(), version)
-		var m *gatewayv1.WatchWallResponse
-		for err == nil && !m.HasWalkers() {
-			m, err = stream.Recv()
-		}
-		if err != nil {
-			t.Fatal(err)
-		}
-		return m.GetWalkers().GetPlaces()
-	}
-	if got := walkers(true, 0); len(got) != 1 || got[0].GetRank() != 2 || got[0].GetNumber() == 0 || got[0].GetSteps() < 199 {
-		t.Errorf("got %v, want the second alone", got)
-	}
-	if got := walkers(false, 1); len(got) != 0 {
-		t.Errorf("got %v, want nobody once that was taken back", got)
-	}
-}
-
-// TestWall: whoever looks at any gateway sees those who allow it, and their friends among each other, until they allow it no more. However
-// many look, a gateway reads the log once for them.
-func TestWall(t *testing.T) {
+// TestWallInCluster checks that a gateway reads the log once for all screens, and empties them when it loses NATS.
+func TestWallInCluster(t *testing.T) {
 	t.Parallel()
 	l := startLives(t)
 	nc, err := nats.Connect(l.nats)
@@ -179,45 +142,14 @@ func TestWall(t *testing.T) {
 				case <-end:
 					t.Fatalf("%s: screen %d shows %q, want %q", what, i, got, want)
 				}
-				if strings.Contains(got, "Carol") {
-					t.Fatalf("%s: screen %d shows %q", what, i, got)
-				}
 			}
 		}
 	}
-	everyone := cardv1.Audience_AUDIENCE_EVERYONE
-	for p, card := range map[*harness.Person]*cardv1.Card{
-		l.bob:   cardv1.Card_builder{Name: field("Bob", everyone), OnWall: true}.Build(),
-		l.carol: cardv1.Card_builder{Name: field("Carol", everyone)}.Build(),
-	} {
-		if _, err := p.Session.SetCard(t.Context(), card, 0); err != nil {
-			t.Fatal(err)
-		}
-	}
-	l.met(l.alice, l.carol)
-	friendship := l.met(l.alice, l.bob)
-	l.change(func(c *cardv1.Card) { c.SetName(field("Alice", everyone)); c.SetOnWall(true) })
+	l.at[0].SetCard(t, l.alice, wallCard("Alice"))
+	l.at[0].SetCard(t, l.bob, wallCard("Bob"))
+	l.met(l.alice, l.bob)
 	everybody("both allow it", "Alice Alice-Bob Bob")
 	awaitOneConsumerEach()
-	screens = append(screens, lookAt(t, l.at[1].GRPC))
-	if _, err := l.alice.Session.Unfriend(t.Context(), friendship, l.alice.Pin.Counter()); err != nil {
-		t.Fatal(err)
-	}
-	everybody("they are friends no more", "Alice Bob")
-	for what, change := range map[string]func(c *cardv1.Card, on bool){
-		"a ghost":               (*cardv1.Card).SetGhost,
-		"one who is unlisted":   (*cardv1.Card).SetUnlisted,
-		"one who takes it back": func(c *cardv1.Card, on bool) { c.SetOnWall(!on) },
-	} {
-		l.change(func(c *cardv1.Card) { change(c, true) })
-		everybody(what, "Bob")
-		l.change(func(c *cardv1.Card) { change(c, false) })
-		everybody(what+" no more", "Alice Bob")
-	}
-	if err := l.alice.Session.EraseMe(t.Context()); err != nil {
-		t.Fatal(err)
-	}
-	everybody("one who was erased", "Bob")
 	l.server.Stop()
 	everybody("who knows whether Bob still allows it", "")
 }
@@ -235,7 +167,7 @@ func TestFilm(t *testing.T) {
 		}
 	}
 	for p, name := range map[*harness.Person]string{alice: "Alice</script><script>alert(1)</script>", bob: "Bob"} {
-		card := cardv1.Card_builder{Name: field(name, cardv1.Audience_AUDIENCE_EVERYONE), OnWall: true, PinOnWall: p == bob}.Build()
+		card := cardv1.Card_builder{Name: eventtest.Field(name, cardv1.Audience_AUDIENCE_EVERYONE), OnWall: true, PinOnWall: p == bob}.Build()
 		if _, err := p.Session.SetCard(t.Context(), card, 0); err != nil {
 			t.Fatal(err)
 		}

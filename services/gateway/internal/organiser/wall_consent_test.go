@@ -1,16 +1,15 @@
-package e2e
+package organiser_test
 
 import (
 	"context"
 	"fmt"
 	"maps"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 
 	"pinfold/art/enamel"
-	"pinfold/cmd/internal/harness"
+	"pinfold/internal/testkit/eventtest"
 	cardv1 "pinfold/proto/pinfold/card/v1"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	rewardsv1 "pinfold/proto/pinfold/rewards/v1"
@@ -34,14 +33,21 @@ func describeEntries[E wallEntry](entries []E) (text string) {
 // TestWallPinConsent follows one attendee's choices on another gateway's wall, and in the list of consents.
 func TestWallPinConsent(t *testing.T) {
 	t.Parallel()
-	ctx, cancel := context.WithTimeout(t.Context(), harness.Timeout)
+	ctx, cancel := context.WithTimeout(t.Context(), eventtest.Timeout)
 	defer cancel()
-	e := startPinEvent(t)
-	ana, ben, admin := e.join("Ana", "Atlantis"), e.join("Ben", ""), e.deskCommand()
-	ana.meet(ben)
-	auditor := gatewayv1.NewWallServiceClient(e.at[0].OperatorWith(t, "audit"))
-	stream, err := gatewayv1.NewWallServiceClient(e.at[1].GRPC).WatchWall(ctx, &gatewayv1.WatchWallRequest{})
-	noError(t, err)
+	dir := t.TempDir()
+	e := start(t, branding(dir))
+	other, desk := e.Another(), e.OperatorWith(t, "support")
+	e.importList("*", "Name,Organisation\nAna,Atlantis\nBen,\n", into("Attendees", false))
+	ana, ben := e.RedeemInApp(e.guest("ana").GetLink()), other.RedeemInApp(e.guest("ben").GetLink())
+	ana.Meet(ben)
+	restrict := func(to gatewayv1.Restriction) {
+		_, err := desk.Restrict(ctx, ana.Wearer(), to)
+		eventtest.NoError(t, err)
+	}
+	auditor := gatewayv1.NewWallServiceClient(e.OperatorWith(t, "audit"))
+	stream, err := gatewayv1.NewWallServiceClient(other.GRPC).WatchWall(ctx, &gatewayv1.WatchWallRequest{})
+	eventtest.NoError(t, err)
 	people := map[uint32]*gatewayv1.WallPerson{}
 	expect := func(what, want string) {
 		t.Helper()
@@ -50,7 +56,7 @@ func TestWallPinConsent(t *testing.T) {
 				break
 			}
 			m, err := stream.Recv()
-			if err != nil || strings.Contains(m.String(), ana.id()) {
+			if err != nil || strings.Contains(m.String(), ana.ID()) {
 				t.Fatalf("%s: the wall shows %q, want %q and no wearer id: %v, %v", what, got, want, m, err)
 			}
 			for _, p := range m.GetPeople() {
@@ -60,20 +66,20 @@ func TestWallPinConsent(t *testing.T) {
 				delete(people, number)
 			}
 		}
-		harness.Await(t, what+" in the consents", func() bool {
+		eventtest.Await(t, what+" in the consents", func() bool {
 			list, err := auditor.ListConsents(ctx, &gatewayv1.ListConsentsRequest{})
 			return err == nil && describeEntries(list.GetConsents()) == want
 		})
 	}
 
-	ana.changeCard(func(c *cardv1.Card) {
-		c.SetName(field("Ana", cardv1.Audience_AUDIENCE_FRIENDS))
-		c.SetOrganisation(field("Atlantis", cardv1.Audience_AUDIENCE_FRIENDS))
+	ana.EditCard(func(c *cardv1.Card) {
+		c.SetName(eventtest.Field("Ana", cardv1.Audience_AUDIENCE_FRIENDS))
+		c.SetOrganisation(eventtest.Field("Atlantis", cardv1.Audience_AUDIENCE_FRIENDS))
 		c.SetOnWall(true)
 	})
 	expect("on_wall alone", "[|||]")
-	motif := enamel.Default(ana.id()).Motif
-	ana.changeCard(func(c *cardv1.Card) { c.SetPinOnWall(true) })
+	motif := enamel.Default(ana.ID()).Motif
+	ana.EditCard(func(c *cardv1.Card) { c.SetPinOnWall(true) })
 	expect("the default pin", "[Ana||"+motif+"|]")
 	board, err := gatewayv1.NewGatewayServiceClient(ben).ListLeaderboard(ctx, &rewardsv1.ListLeaderboardRequest{})
 	if err != nil || strings.Contains(board.String(), "Ana") {
@@ -83,24 +89,27 @@ func TestWallPinConsent(t *testing.T) {
 	motifs := enamel.Motifs()
 	motif = motifs[(slices.Index(motifs, motif)+1)%len(motifs)]
 	_, err = ana.SetDesign(ctx, cardv1.Design_builder{Motif: motif}.Build())
-	noError(t, err)
+	eventtest.NoError(t, err)
 	expect("a new design", "[Ana||"+motif+"|]")
-	harness.WriteFile(t, filepath.Join(e.branding, "teams.csv"), "name\nAtlantis\n")
+	writeTeams(t, dir, "name\nAtlantis\n")
 	all := "[Ana||" + motif + "|atlantis]"
 	expect("a new team list", all)
 
-	wantText(t, "the desk's search for a name on the wall", admin("find", "Ana"), ana.id(), "Ana")
-	admin("hide", ana.id())
+	found, err := desk.FindAccounts(ctx, "Ana", false)
+	if err != nil || !strings.Contains(found.String(), ana.ID()) || !strings.Contains(found.String(), "Ana") {
+		t.Errorf("the desk's search for a name on the wall: got %v, %v", found, err)
+	}
+	restrict(gatewayv1.Restriction_RESTRICTION_HIDDEN)
 	expect("hidden", "")
-	admin("lift", ana.id())
+	restrict(gatewayv1.Restriction_RESTRICTION_NONE)
 	expect("no longer hidden", all)
-	ana.changeCard(func(c *cardv1.Card) { c.GetName().SetAudience(cardv1.Audience_AUDIENCE_UNSPECIFIED) })
+	ana.EditCard(func(c *cardv1.Card) { c.GetName().SetAudience(cardv1.Audience_AUDIENCE_UNSPECIFIED) })
 	expect("a private name", "[||"+motif+"|atlantis]")
-	ana.changeCard(func(c *cardv1.Card) { c.SetGhost(true) })
+	ana.EditCard(func(c *cardv1.Card) { c.SetGhost(true) })
 	expect("ghost mode", "")
 
 	// An app that does not know pin_on_wall sends it back unchanged.
-	ana.changeCard(func(c *cardv1.Card) { c.SetGhost(false); c.SetOnWall(false) })
-	ana.changeCard(func(c *cardv1.Card) { c.SetOnWall(true) })
+	ana.EditCard(func(c *cardv1.Card) { c.SetGhost(false); c.SetOnWall(false) })
+	ana.EditCard(func(c *cardv1.Card) { c.SetOnWall(true) })
 	expect("withdrawn and given again by an older app", "[|||]")
 }
