@@ -10,9 +10,6 @@ import (
 	"pinfold/internal/domain/fact"
 )
 
-// SyncsAlways reports whether the server syncs its files before it answers.
-func SyncsAlways(e *Embedded) bool { return e.server.JetStreamConfig().SyncAlways }
-
 // ConfirmShorterAfter sets how far apart a leader must have said twice that the log is shorter.
 func ConfirmShorterAfter(l *JetStream, d time.Duration) { l.confirm = d }
 

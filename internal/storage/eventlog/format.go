@@ -37,7 +37,7 @@ func resolve(nc *nats.Conn, options []Option) (o streamOptions, err error) {
 	for _, option := range options {
 		option.apply(&o)
 	}
-	_, embedded := nc.Opts.InProcessServer.(*Embedded)
+	_, embedded := nc.Opts.InProcessServer.(*InProcess)
 	switch {
 	case o.format == 0 && embedded:
 		o.format = Packed

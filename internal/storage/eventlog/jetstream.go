@@ -86,7 +86,7 @@ func open(ctx context.Context, nc *nats.Conn, games string) (*JetStream, error) 
 		return nil, fmt.Errorf("log: stream %s: %w", name, err)
 	}
 	l := &JetStream{js: js, stream: stream, games: games, epoch: epoch, layout: y, confirm: confirmShorter, deserts: &deserter{nc: nc}}
-	within, embedded := nc.Opts.InProcessServer.(*Embedded)
+	within, embedded := nc.Opts.InProcessServer.(*InProcess)
 	if !embedded {
 		l.tail = newTail()
 		return l, nil

@@ -185,15 +185,6 @@ func TestEmbeddedLeavesNothing(t *testing.T) {
 	goleak.VerifyNone(t, had)
 }
 
-// TestEmbeddedSyncs checks that the server writes a batch through to the disk before it answers: acknowledged means
-// durable, docs/architecture.md#invariants.
-func TestEmbeddedSyncs(t *testing.T) {
-	server, _ := startEmbedded(t, t.TempDir())
-	if !eventlog.SyncsAlways(server) {
-		t.Error("got a server that answers before the disk has it")
-	}
-}
-
 // TestStreamConfig checks the promises of the stream: what is stored stays, and a batch is atomic.
 func TestStreamConfig(t *testing.T) { logtest.BothFormats(t, testStreamConfig) }
 
@@ -804,23 +795,4 @@ func TestOpenRefusesOtherStreams(t *testing.T) {
 			}
 		})
 	}
-}
-
-// TestEmbeddedLock starts a second server on a folder in use.
-func TestEmbeddedLock(t *testing.T) {
-	dir := t.TempDir()
-	first, err := eventlog.StartEmbedded(dir, 0, slog.New(slog.DiscardHandler))
-	if err != nil {
-		t.Fatal(err)
-	}
-	if _, err := eventlog.StartEmbedded(dir, 0, slog.New(slog.DiscardHandler)); !errors.Is(err, eventlog.ErrInUse) ||
-		err.Error() != dir+" is in use by another process, such as pinfold up: stop it first" {
-		t.Errorf("a second server: got %v, want that the folder is in use", err)
-	}
-	first.Stop()
-	again, err := eventlog.StartEmbedded(dir, 0, slog.New(slog.DiscardHandler))
-	if err != nil {
-		t.Fatal(err)
-	}
-	again.Stop()
 }

@@ -1,7 +1,7 @@
 // Package eventlog stores the log of one Games: an append-only sequence of facts in one total order.
 //
 // The [Log] interface has two implementations. [JetStream] stores the log in one NATS JetStream stream, and is returned by [Create] and
-// [Open]. [Memory] is for tests and simulations, and can inject faults. [StartEmbedded] runs a NATS server inside the process.
+// [Open]. [Memory] is for tests and simulations, and can inject faults. Package natsd runs a NATS server inside the process.
 //
 // [Encode] and [Decode] convert facts to and from their stored bytes. See docs/reference/formats/log.md for the stream's names and formats.
 package eventlog

@@ -40,15 +40,15 @@ func withSocketPath(dir string, use func(path string) error) error {
 	return use(fmt.Sprintf("/proc/self/fd/%d/%s", opened.Fd(), socketName))
 }
 
-// Share lets other processes connect with [ConnectShared] until stop is called, which must happen before Stop.
-func (e *Embedded) Share() (stop func(), err error) {
-	path := filepath.Join(e.dir, socketName)
+// Share lets other processes connect with [ConnectShared] until stop is called, which must happen before the server stops.
+func (p *InProcess) Share() (stop func(), err error) {
+	path := filepath.Join(p.dir, socketName)
 	// This process holds the directory's lock, so an existing socket was left by one that crashed.
 	if err := os.Remove(path); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("remove the stale socket: %w", err)
 	}
 	var listener *net.UnixListener
-	if err := withSocketPath(e.dir, func(short string) (err error) {
+	if err := withSocketPath(p.dir, func(short string) (err error) {
 		listener, err = net.ListenUnix("unix", &net.UnixAddr{Name: short})
 		return err
 	}); err != nil {
@@ -64,7 +64,7 @@ func (e *Embedded) Share() (stop func(), err error) {
 		for failures := 0; ; {
 			if conn, err := listener.Accept(); err == nil {
 				failures = 0
-				running.Go(func() { e.relay(ctx, conn) })
+				running.Go(func() { p.relay(ctx, conn) })
 			} else if failures++; !acceptBackoff.Wait(ctx, failures) {
 				return
 			}
@@ -82,8 +82,8 @@ func (e *Embedded) Share() (stop func(), err error) {
 var acceptBackoff = retry.Backoff{First: 10 * time.Millisecond, Max: time.Second}
 
 // relay copies between a client and the server until either closes or the context ends.
-func (e *Embedded) relay(ctx context.Context, client net.Conn) {
-	server, err := e.InProcessConn()
+func (p *InProcess) relay(ctx context.Context, client net.Conn) {
+	server, err := p.InProcessConn()
 	if err != nil {
 		_ = client.Close()
 		return
@@ -97,7 +97,7 @@ func (e *Embedded) relay(ctx context.Context, client net.Conn) {
 }
 
 // ConnectShared connects to the embedded server that another process runs on dir and shares. It does not reconnect: when that process
-// stops, the connection closes. Like [Embedded.Connect], it sends no pings.
+// stops, the connection closes. Like [InProcess.Connect], it sends no pings.
 func ConnectShared(dir string, logger *slog.Logger) (*nats.Conn, error) {
 	return nats.Connect("", append(options("pinfold command", logger),
 		nats.InProcessServer(sharedDir(dir)), nats.PingInterval(0), nats.NoReconnect(), nats.Timeout(embeddedTimeout))...)

@@ -1,25 +1,20 @@
-package eventlog
+// Package natsd runs a NATS server inside the process. It is separate from eventlog so that only its users link the server.
+package natsd
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"log/slog"
-	"net"
 	"os"
 	"path/filepath"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/gofrs/flock"
 	"github.com/nats-io/nats-server/v2/server"
-	"github.com/nats-io/nats.go"
-	"github.com/nats-io/nats.go/jetstream"
-	"github.com/synadia-io/orbit.go/jetstreamext"
 
-	"pinfold/internal/domain/fact"
+	"pinfold/internal/storage/eventlog"
 )
 
 // Embedded is a NATS server with JetStream inside this process. It fsyncs every batch before it answers.
@@ -27,17 +22,13 @@ import (
 // The server stages each batch in the stream's "batches" directory, and uses that copy to complete a batch that a crash interrupted.
 // Staging in memory would be faster, but a power cut could then leave half a batch in the log.
 type Embedded struct {
+	*eventlog.InProcess
+
 	server *server.Server
 	unlock func() // called by Stop
 	logger *slog.Logger
-	dir    string
 
 	writeError atomic.Pointer[string] // the first that the server logged
-
-	mu       sync.Mutex
-	tails    map[string]*tail // by the name of the stream
-	joiners  map[string]*joiner
-	appender *nats.Conn // of the joiners; nil = there is none yet
 }
 
 // startTimeout is how long an embedded server may take to recover its files and be ready.
@@ -90,10 +81,8 @@ func (st *Store) start(listen int, logger *slog.Logger) (*Embedded, error) {
 	if err != nil {
 		return nil, fmt.Errorf("embedded NATS: %w", err)
 	}
-	e := &Embedded{
-		server: s, unlock: func() {}, logger: logger.With("component", "nats"), dir: st.dir,
-		tails: map[string]*tail{}, joiners: map[string]*joiner{},
-	}
+	logger = logger.With("component", "nats")
+	e := &Embedded{InProcess: eventlog.NewInProcess(s, st.dir, logger), server: s, unlock: func() {}, logger: logger}
 	s.SetLoggerV2(serverLog{e}, false, false, false)
 	s.Start()
 	if !s.ReadyForConnections(startTimeout) {
@@ -127,70 +116,12 @@ func LockStore(dir string) (*Store, error) {
 	return &Store{dir: dir, lock: lock}, nil
 }
 
-// Connect returns a new connection within the process. It is not pinged: there is no other server to go to, and this one
-// answers behind what it writes to the disk, which on a busy machine is later than a frozen one is left.
-func (e *Embedded) Connect() (*nats.Conn, error) {
-	return nats.Connect("", append(options("pinfold", e.logger), nats.InProcessServer(e), nats.PingInterval(0))...)
-}
-
-// InProcessConn implements nats.InProcessConnProvider: by it a log knows who else reads it within the process.
-func (e *Embedded) InProcessConn() (net.Conn, error) { return e.server.InProcessConn() }
-
-// tail returns where the readers of the stream meet.
-func (e *Embedded) tail(stream string) *tail {
-	e.mu.Lock()
-	defer e.mu.Unlock()
-	t := e.tails[stream]
-	if t == nil {
-		t = newTail()
-		e.tails[stream] = t
-	}
-	return t
-}
-
-// joiner returns where those who append to the stream meet.
-func (e *Embedded) joiner(stream string) (*joiner, error) {
-	e.mu.Lock()
-	defer e.mu.Unlock()
-	if j := e.joiners[stream]; j != nil {
-		return j, nil
-	}
-	if e.appender == nil {
-		nc, err := e.Connect()
-		if err != nil {
-			return nil, fmt.Errorf("embedded NATS: %w", err)
-		}
-		e.appender = nc
-	}
-	js, err := jetstream.New(e.appender)
-	if err != nil {
-		return nil, fmt.Errorf("embedded NATS: %w", err)
-	}
-	j := &joiner{publish: func(msgs []*nats.Msg) (fact.Seq, error) { return publishJoined(js, msgs) }, nc: e.appender}
-	e.joiners[stream] = j
-	return j, nil
-}
-
-// publishJoined stores a joiner's messages atomically.
-func publishJoined(js jetstream.JetStream, msgs []*nats.Msg) (fact.Seq, error) {
-	ctx, cancel := context.WithTimeout(context.Background(), embeddedTimeout)
-	defer cancel()
-	if len(msgs) == 1 && msgs[0].Header.Get(jetstreamext.BatchIDHeader) == "" { // it was not in a batch that failed
-		return publishAlone(ctx, js, msgs[0])
-	}
-	return publishBatch(ctx, js, msgs)
-}
-
 // URL returns where the server listens.
 func (e *Embedded) URL() string { return e.server.ClientURL() }
 
 // Stop ends the server after it has written what it holds.
 func (e *Embedded) Stop() {
-	e.mu.Lock()
-	if e.appender != nil {
-		e.appender.Close()
-	}
-	e.mu.Unlock()
+	e.CloseAppender()
 	e.server.Shutdown()
 	e.server.WaitForShutdown()
 	e.unlock()
