@@ -11,12 +11,13 @@ import (
 
 	"pinfold/internal/domain/fact"
 	"pinfold/internal/storage/eventlog"
+	"pinfold/internal/storage/natsd"
 )
 
 // TestFromLogIgnoresHints falsifies a seek hint, so that the log seems shorter than it is. An audit must still get every fact.
 func TestFromLogIgnoresHints(t *testing.T) {
 	const games, perMessage, messages = "tokyo2020", 10, 3
-	server, err := eventlog.StartEmbedded(t.TempDir(), -1, slog.New(slog.DiscardHandler))
+	server, err := natsd.StartEmbedded(t.TempDir(), -1, slog.New(slog.DiscardHandler))
 	if err != nil {
 		t.Fatal(err)
 	}

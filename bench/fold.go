@@ -17,6 +17,7 @@ import (
 	"pinfold/internal/domain/statement"
 	"pinfold/internal/storage/eventlog"
 	"pinfold/internal/storage/fold"
+	"pinfold/internal/storage/natsd"
 	"pinfold/internal/storage/view"
 	core "pinfold/services/tap"
 )
@@ -27,7 +28,7 @@ const games = "tokyo2020"
 // filled is a log into which halves were written without a gateway, in a server within this process. They bear no signatures: no fold looks
 // at them.
 type filled struct {
-	server  *eventlog.Embedded
+	server  *natsd.Embedded
 	nc      *nats.Conn
 	log     *eventlog.JetStream
 	wearers int
@@ -39,7 +40,7 @@ type filled struct {
 // newFilled makes a log in data, as `pinfold up` keeps it, in which the rules stand, a time, and wearers, each with a pin.
 func newFilled(ctx context.Context, data string, wearers int, at fact.UnixMilli, options ...eventlog.Option) (f *filled, err error) {
 	f = &filled{wearers: wearers}
-	if f.server, err = eventlog.StartEmbedded(filepath.Join(data, "log"), 0, slog.New(slog.DiscardHandler)); err != nil {
+	if f.server, err = natsd.StartEmbedded(filepath.Join(data, "log"), 0, slog.New(slog.DiscardHandler)); err != nil {
 		return nil, err
 	}
 	defer func() {

@@ -21,6 +21,7 @@ import (
 	"pinfold/internal/domain/fact"
 	"pinfold/internal/domain/statement"
 	"pinfold/internal/storage/eventlog"
+	"pinfold/internal/storage/natsd"
 )
 
 // limits measures what the machine can, by the libraries on which Pinfold stands and nothing else.
@@ -96,7 +97,7 @@ func (b *bench) append(ctx context.Context) (float64, error) {
 	if err != nil {
 		return 0, err
 	}
-	server, err := eventlog.StartEmbedded(dir, 0, slog.New(slog.DiscardHandler))
+	server, err := natsd.StartEmbedded(dir, 0, slog.New(slog.DiscardHandler))
 	if err != nil {
 		return 0, err
 	}

@@ -15,6 +15,7 @@ import (
 
 	"pinfold/internal/domain/fact"
 	"pinfold/internal/storage/eventlog"
+	"pinfold/internal/storage/natsd"
 )
 
 const (
@@ -37,7 +38,7 @@ func (b *bench) rebuildTap(ctx context.Context) (figures, error) {
 	if err != nil {
 		return nil, fmt.Errorf("build the large log: %w", err)
 	}
-	server, err := eventlog.StartEmbedded(filepath.Join(logData, "log"), -1, slog.New(slog.DiscardHandler))
+	server, err := natsd.StartEmbedded(filepath.Join(logData, "log"), -1, slog.New(slog.DiscardHandler))
 	if err != nil {
 		return nil, err
 	}
@@ -89,7 +90,7 @@ func (b *bench) largeLog(ctx context.Context) (string, error) {
 	return shared, os.Rename(data, shared)
 }
 
-func countFacts(ctx context.Context, server *eventlog.Embedded) (fact.Seq, error) {
+func countFacts(ctx context.Context, server *natsd.Embedded) (fact.Seq, error) {
 	nc, err := server.Connect()
 	if err != nil {
 		return 0, err

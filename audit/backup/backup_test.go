@@ -19,6 +19,7 @@ import (
 	"pinfold/internal/proof/merkle"
 	"pinfold/internal/proof/notary"
 	"pinfold/internal/storage/eventlog"
+	"pinfold/internal/storage/natsd"
 	"pinfold/internal/vault"
 )
 
@@ -31,7 +32,7 @@ func now() fact.UnixMilli { return 1_627_000_000_000 }
 // connect starts a server of its own.
 func connect(t *testing.T) *nats.Conn {
 	t.Helper()
-	e, err := eventlog.StartEmbedded(t.TempDir(), 0, quiet)
+	e, err := natsd.StartEmbedded(t.TempDir(), 0, quiet)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -22,6 +22,7 @@ import (
 	"pinfold/internal/serve/servetest"
 	"pinfold/internal/storage/eventlog"
 	"pinfold/internal/storage/fold"
+	"pinfold/internal/storage/natsd"
 	"pinfold/internal/storage/view"
 )
 
@@ -282,7 +283,7 @@ func (s said) Handle(_ context.Context, r slog.Record) error {
 
 // TestRunFold: a service that is started before there is a log waits for it, says so, and then serves.
 func TestRunFold(t *testing.T) {
-	embedded, err := eventlog.StartEmbedded(t.TempDir(), 0, quietly)
+	embedded, err := natsd.StartEmbedded(t.TempDir(), 0, quietly)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -10,7 +10,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
-	"pinfold/internal/storage/eventlog"
+	"pinfold/internal/storage/natsd"
 	"pinfold/internal/vault"
 	"pinfold/internal/vault/sessionstore"
 )
@@ -131,7 +131,7 @@ func TestStreamRefused(t *testing.T) {
 
 // TestOutOfReach: a server that is gone is no answer.
 func TestOutOfReach(t *testing.T) {
-	e, err := eventlog.StartEmbedded(t.TempDir(), 0, discard)
+	e, err := natsd.StartEmbedded(t.TempDir(), 0, discard)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -19,8 +19,8 @@ import (
 
 	"pinfold/internal/domain/fact"
 	"pinfold/internal/security/access"
-	"pinfold/internal/storage/eventlog"
 	"pinfold/internal/storage/eventlog/logtest"
+	"pinfold/internal/storage/natsd"
 	"pinfold/internal/vault"
 	"pinfold/internal/vault/actstore"
 	"pinfold/internal/vault/codestore"
@@ -196,7 +196,7 @@ func insist(t failing, do func() error) (err error) {
 
 func embedded(t testing.TB) *nats.Conn {
 	t.Helper()
-	e, err := eventlog.StartEmbedded(filepath.Join(t.TempDir(), "log"), 0, discard)
+	e, err := natsd.StartEmbedded(filepath.Join(t.TempDir(), "log"), 0, discard)
 	if err != nil {
 		t.Fatal(err)
 	}

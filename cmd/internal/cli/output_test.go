@@ -16,7 +16,7 @@ import (
 	"pinfold/cmd/internal/cli/cmdutil"
 	"pinfold/cmd/internal/harness"
 	"pinfold/crowd"
-	"pinfold/internal/storage/eventlog"
+	"pinfold/internal/storage/natsd"
 )
 
 // leaves returns the names of all commands below the node.
@@ -37,7 +37,7 @@ func TestOneObject(t *testing.T) {
 	w := harness.StartUp(t, t.TempDir())
 	w.Play(t, crowd.Synthetic(10, 1, 1))
 	at, dir := w.At, t.TempDir()
-	embedded, err := eventlog.StartEmbedded(t.TempDir(), -1, slog.New(slog.DiscardHandler))
+	embedded, err := natsd.StartEmbedded(t.TempDir(), -1, slog.New(slog.DiscardHandler))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -18,7 +18,7 @@ import (
 	"pinfold/cmd/internal/cli/cmdutil"
 	"pinfold/cmd/internal/cli/servecmd"
 	"pinfold/internal/security/access"
-	"pinfold/internal/storage/eventlog"
+	"pinfold/internal/storage/natsd"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
@@ -72,9 +72,9 @@ func StartGateway(t *testing.T, nats, data string, flags ...string) *LocalGatewa
 }
 
 // StartNATS starts a NATS server that several processes can share.
-func StartNATS(t *testing.T, dir string) *eventlog.Embedded {
+func StartNATS(t *testing.T, dir string) *natsd.Embedded {
 	t.Helper()
-	embedded, err := eventlog.StartEmbedded(dir, -1, slog.New(slog.DiscardHandler))
+	embedded, err := natsd.StartEmbedded(dir, -1, slog.New(slog.DiscardHandler))
 	if err != nil {
 		t.Fatal(err)
 	}

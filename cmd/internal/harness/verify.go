@@ -22,6 +22,7 @@ import (
 	"pinfold/internal/proof/merkle"
 	"pinfold/internal/proof/notary"
 	"pinfold/internal/storage/eventlog"
+	"pinfold/internal/storage/natsd"
 	"pinfold/internal/storage/view"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
@@ -174,7 +175,7 @@ func Entries(t testing.TB, log eventlog.Log) func(yield func(fact.Entry) bool) {
 // OpenLog opens the log in a data directory that no process is using.
 func OpenLog(t testing.TB, data string) (log *eventlog.JetStream, closeLog func()) {
 	t.Helper()
-	embedded, err := eventlog.StartEmbedded(filepath.Join(data, "log"), 0, slog.New(slog.DiscardHandler))
+	embedded, err := natsd.StartEmbedded(filepath.Join(data, "log"), 0, slog.New(slog.DiscardHandler))
 	if err != nil {
 		t.Fatal(err)
 	}

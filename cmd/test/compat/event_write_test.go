@@ -24,7 +24,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"pinfold/client"
-	"pinfold/internal/storage/eventlog"
+	"pinfold/internal/storage/natsd"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	vaultv1 "pinfold/proto/pinfold/vault/v1"
 )
@@ -244,7 +244,7 @@ func acceptRequest(t *testing.T, session *client.Session, accept func(*gatewayv1
 // extendCodes moves the expiry of the unused codes in a stopped server's vault to December 2099. No API issues a code for so long.
 func extendCodes(t *testing.T, dir string) {
 	ctx := t.Context()
-	store := must(eventlog.StartEmbedded(filepath.Join(dir, "data", "log"), 0, slog.New(slog.DiscardHandler)))(t)
+	store := must(natsd.StartEmbedded(filepath.Join(dir, "data", "log"), 0, slog.New(slog.DiscardHandler)))(t)
 	defer store.Stop()
 	conn := must(store.Connect())(t)
 	defer conn.Close()

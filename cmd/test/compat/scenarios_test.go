@@ -13,7 +13,7 @@ import (
 
 	"pinfold/cmd/internal/harness"
 	"pinfold/internal/organiser/mailer/smtptest"
-	"pinfold/internal/storage/eventlog"
+	"pinfold/internal/storage/natsd"
 )
 
 // runEventCommands runs the organiser's commands on an event with invitations, badges, moderation and a witness.
@@ -188,7 +188,7 @@ func runNewServer(sh *shell) {
 
 // runCluster starts each service on its own.
 func runCluster(sh *shell) {
-	nats := must(eventlog.StartEmbedded(sh.t.TempDir(), -1, slog.New(slog.DiscardHandler)))(sh.t)
+	nats := must(natsd.StartEmbedded(sh.t.TempDir(), -1, slog.New(slog.DiscardHandler)))(sh.t)
 	sh.t.Cleanup(nats.Stop)
 	sh.vars["nats"] = nats.URL()
 	sh.run(

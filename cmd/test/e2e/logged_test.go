@@ -13,7 +13,7 @@ import (
 	"pinfold/cmd/internal/cli/cmdutil"
 	"pinfold/cmd/internal/harness"
 	"pinfold/crowd"
-	"pinfold/internal/storage/eventlog"
+	"pinfold/internal/storage/natsd"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
@@ -73,7 +73,7 @@ func TestNATSComesLate(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	embedded, err := eventlog.StartEmbedded(t.TempDir(), number, slog.New(slog.DiscardHandler))
+	embedded, err := natsd.StartEmbedded(t.TempDir(), number, slog.New(slog.DiscardHandler))
 	if err != nil {
 		t.Fatal(err)
 	}

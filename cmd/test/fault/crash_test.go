@@ -22,7 +22,7 @@ import (
 	"pinfold/cmd/internal/harness"
 	"pinfold/crowd"
 	"pinfold/internal/security/access"
-	"pinfold/internal/storage/eventlog"
+	"pinfold/internal/storage/natsd"
 	"pinfold/internal/testkit/testseed"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
@@ -149,7 +149,7 @@ func TestCrashReplicas(t *testing.T) {
 	binary := harness.BuildBinary(t)
 	contacts, want := harness.Conference(t)
 	contacts.Walks = crowd.Synthetic(contacts.People, 2, 1).Walks
-	embedded, err := eventlog.StartEmbedded(t.TempDir(), -1, slog.New(slog.DiscardHandler))
+	embedded, err := natsd.StartEmbedded(t.TempDir(), -1, slog.New(slog.DiscardHandler))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -22,7 +22,7 @@ import (
 	"pinfold/cmd/internal/cli/servecmd"
 	"pinfold/cmd/internal/harness"
 	"pinfold/internal/platform/file"
-	"pinfold/internal/storage/eventlog"
+	"pinfold/internal/storage/natsd"
 	cardv1 "pinfold/proto/pinfold/card/v1"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	logv1 "pinfold/proto/pinfold/log/v1"
@@ -343,12 +343,12 @@ func TestBrieflyFullDisk(t *testing.T) {
 		return
 	}
 	d := mountDisk(t, t.TempDir())
-	store, err := eventlog.LockStore(string(d))
+	store, err := natsd.LockStore(string(d))
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer store.Unlock()
-	start := func() (*eventlog.Embedded, jetstream.JetStream) {
+	start := func() (*natsd.Embedded, jetstream.JetStream) {
 		server, err := store.Start(slog.New(slog.DiscardHandler))
 		if err != nil {
 			t.Fatal(err)

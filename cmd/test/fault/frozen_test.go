@@ -13,7 +13,7 @@ import (
 
 	"pinfold/cmd/internal/cli/cmdutil"
 	"pinfold/cmd/internal/harness"
-	"pinfold/internal/storage/eventlog"
+	"pinfold/internal/storage/natsd"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	tapv1 "pinfold/proto/pinfold/tap/v1"
 )
@@ -43,7 +43,7 @@ func awaitReadyz(t *testing.T, admin, what string, ok func(text string) bool) {
 // after some seconds none waits. Then it takes NATS away: reads go on, and the gateway says that writes do not.
 func TestCrashFrozen(t *testing.T) {
 	binary := harness.BuildBinary(t)
-	embedded, err := eventlog.StartEmbedded(t.TempDir(), -1, slog.New(slog.DiscardHandler))
+	embedded, err := natsd.StartEmbedded(t.TempDir(), -1, slog.New(slog.DiscardHandler))
 	if err != nil {
 		t.Fatal(err)
 	}

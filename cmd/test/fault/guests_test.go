@@ -20,7 +20,7 @@ import (
 	"pinfold/cmd/internal/cli/cmdutil"
 	"pinfold/cmd/internal/harness"
 	"pinfold/internal/organiser/mailer/smtptest"
-	"pinfold/internal/storage/eventlog"
+	"pinfold/internal/storage/natsd"
 	"pinfold/internal/testkit/testseed"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
@@ -80,7 +80,7 @@ type guestModel struct {
 	inFlight *arrival
 
 	data, backups, directory, token string
-	nats                            *eventlog.Embedded
+	nats                            *natsd.Embedded
 	gateways                        [2]*gatewayProcess
 	organiser                       *client.Operator
 	conn                            *client.Gateway
@@ -152,7 +152,7 @@ func (m *guestModel) keys() string { return filepath.Join(m.data, "keys") }
 // start starts NATS and the gateways. The data directory has the layout of "pinfold up", which can be restored without a wait.
 func (m *guestModel) start(first string) {
 	var err error
-	m.nats, err = eventlog.StartEmbedded(filepath.Join(m.data, "log"), -1, slog.New(slog.DiscardHandler))
+	m.nats, err = natsd.StartEmbedded(filepath.Join(m.data, "log"), -1, slog.New(slog.DiscardHandler))
 	m.must(err)
 	for n, flag := range []string{first, "--join"} {
 		m.gateways[n] = &gatewayProcess{address: harness.FreeAddress(m.t), data: m.t.TempDir()}

@@ -19,7 +19,7 @@ import (
 	"pinfold/cmd/internal/harness"
 	"pinfold/crowd"
 	"pinfold/internal/proof/merkle"
-	"pinfold/internal/storage/eventlog"
+	"pinfold/internal/storage/natsd"
 )
 
 // olderCodec has the build that it is laid over not know one fact: to it, TimeCorrected is what it was to a version that was made
@@ -65,7 +65,7 @@ func buildOlder(t *testing.T) string {
 func TestUpgrade(t *testing.T) {
 	rng := seededRand(t, "upgrade")
 	older, newer := buildOlder(t), harness.BuildBinary(t)
-	embedded, err := eventlog.StartEmbedded(t.TempDir(), -1, slog.New(slog.DiscardHandler))
+	embedded, err := natsd.StartEmbedded(t.TempDir(), -1, slog.New(slog.DiscardHandler))
 	if err != nil {
 		t.Fatal(err)
 	}

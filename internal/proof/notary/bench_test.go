@@ -13,6 +13,7 @@ import (
 	"pinfold/internal/proof/merkle"
 	"pinfold/internal/proof/notary"
 	"pinfold/internal/storage/eventlog"
+	"pinfold/internal/storage/natsd"
 	"pinfold/internal/storage/view"
 )
 
@@ -21,7 +22,7 @@ var benchFacts = flag.Int("facts", 50_000, "facts of the log that BenchmarkFollo
 // BenchmarkFollow lets a new notary come up with a log on JetStream, with its files on disk, as a new gateway does.
 func BenchmarkFollow(b *testing.B) {
 	quiet := slog.New(slog.DiscardHandler)
-	embedded, err := eventlog.StartEmbedded(b.TempDir(), 0, quiet)
+	embedded, err := natsd.StartEmbedded(b.TempDir(), 0, quiet)
 	if err != nil {
 		b.Fatal(err)
 	}

@@ -13,8 +13,8 @@ import (
 
 	"pinfold/internal/proof/merkle"
 	"pinfold/internal/proof/notary"
-	"pinfold/internal/storage/eventlog"
 	"pinfold/internal/storage/eventlog/logtest"
+	"pinfold/internal/storage/natsd"
 )
 
 // TestList runs the same on the list in a bucket, opened twice, and on its twin in memory.
@@ -24,7 +24,7 @@ func TestList(t *testing.T) {
 		testList(t, &m, &m)
 	})
 	t.Run("bucket", func(t *testing.T) {
-		embedded, err := eventlog.StartEmbedded(t.TempDir(), 0, slog.New(slog.DiscardHandler))
+		embedded, err := natsd.StartEmbedded(t.TempDir(), 0, slog.New(slog.DiscardHandler))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -52,7 +52,7 @@ func TestList(t *testing.T) {
 }
 
 func TestListRefusesForgetfulBuckets(t *testing.T) {
-	embedded, err := eventlog.StartEmbedded(t.TempDir(), 0, slog.New(slog.DiscardHandler))
+	embedded, err := natsd.StartEmbedded(t.TempDir(), 0, slog.New(slog.DiscardHandler))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -18,6 +18,7 @@ import (
 	"pinfold/internal/domain/fact"
 	"pinfold/internal/serve"
 	"pinfold/internal/storage/eventlog"
+	"pinfold/internal/storage/natsd"
 )
 
 // Service is a service that runs until the test ends.
@@ -44,7 +45,7 @@ func (LetIn) Ask(context.Context, any) error { return nil }
 func Start(t testing.TB, run func(context.Context, serve.Config) error) *Service {
 	t.Helper()
 	logger := slog.New(slog.DiscardHandler)
-	embedded, err := eventlog.StartEmbedded(t.TempDir(), 0, logger)
+	embedded, err := natsd.StartEmbedded(t.TempDir(), 0, logger)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -17,6 +17,7 @@ import (
 
 	"pinfold/internal/domain/fact"
 	"pinfold/internal/storage/eventlog"
+	"pinfold/internal/storage/natsd"
 )
 
 // TestLog runs the contract of Log on both of its implementations.
@@ -61,7 +62,7 @@ func TestLog(t *testing.T) {
 		})
 	}
 	t.Run("JetStream by TCP", func(t *testing.T) {
-		server, err := eventlog.StartEmbedded(t.TempDir(), -1, slog.New(slog.DiscardHandler))
+		server, err := natsd.StartEmbedded(t.TempDir(), -1, slog.New(slog.DiscardHandler))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -87,9 +88,9 @@ func patience(t testing.TB) context.Context {
 }
 
 // startEmbedded starts a server for the length of the test, and connects to it.
-func startEmbedded(t testing.TB, dir string) (*eventlog.Embedded, *nats.Conn) {
+func startEmbedded(t testing.TB, dir string) (*natsd.Embedded, *nats.Conn) {
 	t.Helper()
-	server, err := eventlog.StartEmbedded(dir, 0, slog.New(slog.DiscardHandler))
+	server, err := natsd.StartEmbedded(dir, 0, slog.New(slog.DiscardHandler))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -97,7 +98,7 @@ func startEmbedded(t testing.TB, dir string) (*eventlog.Embedded, *nats.Conn) {
 	return server, connect(t, server)
 }
 
-func connect(t testing.TB, server *eventlog.Embedded) *nats.Conn {
+func connect(t testing.TB, server *natsd.Embedded) *nats.Conn {
 	t.Helper()
 	nc, err := server.Connect()
 	if err != nil {

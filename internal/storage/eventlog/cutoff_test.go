@@ -8,13 +8,14 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"pinfold/internal/storage/eventlog"
+	"pinfold/internal/storage/natsd"
 )
 
 // TestLeave: a server through which the cluster is silent for longer than a call may take is left for another one, which
 // then has as long; one that answers is not, and neither is the only one.
 func TestLeave(t *testing.T) {
 	listening := func() string {
-		e, err := eventlog.StartEmbedded(t.TempDir(), -1, slog.New(slog.DiscardHandler))
+		e, err := natsd.StartEmbedded(t.TempDir(), -1, slog.New(slog.DiscardHandler))
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -19,6 +19,7 @@ import (
 	"pinfold/internal/domain/rules"
 	"pinfold/internal/storage/eventlog"
 	"pinfold/internal/storage/eventlog/logtest"
+	"pinfold/internal/storage/natsd"
 )
 
 // The names on the wire, as docs/reference/formats/log.md fixes them, written out: what is deployed beside the services, such as
@@ -133,7 +134,7 @@ func TestReopen(t *testing.T) { logtest.BothFormats(t, testReopen) }
 
 func testReopen(t *testing.T, format eventlog.Format) {
 	dir := t.TempDir()
-	server, err := eventlog.StartEmbedded(dir, 0, slog.New(slog.DiscardHandler))
+	server, err := natsd.StartEmbedded(dir, 0, slog.New(slog.DiscardHandler))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -162,7 +163,7 @@ func testReopen(t *testing.T, format eventlog.Format) {
 // TestEmbeddedLeavesNothing checks that a server that has stopped has no goroutine left.
 func TestEmbeddedLeavesNothing(t *testing.T) {
 	had := goleak.IgnoreCurrent()
-	server, err := eventlog.StartEmbedded(t.TempDir(), 0, slog.New(slog.DiscardHandler))
+	server, err := natsd.StartEmbedded(t.TempDir(), 0, slog.New(slog.DiscardHandler))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -761,7 +762,7 @@ func TestOpenRefusesOtherStreams(t *testing.T) {
 		},
 	} {
 		t.Run(want, func(t *testing.T) {
-			e, err := eventlog.StartEmbedded(t.TempDir(), 0, slog.New(slog.DiscardHandler))
+			e, err := natsd.StartEmbedded(t.TempDir(), 0, slog.New(slog.DiscardHandler))
 			if err != nil {
 				t.Fatal(err)
 			}

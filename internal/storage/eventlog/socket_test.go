@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"pinfold/internal/storage/eventlog"
+	"pinfold/internal/storage/natsd"
 )
 
 // TestShare starts on the socket that a crashed server left.
@@ -23,7 +24,7 @@ func TestShare(t *testing.T) {
 		t.Fatalf("a stale socket counts as a server (error %v)", err)
 	}
 
-	embedded, err := eventlog.StartEmbedded(dir, 0, logger)
+	embedded, err := natsd.StartEmbedded(dir, 0, logger)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -17,6 +17,7 @@ import (
 	"pinfold/internal/storage/eventlog"
 	"pinfold/internal/storage/eventlog/logtest"
 	"pinfold/internal/storage/fold"
+	"pinfold/internal/storage/natsd"
 	"pinfold/internal/storage/view"
 )
 
@@ -1246,7 +1247,7 @@ func TestDefaultBackoff(t *testing.T) {
 // TestEndToEnd runs two replicas with views on disk over the embedded log, while a writer and the replicas append.
 func TestEndToEnd(t *testing.T) {
 	dir := t.TempDir()
-	server, err := eventlog.StartEmbedded(filepath.Join(dir, "log"), 0, slog.New(slog.DiscardHandler))
+	server, err := natsd.StartEmbedded(filepath.Join(dir, "log"), 0, slog.New(slog.DiscardHandler))
 	if err != nil {
 		t.Fatal(err)
 	}

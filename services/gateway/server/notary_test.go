@@ -17,7 +17,7 @@ import (
 
 	"pinfold/internal/security/access"
 	"pinfold/internal/serve"
-	"pinfold/internal/storage/eventlog"
+	"pinfold/internal/storage/natsd"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/services/gateway/internal/gatewaytest"
 )
@@ -25,7 +25,7 @@ import (
 // TestTreeHasNoRoom runs a gateway that cannot make the file of its tree, as on a full disk: it serves, and says what it
 // does not; once there is room the tree is there.
 func TestTreeHasNoRoom(t *testing.T) {
-	embedded, err := eventlog.StartEmbedded(t.TempDir(), 0, gatewaytest.Logger)
+	embedded, err := natsd.StartEmbedded(t.TempDir(), 0, gatewaytest.Logger)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -28,6 +28,7 @@ import (
 	"pinfold/crowd"
 	"pinfold/internal/domain/fact"
 	"pinfold/internal/storage/eventlog"
+	"pinfold/internal/storage/natsd"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
@@ -89,7 +90,7 @@ func TestStatus(t *testing.T) {
 
 // TestStatusNotServing asks services that wait for a log that nobody makes.
 func TestStatusNotServing(t *testing.T) {
-	embedded, err := eventlog.StartEmbedded(t.TempDir(), -1, slog.New(slog.DiscardHandler))
+	embedded, err := natsd.StartEmbedded(t.TempDir(), -1, slog.New(slog.DiscardHandler))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -115,7 +116,7 @@ func TestStatusNotServing(t *testing.T) {
 
 // TestStatusOfOneService runs a gateway by itself.
 func TestStatusOfOneService(t *testing.T) {
-	embedded, err := eventlog.StartEmbedded(t.TempDir(), -1, slog.New(slog.DiscardHandler))
+	embedded, err := natsd.StartEmbedded(t.TempDir(), -1, slog.New(slog.DiscardHandler))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -195,7 +196,7 @@ func TestMetricsAreDocumented(t *testing.T) {
 // scrapeOfCluster returns the metrics of a gateway of a cluster, with a certificate and a log that has a bound.
 func scrapeOfCluster(t *testing.T) (text string) {
 	t.Helper()
-	embedded, err := eventlog.StartEmbedded(t.TempDir(), -1, slog.New(slog.DiscardHandler))
+	embedded, err := natsd.StartEmbedded(t.TempDir(), -1, slog.New(slog.DiscardHandler))
 	if err != nil {
 		t.Fatal(err)
 	}

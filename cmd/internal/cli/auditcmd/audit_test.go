@@ -19,6 +19,7 @@ import (
 	"pinfold/cmd/internal/harness"
 	"pinfold/crowd"
 	"pinfold/internal/storage/eventlog"
+	"pinfold/internal/storage/natsd"
 )
 
 // compareArchive compares each message of an archive with the log and returns their number.
@@ -100,7 +101,7 @@ func TestExportCluster(t *testing.T) {
 	w := harness.StartUp(t, data)
 	w.Play(t, crowd.Synthetic(6, 1, 3))
 	w.Stop()
-	embedded, err := eventlog.StartEmbedded(filepath.Join(data, "log"), -1, slog.New(slog.DiscardHandler))
+	embedded, err := natsd.StartEmbedded(filepath.Join(data, "log"), -1, slog.New(slog.DiscardHandler))
 	if err != nil {
 		t.Fatal(err)
 	}

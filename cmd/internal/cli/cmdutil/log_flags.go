@@ -11,6 +11,7 @@ import (
 
 	"pinfold/internal/proof/notary"
 	"pinfold/internal/storage/eventlog"
+	"pinfold/internal/storage/natsd"
 )
 
 // LogFlags select the log that a command reads.
@@ -44,7 +45,7 @@ func (f LogFlags) Connect(s *Env) (*nats.Conn, func(), error) {
 		return f.OpenCluster(s)
 	}
 	nc, closeLog, err := f.OpenDataDir(s)
-	if errors.Is(err, eventlog.ErrInUse) && f.Running() {
+	if errors.Is(err, natsd.ErrInUse) && f.Running() {
 		return f.openRunning(s)
 	}
 	return nc, closeLog, err
@@ -93,7 +94,7 @@ func (f LogFlags) OpenDataDir(s *Env) (*nats.Conn, func(), error) {
 	if _, err := os.Stat(filepath.Join(folder, "jetstream")); err != nil {
 		return nil, nil, fmt.Errorf("no log in %s: %w", f.Data, err)
 	}
-	embedded, err := eventlog.StartEmbedded(folder, 0, quiet(s))
+	embedded, err := natsd.StartEmbedded(folder, 0, quiet(s))
 	if err != nil {
 		return nil, nil, err
 	}

@@ -17,6 +17,7 @@ import (
 	"pinfold/internal/platform/destination"
 	"pinfold/internal/platform/retry"
 	"pinfold/internal/storage/eventlog"
+	"pinfold/internal/storage/natsd"
 	"pinfold/internal/vault"
 	"pinfold/internal/vault/cardstore"
 	"pinfold/internal/vault/keydir"
@@ -97,7 +98,7 @@ func (b *backups) check() error {
 }
 
 // run works until the context ends. A failed backup does not stop the process.
-func (b *backups) run(ctx context.Context, from *eventlog.Embedded) error {
+func (b *backups) run(ctx context.Context, from *natsd.Embedded) error {
 	nc, err := from.Connect()
 	if err != nil {
 		return err

@@ -18,6 +18,7 @@ import (
 	"pinfold/internal/organiser/brand"
 	"pinfold/internal/serve"
 	"pinfold/internal/storage/eventlog"
+	"pinfold/internal/storage/natsd"
 )
 
 // announce records the server's addresses in the data directory until the result is closed. It returns nil if that fails.
@@ -58,7 +59,7 @@ func (c *UpCommand) localURL(listener string) serve.Origin {
 }
 
 // hasBegun reports whether the log already contains its first rules.
-func (c *UpCommand) hasBegun(ctx context.Context, embedded *eventlog.Embedded) (bool, error) {
+func (c *UpCommand) hasBegun(ctx context.Context, embedded *natsd.Embedded) (bool, error) {
 	nc, err := embedded.Connect()
 	if err != nil {
 		return false, err

@@ -15,7 +15,7 @@ import (
 	"pinfold/internal/platform/file"
 	"pinfold/internal/platform/retry"
 	"pinfold/internal/serve"
-	"pinfold/internal/storage/eventlog"
+	"pinfold/internal/storage/natsd"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
@@ -151,7 +151,7 @@ func (s *storage) awaitRoom(ctx context.Context) bool {
 
 // watch returns errRestart once the disk has failed and works again. Until then the services keep answering reads. started is closed
 // when all services are serving, which ends the previous fault.
-func (s *storage) watch(ctx context.Context, nats *eventlog.Embedded, started <-chan struct{}) error {
+func (s *storage) watch(ctx context.Context, nats *natsd.Embedded, started <-chan struct{}) error {
 	poll := time.NewTicker(diskPoll)
 	defer poll.Stop()
 	for {

@@ -24,6 +24,7 @@ import (
 	"pinfold/internal/security/certs"
 	"pinfold/internal/serve"
 	"pinfold/internal/storage/eventlog"
+	"pinfold/internal/storage/natsd"
 )
 
 // UpCommand is "pinfold up".
@@ -162,7 +163,7 @@ func (c *UpCommand) Serve(ctx context.Context, logger *slog.Logger, ready func(c
 	if err := u.backups.check(); err != nil {
 		return err
 	}
-	if u.store, err = eventlog.LockStore(filepath.Join(c.Data, "log")); err != nil {
+	if u.store, err = natsd.LockStore(filepath.Join(c.Data, "log")); err != nil {
 		return err
 	}
 	defer u.store.Unlock()
@@ -187,7 +188,7 @@ func (c *UpCommand) Serve(ctx context.Context, logger *slog.Logger, ready func(c
 }
 
 // rightGames refuses to begin a second Games in a folder: an id that was mistyped would.
-func (c *UpCommand) rightGames(ctx context.Context, embedded *eventlog.Embedded) error {
+func (c *UpCommand) rightGames(ctx context.Context, embedded *natsd.Embedded) error {
 	nc, err := embedded.Connect()
 	if err != nil {
 		return err

@@ -17,6 +17,7 @@ import (
 	"pinfold/internal/serve"
 	"pinfold/internal/serve/gate"
 	"pinfold/internal/storage/eventlog"
+	"pinfold/internal/storage/natsd"
 	gateway "pinfold/services/gateway/server"
 	rewards "pinfold/services/rewards/server"
 	steps "pinfold/services/steps/server"
@@ -31,7 +32,7 @@ type upServer struct {
 	admin   *serve.Admin
 	backups *backups
 	disk    *storage
-	store   *eventlog.Store
+	store   *natsd.Store
 	logger  *slog.Logger
 	serving func() // called after each start, when all services are serving
 
@@ -128,7 +129,7 @@ func (u *upServer) run(ctx context.Context) error {
 	return group.Wait()
 }
 
-func (u *upServer) runService(ctx context.Context, s *service, embedded *eventlog.Embedded) error {
+func (u *upServer) runService(ctx context.Context, s *service, embedded *natsd.Embedded) error {
 	nc, err := embedded.Connect()
 	if err != nil {
 		return fmt.Errorf("%s: %w", s.name, err)

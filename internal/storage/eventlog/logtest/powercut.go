@@ -21,6 +21,7 @@ import (
 
 	"pinfold/internal/domain/fact"
 	"pinfold/internal/storage/eventlog"
+	"pinfold/internal/storage/natsd"
 )
 
 // This file simulates power cuts on the files of a stopped embedded server. It depends on the private file layout of nats-server,
@@ -165,7 +166,7 @@ func (b Batch) Stage(t testing.TB, dir string) {
 		return
 	}
 	scratch := t.TempDir()
-	server, err := eventlog.StartEmbedded(scratch, 0, slog.New(slog.DiscardHandler))
+	server, err := natsd.StartEmbedded(scratch, 0, slog.New(slog.DiscardHandler))
 	check(t, err)
 	defer server.Stop()
 	nc, err := server.Connect()

@@ -16,6 +16,7 @@ import (
 	"pinfold/internal/domain/rules"
 	"pinfold/internal/proof/notary"
 	"pinfold/internal/storage/eventlog"
+	"pinfold/internal/storage/natsd"
 	"pinfold/services/gateway"
 	"pinfold/services/gateway/internal/gatewaytest"
 )
@@ -191,7 +192,7 @@ func TestNextStep(t *testing.T) {
 
 // TestBegin lets gateways make and begin one log on JetStream at the same time.
 func TestBegin(t *testing.T) {
-	embedded, err := eventlog.StartEmbedded(t.TempDir(), 0, gatewaytest.Logger)
+	embedded, err := natsd.StartEmbedded(t.TempDir(), 0, gatewaytest.Logger)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -240,7 +241,7 @@ func TestBegin(t *testing.T) {
 
 // TestBeginCut: a gateway that is stopped before its log is there ends.
 func TestBeginCut(t *testing.T) {
-	embedded, err := eventlog.StartEmbedded(t.TempDir(), 0, gatewaytest.Logger)
+	embedded, err := natsd.StartEmbedded(t.TempDir(), 0, gatewaytest.Logger)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -9,19 +9,19 @@ import (
 
 	"github.com/nats-io/nats.go"
 
-	"pinfold/internal/storage/eventlog"
+	"pinfold/internal/storage/natsd"
 )
 
 // NATS is an embedded NATS server. A test can restart it on the same port with another directory.
 type NATS struct {
-	*eventlog.Embedded
+	*natsd.Embedded
 	Port int
 }
 
 // StartNATS runs a server until the test ends. Port -1 picks a free port.
 func StartNATS(t *testing.T, dir string, port int) *NATS {
 	t.Helper()
-	e, err := eventlog.StartEmbedded(dir, port, Logger)
+	e, err := natsd.StartEmbedded(dir, port, Logger)
 	if err != nil {
 		t.Fatal(err)
 	}
