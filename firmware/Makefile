@@ -158,8 +158,11 @@ TEST_SOURCES_bond := test/fake_hal.c test/no_pictures.c
 TEST_SOURCES_stalls := test/fake_hal.c test/no_pictures.c
 TEST_SOURCES_links := test/fake_hal.c test/no_pictures.c
 
-TESTS := $(patsubst test/test_%.c,%,$(wildcard test/test_*.c))
-test: $(addprefix run-,$(TESTS)) ## all unit tests
+# core-test runs clock, today and store, which sign nothing. It also runs all random meetings of tap, with a faster libsodium.
+TESTS := $(filter-out clock today store,$(patsubst test/test_%.c,%,$(wildcard test/test_*.c)))
+test: core-test $(addprefix run-,$(TESTS)) ## all unit tests
+
+run-tap: export PINFOLD_RUNS ?= 500
 
 run-%: $(BUILD)/test/test_%
 	$<

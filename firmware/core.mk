@@ -27,9 +27,15 @@ build/vectors.inc: $(STATEMENT_VECTORS) test/vectors/main.go
 $(CORE_BUILD)/test_statement build/test/test_statement: build/vectors.inc
 TEST_FLAGS_statement := -Ibuild
 
-$(CORE_BUILD)/%: test/%.c hal/hal.h hal/nor.h test/flash.h test/model.h test/random.h $(CORE_TESTED) $(CORE_TESTED:.c=.h) core/bytes.h core/allowance.h
+CORE_HEADERS := hal/hal.h hal/nor.h $(CORE_TESTED:.c=.h) core/bytes.h core/allowance.h
+CORE_OBJECTS := $(CORE_TESTED:core/%.c=$(CORE_BUILD)/%.o)
+
+$(CORE_OBJECTS): $(CORE_BUILD)/%.o: core/%.c $(CORE_HEADERS)
 	@mkdir -p $(@D)
-	$(CC) $(CORE_FLAGS) -Icore -Ihal -Ibuild -o $@ $< $(CORE_TESTED) -lcmocka -lsodium
+	$(CC) $(CORE_FLAGS) -Icore -Ihal -c -o $@ $<
+
+$(CORE_BUILD)/%: test/%.c test/flash.h test/model.h test/random.h $(CORE_HEADERS) $(CORE_OBJECTS)
+	$(CC) $(CORE_FLAGS) -Icore -Ihal -Ibuild -o $@ $< $(CORE_OBJECTS) -lcmocka -lsodium
 
 # C against Go through cgo. Go's build cache does not look into firmware/core: the flag makes a change there a change.
 FUZZTIME ?= 20s
