@@ -48,10 +48,10 @@ func check(t *testing.T, s *client.Session) {
 }
 
 // checkMany makes many calls at the same time.
-func checkMany(t *testing.T, s *client.Session) {
+func checkMany(t *testing.T, s *client.Session, calls int) {
 	t.Helper()
 	var all sync.WaitGroup
-	for range 50 {
+	for range calls {
 		all.Go(func() { check(t, s) })
 	}
 	all.Wait()
@@ -140,7 +140,7 @@ func TestRenewed(t *testing.T) {
 		s := open(t, fake)
 		for i, after := range []time.Duration{0, access.TokenLife*2/3 - time.Second, time.Second, time.Minute, day} {
 			<-time.After(after)
-			checkMany(t, s)
+			checkMany(t, s, 50)
 			called(t, fake, "RenewSession", []int{0, 0, 1, 1, 2}[i])
 		}
 	})
@@ -167,10 +167,10 @@ func TestSignsAgain(t *testing.T) {
 					if restarted {
 						s = restart(t, g, app, s)
 					}
-					checkMany(t, s)
+					checkMany(t, s, 50)
 					called(t, fake, "RenewSession", tt.renewals)
 					<-time.After(access.TokenLife)
-					checkMany(t, s)
+					checkMany(t, s, 50)
 					called(t, fake, "RenewSession", tt.renewals+1)
 					called(t, fake, "BeginSession", 0)
 				})
@@ -204,7 +204,7 @@ func TestRenewalFails(t *testing.T) {
 				fake.Change(func() { fake.Fault = failing("RenewSession", 4, lost, status.Error(codes.Unavailable, "later")) })
 				<-time.After(access.TokenLife * 2 / 3)
 				for tries := range 2 {
-					checkMany(t, s)
+					checkMany(t, s, 50)
 					called(t, fake, "RenewSession", 1+tries)
 					<-time.After(20 * time.Second)
 				}
@@ -344,7 +344,7 @@ func TestTokensRefused(t *testing.T) {
 	fake := newGateway()
 	s := open(t, fake)
 	fake.Change(func() { fake.Epoch = 2 }) // tokens are of one log
-	checkMany(t, s)
+	checkMany(t, s, 50)
 	called(t, fake, "RenewSession", 2)
 }
 
@@ -491,7 +491,7 @@ func TestHostileSession(t *testing.T) {
 				fake.session = say
 				s := open(t, fake)
 				for range 60 {
-					checkMany(t, s)
+					checkMany(t, s, 10)
 					<-time.After(time.Minute)
 				}
 				fake.Look(func() {

@@ -194,10 +194,17 @@ func prose(t *testing.T, path string) string {
 	return fencedCode.ReplaceAllString(readText(t, path), "")
 }
 
+// knownAnchors caches the results of anchors, by path. Its users must not be parallel tests.
+var knownAnchors = map[string]map[string]bool{}
+
 // anchors returns the anchors that GitHub generates for a document's headings.
 func anchors(t *testing.T, path string) map[string]bool {
 	t.Helper()
+	if all, ok := knownAnchors[path]; ok {
+		return all
+	}
 	all := map[string]bool{}
+	knownAnchors[path] = all
 	for _, heading := range headingLine.FindAllStringSubmatch(prose(t, path), -1) {
 		base := slug(heading[1])
 		anchor := base

@@ -91,7 +91,9 @@ const (
 //
 // Times are shifted so that the first sample is at 0. A sample that is older than the previous one is skipped. A file with more than
 // [MaxSamples] samples is an error. Parse errors give the line number.
-func ReadSamples(r io.Reader) ([]Sample, error) {
+func ReadSamples(r io.Reader) ([]Sample, error) { return readSamples(r, MaxSamples) }
+
+func readSamples(r io.Reader, limit int) ([]Sample, error) {
 	text, err := table.Lines(r)
 	if err != nil {
 		return nil, err
@@ -131,8 +133,8 @@ func ReadSamples(r io.Reader) ([]Sample, error) {
 			return nil, title
 		case err != nil:
 			return nil, fmt.Errorf("line %d: %w", line, err)
-		case len(list) == MaxSamples:
-			return nil, fmt.Errorf("line %d: want at most %d samples", line, MaxSamples)
+		case len(list) == limit:
+			return nil, fmt.Errorf("line %d: want at most %d samples", line, limit)
 		}
 		pace.since, lastSample = 0, line
 		t := v[0] / format.perMilli

@@ -230,9 +230,10 @@ func TestReadSamplesEndless(t *testing.T) {
 
 // TestReadSamplesMost: one sample more than there may be.
 func TestReadSamplesMost(t *testing.T) {
-	lines := io.LimitReader(&forever{text: "1,2,3,4\n"}, 8*int64(MaxSamples+1))
-	got, err := ReadSamples(io.MultiReader(strings.NewReader("t_ms,x_mg,y_mg,z_mg\n"), lines))
-	if want := fmt.Sprintf("line %d: want at most %d samples", 1+MaxSamples+1, MaxSamples); got != nil || err == nil || err.Error() != want {
+	const limit = maxRecord / 4 // the file is longer than the limit for one sample
+	lines := io.LimitReader(&forever{text: "1,2,3,4\n"}, 8*(limit+1))
+	got, err := readSamples(io.MultiReader(strings.NewReader("t_ms,x_mg,y_mg,z_mg\n"), lines), limit)
+	if want := fmt.Sprintf("line %d: want at most %d samples", 1+limit+1, limit); got != nil || err == nil || err.Error() != want {
 		t.Errorf("got %d samples, %v, want %q", len(got), err, want)
 	}
 }

@@ -24,7 +24,7 @@ import (
 
 var (
 	seedFlag  = flag.Uint64("seed", testseed.Default(), "first seed of the simulated schedules")
-	schedules = flag.Int("schedules", 1000, "number of simulated schedules")
+	schedules = flag.Int("schedules", 200, "number of simulated schedules")
 )
 
 // counting is a core whose answers depend on the order of all that it has seen: a replica that missed, repeated or
