@@ -43,9 +43,10 @@ SOAK ?= 2h
 HOSTILE ?= 5s
 RUNS ?= 100
 LINT_TAGS ?= long
-
-# With -trimpath, Go's build cache is shared by all clones of the repository and by the programs that tests build.
-export GOFLAGS := $(filter-out -trimpath,$(shell go env GOFLAGS)) -trimpath
+FUZZ_BUDGET ?=
+GUEST_SEEDS ?= 12
+SCAN_ROUNDS ?= 300
+PARTS ?=
 
 CORES := $(shell getconf _NPROCESSORS_ONLN)
 TOOLS := go tool -modfile=tools/go.mod
@@ -53,23 +54,29 @@ TOOLS := go tool -modfile=tools/go.mod
 FIRMWARE := +$(MAKE) -C firmware
 # Use this instead of `go test -run`: it fails if the pattern matches no test.
 RUN := tools/run-tests
-# Flags for the tests that CI runs. `make lint` runs vet.
-QUICK := -vet=off -exec '"$(CURDIR)/tools/in-memory"'
-# Reuses the target's unchanged test binaries.
-LINK_CACHE = -toolexec '"$(CURDIR)/tools/link-cache" "$(shell go env GOCACHE)/pinfold-$@"'
+# Flags for the tests that CI runs. `make lint` runs vet, and link-cache reuses the target's unchanged test binaries.
+QUICK = -vet=off -exec '"$(CURDIR)/tools/in-memory"' -toolexec '"$(CURDIR)/tools/link-cache" "$(shell go env GOCACHE)/pinfold-$@"'
 
 .PHONY: $(shell sed -n 's/^\([a-z0-9-]*\):.*/\1/p' Makefile)
 
 ##@ Everyday
 
-SLOWEST := ./cmd/test/e2e ./cmd/test/fault ./cmd/test/compat ./cmd/internal/cli/... ./internal/storage/... ./internal/vault ./deploy ./services/gateway/server
+ALL = $(patsubst pinfold%,.%,$(shell go list -e -find ./...))
+# `make test` runs the JOURNEYS of cmd/test/e2e and all packages outside SYSTEM. `make system-test` runs the rest.
+SYSTEM := ./cmd/% ./crowd/% ./deploy%
+JOURNEYS := ^TestDemo$$|^TestAttendeeJourney$$|^TestFinish$$
 
 # Uncached, because Go's test cache sees neither the seed nor the programs that tests build.
-# Many tests wait for I/O, so more run at once than there are cores. The slowest packages start first.
+# Many tests wait for I/O, so more run at once than there are cores. The slowest packages are named first, so that they start first.
 # The processes are small and short-lived, so less garbage collection saves time.
-test: ## Run the quick tests
-	GOGC=400 go test $(QUICK) $(LINK_CACHE) -count 1 -timeout 10m -p $$(($(CORES) * 3)) -parallel $$(($(CORES) * 2)) \
-		-skip '^TestDocuments$$' $(SLOWEST) ./...
+TIER = GOGC=400 go test $(QUICK) -count 1 -timeout 10m -p $$(($(CORES) * 3)) -parallel $$(($(CORES) * 2))
+
+test: ## Run the package tests and a few whole journeys
+	$(TIER) -skip '^TestDocuments$$' ./internal/storage/... ./internal/vault ./audit ./services/gateway/... $(filter-out $(SYSTEM),$(ALL))
+	GOGC=400 $(RUN) '$(JOURNEYS)' $(QUICK) -parallel $$(($(CORES) * 2)) ./cmd/test/e2e
+
+system-test: ## Run the other tests of commands, whole servers and simulations
+	$(TIER) -skip '$(JOURNEYS)' ./cmd/test/e2e ./cmd/test/fault ./cmd/test/compat ./deploy $(filter $(SYSTEM),$(ALL))
 
 docs-test: ## Run the commands in the docs and compare their output
 	GOGC=400 $(RUN) TestDocuments $(QUICK) -parallel $$(($(CORES) * 2)) -timeout 10m ./docs
@@ -121,23 +128,26 @@ servers-test: ## Test behind nginx and Caddy, ACME against Pebble, and cosigning
 	$(RUN) 'TestProxy|TestACME|TestWitness' $(QUICK) -tags servers,browser -timeout 10m -parallel $$(($(CORES) * 2)) ./cmd/test/browser ./cmd/test/e2e
 
 # These packages start no goroutines.
-SEQUENTIAL := . ./art ./art/enamel ./crowd/cells ./firmware/test/% ./internal/domain/fact ./internal/domain/kv \
+SEQUENTIAL := . ./art ./art/enamel ./firmware/test/% ./internal/domain/fact ./internal/domain/kv \
 	./internal/domain/ranking ./internal/domain/roster ./internal/domain/rules ./internal/domain/statement ./internal/input/table \
 	./internal/input/text ./internal/input/typed ./internal/organiser/attendees% ./internal/organiser/letter \
 	./internal/organiser/report ./internal/organiser/rulesfile ./internal/organiser/sheets ./internal/organiser/slips \
 	./internal/proof/evidence ./internal/proof/merkle ./internal/social/badge ./internal/social/card ./internal/testkit/qrtest \
 	./proto/% ./services/gateway ./services/rewards ./services/steps ./services/tap
-# These are programs and whole-system tests, which race-all covers.
-SYSTEM := ./cmd/% ./crowd/world ./deploy% ./docs ./examples/%
+# These run programs or a whole gateway. race-all covers them and SYSTEM.
+WHOLE := ./docs ./examples/% $(addprefix ./services/gateway/internal/,attendee desk organiser)
 
 race: ## Test the concurrent library packages with the race detector
-	GORACE=atexit_sleep_ms=0 go test $(QUICK) $(LINK_CACHE) -race -count 1 -timeout 30m -p $$(($(CORES) + 1)) \
-		$(filter-out $(SYSTEM) $(SEQUENTIAL),$(patsubst pinfold%,.%,$(shell go list ./...)))
+	GORACE=atexit_sleep_ms=0 go test $(QUICK) -race -count 1 -timeout 30m -p $$(($(CORES) + 1)) \
+		$(filter-out $(SYSTEM) $(WHOLE) $(SEQUENTIAL),$(ALL))
 
 ##@ Long tests
 
-release: ## Run CI and then every long check, seeded by the date; takes hours
-	.ci/release $(if $(filter-out file,$(origin SEED)),$(SEED))
+release: ## Run CI and a short run of each kind of long check, within 80 minutes (STEPS, RESUME=1)
+	.ci/release $(if $(RESUME),--resume) $(STEPS)
+
+soak: ## Run the soak tests, long fuzzing and full benchmarks; takes many hours (STEPS, RESUME=1)
+	.ci/soak $(if $(RESUME),--resume) $(STEPS)
 
 firefox-test: ## Test the browser drivers, and the main journey between Chromium and Firefox
 	go test -tags browser -count 1 ./internal/testkit/browsertest
@@ -152,23 +162,19 @@ keepsake-test: build/pinfold-c08d237 ## Return after the finish with browsers th
 organiser-test: ## Render slips, badges and emails in many scripts, kill imports and mailings, read the largest attendee list, and report from a cluster
 	go test -tags browser -count 1 ./internal/organiser/slips ./internal/organiser/sheets ./internal/organiser/letter
 	$(RUN) 'TestKilledWhileWriting|TestLargestExport|TestRefusalIsCheap|TestReportInCluster' -tags long -timeout 20m ./cmd/internal/cli/invitecmd ./internal/input/table ./cmd/test/e2e
-	$(RUN) TestGuestModel -timeout 20m ./cmd/test/fault -guest-seeds 12
+	$(RUN) TestGuestModel -timeout 20m ./cmd/test/fault -guest-seeds $(GUEST_SEEDS)
 
 servers-test-long: ## Hold an idle stream through nginx for longer than its read timeout
 	$(RUN) TestIdleStreamThroughNginx -tags servers,browser,long -timeout 10m ./cmd/test/browser
 
-race-all: ## Run all quick tests with the race detector
-	go test -race -count 1 -timeout 60m ./...
+race-all: ## Run both tiers with the race detector (PACKAGES)
+	go test -race -count 1 -timeout 60m $(PACKAGES)
 
-fuzz: ## Run each Go fuzz target (FUZZTIME, PACKAGES)
-	@set -e; packages=$$(go list $(PACKAGES)); for package in $$packages; do \
-		grep -qs '^func Fuzz' .$${package#pinfold}/*_test.go || continue; \
-		listed=$$(go test -list '^Fuzz' $$package); \
-		for target in $$(echo "$$listed" | grep '^Fuzz'); do \
-			echo "$$package $$target"; \
-			tools/fuzz -run '^$$' -fuzz "^$$target$$" -fuzztime $(FUZZTIME) -fuzzminimizetime 10x $$package; \
-		done; \
-	done
+fuzz: ## Run each Go fuzz target (FUZZTIME, PACKAGES, FUZZ_BUDGET in seconds for all)
+	nice tools/fuzz -b '$(FUZZ_BUDGET)' $(FUZZTIME) $(PACKAGES)
+
+scan-fuzz: ## Fuzz the QR decoder (SCAN_ROUNDS)
+	$(RUN) TestScan/fuzz -tags browser ./web -scan-rounds $(SCAN_ROUNDS)
 
 simulate: simulate-system simulate-shards ## Run the next two targets
 
@@ -185,8 +191,8 @@ crash: ## Kill (KILLS) and freeze real processes during the conference, then aud
 flips: ## Corrupt each data file (FLIPS times) and start the server on it
 	$(RUN) TestFlips -tags long -timeout 120m ./cmd/test/fault -flips $(FLIPS)
 
-awake: ## Fail the nodes of a NATS cluster in turn and print how long writes stall (ROUNDS, LOSSES)
-	$(RUN) TestAwake -tags long -timeout 120m ./cmd/test/fault -rounds $(ROUNDS) -losses "$(LOSSES)"
+awake: ## Fail the nodes of a NATS cluster in turn and print how long writes stall (ROUNDS, LOSSES, PARTS)
+	$(RUN) TestAwake -tags long -timeout 120m ./cmd/test/fault -rounds $(ROUNDS) -losses "$(LOSSES)" $(if $(PARTS),-parts "$(PARTS)")
 
 power-cuts: ## Cut each kind of batch at every position on a real store, then restart and audit
 	$(RUN) TestPowerCuts -tags long -timeout 15m ./cmd/test/fault
@@ -331,7 +337,7 @@ firmware: ## Build the pin as a host process and as a QEMU image
 firmware-test: firmware-units firmware-fuzz firmware-smoke firmware-e2e ## Run the next four targets
 
 firmware-units: firmware ## Run the unit tests under sanitizers, the power-cut tests, and C against Go
-	$(FIRMWARE) core-test test art-test cpin-test
+	$(FIRMWARE) test art-test cpin-test
 
 firmware-fuzz: ## Fuzz C against Go (FUZZTIME)
 	$(FIRMWARE) cpin-fuzz art-fuzz FUZZTIME=$(FUZZTIME)

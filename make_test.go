@@ -1,6 +1,8 @@
 package pinfold
 
 import (
+	"bytes"
+	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -33,12 +35,39 @@ func TestRunTests(t *testing.T) {
 		"TestSkipped":        "no test matching TestSkipped ran",
 		"TestTap":            "--- FAIL: TestTapFails",
 	} {
-		run := exec.Command(script, pattern)
+		run := exec.Command(script, pattern, "-vet=off")
 		run.Dir = dir
 		out, err := run.CombinedOutput()
 		if (err != nil) != (failure != "") || !strings.Contains(string(out), failure) {
 			t.Errorf("%s: want failure %q, got %v:\n%s", pattern, failure, err, out)
 		}
+	}
+}
+
+// TestJourneyNames checks that only cmd/test/e2e uses the names in JOURNEYS. `make system-test` skips them in every package.
+func TestJourneyNames(t *testing.T) {
+	makefile, err := os.ReadFile("Makefile")
+	if err != nil {
+		t.Fatal(err)
+	}
+	journeys := regexp.MustCompile(`Test\w+`).FindAllString(regexp.MustCompile(`(?m)^JOURNEYS\b.*`).FindString(string(makefile)), -1)
+	if len(journeys) == 0 {
+		t.Fatal("the Makefile lists no JOURNEYS")
+	}
+	err = filepath.WalkDir(".", func(path string, _ fs.DirEntry, err error) error {
+		if err != nil || !strings.HasSuffix(path, "_test.go") || within(filepath.ToSlash(path), "cmd/test/e2e") {
+			return err
+		}
+		source, err := os.ReadFile(path)
+		for _, name := range journeys {
+			if bytes.Contains(source, []byte("\nfunc "+name+"(")) {
+				t.Errorf("%s: rename %s, because JOURNEYS in the Makefile has that name", path, name)
+			}
+		}
+		return err
+	})
+	if err != nil {
+		t.Fatal(err)
 	}
 }
 
