@@ -19,6 +19,7 @@ import (
 	"pinfold/internal/domain/rules"
 	"pinfold/internal/storage/eventlog"
 	"pinfold/internal/storage/eventlog/logtest"
+	"pinfold/internal/storage/natsd"
 )
 
 // The names on the wire, as docs/reference/formats/log.md fixes them, written out: what is deployed beside the services, such as
@@ -133,7 +134,7 @@ func TestReopen(t *testing.T) { logtest.BothFormats(t, testReopen) }
 
 func testReopen(t *testing.T, format eventlog.Format) {
 	dir := t.TempDir()
-	server, err := eventlog.StartEmbedded(dir, 0, slog.New(slog.DiscardHandler))
+	server, err := natsd.StartEmbedded(dir, 0, slog.New(slog.DiscardHandler))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -162,7 +163,7 @@ func testReopen(t *testing.T, format eventlog.Format) {
 // TestEmbeddedLeavesNothing checks that a server that has stopped has no goroutine left.
 func TestEmbeddedLeavesNothing(t *testing.T) {
 	had := goleak.IgnoreCurrent()
-	server, err := eventlog.StartEmbedded(t.TempDir(), 0, slog.New(slog.DiscardHandler))
+	server, err := natsd.StartEmbedded(t.TempDir(), 0, slog.New(slog.DiscardHandler))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -183,15 +184,6 @@ func TestEmbeddedLeavesNothing(t *testing.T) {
 	nc.Close()
 	server.Stop()
 	goleak.VerifyNone(t, had)
-}
-
-// TestEmbeddedSyncs checks that the server writes a batch through to the disk before it answers: acknowledged means
-// durable, docs/architecture.md#invariants.
-func TestEmbeddedSyncs(t *testing.T) {
-	server, _ := startEmbedded(t, t.TempDir())
-	if !eventlog.SyncsAlways(server) {
-		t.Error("got a server that answers before the disk has it")
-	}
 }
 
 // TestStreamConfig checks the promises of the stream: what is stored stays, and a batch is atomic.
@@ -770,7 +762,7 @@ func TestOpenRefusesOtherStreams(t *testing.T) {
 		},
 	} {
 		t.Run(want, func(t *testing.T) {
-			e, err := eventlog.StartEmbedded(t.TempDir(), 0, slog.New(slog.DiscardHandler))
+			e, err := natsd.StartEmbedded(t.TempDir(), 0, slog.New(slog.DiscardHandler))
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -804,23 +796,4 @@ func TestOpenRefusesOtherStreams(t *testing.T) {
 			}
 		})
 	}
-}
-
-// TestEmbeddedLock starts a second server on a folder in use.
-func TestEmbeddedLock(t *testing.T) {
-	dir := t.TempDir()
-	first, err := eventlog.StartEmbedded(dir, 0, slog.New(slog.DiscardHandler))
-	if err != nil {
-		t.Fatal(err)
-	}
-	if _, err := eventlog.StartEmbedded(dir, 0, slog.New(slog.DiscardHandler)); !errors.Is(err, eventlog.ErrInUse) ||
-		err.Error() != dir+" is in use by another process, such as pinfold up: stop it first" {
-		t.Errorf("a second server: got %v, want that the folder is in use", err)
-	}
-	first.Stop()
-	again, err := eventlog.StartEmbedded(dir, 0, slog.New(slog.DiscardHandler))
-	if err != nil {
-		t.Fatal(err)
-	}
-	again.Stop()
 }
