@@ -18,8 +18,8 @@ import (
 	"pinfold/cmd/internal/cli/cmdutil"
 	"pinfold/cmd/internal/cli/servecmd"
 	"pinfold/internal/security/access"
-	"pinfold/internal/testkit/eventtest"
 	"pinfold/internal/storage/natsd"
+	"pinfold/internal/testkit/eventtest"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 

@@ -5,14 +5,14 @@ import (
 
 	"pinfold/client"
 	"pinfold/cmd/internal/harness"
-	"pinfold/internal/storage/eventlog"
+	"pinfold/internal/storage/natsd"
 	cardv1 "pinfold/proto/pinfold/card/v1"
 )
 
 // lives are people with cards, before two gateways of one log.
 type lives struct {
 	t                 *testing.T
-	server            *eventlog.Embedded
+	server            *natsd.Embedded
 	nats              string
 	at                []*harness.LocalGateway
 	alice, bob, carol *harness.Person

@@ -25,6 +25,7 @@ import (
 	"pinfold/internal/security/access"
 	"pinfold/internal/serve"
 	"pinfold/internal/storage/eventlog"
+	"pinfold/internal/storage/natsd"
 	"pinfold/internal/testkit/eventtest"
 	"pinfold/internal/testkit/porttest"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
@@ -52,7 +53,7 @@ type Addresses struct{ Gateway, HTTP string }
 
 // shared holds what all gateways of an event have in common.
 type shared struct {
-	nats     *eventlog.Embedded
+	nats     *natsd.Embedded
 	services map[string]grpc.ClientConnInterface
 	keys     string
 	ahead    atomic.Int64 // a time.Duration
@@ -68,7 +69,7 @@ func Start(t *testing.T, options ...Option) *Gateway {
 	s := &shared{keys: filepath.Join(t.TempDir(), "keys")}
 	eventtest.NoError(t, errors.Join(access.MakeFolder(s.keys, s.now()), s.renewToken()))
 	var err error
-	s.nats, err = eventlog.StartEmbedded(t.TempDir(), 0, discard)
+	s.nats, err = natsd.StartEmbedded(t.TempDir(), 0, discard)
 	eventtest.NoError(t, err)
 	t.Cleanup(s.nats.Stop)
 	s.startServices(t)
