@@ -16,29 +16,16 @@ import (
 )
 
 // errorDetail returns a detail as Connect writes it, with a debug member that contradicts it.
-func errorDetail(t *testing.T, m proto.Message) string {
+func errorDetail(t *testing.T, m proto.Message) map[string]any {
 	t.Helper()
 	value, err := proto.Marshal(m)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return fmt.Sprintf(`{ type: %q, value: %q, debug: { reason: "WRONG", retryDelay: "99s" } }`, proto.MessageName(m), base64.RawStdEncoding.EncodeToString(value))
+	return map[string]any{
+		"type": proto.MessageName(m), "value": base64.RawStdEncoding.EncodeToString(value), "debug": map[string]string{"reason": "WRONG", "retryDelay": "99s"},
+	}
 }
-
-// stallingStream reads a stream whose timers expire on demand, and lists what happens.
-const stallingStream = `import("/web/lib/api.js").then(async ({ streams, watch }) => {
-	const log = [], timers = new Map();
-	let count = 0;
-	Object.assign(window, { setTimeout: run => (timers.set(++count, run), count), clearTimeout: id => timers.delete(id) });
-	streams.addEventListener("interrupted", () => log.push("interrupted"));
-	streams.addEventListener("flowing", () => log.push("flowing"));
-	const stream = watch("WatchFace");
-	log.push(JSON.stringify((await stream.next()).value));
-	const next = stream.next();
-	while (timers.size === 0) await new Promise(requestAnimationFrame);
-	for (const run of timers.values()) run();
-	return next.catch(error => [...log, error.reason, String(error.passes)]);
-})`
 
 func TestAPI(t *testing.T) {
 	ctx := startBrowser(t)
@@ -56,10 +43,7 @@ func TestAPI(t *testing.T) {
 	t.Run("error details", func(t *testing.T) {
 		info := errorDetail(t, &errdetails.ErrorInfo{Reason: "RATE_LIMITED", Domain: "pinfold", Metadata: map[string]string{"field": "名前", "empty": ""}})
 		retry := errorDetail(t, &errdetails.RetryInfo{RetryDelay: durationpb.New(2500 * time.Millisecond)})
-		got := evaluate[string](ctx, t, `import("/web/lib/api.js").then(({ Refused }) => {
-			const { reason, metadata, retryAfterMs } = new Refused({ details: [{ type: "google.rpc.ErrorInfo", value: "CgU" }, `+info+`, `+retry+`] });
-			return JSON.stringify([reason, metadata.field, metadata.empty, retryAfterMs]);
-		})`)
+		got := evaluate[string](ctx, t, script(t, "api.js", "readDetails", info, retry))
 		if want := `["RATE_LIMITED","名前","",2500]`; got != want {
 			t.Errorf("got %s, want %s", got, want)
 		}
@@ -70,17 +54,8 @@ func TestAPI(t *testing.T) {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	})
-	t.Run("jitter", func(t *testing.T) {
-		got := evaluate[[]float64](ctx, t, `import("/web/lib/api.js").then(({ Pauses, Refused }) => [0, 1].flatMap(random => {
-			Math.random = () => random;
-			return [new Pauses().next(), new Pauses().next(Object.assign(new Refused({}), { retryAfterMs: 10_000 }))];
-		}))`)
-		if want := []float64{160, 10_000, 240, 15_000}; !slices.Equal(got, want) {
-			t.Errorf("got the shortest and longest delays %v, want %v", got, want)
-		}
-	})
 	t.Run("a stream stalls after a heartbeat and a message", func(t *testing.T) {
-		got := evaluate[[]string](ctx, t, stallingStream)
+		got := evaluate[[]string](ctx, t, script(t, "api.js", "stallStream"))
 		if want := []string{"flowing", "flowing", `{"friends":1}`, "interrupted", "STALLED", "true"}; !slices.Equal(got, want) {
 			t.Errorf("got %q, want %q", got, want)
 		}

@@ -20,6 +20,7 @@ func startPages(t testing.TB, add func(*http.ServeMux)) string {
 	t.Helper()
 	mux := http.NewServeMux()
 	web.Add(mux)
+	addTestFiles(mux)
 	if add != nil {
 		add(mux)
 	}

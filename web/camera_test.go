@@ -9,32 +9,6 @@ import (
 	"pinfold/internal/testkit/browsertest"
 )
 
-// cameraPage records the tracks and workers that scans use. Its function first returns a scan's first text, its problem, or "aborted".
-const cameraPage = `import("/web/companion/scan/camera.js").then(({ scan }) => {
-	const video = document.createElement("video"), getUserMedia = navigator.mediaDevices.getUserMedia.bind(navigator.mediaDevices);
-	document.body.replaceChildren(video);
-	Object.assign(window, { video, tracks: [], workers: new Set(), permission: () => {} });
-	navigator.mediaDevices.getUserMedia = async constraints => {
-		await permission();
-		const stream = await getUserMedia(constraints);
-		tracks.push(...stream.getTracks());
-		return stream;
-	};
-	window.Worker = class extends Worker {
-		constructor(...args) { workers.add(super(...args)); }
-		terminate() { workers.delete(this); super.terminate(); }
-	};
-	window.start = () => scan(video, (window.controller = new AbortController()).signal);
-	window.first = async () => {
-		try {
-			for await (const text of start()) return text;
-			return "aborted";
-		} catch (error) {
-			return error.problem;
-		}
-	};
-})`
-
 const cameraReleased = `tracks.every(track => track.readyState === "ended") && !workers.size && !video.srcObject`
 
 // expectScan checks the outcome of a scan, and that the scan released everything.
@@ -56,7 +30,7 @@ func TestCamera(t *testing.T) {
 	b, other := browsertest.Start(t, browsertest.Chromium, camera.Option()), browsertest.Start(t, browsertest.Chromium, camera.DeniedOption())
 	for _, each := range []*browsertest.Browser{b, other} {
 		each.Open(page)
-		each.Eval(cameraPage, nil)
+		each.Eval(script(t, "camera.js", "recordScans"), nil)
 	}
 	show := func(link string) {
 		other.Eval(fmt.Sprintf(`import("/web/lib/qr.js").then(qr => document.body.replaceChildren(qr.qrCode(%q, "")))`, link), nil)

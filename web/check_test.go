@@ -73,31 +73,12 @@ func (c certificate) judge(t *testing.T) verdict {
 	return verdict{"", "0"}
 }
 
-// judgeInBrowser is what the page's modules say of all of them.
-const judgeInBrowser = `(async certificates => {
-	const [{ read, check }, { readKeys }, { fromBase64 }] = await Promise.all(["certificate", "merkle", "bytes"].map(name => import("/web/lib/" + name + ".js")));
-	const verdicts = [];
-	for (const { key, text } of certificates) {
-		try {
-			await check(read(fromBase64(text)), await readKeys(key));
-			verdicts.push({ rule: "", seq: "0" });
-		} catch (error) {
-			verdicts.push({ rule: error.rule ?? String(error.stack), seq: String(error.seq) });
-		}
-	}
-	return verdicts;
-})(%s)`
-
 // compare holds the verdicts of the browser against those of Go, and returns how many certificates hold.
 func compare(t *testing.T, certificates []certificate) (holding int) {
 	t.Helper()
 	ctx := startBrowser(t)
 	open(ctx, t, startPages(t, nil)+"/check")
-	list, err := json.Marshal(certificates)
-	if err != nil {
-		t.Fatal(err)
-	}
-	got := evaluate[[]verdict](ctx, t, strings.Replace(judgeInBrowser, "%s", string(list), 1))
+	got := evaluate[[]verdict](ctx, t, script(t, "certificate.js", "judge", certificates))
 	if len(got) != len(certificates) {
 		t.Fatalf("%d verdicts: want %d", len(got), len(certificates))
 	}
@@ -141,8 +122,7 @@ func TestQRCertificate(t *testing.T) {
 	c := certificate{"QR taps", readData(t, "qr.pub"), []byte(readData(t, "qr-full.json"))}
 	key, keyErr := merkle.NewVerifier(c.Key, "")
 	parsed, parseErr := evidence.Parse(c.Text)
-	argument, jsonErr := json.Marshal(c)
-	if err := errors.Join(keyErr, parseErr, jsonErr); err != nil {
+	if err := errors.Join(keyErr, parseErr); err != nil {
 		t.Fatal(err)
 	}
 	want, err := parsed.Check(note.VerifierList(key))
@@ -151,10 +131,7 @@ func TestQRCertificate(t *testing.T) {
 	}
 	ctx := startBrowser(t)
 	open(ctx, t, startPages(t, nil)+"/check")
-	got := evaluate[int](ctx, t, `(async ({ key, text }) => {
-		const [{ read, check }, { readKeys }, { fromBase64 }] = await Promise.all(["certificate", "merkle", "bytes"].map(name => import("/web/lib/" + name + ".js")));
-		return (await check(read(fromBase64(text)), await readKeys(key))).qrTaps;
-	})(`+string(argument)+`)`)
+	got := evaluate[int](ctx, t, script(t, "certificate.js", "countQRTaps", c))
 	if got == 0 || got != want.Story.QRTaps {
 		t.Errorf("the page counts %d QR taps, Go %d", got, want.Story.QRTaps)
 	}
@@ -172,10 +149,7 @@ func TestOddSignatures(t *testing.T) {
 	}
 	ctx := startBrowser(t)
 	open(ctx, t, startPages(t, nil)+"/check")
-	got := evaluate[[]bool](ctx, t, `import("/web/lib/statement.js").then(({ verify }) => {
-		const bytes = hex => Uint8Array.from(hex.match(/../g), byte => parseInt(byte, 16));
-		return Promise.all(`+string(text)+`.map(v => verify(bytes(v.key), bytes(v.message), bytes(v.signature))));
-	})`)
+	got := evaluate[[]bool](ctx, t, script(t, "certificate.js", "verifyAll", json.RawMessage(text)))
 	for i, v := range vectors {
 		if want := ed25519.Verify(unhex(t, v.Key), unhex(t, v.Message), unhex(t, v.Signature)); got[i] != want || i == 0 && !want {
 			t.Errorf("%s: got %t, want %t", v.Name, got[i], want)

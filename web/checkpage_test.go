@@ -193,16 +193,7 @@ func TestCheckQRTaps(t *testing.T) {
 // checkManners: a page asks no other host for anything, fits the screen, does not move by itself, and is in one language.
 func checkManners(ctx context.Context, t *testing.T, where string) {
 	t.Helper()
-	got := evaluate[string](ctx, t, `new Promise(resolve => {
-		const faults = performance.getEntriesByType("resource").map(e => e.name).filter(name => !name.startsWith(location.origin + "/"));
-		if (document.documentElement.scrollWidth > innerWidth) faults.push("wider than the screen");
-		if (document.documentElement.lang !== new URLSearchParams(location.search).get("lang")) faults.push("the language is " + document.documentElement.lang);
-		if (document.body.innerText.includes("undefined")) faults.push("a word is missing");
-		let moved = 0;
-		const what = [];
-		new PerformanceObserver(list => { for (const e of list.getEntries()) if (!e.hadRecentInput) { moved += e.value; what.push(...e.sources.map(s => s.node?.id || s.node?.nodeName)); } }).observe({ type: "layout-shift", buffered: true });
-		requestAnimationFrame(() => setTimeout(() => resolve([...faults, ...moved > 0.1 ? ["moved by " + moved + ": " + what] : []].join()))); // what was kept is told first
-	})`)
+	got := evaluate[string](ctx, t, script(t, "page.js", "faults"))
 	if got != "" {
 		t.Errorf("%s: %s", where, got)
 	}

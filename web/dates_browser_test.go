@@ -4,8 +4,6 @@ package web_test
 
 import (
 	"context"
-	"encoding/json"
-	"fmt"
 	"testing"
 	"time"
 
@@ -27,19 +25,7 @@ func TestBoardDays(t *testing.T) {
 		for _, z := range zone {
 			offsets = append(offsets, map[string]int{"fromSlot": int(z.From), "quarters": int(z.Quarters)})
 		}
-		response, err := json.Marshal(map[string]any{"zoneOffsets": offsets})
-		if err != nil {
-			t.Fatal(err)
-		}
-		ends := evaluate[map[string]int64](ctx, t, fmt.Sprintf(`import("/web/board/dates.js").then(async ({ endOfDay }) => {
-			const text = %q, ends = {};
-			window.fetch = async () => new Response(text, { headers: { "Cross-Origin-Resource-Policy": "same-origin" } });
-			for (let n = 1; n <= 365; n++) {
-				const day = new Date(Date.UTC(2027, 0, n)).toISOString().slice(0, 10);
-				ends[day] = await endOfDay(day);
-			}
-			return ends;
-		})`, response))
+		ends := evaluate[map[string]int64](ctx, t, script(t, "dates.js", "endsOfDays", map[string]any{"zoneOffsets": offsets}))
 		if len(ends) != 365 {
 			t.Fatalf("%s: got %d days", name, len(ends))
 		}

@@ -5,7 +5,6 @@ package web_test
 import (
 	"bytes"
 	"encoding/base64"
-	"encoding/json"
 	"flag"
 	"fmt"
 	"image"
@@ -29,29 +28,6 @@ import (
 
 var enamelEngine = flag.String("enamel-engine", "chromium", "the browser for TestEnamel: chromium, firefox or webkit")
 
-// enamelSetup empties the page, and defines the module and some helpers as globals.
-const enamelSetup = `import("/web/lib/enamel.js").then(module => {
-	document.body.replaceChildren();
-	Object.assign(globalThis, module, {
-		problems: [],
-		newPen: size => Object.assign(document.createElement("canvas"), { width: size, height: size }).getContext("2d", { willReadFrequently: true }),
-		// The colour in the middle of a pin, or "" if it is not drawn.
-		middle(element) {
-			const canvas = element.querySelector("canvas");
-			return canvas ? canvas.getContext("2d").getImageData(canvas.width / 2, canvas.height / 2, 1, 1).data.join() : "";
-		},
-		board(count) {
-			const board = document.createElement("div");
-			board.style.cssText = "display: grid; grid-template-columns: repeat(3, 96px); gap: 24px";
-			board.append(...Array.from({ length: count }, (_, i) => enamelPin({ wearer: "wearer " + i })));
-			for (const pin of board.children) pin.style.width = "96px";
-			document.body.replaceChildren(board);
-			return board;
-		},
-	});
-	for (const type of ["error", "unhandledrejection", "securitypolicyviolation"]) addEventListener(type, event => problems.push(type + ": " + (event.message ?? event.reason)));
-})`
-
 func plainPNG(t *testing.T, c color.RGBA) []byte {
 	t.Helper()
 	picture := image.NewRGBA(image.Rect(0, 0, 60, 40))
@@ -67,15 +43,6 @@ func pngURL(picture []byte) string {
 	return "data:image/png;base64," + base64.StdEncoding.EncodeToString(picture)
 }
 
-func enamelJSON(t *testing.T, v any) string {
-	t.Helper()
-	text, err := json.Marshal(v)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return string(text)
-}
-
 // enamelServer serves the pages, with a catalogue that can fail and a brand that the test can replace.
 type enamelServer struct {
 	url     string
@@ -88,6 +55,7 @@ func startEnamelServer(t testing.TB) *enamelServer {
 	t.Helper()
 	s, mux := &enamelServer{}, http.NewServeMux()
 	web.Add(mux)
+	addTestFiles(mux)
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch look, replaced := s.brand.Load().(string); {
 		case r.URL.Path == "/worker.js": // the worker would hide the failures
@@ -106,10 +74,10 @@ func startEnamelServer(t testing.TB) *enamelServer {
 	return s
 }
 
-func (s *enamelServer) open(b *browsertest.Browser) {
+func (s *enamelServer) open(t *testing.T, b *browsertest.Browser) {
 	b.Open(s.url + "/check")
 	b.Wait(`!document.querySelector("main[hidden], #loading")`)
-	b.Eval(enamelSetup, nil)
+	b.Eval(script(t, "enamel.js", "setUp"), nil)
 }
 
 // TestEnamel runs its steps in one page, under the pages' content security policy.
@@ -117,7 +85,7 @@ func TestEnamel(t *testing.T) {
 	server := startEnamelServer(t)
 	b := browsertest.Start(t, browsertest.Engine(*enamelEngine))
 	server.failing.Store(true)
-	server.open(b)
+	server.open(t, b)
 
 	checkEnamelRecovers(t, b, server)
 	checkEnamelDefaults(t, b)
@@ -136,12 +104,7 @@ func checkEnamelRecovers(t *testing.T, b *browsertest.Browser, server *enamelSer
 	t.Helper()
 	const box = `JSON.stringify(first.getBoundingClientRect())`
 	var before, after string
-	b.Eval(`(async () => {
-		globalThis.first = board(1).firstChild;
-		while (!first.version) await new Promise(requestAnimationFrame);
-		await loadParts().catch(() => {});
-		return `+box+`;
-	})()`, &before)
+	b.Eval(script(t, "enamel.js", "boxWithoutParts"), &before)
 	if server.refused.Load() == 0 {
 		t.Error("the catalogue was not requested")
 	}
@@ -159,8 +122,7 @@ func checkEnamelDefaults(t *testing.T, b *browsertest.Browser) {
 		seeds = append(seeds, fmt.Sprintf("%032x", i*7919))
 	}
 	var got []enamel.Design
-	b.Eval(`loadParts().then(parts => [...`+enamelJSON(t, seeds)+`.map(seed => completeDesign(parts, undefined, seed)),
-		completeDesign(parts, { shape: "constructor", motif: "fox", background: "judo", ribbon: "tin" }, "a"), randomDesign(parts)])`, &got)
+	b.Eval(script(t, "enamel.js", "completeDesigns", seeds), &got)
 	var want []enamel.Design
 	for _, seed := range seeds {
 		want = append(want, enamel.Default(seed))
@@ -212,20 +174,7 @@ func checkEnamelMatchesGo(t *testing.T, b *browsertest.Browser) {
 	cases := enamelCases(t)
 	mismatch := enamelCase{cases[0].Pin, bytes.Replace(cases[0].SVG, []byte("#fffaf0"), []byte("#22232e"), 1)}
 	var worst []float64
-	b.Eval(`(async () => {
-		const size = 200, worst = [], one = newPen(size), other = newPen(size);
-		for (const { pin, svg } of `+enamelJSON(t, append(cases, mismatch))+`) {
-			const image = new Image();
-			await new Promise((onload, onerror) => Object.assign(image, { onload, onerror, src: "data:image/svg+xml;base64," + svg }));
-			for (const pen of [one, other]) Object.assign(pen, { fillStyle: "#888" }).fillRect(0, 0, size, size);
-			one.drawImage(image, 0, 0, size, size);
-			await drawPin(other, pin, 0, 0, size);
-			const [a, b] = [one, other].map(pen => pen.getImageData(0, 0, size, size).data), blocks = new Float32Array(size * size / 4);
-			for (let i = 0; i < a.length; i++) blocks[((i / 4 / size >> 2) * size / 4 + (i / 4 % size >> 2)) * 4 + i % 4] += (a[i] - b[i]) / 16;
-			worst.push(Math.max(...blocks.map(Math.abs)));
-		}
-		return worst;
-	})()`, &worst)
+	b.Eval(script(t, "enamel.js", "differences", append(cases, mismatch)), &worst)
 	const tolerance = 48 // of 255
 	for i, c := range cases {
 		if worst[i] > tolerance {
@@ -282,25 +231,7 @@ func BenchmarkEnamelBoard(b *testing.B) {
 	address := startEnamelServer(b).url
 	for b.Loop() {
 		open(ctx, b, address+"/check")
-		got := evaluate[struct{ Open, FPS, Draw float64 }](ctx, b, enamelSetup+`.then(async () => {
-			const frame = () => new Promise(requestAnimationFrame), frames = 240;
-			let start = performance.now();
-			const pins = board(1000);
-			while (!pins.children[20].firstChild) await frame();
-			await frame();
-			const open = performance.now() - start;
-			start = performance.now();
-			for (let i = 0; i < frames; i++) scrollBy(0, 40), await frame();
-			const fps = 1000 * frames / (performance.now() - start), pen = newPen(288), times = [];
-			const [parts, { paint }] = await Promise.all([loadParts(), import("/web/lib/enamel-paint.js")]);
-			for (let i = 0; i < 200; i++) {
-				start = performance.now();
-				paint(pen, parts, { wearer: "wearer " + i }, undefined, 288);
-				pen.getImageData(0, 0, 1, 1);
-				times.push(performance.now() - start);
-			}
-			return { open, fps, draw: times.sort((a, b) => a - b)[100] };
-		})`)
+		got := evaluate[struct{ Open, FPS, Draw float64 }](ctx, b, script(b, "enamel.js", "timeBoard"))
 		b.ReportMetric(got.Open, "ms/open")
 		b.ReportMetric(got.FPS, "frames/s")
 		b.ReportMetric(got.Draw, "ms/pin")

@@ -16,7 +16,7 @@ import (
 func TestKeepsake(t *testing.T) {
 	t.Parallel()
 	runModuleCases(t, map[string]moduleCase{
-		"two tabs and a hardware pin": testArchive, "the gateway does not recognise its page": testFinishedMetadata, "csv": testFriendsCSV,
+		"two tabs and a hardware pin": testArchive, "the gateway does not recognise its page": testFinishedMetadata,
 	})
 }
 
@@ -31,32 +31,17 @@ func testArchive(browser context.Context, t *testing.T, g *scriptedGateway) {
 	}
 	g.on("GetGames", respondJSON(http.StatusOK, `{"games":"a","createdMs":"1","finished":true}`))
 	first, second := g.openTab(browser, t), g.openTab(browser, t)
-	first.run(`await signIn();
-		const publicKey = new Uint8Array(32), id = await (await import("/web/lib/statement.js")).pinOf(publicKey);
-		await change(async c => {
-			c.put(["pin", "hardware"], { publicKey, device: "d" });
-			c.put(["app", id], await c.get(["app", pin.id]));
-			c.put(["phone pin", id], pin.name);
-			for (const [owner, seq, name] of [[id, "9", "Ben"], [pin.id, "5", "outdated"]]) {
-				c.put(["memory", owner, "seen", "ListFriends", ""], { friends: [{ wearer: "f", card: { name } }] });
-				c.put(["memory", owner, "seen", "position", ""], { seq });
-			}
-		})`)
+	first.run(`await storeHardwarePin()`)
 	second.run(`await signIn()`)
 	refuse(http.StatusServiceUnavailable, "unavailable", "FINISHED")
 	runUntil[page.EventLoadEventFired](first, `app.call("GetFace")`)
 	refuse(http.StatusUnauthorized, "unauthenticated", "SESSION_ENDED") // from a gateway that is not upgraded yet
 	runUntil[page.EventLoadEventFired](second, `app.call("GetFace")`)
 
-	second.run(tabSetup + `;
-		Object.assign(window, await import("/web/companion/model/keepsakes.js"), await import("/web/companion/model/visit.js"));
-		window.event_ = await eventState();
-		window.keepsake = await ownKeepsake(event_.archives)`)
+	second.run(tabSetup + `; window.event_ = await eventState(); window.keepsake = await ownKeepsake(event_.archives)`)
 	second.expect(`return [event_, keepsake.pin.name, (await allKeepsakes()).length]`, `[{"area":1,"archives":[0],"areas":2,"finished":true},"hardware",1]`)
 	second.expect(`await restorePins(keepsake, 1); return (await (await new KnownPin(await ofWindow()).phonePin()).record()).code`, `"A"`)
-	second.expect(`openArea(0);
-		const visit = await Visit.keepsake(new KnownPin(keepsake.pin));
-		return [visit.store.friends[0].card.name, !!visit.taps, await visit.app.call("GetFace").catch(error => error.code)]`, `["Ben",true,"unavailable"]`)
+	second.expect(`return visitKeepsake(keepsake)`, `["Ben",true,"unavailable"]`)
 	second.expect(`await deleteKeepsakesOf("w"); return change(c => Promise.all(["pin", "app", "memory", "taps"].map(word => c.names([word]))))`, `[[],[],[],[]]`)
 }
 
@@ -71,15 +56,6 @@ func testFinishedMetadata(browser context.Context, t *testing.T, g *scriptedGate
 	g.on("GetFace", respondJSON(http.StatusUnauthorized,
 		`{"code":"unauthenticated","details":[{"type":"google.rpc.ErrorInfo","value":"`+base64.RawStdEncoding.EncodeToString(info)+`"}]}`))
 	runUntil[page.EventLoadEventFired](tab, `app.call("GetFace").catch(() => location.reload())`)
-	tab.expect(`const { allKeepsakes } = await import("/web/companion/model/keepsakes.js");
-		return (await allKeepsakes()).map(({ friends }) => friends[0].card.name)`, `["Ben"]`)
-}
-
-func testFriendsCSV(browser context.Context, t *testing.T, g *scriptedGateway) {
-	g.openTab(browser, t).expect(`
-		const { friendsCSV } = await import("/web/companion/model/csv.js");
-		const card = { name: 'Ana "A"', note: "a;=1", handles: [{ label: "", text: "+1 202" }, { label: "Web", text: "a.org" }] };
-		const friends = [{ wearer: "a", card, metMs: "1000" }, { wearer: "b" }];
-		return friendsCSV({ store: { friends, state: {} }, outbox: { notes: [] }, note: () => " @x" }).replaceAll('"', "|").split("\r\n").slice(1)`,
-		`["|a|,|Ana ||A|||,||,|a;'=1|,|'+1 202\nWeb: a.org|,|1970-01-01T00:00:01Z|,| '@x|","|b|,||,||,||,||,||,| '@x|",""]`)
+	tab.run(tabSetup)
+	tab.expect(`return (await allKeepsakes()).map(({ friends }) => friends[0].card.name)`, `["Ben"]`)
 }

@@ -3,8 +3,6 @@
 package web_test
 
 import (
-	"encoding/json"
-	"fmt"
 	"math/rand/v2"
 	"net/url"
 	"strings"
@@ -13,30 +11,6 @@ import (
 	"pinfold/client"
 	"pinfold/internal/testkit/testseed"
 )
-
-// namedLinks returns each name's link, and the name as read directly, from a chat message, after a mail program's rewriting and
-// from the address bar.
-const namedLinks = `(async (text, names) => {
-	const { formatOffer, nameInLink, offerLink, parseOffer } = await import("/web/lib/offer.js");
-	const { takeOffer } = await import("/web/companion/model/address.js");
-	return names.map((name, i) => {
-		const link = offerLink(parseOffer(text), name), [page, fragment] = link.split("#");
-		const forms = [link, "Scan (" + link + ").", page + "#" + encodeURIComponent(fragment)];
-		if (i < 50) { // browsers limit changes of the address
-			sessionStorage.clear();
-			history.replaceState(null, "", link);
-			forms.push(takeOffer(), takeOffer());
-		}
-		return [link, ...forms.map(form => text.endsWith(formatOffer(parseOffer(form))) ? nameInLink(form) : "another offer")];
-	});
-})(%q, %s)`
-
-// hostileNames returns the texts from which nameInLink reads an overlong name or control characters.
-const hostileNames = `import("/web/lib/offer.js").then(({ nameInLink, parseOffer }) => %s.filter(text => {
-	parseOffer(text);
-	const name = nameInLink(text);
-	return !name.isWellFormed() || /[\p{Cc}\p{Bidi_Control}]|\p{M}{5}/u.test(name) || [...new Intl.Segmenter().segment(name)].length > 80;
-}))`
 
 func TestNameInLink(t *testing.T) {
 	t.Parallel()
@@ -49,13 +23,6 @@ func TestNameInLink(t *testing.T) {
 		}
 		return text.String()
 	}
-	asJSON := func(texts []string) []byte {
-		encoded, err := json.Marshal(texts)
-		if err != nil {
-			t.Fatal(err)
-		}
-		return encoded
-	}
 	offer := client.Offer{Pin: client.PinID{1, 2, 3}, Nonce: client.Nonce{255, 254}}
 	names := []string{"", "Dr. Ana O'Neil (she)!", "ليلى حسن", "דנה כהן", "山田 大地", family, "#tap=R&D 100%", strings.Repeat("a", 80)}
 	fitting := len(names)
@@ -67,8 +34,8 @@ func TestNameInLink(t *testing.T) {
 	}
 
 	ctx := startBrowser(t)
-	open(ctx, t, startPages(t, addBlankPage)+"/blank")
-	for i, result := range evaluate[[][]string](ctx, t, fmt.Sprintf(namedLinks, offer.Link(""), asJSON(names))) {
+	open(ctx, t, startPages(t, nil)+"/blank")
+	for i, result := range evaluate[[][]string](ctx, t, script(t, "offer.js", "namedLinks", offer.Link(""), names)) {
 		link := result[0]
 		if got, err := client.ParseOffer(link); err != nil || got != offer || len(link) > 213 {
 			t.Fatalf("%s has %d bytes and parses as %v, %v", link, len(link), got, err)
@@ -86,7 +53,7 @@ func TestNameInLink(t *testing.T) {
 			}
 		}
 	}
-	if bad := evaluate[[]string](ctx, t, fmt.Sprintf(hostileNames, asJSON(hostile))); len(bad) > 0 {
+	if bad := evaluate[[]string](ctx, t, script(t, "offer.js", "hostileNames", hostile)); len(bad) > 0 {
 		t.Errorf("%d links give an unsafe name, such as %s", len(bad), bad[0])
 	}
 }

@@ -15,51 +15,25 @@ import (
 	"github.com/chromedp/chromedp"
 	"google.golang.org/genproto/googleapis/rpc/errdetails"
 	"google.golang.org/protobuf/proto"
-
-	"pinfold/internal/testkit/browsertest"
 )
 
 // TestPhones checks the modules under the conditions of real phones. Each case has its own origin, and so its own storage.
 func TestPhones(t *testing.T) {
 	t.Parallel()
 	runModuleCases(t, map[string]moduleCase{
-		"paused change": testPausedChange, "frozen courier": testFrozenCourier, "many taps": testManyTaps, "hanging renewal": testHangingRenewal,
-		"reconnect": testReconnect, "foreign responses": testForeignResponses, "events": testEvents, "support": testSupport, "bluetooth": testBluetoothReload,
+		"paused change": testPausedChange, "frozen courier": testFrozenCourier, "hanging renewal": testHangingRenewal,
+		"reconnect": testReconnect, "foreign responses": testForeignResponses, "events": testEvents,
 	})
-}
-
-type moduleCase func(browser context.Context, t *testing.T, g *scriptedGateway)
-
-// runModuleCases runs each case with its own gateway, in one browser.
-func runModuleCases(t *testing.T, cases map[string]moduleCase) {
-	browser, cancel := chromedp.NewContext(t.Context(), browsertest.WithChromium(
-		chromedp.WSURLReadTimeout(patience), chromedp.Flag("ignore-certificate-errors", true)))
-	defer cancel()
-	if err := chromedp.Do(browser); err != nil {
-		t.Fatal(err)
-	}
-	for name, test := range cases {
-		t.Run(name, func(t *testing.T) { test(browser, t, startScriptedGateway(t)) })
-	}
 }
 
 // testPausedChange stops a tab, without any event, right after it issues a read or a write. Chromium stores large values separately.
 func testPausedChange(browser context.Context, t *testing.T, g *scriptedGateway) {
-	const increment = `change(async c => c.put(["n"], { n: ((await c.get(["n"]))?.n ?? 0) + 1, large: Array.from({ length: 50_000 }, Math.random) }))`
 	paused, visible := g.openTab(browser, t), g.openTab(browser, t)
-	paused.run(`await ` + increment)
+	paused.run(`await increment()`)
 	paused.check(chromedp.Call(paused.ctx, debugger.Enable, debugger.EnableParams{}))
 	for _, mode := range []string{"readonly", "readwrite"} {
-		runUntil[debugger.EventPaused](paused, `
-			const { commit } = IDBTransaction.prototype;
-			IDBTransaction.prototype.commit = function () {
-				commit.call(this);
-				if (this.mode !== "`+mode+`") return;
-				IDBTransaction.prototype.commit = commit;
-				debugger;
-			};
-			window.pending = `+increment)
-		visible.run(`await ` + increment)
+		runUntil[debugger.EventPaused](paused, `pauseAfterCommit("`+mode+`"); window.pending = increment()`)
+		visible.run(`await increment()`)
 		paused.check(chromedp.Call(paused.ctx, debugger.Resume, debugger.ResumeParams{}))
 		paused.run(`await pending`)
 	}
@@ -69,13 +43,7 @@ func testPausedChange(browser context.Context, t *testing.T, g *scriptedGateway)
 func testFrozenCourier(browser context.Context, t *testing.T, g *scriptedGateway) {
 	g.on("Deliver", neverRespond)
 	old := g.openTab(browser, t)
-	old.run(`await signIn();
-		for (const name of ["open", "app " + pin.id, "courier " + pin.id]) { // the released page's locks
-			await new Promise(held => navigator.locks.request("pinfold " + name, () => new Promise(() => held())));
-		}
-		await pin.signTap(tap, () => true);
-		carry(app, pin);
-		await called("Deliver");`)
+	old.run(`await deliverAsReleased()`)
 	old.freeze()
 	g.on("Deliver", acceptStatements)
 	visible := g.openTab(browser, t)
@@ -84,25 +52,9 @@ func testFrozenCourier(browser context.Context, t *testing.T, g *scriptedGateway
 
 	for i, wake := range []string{`app.dispatchEvent(new Event("watching"))`, `document.dispatchEvent(new Event("visibilitychange"))`} {
 		g.on("Deliver", neverRespond)
-		visible.run(fmt.Sprintf(`await pin.signTap(tap, () => true); await until(async () => await (await fetch("/calls/Deliver")).json() > %d)`, g.count("Deliver")))
+		visible.run(fmt.Sprintf(`await pin.signTap(tap, () => true); await until(async () => await callCount("Deliver") > %d)`, g.count("Deliver")))
 		g.on("Deliver", acceptStatements)
 		visible.expect(wake+`; return delivered()`, fmt.Sprint(4+i))
-	}
-}
-
-func testManyTaps(browser context.Context, t *testing.T, g *scriptedGateway) {
-	g.on("Deliver", acceptStatements)
-	tab := g.openTab(browser, t)
-	tab.expect(`await signIn();
-		let count = 0;
-		const { commit } = IDBTransaction.prototype, taps = Array(301).fill(tap);
-		IDBTransaction.prototype.commit = function () { count++; commit.call(this); };
-		await pin.signTaps(taps, () => taps.map((_, i) => i !== 7));
-		const transactions = count, counters = new Set((await pin.fetch(999)).map(({ statement }) => new DataView(statement.buffer).getUint32(52)));
-		return [transactions, counters.size, counters.has(8), await pin.counter()]`, "[4,300,false,301]")
-	tab.expect(`pin.fetch = async () => { delete pin.fetch; throw new DOMException("", "UnknownError"); }; carry(app, pin); return delivered()`, "300")
-	if got := g.count("Deliver"); got != 3 {
-		t.Errorf("got %d Deliver calls, want 3", got)
 	}
 }
 
@@ -122,11 +74,7 @@ func testHangingRenewal(browser context.Context, t *testing.T, g *scriptedGatewa
 func testReconnect(browser context.Context, t *testing.T, g *scriptedGateway) {
 	g.on("WatchFace", echoStream)
 	tab := g.openTab(browser, t)
-	tab.run(`await signIn();
-		let n = 0;
-		window.silence = 45_000;
-		window.stream = app.watch("WatchFace", () => ({ n: n++ }), { stallMs: () => silence });
-		window.first = (await stream.next()).value;`)
+	tab.run(`await openStream()`)
 	tab.expect(`return new Date(app.nowMs).getUTCFullYear()`, "1970")
 	for i, wake := range []string{
 		`app.reconnect()`, `dispatchEvent(new Event("online"))`, `document.dispatchEvent(new Event("resume"))`,
@@ -197,18 +145,11 @@ func testEvents(browser context.Context, t *testing.T, g *scriptedGateway) {
 		runUntil[page.EventLoadEventFired](tab, trigger)
 		tab.run(tabSetup)
 	}
-	tab.run(`await signIn(); await pin.signTap(tap, () => true); await change(c => {
-		c.put(["memory", pin.id, "seen", "GetGames", ""], { name: "Event A" });
-		c.put(["memory", pin.id, "seen", "ListFriends", ""], { friends: [{ wearer: "f", privateNote: "old" }] });
-		c.put(["memory", pin.id, "waits", "NoteService/SetNotef"], { request: { wearer: "f", text: "new" } });
-	})`)
+	tab.run(`await storeUnnamedEvent()`)
 	const refused = `return [await app.call("GetFace").catch(error => error.code), app.wearer]`
 	tab.expect(`await checkEvent();`+refused, `["unavailable","w"]`) // GetGames fails, so the refusal proves nothing
 
-	const state = `const pin = await SoftwarePin.ofWindow(), { allKeepsakes } = await import("/web/companion/model/keepsakes.js");
-		const earlier = await Promise.all((await allKeepsakes()).map(async ({ area, pin, event, friends }) =>
-			[event, friends, (await change(c => c.list(["memory", pin.id, "waits"]), area))[0].request.text]));
-		return [location.hash, pin && [(await App.of(pin)).wearer, (await pin.fetch(9)).length], earlier]`
+	const state = `return describeEvents()`
 	const elsewhere = `["#pin=CODE",null,[["Event A",[{"wearer":"f","privateNote":"old"}],"new"]]]`
 	switchTo("b", 0, `app.call("GetFace")`)
 	tab.expect(state, elsewhere)
@@ -217,32 +158,4 @@ func testEvents(browser context.Context, t *testing.T, g *scriptedGateway) {
 	switchTo("a", 1, `checkEvent()`)
 	tab.expect(state, `["#pin=CODE",["w",1],[]]`)
 	tab.expect(`await signIn();`+refused, `["unauthenticated",null]`)
-}
-
-func testSupport(browser context.Context, t *testing.T, g *scriptedGateway) {
-	g.openTab(browser, t).expect(`
-		const failing = (type, method, name) => {
-			const real = type.prototype[method];
-			type.prototype[method] = () => { throw new DOMException("", name); };
-			return missingFeature().finally(() => { type.prototype[method] = real; });
-		};
-		const before = [await failing(IDBObjectStore, "put", "DataCloneError"), await failing(SubtleCrypto, "sign", "OperationError")];
-		await signIn();
-		return [...before, await failing(IDBObjectStore, "put", "QuotaExceededError"), await failing(IDBDatabase, "transaction", "UnknownError")]`,
-		`["storage","storage","",""]`)
-}
-
-// testBluetoothReload loads a stored hardware pin in a browser without getDevices.
-func testBluetoothReload(browser context.Context, t *testing.T, g *scriptedGateway) {
-	g.openTab(browser, t).expect(`
-		const outOfRange = Object.assign(new EventTarget(), { gatt: { connect: () => new Promise(() => {}) } });
-		Object.defineProperty(navigator, "bluetooth", { value: { requestDevice: async () => outOfRange } });
-		const { BluetoothPin } = await import("/web/lib/bluetooth.js"), { device } = await import("/web/companion/view/pins.js");
-		const { default: en } = await import("/web/words/companion.js");
-		await change(c => (c.put(["pin", "p"], { publicKey: new Uint8Array(32), device: "d" }), c.put(["last pin"], "p")));
-		const [status, button] = document.body.appendChild(device(await BluetoothPin.ofWindow())).children;
-		const before = [status.textContent === en.pinAway, button.hidden];
-		button.click();
-		await until(() => status.textContent === en.pinAway);
-		return before`, "[false,false]")
 }

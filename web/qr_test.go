@@ -3,7 +3,6 @@
 package web_test
 
 import (
-	"encoding/json"
 	"fmt"
 	"math/rand/v2"
 	"strings"
@@ -19,17 +18,6 @@ import (
 
 const maxQRBytes = 213
 
-// qrModules rasterises the code of each text at one pixel per module, as rows of "1" and "0".
-const qrModules = `import("/web/lib/qr.js").then(({ qrCode }) => %s.map(text => {
-	const svg = qrCode(text, ""), side = svg.viewBox.baseVal.width, pen = new OffscreenCanvas(side, side).getContext("2d", { willReadFrequently: true });
-	pen.fillRect(0, 0, side, side);
-	for (const path of svg.children) {
-		pen.fillStyle = path.getAttribute("fill");
-		pen.fill(new Path2D(path.getAttribute("d")));
-	}
-	return pen.getImageData(0, 0, side, side).data.filter((_, i) => i %% 4 === 0).map(red => red < 128).join("").match(RegExp(".{" + side + "}", "g"));
-}))`
-
 func TestQR(t *testing.T) {
 	ctx := startBrowser(t)
 	open(ctx, t, startPages(t, nil)+"/check")
@@ -44,11 +32,7 @@ func TestQR(t *testing.T) {
 			}
 			texts = append(texts, string(text))
 		}
-		list, err := json.Marshal(texts)
-		if err != nil {
-			t.Fatal(err)
-		}
-		for i, rows := range evaluate[[][]string](ctx, t, fmt.Sprintf(qrModules, list)) {
+		for i, rows := range evaluate[[][]string](ctx, t, script(t, "qr.js", "modules", texts)) {
 			checkQR(t, texts[i], rows)
 		}
 	})
@@ -65,13 +49,7 @@ func TestQR(t *testing.T) {
 		if err := chromedp.Do(ctx, chromedp.EmulateViewport(390, 844)); err != nil {
 			t.Fatal(err)
 		}
-		got := evaluate[string](ctx, t, fmt.Sprintf(`import("/web/lib/qr.js").then(qr => {
-			const svg = qr.qrCode(%q, "Join");
-			svg.style.width = "260px";
-			document.body.style.background = "#000";
-			document.body.replaceChildren(svg);
-			return document.querySelector("svg.qr[role=img]").ariaLabel;
-		})`, link))
+		got := evaluate[string](ctx, t, script(t, "qr.js", "showOnBlack", link))
 		if got != "Join" {
 			t.Errorf("got label %q, want Join", got)
 		}

@@ -4,12 +4,9 @@ package web_test
 
 import (
 	"bytes"
-	"encoding/json"
 	"flag"
-	"fmt"
 	"image/png"
 	"math/rand/v2"
-	"net/http"
 	"os"
 	"path/filepath"
 	"slices"
@@ -34,44 +31,19 @@ const scanPhotos = "../../shared/data/qr"
 // scanPage has the pages' CSP but starts no worker, so the source modules can create the only Trusted Types policy.
 const scanPage = "/board"
 
-// decodePNG decodes an image in the worker, and times the round trip.
-const decodePNG = `async base64 => {
-	window.decoder ??= new Worker((await import("/web/lib/trusted.js")).scriptURL("/web/companion/scan/worker.js"), { type: "module" });
-	const image = Object.assign(new Image(), { src: "data:image/png;base64," + base64 });
-	await new Promise((onload, onerror) => Object.assign(image, { onload, onerror }));
-	const { width, height } = image, pen = new OffscreenCanvas(width, height).getContext("2d", { willReadFrequently: true });
-	pen.drawImage(image, 0, 0);
-	const { data } = pen.getImageData(0, 0, width, height), start = performance.now();
-	decoder.postMessage({ data, width, height }, [data.buffer]);
-	const response = await new Promise((onmessage, onerror) => Object.assign(decoder, { onmessage, onerror }));
-	return { text: response.data, millis: performance.now() - start };
-}`
-
 // scanner runs the decoder's tests in one page.
 type scanner struct{ *browsertest.Browser }
 
 func TestScan(t *testing.T) {
 	t.Parallel()
 	s := scanner{browsertest.Start(t, browsertest.Engine(*scanEngine))}
-	s.Open(startPages(t, func(mux *http.ServeMux) {
-		mux.Handle("GET /web/testdata/scan_fuzz.js", http.StripPrefix("/web", http.FileServer(http.Dir("."))))
-	}) + scanPage)
+	s.Open(startPages(t, nil) + scanPage)
 	t.Run("photos", s.photos)
 	t.Run("distortions", s.distortions)
 	t.Run("formats", s.formats)
 	t.Run("correction", s.correction)
 	t.Run("segments", s.segments)
 	t.Run("fuzz", s.fuzz)
-}
-
-// call calls a JavaScript function.
-func (s scanner) call(t *testing.T, result any, function string, args ...any) {
-	t.Helper()
-	list, err := json.Marshal(args)
-	if err != nil {
-		t.Fatal(err)
-	}
-	s.Eval(fmt.Sprintf("(%s)(...%s)", function, list), result)
 }
 
 type scanCase struct {
@@ -88,7 +60,7 @@ func (s scanner) count(t *testing.T, name string, cases []scanCase) (decoded int
 			Text   string
 			Millis float64
 		}
-		s.call(t, &got, decodePNG, c.png)
+		s.Eval(script(t, "scan.js", "decodePNG", c.png), &got)
 		times = append(times, got.Millis)
 		if got.Text == c.text {
 			decoded++
@@ -197,8 +169,6 @@ func (s scanner) formats(t *testing.T) {
 
 // correction corrupts up to one codeword more than a block can correct.
 func (s scanner) correction(t *testing.T) {
-	const correct = `async (base64, check) => (await import("/web/companion/scan/reedsolomon.js"))
-		.correct(Array.from(atob(base64), c => c.charCodeAt(0)), check)`
 	random, field := rand.New(rand.NewPCG(testseed.Default(), 0)), gf256.NewField(0x11d, 2)
 	for _, c := range []struct{ data, check, limit int }{{19, 7, 2}, {16, 10, 4}, {9, 17, 8}, {116, 30, 15}} {
 		for count := range c.limit + 2 {
@@ -212,7 +182,7 @@ func (s scanner) correction(t *testing.T) {
 				want = nil
 			}
 			var got []byte
-			if s.call(t, &got, correct, block, c.check); !bytes.Equal(got, want) {
+			if s.Eval(script(t, "scan.js", "correctBlock", block, c.check), &got); !bytes.Equal(got, want) {
 				t.Errorf("%+v with %d errors: got %x, want %x", c, count, got, want)
 			}
 		}
@@ -232,7 +202,7 @@ func (s scanner) segments(t *testing.T) {
 		"kanji mode":          {[]int{0x80, 0x10, 0, 0}, nil},
 	} {
 		var got any
-		if s.call(t, &got, `async data => (await import("/web/companion/scan/segments.js")).parseSegments(data, 1)`, c.data); got != c.want {
+		if s.Eval(script(t, "../companion/scan/segments.js", "parseSegments", c.data, 1), &got); got != c.want {
 			t.Errorf("%s: got %v, want %v", name, got, c.want)
 		}
 	}
@@ -240,7 +210,7 @@ func (s scanner) segments(t *testing.T) {
 
 func (s scanner) fuzz(t *testing.T) {
 	var texts []string
-	s.call(t, &texts, `(await import("/web/testdata/scan_fuzz.js")).fuzz`, uint32(testseed.Default()), *scanRounds)
+	s.Eval(script(t, "scan.js", "fuzz", uint32(testseed.Default()), *scanRounds), &texts)
 	if len(texts) > 0 {
 		t.Errorf("decoded %q from random data", texts)
 	}

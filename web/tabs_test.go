@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/chromedp/cdproto/page"
+	"github.com/chromedp/cdproto/storage"
 	"github.com/chromedp/chromedp"
 
 	"pinfold/internal/testkit/browsertest"
@@ -31,11 +32,12 @@ type scriptedGateway struct {
 	calls    map[string]int
 }
 
-func startScriptedGateway(t *testing.T) *scriptedGateway {
+// startScriptedGateway also clears the browser's storage for the new origin, because an earlier test may have had the same port.
+func startScriptedGateway(browser context.Context, t *testing.T) *scriptedGateway {
 	g := &scriptedGateway{handlers: map[string]http.HandlerFunc{}, calls: map[string]int{}}
 	mux := http.NewServeMux()
 	web.Add(mux)
-	addBlankPage(mux)
+	addTestFiles(mux)
 	mux.HandleFunc("GET /calls/{method}", func(w http.ResponseWriter, r *http.Request) { fmt.Fprint(w, g.count(r.PathValue("method"))) })
 	mux.HandleFunc("POST /", func(w http.ResponseWriter, r *http.Request) {
 		method := path.Base(r.URL.Path)
@@ -57,6 +59,9 @@ func startScriptedGateway(t *testing.T) *scriptedGateway {
 		server.Close()
 	})
 	g.url = server.URL
+	if _, err := chromedp.Call(browser, storage.ClearDataForOrigin, storage.ClearDataForOriginParams{Origin: g.url, StorageTypes: "all"}); err != nil {
+		t.Fatal(err)
+	}
 	return g
 }
 
@@ -101,24 +106,29 @@ func echoStream(w http.ResponseWriter, r *http.Request) {
 	neverRespond(w, r)
 }
 
-// tabSetup makes the modules' exports and some helpers global. It disables long timeouts, so that a test cannot pass by waiting
-// for one, and shortens the others.
-const tabSetup = `
-	for (const name of ["api", "app", "courier", "event", "pin", "store", "support"]) Object.assign(window, await import("/web/lib/" + name + ".js"));
-	const { setTimeout } = window;
-	window.setTimeout = (run, ms) => ms >= 10_000 ? 0 : setTimeout(run, ms / 10);
-	AbortSignal.timeout = () => new AbortController().signal;
-	window.until = async condition => { while (!await condition()) await new Promise(resolve => setTimeout(resolve, 20)); };
-	window.called = method => until(async () => (await fetch("/calls/" + method)).json());
-	window.signIn = async () => {
-		window.pin = await SoftwarePin.of("A");
-		await Promise.all([App.of(pin), pin.takeUp()]);
-		const session = { id: "s", wearer: "w", games: "a", epoch: 1, token: "t", dueMs: Date.now() + 600e3, endsMs: Date.now() + 900e3, aheadMs: 0 };
-		await change(async c => c.put(["app", pin.id], { session, ...await c.get(["app", pin.id]) }));
-		window.app = await App.of(pin);
-	};
-	window.tap = { peer: "11".repeat(8), nonce: "22".repeat(16), peerNonce: "33".repeat(16) };
-	window.delivered = () => until(async () => !(await pin.fetch(1)).length).then(() => change(c => c.list(["carried"]))).then(all => all.length);`
+// tabSetup makes the modules' exports and the steps of tests/steps.js global.
+const tabSetup = `await (await import("/web/tests/steps.js")).setUp()`
+
+type moduleCase func(browser context.Context, t *testing.T, g *scriptedGateway)
+
+// runModuleCases runs each case with its own gateway, in one browser.
+func runModuleCases(t *testing.T, cases map[string]moduleCase) {
+	browser := startTabbedBrowser(t)
+	for name, test := range cases {
+		t.Run(name, func(t *testing.T) { test(browser, t, startScriptedGateway(browser, t)) })
+	}
+}
+
+func startTabbedBrowser(t *testing.T) context.Context {
+	t.Helper()
+	browser, cancel := chromedp.NewContext(t.Context(), browsertest.WithChromium(
+		chromedp.WSURLReadTimeout(patience), chromedp.Flag("ignore-certificate-errors", true)))
+	t.Cleanup(cancel)
+	if err := chromedp.Do(browser); err != nil {
+		t.Fatal(err)
+	}
+	return browser
+}
 
 // moduleTab is a browser tab that runs the modules without a page.
 type moduleTab struct {
@@ -128,14 +138,20 @@ type moduleTab struct {
 
 func (g *scriptedGateway) openTab(browser context.Context, t *testing.T) moduleTab {
 	t.Helper()
-	ctx, cancel := browsertest.NewTab(browser, t)
-	t.Cleanup(cancel)
-	open(ctx, t, g.url+"/blank#pin=CODE")
-	ctx, cancel = context.WithTimeout(ctx, time.Minute)
-	t.Cleanup(cancel)
-	tab := moduleTab{t, ctx}
+	tab := moduleTab{t, g.openPage(browser, t, "/blank#pin=CODE")}
 	tab.run(tabSetup)
 	return tab
+}
+
+// openPage opens a page in a new tab, which closes when the test ends.
+func (g *scriptedGateway) openPage(browser context.Context, t *testing.T, route string) context.Context {
+	t.Helper()
+	ctx, cancel := browsertest.NewTab(browser, t)
+	t.Cleanup(cancel)
+	open(ctx, t, g.url+route)
+	ctx, cancel = context.WithTimeout(ctx, 2*time.Minute)
+	t.Cleanup(cancel)
+	return ctx
 }
 
 // run runs the body of an async function, and returns its result as JSON.

@@ -45,11 +45,7 @@ func TestWallFits(t *testing.T) {
 				got := evaluate[struct {
 					Outside []string
 					Rows    int64
-				}](ctx, t, `new Promise(done => requestAnimationFrame(() => setTimeout(done))).then(() => {
-					const shown = selector => [...document.querySelectorAll(selector)].filter(e => e.checkVisibility());
-					const outside = ({ right, bottom }) => right > innerWidth || bottom > innerHeight;
-					return { Outside: shown("main :is(li, p, a, time, strong, .qr)").filter(e => outside(e.getBoundingClientRect())).map(e => e.textContent), Rows: shown("ol li").length };
-				})`)
+				}](ctx, t, script(t, "page.js", "wallPanel"))
 				if len(got.Outside) > 0 || got.Rows < screen.rows {
 					t.Errorf("%d x %d: %q is cut off and %d rows are shown, want nothing cut off and at least %d rows", screen.width, screen.height, got.Outside, got.Rows, screen.rows)
 				}

@@ -166,104 +166,6 @@ func showWall(ctx context.Context, t *testing.T, tells told) {
 	wait(ctx, t, `(canvas => new Set(new Uint32Array(canvas.getContext("2d").getImageData(0, 0, canvas.width, canvas.height).data.buffer)).size > 9)(document.querySelector("canvas"))`)
 }
 
-// settle has ten teams of sixty, who mostly meet their own, find their places; then one more comes.
-const settle = `(async () => {
-	const { Graph } = await import("/web/wall/graph.js"), { Layout } = await import("/web/wall/layout.js");
-	const teams = 10, each = 60, people = teams * each, graph = new Graph(), layout = new Layout(graph), { hypot } = Math;
-	let seed = 1, steps = 0;
-	const random = most => Math.floor((seed = seed * 16807 % 2147483647) / 2147483647 * most);
-	for (let i = 0; i < people; i++) graph.put({ number: i + 1 });
-	for (let i = 0; i < people; i++) for (let k = 0; k < 5; k++) {
-		graph.meet({ a: i + 1, b: 1 + (random(10) ? i % teams : random(teams)) + teams * random(each), time: i });
-	}
-	layout.stir(1);
-	while (layout.run(1) > 0 && steps < 9999) steps++;
-	const x = graph.x.slice(0, people), y = graph.y.slice(0, people), apart = (i, j) => hypot(x[i] - x[j], y[i] - y[j]);
-	const middles = Array.from({ length: teams }, (_, team) => [x, y].map(at => at.filter((_, i) => i % teams === team).reduce((a, b) => a + b) / each));
-	let home = 0, all = 0, near = 0, closest = Infinity, moved = 0;
-	for (let i = 0; i < people; i++) {
-		const away = middles.map(([mx, my]) => hypot(x[i] - mx, y[i] - my));
-		home += away.indexOf(Math.min(...away)) === i % teams ? 1 / people : 0;
-		for (let j = 0; j < i; j++) {
-			all += apart(i, j) / (people * (people - 1) / 2);
-			closest = Math.min(closest, apart(i, j));
-		}
-	}
-	for (let i = 0; i < graph.ties; i++) near += apart(graph.a[i], graph.b[i]) / graph.ties;
-	graph.put({ number: people + 1 });
-	graph.meet({ a: people + 1, b: 1, time: people });
-	layout.stir(0.12);
-	const beside = hypot(graph.x[people] - x[0], graph.y[people] - y[0]);
-	layout.run();
-	for (let i = 0; i < people; i++) moved += hypot(graph.x[i] - x[i], graph.y[i] - y[i]) / people;
-	return { steps, home, near: near / all, closest, beside, moved: moved / all, places: [...x, ...y].join() };
-})()`
-
-// TestWallSettles: friends stand near each other, teams apart, nobody on another, and who comes later moves the others little.
-func TestWallSettles(t *testing.T) {
-	address := startPages(t, nil)
-	ctx := startBrowser(t)
-	open(ctx, t, address+"/check")
-	type places struct {
-		Steps                              int
-		Home, Near, Closest, Beside, Moved float64
-		Places                             string
-	}
-	got := evaluate[places](ctx, t, settle)
-	if got.Steps > 500 || got.Home < 0.9 || got.Near > 0.4 || got.Closest < 0.3 || got.Beside > 2 || got.Moved > 0.1 {
-		got.Places = ""
-		t.Errorf("%+v: want at most 500 steps, 0.9 of the people nearest to their own team, friends at 0.4 of the mean distance at most, "+
-			"nobody closer than 0.3, who is new within 2 of the friend, and the others moved by 0.1 of the mean distance at most", got)
-	}
-	if again := evaluate[places](ctx, t, settle); again.Places != got.Places && got.Places != "" {
-		t.Error("the same people stand elsewhere the second time")
-	}
-}
-
-// tangle has people meet at random, in forty parts as a day brings them. It comes to how many other lines of the backbone one of them crosses
-// on average, and to how many people with friends have no such line.
-const tangle = `(async (people, friendships) => {
-	const { Graph } = await import("/web/wall/graph.js"), { Layout } = await import("/web/wall/layout.js");
-	const graph = new Graph(), layout = new Layout(graph);
-	let seed = 1, crossings = 0;
-	const somebody = () => 1 + (seed = seed * 16807 % 2147483647) % people;
-	for (let i = 0; i < people; i++) graph.put({ number: i + 1 });
-	for (let part = 1; part <= 40; part++) {
-		while (graph.ties < friendships * part / 40) graph.meet({ a: somebody(), b: somebody() });
-		layout.stir(0.12);
-		layout.run(part < 40 ? 20 : Infinity);
-	}
-	const { a, b, x, y } = graph, lines = Array.from({ length: graph.ties }, (_, i) => i).filter(i => graph.inBackbone(i));
-	const side = (i, p) => (x[b[i]] - x[a[i]]) * (y[p] - y[a[i]]) - (y[b[i]] - y[a[i]]) * (x[p] - x[a[i]]);
-	const parts = (i, j) => side(i, a[j]) * side(i, b[j]) < 0;
-	for (const i of lines) for (const j of lines) if (parts(i, j) && parts(j, i)) crossings++;
-	return [crossings / lines.length, graph.friends.filter(Boolean).length - new Set(lines.flatMap(i => [a[i], b[i]])).size];
-})`
-
-// TestWallUntangled: also where there are no groups, the lines that are drawn strongly can be followed, and leave nobody out.
-func TestWallUntangled(t *testing.T) {
-	ctx := startBrowser(t)
-	open(ctx, t, startPages(t, nil)+"/check")
-	for people, friendships := range map[int]int{10: 30, 400: 10_000, 2000: 10_000} {
-		got := evaluate[[]float64](ctx, t, fmt.Sprintf("%s(%d, %d)", tangle, people, friendships))
-		t.Logf("%d people: a line crosses %.2f others", people, got[0])
-		if got[0] > 0.5 || got[1] > 0 {
-			t.Errorf("%d people: a line crosses %.2f others, and %v have none; want at most 0.5, and 0", people, got[0], got[1])
-		}
-	}
-}
-
-// frames comes to how many frames a second are drawn within ten, and to the MB of memory that the page's programs take.
-const frames = `new Promise(resolve => {
-	let drawn = 0, begun;
-	requestAnimationFrame(function next(now) {
-		begun ??= now;
-		if (now - begun < 10000) requestAnimationFrame(next);
-		else resolve([drawn / (now - begun) * 1000, performance.memory.usedJSHeapSize / 1e6]);
-		drawn++;
-	});
-})`
-
 // BenchmarkWall prints how smoothly a wall is drawn on a large screen while four friendships form each second.
 func BenchmarkWall(b *testing.B) {
 	for _, size := range []struct{ people, friendships int }{{450, 2000}, {2000, 10_000}, {5000, 25_000}} {
@@ -316,7 +218,7 @@ func BenchmarkWall(b *testing.B) {
 				}
 			}()
 			for b.Loop() {
-				got := evaluate[[]float64](ctx, b, frames)
+				got := evaluate[[]float64](ctx, b, script(b, "page.js", "smoothness"))
 				b.ReportMetric(got[0], "frames/s")
 				b.ReportMetric(got[1], "MB")
 			}

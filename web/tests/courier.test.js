@@ -1,15 +1,12 @@
-//go:build browser
+/** Delivery of the statements that a pin holds. */
 
-package web_test
+import { carry } from "../lib/courier.js";
+import { equal, test } from "./harness.js";
+import { app, callCount, delivered, pin, signIn, tabTest, tap } from "./tab.js";
 
-import (
-	"slices"
-	"testing"
-)
-
-// delivers carries what a made up pin holds, numbered from 1, to a made up gateway, and returns what was said.
-const delivers = `(async () => {
-	const { carry } = await import("/web/lib/courier.js");
+// The pin keeps what may be accepted later, until its time is over. A restored log receives its statements again, also while the pin is
+// unavailable, until its answer is final.
+test("refusals, outages and a restored log", async () => {
 	const said = [], held = new Map([1, 2, 3, 4].map(number => [number, { number, statement: new Uint8Array([number]), signature: new Uint8Array(64) }]));
 	const refused = { status: "STATUS_REFUSED", retry: true, retryForMs: "0", reason: "REASON_LOG_FULL" };
 	const answers = {
@@ -43,21 +40,21 @@ const delivers = `(async () => {
 			app.dispatchEvent(new Event("online"));
 		});
 	} }));
-	return said;
-})()`
-
-// TestCourier: the pin keeps what may be taken later, until its time is over. A restored log is brought again what it took, also while
-// the pin is away, and until it has answered for good.
-func TestCourier(t *testing.T) {
-	t.Parallel()
-	ctx := startBrowser(t)
-	open(ctx, t, startPages(t, nil)+"/check")
-	got := evaluate[[]string](ctx, t, delivers)
-	want := []string{
+	equal(said, [
 		"deliver 1,2,3,4", "deliver 1,2,3,4", "acknowledge 1,2, later 3", "deliver 3,4", "acknowledge , later 3", "deliver 3,4", "acknowledge 3,4, later ",
 		"deliver 1,4", "deliver 1",
-	}
-	if !slices.Equal(got, want) {
-		t.Errorf("got\n%q, want\n%q", got, want)
-	}
-}
+	]);
+});
+
+tabTest("many taps", async () => {
+	await signIn();
+	let count = 0;
+	const { commit } = IDBTransaction.prototype, taps = Array(301).fill(tap);
+	IDBTransaction.prototype.commit = function () { count++; commit.call(this); };
+	await pin.signTaps(taps, () => taps.map((_, i) => i !== 7));
+	const transactions = count, counters = new Set((await pin.fetch(999)).map(({ statement }) => new DataView(statement.buffer).getUint32(52)));
+	equal([transactions, counters.size, counters.has(8), await pin.counter()], [4, 300, false, 301]);
+	pin.fetch = async () => { delete pin.fetch; throw new DOMException("", "UnknownError"); };
+	carry(app, pin);
+	equal([await delivered(), await callCount("Deliver")], [300, 3]);
+});

@@ -1,9 +1,11 @@
-/** Seeded fuzzing of the QR decoder's stages. */
+/** The browser's side of TestScan. */
 
 import { decode } from "../companion/scan/decode.js";
+import { correct } from "../companion/scan/reedsolomon.js";
 import { parseSegments } from "../companion/scan/segments.js";
 import { readSymbol } from "../companion/scan/symbol.js";
 import { formatBits, template } from "../lib/qrspec.js";
+import { scriptURL } from "../lib/trusted.js";
 
 /** Returns the texts that were decoded from input that contains none. @param {number} seed @param {number} rounds */
 export function fuzz(seed, rounds) {
@@ -27,3 +29,18 @@ export function fuzz(seed, rounds) {
 	}
 	return texts.filter(Boolean);
 }
+
+/** Decodes an image in the worker, and times the round trip. */
+export async function decodePNG(base64) {
+	window.decoder ??= new Worker(scriptURL("/web/companion/scan/worker.js"), { type: "module" });
+	const image = Object.assign(new Image(), { src: "data:image/png;base64," + base64 });
+	await new Promise((onload, onerror) => Object.assign(image, { onload, onerror }));
+	const { width, height } = image, pen = new OffscreenCanvas(width, height).getContext("2d", { willReadFrequently: true });
+	pen.drawImage(image, 0, 0);
+	const { data } = pen.getImageData(0, 0, width, height), start = performance.now();
+	decoder.postMessage({ data, width, height }, [data.buffer]);
+	const response = await new Promise((onmessage, onerror) => Object.assign(decoder, { onmessage, onerror }));
+	return { text: response.data, millis: performance.now() - start };
+}
+
+export const correctBlock = (base64, check) => correct(Array.from(atob(base64), c => c.charCodeAt(0)), check);

@@ -1,0 +1,38 @@
+/** Registers and runs the tests of a file NAME.test.js, for TestScripts in scripts_test.go. */
+
+const tests = new Map(), failures = [];
+let assertions = 0;
+
+/** Registers a test. It runs in a new tab that shows the page, with empty storage. */
+export function test(name, body, page = "/blank#pin=CODE") {
+	if (tests.has(name)) throw new Error(`two tests are named "${name}"`);
+	tests.set(name, { body, page });
+}
+
+/** Records a failure unless the condition is truthy. The test continues. */
+export function ok(condition, message) {
+	assertions++;
+	if (!condition) failures.push(new Error(message).stack);
+}
+
+/** Compares two values by their JSON. */
+export function equal(got, want) {
+	[got, want] = [got, want].map(value => JSON.stringify(value));
+	ok(got === want, `got ${got}, want ${want}`);
+}
+
+export async function list(file) {
+	await import("./" + file);
+	return Array.from(tests, ([name, { page }]) => ({ name, page }));
+}
+
+/** Runs one test, and returns its failures. */
+export async function run(file, name) {
+	await import("./" + file);
+	try {
+		await tests.get(name).body();
+	} catch (error) {
+		failures.push(error?.stack ?? String(error));
+	}
+	return assertions || failures.length ? failures : ["the test asserts nothing"];
+}
