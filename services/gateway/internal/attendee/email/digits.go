@@ -236,6 +236,7 @@ func (h *Handler) storeDelivery(ctx context.Context, id digitsID, sent bool, fai
 // resumeDigits queues the digits that were waiting when a gateway stopped. If their gateway is still running, the first to reach them
 // sends them. After a restore it waits until an organiser resumes the mail, so that a rehearsal mails nobody.
 func (h *Handler) resumeDigits(ctx context.Context) {
+	latest := int64(h.Now().Add(sendTime)) // digits with a later deadline were requested after this start, and their gateway sends them
 	for h.Vault.ReadyNow() != nil || emailstore.IsPaused(h.Vault) {
 		if !retry.Sleep(ctx, retry.Default.Max) {
 			return
@@ -243,7 +244,7 @@ func (h *Handler) resumeDigits(ctx context.Context) {
 	}
 	for _, key := range h.Vault.SortedKeys(emailstore.Prefix) {
 		w := emailstore.Kind.Owner(key, nil).Wearer
-		if e, _ := emailstore.Get(h.Vault, w); h.isWaiting(e.GetPending()) { // after an error, the attendee can ask again
+		if e, _ := emailstore.Get(h.Vault, w); h.isWaiting(e.GetPending()) && e.GetPending().GetSendBy() <= latest { // after an error, the attendee can ask again
 			select {
 			case h.confirmations <- confirmation{idOf(w, e.GetPending()), func() {}, make(chan error, 1)}:
 			case <-ctx.Done():
