@@ -132,6 +132,7 @@ func TestPageHeaders(t *testing.T) {
 		checkInline(t, string(html), w.Header().Get("Content-Security-Policy"))
 		for at, want := range map[string]string{
 			route: "no-cache", assetsIn(html, assetURL)[0]: "immutable", "/web/assets/other-build.js": "no-store", "/web/lib/messages.d.ts": "no-store",
+			"/web/tests/harness.js": "no-store",
 		} {
 			if w, _ := fetch(t, mux, at); !strings.Contains(w.Header().Get("Cache-Control"), want) || (w.Code == http.StatusNotFound) != (want == "no-store") {
 				t.Errorf("%s: got status %d and %v, want %s", at, w.Code, w.Header(), want)
