@@ -4,6 +4,7 @@ package browser
 
 import (
 	"context"
+	_ "embed"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -188,22 +189,8 @@ func TestCompanionCelebrates(t *testing.T) {
 	v.picture("check-full")
 }
 
-// cramped lists the words that are split across lines, and the text that leaves the screen or its control. Names may break anywhere.
-const cramped = `[...document.querySelectorAll("main, .celebration")].flatMap(root => {
-	const faults = [], walk = document.createTreeWalker(root, NodeFilter.SHOW_TEXT), range = new Range();
-	for (let node; node = walk.nextNode();) {
-		const e = node.parentElement;
-		if (!e.checkVisibility()) continue;
-		const limit = Math.min(e.closest("button, td, th, li")?.getBoundingClientRect().right ?? Infinity, document.documentElement.clientWidth) + 1;
-		for (const { 0: word, index } of node.data.matchAll(/[\p{sc=Latin}\d]+|\S/gu)) {
-			range.setStart(node, index);
-			range.setEnd(node, index + word.length);
-			if (range.getClientRects().length > 1 && !e.closest("bdi")) faults.push("split: " + word);
-			if (range.getBoundingClientRect().right > limit) faults.push("overflows: " + word);
-		}
-	}
-	return faults;
-})`
+//go:embed scripts/cramped.js
+var cramped string
 
 // TestCompanionAwardsFit checks Awards, Steps and the banner in every language on a narrow phone, with normal and doubled text.
 func TestCompanionAwardsFit(t *testing.T) {

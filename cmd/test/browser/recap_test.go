@@ -5,6 +5,7 @@ package browser
 import (
 	"bytes"
 	"context"
+	_ "embed"
 	"encoding/base64"
 	"fmt"
 	"image"
@@ -34,27 +35,8 @@ import (
 	"pinfold/web"
 )
 
-// recapSpy records the text that is drawn on the latest recap, with its bounds, and the last file that was saved or shared.
-// window.shareError makes the share sheet fail.
-const recapSpy = `{
-	const { fillText } = CanvasRenderingContext2D.prototype, { createObjectURL } = URL;
-	let latest;
-	CanvasRenderingContext2D.prototype.fillText = function (text, x, y, width) {
-		if (this.canvas.height === 1350) {
-			if (latest !== this) [latest, window.drawn] = [this, []];
-			const m = this.measureText(text);
-			drawn.push({ text, direction: this.direction, left: x - m.width / 2, right: x + m.width / 2, top: y - m.actualBoundingBoxAscent, bottom: y + m.actualBoundingBoxDescent });
-		}
-		fillText.call(this, text, x, y, width);
-	};
-	URL.createObjectURL = blob => (window.sent = { how: "saved", file: blob }, createObjectURL(blob));
-	document.addEventListener("click", () => window.sent = undefined, { capture: true });
-	navigator.canShare = () => true;
-	navigator.share = async ({ files: [file] }) => {
-		if (window.shareError) throw new DOMException("", shareError);
-		window.sent = { how: "shared " + file.name, file, text: drawn.map(line => line.text) };
-	};
-}`
+//go:embed scripts/recap-spy.js
+var recapSpy string
 
 func decodeRecap(t testing.TB, encoded string) (image.Image, []byte) {
 	t.Helper()
@@ -180,31 +162,8 @@ func TestCompanionRecap(t *testing.T) {
 	}
 }
 
-// drawRecap is a function that draws the recap of a synthetic wearer.
-const drawRecap = `async ({ friends, name, event, colours, teams = 0, medals = 0, collectibles = 0, steps = [], moreDays }) => {
-	const [{ brand }, { summarise, altText }, { drawRecap }] = await Promise.all([
-		import("/web/lib/brand.js").then(async module => (await module.loadBrand(), module)),
-		import("/web/companion/view/recap-summary.js"), import("/web/companion/view/recap-picture.js")]);
-	const ids = ["spark", "leaf", "wave", "compass", "lantern", "bridge", "rainbow", "summit", "moon", "comet", "sun", "galaxy"];
-	Object.assign(brand, {
-		name: event, colours, logo: colours && "/web/icon-192.png", collectibles: ids.map(id => ({ id, en: id })),
-		teams: Array.from({ length: teams && 24 }, (_, i) => ({ id: "t" + i, name: "NKAFBRTMLCOVSPDEGHIJQUWZ"[i] + "TL"[i % 2] })),
-	});
-	const list = Array.from({ length: friends }, (_, i) => ({ wearer: "w" + i, team: i < teams ? "t" + i : "", card: { name: "Friend" }, privateNote: "Friend" }));
-	const awards = {
-		backgrounds: [...ids.slice(0, collectibles).map(background => ({ background })), { background: "galaxy", revoked: true }],
-		medals: ["BRONZE", "SILVER", "GOLD"].slice(0, medals).map(medal => ({ medal: "MEDAL_" + medal })),
-	};
-	const state = { awards, days: { days: steps.map(steps => ({ steps })), nextPageToken: moreDays } };
-	const summary = summarise({ app: { wearer: name }, outbox: new Map(), sharedCard: { name }, store: { friends: list, state } }, true);
-	const canvas = await drawRecap(summary, new AbortController().signal);
-	const overlap = (a, b) => a !== b && a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom;
-	return {
-		alt: altText(summary), jpeg: canvas.toDataURL("image/jpeg", 0.93).split(",")[1], leaks: JSON.stringify(summary).includes("Friend"),
-		misplaced: drawn.filter(a => a.left < 24 || a.right > 1056 || a.top < 0 || a.bottom > 1350 || drawn.some(b => overlap(a, b))).map(a => a.text),
-		rightToLeft: drawn.filter(a => a.direction === "rtl").map(a => a.text).join(" "),
-	};
-}`
+//go:embed scripts/draw-recap.js
+var drawRecap string
 
 // misplacedPins lists the counts at which a pin is missing, leaves the box, or covers another.
 const misplacedPins = `import("/web/companion/view/recap-layout.js").then(({ arrangePins }) => [716, 1024].flatMap(height =>

@@ -4,6 +4,7 @@ package browser
 
 import (
 	"context"
+	_ "embed"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -18,29 +19,8 @@ import (
 // maxShift is the highest cumulative layout shift that https://web.dev/articles/cls rates as good.
 const maxShift = 0.1
 
-// recordShifts defines takeShifts, which resolves to the layout shifts since its last call. It omits the frame that replaces the screen.
-// It counts frames and ignores hadRecentInput, because windows of real time are unreliable on a busy machine.
-const recordShifts = `{
-	const shifts = [], replacements = [];
-	const frame = () => new Promise(requestAnimationFrame);
-	new MutationObserver(async changes => {
-		if (!changes.some(({ target }) => target.localName === "main")) return;
-		const period = { from: performance.now(), to: Infinity };
-		replacements.push(period);
-		await frame();
-		await frame();
-		period.to = performance.now();
-	}).observe(document, { childList: true, subtree: true });
-	const observer = new PerformanceObserver(list => shifts.push(...list.getEntries()));
-	observer.observe({ type: "layout-shift" });
-	window.takeShifts = async () => {
-		for (let i = 0; i < 3; i++) await frame();
-		return [...shifts.splice(0), ...observer.takeRecords()]
-			.filter(({ startTime }) => !replacements.some(({ from, to }) => from <= startTime && startTime <= to))
-			.map(({ value, sources }) => ({ value, elements: sources.map(({ node, previousRect: from, currentRect: to }) =>
-				"y " + from.y + " to " + to.y + ", height " + from.height + " to " + to.height + ": " + (node?.outerHTML ?? node?.textContent ?? "").slice(0, 200)) }));
-	};
-}`
+//go:embed scripts/record-shifts.js
+var recordShifts string
 
 type shift struct {
 	Value    float64  `json:"value"`
