@@ -28,6 +28,7 @@ var (
 // gateways are cut off, killed and started. Of cards none is lost, none is seen that was withdrawn, and what was erased before a turn
 // opens with no key that is left.
 func TestSchedules(t *testing.T) {
+	t.Parallel()
 	first := *seed
 	for n := range *schedules {
 		synctest.Test(t, func(t *testing.T) { runSchedule(t, first+uint64(n), fact.WearerID{}) })
@@ -36,6 +37,7 @@ func TestSchedules(t *testing.T) {
 
 // TestNoteSchedules checks the same guarantees for private notes.
 func TestNoteSchedules(t *testing.T) {
+	t.Parallel()
 	for n := range max(*schedules/2, 1) {
 		synctest.Test(t, func(t *testing.T) { runSchedule(t, *seed+uint64(n), person(wearers)) })
 	}
