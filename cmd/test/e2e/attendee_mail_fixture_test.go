@@ -9,13 +9,11 @@ import (
 	"pinfold/internal/testkit/eventtest"
 )
 
-// mailedEvent is an event that sends notices and contacts almost at once.
-type mailedEvent struct{ *guestEvent }
-
-func startMailedEvent(t *testing.T) mailedEvent {
+// startMailedEvent starts an event that sends notices and contacts almost at once.
+func startMailedEvent(t *testing.T) *guestEvent {
 	t.Helper()
-	e, c := mailedEvent{&guestEvent{CodeEvent: harness.CodeEvent{T: t}, smtp: smtptest.Start(t, smtptest.Options{UTF8: true})}}, &servecmd.UpCommand{}
-	harness.QuickMail(e.smtp)(c)
+	e, c := &guestEvent{CodeEvent: harness.CodeEvent{T: t}, GuestList: eventtest.GuestList{SMTP: smtptest.Start(t, smtptest.Options{UTF8: true})}}, &servecmd.UpCommand{}
+	harness.QuickMail(e.SMTP)(c)
 	e.mailFlags = c.MailFlags
 	e.mailFlags.SMTPAllowPrivate = true
 	e.serve(t.TempDir())
@@ -24,5 +22,5 @@ func startMailedEvent(t *testing.T) mailedEvent {
 
 // mailbox returns the helpers for mail. They are valid until the next restart.
 func (e *guestEvent) mailbox() eventtest.MailEvent {
-	return eventtest.MailEvent{Event: e.Event(), SMTP: e.smtp, Host: e.organiser, HTTP: e.At.HTTP}
+	return eventtest.MailEvent{Event: e.Event(), GuestList: e.GuestList, HTTP: e.At.HTTP}
 }

@@ -18,7 +18,7 @@ import (
 func TestContactsMailAtFinish(t *testing.T) {
 	t.Parallel()
 	e, ctx := startMailedEvent(t), t.Context()
-	ana, ben := e.mailbox().JoinWithMail("ana", onlyContacts), e.mailbox().JoinWithMail("ben", gatewayv1.EmailChoices_builder{SignIn: true}.Build())
+	ana, ben := e.mailbox().JoinWithMail("ana", eventtest.OnlyContacts), e.mailbox().JoinWithMail("ben", gatewayv1.EmailChoices_builder{SignIn: true}.Build())
 	e.mailbox().App(ana).Meet(e.mailbox().App(ben))
 	e.SetClosing(t, client.Now(), 0)
 	first := e.mailbox().MailTo(ana, "Your contact from")
@@ -26,12 +26,12 @@ func TestContactsMailAtFinish(t *testing.T) {
 	e.mailbox().WantContactsDone(1)
 
 	t.Log("The settings can still be saved. Finishing warns of unsent mail, and ends it.")
-	e.smtp.Follow(func(_ smtptest.Step, to string) error {
+	e.SMTP.Follow(func(_ smtptest.Step, to string) error {
 		return map[string]error{"ben@example.org": smtptest.Reply(550, "5.4.5 Daily sending quota exceeded")}[to]
 	})
-	e.mailbox().Choose(ben, onlyContacts)
-	d := e.mailDesk()
-	d.must(d.save(serverAt(e.smtp.Address, "", 1_000_000), ""))
+	e.mailbox().Choose(ben, eventtest.OnlyContacts)
+	d := e.MailDesk()
+	eventtest.NoError(t, d.Save(eventtest.ServerAt(e.SMTP.Address, "", 1_000_000), ""))
 	e.useToken(e.OperatorToken(t, "direct"))
 	_, _, err := e.OperatorWith(t, "direct").CorrectTime(ctx, client.Now()) // the log's time would pass the closing only within a minute
 	e.Must(err)
@@ -47,7 +47,7 @@ func TestContactsMailAtFinish(t *testing.T) {
 func TestAttendeeMailAfterRestore(t *testing.T) {
 	t.Parallel()
 	e := startMailedEvent(t)
-	ana, ben, cleo := e.mailbox().JoinWithMail("ana", everyUse), e.mailbox().JoinWithMail("ben", everyUse), e.mailbox().JoinWithMail("cleo", nil)
+	ana, ben, cleo := e.mailbox().JoinWithMail("ana", eventtest.EveryUse), e.mailbox().JoinWithMail("ben", eventtest.EveryUse), e.mailbox().JoinWithMail("cleo", nil)
 	e.mailbox().App(ana).Meet(e.mailbox().App(ben))
 	e.mailbox().App(ana).Meet(e.mailbox().App(cleo))
 	backups, lost := filepath.Join(t.TempDir(), "backups"), e.Data
@@ -85,15 +85,15 @@ func TestAttendeeMailAfterRestore(t *testing.T) {
 func TestEmailAfterRestore(t *testing.T) {
 	t.Parallel()
 	e := startGuestEvent(t)
-	links := e.mailbox().MailedLinks(guestHeader + anaRow + benRow + cleoRow)
+	links := e.mailbox().MailedLinks(eventtest.GuestHeader + eventtest.AnaRow + eventtest.BenRow + eventtest.CleoRow)
 	ana, ben, cleo := e.RedeemOnNewPhone(links["Ana"]), e.RedeemOnNewPhone(links["Ben"]), e.RedeemOnNewPhone(links["Cleo"])
-	e.mailbox().SetEmail(ana, "ana@example.org", everyUse)
-	e.mailbox().SetEmail(ben, "ben@example.org", everyUse)
-	e.mailbox().SetEmail(cleo, "cleo@example.org", everyUse)
+	e.mailbox().SetEmail(ana, "ana@example.org", eventtest.EveryUse)
+	e.mailbox().SetEmail(ben, "ben@example.org", eventtest.EveryUse)
+	e.mailbox().SetEmail(cleo, "cleo@example.org", eventtest.EveryUse)
 	dai := e.RedeemOnNewPhone(e.JoinCode())
 	backups, lost := filepath.Join(t.TempDir(), "backups"), e.Data
 	harness.MustRun(t, "backup", "--data", lost, "--out", backups)
-	e.mailbox().SetEmail(dai, "shared@example.org", everyUse)
+	e.mailbox().SetEmail(dai, "shared@example.org", eventtest.EveryUse)
 	intruder := e.RedeemOnNewPhone(e.mailbox().AskForLink("shared@example.org"))
 	tablet := e.RedeemOnNewPhone(e.mailbox().AskForLink("ana@example.org"))
 	e.mailbox().SetEmail(ana, "ana@example.org", gatewayv1.EmailChoices_builder{SignIn: true, Contacts: true}.Build())

@@ -271,7 +271,7 @@ func TestAttendeeRestartAndRestore(t *testing.T) {
 	e, ctx := startAttendeeEvent(t), t.Context()
 	ana, lost, backups := e.join("Ana"), e.Data, filepath.Join(t.TempDir(), "backups")
 	e.Must(ana.Do(ctx, func(ctx context.Context, s *client.Session) error {
-		_, err := s.ChangeCard(ctx, func(c *cardv1.Card) { c.SetOrganisation(field("Old job", cardv1.Audience_AUDIENCE_FRIENDS)) })
+		_, err := s.ChangeCard(ctx, func(c *cardv1.Card) { c.SetOrganisation(eventtest.Field("Old job", cardv1.Audience_AUDIENCE_FRIENDS)) })
 		return err
 	}))
 	dan := e.join("Dan") // keeps running, and never reads updates

@@ -13,6 +13,7 @@ import (
 	"pinfold/cmd/internal/cli/cmdutil"
 	"pinfold/cmd/internal/harness"
 	"pinfold/internal/domain/fact"
+	"pinfold/internal/testkit/eventtest"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	pinv1 "pinfold/proto/pinfold/pin/v1"
 )
@@ -98,7 +99,7 @@ func TestBridgeClockAhead(t *testing.T) {
 	alice, bob := harness.NewPerson(1), harness.NewPerson(2)
 	w.Enrol(t, alice, bob)
 	own, peers := harness.TapPins(t, alice, bob)
-	own = alice.Pin.SignRaw(withTime(own.Statement, fact.UnixMilli(time.Now().Add(60*24*time.Hour).UnixMilli())))
+	own = alice.Pin.SignRaw(eventtest.WithTime(own.Statement, fact.UnixMilli(time.Now().Add(60*24*time.Hour).UnixMilli())))
 	pin := linktest.NewPin(t, alice.Pin, linktest.Holding(own, peers))
 	b := harness.StartBridge(t, pin, w.At.Gateway, harness.PrivateDir(t))
 	pin.AwaitEmpty(t)

@@ -64,19 +64,6 @@ func (d helpDesk) reissue(id string) string {
 	return d.must(r.GetCode(), err)
 }
 
-func wantCodes(e *harness.CodeEvent, valid bool, named map[string]string) {
-	e.T.Helper()
-	for name, code := range named {
-		_, err := gatewayv1.NewAccountServiceClient(e.GRPC).InspectCode(e.T.Context(), gatewayv1.InspectCodeRequest_builder{Code: code}.Build())
-		if !valid {
-			harness.WantRefused(e.T, name, err, codes.FailedPrecondition, "CODE_SPENT")
-			e.Refuses(name, client.NewPin(), code, gatewayv1.Reason_REASON_CODE_SPENT)
-		} else if err != nil {
-			e.T.Errorf("%s: %v", name, err)
-		}
-	}
-}
-
 // deny runs "admin deny", and checks that its messages contain each text.
 func deny(t *testing.T, args []string, texts ...string) (stdout string) {
 	t.Helper()
@@ -120,7 +107,7 @@ func TestDenyVoidsWhatADeskIssued(t *testing.T) {
 		"walk-in":                              walkIn, "join": stolen.must(stolen.operator().PinCode(t.Context(), 0)),
 	}
 	valid := map[string]string{"another desk's": other.recovery(dora), "the wearer's own": e.RecoveryCode(carl), "imported": imported}
-	wantCodes(e, true, void)
+	e.Event().WantCodes(e.GRPC, true, void)
 
 	deny(t, []string{"nroth", "--data", e.Data}, `Warning: found no link or code of a desk named "nroth"`, "north, south")
 	out := deny(t, []string{"<" + stolen.link + ">.", "--data", e.Data}, "no longer work: 6", "Ben Okafor", benID, "already used: 1",
@@ -128,8 +115,8 @@ func TestDenyVoidsWhatADeskIssued(t *testing.T) {
 	if out != stolen.id+"\n" {
 		t.Errorf("printed %q, want only the token's id", out)
 	}
-	wantCodes(e, false, void)
-	wantCodes(e, true, valid)
+	e.Event().WantCodes(e.GRPC, false, void)
+	e.Event().WantCodes(e.GRPC, true, valid)
 
 	// The printed steps give Ana her account back, and Ben a link.
 	harness.MustRun(t, "admin", "retire", thief.Pin.ID().String(), "--reason", "lost", "--yes", "--data", e.Data)
@@ -139,7 +126,7 @@ func TestDenyVoidsWhatADeskIssued(t *testing.T) {
 	void["the thief's own recovery link"], valid["Ben's new link"] = thiefsLink, other.reissue(benID)
 
 	deny(t, []string{stolen.id, "--imports", "void", "--data", e.Data}, "0 still work, 1 are void", "--imports keep", "(not active)")
-	wantCodes(e, false, map[string]string{"imported": imported})
+	e.Event().WantCodes(e.GRPC, false, map[string]string{"imported": imported})
 	checked, err := gatewayv1.NewImportServiceClient(other.operator()).CheckInvitations(t.Context(),
 		gatewayv1.CheckInvitationsRequest_builder{Codes: []string{imported}}.Build())
 	if err != nil || !checked.GetResults()[0].GetReplaced() {
@@ -182,8 +169,8 @@ func TestDenyVoidsWhatADeskIssued(t *testing.T) {
 	restored, _ := e.Restore(backups, "", "--withdrawals", filepath.Join(data, "withdrawals"))
 	for _, dir := range []string{restored, data} {
 		e.Start(dir, withNewKey)
-		wantCodes(e, false, void)
-		wantCodes(e, true, valid)
+		e.Event().WantCodes(e.GRPC, false, void)
+		e.Event().WantCodes(e.GRPC, true, valid)
 		e.Stop()
 	}
 }
@@ -203,6 +190,6 @@ func TestDenyOutlivesTheDenyList(t *testing.T) {
 	e.Stop()
 	restored, _ := e.Restore(backups, "", "--withdrawals", withdrawals)
 	e.Start(restored, withNewKey)
-	wantCodes(e, false, void)
-	wantCodes(e, true, valid)
+	e.Event().WantCodes(e.GRPC, false, void)
+	e.Event().WantCodes(e.GRPC, true, valid)
 }

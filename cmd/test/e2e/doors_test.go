@@ -14,6 +14,7 @@ import (
 	"pinfold/cmd/internal/cli/servecmd"
 	"pinfold/cmd/internal/harness"
 	"pinfold/internal/organiser/mailer/smtptest"
+	"pinfold/internal/testkit/eventtest"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
@@ -25,10 +26,10 @@ func gatewayProcesses(binary string) gatewayStarter {
 		process := harness.NewProcess(t, binary, harness.GatewayArgs(t, nats, data, f.At.Gateway, flags...)...)
 		process.Start(t)
 		t.Cleanup(func() { process.Stop(t) })
-		noError(t, cmdutil.AwaitServing(t.Context(), f.At.Gateway))
+		eventtest.NoError(t, cmdutil.AwaitServing(t.Context(), f.At.Gateway))
 		var err error
 		f.GRPC, err = cmdutil.DialLocal(f.At.Gateway)
-		noError(t, err)
+		eventtest.NoError(t, err)
 		t.Cleanup(func() { _ = f.GRPC.Close() })
 		f.Apps = harness.NewApps(f.GRPC, harness.TokenOf(t))
 		f.API = gatewayv1.NewGatewayServiceClient(f.Apps)
@@ -44,10 +45,10 @@ func TestDoors(t *testing.T) {
 	gateways := startTwoMailGateways(t, gatewayProcesses(harness.BuildBinary(t)), smtp)
 	people := harness.People(1, n+1)
 	gateways[0].Enrol(t, people...)
-	gateways[0].setEmail(&harness.CodeHolder{Person: *people[n]}, "returning@example.org", everyUse)
-	gateways[0].importList("*", guestHeader+guestRows(500), into("Attendees", false))
+	gateways[0].mailbox().SetEmail(&harness.CodeHolder{Person: *people[n]}, "returning@example.org", eventtest.EveryUse)
+	gateways[0].ImportList("*", eventtest.GuestHeader+eventtest.GuestRows(500), eventtest.Into("Attendees", false))
 	smtp.Follow(smtptest.PerMinute(30, smtptest.Mail, smtptest.Reply(421, "4.4.2 Message submission rate for this client has exceeded the configured limit")))
-	_, err := gateways[0].organiser.StartMailing(t.Context(), nil)
+	_, err := gateways[0].Host.StartMailing(t.Context(), nil)
 	gateways[0].Must(err)
 
 	var asked [n]time.Time
@@ -57,7 +58,7 @@ func TestDoors(t *testing.T) {
 		for i := from; i < to; i++ {
 			asked[i] = time.Now()
 			group.Go(func() {
-				if _, err := gateways[i%2].offerEmail(&harness.CodeHolder{Person: *people[i]}, fmt.Sprint(i, "@doors.example.org"), everyUse); err != nil {
+				if _, err := gateways[i%2].mailbox().OfferEmail(&harness.CodeHolder{Person: *people[i]}, fmt.Sprint(i, "@doors.example.org"), eventtest.EveryUse); err != nil {
 					t.Errorf("person %d: %v", i, err)
 				}
 			})
@@ -80,7 +81,7 @@ func TestDoors(t *testing.T) {
 			var i int
 			if _, err := fmt.Sscanf(m.Recipient, "%d@doors", &i); err == nil {
 				waits = append(waits, time.Since(asked[i]))
-				if state, err := people[i].Session.ConfirmEmail(t.Context(), mailedDigits.FindString(m.Text)); err != nil || state.GetAddress() != m.Recipient {
+				if state, err := people[i].Session.ConfirmEmail(t.Context(), eventtest.MailedDigits.FindString(m.Text)); err != nil || state.GetAddress() != m.Recipient {
 					t.Errorf("person %d: got %v, %v", i, state, err)
 				}
 			} else if strings.HasPrefix(m.Recipient, "guest") {
@@ -97,7 +98,7 @@ func TestDoors(t *testing.T) {
 			t.Errorf("got %v, %v, want a confirmed address", state, err)
 		}
 	}
-	m, err := gateways[1].organiser.Mailing(t.Context())
+	m, err := gateways[1].Host.Mailing(t.Context())
 	if err != nil || m.GetState() != gatewayv1.MailingState_MAILING_STATE_RUNNING || !signedIn || invitations > n/4 {
 		t.Errorf("got %v, %v, want a mailing that has yielded and still runs, and the sign-in link before the last digits", m, err)
 	}

@@ -9,6 +9,7 @@ import (
 
 	"pinfold/client"
 	"pinfold/cmd/internal/harness"
+	"pinfold/internal/testkit/eventtest"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
@@ -16,73 +17,40 @@ import (
 func TestRefundWithoutLink(t *testing.T) {
 	t.Parallel()
 	e, dir := startGuestEvent(t), filepath.Join(t.TempDir(), "speakers")
-	e.importHashes(guestHeader + anaRow + benRow + cleoRow)
+	e.ImportHashes(eventtest.GuestHeader + eventtest.AnaRow + eventtest.BenRow + eventtest.CleoRow)
 	const doraRow = "102,3,Dora New,dora@example.org,Attending\n"
-	e.importList("*", guestHeader+anaRow+refunded(benRow)+doraRow, into("Attendees", true))
-	e.wantStates("Ana no_link, Ben withheld, Cleo withheld, Dora ready")
+	e.ImportList("*", eventtest.GuestHeader+eventtest.AnaRow+eventtest.Refunded(eventtest.BenRow)+doraRow, eventtest.Into("Attendees", true))
+	e.WantStates("Ana no_link, Ben withheld, Cleo withheld, Dora ready")
 
 	const eveRow, zoeRow = "200,7,Eve Old,eve@example.org,Attending\n", "201,8,Zoe Late,zoe@example.org,Attending\n"
 	e.useToken(e.OperatorToken(t, "register", "support"))
-	e.invite(dir, guestHeader+eveRow+zoeRow)
-	e.change("", newGuestLink)
-	e.invite(dir, guestHeader+refunded(eveRow)+zoeRow, "--sync")
-	e.wantMailed(e.mail(gatewayv1.MailingOptions_builder{}), "Ana Dora Zoe")
+	e.invite(dir, eventtest.GuestHeader+eveRow+zoeRow)
+	e.ChangeGuests("", eventtest.NewGuestLink)
+	e.invite(dir, eventtest.GuestHeader+eventtest.Refunded(eveRow)+zoeRow, "--sync")
+	e.WantMailed(e.SendMailing(gatewayv1.MailingOptions_builder{}), "Ana Dora Zoe")
 
 	badges := filepath.Join(t.TempDir(), "badges")
 	harness.MustRun(t, e.admin("badges", "--out", badges)...)
 	if printed := harness.ReadText(t, filepath.Join(badges, "badges.csv")); strings.Count(printed, "https://") != 3 || strings.Contains(printed, "Ben") {
 		t.Errorf("want the badges of Ana, Dora and Zoe, got %s", printed)
 	}
-	e.importList("*", guestHeader+anaRow+benRow+doraRow, into("Attendees", true))
-	e.wantMailed(e.mail(gatewayv1.MailingOptions_builder{}), "Ben")
+	e.ImportList("*", eventtest.GuestHeader+eventtest.AnaRow+eventtest.BenRow+doraRow, eventtest.Into("Attendees", true))
+	e.WantMailed(e.SendMailing(gatewayv1.MailingOptions_builder{}), "Ben")
 }
 
 func TestCommandKeepsEdits(t *testing.T) {
 	t.Parallel()
 	e, dir := startGuestEvent(t), filepath.Join(t.TempDir(), "Attendees")
-	sync := func(file string) { e.invite(dir, file, "--sync") }
-	edit := func(query, name, email string) {
-		g := e.guest(query)
-		g.GetAttendee().SetName(name)
-		g.GetAttendee().SetEmail(email)
-		_, err := e.organiser.EditGuest(t.Context(), gatewayv1.EditGuestRequest_builder{Id: g.GetId(), Attendee: g.GetAttendee()}.Build())
-		e.Must(err)
-	}
-	list := guestHeader + anaRow + benRow + cleoRow
-	sync(list)
-	edit("ana", "Ana Díaz", "typo@example.org")
-	edit("ana", "Ana Díaz", "right@example.org")
-	edit("cleo", "Dora New", "dora@example.org")
-	e.change("ben", cancelGuest)
-	e.wantMailed(e.mail(gatewayv1.MailingOptions_builder{}), "Ana Dora")
-	if r := e.preview(list, into("Attendees", true)); changesIn(r) != "" || !slices.Equal(noticeCodes(r.GetNotices()), []string{"edits_kept"}) {
-		t.Errorf("got %v", r)
-	}
-	// The export may also catch up with an edit.
-	for _, file := range []string{list, strings.Replace(list, "Cleo Park,cleo@", "Dora New,dora@", 1)} {
-		sync(file)
-		e.wantStates("Ana ready, Ben cancelled, Dora ready")
-		e.wantMailed(e.mail(gatewayv1.MailingOptions_builder{}), "")
-	}
-
-	e.change("ben", reinstateGuest)
-	if ben := e.guest("ben"); len(ben.GetLists()) != 1 {
-		t.Errorf("got %v, want Ben on his list", ben)
-	}
-	sync(strings.Replace(list, "ana@", "newer@", 1))
-	received := e.mail(gatewayv1.MailingOptions_builder{})
-	if e.wantMailed(received, "Ana Ben"); received[0].Recipient != "newer@example.org" {
-		t.Errorf("the file's new address lost to the edit: mailed %s", received[0].Recipient)
-	}
+	e.WantEditsKept(func(file string) { e.invite(dir, file, "--sync") })
 }
 
 // TestAccidentalSecondList follows the advice after a lost directory was not recognised, because the file has grown so much.
 func TestAccidentalSecondList(t *testing.T) {
 	t.Parallel()
 	e, dir := startGuestEvent(t), filepath.Join(t.TempDir(), "invitations")
-	e.invite(dir, guestHeader+anaRow+benRow)
+	e.invite(dir, eventtest.GuestHeader+eventtest.AnaRow+eventtest.BenRow)
 	e.Must(os.RemoveAll(dir))
-	grown := guestHeader + anaRow + benRow + guestRows(2)
+	grown := eventtest.GuestHeader + eventtest.AnaRow + eventtest.BenRow + eventtest.GuestRows(2)
 	if r := e.invite(dir, grown); r.List != "invitations 2" || len(r.Notices) != 1 || r.Notices[0].Code != "similar_list" {
 		t.Fatalf("got %+v", r)
 	}
@@ -94,26 +62,26 @@ func TestAccidentalSecondList(t *testing.T) {
 	if printed := harness.MustRun(t, e.admin("lists", "--delete", "Invitations 2")...); !slices.Equal(strings.Fields(printed), []string{"LIST", "GUESTS", "invitations", "2"}) {
 		t.Errorf("got %q", printed)
 	}
-	e.invite(dir, strings.Replace(grown, anaRow, refunded(anaRow), 1), "--list", "invitations", "--sync")
-	e.wantStates("Ana cancelled, Ben ready, Guest000 ready, Guest001 ready")
-	e.wantMailed(e.send(dir), "Guest000 Guest001 Ben")
+	e.invite(dir, strings.Replace(grown, eventtest.AnaRow, eventtest.Refunded(eventtest.AnaRow), 1), "--list", "invitations", "--sync")
+	e.WantStates("Ana cancelled, Ben ready, Guest000 ready, Guest001 ready")
+	e.WantMailed(e.send(dir), "Guest000 Guest001 Ben")
 }
 
 // TestLinkWithAnotherIdentity stores a link under the identity of someone else's ticket.
 func TestLinkWithAnotherIdentity(t *testing.T) {
 	t.Parallel()
 	e, dir := startGuestEvent(t), filepath.Join(t.TempDir(), "invitations")
-	list := guestHeader + anaRow + benRow
+	list := eventtest.GuestHeader + eventtest.AnaRow + eventtest.BenRow
 	e.invite(dir, list)
-	link, code := e.linksIn(dir)["Ana"], e.importHashes("Name,Email\nZed Other,zed@example.org\n")[0]
-	zed := e.guest("zed")
+	link, code := e.linksIn(dir)["Ana"], e.ImportHashes("Name,Email\nZed Other,zed@example.org\n")[0]
+	zed := e.Guest("zed")
 	_, err := gatewayv1.NewDirectoryServiceClient(e.OperatorWith(t, "register")).StoreLinks(t.Context(), gatewayv1.StoreLinksRequest_builder{
 		List:  "invitations",
-		Links: []*gatewayv1.DirectoryLink{gatewayv1.DirectoryLink_builder{Id: zed.GetId(), Code: code, Attendee: zed.GetAttendee(), Identities: []string{e.rowsOf(list)[0].Identity}}.Build()},
+		Links: []*gatewayv1.DirectoryLink{gatewayv1.DirectoryLink_builder{Id: zed.GetId(), Code: code, Attendee: zed.GetAttendee(), Identities: []string{e.RowsOf(list)[0].Identity}}.Build()},
 	}.Build())
 	e.Must(err)
 	e.invite(dir, list)
-	e.wantStates("Ana ready, Ben ready, Zed ready")
+	e.WantStates("Ana ready, Ben ready, Zed ready")
 	if got, _ := client.ParseCode(e.linksIn(dir)["Zed"]); e.linksIn(dir)["Ana"] != link || got != code {
 		t.Errorf("got %v", e.linksIn(dir))
 	}

@@ -12,21 +12,19 @@ import (
 
 	"pinfold/client"
 	"pinfold/cmd/internal/harness"
+	"pinfold/internal/testkit/eventtest"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
 const (
-	cancelGuest    = gatewayv1.GuestAction_GUEST_ACTION_CANCEL
-	reinstateGuest = gatewayv1.GuestAction_GUEST_ACTION_REINSTATE
-	confirmGuest   = gatewayv1.GuestAction_GUEST_ACTION_CONFIRM
-	newGuestLink   = gatewayv1.GuestAction_GUEST_ACTION_NEW_LINK
+	confirmGuest = gatewayv1.GuestAction_GUEST_ACTION_CONFIRM
 )
 
 func TestCommandSharesColumnChoices(t *testing.T) {
 	t.Parallel()
 	e := startGuestEvent(t)
 	const file = "Name,Email,Вы придёте?,Työnantaja\nAna Díaz,ana@example.org,Да,Acme\nBen Okri,ben@example.org,Нет,Northwind\n"
-	r := e.preview(file, into("Attendees", false))
+	r := e.Preview(file, eventtest.Into("Attendees", false))
 	i := slices.IndexFunc(r.GetNotices(), func(n *gatewayv1.Notice) bool { return n.GetCode() == "possible_status" })
 	if i < 0 {
 		t.Fatalf("got %v", r)
@@ -37,16 +35,16 @@ func TestCommandSharesColumnChoices(t *testing.T) {
 		t.Errorf("the command printed:\n%s", printed)
 	}
 	choices := gatewayv1.ListChoices_builder{Skip: r.GetNotices()[i].GetFixes()[0].GetValues(), Column: []string{"organisation=4"}}.Build()
-	e.importList("added Ana", file, gatewayv1.ImportOptions_builder{List: "Attendees", Choices: choices}.Build())
+	e.ImportList("added Ana", file, gatewayv1.ImportOptions_builder{List: "Attendees", Choices: choices}.Build())
 
 	// The command remembers the API's choices, although the columns have moved.
 	const later = "Työnantaja,Вы придёте?,Name,Email\nAcme,Да,Ana Díaz,ana@example.org\nX,Нет,Ben Okri,ben@example.org\nInitech,Да,Cleo Park,cleo@example.org\n"
-	if r := e.invite(dir, later, "--list", "Attendees"); r.New != 1 || r.Attendees != 2 || e.guest("cleo").GetAttendee().GetOrganisation() != "Initech" {
+	if r := e.invite(dir, later, "--list", "Attendees"); r.New != 1 || r.Attendees != 2 || e.Guest("cleo").GetAttendee().GetOrganisation() != "Initech" {
 		t.Errorf("got %+v", r)
 	}
-	e.importList("", later, into("Attendees", false))
+	e.ImportList("", later, eventtest.Into("Attendees", false))
 	e.invite(dir, later, "--forget-choices")
-	if r := e.preview(later, into("Attendees", false)); r.GetAttendees() != 3 {
+	if r := e.Preview(later, eventtest.Into("Attendees", false)); r.GetAttendees() != 3 {
 		t.Errorf("after forgetting: got %v", r)
 	}
 }
@@ -63,19 +61,19 @@ func TestGuestInTwoDirectories(t *testing.T) {
 				e.useToken(e.OperatorToken(t, "register"))
 			}
 			sync := func(list, file string) { e.invite(filepath.Join(root, list), file, "--sync") }
-			sync("attendees", guestHeader+anaRow+benRow)
+			sync("attendees", eventtest.GuestHeader+eventtest.AnaRow+eventtest.BenRow)
 			sync("speakers", speakers)
-			link := e.guest("ana").GetLink()
+			link := e.Guest("ana").GetLink()
 			for range 2 {
-				sync("attendees", guestHeader+refunded(anaRow)+benRow)
+				sync("attendees", eventtest.GuestHeader+eventtest.Refunded(eventtest.AnaRow)+eventtest.BenRow)
 				sync("speakers", speakers)
-				if g := e.guest("ana"); g.GetLink() != link || !slices.Equal(g.GetLists(), []string{"speakers"}) || e.linksIn(filepath.Join(root, "attendees"))["Ana"] != link {
+				if g := e.Guest("ana"); g.GetLink() != link || !slices.Equal(g.GetLists(), []string{"speakers"}) || e.linksIn(filepath.Join(root, "attendees"))["Ana"] != link {
 					t.Fatalf("got %v, want the same link", g)
 				}
 			}
-			e.Must(e.organiser.DeleteGuestList(t.Context(), "Speakers"))
-			sync("attendees", guestHeader+refunded(anaRow)+benRow)
-			e.wantStates("Ana cancelled, Ben ready, Zoe ready")
+			e.Must(e.Host.DeleteGuestList(t.Context(), "Speakers"))
+			sync("attendees", eventtest.GuestHeader+eventtest.Refunded(eventtest.AnaRow)+eventtest.BenRow)
+			e.WantStates("Ana cancelled, Ben ready, Zoe ready")
 		})
 	}
 }
@@ -84,21 +82,21 @@ func TestGuestInTwoDirectories(t *testing.T) {
 func TestGuestDirectories(t *testing.T) {
 	t.Parallel()
 	e, dir := startGuestEvent(t), filepath.Join(t.TempDir(), "invitations")
-	list := guestHeader + anaRow + benRow + cleoRow + "103,4,Dai Sato,dai@example.org,Attending\n"
+	list := eventtest.GuestHeader + eventtest.AnaRow + eventtest.BenRow + eventtest.CleoRow + "103,4,Dai Sato,dai@example.org,Attending\n"
 	e.invite(dir, list, "--count", "1")
 	links := e.linksIn(dir)
-	e.wantMailed(e.send(dir, "--limit", "1"), "Ana")
+	e.WantMailed(e.send(dir, "--limit", "1"), "Ana")
 	e.RedeemOnNewPhone(links["Dai"])
-	e.invite(dir, strings.Replace(list, cleoRow, refunded(cleoRow), 1))
+	e.invite(dir, strings.Replace(list, eventtest.CleoRow, eventtest.Refunded(eventtest.CleoRow), 1))
 
 	e.Must(os.RemoveAll(dir))
-	if r := e.invite(dir, strings.Replace(list, cleoRow, refunded(cleoRow), 1)); r.List != "invitations" || r.New != 0 || r.Existing != 5 || len(r.OtherCode) != 0 {
+	if r := e.invite(dir, strings.Replace(list, eventtest.CleoRow, eventtest.Refunded(eventtest.CleoRow), 1)); r.List != "invitations" || r.New != 0 || r.Existing != 5 || len(r.OtherCode) != 0 {
 		t.Errorf("the lost directory: got %+v", r)
 	}
 	if got := e.linksIn(dir); len(got) != 3 || got["Ana"] != links["Ana"] || got["Ben"] != links["Ben"] || got[""] != links[""] {
 		t.Errorf("got %v, want the links of Ana, Ben and the anonymous invitation in %v", got, links)
 	}
-	e.wantMailed(e.send(dir), "Ben")
+	e.WantMailed(e.send(dir), "Ben")
 
 	// Another directory with the same name and other people is another list, so its sync cancels nobody.
 	if r := e.invite(filepath.Join(t.TempDir(), "invitations"), "Name,Email\nZoe Late,zoe@example.org\n", "--sync"); r.List != "invitations 2" || len(r.Deactivated) != 0 {
@@ -106,17 +104,17 @@ func TestGuestDirectories(t *testing.T) {
 	}
 
 	// The server's later changes win over the directory's state, and the directory mails what the API has imported.
-	e.importList("added Eve, reinstated Cleo", list+"104,5,Eve New,eve@example.org,Attending\n", into("invitations", false))
-	e.change("ben", newGuestLink)
+	e.ImportList("added Eve, reinstated Cleo", list+"104,5,Eve New,eve@example.org,Attending\n", eventtest.Into("invitations", false))
+	e.ChangeGuests("ben", eventtest.NewGuestLink)
 	e.invite(dir, "", "--list", "Invitations")
-	e.wantStates(" ready, Ana ready, Ben ready, Cleo ready, Dai joined, Eve ready, Zoe ready")
+	e.WantStates(" ready, Ana ready, Ben ready, Cleo ready, Dai joined, Eve ready, Zoe ready")
 	for _, name := range []string{"Ana", "Ben", "Cleo", "Eve"} {
-		if e.linksIn(dir)[name] != e.guest(name).GetLink() {
+		if e.linksIn(dir)[name] != e.Guest(name).GetLink() {
 			t.Errorf("the directory and the server differ on %s", name)
 		}
 	}
-	e.wantMailed(e.send(dir), "Ben Cleo Eve")
-	e.wantMailed(e.mail(gatewayv1.MailingOptions_builder{}), "Zoe")
+	e.WantMailed(e.send(dir), "Ben Cleo Eve")
+	e.WantMailed(e.SendMailing(gatewayv1.MailingOptions_builder{}), "Zoe")
 
 	for flags, want := range map[string]string{"--list Other --out " + dir: "belongs to the list", "--list Nobody --out " + dir + "2": "has no list"} {
 		if code, _, stderr := harness.Run(t, e.admin(strings.Fields("invite "+flags)...)...); code == 0 || !strings.Contains(stderr, want) {
@@ -129,9 +127,9 @@ func TestGuestDirectories(t *testing.T) {
 func TestReleasedRolesGainNoLink(t *testing.T) {
 	t.Parallel()
 	e, dir := startGuestEvent(t), filepath.Join(t.TempDir(), "Attendees")
-	list := guestHeader + anaRow + benRow
-	e.importList("*", list, into("Attendees", false))
-	ana, everyRole := e.guest("ana"), []string{"register", "support", "audit", "direct"}
+	list := eventtest.GuestHeader + eventtest.AnaRow + eventtest.BenRow
+	e.ImportList("*", list, eventtest.Into("Attendees", false))
+	ana, everyRole := e.Guest("ana"), []string{"register", "support", "audit", "direct"}
 	organiserToken, desk := e.token, e.OperatorWith(t, everyRole...)
 	code := ana.GetLink()[strings.Index(ana.GetLink(), "=")+1:]
 
@@ -157,18 +155,18 @@ func TestReleasedRolesGainNoLink(t *testing.T) {
 
 	// Neither the server nor an organiser's directory mails the link there, even after a new link or a list without addresses.
 	e.token = organiserToken
-	e.wantStates("Ana unconfirmed, Ben ready")
-	e.wantMailed(e.mail(gatewayv1.MailingOptions_builder{}), "Ben")
-	e.change("ana", newGuestLink)
-	e.importList("*", "Order #,Attendee #,Name\n100,1,Ana Díaz\n101,2,Ben Okri\n", into("Attendees", false))
+	e.WantStates("Ana unconfirmed, Ben ready")
+	e.WantMailed(e.SendMailing(gatewayv1.MailingOptions_builder{}), "Ben")
+	e.ChangeGuests("ana", eventtest.NewGuestLink)
+	e.ImportList("*", "Order #,Attendee #,Name\n100,1,Ana Díaz\n101,2,Ben Okri\n", eventtest.Into("Attendees", false))
 	for range 2 {
 		e.invite(dir+"3", "", "--list", "Attendees")
-		e.wantMailed(e.send(dir+"3"), "")
+		e.WantMailed(e.send(dir+"3"), "")
 	}
-	e.wantMailed(e.mail(gatewayv1.MailingOptions_builder{}), "")
+	e.WantMailed(e.SendMailing(gatewayv1.MailingOptions_builder{}), "")
 
-	e.change("ana", confirmGuest)
-	if received := e.mail(gatewayv1.MailingOptions_builder{}); len(received) != 1 || received[0].Recipient != "mallory@example.org" {
+	e.ChangeGuests("ana", confirmGuest)
+	if received := e.SendMailing(gatewayv1.MailingOptions_builder{}); len(received) != 1 || received[0].Recipient != "mallory@example.org" {
 		t.Errorf("after confirming: got %v", received)
 	}
 }

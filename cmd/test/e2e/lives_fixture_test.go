@@ -3,10 +3,9 @@ package e2e
 import (
 	"testing"
 
-	"pinfold/client"
 	"pinfold/cmd/internal/harness"
 	"pinfold/internal/storage/natsd"
-	cardv1 "pinfold/proto/pinfold/card/v1"
+	"pinfold/internal/testkit/eventtest"
 )
 
 // lives are people with cards, before two gateways of one log.
@@ -30,31 +29,5 @@ func startLives(t *testing.T) *lives {
 	return l
 }
 
-// met has two people tap their pins, and returns where the log has it.
-func (l *lives) met(a, b *harness.Person) (seq uint64) {
-	l.t.Helper()
-	one, other := harness.TapPins(l.t, a, b)
-	return l.delivered(one, other)
-}
-
-func (l *lives) delivered(halves ...client.Signed) (seq uint64) {
-	l.t.Helper()
-	r, err := l.alice.Session.Deliver(l.t.Context(), halves...)
-	if err != nil {
-		l.t.Fatal(err)
-	}
-	for _, a := range r.GetAnswers() {
-		if err := client.Refusal(a); err != nil {
-			l.t.Fatal(err)
-		}
-	}
-	return r.GetSeq()
-}
-
-// change changes alice's card at the first gateway.
-func (l *lives) change(change func(*cardv1.Card)) {
-	l.t.Helper()
-	if _, err := l.alice.Session.ChangeCard(l.t.Context(), change); err != nil {
-		l.t.Fatal(err)
-	}
-}
+// app returns Alice's app, at the first gateway.
+func (l *lives) app() eventtest.App { return eventtest.AppOf(l.t, l.alice) }

@@ -10,61 +10,56 @@ import (
 
 	"pinfold/cmd/internal/cli/servecmd"
 	"pinfold/cmd/internal/harness"
-	"pinfold/internal/organiser/mailer/smtptest"
 	"pinfold/internal/testkit/eventtest"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
-
-func messageWith(round uint32, text string) *gatewayv1.MailMessage {
-	return gatewayv1.MailMessage_builder{Round: round, Text: text}.Build()
-}
 
 // TestServerMailing follows an organiser from the preview to a reminder.
 func TestServerMailing(t *testing.T) {
 	t.Parallel()
 	e, dir := startGuestEvent(t), filepath.Join(t.TempDir(), "invitations")
-	e.invite(dir, guestHeader+anaRow+benRow+cleoRow+"103,4,Dai Sato,,Attending\n")
+	e.invite(dir, eventtest.GuestHeader+eventtest.AnaRow+eventtest.BenRow+eventtest.CleoRow+"103,4,Dai Sato,,Attending\n")
 	for _, want := range [][]string{{"guests_without_address", "links_not_backed_up"}, {"guests_without_address"}} {
-		plan, err := e.organiser.PreviewMailing(t.Context(), nil)
-		if e.Must(err); len(plan.GetRecipients()) != 3 || !slices.Equal(noticeCodes(plan.GetNotices()), want) || !strings.Contains(plan.GetHtml(), "data:image/png") {
+		plan, err := e.Host.PreviewMailing(t.Context(), nil)
+		if e.Must(err); len(plan.GetRecipients()) != 3 || !slices.Equal(eventtest.NoticeCodes(plan.GetNotices()), want) || !strings.Contains(plan.GetHtml(), "data:image/png") {
 			t.Errorf("got %v and %v, want %v", plan.GetRecipients(), plan.GetNotices(), want)
 		}
 		harness.MustRun(t, "backup", "--data", e.Data, "--out", filepath.Join(t.TempDir(), "backups"))
 	}
 
-	invitation := gatewayv1.MailingOptions_builder{Message: messageWith(0, "\ufeffSubject: Doors at 8\r\n\r\nHello {name}\r\n")}
-	first := e.mail(invitation)
-	e.wantMailed(first, "Ana Ben Cleo")
-	if m, ana := first[0], e.guest("ana"); !m.Encrypted || m.From.Name == "" || eventtest.MailedLink.FindString(m.Text) != ana.GetLink() || ana.GetMail() != gatewayv1.MailState_MAIL_STATE_SENT || e.settled().GetSent() != 3 {
+	invitation := gatewayv1.MailingOptions_builder{Message: eventtest.MessageWith(0, "\ufeffSubject: Doors at 8\r\n\r\nHello {name}\r\n")}
+	first := e.SendMailing(invitation)
+	e.WantMailed(first, "Ana Ben Cleo")
+	if m, ana := first[0], e.Guest("ana"); !m.Encrypted || m.From.Name == "" || eventtest.MailedLink.FindString(m.Text) != ana.GetLink() || ana.GetMail() != gatewayv1.MailState_MAIL_STATE_SENT || e.Settled().GetSent() != 3 {
 		t.Errorf("got %+v and %v", m, ana)
 	}
-	e.wantMailed(e.mail(invitation), "")
-	e.wantMailed(e.send(dir), "")
+	e.WantMailed(e.SendMailing(invitation), "")
+	e.WantMailed(e.send(dir), "")
 
 	holder := e.RedeemOnNewPhone(eventtest.MailedLink.FindString(first[1].Text))
-	correction := gatewayv1.MailingOptions_builder{Message: messageWith(0, "Subject: Doors at 9\n\nHello {name}\n"), Resend: true}
-	corrected := e.mail(correction)
-	e.wantMailed(corrected, "Ana Cleo")
+	correction := gatewayv1.MailingOptions_builder{Message: eventtest.MessageWith(0, "Subject: Doors at 9\n\nHello {name}\n"), Resend: true}
+	corrected := e.SendMailing(correction)
+	e.WantMailed(corrected, "Ana Cleo")
 	if corrected[0].Header.Get("Message-Id") == first[0].Header.Get("Message-Id") || corrected[0].Subject != "Doors at 9" {
 		t.Errorf("got %v", corrected[0].Header)
 	}
-	e.wantMailed(e.mail(correction), "")
+	e.WantMailed(e.SendMailing(correction), "")
 
 	// Two organisers send the same reminder.
-	e.wantMailed(e.send(dir, "--remind", "--limit", "1"), "Ana")
-	e.wantMailed(e.mail(gatewayv1.MailingOptions_builder{Message: messageWith(1, "")}), "Cleo")
-	e.wantMailed(e.send(dir, "--remind"), "")
+	e.WantMailed(e.send(dir, "--remind", "--limit", "1"), "Ana")
+	e.WantMailed(e.SendMailing(gatewayv1.MailingOptions_builder{Message: eventtest.MessageWith(1, "")}), "Cleo")
+	e.WantMailed(e.send(dir, "--remind"), "")
 
 	// The command resends a corrected text, and everything after its record is deleted.
 	message := filepath.Join(dir, "message.txt")
 	harness.WriteFile(t, message, "Subject: Doors at 10\n\nHello\n")
-	e.wantMailed(e.send(dir, "--resend"), "Ana Cleo")
-	e.wantMailed(e.send(dir, "--resend"), "")
+	e.WantMailed(e.send(dir, "--resend"), "Ana Cleo")
+	e.WantMailed(e.send(dir, "--resend"), "")
 	e.Must(os.Remove(filepath.Join(dir, "sent.jsonl")))
-	e.wantMailed(e.send(dir, "--preview"), "")
-	e.wantMailed(e.send(dir, "--limit", "1"), "Ana")
-	e.wantMailed(e.send(dir), "Cleo")
-	e.wantMailed(e.send(dir), "")
+	e.WantMailed(e.send(dir, "--preview"), "")
+	e.WantMailed(e.send(dir, "--limit", "1"), "Ana")
+	e.WantMailed(e.send(dir), "Cleo")
+	e.WantMailed(e.send(dir), "")
 
 	var export struct {
 		Guest struct {
@@ -79,36 +74,20 @@ func TestServerMailing(t *testing.T) {
 	}
 }
 
-// holdMessages makes the SMTP server wait before it accepts each message. It reports each arrival, and continues after a value on proceed.
-func (e *guestEvent) holdMessages() (arrived <-chan string, proceed chan<- bool) {
-	in, out := make(chan string, 100), make(chan bool, 100)
-	e.smtp.Follow(func(step smtptest.Step, to string) error {
-		if step == smtptest.Data {
-			in <- to
-			select {
-			case <-out:
-			case <-e.T.Context().Done():
-			}
-		}
-		return nil
-	})
-	return in, out
-}
-
 func TestCommandWaitsForMailing(t *testing.T) {
 	t.Parallel()
 	e, dir := startGuestEvent(t), filepath.Join(t.TempDir(), "invitations")
-	e.invite(dir, guestHeader+anaRow)
-	arrived, proceed := e.holdMessages()
-	_, err := e.organiser.StartMailing(t.Context(), nil)
+	e.invite(dir, eventtest.GuestHeader+eventtest.AnaRow)
+	arrived, proceed := e.HoldMessages()
+	_, err := e.Host.StartMailing(t.Context(), nil)
 	e.Must(err)
 	<-arrived
 	command := harness.StartCommand(t, e.sendArgs(dir)...)
 	command.AwaitStderr(t, "Waiting for the server's mailing")
 	command.Stop()
 	close(proceed)
-	e.settled()
-	e.wantMailed(e.smtp.Take(t), "Ana")
+	e.Settled()
+	e.WantMailed(e.SMTP.Take(t), "Ana")
 }
 
 // TestMailingNeedsSettings starts servers that must not send, although they serve everything else.
@@ -120,7 +99,7 @@ func TestMailingNeedsSettings(t *testing.T) {
 		"phones cannot open": func(c *servecmd.UpCommand) { c.PublicURL = "http://localhost:8080" },
 	} {
 		w := harness.StartUp(t, t.TempDir(), func(c *servecmd.UpCommand) {
-			c.PublicURL, c.SMTP, c.MailFrom = guestURL, "smtp.invalid", "team@example.org"
+			c.PublicURL, c.SMTP, c.MailFrom = eventtest.PublicURL, "smtp.invalid", "team@example.org"
 			change(c)
 		})
 		_, err := w.Organiser(t).StartMailing(t.Context(), nil)
@@ -135,7 +114,7 @@ func TestMailPasswordFileIsReadAgain(t *testing.T) {
 	t.Parallel()
 	e := startGuestEvent(t)
 	harness.WriteFile(t, e.mailFlags.SMTPPasswordFile, "wrong horse")
-	r, err := e.organiser.SendTestMail(t.Context(), "me@example.net", nil)
+	r, err := e.Host.SendTestMail(t.Context(), "me@example.net", nil)
 	if e.Must(err); r.GetProblem().GetCode() != "mail_login" || strings.Contains(r.String(), "horse") || len(r.GetProblem().GetFixes()) == 0 {
 		t.Errorf("a wrong password: got %v", r)
 	}

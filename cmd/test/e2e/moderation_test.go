@@ -29,7 +29,7 @@ const (
 // deskCommand returns a function that runs "pinfold admin" at the first gateway with a help desk's token.
 func (e *pinEvent) deskCommand() func(args ...string) string {
 	token := filepath.Join(e.t.TempDir(), "desk.token")
-	noError(e.t, os.WriteFile(token, []byte(e.at[0].OperatorToken(e.t, "support")), 0o600))
+	eventtest.NoError(e.t, os.WriteFile(token, []byte(e.at[0].OperatorToken(e.t, "support")), 0o600))
 	return func(args ...string) string {
 		e.t.Helper()
 		return harness.MustRun(e.t, append(append([]string{"admin"}, args...), "--gateway", e.at[0].At.Gateway, "--token", token)...)
@@ -40,7 +40,7 @@ func (e *pinEvent) deskCommand() func(args ...string) string {
 func refusedTo(a eventtest.App) func(client.Signed, error) *gatewayv1.Answer {
 	return func(half client.Signed, err error) *gatewayv1.Answer {
 		a.T.Helper()
-		noError(a.T, err)
+		eventtest.NoError(a.T, err)
 		r, err := a.Deliver(a.T.Context(), half)
 		if err != nil || r.GetAnswers()[0].GetStatus() != gatewayv1.Status_STATUS_REFUSED {
 			a.T.Fatalf("got %v, %v, want a refusal", r, err)
@@ -73,7 +73,7 @@ func wantText(t *testing.T, what, got string, parts ...string) {
 func publicPlaces(stranger, owner eventtest.App, auditor *client.Operator, badge client.BadgeID) map[string]string {
 	t, places := stranger.T, map[string]string{}
 	t.Helper()
-	noError(t, client.Persist(t.Context(), func(ctx context.Context) (err error) {
+	eventtest.NoError(t, client.Persist(t.Context(), func(ctx context.Context) (err error) {
 		add := func(place string) func(proto.Message, error) {
 			return func(m proto.Message, callErr error) {
 				if places[place] = fmt.Sprint(m); callErr != nil {
@@ -111,16 +111,16 @@ func TestHideAndSuspend(t *testing.T) {
 	}
 	troll := e.redeem(slip)
 	e.redeemed = 1
-	ana := e.join("Ana", "").App
+	ana := e.join("Ana", "")
 	e.redeemed = 1
-	ben := e.join("Ben", "").App
+	ben := e.join("Ben", "")
 	ana.Publish("Ana")
 	troll.Publish("Zebediah Rüde")
 	_, err = troll.SetDesign(ctx, &cardv1.Design{})
-	noError(t, err)
+	eventtest.NoError(t, err)
 	ana.Meet(troll)
 	troll.Scan(ben.Device.Offer(client.Now()))
-	own, friend, stranger, wall := troll.Follow(), ana.Follow(), ben.Follow(), lookAt(t, e.at[1].GRPC)
+	own, friend, stranger, wall := troll.Follow(), ana.Follow(), ben.Follow(), eventtest.LookAt(t, e.at[1].GRPC)
 	awaitScreen(t, wall, "Ana Ana-Zebediah Rüde Zebediah Rüde")
 	stranger.Await("the request", func() bool { return stranger.Requests[troll.ID()].GetName() != "" })
 	wantNamed := func(want bool) {
@@ -144,7 +144,7 @@ func TestHideAndSuspend(t *testing.T) {
 	troll.Publish("Zebediah Worse")
 	friend.Await("the edit", func() bool { return friend.Friends[troll.ID()].GetCard().GetName() == "Zebediah Worse" })
 	wantNamed(false)
-	awaitScreen(t, lookAt(t, e.at[1].GRPC), "Ana") // a new viewer
+	awaitScreen(t, eventtest.LookAt(t, e.at[1].GRPC), "Ana") // a new viewer
 	if p := ben.WantPreview(troll.Device.Offer(client.Now()), 0, gatewayv1.Relation_RELATION_NONE, ""); !p.GetNameless() {
 		t.Errorf("got %v, want the link's name to be suppressed", p)
 	}
@@ -163,7 +163,7 @@ func TestHideAndSuspend(t *testing.T) {
 	friend.Await("the card to go", func() bool { f := friend.Friends[troll.ID()]; return f != nil && !f.HasCard() && !f.HasDesign() })
 	ben.WantRequests(0, 0)
 	var file bytes.Buffer
-	noError(t, ana.ExportFriends(ctx, &file, gatewayv1.ExportFormat_EXPORT_FORMAT_CSV))
+	eventtest.NoError(t, ana.ExportFriends(ctx, &file, gatewayv1.ExportFormat_EXPORT_FORMAT_CSV))
 	if vcard, err := ana.VCard(ctx, troll.Wearer()); err != nil || strings.Contains(vcard+file.String(), "Zebediah") {
 		t.Errorf("a friend exports %q and %q, %v", vcard, &file, err)
 	}
@@ -188,7 +188,7 @@ func TestHideAndSuspend(t *testing.T) {
 
 	// The last known state applies while the vault is unavailable.
 	nc, err := nats.Connect(e.nats)
-	noError(t, err)
+	eventtest.NoError(t, err)
 	defer nc.Close()
 	repair := eventtest.BreakVault(t, nc)
 	for _, a := range []eventtest.App{troll, ben} {
@@ -197,7 +197,7 @@ func TestHideAndSuspend(t *testing.T) {
 	wantRefusals()
 	ben.Scan(ana.Device.Offer(client.Now()))
 	repair()
-	noError(t, client.Persist(ctx, func(ctx context.Context) error { _, err := e.desk.Moderation(ctx, troll.Wearer()); return err }, nil))
+	eventtest.NoError(t, client.Persist(ctx, func(ctx context.Context) error { _, err := e.desk.Moderation(ctx, troll.Wearer()); return err }, nil))
 
 	// Lifting brings everything back.
 	wantText(t, "lift", admin("lift", troll.ID()), "is not restricted")
@@ -220,15 +220,15 @@ func TestComplaintCommands(t *testing.T) {
 	t.Parallel()
 	e, ctx := startPinEvent(t), t.Context()
 	admin := e.deskCommand()
-	ana, ben, troll := e.join("Ana", "").App, e.join("Ben", "").App, e.join("Troll", "").App
+	ana, ben, troll := e.join("Ana", ""), e.join("Ben", ""), e.join("Troll", "")
 	troll.EditCard(func(c *cardv1.Card) {
-		c.SetName(field("Only For Friends", cardv1.Audience_AUDIENCE_FRIENDS))
-		c.SetNote(field("An insult", cardv1.Audience_AUDIENCE_FRIENDS))
+		c.SetName(eventtest.Field("Only For Friends", cardv1.Audience_AUDIENCE_FRIENDS))
+		c.SetNote(eventtest.Field("An insult", cardv1.Audience_AUDIENCE_FRIENDS))
 	})
 	ana.Meet(troll)
 	report := func(a eventtest.App, comment string, seen *cardv1.Shown) {
 		t.Helper()
-		noError(t, a.FileComplaint(ctx, gatewayv1.FileComplaintRequest_builder{
+		eventtest.NoError(t, a.FileComplaint(ctx, gatewayv1.FileComplaintRequest_builder{
 			Wearer: troll.ID(), Kind: gatewayv1.ComplaintKind_COMPLAINT_KIND_SPAM, Comment: comment, Card: seen,
 		}.Build()))
 	}
@@ -247,7 +247,7 @@ func TestComplaintCommands(t *testing.T) {
 	for range 2 {
 		admin("complaints", "--close", queue.GetComplaints()[1].GetId())
 	}
-	noError(t, troll.EraseMe(ctx))
+	eventtest.NoError(t, troll.EraseMe(ctx))
 	wantText(t, "the queue", admin("complaints"), "again and again", "erased, together with its card", "Open complaints: 1.")
 
 	ben.Publish("Rud\u0435 W\u043erd")

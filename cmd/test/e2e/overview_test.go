@@ -2,7 +2,6 @@ package e2e
 
 import (
 	"errors"
-	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -18,28 +17,9 @@ import (
 )
 
 // wantOverview waits until the overview has this stage, these figures and these problems. It ignores the state of the test's disk.
-func wantOverview(t *testing.T, w *harness.Fixture, want string) (o *gatewayv1.Overview) {
+func wantOverview(t *testing.T, w *harness.Fixture, want string) *gatewayv1.Overview {
 	t.Helper()
-	api, last := gatewayv1.NewOverviewServiceClient(w.Organiser(t)), ""
-	harness.Await(t, want, func() bool {
-		var err error
-		if o, err = api.GetOverview(t.Context(), &gatewayv1.GetOverviewRequest{}); err != nil {
-			t.Fatal(err)
-		}
-		got := fmt.Sprintf("%s invited=%d mailed=%d joined=%d met=%d:",
-			strings.TrimPrefix(o.GetLifecycle().GetStage().String(), "STAGE_"), o.GetInvited(), o.GetMailed(), o.GetJoined(), o.GetMet())
-		for _, a := range o.GetAttention() {
-			if a.GetCode() != "disk_low" {
-				got += strings.TrimSuffix(fmt.Sprintf(" %s=%d", a.GetCode(), a.GetCount()), "=0")
-			}
-		}
-		if got != want && got != last {
-			t.Log(got)
-		}
-		last = got
-		return got == want
-	})
-	return o
+	return w.WantOverview(t, want, "disk_low")
 }
 
 // closeDaysAgo moves the event's dates into the past.
@@ -57,8 +37,8 @@ func closeDaysAgo(t *testing.T, w *harness.Fixture, days time.Duration) {
 func TestOverviewFollowsTheCommands(t *testing.T) {
 	t.Parallel()
 	e := startGuestEvent(t)
-	e.importList("*", guestHeader+anaRow, into("Attendees", false))
-	e.RedeemOnNewPhone(e.guest("ana").GetLink())
+	e.ImportList("*", eventtest.GuestHeader+eventtest.AnaRow, eventtest.Into("Attendees", false))
+	e.RedeemOnNewPhone(e.Guest("ana").GetLink())
 	const figures = " invited=1 mailed=0 joined=1 met=0:"
 	wantOverview(t, e.Fixture, "OPEN"+figures+" no_backup")
 	harness.MustRun(t, "backup", "--data", e.Data, "--out", filepath.Join(t.TempDir(), "backups"))

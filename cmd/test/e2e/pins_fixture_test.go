@@ -46,10 +46,10 @@ func (e *pinEvent) redeem(code string) eventtest.App {
 	return eventtest.Event{Apps: e.at[(e.redeemed-1)%len(e.at)].Apps, T: e.t}.RedeemInApp(code)
 }
 
-func (e *pinEvent) join(name, organisation string) qrApp {
+func (e *pinEvent) join(name, organisation string) eventtest.App {
 	e.t.Helper()
 	_, code := e.invite(name, organisation)
-	return qrApp{e.redeem(code)}
+	return e.redeem(code)
 }
 
 func (e *pinEvent) wantCleanAudit() {

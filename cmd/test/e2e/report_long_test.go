@@ -17,9 +17,9 @@ func TestReportInCluster(t *testing.T) {
 	t.Parallel()
 	l := startLives(t)
 	first, second := l.at[0], l.at[1]
-	l.met(l.alice, l.bob)
-	l.met(l.alice, l.carol)
-	seq := l.delivered(l.alice.Pin.Count(client.SlotAt(client.Now()), []uint16{321}))
+	l.app().CarryTap(l.alice, l.bob)
+	l.app().CarryTap(l.alice, l.carol)
+	seq := l.app().Carry(l.alice.Pin.Count(client.SlotAt(client.Now()), []uint16{321}))
 	if _, err := l.alice.Session.Awards(t.Context(), seq); err != nil {
 		t.Fatal(err)
 	}

@@ -1,18 +1,10 @@
 package e2e
 
 import (
-	"bytes"
-	"image"
-	"image/png"
-	"io"
-	"math/rand/v2"
-	"net/http"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 
-	"pinfold/client"
 	"pinfold/cmd/internal/cli/cmdutil"
 	"pinfold/cmd/internal/cli/servecmd"
 	"pinfold/cmd/internal/harness"
@@ -20,41 +12,6 @@ import (
 	"pinfold/internal/testkit/eventtest"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
-
-type brandingRequest = gatewayv1.SaveBrandingRequest_builder
-
-func mustSaveBranding(t *testing.T, o *client.Operator, req brandingRequest, data []byte) {
-	t.Helper()
-	stream, err := gatewayv1.NewBrandingServiceClient(o).SaveBranding(t.Context())
-	eventtest.NoError(t, err)
-	_ = stream.Send(req.Build()) // CloseAndRecv returns the error
-	for part := range slices.Chunk(data, 64<<10) {
-		_ = stream.Send(brandingRequest{Data: part}.Build())
-	}
-	_, err = stream.CloseAndRecv()
-	eventtest.NoError(t, err)
-}
-
-// noisePNG returns an image that does not compress, and so needs several records.
-func noisePNG(t *testing.T, side int) []byte {
-	t.Helper()
-	img := image.NewGray(image.Rect(0, 0, side, side))
-	_, _ = rand.NewChaCha8([32]byte{}).Read(img.Pix) // never fails
-	var b bytes.Buffer
-	eventtest.NoError(t, png.Encode(&b, img))
-	return b.Bytes()
-}
-
-// servedBrand returns what phones get.
-func servedBrand(t *testing.T, address string) string {
-	t.Helper()
-	response, err := http.Get("http://" + address + "/web/brand.json")
-	eventtest.NoError(t, err)
-	defer response.Body.Close()
-	body, err := io.ReadAll(response.Body)
-	eventtest.NoError(t, err)
-	return string(body)
-}
 
 func TestSavedBrandingOutlivesTheEvent(t *testing.T) {
 	t.Parallel()
@@ -70,17 +27,17 @@ func TestSavedBrandingOutlivesTheEvent(t *testing.T) {
 	}
 	start(data)
 	organiser := e.Organiser(t)
-	mustSaveBranding(t, organiser, brandingRequest{Item: "teams"}, []byte(`[{"name": "Acme"}]`))
-	mustSaveBranding(t, organiser, brandingRequest{Item: "team/acme"}, noisePNG(t, 64))
-	mustSaveBranding(t, organiser, brandingRequest{Item: "logo"}, noisePNG(t, 400))
-	mustSaveBranding(t, organiser, brandingRequest{Item: "colour", Change: gatewayv1.BrandingChange_BRANDING_CHANGE_NONE}, nil)
-	want := servedBrand(t, e.At.HTTP)
+	eventtest.MustSaveBranding(t, organiser, eventtest.BrandingRequest{Item: "teams"}, []byte(`[{"name": "Acme"}]`))
+	eventtest.MustSaveBranding(t, organiser, eventtest.BrandingRequest{Item: "team/acme"}, eventtest.NoisePNG(t, 64))
+	eventtest.MustSaveBranding(t, organiser, eventtest.BrandingRequest{Item: "logo"}, eventtest.NoisePNG(t, 400))
+	eventtest.MustSaveBranding(t, organiser, eventtest.BrandingRequest{Item: "colour", Change: gatewayv1.BrandingChange_BRANDING_CHANGE_NONE}, nil)
+	want := eventtest.ServedBrand(t, e.At.HTTP)
 	if !strings.Contains(want, `"name":"Acme","picture"`) || !strings.Contains(want, `"logo"`) || strings.Contains(want, "colours") {
 		t.Fatalf("got %s", want)
 	}
 	wantSame := func(after string) {
 		t.Helper()
-		if got := servedBrand(t, e.At.HTTP); got != want {
+		if got := eventtest.ServedBrand(t, e.At.HTTP); got != want {
 			t.Errorf("after %s, got %s, want %s", after, got, want)
 		}
 	}
@@ -98,8 +55,8 @@ func TestSavedBrandingOutlivesTheEvent(t *testing.T) {
 	harness.MustRun(t, "admin", "wind-down", "--finish", "--yes", "--gateway", e.At.Gateway, "--token", token)
 	wantSame("finishing")
 
-	mustSaveBranding(t, e.Organiser(t), brandingRequest{Item: "colour", Version: 1, Change: gatewayv1.BrandingChange_BRANDING_CHANGE_RESET}, nil)
-	if got := servedBrand(t, e.At.HTTP); !strings.Contains(got, "#111111") {
+	eventtest.MustSaveBranding(t, e.Organiser(t), eventtest.BrandingRequest{Item: "colour", Version: 1, Change: gatewayv1.BrandingChange_BRANDING_CHANGE_RESET}, nil)
+	if got := eventtest.ServedBrand(t, e.At.HTTP); !strings.Contains(got, "#111111") {
 		t.Errorf("after a reset, got %.200s", got)
 	}
 }

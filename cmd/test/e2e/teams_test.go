@@ -12,6 +12,7 @@ import (
 	"pinfold/cmd/internal/cli/cmdutil"
 	"pinfold/cmd/internal/cli/servecmd"
 	"pinfold/cmd/internal/harness"
+	"pinfold/internal/testkit/eventtest"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
@@ -33,7 +34,7 @@ func TestTeamPreview(t *testing.T) {
 	}
 
 	state, err := gatewayv1.NewOperatorServiceClient(w.OperatorWith(t, "support")).GetState(t.Context(), &gatewayv1.GetStateRequest{})
-	noError(t, err)
+	eventtest.NoError(t, err)
 	if !slices.ContainsFunc(state.GetProblems(), func(p string) bool {
 		return strings.HasPrefix(p, "teams.csv: ") && strings.Contains(p, "booth numbers")
 	}) {

@@ -43,7 +43,7 @@ func TestUpdatesDuringOutages(t *testing.T) {
 	harness.WriteFile(t, filepath.Join(branding, "accent.txt"), "#005a9c")
 
 	nc, err := nats.Connect(url)
-	noError(t, err)
+	eventtest.NoError(t, err)
 	defer nc.Close()
 	repair := eventtest.BreakVault(t, nc)
 	harness.Await(t, "the vault to be unavailable", func() bool {
@@ -55,7 +55,7 @@ func TestUpdatesDuringOutages(t *testing.T) {
 	before := a.State
 	meet(carol)
 	for state, err := range ana.Updates(t.Context(), before, client.TopicFriends) {
-		noError(t, err)
+		eventtest.NoError(t, err)
 		if len(state.Friends) == 2 {
 			if !state.Friends[ben.ID()].HasCard() || state.Friends[carol.ID()].HasCard() || a.Friends[carol.ID()].HasCard() {
 				t.Errorf("got %v and %v, want only the stored card", state.Friends, a.Friends)
@@ -85,7 +85,7 @@ func TestUpdatesAfterRestore(t *testing.T) {
 	for _, p := range others {
 		one, other := harness.TapPins(t, &ana.Person, p)
 		_, err := p.Session.Deliver(t.Context(), one, other)
-		noError(t, err)
+		eventtest.NoError(t, err)
 	}
 	a := eventtest.FollowAll(t, e.GRPC, ana.Session)
 	a.Await("the friends", func() bool { return len(a.Friends) == len(others) })

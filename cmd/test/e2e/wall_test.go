@@ -3,19 +3,14 @@ package e2e
 import (
 	"bytes"
 	"compress/gzip"
-	"context"
 	"encoding/base64"
 	"io"
 	"os"
 	"path/filepath"
-	"slices"
-	"strings"
 	"testing"
-	"time"
 
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
-	"google.golang.org/grpc"
 	"google.golang.org/protobuf/encoding/protodelim"
 
 	"pinfold/cmd/internal/harness"
@@ -24,74 +19,6 @@ import (
 	cardv1 "pinfold/proto/pinfold/card/v1"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
-
-// screen is a wall as who looks at it sees it.
-type screen struct {
-	people  map[uint32]string
-	friends map[[2]uint32]bool
-}
-
-func (s *screen) take(m *gatewayv1.WatchWallResponse) {
-	if m.GetAnew() {
-		s.people, s.friends = map[uint32]string{}, map[[2]uint32]bool{}
-	}
-	for _, p := range m.GetPeople() {
-		s.people[p.GetNumber()] = p.GetName()
-	}
-	for _, number := range m.GetGone() {
-		delete(s.people, number)
-	}
-	for _, f := range m.GetFriendships() {
-		s.friends[[2]uint32{f.GetA(), f.GetB()}] = true
-	}
-	for _, f := range m.GetEnded() {
-		delete(s.friends, [2]uint32{f.GetA(), f.GetB()})
-		delete(s.friends, [2]uint32{f.GetB(), f.GetA()})
-	}
-}
-
-// String returns the names of the people, and of friends both, in order.
-func (s *screen) String() string {
-	var all []string
-	for _, name := range s.people {
-		all = append(all, name)
-	}
-	for f := range s.friends {
-		if a, here := s.people[f[0]]; here {
-			if b, here := s.people[f[1]]; here {
-				all = append(all, min(a, b)+"-"+max(a, b))
-			}
-		}
-	}
-	slices.Sort(all)
-	return strings.Join(all, " ")
-}
-
-// lookAt watches the wall without a token, and hands on what is seen whenever that is something else.
-func lookAt(t *testing.T, conn grpc.ClientConnInterface) <-chan string {
-	t.Helper()
-	ctx, cancel := context.WithCancel(t.Context())
-	seen, ended := make(chan string, 1000), make(chan struct{})
-	t.Cleanup(func() { cancel(); <-ended })
-	go func() {
-		defer close(ended)
-		stream, err := gatewayv1.NewWallServiceClient(conn).WatchWall(ctx, &gatewayv1.WatchWallRequest{})
-		for s, last := (&screen{}), "nothing"; err == nil; {
-			var m *gatewayv1.WatchWallResponse
-			if m, err = stream.Recv(); err != nil {
-				break
-			}
-			if s.take(m); s.String() != last {
-				last = s.String()
-				seen <- last
-			}
-		}
-		if ctx.Err() == nil {
-			t.Errorf("the watch ended: %v", err)
-		}
-	}()
-	return seen
-}
 
 // TestWallInCluster checks that a gateway reads the log once for all screens, and empties them when it loses NATS.
 func TestWallInCluster(t *testing.T) {
@@ -129,29 +56,16 @@ func TestWallInCluster(t *testing.T) {
 	var screens []<-chan string
 	for range 5 {
 		for _, g := range l.at {
-			screens = append(screens, lookAt(t, g.GRPC))
-		}
-	}
-	everybody := func(what, want string) {
-		t.Helper()
-		end := time.After(harness.Timeout)
-		for i, seen := range screens {
-			for got := ""; got != want; {
-				select {
-				case got = <-seen:
-				case <-end:
-					t.Fatalf("%s: screen %d shows %q, want %q", what, i, got, want)
-				}
-			}
+			screens = append(screens, eventtest.LookAt(t, g.GRPC))
 		}
 	}
 	l.at[0].SetCard(t, l.alice, wallCard("Alice"))
 	l.at[0].SetCard(t, l.bob, wallCard("Bob"))
-	l.met(l.alice, l.bob)
-	everybody("both allow it", "Alice Alice-Bob Bob")
+	l.app().CarryTap(l.alice, l.bob)
+	eventtest.AwaitScreens(t, screens, "both allow it", "Alice Alice-Bob Bob", "Carol")
 	awaitOneConsumerEach()
 	l.server.Stop()
-	everybody("who knows whether Bob still allows it", "")
+	eventtest.AwaitScreens(t, screens, "who knows whether Bob still allows it", "", "Carol")
 }
 
 // TestFilm: a film shows those who allow it when it is made, and without their consents nobody.
@@ -192,10 +106,10 @@ func TestFilm(t *testing.T) {
 		if err != nil || bytes.Contains(page, []byte("alert(1)")) {
 			t.Errorf("%v, or the page has a script of a name", err)
 		}
-		var s screen
+		var s eventtest.Screen
 		var sparks uint32
 		for _, m := range messages {
-			s.take(m)
+			s.Take(m)
 			sparks += m.GetSparks()
 			for _, p := range m.GetPeople() {
 				if hasPin := p.GetDesign().GetMotif() != ""; hasPin != (p.GetName() == "Bob") {

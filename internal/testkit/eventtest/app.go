@@ -27,17 +27,25 @@ func (a App) ID() string { return a.Wearer().String() }
 // Send delivers a newly signed half and returns its sequence.
 func (a App) Send(half client.Signed, err error) uint64 {
 	a.T.Helper()
-	if err != nil {
-		a.T.Fatal(err)
-	}
-	r, err := a.Deliver(a.T.Context(), half)
-	if err == nil {
-		err = client.Refusal(r.GetAnswers()[0])
-	}
-	if err != nil {
-		a.T.Fatal(err)
+	NoError(a.T, err)
+	return a.Carry(half)
+}
+
+// Carry delivers statements, checks that none is refused, and returns the sequence.
+func (a App) Carry(statements ...client.Signed) uint64 {
+	a.T.Helper()
+	r, err := a.Deliver(a.T.Context(), statements...)
+	NoError(a.T, err)
+	for i := range statements {
+		NoError(a.T, client.Refusal(r.GetAnswers()[i]))
 	}
 	return r.GetSeq()
+}
+
+// CarryTap taps two people's pins, delivers both halves, and returns the sequence.
+func (a App) CarryTap(p, q *Person) uint64 {
+	a.T.Helper()
+	return a.Carry(TapPins(a.T, p, q))
 }
 
 // Scan connects to an offer, and returns the sequence of the half.

@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"google.golang.org/genproto/googleapis/rpc/errdetails"
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
 	"pinfold/client"
@@ -138,4 +140,18 @@ func (e Event) RedeemInApp(code string) App {
 	a := App{T: e.T, Device: client.NewPin()}
 	Retried(e.T, func(context.Context) (err error) { a.Session, err = e.try(a.Device, code); return err })
 	return a
+}
+
+// WantCodes checks that the named codes are all valid, or all spent. The connection must send no token.
+func (e Event) WantCodes(conn grpc.ClientConnInterface, valid bool, named map[string]string) {
+	e.T.Helper()
+	for name, code := range named {
+		_, err := gatewayv1.NewAccountServiceClient(conn).InspectCode(e.T.Context(), gatewayv1.InspectCodeRequest_builder{Code: code}.Build())
+		if !valid {
+			WantRefused(e.T, name, err, codes.FailedPrecondition, "CODE_SPENT")
+			e.Refuses(name, client.NewPin(), code, gatewayv1.Reason_REASON_CODE_SPENT)
+		} else if err != nil {
+			e.T.Errorf("%s: %v", name, err)
+		}
+	}
 }

@@ -2,7 +2,6 @@ package eventtest
 
 import (
 	"regexp"
-	"strings"
 
 	"pinfold/client"
 	"pinfold/internal/organiser/mailer/smtptest"
@@ -23,40 +22,17 @@ var (
 // MailEvent is an event whose gateway has PublicURL and sends mail to a test server.
 type MailEvent struct {
 	Event
-	SMTP *smtptest.Server
-	Host *client.Operator // an organiser
-	HTTP string           // the gateway's web listener
-}
-
-// Import previews and applies a file of guests.
-func (e MailEvent) Import(file, list string, sync bool) {
-	e.T.Helper()
-	options := gatewayv1.ImportOptions_builder{List: list, Sync: sync}.Build()
-	preview, err := e.Host.PreviewImport(e.T.Context(), []byte(file), options)
-	e.Must(err)
-	_, err = e.Host.ApplyImport(e.T.Context(), []byte(file), options, preview.GetToken())
-	e.Must(err)
+	GuestList
+	HTTP string // the gateway's web listener
 }
 
 // MailedLinks imports the list "Attendees" and mails its invitations. It returns the links by first name.
 func (e MailEvent) MailedLinks(file string) map[string]string {
 	e.T.Helper()
-	e.Import(file, "Attendees", false)
-	_, err := e.Host.StartMailing(e.T.Context(), &gatewayv1.MailingOptions{})
-	e.Must(err)
-	var m *gatewayv1.Mailing
-	Await(e.T, "the end of the mailing", func() bool {
-		m, err = e.Host.Mailing(e.T.Context())
-		e.Must(err)
-		return m.GetState() != gatewayv1.MailingState_MAILING_STATE_RUNNING
-	})
-	if m.GetState() != gatewayv1.MailingState_MAILING_STATE_DONE {
-		e.T.Fatalf("got the mailing %v, want it done", m)
-	}
+	e.ImportList("*", file, Into("Attendees", false))
 	links := map[string]string{}
-	for _, message := range e.SMTP.Take(e.T) {
-		name, _, _ := strings.Cut(message.To.Name, " ")
-		links[name] = MailedLink.FindString(message.Text)
+	for _, message := range e.SendMailing(gatewayv1.MailingOptions_builder{}) {
+		links[FirstName(message.To.Name)] = MailedLink.FindString(message.Text)
 	}
 	return links
 }
@@ -122,7 +98,7 @@ func (e MailEvent) WantNoLink(address string) {
 	for range 2 {
 		name := client.NewCode()
 		later := name + "@later.example.org"
-		e.Import("Name,Email\n"+name+","+later+"\n", name, false)
+		e.ImportList("*", "Name,Email\n"+name+","+later+"\n", Into(name, false))
 		e.Must(e.EmailLink(e.T.Context(), later))
 		if m := e.Received(1)[0]; m.Recipient != later {
 			e.T.Fatalf("%s received %s", m.Recipient, m.Text)

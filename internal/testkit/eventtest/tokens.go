@@ -125,3 +125,10 @@ func (b begun) Prove(t testing.TB) *gatewayv1.ProveRequest {
 	}
 	return gatewayv1.ProveRequest_builder{Statement: proof.Statement, Signature: proof.Signature[:], Ticket: bytes.Clone(b.GetTicket()), Open: open}.Build()
 }
+
+// FullOrganiser returns an organiser's client with the roles register, support and direct.
+func (a *Apps) FullOrganiser(t testing.TB) *client.Operator {
+	t.Helper()
+	token := a.SignOperator(t, access.Operator{Name: "organiser", Organiser: true}, "register", "support", "direct")
+	return a.Operator(func() (string, error) { return token, nil })
+}

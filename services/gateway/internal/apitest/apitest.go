@@ -38,6 +38,7 @@ type Option = func(*server.Config)
 // Gateway is a running gateway with a client. The client, its sessions and the addresses stay valid across restarts.
 type Gateway struct {
 	eventtest.Event
+	eventtest.Staff
 	GRPC *grpc.ClientConn               // sends no token
 	API  gatewayv1.GatewayServiceClient // calls as the wearer in the request
 	At   Addresses
@@ -98,6 +99,7 @@ func (s *shared) add(t *testing.T, options []Option) *Gateway {
 	t.Cleanup(func() { _ = g.GRPC.Close(); g.Stop() })
 	g.Event = eventtest.Event{Apps: eventtest.NewApps(g.GRPC, filepath.Join(s.keys, access.OperatorTokenFile)), T: t}
 	g.Now, g.API = s.now, gatewayv1.NewGatewayServiceClient(g.Apps)
+	g.Staff = eventtest.NewStaff(t, g.Apps, g.GRPC)
 	g.Restart(options...)
 	return g
 }

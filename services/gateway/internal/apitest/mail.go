@@ -49,5 +49,5 @@ func SMTP(t *testing.T, o smtptest.Options) (*smtptest.Server, Option) {
 // Mail returns the helpers for the mail that this gateway sends to a server from [SMTP].
 func (g *Gateway) Mail(smtp *smtptest.Server) eventtest.MailEvent {
 	g.T.Helper()
-	return eventtest.MailEvent{Event: g.Event, SMTP: smtp, Host: g.Organiser(g.T), HTTP: g.At.HTTP}
+	return eventtest.MailEvent{Event: g.Event, GuestList: eventtest.NewGuestList(g.T, g.Apps, smtp), HTTP: g.At.HTTP}
 }

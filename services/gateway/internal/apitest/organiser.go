@@ -16,15 +16,6 @@ func (g *Gateway) SignedStaffLink() string {
 	return PublicURL + access.StaffLinkPath + key.SignStaffLink(access.StaffGrant{Issued: g.Now()}, eventtest.Games).Text()
 }
 
-// TryStaffLink has a member create a link. It fills in the secret, and the proof if the member is enrolled.
-func (g *Gateway) TryStaffLink(by *eventtest.StaffBrowser, grant gatewayv1.CreateStaffLinkRequest_builder) (string, error) {
-	if grant.Secret = eventtest.NewStaffSecret(); by.StaffMember != nil {
-		grant.Proof = by.Proof(g.T, grant.Secret)
-	}
-	_, err := gatewayv1.NewStaffServiceClient(g.Operator(by.Bearer)).CreateStaffLink(g.T.Context(), grant.Build())
-	return PublicURL + access.StaffLinkPath + grant.Secret, err
-}
-
 // Deny adds a denial to the deny list, and makes this gateway apply it at once, as "pinfold admin deny" does.
 func (g *Gateway) Deny(d access.Denial) {
 	g.T.Helper()

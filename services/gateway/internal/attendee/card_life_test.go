@@ -72,13 +72,13 @@ func TestCardLife(t *testing.T) {
 	t.Parallel()
 	l := startLives(t)
 	friendsOnly := cardv1.Audience_AUDIENCE_FRIENDS
-	l.change(func(c *cardv1.Card) {
+	l.app().EditCard(func(c *cardv1.Card) {
 		c.SetName(eventtest.Field("Alice of everyone", cardv1.Audience_AUDIENCE_EVERYONE))
 		c.SetOrganisation(eventtest.Field("first words", friendsOnly))
 		c.SetNote(eventtest.Field("own words", cardv1.Audience_AUDIENCE_UNSPECIFIED))
 	})
-	seq := l.met(l.alice, l.bob)
-	second := l.met(l.bob, l.carol)
+	seq := l.app().CarryTap(l.alice, l.bob)
+	second := l.app().CarryTap(l.bob, l.carol)
 	l.settled(second)
 	sees := func(words string) func(int) bool {
 		return func(gateway int) bool {
@@ -87,7 +87,7 @@ func TestCardLife(t *testing.T) {
 		}
 	}
 	l.everywhere("a friend sees it", sees("first words"))
-	l.change(func(c *cardv1.Card) { c.SetOrganisation(eventtest.Field("second words", friendsOnly)) })
+	l.app().EditCard(func(c *cardv1.Card) { c.SetOrganisation(eventtest.Field("second words", friendsOnly)) })
 	l.everywhere("a friend sees the change", sees("second words"))
 
 	// A stranger guesses wearers, and brings the page tokens that the friend is given.
@@ -110,24 +110,24 @@ func TestCardLife(t *testing.T) {
 		t.Error("want that everyone sees the name, a friend what is for friends, and neither the rest")
 	}
 
-	l.change(func(c *cardv1.Card) { c.SetGhost(true) })
+	l.app().EditCard(func(c *cardv1.Card) { c.SetGhost(true) })
 	l.everywhere("a ghost is not seen by a friend", hidden(l.bob, "second words"))
 	l.everywhere("nor by a stranger", hidden(l.carol, "Alice of everyone"))
-	l.change(func(c *cardv1.Card) { c.SetGhost(false) })
+	l.app().EditCard(func(c *cardv1.Card) { c.SetGhost(false) })
 	l.everywhere("a friend sees it again", sees("second words"))
 
 	if _, err := l.alice.Session.Unfriend(t.Context(), seq, l.alice.Pin.Counter()); err != nil {
 		t.Fatal(err)
 	}
 	l.everywhere("a former friend sees nothing", hidden(l.bob, " words"))
-	seq = l.met(l.alice, l.bob)
+	seq = l.app().CarryTap(l.alice, l.bob)
 	l.everywhere("friends again", sees("second words"))
 	if _, err := l.alice.Session.Block(t.Context(), l.bob.Wearer, 0, l.alice.Pin.Counter()); err != nil {
 		t.Fatal(err)
 	}
 	l.everywhere("one who is blocked sees nothing", hidden(l.bob, " words"))
 
-	seq = l.met(l.alice, l.carol)
+	seq = l.app().CarryTap(l.alice, l.carol)
 	if card, err := l.carol.Session.Card(t.Context(), l.alice.Wearer, seq); err != nil || card.GetOrganisation() != "second words" {
 		t.Errorf("another friend: got %v, %v", card, err)
 	}
@@ -157,7 +157,7 @@ func TestUnfriended(t *testing.T) {
 			}
 		}
 	}
-	first := l.met(l.alice, l.bob)
+	first := l.app().CarryTap(l.alice, l.bob)
 	wantFriends("at first", first, first)
 	late, lateToo := eventtest.TapPins(t, l.alice, l.bob)
 	for range 2 { // again is no error
@@ -165,8 +165,8 @@ func TestUnfriended(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	wantFriends("a tap from before", l.delivered(late, lateToo), 0)
-	second := l.met(l.alice, l.bob)
+	wantFriends("a tap from before", l.app().Carry(late, lateToo), 0)
+	second := l.app().CarryTap(l.alice, l.bob)
 	wantFriends("a tap from after", second, second)
 	_, err := own.Unfriend(ctx, first, 0)
 	eventtest.WantRefused(t, "to end the first one again", err, codes.FailedPrecondition, "STALE")
@@ -181,7 +181,7 @@ func TestBlockSides(t *testing.T) {
 	t.Parallel()
 	l := startLives(t)
 	ctx, own := t.Context(), l.alice.Session
-	withBob, withCarol := l.met(l.alice, l.bob), l.met(l.alice, l.carol)
+	withBob, withCarol := l.app().CarryTap(l.alice, l.bob), l.app().CarryTap(l.alice, l.carol)
 	if _, err := own.Unfriend(ctx, withCarol, 0); err != nil {
 		t.Fatal(err)
 	}
@@ -189,7 +189,7 @@ func TestBlockSides(t *testing.T) {
 	if err != nil || !block.GetBlocked() || block.GetFriendship() != 0 {
 		t.Fatalf("got %v, %v, want that he is blocked", block, err)
 	}
-	l.settled(l.met(l.alice, l.bob)) // which makes them no friends
+	l.settled(l.app().CarryTap(l.alice, l.bob)) // which makes them no friends
 
 	blocked := 0
 	for p, err := range own.Blocked(ctx, 0) {
@@ -217,7 +217,7 @@ func TestBlockSides(t *testing.T) {
 	if p, err := own.Unblock(ctx, l.bob.Wearer, block.GetLastBlock()); err != nil || p.GetBlocked() {
 		t.Errorf("got %v, %v, want that he is blocked no more", p, err)
 	}
-	seq := l.met(l.alice, l.bob)
+	seq := l.app().CarryTap(l.alice, l.bob)
 	if p, err := l.bob.Session.Pair(ctx, l.alice.Wearer, seq); err != nil || p.GetFriendship() != seq {
 		t.Errorf("got %v, %v, want that they are friends again", p, err)
 	}

@@ -44,7 +44,7 @@ func TestSignInByEmail(t *testing.T) {
 	t.Parallel()
 	e := startMail(t, withLogin)
 	ctx := t.Context()
-	e.Import(guestHeader+anaRow, "Attendees", false)
+	e.ImportList("*", guestHeader+anaRow, eventtest.Into("Attendees", false))
 	ana := e.RedeemOnNewPhone(e.AskForLink(" mailto:ＡＮＡ＠example.org\u200b"))
 	if e.SetEmail(ana, "Ana Díaz <ana@example.org>", eventtest.EveryUse) {
 		t.Error("the address of a mailed invitation had to be confirmed")
@@ -198,7 +198,7 @@ func TestEmailGivesNoLastingWayIn(t *testing.T) {
 		e, links := start(t, anaRow+benRow)
 		ana := e.RedeemOnNewPhone(links["Ana"])
 		e.SetEmail(ana, "ana@example.org", eventtest.EveryUse)
-		e.Import(guestHeader+"100,1,Dora New,dora@example.org,Attending\n101,2,Eli Next,eli@example.org,Attending\n", "Attendees", true)
+		e.ImportList("*", guestHeader+"100,1,Dora New,dora@example.org,Attending\n101,2,Eli Next,eli@example.org,Attending\n", eventtest.Into("Attendees", true))
 		e.WantAddress(ana, "ana@example.org")
 		e.WantNoLink("ben@example.org")
 		for _, address := range []string{"dora@example.org", "eli@example.org"} {

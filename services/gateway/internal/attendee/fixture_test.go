@@ -12,7 +12,6 @@ import (
 	"pinfold/internal/organiser/mailer/smtptest"
 	"pinfold/internal/security/access"
 	"pinfold/internal/testkit/eventtest"
-	cardv1 "pinfold/proto/pinfold/card/v1"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/services/gateway/internal/apitest"
 	"pinfold/services/gateway/server"
@@ -112,34 +111,8 @@ func startLives(t *testing.T) *lives {
 	return l
 }
 
-// met has two people tap their pins, and returns where the log has it.
-func (l *lives) met(a, b *eventtest.Person) (seq uint64) {
-	l.t.Helper()
-	one, other := eventtest.TapPins(l.t, a, b)
-	return l.delivered(one, other)
-}
-
-func (l *lives) delivered(halves ...client.Signed) (seq uint64) {
-	l.t.Helper()
-	r, err := l.alice.Session.Deliver(l.t.Context(), halves...)
-	if err != nil {
-		l.t.Fatal(err)
-	}
-	for _, a := range r.GetAnswers() {
-		if err := client.Refusal(a); err != nil {
-			l.t.Fatal(err)
-		}
-	}
-	return r.GetSeq()
-}
-
-// change changes alice's card at the first gateway.
-func (l *lives) change(change func(*cardv1.Card)) {
-	l.t.Helper()
-	if _, err := l.alice.Session.ChangeCard(l.t.Context(), change); err != nil {
-		l.t.Fatal(err)
-	}
-}
+// app returns Alice's app, at the first gateway.
+func (l *lives) app() eventtest.App { return eventtest.AppOf(l.t, l.alice) }
 
 // settled waits until all services have come so far.
 func (l *lives) settled(seq uint64) {

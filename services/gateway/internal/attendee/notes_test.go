@@ -66,7 +66,7 @@ func TestNoteLife(t *testing.T) {
 			eventtest.WantRefused(t, "a note about "+name, err, codes.NotFound, "NOT_FRIENDS")
 		}
 	}
-	friendship := l.met(l.alice, l.bob)
+	friendship := l.app().CarryTap(l.alice, l.bob)
 	eventtest.WriteNote(t, l.sessions[l.alice][1], l.bob, "a draft") // without waiting for the friendship
 	checkNoteConflicts(t, l)
 	const note = "Café at noon\nsecret words"
@@ -96,7 +96,7 @@ func TestNoteLife(t *testing.T) {
 	}
 	_, err := alice.SetNote(ctx, bob, "more")
 	eventtest.WantRefused(t, "a note about a former friend", err, codes.NotFound, "NOT_FRIENDS")
-	if got := eventtest.FriendDetails(t, alice, l.met(l.alice, l.bob))[bob.String()].GetPrivateNote(); got != note {
+	if got := eventtest.FriendDetails(t, alice, l.app().CarryTap(l.alice, l.bob))[bob.String()].GetPrivateNote(); got != note {
 		t.Errorf("friends again: got %q, want the note", got)
 	}
 	if _, err := l.bob.Session.Block(ctx, l.alice.Wearer, 0, l.bob.Pin.Counter()); err != nil {
@@ -107,7 +107,7 @@ func TestNoteLife(t *testing.T) {
 		t.Errorf("deleted after a block: exported %q", notes)
 	}
 
-	l.met(l.alice, l.carol)
+	l.app().CarryTap(l.alice, l.carol)
 	eventtest.WriteNote(t, alice, l.carol, note)
 	eventtest.Retried(t, l.carol.Session.EraseMe)
 	if got := noteAbout(t, alice, l.carol); got != note {

@@ -49,9 +49,9 @@ func TestUpdatesOfFriends(t *testing.T) {
 	if a.Friends[ben.ID()] == nil {
 		t.Error("the request went before the friend came")
 	}
-	l.met(l.alice, l.carol)
+	l.app().CarryTap(l.alice, l.carol)
 	a.Await("friends and medals", func() bool { return len(a.Friends) == 2 && a.Face.GetFriends() == 2 && len(a.Awards.GetMedals()) == 2 })
-	l.delivered(ana.Device.Count(eventtest.SlotOfToday(), []uint16{400}))
+	l.app().Carry(ana.Device.Count(eventtest.SlotOfToday(), []uint16{400}))
 	a.Await("steps", func() bool { return len(a.Days.GetDays()) == 1 && a.Face.GetToday().GetSteps() == 400 })
 	ana.Rename("Ana")
 	eventtest.WriteNote(t, ana.Session, l.bob, "met at lunch")

@@ -22,19 +22,6 @@ func invite(g *apitest.Gateway, desk *client.Operator, identity, name string) st
 	return invitation.Code
 }
 
-func wantCodes(e *apitest.Gateway, valid bool, named map[string]string) {
-	e.T.Helper()
-	for name, code := range named {
-		_, err := gatewayv1.NewAccountServiceClient(e.GRPC).InspectCode(e.T.Context(), gatewayv1.InspectCodeRequest_builder{Code: code}.Build())
-		if !valid {
-			eventtest.WantRefused(e.T, name, err, codes.FailedPrecondition, "CODE_SPENT")
-			e.Refuses(name, client.NewPin(), code, gatewayv1.Reason_REASON_CODE_SPENT)
-		} else if err != nil {
-			e.T.Errorf("%s: %v", name, err)
-		}
-	}
-}
-
 func TestCodesOfRevokedStaff(t *testing.T) {
 	t.Parallel()
 	e, ctx := apitest.Start(t), t.Context()
@@ -61,17 +48,17 @@ func TestCodesOfRevokedStaff(t *testing.T) {
 	void["a walk-in, with the next token"] = invite(e, desk, "walk-in 1", "Wanda")
 
 	revoke(false)
-	wantCodes(e, false, void)
-	wantCodes(e, true, map[string]string{"an imported invitation": imported})
+	e.WantCodes(e.GRPC, false, void)
+	e.WantCodes(e.GRPC, true, map[string]string{"an imported invitation": imported})
 	listed, err := gatewayv1.NewDeskServiceClient(e.Operator(owner.Bearer)).ListRevokedCodes(ctx, gatewayv1.ListRevokedCodesRequest_builder{Token: member.GetId()}.Build())
 	e.Must(err)
 	if listed.GetUsedTotal() != 1 || listed.GetVoidedTotal() != 2 || listed.GetImportsKept() != 1 || listed.GetUsed()[0].GetDesk() != "organiser-"+member.GetId()[:4] {
 		t.Errorf("got %v, want one used code under the generated name, two void ones and one import", listed)
 	}
 	revoke(true)
-	wantCodes(e, false, map[string]string{"a voided import": imported})
+	e.WantCodes(e.GRPC, false, map[string]string{"a voided import": imported})
 	revoke(false)
-	wantCodes(e, true, map[string]string{"an import that is kept again": imported})
+	e.WantCodes(e.GRPC, true, map[string]string{"an import that is kept again": imported})
 }
 
 func TestDeniedDeskCannotMoveAccounts(t *testing.T) {

@@ -6,12 +6,11 @@ import (
 	"testing"
 	"time"
 
-	"pinfold/client"
 	"pinfold/internal/domain/fact"
 	"pinfold/internal/domain/rules"
 	"pinfold/internal/organiser/mailer/smtptest"
-	"pinfold/internal/security/access"
 	"pinfold/internal/testkit/eventtest"
+	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/services/gateway/internal/apitest"
 	"pinfold/services/gateway/server"
 )
@@ -19,12 +18,11 @@ import (
 // event is a gateway with an organiser's client.
 type event struct {
 	*apitest.Gateway
-	organiser *client.Operator
-	smtp      *smtptest.Server // nil unless the gateway sends mail
+	eventtest.GuestList
 }
 
 func eventAt(g *apitest.Gateway, smtp *smtptest.Server) *event {
-	return &event{g, g.Organiser(g.T), smtp}
+	return &event{g, eventtest.NewGuestList(g.T, g.Apps, smtp)}
 }
 
 func start(t *testing.T, options ...apitest.Option) *event {
@@ -42,7 +40,7 @@ func startMailing(t *testing.T, options ...apitest.Option) *event {
 // another starts a second gateway of the event.
 func (e *event) another(options ...apitest.Option) *event {
 	e.T.Helper()
-	return eventAt(e.Another(options...), e.smtp)
+	return eventAt(e.Another(options...), e.SMTP)
 }
 
 // mailDelay scales the waits before a notice and after a failure. The real delay is two minutes.
@@ -66,8 +64,12 @@ func alreadyClosed(c *server.Config) {
 	c.Rules = &r
 }
 
-// fullOrganiser returns an organiser's client with the roles register, support and direct.
-func fullOrganiser(g *apitest.Gateway) *client.Operator {
-	token := g.SignOperator(g.T, access.Operator{Name: "organiser", Organiser: true}, "register", "support", "direct")
-	return g.Operator(func() (string, error) { return token, nil })
+// divert changes a guest's address with the register role alone.
+func (e *event) divert(query string) {
+	e.T.Helper()
+	g := e.Guest(query)
+	g.GetAttendee().SetEmail("mallory@example.org")
+	changes := []*gatewayv1.InvitationChange{gatewayv1.InvitationChange_builder{Id: g.GetId(), Attendee: g.GetAttendee()}.Build()}
+	_, err := gatewayv1.NewImportServiceClient(e.OperatorWith(e.T, "register")).UpdateInvitations(e.T.Context(), gatewayv1.UpdateInvitationsRequest_builder{Changes: changes}.Build())
+	e.Must(err)
 }

@@ -24,7 +24,7 @@ const (
 type mailbox struct{ eventtest.MailEvent }
 
 func (e *event) mailbox() mailbox {
-	return mailbox{eventtest.MailEvent{Event: e.Event, SMTP: e.smtp, Host: e.organiser, HTTP: e.At.HTTP}}
+	return mailbox{eventtest.MailEvent{Event: e.Event, GuestList: e.GuestList, HTTP: e.At.HTTP}}
 }
 
 func (e mailbox) refuseAll(code int, text string) {
@@ -115,8 +115,8 @@ func TestMailProblemOnTwoGateways(t *testing.T) {
 
 	t.Log("So do other settings.")
 	fail()
-	d := second.mailDesk()
-	d.must(d.save(serverAt(smtptest.Start(t, smtptest.Options{}).Address, "", 60), ""))
+	d := second.MailDesk()
+	eventtest.NoError(t, d.Save(eventtest.ServerAt(smtptest.Start(t, smtptest.Options{}).Address, "", 60), ""))
 	a.wantMailProblem("", "")
 }
 

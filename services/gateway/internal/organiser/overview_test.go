@@ -1,8 +1,6 @@
 package organiser_test
 
 import (
-	"fmt"
-	"strings"
 	"testing"
 	"time"
 
@@ -16,34 +14,12 @@ import (
 	"pinfold/services/gateway/internal/apitest"
 )
 
-// wantOverview waits until the overview has this stage, these figures and these problems.
-func wantOverview(t *testing.T, w *apitest.Gateway, want string) (o *gatewayv1.Overview) {
-	t.Helper()
-	api, last := gatewayv1.NewOverviewServiceClient(w.Organiser(t)), ""
-	eventtest.Await(t, want, func() bool {
-		var err error
-		o, err = api.GetOverview(t.Context(), &gatewayv1.GetOverviewRequest{})
-		eventtest.NoError(t, err)
-		got := fmt.Sprintf("%s invited=%d mailed=%d joined=%d met=%d:",
-			strings.TrimPrefix(o.GetLifecycle().GetStage().String(), "STAGE_"), o.GetInvited(), o.GetMailed(), o.GetJoined(), o.GetMet())
-		for _, a := range o.GetAttention() {
-			got += strings.TrimSuffix(fmt.Sprintf(" %s=%d", a.GetCode(), a.GetCount()), "=0")
-		}
-		if got != want && got != last {
-			t.Log(got)
-		}
-		last = got
-		return got == want
-	})
-	return o
-}
-
 func TestOverviewOfALocalServer(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	writeTeams(t, dir, "team\nAcme\nNorthwind\nLumen\n")
 	e := apitest.Start(t, guestPins(1), branding(dir))
-	wantOverview(t, e, "OPEN invited=0 mailed=0 joined=0 met=0: local_links no_backup")
+	e.WantOverview(t, "OPEN invited=0 mailed=0 joined=0 met=0: local_links no_backup")
 	code, err := gatewayv1.NewOperatorServiceClient(e.Organiser(t)).MakePinCode(t.Context(), &gatewayv1.MakePinCodeRequest{})
 	e.Must(err)
 	e.RedeemOnNewPhone(code.GetCode())
@@ -51,7 +27,7 @@ func TestOverviewOfALocalServer(t *testing.T) {
 	_, err = gatewayv1.NewInvitationServiceClient(e.Organiser(t)).CreateInvitations(t.Context(),
 		gatewayv1.CreateInvitationsRequest_builder{Invitations: []*gatewayv1.NewInvitation{invitation.Build()}}.Build())
 	e.Must(err)
-	wantOverview(t, e, "OPEN invited=1 mailed=0 joined=1 met=0: local_links walk_ins_full links_missing=1 teams_empty=2 no_backup")
+	e.WantOverview(t, "OPEN invited=1 mailed=0 joined=1 met=0: local_links walk_ins_full links_missing=1 teams_empty=2 no_backup")
 }
 
 // adjustRules changes the rules in force. The change gets the gateway's time.
@@ -71,28 +47,28 @@ func adjustRules(t *testing.T, w *apitest.Gateway, change func(r *logv1.RulesAdo
 func TestOverviewFollowsTheEvent(t *testing.T) {
 	t.Parallel()
 	e := startMailing(t)
-	wantOverview(t, e.Gateway, "OPEN invited=0 mailed=0 joined=0 met=0: no_backup")
+	e.WantOverview(t, "OPEN invited=0 mailed=0 joined=0 met=0: no_backup")
 	_, err := gatewayv1.NewOverviewServiceClient(e.OperatorWith(t, "register", "support", "audit", "direct")).GetOverview(t.Context(), &gatewayv1.GetOverviewRequest{})
 	eventtest.WantRefused(t, "without the organiser permission", err, codes.PermissionDenied, "NOT_ALLOWED")
 
 	t.Log("Before the opening, guests and a walk-in join")
 	adjustRules(t, e.Gateway, func(r *logv1.RulesAdopted, now int64) { r.SetOpensMs(now + time.Hour.Milliseconds()) })
-	e.importList("*", guestHeader+anaRow+benRow+cleoRow+"103,4,Dai Sato,,Attending\n104,5,Eva Novak,eva@example.org,Attending\n", into("Attendees", false))
-	e.importHashes(guestHeader + "105,6,Finn Berg,finn@example.org,Attending\n")
+	e.ImportList("*", eventtest.GuestHeader+eventtest.AnaRow+eventtest.BenRow+eventtest.CleoRow+"103,4,Dai Sato,,Attending\n104,5,Eva Novak,eva@example.org,Attending\n", eventtest.Into("Attendees", false))
+	e.ImportHashes(eventtest.GuestHeader + "105,6,Finn Berg,finn@example.org,Attending\n")
 	e.divert("eva")
-	if o := wantOverview(t, e.Gateway, "NOT_OPEN invited=6 mailed=0 joined=0 met=0: links_held=1 links_missing=1 no_backup"); o.GetUnsent() != 3 || !o.GetMailConfigured() {
+	if o := e.WantOverview(t, "NOT_OPEN invited=6 mailed=0 joined=0 met=0: links_held=1 links_missing=1 no_backup"); o.GetUnsent() != 3 || !o.GetMailConfigured() {
 		t.Errorf("got %v", o)
 	}
-	e.smtp.Follow(func(step smtptest.Step, to string) error {
+	e.SMTP.Follow(func(step smtptest.Step, to string) error {
 		if step == smtptest.Rcpt && to == "cleo@example.org" {
 			return smtptest.Reply(550, "5.1.1 No such user")
 		}
 		return nil
 	})
-	e.wantMailed(e.mail(gatewayv1.MailingOptions_builder{}), "Ana Ben")
-	ana, walkIn := e.RedeemOnNewPhone(e.guest("ana").GetLink()), e.RedeemOnNewPhone(e.JoinCode())
+	e.WantMailed(e.SendMailing(gatewayv1.MailingOptions_builder{}), "Ana Ben")
+	ana, walkIn := e.RedeemOnNewPhone(e.Guest("ana").GetLink()), e.RedeemOnNewPhone(e.JoinCode())
 	e.RedeemOnNewPhone(e.DeviceCode(ana))
-	o := wantOverview(t, e.Gateway, "NOT_OPEN invited=6 mailed=2 joined=2 met=0: mail_refused=1 links_held=1 links_missing=1 no_backup")
+	o := e.WantOverview(t, "NOT_OPEN invited=6 mailed=2 joined=2 met=0: mail_refused=1 links_held=1 links_missing=1 no_backup")
 	if o.GetUnsent() != 0 || o.GetRemindable() != 1 || o.GetNotJoined() != 5 || o.GetWalkInPlaces() != 29 || o.GetLastMailedMs() == 0 {
 		t.Errorf("got %v", o)
 	}
@@ -101,23 +77,23 @@ func TestOverviewFollowsTheEvent(t *testing.T) {
 	adjustRules(t, e.Gateway, func(r *logv1.RulesAdopted, _ int64) { r.SetOpensMs(0); r.SetQrTaps(false) })
 	e.AddSession(&ana.Person, ana.Session)
 	e.Befriend(t, &ana.Person, &walkIn.Person)
-	wantOverview(t, e.Gateway, "OPEN invited=6 mailed=2 joined=2 met=2: qr_taps_off mail_refused=1 links_held=1 links_missing=1 no_backup")
+	e.WantOverview(t, "OPEN invited=6 mailed=2 joined=2 met=2: qr_taps_off mail_refused=1 links_held=1 links_missing=1 no_backup")
 
 	t.Log("It closes and is finished")
 	adjustRules(t, e.Gateway, func(r *logv1.RulesAdopted, now int64) { r.SetClosesMs(now) })
-	life := wantOverview(t, e.Gateway, "UPLOADING invited=6 mailed=2 joined=2 met=2: no_backup").GetLifecycle()
+	life := e.WantOverview(t, "UPLOADING invited=6 mailed=2 joined=2 met=2: no_backup").GetLifecycle()
 	if life.GetMayFinish() || life.GetReportMs() != 0 || life.GetFinishAdvisedMs()-life.GetClosesMs() != (30*24*time.Hour).Milliseconds() {
 		t.Errorf("got %v", life)
 	}
 	e.SetClosing(t, client.Now().Add(-31*24*time.Hour), time.Hour)
-	wantOverview(t, e.Gateway, "CLOSED invited=6 mailed=2 joined=2 met=2: finish_due no_backup")
+	e.WantOverview(t, "CLOSED invited=6 mailed=2 joined=2 met=2: finish_due no_backup")
 	_, _, err = e.OperatorWith(t, "direct").Finish(t.Context())
 	e.Must(err)
 	for _, err := range e.OperatorWith(t, "audit").Report(t.Context(), &gatewayv1.BuildReportRequest{}) {
 		e.Must(err)
 	}
 	e.Restart()
-	life = wantOverview(t, e.Gateway, "FINISHED invited=6 mailed=0 joined=2 met=2:").GetLifecycle()
+	life = e.WantOverview(t, "FINISHED invited=6 mailed=0 joined=2 met=2:").GetLifecycle()
 	if life.GetFinishedBy() == "" || life.GetFinishedMs() == 0 || life.GetReportMs() < life.GetFinishedMs() {
 		t.Errorf("got %v", life)
 	}

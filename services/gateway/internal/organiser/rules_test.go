@@ -28,7 +28,7 @@ type rulesEditor struct {
 }
 
 func editRules(g *apitest.Gateway) rulesEditor {
-	o := fullOrganiser(g)
+	o := g.FullOrganiser(g.T)
 	return rulesEditor{gatewayv1.NewRulesServiceClient(o), g.T, o}
 }
 

@@ -14,60 +14,11 @@ import (
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
-type staffGrant = gatewayv1.CreateStaffLinkRequest_builder
-
-var (
-	deskGrant      = staffGrant{Label: "Dana Desk", Roles: []string{"register", "support"}}
-	organiserGrant = staffGrant{Label: "Olga Organiser", Roles: []string{"register", "support", "audit", "direct"}, Organiser: true}
-)
-
-func (e *event) as(b *eventtest.StaffBrowser) gatewayv1.StaffServiceClient {
-	return gatewayv1.NewStaffServiceClient(e.Operator(b.Bearer))
-}
-
-func (e *event) link(by *eventtest.StaffBrowser, grant staffGrant) string {
-	e.T.Helper()
-	link, err := e.TryStaffLink(by, grant)
-	e.Must(err)
-	return link
-}
-
-func (e *event) enrol(link string) *eventtest.StaffBrowser {
-	e.T.Helper()
-	return eventtest.EnrolStaff(e.T, e.GRPC, link)
-}
-
 func (e *event) revoke(by *eventtest.StaffBrowser, id string) *gatewayv1.RevokeStaffResponse {
 	e.T.Helper()
-	r, err := e.as(by).RevokeStaff(e.T.Context(), gatewayv1.RevokeStaffRequest_builder{Id: id}.Build())
+	r, err := e.AsStaff(by).RevokeStaff(e.T.Context(), gatewayv1.RevokeStaffRequest_builder{Id: id}.Build())
 	e.Must(err)
 	return r
-}
-
-func (e *event) call(b *eventtest.StaffBrowser) error {
-	_, err := gatewayv1.NewOperatorServiceClient(e.GRPC).GetRules(eventtest.WithToken(e.T.Context(), b.Token), &gatewayv1.GetRulesRequest{})
-	return err
-}
-
-func (e *event) wantIn(what string, b *eventtest.StaffBrowser) {
-	e.T.Helper()
-	if err := b.Renew(e.T, e.GRPC); err != nil {
-		e.T.Errorf("%s cannot renew: %v", what, err)
-	} else if err := e.call(b); err != nil {
-		e.T.Errorf("%s cannot call: %v", what, err)
-	}
-}
-
-// wantOut checks that the member can neither renew nor use the last token.
-func (e *event) wantOut(what string, b *eventtest.StaffBrowser) {
-	e.T.Helper()
-	eventtest.WantRefused(e.T, what+" renews", b.Renew(e.T, e.GRPC), codes.Unauthenticated, "SESSION_ENDED")
-	eventtest.WantRefused(e.T, what+" calls", e.call(b), codes.Unauthenticated, "NO_TOKEN")
-}
-
-func (e *event) wantSpent(what, link string) {
-	e.T.Helper()
-	eventtest.WantRefused(e.T, what, eventtest.NewStaffBrowser().Enrol(e.T.Context(), e.GRPC, link), codes.FailedPrecondition, "CODE_SPENT")
 }
 
 func TestStaffOnTwoGateways(t *testing.T) {
@@ -79,11 +30,11 @@ func TestStaffOnTwoGateways(t *testing.T) {
 	t.Log("Looking at a link does not spend it, and only the same key can repeat an enrolment")
 	_, err := anyone.InspectStaffLink(ctx, gatewayv1.InspectStaffLinkRequest_builder{Link: first}.Build())
 	a.Must(err)
-	owner := a.enrol(first)
-	a.Must(b.call(owner))
+	owner := a.EnrolStaff(first)
+	a.Must(b.CallAs(owner))
 	a.Must(owner.Enrol(ctx, b.GRPC, first))
-	b.wantSpent("a used link", first)
-	b.wantSpent("an unknown link", eventtest.NewStaffSecret())
+	b.WantSpent("a used link", first)
+	b.WantSpent("an unknown link", eventtest.NewStaffSecret())
 
 	t.Log("A renewal works once, and only with the enrolled key")
 	renewal := gatewayv1.RenewStaffTokenRequest_builder{Proof: owner.Proof(t, "")}.Build()
@@ -96,19 +47,19 @@ func TestStaffOnTwoGateways(t *testing.T) {
 	eventtest.WantRefused(t, "another key", otherKey.Renew(t, b.GRPC), codes.Unauthenticated, "SESSION_ENDED")
 
 	t.Log("A token without its key creates no link, and nobody grants or revokes more than they have")
-	desk, clerk := b.enrol(a.link(owner, deskGrant)), b.enrol(a.link(owner, staffGrant{Label: "Clerk", Roles: []string{"support"}, Organiser: true}))
-	_, err = a.TryStaffLink(&eventtest.StaffBrowser{Token: owner.Token}, deskGrant)
+	desk, clerk := b.EnrolStaff(a.StaffLink(owner, eventtest.DeskGrant)), b.EnrolStaff(a.StaffLink(owner, eventtest.StaffGrant{Label: "Clerk", Roles: []string{"support"}, Organiser: true}))
+	_, err = a.TryStaffLink(&eventtest.StaffBrowser{Token: owner.Token}, eventtest.DeskGrant)
 	eventtest.WantRefused(t, "a link without a proof", err, codes.InvalidArgument, "MALFORMED")
 	for name, by := range map[string]*eventtest.StaffBrowser{"another key": otherKey, "a desk": desk, "an organiser without the role": clerk} {
-		_, err = a.TryStaffLink(by, deskGrant)
+		_, err = a.TryStaffLink(by, eventtest.DeskGrant)
 		eventtest.WantRefused(t, "a link by "+name, err, codes.PermissionDenied, "NOT_ALLOWED")
 		if err != nil && strings.Contains(err.Error(), "pinfold admin") {
 			t.Errorf("%s is told to run a command: %v", name, err)
 		}
 	}
-	_, err = a.as(clerk).RevokeStaff(ctx, gatewayv1.RevokeStaffRequest_builder{Id: owner.GetId()}.Build())
+	_, err = a.AsStaff(clerk).RevokeStaff(ctx, gatewayv1.RevokeStaffRequest_builder{Id: owner.GetId()}.Build())
 	eventtest.WantRefused(t, "revoking a member with more roles", err, codes.PermissionDenied, "NOT_ALLOWED")
-	for name, grant := range map[string]staffGrant{
+	for name, grant := range map[string]eventtest.StaffGrant{
 		"no label": {Label: " \n", Roles: []string{"support"}}, "no role": {Label: "A", Organiser: true}, "an unknown role": {Label: "A", Roles: []string{"root"}},
 		"a past expiry": {Label: "A", Roles: []string{"support"}, ExpiresMs: 1},
 	} {
@@ -117,9 +68,9 @@ func TestStaffOnTwoGateways(t *testing.T) {
 	}
 
 	t.Log("A revocation reaches the other gateway, ends streams and voids unused links")
-	second := a.enrol(a.link(owner, organiserGrant))
-	child, unused := a.enrol(a.link(second, organiserGrant)), b.link(second, deskGrant)
-	grandchild := a.enrol(a.link(child, deskGrant))
+	second := a.EnrolStaff(a.StaffLink(owner, eventtest.OrganiserGrant))
+	child, unused := a.EnrolStaff(a.StaffLink(second, eventtest.OrganiserGrant)), b.StaffLink(second, eventtest.DeskGrant)
+	grandchild := a.EnrolStaff(a.StaffLink(child, eventtest.DeskGrant))
 	stream, err := grpc_health_v1.NewHealthClient(b.GRPC).Watch(eventtest.WithToken(ctx, second.Token), &grpc_health_v1.HealthCheckRequest{})
 	a.Must(err)
 	_, err = stream.Recv()
@@ -131,19 +82,19 @@ func TestStaffOnTwoGateways(t *testing.T) {
 	}
 	t.Logf("the stream on the other gateway ended %v after RevokeStaff was called", time.Since(began))
 	eventtest.WantRefused(t, "the open stream", err, codes.Unauthenticated, "NO_TOKEN")
-	b.wantOut("a revoked member", second)
-	b.wantSpent("a revoked member's link", unused)
-	b.wantIn("a member whom they enrolled", child)
+	b.WantOut("a revoked member", second)
+	b.WantSpent("a revoked member's link", unused)
+	b.WantIn("a member whom they enrolled", child)
 	if got := result.GetEnrolled(); len(got) != 2 || got[0].GetId() != child.GetId() || got[1].GetId() != grandchild.GetId() || result.GetLinksVoided() != 1 {
 		t.Errorf("got %v, want both descendants and one link", result)
 	}
 
 	t.Log("Signing out leaves the member's links valid")
-	device := a.link(child, organiserGrant)
-	_, err = a.as(child).SignOutStaff(ctx, &gatewayv1.SignOutStaffRequest{})
+	device := a.StaffLink(child, eventtest.OrganiserGrant)
+	_, err = a.AsStaff(child).SignOutStaff(ctx, &gatewayv1.SignOutStaffRequest{})
 	a.Must(err)
-	b.wantOut("a member who signed out", child)
-	b.enrol(device)
+	b.WantOut("a member who signed out", child)
+	b.EnrolStaff(device)
 
 	t.Log("What an operator token enrols expires with the token, and is revoked with it")
 	key, err := access.ReadOperatorKey(filepath.Join(a.Keys, access.OperatorKeyFile))
@@ -152,24 +103,24 @@ func TestStaffOnTwoGateways(t *testing.T) {
 	issued := access.Operator{ID: access.NewTokenID(), Name: "temp", Roles: access.Roles(), Organiser: true, Issued: now, Ends: now.Add(time.Hour).Truncate(time.Second)}
 	token, err := key.Sign(issued, eventtest.Games, now)
 	a.Must(err)
-	heir := a.enrol(a.link(&eventtest.StaffBrowser{Token: token}, organiserGrant))
-	heirsHeir := a.enrol(a.link(heir, deskGrant))
+	heir := a.EnrolStaff(a.StaffLink(&eventtest.StaffBrowser{Token: token}, eventtest.OrganiserGrant))
+	heirsHeir := a.EnrolStaff(a.StaffLink(heir, eventtest.DeskGrant))
 	if heirsHeir.GetExpiresMs() != issued.Ends.UnixMilli() {
 		t.Errorf("the enrolment expires at %d, want %v", heirsHeir.GetExpiresMs(), issued.Ends)
 	}
 	b.Deny(issued.Denial())
-	b.wantOut("a member whom a denied token enrolled", heir)
-	b.wantOut("a member who descends from a denied token", heirsHeir)
+	b.WantOut("a member whom a denied token enrolled", heir)
+	b.WantOut("a member who descends from a denied token", heirsHeir)
 }
 
 func TestStaffOutliveTheEvent(t *testing.T) {
 	t.Parallel()
 	g := start(t, alreadyClosed)
-	owner := g.enrol(g.SignedStaffLink())
+	owner := g.EnrolStaff(g.SignedStaffLink())
 	eventtest.Await(t, "the log's time to pass the closing", func() bool {
 		_, _, err := g.Operator(owner.Bearer).Finish(t.Context())
 		return err == nil
 	})
-	g.wantIn("the organiser", owner)
-	g.enrol(g.link(owner, deskGrant))
+	g.WantIn("the organiser", owner)
+	g.EnrolStaff(g.StaffLink(owner, eventtest.DeskGrant))
 }

@@ -38,8 +38,8 @@ func TestWallPinConsent(t *testing.T) {
 	dir := t.TempDir()
 	e := start(t, branding(dir))
 	other, desk := e.Another(), e.OperatorWith(t, "support")
-	e.importList("*", "Name,Organisation\nAna,Atlantis\nBen,\n", into("Attendees", false))
-	ana, ben := e.RedeemInApp(e.guest("ana").GetLink()), other.RedeemInApp(e.guest("ben").GetLink())
+	e.ImportList("*", "Name,Organisation\nAna,Atlantis\nBen,\n", eventtest.Into("Attendees", false))
+	ana, ben := e.RedeemInApp(e.Guest("ana").GetLink()), other.RedeemInApp(e.Guest("ben").GetLink())
 	ana.Meet(ben)
 	restrict := func(to gatewayv1.Restriction) {
 		_, err := desk.Restrict(ctx, ana.Wearer(), to)

@@ -2,12 +2,7 @@ package organiser_test
 
 import (
 	"context"
-	"slices"
-	"strings"
 	"testing"
-	"time"
-
-	"google.golang.org/grpc"
 
 	"pinfold/client"
 	"pinfold/internal/testkit/eventtest"
@@ -16,74 +11,6 @@ import (
 	rewardsv1 "pinfold/proto/pinfold/rewards/v1"
 	"pinfold/services/gateway/internal/apitest"
 )
-
-// screen is a wall as who looks at it sees it.
-type screen struct {
-	people  map[uint32]string
-	friends map[[2]uint32]bool
-}
-
-func (s *screen) take(m *gatewayv1.WatchWallResponse) {
-	if m.GetAnew() {
-		s.people, s.friends = map[uint32]string{}, map[[2]uint32]bool{}
-	}
-	for _, p := range m.GetPeople() {
-		s.people[p.GetNumber()] = p.GetName()
-	}
-	for _, number := range m.GetGone() {
-		delete(s.people, number)
-	}
-	for _, f := range m.GetFriendships() {
-		s.friends[[2]uint32{f.GetA(), f.GetB()}] = true
-	}
-	for _, f := range m.GetEnded() {
-		delete(s.friends, [2]uint32{f.GetA(), f.GetB()})
-		delete(s.friends, [2]uint32{f.GetB(), f.GetA()})
-	}
-}
-
-// String returns the names of the people, and of friends both, in order.
-func (s *screen) String() string {
-	var all []string
-	for _, name := range s.people {
-		all = append(all, name)
-	}
-	for f := range s.friends {
-		if a, here := s.people[f[0]]; here {
-			if b, here := s.people[f[1]]; here {
-				all = append(all, min(a, b)+"-"+max(a, b))
-			}
-		}
-	}
-	slices.Sort(all)
-	return strings.Join(all, " ")
-}
-
-// lookAt watches the wall without a token, and hands on what is seen whenever that is something else.
-func lookAt(t *testing.T, conn grpc.ClientConnInterface) <-chan string {
-	t.Helper()
-	ctx, cancel := context.WithCancel(t.Context())
-	seen, ended := make(chan string, 1000), make(chan struct{})
-	t.Cleanup(func() { cancel(); <-ended })
-	go func() {
-		defer close(ended)
-		stream, err := gatewayv1.NewWallServiceClient(conn).WatchWall(ctx, &gatewayv1.WatchWallRequest{})
-		for s, last := (&screen{}), "nothing"; err == nil; {
-			var m *gatewayv1.WatchWallResponse
-			if m, err = stream.Recv(); err != nil {
-				break
-			}
-			if s.take(m); s.String() != last {
-				last = s.String()
-				seen <- last
-			}
-		}
-		if ctx.Err() == nil {
-			t.Errorf("the watch ended: %v", err)
-		}
-	}()
-	return seen
-}
 
 // TestWallWalkers: of those who walked most, the wall shows who stands on it, for as long as they do.
 func TestWallWalkers(t *testing.T) {
@@ -134,23 +61,7 @@ func TestWall(t *testing.T) {
 	var screens []<-chan string
 	for range 5 {
 		for _, at := range gateways {
-			screens = append(screens, lookAt(t, at.GRPC))
-		}
-	}
-	everybody := func(what, want string) {
-		t.Helper()
-		end := time.After(eventtest.Timeout)
-		for i, seen := range screens {
-			for got := ""; got != want; {
-				select {
-				case got = <-seen:
-				case <-end:
-					t.Fatalf("%s: screen %d shows %q, want %q", what, i, got, want)
-				}
-				if strings.Contains(got, "Carol") {
-					t.Fatalf("%s: screen %d shows %q", what, i, got)
-				}
-			}
+			screens = append(screens, eventtest.LookAt(t, at.GRPC))
 		}
 	}
 	everyone := cardv1.Audience_AUDIENCE_EVERYONE
@@ -165,26 +76,26 @@ func TestWall(t *testing.T) {
 	g.Befriend(t, alice, carol)
 	friendship := g.Befriend(t, alice, bob)
 	changeAlice(func(c *cardv1.Card) { c.SetName(eventtest.Field("Alice", everyone)); c.SetOnWall(true) })
-	everybody("both allow it", "Alice Alice-Bob Bob")
-	screens = append(screens, lookAt(t, gateways[1].GRPC))
+	eventtest.AwaitScreens(t, screens, "both allow it", "Alice Alice-Bob Bob", "Carol")
+	screens = append(screens, eventtest.LookAt(t, gateways[1].GRPC))
 	if _, err := alice.Session.Unfriend(t.Context(), friendship, alice.Pin.Counter()); err != nil {
 		t.Fatal(err)
 	}
-	everybody("they are friends no more", "Alice Bob")
+	eventtest.AwaitScreens(t, screens, "they are friends no more", "Alice Bob", "Carol")
 	for what, change := range map[string]func(c *cardv1.Card, on bool){
 		"a ghost":               (*cardv1.Card).SetGhost,
 		"one who is unlisted":   (*cardv1.Card).SetUnlisted,
 		"one who takes it back": func(c *cardv1.Card, on bool) { c.SetOnWall(!on) },
 	} {
 		changeAlice(func(c *cardv1.Card) { change(c, true) })
-		everybody(what, "Bob")
+		eventtest.AwaitScreens(t, screens, what, "Bob", "Carol")
 		changeAlice(func(c *cardv1.Card) { change(c, false) })
-		everybody(what+" no more", "Alice Bob")
+		eventtest.AwaitScreens(t, screens, what+" no more", "Alice Bob", "Carol")
 	}
 	if err := alice.Session.EraseMe(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	everybody("one who was erased", "Bob")
+	eventtest.AwaitScreens(t, screens, "one who was erased", "Bob", "Carol")
 }
 
 // TestNamesOnLeaderboards: a line has what its wearer shows to everyone. Of who does not want to be listed it has nothing but a rank,
