@@ -11,40 +11,14 @@ import (
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
 
-const (
-	guestHeader = "Order #,Attendee #,Name,Email,Attendee Status\n"
-	anaRow      = "100,1,Ana Díaz,ana@example.org,Attending\n"
-	benRow      = "101,2,Ben Okri,ben@example.org,Attending\n"
-	cleoRow     = "102,3,Cleo Park,cleo@example.org,Attending\n"
-)
-
 // withLogin describes an SMTP server that requires STARTTLS and a login.
 var withLogin = smtptest.Options{Security: smtptest.StartTLS, User: "team", Password: "correct horse"}
-
-func (e mailEvent) works(link string) bool {
-	_, err := e.InspectCode(e.T.Context(), link)
-	return err == nil
-}
-
-// guestID returns the id of the only guest who matches the query.
-func (e mailEvent) guestID(query string) string {
-	e.T.Helper()
-	var ids []string
-	for g, err := range e.Host.Guests(e.T.Context(), gatewayv1.GuestSelection_builder{Query: query}.Build()) {
-		e.Must(err)
-		ids = append(ids, g.GetId())
-	}
-	if len(ids) != 1 {
-		e.T.Fatalf("%q matches the guests %q, want one", query, ids)
-	}
-	return ids[0]
-}
 
 func TestSignInByEmail(t *testing.T) {
 	t.Parallel()
 	e := startMail(t, withLogin)
 	ctx := t.Context()
-	e.ImportList("*", guestHeader+anaRow, eventtest.Into("Attendees", false))
+	e.ImportList("*", eventtest.GuestHeader+eventtest.AnaRow, eventtest.Into("Attendees", false))
 	ana := e.RedeemOnNewPhone(e.AskForLink(" mailto:ＡＮＡ＠example.org\u200b"))
 	if e.SetEmail(ana, "Ana Díaz <ana@example.org>", eventtest.EveryUse) {
 		t.Error("the address of a mailed invitation had to be confirmed")
@@ -52,7 +26,7 @@ func TestSignInByEmail(t *testing.T) {
 	recovery := e.RecoveryCode(ana)
 	link := e.AskForLink("Ana@Example.org")
 	found, err := gatewayv1.NewAccountServiceClient(ana.Session).InspectCode(ctx, gatewayv1.InspectCodeRequest_builder{Code: link}.Build())
-	if err != nil || !found.GetEmailed() || !e.works(recovery) {
+	if err != nil || !found.GetEmailed() || !e.Works(recovery) {
 		t.Errorf("got %v, %v, want a sign-in code that leaves the recovery link", found, err)
 	}
 	tablet := e.RedeemOnNewPhone(link)
@@ -124,10 +98,10 @@ func TestEmailGivesNoLastingWayIn(t *testing.T) {
 	start := func(t *testing.T, rows string) (mailEvent, map[string]string) {
 		t.Parallel()
 		e := startMail(t, withLogin)
-		return e, e.MailedLinks(guestHeader + rows)
+		return e, e.MailedLinks(eventtest.GuestHeader + rows)
 	}
 	t.Run("shared address", func(t *testing.T) {
-		e, links := start(t, anaRow+strings.Replace(benRow, "ben@", "ANA@", 1))
+		e, links := start(t, eventtest.AnaRow+strings.Replace(eventtest.BenRow, "ben@", "ANA@", 1))
 		ana := e.RedeemOnNewPhone(links["Ana"])
 		state, err := e.OfferEmail(ana, "ana@example.org", eventtest.EveryUse)
 		if e.Must(err); state.GetAddress() != "" {
@@ -148,7 +122,7 @@ func TestEmailGivesNoLastingWayIn(t *testing.T) {
 		e.WantNoLink("ana@example.org")
 	})
 	t.Run("swapped slip", func(t *testing.T) {
-		e, links := start(t, anaRow+benRow)
+		e, links := start(t, eventtest.AnaRow+eventtest.BenRow)
 		ben := e.RedeemOnNewPhone(links["Ana"])
 		if state, err := e.OfferEmail(ben, "ben@example.org", eventtest.EveryUse); err != nil || state.GetAddress() != "" {
 			t.Fatalf("got %v, %v, want a pending address", state, err)
@@ -159,7 +133,7 @@ func TestEmailGivesNoLastingWayIn(t *testing.T) {
 		e.SetEmail(ben, "ana@example.org", eventtest.EveryUse)
 		intruder, unused := e.RedeemOnNewPhone(e.AskForLink("ana@example.org")), e.AskForLink("ana@example.org")
 		_, err := gatewayv1.NewInvitationServiceClient(e.OperatorWith(t, "support")).RevokeInvitation(t.Context(),
-			gatewayv1.RevokeInvitationRequest_builder{Id: e.guestID("Ana")}.Build())
+			gatewayv1.RevokeInvitationRequest_builder{Id: e.Guest("Ana").GetId()}.Build())
 		e.Must(err)
 		e.WantAddress(ben, "")
 		e.WantSignedOut("Ana", intruder)
@@ -167,7 +141,7 @@ func TestEmailGivesNoLastingWayIn(t *testing.T) {
 		e.WantNoLink("ana@example.org")
 	})
 	t.Run("found slip", func(t *testing.T) {
-		e, links := start(t, anaRow+benRow+cleoRow)
+		e, links := start(t, eventtest.AnaRow+eventtest.BenRow+eventtest.CleoRow)
 		for name, takeBack := range map[string]func(*eventtest.CodeHolder) *eventtest.CodeHolder{
 			"Ana": func(thief *eventtest.CodeHolder) *eventtest.CodeHolder { return e.RedeemOnNewPhone(e.DeskCode(thief)) },
 			"Ben": func(*eventtest.CodeHolder) *eventtest.CodeHolder {
@@ -195,10 +169,10 @@ func TestEmailGivesNoLastingWayIn(t *testing.T) {
 		e.WantSignedOut("the thief", intruder)
 	})
 	t.Run("transferred ticket", func(t *testing.T) {
-		e, links := start(t, anaRow+benRow)
+		e, links := start(t, eventtest.AnaRow+eventtest.BenRow)
 		ana := e.RedeemOnNewPhone(links["Ana"])
 		e.SetEmail(ana, "ana@example.org", eventtest.EveryUse)
-		e.ImportList("*", guestHeader+"100,1,Dora New,dora@example.org,Attending\n101,2,Eli Next,eli@example.org,Attending\n", eventtest.Into("Attendees", true))
+		e.ImportList("*", eventtest.GuestHeader+"100,1,Dora New,dora@example.org,Attending\n101,2,Eli Next,eli@example.org,Attending\n", eventtest.Into("Attendees", true))
 		e.WantAddress(ana, "ana@example.org")
 		e.WantNoLink("ben@example.org")
 		for _, address := range []string{"dora@example.org", "eli@example.org"} {
@@ -206,7 +180,7 @@ func TestEmailGivesNoLastingWayIn(t *testing.T) {
 				t.Errorf("%s opened Ana's account", address)
 			}
 		}
-		if e.works(links["Ben"]) || e.RedeemOnNewPhone(e.AskForLink("ana@example.org")).Wearer != ana.Wearer {
+		if e.Works(links["Ben"]) || e.RedeemOnNewPhone(e.AskForLink("ana@example.org")).Wearer != ana.Wearer {
 			t.Error("want Ben's link revoked, and Ana's account still hers")
 		}
 	})
