@@ -111,9 +111,9 @@ func TestHideAndSuspend(t *testing.T) {
 	}
 	troll := e.redeem(slip)
 	e.redeemed = 1
-	ana := e.join("Ana", "")
+	ana := e.join("Ana")
 	e.redeemed = 1
-	ben := e.join("Ben", "")
+	ben := e.join("Ben")
 	ana.Publish("Ana")
 	troll.Publish("Zebediah Rüde")
 	_, err = troll.SetDesign(ctx, &cardv1.Design{})
@@ -155,7 +155,7 @@ func TestHideAndSuspend(t *testing.T) {
 
 	// Suspension.
 	request := ben.WantRequests(0, 1)[0]
-	e.join("Carol", "").Scan(troll.Device.Offer(client.Now()))
+	e.join("Carol").Scan(troll.Device.Offer(client.Now()))
 	own.Await("Carol's request", func() bool { return len(own.Requests) == 1 })
 	admin("suspend", troll.ID())
 	own.Await("the notice", func() bool { return own.Account.GetRestriction() == suspended && len(own.Requests) == 0 })
@@ -220,7 +220,7 @@ func TestComplaintCommands(t *testing.T) {
 	t.Parallel()
 	e, ctx := startPinEvent(t), t.Context()
 	admin := e.deskCommand()
-	ana, ben, troll := e.join("Ana", ""), e.join("Ben", ""), e.join("Troll", "")
+	ana, ben, troll := e.join("Ana"), e.join("Ben"), e.join("Troll")
 	troll.EditCard(func(c *cardv1.Card) {
 		c.SetName(eventtest.Field("Only For Friends", cardv1.Audience_AUDIENCE_FRIENDS))
 		c.SetNote(eventtest.Field("An insult", cardv1.Audience_AUDIENCE_FRIENDS))

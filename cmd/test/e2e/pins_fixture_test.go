@@ -46,9 +46,9 @@ func (e *pinEvent) redeem(code string) eventtest.App {
 	return eventtest.Event{Apps: e.at[(e.redeemed-1)%len(e.at)].Apps, T: e.t}.RedeemInApp(code)
 }
 
-func (e *pinEvent) join(name, organisation string) eventtest.App {
+func (e *pinEvent) join(name string) eventtest.App {
 	e.t.Helper()
-	_, code := e.invite(name, organisation)
+	_, code := e.invite(name, "")
 	return e.redeem(code)
 }
 

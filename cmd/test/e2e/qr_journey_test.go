@@ -13,7 +13,7 @@ import (
 func TestQRJourney(t *testing.T) {
 	t.Parallel()
 	e := startPinEvent(t)
-	ana, ben := e.join("Ana", ""), e.join("Ben", "")
+	ana, ben := e.join("Ana"), e.join("Ben")
 	ben.Rename("Ben")
 	page := ana.Follow()
 	ana.Meet(ben)
