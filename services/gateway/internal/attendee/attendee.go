@@ -69,7 +69,7 @@ func (h *API) AddPages(mux *http.ServeMux, gate serve.Gate) { h.notify.AddPages(
 
 // Jobs returns the audience's background loops.
 func (h *API) Jobs() core.Jobs {
-	return core.Jobs{job.Storage: {h.updates.Run}, job.CleanUp: {h.accountHandler.Run}, job.Sending: {h.email.Run, h.notify.Run}}
+	return core.Jobs{job.Storage: {h.updates.Run}, job.CleanUp: {h.RunActions}, job.Sending: {h.email.Run, h.notify.Run}}
 }
 
 // Metrics returns the audience's collectors.

@@ -23,8 +23,8 @@ const (
 	actsEvery = 10 * time.Second
 )
 
-// Run calls PerformDue periodically until the context ends.
-func (h *Handler) Run(ctx context.Context) error {
+// RunActions calls PerformDue periodically until the context ends.
+func (h *Handler) RunActions(ctx context.Context) error {
 	ticker := time.NewTicker(actsEvery)
 	defer ticker.Stop()
 	failures := 0
