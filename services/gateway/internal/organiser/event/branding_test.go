@@ -48,7 +48,7 @@ func TestFullStoreDropsOnlyUnusedPictures(t *testing.T) {
 	}
 	gatewaytest.Go(t, v.Run)
 	source := brand.NewSource("", func() (fact.Rules, error) { return rules.Tokyo2020(), nil }, logger)
-	source.Follow(core.BrandStore{v})
+	source.Follow(core.BrandStore{Vault: v})
 	h := New(Options{App: &core.App{Now: gatewaytest.Now, Logger: logger, Brand: source, Vault: v}})
 
 	for name, size := range map[string]int{"picture/judo": settingstore.MaxTotal - 500_000, "team/removed": 400_000} {
