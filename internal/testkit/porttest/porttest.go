@@ -24,7 +24,7 @@ func init() { next.Store(int64(os.Getpid()) * 101) }
 func Free(t testing.TB) string {
 	t.Helper()
 	for range 1000 {
-		port := strconv.FormatInt(10_000+next.Add(1)%20_000, 10)
+		port := strconv.FormatInt(10_100+next.Add(1)%20_000, 10) // browsers refuse port 10080
 		taken, err := net.ListenPacket("udp", "127.0.0.1:"+port)
 		if err != nil {
 			continue
