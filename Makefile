@@ -72,11 +72,11 @@ JOURNEYS := ^TestDemo$$|^TestAttendeeJourney$$|^TestFinish$$
 TIER = GOGC=400 go test $(QUICK) -count 1 -timeout 10m -p $$(($(CORES) * 3)) -parallel $$(($(CORES) * 2))
 
 test: ## Run the package tests and a few whole journeys
-	$(TIER) -skip '^TestDocuments$$' ./internal/storage/... ./internal/vault ./audit ./services/gateway/... $(filter-out $(SYSTEM),$(ALL))
+	@$(TIER) -skip '^TestDocuments$$' ./internal/storage/... ./internal/vault ./audit ./services/gateway/... $(filter-out $(SYSTEM),$(ALL))
 	GOGC=400 $(RUN) '$(JOURNEYS)' $(QUICK) -parallel $$(($(CORES) * 2)) ./cmd/test/e2e
 
 system-test: ## Run the other tests of commands, whole servers and simulations
-	$(TIER) -skip '$(JOURNEYS)' ./cmd/test/e2e ./cmd/test/fault ./cmd/test/compat ./deploy $(filter $(SYSTEM),$(ALL))
+	@$(TIER) -skip '$(JOURNEYS)' ./cmd/test/e2e ./cmd/test/fault ./cmd/test/compat ./deploy $(filter $(SYSTEM),$(ALL))
 
 docs-test: ## Run the commands in the docs and compare their output
 	GOGC=400 $(RUN) TestDocuments $(QUICK) -parallel $$(($(CORES) * 2)) -timeout 10m ./docs

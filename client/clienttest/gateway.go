@@ -109,7 +109,7 @@ func Listen(t testing.TB, s Server) *bufconn.Listener {
 		server.RegisterService(g.inTurn(service), s)
 	}
 	server.Serving(true)
-	l := bufconn.Listen(1 << 20)
+	l := bufconn.Listen(1 << 17)
 	ended := make(chan error, 1)
 	go func() { ended <- server.Serve(l) }()
 	t.Cleanup(func() {

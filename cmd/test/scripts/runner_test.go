@@ -1,6 +1,6 @@
 //go:build linux
 
-package pinfold
+package scripts
 
 import (
 	"os"
@@ -20,7 +20,7 @@ type suite struct {
 func newSuite(t *testing.T, steps string) suite {
 	t.Helper()
 	t.Parallel()
-	runner, err := filepath.Abs(".ci/runner.sh")
+	runner, err := filepath.Abs("../../../.ci/runner.sh")
 	if err != nil {
 		t.Fatal(err)
 	}
