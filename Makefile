@@ -272,6 +272,7 @@ badges: ## Measure the printing of badges (ROWS)
 
 cards: ## Measure a page of friends under load, and a key rotation (CARDS)
 	$(RUN) TestCards -tags long -timeout 30m ./cmd/test/perf -cards $(CARDS)
+	$(RUN) TestThousandPins -tags long ./services/gateway/internal/attendee
 
 watchers: ## Measure the memory and latency of watches against a bare relay (VIEWERS, TAPS per second)
 	$(RUN) 'Test(Update)?Watchers$$' -tags long -timeout 60m ./cmd/test/perf -viewers $(VIEWERS) -taps $(TAPS)
