@@ -1,10 +1,8 @@
 package event
 
 import (
-	"context"
 	"errors"
 	"log/slog"
-	"path/filepath"
 	"strings"
 	"testing"
 
@@ -12,19 +10,11 @@ import (
 	"pinfold/internal/domain/rules"
 	"pinfold/internal/organiser/brand"
 	"pinfold/internal/vault"
-	"pinfold/internal/vault/kinds"
 	"pinfold/internal/vault/settingstore"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 	"pinfold/services/gateway/internal/core"
 	"pinfold/services/gateway/internal/gatewaytest"
 )
-
-// emptyRoster is the roster of an event without wearers.
-type emptyRoster struct{ vault.Roster }
-
-func (emptyRoster) Folded() fact.Seq                     { return 0 }
-func (emptyRoster) AllErased() []fact.WearerID           { return nil }
-func (emptyRoster) Wait(context.Context, fact.Seq) error { return nil }
 
 // insist repeats a call while the vault is busy, as it may be on a loaded machine.
 func insist(call func() error) error {
@@ -36,17 +26,7 @@ func insist(call func() error) error {
 }
 
 func TestFullStoreDropsOnlyUnusedPictures(t *testing.T) {
-	ctx, nc, logger := t.Context(), gatewaytest.ConnectNATS(t), slog.New(slog.DiscardHandler)
-	list, err := vault.OpenWithdrawals(filepath.Join(t.TempDir(), "withdrawals"), logger)
-	if err := errors.Join(err, vault.Create(ctx, nc, "test", 1, 1, 0)); err != nil {
-		t.Fatal(err)
-	}
-	keys := t.TempDir()
-	v, err := vault.Open(ctx, vault.Config{NATS: nc, Games: "test", Epoch: 1, Roster: emptyRoster{}, Keys: keys, Withdrawals: list, Logger: logger}, kinds.All)
-	if err != nil {
-		t.Fatal(err)
-	}
-	gatewaytest.Go(t, v.Run)
+	ctx, v, logger := t.Context(), gatewaytest.OpenVault(t), slog.New(slog.DiscardHandler)
 	source := brand.NewSource("", func() (fact.Rules, error) { return rules.Tokyo2020(), nil }, logger)
 	source.Follow(core.BrandStore{Vault: v})
 	h := New(Options{App: &core.App{Now: gatewaytest.Now, Logger: logger, Brand: source, Vault: v}})
