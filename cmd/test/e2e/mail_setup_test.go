@@ -16,6 +16,7 @@ import (
 	"pinfold/cmd/internal/cli/servecmd"
 	"pinfold/cmd/internal/harness"
 	"pinfold/internal/domain/rules"
+	"pinfold/internal/organiser/mailer/smtptest"
 	"pinfold/internal/testkit/eventtest"
 	gatewayv1 "pinfold/proto/pinfold/gateway/v1"
 )
@@ -26,6 +27,21 @@ func (e *guestEvent) restartAllowingPrivate() eventtest.MailDesk {
 	e.mailFlags.SMTPAllowPrivate = true
 	e.serve(e.Data)
 	return e.MailDesk()
+}
+
+// TestSavedServerUsesFlagCA checks that --smtp-ca also applies to a server that an organiser saves.
+func TestSavedServerUsesFlagCA(t *testing.T) {
+	t.Parallel()
+	e := startGuestEvent(t)
+	d := e.restartAllowingPrivate()
+	e.Must(d.Save(eventtest.ServerAt(e.SMTP.Address, "team", 0), "correct horse"))
+	d.WantTest("")
+	if received := e.SMTP.Take(t); len(received) != 1 || !received[0].Encrypted {
+		t.Errorf("got %v, want one encrypted message", received)
+	}
+	other := smtptest.Start(t, smtptest.Options{Security: smtptest.StartTLS})
+	e.Must(d.Save(eventtest.ServerAt(other.Address, "", 0), ""))
+	d.WantTest("mail_certificate")
 }
 
 // TestMailServerLife follows saved settings through a paused mailing, a restart, a restore and the finish.

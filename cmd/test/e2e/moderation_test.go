@@ -247,8 +247,12 @@ func TestComplaintCommands(t *testing.T) {
 	for range 2 {
 		admin("complaints", "--close", queue.GetComplaints()[1].GetId())
 	}
+	cleo := e.join("Cleo")
+	cleo.Meet(troll)
+	report(cleo, "", cardv1.Shown_builder{Name: "Only For Friends", Note: "An insult"}.Build())
+	wantText(t, "a verified card", admin("complaints"), "matched the stored card")
 	eventtest.NoError(t, troll.EraseMe(ctx))
-	wantText(t, "the queue", admin("complaints"), "again and again", "erased, together with its card", "Open complaints: 1.")
+	wantText(t, "the queue", admin("complaints"), "again and again", "erased, together with its card", "Open complaints: 2.")
 
 	ben.Publish("Rud\u0435 W\u043erd")
 	e.invite("Rud\u0435 W\u043erdsmith", "")

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"google.golang.org/grpc"
 
@@ -47,6 +48,20 @@ func TestStaffDenials(t *testing.T) {
 	deny(t, []string{"temp", "--data", e.Data, "--imports", "keep"}, "1 still work, 0 are void")
 	e.Event().WantCodes(e.GRPC, true, map[string]string{"an heir's import that is kept again": imported})
 
+	t.Log("admin token prints the expiry that enrolments inherit, and an id for admin deny")
+	var issued struct {
+		Token, ID string
+		Ends      time.Time
+	}
+	harness.RunJSON(t, &issued, "admin", "token", "--role", "register,support,audit,direct", "--organiser", "--name", "brief", "--for", "1h",
+		"--key", filepath.Join(keys, access.OperatorKeyFile))
+	heir := g.EnrolStaff(g.StaffLink(&harness.StaffBrowser{Token: issued.Token}, eventtest.DeskGrant))
+	if heir.GetExpiresMs() != issued.Ends.UnixMilli() {
+		t.Errorf("the enrolment expires at %d, want %v", heir.GetExpiresMs(), issued.Ends)
+	}
+	deny(t, []string{issued.ID, "--secrets", keys})
+	harness.Await(t, "the denial", func() bool { return g.CallAs(heir) != nil })
+
 	t.Log("admin deny takes a member's name, id or link, and outlives the deny list")
 	byLink, unusedSigned := g.StaffLink(owner, eventtest.DeskGrant), signedStaffLink(t, keys)
 	denied := []*harness.StaffBrowser{g.EnrolStaff(g.StaffLink(owner, eventtest.OrganiserGrant)), g.EnrolStaff(g.StaffLink(owner, eventtest.DeskGrant)), g.EnrolStaff(byLink)}
@@ -57,7 +72,7 @@ func TestStaffDenials(t *testing.T) {
 	}
 	g.WantSpent("a denied link", unusedSigned)
 	harness.Await(t, "the revocations", func() bool {
-		return strings.Count(harness.ReadText(t, filepath.Join(e.Data, "withdrawals")), `"staff-ended"`) >= 1+4
+		return strings.Count(harness.ReadText(t, filepath.Join(e.Data, "withdrawals")), `"staff-ended"`) >= 2+4
 	})
 	e.Must(os.Truncate(filepath.Join(keys, "operator.denied"), 0))
 	deny(t, []string{"someone-else", "--data", e.Data}) // makes the gateway read the list

@@ -164,6 +164,10 @@ func TestContactsMail(t *testing.T) {
 	e.SetClosing(t, client.Now(), 0)
 	eventtest.WantContacts(t, e.MailTo(ana, "Your 3 contacts"), "dai", "cleo", "山田 Ben")
 	e.WantContactsDone(1)
+
+	t.Log("Someone who subscribes again gets the list that they missed.")
+	e.Choose(ben, eventtest.OnlyContacts)
+	eventtest.WantContacts(t, e.MailTo(ben, "Your contact from"), "ana")
 }
 
 func TestAttendeeMailFollowsSettings(t *testing.T) {

@@ -108,7 +108,8 @@ func TestStaffOnTwoGateways(t *testing.T) {
 	if heirsHeir.GetExpiresMs() != issued.Ends.UnixMilli() {
 		t.Errorf("the enrolment expires at %d, want %v", heirsHeir.GetExpiresMs(), issued.Ends)
 	}
-	b.Deny(issued.Denial())
+	a.Must(access.Deny(a.Keys, issued.Denial()))
+	eventtest.Await(t, "the gateway to read the deny list", func() bool { return b.CallAs(heir) != nil })
 	b.WantOut("a member whom a denied token enrolled", heir)
 	b.WantOut("a member who descends from a denied token", heirsHeir)
 }
