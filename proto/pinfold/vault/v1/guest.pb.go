@@ -694,7 +694,7 @@ func (b0 Mailing_builder) Build() *Mailing {
 	return m0
 }
 
-// Lease is the vault record `mail-lease` or `import-lease`, which lets one sender or import work at a time.
+// Lease is the form in which earlier releases store the vault records `mail-lease` and `import-lease`. It matches the first fields of `Job`.
 type Lease struct {
 	state             protoimpl.MessageState `protogen:"opaque.v1"`
 	xxx_hidden_Holder string                 `protobuf:"bytes,1,opt,name=holder,proto3"`
