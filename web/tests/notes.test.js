@@ -65,6 +65,16 @@ noteTest("a late call from a suspended tab changes nothing", async () => {
 	equal(gateway.note, "newer");
 });
 
+noteTest("a tab that wakes after an unfriending lists no saved note as unsent", async () => {
+	type(a, "older"); const older = await a.nextCall();
+	const c = await newTab();
+	type(c, "newer"); await c.drain();
+	for (const tab of [a, c]) befriend(tab, undefined);
+	older.fail();
+	await until(() => a.outbox.get(setNote, "f").request.text === "newer");
+	equal([gateway.note, waitingPeople(a), waitingPeople(await newTab())], ["newer", [], []]);
+});
+
 noteTest("a merged note may exceed the limit for typing", async () => {
 	gateway.note = "p".repeat(500); await start("t".repeat(500));
 	equal([gateway.note.length, a.field.input.maxLength], [1001, 2000]);

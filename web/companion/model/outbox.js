@@ -26,6 +26,7 @@ import { isLater } from "./store.js";
  * @property {string} [key] separates independent edits of one method
  * @property {number} [madeMs] when the wearer made it
  * @property {number} [resends] raising it stops a call in flight from confirming the edit
+ * @property {boolean} [wasConfirmed] it is only sent again, in case an older call has overwritten it
  * @property {Refusal} [refused] why the gateway refused it. The edit stays until the wearer corrects or discards it.
  * @property {Requests[M][]} [earlier] the unconfirmed cards that this one replaced. The gateway may have stored one of them.
  * @property {string[]} [bases] the notes that this one was edited from. The gateway is expected to have the first.
@@ -86,7 +87,7 @@ export class Outbox extends EventTarget {
 
 	/** The unconfirmed notes. A note's key is a wearer, or a scannedID while the wearer is unknown. */
 	get notes() {
-		return Array.from(new Map([...this.#stored, ...this.#unstored]).values()).filter(edit => edit.method === setNote);
+		return Array.from(new Map([...this.#stored, ...this.#unstored]).values()).filter(edit => edit.method === setNote).filter(edit => !edit.wasConfirmed);
 	}
 
 	/** Reads the edits of all tabs. Note drafts, which release 5f59c00 stored separately, become edits. */
@@ -264,7 +265,8 @@ export class Outbox extends EventTarget {
 		});
 		const merged = conflict ? mergeNotes(text, mine, bases, drafts) : text;
 		if (merged === text) return undefined;
-		return merged === mine ? { ...edit, bases: [text, ...bases.slice(1)] } : { ...edit, request: { wearer, text: merged }, bases: [text, merged], mergedMs: Date.now() };
+		if (merged === mine) return { ...edit, bases: [text, ...bases.slice(1)] };
+		return { ...edit, request: { wearer, text: merged }, bases: [text, merged], mergedMs: Date.now(), wasConfirmed: false };
 	}
 
 	/**
@@ -340,7 +342,9 @@ export class Outbox extends EventTarget {
 				return next ? "kept" : "removed";
 			}
 			if (same(latest?.request, edit.request)) return "flush";
-			if (latest && edit.method !== "SetCard") c.put(waiting, { ...edit, ...latest, resends: (latest.resends ?? 0) + 1 });
+			if (latest && edit.method !== "SetCard") {
+				c.put(waiting, { ...edit, ...latest, resends: (latest.resends ?? 0) + 1, wasConfirmed: !current || current.wasConfirmed });
+			}
 			return current ? "kept" : "flush"; // a waiting successor has its own flush, after the typing pause
 		});
 		if (outcome === "removed") this.#stored.delete(id);
