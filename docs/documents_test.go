@@ -102,7 +102,11 @@ func here(text string) string {
 func TestDocuments(t *testing.T) {
 	dir := t.TempDir()
 	install := exec.Command("bash", "-c", installCommand)
-	install.Dir, install.Env = "..", append(os.Environ(), "GOBIN="+dir, "GOFLAGS="+os.Getenv("GOFLAGS")+" -ldflags=-s") // links faster
+	flags := os.Getenv("GOFLAGS") + " -ldflags=-s" // links faster
+	if withFirmware {
+		flags += " -trimpath=false" // like a reader's build, it must know its checkout to find the firmware
+	}
+	install.Dir, install.Env = "..", append(os.Environ(), "GOBIN="+dir, "GOFLAGS="+flags)
 	if out, err := install.CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
