@@ -462,6 +462,12 @@ static uint32_t runs(uint32_t otherwise)
 	return number_from("PINFOLD_RUNS", otherwise);
 }
 
+/* Rounds up, so that every case runs at least once. */
+static uint32_t share_of_runs(uint32_t otherwise, uint32_t divisor)
+{
+	return (runs(otherwise) + divisor - 1) / divisor;
+}
+
 static uint64_t first_seed(void)
 {
 	return (uint64_t)number_from("PINFOLD_SEED", 1) << 32;
@@ -490,9 +496,9 @@ static void test_lossy_air(void **state)
 {
 	(void)state;
 	meet_often(runs(10000), 2, 20);
-	meet_often(runs(10000) / 10, 3, 20);
-	meet_often(runs(10000) / 10, 5, 20);
-	meet_often(runs(10000) / 10, 2, 50);
+	meet_often(share_of_runs(10000, 10), 3, 20);
+	meet_often(share_of_runs(10000, 10), 5, 20);
+	meet_often(share_of_runs(10000, 10), 2, 50);
 }
 
 /* An air that bears hardly anything: not every tap ends, but what a pin believes is true. */
