@@ -218,10 +218,17 @@ func (v guest) text(words string) string {
 	return v.textIn(words, "awards", "friends", "meeting", "browsers", "design", "badge", "waiting", "email", "companion")
 }
 
+// plainTexts caches the texts that take no arguments, because each lookup sends whole sections to the browser.
+var plainTexts sync.Map
+
 // textIn is like text for the given sections. Later sections override earlier ones.
 func (v guest) textIn(words string, sections ...string) string {
 	v.Helper()
 	text, language := map[string]any{}, i18n.Match(v.lang)
+	key := fmt.Sprint(language, sections, words)
+	if cached, ok := plainTexts.Load(key); ok {
+		return cached.(string)
+	}
 	for _, section := range sections {
 		maps.Copy(text, i18n.Decode[map[string]any](language, section))
 	}
@@ -230,7 +237,11 @@ func (v guest) textIn(words string, sections ...string) string {
 		v.Fatal(err)
 	}
 	source := strings.ReplaceAll(harness.ReadText(v.TB, "../../../web/lib/message.js"), "\nexport ", "\n")
-	return poll[string](v.visitor, fmt.Sprintf(`(() => { %s; return compile(%s, %q, %q).%s; })()`, source, encoded, language, i18n.Direction(language), words))
+	result := poll[string](v.visitor, fmt.Sprintf(`(() => { %s; return compile(%s, %q, %q).%s; })()`, source, encoded, language, i18n.Direction(language), words))
+	if !strings.ContainsAny(words, "([") {
+		plainTexts.Store(key, result)
+	}
+	return result
 }
 
 func (v guest) sees(words string) {
