@@ -86,22 +86,25 @@ func TestDigitsWaitForBusyServer(t *testing.T) {
 	e.wantMailProblem("", "")
 }
 
-func TestMailProblemOnTwoGateways(t *testing.T) {
-	t.Parallel()
-	first := startMailing(t, allowPrivate(true), mailDelay(2*time.Minute))
-	second := first.another()
-	a, b := first.mailbox(), second.mailbox()
-	ana := eventtest.People(1, 1)[0]
+// startFailingMail starts two gateways, and returns once the second shows that the first one's login was refused.
+func startFailingMail(t *testing.T) (first, second *event) {
+	t.Helper()
+	first = startMailing(t, allowPrivate(true), mailDelay(2*time.Minute))
+	second = first.another()
+	a, ana := first.mailbox(), eventtest.People(1, 1)[0]
 	a.Enrol(t, ana)
 	a.SetEmail(&eventtest.CodeHolder{Person: *ana}, "ana@example.org", gatewayv1.EmailChoices_builder{SignIn: true}.Build())
 	a.SetClosing(t, client.Now().Add(-time.Hour), 0)
-	fail := func() {
-		t.Helper()
-		a.refuseAll(530, "5.7.0 Authentication required")
-		a.Must(a.EmailLink(t.Context(), "ana@example.org"))
-		b.wantMailProblem("mail_login", "smtp_login")
-	}
-	fail()
+	a.refuseAll(530, "5.7.0 Authentication required")
+	a.Must(a.EmailLink(t.Context(), "ana@example.org"))
+	second.mailbox().wantMailProblem("mail_login", "smtp_login")
+	return first, second
+}
+
+func TestMailProblemOnTwoGateways(t *testing.T) {
+	t.Parallel()
+	first, second := startFailingMail(t)
+	a, b := first.mailbox(), second.mailbox()
 
 	t.Log("Trying again keeps the problem, and a message through the other gateway ends it.")
 	m, err := b.AttendeeMail().ResumeAttendeeMail(t.Context(), &gatewayv1.ResumeAttendeeMailRequest{})
@@ -112,12 +115,14 @@ func TestMailProblemOnTwoGateways(t *testing.T) {
 	b.AskForLink("ana@example.org")
 	a.wantMailProblem("", "")
 	b.wantMailProblem("", "")
+}
 
-	t.Log("So do other settings.")
-	fail()
-	d := second.MailDesk()
-	eventtest.NoError(t, d.Save(eventtest.ServerAt(smtptest.Start(t, smtptest.Options{}).Address, "", 60), ""))
-	a.wantMailProblem("", "")
+func TestOtherSettingsEndMailProblem(t *testing.T) {
+	t.Parallel()
+	first, second := startFailingMail(t)
+	first.mailbox().wantMailProblem("mail_login", "smtp_login")
+	eventtest.NoError(t, second.MailDesk().Save(eventtest.ServerAt(smtptest.Start(t, smtptest.Options{}).Address, "", 60), ""))
+	first.mailbox().wantMailProblem("", "")
 }
 
 func TestConfirmationRules(t *testing.T) {
