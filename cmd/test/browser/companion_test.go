@@ -270,12 +270,13 @@ func (v guest) mouseClick(found string) {
 			found.scrollIntoView({ block: "center" });
 			const { x, y, width, height } = found.getBoundingClientRect(), centre = [x + width / 2, y + height / 2];
 			if (!found.contains(document.elementFromPoint(...centre))) return false;
-			window.clickMissed = false;
+			window.clickMissed = () => !found.isConnected; // a redraw between press and release causes no click event
 			window.clickGuard = event => {
 				if (!event.isTrusted) return;
 				removeEventListener("click", clickGuard, true);
-				if (event.composedPath().includes(found)) return;
-				window.clickMissed = true;
+				const hit = event.composedPath().includes(found);
+				window.clickMissed = () => !hit;
+				if (hit) return;
 				event.preventDefault();
 				event.stopImmediatePropagation();
 			};
@@ -286,7 +287,7 @@ func (v guest) mouseClick(found string) {
 			v.Fatal(err)
 		}
 		// An error means that the click has unloaded the page.
-		missed, err := chromedp.Run(v.ctx, chromedp.Evaluate[bool](`(removeEventListener("click", window.clickGuard, true), !!window.clickMissed)`))
+		missed, err := chromedp.Run(v.ctx, chromedp.Evaluate[bool](`(removeEventListener("click", window.clickGuard, true), !!window.clickMissed?.())`))
 		if err != nil || !missed {
 			return
 		}
