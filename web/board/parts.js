@@ -2,6 +2,7 @@
 
 import { make } from "../lib/dom.js";
 import { lang, locale } from "../lib/words.js";
+import words from "../words/board/console.js";
 
 /** @typedef {Node | string | false | undefined} Child */
 
@@ -41,6 +42,12 @@ export const chip = (text, tone = "") => make("span", { className: `chip ${tone}
 
 /** A highlighted message. @param {"info" | "warning" | "error"} tone @param {...Child} content */
 export const callout = (tone, ...content) => make("div", { className: `callout callout-${tone}` }, ...content);
+
+/** Content that is folded away behind a link. @param {string} label "" for "Learn more" @param {...Child} content */
+export const more = (label, ...content) => make("details", { className: "more" }, make("summary", {}, label || words.more), make("div", { className: "stack" }, ...content));
+
+/** Technical text in English, such as a server's error, folded away for the volunteer. @param {...string} lines */
+export const technical = (...lines) => more(words.technical, ...lines.map(line => make("p", { lang: "en", className: "technical" }, line)));
 
 /** A warning from the gateway, which writes English, with the controls that resolve it. @param {{ text: string }} notice @param {...Child} controls */
 export const noticeCallout = ({ text }, ...controls) => callout("warning", make("p", { lang: "en" }, text), controls.some(Boolean) && actions(...controls));

@@ -1822,6 +1822,7 @@ export interface Notice {
 	line: number;
 	column: number;
 	fixes: Fix[];
+	values: { [key: string]: string };
 }
 
 export interface Overview {

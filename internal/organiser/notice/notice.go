@@ -23,6 +23,8 @@ type Notice struct {
 	Column int `json:"column,omitempty"`
 	// Fixes are alternatives.
 	Fixes []Fix `json:"fixes,omitempty"`
+	// Values are the values that Text names, with which the board translates the notice.
+	Values map[string]string `json:"-"`
 }
 
 // Fix is a way to resolve a notice by changing a setting.
@@ -92,6 +94,10 @@ func Of(err error, code string) Notice {
 // Proto returns the gateway's form of the notice.
 func (n Notice) Proto() *gatewayv1.Notice {
 	b := gatewayv1.Notice_builder{Code: n.Code, Text: strings.ToValidUTF8(n.Text, "?"), Count: uint32(n.Count), Line: uint32(n.Line), Column: uint32(n.Column)}
+	b.Values = make(map[string]string, len(n.Values))
+	for name, value := range n.Values {
+		b.Values[name] = strings.ToValidUTF8(value, "?")
+	}
 	for _, f := range n.Fixes {
 		b.Fixes = append(b.Fixes, gatewayv1.Fix_builder{Purpose: f.Purpose, Setting: f.Setting, Values: f.Values}.Build())
 	}

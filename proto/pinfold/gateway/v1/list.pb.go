@@ -29,6 +29,7 @@ type Notice struct {
 	xxx_hidden_Line   uint32                 `protobuf:"varint,4,opt,name=line,proto3"`
 	xxx_hidden_Column uint32                 `protobuf:"varint,5,opt,name=column,proto3"`
 	xxx_hidden_Fixes  *[]*Fix                `protobuf:"bytes,6,rep,name=fixes,proto3"`
+	xxx_hidden_Values map[string]string      `protobuf:"bytes,7,rep,name=values,proto3" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
 	unknownFields     protoimpl.UnknownFields
 	sizeCache         protoimpl.SizeCache
 }
@@ -102,6 +103,13 @@ func (x *Notice) GetFixes() []*Fix {
 	return nil
 }
 
+func (x *Notice) GetValues() map[string]string {
+	if x != nil {
+		return x.xxx_hidden_Values
+	}
+	return nil
+}
+
 func (x *Notice) SetCode(v string) {
 	x.xxx_hidden_Code = v
 }
@@ -126,6 +134,10 @@ func (x *Notice) SetFixes(v []*Fix) {
 	x.xxx_hidden_Fixes = &v
 }
 
+func (x *Notice) SetValues(v map[string]string) {
+	x.xxx_hidden_Values = v
+}
+
 type Notice_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
@@ -141,6 +153,8 @@ type Notice_builder struct {
 	Column uint32
 	// Alternative ways to resolve the notice.
 	Fixes []*Fix
+	// The values that `text` names, such as a column's header, so that a client can word the notice in another language.
+	Values map[string]string
 }
 
 func (b0 Notice_builder) Build() *Notice {
@@ -153,6 +167,7 @@ func (b0 Notice_builder) Build() *Notice {
 	x.xxx_hidden_Line = b.Line
 	x.xxx_hidden_Column = b.Column
 	x.xxx_hidden_Fixes = &b.Fixes
+	x.xxx_hidden_Values = b.Values
 	return m0
 }
 
@@ -696,14 +711,18 @@ var File_pinfold_gateway_v1_list_proto protoreflect.FileDescriptor
 
 const file_pinfold_gateway_v1_list_proto_rawDesc = "" +
 	"\n" +
-	"\x1dpinfold/gateway/v1/list.proto\x12\x12pinfold.gateway.v1\"\xa1\x01\n" +
+	"\x1dpinfold/gateway/v1/list.proto\x12\x12pinfold.gateway.v1\"\x9c\x02\n" +
 	"\x06Notice\x12\x12\n" +
 	"\x04code\x18\x01 \x01(\tR\x04code\x12\x12\n" +
 	"\x04text\x18\x02 \x01(\tR\x04text\x12\x14\n" +
 	"\x05count\x18\x03 \x01(\rR\x05count\x12\x12\n" +
 	"\x04line\x18\x04 \x01(\rR\x04line\x12\x16\n" +
 	"\x06column\x18\x05 \x01(\rR\x06column\x12-\n" +
-	"\x05fixes\x18\x06 \x03(\v2\x17.pinfold.gateway.v1.FixR\x05fixes\"Q\n" +
+	"\x05fixes\x18\x06 \x03(\v2\x17.pinfold.gateway.v1.FixR\x05fixes\x12>\n" +
+	"\x06values\x18\a \x03(\v2&.pinfold.gateway.v1.Notice.ValuesEntryR\x06values\x1a9\n" +
+	"\vValuesEntry\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"Q\n" +
 	"\x03Fix\x12\x18\n" +
 	"\apurpose\x18\x01 \x01(\tR\apurpose\x12\x18\n" +
 	"\asetting\x18\x02 \x01(\tR\asetting\x12\x16\n" +
@@ -731,7 +750,7 @@ const file_pinfold_gateway_v1_list_proto_rawDesc = "" +
 	"\x04line\x18\x01 \x01(\rR\x04line\x12\x16\n" +
 	"\x06reason\x18\x02 \x01(\tR\x06reasonB,Z*pinfold/proto/pinfold/gateway/v1;gatewayv1b\x06proto3"
 
-var file_pinfold_gateway_v1_list_proto_msgTypes = make([]protoimpl.MessageInfo, 7)
+var file_pinfold_gateway_v1_list_proto_msgTypes = make([]protoimpl.MessageInfo, 8)
 var file_pinfold_gateway_v1_list_proto_goTypes = []any{
 	(*Notice)(nil),       // 0: pinfold.gateway.v1.Notice
 	(*Fix)(nil),          // 1: pinfold.gateway.v1.Fix
@@ -740,15 +759,17 @@ var file_pinfold_gateway_v1_list_proto_goTypes = []any{
 	(*UnusedColumn)(nil), // 4: pinfold.gateway.v1.UnusedColumn
 	(*ColumnValue)(nil),  // 5: pinfold.gateway.v1.ColumnValue
 	(*SkippedRow)(nil),   // 6: pinfold.gateway.v1.SkippedRow
+	nil,                  // 7: pinfold.gateway.v1.Notice.ValuesEntry
 }
 var file_pinfold_gateway_v1_list_proto_depIdxs = []int32{
 	1, // 0: pinfold.gateway.v1.Notice.fixes:type_name -> pinfold.gateway.v1.Fix
-	5, // 1: pinfold.gateway.v1.UnusedColumn.values:type_name -> pinfold.gateway.v1.ColumnValue
-	2, // [2:2] is the sub-list for method output_type
-	2, // [2:2] is the sub-list for method input_type
-	2, // [2:2] is the sub-list for extension type_name
-	2, // [2:2] is the sub-list for extension extendee
-	0, // [0:2] is the sub-list for field type_name
+	7, // 1: pinfold.gateway.v1.Notice.values:type_name -> pinfold.gateway.v1.Notice.ValuesEntry
+	5, // 2: pinfold.gateway.v1.UnusedColumn.values:type_name -> pinfold.gateway.v1.ColumnValue
+	3, // [3:3] is the sub-list for method output_type
+	3, // [3:3] is the sub-list for method input_type
+	3, // [3:3] is the sub-list for extension type_name
+	3, // [3:3] is the sub-list for extension extendee
+	0, // [0:3] is the sub-list for field type_name
 }
 
 func init() { file_pinfold_gateway_v1_list_proto_init() }
@@ -762,7 +783,7 @@ func file_pinfold_gateway_v1_list_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_pinfold_gateway_v1_list_proto_rawDesc), len(file_pinfold_gateway_v1_list_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   7,
+			NumMessages:   8,
 			NumExtensions: 0,
 			NumServices:   0,
 		},
