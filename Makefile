@@ -115,10 +115,13 @@ compat: ## Check the protobuf and Go APIs against every release
 	go -C tools test ./...
 	set -e; for release in $(RELEASES); do tools/check-api $$release; done
 
+# These take longest, or repeat a journey in other conditions.
+SLOW_BROWSER := TestOwnEvent|TestBoardTwoGateways|TestCompanion(Keepsake|Recovery|LayoutShift|Conditions|LargeText|FilteringProxy)
+
 browser-test: ## Test the pages in Chromium, and the main journey with WebKit
 	go test $(QUICK) -tags browser -timeout 30m -count 1 ./web
 	$(RUN) 'TestBrowser|TestCompanion|TestAccessible|TestKeyboard|TestAway|TestBoard|TestOwnEvent|TestEventsAtOneAddress' \
-		-skip TestCompanionFaults $(QUICK) -tags browser -timeout 30m -parallel $$(($(CORES) + 1)) ./cmd/test/browser
+		-skip 'TestCompanionFaults|$(SLOW_BROWSER)' $(QUICK) -tags browser -timeout 30m -parallel $$(($(CORES) + 1)) ./cmd/test/browser
 	$(RUN) TestBrowserStorage $(QUICK) -tags browser ./cmd/test/compat
 
 app-guide-test: ## Follow the app guide outside the checkout: a Go and a Python program become friends
@@ -148,6 +151,9 @@ release: ## Run CI and a short run of each kind of long check, within 80 minutes
 
 soak: ## Run the soak tests, long fuzzing and full benchmarks; takes many hours (STEPS, RESUME=1)
 	.ci/soak $(if $(RESUME),--resume) $(STEPS)
+
+browser-test-slow: ## Run the slow browser tests that browser-test skips
+	$(RUN) '$(SLOW_BROWSER)' $(QUICK) -tags browser -timeout 30m -parallel $$(($(CORES) + 1)) ./cmd/test/browser
 
 firefox-test: ## Test the browser drivers, and the main journey between Chromium and Firefox
 	go test -tags browser -count 1 ./internal/testkit/browsertest
